@@ -6,12 +6,12 @@ import (
 	"nines/dsl/syntax"
 )
 
-// `T x n` makes n copies of a service or group T, in a generated array of domains. This file updates the references
-// that still name the original. A reference is a dotted path, and each name in it is a segment.
+// This file updates references after the copier has made copies of a service or group. For example, after `web x 2`,
+// a crew that repairs web must repair both copies.
 
-// redirectLists updates the statements of level l, a file or domain, after `T x n` has been expanded into copies of T.
-// In requirements, shocks, common causes, crews and maintenance, it makes each reference cover all copies of what it
-// names. A requirement is repeated for each copy of its subject.
+// redirectLists returns the statements of level l, a file or domain, with their references redirected to the copies.
+// In requirements, shocks, common causes, crews and maintenance, a reference to a copied declaration is replaced by
+// references to all its copies. A requirement is repeated for each copy of its subject.
 func (p *copier) redirectLists(l *level, statements []syntax.Statement) []syntax.Statement {
 	var result []syntax.Statement
 	for _, s := range statements {
@@ -112,8 +112,8 @@ func (p *copier) redirect(l *level, ref *syntax.Ref) []*syntax.Ref {
 		return list
 	}
 
-	// d.paths holds the full paths of the original, if it remains, and of its copies. The path of a copy is longer
-	// than any way to write the original, because it includes the domain of the copy.
+	// Keep ref if nothing was copied. A single path may lead to the original or to a copy, and its length tells which.
+	// The path of a copy includes the generated domain, so it is longer than any way to write the original.
 	writtenLength := len(l.path) + len(ref.Path)
 	onlyOriginal := len(d.paths) == 1 && len(d.paths[0]) <= writtenLength
 	if len(d.paths) == 0 || onlyOriginal {
@@ -125,9 +125,9 @@ func (p *copier) redirect(l *level, ref *syntax.Ref) []*syntax.Ref {
 	return list
 }
 
-// refIntoCopyDomain handles a reference such as `shop.web`, which means the copies of web that shop makes. Their domain
-// is named "shop.web", dot included, so it returns ref with these two segments joined into one. It returns nil if ref
-// does not start with the name of such a domain.
+// refIntoCopyDomain redirects a reference that starts with the name of a generated domain, and returns nil for any
+// other reference. For example, `web x 2` in the service shop generates a domain with the name "shop.web", dot
+// included. The reference `shop.web.pod` is parsed as three segments, so refIntoCopyDomain joins the first two.
 func (p *copier) refIntoCopyDomain(ref *syntax.Ref) *syntax.Ref {
 	if len(ref.Path) < 2 {
 		return nil

@@ -18,8 +18,8 @@ var leadingWord = sync.OnceValue(func() *regexp.Regexp {
 	return regexp.MustCompile(`^[\pL_\d][\pL\pN\pM_.%-]*`)
 })
 
-// replaceWord gives d an edit that replaces the first word at its position, such as disk in `disk[2]`. It adds no edit
-// if d has no position in a file, or if no whole word starts there within the extent of d.
+// replaceWord gives d an edit that replaces the word at which d starts. If d points at `disk[2]`, that word is disk.
+// It adds no edit if d has no position in a file, if no word starts there, or if the word extends past the end of d.
 func (r *reporter) replaceWord(d *diagnostic, replacement string) {
 	file := r.files[d.Pos.File]
 	if file == nil || d.Pos.Line == 0 {
@@ -90,11 +90,11 @@ const (
 // hasEdit reports whether d suggests an edit.
 func hasEdit(d model.Diagnostic) bool { return d.Edit.At.Line > 0 }
 
-// verifyEdits removes the suggested edits in list that do not work, and returns list. An edit does not work if, applied
-// alone, it leaves an error at or right after its position.
+// verifyEdits removes the suggested edits in list that do not work, and returns list. It tries each edit by loading
+// the model with only that edit applied. The edit works if no error remains at or right after its position.
 //
-// It also removes the edits that it cannot check: those in other files, and those beyond the limits above. During a
-// load that itself verifies an edit, it changes nothing.
+// It also removes the edits that it cannot try: those in other files, and those beyond the limits above. It does
+// nothing when it is called from one of its own trial loads.
 func (src *Source) verifyEdits(list []model.Diagnostic, opts Options) []model.Diagnostic {
 	if opts.verifying {
 		return list

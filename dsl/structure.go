@@ -7,13 +7,13 @@ import (
 	"nines/model"
 )
 
-// A node is a vertex of the dependency graph, and a leaf is the node of one part, a thing that can fail. A target is a
-// node for which results are reported. An `up at` share is the share of requests that must succeed for a node to count
-// as up.
+// This file builds the nodes of the dependency graph (see [model.Node]) from the declarations of a model.
 
 // buildNodes builds the node of every group, service, system and `let`. A declaration with an error keeps its
-// placeholder node. It then adds domain and start dependencies, checks the standbys, and gives each target its service
-// hours and `up at` share. A system without `up at` gets the default of its file.
+// placeholder node. buildNodes then adds domain and start dependencies, and checks the standbys.
+//
+// It also gives each target its service hours and its `up at` share, which is the share of requests that must succeed
+// for the target to be up. A system without `up at` gets the default of its file.
 func (b *builder) buildNodes() {
 	for sym := range b.allSymbols() {
 		if sym.node == model.None { // a component, param or other symbol without a node
@@ -177,10 +177,13 @@ func (b *builder) addDomainNeeds() {
 	}
 }
 
-// failsWithDomain reports whether a node is known to go down with a failure domain. That is true of a part in the
-// domain, and of a group whose members are all in it. It is also true of a service that is declared in the domain and
-// is in handled, the set of services that are already known to go down with their domains. Without that set, two
-// services that need each other could both be left without the domain.
+// failsWithDomain reports whether a node is known to go down with a failure domain. That is true of:
+//   - a part in the domain
+//   - a group whose members are all in the domain
+//   - a service that is declared in the domain, if it is in handled
+//
+// handled holds the services that addDomainNeeds has finished. Without this check, two services that need each other
+// could each rely on the other, and neither would get the dependency on the domain.
 func (b *builder) failsWithDomain(node, domain int, handled map[int]bool) bool {
 	if node == model.None { // it has an error
 		return false

@@ -6,12 +6,12 @@ import "slices"
 // quorum then answers whenever enough of its members do. Nothing restarts, so there are no start dependencies.
 // Nodes keep their numbers, and new nodes are appended.
 //
-// A standby is a group in which spare members wait to replace the active ones. It usually becomes a K-of-n gate
-// (AtLeast). The exception is a standby of stacks (whole services) that may answer only some of their requests. It
-// keeps the kind Standby, loses its failover settings (Node.Waiting), and is evaluated by settledStandby.
+// A standby usually becomes a K-of-n gate (AtLeast). The exception is a standby whose members are whole services that
+// may answer only some of their requests. It keeps the kind Standby but loses its failover settings (Node.Waiting).
+// settledStandby evaluates it.
 //
-// Standbys that are declared earlier get the shared spares first. While a dependency of its failover is down, a standby
-// works only if all its members are up.
+// If standbys share spares, the standby that is declared first gets them first. If a failover has dependencies and one
+// of them is down, the standby works only while all its members are up.
 func (s *System) Settled() *System {
 	settled := *s
 	settled.Nodes = slices.Clone(s.Nodes)
@@ -30,7 +30,7 @@ func (s *System) Settled() *System {
 	for i, node := range standbys {
 		standby := &s.Nodes[node]
 		rule := gateRule{kind: AtLeast, need: standby.activeCount(), children: slices.Clone(standby.Children)}
-		if s.Selects(node) { // a standby of stacks that may answer only some of their requests
+		if s.Selects(node) { // its members are services that may answer only some of their requests
 			rule.kind = Standby
 		}
 
@@ -72,9 +72,9 @@ type gateRule struct {
 
 // afterSparesTakenBy refines the rule of a standby to allow for the shared spares that an earlier standby gets first.
 //
-// Suppose that the earlier standby has K active members, and that only u of its unshared members are up. Then it takes
-// K-u spares. To express that, the rule needs K more children, and gets up to K gates as further children. Gate k is up
-// while u >= k, so each unshared member that is up gives one spare back.
+// For example, suppose that the earlier standby needs 2 active members. It takes up to 2 spares, so the rule needs 2
+// more children to be up. The rule also gets two new children, "at least 1" and "at least 2" of the earlier standby's
+// unshared members. Each of these gates that is up represents a spare that the earlier standby does not take.
 func (s *System) afterSparesTakenBy(earlier *Node, rule gateRule, isShared func(member int) bool) gateRule {
 	unshared := slices.DeleteFunc(slices.Clone(earlier.Children), isShared)
 	rule.need += earlier.activeCount()
@@ -122,9 +122,9 @@ func (s *System) appendGate(kind NodeKind, k int, children ...int) int {
 	return s.appendNode(n)
 }
 
-// settledStandby returns the outcome distribution of a standby of stacks (whole services) in a Settled system, where
-// failovers take no time. There is no answer if fewer than K stacks are acceptable, which means that they work well
-// enough to stay active. Any acceptable stack may be active, so a request must pass all of them.
+// settledStandby returns the outcome distribution of a standby of whole services in a Settled system. A member is
+// acceptable if it works well enough to stay active. With fewer than K acceptable members, there is no answer.
+// Otherwise any acceptable member may be the active one, so a request must succeed in all of them.
 func (e *Evaluation) settledStandby(node int, valueOf func(int) value) value {
 	n := &e.structure.System.Nodes[node]
 	acceptable := slices.DeleteFunc(slices.Clone(n.Children), func(child int) bool {

@@ -28,9 +28,9 @@ type System struct {
 	Targets      []Target // in the order of the model file
 	Requirements []Requirement
 
-	// Behaviour is nil except in the result of DataView, which is the system used to calculate durability. There, Parts
-	// say only whether a copy of the data exists. Behaviour holds the same parts with their real conditions, which
-	// repair crews and failovers react to.
+	// Behaviour is set only in the system that DataView returns for calculating durability. In that system, the
+	// condition of a part says only whether its copy of the data exists. Repair crews and failovers still react to
+	// whether the part works, so Behaviour holds the same parts with their real conditions.
 	Behaviour []Part
 }
 
@@ -110,8 +110,9 @@ type Part struct {
 	Health   *Health
 	Declared []Mode
 
-	// Risks is set only in the result of DataView. It lists the parts whose copies of the data a failure of this part
-	// may destroy, each independently. A listed part is this part itself or, if this is a failure domain, is inside it.
+	// Risks is set only in the result of DataView. It lists the parts that may lose their data when this part fails.
+	// Each loses its data independently. A component can list only itself. A failure domain can also list the parts
+	// inside it.
 	Risks []int
 
 	Capacity float64 // the requests per second that it can serve; 0 means unlimited

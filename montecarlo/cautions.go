@@ -9,11 +9,9 @@ import (
 // CautionCode is the code of the notes which warn that confidence intervals may be too narrow.
 const CautionCode = "N223"
 
-// cautions returns notes on the results of the chosen targets that may be inaccurate or are missing. There is one note
-// for each kind of problem, and it names all chosen targets that have the problem. The result is nil if there is none.
-//
-// A target is a system or service whose results are reported. chosen holds indexes of s.findings, which has the
-// results of each target.
+// cautions returns notes about results that may be inaccurate or are missing, or nil if there are none. It looks at
+// the chosen targets, which are indexes of s.findings. Each kind of problem gets one note, which names all chosen
+// targets that have the problem.
 func (s *simulation) cautions(chosen []int) []model.Diagnostic {
 	var notes []model.Diagnostic
 	for _, c := range possibleCautions() {

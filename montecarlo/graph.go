@@ -7,13 +7,10 @@ import (
 	"nines/model"
 )
 
-// A part is a component of the system, a failure domain or a network link. A target is a system or service whose
-// results are reported. A group is a node with redundant members, such as a pool or a quorum. A call is lost in transit
-// if it fails at random, although the service that it calls is up. Below, "component" always means a strongly connected
-// component of nodes.
-
-// A graph is the dependency structure of a system with its edges reversed, so that a change can be followed from a
-// part up to the targets.
+// A graph is the dependency structure of a system with its edges reversed. With it, the simulator can follow a change
+// of a [model.Part] up to the targets that the change affects.
+//
+// In a graph, "component" means a strongly connected component of nodes.
 type graph struct {
 	structure *model.Structure
 	nodes     []node
@@ -23,7 +20,8 @@ type graph struct {
 	periods       []period // the periods of the week with constant loads
 	nodesWithLoad []int32  // the nodes that have loads
 
-	// lossless maps each node to its copy in which no call is lost in transit, or to itself if none can be lost.
+	// lossless maps each node to its copy in which no call is lost, or to itself if it has no copy. See
+	// withLosslessCopies.
 	lossless []int32
 }
 
@@ -45,7 +43,7 @@ type node struct {
 // A place says how a part is connected to the rest of the graph.
 type place struct {
 	domain      int32   // the failure domain that contains it, or model.None
-	onlyCounted bool    // nothing depends on it except one group, which only counts its members
+	onlyCounted bool    // nothing depends on it except one group, such as a pool, which only counts its members
 	group       edge    // the edge to that group
 	causes      []int32 // the parts that take it down with them
 	leaves      []int32 // the nodes that represent it
@@ -72,14 +70,14 @@ const (
 // newGraph returns the graph of sys, in which each node lists its parents and targets, and each part its leaves and
 // failure domain. If calls can be lost in transit, the graph has further nodes; see withLosslessCopies.
 func newGraph(sys *model.System) *graph {
-	sys, delivered := withLosslessCopies(sys)
+	sys, losslessCopy := withLosslessCopies(sys)
 	st := model.NewStructure(sys)
 	g := &graph{
 		structure: st,
 		nodes:     make([]node, len(sys.Nodes)),
 		cycles:    make([][]int, len(st.Components)),
 		periods:   newPeriods(st),
-		lossless:  delivered,
+		lossless:  losslessCopy,
 	}
 	for i := range sys.Nodes {
 		n := &sys.Nodes[i]
@@ -117,7 +115,7 @@ func newGraph(sys *model.System) *graph {
 		node := &g.nodes[target.Node]
 		node.targets = append(node.targets, int32(t))
 		// A change in the lossless copy of the node affects the target too.
-		if lossless := &g.nodes[delivered[target.Node]]; lossless != node {
+		if lossless := &g.nodes[losslessCopy[target.Node]]; lossless != node {
 			lossless.targets = append(lossless.targets, int32(t))
 		}
 	}
@@ -157,12 +155,14 @@ func (g *graph) rankNodes() {
 	}
 }
 
-// withLosslessCopies returns sys with a second copy of each node that depends on a call which can be lost in transit.
-// In the copies no call is lost. It also returns the index of each node's copy, or the node's own index if it has no
-// copy.
+// withLosslessCopies separates outages from calls that are lost in transit. Such a call fails at random although the
+// called service is up, so it is a failed request but not an outage.
 //
-// The original nodes give the share of requests that succeed. The copies decide whether a target is up or degraded,
-// because lost calls are not outages. Both have the loads of the system with losses.
+// It returns sys with a copy of each node that depends on such a call. In the copies no call is lost. It also returns
+// the index of each node's copy, or the node's own index if it has no copy.
+//
+// The original nodes give the share of requests that succeed. The copies decide whether a target is up or degraded.
+// A copy has the same load as its original.
 func withLosslessCopies(sys *model.System) (*model.System, []int32) {
 	lossless := make([]int32, len(sys.Nodes))
 	var lossy []int
@@ -243,8 +243,8 @@ func toInt32(xs []int) []int32 {
 }
 
 // link adds node i to the parents of all nodes that it depends on. A standby or electing quorum gets no edges from its
-// members, because the simulation sets its outcome directly. The exception is a standby that delivers what its active
-// members deliver.
+// members, because the simulation sets its outcome directly. The exception is a standby of whole services, whose
+// outcome follows that of its active members.
 func (g *graph) link(i int) {
 	n := g.nodes[i].def
 	addEdges := func(children []int, kind link) {
@@ -306,20 +306,21 @@ func (g *graph) hardDependencies(from int) *dependencySet {
 	return c
 }
 
-// degrades reports whether node n can be degraded although all its requests succeed. That is so if it has a fallback,
-// a cache, a negation or a soft dependency. It is also so for a mix with a branch that gets no requests, and for a
-// service whose bad deploys hit no requests.
+// degrades reports whether node n can be degraded although all its requests succeed. That is possible for:
+//   - a fallback, a cache or a negation
+//   - a mix with a branch that gets no requests
+//   - a service that has a soft dependency, or whose bad deploys hit no requests
 func (g *graph) degrades(n int) bool {
-	switch rule := g.nodes[n].def; rule.Kind {
+	switch def := g.nodes[n].def; def.Kind {
 	case model.Else, model.Cached, model.Not:
 		return true
 	case model.Mix:
-		return slices.ContainsFunc(rule.Shares, func(share model.Prob) bool { return share.P == 0 })
+		return slices.ContainsFunc(def.Shares, func(share model.Prob) bool { return share.P == 0 })
 	case model.Service:
-		if len(rule.Uses) > 0 {
+		if len(def.Uses) > 0 {
 			return true
 		}
-		return rule.Deploys != model.None && g.structure.System.Deploys[rule.Deploys].Hits.P == 0
+		return def.Deploys != model.None && g.structure.System.Deploys[def.Deploys].Hits.P == 0
 	}
 	return false
 }

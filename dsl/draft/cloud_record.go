@@ -19,7 +19,8 @@ import (
 // Each declaration has a checksum of its code. Comparing the record with a new import shows what changed in the files,
 // and comparing it with the model shows what the user has edited.
 //
-// A note is a generated comment that an update adds or removes, such as one that begins with [assumed].
+// The record also has a checksum of each note, which is a generated comment such as "# [assumed] ...". An update adds
+// and removes these notes.
 type cloudRecord struct {
 	entries  []*cloudEntry
 	byName   map[string]*cloudEntry
@@ -150,8 +151,7 @@ func (r *cloudRecord) add(name, checksum string) *cloudEntry {
 	return e
 }
 
-// isService reports whether e, the record of one declaration that an import generated, is about a service. That is so
-// if e has a `runs` clause or a dependency, as every generated service does.
+// isService reports whether e is the entry of a service. Every generated service has a `runs` clause or a dependency.
 func (e *cloudEntry) isService() bool { return e.runs != "" || e.needs != nil }
 
 // serviceText returns the entry of a service as it appears in a record, such as "web=d41d8cd9; needs door".
@@ -217,8 +217,8 @@ func (u *update) readCloudRecord() *cloudRecord {
 	return r
 }
 
-// readLine parses one line of the [import-record] comment of a Terraform import into r, and reports whether it has
-// any entries. The line has name=checksum pairs. A service's pair is followed by clauses such as "; needs db".
+// readLine parses one line of the record into r, and reports whether the line has any entries. See [cloudRecord] for
+// the format.
 func (r *cloudRecord) readLine(line string) bool {
 	// A line has either several pairs of the form name=checksum, or one pair followed by the clauses of a service.
 	fields := strings.Split(line, "; ")

@@ -10,8 +10,8 @@ import (
 )
 
 // updateReplicaCount writes the new number of instances of s into its declaration b, and adjusts `k of` to fit. If the
-// user has changed or removed the count, it only reports the difference. The argument was is what the last import
-// recorded about s. Both b and was may be nil.
+// user has changed or removed the count, it only reports the difference. The argument was holds the record of s from
+// the last import. b and was may be nil.
 func (u *update) updateReplicaCount(b *block, was *recordedService, s *topology.Service) {
 	m := u.instancesOf(b) // in `2 of pod x 3`, m.K is 2 and m.Size is 3
 	name := u.nameOf(s.Name)
@@ -27,7 +27,7 @@ func (u *update) updateReplicaCount(b *block, was *recordedService, s *topology.
 	if size == strconv.Itoa(n) {
 		return
 	}
-	if was == nil || size != strconv.Itoa(was.instances) {
+	if userChangedCount := was == nil || size != strconv.Itoa(was.instances); userChangedCount {
 		u.report("%s has %s in the files, but `x %s` in the model. The model's value was kept.",
 			name, pluralize(n, "replica"), size)
 		return
@@ -57,8 +57,10 @@ func (u *update) updateSpread(b *block, was *recordedService, s *topology.Servic
 	if b == nil || was == nil || was.instances == 0 {
 		return
 	}
-	before := *s             // becomes the service as it was at the last import
-	current := scheduleOf(s) // its Kubernetes settings, such as the pinned zone
+	before := *s // becomes the service as it was at the last import
+	before.Instances = was.instances
+	before.Spread = was.spread
+	current := scheduleOf(s) // the Kubernetes settings, such as the pinned zone
 	recorded := current
 	if u.topology.Platform == topology.Kubernetes {
 		recorded = u.previousSchedule(b, current)
@@ -73,8 +75,6 @@ func (u *update) updateSpread(b *block, was *recordedService, s *topology.Servic
 		return
 	}
 	u.reportSchedule(b.name, recorded, current)
-	before.Instances = was.instances
-	before.Spread = was.spread
 	editsBefore := len(u.edits)
 	u.updateCommonFailures(b, &before, s)
 	m := u.instancesOf(b)

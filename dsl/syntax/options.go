@@ -10,8 +10,8 @@ import (
 	"github.com/alecthomas/participle/v2/lexer"
 )
 
-// An option is a keyword, usually with a value, inside a clause or statement. For example, "fails every 30d repair 1h"
-// has the options "every" and "repair".
+// This file reports options that are repeated or missing in a clause or statement. For example,
+// "fails every 30d repair 1h" has the options "every" and "repair".
 
 // alternativeOptions maps an option to the option that it is an alternative to. Alternatives count as the same
 // option, so at most one of them can be given.
@@ -110,7 +110,8 @@ func (p *parser) checkOptions(n Node, start lexer.Checkpoint) {
 	case *Uses:
 		nodes = nodesOf(n.Items)
 	case balanced: // a pool or a "runs" clause
-		// Older models may repeat `retry`, so check only those with a newer option, such as a health check.
+		// Older models may repeat `retry`. To keep them valid, skip n unless it has a newer option, such as a health
+		// check.
 		if !n.Balancing().Given() {
 			return
 		}
@@ -226,8 +227,8 @@ func (p *parser) checkGroupFailures(s Statement) {
 // checkRequired reports the required options of n that are not in given, which is a result of checkRepeated. It
 // reports nothing if an unknown word comes next, because that word gets its own error.
 //
-// There is one exception. After a "deploys" clause with none of its required options, it reads text such as
-// "outage 20s" and suggests the option "downtime".
+// If a "deploys" clause has none of its required options and is followed by text such as "outage 20s", checkRequired
+// consumes that text. It then does report the error, and suggests the option "downtime".
 func (p *parser) checkRequired(n Node, given map[string]lexer.Token) {
 	keyword, required := requiredOptions(n)
 	var missing []string

@@ -35,8 +35,8 @@ type Weights struct {
 	nodeProbs  pages[nodeProb]      // caches the results of prob
 	jointProbs map[uint64]jointProb // caches the results of joint
 
-	// flow is working memory for the method descend, and is all zero between calls. It holds the probability that a
-	// random path from the root reaches a node. Index 0 is for the node's function, and index 1 for its negation.
+	// flow is working memory for the method descend, and is all zero between calls. Each node has two entries, one
+	// for its function and one for the negation.
 	flow pages[[2]flow]
 }
 
@@ -65,12 +65,12 @@ func (m *Manager) Weigh(vars []Prob) *Weights {
 
 // Change replaces the probabilities of the variables. It has the same requirements as Weigh.
 //
-// The argument last tells Change which cached results it can keep. Of the variables whose probability may have
-// changed, pass the one that is farthest from the root of the diagrams. Pass -1 if no probability has changed.
+// The argument last tells Change which cached results it can keep. It is the deepest variable whose probability may
+// have changed, or -1 if none has. Change keeps the results for the nodes below last. If last is in a group (see
+// [Manager.Group]), it keeps only the results below the whole group.
 //
-// Every variable belongs to a group of adjacent variables (see Manager.Group). Change keeps the cached results for
-// nodes that are farther from the root than all variables in last's group. Weights.Sum caches its results in the same
-// way. So a gain function that was passed to Sum must still return the same values for those nodes.
+// This also applies to the results that [Weights.Sum] has cached. So a gain function that was passed to Sum must still
+// return the same values for those nodes.
 func (w *Weights) Change(vars []Prob, last int) {
 	for v, p := range vars {
 		valid := p.P >= 0 && p.Q >= 0 && math.Abs(p.P+p.Q-1) <= sumTolerance // false for NaN

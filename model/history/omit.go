@@ -123,8 +123,8 @@ var (
 // a word such as "major", or a rank such as "1 - High".
 func isShare(cells *table.Row) bool {
 	text := cells.Cell("hits")
-	// "impact" is also an accepted header for the column "hits" (see columns.go), so both names can refer to the same
-	// cell. Under that header, a bare 1, 2 or 3 is a rank.
+	// A column with the header "impact" is also read as "hits" (see columns.go). In such a column, a bare 1, 2 or 3 is
+	// a rank.
 	if text == cells.Cell("impact") && bareRank().MatchString(text) {
 		return false
 	}

@@ -8,8 +8,8 @@ import (
 	"time"
 )
 
-// An outage is a period in which one unit was down. It consists of one or more overlapping incidents. A unit is one of
-// the identical instances that a component represents, such as one of 50 pumps.
+// An outage is a period in which one unit of a component was down, such as one of 50 identical pumps. It consists of
+// one or more overlapping incidents.
 type outage struct {
 	incidents []Incident // sorted by start
 	end       time.Time

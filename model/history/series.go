@@ -95,8 +95,8 @@ func isJSON(text []byte) bool {
 //
 // The rows of a table can be in any order. Each lasts until the next one, and the last is as long as the one before it.
 func ReadSeries(name string, text []byte, as Reading) (*Series, []model.Diagnostic) {
-	// The embedded reader parses dates and numbers with the caller's options. It expects a History, although a series
-	// has no incidents. The decimal mark is a point until detectDecimalMark finds otherwise.
+	// A series has no incidents, but the embedded reader needs a History, so it gets an empty one. The decimal mark is
+	// a point until detectDecimalMark finds otherwise.
 	r := &seriesReader{reader: reader{options: as, history: &History{}, decimalMark: '.'}, file: name}
 	var series *Series
 	if isJSON(text) {
@@ -112,7 +112,7 @@ func ReadSeries(name string, text []byte, as Reading) (*Series, []model.Diagnost
 
 // A seriesReader holds the state of one call to ReadSeries.
 type seriesReader struct {
-	reader // parses dates and numbers; Failed is set after an error, and Full reports that there are too many
+	reader // parses dates and numbers, and collects the diagnostics
 	file   string
 	counts []countRow
 
@@ -233,11 +233,11 @@ func isTotalLabel(text string) bool {
 	return couldBeWord && slices.Contains(summaryWords, strings.ToLower(text))
 }
 
-// checkEnd warns, once per table, if the "end" cell of the previous row differs from start, the time of the current
-// row. The ends are not used, so the previous row then counts as longer or shorter than the table says. It does not
-// warn if the current row's end is the previous row's time, as in a table that is sorted from newest to oldest.
+// checkEnd warns if a row does not start where the previous row ends, because ReadSeries ignores the "end" column.
+// For example, if a row ends at 10:05 and the next starts at 10:30, the first counts as lasting until 10:30. checkEnd
+// warns only once per table, and accepts adjacent rows that are sorted from newest to oldest.
 //
-// It saves end for the next call. Call it before the current row is added to r.counts.
+// start and end belong to the current row, which must not be in r.counts yet. checkEnd saves end for the next call.
 func (r *seriesReader) checkEnd(start string, end cell) {
 	previous := r.previousEnd
 	r.previousEnd = end

@@ -48,12 +48,13 @@ type tarjanSearch struct {
 	stop  Set         // the states whose transitions are ignored; may be nil
 	found *components // the components that are complete
 
-	// The search numbers the states from 1 in the order of discovery. low holds the low link of each state: the
-	// smallest number of a state in open that it is known to reach, or unseen.
-	low  []int32
-	seen int32         // the number of states seen so far
+	seen int32         // the number of states seen so far; they are numbered from 1 in the order of discovery
 	open []int32       // the seen states whose component is not known yet
 	path []tarjanVisit // from the root to the current state
+
+	// low holds the low link of each state, or unseen. The low link is the smallest number among the open states that
+	// the state is known to reach.
+	low []int32
 }
 
 // A tarjanVisit is a state on the current path of the search.
@@ -85,8 +86,7 @@ func (t *tarjanSearch) explore(root int32) {
 	}
 }
 
-// enter starts the visit of an unseen state in Tarjan's depth-first search. It gives the state the next visit number.
-// It pushes the state onto t.path, the search path, and onto t.open, the states that have no component yet.
+// enter starts the visit of an unseen state. It gives the state the next number, and pushes it onto t.path and t.open.
 func (t *tarjanSearch) enter(state int32) {
 	t.seen++
 	t.low[state] = t.seen
@@ -99,9 +99,9 @@ func (t *tarjanSearch) enter(state int32) {
 	t.open = append(t.open, state)
 }
 
-// leave ends the visit of the last state on t.path, the path of Tarjan's depth-first search, and pops it. If that
-// state is the root of a strongly connected component, it moves the component's states from t.open to t.found.
-// Otherwise it passes the state's low link on to its parent.
+// leave ends the visit of the last state on t.path, and pops it. If that state is the root of a strongly connected
+// component, leave moves the whole component from t.open to t.found. Otherwise it passes the state's low link on to
+// its parent.
 func (t *tarjanSearch) leave() {
 	v := t.path[len(t.path)-1]
 	t.path = t.path[:len(t.path)-1]
@@ -114,12 +114,12 @@ func (t *tarjanSearch) leave() {
 	states := t.open[v.openIndex:]
 	t.open = t.open[:v.openIndex]
 	slices.Sort(states)
-	k := t.found
+	found := t.found
 	for _, i := range states {
-		k.of[i] = int32(k.count())
+		found.of[i] = int32(found.count())
 	}
-	k.list = append(k.list, states...)
-	k.first = append(k.first, int32(len(k.list)))
+	found.list = append(found.list, states...)
+	found.first = append(found.first, int32(len(found.list)))
 }
 
 // isClosed reports whether no transition of c leaves the strongly connected component n.

@@ -8,9 +8,9 @@ import (
 	"nines/model/internal/effort"
 )
 
-// A multilevel solves a sojourn problem by iteration, for chains that are too large for elimination (Horton and
-// Leutenegger 1994; Stewart 1994, chapter 6). That problem asks how long a chain stays in each state of a set before
-// it leaves the set.
+// A multilevel finds how long a chain stays in each state of a set before it leaves the set. It solves this sojourn
+// problem by iteration, for chains that are too large for elimination (Horton and Leutenegger 1994; Stewart 1994,
+// chapter 6).
 //
 // Gauss-Seidel sweeps balance each state with its neighbors. Then closely coupled states are lumped into groups, each
 // state weighted by its current share of the group. Solving the lumped chain in the same way balances the groups with
@@ -22,7 +22,7 @@ import (
 type multilevel struct {
 	problem  *sojourn       // the problem to solve
 	levels   []*level       // finest first
-	sweeps   int            // the sweeps on each level before and after the coarser one; raised if convergence is slow
+	sweeps   int            // the number of Gauss-Seidel sweeps per smoothing step; raised if convergence is slow
 	relErr   float64        // the estimated relative error of the last solution
 	fallback *factorization // an elimination that replaces the iteration after it has failed, or nil
 }
@@ -133,12 +133,11 @@ func (l *level) guessSolution() {
 	}
 }
 
-// finestLevel returns the first level of the multilevel solver, which has one state for each state of m.problem
-// and no grouping. It has the problem's transitions and exit rates, and the given start distribution. All are
-// multiplied by the same power of two, which leaves the expected times unchanged.
+// finestLevel returns the level that represents m.problem state by state, with the given start distribution. It
+// multiplies the rates and the start distribution by the same power of two, which leaves the expected times unchanged.
 func (m *multilevel) finestLevel(start []float64) *level {
 	l := newLevel(len(start))
-	unit := m.problem.rateScale() // a power of two; scaling the rates and the start alike leaves the times unchanged
+	unit := m.problem.rateScale()
 	l.columns = newColumns(len(start), func(visit func(from, to int32, rate float64)) {
 		for i := range start {
 			m.problem.eachTransition(i, func(j, _ int32, rate float64) {

@@ -62,10 +62,11 @@ func (c *Chain) Steady(initial []float64, opts Options) (*Stationary, error) {
 	return r, nil
 }
 
-// solveClassWithRetries calls solveClass, which measures all times between visits to the reference state class[0].
+// solveClassWithRetries calls solveClass, and tries again with another reference state if the elimination gets stuck.
+// It may reorder class, because the reference state is class[0].
 //
-// Its elimination gets stuck in a state from which the chain practically never returns to the reference state. That
-// state is far more likely, so it becomes the new class[0] for another try. This reorders class.
+// The elimination gets stuck in a state from which the chain practically never returns to the reference state. The
+// stuck state is then far more likely than the reference state, so it becomes the next reference state.
 func (r *Stationary) solveClassWithRetries(p *sojourn, class []int32, share float64) error {
 	const maxRetries = 4
 	err := r.solveClass(p, class, share)

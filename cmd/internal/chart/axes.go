@@ -7,8 +7,6 @@ import (
 	"gonum.org/v1/plot/vg/draw"
 )
 
-// Font.Write places text by a point and a side. Left puts the text to the left of the point, so the text ends there.
-
 // A tick is a mark on an axis. Ticks without a label are drawn shorter.
 type tick struct {
 	Value float64 // the position on a linear scale, such as the logarithm of the value on a log axis
@@ -181,7 +179,8 @@ func (a *axes) drawYAxis(c, data draw.Canvas, theme *Theme) {
 		if k.Label != "" {
 			tickY := data.Y(a.y.fraction(k.Value))
 			baseline := tickY + line.baseline - line.height/2 // centers the label on its tick
-			labelFont.Write(c, vg.Point{X: labelsEnd, Y: baseline}, Left, k.Label)
+
+			labelFont.Write(c, vg.Point{X: labelsEnd, Y: baseline}, Left, k.Label) // the label ends at labelsEnd
 		}
 	}
 }

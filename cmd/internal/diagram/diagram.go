@@ -51,7 +51,6 @@ func (d *drawing) Size() (width, height vg.Length) {
 	)
 	scale := vg.Length(min(1, maxSide/d.layout.Width, maxSide/d.layout.Height))
 	width = max(minWidth, scale*vg.Length(d.layout.Width)+2*chart.Margin)
-	return width, scale*vg.Length(d.layout.Height) + d.FrameHeight(width, d.legend(chart.ThemeOf("light")))
 	return width, scale*vg.Length(d.layout.Height) + d.frameHeight(width)
 }
 
@@ -90,10 +89,11 @@ func (d *drawing) hasNodeIn(state graph.State) bool {
 // edgeKeys returns a legend entry for each line style that the graph uses and that needs explaining.
 func (d *drawing) edgeKeys(t *chart.Theme) []chart.Key {
 	var keys []chart.Key
+	isBlockDiagram := d.Sideways
 	for i, style := range edgeStyles {
 		relation := graph.Relation(i)
-		// Of the line styles of a block diagram (Sideways), only the fallback needs explaining.
-		needsKey := style.legend != "" && (!d.Sideways || relation == graph.Fallback)
+		// In a block diagram, only the fallback needs explaining.
+		needsKey := style.legend != "" && (!isBlockDiagram || relation == graph.Fallback)
 		if needsKey && slices.ContainsFunc(d.Edges, func(e graph.Edge) bool { return e.Relation == relation }) {
 			keys = append(keys, chart.Key{Name: style.legend, Color: t.Muted, Dashes: style.dashes})
 		}

@@ -2,9 +2,9 @@ package graph
 
 import "slices"
 
-// assignRecoveries accounts for `recovers in`, with which a caller stays down for a while after an outage of a
-// dependency. Each box of the diagram shows the share of the downtime that it causes, and this downtime is added to the
-// box of the dependency. A dependency that has no box, such as an expression, is skipped.
+// assignRecoveries adds the downtime from `recovers in` to the boxes of the diagram. If web stays down for a minute
+// after each outage of db, that minute counts toward the share of the downtime in db's box. A dependency that has no
+// box, such as an expression, is skipped.
 func (b *builder) assignRecoveries() {
 	for node := range b.System.Nodes {
 		if !b.System.Nodes[node].HasTail() { // The node has no `recovers in`.

@@ -10,8 +10,9 @@ import (
 	"nines/cmd/internal/failure"
 )
 
-// ReadRevision reads a file as it is in a git revision, and returns the name under which it is recorded. The files that
-// it uses will come from the same revision. The name is "" if the revision exists but does not have the file.
+// ReadRevision adds a file to f as it is in a git revision, and returns its name in f, such as "main:shop.nines". Any
+// files that the model uses will be read from the same revision. The name is "" if the revision exists but does not
+// have the file.
 func (f *Files) ReadRevision(revision, file string) (name string, err error) {
 	data, err := gitShow(revision, file)
 	if err != nil {

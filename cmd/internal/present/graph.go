@@ -34,8 +34,8 @@ type GraphOptions struct {
 }
 
 // Graph returns the graph of a view of the architecture, and its caption. The default view is the dependency graph. It
-// evaluates the model to color the nodes. It returns an error if opts.Down has an unknown name. The blocks view also
-// fails unless there is exactly one headline service, which is a main service that the summary describes.
+// evaluates the model to color the nodes. It returns an error if opts.Down has an unknown name. The blocks view shows
+// a single service, so it also fails unless there is exactly one headline service (see [analyze.OnlyHeadline]).
 func Graph(ctx context.Context, a *analyze.Analyzer, opts GraphOptions) (*graph.Graph, chart.Caption, error) {
 	if opts.View == BlocksView {
 		name, err := analyze.OnlyHeadline(a.System, a.Targets, "The blocks view")
@@ -49,7 +49,7 @@ func Graph(ctx context.Context, a *analyze.Analyzer, opts GraphOptions) (*graph.
 		return nil, chart.Caption{}, err
 	}
 	r := newReport("graph", a.Model)
-	r.FaultTree = false // The caption is the same for all formats.
+	r.FaultTree = false // A fault tree gets the same caption as any other model.
 	r.SetResults(subject.Results)
 	caption := report.GraphCaption(&r, subject.Explanations, opts.Down)
 	caption.Below = cmp.Or(caption.Below, omission)
@@ -222,6 +222,8 @@ func partUnavailability(sys *model.System, explanations []model.Explanation) fun
 
 // isAboutMission reports whether any explanation is about the end of a mission instead of the steady state.
 func isAboutMission(explanations []model.Explanation) bool {
-	// At is the length of the mission, and 0 for the steady state.
-	return slices.ContainsFunc(explanations, func(x model.Explanation) bool { return x.At > 0 })
+	return slices.ContainsFunc(explanations, func(x model.Explanation) bool {
+		missionLength := x.At
+		return missionLength > 0
+	})
 }

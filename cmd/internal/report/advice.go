@@ -13,12 +13,12 @@ import (
 	"nines/model"
 )
 
-// A targetView is the explanation of one service. Its Improvements are fixes: changes to the model, each with the
-// downtime that it saves. Down is the probability that the service is down.
+// This file writes the tables of fixes for a service. A fix is a [model.Improvement]: a change to the model, with the
+// downtime that it saves.
 
 // Limits on the tables of fixes.
 const (
-	maxSameChange = 2    // other components that one row of fixes names
+	maxSameChange = 2    // the most components that a row names after "same for"
 	minUntried    = 0.01 // fixes that were not calculated are mentioned if they could save this share of the downtime
 
 	maxSoftenings    = 4    // rows of fixes that soften a dependency, by making it optional or tolerating its outages
@@ -219,8 +219,7 @@ func (v targetView) noFixesReason() string {
 		return "Fixes were not calculated for all causes, because the model is large."
 	}
 	text := "No fix was found. nines tries more replicas, fallbacks, retries, and faster detection and repair."
-	// Losses says what happens when each failure domain is lost. Add a hint if some loss takes the service down.
-	if slices.ContainsFunc(v.Losses, func(l model.Loss) bool { return !l.Up }) {
+	if failsWithDomain := slices.ContainsFunc(v.Losses, func(l model.Loss) bool { return !l.Up }); failsWithDomain {
 		text += " It spreads replicas over an array of failure domains, but does not move single components."
 	}
 	return text
@@ -335,8 +334,8 @@ func (v targetView) isListed(i model.Improvement) bool {
 func equallyGood(a, b model.Improvement) bool {
 	const tolerance = 1e-3
 	near := func(x, y float64) bool { return math.Abs(x-y) <= tolerance*math.Abs(x) }
-	// Parts is the number of components changed, Where is the failure domain, and Takeover is the failover time.
-	sameChange := a.Change == b.Change && a.Parts == b.Parts && a.Where == b.Where && a.Takeover == b.Takeover
+	sameDomain, sameFailoverTime := a.Where == b.Where, a.Takeover == b.Takeover
+	sameChange := a.Change == b.Change && a.Parts == b.Parts && sameDomain && sameFailoverTime
 	sameEffect := near(a.Saved, b.Saved) && near(a.Unavailability, b.Unavailability)
 	return !isSimulated(a) && !isSimulated(b) && sameChange && a.Subject.Cause == b.Subject.Cause && sameEffect
 }

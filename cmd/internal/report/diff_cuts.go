@@ -12,12 +12,8 @@ import (
 	"nines/model"
 )
 
-// A cut set is a set of events that together make requests fail. A set of one event is a single point of failure.
-// A set without events means that requests fail even when every component is up.
-//
-// A cutChange describes a cut set that differs between two versions of a model. Name is the service, and How is
-// "appears", "vanishes", "worsens" or "improves". Failing is the share of requests that the set makes fail. Before is
-// the old share, and is set only if both versions have the set.
+// This file describes how the cut sets differ between two versions of a model. A cut set with one event is a single
+// point of failure. The empty cut set means that requests fail even when every component is up.
 
 // maxCutChanges is the number of changed single points of failure that are listed without --all. The same limit applies
 // to the larger cut sets, for each service and kind of change.
@@ -119,7 +115,8 @@ func (d *Diff) singlePointText(c cutChange, scope string) string {
 	return fmt.Sprintf("New single point of failure%s: %s", scope, event)
 }
 
-// failingChange writes the share of requests that fail before and after, as in "20 % → 100 %".
+// failingChange writes the share of requests that fail before and after, as in "20 % → 100 %". Both versions of the
+// model must have the cut set, because c.Before is nil otherwise.
 func (c cutChange) failingChange() string {
 	return quantity.ShortShare(model.ProbOf(*c.Before)) + " → " + quantity.ShortShare(model.ProbOf(c.Failing))
 }
@@ -171,7 +168,7 @@ var cutChangeWords = map[string]string{
 // combinationRow returns the table row for a changed cut set. Cells without a value are "".
 func (d *Diff) combinationRow(c cutChange) []string {
 	failures := chart.Clean(strings.Join(c.Events, " + "))
-	if c.Before != nil {
+	if inBothVersions := c.Before != nil; inBothVersions {
 		failures += " (" + c.failingChange() + " of requests)"
 	}
 	var probability, downtime string

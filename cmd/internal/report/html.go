@@ -13,8 +13,8 @@ import (
 	"nines/model"
 )
 
-// A Page is the content of the HTML report on one model. The page that it writes needs no network, script or font.
-// The headline services are the main ones, which the summary at the top describes.
+// A Page is the content of the HTML report on one model. The report needs no network, script or font. It starts with a
+// summary of the main services, which are called the headline services.
 type Page struct {
 	Answer     *Report         // the results of every service and system, with a headline unless it is a fault tree
 	Required   *Checks         // the verdicts on the requirements
@@ -164,9 +164,9 @@ func (v *pageData) layOut() {
 	v.addSection("appendix", "Appendix", v.appendix())
 }
 
-// setTitle names the page "Model: service", after the model's title and its only headline service. If one of the two is
-// missing, it uses the other. If both are, the title is "Reliability report". The subtitle names the file, the scenario
-// and the params that were set.
+// setTitle sets the title and subtitle of the page. The title combines the title of the model with the headline
+// service, if there is exactly one, as in "Web shop: checkout". Without a model title it is "Reliability of checkout".
+// With neither it is "Reliability report". The subtitle names the file, the scenario and the params that were set.
 func (v *pageData) setTitle() {
 	v.Subtitle = strings.Join(v.Answer.inputPhrases(), " · ")
 	title := chart.Clean(v.Answer.Model)

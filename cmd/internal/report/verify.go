@@ -31,7 +31,7 @@ func (v verified) word() string {
 // Verify compares the report's results with simulated ones, and records the outcome in each result. It replaces any
 // earlier verification. If several measures follow from each other, it compares only one of them.
 //
-// s.Error must be set. It is the chance that any of the simulated confidence intervals misses the true value.
+// The caller must set s.Error to the probability that any simulated confidence interval misses the true value.
 func (r *Report) Verify(simulated []model.Result, s *Simulation) {
 	// SetSimulation replaces the report's simulation, so remember the one that produced the results, if any.
 	r.beforeVerification = r.resultSimulation()

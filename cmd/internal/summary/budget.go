@@ -55,9 +55,9 @@ func ErrorBudget(downtime model.Value, allowed float64) string {
 // nearlyEqual reports whether a equals b, allowing for the rounding error in a budget calculated as 1 - availability.
 func nearlyEqual(a, b float64) bool { return math.Abs(a-b) <= 1e-7*b }
 
-// usedShare writes the percentage used, which lies between low and high, in whole percents. form says how exact the
-// downtime is, and decides between "53 %" (quantity.Plain), "53 ± 2 %", "≈ 53 %" and a range. Values near 0 or just
-// below 100 get words.
+// usedShare formats the percentage of an error budget that is used. low and high are its bounds. form says how exact
+// the downtime is, so the result may be "53 %", "53 ± 2 %", "≈ 53 %" or "45 – 60 %". The extremes are written as
+// "none", "under 1 %" and "over 99 %".
 func usedShare(form quantity.Form, used, low, high float64) string {
 	const widest = 5 // percentage points between the bounds, up to which one approximate number is enough
 	switch {

@@ -15,16 +15,15 @@ type KeyNumber struct {
 	Detail string // "3.28 nines"; may be ""
 }
 
-// KeyNumbers are the main results of one service. The likely range is the 90 % interval of a result, given the
-// uncertainty of the params. The headline measure is the one that a summary leads with, usually the availability.
+// KeyNumbers are the main results of one service.
 type KeyNumbers struct {
-	// Numbers starts with the headline measure. All services have the same labels for the same measure, so they can
-	// share a table.
+	// Numbers starts with the headline measure, which is usually the availability. All services have the same labels
+	// for the same measure, so they can share a table.
 	Numbers []KeyNumber
 	Nines   float64 // of the headline measure; +Inf if the service never fails, and NaN if it is unknown
 	Lines   []Line  // the likely range, the cost and other facts that only some services have
 	Shown   []Shown // the values that appear in Numbers and Lines
-	Sampled bool    // Lines include the likely range, which is estimated from samples of the params
+	Sampled bool    // Lines include the likely range: the 90 % interval of a result, from samples of uncertain params
 }
 
 // KeyNumbersOf returns the key numbers of a service. m is the headline measure, as the function Measure returns it, and
@@ -131,8 +130,8 @@ func Plainly(v model.Value) string {
 	return inSentence(v)
 }
 
-// keyNumber returns the service's value of m with the given label, as a key number, which a page shows in large type.
-// It adds the value to b.Shown. The result's Value is "Unknown" if the measure is missing or not finite.
+// keyNumber returns the service's value of m with the given label, and adds the value to b.Shown. The result's Value is
+// "Unknown" if the measure is missing or not finite.
 func (b *builder) keyNumber(m model.Measure, label string) KeyNumber {
 	v, known := b.service.finiteValue(m)
 	if !known {
@@ -142,12 +141,11 @@ func (b *builder) keyNumber(m model.Measure, label string) KeyNumber {
 	return KeyNumber{Value: Plainly(v), Label: label}
 }
 
-// shareNumber returns the service's value of m, a probability near 1, as a labeled number for a page to show in large
-// type. Its detail gives the nines, unless they are unknown or infinite.
+// shareNumber returns the key number for m, a probability near 1. Its detail gives the nines, unless they are unknown
+// or infinite.
 func (b *builder) shareNumber(m model.Measure, label string) KeyNumber {
 	n := b.keyNumber(m, label)
-	// The results include the nines of the availability, as the measure model.Nines. Use that value if m is the
-	// availability.
+	// The nines of the availability are a measure of their own, so they need not be calculated.
 	if nines, known := b.service.finiteValue(model.Nines); known && m == model.Availability {
 		n.Detail = b.show(b.service, nines) + " nines"
 	} else if v, known := b.service.finiteValue(m); known && v.Complement.Value > 0 {
@@ -157,8 +155,8 @@ func (b *builder) shareNumber(m model.Measure, label string) KeyNumber {
 	return n
 }
 
-// downtimeNumber returns the yearly downtime as a key number, which a page shows in large type. Its detail says
-// whether only service hours count, and whether the time is weighted by failed requests.
+// downtimeNumber returns the key number for the yearly downtime. Its detail says whether only service hours count, and
+// whether the time is weighted by failed requests.
 func (b *builder) downtimeNumber() KeyNumber {
 	n := b.keyNumber(model.Downtime, "downtime per year")
 	_, weighted := b.totalOutageTime() // the weighting is worth mentioning only if it changes the number

@@ -44,8 +44,8 @@ func (p Process) rateOf(include func(Move) bool) float64 {
 // operational is the index of the fully operational state in every automaton. A new component starts in it.
 const operational = 0
 
-// nextStage returns the only transition out of a failed state, which times that stage of the outage. state must not be
-// absorbing.
+// nextStage returns the transition that ends a stage of an outage. state must be a failed state that is not absorbing.
+// Such a state has only one transition.
 func nextStage(a *model.Automaton, state int) model.Clock { return a.States[state].Clocks[0] }
 
 // LongRun returns the steady state of a component, given its automaton (its state machine). It treats the automaton as
@@ -64,15 +64,14 @@ func LongRun(a *model.Automaton) Process {
 	var moves []Move
 	// Every transition leads to a later state or back to state 0, so one pass in order is enough.
 	for i := range a.States {
-		// A clock is a transition out of the state. race.Mean is the mean time until the first fires.
-		clocks := a.States[i].Clocks
+		clocks := a.States[i].Clocks // the transitions out of the state
 		if len(clocks) == 0 {
 			absorbed[i] = visits[i]
 			totalAbsorbed += absorbed[i]
 			continue
 		}
 		race := dist.Race(a.States[i].Laws())
-		stays[i] = visits[i] * race.Mean
+		stays[i] = visits[i] * race.Mean // a visit lasts until the first clock fires
 		cycle += stays[i]
 		_, lasting := sojournChances(a, i)
 		for j, c := range clocks {
@@ -80,7 +79,7 @@ func LongRun(a *model.Automaton) Process {
 			if c.To > i {
 				visits[c.To] += visits[i] * race.Win[j]
 			}
-			// Count only the visits that take time. appendMoves passes through the others on the way here.
+			// Leave out the visits to i that take no time. They were counted as moves that bypass i.
 			moves = appendMoves(moves, a, i, c.To, visits[i]*lasting*race.Win[j])
 		}
 	}

@@ -42,9 +42,9 @@ var operators = map[resourceType]operator{
 // workloadKeys are the keys in the spec of a custom resource that suggest that it runs pods.
 var workloadKeys = []string{"replicas", "instances", "size", "image", "chart", "source"}
 
-// readCustomResource handles a custom resource that has no pod template. For the resource of a known operator, it adds
-// a pool, which is a set of interchangeable pods. It leaves a resource out of the model if its kind names a tool that
-// no request needs, such as Prometheus. It warns about an unknown resource that seems to run pods.
+// readCustomResource handles a custom resource that has no pod template. If a known operator manages the resource, it
+// adds the operator's pods as a pool. If the resource is a tool that no request needs, such as Prometheus, it records
+// that the resource was left out. It warns about an unknown resource that seems to run pods.
 func (d *decoder) readCustomResource(o object) {
 	if op, ok := operators[resourceType{kind: o.kind, group: o.group}]; ok {
 		d.addOperatedPool(o, op)
@@ -67,10 +67,11 @@ func (d *decoder) readCustomResource(o object) {
 	}
 }
 
-// addOperatedPool adds the pool (the set of interchangeable pods) that the operator op runs for the custom
-// resource o. The number of instances comes from the resource's spec, or from its KafkaNodePools if they have more,
-// and is at least 1. The pods are assumed to have disks and default liveness probes. The resource is also added to
+// addOperatedPool adds a pool for the pods that the operator op runs for the custom resource o. It also adds o to
 // d.operatedResources, so that callers can reach the pool by the resource's name.
+//
+// The number of instances comes from the resource's spec, or from its KafkaNodePools if they have more. It is at least
+// 1. The pods are assumed to have disks and default liveness probes.
 func (d *decoder) addOperatedPool(o object, op operator) {
 	software := topology.SoftwareOf("", op.software)
 	instances := sumAt(tryGet(o.Node, "spec"), strings.Split(op.instances, "."))

@@ -16,9 +16,8 @@ import (
 	"nines/model"
 )
 
-// Encode writes a fault tree with a top event for each target (reported service or system) of s. The top event is
-// that a random request fails in a random state of the components. If only whole components fail, its probability is
-// the target's unavailability.
+// Encode writes a fault tree with a top event for each of s.Targets. The top event is that a random request fails in a
+// random state of the components. If only whole components fail, its probability is the target's unavailability.
 //
 // Some features affect only a share of the requests, such as a fallback or a bad deploy. Each such share becomes a
 // basic event. The model's `up at` thresholds, which say what share of requests must succeed, are ignored.
@@ -62,7 +61,6 @@ func (e *encoder) checkSystem() {
 		e.refuse(c.Pos, model.Event{Name: c.Name, Cause: c.Kind()}.String(),
 			"takes down several components together, but the events of a fault tree must be independent")
 	}
-	// s.Timeless reports whether the result depends only on the current state of the components.
 	if !s.Timeless() {
 		e.refuse(model.Pos{}, "the result",
 			"depends on outage lengths or the time of week, but a fault tree has no notion of time")
@@ -194,11 +192,13 @@ func (e *encoder) addEvent(name, title string, q float64) formula {
 	return formula{op: "basic-event", name: id}
 }
 
-// nodeFailure returns the formula for the failure of the node n, whose children must already be in e.failureOfNode. A
-// series or service fails with any child, and a group fails when fewer children are up than it needs. A per-request
-// chance, such as a lost call, a bad deploy or a request that a fallback does not cover, becomes a new basic event.
-// Helper events and gates are named after name. It records an error if a fault tree cannot express n, as with a standby
-// group, a cache, a network, a capacity limit or leader elections.
+// nodeFailure returns the formula for the failure of the node n. Its children must already be in e.failureOfNode.
+//
+// If a request can fail by chance, as with a lost call or a bad deploy, nodeFailure adds a basic event for that chance.
+// The names of new events and gates start with name.
+//
+// It records an error if a fault tree cannot express n, as with a standby group, a cache, a network, a capacity limit
+// or leader elections.
 func (e *encoder) nodeFailure(n *model.Node, name string) formula {
 	var children []formula // the failures of the children
 	for _, child := range n.Children {
@@ -216,13 +216,12 @@ func (e *encoder) nodeFailure(n *model.Node, name string) formula {
 	if n.Loads != nil {
 		e.refuse(n.Pos, n.Name, "has a capacity limit, but a fault tree has no notion of load")
 	}
-	// In the cases below, the field P of a probability is its value, and the field Q is 1 - P.
 	switch n.Kind {
 	case model.Series, model.Tolerant:
 		// A Tolerant node passes on the failure of its only child, since outage lengths play no part here.
 		return or(children...)
 	case model.Else:
-		// The fallback is tried when the primary fails. n.Covers is the probability that a request can use it.
+		// The request fails if the primary fails, and the fallback either fails too or does not cover the request.
 		primary, fallback := children[0], children[1]
 		notCovered := e.randomEvent(name+" not covered", n.Covers.Q)
 		return and(primary, or(fallback, notCovered))
@@ -297,7 +296,7 @@ func (e *encoder) checkGroup(n *model.Node) {
 func (e *encoder) mixFailure(n *model.Node, name string, branches []formula) formula {
 	last := len(branches) - 1
 	f := branches[last]
-	remaining := n.Shares[last].P // the total share of branches[i:]; P is a share as a plain number
+	remaining := n.Shares[last].P // the total share of branches[i:]
 	for i := last - 1; i >= 0; i-- {
 		remaining += n.Shares[i].P
 		if n.Shares[i].P == 0 {

@@ -15,7 +15,7 @@ type problems struct {
 	diagnostics []model.Diagnostic
 	count       [model.Note + 1]int // by severity: the number of diagnostics, including those over the limit
 	failed      bool                // an error has been reported
-	discarded   model.Diagnostic    // holds a diagnostic that is over the limit, and so is not in list
+	discarded   model.Diagnostic    // the latest diagnostic over the limit, so that report can return a pointer to it
 }
 
 // report adds a diagnostic, unless maxProblems is exceeded. The last diagnostic within that limit is

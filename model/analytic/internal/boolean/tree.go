@@ -1,7 +1,6 @@
-// Package boolean evaluates targets that are fault trees, when their decision diagram is too large. It translates the
-// system into a faulttree.Tree, and solves that exactly by variable elimination (Sum), or else within bounds (Bounds).
-// A target is a system or service whose results are reported. It depends on a graph of nodes, whose leaves are
-// components (parts). METHODS.md in this folder describes both methods.
+// Package boolean evaluates a system as a fault tree when its decision diagram is too large. It translates the system
+// into a [faulttree.Tree]. [Sum] solves that tree exactly by variable elimination. If that is not possible, [Bounds]
+// finds lower and upper bounds. METHODS.md in this folder describes both methods.
 package boolean
 
 import (
@@ -72,8 +71,9 @@ func (t *faultTree) translateNode(node int) faulttree.Literal {
 	if n.Kind == model.Leaf {
 		return t.partUp(n.Part)
 	}
-	// Uses are the soft dependencies.
-	t.hasSoftDependency = t.hasSoftDependency || len(n.Uses) > 0
+	if len(n.Uses) > 0 {
+		t.hasSoftDependency = true
+	}
 	children := make([]faulttree.Literal, len(n.Children))
 	for i, child := range n.Children {
 		children[i] = t.nodeUp(child)
@@ -81,15 +81,16 @@ func (t *faultTree) translateNode(node int) faulttree.Literal {
 	return structure.BooleanGate(t.Tree, n, children)
 }
 
-// translatePart returns the literal that is true when part, its enclosing domains and its Causes are all up. For
-// model.None it is always true. A part that can fail by itself gets a new input, and is appended to t.parts.
+// translatePart returns the literal that is true when part is up. That requires its failure domains to be up too, and
+// any other components that take it down. For model.None the literal is always true. A part that can fail by itself
+// gets a new input, and is appended to t.parts.
 func (t *faultTree) translatePart(part int) faulttree.Literal {
 	if part == model.None {
 		return t.alwaysUp()
 	}
 	p := &t.nodeGraph.System.Parts[part]
-	// Place is the enclosing failure domain, and Causes are the other components that take this one down.
-	all := []faulttree.Literal{t.partUp(p.Place)}
+	domainUp := t.partUp(p.Place)
+	all := []faulttree.Literal{domainUp}
 	for _, cause := range p.Causes {
 		all = append(all, t.partUp(cause))
 	}
@@ -119,8 +120,8 @@ func (t *faultTree) isBoolean(node int) bool {
 	}
 	hasCapacity := n.Loads != nil
 	usesNetwork := n.Over != nil
-	// Component is the strongly connected component of the dependency graph here.
-	if hasCapacity || usesNetwork || t.nodeGraph.Cyclic(t.nodeGraph.Component[node]) {
+	scc := t.nodeGraph.Component[node] // its strongly connected component
+	if hasCapacity || usesNetwork || t.nodeGraph.Cyclic(scc) {
 		return false
 	}
 	switch n.Kind {
@@ -141,9 +142,9 @@ func (t *faultTree) isBoolean(node int) bool {
 // observesOnlyUpOrDown describes a node that sees only whether a component works, and no further conditions.
 const observesOnlyUpOrDown structure.Observable = 0
 
-// upOrDown reports whether every state of part and of its enclosing domains looks either up or down to the node that
-// uses the part. o is the set of further conditions that this node can tell apart, such as an undetected failure (Lost)
-// or stale data (Stale).
+// upOrDown reports whether part and its enclosing domains always look either up or down to the node that uses the
+// part. o says which other conditions that node can see. For example, a pool sees undetected failures, so upOrDown is
+// false for a member of a pool that can fail undetected.
 func upOrDown(sys *model.System, part int, o structure.Observable) bool {
 	for _, p := range sys.WithEnclosing(part) {
 		for _, state := range sys.Parts[p].Automaton.States {

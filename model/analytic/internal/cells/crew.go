@@ -12,11 +12,8 @@ import (
 	"nines/model/dist"
 )
 
-// A cell is a submodel that is solved separately. The surrogate for a shared crew is a copy of the crew for one cell.
-// Its virtual customers are extra parts that do nothing but keep the copy busy.
-//
-// A part is a component or a failure domain. The load of a set of parts is the mean number of repairers that they keep
-// busy. Their residual work is the mean time that their repairs in progress still take.
+// This file splits a repair crew that several cells share. Each cell gets a surrogate, which is its own copy of the
+// crew. Dummy parts, called virtual customers, keep that copy as busy as the other cells would.
 
 const (
 	maxVirtualCustomers    = 3    // beyond the number of repairers
@@ -29,19 +26,18 @@ const (
 const (
 	crewImageError       = 2e-2 // relative error of the surrogate for a fully loaded crew
 	sharedRepairerFactor = 5    // how much more likely cells are to be down together if they wait for the same repairer
-	maxStretchedParts    = 3    // the most parts of a cell whose wait for a long repair counts toward that error
+	maxStretchedParts    = 3    // limits the number of parts of a cell that count toward Image.Queued
 )
 
 // addCrewImages adds sys.Crews[k] to d. If possible, it gives each cell its own copy of the crew, with virtual
 // customers that bring the load of the other cells, and records the estimated error in d.Images. Otherwise it adds the
 // crew unchanged. cell is the partition of the parts into cells.
 //
-// The crew stays unchanged if it serves only one cell, has a load per repairer above maxCrewLoad, repairs a failure
-// domain, gets work in bursts, or repairs failures on demand. A cell that hardly ever waits gets no virtual customers.
+// The crew stays unchanged if it serves only one cell, has a utilization above maxCrewLoad, repairs a failure domain,
+// gets work in bursts, or repairs failures on demand. A cell that hardly ever waits gets no virtual customers.
 func (d *Division) addCrewImages(sys *model.System, k int, cell model.DisjointSets) {
 	queue := sys.Queue(k) // the parts that may have to wait for this crew
 	crew := sys.Crews[k]
-	// An Image describes the surrogate and its estimated errors.
 	surrogate := Image{Cells: lists.Group(queue, cell.Find), Together: sharedRepairerFactor}
 	speed := meanAgingSpeeds(sys)
 	load, residual := repairLoad(sys, queue, speed)
@@ -58,9 +54,8 @@ func (d *Division) addCrewImages(sys *model.System, k int, cell model.DisjointSe
 	longest := slices.Max(append(repairs, 0))
 	surrogate.Error = crewImageError*load/float64(crew.Size) + math.Pow(longest*highestRate(sys, queue), 2)
 	for _, parts := range surrogate.Cells {
-		// While the longest repair keeps the crew busy, even a failure with the shortest repair lasts that long.
-		// This stretches the downtime of each part of the cell.
-		// Queued is the relative error of outages in which several cells wait for the same repairer.
+		// A part with the shortest repair may have to wait for the longest one, which stretches its downtime. That
+		// increases the error for outages in which several cells wait for the same repairer.
 		stretch := slices.Max(repairs) / slices.Min(repairs)
 		stretchedParts := float64(min(len(parts), maxStretchedParts))
 		surrogate.Queued = max(surrogate.Queued, sharedRepairerFactor*math.Pow(stretch, stretchedParts))
@@ -81,15 +76,15 @@ func (d *Division) addCrewImages(sys *model.System, k int, cell model.DisjointSe
 	d.Images = append(d.Images, surrogate)
 }
 
-// waitProbability returns the probability that the other cells, whose load is otherLoad, occupy so many repairers that
-// a cell with ownParts parts may have to wait. The number of repairers that they occupy is taken to be Poisson.
+// waitProbability returns the probability that a cell with ownParts parts has fewer free repairers than parts, so that
+// it may have to wait. It assumes that the other cells occupy a Poisson number of repairers, with the mean otherLoad.
 func waitProbability(repairers, ownParts int, otherLoad float64) float64 {
-	harmless := max(0, repairers-ownParts+1) - 1 // the most busy repairers that leave one for each part; may be -1
-	return distuv.Poisson{Lambda: otherLoad}.Survival(float64(harmless))
+	surplus := max(repairers-ownParts, -1) // -1 if the cell may have to wait even when it has the crew to itself
+	return distuv.Poisson{Lambda: otherLoad}.Survival(float64(surplus))
 }
 
-// addVirtualCustomers adds new parts to d and to crew, which represent the otherParts parts of the other cells.
-// Together they bring the given load and residual work.
+// addVirtualCustomers adds dummy parts to d and to crew. They replace the parts of the other cells, whose number is
+// otherParts. Together they bring the given load and residual work, as repairLoad defines them.
 func (d *Division) addVirtualCustomers(crew *model.Crew, otherParts int, load, residual float64) {
 	// Use one customer for each repairer and a few more for the queue, but no more than the other cells have parts.
 	extra := min(maxVirtualCustomers, int(math.Ceil(load/float64(crew.Size)/loadPerVirtualCustomer)))
@@ -137,16 +132,16 @@ func failOnDemand(sys *model.System, queue []int) bool {
 	return false
 }
 
-// repairLoad returns the mean number of repairers that parts keep busy, and the mean work left in the repairs in
-// progress, in seconds. speed is the result of meanAgingSpeeds.
+// repairLoad returns the load and the residual work that parts bring to their crew. The load is the mean number of
+// repairers that they keep busy. The residual work is the mean time that their repairs in progress still take, in
+// seconds. speed is the result of meanAgingSpeeds.
 func repairLoad(sys *model.System, parts []int, speed map[int]float64) (busy, residual float64) {
 	for _, p := range parts {
 		for i := range sys.Parts[p].Modes {
 			if m := &sys.Parts[p].Modes[i]; m.NeedsRepairer() {
 				mean := m.Repair.Mean()
-				// The part fails once per cycle of up time and repair. m.Every is its time to failure. A part without
-				// an entry in speed has speed 1.
-				rate := 1 / (m.Every.Mean()/cmp.Or(speed[p], 1) + mean)
+				meanUp := m.Every.Mean() / cmp.Or(speed[p], 1)
+				rate := 1 / (meanUp + mean) // one failure per cycle of up time and repair
 				busy += rate * mean
 				// The mean residual work is the rate times half the second moment of the repair time.
 				residual += rate * (m.Repair.Variance() + mean*mean) / 2

@@ -11,9 +11,8 @@ const (
 	maxMeanStays = 45 // an exponential time is taken to end within this many means
 )
 
-// ageQuadrature returns the nodes and weights of a quadrature for the mean over an age, which is the time since the
-// last event. The age is exponentially distributed with the given rate. The times are in seconds, and the weights add
-// up to 1.
+// ageQuadrature returns the nodes and weights of a quadrature for E[f(T)], where T is the time since the last event.
+// This age T is exponentially distributed with the given rate. The times are in seconds, and the weights add up to 1.
 //
 // The quadrature divides time into intervals, called panels. The first panel ends no later than firstPanelLimit, and
 // within four mean ages. All panels end at powers of 4. So the caller can get the transition matrices of one panel from

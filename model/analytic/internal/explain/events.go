@@ -22,15 +22,9 @@ const (
 	causeOverload = "demand"   // the load is above the capacity
 )
 
-// An events value holds the basic events of a top event, the condition whose cut sets are wanted.
-//
-// The top event is a Boolean function of blocks, which are variables such as the condition of a component. Value 0 of a
-// block means no failure. A block represents one of these:
-//
-//   - a single component,
-//   - a population of identical components (Population),
-//   - a set of interacting components (Group), or
-//   - the number of bad deploys of a service that are live in production (Deploys).
+// An events value holds the basic events from which the cut sets of a top event are made. The top event is a Boolean
+// function of some blocks (see [structure.Block]), such as the conditions of components. Value 0 of a block means no
+// failure, and its other values are grouped into basic events.
 type events struct {
 	*staticModel                    // the system, with failovers and shocks as components of their own
 	analysis     *failureAnalysis   // of the target, in the original structure
@@ -83,7 +77,8 @@ func (f *failureAnalysis) eventsOf(m *staticModel, top, success bdd.Ref, blocks 
 			// Leave out a failover that cannot happen. For example, a group never fails over if its members only fail
 			// together.
 			failoverNeverSeen := event.Cause == causeFailover && event.Probability == 0
-			if failoverNeverSeen && m.chains != nil && !m.everHappens(b) {
+			hasChains := m.chains != nil // everHappens needs the Markov chain of the group
+			if failoverNeverSeen && hasChains && !m.everHappens(b) {
 				continue
 			}
 			event.How = eventIdentifier(b, event.values)
@@ -96,8 +91,7 @@ func (f *failureAnalysis) eventsOf(m *staticModel, top, success bdd.Ref, blocks 
 	return e
 }
 
-// pi returns the probability of each value of block b, averaged over any scenarios. A block is a random variable of
-// the model, such as the condition of a component. Value 0 means no failure.
+// pi returns the probability of each value of block b, averaged over any scenarios.
 func (e *events) pi(b *structure.Block) []float64 { return e.analysis.average.Pi(b) }
 
 // eventIdentifier returns the identifier of the event that b has one of the given values. The identifier appears in
@@ -182,13 +176,11 @@ func stateInWords(state fmt.Stringer) string {
 	return state.String()
 }
 
-// failuresIn describes the failures in a state of g, a set of interacting components. It lists each visible standby,
-// quorum and component that is not working, such as "db down". wordFor supplies the word after the name.
-// It also lists a working standby whose capacity has changed, such as "db running on replica".
+// failuresIn describes the failures in a state of g, a set of interacting components. It lists the standbys, quorums
+// and components that are not working, such as "db down", if they are visible from outside g. wordFor supplies the
+// word after the name. It also lists a working standby whose capacity has changed, such as "db running on replica".
 func failuresIn(g *structure.Group, state model.Joint, wordFor func(fmt.Stringer) string) (all []string) {
-	// SeenGroups and SeenParts list the standbys, quorums and components that are visible from outside. g.Groups[k] is
-	// the node of standby or quorum k.
-	for _, k := range g.SeenGroups {
+	for _, k := range g.SeenGroups { // the visible standbys and quorums
 		n := &g.System.Nodes[g.Groups[k]]
 		if outcome := g.Outcome(state, k); outcome != model.OK {
 			all = append(all, n.Name+" "+wordFor(outcome))

@@ -10,8 +10,8 @@ import (
 // withTailFixes appends a fix for each recovery tail that t depends on, and returns the extended list. A recovery tail
 // (`recovers in`) is the time that a service stays down after an outage of a dependency. The new fix halves it.
 //
-// Fewer outages of the dependency also mean fewer tails. So if an existing fix makes those outages rarer, withTailFixes
-// adds the tail to its Affects, the causes of downtime that the fix acts on.
+// Fewer outages of the dependency also mean fewer tails. So withTailFixes also updates each existing fix that makes
+// those outages rarer: it adds the tail to the causes of downtime that the fix affects.
 func (p *proposer) withTailFixes(fixes []model.Improvement, t model.Target) []model.Improvement {
 	var tails []int // the nodes that have a tail, among the hard dependencies of t
 	for _, node := range hardDependencies(p.sys, t) {
@@ -19,7 +19,7 @@ func (p *proposer) withTailFixes(fixes []model.Improvement, t model.Target) []mo
 			tails = append(tails, node)
 		}
 	}
-	// RecoveryEvent names a tail as a cause of downtime. Each group holds the tails of one dependency.
+	// Handle all callers that recover from the same dependency together.
 	for _, nodes := range lists.Group(tails, p.sys.RecoveryEvent) {
 		recovery := p.sys.RecoveryEvent(nodes[0])
 		inside := lists.Set(causesInside(p.sys, nodes[0])) // the causes of the dependency's outages
@@ -36,7 +36,7 @@ func (p *proposer) withTailFixes(fixes []model.Improvement, t model.Target) []mo
 		for _, node := range nodes {
 			at = append(at, p.sys.Nodes[node].Pos)
 		}
-		// newEdits returns the edits of the source text at these positions, or nil if there are no new ones.
+		// Propose to halve the tails, unless the source cannot be edited or the same edits were proposed before.
 		if edits := p.newEdits(model.HalfRepair, at); edits != nil {
 			fixes = append(fixes, model.Improvement{
 				Subject: recovery,

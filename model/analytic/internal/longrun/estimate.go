@@ -12,12 +12,9 @@ import (
 	"nines/model/bdd"
 )
 
-// The error of results from cells (submodels that are solved separately) is estimated, not bounded. A surrogate
-// (cells.Image) replaces a repair crew or maintenance that cells share. Each surrogate has a relative error, which
-// applies to the share of a result that is due to the surrogate's cells.
-//
-// A block is a variable of the decision diagram, such as a component or a cell.
-// Its values are the classes of states that look the same from outside, and Pi holds their steady-state probabilities.
+// A large system is solved as separate submodels, called cells. If cells share a repair crew or maintenance, each gets
+// an approximation of it, called a surrogate (see [cells.Image]). This file estimates the error that the surrogates
+// add to the results. The estimate is not a guaranteed bound.
 
 // estimateNote is the note on results that come from cells.
 const estimateNote = "interacting components were solved separately and combined"
@@ -32,18 +29,18 @@ const (
 	overlapError         = 0.08 // of failures during maintenance, if exponential phases approximate its fixed length
 )
 
-// addSurrogateErrors adds the errors of the surrogates (see cells.Image) to x, the results of t. It sets t.Vague if
-// they add a relative error above maxRelativeError to the share of time down. It returns false if they add that much to
-// the share of failed requests.
+// addSurrogateErrors adds the errors of the surrogates to x, the results of t. It reports whether they add a relative
+// error of at most maxRelativeError to the share of failed requests. It sets t.Vague if they add more than that to the
+// share of time down.
 func (l *Solution) addSurrogateErrors(t *structure.Target, x *scenarioMeans) bool {
-	// Right is true when a request succeeds, and Up while the target is up. Q is the probability of the opposite.
-	ofRequests := l.surrogateErrors(t.Right, x.Right.Q)
+	failedShare, timeDown := x.Right.Q, x.Up.Q
+	ofRequests := l.surrogateErrors(t.Right, failedShare)
 	ofTime := ofRequests
-	if t.Up != t.Right {
-		ofTime = l.surrogateErrors(t.Up, x.Up.Q)
+	if t.Up != t.Right { // being up is not the same as serving a request
+		ofTime = l.surrogateErrors(t.Up, timeDown)
 	}
-	x.downtimeError = x.failedShareError + (minRelativeError+ofTime.share)*x.Up.Q
-	x.failedShareError += (minRelativeError + ofRequests.share) * x.Right.Q
+	x.downtimeError = x.failedShareError + (minRelativeError+ofTime.share)*timeDown
+	x.failedShareError += (minRelativeError + ofRequests.share) * failedShare
 	x.relativeRateError = minRelativeRateError + ofTime.rate
 	t.Vague = ofTime.share > maxRelativeError
 	return ofRequests.share <= maxRelativeError
@@ -58,9 +55,9 @@ type relativeErrors struct {
 // surrogateErrors returns the relative errors that surrogates add to the results for f. The argument down is the
 // probability that f is false. Both errors are 0 if f is never false.
 //
-// Each surrogate whose cells f depends on adds its own error, and an error for outages in which several of its cells
-// are down at once. For the probability, the surrogate's own error is weighted by the fraction that its cells cause.
-// The error of the probability also allows for failures during maintenance.
+// A surrogate counts if f depends on any of its cells. It adds its own error, and an error for outages in which several
+// of its cells are down at once. For the probability, its own error applies only to the fraction that its cells cause.
+// Failures during maintenance add a further error to the probability.
 func (l *Solution) surrogateErrors(f bdd.Ref, down float64) relativeErrors {
 	whole := l.Weights.Prob(f).Q // the probability that f is false if the cells are independent
 	if whole == 0 || down == 0 {
@@ -76,10 +73,8 @@ func (l *Solution) surrogateErrors(f bdd.Ref, down float64) relativeErrors {
 		c := surrogateCells{solution: l, f: f, cellOf: cellOf, count: count}
 		c.withoutCells = c.probabilityFalse(allCells, structure.LongRun)
 		excess, shortfall := c.interaction(structure.LongRun, whole)
-		// Together is the relative error of joint outages of cells.
-		together := image.Together * max(excess, shortfall) / whole
-		// Cells that queue for the same crew have a larger error, Queued, while they wait for a repair. l.untilRepaired
-		// is probabilitiesUntilRepaired with a cache.
+		together := image.Together * max(excess, shortfall) / whole // the error from joint outages of cells
+		// The error is larger while the cells wait for the same repairer.
 		if image.Queued > 0 && count > 1 {
 			downWhileWaiting := c.probabilityFalse(noCells, l.untilRepaired)
 			queuedExcess, _ := c.interaction(l.untilRepaired, downWhileWaiting)
@@ -103,15 +98,13 @@ type surrogateCells struct {
 	withoutCells float64                  // the probability that f is false if none of these cells fails
 }
 
-// allCells returns true for every cell (submodel). Passed to probabilityFalse, it makes all cells never fail.
+// allCells and noCells are arguments for probabilityFalse.
 func allCells(int) bool { return true }
+func noCells(int) bool  { return false }
 
-// noCells returns false for every cell (submodel). Passed to probabilityFalse, it lets all cells fail.
-func noCells(int) bool { return false }
-
-// probabilityFalse returns the probability that the Boolean function c.f is false, with changed cells (submodels). Cell
-// k never fails if perfect(k) is true. Each block b in the other cells of c has the distribution pi(b). Blocks outside
-// the cells of c have their steady-state distribution.
+// probabilityFalse returns the probability that c.f is false if some cells never fail. Cell k never fails if perfect(k)
+// is true. In the remaining cells, each block b has the distribution pi(b). Blocks outside the cells of c keep their
+// steady-state distribution.
 func (c *surrogateCells) probabilityFalse(perfect func(cell int) bool, pi func(*structure.Block) []float64) float64 {
 	return c.solution.Weigh(func(b *structure.Block) []float64 {
 		k, has := c.cellOf[b]
@@ -155,7 +148,7 @@ func (l *Solution) probabilitiesUntilRepaired(b *structure.Block) []float64 {
 		return b.Pi
 	}
 	realParts := len(l.Division.Given.Parts) // the parts from this index on only keep a surrogate crew busy
-	return g.WithoutStates(func(state model.Joint) bool {
+	countsAsUp := func(state model.Joint) bool {
 		componentFailed := slices.ContainsFunc(g.Parts, func(part int) bool {
 			isRealComponent := part < realParts && g.System.Parts[part].Kind != model.Domain
 			return isRealComponent && state[g.Local(part)] != 0 // state 0 of a part is fully operational
@@ -163,9 +156,10 @@ func (l *Solution) probabilitiesUntilRepaired(b *structure.Block) []float64 {
 		if !componentFailed {
 			return true
 		}
-		// Also leave out a state in which the only standby or quorum, g.Groups[0], is failing over.
+		// A failover also counts as up, if the block has exactly one standby or quorum.
 		return len(g.Groups) == 1 && structure.TakesOver(g.Coupled, state, 0)
-	})
+	}
+	return g.WithoutStates(countsAsUp)
 }
 
 // withoutFailuresInMaintenance returns the distribution of the values of b if nothing failed during maintenance; see
@@ -177,11 +171,9 @@ func withoutFailuresInMaintenance(b *structure.Block) []float64 {
 	return b.Pi
 }
 
-// numberCells numbers the cells that blocks belong to, from 0 in order of first appearance. A cell is a submodel:
-// a set of components that is solved separately. image lists the cells that share one repair crew or maintenance.
-//
-// A block belongs to the cell of its first component that is in any of these cells. Its other components are ignored.
-// numberCells returns the cell number of each block that belongs to a cell, and the count of numbered cells.
+// numberCells finds the cells of image that the blocks belong to, and numbers them from 0 in order of first appearance.
+// It returns the cell number of each block, and how many cells it found. Blocks outside these cells have no entry.
+// If the components of a block are in several of the cells, the first such component decides.
 func numberCells(image *cells.Image, blocks []*structure.Block) (cellOf map[*structure.Block]int, count int) {
 	ofPart := map[int]int{}
 	for k, parts := range image.Cells {
@@ -211,19 +203,18 @@ func numberCells(image *cells.Image, blocks []*structure.Block) (cellOf map[*str
 // EstimateFromStart widens the bounds of the measures of t that start from a new system. These are the MTTF, the
 // reliability, and the point and interval availability. The argument at is their time horizon, in seconds.
 //
-// images describes the surrogates, which approximate shared repair crews and maintenance. Each surrogate for cells that
-// t depends on adds its error. A measure whose relative error exceeds twice maxRelativeError is removed and recorded as
-// omitted.
+// images describes the surrogates. A surrogate adds its error if t depends on any of its cells. A measure whose
+// relative error exceeds twice maxRelativeError is removed and recorded as omitted.
 //
-// Maintenance that is modeled at random times says nothing about a single moment. It describes an interval only if the
-// interval spans many rounds.
+// A surrogate for maintenance ignores the schedule and starts the work at random times. The point availability is then
+// always omitted. The other measures are accurate only if they span many rounds of maintenance.
 func EstimateFromStart(t *structure.Target, images []cells.Image, at float64) {
 	var share, rate float64 // the relative errors of probabilities and of frequencies
 	var period float64      // the longest time between two maintenance rounds
 	for _, image := range images {
 		if _, count := numberCells(&image, t.Affecting); count > 0 {
-			// Memory is how many seconds the initial state matters.
-			share = share + image.Error + image.Memory/at
+			fromInitialState := image.Memory / at
+			share = share + image.Error + fromInitialState
 			rate += image.RateError
 			period = max(period, image.Period)
 		}

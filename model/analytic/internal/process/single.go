@@ -8,11 +8,10 @@ import (
 	"nines/model/dist"
 )
 
-// A Single is the process of one component, whose distributions are known exactly and not approximated. Its methods are
-// documented on onePart.
+// A Single is the [Process] of one component, with its exact distributions. Its methods are documented on onePart.
 //
-// The component's automaton is its state machine, and state 0 is new. A value of the process is a class of these states
-// that the rest of the system cannot tell apart. Value 0 includes state 0.
+// Several states of the component's automaton have the same value if the rest of the system cannot tell them apart.
+// A new component is in state 0, which has value 0.
 type Single interface {
 	Process
 	Behaviour() (a *model.Automaton, valueOfState []int)

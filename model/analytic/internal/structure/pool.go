@@ -7,13 +7,12 @@ import (
 	"nines/model/bdd"
 )
 
-// An answer is a pair of Boolean functions in the decision diagram: a request succeeds (ok), and a request gets a wrong
-// result (wrong). A loadCase is the load on a node in one set of system states, which its field when holds.
-
-// poolAnswer returns the answer of the pool at node, which sends a request to random members. The function right[i] is
-// true when member i works. The pool needs at least K members that answer. Even then, a share of the requests can fail
-// through overload, or because of members that are wrong or have failed undetected. The states in which the pool is
-// overloaded are added to s.Shedding[node].
+// poolAnswer returns the [answer] of the pool at node, which sends each request to a random member. The Boolean
+// function right[i] is true when member i works.
+//
+// The pool needs at least K members that answer. Even then, some requests can fail because the pool is overloaded, or
+// because a member gives wrong results or has failed undetected. poolAnswer adds the states with overload to
+// s.Shedding[node].
 func (s *Structure) poolAnswer(node int, right []bdd.Ref) (a answer) {
 	n := &s.Sys.Nodes[node]
 	failsRequests := func(child int) bool { // the member may stay in the pool although it has failed
@@ -39,22 +38,23 @@ func (s *Structure) poolAnswer(node int, right []bdd.Ref) (a answer) {
 	return a
 }
 
-// A poolOutcome returns the answer to a request in the states in which a pool serves the given shares of its requests.
-// shed is true if the pool is overloaded in those states.
+// A poolOutcome returns the answer to one request, given the shares of the pool's requests that succeed, get a wrong
+// result and get no answer. shed is true if the pool is overloaded.
 type poolOutcome func(shares model.Shares, shed bool) answer
 
-// independentDraws returns a poolOutcome that uses two coins (variables drawn anew for each request) for each distinct
-// set of shares. The first decides whether a request gets an answer, and the second whether that answer is wrong.
+// independentDraws returns a poolOutcome that flips two biased coins for each request. The first coin decides whether
+// the request gets an answer, and the second whether that answer is wrong. Different probabilities use independent
+// coins.
 func (s *Structure) independentDraws() poolOutcome {
 	answeredCoin := s.coinsByChance()
 	wrongCoin := s.coinsByChance()
 	return func(shares model.Shares, _ bool) answer {
-		some := shares.OK + shares.Wrong
-		answered := answeredCoin(bdd.Prob{P: some, Q: shares.None})
+		answeredShare := shares.OK + shares.Wrong
+		answered := answeredCoin(bdd.Prob{P: answeredShare, Q: shares.None})
 		if answered == bdd.False {
 			return answer{}
 		}
-		wrong := wrongCoin(bdd.Prob{P: shares.Wrong / some, Q: shares.OK / some})
+		wrong := wrongCoin(bdd.Prob{P: shares.Wrong / answeredShare, Q: shares.OK / answeredShare})
 		return s.onlyIf(answered, answer{ok: wrong.Not(), wrong: wrong})
 	}
 }
@@ -86,8 +86,8 @@ func (s *Structure) possibleShares(n *model.Node, load loadCase) (all []model.Sh
 	return all
 }
 
-// whenPool returns the states in which enough members of pool n answer, and what the pool then does under load meets
-// the condition. The arguments of condition are those of a poolOutcome.
+// whenPool returns the states in which pool n has enough answering members and condition is true. It calls condition
+// with the shares that the pool serves under load, and with whether the pool is overloaded.
 func (s *Structure) whenPool(n *model.Node, load loadCase, condition func(model.Shares, bool) bool) bdd.Ref {
 	okIfMet := func(shares model.Shares, shed bool) answer { return answer{ok: Constant(condition(shares, shed))} }
 	return s.countPoolMembers(n, load, okIfMet).ok
@@ -136,7 +136,7 @@ func (p *poolCounter) answerAfter(c memberCount) answer {
 	return a
 }
 
-// answerOfAll returns the pool's answer in the states in which all its members have the count c.
+// answerOfAll returns the pool's answer once c has counted every member.
 func (p *poolCounter) answerOfAll(c memberCount) answer {
 	unlimited := p.pool.Group(c.Tally) // the shares that the pool would serve without a capacity limit
 	if p.pool.Loads == nil {

@@ -9,12 +9,13 @@ import (
 	"nines/model/bdd"
 )
 
-// A Population is a set of independent, identical components of which gates, such as pools, only ask how many work. One
-// block (a variable of the decision diagram with several values) represents all of them.
+// A Population is a set of independent, identical components, such as the members of a pool. Only the number of working
+// members matters, so a single [Block] represents them all.
 //
-// The gates test a sequence of thresholds, "at least j of m", each of which implies the next. Which threshold applies
-// can depend on the rest of the state, such as the failure domains that are up. Value v of the block means that the
-// first v thresholds are missed and all others are met.
+// The block records which thresholds that number meets. The thresholds are ordered from hardest to easiest, and value v
+// means that exactly the first v are missed. For example, with the thresholds "3 of 4" and "2 of 4", the value is 0
+// while three or four members are up, 1 while two are up, and 2 otherwise. Which threshold a gate tests can depend on
+// the rest of the state, such as the failure domains that are up.
 type Population struct {
 	Parts      []int // the members, as indexes into the system's components
 	Sections   []Section
@@ -24,11 +25,11 @@ type Population struct {
 	block *Block // the block of the whole population; nil until its variables exist
 }
 
-// A Section holds the members of a population that are in the same failure domain and have the same causes (other
-// components that take them down).
+// A Section holds the members of a population that go down together. They are in the same failure domain, and the
+// same other components can take them down.
 type Section struct {
 	Parts  []int
-	Spared bdd.Ref // neither the domain nor a cause takes them down
+	Spared bdd.Ref // true while neither the domain nor another component takes them down
 }
 
 // A countingGate is a k-out-of-n gate whose children are the members of a population and the nodes in otherChildren.
@@ -48,11 +49,9 @@ func (b *Block) FromMember(member []float64) []float64 {
 	return member
 }
 
-// ValuesGiven returns the distribution of the values of the population's block, given the state of some members. The
-// argument known is the number of these members, and working is how many of them are up. The last argument is the
-// distribution of the values of each remaining member.
-//
-// In a bdd.Prob, P is a probability and Q is 1 - P.
+// ValuesGiven returns the distribution of the values of the population's block, given the state of some members.
+// For example, known = 3 and working = 2 mean that two members are known to be up and one is known to be down. Each
+// of the other members has the distribution member.
 func (p *Population) ValuesGiven(known, working int, member []float64) []float64 {
 	values := make([]float64, len(p.Thresholds)+1)
 	harder := bdd.Prob{Q: 1} // the probability that the previous threshold is met
@@ -98,8 +97,8 @@ func (p *Population) criticalProbs(member []float64) []float64 {
 func (s *Structure) Swings(w *bdd.Weights, f bdd.Ref, b *Block, member []float64) (loses, gains float64) {
 	pivotal := b.Population.criticalProbs(member)
 	var given []bdd.Ref
-	// Visit each diagram node x at which a path through f first tests a block. x.Group is the block's first variable,
-	// x.Func is the function at that node, and x.Reach is the probability of getting there.
+	// Add up the effects over the nodes x at which a path through f first tests b. Each node counts with x.Reach, the
+	// probability of getting there.
 	w.Entries(f, func(x bdd.Entry) {
 		if s.BlockOf[x.Group] != b {
 			return
@@ -131,7 +130,7 @@ func binomial(n int, p bdd.Prob, k int) (below, at, above float64) {
 	mode := min(int(float64(n+1)*p.P), n)
 	sums.add(mode, 1)
 	// Add the terms above the mode, and then those below it. term is P(i successes) / P(mode successes). The terms
-	// fall, so term times their number bounds the rest of a tail. Each loop stops once that is negligible.
+	// decrease, so the rest of a tail is at most term times the number of terms left. Stop once that is negligible.
 	for i, term := mode, 1.0; i < n && term > 0; i++ {
 		if i > k && term*float64(n-i) < negligible*sums.above {
 			break
