@@ -8,16 +8,15 @@ import (
 	"nines/dsl/syntax"
 )
 
-// A copier expands `T x n`, where T is a service, group or system, into an array of domains. Each domain holds a copy
-// of T and of every direct or indirect dependency that nothing else uses. Other dependencies stay shared. The array is
-// declared next to the statement that makes the copies. A declaration that is only ever copied is removed from its
-// original place.
+// A copier expands `T x n`, where T is a service, group or system, into an array of domains. For example, `web x 2` in
+// the service shop becomes `domain shop.web[2] { ... }`, declared next to shop.
 //
-// For example, `web x 2` in the service shop becomes `domain shop.web[2] { ... }`, with web declared inside. In the
-// syntax tree, a domain is a syntax.Component with statements in Inside, and `T x n` is a syntax.Members.
+// Each domain holds a copy of web and of its private dependencies: the direct or indirect dependencies that nothing
+// else uses. The copies share all other dependencies. If nothing depends on the original web, it is removed.
 //
 // The copier works on the syntax tree, in four steps: newLevel indexes the declarations, link finds the dependencies
-// between them, expand makes the copies, and redirectLists updates the statements that name the originals.
+// between them, expand makes the copies, and redirectLists updates the statements that name the originals. In that
+// tree, `T x n` is a [syntax.Members], and a domain is a [syntax.Component] with statements in Inside.
 type copier struct {
 	*builder
 	copiedStatements int             // the number of statements in all copies so far
@@ -48,13 +47,13 @@ type definition struct {
 	level    *level
 	contents *level        // the contents of a domain; nil for other statements
 	needs    []*definition // the definitions that it depends on or copies
-	neededBy []*definition // the definitions that depend on the original directly, as opposed to copying it
+	neededBy []*definition // the definitions that depend on it directly; making copies of it does not count
 	copied   bool          // some statement makes copies of it
 	paths    [][]string    // the full paths of the original, if it remains, and of all copies; set by expand
 }
 
-// newLevel returns a level: the statements of one file or domain, indexed by the names that they declare. Each domain
-// with contents gets an inner level. parent is the enclosing level, and path names the enclosing domains.
+// newLevel returns the level for the statements of a file or domain, and creates the levels of the domains inside it.
+// parent is the enclosing level, and path names the enclosing domains.
 func (p *copier) newLevel(parent *level, path []string, statements []syntax.Statement) *level {
 	l := &level{parent: parent, path: path, statements: statements, names: map[string]*definition{}}
 	for s, name := range syntax.Named(statements) {
@@ -169,9 +168,9 @@ func (l *level) domain() *definition {
 	return l.parent.names[name]
 }
 
-// splitDependencies returns the definitions to copy along with d, and the dependencies that all copies share. The
-// private list holds d and the dependencies that are needed only through d, in file order. Both lists contain only
-// definitions that are declared in the same level as d.
+// splitDependencies decides what is copied along with d. private holds d and the dependencies that are needed only
+// through d, in file order. shared holds the dependencies that all copies of d share. Both lists leave out definitions
+// from other levels.
 func splitDependencies(d *definition) (private, shared []*definition) {
 	l := d.level
 	isPrivate := privateDefinitions(d)
@@ -181,14 +180,14 @@ func splitDependencies(d *definition) (private, shared []*definition) {
 			private = append(private, def)
 		}
 	}
-	for _, from := range private {
-		for _, to := range from.dependenciesIn(l) {
+	for _, user := range private {
+		for _, to := range user.dependenciesIn(l) {
 			if isPrivate[to] || slices.Contains(shared, to) || !to.remains() {
 				continue
 			}
-			// A single component is shared only if from refers to it directly. If from only replicates or runs it, each
-			// copy gets its own replicas.
-			if !to.isSingleComponent() || from.refersTo(to, exceptRuns) {
+			// With `runs pod` or `pod x 3`, each copy gets its own replicas of pod. With `needs pod`, they share it.
+			hasOwnReplicas := to.isSingleComponent() && !user.refersTo(to, exceptRuns)
+			if !hasOwnReplicas {
 				shared = append(shared, to)
 			}
 		}
@@ -221,7 +220,8 @@ func privateDefinitions(d *definition) map[*definition]bool {
 	return isPrivate
 }
 
-// dependenciesIn returns the definitions in level l that are or contain the dependencies of d.
+// dependenciesIn returns the dependencies of d that are declared in l. A dependency inside a domain of l is replaced by
+// that domain.
 func (d *definition) dependenciesIn(l *level) []*definition {
 	var list []*definition
 	for _, to := range d.dependencies() {
@@ -320,9 +320,9 @@ func (l *level) droppedDefinitions(root *definition) map[*definition]bool {
 }
 
 // expand returns the statements of l with each `T x n` replaced by a reference to a new array of domains. It leaves out
-// the droppedDefinitions, and adds the path of every other definition to its paths.
+// the droppedDefinitions. For each remaining definition d, it appends the full path of d to d.paths.
 //
-// If l holds one copy of some T, root is that T, which is never dropped for being copied. Otherwise root is nil.
+// When l is the inside of a new domain for `T x n`, root is the copy of T, and is always kept. Otherwise root is nil.
 func (p *copier) expand(l *level, root *definition) []syntax.Statement {
 	dropped := l.droppedDefinitions(root)
 	var expanded []syntax.Statement
@@ -441,9 +441,8 @@ func (e *expansion) replace(m *syntax.Members) *syntax.Members {
 	return replacement
 }
 
-// copyDomain returns the declaration of a domain with the given name that holds a copy of original and of its private
-// dependencies. The argument m is the `T x n` that asks for the copies, and user is the definition that contains m. The
-// domain gets its size and place from m.
+// copyDomain declares the domain for m, a `T x n` in the definition user. The domain has the given name, and the size
+// and place of m. It holds a copy of original, which is T, and of T's private dependencies.
 //
 // copyDomain adds a note that lists the private and shared dependencies. It reports an error and returns nil if
 // original contains copies of itself, or if the model gets too large.
@@ -512,8 +511,8 @@ func sameDeclaration(a, b *definition) bool {
 	return nameOfA.Span == nameOfB.Span
 }
 
-// privateNames returns the names of the private dependencies of original that are worth listing in a note: those that
-// remain as declarations of their own, and those that something runs.
+// privateNames returns the names of the private dependencies of original, for a note to the user. It leaves out a
+// dependency if only its copies or replicas are part of the model, unless a `runs` clause names it.
 func privateNames(private []*definition, original *definition) []string {
 	var names []string
 	for _, d := range private {
@@ -536,9 +535,9 @@ func namesExcept(definitions []*definition, omitted *definition) []string {
 	return names
 }
 
-// checkShadowing reports an error at m if copying would change the meaning of a name. The private definitions of
-// original are copied into the domain of user. For example, if they refer to a shared `db`, and that domain declares
-// another `db`, the copies would depend on the wrong one.
+// checkShadowing reports an error at m if a name would change its meaning when the definitions in private are copied
+// next to user. For example, web needs the shared `db`, and is copied into a domain that declares another `db`. The
+// copies would then depend on the wrong one.
 func (p *copier) checkShadowing(user *definition, m *syntax.Members, original *definition, private []*definition) {
 	for _, d := range private {
 		syntax.Dependencies(d.Statement, func(ref *syntax.Ref, _ *syntax.Members) {

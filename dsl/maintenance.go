@@ -11,14 +11,10 @@ import (
 	"nines/model/dist"
 )
 
-// A maintenance takes parts out of service on a schedule. A part is anything that can fail, such as a replica or a
-// failure domain. A round is one pass over all the parts of a maintenance.
-//
-// Downtime from announced maintenance is reported separately, in the measure `planned`. In a syntax.Maintenance, On is
-// the day and time, Takes lists what is taken out, and Together is the option `N at a time`.
+// This file turns `maintenance` statements and periodic inspections into values of type [model.Maintenance].
 
-// readMaintenances adds all scheduled maintenance and periodic inspections to the system. It reports a requirement on
-// the measure `planned` if no maintenance is `announced`. It also reports schedules whose combined cycle is too long.
+// readMaintenances adds all scheduled maintenance and periodic inspections to the system. It reports an error if the
+// schedules take too long to line up again, or if the model requires `planned` downtime but announces no maintenance.
 func (b *builder) readMaintenances() {
 	for sym, s := range declaredAs[*syntax.Maintenance](b) {
 		b.readMaintenance(sym, s)
@@ -54,10 +50,12 @@ func (b *builder) checkPlannedRequirements() {
 	}
 }
 
-// applyExcludedMaintenance marks all maintenance as announced if a requirement ends with `excluding maintenance`. That
-// changes every result, so it reports an error if another requirement would be made easier to meet.
+// applyExcludedMaintenance marks all maintenance as announced if a requirement ends with `excluding maintenance`.
+// Announced maintenance counts only as planned downtime, so this would also weaken a requirement without that ending.
+// In that case, it reports an error.
 func (b *builder) applyExcludedMaintenance() {
-	var excluding, counting *syntax.Require // the first requirement that excludes maintenance, and that counts it
+	var excluding *syntax.Require // the first requirement that excludes maintenance
+	var counting *syntax.Require  // the first requirement that does not
 	for _, s := range b.statements {
 		r, ok := s.Statement.(*syntax.Require)
 		if !ok || r.Measure == nil || model.Measure(r.Measure.Name.Text) == model.Planned {
@@ -84,8 +82,8 @@ func (b *builder) applyExcludedMaintenance() {
 	}
 }
 
-// readLaterDays adds a schedule for each day after the first in a maintenance such as `mon-fri 23:00`. It reports such
-// days if the maintenance is not weekly.
+// readLaterDays adds the remaining schedules of a maintenance that runs on several days. For `mon-fri 23:00`, it adds
+// one for each day from Tuesday to Friday. It reports an error if the maintenance is not weekly.
 func (b *builder) readLaterDays(sym *symbol, s *syntax.Maintenance) {
 	hasLaterDays := s.On != nil && slices.Contains(s.On.Later[:], true)
 	if !hasLaterDays || b.hasErrors() {
@@ -111,8 +109,8 @@ func (b *builder) readLaterDays(sym *symbol, s *syntax.Maintenance) {
 }
 
 // readMaintenance checks the `maintenance` statement s, which declares sym, and adds it to the system if it is valid.
-// It warns if the work takes more than half of the time. It adds a note if a rolling or batched maintenance has no
-// instances to take out. A rolling maintenance takes out one instance at a time.
+// It warns if the work takes more than half of the time. It adds a note if s says `rolling` or `N at a time` for a
+// service that has no instances.
 func (b *builder) readMaintenance(sym *symbol, s *syntax.Maintenance) {
 	if s.For == nil || s.Every == nil {
 		b.failWithoutMessage() // the parser has reported the missing setting
@@ -143,7 +141,8 @@ func (b *builder) readMaintenance(sym *symbol, s *syntax.Maintenance) {
 	if len(m.Takes) > 1 && !m.Anyway && !b.checkCanWait(m.Takes, s) {
 		return
 	}
-	// A round lasts for the work time multiplied by the number of batches. Warn if that exceeds half of the period.
+	// One round over all parts has len(m.Takes)/m.Together batches, and each batch lasts for workTime. Warn if a round
+	// takes more than half of the period.
 	if m.Every < 2*workTime.Mean()*float64(len(m.Takes))/float64(m.Together) {
 		b.report("W138", s.Span,
 			"This maintenance is in progress more than half of the time, so one round can delay the next.").
@@ -172,7 +171,7 @@ func (b *builder) readSchedule(sym *symbol, s *syntax.Maintenance) model.Mainten
 	}
 }
 
-// allTakenOut returns the distinct parts that a maintenance in the given mode takes out for the references in its list.
+// allTakenOut returns the parts that takenOut finds for each of refs, without duplicates.
 func (b *builder) allTakenOut(refs []*syntax.Ref, mode takeoutMode) []int {
 	var parts []int
 	for _, ref := range refs {
@@ -185,7 +184,8 @@ func (b *builder) allTakenOut(refs []*syntax.Ref, mode takeoutMode) []int {
 	return parts
 }
 
-// batchSize returns how many of its total parts the maintenance s takes out at a time, or 0 after an error.
+// batchSize returns how many parts the maintenance s takes out at a time, or 0 after an error. total is the number of
+// parts in a whole round.
 func (b *builder) batchSize(s *syntax.Maintenance, total int) int {
 	switch {
 	case s.Together == nil:
@@ -224,8 +224,9 @@ func (b *builder) weekdayOf(every syntax.Quantity) (day int, ok bool) {
 	return day, day >= 0
 }
 
-// readPeriod evaluates the period of a recurring event and the time of its first occurrence, in seconds. If from is
-// nil, the first occurrence is after one period. It reports a first occurrence that is later than that.
+// readPeriod evaluates the `every` and `from` of a maintenance or inspection. It returns the period and the time of the
+// first occurrence, in seconds. If from is nil, the first occurrence is after one period. A from that is longer than
+// the period is an error.
 func (b *builder) readPeriod(every, from syntax.Quantity) model.Inspection {
 	errorsBefore := b.errorCount
 	d := model.Inspection{Every: b.evalPositive(every, "`every`", durationDim)}
@@ -268,9 +269,9 @@ func (b *builder) addInspections() {
 	}
 }
 
-// addMaintenance adds m to the system. Each part that m takes out gets an auxiliary part, a slot, that takes it down
-// during the work. The repair time of the slot is workTime. The slot of an inspection never goes down. If the model
-// gets too large, it reports that at s and does not add m.
+// addMaintenance adds m to the system. For each part in m.Takes, it also adds a slot: an extra part that is down during
+// the work and takes the real part down with it. The slot of an inspection never goes down. If the model gets too
+// large, addMaintenance reports an error at s and does not add m.
 func (b *builder) addMaintenance(m model.Maintenance, workTime dist.Law, s syntax.Node) {
 	for _, part := range m.Takes {
 		slot := model.NewPart(m.Name + " of " + b.sys.Parts[part].Name)
@@ -319,15 +320,15 @@ func hasKeyword(s *syntax.Maintenance, word string) bool {
 // isRolling reports whether a maintenance has the option `rolling`.
 func isRolling(s *syntax.Maintenance) bool { return hasKeyword(s, "rolling") }
 
-// takeoutModeOf returns which parts the maintenance s takes out. The first rule that applies decides:
+// takeoutModeOf returns the mode of the maintenance s:
 //
-//   - The option `rolling` gives takeRolling.
-//   - A separate `maintenance` statement gives takeInstances. The other rules are for a clause of a service or group.
-//   - A clause without `N at a time` gives takeWhole.
-//   - If the service is not copied, `N at a time` counts its instances, which gives takeRolling.
-//   - If it is copied, as in `shop x 2`, `N at a time` counts the copies, which gives takeWhole.
+//   - With the option `rolling`, it is always takeRolling.
+//   - A separate `maintenance` statement has takeInstances.
+//   - A clause inside a service or group has takeWhole, unless it says `N at a time`.
+//   - With `N at a time`, the clause normally counts instances, and has takeRolling. But if the service is copied, as
+//     in `shop x 2`, the clause counts whole copies, and has takeWhole.
 //
-// In the last case, it adds a note if each copy has several instances.
+// In the last case, takeoutModeOf adds a note if each copy has several instances.
 func (b *builder) takeoutModeOf(s *syntax.Maintenance) takeoutMode {
 	switch {
 	case isRolling(s):
@@ -355,10 +356,12 @@ func (b *builder) takeoutModeOf(s *syntax.Maintenance) takeoutMode {
 	return takeWhole
 }
 
-// instancesOf returns the instances of the service or group sym that a maintenance takes out. For takeInstances,
-// these are the parts that are its members, except the one for a service's own failures. A rolling maintenance also
-// takes out all other replicas that sym creates, and its copies of services and groups. Both results are empty for
-// takeWhole.
+// instancesOf returns the instances of the service or group sym that a maintenance takes out:
+//
+//   - For takeWhole, there are none.
+//   - For takeInstances, parts holds the members of sym.
+//   - For takeRolling, parts also holds all other replicas that sym creates with `x n`, and copies holds the services
+//     and groups that sym copies.
 func (b *builder) instancesOf(sym *symbol, how takeoutMode) (parts []int, copies []*symbol) {
 	if how == takeWhole {
 		return nil, nil
@@ -398,9 +401,10 @@ func copiesMadeBy(sym *symbol) []*symbol {
 	return copies
 }
 
-// takenOut returns the parts that a maintenance in the given mode takes out for one reference in its list.
-// For a service, or a group that is taken out whole or rolling, these are the instances from instancesOf. If there are
-// none, it is one part for the whole service or group, which wholePart may add. Anything else is left to partsOf.
+// takenOut returns the parts that a maintenance in the mode how takes out for ref.
+//
+// For a service or group, these are its instances (see instancesOf). If it has none, the result is a single part that
+// represents all of it, and takenOut may add that part to the system. For a component or domain, it is partsOf(ref).
 func (b *builder) takenOut(ref *syntax.Ref, how takeoutMode) []int {
 	errorsBefore := b.errorCount
 	r := b.resolve(ref)
@@ -478,9 +482,9 @@ func (b *builder) firstRound(s *syntax.Maintenance, every float64) float64 {
 	}
 	weekday, onWeekday := b.weekdayOf(s.Every)
 	if s.On == nil {
-		// In a Timeless model, nothing depends on the time of the week or on the length of outages.
-		weekdaySetsStart := onWeekday && s.From == nil && !b.sys.Timeless()
-		if !weekdaySetsStart {
+		// A weekday alone, as in `every sat`, sets the start only if `from` does not, and if the time matters to the
+		// model. In a Timeless model, nothing depends on the time of the week.
+		if !onWeekday || s.From != nil || b.sys.Timeless() {
 			return 0
 		}
 	}
@@ -551,8 +555,8 @@ func (b *builder) alignToWeeks(s *syntax.Maintenance, every float64) float64 {
 }
 
 // dependsOnWeek reports whether the effect of the maintenance s depends on its time in the week. It does if the model
-// has service hours or a demand that varies by the hour. Repair hours count too, because they change how likely the
-// remaining replicas are to be up, unless s takes out a whole service.
+// has service hours or a demand that varies by the hour. If s leaves some replicas running, repair hours count too,
+// because they change how likely those replicas are to be up.
 func (b *builder) dependsOnWeek(s *syntax.Maintenance) bool {
 	leavesReplicas := !s.Whole || isRolling(s) || hasBatchSize(s)
 	if leavesReplicas {

@@ -83,12 +83,12 @@ func (q quantity) String() string {
 	if value.IsInt() && value.Num().BitLen() < 64 {
 		return value.Num().String() + unit
 	}
-	// Write 1e20 rather than 1e+20.
-	return strings.Replace(new(big.Float).SetPrec(64).SetRat(value).Text('g', 6), "e+", "e", 1) + unit
+	digits := new(big.Float).SetPrec(64).SetRat(value).Text('g', 6)
+	return strings.Replace(digits, "e+", "e", 1) + unit // 1e20 rather than 1e+20
 }
 
-// durationUnitFor returns the name and length of the unit in which to print a duration of d seconds. That is the
-// longest unit that is not longer than the duration, but never weeks or months. If no unit fits, it is the second.
+// durationUnitFor returns the name and length of the unit in which to print a duration of d seconds. It picks the
+// largest unit that fits into d, such as hours for 90 minutes, but never weeks or months. The default is seconds.
 func durationUnitFor(d *big.Rat) (name string, seconds *big.Rat) {
 	size := new(big.Rat).Abs(d)
 	name, seconds = "s", big.NewRat(1, 1)

@@ -6,8 +6,8 @@ import (
 	"nines/model/dist"
 )
 
-// A Network connects parts, such as components or failure domains, by links that can fail. Each part and each link is
-// represented by a "leaf" of the dependency graph, given as an index of System.Nodes.
+// A Network connects parts, such as components or failure domains, by links that can fail. It refers to each of these
+// parts and links by its leaf in the dependency graph, which is an index of System.Nodes.
 type Network struct {
 	Name       string
 	Nodes      []int // the leaves that it connects, as indexes of System.Nodes
@@ -50,7 +50,7 @@ type Link struct {
 // one connected component of the network count toward the number that the gate needs.
 type Over struct {
 	Network int   // an index of System.Networks
-	At      []int // for each child: the index in Network.Nodes of the child itself, or of the domain that it is in
+	At      []int // by child: the index in Network.Nodes at which it is attached, directly or through its domain
 }
 
 // valid reports whether o refers to a network of s, and to one node of that network for each of the given number of
@@ -87,7 +87,7 @@ func (n *Network) Pieces(works func(leaf int) bool) []int {
 
 // connectedMembers returns the largest set of working children of n that can reach each other over n's network, as
 // positions in n.Children. On a tie, it returns the set that first reaches that size in the order of the children.
-// The result is nil if no child works. See Node.counts for what working means.
+// The result is nil if no child works. See Node.countsAsWorking.
 func (s *System) connectedMembers(n *Node, condition func(part int) Condition) []int {
 	net := &s.Networks[n.Over.Network]
 	pieces := net.Pieces(func(leaf int) bool { return condition(s.Nodes[leaf].Part).Answers() })
@@ -107,8 +107,8 @@ func (s *System) connectedMembers(n *Node, condition func(part int) Condition) [
 	return largest
 }
 
-// countsAsWorking reports whether a child in condition c counts as working for n, a node over a network. The child must
-// answer. In a quorum it must also not be stale, that is, have out-of-date state after a restart.
+// countsAsWorking reports whether a child of n in condition c counts as working. The child must answer requests. A
+// quorum does not count a Stale child, whose state is out of date after a restart.
 func (n *Node) countsAsWorking(c Condition) bool {
 	return c.Answers() && (n.Kind != Quorum || c != Stale)
 }

@@ -7,11 +7,8 @@ import (
 	"nines/model/dist"
 )
 
-// A part is anything that can fail. A Coupled is a set of interacting parts, and a Joint is their state. A group is a
-// standby (active members with spares) or a quorum that elects a leader.
-
 // A Shock is an event that fails several parts at the same moment. Each part has extra failure modes that only the
-// shock triggers. The time to failure of such a mode has the same mean as the time until the shock takes the part down.
+// shock triggers. The MTTF of such a mode is the mean time until the shock takes that part down.
 type Shock struct {
 	Name    string // the affected parts, as the model file names them
 	Common  bool   // it models a common cause (the beta factor)
@@ -19,7 +16,7 @@ type Shock struct {
 	Parts   []int  // the affected parts; may be empty, and never has a part with only a fixed availability
 	Each    Prob   // the probability that it takes down a part that is up, independently of the others
 	Strikes []Strike
-	Repair  dist.Law // unless it is a common cause: the repair time of a struck part; nil if it stays down
+	Repair  dist.Law // the repair time of a struck part, or nil if it stays down; not used for a common cause
 	Pos     Pos
 }
 
@@ -37,7 +34,7 @@ func (s *Shock) Kind() string {
 	return "shock"
 }
 
-// memoryless reports whether every strike (stream of events) of the shock has an exponential time between its events.
+// memoryless reports whether the time between events is exponential in all of s.Strikes.
 func (s *Shock) memoryless() bool {
 	for _, k := range s.Strikes {
 		if _, exponential := k.Every.(dist.Exponential); !exponential {
@@ -64,8 +61,8 @@ type Hit struct {
 	lossBit     uint16 // for data loss: the bit that records the loss; see Coupled.lossBit
 }
 
-// indexShocks records the shocks that affect parts of c, their strikes (streams of events), and the failure modes that
-// they trigger.
+// indexShocks sets c.Shocks and c.strikes to the shocks that affect parts of c. It marks the failure modes that these
+// shocks trigger in c.isTriggered.
 func (c *Coupled) indexShocks() {
 	c.isTriggered = make([][]bool, len(c.Parts))
 	for i := range c.Parts {
@@ -84,9 +81,8 @@ func (c *Coupled) indexShocks() {
 	}
 }
 
-// newStrike returns s, one stream of events of the shock, with a Hit for each part of c that it can take down. It marks
-// the failure modes of these hits in c.isTriggered, so that only the shock begins them. shock must be the last one in
-// c.Shocks.
+// newStrike converts s, one of shock.Strikes, to local indexes. It leaves out the parts that are not in c. It marks the
+// failure modes of the other parts in c.isTriggered. The shock must be the last one in c.Shocks.
 func (c *Coupled) newStrike(shock *Shock, s Strike) strike {
 	local := strike{shock: len(c.Shocks) - 1, law: s.Every}
 	for n, part := range shock.Parts {
@@ -137,9 +133,8 @@ func (c *Coupled) StruckBy(i int) []int {
 	return by
 }
 
-// Rivals lists the sets of parts (local indexes) that can begin to compete for a repair crew at the same moment. The
-// parts of a set share a crew, and one event of a shock can fail them all. Each set has at least two parts, in the
-// order in which the crew repairs them.
+// Rivals lists the sets of parts that share a repair crew and that one shock can fail at the same moment. Each set
+// holds at least two local indexes, in the order in which the crew repairs the parts.
 func (c *Coupled) Rivals() [][]int {
 	var sets [][]int
 	for k := range c.strikes {
@@ -160,10 +155,11 @@ func (c *Coupled) Rivals() [][]int {
 	return sets
 }
 
-// Hits lists the parts that a strike (an event of a shock) may take down in s, given the number of its clock. Only
-// parts in their up state are listed. A waiting spare is hit less often, in proportion to the speed at which it ages,
-// so a cold spare is never hit. Hits returns nil for the clock of a part or a group. It must not be given the clock of
-// the maintenance calendar.
+// Hits lists the parts that a shock may take down when its clock fires in the state s. It lists only parts that are up.
+// The chance of a waiting spare is scaled by the speed at which the spare ages, so a cold spare is never hit.
+//
+// Hits returns nil for the clock of a part, a standby or a quorum. It must not be given the clock of the maintenance
+// calendar.
 func (c *Coupled) Hits(s Joint, clock int) []Hit {
 	k := clock - c.firstStrikeClock()
 	if k < 0 {
@@ -182,16 +178,17 @@ func (c *Coupled) Hits(s Joint, clock int) []Hit {
 	return list
 }
 
-// Strike calls visit with each state that can result from s when the hits take parts down at random, and with its
-// probability. Each element of groups lists interchangeable hits: only the number of those that happen is
-// distinguished. A hit is a part with its chance of being affected.
+// Strike calls visit with each state that the hits can lead to from s, and with the probability of that state.
+//
+// The hits within one element of groups must be interchangeable, because Strike distinguishes only how many of them
+// happen. For example, a group of three identical disks gives four outcomes instead of eight.
 func (c *Coupled) Strike(s Joint, groups [][]Hit, visit func(p float64, next Joint)) {
 	eachOutcome(groups, func(p float64, taken []Hit) { visit(p, c.takeDown(s, taken)) })
 }
 
 // eachOutcome enumerates how many hits of each group happen. For each combination with a probability above 0, it calls
 // visit with that probability and the hits that happen. If n hits of a group happen, these are its first n. The slice
-// taken is valid only during the call. A hit is a part with its chance of being affected.
+// taken is valid only during the call.
 func eachOutcome(groups [][]Hit, visit func(p float64, taken []Hit)) {
 	search := hitSearch{}
 	search.extend(groups, 1, visit)
@@ -236,8 +233,8 @@ func binomial(n int, p Prob) []float64 {
 	return chances
 }
 
-// takeDown returns a copy of s in which the hit parts have failed at the same moment, and the groups have reacted. The
-// parts join the queue of their repair crew in the order of the crew's list.
+// takeDown returns a copy of s in which the hit parts have failed at the same moment, and the standbys and quorums have
+// reacted. The parts join the queue of their repair crew in the order of the crew's list.
 func (c *Coupled) takeDown(s Joint, hits []Hit) Joint {
 	next := append(Joint(nil), s...)
 	byRank := func(a, b Hit) int { return cmp.Compare(c.Ties[a.Part].Rank, c.Ties[b.Part].Rank) }
@@ -263,8 +260,7 @@ func (c *Coupled) Draw(s Joint, clock int, happens func(Prob) bool) (next Joint)
 	return next
 }
 
-// sampleHits decides at random which hits happen, and returns those. It overwrites hits. A hit is a part with its
-// chance of being affected. happens must return true with the probability that it is given.
+// sampleHits returns the hits that happen in one random trial. It overwrites hits. See Draw for happens.
 func sampleHits(hits []Hit, happens func(Prob) bool) []Hit {
 	happened := hits[:0]
 	for _, h := range hits {
@@ -276,13 +272,12 @@ func sampleHits(hits []Hit, happens func(Prob) bool) []Hit {
 	return happened
 }
 
-// drawTransition samples one of the states that can follow s when a clock (event timer) fires. Unlike Draw, it
-// destroys no data. happens must return true with the probability that it is given.
+// drawTransition is like Draw, but leaves out the data loss that happens by chance.
 func (c *Coupled) drawTransition(s Joint, clock int, happens func(Prob) bool) (next Joint) {
 	switch {
 	case clock < c.firstSlotClock(): // the clock of a part
 		return c.firePart(s, clock)
-	case clock < c.firstStrikeClock(): // the clock of a slot
+	case clock < c.firstStrikeClock(): // the clock of a failover or election
 		next = c.drawEndOfPhase(s, clock-c.firstSlotClock(), happens)
 		c.reactToSlot(s, next)
 		return next
@@ -294,9 +289,8 @@ func (c *Coupled) drawTransition(s Joint, clock int, happens func(Prob) bool) (n
 	return c.takeDown(s, sampleHits(c.Hits(s, clock), happens)) // the clock of a shock
 }
 
-// drawEndOfPhase samples the state that follows s when the current phase of the slot, such as a promotion or an
-// election, ends. s is not changed. A slot is the role of a quorum's leader or of one active member of a standby.
-// happens must return true with the probability that it is given.
+// drawEndOfPhase samples the state that follows s when a phase of a failover or election ends. slot is the index in
+// c.slots of the role that is being filled, such as a quorum's leader. s is not changed. See Draw for happens.
 func (c *Coupled) drawEndOfPhase(s Joint, slot int, happens func(Prob) bool) Joint {
 	type outcome struct {
 		chance float64
@@ -311,7 +305,7 @@ func (c *Coupled) drawEndOfPhase(s Joint, slot int, happens func(Prob) bool) Joi
 			others = append(others, outcome{chance: chance, next: next})
 		}
 	})
-	// Accept each outcome in turn with its probability given that the earlier ones were rejected.
+	// Choose between the current outcome and all later ones together. If the later ones win, move on to the next.
 	for i, other := range others {
 		laterChance := 0.0 // the total probability of the outcomes after chosen
 		for _, later := range others[i:] {
@@ -352,8 +346,7 @@ func (s *Shock) With(part, like int) Shock {
 	return more
 }
 
-// addPartLike appends part to s.Parts, so that the shock s affects it too. In each of s.Strikes, the part fails in the
-// same mode as from.Parts[n] does in the corresponding strike of from.
+// addPartLike makes the shock s affect part, in the same failure modes as the shock from affects from.Parts[n].
 func (s *Shock) addPartLike(from *Shock, part, n int) {
 	s.Parts = append(s.Parts, part)
 	for i := range s.Strikes {

@@ -2,22 +2,14 @@ package montecarlo
 
 import "math"
 
-// This file has a faster simulation loop for systems with independent components that age. The failure of such a
-// component is a wear-out failure: its time is not exponential, so a timer fires it.
+// This file has a faster simulation loop for systems with independent components that age. The time to failure of such
+// a component is not exponential, so a timer fires the failure.
 //
-// The general loop (process.advance) also includes wear-out failures in the Poisson stream of failures, at their mean
-// rates, and ignores them when it draws them. Only rare-event simulation needs them there. The loop in this file leaves
-// aging components out of that stream.
-//
-// A module is one of the independent state machines of the system, and a rule defines its transitions. A pool is a set
-// of modules from which failures are drawn.
-//
-// A program is the compiled system, and a process is the state of one worker's simulation of it. The targets are the
-// systems and services whose results are reported. A plain run simulates events in order, without any bias.
+// The general loop, process.advance, also draws these wear-out failures from the Poisson stream of all failures, and
+// then discards them. Only rare-event simulation needs them in that stream, so the loop in this file leaves them out.
 
-// isAging reports whether r is the rule of an independent component whose failures are all wear-out failures. No time
-// to failure may be exponential, and each must have a hazard rate that rare-event simulation can use. No shock (a
-// common cause of several failures) may hit the component.
+// isAging reports whether r is the rule of an independent component that fails only by wear-out. No shock may hit the
+// component. Each of its times to failure must be non-exponential, and must pass hasUsableHazard.
 func (x *process) isAging(r *rule) bool {
 	if !r.isIndependentComponent() || len(r.set.Shocks) > 0 {
 		return false
@@ -43,9 +35,8 @@ func (p *program) planAging(x *process) {
 	p.branching.someAge = len(ageless) < len(x.modules)
 }
 
-// agelessRates returns the total recovery rate of all modules, and the total failure rate of those in the pool
-// ageless, which do not age. Both are per second. It also sets x.excessRate, the total by which modules in the pool
-// fail faster than they did initially. drawFailure needs that number.
+// agelessRates is like totalRates, but leaves out the failures of components that age. ageless is the pool of all other
+// modules. The recovery rate still includes all modules. Like totalRates, it updates x.excessRate for drawFailure.
 func (x *process) agelessRates(ageless *pool) (recovery, failure float64) {
 	// Start from the rate with all modules in their initial states. Then correct it for the perturbed modules, which
 	// are recovering or have a changed failure rate. rateDeficit is the initial failure rate minus the current one.
@@ -136,13 +127,12 @@ func (x *process) fireRandom(p *pool, recoveryRate, failureRate float64) {
 	x.fireQuickly(module, x.drawTransition(s.firstRecovery, s.numRecoveries))
 }
 
-// fireQuickly makes a module, one of the system's state machines, take the transition x.transitions[transitionID]. It
-// has the same effect as fire, but is faster for the usual transitions of a component that ages.
+// fireQuickly has the same effect as fire, but is faster for the usual transitions of a component that ages.
 func (x *process) fireQuickly(module, transitionID int32) {
 	to := x.transitions[transitionID].to // negative if the next state is random or not yet known
-	// The shortcut records nothing for an event log, or for undoing a branch of rare-event simulation. It also needs a
-	// next state whose transitions are already listed (expanded).
-	mayShortcut := to >= 0 && x.modules[module].ages && !x.inBranch && x.log == nil && x.states[to].expanded
+	// The shortcut cannot write to the event log, or record how to undo a branch. It also cannot expand a new state.
+	needsRecord := x.inBranch || x.log != nil
+	mayShortcut := x.modules[module].ages && !needsRecord && to >= 0 && x.states[to].expanded
 	if mayShortcut {
 		if updated := x.updateWearTimer(module, x.details[to].timers); updated {
 			x.events++

@@ -7,21 +7,12 @@ import (
 	"nines/model"
 )
 
-// This file simulates the events of a subset of the modules (the independent state machines) in order, without any
-// bias. A plain run does that for all modules, and a warm-up for one set of interacting components. Rare-event
-// simulation does it for the idle path, which consists of the modules that remember something between failures.
-//
-// A program is the compiled system, and a process is the state of one worker's simulation of it. A part is a component,
-// a failure domain or a link. A set is a group of parts that interact in time.
-//
-// A timer is a pending transition whose time is not exponential. A wear-out failure is a timer whose rate depends on
-// age.
-//
-// The system is idle while no recovery is under way. A branch is a forced failure that begins from the idle path, and
-// the recovery from it. Effort is a budget of simulated events.
+// This file simulates the events of some or all modules in order, without any bias. Plain runs do that for all modules,
+// and a warm-up does it for one set of interacting components. Rare-event simulation does it for the idle path, the
+// history from which its branches begin (see branches.go).
 
-// A pool is the Poisson stream of the failures of some modules at their initial rates. If a module now fails at a lower
-// rate, its draws are rejected in proportion (thinning).
+// A pool merges the failures of some modules into one Poisson stream, using their initial failure rates. If a module's
+// rate has since fallen, say to a third, only a third of its draws are accepted (thinning).
 type pool struct {
 	modules []int32
 	pick    alias   // draws an index of modules
@@ -41,10 +32,11 @@ func (x *process) newPool(modules []int32) pool {
 	return p
 }
 
-// step advances to the next event of the modules in p and fires it. maxTime limits the step, in seconds. step stores
-// the elapsed time in x.lastStay. It returns false if no event occurred within the limit, or if the context has ended.
-// If the limit is +Inf and nothing more can happen, no time passes. Modules outside p must be in their initial state or
-// suspended.
+// step advances to the next event of the modules in p and fires it, but advances by at most maxTime seconds. It stores
+// the elapsed time in x.lastStay. Modules outside p must be in their initial state or suspended.
+//
+// It returns false if no event occurred within maxTime, or if the context has ended. If maxTime is +Inf and nothing
+// more can happen, no time passes.
 func (x *process) step(p *pool, maxTime float64) bool {
 	if x.tableBytes >= x.tableLimit {
 		x.resetTables()
@@ -95,8 +87,8 @@ func (x *process) step(p *pool, maxTime float64) bool {
 	return (x.events < x.nextCheck && !x.stopped) || x.mayContinue()
 }
 
-// cancellationLimit is the share of the initial failure rate below which the current rate is added up module by module.
-// Calculating so small a rate as a difference from the initial one would lose too many digits.
+// The current failure rate is normally calculated by subtracting from the initial rate. If the result falls below
+// cancellationLimit times the initial rate, it has lost too many digits, and is added up module by module instead.
 const cancellationLimit = 1e-3
 
 // totalRates returns the current total rates, per second, of the exponential recoveries and of the failures in p. It
@@ -178,7 +170,7 @@ func (x *process) drawFailure(p *pool, rate float64) (module, transitionID int32
 	return module, x.drawTransition(s.firstFailure, s.numFailures)
 }
 
-// branching holds the plan for the runs of branches of a program, and the pools that all kinds of run use.
+// branching holds the plan for a program's rare-event simulation. It also holds the pools, which plain runs use too.
 type branching struct {
 	firstFailure    initiatorSampler // the proposal for the first failure of a branch
 	all             pool             // all modules
@@ -208,9 +200,9 @@ const (
 // planBranching builds the pools in p.branching, decides which modules are on the idle path, and chooses the number and
 // spacing of the branches in a run.
 //
-// A module of a set is on the path if it has a standby or electing quorum, or a timer in its initial state. So is a
-// failure domain around such a module. A set stays off the path if each choice of its active members (a stratum) gets
-// branches of its own; see leaders.go.
+// The path has the modules that remember something while the system is idle, such as an age or which member is active.
+// It also has the failure domains around them. It leaves out independent components, and the sets whose choices of
+// active members each get their own branches (see leaders.go).
 //
 // Branches are spaced so that there are branchesPerEvent for each event of the path. If the path has no events, there
 // is one branch for each failure.
@@ -298,7 +290,7 @@ func (p *program) buildPools(x *process, onPath []bool) {
 // chooseBranchesPerRun returns the number of branches in a run.
 func (p *program) chooseBranchesPerRun() int {
 	b := &p.branching
-	// Limit the branches so that firstRuns runs fit into the allowed effort.
+	// p.effort is a budget of simulated events. Limit the branches so that it covers firstRuns runs.
 	affordable := max(minBranches, p.effort/firstRuns/b.eventsPerBranch/p.eventCost)
 	// Use more branches than usual if that is needed to try each first failure, or to justify a long warm-up.
 	const warmUpEventsPerBranch = 4
@@ -368,8 +360,8 @@ const biasedStaticsShare = 0.25
 // biasedStatics is the argument of drawStaticStates that asks for this bias.
 const biasedStatics = true
 
-// drawStaticStates draws each part that has only a probability as up or down, and returns the likelihood ratio of the
-// draw. If weighted is set, some runs are biased so that about one such part is down. Otherwise the ratio is 1.
+// drawStaticStates draws each static part as up or down, and returns the likelihood ratio of the draw. If weighted is
+// set, biasedStaticsShare of the calls are biased so that about one part is down. Otherwise the ratio is 1.
 func (x *process) drawStaticStates(weighted bool) float64 {
 	if len(x.p.staticParts) == 0 {
 		return 1
@@ -397,7 +389,7 @@ func (x *process) drawStaticStates(weighted bool) float64 {
 	return 1 / (1 - share + share*ratio)
 }
 
-// setStaticPart gives a part that has only a probability its condition, in the evaluators and in the hash of the state.
+// setStaticPart sets the condition of a static part in all evaluators, and updates x.stateHash.
 func (x *process) setStaticPart(part int, condition model.Condition) {
 	// The hash is the sum of each state times an odd factor. The offset keeps the part's factor apart from the factors
 	// of modules.
@@ -410,7 +402,7 @@ func (x *process) setStaticPart(part int, condition model.Condition) {
 	}
 }
 
-// staticCondition returns the condition that was drawn for a part that has only a probability.
+// staticCondition returns the condition that was drawn for a static part.
 func (x *process) staticCondition(part int) model.Condition {
 	return x.answers.evaluators[mainEvaluator].ownCondition[part]
 }
@@ -421,9 +413,9 @@ const (
 	mayEndBusy  = false
 )
 
-// warmUp brings each of sets to its steady state by simulating it alone, since their warm-up times may differ by a
-// factor of a million. If untilIdle is set, it repeats the warm-up until it ends with no recovery under way. Call
-// mergeTimers afterward.
+// warmUp brings the given sets of interacting components to their steady state. It simulates each set alone, because
+// one set may need a million times longer than another. If untilIdle is set, it repeats a set's warm-up until that ends
+// with no recovery under way. Call mergeTimers afterward.
 func (x *process) warmUp(sets []int, untilIdle bool) {
 	for _, set := range sets {
 		x.startSet(set)

@@ -10,14 +10,6 @@ import (
 //   - an interval of the steady state, or several consecutive windows of it
 //   - a new system until a fixed time (a mission), or until its first failure
 //   - a story, which is a run whose events are listed for the user
-//
-// A process x is the state of one worker, and x.p is the compiled model. A module is an independent state machine of
-// the system: one component (part), or a set of components that interact. A stay is the time spent in one state.
-//
-// A target is a system or service whose results are reported. x.sums holds a vector of statistics for each target,
-// indexed by constants such as downTime. x.answers.rows is a table whose rows say how well the targets serve requests,
-// and x.row is the row of the present state. A ledger keeps the statistics of a target that counts only certain hours
-// or only long outages (week.go).
 
 // A life tracks the time to the first failure of a target in a run.
 type life struct {
@@ -66,8 +58,8 @@ func (x *process) beginRun(start runStart) {
 	}
 }
 
-// drawSteadyState draws the time of the week, and brings all components to their steady state. Sets are warmed up, and
-// independent components draw their state and age directly.
+// drawSteadyState draws the time of the week, and brings all components to their steady state. Components that interact
+// are simulated for a warm-up time. For independent components, it draws the state and age directly.
 func (x *process) drawSteadyState() {
 	if x.p.weekly {
 		x.startInWeek = x.stream.Float64() * model.Week
@@ -78,7 +70,7 @@ func (x *process) drawSteadyState() {
 			x.startStationary(int32(i))
 		}
 	}
-	// The run begins at a random point of a stay in its first state. This matters only if mean holding times are used.
+	// The run begins partway through its first state. This matters only if x.usesMeanStays is set.
 	x.stayLeft = x.stream.positiveUniform()
 }
 
@@ -106,17 +98,17 @@ func (x *process) runLeadIn() {
 	log := x.log
 	x.log = nil
 	x.elapsed = 0
-	first := x.answers.causes.mark()
+	chargesBefore := x.answers.causes.mark()
 	x.runFor(x.p.leadIn)
 	x.discardRecorded()
-	x.answers.causes.discard(first)
+	x.answers.causes.discard(chargesBefore)
 	clear(x.sums)
 	x.log = log
 	x.stayLeft = x.stream.positiveUniform()
 }
 
 // startStationary draws the state and the age of a module from its steady state, and starts its timers accordingly.
-// The module must be a single component that belongs to no set.
+// The module must be a single component that interacts with no other.
 func (x *process) startStationary(module int32) {
 	m := &x.modules[module]
 	start := x.p.parts[x.p.modules[module].part].equilibrium
@@ -182,8 +174,8 @@ func (x *process) advance(maxTime float64) bool {
 	return more && !x.stopped
 }
 
-// observe records the failovers, outages and first failures that the latest event of a plain run has caused. It updates
-// x.row, the index of what the targets deliver in the current state, and the event log if there is one.
+// observe records the failovers, outages and first failures that the latest event of a plain run has caused. It also
+// updates x.row and the event log, if there is one.
 func (x *process) observe() {
 	const weight = 1 // a plain run has no bias
 	x.countFailovers(weight)
@@ -216,6 +208,7 @@ func (x *process) endLife(target int32, time float64) {
 // runFor continues the plain run for duration seconds.
 func (x *process) runFor(duration float64) {
 	end := x.elapsed + duration
+	// The faster loops keep no event log, and no ledgers for targets that count only certain hours or long outages.
 	onlyTotals := x.log == nil && x.answers.ledgers == nil
 	switch {
 	case onlyTotals && len(x.timedModules) == 0:
@@ -238,7 +231,7 @@ func (x *process) runMemoryless(end float64) {
 			x.resetTables()
 		}
 		recoveryRate, failureRate := x.totalRates(all)
-		multiple := x.stayLeft // the length of the stay, as a multiple of the mean holding time
+		multiple := x.stayLeft // the time in this state, as a multiple of its mean; see step
 		x.stayLeft = 1
 		if !x.usesMeanStays {
 			multiple = x.stream.rng.ExpFloat64()
@@ -344,7 +337,7 @@ func (x *process) untilFailure(maxEvents int64) {
 // runWindows simulates count consecutive windows of the steady state, each windowLength seconds long. It records the
 // downtime and the outages of every window in x.log, and their totals in x.sums.
 func (x *process) runWindows(windowLength float64, count int) {
-	// Draw the members of standbys that are active at the start. They pass to beginRun in x.startMembers.
+	// Draw which members of the standbys are active at the start. beginRun reads them from x.startMembers.
 	x.drawPlacements()
 	x.beginRun(fromSteadyState)
 	x.startMembers = x.startMembers[:0]

@@ -6,15 +6,13 @@ import (
 	"nines/model"
 )
 
-// A start dependency is a service that a component needs in order to start again after a failure. While it is down,
-// failures that are usually short pile up. No single failure shows that harm, and the dependency may fail far less
-// often than the components that wait for it. The parts "behind" a start dependency are those that it depends on.
+// This file makes rare-event simulation (branches.go) try failures of start dependencies more often.
 //
-// Rare-event simulation follows branches, which are sequences of forced failures (branches.go). This file steers the
-// branches toward failures behind start dependencies. An initiator is a failure that can begin a branch.
+// For example, pods need a registry in order to start. While the registry is down, pod failures that are usually short
+// pile up. No single failure shows that harm, and the registry may fail far less often than the pods.
 //
-// A program is a model compiled for simulation, and a part is a component or failure domain. A part of the kind
-// model.ColdStart is only the timer of a service's cold start, so this file skips its start dependencies (StartNeeds).
+// A part is "behind" a start dependency if the dependency needs it, as the registry needs its disk. Parts of the kind
+// model.ColdStart are skipped, because such a part is only the timer of a service's cold start.
 
 // startShare is the share of branches that begin with a failure behind a start dependency, on top of their usual share.
 // It was chosen by hand, and affects only the width of the intervals.
@@ -59,9 +57,9 @@ func (p *program) favorStartNeeds(first []float64) {
 	}
 }
 
-// withStartFailures extends sizes, which lists how many failures a branch may be forced to have. If the system has
-// start dependencies, it appends 2, and each size plus one more failure for the dependency. For example, [1, 3] becomes
-// [1, 3, 2, 2, 4]. No increased size exceeds maxForcedFailures.
+// withStartFailures returns sizes with extra entries if the system has start dependencies. Each size is a number of
+// failures that a branch may be forced to have. A start dependency takes one more failure, so the extra entries are 2
+// and each size plus one, up to maxForcedFailures. For example, [1, 3] becomes [1, 3, 2, 2, 4].
 func (p *program) withStartFailures(sizes []int) []int {
 	if !p.sys.HasStartNeeds() {
 		return sizes
@@ -73,10 +71,9 @@ func (p *program) withStartFailures(sizes []int) []int {
 	return all
 }
 
-// addStartPartners makes branches combine the failure of a part with failures behind its start dependencies.
-// p.partners[i] lists the parts that a branch prefers to fail next once part i has failed. The parts behind a start
-// dependency are added to the list of the dependent part. They are also added to the lists of everything that can take
-// that part down, such as its failure domains.
+// addStartPartners makes a branch prefer to fail a start dependency after the part that needs it. For example, if a pod
+// needs a registry to start, it adds the parts behind the registry to p.partners of the pod. It also adds them to the
+// partners of everything that can take the pod down, such as its failure domains.
 func (p *program) addStartPartners() {
 	behind := map[int][]int32{} // by node
 	for i := range p.sys.Parts {

@@ -7,8 +7,7 @@ import (
 	"nines/model"
 )
 
-// A stateIndex finds the number of a state from its contents, a model.Joint, which is a slice of 16-bit words. Each
-// kind of state machine in a simulation (a rule) has its own index.
+// A stateIndex maps the contents of a state (a model.Joint) to the state's number. Each [rule] has its own index.
 //
 // It is a hash table with linear probing. Unlike a map, it needs no second copy of each state as its key. That matters
 // because a large set of components can reach millions of states.

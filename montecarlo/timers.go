@@ -7,23 +7,22 @@ import (
 	"nines/model"
 )
 
-// A timer is a pending transition whose time is not exponentially distributed. It belongs to a module, which is an
-// independent state machine of the system. The module numbers its possible transitions, and calls them clocks.
+// A timer is a pending transition of a [module] whose time is not exponentially distributed. All times are in seconds.
 //
-// All times are in seconds. A process x is the state of one worker's simulation. x.now is the current time, counted
-// from x.origin, which moves forward during a long run (see rebase). Most expiries also count from x.origin.
+// Normally expiry counts from process.origin, as process.now does. That origin moves forward during a long run (see
+// rebase). The modules with such timers are listed in process.modulesWithTimers.
 //
-// The exception is a wear-out failure, which is a failure whose rate depends on age. Its expiry counts from the start
-// of the run, and it waits in x.wearQueue. x.modulesWithTimers lists the modules that have other timers.
+// A wear-out failure, whose rate depends on age, is different. Its expiry counts from the start of the run, and it
+// waits in process.wearQueue.
 type timer struct {
-	clock     int32
+	clock     int32   // the number of the transition within its module
 	isWearOut bool    // it is a wear-out failure
 	speed     float64 // how fast it runs: 1 normally, less for a warm spare, 0 while it is paused
 	expiry    float64 // when it fires; +Inf while it is paused
 	remaining float64 // the time left at speed 1, as of the last change of speed
 	age       float64 // for a wear-out failure: the component's age when its speed last changed
 	since     float64 // when that was, counted from the start of the run
-	share     float64 // for a tolerated outage (buffers.go): the share of requests lost once the previous timer expires
+	share     float64 // for the timer of a buffer: a share of failing requests; see buffers.go
 }
 
 // updateTimers updates the timers of a module that has moved between the states from and to. fired is the clock that
@@ -65,10 +64,10 @@ func (x *process) updateTimers(module, from, to, fired int32) {
 	}
 }
 
-// startTimer sets t to a paused timer of the kind s, with a newly drawn time.
+// startTimer sets t to a paused timer for s, with a newly drawn time.
 //
-// Two cases differ in a branch, which is a sequence of forced failures in rare-event simulation. A heavy-tailed
-// recovery time is biased toward long times. A wear-out failure keeps an infinite time, because the branch forces it.
+// In a branch of rare-event simulation, it biases a heavy-tailed recovery time toward long times. It also leaves the
+// time of a wear-out failure infinite there, because the branch forces such failures itself.
 func (x *process) startTimer(t *timer, s *stateTimer) {
 	*t = timer{
 		clock:     s.clock,
@@ -109,10 +108,10 @@ func (x *process) setSpeed(t *timer, speed float64, shift *model.Shift) {
 	case shift == nil:
 		t.expiry = now + t.remaining/speed
 	default:
-		at := x.timeOfWeek()
 		const minWork = weekTolerance / 1000 // a microsecond
-		// End returns when a repair that is requested at the time at is finished.
-		t.expiry = now + shift.End(at, max(t.remaining/speed, minWork)) - at
+		requested := x.timeOfWeek()
+		finished := shift.End(requested, max(t.remaining/speed, minWork))
+		t.expiry = now + finished - requested
 	}
 }
 

@@ -82,8 +82,8 @@ func (l line) cells() []string {
 	return []string{strings.ReplaceAll(l.text, "\t", " ")}
 }
 
-// forEachBlock divides the lines into blocks, and calls f for each block lines[start:end]. The lines of a block have
-// the same indentation and no blank line between them. The function alike must accept each pair of neighbors in it.
+// forEachBlock divides the lines into blocks, and calls f for each block lines[start:end]. A block ends at a blank
+// line, at a change of indentation, or between two lines for which alike returns false.
 func forEachBlock(lines []line, alike func(a, b line) bool, f func(start, end int)) {
 	for start := 0; start < len(lines); {
 		end := start + 1
@@ -104,10 +104,10 @@ func forEachBlock(lines []line, alike func(a, b line) bool, f func(start, end in
 // the column.
 func padColumn(rows [][]string, column, maxWidth int) bool {
 	columnWidth := 0
-	found := false
+	anyRowContinues := false
 	for _, r := range rows {
 		if column < len(r)-1 {
-			found = true
+			anyRowContinues = true
 			if n := utf8.RuneCountInString(r[column]); n <= maxWidth {
 				columnWidth = max(columnWidth, n)
 			}
@@ -118,5 +118,5 @@ func padColumn(rows [][]string, column, maxWidth int) bool {
 			r[column] += strings.Repeat(" ", max(0, columnWidth-utf8.RuneCountInString(r[column])))
 		}
 	}
-	return found
+	return anyRowContinues
 }

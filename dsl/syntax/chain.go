@@ -35,7 +35,8 @@ func (r *reader) fallback() (f fallback, err error) {
 	return f, err
 }
 
-// atElse reports whether "else" comes next. The word "fallback" means the same between two names on one line.
+// atElse reports whether "else" comes next. It also accepts the synonym "fallback" in the middle of a line if a name
+// follows, as in "a fallback b".
 func (r *reader) atElse() bool {
 	if !r.is("fallback") {
 		return r.is("else")
@@ -52,10 +53,10 @@ func (r *reader) elseChain() (Expr, error) {
 	if err != nil || !r.atElse() {
 		return primary, err
 	}
-	// A fallback with "covers" closes a group, which becomes the primary of the fallbacks after it. For example,
-	// "a else b covers 80% else c" is read as "(a else b covers 80%) else c".
-	var e *Else          // the tree for the groups that have been closed
-	var chain []fallback // the fallbacks of the open group
+	// A fallback with "covers" ends a group of fallbacks. That whole group is then the primary for the next one. For
+	// example, "a else b covers 80% else c" is read as "(a else b covers 80%) else c".
+	var tree *Else       // everything up to the end of the last group
+	var chain []fallback // the fallbacks since then
 	for n := 0; r.atElse(); n++ {
 		word := *r.Next()
 		if n == maxDepth {
@@ -75,15 +76,15 @@ func (r *reader) elseChain() (Expr, error) {
 		if !closesGroup {
 			continue
 		}
-		e = r.nest(primary, chain)
-		e.Chained = r.atElse() // if the chain goes on, e is printed without parentheses
-		primary = e
+		tree = r.nest(primary, chain)
+		tree.Chained = r.atElse() // if the chain goes on, this group is printed without parentheses
+		primary = tree
 		chain = nil
 	}
 	if r.is("or") {
-		return nil, r.mixedChainError(e)
+		return nil, r.mixedChainError(tree)
 	}
-	return e, nil
+	return tree, nil
 }
 
 // nest returns the tree for primary and its fallbacks, which have just been read. It groups them from the right, so

@@ -106,7 +106,7 @@ type Else struct {
 	Word    string // the keyword if it is written as "fallback"; "" means "else"
 }
 
-// isShareOnly reports whether the fallback is only a share of the requests, as in "a else 50%". Y is then an empty Series.
+// isShareOnly reports whether the fallback is only a share of requests, as in "a else 50%". Y is then an empty Series.
 func (e *Else) isShareOnly() bool {
 	series, ok := e.Y.(*Series)
 	return ok && series.Items == nil
@@ -185,8 +185,8 @@ func (*Connected) expr() {}
 func (*Tolerant) expr()  {}
 func (*ParenExpr) expr() {}
 
-// expr reads a structure expression. In a list, the word "and" separates the items as a comma does. It is
-// therefore an operator only where no list is allowed: after "=" and inside plain parentheses.
+// expr reads a structure expression. The word "and" is an operator only after "=" and inside plain parentheses.
+// Elsewhere it separates the items of a list, as a comma does.
 //
 //	Expr   = Choice | Else .
 //	Choice = Operand { "or" Operand } .
@@ -197,8 +197,8 @@ func (r *reader) expr() (Expr, error) {
 	return r.tolerant(r.elseChain)
 }
 
-// tolerant calls read and returns its result. Inside parentheses, it also reads a "tolerates" and a time that follow,
-// and wraps the result in a *Tolerant. Outside them, that word is an option of a dependency and is left unread.
+// tolerant calls read and returns its result. Inside parentheses, as in "(db tolerates 5m)", it also reads the
+// tolerance and returns a *Tolerant. Outside them, "tolerates" is an option of the dependency and is left unread.
 func (r *reader) tolerant(read func() (Expr, error)) (Expr, error) {
 	from := r.Peek().Pos
 	x, err := read()
@@ -455,10 +455,10 @@ func (r *reader) branch() (*Branch, error) {
 }
 
 // followsComponent reports whether the next token can come only after the name of a component, as "," and "else" do.
-// An operator word such as "x" counts too, unless that word is itself the name of a component, as in "70% x, 30% y".
 func (r *reader) followsComponent() bool {
 	next := *r.Peek()
 	if operators[next.Value] {
+		// The word "x" is an operator in "pod x 3", but the name of a component in "70% x, 30% y".
 		isComponentName := onlyFollowsName(r.peekAt(1))
 		return !isComponentName
 	}
@@ -651,8 +651,8 @@ func (r *reader) survives() (*Survives, error) {
 	return s, err
 }
 
-// atSingle reports whether the filler word "single" or "one" comes next. It must be followed on the same line by a
-// name, or by a "component" or "domain" that does not start a new statement.
+// atSingle reports whether the filler word "single" or "one" comes next, as in "any single zone" or "any one domain".
+// The word after it must be on the same line, and must not start a new statement.
 func (r *reader) atSingle() bool {
 	next := r.peekAt(1)
 	if !r.isAny("single", "one") || next.Pos.Line != r.Peek().Pos.Line {

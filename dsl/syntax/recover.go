@@ -11,8 +11,8 @@ func (p *parser) tokensSince(start lexer.Checkpoint) []lexer.Token {
 	return p.lex.Range(start.RawCursor(), p.lex.RawCursor())
 }
 
-// consumed returns all tokens that have been consumed from the current batch, including spaces. The parser holds only
-// one batch of the source's tokens at a time.
+// consumed returns the tokens consumed so far, including spaces. The parser reads the source in batches of tokens, so
+// the result goes back only to the start of the current batch.
 func (p *parser) consumed() []lexer.Token { return p.lex.Range(0, p.lex.RawCursor()) }
 
 // lastConsumed returns the last token consumed that is not a space, or the zero token at the start of a batch.
@@ -56,8 +56,8 @@ func (p *parser) skipToStatement(offset int) {
 		}
 		pastError := n > 0 && t.Pos.Offset >= offset // n > 0 ensures that at least one token is skipped
 		if pastError && isStatement(t.Value) && !clauseStarts[t.Value] {
-			// The keyword starts a statement if it is outside brackets and also starts a line. If only one of these
-			// holds, the tokens after the keyword must fit a statement too, which atStatement checks.
+			// Two signs suggest that the keyword begins a statement: it is outside brackets, and it starts a line.
+			// Both together are enough. With only one, the next tokens must also look like a statement.
 			outside := depth == 0
 			startsLine := t.Pos.Line > line
 			if outside && startsLine {

@@ -15,8 +15,8 @@ import (
 // The mean time, exp(mu + s²/2), depends strongly on s², which a few observations hardly determine. So s² has a scaled
 // inverse chi-squared prior. Its scale is priorSigma², and it counts as priorEvents observations.
 //
-// The prior of mu is flat, or has the weight of one observation if a mean is known. The posterior is in Gelman et al.,
-// Bayesian Data Analysis, section 3.3.
+// If the mean time is known in advance, it counts as one observation of mu. Otherwise the prior of mu is flat. The
+// posterior is in Gelman et al., Bayesian Data Analysis, section 3.3.
 //
 // A repair that has not ended is a censored observation. It weights the posterior with the probability of
 // lasting at least that long.
@@ -39,9 +39,8 @@ const minRepairTime = 30
 // gridSize is the number of equally likely values that approximate a continuous distribution.
 const gridSize = 64
 
-// add records the lost time of an outage as a repair time. That is its length, weighted by the share of
-// requests that failed. A finished outage goes into r.logs, and counts as at least minRepairTime. An unfinished
-// outage goes into r.open, or is ignored if it has no lost time yet.
+// add records the repair time of an outage. That is o.lost, the length of the outage weighted by the share of requests
+// that failed. A finished outage counts as at least minRepairTime. An unfinished one is ignored while o.lost is 0.
 func (r *repairTimes) add(o outage) {
 	switch lost := o.lost; {
 	case !o.open:
@@ -151,8 +150,8 @@ func quantiles(list []weighted, probabilities ...float64) []float64 {
 // estimateMean estimates the mean repair time in seconds, given the result of posteriorMeans. The interval is normally
 // the 90% interval of that posterior.
 //
-// The value is normally the observed mean, which is unbiased for any distribution. If there is a known mean (r.prior)
-// or an unfinished repair, the value is the posterior's median instead, unless the observed mean is above the interval.
+// If r has only finished repairs and no known mean, the value is the observed mean, which is unbiased for any
+// distribution. The same goes if the observed mean is above the interval. Otherwise it is the posterior's median.
 //
 // A value outside the interval shows that the times are not log-normal, usually because of one very long incident.
 // The interval is then widened to include the 90% interval of the observed mean itself, and widened is true.
@@ -187,9 +186,8 @@ type repairSummary struct {
 	longestShare     float64 // the longest time's share of the total
 }
 
-// observed returns the count and the mean of the repair times in r, the variance of that mean divided by its square,
-// and the longest time's share of the total. An open incident counts with its length so far, and the prior mean
-// r.prior counts as one incident.
+// observed summarizes the repair times in r. An unfinished repair counts with its length so far, and a known mean
+// (r.prior) counts as one more repair.
 func (r *repairTimes) observed() repairSummary {
 	var times []float64
 	for _, x := range slices.Concat(r.logs, r.open) {

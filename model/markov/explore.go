@@ -101,8 +101,8 @@ func (x *explorer[S]) emit(to S, rate float64) {
 	}
 }
 
-// A Jump is a change of state at a fixed time in each period. ExplorePeriodic converts it to a Shift, which describes
-// the same change by state numbers instead of values.
+// A Jump is a change of state at a fixed time in each period. It is like a [Shift], but refers to states by their
+// values instead of their numbers.
 type Jump[S comparable] struct {
 	At   float64                               // the time since the start of the period
 	Kind string                                // jumps of one kind must have the same effect, which is calculated once
@@ -110,7 +110,7 @@ type Jump[S comparable] struct {
 }
 
 // ExplorePeriodic is like Explore, for a chain that also jumps at fixed times of a period. It also returns the Shift of
-// each jump. The space has all states that could be reached if each jump could happen at any time.
+// each jump. The search ignores the times of the jumps, so the space may include states that never occur.
 func ExplorePeriodic[S comparable](
 	initial S, next func(s S, emit func(to S, rate float64)), jumps []Jump[S], opts Options,
 ) (*Space[S], []Shift, error) {
@@ -167,9 +167,9 @@ func (sp *Space[S]) Index() map[S]int {
 	return index
 }
 
-// Redirect returns a new chain in which each transition of c leads to the state via(from, to) instead of to. If via
-// returns from, the transition is dropped. The new chain has the given states first, followed by all that they can
-// reach. Its States hold their numbers in c.
+// Redirect returns a new chain in which each transition i → j of c leads to via(i, j) instead. If via returns i, the
+// transition is dropped. The new chain has the given states first, followed by all states that they can reach.
+// States[k] of the result is the number that its state k has in c.
 func (c *Chain) Redirect(states []int, via func(from, to int) int, opts Options) (*Space[int], error) {
 	next := func(i int, emit func(int, float64)) {
 		for j, rate := range c.From(i) {

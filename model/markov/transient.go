@@ -17,8 +17,8 @@ type Moment struct {
 // starts with the distribution initial, or in state 0 if that is nil. times must not decrease. The slices of a Moment
 // are reused after visit returns.
 //
-// Even tiny probabilities and times have a small relative error, unless a large chain makes an extreme number of
-// transitions. loss is an estimate of the largest relative error.
+// The result loss estimates the largest relative error. That error is small even for tiny probabilities and times,
+// unless the chain is large and makes an extreme number of transitions.
 //
 // Transient returns an error if initial is not a distribution, or if a time is negative, infinite or out of order. Any
 // other error wraps ErrWork or the error of the context.
@@ -118,19 +118,18 @@ const (
 )
 
 // newStepper returns the cheaper transient solver, uniformization or matrix squaring, for reaching the time horizon in
-// the given number of steps. Squaring is used only for at most maxSquaringStates states and more than one expected
-// jump. The error wraps ErrWork if squaring is not chosen and uniformization would take more than maxJumpWork
-// multiplications.
-func (c *Chain) newStepper(horizon float64, stages int, opts Options) (stepper, error) {
+// numSteps steps. Squaring is used only for at most maxSquaringStates states and more than one expected jump. The error
+// wraps ErrWork if squaring is not chosen and uniformization would take more than maxJumpWork multiplications.
+func (c *Chain) newStepper(horizon float64, numSteps int, opts Options) (stepper, error) {
 	u := newUniformised(opts.withDefaults().Context, c)
 	n := float64(c.Len())
-	steps := float64(stages)
+	steps := float64(numSteps)
 	meanJumps := u.jumpRate * horizon
 
-	// Estimate the multiplications of uniformization. In each step, it follows the Poisson tail beyond the mean number
-	// of jumps until it underflows.
+	// Estimate the multiplications of uniformization. The number of jumps in a step has a Poisson distribution. Each
+	// step goes beyond the mean number, until the Poisson probabilities underflow.
 	const (
-		tailDeviations = 37  // the standard deviations until then
+		tailDeviations = 37  // they underflow this many standard deviations above the mean
 		minTailJumps   = 100 // an allowance for small means
 	)
 	tailJumps := minTailJumps + tailDeviations*math.Sqrt(meanJumps/(steps+1))

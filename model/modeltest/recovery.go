@@ -8,8 +8,6 @@ import (
 // Startups returns a small random model that combines start dependencies and cold starts with replicas, failure
 // domains, standbys, crews, shocks and maintenance. The service "app" is at the top. Every time is exponential, except
 // for the dates of maintenance. One model in four has maintenance. No model can deadlock.
-//
-// A start dependency is needed only to start. A cold start brings a service up without it.
 func Startups(seed uint64) string {
 	s := &startup{writer: &writer{Rand: newRand(seed, startupsStream)}}
 	s.place = s.oneOf("", "", " in rack", " in zone")
@@ -86,9 +84,9 @@ func (s *startup) addPod(restart string, needsRegistry bool) {
 	}
 }
 
-// addRegistry declares the start dependency registry as a standby, a fallback, a service or a component. It also
-// declares dhcp, which the registry may need to start. restart is the `fails restart` clause for the service's
-// instance.
+// addRegistry declares registry, the start dependency of the app. It is a standby, a fallback, a service or a
+// component. addRegistry also declares dhcp, on which the registry may depend in turn. If the registry is a service,
+// its instance gets the `fails restart` clause in restart.
 func (s *startup) addRegistry(restart string) {
 	s.statement("component dhcp { %s }", s.frequentFailure(neverSilent))
 	needsDHCP := s.oneOf("", "", "  needs dhcp to start")

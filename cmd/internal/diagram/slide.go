@@ -9,8 +9,8 @@ import (
 	"nines/cmd/internal/graph"
 )
 
-// At a requested size, a picture is enlarged twice. The zoom enlarges all of it, including the caption. The scale then
-// enlarges or shrinks the graph alone, to fit the area that the caption leaves.
+// Two factors set the size of the graph in a picture of a requested size. The zoom magnifies the whole picture,
+// including the caption. The scale then fits the graph alone into the area that the caption leaves.
 const (
 	maxScale      = 2.2
 	readableScale = 0.85 // on a slide of 1280 x 720, the names of the nodes are then 15 pixels high
@@ -33,13 +33,13 @@ func (d *drawing) Fits(width, height vg.Length) bool {
 // block diagram keeps all of its nodes, because it would be wrong without them. zoom is the factor by which the caller
 // will magnify the picture.
 func (d *drawing) Arrange(width, height, zoom vg.Length) chart.Picture {
-	// Beyond maxReadableZoom, the graph may shrink as much as the zoom grows, so its text keeps its size in pixels.
+	// Above maxReadableZoom, accept a smaller scale, so that the smallest text keeps the same size in pixels.
 	readable := readableScale * float64(min(1, maxReadableZoom/zoom)) // the smallest acceptable scale
 	s := layoutSearch{full: d, width: width, height: height, best: d}
 	if s.try(d.Graph, readable) {
 		return s.best
 	}
-	const oneLine, noLines = 1, 0 // of details for each node
+	const oneLine, noLines = 1, 0 // how many lines of details each node keeps
 	if s.try(d.Brief(oneLine), readable) {
 		return s.best
 	}

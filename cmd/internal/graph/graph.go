@@ -99,8 +99,8 @@ type Graph struct {
 // addNote appends a sentence to the graph's note.
 func (g *Graph) addNote(sentence string) { g.Note = strings.TrimSpace(g.Note + " " + sentence) }
 
-// Caused returns the word for what Node.Share is a share of. That is "failures" if the graph is about the end of a
-// mission, and otherwise "downtime".
+// Caused returns the word for what the nodes cause, for use in labels. That is "failures" if the graph is about the end
+// of a mission, and otherwise "downtime".
 func (g *Graph) Caused() string {
 	if g.AtMissionEnd {
 		return "failures"

@@ -41,8 +41,10 @@ const (
 )
 
 // Page calculates the content of the HTML report: results, verdicts, causes of downtime, fixes, plans, diagrams, charts
-// and the model's source. If ctx is canceled once the search for causes has begun, it returns the error together with
-// a page that lacks the remaining parts. After any other error the page is nil.
+// and the model's source.
+//
+// If ctx is canceled after the verdicts are known, Page returns an incomplete page together with the error. After any
+// other error the page is nil.
 func Page(ctx context.Context, a *analyze.Analyzer, opts PageOptions) (*report.Page, error) {
 	b := &pageBuilder{Analyzer: a, opts: opts, page: &report.Page{}}
 	steps := []struct {
@@ -106,19 +108,16 @@ func (b *pageBuilder) omitIfUnknown(err error, consequence string) error {
 	return err
 }
 
-// How much a service interests the reader of a report. The most interesting come first. The summary at the top of the
-// report describes the main services, which are called headline services.
+// The ranks of services in a report, the most interesting first.
 const (
-	firstService      = iota // the main service of the summary
-	headlineService          // the other services that the summary compares
+	firstService      = iota // the main service of the summary at the top of the report
+	headlineService          // another service in that summary
 	requiredService          // it has a requirement
 	otherService             // a system, or a service that no other depends on
 	dependencyService        // it is explained only on request
 )
 
-// interestRanks returns the rank of each service and system by its name. The lowest rank is for the summary's main
-// service. Then come the other headline services, those with a requirement, the other systems and top-level services,
-// and last the services that are only dependencies.
+// interestRanks returns the rank of each service and system by its name, from firstService to dependencyService.
 func (b *pageBuilder) interestRanks() map[string]int {
 	// Each assignment below overrides the less interesting ranks before it.
 	ranks := map[string]int{}
@@ -226,8 +225,9 @@ func (b *pageBuilder) explainedNames() []string {
 	return names
 }
 
-// addFixes picks the best fixes for the headline service, and calculates what they reach together. It does nothing for
-// a fault tree, or unless there is exactly one headline service and it has been explained.
+// addFixes picks the best fixes for the service in the report's summary, and calculates their combined effect. The
+// summary must have exactly one service, and its causes must be on the page. Otherwise addFixes does nothing, as it
+// does for a fault tree.
 func (b *pageBuilder) addFixes(ctx context.Context) error {
 	headline := b.Headline()
 	explanations := b.page.Explained.Explanations
@@ -452,9 +452,11 @@ func (b *pageBuilder) scenarioVariants(ctx context.Context) ([]report.Variant, e
 	return variants, nil
 }
 
-// addTimeCharts adds a chart of the reliability and one of the point availability over time. Each point of a curve
-// costs an evaluation, so it charts only the explained headline services, and leaves out those for which every point
-// would need a simulation. A chart that cannot be calculated within the limits is replaced by a note.
+// addTimeCharts adds two charts over time: reliability and point availability. A chart that cannot be calculated within
+// the limits is replaced by a note.
+//
+// Each point of a curve costs an evaluation. So the charts show only services that are in the summary, have their
+// causes on the page, and need no simulation.
 func (b *pageBuilder) addTimeCharts(ctx context.Context) error {
 	headline := b.Headline()
 	for _, m := range []model.Measure{model.Reliability, model.PointAvailability} {

@@ -23,7 +23,7 @@
 // Without an address, Decode assumes these calls, and marks them as doubtful:
 //
 //   - A service calls the services that it links to.
-//   - A service calls the data stores in its depends_on list, and the services there that have no other known caller.
+//   - A service calls the data stores in its depends_on list, and any service in that list with no other known caller.
 //   - A proxy calls everything in its depends_on list. So does an entry point that has no certain call.
 //
 // A depends_on entry with "required: false" makes a call optional.
@@ -180,8 +180,8 @@ func (r *decoder) buildTopology() *topology.Topology {
 		if s.leftOutReason != "" {
 			t.LeftOut = append(t.LeftOut, topology.LeftOut{Name: s.Name, Why: s.leftOutReason})
 		} else if !s.mergedAsReplica {
-			// Set how the replicas of a data store work together, for example as a primary with standbys. agreement is
-			// the usual way for its software, and failsOver says whether automatic failover is configured.
+			// Set how the replicas of a data store work together, for example as a primary with standbys. That follows
+			// from the usual setup of its software (s.agreement), and from whether it has automatic failover.
 			s.Replicate(s.Name, s.agreement, s.failsOver)
 			t.Services = append(t.Services, s.Service)
 		}

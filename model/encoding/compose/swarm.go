@@ -2,8 +2,9 @@ package compose
 
 import "nines/model"
 
-// findSwarm warns if the files look like a stack for Docker Swarm. r.swarmSetting holds the evidence for that. It is
-// already set if the files have an overlay network. Otherwise findSwarm looks for rules that place replicas on nodes.
+// findSwarm warns if the files look like a stack for Docker Swarm, because they have an overlay network or rules that
+// place replicas on nodes. For an overlay network, r.swarmSetting is set already. Otherwise findSwarm sets it to the
+// first placement rule.
 func (r *decoder) findSwarm() {
 	for _, s := range r.services {
 		if rules := s.valuesAt("deploy", "placement"); rules != nil && r.swarmSetting == nil {

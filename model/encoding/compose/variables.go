@@ -14,7 +14,7 @@ import (
 // a huge one. These limits prevent that.
 const (
 	maxExpanded  = 16 << 20 // bytes in all texts and settings together
-	bytesPerItem = 100      // bytes that each setting or call counts as, besides its text
+	bytesPerItem = 100      // added to the size for each setting or call, on top of its text
 	maxNested    = 50       // nested default values
 )
 
@@ -168,8 +168,8 @@ func closingBrace(text string) int {
 	return -1
 }
 
-// lookUp returns the value of the named variable, or "" if it is not set. If the name of an unset variable suggests
-// an address, as DB_HOST does, it appends the name to r.unset, once, for reportUnset.
+// lookUp returns the value of the named variable, or "" if it is not set. An unset variable such as DB_HOST probably
+// holds an address, so lookUp adds it to r.unset for a later warning. It adds each name only once.
 func (r *decoder) lookUp(values variables, name string, at model.Pos) string {
 	value, set := values[name]
 	if set || r.seenUnset[name] {
@@ -187,8 +187,9 @@ func (r *decoder) lookUp(values variables, name string, at model.Pos) string {
 
 // namesAddress reports whether the name of a variable, such as DB_HOST, shows that its value is an address.
 func namesAddress(name string) bool {
-	// A plain word counts as a certain address only in a setting with such a name.
-	addresses := topology.Addresses(name, "host")
+	// Try a plain word as the value. Addresses is certain that the word is an address only if the name says so.
+	const plainWord = "host"
+	addresses := topology.Addresses(name, plainWord)
 	return len(addresses) > 0 && addresses[0].Certain
 }
 
@@ -267,7 +268,8 @@ func (r *decoder) decodeValue(written string, values variables, at model.Pos) st
 	return r.expand(values, strings.TrimSpace(value), at)
 }
 
-// escapes replaces the escape sequences in a double-quoted value. It writes a dollar sign as "$$" for expand.
+// escapes replaces the escape sequences in a double-quoted value. It turns \$ into $$, which expand later turns into a
+// literal dollar sign.
 var escapes = strings.NewReplacer(`\\`, `\`, `\"`, `"`, `\$`, "$$", `\n`, "\n", `\r`, "\r", `\t`, "\t")
 
 // countBlanks returns the number of spaces and tabs at the start of s.

@@ -9,9 +9,9 @@ import (
 // meshEndpoints returns the client and the server for a series of istio_requests_total, given its labels. Each is a
 // name and a namespace, as joined by the function identity. Either is "" if it is unknown.
 //
-// Istio names the server after the Kubernetes Service that was called, but the client after its workload, such as
-// "cart-v2". To connect the two, meshEndpoints records which Service each workload is behind. The client is therefore
-// provisional until resolveNames has run.
+// Istio names a server after its Kubernetes Service, such as "cart", but a client after its workload, such as
+// "cart-v2". To match the two, meshEndpoints records which Service selects each workload. The name of the client may
+// therefore still change in resolveNames.
 func (r *decoder) meshEndpoints(labels map[string]string) (client, server string) {
 	serverName := firstKnownLabel(labels,
 		"destination_service_name", "destination_canonical_service", "destination_app", "destination_workload")
@@ -89,9 +89,11 @@ func isMeshFailure(labels map[string]string) bool {
 	return httpFailure || slices.Contains(grpcServerErrors, labels["grpc_response_status"])
 }
 
-// behindWaypoint returns the service, such as "cart.shop", that handles the request of the span x, if an Istio waypoint
-// proxy reported x. It returns "" for any other span. One waypoint reports the spans of a whole namespace under its own
-// name, so all calls would otherwise seem to go to a single service.
+// behindWaypoint returns the service, such as "cart.shop", to which an Istio waypoint proxy forwarded the request of
+// the span x. It returns "" if x does not come from a waypoint.
+//
+// A waypoint reports the spans of a whole namespace under its own name, so all calls would otherwise seem to go to a
+// single service.
 func behindWaypoint(x *span) string {
 	// The name has the form "cart.shop.svc.cluster.local:80/*". A span for the proxy's own request to that service is
 	// named "router inbound-vip|80|http|cart.shop.svc.cluster.local; egress".

@@ -8,9 +8,7 @@ import (
 	"nines/model/analytic/internal/lists"
 )
 
-// A cell is a submodel of interacting components. Its Markov chain also includes the failure domains that the
-// components are in. For each state of that chain, Cell.States holds the states of the domains, and Cell.Steady holds
-// the steady-state probability. The joint state of the domains is called the surroundings.
+// This file shrinks the Markov chain of a [Cell] that is too costly to evaluate, by leaving out rare states.
 
 // The range of the total probability of the states that Reduce leaves out.
 const (
@@ -23,8 +21,8 @@ const (
 // probability, but each such election is an outage.
 const minStay = 300
 
-// Visits returns how often per second the cell enters state. It returns 0 if the state has value 0, which the rest of
-// the system sees as fully operational.
+// Visits returns how often per second the cell enters state. It returns 0 if the state looks fully operational to the
+// rest of the system.
 func (c *Cell) Visits(state int) float64 {
 	if c.Value[state] == 0 {
 		return 0
@@ -72,10 +70,9 @@ func (c *Cell) Reduce(maxWork int) []int {
 	}
 	order := lists.Range(len(c.States)) // the likeliest state first
 	slices.SortStableFunc(order, func(i, j int) int { return cmp.Compare(weight[j], weight[i]) })
-	likeliest := map[string]int{} // by surroundings: the likeliest state, which is always kept
-	// Going backward, the likeliest state is written last.
+	likeliest := map[string]int{} // by surroundingsKey: the likeliest state, which is always kept
 	for _, i := range slices.Backward(order) {
-		likeliest[surroundingsKey[i]] = i
+		likeliest[surroundingsKey[i]] = i // overwrites any less likely state
 	}
 
 	// Drop more and more probability until the cell is small enough.

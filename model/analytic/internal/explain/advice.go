@@ -18,20 +18,12 @@ import (
 	"nines/model/internal/effort"
 )
 
-// This file evaluates fixes, which are changes to a system that reduce the downtime of a target (a service or system).
-// It uses these terms:
-//
-//   - A candidate is something that a fix may change, such as a component or the deploys of a service.
-//   - A block is a variable of the target's decision diagram (BDD). Its values are the classes of states that the
-//     target can tell apart.
-//   - A scenario is a condition under which the blocks are independent, such as a recent history of shared failure
-//     domains. Probabilities are averaged over the scenarios.
-//   - A stack is a member of a standby that is a whole service.
-//   - The text (Options.Text) is the source of the model. Most fixes are edits of it.
+// This file evaluates fixes, such as one more replica or faster repairs. For each [candidate], it applies the possible
+// changes and calculates the downtime that remains. Most changes are edits of the model's source.
 
 const (
-	maxCandidates         = 24   // limit on the candidates tried, and on the redundancy groups tried per candidate
-	maxCandidatesInStacks = 8    // limit on the candidates inside stacks, each of which takes several evaluations
+	maxCandidates         = 24   // the most candidates to try, and the most redundancy groups to try for each
+	maxCandidatesInStacks = 8    // the most results of candidatesInStacks to try; each takes several evaluations
 	minSavedShare         = 1e-3 // share of the downtime below which a fix is not worth an evaluation
 	coarseStates          = 5000 // limit on the Markov chains of a coarse evaluation, see adviser.coarseEstimate
 	fixesWorkShare        = 0.5  // share of the remaining work budget that the fixes of one target may use
@@ -54,12 +46,12 @@ type adviser struct {
 // addFixes evaluates the possible fixes for the target, and records them in its explanation x. It uses at most half of
 // the work budget that is left.
 //
-// x.Improvements gets the evaluated fixes, and x.Softenings those that turn a hard dependency into a soft one. x.Open
-// gets the fixes whose effect is unknown. x.Untried gets the summed criticality of the candidates that were not tried
-// in full.
+// It sets these fields of x:
 //
-// If independent components fail less or are repaired sooner, the same BDD is evaluated with new probabilities. Any
-// other fix needs a new system, which is loaded from the edited text.
+//   - Improvements: the evaluated fixes.
+//   - Softenings: the evaluated fixes that turn a hard dependency into a soft one.
+//   - Open: the fixes whose effect is unknown.
+//   - Untried: the summed criticality of the candidates that were not tried in full.
 func (f *failureAnalysis) addFixes(x *model.Explanation, opts Options) {
 	a := &adviser{
 		failureAnalysis: f,
@@ -68,8 +60,8 @@ func (f *failureAnalysis) addFixes(x *model.Explanation, opts Options) {
 		ctx:             effort.Part(f.Ctx, fixesWorkShare),
 	}
 	candidates := f.candidates(x.Importance)
-	// The solver may have divided the system (Division) and replaced whole stacks by equivalent parts. Look for fixes
-	// inside them in the user's own system, which is Division.Given.
+	// A member of a standby can be a whole service, called a stack. When the solver divides a system into submodels, it
+	// replaces each stack by equivalent parts. So look for fixes inside stacks in the undivided system, Division.Given.
 	editsUndivided := f.Division != nil && opts.Text != nil
 	var inStacks []*candidate
 	if editsUndivided {
@@ -102,9 +94,9 @@ func (f *failureAnalysis) addFixes(x *model.Explanation, opts Options) {
 		x.Untried = max(x.Untried, minSavedShare)
 	}
 
-	// A softening turns a hard dependency into a soft one. x.Budget holds the causes of downtime.
 	if opts.Soften && !f.unrepaired {
-		x.Softenings = a.evaluateSoftenings(x.Budget)
+		causes := x.Budget
+		x.Softenings = a.evaluateSoftenings(causes)
 	}
 }
 
@@ -137,8 +129,7 @@ func (a *adviser) evaluateSoftenings(causes []model.Cost) []model.Improvement {
 }
 
 // countSteps returns the total number of steps for the progress report on evaluating fixes. Each candidate is one
-// step, and so is each of its redundancy groups, up to maxCandidates groups. A candidate is something that a fix may
-// change, such as a component, a failover or a maintenance.
+// step, and so is each of its redundancy groups, up to maxCandidates groups.
 func countSteps(sys *model.System, candidates []*candidate) int {
 	steps := len(candidates)
 	for _, c := range candidates {
@@ -208,9 +199,9 @@ func (f *failureAnalysis) mostCriticalGroups(groups []*candidate) []*candidate {
 	return groups[:maxCandidates]
 }
 
-// tryPerfect evaluates and records the downtime that would be saved if c, such as a component, never failed. It does
-// nothing if the user asked how to meet a requirement (Options.Asked), because nobody can apply this change. It also
-// skips a c inside a stack, which is a whole service that is a member of a standby.
+// tryPerfect evaluates and records the downtime that would be saved if c never failed. It does nothing if the user
+// asked how to meet a requirement, because nobody can apply this change. It also skips the candidates from
+// candidatesInStacks.
 func (a *adviser) tryPerfect(c *candidate) {
 	changesSolvedSystem := a.proposer.sys == a.failureAnalysis.Sys // false for the candidates inside stacks
 	if a.opts.Asked != nil || !changesSolvedSystem {
@@ -227,12 +218,8 @@ func (a *adviser) tryPerfect(c *candidate) {
 	}
 }
 
-// tryTiming evaluates and records a change to c, if it applies. The change, how, is one of the timingChanges, such as
-// halving the repair time.
-//
-// It reuses the BDD with new probabilities if the change affects only independent components of c, and is rated by
-// availability. Otherwise it evaluates a new system. That system comes from the edited text, or from candidate.applyTo
-// if the fix has no edits.
+// tryTiming evaluates and records one of the timingChanges for c, such as halving its repair time. It does nothing if
+// the change does not apply to c.
 func (a *adviser) tryTiming(c *candidate, how model.Change) {
 	fix, affectsOthers, ok := a.timingFix(c, how)
 	if !ok {
@@ -241,6 +228,7 @@ func (a *adviser) tryTiming(c *candidate, how model.Change) {
 	onlyIndependentComponents := !affectsOthers && !c.needsNewDiagram && c.parts != nil
 	switch {
 	case onlyIndependentComponents && a.opts.Asked == nil:
+		// Only probabilities change, so the same BDD gives the new availability. The other cases need a new system.
 		halved := func(b *structure.Block) []float64 { return b.FromMember(withHalvedTime(a.sys, b.Member(), how)) }
 		a.addImprovement(fix, a.unavailabilityWith(c.blocks, halved))
 	case fix.Edits != nil:
@@ -251,8 +239,7 @@ func (a *adviser) tryTiming(c *candidate, how model.Change) {
 }
 
 // tryOneMore evaluates adding a replica to the group c, or a spare to a single component. It skips a replica that
-// cannot save enough to matter. It reports whether the change was recorded for its effect on availability, see
-// evaluateChange.
+// cannot save enough to matter. It reports whether it found the effect on availability.
 func (a *adviser) tryOneMore(c *candidate) bool {
 	fix, ok := a.oneMore(c)
 	if !ok {
@@ -332,12 +319,12 @@ func (a *adviser) evaluateEdits(fix model.Improvement) {
 	}
 }
 
-// evaluateChange evaluates fix. The argument changed is the system with that fix applied. The fix goes to
-// a.improvements if its effect is known well enough, or to a.openFixes if only a simulation could tell. It is skipped
-// if the system is nil, or if Options.Only rejects it.
+// evaluateChange evaluates fix by solving changed, the system with that fix applied. It appends the fix to
+// a.improvements if the effect is known well enough, or to a.openFixes if only a simulation could tell. It does nothing
+// if changed is nil, or if Options.Only rejects the fix.
 //
-// The effect is measured by the requirement Options.Asked if that is set, and the result is then always false.
-// Otherwise it is measured by availability, and the result reports whether that effect was found.
+// It reports whether it found the effect on availability. If Options.Asked is set, it evaluates the effect on that
+// requirement instead, and so returns false.
 func (a *adviser) evaluateChange(fix model.Improvement, changed *model.System) (availabilityKnown bool) {
 	if changed == nil || !a.opts.allows(fix) {
 		return false
@@ -389,15 +376,15 @@ func (a *adviser) leaveOpen(i model.Improvement) {
 // rateUnavailability says whether u, the unavailability after a change, is precise enough to show the effect of the
 // change. before is the unavailability without the change.
 //
-// u is precise enough if it has no bounds, or bounds of negligible width. Otherwise it is too imprecise if its bounds
-// are wide (Loose). It is also too imprecise if it is only a bound, and the change may be for the better or the worse.
+// An exact value is always precise enough, and so is a value with very narrow bounds. Any other value is too imprecise
+// in two cases: its bounds are Loose, or it is only a bound and does not show whether the change helps.
 func rateUnavailability(u model.Value, before float64) rating {
 	if !u.Bounded || u.High-u.Low <= minSavedShare*before {
 		return rated
 	}
-	isBound := u.Value == u.Low || u.Value == u.High
-	directionUnknown := u.Low < before && before < u.High
-	if u.Loose() || (isBound && directionUnknown) {
+	isOnlyBound := u.Value == u.Low || u.Value == u.High
+	mayHelpOrHarm := u.Low < before && before < u.High
+	if u.Loose() || (isOnlyBound && mayHelpOrHarm) {
 		return onlyBounded
 	}
 	return rated
@@ -446,8 +433,8 @@ func (f *failureAnalysis) unavailabilityWith(blocks []*structure.Block,
 			copy(vars[b.First:], changed[k])
 		}
 		f.trialWeights.ChangeAll(vars)
-		// Right is "a request succeeds", so Q is the share of the requests that fail.
-		down += s.Weight * f.trialWeights.Prob(f.target.Right).Q
+		success := f.trialWeights.Prob(f.target.Right) // the probability that a request succeeds
+		down += s.Weight * success.Q
 	}
 	return down
 }
@@ -518,7 +505,7 @@ func (a *adviser) coarseEstimate(changed *model.System) (down float64, quality r
 	before := a.coarseBaseline
 	after := a.inOneDiagram(changed, limits)
 
-	// The share of the time that is left out bounds the error. The true errors are well below a fifth of their bounds.
+	// The error of each result is at most leftOut. In practice it is well below a fifth of that bound.
 	const boundOverError = 5
 	likelyError := (after.leftOut + before.leftOut) / boundOverError
 	distinct := before.down > 0 && math.Abs(after.down-before.down) >= likelyError
@@ -562,8 +549,7 @@ func (a *adviser) inOneDiagram(sys *model.System, limits structure.Limits) diagr
 	if s.Err() != nil {
 		return failed
 	}
-	// Phases lists the interacting components whose changing failure rates are only approximated.
-	if _, aging := f.Phases(t); aging != nil {
+	if _, agingGroups := f.Phases(t); agingGroups != nil { // their Markov chains only approximate the aging
 		return diagramEstimate{quality: onlyBounded}
 	}
 	return diagramEstimate{down: f.downProbability, leftOut: leftOut, quality: rated}

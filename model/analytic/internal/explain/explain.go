@@ -3,7 +3,7 @@
 // The function Targets starts from a solved decision diagram (BDD), and takes these steps:
 //
 //  1. It builds a failureAnalysis of each target, which gives the importance measures.
-//  2. It finds the cut sets in a staticModel, a version of the system in which interacting components are told apart.
+//  2. It finds the cut sets in a staticModel, a version of the system that treats interacting components one by one.
 //  3. It lists the candidates, which are the things that a fix may change, such as a component or a failover.
 //  4. A proposer turns the most critical candidates into fixes, and an adviser evaluates them.
 //
@@ -32,9 +32,11 @@ import (
 // Options say what to explain. The fields from Cuts to Text are documented in analytic.ExplainOptions.
 type Options struct {
 	structure.Limits
-	// Cuts is the number of cut sets to list, Joint the number of cut sets with several events, and Paths the number of
-	// path sets. Order is the most events in a cut set, or 0 for no limit.
-	Cuts, Joint, Order, Paths int
+
+	Cuts  int // the number of cut sets to list
+	Joint int // the number of cut sets with several events to list
+	Order int // the most events in a cut set, or 0 for no limit
+	Paths int // the number of path sets to list
 
 	CutsOnly bool                         // leave out the causes of downtime and the importance measures
 	Advise   bool                         // also find fixes
@@ -76,7 +78,7 @@ func Targets(l *longrun.Solution, opts Options) (all []model.Explanation, notes 
 	}
 	var analyses []*failureAnalysis
 	for _, t := range l.Targets {
-		if opts.CutsOnly { // the solver lists the blocks of a target only for the measures that need them
+		if opts.CutsOnly { // the solver may have skipped this slow step, since only some measures need it
 			l.FindBlocks(t)
 		}
 		f := newFailureAnalysis(l, t)
@@ -151,26 +153,24 @@ func notesOn(x *model.Explanation, opts Options) (notes []model.Diagnostic) {
 	return notes
 }
 
-// A failureAnalysis holds the probability that one target is down, overall and given the value of each block. These are
-// steady-state probabilities, unless unrepaired is set. A block is a variable of the decision diagram, such as a
-// component or a set of interacting components. Its value 0 means no failure.
+// A failureAnalysis holds the probability that one target is down, overall and given the value of each
+// [structure.Block]. These are steady-state probabilities, unless unrepaired is set.
 //
-// A scenario is a condition under which the blocks are independent. It is either a recent history of the shared failure
-// domains, or a time in the maintenance calendar. A bdd.Weights gives the probability of any Boolean function of the
-// blocks.
+// Shared failure domains or a maintenance calendar can make the blocks depend on each other. Each probability is then
+// a weighted mean over several scenarios ([longrun.Scenario]). Within one scenario, the blocks are independent.
 type failureAnalysis struct {
 	*longrun.Solution
 	target          *structure.Target
 	unrepaired      bool               // nothing is ever repaired, so the probabilities are those at the mission's end
 	average         longrun.Scenario   // the distribution of each block, averaged over the scenarios
-	weights         *bdd.Weights       // the probabilities under average
+	weights         *bdd.Weights       // gives the probability of any function of the blocks, using average
 	scenarios       []weightedScenario // holds only average if the blocks are independent
 	blocks          []*structure.Block // all that affect the target
 	downProbability float64            // the share of the requests that fail
 
-	// conditionOnBlocks sets these. They are indexed by the first variable of a block, and then by its value.
+	// conditionOnBlocks sets these. They are indexed by Block.First, and then by the block's value.
 	downGivenValue [][]float64 // the probability of being down
-	slopes         [][]float64 // downGivenValue minus its entry for no failure
+	slopes         [][]float64 // downGivenValue[i][v] - downGivenValue[i][0]; the value 0 means no failure
 
 	// unavailabilityWith keeps these between calls.
 	varsByScenario [][]bdd.Prob // the probabilities of the variables without any change
@@ -203,26 +203,24 @@ func newFailureAnalysis(l *longrun.Solution, t *structure.Target) *failureAnalys
 	}
 	f.weights = l.Weigh(f.average.Pi)
 	f.scenarios = []weightedScenario{{Scenario: &f.average, Weights: f.weights}}
-	// A situation holds the scenarios of a target. It has Blocks if shared failure domains or a calendar make the
-	// blocks depend on each other.
-	if situation := l.SituationOf(t); situation.Blocks != nil && !f.unrepaired {
+	situation := l.SituationOf(t)
+	blocksAreDependent := situation.Blocks != nil // through shared failure domains or a calendar
+	if blocksAreDependent && !f.unrepaired {
 		f.useScenarios(situation)
 	}
-	// Right is "a request succeeds".
-	f.downProbability = f.probability(t.Right.Not())
+	requestFails := t.Right.Not()
+	f.downProbability = f.probability(requestFails)
 	return f
 }
 
 // useEndOfMission replaces the steady-state probabilities in f.average by those at the end of the mission, assuming
-// that nothing is repaired. It does so for each block of the target that changes over time. A block is a random
-// variable of the model, such as the condition of a component.
+// that nothing is repaired. It skips static blocks, whose probabilities never change.
 func (f *failureAnalysis) useEndOfMission() {
 	for _, b := range f.blocks {
 		if b.IsStatic() {
 			continue
 		}
-		// Solve for a single component, and add up its states by value (Lump). If b is a population of identical
-		// components, FromMember derives its distribution from that of one member.
+		// The block may count several identical components. Solve for one member, and derive the block from that.
 		member := b.Member()
 		states := renewal.Unrepaired(&f.Sys.Parts[member.Part].Automaton, f.Request.At, member.ValueOf)
 		p := member.Lump(renewal.Process{Pi: states})
@@ -231,9 +229,8 @@ func (f *failureAnalysis) useEndOfMission() {
 	}
 }
 
-// useScenarios sets f.scenarios to the scenarios of situation, each with its BDD weights. A scenario is a condition
-// under which the target's submodels are independent, such as a recent history of their shared failure domains. It
-// also adds the shared failure domains around those submodels to f.blocks.
+// useScenarios sets f.scenarios to the scenarios of situation. It also adds to f.blocks each shared failure domain that
+// contains one of the target's submodels.
 func (f *failureAnalysis) useScenarios(situation *longrun.Situation) {
 	f.scenarios = nil
 	for i, weights := range f.WeightsOf(situation) {
@@ -249,15 +246,13 @@ func (f *failureAnalysis) useScenarios(situation *longrun.Situation) {
 	}
 }
 
-// hasScenarios reports whether the target's probabilities must be averaged over f.scenarios, such as the states of
-// shared failure domains. Its components are then independent only within each scenario, and not on average.
+// hasScenarios reports whether the target's blocks depend on each other, so that its probabilities must be calculated
+// for each of f.scenarios and then averaged.
 func (f *failureAnalysis) hasScenarios() bool {
-	onlyAverage := f.scenarios[0].Scenario == &f.average // as newFailureAnalysis leaves it without useScenarios
-	return !onlyAverage
+	return f.scenarios[0].Scenario != &f.average // useScenarios has replaced the default
 }
 
-// probability returns the probability that the Boolean function "of" is true. It is the weighted mean over
-// f.scenarios, such as the states of shared failure domains.
+// probability returns the probability that a Boolean function is true, averaged over f.scenarios.
 func (f *failureAnalysis) probability(of bdd.Ref) float64 {
 	mean := 0.0
 	for _, s := range f.scenarios {
@@ -286,14 +281,12 @@ func (f *failureAnalysis) explain(domains *structure.Structure, static *staticMo
 		// target interact, so the original structure can take its place.
 		static = &staticModel{Structure: f.Structure}
 	}
-	unaffected := static.Up(t.Target.Node, allRequests)
+	noRequestFails := static.Up(t.Target.Node, allRequests)
 	blocks := f.blocks
-	// If components interact, the static model has Markov chains and blocks of its own. Support lists the blocks that a
-	// function depends on.
-	if static.chains != nil {
-		blocks = static.Support(unaffected)
+	if static.chains != nil { // components interact, so the static model has different blocks than f
+		blocks = static.Support(noRequestFails)
 	}
-	events := f.eventsOf(static, unaffected.Not(), static.OK(t.Target.Node), blocks)
+	events := f.eventsOf(static, noRequestFails.Not(), static.OK(t.Target.Node), blocks)
 	outages, _ := t.Find(model.Outages)
 	x.Singles = events.singlePointsOfFailure(x.Importance, outages.Value)
 	x.Cuts = events.cuts(opts)
@@ -313,17 +306,16 @@ func (f *failureAnalysis) explain(domains *structure.Structure, static *staticMo
 	if opts.Paths > 0 {
 		events.addPaths(&x.Cuts, opts)
 	}
-	// Phases lists the interacting components whose changing failure rates are only approximated.
-	if _, aging := f.Phases(t); aging != nil {
-		forgetProbabilities(&x, aging)
+	if _, agingGroups := f.Phases(t); agingGroups != nil {
+		forgetProbabilities(&x, agingGroups)
 	}
 	return x
 }
 
-// causesAtEndOfMission divides the probability that the target is down at the end of the mission among its causes, and
-// returns them. They have shares, but no yearly downtime.
+// causesAtEndOfMission returns the causes of the target being down at the end of the mission. Each cause has its share
+// of that probability, but no yearly downtime.
 func (f *failureAnalysis) causesAtEndOfMission() []model.Cost {
-	// Package budget divides the downtime among its causes. The tally collects the shares, and writes them to r.Budget.
+	// Divide adds the share of each cause to tally, and Report copies the shares to r.Budget.
 	tally := budget.NewTally(f.Sys, f.target.Target)
 	whole := budget.Share{Of: f.target, Down: f.downProbability, Tally: tally}
 	budget.NewDivider(f.Structure).Divide([]budget.Share{whole}, &f.average)

@@ -16,17 +16,13 @@ import (
 
 // An outline is the part of an explanation that follows from the structure of a system alone, such as its cut sets. It
 // is for systems that cannot be solved, so it has no probabilities, and its fixes are not evaluated.
-//
-// A target is a service or system to explain. A block is a variable of its decision diagram, such as a component. A
-// candidate is something that a fix may change. A round is one run of a scheduled maintenance. Each maintained
-// component has a slot, which is a part that represents the work on it.
 
 // maxGroupsInOutline limits the groups of one component for which an outline proposes more replicas. The model is
 // loaded again for each of them.
 const maxGroupsInOutline = 8
 
-// waitingShare is a guess at the share of the downtime of a crew's components that they spend waiting for it. It only
-// affects the order of unevaluated fixes.
+// waitingShare is a guess at how much of a component's downtime is spent waiting for its repair crew. It affects only
+// the order of unevaluated fixes.
 const waitingShare = 0.25
 
 // Outline returns what follows from the structure of the system alone for each of the targets, see analytic.Outline.
@@ -70,9 +66,8 @@ type outliner struct {
 	added       map[int]*addedPart // the components that represent failovers and shocks in the independent system
 }
 
-// inOneDiagram returns the outline of each of targets: the part of its explanation that follows from the structure
-// alone, such as its cut sets. It builds one decision diagram for all targets from o.independent, a version of the
-// system whose components fail independently.
+// inOneDiagram returns the outline of each of targets. It builds one decision diagram for all of them from
+// o.independent, a version of the system whose components fail independently.
 func (o *outliner) inOneDiagram(targets []model.Target) ([]model.Explanation, error) {
 	roots := slices.Clone(targets)
 	// The independent system ignores the length of outages and the time of the week.
@@ -101,10 +96,10 @@ func (o *outliner) inOneDiagram(targets []model.Target) ([]model.Explanation, er
 	if err != nil {
 		return nil, err
 	}
-	// Shedding says for each node when it is overloaded, and Lossy lists the calls that can be lost in transit.
-	dropsRequests := slices.ContainsFunc(s.Shedding, func(f bdd.Ref) bool { return f != bdd.False })
-	// Retries and capacity are proposed from the causes of downtime, which budget.Add calculates.
-	if o.opts.Advise && (len(s.Lossy) > 0 || dropsRequests) {
+	canOverload := slices.ContainsFunc(s.Shedding, func(f bdd.Ref) bool { return f != bdd.False })
+	canLoseCalls := len(s.Lossy) > 0
+	// To propose more capacity or retries, we need the causes of downtime, which budget.Add calculates.
+	if o.opts.Advise && (canLoseCalls || canOverload) {
 		budget.Add(solution)
 	}
 	outlines := make([]model.Explanation, len(targets))
@@ -220,15 +215,15 @@ func (o *outliner) withoutMaintenanceAfterHours(t model.Target, f *failureAnalys
 	return f.M.Restrict(affected, working)
 }
 
-// possibleMaintenance returns the states of blocks (the variables of the diagram) that the maintenance schedules allow.
-// Only one round is under way at a time, and it takes out a limited number of components.
+// possibleMaintenance returns a Boolean function of blocks that is true in the states that the maintenance schedules
+// allow. At most one maintenance is under way at a time, and it takes out a limited number of components.
 func (o *outliner) possibleMaintenance(s *structure.Structure, blocks []*structure.Block) bdd.Ref {
 	possible := bdd.True
-	var rounds []bdd.Ref // by maintenance: a round of it is under way
+	var rounds []bdd.Ref // by maintenance: it is under way
 	for _, m := range o.original.Maintenances {
 		var outOfService []bdd.Ref // one for each component that m takes out
 		for _, b := range blocks {
-			if slices.Contains(m.Slots, b.Part) {
+			if slices.Contains(m.Slots, b.Part) { // b represents the work of m on one component
 				outOfService = append(outOfService, s.When(b, func(value int) bool { return value != 0 }))
 			}
 		}
@@ -241,9 +236,12 @@ func (o *outliner) possibleMaintenance(s *structure.Structure, blocks []*structu
 	return s.M.And(possible, roundsOverlap.Not())
 }
 
-// roughCauses returns the events of the independent system with their criticality as their share. Then come the repair
-// crews, each with waitingShare of the share of its components. Last come lost messages, timeouts, errors and
-// overload. The shares can add up to more than 1.
+// roughCauses estimates the causes of downtime from f, the analysis of the independent system. Their shares can add up
+// to more than 1. It lists them in this order:
+//
+//   - Each failure event. Its share is its criticality.
+//   - Each repair crew. Its share is waitingShare times the total share of the components that it repairs.
+//   - Lost messages, timeouts, errors and overload.
 func (o *outliner) roughCauses(f *failureAnalysis) []model.Cost {
 	// The kind of cause, such as a failover or a shock, that each added component represents.
 	addedCauses := map[model.Event]string{}
@@ -305,8 +303,8 @@ func (p *proposer) candidateFixes(t model.Target, causes []model.Cost) []model.I
 	return append(fixes, p.fasterShockRepairs(t)...)
 }
 
-// replicaFixes proposes two more members for the redundancy group g if it needs a majority. It also proposes one more
-// member, unless g is a majority quorum of an odd size, which would then tolerate no more failures.
+// replicaFixes proposes more members for the redundancy group g: two more if g needs a majority, and one more unless g
+// is a majority quorum of an odd size. A quorum of 4 tolerates no more failures than a quorum of 3.
 func (p *proposer) replicaFixes(g *candidate) []model.Improvement {
 	var fixes []model.Improvement
 	if fix, ok := p.twoMoreVoters(g); ok {

@@ -9,14 +9,15 @@ import (
 	"nines/model/bdd"
 )
 
-// A Block is a random variable with several values that is independent of the other blocks. It represents the condition
-// of a component, the number of live bad deploys of a service, how many members of a Population work, or the visible
-// state of a dependence group (a Group of components that interact in time). Value 0 is the initial value, in which
-// nothing has failed. In the decision diagram a block is a sequence of bits (see Encode).
+// A Block is a random variable with several values, independent of the other blocks. It represents one of these:
 //
-// The other variables of the diagram are called coins. They are random variables that are drawn anew for each request.
+//   - the condition of a component, such as Up or Down
+//   - the number of live bad deploys of a service
+//   - the number of working members of a [Population]
+//   - the state of a [Group] of interacting components, as the rest of the system sees it
 //
-// The automaton of a component is its state machine. Each of its states has a condition, such as Up or Down.
+// Value 0 is the initial value, in which nothing has failed. In the decision diagram, a block is a sequence of bits
+// (see [Encode]).
 type Block struct {
 	renewal.Process     // the steady-state probabilities of its values, and the moves between them
 	First           int // index of its first variable in the diagram
@@ -37,8 +38,8 @@ type Block struct {
 	definition *model.Part // the component that Part refers to, or nil
 }
 
-// An Observable is the set of a component's conditions that the nodes above it can tell from plain Up and Down. For
-// example, a quorum tells a stale member from one that is up.
+// An Observable says which special conditions of a component matter to the nodes that depend on it. For example, a
+// quorum treats a stale member differently from one that is up.
 type Observable uint8
 
 // The flags of an Observable.
@@ -164,8 +165,8 @@ func (s *Structure) Support(functions ...bdd.Ref) (blocks []*Block) {
 	return blocks
 }
 
-// Vars returns the probability of every variable of the diagram. The probabilities of the coins are copied from coins,
-// which is indexed by variable. The variables of each block b encode pi(b), the distribution of its values.
+// Vars returns the probability of every variable of the diagram. For the variables of a block b, these are
+// Encode(pi(b)). For the per-request variables, they are copied from coins, which is indexed by variable.
 func (s *Structure) Vars(coins []bdd.Prob, pi func(*Block) []float64) []bdd.Prob {
 	vars := slices.Clone(coins)
 	for _, b := range s.Blocks {
@@ -191,8 +192,7 @@ func LongRun(b *Block) []float64 { return b.Pi }
 // Perfect returns the distribution of the values of b if it never failed. It is meant as an argument for Weigh.
 func Perfect(b *Block) []float64 { return b.Always(0) }
 
-// Override combines two ways to assign distributions to blocks. The result calls pi for the listed blocks, and calls
-// the function otherwise for all others.
+// Override returns a function that gives pi(b) for a block b in blocks, and otherwise(b) for any other block.
 func Override(blocks []*Block, pi, otherwise func(*Block) []float64) func(*Block) []float64 {
 	return func(b *Block) []float64 {
 		if slices.Contains(blocks, b) {
@@ -268,9 +268,9 @@ func (b *Block) IsRepaired() bool {
 // IsDated reports whether the probabilities of b follow a calendar of scheduled maintenance or inspections.
 func (b *Block) IsDated() bool { return b.Group != nil && len(b.Group.Maintenances) > 0 }
 
-// IsCell reports whether b is a cell: a dependence group that is solved as a separate submodel, although it shares
 // isTruncated reports whether b is a group whose Markov chain leaves out the states with many failures.
 func (b *Block) isTruncated() bool { return b.Group != nil && b.Group.Truncated != model.None }
 
-// failure domains or shocks with other groups.
+// IsCell reports whether b is a cell: a group of interacting components that is solved as a separate submodel, although
+// it shares failure domains or shocks with other groups.
 func (b *Block) IsCell() bool { return b.Group != nil && b.Group.IsCell }
