@@ -12,9 +12,8 @@ import (
 	"nines/model"
 )
 
-// This file handles capacities that are percentages. They apply to the replicas that a service lists in its `runs`
-// clause. A node is an index into b.sys.Nodes, the dependency graph, and a leaf is the node of one component. A load is
-// a request rate that a node must serve.
+// This file handles capacities that are percentages. For example, if a service runs three replicas with `capacity 40%`,
+// it serves 80% of its requests while one replica is down. A percentage applies only in a `runs` clause.
 
 // shareTolerance is the rounding error allowed when shares of the requests are added up and compared with 1.
 const shareTolerance = 1e-9
@@ -24,7 +23,7 @@ type capacityShare struct {
 	at    syntax.Quantity
 	share model.Prob // P is the share, and Q is its complement
 	used  bool       // the capacity limits the group of some `runs` clause
-	runs  string     // if a service has the capacity: the name in its own `runs` clause, for help texts; else ""
+	runs  string     // for help texts: "pod" if the capacity is declared in a service with `runs pod`; else ""
 }
 
 // A limitedGroup is the group of a `runs` clause whose members all have the same percentage capacity.
@@ -60,12 +59,12 @@ func memberExpressions(m *syntax.Members) []syntax.Expr {
 	return m.List
 }
 
-// applyCapacityShare limits group, the node of the clause r, to the share of the requests that its working members can
-// serve. It returns the node to use instead of the group. That is the group itself unless all members have the same
-// percentage capacity. After reporting an error, it returns model.None.
+// applyCapacityShare limits a group to the share of the requests that its working members can serve. group is the node
+// that was built for the clause r. The result is the node to use in its place, or model.None after an error. The group
+// is returned unchanged unless all its members have the same percentage capacity.
 //
-// A pool is only recorded here, and limitPools limits it later. Until then, it gets errors, retries and dropped
-// requests like any other pool.
+// A pool is returned unchanged too, and is added to b.limitedPools. It gets errors, retries and dropped requests like
+// any other pool, and limitPools limits it afterward.
 func (b *builder) applyCapacityShare(group int, r *syntax.Runs) int {
 	if group == model.None {
 		return group
@@ -90,8 +89,8 @@ func (b *builder) applyCapacityShare(group int, r *syntax.Runs) int {
 	return group
 }
 
-// checkLimitedGroup reports whether the members of group, the node of the clause r, can have the capacity c. It reports
-// an error if the clause has a failover time, or if even all members cannot serve all requests.
+// checkLimitedGroup reports whether the capacity c is valid for the members of group, which is the node of the clause
+// r. It reports an error if the clause has a failover time, or if the capacities add up to less than 100%.
 func (b *builder) checkLimitedGroup(group int, c *capacityShare, r *syntax.Runs) bool {
 	if delay := cmp.Or(r.Detect, r.Switch); delay != nil {
 		b.report("E161", delay.Extent(),
@@ -119,8 +118,8 @@ func (b *builder) checkLimitedGroup(group int, c *capacityShare, r *syntax.Runs)
 // final, and the declared demand must have been propagated.
 //
 // If every failure of a member is noticed at once, only the number of working members matters. Such a pool is replaced
-// by k-of-n nodes, because more of the solver's methods support those. Any other pool gets a load instead. A pool with
-// `errors` also gets a load, because reports need the pool's name for that cause of downtime.
+// by k-of-n nodes, because more of the solver's methods support those. Any other pool is kept, and is limited by
+// addNominalLoad. So is a pool with `errors`, because reports need the pool's name for that cause of downtime.
 func (b *builder) limitPools() {
 	if b.limitedPools == nil {
 		return
@@ -161,10 +160,9 @@ func (b *builder) canFailUndetected(leaf int) bool {
 	return false
 }
 
-// nominalDemand is the load, in requests per second, on a pool whose capacities are percentages. Only the ratio of
-// capacity to load matters to that pool. But a member may also be in a group with a real demand, where its percentage
-// does not apply. This value is so large that the member has no effective limit there. As a power of two, it adds no
-// rounding error.
+// nominalDemand is an artificial request rate for a pool whose capacities are percentages. The pool would work with any
+// value, since only the ratio of capacity to demand matters. But a member may also be in another group with a real
+// demand, where its percentage must not limit it. So the value is huge. It is a power of two to avoid rounding errors.
 const nominalDemand = 0x1p100
 
 // addNominalLoad expresses the percentage capacity of a pool's members in requests per second. It gives the pool an
@@ -287,8 +285,8 @@ func kOfN(k int, members []int) model.Node {
 	return n
 }
 
-// checkCapacityShares reports percentage capacities of components and services that no `runs` clause uses. If one
-// does use a capacity, it warns about the other groups in which that capacity has no effect.
+// checkCapacityShares reports an error for each percentage capacity that no `runs` clause uses. If a capacity is used
+// in a `runs` clause, it warns about any other group that the capacity does not limit.
 func (b *builder) checkCapacityShares() {
 	for _, g := range b.unlimitedGroups {
 		if g.capacity.used {

@@ -7,8 +7,9 @@ import (
 	"nines/model"
 )
 
-// addReducedService applies each `serves P for TIME` to its standby. For that time after a failover, the standby serves
-// only the share P of its requests. It adds a timer, an auxiliary component that is down during that time.
+// addReducedService applies each `serves` clause to its standby. With `serves 50% for 10m`, a standby serves only half
+// of its requests for ten minutes after a failover. That period is modeled by a timer, an auxiliary component that goes
+// down at the failover and comes back up ten minutes later.
 //
 // Call it after propagateErrors, so that a call can still retry the errors of the standby, and before propagateDemand.
 func (b *builder) addReducedService() {
@@ -35,14 +36,15 @@ func (b *builder) addReducedService() {
 	}
 }
 
-// reduceService makes the standby sym serve only a share of its requests while a timer is down. The argument timer is
-// an index into b.sys.Parts. It wraps the standby in a new series node, whose children must all be up. The callers of
-// the standby and its reported results (Targets) then refer to that series. The argument at is the `serves` clause.
+// reduceService makes the standby sym serve only a share of its requests while b.sys.Parts[timer] is down. It wraps the
+// standby in a new node, and redirects the callers of the standby and b.sys.Targets to that node. at is the `serves`
+// clause.
 func (b *builder) reduceService(sym *symbol, timer int, share model.Prob, at syntax.Node) {
 	standby := sym.node
 	b.sys.Nodes[standby].Waiting.Reduced = &model.Reduced{Timer: timer}
 
-	// Build Series(standby, Else(timer, alwaysUp)). While the timer is down, its fallback serves only the share.
+	// Build Series(standby, Else(timer, alwaysUp)). While the timer is down, a request needs the fallback alwaysUp,
+	// which covers only the given share of the requests.
 	alwaysUp := b.addAlwaysUp(at)
 	served := model.NewNode(model.Else, b.leaf(timer, at), alwaysUp)
 	served.Covers = share

@@ -7,8 +7,8 @@ import (
 )
 
 // applyReplicaCounts returns list with each clause such as `replicas 3` rewritten into the basic syntax. A component
-// becomes an array. In a service, `runs pod` becomes `runs pod x 3`. The argument copied is the set of replicated
-// names, to which it adds "pod".
+// with that clause becomes an array. In a service with that clause, `runs pod` becomes `runs pod x 3`, and "pod" is
+// added to copied, the set of replicated names.
 func (b *builder) applyReplicaCounts(list []syntax.Statement, copied map[string]bool) []syntax.Statement {
 	return mapStatements(list, func(s syntax.Statement) syntax.Statement {
 		switch d := s.(type) {
@@ -21,8 +21,8 @@ func (b *builder) applyReplicaCounts(list []syntax.Statement, copied map[string]
 	})
 }
 
-// takeReplicaCount returns the `replicas` clause of the declaration name, or nil, and its other clauses. It reports a
-// second `replicas` clause.
+// takeReplicaCount splits the clauses of the named declaration into its `replicas` clause and the others. The first
+// result is nil if there is no such clause. It reports an error if there are several.
 func (b *builder) takeReplicaCount(name *syntax.Name, clauses []syntax.Clause) (*syntax.Replicas, []syntax.Clause) {
 	counts := syntax.OfType[*syntax.Replicas](clauses)
 	if counts == nil {
@@ -44,8 +44,7 @@ func (b *builder) reportSecondCount(name *syntax.Name, count *syntax.Replicas) {
 }
 
 // applyComponentCount returns the component or domain c with a clause such as `replicas 3` turned into its array size.
-// It also rewrites the declarations inside c; see applyReplicaCounts for the argument copied. It reports a component
-// that is already an array.
+// It reports an error if c already has a size. It passes the declarations inside c to applyReplicaCounts.
 func (b *builder) applyComponentCount(c *syntax.Component, copied map[string]bool) *syntax.Component {
 	count, clauses := b.takeReplicaCount(c.Name, c.Clauses)
 	if count == nil && c.Inside == nil { // Inside holds the declarations nested in a domain
@@ -66,8 +65,8 @@ func (b *builder) applyComponentCount(c *syntax.Component, copied map[string]boo
 }
 
 // applyServiceCount returns the service s with a clause such as `replicas 3` turned into `x 3` in its `runs` clause.
-// It adds the replicated name to the map copied. It reports an error unless the service runs exactly one named thing
-// that has no count yet. It also refuses a count that could belong to a dependency, as in `needs db replicas 3`.
+// It adds the replicated name to the set copied. It reports an error unless the service runs a single name that has no
+// count yet. It also reports an error if the count could belong to a dependency, as in `needs db replicas 3`.
 func (b *builder) applyServiceCount(s *syntax.Service, copied map[string]bool) *syntax.Service {
 	count, clauses := b.takeReplicaCount(s.Name, s.Clauses)
 	if count == nil {

@@ -5,17 +5,18 @@ import (
 	"nines/model"
 )
 
-// `P x n` is the syntax for n replicas of the component P, which is called their template. Each replica is a part, one
-// thing that can fail. In the syntax tree, `P x n` is a Members whose Part is P and whose Size is n. Its owner is the
-// group, system or service that contains it.
+// This file creates replicas. In `pod x 3`, the component pod is the template, and each of its three replicas becomes a
+// [model.Part]. The syntax tree holds the expression as a [syntax.Members] with the Part pod and the Size 3. The
+// comments below call such an expression a `P x n`.
 
-// A replicaKey identifies one `P x n` in one copy of the domain that contains it.
+// A replicaKey identifies a `P x n`. The syntax node alone is not enough, because the enclosing failure domain may be
+// replicated itself, and each of its instances has its own namespace.
 type replicaKey struct {
 	members *syntax.Members
 	in      *namespace
 }
 
-// A replication is a `P x n` and the group, system or service that contains it.
+// A replication is a `P x n` and its owner, which is the group, system or service that contains it.
 type replication struct {
 	owner   *symbol
 	members *syntax.Members
@@ -40,7 +41,7 @@ type replicaMaker struct {
 	*builder
 	owner   *symbol
 	made    map[*symbol]int // by template: the number of replicas so far
-	singles map[int]*symbol // by domain: the first template whose only replica was placed there by default
+	singles map[int]*symbol // by failure domain: the first template that noteSharedFirstDomain recorded there
 }
 
 // addReplicas creates and places the parts for m, a `P x n` in the declaration of the owner. It records them in
@@ -78,7 +79,8 @@ func (r *replicaMaker) addReplicas(m *syntax.Members) {
 		r.addReplicaCauses(template, p, i, hasOwnPlace)
 	}
 	r.checkPlace(parts, m.Span, owner.space)
-	if hasSeveralDomains := where != nil && where.isMultiple && where.count > 1; hasSeveralDomains && count == 1 {
+	hasSeveralDomains := where != nil && where.isMultiple && where.count > 1
+	if count == 1 && hasSeveralDomains {
 		r.noteSharedFirstDomain(template, where.at(0), m)
 	}
 
@@ -88,9 +90,9 @@ func (r *replicaMaker) addReplicas(m *syntax.Members) {
 	template.replicas = append(template.replicas, parts)
 }
 
-// noteSharedFirstDomain records that the only replica of template is in domain, and adds a note at m if the only
-// replica of another template is there too. Round-robin placement puts both `a x 1 in zone` and `b x 1 in zone` in the
-// first zone, which is easy to overlook.
+// noteSharedFirstDomain adds a note at m if two single replicas end up in the same failure domain. For example,
+// round-robin placement puts both `a x 1 in zone` and `b x 1 in zone` in the first zone, which is easy to overlook. The
+// only replica of template has just been placed in domain. If it is the first there, it is recorded in r.singles.
 func (r *replicaMaker) noteSharedFirstDomain(template *symbol, domain int, m *syntax.Members) {
 	other := r.singles[domain]
 	if other == nil {
@@ -127,7 +129,7 @@ func (b *builder) replicaPrototype(template, owner *symbol, m *syntax.Members) m
 func (b *builder) findTemplate(ref *syntax.Ref) *symbol {
 	head := ref.Path[0]
 	template := b.find(head.Text, head.Span, componentKind)
-	// For a dotted path, use the symbol that the path leads to. The slice rest starts at that symbol's name.
+	// In a dotted path such as `region.pod`, the template is pod, and head becomes that segment.
 	if inside, rest := b.here.lookupPath(ref.Path); inside != nil {
 		template = inside
 		head = rest[0]

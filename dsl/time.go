@@ -64,10 +64,11 @@ func (b *builder) reportIfHitsIsDuration(need *syntax.Need) bool {
 	return true
 }
 
-// checkTolerated reports `tolerates`, `recovers in` and weekly demand in places where the engines do not support them.
-// It adds a note where one of the first two has no effect because a part has no repair time.
+// checkTolerated reports an error if `tolerates`, `recovers in` or a weekly demand appears where the engines do not
+// support it. Otherwise it adds a note for each `tolerates` or `recovers in` that applies to a component without a
+// repair time, since the option has no effect on that component.
 func (b *builder) checkTolerated() {
-	if node := b.sys.Misplaced(); node != model.None { // a node in such a place
+	if node := b.sys.Misplaced(); node != model.None {
 		b.reportUnsupportedPlace(&b.sys.Nodes[node])
 		return
 	}
@@ -76,10 +77,11 @@ func (b *builder) checkTolerated() {
 		if n.Kind != model.Tolerant { // it has neither `tolerates` nor `recovers in`
 			continue
 		}
-		inside := b.sys.Inside(i) // the parts (things that can fail) that the node depends on
+		inside := b.sys.Inside(i) // the parts that the node depends on
 		for _, part := range inside {
-			// In a standby, an availability without a repair time is the chance to start, so it needs no note.
-			if p := &b.sys.Parts[part]; lacksRepairTime(p) && b.failoverGroups[part] == nil {
+			// A standby member needs no repair time. Its availability is then the probability that it starts.
+			inFailoverGroup := b.failoverGroups[part] != nil
+			if p := &b.sys.Parts[part]; lacksRepairTime(p) && !inFailoverGroup {
 				format := "`%s %s` has no effect on outages of `%s`, which has no repair time."
 				if len(inside) == 1 {
 					format = "`%s %s` has no effect: `%s` has no repair time."
@@ -118,8 +120,8 @@ func hoursOf(h *syntax.Hours) *model.Hours {
 	return &h.Week
 }
 
-// readShift returns the hours in which a failure is repaired, or nil if repairs happen at any time. It reports hours on
-// a failure without a repair time.
+// readShift returns the hours in which a failure is repaired, or nil if repairs happen at any time. It reports an error
+// if the failure has such hours but no repair time.
 func (b *builder) readShift(f *syntax.Fails) *model.Shift {
 	switch {
 	case f.Shift == nil || hoursOf(f.Shift.Hours) == nil:
@@ -135,7 +137,7 @@ func (b *builder) readShift(f *syntax.Fails) *model.Shift {
 // setTargetHours sets the service hours and the weekly traffic of t, a service or system whose results are reported.
 // If t is an alias, such as `system s = shop`, the values come from the node at the end of the chain of aliases.
 func (b *builder) setTargetHours(t *model.Target) {
-	for node := range b.aliasChain(t.Node) {
+	for node := range b.aliasChain(t.Node) { // the last node wins
 		t.Hours = b.serviceHours[node]
 		t.Traffic = b.traffic.weekly[node]
 	}

@@ -16,29 +16,28 @@ type Snapshot struct {
 
 	// Groups holds, by node, the outcome of each standby and electing quorum. It may be nil if there are no such nodes.
 	//
-	// The members of a standby can be whole services, called stacks. The entry of such a standby only says whether it
-	// has a split brain, in which an old and a new active member both answer. It is WrongAnswer if so, or else OK.
+	// For a standby whose members are whole services, the entry is WrongAnswer during a split brain, and otherwise OK.
+	// In a split brain, the old and the new active member both answer.
 	Groups []Outcome
 
-	// Active holds, by node, the active members of each standby that has stacks or whose capacity varies.
+	// Active holds, by node, the active members of each standby whose members are whole services, or whose capacity
+	// varies.
 	Active [][]int
 
-	// Lasted holds the recent history of each node of the kind Tolerant, as its child's share of failed requests.
+	// Lasted holds, by Tolerant node, a share of the requests that the node's child has recently failed.
 	//
-	// Most such nodes hide failures that are shorter than a tolerated time. Their entry is the smallest share that the
-	// child has failed during that time, not counting lost calls. A missing entry means that no failure is hidden.
-	//
-	// The other Tolerant nodes prolong failures by a recovery time (Node.Recovers). Their entry is the largest share
-	// that the child has failed during that time. A missing entry means that no failure is prolonged.
+	// For a node with Tolerates, it is the smallest share at any moment within that time, not counting lost calls. For
+	// a node with Recovers, it is the largest share. A node without an entry neither hides nor prolongs any failure.
 	Lasted map[int]float64
 }
 
 // An Evaluation calculates the outcomes of requests to the nodes of a system in one state. It evaluates nodes on
 // demand, and caches the results.
 //
-// Nodes that have no coin (per-request random variable) in common are combined as independent. If two branches depend
-// on the same coin, the evaluation conditions on each value of the coin in turn. So the result is exact for any
-// sharing, but the cost doubles with each shared coin that is random in the given state.
+// Some nodes make a random choice for each request, called a coin, such as whether the request hits a cache. Two
+// branches of the graph that have no coin in common are independent. If they share a coin, they are evaluated once for
+// each of its values. So the result is always exact, but the cost doubles with each shared coin that is random in the
+// given state.
 type Evaluation struct {
 	structure     *Structure
 	liveDeploys   []int           // see Snapshot.Live
@@ -114,7 +113,7 @@ func (e *Evaluation) withoutCallFailures() *Evaluation {
 		e.lossless = e
 		return e
 	}
-	// Fix the coin of each call at "the call gets through".
+	// Fix the coin of each call at "the call gets through". withCoin makes the new evaluation and fixes the first coin.
 	e.lossless = e.withCoin(randomCalls[0], coinYes)
 	for _, call := range randomCalls[1:] {
 		e.lossless.fixedCoins[call] = coinYes
@@ -123,16 +122,16 @@ func (e *Evaluation) withoutCallFailures() *Evaluation {
 	return e.lossless
 }
 
-// withCoin returns a new evaluation of the same state in which one more coin is fixed. A coin is a per-request random
-// variable, such as whether the request is a cache hit. coin is the node that owns it, and drawn is its value.
-func (e *Evaluation) withCoin(coin, drawn int) *Evaluation {
+// withCoin returns a new evaluation of the same state, in which the coin of the node owner is also fixed, at the value
+// drawn.
+func (e *Evaluation) withCoin(owner, drawn int) *Evaluation {
 	g := &Evaluation{
 		structure:     e.structure,
 		liveDeploys:   e.liveDeploys,
 		groupOutcomes: e.groupOutcomes,
 		active:        e.active,
 		effective:     e.effective,
-		fixedCoins:    map[int]int{coin: drawn},
+		fixedCoins:    map[int]int{owner: drawn},
 		base:          e.base,
 		values:        map[int]value{},
 	}
@@ -140,17 +139,16 @@ func (e *Evaluation) withCoin(coin, drawn int) *Evaluation {
 	return g
 }
 
-// conditionOn returns the outcome distribution of a node by the law of total probability. The argument coin is the
-// node that owns a coin (a per-request random variable). conditionOn evaluates node once for each value of that coin,
-// and returns the weighted average.
-func (e *Evaluation) conditionOn(node, coin int) value {
+// conditionOn returns the outcome distribution of a node by the law of total probability. It evaluates node once for
+// each value of the coin of coinOwner, which is a node too, and returns the weighted average.
+func (e *Evaluation) conditionOn(node, coinOwner int) value {
 	var total Shares
-	coins := []int{coin}
-	for drawn, p := range e.coinProbabilities(coin) { // p is the probability of the value drawn
+	coins := []int{coinOwner}
+	for drawn, p := range e.coinProbabilities(coinOwner) { // p is the probability of the value drawn
 		if p == 0 {
 			continue
 		}
-		conditioned := e.withCoin(coin, drawn)
+		conditioned := e.withCoin(coinOwner, drawn)
 		v := conditioned.nodeValue(node)
 		total = total.plus(v.scaled(p))
 		coins = union(coins, v.coins)

@@ -8,12 +8,11 @@ import (
 	"nines/model/dist"
 )
 
-// A NodeKind is the rule by which a Node answers requests. For each kind, this file defines when a node is valid, what
-// it answers, when it is degraded, and what its coin is. A coin is a random choice that is made once per request, such
-// as whether the request hits a cache.
+// A NodeKind is the rule by which a Node answers requests. Each request gets a correct answer (OK), a wrong answer or
+// no answer.
 //
-// A request gets a correct answer (OK), a wrong answer or no answer. A part is anything that can fail. A bad deploy is
-// "live" until it is rolled back.
+// Some rules make a random choice once per request, such as whether the request hits a cache. This choice is called the
+// node's coin.
 //
 // The solver and the simulator each implement the same rules in their own gates.go, and montecarlo/gates_test.go checks
 // the three against each other.
@@ -81,23 +80,24 @@ type Node struct {
 	// sum over the members of a pool, or over the active members of a standby.
 	Capacity float64
 
-	// Tolerates is the time in seconds, above 0, for which a Tolerant node hides failures of its child. The node looks
-	// back over that time, and finds the smallest share of requests that the child has failed at any moment. It fails
-	// only that share. For example, if the child has failed 10% of the requests for a long time and has just begun to
-	// fail 50%, the node fails 10%. Its coin decides which requests are spared.
+	// Tolerates is the time in seconds, above 0, for which a Tolerant node hides failures of its child. The node fails
+	// only the share of requests that the child has failed throughout that time. For example, if the child has failed
+	// 10% of the requests for a long time and has just begun to fail 50%, the node fails 10%. The node's coin decides
+	// which requests are spared.
 	//
-	// An outage of exactly this length does no harm. Wrong answers are never hidden. The state at time 0 is assumed to
-	// have held forever.
+	// An outage of exactly this length does no harm. The state at time 0 is assumed to have held forever. The node does
+	// not count as degraded while all its requests succeed.
 	//
-	// These shares leave out calls that are lost at random, so a lost call is never spared while nothing else fails.
-	// The node does not count as degraded while all its requests succeed. It must not be in a dependency cycle, below a
-	// Standby, or below a dependency of a failover.
+	// Wrong answers are never hidden. Calls that are lost at random do not count toward the shares above, so a lost
+	// call is never spared while nothing else fails.
+	//
+	// The node must not be in a dependency cycle, below a Standby, or below a dependency of a failover.
 	Tolerates float64
 
 	// Recovers is the time in seconds for which a Tolerant node prolongs the failures of its child. Such a node is
-	// called a recovery tail, and its Tolerates is 0. The node looks back over that time, and finds the largest share
-	// of requests that the child has failed at any moment. It fails that share. Its coin decides which requests get
-	// through.
+	// called a recovery tail, and its Tolerates is 0. It fails the largest share of requests that the child has failed
+	// at any moment within that time. For example, if the child has just gone from failing 50% of the requests to 10%,
+	// the node still fails 50%. The node's coin decides which requests get through.
 	//
 	// Wrong answers and calls that are lost at random are not prolonged. The node is allowed in the same places as a
 	// node with Tolerates.
@@ -213,8 +213,8 @@ func (s *System) validateStandby(node int) error {
 	n := &s.Nodes[node]
 	w := n.Waiting
 	incomplete := w == nil || w.Detect == nil || w.Switch == nil || !w.Succeeds.valid()
-	// A failover that can fail needs a manual promotion (w.Else) if there are several active members or a detector.
-	lacksElse := !incomplete && w.canFailUnaided() && (n.K > 1 || w.By != "")
+	// A standby with several active members or with a detector needs a manual promotion, unless failover cannot fail.
+	lacksElse := !incomplete && (n.K > 1 || w.By != "") && w.canFailUnaided()
 	switch {
 	case incomplete || lacksElse:
 		return errors.New("a standby needs Waiting with valid Detect, Switch and Succeeds, " +
@@ -241,10 +241,7 @@ func validShares(shares []Prob) bool {
 }
 
 // applyRule returns the distribution of the outcome of a request to a node, by the rule of its NodeKind. valueOf
-// returns the distribution of a child. The receiver holds one state of the system.
-//
-// A value holds the shares of requests with each outcome (OK, Wrong, or None for no answer), and lists the coins that
-// they depend on.
+// returns the distribution of a child.
 func (e *Evaluation) applyRule(node int, valueOf func(int) value) value {
 	n := &e.structure.System.Nodes[node]
 	// A standby or a quorum that elects a leader has a state of its own. That state is an input of the evaluation.
@@ -287,7 +284,8 @@ func (e *Evaluation) applyRule(node int, valueOf func(int) value) value {
 	panic(fmt.Sprintf("model: node kind %d has no rule", n.Kind))
 }
 
-// callValue returns the outcome distribution of a Called node: that of the callee, less the calls whose tries all fail.
+// callValue returns the outcome distribution of a Called node. A request gets no answer if every try of the call fails,
+// and otherwise the outcome of the callee.
 func (e *Evaluation) callValue(node int, valueOf func(int) value) value {
 	n := &e.structure.System.Nodes[node]
 	callee := valueOf(n.Children[0])
@@ -317,8 +315,8 @@ func (e *Evaluation) standbyOfStacks(node int, valueOf func(int) value) value {
 // isFullyWorking about the dependencies.
 //
 // A Series, Mix, Cached or Called node needs all its children to be fully working. An AtLeast needs K of them, and an
-// Else needs its first child. A Service needs all its hard and soft dependencies, and must be up, not overloaded and
-// without a live bad deploy. Any other node must answer all requests correctly, and not be overloaded.
+// Else needs its first child. A Service needs all its hard and soft dependencies. It must also be up, not be overloaded
+// and not be running a bad deploy. Any other node must answer all requests correctly, and not be overloaded.
 func (e *Evaluation) applyFullyWorkingRule(node int) bool {
 	n := &e.structure.System.Nodes[node]
 	switch n.Kind {
@@ -341,9 +339,9 @@ func (e *Evaluation) applyFullyWorkingRule(node int) bool {
 	return e.nodeValue(node).Up(allRequests) && !e.overloaded(node)
 }
 
-// coinProbabilities returns the probability of each value of a node's coin (its per-request random variable), or nil if
-// its kind has no coin. The value is the Outcome for a group, and the position of the child for a Mix. For the other
-// kinds it is coinNo or coinYes, and coinYes means:
+// coinProbabilities returns the probability of each value of a node's coin (see [NodeKind]), or nil if the node has no
+// coin. The coin of a group is the Outcome of the request, and the coin of a Mix is the position of the chosen child.
+// Any other coin is coinNo or coinYes, and coinYes means:
 //
 //	Else      the fallback covers the request
 //	Cached    the request is a cache hit
@@ -383,8 +381,7 @@ func (e *Evaluation) coinProbabilities(node int) []float64 {
 // yesOrNo returns the probability of each value of a coin that is coinYes with the probability p.
 func yesOrNo(p Prob) []float64 { return []float64{coinNo: p.Q, coinYes: p.P} }
 
-// hasRandomCoin reports whether the node's coin (its per-request random variable) can take more than one value in this
-// state.
+// hasRandomCoin reports whether the node's coin can take more than one value in this state.
 func (e *Evaluation) hasRandomCoin(node int) bool {
 	return slices.ContainsFunc(e.coinProbabilities(node), func(p float64) bool { return p > 0 && p < 1 })
 }
@@ -420,8 +417,8 @@ func inSeries(a, b Shares) Shares {
 	}
 }
 
-// afterDeploysAndShedding returns v, the outcome of a service's dependencies, less the requests that the service's live
-// bad deploys fail or that it sheds for lack of capacity.
+// afterDeploysAndShedding returns the outcome distribution of a service, given the distribution v of its dependencies.
+// A request gets no answer if a bad deploy fails it, or if the service sheds it for lack of capacity.
 func (e *Evaluation) afterDeploysAndShedding(node int, v value) value {
 	kept := e.sharesAfterShedding(node)
 	if kept.OK == 1 || v.None == 1 {
@@ -478,11 +475,11 @@ func (e *Evaluation) atLeastValue(node int, valueOf func(int) value) value {
 	return value{Shares: total, coins: coins}
 }
 
-// coinChance returns the probability that a node's two-valued coin (its per-request random variable) is coinYes. That
-// is p, unless this evaluation has fixed the coin.
+// coinChance returns the probability that a node's coin is coinYes. That is p, unless this evaluation has fixed the
+// coin.
 //
-// coins lists the coins that the node's outcome depends on. matters says whether the node's own coin can change the
-// outcome. If it can and is still random, allCoins is coins with that coin added. Otherwise it is coins.
+// It also returns all the coins that the node's outcome depends on, given the coins of its children. The node's own
+// coin is added if it is still random, and if the caller says that it matters to the outcome.
 func (e *Evaluation) coinChance(node int, p Prob, matters bool, coins []int) (yes Prob, allCoins []int) {
 	if drawn, isFixed := e.fixedCoins[node]; isFixed {
 		if drawn == coinYes {
@@ -543,7 +540,7 @@ func (e *Evaluation) mixValue(node int, valueOf func(int) value) value {
 	}
 	var total value
 	var first Shares
-	random := false // the children do not all have the same certain outcome
+	random := false // requests can get different outcomes
 	for i, child := range n.Children {
 		v := valueOf(child)
 		if i == 0 {
@@ -562,8 +559,8 @@ func (e *Evaluation) mixValue(node int, valueOf func(int) value) value {
 }
 
 // groupValue returns the outcome distribution of a group of components, or of a Connected node. If requests can get
-// different outcomes, the node owns a coin (a per-request random variable), which the result lists. If this
-// evaluation has fixed that coin, all requests get the fixed outcome instead.
+// different outcomes, the outcome is the node's coin. If this evaluation has fixed that coin, all requests get the
+// fixed outcome.
 func (e *Evaluation) groupValue(node int) value {
 	shares := e.sharesAfterShedding(node)
 	if _, certain := shares.Outcome(); certain {
@@ -646,10 +643,11 @@ func byzantineAgreement(t Tally) Outcome {
 	return NoAnswer
 }
 
-// poolShares returns the outcome distribution of a Pool node. The load balancer spreads requests over the members that
-// answer and the members whose failure is undetected. A request tries at most Retry+1 different members and takes the
-// first answer. So it fails if all of them have undetected failures, which is a draw without replacement
-// (hypergeometric). All requests fail if fewer than K members answer.
+// poolShares returns the outcome distribution of a Pool node. All requests fail if fewer than K members answer.
+//
+// The load balancer spreads requests over the members that answer and the members whose failure is undetected. A
+// request tries at most Retry+1 different members, and takes the first answer. It fails if every try goes to a failed
+// member. The tries are draws without replacement, so that probability is hypergeometric.
 func (n *Node) poolShares(t Tally) Shares {
 	answering := t.Answering()
 	if answering < n.K || answering == 0 {

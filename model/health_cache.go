@@ -15,13 +15,10 @@ type HealthCache struct {
 	entries map[string][]faultCourse // by a description of all their inputs
 }
 
-// mostCachedCourses limits the entries of a HealthCache, which then take a few megabytes. A full cache is emptied.
+// mostCachedCourses is the number of entries at which a HealthCache is emptied. That many take a few megabytes.
 const mostCachedCourses = 1024
 
-// courses returns the result of h.courses, from the cache if possible. The caller must not change it.
-//
-// A fault of the failure mode m takes one of two courses under the health settings h: it is detected, or it ends first.
-// triggered says whether the mode is started by a shock, an event that fails several components at once.
+// courses returns h.courses(m, triggered), from the cache if possible. The caller must not change the result.
 func (c *HealthCache) courses(h *Health, m Mode, triggered bool) []faultCourse {
 	// The key lists everything that the result depends on. %#v includes the type and parameters of each distribution.
 	key := fmt.Sprintf("%#v %d %#v %#v %t", *h, m.Kind, m.Detect, m.Repair, triggered)

@@ -2,13 +2,11 @@ package montecarlo
 
 import "nines/model"
 
-// Some transitions have a random outcome, such as the winner of an election. Transitions belong to modules, which are
-// the independent state machines of the system. A module's rule calculates its next state. To do so, the rule asks a
-// series of yes-or-no questions, each about whether some random event occurs.
+// Some transitions have a random outcome, such as the winner of an election. To calculate the next state, the rule of
+// the module asks a series of yes-or-no questions, such as "does this promotion succeed?".
 //
-// That calculation is slow. So the process (one worker's simulation) caches the questions and the resulting states in a
-// decision tree for each such transition. The tree grows as answers are drawn. The same questions are asked with and
-// without the tree, so no random draw depends on what it already contains.
+// Running the rule is slow, so each such transition caches its questions and resulting states in a decision tree. The
+// tree asks the same questions as the rule would. So the random draws are the same whether or not a result is cached.
 
 // A fork is a node of such a decision tree.
 type fork struct {
@@ -58,9 +56,9 @@ func (x *process) followForks(m *moduleState, transitionID int32, occurs func(mo
 	return x.growForks(m, transitionID, last, occurs)
 }
 
-// growForks continues followForks where the decision tree ends. x.forkAnswers holds the answers so far, and last is the
-// final one. growForks repeats them to the module's rule, and adds a fork for each further question that the rule asks.
-// It stores the resulting state in the tree, and returns its index.
+// growForks continues followForks where the decision tree ends. It runs the module's rule from the start, and replays
+// x.forkAnswers to the rule's first questions. last is the last of those answers. Each further question becomes a new
+// fork, and is decided by occurs. growForks stores the resulting state in the tree, and returns its index.
 func (x *process) growForks(m *moduleState, transitionID int32, last forkAnswer, occurs func(model.Prob) bool) int32 {
 	repeated := x.forkAnswers
 	answerRule := func(p model.Prob) bool {

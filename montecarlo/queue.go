@@ -4,8 +4,7 @@ import (
 	"math"
 )
 
-// An wearEntry is the next wear-out failure of a module. A module is an independent state machine of the simulated
-// system, and a wear-out failure is one whose rate depends on age.
+// A wearEntry is the next wear-out failure of a module, that is, its next failure whose rate depends on age.
 type wearEntry struct {
 	time   float64 // seconds since the start of the run
 	module int32
@@ -56,8 +55,8 @@ func (q *wearHeap) pop() {
 	}
 	gap := 0
 	for child := 1; child < len(h); child = 2*gap + 1 {
-		// Choose the earlier child. In this form it needs no jump, which the CPU would mispredict half of the time. If
-		// there is no right child, the left one is compared with itself.
+		// Choose the earlier child. Adding 0 or 1 compiles without a branch, which the CPU would mispredict half of the
+		// time. If there is no right child, the left one is compared with itself.
 		right := 0
 		if h[min(child+1, len(h)-1)].time < h[child].time {
 			right = 1

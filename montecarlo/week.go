@@ -14,16 +14,13 @@ import (
 // The time of the week is not stored in the simulated state, because most of its effects can be calculated. The end of
 // a repair that depends on working hours is calculated when the repair begins. A target with opening hours counts only
 // the part of each interval that falls within them. Only a change of load needs an event of its own.
-//
-// A target is a system or service whose results are reported. A program is a model compiled for simulation, and a
-// process is one worker's state for it. A vector holds a target's statistics, indexed by constants such as downTime.
 
 // weekTolerance is the time, in seconds, within which an event of the week and an event of a maintenance calendar count
 // as simultaneous. The two are calculated separately, so rounding can separate them.
 const weekTolerance = 1e-3
 
-// planWeek records whether anything in p depends on the time of the week. If loads do, it adds a module (an
-// independent state machine) whose timer marks their changes.
+// planWeek records whether anything in p depends on the time of the week. If the loads vary during the week, it also
+// adds a module whose timer expires at each change of load.
 func (p *program) planWeek() {
 	p.weekly = len(p.sys.Changes()) > 1 // the week has more than one interval in which nothing changes
 	p.weekModule = model.None
@@ -87,8 +84,8 @@ func newPeriods(st *model.Structure) (all []period) {
 	return all
 }
 
-// setPeriod makes ev, which calculates how well each node serves requests, use the loads of the given period of the
-// week. It marks the nodes that have loads, so that the next call of propagate recalculates them.
+// setPeriod makes ev use the loads of the given period of the week. It marks the nodes that have loads, so that the
+// next call of propagate recalculates them.
 func (ev *evaluator) setPeriod(period int) {
 	if ev.period != period {
 		ev.period = period
@@ -98,8 +95,8 @@ func (ev *evaluator) setPeriod(period int) {
 	}
 }
 
-// A ledger keeps the statistics of a target that counts only certain hours or only long outages. An outage is entered
-// in the ledger, with all requests that have failed in it, once it has lasted long enough.
+// A ledger keeps the statistics of a target that counts only certain hours or only long outages. The statistics of an
+// outage are "open" at first. Once the outage has lasted long enough to count, they are "entered" into the totals.
 type ledger struct {
 	*model.Target
 	targetIndex  int32         // the index of the target
@@ -154,31 +151,32 @@ func (l *ledger) dropOpenOutage() {
 	l.charges.open = l.charges.open[:0]
 }
 
-// timeWithin returns how many of the stay seconds from the time of the week at on lie within h. nil means all times.
-func timeWithin(h *model.Hours, at, stay float64) float64 {
+// timeWithin returns how many seconds of an interval lie within h. The interval begins at start, a time of the week,
+// and lasts length seconds. A nil h means the whole week.
+func timeWithin(h *model.Hours, start, length float64) float64 {
 	if h == nil {
-		return stay
+		return length
 	}
-	return h.Until(at+stay) - h.Until(at) // Until is the time within h from 0 to its argument
+	return h.Until(start+length) - h.Until(start) // Until is the time within h from 0 to its argument
 }
 
-// spend records an interval of stay seconds that begins at the time of the week at. answer says how well the target
-// serves requests in it. causes says which causes are to blame for its failed requests, and may be nil. spend reports
-// whether the target is down for a part of the interval that lies within its hours.
+// spend records an interval that begins at start, a time of the week, and lasts length seconds. answer says how well
+// the target serves requests during the interval. causes says what is to blame for the failed requests, and may be nil.
+// spend reports whether the target was down within its hours.
 //
-// Only time within these hours counts, and failed requests are weighted by traffic. If the target has a minimum outage
-// length, failures count only once their outage has lasted longer than that.
-func (l *ledger) spend(answer *targetAnswer, at, stay float64, causes *division) bool {
-	time := timeWithin(l.Hours, at, stay)
-	// Skip an interval that is outside the hours, apart from rounding. The limit stay/2 keeps a very short interval
+// Only time within the target's hours counts, and failed requests are weighted by traffic. If the target has a minimum
+// outage length, failures count only once their outage has lasted longer than that.
+func (l *ledger) spend(answer *targetAnswer, start, length float64, causes *division) bool {
+	time := timeWithin(l.Hours, start, length)
+	// Skip an interval that is outside the hours, apart from rounding. The limit length/2 keeps a very short interval
 	// that lies within them from being mistaken for rounding.
-	if time <= min(weekTolerance, stay/2) {
+	if time <= min(weekTolerance, length/2) {
 		return false
 	}
 	requests := time
 	if l.Traffic != nil {
 		// Within and Outside are the requests per second within and outside the hours of the traffic.
-		busyTime := timeWithin(l.trafficHours, at, stay)
+		busyTime := timeWithin(l.trafficHours, start, length)
 		requests = busyTime*l.Traffic.Within + max(0, time-busyTime)*l.Traffic.Outside
 	}
 	l.entered[simulatedTime] += time
@@ -217,9 +215,11 @@ func (l *ledger) spend(answer *targetAnswer, at, stay float64, causes *division)
 	return !answer.up
 }
 
-// close ends a run. It copies the statistics that count (l.entered) to sums, moves their downtime by cause to causes,
-// and resets the totals of l. It first converts numbers of requests to seconds, with a factor that makes all requests
-// together equal the counted time.
+// close ends a run. It stores the entered statistics in sums, moves the downtime of each cause to causes, and resets
+// the totals of l.
+//
+// Numbers of requests are converted to seconds. For example, if 1% of the requests failed in 1000 seconds of counted
+// time, the result is 10 seconds.
 func (l *ledger) close(sums *vector, causes *causeLog) {
 	if l.requests > 0 {
 		l.charges.close(causes, l.entered[simulatedTime]/l.requests)

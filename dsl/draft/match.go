@@ -9,8 +9,9 @@ import (
 )
 
 // joinOtherFiles connects calls in t to services that the model has imported from other files. It returns a copy of t
-// in which such callees have their names in the model, and a list of those names. A host with more than one dot is
-// external, and is never connected. Other hosts have the form "service" or "service.namespace".
+// in which these callees are renamed to the names that the model uses, and a list of the new names.
+//
+// Only callees of the form "service" or "service.namespace" are connected. A host with more dots is external.
 func (u *update) joinOtherFiles(t *topology.Topology) (all *topology.Topology, others []string) {
 	names := map[string]string{} // the model's name for each callee to rename
 	namesHere := namesOf(t.Services)
@@ -81,9 +82,9 @@ func (u *update) matchNames(original *topology.Topology) *topology.Topology {
 		if u.blocks[nameFor(s.Name)] != nil || len(matches) != 1 {
 			continue
 		}
-		// The match must already be a valid, unreserved name, which nameFor leaves unchanged. It must not be the name
-		// of another service in the files.
-		if match := matches[0]; nameFor(match) == match && t.Find(match) == nil {
+		match := matches[0]
+		isValidName := nameFor(match) == match   // nameFor changes invalid and reserved names
+		if isValidName && t.Find(match) == nil { // do not take the name of another service in the files
 			names[s.Name] = match
 			s.Name = match
 		}

@@ -9,11 +9,8 @@ import (
 	"nines/model/dist"
 )
 
-// A system is a graph of nodes, which are referred to by index. A leaf is the node of a part, such as a component.
-// Every other node combines its children. A group is a pool, quorum, vote, bft group or standby.
-
-// inlineExpr returns the expression that defines a node, even if the node has a name. If this kind of node cannot be
-// written as an expression, it records an error and returns a placeholder.
+// inlineExpr returns the expression that defines w.system.Nodes[node], even if the node has a name. If this kind of
+// node cannot be written as an expression, it records an error and returns a placeholder.
 func (w *writer) inlineExpr(node int) syntax.Expr {
 	n := &w.system.Nodes[node]
 	switch n.Kind {
@@ -22,7 +19,7 @@ func (w *writer) inlineExpr(node int) syntax.Expr {
 	case model.Else:
 		primary, fallback := n.Children[0], n.Children[1]
 		e := &syntax.Else{X: w.childExpr(primary), Y: w.childExpr(fallback)}
-		if n.Covers.Q != 0 { // Q is the complement of P, so the fallback covers less than 100% of the requests
+		if coversAll := n.Covers.Q == 0; !coversAll {
 			e.Covers = probability(n.Covers)
 		}
 		return e
@@ -58,9 +55,9 @@ func (w *writer) inlineExpr(node int) syntax.Expr {
 	panic(fmt.Sprintf("write: node kind %d has no words", n.Kind))
 }
 
-// gateExpr returns the simplest expression for a series or k-of-n node: `all of`, `any of` or `k of` for a whole array,
-// and otherwise a series, a parallel or a `k of` list. It records an error if the node has no children or its k is out
-// of range.
+// gateExpr returns the simplest expression for a series or k-of-n node. If the children are a whole array, that is
+// `all of`, `any of` or `k of` the array. Otherwise it is a list of the children. gateExpr records an error if the node
+// has no children or its k is out of range.
 func (w *writer) gateExpr(n *model.Node) syntax.Expr {
 	k := n.K
 	needsAll := n.Kind == model.Series || k == len(n.Children)
@@ -111,7 +108,7 @@ func (w *writer) gateItems(children []int) []syntax.Expr {
 	return items
 }
 
-// wholeArrayRef returns a reference to an array if nodes are exactly the leaves of its members, in order. Otherwise it
+// wholeArrayRef returns a reference to an array if nodes are exactly the members of that array, in order. Otherwise it
 // returns nil.
 func (w *writer) wholeArrayRef(nodes []int) *syntax.Ref {
 	parts := w.leadingParts(nodes)
@@ -124,9 +121,11 @@ func (w *writer) wholeArrayRef(nodes []int) *syntax.Ref {
 	return nil
 }
 
-// groupMembers returns the member list of the group n, or the name of an array if the members are exactly that array.
-// It includes `k of` only if k differs from the language's default, which is 1 for a pool or standby and a majority for
-// a quorum or vote. Other kinds of node never get `k of`.
+// groupMembers returns the member list of n, which is a pool, quorum, vote, bft group or standby. If the members are a
+// whole array, the list is just the name of the array.
+//
+// The list starts with `k of` only if k differs from the default, which is 1 for a pool or standby and a majority for a
+// quorum or vote. A bft group never gets `k of`.
 func (w *writer) groupMembers(n *model.Node) *syntax.Members {
 	m := &syntax.Members{}
 	majority := len(n.Children)/2 + 1
@@ -181,35 +180,35 @@ func (w *writer) groupStatement(n *model.Node, groupName string) syntax.Statemen
 // standbyStatement returns the declaration of the standby n with the members m, under the name groupName. It leaves
 // out settings that have their default values.
 func (w *writer) standbyStatement(n *model.Node, groupName string, m *syntax.Members) syntax.Statement {
-	wait := n.Waiting // the failover settings
-	s := &syntax.Standby{Name: nameNode(groupName), Members: m, Else: w.timeExpr(wait.Else, n.Pos, n.Name)}
+	failover := n.Waiting
+	s := &syntax.Standby{Name: nameNode(groupName), Members: m, Else: w.timeExpr(failover.Else, n.Pos, n.Name)}
 	// Rate is the failure rate of an idle member relative to an active one. The default is 1, a hot standby.
-	if wait.Rate == 0 {
+	if failover.Rate == 0 {
 		s.Waiting = &syntax.Waiting{Mode: "cold"}
-	} else if wait.Rate != 1 {
-		s.Waiting = &syntax.Waiting{Mode: "warm", Rate: probability(model.ProbOf(wait.Rate))}
+	} else if failover.Rate != 1 {
+		s.Waiting = &syntax.Waiting{Mode: "warm", Rate: probability(model.ProbOf(failover.Rate))}
 	}
 	s.Check = healthCheck(n.Health)
 	if s.Check == nil { // a health check replaces `detect`
 		s.Detect = w.standbyDetect(n)
 	}
-	if wait.Fenced {
+	if failover.Fenced {
 		s.Fenced = &syntax.Fenced{Word: "fenced"}
 	}
-	if wait.Switch != noDelay {
-		s.Switch = w.timeExpr(wait.Switch, n.Pos, n.Name)
+	if failover.Switch != noDelay {
+		s.Switch = w.timeExpr(failover.Switch, n.Pos, n.Name)
 	}
-	if canFail := wait.Succeeds.Q > 0; canFail { // Q is the probability that a failover fails
-		if wait.Else == nil { // write "fails 2%"
-			s.Clauses = []*syntax.GroupClause{{Share: probability(wait.Succeeds.Not())}}
+	if canFail := failover.Succeeds.Q > 0; canFail {
+		if failover.Else == nil { // write "fails 2%"
+			s.Clauses = []*syntax.GroupClause{{Share: probability(failover.Succeeds.Not())}}
 		} else { // a manual failover follows, so write "succeeds 98% else 30m"
-			s.Succeeds = probability(wait.Succeeds)
+			s.Succeeds = probability(failover.Succeeds)
 		}
 	}
-	for _, node := range wait.Needs {
+	for _, node := range failover.Needs {
 		s.Needs = append(s.Needs, w.childExpr(node))
 	}
-	if wait.Returns {
+	if failover.Returns {
 		s.Returns = &syntax.Returns{Word: "returns"}
 	}
 	return s
@@ -222,8 +221,9 @@ var noDelay = dist.Fixed{}
 // can be left out.
 func (w *writer) standbyDetect(n *model.Node) syntax.Time {
 	detector, delay := n.Waiting.By, n.Waiting.Detect
-	// A standby with n.Health notices hangs. It does so only with a `detect` setting, so even `detect 0s` must stay.
-	if detector == "" && n.Health == nil && delay == noDelay {
+	// A standby notices hangs only if it has a `detect` setting. In that case, even `detect 0s` must be written.
+	noticesHangs := n.Health != nil
+	if detector == "" && delay == noDelay && !noticesHangs {
 		return nil
 	}
 	detect := w.detectionExpr(delay, detector, n.Pos, n.Name)

@@ -131,7 +131,7 @@ func share(p float64) (syntax.Quantity, *big.Rat) {
 // the largest is written as 1 minus the others.
 func sharesSummingToOne(list []float64) []syntax.Quantity {
 	out := make([]syntax.Quantity, len(list))
-	var left syntax.Quantity = countNode(1) // the expression "1 - a - b ..." over all shares but the largest
+	var remainder syntax.Quantity = countNode(1) // the expression "1 - a - b ..." over all shares but the largest
 	sum := new(big.Rat)
 	largest := slices.Index(list, slices.Max(list))
 	for i, p := range list {
@@ -139,18 +139,18 @@ func sharesSummingToOne(list []float64) []syntax.Quantity {
 		sum.Add(sum, value)
 		out[i] = q
 		if i != largest {
-			left = &syntax.Binary{Op: "-", X: left, Y: q}
+			remainder = &syntax.Binary{Op: "-", X: remainder, Y: q}
 		}
 	}
 	if sum.Cmp(big.NewRat(1, 1)) != 0 {
-		out[largest] = left
+		out[largest] = remainder
 	}
 	return out
 }
 
 // timeExpr returns the syntax for law, a probability distribution of times, or nil if law is nil. An exponential
-// distribution is written as its mean, and a fixed time of zero as `0s`. For an empirical distribution, it records an
-// error and returns a placeholder. The arguments at and owner give the position and the name for that error.
+// distribution is written as its mean, and a fixed time of zero as `0s`. An empirical distribution cannot be written,
+// so timeExpr records an error about owner at the given position, and returns a placeholder.
 func (w *writer) timeExpr(law dist.Law, at model.Pos, owner string) syntax.Time {
 	switch l := law.(type) {
 	case nil:
@@ -205,11 +205,11 @@ func branchArgs(values []float64) []*syntax.Arg {
 	return args
 }
 
-// detectionExpr returns the syntax for a `detect` time. If the argument by names a detector, the result refers to that
-// detector. Otherwise it is the result of timeExpr for the other arguments.
-func (w *writer) detectionExpr(law dist.Law, by string, at model.Pos, owner string) syntax.Time {
+// detectionExpr returns the syntax for a `detect` setting. That is a reference to the named detector, if the system has
+// one of that name. Otherwise it is the time law, as timeExpr writes it.
+func (w *writer) detectionExpr(law dist.Law, detector string, at model.Pos, owner string) syntax.Time {
 	for i, d := range w.system.Detectors {
-		if by == d.Name {
+		if detector == d.Name {
 			return nameNode(w.detectorLabels[i].name)
 		}
 	}

@@ -12,13 +12,13 @@ import (
 	"nines/model/analytic/internal/weekly"
 )
 
-// A decision diagram can be built only for a timeless system (see model.System.Timeless), in which the current states
-// of the components decide whether a target is up. This file handles the other systems. Package tolerance rewrites
-// dependencies that tolerate short outages, and package weekly solves targets that depend on the time of the week. A
-// target that either package refuses is reported like one that reached a limit.
+// This file evaluates the systems that are not timeless (see [model.System.Timeless]). In such a system, the current
+// states of the components do not decide whether a service is up, so a decision diagram cannot describe it.
 //
-// The rewriting replaces such a dependency with an "equivalent" component, which is an approximation. To estimate the
-// error, a second system is evaluated too, with the worst case for that approximation.
+// If a dependency tolerates short outages, package tolerance replaces it with an equivalent component that has only the
+// long outages. This is an approximation, so its worst case is evaluated too, to estimate the error. If a service
+// depends on the time of the week, package weekly solves it. A target that either package refuses is reported like one
+// that reached a limit.
 
 // rewrite replaces each dependency that tolerates short outages by an equivalent component, for the given targets of
 // whole. See tolerance.Rewrite. It returns an error if whole has start dependencies, which are services that a
@@ -58,8 +58,6 @@ func (j job) evaluateTimed(whole *model.System, targets []model.Target) ([]*resu
 		return nil, err
 	}
 
-	// A target has equivalents if the rewriting replaced something that it depends on. It is Weekly if it depends on
-	// the time of the week.
 	reports := make([]*result.Report, len(targets))
 	wantsFailures := j.wantsFailures(whole, targets)
 	for i, t := range rewriting.Targets {
@@ -70,8 +68,10 @@ func (j job) evaluateTimed(whole *model.System, targets []model.Target) ([]*resu
 		r := estimates[t]
 		r.Target = targets[i]
 		if t.HasEquivalents() {
-			// Widen the bounds of r by its distance from the worst case. If there is none, pass an empty result.
-			t.AddErrors(r, cmp.Or(worst[t], new(result.Report)).Result)
+			// Widen the bounds of r by its distance from the worst case. worst has no entry for t if the equivalent
+			// components have no error.
+			worstCase := cmp.Or(worst[t], new(result.Report))
+			t.AddErrors(r, worstCase.Result)
 		}
 		if t.HasEquivalents() || t.Weekly {
 			j.leaveToSimulation(whole, r, wantsFailures(targets[i]))
@@ -126,9 +126,9 @@ func allRefused(targets []*tolerance.Target) error {
 	return targets[0].Refused
 }
 
-// leaveToSimulation records in r that only simulation can give the wanted measures that r lacks. It marks them as
-// absent for the reason model.DependsOnDuration. This covers the measures that depend on the timing of outages.
-// wantsFailures says whether model.Failures is wanted.
+// leaveToSimulation handles the measures that depend on the timing of outages. If such a measure is wanted and r lacks
+// it, only simulation can give it, so it is marked as absent for the reason model.DependsOnDuration. wantsFailures says
+// whether model.Failures is wanted.
 func (j job) leaveToSimulation(sys *model.System, r *result.Report, wantsFailures bool) {
 	candidates := slices.Clone(result.OfOutages) // the measures of the frequency and length of outages
 	if j.Measures != nil {                       // complete outages are reported only on request
@@ -153,8 +153,8 @@ func (j job) leaveToSimulation(sys *model.System, r *result.Report, wantsFailure
 // explainTimed is like explain, for a system that is not timeless. A dependency that tolerates short outages appears as
 // a single event in the explanation.
 //
-// Some targets get a diagnostic instead of an explanation: those that depend on the time of the week, count only long
-// outages, or depend on a recovery tail. That is a time for which a caller keeps failing after its dependency is back.
+// A target gets a diagnostic instead of an explanation if it depends on the time of the week, counts only long outages,
+// or has a dependency with `recovers in`.
 func (j job) explainTimed(
 	whole *model.System, targets []model.Target, opts explain.Options,
 ) ([]model.Explanation, []model.Diagnostic, error) {

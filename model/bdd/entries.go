@@ -2,9 +2,6 @@ package bdd
 
 import "slices"
 
-// A "random path" starts at the root of a diagram, and takes each branch with the probability that the Weights give to
-// that value of the variable.
-
 // An Entry is a node at which paths from the root of a function enter a group of variables. A group encodes one
 // variable with several values, called its cases; see the package comment.
 type Entry struct {
@@ -13,9 +10,9 @@ type Entry struct {
 	Reach float64 // the probability that the variables above the group lead there
 }
 
-// Entries calls visit for each node at which a random path from the root of f can enter a group of variables. It goes
-// from the top group to the bottom. A path on which f does not depend on a group has no entry in that group. visit must
-// not create functions, or call Entries on the same Weights.
+// Entries calls visit for each node at which a random path through f can enter a group of variables, from the top group
+// to the bottom. A random path starts at the root, and takes each branch with the probability given by w. A path that
+// skips a group has no entry in it. visit must not create functions, or call Entries on the same Weights.
 //
 // Entries and Cases together give failure frequencies. Suppose that a group encodes the state of a component. Then the
 // frequency at which f becomes false because the component goes from state s to state t is the sum of
@@ -50,8 +47,8 @@ type expectation struct {
 
 // A cachedGains value holds the results of expectation.enter and expectation.within for one subfunction.
 //
-// Each change of the Weights starts a new round. A cached result records the last round in which it was valid.
-// w.changedIn[v] is the last round that changed a probability at or below the variable v, so older results are stale.
+// Each result records the last round of the [Weights] in which it was valid. It is stale if a later round has changed a
+// probability that it depends on.
 type cachedGains struct {
 	entered, within           float64 // the two results
 	enteredRound, withinRound uint32  // their rounds; 0 if they have not been calculated
@@ -104,14 +101,13 @@ func (x *expectation) within(f Ref) float64 {
 }
 
 // afterEdge returns the expected sum of x.gain over the groups of variables that a random path enters after it takes
-// an edge. The edge leads from the parent node (from) to its child g, and has the probability p. If p is 0, afterEdge
-// returns 0 without any work.
-func (x *expectation) afterEdge(from *node, g Ref, p float64) float64 {
+// the edge from parent to g. p is the probability of that edge. If p is 0, afterEdge returns 0 without any work.
+func (x *expectation) afterEdge(parent *node, g Ref, p float64) float64 {
 	m := x.w.m
 	switch {
 	case p == 0 || g.isConstant():
 		return 0
-	case m.groups[from.v] == m.topGroup(g):
+	case m.groups[parent.v] == m.topGroup(g):
 		return x.within(g)
 	}
 	return x.enter(g)
@@ -154,14 +150,13 @@ func (w *Weights) descend(f Ref, nodes []uint32, visit func(g Ref, reach flow)) 
 // flowInto returns the working memory in which descend adds up the probability of reaching f.
 func (w *Weights) flowInto(f Ref) *flow { return &w.flow.at(f.node())[f.sign()] }
 
-// addFlow adds p to the probability of reaching g. p is the probability that a path takes the edge from the parent node
-// (from) to g.
-func (w *Weights) addFlow(from *node, g Ref, p float64) {
+// addFlow adds p to the probability of reaching g. p is the probability that a path takes the edge from parent to g.
+func (w *Weights) addFlow(parent *node, g Ref, p float64) {
 	if g.isConstant() {
 		return
 	}
 	reach := &w.flow.at(g.node())[g.sign()]
-	if w.m.groups[from.v] == w.m.topGroup(g) {
+	if w.m.groups[parent.v] == w.m.topGroup(g) {
 		reach.within += p
 	} else {
 		reach.enter += p
@@ -216,9 +211,11 @@ func (m *Manager) Cases(f Ref, group, n int, dst []Ref) []Ref {
 	return append(dst, f)
 }
 
-// Alike finds the cases of each group that f cannot distinguish. Element [g][i] of the result is the first case of the
-// group g that has the same effect on f as case i, for all values of the other variables. g is the first variable of
-// the group. The slice is nil for a group that f does not depend on.
+// Alike finds the cases of each group that f cannot distinguish. Two cases are alike if f has the same value in both,
+// whatever the values of the other variables.
+//
+// The result is indexed by the first variable of a group, and then by case. Each element is the first case that is
+// alike. For example, {0, 1, 1} means that cases 1 and 2 are alike. A group that f does not depend on has a nil slice.
 func (m *Manager) Alike(f Ref) [][]int {
 	nodes := m.reachable(f)
 	entered := m.entryNodes(f, nodes)

@@ -26,8 +26,8 @@ type Families struct {
 	evictions   int // the number of cache entries overwritten since the cache last grew
 }
 
-// A familyNode is the family of all sets in lo, and all sets in hi with the element v added. hi is never Empty. lo and
-// hi contain only elements that are greater than v.
+// A familyNode splits a family by its smallest element v. lo holds the sets that do not contain v. hi holds the sets
+// that do, with v removed. hi is never Empty.
 type familyNode struct {
 	lo, hi Family
 	v      uint32
@@ -154,8 +154,8 @@ func (s *Families) Without(f, g Family) Family {
 		// No set in f has the element b.v, so the sets of g that have it remove nothing.
 		r = s.Without(f, b.lo)
 	default:
-		// f and g have the same top element. A set of f without it can only contain the sets in b.lo. A set with it
-		// can contain those in b.hi too.
+		// f and g have the same top element v. A set of f without v can only be a superset of the sets in b.lo. A set
+		// with v can also be a superset of the sets in b.hi.
 		lo := s.Without(a.lo, b.lo)
 		hi := s.Without(a.hi, b.lo)
 		hi = s.Without(hi, b.hi)

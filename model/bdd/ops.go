@@ -5,13 +5,6 @@ import (
 	"slices"
 )
 
-// A Ref is a Boolean function. Its lowest bit, called its sign, says whether it is complemented. So f^s is f negated if
-// the sign s is set. m.makeNode(v, lo, hi) is the function "if v then hi else lo", and m.apply(f, g, h) is
-// "if f then g else h".
-//
-// m.keepResult protects a result from garbage collection until the next Collect. m.takeStep counts one step of work,
-// and returns false if the operation must stop.
-
 // And returns the conjunction of the functions, or True if there are none.
 func (m *Manager) And(fs ...Ref) Ref {
 	return m.fold(fs, True, func(f, g Ref) Ref { return m.apply(f, g, False) })
@@ -178,6 +171,7 @@ func (m *Manager) split(f, g Ref) (v uint32, f0, f1, g0, g1 Ref) {
 	v = a.v
 	f0, f1 = f, f
 	g0, g1 = g, g
+	// XOR with the sign passes the complement bit of a function on to its children.
 	if levelA <= levelB {
 		f0, f1 = a.lo^f.sign(), a.hi^f.sign()
 	}
@@ -191,21 +185,21 @@ func (m *Manager) split(f, g Ref) (v uint32, f0, f1, g0, g1 Ref) {
 // xor returns the exclusive or of f and g. It never collects garbage. Its result is meaningless if m.unwinding is set
 // afterward.
 func (m *Manager) xor(f, g Ref) Ref {
-	// Move the complement bits out of the operands, which makes cache hits more likely. Negating one operand negates
-	// the result, so s says whether to negate the result at the end.
-	s := f.sign() ^ g.sign()
+	// Remove the complement bits from the operands, which makes cache hits more likely. Negating one operand negates
+	// the result, so the result must be negated if exactly one bit was set. XOR with negate does that.
+	negate := f.sign() ^ g.sign()
 	f, g = refTo(f.node()), refTo(g.node())
 	if f > g {
 		f, g = g, f
 	}
 	switch {
 	case f == False:
-		return g ^ s
+		return g ^ negate
 	case f == g:
-		return False ^ s
+		return False ^ negate
 	}
 	if r, ok := m.cache.get(f, g, xorMarker); ok {
-		return r ^ s
+		return r ^ negate
 	}
 	if !m.takeStep() {
 		return False
@@ -218,7 +212,7 @@ func (m *Manager) xor(f, g Ref) Ref {
 		return False
 	}
 	m.cache.put(f, g, xorMarker, r)
-	return r ^ s
+	return r ^ negate
 }
 
 // ite returns "if f then g else h". It passes the special cases to m.and or m.xor, and the rest to m.iteGeneral. It
@@ -245,8 +239,8 @@ func (m *Manager) ite(f, g, h Ref) Ref {
 		f = f.Not()
 		g, h = h, g
 	}
-	s := g.sign() // if it is set, negate both branches and then the result
-	return m.iteGeneral(f, g^s, h^s) ^ s
+	negate := g.sign() // if g is complemented, negate both branches and then the result
+	return m.iteGeneral(f, g^negate, h^negate) ^ negate
 }
 
 // iteGeneral returns "if f then g else h" by Shannon expansion. No operand may be constant, and f and g must not be
@@ -309,11 +303,11 @@ func (m *Manager) AtLeast(k int, fs []Ref) Ref {
 	return m.keepResult(row[k])
 }
 
-// Compose copies f from another manager (the argument from) into m, and substitutes the function vars[v] for each
-// variable v. It is fastest if these functions share no variables and are in the same order as the variables that they
-// replace. It then takes one step for each node of the result.
-func (m *Manager) Compose(from *Manager, f Ref, vars []Ref) Ref {
-	c := composition{Manager: m, from: from, vars: vars}
+// Compose copies f from the manager source into m, and substitutes the function vars[v] for each variable v. It is
+// fastest if these functions share no variables and are in the same order as the variables that they replace. It then
+// takes one step for each node of the result.
+func (m *Manager) Compose(source *Manager, f Ref, vars []Ref) Ref {
+	c := composition{Manager: m, from: source, vars: vars}
 	return m.keepResult(c.substitute(f))
 }
 

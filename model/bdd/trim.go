@@ -38,8 +38,7 @@ type trimming struct {
 	done   map[Ref]Ref     // caches the results of trim
 }
 
-// trim returns f with every subfunction that is worth at most t.cutoff replaced by False. The worth of a subfunction
-// (t.worth) is the probability of the paths to True that pass through it.
+// trim returns f with False in place of every subfunction g for which t.worth[g] is at most t.cutoff.
 func (t *trimming) trim(f Ref) Ref {
 	switch {
 	case f.isConstant():

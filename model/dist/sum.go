@@ -65,9 +65,9 @@ func convolutionWork(terms []Law) float64 {
 	return work
 }
 
-// simplifySum returns fewer terms and a new threshold, such that the sum of terms is at most threshold exactly if the
-// sum of laws is at most t. It subtracts constant durations from t, and merges terms whose sum has a closed form.
-// Discrete terms come first in the result.
+// simplifySum rewrites the event "the sum of laws is at most t" as the equivalent event "the sum of terms is at most
+// threshold". It subtracts constant durations from t, and merges terms whose sum has a closed form. Discrete terms come
+// first in the result.
 func simplifySum(laws []Law, t float64) (terms []Law, threshold float64) {
 	for _, l := range laws {
 		if s, ok := l.(Shifted); ok {
@@ -180,7 +180,6 @@ func (c *convolution) sumOverSamples(first Empirical, rest []Law, t float64) flo
 // integrateOverDensity returns the tail at t of first plus the durations in rest, by integrating over the density of
 // first. It sets c.inaccurate if the result is not negligible and has a relative error above 1e-9.
 func (c *convolution) integrateOverDensity(first Law, rest []Law, t float64) float64 {
-
 	breaks := convolutionBreaks(first, rest, t)
 	negligible := 1e-14 * c.lowerBound
 	integrand := func(x float64) float64 {
@@ -202,15 +201,12 @@ func (c *convolution) integrateOverDensity(first Law, rest []Law, t float64) flo
 	return total
 }
 
-// convolutionBreaks returns the values x of the duration first at which the integrand of a convolution may bend.
-// Integrate needs them as break points.
-//
-// The integrand is the density of first at x, times a tail of the sum of rest at t - x. Breaks returns the break
-// points of one distribution, and Kinks returns the times at which its density jumps or bends. The first factor needs
-// the break points of first. The second factor needs each x for which t - x is a break point of a term in rest, or
-// such a break point plus a kink of an earlier term.
+// convolutionBreaks returns the break points that Integrate needs for a convolution. These are the values of x at which
+// the integrand may bend. The integrand is the density of first at x, times a tail of the sum of rest at t - x.
 func convolutionBreaks(first Law, rest []Law, t float64) []float64 {
 	breaks := Breaks(first)
+	// The tail may bend where t - x is a break point of a term, either alone or added to a kink of an earlier term. A
+	// kink is a time at which a density jumps or bends.
 	kinks := []float64{0}
 	for _, l := range rest {
 		for _, b := range Breaks(l) {

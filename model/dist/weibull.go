@@ -16,9 +16,9 @@ import (
 //
 // Range: any k and s with a finite mean, which requires k > 0.006.
 //
-// Let eps be 2^-53. The rounding of t/s gives z a relative error of (k+3) eps, and CDF has the same error. Survival has
-// an error of (k+3)(z+1) eps, which is 1e-12 at a probability of 1e-300 for k = 10. The quantiles have an error of
-// 1e-13.
+// Accuracy, with eps = 2^-53: rounding t/s gives z and CDF a relative error of (k+3) eps. The error of Survival is
+// (k+3)(z+1) eps. For example, with k = 10, a probability of 1e-300 has a relative error of 1e-12. The error of the
+// quantiles is 1e-13.
 type Weibull struct{ Shape, Scale float64 }
 
 // The indexes of weibull.Forms.
@@ -53,8 +53,8 @@ func (Weibull) Family() *Family { return weibull }
 // Parameters returns the shape and the scale.
 func (l Weibull) Parameters() []float64 { return []float64{l.Shape, l.Scale} }
 
-// NewWeibull returns the Weibull distribution with the given shape, and scale in seconds. Both must be finite and above
-// 0.
+// NewWeibull returns the Weibull distribution with the given shape and scale. The scale is in seconds. Both must be
+// finite and above 0.
 func NewWeibull(shape, scale float64) (Law, error) {
 	return weibull.New(weibullShapeScaleForm, shape, scale)
 }

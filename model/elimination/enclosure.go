@@ -8,8 +8,7 @@ import (
 	"sync"
 )
 
-// A plan is a list of steps. Each step multiplies two tables over binary variables, its operands, and may then sum
-// out (eliminate) one variable. Its result has 2^width entries. They are calculated in blocks of up to 2^blockWidth.
+// This file runs a [Plan] while keeping track of rounding errors, so that each result has a guaranteed error bound.
 
 // A Rounded is a table whose entries have known error bounds.
 type Rounded struct {
@@ -94,7 +93,7 @@ func (s *step) enclose(a, b, c Rounded, block int) {
 	// The entries in which it is 1.
 	aValues1, aErrors1 := aValues[s.a.eliminatedStride:], aErrors[s.a.eliminatedStride:]
 	bValues1, bErrors1 := bValues[s.b.eliminatedStride:], bErrors[s.b.eliminatedStride:]
-	// product returns x y and its error bound, given the error bounds of x and y. The bound is
+	// product returns x*y and its error bound, given the error bounds of x and y. The bound is
 	// |x| yError + |y| xError + xError yError, plus the rounding of the product.
 	product := func(x float64, xError float32, y float64, yError float32) (float64, float32) {
 		z := float64(x * y)

@@ -44,7 +44,7 @@ var columns = []table.Column{
 	// "hits" is the share of requests that failed.
 	{Name: "hits", Others: []string{"share", "impact", "affected", "requests", "Anteil", "part"}},
 
-	// The last update is used as the end if there is none and the status says that the incident is closed.
+	// A closed incident without an end is assumed to have ended at its last update.
 	{Name: "updated", Others: []string{"updated at"}},
 	{Name: "status", Others: []string{"state"}},
 

@@ -12,9 +12,9 @@ import (
 // An eliminator solves a sojourn problem, which asks how long a chain stays in each state of a set before it leaves the
 // set. It removes the states of a sparse chain one by one (Grassmann, Taksar and Heyman 1985, known as GTH).
 //
-// Removing state k gives the chain that an observer sees who ignores the time spent in k. The rate from i to j grows by
-// the rate from i to k, times the probability that k moves to j. The total rate out of a state is always summed from
-// its remaining rates, and never updated by subtraction. So every number is built from sums, products and quotients of
+// Removing state k replaces each path from i through k to j with a direct transition. The rate from i to j grows by the
+// rate from i to k, times the probability that k moves to j. The total rate out of a state is always summed from its
+// remaining rates, and never updated by subtraction. So every number is built from sums, products and quotients of
 // positive numbers, and keeps its relative accuracy (O'Cinneide 1993).
 //
 // The next state to remove is the one with the smallest product of incoming and outgoing transitions (Markowitz 1957).
@@ -30,9 +30,12 @@ type eliminator struct {
 	work         int            // the number of rates touched so far
 	result       factorization  // the result so far
 
-	// Scratch space for removing one state, the pivot. Both store numbers plus 1, so that 0 can mean "none".
-	pivotPosition []int32 // by state: 1 + its position in the pivot's row, or 0 if it is not in that row
-	seenIn        []int32 // by position in that row: 1 + the last redirected state that already led there
+	// Scratch space for removing one state, the pivot.
+	//
+	// pivotPosition[j] is pos+1 if state j is at position pos in the pivot's row, and 0 if it is not in that row.
+	// seenIn[pos] is set to i+1 when redirect finds that state i already has a transition to that state j.
+	pivotPosition []int32
+	seenIn        []int32
 }
 
 // A sparseVector is a row or column of a sparse matrix, in no particular order.
@@ -101,9 +104,7 @@ func eliminate(p *sojourn, limit int) (*factorization, error) {
 	return &e.result, e.finishDense(p.ctx)
 }
 
-// newEliminator returns an eliminator, which solves p by removing its states one by one. p asks for the expected time
-// in each state of a set before the chain leaves the set. newEliminator copies the scaled rates of p, and queues all
-// its states.
+// newEliminator returns an eliminator for p, with a scaled copy of the rates of p and all states queued for removal.
 func newEliminator(p *sojourn) *eliminator {
 	n := len(p.states)
 	unit := p.rateScale() // a power of two that keeps small rates from underflowing
@@ -255,8 +256,8 @@ func (s stuckError) Error() string { return ErrRange.Error() }
 // Unwrap returns ErrRange.
 func (s stuckError) Unwrap() error { return ErrRange }
 
-// A factorization is the result of an elimination. Like an LU factorization, it can solve its sojourn problem for any
-// start.
+// A factorization is the result of an elimination. Like an LU factorization, it can be reused to solve the sojourn
+// problem for any start distribution.
 type factorization struct {
 	rateScale   float64     // the factor by which all rates were scaled
 	steps       []pivotStep // the sparse eliminations, in order

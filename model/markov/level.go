@@ -6,20 +6,19 @@ import (
 	"slices"
 )
 
-// A level is one chain in the hierarchy of the multilevel method, together with an approximate solution of its sojourn
-// problem: how long the chain stays in each state before it leaves them all. Each state of a coarser level is a group
-// of states of the next finer level.
+// A level is one chain in the hierarchy of the multilevel method. Each state of a coarser level is a group of states of
+// the next finer level. A level also holds an estimate of the time that the chain spends in each state before it exits.
 type level struct {
-	columns // the transitions into state j are at the positions start[j] to start[j+1]-1 of from and rate
+	columns // the transitions, sorted by destination
 
 	// By state.
-	exit       []float64 // the rate at which it leaves the set of all these states
-	startProb  []float64 // its start probability
-	rateOut    []float64 // the total rate out of it
-	x          []float64 // the current estimate of the time spent in it
-	groupTotal []float64 // on a coarser level: the total time of its group of finer states, before x is improved
-	share      []float64 // its share of the time spent in its group
-	group      []int32   // the state of the coarser level that it belongs to
+	exit       []float64 // the rate of exiting, that is, of leaving all states of the level
+	startProb  []float64 // the probability of starting in the state
+	rateOut    []float64 // the total rate out of the state
+	x          []float64 // the current estimate of the time spent in the state
+	groupTotal []float64 // on a coarser level: the sum of x over the finer states that this state represents
+	share      []float64 // the state's share of the time spent in its group
+	group      []int32   // the state of the coarser level that represents this state
 
 	// coarseIndex holds, for each transition, the index of the coarser level's transition that it adds to. It is
 	// withinGroup for a transition between two states of the same group.
@@ -29,8 +28,7 @@ type level struct {
 // withinGroup is the coarseIndex of a transition between two states of the same group.
 const withinGroup = -1
 
-// newLevel returns one level of the multilevel solver, with n states and no transitions yet. A level is a chain whose
-// states are either the original states or groups of the states of a finer level.
+// newLevel returns a level with n states and no transitions yet.
 func newLevel(n int) *level {
 	return &level{
 		exit:       make([]float64, n),
@@ -111,8 +109,8 @@ func (l *level) aggregate() *level {
 	c := newLevel(n)
 	c.start = make([]int, n+1)
 	l.coarseIndex = make([]int32, len(l.from))
-	// All transitions from one group into another merge into one transition of c. latest holds, for each source group,
-	// the index in c.from of its latest transition, or -1.
+	// All transitions from one group into another merge into one transition of c. latest[from] is the index of the last
+	// transition of c that was added out of the group from, or -1 if there is none yet.
 	latest := slices.Repeat([]int32{-1}, n)
 	for g := range n {
 		first := len(c.from) // the transitions into g begin at this index
@@ -154,9 +152,9 @@ const (
 	noState      = -1
 )
 
-// strongestInflows returns two predecessors of state j. source sends it the largest flow. partner sends it the largest
-// flow among those that have no group, or whose group has room. Either is noState if there is none. size holds the
-// number of states in each group.
+// strongestInflows returns the predecessor source that sends the largest flow to state j. partner is chosen in the same
+// way, but ignoring the predecessors whose group is full. Either is noState if there is none. size holds the number of
+// states in each group.
 func (l *level) strongestInflows(j int, size []int8) (source, partner int) {
 	source, partner = noState, noState
 	var sourceFlow, partnerFlow float64

@@ -9,7 +9,8 @@ import (
 )
 
 // A picture of a requested size is laid out on a smaller canvas and then magnified, so that its text grows with it.
-// Two constants limit the height of that canvas for a 16:9 picture. The pixel sizes are for a slide of 1280 x 720.
+// For a 16:9 picture, the height of that canvas lies between roomyHeight and crowdedHeight. The label sizes below are
+// for a slide of 1280 x 720 pixels.
 const (
 	roomyHeight   = 400 // labels are about 20 pixels high
 	crowdedHeight = 520 // labels are about 15 pixels high, the least that an audience can read

@@ -8,9 +8,8 @@ import (
 	"nines/model"
 )
 
-// This file deals with two kinds of node. A model node is an index into System.Nodes, and is usually called node. A
-// graph node is a box of the diagram, as an index into graph.Nodes, and is usually called i. A leaf is a model node
-// that refers to a part, which is a component, a failure domain or anything else that can fail.
+// In this file, a variable named node is an index into System.Nodes (a model node). A variable named i is usually an
+// index into graph.Nodes (a graph node, which is drawn as a box).
 
 // Depends returns the dependency graph of the services and systems in s.Targets. The replicas of a service appear as a
 // line of text in its node. The members of an array, such as lb[1] and lb[2], become one node. It returns an error if
@@ -23,7 +22,7 @@ func Depends(s *Subject) (*Graph, error) {
 	for _, t := range s.Targets {
 		b.addModelNode(t.Node)
 	}
-	b.assignRecoveries() // adds the time that callers need to recover to the share of each dependency
+	b.assignRecoveries() // attributes the downtime from `recovers in` to the dependency
 	b.noteUndrawnCauses(b.graph)
 	b.graph.foldCopies()
 	b.addShareLines(b.graph)
@@ -31,7 +30,7 @@ func Depends(s *Subject) (*Graph, error) {
 }
 
 // addModelNode returns the index of the graph node for a model node, adding it and all its dependencies if necessary.
-// The model node must not be inline, which means an unnamed operator such as "and" or "else".
+// The model node must not be an unnamed operator such as "and" or "else", which has no box (see isInline).
 func (b *builder) addModelNode(node int) int {
 	node = b.System.Original(node) // a node has a copy for each priority of requests, but is drawn only once
 	n := &b.System.Nodes[node]
@@ -55,8 +54,8 @@ func (b *builder) addModelNode(node int) int {
 	return i
 }
 
-// linkTo adds an edge from a graph node to a model node, or to its children if the model node is inline. The edge
-// takes its relation and label from e.
+// linkTo adds an edge from a graph node to a model node. If the model node is an unnamed operator, it adds edges to the
+// operator's children instead. The edges take their relation and label from e.
 func (b *builder) linkTo(from, node int, e Edge) {
 	node = b.System.Original(node)
 	n := &b.System.Nodes[node]
@@ -132,8 +131,8 @@ func (b *builder) addService(node int) int {
 	return i
 }
 
-// isReplicaGroup reports whether n holds the replicas of a service, which is given as a model node. That is so if n is
-// an unnamed group of components that the service owns.
+// isReplicaGroup reports whether n holds the replicas of System.Nodes[service]. That is so if n is an unnamed group,
+// and the service owns its components.
 func (b *builder) isReplicaGroup(n *model.Node, service int) bool {
 	return isGroup(n) && n.Name == "" && b.firstMember(n).Owner == service
 }

@@ -40,8 +40,7 @@ type Cause struct {
 }
 
 // summarize returns the summary of e.shown, the service that the page of `nines watch` shows. pending says that a
-// slower evaluation will follow. If that evaluation may still find a missing time to failure, its line reads
-// "calculating…".
+// slower evaluation will follow. In that case, a time to failure that may still be found is shown as "calculating…".
 func (e *evaluation) summarize(pending bool) *Summary {
 	service := summary.Describe(e.sys, *e.shown)
 	text := summary.Of([]summary.Service{service}, summary.Options{Timed: e.hasMission()})
@@ -57,8 +56,8 @@ func (e *evaluation) summarize(pending bool) *Summary {
 		s.Lines = append(s.Lines, Line{Label: line.Label, Text: line.Text, Definitions: line.Definitions})
 	}
 
-	// missing lists the measures whose absence a note should explain. The page always shows the causes of downtime, so
-	// their absence always counts.
+	// A note will explain why each of these measures is missing, if it is. The causes of downtime are always on the
+	// list, because the page always has a place for them.
 	missing := []model.Measure{model.CausesOfDowntime}
 	for _, v := range text.Missing {
 		if pending && v.Measure == model.MTTF && mayBeSimulated(e.shown, v.Measure) {
@@ -180,9 +179,11 @@ func (e *evaluation) generalNotes(values []summary.Shown) []model.Diagnostic {
 	return notes
 }
 
-// notesAbout returns the notes for the summary, the most important first. They come from loading and solving the model,
-// and from e.MoreNotes. Further notes explain the values that are shown and the measures that are missing. If the model
-// has uncertain params, one more says that the page ignores their ranges.
+// notesAbout returns the notes for the summary, the most important first. They are:
+//
+//   - the notes from loading and solving the model, and those from e.MoreNotes
+//   - notes that explain the values that are shown and the measures that are missing
+//   - a note that the page ignores the ranges of uncertain params, if the model has any
 func (e *evaluation) notesAbout(values []summary.Shown, missing []model.Measure) []model.Diagnostic {
 	notes := e.generalNotes(values)
 	shown := []model.Result{*e.shown}

@@ -36,12 +36,13 @@ func (f *Files) projectOf(inputs []topology.File) projectFiles {
 	return p
 }
 
-// locate resolves a name that appears in the file from. A relative name starts at the folder of that file.
-func locate(from, name string) string {
+// locate returns the path for a file name that appears in the file referrer. A relative name starts at the folder of
+// referrer.
+func locate(referrer, name string) string {
 	if filepath.IsAbs(name) {
 		return filepath.Clean(name)
 	}
-	return filepath.Join(filepath.Dir(from), name)
+	return filepath.Join(filepath.Dir(referrer), name)
 }
 
 // findAllowedFolder returns the folder of p.folders that contains file, and the path of the file within it. Only those
@@ -72,11 +73,11 @@ func hasGitFolder(file string) bool {
 	return slices.ContainsFunc(strings.Split(filepath.ToSlash(file), "/"), isGit)
 }
 
-// Open reads the file name, which the file from refers to, and adds it to p.files. A relative name starts at the
-// folder of from. A file that p.files already has is not read again. Any other file must be inside p.folders and
+// Open reads the named file and adds it to p.files. A relative name starts at the folder of referrer, the file in which
+// the name appears. A file that p.files already has is not read again. Any other file must be inside p.folders and
 // outside .git.
-func (p projectFiles) Open(from, name string) (topology.File, error) {
-	file := locate(from, name)
+func (p projectFiles) Open(referrer, name string) (topology.File, error) {
+	file := locate(referrer, name)
 	if text, known := p.files.Texts[file]; known {
 		return topology.File{Name: file, Data: text}, nil
 	}
@@ -92,11 +93,12 @@ func (p projectFiles) Open(from, name string) (topology.File, error) {
 	return topology.File{Name: file, Data: text}, err
 }
 
-// List returns the regular files in a folder and in its direct subfolders, at most a hundred for each level. Like the
-// folder, their paths are relative to the file from. It returns nil if the folder cannot or must not be read.
-func (p projectFiles) List(from, folder string) []string {
+// List returns the regular files in a folder and in its direct subfolders, at most a hundred for each level. The folder
+// is located as in Open, and each path in the result starts with folder. List returns nil if the folder cannot or must
+// not be read.
+func (p projectFiles) List(referrer, folder string) []string {
 	const most = 100
-	outer, name, err := p.findAllowedFolder(locate(from, folder))
+	outer, name, err := p.findAllowedFolder(locate(referrer, folder))
 	if err != nil {
 		return nil
 	}

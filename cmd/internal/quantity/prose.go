@@ -29,9 +29,9 @@ func RoughDuration(seconds float64) string {
 	return Approx(Significant(seconds/unit, minDigits) + " " + name)
 }
 
-// longUnits are the multiples of a year that sentences use. Each applies from minYears up. That is slightly below a
-// power of ten, so that 999,600 years is written as "1.00 million y". Thousands start only at 100,000 years, where a
-// plain number would need an exponent.
+// longUnits are the multiples of a year that sentences use. A unit is used for times of at least minYears. That limit
+// is slightly below a power of ten, so that 999,600 years is written as "1.00 million y". Thousands are used only from
+// 100,000 years on, where a plain number would need an exponent.
 var longUnits = [...]struct {
 	name            string
 	years, minYears float64

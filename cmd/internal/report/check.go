@@ -36,9 +36,8 @@ func (c *Check) SetVerdicts(verdicts []model.Verdict) {
 	}
 }
 
-// undecidedHelp returns a sentence that tells the user how to get a verdict on an undecided requirement. Depending on
-// the cause, it advises to let the check finish, to raise a limit, to drop --sure, to simulate for longer, to add
-// repair times, or to follow the note on a missing value. The default advice is to allow more time.
+// undecidedHelp returns a sentence that tells the user how to get a verdict on an undecided requirement. The advice
+// depends on why it is undecided. If no specific cause is found, the advice is to allow more time.
 func (c *Check) undecidedHelp(v *model.Verdict) string {
 	q := v.Requirement
 	target := c.System.Targets[q.Target]
@@ -65,9 +64,10 @@ func (c *Check) undecidedHelp(v *model.Verdict) string {
 	return "Allow more time with `--time 1m`, and raise `--timeout` if it ran out."
 }
 
-// needsOutageLengths reports whether a verdict may depend on how long outages last. That is the case for a requirement
-// with a confidence level. It is also the case if the value is missing, unless the measure is about steady-state
-// availability or data loss.
+// needsOutageLengths reports whether a verdict may depend on how long outages last. That is so in two cases:
+//
+//   - The requirement has a confidence level.
+//   - The value is missing, and the measure is about neither steady-state availability nor data loss.
 func needsOutageLengths(v *model.Verdict) bool {
 	q := v.Requirement
 	aboutWindows := q.Confidence.P > 0 // as in "with 95%": it applies to a share of months, not to the average
@@ -231,7 +231,7 @@ func (t tally) text(strict bool) string {
 	return strings.Join(parts, ", ")
 }
 
-// plural returns one if n is 1, and otherwise many. It replaces any "%d" in the result with n.
+// plural chooses between two texts: one if n is 1, and many otherwise. It replaces any "%d" in the text with n.
 func plural(n int, one, many string) string {
 	text := many
 	if n == 1 {

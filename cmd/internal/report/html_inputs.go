@@ -10,8 +10,7 @@ import (
 	"nines/cmd/internal/quantity"
 )
 
-// The methods of pageData build the blocks of the HTML report. v.Answer holds the results of the evaluation, and
-// v.Declared lists the statements of the model file. chart.Clean makes text from that file safe to display.
+// This file builds the blocks of the HTML report that show the inputs of the model.
 
 // inputs lists what the results depend on: the warnings and notes, the params and their effect, and the failure data.
 func (v *pageData) inputs() []block {
@@ -46,9 +45,8 @@ func (v *pageData) params() table {
 // structuralKinds lists the statements that carry no failure data.
 var structuralKinds = []string{"model", "param", "let", "require", "system"}
 
-// statements returns a table of the statements of the model that are not `model`, `param`, `let`, `require` or
-// `system`. Those include components and services. Each row has the settings, the availability without dependencies,
-// the comments and the line.
+// statements returns a table of the components, services and other statements that are not among structuralKinds. Each
+// row has the settings, the availability without dependencies, the comments and the line.
 func (v *pageData) statements() table {
 	t := table{head: []string{"NAME", "SETTINGS", "OWN AVAILABILITY", "SOURCE OR COMMENT", ""}, align: "ccrll"}
 	for _, d := range v.Declared {

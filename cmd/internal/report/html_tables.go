@@ -9,10 +9,14 @@ import (
 	"nines/cmd/internal/summary"
 )
 
-// An htmlTable is a table whose first cells name its rows.
+// An htmlTable is a table on the HTML page. The first cell of each row is the name of the row.
 type htmlTable struct {
-	Caption    string
-	Class      string // "stacks": on a phone, the cells of a row appear below its name; "chart": the bars get most room
+	Caption string
+
+	// Class is the CSS class. With "stacks", a phone shows the cells of each row one below the other. With "chart", the
+	// bars get most of the width.
+	Class string
+
 	Head       []cell
 	Rows       [][]cell
 	Conclusion string   // a sentence below the table
@@ -24,13 +28,13 @@ type htmlTable struct {
 type cell struct {
 	Text  string
 	Head  string  // the heading of its column
-	Class string  // "right", "code", "bar" or "group", which heads the rows below it
+	Class string  // the CSS class: "right", "code", "bar", or "group" for a subheading
 	Bar   float64 // the length of its bar, in percent of the longest
 	Line  int     // the line of the model that it links to, or 0
 }
 
-// barCell returns a cell with a bar. share is its length relative to the longest.
-// It is limited to the range from 0 to 1, and NaN counts as 0.
+// barCell returns a cell with a bar whose length is the given share of the longest bar. The share is clamped to the
+// range from 0 to 1, and NaN counts as 0.
 func barCell(share float64) cell {
 	if share <= 0 || math.IsNaN(share) {
 		share = 0

@@ -14,17 +14,14 @@ import (
 	"nines/model/markov"
 )
 
-// A clock is a timer for a failure, a repair or a failover. A clock that is not exponential is modeled as a sequence
-// of exponential phases, and most states of a large chain differ only in these phases.
+// This file forecasts the size of a chain, so that a chain that is far too large is refused before it is built.
 //
-// The skeleton of a chain is the same chain with one phase for every clock. Each of its states represents all
-// combinations of the phases of the clocks that run in it, and these can be counted without visiting them. So a short
-// search of the skeleton gives a forecast of the size, which can show that a chain is far too large.
+// A clock, such as the time to a repair, is modeled as a sequence of exponential phases. Most states of a large chain
+// differ only in these phases. The forecast searches the skeleton of the chain, which is the same chain with only one
+// phase for each clock. For example, if two clocks with three phases each run in a state of the skeleton, that state
+// represents nine states of the chain. These are counted without being visited.
+//
 // See METHODS.md, "Refusing a chain early".
-//
-// Work (effort) is counted in steps, and the context of the chain limits it. Lumping merges states that differ only by
-// an exchange of interchangeable units, which c.Symmetry lists in classes. A unit is a component, or a failure domain
-// with its contents. A group is a standby or an electing quorum.
 
 // These constants limit the cost of a forecast. They were chosen by hand, and cannot make it refuse a chain that fits.
 const (
@@ -34,7 +31,7 @@ const (
 	statesPerVisit       = 8   // a forecast may make one more visit for every statesPerVisit states that it has counted
 )
 
-// A size holds the number of states of a chain and the effort of visiting all of them once.
+// A size holds the number of states of a chain, and the work of visiting each once, in the steps of package effort.
 type size struct {
 	states float64
 	steps  float64
@@ -49,8 +46,8 @@ type workForecast struct{}
 // Error returns the text of markov.ErrWork.
 func (workForecast) Error() string { return markov.ErrWork.Error() }
 
-// Is matches markov.ErrWork. It also matches markov.ErrSize, so that callers try a smaller chain. The forecast has not
-// used up the work.
+// Is matches markov.ErrWork. It also matches markov.ErrSize, so that callers try a smaller chain with the work that is
+// still left.
 func (workForecast) Is(target error) bool {
 	return target == markov.ErrWork || target == markov.ErrSize
 }
@@ -159,10 +156,10 @@ func tooManyStates(limit size) error {
 	return fmt.Errorf("%w: more than %.0f states", markov.ErrSize, limit.states)
 }
 
-// statesOfFreeFailures returns a lower bound on the number of states of c, without exploring any. It counts the
-// combinations of the components that can fail regardless of each other. Lumping only exchanges interchangeable
-// components, so states that differ in the number of failures among such components are never lumped.
-// The bound is 1 if c limits the number of simultaneous failures.
+// statesOfFreeFailures returns a lower bound on the number of states of c, without exploring any. It considers only the
+// components that can fail regardless of each other. A set of n interchangeable ones has at least n+1 states, because
+// lumping never merges states with different numbers of failures. The bound is the product over these sets. It is 1 if
+// c limits the number of simultaneous failures.
 func (c *Chain) statesOfFreeFailures() float64 {
 	if c.failureCap > 0 || c.MaxFailed > 0 { // the chain leaves out most combinations
 		return 1
@@ -186,9 +183,10 @@ func (c *Chain) statesOfFreeFailures() float64 {
 	return states
 }
 
-// freeFailures returns the indexes in c.Parts of components that can fail regardless of each other. It fails one
-// component after the other. A component counts if its failure clock runs both in the initial state and after all the
-// earlier failures, and if its failure changes the state of no other component. It stops at 64 components.
+// freeFailures returns the indexes in c.Parts of up to 64 components that can fail regardless of each other.
+//
+// It starts in the initial state, and makes the components fail one after the other. A component counts if its failure
+// clock runs from the start, still runs after the earlier failures, and changes no other component when it fires.
 func (c *Chain) freeFailures() []int {
 	const enough = 64 // each further component takes longer, and a larger count rarely decides
 	skeleton := c.skeleton()
@@ -218,8 +216,9 @@ func (c *Chain) freeFailures() []int {
 	return failed
 }
 
-// afterFailureOfOnly fires clock in state s, in which the clocks in running run. It returns the last possible outcome
-// in which component part has failed and all other components are unchanged, or nil if there is none.
+// afterFailureOfOnly fires clock in state s, and returns a resulting state in which component part has failed and all
+// other components are unchanged. It returns the last such state if there are several, and nil if there is none.
+// running lists the clocks that run in s.
 func (c *Chain) afterFailureOfOnly(part int, s model.Joint, running []model.Running, clock int) (after model.Joint) {
 	c.fireClock(s, running, clock, 1, func(next model.Joint, p float64) {
 		othersUnchanged := slices.Equal(next[:part], s[:part]) &&
@@ -328,11 +327,11 @@ func (c *Chain) sizeOf(s model.Joint) size {
 // phaseCombinations returns a lower bound on the number of states of c that differ from s only in the phases of their
 // clocks. All phases of s must be 0, and running must list its clocks.
 func (c *Chain) phaseCombinations(s model.Joint, running []model.Running) float64 {
-	// The number of combinations of phases for each owner of clocks: the components, then the groups, then the shocks.
+	// Count the combinations of phases separately for each component, standby, quorum or shock that owns clocks.
 	owners := len(c.phases.offsets) - 1 // offsets has an extra entry at its end
 	byOwner := slices.Repeat([]float64{1}, owners)
-	// A symmetric standby is one whose members are all interchangeable. Its clocks with the same distribution are then
-	// interchangeable too. equalBefore holds how many clocks of each such kind have been counted.
+	// In a symmetric standby, all members are interchangeable, and so are its clocks with the same distribution.
+	// equalBefore counts the clocks seen so far, by standby and distribution.
 	type clockKind struct {
 		group int
 		law   *phaseType
@@ -372,11 +371,12 @@ func (c *Chain) phaseCombinations(s model.Joint, running []model.Running) float6
 	return total
 }
 
-// lumpCombinations corrects combinations for the lumping of interchangeable units. combinations[i] is the number of
-// combinations of phases of component i, and only the product of all entries matters.
+// lumpCombinations reduces the counts in combinations to allow for the lumping of a [Class] of interchangeable units.
+// On entry, combinations[i] is the number of combinations of phases of component i. Afterward, only the product of all
+// entries is meaningful.
 //
 // Suppose that m units are in the same state in s, and each has n combinations. Lumping ignores their order, which
-// leaves C(n+m-1, m) combinations instead of n^m. The entries of their components are changed to have that product.
+// leaves C(n+m-1, m) combinations instead of n^m. For example, two units with three each leave 6 instead of 9.
 func (c *Chain) lumpCombinations(s model.Joint, units Class, combinations []float64) {
 	for i, unit := range units {
 		n := 1.0

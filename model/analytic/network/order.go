@@ -7,10 +7,9 @@ import (
 	"nines/model"
 )
 
-// Order returns an order of the nodes of net that keeps the frontier small. The frontier is the set of visited nodes
-// that have unvisited neighbors. Order tries greedyOrder from each start node, and takes the order with the least sum
-// of 3^width, where width is the size of the frontier at each node. That sum is a rough measure of the work of a sweep,
-// whose number of states grows exponentially with the width.
+// Order returns an order in which to visit the nodes of net that keeps the frontier small. The frontier is the set of
+// visited nodes that have unvisited neighbors. The number of states in a sweep over the network grows exponentially
+// with the size of the frontier. Order tries greedyOrder from each start node, and takes the cheapest result.
 func Order(net *model.Network) []int {
 	neighbors := make([][]int, len(net.Nodes))
 	for _, l := range net.Links {
@@ -28,8 +27,9 @@ func Order(net *model.Network) []int {
 	return best
 }
 
-// greedyOrder orders the nodes from start, always taking next the neighbor that leaves the smallest frontier. cost is
-// the sum of 3^width over the frontier sizes. It returns a nil order as soon as cost reaches limit.
+// greedyOrder orders the nodes, beginning with start. At each step it takes the neighbor that leaves the smallest
+// frontier. cost estimates the work of a sweep in that order: each step adds 3^width, where width is the size of the
+// frontier. greedyOrder returns a nil order as soon as cost reaches limit.
 func greedyOrder(neighbors [][]int, start int, limit float64) (order []int, cost float64) {
 	visited := make([]bool, len(neighbors))
 	found := make([]bool, len(neighbors))    // by node: it is visited or a candidate

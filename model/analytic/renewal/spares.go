@@ -22,7 +22,7 @@ import (
 // For cold spares this is a convolution (Barlow, Proschan, Mathematical Theory of Reliability, 1965, ch. 6). The
 // relative error is 1e-10. All times are in seconds.
 type Spares struct {
-	Kinks []float64 // the survival function is smooth between these times (a kink is a point without smoothness)
+	Kinks []float64 // the survival function is smooth between these times
 
 	delay         float64   // the sum of the fixed lives and failure-free times of cold members
 	totalLifetime *lifetime // T of all members, without the delay; nil if all lives are fixed
@@ -50,7 +50,8 @@ func newLifetime(race []dist.Law) *lifetime {
 		return sum
 	}
 	l.cdf = func(t float64) (sum float64) {
-		// Add up "this failure has occurred and none earlier in the list has". That is more precise than 1 - survival.
+		// For each law, add the probability that it is the first in the list to have failed by t. This sum is more
+		// precise than 1 - survival.
 		rest := 1.0
 		for _, law := range race {
 			sum += rest * law.CDF(t)
@@ -81,7 +82,7 @@ func newLifetime(race []dist.Law) *lifetime {
 // A lifetime is tabulated by dividing time into intervals, called panels, with one polynomial on each.
 const (
 	tablePanelRatio   = 16    // the largest ratio of a panel's end time to its start time
-	tableFirstTime    = 1e-12 // relative to the end; before it the function is extrapolated as a power of time
+	tableFirstTime    = 1e-12 // times before this fraction of the table's end are extrapolated by a power law
 	tableTolerance    = 1e-12 // the interpolation error allowed, relative to the scale that tabulate chooses
 	minLogProbability = -600  // a panel whose logarithm is below this counts as 0 and is not refined
 	maxHalvings       = 6     // the most rounds of halving panels
@@ -204,9 +205,11 @@ func NewSpares(lives [][]dist.Law, speed float64) *Spares {
 	return r
 }
 
-// memberLifetimes returns the lifetimes of the members of a standby, given the arguments of NewSpares. The fixed part
-// of a cold member's life only postpones the end, so it goes to delay instead. A cold member whose whole life is fixed
-// is left out. ok is false if any other member has no distribution or a discrete one.
+// memberLifetimes returns the lifetimes of the members of a standby, given the arguments of NewSpares.
+//
+// If a cold member is certain to work for a fixed time, that time only postpones the failure of the standby. It is
+// added to delay, and is not part of the member's lifetime. A cold member whose whole life is fixed is left out. ok is
+// false if any other member has no distribution or a discrete one.
 func memberLifetimes(lives [][]dist.Law, speed float64) (members []*lifetime, delay float64, ok bool) {
 	for _, laws := range lives {
 		if speed == 0 && len(laws) == 1 {
@@ -275,8 +278,8 @@ func (s *lifetime) precompute() {
 	}
 }
 
-// convolve integrates s.density(u) f(age) over u from 0 to t. age is the age at t of a spare that ages at speed until
-// it becomes active at u.
+// convolve integrates s.density(u) f(age) over u from 0 to t. The spare waits until time u and is active afterward, so
+// its age at time t is speed*u + (t-u).
 //
 // The integrand may be singular at u = 0 and at u = t. To keep precision near both, convolve integrates the first half
 // of the range over u, and the second half over the remaining time t-u.

@@ -68,7 +68,7 @@ type Service struct {
 	Agreement Agreement
 	External  bool   // someone else runs it, as with a managed database or a third-party API
 	Entry     string // how users reach it, such as "LoadBalancer frontend" or "port 8080"; "" if they do not
-	Behind    bool   // one of its Calls is to the ingress controller that users reach it through
+	Behind    bool   // users reach it through an ingress controller, which is listed among its Calls
 	Calls     []Call // in file order, with each callee once
 	Remark    string // a comment for the model, such as a warning that its data is not persistent
 
@@ -146,9 +146,12 @@ func (t *Topology) Source() string {
 }
 
 // Unconnected returns the names of the services whose calls were probably missed, for example because
-// the addresses are in their code. These are the data stores that nothing calls, and the application
-// services that neither call nor are called. A call to an ingress controller does not count. The resources
-// in a catalog count as data stores. It returns nil if there is only one service.
+// the addresses are in their code. These are:
+//
+//   - data stores that nothing calls, including the resources in a service catalog
+//   - application services that nothing calls, and that call nothing except an ingress controller
+//
+// It returns nil if there is only one service.
 func (t *Topology) Unconnected() []string {
 	if len(t.Services) < 2 {
 		return nil

@@ -6,14 +6,13 @@ import (
 	"nines/model/dist"
 )
 
-// manyOutcomes is the most outcomes that one strike of a shock may have if its parts are to stay in one cell
-// (submodel). A shock is an event that can fail several parts at once. An outcome is the set of parts that it fails.
+// manyOutcomes limits the number of outcomes of a shock whose parts stay together in one cell. An outcome is the set of
+// parts that one strike fails. For example, a shock on eight different parts has 256 outcomes.
 const manyOutcomes = 256
 
-// sharedShocks returns the indexes of the shocks that several cells (submodels) should share, because a single cell for
-// all the struck parts would be too large. Such a shock must leave the cells independent given the times of its
-// strikes (canBeShared). It must also strike several standbys or electing quorums, or have many outcomes
-// (hasManyOutcomes).
+// sharedShocks returns the indexes of the shocks that several cells should share, because a single cell for all the
+// struck parts would be too large. That is so if a shock strikes several standbys or electing quorums, or if it has
+// many outcomes. Only shocks that pass canBeShared are returned.
 func sharedShocks(sys *model.System) []int {
 	var shared []int
 	for k := range sys.Shocks {
@@ -50,8 +49,8 @@ func canBeShared(sys *model.System, shock *model.Shock) bool {
 	return true
 }
 
-// hasManyOutcomes reports whether shock strikes several groups and has more than manyOutcomes outcomes. Outcomes that
-// differ only in which identical members of a group are struck count as one.
+// hasManyOutcomes reports whether shock has more than manyOutcomes outcomes. Outcomes that differ only in which of some
+// identical parts are struck count as one. The result is false if all the struck parts are identical.
 func hasManyOutcomes(sys *model.System, shock *model.Shock) bool {
 	struck := lists.Pick(sys.Parts, shock.Parts)
 	// Parts are identical if they come from the same declaration (Template) in the same group of the same service.

@@ -14,30 +14,26 @@ import (
 )
 
 // A Reporter adds the mean time to failure and the reliability to the report of each target (a service or system).
-//
-// It embeds the Structure, which holds the decision diagram of the targets. A block is a variable of that diagram, such
-// as a component or a set of interacting components. An Outage holds bounds on the mean time (Mean), and on the
-// probabilities of no outage (End.Up) and of an outage (End.Down) during the mission.
+// The embedded Structure holds the decision diagram of the targets.
 type Reporter struct {
 	*structure.Structure
 	solver           *Solver
 	outageByFunction map[bdd.Ref]Outage // cached results, by structure function
 }
 
-// NewReporter returns a Reporter, which calculates the time to the first outage of the targets of s. The argument at is
-// the end of the mission, in seconds. The argument sharing is the total number of targets that share the work budget,
-// including the targets of s.
-func NewReporter(s *structure.Structure, at float64, sharing int) *Reporter {
-	// StatesUntilOutage is the limit on the states of a chain for the time to failure.
-	work := int(workForAllTargets * float64(s.StatesUntilOutage()))
+// NewReporter returns a Reporter for the targets of s. missionEnd is the time, in seconds, for which it calculates the
+// reliability. totalTargets is the number of targets that share the work budget, including the targets of s.
+func NewReporter(s *structure.Structure, missionEnd float64, totalTargets int) *Reporter {
+	maxStates := s.StatesUntilOutage()
+	work := int(workForAllTargets * float64(maxStates))
 	// A structure that is split into independent modules took less work for its availability, so allow more here.
 	if s.Modules != nil {
 		work *= 2
 	}
 	solver := &Solver{
 		Context:   s.Ctx,
-		At:        at,
-		Work:      work * len(s.Roots) / sharing,
+		At:        missionEnd,
+		Work:      work * len(s.Roots) / totalTargets,
 		Waiting:   len(s.Roots), // the targets that are still to be solved
 		cache:     s.Cache,
 		lifetimes: map[string]*Lifetime{},
@@ -64,9 +60,9 @@ func (r *Reporter) Add(t *structure.Target, q result.Request) {
 // whether it succeeded. It does not try if q.Deciding is nil. Nor does it try if the system is divided into submodels,
 // since their error is added later.
 func (r *Reporter) quickOutage(t *structure.Target, q result.Request) (o Outage, decides bool) {
-	// Deciding lists the requirements to decide, and is nil if full precision is wanted. Division is set for
-	// submodels.
-	if q.Deciding == nil || r.Division != nil {
+	wantsFullPrecision := q.Deciding == nil
+	hasSubmodels := r.Division != nil
+	if wantsFullPrecision || hasSubmodels {
 		return o, false
 	}
 	fullWork := r.solver.Work / max(1, r.solver.Waiting)
@@ -91,9 +87,9 @@ func (r *Reporter) quickOutage(t *structure.Target, q result.Request) (o Outage,
 	return o, false
 }
 
-// Within bounds the first outage of t using only the states with at most limit simultaneous failures. The result
-// complete is true if no state was left out. If limit is 0, the solver chooses the method as usual. Tests compare both
-// cases with an enumeration of the states.
+// Within bounds the first outage of t using only the states with at most limit simultaneous failures. It also reports
+// whether those were all the states. If limit is 0, the solver chooses the method as usual. Tests compare both cases
+// with an enumeration of the states.
 func (r *Reporter) Within(t *structure.Target, limit int) (o Outage, complete bool) {
 	if limit == 0 {
 		return r.outage(t, t.Up), true
@@ -109,12 +105,12 @@ func (r *Reporter) Within(t *structure.Target, limit int) (o Outage, complete bo
 	return o, o.Known && p.absorbed.unresolved() == 0
 }
 
-// addTo adds o to r as two measures. The arguments mean and survival name the measures for the mean time to the outage
-// and for the probability of no outage. The argument at is the end of the mission, in seconds.
+// addTo adds two measures to r. The mean time to the outage is added as the measure mean. The probability of no outage
+// until missionEnd, in seconds, is added as the measure survival.
 //
 // A measure that is not known is recorded as omitted, with the reason. The mean is also omitted if the target may never
 // fail, or if a bound of the mean is infinite.
-func (o Outage) addTo(r *result.Report, mean, survival model.Measure, at float64) {
+func (o Outage) addTo(r *result.Report, mean, survival model.Measure, missionEnd float64) {
 	switch {
 	case !o.Known:
 		r.Omit(o.Why, mean, survival)
@@ -129,14 +125,14 @@ func (o Outage) addTo(r *result.Report, mean, survival model.Measure, at float64
 		r.Add(mean, o.Mean, o.Basis)
 	}
 	if o.HasEnd {
-		r.AddChance(survival, at, o.End, o.Basis)
+		r.AddChance(survival, missionEnd, o.End, o.Basis)
 	} else {
 		r.Omit(model.TooManyStates, survival)
 	}
 }
 
-// outage returns the time to the first outage of t. The argument up is the structure function. It is t.Up, or t.Up with
-// the states of the static parts fixed. A static part has only a failure probability.
+// outage returns the time to the first outage of t, given its structure function up. That function is t.Up, in which
+// the caller may have fixed the states of the components that have only a failure probability.
 //
 // outage widens the bounds if the Markov chain of a group of interacting parts is truncated. It also records in the
 // result's Basis any effect that the calculation neglects.
@@ -152,13 +148,13 @@ func (r *Reporter) outage(t *structure.Target, up bdd.Ref) Outage {
 }
 
 // widenForTruncation lowers the lower bounds of o to allow for the states that a truncated Markov chain leaves out. cut
-// describes those states. The argument at is the end of the mission, in seconds.
+// describes those states, and missionEnd is in seconds.
 //
-// A truncated chain counts the target as up beyond its limit on failures, and as new afterwards. That gives the upper
-// bounds. For the lower bounds, exceeding the limit counts as an outage, and happens no earlier than after an
-// exponential time. The two kinds of outage are positively correlated, so the probability of neither is at least the
-// product.
-func (o *Outage) widenForTruncation(cut *structure.Truncation, at float64) {
+// A truncated chain is optimistic. It treats the target as up while the limit on failures is exceeded, and as new
+// afterward. So the upper bounds of o already hold. For the lower bounds, exceeding the limit counts as an outage too,
+// which happens no earlier than after an exponential time. Such outages are positively correlated with the real ones.
+// So the probability that neither occurs is at least the product of the two probabilities.
+func (o *Outage) widenForTruncation(cut *structure.Truncation, missionEnd float64) {
 	// The truncated chain never fails, but the full one may, as soon as the limit is exceeded.
 	if o.Never {
 		o.Never = false
@@ -171,16 +167,18 @@ func (o *Outage) widenForTruncation(cut *structure.Truncation, at float64) {
 	// Make the same two corrections to the probabilities at the end of the mission.
 	up := math.Pow(o.End.Up.Low, 1/(1-cut.Share))
 	down := min(1, o.End.Down.High/(1-cut.Share))
-	within := value.Exponential(cut.Entered, at) // the limit is never exceeded
+	within := value.Exponential(cut.Entered, missionEnd) // Up is the probability that the limit is never exceeded
 	o.End.Up.Low = up * within.Up.Low
 	o.End.Down.High = min(1, down+up*within.Down.High)
 	o.Basis.Note = structure.TruncationNote
 }
 
-// solve returns the time to the first outage of t, whose structure function is the argument up. It handles constant
-// functions and series systems with constant failure rates itself. It passes any other function to the solver, with a
-// share of the remaining work. The result is not Known if that share does not even cover converting the function.
-// solve counts the target as no longer waiting, and deducts the work that it spends from the solver's budget.
+// solve returns the time to the first outage of t, given its structure function up. It decrements r.solver.Waiting, and
+// deducts the work that it spends from the solver's budget.
+//
+// Constant functions and series systems with constant failure rates have closed forms. Any other function goes to the
+// solver, with a share of the remaining work. The result is not Known if that share is too small even to convert the
+// function for the solver.
 func (r *Reporter) solve(t *structure.Target, up bdd.Ref) Outage {
 	r.solver.Waiting--
 	switch up {
@@ -258,8 +256,8 @@ func (r *Reporter) toProcessFunction(up bdd.Ref, blocks []*structure.Block, root
 	return t
 }
 
-// containsParts reports whether some part of sys is directly inside domain. A part is inside the domain in its field
-// Place. It is also inside each failure domain among its Causes, the other parts that take it down.
+// containsParts reports whether some part of sys is directly inside domain. A part can name its failure domain in
+// either of the fields Place and Causes.
 func containsParts(sys *model.System, domain int) bool {
 	isDomain := sys.Parts[domain].Kind == model.Domain
 	return slices.ContainsFunc(sys.Parts, func(p model.Part) bool {

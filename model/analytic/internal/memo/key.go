@@ -16,8 +16,8 @@ type Key [sha256.Size]byte
 type FieldFilter func(owner reflect.Type, field string) bool
 
 // KeyOf returns the key of values and of everything that they point to. It reads all fields, including unexported
-// ones, so a field that is added later is covered too. It leaves out the fields that ignored selects, and the locks and
-// caches of package sync. ignored may be nil.
+// ones, so a field that is added later is covered too. It skips the locks and caches of package sync, and the fields
+// for which ignored returns true. ignored may be nil.
 //
 // ok is false if the values hold a function or a channel, whose contents cannot be compared.
 func KeyOf(ignored FieldFilter, values ...any) (key Key, ok bool) {
@@ -118,8 +118,8 @@ func (e *encoder) encodeElements(v reflect.Value) {
 
 // encodeMap appends the size and the entries of a map, sorted by their encoding.
 func (e *encoder) encodeMap(v reflect.Value) {
-	before := binary.AppendUvarint(e.text, uint64(v.Len()))
-	// Use e.text as a scratch buffer for each entry, and restore it at the end.
+	prefix := binary.AppendUvarint(e.text, uint64(v.Len()))
+	// encode always writes to e.text. So start each entry with an empty e.text, and put the prefix back at the end.
 	var entries [][]byte
 	for entry := v.MapRange(); entry.Next(); {
 		e.text = nil
@@ -128,7 +128,7 @@ func (e *encoder) encodeMap(v reflect.Value) {
 		entries = append(entries, e.text)
 	}
 	slices.SortFunc(entries, bytes.Compare)
-	e.text = append(before, slices.Concat(entries...)...)
+	e.text = append(prefix, slices.Concat(entries...)...)
 }
 
 // fieldsOf returns the indexes of the fields of a struct type that belong in a key.

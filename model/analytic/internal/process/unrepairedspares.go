@@ -27,8 +27,8 @@ func (k *Kinds) NewSpares(g *Group, lives [][]dist.Law, speed float64) *Spares {
 	return &Spares{Group: g, solve: k.spareSolvers[key]}
 }
 
-// Kinks returns the times at which the transient solution of the standby is not smooth, and always true. There are
-// none if the phase-type approximation is used.
+// Kinks returns the times at which the transient solution of the standby is not smooth. There are none if the group's
+// Markov chain is used. The times are always known, so the second result is true.
 func (p *Spares) Kinks(float64) ([]float64, bool) {
 	if s := p.solve(); s != nil {
 		return s.Kinks, true
@@ -37,8 +37,8 @@ func (p *Spares) Kinks(float64) ([]float64, bool) {
 }
 
 // Course returns the probability of each value of the standby at each of times, starting from new (see
-// Process.Course). It convolves the members' lifetimes. It falls back on the Markov chain of the group if that is not
-// possible, or if rates is set, which asks for failure frequencies too.
+// Process.Course). It convolves the members' lifetimes if it can, and otherwise uses the Markov chain of the group. It
+// also uses the chain if rates is set, since the caller then wants failure frequencies too.
 func (p *Spares) Course(ctx context.Context, times []float64, rates bool) (*Course, error) {
 	s := p.solve()
 	if s == nil || rates {

@@ -11,11 +11,6 @@ import (
 	"nines/model/markov"
 )
 
-// A group is a set of components that interact in time. Its block is its variable in the decision diagram, and the
-// values of the block are the classes of states that look the same from outside. A cell is a group that shares failure
-// domains or shocks (common causes) with other groups. A stack is a member of a standby that has dependencies of its
-// own. A calendar is a repeating schedule of maintenance or inspections.
-
 // addGroupVariables solves the Markov chain of g and creates g.Block with its variables. It does nothing if g.Block
 // exists or s.err is set. It sets s.err if the chain cannot be solved, or if s.exactOnly is set and the chain would not
 // be exact.
@@ -38,13 +33,13 @@ func (s *Structure) addGroupVariables(g *Group) {
 	if g.phaseTypeChain != nil {
 		g.phaseTypeChain.Within(s.Ctx)
 	}
-	// SeenParts are the components whose own condition matters outside the group. Record which of their conditions the
-	// rest of the system tells apart.
+	// Some components matter outside the group too. Record which of their conditions the rest of the system can tell
+	// apart.
 	for _, i := range g.SeenParts {
 		g.observable = append(g.observable, s.observableConditions[g.Parts[i]])
 	}
-	// g.Around lists the shared failure domains around a cell. A local index is an index into g.Parts.
-	domains := make([]int, len(g.Around)) // local indexes
+	// Find the failure domains that g shares with other groups, as indexes into g.Parts.
+	domains := make([]int, len(g.Around))
 	for i, k := range g.Around {
 		domains[i] = g.Local(s.Domains[k])
 		if s.observedDomains[s.Domains[k]] {
@@ -52,14 +47,15 @@ func (s *Structure) addGroupVariables(g *Group) {
 		}
 	}
 	g.classifyStates(domains)
-	// The block gets the steady state of the chain with all its transitions, and then the jumps at calendar dates.
+	// The block changes its value by any transition of the chain, and also at the dates of maintenance and inspections.
 	processOf := g.Processes(nil)
 	g.Block = &Block{Part: model.None, Deploys: model.None, Group: g, Process: processOf(g.Steady)}
 	g.Block.Moves = append(g.Block.Moves, g.Jumps(g.Shifted)...)
 	s.addBlock(g.Block)
 }
 
-// refuseInexact returns an error for target t if the chain of g would follow a calendar or approximate a distribution.
+// refuseInexact returns an error for target t if the chain of g would depend on the dates of maintenance or
+// inspections, or would approximate a distribution.
 func refuseInexact(g *Group, t model.Target) error {
 	if len(g.Maintenances) > 0 {
 		return Refusef("%s depends on the dates of scheduled maintenance or inspections", t.Name)
@@ -70,9 +66,11 @@ func refuseInexact(g *Group, t model.Target) error {
 	return nil
 }
 
-// classifyStates assigns a value of the block to each state of g.Chain. States that look the same from outside g share
-// a value, and g.Visible gets the first state of each value. The argument domains lists the shared failure domains of a
-// cell, as indexes into g.Parts. Their states are recorded in g.DomainStates.
+// classifyStates sets g.Values, which maps each state of g.Chain to a value of the group's block. States that look the
+// same from outside g get the same value. It appends the first state of each value to g.Visible.
+//
+// If g is a cell, it also records the states of the shared failure domains in g.DomainStates. domains lists them, as
+// indexes into g.Parts.
 func (g *Group) classifyStates(domains []int) {
 	g.valueOfObserved = map[string]int{}
 	g.Values = make([]int, g.Chain.Len())
@@ -148,8 +146,8 @@ func (s *Structure) solveChain(g *Group, opts markov.Options) (err error) {
 		g.Chain, g.Steady, err = coupled.Cell(g.Coupled, s.partReferences, opts, steady)
 		return err
 	}
-	// Truncation omits the states with many failures. A standby of stacks is never truncated, because the active stack
-	// would be unknown afterward. Tests can switch truncation off too.
+	// Truncation omits the states with many failures. A standby of whole services (stacks) is never truncated, because
+	// it would be unknown afterward which service is active. Tests can switch truncation off too.
 	mayTruncate := !s.SmallChains && !g.HasStacks() && !method.Off(s.Ctx)["truncated"]
 	// Lump merges the states that differ only in the order of interchangeable components.
 	g.Chain, err = coupled.Lump(g.Coupled, s.partReferences, opts, mayTruncate)
@@ -165,7 +163,7 @@ func (s *Structure) solveChain(g *Group, opts markov.Options) (err error) {
 func (s *Structure) maxStatesOf(g *Group) int {
 	if !s.SmallChains {
 		if g.HasStacks() && s.GroupStates == defaultMaxGroupStates {
-			return FewStates // a chain of stacks that exceeds this is far larger, so give up early
+			return FewStates // a standby of whole services that exceeds this is far larger, so give up early
 		}
 		return s.GroupStates
 	}
@@ -193,9 +191,10 @@ func (s *Structure) solvePeriodic(g *Group, opts markov.Options) (err error) {
 	if g.Chain, err = coupled.Maintain(g.Coupled, opts); err != nil {
 		return err
 	}
-	// Give up early on a costly chain, since the caller can split it into cells. OnlyBegins is true if every date of
-	// the calendar starts maintenance, and none is an inspection. The cost is judged for three periods.
-	if s.SmallChains && g.Chain.OnlyBegins() && process.TooStiff(g.Chain.Chain, 3*g.Chain.Period) {
+	// Give up early if following the chain for three periods would be costly, since the caller can split the group
+	// into cells. This applies only if every date of the calendar starts maintenance.
+	mayGiveUp := s.SmallChains && g.Chain.OnlyBegins()
+	if mayGiveUp && process.TooStiff(g.Chain.Chain, 3*g.Chain.Period) {
 		return markov.ErrWork
 	}
 	found, err := s.Cache.Periodic(g.Chain, opts)

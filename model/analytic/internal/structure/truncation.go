@@ -8,17 +8,13 @@ import (
 	"nines/model/bdd"
 )
 
-// A target is a service or system that gets results. A dependence group is a set of components that interact in time,
-// and has one Markov chain. A block is a variable of the system's state, such as a component or a dependence group. A
-// move is a change of a block's value.
-
 // TruncationNote is the note on values whose bounds come from a Truncation.
 const TruncationNote = "the solver skipped unlikely combinations of many failures, " +
 	"and assumed the best and the worst for them"
 
-// A Truncation bounds the error that a target has because the Markov chains of dependence groups leave out the states
-// with many failures (see coupled.Truncate). In these states the target may be up or down. The methods accept a nil
-// receiver, for a target without such an error.
+// A Truncation bounds the error in the results of a target whose Markov chains are truncated. The truncated chain of a
+// [Group] leaves out the states with many failures (see coupled.Truncate), in which the target may be up or down. The
+// methods accept a nil receiver, for a target without such an error.
 type Truncation struct {
 	Followed         bdd.Ref // the states that are kept: no group exceeds its limit of failures
 	Share            float64 // upper bound on the fraction of time in which a group exceeds its limit
@@ -27,13 +23,12 @@ type Truncation struct {
 }
 
 // truncationOf returns bounds on the error that root has because Markov chains leave out the states with many
-// failures. It returns nil if no group that root depends on has such a chain. It takes the dependencies from the
-// system and not from the diagram, since a target can depend on a group even if none of the group's kept states
-// affects it.
+// failures. It returns nil if no group that root depends on has such a chain.
 func (s *Structure) truncationOf(root model.Target) *Truncation {
 	if !s.hasGroups() || !slices.ContainsFunc(s.Blocks, (*Block).isTruncated) {
 		return nil
 	}
+	// Take the dependencies from the system. The diagram would miss a group that affects root only in omitted states.
 	relevant := s.Sys.Relevant([]model.Target{root})
 	isRelevant := func(part int) bool {
 		_, found := slices.BinarySearch(relevant, part)
@@ -41,7 +36,8 @@ func (s *Structure) truncationOf(root model.Target) *Truncation {
 	}
 	var blocks []*Block
 	for _, b := range s.Blocks {
-		if b.Deploys != model.None || slices.ContainsFunc(b.Parts(), isRelevant) {
+		countsDeploys := b.Deploys != model.None
+		if countsDeploys || slices.ContainsFunc(b.Parts(), isRelevant) {
 			blocks = append(blocks, b)
 		}
 	}
@@ -49,7 +45,7 @@ func (s *Structure) truncationOf(root model.Target) *Truncation {
 		return nil
 	}
 	t := &Truncation{Followed: bdd.True}
-	moveRate := 0.0 // the total frequency of the moves of all blocks
+	moveRate := 0.0 // how often per second any of the blocks changes its value
 	for _, b := range blocks {
 		for _, m := range b.Moves {
 			moveRate += m.Rate
@@ -73,8 +69,8 @@ func (s *Structure) truncationOf(root model.Target) *Truncation {
 	return t
 }
 
-// Bound returns bounds on the steady-state fraction x that allow for the omitted states. inKept is the part of x that
-// falls in the kept states. The error that x has already is added on both sides.
+// Bound widens x, a steady-state fraction of time such as the unavailability, to allow for the omitted states. inKept
+// is the contribution of the kept states to x. The existing error of x is added on both sides.
 func (t *Truncation) Bound(x value.Interval, inKept float64) value.Interval {
 	if t == nil {
 		return x

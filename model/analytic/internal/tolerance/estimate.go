@@ -10,10 +10,8 @@ import (
 	"nines/model/analytic/internal/structure"
 )
 
-// An equivalent part is a single component that replaces a subsystem whose short outages are tolerated. An
-// outside.Spell holds the share of time (Share) and the frequency (Rate) of some outages. An equivalent part has Spells
-// for its complete and partial outages (outages), for a possible underestimate, and for outages that may
-// be counted twice (overlap). A target is a service or system that gets results.
+// Replacing a subsystem with an [equivalentPart] is an approximation. This file estimates the error that it causes in
+// the results, and widens their bounds by that error.
 
 const (
 	errorMargin       = 1.25 // the safety factor on the estimated errors of the equivalent parts
@@ -21,8 +19,8 @@ const (
 )
 
 // Worst returns a copy of the rewritten system in which the equivalent parts are as bad as their estimated errors
-// allow, times the safety factor errorMargin. It also returns the targets whose results may differ in that copy. These
-// can be evaluated (Refused is nil) and depend on an equivalent part with a nonzero error.
+// allow, times the safety factor errorMargin. It also returns the targets whose results may differ in that copy, which
+// are those that depend on an equivalent part with a nonzero error. Refused targets are left out.
 func (w *Rewriting) Worst() (sys *model.System, uncertain []*Target) {
 	sys = structure.Clone(w.Sys)
 	for _, t := range w.Targets {
@@ -43,19 +41,21 @@ func (w *Rewriting) Worst() (sys *model.System, uncertain []*Target) {
 	return sys, uncertain
 }
 
-// AddErrors widens the bounds of the values in r, the report on t, by the errors of the equivalent parts. The last
-// argument is the result of t in the system that Rewriting.Worst returns, or is empty if there is none.
+// AddErrors widens the bounds of the values in r, the report on t, by the errors of the equivalent parts. worst is the
+// result of t in the system from [Rewriting.Worst], or is empty if there is none.
 //
-// It drops the measures that are not defined for the target. It drops a transient measure, which starts from a new
-// system, if its relative error exceeds maxTransientError. It drops the causes of downtime if only long outages count,
-// or if t depends on a recovery tail (the time that a caller needs to recover after an outage of its dependency).
+// It also removes from r:
+//
+//   - the measures that are not defined for the target
+//   - transient measures, such as the MTTF, whose relative error exceeds maxTransientError
+//   - the causes of downtime, if only long outages count or if t has a dependency with `recovers in`
 func (t *Target) AddErrors(r *result.Report, worst model.Result) {
 	r.Values = t.widenedValues(r, worst)
 	if t.HasTail() {
-		r.Budget = nil
+		r.Budget = nil // the causes of downtime
 	}
-	// Over is the length that an outage must exceed to count. Budget holds the causes of downtime.
-	if r.Target.Over > 0 && r.Values != nil {
+	countsOnlyLongOutages := r.Target.Over > 0
+	if countsOnlyLongOutages && r.Values != nil {
 		r.Budget = nil
 		for _, m := range append(model.Measures(), result.Budget) {
 			if !r.Target.Defines(m) {
@@ -81,9 +81,9 @@ func (t *Target) widenedValues(r *result.Report, worst model.Result) []model.Val
 		section, _ := v.Measure.Column() // the table of the report that shows the measure
 		if v.Measure == model.MeanOutage {
 			// The mean outage is the downtime divided by the frequency, so their relative errors add up.
-			_, ofTime := distanceToWorst(r, worst, model.TimeUp)
-			_, ofRate := distanceToWorst(r, worst, model.Outages)
-			absError = v.Value * (ofTime + ofRate)
+			_, downtimeError := distanceToWorst(r, worst, model.TimeUp)
+			_, frequencyError := distanceToWorst(r, worst, model.Outages)
+			absError = v.Value * (downtimeError + frequencyError)
 		} else if section == model.FromNew { // a transient measure
 			absError += totals.transientError(v)
 			note = t.transientNote()
@@ -114,12 +114,11 @@ func (t *Target) transientNote() string {
 	return "outages that outlast `tolerates` are assumed to occur at their long-run rate from the start"
 }
 
-// outageTotals holds sums over the equivalent parts of a target. The early outages are those before a part has reached
-// its steady state.
+// outageTotals holds sums over the equivalent parts of a target.
 type outageTotals struct {
-	share           float64 // of time in outages
-	earlyDowntime   float64 // seconds
-	earlyOutages    float64 // their expected number
+	share           float64 // the share of time in outages
+	earlyDowntime   float64 // the seconds of downtime before a part reaches its steady state
+	earlyOutages    float64 // the expected number of outages before a part reaches its steady state
 	clusteringError float64 // the error from clusters of outages, in outages per second
 }
 
@@ -135,11 +134,11 @@ func (t *Target) totalOutages() (totals outageTotals) {
 	return totals
 }
 
-// transientError estimates the absolute error of v, a transient measure. The error arises because the equivalent parts
-// have their steady-state outages from the start, and have them one at a time and not in clusters.
+// transientError estimates the absolute error of v, a transient measure. The error has two sources. An equivalent part
+// fails at its steady-state rate from the start, and its outages do not come in clusters as the real ones may.
 func (totals outageTotals) transientError(v model.Value) float64 {
 	const safetyFactor = 2
-	horizon := cmp.Or(v.At, v.Value) // the MTTF has no time, and is its own horizon
+	horizon := cmp.Or(v.At, v.Value) // v.At is 0 for the MTTF, so use the MTTF itself
 	outageCountError := safetyFactor * (totals.earlyOutages + totals.clusteringError*horizon)
 	switch v.Measure {
 	case model.MTTF, model.Reliability:
