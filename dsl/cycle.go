@@ -20,9 +20,12 @@ func hardDependencies(sys *model.System, keepsChildren func(*model.Node) bool) *
 	return &hard
 }
 
-// checkCycles checks the dependency cycles of a system without errors. A cycle that passes through no service is an
-// error. So is a `not` on a cycle, because the cycle then has no consistent state. Any other cycle of hard dependencies
-// gets a warning, unless one of its services has a `cold start`, which starts it without its dependencies.
+// checkCycles reports dependency cycles. The system must have no other errors.
+//
+//   - A cycle that passes through no service is an error.
+//   - A cycle that passes through a `not` is an error, because it has no consistent state.
+//   - Any other cycle of hard dependencies gets a warning, unless one of its services has a `cold start`. Such a
+//     service can be started without its dependencies.
 func (b *builder) checkCycles() {
 	// A Structure holds the strongly connected components of the dependency graph.
 	if model.NewStructure(b.sys).Cycles() == nil {

@@ -9,9 +9,9 @@ import (
 	"nines/model"
 )
 
-// A part is one thing that can fail. Its start dependencies (StartNeeds) are nodes that must be up before it can come
-// back from an outage. A cold start is the time that operators need to start a service without them. It is modeled as
-// a part of kind ColdStart. A service with `up at` counts as up only while that share of its requests succeeds.
+// This file checks start dependencies. A start dependency, written with `to start`, must be up before a component can
+// come back from an outage. A service can declare a `cold start`, the time that operators need to start it without its
+// start dependencies.
 
 // checkStartups reports the first start dependency that the engines cannot calculate, or that can deadlock. The system
 // must be complete and have no other errors.
@@ -39,9 +39,9 @@ func (b *builder) checkStartups() {
 	b.warnUnplacedInstances()
 }
 
-// warnUnplacedInstances warns about a service that depends on a failure domain, while its instances with start
-// dependencies are outside that domain. The instances then run through an outage of the domain, and never wait to
-// start.
+// warnUnplacedInstances looks for a service that depends on a failure domain, such as a zone, but does not run in it.
+// It warns if instances of the service have start dependencies and none of those instances is in the domain. They keep
+// running through an outage of the domain, so they never have to wait for a start afterward.
 func (b *builder) warnUnplacedInstances() {
 	for sym := range declaredAs[*syntax.Service](b) {
 		var waiting []int // its instances that have start dependencies
@@ -71,11 +71,13 @@ func (b *builder) warnUnplacedInstances() {
 	}
 }
 
-// checkStartedPart reports whether a part can have start dependencies. It reports an error in these cases:
+// checkStartedPart checks that a part is allowed to have start dependencies. It reports an error and returns false in
+// these cases:
 //
-//   - A `health check`, `eject` or `deadline` has changed its failure modes, or it has a hang that is detected.
-//   - It holds data that can be lost.
-//   - checkTimedParts rejects the part, its failure domains or the other parts that can take it down.
+//   - A `health check`, `eject` or `deadline` has changed the failure modes of the part.
+//   - The part has a hang that is detected.
+//   - The part holds data that can be lost.
+//   - checkTimedParts rejects the part, one of its failure domains, or another part that can take it down.
 func (b *builder) checkStartedPart(part int) bool {
 	p := &b.sys.Parts[part]
 	at := b.sys.Nodes[p.StartNeeds[0]].Pos
@@ -105,8 +107,9 @@ func (b *builder) checkStartedPart(part int) bool {
 	return b.checkTimedParts(b.sys.WithSurroundings(part), at)
 }
 
-// checkStartNeed reports whether the engines can tell at every moment if node is available, and reports an error if
-// they cannot. The node is a start dependency of p. If p is a cold start, the node is its service instead.
+// checkStartNeed checks that the engines can tell at every moment whether node is available. If they cannot, it reports
+// an error and returns false. The node is one of p.StartNeeds. That is normally a start dependency. For the part that
+// represents a cold start, it is the service that declares the cold start.
 func (b *builder) checkStartNeed(p *model.Part, node int) bool {
 	root := &b.sys.Nodes[node]
 	at := root.Pos
@@ -124,8 +127,9 @@ func (b *builder) checkStartNeed(p *model.Part, node int) bool {
 	return b.checkTimedParts(b.sys.PartsBehind(node), at)
 }
 
-// startNeedObstacle describes for a message what keeps a start dependency from depending on n, and returns the help for
-// that message. Both are "" if nothing does. upAt is the `up at` share of the start dependency, or 0 if it has none.
+// startNeedObstacle checks whether a start dependency may depend on the node n. If not, it returns a description of n,
+// such as "a `not`", and the help for the error message. Otherwise both results are "". upAt is the share of requests
+// that must succeed for the start dependency to count as up (`up at`), or 0 if it declares none.
 func (b *builder) startNeedObstacle(n *model.Node, upAt float64) (what, help string) {
 	hasUpAt := upAt > 0
 	switch {
@@ -208,8 +212,9 @@ func (b *builder) reportDeadlock(parts []int) {
 		"These start dependencies can deadlock: %s. If everything on this cycle is down at once, nothing can start first.",
 		model.JoinNames(waits))
 	d.help("Remove one of them, or run one of the components in a service that has a `cold start` time.")
-	if owner := b.sys.Parts[part].Owner; owner != model.None {
-		d.help("Add the time that operators need to start `%s` by hand, such as `cold start 3h`.", b.sys.Nodes[owner].Name)
+	if service := b.sys.Parts[part].Owner; service != model.None { // replace the help with more specific advice
+		d.help("Add the time that operators need to start `%s` by hand, such as `cold start 3h`.",
+			b.sys.Nodes[service].Name)
 	}
 }
 

@@ -5,11 +5,8 @@ import (
 	"slices"
 )
 
-// A round is one occurrence of a scheduled maintenance. Rounds never overlap, so a round can delay the rounds that
-// become due after it. This file bounds these delays. delays.go decides which of them affect the results.
-//
-// A part is a component, failure domain or link. Its "causes" are other parts that take it down. Its Modes are the
-// ways in which it fails, each with a time to failure (Every) and a repair time.
+// A round is one occurrence of a scheduled maintenance. Rounds never overlap, so a slow round can delay later ones.
+// This file bounds these delays. delays.go decides which of them affect the results.
 
 // negligibleDelay is the probability per round below which a delay is ignored. Results are printed with at most four
 // significant digits.
@@ -58,10 +55,11 @@ func (s *System) nonInspections() []int {
 	return work
 }
 
-// backlogs groups the rounds of some maintenances that may wait for each other. work holds their indexes in
-// s.Maintenances. It assumes that every round takes its usual length, and that one round in each backlog also takes its
-// extra time. Longer delays are ignored, and rare is roughly their probability. If countRepairs is set, rounds also
-// wait for repairs.
+// backlogs finds the rounds that may have to wait for each other, and groups them into backlogs. work holds the indexes
+// in s.Maintenances of the maintenances to consider. If countRepairs is set, rounds also wait for repairs.
+//
+// It assumes that every round takes its usual length, except that one round in each backlog also takes its extra time.
+// The extra time is chosen so that a longer delay has a probability of about rare.
 //
 // If the maintenances have no common period, or need more time than there is, it returns a single backlog in which
 // every maintenance waits for all others and skips rounds.
@@ -120,7 +118,8 @@ func playCalendar(calendar Calendar, jobs []maintenanceJob) []backlog {
 			at := due.At + float64(period)*calendar.Period
 			for _, i := range due.Rounds {
 				job := jobs[i]
-				if startsOnTime := at >= latestEnd; startsOnTime || found == nil {
+				startsOnTime := at >= latestEnd
+				if startsOnTime || found == nil { // begin a new backlog
 					found = append(found, backlog{})
 				}
 				longestWait := latestEnd - at
@@ -166,8 +165,8 @@ func (s *System) roundLength(m *Maintenance, rare float64) roundLength {
 func (m *Maintenance) waitsForRepairs() bool { return !m.Inspects && !m.Anyway && len(m.Takes) > 1 }
 
 // awaitedParts lists the parts whose failures make a round of m pause, in ascending order. These are the parts that m
-// works on, with their failure domains and causes, except parts that represent maintenance. It returns nil if m never
-// waits for repairs.
+// works on, their failure domains, and any other parts that can take them down. Parts that represent maintenance are
+// left out. It returns nil if m never waits for repairs.
 func (s *System) awaitedParts(m *Maintenance) []int {
 	if !m.waitsForRepairs() {
 		return nil
@@ -241,7 +240,8 @@ func (s *System) longestRepairWait(parts []int, slowdowns crewSlowdowns, exposur
 			meetChance := float64(len(parts)) * exposure / m.Every.Mean()
 			if meetChance > rare {
 				waitForCrew := (slowdowns.at(p) - 1) * m.Repair.Mean()
-				// P(long wait) = meetChance * P(slow repair). So that is rare if P(slow repair) is rare/meetChance.
+				// A long wait needs both this failure and a slow repair. Find the repair time at which the two together
+				// have the probability rare.
 				slowRepair := m.Repair.SurvivalQuantile(rare / meetChance)
 				longest = max(longest, m.Shift.maxElapsed(waitForCrew+slowRepair))
 			}
@@ -272,18 +272,16 @@ func (s *Shift) maxElapsed(length float64) float64 {
 	return longest
 }
 
-// crewSlowdowns holds, by part, how long a failure lasts if the part's crew is busy. The unit is the part's own mean
-// repair time.
+// crewSlowdowns holds, by part, the factor by which a busy repair crew lengthens a failure. For example, the factor is
+// 4 if a one-hour repair first waits three hours for the crew.
 type crewSlowdowns map[int]float64
 
-// at returns how long a failure of the part lasts if its repair crew is busy, as a multiple of the part's own mean
-// repair time. It is at least 1, and is 1 for a part that never waits for a crew.
+// at returns the factor for a part. It is at least 1, and is 1 for a part that never waits for a crew.
 func (r crewSlowdowns) at(part int) float64 { return max(1, r[part]) }
 
-// estimateCrewSlowdowns estimates, for each part with a shared crew, how long a failure lasts if the crew is busy. A
-// part waits for the longest repair that its crew does, and for several such repairs as the crew's utilization
-// approaches 1. Each result is a multiple of the part's own longest mean repair time. Parts that never wait have no
-// entry.
+// estimateCrewSlowdowns estimates the slowdown of each part that may have to wait for a shared crew. It assumes that
+// the part waits for the longest repair that its crew does, or for several such repairs if the crew is nearly always
+// busy. If a part has several failure modes, the factor is relative to its longest mean repair time.
 func (s *System) estimateCrewSlowdowns() crewSlowdowns {
 	slowdowns := crewSlowdowns{}
 	for k, crew := range s.Crews {

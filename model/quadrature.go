@@ -31,7 +31,8 @@ var gaussLegendre = [...]quadratureNode{
 	{at: 0.906179845938664, weight: 0.236926885056189},
 }
 
-// These are the probabilities at which a smooth distribution is divided into panels, counted from each end.
+// A smooth distribution is divided into panels where its CDF has a value in lowerTail, and where its survival function
+// has a value in upperTail.
 var (
 	lowerTail = []float64{0, 1e-9, 1e-7, 1e-5, 1e-4, 1e-3, 0.005, 0.02, 0.06, 0.125, 0.25, 0.375, 0.5}
 	upperTail = []float64{
@@ -65,9 +66,11 @@ func newQuadrature(law dist.Law) quadrature {
 	return q
 }
 
-// withoutWidePanels adds edges so that no panel ends at more than twice its start. A density with a heavy tail, or with
-// a pole at 0, is smooth only on such panels. It adds at most 16 edges to a panel, and none to a panel that starts at
-// 0. edges must be in ascending order, and the result is in no order.
+// withoutWidePanels splits each panel whose upper edge is more than twice its lower edge. For example, the panel from 1
+// to 8 is split at 4 and 2. A density with a heavy tail, or with a pole at 0, is not smooth enough on wider panels.
+//
+// A panel gets at most 16 new edges, and a panel that starts at 0 gets none. edges must be in ascending order. The
+// result holds the old and the new edges, unsorted.
 func withoutWidePanels(edges []float64) []float64 {
 	const mostPerPanel = 16
 	all := slices.Clone(edges)
@@ -160,7 +163,7 @@ func (q quadrature) periodicNodes(start, period float64, steps int) []quadrature
 			nodes = append(nodes, n)
 			continue
 		}
-		// The node lies between the middle of step and the next middle, at the given fraction of the way.
+		// The node lies between the middles of two steps. fraction is 0 at the first middle and 1 at the second.
 		step, fraction := math.Modf((n.at-start)/period - 0.5)
 		middle := start + (step+0.5)*period
 		nodes = append(nodes,

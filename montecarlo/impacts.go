@@ -8,18 +8,11 @@ import (
 	"nines/model"
 )
 
-// Before anything is simulated, each failure is tried out, both alone and together with a few others. These trials show
-// which failures branches should begin with, and how much harm plain runs may have missed because it is too rare.
-//
-// A branch is a forced failure and the recovery from it. An initiator is a failure that can begin a branch. A module
-// is an independent state machine of the system, and a clock is one of its pending transitions. A busy period lasts
-// from a failure until all recoveries are over.
-//
-// A target is a system or service whose results are reported. Harm is what failures add to a statistic of a target,
-// such as its downtime or its number of outages. A plain run simulates events without any bias. A program is the
-// compiled system, and a process is the state of one simulation of it.
+// This file estimates how much harm each failure does, such as downtime or outages, before anything is simulated. It
+// tries out each failure, both alone and followed by a few others. The estimates show which failures are worth forcing,
+// and how much harm an unbiased simulation may have missed because the failures are too rare.
 
-// An impact is the harm that a sequence of failures does to one statistic of a target.
+// An impact is the harm that a sequence of failures does: the amount that it adds to one statistic of a target.
 type impact struct {
 	initiator, target int32   // the first failure of the sequence, and the target that it harms
 	stat              int     // the index of the statistic, such as downTime
@@ -32,8 +25,9 @@ type impact struct {
 // adds to a statistic of a target, such as its downtime.
 func (i *impact) magnitude() int { return math.Ilogb(i.harm / i.rate) }
 
-// singleImpacts tries out all initiators in x, and adds their impacts to p.impacts. It returns each initiator's share
-// of the harm that single failures do. Every statistic of every target has the same weight in these shares.
+// singleImpacts tries out every [initiator] in x, and adds the impacts to p.impacts. It also compares the harm that
+// the initiators do on their own, without further failures, and returns each initiator's share of the total. Every
+// statistic of every target has the same weight in that total.
 func (p *program) singleImpacts(x *process) []float64 {
 	all := p.tryInitiators(x)
 	totals := make([]vector, len(p.sys.Targets))
@@ -67,9 +61,11 @@ func (p *program) addImpact(i impact) {
 	}
 }
 
-// unobserved returns the harm per second to target that a plain simulation of the given time in seconds may have
-// missed. For each statistic, it goes through the impacts from the most harmful occurrence to the least. It adds them
-// up for as long as the probability that none of them was simulated is above (1-confidence)/2.
+// unobserved returns the harm per second to target that an unbiased simulation of the given time in seconds may have
+// missed. The result has one element for each statistic.
+//
+// It starts with the impacts that do the most harm per occurrence. It counts an impact as missed if, with a probability
+// above (1-confidence)/2, neither this impact nor a more harmful one has occurred.
 func (p *program) unobserved(target int, time, confidence float64) (harm vector) {
 	var expected vector // the expected occurrences of the impacts so far
 	for _, i := range p.impacts[target] {
@@ -82,15 +78,19 @@ func (p *program) unobserved(target int, time, confidence float64) (harm vector)
 	return harm
 }
 
-// A trial is a failure that is followed until its module has recovered, as if each clock took its mean time.
+// A trial describes one failure to try out. The failure is followed until its module has recovered, and each step of
+// the recovery takes its mean time.
+//
+// The failure may come during the recovery from earlier ones, and may then occur several times before the system is
+// idle again. frequency counts every occurrence, while rate counts at most one in each such period.
 type trial struct {
 	module, clock int32
-	rate          float64 // the rate of the busy periods in which it occurs, per second
-	frequency     float64 // its own rate, which is higher if it occurs several times in a busy period
-	longest       float64 // the longest time for which a state counts, in seconds
-	depth         int     // the number of failures before it
+	rate          float64 // per second
+	frequency     float64 // per second
+	longest       float64 // the time spent in each state is capped at this many seconds
+	depth         int     // the number of earlier failures
 	budget        int     // the number of further failures that may be tried
-	unlucky       bool    // random outcomes, such as the success of a failover, come out false
+	unlucky       bool    // every random step that can fail, such as a failover, does fail
 }
 
 const (
@@ -113,24 +113,24 @@ func (p *program) tryInitiators(x *process) []impact {
 	tried := map[failure]result{}
 	x.inBranch = true // record all changes, so that they can be undone
 	for n := range p.initiators {
-		o := &p.initiators[n]
+		cause := &p.initiators[n]
 		first := len(all)
-		key := failure{keyFactor: x.modules[o.module].keyFactor, clock: o.clock}
+		key := failure{keyFactor: x.modules[cause.module].keyFactor, clock: cause.clock}
 		if same, known := tried[key]; known {
 			all = append(all, all[same.first:same.end]...)
-			o.meanRecovery = p.initiators[same.initiator].meanRecovery
-			o.evaluations = p.initiators[same.initiator].evaluations
+			cause.meanRecovery = p.initiators[same.initiator].meanRecovery
+			cause.evaluations = p.initiators[same.initiator].evaluations
 		} else {
 			t := trial{
-				module:    o.module,
-				clock:     o.clock,
-				rate:      o.rate,
-				frequency: o.rate,
+				module:    cause.module,
+				clock:     cause.clock,
+				rate:      cause.rate,
+				frequency: cause.rate,
 				longest:   math.Inf(1),
 				// Divide the trials among the initiators, and allow fewer if there are many targets.
 				budget: maxTrials / len(p.initiators) / len(p.sys.Targets),
 			}
-			o.meanRecovery, o.evaluations = x.runTrial(t, &all)
+			cause.meanRecovery, cause.evaluations = x.runTrial(t, &all)
 			tried[key] = result{initiator: n, first: first, end: len(all)}
 		}
 		for i := first; i < len(all); i++ {
@@ -142,8 +142,8 @@ func (p *program) tryInitiators(x *process) []impact {
 }
 
 // runTrial fires the failure that t describes, follows the typical recovery from it, and then restores the state. It
-// appends to *all the impacts, which are the harm that the failure does to each statistic of each target. It also
-// appends the impacts of further failures during the recovery, and of unlucky outcomes such as a failed failover.
+// appends the impacts of the failure to *all. It also appends the impacts of further failures during the recovery, and
+// of unlucky outcomes such as a failed failover.
 //
 // It returns the mean time until the failed module has recovered, in seconds, and the mean number of nodes evaluated
 // for each transition.
@@ -213,8 +213,7 @@ func (r *trialRun) addHarm(target int32, stat int, harm float64) {
 // itself. It records the states and the harm in run, and leaves x in the last state. Its results are those of runTrial.
 func (x *process) followTrial(run *trialRun) (meanRecovery, evaluations float64) {
 	m := &x.modules[run.module]
-	// A row is the index of what all targets deliver in a state.
-	start := x.currentRow()
+	start := x.currentRow() // identifies what the targets deliver before the failure
 	row := start
 	ev := x.answers.evaluators[mainEvaluator]
 	evaluatedBefore := ev.evaluations
@@ -259,8 +258,8 @@ func (x *process) followTrial(run *trialRun) (meanRecovery, evaluations float64)
 func (x *process) tryMeanwhile(t trial, chance, stay float64, budget int, all *[]impact) {
 	modules := []int32{t.module}
 	if part := x.partOf(t.module, t.clock); part != model.None {
-		// Partners are the parts that back up the failed part. Taking one more than the budget reveals if some are
-		// left out.
+		// Partners are the parts that back up the failed part. Take one more than the budget allows, so that the code
+		// below notices if some stay untried.
 		partners := x.p.partners[part]
 		for _, partner := range partners[:min(len(partners), budget+1)] {
 			modules = append(modules, x.p.moduleOf[partner])
@@ -321,8 +320,7 @@ func (x *process) typicalNext(module int32) (clock int32, stay float64) {
 	m := &x.modules[module]
 	s := &x.states[m.state]
 	clock, stay = noClock, math.Inf(1)
-	// These are the state's exponential transitions other than failures. The timers below are the non-exponential
-	// ones.
+	// Look at the exponential recoveries first, and then at the timers, which have other distributions.
 	for _, recovery := range x.transitions[s.firstRecovery:s.firstScheduled()] {
 		if time := 1 / recovery.rate; time < stay {
 			clock, stay = recovery.clock, time

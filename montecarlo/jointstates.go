@@ -7,17 +7,11 @@ import (
 	"nines/model/dist"
 )
 
-// This file builds the tables of states and transitions. A process, which is one worker's simulation, adds each state
-// when it first meets it.
-//
-// A module is an independent state machine, and a rule gives its states. Many rules describe a set of parts (components
-// and failure domains) that interact. A model.Joint is the state of all these parts together. A group is a standby or
-// quorum in such a set. A target is a system or service whose results are reported.
-//
-// A clock is a pending transition. A timer is a clock whose time is not exponential. A branch is a piece of rare-event
-// simulation that forces failures. A wear-out failure is a timer that branches can force by its hazard rate.
+// This file builds the tables of states and transitions of a [process]. The tables start almost empty, and the process
+// adds each state when it first reaches it. A state is called joint because it can describe several interacting
+// components together, such as a database and its standby.
 
-// A jointTable indexes the states of a rule that a process has met.
+// A jointTable indexes the states of one [rule] that a process has reached so far.
 type jointTable struct {
 	*rule
 	index   stateIndex
@@ -43,7 +37,7 @@ type jointState struct {
 	busy            int32   // 1 if a recovery is under way, else 0
 	slackTaken      int32   // how much of its group's redundancy a module uses up in this state; see slack.go
 	hasRareRecovery bool    // one of the recoveries is much rarer than the rest
-	hasFailureAlias bool    // its failures form an alias table; that is left undone until one of them is drawn
+	hasFailureAlias bool    // the alias table of its failures has been built, which happens when one is first drawn
 	expanded        bool    // its transitions have been listed; until then only key is set
 }
 
@@ -63,8 +57,9 @@ type jointDetail struct {
 // noLeader is the result of leader for a group without an active member.
 const noLeader = -1
 
-// leader returns the first active member of a group in a state of rule r, as an index of r.set.Parts, or noLeader.
-// Parts that belong to several groups are ignored. The result is cached with the state.
+// leader returns the first active member of a standby or quorum in the given state of rule r. group is an index of
+// r.set.Groups. The result is an index of r.set.Parts, or noLeader, and is cached with the state. Parts that belong to
+// several groups are ignored.
 func (x *process) leader(r *rule, state int32, group int) int32 {
 	s := &x.details[state]
 	if s.leads == nil {
@@ -133,9 +128,9 @@ func (x *process) fillTables() {
 		t.initial = x.stateID(int32(i), t.start())
 		x.expand(int32(i), t.initial)
 	}
-	// Up to 7 subsystems each get the whole allowance. More of them share it, but each gets at least an eighth.
-	sharers := max(1, x.p.subsystems/4)
-	x.tableLimit = x.tableBytes + max(maxTableBytes/8, maxTableBytes/sharers)
+	// A simulation with many subsystems has many tables, so each gets less memory, down to an eighth.
+	divisor := max(1, x.p.subsystems/4)
+	x.tableLimit = x.tableBytes + max(maxTableBytes/8, maxTableBytes/divisor)
 }
 
 // stateID returns the index in x.states of the state s of rule r. It adds the state, without its transitions, if it is
@@ -203,29 +198,29 @@ func (x *process) hasUsableHazard(l dist.Law) bool {
 func (x *process) successor(m *moduleState, transitionID int32) int32 {
 	t := &x.tables[m.rule]
 	joint := x.details[m.state].joint
-	w := &x.transitions[transitionID]
-	if w.to == notCalculated { // the transition has not been taken before
-		next, questions := t.probe(joint, int(w.clock))
+	move := &x.transitions[transitionID]
+	if move.to == notCalculated { // the transition has not been taken before
+		next, chances := t.probe(joint, int(move.clock))
 		isUncertain := func(p model.Prob) bool { return p.P > 0 && p.Q > 0 }
-		if !slices.ContainsFunc(questions, isUncertain) {
-			w.to = x.stateID(m.rule, next)
-			return w.to
+		if !slices.ContainsFunc(chances, isUncertain) {
+			move.to = x.stateID(m.rule, next)
+			return move.to
 		}
-		w.to = x.addFork(questions[0]) // begin a decision tree that caches the outcomes; see outcomes.go
+		move.to = x.addFork(chances[0]) // begin a decision tree that caches the outcomes; see outcomes.go
 	}
-	// In a branch that is steered toward data loss, a failure that may destroy copies has a bias of its own.
-	if f := x.p.lossFocus; f != nil && x.inBranch && f.roles[m.rule][w.clock] == destructive {
-		return x.stateID(m.rule, x.drawLosses(t.set, joint, int(w.clock)))
+	// When the simulation is steered toward data loss, a failure that may destroy data is drawn with its own bias.
+	if f := x.p.lossFocus; f != nil && x.inBranch && f.roles[m.rule][move.clock] == destructive {
+		return x.stateID(m.rule, x.drawLosses(t.set, joint, int(move.clock)))
 	}
 	return x.drawOutcome(m, transitionID)
 }
 
-// probe returns the state that follows s when clock fires, if every random step that can succeed does so. A failover is
-// an example of such a step. questions holds the probability of each step that the rule has asked about, in order.
-func (r *rule) probe(s model.Joint, clock int) (next model.Joint, questions []model.Prob) {
+// probe returns the state that follows s when clock fires. The transition may involve random steps, such as a failover.
+// probe lets every step succeed that can. chances holds the probability of success of each step, in order.
+func (r *rule) probe(s model.Joint, clock int) (next model.Joint, chances []model.Prob) {
 	next = r.next(s, clock, func(p model.Prob) bool {
-		questions = append(questions, p)
+		chances = append(chances, p)
 		return p.P > 0
 	})
-	return next, questions
+	return next, chances
 }

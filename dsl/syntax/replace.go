@@ -93,9 +93,9 @@ func cloneIfMembers(n Node) Node {
 	return &clone
 }
 
-// Dependencies calls f for each reference in s to a dependency or an enclosing failure domain. The argument copied is
-// usually nil. It is set if the reference names a template for replicas, as the "pod" of "pod x 3" does. It is then
-// the node for the whole "pod x 3".
+// Dependencies calls f for each reference in s to a dependency or an enclosing failure domain. If the reference is a
+// template for replicas, such as "pod" in "pod x 3", then copied is the node for all of "pod x 3". Otherwise copied is
+// nil.
 //
 // Dependencies skips the statements nested in a domain, and the references in clauses about common causes,
 // maintenance, crews and requirements.

@@ -17,8 +17,8 @@ type rule[N Node] func(*lexer.PeekingLexer) (N, error)
 // A statementRule says how to recognize and parse one kind of statement.
 type statementRule struct {
 	read rule[Statement]
-	// second and third are patterns for the two tokens after the keyword; see matchesPattern. If both tokens fit, the
-	// word is certainly a keyword and not a name. If third is empty, any token fits there.
+	// A keyword such as "pool" can also be used as a name. It certainly starts a statement if the next two tokens match
+	// the patterns second and third; see matchesPattern. If third is empty, any token matches it.
 	second, third string
 }
 
@@ -27,8 +27,8 @@ var (
 	statements map[string]statementRule
 	// topLevelOnly lists the statements that are not allowed inside a domain.
 	topLevelOnly = []string{"model", "mission", "currency", "scenario", "deploys", "up"}
-	// bodyRules[kind][keyword] is the rule for a clause in the body of that kind of statement. The kind "link"
-	// is a clause itself, and its own clauses follow it without braces.
+	// bodyRules holds the rules for clauses. For example, bodyRules["service"]["needs"] parses a "needs" clause in the
+	// body of a service. The first key can also be "link", for the clauses that follow a link without braces.
 	bodyRules map[string]map[string]rule[Clause]
 	// clauseStarts is the set of keywords that start a clause. It omits those that are often names or statements.
 	clauseStarts = map[string]bool{}
@@ -49,9 +49,8 @@ func init() {
 	addContextualClauses()
 }
 
-// statementRules returns the rule for each statement, by keyword. The patterns are lists of alternatives. For example,
-// second: "name" with third: "= text" means that a name follows the keyword, and after it either "=" or a quoted
-// string.
+// statementRules returns the rule for each statement, by keyword. As an example of the patterns, "system" must be
+// followed by a name, and then by either "=" or a quoted string.
 func statementRules() map[string]statementRule {
 	component := ruleFromTags[Statement, Component]()
 	return map[string]statementRule{
@@ -91,8 +90,8 @@ func statementRules() map[string]statementRule {
 	}
 }
 
-// clauseRules returns the parsing functions for clauses such as "fails" and "needs", by kind of body, such as
-// "service", and then by keyword. It covers the keywords in clauseStarts.
+// clauseRules returns the initial contents of bodyRules. These are the clauses whose keywords are recognized anywhere,
+// such as "fails". addContextualClauses adds the rest.
 func clauseRules() map[string]map[string]rule[Clause] {
 	availability := ruleFromTags[Clause, Availability]()
 	answersIn := ruleFromTags[Clause, AnswersIn]()
@@ -170,16 +169,15 @@ var (
 	replicasRule = ruleFromTags[Clause, Replicas]()
 )
 
-// ruleFromTags returns the rule that parses the struct T, and returns the *T as an N. The library participle builds
-// that parser on first use, from the tags of T. The function also adds T to the list taggedTypes.
-//
-// With a lookahead of 0, the first token decides between alternatives. Nothing is then parsed twice, and errors are
-// reported where parsing stopped.
+// ruleFromTags returns a rule that parses a T according to its struct tags. The rule returns the new *T converted to N,
+// which is usually Statement or Clause. The parser is built on first use. ruleFromTags also adds T to taggedTypes.
 func ruleFromTags[N Node, T any]() rule[N] {
 	taggedTypes = append(taggedTypes, reflect.TypeFor[T]())
 	build := sync.OnceValue(func() *participle.Parser[T] {
 		return participle.MustBuild[T](
 			participle.Lexer(lexerDefinition{}),
+			// The first token decides between alternatives. So nothing is parsed twice, and errors are reported where
+			// parsing stopped.
 			participle.UseLookahead(0),
 			participle.ParseTypeWith(byHand((*reader).expr)),
 			participle.ParseTypeWith(byHand((*reader).quantity)),
@@ -245,8 +243,8 @@ func matchesPattern(t lexer.Token, pattern string) bool {
 	return false
 }
 
-// needsSourceTokens reports whether the printer must keep the original tokens of c even if it has no synonyms, because
-// the tree does not record which notation was used.
+// needsSourceTokens reports whether c may be written in a notation that the tree does not record. The parser must then
+// keep the tokens of c, so that the printer can reproduce the notation.
 func needsSourceTokens(c Clause) bool {
 	switch c.(type) {
 	case *Maintenance, *CommonCause, *RepairedBy: // the tree never records the notation of these

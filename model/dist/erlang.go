@@ -7,8 +7,8 @@ import "fmt"
 //
 //	P(T > t) = e^-x Σ_{j<n} x^j/j!    x = n t/mean
 //
-// It has the methods, valid range and accuracy of Gamma. That includes the Family method, so an Erlang distribution is
-// written to a model file as `gamma`, with a shape and a scale. Writing the mean instead would add a rounding error.
+// Its methods, valid range and accuracy come from the embedded Gamma. So an Erlang distribution is written to a model
+// file as `gamma`, with a shape and a scale. Writing the mean instead would add a rounding error.
 type Erlang struct {
 	Stages int
 	Gamma

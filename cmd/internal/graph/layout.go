@@ -110,14 +110,14 @@ func (s *layering) addChain(l link) []int {
 // shape. components lists the vertices by component and then by rank. It sets the final coordinates of all vertices
 // and returns the overall size.
 func (s *layering) placeComponents(components [][][]int, shape proportion) size {
-	frames := make([]size, len(components)) // with margins
+	// Each component gets a margin on the right and at the bottom. packRows adds boxGap in both directions, so the
+	// components of a row end up 2*nodeGap apart.
+	frames := make([]size, len(components))
 	for i, ranks := range components {
 		s.ranks = ranks
 		s.reduceCrossings()
 		s.assignCoordinates()
 		frame := s.assignHeights(shape.tight)
-		// Each frame gets a margin on the right and at the bottom, and packRows adds boxGap between frames. So
-		// components are 2*nodeGap apart within a row, and the rows are nodeGap+boxGap apart.
 		frames[i] = size{width: frame.width + 2*nodeGap - boxGap, height: frame.height + nodeGap}
 	}
 	const minRowWidth = 0
@@ -377,9 +377,9 @@ type chainEnd struct {
 	next  int // the vertex next to it in the chain
 }
 
-// ports returns the x coordinates at which the given ends meet their nodes, in a slice with one element for each of the
-// chains. The ends at one node are spread along its border, centered on the node and ordered so that they do not cross.
-func (s *layering) ports(ends []chainEnd, chains int) []float64 {
+// ports returns the x coordinate at which each of the given ends meets its node. The result is indexed by chain. The
+// ends at one node are spread along its border, centered on the node and ordered so that they do not cross.
+func (s *layering) ports(ends []chainEnd, chainCount int) []float64 {
 	const (
 		maxStep       = 18  // between adjacent ports
 		maxWidthShare = 0.7 // of the node's width, for all ports together
@@ -389,7 +389,7 @@ func (s *layering) ports(ends []chainEnd, chains int) []float64 {
 		endsAt[end.node] = append(endsAt[end.node], end)
 	}
 	byNextX := func(a, b chainEnd) int { return cmp.Compare(s.vertices[a.next].x, s.vertices[b.next].x) }
-	ports := make([]float64, chains)
+	ports := make([]float64, chainCount)
 	for node, list := range endsAt {
 		slices.SortStableFunc(list, byNextX)
 		v := &s.vertices[node]

@@ -53,13 +53,14 @@ func Shown(v model.Value) string { return inTables.formatValue(v).text }
 // formatValue implements Shown, and also returns the form that it chose. The notation n says whether times are written
 // for a table or for a sentence.
 func (n notation) formatValue(v model.Value) formatted {
+	// The bounds of a probability near 1 may round to the same float, while the bounds of its complement still differ.
+	boundsDiffer := v.Bounded && (v.Low < v.High || v.Complement.Low < v.Complement.High)
 	switch {
 	case v.Method == model.Simulated:
 		return formatted{text: n.formatUnmarked(v), form: Simulated}
 	case v.Method != model.Approximate:
 		return formatted{text: n.formatUnmarked(v), form: Plain}
-	case v.Bounded && (v.Low < v.High || v.Complement.Low < v.Complement.High):
-		// The bounds differ. Near 1 they may be equal as floats, while the bounds of 1 - v still differ.
+	case boundsDiffer:
 		const noExtraDigits = 0
 		return between(v, noExtraDigits, n)
 	}

@@ -6,8 +6,8 @@ import (
 	"time"
 )
 
-// IsPlainSeconds reports whether a time was given as a number of seconds and not as a date. Such times count from the
-// start of 1970, and no log of real incidents is that old.
+// IsPlainSeconds reports whether a log gave the time t as a number of seconds, such as 700.5, and not as a date. Such
+// a number is stored as a time early in 1970. No log of real incidents is that old, so the year tells the two apart.
 func IsPlainSeconds(t time.Time) bool { return t.Year() < 1980 }
 
 // Moment formats a time from a log as "2026-03-14 15:09", with seconds if there are any. A time that was given in plain

@@ -218,8 +218,8 @@ func byFrequency(causes []cause) []cause {
 	})
 }
 
-// seenShare returns an estimated share of the outages. If its lower bound is 0, no such outage was seen and the
-// estimate is only an upper bound, so seenShare returns 0.
+// seenShare returns the value of p, an estimated share of the outages. It returns 0 if the simulation saw no such
+// outage. In that case p has the lower bound 0, and its value is only an upper bound.
 func seenShare(p estimate) float64 {
 	if e := p.toModel(); e.Low > 0 {
 		return e.Value
@@ -315,6 +315,6 @@ func withoutInterval(e model.Estimate, write func(float64) string) (string, bool
 // shareEstimate formats a simulated probability, which is usually near 0, with its confidence interval.
 func shareEstimate(p estimate) string {
 	e := p.toModel()
-	// quantity.Low is the formatter for low probabilities.
-	return quantity.Low(model.Value{Value: e.Value, Method: model.Simulated, Bounded: true, Low: e.Low, High: e.High})
+	share := model.Value{Value: e.Value, Method: model.Simulated, Bounded: true, Low: e.Low, High: e.High}
+	return quantity.Low(share) // the format for probabilities near 0
 }

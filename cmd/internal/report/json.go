@@ -76,7 +76,7 @@ func (p *params) UnmarshalJSON(text []byte) error {
 	return nil
 }
 
-// diagnostics is a list of diagnostics that JSON represents with the type diagnostic.
+// diagnostics is a list that is encoded as a JSON array of [diagnostic] objects.
 type diagnostics []model.Diagnostic
 
 // A diagnostic is the JSON form of a model.Diagnostic. It leaves out the related position and the suggested edit.

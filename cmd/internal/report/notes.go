@@ -50,20 +50,20 @@ func (r *Report) generalNotes() []model.Diagnostic {
 	return notes
 }
 
-// notesOn returns the notes for an output that has the same measures for every result. The function shown selects
-// those measures. Missing causes of downtime always get a note.
-func (r *Report) notesOn(shown func(model.Measure) bool) []model.Diagnostic {
+// notesOn returns the notes for an output that has the same measures for every result. isShown reports whether the
+// output has a measure. If the causes of downtime are missing, they always get a note.
+func (r *Report) notesOn(isShown func(model.Measure) bool) []model.Diagnostic {
 	var values []summary.Shown
 	for i := range r.Results {
 		res := &r.Results[i]
 		measures := res.shownMeasures()
 		for _, v := range measures.values() {
 			// Skip a share of wrong or degraded responses that is 0 except for a numerical error.
-			if shown(v.Measure) && !isNegligibleShare(v, measures) {
+			if isShown(v.Measure) && !isNegligibleShare(v, measures) {
 				values = append(values, summary.Shown{Service: res.Name, Value: v})
 			}
 		}
 	}
-	absenceNeedsNote := func(_ string, m model.Measure) bool { return m == model.CausesOfDowntime || shown(m) }
+	absenceNeedsNote := func(_ string, m model.Measure) bool { return m == model.CausesOfDowntime || isShown(m) }
 	return r.notesAbout(values, absenceNeedsNote)
 }

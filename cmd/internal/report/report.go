@@ -61,8 +61,7 @@ type Report struct {
 // New returns a report for a command that ran on sys. It has no results yet.
 // It sets Unrepaired if some component that can fail is never repaired.
 func New(command string, in Input, sys *model.System) Report {
-	// A component with p.Static has a fixed probability of being down, and so needs no repair. For any other
-	// component, p.Automaton holds the states and the transitions between them.
+	// A static component has a fixed probability of being down, so it needs no repair.
 	neverRepaired := func(p model.Part) bool { return p.Static == nil && !p.Automaton.Repairable() }
 	return Report{
 		Header:     newHeader(command),
@@ -190,10 +189,11 @@ func (r *Report) completeDocument(width int) *document {
 			quantity.Number(float64(s.Events)), strings.Join(s.Methods, " and "))
 		blocks = append(blocks, textBlock(chart.Clean(text)))
 	}
-	// Explain every missing measure, except that a fault tree has only an unavailability and nines.
-	notes := r.notesAbout(r.tabulatedValues(), func(_ string, m model.Measure) bool {
+	// Explain every missing measure. For a fault tree, only the unavailability and the nines are expected.
+	isExpected := func(_ string, m model.Measure) bool {
 		return !r.FaultTree || m == model.Unavailability || m == model.Nines
-	})
+	}
+	notes := r.notesAbout(r.tabulatedValues(), isExpected)
 	blocks = append(blocks, notesBlock(notes))
 	return &document{title: r.Model, file: r.File, header: header, caveat: r.caveat(), blocks: blocks}
 }

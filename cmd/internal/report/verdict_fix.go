@@ -42,9 +42,10 @@ func (w *verdictWriter) fix() *fix {
 			changes = append(changes, step.Improvement)
 		}
 	}
-	// With --sure, the requirement must be met with the probability w.Wanted, given the ranges of the params. The
-	// advice is only for their typical values, so it can predict nothing.
-	if w.Wanted > 0 {
+	// With --sure, the requirement must be met with a given probability over the ranges of the params. The advice
+	// considers only their typical values, so it can predict nothing.
+	hasSureFlag := w.Wanted > 0
+	if hasSureFlag {
 		f.Enough = false
 		f.Result = ""
 	}
@@ -75,7 +76,8 @@ func (f *fix) addAssumptions(change model.Improvement, m model.Measure) {
 // resultAfterFix formats the value that the required measure has after the plan or, without a plan, after the remedy.
 // It returns "" if that value cannot be predicted.
 func (w *verdictWriter) resultAfterFix() string {
-	// A change has a Value if the requirement is about a measure other than the unavailability.
+	// A change predicts the unavailability. If the requirement is about another measure, the change may also predict
+	// that measure in its Value, which then takes precedence.
 	if plan := w.Together; plan != nil {
 		text := w.resultOf(plan.After.Value, quantity.FormOf(plan.After)) // the unavailability after all steps
 		if last := plan.Steps[len(plan.Steps)-1].Improvement; last.Value != nil {

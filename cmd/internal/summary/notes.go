@@ -22,8 +22,8 @@ const (
 	verifyHint   = "To cross-check by simulation, run `nines eval --verify`."
 )
 
-// hints has, by note code, the command or flag that helps. The solver and the simulator write these notes, but they do
-// not know the command line.
+// hints maps the code of a note to advice on which command or flag to try. The solver and the simulator write the
+// notes, but cannot give this advice because they do not know the command line.
 var hints = map[string]string{
 	"N204": simulateHint, // bad deploys are too complex for results over time
 	"N209": simulateHint, // there are too many states for the time to failure
@@ -73,8 +73,8 @@ func (s *Summary) Caveats(diagnostics []model.Diagnostic) []string {
 	return slices.DeleteFunc(codes, func(code string) bool { return code == IndependenceCode })
 }
 
-// Believable is the smallest unavailability or yearly chance of data loss that is taken at face value: nine nines.
-// A smaller one gets a note that it relies on independent failures.
+// Believable corresponds to nine nines. If the unavailability or the yearly chance of data loss is smaller than this,
+// a note warns that the result relies on failures being independent.
 const Believable = 1e-9
 
 // ExceedsNineNines reports whether the unavailability or the chance of data loss of r is above zero, but too small to
@@ -102,7 +102,8 @@ func AbsenceNotes(results []model.Result, wanted func(service string, m model.Me
 				}
 			}
 			a.Measures = measures
-			if a.Limit || len(a.Measures) > 0 { // Limit: a limit was reached, so the result has no values
+			hasNoValuesAtAll := a.Limit
+			if hasNoValuesAtAll || len(a.Measures) > 0 {
 				filtered.Absent = append(filtered.Absent, a)
 			}
 		}
@@ -147,20 +148,20 @@ func valueNote(values []Shown) model.Diagnostic {
 	if len(measures) <= 2 || values[0].Method == model.Exact {
 		subject = "The " + measureNames(measures) + " of " + model.JoinNames(services)
 	}
-	is, isAnEstimate := " is", " is an estimate"
+	verb, estimatePhrase := " is", " is an estimate"
 	if len(measures) > 1 {
-		is, isAnEstimate = " are", " are estimates"
+		verb, estimatePhrase = " are", " are estimates"
 	}
 	cause := values[0].Note
 	note := model.Diagnostic{Severity: model.Note, Code: values[0].NoteCode()}
 	switch note.Code {
 	case model.BoundsCode:
-		note.Summary = subject + is + " known only within bounds: " + cause + ". The true value is inside the bounds."
+		note.Summary = subject + verb + " known only within bounds: " + cause + ". The true value is inside the bounds."
 		note.Help = "For another estimate, run `nines simulate --system " + shellQuote(services[0]) + "`."
 	case model.EstimateCode:
-		note.Summary = subject + isAnEstimate + " that could be somewhat too high or too low: " + cause + "."
+		note.Summary = subject + estimatePhrase + " that could be somewhat too high or too low: " + cause + "."
 	case model.SimplifiedCode:
-		note.Summary = subject + is + " approximate, with an unknown error: " + cause + "."
+		note.Summary = subject + verb + " approximate, with an unknown error: " + cause + "."
 	default:
 		note.Summary = subject + " may be misleading: " + cause + "."
 	}

@@ -11,10 +11,6 @@ import (
 	"nines/model"
 )
 
-// A mission is a period that starts with everything up. The likely range of a result is its 90 % interval, given the
-// uncertainty of the params. In a model.Value, Complement is 1 minus a probability, and Bounded says that Low and High
-// hold an interval.
-
 // A Summary answers the first questions about a service, or about several that are compared.
 type Summary struct {
 	Subject string // "shop (Browse and buy)" or "7 systems"
@@ -22,11 +18,11 @@ type Summary struct {
 	Lines   []Line
 	Measure model.Measure // the measure that Answer is about; see the function Measure
 
-	// Shown lists the values that appear in the text, and Missing the measures that are said to be unknown.
-	// The marks in the header and the notes below a summary depend on them.
+	// Shown lists the values that appear in the text, and Missing lists the measures that the text calls unknown.
+	// The caller uses both to decide which marks, such as "≈", and which notes the output needs.
 	Shown   []Shown
 	Missing []Shown
-	Sampled bool // Lines include the likely range, which is estimated from samples of the params
+	Sampled bool // one of the Lines is "Likely range", which is estimated from samples of the params
 
 	manyNines bool // one of the services has more than nine nines of availability or durability
 }
@@ -67,9 +63,8 @@ func Of(services []Service, opts Options) Summary {
 	return s
 }
 
-// describeOne returns the summary of one service. Its headline is about the chance of surviving the mission, durability
-// or availability, as Measure chooses, and that determines the first lines. Lines for the period that the user asked
-// about, the likely range, wrong answers, planned downtime and cost follow where they apply.
+// describeOne returns the summary of one service. The headline and the first lines are about reliability, durability or
+// availability, whichever [Measure] chooses. Optional lines follow, such as the likely range and the cost.
 func describeOne(service *Service, opts Options) Summary {
 	b := &builder{service: service}
 	b.Subject = service.Label()
@@ -190,15 +185,16 @@ func (b *builder) availabilityText() string {
 }
 
 // describeSurvival writes the summary of a service whose failures are permanent. The headline is the chance of
-// surviving the mission. The lines give the MTTF, the availability over the mission, and the reason why there is no
-// yearly downtime.
+// surviving the mission, a period that starts with everything up. The lines give the MTTF, the availability over the
+// mission, and the reason why there is no yearly downtime.
 func (b *builder) describeSurvival() {
 	reliability, _ := b.service.finiteValue(model.Reliability)
 	mission := quantity.Period(reliability.At)
 	b.Answer = b.show(b.service, reliability) + " chance of surviving the " + mission + " mission"
 	b.addTimeToFailure()
-	// A complement of 0 would be infinitely many nines.
-	if average, known := b.service.finiteValue(model.IntervalAvailability); known && average.Complement.Value > 0 {
+	average, known := b.service.finiteValue(model.IntervalAvailability)
+	ninesAreFinite := average.Complement.Value > 0 // the complement is the unavailability
+	if known && ninesAreFinite {
 		nines := b.show(b.service, quantity.InNines(average))
 		b.addLine("Availability", b.show(b.service, average)+",", nines+" nines", "over the mission")
 	}
@@ -230,8 +226,12 @@ func (b *builder) addMissionAvailability() {
 // addMissingDurability adds a line that calls the durability unknown if the solver could not calculate it but a
 // simulation might. It adds nothing if the result has no values at all.
 func (b *builder) addMissingDurability() {
-	// a.Open says that a simulation may estimate the value. a.Limit says that the result has no values at all.
-	if a := b.service.AbsenceOf(model.Durability); a != nil && a.Open && !a.Limit {
+	absence := b.service.AbsenceOf(model.Durability)
+	if absence == nil {
+		return
+	}
+	simulationMayHelp, hasNoValuesAtAll := absence.Open, absence.Limit
+	if simulationMayHelp && !hasNoValuesAtAll {
 		b.addLine("Durability", b.showUnknown(b.service, model.Durability))
 	}
 }
@@ -302,7 +302,8 @@ func (b *builder) totalOutageTime() (total model.Value, differs bool) {
 	if !hasTimeUp || !hasUnavailability || !hasDowntime || unavailability.Value == 0 {
 		return model.Value{}, false
 	}
-	countedYear := downtime.Value / unavailability.Value // in seconds; less than a year if only service hours count
+	// Downtime is the unavailability times the seconds that count in a year. With service hours, not all seconds count.
+	countedYear := downtime.Value / unavailability.Value
 	total = scaled(timeUp.Not(), countedYear)
 	total.Measure = model.Downtime
 	overlap := total.Bounded && downtime.Bounded && total.Low <= downtime.High && downtime.Low <= total.High
@@ -340,8 +341,8 @@ func (b *builder) addDowntime() {
 	line.Definitions = []string{"(an hour with 10 % of requests failing counts as 6 min)"}
 }
 
-// addOutages adds the line for the frequency and the length of outages. If the frequency is unknown, it only records
-// that. It also adds no line if the service has neither outages nor failed requests.
+// addOutages adds the line for the frequency and the length of outages. If the frequency is unknown, it records the
+// measure as missing instead. It does nothing for a service that has neither outages nor failed requests.
 func (b *builder) addOutages() {
 	count, known := b.service.finiteValue(model.Outages)
 	if !known {
@@ -396,8 +397,9 @@ func (b *builder) outageRate(count model.Value) string {
 	return rate + " (one every " + b.show(b.service, between) + ")"
 }
 
-// outageDefinitions returns the remarks that define an outage of the service: any failing share of requests, or a share
-// above what its `up at` allows. If the service has random errors, a second remark says that they are not outages.
+// outageDefinitions returns the remarks that tell the user what counts as an outage of the service. With `up at 99%`,
+// over 1 % of the requests must fail. Without `up at`, any share is enough. If the service has random errors, a second
+// remark says that they are not outages.
 func (b *builder) outageDefinitions() []string {
 	definitions := []string{"(an outage is when any share of requests fails)"}
 	if upAt := b.service.UpAt; upAt > 0 && upAt < 1 {
@@ -424,11 +426,12 @@ func (b *builder) addChanceOfNoOutage() {
 	}
 }
 
-// addLikelyRange adds the 90 % interval that follows from the ranges of the params. params is how many have a range. It
-// adds nothing if the downtime has no range or the headline is about a mission.
+// addLikelyRange adds a line with the 90 % interval of the downtime, given the uncertainty of the params. The argument
+// is the number of uncertain params. It adds nothing if the downtime has no range or the headline is about reliability.
 func (b *builder) addLikelyRange(params int) {
 	down, known := b.service.finiteValue(model.Downtime)
-	if !known || down.Range == nil || down.Range.Low == down.Range.High || b.Measure == model.Reliability {
+	hasRange := known && down.Range != nil && down.Range.Low != down.Range.High
+	if !hasRange || b.Measure == model.Reliability {
 		return
 	}
 	var phrases []string
@@ -452,8 +455,10 @@ func (b *builder) addLikelyRange(params int) {
 // addWrongAnswersAndMaintenance adds a line for the share of wrong answers if it is certainly above 0, and a line for
 // the yearly downtime from announced maintenance if there is any.
 func (b *builder) addWrongAnswersAndMaintenance() {
-	if v, known := b.service.finiteValue(model.WrongShare); known && v.Value > 0 && (!v.Bounded || v.Low > 0) {
-		b.addLine("Wrong answers", b.show(b.service, v)+" of requests", "(included in the downtime)")
+	wrong, known := b.service.finiteValue(model.WrongShare)
+	certainlyPositive := wrong.Value > 0 && (!wrong.Bounded || wrong.Low > 0)
+	if known && certainlyPositive {
+		b.addLine("Wrong answers", b.show(b.service, wrong)+" of requests", "(included in the downtime)")
 	}
 	if v, known := b.service.finiteValue(model.Planned); known && v.Value > 0 {
 		b.addLine("Planned downtime", b.show(b.service, v)+" per year", "(announced, and not included above)")

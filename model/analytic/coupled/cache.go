@@ -51,8 +51,8 @@ func (x exploration) bytes() int {
 // cacheKey is the context key of a Cache.
 type cacheKey struct{}
 
-// Attach returns a copy of ctx that carries c. The functions of this package use c if that context is the Context of
-// their options.
+// Attach returns a copy of ctx that carries c. To make a function of this package use c, put the result in the Context
+// field of its options.
 func (c *Cache) Attach(ctx context.Context) context.Context {
 	return context.WithValue(ctx, cacheKey{}, c)
 }
@@ -65,8 +65,8 @@ func (c *Chain) explore(events []calendarEvent, opts markov.Options) error {
 		return c.exploreAnew(events, opts)
 	}
 	key, ok := c.key(opts)
-	// The context limits the work, and Effort is the work that the cached chain took. If that is more than is left,
-	// explore anew. The chain is then refused in the same way whether or not it is cached.
+	// The context limits how much work may be done. Ignore a cached chain that took more work than is left, so that
+	// the limit gives the same error with and without the cache.
 	if !ok || cache.explored.Effort(key) > effort.Left(c.ctx) {
 		return c.exploreAnew(events, opts)
 	}
@@ -85,8 +85,8 @@ func (c *Chain) explore(events []calendarEvent, opts markov.Options) error {
 	return found.tooLarge
 }
 
-// cacheEntry returns what to cache for c after its exploration has returned err. If the exploration lacked work or
-// was interrupted, it returns err instead, because the next one may succeed.
+// cacheEntry returns the value to cache for c, given the error err from exploring it. If the exploration reached the
+// limit on work or was interrupted, another attempt may succeed. cacheEntry then returns err, so nothing is cached.
 func (c *Chain) cacheEntry(err error, interrupted bool) (exploration, error) {
 	if err == nil {
 		chain := *c.Space.Chain // a copy, so that the explorer's index of the states can be freed
@@ -129,10 +129,11 @@ func (c *Chain) key(opts markov.Options) (key memo.Key, ok bool) {
 		c.workEndsAtDates, opts.MaxStates, opts.MaxTransitions)
 }
 
-// unkeyedFields lists the fields that are left out of the key of a chain. Those of a System have no effect on a chain.
-// The others refer to the whole system, and the extracted subsystem replaces them.
+// unkeyedFields lists the fields that are left out of the key of a chain.
 var unkeyedFields = map[reflect.Type][]string{
-	reflect.TypeFor[model.System]():  {"Title", "Mission", "Params", "Targets", "Requirements"},
+	// These have no effect on a chain.
+	reflect.TypeFor[model.System](): {"Title", "Mission", "Params", "Targets", "Requirements"},
+	// These refer to the whole system. The key has the extracted subsystem in their place.
 	reflect.TypeFor[model.Coupled](): {"System", "Parts", "Groups", "Crews", "Shocks", "behaviour", "localIndex"},
 }
 

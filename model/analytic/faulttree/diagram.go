@@ -45,7 +45,7 @@ func (t *Tree) Diagram(
 	best, err := m.diagram(m.depthFirst(outputs, listedOrder), within(budget))
 	if errors.Is(err, bdd.ErrNodes) {
 		orders := m.orders()
-		// race builds diagrams in these orders by turns, and calls tryOther once they have used patience nodes.
+		// race tries the orders in turns, and calls tryOther once they have used this many nodes together.
 		patience := min(edges*edges/edgePairsPerNode, maxNodesBeforeElimination)
 		best, err = m.race(ctx, orders, maxNodes, patience, tryOther)
 		if best == nil && err == nil { // the caller has switched to another method
@@ -81,8 +81,7 @@ func (m *modularTree) newDiagram(order []int, opts bdd.Options) *Diagram {
 }
 
 // build creates a BDD variable for each input in d.order, and builds the decision diagrams d.roots and d.modules. It
-// returns an error if the BDD manager has reached a limit. A module is a subtree that shares no input with the rest of
-// the tree.
+// returns an error if the BDD manager has reached a limit.
 func (d *Diagram) build() error {
 	m := d.tree
 	inputs := make([]bdd.Ref, m.inputs+len(m.modules))
@@ -95,11 +94,9 @@ func (d *Diagram) build() error {
 	return d.manager.Err()
 }
 
-// size estimates the number of nodes that the roots have when all modules are expanded in place. A module is a subtree
-// that shares no input with the rest of the tree.
+// size estimates the number of nodes that the roots have when the diagram of each module replaces its input.
 func (d *Diagram) size() int {
-	// By input: the nodes that it expands to. That is 1 for an ordinary input, and the size of its diagram for a
-	// module.
+	// An ordinary input counts as one node. The input for a module counts as the whole diagram of that module.
 	inputSize := slices.Repeat([]int{1}, d.tree.inputs+len(d.modules))
 	count := func(functions ...bdd.Ref) int {
 		total := 0
@@ -115,8 +112,8 @@ func (d *Diagram) size() int {
 	return count(d.roots...)
 }
 
-// Order lists the inputs of the tree from the top of the diagram to the bottom, with each module expanded in place. A
-// module is a subtree that shares no input with the rest of the tree.
+// Order lists the inputs of the tree from the top of the diagram to the bottom. The inputs of a module are listed
+// together, where the module is used.
 func (d *Diagram) Order() []int { return d.appendInputs(nil, d.roots...) }
 
 // appendInputs appends to found the inputs that functions depend on, from the top of the diagram down. It replaces an
@@ -133,14 +130,14 @@ func (d *Diagram) appendInputs(found []int, functions ...bdd.Ref) []int {
 	return found
 }
 
-// Compose returns the functions of the roots, rebuilt in the manager m. The call of(i) must return the function in m
-// for input i.
-func (d *Diagram) Compose(m *bdd.Manager, of func(input int) bdd.Ref) []bdd.Ref {
+// Compose rebuilds the roots in the manager m, and returns them. It replaces each input by functionOf(input), which
+// must be a function in m.
+func (d *Diagram) Compose(m *bdd.Manager, functionOf func(input int) bdd.Ref) []bdd.Ref {
 	vars := make([]bdd.Ref, len(d.order))  // by variable of d: the function in m that replaces it
 	variableOf := lists.Positions(d.order) // by input
 	for v, i := range d.order {
 		if i < d.tree.inputs {
-			vars[v] = of(i)
+			vars[v] = functionOf(i)
 		}
 	}
 	// A module uses only earlier modules, so their functions are already in vars.

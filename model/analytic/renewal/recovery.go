@@ -9,13 +9,13 @@ import (
 )
 
 // Recovering returns the state probabilities and transition frequencies of a component at each of times, which must
-// increase. The component is in its steady state at time 0, and then recovers without failing again. It is given by its
-// automaton (its state machine), in which state 0 is up. No state may be absorbing. The error comes from Tails.
+// increase. The component is in its steady state at time 0, and then recovers without failing again. a is the state
+// machine of the component. Its state 0 is up, and no state may be absorbing. The error comes from Tails.
 //
-// Suppose an outage occurs ν times a second and leaves its j-th state at the time T(j). Write x+ for max(0, x). For
-// outages older than t (Cox, Renewal Theory, 1962, sec. 5.2):
+// An outage passes through stages, such as detection and repair. Suppose it occurs ν times a second, and stage j ends
+// T(j) seconds after the failure. At time t (Cox, Renewal Theory, 1962, sec. 5.2):
 //
-//	probability of state j       ν (E(T(j) - t)+ - E(T(j-1) - t)+)
+//	probability of stage j       ν (E[max(0, T(j) - t)] - E[max(0, T(j-1) - t)])
 //	frequency of leaving it      ν P(T(j) > t)
 func Recovering(a *model.Automaton, times []float64) ([]Process, error) {
 	all := make([]Process, len(times))
@@ -42,8 +42,8 @@ func Recovering(a *model.Automaton, times []float64) ([]Process, error) {
 				p := &all[k]
 				p.Pi[at] = rate * max(0, tail.Excess-before[k].Excess)
 				p.Pi[operational] = max(0, p.Pi[operational]-p.Pi[at])
-				// The move is a net flow: what leaves the state, minus what enters it from the state before.
-				// All moves lead to state 0, so together they give the frequency of full recoveries.
+				// Record only the net flow out of this stage, as if it led straight to state 0. The net flows of all
+				// stages add up to the frequency of completed recoveries.
 				net := rate * (tail.Survival - before[k].Survival)
 				p.Moves = append(p.Moves, Move{From: at, To: operational, Rate: net})
 			}

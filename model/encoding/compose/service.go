@@ -24,7 +24,7 @@ type service struct {
 	image          image               // the contents of its Dockerfile
 	dependsOn      []startDependency   // the entries in depends_on
 	dependsOnIndex map[string]int      // the index in dependsOn, by name
-	links          map[string]*service // the services in links, by the host name that only this service uses
+	links          map[string]*service // the services under "links", by the host name that the link gives them
 	linked         []*service          // the same services, in file order
 	networkOwner   *service            // the service whose network it shares, or nil
 	discoveredBy   variable            // the label or variable by which a proxy discovers it
@@ -40,7 +40,7 @@ type service struct {
 	maybeJob        bool               // it is left out only because its name or command suggests a job
 
 	callIndex    map[string]int  // the index in Calls, by the name of the callee
-	routes       map[string]bool // the callees in its unshared configuration files, except load-balanced servers
+	routes       map[string]bool // the callees that its own configuration files name, outside any group of servers
 	healthChecks int             // the number of addresses that it only uses for health checks
 }
 
@@ -52,8 +52,8 @@ type startDependency struct {
 	shared   bool // other services have the same entry, through a YAML anchor or "extends"
 }
 
-// A projectNode is one file's definition of a service, or another YAML value. Its project has the variables and the
-// base path that apply to it.
+// A projectNode is a YAML value, such as one file's definition of a service, together with its project. The project
+// supplies the variables and the base path for interpreting the value.
 type projectNode struct {
 	*yaml.Node
 	*project
@@ -81,7 +81,7 @@ func (r *decoder) leaveOutIfUnneeded(s *service, jobs map[string]bool) {
 		return slices.Contains(r.profiles, profile) || slices.Contains(r.profiles, "*")
 	}
 	profiles := r.settingList(s, "profiles")
-	bySoftware := s.leftOutReason // describe has set the reason that the software gives, if any
+	bySoftware := s.leftOutReason // set by describe if s runs known software that serves no requests
 	switch {
 	case len(profiles) > 0 && !slices.ContainsFunc(profiles, isActive):
 		s.leftOutReason = "only runs with the profile " + profiles[0]
@@ -458,9 +458,9 @@ func (r *decoder) namedValues(s *service, keys ...string) []variable {
 	return list
 }
 
-// readEnvFile returns the variables in the file that the env_file entry n refers to. A missing .env is
-// replaced by the environment files that were passed to Decode. Any other missing file gives a warning,
-// unless it is optional and does not exist.
+// readEnvFile returns the variables in the file that the env_file entry n refers to. If the file cannot be read, it
+// warns and returns nil, with two exceptions. For a file named .env, it returns the variables from the environment
+// files that were passed to Decode, if there are any. For an optional file that does not exist, it gives no warning.
 func (r *decoder) readEnvFile(p *project, n *yaml.Node) []variable {
 	from := n
 	if n.IsMap() {

@@ -52,9 +52,11 @@ func (x number) times(y number) number {
 	return number{value: x.value * y.value, oneMinus: x.oneMinus + x.value*y.oneMinus}
 }
 
-// evaluate returns the value of the expression e. A random deviate evaluates to its mean, and the mission time is in
-// hours. A note mentions each of these once. If e is invalid, is not supported or has no finite value, it reports an
-// error and returns undefined().
+// evaluate returns the value of the expression e. If e is invalid, is not supported or has no finite value, it reports
+// an error and returns undefined().
+//
+// A random deviate evaluates to its mean, and the mission time evaluates to a number of hours. The first use of either
+// in a model gets a note that says so.
 func (r *decoder) evaluate(e *element) number {
 	switch e.name {
 	case "float", "int":
@@ -513,14 +515,14 @@ func periodicTest(x []number) number {
 		return exp(-lambda * since).complement()
 	}
 	mu := x[1].value
-	repair := inRepair(lambda, mu, tau, theta, tests)
+	wasInRepair := inRepair(lambda, mu, tau, theta, tests)
 	survives := exp(-lambda * since)
-	up := repairedAndUp(lambda, mu, since)
+	backUp := repairedAndUp(lambda, mu, since)
 	// Just after the last test, the component was either working or in repair. In the first case it is down
 	// if it has failed since. In the second case it is down unless it has been repaired and is still up.
 	return number{
-		value:    (1-repair)*survives.oneMinus + repair*(1-up),
-		oneMinus: (1-repair)*survives.value + repair*up,
+		value:    (1-wasInRepair)*survives.oneMinus + wasInRepair*(1-backUp),
+		oneMinus: (1-wasInRepair)*survives.value + wasInRepair*backUp,
 	}
 }
 

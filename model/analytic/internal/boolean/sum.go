@@ -16,18 +16,16 @@ import (
 	"nines/model/analytic/renewal"
 )
 
-// A target is a system or service whose results are reported. It is Boolean if it is a fault tree of independent
-// components that are either up or down (see Applies). Each component is described by a structure.Block, and a target's
-// Affecting lists the blocks that it depends on. A faulttree.Elimination computes the target's probability by summing
-// out one variable at a time. In a probability, P is the chance of being up and Q the chance of being down.
-
-// Sum returns a report on each Boolean target without building a decision diagram. The steady-state measures follow
-// from the target's probability and its derivatives, which variable elimination gives exactly.
+// Sum returns a report on each target without building a decision diagram. It calculates the probability that the
+// target is up by variable elimination, which sums out one component at a time. The steady-state measures follow
+// exactly from that probability and its derivatives.
 //
-// Sum returns nil if the targets are not Boolean or include a data store, if elimination takes more memory than a
-// diagram of maxNodes nodes, or if elimination fails to give a steady-state result. It also returns nil if q wants
-// transient measures or the degraded share and Sum cannot give them. If lastResort is set, these measures are marked as
-// absent instead.
+// Sum returns nil in these cases:
+//
+//   - The targets are not fault trees (see [Applies]), or one of them is a data store.
+//   - The elimination takes more memory than a diagram of maxNodes nodes, or gives no steady-state result.
+//   - q wants transient measures or the degraded share, and Sum cannot calculate them. If lastResort is set, Sum marks
+//     these measures as absent instead.
 func Sum(
 	ctx context.Context, sys *model.System, targets []model.Target, q result.Request, maxNodes int, lastResort bool,
 ) []*result.Report {
@@ -47,7 +45,7 @@ func Sum(
 	}
 	t.simplify()
 	var reports []*result.Report
-	// The tables of all targets together may have about as much memory as a diagram could have had.
+	// The elimination tables of all targets together may take about as much memory as a diagram of maxNodes nodes.
 	const entriesPerNode, maxEntries = 2, 1 << 24
 	entriesLeft := min(maxEntries, entriesPerNode*float64(maxNodes))
 	for i, root := range targets {
@@ -97,7 +95,8 @@ func addLongRun(
 	ctx context.Context, t *structure.Target, sum *faulttree.Elimination, q result.Request, hasSoftDependency bool,
 ) bool {
 	p, err := sum.Prob(ctx, upProbabilities(t.Affecting))
-	if err != nil || p.P == 0 || p.Q == 0 { // elimination cannot tell a constant function from an underflow
+	// p.P is the probability of being up, and p.Q of being down. A 0 may be exact, but may also be an underflow.
+	if err != nil || p.P == 0 || p.Q == 0 {
 		return false
 	}
 	up := value.Certainly(p.P, p.Q)
@@ -114,16 +113,16 @@ func addLongRun(
 	if !q.WantsOutages() || !t.HasDynamics(result.OfOutages) {
 		return true
 	}
-	// given[k].P and given[k].Q are the probabilities that the target is down if component k is up, and if it is down.
-	// The formula below needs a unate target, which no component's failure can both take down and bring up.
+	// The formula below needs a unate target: no component's failure can both take it down and bring it up.
 	_, given, err := sum.Given(ctx, upProbabilities(t.Affecting))
 	if err != nil || !sum.Unate {
 		return false
 	}
 	rate := 0.0 // the sum of failure frequency times Birnbaum importance
 	for k, b := range t.Affecting {
-		// Leaving(0) is how often per second the component fails.
-		rate += b.Leaving(0) * math.Abs(given[k].Q-given[k].P)
+		downIfUp, downIfFailed := given[k].P, given[k].Q // P(target down), given the state of the component
+		failuresPerSecond := b.Leaving(0)
+		rate += failuresPerSecond * math.Abs(downIfFailed-downIfUp)
 	}
 	// Every outage is a complete one, so both rates are the same.
 	t.AddOutages(value.Exactly(rate), value.Exactly(rate), up)
@@ -169,8 +168,8 @@ func shapleyValues(
 			return nil, 0, err
 		}
 		for i, b := range t.Affecting {
-			// The Birnbaum importance is P(target down | component down) - P(target down | component up).
-			importance := given[i].Q - given[i].P
+			downIfUp, downIfFailed := given[i].P, given[i].Q // P(target down), given the state of the component
+			importance := downIfFailed - downIfUp            // the Birnbaum importance
 			share := weights[k] * structure.Failed(b.Pi) * importance
 			shares[i] += share
 			total += share

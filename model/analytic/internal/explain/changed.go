@@ -8,17 +8,14 @@ import (
 	"nines/model/dist"
 )
 
-// This file applies changes to a system directly. That is needed where there is no source text, as for a fault tree or
-// a system that a program has built. It is also needed for model.Perfect, which a model file cannot express.
-//
-// A part is a component or a failure domain. A shock is an event that fails several parts at once. The argument "how"
-// is the kind of change, such as model.HalfRepair. The change model.Perfect means that something never fails.
+// This file applies a proposed fix, such as halving a repair time, directly to a model.System. That is needed for a
+// system without a model file, such as a fault tree. It is also needed for the change model.Perfect ("never fails"),
+// which a model file cannot express.
 
-// applyTo returns a copy of the given system in which c is changed. c is a candidate for a fix: a set of replicas, or
-// some deploys, failovers, shocks or maintenance. how is the kind of change.
+// applyTo returns a copy of the given system in which the change how, such as model.HalfRepair, is applied to c.
 //
-// It returns nil if it would have to halve a time whose distribution is neither exponential nor fixed. It also returns
-// nil for a time that the health settings of a group have changed.
+// It returns nil if it cannot halve a time. Only exponential and fixed times can be halved, and only if no setting such
+// as `health check` has rewritten them.
 func (c *candidate) applyTo(given *model.System, how model.Change) *model.System {
 	sys := structure.Clone(given)
 	sys.Deploys = slices.Clone(sys.Deploys)
@@ -106,10 +103,9 @@ func changeFailover(n *model.Node, how model.Change, shorten func(*dist.Law)) {
 	shorten(&w.Detect)
 	shorten(&w.Switch)
 	if how == model.Perfect {
-		// Else is the manual failover. Fencing rules out a split brain.
-		w.Else = dist.Fixed{}
+		w.Else = dist.Fixed{} // a manual failover takes no time
 		w.Succeeds = model.Prob{P: 1}
-		w.Fenced = true
+		w.Fenced = true // rules out a split brain
 	}
 }
 
@@ -147,14 +143,15 @@ func changeMaintenance(sys *model.System, k int, how model.Change, shorten func(
 	}
 }
 
-// changePart changes sys.Parts[part]. how is the kind of change, and shorten reduces a time in place.
+// changePart applies the change how to sys.Parts[part]:
 //
-// model.Perfect removes all of the part's modes, including those that represent maintenance, and takes the part out of
-// all shocks. For a part that represents a cold start, Perfect acts like HalfRepair instead.
+//   - model.Perfect removes all failure modes, even those that represent maintenance, and takes the part out of all
+//     shocks. If the part represents a cold start, Perfect acts like HalfRepair instead.
+//   - model.HalfRepair calls shorten on each repair time, and on the length of each hang.
+//   - Any other change speeds up detection. It doubles the inspections of a mode that has them, and otherwise calls
+//     shorten on the detection time. It leaves hangs alone.
 //
-// The other changes leave maintenance modes alone. HalfRepair applies shorten to the length of each hang, and to the
-// repair time of every other mode. Any remaining change skips hangs. It doubles the inspections of a mode that has
-// them, and applies shorten to the detection time of every other mode.
+// Only model.Perfect affects the modes that represent maintenance.
 func changePart(sys *model.System, part int, how model.Change, shorten func(*dist.Law)) {
 	if how == model.Perfect && sys.Parts[part].Kind == model.ColdStart {
 		how = model.HalfRepair // shorten makes the cold start take no time
@@ -244,10 +241,11 @@ func withOneMore(given *model.System, parts []int) *model.System {
 	return sys
 }
 
-// attachReplica makes the node n use a new replica, whose leaf node is leaf. There are replicas existing ones, and uses
-// holds the indexes in n.Children at which n refers to them. It may add nodes to sys. It returns false if n cannot take
-// the replica.
-func attachReplica(sys *model.System, n *model.Node, uses []int, replicas, leaf int) bool {
+// attachReplica makes the node n depend on a new replica as well as on the existing ones. leaf is the node of the new
+// replica, and existing is the number of replicas without it. uses holds their positions in n.Children.
+//
+// attachReplica may add nodes to sys. It returns false if n cannot take the replica.
+func attachReplica(sys *model.System, n *model.Node, uses []int, existing, leaf int) bool {
 	if n.Over != nil { // a group over a network
 		return false
 	}
@@ -255,7 +253,7 @@ func attachReplica(sys *model.System, n *model.Node, uses []int, replicas, leaf 
 	hasOnlyReplicas := len(uses) == members && members > 1
 	isRedundancyGroup := n.Kind.IsGroup() || (n.Kind == model.AtLeast && hasOnlyReplicas)
 	if isRedundancyGroup {
-		if len(uses) < replicas { // the group has only some of them
+		if len(uses) < existing { // the group has only some of the replicas
 			return false
 		}
 		n.Children = append(n.Children, leaf)
@@ -266,7 +264,7 @@ func attachReplica(sys *model.System, n *model.Node, uses []int, replicas, leaf 
 		}
 		return true
 	}
-	if replicas > 1 { // several parts outside a group
+	if existing > 1 { // several replicas outside a group
 		return false
 	}
 	// Replace each use of the part by "the part or its replica".
@@ -315,9 +313,6 @@ func addReplica(sys *model.System, parts []int) int {
 }
 
 // copyMaintenance makes each maintenance of the part original also cover the part replica, which is a copy of it.
-//
-// A maintenance lists its parts in Takes. For each it has a slot in Slots, which is a part that represents the work on
-// it. The slot is among the maintained part's Causes, so it takes that part down. The replica gets a slot of its own.
 func copyMaintenance(sys *model.System, original, replica int) {
 	sys.Maintenances = slices.Clone(sys.Maintenances)
 	for i, m := range sys.Maintenances {
@@ -325,6 +320,8 @@ func copyMaintenance(sys *model.System, original, replica int) {
 		if k < 0 {
 			continue
 		}
+		// Each maintained part m.Takes[k] has an auxiliary part m.Slots[k], which takes it down during the work. Give
+		// the replica its own copy of that slot.
 		originalSlot := m.Slots[k]
 		work := sys.Parts[originalSlot]
 		work.Name = m.Name + " of " + sys.Parts[replica].Name

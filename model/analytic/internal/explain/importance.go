@@ -13,17 +13,12 @@ import (
 	"nines/model/bdd"
 )
 
-// A block is a variable of the decision diagram: a component, the bad deploys of a service, a population of identical
-// components, or a set of interacting components. Its value 0 means no failure. A section holds the members of a
-// population that are in the same failure domain.
-//
-// A scenario is a condition under which the blocks are independent, such as a recent history of the shared failure
-// domains. A slope is how much one value of a block raises the probability that the target is down, compared with
-// value 0. Pi holds the probability of each value of a block. In a bdd.Prob, P is a probability and Q is 1 - P.
+// This file calculates importance measures, such as the Birnbaum importance. They all follow from the probability that
+// the target is down, given the value of one [structure.Block]. A block is a random variable of the model, such as the
+// state of a component. Its value 0 means no failure, and b.Pi holds the probability of each value of a block b.
 
-// conditionOnBlocks sets f.downGivenValue to the probability that the target is down given each value of each block.
-// It sets f.slopes to the same probabilities minus the one for value 0, which means no failure. A block is
-// a random variable of the model, such as the condition of a component.
+// conditionOnBlocks sets f.downGivenValue to P(down | v) for each value v of each block. It sets f.slopes to
+// P(down | v) - P(down | 0), the amount by which v raises the probability that the target is down.
 func (f *failureAnalysis) conditionOnBlocks() {
 	// Right is "a request succeeds". The results are indexed by b.First, the first variable of each block b.
 	down := f.target.Right.Not()
@@ -33,8 +28,9 @@ func (f *failureAnalysis) conditionOnBlocks() {
 	}
 }
 
-// conditionOverScenarios replaces downGivenValue and slopes by their averages over the scenarios. down is
-// the function that is true when a request fails.
+// conditionOverScenarios replaces f.downGivenValue and f.slopes by their averages over f.scenarios. A scenario is a
+// condition under which the blocks are independent, such as a recent history of the shared failure domains. The
+// argument down is the Boolean function "a request fails".
 func (f *failureAnalysis) conditionOverScenarios(down bdd.Ref) {
 	// valueProbability is the probability of each value of a block, summed over the scenarios so far. It is filled in
 	// only for the blocks whose distribution differs between the scenarios.
@@ -60,11 +56,7 @@ func (f *failureAnalysis) conditionOverScenarios(down bdd.Ref) {
 	}
 }
 
-// addScenario sets s.downGivenValue, and adds the share of s to the sums of conditionOverScenarios.
-//
-// Most blocks have the same distribution in every scenario. For them it adds the conditional probabilities and slopes,
-// times the weight of s. The value of any other block makes some scenarios likelier than others, so Bayes' rule
-// applies. For such a block it adds P(s and v and down) to f.downGivenValue, and P(s and v) to valueProbability.
+// addScenario adds the scenario s to the sums of conditionOverScenarios. It also sets s.downGivenValue.
 func (f *failureAnalysis) addScenario(s *weightedScenario, down bdd.Ref,
 	valueProbability map[*structure.Block][]float64) {
 	var slopes [][]float64
@@ -76,9 +68,12 @@ func (f *failureAnalysis) addScenario(s *weightedScenario, down bdd.Ref,
 		inScenario, varies := s.Processes[b] // it has only the blocks whose distribution varies
 		for v, p := range s.downGivenValue[b.First] {
 			if varies {
+				// Seeing the value v makes some scenarios likelier than others, so Bayes' rule is needed. Add up
+				// P(s and v) and P(s and v and down), which the caller divides.
 				valueProbability[b][v] += s.Weight * inScenario.Pi[v]
 				f.downGivenValue[b.First][v] += s.Weight * inScenario.Pi[v] * p
 			} else {
+				// The value says nothing about the scenario, so a weighted average is enough.
 				f.downGivenValue[b.First][v] += s.Weight * p
 				f.slopes[b.First][v] += s.Weight * slopes[b.First][v]
 			}
@@ -129,7 +124,7 @@ func (f *failureAnalysis) importanceOfMembers(b *structure.Block, total float64)
 	p := b.Population
 	member := f.average.Pi(b.Member()) // the distribution of one member's values
 	succeeds := f.target.Right
-	// weightsGiven returns the probabilities of the diagram, given how many out of one chosen member work.
+	// weightsGiven returns the probabilities of the diagram, given that one chosen member works (1) or has failed (0).
 	weightsGiven := func(working int) *bdd.Weights {
 		const chosen = 1
 		values := func(*structure.Block) []float64 { return p.ValuesGiven(chosen, working, member) }
@@ -209,9 +204,9 @@ type eventEffect struct {
 // effectOf returns the effect of e, a subevent of some block. The slices are indexed by the values of that block. pi
 // holds their probabilities, and given and slopes are as for importanceOf.
 func effectOf(e subevent, pi, given, slopes []float64) eventEffect {
-	// If the event is impossible, assume the block's last value for it. If it is certain, assume 0 for its absence.
-	with := conditionOn(e.jointProbs, given, slopes, len(pi)-1)
-	without := conditionOn(complement(e.jointProbs, pi), given, slopes, 0)
+	lastValue, noFailure := len(pi)-1, 0 // the values to assume if the event, or its absence, is impossible
+	with := conditionOn(e.jointProbs, given, slopes, lastValue)
+	without := conditionOn(complement(e.jointProbs, pi), given, slopes, noFailure)
 	return eventEffect{
 		probability: with.probability,
 		// If the block has only two values, even an impossible event has a known effect.
@@ -335,8 +330,8 @@ var anyCause = cause{part: model.None, mode: model.None, event: model.None}
 func partCause(part, mode int) cause { return cause{part: part, mode: mode, event: model.None} }
 
 // subevents returns the ways in which b can have failed, with their steady-state probabilities. For interacting
-// components they come from groupEvents, and for a single component they are its failure modes. It returns nil for a
-// component with fewer than two modes or of a target that is never repaired, and for any other block.
+// components they come from groupEvents. For a single component they are its failure modes, provided that it has at
+// least two and the target is repaired. In all other cases the result is nil.
 func (f *failureAnalysis) subevents(b *structure.Block) []subevent {
 	if b.Group != nil {
 		return groupEvents(b.Group, b.Group.Steady, f.Domains)
@@ -357,10 +352,10 @@ func (f *failureAnalysis) subevents(b *structure.Block) []subevent {
 	return modes
 }
 
-// modeEvents returns a subevent for each failure mode of part, or nil if it has fewer than two. local is the index of
-// the part among those that it interacts with, or model.None. values is the number of values of the part's block. The
-// joint probabilities of the subevents are left at zero.
-func modeEvents(sys *model.System, part, local, values int) (list []subevent) {
+// modeEvents returns a subevent for each failure mode of sys.Parts[part], or nil if there are fewer than two. Each
+// subevent has valueCount joint probabilities, which are left at zero. indexInGroup is the position of the part in its
+// set of interacting components, or model.None.
+func modeEvents(sys *model.System, part, indexInGroup, valueCount int) (list []subevent) {
 	modes := sys.Parts[part].Modes
 	if len(modes) < 2 {
 		return nil
@@ -380,7 +375,11 @@ func modeEvents(sys *model.System, part, local, values int) (list []subevent) {
 				e.Detail = "from a common cause"
 			}
 		}
-		list = append(list, subevent{Event: e, cause: partCause(local, i), jointProbs: make([]float64, values)})
+		list = append(list, subevent{
+			Event:      e,
+			cause:      partCause(indexInGroup, i),
+			jointProbs: make([]float64, valueCount),
+		})
 	}
 	return list
 }

@@ -11,9 +11,8 @@ import (
 	"nines/model/bdd"
 )
 
-// A part is a component or a failure domain. A block is the variable that represents a part in a decision diagram. Its
-// value is 0 while the part is up, and 1 while it is down. A structure.Structure s holds such a diagram, and s.M builds
-// Boolean functions (bdd.Ref) in it. A way is a combination of failures that takes the target down.
+// This file asks what happens if a given set of components or failure domains is down, such as any one zone. It uses a
+// decision diagram in which each of them is a [structure.Block] with only two values.
 
 // The values of a block.
 const (
@@ -39,8 +38,8 @@ func Survives(ctx context.Context, sys *model.System, r *model.Requirement,
 	if err != nil {
 		return model.Verdict{}, err
 	}
-	// Exactly loss.Count parts fail. A part that the target depends on has a block, which is its variable in the
-	// diagram. The other parts are irrelevant, but they may be among the failed ones.
+	// Find the states in which exactly loss.Count parts are down. The diagram omits the parts that the target does not
+	// depend on. Those may be among the failed ones, so the diagram may show fewer failures.
 	irrelevant := len(loss.Parts) - len(s.Blocks)
 	failures := areDown(s, s.Blocks)
 	notTooMany := s.M.AtLeast(loss.Count+1, failures).Not()
@@ -102,12 +101,12 @@ func areDown(s *structure.Structure, blocks []*structure.Block) []bdd.Ref {
 }
 
 // failingCombinations lists up to MostWays combinations of failed parts that take the target down, and counts all of
-// them. The function down is true while the target is down. The function combinations is true in the states that the
-// requirement covers, and order is the number of parts that fail in it.
+// them. The arguments down and combinations are sets of states: those in which the target is down, and those that the
+// requirement covers. order is the number of failures that the target must survive.
 //
-// If no failure can bring the target up (it is coherent), the result holds the minimal cut sets up to that order.
-// Otherwise it comes from the states in which both functions are true, and count is nil if there are more than
-// MostWays.
+// Usually no failure can bring the target back up (it is coherent). The combinations are then the minimal cut sets with
+// at most order parts. Otherwise they come from the states that are in both sets, and count is nil if there are more
+// than MostWays.
 func failingCombinations(s *structure.Structure, down, combinations bdd.Ref,
 	order int) (ways [][]*structure.Block, count *big.Int) {
 	blocks := s.Support(down)
@@ -178,11 +177,12 @@ func onlyDomainsFail(ctx context.Context, sys *model.System, targets []model.Tar
 	return structure.BuildSettled(ctx, sys, domains, targets, limits)
 }
 
-// lossesOf returns one Loss for each failure domain that the target t depends on. It tells whether t is up and which
-// share of its requests succeed while only that domain is down. It also names the parts of t inside the domain, and
-// those of them that are in singles, the single points of failure of t. e holds the basic events of t.
+// lossesOf describes, for each failure domain that the target t depends on, what happens while only that domain is
+// down. Each Loss tells whether t is up and which share of its requests succeed. It also names the components of t in
+// the domain, and says which of these are single points of failure.
 //
-// d is the result of onlyDomainsFail. If it is nil, so is the result. Two passes over its diagram serve all domains.
+// e holds the basic events of t, and singles holds its single points of failure. d is the result of onlyDomainsFail.
+// If d is nil, lossesOf returns nil.
 func lossesOf(d *structure.Structure, t model.Target, e *events, singles []model.Single) (losses []model.Loss) {
 	if d == nil {
 		return nil
@@ -201,8 +201,8 @@ func lossesOf(d *structure.Structure, t model.Target, e *events, singles []model
 	up := d.Up(t.Node, t.UpAt)
 	succeeds := d.OK(t.Node)
 	allUp := d.Weigh(structure.Perfect)
-	// Given returns the probability of a function for each value of each block, indexed by the block's first variable.
-	// The entry of a block that makes no difference is nil.
+	// Given returns the probability of a function for each value of each block, so one pass serves all domains. The
+	// result is indexed by the block's first variable. The entry of a block that makes no difference is nil.
 	upGiven, _ := allUp.Given(up)
 	succeedsGiven, _ := allUp.Given(succeeds)
 	for _, b := range slices.SortedFunc(slices.Values(d.Blocks), byPart) {

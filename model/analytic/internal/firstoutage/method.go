@@ -12,8 +12,8 @@ import (
 	"nines/model/markov"
 )
 
-// A Method finds the lifetime of a subsystem that cannot be divided further into a series. The subsystem is given as a
-// Target, which is a function of independent processes (components or sets of interacting components).
+// A Method is one way to find the [Lifetime] of a [Target]. A subsystem that is a series is first split into its
+// elements, so a Method sees only targets that cannot be split any further.
 type Method struct {
 	name    string // the name by which a test can switch the method off; see method.Without
 	applies func(s *Solver, t *Target) bool
@@ -165,8 +165,8 @@ func productCurve(lives []*Lifetime) curve {
 // meanOfProduct returns the mean time to failure, in seconds, of a series system whose elements have the given
 // lifetimes. That is the integral over all time of the product of their reliability curves.
 //
-// It returns [0, +Inf] if it cannot compute the integral. It returns exactly +Inf if no lifetime has a finite scale or
-// any real chance to end.
+// It returns [0, +Inf] if it cannot compute the integral, and exactly +Inf if every lifetime is Endless or has an
+// infinite Scale. A lifetime that may end during the mission rules out the second result.
 func meanOfProduct(lives []*Lifetime) value.Interval {
 	scale := math.Inf(1)
 	fastest := 0.0
@@ -253,18 +253,20 @@ func integrateCurve(reliability curve, end, fastest float64, kinks []float64) va
 			mean.High += difference
 		}
 	}
-	// The upper bound of the curve may stay well above its best estimate at the end. If the area that this adds is not
-	// negligible, the mean has no upper bound.
+	// The integral ignores the curve after end, but its upper bound may still be large there. If so, the mean has no
+	// upper bound.
+	const tolerance = value.OneNumber
 	atEnd := integral.atEnd
-	if atEnd.High > value.OneNumber*atEnd.Best && atEnd.High*end > value.OneNumber*mean.Best {
+	boundIsNoticeable := atEnd.High > tolerance*atEnd.Best
+	areaIsNoticeable := atEnd.High*end > tolerance*mean.Best
+	if boundIsNoticeable && areaIsNoticeable {
 		mean.High = math.Inf(1)
 	}
 	return mean
 }
 
 // effectiveEnd returns a time beyond which the integral of the decreasing curve is negligible, and reports whether it
-// found one. It doubles the time t until t times the curve's lower bound is a negligible share of its largest value so
-// far. scale is a first guess at the time over which the curve falls.
+// found one. scale is a first guess at the time over which the curve falls.
 func effectiveEnd(curve curve, scale float64) (end float64, found bool) {
 	const (
 		negligibleShare = 1e-17                  // less than the precision of a float64
@@ -281,6 +283,7 @@ func effectiveEnd(curve curve, scale float64) (end float64, found bool) {
 			break
 		}
 	}
+	// Keep doubling t until the area t × curve(t) is negligible compared with the largest such area so far.
 	largestArea := 0.0 // a lower bound on the integral
 	for from := scale / 8; from < latest; from *= 1 << atOnce {
 		times := make([]float64, atOnce)

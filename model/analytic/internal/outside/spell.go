@@ -1,10 +1,12 @@
 // Package outside describes a subsystem as its users see it: how often it is down, and for how long. Results are Spell
 // values, which hold a share of time and a frequency.
 //
-// There are two methods. OutagesOf uses the probability of being down at two different times (twotime.go). Package
-// failover calls it to find the outages that a standby of regions detects. Subsystem.After lets all components recover
-// without new failures (recovery.go). Package tolerance calls it to find the outages that last longer than a tolerated
-// time. METHODS.md in this folder has the formulas.
+// The package calculates these values in two ways. METHODS.md in this folder has the formulas.
+//
+//   - [OutagesOf] starts from the probability that the subsystem is down at two different times (twotime.go). It is
+//     used for failover between whole services, such as regions, to find the outages that get detected.
+//   - [Subsystem.After] lets all components recover without new failures (recovery.go). It is used to find the outages
+//     that last longer than a caller can tolerate.
 package outside
 
 import (
@@ -28,9 +30,9 @@ func (s Spell) Plus(factor float64, t Spell) Spell {
 	return Spell{Share: s.Share + factor*t.Share, Rate: s.Rate + factor*t.Rate}
 }
 
-// Mode returns a failure mode, with exponential times to failure and repair, that is down for the share s.Share of the
-// time and begins s.Rate times per second. up is the availability of the component that gets the mode. pos is the
-// position in the model file that the mode is attributed to.
+// Mode converts s to a failure mode with exponential times to failure and repair. The mode causes s.Rate failures per
+// second, which together last for the share s.Share of the time. up is the availability of the component that gets the
+// mode. pos is the position in the model file that the mode is attributed to.
 func (s Spell) Mode(up float64, pos model.Pos) model.Mode {
 	return model.Mode{
 		Every:  dist.Exponential{MeanTime: up / s.Rate},

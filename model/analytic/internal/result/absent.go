@@ -10,14 +10,11 @@ import (
 	"nines/model/analytic/internal/value"
 )
 
-// A target is a service or system that gets results, and a Report holds them. A measure is one kind of result, such as
-// the MTTF. A measure is absent if it has no value, and the report then records the reason.
-
 // NoAnswer is the diagnostic code for a target that has no results because its evaluation reached a limit or was
 // stopped.
 const NoAnswer = model.NoAnswerCode
 
-// An absentMeasures lists the measures that a target lacks for one reason.
+// An absentMeasures lists measures, such as the MTTF, that have no value in a report for the same reason.
 type absentMeasures struct {
 	why      value.Reason
 	measures []model.Measure
@@ -25,10 +22,11 @@ type absentMeasures struct {
 	remark   string // a further explanation for the user; see Report.Remark
 }
 
-// Omit records that measures are absent from r for the given reason.
+// Omit records that r has no values for the given measures, and why.
 func (r *Report) Omit(why value.Reason, measures ...model.Measure) { r.omit(why, measures...) }
 
-// OmitFor is like Omit, and also records the subject that the message names, usually the component that is the cause.
+// OmitFor is like Omit, but also records a subject to name in the explanation. The subject is usually the component
+// that prevents the calculation.
 func (r *Report) OmitFor(subject string, why value.Reason, measures ...model.Measure) {
 	r.omit(why, measures...).subject = subject
 }
@@ -40,9 +38,9 @@ func (r *Report) omit(why value.Reason, measures ...model.Measure) *absentMeasur
 		i = len(r.absent)
 		r.absent = append(r.absent, absentMeasures{why: why})
 	}
-	g := &r.absent[i]
-	g.measures = lists.Unique(slices.Concat(g.measures, measures))
-	return g
+	entry := &r.absent[i]
+	entry.measures = lists.Unique(slices.Concat(entry.measures, measures))
+	return entry
 }
 
 // absenceIndex returns the index of the entry of r.absent for the given reason, or -1 if there is none.
@@ -81,30 +79,30 @@ func Unanswered(t model.Target, err error) *Report {
 	return r
 }
 
-// Notes records in each report's Absent field which measures are absent and why. It returns diagnostics about these
-// absences. The targets of the reports are targets of sys.
+// Notes fills in the Absent field of each report, and returns diagnostics that explain the absent measures. sys is the
+// system that the reports were calculated for.
 func Notes(sys *model.System, reports []*Report) []model.Diagnostic {
 	var results []model.Result
 	for _, r := range reports {
-		for _, g := range r.absent {
-			r.Absent = append(r.Absent, g.describe(sys, r.Target))
+		for _, entry := range r.absent {
+			r.Absent = append(r.Absent, entry.describe(sys, r.Target))
 		}
 		results = append(results, r.Result)
 	}
 	return model.AbsenceDiagnostics(results)
 }
 
-// describe returns g in the form that the user sees. g belongs to the report on t, a target of sys.
-func (g absentMeasures) describe(sys *model.System, t model.Target) model.Absence {
-	var subjects []string // what the message names
-	if g.why == model.NoRepairTime || g.why == model.SomeNoRepairTime {
+// describe returns the explanation that the user sees for the absent measures of the target t.
+func (a absentMeasures) describe(sys *model.System, t model.Target) model.Absence {
+	var subjects []string // what the explanation names
+	if a.why == model.NoRepairTime || a.why == model.SomeNoRepairTime {
 		subjects = sys.WithoutRepairTime(t)
-	} else if g.subject != "" {
-		subjects = []string{g.subject}
+	} else if a.subject != "" {
+		subjects = []string{a.subject}
 	}
-	absence := g.why.Absence(g.measures, subjects...)
-	if g.remark != "" && g.why == model.SomeNoRepairTime {
-		absence.Why = g.remark // the same reason, with advice for this model
+	absence := a.why.Absence(a.measures, subjects...)
+	if a.remark != "" && a.why == model.SomeNoRepairTime {
+		absence.Why = a.remark // the same reason, with advice for this model
 	}
 	return absence
 }

@@ -8,38 +8,36 @@ import (
 	"nines/model/bdd"
 )
 
-// A bdd.Ref in this file is a Boolean function, often read as the set of system states in which it is true. A coin is a
-// variable of such a function that is drawn anew for each request.
-//
-// A node is an element of the system, such as a service, a pool or a standby. A fallback is a node that tries its first
-// side, and sends the unanswered requests to its second side. A node sheds the requests that exceed its capacity.
+// This file calculates which requests a node sheds because they exceed its capacity. Both load and capacity depend on
+// what has failed. So each is described by a list of cases, such as 100 requests per second while a cache is up and
+// 1000 while it is down. Each case has a Boolean function that is true in the system states to which it applies.
 
-// A loadCase is the load on a node, in requests per second, in a set of system states. The field when is that set.
+// A loadCase is the load on a node in some of the system's states.
 type loadCase struct {
-	load         float64
+	load         float64 // requests per second
 	priorityLoad float64 // the load of higher priorities, which the node serves first
-	when         bdd.Ref
+	when         bdd.Ref // the states in which the case applies
 }
 
-// A servedShare gives the fractions of requests that succeed, get a wrong answer or get none, in a set of system
-// states. The field when is that set.
+// A servedShare gives the fractions of requests that succeed, get a wrong answer or get none, in some of the system's
+// states.
 type servedShare struct {
 	shares model.Shares
-	when   bdd.Ref
+	when   bdd.Ref // the states in which the fractions apply
 }
 
 // allServed describes a node at which every request succeeds in every state.
 var allServed = []servedShare{{shares: model.Shares{OK: 1}, when: bdd.True}}
 
-// maxLoadCases limits the number of different loads on one node. Each needs its own coins.
+// maxLoadCases limits the number of different loads on one node. Each load adds variables to the decision diagram.
 const maxLoadCases = 1024
 
 // errManyLoads means that the load on a node takes more than maxLoadCases values.
 const errManyLoads = notApplicable("the load behind a fallback or cache takes too many different values")
 
-// loadCases partitions the system states by the load on n. The load depends on how many requests pass its fronts: the
-// caches before it, and the first sides of the fallbacks that lead to it. The loads that n serves first are summed
-// separately, in priorityLoad. If there are more than maxLoadCases cases, it sets s.err and returns nil.
+// loadCases partitions the system states by the load on n. The load varies if requests first try another node, such as
+// a cache (see [model.Front]). Loads of higher priority are summed separately, in priorityLoad. If there are more than
+// maxLoadCases cases, loadCases sets s.err and returns nil.
 func (s *Structure) loadCases(n *model.Node) []loadCase {
 	if !slices.ContainsFunc(n.Loads, n.ServesFirst) {
 		return s.sumCases(n.Loads)
@@ -68,8 +66,8 @@ func (s *Structure) loadCases(n *model.Node) []loadCase {
 	return all
 }
 
-// sumCases partitions the system states by the sum of loads. Each load counts with its Demand, times the share of
-// requests that gets past each of its fronts (caches and first sides of fallbacks).
+// sumCases partitions the system states by the sum of loads. Only the requests that reach the node count. For example,
+// a Demand of 1000 counts as 100 while a cache in front of the node answers 90% of the requests.
 func (s *Structure) sumCases(loads []model.Load) []loadCase {
 	passing := memo.Func(s.passingCases)
 	multiply := func(load, share float64) float64 { return load * share }
@@ -113,11 +111,10 @@ func (s *Structure) combineCases(first, second []loadCase, op func(a, b float64)
 	return all
 }
 
-// passingCases partitions the system states by the fraction of requests that get past front, which is a cache or the
-// first side of a fallback. The fraction is returned as the load of each case.
+// passingCases partitions the system states by the fraction of requests that get past front. The front is a cache or
+// the primary side of a fallback. The load field of each case holds the fraction.
 func (s *Structure) passingCases(front model.Front) (all []loadCase) {
-	// With Overflow, front.Cache is not a cache but the first side of a fallback.
-	if front.Overflow {
+	if front.Overflow { // front.Cache is the primary side of a fallback
 		return s.overflowCases(front.Cache)
 	}
 	for _, level := range s.cacheHitCases(&s.Sys.Nodes[front.Cache]) {
@@ -147,20 +144,21 @@ func (s *Structure) cacheHitCases(n *model.Node) (levels []servedShare) {
 	return levels
 }
 
-// A capacityCase is the capacity of a node, in requests per second, in a set of system states. The field when is that
-// set.
+// A capacityCase is the capacity of a node in some of the system's states.
 type capacityCase struct {
-	capacity float64
-	when     bdd.Ref
+	capacity float64 // requests per second
+	when     bdd.Ref // the states in which the case applies
 }
 
 // errActiveUnknown means that a simplified Markov chain does not show how long each member of a standby is active.
 const errActiveUnknown = notApplicable(
 	"the capacity of a standby depends on its active member, and its model is too large to follow that")
 
-// capacityCases partitions the system states by the capacity of a node that is not a pool. While a standby whose
-// capacity varies lacks an active member, it answers nothing and belongs to no case. If the Markov chain of such a
-// standby is simplified, capacityCases sets s.err to errActiveUnknown and returns no cases.
+// capacityCases partitions the system states by the capacity of a node that is not a pool. Most nodes have one case.
+//
+// The capacity of a standby can depend on which members are active. No case then covers the states in which the standby
+// lacks an active member. If its Markov chain is too simplified to track the active members, capacityCases sets s.err
+// to errActiveUnknown and returns nil.
 func (s *Structure) capacityCases(node int) (all []capacityCase) {
 	n := &s.Sys.Nodes[node]
 	if !n.CapacityVaries() {
@@ -171,9 +169,10 @@ func (s *Structure) capacityCases(node int) (all []capacityCase) {
 		return s.firstMembersCapacity(n.Children, max(n.K, 1))
 	}
 	g, k := s.GroupOf(node) // the group of interacting components with the standby, and the standby's index in it
-	// A simplified chain omits states, is a submodel (a cell), or has surrogates (Images) for crews or maintenance.
-	hasSurrogates := s.Division != nil && len(s.Division.Images) > 0
-	if g.Truncated != model.None || g.IsCell || hasSurrogates {
+	omitsStates := g.Truncated != model.None
+	isSubmodel := g.IsCell
+	hasSurrogates := s.Division != nil && len(s.Division.Images) > 0 // they replace shared crews or maintenance
+	if omitsStates || isSubmodel || hasSurrogates {
 		s.fail(errActiveUnknown)
 		return nil
 	}
@@ -236,7 +235,7 @@ func (g *Group) ActiveCapacity(state model.Joint, k int) float64 {
 // overloaded are added to s.Shedding[node].
 func (s *Structure) withinCapacity(node int, unlimited []servedShare) bdd.Ref {
 	levels := s.servedWithinCapacity(node, unlimited)
-	// coin(p) is true for the share p.P of requests, and false for the share p.Q.
+	// coin(p) is a random variable that is drawn anew for each request. It is true with the probability p.P.
 	coin := s.coinsByChance()
 	// SameDraws asks that a request draw the same random number in every state, so that states can be compared. The
 	// request is refused if that number is below the refused share.

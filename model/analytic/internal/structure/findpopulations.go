@@ -14,31 +14,28 @@ import (
 	"nines/model/internal/fields"
 )
 
-// A population is a set of identical, independent components of which the gates only ask how many work. One variable
-// with several values then replaces the variables of all members. A section holds the members that are in the same
-// failure domain. A threshold is a condition "at least j of m members work".
-//
-// A gate is a node of the system that combines its children, such as a series or a pool. A leaf is the node of one
-// component. The system calls its components Parts.
+// This file finds the sets of identical components that can form a [Population]. For example, a pool of 200 servers
+// may depend only on how many of them work. One variable for that count then replaces 200 variables in the decision
+// diagram. A gate is a node that combines its children, such as a pool or a series.
 
-// Size limits for populations. The members of a small gate keep their own variables in the decision diagram, and form
-// no population. Each then appears in cut sets, and the time to failure can be computed even if the members are in
-// several failure domains.
+// Size limits for populations. A gate with a small diagram gets no population, because a variable for each member has
+// two advantages. The members appear in cut sets, and the time to failure can be computed even if they are in several
+// failure domains.
 const (
 	smallGateNodes       = 5_000     // nodes in the diagram of a gate with a variable for each member
-	smallSpreadGateNodes = 50_000    // the same limit if the members are in several sections
-	maxThresholds        = 5_000     // thresholds of one population
-	maxSectionCounts     = 1_000_000 // the number of sections times the number of possible totals; see findThresholds
+	smallSpreadGateNodes = 50_000    // the same limit if the members are in more than one [Section]
+	maxThresholds        = 5_000     // conditions "at least j of m members work" in one population
+	maxSectionCounts     = 1_000_000 // the number of sections times the number of results of sparedCounts
 )
 
 // findPopulations finds the populations and records the gates that count them in s.countingGates. It clears s.Reached
-// for the leaves of their members, so that these get no variables. It finds none if the system sets a struct field that
-// package fields does not list as reviewed, since that field might make the members differ.
+// for the leaves of their members, so that these get no variables.
 //
 // The members of a population are at least two independent components from one declaration that behave alike. They must
 // be counted by the same gates, and nothing may depend on them individually. makePopulation has further conditions.
 func (s *Structure) findPopulations() {
 	s.countingGates = map[int]*countingGate{}
+	// A field of the model that has not been reviewed (see package fields) might make the members differ.
 	if fields.Unknown(s.Sys) != "" {
 		return
 	}
@@ -127,8 +124,9 @@ func (g gateSets) nodes(set int) []int {
 	return nodes
 }
 
-// gatesCountingParts finds the gates that depend on each component only through the number of working children. The
-// gates of component p are sets.nodes(setOf[p]). The index setOf[p] may be noGates or singledOut.
+// gatesCountingParts finds the gates that count each component. A gate counts its children if it depends only on how
+// many of them work. The gates that count component p are sets.nodes(setOf[p]). If anything depends on p individually,
+// setOf[p] is singledOut. If nothing depends on p, it is noGates.
 func (s *Structure) gatesCountingParts() (setOf []int, sets gateSets) {
 	u := &partUsage{
 		sys:     s.Sys,
@@ -219,9 +217,9 @@ func dependsOnlyOnCount(n *model.Node) bool {
 	return n.Kind == model.Pool && n.Loads == nil
 }
 
-// makePopulation makes a population of the identical components in parts. The argument nodes lists the gates that count
-// them, and each gets an entry in s.countingGates. member[p] tells whether component p is in this population or an
-// earlier one.
+// makePopulation makes a population of the identical components in parts. nodes holds the node indexes of the gates
+// that count these components. makePopulation adds each gate to s.countingGates. member[p] tells whether component p is
+// in this population or an earlier one.
 //
 // It returns false and makes nothing if a count cannot describe the members, or if the gates are too small to gain from
 // it.
@@ -254,7 +252,7 @@ func (s *Structure) makePopulation(parts, nodes []int, member []bool) bool {
 		return false
 	}
 	p.One = NewBlock(s.Sys, parts[0], s.observableConditions[parts[0]])
-	// One is the variable of a single member, and Pi has the probability of each of its values.
+	// A member can fail if its block has a value other than "up".
 	canFail := len(p.One.Pi) > 1
 	if s.EveryMember && canFail { // the plan wants a variable for each such member
 		return false
@@ -333,10 +331,12 @@ func (p *Population) findThresholds(gates []*countingGate) bool {
 	}
 	tested := map[process.Threshold]bool{}
 	for _, gate := range gates {
-		for _, of := range spared {
+		for _, members := range spared {
 			// Each of the gate's other children that is up lowers the number of members needed by one.
-			for least := max(gate.k-len(gate.otherChildren), 1); least <= min(gate.k, of); least++ {
-				tested[process.Threshold{Of: of, Least: least}] = true
+			fewestNeeded := max(gate.k-len(gate.otherChildren), 1)
+			mostNeeded := min(gate.k, members)
+			for needed := fewestNeeded; needed <= mostNeeded; needed++ {
+				tested[process.Threshold{Of: members, Least: needed}] = true
 				if len(tested) > maxThresholds {
 					return false
 				}

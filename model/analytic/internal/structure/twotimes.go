@@ -2,18 +2,18 @@ package structure
 
 import "nines/model/bdd"
 
-// TwoTimes calculates the probability that one Boolean function is true now and another is false at a later time. The
-// functions are in a decision diagram and depend on blocks. A block is an independent part of the system's state, such
-// as a component. It has several values, which consecutive variables of the diagram encode.
+// TwoTimes calculates the probability that one Boolean function is true now and another is false at a later time. An
+// example is the probability that a service is up now and down a minute later.
 //
-// TwoTimes is meant for many different distributions of the blocks. It builds the graph of the pairs of subfunctions
-// once, as far as it is needed. After a change to some blocks, it recalculates only the pairs that depend on them.
+// The calculation branches on the values of one [Block] after another. Each branch leaves a pair of simpler functions.
+// TwoTimes remembers these pairs, so that it is cheap to repeat the calculation with other distributions. After a
+// change to some blocks, it recalculates only the pairs that depend on them.
 type TwoTimes struct {
 	s       *Structure
 	changes func(*Block) bool      // whether a block may have another value at the later time
 	pi      func(*Block) []float64 // the distribution of a block that keeps its value
 
-	rank         []int // by variable: 1 + its position among the variables of the two functions, or 0
+	rank         []int // numbers the variables of the two functions 1, 2, ... from the top; 0 for any other variable
 	lastChanging int   // the rank of the last variable whose block may change
 	pairs        map[pairKey]*functionPair
 	root         *functionPair
@@ -22,11 +22,11 @@ type TwoTimes struct {
 
 	joint [][][]float64 // by the first variable of a block: its joint distribution
 
-	// Each call of Probability is a round. The probability of a pair is still valid if it was calculated in the round
-	// validSince[rank] or later.
+	// Set makes the stored probabilities of some pairs out of date. A pair p is up to date if
+	// p.round >= validSince[p.rank].
 	round          int   // counts the calls of Probability
-	validSince     []int // by rank: the first round after the latest Set of a block with that rank or a higher one
-	highestRankSet int   // the highest rank of any block that was passed to Set since the last round
+	validSince     []int // by rank
+	highestRankSet int   // the highest rank of any block that was passed to Set since the last call of Probability
 }
 
 // A pairKey holds the function that must be true now and the function that must be false later.
@@ -42,13 +42,13 @@ type functionPair struct {
 	round         int // the round in which probability was calculated
 }
 
-// NewTwoTimes returns a calculator for the probability that one Boolean function is true at one time and another is
-// false at a later time. The argument now is the first function, and the argument then is the second.
+// NewTwoTimes returns a calculator for the probability that the function now is true at one time, and the function
+// later is false at a later time.
 //
 // changes(b) reports whether block b may change in between. Such a block must get its distribution from Set. Any other
 // block keeps its value, with the distribution pi(b).
-func (s *Structure) NewTwoTimes(now, then bdd.Ref, changes func(*Block) bool, pi func(*Block) []float64) *TwoTimes {
-	support := s.M.Support(now, then)
+func (s *Structure) NewTwoTimes(now, later bdd.Ref, changes func(*Block) bool, pi func(*Block) []float64) *TwoTimes {
+	support := s.M.Support(now, later)
 	t := &TwoTimes{
 		s:              s,
 		changes:        changes,
@@ -66,7 +66,7 @@ func (s *Structure) NewTwoTimes(now, then bdd.Ref, changes func(*Block) bool, pi
 			t.lastChanging = i + 1
 		}
 	}
-	t.root = t.pairOf(now, then)
+	t.root = t.pairOf(now, later)
 	return t
 }
 
@@ -79,8 +79,10 @@ func (t *TwoTimes) Set(b *Block, joint [][]float64) {
 }
 
 // Probability returns the probability that the first function is true now and the second is false later, under the
-// distributions that were last set. *left is the remaining work, and each pair of functions that is calculated
-// decrements it. This result and all later ones are invalid if it reaches 0.
+// distributions that were last set.
+//
+// *left limits the work. Probability decrements it for each pair of functions that it calculates. Once *left reaches 0,
+// this result and all later ones are invalid.
 func (t *TwoTimes) Probability(left *int) float64 {
 	t.round++
 	// A pair depends only on blocks of its own rank or higher, so the pairs beyond highestRankSet stay valid.

@@ -7,7 +7,7 @@ import (
 	"nines/model"
 )
 
-// Clone returns a copy of a system whose components, nodes and targets may be changed.
+// Clone returns a shallow copy of sys with its own Parts, Nodes and Targets, so the caller may change their elements.
 func Clone(sys *model.System) *model.System {
 	c := *sys
 	c.Parts = slices.Clone(sys.Parts)
@@ -74,7 +74,7 @@ func Timeless(whole *model.System) *model.System {
 	}
 	for i := range sys.Targets {
 		t := &sys.Targets[i]
-		t.Over = 0 // the length that an outage must exceed to count
+		t.Over = 0 // every outage counts, however short
 		t.Hours = nil
 		t.Traffic = nil
 	}
