@@ -14,9 +14,6 @@ import (
 	"nines/model/dist"
 )
 
-// A law is a probability distribution. A syntax.Law is its text, and a dist.Law is its value. A quantity is an exact
-// value with a dimension, such as duration, rate or number. It is invalid after an error.
-
 // A zeroPolicy says whether a time may be 0s.
 type zeroPolicy bool
 
@@ -25,9 +22,11 @@ const (
 	zeroAllowed zeroPolicy = true
 )
 
-// evalTime evaluates a time as a probability distribution (a dist.Law) in seconds. A plain duration is the mean of an
-// exponential distribution, except that 0s, where allowed, is a fixed time. It returns nil if t is nil, and reports an
-// error and returns nil if t is invalid. The argument what names the value in error messages, as in "`repair`".
+// evalTime evaluates a time as a probability distribution in seconds. A plain duration is the mean of an exponential
+// distribution. The exception is 0s, which is a fixed time. The argument what names the value in error messages, as in
+// "`repair`".
+//
+// evalTime returns nil if t is nil. If t is invalid, it reports an error and returns nil.
 func (v *evaluator) evalTime(t syntax.Time, what string, zero zeroPolicy) dist.Law {
 	if t == nil {
 		return nil
@@ -81,8 +80,8 @@ func (v *evaluator) timeWithMean(q quantity, t syntax.Time, what string, zero ze
 	return v.exponential(v.toFloat(q, t), t)
 }
 
-// exponential returns the exponential distribution with the given mean in seconds. It returns nil if the mean is 0,
-// which marks an earlier error, or if it is out of range, which it reports.
+// exponential returns the exponential distribution with the given mean in seconds. If the mean is out of range, it
+// reports an error and returns nil. A mean of 0 comes from an earlier error, and gives nil without a new report.
 func (v *evaluator) exponential(mean float64, at syntax.Node) dist.Law {
 	if mean == 0 {
 		return nil
@@ -95,15 +94,15 @@ func (v *evaluator) exponential(mean float64, at syntax.Node) dist.Law {
 	return law
 }
 
-// Arguments of a distribution that have no name get one of these labels, for matching them with its parameters.
+// The labels of the arguments select the form of a distribution. An unnamed argument gets one of these labels.
 const (
 	plainLabel  = ""   // a plain value
 	branchLabel = ":"  // a share with a time, such as `90%: 10m`
 	fileLabel   = `""` // a file name
 )
 
-// labelOf returns the name of a distribution's argument, such as "median". An argument without a name gives
-// branchLabel if it is like `90%: 10m`, fileLabel if it is a file name, and otherwise plainLabel, which is "".
+// labelOf returns the name of a distribution's argument, such as "median". For an unnamed argument, it returns
+// branchLabel, fileLabel or plainLabel.
 func labelOf(a *syntax.Arg) string {
 	switch {
 	case a.Label != nil:
@@ -191,12 +190,13 @@ func argumentFor(l *syntax.Law, position int, label string) (arg *syntax.Arg, wh
 func formAccepts(f dist.Form, labels []string) bool {
 	var want []string
 	for _, p := range f.Parameters {
-		want = append(want, p.Label)
 		switch p.Kind {
 		case dist.Branches: // any number of arguments, all of them branches
 			want = slices.Repeat([]string{branchLabel}, len(labels))
 		case dist.Samples:
 			want = []string{fileLabel}
+		default:
+			want = append(want, p.Label)
 		}
 	}
 	slices.Sort(want)

@@ -9,12 +9,10 @@ import (
 	"nines/model/dist"
 )
 
-// A node is a vertex of the dependency graph, and is identified by its index in b.sys.Nodes. A series is up while all
-// its children are up, so an empty series is always up. A mix sends a fixed share of the requests to each child.
-
 // groupNeeds regroups the items of a `needs` or `uses` clause that has a list without parentheses. The parser reads
-// `2 of a, b, c` as three items. If a is a single member, groupNeeds merges them into `2 of (a, b, c)`. The list ends
-// after an item with options, or before the next `k of`.
+// `2 of a, b, c` as the three items `2 of a`, `b` and `c`. That is right if `a` is an array or a group. If `a` names
+// just one thing, groupNeeds merges the items into `2 of (a, b, c)`. The merged list ends after an item with options,
+// or before the next `k of`.
 func (b *builder) groupNeeds(items []*syntax.Need) []*syntax.Need {
 	var list []*syntax.Need
 	for len(items) > 0 {
@@ -67,8 +65,10 @@ func (b *builder) namesOneMember(ref *syntax.Ref) bool {
 	if sym == nil {
 		return false
 	}
-	// A path such as `region.db` names one db in each region, if region or a domain inside it is an array.
-	if startsWithUnindexedDomain := len(ref.Path) > 1 && ref.Path[0].Index == nil; startsWithUnindexedDomain {
+	// A path such as `region.db` names several databases if region, or a domain inside it, is an array.
+	startsWithUnindexedDomain := len(ref.Path) > 1 && ref.Path[0].Index == nil
+	if startsWithUnindexedDomain {
+		// Walk outward through the domains around sym, up to the current scope.
 		for s := sym.space; s.owner != nil && s != b.here; s = s.parent {
 			if s.owner.isArray {
 				return false
@@ -130,8 +130,8 @@ func (b *builder) buildCachedNeed(node int, need *syntax.Need) int {
 	return cached
 }
 
-// buildPartialNeed returns a node for a dependency on node that only some requests have. The argument hits is their
-// share. It returns node itself if that share is 100% or invalid.
+// buildPartialNeed returns a node for a dependency with the option `hits`. With `hits 30%`, 30% of the requests depend
+// on node and the rest do not. It returns node itself if hits is 100% or invalid.
 func (b *builder) buildPartialNeed(node int, hits syntax.Quantity) int {
 	share := b.evalProbability(hits, "`hits`")
 	if share.Q == 0 { // Q is the complement of the share
@@ -144,16 +144,14 @@ func (b *builder) buildPartialNeed(node int, hits syntax.Quantity) int {
 	return mix
 }
 
-// buildFailover adds a failover delay to node, a group of active members that share the requests, and returns the new
-// node. The requests of a failed member are lost until it recovers, or until detect and then switchTime have passed.
-// The argument hits is the share of requests that one member affects. If it is nil, the members have equal shares, and
-// a note says so. The expression x is the group as written.
+// buildFailover returns a node for a dependency with a failover delay, as in `needs 1 of (a, b) failover 2m`. The
+// argument node is the group of active members, and x is that group as written.
 //
-// If node is not a redundant group, it reports an error and returns model.None. It returns node itself if the delay is
-// zero or an option is invalid.
+// When a member fails, its requests fail until it recovers, or until detect and then switchTime have passed. One member
+// affects the share hits of all requests. If hits is nil, buildFailover assumes equal shares and reports a note.
 //
-// Each member is modeled as a standby with a spare that never fails. The original node still decides whether enough
-// members are left.
+// If node is not a redundant group, buildFailover reports an error and returns model.None. It returns node itself if
+// the delay is zero or an option is invalid.
 func (b *builder) buildFailover(node int, x syntax.Expr, detect, switchTime syntax.Time, hits syntax.Quantity) int {
 	if !b.isRedundantGroup(node) {
 		b.reportNothingToFailOverTo(x, cmp.Or(switchTime, detect))
@@ -177,6 +175,9 @@ func (b *builder) buildFailover(node int, x syntax.Expr, detect, switchTime synt
 	if b.errorCount > errorsBefore || delay == 0 {
 		return node
 	}
+
+	// Model each member as a standby with a spare that never fails. These standbys add only the delay. They are in
+	// series with node, which still decides whether enough members are left.
 	alwaysUp := b.addAlwaysUp(x)
 	var routes []int // by member: the node for its requests
 	for _, member := range members {
@@ -242,7 +243,8 @@ func (b *builder) meanFailoverDelay(detect, switchTime syntax.Time) float64 {
 // addFailoverRoute adds a standby node for the requests that go to member, and returns it. The standby fails over to
 // spare delay seconds after member fails. The expression x is the group as written.
 func (b *builder) addFailoverRoute(member, spare int, delay float64, x syntax.Expr) int {
-	// A component (a Leaf) directly below a standby would become its member. Wrap it, so that it is only watched.
+	// A standby takes control of a component that is its direct child. This standby should only watch the component,
+	// so put a series between them.
 	if b.sys.Nodes[member].Kind == model.Leaf {
 		member = b.addNode(model.NewNode(model.Series, member), x)
 		b.healthProbes[member] = true // the wrapper only reports the component's health

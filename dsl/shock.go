@@ -11,11 +11,8 @@ import (
 	"nines/model/dist"
 )
 
-// A part is one thing that can fail. A static part has only an availability, and no failure or repair times. In a
-// model.Prob, P is the probability and Q is its complement.
-
-// A shock is a `shock` or `common cause` statement, both of which make parts fail together. All of them are read
-// before applyShocks changes any part.
+// A shock holds a statement that makes parts fail together, which is either a `shock` or a `common cause`. The builder
+// reads all these statements before applyShocks changes any part.
 type shock struct {
 	at            syntax.Node
 	isCommonCause bool // it is a common cause
@@ -60,8 +57,9 @@ func (b *builder) partsOf(ref *syntax.Ref) []int {
 	return parts
 }
 
-// reportNoParts reports that ref cannot be used as a list of components, because empty has no components of its own.
-// named is the declaration that ref names. It is empty itself, one of its copies, or a standby with empty as a member.
+// reportNoParts reports that ref cannot be used as a list of components. The argument named is the symbol that ref
+// names, and empty is the symbol that has no components. They differ if empty is one instance of named, or if named is
+// a standby and empty is one of its members.
 func (b *builder) reportNoParts(ref *syntax.Ref, named, empty *symbol) {
 	isComposite := empty.kind == systemKind || empty.kind == letKind || empty.kind == serviceKind
 	if !isComposite && b.hasErrors() { // A group is empty if its members have an error.
@@ -115,9 +113,9 @@ func listText(refs []*syntax.Ref) string {
 	return strings.Join(names, ", ")
 }
 
-// readCommonCause checks a `common cause` (the beta-factor model) and adds it to b.shocks. It must cover at least two
-// identical parts, with constant failure rates or a plain availability. It reports an error otherwise, and for a
-// standby member that has only a probability of starting.
+// readCommonCause checks a `common cause` (the beta-factor model) and adds it to b.shocks. It reports an error unless
+// the statement covers at least two identical parts. The parts must have either constant failure rates or a plain
+// availability. A standby member with a plain availability is an error too.
 func (b *builder) readCommonCause(c *syntax.CommonCause) {
 	errorsBefore := b.errorCount
 	share := b.evalProbability(c.Share, "`common cause`")
@@ -250,9 +248,9 @@ func (b *builder) applyShocks() {
 	}
 }
 
-// commonShares returns, for each part in b.shocks, the share of its failures that have a common cause. If the shares
-// of a part add up to more than 100%, it reports an error and returns false.
-// The shares of several common causes add up. A part that only shocks hit has the share 0.
+// commonShares returns, for each part in b.shocks, the share of its failures that have a common cause. That is the sum
+// over its `common cause` statements, or 0 if it has none. If a sum exceeds 100%, it reports an error and returns
+// false.
 func (b *builder) commonShares() (map[int]model.Prob, bool) {
 	common := map[int]model.Prob{}
 	for _, s := range b.shocks {
@@ -296,8 +294,8 @@ func keepIndependentFailures(p *model.Part, share model.Prob) {
 	}
 }
 
-// addStaticCommonCause applies the common cause s to static parts. The argument up is their availability. It adds one
-// part that has the common share of their unavailability and takes them all down.
+// addStaticCommonCause applies the common cause s to parts that have only an availability, which is up. It adds a new
+// part that takes them all down. The new part gets the common share of their unavailability.
 func (b *builder) addStaticCommonCause(s shock, up model.Prob) {
 	// The unavailability of the new part is share * up.Q, and its availability is the rest.
 	joint := model.NewStaticPart(s.name, model.Prob{P: up.P + s.commonShare.Q*up.Q, Q: s.commonShare.P * up.Q})
@@ -332,8 +330,9 @@ func (b *builder) addShock(s shock) {
 	})
 }
 
-// addCommonCause adds the common cause s to the system. For each of declaredModes, the modes that its parts were
-// declared with, it gives each part a copy that has the common share of the failure rate and that s triggers.
+// addCommonCause adds the common cause s to the system. declaredModes are the original failure modes of its parts.
+// Every part gets a copy of each mode. The copy has the common share of the original failure rate, and s triggers it in
+// all parts at once.
 func (b *builder) addCommonCause(s shock, declaredModes []model.Mode) {
 	joint := model.Shock{
 		Name:   s.name,
@@ -350,7 +349,8 @@ func (b *builder) addCommonCause(s shock, declaredModes []model.Mode) {
 	b.sys.Shocks = append(b.sys.Shocks, joint)
 }
 
-// thinned returns the exponential time between events whose rate is the given share of the mean rate of every.
+// thinned returns the time between events if only a share of them is kept. For example, keeping 10% of daily events
+// gives a mean of 10 days. The result is exponential, even if the original time is not.
 func thinned(every dist.Law, share model.Prob) dist.Law {
 	return dist.Exponential{MeanTime: every.Mean() / share.P}
 }

@@ -10,9 +10,8 @@ import (
 // maxCompareWork limits the work spent on comparing alternatives.
 const maxCompareWork = 200_000
 
-// warnFallbacks warns about each fallback that shares a single point of failure with its primary. A single point of
-// failure of a node is a part (a thing that can fail) whose failure alone takes the node down. These parts are found
-// for every node from the structure of the graph, children first.
+// warnFallbacks warns about each fallback that shares a single point of failure with its primary, such as a database
+// that both need. It finds the single points of failure of every node from the structure of the graph alone.
 func (b *builder) warnFallbacks() {
 	if !slices.ContainsFunc(b.sys.Nodes, func(n model.Node) bool { return n.Kind == model.Else }) {
 		return
@@ -69,8 +68,8 @@ func (b *builder) warnSharedFailurePoints(n *model.Node, parts []int) {
 		help("Use a fallback with its own dependencies. If this is intended, add `# nines: ignore W108 REASON`.")
 }
 
-// combinedFailurePoints returns the sorted single points of failure of n. The argument points holds them for each
-// child, indexed by node. To count, a part must take down any child of a series, too many members of a group, or both
+// combinedFailurePoints returns the single points of failure of n, sorted. points[child] must hold the single points
+// of failure of each child. A part counts if it takes down any child of a series, too many members of a group, or both
 // sides of a fallback.
 func combinedFailurePoints(n *model.Node, points [][]int) []int {
 	least := 1 // the number of children that a part must take down
@@ -95,9 +94,11 @@ func combinedFailurePoints(n *model.Node, points [][]int) []int {
 	return set
 }
 
-// leafFailurePoints returns a part and its enclosing domains, sorted, without those that cannot fail. It also leaves
-// out a domain that encloses another domain and is not an array, such as the only region. Everything shares such a
-// domain by design.
+// leafFailurePoints returns the single points of failure of a part, sorted: the part itself and the domains around it,
+// if they can fail.
+//
+// It leaves out an outer domain that is not an array, such as the only region around several zones. Everything shares
+// such a domain by design.
 func (b *builder) leafFailurePoints(part int) []int {
 	var points []int
 	aroundDomain := false // the current part encloses another domain
@@ -115,11 +116,11 @@ func (b *builder) leafFailurePoints(part int) []int {
 	return points
 }
 
-// A factor of a node is a condition that must hold for the node to be up. For example, a service that needs `a` and
-// `b or c` has two factors. Nodes with the same factors always fail together.
+// A factorFinder splits nodes into factors, the conditions that must all hold for a node to be up. For example, a
+// service that needs `a` and `b or c` has two factors. Nodes with the same factors always fail together.
 //
-// A factorFinder finds them, and identifies each by a number. That is the index of a node, except for a redundant
-// structure such as `b or c`. Equivalent redundant structures share one number, which is above all node indexes.
+// Each factor has a number. A plain factor such as `a` uses the index of its node. A redundant structure such as
+// `b or c` gets a number above all node indexes, and equivalent structures get the same number.
 type factorFinder struct {
 	*builder
 	byStructure map[string]int // by the canonical text of a structure
@@ -234,9 +235,9 @@ func (b *builder) alternativeName(n *model.Node, i int) string {
 	return fmt.Sprintf("alternative %d", i+1)
 }
 
-// sameAlternativesHelp returns the help text for the warning that two alternatives depend on the same components.
-// The argument needs lists their factors. If the first part among these is a single declared component, the text shows
-// how to give each alternative its own instance. Otherwise the advice is general.
+// sameAlternativesHelp returns the help text for two alternatives that both have the factors in needs. It looks at the
+// first factor that is a part. If that part is a single declared component, the text shows how to give each
+// alternative its own instance. Otherwise the advice is general.
 func (b *builder) sameAlternativesHelp(needs []int) string {
 	first := slices.IndexFunc(needs, func(factor int) bool {
 		return factor < len(b.sys.Nodes) && b.sys.Nodes[factor].Kind == model.Leaf

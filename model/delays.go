@@ -5,17 +5,14 @@ import (
 	"slices"
 )
 
-// A round is one occurrence of a scheduled maintenance. Rounds run one at a time, so they can queue up in a backlog.
-//
-// A target is a service or system for which results are reported, and a part is anything that can fail.
-//
-// A maintenance is relevant to a target if it works on parts that the target depends on. An irrelevant maintenance can
-// affect the target only by making a relevant round start late. Most such delays do not change the target's
-// steady-state measures. This file finds the delays that do.
+// Rounds of scheduled maintenance run one at a time, so one round can delay another. Suppose that a service depends on
+// db but not on batch. The maintenance of db is then relevant to the service, and the maintenance of batch is
+// irrelevant. But a round on batch can still make a round on db start late. Most such delays do not change the
+// steady-state results of the service. This file finds the delays that do.
 
-// addDelayingWork marks an irrelevant maintenance as relevant if it delays relevant maintenance in a way that changes
-// the results. It marks every maintenance in such a backlog, up to the last relevant round. It reports whether it found
-// any. The receiver records which parts and nodes are relevant.
+// addDelayingWork finds each backlog in which irrelevant rounds change the results by delaying a relevant round. It
+// marks every maintenance in such a backlog as relevant, up to the last relevant round. It reports whether it found
+// such a backlog.
 func (r *relevance) addDelayingWork() bool {
 	work := r.nonInspections()
 	// Such a delay needs maintenance of both kinds.
@@ -39,14 +36,14 @@ func (r *relevance) addDelayingWork() bool {
 			}
 		}
 	}
-	for _, k := range delaying {
-		r.addPart(r.Maintenances[k].firstWorkPart()) // this makes isRelevantWork true
+	for _, maintenance := range delaying {
+		r.addPart(r.Maintenances[maintenance].firstWorkPart()) // marks it as relevant; see isRelevantWork
 	}
 	return delaying != nil
 }
 
-// isRelevantWork reports whether the maintenance with the given index is relevant to the targets. A maintenance has
-// auxiliary parts that represent its work. It is relevant if the first of them is.
+// isRelevantWork reports whether the maintenance with the given index is relevant to the targets. Auxiliary parts
+// represent the work of a maintenance, and the first of these parts carries the mark.
 func (r *relevance) isRelevantWork(maintenance int) bool {
 	return r.hasPart[r.Maintenances[maintenance].firstWorkPart()]
 }
@@ -58,7 +55,7 @@ func (r *relevance) isIrrelevantWork(maintenance int) bool { return !r.isRelevan
 type delays struct {
 	*relevance
 	timeMatters bool         // the results depend on the time of the week, or on the time since an inspection
-	spares      map[int]int  // by part: the fewest spare members in any node that uses it
+	spares      map[int]int  // by part: the smallest spareMembers of any node that uses the part
 	essential   map[int]bool // by part: every target is down without it
 	waitsCache  map[int]bool // caches the results of waitsForRelevant
 }
@@ -103,21 +100,24 @@ func (r *relevance) dependsOnTime() bool {
 
 // essentialParts reports, by part, whether every target needs the part in series, and so is down without it.
 func (r *relevance) essentialParts() map[int]bool {
-	essential := map[int]bool{}
-	timesNeeded := map[int]int{}
+	timesNeeded := map[int]int{} // by part
 	for _, t := range r.targets {
 		visited := map[int]bool{}
 		for _, part := range r.partsInSeries(t.Node, visited) {
 			timesNeeded[part]++
-			essential[part] = timesNeeded[part] >= len(r.targets)
 		}
+	}
+	essential := map[int]bool{}
+	for part, times := range timesNeeded {
+		essential[part] = times >= len(r.targets)
 	}
 	return essential
 }
 
-// affectResults reports whether the irrelevant maintenance rounds in a backlog change the targets' steady-state
-// measures by delaying the relevant rounds. The backlog must be empty or end with a relevant round.
-// They do if a relevant round comes after an irrelevant one, and any of these holds:
+// affectResults reports whether the delays in a backlog change the targets' steady-state measures. The backlog must be
+// empty or end with a relevant round.
+//
+// A delay can matter only when a relevant round waits behind an irrelevant round. It then matters in these cases:
 //
 //   - The delay can make the relevant maintenance skip a round, or the results depend on the time.
 //   - The delay decides whether two rounds cause one outage or two.
@@ -155,7 +155,7 @@ type earlierRounds struct {
 	irrelevantSinceOutage bool         // an irrelevant round comes after lastOutage
 }
 
-// delayMatters reports whether it changes the results that a relevant round has to wait for the earlier rounds.
+// delayMatters reports whether the results change because a relevant round has to wait for the earlier rounds.
 func (d *delays) delayMatters(round *queuedRound, earlier earlierRounds) bool {
 	if round.skips || d.timeMatters {
 		return true
@@ -171,8 +171,9 @@ func (d *delays) delayMatters(round *queuedRound, earlier earlierRounds) bool {
 		}
 	}
 
-	// A round that tends to start while the parts are up is less likely to coincide with the failure of a redundant
-	// part. That changes nothing if it avoids failures anyway, or if the parts that it takes out have no redundancy.
+	// If an earlier round pauses while parts are down, this round tends to start while they are up. It then coincides
+	// less often with the failure of a redundant part. That has no effect if m waits for repairs anyway, or if m takes
+	// out only parts without redundancy.
 	avoidsFailures := !causesOutage && m.waitsForRepairs()
 	return earlier.irrelevantWaits && !avoidsFailures && !d.takesOnlyEssential(m)
 }

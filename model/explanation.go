@@ -7,12 +7,12 @@ import (
 	"strings"
 )
 
-// An Explanation says why a service or system goes down. A cut set is a set of events that together make requests fail.
-// Numbers that are unknown are NaN. For example, the cut sets of a simulated model come from its structure alone.
+// An Explanation says why a service or system goes down. Unknown numbers are NaN. For example, a simulated model has
+// cut sets, which follow from its structure, but their probabilities are unknown.
 type Explanation struct {
 	Result
-	// At is the moment that the probabilities refer to, in seconds. It is 0 for the steady state. If no dependency is
-	// ever repaired, it is the end of the mission time, and there is no yearly downtime.
+	// At is 0 if the probabilities describe the steady state. If no dependency is ever repaired, they describe the end
+	// of the mission instead. At is then the mission time in seconds, and there is no yearly downtime.
 	At           float64
 	Down         float64  // the probability of being down
 	Singles      []Single // single points of failure, the likeliest first
@@ -23,7 +23,7 @@ type Explanation struct {
 	Improvements []Improvement // possible fixes, the best first
 	Softenings   []Improvement // fixes that make a dependency matter less (see Change.Softens), the best first
 	Open         []Improvement // fixes of both kinds whose effect was not calculated, or only within wide bounds
-	Untried      float64       // an upper bound on the share of the downtime that the uncalculated fixes could save
+	Untried      float64       // the fixes that were not calculated could save at most this share of the downtime
 }
 
 // An Event is a basic event of a cut set, such as the failure of a component or a live bad deploy.
@@ -32,7 +32,7 @@ type Event struct {
 	Title       string  // of the component
 	Cause       string  // the kind of event, as in Cost.Cause; "module" for a set of components that interact over time
 	How         string  // which failure this is, such as the name of a failure mode; "" for any failure
-	Detail      string  // the field How reworded for people; "" if that is readable as it is
+	Detail      string  // a more readable wording of How; "" if How needs none
 	Probability float64 // share of the time in the steady state
 	Pos         Pos
 }
@@ -54,9 +54,8 @@ var eventFormats = map[string]string{
 	RecoveryCause:  "recovery after %s",
 }
 
-// String returns the identifier of the event, such as "pg" or "deploys of api". That is its name in the format that
-// eventFormats has for its cause, followed by How. Programs read it in stored results, so it must not be reworded. Use
-// Label to show an event to people.
+// String returns the identifier of the event, such as "pg" or "deploys of api", followed by e.How if that is set.
+// Programs read the identifier in stored results, so its wording must not change. Use Label to show an event to people.
 func (e Event) String() string {
 	if e.Cause == "module" && e.How != "" { // How then names all failed components
 		return e.How
@@ -121,7 +120,8 @@ func (e Event) NameAndKind() (name, kind string) {
 		return name, "requests dropped by deploys"
 	}
 	if e.Cause == RecoveryCause {
-		return Event{Name: e.Name, Cause: e.Cause}.String(), ""
+		withoutHow := Event{Name: e.Name, Cause: e.Cause}
+		return withoutHow.String(), "" // "recovery after db"
 	}
 	if name, dependency, found := strings.Cut(e.Name, waitingFor); found && e.Cause == "start" {
 		return name, "waiting for " + dependency
@@ -132,9 +132,8 @@ func (e Event) NameAndKind() (name, kind string) {
 	return e.Name, eventKinds[e.Cause]
 }
 
-// withoutRepeatedOwner shortens "maintenance of db of db" to "maintenance of db". The repetition arises when the
-// declaration of db has its own maintenance. That maintenance is named "maintenance of db", and its event appends the
-// name of the part that it takes out.
+// withoutRepeatedOwner shortens "maintenance of db of db" to "maintenance of db". A maintenance that is declared inside
+// db has the name "maintenance of db". Its event appends " of db" again, to say which part is out of service.
 func withoutRepeatedOwner(name string) string {
 	last := strings.LastIndex(name, " of ")
 	if last < 0 {
@@ -155,8 +154,10 @@ type Single struct {
 }
 
 // Cuts are the minimal cut sets: the smallest sets of events that together make requests fail while everything else
-// works. The structure is "coherent" if a further failure can never end an outage, as it can under a negation. If it is
-// not coherent, the cut sets ignore that a further failure might help.
+// works.
+//
+// With a negation in the model, a further failure may end an outage. Coherent is then false, and the cut sets ignore
+// that possibility.
 type Cuts struct {
 	Count    *big.Int // nil if there were too many to count
 	Order    int      // only sets of up to this many events are counted; 0 means all
@@ -243,7 +244,7 @@ const (
 // DefaultBuffer is the default for Improvement.Tolerates: the longest outage, in seconds, that a queue or cache hides.
 const DefaultBuffer = 15 * 60.0
 
-// Adds reports whether the change is OneMore, TwoMore or Fallback. These count as the changes that add components.
+// Adds reports whether the change adds components: it is OneMore, TwoMore or Fallback.
 func (c Change) Adds() bool { return c == OneMore || c == TwoMore || c == Fallback }
 
 // An Improvement is the effect on a service of one change to a set of identical components.
@@ -391,9 +392,11 @@ func describeHalvedTime(change Change, name, cause string) string {
 	return "halve the repair time of " + name
 }
 
-// Name returns the name of what is changed, for a sentence. Several components get the name of their array and their
-// number, as in "web x 3". The number is left out if String already shows it. A single component loses a final "[1]".
-// Other kinds of subject get a description, as in "link a", "shocks to web" or "the failure detection of pg".
+// Name returns the name of what is changed, for use in a sentence:
+//
+//   - Three replicas are "web x 3", or just "web" if String already gives their number.
+//   - The single component "web[1]" is "web".
+//   - Other subjects are described, as in "link a", "shocks to web" or "the failure detection of pg".
 func (i Improvement) Name() string {
 	name := i.Subject.Name
 	if standby, isDetection := strings.CutSuffix(name, DetectionSuffix); isDetection {

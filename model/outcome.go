@@ -44,8 +44,8 @@ func (s Shares) Outcome() (Outcome, bool) {
 	return NoAnswer, false
 }
 
-// UpTolerance is the rounding error that is allowed when a share of requests is compared with the threshold at which a
-// target counts as up (`up at` in the model language).
+// UpTolerance is the rounding error that [Shares.Up] allows when it compares the share of successful requests with an
+// `up at` threshold.
 const UpTolerance = 1e-12
 
 // Up reports whether a target with these outcomes counts as up: at least the share upAt of its requests succeeds. If

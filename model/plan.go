@@ -7,12 +7,12 @@ type Plan struct {
 	Before  Value         // the unavailability without changes
 	After   Value         // the unavailability with all steps
 	Reached bool          // the steps meet the goal
-	Proven  bool          // the search covered all known changes, assuming that none of them does harm
+	Proven  bool          // no better plan exists among the known changes, provided that no change does harm
 	Steps   []Step        // the largest saving first; if the goal is out of reach, all the steps that help
-	Priced  bool          // the plan minimizes first the number of changes without a price, and then the cost
+	Priced  bool          // prices are known; the plan has the fewest unpriced changes, and then the lowest cost
 	Cost    float64       // the added cost per month of all steps
-	Bought  float64       // the unavailability if every change that has a price were made
-	Breaks  []string      // requirements that are met now, but would be missed after the plans that meet the goal
+	Bought  float64       // the unavailability if all changes with a price were made
+	Breaks  []string      // the requirements that are met now, but that reaching the goal would break
 	Left    []Cost        // the causes of the remaining downtime, if the goal is out of reach
 	Open    []Improvement // changes that were left out because their effect could not be calculated
 
@@ -26,7 +26,8 @@ type Plan struct {
 // Method returns how the plan's unavailabilities, p.Before and p.After, were calculated. If their methods differ, it
 // returns the less certain one. Exact is the most certain, and Simulated the least.
 func (p *Plan) Method() Method {
-	if p.Before.Method == Exact || p.After.Method == Simulated {
+	afterMayBeLessCertain := p.Before.Method == Exact || p.After.Method == Simulated
+	if afterMayBeLessCertain {
 		return p.After.Method
 	}
 	return p.Before.Method

@@ -12,7 +12,7 @@ type Chain struct {
 	Call     int     // the node that represents the call, as an index of System.Nodes; its kind is Called
 	Service  int     // the node of the caller
 	Before   int     // the Chain that leads to the caller, as an index of the same list, or None
-	Expected float64 // mean tries of the call per request to the first service, while every service is up
+	Expected float64 // the mean number of tries per request to the start of the chain, while every service is up
 	Most     int     // the tries if the callee does not answer: the product of 1 + retries over the chain
 	Retrying int     // the number of calls in the chain that have retries
 }
@@ -49,7 +49,7 @@ func (s *System) Chains() []Chain {
 type callChains struct {
 	*System
 	structure *Structure
-	worst     []Chain // by node; here Before is the node of the previous call
+	worst     []Chain // by node; in these chains, Before is a node index and not yet an index of the result
 }
 
 // propagate passes the worst chain of calls that reaches a node on to its dependencies. If the node is a call, it first
@@ -84,8 +84,10 @@ func (c *callChains) propagate(node int) {
 	}
 }
 
-// list returns the worst chain of each call, with Chain.Before converted from a node to an index of the result. A call
-// has a copy of its node for each priority of requests. These share one entry, the chain with the most tries.
+// list returns the worst chain of each call, with Chain.Before converted from a node to an index of the result.
+//
+// If requests have priorities, one call has a node for each priority. The result has a single entry for these nodes,
+// which is their chain with the most tries.
 func (c *callChains) list() []Chain {
 	var list []Chain
 	at := map[int]int{} // from the node of a call to its index in list
@@ -127,19 +129,20 @@ func (s *System) Route(list []Chain, i int) string {
 	lastCall := &s.Nodes[list[i].Call]
 	names := []string{s.NameOf(lastCall.Children[0])}
 	for ; i != None && len(names) <= most; i = list[i].Before {
-		caller := list[i].Service
+		link := &list[i]
+		caller := link.Service
 		if caller == None {
 			continue
 		}
 		// A service's own error rate is modeled as a call to itself, which is not a step of the route.
 		callee := names[len(names)-1]
-		call := s.Nodes[list[i].Call].Call
+		call := s.Nodes[link.Call].Call
 		ownErrors := call.Errors.P > 0 && s.NameOf(caller) == callee
 		if !ownErrors {
 			names = append(names, s.NameOf(caller))
 		}
 	}
-	if i != None {
+	if hasMoreCallers := i != None; hasMoreCallers {
 		names = append(names, "...")
 	}
 	slices.Reverse(names)

@@ -6,23 +6,21 @@ import (
 	"sync"
 )
 
-// A standby is a group in which spare members wait to replace the active ones. A Coupled is a set of interacting parts,
-// and a Joint is their state. The groups of a Coupled are its standbys and the quorums that elect a leader.
-
-// A member of a group is either a single part or a stack.
+// A member of a standby or quorum is either a single part or a stack.
 type member struct {
-	part   int // its local index, which is its position in Coupled.Parts; None for a stack
+	part   int // its position in Coupled.Parts; None for a stack
 	*stack     // nil for a part
 }
 
-// A stack is a node with all its dependencies. It is either a member of a standby, such as a whole region, or a
-// dependency of a failover or of a start. Its outcome is calculated from the joint state.
+// A stack is a node with all its dependencies, such as a service with its database. A [Coupled] uses a stack to find
+// out whether that node works in a given state. It needs one for a whole service that is a member of a standby, and for
+// a dependency of a failover or of a start.
 type stack struct {
-	structure   *Structure // the subsystem that it consists of
-	root        int        // its root in the subsystem
-	upAt        float64    // the share of requests that must succeed for it to be up; see Target.UpAt
-	parts       []int      // by part of the subsystem: the local index; None for parts that are always up
-	groups      []int      // by node of the subsystem: the index of Coupled.Groups; None for other nodes
+	structure   *Structure // a subsystem with only the node and its dependencies
+	root        int        // the index of the node in the subsystem
+	upAt        float64    // the share of requests that must succeed for the node to be up; see Target.UpAt
+	parts       []int      // for each part of the subsystem, its index in Coupled.Parts; None if it is always up
+	groups      []int      // for each node of the subsystem, its index in Coupled.Groups; None if it has none
 	timedGroups []int      // the elements of groups that are not None
 	sharesCache sync.Map   // caches the results of stackShares
 }
@@ -50,12 +48,10 @@ func (c *Coupled) newStack(node int) *stack {
 }
 
 // apparentState returns the state as monitoring sees it: s without the undetected failures and split brains inside
-// stack x. It returns nil if there are none. A stack is a node with all its dependencies, such as a whole service that
-// is a member of a standby.
+// stack x. It returns nil if there are none.
 func (c *Coupled) apparentState(s Joint, x *stack) Joint {
 	isHidden := func(i int) bool { return i != None && s[i] != upState && c.state(s, i).Condition.Hidden() }
-	// A split brain follows when a standby wrongly declares its active member failed. Doubled reports whether there is
-	// one in which both the old and the new member answer.
+	// In a split brain, both the old and the new active member of a standby answer.
 	hasSplitBrain := func(g int) bool { return c.Doubled(s, g) }
 	if !slices.ContainsFunc(x.parts, isHidden) && !slices.ContainsFunc(x.timedGroups, hasSplitBrain) {
 		return nil
@@ -80,8 +76,7 @@ func (c *Coupled) apparentState(s Joint, x *stack) Joint {
 }
 
 // stackShares returns the outcome distribution of the requests to stack x in s, assuming that no message is lost and
-// no bad deploy is live. Results are cached. A stack is a node with all its dependencies, such as a whole service that
-// is a member of a standby.
+// no bad deploy is live. Results are cached.
 func (c *Coupled) stackShares(s Joint, x *stack) Shares {
 	const usualKeyLength = 64 // a buffer of this size needs no heap allocation
 	key := c.appendStackKey(make([]byte, 0, usualKeyLength), s, x)
@@ -94,13 +89,12 @@ func (c *Coupled) stackShares(s Joint, x *stack) Shares {
 }
 
 // appendStackKey appends to key a cache key for the state of stack x in s, and returns the result. It encodes
-// everything that evaluateStack reads, except the parts that are in state 0, so that the key is short. A stack is a
-// node with all its dependencies, such as a whole service that is a member of a standby.
+// everything that evaluateStack reads. To keep the key short, it leaves out the parts that are simply up.
 func (c *Coupled) appendStackKey(key []byte, s Joint, x *stack) []byte {
 	const endOfList = 0 // parts and members are encoded as their number plus 1, so that they differ from it
-	for k, i := range x.parts {
+	for position, i := range x.parts {
 		if i != None && (s[i] != upState || c.Waits(s, i)) {
-			key = binary.AppendUvarint(key, uint64(k)+1)
+			key = binary.AppendUvarint(key, uint64(position)+1)
 			key = append(key, byte(c.ownCondition(s, i)))
 		}
 	}
@@ -115,9 +109,7 @@ func (c *Coupled) appendStackKey(key []byte, s Joint, x *stack) []byte {
 	return key
 }
 
-// evaluateStack returns the outcome distribution of the requests to stack x in s, assuming that no message is lost and
-// no bad deploy is live. Unlike stackShares, it uses no cache. A stack is a node with all its dependencies, such as a
-// whole service that is a member of a standby.
+// evaluateStack is like stackShares, but uses no cache.
 func (c *Coupled) evaluateStack(s Joint, x *stack) Shares {
 	conditions := make([]Condition, len(x.parts))
 	for k, i := range x.parts {
@@ -151,9 +143,8 @@ func (c *Coupled) evaluateStack(s Joint, x *stack) Shares {
 	return shares
 }
 
-// tracksActive reports whether it matters to a stack which members of group g are active. It does if g is a standby
-// whose members are stacks themselves, or whose capacity depends on the active members. A stack is a node with all its
-// dependencies, such as a whole service that is a member of a standby.
+// tracksActive reports whether evaluateStack needs to know which members of group g are active. It does if g is a
+// standby of stacks, or if the capacity of g depends on its active members.
 func (c *Coupled) tracksActive(g int) bool {
 	return c.System.Stacked(c.Groups[g]) || c.groupNode(g).CapacityVaries()
 }
@@ -172,16 +163,14 @@ func (c *Coupled) groupInStack(s Joint, g int) (outcome Outcome, active []int) {
 	return c.Outcome(s, g), c.Active(s, g)
 }
 
-// memberCondition returns the condition in s, such as Up or Down, of member m of the standby or quorum that the slot
-// belongs to. A member that is a whole service is judged by the share of its requests that succeed; see
-// conditionOfMember.
+// memberCondition is like conditionOfMember, for member number m of the group that has the given slot.
 func (c *Coupled) memberCondition(s Joint, slot int, m uint16) Condition {
 	return c.conditionOfMember(s, c.slotMembers(slot)[m])
 }
 
-// conditionOfMember returns the condition of a member in s. A stack (a whole service) is Down if its detected failures
-// make it unacceptable (see isAcceptable), Lost if only its undetected failures do, and otherwise Up. For a member
-// that is a single part, it returns that part's Condition.
+// conditionOfMember returns the condition of a member in s. A single part has its own Condition. A stack is Down if
+// monitoring sees that it does not work, Lost if it only seems to work, and otherwise Up. A stack works if its
+// outcomes satisfy isAcceptable.
 func (c *Coupled) conditionOfMember(s Joint, member member) Condition {
 	if member.part != None {
 		return c.Condition(s, member.part)
@@ -200,9 +189,8 @@ func (c *Coupled) conditionOfMember(s Joint, member member) Condition {
 	return Up
 }
 
-// isAcceptable reports whether a stack (a whole service) with these outcomes works well enough for a standby to keep
-// using it. At least the share upAt of its requests must succeed. If upAt is 0, it is enough that some requests get an
-// answer.
+// isAcceptable reports whether a stack with these outcomes works well enough for a standby to keep using it. At least
+// the share upAt of its requests must succeed. If upAt is 0, it is enough that some requests get an answer.
 func (s Shares) isAcceptable(upAt float64) bool {
 	if upAt > 0 {
 		return s.Up(upAt)
@@ -244,8 +232,8 @@ func (s *System) hasSingleOutcome(node int, seen map[int]bool) bool {
 	return true
 }
 
-// canSplitRequests reports whether the rule of n itself can treat two requests differently in the same state. An
-// uncertain probability is one that is neither 0 nor 1.
+// canSplitRequests reports whether n itself can give two requests different outcomes in the same state. For example,
+// a cache does so unless its hit rate is 0 or 1.
 func (s *System) canSplitRequests(n *Node) bool {
 	if n.Loads != nil { // it may shed some requests
 		return true

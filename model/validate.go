@@ -11,8 +11,8 @@ import (
 // probabilities that do not add up to 1, missing distributions, and cycles that have no meaning. Systems from a Builder
 // or from dsl.Load are valid.
 //
-// The errors of individual parts, nodes, crews and targets are joined. Only if there are none does Validate check the
-// system as a whole, and it then returns the first problem.
+// Validate first checks each part, node, crew and target by itself, and returns all their errors joined. If they are
+// all valid, it checks the system as a whole and returns the first problem.
 func (s *System) Validate() error {
 	if errs := s.elementErrors(); len(errs) > 0 {
 		return errors.Join(errs...)
@@ -48,7 +48,7 @@ func (s *System) elementErrors() []error {
 		if !inRange(len(s.Nodes), t.Node) {
 			errs = append(errs, fmt.Errorf("target %q: node %d does not exist", t.Name, t.Node))
 		}
-		validMinimumOutage := t.Over >= 0 // false for NaN
+		validMinimumOutage := t.Over >= 0 // neither negative nor NaN
 		if !validMinimumOutage || !t.Hours.valid() || !t.Traffic.valid() {
 			errs = append(errs, fmt.Errorf(
 				"target %q: its hours must be within a week, its traffic above 0, and Over at least 0", t.Name))
@@ -57,7 +57,8 @@ func (s *System) elementErrors() []error {
 	return errs
 }
 
-// validateWhole returns the first problem in how the elements of the system fit together. Each must be valid by itself.
+// validateWhole returns the first problem in how the elements of the system fit together. It assumes that
+// elementErrors has found nothing.
 func (s *System) validateWhole() error {
 	if part := s.circularCause(); part != None {
 		return fmt.Errorf("component %d, %q: it is among its own domains and causes", part, s.Parts[part].Name)
@@ -150,12 +151,13 @@ func (s *System) negationInCycle() int {
 	return None
 }
 
-// validateLosses returns an error if too many parts can destroy one copy of data by chance. These parts are the one
-// that holds the copy and the failure domains around it. There can be at most 16, because the state of the system
-// records such losses in one 16-bit word per copy.
+// validateLosses returns an error if a copy of data is exposed to more than 16 random losses. A loss is random if a
+// failure destroys the data only some of the time. The part that holds the copy can cause such a loss, and so can each
+// failure domain around that part.
 func (s *System) validateLosses() error {
-	const bits = 16
-	byChance := func(m Mode) bool { return m.Loses.uncertain() } // the probability of a loss is neither 0 nor 1
+	const bits = 16 // the state of the system records the losses of a copy in one 16-bit word
+	// An uncertain probability is neither 0 nor 1.
+	byChance := func(m Mode) bool { return m.Loses.uncertain() }
 	for _, store := range s.Stores {
 		for _, holder := range store.Parts {
 			risks := 0
@@ -178,9 +180,12 @@ func inRange(n int, list ...int) bool {
 	return !slices.ContainsFunc(list, func(i int) bool { return i < 0 || i >= n })
 }
 
-// validateReferences returns the first error in the references of a part. Its Place (failure domain) must lead through
-// existing domains without a cycle, and its Owner must be a service or None. Its start dependencies, cold starts and
-// Causes (other parts that take it down) must exist. A cause that is not a domain must have no Place or Causes itself.
+// validateReferences returns the first error in the references from a part to other parts and to nodes. The rules are:
+//
+//   - Place is None or a failure domain, and no domain around the part contains itself.
+//   - Owner is None or a service.
+//   - The elements of StartNeeds, ColdStarts and Causes exist.
+//   - Among the Causes, only a failure domain may have a Place or Causes of its own.
 func (s *System) validateReferences(part int) error {
 	p := &s.Parts[part]
 	depth := 0
@@ -203,7 +208,9 @@ func (s *System) validateReferences(part int) error {
 		if !inRange(len(s.Parts), cause) {
 			return fmt.Errorf("component %d cannot be a cause: it does not exist", cause)
 		}
-		if c := &s.Parts[cause]; c.Kind != Domain && (c.Place != None || c.Causes != nil) {
+		c := &s.Parts[cause]
+		dependsOnOthers := c.Place != None || c.Causes != nil
+		if dependsOnOthers && c.Kind != Domain {
 			return fmt.Errorf("component %d cannot be a cause: only a domain may have a domain or causes of its own",
 				cause)
 		}

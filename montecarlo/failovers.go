@@ -8,35 +8,30 @@ import (
 	"nines/model"
 )
 
-// A standby is a group whose spares take over from its active members. Before a run of the steady state counts, a
-// warm-up simulates the standby until its initial state no longer matters.
+// A run of the steady state begins with a warm-up, which lets each standby forget its initial state. But if the members
+// of a standby differ, the first active member matters until the standby has failed over several times. That can take
+// much longer than the warm-up, for example when a failover needs two failures at once.
 //
-// But if the members differ, the member that was active at the start matters until the standby has failed over several
-// times. That can take much longer than the warm-up, for example when a failover needs two failures at once. This file
-// finds such standbys with a pilot run and chooses one of three remedies for their set:
+// This file finds such standbys with a pilot run. For each set of interacting components (a [model.Coupled]) that has
+// one, it chooses a remedy:
 //
 //   - a longer warm-up, if that is cheap;
 //   - drawing the active members from their steady-state distribution (see placements.go);
 //   - otherwise, wider confidence intervals and a note.
-//
-// A set is a group of components that interact in time. The holders of a standby are its active members. A target's
-// harm is its downtime, failed requests and outages. An impact is the harm of one sequence of failures (impacts.go).
-//
-// A target is a system or service whose results are reported. A program is the compiled system, which consists of
-// independent state machines called modules. A process is the state of one simulation of a program.
 
 const (
 	// minDepartures is how often each member must lose the active role within a warm-up. A pair then fails over eight
 	// times, which leaves about exp(-16) of the initial bias.
 	minDepartures = 4
 
-	// cheapWarmUp is the factor by which a warm-up is lengthened before drawing the active members is preferred.
+	// cheapWarmUp is how many times longer a warm-up may become and still count as cheap.
 	cheapWarmUp = 8
 
-	// maxSpread replaces an infinite ratio between the harm with one active member and the harm with another.
+	// maxSpread caps the factor by which a result depends on the active member. That factor can be infinite, for
+	// example if one member causes outages and another causes none.
 	maxSpread = 1e6
 
-	// minSpread is the smallest such ratio that is worth a note.
+	// minSpread is the smallest such factor that is worth a note.
 	minSpread = 1.001
 )
 
@@ -89,17 +84,16 @@ func (p *program) beginPlanning(ctx context.Context) *process {
 	return x
 }
 
-// tryOtherMembers tries out failures while the active members of standbys differ from those at the start. It adds the
-// harm that it finds to p.impacts. It also fills p.slowStarts, which records how much the outage rates depend on the
-// active members. Rare-event simulation of the steady state needs neither. Call it after planFailovers, with the same
-// horizon.
+// tryOtherMembers tries out failures with other active members than those at the start. It adds the harm that it finds
+// to p.impacts, and records in p.slowStarts how much the outage rates depend on the active members. Call it after
+// planFailovers, with the same horizon. Rare-event simulation of the steady state does not need this call.
 func (p *program) tryOtherMembers(ctx context.Context, horizon float64) {
 	x := p.beginPlanning(ctx)
 	defer func() { x.planning = false }()
 	// Two mechanisms choose the active members: placement plans (placements.go) and strata (leaders.go). A set may
 	// have both.
 	atStart := p.outageRates(slices.Concat(p.impacts...))
-	numCovered := 0 // the sets of the strata that also have a placement plan
+	numCovered := 0 // the number of sets that have both
 	for _, plan := range p.placements {
 		p.addImpactsOfPlacements(x, plan, p.horizon(horizon), atStart)
 		if slices.Contains(p.branching.strata.sets, plan.set) {
@@ -153,9 +147,9 @@ func (p *program) planFailoversOf(ctx context.Context, x *process, set int) erro
 	return nil
 }
 
-// unevenStandbys lists the standbys of a set for which it can matter in the steady state which member is active. The
-// members of such a standby may behave differently, and some of them can be active in the steady state. A standby is
-// left out if any part around it fails for good.
+// unevenStandbys lists the standbys of a set whose members may behave differently, so that it matters which member is
+// active. It leaves out a standby if none of its members can be active in the steady state, or if it depends on a part
+// that fails for good.
 func (p *program) unevenStandbys(set int) []standby {
 	var found []standby
 	for _, node := range p.sets[set].Groups {
@@ -176,7 +170,7 @@ func (p *program) unevenStandbys(set int) []standby {
 // pilotRun simulates a set until every member of standbys has lost the active role minDepartures times, but for at most
 // limit seconds. Members that cannot be active in the steady state do not count.
 //
-// slow lists the standbys that did not reach this goal. needed is the time in seconds by which all others had.
+// slow lists the standbys that did not reach this goal. The other standbys had all reached it after needed seconds.
 func (x *process) pilotRun(set int, standbys []standby, limit float64) (needed float64, slow []standby) {
 	const seed, study = 0, 1
 	x.stream.start(seed, study, uint64(set)) // one run for each set, so that the result does not depend on other sets
@@ -277,9 +271,9 @@ func (p *program) widenFor(x *process, slow []standby) {
 	}
 }
 
-// worstHarmRatios returns, for each target, the largest harmRatio between atStart and the harm with another active
-// member of s. atStart is the result of totalHarm for the first members. Each member that can be active in the steady
-// state replaces each of the first members in turn.
+// worstHarmRatios returns, for each target, the largest factor by which the harm changes when another member of s is
+// active. It tries each spare that can be active in the steady state, in place of each initially active member. atStart
+// is the result of totalHarm for the initially active members.
 func (p *program) worstHarmRatios(x *process, s standby, atStart []vector) []float64 {
 	set := p.setOf(s)
 	first := set.AppendHolders(nil, set.Start(), s.group)
@@ -327,8 +321,8 @@ func (p *program) totalHarm(x *process, active []assignment) []vector {
 	return totals
 }
 
-// impactsWith makes the given members active in x, and returns the impacts of all initiators in that state. An
-// initiator is a failure that can occur while no recovery is under way. The members stay active afterward.
+// impactsWith makes the given members active in x, tries out each failure that can occur in that state, and returns
+// the impacts. The members stay active afterward.
 func (p *program) impactsWith(x *process, active []assignment) []impact {
 	initiators := slices.Clone(p.initiators)
 	defer func() { p.initiators = initiators }() // the trials overwrite their mean recovery times

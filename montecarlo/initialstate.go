@@ -11,18 +11,14 @@ import (
 
 // This file lets a run start in the steady state. An independent component draws its state and age directly. Components
 // that interact are warmed up: they are simulated for a while before the run counts.
-//
-// A program is the compiled system. A part is a component, a failure domain or a link. A clock is a pending transition,
-// and its law is the distribution of its time. A plain run simulates events in order, without any bias. Effort is a
-// budget of simulated events.
 
 // An equilibrium is the steady state of one independent component: the distribution of its state at a random moment,
 // and of the time that it has spent in that state.
 //
 // The probability of a state is proportional to its visits in the embedded chain times its mean holding time (Çinlar,
 // Introduction to Stochastic Processes, 1975, theorem 10.5.22). The density of the state's age at x is the probability
-// that the state lasts longer than x, divided by its mean holding time. A component that has absorbing states is in
-// one of them.
+// that the state lasts longer than x, divided by its mean holding time. If a component has absorbing states, the steady
+// state consists of those states alone.
 type equilibrium struct {
 	share         []float64 // by state: its probability
 	ages          []*ageLaw // by state; nil where the age does not matter
@@ -37,7 +33,7 @@ func newEquilibrium(states []model.State) *equilibrium {
 	chain, stay := embeddedChain(states)
 	visits := stationary(chain) // by state, for each visit to state 0
 	e := &equilibrium{ages: make([]*ageLaw, len(states))}
-	timeIn := slices.Clone(visits)             // by state: the loop multiplies its visits by its mean holding time
+	timeIn := slices.Clone(visits)             // by state: becomes its visits times its mean holding time
 	absorbedIn := make([]float64, len(states)) // by state: its visits if it is absorbing
 	for i, visited := range visits {
 		if isAbsorbing := len(states[i].Clocks) == 0; isAbsorbing {
@@ -53,7 +49,7 @@ func newEquilibrium(states []model.State) *equilibrium {
 		}
 	}
 	total := sum(absorbedIn)
-	if !(total > 0) {
+	if canBeAbsorbed := total > 0; !canBeAbsorbed {
 		e.share = normalize(timeIn)
 		return e
 	}
@@ -169,7 +165,7 @@ func survivalKnots(l dist.Law) []float64 {
 	for level := 1.0; level < 64; level++ {
 		times = append(times, l.SurvivalQuantile(level/64))
 	}
-	// In the tail, it is 2^-level. It falls by halves at first and then faster, until it is near the smallest float64.
+	// In the tail, survival is 2^-level. The steps grow with the level, which ends near the smallest float64.
 	for level := 7.0; level < 990; level += max(1, level/16) {
 		times = append(times, l.SurvivalQuantile(math.Exp2(-level)))
 	}
@@ -190,17 +186,19 @@ func (a *ageLaw) draw(s *stream) float64 {
 	}
 }
 
-// A set is a group of components that interact in time. Its steady state has no closed form, so each set starts new and
-// is warmed up. The length of the warm-up is random, between once and twice its planned time, so that components with
-// fixed times are found at any point of their cycle.
+// Parameters of the warm-up.
 const (
 	warmCycles      = 10      // the planned time, as a multiple of the set's relaxation time
 	meanWarm        = 1.5     // the mean length, as a multiple of the planned time
 	maxWarmUpEvents = 1 << 20 // the most events in the planned times of all sets together
-	warmRuns        = 16      // the effort for the first results must cover the warm-ups of this many runs
+	warmRuns        = 16      // the event budget for the first results must cover the warm-ups of this many runs
 )
 
-// A warmUp is the simulated time that a set needs to reach its steady state.
+// A warmUp is the simulated time that a set of interacting components needs to reach its steady state. That state has
+// no closed form, so the set starts new and is simulated until it gets there.
+//
+// The actual length is random, between once and twice the planned time. So components with fixed times can be found at
+// any point of their cycle.
 type warmUp struct {
 	time    float64 // the planned time, in seconds
 	events  float64 // the expected number of events in it
@@ -269,12 +267,12 @@ func (p *program) planLeadIn() {
 	if p.weekly {
 		p.leadIn += model.Week
 	}
-	// A target counts only outages that last for t.Over within its hours. Find the longest such limit in elapsed time.
-	longest := 0.0
+	// A target may ignore outages shorter than t.Over. Only its opening hours count, so convert that to elapsed time.
+	longestIgnored := 0.0
 	for _, t := range p.sys.Targets {
-		longest = max(longest, t.Over/t.Hours.Share())
+		longestIgnored = max(longestIgnored, t.Over/t.Hours.Share())
 	}
-	p.leadIn += longest
+	p.leadIn += longestIgnored
 	// A buffer hides outages of a dependency for up to Tolerates seconds, or prolongs them by Recovers seconds.
 	for _, b := range p.buffers {
 		p.leadIn += p.sys.Nodes[b.node].Tolerates + p.sys.Nodes[b.node].Recovers
@@ -318,9 +316,8 @@ func (p *program) shiftRelaxationTime() float64 {
 // relaxationTime estimates the time in which set forgets its initial state, in seconds. It is the longest mean cycle of
 // any of its components, plus the time to recover all of them one after the other.
 //
-// Cold and warm spares age mostly while they are active, one member at a time. So their cycle is multiplied by the
-// number of members. A component that fails at a constant rate and is in no group is memoryless: it forgets its start
-// as fast as it recovers. Its cycle matters only if recoveries take so long that they queue.
+// A component with a constant failure rate that is in no standby or quorum forgets its start as soon as it recovers.
+// Its cycle matters only if recoveries take so long that they queue.
 func (p *program) relaxationTime(set *model.Coupled) float64 {
 	var slowest float64           // the longest cycle of a component that remembers its start
 	var slowestMemoryless float64 // the longest cycle of any other component
@@ -346,8 +343,10 @@ func (p *program) relaxationTime(set *model.Coupled) float64 {
 		}
 		// A role is the part's membership in one of the set's standbys or quorums.
 		for _, role := range set.Ties[i].Roles {
-			// Waiting.Rate is how fast a spare ages while it waits, so it is below 1 for cold and warm spares.
-			if n := &p.sys.Nodes[set.Groups[role.Group]]; n.Kind == model.Standby && n.Waiting.Rate < 1 {
+			// Cold and warm spares age mostly while they are active. They take turns, so their cycles add up.
+			n := &p.sys.Nodes[set.Groups[role.Group]]
+			agesSlowlyAsSpare := n.Kind == model.Standby && n.Waiting.Rate < 1
+			if agesSlowlyAsSpare {
 				cycle *= float64(len(n.Children))
 			}
 		}
@@ -362,10 +361,10 @@ func (p *program) relaxationTime(set *model.Coupled) float64 {
 	return max(slowest, min(slowestMemoryless, idleRecoveries*queue)) + queue
 }
 
-// mixingTime estimates the time, in seconds, in which the idle system forgets that it started new. It covers ages,
-// active members and calendars.
+// mixingTime estimates the time, in seconds, in which the system forgets that it started new. It covers the state that
+// remains while no recovery is under way: ages, active members and calendars.
 func (p *program) mixingTime() float64 {
-	// These are all sets that remember something while no recovery is under way.
+	// No other sets have such state.
 	return p.mixingTimeOf(slices.Concat(p.branching.sets, p.branching.strata.sets))
 }
 
@@ -385,8 +384,7 @@ func (p *program) mixingTimeOf(sets []int) float64 {
 	return longest
 }
 
-// idleRecoveries says when recoveries hardly queue: a component's cycle must be this many times as long as all
-// recoveries together.
+// Recoveries hardly ever queue if a component's cycle is idleRecoveries times as long as all recoveries together.
 const idleRecoveries = 10
 
 // absorptionFactor multiplies the cycle of a component with absorbing states, so that the warm-up lasts until it is

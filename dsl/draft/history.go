@@ -16,8 +16,8 @@ const fewFailures = 3
 // wideRangeRatio is the ratio of an upper bound to its estimate above which the output explains the wide range.
 const wideRangeRatio = 5
 
-// manyComponents is the number of components above which their forecasts no longer add up to a useful forecast for
-// the whole service. In simulations, the combined range was too high for most services with 30 components.
+// manyComponents is the number of components above which the output warns against adding up their forecasts. In
+// simulations, the combined range was too high for most services with 30 components.
 const manyComponents = 5
 
 // A section is the part of the output of History for one component, or for deploys.
@@ -101,14 +101,16 @@ func formatTime(f *history.Fit, t time.Time) string {
 // if c has no past downtime and no forecast.
 func describeForecast(f *history.Fit, c *history.Component) string {
 	var text string
-	if c.Lost > 0 { // c.Lost is the total past downtime, and c.WorstLost is the downtime of the worst incident
-		text = fmt.Sprintf(" The downtime was %s in total.", formatDuration(c.Lost, 2))
+	total, worst := c.Lost, c.WorstLost // the downtime of all incidents and of the worst incident
+	if total > 0 {
+		text = fmt.Sprintf(" The downtime was %s in total.", formatDuration(total, 2))
 	}
-	if c.WorstLost > c.Lost/2 && c.WorstLost < c.Lost {
+	hasOtherIncidents := worst < total
+	if hasOtherIncidents && worst > total/2 {
 		// Rounding must not suggest that the other incidents caused nothing.
-		percent := min(100*c.WorstLost/c.Lost, 99)
+		percent := min(100*worst/total, 99)
 		text += fmt.Sprintf(" One incident (%s, %s) caused %.0f %% of it.",
-			formatTime(f, c.WorstStart), formatDuration(c.WorstLost, 2), percent)
+			formatTime(f, c.WorstStart), formatDuration(worst, 2), percent)
 	}
 	if c.NextYear.Value == 0 {
 		return text
@@ -118,7 +120,8 @@ func describeForecast(f *history.Fit, c *history.Component) string {
 	if c.Units > 1 { // the name represents several identical instances
 		text += " for each instance, on average"
 	}
-	if isRare := significant(c.PerYear, 3) < history.RareFailures; isRare { // rounding keeps 2.999 from being rare
+	failuresPerYear := significant(c.PerYear, 3) // so that 2.999 counts as 3
+	if failuresPerYear < history.RareFailures {
 		text += ", unless there is no failure at all"
 	}
 	return text + "."
@@ -239,8 +242,9 @@ func describeExposure(name string, f *history.Fit, c *history.Component) string 
 	return text + "."
 }
 
-// Exposures returns a line for each component with several instances, which describes the data behind its estimates.
-// If f is a forecast, each component that has a forecast gets a line, which includes it.
+// Exposures returns lines that say how often components failed and for how long they were observed. A component gets a
+// line if it has several instances. If f is a forecast, each component with a forecast gets a line that includes the
+// forecast.
 func Exposures(f *history.Fit) []string {
 	var list []string
 	for i := range f.Components {

@@ -12,14 +12,16 @@ import (
 	"nines/model/encoding/topology"
 )
 
-// Update applies to an imported model the changes in its source files since the last import. It returns the new text
-// and a sentence for each change. The text must have no errors.
+// Update brings an imported model up to date with the files that it was imported from. text is the model, which must
+// have no errors, and t describes the files as they are now. Update returns the new text and a sentence for each
+// change.
 //
 //   - A new service is added, with the components that it needs.
 //   - A new call is added, unless the service already has that dependency, directly or through a system or group.
 //   - A changed number of instances is written into the model, unless the user has changed it there.
 //   - A changed placement of replicas is applied, along with the failures that take them all down at once.
-//     So is a change of the zone that they are pinned to, or of whether a deploy stops them all.
+//   - A change of the zone that replicas are pinned to is applied, and so is a change of whether a deploy stops them
+//     all.
 //   - A call that is gone is removed if it still has the form in which it was imported.
 //
 // Nothing else is changed, and nothing that the user wrote is deleted. Services that are gone, and changes that have no
@@ -107,8 +109,9 @@ func (u *update) markNewServices(t *topology.Topology) []*topology.Service {
 	for i := range t.Services {
 		s := &t.Services[i]
 		name := u.nameOf(s.Name)
-		knownToUser := len(u.recorded) == 0 && u.mentioned[name]
-		if u.recorded[name] == nil && u.blocks[name] == nil && !knownToUser {
+		knownByMention := len(u.recorded) == 0 && u.mentioned[name]
+		known := u.recorded[name] != nil || u.blocks[name] != nil || knownByMention
+		if !known {
 			u.added[name] = true
 			added = append(added, s)
 		}
@@ -229,8 +232,8 @@ func (u *update) updateService(s *topology.Service) {
 			name, u.topology.Source())
 		return
 	}
-	// Another set of files of the same kind has this service, and these files did not have it before.
-	if u.elsewhere[name].sameKind && u.record.services[name] == nil && !s.External {
+	inSimilarImport := u.elsewhere[name].sameKind
+	if inSimilarImport && u.record.services[name] == nil && !s.External { // report it only when it first appears here
 		u.report("%s was also imported from another set of files. The model treats the two as one service.", name)
 	}
 	var calls []*topology.Call // the new ones
@@ -290,8 +293,9 @@ func (u *update) addServices(added []*topology.Service) {
 	}
 }
 
-// withWritableCalls returns a copy of the new, top-level service s without its calls to declared services that it
-// cannot refer to. It reports those calls. Calls to unknown hosts stay, and become comments.
+// withWritableCalls returns a copy of the new service s. The service will be declared at the top level, from where it
+// cannot refer to every declared service. The copy lacks the calls to such services, and each of them is reported.
+// Calls to unknown hosts stay, and become comments.
 func (u *update) withWritableCalls(s *topology.Service) *topology.Service {
 	var topLevel *block // a nil domain means the top level
 	writable := u.writableCalls(u.nameOf(s.Name), topLevel, u.declaredCalls(s))

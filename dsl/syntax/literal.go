@@ -40,8 +40,9 @@ type literal struct {
 	plain string // in standard notation, such as "2500 rps"
 }
 
-// withUnit returns lit with the unit that comes next, if lit has none attached. If lit has a unit such as "rps"
-// attached, it puts a space before that unit. In any other case, it reads nothing and returns lit unchanged.
+// withUnit reads the unit that follows a number as a separate word, as in "30 days", and returns lit with that unit.
+// Without such a word it returns lit unchanged. If lit already has a unit, withUnit reads nothing, but it turns
+// "200rps" into "200 rps".
 func (r *reader) withUnit(lit literal) literal {
 	unitStart := decimalLength(lit.plain)
 	if attached := lit.plain[unitStart:]; attached != "" {
@@ -82,9 +83,11 @@ func withoutUnderscores(text string) string {
 	return text
 }
 
-// atDigitGroup reports whether a comma and three digits come next, and continue the number whose text is soFar. They
-// do not if the comma can separate arguments, or can be a decimal comma, as in "1,200s" or "99,999%". The argument
-// before is the token that precedes the number.
+// atDigitGroup reports whether a thousands separator and three digits come next, as after the 100 of "100,000h". soFar
+// is the text of the number up to here, and before is the token that precedes the number.
+//
+// The result is false if the comma may separate arguments. It is also false if the comma may be a decimal comma, as in
+// "1,200s" or "99,999%".
 func (r *reader) atDigitGroup(soFar string, before lexer.Token) bool {
 	if !r.is(",") {
 		return false
@@ -110,7 +113,7 @@ func (r *reader) atDigitGroup(soFar string, before lexer.Token) bool {
 		return false
 	}
 
-	// The comma could still be a decimal comma. Each of the following rules that out.
+	// The comma could still be a decimal comma, so require some evidence that it separates thousands.
 	followsGroup := leading != soFar                                                // the 567 of "1,234,567"
 	precedesGroup := afterGroup.Value == "," && countDigits(r.peekAt(3).Value) == 3 // the 234 of "1,234,567"
 	isThousands := strings.HasPrefix(group.Value, "000")                            // "5,000"
@@ -149,7 +152,7 @@ func (r *reader) unitIsName() bool {
 	return r.inMixShare || isAnyOf(r.peekAt(1), "=", "[", ".") || r.atCall()
 }
 
-// atBatchSize reports whether the next token is the count in "2 at a time".
+// atBatchSize reports whether the next token is followed by "at a", like the 2 in "2 at a time".
 func (r *reader) atBatchSize() bool { return r.peekAt(1).Value == "at" && r.peekAt(2).Value == "a" }
 
 // atPrepositionAndNumber reports whether a preposition and a number other than a percentage come next, as in

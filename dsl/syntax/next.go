@@ -84,19 +84,20 @@ func Next(src string) (next Continuation) {
 		next.Names = expectedNames(src, last)
 	}
 
-	// Where a name is accepted, most keywords parse as names too. A keyword is then tested together with what follows
-	// it, as in "any of a" or "series(". The second test proves nothing if an arbitrary name can also precede "(".
+	// Where a name is accepted, most keywords parse as names too. So a keyword is tested together with the text that
+	// must follow it, as in "any of a" or "series(". Testing "series(" proves nothing if "zzz(" parses as well.
 	acceptsAnyCall := acceptsName && canFollow(src, anyName+"(")
 	for _, word := range Words() {
 		var valid bool
 		switch {
 		case !acceptsName:
-			// A repeated option is an error only once it has a value.
+			// Also try the word with a value. The parser rejects a repeated option only after reading its value.
 			valid = canFollow(src, word) && canFollow(src, word+" 1h")
 		case word == "all" || word == "any":
 			valid = next.Names == "part" && canFollow(src, word+" of a")
 		case !acceptsAnyCall:
-			// Offer a word such as "series" or "weibull" if it can be called here. Functions apply only to values.
+			// Offer a word such as "series" or "weibull" if "(" can follow it. Offer a numeric function only where a
+			// value is expected.
 			valueExpected := next.Names == "param"
 			valid = canFollow(src, word+"(") && (valueExpected || !isFunction(word))
 		}
@@ -144,9 +145,12 @@ func lastToken(src string) lexer.Token {
 	}
 }
 
-// expectedNames returns the kind of name that can follow src, which ends with the token last. That is "domain" after
-// "in", "cache" after "via" and "network" after "over". Otherwise it parses src, and returns "param" if a value is
-// expected, "" if a new name is, and "part" in any other case.
+// expectedNames returns the kind of name that can follow src. The argument last is the last token of src. The kind is:
+//
+//   - "domain" after "in", "cache" after "via", and "network" after "over"
+//   - "param" where a value is expected
+//   - "" where a new name is being declared
+//   - "part" anywhere else
 func expectedNames(src string, last lexer.Token) string {
 	switch last.Value {
 	case "in":

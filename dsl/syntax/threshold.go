@@ -11,9 +11,12 @@ import (
 	"nines/model"
 )
 
-// In "require availability >= 99.9% in 30d with 95%", the measure is availability, the bound is 99.9% and the time
-// window is 30d. The share after "with" is how many of the windows must meet the bound. A Measure node holds this
-// whole comparison.
+// This file reads the phrases around the bound of a requirement, such as "per month" or "excluding maintenance". It
+// also reports the common mistakes in them. A valid time window looks like this:
+//
+//	require availability >= 99.9% in 30d with 95%
+//
+// Here 95% of all 30-day windows must meet the bound of 99.9%.
 
 // An overPhrase is invalid text in a requirement, such as "over 30d" or "ignoring outages under 5m". The user means one
 // of two things:
@@ -92,13 +95,13 @@ func (r *reader) rejectOverBeforeBound(name *Name) *Error {
 // can only mean a minimum outage length, the error has an edit with the valid wording. Without a phrase, it reads
 // nothing and returns nil.
 //
-// The checkpoint from is the start of m. The flag failed says that m could not be parsed. That attempt may already
-// have consumed the "counting" that begins the phrase.
-func (r *reader) rejectOverAfterBound(m *Measure, from lexer.Checkpoint, failed bool) *Error {
+// If parsing m has failed, the parser may already have consumed the word "counting" that begins the phrase. The search
+// for the phrase then starts over at comparisonStart.
+func (r *reader) rejectOverAfterBound(m *Measure, comparisonStart lexer.Checkpoint, failed bool) *Error {
 	here := r.MakeCheckpoint()
 	var phrase *overPhrase
 	if failed {
-		r.LoadCheckpoint(from)
+		r.LoadCheckpoint(comparisonStart)
 		phrase = r.countingPhraseOnLine()
 	} else {
 		phrase = r.overPhrase()
@@ -114,8 +117,8 @@ func (r *reader) rejectOverAfterBound(m *Measure, from lexer.Checkpoint, failed 
 	return e
 }
 
-// countingPhraseOnLine skips to the word "counting", or else past the current line. If "counting" then comes next and
-// starts an overPhrase, it reads and returns that phrase. Otherwise it returns nil.
+// countingPhraseOnLine reads and returns an overPhrase that starts with "counting". It skips tokens until it finds that
+// word, but no further than the first token of the next line. It returns nil if there is no such phrase.
 func (r *reader) countingPhraseOnLine() *overPhrase {
 	line := r.Peek().Pos.Line
 	for !r.is("counting") && r.Peek().Pos.Line == line && !r.Peek().EOF() {
@@ -180,7 +183,8 @@ func (r *reader) overError(phrase *overPhrase, m *Measure) *Error {
 	}
 	_, isLiteral := m.Bound.(*Number) // the bound is a literal such as "43m", and not a rate such as "43m/mo"
 	countsOutages := measure == model.Downtime || measure == model.Outages
-	// In "downtime <= 43m/mo over 5m", the bound already has a period, and "5m" is too short for a time window.
+	// In "downtime <= 43m/mo over 5m", the user probably means a minimum outage length. The bound already has a period,
+	// and 5m is too short for a time window.
 	likelyMinimum := countsOutages && !isLiteral && shorterThanDay(phrase.length)
 	switch {
 	case phrase.mustBeMinimum || likelyMinimum:

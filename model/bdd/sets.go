@@ -9,13 +9,9 @@ import (
 	"slices"
 )
 
-// A Family is a set of sets of small integers, called elements. It is stored as a zero-suppressed decision diagram.
-// Each node d has an element d.v. d.hi holds the sets that contain it (with it removed), and d.lo holds the others.
-
 // Count returns the number of sets in f.
 func (s *Families) Count(f Family) *big.Int {
-	// Try 64-bit arithmetic first. foldFamily calculates a value for each node, given the values for Empty (no sets)
-	// and unit (only the empty set). lo is the value for the sets without the node's element, and hi for those with it.
+	// The count of a node is the sum of the counts of its two children. Try 64-bit arithmetic first.
 	overflow := uint64(0)
 	small := foldFamily(s, f, 0, 1, func(_ *familyNode, lo, hi uint64) uint64 {
 		sum, carry := bits.Add64(lo, hi, 0)
@@ -140,13 +136,13 @@ func (b bound) compare(c bound) int {
 	return cmp.Or(largerProductFirst, smallerSetFirst)
 }
 
-// A path leads from the root of a family to a node. It represents a partly chosen set.
+// A path leads from the root of a family to a node. It represents a set of which some elements have been chosen.
 type path struct {
-	bound             // the best set that it can be completed to
-	logWeight float64 // the logarithm of the product of its elements' weights
-	at        Family  // the node at its end
-	last      *link   // its elements, from the last to the first
-	length    int     // the number of its elements
+	bound             // the best complete set that starts with the chosen elements
+	logWeight float64 // the logarithm of the product of the chosen elements' weights
+	at        Family  // the node at the end of the path
+	last      *link   // the chosen elements, from the last to the first
+	length    int     // the number of chosen elements
 }
 
 // A link is one item in the linked list of a path's elements. Paths share their common prefixes.

@@ -15,8 +15,8 @@ type Theme struct {
 	Faint                      color.Color // grid
 	Alarm                      color.Color // failures and missed requirements
 	lineColors                 []color.Color
-	cool, hot                  color.NRGBA // ends of the gradient of Heat
-	gradientStart, gradientEnd color.NRGBA // ends of the gradient for ordered curves
+	cool, hot                  color.NRGBA // the colors of Heat(0) and Heat(1)
+	gradientStart, gradientEnd color.NRGBA // the range of colors for curves that have an order
 }
 
 // Line returns the color of data series i. The colors repeat when the palette runs out. The palette suits color-blind

@@ -1,20 +1,19 @@
 package graph
 
-// A layered layout puts its vertices in rows, called ranks. A vertex is either a node of the graph, or a dummy: a point
-// at which a long link (an edge) passes through a rank. The neighbors of a vertex are those that it is linked to.
-
-// assignCoordinates sets the x coordinate of every vertex in s.ranks. It repeatedly moves each vertex toward the mean
-// of its neighbors, without changing the order within a rank.
+// assignCoordinates sets the x coordinate of every [vertex] in s.ranks, the rows of the layout. It repeatedly moves
+// each vertex toward its neighbors, the vertices that it is linked to. The order within a rank does not change.
 func (s *layering) assignCoordinates() {
 	const rounds = 16
 	// Start with each rank packed tightly from the left.
 	for _, rank := range s.ranks {
 		x := 0.0
-		for k, i := range rank {
-			if k > 0 {
-				x += minDistance(&s.vertices[rank[k-1]], &s.vertices[i])
+		for position, id := range rank {
+			v := &s.vertices[id]
+			if position > 0 {
+				left := &s.vertices[rank[position-1]]
+				x += minDistance(left, v)
 			}
-			s.vertices[i].x = x
+			v.x = x
 		}
 	}
 	for round := range rounds {
@@ -78,7 +77,7 @@ func (s *layering) preferredX(v *vertex, toward sides) (x, weight float64) {
 	return mean.sum / mean.weight, mean.weight
 }
 
-// A weightedMean accumulates the mean sum/weight.
+// A weightedMean accumulates a weighted sum and the total weight. The mean is their quotient.
 type weightedMean struct{ sum, weight float64 }
 
 // addPull adds the x coordinates of some neighbors of v to mean, each weighted by its link to v.
@@ -135,8 +134,9 @@ func isotonic(targets, weights, gaps []float64) []float64 {
 
 // A pool is a run of adjacent items that are pressed together and move as one.
 type pool struct {
-	mean, weight float64 // the weighted mean of the items' targets without their offsets, and their total weight
-	count        int
+	mean   float64 // the weighted mean of target minus offset, over the items
+	weight float64 // the total weight of the items
+	count  int
 }
 
 // mergedWith returns the pool that holds the items of both p and q.

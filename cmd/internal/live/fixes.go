@@ -77,12 +77,12 @@ func (e *evaluation) fixOptions(ctx context.Context) analytic.ExplainOptions {
 	}
 }
 
-// bestFixes converts the first maxFixes helpful fixes of x for the page. If there are any, it adds at most one helpful
-// softening, which is a fix that makes a dependency optional or tolerates its outages. A softening changes what the
-// product does, so it never comes first. The list is empty if x is about a mission instead of the steady state.
+// bestFixes returns the first maxFixes helpful fixes of x, converted for the page. It may append one more fix from
+// x.Softenings, such as making a dependency optional. Such a fix changes what the product does, so it is never the only
+// one. The list is empty if x is about a mission instead of the steady state.
 func (e *evaluation) bestFixes(x *model.Explanation) []Fix {
 	list := []Fix{}
-	if x.At != 0 { // x describes the end of a mission without repairs, so there is no downtime per year
+	if isMission := x.At != 0; isMission { // a mission has no downtime per year to save
 		return list
 	}
 	list = e.appendHelpful(list, x, x.Improvements, maxFixes)
@@ -111,12 +111,13 @@ func (e *evaluation) appendHelpful(list []Fix, x *model.Explanation, candidates 
 // newFix converts an improvement for the page. Its saving is marked as approximate if it was simulated, or if downtime
 // is not exact. The fix has edits only if all of them are in file.
 func newFix(file string, i model.Improvement, downtime model.Value) Fix {
+	source := downtime // the value that the saving was calculated from
 	if i.Simulated != nil {
-		downtime = *i.Simulated
+		source = *i.Simulated
 	}
 	return Fix{
 		Text:    i.String(),
-		Saves:   derivedTime(i.Saved, downtime),
+		Saves:   derivedTime(i.Saved, source),
 		Assumes: strings.Join(summary.Assumptions(i), ", and "),
 		Edits:   editsIn(file, i.Edits),
 	}

@@ -44,7 +44,7 @@ type Files struct {
 
 	stdin          io.Reader
 	parsed         map[string]*dsl.Source
-	importNotes    map[string][]model.Diagnostic // by parsed file, notes on what `nines import` could not find out
+	importNotes    map[string][]model.Diagnostic // by file: notes about facts that `nines import` could not find
 	revisions      map[string]string             // the git revision of each file that is named REVISION:FILE
 	allowedFolders map[string]string             // for each included model, the folder that it may include from
 }
@@ -178,7 +178,7 @@ func readLimited(file string, in io.Reader) ([]byte, error) {
 }
 
 // Unreadable returns the error for a file that cannot be read. If the file does not exist, the hint suggests a model
-// with a similar name in the same folder or else, for a .nines file, `nines init`.
+// with a similar name in the same folder. If there is none, the hint for a .nines file suggests `nines init`.
 func Unreadable(file string, err error) error {
 	err = failure.WithoutPath(err)
 	hint := ""

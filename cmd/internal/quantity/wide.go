@@ -2,8 +2,9 @@ package quantity
 
 import "nines/model"
 
-// The bounds of a narrow confidence interval share their decimals and their exponent. In a wide interval that would
-// round the lower bound to 0, so each bound is written by itself and rounded away from the other.
+// Both bounds of a narrow confidence interval are written with the same decimals and the same exponent. In a wide
+// interval, that would round the lower bound to 0. So this file formats each bound separately. It rounds the lower
+// bound down and the upper bound up.
 
 // Thresholds at which an interval is written in another form.
 const (
@@ -26,10 +27,10 @@ func wideInterval(low, high float64, separator string) string {
 	return plainScale.formatBound(low, minDigits, roundDown) + separator + upper
 }
 
-// separateExponents formats two positive bounds, each with its own exponent: "9.9e6 – 1.85e7". It rounds them outward
-// at the second significant digit of arm, which is the longer half of the interval.
-func separateExponents(low, high, arm float64, separator string) string {
-	places := placesFor(arm, minDigits)
+// separateExponents formats two positive bounds, each with its own exponent: "9.9e6 – 1.85e7". margin is the distance
+// from the estimate to the farther bound. Both bounds are rounded outward, at the second significant digit of margin.
+func separateExponents(low, high, margin float64, separator string) string {
+	places := placesFor(margin, minDigits)
 	from := plainScale.formatBound(low, digitsAt(low, places), roundDown)
 	to := plainScale.formatBound(high, digitsAt(high, places), roundUp)
 	return from + separator + to
@@ -57,7 +58,7 @@ func formatOneMinus(q model.Value) string {
 func wideNearOne(v model.Value) string {
 	q := v.Not() // 1 - v, whose upper bound gives the lower bound of v
 	lower := complementScale.formatBound(min(q.High, 1), minDigits, roundUp)
-	if q.High > 0.5 && v.Low > 0 { // the lower bound is below 50 %, so its own digits matter, not its complement's
+	if q.High > 0.5 && v.Low > 0 { // the lower bound is below 50 %, so round the bound itself and not its complement
 		lower = shareScale.formatBound(v.Low, minDigits, roundDown)
 	}
 	if q.Low < Tiny {

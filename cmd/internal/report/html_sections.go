@@ -10,9 +10,7 @@ import (
 	"nines/model"
 )
 
-// The methods of pageData build the sections of the HTML report from the outputs of several commands: v.Answer is from
-// eval, v.Required from check, v.explained from explain, v.Improved from improve and v.Simulated from simulate. A
-// targetView is the explanation of one service. A mission is a period that starts with everything up.
+// This file builds the sections of the HTML report from the results in a [Page].
 
 // pageWidth is the width in characters for which the tables of results are laid out. Columns that do not fit go into a
 // further table.
@@ -53,7 +51,8 @@ func (v *pageData) perService(blocksOf func(targetView) []block) []block {
 // causesTitle returns "Causes of failure" for a fault tree or a mission, and otherwise "Causes of downtime".
 func (v *pageData) causesTitle() string {
 	list := v.explained.Explanations
-	if v.Answer.FaultTree || (len(list) > 0 && list[0].At > 0) { // At is the length of the mission
+	isMission := len(list) > 0 && list[0].At > 0
+	if v.Answer.FaultTree || isMission {
 		return "Causes of failure"
 	}
 	return "Causes of downtime"
@@ -88,8 +87,11 @@ func countSinglePoints(t targetView) string {
 			share += c.Share
 		}
 	}
-	// There is a remark in the special cases, such as a list that could not be calculated. A count would mislead then.
-	if share == 0 || t.singlePointsRemark() != "" {
+	if share == 0 {
+		return ""
+	}
+	// A remark points out a special case, such as an incomplete list. A count would then mislead.
+	if t.singlePointsRemark() != "" {
 		return ""
 	}
 	whole := "downtime"
@@ -266,8 +268,8 @@ func (v *pageData) notes() (onModel, onSolver []pageNote) {
 	return onModel, onSolver
 }
 
-// isAboutSolver reports whether the note with the given code says why a value is approximate or missing. Two notes on
-// missing values are about the model instead: that it lacks repair times, and that a service has no result at all.
+// isAboutSolver reports whether the note with the given code says why the solver left a value approximate or missing.
+// It is false if the model is to blame: repair times are missing, or a service has no result at all.
 func isAboutSolver(code string) bool {
 	switch code {
 	case model.BoundsCode, model.EstimateCode, model.SimplifiedCode, summary.SimulatedCode:

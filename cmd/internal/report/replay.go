@@ -91,9 +91,7 @@ func NewReplay(in Input, sys *model.System) *Replay {
 // listedOutages is the number of outages that each list shows without --all.
 const listedOutages = 6
 
-// document lays out the totals, the lists of outages, the diagnoses and the notes.
-// It shows only the first result. Without observations, it lists the outages that nearly all runs predict. With them,
-// it lists the mismatches, and only counts the explained outages unless --all is given.
+// document lays out the totals, the lists of outages, the diagnoses and the notes. It shows only the first result.
 func (r *Replay) document(int) *document {
 	res := &r.Results[0]
 	faults := plural(r.Faults, "1 fault", "%d faults") + " in " + quantity.Duration(r.Length)
@@ -110,7 +108,8 @@ func (r *Replay) document(int) *document {
 	for _, d := range res.Diagnoses {
 		blocks = append(blocks, diagnosisBlock(d))
 	}
-	isWarning := func(d model.Diagnostic) bool { return d.Severity != model.Note } // these go to standard error
+	// Keep only the notes. Warnings go to standard error.
+	isWarning := func(d model.Diagnostic) bool { return d.Severity != model.Note }
 	notes := slices.DeleteFunc(slices.Clone(r.Diagnostics), isWarning)
 	blocks = append(blocks, notesBlock(notes))
 	if res.Observed == nil {
@@ -120,8 +119,9 @@ func (r *Replay) document(int) *document {
 	return &document{title: r.Model, file: r.File, header: header, blocks: blocks}
 }
 
-// outageBlocks returns a block with the outages that nearly all runs predict, if there are no observations. Otherwise
-// it returns three blocks: the explained outages, the unexplained ones, and those predicted but not observed.
+// outageBlocks returns the lists of outages. Without observations, there is one list: the outages that nearly all runs
+// predict. With observations, there are three: explained, observed but not predicted, and predicted but not observed.
+// The explained outages are only counted, unless --all is given.
 func (r *Replay) outageBlocks(res *ReplayResult) []table {
 	if res.Observed == nil {
 		return []table{r.outages(res.Certain, "1 outage predicted", "%d outages predicted")}
@@ -176,10 +176,10 @@ func (res *ReplayResult) totals() table {
 	return t
 }
 
-// outages returns a block with the number and the downtime of some outages. It lists the largest of them in order of
-// time, or all of them with --all. one and many are the captions for a single outage and for any other number.
-func (r *Replay) outages(all []ReplayOutage, one, many string) table {
-	t := table{caption: []string{plural(len(all), one, many)}, align: "lrrl"}
+// outages returns a table of outages in order of time. Without --all, the table has only the largest outages. Its
+// caption gives the number of all outages, formatted with singular or pluralFormat, and their total downtime.
+func (r *Replay) outages(all []ReplayOutage, singular, pluralFormat string) table {
+	t := table{caption: []string{plural(len(all), singular, pluralFormat)}, align: "lrrl"}
 	if len(all) == 0 {
 		return t
 	}
@@ -210,7 +210,7 @@ func (r *Replay) outages(all []ReplayOutage, one, many string) table {
 // faultsText lists the components of some faults with their modes, as in "web[1] (hang), db".
 // It drops duplicates, and cuts a long list to five names and a count. It returns "none logged" for no faults.
 func faultsText(faults []ReplayFault) string {
-	const listed = 5 // the most components
+	const maxNames = 5
 	if len(faults) == 0 {
 		return "none logged"
 	}
@@ -222,5 +222,5 @@ func faultsText(faults []ReplayFault) string {
 		}
 		names = append(names, chart.Clean(name))
 	}
-	return strings.Join(lists.Few(lists.Unique(names), listed), ", ")
+	return strings.Join(lists.Few(lists.Unique(names), maxNames), ", ")
 }

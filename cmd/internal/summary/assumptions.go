@@ -8,9 +8,9 @@ import (
 // AssumesSecondProvider is the Premise of a fallback for a third-party component.
 const AssumesSecondProvider = "an independent second provider that is as available as the first"
 
-// Assumptions returns the assumptions behind the predicted effect of a fix: its failover time, and then its Premise,
-// if it has them. A second replica without a failover time assumes "instant failover". Each phrase is worded to follow
-// the word "assumes".
+// Assumptions returns the assumptions behind the predicted effect of a fix, such as "a 30 s failover". Each phrase is
+// worded to follow the word "assumes". The failover time comes first and the Premise second, and either may be absent.
+// A second replica without a failover time assumes "instant failover".
 func Assumptions(fix model.Improvement) []string {
 	var assumed []string
 	switch {
@@ -25,8 +25,8 @@ func Assumptions(fix model.Improvement) []string {
 	return assumed
 }
 
-// Premise returns the assumption of a fix that is not about its failover time. Five kinds of fix have one: a fallback,
-// a retry on another replica, a new failure domain, making a dependency optional, and tolerating its short outages.
+// Premise returns what a fix assumes apart from its failover time. Five kinds of fix have a premise: a fallback, a
+// retry on another replica, a new failure domain, making a dependency optional, and tolerating its short outages.
 // Premise returns "" for other fixes.
 func Premise(fix model.Improvement) string {
 	switch fix.Change {

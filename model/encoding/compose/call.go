@@ -17,8 +17,8 @@ const sourceDependsOn = "depends_on"
 // its network_mode, and its depends_on and links entries. A call is doubtful if Call.Doubt gives a reason
 // why it may not exist, and certain otherwise.
 //
-// A service is "left out" of the model if no request seems to need it, such as a job or a monitoring tool. Such a
-// service makes no calls. But a service that only looked like a job is put back if another one sends it requests.
+// It skips the services that the model leaves out, such as jobs and monitoring tools. But if a supposed job turns out
+// to get requests, findCalls puts it back into the model and reads its calls too.
 func (r *decoder) findCalls() {
 	uses := r.variableUses()
 	// A call can put back a service that was left out, so repeat until a pass finds no unread service.
@@ -35,10 +35,10 @@ func (r *decoder) findCalls() {
 	}
 }
 
-// A variableUse says which services have one definition of an environment variable. They can share it through an
-// env_file or a YAML anchor.
+// A variableUse describes the services that share the same definition of an environment variable, for example through
+// an env_file or a YAML anchor.
 type variableUse struct {
-	services   int  // their number
+	services   int  // how many services have the definition
 	byNonStore bool // at least one of them is not a data store
 }
 
@@ -86,9 +86,9 @@ func (r *decoder) addCallsOf(s *service, uses map[model.Pos]variableUse) {
 // startOrderDoubt is the Call.Doubt of a call that is inferred only from the start order.
 const startOrderDoubt = "listed in depends_on, but no setting has its address"
 
-// addCallsToUncalled adds a doubtful call for each depends_on entry whose target gets requests from no user and no
-// known caller. The address of such a service is often in the code of the services that wait for it. It adds no calls
-// from a data store, or from a service that is left out.
+// addCallsToUncalled looks for services that seem to get no requests, either from users or from other services. It adds
+// a doubtful call to such a service from each service that lists it in depends_on, since the address is often in the
+// caller's code. It adds no calls from a data store, or from a service that is left out.
 func (r *decoder) addCallsToUncalled() {
 	called := map[string]bool{}
 	for _, s := range r.services {
@@ -160,9 +160,9 @@ func (r *decoder) addDeclaredCalls(s *service) {
 	}
 }
 
-// confirmsCallTo reports whether the depends_on entry d confirms a call to target that a setting suggests. It does if
-// no other service shares the entry, or if target is a data store or a connection pooler. A shared entry does not show
-// which service makes the call, but all of them usually use a data store.
+// confirmsCallTo reports whether the depends_on entry d turns a suspected call to target into a certain call. An entry
+// that only one service has does so. An entry that several services share does not show which of them makes the call.
+// It counts only if target is a data store or a connection pooler, which all of them usually use.
 func (d startDependency) confirmsCallTo(target *service) bool {
 	return !d.shared || target.isStore || target.isPooler
 }
@@ -196,12 +196,13 @@ func (r *decoder) readArguments(s *service, key string) {
 	}
 }
 
-// callAddresses adds a call from s to the service at each address, with the fields of template.
+// callAddresses adds a call from s to the service at each address. Each call starts as a copy of template. There are
+// some special cases:
 //
-// A call is doubtful if it may be telemetry, or if several services have the host name. A bare name that is not written
-// as an address gives a doubtful call, and only to a data store or a connection pooler. An address for health checks
-// gives no call, and is only counted in s.healthChecks. A service that only looked like a job is put back into the
-// model if s sends it requests.
+//   - An address for health checks gives no call. It is only counted in s.healthChecks.
+//   - The call is doubtful if it may be telemetry, or if several services have the host name.
+//   - A bare name gives a call only to a data store or a connection pooler, and that call is doubtful.
+//   - If s sends requests to a supposed job, that service is put back into the model.
 func (r *decoder) callAddresses(s *service, addresses []topology.Address, template topology.Call) {
 	for _, a := range addresses {
 		call := template
@@ -254,10 +255,11 @@ func undefinedService(name string) *service {
 	return &service{Service: topology.Service{Name: name}}
 }
 
-// addCall records that s calls the service to. If that call is already known, a certain call replaces a
-// doubtful one. Calls to s itself and to services that are left out are ignored. Every other call counts
-// against the size limit of the import, and exceeding that limit is an error.
-// The call is optional if the callee is, or if the depends_on entry of s for it has "required: false".
+// addCall records that s calls the service to. If the call is already known, a certain call replaces a doubtful one.
+// The call is optional if the callee is optional, or if s lists it in depends_on with "required: false".
+//
+// addCall ignores calls to s itself and to services that are left out. Every other call counts against the size limit
+// of the import, and exceeding that limit is an error.
 func (r *decoder) addCall(s, to *service, call topology.Call) {
 	if s == to || to.leftOutReason != "" {
 		return

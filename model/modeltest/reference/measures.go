@@ -9,9 +9,13 @@ import (
 )
 
 // Measure calculates a measure of a target directly from its definition. at is the time in seconds, for measures that
-// take one. A measure near 1 comes with its complement. A mean time is +Inf if the event may never happen. The error
-// wraps ErrUnsupported if the interpreter cannot calculate the measure for this system, ErrTooLarge if there are too
-// many states, or model.ErrUnsettled if a dependency cycle has no stable state.
+// take one. A measure near 1 comes with its complement. A mean time is +Inf if the event may never happen.
+//
+// An error wraps one of these:
+//
+//   - ErrUnsupported if the interpreter cannot calculate the measure for this system
+//   - ErrTooLarge if there are too many states
+//   - model.ErrUnsettled if a dependency cycle has no stable state
 func (in *Interpreter) Measure(t model.Target, m model.Measure, at float64) (model.Value, error) {
 	q := query{Interpreter: in, target: t}
 	var x model.Prob // the value in P and, for a measure near 1, its complement in Q
@@ -27,11 +31,11 @@ func (in *Interpreter) Measure(t model.Target, m model.Measure, at float64) (mod
 	case model.Degraded:
 		x = q.steadyMean(func(s *State) model.Prob { return certain(!q.down(s) && !q.full(s)) })
 	case model.Outages:
-		x.P = q.perYear(func(from *State, t Transition) bool { return !q.down(from) && q.down(t.To) })
+		x.P = q.perYear(func(from *State, step Transition) bool { return !q.down(from) && q.down(step.To) })
 	case model.Takeovers:
-		for k, node := range in.slotNodes { // count the failovers of each active position of the target's group
+		for slot, node := range in.slotNodes { // a group has one slot for each active member
 			if node == t.Node {
-				x.P += q.perYear(func(_ *State, t Transition) bool { return t.takeovers[k] })
+				x.P += q.perYear(func(_ *State, step Transition) bool { return step.takeovers[slot] })
 			}
 		}
 	case model.PointAvailability:
@@ -54,9 +58,6 @@ func (in *Interpreter) Measure(t model.Target, m model.Measure, at float64) (mod
 
 // A query holds the state of calculating one measure of a target. Its methods do not return errors. They record the
 // first one in err, and their results are then meaningless.
-//
-// A target is a service or system for which results are reported. A start is one possible state at time 0. In a
-// model.Prob, P is a probability and Q is its complement.
 type query struct {
 	*Interpreter
 	target model.Target
@@ -138,8 +139,9 @@ func (q *query) perYear(counts func(*State, Transition) bool) (n float64) {
 	return n
 }
 
-// fromStart returns the states that can be reached from a start, and their chain. The states for which absorbing is
-// true are merged into one extra, last state of the chain. After an error it returns a chain with a single state.
+// fromStart returns the states that can be reached from the initial state from, and their Markov chain. The chain has
+// one extra state at its end, which replaces all states for which absorbing is true. After an error, the chain has a
+// single state.
 //
 // It records an error unless every bad deploy lasts an exponential time. The steady state depends only on the mean of
 // that time, but transient and first-passage measures depend on its distribution.
@@ -162,8 +164,8 @@ func (q *query) fromStart(from start, absorbing func(*State) bool) ([]*State, ch
 // A transientState holds the transient probabilities of one state.
 type transientState struct {
 	*State
-	point    float64 // its probability at some time
-	interval float64 // its mean probability from 0 to that time
+	point    float64 // the probability of the state at a time t
+	interval float64 // the mean of that probability from time 0 to t
 }
 
 // overTime returns the target's point availability at the time at, and its interval availability up to that time.

@@ -8,11 +8,11 @@ import (
 
 // This file has the rules of start dependencies and cold starts.
 //
-// A part is anything that can fail. A part that has been down must start again, which state.mustStart records. Once it
-// has recovered, it waits until its start dependencies (StartNeeds) are available.
+// A part that has been down must start again. After it has recovered, it waits until its start dependencies are
+// available.
 //
-// A cold start brings up the instances of a service without their start dependencies. An auxiliary part of the kind
-// ColdStart, the timer, holds its duration. The timer needs no state, because that duration is exponential.
+// A cold start brings up the instances of a service without their start dependencies. Its duration is the repair time
+// of an auxiliary part, which this file calls the timer. That time is exponential, so the timer needs no state.
 
 // isAvailable reports whether the start dependency node is available in s. A node with an `up at` threshold must meet
 // it. Any other node must respond to at least some requests.
@@ -46,8 +46,8 @@ func (in *Interpreter) blocked(s *state, i int) bool {
 		return false
 	}
 	now := s.parts[i]
-	restarts := now.condition == model.Down && p.Modes != nil && p.Modes[now.mode].Kind == model.FailRestart
-	return now.waits || (restarts && !in.canStart(s, i))
+	isRestarting := now.condition == model.Down && p.Modes != nil && p.Modes[now.mode].Kind == model.FailRestart
+	return now.waits || (isRestarting && !in.canStart(s, i))
 }
 
 // settleStarts starts every part that has recovered and whose start dependencies are available. The other recovered
@@ -64,8 +64,8 @@ func (in *Interpreter) settleStarts(s *state) (started bool) {
 	return started
 }
 
-// holdStarts updates s for the parts with start dependencies. A part that has been down and has now recovered begins to
-// wait. For every other part, s.mustStart records whether it is down.
+// holdStarts keeps recovered parts from starting on their own. It sets s.mustStart for a part that is down, and makes
+// the part wait once it has recovered. It affects only parts with start dependencies.
 func (in *Interpreter) holdStarts(s *state) {
 	// A domain that waits keeps its members down, so go from the outermost parts inward. The depth of a part is the
 	// number of domains around it, which is less than the number of parts.
@@ -103,9 +103,9 @@ func (in *Interpreter) onlyBlocked(s *state, i int) bool {
 	return in.blocked(s, i) && in.sys.Effective(own, nil)[i] == model.Up
 }
 
-// emitColdStartEnd emits the state that follows s when a cold start of a service ends. timer is the index of the
-// auxiliary part whose repair time is the length of the cold start. In the new state, each instance of the service
-// that only a start dependency kept down has started. It emits nothing if the service is up or has no such instance.
+// emitColdStartEnd emits the transition from s in which the cold start with the given timer ends. The transition starts
+// each instance of the service for which onlyBlocked is true. Nothing is emitted if the service is up or has no such
+// instance.
 func (in *Interpreter) emitColdStartEnd(s state, timer int, to emit) {
 	if in.canStart(&s, timer) { // a timer's start dependency is its own service, which needs no cold start if it is up
 		return

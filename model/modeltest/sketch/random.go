@@ -10,9 +10,6 @@ import (
 // A Random is a random system that is small enough to enumerate. It has parts in nested failure domains, groups, and
 // expressions that share nodes. Its services have their own failures, bad deploys, soft dependencies and dependency
 // cycles. Tests can extend it with its methods.
-//
-// A part is anything that can fail. A leaf is the node of one part in the dependency graph, and a gate is a node that
-// combines other nodes. A target is a node for which results are reported.
 type Random struct {
 	Builder
 	*rand.Rand
@@ -25,7 +22,7 @@ type Random struct {
 // Named values for the boolean arguments of Expression and modes.
 const (
 	withServices  = true  // an expression may depend on services
-	withNegations = false // an expression may contain negations, but no services
+	noServices    = false // an expression may contain negations instead
 	withByzantine = true
 	noByzantine   = false
 )
@@ -50,7 +47,7 @@ func NewRandom(seed uint64) *Random {
 	for i := range 3 {
 		d.Target(fmt.Sprint("system", i), d.Expression(3, withServices))
 	}
-	d.Target("with not", d.Expression(3, withNegations))
+	d.Target("with not", d.Expression(3, noServices))
 	return d
 }
 
@@ -142,9 +139,11 @@ func (d *Random) Members(n int) []int {
 	return all
 }
 
-// Expression adds a random expression of at most the given depth, and returns its node. If services is set, it may
-// depend on services. Otherwise it may contain new negations, and a new gate is recorded for later reuse.
-// The result may be an existing node.
+// Expression returns the node of a random expression of at most the given depth. It adds nodes as needed, but the
+// result may be an existing node.
+//
+// If services is true, the expression may depend on services. If it is false, the expression may contain negations
+// instead, and later expressions may reuse its nodes.
 func (d *Random) Expression(depth int, services bool) int {
 	if depth == 0 || d.IntN(5) == 0 {
 		switch {

@@ -9,21 +9,17 @@ import (
 	"nines/model/analytic/renewal"
 )
 
-// If parts age, or their repair times are not exponential, there is no Markov chain for the first outage. But the
-// frequency of outages at any time follows from each part separately, and so does the expected number N of outages up
-// to that time. N bounds the probability of at least one outage:
+// If parts age, or their repair times are not exponential, there is no Markov chain for the first outage. But each part
+// can still be solved separately. That gives the frequency of outages at any time, and so the expected number N of
+// outages during the mission. N bounds the probability of at least one outage:
 //
-//	N (1 - q) <= P(an outage) <= N,
+//	N (1 - q) <= P(an outage) <= N
 //
-// where q bounds the expected number of further outages after one. This is Bonferroni's inequality,
-// P(n > 0) >= E(n) - E(n (n-1)/2).
+// Here q bounds the expected number of further outages after an outage. The lower bound follows from Bonferroni's
+// inequality for the random number n of outages: P(n > 0) >= E(n) - E(n (n-1)/2).
 //
 // If lifetimes are exponential, the system regenerates whenever everything is fully operational. Bounds for longer
 // times follow from these regeneration cycles.
-//
-// A target is a function of independent processes. Each process is a part or a set of interacting parts. The value of a
-// process is the class of its state that the target sees. Value 0 means that it works. A move is a transition between
-// two values. s.At is the end of the mission, in seconds.
 
 // noteByOutages is the note on results whose bounds come from this method.
 const noteByOutages = "the solver derived bounds from the expected number of outages"
@@ -117,15 +113,15 @@ func (p *partProfiles) overlappingFailures() float64 {
 // hazards returns, for each value of process i, the highest rate at which the part fails into that value.
 func (p *partProfiles) hazards(i int) []float64 { return p.parts[i].Hazards }
 
-// worstDistribution returns a distribution of the values of process i in which the part is at least as likely to be
-// failed as at any time after an outage. The probability of being failed is the highest failure rate times the mean
-// repair time, capped at 1.
+// worstDistribution returns a pessimistic distribution of the values of process i. At no time after an outage is the
+// part more likely to be failed than in this distribution. The probability of being failed is the highest failure rate
+// times the mean repair time, capped at 1.
 func (p *partProfiles) worstDistribution(i int) []float64 {
 	rate := process.Sum(p.hazards(i))
 	failed := min(1, rate*p.parts[i].RepairTime)
 	// Divide the probability of being failed among the values, in proportion to their failure rates.
 	values := process.Scaled(p.hazards(i), failed/max(rate, math.SmallestNonzeroFloat64))
-	values[0] = 1 - failed
+	values[0] = 1 - failed // value 0 means that the part works
 	return values
 }
 
@@ -151,9 +147,11 @@ func (s *Solver) boundByOutageCount(t *Target, maxGap float64) *Lifetime {
 	if !countKnown && !parts.ratesAreConstant {
 		return nil
 	}
-	// laterRate bounds how often later outages begin. Losses gives the frequency with which failures take t down, and
-	// Prob(...).Q is the probability that t is down.
-	laterRate := t.Losses(parts.worstDistribution, parts.hazards) + parts.failureRate*t.Prob(parts.worstDistribution).Q
+	// laterRate bounds how often later outages begin. It counts the failures that take t down, and all failures that
+	// occur while t is down already.
+	outageRate := t.Losses(parts.worstDistribution, parts.hazards)
+	unavailability := t.Prob(parts.worstDistribution).Q
+	laterRate := outageRate + parts.failureRate*unavailability
 	further := min(1, parts.overlappingFailures()+laterRate*s.At) // q in the formula at the top of the file
 
 	// down bounds the probability of an outage. Bracket takes the lower bound, the best estimate and the upper bound.
@@ -180,8 +178,8 @@ func (s *Solver) lifetimeByCycles(t *Target, parts *partProfiles, down value.Int
 		residual = parts.residual / (1 - parts.load)
 		overlapping = parts.overlappingFailures() / (1 - parts.load)
 	}
-	// high and low bound the rate of cycles with an outage, per second of being fully operational. The upper bound
-	// assumes that no cycle has a second outage.
+	// high and low bound the rate of cycles with an outage. The rate is measured on a clock that runs only while all
+	// parts are fully operational. The upper bound assumes that no cycle has a second outage.
 	high := t.steadyOutageRate() / parts.operational
 	low := high * max(0, 1-overlapping)
 	cycles := &regenerationCycles{
@@ -251,8 +249,8 @@ type regenerationCycles struct {
 	residual    float64        // a bound on the mean time from an outage to the end of its cycle, in seconds
 }
 
-// meanTimeToOutage bounds the mean time to the first outage, in seconds, of the subsystem in series with a component
-// that fails at singleRate. The mean is one over the sum of singleRate and the rate of cycles with an outage.
+// meanTimeToOutage bounds the mean time to the first outage, in seconds. The subsystem is in series with single points
+// of failure, whose total failure rate is singleRate. The mean is 1/(singleRate + the rate of cycles with an outage).
 func (c *regenerationCycles) meanTimeToOutage(singleRate float64) value.Interval {
 	shortest := 1 / (singleRate + c.rate.High)
 	longest := math.Inf(1)
@@ -277,7 +275,8 @@ type outageCount struct {
 // expectedOutages counts the outages of t during the mission. known is false if the transient solutions are not
 // available.
 func (s *Solver) expectedOutages(t *Target) (expected outageCount, known bool) {
-	// Kinks are the times at which the solution is not smooth. AllDates returns nil if the dates are too much work.
+	// Collect the kinks, the times at which the solution is not smooth. They start with the dates of maintenance and
+	// inspections. AllDates returns nil if following these dates would take too long.
 	kinks := process.AllDates(s.Context, t.Processes, s.At)
 	fastest := 0.0
 	for _, p := range t.Processes {

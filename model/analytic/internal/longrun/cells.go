@@ -15,12 +15,9 @@ import (
 	"nines/model/markov"
 )
 
-// A cell is a submodel: a group of interacting parts with its own Markov chain, which includes the failure domains
-// around the parts. A block is the variable that represents a cell or a domain in the decision diagram.
-//
-// The value of a block is the class of its state that the rest of the system sees. A shock is an event that fails
-// several parts at once. A scenario is a recent history of the shared domains, given which the cells are independent. A
-// Situation is a set of targets together with the scenarios over which their results are averaged.
+// A cell is a group of interacting parts with its own Markov chain, such as a database and its standby. Two cells in
+// the same zone are not independent, because they fail together when the zone does. But they are independent once the
+// recent history of the zone is known. This file turns the likely histories of such shared domains into scenarios.
 
 // sharedDomains describes the shared failure domains and their cells in the form that package environment needs.
 type sharedDomains struct {
@@ -34,7 +31,8 @@ type sharedDomains struct {
 	environment  *environment.Environment // nil until it is needed
 }
 
-// A strike is one trigger of a shock that several cells share. Each trigger occurs at its own rate.
+// A strike is a stream of events that fail parts in several cells at once. A shock has one or more strikes, each with
+// its own rate.
 type strike struct {
 	parts []int // the parts that the shock can take down
 	modes []int // for each of parts: the failure mode that this strike puts it in
@@ -62,7 +60,7 @@ func (s *sharedDomains) asCell(g *structure.Group) environment.Cell {
 	if s.strikes == nil {
 		return c
 	}
-	firstStrike := len(s.domains) - len(s.strikes)
+	firstStrike := len(s.domains) - len(s.strikes) // the strikes are the last entries of s.domains
 	for i := range g.Steady {
 		state := g.Chain.State(i)
 		struck := make([]int, len(s.domains)) // by index of s.domains: the parts that this strike has taken down
@@ -90,8 +88,8 @@ func (s strike) partsHeldDown(g *structure.Group, state model.Joint) int {
 	return count
 }
 
-// roundedCount returns the number of cells (submodels) of the kind k, rounded up to a power of 2. So a system with one
-// more cell can usually reuse the cached scenarios.
+// roundedCount returns the number of cells of this kind, rounded up to a power of 2. For example, 5 to 8 cells all
+// count as 8, so adding a cell usually keeps the cached scenarios valid.
 func (k *cellKind) roundedCount() int {
 	return 1 << bits.Len(uint(len(k.cells)-1))
 }
@@ -154,7 +152,7 @@ func (l *Solution) addBlocks(s *sharedDomains) {
 			c := s.asCell(g)
 			key := fmt.Sprint(g.Chain.Digest(), g.Around, g.Values, c.Struck)
 			g.Kind = slices.Index(keys, key)
-			if g.Kind < 0 {
+			if isNewKind := g.Kind < 0; isNewKind {
 				g.Kind = len(keys)
 				keys = append(keys, key)
 				// Beyond estimates the probability of the states with more failures than the chain follows.
@@ -172,10 +170,10 @@ func (l *Solution) addBlocks(s *sharedDomains) {
 // dropRareStates removes the least likely states from large cells, and records the error in their kind. It returns
 // markov.ErrSize if the cells still take too much work.
 func (l *Solution) dropRareStates() error {
-	// Limits on the total environment.Cell.Work, as multiples of l.GroupStates, the limit on the states of a chain.
+	// These limits apply to the Work of all kinds together. They are multiples of l.GroupStates.
 	const (
-		targetWork = 7
-		maxWork    = 200
+		targetWork = 7   // try to shrink the cells to this
+		maxWork    = 200 // give up above this
 	)
 	s := l.sharedDomains
 	work := 0
@@ -199,7 +197,7 @@ func (l *Solution) dropRareStates() error {
 	return nil
 }
 
-// recordDropped adds the error from replacing each state i by the state standIns[i] to k.
+// recordDropped updates k.droppedProbability and k.droppedRate for a chain in which standIns[i] replaces state i.
 func (k *cellKind) recordDropped(standIns []int) {
 	for i, standIn := range standIns {
 		if standIn == i {
@@ -239,9 +237,8 @@ func mergeIntoStandIns(g *structure.Group, standIns []int) error {
 // SharedDomain returns the Markov process of l.Domains[k], a failure domain that cells share.
 func (l *Solution) SharedDomain(k int) environment.Domain { return l.sharedDomains.domains[k] }
 
-// ByEvents returns all targets together with the scenarios to average their results over. Each scenario is a recent
-// history of the shared failure domains. The argument events is how many of their latest failures and repairs a
-// scenario distinguishes.
+// ByEvents returns a Situation for all targets, with one scenario for each recent history of the shared failure
+// domains. A history consists of the latest failures and repairs of the domains, and events limits their number.
 //
 // Two scenarios are merged if that changes no probability by more than tolerance. mergeError is the total error from
 // merging.
@@ -262,7 +259,7 @@ func (l *Solution) situationFromHistories(name string,
 	found, _ := l.Cache.Scenarios.Get(l.Ctx, key, func(context.Context) ([]environment.Scenario, error) {
 		return find(l.environment()), l.Ctx.Err()
 	})
-	// For each kind of cell, processOf converts state probabilities to the values and moves of the cell's block.
+	// processOf[k] takes the state probabilities of a cell of kind k, and returns the process of the cell's block.
 	processOf := make([]func([]float64) renewal.Process, len(s.kinds))
 	for k, kind := range s.kinds {
 		processOf[k] = kind.cells[0].Processes(kind.IsOwn) // without the moves that domains cause

@@ -10,31 +10,26 @@ import (
 	"nines/model/analytic/renewal"
 )
 
-// A part is a component. A block is a variable of the decision diagram, and represents one part or a group of
-// interacting parts. A move is a change of a block's value. A scenario is a condition given which the blocks are
-// independent.
-
 // LostToAnnouncedWork returns the share of requests to t that fail only because of announced maintenance. These
 // requests would succeed if the parts under such maintenance were in service. The structure must have been built with
 // Plan.SameDraws, so that a request draws the same random numbers in both cases.
 //
-// The calculation reuses the formula for outage frequencies. It treats taking parts out of service as a move, and uses
-// the probability of the resulting state as the move's rate. The "frequency" with which these moves make a request fail
-// is then the wanted share.
+// The calculation borrows the formula for outage frequencies. It pretends that maintenance is a transition from "in
+// service" to the actual state, with the probability of that state as its rate. The "frequency" with which these
+// transitions make a request fail is then the wanted share.
 func (l *Solution) LostToAnnouncedWork(t *structure.Target) (share float64) {
 	var moves structure.Moves
 	w, scenarios := l.Walk(l.SituationOf(t))
-	lost := l.ExitRates(w, &moves) // how often the moves turn a function false
+	frequencyOfFailing := l.ExitRates(w, &moves) // reads moves, which the loop sets for each scenario
 	for s := range scenarios {
 		moves = l.MovesOf(func(b *structure.Block) []renewal.Move { return l.plannedWorkMoves(b, s) })
-		share += s.Weight * lost(t.Right) // Right is true when a request succeeds
+		share += s.Weight * frequencyOfFailing(t.Right) // Right is true when a request succeeds
 	}
 	return share
 }
 
-// plannedWorkMoves returns moves from the value that block b would have without announced maintenance to its actual
-// value. A value is a class of states, and value 0 is fully operational. The rate of each move is the probability of
-// that case in scenario s.
+// plannedWorkMoves returns the effect of announced maintenance on block b, as moves. Each move leads from the value
+// that b would have without maintenance to its actual value. Its rate is the probability of that case in scenario s.
 func (l *Solution) plannedWorkMoves(b *structure.Block, s *Scenario) []renewal.Move {
 	isWork := func(e model.Event) bool { return e.Cause == model.PlannedWork.Cause() }
 	var chances value.Sums[renewal.Move]
@@ -62,11 +57,12 @@ func groupWorkChances(g *structure.Group, states []float64) (chances value.Sums[
 // partWorkChances returns the probability of each change that announced maintenance makes to the value of a single
 // part, whose maintenance is modeled as a failure mode. valueOf holds the value in each state of the part.
 func partWorkChances(part *model.Part, valueOf []int) (chances value.Sums[renewal.Move]) {
+	const fullyOperational = 0 // the value of a part without failures or maintenance
 	for state, p := range renewal.LongRun(&part.Automaton).Pi {
 		work := coupled.WorkIn(part, state)
 		inAnnouncedWork := work != nil && work.Round.Announced
-		if inAnnouncedWork && valueOf[state] != 0 {
-			chances.Add(renewal.Move{From: 0, To: valueOf[state]}, p)
+		if inAnnouncedWork && valueOf[state] != fullyOperational {
+			chances.Add(renewal.Move{From: fullyOperational, To: valueOf[state]}, p)
 		}
 	}
 	return chances

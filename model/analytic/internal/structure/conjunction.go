@@ -39,8 +39,9 @@ func newConjunctions(m *bdd.Manager, other func(node int) bdd.Ref) *conjunctions
 // single factor.
 const maxFactors = 5000
 
-// A factor is one operand of a conjunction. Its low 32 bits hold a bdd.Ref. Its high 32 bits hold the bitwise
-// complement of that function's last variable, so that factors sort from the bottom of the diagram up.
+// A factor is one operand of a conjunction. Its low 32 bits hold the Boolean function, a bdd.Ref. Its high 32 bits are
+// a sort key: the number of the function's last variable, with all bits inverted. So the functions that reach deepest
+// into the diagram sort first.
 type factor uint64
 
 // newFactor returns the factor for the function f, whose last variable is given.
@@ -65,7 +66,8 @@ func (c *conjunctions) add(node int, own []bdd.Ref, children []int) {
 	all = slices.Compact(all)
 	c.factors[node] = all
 	if len(all) > maxFactors {
-		c.factors[node] = c.asFactors(c.of(node)) // c.of builds the diagram from the list that was just stored
+		whole := c.of(node) // builds the diagram from the list that was just stored
+		c.factors[node] = c.asFactors(whole)
 	}
 }
 

@@ -12,11 +12,8 @@ import (
 	"nines/model/analytic/internal/structure"
 )
 
-// A part is a component. An equivalent part replaces a subsystem whose short outages are tolerated. It is treated as
-// independent of the rest of the system. This file finds the cases in which it is not, and bounds the resulting error.
-//
-// An outside.Spell holds the share of time (Share) and the frequency (Rate) of some outages. A recovery tail
-// (`recovers in`) keeps a caller down for a fixed time after each outage of its dependency.
+// An [equivalentPart] is treated as independent of the rest of the system. That is wrong if, for example, the tolerated
+// dependency and its caller are in the same zone. This file finds such overlaps and bounds the resulting error.
 
 // A failureSource is one thing that can make a subsystem fail: a part, a shock or the bad deploys of a service.
 type failureSource struct {
@@ -75,7 +72,7 @@ func (w *Rewriting) failureSources(node int, inner ...*equivalentPart) sourceSet
 //
 //   - An equivalent part could not be solved.
 //   - An equivalent part has partial outages, and t depends on an `up at` threshold or on the overflow to a fallback.
-//   - t depends on a recovery tail, and some equivalent part is overlapping.
+//   - t has a dependency with `recovers in`, and some equivalent part is overlapping.
 func (w *Rewriting) equivalentsOf(t model.Target) (all, overlapping []*equivalentPart, err error) {
 	// An equivalent part knows only the mean share of requests that fail in a partial outage. That is not enough for
 	// an `up at` threshold on the share, or for a fallback that takes the overflow.
@@ -119,22 +116,22 @@ func errOverlap(x *equivalentPart, t model.Target) error {
 		"`tolerates` is used on %s, which shares components or failure domains with the rest of %s", x.name, t.Name)
 }
 
-// boundOverlaps bounds the downtime that is counted twice when the equivalent parts in overlapping are treated as
-// independent of the rest of t. It stores each bound in the part's overlap field. It returns an error if the bound does
-// not apply to t. The callback evaluate solves variants of the system, and it is an error if it gives no bounds.
+// boundOverlaps bounds the downtime that is counted twice because the parts in overlapping are treated as independent
+// of the rest of t. It stores the bound for each part in the part's overlap field. It calls evaluate to solve variants
+// of the system. It returns an error if the method does not apply to t, or if evaluate gives no bounds.
 //
-// The bound is the time in which the subsystem A and the rest B are both down when nothing is tolerated:
-// P(A and B) = P(A) + P(B) - P(A or B). The same formula bounds the frequency.
+// Let A mean that the replaced subsystem is down, and B that the rest of t is down, both with nothing tolerated. The
+// bound is P(A and B) = P(A) + P(B) - P(A or B). The same formula bounds the frequency.
 func (w *Rewriting) boundOverlaps(t *Target, overlapping []*equivalentPart, evaluate Evaluator) (err error) {
 	const maxOverlapping = 8 // each costs two evaluations
 	refusal := errOverlap(overlapping[0], t.Target)
 	if t.UpAt > 0 || len(overlapping) > maxOverlapping || t.Weekly || !w.inSeries(t) {
 		return refusal
 	}
-	// down bounds the outages of node if nothing is tolerated, and the node perfect never fails. It keeps the first
-	// error in err.
-	down := func(node, perfect int) (low, high outside.Spell) {
-		r, evalErr := evaluate(w.withoutTolerance(t.Name, node, perfect))
+	// down bounds the outages of node if nothing is tolerated. perfectNode is a node that is assumed never to fail, or
+	// model.None. The first error is kept in err.
+	down := func(node, perfectNode int) (low, high outside.Spell) {
+		r, evalErr := evaluate(w.withoutTolerance(t.Name, node, perfectNode))
 		low, high, known := downBounds(r)
 		if !known {
 			err = cmp.Or(err, evalErr, refusal)
@@ -188,7 +185,8 @@ func boundsOf(v model.Value) (low, high float64) {
 	return v.Value, v.Value
 }
 
-// inSeries reports whether every path from t to one of its equivalent parts consists only of hard dependencies.
+// inSeries reports whether t is in series with all its equivalent parts. It is not if some path to one of them passes
+// through a soft dependency, a redundant group or a cache.
 func (w *Rewriting) inSeries(t *Target) bool {
 	var optional []int // the nodes that some parent can work without
 	for _, node := range w.nodesBelow(t.Node) {

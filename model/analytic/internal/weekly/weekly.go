@@ -1,10 +1,12 @@
-// Package weekly computes the steady-state measures of a target (a service or system) with a weekly cycle. Such a
-// target has opening hours or varying traffic, or has parts (components) that are repaired only during certain hours.
+// Package weekly computes the steady-state measures of a service or system that has a weekly cycle. The cycle comes
+// from opening hours, from varying traffic, or from components that are repaired only during certain hours.
 //
-// At any given time of the week the parts are independent, even if their repairs wait for the same morning. So Solve
-// cuts the week into spans in which no hours begin or end, advances each part's Markov chain through the spans
-// (part.go), and integrates the measures over the week. An outage counts if it begins within the target's hours. It
-// also counts if it is in progress at an opening and was not at the previous closing.
+// At any given time of the week the components are independent, even if their repairs wait for the same morning. So
+// Solve cuts the week into spans in which no hours begin or end. It advances the Markov chain of each component through
+// the spans (part.go), and integrates the measures over the week.
+//
+// An outage counts if it begins within the opening hours. An outage that begins while the service is closed counts if
+// it lasts until the service opens.
 //
 // METHODS.md in this folder says where the method applies and what its errors are.
 package weekly
@@ -42,8 +44,8 @@ type week struct {
 	parts map[*model.State]*partRepairedInShifts
 
 	longrun.Sums                 // the weighted totals of the measures so far
-	requestWeight  float64       // the traffic-weighted open time, by which shares of requests are divided
-	openTime       float64       // the open time in seconds, by which shares of time and outages are divided
+	requestWeight  float64       // the open time weighted by traffic; the denominator for shares of requests
+	openTime       float64       // the open time in seconds; the denominator for shares of time and for outage rates
 	rateError      float64       // estimated error of the number of outages per week
 	outagesUnknown bool          // the number of outages cannot be calculated
 	tally          *budget.Tally // nil if the causes of downtime are not wanted
@@ -55,8 +57,7 @@ type week struct {
 func Solve(ctx context.Context, sys *model.System, t model.Target, wantsBudget bool,
 	limits structure.Limits) (*result.Report, error) {
 	sys = sys.WithoutMaintenances(func(m *model.Maintenance) bool { return endsOutsideHours(sys, m, t) })
-	// Announced reports whether announced maintenance still takes out a part that t depends on.
-	if sys.Announced(t) {
+	if dependsOnDates := sys.Announced(t); dependsOnDates {
 		return nil, structure.Refusef("%s depends on the dates of scheduled maintenance", t.Name)
 	}
 	w := &week{
@@ -92,18 +93,17 @@ func endsOutsideHours(sys *model.System, m *model.Maintenance, t model.Target) b
 	if !bounded {
 		return false
 	}
-	// A slot is a part that represents the work of a maintenance.
-	isOwnSlot := func(p int) bool { return slices.Contains(m.Slots, p) }
+	representsWork := func(part int) bool { return slices.Contains(m.Slots, part) }
 	for node := range sys.Nodes {
-		// Timed is true for a standby or a quorum with elections, and Around lists the parts that affect it.
-		if sys.Timed(node) && slices.ContainsFunc(sys.Around(node), isOwnSlot) {
-			return false // the work causes a failover, so another member is active afterwards
+		canFailOver := sys.Timed(node)
+		if canFailOver && slices.ContainsFunc(sys.Around(node), representsWork) {
+			return false // the work causes a failover, so another member is active afterward
 		}
 	}
+	openTimeUntil := t.Hours.Until
+	shorterThanWeek := longest < model.Week
 	for at := m.First; at < m.First+model.Week; at += m.Every {
-		// Hours.Until counts the open time up to a moment, so it grows if the work overlaps the opening hours.
-		shorterThanWeek := longest < model.Week
-		if !shorterThanWeek || t.Hours.Until(at+longest) > t.Hours.Until(at) {
+		if !shorterThanWeek || openTimeUntil(at+longest) > openTimeUntil(at) { // the work overlaps the opening hours
 			return false
 		}
 	}
@@ -118,8 +118,8 @@ func longestMaintenance(sys *model.System) (longest float64, ok bool) {
 		if m.Inspects {
 			continue
 		}
-		// Takes lists the parts to work on. Unless Anyway is set, the work on one waits until the others are up.
-		if !m.Anyway && len(m.Takes) > 1 {
+		waitsForOthers := !m.Anyway && len(m.Takes) > 1
+		if waitsForOthers {
 			return 0, false
 		}
 		// A slot is a part that represents the work, and its repair time is the duration.
@@ -220,7 +220,7 @@ func (w *week) accumulate(s span) error {
 // advanceThrough moves w.parts and w.closedFor from the start of s to its end.
 func (w *week) advanceThrough(s span) {
 	for _, p := range w.parts {
-		// The target was open until now. In case it closes now, restart the distribution without new failures.
+		// If the target was open until now, s may be the start of a closed period.
 		if w.closedFor == 0 {
 			p.sinceClosing = p.distribution
 		}
@@ -281,9 +281,9 @@ func sameLoads(a, b *model.System, t model.Target) bool {
 	return true
 }
 
-// scenario returns the probabilities and transition frequencies of the blocks of s at time t of the week. A block is an
-// independent variable of the decision diagram. Only the blocks of parts that are repaired in shifts get an entry, and
-// all others keep their steady state. distribution(p) gives the state probabilities of such a part.
+// scenario returns the probabilities and transition frequencies of the blocks of s at time t of the week. Only the
+// parts that are repaired in shifts get an entry, and distribution(p) supplies their state probabilities. All other
+// blocks keep their steady state.
 func (w *week) scenario(s *outside.Subsystem, t float64,
 	distribution func(*partRepairedInShifts) []float64) *longrun.Scenario {
 	now := &longrun.Scenario{Processes: map[*structure.Block]renewal.Process{}}
@@ -314,14 +314,13 @@ func (w *week) addSpan(s *outside.Subsystem, from, length float64) {
 		time := schedule.Weights[k] * length
 		// Shares of requests are also weighted by the traffic at this time of the week.
 		now.Weight = time * w.target.Weight(from)
-		// weights holds the probabilities at this time, and exits gives how often a function turns false.
-		weights, exits := s.Under(now.Process)
-		w.Add(s.M, s.Top, bdd.True, weights, exits, now.Weight, time)
+		probabilities, exitRates := s.Under(now.Process)
+		w.Add(s.M, s.Top, bdd.True, probabilities, exitRates, now.Weight, time)
 		w.requestWeight += now.Weight
 		w.openTime += time
 		if w.tally != nil && !w.tally.Incomplete {
-			// s.Top.Right is "a request succeeds", and Q is the probability of the opposite.
-			divider.Divide([]budget.Share{{Of: s.Top, Down: weights.Prob(s.Top.Right).Q, Tally: w.tally}}, now)
+			failing := probabilities.Prob(s.Top.Right).Q // the share of requests that fail
+			divider.Divide([]budget.Share{{Of: s.Top, Down: failing, Tally: w.tally}}, now)
 		}
 	}
 }
@@ -334,9 +333,10 @@ func (w *week) addOpening(s *outside.Subsystem, at, closedFor float64) {
 		w.outagesUnknown = true
 		return
 	}
-	// In the scenario old, nothing has failed since the closing. So all of its outages began before that.
+	// Compare the actual state with a state in which nothing has failed since the closing. The difference is the
+	// outages that began while the target was closed.
 	now := w.scenario(s, at, func(p *partRepairedInShifts) []float64 { return p.distribution })
-	old := w.scenario(s, at, func(p *partRepairedInShifts) []float64 { return p.sinceClosing })
+	noNewFailures := w.scenario(s, at, func(p *partRepairedInShifts) []float64 { return p.sinceClosing })
 	for _, b := range s.Blocks {
 		// A block that is not repaired in shifts is in its steady state at the closing, and then only recovers.
 		if w.partOf(b.Part) == nil {
@@ -345,15 +345,15 @@ func (w *week) addOpening(s *outside.Subsystem, at, closedFor float64) {
 				w.outagesUnknown = true
 				return
 			}
-			old.Processes[b] = course[0]
+			noNewFailures.Processes[b] = course[0]
 		}
 	}
 	// Any.Share is the probability that some requests fail, and Complete.Share that all do.
 	all := s.Given(now.Process)
-	older := s.Given(old.Process)
-	begun := all.Any.Share - older.Any.Share
+	fromBeforeClosing := s.Given(noNewFailures.Process)
+	begun := all.Any.Share - fromBeforeClosing.Any.Share
 	w.Outages += begun
-	w.Complete = w.Complete + all.Complete.Share - older.Complete.Share
+	w.Complete = w.Complete + all.Complete.Share - fromBeforeClosing.Complete.Share
 	// Another failure can prolong an outage that would have ended before the opening. So each block that decides
 	// whether the target is up adds an error, in proportion to the probability that it has failed.
 	for _, b := range s.Top.Deciding {
