@@ -6,9 +6,6 @@ import (
 	"nines/dsl/syntax"
 )
 
-// A symbol is a declared name, and b.here is the namespace in which names are looked up. A failure domain, such as a
-// zone, takes down everything in it. Any component becomes one if something is placed in it.
-
 // requestedSize is the size that a reference such as `in 3 zones` requests for an array of domains.
 type requestedSize struct {
 	size syntax.Count
@@ -16,8 +13,8 @@ type requestedSize struct {
 }
 
 // classifyComponents scans all declarations to find out which components are replicated, which are referred to
-// directly, and which are failure domains. It also collects in b.replications every `P x n`, the syntax for n replicas
-// of a component P.
+// directly, and which are failure domains. A component becomes a failure domain if something is placed in it.
+// classifyComponents also collects every request for replicas, such as `pod x 3`, in b.replications.
 func (b *builder) classifyComponents() {
 	for owner := range b.allSymbols() {
 		b.markEnclosingDomains(owner)
@@ -85,8 +82,9 @@ func (b *builder) isSingleComponent(ref *syntax.Ref) bool {
 	return sym != nil && sym.kind == componentKind && !sym.isArray && !endsWithIndex(ref)
 }
 
-// markEnclosingDomains marks as failure domains the components that the declaration of owner goes down with. These are
-// the names after `in` in a component or `use`, and the names after `needs` in a component.
+// markEnclosingDomains marks the failure domains that the declaration of owner names. For example,
+// `component db in rack { needs power }` makes both rack and power failure domains. The `in` of a `use` statement
+// counts too.
 func (b *builder) markEnclosingDomains(owner *symbol) {
 	switch d := owner.decl.(type) {
 	case *syntax.Use:
@@ -105,8 +103,8 @@ func (b *builder) markEnclosingDomains(owner *symbol) {
 // needsOf returns the items of all `needs` clauses of a component, except its start dependencies.
 func needsOf(d *syntax.Component) (list []*syntax.Need) {
 	for _, needs := range syntax.OfType[*syntax.Needs](d.Clauses) {
-		// In `needs 2 of a, b, c to start`, the parser attaches `to start` to the last item, but it applies to the
-		// whole list, except for items that have options of their own.
+		// In `needs 2 of a, b, c to start`, the parser attaches `to start` only to c. It also applies to a and b,
+		// unless they have options of their own.
 		listIsToStart := needs.Items[len(needs.Items)-1].ToStart != nil
 		for _, need := range needs.Items {
 			toStart := need.ToStart != nil || (listIsToStart && !hasOptions(need))

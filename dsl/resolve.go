@@ -13,7 +13,7 @@ import (
 // the dependency graph), never both.
 type referent struct {
 	symbol     *symbol     // the first symbol in all
-	all        []*symbol   // the declaration's symbol in each copy of a domain that the reference covers
+	all        []*symbol   // the named symbols; `region.db` has one for each region
 	partRanges []partRange // the parts, for components and domains
 	nodes      []int       // the nodes, for groups, services, systems and stores
 	isMultiple bool        // the reference names a whole array or set of replicas
@@ -74,12 +74,13 @@ func (b *builder) resolve(ref *syntax.Ref) *referent {
 	return r
 }
 
-// A pathWalk is the progress of resolve through the domains and used files at the start of a path.
+// A pathWalk records how far resolve has followed a path through domains and used files. The examples show the path
+// `region.shop.pod` after one step, where region is an array of domains.
 type pathWalk struct {
-	rest       []syntax.Segment // the end of the path, starting with the name of the symbols in found
-	found      []*symbol        // the symbol of that name in each copy of a domain that the path covers
+	rest       []syntax.Segment // the remaining path: `shop.pod`
+	found      []*symbol        // the symbols that rest[0] names: the shop of each region
 	isMultiple bool             // the path has passed through an array without an index
-	example    string           // the path before rest with an index on each array, such as "region[1].", for messages
+	example    string           // for messages, the path so far with an index on each array: "region[1]."
 }
 
 // canDescend reports whether w is at a domain with contents or at a used file, and the path continues after it.
@@ -184,9 +185,10 @@ func (b *builder) evalIndex(sym *symbol, at syntax.Segment, count int) (index in
 	return written - 1, true
 }
 
-// resolveMember resolves the end of ref, such as `disk[2]`, `orders.read` or `web.pod`. The argument path is that end,
-// and sym is the symbol of its first name. It returns nil after an error. In the result, it sets only the fields
-// partRanges, nodes and isMultiple.
+// resolveMember resolves path, the part of ref that follows any domains and used files. Examples are `disk[2]`,
+// `orders.read` and `web.pod`. sym is the symbol that path[0] names.
+//
+// The result has only partRanges, nodes and isMultiple set. It is nil after an error.
 func (b *builder) resolveMember(sym *symbol, path []syntax.Segment, ref *syntax.Ref) *referent {
 	head, last := path[0], path[len(path)-1]
 	indexesOwner := len(path) == 2 && head.Index != nil // as in `web[1].pod`
@@ -260,13 +262,13 @@ func (b *builder) resolveNode(sym *symbol, name syntax.Segment, ref *syntax.Ref)
 			related(b.declaredAt(sym)).
 			help("Name a component, domain, group or service.")
 	default:
-		return &referent{nodes: []int{sym.servingNode()}} // includes the failures of a group as a whole
+		return &referent{nodes: []int{sym.servingNode()}} // this node includes a group's own `fails` clauses
 	}
 	return nil
 }
 
-// replicasNamed returns the replicas that the group or service sym makes of the component with the given name. It
-// returns nil after an error, such as that sym makes no such replicas.
+// replicasNamed returns the replicas of the named component in the group or service sym: the pods, for `web.pod`. If
+// sym has no such replicas, it reports an error and returns nil.
 func (b *builder) replicasNamed(sym *symbol, name syntax.Segment) []partRange {
 	var spans []partRange
 	for _, set := range sym.replicaSets {

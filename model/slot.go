@@ -8,15 +8,11 @@ import (
 	"nines/model/dist"
 )
 
-// This file has what standbys and electing quorums have in common. standby.go and election.go have the rules of each.
-// A standby is a group in which spare members wait to replace the active ones. An electing quorum has a leader.
-// A Coupled is a set of interacting parts, and a Joint is their state, packed into 16-bit words.
-//
-// In the methods, s is the joint state, slot is an index of Coupled.slots, and g is an index of Coupled.Groups. A
-// member is a position among the children of its group.
+// This file has what standbys and electing quorums have in common: both fill slots with their members. standby.go and
+// election.go have the rules of each. The comment on [Coupled] explains the parameter names s, g and slot.
 
-// A slotInfo describes a slot. A slot is a role that one member of a group fills at a time: the leader of a quorum, or
-// an active member of a standby.
+// A slotInfo describes a slot, which is a role that one member of a group fills at a time. A quorum has one slot, for
+// its leader. A standby has one slot for each active member.
 type slotInfo struct {
 	group  int // an index of Coupled.Groups
 	number int // its position in the group, and the member that fills it at time 0
@@ -27,8 +23,8 @@ const (
 	// phaseWord holds the phase, such as running (a member is active) or electing.
 	phaseWord = iota
 
-	// memberWord holds the active member or the leader. In the phase vacant, it holds the member after which the search
-	// for a candidate continues.
+	// memberWord holds the active member or the leader. While the slot is vacant, the search for a new member starts
+	// after the member in this word.
 	memberWord
 
 	// candidateWord holds the member that is being promoted. While the slot waits for a member, it holds the slot's
@@ -52,15 +48,13 @@ const unusedWord = 0
 // groupNode returns the node of group g, a standby or electing quorum.
 func (c *Coupled) groupNode(g int) *Node { return &c.System.Nodes[c.Groups[g]] }
 
-// slotState returns the words of s that hold the state of the slot. Changing them changes s. A slot is a role that one
-// member fills at a time: the leader of a quorum, or an active member of a standby.
+// slotState returns the words of s that hold the state of the slot. Changing them changes s.
 func (c *Coupled) slotState(s Joint, slot int) Joint {
 	at := c.firstSlotWord() + slotWords*slot
 	return s[at : at+slotWords]
 }
 
-// setHolder sets the state of a slot to the given phase and member, with no candidate and no former member. A slot is a
-// role that one member fills at a time: the leader of a quorum, or an active member of a standby.
+// setHolder sets the state of a slot to the given phase and member, with no candidate and no former member.
 func setHolder(state Joint, phase, member uint16) {
 	state[phaseWord] = phase
 	state[memberWord] = member
@@ -68,12 +62,10 @@ func setHolder(state Joint, phase, member uint16) {
 	state[formerWord] = unusedWord
 }
 
-// slotNode returns the node of the standby or electing quorum that the slot belongs to. A slot is a role that one
-// member fills at a time: the leader of a quorum, or an active member of a standby.
+// slotNode returns the node of the standby or electing quorum that the slot belongs to.
 func (c *Coupled) slotNode(slot int) *Node { return &c.System.Nodes[c.Groups[c.slots[slot].group]] }
 
-// slotMembers returns all members of the standby or electing quorum that the slot belongs to. A slot is a role that one
-// member fills at a time: the leader of a quorum, or an active member of a standby.
+// slotMembers returns all members of the standby or electing quorum that the slot belongs to.
 func (c *Coupled) slotMembers(slot int) []member { return c.members[c.slots[slot].group] }
 
 // isActive reports whether part i (a position in c.Parts) is an active member of any standby in s. In a split brain,
@@ -142,11 +134,11 @@ func (c *Coupled) Busy(s Joint, g int) bool {
 	return slices.ContainsFunc(c.slotsOf[g], func(slot int) bool { return c.slotState(s, slot)[phaseWord] != running })
 }
 
-// slotClock returns the distribution of the duration of the slot's current phase, or nil if no timer ends the phase.
-// paused reports whether the timer is stopped because a dependency of the failover is down. The timed phases are an
-// election, a detection, a promotion, a failback and a split brain. In normal operation, a standby's timer is the time
-// to the next false positive, if there can be one. A slot is the role of a quorum's leader or of one active member of
-// a standby.
+// slotClock returns the distribution of the time until the slot's current phase ends, or nil if no timer ends it.
+// paused reports whether the timer is stopped because a dependency of the failover is down.
+//
+// An election, a detection, a promotion, a failback and a split brain each have a timer. A standby in normal operation
+// has one only if its active member can be wrongly declared failed.
 func (c *Coupled) slotClock(s Joint, slot int) (law dist.Law, paused bool) {
 	n := c.slotNode(slot)
 	phase := c.slotState(s, slot)[phaseWord]
@@ -173,8 +165,7 @@ func (c *Coupled) slotClock(s Joint, slot int) (law dist.Law, paused bool) {
 }
 
 // reactGroups updates the slots of all groups in s after the parts have changed from old to s. Inner groups react
-// first. Then the slots that lack a member try again to promote a member, in the order in which they began to wait. A
-// slot is the role of a quorum's leader or of one active member of a standby.
+// first. Then each slot that lacks a member tries again to promote one, in the order in which the slots began to wait.
 func (c *Coupled) reactGroups(old, s Joint) {
 	var queue []int // the slots that lack a member
 	for slot := range c.slots {
@@ -205,8 +196,8 @@ func (c *Coupled) reactGroups(old, s Joint) {
 	}
 }
 
-// promoteInTurn lets each slot in queue try to promote a member, in the order in which they began to wait. The slots
-// that find no member get new positions in the queue, from 1. A slot is the role of one active member of a standby.
+// promoteInTurn lets each slot in queue try to promote a member. The slot that has waited longest goes first. The slots
+// that find no member get new positions in the queue, from 1.
 func (c *Coupled) promoteInTurn(s Joint, queue []int) {
 	oldPosition := func(slot int) int {
 		if position := c.slotState(s, slot)[candidateWord]; position != notQueued {
@@ -226,10 +217,9 @@ func (c *Coupled) promoteInTurn(s Joint, queue []int) {
 	}
 }
 
-// reactToSlot updates s after the phase of one slot, such as a promotion, has ended between old and s. Other groups
-// may then begin a failover or an election, and waiting parts may start. It does nothing unless a change in one slot
-// can affect others. A slot is a role that one member fills at a time: the leader of a quorum, or an active member of
-// a standby.
+// reactToSlot lets the rest of the set react to a change in one slot, such as a completed promotion. old is the state
+// before the change, and s is the state after it. It updates s: other groups may begin a failover or an election, and
+// waiting parts may start. It does nothing unless a change in one slot can affect others.
 func (c *Coupled) reactToSlot(old, s Joint) {
 	if !c.changesCascade {
 		return
@@ -241,8 +231,7 @@ func (c *Coupled) reactToSlot(old, s Joint) {
 }
 
 // endPhase ends the current phase of the slot, and calls visit with each possible next state and its probability. It
-// may change s. The other slots have not reacted yet in these states; see reactToSlot. A slot is the role of a quorum's
-// leader or of one active member of a standby.
+// may change s. The other slots have not reacted yet in these states; see reactToSlot.
 //
 // A quorum completes its election. In a standby, a false positive or a detection begins a failover, and a promotion
 // ends as firePromotion describes. A split brain or a failback ends with the candidate active, if the candidate works.
@@ -257,8 +246,8 @@ func (c *Coupled) endPhase(s Joint, slot int, visit func(chance float64, next Jo
 		c.suspectActive(s, slot)
 	case detecting:
 		c.beginFailover(s, slot)
-	case splitBrain: // the old member steps down, unless the new one turns out to have failed
-		// probeCandidate reports whether the candidate answers, and reveals its undetected failures.
+	case splitBrain:
+		// If the new member answers, the old member steps down. The probe also reveals undetected failures.
 		if c.probeCandidate(s, slot) {
 			state[memberWord] = state[candidateWord]
 			c.beginReducedService(s, slot)

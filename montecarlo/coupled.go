@@ -4,10 +4,6 @@ import (
 	"nines/model"
 )
 
-// An evaluator calculates how well each node of the dependency graph serves requests. A set (model.Coupled) holds
-// components that interact in time, and a model.Joint is a state of a set. The groups of a set are its standbys and the
-// quorums that elect a leader. The outcome of a group is success, a wrong answer or no answer.
-
 // publishParts gives the evaluator the condition, such as up or down, that each component of set has in the given
 // state.
 func (ev *evaluator) publishParts(set *model.Coupled, state model.Joint) {
@@ -16,14 +12,14 @@ func (ev *evaluator) publishParts(set *model.Coupled, state model.Joint) {
 	}
 }
 
-// publishGroups gives the evaluator the outcome that each group of set has in the given state. It also passes on the
-// active members of a standby, if they affect the standby's answers or its capacity.
+// publishGroups gives the evaluator the [model.Outcome] that each standby or electing quorum of set has in the given
+// state. It also passes on the active members of a standby, if they affect the standby's answers or its capacity.
 func (ev *evaluator) publishGroups(set *model.Coupled, state model.Joint) {
 	for g, node := range set.Groups {
 		switch n := &ev.g.nodes[node]; {
 		case n.answersAsActive:
-			// A standby of whole services answers as its active members do. Agreement is what the standby itself
-			// contributes, such as a wrong answer during a split brain.
+			// A standby of whole services answers as its active members do. The standby itself can only add wrong
+			// answers during a split brain, which Agreement reports.
 			ev.setActive(node, set.Active(state, g), set.Agreement(state, g))
 		case n.def.CapacityVaries(): // the active members decide only the capacity
 			ev.setActive(node, set.Active(state, g), set.Outcome(state, g))
@@ -34,8 +30,7 @@ func (ev *evaluator) publishGroups(set *model.Coupled, state model.Joint) {
 }
 
 // plannedSubsystems returns the subsystems that estimate model.Planned, the downtime that announced maintenance alone
-// causes. A subsystem holds some targets (reported systems or services) and everything that they depend on. These
-// subsystems evaluate each state with and without announced maintenance, and count only the difference.
+// causes. Each [subsystem] evaluates every state with and without announced maintenance, and counts the difference.
 //
 // chosen holds the indexes of the targets to consider. A target is included only if it has announced maintenance. If
 // the simulation decides requirements, the target must also have a requirement on model.Planned.

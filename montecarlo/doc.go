@@ -14,9 +14,9 @@ package montecarlo
 // (subsystem.go). It compiles each subsystem into a program (program.go), and plans one or more studies for it
 // (study.go). A study is a number of independent runs of one kind, such as missions or pieces of the steady state.
 //
-// Each worker has a process (process.go), which holds the changing state of a program during a run. The process moves
-// the program's modules, which are its independent state machines (modules.go). An evaluator follows each change up
-// through the dependency graph to the targets (evaluator.go), and answers.go caches the result by state.
+// Each worker has a process (process.go), which holds the changing state of a program during a run. A program consists
+// of independent state machines, called modules (modules.go). When a module changes state, an evaluator follows the
+// change up through the dependency graph to the targets (evaluator.go). answers.go caches the result for each state.
 //
 // A run produces one vector of statistics for each target (observer.go). A study sums the vectors into moments, from
 // which estimate.go computes confidence intervals. measures.go turns these into a model.Result.

@@ -10,19 +10,15 @@ import (
 	"nines/model/dist"
 )
 
-// A program is a compiled system. Its targets are the systems and services whose results are reported. A part is a
-// component, a failure domain or a link, and a static part has only a probability of being up. An evaluator calculates
-// how well each node of the dependency graph serves requests.
-
-// A process holds the changing state of a program during a run. Each worker has its own.
+// A process holds the changing state of a [program] during a run. Each worker has its own.
 //
-// The system consists of modules, which are independent state machines. A module's rule gives its states, and its
-// clocks, which are its pending transitions. For each rule, the process keeps a table of the states that it has met,
-// with the rates of their transitions. So an event usually needs only a few table lookups. No random draw depends on
-// what the tables already contain, because clocks are always listed in the order of the rule.
+// The simulated system consists of independent state machines, called modules. Each module follows a [rule], which
+// gives its states and the transitions out of them. The process caches the states that it has met in one table per
+// rule, so an event usually needs only a few lookups. Random draws do not depend on what is cached, because the
+// transitions of a state are always listed in the order of the rule.
 //
-// The failures of all modules form one Poisson stream. Recoveries are drawn from the short list of perturbed modules.
-// A branch is a forced failure and the recovery from it, which are simulated and then undone (see branches.go).
+// The failures of all modules are drawn as one Poisson stream. Recoveries are drawn from the list perturbed, which is
+// usually short.
 type process struct {
 	p             *program
 	stream        stream            // the random numbers
@@ -60,17 +56,18 @@ type process struct {
 	slack            []int64  // the groups' remaining redundancy; see slack.go
 	targetsMayDiffer bool     // some change since the last call of observe may matter to the targets
 
-	// Timers are the clocks that are not exponential. Their expiry times count from origin. Wear-out failures, which
-	// are failures whose rate depends on age, are the exception: their times count from the start of the run.
+	// A transition whose time is not exponential needs a timer. Most timers count from origin, which moves forward
+	// during a long run (see rebase). The timers of wear-out failures count from the start of the run.
 	timedModules      []int32  // the modules that can have timers
 	now               float64  // seconds since origin
-	origin            float64  // seconds from the start of the run until now was last reset to 0 (a rebase)
+	origin            float64  // in seconds from the start of the run
 	tolerance         float64  // timers that expire within this many seconds count as simultaneous
 	nextExpiry        float64  // of the earliest timer other than a wear-out failure; +Inf if there is none
 	modulesWithTimers []int32  // the modules that have such timers now
 	wearQueue         wearHeap // the next wear-out failure of each module, and some outdated entries
 	oldTimers         []timer  // scratch
 
+	// A branch forces a failure, simulates the recovery, and then undoes both. See branches.go.
 	inBranch    bool // changes are recorded so that they can be undone, and wear-out failures occur only if forced
 	undos       []undo
 	savedTimers []timer // the earlier timers of the modules in undos
@@ -225,9 +222,9 @@ func (x *process) fire(module, transitionID int32) {
 	x.applyChange(module, to, x.transitions[transitionID].clock)
 }
 
-// applyChange moves a module to the state with the index to, because the given clock has fired. It counts the event,
-// records it for undo and in the event log, and updates the module's timers. If the module is a failure domain, it
-// passes the change on to its followers, which are the modules with components inside it.
+// applyChange moves a module to the state x.states[to], because the given clock has fired. It counts the event and any
+// failover, records the change for undo and in the event log, and updates the module's timers. If the module is a
+// failure domain, applyChange passes the change on to the modules that have components inside the domain.
 func (x *process) applyChange(module, to, clock int32) {
 	x.events++
 	m := &x.modules[module]
@@ -249,10 +246,11 @@ func (x *process) applyChange(module, to, clock int32) {
 	if m.timed {
 		x.updateTimers(module, from, to, clock)
 	}
-	// The module is a failure domain if it has followers. Each follower fires its own copy of the domain's clock.
+	// Only a failure domain has followers. Each follower has a copy of the domain's clock among its scheduled
+	// transitions.
 	for _, f := range x.p.modules[module].followers {
 		s := &x.states[x.modules[f.module].state]
-		followerClock := f.part*clocksPerPart + clock // the copy is one of the follower's scheduled transitions
+		followerClock := f.part*clocksPerPart + clock
 		x.fire(f.module, x.transitionOf(s.firstScheduled(), s.numScheduled, followerClock))
 	}
 }
@@ -270,9 +268,9 @@ func (x *process) saveUndo(module int32) {
 	}
 }
 
-// setState puts a module, one of the system's state machines, in the state with the index to. It updates the summaries
-// of all modules: x.stateHash, x.numRecovering, the lists x.unsynced and x.perturbed, and the remaining redundancy
-// x.slack. It sets x.targetsMayDiffer if a target may notice the change. expand must have been called for the state.
+// setState puts a module in the state x.states[to], for which expand must have been called. It keeps x.stateHash,
+// x.numRecovering, x.slack, x.unsynced and x.perturbed up to date. It sets x.targetsMayDiffer if a target may notice
+// the change.
 func (x *process) setState(module, to int32) {
 	m := &x.modules[module]
 	s := &x.states[to]
@@ -283,9 +281,9 @@ func (x *process) setState(module, to int32) {
 	before := x.slack[m.slackCounter]
 	after := before + int64(was.slackTaken-s.slackTaken)
 	x.slack[m.slackCounter] = after
-	// Slack is the redundancy that a group has left (see slack.go). The targets cannot notice a change while no slack
-	// is negative, unless a failure domain changes. The bitwise or is negative if any of its operands is.
-	outOfSlack := (before | after | x.slack[domainSlack]) < 0
+	// Slack counts how many more members a group can lose and still work fully (see slack.go). A change is invisible to
+	// the targets if the group has enough members before and after it, and no failure domain is down or changes.
+	outOfSlack := (before | after | x.slack[domainSlack]) < 0 // any of the three is negative
 	if outOfSlack || m.slackCounter == domainSlack {
 		x.targetsMayDiffer = true
 	}
@@ -321,9 +319,9 @@ func (x *process) setState(module, to int32) {
 	}
 }
 
-// rollBack undoes the latest changes of the current branch, until x.undos has the length to.
-func (x *process) rollBack(to int) {
-	for i := len(x.undos) - 1; i >= to; i-- {
+// rollBack undoes the changes of the current branch, latest first, until only the first keep entries of x.undos remain.
+func (x *process) rollBack(keep int) {
+	for i := len(x.undos) - 1; i >= keep; i-- {
 		entry := &x.undos[i]
 		x.setState(entry.module, entry.was)
 		if entry.timers != noSavedTimers {
@@ -333,8 +331,8 @@ func (x *process) rollBack(to int) {
 			x.listTimers(entry.module)
 		}
 	}
-	if len(x.undos) > to {
-		x.undos = x.undos[:to]
+	if len(x.undos) > keep {
+		x.undos = x.undos[:keep]
 		if len(x.timedModules) > 0 {
 			x.findNextExpiry()
 		}
@@ -363,14 +361,17 @@ func (x *process) drawOutcome(m *moduleState, transitionID int32) int32 {
 		even := model.Prob{P: trueShare*p.P + (1-trueShare)/2, Q: trueShare*p.Q + (1-trueShare)/2}
 		return x.stream.occursBiased(p, even, biased, &ratio)
 	})
-	// ratio is the biased probability of the result over the true one. The draw was a mixture of both.
+	// ratio is now P(next | biased) / P(next | unbiased). The draw was biased with probability share, so it has made
+	// next more likely by the factor 1 - share + share*ratio.
 	x.branches.likelihoodRatio /= 1 - share + share*ratio
 	return next
 }
 
-// trueShareOfOutcomes returns the weight that the true probabilities keep when the outcomes of clock are biased. It is
-// 0 for a failover or an election. It is 1/2 for the other clocks of a set, because a shock (a common cause of
-// failures) draws an outcome for each of many components.
+// trueShareOfOutcomes returns how much of the true probabilities drawOutcome keeps when it biases the outcomes of
+// clock. The result is either 0, for even odds, or 1/2, for halfway between the true and even odds.
+//
+// Failovers and elections get even odds. The other clocks of r.set get the milder bias, because a shock draws an
+// outcome for each of many components. A rule without a set always gets even odds.
 func (r *rule) trueShareOfOutcomes(clock int32) float64 {
 	if r.set == nil {
 		return 0

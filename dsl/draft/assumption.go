@@ -62,8 +62,7 @@ func assumptionNamed(name string) assumption {
 	return assumptions[slices.IndexFunc(assumptions, func(a assumption) bool { return a.name == name })]
 }
 
-// marker returns the tag in brackets that ends the comment on the param for the default value a. That is [source:
-// ...] if a has a source, and otherwise [guess].
+// marker returns the tag that ends the comment on the param: "[source: ...]" if a has a source, or else "[guess]".
 func (a assumption) marker() marker {
 	if a.source == "" {
 		return marker{tag: tagGuess}
@@ -71,8 +70,8 @@ func (a assumption) marker() marker {
 	return marker{tag: tagSource, value: a.source}
 }
 
-// text returns the line of a model that declares the default value a as a param. It includes the uncertainty range,
-// if there is one, and a comment with the meaning and source of the value.
+// text returns the line that declares the assumption as a param. The line includes any uncertainty range, and a comment
+// with the meaning and source of the value.
 func (a assumption) text() string {
 	value := a.value
 	if a.bounds != "" {

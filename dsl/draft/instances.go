@@ -8,9 +8,8 @@ import (
 	"nines/model/encoding/topology"
 )
 
-// In this file, d.param(name) returns the model text for a default value. That is the name of a param or, if an
-// existing model lacks that param, the value itself. "crash", "hang" and "node" are mean times between failures.
-// "noticed" is the time until a person handles a failure.
+// This file writes the model text for the instances of a service, such as its pods. The names that it passes to
+// d.param, such as "crash" and "noticed", are listed with their meanings in assumption.go.
 
 // slowProbe is the detection time, in seconds, above which a liveness probe counts as slow. Services with slow probes
 // get a separate component, so that they do not make all others look worse.
@@ -28,8 +27,8 @@ var instanceNames = map[topology.Platform]string{
 // hangs and, in Kubernetes, fails with its node. Services with the same probes and restart behavior share one, and its
 // name describes them, as in "stateful-pod-without-probe".
 func (d *drafter) instanceComponent(s *topology.Service) string {
-	in := d.sharedDomain()         // such as " in cluster"
-	plusDelay := plusStartDelay(s) // text that adds the initial delay of the readiness probe to a time, or ""
+	placement := d.sharedDomain()  // such as " in cluster"
+	plusDelay := plusStartDelay(s) // such as " + 60s" for the initial delay of the readiness probe, or ""
 	crash := d.crashClause(s, plusDelay)
 	hang, probeSuffix := d.hangClause(s, plusDelay)
 	name := d.instanceBaseName(s) + probeSuffix
@@ -39,12 +38,13 @@ func (d *drafter) instanceComponent(s *topology.Service) string {
 		clauses = append(clauses, fmt.Sprintf("fails every %s repair %s  # its node fails",
 			d.param("node"), d.rescheduleTime(s)+plusDelay))
 	}
-	if d.cloud != nil { // in a model from Terraform, the pod is in the region's zones, and also needs the cluster
-		cluster := strings.TrimPrefix(in, " in ")
+	if d.cloud != nil {
+		// A model from Terraform places the pod in the region, so the cluster becomes a dependency instead.
+		cluster := strings.TrimPrefix(placement, " in ")
 		clauses = slices.Insert(clauses, 0, "needs "+cluster)
-		in = " in " + d.cloud.region
+		placement = " in " + d.cloud.region
 	}
-	declaration := fmt.Sprintf("component %s%s {\n%s\n}", name, in, strings.Join(clauses, "\n"))
+	declaration := fmt.Sprintf("component %s%s {\n%s\n}", name, placement, strings.Join(clauses, "\n"))
 	return d.declareOnce(&d.instances, name, declaration)
 }
 
@@ -113,8 +113,8 @@ func (d *drafter) hangClause(s *topology.Service, plusDelay string) (clause, suf
 }
 
 // rescheduleTime returns the model text for the time until an instance of s runs again after its node has failed.
-// That is the param "noticed" if a person must move the instance, and "replaced" if it is stateful or never evicted.
-// Otherwise it is the service's own MovedAfter time, or else the param "moved".
+// The time depends on how the instance recovers: a person moves it, it waits for a new node, or it is moved
+// automatically.
 func (d *drafter) rescheduleTime(s *topology.Service) string {
 	if s.Alone { // a person has to move the instance
 		return d.param("noticed")
@@ -201,8 +201,8 @@ func (d *drafter) commonFailures(s *topology.Service) string {
 // initial delay of the readiness probe as text, such as " + 60s".
 func (d *drafter) deployOutage(plusDelay string) string {
 	every := "1w"
-	// d.param returns the name itself only if the model has the param.
-	if releases := d.param("releases"); releases == "releases" {
+	hasParam := d.param("releases") == "releases" // without the param, d.param returns a default value
+	if hasParam {
 		every = "1 / releases"
 	}
 	return fmt.Sprintf("fails every %s repair 20s%s  %s\n", every, plusDelay,

@@ -29,7 +29,8 @@ var reservedName = func() *regexp.Regexp {
 // nameFor converts the name of a service in the imported files to a valid name for a model. It ignores invisible
 // characters, and appends "-service" to a reserved name or keyword.
 func nameFor(service string) string {
-	name := syntax.NameFor(cmp.Or(textfile.Seen(service), service))
+	visible := textfile.Seen(service)
+	name := syntax.NameFor(cmp.Or(visible, service))
 	if reservedName.MatchString(name) || !syntax.IsName(name) {
 		name += "-service"
 	}

@@ -17,7 +17,7 @@ type Error struct {
 	Help     string   // what to do about it, or "" if that is obvious
 	Other    *Place   // a related position, or nil
 	Edit     Edit     // a correction, or the zero Edit if the text could have more than one meaning
-	Promise  bool     // the error is in a requirement, so the rest of the model keeps its meaning
+	Promise  bool     // the error is inside a requirement, and does not affect the rest of the model
 
 	awaited expectationKind // if the source ends too early: what the parser expected next
 }

@@ -7,8 +7,8 @@ import (
 	"github.com/alecthomas/participle/v2/lexer"
 )
 
-// This file has the syntax of hangs, health checks and the other settings of a load balancer. None of their new words is
-// reserved, because models may already use them as names.
+// This file has the syntax of hangs, health checks and the other settings of a load balancer. Words such as "health"
+// and "eject" are not reserved, because models may use them as names.
 
 // Hang is the Mode of a Fails that is written with "hangs".
 const Hang ModeName = "hang"
@@ -20,8 +20,8 @@ var healthCheckWords = strings.Fields("health check every timeout fall rise")
 //
 //	HealthCheck = "health" "check" { "every" Quantity | "timeout" Quantity | "fall" Count | "rise" Count } .
 //
-// "every" and "fall" are required. A "timeout" after the last of the other options is not part of the check. It is the
-// timeout of a request.
+// "every" and "fall" are required. A "timeout" at the very end is not part of the check. For example, in
+// "health check every 10s fall 3 timeout 1s", the 1s is the timeout of a request.
 type HealthCheck struct {
 	Span
 	Every   Quantity
@@ -145,8 +145,8 @@ func incompleteCheckError(c *HealthCheck, missing string) *Error {
 	return e
 }
 
-// healthHint returns help for a health check or an ejection that is misspelled or in the wrong place, or "" for any
-// other mistake. The errorSite s is the unexpected token with its neighbors.
+// healthHint returns help if the error is a health check or an ejection that is misspelled or in the wrong place. It
+// returns "" for any other error.
 func (s errorSite) healthHint() string {
 	word := strings.NewReplacer("-", "", "_", "").Replace(strings.ToLower(s.token.Value))
 	switch {
@@ -161,8 +161,8 @@ func (s errorSite) healthHint() string {
 	return ""
 }
 
-// atCheckTimeout reports whether a "timeout" comes next that belongs to the health check c, which is being read. It does
-// if c is still incomplete, or if "rise" follows its value.
+// atCheckTimeout reports whether the next token is a "timeout" that belongs to the partly read health check c. A
+// timeout belongs to c if c still lacks "every" or "fall", or if "rise" follows the timeout's value.
 func (r *reader) atCheckTimeout(c *HealthCheck) bool {
 	if !r.is("timeout") {
 		return false

@@ -14,7 +14,7 @@ type layout struct {
 	head            string // the leading text, such as "component db"; a tab marks a column
 	name            *Name  // the name that the head declares, or nil
 	hasBraces       bool   // the parts are enclosed in braces
-	partsAreClauses bool   // the parts are clauses, so the body is printed on one line only if it has at most one
+	partsAreClauses bool   // the parts are clauses; two or more clauses are never printed on one line
 	hasStatements   bool   // the parts include statements, so the body is never printed on one line
 	isCommaList     bool   // the parts are separated by commas
 	alignsColumns   bool   // the parts can be aligned with the parts on neighboring lines
@@ -32,9 +32,9 @@ type part struct {
 // end returns the source position at which the last node of the part q ends. q must have a node.
 func (q part) end() Position { return q.nodes[len(q.nodes)-1].Extent().EndPos }
 
-// alignmentKinds classifies a layout that is printed on one line, to decide which neighbors it is aligned with.
-// Neighboring lines with the same statementKind have their first column aligned. If clauseKind is also the same, their
-// other columns are aligned too. An empty string means no alignment.
+// alignmentKinds returns two keys that decide how a one-line layout is aligned with its neighbors. Neighbors with the
+// same statementKind align their first column. Neighbors that also have the same clauseKind align all their columns.
+// An empty key means no alignment.
 //
 //	line                              statementKind  clauseKind
 //	component db { fails every 90d }  "{"            "fails"
@@ -53,9 +53,9 @@ func (l layout) alignmentKinds() (statementKind, clauseKind string) {
 		return "{", ""
 	case l.alignsColumns:
 		return word, word
-	case strings.Contains(word, "\t"): // a setting, such as "replicas = 5"
+	case strings.Contains(word, "\t"): // a setting, with a head such as "replicas\t="
 		return "=", ""
-	case strings.Contains(l.head, "\t"): // a declaration with "=", such as "param replicas = 3"
+	case strings.Contains(l.head, "\t"): // a declaration, with a head such as "param replicas\t="
 		return word, ""
 	}
 	return "", ""
@@ -148,13 +148,13 @@ func columnOffsets(parts []part, words []lexer.Token) []int {
 	var offsets []int
 	for _, p := range parts {
 		valueOffset := p.nodes[0].Extent().Pos.Offset
-		first := slices.IndexFunc(words, func(t lexer.Token) bool { return t.Pos.Offset >= valueOffset })
+		start := slices.IndexFunc(words, func(t lexer.Token) bool { return t.Pos.Offset >= valueOffset })
 		// Step back from the value to its keyword. A frequency such as "twice a year" is typed without a keyword.
-		if first > 0 && p.keyword != "" && words[first].Value != "twice" {
-			first--
+		if start > 0 && p.keyword != "" && words[start].Value != "twice" {
+			start--
 		}
-		if first > 0 {
-			offsets = append(offsets, words[first].Pos.Offset)
+		if start > 0 {
+			offsets = append(offsets, words[start].Pos.Offset)
 		}
 	}
 	return offsets

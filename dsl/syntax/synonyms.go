@@ -15,7 +15,7 @@ type Synonym struct {
 	Typed, Read string
 }
 
-// Synonyms lists the alternative wordings. One is tried only where the text does not parse without it.
+// Synonyms lists the alternative wordings. The parser tries them only where the source does not parse as written.
 var Synonyms = []Synonym{
 	{Typed: "optional", Read: "uses"},
 	{Typed: "requires", Read: "needs"},
@@ -99,9 +99,9 @@ var qualifiers = map[string]string{
 	"detect":      "proof",
 }
 
-// qualifiedAt returns a list of one synonym, which drops an adjective at the start of tokens. For example,
-// "manual failover" gives a synonym that is read as "switch". It returns nil unless the first token is one of the
-// qualifiers of the second.
+// qualifiedAt checks whether tokens start with an adjective from qualifiers and its keyword, as in "manual failover".
+// If so, it returns a single Synonym that reads both words as the standard keyword, here "switch". Otherwise it returns
+// nil.
 func qualifiedAt(tokens []lexer.Token) []Synonym {
 	i := skipSpaces(tokens, 1)
 	if i >= len(tokens) {
@@ -118,8 +118,9 @@ func qualifiedAt(tokens []lexer.Token) []Synonym {
 	return []Synonym{{Typed: adjective.Value + " " + noun.Value, Read: keyword}}
 }
 
-// qualifiedKeyword returns the keyword under which to look up word in qualifiers. That is word itself, unless it has no
-// entry there and starts a synonym. For example, "failover" gives "switch". Of several such synonyms, the last counts.
+// qualifiedKeyword returns the key under which to look up word in qualifiers, such as "switch" for "failover". It
+// returns word itself if word is already a key or starts no synonym. If word starts several synonyms, the last one in
+// Synonyms decides.
 func qualifiedKeyword(word string) string {
 	if qualifiers[word] != "" {
 		return word
@@ -165,8 +166,8 @@ func ReadAs(word string) string {
 // opensDomain reports whether word is "domain" or a synonym for it, such as "zone".
 func opensDomain(word string) bool { return word == "domain" || statementSynonyms[word] == "domain" }
 
-// atSynonym reports whether the next one or two tokens start one of the Synonyms. A synonym of one word and a
-// placeholder, such as "for _", counts only if that word is also a clause keyword.
+// atSynonym reports whether one of the Synonyms comes next. It compares at most the first two words. If the second
+// word is the placeholder "_", as in "for _", the first word must also be a clause keyword.
 func (r *reader) atSynonym() bool {
 	return slices.ContainsFunc(Synonyms, func(syn Synonym) bool {
 		first, rest, hasSecond := strings.Cut(syn.Typed, " ")
@@ -179,9 +180,14 @@ func (r *reader) atSynonym() bool {
 	})
 }
 
-// opensBySynonym reports whether word is one of the statementSynonyms and starts a statement, given the
-// two tokens after it. That is so for "zone a {" and "zone a[". It is also so for "zone a x", "zone a in" and
-// "zone a" with a title, unless the name a is a keyword.
+// opensBySynonym reports whether the three tokens begin a statement with one of the statementSynonyms, such as "zone".
+// These forms do:
+//
+//	zone a {
+//	zone a[
+//	zone a x        (unless a is a keyword)
+//	zone a in       (unless a is a keyword)
+//	zone a "title"  (unless a is a keyword)
 func opensBySynonym(word, name, next lexer.Token) bool {
 	if _, ok := statementSynonyms[word.Value]; !ok || word.Type != nameToken || name.Type != nameToken {
 		return false
@@ -296,13 +302,13 @@ func rewriteAround(tokens []lexer.Token, unexpected lexer.Token) (changedAt int,
 // commaBeforeKeyword returns the index of a comma, at or just before tokens[at], that is followed by the
 // keyword of a clause or option. It returns -1 if there is none.
 func commaBeforeKeyword(tokens []lexer.Token, at int) int {
-	// The candidate for the comma is the token before tokens[at], or tokens[at] itself.
+	// Expect the comma just before tokens[at], unless tokens[at] is itself a comma.
 	comma, next := indexBefore(tokens, at), at
 	if tokens[at].Value == "," {
 		comma, next = at, skipSpaces(tokens, at+1)
 	}
-	// In ", maintenance every", the parser reads "maintenance" as a name, so the error is at "every". The candidate is
-	// then the keyword of a clause, and the comma is one token further back.
+	// In ", maintenance every", the parser reads "maintenance" as a name and stops only at "every". So if a clause
+	// keyword stands where the comma was expected, look one token further back.
 	if comma >= 0 && bodiesWith(tokens[comma].Value) != nil {
 		comma, next = indexBefore(tokens, comma), comma
 	}
@@ -421,9 +427,9 @@ func (syn *Synonym) overwrite(tokens []lexer.Token, values [][]lexer.Token) bool
 // standardTokens returns the tokens of syn.Read, with its placeholders filled from values. typed holds the tokens that
 // matched syn.Typed.
 //
-// The new words get source positions, so that errors can point at them. The words before the first placeholder take the
-// positions of the typed words, one by one. If those run out, the last is used again. A word after a placeholder takes
-// the position at which that value ends.
+// The new words need source positions, so that errors can point at them. When "test every" becomes "detect every",
+// each new word takes the position of the corresponding typed word. When "mtbf _" becomes "fails every _", both take
+// the position of "mtbf". A word that follows a placeholder takes the position at which that value ends.
 func (syn *Synonym) standardTokens(typed []lexer.Token, values [][]lexer.Token) []lexer.Token {
 	beforePlaceholder, _, _ := strings.Cut(syn.Typed, "_")
 	leadingWords := len(strings.Fields(beforePlaceholder))

@@ -17,19 +17,15 @@ import (
 	"nines/model/markov"
 )
 
-// Components that interact in time, for example through a shared repair crew, form a coupling (model.Coupled). The
+// Components that interact in time, for example through a shared repair crew, form a coupling ([model.Coupled]). The
 // exact method solves one joint Markov chain for each coupling. This file plans a cheaper method, which splits a
-// coupling into cells. A cell is a submodel: one redundancy group with a small Markov chain of its own. A
-// cells.Division records that split.
-//
-// A stack is a member of a standby that is a whole service and not a single component. A shock is an event that fails
-// several components at once. A dependenceSets holds the couplings that one target (a system or service) depends on.
+// coupling into submodels called cells. Each cell is one redundancy group with a small Markov chain of its own.
 
-// byCells returns the subproblems for evaluating the open (still unanswered) targets by decomposition into cells (see
-// the packages cells and failover). The cost is linear in the number of cells, and the results are estimates.
+// byCells returns the subproblems that evaluate the targets in open by splitting their couplings into cells. The cost
+// is linear in the number of cells, and the results are estimates. See the packages cells and failover.
 //
 // The method applies to groups that share failure domains, shocks, scheduled maintenance or a repair crew. It also
-// applies to standbys of stacks. Targets that it does not apply to are left out.
+// applies to a standby whose members are whole services, called stacks. Other targets are left out.
 func (p *planner) byCells(open []int) (all []*subproblem) {
 	open = p.withBenefit(open, cellsShrinkChains, cellsRequired) // keep the targets that cells can help
 	standbysOfStacks := func(i int) []int { return failover.Standbys(p.sys, p.sys.Targets[i]) }
@@ -51,9 +47,10 @@ func (p *planner) byCells(open []int) (all []*subproblem) {
 	return all
 }
 
-// cellSubproblems groups targets, which are indexes into d.System.Targets, into subproblems. All targets that depend on
-// several cells in shared failure domains go into one subproblem, so that they share the scenarios of those domains.
-// The other targets are grouped by the function subproblems. Every subproblem has d as its division.
+// cellSubproblems groups targets into subproblems that use the division d. targets holds indexes into d.System.Targets.
+//
+// Some targets depend on several cells in shared failure domains. These targets go into a single subproblem, so that
+// they can share the scenarios of the domains. The remaining targets are grouped as usual.
 func cellSubproblems(d *cells.Division, targets []int) []*subproblem {
 	var sharing []int
 	var others []dependenceSets
@@ -76,7 +73,6 @@ func cellSubproblems(d *cells.Division, targets []int) []*subproblem {
 }
 
 // maxCells returns the largest number of cells into which split divides any one of couplings, or 0 if there are none.
-// A coupling is a set of components that interact in time.
 func maxCells(couplings []*model.Coupled, split func(*model.Coupled) (domains []int, cells []*model.Coupled)) int {
 	most := 0
 	for _, c := range couplings {
@@ -98,17 +94,20 @@ const (
 // fewTargets is the largest number of targets for which it is worth solving a larger joint chain for each.
 const fewTargets = 4
 
-// benefitOfCells returns how much the target of n gains from decomposition into cells, by comparing its joint chains
-// with the chains of its cells. targetCount is the total number of targets being evaluated.
+// benefitOfCells returns how much n.target gains if its joint Markov chains are split into cells. targetCount is the
+// total number of targets being evaluated.
 //
 // Cells are required in any of these cases:
 //   - A joint chain has more than three cells, or more than two if targetCount exceeds fewTargets.
 //   - A joint chain would approximate a detection time badly (standbysWithThreshold).
 //   - A joint chain has too many states (manyJointStates).
 //
-// Otherwise cells shrink the chains if a joint chain has stacks, splits into several cells, or has scheduled
-// maintenance that its only cell leaves out. Cells change nothing if p.division is nil, or if the target has no joint
-// chain.
+// Otherwise, cells shrink the chains in any of these cases:
+//   - A joint chain has a standby of stacks.
+//   - A joint chain splits into several cells.
+//   - A joint chain has scheduled maintenance, and its only cell does not.
+//
+// Cells change nothing if p.division is nil, or if the target has no joint chain.
 func (p *planner) benefitOfCells(n dependenceSets, targetCount int) cellBenefit {
 	mostCells := maxCells(n.couplings, (*model.Coupled).Divide)
 	if p.division == nil || n.couplings == nil {
@@ -156,9 +155,9 @@ func overlappingCells(cells []*model.Coupled, joint *model.Coupled) []*model.Cou
 	return overlapping
 }
 
-// standbysWithThreshold returns the nodes in the couplings that are standbys of stacks and have a detection time that
-// is positive and not exponential. Such a time is a threshold that short outages do not reach. A Markov chain replaces
-// it by a sequence of exponential phases (a phase-type approximation), which detects too many short outages.
+// standbysWithThreshold returns the standbys of stacks in n.couplings whose detection time is positive and not
+// exponential. Such a time acts as a threshold: with a fixed 30s, a 20s outage is never detected. A Markov chain must
+// approximate the time by exponential phases, and so detects too many short outages.
 func (n dependenceSets) standbysWithThreshold() []int {
 	var standbys []int
 	for _, c := range n.couplings {
@@ -172,9 +171,9 @@ func (n dependenceSets) standbysWithThreshold() []int {
 	return standbys
 }
 
-// phasesTooCoarse reports whether a phase-type approximation of a detection time is too inaccurate for the target.
-// That is so if, in one of its standbysWithThreshold, ten phases would detect over 5% more failures of a stack than a
-// fixed detection time would.
+// phasesTooCoarse reports whether exponential phases would approximate a detection time too badly for n.target. For
+// each stack in standbysWithThreshold, it compares ten phases with a fixed detection time. The phases are too coarse if
+// they detect over 5% more outages of any stack.
 func (n dependenceSets) phasesTooCoarse() bool {
 	const (
 		phases     = 10
@@ -246,10 +245,11 @@ type cellSize struct {
 	states int // number of states in which all failure domains around the cell are up
 }
 
-// manyJointStates reports whether the Markov chain of joint, which consists of cells, would have more than
-// structure.FewStates states for target t. It counts states that differ only by an exchange of identical cells as one
-// (lumping). If a shock strikes joint, the chain must also exceed StatesOfGroup, the general limit for a set of
-// interacting components.
+// manyJointStates reports whether the Markov chain of joint would have too many states for target t. It estimates the
+// number from cells, the cells that joint consists of. States that differ only by an exchange of identical cells count
+// as one.
+//
+// The limit is structure.FewStates. If a shock strikes joint, the limit is at least p.StatesOfGroup().
 func (p *planner) manyJointStates(joint *model.Coupled, cells []*model.Coupled, t model.Target) bool {
 	limit := float64(structure.FewStates)
 	if len(joint.Shocks) > 0 {
@@ -298,8 +298,8 @@ func (p *planner) sizeOf(cell *model.Coupled, references map[int][]string) cellS
 	return size
 }
 
-// addTransientForCells adds transient measures to the targets of l. These measures, such as the MTTF, assume that the
-// system starts as new. Decomposition into cells gives only the steady state, so they need a calculation of their own.
+// addTransientForCells adds the measures that start from a new system, such as the MTTF, to the targets of the
+// steady-state solution l. Cells give only the steady state, so these measures need a calculation of their own.
 //
 // It does nothing if l is nil or was solved without cells, or if too many targets would each need a joint chain. If a
 // limit is reached, the measures stay absent without an error.
@@ -343,8 +343,8 @@ func (j job) addByJointChain(l *longrun.Solution, t *structure.Target, absent []
 	if err != nil {
 		return err
 	}
-	reports[0].Vague = t.Vague // Vague marks the steady-state share of time up as too imprecise; keep that mark
-	// Add the errors of the surrogates (Images) that replace shared crews and maintenance.
+	reports[0].Vague = t.Vague // if the downtime was too imprecise before, it still is
+	// Add the errors that come from approximating shared crews and maintenance.
 	longrun.EstimateFromStart(joint.Targets[0], l.Division.Images, j.At)
 	t.Adopt(reports[0], absent...) // copy these measures into t
 	return nil

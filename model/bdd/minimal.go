@@ -2,18 +2,18 @@ package bdd
 
 import "fmt"
 
-// A Choice says how to interpret a group of variables when a function is converted to a family of sets.
+// A Choice describes one multi-valued variable, for converting a function to a family of sets. The variable is encoded
+// by a group of Boolean variables, and its cases are numbered as in [Manager.Cases].
 //
-// A group encodes one variable with several values, called its cases and numbered as in Manager.Cases. The field Values
-// lists some of these cases. The first is the "normal" case, such as a working component. Each of the others is an
-// element that can appear in a set, such as a failure mode. If the functions cannot distinguish several cases, it is
-// enough to list one of them.
+// For example, a component may be working, crashed or hung. Values then lists the case "working" first, as the normal
+// case. The other two cases become elements that can appear in a set. If the functions cannot distinguish several
+// cases, it is enough to list one of them.
 //
-// A list of choices must be in the order of the variables. Its elements are numbered consecutively: first those of the
-// first choice, then those of the second, and so on.
+// A list of choices must be in the order of the variables. Its elements are numbered consecutively: first the elements
+// of the first choice, then those of the second, and so on.
 type Choice struct {
-	Group  int // the first variable of the group
-	Values []int
+	Group  int   // the first variable of the group
+	Values []int // the normal case, followed by one case for each element
 }
 
 // A converter holds the state of one conversion from a function to a family. It uses only operations of the manager
@@ -25,8 +25,9 @@ type converter struct {
 	choiceOf     []int32  // by first variable of a group: the index of its choice, or noChoice
 	firstElement []uint32 // by choice: the number of its first element
 	maxLive      int      // the most nodes that the manager may have
-	// The results so far; see lookUp and record.
-	unlimited pages[Family]     // without a size limit, by function: the result plus 1, or 0 if it is not known
+
+	// The cached results; see lookUp and record.
+	unlimited pages[Family]     // without a size limit, by function; stored as result+1, so that 0 means unknown
 	limited   map[uint64]Family // with a size limit, by limitedKey
 }
 
@@ -70,8 +71,8 @@ const unbounded = 1<<16 - 1
 // limitedKey packs f and maxSize into one map key. maxSize is the limit on the size of sets, and fits into 16 bits.
 func limitedKey(f Ref, maxSize int) uint64 { return uint64(f)<<16 | uint64(maxSize) }
 
-// lookUp returns the result of converting f with the size limit maxSize, and true, if that takes no further work.
-// That is so if f is constant or its result has been recorded. After a failure, the result is Empty.
+// lookUp returns the result of converting f with the size limit maxSize, and reports whether that result is known. It
+// is known if f is constant or the result has been recorded. After a failure, lookUp returns Empty and true.
 func (c *converter) lookUp(f Ref, maxSize int) (Family, bool) {
 	switch {
 	case c.err != nil, f == False:
@@ -162,7 +163,7 @@ func (c *converter) minimal(f Ref, maxSize int) Family {
 	}
 	normal := c.minimal(cofactors[0], maxSize) // the solutions without an element of this choice
 	r := normal
-	// A solution with an element needs room for it. It is not minimal if the empty set (unit) is a solution too.
+	// Stop if no further element fits. Also stop if the empty set is a solution, because no other set is then minimal.
 	if maxSize <= 0 || normal == unit {
 		return c.record(f, maxSize, r)
 	}
@@ -184,15 +185,14 @@ func (c *converter) minimal(f Ref, maxSize int) Family {
 	return c.record(f, maxSize, r)
 }
 
-// Paths returns the minimal sets of groups that keep f true while they are in their normal case, whatever the other
-// groups do. The elements of the sets are indexes of choices. If f says that a coherent system works, these are its
-// minimal path sets.
+// Paths returns the minimal sets of choices that guarantee f. A set guarantees f if f is true whenever all choices in
+// the set are in their normal case. The elements of the sets are indexes into choices. If f says that a coherent system
+// works, the result is its minimal path sets.
 func (s *Families) Paths(m *Manager, f Ref, choices []Choice) Family {
 	return s.newConverter(m, choices).paths(f)
 }
 
-// paths returns the minimal sets of choices that keep f true while they are in their normal case, whatever the other
-// groups do. It caches its results, and returns Empty after a failure.
+// paths implements [Families.Paths]. It caches its results, and returns Empty after a failure.
 func (c *converter) paths(f Ref) Family {
 	if r, ok := c.lookUp(f, unbounded); ok {
 		return r
@@ -265,7 +265,8 @@ func (c *converter) coherent(f Ref) bool {
 	if cofactors == nil {
 		return c.err == nil
 	}
-	// Any recorded result marks f as checked. That is safe before the check ends, because a failure ends the search.
+	// Mark f as checked; the recorded value does not matter. If f turns out not to be monotone, the whole search ends,
+	// so the early mark does no harm.
 	c.record(f, unbounded, unit)
 	normal := cofactors[0]
 	for _, g := range cofactors[1:] {

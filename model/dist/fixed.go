@@ -5,8 +5,7 @@ import (
 	"math/rand/v2"
 )
 
-// Fixed is the distribution of a duration that is always Time. That time is its only atom (a single time with a
-// probability above 0), so it has no density.
+// Fixed is the distribution of a duration that always equals Time. It has no density.
 //
 // Time must be at least 0. All results are exact.
 type Fixed struct{ Time float64 }
@@ -36,7 +35,7 @@ func (l Fixed) CDF(t float64) float64 {
 	if t >= l.Time {
 		return 1
 	}
-	return zeroOrNaN(t) // here and below: 0, unless the argument is NaN
+	return zeroOrNaN(t)
 }
 
 // Survival returns P(T > t).
@@ -50,7 +49,7 @@ func (l Fixed) Survival(t float64) float64 {
 // LogSurvival returns the natural logarithm of P(T > t).
 func (l Fixed) LogSurvival(t float64) float64 { return math.Log(l.Survival(t)) }
 
-// Density returns 0, because the distribution is a single atom.
+// Density returns 0, because all the probability lies at a single time.
 func (l Fixed) Density(t float64) float64 { return zeroOrNaN(t) }
 
 // Hazard returns 0 before Time, and +Inf from Time on.

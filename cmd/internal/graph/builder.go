@@ -13,8 +13,7 @@ import (
 // A builder turns a Subject, which is a model with its results, into a Graph. All kinds of diagram (views) share it.
 //
 // Its methods deal with two kinds of node. A model node is an index into System.Nodes, and a graph node is an index
-// into graph.Nodes. A part is a component, a failure domain or anything else that can fail, as an index into
-// System.Parts. An array is a set of parts whose names differ only in their index, such as web[1] and web[2].
+// into graph.Nodes. A part is an index into System.Parts.
 type builder struct {
 	*Subject
 	graph    *Graph
@@ -33,7 +32,7 @@ type builder struct {
 	singlePoints map[event]bool      // single points of failure
 }
 
-// An arrayKey identifies an array of parts.
+// An arrayKey identifies an array of parts, such as web[1] and web[2], whose names differ only in their index.
 type arrayKey struct {
 	name string // without the index
 	kind model.PartKind
@@ -131,7 +130,7 @@ func (b *builder) indexCrews() {
 	}
 }
 
-// indexCauses fills b.shares and b.singles.
+// indexCauses fills b.shares and b.singlePoints.
 func (b *builder) indexCauses() {
 	b.shares = map[event][]float64{}
 	b.singlePoints = map[event]bool{}
@@ -217,7 +216,8 @@ func (b *builder) describeResult(i, node int) {
 func (b *builder) addResultLines(box *Node, r *model.Result) {
 	for _, x := range b.Explanations {
 		if isAboutMission(x) && x.Target.Name == r.Target.Name {
-			box.Lines = append(box.Lines, availabilityText(x.Down)) // the probability of being down at the end
+			unavailabilityAtEnd := x.Down
+			box.Lines = append(box.Lines, availabilityText(unavailabilityAtEnd))
 			return
 		}
 	}
@@ -245,17 +245,17 @@ func (b *builder) stateAfterFailures(node int) State {
 	return stateOf(now.OK > 0, fullStrength && now.OK >= usual.OK)
 }
 
-// describeParts fills a box with the availability, state and share of the downtime of the identical parts that it
-// represents. The box is down if no part is up, and degraded if only some are. The availability is that of the first
-// part by itself. It is left out if it is unknown or varies over the week, and for a failure domain that never fails.
+// describeParts fills in a box that represents identical parts. It sets their state, their share of the downtime, and
+// a line with the availability of a single part. The box is down if no part is up, and degraded if only some are.
+//
+// The availability is left out if it is unknown or varies over the week, and for a failure domain that never fails.
 func (b *builder) describeParts(box *Node, parts []int) {
 	first := &b.System.Parts[parts[0]]
 	// A part fails either by its failure modes or with a fixed probability (Static).
 	neverFails := first.Kind == model.Domain && len(first.Modes) == 0 && first.Static == nil
-	// Own is the unavailability from the failures of the part alone. Weekly means that its repair depends on the time
-	// of the week.
-	if down, known := b.Own(parts[0]); known && !neverFails && !first.Weekly() {
-		box.Lines = append(box.Lines, availabilityText(down))
+	variesOverWeek := first.Weekly()
+	if ownUnavailability, known := b.Own(parts[0]); known && !neverFails && !variesOverWeek {
+		box.Lines = append(box.Lines, availabilityText(ownUnavailability))
 	}
 	up := b.countUp(parts)
 	box.State = stateOf(up > 0, up == len(parts))

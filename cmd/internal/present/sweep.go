@@ -27,8 +27,8 @@ type SweptParam struct {
 	Log    bool     // the values are evenly spaced on a logarithmic scale
 }
 
-// NewSweep returns a sweep without results. A sweep evaluates the measures for each combination of the params' values,
-// which is called a point. NewSweep returns an error if the model does not declare one of the params.
+// NewSweep returns a sweep without results. The sweep has one point for each combination of the params' values.
+// NewSweep returns an error if the model does not declare one of the params.
 func NewSweep(m *load.Model, params []SweptParam, measures []model.Measure) (*report.Sweep, error) {
 	r := newReport("sweep", m)
 	s := &report.Sweep{
@@ -63,8 +63,8 @@ func NewSweep(m *load.Model, params []SweptParam, measures []model.Measure) (*re
 // EvaluateSweep adds the results to a sweep that NewSweep has made for the same params. It returns an error if some
 // values make the model invalid, or if a measure is unknown at every point.
 //
-// It evaluates the same systems and services as eval, even if it shows fewer, so that the numbers match eval exactly.
-// They are all solved in one decision diagram, and a different selection could change how the last digits are rounded.
+// The numbers must match `nines eval` exactly, so EvaluateSweep solves the same targets as that command, even if it
+// shows fewer. The targets share one decision diagram, and a different selection could change the last digits.
 func EvaluateSweep(ctx context.Context, a *analyze.Analyzer, s *report.Sweep, params []SweptParam) error {
 	solver := a.Solver(a.Targets)
 	solver.At = a.At
@@ -140,9 +140,9 @@ func hasMeasure(results []report.Result, m model.Measure) bool {
 	return false
 }
 
-// setAxis sets the chart axis of a param, and v.Places, the positions of its values on that axis. If all values are
-// durations, it is a time axis. If all have another unit in common, the axis is in that unit. Otherwise it has no unit.
-// log makes the axis logarithmic.
+// setAxis sets v.Axis, the chart axis of a param, and v.Places, the positions of its values on that axis. Durations get
+// a time axis. Values with another common unit get an axis in that unit, and all other values an axis without a unit.
+// If log is set, the axis is logarithmic.
 func setAxis(v *report.Varied, log bool) {
 	v.Axis = chart.Axis{Label: v.Name, Log: log}
 	v.Places = v.Values

@@ -10,8 +10,8 @@ import (
 	"nines/model"
 )
 
-// A markup is HTML that is being written. It avoids html/template, whose use of reflection makes the linker keep every
-// method of the program and so adds a fifth to its size.
+// A markup builds an HTML page. It does not use html/template, because that package calls methods by reflection. The
+// linker would then have to keep every method, which makes the program a fifth larger.
 type markup struct {
 	strings.Builder
 	sourceLines int // the number of lines of the model that the page shows, and that links can point to
@@ -276,7 +276,7 @@ func (b *markup) table(t *htmlTable) {
 func (b *markup) cell(c *cell, isHeading bool) {
 	switch {
 	case c.Class == "group":
-		// A colspan of 99 is more than any table has columns.
+		// No table has 99 columns, so this spans the whole row.
 		b.put(`<th class="group" colspan="99" scope="rowgroup">%s</th>`, c.Text)
 	case c.Class == "bar":
 		b.put(`<td class="bar"><div><span style="width: %v%%"></span>`, c.Bar)

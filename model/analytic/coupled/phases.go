@@ -22,9 +22,9 @@ type phaseType struct {
 // maxPhases limits the number of phases of a distribution with little variance.
 const maxPhases = 10
 
-// newPhaseType returns a phase-type distribution with the mean and variance of l, except that the variance is never
-// below the variance of maxPhases equal phases. The fit is exact for Erlang distributions of up to maxPhases stages and
-// for hyperexponential distributions of two branches.
+// newPhaseType returns a phase-type distribution with the mean and variance of l. If l varies too little to be matched
+// by maxPhases phases, as a fixed time does, the variance comes out too high. The fit is exact for Erlang distributions
+// of up to maxPhases stages and for hyperexponential distributions of two branches.
 //
 // Let c be the coefficient of variation. For c < 1 the fit is a mixture of k-1 and k equal phases, where
 // 1/k <= c^2 <= 1/(k-1) (Tijms, Stochastic Models, 1994, app. B). For c > 1 it is two phases with the rates 2/mean and
@@ -33,8 +33,9 @@ func newPhaseType(l dist.Law) *phaseType {
 	switch l := l.(type) {
 	case dist.Hyperexponential:
 		if len(l.Branches) == 2 {
-			// The faster phase comes first. With rates a > b, the Laplace transform p a/(s+a) + q b/(s+b) is that of
-			// phase a followed by phase b with probability q (a-b)/a.
+			// Let the fast branch have the rate a, and the slow branch the rate b and the probability q. Start with a
+			// phase of rate a, and continue with probability q(a-b)/a to a phase of rate b. That has the same Laplace
+			// transform as the mixture: (1-q)a/(s+a) + qb/(s+b).
 			fast, slow := l.Branches[0], l.Branches[1]
 			if fast.MeanTime > slow.MeanTime {
 				fast, slow = slow, fast
@@ -88,12 +89,11 @@ func (p *phaseType) reachablePhases() int {
 	return n
 }
 
-// A phaseLayout describes the extra elements ("words") that a Chain appends to a model.Joint, the vector that holds
-// its state. Each word holds the current phase of one non-exponential clock, which is a timer such as a time to
-// repair. The word is 0 in the first phase and while the clock is stopped.
+// A phaseLayout says where a [Chain] stores the phases of its clocks. A clock times an event such as a repair.
 //
-// The owner of a clock is a component, a group (a standby or an electing quorum), or a shock (an event that can fail
-// several components at once). Each owner has consecutive words.
+// A state of the chain is a [model.Joint], which is a slice of 16-bit words. The chain appends one word for each clock
+// that is not exponential. The word holds the clock's current phase. It is 0 in the first phase and while the clock is
+// stopped. Every clock is owned by a component, a group or a shock, and the words of one owner are consecutive.
 type phaseLayout struct {
 	clocks     []clockInfo
 	stateWords int                // the number of extra words
@@ -142,7 +142,8 @@ func (c clockInfo) description() string {
 }
 
 // newPhaseLayout lists the clocks of c and reserves a word of the state for each non-exponential one. Clocks of one
-// owner that never run together share a word. If fixedEnds is true, scheduled maintenance gets no clocks.
+// owner that never run together share a word. fixedEnds means that scheduled maintenance ends at fixed dates, and so
+// needs no clocks.
 func newPhaseLayout(c *model.Coupled, fixedEnds bool) phaseLayout {
 	p := phaseLayout{phaseTypes: map[any]*phaseType{}}
 	for i, part := range c.Parts {
@@ -186,8 +187,7 @@ func (p *phaseLayout) addComponentClocks(part *model.Part, owner int) {
 	}
 }
 
-// addShockClocks adds a clock for each way in which shock occurs (each strike). owner is its number as an owner of
-// clocks.
+// addShockClocks adds a clock for each of shock.Strikes. owner is the shock's number as an owner of clocks.
 func (p *phaseLayout) addShockClocks(shock *model.Shock, owner int) {
 	name := model.Event{Name: shock.Name, Cause: shock.Kind()}.String()
 	for _, strike := range shock.Strikes {
@@ -213,9 +213,8 @@ func (p *phaseLayout) addGroupClocks(group *model.Node, owner int) {
 	add(standby.Else, manualFailover)
 }
 
-// reserveWords reserves elements (words) of the state vector for the phases of the non-exponential clocks in p.clocks,
-// starting at the index begin. owners is the number of components, groups and shocks that can own clocks. It sets
-// p.offsets to the first word of each owner, and p.stateWords to the number of words.
+// reserveWords reserves words of the state for the non-exponential clocks in p.clocks, starting at the index begin.
+// owners is the total number of components, groups and shocks. It sets p.offsets and p.stateWords.
 func (p *phaseLayout) reserveWords(begin, owners int) {
 	words := make([]int, owners) // by owner
 	for _, t := range p.clocks {
@@ -259,9 +258,11 @@ func (c *Chain) phasesOf(s model.Joint, part int) model.Joint {
 	return s[c.phases.offsets[part]:c.phases.offsets[part+1]]
 }
 
-// phaseIndex returns the index, within a state, of the element that holds the phase of clock.
-// Rank is the position of the clock among those of its owner.
-func (c *Chain) phaseIndex(clock int) int { return c.phases.offsets[c.ownerOf(clock)] + c.Rank(clock) }
+// phaseIndex returns the index of the word of a state that holds the phase of clock.
+func (c *Chain) phaseIndex(clock int) int {
+	indexInOwner := c.Rank(clock)
+	return c.phases.offsets[c.ownerOf(clock)] + indexInOwner
+}
 
 // ownerOf returns the number of the component, group or shock that owns clock. Components are numbered first, then
 // groups, then shocks.
@@ -325,9 +326,9 @@ func WorkIn(p *model.Part, state int) *model.Mode {
 	return p.MaintenanceIn(state)
 }
 
-// Coincides reports whether in s a failure overlaps maintenance whose duration is approximated by phases. The
-// probability of such states is proportional to the second moment of that duration, which phases overstate by a tenth
-// for a fixed time.
+// Coincides reports whether state s has a failure during maintenance. Only maintenance whose duration is approximated
+// by phases counts. The probability of such a state is inexact, because it is proportional to the second moment of the
+// duration. For a fixed duration, phases overstate that moment by a tenth.
 func (c *Chain) Coincides(s model.Joint) bool {
 	for i, part := range c.Parts {
 		// s[i] is the state of the automaton of component i.

@@ -22,9 +22,9 @@ type Symmetry []Class
 // components have the same position in every unit.
 type Class [][]int
 
-// References describes where the dependency graph below the nodes roots refers to each component. It returns a sorted
-// list of labels for each component, with one label for each reference. Only components with equal lists can be
-// interchangeable. Soft dependencies are left out unless uses is set.
+// References returns, for each component, where the dependency graph below roots refers to it. Each reference gets a
+// label, and a component's labels are sorted. Two components can be interchangeable only if they have the same labels.
+// Soft dependencies are left out unless uses is set.
 //
 // For example, all members of a pool at node 7 get the label "7". If the order of the children of that node matters,
 // they get "7.0", "7.1", and so on. A standby or an electing quorum normally gives its members no label, because its
@@ -63,9 +63,10 @@ func (w *referenceWalk) visit(node int, label string) {
 	for i, cache := range n.Caches() {
 		w.visit(cache, fmt.Sprintf("%d loads %d", node, i))
 	}
-	// Stop at a standby or an electing quorum (Timed). The exception (Selects) is a standby of whole services that
-	// may answer only some of their requests. There the result depends on which member is active.
-	if w.sys.Timed(node) && !w.sys.Selects(node) {
+	// The Markov chain of a standby or an electing quorum hides its members, so the walk stops there. But in some
+	// standbys of whole services, the result depends on which member is active.
+	hidesMembers := w.sys.Timed(node) && !w.sys.Selects(node)
+	if hidesMembers {
 		return
 	}
 	usesNetwork := n.Over != nil
@@ -94,9 +95,8 @@ var symmetricKinds = []model.NodeKind{
 	model.Series, model.AtLeast, model.Pool, model.Quorum, model.Vote, model.BFT, model.Service,
 }
 
-// A symmetryFinder classifies components by their signatures. A signature is a string that describes a component's
-// behavior, its coupling in time, the places that refer to it, and the signatures of the components inside it. The
-// components to classify are called candidates.
+// A symmetryFinder looks for interchangeable components among a given set, the candidates. It writes everything that
+// matters about a candidate into a string, its signature (see describe), and then groups equal signatures.
 type symmetryFinder struct {
 	sys         *model.System
 	localIndex  map[int]int           // the candidates, with their local indexes
@@ -108,9 +108,11 @@ type symmetryFinder struct {
 	found       Symmetry
 }
 
-// NewSymmetry finds the classes of interchangeable components. local maps each component to consider to its local
-// index. The function tie returns a text that describes how a component interacts with others, for example through its
-// repair crew. references is the result of References. Interchangeable components must have equal texts and references.
+// NewSymmetry finds the classes of interchangeable components. It considers only the keys of local, which maps each of
+// these components to its local index.
+//
+// Interchangeable components must have the same result from tie, and the same entry in references. tie describes how a
+// component interacts with others, for example through its repair crew. references is the result of [References].
 //
 // No components are interchangeable if sys uses a field that package fields does not list as reviewed, because that
 // field might tell them apart.
@@ -153,9 +155,8 @@ func NewSymmetry(
 // causesOfBehaviour lists the candidates that can stop part without destroying its data. Such a stop can still cause a
 // failover.
 //
-// This matters only in a system built by DataView to compute the durability of a data store. There, each of sys.Parts
-// models only whether a copy of the data exists. The entry of sys.Behaviour with the same index models whether the
-// component is running. For any other system, causesOfBehaviour returns nil.
+// The result is nil unless f.sys comes from DataView, which builds the system for calculating durability. In that
+// system, sys.Parts[part] models whether the data exists, and sys.Behaviour[part] whether the component is running.
 func (f *symmetryFinder) causesOfBehaviour(part int) []int {
 	if f.sys.Behaviour == nil || part >= len(f.sys.Behaviour) {
 		return nil
@@ -163,14 +164,13 @@ func (f *symmetryFinder) causesOfBehaviour(part int) []int {
 	return f.candidatesAmong(f.sys.Behaviour[part].Causes)
 }
 
-// isCandidate reports whether part is one of the components that f classifies as interchangeable or not.
+// isCandidate reports whether part is one of the components that f was asked to classify.
 func (f *symmetryFinder) isCandidate(part int) bool {
 	_, ok := f.localIndex[part]
 	return ok
 }
 
-// candidatesAmong returns a new slice with the elements of parts that are candidates. The candidates are the
-// components that f classifies as interchangeable or not.
+// candidatesAmong returns a new slice with the elements of parts that are candidates.
 func (f *symmetryFinder) candidatesAmong(parts []int) []int {
 	var candidates []int
 	for _, p := range parts {
@@ -200,16 +200,14 @@ func (f *symmetryFinder) classify(parts []int) {
 	}
 }
 
-// candidatesIn lists the candidates directly inside the failure domain part, sorted by their signatures, which are
-// equal for interchangeable components. The candidates are the components that f classifies as interchangeable or not.
+// candidatesIn lists the candidates directly inside the failure domain part, sorted by their signatures.
 func (f *symmetryFinder) candidatesIn(part int) []int {
 	parts := f.candidatesAmong(f.partsInside[part])
 	slices.SortStableFunc(parts, func(p, q int) int { return cmp.Compare(f.signature(p), f.signature(q)) })
 	return parts
 }
 
-// exchangeableUnit returns the local indexes of a component and of all candidates inside it, at any depth. The
-// candidates are the components that f classifies as interchangeable or not.
+// exchangeableUnit returns the local indexes of part and of all candidates inside it, at any depth.
 func (f *symmetryFinder) exchangeableUnit(part int) []int {
 	unit := []int{f.localIndex[part]}
 	for _, inside := range f.candidatesIn(part) {
@@ -278,9 +276,8 @@ func writeModes(b *strings.Builder, p *model.Part) {
 			fmt.Fprintf(b, " mode %d in round %p", i, round)
 		}
 	}
-	// Risks lists the copies of data that a failure of the component may destroy. Only if there are any does it matter
-	// how likely each failure mode is to destroy a copy (Loses).
-	if len(p.Risks) > 0 {
+	// The chance that a failure loses data matters only if the component has data to lose.
+	if holdsData := len(p.Risks) > 0; holdsData {
 		for i := range p.Modes {
 			fmt.Fprintf(b, " loses %v", p.Modes[i].Loses)
 		}

@@ -10,9 +10,10 @@ import (
 // Trimmed returns lower and upper bounds on the probability of each of roots, for fault trees whose exact binary
 // decision diagrams are too large. inputs holds the probability of each input.
 //
-// Each gate is built twice: as a function that implies the gate, and as a function that the gate implies. Whenever
-// either has more nodes than size allows, its least likely branches are cut off. err is bdd.ErrNodes if all diagrams
-// together take more than maxNodes nodes, or the error of ctx.
+// Each gate gets two diagrams. The lower one leaves out some cases in which the gate is true, and the upper one adds
+// some cases in which it is false. Whenever a diagram grows beyond size nodes, its least likely branches are cut off.
+//
+// Trimmed returns bdd.ErrNodes if all diagrams together take more than maxNodes nodes, and ctx.Err() if ctx ends.
 func (t *Tree) Trimmed(
 	ctx context.Context, roots []Literal, inputs []bdd.Prob, size, maxNodes int,
 ) (low, high []bdd.Prob, err error) {
@@ -71,9 +72,9 @@ func (b *trimmer) build(g *gate, args []functionBounds) functionBounds {
 
 // atLeast returns the trimmed bounds of the function "at least k of args are true".
 func (b *trimmer) atLeast(k int, args []functionBounds) functionBounds {
-	// The function is false if at least fail arguments are false. Count those if that takes fewer steps.
-	if fail := len(args) - k + 1; fail < k {
-		return b.atLeast(fail, negations(args)).Not()
+	// "At least 9 of 10 are true" is the negation of "at least 2 of 10 are false". Use the form with the lower count.
+	if falseCount := len(args) - k + 1; falseCount < k {
+		return b.atLeast(falseCount, negations(args)).Not()
 	}
 	row := make([]functionBounds, k+1) // row[j]: at least j of the arguments so far
 	row[0] = functionBounds{low: bdd.True, high: bdd.True}

@@ -7,10 +7,11 @@ import (
 	"nines/model"
 )
 
-// A Schedule is a quadrature for the mean of a function of time over [0, end].
+// A Schedule is a quadrature rule for the mean of a function f over the times from 0 to some end. The mean is the sum
+// of Weights[k] * f(Times[k]).
 type Schedule struct {
-	Times     []float64 // increasing, the last is the end
-	Weights   []float64 // the weight of each of Times in the mean; the last is 0
+	Times     []float64 // in increasing order; the last time is the end
+	Weights   []float64 // one for each of Times; the last weight is 0
 	panelEnds []float64 // the panel boundaries, starting with 0; each panel has panelPoints times
 }
 
@@ -18,9 +19,12 @@ type Schedule struct {
 const (
 	panelPoints   = 14    // Gauss-Legendre points on each panel
 	meanTolerance = 1e-11 // a panel is refined if it adds more than this relative error to a mean
-	SmoothRatio   = 10.0  // the ratio of a panel's end time to its start time, for sums of exponentials
-	// OscillatingRatio replaces SmoothRatio where phase-type distributions let probabilities oscillate.
-	OscillatingRatio = 3.0
+)
+
+// Values for the ratio argument of NewSchedule. With a ratio of 10, a panel that starts at 1h ends by 10h.
+const (
+	SmoothRatio      = 10.0 // for sums of exponentials
+	OscillatingRatio = 3.0  // for probabilities that may oscillate because of phase-type distributions
 )
 
 // NewSchedule returns a quadrature for the mean of a function over [0, end]. The slice breaks lists the times at which
@@ -39,10 +43,11 @@ func NewSchedule(end, fastest, ratio float64, breaks []float64) Schedule {
 	for p, span := range m.logRatios {
 		for i := range x {
 			t := m.time(p, x[i])
-			// The time is logarithmic on every panel but the first, so dt = t * span * dx there.
-			weight := t / end * span * w[i]
-			if p == 0 {
+			var weight float64
+			if p == 0 { // the first panel is linear in time
 				weight = m.panelEnds[1] / end * w[i]
+			} else { // the others are logarithmic, so dt = t * span * dx
+				weight = t / end * span * w[i]
 			}
 			s.Times = append(s.Times, t)
 			s.Weights = append(s.Weights, weight)
@@ -53,11 +58,11 @@ func NewSchedule(end, fastest, ratio float64, breaks []float64) Schedule {
 	return s
 }
 
-// Refined returns a schedule like NewSchedule's, with its panels divided until it gives accurate means of some curves
-// of probabilities. Only the complement Q of each model.Prob is checked. It divides the panels at most twelve times.
+// Refined is like NewSchedule, but adapts the schedule to the curves that the caller wants to average. It divides the
+// panels until the mean of each curve's Q is accurate, for at most twelve rounds.
 //
-// curves(s)[i][k] must be the value of curve i at s.Times[k]. The last call of curves is for the schedule that is
-// returned. If curves returns an error, Refined stops and returns it.
+// In each round, Refined calls curves with a schedule s. In the result, element [i][k] must be the value of curve i at
+// s.Times[k]. The last call is for the schedule that Refined returns. If curves fails, Refined returns its error.
 func Refined(
 	end, fastest, ratio float64, breaks []float64, curves func(Schedule) ([][]model.Prob, error),
 ) (Schedule, error) {
@@ -76,13 +81,11 @@ func Refined(
 	}
 }
 
-// refinements returns extra breaks that quarter each panel on which the quadrature is too coarse for any of functions.
-// functions[i][k].Q is the value of function i at s.Times[k]. A function that is not a sum of a few exponentials can
-// change within a small part of a panel. An example is the probability that a given number of ten thousand components
-// have failed.
+// refinements finds the panels that are too coarse for any of functions, and returns the times that cut each of these
+// panels into quarters. functions[i][k].Q is the value of function i at s.Times[k].
 //
-// The Legendre coefficients of a smooth function decay geometrically. So the first coefficient that the quadrature
-// misses, at twice its degree, is about the square of the last one that it sees.
+// A panel can be too coarse for a function that is not a sum of a few exponentials. For example, the probability that
+// a given number of ten thousand components have failed changes within a small part of a panel.
 func (s *Schedule) refinements(functions [][]model.Prob) []float64 {
 	x, w := Gauss([]float64{0, 1}, panelPoints)
 	highest, second := highestLegendre(x)
@@ -107,9 +110,12 @@ func (s *Schedule) refinements(functions [][]model.Prob) []float64 {
 			}
 			// Either coefficient alone could vanish because the function is symmetric on the panel.
 			last := max(math.Abs(highestCoefficient), math.Abs(secondCoefficient))
-			// The error of the mean is about last²/size, weighted by the panel's share of the time, (to-from)/end.
-			// The comparison with meanTolerance*mean is multiplied out, because size may be 0.
-			tooCoarse = tooCoarse || last*last*(to-from) > meanTolerance*size*means[k]*end
+			// The Legendre coefficients of a smooth function decay geometrically, and the quadrature is exact up to
+			// about twice the degree of last. So the error on this panel is about last²/size. Its effect on the mean is
+			// (to-from)/end times that. The test avoids dividing, because size may be 0.
+			if last*last*(to-from) > meanTolerance*size*means[k]*end {
+				tooCoarse = true
+			}
 		}
 		if tooCoarse {
 			breaks = append(breaks, from+0.25*(to-from), from+0.5*(to-from), from+0.75*(to-from))

@@ -25,8 +25,8 @@ func (r *decoder) noteUnread(name string, why error) {
 	}
 }
 
-// openIfPresent opens a file that Compose reads without being told to, such as .env. The boolean is false if the file
-// cannot be read. That is recorded, unless the file does not exist.
+// openIfPresent opens a file that Compose reads without being told to, such as .env, and reports whether it succeeded.
+// It records a failure for reportUnread, unless the file does not exist or reading other files is disabled.
 func (r *decoder) openIfPresent(from, name string) (topology.File, bool) {
 	f, err := r.open(from, name)
 	if err != nil && !errors.Is(err, fs.ErrNotExist) && !errors.Is(err, errDisabled) {

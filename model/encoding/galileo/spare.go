@@ -6,9 +6,8 @@ import (
 	"nines/model"
 )
 
-// The first input of a spare gate is its primary, and the other inputs are its spares. All inputs are called members.
-// A spare's dormancy factor (dorm) scales its failure rate while it is idle, from 0 (cold) to 1 (hot). A standby group
-// is the node of the model whose spares are idle until they are needed.
+// This file handles spare gates. The inputs of a spare gate are its members: first the primary, and then the spares.
+// An idle spare fails at its normal rate times its dormancy factor, which is 0 for a cold spare and 1 for a hot spare.
 
 // maxDomains limits how deeply failure domains are nested. The model language has the same limit.
 const maxDomains = 15
@@ -21,9 +20,9 @@ func (e *event) isSpareGate() bool {
 // isShared reports whether the basic event m is an input of more than one spare gate.
 func isShared(m *event) bool { return len(m.spareGates) > 1 }
 
-// analyzeSpares checks the spare gates, marks those that need a standby group, and applies the triggers of their
-// members. A gate needs a standby group if a spare has a dormancy factor below 1, or if another spare gate shares one
-// of its inputs. It reports an error if an input is a gate or is listed twice.
+// analyzeSpares checks the spare gates, marks those that must become a standby group in the model, and applies the
+// triggers of their members. A gate needs a standby group if a spare has a dormancy factor below 1, or if another spare
+// gate shares one of its inputs. It reports an error if an input is a gate or is listed twice.
 func (r *decoder) analyzeSpares() {
 	var gates []*event
 	for _, g := range r.all {
@@ -62,7 +61,6 @@ func (r *decoder) registerMembers(g *event) bool {
 				"%q has the gate %q as an input, but a spare gate only supports basic events.", g.name, m.name)
 			return false
 		}
-		// If the list of m already ends with g, an earlier iteration has added it.
 		if listedTwice := len(m.spareGates) > 0 && m.spareGates[len(m.spareGates)-1] == g; listedTwice {
 			r.errorf("E125", g.at, "Remove one of them.", "%q lists %q twice.", g.name, m.name)
 			return false
@@ -173,11 +171,11 @@ func (r *decoder) checkStandby(g *event) {
 	}
 }
 
-// applyTriggers decides how to model the triggers of the members of linked spare gates. A trigger is an
-// event that takes down a member through an fdep gate.
+// applyTriggers decides how to model the events that take down members through an fdep gate. These events are called
+// triggers. The arguments come from linkedGates.
 //
-// A trigger of all members becomes a trigger of the gates too. A trigger of only some members becomes a
-// failure domain around them, so that each gate knows which members are left.
+// If a trigger takes down every member, it becomes a trigger of the gates too. Otherwise it becomes a failure domain
+// around the members that it takes down, so that each gate knows which members are left.
 //
 // applyTriggers reports an error if a trigger cannot become a failure domain, or if a member would be in too
 // many. It warns if the result can depend on which gate gets a shared spare first.
@@ -190,10 +188,10 @@ func (r *decoder) applyTriggers(gates, members []*event) {
 	}
 	domains := map[*event][]*event{} // for each trigger, the basic events that become failure domains
 	for _, m := range members {
-		var ofAll []*event // the triggers of m that take down all members
+		var common []*event // the triggers that take down every member
 		for _, t := range m.triggers {
 			if hits[t] == len(members) {
-				ofAll = append(ofAll, t)
+				common = append(common, t)
 				continue
 			}
 			if domains[t] == nil {
@@ -213,7 +211,7 @@ func (r *decoder) applyTriggers(gates, members []*event) {
 				return
 			}
 		}
-		m.triggers = ofAll
+		m.triggers = common
 	}
 	// Every member is now left with the same triggers. The gates get them too.
 	for _, g := range gates {
@@ -247,7 +245,7 @@ func (e *event) addDomains(domains []*event) {
 
 // markDomains returns the basic events that the trigger t consists of, and marks them as failure
 // domains. It returns nil unless t is a basic event or a small tree of or gates. Each basic event must
-// have a failure rate, and must not be a spare or have triggers of its own.
+// have a failure rate, and must not be an input of a spare gate or have triggers of its own.
 func (r *decoder) markDomains(t *event) []*event {
 	const maxEvents = 100
 	var causes []*event

@@ -65,8 +65,8 @@ func New() *Cache {
 	return c
 }
 
-// Inspected returns the steady-state solution for a component whose only failure mode, m, is found by inspections. It
-// returns nil for distributions without a density.
+// Inspected returns the steady-state solution for a component with the single failure mode m. Inspections must be what
+// detects these failures. It returns nil for distributions without a density.
 func (c *Cache) Inspected(m *model.Mode) *renewal.Inspected {
 	// The key is the time to failure, the repair time and the interval between inspections.
 	key := fmt.Sprintf("%#v %#v %g", m.Every, m.Repair, m.Inspection.Every)
@@ -150,8 +150,8 @@ func sortedOffsets(times []float64, period float64) (offsets []float64, order []
 // which are the jumps at fixed dates.
 func digest(chain *coupled.Chain, numbers []float64) markov.Digest {
 	key := fmt.Append(nil, chain.Digest(), chain.Period)
-	// The rows of a shift are its transition probabilities. Most dates of a long calendar share their rows, so the
-	// rows are written only for the first shift that has them. Later shifts refer to that one by its index.
+	// Most shifts of a long calendar share one matrix of transition probabilities, shift.Rows. Write each matrix only
+	// once, and afterward identify it by the index of the first shift that has it.
 	firstShift := map[*markov.Row]int{}
 	for k, shift := range chain.Shifts {
 		rows := &shift.Rows[0]

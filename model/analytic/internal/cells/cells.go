@@ -1,17 +1,16 @@
 // Package cells divides a system into submodels when its interacting parts have too many states for one Markov chain.
 //
-// A part is a component or a failure domain, such as an availability zone. A shock is an event that fails several parts
-// at once. A target is a service or system whose results are wanted.
+// The submodels are called cells. A cell holds parts (components) that interact strongly. For example, the members of
+// a standby form a cell together with the dependencies of its failover, and so do the members of an electing quorum.
+// Redundant parts form a cell if they share a repair crew or scheduled maintenance.
 //
-// A submodel is called a cell. It is a set of parts that interact strongly: either the members of a standby or an
-// electing quorum together with the dependencies of its failover, or redundant parts that share a repair crew or
-// scheduled maintenance.
+// [Divide] makes the cells independent. If several cells share a crew or maintenance, each cell gets its own
+// approximation of it, called a surrogate. Surrogate maintenance takes the cell's parts out of service at random times
+// (planned.go). A surrogate crew also gets virtual repair jobs, which represent the load from the other cells
+// (crew.go).
 //
-// Divide turns a model.System into a Division, in which each cell has an independent surrogate, called an Image, for
-// whatever it shares with other cells. The surrogate for maintenance takes out the cell's own parts at random times
-// (planned.go). The surrogate for a crew also serves virtual customers, which bring the load of the other cells
-// (crew.go). Shared failure domains and shocks get no surrogate: package environment accounts for them.
-// METHODS.md in this folder says where the method applies.
+// Shared failure domains and shocks (events that fail several parts at once) get no surrogate. Package environment
+// accounts for them. METHODS.md in this folder says where the method applies.
 package cells
 
 import (
@@ -27,16 +26,16 @@ type Division struct {
 	Given         *model.System // the original system
 	Images        []Image       // one for each crew or maintenance that was replaced
 
-	// SharedShocks are the indexes of the shocks that may strike several cells. Like the failures of a shared domain,
-	// their strikes are part of the environment, so they do not tie their parts into one cell.
+	// SharedShocks holds the indexes of the shocks that may strike several cells. These shocks do not force their parts
+	// into one cell, because package environment handles them like shared failure domains.
 	SharedShocks []int
 
-	// Standbys maps each standby of stacks (members that are whole services) in Given to the node of the small standby
-	// that replaces it. See package failover.
+	// Package failover replaces each standby of whole services with a much smaller standby. Standbys maps the node of
+	// the original standby in Given to the node of its replacement.
 	Standbys map[int]int
 
-	// TakeoverErrors maps such a small standby to the absolute error of its failovers per second. This error is in
-	// addition to the relative error of all frequencies.
+	// TakeoverErrors holds, for each replacement in Standbys, the absolute error of its failovers per second. This
+	// error is in addition to the relative error of all frequencies.
 	TakeoverErrors map[int]float64
 }
 
@@ -48,20 +47,20 @@ type Image struct {
 	RateError float64 // relative error of frequencies and mean times
 	Together  float64 // relative error of outages in which several cells are down at once
 
-	// Queued replaces Together if the cells share a crew, back each other up, and stay down until a repair ends.
-	// Such cells can be down together because they wait for the same repairer, so the error is larger.
-	// Queued is 0 for maintenance.
+	// Queued is used instead of Together for cells that back each other up and stay down until they are repaired. If
+	// such cells share a crew, one can be down because the crew is busy with another, so the error is larger. Queued is
+	// 0 for maintenance.
 	Queued float64
 
-	Memory float64 // seconds; a mission of length t has the further relative error Memory/t
-	Period float64 // seconds between two maintenance rounds, whose dates the surrogate ignores; 0 for no maintenance
+	Memory float64 // in seconds; a mission of length t has an additional relative error of Memory/t
+	Period float64 // seconds between maintenance rounds, or 0 if there are none; the surrogate ignores their dates
 }
 
 // Divide splits the parts that targets depend on into cells, and gives each cell a surrogate for the crews and
 // maintenance that it shares with other cells. sys is not changed.
 //
-// A crew stays shared if it has a high load, repairs domains, gets work in bursts, or repairs failures on demand. All
-// maintenance stays shared unless canRandomizeMaintenance holds.
+// A crew gets no surrogate if it has a high load, repairs domains, gets work in bursts, or repairs failures on demand.
+// Maintenance gets a surrogate only if canRandomizeMaintenance(sys) is true.
 func Divide(sys *model.System, targets []model.Target) *Division {
 	randomize := canRandomizeMaintenance(sys)
 	// Inspections never get a surrogate.
@@ -120,7 +119,7 @@ func (d *Division) partitionIntoCells(targets []model.Target,
 		}
 	}
 
-	// So must redundant parts that share maintenance or a crew.
+	// Redundant parts that share maintenance or a crew must stay in one cell too.
 	var rounds, queues [][]int // the parts of each maintenance, and of each crew
 	for i := range sys.Maintenances {
 		if m := &sys.Maintenances[i]; getsSurrogate(m) {
@@ -149,11 +148,11 @@ func (d *Division) partitionIntoCells(targets []model.Target,
 	return cell
 }
 
-// fitsInOneCell reports whether parts, which are below node and share a crew, may be joined in one cell. They may
-// unless that would put more than maxStandbysInCell standbys in the cell. The parts below an electing quorum (Timed)
-// are always joined.
+// fitsInOneCell reports whether parts, which are below node and share a crew, may be joined in one cell. The cell may
+// have at most maxStandbysInCell standbys. That limit does not apply if node is an electing quorum.
 func fitsInOneCell(sys *model.System, node int, parts []int) bool {
-	return len(parts) <= maxStandbysInCell || sys.Timed(node) || countStandbys(sys, parts) <= maxStandbysInCell
+	electsLeader := sys.Timed(node)
+	return len(parts) <= maxStandbysInCell || electsLeader || countStandbys(sys, parts) <= maxStandbysInCell
 }
 
 // joinCells puts parts in one cell. It skips failure domains and the parts that only represent maintenance work.

@@ -11,9 +11,8 @@ import (
 	"nines/model/analytic/internal/structure"
 )
 
-// A verdict says whether a target (a service or system) meets a requirement. The remedy of a failed verdict is the fix
-// that helps most. Verdict.Enough is true if the remedy meets the requirement. Verdict.OpenFixes lists the fixes whose
-// effect is unknown. A softening is a fix that turns a hard dependency into a soft one.
+// This file finds a remedy for each missed requirement. The remedy is the change to the model that helps most, such as
+// another replica.
 
 const (
 	// minRemedyShare is the least relative improvement in the required measure for which a fix counts as a remedy.
@@ -26,8 +25,8 @@ const (
 // availabilityMeasures are the measures that follow from the steady-state unavailability.
 var availabilityMeasures = []model.Measure{model.Availability, model.Unavailability, model.Nines, model.Downtime}
 
-// An Explainer explains the named targets, and rates their fixes by how much they help the given requirement. If that
-// is nil, it rates them by availability. It leaves out a target for which it reaches a limit.
+// An Explainer explains the named targets, and rates their fixes by how much they help to meet the requirement asked.
+// If asked is nil, it rates the fixes by availability. It leaves out any target for which it reaches a limit.
 type Explainer func(asked *model.Requirement, targets ...string) []model.Explanation
 
 // AddRemedies gives each failed verdict on sys the fix that helps most, see analytic.Advise. It calls explain to get
@@ -70,17 +69,17 @@ func AddRemedies(ctx context.Context, sys *model.System, failed []*model.Verdict
 	}
 }
 
-// remedyAvailability sets the remedy of v, a verdict on availability or downtime. It picks the remedy from x, the
-// explanation of the verdict's target. It also sets v.Enough and v.OpenFixes.
+// remedyAvailability chooses v.Remedy from the fixes in x. v is a verdict on availability or downtime, and x explains
+// its target. It sets v.Enough if the remedy meets the requirement, and v.OpenFixes to the fixes of unknown effect.
 //
-// The remedy is the best fix other than model.Perfect, if it saves at least minRemedyShare of the downtime. If that fix
-// does not meet the requirement, the remedy is the least effective softening that does.
+// The remedy is the best fix that saves at least minRemedyShare of the downtime. If that is not enough, the remedy is
+// instead the mildest of x.Softenings that meets the requirement, if there is one.
 func remedyAvailability(v *model.Verdict, x *model.Explanation) {
-	v.OpenFixes = x.Open // the fixes whose effect is unknown
-	// The fixes are sorted with the best first. Take the first that saves enough of the yearly downtime. x.Down is the
-	// present unavailability. model.Perfect, a component that never fails, is only a hypothetical change.
+	v.OpenFixes = x.Open
+	leastSaving := minRemedyShare * x.Down * model.Year // in seconds of downtime per year
+	// The fixes are sorted with the best first. Skip model.Perfect, because no real component is free of failures.
 	best := slices.IndexFunc(x.Improvements, func(i model.Improvement) bool {
-		return i.Change != model.Perfect && i.Saved >= minRemedyShare*x.Down*model.Year
+		return i.Change != model.Perfect && i.Saved >= leastSaving
 	})
 	if best >= 0 {
 		v.Remedy = &x.Improvements[best]
@@ -110,10 +109,12 @@ func meetsRequirement(q *model.Requirement, unavailability float64) bool {
 	return q.Judge(&changed).Status == model.Pass
 }
 
-// remedyMeasure sets v.Remedy to the fix that most improves the measure that v requires, if it does so by at least
-// minRemedyShare. It sets v.Enough if that fix meets the requirement, and v.OpenFixes to the fixes whose effect is too
-// uncertain. For point and interval availability, it tries only the maxSlowFixes fixes that help the steady state
-// most.
+// remedyMeasure chooses v.Remedy for a requirement on a measure other than steady-state availability. The remedy is the
+// fix that improves the measure most, provided that the improvement is at least minRemedyShare. It sets v.Enough if
+// the remedy meets the requirement, and v.OpenFixes to the fixes whose effect is too uncertain.
+//
+// Point and interval availability are slow to calculate. For them, it tries only the maxSlowFixes fixes that help the
+// steady state most.
 func remedyMeasure(ctx context.Context, v *model.Verdict, target string, opts Options, explain Explainer) {
 	q := v.Requirement
 	slow := q.Measure == model.PointAvailability || q.Measure == model.IntervalAvailability
@@ -165,11 +166,9 @@ func badness(q *model.Requirement, v *model.Value) float64 {
 	return 1 / v.Value
 }
 
-// addRequiredValue evaluates the measure that q requires of the named target. The argument changed is the system with
-// the fix applied.
-//
-// The result is the constant rated if the value was found, onlyBounded if it is too uncertain, and unrated otherwise.
-// If the value was found, addRequiredValue stores it in fix.Value and updates the fix's effect on availability.
+// addRequiredValue evaluates q.Measure for the named target in changed, which is the system with fix applied. If it
+// finds the value, it stores it in fix.Value, updates the fix's effect on availability, and returns rated. It returns
+// onlyBounded if the value is too uncertain, and unrated in any other case.
 func addRequiredValue(ctx context.Context, fix *model.Improvement, q *model.Requirement, target string,
 	changed *model.System, opts Options) rating {
 	if changed == nil {
@@ -194,8 +193,7 @@ func addRequiredValue(ctx context.Context, fix *model.Improvement, q *model.Requ
 	if u, known := r.Find(model.Unavailability); known && u.Loose() {
 		setEffect(fix, math.NaN(), math.NaN())
 	} else if known {
-		// Saved is the downtime in seconds per year that the fix was last found to save. Adding it back gives the
-		// unavailability without the fix.
+		// Recover the unavailability without the fix from the earlier estimate. Saved is in seconds per year.
 		before := fix.Unavailability + fix.Saved/model.Year
 		setEffect(fix, before, u.Value)
 	}
@@ -299,8 +297,8 @@ func quickUnavailability(ctx context.Context, sys *model.System, target string, 
 	return math.NaN()
 }
 
-// replicasOf returns the parts in the same group that come from the same declaration as p, including p. Template is the
-// name in that declaration.
+// replicasOf returns the indexes of p and its fellow replicas: the parts in the same group that come from the same
+// declaration.
 func replicasOf(sys *model.System, p *model.Part) []int {
 	var replicas []int
 	for i := range sys.Parts {

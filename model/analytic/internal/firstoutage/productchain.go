@@ -16,10 +16,9 @@ import (
 // A productChain is the joint Markov chain of independent components until a target is first down. Components move one
 // at a time, so its generator is the Kronecker sum of theirs (Plateau, ACM SIGMETRICS 1985).
 //
-// Each component has its own chain, in which state 0 is the initial state. A component's value is the class of its
-// state that the target sees. A module is a subsystem that is independent of the rest given the failure domains.
+// A joint state is identified by a string, its name. The name lists an index and a state for each component that is not
+// in its initial state 0 (see appendPair). So the empty name means that every component is new.
 //
-// The name of a state lists the components that are not in state 0, as pairs of index and state of four bytes each.
 // A chain that is too large is truncated to few simultaneous failures. METHODS.md derives the bounds.
 type productChain struct {
 	components      []*process.Chain
@@ -31,8 +30,9 @@ type productChain struct {
 	opts            markov.Options
 	cache           *cache.Cache
 
-	// Lumping merges states that differ only by a permutation of interchangeable units. A unit is a list of components,
-	// such as a module. The field symmetry lists the classes, and each class is a set of interchangeable units.
+	// Lumping merges symmetric states. For example, it does not matter which of three identical pools has a failed
+	// member. Each pool is then a unit, and the three units form a class; see [coupled.Class]. A unit can be a single
+	// part, a failure domain with its contents, or a module (see alikeModules).
 	symmetry         coupled.Symmetry
 	firstModuleClass int     // earlier classes hold parts and domains; this and later ones hold modules
 	classesOf        [][]int // by component: the classes that it is in, inner ones first
@@ -91,8 +91,7 @@ func firstPair(name string) (component, state int) {
 	return int(uint32(pair)), int(pair >> 32)
 }
 
-// isAbsorbing reports whether name is stateDown, stateTruncated or stateRegenerated. These are the states that the
-// joint chain never leaves, for an outage and for too many simultaneous failures.
+// isAbsorbing reports whether name is one of the states that the joint chain never leaves.
 func isAbsorbing(name string) bool {
 	return name == stateDown || name == stateTruncated || name == stateRegenerated
 }
@@ -178,8 +177,7 @@ func (s *Solver) findSymmetry(p *productChain, t *Target) {
 // rest given the failure domains, such as the instance pool of a service. Modules are interchangeable if they have the
 // same mdd.Module.Key and their processes behave alike. A class has at least two modules.
 func (s *Solver) alikeModules(t *Target) coupled.Symmetry {
-	// Failure domains come first, so the index of the first other process is their number. It is -1 if all processes
-	// are domains, and the search for modules below then sets none apart.
+	// Failure domains come first in t.Processes. If there is nothing else, domains is -1, which counts as 0 below.
 	domains := slices.IndexFunc(t.Processes, func(p process.Process) bool { return !t.Domain(p) })
 	key := func(m mdd.Module) string { return m.Key + s.chainsKey(t.Processes[m.From:m.To]) }
 	var symmetry coupled.Symmetry
@@ -196,8 +194,7 @@ func (s *Solver) alikeModules(t *Target) coupled.Symmetry {
 	return symmetry
 }
 
-// currentValue returns the value that component i has in p.currentState. A value is a class of the component's states
-// that look the same to the structure function, which decides whether the target is up.
+// currentValue returns the value that component i has in p.currentState, which is its input to p.structure.
 func (p *productChain) currentValue(i int) int { return p.components[i].Values[p.currentState[i]] }
 
 // resetToInitialState resets the current state so that every component is new, and returns the name of that state.
@@ -245,7 +242,8 @@ func (p *productChain) transitions(name string, emit func(string, float64)) {
 		return
 	}
 	p.setState(name)
-	p.structure.Holds(p.currentValue) // records the path through the diagram, for p.nameAfterMove
+	// Call Holds only for its side effect: it prepares the calls of HoldsAfter in p.nameAfterMove.
+	p.structure.Holds(p.currentValue)
 	p.workSpent += p.stateCost
 	p.findMultiplicities()
 	down := p.singlePointRate // the total rates into the absorbing states
@@ -274,9 +272,7 @@ func (p *productChain) transitions(name string, emit func(string, float64)) {
 }
 
 // findMultiplicities sets p.multiplicity for the current state, and charges the state's transitions to p.workSpent.
-//
-// It charges the work after it merges identical modules, but before it merges identical parts. So the second merge
-// saves time, but does not lower the work that is charged.
+// The charge covers only one of several identical modules, but every one of several identical parts.
 func (p *productChain) findMultiplicities() {
 	for i := range p.multiplicity {
 		p.multiplicity[i] = 1
@@ -303,8 +299,9 @@ func (p *productChain) regenerationProbability(i, to int) float64 {
 	return max(0, 1-p.maxFailureRate*repairTime)
 }
 
-// mergeAlike updates p.multiplicity so that one unit represents all units of its class that are in the same state. The
-// other units get multiplicity 0. The units of each class must be sorted by state.
+// mergeAlike updates p.multiplicity so that one unit represents all units of its class that are in the same state. For
+// example, three identical disks that are all up get the multiplicities 0, 0 and 3. The units of each class must be
+// sorted by state.
 func (p *productChain) mergeAlike(classes coupled.Symmetry) {
 	for _, units := range classes {
 		// Each unit takes over the multiplicities of an equal unit before it. So the last one ends up with the total.

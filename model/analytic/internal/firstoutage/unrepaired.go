@@ -8,15 +8,15 @@ import (
 	"nines/model/analytic/renewal"
 )
 
-// A Target is a function of independent processes, each of which is a component or a set of interacting components. A
-// move is a transition of a process. A process is dated if it has scheduled maintenance or inspections. s.At is the end
-// of the mission, in seconds.
+// This file handles targets that never come back up during the mission. Their first outage is also their last, so
+// their reliability follows from the probability of being up.
 
 // staysDown reports whether t stays down once it is down. That is so if nothing in t is repaired during the mission,
 // and no other transition brings t up again.
 func (s *Solver) staysDown(t *Target) bool {
-	// No move brings t up if no reversed move takes it down. So collect the reversed moves of each process.
-	back := make([][]renewal.Move, len(t.Processes))
+	// Preserved can only check whether moves take t down. A move brings t up exactly if its reverse takes t down, so
+	// check the reversed moves.
+	reversed := make([][]renewal.Move, len(t.Processes))
 	for i, p := range t.Processes {
 		c := s.chainOf(p)
 		if c == nil || s.isRepairedInTime(p) {
@@ -24,14 +24,13 @@ func (s *Solver) staysDown(t *Target) bool {
 		}
 		moves := c.Changes
 		if s.isDated(p) {
-			// The repairs of p begin only after the mission, so keep only the transitions that do not lower the number
-			// of failures. Levels holds that number for each state.
-			moves = c.Moves(func(from, to int) bool { return c.Levels[from] <= c.Levels[to] })
+			// The chain may have repairs, but none begins during the mission. Leave them out.
+			failures := c.Levels // by state
+			moves = c.Moves(func(from, to int) bool { return failures[from] <= failures[to] })
 		}
-		back[i] = structure.Reversed(moves)
+		reversed[i] = structure.Reversed(moves)
 	}
-	// Preserved reports whether none of the given moves can take t down.
-	return t.Preserved(func(i int) []renewal.Move { return back[i] })
+	return t.Preserved(func(i int) []renewal.Move { return reversed[i] })
 }
 
 // isRepairedInTime reports whether p, which must have a chain, can be repaired. If p has maintenance or inspections,
@@ -65,7 +64,8 @@ func (s *Solver) lifetimeUnrepaired(t *Target, _ int) (*Lifetime, value.Reason) 
 		return nil, notApplicable
 	}
 	l.End = value.Certainly(end[0].P, end[0].Q) // P is the probability of being up, and Q of being down
-	// With inspections or maintenance, repairs may begin after the mission. The curve would be wrong from then on.
+	// With inspections or maintenance, repairs may begin after the mission. Availability then no longer equals
+	// reliability, so there is no curve.
 	if !s.hasDates(t) {
 		l.Curve = func(times []float64) []value.Interval {
 			var all []value.Interval

@@ -1,15 +1,14 @@
-// Package longrun computes the steady-state measures of a structure: availability, time up, and the frequency of
-// outages. A structure is a decision diagram of a system. Its targets are the services or systems that get results.
+// Package longrun computes the steady-state measures of services and systems: availability, time up, and the frequency
+// of outages. Its input is a [structure.Structure], which is a decision diagram of the system.
 //
-// The variables of a structure are blocks, such as a component or a group of interacting components. Blocks that share
-// failure domains or a calendar are not independent. So Solve divides the steady state into scenarios, in each of which
-// the blocks are independent, and averages every measure over them. A Situation is a set of targets with the same
-// scenarios.
+// The variables of the diagram are blocks ([structure.Block]), such as the state of a component. The diagram gives
+// probabilities only for independent blocks, but blocks may share failure domains or a maintenance schedule. So [Solve]
+// divides the steady state into scenarios, such as "zone 1 has just failed", within which the blocks are independent.
+// It then averages every measure over the scenarios. The [Solution] keeps the scenarios for packages that explain the
+// results.
 //
-// The methods in domains.go, calendar.go and stationary.go find the scenarios. A calendar is the repeating schedule of
-// maintenance and inspections. A cell is a submodel that is solved separately, and estimate.go estimates the error that
-// cells cause. report.go adds the results to the reports. The Solution keeps the scenarios for packages that explain
-// the results. METHODS.md in this folder has the formulas.
+// domains.go, calendar.go and stationary.go find the scenarios. estimate.go estimates the error that comes from solving
+// submodels (cells) separately. report.go adds the results to the reports. METHODS.md in this folder has the formulas.
 package longrun
 
 import (
@@ -125,8 +124,7 @@ func (l *Solution) report() error {
 	for _, situation := range l.Situations {
 		for i, t := range situation.Targets {
 			means := &situation.means[i]
-			// Division is set if the system is divided into cells. Surrogates then approximate the interactions that
-			// the division has cut, such as a shared repair crew, so they add errors.
+			// A division into cells only approximates the interactions between them, such as a shared repair crew.
 			if l.Division != nil {
 				accurateEnough := l.addSurrogateErrors(t, means)
 				if !accurateEnough {
@@ -139,8 +137,9 @@ func (l *Solution) report() error {
 	return nil
 }
 
-// A Scenario is a condition given which the blocks are independent. It is either a recent history of the shared
-// domains, or a time in the period of the calendar. In the zero Scenario, every block has its steady-state behavior.
+// A Scenario is one case of the steady state, within which the blocks are independent. It is either a recent history of
+// the shared failure domains, or a time in the calendar, the repeating schedule of maintenance and inspections. In the
+// zero Scenario, every block has its steady-state behavior.
 type Scenario struct {
 	Weight    float64                              // its steady-state probability
 	Processes map[*structure.Block]renewal.Process // the behavior of each block that depends on the scenario
@@ -149,9 +148,8 @@ type Scenario struct {
 	Domains   []int                                // the states of the shared domains
 }
 
-// Process returns the probabilities of the values of block b, and the frequencies of the moves between them, under the
-// condition s. s is a history of the shared domains or a time in the calendar. A block that does not depend on s keeps
-// its steady-state process.
+// Process returns how block b behaves in the scenario: the probabilities of its values, and the frequencies of the
+// moves between them. A block that does not depend on the scenario keeps its steady-state process.
 func (s *Scenario) Process(b *structure.Block) renewal.Process {
 	if p, depends := s.Processes[b]; depends {
 		return p
@@ -196,8 +194,7 @@ func (s *Situation) countsOutages() bool {
 	return slices.ContainsFunc(s.Targets, func(t *structure.Target) bool { return t.Counted })
 }
 
-// SituationOf returns the Situation that contains t, or nil if t is not solved yet. A Situation is a set of targets
-// together with the weighted scenarios over which their results are averaged.
+// SituationOf returns the Situation that contains t, or nil if t is not solved yet.
 func (l *Solution) SituationOf(t *structure.Target) *Situation {
 	for _, situation := range l.Situations {
 		// A situation that has all targets needs no search.
@@ -208,8 +205,8 @@ func (l *Solution) SituationOf(t *structure.Target) *Situation {
 	return nil
 }
 
-// scenarioWeights returns decision diagram weights w, and a function set that updates w to the probabilities in one
-// scenario of situation.
+// scenarioWeights returns weights w for the decision diagram. Calling set with one of situation.Scenarios changes w to
+// the probabilities in that scenario.
 func (l *Solution) scenarioWeights(situation *Situation) (w *bdd.Weights, set func(*Scenario)) {
 	if situation.Blocks == nil {
 		return l.Weights, func(*Scenario) {}
@@ -273,28 +270,28 @@ type Sums struct {
 // Add adds the measures of t in one scenario to x. It counts only the states in which the function within is true.
 // Pass bdd.True to count all states. m is the decision diagram that holds the functions of t.
 //
-// w holds the probabilities in the scenario, and exits gives the frequency with which a function turns false. The last
-// two arguments weight the scenario. Shares of requests are multiplied by requests, and all other measures by time.
+// w holds the probabilities in the scenario, and exits gives the frequency with which a function turns false. Shares of
+// requests are multiplied by requestWeight before they are added, and all other measures by timeWeight.
 func (x *Sums) Add(m *bdd.Manager, t *structure.Target, within bdd.Ref, w *bdd.Weights, exits func(bdd.Ref) float64,
-	requests, time float64) {
+	requestWeight, timeWeight float64) {
 	in := func(f bdd.Ref) bdd.Ref {
 		if within == bdd.True {
 			return f
 		}
 		return m.And(f, within)
 	}
-	x.Right.P += requests * w.Prob(in(t.Right)).P
-	x.Right.Q += requests * w.Prob(in(t.Right.Not())).P
-	x.Up.P += time * w.Prob(in(t.Up)).P
-	x.Up.Q += time * w.Prob(in(t.Up.Not())).P
-	x.Wrong += requests * w.Prob(in(t.Wrong)).P
+	x.Right.P += requestWeight * w.Prob(in(t.Right)).P
+	x.Right.Q += requestWeight * w.Prob(in(t.Right.Not())).P
+	x.Up.P += timeWeight * w.Prob(in(t.Up)).P
+	x.Up.Q += timeWeight * w.Prob(in(t.Up.Not())).P
+	x.Wrong += requestWeight * w.Prob(in(t.Wrong)).P
 	// Full is true while t is up and not degraded.
 	if t.Full != t.Up {
-		x.Degraded += time * w.Diff(in(t.Up), t.Full) // the probability of Up and not Full
+		x.Degraded += timeWeight * w.Diff(in(t.Up), t.Full) // the probability of Up and not Full
 	}
 	if t.Counted { // the frequency of outages is wanted
-		x.Outages += time * exits(in(t.Up))
-		x.Complete += time * exits(in(t.Serving)) // Serving is true while some requests succeed
+		x.Outages += timeWeight * exits(in(t.Up))
+		x.Complete += timeWeight * exits(in(t.Serving)) // Serving is true while some requests succeed
 	}
 }
 
@@ -311,8 +308,10 @@ type scenarioMeans struct {
 }
 
 // averageOverScenarios computes the measures of each of situation.Targets, such as its availability, as a weighted
-// mean over situation.Scenarios. It stores them in situation.means. If newVisitor is not nil, it is called once with
-// the decision diagram weights, and the function that it returns is called in each scenario.
+// mean over situation.Scenarios. It stores them in situation.means.
+//
+// A caller can do its own work in the same pass by providing newVisitor, which may be nil. newVisitor is called once,
+// with the weights of the decision diagram. The function that it returns is called for each scenario.
 func (l *Solution) averageOverScenarios(situation *Situation, newVisitor func(*bdd.Weights) func(*Scenario)) {
 	situation.means = make([]scenarioMeans, len(situation.Targets))
 	countsOutages := situation.countsOutages()

@@ -28,22 +28,18 @@ import (
 //
 //	C(t)	is the share of time spent in outages older than t, and
 //	-C'(t)	is how often per second an outage reaches the age t.
-//
-// A dependence group is a set of parts that interact, and has one Markov chain. A cell is a group that lies in failure
-// domains that it shares with other cells. Cells of the same kind have the same chain. A scenario is a recent history
-// of the shared domains, and its Weight is its probability. A part is a component.
 
-// A jointMatrix is the joint distribution of the value of a block now (row) and at a later time (column). A block is a
-// variable of the decision diagram, such as a part or a group of interacting parts.
+// A jointMatrix is the joint distribution of the value of a [structure.Block] now (row) and at a later time (column).
 type jointMatrix = [][]float64
 
-// twoTimeFunction returns, for each of times, the probability that f is false both now and that many seconds later.
-// These probabilities are the result down. f is a Boolean function in the decision diagram of l, the subsystem's
-// steady-state solution. Probabilities much smaller than scale are neglected.
+// twoTimeFunction returns in down[k] the probability that f is false both now and times[k] seconds later. f is a
+// Boolean function in the decision diagram of l, the subsystem's steady-state solution. Probabilities much smaller than
+// scale are neglected.
 //
-// Cells are taken to be independent given the scenario now and the states of the shared domains later. That is only
-// approximate if a domain has changed in between, since it changed at the same moment for all cells. The result rough
-// holds the part of each probability that comes from such cases.
+// Groups of components that share failure domains are called cells. The calculation treats cells as independent once
+// the history of the domains (the scenario) and their later states are given. That is only approximate if a domain
+// changes between the two times, because the moment of the change is the same for all cells. rough[k] is the part of
+// down[k] that comes from such cases.
 //
 // The error is markov.ErrWork if there are too many combinations of states.
 func twoTimeFunction(
@@ -100,7 +96,7 @@ type twoTimeCalculation struct {
 	pairsLeft int // the remaining limit on work, which bothDown.Probability counts down
 }
 
-// at returns the two results of twoTimeFunction for t, which is the time with the index k.
+// at returns down[k] and rough[k] for twoTimeFunction. t is times[k].
 func (c *twoTimeCalculation) at(k int, t float64) (down, rough float64) {
 	l := c.solution
 	for _, b := range c.blocks {
@@ -115,7 +111,7 @@ func (c *twoTimeCalculation) at(k int, t float64) (down, rough float64) {
 		changes[d] = markovJointProbs(renewal.LongRun(&l.Sys.Parts[part].Automaton), t)
 	}
 	for i, s := range c.scenarios {
-		eachLaterDomainState(changes, s.Domains, nil, s.Weight, c.least/100, func(later []int, weight float64) {
+		addCase := func(later []int, weight float64) {
 			if !c.setDomainsAndCells(i, k, later) {
 				return
 			}
@@ -124,14 +120,15 @@ func (c *twoTimeCalculation) at(k int, t float64) (down, rough float64) {
 			if !slices.Equal(later, s.Domains[:len(later)]) { // a domain has changed
 				rough += p
 			}
-		})
+		}
+		eachLaterDomainState(changes, s.Domains, nil, s.Weight, c.least/100, addCase)
 	}
 	return down, rough
 }
 
-// setDomainsAndCells gives c.bothDown the distributions of the blocks that depend on the shared domains. The arguments
-// are the indexes of the scenario now and of the later time, and the states of the domains at that time. It reports
-// false if the chain of a cell has left out those states.
+// setDomainsAndCells gives c.bothDown the jointMatrix of each shared domain and each cell. The domains are in the
+// states of c.scenarios[scenario] now, and in the states later at the time with the index time. It returns false if
+// the chain of a cell has left out these later states.
 func (c *twoTimeCalculation) setDomainsAndCells(scenario, time int, later []int) bool {
 	now := c.scenarios[scenario].Domains
 	for _, b := range c.blocks {
@@ -156,15 +153,15 @@ func (c *twoTimeCalculation) setDomainsAndCells(scenario, time int, later []int)
 // onlySteadyState returns a list with a single scenario, in which every block has its steady-state distribution.
 func onlySteadyState() []longrun.Scenario { return []longrun.Scenario{{Weight: 1}} }
 
-// groupSolutions holds the joint distributions of the blocks that are dependence groups.
+// groupSolutions holds the joint distributions of the blocks that are groups of interacting components.
 type groupSolutions struct {
 	cells  map[int][][]matrixByDomainState            // by kind of cell, scenario and time
 	others map[*structure.Block][]matrixByDomainState // by block and time; the same in all scenarios
 }
 
-// solveGroups returns the joint distribution of the value now and at each of times for every dependence group (set of
-// interacting components) among blocks; see groupJointProbs. Cells, the groups that share failure domains, are solved
-// for each of scenarios, and only once per kind. Other groups are solved in their steady state.
+// solveGroups calls groupJointProbs for the blocks that are groups of interacting components. A cell is solved for each
+// of scenarios. Cells of the same kind have the same Markov chain, so they share one solution. Any other group is
+// solved only for its steady state.
 func solveGroups(ctx context.Context, blocks []*structure.Block, scenarios []longrun.Scenario, times []float64,
 	least float64) (*groupSolutions, error) {
 	solved := &groupSolutions{
@@ -234,7 +231,7 @@ func groupJointProbs(ctx context.Context, g *structure.Group, scenarios []longru
 		return nil, err
 	}
 	count := max(len(classes), 1) // there is no class if no state is kept
-	// later[k] has a row of count entries for each kept state: the probability of each class after times[k].
+	// later[k][i*count+j] is the probability of being in class j after times[k], starting from the state kept[i].
 	later, err := chain.ClassProbs(classOf, count, times, opts)
 	if err != nil {
 		return nil, err
@@ -289,8 +286,8 @@ func classifyStates(g *structure.Group, states []int) (classes []stateClass, cla
 	return classes, classOf
 }
 
-// givenLaterDomains conditions the joint distribution of the value of a block now (row) and its class later (column) on
-// each possible later state of the domains.
+// givenLaterDomains splits joint into one matrix for each later state of the domains, and scales each matrix to sum to
+// 1. joint[v][j] is the probability that the block has the value v now and is in classes[j] later.
 func givenLaterDomains(joint [][]float64, classes []stateClass) matrixByDomainState {
 	matrices := matrixByDomainState{}
 	for j, class := range classes {
@@ -319,7 +316,7 @@ func givenLaterDomains(joint [][]float64, classes []stateClass) matrixByDomainSt
 }
 
 // singleJointProbs returns, by block and for each of times, the joint distribution of the block's value now and that
-// many seconds later. It skips the blocks that are dependence groups. Identical replicas share their matrices.
+// many seconds later. It skips the blocks that are groups of components. Identical replicas share their matrices.
 func singleJointProbs(
 	sys *model.System, blocks []*structure.Block, times []float64,
 ) map[*structure.Block][]jointMatrix {
@@ -348,9 +345,8 @@ func singleJointProbs(
 	return all
 }
 
-// blockJointProbs returns the joint distribution of the value of b now and t seconds later. b must not be a dependence
-// group. For a part it works on states rather than values, since the time to recover depends on how the part has
-// failed.
+// blockJointProbs returns the joint distribution of the value of b now and t seconds later. b.Group must be nil. For a
+// component it works on states rather than values, since the time to recover depends on how the component has failed.
 func blockJointProbs(sys *model.System, b *structure.Block, t float64) jointMatrix {
 	if b.Part == model.None {
 		return markovJointProbs(b.Process, t)
@@ -370,10 +366,12 @@ func blockJointProbs(sys *model.System, b *structure.Block, t float64) jointMatr
 	return joint
 }
 
-// residualRateFactor returns a factor for the rates out of s, a state of a component. With this factor, an exponential
-// sojourn exceeds t seconds with the same probability as the true residual sojourn time. For example, the residual time
-// of a fixed repair is shorter than that of an exponential repair with the same mean. The factor is 1 if t is 0, if s
-// is up, or if all transitions out of s have exponential times.
+// residualRateFactor returns a factor that corrects the rates out of the component state s for times that are not
+// exponential. For example, a repair of exactly 1h that is under way has 30m left on average, but an exponential repair
+// with the same mean has 1h left. With the corrected rates, a Markov chain has the true probability of staying in s for
+// another t seconds.
+//
+// The factor is 1 if t is 0, if s is up, or if all transitions out of s have exponential times.
 func residualRateFactor(s *model.State, t float64) float64 {
 	laws := s.Laws()
 	hasMemory := slices.ContainsFunc(laws, func(l dist.Law) bool { return !dist.Memoryless(l) })

@@ -8,16 +8,16 @@ import (
 	"nines/model/analytic/renewal"
 )
 
-// A date is a fixed time, in seconds, at which scheduled maintenance or an inspection makes a Markov chain jump to
-// other states. The dates of a chain repeat with its period.
+// Scheduled maintenance and inspections make a Markov chain jump to other states at fixed times, called dates. This
+// file turns the dates into breakpoints for numerical integration. Dates are in seconds.
 
 // SameDate is the distance in seconds below which two dates count as one.
 const SameDate = 1e-6
 
 // Limits on the transient solution of a chain that jumps at fixed dates.
 const (
-	alwaysFollowedDates = 16   // up to this many dates are allowed whatever the number of states
-	maxDatedStates      = 1200 // with more dates, the limit on the number of dates times the number of states
+	alwaysFollowedDates = 16   // a chain of any size may have this many dates
+	maxDatedStates      = 1200 // a chain with more dates must have dates*states <= maxDatedStates
 )
 
 // AllDates returns the breakpoints for a quadrature over the times from 0 to end. They are the dates of all the given
@@ -50,9 +50,9 @@ func Distinct(dates []float64) []float64 {
 	return slices.CompactFunc(dates, func(a, b float64) bool { return math.Abs(b-a) < SameDate })
 }
 
-// WithRecoveries returns the dates before end, each followed by extra quadrature breakpoints. These resolve the quick
-// change of the probabilities after a jump. The argument fastest is the highest exit rate of any state, and the first
-// extra point is 1/fastest after the date. Each further point is ratio times as far from the date, up to the next date.
+// WithRecoveries returns the dates before end, each followed by extra breakpoints for a quadrature. The extra points
+// are needed because probabilities change quickly just after a jump. They lie at 1/fastest after the date, then at
+// ratio/fastest, ratio²/fastest and so on, up to the next date. fastest is the highest exit rate of any state.
 func WithRecoveries(dates []float64, end, fastest, ratio float64) []float64 {
 	all := []float64{}
 	dates = Distinct(dates)

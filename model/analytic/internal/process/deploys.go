@@ -13,17 +13,20 @@ import (
 	"nines/model/markov"
 )
 
-// Deploys is the process of the bad deploys of a service. Its value is the number of bad deploys that are live, that
-// is, not yet rolled back. The last value includes all higher numbers.
+// Deploys is a [Process] that counts the live bad deploys of a service. A bad deploy is live until it has been rolled
+// back. The count is capped: if the process has three values, they mean 0, 1, and 2 or more.
 type Deploys struct {
 	markovian // holds the steady state, and builds the Markov chain on first use
 	deploys   *model.Deploys
 }
 
-// Limits on bad deploys that are live at once.
+// Limits on the number of bad deploys that are live at once.
 const (
-	MostLive = 63  // the limit on the number of live bad deploys that are counted individually
-	MostMean = 8.0 // the highest mean number; a number above MostLive then has a probability below 1e-30
+	// MostLive is the number at which counting stops.
+	MostLive = 63
+
+	// MostMean is the limit on the mean number. At this mean, the probability of exceeding MostLive is below 1e-30.
+	MostMean = 8.0
 )
 
 // NewDeploys returns the process of the bad deploys of d. longRun is its steady-state solution.
@@ -82,11 +85,12 @@ func (s deployStages) timeToClear(n liveDeploys) float64 {
 	return float64(n.undetected)*(s.detect+s.rollback) + float64(n.detected)*s.rollback
 }
 
-// truncationPoint returns how many live bad deploys a chain must follow. Their number is Poisson with the given mean.
-// Higher numbers are negligible compared with the number last, or exceed MostLive.
-func truncationPoint(mean float64, last int) int {
-	most := last
-	weight := 1.0 // P(most) / P(last)
+// truncationPoint returns the highest number of live bad deploys that the Markov chain needs a state for. The number of
+// live bad deploys is Poisson with the given mean. The search goes up from lastValue, and stops at the first number
+// whose probability is negligible compared with P(lastValue), or at MostLive.
+func truncationPoint(mean float64, lastValue int) int {
+	most := lastValue
+	weight := 1.0 // P(most) / P(lastValue)
 	for weight > negligibleShare && most < MostLive {
 		most++
 		weight *= mean / float64(most)
@@ -113,19 +117,17 @@ func (p *Deploys) buildChain(ctx context.Context) (*Chain, error) {
 	if err != nil {
 		return nil, err
 	}
-	// Chain.repairs bounds the time until no bad deploy is live. These bounds have closed forms here, so they need not
-	// be solved for.
+	// Set c.repairs from closed forms, so that Chain.Repairs does not have to solve the chain.
 	c := &Chain{Chain: s.Chain, repairs: &Repairs{Operational: []int{0}, Failing: d.Rate}, repairsKnown: true}
 	for _, n := range s.States {
 		c.Values = append(c.Values, min(n.total(), lastValue))
 		c.Levels = append(c.Levels, n.total())
 		c.repairs.Times = append(c.repairs.Times, stages.timeToClear(n))
 	}
-	// After(t) is a lower bound on the probability that no bad deploy is live at time t. That needs two things. All
-	// that were live at the start must have ended, and none that arrived since may be live.
+	// After(t) is a lower bound on the probability that no bad deploy is live at time t, whatever the state at time 0.
 	c.repairs.After = func(t float64) float64 {
-		// A deploy that is live after t spent more than t/(detect+rollback) times the mean in one of its two stages.
-		// Adding the probabilities of both cases gives an upper bound.
+		// Split t between the two stages in proportion to their means. A deploy that is still live has overrun at least
+		// one of the two pieces, and each overrun has the probability exp(-t/(detect+rollback)).
 		stillLive := 2 * math.Exp(-t/(stages.detect+stages.rollback))
 		oldOnesEnded := math.Pow(max(0, 1-stillLive), float64(stages.most))
 		noNewOneIsLive := math.Exp(-d.MeanLive()) // its steady-state probability, which is a lower bound
@@ -135,12 +137,11 @@ func (p *Deploys) buildChain(ctx context.Context) (*Chain, error) {
 	return c, nil
 }
 
-// Course returns the distribution of the number of live bad deploys at each of times, starting with none. The number
-// at time t has a Poisson distribution. Its mean is the rate of bad deploys times the mean time that a bad deploy is
-// live within t of its start (Takács, Introduction to the Theory of Queues, 1962, ch. 3).
+// Course returns the distribution of the number of live bad deploys at each of times, starting with none. If rates is
+// true, it also sets Course.Leaving to the frequency per second with which the number goes from 0 to 1.
 //
-// If rates is true, Course also fills in the field Leaving of the result. For each time, that holds the frequency per
-// second with which the number of live bad deploys goes from 0 to 1.
+// The number at time t is Poisson. Its mean is Rate*E[min(L, t)], where L is how long a bad deploy stays live
+// (Takács, Introduction to the Theory of Queues, 1962, ch. 3).
 func (p *Deploys) Course(ctx context.Context, times []float64, rates bool) (*Course, error) {
 	d := p.deploys
 	values := len(p.longRun.Pi)
@@ -163,9 +164,8 @@ func (p *Deploys) Course(ctx context.Context, times []float64, rates bool) (*Cou
 		return nil, err
 	}
 	course := &Course{Exact: true, Values: make([][]float64, len(times))}
-	// TimeIn is the mean time that one deploy has been live, up to each of times.
-	for k, t := range curve.TimeIn {
-		course.Values[k] = Poisson(d.Rate*t, values)
+	for k, timeLive := range curve.TimeIn { // timeLive is E[min(L, times[k])]
+		course.Values[k] = Poisson(d.Rate*timeLive, values)
 		if rates {
 			// Value 0 is left only for value 1, when a bad deploy arrives.
 			course.Leaving = append(course.Leaving, []float64{0, d.Rate * course.Values[k][0]})
@@ -185,13 +185,14 @@ func Poisson(mean float64, values int) []float64 {
 	return append(pi, mathext.GammaIncReg(float64(values-1), mean))
 }
 
-// PoissonTail describes the case n >= from, where n is the number of live bad deploys. n has a Poisson distribution
-// with the given mean. The argument hits is the probability that one live bad deploy makes a request fail. The argument
-// spared is the probability that the request succeeds if n = from. In each model.Prob, P is the probability and Q is
-// 1 - P.
+// PoissonTail merges all numbers n >= from of live bad deploys into one case. The number n is Poisson with the given
+// mean. Each live bad deploy fails a request with probability hits, and a request succeeds with probability spared
+// when n = from.
 //
-// The result tail is P(n >= from) / P(n = from). The result rest is the probability that the request succeeds, given
-// that n >= from.
+// It returns two results:
+//
+//	tail = P(n >= from) / P(n = from)
+//	rest = P(the request succeeds | n >= from)
 func PoissonTail(mean float64, from int, spared, hits model.Prob) (tail float64, rest model.Prob) {
 	weight := 1.0 // P(n) / P(from)
 	for n := from; weight > negligibleShare*tail; n++ {

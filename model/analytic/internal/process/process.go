@@ -8,8 +8,8 @@
 //   - Spares is a standby of components that age and are never repaired.
 //   - Inspected is a component whose failures are found by periodic inspections.
 //
-// At any time a process has one of several values. A value is a class of states that the rest of the system cannot
-// tell apart. A process starts with value 0, in which everything is new.
+// The rest of the system does not see the exact state of a process, but only a small integer, its value. For example,
+// all states in which a component is down may have the same value. A process starts new, with value 0.
 //
 // Package structure creates a process for each variable of a decision diagram. The solvers then ask the process for its
 // steady state, its Markov chain (Chain) or its transient solution (Course).
@@ -34,7 +34,7 @@ type Process interface {
 	Chain(ctx context.Context) (*Chain, error)
 
 	// Course returns the transient solution at times, starting from new. The times are in seconds and must not
-	// decrease. If rates is set, the result also has the failure frequencies (Course.Leaving), except for a Counted.
+	// decrease. If rates is set, it also fills in Course.Leaving. The implementation in [Counted] ignores rates.
 	Course(ctx context.Context, times []float64, rates bool) (*Course, error)
 
 	// Kinks returns the times up to end at which the transient solution is not smooth, and false if they are unknown.
@@ -98,8 +98,7 @@ type markovian struct {
 // LongRun returns the steady-state solution that the process was created with.
 func (p *markovian) LongRun() renewal.Process { return p.longRun }
 
-// Kinks returns the times at which the transient solution is not smooth. It always returns nil and true, because a
-// Markov chain evolves smoothly.
+// Kinks returns nil and true, because the transient solution of a Markov chain is smooth.
 func (p *markovian) Kinks(float64) ([]float64, bool) { return nil, true }
 
 // Chain returns the Markov chain of the process, building it on first use.

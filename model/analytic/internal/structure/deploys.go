@@ -13,15 +13,13 @@ import (
 // ErrDeploys means that too many bad deploys of a service are live at once to track their number.
 var ErrDeploys = errors.New("too many bad deploys are live at the same time")
 
-// A block is a variable of the system's state. A coin is a variable that is drawn anew for each request. A bad deploy
-// is live until it is rolled back, and meanwhile hits (fails) a share of the requests. A request that no bad deploy
-// hits is spared. An `up at` threshold is the share of requests that must succeed for a service to count as up.
-
-// addDeployVariables creates the block that counts the live bad deploys of the service at node. A service without bad
-// deploys gets no block. It also creates the coins that decide whether a bad deploy or an overload fails a request.
+// addDeployVariables adds the variables that decide whether a bad deploy or an overload fails a request to the service
+// at node. A bad deploy is live until it is rolled back, and fails a share of the requests meanwhile. So the service
+// gets a [Block] that counts its live bad deploys, if it can have any. It also gets per-request random variables (see
+// newCoin).
 //
-// It sets s.Admitted[node] to "neither of them fails the request", and s.badDeploy[node] to "a bad deploy is live". If
-// too many bad deploys are live at once, it sets s.err to an error that matches ErrDeploys.
+// It sets s.Admitted[node] to "neither a bad deploy nor an overload fails the request", and s.badDeploy[node] to "a bad
+// deploy is live". If too many bad deploys are live at once, it sets s.err to an error that matches ErrDeploys.
 func (s *Structure) addDeployVariables(node int) {
 	n := &s.Sys.Nodes[node]
 	// MeanLive is the mean number of bad deploys that are live at once.
@@ -37,7 +35,8 @@ func (s *Structure) addDeployVariables(node int) {
 		return
 	}
 	b := &Block{Part: model.None, Deploys: n.Deploys, Process: renewal.Process{Pi: pi}}
-	for live, p := range pi[:len(pi)-1] { // in the steady state, the steps up and down are equally frequent
+	// In the steady state, the count steps down from live+1 to live as often as it steps up from live to live+1.
+	for live, p := range pi[:len(pi)-1] {
 		b.Moves = append(b.Moves,
 			renewal.Move{From: live, To: live + 1, Rate: d.Rate * p},
 			renewal.Move{From: live + 1, To: live, Rate: d.Rate * p},
@@ -45,7 +44,7 @@ func (s *Structure) addDeployVariables(node int) {
 	}
 	s.addBlock(b)
 	levels := make([]servedShare, len(spared))
-	// The value of the block is the number of live bad deploys. P is the share of requests spared, and Q is the rest.
+	// The value of the block is the number of live bad deploys. Each number lets a different share of requests succeed.
 	for live := range levels {
 		levels[live] = servedShare{
 			shares: model.Shares{OK: spared[live].P, None: spared[live].Q},
@@ -64,10 +63,10 @@ func (s *Structure) addDeployVariables(node int) {
 	}
 }
 
-// lowestRelevantShare returns the lowest share of successful requests at which the behavior of the service at node
-// changes. Each further bad deploy lowers the share of requests that are not hit. Once that share is below the result,
-// the exact number of bad deploys matters neither for an `up at` threshold nor for the capacity. The result is 0 if the
-// number never matters.
+// lowestRelevantShare returns the share of successful requests below which further bad deploys need not be counted for
+// the service at node. For example, with `up at 50%` the service is down whether 40% or 20% of requests succeed. The
+// result is the lowest share at which an `up at` threshold or the capacity of the service makes a difference. It is 0
+// if the number of bad deploys never matters.
 func (s *Structure) lowestRelevantShare(node int) float64 {
 	n := &s.Sys.Nodes[node]
 	lowest := s.lowestUpAt // 0 if there is no threshold
@@ -78,22 +77,24 @@ func (s *Structure) lowestRelevantShare(node int) float64 {
 			lowest = carried
 		}
 	}
-	if lowest == 0 && s.causesOverflow(node) { // a fallback may cope with one bad deploy but not with two
+	if lowest == 0 && s.causesOverflow(node) {
+		// A fallback may cope with one bad deploy but not with two. Any result above 0 has them counted.
 		return 1
 	}
 	return lowest
 }
 
-// liveDeployDistribution returns the steady-state distribution of the number of live bad deploys, and for each number
-// the probability that a request is hit by none of them. The number is Poisson for any distributions of detection and
-// rollback (the M/G/∞ queue: Takács, Introduction to the Theory of Queues, 1962, ch. 3).
+// liveDeployDistribution returns the steady-state distribution of the number of live bad deploys. pi[n] is the
+// probability that n are live, and spared[n] is the probability that none of the n fails a given request. The number is
+// Poisson for any distributions of detection and rollback (the M/G/∞ queue: Takács, Introduction to the Theory of
+// Queues, 1962, ch. 3).
 //
-// The last value includes all larger numbers, with their mean chance to spare a request, so the availability stays
-// exact. The argument lowest comes from lowestRelevantShare. If it is 0, there are two values: none live, and at least
-// one. Otherwise values are added until the spared share is below lowest, and then until their probabilities are
-// negligible.
+// The last entry represents all higher numbers too. There spared holds a weighted mean, so the availability stays
+// exact.
 //
-// The error matches ErrDeploys if values must be added and the mean number exceeds process.MostMean.
+// lowest comes from lowestRelevantShare. If it is 0, there are only two entries: none live, and at least one. Otherwise
+// the entries continue until spared[n] is below lowest, and from there until pi[n] is negligible. In that case the mean
+// number must not exceed process.MostMean, or else the error matches ErrDeploys.
 func liveDeployDistribution(d *model.Deploys, lowest float64) (pi []float64, spared []model.Prob, err error) {
 	mean, hits := d.MeanLive(), d.Hits
 	// Two values are also enough if a bad deploy hits no request or every request.

@@ -74,9 +74,8 @@ func Exponential(rate, t float64) Chance {
 func (a Chance) And(b Chance) Chance {
 	return Chance{
 		Up: a.Up.Times(b.Up),
-		// Either a does not occur, or a occurs and b does not: Down = a.Down + (1-a.Down)*b.Down. This grows with both
-		// a.Down and b.Down, so it is lowest when both are lowest. There 1-a.Down is a.Up.High. Likewise, at the upper
-		// bound 1-a.Down is a.Up.Low.
+		// Down = a.Down + a.Up*b.Down, which grows with both a.Down and b.Down. Since a.Up is 1 - a.Down, the lower
+		// bound pairs a.Down.Low with a.Up.High, and the upper bound pairs a.Down.High with a.Up.Low.
 		Down: Bracket(
 			a.Down.Low+a.Up.High*b.Down.Low,
 			a.Down.Best+a.Up.Best*b.Down.Best,
