@@ -76,9 +76,10 @@ func (s *namespace) follow(path []syntax.Segment) []*symbol {
 	return found
 }
 
-// lookupPath returns the last symbol that follow finds for a path, and the rest of the path starting with that symbol's
-// name. For `region.web.pod`, it returns the service web and `web.pod`. It returns nil if the first name is not
-// declared, or if a domain on the path does not contain the next name.
+// lookupPath follows a dotted path through the declarations, and returns the last one that it reaches. rest is the path
+// from that declaration on. For `region.web.pod`, sym is the service web and rest is `web.pod`.
+//
+// sym is nil if the first name is not declared, or if a domain on the path does not contain the next name.
 func (s *namespace) lookupPath(path []syntax.Segment) (sym *symbol, rest []syntax.Segment) {
 	found := s.follow(path)
 	n := len(found)
@@ -92,8 +93,8 @@ func (s *namespace) lookupPath(path []syntax.Segment) (sym *symbol, rest []synta
 	return found[n-1], path[n-1:]
 }
 
-// lookupExact returns the symbol that the last name in path declares, ignoring indexes. It returns nil if any name in
-// the path is not a declaration, as for the replicas `web.pod`.
+// lookupExact returns the symbol that the whole path refers to, ignoring indexes. It returns nil unless every name in
+// the path is a declaration. For example, `web.pod` gives nil, because it refers to the replicas inside a service.
 func (s *namespace) lookupExact(path []syntax.Segment) *symbol {
 	found := s.follow(path)
 	if len(found) < len(path) {
@@ -103,14 +104,13 @@ func (s *namespace) lookupExact(path []syntax.Segment) *symbol {
 }
 
 // homeDomain returns the innermost failure domain that contains everything declared in s, as an index into
-// System.Parts, or model.None. The domain is the owner of s or of one of its parents, or the domain in which a used
-// file is placed.
+// System.Parts. It returns model.None if there is none.
 func (s *namespace) homeDomain() int {
 	for ; s.owner != nil; s = s.parent {
-		if s.owner.parts.count > 0 { // a domain, with one part for each copy
+		if s.owner.parts.count > 0 { // s is the body of a domain, which has one part for each copy
 			return s.owner.parts.first + s.index
 		}
-		if s.owner.place != nil { // a used file that is placed in a domain
+		if s.owner.place != nil { // s is a file that `use` places in a domain
 			return s.owner.place.at(0)
 		}
 	}
@@ -173,8 +173,8 @@ func (s *scope) enterNamespace(in *namespace) func() {
 	return func() { s.here = was }
 }
 
-// copiedName returns the name of the service or group whose copies s holds. For `shop x 2`, the builder generates a
-// domain to hold the two copies, and copiedName returns "shop" for it. For any other symbol, it returns "".
+// copiedName returns "shop" if s is the domain that the builder generates to hold the copies in `shop x 2`, where shop
+// is a service or group. It returns "" if s is not such a domain.
 func (s *symbol) copiedName() string {
 	if c, ok := s.decl.(*syntax.Component); ok {
 		return c.Copies

@@ -8,14 +8,11 @@ import (
 	"nines/model/dist"
 )
 
-// A part is one thing that can fail, such as a component or a failure domain. Its Template is the name of its
-// declaration, and its Place is the domain that it is in. A leaf is the node of one part.
-
 // maxGroupWork limits the steps spent on warnings about groups. A larger model gets only some of these warnings.
 const maxGroupWork = 4_000_000
 
-// maxTries is the number of tries per request above which nested retries get a warning. It equals three retries at one
-// level.
+// maxTries is the most attempts that nested retries may cause per request without a warning. A single call with
+// `retry 3` makes this many attempts.
 const maxTries = 4
 
 // addWarnings adds warnings and notes about likely modeling mistakes. The system must have no errors.
@@ -44,9 +41,8 @@ func (b *builder) addWarnings() {
 	b.warnRetryStorms()
 }
 
-// warnUnused warns about declarations that nothing uses, and about services that can never fail. Systems, stores,
-// crews, maintenance and declarations with results of their own need not be used. It also calls noteAbandonedPlace and
-// noteGroupWithoutCrew.
+// warnUnused warns about declarations that have no effect on the results, and about services that can never fail. It
+// also calls noteAbandonedPlace for each component, and noteGroupWithoutCrew for each service.
 func (b *builder) warnUnused() {
 	for sym := range b.allSymbols() {
 		name := sym.name.Text
@@ -116,7 +112,7 @@ func (b *builder) warnNoTimeout() {
 			}
 		}
 	}
-	hasTimeout := map[string]bool{} // by the declared name of components and services
+	hasTimeout := map[string]bool{} // by the name of the declaration, which for a component is Part.Template
 	for node := range timed {
 		if n := &b.sys.Nodes[node]; n.Kind == model.Leaf {
 			hasTimeout[b.sys.Parts[n.Part].Template] = true
@@ -134,7 +130,7 @@ func (b *builder) warnNoTimeout() {
 	}
 }
 
-// homeOf returns the part of the failure domain in which a node is declared, or model.None if there is none.
+// homeOf returns the failure domain in which a node is declared, as an index into System.Parts, or model.None.
 func (b *builder) homeOf(node int) int {
 	if node < len(b.nodeNamespaces) {
 		return b.nodeNamespaces[node].homeDomain()
@@ -142,7 +138,8 @@ func (b *builder) homeOf(node int) int {
 	return model.None // a node added for loads, which has no namespace
 }
 
-// neverFails reports whether a node is a leaf whose part and enclosing domains have neither failures nor errors.
+// neverFails reports whether node is a single component that has neither failures nor errors. The failure domains
+// around it must have none either.
 func (b *builder) neverFails(node int) bool {
 	n := &b.sys.Nodes[node]
 	for part := n.Part; part != model.None; part = b.sys.Parts[part].Place {
@@ -168,7 +165,8 @@ func hasRandomTime(p *model.Part) bool {
 	return false
 }
 
-// warnFixedTimes warns about repairable parts whose failure and repair times are all fixed, once for each declaration.
+// warnFixedTimes warns about repairable components and failure domains whose failure and repair times are all fixed.
+// It warns once for each declaration.
 func (b *builder) warnFixedTimes() {
 	seen := map[string]bool{}
 	for i := range b.sys.Parts {

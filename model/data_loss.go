@@ -2,16 +2,13 @@ package model
 
 import "slices"
 
-// This file tracks failures that destroy a copy of the data only with some probability.
-//
-// The states of the parts do not say whether that has happened. So if such failures exist (Coupled.Risky), the state of
-// a set of coupled parts (a Joint) has a "loss word" for each part. The word has one bit for the part itself and one
-// for each failure domain around it. A bit is set while a failure of that part or domain has destroyed the copy.
-// The "holder" is the part that has the copy. A "local index" is a position in Coupled.Parts.
+// This file tracks failures that may or may not destroy a copy of the data, such as a crash that loses the disk in 10%
+// of the cases. The state of a part does not show which of the two happened. So if such failures exist (Coupled.Risky),
+// a [Joint] has an extra word for each part that records it. Parts are identified by their index in Coupled.Parts.
 
-// Gone returns a bit set of the failures that have destroyed part i's copy of the data by chance, in state s. There is
-// a bit for the part itself and for each failure domain around it. The result is 0 if no such failure has destroyed the
-// copy. i is a local index, that is, a position in c.Parts.
+// Gone returns a bit set of the failures that have destroyed part i's copy of the data in state s. It covers only
+// failures whose probability of destroying data is between 0 and 1. There is a bit for the part itself and for each
+// failure domain around it. i is an index into c.Parts.
 func (c *Coupled) Gone(s Joint, i int) uint16 {
 	if !c.Risky {
 		return 0
@@ -24,17 +21,16 @@ func (c *Coupled) lossWord(s Joint, i int) *uint16 {
 	return &s[c.firstLossWord()+i]
 }
 
-// lossBit returns the bit in the loss word of holder that is set when a failure of part has destroyed the holder's
-// data. part is the holder itself or a domain around it. Both are local indexes. Bits are assigned from the holder
-// outward, starting with the lowest.
+// lossBit returns the bit in the lossWord of holder that means "a failure of part has destroyed the holder's copy of
+// the data". part is the holder itself or a failure domain around it.
 func (c *Coupled) lossBit(holder, part int) uint16 {
 	bit := uint16(1)
-	// Go outward from the holder. Each part before this one uses a bit, if its failures can destroy data.
+	// Assign bits from the holder outward, starting with the lowest. Only parts that can destroy data get a bit.
 	for _, p := range c.System.WithEnclosing(c.Parts[holder]) {
 		if p == c.Parts[part] {
 			break
 		}
-		if len(c.System.Parts[p].Risks) > 0 { // other parts need no bit
+		if len(c.System.Parts[p].Risks) > 0 {
 			bit <<= 1
 		}
 	}
@@ -44,7 +40,7 @@ func (c *Coupled) lossBit(holder, part int) uint16 {
 // Risks returns the copies of data that are at risk from the failures between s and its successor next. Each result
 // names a part that holds a copy, and the chance that the copy is destroyed, independently of the others.
 //
-// Risks also changes next. It clears the bits in the loss words that belong to the parts that have recovered.
+// Risks also changes next. If a part has recovered, Risks clears the record of the losses that its failure caused.
 func (c *Coupled) Risks(s, next Joint) []Hit {
 	var hits []Hit
 	// s[i] is the state of part i. holders are the parts whose data it can destroy.
@@ -63,8 +59,8 @@ func (c *Coupled) Risks(s, next Joint) []Hit {
 	return hits
 }
 
-// RisksOf lists the copies of data that a failure of part i (a local index) in the given mode may destroy. It returns
-// nil if the mode always or never destroys data.
+// RisksOf lists the copies of data that a failure of c.Parts[i] in the given mode may destroy. It returns nil if the
+// mode always or never destroys data.
 func (c *Coupled) RisksOf(i, mode int) []Hit {
 	chance := c.behaviour[c.Parts[i]].Modes[mode].Loses
 	if !chance.uncertain() {
@@ -77,9 +73,11 @@ func (c *Coupled) RisksOf(i, mode int) []Hit {
 	return hits
 }
 
-// Lose calls visit with each state that results from s when the hits destroy copies of data at random, and with its
-// probability. Each element of groups lists interchangeable hits. Outcomes in which the same number of them happen are
-// merged into one state. A hit is a part that holds a copy, with the chance that the copy is destroyed.
+// Lose calls visit with each state that can result from s when the hits destroy copies of data at random, and with the
+// probability of that state.
+//
+// The hits within one element of groups must be interchangeable, because Lose distinguishes only how many of them
+// happen. For example, a group of three identical disks gives four outcomes instead of eight.
 func (c *Coupled) Lose(s Joint, groups [][]Hit, visit func(p float64, next Joint)) {
 	eachOutcome(groups, func(p float64, lost []Hit) {
 		next := slices.Clone(s)

@@ -7,16 +7,15 @@ import (
 	"nines/model/dist"
 )
 
-// This file describes the period of reduced service that can follow a failover, in which a standby answers only a share
-// of its requests. A standby is a group in which spare members wait to replace the active one.
+// This file implements reduced service: a period after a failover in which a standby serves only some of its requests.
 //
-// A part of the kind ReducedService times the period, and is down while it lasts. Callers do not depend on the standby
-// directly, but on this structure:
+// An auxiliary part, the timer, is down for as long as the period lasts. Nodes that need the standby depend on this
+// structure instead:
 //
-//	Series(standby, Else(leaf of the timer, an empty Series))
+//	Series(standby, Else(timer, empty Series))
 //
-// A Series needs all its children, so the empty one is always up. An Else node falls back to its second child for the
-// share Node.Covers of the requests. Here that is the share that the standby still serves.
+// While the timer is down, the Else node falls back to the empty Series, which is always up. The fallback covers only
+// the share of the requests that the standby still serves (Node.Covers), so the other requests fail.
 
 // Reduced says that a standby serves only some requests for a while after each failover.
 type Reduced struct {
@@ -40,8 +39,8 @@ func (s *System) HasReducedService() bool {
 	return false
 }
 
-// ReducedTimer returns the part that times the reduced service of a standby. It returns None for any other node.
-// Reduced service is the period after a failover in which a standby serves only some requests.
+// ReducedTimer returns the part that is down while the standby at node gives reduced service (see [Reduced]). It
+// returns None if node is not a standby with reduced service.
 func (s *System) ReducedTimer(node int) int {
 	if w := s.Nodes[node].Waiting; w != nil && w.Reduced != nil {
 		return w.Reduced.Timer
@@ -49,9 +48,9 @@ func (s *System) ReducedTimer(node int) int {
 	return None
 }
 
-// ReducedShare returns the Else node through which a series applies the reduced service of its first child. It returns
-// nil if node is not such a series. Reduced service is the period after a failover in which a standby serves only some
-// requests.
+// ReducedShare recognizes the structure Series(standby, Else(timer, ...)), which models the reduced service of a
+// standby (see [Reduced]). If node is such a series, it returns the Else node, whose Covers field is the share of
+// requests that are still served. Otherwise it returns nil.
 func (s *System) ReducedShare(node int) *Node {
 	n := &s.Nodes[node]
 	if n.Kind != Series || len(n.Children) != 2 {
@@ -67,9 +66,10 @@ func (s *System) ReducedShare(node int) *Node {
 	return share
 }
 
-// WatchedReducedService looks for a use of reduced service that the engines do not support. A node is "watched" if it
-// is a member of a standby, a dependency of a failover, or a start dependency. No watched node may be, or depend on, a
-// standby with reduced service. The results are such a standby and its watched node, or both None.
+// WatchedReducedService looks for a use of reduced service that the engines do not support. Members of a standby,
+// dependencies of a failover and start dependencies must not be, or depend on, a standby with reduced service.
+//
+// If a node breaks this rule, it is returned as watched, together with the standby. Otherwise both results are None.
 func (s *System) WatchedReducedService() (standby, watched int) {
 	if !s.HasReducedService() {
 		return None, None
@@ -94,8 +94,8 @@ func (s *System) WatchedReducedService() (standby, watched int) {
 	return None, None
 }
 
-// validateReducedService returns an error if the standby at node has a reduced service that is incomplete or has
-// several active members. Reduced service is the period after a failover in which a standby serves only some requests.
+// validateReducedService returns an error if the standby at node has reduced service, but has no valid timer or has
+// several active members.
 func (s *System) validateReducedService(node int) error {
 	n := &s.Nodes[node]
 	if n.Waiting.Reduced == nil {
@@ -108,8 +108,7 @@ func (s *System) validateReducedService(node int) error {
 	return nil
 }
 
-// withReducedTimer returns parts followed by the timer of the reduced service of the standby at node, if it has one.
-// The timer is a part that is down while the standby serves only some requests after a failover.
+// withReducedTimer appends the ReducedTimer of node to parts, if node has one.
 func (s *System) withReducedTimer(parts []int, node int) []int {
 	if timer := s.ReducedTimer(node); timer != None {
 		return append(parts, timer)
@@ -117,8 +116,8 @@ func (s *System) withReducedTimer(parts []int, node int) []int {
 	return parts
 }
 
-// indexReducedService fills c.reducedTimers with the timer of each standby that serves only some requests for a while
-// after a failover. The timer is a part that is down during this period. Call it after indexGroups and indexShocks.
+// indexReducedService fills c.reducedTimers with the timer of each standby that has reduced service. Call it after
+// indexGroups and indexShocks.
 func (c *Coupled) indexReducedService() {
 	for g, node := range c.Groups {
 		timer := c.Local(c.System.ReducedTimer(node))
@@ -138,17 +137,16 @@ func (c *Coupled) indexReducedService() {
 	}
 }
 
-// beginReducedService starts, in state s, the period after a failover in which a standby serves only some requests. The
-// standby is the group of the slot. It does nothing if the standby has no such period.
+// beginReducedService starts the reduced service in state s after the given slot of a standby has failed over. It does
+// nothing if that standby has no reduced service.
 func (c *Coupled) beginReducedService(s Joint, slot int) {
 	if timer, has := c.reducedTimers[c.slots[slot].group]; has {
 		s[timer] = downState
 	}
 }
 
-// endReducedService stops the timer of reduced service in s for each standby that is replacing its active member, or
-// has replaced it since the state old. A failure of the member does not stop the timer until the replacement begins.
-// The timer is a part that is down while the standby serves only some requests after a failover.
+// endReducedService ends the reduced service in state s for each standby that is replacing its active member, or has
+// replaced it since the state old. If the member has failed but its replacement has not begun, the period continues.
 func (c *Coupled) endReducedService(old, s Joint) {
 	for g, timer := range c.reducedTimers {
 		slot := c.slotsOf[g][0] // a slot is the role of one active member, and this standby has only one
@@ -161,8 +159,8 @@ func (c *Coupled) endReducedService(old, s Joint) {
 	}
 }
 
-// reducedTimerIn returns the local index of the timer of group g if its reduced service is under way in s. Otherwise
-// it returns None. The timer is a part that is down while the standby serves only some requests after a failover.
+// reducedTimerIn returns the timer of group g, as an index into c.Parts, if the group gives reduced service in state s.
+// Otherwise it returns None.
 func (c *Coupled) reducedTimerIn(s Joint, g int) int {
 	if timer, has := c.reducedTimers[g]; has && s[timer] != upState {
 		return timer

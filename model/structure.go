@@ -7,18 +7,18 @@ import "slices"
 type Structure struct {
 	System *System
 
-	// Components lists the strongly connected components of the dependency graph from the bottom up. A component is a
-	// dependency cycle if it has several nodes, or one node that depends on itself.
+	// Components lists the strongly connected components (SCCs) of the dependency graph, dependencies first. Each is a
+	// list of nodes. An SCC is a dependency cycle if it has several nodes, or one node that depends on itself.
 	Components [][]int
 
 	// Component holds the index in Components of each node.
 	Component []int
 
-	// Places lists, for each part (a component, failure domain or link), the leaf nodes that represent it.
+	// Places lists, for each [Part], the leaf nodes that represent it.
 	Places [][]int
 
-	// Inside lists, for each part, the parts that go down with it. These have it as their failure domain (Part.Place)
-	// or list it in Part.Causes.
+	// Inside[p] lists the parts that go down with part p. Such a part is either placed in the failure domain p
+	// (Part.Place), or has p among its Part.Causes.
 	Inside [][]int
 }
 
@@ -135,7 +135,8 @@ func (search *componentSearch) visit(node int) (lowest int) {
 			lowest = min(lowest, search.number[child])
 		}
 	}
-	if lowest == search.number[node] { // node reaches no earlier open node, so it forms a component with the later ones
+	if lowest == search.number[node] {
+		// No path leads back to an earlier open node. So node and all nodes above it on the stack form a component.
 		search.closeComponent(position)
 	}
 	return lowest

@@ -6,17 +6,16 @@ import (
 	"nines/model"
 )
 
-// value calculates the shares of the requests to node n that succeed, get a wrong answer and get no answer. Usually all
-// requests to a child have the same outcome, and it is enough to count the children with each outcome.
+// value calculates the outcomes of the requests to node n: which share succeeds, which gets a wrong answer, and which
+// gets no answer.
 //
-// Otherwise the children's outcomes may be correlated, because they can depend on the same random choice for a request
-// (a coin), such as which pool member gets it. valueByCoins then combines decision diagrams that give each child's
-// outcome for every combination of these choices.
+// Usually all requests to a child have the same outcome, and it is enough to count the children with each outcome.
+// Otherwise the children may be correlated. For example, two of them may depend on which pool member gets the request.
+// Such a random choice per request is called a coin, and valueByCoins handles these cases with decision diagrams.
 func (ev *evaluator) value(n int32) value {
 	node := &ev.g.nodes[n]
 	s := &ev.nodes[n]
-	// ev.groupOutcomes[n] is the outcome that the simulation of failovers and elections has set for node n. A standby
-	// of whole services also depends on how well its active services work, so that outcome is not enough.
+	// In a standby of whole services, the result depends on how well the active services work.
 	if node.answersAsActive {
 		switch {
 		case ev.groupOutcomes[n] == model.WrongAnswer: // a split brain
@@ -26,9 +25,9 @@ func (ev *evaluator) value(n int32) value {
 		}
 		return ev.valueByCoins(n) // combines the active members
 	}
-	// The order matters: a node with its own state may also be a group, and a healthy pool is a shortcut for a group.
+	// The cases overlap, so their order matters. In particular, the general case for groups must come last.
 	switch {
-	case node.hasOwnState: // a standby of components, or an electing quorum: its own state decides the outcome
+	case node.hasOwnState: // a standby of components or an electing quorum, whose outcome the simulation has set
 		return ev.shed(n, model.Always(ev.groupOutcomes[n]))
 	case node.kind == model.Leaf:
 		return certain(ev.effective[node.def.Part].Outcome())
@@ -56,8 +55,7 @@ func (ev *evaluator) value(n int32) value {
 // atLeast calculates the value of node n, which needs answers from at least k of its children. A request gets no answer
 // if fewer children answer. Otherwise its answer is wrong if any child's answer is wrong, and correct if none is.
 func (ev *evaluator) atLeast(n int32, k int) value {
-	// A child is mixed if its requests have different outcomes.
-	count := &ev.nodes[n].childOutcomes
+	count := &ev.nodes[n].childOutcomes // count[mixed] is the number of children whose requests differ in outcome
 	switch {
 	// Too few children can answer at all.
 	case count[model.OK]+count[model.WrongAnswer]+count[mixed] < int32(k):
@@ -112,7 +110,7 @@ func (ev *evaluator) isFull(n int32, v value, fullChildren int32) bool {
 	return v.Up(allRequests) && !ev.overloaded(n)
 }
 
-// allRequests is the argument of model.Shares.Up with which a node is up only if all its requests succeed.
+// allRequests makes [model.Shares.Up] require that all requests succeed. That method treats a threshold of 0 as 100%.
 const allRequests = 0
 
 // admitted returns the share of requests to service n that pass its bad deploys and its capacity limit (OK), and the
@@ -125,8 +123,7 @@ func (ev *evaluator) admitted(n int32) model.Shares {
 }
 
 // afterDeploys returns the share of requests to a service that no live bad deploy hits (OK), and the share that is hit
-// (None). Each deploy hits the share P and spares Q = 1-P. With m live deploys, the results are Q^m and
-// P(1 + Q + ... + Q^(m-1)).
+// (None). The deploys hit requests independently. If two are live and each hits 10%, OK is 0.81 and None is 0.19.
 func (ev *evaluator) afterDeploys(rule *model.Node) model.Shares {
 	s := model.Always(model.OK)
 	if rule.Deploys == model.None {

@@ -14,9 +14,8 @@ import (
 	"nines/model"
 )
 
-// A story lists the events of one simulated run in words, with their effects on the targets. A target is a system or
-// service whose results are reported. A program is a model compiled for simulation, and a process simulates one run of
-// it at a time. The eventLog of the process collects the lines of the story.
+// This file turns one simulated run into a story: a list of its events in words, with their effects on the reported
+// services. The lines of the story are collected in an [eventLog].
 
 // A line is one event of a story, in words.
 type line struct {
@@ -28,7 +27,7 @@ type line struct {
 	effects   []effect
 }
 
-// Values of line.recovered. An episode consists of the lines of one subject, from its failure until it has recovered.
+// Values of line.recovered. For episodes, see markIncidents.
 const (
 	endsEpisode      = true
 	continuesEpisode = false
@@ -41,8 +40,8 @@ type effect struct {
 	before float64 // the share that failed until then
 }
 
-// storyStudy selects the random numbers of stories. Other runs use the number of their study (a set of runs of one
-// kind) in its place. No study has this number.
+// storyStudy is the study number for seeding the random numbers of a story (see stream.start). No real study has this
+// number, so a story gets its own random numbers.
 const storyStudy = 1 << 32
 
 // Tell simulates a new system until opts.At, and returns all events of that run. If opts.Runs is more than 1, it
@@ -177,9 +176,8 @@ func (t *narrator) storyOf(x *process, run int) *model.Story {
 	return s
 }
 
-// narrate appends a line with the text what to log.lines, the timeline of a run. subject is the number of the part,
-// group or other element that the line is about. recovered says whether that subject has then fully recovered. narrate
-// calls log.overflow if there are more than maxLines lines.
+// narrate adds a line to the story. The arguments become the fields of that [line]. It calls log.overflow if the
+// story then has more than maxLines lines.
 func (log *eventLog) narrate(subject int, recovered bool, what string) {
 	log.lines = append(log.lines, line{subject: int32(subject), recovered: recovered, what: what})
 	if len(log.lines) > maxLines {
@@ -187,8 +185,8 @@ func (log *eventLog) narrate(subject int, recovered bool, what string) {
 	}
 }
 
-// addEffect attaches e, an effect on a target, to one of the timeline's lines for the current moment. It picks the
-// first such line about subject, or else the last such line. It does nothing if the moment has no lines.
+// addEffect attaches e to a line of the current moment. It prefers the first line about subject, and otherwise takes
+// the last line. It does nothing if the current moment has no lines.
 func (log *eventLog) addEffect(subject int32, e effect) {
 	// The lines from log.stamped on belong to the current moment.
 	for i := log.stamped; i < len(log.lines); i++ {
@@ -225,9 +223,10 @@ func (log *eventLog) failing() [][]interval {
 	return all
 }
 
-// markIncidents marks the lines that are part of an incident. An episode consists of the lines of one subject, from its
-// failure until it has fully recovered. It is an incident if a target that depends on the subject loses more requests
-// than usual during it.
+// markIncidents marks the lines that are part of an incident.
+//
+// It divides the lines about each subject into episodes. An episode lasts from a failure until the subject has fully
+// recovered. It is an incident if some target depends on the subject, and loses more requests than usual meanwhile.
 func (log *eventLog) markIncidents() {
 	failing := log.failing()
 	episodes := make(map[int32][]int) // by subject: the lines of its current episode
@@ -245,8 +244,8 @@ func (log *eventLog) markIncidents() {
 	}
 }
 
-// markIncident marks the lines of one episode as an incident if it overlaps an interval in which a dependent target
-// loses requests. The episode lasts until the time end. failing holds these intervals by target.
+// markIncident marks the lines of one episode if that episode is an incident (see markIncidents). end is the time at
+// which the episode ends, and failing is the result of log.failing.
 func (log *eventLog) markIncident(lines []int, end float64, failing [][]interval) {
 	start, subject := log.lines[lines[0]].time, log.lines[lines[0]].subject
 	for t, times := range failing {

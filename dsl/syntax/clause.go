@@ -202,8 +202,8 @@ type Uses struct {
 	Items []*Need `parser:"'uses' @@ ( ',' @@ )*"`
 }
 
-// Need is one dependency with its options. A "demand" directly after a dependency is an option of that
-// dependency. To give the demand of the whole service, put it before "needs" or after another clause.
+// Need is one dependency with its options. In "needs db demand 100 rps", the demand is an option of db. The demand of
+// the whole service must come before "needs", or after another clause.
 //
 // "tolerates" gives the length of the longest outage of the dependency that the service can ride out.
 // "recovers in" gives the time for which the service keeps failing after the dependency is back.

@@ -11,36 +11,37 @@ func (m *Manager) Reorder() {
 	}
 }
 
-// The limits on sifting. Work is counted in visits to nodes, for each node that the diagrams had at the start.
+// The limits on sifting. Work is the number of visits to nodes, divided by the number of nodes at the start.
 const (
-	maxSiftWork       = 100  // sifting ends after this much work
-	maxFruitlessWork  = 20   // it ends after this much if the size is still above fruitlessFraction
-	fruitlessFraction = 0.99 // of the size at the start
-	maxSiftGrowth     = 1.1  // a group stops moving in one direction once the size exceeds the best by this factor
+	maxSiftWork = 100 // sifting ends after this much work
+
+	// Sifting ends after only maxFruitlessWork if the diagrams still have more than fruitlessFraction of their size.
+	maxFruitlessWork  = 20
+	fruitlessFraction = 0.99
+
+	maxSiftGrowth = 1.1 // a group stops moving in one direction once the size exceeds the best by this factor
 )
 
-// A sifter holds the state of one reordering by sifting. Each group of variables in turn is moved through all
+// A sifter holds the state of one reordering by sifting. Each [group] of variables in turn is moved through all
 // positions, and is left at the best one (Rudell, "Dynamic variable ordering for ordered binary decision diagrams",
 // ICCAD 1993). All functions keep their Ref.
-//
-// A group is a run of adjacent variables that moves as a whole. A root is a function that the garbage collector keeps.
 //
 // During sifting, nodes have reference counts. So a node is freed as soon as a swap removes its last parent, and
 // Manager.live is always the exact size of the diagrams.
 type sifter struct {
 	*Manager
-	refs            []uint32 // by node: the number of edges to it, plus 1 if it is a root
+	refs            []uint32 // by node: the number of edges to it, plus 1 if it is a root of the garbage collector
 	order           []group  // from top to bottom
 	interactionSets []int32  // by variable: a union-find forest of the variables that occur in a function together
 	moved           []uint32 // scratch for swap
 	work            int      // the number of nodes visited so far
 }
 
-// sift reorders the variables by sifting. The functions in more are extra roots. It must be called right after reclaim,
-// the garbage collector. That leaves no garbage, and invalidates the probabilities that are cached by node.
+// sift moves each group of variables that is in use to its best position, from the bottom group up. It stops early if
+// that takes too much work or the context is canceled. It clears the cache of operations. The functions in more are
+// kept, in addition to the roots of the garbage collector.
 //
-// It moves each group that is in use to its best position, from the bottom group up. It stops early if that takes too
-// much work or the context is canceled. It clears the cache of operations.
+// The caller must have just called reclaim, so that no garbage and no cached probabilities remain.
 func (m *Manager) sift(more []Ref) {
 	s := m.newSifter(more)
 	m.interruptAt = mostNodes // lift the node limit, because a swap cannot be interrupted
@@ -175,7 +176,7 @@ func (s *sifter) siftGroup(g group) {
 // A placement is a position of a group in the order, with the total number of nodes if the group is there.
 type placement struct{ at, size int }
 
-// offer replaces b with the position at, if the diagrams have fewer nodes there. size is their number.
+// offer replaces b with the given position and size, if that size is smaller.
 func (b *placement) offer(at, size int) {
 	if size < b.size {
 		*b = placement{at: at, size: size}
@@ -185,7 +186,8 @@ func (b *placement) offer(at, size int) {
 // siftDown moves the group at position at downward one step at a time, and offers each position to best. It returns the
 // final position. It stops early if no lower position can beat best, or if the diagrams grow too much.
 func (s *sifter) siftDown(at int, best *placement) int {
-	gain := 0 // the most nodes that can still vanish: those of the groups below
+	// Only the groups below can shrink as this one moves down. So the diagrams can lose at most gain nodes.
+	gain := 0
 	for _, g := range s.order[at+1:] {
 		gain += s.nodesIn(g)
 	}
@@ -201,7 +203,8 @@ func (s *sifter) siftDown(at int, best *placement) int {
 // siftUp moves the group at position at upward one step at a time, and offers each position to best. It returns the
 // final position. It stops early if no higher position can beat best, or if the diagrams grow too much.
 func (s *sifter) siftUp(at int, best *placement) int {
-	gain := 0 // the most nodes that can still vanish: those of the groups above, and of the group itself
+	// Only this group and the groups above can shrink as it moves up. So the diagrams can lose at most gain nodes.
+	gain := 0
 	for _, g := range s.order[:at+1] {
 		gain += s.nodesIn(g)
 	}

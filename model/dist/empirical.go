@@ -14,8 +14,8 @@ import (
 //
 // The samples must be in ascending order.
 //
-// The relative error is 2^-53, and n times that for the mean and variance. CDF and Survival take O(log n) time, and the
-// moments take O(n).
+// The relative error is n * 2^-53 for the mean and variance, and 2^-53 for other results. CDF and Survival take
+// O(log n) time, and the mean and variance take O(n).
 type Empirical struct{ Samples []float64 }
 
 var empirical = &Family{

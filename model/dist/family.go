@@ -55,7 +55,7 @@ const (
 	Number   Kind = iota // a number above 0
 	Count                // a whole number from 1
 	Duration             // seconds, above 0
-	Time                 // seconds, at least 0 and at least the previous Time parameter
+	Time                 // seconds, from 0; the Time parameters of a form must not decrease
 	Branches             // any number of pairs of a probability and a duration, as two values each
 	Samples              // any number of durations, from a file
 )
@@ -213,9 +213,10 @@ func (p Parameter) usage() string {
 }
 
 // Breaks returns the break points to pass to Integrate for an integrand that is built from l, in no particular order.
-// They are the atoms (single times with a probability above 0), the kinks and the ends of the support. For a smooth
-// distribution they are quantiles that range from one far tail to the other. An empirical distribution has one break
-// point for each sample.
+//
+// For a smooth distribution, the points are quantiles that range from one far tail to the other. For the others, they
+// are the kinks, the ends of the support, and any single times with a probability above 0. So an empirical
+// distribution has one break point for each sample.
 func Breaks(l Law) []float64 {
 	f := l.Family()
 	switch {

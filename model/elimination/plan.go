@@ -13,8 +13,8 @@ type Plan struct {
 	steps  []step
 }
 
-// A step multiplies two tables. If no other table contains the next variable of the order, it also sums that variable
-// out. The results of the steps are numbered after the input tables.
+// A step multiplies two tables. If they are the last tables that contain the variable being eliminated, the step also
+// sums that variable out. The results of the steps are numbered after the input tables.
 type step struct {
 	a, b       operand
 	width      int  // the number of variables in the result
@@ -151,9 +151,11 @@ func newOperand(t scopedTable, resultVars []int) operand {
 	return o
 }
 
-// Sum multiplies the tables and sums out all variables of the plan's order. It returns one sum for each value of the
-// variable that is kept, or a single sum if none is. Bit i of an index into a table is the value of the table's i-th
-// variable. Sum returns the error of ctx if ctx is canceled.
+// Sum multiplies the tables and sums out all variables of the plan's order. If the order leaves out a variable, the
+// result has one sum for each value of that variable. Otherwise it has a single sum. Sum returns the error of ctx if
+// ctx is canceled.
+//
+// Bit i of an index into a table is the value of the table's i-th variable.
 func (p *Plan) Sum(ctx context.Context, tables [][]float64) ([]float64, error) {
 	values := slices.Grow(slices.Clone(tables), len(p.steps))
 	for i := range p.steps {
@@ -170,8 +172,8 @@ func (p *Plan) Sum(ctx context.Context, tables [][]float64) ([]float64, error) {
 	return values[len(values)-1], nil
 }
 
-// Slopes returns the number at the index entry in the result of Sum. It also returns the partial derivatives (slopes)
-// of that number with respect to each value in the first n tables. It returns the error of ctx if ctx is canceled.
+// Slopes returns one entry of the result of Sum, and the partial derivatives of that entry with respect to each value
+// in tables[:n]. It returns the error of ctx if ctx is canceled.
 //
 // It uses reverse-mode differentiation: it runs the plan forward, and then passes the derivatives back from the last
 // step to the first (Darwiche, "A differential approach to inference in Bayesian networks", Journal of the ACM 50,

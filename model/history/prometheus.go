@@ -40,8 +40,9 @@ type promPoint struct {
 const queryHelp = "Save the response of /api/v1/query_range for an error ratio, " +
 	"such as the query sum(rate(errors[1m])) / sum(rate(requests[1m]))."
 
-// readPrometheus parses the results of range queries for an error ratio. Each point covers the step before it, and the
-// step is the usual distance between two points. The result is meaningless if an error was reported.
+// readPrometheus parses the results of range queries for an error ratio. It infers the step of the queries from the
+// distances between the points. With a step of one minute, each point describes the minute that ends at its time. The
+// result is meaningless if an error was reported.
 func (r *seriesReader) readPrometheus(text []byte) *Series {
 	points := r.readPoints(text)
 	if r.Failed {

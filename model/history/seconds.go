@@ -23,13 +23,13 @@ var (
 	compactDate = lazyRegexp(`^(?:19|20)\d\d(?:0[1-9]|1[0-2])(?:0[1-9]|[12]\d|3[01])$`)
 )
 
-// hasPlainSeconds reports whether the times of the table are seconds from an arbitrary origin. They are if
-// Reading.Dates says so. They also are if all of them are numbers, and at least one of them cannot be a date.
+// hasPlainSeconds reports whether the times in the table are seconds from an arbitrary origin. The option
+// Reading.Dates can declare that. Otherwise every time must be a number, and at least one must not look like a date.
 func (r *reader) hasPlainSeconds() bool {
 	if r.options.Dates == Seconds {
 		return true
 	}
-	someIsNoDate := false
+	foundNonDate := false
 	for i := range r.dates {
 		d := &r.dates[i]
 		if !plainNumber().MatchString(d.text) {
@@ -38,10 +38,10 @@ func (r *reader) hasPlainSeconds() bool {
 		_, isTimestamp := d.time()
 		couldBeDate := isTimestamp || compactDate().MatchString(d.text)
 		if !couldBeDate {
-			someIsNoDate = true
+			foundNonDate = true
 		}
 	}
-	return someIsNoDate
+	return foundNonDate
 }
 
 // resolveSeconds converts the collected times in r.dates, for a table whose times are plain seconds. It stores each
@@ -90,5 +90,5 @@ func (h *History) Time(text string) (time.Time, error) {
 	return Origin.Add(since), nil
 }
 
-// Incidents returns the incidents in the order of the table. A row with several components gives one for each.
+// Incidents returns the incidents in the order of the table. A row that names three components gives three incidents.
 func (h *History) Incidents() []Incident { return slices.Clone(h.incidents) }

@@ -39,8 +39,8 @@ var constructs = []func(w *writer){
 var Constructs = len(constructs)
 
 // Random returns the text of a small random model. Its components fail between once a day and once in a million years,
-// and are repaired within ten days. The seed determines the whole model. Each of the first Constructs seeds has one
-// language feature, and later seeds mostly have two. how selects a variant of the same model, such as a renamed or
+// and are repaired within ten days. The seed determines the whole model. A seed below Constructs gives a model with one
+// language feature, and most other seeds give two. how selects a variant of the same model, such as a renamed or
 // reversed one.
 func Random(seed uint64, how Telling) string {
 	w := &writer{Rand: newRand(seed, randomStream), Telling: how}
@@ -67,8 +67,8 @@ func Random(seed uint64, how Telling) string {
 	return strings.Join(w.statements, "\n") + "\n"
 }
 
-// chooseFeatures returns the indexes of one or two of n features. The seeds 0 to n-1 give each feature alone. The next
-// n seeds pair each feature with the following one, the next n with the one after that, and so on in a cycle.
+// chooseFeatures returns the indexes of one or two of n features. Consecutive seeds go through all single features, and
+// then all pairs. For n = 3, the seeds from 0 give {0}, {1}, {2}, {0, 1}, {1, 2}, {2, 0}, {0, 2} and so on.
 func chooseFeatures(seed uint64, n int) []int {
 	first := int(seed) % n
 	distance := int(seed) / n % n
@@ -158,8 +158,8 @@ func (w *writer) formatTime(t float64) string {
 // duration draws a time from low to high seconds on a logarithmic scale, and formats it for the model language.
 func (w *writer) duration(low, high float64) string { return w.formatTime(w.between(low, high)) }
 
-// formatRate formats a mean interval, given in seconds, as a rate per year. It first scales the interval by
-// Telling.Times.
+// formatRate formats the rate of an event with the given mean interval in seconds. Half a year gives "2/y". The
+// interval is first multiplied by Telling.Times.
 func (w *writer) formatRate(every float64) string {
 	return strconv.FormatFloat(year/(every*cmp.Or(w.Times, 1)), 'g', -1, 64) + "/y"
 }
@@ -185,9 +185,9 @@ func (w *writer) fails(kind string, every float64, recovery string) string {
 }
 
 // repair returns a `repair` clause with a random time, or "" if Telling.Unrepaired is set. The time is at least 10
-// seconds. It is at most 10 days, and at most a twentieth of the mean time to failure, which is the argument every.
-func (w *writer) repair(every float64) string {
-	return w.ifRepaired("repair " + w.duration(10*second, min(10*day, every/20)))
+// seconds. It is at most 10 days, and at most a twentieth of mttf, the mean time to failure.
+func (w *writer) repair(mttf float64) string {
+	return w.ifRepaired("repair " + w.duration(10*second, min(10*day, mttf/20)))
 }
 
 // ifRepaired returns clause, or "" if Telling.Unrepaired is set.
@@ -267,8 +267,7 @@ func (w *writer) wrap(expression string) string {
 	return fmt.Sprintf(w.Around, expression)
 }
 
-// operand returns a random element of w.operands, the names and expressions that the model has made available so far.
-// The result is wrapped in the format string w.Around, such as "series(%s)", if that is set.
+// operand returns a random element of w.operands, passed through wrap.
 func (w *writer) operand() string { return w.wrap(w.oneOf(w.operands...)) }
 
 // expression returns a random expression over the offered operands, nested at most depth levels deep. It favors the

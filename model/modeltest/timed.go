@@ -16,8 +16,8 @@ var timedConstructs = []func(w *writer) string{
 var TimedConstructs = len(timedConstructs)
 
 // RandomTimed returns the text of a small random model whose service "s" uses features that depend on time. The model
-// also has two requirements. Its components fail every few days, so that a short simulation is accurate. Each of the
-// first TimedConstructs seeds has one feature, and later seeds mostly have two.
+// also has two requirements. Its components fail every few days, so that a short simulation is accurate. A seed below
+// TimedConstructs gives a model with one such feature, and most other seeds give two.
 func RandomTimed(seed uint64) string {
 	w := &writer{Rand: newRand(seed, timedStream)}
 	clauses := []string{"needs " + w.subsystem()}
@@ -76,7 +76,8 @@ func (w *writer) subsystem() string {
 }
 
 // tolerates declares a subsystem, and returns clauses for a service that depends on it but tolerates its short outages.
-// At random, the two also share their zones, or the subsystem has a tolerated dependency of its own.
+// In some models the service shares its zones with the dependency. In others, the dependency in turn tolerates short
+// outages of its own dependency.
 func (w *writer) tolerates() string {
 	x := w.subsystem()
 	if w.IntN(4) == 0 { // the dependency is in the same zones as the service

@@ -17,7 +17,7 @@ type Caption struct {
 // Title returns the title without control characters.
 func (k Caption) Title() string { return Clean(k.Head) }
 
-// Margin is the space around the frame of a picture, which consists of its caption and legend.
+// Margin is the empty space along each edge of a picture, outside its caption and legend.
 const Margin = 18
 
 // minPlotSide is the minimum width and height of an area in which something can be plotted.
@@ -176,8 +176,8 @@ func Box(c draw.Canvas, r vg.Rectangle, radius vg.Length, fill color.Color) {
 	c.Fill(Outline(r, radius))
 }
 
-// A corner is a point at which a path around a rectangle turns. The unit vectors before and after point from the corner
-// along the edge on which the path arrives, and along the edge on which it leaves.
+// A corner is a point at which a path around a rectangle turns. before and after are unit vectors that point from the
+// corner toward the previous and the next corner.
 type corner struct{ at, before, after vg.Point }
 
 // Outline returns the path around a rectangle whose corners are rounded with the given radius.

@@ -12,8 +12,8 @@ import (
 // drawn inside each other, gets as many boxes in a row as fit. Any other graph becomes one column of boxes, and its
 // edges become lines of text in the boxes.
 //
-// usual is the graph's usual layout, whose reading order the boxes keep. measure returns the width of a text, and wrap
-// breaks a text into lines.
+// The boxes keep the reading order that they have in usual, the layout for a wide screen. measure returns the width of
+// a text, and wrap breaks a text into lines.
 func (g *Graph) Column(
 	usual *Layout, measure Measure, wrap func(text string, width float64) []string, width float64,
 ) (*Graph, *Layout) {

@@ -6,8 +6,8 @@ import (
 )
 
 // healthText describes how a redundant group stops sending requests to failed members, as in ", checked every 10 s".
-// The group may run a health check, or eject a member for the time h.Eject before it tries that member again. The
-// result is "" if it does neither, or if h is nil.
+// A group that ejects failed members for a while gives ", ejects for 30 s". The result is "" if h is nil, or if the
+// group neither checks nor ejects its members.
 func healthText(h *model.Health) string {
 	switch {
 	case !h.Removes():

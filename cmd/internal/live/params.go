@@ -35,8 +35,8 @@ const (
 	unitPattern     = `[a-z%]*(?:/\d*[a-z]+)?` // an optional unit (m or %), and an optional period (/w or /30d)
 	quantityPattern = `[\d.]+` + unitPattern   // such as 30m, 5% or 2/w
 
-	// numberPattern also allows an exponent (e-3). A number that follows "[" is an index. Its match includes the
-	// bracket, so that it can be told from other numbers.
+	// numberPattern is a quantity with an optional exponent (e-3). It also matches a "[" before the number, so that an
+	// index as in zone[2] can be recognized and skipped.
 	numberPattern = `\[?\d[\d.]*(?:e-?\d+)?` + unitPattern
 )
 
@@ -139,8 +139,10 @@ func (l statementLine) paramValue(name string) (Param, bool) {
 // may be "", and the word before the number, as in "db: repair".
 func (l statementLine) inputs(statementName string) []Param {
 	var found []Param
-	// Both variables come from the words before the next number. For `fails every 30d`, the label is "fails every" and
-	// the keyword is "fails". For `pod x 3`, they are "number of pod" and "x".
+	// The words before a number give it a label and a keyword:
+	//
+	//	fails every 30d   label "fails every", keyword "fails"
+	//	pod x 3           label "number of pod", keyword "x"
 	label := ""   // what the user reads beside the slider
 	keyword := "" // a single word of the model, for Param.Keyword
 	for _, at := range tokenRegexp().FindAllStringIndex(l.text, -1) {

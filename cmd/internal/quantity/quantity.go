@@ -159,8 +159,8 @@ func Decimals(x float64, digits int) int {
 	return max(0, digits-1-exponent(x, digits))
 }
 
-// maxAsymmetry is the largest ratio between the two arms of an interval at which "±" does not mislead. An arm is the
-// distance from the estimate to a bound.
+// maxAsymmetry limits how lopsided an interval may be and still be written with "±". One bound may be this many times
+// as far from the estimate as the other.
 const maxAsymmetry = 1.25
 
 // Interval formats an estimate x with its confidence interval. A symmetric interval is written "5.03 ± 0.19", with two
@@ -168,8 +168,8 @@ const maxAsymmetry = 1.25
 // each to its own digits: "0.0031 – 16". An interval without width is written as a plain number.
 func Interval(x, low, high float64) string {
 	below, above := x-low, high-x
-	arm := max(below, above) // the half-width, if the interval is symmetric
-	if arm == 0 {
+	halfWidth := max(below, above)
+	if halfWidth == 0 {
 		return Number(x)
 	}
 	if isWide(low, high) {
@@ -178,18 +178,18 @@ func Interval(x, low, high float64) string {
 
 	factor, suffix := sharedExponent(max(math.Abs(x), math.Abs(high)))
 	hasExponent := suffix != ""
-	places := Decimals(arm/factor, minDigits)
+	places := Decimals(halfWidth/factor, minDigits)
 	format := func(v float64) string { return strconv.FormatFloat(v/factor, 'f', places, 64) }
 	asymmetric := isAsymmetric(below, above)
 	switch {
 	case asymmetric && hasExponent && low > 0:
-		return separateExponents(low, high, arm, " – ") // 9.9e6 – 1.85e7
+		return separateExponents(low, high, halfWidth, " – ") // 9.9e6 – 1.85e7
 	case asymmetric:
 		return format(low) + suffix + " – " + format(high) + suffix // 4.8 – 6.1
 	case hasExponent:
-		return "(" + format(x) + " ± " + format(arm) + ")" + suffix // (3.58 ± 0.12)e-10
+		return "(" + format(x) + " ± " + format(halfWidth) + ")" + suffix // (3.58 ± 0.12)e-10
 	}
-	return format(x) + " ± " + format(arm) // 5.03 ± 0.19
+	return format(x) + " ± " + format(halfWidth) // 5.03 ± 0.19
 }
 
 // isAsymmetric reports whether the distances from an estimate to its bounds differ too much to write them with "±".

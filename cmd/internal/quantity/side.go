@@ -6,7 +6,7 @@ import "nines/model"
 const LooseRatio = 2
 
 // Loose reports whether the bounds of v are too far apart to quote its value without them: the upper bound is more than
-// LooseRatio times the lower one. For an availability or similar probability above 50 %, the bounds of 1 - v count.
+// LooseRatio times the lower one. For an availability or similar probability above 50 %, it tests the bounds of 1 - v.
 func Loose(v model.Value) bool {
 	if judgedByComplement(v) {
 		v = v.Not()
@@ -32,8 +32,8 @@ const (
 // no failure, or when the solver has bounds but no estimate. SideOf returns Upper or Lower for such a value, and
 // otherwise NoSide.
 //
-// An interval is wide if its width is more than 10 % of its upper bound. For a probability near 1, the interval of
-// 1 - v counts.
+// An interval is wide if its width is more than 10 % of its upper bound. For a probability near 1, SideOf tests the
+// interval of 1 - v.
 func SideOf(v model.Value) Side {
 	if judgedByComplement(v) {
 		return ownSideOf(v.Not()).opposite() // an upper bound on 1 - v is a lower bound on v
@@ -43,7 +43,8 @@ func SideOf(v model.Value) Side {
 
 // ownSideOf is like SideOf, but always judges the interval of v itself.
 func ownSideOf(v model.Value) Side {
-	const narrow = 0.1 // if an interval is at most this share of its upper bound, either bound is a fair estimate
+	// In a narrow interval, either bound is a fair estimate.
+	const narrow = 0.1 // the largest width, relative to the upper bound
 	maxNarrowWidth := narrow * v.High
 	if v.Measure == model.Nines {
 		maxNarrowWidth = narrow / 2.3 // a 10 % change in unavailability is 0.1 / ln(10) nines

@@ -8,8 +8,8 @@ import (
 	"nines/model"
 )
 
-// A blockKind says how a block of a document is laid out. Most blocks are tables, and the type table represents all.
-// A table can have a horizontal bar beside each row, as in a bar chart.
+// A blockKind says how a block of a document is laid out. Every block is stored in a [table] value, even if it is a
+// list or a line of text.
 type blockKind uint8
 
 const (
@@ -22,7 +22,7 @@ const (
 	nextKind               // a suggestion of what to run next
 )
 
-// maxInlineBar is the length in columns of the longest bar in a block of inlineKind.
+// maxInlineBar is the length in columns of the longest bar that is drawn beside a row of an inlineKind table.
 const maxInlineBar = 20
 
 // textBlock returns a block that has only some lines of text. They are laid out like the footnotes of a table.
@@ -122,8 +122,8 @@ func (t table) inlineText(b *strings.Builder, style Style) {
 	}
 }
 
-// withFirstHeading returns a table that has only the headings, rows and alignment of t. The given heading replaces that
-// of the first column, and the rows are indented below it.
+// withFirstHeading returns a table whose first column has the given heading, with its cells indented below it. Only
+// the other headings, the rows and the alignment are copied from t.
 func (t table) withFirstHeading(heading string) table {
 	const indent = "  "
 	out := table{head: append([]string{heading}, t.head[1:]...), align: t.align}

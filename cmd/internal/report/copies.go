@@ -99,8 +99,8 @@ func (r *Explained) withCopiesMerged() *Explained {
 func fingerprint(x *model.Explanation, rename func(string) string) string {
 	var b strings.Builder
 	add := func(name, kind string, number float64) { fmt.Fprintf(&b, "%s|%s|%.6g\n", rename(name), kind, number) }
-	// Down is the probability of being down, At the length of the mission, and Cuts.Count the number of cut sets.
-	fmt.Fprintf(&b, "%.6g|%g|%v\n", x.Down, x.At, x.Cuts.Count)
+	downProbability, missionLength, cutSets := x.Down, x.At, x.Cuts.Count
+	fmt.Fprintf(&b, "%.6g|%g|%v\n", downProbability, missionLength, cutSets)
 	for _, v := range x.Values {
 		add("", string(v.Measure), v.Value)
 	}
@@ -108,10 +108,10 @@ func fingerprint(x *model.Explanation, rename func(string) string) string {
 		add(c.Name, c.Cause, c.Share)
 	}
 	for _, s := range x.Singles { // the single points of failure
-		add(s.Name, s.Cause, s.Failing) // the share of requests that fail
+		add(s.Name, s.Cause, s.Failing)
 	}
 	for _, l := range x.Losses { // the effect of losing each failure domain
-		add(l.Domain.Name, fmt.Sprint(l.Up), l.Answered) // the share of requests that still succeed
+		add(l.Domain.Name, fmt.Sprint(l.Up), l.Answered)
 	}
 	for _, i := range x.Improvements {
 		add(i.Subject.Name, string(i.Change), i.Unavailability)

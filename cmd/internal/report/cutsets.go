@@ -13,16 +13,14 @@ import (
 	"nines/model"
 )
 
-// A minimal cut set is a smallest set of events that together make requests fail. A set of one event is a single point
-// of failure. If Cuts.Order is not 0, only sets of up to that many events were counted.
-//
-// A targetView is the explanation of one service. Down is the probability that the service is down, and Singles lists
-// its single points of failure. Cuts.Listed holds the likeliest cut sets, and Cuts.Joint the likeliest that have two or
-// more events. Cuts.Count is the number of all cut sets, or nil if there are too many to count.
+// This file reports minimal cut sets ([model.Cuts]), the smallest sets of events that together make requests fail.
+// Sets of a single event are single points of failure, and are only counted here.
 
-// jointCutSets lists the likeliest cut sets of two or more events, with similar ones in one row. If none of them is
-// worth a row, the table has only a caption that counts them. The table is empty if the service is never or always
-// down. It is also empty without such sets, unless the model is a fault tree or the user asked for cut sets.
+// jointCutSets returns a table of the likeliest cut sets that have two or more events. Similar sets share a row. If no
+// set is worth a row, the table has only a caption with the number of sets.
+//
+// The table is empty if the service is never or always down. If there are no such sets, it is also empty, unless the
+// model is a fault tree, the user asked for cut sets, or the size of the sets was limited.
 func (v targetView) jointCutSets() table {
 	c := &v.Cuts
 	switch {
@@ -100,7 +98,8 @@ func (v targetView) listedCutGroups() []cutGroup {
 		if negligible && !v.wantsCutSets() {
 			continue
 		}
-		// If the list was cut off at the probability of this group, the group may have lost some of its sets.
+		// The sets that are missing from joint are at most as likely as its last one. So if this group has the same
+		// probability as the last set, some missing sets may belong to it.
 		last := joint[len(joint)-1]
 		k.mayHaveMore = truncated && quantity.Number(k.probability) == quantity.Number(last.Probability)
 		listed = append(listed, k)
@@ -129,7 +128,7 @@ func (v targetView) cutGroupAmounts(k cutGroup) (probability, amount string) {
 	if math.IsNaN(k.probability) || v.endsDownForGood() {
 		return "", ""
 	}
-	// atLeast marks an exact amount as a lower bound if the group may be incomplete.
+	// atLeast puts ">" before a number if the group may be incomplete, unless the number is only a rough estimate.
 	atLeast := func(text string) string {
 		if k.mayHaveMore && text != "" && !v.isRough() {
 			return "> " + text

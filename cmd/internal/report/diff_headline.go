@@ -20,9 +20,10 @@ const (
 	worse
 )
 
-// headline returns the first lines of a diff between two versions of a model. They describe the change of the headline
-// service, which is the main one, and then of the cost and the requirements. A line that is wider than width is split
-// in two. overall is worse if any service or requirement in these lines gets worse, and else better if any improves.
+// headline returns the first lines of a diff between two versions of a model. They describe the changes in the main
+// service, in the cost and in the requirements. A service's line is split in two if it is wider than width.
+//
+// overall is worse if any service or requirement in these lines gets worse. Otherwise it is better if any improves.
 func (d *Diff) headline(width int) (lines []string, overall trend) {
 	lines, overall = d.serviceHeadlines(width)
 	if cost := d.costChange(); cost != "" {
@@ -62,17 +63,17 @@ func (d *Diff) headlineMeasure() model.Measure {
 	return model.Availability
 }
 
-// inHeadline reports whether the summary is about a service. In a result saved by an earlier version of nines, the
-// summary is about all services.
+// inHeadline reports whether the named service is one of the main services, which the summary describes. A result that
+// was saved by an earlier version of nines does not list them, so all its services count.
 func (d *Diff) inHeadline(name string) bool {
 	return d.Headline == nil || slices.Contains(d.Headline, name)
 }
 
 // serviceHeadlines returns the lines of a diff's headline that describe services, and the direction of the change. The
-// first is about the headline service. A second service is described in two cases:
+// first is about the main service. A second service is described in two cases:
 //
-//   - It gets worse, and the headline service does not.
-//   - It gets better, and the headline service does not change.
+//   - It gets worse, and the main service does not.
+//   - It gets better, and the main service does not change.
 //
 // The direction is worse if either service gets worse. For a new model, or if nothing changes noticeably, the result
 // is one line that says so.
@@ -215,16 +216,9 @@ func (d *Diff) changeText(c *resultChange, t trend, width int) []string {
 	return fillLines([]string{chart.Clean(c.Name) + ": " + change, values}, " ", width)
 }
 
-// noChangeText returns the headline of a diff in which no service has a change of known and noticeable size. It says
-// the first of these that applies:
-//
-//   - The headline measure of a service changes, although its change in downtime is unknown. Both values follow.
-//   - The effect is unknown, because a changed service has no known change in downtime.
-//   - The headline measure changes only slightly.
-//   - Services were added or removed.
-//   - Only other measures change.
-//   - No change was found, but some results are too imprecise to rule one out.
-//   - No results change.
+// noChangeText returns the headline of a diff in which no service has a change of known and noticeable size. The text
+// distinguishes a change of unknown size, a slight change, added or removed services, a change in other measures only,
+// results that are too imprecise to compare, and no change at all. The first of these that applies is reported.
 func (d *Diff) noChangeText() string {
 	m := d.headlineMeasure()
 	seen := map[string]bool{} // the kinds of change that occur

@@ -15,9 +15,6 @@ import (
 	"nines/model"
 )
 
-// A verdictWriter puts the verdict on one requirement into words. w.Value is the predicted value, and w.threshold
-// returns the limit that it is compared with.
-
 // details returns the lines that say why a requirement is undecided, how likely it is to be met, or by how much it is
 // missed.
 func (w *verdictWriter) details() []string {
@@ -58,8 +55,11 @@ func distanceFrom(bound model.Value, m model.Measure) conversion {
 }
 
 // shortfall returns a phrase that says by how much a requirement is missed, such as "12 min over the error budget".
-// The phrase is in the unit of the measure, with three exceptions. An availability is converted to yearly downtime, a
-// small risk is compared as a factor, and for a share of time windows the phrase only states the required share.
+// The phrase is normally in the unit of the measure. There are three exceptions:
+//
+//   - An availability is converted to yearly downtime.
+//   - A small risk is given as a multiple of its limit.
+//   - If a limit must be met in a share of time windows, the phrase only states that share.
 func (w *verdictWriter) shortfall() string {
 	q := w.Requirement
 	m := w.Value.Measure
@@ -164,7 +164,7 @@ func (w *verdictWriter) riskShortfall(bound model.Value) string {
 // derivedNumber applies convert to the verdict's value, and formats the absolute result as a plain number without a
 // unit. The text is marked as approximate unless the verdict's value is exact.
 func (w *verdictWriter) derivedNumber(convert conversion) string {
-	const plainNumber = model.Outages // any measure would do whose values are written without a unit
+	const plainNumber = model.Outages // a number of outages is formatted without a unit
 	return w.derivedText(plainNumber, convert)
 }
 
@@ -189,9 +189,9 @@ func (w *verdictWriter) derivedText(formatAs model.Measure, convert conversion) 
 	return w.formatValue(amount)
 }
 
-// survivalFailure describes how a `survives` requirement is missed, as in "down if lb or db fails". Such a requirement
-// says that a service must stay up through certain failures. If some requests still succeed in every case, the text
-// gives the largest share that fails. It then suggests a value for `up at`, the share of requests that must succeed.
+// survivalFailure describes how a `survives` requirement is missed, as in "down if lb or db fails". If the failures
+// never take the service down completely, the text gives the largest share of requests that fail. It then suggests an
+// `up at` clause that would allow that share.
 func survivalFailure(v model.Verdict) string {
 	// v.Broken lists the sets of failures that break the requirement. An empty set breaks it with everything up.
 	always := slices.ContainsFunc(v.Broken, func(names []string) bool { return len(names) == 0 })
@@ -199,8 +199,8 @@ func survivalFailure(v model.Verdict) string {
 	if !always {
 		when = "if " + breakingFailures(v)
 	}
-	// These are the shares of requests that still succeed in the mildest and in the worst of those sets. Shares that
-	// differ by at most UpTolerance count as equal.
+	// best is the share of requests that still succeed after the mildest set of failures, and worst is the share after
+	// the worst set.
 	best, worst := v.AtBest, v.Answered
 	varies := best > worst+model.UpTolerance
 	allFailInEveryCase := best <= model.UpTolerance

@@ -13,11 +13,6 @@ import (
 	"nines/model/markov"
 )
 
-// A Chain is the Markov chain of a set of interacting components (a model.Coupled). Its groups are its standbys and
-// electing quorums, and a takeover is a failover or an election in one of them. A shock is an event that can fail
-// several components at once, and a strike is one way in which it occurs. A clock is the timer of a transition, and a
-// dist.Law is the distribution of its time. The chain replaces that distribution by a sequence of exponential phases.
-
 const (
 	maxTruncatedStates = 60_000 // the limit on the states of a truncated chain
 	// MostLoad is the repair load, in seconds of recovery work per second, above which a chain is not truncated.
@@ -27,10 +22,11 @@ const (
 // Truncate builds the chain of c with as many simultaneous failures as fit within opts and maxTruncatedStates. symmetry
 // lists the interchangeable components, whose states are merged.
 //
-// All further failures lead to one truncated state. It returns to the initial state after a mean time that is no
-// shorter than the true one. So the probability of the truncated state bounds the error of any other probability
-// (METHODS.md, "Truncation"). If not even the chain with one failure can be built, Truncate returns the error of
-// WithFailures.
+// A single state, the truncated state, replaces all states with more failures. From there the chain returns to the
+// initial state, on average no sooner than the real system would. So the probability of the truncated state bounds the
+// error of any other probability (METHODS.md, "Truncation").
+//
+// If not even the chain with one failure can be built, Truncate returns the error of WithFailures.
 func Truncate(c *model.Coupled, symmetry Symmetry, opts markov.Options) (*Chain, error) {
 	var found *Chain
 	for maxFailed := 1; maxFailed <= len(c.Parts); maxFailed++ {
@@ -84,8 +80,9 @@ func (c *Chain) Truncated() int {
 	return slices.Index(c.States, truncatedState)
 }
 
-// Failed counts the components that are not fully operational in s or wait for a start dependency. It adds the groups
-// that are still failing over although their members and failure domains have all recovered.
+// Failed returns the number of failures in state s. A component counts if it is not fully operational, or if it waits
+// for a start dependency. A standby or quorum counts if it is still failing over after all its members and failure
+// domains have recovered.
 func (c *Chain) Failed(s model.Joint) int {
 	n := 0
 	for _, state := range s[:len(c.Parts)] {
@@ -101,8 +98,8 @@ func (c *Chain) Failed(s model.Joint) int {
 		}
 	}
 	for g, parts := range c.groupParts {
-		// A group is Busy unless it is in normal operation. Count it only if none of its components was counted above.
-		if c.Busy(s, g) && !slices.ContainsFunc(parts, func(i int) bool { return s[i] != operational }) {
+		anyFailed := slices.ContainsFunc(parts, func(i int) bool { return s[i] != operational })
+		if !anyFailed && c.Busy(s, g) { // the group is not yet back in normal operation
 			n++
 		}
 	}
@@ -141,8 +138,8 @@ func (c *Chain) busyPeriod(failed int) float64 {
 	return total / (1 - load)
 }
 
-// RepairShare returns an upper bound on the share of the time that anything is not fully operational. By Little's law,
-// that is the rate of each failure times the mean time to recover from it.
+// RepairShare returns an upper bound on the share of the time in which something is not fully operational. It applies
+// Little's law: each kind of failure contributes its rate times its mean recovery time.
 func (c *Chain) RepairShare() float64 { return min(1, c.repairLoad(maxFailureFrequency)) }
 
 // OutageRate returns an upper bound, valid in every state, on the total rate of the transitions that could begin an
@@ -182,9 +179,11 @@ func (c *Chain) OutageRate() float64 {
 	return total
 }
 
-// repairLoad returns the seconds of repair and failover work that failures cause per second. frequency must return an
-// upper bound on how often the first of the competing clocks in race fires. Its argument mayReset is true if other
-// events may reset those clocks.
+// repairLoad returns the seconds of repair and failover work that failures cause per second.
+//
+// It calls frequency for an upper bound on how often a component fails or a shock occurs. race holds the distribution
+// of the time to each kind of failure, and the earliest failure wins. mayReset is true if other events may restart
+// these times.
 func (c *Chain) repairLoad(frequency func(race []dist.Law, mayReset bool) float64) float64 {
 	load := 0.0
 	for i, p := range c.Parts {
@@ -233,7 +232,7 @@ func (c *Chain) repairTime(part int) float64 {
 	if p.Static != nil { // a failure on demand ends as soon as another member is active
 		return 0
 	}
-	// At worst it passes through every state but state 0. It leaves each state when the first of its clocks fires.
+	// At worst the component passes through every failed state. It leaves a state when the first clock there fires.
 	total := 0.0
 	for _, s := range p.Automaton.States[1:] {
 		stay := math.Inf(1)
@@ -251,7 +250,7 @@ func (c *Chain) repairTime(part int) float64 {
 }
 
 // takeoverTime returns an upper bound on the mean time of a failover or election in the group at node, including
-// the reduced service after it. At worst every member is tried in vain, for one active member after the other.
+// the reduced service after it.
 func (c *Chain) takeoverTime(node int) float64 {
 	group := &c.System.Nodes[node]
 	total := maxResidualMean(group.Elect)
@@ -259,7 +258,9 @@ func (c *Chain) takeoverTime(node int) float64 {
 	if timer := c.System.ReducedTimer(node); timer != model.None {
 		total += c.repairTime(timer)
 	}
-	if w := group.Waiting; w != nil { // a standby; Switch is its automatic failover, and Else its manual failover
+	if w := group.Waiting; w != nil { // a standby
+		// At worst the active members are replaced one after the other. Each replacement tries every member, first
+		// automatically (Switch) and then manually (Else).
 		tries := float64(len(group.Children))
 		perActive := maxResidualMean(w.Detect) + tries*(maxResidualMean(w.Switch)+maxResidualMean(w.Else))
 		total += float64(max(group.K, 1)) * perActive
@@ -303,10 +304,13 @@ func fastestPhaseRate(race []dist.Law, _ bool) float64 {
 // maxFailureFrequency returns an upper bound on how often per second the first of the competing clocks in race fires,
 // if all of them restart each time.
 //
-// If mayReset is set, the clocks may also be reset early. Let S be the survival function of the race, and F = 1-S. A
-// reset at age c gives the frequency F(c) divided by the integral of S from 0 to c (age replacement: Barlow, Proschan,
-// Mathematical Theory of Reliability, 1965, ch. 4). The result is the maximum over c. It is infinite if the failure
-// rate grows without bound toward age 0.
+// If mayReset is set, the clocks may also be reset before any of them fires. Let S(t) be the probability that no clock
+// has fired by age t. If the clocks are always reset at age c, the frequency is
+//
+//	(1 - S(c)) / (integral of S from 0 to c)
+//
+// (age replacement: Barlow, Proschan, Mathematical Theory of Reliability, 1965, ch. 4). The result is the maximum over
+// all c. It is infinite if the failure rate grows without bound toward age 0.
 func maxFailureFrequency(race []dist.Law, mayReset bool) float64 {
 	if len(race) == 0 {
 		return 0
@@ -316,7 +320,7 @@ func maxFailureFrequency(race []dist.Law, mayReset bool) float64 {
 		return 1 / mean
 	}
 
-	// Maximize over a geometric sequence of ages, rounding F up and the integral down.
+	// Try a geometric sequence of ages c. To stay on the safe side, round the numerator up and the integral down.
 	const (
 		first     = 1e-6 // the first age that is tried, relative to the mean
 		ratio     = 1.02 // the ratio of each age to the one before
@@ -326,10 +330,9 @@ func maxFailureFrequency(race []dist.Law, mayReset bool) float64 {
 	survival := func(age float64) float64 { return dist.RaceSurvival(race, age) }
 	age := first * mean
 	integral := age * survival(age)
-	// Start with the frequency for a reset at the first age. If half that age gives a higher one, assume no limit.
-	most := (1 - survival(age)) / integral
+	most := (1 - survival(age)) / integral // the highest frequency so far
 	if atHalf := (1 - survival(age/2)) / (age / 2); atHalf > most*(1+tolerance) {
-		return math.Inf(1) // infant mortality: the frequency grows without bound toward age 0
+		return math.Inf(1) // the frequency still rises toward age 0 (infant mortality), so assume that it has no bound
 	}
 	for ; survival(age) > unreached; age *= ratio {
 		most = max(most, (1-survival(age*ratio))/integral)

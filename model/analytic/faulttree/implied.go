@@ -9,9 +9,9 @@ const maxImpliedLiterals = 1000
 // literal is the output of a gate or its negation. For example, in "a and (b or (a and c))" the inner a may be replaced
 // by true. If a is false, the inner gates make no difference.
 //
-// A literal qualifies if every path from the gate to a root passes through a conjunction that has the literal as
-// another argument (Niemela, "On simplification of large fault trees", Reliability Engineering and System Safety 44,
-// 1994, applied to any gates).
+// A literal can be assumed if every path from the gate up to a root passes through an AND gate that has the literal as
+// one of its other arguments. This rule extends Niemela, "On simplification of large fault trees", Reliability
+// Engineering and System Safety 44, 1994, to gates of any kind.
 //
 // It is safe to make all these replacements at once. A literal is never implied inside its own gate or the gates below
 // it, so no replacement removes the occurrence that justifies another.
@@ -60,9 +60,9 @@ func (g *gate) sharedConjuncts(parents []int) (shared []Literal) {
 	return shared
 }
 
-// impliedInArgument returns a new sorted list of up to maxImpliedLiterals literals that the argument a may assume on
-// the path through one of its parents. These are the literals that the parent assumes, and the parent's
-// sharedConjuncts other than a.
+// impliedInArgument returns the literals that can be assumed inside a, if a is reached through one particular parent.
+// inParent holds the literals that can be assumed inside that parent, and shared holds its sharedConjuncts. The result
+// is a new sorted list of at most maxImpliedLiterals literals.
 func impliedInArgument(a Literal, inParent, shared []Literal) []Literal {
 	implied := slices.Clone(inParent)
 	for _, sibling := range shared {

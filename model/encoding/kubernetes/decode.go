@@ -21,7 +21,7 @@ type object struct {
 	index           int // its index in decoder.objects
 }
 
-// A reference identifies objects by kind and name. Each namespace can have one of them.
+// A reference identifies objects by kind and name. Objects in different namespaces can have the same reference.
 type reference struct{ kind, name string }
 
 // A decoder holds the state of one call to Decode.
@@ -55,9 +55,8 @@ const maxSteps = 1_000_000
 // comparisonsPerStep is the number of comparisons between objects of the same kind and name that count as one step.
 const comparisonsPerStep = 100
 
-// chargeWork adds steps to d.steps, which measures the import's work on references between objects. It reports whether
-// the total is still at most maxSteps. If not, it records an error at the position at, unless the import has already
-// failed.
+// chargeWork adds steps to the work done so far, and reports whether the total is still at most maxSteps. If it is not,
+// chargeWork records an error at the given position, unless the import has already failed.
 func (d *decoder) chargeWork(at model.Pos, steps int) bool {
 	d.steps += steps
 	if d.steps > maxSteps && !d.Failed {
@@ -213,8 +212,9 @@ func (d *decoder) addObject(n *yaml.Node) {
 	d.register(o)
 }
 
-// inspectNonObject handles a YAML map that has no kind. It rejects a kustomization that must be built first, which
-// does not need a kind, and notes a map that looks like a Compose file. Any other map, such as Helm values, is ignored.
+// inspectNonObject handles a YAML map that has no kind. If the map is a kustomization that must be built first, it
+// reports an error. If the map looks like a Compose file, it sets d.sawComposeFile. It ignores any other map, such as
+// Helm values.
 func (d *decoder) inspectNonObject(n *yaml.Node) {
 	isKustomization := strings.HasPrefix(filepath.Base(n.Pos().File), "kustomization.y") // .yaml or .yml
 	if isKustomization && needsBuild(n) {
@@ -294,9 +294,9 @@ func (d *decoder) objectsOf(kinds ...string) []object {
 	return list
 }
 
-// find returns the object with the given kind and name in a namespace. An empty namespace, on either
-// side, matches any other, because it is chosen when the manifest is applied. An exact match is
-// preferred.
+// find returns the object with the given kind and name in a namespace. If there is no exact match, an object without a
+// namespace also matches, and an empty namespace argument matches any object. The reason is that a missing namespace is
+// chosen only when the manifest is applied.
 func (d *decoder) find(kind, name, namespace string) (best object, found bool) {
 	for _, o := range d.byReference[reference{kind: kind, name: name}] {
 		if o.namespace == namespace {

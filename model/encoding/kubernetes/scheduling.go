@@ -99,10 +99,9 @@ func (w *workload) stopsAllPods() bool {
 
 // maxUnavailable returns how many of a Deployment's instances its rolling update strategy can stop at the same time.
 func maxUnavailable(strategy *yaml.Node, instances int) int {
-	// Both limits default to 25%. The surge is rounded up, and the number of unavailable pods is rounded down.
 	const defaultPercent = 25
-	surge := strategy.Get("rollingUpdate", "maxSurge")
-	unavailable := defaultPercent * instances / 100
+	surge := strategy.Get("rollingUpdate", "maxSurge") // if nil, the default of 25%, rounded up, allows an extra pod
+	unavailable := defaultPercent * instances / 100    // percentages of unavailable pods are rounded down
 	if limit := strategy.Get("rollingUpdate", "maxUnavailable"); limit != nil {
 		if percent, isPercent := percentage(limit); isPercent {
 			unavailable = percent * instances / 100
@@ -145,7 +144,7 @@ func (p *pool) readScheduling() {
 	allPinned := !zones[""] // a workload that may run in several zones has the zone ""
 	if len(zones) == 1 {
 		p.Zone = p.workloads[0].zone()
-	} else if allPinned { // but not all to the same zone
+	} else if allPinned { // each workload is pinned to one zone, and the zones differ
 		p.Spread = topology.OverZones
 	}
 }

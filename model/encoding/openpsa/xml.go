@@ -106,8 +106,8 @@ func (c *cursor) spanTo(offset int) model.Pos {
 	return p
 }
 
-// convertedEncodings lists the encodings that a document can declare, because package textfile converts
-// them to UTF-8.
+// convertedEncodings lists the encodings that a document may declare besides UTF-8. Package textfile converts them to
+// UTF-8 before the document is parsed.
 var convertedEncodings = strings.Fields("ascii us-ascii utf-16 utf-16le utf-16be iso-8859-1 latin1 windows-1252")
 
 // westernDeclaration matches an XML declaration of an 8-bit encoding. Unlike UTF-16, these are not
@@ -207,10 +207,11 @@ func describeXMLError(err error) string {
 	return strings.TrimPrefix(err.Error(), "xml: ")
 }
 
-// checkElement counts the new element e against the limits on the number and depth of elements. It also checks that
-// the only root is <opsa-mef>, and that e has at most maxAttributes attributes, none of them repeated.
-// The slice named open lists the ancestors of e, starting with the placeholder above the root. If e is not acceptable,
-// checkElement reports an error and returns false.
+// checkElement reports whether the new element e is acceptable, and records an error if it is not. It counts e against
+// the limits on the number and depth of elements. The only root must be <opsa-mef>. An element may have at most
+// maxAttributes attributes, and must not repeat any.
+//
+// open lists the ancestors of e, starting with the placeholder above the root.
 func (r *decoder) checkElement(e *element, open []*element) bool {
 	r.elementsLeft--
 	isRoot := len(open) == 1

@@ -8,8 +8,8 @@ import "strings"
 var (
 	// wholeURL matches a URL up to the next space or quotation mark, whatever other characters it has.
 	wholeURL = lazyRegexp(schemeSyntax + `[^\s"']*`)
-	// userAndPassword matches a start such as "user:secret". After the colon and any digits, it needs a character
-	// that cannot follow a port. That excludes "host:80".
+	// userAndPassword matches a start such as "user:secret", but not "host:80" or "host:80/path". To tell them apart,
+	// it skips any digits after the colon, and requires that the next character is not a separator such as "/".
 	userAndPassword = lazyRegexp(`^[^/:@,\[]*:\d*[^\d/?#;,]`)
 	// urlParameter matches the start of a parameter, such as "?user=".
 	urlParameter = lazyRegexp(`[?&;][\w.-]+=`)

@@ -2,8 +2,8 @@ package topology
 
 import "strings"
 
-// managedServices lists the host names of cloud services. A host must end with the suffix. If label is
-// not "", the host must also contain it between two dots.
+// managedServices lists the host names of cloud services. A host matches if it ends with the suffix, and if it also
+// contains the label, where one is given. For example, db.eu-west-1.rds.amazonaws.com contains the label "rds".
 var managedServices = []struct{ suffix, label, title string }{
 	{".amazonaws.com", "rds", "Amazon RDS"},
 	{".amazonaws.com", "cache", "Amazon ElastiCache"},
@@ -70,9 +70,9 @@ var replicaHost = lazyRegexp(
 		`|(\.cluster-)ro-` + // Amazon Aurora: drop the "ro-" of a reader
 		`|-ro(\..*\.cache\.)|^(?:master|replica)\.(.*\.cache\.)`) // Amazon ElastiCache: drop the role
 
-// Whole converts the host of one replica of a managed service to a name for the whole service, because the model
-// treats that as one component. It removes the part that names an Amazon MSK broker ("b-1."), a MongoDB Atlas shard,
-// an Aurora reader or an ElastiCache role. It returns any other host unchanged.
+// Whole converts the host of one replica of a managed service to a name for the whole service. All replicas then
+// become one component of the model. It removes the part that names an Amazon MSK broker ("b-1."), a MongoDB Atlas
+// shard, an Aurora reader or an ElastiCache role. It returns any other host unchanged.
 func Whole(host string) string {
 	// Only one of the five groups matches, and the others are empty.
 	return replicaHost().ReplaceAllString(host, "$1$2$3$4$5")

@@ -9,15 +9,8 @@ import (
 	"nines/model/markov"
 )
 
-// This file calculates how often each block takes the target down. It uses these terms:
-//
-//   - A block is an independent random variable of the decision diagram. It represents one component (a part), the
-//     number of live bad deploys of a service, a population of identical components, or a group.
-//   - A group (structure.Group) is a set of interacting components. One Markov chain describes them together.
-//   - The calendar holds the events that happen on fixed dates, such as scheduled maintenance. A jump is a transition
-//     that a group makes on such a date.
-//   - A scenario is a condition under which the blocks are independent. It is either a time in the calendar or a recent
-//     history of the shared failure domains.
+// This file calculates how often each [structure.Block] takes the target down. A block is an independent random
+// variable, such as the condition of one component or the state of a group of interacting components.
 
 // An outageFrequency holds how often per second a block takes the target down, by cause (Barlow and Proschan, 1975).
 // The key anyCause holds the total.
@@ -74,12 +67,12 @@ func (f *failureAnalysis) frequencies() (byBlock map[*structure.Block]outageFreq
 	return byBlock, total
 }
 
-// addOutagesWithinScenarios adds to byBlock the outages per second that begin while the scenario stays the same,
-// averaged over the scenarios. It leaves out populations.
+// addOutagesWithinScenarios adds to byBlock the outages per second that begin while the scenario stays the same. The
+// result is the weighted mean over f.scenarios (see [failureAnalysis]). It leaves out populations.
 func (f *failureAnalysis) addOutagesWithinScenarios(byBlock map[*structure.Block]outageFrequency) {
 	moves := map[*structure.Block]ratesByCause{} // the entries of groups are replaced in each scenario
-	// flows holds the transitions of each group, by cause. The method Flows.Under converts them to frequencies, given
-	// the probabilities of the group's states.
+	// flows holds the transition rates of each group's Markov chain. Flows.Under multiplies them by the probabilities
+	// of the states, which gives frequencies.
 	flows := map[*structure.Block]*structure.Flows[causedMove]{}
 	for _, b := range f.blocks {
 		if b.Group != nil {
@@ -89,16 +82,14 @@ func (f *failureAnalysis) addOutagesWithinScenarios(byBlock map[*structure.Block
 		}
 	}
 	for _, s := range f.scenarios {
-		jumps := map[*structure.Block]ratesByCause{}
+		jumps := map[*structure.Block]ratesByCause{} // transitions on fixed dates, such as the start of maintenance
 		for b, flow := range flows {
-			// s.Leaving has an entry for the group if s is a time in the group's calendar. The entry has a weight for
-			// each state, by which Under multiplies the rates of leaving that state. The weight is the probability of
-			// the state at that time, except for an inspected component (see Group.InspectedAt).
-			//
-			// Without an entry, use the group's steady state, and also count its jumps, which Group.Shifted lists.
 			if leaving := s.Leaving[b.Group]; leaving != nil {
+				// The scenario is a time in the group's maintenance calendar, and leaving holds the probability of each
+				// state at that time. (An inspected component has other weights; see Group.InspectedAt.)
 				moves[b] = flow.Under(leaving)
 			} else {
+				// The group is in its steady state, so its jumps count here too.
 				moves[b] = flow.Under(b.Group.Steady)
 				jumps[b] = jumpsOf(b.Group, b.Group.Shifted)
 			}
@@ -108,8 +99,8 @@ func (f *failureAnalysis) addOutagesWithinScenarios(byBlock map[*structure.Block
 	}
 }
 
-// addOutagesOnDates adds to byBlock the outages per second that begin with a jump from one scenario to the next, such
-// as the start of maintenance. It skips the blocks that byBlock lacks.
+// addOutagesOnDates adds to byBlock the outages per second that begin on a fixed date, such as the start of scheduled
+// maintenance. On such a date, one scenario gives way to the next. It skips the blocks that are not in byBlock.
 func (f *failureAnalysis) addOutagesOnDates(byBlock map[*structure.Block]outageFrequency) {
 	const weight = 1 // a jump already has frequencies per second over the whole calendar
 	for _, jumpsOnDate := range f.SituationOf(f.target).Dates {
@@ -131,13 +122,12 @@ func (f *failureAnalysis) addOutages(byBlock map[*structure.Block]outageFrequenc
 	if len(moves) == 0 {
 		return
 	}
-	// f.target.Up is the decision diagram for "the target is up". Entries visits each node x at which a path from the
-	// root first tests a variable of some block. x.Reach is the probability of reaching that node.
+	// Visit each node x at which a path through the decision diagram enters a block. The probability of reaching that
+	// node is x.Reach.
 	w.Entries(f.target.Up, func(x bdd.Entry) {
-		// x.Group is the index of the block's first Boolean variable. It is unrelated to structure.Group.
-		b := f.BlockOf[x.Group]
-		// given[v] is the diagram below x with b fixed at the value v. The nil makes Cases allocate a new slice.
-		given := f.Cases(x.Func, b, nil)
+		firstVariable := x.Group
+		b := f.BlockOf[firstVariable]
+		given := f.Cases(x.Func, b, nil) // given[v] is the diagram below x if b has the value v
 		for i, m := range moves[b].Keys {
 			frequency := moves[b].Totals[i]
 			takesDown := w.Diff(given[m.from], given[m.to]) // the probability of being up before and down after
@@ -171,9 +161,8 @@ func (f *failureAnalysis) frequencyOfMember(b *structure.Block, s structure.Sect
 	// The member matters only while nothing else takes its section down. s.Spared is true in those states.
 	upAndSpared := f.M.And(f.target.Up, s.Spared)
 	memberPi := f.average.Pi(b.Member()) // the probability of each value of one member
-	// loses is the probability that the member's failure takes the target down. gains is the probability that the
-	// failure brings the target up, which is possible only if the target is not monotone in the member. In that case it
-	// is the member's recovery that takes the target down, so gains applies to recoveries.
+	// A failure of the member takes the target down with the probability loses. If the target is not monotone in the
+	// member, a recovery can take it down too. That has the probability gains.
 	loses, gains := f.Swings(f.weights, upAndSpared, b, memberPi)
 	frequency := outageFrequency{}
 	moves := f.movesOf(b.Member())
@@ -211,11 +200,12 @@ func (f *failureAnalysis) movesOf(b *structure.Block) (moves ratesByCause) {
 	return moves
 }
 
-// flowsOf groups the transitions of g that change the value of its block, by their two values and their cause. The
-// cause is the maintenance that the transition begins, or else the cause of the timer that expires. The chain does not
-// store causes, so the transitions are generated again.
+// flowsOf returns the transitions of g that change the value of its block, classified by old value, new value and
+// cause. If a transition begins maintenance, that maintenance is the cause. Otherwise the cause comes from the clock
+// that fires.
 func flowsOf(g *structure.Group) *structure.Flows[causedMove] {
 	flows := new(structure.Flows[causedMove])
+	// The chain does not store causes, so generate its transitions again.
 	for i, from := range g.Values {
 		state := g.Chain.State(i)
 		g.Chain.Follow(state, func(clock int, next model.Joint, rate float64) {
@@ -258,8 +248,8 @@ func jumpsOf(g *structure.Group, passed []markov.Passed) (moves ratesByCause) {
 	return moves
 }
 
-// maintenanceCause returns the cause for the part that represents some maintenance work. work is its index in the Parts
-// of its group. The work is the first mode of that part.
+// maintenanceCause returns the cause that represents a piece of maintenance work. The work is modeled as the first
+// failure mode of an auxiliary part, whose index in Group.Parts is work.
 func maintenanceCause(work int) cause { return partCause(work, 0) }
 
 // maintenanceBegun returns the index in g.Parts of the maintenance that begins between the states from and to, or

@@ -10,9 +10,6 @@ import (
 	"nines/model/dist"
 )
 
-// A part is a component or a failure domain. A shock is an event that fails several parts at once, and each occurrence
-// of it is a strike. In a model.Prob, P is a probability and Q is 1 - P.
-
 // maxRoughProbability caps the rough probability of a failover or a shock, which is a rate times a duration.
 const maxRoughProbability = 0.5
 
@@ -31,8 +28,8 @@ func independentSystem(given *model.System) (*model.System, map[int]*addedPart) 
 	sys.Maintenances = nil
 	for _, m := range given.Maintenances {
 		if m.Inspects {
-			// A slot is a part that is down while the work on one component is under way. An inspection takes no
-			// component out of service, so remove the failure modes of its slots, which keeps them up.
+			// Each slot is an auxiliary part that is down during the work on one component. An inspection takes no
+			// component out of service, so its slots must never fail.
 			for _, slot := range m.Slots {
 				structure.SetModes(&sys.Parts[slot]) // with no modes
 			}
@@ -86,9 +83,9 @@ func (r *independentRewriter) addShock(shock *model.Shock) {
 	}
 }
 
-// randomizeReducedService makes the reduced service that follows a failover of the standby at node begin at random, as
-// often as the standby fails over. The new system has no real failovers to start it. It does nothing if the standby has
-// no reduced service.
+// randomizeReducedService handles a standby that serves only some requests for a while after each failover. The new
+// system has no real failovers, so this period instead begins at random, as often as the standby would fail over. It
+// does nothing if the standby at node has no such period.
 func (r *independentRewriter) randomizeReducedService(node int) {
 	timer := r.given.ReducedTimer(node) // a part that is down during the reduced service
 	if timer == model.None || r.given.Parts[timer].Modes == nil {
@@ -120,7 +117,7 @@ func (r *independentRewriter) addFailovers(node int) {
 }
 
 // roughShockProbability estimates the share of the time in which a shock holds all of its components down. That is the
-// rate of strikes, times the probability that a strike hits them all, times the time until the first is repaired.
+// rate of the shock, times the probability that it hits them all, times the time until the first is repaired.
 func roughShockProbability(sys *model.System, shock *model.Shock) float64 {
 	probability := 0.0
 	for _, strike := range shock.Strikes {
@@ -133,14 +130,14 @@ func roughShockProbability(sys *model.System, shock *model.Shock) float64 {
 		}
 		probability += duration / strike.Every.Mean()
 	}
-	// A strike hits each component with the probability Each.P, so it hits all of them with Each.P^size. They are
+	// The shock hits each component with the probability Each.P, so it hits all of them with Each.P^size. They are
 	// repaired in parallel, so the first one is back after about 1/size of the mean repair time.
 	size := float64(len(shock.Parts))
 	return probability * math.Pow(shock.Each.P, size) / size
 }
 
-// roughFailoverProbability estimates the share of the time in which the standby or electing quorum at node has no
-// working active member although it could have one. It returns 0 only if that never happens.
+// roughFailoverProbability estimates the share of the time in which the standby or electing quorum at node is waiting
+// for a failed active member to be detected and replaced. It returns 0 only if that never takes any time.
 //
 // For each member, it takes the failure rate times the mean failover time, plus the probability of an undetected
 // failure. The result is the mean over the members, times the number of active members.
@@ -149,8 +146,8 @@ func roughFailoverProbability(sys *model.System, node int) float64 {
 	duration := meanOf(group.Elect) // the election time of a quorum
 	active := 1
 	if w := group.Waiting; w != nil { // the failover settings of a standby
-		// With the probability Succeeds.Q, the failover fails and a manual one (Else) follows.
-		duration = meanOf(w.Detect) + meanOf(w.Switch) + w.Succeeds.Q*meanOf(w.Else)
+		failoverFails := w.Succeeds.Q // the probability that a manual failover (Else) must follow
+		duration = meanOf(w.Detect) + meanOf(w.Switch) + failoverFails*meanOf(w.Else)
 		active = max(group.K, 1)
 	}
 	probability := 0.0
@@ -278,12 +275,11 @@ func longestOutage(sys *model.System, part int) float64 {
 	return longest
 }
 
-// longMaintenanceQuantile is the quantile of the duration of maintenance that mayOverlapHours allows for.
+// longMaintenanceQuantile is the quantile of its duration at which maintenance counts as unusually long.
 const longMaintenanceQuantile = 0.999
 
-// mayOverlapHours reports whether a round (one run) of the maintenance m can be under way during the given weekly
-// hours. It is false only for rounds at fixed times of the week that end before the hours begin, even if they take
-// unusually long.
+// mayOverlapHours reports whether the maintenance m can be under way during the given weekly hours. It returns false
+// only if m runs at fixed times of the week outside those hours, and ends in time even if it takes unusually long.
 func mayOverlapHours(sys *model.System, m *model.Maintenance, hours *model.Hours) bool {
 	// Unless the period divides a week or is a whole number of weeks, the rounds drift through the week.
 	if math.Mod(m.Every, model.Week) != 0 && math.Mod(model.Week, m.Every) != 0 {
@@ -323,8 +319,8 @@ func toleratedTimes(sys *model.System, t model.Target) tolerances {
 	return times
 }
 
-// lower records that some path to node tolerates only outages of the given length. It passes that time on to the hard
-// dependencies of node. It does nothing if a path with no longer a time is already known.
+// lower records that the target tolerates an outage of node for at most the given time, and continues with the hard
+// dependencies of node. It does nothing if the recorded time for node is already as short or shorter.
 func (t tolerances) lower(sys *model.System, node int, tolerated float64) {
 	if least, seen := t.ofNode[node]; seen && least <= tolerated {
 		return

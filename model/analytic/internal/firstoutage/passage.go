@@ -8,8 +8,8 @@ import (
 	"nines/model/markov"
 )
 
-// A cachedPassage is the first passage of a chain from its initial state to its absorbing states. None of its results
-// depends on the mission time. They are cached, so that a curve over time solves the chain only once.
+// A cachedPassage calculates when and where a Markov chain first reaches an absorbing state (its first passage), and
+// caches the results. They do not depend on the mission time, so a whole curve over time solves the chain only once.
 type cachedPassage struct {
 	ctx             context.Context // counts the work that is spent on it; see memo.Metered
 	cache           *cache.Cache

@@ -38,8 +38,8 @@ type Request struct {
 	// chains. Without it, the solver first tries one joint chain for all components that interact.
 	ByCells bool
 
-	// Rough asks for a faster result without an error estimate. It applies to cells that share failure domains. The
-	// solver then considers only the most recent failure or repair among these domains, and not the last two.
+	// Rough asks for a faster result without an error estimate. It matters only if submodels share failure domains.
+	// The solver normally tracks the last two failures or repairs of these domains. With Rough, it tracks only one.
 	Rough bool
 
 	DataPeriod float64              // the period in seconds for durability and data loss; 0 means a year
@@ -56,8 +56,8 @@ func (q Request) IsDecidedBy(r *model.Result, measures ...model.Measure) bool {
 		return false
 	}
 	for _, req := range q.Deciding {
-		// Measure.Basis returns the measure that the required one is derived from. It is unrelated to value.Basis.
-		if slices.Contains(measures, req.Measure.Basis()) && req.Judge(r).Status == model.Undecided {
+		derivedFrom := req.Measure.Basis()
+		if slices.Contains(measures, derivedFrom) && req.Judge(r).Status == model.Undecided {
 			return false
 		}
 	}
@@ -138,8 +138,8 @@ func setBounds(v *model.Value, x value.Interval, basis value.Basis) {
 	v.Low, v.High = x.Low, x.High
 }
 
-// wideRelativeGap is the width, as a share of the upper bound, above which bounds count as wide. Next to wide bounds,
-// the error from simplifying the model hardly matters.
+// Bounds count as wide if their distance exceeds wideRelativeGap times the upper bound. The error from simplifying the
+// model is then small in comparison.
 const wideRelativeGap = 0.1
 
 // markApproximate returns v marked as approximate if basis shows that it was computed for a simplified model, and v
@@ -232,13 +232,13 @@ func (r *Report) whyInfinite(x value.Interval, ifZero value.Reason) value.Reason
 	return ifZero
 }
 
-// Remark adds clause, an explanation for the user, to the measures listed in the argument of. For a measure with a
-// value, it appends clause to the note. For an absent measure, it stores clause with the reason for the absence, and
-// replaces any earlier remark.
-func (r *Report) Remark(clause string, of ...model.Measure) {
+// Remark attaches clause, an explanation for the user, to the given measures. If a measure has a value, the clause is
+// appended to the value's note. If a measure is absent, the clause is stored with the reason, and replaces any earlier
+// remark.
+func (r *Report) Remark(clause string, measures ...model.Measure) {
 	for i := range r.Values {
 		v := &r.Values[i]
-		if !slices.Contains(of, v.Measure) {
+		if !slices.Contains(measures, v.Measure) {
 			continue
 		}
 		if v.Note == "" {
@@ -248,7 +248,7 @@ func (r *Report) Remark(clause string, of ...model.Measure) {
 		}
 	}
 	for i := range r.absent {
-		if g := &r.absent[i]; slices.ContainsFunc(g.measures, isOneOf(of)) {
+		if g := &r.absent[i]; slices.ContainsFunc(g.measures, isOneOf(measures)) {
 			g.remark = clause
 		}
 	}
@@ -287,18 +287,18 @@ func (r *Report) Adopt(from *Report, measures ...model.Measure) {
 	r.Conclude()
 }
 
-// Renamed returns a copy of r in which the function name has been applied to the causes of downtime and to the subjects
-// of absent measures. The copy serves for an identical target whose components have other names.
-func (r *Report) Renamed(name func(string) string) *Report {
+// Renamed returns a copy of r for an identical target whose components have other names. It applies rename to the
+// causes of downtime, and to the names in the reasons why measures are absent.
+func (r *Report) Renamed(rename func(string) string) *Report {
 	c := *r
 	c.Values = slices.Clone(r.Values)
 	c.Budget = slices.Clone(r.Budget)
 	c.absent = slices.Clone(r.absent)
 	for i := range c.Budget {
-		c.Budget[i].Name = name(c.Budget[i].Name)
+		c.Budget[i].Name = rename(c.Budget[i].Name)
 	}
 	for i := range c.absent {
-		c.absent[i].subject = name(c.absent[i].subject)
+		c.absent[i].subject = rename(c.absent[i].subject)
 	}
 	return &c
 }
@@ -318,23 +318,24 @@ func AsEstimate(v *model.Value, note string) {
 	v.Estimated = true
 }
 
-// Widened returns v marked as an estimate, with its bounds widened on each side. The argument by is the estimated
-// absolute error. The bounds stay at least 0, and at most 1 for a probability. An exact v also gets note. v is returned
-// unchanged if by is 0, or if v is an approximation without bounds.
-func Widened(v model.Value, by float64, note string) model.Value {
+// Widened returns v marked as an estimate, with each bound moved outward by margin, the estimated absolute error. The
+// bounds stay at least 0, and at most 1 for a probability. If v was exact, it gets the given note.
+//
+// Widened returns v unchanged if margin is 0, or if v is an approximation without bounds.
+func Widened(v model.Value, margin float64, note string) model.Value {
 	hasUnknownError := v.Method != model.Exact && !v.Bounded
-	if by == 0 || hasUnknownError {
+	if margin == 0 || hasUnknownError {
 		return v
 	}
 	AsEstimate(&v, note)
-	v.Low = max(0, v.Low-by)
-	v.High += by
+	v.Low = max(0, v.Low-margin)
+	v.High += margin
 	if isProbability(v.Measure) {
 		v.High = min(1, v.High)
 	}
 	// Only a probability that is usually near 1 keeps a separate complement.
 	if c := &v.Complement; v.Measure.NearOne() {
-		c.Low, c.High = max(0, c.Low-by), min(1, c.High+by)
+		c.Low, c.High = max(0, c.Low-margin), min(1, c.High+margin)
 	} else {
 		*c = model.Estimate{}
 	}

@@ -10,12 +10,8 @@ import (
 )
 
 // This file creates the variables of the decision diagram, in an order that keeps the diagram small. The order is depth
-// first from the targets, which are the nodes that get results. A failure domain comes before its members, and a coin
-// comes right after the variables that decide whether it matters.
-//
-// A coin is a variable that is drawn anew for each request. A dependence group is a set of components that interact in
-// time, and has one Markov chain. A cell is such a group that shares failure domains or common causes with other
-// groups. The answer of a node is a pair of Boolean functions: a request succeeds, and a request gets a wrong result.
+// first from the reported services, and a failure domain comes before its members. A coin (a random choice per request,
+// such as a cache hit) comes right after the variables that decide whether it matters.
 
 // addAllVariables creates all variables that the targets depend on. It begins with the given inputs of s.faultTree, in
 // that order. An input is a component, or a gate that counts a population of identical components.
@@ -27,8 +23,8 @@ func (s *Structure) addAllVariables(inputs []int) {
 			s.addPartVariables(part)
 		}
 	}
-	// Put the cells first if that does not enlarge the diagram. The part of the diagram below them then needs to be
-	// evaluated only once, whatever the states of the cells.
+	// A cell is a Group that shares failure domains or shocks with other groups. Put the cells first if that does not
+	// enlarge the diagram. The rest of the diagram is then evaluated only once, whatever the states of the cells.
 	if s.HasCells && s.cellsInSeries() {
 		s.addVariablesOfParts(s.Domains)
 		for _, g := range s.groupOf {
@@ -50,9 +46,8 @@ func (s *Structure) addAllVariables(inputs []int) {
 	}
 }
 
-// cellsInSeries reports whether all nodes above the cells (submodels that share failure domains) are plain ANDs of
-// their children: series, services or calls without a capacity limit. Then the place of the cells in the variable
-// order makes no difference to the size of the diagram.
+// cellsInSeries reports whether every node that depends on a cell (see Group.IsCell) is a plain AND of its children.
+// If so, the position of the cells in the variable order makes no difference to the size of the diagram.
 func (s *Structure) cellsInSeries() bool {
 	isCell := func(part int) bool { return s.groupOf[part] != nil && s.groupOf[part].IsCell }
 	aboveCell := make([]bool, len(s.Sys.Nodes)) // by node: it is known to depend on a cell
@@ -101,12 +96,12 @@ func (s *Structure) addVariablesBelow(done []bool, nodes ...int) {
 }
 
 // addTimedNodeVariables creates the variables of a standby or electing quorum, whose state comes from the Markov chain
-// of its dependence group. If the chain alone gives the node's answer, it sets that too.
+// of its [Group]. If that state alone decides the outcome of a request, it also sets s.answers[node].
 func (s *Structure) addTimedNodeVariables(node int, done []bool) {
 	n := &s.Sys.Nodes[node]
 	g, k := s.GroupOf(node)
 	s.addGroupVariables(g)
-	// The members may answer only some requests, so the answer depends on their variables too.
+	// If the active member can be partly down, the outcome of a request depends on the members' variables too.
 	if s.Sys.Selects(node) {
 		s.addVariablesBelow(done, n.Children...)
 		return
@@ -123,8 +118,8 @@ func (s *Structure) addTimedNodeVariables(node int, done []bool) {
 	}
 }
 
-// addNodeVariables creates the variables of the caches before node, of its dependencies, and of the node itself, in
-// that order. done marks the nodes that have been visited.
+// addNodeVariables creates variables first for the caches in front of node, then for its dependencies, and then for
+// the node itself. done marks the nodes that have been visited.
 func (s *Structure) addNodeVariables(node int, done []bool) {
 	n := &s.Sys.Nodes[node]
 	s.addVariablesBelow(done, n.Caches()...)
@@ -208,9 +203,9 @@ func (s *Structure) networkSteps(n *model.Node) []network.Step {
 	return network.Steps(s.Sys, n, s.networkOrder(&s.Sys.Networks[n.Over.Network]))
 }
 
-// networkAnswer returns the answer of a group whose members must be joined by a network. It needs n.K joined members,
-// or all members for a Connected node. Stale members do not count for a quorum. It sets s.err if the network cannot be
-// evaluated.
+// networkAnswer returns the answer of a group whose members communicate over a network. At least n.K members must be
+// able to reach each other, or all members if n is a Connected node. Stale members do not count for a quorum. It sets
+// s.err if the network cannot be evaluated.
 func (s *Structure) networkAnswer(n *model.Node) answer {
 	need := n.K
 	member := func(part int) network.Answer { return network.Answer{OK: s.responds(part)} }
