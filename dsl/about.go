@@ -26,8 +26,7 @@ var wordHelp = sync.OnceValue(func() map[string]string {
 			help[word] = synonymCode(synonym.Typed) + ": Another way to write " + synonymCode(synonym.Read) + "."
 		}
 	}
-	// A family is a kind of probability distribution, such as lognormal.
-	for _, family := range dist.Families {
+	for _, family := range dist.Families { // the probability distributions, such as lognormal
 		help[family.Name] = "`" + family.Usage() + "`: " + family.About
 	}
 	for line := range strings.Lines(keywordTables) {

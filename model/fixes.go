@@ -10,8 +10,8 @@ import (
 func (c Change) Softens() bool { return c == Optional || c == Tolerate }
 
 // AddFix inserts an evaluated fix into x.Softenings if it softens a dependency, and otherwise into x.Improvements.
-// Both lists are sorted by the unavailability that a fix leaves, the lowest first. It goes after the fixes that are
-// equally good.
+// Both lists are sorted by the unavailability that remains after a fix, the lowest first. Equally good fixes stay in
+// the order in which they were added.
 func (x *Explanation) AddFix(fix Improvement) {
 	list := &x.Improvements
 	if fix.Change.Softens() {
@@ -25,9 +25,11 @@ func (x *Explanation) AddFix(fix Improvement) {
 	*list = slices.Insert(*list, at, fix)
 }
 
-// LikelySaving guesses the share of the downtime that the fix saves. causes is the breakdown of the downtime by cause.
-// The guess is the total share of the causes that the fix acts on (i.Affects). It is halved for changes that halve
-// something or that tolerate short outages. Use it only to choose the fixes to evaluate first.
+// LikelySaving guesses the share of the downtime that the fix saves, given the causes of that downtime. Use it only to
+// choose which fixes to evaluate first.
+//
+// The guess is the total share of the causes in i.Affects. Some changes, such as halving the repair time or tolerating
+// short outages, do not remove a cause completely. For them the guess is half of that total.
 func (i Improvement) LikelySaving(causes []Cost) float64 {
 	type causeKey struct{ name, kind string }
 	affected := map[causeKey]bool{}

@@ -7,8 +7,8 @@ import (
 	"nines/model/dist"
 )
 
-// Health holds the settings with which a pool or standby notices that a member has failed, removes it, and takes it
-// back. A pool is a set of load-balanced replicas, and a standby is a group that fails over to a spare.
+// Health holds the settings with which a load-balanced pool or a standby notices that a member has failed, removes it,
+// and takes it back.
 //
 // A group either probes its members (Check), or ejects a member when a request to it fails (Eject). An ejected member
 // gets a trial request from time to time, and returns when one succeeds. Check and Eject are never both set.
@@ -53,9 +53,11 @@ type MemberFault struct {
 	Duration float64 // the seconds from the failure until the member has recovered
 	Hang     bool    // the member looks alive, but answers nothing
 
-	// Silent marks a failure that acts like a hang, but lasts for its full duration even for requests that wait.
-	// Noticed is the time in seconds after which it is detected, even if the group has not noticed it.
-	Silent  bool
+	// Silent marks a failure in which the member answers nothing, as in a hang. Unlike in a hang, a request cannot
+	// succeed by waiting for the member to recover.
+	Silent bool
+
+	// Noticed is the time in seconds after which a silent failure is detected, unless the group notices it sooner.
 	Noticed float64
 
 	// Removed is positive if the group still excludes the member because of an earlier fault. It is the time in seconds
@@ -66,9 +68,9 @@ type MemberFault struct {
 // stalls reports whether requests and probes wait for the member, instead of being refused at once.
 func (f MemberFault) stalls() bool { return f.Hang || f.Silent }
 
-// Respond returns what a fault looks like to the callers of a group with the settings h. The result lost is the time in
-// seconds for which the failed member still receives requests. The result down is the time for which it is then removed
-// from the group. Either can be 0. The phases of health checks and other random delays are drawn from r.
+// Respond returns what a fault looks like to the callers of a group with the settings h. For the first lost seconds,
+// the failed member still receives requests. For the next down seconds, it is removed from the group. Either result can
+// be 0. Respond draws the timing of the probes and other random delays from r.
 func (h *Health) Respond(f MemberFault, r *rand.Rand) (lost, down float64) {
 	if h == nil {
 		h = &Health{}
@@ -81,9 +83,8 @@ func (h *Health) Respond(f MemberFault, r *rand.Rand) (lost, down float64) {
 	return h.respond(f, noticed, h.readmission().Sample(r))
 }
 
-// respond returns the seconds in which a member with the fault f still receives requests (lost), and the seconds in
-// which it is then removed from its group (down). noticed is the time from the failure until the group would remove the
-// member, and readmission is the time from its recovery until a health check takes it back.
+// respond is like Respond, but the random delays are given, in seconds. noticed is the time from the failure until the
+// group would remove the member. readmission is the time from the recovery until a health check takes the member back.
 func (h *Health) respond(f MemberFault, noticed, readmission float64) (lost, down float64) {
 	// harmful is the time for which requests fail. For a hang it is less than the duration, because the last requests
 	// can wait until the member recovers.
@@ -105,11 +106,12 @@ func (h *Health) respond(f MemberFault, noticed, readmission float64) (lost, dow
 	return max(0, harmful), 0 // the fault ends before the group notices it
 }
 
-// trials follows a member that is ejected for the fault f. It gets one trial request each period, and returns at the
-// first trial that succeeds. Requests to it fail until the time harmful, and the group notices that at the time
-// noticed. back is the time at which it returns. All these times are in seconds since the failure.
+// trials calculates when a member that is ejected for the fault f returns to its group. The member gets one trial
+// request each period, and returns at the first trial that succeeds. The group ejects it at the time noticed, and
+// trials fail until the time harmful.
 //
-// trialTime is the harm of the failed trials, as equivalent seconds of undetected failure.
+// back is the time at which the member returns. Like the arguments, it is in seconds since the failure. trialTime is
+// the length of an undetected failure that would lose as many requests as the failed trials.
 func (h *Health) trials(f MemberFault, noticed, harmful float64) (back, trialTime float64) {
 	period := h.trialPeriod(f)
 	firstTrial := noticed + period
@@ -167,9 +169,9 @@ func (h *Health) trialPeriod(f MemberFault) float64 {
 	return h.Eject
 }
 
-// trialCost returns the harm of one failed trial request, as equivalent seconds of undetected failure. That is h.Gap,
-// the time in which a member receives one request. It is at most h.Eject, because every request to the member is a
-// trial if requests are rarer than trials.
+// trialCost returns the length of an undetected failure that loses as many requests as one failed trial. That is h.Gap,
+// the time between two requests to the member. The result is at most h.Eject, because if requests are rarer than
+// trials, then every request is a trial.
 func (h *Health) trialCost() float64 { return min(h.Gap, h.Eject) }
 
 // harmlessTail returns how many seconds before its end the fault f stops failing requests. For a hang that is h.Wait(),
@@ -224,7 +226,8 @@ func (h *Health) RetriesInTime(retries int) int {
 // NewHang returns the mode in which a part looks alive, answers nothing, and then recovers by itself. every is the time
 // to the next hang, and lasts is its duration.
 func NewHang(every, lasts dist.Law) Mode {
-	// The hang is Lost until it is "detected", and then needs no repair. So Detect holds its whole duration.
+	// Requests keep reaching the part throughout the hang, as in an undetected failure. So the hang is modeled as a
+	// detection time, followed by an instant repair.
 	return Mode{Kind: FailHang, Every: every, Detect: lasts, Repair: dist.Fixed{Time: 0}, Loses: ProbOf(0)}
 }
 

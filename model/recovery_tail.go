@@ -1,20 +1,17 @@
 package model
 
-// A recovery tail keeps a caller failing for a fixed time after its dependency is back, as while it clears a backlog.
-// It is a node of the kind Tolerant. Node.Recovers is that time in seconds, and the node's child is the dependency.
-//
-// An Evaluation e calculates, for one state of the system, the shares of requests that succeed (OK) or get no answer
-// (None). In a Prob, P is a probability and Q is 1 - P.
+// This file implements `recovers in`. A caller with that option keeps failing for a fixed time after its dependency is
+// back, for example while it clears a backlog. That time is called a recovery tail.
 
 // RecoveryCause is the Cause of the downtime in a recovery tail.
 const RecoveryCause = "recovery"
 
 // HasTail reports whether n has a recovery tail: it keeps failing requests for a while after its child has recovered.
-// That is so for a Tolerant node with a positive Recovers.
+// Such a node is of the kind Tolerant. Its child is the dependency, and n.Recovers is the tail's length in seconds.
 func (n *Node) HasTail() bool { return n.Kind == Tolerant && n.Recovers > 0 }
 
-// RecoveryEvent returns the event that the recovery tail at node is under way. It is named after the dependency and has
-// the position of the dependency, so all tails of one dependency are the same event.
+// RecoveryEvent returns the Event that is blamed for downtime during the recovery tail of node. It has the name and the
+// source position of the dependency, so all callers of one dependency share the same event.
 func (s *System) RecoveryEvent(node int) Event {
 	n := &s.Nodes[node]
 	for n.Name == "" && len(n.Children) == 1 { // look through unnamed wrappers, such as calls
@@ -28,19 +25,20 @@ func (s *System) RecoveryEvent(node int) Event {
 }
 
 // PassesTail returns the probability that a request succeeds during a recovery tail, given that the dependency answers
-// it. now is the share of requests that the dependency fails at present. held is the largest share that it has failed
-// within the recovery time. The caller keeps failing that larger share.
+// it. now is the share of requests that the dependency fails at present. held is the largest share that the dependency
+// has failed within the recovery time. The caller keeps failing the share held.
+//
+// For example, if held is 60% and now is 20%, the dependency answers 80% of the requests, but only 40% may succeed. The
+// result is then 50%.
 func PassesTail(held, now float64) Prob {
 	if held <= now {
 		return Prob{P: 1}
 	}
-	// The share 1-now of the requests is answered, and only the share 1-held may succeed.
 	return Prob{P: (1 - held) / (1 - now), Q: (held - now) / (1 - now)}
 }
 
-// passesTail returns the probability that a request to node succeeds in the state of e, given that its dependency
-// answers it. The node has a recovery tail: it keeps failing the largest share of requests that the dependency has
-// failed recently. Calls that are lost at random do not count. See PassesTail.
+// passesTail returns PassesTail for a node with a recovery tail, in the state of e. Calls that are lost at random do
+// not count as failures of the dependency.
 func (e *Evaluation) passesTail(node int) Prob {
 	held := e.base.lasted[node] // the largest share that the dependency has failed recently
 	if held == 0 {
@@ -55,8 +53,8 @@ func (e *Evaluation) passesTail(node int) Prob {
 // that some answered requests fail because the child has failed recently.
 func (e *Evaluation) recoveryTailValue(node int, valueOf func(int) value) value {
 	child := valueOf(e.structure.System.Nodes[node].Children[0])
-	// Whether a request passes is a per-request random variable, called a coin. If the child answers some requests,
-	// that coin is added to those that the outcome depends on.
+	// Whether a request passes the tail is a random variable of that request, called a coin. This coin affects the
+	// outcome only if the child answers some requests.
 	childAnswers := child.None < 1
 	passes, coins := e.coinChance(node, e.passesTail(node), childAnswers, child.coins)
 	if passes.P == 0 {

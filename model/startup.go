@@ -8,15 +8,13 @@ import (
 
 // This file describes start dependencies and cold starts in a System. startup_rules.go has their rules over time.
 //
-// A start dependency (Part.StartNeeds) is a node that must be available for a part to come back after it was down. A
-// node is available if at least the share Node.UpAt of its requests succeeds. If UpAt is 0, it is enough that it
-// answers any requests. A cold start is the time that operators need to start the parts of a service without their
-// start dependencies.
-//
-// A part is anything that can fail, and its "causes" are other parts that take it down.
+// A start dependency (Part.StartNeeds) is a node that must be available before a part can come back up, such as the
+// image registry of a pod. The node is available if at least the share Node.UpAt of its requests succeeds. If UpAt is
+// 0, it is enough that the node answers any requests.
 
-// NewColdStart returns the part that times the cold start of a service. The part is down while the cold start is under
-// way, and takes is the duration. No node refers to the part, and its own failure clock never runs.
+// NewColdStart returns the part that times the cold start of a service. In a cold start, operators start the service
+// without its start dependencies, and takes is the time that they need. The returned part is down during that time. It
+// never fails by itself, and no node refers to it.
 func NewColdStart(name string, service int, takes dist.Law, pos Pos) Part {
 	p := newTimer(name, ColdStart, takes, pos)
 	p.Owner = service
@@ -50,8 +48,8 @@ func (s *System) HasStartNeeds() bool {
 	return false
 }
 
-// mayWait reports whether p has start dependencies that it can wait for. The timer of a cold start only watches its
-// StartNeeds.
+// mayWait reports whether p can be held down by a start dependency. That is false for the timer of a cold start, which
+// uses StartNeeds only to watch its service.
 func (p *Part) mayWait() bool { return p.StartNeeds != nil && p.Kind != ColdStart }
 
 // HardBelow lists the given nodes and all nodes that decide whether they answer. It leaves out soft dependencies.
@@ -82,8 +80,8 @@ func (n *Node) isOnlySoftDependency(child int) bool {
 	return slices.Contains(n.Uses, child) && !slices.Contains(n.Children, child) && !slices.Contains(n.Caches(), child)
 }
 
-// PartsBehind lists the parts that decide whether the given nodes answer, with their failure domains and causes. It
-// leaves out soft dependencies. A part may appear more than once.
+// PartsBehind lists the parts that decide whether the given nodes answer. It includes the failure domains and the
+// Part.Causes of these parts, and leaves out soft dependencies. A part may appear more than once.
 func (s *System) PartsBehind(nodes ...int) []int {
 	var parts []int
 	for _, node := range s.HardBelow(nodes...) {
@@ -94,12 +92,13 @@ func (s *System) PartsBehind(nodes ...int) []int {
 	return s.withDomainsAndCauses(parts)
 }
 
-// WithSurroundings lists a part with its failure domains and causes, direct or not. A part may appear more than once.
+// WithSurroundings lists a part and all parts that take it down, directly or indirectly: its failure domains and its
+// Part.Causes. A part may appear more than once.
 func (s *System) WithSurroundings(part int) []int { return s.withDomainsAndCauses([]int{part}) }
 
-// partsDecidingStart lists the parts that decide when a part with start dependencies is up. These are the part itself
-// with its failure domains and causes, the timers of its cold starts, and the parts behind its start dependencies. A
-// part may appear more than once.
+// partsDecidingStart lists the parts that decide when a part with start dependencies is up. These are the part and its
+// surroundings, the timers of its cold starts, and the parts behind its start dependencies. A part may appear more than
+// once.
 func (s *System) partsDecidingStart(part int) []int {
 	p := &s.Parts[part]
 	return slices.Concat(s.WithSurroundings(part), p.ColdStarts, s.PartsBehind(p.StartNeeds...))
@@ -118,7 +117,8 @@ func (s *System) startNeedsAround(part int) []int {
 	return nodes
 }
 
-// withoutStartNeeds returns parts without start dependencies and cold starts. It copies parts only if they have any.
+// withoutStartNeeds returns a copy of s.Parts with StartNeeds and ColdStarts cleared. If no part has a start
+// dependency, it returns s.Parts itself.
 func (s *System) withoutStartNeeds() []Part {
 	if !s.HasStartNeeds() {
 		return s.Parts
@@ -178,7 +178,7 @@ func (s *System) duringFailovers() *System {
 	settled := s.Settled()
 	for node := range s.Nodes {
 		if w := s.Nodes[node].Waiting; w != nil && w.Needs != nil {
-			// Move the standby to the end, and put a series of its failover's dependencies and itself in its place.
+			// Replace the standby with series(dependencies of the failover, standby). The standby gets a new index.
 			moved := settled.appendNode(settled.Nodes[node])
 			children := append(slices.Clone(w.Needs), moved)
 			settled.Nodes[node] = NewNode(Series, children...)
@@ -190,16 +190,16 @@ func (s *System) duringFailovers() *System {
 // waitingFor separates the two halves of the name of a WaitingEvent.
 const waitingFor = " waiting for "
 
-// WaitingEvent returns the event that a part cannot start because node, one of its StartNeeds, is unavailable. The
-// members of an array share one event.
+// WaitingEvent returns the Event that is blamed while a part cannot start because node is unavailable. node is one of
+// the part's StartNeeds. The members of an array share one event.
 func (s *System) WaitingEvent(part, node int) Event {
 	p := &s.Parts[part]
 	name := Array(s.PartEvent(part).Name)
 	return Event{Name: name + waitingFor + s.NameOf(node), Cause: "start", Pos: p.Pos}
 }
 
-// WaitingEventsBehind lists the events in which parts wait for a start dependency that depends on one of the given
-// parts. Each event is listed once.
+// WaitingEventsBehind lists the waits that a failure of one of the given parts can cause. It has the WaitingEvent for
+// each start dependency that depends on one of these parts. Each event is listed once.
 func (s *System) WaitingEventsBehind(parts []int) []Event {
 	var events []Event
 	dependsOnParts := map[int]bool{} // by node

@@ -40,12 +40,9 @@ type StorySum struct {
 	Downtime float64 // seconds
 }
 
-// A part is anything that can fail, and its automaton is its state machine. A "static" part has only a probability of
-// working, which a standby uses as its chance to start. A Joint is the state of a set of interacting parts (a Coupled).
-
-// Tell describes a transition between two states of the part's automaton as a verb phrase, such as "is repaired". A
-// failure that nothing can end gets the suffix " permanently". The auxiliary parts that represent maintenance, or
-// reduced service after a failover, only "begin" and "end".
+// Tell describes a transition between two states of p.Automaton as a verb phrase, such as "is repaired". If nothing can
+// end a failure, the phrase ends in "permanently". Some parts only represent a period of maintenance, or of reduced
+// service after a failover. For them the phrase is "begins" or "ends".
 func (p *Part) Tell(from, to int) string {
 	switch {
 	case p.Kind == PlannedWork, p.Kind == ReducedService: // such a part is down while its period lasts
@@ -53,7 +50,7 @@ func (p *Part) Tell(from, to int) string {
 			return "ends"
 		}
 		return "begins"
-	case p.Static != nil:
+	case p.Static != nil: // the part has only a probability of working, which a standby uses as its chance to start
 		if to == upState {
 			return "will start the next time it is needed"
 		}
@@ -105,15 +102,15 @@ func (p *Part) describeFailureStep(from, to int) string {
 }
 
 // Tell describes what group g does in the transition from old to s as a verb phrase, such as "elects db[2]". It returns
-// "" if the group does nothing. A group has one "slot" for its leader, or one for each active member; see slot.go.
-// The phrases for several slots are joined with commas.
+// "" if the group does nothing. A standby with several active members can do several things at once. The phrases are
+// then joined with commas.
 func (c *Coupled) Tell(old, s Joint, g int) string {
 	var phrases []string
-	for _, slot := range c.slotsOf[g] {
+	for _, slot := range c.slotsOf[g] { // one for the leader, or one for each active member
 		before, now := c.slotState(old, slot), c.slotState(s, slot)
 		// A slot that keeps waiting may change its position in a queue, which is not worth reporting.
-		stillVacant := c.slotNode(slot).Kind == Standby && before[phaseWord] == now[phaseWord] &&
-			!holdsMember(now) && !holdsCandidate(now)
+		samePhase := before[phaseWord] == now[phaseWord]
+		stillVacant := c.slotNode(slot).Kind == Standby && samePhase && !holdsMember(now) && !holdsCandidate(now)
 		if slices.Equal(before, now) || stillVacant {
 			continue
 		}
@@ -183,7 +180,7 @@ func (c *Coupled) describeFailover(old, s Joint, slot int) string {
 // The quorum elects a member, loses its quorum, or starts an election after regaining its quorum or losing its leader.
 func (c *Coupled) describeElection(before, now Joint, g int) string {
 	switch {
-	case now[phaseWord] == hasLeader: // it has a leader
+	case now[phaseWord] == hasLeader:
 		return "elects " + c.memberName(g, now[memberWord])
 	case now[phaseWord] == noQuorum:
 		return "loses its quorum"

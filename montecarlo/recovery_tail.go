@@ -7,17 +7,19 @@ import (
 	"nines/model"
 )
 
-// A node with `recovers in` keeps failing for a while after its dependency is back. That time is its recovery tail. The
-// node fails the largest share of requests that its dependency has failed during the last recovery time. It keeps that
-// history in a buffer, like a node with `tolerates` (see buffers.go).
+// This file simulates `recovers in`. A node with that option keeps failing for a while after its dependency is back.
+// That time is its recovery tail. The node fails the largest share of requests that the dependency has failed within
+// the recovery time.
 //
-// Here the timers hold decreasing shares. The first is the share that fails now, and the last is the dependency's
-// current share, which never expires. Each other timer expires one recovery time after the dependency last failed its
-// share. So a tail is under way exactly while there is more than one timer.
+// The node keeps the recent shares in the timers of a [buffer], the largest first. Suppose that the recovery time is 10
+// minutes. The dependency fails 100% of its requests until 12:00, then 50% until 12:05, and then none. At 12:06 the
+// buffer has three timers:
 //
-// A process is the state of one worker's simulation of a program, which is the compiled system. A module is one of its
-// independent state machines, and each buffer has a module that holds its timers. A branch is a piece of rare-event
-// simulation that is undone afterward.
+//	100%  expires at 12:10  the share that the node fails now
+//	 50%  expires at 12:15
+//	  0%  never expires     the share that the dependency fails now
+//
+// So a tail is under way exactly while there is more than one timer.
 
 // extendTail records in the buffer b of a recovery tail that the dependency now fails the given share of requests.
 func (x *process) extendTail(b *buffer, share float64) {

@@ -11,19 +11,19 @@ import (
 
 // This file runs a system whose failures and recoveries follow a script. Everything that reacts to them follows the
 // same rules as in any other run: failovers, elections, start dependencies and tolerated outages.
-//
-// A part is a component, a failure domain or a link. The simulator divides the system into modules, which are
-// independent state machines. A clock is a pending transition of a module, and has a number. A set is a group of parts
-// that interact, and a part's local index is its position in its set.
 
-// A Step is one scripted change of a part, or of the bad deploys of a service.
+// A Step is one line of a script. A part fails or recovers, or a bad deploy begins or is rolled back.
 type Step struct {
-	Time      float64         // seconds since the start of the run
-	Part      int             // an index of System.Parts, or model.None for a bad deploy
-	Deploys   int             // for a bad deploy: an index of System.Deploys
-	Mode      int             // the part's failure mode
-	Condition model.Condition // Lost (failed but undetected) begins a failure, Down also detects it, and Up ends it
-	Active    bool            // the part is known to have been an active member of its standby when it failed
+	Time    float64 // seconds since the start of the run
+	Part    int     // an index of System.Parts, or model.None for a bad deploy
+	Deploys int     // for a bad deploy: an index of System.Deploys
+	Mode    int     // the part's failure mode
+
+	// Condition is the new condition of the part. Lost begins an undetected failure, and Down a detected one. Up ends
+	// the failure.
+	Condition model.Condition
+
+	Active bool // the part is known to have been an active member of its standby when it failed
 }
 
 // A Span is an interval of a run in which a constant share of the requests fails.
@@ -36,10 +36,11 @@ type Span struct {
 // A Replayer runs scripts on a system, and reports the failed requests of the first entry of System.Targets. It must
 // not be used by several goroutines at once.
 //
-// The caller must have prepared the system so that nothing fails or is repaired by itself. Each time to failure or
-// repair needs an exponential distribution with a mean that is too long to matter. The state of an undetected failure
-// needs a second such transition, which ends the failure. There must be no shocks, no scheduled maintenance, and no
-// parts that have only a probability of being up.
+// The caller must prepare the system so that nothing fails or is repaired by itself:
+//
+//   - Each time to failure or repair must be exponential, with a mean so long that it never ends during a run.
+//   - An undetected failure must have two such transitions. The first detects the failure, and the second ends it.
+//   - There must be no shocks, no scheduled maintenance, and no parts that have only a probability of being up.
 type Replayer struct {
 	x       *process // the state of the simulation
 	all     pool     // all modules
@@ -62,7 +63,7 @@ func NewReplayer(sys *model.System) (*Replayer, error) {
 			p.parts[i].inSet = true
 		}
 	}
-	// A script names the members of a standby, so leave all entries nil: no standby merely counts its members.
+	// A script refers to individual members of a standby, so no standby may be reduced to a countedStandby.
 	p.counted = make([]*countedStandby, len(p.sets))
 	p.addModules()
 	p.addBuffers()
@@ -87,11 +88,12 @@ func (r *Replayer) Seed(seed uint64, run int) *rand.Rand {
 	return r.x.stream.rng
 }
 
-// Run simulates length seconds with the given steps, which must be in order of time. The run begins week seconds after
-// a Monday at 0:00. Standbys begin on their first members, and quorums with a random leader.
+// Run simulates one run that follows steps, which must be in order of time. The run lasts for length seconds. week is
+// its starting time, in seconds after Monday 0:00. Each standby begins with its first members active, and each quorum
+// with a random leader.
 //
-// Run returns the spans in which requests fail, in order and in the storage of spans. It returns an error if ctx ends,
-// or if a dependency cycle has no stable state.
+// Run returns the spans in which requests fail, in order of time. The result reuses the storage of spans. Run returns
+// an error if ctx ends, or if a dependency cycle has no stable state.
 func (r *Replayer) Run(ctx context.Context, steps []Step, week, length float64, spans []Span) ([]Span, error) {
 	x := r.x
 	x.ctx = ctx
@@ -105,7 +107,7 @@ func (r *Replayer) Run(ctx context.Context, steps []Step, week, length float64, 
 		r.settle()
 
 		const firstTarget = 0
-		answer := x.answers.answerIn(x.currentRow(), firstTarget) // how well it serves requests now
+		answer := x.answers.answerIn(x.currentRow(), firstTarget) // how well the target serves requests now
 		span := Span{Start: x.now, Failing: answer.failingWithLostCalls(), ByFaults: answer.failingShare}
 		until := length
 		if len(steps) > 0 {
@@ -120,8 +122,9 @@ func (r *Replayer) Run(ctx context.Context, steps []Step, week, length float64, 
 	return spans, cmp.Or(x.err(), ctx.Err())
 }
 
-// settle completes the current moment. It fires the timers that take no time, such as those of an instant failover, and
-// applies the blocked steps that can now be taken. An outage of no length would otherwise begin a `recovers in`.
+// settle applies all changes that take no time. It fires the timers that are due, such as the timer of an instant
+// failover, and retries the blocked steps. Without settle, an instant failover would count as an outage, and a caller
+// with `recovers in` would keep failing after it.
 func (r *Replayer) settle() {
 	for {
 		r.x.expireDueTimers()
@@ -230,7 +233,8 @@ func (r *Replayer) movePart(step Step) bool {
 	x := r.x
 	module := x.p.moduleOf[step.Part]
 	m := &x.modules[module]
-	local := 0 // identical components share a rule, whose set has just one part
+	// local is the part's position in the set of its module. A module for a single component has only position 0.
+	local := 0
 	if x.p.modules[module].part == model.None {
 		local = x.tables[m.rule].set.Local(step.Part)
 	}
@@ -274,8 +278,8 @@ func (r *Replayer) movePart(step Step) bool {
 	return true
 }
 
-// makeActive makes the part with a local index an active member of its standby, without a failover. That corrects a run
-// whose random failovers went differently from those of the real system.
+// makeActive makes a part an active member of its standby, without a failover. local is the part's position in the set
+// of the module. This corrects a run whose random failovers went differently from those of the real system.
 func (r *Replayer) makeActive(module int32, local int) {
 	x := r.x
 	m := &x.modules[module]

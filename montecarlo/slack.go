@@ -11,35 +11,33 @@ import (
 // group that keeps enough members, and these affect no target. One counter for each group recognizes such events.
 //
 // The slack of a group is the number of further members that may go down while it still works fully. For example, a
-// group that needs 3 of 5 members has a slack of 1 while one member is down. A change of a member is invisible if the
-// slack is at least 0 both before and after it, and no failure domain is down. The evaluators, which calculate how well
-// the targets serve requests, learn of an invisible change together with the next visible one.
+// group that needs 3 of 5 members has a slack of 1 while one member is down. Each module subtracts from one counter
+// while it has a failure.
 //
-// A module is an independent state machine: one component (part), or a set of components that interact. Its rule gives
-// its states and transitions. Each module subtracts from one counter. A program is a model compiled for simulation.
+// A change of a member is invisible if the slack is at least 0 both before and after it, and no failure domain is down.
+// The evaluators are not told about an invisible change until the next visible one.
 
-// The indexes of the counters of slack. The first two belong to no group.
+// These are the indexes of the counters of slack. The first two counters belong to no group.
 const (
 	// alwaysVisible is the counter of the modules whose changes must always be evaluated. It is always negative.
 	alwaysVisible = iota
 
-	// domainSlack is the counter of the modules that have a failure domain around some group's members. It is negative
-	// while a part of such a module has failed.
+	// domainSlack is the counter of the failure domains that contain members of the groups. It starts at 0, and is
+	// negative while the module of such a domain has a failure.
 	domainSlack
 
 	firstGroupSlack // the counter of the first group
 )
 
-// spoilsGroup is what a member takes from the slack of its group if it is neither up nor simply down. For example, an
-// undetected failure costs requests however many members are left. The number exceeds the size of any group.
+// spoilsGroup is subtracted from the slack of a group for a member that is neither Up nor Down. It exceeds the size of
+// any group, so the slack becomes negative. For example, a member with an undetected failure loses requests however
+// many other members are up.
 const spoilsGroup = 1 << 30
 
-// slackTaken returns the amount that a module in state s subtracts from its counter of slack. The slack of a group is
-// the number of further members that may go down while it still works fully.
+// slackTaken returns the amount that a module in state s subtracts from its counter of slack.
 //
-// For a single component, the amount is 0 if it is up, 1 if it is down, and the huge spoilsGroup otherwise. For a set
-// of components, it is 1 if any of them has left its initial state, and 0 otherwise. It is 0 for a module without
-// components.
+// A single component subtracts 0 if it is up, 1 if it is down, and spoilsGroup otherwise. A set of components
+// subtracts 1 if any of them has left its initial state, and 0 otherwise. A module without components subtracts 0.
 func (r *rule) slackTaken(s model.Joint) int32 {
 	if r.set == nil {
 		return 0
@@ -61,22 +59,22 @@ func (r *rule) slackTaken(s model.Joint) int32 {
 	return spoilsGroup
 }
 
-// newSlack returns the counters of slack for a system in which nothing has failed. A group's counter is the number of
-// members that may go down while it still works fully. Two special counters come before those of the groups:
-// alwaysVisible, which is always negative, and domainSlack, which starts at 0.
+// newSlack returns the counters of slack for a system in which nothing has failed: alwaysVisible, domainSlack, and then
+// one counter for each group.
 func (p *program) newSlack() []int64 {
 	// Half of the lowest value stays negative, and leaves room to subtract from it without overflow.
 	return append([]int64{alwaysVisible: math.MinInt64 / 2, domainSlack: 0}, p.slack...)
 }
 
-// planSlack gives each suitable group a counter in p.slack: the number of members that may go down while it still works
-// fully. A simulation skips the evaluation of the targets while such a group has enough members. planSlack also assigns
-// counters to the modules of the members and of the failure domains around them. It does nothing if p has buffers or
+// planSlack appends to p.slack the initial slack of each group that satisfies hasSlack. It also sets the slackCounter
+// of the modules of the group's members, and of the failure domains around them. It does nothing if p has buffers or
 // weekly loads, or describes the data of a store.
 func (p *program) planSlack() {
-	// Tolerated outages (buffers) and weekly loads affect targets without any change of a member. In a model of a
-	// store's data (Behaviour), a member's state does not tell whether it still has its copy.
-	if p.buffers != nil || p.weekModule != model.None || p.sys.Behaviour != nil {
+	// Tolerated outages (buffers) and weekly loads affect targets without any change of a member.
+	changesWithTime := p.buffers != nil || p.weekModule != model.None
+	// In a model of a store's data, a member's state does not tell whether it still has its copy of the data.
+	describesData := p.sys.Behaviour != nil
+	if changesWithTime || describesData {
 		return
 	}
 	for n := range p.sys.Nodes {
@@ -98,8 +96,9 @@ func (p *program) planSlack() {
 	}
 }
 
-// hasSlack reports whether node works fully whenever K of its children are up and the others are down, and these
-// children matter to nothing else. It is false if the node has any option, such as a load, an election or a network.
+// hasSlack reports whether a counter can track node. The node must work fully as long as K of its children are up and
+// the others are down. No other node may depend on these children. hasSlack is false if the node has an option such as
+// a load, an election or a network.
 func (p *program) hasSlack(node *model.Node) bool {
 	if node.Kind != model.AtLeast && node.Kind != model.Pool && node.Kind != model.Quorum {
 		return false
@@ -131,10 +130,10 @@ func (p *program) isPlainMember(part int) bool {
 	if leaf := &p.graph.nodes[at.leaves[0]]; len(leaf.parents) != 1 || len(leaf.targets) > 0 {
 		return false
 	}
-	// Neither the part nor a domain around it may be taken down by other parts (Causes), or have only a probability of
-	// being up (static).
+	// Check the part and each failure domain around it.
 	for around := part; around != model.None; around = p.sys.Parts[around].Place {
-		if len(p.sys.Parts[around].Causes) > 0 || p.parts[around].static {
+		failsWithOthers := len(p.sys.Parts[around].Causes) > 0
+		if failsWithOthers || p.parts[around].static {
 			return false
 		}
 	}

@@ -7,26 +7,20 @@ import (
 	"nines/model"
 )
 
-// A program is a model compiled for simulation, and a process is one worker's state for it. A target is a system or
-// service whose results are reported. Each run gives a vector of statistics for each target, indexed by constants such
-// as downTime.
-//
-// A plain run simulates events in order, without any bias. A branch is a sequence of forced failures and the recoveries
-// from them (branches.go). It begins while the system is idle, with no recovery under way. A life is the time from the
-// start of a new system until the first outage of a target. A placement is a choice of the active members of standbys.
-// Effort is counted in events of a small system.
-
 // A kind says what each run of a study simulates.
+//
+// Some kinds use branches, which are the rare-event method of branches.go. A branch starts while no recovery is under
+// way, forces some failures, and follows the recoveries from them.
 type kind uint8
 
 const (
-	steadyBranches kind = iota // idle time in the steady state, and branches from it
-	steadyPlain                // a plain interval of the steady state
-	lifetime                   // a new system until every target has failed once
+	steadyBranches kind = iota // the steady state, by branches
+	steadyPlain                // an interval of the steady state, without forced failures
+	lifetime                   // a "life": a new system until every target has failed once
 	mission                    // a new system until a given time
 	windows                    // consecutive windows of the steady state, each with its own statistics
-	freshBranches              // a mission, and branches from it
-	restarts                   // branches from each placement of the active members, for the mttf
+	freshBranches              // a mission, with branches that start during it
+	restarts                   // the mttf, by branches from each choice of the standbys' active members
 )
 
 // method returns the name under which reports list k: "excursions" for steadyBranches and "plain" for steadyPlain. It
@@ -67,13 +61,13 @@ type study struct {
 	countsOutages []bool    // by target: the number of outages in a mission is wanted
 
 	// The role of the study, and related studies of the same program. Each related study may be nil.
-	distributionOnly bool   // only distributions are taken from it
-	regenerative     bool   // its branches are regeneration cycles, so they also give the mttf
-	hasFallback      bool   // it is a study of lives, and branches give the mttf of the targets that it abandons
-	lives            *study // for a study of the steady state: the study of lives that gives the mttf
-	restarts         *study // for branches: the study that gives the mttf if the first active members matter
-	steadyState      *study // for missions and auxiliary studies
-	fresh            *study // for missions: the freshBranches of the same length
+	distributionOnly bool   // the study is used only for distributions
+	regenerative     bool   // the branches are regeneration cycles, so they also give the mttf
+	hasFallback      bool   // for lives: if a target is abandoned, a study of branches gives its mttf
+	lives            *study // for the steady state: the study of lives that gives the mttf
+	restarts         *study // for branches: the study that gives the mttf if it matters which members start active
+	steadyState      *study // for missions and auxiliary studies: the study of the steady state
+	fresh            *study // for missions: the study of the kind freshBranches with the same duration
 
 	// Progress.
 	runs      int
@@ -97,8 +91,10 @@ type study struct {
 // abandonLongLived marks the targets whose lives are too long to simulate, judging by the first lives of the study. It
 // reports whether any target with a time to failure is left.
 //
-// A target is abandoned if none of its lives has ended. If branches can give its mttf instead, it is also abandoned if
-// some life has not ended, or if lives take many events and the initial state hardly matters.
+// A target is abandoned if none of its lives has ended. A study with a fallback abandons targets in two more cases,
+// because branches can give the mttf instead:
+//   - Some life has not ended.
+//   - Lives take many events, and the initial state hardly affects the mttf.
 func (s *study) abandonLongLived() bool {
 	someLeft := false
 	for t := range s.totals {
@@ -142,16 +138,16 @@ func (s *study) run(x *process) {
 	case steadyBranches:
 		x.runBranches()
 	case steadyPlain:
-		// The run may combine several placements.
+		// Simulate once for each of a few choices of the standbys' active members.
 		x.overPlacements(steadyPlain, func() {
 			x.beginRun(fromSteadyState)
-			first := x.answers.causes.mark()
+			earlierCauses := x.answers.causes.mark()
 			x.runFor(s.duration)
 			x.finishRun()
-			// Correct for the biased draw of the parts that have only a probability. That also applies to the causes
-			// of downtime that were logged since the mark.
+			// The parts that have only a probability of being up were drawn with a bias. Correct the statistics for
+			// that bias, and also the causes of downtime that were just logged.
 			weigh(x.sums, x.staticsWeight)
-			x.answers.causes.weighSince(first, x.staticsWeight)
+			x.answers.causes.weighSince(earlierCauses, x.staticsWeight)
 		})
 	case mission:
 		x.beginRun(fromNewSystem)
@@ -184,17 +180,19 @@ func (s *study) missionEnd() float64 {
 	return s.duration
 }
 
-// meanStays reports whether each state counts with its mean holding time instead of a random one (discrete-time
-// conversion). That is possible if all distributions are exponential, nothing depends on hours or on the length of
-// outages, and only means over lives or over the steady state are wanted.
+// meanStays reports whether the system stays in each state for the mean holding time, instead of a random time. This
+// is known as discrete-time conversion. It has three requirements:
+//   - Only means are wanted, either of lives or of the steady state.
+//   - All distributions are exponential.
+//   - Nothing depends on the time of the week or on the length of outages.
 func (s *study) meanStays() bool {
 	onlyMeans := (s.kind == lifetime && s.records == nil) || (s.kind == steadyPlain && s.choseDuration)
 	hasTimers := slices.ContainsFunc(s.program.rules, func(r *rule) bool { return r.timed })
 	return onlyMeans && !hasTimers && s.program.sys.Timeless()
 }
 
-// effort returns the cost of the runs so far, in events of a small system. Setting up a run counts as one event for
-// each component.
+// effort returns the cost of the runs so far. The unit is the cost of one event in a small system. Setting up a run
+// counts as one such event for each component.
 func (s *study) effort() float64 {
 	return float64(s.events)*s.program.eventCost + float64(s.runs)*float64(1+len(s.program.parts))
 }
@@ -241,30 +239,30 @@ func (s *study) sample(target int, confidence float64) sample {
 // unobservedPerRun returns the amount by which each statistic of a run may be too low for target, because the runs so
 // far have missed rare failures.
 func (s *study) unobservedPerRun(target int, confidence float64) vector {
-	m := &s.totals[target]
-	more := s.program.unobserved(target, m.runs*m.mean[simulatedTime], confidence) // per second
+	totals := &s.totals[target]
+	runLength := totals.mean[simulatedTime]
+	missed := s.program.unobserved(target, totals.runs*runLength, confidence)
 	// Convert each amount per second to an amount per run.
-	for f := range more {
-		if f == outageCount || f == completeOutageCount { // counts grow with the length of the run
-			more[f] *= m.mean[simulatedTime]
+	for stat, perSecond := range missed {
+		if stat == outageCount || stat == completeOutageCount { // counts grow with the length of the run
+			missed[stat] *= runLength
 		} else {
 			// The other statistics are lost time. Losing x seconds for each second of uptime takes the share x/(1+x)
 			// of the time that is not already lost.
-			more[f] *= (m.mean[simulatedTime] - m.mean[f]) / (1 + more[f])
+			notLost := runLength - totals.mean[stat]
+			missed[stat] *= notLost / (1 + perSecond)
 		}
 	}
 	// The failed requests at the end of a run may be underestimated by as much as those during it.
-	more[unservedAtEnd] = more[unservedTime]
-	more[transitLossAtEnd] = more[transitLossTime]
-	return more
+	missed[unservedAtEnd] = missed[unservedTime]
+	missed[transitLossAtEnd] = missed[transitLossTime]
+	return missed
 }
 
-// Branches estimate the mttf if a life takes more than longLives events and the initial state hardly matters. It hardly
-// matters if the time in which the system forgets it (the mixing time) is below the fraction negligibleStartError of a
-// life.
+// Branches take over the estimate of the mttf if lives meet both of these conditions. See abandonLongLived.
 const (
-	longLives            = 64
-	negligibleStartError = 0.005
+	longLives            = 64    // a life takes more than this many events
+	negligibleStartError = 0.005 // the system forgets its initial state within this fraction of a life
 )
 
 // estimatesMTTF reports whether s, a study of branches, must give the mean time to failure of target because the study
@@ -281,8 +279,10 @@ func (s *study) effortDivisor() float64 {
 }
 
 // decidesConvergence reports whether the study must reach the goal Options.Until for the simulation to count as
-// converged. Missions, fresh branches and studies that only give distributions need not. A study of lives with a
-// fallback must do so only while it has not abandoned all targets that have a time to failure. All others must.
+// converged. It is true except for these studies:
+//   - missions and fresh branches
+//   - studies that only give distributions
+//   - a study of lives that has left the mttf of all its targets to its fallback
 func (s *study) decidesConvergence() bool {
 	if !s.hasFallback {
 		return s.kind != mission && s.kind != freshBranches && !s.distributionOnly

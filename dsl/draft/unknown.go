@@ -183,9 +183,9 @@ func listWithUnnamed(items []string, unnamed int) string {
 	return strings.Join(items[:last], ", ") + " and " + items[last]
 }
 
-// isConnected reports whether the model has a call from or to the named service. It looks for any dependency in that
-// service, or in a service that mentions it. It ignores the dependencies that an import gives the named service without
-// finding a call; see isInfrastructureOf.
+// isConnected reports whether the model has a call from or to the named service. The test is rough: it is enough that
+// some service mentions the name and has a dependency. The named service's own infrastructure, such as its load
+// balancer, does not count as a dependency; see isInfrastructureOf.
 func (u *update) isConnected(name string) bool {
 	for _, blocks := range u.blocks {
 		for _, b := range blocks {
@@ -197,8 +197,8 @@ func (u *update) isConnected(name string) bool {
 	return false
 }
 
-// hasCallInvolving reports whether b is a service with a dependency that connects the named service. b must be that
-// service, or must mention it. If b is that service, the dependencies on its infrastructure do not count.
+// hasCallInvolving reports whether b is a service with a dependency. b must mention the given name. If b is itself the
+// service with that name, the dependencies on its own infrastructure do not count.
 func (u *update) hasCallInvolving(b *block, name string) bool {
 	s, isService := b.statement.(*syntax.Service)
 	if !isService {

@@ -5,8 +5,8 @@ import (
 	"slices"
 )
 
-// A StatementCache speeds up parsing many versions of one file that differ in a few statements. It remembers the tree of each
-// top-level statement by its text. The trees that it returns share nodes, so they must not be modified.
+// A StatementCache speeds up parsing many versions of one file that differ in a few statements. It remembers the tree
+// of each top-level statement by its text. The trees that it returns share nodes, so they must not be modified.
 //
 // The zero value is an empty cache. It is not safe for concurrent use.
 type StatementCache struct {
@@ -14,8 +14,8 @@ type StatementCache struct {
 	calls  int // of Parse
 }
 
-// maxCachedVersions is the number of calls of Parse that add to the cache. A tree keeps its whole source in memory, and
-// the first few versions of a file contain nearly all of its unchanged statements.
+// maxCachedVersions limits the memory of a cache, because each cached tree keeps its whole source file alive. Only the
+// first maxCachedVersions calls of Parse add to the cache. They see nearly all the statements that never change.
 const maxCachedVersions = 4
 
 // A statementText is the source of one batch of tokens, which is usually a single top-level statement. It includes
@@ -32,8 +32,8 @@ type parsedText struct {
 	start      Position
 }
 
-// Parse returns the same as the function Parse. It still scans all of src, because some rules apply to the whole file.
-// For example, a file can use only one time zone.
+// Parse is like the package-level function [Parse], but takes unchanged statements from the cache. It still scans all
+// of src, because some rules apply to the whole file. For example, a file can use only one time zone.
 func (c *StatementCache) Parse(name string, src []byte) (*File, []Error) {
 	if c.parsed == nil {
 		c.parsed = map[statementText]parsedText{}

@@ -66,11 +66,11 @@ var examples = map[string]string{
 // inBody is appended to the keyword of a clause, to distinguish it from a statement with the same keyword.
 const inBody = " (clause)"
 
-// noKeyword is passed in place of a key of examples if an error is not in a particular statement or clause.
+// noKeyword is the example key for an error outside any particular statement or clause.
 const noKeyword = ""
 
-// clauseExampleKey returns the key under which the table examples has a sample of the clause that starts with keyword.
-// That is usually keyword itself. If a statement has the same keyword, the key has a suffix, as in "crew (clause)".
+// clauseExampleKey returns the key in examples for the clause that starts with keyword. That is usually keyword itself.
+// If a statement has the same keyword, the key has a suffix, as in "crew (clause)".
 func clauseExampleKey(keyword string) string {
 	if examples[keyword+inBody] != "" {
 		return keyword + inBody
@@ -78,9 +78,9 @@ func clauseExampleKey(keyword string) string {
 	return keyword
 }
 
-// exampleHelp returns a help text that shows examples[key], or "" if there is no such example. It is used when no
-// specific advice applies. The argument want is what the parser expected. If that is the value of a param, the text
-// shows example values instead.
+// exampleHelp returns the help for an error that has no more specific advice. The help shows examples[key], and is ""
+// if there is no such example. want is what the parser expected. If it expected the value of a param, the help shows
+// some possible values instead.
 func exampleHelp(key string, want expectation) string {
 	if want.kind == wantValue && (key == "param" || key == "set" || key == noKeyword) {
 		return "Write a value such as `3`, `30m` or `99.9%`."

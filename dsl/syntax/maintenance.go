@@ -7,7 +7,8 @@ import (
 	"github.com/alecthomas/participle/v2/lexer"
 )
 
-// A maintenance can be written as a clause in a body, or as a statement with its own name and braces.
+// This file reads scheduled maintenance, which has two forms. The clause "maintenance every 30d for 20m" is written in
+// the body of a declaration. The statement "maintenance patches { ... }" has its own name and braces.
 
 // maintenanceClause reads a "maintenance" clause, and returns a *Maintenance. It skips a descriptive word such as
 // "window", and derives a missing period from the start; see implyPeriod. In a clause, a plain duration is exact, so
@@ -132,13 +133,13 @@ func (r *reader) maintenanceOption(m *Maintenance) (found bool, err error) {
 	// A statement reads a repeated option, so that checkOptions can report it. A clause ends before a repeated option.
 	readsRepeats := inBraces
 	t := *r.Peek()
-	// In a statement, only a batch size can start with "2 at" or with a function, as in "min(a, b) at a time".
-	startsCount := (isBareNumber(t) && r.peekAt(1).Value == "at") || isFunction(t.Value)
+	// In a statement, "2 at" or a function can only begin a batch size, as in "min(a, b) at a time".
+	mayBeBatchSize := (isBareNumber(t) && r.peekAt(1).Value == "at") || isFunction(t.Value)
 	switch {
 	case isAnyOf(t, "anyway", "announced", "rolling"):
 		r.Next()
 		m.Manner = append(m.Manner, &Manner{Span: spanOf(t), Word: t.Value})
-	case r.atBatchSize() || (inBraces && startsCount): // "2 at a time"
+	case r.atBatchSize() || (inBraces && mayBeBatchSize): // "2 at a time"
 		m.Together = &Together{}
 		err = m.Together.Parse(r.PeekingLexer)
 	case (m.Every == nil || readsRepeats) && !r.atDayOfMonth() && r.accept("every"):

@@ -31,8 +31,8 @@ func hasScaleSuffix(text string) bool {
 	return len(suffix) == 1 && exponents[suffix] != "" && !hasExponent
 }
 
-// isScaled reports whether the number token text has a valid scale suffix. The source continues with rest. An "M" by
-// itself could also mean minutes or months, so it needs a unit after it, as in "1.2M hours".
+// isScaled reports whether text, a number token, has a valid scale suffix. rest is the source after the token. An "M"
+// could also mean minutes or months, so it is valid only if a unit follows, as in "1.2M hours".
 func isScaled(text, rest string) bool {
 	if !hasScaleSuffix(text) {
 		return false
@@ -82,9 +82,9 @@ func (r *reader) requestUnit() string {
 	return requests + slash + second
 }
 
-// noun reads the words that say what a number counts, and returns them with a space in front. plain is that number in
-// standard notation. Examples are the "failures" of "3 failures a year" and the "of requests" of "30% of requests". It
-// reads nothing and returns "" if something else comes next.
+// noun reads the words that say what a number counts, such as "failures" in "3 failures a year" or "of requests" in
+// "30% of requests". It returns them with a space in front. If no such words come next, it reads nothing and returns
+// "". plain is the number in standard notation.
 func (r *reader) noun(plain string) string {
 	// Inside a traffic mix such as "mix(70% a, 30% b)", the next word names a component.
 	if r.inMixShare || r.firstOnLine() || r.peekWord() == "" {
@@ -139,8 +139,7 @@ func isCurrencySign(t lexer.Token) bool {
 }
 
 // checkOneNotation reports an error if t is a currency or a time zone that differs from an earlier one. nines converts
-// neither, so a file must keep to one of each. previous is the token before t. The batcher b sees every token of the
-// file on its way to the parser.
+// neither, so a file must keep to one of each. previous is the token before t.
 func (b *batcher) checkOneNotation(previous, t lexer.Token) {
 	isAmount := previous.Type == numberToken && !strings.HasSuffix(previous.Value, "%")
 	const currencyHelp = "Convert all prices to one currency."
@@ -171,6 +170,7 @@ func (b *batcher) checkSameAsFirst(first *lexer.Token, t lexer.Token, kind, help
 
 // endsWithClock reports whether the last significant tokens end a time of day, as in "08:00", "8-18" or "5pm".
 func (b *batcher) endsWithClock() bool {
+	// The window ends with the two tokens that were scanned last.
 	beforeLast, last := b.window.next.Token, b.window.newest.Token
 	if halfOfDay(last.Value) != "" { // "am" or "pm"
 		return true

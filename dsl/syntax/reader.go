@@ -16,7 +16,7 @@ import (
 type reader struct {
 	*lexer.PeekingLexer
 	openBrackets int  // the number of open brackets; inside brackets, no word is a statement or clause keyword
-	inMixShare   bool // a share is being read, so a word such as "day" after a number is a name and not a unit
+	inMixShare   bool // a percentage in "mix(70% day, 30% night)" is being read, so "day" is a name and not a unit
 
 	// inDuration is set while a named argument that needs a unit is being read. A comma after plain digits then groups
 	// the digits, as in "mean 100,000h", and does not end the argument.
@@ -98,9 +98,9 @@ func (r *reader) rejectKeyword(want expectation) error {
 	return m
 }
 
-// atKeyword reports whether the next word, in a position where a name is allowed, is being used as a statement or
-// clause keyword. Keywords are not reserved, so such a word counts as a keyword only if the tokens after it fit a
-// statement or look like its operand. Inside brackets, it never does.
+// atKeyword reports whether the next word is the keyword of a statement or clause, rather than a name. Keywords are
+// not reserved, so the tokens after the word decide. For example, "capacity" is a keyword in "capacity 200 rps", but a
+// name in "needs capacity, db". Inside brackets, atKeyword is always false.
 func (r *reader) atKeyword() bool {
 	word := r.peekWord()
 	if r.openBrackets > 0 {
@@ -127,8 +127,8 @@ func (r *reader) atKeyword() bool {
 	return nextIsOperand && !isStatement(next.Value) && r.firstOnLine() && next.Pos.Line == r.Peek().Pos.Line
 }
 
-// canFollowKeyword reports whether t suggests that the word before it is a keyword and not a name. That word must be
-// the next token of r. Only a word can suggest this, and two kinds of word do not, because they usually follow a name:
+// canFollowKeyword reports whether t, the token after the next one, is a word that could be the operand of a keyword.
+// It is false for two kinds of word, because they usually follow a name:
 //
 //   - an operator, such as "else", "of" or "and"
 //   - the start of a clause on a later line, such as a line "slo 99%" after the name in "needs link"
@@ -242,9 +242,11 @@ func (m *ModeName) Parse(lex *lexer.PeekingLexer) error {
 	return nil
 }
 
-// Parse reads the label after "fails" or "deploys". A label is a word that is not an option, a failure mode or a
-// synonym, and that is followed by a frequency or, after "fails", by a failure mode. If there is no label, Parse reads
-// nothing and returns participle.NextMatch. It implements participle.Parseable.
+// Parse reads the optional label after "fails" or "deploys", such as "preemption" in "fails preemption every 30d". A
+// frequency must follow the label. After "fails", a failure mode may follow instead. Options, failure modes and
+// synonyms are never labels.
+//
+// If there is no label, Parse reads nothing and returns participle.NextMatch. It implements participle.Parseable.
 func (l *Label) Parse(lex *lexer.PeekingLexer) error {
 	r := reader{PeekingLexer: lex}
 	word, next := r.peekWord(), r.peekAt(1)
@@ -335,9 +337,11 @@ func (r *reader) serviceClauseFollows() bool {
 	return false
 }
 
-// Parse reads a "fails", "common cause", "crew" or "maintenance" clause in a group into f.Clause. For "fails 5%" and
-// "fails to start 5%", which give the probability that a failover fails, it sets f.Share and any f.Repair instead. It
-// returns participle.NextMatch if no such clause comes next. It implements participle.Parseable.
+// Parse reads a "fails", "common cause", "crew" or "maintenance" clause in the body of a group. It returns
+// participle.NextMatch if no such clause comes next. It implements participle.Parseable.
+//
+// The forms "fails 5%" and "fails to start 5%" give the probability that a failover fails. For these, Parse sets
+// f.Share, and also f.Repair if a time follows. Any other clause is stored in f.Clause.
 func (f *GroupClause) Parse(lex *lexer.PeekingLexer) error {
 	r := reader{PeekingLexer: lex}
 	isCrewStatement := r.is("crew") && r.peekAt(2).Value == "x" // "crew ops x 1"

@@ -6,12 +6,12 @@ import (
 	"math/rand/v2"
 )
 
-// Hyperexponential is a mixture of exponential distributions. A duration comes from a branch with that branch's
-// probability p, and is then exponential with that branch's mean m.
+// Hyperexponential is a mixture of exponential distributions, called branches. Each branch has a probability p and a
+// mean m. For example, 90% of repairs may take 10 minutes on average, and the other 10% may take a day.
 //
 //	P(T > t) = Σ p exp(-t/m)
 //
-// Range: any means.
+// Range: the branches can have any means.
 //
 // The relative error is that of Exponential, plus 2^-53 for each branch. The quantiles are found by iteration, and have
 // an error of 1e-13.

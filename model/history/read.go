@@ -110,7 +110,7 @@ type reader struct {
 	singleLineNames func() map[string]bool // returns the names in one-line component cells, calculated once
 
 	soleComponent string                          // the component of all rows, if the table has no such column
-	omitted       [len(omissionTexts)][]model.Pos // the rows that were left out, by omission
+	omitted       [len(omissionTexts)][]model.Pos // the rows that were left out, indexed by the reason
 
 	rows        []row
 	dates       []date // every date in the table, for resolveDates
@@ -171,9 +171,9 @@ var lengthColumns = []string{"end", "duration", "seconds", "minutes", "hours"}
 
 // chooseColumns returns the columns to read. Normally these are all columns of an incident table (see columns.go).
 //
-// A table can lack the component column if it has a start and one of the lengthColumns. All its rows are then about
-// one component, whose name chooseColumns stores in r.soleComponent. The name is Reading.Component. If that is "", it
-// is the stem of the file name or else "app", and a note reports it.
+// A table may lack the component column if it has a start and one of the lengthColumns. All its rows are then about
+// one component, and chooseColumns stores its name in r.soleComponent. That name is Reading.Component if it is set.
+// Otherwise chooseColumns uses the file name without its extensions, or "app" as a last resort, and adds a note.
 func (r *reader) chooseColumns(file string, text []byte) []table.Column {
 	// Try this first. Otherwise a title with words such as "from" and "to" could pass for the header.
 	if hasHeader(text, columns) {
@@ -197,8 +197,8 @@ func (r *reader) chooseColumns(file string, text []byte) []table.Column {
 	return columns
 }
 
-// columnsWithoutComponent returns a copy of the columns of an incident table without "component", in which the named
-// column is required.
+// columnsWithoutComponent returns the columns of an incident table, except for "component". In the result, the column
+// with the given name is marked as required.
 func columnsWithoutComponent(required string) []table.Column {
 	var list []table.Column
 	for _, c := range columns {
@@ -461,9 +461,9 @@ var durationColumns = []struct{ column, unit string }{
 	{column: "hours", unit: "h"},
 }
 
-// addDuration returns the first cell of a row that is in one of the durationColumns, such as "duration" or "minutes",
-// and is not empty, with the unit of its column appended. It also passes the cell to addNumber, for detecting the
-// table's decimal mark. It returns the zero cell if the row has no duration.
+// addDuration returns the duration of a row, or the zero cell if it has none. It uses the first of the durationColumns
+// that is not empty, and appends the column's unit: "90" in the column "minutes" becomes "90m". It also records the
+// cell for detectDecimalMark.
 func (r *reader) addDuration(cells *table.Row) cell {
 	for _, c := range durationColumns {
 		if text := cells.Cell(c.column); text != "" {

@@ -137,19 +137,19 @@ type columns struct {
 	rate  []float64
 }
 
-// newColumns sorts the transitions between n states by destination. It calls the function each twice, and both calls
-// must pass every transition to visit.
-func newColumns(n int, each func(visit func(from, to int32, rate float64))) columns {
+// newColumns sorts the transitions between n states by destination. forEach must pass every transition to visit.
+// newColumns calls forEach twice.
+func newColumns(n int, forEach func(visit func(from, to int32, rate float64))) columns {
 	c := columns{start: make([]int, n+1)}
 	// This is a counting sort. Count the transitions into each state, then turn the counts into start positions.
-	each(func(_, to int32, _ float64) { c.start[to+1]++ })
+	forEach(func(_, to int32, _ float64) { c.start[to+1]++ })
 	for j := range n {
 		c.start[j+1] += c.start[j]
 	}
 	free := slices.Clone(c.start) // the next free position in each column
 	c.from = make([]int32, c.start[n])
 	c.rate = make([]float64, c.start[n])
-	each(func(from, to int32, rate float64) {
+	forEach(func(from, to int32, rate float64) {
 		c.from[free[to]] = from
 		c.rate[free[to]] = rate
 		free[to]++

@@ -15,7 +15,7 @@ func Domains(s *Subject) (*Graph, error) {
 		return nil, err
 	}
 	b.graph.Nested = true
-	for i := range s.System.Parts { // A part is anything that can fail, including a failure domain.
+	for i := range s.System.Parts {
 		if s.System.Parts[i].Kind == model.Domain {
 			b.addDomain(i)
 		}

@@ -82,7 +82,7 @@ var Foreign = []*Format{
 		signature: regexp.MustCompile(`(?m)^toplevel\s[^;]+;`),
 		Decode:    (*Files).decodeGalileo,
 	},
-	{ // Package cmd reads Terraform, so that programs which use the Go library do not link the parser of HCL.
+	{ // Terraform has no decoder here. Package cmd reads it, so that users of the Go library do not link an HCL parser.
 		Name:  "terraform",
 		About: "the folder of a Terraform root module, or a plan as JSON",
 		// A line that starts a resource, module or variable block, or a key of a JSON plan.
@@ -150,7 +150,7 @@ func ExtensionOf(file string) string {
 func (f *Files) FormatOf(file string) *Format {
 	text := bytes.TrimSpace(f.Texts[file])
 	for _, format := range Foreign {
-		// Formats without Decode have no extension, and must not match a file that has none either.
+		// A format without Decode has the extension "", which must not match a file name without an extension.
 		hasExtension := format.Decode != nil && ExtensionOf(file) == format.extension
 		hasPrefix := format.prefix != "" && bytes.HasPrefix(text, []byte(format.prefix))
 		if hasExtension || hasPrefix {

@@ -18,10 +18,11 @@ import (
 )
 
 // Replay returns the report of a replay, which runs a log of real faults through a model. The report has the predicted
-// and observed totals, the outages, and the diagnoses. seed is the seed that the replay used, and read holds the
-// diagnostics from reading the input tables. Those come after the model's errors and warnings, and before the notes
-// of the replay.
-func Replay(a *analyze.Analyzer, r *replay.Result, seed uint64, read []model.Diagnostic) *report.Replay {
+// and observed totals, the outages, and the diagnoses. seed is the seed that the replay used.
+//
+// The report's diagnostics are, in this order, the model's errors and warnings, inputProblems, and the notes of the
+// replay. inputProblems holds the diagnostics from reading the input tables.
+func Replay(a *analyze.Analyzer, r *replay.Result, seed uint64, inputProblems []model.Diagnostic) *report.Replay {
 	out := report.NewReplay(report.NewInput(a.Name(), a.Variant.Scenario, a.Variant.Set, a.System), a.System)
 	out.Seed = &seed
 	out.Runs = r.Runs
@@ -33,7 +34,7 @@ func Replay(a *analyze.Analyzer, r *replay.Result, seed uint64, read []model.Dia
 	// The model's notes are about its long-run results, which a replay does not show.
 	isNote := func(d model.Diagnostic) bool { return d.Severity == model.Note }
 	errorsAndWarnings := slices.DeleteFunc(slices.Clone(a.Diagnostics), isNote)
-	out.Diagnostics = slices.Concat(errorsAndWarnings, read, r.Notes)
+	out.Diagnostics = slices.Concat(errorsAndWarnings, inputProblems, r.Notes)
 
 	result := report.ReplayResult{
 		Name:        r.Target.Name,

@@ -14,9 +14,6 @@ import (
 	"nines/model"
 )
 
-// The caption of a chart has a title (Head), a subtitle (Below), and a last line that names its source (Source). A
-// chart's function More writes the note about the rows that do not fit.
-
 // A Variant is one of the models that a chart compares: a file, or one of its scenarios.
 type Variant struct {
 	Name string
@@ -340,7 +337,8 @@ func BudgetChart(list []Variant) *chart.Bars {
 		More:    notShown("cause", "causes"),
 	}
 	rows := barIndex{Bars: b, index: map[barRowKey]int{}}
-	// Causes that are too small or too many to list share a last row. Its Count is the most causes in one of its bars.
+	// Causes that are too small or too many to list share a last row. Its Count is the largest number of such causes in
+	// any variant.
 	other := chart.Row{Name: "other", Rest: true, Bars: make([]chart.Bar, len(list))}
 	withPercent := len(list) == 1
 	for variant, v := range list {
@@ -370,8 +368,8 @@ func BudgetChart(list []Variant) *chart.Bars {
 func (v targetView) causeBar(share float64, withPercent bool) chart.Bar {
 	text := v.chartAmount(share * v.Down)
 	percent := summary.Percent(share)
-	// Budget lists the causes of downtime. For simulated causes, further digits would be noise.
-	if len(v.Budget) > 0 && v.Budget[0].Simulated() {
+	isSimulated := len(v.Budget) > 0 && v.Budget[0].Simulated()
+	if isSimulated { // further digits would be noise
 		text = quantity.RoughDuration(share * v.Down * v.Target.Year())
 		percent = v.shareText(share)
 	}
@@ -394,10 +392,11 @@ func (v targetView) allSinglePoints(causes []model.Cost) bool {
 // chartAmount formats a probability of being down as downtime per year. For a fault tree or a mission, it formats the
 // probability itself. It returns "" for NaN.
 func (v targetView) chartAmount(p float64) string {
+	isMission := v.At > 0
 	switch {
 	case math.IsNaN(p):
 		return ""
-	case v.FaultTree || v.At > 0: // At is the end of the mission
+	case v.FaultTree || isMission:
 		return quantity.Share(model.ProbOf(p))
 	}
 	return quantity.ProseDuration(p * v.Target.Year())
@@ -408,12 +407,12 @@ func budgetCaption(list []Variant) chart.Caption {
 	first := list[0].firstView()
 	k := chart.Caption{Head: nameWithTitle(first.Target) + ": causes of failure", Source: longRunSource(list)}
 	var measure string
-	// At is the length of the mission if nothing is repaired, and otherwise 0.
+	mission := first.At // in seconds; it is set only if nothing is repaired
 	switch {
-	case first.At > 0 && hasPartialFailures(first.Explanation):
-		measure = "Probability that a request fails after " + chartPeriod(first.At)
-	case first.At > 0:
-		measure = "Probability of failure within " + chartPeriod(first.At)
+	case mission > 0 && hasPartialFailures(first.Explanation):
+		measure = "Probability that a request fails after " + chartPeriod(mission)
+	case mission > 0:
+		measure = "Probability of failure within " + chartPeriod(mission)
 	case first.FaultTree:
 		measure = "Probability of failure"
 	default:
@@ -515,8 +514,9 @@ type Course struct {
 const survivalSubtitle = "Probability of no outage from the start until each point in time."
 
 // CourseChart returns a chart of reliability over time if m is Reliability, and otherwise of availability over time.
-// It has a line for each course, of which there must be at least one. With one variant, a line is named after its
-// service. With several, it is named after its variant, and also after its service if some variant has several.
+// It has a line for each course, and there must be at least one course. With one variant, each line is named after its
+// service. Otherwise each line is named after its variant. If some variant has several services, the names have the
+// form "variant: service".
 func CourseChart(list []Variant, m model.Measure, courses []Course) *chart.Curves {
 	g := &chart.Curves{X: chart.Axis{Label: "time since start", Of: chart.Time}, Y: chart.Axis{Of: chart.Complement}}
 	service := nameWithTitle(courses[0].Target) // for the title; "" if the chart has several services
@@ -560,9 +560,9 @@ func pointAt(v model.Value) chart.Point {
 	return chart.Point{X: v.At, Y: d.Value, Low: d.Low, High: d.High}
 }
 
-// LifetimeChart shows the distribution of the time to failure of one service. The course must hold its reliability at
-// equal steps from time 0. The chart has the reliability curve, a histogram with one bin for every three steps, and
-// marks for the median, if the course reaches it, and for mttf, if it is finite and positive.
+// LifetimeChart shows the distribution of the time to failure of one service. c must hold the service's reliability at
+// equal steps from time 0. The chart has the reliability curve, and a histogram with one bin for every three steps. It
+// marks the median if the curve falls to 50 %. It marks mttf if that is finite and positive.
 func LifetimeChart(v Variant, c Course, mttf model.Value) *chart.Distribution {
 	const stepsPerBin = 3
 	g := newLifetimeChart(v, nameWithTitle(c.Target), methodOf(c.Values))

@@ -14,7 +14,8 @@ import (
 	"nines/model"
 )
 
-// A finding is a missed or undecided requirement, an error or a warning.
+// A finding is one problem to report to a CI system. It is an error, a warning, or a requirement that is missed or
+// undecided.
 type finding struct {
 	rule     string // "requirement", "undecided", or the code of a diagnostic
 	severity model.Severity

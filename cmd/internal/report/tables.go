@@ -96,7 +96,7 @@ func columnsOf(wanted model.Table) []column {
 }
 
 // columnGroups returns the columns of each table that --all shows. If some component is never repaired, the tables
-// about a mission come before those about the steady state.
+// about a mission (model.FromNew and model.Data) come before those about the steady state.
 func (r *Report) columnGroups() [][]column {
 	if r.FaultTree { // a fault tree gets a single table
 		return [][]column{{
@@ -104,7 +104,6 @@ func (r *Report) columnGroups() [][]column {
 			{head: "NINES", measure: model.Nines},
 		}}
 	}
-	// LongRun is the steady state. FromNew is about a mission, which is a period that starts with everything up.
 	order := []model.Table{model.LongRun, model.Requests, model.FromNew, model.Data, model.Costs}
 	if r.Unrepaired {
 		order = []model.Table{model.FromNew, model.Data, model.LongRun, model.Requests, model.Costs}
@@ -132,7 +131,7 @@ func (r *Report) valuesIn(columns []column) []summary.Shown {
 }
 
 // resultTables returns the tables of all measures, without empty columns. It merges adjacent tables as long as they fit
-// into width columns.
+// into a line of width characters.
 func (r *Report) resultTables(width int) []table {
 	if len(r.Results) == 0 {
 		return nil
@@ -206,8 +205,8 @@ func (r *Report) informativeColumns(columns []column) []column {
 // informative reports whether measure m is worth a column. It must have a value in res, and that value must not just
 // repeat the availability or the reliability. A share of wrong or degraded answers must not be zero.
 //
-// If the user asked about a time (r.Timed), the availability at or over that time is shown even if it equals the
-// steady-state availability.
+// The availability at a time, or over a period, often equals the steady-state availability. That does not count as a
+// repetition if the user asked about a time (r.Timed).
 func (r *Report) informative(res Measures, m model.Measure) bool {
 	if res.text(m) == "" {
 		return false
@@ -237,8 +236,9 @@ func isNegligibleShare(v model.Value, res Measures) bool {
 	return quantity.Bounded(v) && v.Low == 0 && v.High <= maxError*down.Value
 }
 
-// differsVisibly reports whether probability v differs visibly from measure m in res, or m has no value. Two values
-// differ if their intervals do not overlap or, without intervals, if their complements are more than 0.1 % apart.
+// differsVisibly reports whether the probability v differs visibly from measure m in res. It is true if m has no value.
+// If both values have intervals, they differ if the intervals do not overlap. Otherwise they differ if their
+// complements are more than 0.1 % apart. For example, 99.9 % and 99.91 % differ, because 0.1 % and 0.09 % do.
 func differsVisibly(v model.Value, res Measures, m model.Measure) bool {
 	w, ok := res.Find(m)
 	if !ok {

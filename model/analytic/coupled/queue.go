@@ -7,14 +7,15 @@ import (
 	"nines/model/markov"
 )
 
-// A standby with several active members has one slot for each of them. Once it has run out of spares, the slots that
-// need a spare form a queue. A slot in the queue is either still held by its failed member, or vacant because its
-// replacement failed during the failover. These two kinds can occur in any order, so the number of states doubles with
-// each active member. A search of the states would show that only after most of the work is spent.
+// This file predicts that a standby with many active members has too many states. Exploring the chain would find that
+// out only after spending most of the allowed work.
+//
+// A standby has one slot for each active member. When it runs out of spares, the slots that need a spare form a queue.
+// Each slot in the queue is either still held by its failed member, or vacant because the replacement failed during
+// the failover. A queue of n slots can therefore be in 2^n states.
 
-// refusalForQueues returns an error if one standby alone gives c more states or steps than limit, and nil otherwise.
-// It counts the orders in which the standby's failed members can queue for a spare. The error is the one with which an
-// exploration would end: markov.ErrWork, or that of tooManyStates.
+// refusalForQueues returns an error if the queue of some standby gives c more states or steps than limit. The error is
+// the one that exploring the chain would return: markov.ErrWork, or the result of tooManyStates.
 func (c *Chain) refusalForQueues(limit size) error {
 	for _, g := range c.symmetricStandbys {
 		least := c.sizeOfQueues(g)
@@ -29,9 +30,9 @@ func (c *Chain) refusalForQueues(limit size) error {
 	return nil
 }
 
-// sizeOfQueues returns a lower bound on the size of c, from the states in which the symmetric standby g has no spare
-// left. The bound is 0 if c limits the number of simultaneous failures, or if hasMixedQueues is false. A symmetric
-// standby is one whose members are all interchangeable.
+// sizeOfQueues returns a lower bound on the size of c. It counts the states in which standby g has no spare left. The
+// members of g must be interchangeable. The bound is 0 if c limits the number of simultaneous failures, or if
+// hasMixedQueues is false.
 func (c *Chain) sizeOfQueues(g int) size {
 	if c.failureCap > 0 || c.MaxFailed > 0 || !c.hasMixedQueues(g) {
 		return size{}
@@ -41,9 +42,9 @@ func (c *Chain) sizeOfQueues(g int) size {
 	slots := min(standby.K, mostSlots)
 	states := 0.0
 	for queued := range slots + 1 {
-		// Each other slot is running, failing over or, if detection takes time, about to detect a failure. Only the
-		// number of slots of each kind counts. So n slots have n+1 combinations with two kinds, and (n+1)(n+2)/2 with
-		// three.
+		// A slot outside the queue is running or failing over. If detection takes time, it can also be about to detect
+		// a failure. Only the number of slots in each phase matters. So n slots have n+1 combinations of two phases,
+		// or (n+1)(n+2)/2 of three.
 		others := float64(slots - queued)
 		combinations := others + 1
 		if standby.Waiting.Detect.Mean() > 0 {
@@ -58,11 +59,12 @@ func (c *Chain) sizeOfQueues(g int) size {
 	return size{states: states, steps: states * float64(clocks*c.firingEffort())}
 }
 
-// hasMixedQueues reports whether the queue of the symmetric standby g can hold vacant slots in any positions. That
-// needs a spare that can fail and be repaired, and a failover that takes time.
+// hasMixedQueues reports whether held and vacant slots can occur in any order in the queue of standby g. The members of
+// g must be interchangeable.
 //
-// Any number of slots can then be failing over at once, because each repaired member becomes a spare for the next
-// failover. The spares, the replacements and the active members can then fail in any order.
+// Every order is possible if a spare can fail and be repaired, and a failover takes time. Each repaired member becomes
+// a spare for another failover, so any number of slots can be failing over at once. From such a state, the spares, the
+// replacements and the active members can fail in any order.
 func (c *Chain) hasMixedQueues(g int) bool {
 	standby := &c.System.Nodes[c.Groups[g]]
 	hasSpare := len(standby.Children) > standby.K
@@ -73,7 +75,9 @@ func (c *Chain) hasMixedQueues(g int) bool {
 	automaton := &c.System.Parts[spare].Automaton
 	takesTime := func(clock model.Clock) bool { return clock.Law.Mean() > 0 && !math.IsInf(clock.Law.Mean(), 1) }
 	for _, clock := range c.Running(c.Start(), nil) {
-		if part, _, _ := c.Owner(clock.Clock); part != c.Local(spare) || clock.Speed == 0 {
+		owner, _, _ := c.Owner(clock.Clock)
+		spareCanFail := owner == c.Local(spare) && clock.Speed != 0
+		if !spareCanFail {
 			continue
 		}
 		// Look for a failure of the spare that a single repair undoes.

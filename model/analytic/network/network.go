@@ -1,6 +1,8 @@
-// Package network builds the decision diagram of "enough members of a group are connected by working nodes and links",
-// by a frontier sweep through the network. A group is a set of members, such as a quorum, each of which runs on a
-// network node. The sweep visits the nodes one by one. Its frontier holds the visited nodes with links still to come.
+// Package network decides when enough members of a group, such as a quorum, can reach each other. Each member runs on a
+// node of a network whose nodes and links can fail. The result is a decision diagram.
+//
+// The diagram is built by a sweep, which visits the network nodes one by one. The sweep remembers only its frontier:
+// the visited nodes that still have a link to an unvisited node.
 //
 // Order chooses the order in which to visit the nodes of a network. Steps turns that order into the steps of a sweep
 // for one group. The caller creates the diagram's variables in the order of the steps, and Joined builds the function.
@@ -30,10 +32,13 @@ const (
 
 // A Step is one step of a sweep through a network.
 type Step struct {
-	Part  int // the component whose state the step branches on; model.None for leaveNode
-	kind  stepKind
-	at    int // the position in the frontier of the node that is left or has the member, or of a link's later end
-	other int // the position in the frontier of a link's earlier end
+	Part int // the component whose state the step branches on; model.None for leaveNode
+	kind stepKind
+
+	// at is the position in the frontier of the node that the step is about. For visitLink, that is the newest node,
+	// and other is the position of the node at the link's other end.
+	at    int
+	other int
 }
 
 // Steps returns the steps of a sweep for the group n of sys over its network. The argument order lists the network
@@ -85,10 +90,11 @@ func Steps(sys *model.System, n *model.Node, order []int) []Step {
 	return all
 }
 
-// A sweep visits a network step by step and decides whether it connects enough members. Its state is how the frontier,
-// the nodes with links still to come, is divided into connected components, and how many members each component has
-// (Hardy, Lucet, Limnios, "K-terminal network reliability measures with binary decision diagrams", IEEE Transactions on
-// Reliability 56, 2007, for perfect nodes and all terminals).
+// A sweep visits a network step by step and decides whether it connects enough members. After each step, it needs to
+// know only which nodes of the frontier are connected, and how many members each connected component has.
+//
+// Hardy, Lucet and Limnios describe the method for nodes that never fail and terminals that are all needed. See
+// "K-terminal network reliability measures with binary decision diagrams", IEEE Transactions on Reliability 56, 2007.
 type sweep struct {
 	ctx           context.Context
 	m             *bdd.Manager
@@ -97,7 +103,7 @@ type sweep struct {
 	steps         []Step
 	membersLeft   []int               // by step: the members still to come
 	membersNeeded int                 // members that one connected component must have
-	needsAll      bool                // all members are needed, so a component counts only whether it has any
+	needsAll      bool                // all members are needed, so it matters only whether a component has any
 	mostCounted   int                 // the members of a connected component are counted only up to this number
 	mayBeWrong    bool                // some member can answer wrongly
 	memo          []map[string]Answer // by step and frontier.key: the results of answer
@@ -176,9 +182,10 @@ func Joined(
 }
 
 // answer returns the group's answer as a function of the variables of steps i and later, given the state f before step
-// i. The result is constant once a connected component with enough members decides it. It is noAnswer if too
-// few members can still be connected, or after an error. answer memoizes its results, and sets s.err if there are too
-// many states or the context ends.
+// i. It memoizes its results.
+//
+// If there are too many states or the context ends, answer sets s.err. After an error, it explores no further states
+// and returns noAnswer for them.
 func (s *sweep) answer(i int, f frontier) Answer {
 	// Stop as soon as the remaining steps cannot change the answer.
 	possible := s.membersLeft[i] // the most members that one connected component can still get
@@ -324,8 +331,8 @@ func (f frontier) addFailedNode() frontier {
 	return frontier{labels: append(slices.Clone(f.labels), failedLabel), components: f.components}
 }
 
-// addMember returns f with a member added to the connected component of the frontier node f.labels[at]. The flag wrong
-// is set if the member answers wrongly. The member count is capped at maxCount.
+// addMember returns f with one more member on the frontier node at the given position. wrong says whether the member
+// answers wrongly. The member count of the node's connected component is capped at maxCount.
 func (f frontier) addMember(at int, wrong bool, maxCount int) frontier {
 	g := frontier{labels: f.labels, components: slices.Clone(f.components)}
 	c := g.componentAt(at)

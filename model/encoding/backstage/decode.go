@@ -26,14 +26,17 @@ import (
 	"nines/model/encoding/yaml"
 )
 
-// A decoder holds the state of one call to Decode. A reference identifies an entity, as in "component:default/cart".
+// A decoder holds the state of one call to Decode.
 type decoder struct {
 	yaml.Reader
-	entities      []entity
-	index         map[string]int    // the index in entities, by reference
-	providers     map[string][]int  // the indexes of the entities that provide an API, by its reference
-	reverseLinks  map[string][]link // by reference to an entity: its links to those that list it under dependencyOf
-	linksFollowed int               // the number of links that have been followed
+	entities []entity
+
+	// The keys of these maps are full references, such as "component:default/cart".
+	index        map[string]int    // the entity's index in entities
+	providers    map[string][]int  // for an API: the indexes of the entities that provide it
+	reverseLinks map[string][]link // the entity's dependencies that other entities declare with dependencyOf
+
+	linksFollowed int // the number of links that have been followed
 }
 
 // An entity is one document of the catalog. Its kind and namespace are in lower case.
@@ -148,9 +151,10 @@ func (r *decoder) addEntity(n *yaml.Node) {
 	}
 }
 
-// assignNames gives each service a unique name. Of several entities with the same name, the first component keeps it.
-// The others get their namespace appended if it differs, and then their kind until the name is free. For example, a
-// resource named like the component "cart" becomes "cart-resource", or "cart-shop" if it is in the namespace "shop".
+// assignNames gives each service a unique name. If several entities have the same name, the first component keeps it.
+// The others get a suffix. For example, a resource with the same name as the component "cart" becomes "cart-resource".
+// If that resource is in a different namespace, "shop", it becomes "cart-shop". The kind is appended until the name is
+// free.
 func (r *decoder) assignNames() {
 	owners := map[string]*entity{} // by name in lower case
 	var others []*entity

@@ -56,7 +56,7 @@ func (s *Service) Replicate(name string, a Agreement, takeover bool) {
 	if areReadReplicas := a == Primary && readReplicaName().MatchString(name); areReadReplicas {
 		return
 	}
-	if allInstancesCount := a != Primary || takeover; allInstancesCount {
+	if a != Primary || takeover { // every instance can serve, at least after a failover
 		s.Agreement = a
 		return
 	}
@@ -220,8 +220,8 @@ func splitImage(image string) (ownerAndName, name string) {
 	return owner + "/" + name, name
 }
 
-// isOperator reports whether name is that of a Kubernetes operator for known software, such as "redis-operator". Other
-// names with that suffix, such as "tour-operator", can be application services.
+// isOperator reports whether name is a Kubernetes operator for known software, such as "redis-operator". The suffix
+// alone is not enough, because a name such as "tour-operator" can be an application service.
 func isOperator(name string) bool {
 	subject, ok := strings.CutSuffix(name, "-operator")
 	return ok && knownSoftware[subject].Title != ""

@@ -83,8 +83,9 @@ func (r *Reader) Read(file string, text []byte) []*Node {
 	}
 }
 
-// countInput adds the bytes and separators of text to the totals of r, and reports whether those are within the limits.
-// That bounds the parser's memory in advance. For each separator, it creates at most three values of 200 bytes.
+// countInput adds the bytes and separators of text to the totals of r, and reports whether the totals are within the
+// limits. This check bounds the parser's memory before parsing begins, because the parser creates at most three values
+// of 200 bytes for each separator.
 func (r *Reader) countInput(text []byte) bool {
 	r.bytes += len(text)
 	for _, c := range text {

@@ -51,9 +51,9 @@ func Spend(ctx context.Context, steps int) {
 	}
 }
 
-// Once is like Spend, but charges each piece of work only once under the outermost limit. The argument what is a
-// comparable key that identifies the work.
-func Once(ctx context.Context, what any, steps int) {
+// Once is like Spend, but does nothing if the same key has already been charged under the outermost limit of ctx. The
+// key identifies a piece of work, and must be comparable.
+func Once(ctx context.Context, key any, steps int) {
 	a := accountOf(ctx)
 	if a == nil {
 		return
@@ -61,7 +61,7 @@ func Once(ctx context.Context, what any, steps int) {
 	for a.outer != nil {
 		a = a.outer
 	}
-	if _, known := a.paid.LoadOrStore(what, true); !known {
+	if _, known := a.paid.LoadOrStore(key, true); !known {
 		Spend(ctx, steps)
 	}
 }

@@ -27,23 +27,26 @@ var (
 	ErrTooLarge = errors.New("too many states for the reference interpreter")
 )
 
-// An Interpreter calculates measures of one system. It explores the states on demand. A part is anything in the system
-// that can fail, and a node is a vertex of its dependency graph. Both are identified by their indexes.
+// An Interpreter calculates measures of one system. It explores the states on demand.
 type Interpreter struct {
 	MaxStates int // New sets it to 50,000
 
-	sys        *model.System
-	structure  *model.Structure
-	slotNodes  []int // by slot (the role of a leader, or of one active member of a standby): the node of its group
-	copies     []int // the parts that hold data
+	sys       *model.System
+	structure *model.Structure
+
+	// A slot is the role of a quorum's leader, or of one active member of a standby. slotNodes holds, for each slot,
+	// the index of that quorum or standby in sys.Nodes.
+	slotNodes []int
+
+	copies     []int // the parts that hold data, as indexes of sys.Parts
 	starts     []start
 	known      map[state]*State             // all states found so far
 	all        []*State                     // caches the result of States
 	transients map[float64][]transientState // caches the transient solutions, by time
 }
 
-// A start is a possible state at time 0. There is one for each combination of up and down of the static parts, which
-// have a probability of being up but no failure rate.
+// A start is a possible state at time 0. There can be several, because a static part has no failure rate, but is up
+// or down from the beginning with some probability. Two static parts give four starts.
 type start struct {
 	state       state
 	probability float64
@@ -73,7 +76,7 @@ func (s *State) Mode(part int) int { return int(s.state.parts[part].mode) }
 
 // New returns an interpreter for sys, which calculates measures by enumerating all states, as a reference for tests.
 // The error wraps ErrUnsupported if sys has a feature that the interpreter has no rule for. It is ErrTooLarge if sys
-// has too many parts, streams of deploys, active members, data copies or starts.
+// has too many parts, streams of deploys, active members, data copies or possible initial states.
 func New(sys *model.System) (*Interpreter, error) {
 	in := &Interpreter{
 		MaxStates:  50_000,
@@ -123,9 +126,11 @@ func (in *Interpreter) listStarts() error {
 		var drawn []start
 		for _, s := range in.starts {
 			// Static.P is the probability that the part is up, and Static.Q that it is down.
-			drawn = append(drawn, start{state: s.state, probability: s.probability * p.Static.P})
-			s.state.parts[i].condition = model.Down
-			drawn = append(drawn, start{state: s.state, probability: s.probability * p.Static.Q})
+			down := s.state
+			down.parts[i].condition = model.Down
+			drawn = append(drawn,
+				start{state: s.state, probability: s.probability * p.Static.P},
+				start{state: down, probability: s.probability * p.Static.Q})
 		}
 		if len(drawn) > in.MaxStates {
 			return ErrTooLarge

@@ -8,25 +8,23 @@ import (
 	"nines/model/analytic/internal/structure"
 )
 
-// A dependence group is a set of components (parts) that interact in time, and has one Markov chain. It is a single
-// player in the Shapley game, so its cost must be divided further. A cost is an amount of unavailability.
-//
-// In the decision diagram, the group is one variable, called its block. Each value of the block represents the states
-// of the chain that look the same from outside. The cost of each value is divided among the states with that value, in
-// proportion to their probabilities. The cost of a state is divided equally among its causes (culprits).
-//
-// The causes of a group are numbered: first its parts, then the detection time of each part, and then all other causes.
+// This file divides the unavailability that is charged to a group of interacting components, such as a database with
+// its standby. The Shapley game treats the whole group as one player. The report needs finer causes, such as a failure
+// of the primary or the time to detect it.
 
-// A stateCauses holds the causes to blame in each state of a dependence group. A reliance says which parts, standbys
-// and quorums of the group a target depends on. Targets with the same reliance share a stateCauses.
+// A stateCauses holds the causes to blame in each state of a group's Markov chain.
 type stateCauses struct {
-	reliance *model.Reliance
-	culprits []model.Culprit // by number
-	causes   [][]int         // by state: the numbers of its causes
+	reliance *model.Reliance // the parts, standbys and quorums of the group that the target depends on
+
+	// culprits lists all causes. It begins with the failure of each part, followed by the detection time of each part.
+	// Any other causes come last.
+	culprits []model.Culprit
+
+	causes [][]int // by state: its causes, as indexes of culprits
 }
 
-// stateCausesOf returns the causes of downtime to blame in each state of g. needs says what the target depends on. It
-// reuses the previous result for g if that was for a target that depends on the same members of g.
+// stateCausesOf returns the causes of downtime to blame in each state of g. needs says what the target depends on. The
+// last result for g is cached, and is reused if the next target depends on the same members of g.
 func (d *Divider) stateCausesOf(g *structure.Group, needs *model.Needs) *stateCauses {
 	reliance := needs.RelianceOn(g.Coupled)
 	// A member counts as needed directly if its own condition is visible outside the group.
@@ -76,40 +74,41 @@ func sameReliance(a, b *model.Reliance) bool {
 	return slices.Equal(a.Parts, b.Parts) && slices.Equal(a.Groups, b.Groups)
 }
 
-// addGroup divides the cost of g among its causes and adds them to tally. costs[v] is the cost of the value v of g's
-// block. states holds the probability of each state of its chain, and needs is what the target depends on.
+// addGroup divides the cost of g among its causes and adds them to tally. A cost is an amount of unavailability.
 //
-// The cost of a value is divided among its states in proportion to their probabilities, and the cost of a state
+// In the decision diagram, g is a single variable. States of its Markov chain that look the same from outside have the
+// same value of that variable. costs holds the cost of each value, and states holds the probability of each state.
+// needs says what the target depends on.
+//
+// The cost of a value is divided among its states in proportion to their probabilities. The cost of a state is divided
 // equally among its causes. Interchangeable parts get equal amounts.
 func (d *Divider) addGroup(tally *Tally, g *structure.Group, costs, states []float64, needs *model.Needs) {
-	b := d.stateCausesOf(g, needs)
-	shares := make([]float64, len(b.culprits))
+	blame := d.stateCausesOf(g, needs)
+	costByCause := make([]float64, len(blame.culprits))
 	byValue := make([][]float64, len(costs)) // by value and cause: the probability that is blamed on the cause
 	for v := range byValue {
-		byValue[v] = make([]float64, len(shares))
+		byValue[v] = make([]float64, len(costByCause))
 	}
-	// g.Values gives the value of the block in each state.
-	for i, v := range g.Values {
-		for _, k := range b.causes[i] {
-			byValue[v][k] += states[i] / float64(len(b.causes[i]))
+	for state, v := range g.Values {
+		for _, cause := range blame.causes[state] {
+			byValue[v][cause] += states[state] / float64(len(blame.causes[state]))
 		}
 	}
-	// p is the probability of value v.
-	for v, p := range g.ByValue(states) {
-		if math.IsInf(1/p, 1) { // the value is too unlikely to divide by its probability
+	for v, valueProb := range g.ByValue(states) {
+		if math.IsInf(1/valueProb, 1) { // the value is too unlikely to divide by its probability
 			continue
 		}
 		// Interchangeable parts share their blame equally, both for their failures and for their detection times.
 		failures, detections := byValue[v][:len(g.Parts)], byValue[v][len(g.Parts):]
 		g.AverageLumped(func(part int) *float64 { return &failures[part] })
 		g.AverageLumped(func(part int) *float64 { return &detections[part] })
-		for k, share := range byValue[v] {
-			shares[k] += share / p * costs[v]
+		for cause, causeProb := range byValue[v] {
+			costByCause[cause] += causeProb / valueProb * costs[v]
 		}
 	}
-	for k, share := range shares {
-		if share != 0 {
-			tally.add(b.culprits[k].Event, b.culprits[k].Owner, share)
+	for cause, cost := range costByCause {
+		if cost != 0 {
+			tally.add(blame.culprits[cause].Event, blame.culprits[cause].Owner, cost)
 		}
 	}
 }

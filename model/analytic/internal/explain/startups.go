@@ -7,16 +7,13 @@ import (
 	"nines/model/analytic/internal/structure"
 )
 
-// A start dependency is something that a component needs only to start, such as an image registry. Its failure takes
-// nothing down by itself, so the usual importance measures show no gain from improving it. The parts behind a start
-// dependency are the components and failure domains that decide whether it answers.
-//
-// This file makes those parts candidates, which are the things that a fix may change. A candidate's weight ranks it,
-// and includes the time that other parts spend waiting for it.
+// This file finds fixes for start dependencies. A start dependency is something that a component needs only to start,
+// such as an image registry. A failure of the registry takes nothing down by itself, so the usual importance measures
+// show no gain from improving it. The registry is therefore also ranked by the time that others spend waiting for it.
 
-// withStartParts returns the given parts and everything that they need to start, in ascending order. It adds the parts
-// behind their start dependencies, and does the same for the added parts. It also adds the parts that represent their
-// cold starts, by which they can start without those dependencies.
+// withStartParts returns the given parts and all parts that they need to start, directly or indirectly. It includes the
+// parts that time their cold starts. The result is in ascending order, unless sys has no start dependencies, in which
+// case parts is returned unchanged.
 func withStartParts(sys *model.System, parts []int) []int {
 	if !sys.HasStartNeeds() {
 		return parts
@@ -40,13 +37,15 @@ func withStartParts(sys *model.System, parts []int) []int {
 	return slices.Compact(all)
 }
 
-// addSharedStartParts makes a candidate of each part that submodels share as a start dependency, unless it is one
-// already. shared lists all parts that submodels share.
+// addSharedStartParts adds a candidate for each part in shared that some start dependency depends on. It skips parts
+// that already belong to a candidate. shared lists the parts that submodels share.
 func (l *candidateList) addSharedStartParts(shared []int) {
 	for _, part := range shared {
 		isListed := slices.ContainsFunc(l.all, func(c *candidate) bool { return slices.Contains(c.parts, part) })
-		// WaitingEventsBehind lists the waits for start dependencies that depend on this part.
-		if !isListed && l.sys.WaitingEventsBehind([]int{part}) != nil {
+		if isListed {
+			continue
+		}
+		if canDelayStarts := l.sys.WaitingEventsBehind([]int{part}) != nil; canDelayStarts {
 			placeholder := &structure.Block{Part: part, Deploys: model.None}
 			c := l.addPart(placeholder, part, 0) // addWaits gives it a weight
 			// The placeholder is not in the decision diagram, so a change must be solved from scratch.
@@ -55,8 +54,8 @@ func (l *candidateList) addSharedStartParts(shared []int) {
 	}
 }
 
-// addWaits raises the weight of each candidate for improvement in l. It adds the share of the downtime, taken from
-// shares, in which other parts cannot start because they wait for the candidate's parts.
+// addWaits raises the weight of each candidate that other parts need in order to start. It adds the share of the
+// downtime that those parts spend waiting for the candidate.
 func (l *candidateList) addWaits(shares causeShares) {
 	if !l.sys.HasStartNeeds() {
 		return

@@ -40,10 +40,11 @@ func (r *Reporter) AddDataLoss(report *result.Report, target model.Target, perio
 	t := s.NewTarget(sys.Targets[0])
 	s.FindBlocks(t) // lists the components that t depends on
 	o := Outage{Why: model.CannotLoseData}
-	someStateLosesData := t.Up != bdd.True // t.Up is true while no data is lost
-	statesAreLeftOut := t.Truncation != nil
+	dataIsIntact := t.Up
+	someStateLosesData := dataIsIntact != bdd.True
+	statesAreLeftOut := t.Truncation != nil // one of the missing states might lose data
 	if someStateLosesData || statesAreLeftOut {
-		o = data.outage(t, t.Up)
+		o = data.outage(t, dataIsIntact)
 	}
 	r.solver.Work = data.solver.Work
 	if !o.Known {
@@ -51,10 +52,10 @@ func (r *Reporter) AddDataLoss(report *result.Report, target model.Target, perio
 		return s.M.Err()
 	}
 	o.addTo(report, model.MTTDL, model.Durability, period)
-	// End holds the probabilities that the data survives the period (Up), and that it is lost (Down).
 	if o.HasEnd {
+		lostWithinPeriod := o.End.Down
+		report.Add(model.DataLoss, lostWithinPeriod, o.Basis)
 		// report.Add has no argument for the period, so set it afterward.
-		report.Add(model.DataLoss, o.End.Down, o.Basis)
 		for i := range report.Values {
 			if report.Values[i].Measure == model.DataLoss {
 				report.Values[i].At = period

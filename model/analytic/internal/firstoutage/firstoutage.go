@@ -1,15 +1,16 @@
 // Package firstoutage computes how long a new system stays up: the mean time to the first outage (mttf), and the
 // probability of no outage during a mission (reliability). It computes the time to data loss in the same way.
 //
-// A target is a service or system whose results are wanted. A process is a component, or a set of interacting
-// components, that changes independently of all others. The package takes these steps:
+// The package takes these steps for each service or system whose results are wanted:
 //
-//  1. A [Reporter] converts each target of a structure.Structure into a [Target], which is a function of processes.
-//  2. A [Solver] divides the Target into a series of its single points of failure and independent subsystems.
-//  3. Each subsystem goes to the methods in method.go in turn, until one returns its [Lifetime].
-//  4. The target's reliability is the product of the reliabilities of these elements. If its bounds are wide, methods
-//     for the whole target narrow them.
-//  5. The result is an [Outage], which the Reporter adds to the target's report.
+//  1. A [Reporter] converts the service into a [Target]. That is a Boolean function of independent processes, such as
+//     a single server, or a database together with its standby.
+//  2. A [Solver] divides the Target into elements that must all be up: single points of failure and independent
+//     subsystems.
+//  3. For each subsystem, the Solver tries the methods in method.go until one of them returns a [Lifetime].
+//  4. The Solver multiplies the reliabilities of the elements. If the bounds on the product are wide, it narrows them
+//     with methods that consider the whole Target.
+//  5. The Reporter adds the result, an [Outage], to the report.
 //
 // METHODS.md has the formulas.
 package firstoutage
@@ -56,15 +57,18 @@ type Outage struct {
 // unknownMean returns [0, +Inf], the bounds on a mean time about which nothing is known.
 func unknownMean() value.Interval { return value.Interval{High: math.Inf(1)} }
 
-// Work is counted in transitions visited. Two million take about a second. A large Markov chain is solved in steps,
-// each with a higher limit on simultaneous failures.
+// Budgets and costs of work. The unit of work is one visit of a transition. Two million units take about a second.
 const (
-	workForAllTargets = 1.5     // the budget of all targets together, as a multiple of the limit on states
-	workPerTarget     = 0.5     // the budget of one target, as a multiple of the limit on states
-	workPerNode       = 20      // the cost of a node of the structure or the diagram
-	workPerState      = 50      // the cost of a state, in addition to its transitions
-	slowGrowth        = 3       // the failure limit doubles if a step costs at most this many times the one before
-	cheapStep         = 100_000 // a step that costs less is taken even if the bounds are close enough
+	workForAllTargets = 1.5 // the budget of all targets together, as a multiple of the limit on states
+	workPerTarget     = 0.5 // the budget of one target, as a multiple of the limit on states
+	workPerNode       = 20  // the cost of a node of the structure or the diagram
+	workPerState      = 50  // the cost of a state, in addition to its transitions
+)
+
+// A large Markov chain is solved in steps. Each step raises the limit on simultaneous failures.
+const (
+	slowGrowth = 3       // the limit doubles if the cost of a step has grown by at most this factor
+	cheapStep  = 100_000 // a step that takes less work than this is done even if the bounds are already narrow enough
 )
 
 // Tolerances for the gap between a lower and an upper bound.
@@ -89,9 +93,9 @@ type Solver struct {
 // First returns bounds on the mean time to the first outage of t, and on its reliability at time s.At. t must not be a
 // constant function. allowance is the most work that First may spend.
 //
-// It splits t into a series of single points of failure and independent subsystems, and solves each of them. If the
-// bounds are wide, it then solves all subsystems together, unless a single point of failure ages. A target with
-// maintenance or inspections goes to firstByDates instead.
+// First splits t into a series of single points of failure and independent subsystems, and solves each of them. If the
+// bounds are wide, it then solves all subsystems together. It skips that step if a single point of failure ages. A
+// target with maintenance or inspections is solved by firstByDates instead.
 func (s *Solver) First(t *Target, allowance int) Outage {
 	rest, singles := s.withoutSinglePoints(t)
 	if s.hasDates(rest) {
@@ -128,20 +132,19 @@ func (s *Solver) First(t *Target, allowance int) Outage {
 // isEnabled reports whether the named method may be used. Only tests switch methods off.
 func (s *Solver) isEnabled(name string) bool { return !method.Off(s.Context)[name] }
 
-// isNarrow reports whether the bounds of o are so narrow that counting outages is not worth trying. The bounds on the
-// mean must be narrow, and one of these conditions must hold:
-//
-//   - The bounds on the probability of an outage are narrow.
-//   - s.Rare is not set, and the reliability has narrow bounds or may be below one half.
+// isNarrow reports whether the bounds of o are so narrow that counting outages is not worth trying. It requires narrow
+// bounds on the mean, and normally also on the probability of an outage. Unless s.Rare is set, it also accepts a
+// reliability that has narrow bounds, or whose lower bound is below 0.5.
 func (s *Solver) isNarrow(o Outage) bool {
 	narrow := func(i value.Interval) bool { return i.High-i.Low <= narrowGap*i.Low }
 	if !o.HasEnd || !narrow(o.Mean) {
 		return false
 	}
-	if narrow(o.End.Down) {
+	outage, reliability := o.End.Down, o.End.Up
+	if narrow(outage) {
 		return true
 	}
-	return !s.Rare && (o.End.Up.Low < 0.5 || narrow(o.End.Up))
+	return !s.Rare && (reliability.Low < 0.5 || narrow(reliability))
 }
 
 // seriesSubsystems splits t into independent subsystems, all of which must be up for t to be up.
@@ -179,11 +182,11 @@ type singlePoints struct {
 	aging [][]dist.Law // for each part that ages, the lifetime distributions of its competing failure modes
 }
 
-// noSinglePoints is the total failure rate of no single points of failure at all.
+// noSinglePoints is passed as the failure rate of the single points of failure if there are none to include.
 const noSinglePoints = 0
 
-// withoutSinglePoints splits t into its single points of failure and the rest. A single point stays in rest unless it
-// fails at a constant rate or is a part with known lifetime distributions.
+// withoutSinglePoints splits t into its single points of failure and the rest. It splits off two kinds of single point:
+// processes that fail at a constant rate, and parts with known lifetime distributions. Any others stay in rest.
 func (s *Solver) withoutSinglePoints(t *Target) (rest *Target, singles singlePoints) {
 	rest = &Target{Alike: t.Alike, Domain: t.Domain}
 	isSinglePoint := t.Essential()
@@ -268,16 +271,16 @@ func (s *Solver) subsystemLifetimes(subsystems []*Target, allowance int) (
 	lives []*Lifetime, why value.Reason, ok bool,
 ) {
 	keys := make([]string, len(subsystems))
-	open := map[string]bool{}
+	unfinished := map[string]bool{} // the keys of the subsystems that share the allowance
 	for i, t := range subsystems {
 		keys[i] = s.behaviorKey(t)
 		if l := s.lifetimes[keys[i]]; l == nil || l.canBeNarrowed() {
-			open[keys[i]] = true
+			unfinished[keys[i]] = true
 		}
 	}
 	for i, t := range subsystems {
 		l := s.lifetimes[keys[i]]
-		share := allowance / max(len(open), 1)
+		share := allowance / max(len(unfinished), 1)
 		// Solve the subsystem if it is new, or if its share of the work now pays for narrower bounds.
 		if l == nil || l.canBeNarrowedWith(share) {
 			before := s.Work
@@ -291,7 +294,7 @@ func (s *Solver) subsystemLifetimes(subsystems []*Target, allowance int) (
 			s.lifetimes[keys[i]] = l
 			allowance -= before - s.Work // subtract the work that this subsystem took
 		}
-		delete(open, keys[i])
+		delete(unfinished, keys[i])
 		lives = append(lives, l)
 	}
 	return lives, value.Present, true
@@ -310,7 +313,7 @@ func (s *Solver) exponentialLifetime(rate float64) *Lifetime {
 // agingLifetime returns the lifetime of a single point of failure that ages. failures are the distributions of its
 // competing failure modes. Repairs play no role before the first failure.
 func (s *Solver) agingLifetime(failures []dist.Law) *Lifetime {
-	// The failure modes race each other. failed has, by mode, the probability that it has struck first by s.At.
+	// failed[m] is the probability that the part has failed by s.At, and that mode m was the first to occur.
 	_, failed := dist.RaceAt(failures, s.At)
 	l := &Lifetime{
 		End:   value.Certainly(dist.RaceSurvival(failures, s.At), process.Sum(failed)),
@@ -332,8 +335,8 @@ const (
 // transientSolutions returns the transient solution of each process of t at the given times. If rates is set, the
 // solutions include failure frequencies. It returns nil if any solution is unknown.
 //
-// It also returns nil if exponential phases approximate a single part or any time to failure. Such phases misjudge how
-// rarely a young part fails.
+// A solution is inexact if it replaces a distribution with exponential phases. Such phases misjudge how rarely a young
+// part fails. So the result is also nil if an inexact solution is for a single part, or replaces a time to failure.
 func (s *Solver) transientSolutions(t *Target, times []float64, rates bool) []*process.Course {
 	all := process.Courses(s.Context, t.Processes, times, rates)
 	for i, course := range all {

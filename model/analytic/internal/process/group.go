@@ -13,9 +13,9 @@ import (
 // share a repair crew, or those that scheduled maintenance takes out in turn.
 type Group struct{ markovian }
 
-// NewGroup returns the process of the components whose joint Markov chain is chain. The callback value maps each state
-// to a value of the process. A value is a class of states that the rest of the system cannot tell apart. longRun is the
-// steady-state solution.
+// NewGroup returns the process of the components whose joint Markov chain is chain. The function value returns the
+// value of the process in each state. Two states have the same value if the rest of the system cannot tell them apart.
+// longRun is the steady-state solution.
 //
 // Scheduled maintenance and inspections make the chain jump at fixed times. These jumps are recorded in Chain.Dates.
 func NewGroup(chain *coupled.Chain, value func(state int) int, longRun renewal.Process) *Group {

@@ -17,13 +17,12 @@ type Basis struct {
 	Estimated bool   // the bounds are estimates rather than guaranteed; see model.Value
 }
 
-// Sound reports whether bounds that were calculated with the approximations in b hold for the model as written. That
-// is so if no distribution is approximated by phases (exponential stages) and no effect is neglected.
+// Sound reports whether the bounds of the result hold for the model as written. They do if no distribution is
+// approximated by phases and no effect is neglected.
 func (b Basis) Sound() bool { return len(b.Phases) == 0 && b.Leaves == "" }
 
-// And merges b and other, the records of the approximations behind two results, for a result computed from both. For
-// Note (how the bounds were found) and Leaves (what is neglected), it keeps the text of b unless that is empty. It
-// concatenates the Phases, and is Estimated if either basis is.
+// And returns the basis of a result that is computed from two results with the bases b and other. It has the Phases of
+// both, and is Estimated if either is. Note and Leaves are each taken from b, or from other if empty in b.
 func (b Basis) And(other Basis) Basis {
 	return Basis{
 		Note:      cmp.Or(b.Note, other.Note),
