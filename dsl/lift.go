@@ -6,9 +6,9 @@ import (
 	"nines/dsl/syntax"
 )
 
-// liftDeclarations returns list with the statements inside each service moved out to just after that service. They
-// mean the same in both places. It also turns the `in` after the name of a service into a dependency. Statements that
-// do not change are not copied.
+// liftDeclarations rewrites the services in list to a simpler form with the same meaning. It moves the statements
+// inside each service to just after that service. It also turns `service web in zone { ... }` into
+// `service web { needs zone ... }`. It does not modify list, and it copies only the statements that change.
 func liftDeclarations(list []syntax.Statement) []syntax.Statement {
 	var lifted []syntax.Statement
 	for _, s := range list {
@@ -34,7 +34,8 @@ func liftDeclarations(list []syntax.Statement) []syntax.Statement {
 	return lifted
 }
 
-// withPlace returns the clauses of a service with a hard dependency on its failure domain added, if it has one.
+// withPlace returns a `needs` clause for the failure domain place, followed by clauses. If place is nil, it returns
+// clauses unchanged.
 func withPlace(clauses []syntax.Clause, place *syntax.Ref) []syntax.Clause {
 	if place == nil {
 		return clauses

@@ -9,9 +9,8 @@ import (
 	"nines/model"
 )
 
-// A part is one thing that can fail, and a node is a vertex of the dependency graph. Both are identified by their index
-// in the system. `P x n` is the syntax for n replicas of the component P. A component that is used only that way is a
-// template. A target is a node for which results are reported.
+// This file holds the symbol table, which maps each declared name to the parts and nodes that it creates in the
+// model.System. Parts and nodes are identified by their indexes in the system.
 
 // A kind is the keyword that declares a name, such as "service".
 type kind string
@@ -73,11 +72,11 @@ type symbol struct {
 	contents       []*namespace    // the declarations inside it, one namespace for each copy
 	prototype      *model.Part     // the prototype of its parts
 	requestedSizes []requestedSize // array sizes requested by clauses such as `in 3 zones`
-	parts          partRange       // the parts that the declaration creates; empty for a template
-	replicas       []partRange     // the parts that `P x n` creates from it
-	place          *place          // the domains that it is in; nil for none
-	placedByNeeds  bool            // place comes from its first `needs`, not from `in`
-	extraPlaces    []*place        // its other needs, whose failures also take it down
+	parts          partRange       // the parts that the declaration creates; empty for a template (see isTemplate)
+	replicas       []partRange     // its replicas, one range for each use such as `pod x 3`
+	place          *place          // the failure domains that it is in; nil for none
+	placedByNeeds  bool            // it has no `in`, so place is its first dependency in `needs`
+	extraPlaces    []*place        // its other dependencies in `needs`, whose failures also take it down
 
 	// For groups, services, systems and `let` expressions.
 	node        int            // model.None for other kinds
@@ -93,7 +92,7 @@ type symbol struct {
 type usage struct {
 	used       bool // something refers to it
 	ambiguous  bool // the name is declared twice, with different kinds
-	replicated bool // it appears as P in `P x n`
+	replicated bool // it appears with a number of replicas, like pod in `pod x 3`
 	referenced bool // it appears in a dependency or expression without being replicated
 	occupied   bool // something is placed in it, or it is a node of a network
 	isDomain   bool // it appears after `in` or in the `needs` of a component, which makes it a failure domain
@@ -113,19 +112,20 @@ func (r partRange) appendTo(list []int) []int {
 	return list
 }
 
-// A replicaSet is the parts that one `P x n` created, where P is the template.
+// A replicaSet holds the parts that an expression such as `pod x 3` creates. Here, pod is the template.
 type replicaSet struct {
 	template *symbol
 	partRange
 }
 
-// isTemplate reports whether s is a component that is used only as `P x n`, and so has no part of its own.
+// isTemplate reports whether s is a component that is used only to create replicas, as in `pod x 3`. A template has no
+// part of its own.
 func (s *symbol) isTemplate() bool {
 	return s.kind == componentKind && !s.isArray && s.replicated && !s.referenced
 }
 
-// asDependency returns what to write after `needs` to depend on the component s, which has the given name. That is the
-// name, with "all of " in front for an array.
+// asDependency returns the text to write after `needs` to depend on the component s. It returns name, or "all of " and
+// name if s is an array.
 func (s *symbol) asDependency(name string) string {
 	if s.isArray {
 		return "all of " + name
@@ -178,8 +178,8 @@ func (b *builder) reserveNodes(sym *symbol) {
 	}
 }
 
-// servingNode returns the node that references to the symbol lead to. For a group with clauses such as `fails`, that
-// is the service node around the group. Otherwise it is s.node.
+// servingNode returns the node to use wherever the model refers to s. That is s.node, unless s is a group with clauses
+// such as `fails`. Such a group is wrapped in a service node, which servingNode returns instead.
 func (s *symbol) servingNode() int {
 	if s.outerNode != model.None {
 		return s.outerNode

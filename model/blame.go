@@ -2,11 +2,10 @@ package model
 
 import "slices"
 
-// This file finds what to blame for downtime. A part is anything that can fail, and a node is a gate of the dependency
-// graph. A standby is a group in which spare members wait to replace the active ones.
+// This file decides which failures to blame for the downtime in a given state of the system.
 
-// Needs says which nodes and parts a node depends on. The parts include the failure domains and common causes around
-// them.
+// Needs lists the dependencies of one node: the nodes below it, their parts, and the failure domains and common causes
+// of these parts.
 type Needs struct {
 	Nodes []bool // by index of System.Nodes
 	Parts []bool // by index of System.Parts
@@ -23,10 +22,10 @@ func (s *System) NeedsOf(node int) *Needs {
 	everyNode := func(int) bool { return true }
 	n.Nodes, n.Parts = s.markDependencies(node, everyNode)
 
-	// A node that fails over or elects a leader (Timed) hides its members. The exception is a standby whose members are
-	// services that can fail just a share of their requests (Selects).
-	exposesMembers := func(node int) bool { return !s.Timed(node) || s.Selects(node) }
-	_, n.Direct = s.markDependencies(node, exposesMembers)
+	// For Direct, stop at standbys and at quorums that elect a leader. The exception is a standby of whole services
+	// that can fail just a share of their requests.
+	isTransparent := func(node int) bool { return !s.Timed(node) || s.Selects(node) }
+	_, n.Direct = s.markDependencies(node, isTransparent)
 	return n
 }
 
@@ -53,7 +52,7 @@ func (s *System) markDependencies(root int, descend func(node int) bool) (nodes,
 	return nodes, parts
 }
 
-// markWithSurroundings sets marked for a part, and for its failure domains and causes, direct or not. part may be None.
+// markWithSurroundings marks a part and, recursively, its failure domain and its Causes. It does nothing for None.
 func (s *System) markWithSurroundings(marked []bool, part int) {
 	if part == None || marked[part] {
 		return
@@ -65,16 +64,15 @@ func (s *System) markWithSurroundings(marked []bool, part int) {
 	}
 }
 
-// A Reliance is a Needs restricted to one set of parts that interact over time (a Coupled). A local index is a position
-// in Coupled.Parts. A group is a standby or a quorum that elects a leader.
+// A Reliance is a [Needs] that is restricted to the parts and groups of one [Coupled] set.
 type Reliance struct {
-	Parts  []bool // by local index, as in Needs
-	Direct []bool // by local index, as in Needs
-	Groups []bool // by index of Coupled.Groups: the node depends on the group
+	Parts  []bool // like Needs.Parts, but by index of Coupled.Parts
+	Direct []bool // like Needs.Direct, but by index of Coupled.Parts
+	Groups []bool // by index of Coupled.Groups: the node depends on this standby or quorum
 }
 
-// RelianceOn restricts n, the nodes and parts that some node depends on, to the parts and groups of c, and indexes the
-// result by their positions in c. A part or group that was added to the system after n was made counts as not needed.
+// RelianceOn restricts n to the parts and groups of c. A part or group that was added to the system after n was made
+// counts as not needed.
 func (n *Needs) RelianceOn(c *Coupled) *Reliance {
 	r := &Reliance{}
 	for _, part := range c.Parts {
@@ -92,8 +90,9 @@ func (n *Needs) RelianceOn(c *Coupled) *Reliance {
 // listed cause gets an equal share of the downtime. The causes are the groups that are failing over, and the failed
 // parts (see System.CulpritOf), with three exceptions:
 //
-//   - A part that matters only to a group that is failing over is not blamed, because the group could do without it.
-//     The same holds during the reduced service that follows the failover.
+//   - While a group fails over, a failed part is not blamed if it matters only to that group. For example, the wait
+//     for a standby database is blamed on the failover, not on the primary. The same holds during any reduced service
+//     after the failover.
 //   - If a part is waiting for a repairer, its crew is blamed instead.
 //   - If a part cannot restart because a dependency is down, that wait is blamed instead. While operators start the
 //     part without the dependency, this "cold start" is blamed.
@@ -128,9 +127,6 @@ func (c *Coupled) Blame(s Joint, r *Reliance) []Culprit {
 }
 
 // A groupBlame says which groups are to blame for the downtime in one state, and which parts are therefore not.
-//
-// A standby may serve only some requests for a while after a failover. An auxiliary part, its timer, is down during
-// this "reduced service".
 type groupBlame struct {
 	culprits []Culprit // one for each group that is failing over
 
@@ -138,8 +134,9 @@ type groupBlame struct {
 	// domains. These are indexes of System.Parts.
 	excusedParts []int
 
-	// harmlessTimers has the local indexes of the timers whose standby is down anyway, so that no request is left for
-	// the reduced service to fail.
+	// After a failover, a standby may serve only some requests for a while. An auxiliary part, the timer, is down
+	// during this reduced service. The timer does no harm while the whole standby is down. harmlessTimers lists such
+	// timers, as indexes of Coupled.Parts.
 	harmlessTimers []int
 }
 

@@ -7,20 +7,17 @@ import (
 	"nines/model"
 )
 
-// What the targets deliver depends only on the state of the system, and the same states recur again and again. So the
-// result is cached by a hash of the state, and the dependency graph is evaluated only for new states. States in which
-// all targets deliver the same share one row. A run adds up its time by row, and converts that to statistics by target
-// only at its end.
+// This file caches how well the targets serve requests in each state of the system. A simulation meets the same states
+// again and again, so it evaluates the dependency graph only for a state whose hash is not in the cache.
 //
-// What a target delivers is whether it is up or degraded, and what share of its requests fail. An evaluator calculates
-// that for every node of the dependency graph. Times and counts are weighted by the likelihood ratios of any biased
-// draws. A call is lost in transit if it fails at random, although the service that it calls is up.
+// The result for a state is a row (an [answerRow]), and states with the same result share a row. A run only adds up
+// the time in each row and counts the transitions between rows. At the end of the run, flushInto converts these sums
+// to statistics for each target. If draws are biased, the times and counts are weighted by the likelihood ratio.
 
-// answers caches what the targets deliver in the states that a process has met, and accumulates the time spent in
-// them. A target is a system or service whose results are reported. A process is the state of one worker's simulation.
+// answers caches the rows of the states that a [process] has met, and accumulates the time spent in each row.
 type answers struct {
 	evaluators []*evaluator // indexed by mainEvaluator and, if it is present, unannouncedEvaluator
-	observers  []observer   // by target: reads what it delivers from the evaluators
+	observers  []observer   // by target: reads its targetAnswer from the evaluators
 	buffers    []buffer     // the dependencies whose short outages are tolerated
 	ledgers    []ledger     // for the targets that count only certain hours or only long outages
 	causes     *causeLog    // nil unless this run charges downtime to causes
@@ -58,19 +55,19 @@ type knownAnswer struct {
 	rowPlusOne int32  // 0 if the entry is empty
 }
 
-// An answerRow is what the targets deliver in a state.
+// An answerRow records how well each target serves requests in a state.
 type answerRow struct {
 	targets    []targetAnswer // only those that are down, degraded or lose requests, sorted by index
 	unanswered []float64      // by buffer: the share of requests that its dependency does not answer
 	time       float64        // seconds spent in this row during the current run
 }
 
-// A targetAnswer is what one target delivers in a state.
+// A targetAnswer records how well one target serves requests in a state.
 type targetAnswer struct {
 	target       int32
 	up           bool
 	allFail      bool      // all requests fail
-	failingShare float64   // the share of requests that fail, not counting calls that are lost in transit
+	failingShare float64   // the share of requests that fail, apart from calls that fail at random
 	rates        timeRates // what each second in this state adds to the statistics, such as downtime
 }
 
@@ -85,8 +82,8 @@ type passage struct {
 // rowCacheSize is the size of the cache from states to rows. It must be a power of 2.
 const rowCacheSize = 1 << 15
 
-// newAnswers returns the cache of what the targets of p deliver, with the evaluators in the initial state and one row
-// for that state. It adds a second evaluator if p has a graph without announced maintenance.
+// newAnswers returns a cache for the targets of p. Its evaluators are in the initial state, and it has one row for
+// that state. It has a second evaluator if p has a graph without announced maintenance.
 func newAnswers(p *program) *answers {
 	a := &answers{
 		evaluators: []*evaluator{newEvaluator(p.graph)},
@@ -106,7 +103,7 @@ func newAnswers(p *program) *answers {
 	return a
 }
 
-// hash returns a hash of the target's index and of what it delivers. It returns 0 for a healthy target.
+// hash returns a hash of all fields of w. It returns 0 for a healthy target.
 func (w *targetAnswer) hash() uint64 {
 	// Fold each field into h. The multipliers are arbitrary odd constants that scatter the bits.
 	h := uint64(0)
@@ -129,8 +126,7 @@ func (w *targetAnswer) hash() uint64 {
 	return mix(h ^ mix(uint64(w.target)))
 }
 
-// clearCaches empties all caches of a. It keeps only one row, which records how well each target serves requests in the
-// state that was evaluated last.
+// clearCaches empties all caches of a. Afterward, the only row is for the state that was evaluated last.
 func (a *answers) clearCaches() {
 	clear(a.rowCache)
 	clear(a.passageCache[:])
@@ -143,7 +139,8 @@ func (a *answers) clearCaches() {
 	a.row = a.findOrAddRow()
 }
 
-// maxRows limits the number of rows times the number of targets that is kept from one run to the next.
+// maxRows limits the size of the cache that is kept between runs. The size is the number of rows times the number of
+// targets.
 const maxRows = 1 << 21
 
 // isFull reports whether the caches have grown so large that they should be emptied before the next run.
@@ -153,7 +150,7 @@ func (a *answers) isFull() bool {
 }
 
 // findOrAddRow returns the index in a.rows of the row for the state that was evaluated last, and adds that row if it is
-// new. A row records how well each target serves requests in a state. find compares rows only by their hashes.
+// new. It compares rows only by their hashes.
 func (a *answers) findOrAddRow() int32 {
 	hash := a.hash
 	for i, b := range a.buffers { // rows also differ in the share that each buffer's dependency does not answer
@@ -179,8 +176,7 @@ func (a *answers) findOrAddRow() int32 {
 }
 
 // refresh propagates the pending changes through the evaluators of the dependency graph, and rereads the targets that
-// have changed. It returns the index of the resulting row, which records how well each target serves requests. It also
-// stores that index in a.row.
+// have changed. It stores the index of the resulting row in a.row, and returns it.
 func (a *answers) refresh() int32 {
 	// A row also holds the state of each buffer's dependency, which can change while no target does.
 	changed := a.buffers != nil
@@ -200,8 +196,7 @@ func (a *answers) refresh() int32 {
 	return a.row
 }
 
-// read stores in a.observers[t] how well target t serves requests in the current state of the evaluators. It also
-// updates a.hash, the sum of the hashes of these results for all targets.
+// read updates a.observers[t] from the evaluators, and adjusts a.hashes[t] and a.hash to match.
 func (a *answers) read(t int32) {
 	a.observers[t].read(a.evaluators)
 	hash := a.observers[t].hash()
@@ -209,7 +204,7 @@ func (a *answers) read(t int32) {
 	a.hashes[t] = hash
 }
 
-// currentRow returns the index of the row that says what the targets deliver in the current state.
+// currentRow returns the index of the row for the current state.
 func (x *process) currentRow() int32 {
 	if x.timeDependent { // buffers or the time of the week matter too, and the hash does not cover them
 		return x.currentRowInTime()
@@ -235,8 +230,8 @@ func (x *process) rowOf(key uint64) int32 {
 	return e.rowPlusOne - 1
 }
 
-// answerIn returns what target delivers in row, or &healthy if the row does not list it. The result must not be
-// changed.
+// answerIn returns the entry for target in row, or &healthy if the row does not list it. The caller must not modify
+// the result.
 func (a *answers) answerIn(row, target int32) *targetAnswer {
 	all := a.rows[row].targets
 	i := sort.Search(len(all), func(i int) bool { return all[i].target >= target })
@@ -246,9 +241,8 @@ func (a *answers) answerIn(row, target int32) *targetAnswer {
 	return &healthy
 }
 
-// syncStructure tells the evaluators about all changes of modules, buffers and loads since the last call. A module is
-// one of the independent state machines of the system. It clears x.unsynced. The changes take effect in the next call
-// of answers.refresh.
+// syncStructure passes all changes of modules, buffers and loads since the last call to the evaluators, and clears
+// x.unsynced. The changes take effect in the next call of answers.refresh.
 func (x *process) syncStructure() {
 	for _, b := range x.p.buffers { // each buffer passes on only the failures that have outlasted its tolerated time
 		x.answers.evaluators[b.evaluator].setPassedShare(b.node, x.bufferedShare(&b))
@@ -272,8 +266,8 @@ func (x *process) syncStructure() {
 				// A single component. Identical components share a rule, so only spec says which one this is.
 				ev.setPart(int(spec.part), r.soleCondition(joint))
 			case i == unannouncedEvaluator:
-				// Interacting components. The outcomes of their groups come from the state in which announced
-				// maintenance is undone.
+				// Interacting components. This evaluator must see their groups, such as standbys, as they would be
+				// without announced maintenance.
 				withoutMaintenance := r.set.PutBack(joint)
 				ev.publishParts(r.set, joint)
 				ev.publishGroups(r.set, withoutMaintenance)
@@ -291,8 +285,8 @@ func (x *process) syncStructure() {
 	x.unsynced = x.unsynced[:0]
 }
 
-// spend adds time, in weighted seconds, to the time that the run has spent in a.rows[row]. A row represents all states
-// in which the targets serve requests in the same way. When a row first gets time, it is appended to a.visitedRows.
+// spend adds time, in weighted seconds, to a.rows[row]. When a row first gets time in a run, spend appends it to
+// a.visitedRows.
 func (a *answers) spend(row int32, time float64) {
 	r := &a.rows[row]
 	if r.time == 0 && time != 0 {
@@ -301,9 +295,8 @@ func (a *answers) spend(row int32, time float64) {
 	r.time += time
 }
 
-// countPassage adds weight to the count of the passage (transition) between two different rows, and returns that
-// passage. A row records how well each target serves requests in a state. The passage is created on first use, and
-// lists the targets that go down in it.
+// countPassage adds weight to the count of the passage between two different rows, and returns that passage. It
+// creates the passage on first use.
 func (a *answers) countPassage(from, to int32, weight float64) *passage {
 	hash := uint32(from)*0x9e3779b1 ^ uint32(to)*0x85ebca6b // arbitrary odd multipliers, which scatter the bits
 	slot := &a.passageCache[hash>>(32-passageCacheBits)]
@@ -333,8 +326,7 @@ func (a *answers) findOrAddPassage(from, to int32) int32 {
 	return index
 }
 
-// newPassage returns the passage (transition) between two rows, with a count of 0. It lists the targets that go from up
-// to down, and separately those for which all requests begin to fail.
+// newPassage returns the passage between two rows, with a count of 0.
 func (a *answers) newPassage(from, to int32) passage {
 	p := passage{from: from, to: to}
 	a.visitTargets(from, to, func(t int32, was, now *targetAnswer) {
@@ -351,8 +343,8 @@ func (a *answers) newPassage(from, to int32) passage {
 // healthy is the answer of a target that a row does not list.
 var healthy = targetAnswer{up: true}
 
-// visitTargets calls visit with what a target delivers in the rows from and to. It skips the targets that are healthy
-// in both rows, and does nothing if from equals to.
+// visitTargets calls visit for each target, with its entries in the rows from and to. It skips the targets that are
+// healthy in both rows, and does nothing if the rows are the same.
 func (a *answers) visitTargets(from, to int32, visit func(target int32, was, now *targetAnswer)) {
 	if from == to {
 		return

@@ -1,6 +1,7 @@
 package montecarlo
 
 import (
+	"math"
 	"math/bits"
 	"math/rand/v2"
 	"slices"
@@ -106,9 +107,10 @@ func drawBy(n int, u float64, weight func(int) float64) int {
 // 1991).
 type alias []column
 
-// A column of an alias table yields either its own index or the index other.
+// A column is an entry of an alias table. A draw picks a column uniformly, and then yields either the column's own
+// index or its alias.
 type column struct {
-	aliasChance uint64 // the probability of yielding the index other, times 2^64
+	aliasChance uint64 // the probability of yielding alias, times 2^64
 	alias       int32
 }
 
@@ -140,17 +142,18 @@ func (b *aliasBuilder) build(weights []float64) alias {
 			large = append(large, int32(i))
 		}
 	}
-	// Fill up each column that has too little weight from one that has too much.
+	// Each column must hold a weight of 1. Fill up a light column with weight from a heavy one, which becomes its
+	// alias.
 	for len(small) > 0 && len(large) > 0 {
-		taker := small[len(small)-1]
-		giver := large[len(large)-1]
+		light := small[len(small)-1]
+		heavy := large[len(large)-1]
 		small = small[:len(small)-1]
-		stay := uint64(max(0, keep[taker]) * 0x1p64)
-		a[taker] = column{aliasChance: ^stay, alias: giver} // ^stay is 2^64 - 1 - stay
-		keep[giver] += keep[taker] - 1
-		if keep[giver] < 1 {
+		keepChance := uint64(max(0, keep[light]) * 0x1p64)
+		a[light] = column{aliasChance: math.MaxUint64 - keepChance, alias: heavy}
+		keep[heavy] += keep[light] - 1
+		if keep[heavy] < 1 {
 			large = large[:len(large)-1]
-			small = append(small, giver)
+			small = append(small, heavy)
 		}
 	}
 	return a

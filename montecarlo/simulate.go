@@ -13,14 +13,9 @@ import (
 	"nines/model"
 )
 
-// A study is a number of independent runs of one kind. Its runs are done in stages, between which its results are
-// examined. A plain run simulates events in order, without any bias. A life is a run until the first outage, and a
-// mission is a run of a fixed length from a new system. A branch is a sequence of forced failures and their recoveries,
-// which is the unit of rare-event simulation (branches.go).
-//
-// A target is a system, service or store whose results are reported. A subsystem holds some targets and everything that
-// they depend on. A program is a subsystem compiled for simulation, and a process is one worker's state for a program.
-// Effort measures the cost of simulating, in events of a small system.
+// This file plans a simulation and runs it. Each [subsystem] is compiled to a [program], and gets one [study] for each
+// kind of run that the wanted measures need. The studies take turns. In each turn, a study does a stage of runs, and
+// then its results decide whether it needs more.
 
 // Options say how long to simulate and what to report. The zero value reports every target, and stops at a relative
 // half-width of one percent or after a few seconds of work.
@@ -222,12 +217,12 @@ func (s *simulation) wantsMissions() bool {
 	return s.wantsAny(model.Measure.TakesTime) || s.wants(model.Durability, model.DataLoss)
 }
 
-// asks reports whether some requirement to be decided is about target and has a measure that satisfies kind. It returns
-// true if the simulation estimates measures instead of deciding requirements.
-func (s *simulation) asks(target int, kind func(model.Measure) bool) bool {
+// asks reports whether target has a requirement to decide whose measure satisfies matches. It always returns true if
+// the simulation estimates measures instead of deciding requirements.
+func (s *simulation) asks(target int, matches func(model.Measure) bool) bool {
 	return s.questions == nil || slices.ContainsFunc(s.questions, func(q *question) bool {
 		r := q.verdict.Requirement
-		return r.Target == target && kind(r.Measure)
+		return r.Target == target && matches(r.Measure)
 	})
 }
 
@@ -289,10 +284,10 @@ const (
 	firstEffort = 4e6 // events for the first results of all studies together
 )
 
-// Limits on runs that last until the first failure (lives).
+// Limits on lives. A life is a run from a new system until its first outage.
 const (
-	trialLives    = 16      // lives after which targets that never fail are abandoned
-	trialEvents   = 1 << 16 // events in each of these lives, if branches can give the result instead
+	trialLives    = 16      // a target that does not fail in this many lives is abandoned
+	trialEvents   = 1 << 16 // the most events in a trial life, if branches can give the result instead
 	minLifeEvents = 256     // a life may always take this many events
 	longLife      = 1 << 20 // events after which a life is censored
 	dataLife      = 1 << 18 // the same for the data of a store, which usually outlives any limit
@@ -314,18 +309,18 @@ type simulation struct {
 	questions []*question // the requirements to decide; nil if measures are estimated instead
 }
 
-// plan compiles the subsystems in pieces and adds their studies to s. Optional studies come last, so that the others
+// plan compiles the given subsystems and adds their studies to s. Optional studies come last, so that the others
 // use the same random numbers with and without them. It returns an error if a subsystem cannot be simulated with the
 // chosen method, or if ctx ends.
 //
 // When requirements are decided, planQuestions chooses the studies. Otherwise each subsystem gets a study of the steady
 // state (see planSteadyState), and a study of missions if a measure over a given time is wanted and defined.
-func (s *simulation) plan(ctx context.Context, pieces []*subsystem) error {
-	for _, piece := range pieces {
-		piece.subsystems = len(pieces)
-		piece.followsMembers = followedMembers(s.Resume)
-		piece.effort = min(firstEffort, s.budget()/3) / float64(len(pieces)) // at most a third of the budget in all
-		if err := s.planSubsystem(ctx, piece); err != nil {
+func (s *simulation) plan(ctx context.Context, subsystems []*subsystem) error {
+	for _, sub := range subsystems {
+		sub.subsystems = len(subsystems)
+		sub.followsMembers = followedMembers(s.Resume)
+		sub.effort = min(firstEffort, s.budget()/3) / float64(len(subsystems)) // at most a third of the budget in all
+		if err := s.planSubsystem(ctx, sub); err != nil {
 			return err
 		}
 	}
@@ -337,9 +332,10 @@ func (s *simulation) plan(ctx context.Context, pieces []*subsystem) error {
 	return nil
 }
 
-// planSubsystem compiles piece and adds its studies to s, apart from the optional ones. Its errors are those of plan.
-func (s *simulation) planSubsystem(ctx context.Context, piece *subsystem) error {
-	p, err := compile(ctx, piece)
+// planSubsystem compiles sub and adds its studies to s, apart from the optional ones. It returns the same errors as
+// plan.
+func (s *simulation) planSubsystem(ctx context.Context, sub *subsystem) error {
+	p, err := compile(ctx, sub)
 	if err != nil {
 		return err
 	}
@@ -355,7 +351,7 @@ func (s *simulation) planSubsystem(ctx context.Context, piece *subsystem) error 
 	if s.questions != nil {
 		return s.planQuestions(p, processes)
 	}
-	if piece.planned { // the downtime of announced maintenance needs just plain runs
+	if sub.planned { // the downtime of announced maintenance needs just plain runs
 		s.addStudy(steadyPlain, p, processes)
 		return nil
 	}
@@ -456,11 +452,9 @@ func (s *simulation) windowed() bool {
 	})
 }
 
-// warmedSets returns the indexes of the sets of p that need a warm-up, which is a simulation that brings a set to its
-// steady state. A set is a group of components that interact in time.
-//
-// Plain runs of the steady state and windows need all sets. Branches need only p.branching.sets. The data of a store
-// is never simulated in such plain runs or in windows. The result is nil if the chosen method does not apply.
+// warmedSets returns the indexes of the sets in p.sets that must be simulated for a while to reach their steady state
+// (a warm-up). Plain runs of the steady state need this for all sets, and so do windows. Branches need it only for
+// p.branching.sets. The result is nil if the chosen method does not apply.
 func (s *simulation) warmedSets(p *program) []int {
 	k, err := s.method(p)
 	switch {
@@ -468,7 +462,7 @@ func (s *simulation) warmedSets(p *program) []int {
 		return nil
 	case k == steadyPlain && p.isStoreData: // without branches, data is simulated only from a new system
 		return nil
-	case k == steadyBranches && (!s.windowed() || p.isStoreData): // only branches need the steady state
+	case k == steadyBranches && (!s.windowed() || p.isStoreData): // the data of a store has no windows
 		return p.branching.sets
 	}
 	return p.everySet
@@ -621,8 +615,8 @@ func (s *simulation) runEvents(study *study) int64 {
 }
 
 // nextStudy returns the study to continue. A study with an unfinished stage comes first. Otherwise it picks the study
-// that is furthest behind its share of the effort. next returns nil if all studies are done, or if the budget is spent
-// and the study that it picks has had its first stage.
+// that is furthest behind its share of the effort. It returns nil if all studies are done. It also returns nil once
+// the budget is spent, unless the picked study has had no runs yet.
 func (s *simulation) nextStudy() *study {
 	var furthestBehind *study
 	for _, study := range s.studies {
@@ -645,7 +639,8 @@ func (s *simulation) nextStudy() *study {
 	return furthestBehind
 }
 
-// weightedEffort returns the effort of s so far, scaled up if s is due only a small share of the total.
+// weightedEffort returns the effort of s so far, times its effortDivisor. Studies that have each had their share of
+// the effort have the same weighted effort.
 func (s *study) weightedEffort() float64 { return s.effort() * s.effortDivisor() }
 
 // effort returns the cost of all studies so far, in events of a small system.
@@ -761,8 +756,9 @@ func (s *study) shownPrecision(confidence float64) float64 {
 	return s.shown.Precision
 }
 
-// conclude builds the report on the chosen targets from the sums of all studies. The report counts as converged if
-// Until is not set, or if every study that decidesConvergence has reached it without leaving a target unestimated.
+// conclude builds the report on the chosen targets from the sums of all studies. If Until is set, the report counts as
+// converged only if the studies have reached that precision and have a result for every target. Some studies are
+// exempt; see decidesConvergence.
 func (s *simulation) conclude(chosen []int) *Report {
 	r := &Report{Converged: true}
 	for _, study := range s.studies {

@@ -8,12 +8,13 @@ import (
 )
 
 // When repair times have a heavy tail, most outages of a redundant system happen during the few repairs that take a
-// hundred times as long as usual. Rare-event simulation follows branches, which are sequences of forced failures and
-// their recoveries. A branch draws long recovery times more often than they occur, and corrects for that with a
-// likelihood ratio (importance sampling).
+// hundred times as long as usual. Rare-event simulation therefore draws long recovery times more often than they
+// occur, and corrects for that with a likelihood ratio (importance sampling).
 //
-// A time is drawn through its survival probability u, which is uniform for every distribution. Level j holds the
-// values of u from 2^-(j+1) to 2^-j. The biased draw picks a level by its importance, and then u uniformly within it.
+// To draw a time, it draws a survival probability u and takes the matching quantile. The values of u are divided into
+// levels. Level 0 has u from 1/2 to 1, which gives the shorter half of the times. Level 1 has u from 1/4 to 1/2, and
+// so on. An unbiased u is uniform. A biased draw first picks a level, favoring the long times, and then a uniform u in
+// it.
 
 const (
 	tailLevels = 48 // the number of levels that a biased draw picks from
@@ -39,8 +40,8 @@ type knownTail struct {
 	tail *tail
 }
 
-// tailOf returns the distribution from which branches draw a recovery time with the distribution law, so that long
-// times come up more often. It returns nil if the tail of law is not heavy; see newTail. The result is cached in x.
+// tailOf returns the biased distribution that branches use for a recovery time whose true distribution is law. It
+// returns nil if the tail of law is not heavy; see newTail. The result is cached in x.
 func (x *process) tailOf(law dist.Law) *tail {
 	// Some distributions contain slices, and == would panic on them.
 	canCompare := isComparable(law)
@@ -73,21 +74,21 @@ func isComparable(law dist.Law) bool {
 // tail is not heavy, or so heavy that the weights overflow.
 //
 // Consider outages that take k overlapping failures. The downtime that they cause during a recovery of length t grows
-// as t^k, so a level's importance is its probability times t^k. Each k from 1 to failures gets an equal share of the
+// as t^k, so a level's importance is its probability times t^k. Each k from 1 to maxOverlap gets an equal share of the
 // draws. In this calculation, times above longest count as longest.
-func newTail(law dist.Law, longest float64, failures int) *tail {
+func newTail(law dist.Law, longest float64, maxOverlap int) *tail {
 	mean := law.Mean()
 	// The negated comparison also rejects NaN.
 	if !(law.SurvivalQuantile(1e-6) > heavyTail*mean) {
 		return nil
 	}
-	times := make([]float64, tailLevels)
+	times := make([]float64, tailLevels) // the typical time of each level, as a multiple of the mean
 	for level := range times {
-		// The times are multiples of the mean. The factor 1.4, about √2, gives the geometric middle of the level.
-		times[level] = min(law.SurvivalQuantile(1.4*levelChance(level)), max(longest, mean)) / mean
+		middle := 1.4 * levelChance(level) // 1.4 is about √2, so this is the geometric middle of the level
+		times[level] = min(law.SurvivalQuantile(middle), max(longest, mean)) / mean
 	}
 	t := &tail{shares: make([]float64, tailLevels)}
-	for k := 1; k <= failures; k++ {
+	for k := 1; k <= maxOverlap; k++ {
 		importance := make([]float64, tailLevels)
 		for level, time := range times {
 			importance[level] = levelChance(level) * math.Pow(time, float64(k))
@@ -96,7 +97,7 @@ func newTail(law dist.Law, longest float64, failures int) *tail {
 			return nil
 		}
 		for level, share := range normalize(importance) {
-			t.shares[level] += share / float64(failures)
+			t.shares[level] += share / float64(maxOverlap)
 		}
 	}
 	t.pick = newAlias(t.shares)
@@ -112,18 +113,18 @@ func levelChance(level int) float64 { return math.Ldexp(1, -level-1) }
 func (x *process) drawLong(timer *stateTimer) float64 {
 	b := &x.branches
 	b.longDraws++
-	biased := 0.5 / float64(b.longDraws*b.longDraws)
+	biasChance := 0.5 / float64(b.longDraws*b.longDraws)
 	u := x.stream.positiveUniform()
-	if x.stream.Float64() < biased {
-		// Pick a level by its importance, and u uniformly between its smallest value and twice that.
+	if x.stream.Float64() < biasChance {
+		// Pick a level by its importance. Its values of u range from levelChance to twice that.
 		u = levelChance(int(timer.tail.pick.draw(&x.stream))) * (1 + x.stream.Float64())
 	}
 	// density is the density of u under the mixture of both draws. Its true density is 1.
-	density := 1 - biased
+	density := 1 - biasChance
 	// u lies between 2^(exponent-1) and 2^exponent, so its level is -exponent.
 	_, exponent := math.Frexp(u)
 	if level := max(0, -exponent); level < tailLevels {
-		density += biased * timer.tail.shares[level] / levelChance(level)
+		density += biasChance * timer.tail.shares[level] / levelChance(level)
 	}
 	b.likelihoodRatio /= density
 	return timer.SurvivalQuantile(u)

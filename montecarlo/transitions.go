@@ -12,14 +12,15 @@ import (
 // This file lists the transitions of the states in the tables (jointstates.go).
 //
 // In a large set of components, a simulation meets most states only a few times, and nearly all their transitions are
-// the failures of healthy components. Two things make such a state cheap. The failures of a healthy component are
-// usually the same in every state, so they are copied from a list. And a state stores its failures only once one of
-// them is needed, because most states end with a recovery.
+// the failures of healthy components. Two shortcuts make such states cheap:
+//
+//   - A healthy component usually has the same failures in every state, so they are copied from a prepared list.
+//   - Most states end with a recovery, so a state stores its failures only when one of them is first needed.
 
 // A transition is the firing of a clock in a state. The failures of a state form one alias table, and its other
 // exponential transitions form another.
 type transition struct {
-	aliasChance uint64 // with other, its column of the alias table; see column
+	aliasChance uint64 // aliasChance and alias form a [column] of the alias table
 	rate        float64
 	alias       int32
 	clock       int32
@@ -57,10 +58,10 @@ func (d *draft) clear() {
 	d.busy = false
 }
 
-// A healthyPart holds the transitions that a part of a set has at the start.
+// A healthyPart holds the transitions of one component in the initial state of its set.
 type healthyPart struct {
 	failures []transition
-	reusable bool // it has no other clocks than these failures, and none of them needs a timer
+	reusable bool // other states can copy failures: the component has no other clocks, and needs no timer
 }
 
 // findHealthyParts stores in t.healthy the failure transitions that each component of t has in the initial state, so
@@ -81,8 +82,7 @@ func (x *process) findHealthyParts(t *jointTable) {
 	}
 }
 
-// draftState returns the pending transitions (clocks) of joint, a state of the table t. They are grouped into failures,
-// other exponential transitions and scheduled ones. The result is valid until the next call.
+// draftState returns the transitions out of joint, a state of the table t. The result is valid until the next call.
 func (x *process) draftState(t *jointTable, joint model.Joint) *draft {
 	d := &x.draft
 	d.clear()
@@ -104,9 +104,8 @@ func (x *process) draftState(t *jointTable, joint model.Joint) *draft {
 	return d
 }
 
-// addClocks adds clocks, which are pending transitions in the state joint of the table t, to the lists of d: failures,
-// other exponential transitions, scheduled transitions and timers. It sets d.busy if one is a step of a recovery. For
-// an independent component, clocks must be all clocks of the state.
+// addClocks sorts clocks into the lists of d. They are running clocks of joint, a state of the table t. addClocks sets
+// d.busy if one of them is a step of a recovery. For an independent component, clocks must be all clocks of the state.
 func (x *process) addClocks(d *draft, t *jointTable, joint model.Joint, clocks []model.Running) {
 	healthySingle := t.isIndependentComponent() && joint[0] == 0 // state 0 is fully operational
 	for k := range clocks {
@@ -134,7 +133,8 @@ func (x *process) addClocks(d *draft, t *jointTable, joint model.Joint, clocks [
 			if !timer.isWearOut {
 				d.scheduled = append(d.scheduled, pending)
 			}
-			// Some timers are also listed as failures with a rate, so that branches can force them.
+			// Branches can force only the failures that have a rate. So a timer is also listed in d.failures if it is
+			// a wear-out failure, or any failure of a healthy independent component.
 			pending.isWearOut = timer.isWearOut || healthySingle
 			if !pending.isWearOut {
 				continue
@@ -167,9 +167,8 @@ func (x *process) newStateTimer(c *model.Running, isFailure bool) stateTimer {
 	return timer
 }
 
-// expand calculates the rates of the state with index i, which belongs to rule r. It stores the timers of the state,
-// and all its transitions except the failures. A rule is the state machine of a component, a set of interacting
-// components, or a service's bad deploys.
+// expand calculates the rates of the state with index i, which belongs to the [rule] with index r. It stores the
+// timers of the state, and all its transitions except the failures.
 func (x *process) expand(r, i int32) {
 	t := &x.tables[r]
 	joint := x.details[i].joint
@@ -198,7 +197,7 @@ func (x *process) expand(r, i int32) {
 	s.numRecoveries = int32(len(d.recoveries))
 	x.addTransitions(d.scheduled)
 	s.numScheduled = int32(len(d.scheduled))
-	// Listing a clock takes at most as long as an event, so the next check of the context is due sooner.
+	// Count each listed clock as an event, so that this work brings the next check for cancellation closer.
 	x.nextCheck -= int64(s.numFailures + s.numRecoveries + s.numScheduled)
 }
 
@@ -206,8 +205,7 @@ func (x *process) expand(r, i int32) {
 const notListed = -1
 
 // failureRange returns the range of x.transitions that holds the failures of an expanded state of rule r. It adds them
-// on the first call, which may move x.transitions. A rule is the state machine of a component, a set of interacting
-// components, or a service's bad deploys.
+// on the first call, which may reallocate x.transitions.
 func (x *process) failureRange(r, state int32) (first, count int32) {
 	s := &x.states[state]
 	if s.firstFailure == notListed {
@@ -222,9 +220,7 @@ func (x *process) listFailures(r, state int32) {
 	x.states[state].firstFailure = x.addTransitions(d.failures)
 }
 
-// failuresNow returns the range of x.transitions that holds the failures that can occur in the current state of a
-// module. It adds them on first use, which may move x.transitions. A module is a component, a set of interacting
-// components, or a service's bad deploys.
+// failuresNow is like failureRange, for the current state of a module.
 func (x *process) failuresNow(module int32) (first, count int32) {
 	m := &x.modules[module]
 	return x.failureRange(m.rule, m.state)
@@ -237,42 +233,42 @@ func (x *process) failureByClock(r, state, clock int32) int32 {
 	return x.transitionOf(first, count, clock)
 }
 
-// addTransitions appends all to x.transitions, and returns the index of the first.
-func (x *process) addTransitions(all []transition) int32 {
+// addTransitions appends list to x.transitions, and returns the index of its first element.
+func (x *process) addTransitions(list []transition) int32 {
 	first := int32(len(x.transitions))
-	x.transitions = append(withRoom(x.transitions, len(all)), all...)
-	x.tableBytes += transitionBytes * len(all)
+	x.transitions = append(withRoom(x.transitions, len(list)), list...)
+	x.tableBytes += transitionBytes * len(list)
 	return first
 }
 
-// totalRate returns the sum of the rates of all.
-func totalRate(all []transition) float64 {
+// totalRate returns the sum of the rates in list.
+func totalRate(list []transition) float64 {
 	total := 0.0
-	for i := range all {
-		total += all[i].rate
+	for i := range list {
+		total += list[i].rate
 	}
 	return total
 }
 
-// makeAlias sets the columns of all so that they form an alias table, which draws a transition by its rate in constant
-// time.
-func (x *process) makeAlias(all []transition) {
-	differs := func(t transition) bool { return t.rate != all[0].rate }
-	if !slices.ContainsFunc(all, differs) { // the zero columns already give a uniform draw
+// makeAlias turns list into an alias table by setting aliasChance and alias in each transition. The table draws a
+// transition in proportion to its rate, in constant time.
+func (x *process) makeAlias(list []transition) {
+	differs := func(t transition) bool { return t.rate != list[0].rate }
+	if !slices.ContainsFunc(list, differs) { // with an aliasChance of 0 everywhere, the draw is already uniform
 		return
 	}
 	x.rates = x.rates[:0]
-	for i := range all {
-		x.rates = append(x.rates, all[i].rate)
+	for i := range list {
+		x.rates = append(x.rates, list[i].rate)
 	}
 	for i, c := range x.aliases.build(x.rates) {
-		all[i].aliasChance = c.aliasChance
-		all[i].alias = c.alias
+		list[i].aliasChance = c.aliasChance
+		list[i].alias = c.alias
 	}
 }
 
-// transitionOf returns the index of the transition for clock among the count transitions from index first on, or
-// noTransition. These transitions must be sorted by clock.
+// transitionOf searches x.transitions[first:first+count], which must be sorted by clock. It returns the index in
+// x.transitions of the transition for clock, or noTransition.
 func (x *process) transitionOf(first, count, clock int32) int32 {
 	i, found := sort.Find(int(count), func(i int) int { return int(clock - x.transitions[int(first)+i].clock) })
 	if found {

@@ -73,8 +73,8 @@ func (m *merge) apply() bool {
 	return true
 }
 
-// isSameSystem reports whether this import still declares any service of the last one. A system that had only one
-// service may have been renamed, so fewer than two services always count as the same system.
+// isSameSystem reports whether this import has a service in common with the last one. It also returns true if the last
+// import had fewer than two services, because a single service may simply have been renamed.
 func (m *merge) isSameSystem() bool {
 	services := 0
 	for _, e := range m.lastRecord.entries {
@@ -133,8 +133,11 @@ func canMergeClauses(s syntax.Statement, was, now *cloudEntry) bool {
 	return isService && was.isService() && now.isService() && hadRuns == hasRuns
 }
 
-// replaceDeclaration replaces s with its newly generated text, if it has changed in the files between the records was
-// and now. If the user has edited s, a default stays as it is, and any other declaration is kept as a comment.
+// replaceDeclaration replaces s with its newly generated text, if the declaration has changed in the files. was and
+// now are its entries in the records of the last import and of this one.
+//
+// If the user has edited s, the user's version is kept as a comment. The exceptions are params and the default
+// `deploys` statement. Their generated values are only defaults, so an edited one is not replaced.
 func (m *merge) replaceDeclaration(s syntax.Statement, was, now *cloudEntry) {
 	inModel := m.checksumOf(s)
 	if was.checksum == now.checksum || inModel == now.checksum {
@@ -281,8 +284,11 @@ func (m *merge) removeNeedOf(s *syntax.Service, need string) {
 			hasEntryComment := len(comments) > 0 && leadingMarker(comments[0].Text).tag == tagEntry
 			if len(needs.Items) == 1 && hasEntryComment {
 				m.replace(needs, "")
-			} else if removed := m.removeNeed(needs, i); !removed {
-				continue
+			} else {
+				removed := m.removeNeed(needs, i)
+				if !removed {
+					continue
+				}
 			}
 			m.report("Removed `needs %s` from %s.", need, s.Name.Text)
 			return
@@ -356,7 +362,7 @@ func (m *merge) removeOutsideCalls(b *block, hosts []string) {
 }
 
 // addDeclarations adds the declarations that are new. It also restores those that the user has deleted, if the model
-// refers to them again. Each follows the declaration that precedes it in a first import.
+// refers to them again. It inserts them in the order of a first import.
 func (m *merge) addDeclarations() {
 	// Repeat until nothing is added, because an added declaration can refer to another that the user has deleted.
 	for {
@@ -410,9 +416,9 @@ func isBoilerplate(s syntax.Statement) bool {
 	return keyword == "param" || keyword == "domain" || recordedName(s) == deploysName
 }
 
-// removeDeclarations removes the declarations that are gone from the files, and those that only they used.
-// A declaration stays if the user has edited it or the model still refers to it. It reports each removal and each
-// declaration that has to stay, except for params, domains and the default deploys.
+// removeDeclarations removes the declarations that are gone from the files. A declaration stays if the user has edited
+// it, or if the remaining model refers to it. removeDeclarations reports each removal and each declaration that has to
+// stay, except for params, domains and the default deploys.
 func (m *merge) removeDeclarations() {
 	// Repeat until nothing is removed, because each removal can leave other declarations unused.
 	for {
@@ -469,9 +475,9 @@ func (m *merge) usesDefaultDeploys() bool {
 	return false
 }
 
-// isUnedited reports whether s has nothing that the user wrote, compared with e, the last import's record of it. That
-// is so if its checksum is the recorded one. Updates may rearrange the clauses of a service, so a service also counts
-// as unedited if each of its clauses is in e.
+// isUnedited reports whether the user has left s as it was imported. e is the entry for s in the record of the last
+// import. Usually the checksums must match. But updates may rearrange the clauses of a service, so a service also
+// counts as unedited if e lists each of its clauses.
 func (m *merge) isUnedited(s syntax.Statement, e *cloudEntry) bool {
 	if m.checksumOf(s) == e.checksum {
 		return true
@@ -513,9 +519,9 @@ func (m *merge) updateNotes() {
 		}
 	}
 	removed := m.apply()
-	top := 0 // the end of the comments at the top of the model
+	top := 0 // the offset after the comment lines that begin the model
 	for _, c := range m.file.Comments {
-		if c.Pos.Offset == top {
+		if continuesHeader := c.Pos.Offset == top; continuesHeader {
 			top = m.nextLineStart(top)
 		}
 	}

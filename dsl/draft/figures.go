@@ -13,8 +13,7 @@ import (
 	"nines/model/figures"
 )
 
-// A figure is an entry in the catalog of published values that `nines known` prints. Its field Use is an example
-// statement, in which the word "value" represents the value.
+// This file turns a [figures.Figure], an entry in the catalog of published values, into model text for `nines known`.
 
 // A Param is a `param` declaration: an estimate with a range that contains the true value with 90% probability.
 type Param struct {
@@ -40,7 +39,8 @@ func (p *Param) text() string {
 	return fmt.Sprintf("param %s = %s%s\n", p.Name, p.valueWithRange(), says)
 }
 
-// placeholder matches the word "value" in the example statement of a figure.
+// placeholder matches the word "value" in Figure.Use, the example statement of a catalog entry. The word marks where
+// the entry's value goes.
 var placeholder = sync.OnceValue(func() *regexp.Regexp { return regexp.MustCompile(`\bvalue\b`) })
 
 // gradeNames say what kind of evidence a figure has.

@@ -184,8 +184,8 @@ func (r *reader) takeRateWords() bool {
 	return r.valueAt(1) && r.accept("rate")
 }
 
-// valueAt reports whether, after skipping n > 0 tokens, a number or a name that is not a keyword continues the line.
-// A percentage before "needs" does not count, because it starts a clause of its own.
+// valueAt reports whether the token r.peekAt(n) starts a value, and is on the same line as the token before it. A
+// value starts with a number, or with a name that is not a keyword. n must be positive.
 func (r *reader) valueAt(n int) bool {
 	t := r.peekAt(n)
 	if t.Pos.Line != r.peekAt(n-1).Pos.Line {
@@ -220,9 +220,9 @@ func deploysStatement(lex *lexer.PeekingLexer) (Statement, error) {
 
 // deployRate reads the optional label and the frequency after "deploys" into d.
 func (r *reader) deployRate(d *Deploys) (err error) {
-	// The first word is not a label if it is the frequency, as in "once a week" or "weekly canary 5%".
-	atAdverb := frequencyAdverbs[r.peekWord()] != "" && r.atDeployOption(1)
-	if !r.atOnceOrTwice() && !atAdverb {
+	// Read a label, unless the first word starts the frequency, as in "once a week" or "weekly canary 5%".
+	adverbThenOption := frequencyAdverbs[r.peekWord()] != "" && r.atDeployOption(1)
+	if !r.atOnceOrTwice() && !adverbThenOption {
 		d.Label = r.label()
 	}
 	if r.atOnceOrTwice() {

@@ -9,11 +9,11 @@ import (
 	"github.com/alecthomas/participle/v2/lexer"
 )
 
-// This file gives help for syntax errors. An errorSite is an unexpected token with its neighbors, and its field want
-// says what the parser expected there. In each switch, the first case that applies gives the help.
+// This file recognizes common mistakes behind syntax errors, and suggests corrections. The order of the cases in each
+// switch matters, because only the first match gives its help.
 
-// advice returns help for a common mistake at s, or "" if it recognizes none. It also returns an edit, which corrects
-// the source, if the text can have only one meaning.
+// advice returns help for a common mistake at s, or "" if it recognizes none. If there is only one way to correct the
+// mistake, it also returns an edit that does so.
 func (s errorSite) advice() (string, Edit) {
 	if help, edit := s.notationAdvice(); help != "" {
 		return help, edit
@@ -306,8 +306,9 @@ func (p *parser) unknownStatement() *mismatch {
 func (p *parser) declarationHelp() string {
 	r := reader{PeekingLexer: p.lex}
 	name, next, size := r.peekAt(1), r.peekAt(2), r.peekAt(3)
-	// The second word must be a name, followed by more of a declaration. In the pattern, "end" is the end of the input.
-	if r.peekWord() == "" || name.Type != nameToken || !matchesPattern(next, "{ [ : x in end") {
+	// The next tokens must be a word, a name, and one of `{`, `[`, `:`, `x`, `in` or the end of the input.
+	isDeclaration := r.peekWord() != "" && name.Type == nameToken && matchesPattern(next, "{ [ : x in end")
+	if !isDeclaration {
 		return ""
 	}
 	text := shorten(name.Value)
@@ -333,8 +334,8 @@ func (p *parser) reportUnknownClause(kind string, clauses []Clause) {
 	}
 	previous := lastClause(clauses) // the token may be a misspelled option of this clause
 	if f, ok := previous.(*Fails); ok && isProofTest(t) {
-		// Put the syntax error inside the clause. Package dsl then skips the clause, and does not also report that it
-		// lacks "detect".
+		// The user wrote "proof test every 1y" instead of "detect every 1y". Extend the `fails` clause over the error.
+		// Package dsl then skips the clause, and does not also report that it lacks "detect".
 		f.EndPos = spanOf(t).EndPos
 	}
 	last := p.lastConsumed()

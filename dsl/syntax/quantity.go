@@ -204,7 +204,8 @@ func (r *reader) time() (Time, error) {
 		n.Written = preposition.Value + " " + flatText(n)
 		n.Pos = preposition.Pos
 	}
-	if !isLiteral || !isPlainDecimal(n.Text) {
+	lacksUnit := isLiteral && isPlainDecimal(n.Text)
+	if !lacksUnit {
 		return r.optionalRange(q)
 	}
 	digits := shorten(first.Value)

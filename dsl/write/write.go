@@ -1,12 +1,13 @@
 // Package write converts a model.System into the text of a model file. It is the inverse of dsl.Load, and lets the
 // importers of fault trees produce models that people can edit.
 //
-// A system has parts, which are the things that can fail, and a graph of nodes that combines them. A target is a node
-// that gets results, such as a service. A shock is an event that can fail several parts at once.
+// [System] works in five steps:
 //
-// [System] first undoes the effects of shocks on the parts (shock.go). It then groups the parts into arrays (parts.go),
-// decides which nodes need a name (structure.go) and chooses the names (names.go). Finally it builds a syntax tree,
-// which dsl/syntax prints. Numbers are written so that they load to the same values (quantity.go).
+//  1. It undoes the effects of shocks, the events that fail several components at once (shock.go).
+//  2. It groups identical components into arrays (parts.go).
+//  3. It decides which nodes of the dependency graph need a name (structure.go).
+//  4. It chooses the names (names.go).
+//  5. It builds a syntax tree, which dsl/syntax prints. Numbers load back to the same values (quantity.go).
 //
 // This package is meant for users. To get the same results as the nines command, start with nines/cmd/analysis.
 package write
@@ -74,8 +75,8 @@ func (w *writer) checkFeatures() {
 			w.reportUnwritable(n.Pos, "the error rate of %s cannot be written yet", s.NameOf(i))
 		}
 	}
-	// A part's Causes are other parts that take it down. The language can express a cause that a statement such as
-	// `common cause` or `maintenance` creates, but not a cause that is itself a declared component or domain.
+	// A part goes down with each part in its Causes. A cause can be written if it comes from a statement such as
+	// `common cause` or `maintenance`. It cannot be written if it is a declared component or domain.
 	isDeclared := func(part int) bool { return !isImplicit(s.Parts[part].Kind) }
 	for i := range s.Parts {
 		p := &s.Parts[i]

@@ -32,7 +32,7 @@ const (
 	lognormalMedianSigmaForm
 )
 
-// lognormal is the family of Lognormal. shiftable adds the optional parameter `after`, a failure-free period.
+// lognormal lists the ways in which a model can give the parameters of a Lognormal.
 var lognormal = shiftable(Family{
 	Name:  "lognormal",
 	About: "Usually short, with a long tail. This often fits repair times and latency.",

@@ -11,8 +11,8 @@ type Outcome struct {
 // Race returns the outcome of a race between independent clocks that all start at 0 and have the given distributions.
 // On a tie, the clock with the lowest index wins. A race without clocks lasts forever.
 //
-// Let f be the densities, S the survival functions, and m the probabilities of atoms, which are single times with a
-// probability above 0. Clock i wins with the probability
+// Let T_i be the duration of clock i, with the density f_i and the survival function S_i. An atom is a time t for
+// which m_i(t) = P(T_i = t) is above 0. Clock i wins with the probability
 //
 //	∫ f_i(t) Π_{j≠i} S_j(t) dt + Σ_atoms m_i(t) Π_{j<i} P(T_j > t) Π_{j>i} P(T_j >= t)
 //
@@ -74,8 +74,8 @@ func discreteWinBy(laws []Law, i int, t float64) float64 {
 	return win
 }
 
-// IntegrateFirst returns the integral of f(x) times the density that clock i wins the race at time x, for x from 0 to
-// t. Clock i must have no atoms. breaks holds the break points for Integrate.
+// IntegrateFirst returns the integral of f(x) * RaceDensity(laws, i, x) for x from 0 to t. The distribution laws[i]
+// must be continuous. breaks holds the break points for Integrate.
 func IntegrateFirst(laws []Law, i int, t float64, f func(t float64) float64, breaks []float64) float64 {
 	// Start at the end of a failure-free period. The density may have a singularity there, and Integrate handles one
 	// only at 0.

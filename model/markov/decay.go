@@ -21,21 +21,18 @@ type Decay struct {
 func (d *Decay) Survival(t float64) (p, err float64) {
 	const margin = 10 // a safety factor for oscillations in the faster terms
 	p = d.Weight * math.Exp(-d.Rate*t)
-	// The probability is 1 at time 0, so the weights of the faster terms add up to 1-Weight. roundoff is 2^-53.
+	// The probability is 1 at time 0, so the weights of the faster terms add up to 1-Weight, apart from rounding.
 	err = margin * (math.Abs(1-d.Weight) + roundoff) * math.Exp(-d.Next*t)
 	return p, err
 }
 
 // Decay returns the exponential tail of the time until the target is first entered.
 //
-// It uses inverse iteration. Let A be the negated generator, restricted to the states before the target. The k-th
-// moment of the passage time, divided by k!, is the sum of the elements of s A^-k, where s is the initial distribution.
-// As k grows, the slowest decay dominates it. Each step solves one linear system, without subtractions.
-//
 // The error wraps ErrWork if the two slowest decay rates are too close to separate. Other errors are as for Passage.
 func (r *Passage) Decay() (*Decay, error) {
-	// p is the linear system for the time that the chain spends in each state before the target. p.states lists those
-	// states, and p.start holds their start probabilities in the same order.
+	// This is inverse iteration. Let s be the initial distribution, and A the negated generator without the target
+	// states. The elements of s A^-k add up to E[T^k]/k!, where T is the passage time. As k grows, the slowest decay
+	// dominates that sum. Each step from k to k+1 solves the linear system p, without subtractions.
 	p := r.beforeTarget
 	for k, i := range p.states {
 		p.start[k] = r.initial[i]
@@ -46,7 +43,7 @@ func (r *Passage) Decay() (*Decay, error) {
 	}
 	mean := means[len(means)-1]
 	d := &Decay{Rate: 1 / mean, Weight: 1, Settled: make([]float64, len(r.initial))}
-	// The product of the first k means is the k-th moment divided by k!, which approaches Weight * mean^k.
+	// The product of the first k means is E[T^k]/k!, which approaches Weight * mean^k.
 	for _, m := range means {
 		d.Weight *= m / mean
 	}
@@ -57,9 +54,11 @@ func (r *Passage) Decay() (*Decay, error) {
 	return d, nil
 }
 
-// inverseIteration repeatedly replaces p.start by the shares of the time that the chain spends in each state when it
-// starts from p.start. It stops when the mean time until the chain leaves the set no longer changes, and returns that
-// mean for each step. There are at least two. The error wraps ErrWork if the means do not settle.
+// inverseIteration moves p.start toward the quasi-stationary distribution. Each step starts the chain from p.start and
+// calculates the mean time until it leaves p.states. The share of that time spent in each state is the next p.start.
+//
+// The iteration stops when the mean no longer changes. It returns the mean of each step, and takes at least two steps.
+// The error wraps ErrWork if the means do not settle.
 func (p *sojourn) inverseIteration() (means []float64, err error) {
 	const (
 		maxIterations = 60
@@ -95,9 +94,8 @@ func changeAt(means []float64, i int) float64 { return math.Abs(means[i]/means[i
 
 // secondRate estimates the second slowest decay rate from the slowest rate and the means of the inverse iteration.
 // The relative change between two successive means shrinks by the ratio of the two rates in each step.
-//
-// It compares the first change with the second to last. The last change is mostly rounding error.
 func secondRate(slowest float64, means []float64) float64 {
+	// Compare the first change with the second to last, because the last change is mostly rounding error.
 	const first = 1
 	late := len(means) - 2
 	firstChange := changeAt(means, first)

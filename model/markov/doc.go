@@ -15,9 +15,8 @@
 // # Accuracy
 //
 // A reliable system may be down with a probability of 1e-9 or 1e-15, and the rates in one chain can differ by many
-// orders of magnitude. So every result has a small relative error, even if it is as small as 1e-290. To achieve that,
-// the solvers never subtract two numbers of about the same size. A probability and its complement are summed
-// separately.
+// orders of magnitude. The solvers therefore keep the relative error small, even for a result as small as 1e-290. They
+// never subtract two numbers of about the same size, and they sum a probability and its complement separately.
 //
 // Each result comes with an estimate of its relative error. For elimination, the estimate rests on this theorem: if the
 // rates of a chain with n states change by the relative amount d, no stationary probability changes by more than the
@@ -34,11 +33,11 @@
 //   - Elimination removes the states one by one. It sums the rates out of each state afresh, instead of subtracting
 //     (Grassmann, Taksar and Heyman 1985). It works on a sparse matrix in the order of Markowitz (1957), and switches
 //     to a dense matrix when the rest is nearly full. It is used if it needs to touch at most 5 million rates.
-//   - Multilevel iteration handles larger chains. It alternates Gauss-Seidel sweeps with lumping closely coupled
-//     states, over several levels (Takahashi 1975; Koury, McAllister and Stewart 1984; Horton and Leutenegger 1994;
-//     Stewart 1994). It also only adds, multiplies and divides positive numbers, so its fixed point has only rounding
-//     errors in each state. A million states take seconds. If it converges badly, elimination is tried again with a
-//     larger budget.
+//   - Multilevel iteration handles larger chains, and solves a million states in seconds. It alternates between two
+//     steps on several levels: Gauss-Seidel sweeps, and lumping states that are closely coupled (Takahashi 1975;
+//     Koury, McAllister and Stewart 1984; Horton and Leutenegger 1994; Stewart 1994). Like elimination, it only adds,
+//     multiplies and divides positive numbers. So at its fixed point, each probability has only rounding errors. If
+//     the iteration converges badly, the solver tries elimination again with a larger budget.
 //
 // # Transient solutions
 //

@@ -52,7 +52,7 @@ func Text(v model.Value) string {
 		text += fmt.Sprintf(" in %.17g to %.17g", v.Low, v.High)
 	}
 	if v.Measure.NearOne() {
-		v.Measure = "" // ends the recursion
+		v.Measure = "" // so that the recursive call does not append a complement again
 		text += ", which lacks " + Text(v.Not())
 	}
 	return text
@@ -89,9 +89,9 @@ func Sound(t testing.TB, sys *model.System, at float64, results []model.Result) 
 			}
 		}
 		atMost(model.Degraded, model.TimeUp)
-		// These orders hold only if every request succeeds while the target is up. UpAt is the share of requests that
-		// must succeed for it to be up, and 0 means all.
-		if r.Target.UpAt == 0 && !losesMessages {
+		// These inequalities hold only if every request succeeds while the target is up.
+		needsAllRequests := r.Target.UpAt == 0 // otherwise UpAt is the share of requests that must succeed
+		if needsAllRequests && !losesMessages {
 			atMost(model.TimeUp, model.Availability)
 			atMost(model.Reliability, model.PointAvailability)
 			atMost(model.Reliability, model.IntervalAvailability)

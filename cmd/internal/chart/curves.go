@@ -9,12 +9,6 @@ import (
 	"gonum.org/v1/plot/vg/draw"
 )
 
-// An axis converts each value to a coordinate, which is linear along the axis. A span is an interval of coordinates.
-// An axis of the quantity Down is an axis of nines. Its values are unavailabilities, and its coordinates are their
-// negated logarithms, so 0.001 is at 3.
-//
-// Font.Write places text to the Left or to the Right of a point.
-
 // Curves is a line chart of measures over time or over the values of a param.
 type Curves struct {
 	Caption
@@ -159,8 +153,8 @@ func (g *Curves) spans() (x, y span) {
 	}
 	const padding = 0.06
 	y = g.Y.withoutImpossible(y.padded(padding))
-	if x.low >= x.high { // There is at most one x value. Even without padding, padded gives the span some length.
-		x = x.padded(0)
+	if x.low >= x.high { // there is at most one x value
+		x = x.padded(0) // the result of padded always has a positive length
 	}
 	return x, y
 }

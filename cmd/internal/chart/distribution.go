@@ -8,8 +8,6 @@ import (
 	"gonum.org/v1/plot/vg/draw"
 )
 
-// Font.Write places text by a point and a side. Right puts the text to the right of the point, so it starts there.
-
 // A Distribution is a chart of the distribution of a time: the survival function above, a histogram below.
 type Distribution struct {
 	Caption

@@ -10,9 +10,9 @@ import (
 // Limits of the charts that have a row for each item.
 const (
 	defaultWidth  = 800
-	maxRowsHeight = 960 // of all rows together, unless a size is requested
-	maxNameShare  = 0.4 // of the width, for the names of the rows
-	spacing       = 9   // between rows
+	maxRowsHeight = 960 // the greatest total height of the rows, unless a size is requested
+	maxNameShare  = 0.4 // the greatest share of the width that the names of the rows may take
+	spacing       = 9   // the gap between two rows
 )
 
 // rowGrowth returns the factor by which to enlarge the text in rows of the given height, so that a few rows fill a
@@ -25,11 +25,11 @@ func rowGrowth(height vg.Length) vg.Length {
 	return min(max(height/ordinaryHeight, 1), maxGrowth)
 }
 
-// rowsThatFit returns the largest number of rows, up to all, for which the chart's height is at most limit. It returns
-// 1 if not even one row fits. The height function returns the height of the whole chart for a number of rows.
-func rowsThatFit(all int, rowHeight, limit vg.Length, height func(rows int) vg.Length) int {
-	const slack = 1e-6                             // for rounding errors
-	rows := min(all, max(1, int(limit/rowHeight))) // an upper bound, because it ignores the caption
+// rowsThatFit returns how many of the total rows fit into a chart that is at most limit high. It returns 1 if not even
+// one row fits. height(n) must return the height of the whole chart with n rows.
+func rowsThatFit(total int, rowHeight, limit vg.Length, height func(rows int) vg.Length) int {
+	const slack = 1e-6                               // for rounding errors
+	rows := min(total, max(1, int(limit/rowHeight))) // an upper bound, because it ignores the caption
 	for rows > 1 && height(rows) > limit+slack {
 		rows--
 	}

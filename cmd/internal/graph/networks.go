@@ -70,9 +70,9 @@ func isNetworkCause(cause string) bool { return cause == "link" || cause == "par
 
 // usesNetwork reports whether a model node or any of its dependencies communicates over the given network.
 func (b *builder) usesNetwork(node, network int) bool {
-	// Below marks node and all its dependencies. Over is set for a node whose children communicate over a network.
-	for i, below := range b.System.Below(node) {
-		if n := &b.System.Nodes[i]; below && n.Over != nil && n.Over.Network == network {
+	for i, isDependency := range b.System.Below(node) { // includes node itself
+		over := b.System.Nodes[i].Over // nil unless the node's children communicate over a network
+		if isDependency && over != nil && over.Network == network {
 			return true
 		}
 	}

@@ -37,9 +37,9 @@ const (
 	maxNames    = 5     // names in one sentence or cell
 )
 
-// document returns the explanation of each service that is shown. The calls, the detectors, the `survives`
-// requirements, the notes and a suggested next command follow. A service with the same results as an earlier one only
-// refers to that one. The layout does not depend on the width, so the argument is unused.
+// document lays out the text of the report, which is the same for every width. The text explains each shown service.
+// If two services have the same results, the second only refers to the first. The text ends with the tables of calls,
+// detectors and `survives` requirements, the notes, and a suggested next command.
 func (r *Explained) document(int) *document {
 	shown, hidden := r.splitByShown()
 	shown = shown.withCopiesMerged() // identical instances of a service appear once
@@ -49,8 +49,8 @@ func (r *Explained) document(int) *document {
 	explainedAs := map[string]string{}  // the first service with each fingerprint
 	for i := range shown.Explanations {
 		v := targetView{Explained: shown, Explanation: &shown.Explanations[i]}
-		keepName := func(name string) string { return name }
-		key := fingerprint(v.Explanation, keepName) // covers the results, causes and fixes
+		noRenaming := func(name string) string { return name }
+		key := fingerprint(v.Explanation, noRenaming) // equal for services with the same results, causes and fixes
 		if first, repeated := explainedAs[key]; repeated {
 			blocks = append(blocks, table{caption: []string{nameWithTitle(v.Target) + ":", "same results as " + first}})
 			continue
@@ -76,9 +76,9 @@ func (r *Explained) document(int) *document {
 	return d
 }
 
-// marksApproximations reports whether the header must mention approximations because some amounts are marked with "≈".
-// An amount has that mark if it derives from an approximate total downtime, or from a simulated fix. If the total
-// itself is simulated, the header needs no such remark.
+// marksApproximations reports whether the header must mention that amounts marked with "≈" are approximate. An amount
+// gets that mark if it comes from an approximate total downtime or from a simulated fix. The result is always false if
+// the total downtime is simulated.
 func (v targetView) marksApproximations() bool {
 	if quantity.FormOf(v.totalDowntime()) == quantity.Simulated {
 		return false
@@ -128,8 +128,8 @@ func (r *Explained) notShown(hidden []model.Target) table {
 // infiniteRRWCode is the code of the note about an infinite risk reduction worth.
 const infiniteRRWCode = "N211"
 
-// explanationNotes returns the notes about the given values, which the text shows, and about the missing values, which
-// it reports as unknown. It drops most notes that concern only the hidden services.
+// explanationNotes returns the notes for the text. values lists the values that the text shows, and missing lists the
+// values that it reports as unknown. Most notes about the hidden services are dropped; see isRelevant.
 func (r *Explained) explanationNotes(hidden []model.Target, values, missing []summary.Shown) []model.Diagnostic {
 	report := r.Report
 	report.Diagnostics = nil
@@ -160,11 +160,10 @@ func containsMeasure(list []summary.Shown, service string, m model.Measure) bool
 	return slices.ContainsFunc(list, func(v summary.Shown) bool { return v.Service == service && v.Measure == m })
 }
 
-// isRelevant reports whether the diagnostic d belongs in the text of explain, which leaves out the hidden services. In
-// general it does, unless it is about a hidden service only. The note on independent failures always belongs.
-//
-// It rejects some notes on why a measure has no value, which notesAbout adds where needed. It also rejects the notes
-// on simulation and on an infinite RRW if the text shows no such values.
+// isRelevant reports whether the diagnostic d belongs in the text, which omits the hidden services. It rejects:
+//   - notes about a hidden service only, except for the note on independent failures;
+//   - notes on simulation or on an infinite risk reduction worth, if the text shows no such values;
+//   - some notes on why a measure has no value, which notesAbout adds where they are needed.
 func (r *Explained) isRelevant(d model.Diagnostic, hidden []model.Target) bool {
 	switch d.Code {
 	case model.NoRecurrence.Code(), model.ComplexDeploys.Code(), model.MayNeverFail.Code():
@@ -278,9 +277,7 @@ func (r *Report) placeText(pos model.Pos) string {
 	return linePrefix + strconv.Itoa(pos.Line)
 }
 
-// A targetView is the explanation of one service together with its report. In the explanation, Down is the probability
-// of being down, Budget lists the causes of downtime, and Spread holds simulated distributions. At is the length of the
-// mission if nothing is repaired, and otherwise 0.
+// A targetView is the explanation of one service, together with the report that contains it.
 type targetView struct {
 	*Explained
 	*model.Explanation
@@ -320,7 +317,7 @@ func (v targetView) summary() table { return summaryBlock(v.describe(), v.Diagno
 // only a single line:
 //   - The model is a fault tree.
 //   - The service is never down.
-//   - The explanation is for the end of a mission, but the headline is not the chance of surviving that mission.
+//   - The explanation is for the end of a mission, and the summary's headline is a measure other than reliability.
 func (v targetView) describe() summary.Summary {
 	service := summary.Service{Result: v.Result}
 	options := summary.Options{Timed: v.Timed}
@@ -375,10 +372,14 @@ func (v targetView) addCompleteOutages(s *summary.Summary) {
 
 // inProbabilities reports whether amounts are probabilities instead of times per year. That is the case in a fault
 // tree, and at the end of a mission.
-func (v targetView) inProbabilities() bool { return v.FaultTree || v.At > 0 }
+func (v targetView) inProbabilities() bool { return v.FaultTree || v.isAtMissionEnd() }
 
-// endsDownForGood reports whether the explanation describes a steady state in which the service is down for good,
-// because some components are never repaired. Its amounts say nothing then.
+// isAtMissionEnd reports whether the explanation is for the end of a mission without repairs, and not for the steady
+// state. v.At is then the length of the mission.
+func (v targetView) isAtMissionEnd() bool { return v.At > 0 }
+
+// endsDownForGood reports whether the service is permanently down in the steady state, because some components are
+// never repaired. The amounts in the explanation are then meaningless.
 func (v targetView) endsDownForGood() bool {
 	steadyStateWithoutRepair := v.Unrepaired && !v.inProbabilities()
 	certainlyDown := v.Down >= 1-model.UpTolerance // the tolerance allows for rounding errors
@@ -388,7 +389,7 @@ func (v targetView) endsDownForGood() bool {
 // totalDowntime returns the yearly downtime of the service. If it is approximate, so are all amounts derived from it.
 // The result is an exact zero if the downtime is unknown, or if the explanation is for the end of a mission.
 func (v targetView) totalDowntime() model.Value {
-	if down, known := v.Find(model.Downtime); known && v.At == 0 {
+	if down, known := v.Find(model.Downtime); known && !v.isAtMissionEnd() {
 		return down
 	}
 	return model.Value{Measure: model.Downtime, Method: model.Exact}
@@ -436,9 +437,9 @@ func shareIfKnown(p model.Prob) string {
 	return quantity.Share(p)
 }
 
-// downText writes a probability of being down, as a time per year or, for a fault tree or a mission, as a probability.
-// It is "" if the probability is unknown, if the total is too rough to divide, or if the service ends up down for
-// good.
+// downText formats p, a probability of being down, as a time per year. For a fault tree or a mission, it formats p as
+// a probability. It returns "" if p is unknown, if the service ends up permanently down, or if the total downtime is
+// known too imprecisely (see [summary.Cause.Amounts]).
 func (v targetView) downText(p float64) string {
 	switch {
 	case v.endsDownForGood():

@@ -52,14 +52,12 @@ func (r *Explained) detectors() table {
 		q := &d.Quality
 		mean := quantity.ProseDuration(q.Detection.Mean())
 		longest := quantity.ProseDuration(q.Detection.SurvivalQuantile(0)) // the time that no detection exceeds
-		// Rate, Lasting and Wrong are the frequency of false positives, their mean duration and their share of the
-		// time.
 		howOften := "never"
 		var lasts, accuracy string
-		if q.Rate > 0 {
-			howOften = "every " + quantity.Duration(1/q.Rate)
+		if falsePositiveRate := q.Rate; falsePositiveRate > 0 {
+			howOften = "every " + quantity.Duration(1/falsePositiveRate)
 			lasts = quantity.ProseDuration(q.Lasting)
-			accuracy = quantity.Share(model.Prob{P: 1 - q.Wrong, Q: q.Wrong})
+			accuracy = quantity.Share(model.Prob{P: 1 - q.Wrong, Q: q.Wrong}) // q.Wrong is a share of the time
 			t.footnotes = []string{"A false positive is when a healthy component is declared dead."}
 		}
 		t.rows = append(t.rows, []string{chart.Clean(d.Name), mean, longest, howOften, lasts, accuracy})

@@ -34,7 +34,7 @@ type absence struct {
 // newAbsence converts a to its JSON form.
 func newAbsence(a model.Absence) absence {
 	out := absence{Code: a.Reason.Code(), Reason: a.Reason, Subjects: a.Subjects}
-	if !a.Limit { // if a solver limit was reached, all measures are absent and none is listed
+	if hitSolverLimit := a.Limit; !hitSolverLimit { // at a limit all measures are absent, so the JSON lists none
 		out.Measures = a.Measures
 	}
 	return out
@@ -303,8 +303,8 @@ func (v value) toModel(m model.Measure) model.Value {
 			High:  orElse(v.ComplementHigh, 0),
 		},
 	}
-	// out.Estimated says that the bounds are an error estimate, and are not guaranteed. Results before version 2.2
-	// have no note code to tell the two apart, so their approximate values count as estimated.
+	// The note code says whether the bounds are guaranteed or only estimated. Results from before version 2.2 have no
+	// note code, so all their approximate values count as estimated.
 	approximateWithoutCode := v.NoteCode == "" && v.Method == model.Approximate
 	out.Estimated = v.NoteCode == model.EstimateCode || approximateWithoutCode
 	out.Simplified = v.NoteCode == model.SimplifiedCode

@@ -17,13 +17,11 @@ import (
 // Choose returns the names of the services or systems that get the headline, in the order of the file. A single name
 // is the headline service. Several names are a comparison, in which none is preferred.
 //
-// A target is anything that has results, such as a system, service or store. The candidates are the systems of the
-// model or, if it has none, its services and stores. A target is at the top of a set if no other target in the set
-// depends on it. The first of these rules that applies decides:
-//  1. If selected is not empty, Choose returns the targets that it names.
-//  2. If exactly one target is at the top of the candidates that have a requirement, it gets the headline.
-//  3. If no candidate has a requirement and requiredOutside finds exactly one target, that target gets the headline.
-//  4. Choose returns the targets at the top of all candidates.
+// If selected is not empty, Choose returns the names in it that the model has. Otherwise the candidates are the
+// systems of the model or, if it has none, its services and stores. The first of these rules that applies decides:
+//  1. Some candidates have a requirement. If exactly one of them is not a dependency of the others, Choose returns it.
+//  2. No candidate has a requirement. If requiredOutside finds exactly one service or store, Choose returns it.
+//  3. Choose returns all candidates that are not dependencies of other candidates.
 func Choose(sys *model.System, selected []string) []string {
 	if len(selected) > 0 {
 		return namesOf(targetsNamed(sys, selected))
@@ -80,8 +78,8 @@ func requiredOutside(sys *model.System, candidates []model.Target) []model.Targe
 	return topLevel(sys, withRequirements(sys, outside))
 }
 
-// ViewOf returns the name of the target of which t is only a view, or "" if t is a target in its own right. The reads
-// and the writes of a store are views, and so is a service of which only long outages count.
+// ViewOf returns the name of the target that t is a view of, or "" if t is not a view. For example, "db.read" and
+// "db.write" are views of the store "db". A target that counts only the long outages of a service is also a view.
 func ViewOf(sys *model.System, t model.Target) string {
 	if t.Over == 0 && t.Kind != "store" { // Over is the length above which an outage counts
 		return ""

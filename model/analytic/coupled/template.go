@@ -8,11 +8,12 @@ import (
 	"nines/model/internal/effort"
 )
 
-// Most states of a large chain differ only in the phases of their clocks. The rules of the model do not see the phases.
-// So in all such states the same clocks run, and a clock that fires has the same outcomes. A template records these
-// once, which is much faster than applying the rules in every state.
+// A clock that is not exponential is represented by a series of exponential phases. Most states of a large chain
+// differ only in the phases that their clocks have reached. The rules of the model ignore phases, so the same clocks
+// run in all such states, and have the same outcomes. This file caches those outcomes, which is much faster than
+// applying the rules in every state.
 
-// A template holds the events of all states that differ only in their phases.
+// A template holds the running clocks and their outcomes for all states that differ only in their phases.
 type template struct {
 	running []model.Running // the clocks that run or are paused
 	events  []event         // one for each clock that causes transitions
@@ -37,11 +38,11 @@ type event struct {
 type firing struct {
 	kept    []outcome
 	omitted float64 // the probability of the outcomes that have too many failures for the chain
-	effort  int     // the effort that finding the outcomes is charged
+	effort  int     // the cost of finding the outcomes, which is charged again each time they are reused
 }
 
-// An outcome is a state that a firing leads to. Each phase in it is 1 if that clock keeps its phase, and 0 if it is
-// reset.
+// An outcome is a state that a firing leads to. In place of each clock's phase, the state holds a flag: 1 if the clock
+// keeps its phase, and 0 if the phase is reset.
 type outcome struct {
 	state model.Joint
 	prob  float64
@@ -57,8 +58,7 @@ type templateCache struct {
 	scratch model.Joint          // a buffer for the successor of a state
 }
 
-// newTemplateCache returns an empty cache of templates for c, or nil if c cannot use them. A template records the
-// running clocks and their outcomes for all states that differ only in their clocks' phases.
+// newTemplateCache returns an empty cache of templates for c, or nil if c cannot use them.
 //
 // The result is nil for a chain without phases, which would use each template only once. It is also nil if failures
 // destroy data by chance, because the lumping of their outcomes depends on the phases.
@@ -70,8 +70,7 @@ func (c *Chain) newTemplateCache() *templateCache {
 }
 
 // templateOf returns the template of s, which is the state with the given name. It builds and caches the template if
-// needed. A template records the running clocks and their outcomes for all states that differ only in their clocks'
-// phases.
+// needed.
 func (c *Chain) templateOf(name string, s model.Joint) *template {
 	const bytesPerClock = 160
 	cache := c.templates
@@ -105,8 +104,7 @@ func (c *Chain) templateOf(name string, s model.Joint) *template {
 }
 
 // followTemplate calls emit with the destination and rate of each transition out of s, whose template is t. It charges
-// the same effort as Follow, so the templates do not affect which chains fit within a limit. A template records the
-// running clocks and their outcomes for all states that differ only in their clocks' phases.
+// the same effort as Follow, so the templates do not affect which chains fit within a limit.
 func (c *Chain) followTemplate(t *template, s model.Joint, emit func(string, float64)) {
 	effort.Spend(c.ctx, c.firingEffort()*len(t.running))
 	for i := range t.events {
@@ -160,9 +158,8 @@ func (c *Chain) hasAged(s model.Joint, hits []model.Hit) bool {
 	return false
 }
 
-// replayFiring calls emit for each transition in which the clock of e fires in s, at the given total rate. It records
-// the outcomes in e the first time, and reuses them for states that differ only in the phases of their clocks. t is
-// the template that holds such records for s, and e is one of its events.
+// replayFiring calls emit for each transition in which the clock of e fires in s, at the given total rate. e is an
+// event of t, the template of s. The first call records the outcomes in e, and later calls reuse them.
 func (c *Chain) replayFiring(t *template, e *event, s model.Joint, rate float64, emit func(string, float64)) {
 	if e.firing == nil {
 		e.firing = c.recordFiring(s, t.running, e.clock.Clock)

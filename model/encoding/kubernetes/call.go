@@ -13,10 +13,9 @@ import (
 	"nines/model/encoding/yaml"
 )
 
-// This file infers calls between pools. A pool is a set of interchangeable pods or an external system,
-// and becomes one service of the result. A pool is "left out" if no request seems to need it, such as a job.
-//
-// A call is doubtful if Call.Doubt gives a reason why it may not exist.
+// This file infers which services call each other. It searches the settings of each container for host names, and
+// resolves each name to a [pool] of pods. If the evidence for a call is weak, the call is marked as doubtful, with the
+// reason in Call.Doubt.
 
 // noDoubt is the Call.Doubt of a call that certainly exists.
 const noDoubt = ""
@@ -72,8 +71,8 @@ func parseConfig(o object) *config {
 	return c
 }
 
-// addValue stores one entry of the data in c. It records the addresses in the text twice: as they are read if the
-// entry becomes an environment variable, and as they are read if it becomes a file.
+// addValue stores one entry of the data in c, and records the addresses in its text. A container may use the entry as
+// an environment variable or as a file, so addValue searches the text once for each use.
 func (c *config) addValue(key, text string, at model.Pos) {
 	c.values[key] = text
 	for _, a := range topology.Addresses(key, text) {
@@ -196,11 +195,11 @@ func (d *decoder) reportMissingSettings() {
 }
 
 // findCalls infers the calls of the workloads from the addresses in their environment, arguments, ConfigMaps and
-// Secrets. It skips a workload whose pool is left out, unless a call brings that pool back. Finally, it adds doubtful
-// calls from the ConfigMaps that are named after a workload but not mounted.
+// Secrets. It skips the workloads that are left out of the model, such as jobs. Finally, it adds doubtful calls from
+// the ConfigMaps that are named after a workload but not mounted.
 func (d *decoder) findCalls() {
 	d.countConfigUsers() // a shared config is weaker evidence for a call
-	// A call can bring back a pool that was left out, so repeat until a pass finds no unread workload.
+	// A call can put a skipped workload back into the model (see keepIfNotJob), so repeat until all have been read.
 	read := map[*workload]bool{}
 	for progress := true; progress; {
 		progress = false
@@ -278,8 +277,8 @@ func (e environment) lookUp(name string) string {
 	return ""
 }
 
-// expand replaces each $(NAME) in text with its value. Unknown variables become empty, and so do all
-// variables once text and the inserted values together exceed 1000 bytes.
+// expand replaces each $(NAME) in text with its value, or with "" if the variable is unknown. Once text and the values
+// together exceed 1000 bytes, the remaining references are also replaced with "".
 func (e environment) expand(text string) string {
 	const maxLength = 1000
 	length := len(text)
@@ -437,12 +436,17 @@ func (d *decoder) readConfig(w *workload, use configUse) {
 	}
 }
 
-// callAddress adds a call from w to each pool at the address a, except its own pool and pools that are left out. If a
-// pool was left out only because it looked like a job, a request to it brings it back.
+// callAddress adds a call from w to each pool at the address a. It skips w's own pool, and the pools that are left out
+// of the model. However, a pool that receives requests is put back if it only looked like a job. An unknown host goes
+// to callUndefined if it is certainly an address, and is otherwise ignored.
 //
-// The calls are doubtful if doubt gives a reason. They are also doubtful if the address may be for telemetry, resolves
-// to several pools, or matches a workload but no Service. A bare name gives a doubtful call, and only to a data store.
-// An address for health checks gives no call, and is only counted in w.pool.healthChecks.
+// The calls are doubtful in these cases:
+//   - The argument doubt gives a reason.
+//   - The address may be for telemetry.
+//   - The address resolves to several pools, or matches a workload but no Service.
+//   - The setting only mentions a name, as in CACHE=redis. Of the pools with that name, only data stores are called.
+//
+// An address for health checks adds no call, and only increments w.pool.healthChecks.
 func (d *decoder) callAddress(w *workload, a address, doubt string) {
 	pools := d.resolve(a.Host, w.namespace)
 	unknownHost := pools == nil
@@ -542,10 +546,13 @@ func (d *decoder) addCall(from *pool, to string, call topology.Call) {
 	if from.callIndex == nil {
 		from.callIndex = map[string]int{}
 	}
-	if i, known := from.callIndex[to]; !known {
+	i, known := from.callIndex[to]
+	if !known {
 		from.callIndex[to] = len(from.Calls)
 		from.Calls = append(from.Calls, call)
-	} else if from.Calls[i].Doubt != "" && call.Doubt == "" {
+		return
+	}
+	if from.Calls[i].Doubt != noDoubt && call.Doubt == noDoubt {
 		from.Calls[i] = call
 	}
 }

@@ -44,9 +44,10 @@ func (r *decoder) defineNode(d *definition, n model.Node) {
 	d.node = r.addNode(n)
 }
 
-// defineBasicEvent checks the probability of the basic event d, and adds a static component with that probability of
-// being down if a gate uses d. A missing probability is an error only if d is used. A member of a common cause group
-// has no probability of its own, and gets a node that fails with any of its causes.
+// defineBasicEvent checks the probability of the basic event d. If a gate uses d, it adds a component that is down
+// with that probability. A missing probability is an error only if d is used.
+//
+// A member of a common cause group has no probability of its own. Its node is down while any of its causes is down.
 func (r *decoder) defineBasicEvent(d *definition) {
 	if d.group != nil {
 		if d.used {
@@ -168,8 +169,8 @@ func (r *decoder) addNode(n model.Node) int {
 // nodeIndex returns the index of the node for the formula e. It adds a node unless e refers to an event
 // or constant that already has one.
 func (r *decoder) nodeIndex(e *element) int {
-	// Check whether e is a reference to an event, such as <gate name="g"/>.
-	if space, refers := references[e.name]; refers && space == events {
+	space, isReference := references[e.name]
+	if isReference && space == events { // e refers to an event, as in <gate name="g"/>
 		if d := r.targetOf[e]; d != nil {
 			return d.node
 		}
@@ -247,7 +248,7 @@ func (r *decoder) connectiveNode(e *element, args []int) model.Node {
 		return series(r.addNode(not(args[0])), args[1])
 	case "atleast":
 		minFailed := r.intAttribute(e, "min", 1, len(args))
-		// It is false while at most minFailed-1 arguments are down.
+		// It is false while at most minFailed-1 nodes are down, so all the other nodes must be up.
 		return atLeast(len(args)-minFailed+1, args...)
 	case "cardinality":
 		return r.cardinality(e, args)

@@ -35,8 +35,8 @@ func Read(data []byte) (text []byte, ends string) {
 	return norm.NFC.Bytes(text), ends
 }
 
-// normalizeLineEndings returns text with each "\r\n" and "\r" replaced by "\n". It also returns the usual line ending
-// of the original.
+// normalizeLineEndings returns text with each "\r\n" and "\r" replaced by "\n". It also returns the line ending to use
+// when the text is written back.
 func normalizeLineEndings(text []byte) (normalized []byte, ends string) {
 	returns := bytes.Count(text, []byte("\r"))
 	if returns == 0 {

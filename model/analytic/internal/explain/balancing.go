@@ -8,8 +8,8 @@ import (
 	"nines/model/analytic/internal/result"
 )
 
-// A pool is a group of replicas behind a load balancer. A member with an undetected failure still gets requests, which
-// then fail. A part is a component of the system.
+// This file proposes fixes for pools of replicas behind a load balancer. Until the load balancer detects that a member
+// has failed, it keeps sending requests to that member, and they fail.
 
 // maxPools limits the pools for which balancingFixes proposes fixes, because each fix takes a full evaluation.
 const maxPools = 4
@@ -100,12 +100,13 @@ func lostRequestShare(member *model.Part, retries int) float64 {
 // isHang reports whether a failure in mode m is undetected at first and ends by itself.
 func isHang(m model.Mode) bool { return m.Kind == model.FailHang }
 
-// hasDerivedTimes reports whether halving a time of c in the model file does more than halve the time in one state.
-// c is something that a fix may change, such as a set of replicas. The result is true if some part of c can hang, or if
-// the health settings of its group have rewritten its failure modes. Part.Declared then holds the original modes.
+// hasDerivedTimes reports whether other times are derived from the times that the model file gives for c. Halving a
+// time in the file then changes more than one state. That is the case if a part of c can hang, or if the health
+// settings of its group have rewritten its failure modes.
 func (c *candidate) hasDerivedTimes(sys *model.System) bool {
 	return slices.ContainsFunc(c.parts, func(part int) bool {
 		p := &sys.Parts[part]
-		return p.Declared != nil || slices.ContainsFunc(p.Modes, isHang)
+		modesRewritten := p.Declared != nil // Declared keeps the original modes
+		return modesRewritten || slices.ContainsFunc(p.Modes, isHang)
 	})
 }

@@ -11,11 +11,9 @@ import (
 	"nines/model/analytic/internal/structure"
 )
 
-// This file completes an explanation from the outline of the same target, where the Markov chains hide the structure.
-// An outline is an explanation that follows from the structure alone, without probabilities (see Outline).
-//
-// The argument x is always the explanation to complete. Its Singles are its single points of failure. Its Cuts.Listed
-// are its likeliest cut sets, and its Cuts.Joint are the likeliest with more than one event.
+// The solver treats some subsystems as a single event, so its explanation of a target lacks the cut sets and fixes
+// inside them. This file fills those gaps from the target's [Outline], an explanation that follows from the structure
+// alone and has no probabilities.
 
 // HasModuleEvents reports whether a single point of failure in x has the cause "module", which treats a whole set of
 // interacting components as one event. That happens if the set has too many states to tell its components apart.
@@ -23,8 +21,8 @@ func HasModuleEvents(x *model.Explanation) bool {
 	return slices.ContainsFunc(x.Singles, func(s model.Single) bool { return s.Cause == causeModule })
 }
 
-// TakeCutSets replaces the single points of failure, the cut sets and the losses of failure domains of x by those of
-// its outline. It keeps the probabilities that x has for the same events and sets.
+// TakeCutSets copies three lists from outline to x: the single points of failure, the cut sets, and the effects of
+// losing each failure domain. If x already has a probability for one of the events or cut sets, it keeps that value.
 func TakeCutSets(x, outline *model.Explanation) {
 	for i := range outline.Singles {
 		single := &outline.Singles[i]
@@ -85,15 +83,15 @@ func ToleratedFixes(sys *model.System, x, outline *model.Explanation) []model.Im
 		if slices.ContainsFunc(listed, hasSameEdits) {
 			continue
 		}
-		// A fix that acts on a cause inside a tolerated dependency also acts on the event that represents it.
-		concerned := false
+		// The solver blames the dependency as a whole, so add its event to a fix for any cause inside it.
+		isInside := false
 		for _, d := range dependencies {
 			if slices.ContainsFunc(fix.Affects, func(e model.Event) bool { return d.inside[e] }) {
 				fix.Affects = append(slices.Clip(fix.Affects), d.event)
-				concerned = true
+				isInside = true
 			}
 		}
-		if concerned {
+		if isInside {
 			fixes = append(fixes, fix)
 		}
 	}
@@ -102,11 +100,11 @@ func ToleratedFixes(sys *model.System, x, outline *model.Explanation) []model.Im
 	return fixes
 }
 
-// RateFixes evaluates the given fixes, and adds them to x with their effect on the unavailability. It takes only the
-// first maxToleratedFixes of them. Each must have edits of the model's source, opts.Text.
+// RateFixes evaluates the first maxToleratedFixes fixes, and adds them to x with their effect on the unavailability.
+// It evaluates a fix by applying its Edits to opts.Text, the source of the model, so each fix must have Edits.
 //
-// A fix for which the solver has no useful result goes to x.Open, unless it softens a dependency. A fix whose edited
-// model is not valid is dropped.
+// If the edited model is not valid, the fix is dropped. If the solver has no useful result, the fix goes to x.Open,
+// the list of unevaluated fixes. A fix that makes a dependency soft is dropped in that case too.
 func RateFixes(ctx context.Context, x *model.Explanation, fixes []model.Improvement, opts Options) {
 	request := result.Request{Measures: []model.Measure{model.Unavailability}, LongRun: true}
 	for _, fix := range firstN(fixes, maxToleratedFixes) {

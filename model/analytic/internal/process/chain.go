@@ -11,19 +11,26 @@ import (
 	"nines/model/markov"
 )
 
-// A Chain is the Markov chain of a process, with the meaning of its states. Processes that behave alike share one.
-//
-// A value is a class of states that the rest of the system cannot tell apart. Phases are the exponential stages that
-// represent a distribution that is not exponential. The level of a state counts its failures; see Levels.
+// A Chain is the Markov chain of a [Process], with the meaning of its states. Processes that behave alike share a
+// Chain.
 type Chain struct {
 	*markov.Chain
-	Values []int    // by state: the value of the process
-	Levels []int    // by state: the number of components that are not fully operational, or of live bad deploys
-	Phases []string // names of the distributions that are approximated by phases
-	Ageing bool     // Phases includes a time to failure; phases misjudge how rarely a young component fails
+
+	// Values holds the value of the process in each state. The rest of the system sees only the value, so it cannot
+	// tell states with the same value apart.
+	Values []int
+
+	// Levels holds the level of each state. The level is the number of components that are not fully operational, or
+	// the number of live bad deploys.
+	Levels []int
+
+	// The chain represents a distribution that is not exponential by exponential stages, called phases.
 	Phased bool     // the chain has phases, whether they are exact or an approximation
-	Single bool     // the chain describes a single component
-	Dates  *Dates   // nil if nothing happens at fixed times
+	Phases []string // the names of the distributions that the phases only approximate
+	Ageing bool     // one of these is a time to failure, so the failure rate of a young component is inaccurate
+
+	Single bool   // the chain describes a single component
+	Dates  *Dates // nil if nothing happens at fixed times
 
 	Changes  []renewal.Move // the possible changes of value
 	Repaired bool           // some transition lowers the level
@@ -85,7 +92,7 @@ func (c *Chain) summarize() {
 // Repairs bounds how long a process takes to become fully operational again. Every transition that is not a failure
 // (see Chain.Fails) counts as a repair.
 type Repairs struct {
-	Operational []int     // the states of level 0 that only failures lead out of
+	Operational []int     // the states in which nothing has failed and no repair is under way
 	Failing     float64   // the highest total rate of failures in any state
 	Times       []float64 // by state: a bound on the mean time to an operational state if nothing else fails
 
@@ -113,7 +120,7 @@ func (c *Chain) findRepairs(opts markov.Options) (*Repairs, error) {
 		return nil, nil
 	}
 	failureRate := make([]float64, c.Len())
-	// A state counts as operational until a repair is found that leads out of it.
+	// A state is operational if it has no repair transition. Start with all states, and remove the ones that have one.
 	operational := slices.Repeat(markov.Set{true}, c.Len())
 	for t := range c.All() {
 		if c.Fails(t.From, t.To) {

@@ -12,8 +12,8 @@ import (
 	"nines/model/internal/fields"
 )
 
-// A recovery tail (`recovers in`) keeps a caller down for a fixed time after each outage of its dependency. An
-// equivalent part is a single component that replaces the dependency together with the tail.
+// This file solves `recovers in`, which keeps a caller down for a fixed time after each outage of its dependency. That
+// time is called the recovery tail. The dependency and its tail are replaced by one component, an [equivalentPart].
 
 // minTailAvailability is the least availability of a dependency with a recovery tail. Below it, 1 minus the share of
 // time down would lose too many digits.
@@ -68,11 +68,12 @@ func (w *Rewriting) replaceTail(node int) {
 	x.setFailures(w.Sys, bestEstimate)
 }
 
-// seriesParts returns the components and failure domains that t depends on and that can fail. The result simple is true
-// if they are independent, t is up exactly while all of them are, and each satisfies failsAtConstantRate.
+// seriesParts returns the components and failure domains that can take t down, if they form a simple series. In a
+// simple series, t is up exactly while all parts are up, the parts are independent, and each fails at a constant rate.
+// For any other t, seriesParts returns nil and false.
 func seriesParts(sys *model.System, t model.Target) (parts []int, simple bool) {
 	hard := sys.Hard() // the system without its soft dependencies
-	// A field that the solver has not been reviewed for might break the formula.
+	// Refuse a model that uses a feature which the solver does not know, because it might break the formula.
 	if fields.Unknown(sys) != "" {
 		return nil, false
 	}
@@ -128,8 +129,8 @@ func failsAtConstantRate(p *model.Part) bool {
 	return !p.Weekly() && p.Automaton.Repairable() && !slices.ContainsFunc(failedStates, answers)
 }
 
-// HasTail reports whether the target depends on a recovery tail. Its equivalent part does not tell the outages of the
-// dependency from the recovery after them, so the causes of the target's downtime are unknown.
+// HasTail reports whether the target depends on a recovery tail. The causes of its downtime are then unknown, because
+// the equivalent part merges each outage of the dependency with the recovery after it.
 func (t *Target) HasTail() bool { return slices.ContainsFunc(t.equivalents, isTail) }
 
 // isTail reports whether x replaces a recovery tail.
