@@ -7,9 +7,9 @@ import (
 	"nines/model"
 )
 
-// This file builds start dependencies and cold starts. A part (a thing that can fail) with `needs X to start` runs
-// without X, but can come back from an outage only while X is up. A `cold start` is the time that operators need to
-// start a service without its start dependencies. An auxiliary part, the timer, measures that time.
+// This file builds start dependencies and cold starts. A component with `needs X to start` keeps running without X,
+// but can come back from an outage only while X is up. A `cold start` is the time that operators need to start a
+// service without its start dependencies. The builder adds an extra part to the system as a timer for it.
 //
 // startup_checks.go refuses the cases that the engines cannot calculate.
 
@@ -92,10 +92,10 @@ func startedParts(sym *symbol) []int {
 	return parts
 }
 
-// attachStartNeed makes node a start dependency of parts. The argument at is the dependency as written.
-//
-// It wraps node in a new series. Later passes replace only the children of nodes, so node must be some node's child.
+// attachStartNeed makes node a start dependency of parts. at is the place in the source that asks for it.
 func (b *builder) attachStartNeed(parts []int, node int, at syntax.Node) {
+	// Later passes that replace a node look only at the children of other nodes. Wrap node in a series, so that they
+	// find it.
 	n := model.NewNode(model.Series, node)
 	n.UpAt = b.upAtOf(node)
 	series := b.addNode(n, at)
@@ -107,9 +107,10 @@ func (b *builder) attachStartNeed(parts []int, node int, at syntax.Node) {
 	}
 }
 
-// addColdStart applies the `cold start` clause of the service sym. It adds the timer, and links it to the instances
-// that have start dependencies. A hard dependency that in turn depends on the service becomes a start dependency too.
-// The argument structure is the graph of hard dependencies.
+// addColdStart applies the `cold start` clause of the service sym. structure is the graph of hard dependencies.
+//
+// If a hard dependency of the service is in a cycle with it, addColdStart makes it a start dependency too. It then
+// adds the timer for the cold start, and attaches the timer to each instance that has start dependencies.
 //
 // It reports an error if the service has no instances, or nothing to wait for.
 func (b *builder) addColdStart(sym *symbol, cold *syntax.ColdStart, structure *model.Structure) {

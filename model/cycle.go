@@ -1,18 +1,15 @@
 package model
 
-// In this file, a component is a strongly connected component of the dependency graph, given as an index of
-// Structure.Components. A "coin" is a random choice that a node makes once per request, such as a cache hit or miss.
-// A coin is open until the evaluation fixes it at one of its values.
-//
-// An Evaluation e calculates the outcomes of requests (ok, wrong or no answer) in one state of the system. Its value
-// for a node holds the Shares of requests with each outcome.
+// This file evaluates dependency cycles. The parameter named component identifies a cycle. It is an index of
+// Structure.Components, the strongly connected components of the dependency graph.
 
-// valueInCycle returns the outcome distribution of a node in the dependency cycle e.structure.Components[component]. It
-// averages over the values of every coin (a per-request random variable) that can affect the cycle. With all coins
-// fixed, each node has a single outcome, which is the greatest fixed point of the cycle.
+// valueInCycle returns the outcome distribution of a node in a dependency cycle.
+//
+// Once all coins (the random choices per request, see [Evaluation]) are fixed, each node has a single outcome: the
+// greatest fixed point of the cycle. valueInCycle averages these outcomes over the coins that can affect the cycle.
 func (e *Evaluation) valueInCycle(component, node int) value {
-	if coin, open := e.findUnfixedCoin(component); open {
-		return e.conditionOn(node, coin) // calls cycle again for each value of the coin
+	if coin, found := e.findUnfixedCoin(component); found {
+		return e.conditionOn(node, coin) // evaluates the node again for each value of the coin
 	}
 	for n, o := range e.fixedPoint(component) {
 		e.values[n] = value{Shares: Always(o)}
@@ -20,8 +17,8 @@ func (e *Evaluation) valueInCycle(component, node int) value {
 	return e.values[node]
 }
 
-// findUnfixedCoin returns a node whose coin (its per-request random variable) is not fixed in e and can affect the
-// dependency cycle e.structure.Components[component]. The node is in the cycle or among its dependencies.
+// findUnfixedCoin looks for a coin that can affect a dependency cycle and is not yet fixed in e. It returns the node
+// that owns the coin. That node is in the cycle or among its dependencies.
 func (e *Evaluation) findUnfixedCoin(component int) (owner int, found bool) {
 	for _, node := range e.structure.Components[component] {
 		n := &e.structure.System.Nodes[node]

@@ -2,9 +2,8 @@ package model
 
 import "cmp"
 
-// A Duty describes what one member of a standby is doing in a joint state, without naming any member. If two identical
-// members have equal duties, exchanging them changes nothing but the order of the standby's slots. A slot is the
-// position of one active member.
+// A Duty describes what one member of a standby is doing in a joint state. It does not say which member that is. If
+// two identical members have equal duties, exchanging them changes only the order of the standby's slots.
 type Duty struct {
 	Role Role // 0 for a spare
 	Slot int  // the position of the member's slot among the slots of the standby, or None for a spare
@@ -13,9 +12,8 @@ type Duty struct {
 	turn  uint16 // the position of the slot in the queue for spares, if it waits for one
 }
 
-// Compare orders two duties, each of which says what one member of a standby is doing. It compares by Role, descending,
-// so a member with a role comes before a spare. Ties go by the failover phase, and then by the position in the queue
-// for spares. It ignores Slot, and returns -1, 0 or +1, like cmp.Compare.
+// Compare returns -1, 0 or +1, like cmp.Compare. It orders duties by descending Role, so spares come last. It breaks
+// ties by the phase of the slot, and then by the position in the queue for spares. It ignores Slot.
 func (d Duty) Compare(other Duty) int {
 	switch {
 	case d.Role != other.Role:
@@ -37,7 +35,7 @@ func (c *Coupled) Duties(s Joint, g int, dst []Duty) []Duty {
 	for position, slot := range c.slotsOf[g] {
 		state := c.slotState(s, slot)
 		duty := Duty{Slot: position, phase: state[phaseWord]}
-		if !holdsCandidate(state) { // candidateWord then holds the slot's position in the queue for spares
+		if !holdsCandidate(state) { // without a candidate, this word holds the position in the queue for spares
 			duty.turn = state[candidateWord]
 		}
 		assignDuty(duties, state[memberWord], Active, duty)

@@ -6,14 +6,8 @@ import (
 	"nines/model/dist"
 )
 
-// A Joint is the state of a Coupled, which is a set of interacting parts. It is packed into 16-bit words. A part is
-// identified by its "local index", which is its position in Coupled.Parts. A "slot" is the role of a quorum's leader,
-// or of one active member of a standby.
-//
-// A standby is a group in which spare members wait to replace the active ones. A shock is an event that fails several
-// parts at once. The "causes" of a part are other parts that take it down.
-//
-// With P parts, the words are, in order:
+// A Joint is the state of a set of interacting parts, a [Coupled], packed into 16-bit words. Parts appear in the order
+// of Coupled.Parts. With P parts, the words are:
 //
 //   - P words with the state of each part's automaton. State 0 means that the part is up.
 //   - P words with each part's position in the queue of its repair crew. 1 is first, and 0 means not in the queue.
@@ -33,7 +27,7 @@ func (c *Coupled) firstSlotWord() int { return 2 * len(c.Parts) }
 // record the loss of data begin there.
 func (c *Coupled) firstLossWord() int { return c.firstSlotWord() + slotWords*len(c.slots) }
 
-// crewPosition returns the position of part i (a local index) in the queue of its repair crew, or notQueued.
+// crewPosition returns the position of part i in the queue of its repair crew, or notQueued.
 func (c *Coupled) crewPosition(s Joint, i int) uint16 { return s[len(c.Parts)+i] }
 
 // crewPositions returns the words of s that hold the crewPosition of each part. Changing them changes s.
@@ -44,9 +38,12 @@ const notQueued = 0
 
 // Running describes a clock that is running in a joint state. A clock is the timer of one event, such as a repair.
 //
-// A clock keeps its number when the state changes. The clocks of the parts come first, with clocksPerPart numbers for
-// each part. Then come one clock for each slot, one for each strike (an event stream of a shock), and one for the
-// calendar of scheduled maintenance.
+// A clock keeps its number when the state changes. The clocks are numbered in this order:
+//
+//   - the clocks of the parts, with clocksPerPart numbers reserved for each part
+//   - one clock for each slot of a group
+//   - one clock for each strike, which is one stream of events of a shock
+//   - one clock for the calendar of scheduled maintenance
 type Running struct {
 	Clock int      // its number
 	Law   dist.Law // the distribution of its duration
@@ -101,21 +98,21 @@ func (c *Coupled) newInitialState() Joint {
 	return s
 }
 
-// automaton returns the state machine of part i, a local index. c.behaviour is usually c.System.Parts. In a system that
-// calculates durability (System.DataView), those say only whether data exists, and c.behaviour has the real parts.
+// automaton returns the state machine of part i. It always describes the part's real failures, even in a
+// [System.DataView], whose own parts say only whether data exists.
 func (c *Coupled) automaton(i int) *Automaton { return &c.behaviour[c.Parts[i]].Automaton }
 
-// state returns the automaton state that part i, a local index, is in.
+// state returns the automaton state that part i is in.
 func (c *Coupled) state(s Joint, i int) *State { return &c.partTables.states[i][s[i]] }
 
-// Condition returns the condition of part i (a local index) in s, including the effect of its domains and causes. See
-// System.Effective.
+// Condition returns the condition of part i in s. It includes the effect of the part's failure domains, and of its
+// causes, which are other parts that take it down. See [System.Effective].
 func (c *Coupled) Condition(s Joint, i int) Condition {
 	return c.effectiveCondition(c.partTables.states, s, i)
 }
 
-// Seen returns the condition of part i (a local index) that the dependency graph should be evaluated with. It differs
-// from Condition only in a System.DataView, where it says whether the part still has its copy of the data.
+// Seen returns the condition of part i that the dependency graph should be evaluated with. It differs from Condition
+// only in a System.DataView, where it says whether the part still has its copy of the data.
 func (c *Coupled) Seen(s Joint, i int) Condition {
 	if c.Gone(s, i) != 0 { // a failure has destroyed its copy
 		return Down
@@ -146,7 +143,7 @@ func (c *Coupled) surroundings(states [][]State, s Joint, i int) Surroundings {
 	return surroundings
 }
 
-// Conditions returns the condition of each automaton state of part i, a local index.
+// Conditions returns the condition of each automaton state of part i.
 func (c *Coupled) Conditions(i int) []Condition {
 	var list []Condition
 	for _, state := range c.automaton(i).States {
@@ -155,8 +152,8 @@ func (c *Coupled) Conditions(i int) []Condition {
 	return list
 }
 
-// Own returns the condition of part i (a local index) in s, without the effect of its domains and causes. It is Down if
-// the part has lost its copy of the data or waits for a start dependency. Otherwise its automaton state decides.
+// Own returns the condition of part i in s, without the effect of its domains and causes. It is Down if the part has
+// lost its copy of the data or waits for a start dependency. Otherwise its automaton state decides.
 func (c *Coupled) Own(s Joint, i int) Condition {
 	if c.Gone(s, i) != 0 || c.Waits(s, i) {
 		return Down
@@ -167,12 +164,16 @@ func (c *Coupled) Own(s Joint, i int) Condition {
 // clocksPerPart is the size of the range of clock numbers that is reserved for each part.
 const clocksPerPart = 1 << 16
 
-// Running lists the clocks that are running or paused in s, in a fixed order. It reuses the storage of dst. The clock
-// of the calendar is not included; see NextDue. A clock is the timer of one event, such as a repair.
+// Running lists the clocks that are running or paused in s, in a fixed order. It reuses the storage of dst.
 //
-// The list has the clocks of each part's current state, the timer of each group's current phase, and the clock of each
-// strike of a shock. A part that waits for a repairer has no clocks. Also left out are failures that a shock, the
-// calendar or a start triggers, detections that wait for an inspection, and maintenance that may not begin yet.
+// The list has the clocks of each part's current state, of each slot's current phase, and of the shocks. It has no
+// clock for:
+//
+//   - the calendar; see NextDue
+//   - a part that waits for a repairer
+//   - a failure that is triggered by a shock, by the calendar or by an attempt to start
+//   - a detection that waits for an inspection
+//   - maintenance that may not begin yet
 func (c *Coupled) Running(s Joint, dst []Running) []Running {
 	dst = dst[:0]
 	for i := range c.Parts {
@@ -181,8 +182,7 @@ func (c *Coupled) Running(s Joint, dst []Running) []Running {
 	return c.AppendGroupClocks(dst, s)
 }
 
-// AppendPartClocks appends to dst the clocks (event timers) of part i that are running or paused in state s. i is a
-// position in c.Parts.
+// AppendPartClocks appends to dst the clocks of part i that are running or paused in s.
 func (c *Coupled) AppendPartClocks(dst []Running, s Joint, i int) []Running {
 	if c.waitsForCrew(s, i) {
 		return dst
@@ -218,14 +218,14 @@ func (c *Coupled) AppendPartClocks(dst []Running, s Joint, i int) []Running {
 	return dst
 }
 
-// HasInitialClocks reports whether part i (a local index) is certain to have the same clocks (event timers) in state s
-// as at the start. It is much faster than AppendPartClocks, and is true for most parts that are up.
+// HasInitialClocks reports whether part i is certain to have the same clocks in state s as at the start. It is much
+// faster than AppendPartClocks, and is true for most parts that are up.
 func (c *Coupled) HasInitialClocks(s Joint, i int) bool {
 	return s[i] == upState && c.partTables.failsIndependently[i] && c.crewPosition(s, i) == notQueued
 }
 
-// failuresDependOnOthers reports whether the clocks of part i (a local index) may depend on other parts or on a group
-// while the part is up. It must cover every such case in AppendPartClocks.
+// failuresDependOnOthers reports whether the clocks of part i may depend on other parts or on a group while the part
+// is up. It must cover every such case in AppendPartClocks.
 func (c *Coupled) failuresDependOnOthers(i int) bool {
 	if c.HasStartNeeds() && c.startups.needs[i] != nil {
 		return true
@@ -248,7 +248,7 @@ func (c *Coupled) failuresDependOnOthers(i int) bool {
 }
 
 // AppendGroupClocks appends to dst the clocks that Running lists after those of the parts. These are the clocks of the
-// groups and of the shocks. A clock is the timer of one event, such as a repair.
+// groups and of the shocks.
 func (c *Coupled) AppendGroupClocks(dst []Running, s Joint) []Running {
 	for slot := range c.slots {
 		law, paused := c.slotClock(s, slot)
@@ -264,12 +264,10 @@ func (c *Coupled) AppendGroupClocks(dst []Running, s Joint) []Running {
 	return dst
 }
 
-// isSpare reports whether part i (a local index) belongs to a group, but is not an active member in s.
+// isSpare reports whether part i belongs to a group, but is not an active member in s.
 func (c *Coupled) isSpare(s Joint, i int) bool { return len(c.Ties[i].Roles) > 0 && !c.isActive(s, i) }
 
-// slotClockNumber returns the number of the clock (event timer) that ends each phase of the slot, such as a failover or
-// an election. A slot is the role of a quorum's leader, or of one active member of a standby. These numbers follow
-// those of the parts' clocks.
+// slotClockNumber returns the number of the clock that ends each phase of the slot, such as a failover or an election.
 func (c *Coupled) slotClockNumber(slot int) int { return c.firstSlotClock() + slot }
 
 // firstSlotClock returns the lowest clock number after those that are reserved for the parts.
@@ -287,8 +285,8 @@ func (c *Coupled) standbySlotOfClock(clock int) int {
 	return slot
 }
 
-// Owner returns the part, group or shock that a clock (event timer) belongs to, as an index of c.Parts, c.Groups or
-// c.Shocks. The other two results are None. All three are None for the clock of the calendar.
+// Owner returns the part, group or shock that a clock belongs to, as an index of c.Parts, c.Groups or c.Shocks. The
+// other two results are None. All three are None for the clock of the calendar.
 func (c *Coupled) Owner(clock int) (part, group, shock int) {
 	if clock == c.calendarClockNumber() {
 		return None, None, None
@@ -302,11 +300,10 @@ func (c *Coupled) Owner(clock int) (part, group, shock int) {
 	return clock / clocksPerPart, None, None
 }
 
-// strikeClockNumber returns the number of the clock (event timer) that triggers c.strikes[k], which is one stream of
-// events of a shock. These numbers follow those of the clocks of the parts and groups.
+// strikeClockNumber returns the number of the clock that triggers c.strikes[k].
 func (c *Coupled) strikeClockNumber(k int) int { return c.firstStrikeClock() + k }
 
-// Cause returns the owner of a clock (event timer) that is running in s. Results that do not apply are None.
+// Cause returns the owner of a clock that is running in s. Results that do not apply are None.
 //
 //   - The clock of a part gives its local index, and the failure mode that the clock begins, continues or ends.
 //   - The clock of a group gives an index of c.Groups.
@@ -327,9 +324,8 @@ func (c *Coupled) Cause(s Joint, clock int) (part, mode, group int) {
 	return part, c.automaton(part).States[to].Mode, None
 }
 
-// Rank returns the position of a clock (event timer) among the clocks of its part's state, or among the slots of its
-// group. It is 0 for a shock or the calendar. A slot is the role of a quorum's leader or of one active member of a
-// standby.
+// Rank returns the position of a clock among the clocks of its part's state, or among the slots of its group. It is 0
+// for a shock or the calendar.
 func (c *Coupled) Rank(clock int) int {
 	switch {
 	case clock < c.firstSlotClock(): // the clock of a part
@@ -340,10 +336,9 @@ func (c *Coupled) Rank(clock int) int {
 	return 0
 }
 
-// Continues reports whether a clock (event timer) keeps its elapsed time in the transition from s to next. The clock
-// must be running in both states, and must not be the one that fired. It continues if its part stays in the same
-// state, or its slot in the same phase. The clock of a shock always continues. The clock of the calendar continues
-// until the next due time.
+// Continues reports whether a clock keeps its elapsed time in the transition from s to next. The clock must be running
+// in both states, and must not be the one that fired. It continues if its part stays in the same state, or its slot in
+// the same phase. The clock of a shock always continues. The clock of the calendar continues until the next due time.
 func (c *Coupled) Continues(s, next Joint, clock int) bool {
 	switch {
 	case clock == c.calendarClockNumber():
@@ -359,15 +354,15 @@ func (c *Coupled) Continues(s, next Joint, clock int) bool {
 	return s[i] == next[i]
 }
 
-// waitsForCrew reports whether part i (a local index) is queued for a repairer in s. Its repair has then not started.
+// waitsForCrew reports whether part i is queued for a repairer in s. Its repair has then not started.
 func (c *Coupled) waitsForCrew(s Joint, i int) bool {
 	position := c.crewPosition(s, i) // the first Size parts in the queue are being repaired
 	return position != notQueued && int(position) > c.System.Crews[c.Ties[i].Crew].Size
 }
 
-// clockSpeed returns the factor by which the clocks of part i (a local index) are slowed down in s. It is Waiting.Rate
-// for a healthy spare of a standby, 0 for a part that a start dependency blocks, and otherwise 1. A spare of several
-// standbys has the highest of their rates.
+// clockSpeed returns the factor by which the clocks of part i are slowed down in s. It is Waiting.Rate for a healthy
+// spare of a standby, 0 for a part that a start dependency blocks, and otherwise 1. A spare of several standbys has
+// the highest of their rates.
 func (c *Coupled) clockSpeed(s Joint, i int) float64 {
 	if c.HasStartNeeds() && c.Blocked(s, i) {
 		return 0
@@ -386,12 +381,11 @@ func (c *Coupled) clockSpeed(s Joint, i int) float64 {
 	return speed
 }
 
-// Fire calls visit with each state that can follow s when a running clock (event timer) fires, and with its
-// probability. visit may keep the states. Fire does not decide which copies of data are destroyed by chance; use Risks
-// and Lose for that.
+// Fire calls visit with each state that can follow s when a running clock fires, and with the probability of that
+// state. Each state includes the immediate reactions of the groups. visit may keep the states. s is not changed.
 //
-// A strike of a shock, or the end of a group's phase, can have several outcomes. The clock of a part or of the calendar
-// has one. Each state includes the immediate reactions of the groups. s itself is not changed.
+// The clock of a shock or of a group can have several outcomes. The clock of a part or of the calendar has only one.
+// Fire does not decide which copies of data are destroyed by chance. Use Risks and Lose for that.
 func (c *Coupled) Fire(s Joint, clock int, visit func(p float64, next Joint)) {
 	if clock == c.calendarClockNumber() {
 		next := slices.Clone(s)
@@ -419,8 +413,7 @@ func (c *Coupled) Fire(s Joint, clock int, visit func(p float64, next Joint)) {
 	visit(1, c.firePart(s, clock))
 }
 
-// firePart returns the state that follows s when the clock of a part fires. A clock is the timer of one event, such as
-// a repair. s is not changed.
+// firePart returns the state that follows s when the clock of a part fires. s is not changed.
 func (c *Coupled) firePart(s Joint, clock int) Joint {
 	next := append(Joint(nil), s...)
 	i := clock / clocksPerPart
@@ -441,8 +434,8 @@ func (c *Coupled) firePart(s Joint, clock int) Joint {
 	return next
 }
 
-// movePart puts part i (a local index) into state to of its automaton in s. The part leaves the queue of its repair
-// crew, and joins the end of that queue if the new state needs a repairer. The groups do not react.
+// movePart puts part i into state to of its automaton in s. The part leaves the queue of its repair crew, and joins
+// the end of that queue if the new state needs a repairer. The groups do not react.
 func (c *Coupled) movePart(s Joint, i, to int) {
 	positions := c.crewPositions(s)
 	crew := c.Ties[i].Crew
@@ -466,9 +459,8 @@ func (c *Coupled) movePart(s Joint, i, to int) {
 	}
 }
 
-// needsCrew reports whether part i (a local index) occupies a repairer in state at of its automaton. It does if it is
-// known to be down and its repair is not done yet. A restart, a permanent failure and maintenance at random times
-// need no repairer.
+// needsCrew reports whether part i occupies a repairer in state at of its automaton. It does if it is known to be down
+// and its repair is not done yet. A restart, a permanent failure and maintenance at random times need no repairer.
 func (c *Coupled) needsCrew(i, at int) bool {
 	state := &c.automaton(i).States[at]
 	if state.Condition != Down || len(state.Clocks) == 0 { // a state without clocks is never left
@@ -484,13 +476,13 @@ func (c *Coupled) needsCrew(i, at int) bool {
 type Role uint8
 
 const (
-	Active    Role = 1 << iota // it leads or is active; in a standby with no active member, it was the last one
+	Active    Role = 1 << iota // it leads or is active, or was the last active member of a standby that has none now
 	Candidate                  // it is being promoted
 	Former                     // it was active, and is about to be replaced
 )
 
-// Role returns the union of the roles that part i (a local index) has in s, over all slots of all its groups. It is 0
-// for a part that is in no group, or is only a spare or a follower.
+// Role returns the union of the roles that part i has in s, over all slots of all its groups. It is 0 for a part that
+// is in no group, or is only a spare or a follower.
 func (c *Coupled) Role(s Joint, i int) Role {
 	var role Role
 	for _, r := range c.Ties[i].Roles {
@@ -511,9 +503,9 @@ func (c *Coupled) Role(s Joint, i int) Role {
 	return role
 }
 
-// Swap exchanges the states, queue positions, waits, records of data loss and roles of parts i and j in s. Both must
-// be in the same groups. The method Ordered reports whether such an exchange can change the behavior of a group. i and
-// j are positions in c.Parts, and s is the joint state of all parts.
+// Swap exchanges parts i and j in s: their states, queue positions, waits for start dependencies, records of data loss
+// and roles. Both parts must be in the same groups. See [Coupled.Ordered] for whether the exchange can change the
+// behavior of a group.
 func (c *Coupled) Swap(s Joint, i, j int) {
 	s[i], s[j] = s[j], s[i]
 	positions := c.crewPositions(s)
@@ -540,22 +532,19 @@ func (c *Coupled) Swap(s Joint, i, j int) {
 	}
 }
 
-// hasActive reports whether state[memberWord] refers to a member. state holds the words of the slot. A slot is the role
-// of a quorum's leader or of one active member of a standby. The result is always true for a standby, and true for a
-// quorum while it has a leader.
+// hasActive reports whether state[memberWord] refers to a member, where state holds the words of the slot. That is
+// always so for a standby. For a quorum, it is so while there is a leader.
 func (c *Coupled) hasActive(state Joint, slot int) bool {
 	return c.slotNode(slot).Kind == Standby || state[phaseWord] == hasLeader
 }
 
-// hasCandidate reports whether the slot belongs to a standby and is promoting a member. A slot is the role of one
-// active member or of a quorum's leader, and state holds its words.
+// hasCandidate reports whether the slot belongs to a standby and is promoting a member. state holds the slot's words.
 func (c *Coupled) hasCandidate(state Joint, slot int) bool {
 	return c.slotNode(slot).Kind == Standby && holdsCandidate(state)
 }
 
-// hasFormer reports whether the slot belongs to a standby and has no active member, so that state[formerWord] can hold
-// the member that was active before. A slot is the role of one active member or of a quorum's leader, and state holds
-// its words.
+// hasFormer reports whether the slot belongs to a standby and has no active member. Only then can state[formerWord]
+// hold the member that was active before. state holds the slot's words.
 func (c *Coupled) hasFormer(state Joint, slot int) bool {
 	return c.slotNode(slot).Kind == Standby && !holdsMember(state)
 }

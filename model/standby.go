@@ -6,21 +6,18 @@ import (
 	"nines/model/dist"
 )
 
-// This file has the rules by which a standby fails over. A standby is a group in which spare members wait to replace
-// the active ones. It detects that an active member has failed, or wrongly believes so, and promotes another member.
+// This file has the rules by which a standby fails over. The standby has one slot for each active member. When it
+// finds that the member in a slot has failed, or wrongly believes so, it promotes a waiting member into that slot.
+// Slots compete for the waiting members, even across standbys that share a spare.
 //
-// A standby has one slot for each active member. Slots compete for the waiting members, even across standbys that share
-// a spare. slot.go describes the state of a slot. The index g is a group, and m is a member's position in its group. A
-// "stack" is a member that is a whole service, and not a single part.
-//
-// A member's condition is Lost while it has an undetected failure, and Down once that is detected. A "local index" is a
-// position in Coupled.Parts. In a joint state s, s[i] is the state of the part with the local index i.
+// slot.go describes the state of a slot, and [Coupled] explains the parameter names.
 
-// The phases of a standby's slot. running must have the same value as hasLeader, the normal phase of a quorum.
+// These are the phases of a standby's slot. The first must have the same value as hasLeader, the normal phase of a
+// quorum.
 const (
 	running        = iota // a member is active
 	detecting             // the active member is down, and the standby has not reacted yet
-	awaitingMember        // no member can replace the failed one at present, and it resumes if it recovers
+	awaitingMember        // no replacement is available, and the failed member resumes if it recovers
 	autoFailover          // an automatic promotion is under way
 	manualFailover        // a person is promoting the member, after the automatic promotion failed
 	vacant                // the slot has given up its member, and no member can be promoted at present
@@ -30,15 +27,15 @@ const (
 )
 
 // reactStandby updates one slot of a standby in s after the parts have changed from old to s. The slot may resume with
-// a member that has recovered, begin to detect a failure, begin a promotion or begin a failback. A slot is the role of
-// one active member of a standby.
+// a member that has recovered, begin to detect a failure, begin a promotion or begin a failback.
 func (c *Coupled) reactStandby(old, s Joint, slot int) {
 	state := c.slotState(s, slot)
 	switch state[phaseWord] {
 	case running, detecting, awaitingMember, abandoned:
 		condition := c.memberCondition(s, slot, state[memberWord])
-		part := c.slotMembers(slot)[state[memberWord]].part // None for a stack
-		// The standby sees only the detected failures of a stack, so a stack with just undetected ones looks healthy.
+		part := c.slotMembers(slot)[state[memberWord]].part // None if the member is a stack, that is, a whole service
+		// The standby sees only the detected failures of a stack. A stack that is Lost has only undetected failures
+		// left, so it looks healthy.
 		stackSeemsRecovered := condition == Lost && state[phaseWord] != running && part == None
 		failoverNotBegun := state[phaseWord] == running || state[phaseWord] == detecting
 		switch {
@@ -60,8 +57,8 @@ func (c *Coupled) reactStandby(old, s Joint, slot int) {
 	}
 }
 
-// failureDetected reports whether a hidden failure of a part (a local index), or of a domain around it, is detected
-// between old and s. The standby then needs no detection time of its own. It is false if part is None, as for a stack.
+// failureDetected reports whether a hidden failure of part, or of a domain around it, is detected between old and s.
+// The standby then fails over without waiting for its own detection time. The result is false if part is None.
 func (c *Coupled) failureDetected(old, s Joint, part int) bool {
 	return c.anyInPartOrDomains(part, func(i int) bool {
 		return c.state(old, i).Condition.Hidden() && c.state(s, i).Condition == Down
@@ -69,7 +66,7 @@ func (c *Coupled) failureDetected(old, s Joint, part int) bool {
 }
 
 // beginFailover begins a failover of the slot to the next eligible member in cyclic order. If there is none, or a
-// dependency of the failover is down, the slot waits. A slot is the role of one active member of a standby.
+// dependency of the failover is down, the slot waits.
 func (c *Coupled) beginFailover(s Joint, slot int) { c.beginFailoverFrom(s, slot, afterLastActive) }
 
 // The offsets at which beginFailoverFrom can start its search.
@@ -79,7 +76,7 @@ const (
 )
 
 // beginFailoverFrom begins a failover of the slot to the first eligible member in cyclic order. The search starts
-// offset positions after the member that was last active. A slot is the role of one active member of a standby.
+// offset positions after the member that was last active.
 //
 // If no member is eligible, or a dependency of the failover is down, no failover begins. The slot is then in the phase
 // awaitingMember if its failed member may resume, and otherwise in the phase vacant.
@@ -140,27 +137,30 @@ func (c *Coupled) findCandidate(s Joint, slot, offset int) uint16 {
 }
 
 // failedMemberResumes reports whether a failed member of standby g becomes active again if it recovers before a
-// failover has begun. It does not in a plain standby, which models a primary with replicas. There a recovered member
-// must be promoted like any other member. A standby is plain if it has a single active member, no failback, no shared
-// spares and no starts on demand. Its members must be single parts, and its failover must have no dependencies and
-// never be abandoned.
+// failover has begun.
+//
+// The result is false only for a plain primary with replicas, which has none of the features below. There, a recovered
+// primary must be promoted like any other member.
 func (c *Coupled) failedMemberResumes(g int) bool {
 	n := c.groupNode(g)
 	return n.K > 1 || // several active members
-		n.Waiting.canFailUnaided() ||
+		n.Waiting.canFailUnaided() || // a failover can be abandoned
 		c.sharesSpares[g] ||
 		len(n.Waiting.Needs) > 0 || // the failover has dependencies
 		n.Waiting.Returns || // it fails back to its first member
 		c.startsOnDemand[g] ||
-		c.System.Stacked(c.Groups[g]) // a member is a stack
+		c.System.Stacked(c.Groups[g]) // a member is a whole service
 }
 
-// canFailUnaided reports whether a promotion can fail with no manual promotion to follow. Succeeds.Q is the probability
-// that a promotion fails, and Else is the time for a manual one.
-func (w *Waiting) canFailUnaided() bool { return w.Succeeds.Q > 0 && w.Else == nil }
+// canFailUnaided reports whether an automatic promotion can fail without a person stepping in.
+func (w *Waiting) canFailUnaided() bool {
+	canFail := w.Succeeds.Q > 0
+	hasManualPromotion := w.Else != nil
+	return canFail && !hasManualPromotion
+}
 
 // tryNextCandidate makes the slot promote the next eligible member that it has not tried. If there is none, the slot
-// waits for the member whose failure started the failover. A slot is the role of one active member of a standby.
+// waits for the member whose failure started the failover.
 func (c *Coupled) tryNextCandidate(s Joint, slot int) {
 	state := c.slotState(s, slot)
 	n := uint16(len(c.slotMembers(slot)))
@@ -177,14 +177,13 @@ func (c *Coupled) tryNextCandidate(s Joint, slot int) {
 	c.reactStandby(s, s, slot)
 }
 
-// failBackIfWanted begins a planned switch of the slot to a preferred member, if one is eligible. A slot is the role of
-// one active member of a standby.
+// failBackIfWanted begins a planned switch of the slot to a preferred member, if one is eligible. There are three
+// reasons to switch:
 //
-// A standby that fails back (Waiting.Returns) prefers the member that filled the slot at time 0. Every standby tries to
-// release a shared spare, because another standby may need it.
-//
-// A standby also tries to release a member that was started on demand. This is less urgent, since the member can keep
-// running. So a shared spare replaces such a member only if that spare filled the slot at time 0.
+//   - The standby fails back (Waiting.Returns), and the active member is not the one that filled the slot at time 0.
+//   - The active member is a shared spare, which another standby may need.
+//   - The active member was started on demand. This is less urgent, because the member can keep running. So the slot
+//     switches to a shared spare only if that spare filled the slot at time 0.
 func (c *Coupled) failBackIfWanted(s Joint, slot int) {
 	state := c.slotState(s, slot)
 	members := c.slotMembers(slot)
@@ -216,11 +215,11 @@ func (c *Coupled) failBackIfWanted(s Joint, slot int) {
 	}
 }
 
-// startChance returns the probability that member m of the slot's standby starts when it is promoted. It returns
-// nil if the member cannot fail on demand. A slot is the role of one active member of a standby.
+// startChance returns the probability that member m of the slot's standby starts when it is promoted. It returns nil
+// if the member cannot fail on demand.
 //
-// The chance is drawn at each promotion. A failure to start lasts until it is repaired. If it has no repair, it lasts
-// until a member that did not have to start is active again.
+// Each promotion is a new attempt to start. A member that fails to start stays down until it is repaired. If that
+// failure has no repair, activate resets it.
 func (c *Coupled) startChance(slot int, m uint16) *Prob {
 	if i := c.slotMembers(slot)[m].part; i != None {
 		starts, _ := c.startOf(i)
@@ -229,9 +228,9 @@ func (c *Coupled) startChance(slot int, m uint16) *Prob {
 	return nil
 }
 
-// startOf returns the probability that part i (a local index) starts on demand, or nil if it always does. failed is the
-// state of its automaton after a failure to start. A static part has only a probability of being up, and starts with
-// that probability.
+// startOf returns the probability that part i starts on demand, or nil if it always does. It also returns the state
+// that the part's automaton enters after a failure to start. A static part, which has only a probability of being up,
+// starts with that probability.
 func (c *Coupled) startOf(i int) (starts *Prob, failed int) {
 	p := &c.behaviour[c.Parts[i]]
 	if mode := p.Start(); mode != None {
@@ -241,7 +240,7 @@ func (c *Coupled) startOf(i int) (starts *Prob, failed int) {
 }
 
 // failedToStart reports whether part i has failed to start in s, and that failure has no repair. The part then waits
-// to be tried again. i is a position in c.Parts.
+// to be tried again.
 func (c *Coupled) failedToStart(s Joint, i int) bool {
 	if s[i] == upState {
 		return false
@@ -255,8 +254,8 @@ func (c *Coupled) failedToStart(s Joint, i int) bool {
 	return mode != None && mode < len(p.Modes) && p.Modes[mode].Starts != nil && p.Modes[mode].Repair == nil
 }
 
-// activate completes a failover: the candidate of the slot becomes its active member. If that member did not have to
-// start, the members that failed to start may be tried again. A slot is the role of one active member of a standby.
+// activate completes a failover: the candidate of the slot becomes its active member. If the candidate is not one that
+// starts on demand, activate also resets the members that failed to start, so that they can be tried again.
 func (c *Coupled) activate(s Joint, slot int) {
 	state := c.slotState(s, slot)
 	setHolder(state, running, state[candidateWord])
@@ -278,8 +277,8 @@ func (c *Coupled) isSharedSpare(m member) bool {
 	return m.part != None && len(c.Ties[m.part].Roles) > 1
 }
 
-// failoverNeedsAreUp reports whether the slot's standby can fail over in s, because all dependencies of its
-// failover are up. A slot is the role of one active member of a standby.
+// failoverNeedsAreUp reports whether the slot's standby can fail over in s, because all dependencies of its failover
+// are up.
 func (c *Coupled) failoverNeedsAreUp(s Joint, slot int) bool {
 	for _, dependency := range c.failoverNeeds[c.slots[slot].group] {
 		if !c.stackShares(s, dependency).Up(dependency.upAt) {
@@ -289,11 +288,12 @@ func (c *Coupled) failoverNeedsAreUp(s Joint, slot int) bool {
 	return true
 }
 
-// isEligible reports whether the slot may promote member m: the member is not known to be down, and no other slot has
-// it. A slot is the role of one active member of a standby.
+// isEligible reports whether the slot may promote member m: the member must not be down as far as the standby knows,
+// and no other slot may have it.
 //
-// If promotions take no time, a member is also skipped when it has a failure that a promotion does not reveal, such as
-// an undetected failure of its domain. The slot would otherwise try it endlessly at a single moment.
+// If promotions take no time, there is one more condition. The member must not be silently down for a reason that a
+// promotion leaves undetected, such as a failure of its domain. Otherwise the slot would retry that member forever
+// without any time passing.
 func (c *Coupled) isEligible(s Joint, slot int, m uint16) bool {
 	condition := c.memberCondition(s, slot, m)
 	if condition == Lost {
@@ -305,8 +305,7 @@ func (c *Coupled) isEligible(s Joint, slot int, m uint16) bool {
 	return condition != Down && !c.isTaken(s, slot, m)
 }
 
-// isTaken reports whether another slot holds or is promoting member m of the slot's standby. A slot is the role of one
-// active member of a standby.
+// isTaken reports whether another slot holds or is promoting member m of the slot's standby.
 func (c *Coupled) isTaken(s Joint, slot int, m uint16) bool {
 	if !c.slotsCompete {
 		return false
@@ -335,7 +334,7 @@ func (c *Coupled) isTaken(s Joint, slot int, m uint16) bool {
 }
 
 // holdsMember reports whether a standby's slot with the given state is held by a member, even a failed one.
-// state[memberWord] is then that member. A slot is the role of one active member of a standby.
+// state[memberWord] is then that member.
 func holdsMember(state Joint) bool {
 	switch state[phaseWord] {
 	case running, detecting, awaitingMember, splitBrain, failingBack, abandoned:
@@ -345,7 +344,7 @@ func holdsMember(state Joint) bool {
 }
 
 // holdsCandidate reports whether a standby's slot with the given state is promoting a member. state[candidateWord] is
-// then that member. A slot is the role of one active member of a standby.
+// then that member.
 func holdsCandidate(state Joint) bool {
 	switch state[phaseWord] {
 	case autoFailover, manualFailover, splitBrain, failingBack:
@@ -354,10 +353,11 @@ func holdsCandidate(state Joint) bool {
 	return false
 }
 
-// hiddenFailures returns the local indexes of the parts whose undetected failures the slot would reveal by trying to
-// promote member m. These are the member itself, or the parts of a stack (a whole service) other than its failure
-// domains. A hang is never among them, because leaving its Lost state early would shorten it. A slot is the role of
-// one active member of a standby.
+// hiddenFailures returns the parts whose undetected failures are revealed when the slot tries to promote member m. For
+// a single part, that can only be the member itself. For a whole service, it can be any of its parts except failure
+// domains.
+//
+// A hang is never revealed, because moving the part out of its Lost state would end the hang early.
 func (c *Coupled) hiddenFailures(s Joint, slot int, m uint16) []int {
 	tried := c.slotMembers(slot)[m]
 	isStack := tried.part == None
@@ -381,7 +381,7 @@ func (c *Coupled) hiddenFailures(s Joint, slot int, m uint16) []int {
 }
 
 // probeCandidate reports whether the member that the slot is promoting answers. It changes s so that the member's
-// undetected failures become detected. A slot is the role of one active member of a standby.
+// undetected failures become detected.
 func (c *Coupled) probeCandidate(s Joint, slot int) bool {
 	m := c.slotState(s, slot)[candidateWord]
 	isSinglePart := c.slotMembers(slot)[m].part != None
@@ -396,7 +396,7 @@ func (c *Coupled) probeCandidate(s Joint, slot int) bool {
 
 // firePromotion ends the automatic or manual promotion in the slot, and calls visit with each possible next state and
 // its probability. The candidate may turn out to be down, the promotion may fail, the candidate may fail to start, or
-// it may become active. firePromotion changes s. A slot is the role of one active member of a standby.
+// it may become active. firePromotion changes s.
 func (c *Coupled) firePromotion(s Joint, slot int, visit func(chance float64, next Joint)) {
 	state := c.slotState(s, slot)
 	automatic := state[phaseWord] == autoFailover
@@ -456,9 +456,9 @@ func (c *Coupled) withFailedStart(s Joint, slot int) Joint {
 	return next
 }
 
-// Ordered reports whether the position of a member in group g matters, even among identical members. In a quorum it
-// matters only over a network. In a standby it matters except in a simple pair: two members, one active, without
-// failback, shared spares, starts on demand, or maintenance at random times on both.
+// Ordered reports whether the position of a member in group g matters, even among identical members. For a quorum, it
+// matters only if the members communicate over a network. For a standby, it matters unless the standby is a simple
+// pair.
 func (c *Coupled) Ordered(g int) bool {
 	n := c.groupNode(g)
 	if n.Kind == Quorum {
@@ -505,8 +505,7 @@ func (a *Automaton) canAnswerWorseThanNew() bool {
 	return false
 }
 
-// canFailSilently reports whether part i (a local index), or a domain around it, can stop answering without being
-// detected at once.
+// canFailSilently reports whether part i, or a domain around it, can stop answering without being detected at once.
 func (c *Coupled) canFailSilently(i int) bool {
 	return c.anyInPartOrDomains(i, func(i int) bool {
 		return slices.ContainsFunc(c.automaton(i).States, func(s State) bool { return s.Condition == Lost })
@@ -514,7 +513,7 @@ func (c *Coupled) canFailSilently(i int) bool {
 }
 
 // SortSlots sorts the slots of group g in s by their states. Whenever it exchanges two neighboring slots, it calls
-// swap with the position of the first. A slot is the role of a quorum's leader or of one active member of a standby.
+// swap with the position of the first.
 func (c *Coupled) SortSlots(s Joint, g int, swap func(first int)) {
 	slots := c.slotsOf[g]
 	// This is an insertion sort, because the caller must be able to repeat each exchange.
@@ -532,10 +531,11 @@ func (c *Coupled) SortSlots(s Joint, g int, swap func(first int)) {
 	}
 }
 
-// Takeover returns the group that completed a failover when clock fired between s and next, or None. A failover
-// replaces a failed or suspected member with another. With several active members, it also counts if the same member
-// fills the slot again. The result is reliable only for groups that are targets, because other groups may not remember
-// their former member.
+// Takeover returns the standby that completed a failover when clock fired between s and next, or None.
+//
+// A failover replaces a failed or suspected member with a different one. In a standby with several active members,
+// promoting the same member again counts too. The result is reliable only for standbys that are targets, because the
+// others may not remember which member was active before.
 func (c *Coupled) Takeover(s, next Joint, clock int) int {
 	slot := c.standbySlotOfClock(clock)
 	if slot == None {

@@ -7,36 +7,32 @@ import (
 	"nines/model"
 )
 
-// A buffer, such as a queue, hides the short outages of a dependency. The model writes it as `tolerates`, which becomes
-// a node of the kind Tolerant in the dependency graph. That node passes on only the smallest share of failing requests
-// that its dependency has had during the tolerated time.
-//
-// Each such node has a module, which is an independent state machine of the simulation. That module has a single state,
-// and keeps the history in its timers. So the history is undone and shifted in time with all other timers.
-//
-// The timers hold increasing shares. The first is the share that is passed on now, and the last is the dependency's
-// current share. Each later timer expires when the dependency has failed at least that share for the tolerated time. If
-// there are no timers, all failures are passed on.
-//
-// For example, a node tolerates 5 minutes, and its healthy dependency begins to fail half of all requests. The timers
-// then hold the share 0, and the share 0.5 with an expiry in 5 minutes.
-//
-// A node with `recovers in` keeps failing for a while after its dependency is back. That time is called its tail. Such
-// a node has a buffer too, whose timers recovery_tail.go describes.
-//
-// A program is the compiled system, and a process is the state of one worker's simulation of it. An evaluator
-// calculates the share of failing requests at each node. A branch is a piece of rare-event simulation that is undone
-// afterward.
+// This file simulates dependencies with `tolerates`, where something like a queue hides short outages from the caller.
+// Such a dependency has a node of the kind [model.Tolerant]. The node passes on only the smallest share of failing
+// requests that the dependency has had during the tolerated time.
 
-// A buffer links a node with `tolerates` to the module that keeps its history.
+// A buffer links a Tolerant node to the [module] that keeps the recent history of its dependency. The module has a
+// single state, and stores the history in its timers. That way, the history is undone and shifted in time along with
+// all other timers.
+//
+// Suppose that a node tolerates 5 minutes, and its healthy dependency begins to fail half of all requests. The module
+// then has two timers. The first holds the share 0, which the node passes on now. The second holds the share 0.5, and
+// expires in 5 minutes.
+//
+// In general, the shares increase from the first timer to the last, which holds the dependency's current share. Each
+// timer after the first expires when the dependency has failed at least its share for the tolerated time. If there are
+// no timers, the node passes on all failures.
 type buffer struct {
 	module, node int32
-	evaluator    int  // an index of answers.evaluators
-	tail         bool // the node has `recovers in` instead
+	evaluator    int // an index of answers.evaluators
+
+	// tail is set if the node has `recovers in` instead of `tolerates`. It then keeps failing for a while after its
+	// dependency is back. recovery_tail.go describes the timers of such a node.
+	tail bool
 }
 
-// addBuffers adds a buffer and its module for each node with `tolerates` or `recovers in`, in each evaluator. It raises
-// p.longestMeanRecovery, the longest mean recovery from a failure, to the longest `recovers in` time.
+// addBuffers adds a buffer for each node with `tolerates` or `recovers in`, once for each evaluator. It also makes
+// sure that p.longestMeanRecovery is at least as long as every `recovers in` time.
 func (p *program) addBuffers() {
 	for n := range p.sys.Nodes {
 		node := &p.sys.Nodes[n]
@@ -65,8 +61,11 @@ func (p *program) addBuffer(node, evaluator int) {
 // Rare-event simulation follows buffers only during recoveries, so it would count such a failure as if nothing
 // tolerated it.
 //
-// The result is true if the hard dependencies of some buffer include a failure that waits for an inspection, a
-// negation, or both a standby and a capacity limit.
+// The result is true if the hard dependencies of some buffer include any of these:
+//
+//   - a failure that stays hidden until an inspection
+//   - a negation
+//   - a standby together with a capacity limit
 func (p *program) buffersDrainWhileIdle() bool {
 	for _, b := range p.buffers {
 		below := p.graph.hardDependencies(int(b.node))
@@ -113,9 +112,9 @@ func (p *program) addTimers() int32 {
 	return int32(len(p.modules) - 1)
 }
 
-// bufferedShare returns the share of failing requests that b currently applies. With `tolerates`, it is an upper limit
-// on the share that the node fails. With `recovers in`, it is a lower limit. Without any history, the limit has no
-// effect: it is 1 or 0, respectively.
+// bufferedShare returns the limit that b currently puts on its node's share of failing requests. With `tolerates`, the
+// node fails at most that share, which is 1 if b has no history. With `recovers in`, the node fails at least that
+// share, which is 0 if b has no history.
 func (x *process) bufferedShare(b *buffer) float64 {
 	if timers := x.modules[b.module].timers; len(timers) > 0 {
 		return timers[0].share
@@ -126,9 +125,9 @@ func (x *process) bufferedShare(b *buffer) float64 {
 	return 1
 }
 
-// currentRowInTime returns the index of the row for the current state. A row is a cached record of how well each
-// reported service works. The row may depend on buffers and on the time of the week. currentRowInTime also
-// records in each buffer the share of requests that its dependency fails now.
+// currentRowInTime returns the index in x.answers.rows of the cached results for the current state. It takes into
+// account the buffers and the time of the week. It also records in each buffer the share of requests that the
+// dependency fails now.
 func (x *process) currentRowInTime() int32 {
 	// The cache key combines the hash of the state, the period of the week, and the share that each buffer passes on.
 	key := x.stateHash + mix(uint64(x.period))
@@ -145,9 +144,9 @@ func (x *process) currentRowInTime() int32 {
 	return row
 }
 
-// recordBufferShare records that the dependency of b now fails the given share of requests. A buffer keeps the recent
-// history of a dependency with `tolerates` or `recovers in`, as timers. With `tolerates`, the share takes effect once
-// the dependency has failed at least that share for the tolerated time. With `recovers in`, it calls extendTail.
+// recordBufferShare records that the dependency of b now fails the given share of requests. With `tolerates`, the
+// share takes effect once the dependency has failed at least that share for the tolerated time. For `recovers in`, see
+// extendTail.
 func (x *process) recordBufferShare(b *buffer, share float64) {
 	m := &x.modules[b.module]
 	n := len(m.timers)
@@ -168,7 +167,7 @@ func (x *process) recordBufferShare(b *buffer, share float64) {
 		n--
 		expiry = m.timers[n].expiry
 	}
-	x.saveUndo(b.module) // so that a branch can restore the timers
+	x.saveUndo(b.module) // so that rare-event simulation can restore the timers
 	m.timers = append(m.timers[:n], timer{share: share, expiry: expiry})
 	x.listTimers(b.module)
 	x.findNextExpiry()
@@ -218,9 +217,9 @@ func (ev *evaluator) setPassedShare(n int32, share float64) {
 	}
 }
 
-// toleratedShare returns the probability that the Tolerant node n hides a request that its dependency does not answer.
-// For example, if the dependency fails 40% of requests and setPassedShare has set 10%, the probability is 3/4. It is 0
-// if the dependency fails no more than the passed share, or if no share is set.
+// toleratedShare returns the probability that the Tolerant node n hides a failed request to its dependency. For
+// example, if the dependency fails 40% of requests and the node passes on 10%, the probability is 3/4. It is 0 if the
+// node passes on all failures, or if setPassedShare has not been called for the node.
 func (ev *evaluator) toleratedShare(n int32) model.Prob {
 	unanswered := ev.unansweredShare(n)
 	if passed, known := ev.passedShares[int(n)]; known && passed < unanswered {

@@ -12,16 +12,13 @@ import (
 )
 
 // This file lets an update add services from other files, such as Kubernetes manifests, to a model that was imported
-// from Terraform. A resource is a declaration that the Terraform import generated, such as a database. A comment with
-// the marker [address: NAME] lists the host names of the resource NAME.
-//
-// A record is a comment at the end of the model that lists what an import generated.
+// from Terraform. It connects those services to the resources that the Terraform import declared, such as databases.
 
 // A cloudPlace says where pods run in a model from Terraform.
 type cloudPlace struct {
 	region       string // the domain of the cluster's region
 	zones        string // the array of the region's zones
-	zoneSelector string // the text that selects the zones of the cluster's nodes from that array, or "" for all
+	zoneSelector string // the text to write after zones if the cluster uses only some of them, or ""
 }
 
 // joinCloud connects the services of t to the resources of a model from Terraform. It returns a modified copy of t, and
@@ -34,14 +31,14 @@ func (u *update) joinCloud(t *topology.Topology) (joined *topology.Topology, res
 	if record.comments == nil { // the model is not from Terraform
 		return t, nil
 	}
-	// Count only the code as mentions of a service, because generated comments also name things that the model lacks.
+	// Ignore names that appear only in comments. The generated comments also name things that the model lacks.
 	u.mentioned = wordsOf(u.code)
 	names := map[string]string{} // by the name of a service or host in t: the name that calls to it must use
 	var services []topology.Service
 	for _, s := range t.Services {
 		name := nameFor(s.Name)
 		isResource := record.byName[name] != nil && u.find(name) != nil
-		// An external service matches a resource if it has the resource's address, or else its name.
+		// Match an external service to a resource by its host name. If that fails, match it by its name.
 		match := u.resourceAt(s.Host)
 		if match == "" && s.External && isResource && canBeNeeded(u.find(name).keyword) {
 			match = name
@@ -71,8 +68,9 @@ func (u *update) joinCloud(t *topology.Topology) (joined *topology.Topology, res
 	return renameCallees(&rest, names), resources
 }
 
-// resourceAt returns the name in the model of the cloud resource with the given host name, or "" if there is none. It
-// matches host against the patterns in the model's [address: NAME] comments. The longest matching pattern wins.
+// resourceAt returns the name of the cloud resource that has the given host name, or "" if there is none. In the
+// model, a comment with the marker [address: NAME] lists patterns for the host names of the resource NAME. The longest
+// matching pattern wins.
 func (u *update) resourceAt(host string) string {
 	name := ""
 	longest := 0
@@ -115,11 +113,10 @@ func (u *update) placeInCloud() *cloudPlace {
 	return nil
 }
 
-// addPodDefaults adds the params that the edits so far refer to, if the model lacks them. The argument added lists the
-// services that this update adds.
+// addPodDefaults declares the params that u.edits refer to and the model lacks.
 //
-// If one of these services has deploys, it also adds the default `deploys` statement. It does not if the model already
-// has one, or if these files were imported before.
+// It also adds the default `deploys` statement if one of the added services has deploys. It skips that statement if
+// the model already has one, or if these files were imported before.
 func (u *update) addPodDefaults(added []*topology.Service) {
 	deploys := ""
 	deployed := func(s *topology.Service) bool { return hasDeploys(*s) }

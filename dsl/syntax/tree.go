@@ -13,7 +13,7 @@ type Span struct {
 	Pos, EndPos Position
 }
 
-// Extent returns the span itself; it makes every struct with a Span a Node.
+// Extent returns s. Through this method, every struct that embeds a Span implements Node.
 func (s Span) Extent() Span { return s }
 
 // Node is any part of the tree. Nodes are pointers to structs of this package,
@@ -105,9 +105,13 @@ type Name struct {
 	Text string
 }
 
-// The parser tags in this file are the grammar for package participle. In them, 'word' matches that word, @ captures
-// what follows it into the field, and @@ parses the field by its own type. The tags of a struct join into one rule, so
-// a parenthesis can open in one tag and close in a later one.
+// The parser tags of the structs below are a grammar for package participle:
+//
+//	'word'  matches that word
+//	@x      stores the text that x matches in the field
+//	@@      parses the field according to its type
+//
+// All tags of a struct form one rule, so a parenthesis can open in one tag and close in a later one.
 
 // String is a string literal in double quotes.
 type String struct {
@@ -304,7 +308,8 @@ func Group(s Statement) (*Members, []*GroupClause) {
 	return nil, nil
 }
 
-// GroupClause is a clause about a group as a whole, or the probability that a failover fails.
+// GroupClause is an entry in the body of a pool, quorum or standby. It is either a clause that applies to the group as
+// a whole, or the probability that a failover fails.
 //
 //	GroupClause = Fails | CommonCause | Maintenance | RepairedBy | "fails" Quantity [ "repair" Time ] .
 type GroupClause struct {
@@ -355,7 +360,7 @@ type Waiting struct {
 //	Crew = "crew" Name [ "x" Count ] [ "{" { "size" Count | "repairs" Ref { "," Ref } | "costs" Quantity |
 //	       Shift | "hours" Hours | "travel" Time } "}" ] .
 //
-// The size must be given in one of the two ways.
+// The size is required. It follows either "x" or "size".
 type Crew struct {
 	statementNode
 	Name    *Name
@@ -465,16 +470,15 @@ type Store struct {
 	Write     Count    `parser:"| 'write' @@ )* '}'"` // how many members a write needs
 }
 
-// Cache declares a cache in front of a component or service, which the field Before names. Hit is the share of the
-// requests that the cache answers itself. It passes the others on.
+// Cache declares a cache in front of a component or service.
 //
 //	Cache = "cache" Name "{" Members { "hit" Quantity | "before" Ref } "}" .
 type Cache struct {
 	statementNode
 	Name    *Name    `parser:"'cache' @@ '{'"`
 	Members *Members `parser:"@@"`
-	Hit     Quantity `parser:"( 'hit' @@"`
-	Before  *Ref     `parser:"| 'before' @@ )* '}'"`
+	Hit     Quantity `parser:"( 'hit' @@"`           // the share of requests that the cache answers itself
+	Before  *Ref     `parser:"| 'before' @@ )* '}'"` // the component or service that gets the other requests
 }
 
 // System names a result to report.
@@ -536,13 +540,13 @@ type Measure struct {
 type Survives struct {
 	Span
 	Any    bool   // the subject must survive every choice of K components or domains
-	K      Count  // how many are down at once; if nil, one with "any" and all of them without it
+	K      Count  // how many are down at once; nil means 1 if Any is set, and otherwise all
 	Kind   string // "component", "domain", or "" when What is set
 	What   *Ref   // the components or domains that go down, if they are named
 	Except []*Ref
 
-	// Copies is set by package dsl if the field What names something that exists in several copies of a service. It
-	// refers to the other copies.
+	// Copies is set by package dsl if the named component or domain exists in several copies of a service. The field
+	// What then refers to the first copy, and Copies refers to the others.
 	Copies []*Ref
 }
 

@@ -24,10 +24,6 @@ import (
 	"nines/model/markov"
 )
 
-// A target is a system or service whose results are reported, and a result.Report collects its measures. A
-// structure.Structure holds the binary decision diagram of some targets, and a longrun.Solution adds their steady
-// state. A system is timeless if nothing in it depends on the length of outages or on the time of the week.
-
 // A job holds what an evaluation must compute and the limits it must respect. The settings of a single attempt are in
 // a structure.Plan.
 type job struct {
@@ -44,7 +40,7 @@ type purpose int
 
 const (
 	forFigures     purpose = iota // only the reports are used
-	forDegraded                   // like forFigures, but keeps soft dependencies, which the degraded share needs
+	forDegraded                   // like forFigures, but keeps soft dependencies, to calculate model.Degraded
 	forPlannedWork                // the diagram is used to find the time lost to announced maintenance
 	forExplanation                // the diagram is explained, so everything with a name needs its own variables
 )
@@ -110,10 +106,10 @@ func evaluateOne(
 	return results[0], nil
 }
 
-// evaluate returns one report for each of targets. whole must be timeless (see model.System.Timeless). Where targets
-// differ only in their names, only the first is computed, and its report is reused.
-func (j job) evaluate(whole *model.System, targets []model.Target) ([]*result.Report, error) {
-	alike := copies.Find(whole, targets) // alike[i].Of is the first target that is identical to target i
+// evaluate returns one report for each of targets. sys must be timeless (see [model.System.Timeless]). If several
+// targets differ only in their names, evaluate computes the first and reuses its report.
+func (j job) evaluate(sys *model.System, targets []model.Target) ([]*result.Report, error) {
+	alike := copies.Find(sys, targets) // alike[i].Of is the first target that is identical to target i
 	var originals []int
 	for i := range targets {
 		if alike[i].Of == i {
@@ -121,7 +117,7 @@ func (j job) evaluate(whole *model.System, targets []model.Target) ([]*result.Re
 		}
 	}
 	j.targetsSharingWork = len(targets)
-	found, err := j.evaluateEach(whole, lists.Pick(targets, originals))
+	found, err := j.evaluateEach(sys, lists.Pick(targets, originals))
 	if err != nil {
 		return nil, err
 	}
@@ -172,18 +168,20 @@ func (j job) evaluateEach(whole *model.System, targets []model.Target) ([]*resul
 	return reports, nil
 }
 
-// inOneDiagram evaluates targets in a single decision diagram. It returns the steady-state solution and a report for
-// each target that fits within plan. The solution is nil if variable elimination (boolean.Sum) gave the reports without
-// that diagram. The error wraps markov.ErrSize if a Markov chain had to omit too many states; see checkTruncation.
+// inOneDiagram evaluates targets in a single decision diagram. It returns the steady-state solution, and a report for
+// each target that fits within plan.
+//
+// If the diagram is hard to build, it may get the reports by variable elimination instead. The solution is then nil.
+// The error wraps markov.ErrSize if a Markov chain had to omit too many states; see checkTruncation.
 func (j job) inOneDiagram(
 	sys *model.System, targets []model.Target, plan structure.Plan,
 ) (*longrun.Solution, []*result.Report, error) {
-	// Variable elimination (boolean.Sum) can give the reports without a decision diagram.
 	mayEliminate := !j.purpose.needsDiagram() && !plan.ByModules
 	maxNodes := cmp.Or(plan.Nodes, j.MaxNodes)
 	var reports []*result.Report
 	plan.Limits = j.Limits
-	// Build calls Instead if the diagram is hard to build, and returns ErrReplaced if Instead returns true.
+	// If the diagram is hard to build, Build calls this function to try variable elimination. If that succeeds, Build
+	// stops with ErrReplaced.
 	plan.Instead = func() bool {
 		if mayEliminate {
 			const acceptIncomplete = false
@@ -229,11 +227,12 @@ func (j job) inOneDiagram(
 	return l, reports, s.Err()
 }
 
-// checkTruncation returns an error that wraps markov.ErrSize if the error of truncation is unknown for one of targets.
+// checkTruncation returns an error that wraps markov.ErrSize if a truncated Markov chain makes the result for one of
+// targets unreliable.
 //
-// A truncated Markov chain omits the states with many failures, and Truncation.Share bounds the time spent in them. If
-// the chain also approximates distributions by exponential phases, its error cannot be bounded. The share must then be
-// negligible.
+// A truncated chain omits the states with many failures, and Truncation.Share bounds the time spent in them. If the
+// chain also approximates distributions by exponential phases, there is no bound on the error of its result. Such a
+// chain is accepted only if the share is negligible.
 func checkTruncation(s *structure.Structure, targets []*structure.Target) error {
 	const negligible = 0.01 // relative to the probability that the target is down
 	for _, t := range targets {
@@ -260,10 +259,10 @@ func (j job) addTransient(l *longrun.Solution) error {
 		if attime.Applies(l.Structure, t, j.At) && j.Wants(model.PointAvailability, model.IntervalAvailability) {
 			overTime = append(overTime, t)
 		}
-		// l.Division is set if the system was decomposed into cells (submodels). Its Standbys lists the standbys whose
-		// members are whole services (stacks) and were replaced by simpler surrogates.
-		if l.Division != nil && l.Division.Standbys != nil {
-			// The surrogates of stacks match the steady state only, not the time to the first failure.
+		// When the system is divided into submodels, a whole service in a standby may be replaced by a simpler
+		// surrogate. The surrogate has the same steady state, but not the same time to failure.
+		standbysUseSurrogates := l.Division != nil && l.Division.Standbys != nil
+		if standbysUseSurrogates {
 			t.Omit(model.SteadyStateOnly, model.MTTF, model.Reliability)
 		} else if j.Wants(model.MTTF, model.Reliability) {
 			firstOutage.Add(t, j.Request)
@@ -277,16 +276,16 @@ func (j job) addTransient(l *longrun.Solution) error {
 			}
 		}
 		if l.Division != nil {
-			// Add the errors of the surrogates (Images) that replace shared crews and maintenance.
+			// The submodels use surrogates for shared crews and maintenance. Estimate the error that this causes.
 			longrun.EstimateFromStart(t, l.Division.Images, j.At)
 		}
 	}
 	return nil
 }
 
-// hasTransientSolution reports whether transient measures are wanted for t and can be computed for every block that
-// affects it. A block is an independent random variable, such as the condition of a component. If a block prevents
-// the calculation, the reason is recorded in the report of t.
+// hasTransientSolution reports whether transient measures are wanted for t and can be computed. Every
+// [structure.Block] that affects t must have a transient solution. If one does not, the reason is recorded in the
+// report of t.
 func (j job) hasTransientSolution(l *longrun.Solution, t *structure.Target) bool {
 	if !j.Wants(result.FromStart...) { // FromStart lists the transient measures
 		return false
@@ -305,9 +304,9 @@ func (j job) hasTransientSolution(l *longrun.Solution, t *structure.Target) bool
 		return false
 	}
 	for _, b := range t.Affecting {
-		// Without a Markov chain, the block cannot be followed over time. That happens for the deploys of a service.
-		// Report the reason under the service's name, without the suffix that marks requests dropped by deploys.
+		// The deploys of a service may have no Markov chain, and then cannot be followed over time.
 		if l.ChainOf(b) == nil {
+			// Name the service itself, even if the block is about the requests that its deploys drop.
 			name := strings.TrimSuffix(l.Subject(b).Name, model.DropsSuffix)
 			t.OmitFor(name, model.ComplexDeploys, result.FromStart...)
 			return false
@@ -412,9 +411,10 @@ func (j job) addFailures(sys *model.System, reports []*result.Report) {
 	}
 }
 
-// wantsFailures returns a function that reports whether model.Failures is wanted for one of targets. It is wanted for
-// all targets if j.Measures lists it. If j.Measures is nil and j.LongRun is not set, it is wanted for the targets that
-// model.System.Counted selects, such as those with a requirement on it.
+// wantsFailures returns a function that reports whether to compute model.Failures for a target.
+//
+// If j.Measures lists that measure, every target gets it. If j.Measures is nil and j.LongRun is false,
+// [model.System.Counted] chooses among targets. For example, it picks those with a requirement on the measure.
 func (j job) wantsFailures(sys *model.System, targets []model.Target) func(model.Target) bool {
 	var counted map[string]bool
 	if j.Measures == nil && !j.LongRun {

@@ -12,18 +12,17 @@ import (
 )
 
 // ExplainOptions say what to explain. The zero value counts the cut sets of every target and lists none.
-//
-// A target is a system or service whose results are reported. A cut set is a set of failures that together take the
-// target down. Its order is the number of these failures. A path set is a set of components that together keep the
-// target up. A fix is a change to the model that would reduce downtime. To soften a dependency is to make it optional.
 type ExplainOptions struct {
 	Options
 	Cuts   int  // the number of minimal cut sets to list
 	Joint  int  // the number of cut sets of two or more events to list
 	Order  int  // the most events in a cut set; 0 means no limit
 	Paths  int  // the number of minimal path sets to list; with 0 they are not searched for
-	Advise bool // also find fixes
-	Soften bool // with Advise and Text, also consider softening the costliest dependencies; see model.Change.Softens
+	Advise bool // also find fixes, which are changes to the model that would reduce downtime
+
+	// Soften adds the fixes that make one of the costliest dependencies optional; see [model.Change.Softens]. It
+	// requires Advise and Text.
+	Soften bool
 
 	// CutsOnly leaves out the causes of downtime, the outage frequencies and the importance measures, which take most
 	// of the time if there are many targets. It has no effect with Advise.
@@ -43,8 +42,8 @@ type ExplainOptions struct {
 // A Text is the source text of a system. A fix is evaluated by editing the text and loading the model again, so the
 // predicted saving is exactly what the edited text gives.
 type Text interface {
-	// Edits returns the edits that make a change to what is declared at some positions, or nil if the source cannot
-	// express the change.
+	// Edits returns the text edits that apply change to the declarations at the given positions. It returns nil if
+	// the source cannot express the change.
 	Edits(change model.Change, at []model.Pos) []model.Edit
 
 	// Load returns the edited system, or nil if the edited text is not a valid model.
@@ -60,8 +59,7 @@ func Explain(
 	ctx context.Context, sys *model.System, opts ExplainOptions,
 ) ([]model.Explanation, []model.Diagnostic, error) {
 	list, notes, err := opts.job(ctx).explanations(sys, opts.Targets, opts.settings())
-	// tolerated[i] holds the fixes for list[i] that change something behind a dependency whose short outages are
-	// tolerated. Their effect is still unknown.
+	// The solver finds no fixes inside a dependency with `tolerates`. Take them from the outlines, and rate them here.
 	tolerated := completeFromOutlines(ctx, sys, list, opts)
 	j := opts.job(ctx)
 	rating := explain.Options{Limits: j.Limits, Text: opts.Text, Evaluate: evaluateOne}
@@ -71,16 +69,15 @@ func Explain(
 	return list, notes, err
 }
 
-// completeFromOutlines adds details to the explanations in list. It takes them from outlines, which are explanations
-// that follow from the structure alone; see Outline.
+// completeFromOutlines uses [Outline] to fill two gaps in the explanations in list.
 //
-// An explanation may treat a whole set of interacting components as one event (a module event), because they form one
-// Markov chain. An outline names the individual components, so its cut sets replace those of such an explanation.
+// First, an explanation may show components that share a Markov chain, such as a database and its standby, as a single
+// event. The outline names each component, so completeFromOutlines copies its cut sets into the explanation.
 //
-// An explanation also treats a dependency whose short outages are tolerated as one event. The result lists, for each
-// explanation, the fixes that the outline finds inside such dependencies. They are not yet evaluated.
+// Second, an explanation has no fixes inside a dependency with `tolerates`. completeFromOutlines returns those fixes
+// for list[i] in tolerated[i]. Their effect has not been calculated.
 //
-// It does nothing and returns nil if no explanation needs an outline, or if the outlines fail or take more than
+// It changes nothing and returns nil if no explanation needs an outline, or if the outlines fail or take more than
 // opts.Work.
 func completeFromOutlines(
 	ctx context.Context, sys *model.System, list []model.Explanation, opts ExplainOptions,
@@ -114,13 +111,15 @@ func completeFromOutlines(
 	return tolerated
 }
 
-// Advise adds a remedy to each verdict in failed, which lists the requirements that are missed. A remedy is the fix
-// that helps the required measure most, and says whether that is enough. For a `survives` requirement, the remedy adds
-// a replica of a component from a failing combination.
+// Advise adds a remedy to each verdict in failed, which lists the missed requirements. The remedy is the fix that
+// improves the required measure most. The verdict also records whether that fix is enough. For a `survives`
+// requirement, the remedy adds a replica of one of the components whose failure breaks the requirement.
 //
-// A verdict gets no remedy if no fix helps or the search reaches a limit. Its OpenFixes list the fixes that the solver
-// cannot rate, for the caller to simulate. With opts.Soften, softening a dependency becomes the remedy only if it meets
-// the requirement and no other single fix does.
+// A verdict gets no remedy if no fix helps or the search reaches a limit. Fixes that the solver cannot rate go into
+// the verdict's OpenFixes, so that the caller can simulate them.
+//
+// With opts.Soften, the remedy may be to make a dependency optional. Advise chooses that only if it meets the
+// requirement and no other single fix does.
 func Advise(ctx context.Context, sys *model.System, failed []*model.Verdict, opts ExplainOptions) {
 	opts.At = 0 // use the mission time of sys
 	advice := explain.Options{
@@ -136,10 +135,10 @@ func Advise(ctx context.Context, sys *model.System, failed []*model.Verdict, opt
 	outlineOpts.Advise = true
 	outlineOpts.Order = 1 // the outlines need only single points of failure
 
-	// explainFor explains the named targets with respect to the requirement asked.
-	explainFor := func(asked *model.Requirement, targets ...string) []model.Explanation {
+	// explainFor explains the named targets, looking for fixes that help to meet q.
+	explainFor := func(q *model.Requirement, targets ...string) []model.Explanation {
 		settings := advice
-		settings.Asked = asked
+		settings.Asked = q
 		list, _, err := opts.job(ctx).explanations(sys, targets, settings)
 		// If a limit was reached, go on: outlines can still suggest fixes for the targets without an explanation.
 		failedOtherwise := err != nil && !structure.IsLimit(err)
@@ -155,9 +154,8 @@ func Advise(ctx context.Context, sys *model.System, failed []*model.Verdict, opt
 	explain.AddRemedies(ctx, sys, failed, advice, explainFor)
 }
 
-// outlineRest returns an outline for each named target that has no explanation in explained. An outline is the part of
-// an explanation that follows from the structure alone; see Outline. It returns nil if there is no such target, if
-// opts.Text is nil, or if the outlines fail or take more than opts.Work.
+// outlineRest returns the [Outline] of each named target that is missing from explained. It returns nil if no target
+// is missing, if opts.Text is nil, or if the outlines fail or take more than opts.Work.
 func outlineRest(
 	ctx context.Context, sys *model.System, names []string, explained []model.Explanation, opts ExplainOptions,
 ) []model.Explanation {
@@ -174,9 +172,8 @@ func outlineRest(
 	return outlines
 }
 
-// explanations implements Explain for the targets with the given names, or for all targets if names is nil. It
-// validates sys, and returns the explanations of the targets that stay within the limits, with notes on what is
-// absent.
+// explanations validates sys and explains the named targets, or all targets if names is nil. It leaves out the targets
+// that reach a limit. The diagnostics say which results are missing, and why.
 func (j job) explanations(
 	sys *model.System, names []string, opts explain.Options,
 ) ([]model.Explanation, []model.Diagnostic, error) {
@@ -192,8 +189,7 @@ func (j job) explanations(
 	return j.explain(sys, targets, opts)
 }
 
-// explain returns the explanations of the targets that stay within the limits, and diagnostics for what is absent. sys
-// must be timeless, see model.System.Timeless.
+// explain is like explanations, for a valid system that is timeless (see [model.System.Timeless]).
 func (j job) explain(
 	sys *model.System, targets []model.Target, opts explain.Options,
 ) (answered []model.Explanation, notes []model.Diagnostic, err error) {
@@ -222,8 +218,9 @@ func (j job) explain(
 		notes = append(notes, more...)
 		return nil
 	}
-	// ForRequirement removes announced maintenance, unless the requirement is about planned downtime.
-	failed, err := j.eachDiagram(explain.ForRequirement(sys, opts.Asked), targets, explainDiagram)
+	// Leave out announced maintenance, unless the requirement is about planned downtime.
+	relevant := explain.ForRequirement(sys, opts.Asked)
+	failed, err := j.eachDiagram(relevant, targets, explainDiagram)
 	if err != nil {
 		return nil, nil, err
 	}

@@ -3,9 +3,9 @@ package bdd
 // Garbage is collected by mark and sweep. The roots are the variables, the protected functions, and every function that
 // an operation has returned since the last Collect. Nodes never move, so a live Ref stays valid, even through
 // reordering.
-// A function is a Ref, which holds the index of the root node of its decision diagram. m.live counts the nodes in use.
 
-// Protect keeps functions valid across calls of Collect, until Release has been called for them equally often.
+// Protect keeps functions valid across calls of Collect. A function stays protected until each call of Protect has
+// been matched by a call of Release.
 func (m *Manager) Protect(fs ...Ref) {
 	for _, f := range fs {
 		m.protected[f.node()]++
@@ -54,7 +54,7 @@ func (m *Manager) keepResult(f Ref) Ref {
 // reach the node limit.
 func (m *Manager) reclaimAndReorder(more ...Ref) {
 	m.reclaim(more)
-	// Sifting is the reordering algorithm. It runs again once the number of live nodes has doubled.
+	// Reorder by sifting, and do not sift again until the number of live nodes has doubled.
 	if m.reorder && m.live > m.siftAt {
 		m.sift(more)
 		m.siftAt = 2 * m.live

@@ -14,8 +14,7 @@ type layoutNode struct {
 	v      uint32
 }
 
-// newLayout copies the diagrams of fs into a new layout, and returns their Refs within it. A layout is a compact array
-// of nodes, children first, for calculating probabilities in one pass.
+// newLayout copies the diagrams of fs into a new layout, and returns their Refs within it.
 func (m *Manager) newLayout(fs []Ref) (l *layout, roots []Ref) {
 	l = &layout{Manager: m, positionOf: make([]uint32, len(m.nodes)), nodes: make([]layoutNode, 1)}
 	roots = make([]Ref, len(fs))
@@ -39,8 +38,9 @@ func (l *layout) add(f Ref) Ref {
 	return refTo(l.positionOf[n]) | f.sign() // keep the complement bit of f
 }
 
-// cases returns the cofactor of f, a function within the layout, for each case of the group of variables g. In case i
-// only the group's i-th variable is true, and in the last case none is. cases reuses the storage of dst.
+// cases returns the cofactors of f for the group of variables g. f is a function within the layout. Element i of the
+// result is f with the group's i-th variable true and its other variables false. One more element at the end is f with
+// all of them false. cases reuses the storage of dst.
 func (l *layout) cases(f Ref, g group, dst []Ref) []Ref {
 	dst = dst[:0]
 	for i := range g.size {
@@ -65,8 +65,8 @@ func (l *layout) topIsIn(f Ref, g group) bool {
 	return !f.isConstant() && l.groups[l.nodes[f.node()].v] == g
 }
 
-// weigh sets p[i] to the probabilities of node i of the layout, given the probabilities vars[v] of each variable v. It
-// handles several assignments of probabilities at once. A row has one element, called a lane, for each assignment.
+// weigh sets p[i] to the probability of node i of the layout, given the probability vars[v] of each variable v. It
+// does this for several assignments at once: p[i][k] is calculated from vars[v][k].
 func (l *layout) weigh(vars, p []row) {
 	// Position 0 is the constant False. P is the probability of true, and Q of false.
 	for k := range lanes {

@@ -5,12 +5,11 @@ import (
 	"slices"
 )
 
-// A Level is a set of states in which a function has the probability P. A state is an assignment to some of the
-// variables, and the set is given as a Boolean function of these. A Level is unrelated to the level of a variable in
-// the order.
+// A Level is a set of states in which a function has the probability P; see [Manager.Levels]. It is unrelated to the
+// level of a variable in the variable order.
 type Level struct {
 	P      float64
-	States Ref
+	States Ref // a function that is true in exactly these states
 }
 
 // levelTolerance is the relative difference up to which two probabilities differ only by rounding.
@@ -18,8 +17,11 @@ const levelTolerance = 1e-14
 
 // Levels partitions the states by the probability of f, in ascending order of that probability.
 //
-// A state fixes only some variables, the state variables. The others are drawn at random, so f has a probability in
-// each state. drawn[v] is the probability of v if v is drawn at random, and zero if v is a state variable.
+// Some variables are drawn at random, and the others form the state. drawn[v] is the probability of v if v is drawn at
+// random, and zero if v is a state variable.
+//
+// For example, let f be "a and b", where a is a state variable and b is drawn with the probability 0.9. Then f has two
+// levels: 0 in the states where a is false, and 0.9 in the states where a is true.
 //
 // Levels returns false if f or one of its cofactors has more than limit levels, or if the manager fails.
 func (m *Manager) Levels(f Ref, drawn []Prob, limit int) ([]Level, bool) {
@@ -75,9 +77,9 @@ func (s *levelSearch) levelsOf(f Ref) []Level {
 	return levels
 }
 
-// mixLevels returns the levels of a random choice between two functions. The arguments low and high are their levels,
-// and p is the probability of choosing the second. The result has one level for each pair of levels whose states
-// overlap. It is neither sorted nor merged.
+// mixLevels returns the levels of "if x then f1 else f0", where x is drawn with the probability p. The arguments low
+// and high are the levels of f0 and f1. The result has one level for each pair of levels whose states overlap. It is
+// neither sorted nor merged.
 func (m *Manager) mixLevels(p Prob, low, high []Level) (levels []Level) {
 	for _, a := range low {
 		for _, b := range high {
@@ -106,8 +108,7 @@ func (m *Manager) branchLevels(x Ref, low, high []Level) (levels []Level) {
 	return levels
 }
 
-// mergeLevels sorts levels by probability, and merges those whose probabilities differ only by rounding. A level is a
-// set of states in which a function has one probability.
+// mergeLevels sorts levels by probability, and merges those whose probabilities differ only by rounding.
 func (m *Manager) mergeLevels(levels []Level) (merged []Level) {
 	slices.SortStableFunc(levels, func(a, b Level) int { return cmp.Compare(a.P, b.P) })
 	for _, level := range levels {

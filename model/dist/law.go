@@ -7,8 +7,10 @@ import (
 
 // A Law is the probability distribution of a duration T >= 0, in seconds.
 //
-// The functions of t accept every t. Below 0 nothing has happened yet, +Inf gives the limit, and NaN gives NaN. The
-// quantile functions return NaN outside [0, 1], and the ends of the support at 0 and 1.
+// The methods that take a time accept any t. For a negative t, CDF is 0 and Survival is 1. For +Inf they return their
+// limit, and for NaN they return NaN.
+//
+// The quantile methods return NaN for an argument outside [0, 1]. For 0 and 1 they return the ends of the support.
 type Law interface {
 	// CDF returns P(T <= t).
 	CDF(t float64) float64
@@ -41,7 +43,7 @@ type Law interface {
 	// Sample draws a random duration.
 	Sample(r *rand.Rand) float64
 
-	// Family returns the description of how the model language writes the distribution.
+	// Family describes how the distribution is written in the model language.
 	Family() *Family
 
 	// Parameters returns the values that recreate the distribution when given to the last Form of its Family.
@@ -84,7 +86,7 @@ func logSurvival(cdf, survival float64) float64 {
 // invert uses Newton's method, and keeps a bracket [lo, hi] around the solution. If a step leaves the bracket or
 // convergence is slow, it bisects the bracket instead, which takes at most 64 steps.
 //
-// The relative error of t is that of CDF times p/(t*Density), or that of Survival times q/(t*Density).
+// A relative error e in CDF causes a relative error of e*p/(t*Density) in t. For Survival, it is e*q/(t*Density).
 func invert(l Law, p, q float64) float64 {
 	switch {
 	case math.IsNaN(p) || p == 0:
@@ -120,8 +122,8 @@ func invert(l Law, p, q float64) float64 {
 	return t
 }
 
-// middleFloat returns the float64 that splits the floats from lo to hi into two equally large sets. Both bounds must
-// be at least 0. Such floats are ordered like their bit patterns.
+// middleFloat returns the median of all float64 values from lo to hi. Both bounds must be at least 0, because it
+// relies on such floats being ordered like their bit patterns.
 func middleFloat(lo, hi float64) float64 {
 	return math.Float64frombits((math.Float64bits(lo) + math.Float64bits(hi)) / 2)
 }

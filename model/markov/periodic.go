@@ -27,7 +27,7 @@ type Periodic struct {
 	Error  float64   // an estimate of the largest relative error of any of these numbers
 }
 
-// A Passed is a change of state that one shift causes, with its long-run number per unit of time as the Rate.
+// A Passed is a change of state that one shift causes. Rate is how often it happens per unit of time, on average.
 type Passed struct {
 	From, To int32
 	Rate     float64
@@ -37,7 +37,7 @@ const (
 	periodLimit     = 1000  // the most periods that a calculation follows
 	periodTolerance = 1e-13 // two periods are equal if their probabilities differ by at most this share
 	maxPeriodWork   = 3e9   // the most multiplications for one period
-	typicalPeriods  = 4     // the number of periods for which the solver is chosen and the total work is allowed
+	typicalPeriods  = 4     // the number of periods to plan for when choosing the solver and limiting the total work
 	minTrendChange  = 1e-6  // a smaller change between two periods shows no reliable trend
 )
 
@@ -90,9 +90,9 @@ func (c *Chain) Periodic(period float64, shifts []Shift, opts Options) (*Periodi
 	return nil, fmt.Errorf("%w: not the same after %d periods", ErrWork, maxPeriods)
 }
 
-// comparePeriods compares the distributions at the start and at the end of a period. They are the same if no state
-// differs by more than periodTolerance, the solver's relative error relErr, and underflow. change is the sum of the
-// absolute differences.
+// comparePeriods compares the distributions at the start and at the end of a period. They count as the same if each
+// state agrees to within the relative tolerance periodTolerance+relErr, ignoring underflow. relErr is the solver's
+// relative error. change is the sum of the absolute differences.
 func comparePeriods(start, end []float64, relErr float64) (same bool, change float64) {
 	same = true
 	for i, p := range end {
@@ -196,8 +196,10 @@ func (c *Chain) periodStepper(period float64, stages int, opts Options) (s stepp
 // applyUnrecorded applies the shift to the distribution p, in place, without listing the changes of state.
 func (s *Shift) applyUnrecorded(p []float64) { s.Apply(p, 0, nil) }
 
-// Apply applies the shift to the distribution p, in place. If weight is above 0, it appends each change of state to
-// passed, with its probability times weight as the Rate. It returns passed. A state with an empty Row is not moved.
+// Apply applies the shift to the distribution p, in place. A state with an empty Row is not moved.
+//
+// If weight is positive, Apply appends each change of state to passed, and returns the extended slice. The Rate of a
+// change is its probability times weight. Otherwise Apply returns passed unchanged.
 func (s *Shift) Apply(p []float64, weight float64, passed []Passed) []Passed {
 	// First take the probability out of every state that moves, and then add it to the destinations.
 	before := slices.Clone(p)

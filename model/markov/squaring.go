@@ -13,13 +13,13 @@ import (
 // each is the square of the one before, and h is the time of about one jump.
 //
 // Every entry is a sum of products of positive numbers, so small entries keep their relative accuracy over any number
-// of jumps. The error of the row sums would double with each squaring, but the true sums are known, so it is corrected
-// (Moler and Van Loan 2003, section 9; Shao, Gao and Xue 2014).
+// of jumps. Rounding errors in the row sums would double with each squaring. The true sums are known, so the solver
+// corrects each row (Moler and Van Loan 2003, section 9; Shao, Gao and Xue 2014).
 type squaring struct {
 	base    *uniformised     // the solver for times up to h
 	h       float64          // the shortest span
-	prob    []blas64.General // entry (i, j) of prob[k] is the probability of state j at time h 2^k, after a start in i
-	time    []blas64.General // entry (i, j) of time[k] is the expected time spent in j until then
+	prob    []blas64.General // entry (i, j) of prob[k] is the probability of going from state i to j in the time h*2^k
+	time    []blas64.General // entry (i, j) of time[k] is the expected time spent in j during that span, starting in i
 	scratch []float64        // working memory with one element for each state
 }
 
@@ -67,12 +67,11 @@ func addRowProduct(dst, v []float64, a blas64.General) {
 // asVector returns a BLAS vector that shares its memory with v.
 func asVector(v []float64) blas64.Vector { return blas64.Vector{N: len(v), Inc: 1, Data: v} }
 
-// span returns h 2^k, the time that prob[k] and time[k] cover.
+// span returns h*2^k, the time that prob[k] and time[k] cover.
 func (p *squaring) span(k int) float64 { return math.Ldexp(p.h, k) }
 
-// add appends prob and time to p.prob and p.time. They are the transition probabilities and the expected times in each
-// state for the next time span, p.span(len(p.prob)). It first corrects their rows in place, so that the probabilities
-// add up to 1 and the times add up to the span.
+// add appends the matrices for the next longer span to p.prob and p.time. It first corrects their rows in place, so
+// that the probabilities add up to 1 and the times add up to the span.
 func (p *squaring) add(prob, time blas64.General) {
 	n := prob.Rows
 	dt := p.span(len(p.prob))
@@ -103,7 +102,7 @@ func flushTiny(row []float64) {
 }
 
 // extendTo squares the last matrices repeatedly and appends the results, until the longest span is more than half of
-// dt. The error is that of the context.
+// dt. It fails only if the context ends.
 func (p *squaring) extendTo(dt float64) error {
 	n := len(p.scratch)
 	for last := len(p.prob) - 1; dt >= 2*p.span(last); last++ { // square until the spans can add up to dt
@@ -122,8 +121,10 @@ func (p *squaring) extendTo(dt float64) error {
 }
 
 // advance moves the probabilities and times in m forward by dt, and returns an estimate of the relative error that this
-// adds. It applies one pair of matrices for each binary digit of dt, and calculates new ones as needed. Uniformization
-// covers the rest of dt that is shorter than h. The error is that of the context.
+// adds. It fails if the context ends.
+//
+// It splits dt into spans, and calculates any matrices that are still missing. For example, if dt is 5.3*h, it applies
+// the matrices for 4*h and h, and covers the remaining 0.3*h by uniformization.
 func (p *squaring) advance(m *Moment, dt float64) (relErr float64, err error) {
 	n := len(p.scratch)
 	if err := p.extendTo(dt); err != nil {

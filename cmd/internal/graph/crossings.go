@@ -5,9 +5,6 @@ import (
 	"slices"
 )
 
-// A layered layout puts its vertices in rows, called ranks. Links (edges) join only vertices in adjacent ranks. The
-// fields above and below of a vertex list its neighbors in those ranks.
-
 // reduceCrossings reorders the vertices within each rank (row) so that few links cross. It alternates downward and
 // upward sweeps of the barycenter heuristic, swaps adjacent vertices where that helps, and keeps the best order.
 func (s *layering) reduceCrossings() {
@@ -136,7 +133,8 @@ func (s *layering) crossingsBetween(left, right []int) int {
 func (s *layering) crossings() int {
 	total := 0
 	for r := range len(s.ranks) - 1 {
-		lowerEnds := newPositionCounter(len(s.ranks[r+1])) // of the links so far
+		// Go through the links from left to right by their upper ends. lowerEnds records where the earlier links end.
+		lowerEnds := newPositionCounter(len(s.ranks[r+1]))
 		links := 0
 		for _, i := range s.ranks[r] {
 			var ends []int
@@ -155,7 +153,8 @@ func (s *layering) crossings() int {
 }
 
 // A positionCounter counts how often each position of a rank has been added. It is a binary indexed (Fenwick) tree.
-// Element k holds the total count of the positions from k-b to k-1, where b = k & -k is the lowest set bit of k.
+// Element k holds the total count of the b positions before k, where b = k & -k is the lowest set bit of k. For
+// example, element 6 covers the positions 4 and 5.
 type positionCounter []int
 
 // newPositionCounter returns an empty counter for the positions from 0 to n-1.

@@ -275,11 +275,11 @@ func callsJSON(sys *model.System) []call {
 	chains := sys.Chains() // for each call, the sequence of callers whose retries multiply it the most
 	for i, chain := range chains {
 		node := &sys.Nodes[chain.Call]
-		// Through returns the probability P that the call succeeds with its retries. Q is the share of calls that fail.
+		failsAfterRetries := sys.Through(node.Call).Q
 		calls = append(calls, call{
 			Chain:     sys.Route(chains, i),
 			Retries:   node.Call.Retry,
-			Lost:      sys.Through(node.Call).Q,
+			Lost:      failsAfterRetries,
 			Tries:     chain.Expected,
 			Timeout:   node.Call.Timeout,
 			Late:      node.Call.Late.P,
@@ -298,14 +298,13 @@ func detectorsJSON(sys *model.System) []detector {
 		d := &sys.Detectors[i]
 		quality := &d.Quality
 		network := &sys.Networks[d.Network]
-		// SurvivalQuantile(0) is the time that no detection exceeds. Rate, Lasting and Wrong are the frequency of false
-		// positives, their mean duration and their share of the time.
+		longestDetection := quality.Detection.SurvivalQuantile(0)
 		entry := detector{
 			Name:        d.Name,
 			Network:     network.Name,
 			Timing:      network.Timing.String(),
 			Detection:   ifFinite(quality.Detection.Mean()),
-			Latest:      ifFinite(quality.Detection.SurvivalQuantile(0)),
+			Latest:      ifFinite(longestDetection),
 			MistakeRate: quality.Rate,
 			Inaccuracy:  quality.Wrong,
 			File:        d.Pos.File,
@@ -320,7 +319,8 @@ func detectorsJSON(sys *model.System) []detector {
 	return detectors
 }
 
-// eventNames returns the identifiers of events for JSON, and is never nil. Text uses eventLabels.
+// eventNames returns the names of events as they appear in JSON. It never returns nil. For text output, see
+// eventLabels.
 func eventNames(events []model.Event) []string {
 	names := []string{}
 	for _, e := range events {

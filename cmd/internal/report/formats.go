@@ -5,7 +5,7 @@ import (
 	"slices"
 )
 
-// An Output is the result of a command. Every format is written from its struct, which has JSON tags.
+// An Output is the result of a command. It is a struct with JSON tags, and all formats are written from that struct.
 type Output interface{ header() *Header }
 
 // A Header begins every output in JSON.
@@ -30,8 +30,8 @@ type format struct {
 // documented is an output that consists of tables and notes, laid out for a width.
 type documented interface{ document(width int) *document }
 
-// formats is the table of all formats. Each row accepts the type of output that its function takes as its receiver or
-// first argument. If several rows have the same name, the first that accepts an output writes it.
+// formats is the table of all formats. The function in a row determines which outputs the row accepts. For example,
+// (*Diff).text accepts a *Diff, and toJSON accepts any output. Render uses the first matching row.
 var formats = []format{
 	styled("text", (*Report).text),
 	styled("text", (*Checks).text),

@@ -33,7 +33,8 @@ func (r *Report) SetHeadline(selected []string) {
 		if res == nil {
 			continue
 		}
-		// A view is a target that shows one aspect of another, such as the reads of a store or its long outages.
+		// Some targets show only one aspect of another target, such as its long outages or the reads of a store.
+		// Record which target that is.
 		onlyLongOutages := t.Over > 0 // t counts only the outages that last longer than t.Over seconds
 		if onlyLongOutages || t.Kind == "store" {
 			res.ViewOf = summary.ViewOf(r.System, t)
@@ -139,8 +140,8 @@ func summaryBlock(s summary.Summary, diagnostics []model.Diagnostic) table {
 // maxMissed is the number of missed requirements that the overview lists.
 const maxMissed = 5
 
-// requirements counts the verdicts, and lists up to maxMissed missed requirements and the SLO of the headline service.
-// It is empty if there are no requirements.
+// requirements returns the block about requirements, which is empty if there are none. Its caption counts the
+// verdicts. Its rows show up to maxMissed missed requirements, and the SLO of the headline service.
 func (o *overview) requirements() table {
 	if len(o.Requirements) == 0 {
 		return table{}
@@ -210,7 +211,7 @@ func (o *overview) errorBudget(q *requirement) (allowed float64, isSLO bool) {
 	if !q.limitsAverage() {
 		return 0, false
 	}
-	// The year is shorter if only service hours count. Downtime divided by unavailability recovers its length.
+	// If only service hours count, the year is shorter. Its length is the yearly downtime over the unavailability.
 	year := model.Year
 	if res := o.ResultOf(q.Name); res != nil && res.Measures[model.Unavailability].Value > 0 {
 		year = res.Measures[model.Downtime].Value / res.Measures[model.Unavailability].Value
@@ -247,10 +248,10 @@ func (o *overview) showOutcome(q *requirement) string {
 	return chart.Clean(q.Measured)
 }
 
-// Limits on the causes in a comparison.
+// These limit the causes of downtime that are shown when several services are compared.
 const (
-	maxCompared       = 3 // services that get a list of causes
-	maxComparedCauses = 3
+	maxCompared       = 3 // with more services than this, no causes are shown
+	maxComparedCauses = 3 // the most causes for each service
 )
 
 // causes lists the causes of downtime of the headline service, or the main ones of each of a few compared services. It
@@ -309,8 +310,8 @@ func causesBlock(caption string, rows []summary.Cause, rest summary.Cause, total
 	return t.dropEmptyColumns()
 }
 
-// distributions returns the tables of simulate --window for the headline services. If more than maxCompared services
-// are compared, it returns them only if they were asked for by name.
+// distributions returns the tables that `nines simulate --window` prints for the headline services. If more than
+// maxCompared services are compared, it returns the tables only if the user selected the services by name.
 func (o *overview) distributions() []table {
 	tables, _ := o.distributionTablesOf(func(res *Result) bool {
 		return o.inHeadline(res.Name) && (o.Selected || len(o.Headline) <= maxCompared)

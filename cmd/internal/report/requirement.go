@@ -129,7 +129,8 @@ func newRequirement(v *model.Verdict, sys *model.System) requirement {
 		Fix:      w.fix(),
 	}
 	r.Measured, r.Amount = w.measured()
-	r.Approximate = w.wroteApproximation // details, fix and measured have set it if they wrote an approximate number
+	// This must come after the calls of w.details, w.fix and w.measured, which can all set the flag.
+	r.Approximate = w.wroteApproximation
 	if r.Fix != nil {
 		r.Details = append(r.Details, r.Fix.String())
 	}
@@ -151,7 +152,8 @@ func newRequirement(v *model.Verdict, sys *model.System) requirement {
 }
 
 // setThreshold fills in the measure, operator and bound of a verdict's requirement. It converts a bound on downtime to
-// seconds per year. For a limit on the downtime in a share of windows, the bound is that share.
+// seconds per year. For a requirement such as "at most 1 hour down in 95% of months", Bound is 0.95 and Limit is the
+// hour.
 func (r *requirement) setThreshold(v *model.Verdict) {
 	q := v.Requirement
 	r.Measure = string(q.Measure)
@@ -162,8 +164,9 @@ func (r *requirement) setThreshold(v *model.Verdict) {
 		r.Operator = ">="
 	}
 	bound := q.Bound.P // P is the threshold itself, in the unit of the measure
+	limitsShareOfWindows := q.Confidence.P > 0
 	switch {
-	case q.Confidence.P > 0: // a limit on the downtime in a share of windows
+	case limitsShareOfWindows:
 		r.Window = q.Window
 		r.Limit = &bound
 		r.Bound = &q.Confidence.P
@@ -240,9 +243,9 @@ func (r *requirement) allowedDowntime(year float64) (seconds float64, isSLO bool
 	return summary.AllowedDowntime(model.Measure(r.Measure), atLeast, *r.Bound, year)
 }
 
-// shownValue returns the value that appears beside the requirement, and whether there is one. An answer in words, such
-// as "stays up" or "at least 99 % of months", counts as an exact value. Only an undecided requirement without a value
-// returns false.
+// shownValue returns the value that is printed beside the requirement. If the result is given in words, such as "stays
+// up" or "at least 99 % of months", it returns a placeholder that is marked as exact. The boolean is false only if the
+// requirement is undecided and has no value.
 func (r *requirement) shownValue() (summary.Shown, bool) {
 	m := r.measure()
 	// The answer is in words if there is no value, the measure is unknown, or a share of windows has only bounds.
@@ -267,7 +270,7 @@ func (r *requirement) shownValue() (summary.Shown, bool) {
 		Note:           r.Note,
 		NoteCode:       r.NoteCode,
 	}
-	// An earlier version saved the complement without its bounds, so derive them from the bounds of the value.
+	// A saved result may have the complement without its bounds. Derive them from the bounds of the value.
 	if r.Complement != nil && r.ComplementLow == nil && r.Low != nil && r.High != nil {
 		v.ComplementLow = ifFinite(1 - *r.High)
 		v.ComplementHigh = ifFinite(1 - *r.Low)
@@ -283,8 +286,8 @@ func knownMeasure(m model.Measure) bool {
 // displayText returns the requirement for display, without the keyword `require` and with the target's full name.
 func (r *requirement) displayText() string { return requirementText(r.Text, r.Name) }
 
-// requirementText returns the text of a requirement without its keyword, and with its subject replaced by the target's
-// full name. The two differ for copies of a service and for requirements in imported files.
+// requirementText returns the text of a requirement without the keyword `require`, and with the target's full name as
+// its subject. The subject as written is not the full name in a copy of a service or in an imported file.
 func requirementText(text, target string) string {
 	text = strings.TrimPrefix(text, "require ")
 	target, _, _ = strings.Cut(target, " over ") // drop a suffix such as " over 5m", which the text has already

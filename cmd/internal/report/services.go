@@ -19,8 +19,7 @@ const (
 // serviceTables returns the overview's tables of results for all services and stores. It adds the values that it shows
 // to o.shownValues.
 //
-// The headline services (o.Headline) are the ones that the summary is about. If there are several, the overview is a
-// comparison. If there is only one and the output is for a terminal, a long list is shortened.
+// On a terminal, if the summary is about a single service, serviceTables shortens a long list of services.
 func (o *overview) serviceTables() []table {
 	listed := *o.Report
 	listed.Results = o.listedResults()
@@ -71,8 +70,9 @@ func (o *overview) listedResults() []Result {
 	return listed
 }
 
-// columnGroups returns the columns of each table of services, starting with those of the summary's main measure. The
-// time to failure joins the steady-state columns if there is room, or if those have to be split anyway.
+// columnGroups returns the columns of each table of services. The table with the summary's main measure comes first.
+// The MTTF shares a table with the steady-state measures if there is room, or if that table is too wide even without
+// it.
 func (o *overview) columnGroups(listed *Report) [][]column {
 	// Each group keeps only the columns that have something to show.
 	data := listed.informativeColumns(columnsOf(model.Data)) // the measures of data loss
@@ -117,7 +117,11 @@ func (o *overview) keepWorst(listed *Report) string {
 	if rows <= maxServiceRows {
 		return ""
 	}
-	var pinned, services, others []Result // services that must stay, services that may go, and systems and stores
+	var (
+		pinned   []Result // services that must stay
+		services []Result // services that may be removed
+		others   []Result // systems and stores
+	)
 	for _, res := range listed.Results {
 		_, hasAvailability := res.Measures[model.Availability]
 		switch {

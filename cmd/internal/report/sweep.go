@@ -107,8 +107,8 @@ func (s *Sweep) pooled() *Report {
 	return r
 }
 
-// table returns the results of the sweep, with a row for each combination of param values and each service. A row has
-// those values and the requested measures. The rows with the lowest total cost are marked.
+// table returns the results of the sweep. Each point has one row per service, with the values of the params and the
+// requested measures. The rows with the lowest total cost are marked.
 func (s *Sweep) table() table {
 	var t table
 	for _, v := range s.Varied {

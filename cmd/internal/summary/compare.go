@@ -35,19 +35,19 @@ func ninesOverMission(s *Service) (model.Value, bool) {
 	return quantity.InNines(v), known && v.Complement.Value > 0 // the complement is 1 - v
 }
 
-// compare returns the summary of several services, with the lowest and highest value of each measure. The headline is
-// about the chance of surviving the mission, durability or availability, as Measure chooses, and that determines the
-// lines below it. With opts.Timed, a line gives the chance of no outage, unless the headline already does.
+// compare returns the summary of several services, with the lowest and highest value of each measure. [Measure]
+// chooses what the headline is about: surviving the mission, durability or availability. The lines below the headline
+// depend on that choice. With opts.Timed, compare adds the chance of no outage, unless the headline already gives it.
 func compare(services []Service, opts Options) Summary {
 	c := &comparison{services: services}
 	c.Subject = fmt.Sprintf("%d %ss", len(services), commonKind(services))
 	c.Measure = Measure(services...)
-	// A mission is a period that starts with everything up. mission.At is its length in seconds.
-	mission, _ := services[0].finiteValue(model.Reliability)
+	reliability, _ := services[0].finiteValue(model.Reliability)
+	missionTime := reliability.At
 	switch c.Measure {
 	case model.Reliability:
 		chance := c.rangeText(getterOf(model.Reliability))
-		c.Answer = chance + " chance of surviving the " + quantity.Period(mission.At) + " mission"
+		c.Answer = chance + " chance of surviving the " + quantity.Period(missionTime) + " mission"
 		c.addMeanTimeLine("Time to failure", model.MTTF, "on average (MTTF)")
 		c.addRangeLine("Availability", ninesOverMission, " nines", "over the mission")
 		c.addLine("Downtime", noYearlyDowntime(services...))
@@ -61,8 +61,8 @@ func compare(services []Service, opts Options) Summary {
 		c.addMeanTimeLine("Time to failure", model.MTTF, "on average (MTTF)")
 		c.addRangeLine("Downtime", getterOf(model.Downtime), noUnit, "per year")
 	}
-	if opts.Timed && c.Measure != model.Reliability && mission.At > 0 {
-		c.addRangeLine("No outage in "+quantity.Period(mission.At), getterOf(model.Reliability), noUnit, "chance")
+	if opts.Timed && c.Measure != model.Reliability && missionTime > 0 {
+		c.addRangeLine("No outage in "+quantity.Period(missionTime), getterOf(model.Reliability), noUnit, "chance")
 	}
 	return c.Summary
 }
@@ -139,8 +139,9 @@ func (c *comparison) extremeOf(s *Service, v model.Value) extreme {
 	return extreme{text: text, name: s.Target.Name}
 }
 
-// less reports whether a is below b, which has the same measure. Probabilities near 1 differ only in their complements.
+// less reports whether a is below b. Both must be values of the same measure.
 func less(a, b model.Value) bool {
+	// Two probabilities near 1 may round to the same float64, so compare their complements.
 	if a.Measure.NearOne() && a.Value > 0.5 {
 		return a.Complement.Value > b.Complement.Value
 	}

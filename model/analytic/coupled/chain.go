@@ -31,14 +31,14 @@ import (
 	"nines/model/markov"
 )
 
-// A Chain is the Markov chain of a set of interacting components, a model.Coupled. Each state is named by a string that
-// encodes its model.Joint and then the phases of its clocks, at two bytes per value. A clock is the timer of one event,
-// such as a failure or a repair.
+// A Chain is the Markov chain of a set of interacting components, a [model.Coupled].
 //
-// Clocks of zero duration fire at once, so the states in which they run (vanishing states) are not stored.
+// A state consists of a [model.Joint], followed by the current phase of each clock that has phases. A clock is the
+// timer of one event, such as a failure or a repair. The name of a state is a string with two bytes for each of these
+// values.
 //
-// A group is a standby or an electing quorum. A local index is an index into Coupled.Parts. In a state s, s[i] is the
-// state of the component with the local index i, and is 0 if that component is fully operational.
+// A clock of zero duration fires at once, so the chain does not store the states in which such a clock runs (vanishing
+// states).
 type Chain struct {
 	*markov.Space[string]
 	*model.Coupled
@@ -61,7 +61,7 @@ type Chain struct {
 	phases           phaseLayout
 	hasInstantClocks bool    // some clocks have zero duration
 	ignoresCrewOrder bool    // components are lumped although a crew repairs them in order; see repairOrderMatters
-	groupParts       [][]int // by group: the local indexes of its members and of the failure domains around them
+	groupParts       [][]int // by group: its members and the failure domains around them, as indexes of Parts
 	ctx              context.Context
 	startName        string // the name of the initial state
 
@@ -77,7 +77,7 @@ type Chain struct {
 	memberBuffers memberSorter
 }
 
-// operational is the index of the fully operational state in the automaton of every component.
+// operational is the value of s[i] in a joint state s if component i is fully operational.
 const operational = 0
 
 // bytesPerWord is the size of one element of a model.Joint in the name of a state.
@@ -95,8 +95,8 @@ const (
 // maxShockOutcomes limits the number of outcomes of one shock, or of one failure that loses copies of data at random.
 const maxShockOutcomes = 1 << 16
 
-// paidOutcomes is the number of outcomes of one firing that clockEffort pays for. A shock may have thousands, and each
-// further outcome is charged like another firing.
+// paidOutcomes is the number of outcomes that are included in the charge for firing a clock. Each further outcome
+// costs as much as another firing, because a shock may have thousands.
 const paidOutcomes = 2
 
 // noFailureCap is the Chain.failureCap of a chain that allows any number of simultaneous failures.
@@ -162,8 +162,7 @@ func newChain(ctx context.Context, coupled *model.Coupled, symmetry Symmetry, fi
 }
 
 // mostOutcomes returns the largest number of different outcomes that one shock or failure has in state s, after
-// lumping. It stops counting at maxShockOutcomes+1. A hit is a component that a shock may take down, or a copy of data
-// that a failure may destroy.
+// lumping. It stops counting at maxShockOutcomes+1.
 func (c *Chain) mostOutcomes(s model.Joint) int {
 	most := 1
 	for _, clock := range c.Running(s, nil) {
@@ -177,8 +176,8 @@ func (c *Chain) mostOutcomes(s model.Joint) int {
 	return most
 }
 
-// countOutcomes returns the number of different outcomes that hits have in state s, after lumping. It stops counting at
-// maxShockOutcomes+1.
+// countOutcomes returns the number of different outcomes that the random effects in hits can have in state s, after
+// lumping. It stops counting at maxShockOutcomes+1.
 func (c *Chain) countOutcomes(s model.Joint, hits []model.Hit) int {
 	n := 1
 	for _, group := range c.lumpShockOutcomes(s, hits) {
@@ -233,9 +232,8 @@ func (c *Chain) transitions(name string, emit func(string, float64)) {
 	c.Follow(c.currentState, func(_ int, s model.Joint, rate float64) { c.emitState(s, rate, emit) })
 }
 
-// emitState calls emit with the name of the chain's state for s and with rate, for a transition from c.currentState to
-// s. If s has too many failures for the chain, the transition is dropped or leads to the truncated state instead. It
-// may reorder s.
+// emitState emits the transition from c.currentState to s with the given rate. If s has too many failures for the
+// chain, the transition is dropped or leads to the truncated state instead. emitState may reorder s.
 func (c *Chain) emitState(s model.Joint, rate float64, emit func(string, float64)) {
 	if c.hasTooManyFailures(s) {
 		c.emitOmitted(rate, emit)
@@ -262,11 +260,10 @@ func (c *Chain) emitOmitted(rate float64, emit func(string, float64)) {
 	}
 }
 
-// emitKept calls emit with the name of s and with rate, for a transition to a state that does not have too many
-// failures. If merging identical components would get the order of repairs wrong, it emits the truncated state
-// instead, which represents all omitted states. It may reorder s.
+// emitKept emits the transition to s with the given rate. s must not have too many failures. If lumping would get the
+// order of repairs in s wrong, the transition leads to the truncated state instead. emitKept may reorder s.
 func (c *Chain) emitKept(s model.Joint, rate float64, emit func(string, float64)) {
-	if c.ignoresCrewOrder && c.repairOrderMatters(s) { // lumping would get this transition wrong
+	if c.ignoresCrewOrder && c.repairOrderMatters(s) {
 		emit(truncatedState, rate)
 	} else {
 		emit(c.encodeState(s), rate)
@@ -374,8 +371,7 @@ func (c *Chain) fireClock(s model.Joint, running []model.Running, clock int, wei
 		c.resetPhases(s, next, running, clock)
 		c.skipInstantStates(next, weight*p, visit)
 	}
-	// loseData passes a state on to finish, after deciding which copies of data the failure destroys by chance. Risks
-	// lists the copies that are in danger.
+	// A failure may destroy copies of data at random. loseData calls finish once for each possible result.
 	loseData := func(p float64, next model.Joint) {
 		if hits := c.Risks(s, next); len(hits) > 0 {
 			c.Lose(next, c.lumpShockOutcomes(next, hits), func(q float64, lost model.Joint) { finish(p*q, lost) })

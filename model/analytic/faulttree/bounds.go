@@ -12,10 +12,6 @@ import (
 	"nines/model/elimination"
 )
 
-// A Tree is a Boolean function of inputs, made of gates. A Literal is the output of a gate or its negation. Variable
-// elimination computes the exact probability of a literal by multiplying tables and summing out one variable at a time.
-// Its cost is the number of table entries. To condition or split on an input is to treat its two values separately.
-
 // roundingUnit is the relative error allowed for sums and products of positive numbers.
 const roundingUnit = 1e-12
 
@@ -26,9 +22,11 @@ const maxConditionedInputs = 60
 // errTooManyVariables means that no feasible elimination order was found for a case.
 var errTooManyVariables = errors.New("too many gates to be summed out")
 
-// An Enclosure bounds the probability of a root that is too costly for exact elimination. It conditions on inputs until
-// the remaining tree is cheap enough to solve, always working on the case with the widest weighted gap. Unsolved cases
-// contribute their bounds. A case is one assignment of values to some of the inputs.
+// An Enclosure bounds the probability of a root that is too costly for exact variable elimination (see package
+// elimination).
+//
+// It splits the problem into cases by fixing inputs, as in "a is true" and "a is false". Fixing inputs simplifies the
+// tree, until a case is cheap enough to solve exactly. Each unsolved case contributes a lower and an upper bound.
 type Enclosure struct {
 	Low, High     float64    // the current bounds
 	inputs        []bdd.Prob // by input: the probabilities that it is true (P) and false (Q)
@@ -46,9 +44,9 @@ type subcase struct {
 	probability float64 // the probability that the fixed inputs have their values
 	low, high   float64 // bounds on the probability of the root
 
-	// floor and ceiling are bounds that this case inherited when it was split off from a larger case. They hold for
-	// every combination of values of the boundedInputs. This case fixes only some of those inputs, so a case that
-	// fixes more of them can inherit the same bounds. low and high hold for this case alone, and may be tighter.
+	// If this case was split off from a larger one, it may have inherited the bounds floor and ceiling. They hold no
+	// matter which values the boundedInputs have, so they stay valid when more of those inputs are fixed. In contrast,
+	// low and high hold only for this case, and may be tighter.
 	boundedInputs  []int
 	floor, ceiling float64
 }
@@ -150,18 +148,19 @@ func (s *caseSplit) on(input int) {
 	}
 }
 
-// boundSubcases narrows the bounds of the cases in splitOff, which were split off from whole by conditioning on the
-// inputs in fixed. It does nothing unless the unlikely values of those inputs can only make the root more likely. floor
-// is the probability of the root with all of them at their likely values.
+// boundSubcases narrows the bounds of the cases in splitOff. These cases came from splitting whole on the inputs in
+// fixed.
+//
+// floor is the probability of the root when all those inputs have their likely values. boundSubcases uses it as the
+// lower bound, and solves the case with all unlikely values for the upper bound. That is valid only if an unlikely
+// value can never make the root less likely. Otherwise boundSubcases does nothing.
 func (e *Enclosure) boundSubcases(
 	ctx context.Context, whole *subcase, splitOff []*subcase, fixed []int, floor float64,
 ) {
-	// The polarity of an input says whether it occurs plain, negated or both below the root.
+	// Check that no unlikely value can make the root less likely. An input that is usually false must never be negated
+	// below the root, and an input that is usually true must always be negated.
 	polarity := whole.polarities(whole.root)
 	for _, input := range fixed {
-		// requiredPolarity is the polarity that the input must have. An input that is usually false must occur only
-		// plain, and one that is usually true must occur only negated. Its unlikely value then cannot make the root
-		// less likely.
 		requiredPolarity := occursPositively
 		if e.likelyValue(input) == trueLiteral {
 			requiredPolarity = occursNegated
@@ -229,9 +228,9 @@ func (e *Enclosure) newSubcase(t *Tree, root Literal, probability float64) *subc
 	return c
 }
 
-// given returns the subcase of c in which input is fixed at value, which is trueLiteral or falseLiteral. Its tree is
-// simplified, and its probability is that of c times that of the value. It inherits the floor and ceiling of c if
-// input is among c.boundedInputs.
+// given returns the subcase of c in which input is fixed at value, which is trueLiteral or falseLiteral. The subcase
+// has a simplified tree. Its probability is c.probability times the probability of the value. It inherits the floor
+// and ceiling of c if input is among c.boundedInputs.
 func (e *Enclosure) given(c *subcase, input int, value Literal) *subcase {
 	p := e.inputs[input].P
 	if value == falseLiteral {
@@ -274,8 +273,9 @@ func (e *Enclosure) solve(ctx context.Context, c *subcase) (caseSolution, error)
 	if search == nil {
 		return caseSolution{}, errTooManyVariables
 	}
-	// Ldexp gives maxCost * 2^maxConditionedInputs. Conditioning cannot make a costlier order cheap enough.
-	order := cheapestOrder(ctx, search, e.maxCost, math.Ldexp(e.maxCost, maxConditionedInputs))
+	// Fixing inputs cannot make an order cheap enough if it costs more than maxCost * 2^maxConditionedInputs.
+	hopelessCost := math.Ldexp(e.maxCost, maxConditionedInputs)
+	order := cheapestOrder(ctx, search, e.maxCost, hopelessCost)
 	if ctx.Err() != nil || math.IsInf(order.Cost, 1) {
 		return caseSolution{}, cmp.Or(ctx.Err(), errTooManyVariables)
 	}
@@ -303,8 +303,7 @@ func (c *subcase) costliestInput(p *products, load []float64) (input int) {
 		if parents == 0 || c.gates[i].op != opInput {
 			continue
 		}
-		// Only a gate with several parents has a variable for its value. p.valueVariable[i] is its number. An
-		// input with one parent has no variable, so its size counts as 0.
+		// An input with a single parent has no variable in the tables, so its size counts as 0.
 		size := 0.0
 		if parents > 1 {
 			size = load[p.valueVariable[i]]
@@ -319,10 +318,13 @@ func (c *subcase) costliestInput(p *products, load []float64) (input int) {
 
 // bounds returns a lower and an upper bound on the probability of the root, computed from the bottom up.
 //
-// For each conjunction, it chooses a subset of the arguments that share no input and so are independent. It tries the
-// least likely arguments first. The probability that the conjunction is true is at most the product of the
-// probabilities of the chosen arguments. The probability that it is false is at most the sum, over all arguments, of
-// the probability that the argument is false.
+// It finds upper bounds for each gate and its negation. For "a and b and c", where only b and c share an input, they
+// are:
+//
+//	P(true)  <= P(a) * min(P(b), P(c))
+//	P(false) <= P(not a) + P(not b) + P(not c)
+//
+// The product may include only independent arguments. bounds picks them greedily, starting with the least likely.
 func (c *subcase) bounds(inputs []bdd.Prob) (low, high float64) {
 	atMost := make([]float64, 2*len(c.gates)) // by literal: an upper bound on its probability
 	support := make([]big.Int, len(c.gates))  // by gate: the inputs below it, as bits

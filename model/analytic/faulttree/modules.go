@@ -2,12 +2,11 @@ package faulttree
 
 import "slices"
 
-// A modularTree is a tree divided into modules: gates whose descendants are used nowhere else (Dutuit, Rauzy, "A
-// linear-time algorithm to find modules of fault trees", IEEE Transactions on Reliability 45, 1996). A new input
-// represents each module where it is used.
+// A modularTree is a tree that is divided into modules. A module is a gate whose descendants are used nowhere else.
+// Wherever the original tree used a module, the modularTree has a new input instead.
 //
-// A Literal is the output of a gate or its negation. The arguments of a gate are literals, and come before it in
-// Tree.gates.
+// See Dutuit and Rauzy, "A linear-time algorithm to find modules of fault trees", IEEE Transactions on Reliability 45,
+// 1996.
 type modularTree struct {
 	*Tree
 	inputs  int // the number of original inputs; input inputs+i represents modules[i]
@@ -25,8 +24,7 @@ func (m *modularTree) addModule(l Literal) Literal {
 	return m.Input(input)
 }
 
-// modularise divides the tree below roots into modules. A module is a subtree that shares no input with the rest of
-// the tree. inputs is the number of inputs of t.
+// modularise divides the tree below roots into modules. inputs is the number of inputs of t.
 //
 // It also makes new modules by splitting conjunctions. For example, if no other gate uses a and b, then "a and b and
 // c" becomes "m and c" with the module m = "a and b".
@@ -64,9 +62,10 @@ func (t *Tree) modularise(roots []Literal, inputs int) *modularTree {
 	return m
 }
 
-// isModule reports for each gate with arguments whether it is a module. A gate is a module if a depth-first walk from
-// the roots makes all its visits to the gate's descendants between entering and leaving the gate.
+// isModule reports for each gate whether it is a module. A gate without arguments never is.
 func (t *Tree) isModule(roots []Literal) []bool {
+	// Time a depth-first walk. If it visits a descendant of a gate before it enters the gate or after it has left,
+	// then something else uses that descendant, and the gate is not a module.
 	walk := &timedWalk{tree: t, times: make([]visitTimes, len(t.gates))}
 	for _, r := range roots {
 		walk.visit(r.gate())
@@ -119,6 +118,5 @@ func (w *timedWalk) visit(i int) {
 	times.left = w.steps
 }
 
-// outputs returns the literals of the roots of m, followed by those of its modules. A module is a subtree that shares
-// no input with the rest of the tree.
+// outputs returns the literals of the roots of m, followed by the literals of its modules.
 func (m *modularTree) outputs() []Literal { return slices.Concat(m.roots, m.modules) }

@@ -15,9 +15,6 @@ import (
 )
 
 // A project is the context in which the values of a Compose file are interpreted.
-//
-// Several files can define the same service, and a service can extend another. So a service has a list of
-// definitions, and later ones override earlier ones. The type projectNode pairs a YAML value with its project.
 type project struct {
 	file     string     // relative paths start from the folder of this file
 	values   variables  // for interpolation
@@ -127,7 +124,7 @@ func (r *decoder) withDotEnv(file string, known variables) variables {
 	return known.withDefaults(r.parseEnvFile(f, known))
 }
 
-// withDefaults returns a new map with the known variables, and with those in list that are not known.
+// withDefaults returns a copy of known with the variables in list added. Variables in known keep their values.
 func (known variables) withDefaults(list []variable) variables {
 	values := variables{}
 	for _, v := range list {
@@ -186,12 +183,14 @@ func version1Service(document *yaml.Node) *yaml.Node {
 	return nil
 }
 
-// addDefinition appends l, one file's definition of the named service, to the definitions of that service.
-// Any definitions that l extends go before it. It creates the service if it is new. If l has the tag !override, the
-// service loses its earlier definitions. If l has the tag !reset, the service is removed.
-func (r *decoder) addDefinition(name *yaml.Node, l projectNode) {
+// addDefinition appends def to the definitions of the named service, and creates the service if it is new. A service
+// has several definitions if several files define it, or if it extends another service. The definitions that def
+// extends go before def.
+//
+// If def has the tag !override, it replaces the earlier definitions. If it has the tag !reset, the service is removed.
+func (r *decoder) addDefinition(name *yaml.Node, def projectNode) {
 	s := r.byName[name.Text()]
-	if l.Tag() == "!reset" {
+	if def.Tag() == "!reset" {
 		delete(r.byName, name.Text())
 		r.services = slices.DeleteFunc(r.services, func(other *service) bool { return other == s })
 		return
@@ -201,10 +200,10 @@ func (r *decoder) addDefinition(name *yaml.Node, l projectNode) {
 		r.byName[s.Name] = s
 		r.services = append(r.services, s)
 	}
-	if l.Tag() == "!override" {
+	if def.Tag() == "!override" {
 		s.definitions = nil
 	}
-	s.definitions = append(s.definitions, r.withBases(l, 0)...) // the chain of "extends" starts at depth 0
+	s.definitions = append(s.definitions, r.withBases(def, 0)...) // the chain of "extends" starts at depth 0
 }
 
 // include adds the files in the "include" list of the project p. The list can be nil. It skips files that
@@ -278,40 +277,42 @@ func (r *decoder) openRequired(p *project, n *yaml.Node) (topology.File, bool) {
 	return f, err == nil
 }
 
-// withBases returns the definitions of the services that the definition l extends, directly or indirectly, followed by
-// l itself. The depth is the length of the chain so far. It reports an error if a base is missing, if the chain is too
-// long, or if the size limit of the import is exceeded. The result is then incomplete.
-func (r *decoder) withBases(l projectNode, depth int) []projectNode {
-	extends := l.Get("extends")
+// withBases follows the chain of "extends" from the service definition def. It returns the definitions in that chain,
+// with def last. depth is the length of the chain so far.
+//
+// It reports an error if a base is missing, if the chain is too long, or if the size limit of the import is exceeded.
+// The result is then incomplete.
+func (r *decoder) withBases(def projectNode, depth int) []projectNode {
+	extends := def.Get("extends")
 	if extends == nil {
-		return []projectNode{l}
+		return []projectNode{def}
 	}
 	if withinLimit := r.chargeSize(bytesPerItem, extends.Pos()); !withinLimit {
-		return []projectNode{l}
+		return []projectNode{def}
 	}
 	name := extends
-	from := l.project
+	from := def.project
 	if extends.IsMap() {
 		name = extends.Get("service")
 		if file := extends.Get("file"); file != nil {
-			from = r.extendedProject(l.project, file)
+			from = r.extendedProject(def.project, file)
 		}
 	}
 	if from == nil || r.Failed {
 		return nil
 	}
-	base := from.services.Get(r.interpolate(l.project, name))
+	base := from.services.Get(r.interpolate(def.project, name))
 	switch {
 	case base == nil:
 		r.errorf(extends.Pos(), "Correct the service name in `extends`.",
-			"%s has no service %.60q to extend.", from.file, r.interpolate(l.project, name))
+			"%s has no service %.60q to extend.", from.file, r.interpolate(def.project, name))
 		return nil
 	case depth > maxExtended:
 		r.errorf(extends.Pos(), "Remove one `extends` from the chain.",
 			"This service extends itself, or its chain of `extends` is longer than %d services.", maxExtended)
 		return nil
 	}
-	return append(r.withBases(projectNode{Node: base, project: from}, depth+1), l)
+	return append(r.withBases(projectNode{Node: base, project: from}, depth+1), def)
 }
 
 // extendedProject loads the file that an "extends" entry in p refers to, without adding its services. Each file is
@@ -367,8 +368,8 @@ func (r *decoder) interpolate(p *project, n *yaml.Node) string {
 // itself.
 func (s *service) valuesAt(keys ...string) []projectNode {
 	var list []projectNode
-	for _, l := range s.definitions {
-		n := l.Node
+	for _, def := range s.definitions {
+		n := def.Node
 		for _, key := range keys {
 			n = n.Get(key)
 			switch n.Tag() {
@@ -380,7 +381,7 @@ func (s *service) valuesAt(keys ...string) []projectNode {
 			}
 		}
 		if n != nil {
-			list = append(list, projectNode{Node: n, project: l.project})
+			list = append(list, projectNode{Node: n, project: def.project})
 		}
 	}
 	return list

@@ -11,7 +11,8 @@
 //	or                     series
 //	and                    at least 1 of n
 //	atleast k of n         at least n-k+1 of n
-//	not, nand, nor         the negation of the argument's node, of the "and" node, and of the "or" node
+//	not                    the negation of the argument's node
+//	nand, nor              the negation of the node for "and" or "or"
 //	xor                    up if an even number of the arguments are down
 //	iff                    up if exactly one of the two arguments is up
 //	imply                  up if the first argument is down and the second is up

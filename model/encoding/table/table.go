@@ -31,7 +31,7 @@ const (
 	maxColumns = 1000
 	maxRows    = 100000
 
-	// longFactor is how many times more bytes and rows ReadLong allows. That is enough for three years of minutes.
+	// ReadLong multiplies maxBytes and maxRows by longFactor. That allows one row per minute for three years.
 	longFactor = 16
 )
 
@@ -212,8 +212,8 @@ func (t *table) checkRowLength(cells []string, headerLength int) bool {
 // hasData reports whether a cell is neither empty nor part of a horizontal rule such as "---" or a code fence.
 func hasData(cell string) bool { return strings.Trim(cell, "-=:+`") != "" }
 
-// newReader returns a CSV reader at the start of the table, with the given delimiter. Rows can have different lengths.
-// Lines that start with # are comments, unless the first cell of some line is "#" or a spreadsheet error such as #N/A.
+// newReader returns a CSV reader at the start of the table, with the given delimiter. The reader allows rows of
+// different lengths. It skips lines that start with #, unless the table has data that starts with #; see hashColumn.
 func (t *table) newReader(comma rune) *csv.Reader {
 	in := csv.NewReader(bytes.NewReader(t.text))
 	in.Comma = comma
@@ -237,21 +237,21 @@ var otherFormat = regexp.MustCompile(`(?i)^\s*(?:\{|\[\s*[\[{]|<(?:!doctype|html
 // A delimiter must follow the cell.
 var hashColumn = regexp.MustCompile(`(?m)^#(?:N/A|NV|NAME\?|[A-Z/0]+!|#{3,})?[,;\t|]`)
 
-// detectLayout returns the delimiter, and the number of title rows above the header. It picks the delimiter with which
-// some early row has all required columns. If there is none, found is false. It then picks the most frequent delimiter
-// in the first line that is neither blank nor a comment.
+// detectLayout looks for a header that names all required columns, trying each delimiter on the first rows. It returns
+// the delimiter that works and the number of title rows above the header. If it finds no such header, it returns the
+// likeliest delimiter, 0 and false.
 func (t *table) detectLayout(columns []Column) (comma rune, titleRows int, found bool) {
 	const maxTitleRows = 30
 	delimiters := t.delimitersByFrequency()
 	for _, comma := range delimiters {
 		in := t.newReader(comma)
-		for above := range maxTitleRows {
+		for row := range maxTitleRows {
 			cells, err := in.Read()
 			if err == io.EOF {
 				break
 			}
 			if _, missing := findColumns(columns, cells); err == nil && missing == "" {
-				return comma, above, true
+				return comma, row, true
 			}
 		}
 	}
@@ -276,9 +276,11 @@ func (t *table) delimitersByFrequency() []rune {
 	return delimiters
 }
 
-// findColumns returns the indexes in header of each wanted column, keyed by Column.Name. For each column, it uses the
-// first of its Name and Others that the header has, ignoring case, accents, spaces and punctuation. It also returns
-// the name of the first required column that is missing, or "".
+// findColumns returns the indexes in header of each wanted column, keyed by Column.Name. It also returns the name of
+// the first required column that is missing, or "".
+//
+// It looks for a column's Name first, and then for each of its Others. It ignores case, accents, spaces and
+// punctuation.
 func findColumns(columns []Column, header []string) (at map[string][]int, missing string) {
 	var names []string
 	for _, name := range header {

@@ -8,15 +8,8 @@ import (
 	"nines/model"
 )
 
-// A slot is the state of one active position in a standby, or of the leadership of a quorum. In this file, k is the
-// index of a slot, and a member is a position among the children of the slot's group.
-//
-// The group's node has Waiting (the failover settings) if it is a standby, and Elect (the election time) if it is a
-// quorum. Its K is the number of active members of a standby, or the number of votes that a quorum needs.
-//
-// A member "answers" if it responds to requests, correctly or not. Each member is a part, an element of System.Parts.
-// Its condition is Up, Down (known to have failed), Lost (failed but not yet detected), Wrong (gives wrong answers) or
-// Stale (still catching up).
+// A slot is the state of one active position in a standby, or of the leadership of a quorum. Methods identify a slot
+// by its index k, and a member by its position among the children of the group's node. Each member is a single part.
 type slot struct {
 	phase     phase
 	member    uint8 // the member that is active, or was active last
@@ -75,9 +68,11 @@ func (in *Interpreter) memberCount(k int) uint8 { return uint8(len(in.group(k).C
 // slotsIn returns the elements of s.slots that the system uses.
 func (in *Interpreter) slotsIn(s *state) []slot { return s.slots[:len(in.slotNodes)] }
 
-// firstMember returns the member that fills slot k at time 0. It is also the position of the slot within its group.
-// The slots of a group are consecutive in in.slotNodes, which holds the node of the group for each.
-func (in *Interpreter) firstMember(k int) int { return k - slices.Index(in.slotNodes, in.slotNodes[k]) }
+// firstMember returns the member that fills slot k at time 0. This is also the position of the slot within its group.
+func (in *Interpreter) firstMember(k int) int {
+	firstSlot := slices.Index(in.slotNodes, in.slotNodes[k]) // the slots of a group are consecutive
+	return k - firstSlot
+}
 
 // partOf returns the index of the part that is the given member of the group of slot k.
 func (in *Interpreter) partOf(k int, member uint8) int {
@@ -119,8 +114,8 @@ func (in *Interpreter) isStopgap(k int, member uint8) bool {
 	return in.isShared(k, member) || in.startChance(k, member) != nil
 }
 
-// failureRateFactor returns the factor on the failure rate of part i in the given mode. It is 1 unless the part is a
-// waiting spare. For a spare, each standby gives a factor in Waiting.Rate, and the highest counts. The factor is 0 if
+// failureRateFactor returns the number by which the failure rate of part i in the given mode is multiplied. It is 1
+// unless the part is a waiting spare. For a spare, it is the highest Waiting.Rate among the part's standbys, or 0 if
 // the mode applies only while the part is running.
 func (in *Interpreter) failureRateFactor(s *state, i, mode int) float64 {
 	for k, sl := range in.slotsIn(s) {
@@ -233,7 +228,7 @@ func (in *Interpreter) isPlainStandby(k int) bool {
 // promote begins a failover of slot k to the next available member after the given one.
 //
 // If no member is available, the slot waits. Its phase becomes overdue if the failed member may still resume, and
-// vacant otherwise. Its candidate becomes the member after which the search will continue.
+// vacant otherwise. The slot's candidate field then records where to resume the search.
 func (in *Interpreter) promote(s *state, k int, after uint8) {
 	sl := &s.slots[k]
 	if candidate, found := in.nextAvailable(s, k, after); found {
@@ -247,7 +242,7 @@ func (in *Interpreter) promote(s *state, k int, after uint8) {
 	}
 	sl.phase = vacant
 	switch {
-	case in.group(k).K > 1: // the search continues after the last member, which means at the first
+	case in.group(k).K > 1: // with several active members, the search starts over at the first member
 		sl.candidate = in.memberCount(k) - 1
 	case in.isPlainStandby(k): // the search continues where it stopped
 		sl.candidate = after
@@ -256,8 +251,8 @@ func (in *Interpreter) promote(s *state, k int, after uint8) {
 	}
 }
 
-// reactToDetection begins a failover in each standby whose active member is part i or lies in it. Call it when a
-// hidden failure of that part has just been detected.
+// reactToDetection handles the detection of a hidden failure of part i. It begins a failover in each standby whose
+// active member is that part, or is inside it if the part is a failure domain.
 func (in *Interpreter) reactToDetection(s *state, i int) {
 	for k, sl := range in.slotsIn(s) {
 		hasNotReacted := sl.phase == active || sl.phase == noticing
@@ -290,13 +285,15 @@ func (in *Interpreter) failbackMember(s *state, k int) (member uint8, found bool
 // react updates the phase of slot k in s after its member has failed or recovered, and begins a failback if one is
 // due.
 //
-// A quorum becomes vacant if it has too few voters, or its leader is not among them. A standby resumes with a member
-// that answers before a promotion has begun, and starts noticing a member that is known to be down. In a split brain,
-// it begins a real failover if the old member stops answering.
+// A quorum loses its leader if it has too few voters, or if the leader is not among them.
+//
+// A standby keeps its member if the member answers before a promotion has begun. If the member is known to be down,
+// the slot enters the phase noticing. If the old member of a split brain stops answering, a real failover begins.
 func (in *Interpreter) react(s *state, k int) {
 	sl := &s.slots[k]
 	if in.isQuorum(k) {
-		if voters := in.voters(s, k); len(voters) < in.group(k).K || !slices.Contains(voters, sl.member) {
+		votesNeeded := in.group(k).K
+		if voters := in.voters(s, k); len(voters) < votesNeeded || !slices.Contains(voters, sl.member) {
 			*sl = slot{phase: vacant}
 		}
 		return
@@ -339,9 +336,9 @@ func (in *Interpreter) serveWaiting(s *state) {
 	}
 }
 
-// settle applies all reactions to s that take no time, and emits the resulting states. It splits rate among them. It
-// emits nothing if rate is 0. Failed parts join their crew's queue, waiting parts start, groups react, and phases with
-// a duration of 0 end.
+// settle applies all reactions to s that take no time: failed parts join their crew's queue, waiting parts start,
+// groups react, and phases of zero duration end. It emits the resulting states, and splits rate among them. It emits
+// nothing if rate is 0.
 func (in *Interpreter) settle(s state, rate float64, to emit) {
 	if rate == 0 {
 		return
@@ -388,7 +385,7 @@ func (in *Interpreter) timer(s *state, k int) (lasts float64, running bool) {
 	n := in.group(k)
 	phase := s.slots[k].phase
 	switch {
-	case n.Elect != nil:
+	case in.isQuorum(k): // an election runs while there is no leader and there are enough voters
 		return mean(n.Elect), phase == vacant && len(in.voters(s, k)) >= n.K
 	case phase == noticing:
 		return mean(n.Waiting.Detect), true

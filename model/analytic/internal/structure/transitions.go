@@ -8,13 +8,12 @@ import (
 	"nines/model/bdd"
 )
 
-// Moves holds the moves of each block between its values, indexed by the block's first variable. A block is a part of
-// the system's state, such as the condition of a component, and takes up several variables of the decision diagram. A
-// move is a change of the block's value, and its Rate is its frequency per second.
+// Moves lists the ways in which each [Block] can change its value, such as a component going from up to down. The Rate
+// of a move is its frequency per second. The moves of block b are at the index b.First, its first variable in the
+// decision diagram.
 type Moves [][]renewal.Move
 
-// MovesOf returns of(b), the transitions between the values of b, for each block b of s. The result is indexed by the
-// block's first variable in the diagram.
+// MovesOf calls the given function for each block of s, and collects the moves that it returns.
 func (s *Structure) MovesOf(of func(*Block) []renewal.Move) Moves {
 	moves := make(Moves, s.M.Vars())
 	for _, b := range s.Blocks {
@@ -45,12 +44,12 @@ func (s *Structure) ExitRates(w *bdd.Weights, moves *Moves) func(f bdd.Ref) floa
 	})
 }
 
-// Under evaluates the diagram for the case that each block b follows the process of(b). It returns the weights that
-// give the probability of any function, and a function that computes how often per second f turns from true to false.
-func (s *Structure) Under(of func(*Block) renewal.Process) (*bdd.Weights, func(f bdd.Ref) float64) {
+// Under prepares to evaluate the diagram when each block b follows the random process processOf(b). It returns the
+// weights for computing the probability of any function, and the matching result of [Structure.ExitRates].
+func (s *Structure) Under(processOf func(*Block) renewal.Process) (*bdd.Weights, func(f bdd.Ref) float64) {
 	moves := make(Moves, s.M.Vars())
 	w := s.Weigh(func(b *Block) []float64 {
-		p := of(b)
+		p := processOf(b)
 		moves[b.First] = p.Moves
 		return p.Pi
 	})
@@ -88,7 +87,7 @@ type transition struct {
 	rate        float64
 }
 
-// Add records in class a transition that leaves the state from at the given rate.
+// Add adds a transition to the given class. from is the state that the transition leaves.
 func (f *Flows[K]) Add(class K, from int, rate float64) {
 	index := f.classes.Add(class, 0) // adding 0 only registers the class
 	f.transitions = append(f.transitions, transition{from: from, class: index, rate: rate})
@@ -122,17 +121,17 @@ func (s *Structure) ByBlocks(f bdd.Ref, blocks []*Block) *mdd.Diagram {
 // MostPairs is a limit on work: the recommended number of pairs of functions that ThenNot may visit.
 const MostPairs = 1 << 20
 
-// ThenNot returns the probability that one Boolean function is true at one time and another is false at a later time.
-// The argument now is the first function, and the argument then is the second.
+// ThenNot returns the probability that the function first is true at one time, and the function second is false at a
+// later time.
 //
-// For a block b that may change in between, joint[b][i][j] is the probability of value i at first and j later. Any
-// other block keeps its value, with the distribution pi(b).
+// For a block b that may change in between, joint[b][i][j] is the probability of value i at the earlier time and j
+// at the later time. Any other block keeps its value, with the distribution pi(b).
 //
 // *left is the remaining work. Each pair of functions visited decrements it. The result is invalid if it reaches 0.
 func (s *Structure) ThenNot(
-	now, then bdd.Ref, joint map[*Block][][]float64, pi func(*Block) []float64, left *int,
+	first, second bdd.Ref, joint map[*Block][][]float64, pi func(*Block) []float64, left *int,
 ) float64 {
-	pairs := s.NewTwoTimes(now, then, func(b *Block) bool { return joint[b] != nil }, pi)
+	pairs := s.NewTwoTimes(first, second, func(b *Block) bool { return joint[b] != nil }, pi)
 	for b, matrix := range joint {
 		pairs.Set(b, matrix)
 	}
