@@ -8,15 +8,9 @@ import (
 	"nines/model/dist"
 )
 
-// A stream of deploys is a model.Deploys: events that arrive at random, each of which fails a share of the requests for
-// a while. In a model.Prob, P is the share and Q is its complement.
-//
-// A node is an index into b.sys.Nodes, the dependency graph. A pool is a node that balances requests over its children.
-// The option `drops` gives the time for which an instance still gets requests, and fails them, when it is restarted.
-
-// addDeploys adds a stream of bad deploys for the given service node, and returns its index in b.sys.Deploys. Messages
-// name the service by sym. It returns model.None if d describes no bad deploys, or after an error such as a negative
-// rate or too many bad deploys at once. It warns if the bad deploys can never cause downtime.
+// addDeploys adds the bad deploys in d to b.sys.Deploys for the given service node, and returns their index. sym is
+// the service to name in messages. It returns model.None if d describes no bad deploys, or after an error such as a
+// negative rate or too many bad deploys at once. It warns if the bad deploys can never cause downtime.
 func (b *builder) addDeploys(sym *symbol, node int, d *syntax.Deploys) int {
 	if d.Bad == nil || d.Detect == nil || d.Rollback == nil {
 		return model.None // only `drops` or `downtime`, or an incomplete clause that the parser has reported
@@ -64,8 +58,8 @@ func (b *builder) addDeploys(sym *symbol, node int, d *syntax.Deploys) int {
 	return len(b.sys.Deploys) - 1
 }
 
-// addDeployService adds a service node whose only failures are the bad deploys d, and returns it. A node has only one
-// stream of deploys, so the service sym depends on such an extra node for each further `deploys` clause.
+// addDeployService adds a service node whose only failures are the bad deploys in d, and returns it. A node can hold
+// only one `deploys` clause. So each further clause of a service gets such a node, as a dependency of the service.
 func (b *builder) addDeployService(sym *symbol, d *syntax.Deploys) int {
 	node := b.addNode(model.NewNode(model.Service), d)
 	index := b.addDeploys(sym, node, d)
@@ -78,16 +72,16 @@ func (b *builder) addDeployService(sym *symbol, d *syntax.Deploys) int {
 	return node
 }
 
-// addDroppingService adds a service node without dependencies, and returns it. The service has rate events per second,
-// and each event drops the given share of its requests for time seconds. It reports an error if the events last longer
-// than the mean time between them.
-func (b *builder) addDroppingService(name string, rate, time float64, share model.Prob, at syntax.Node) int {
+// addDroppingService adds a service node that drops a share of its requests from time to time, and returns it. The
+// node has no dependencies. rate is the number of such events per second, and duration is the length of each in
+// seconds. It reports an error if the events last longer than the mean time between them.
+func (b *builder) addDroppingService(name string, rate, duration float64, share model.Prob, at syntax.Node) int {
 	node := b.addNode(model.NewNode(model.Service), at)
-	// Model each event as a bad deploy that is detected after exactly that time and rolled back at once.
+	// Model each event as a bad deploy that is detected after exactly that duration and rolled back at once.
 	d := model.Deploys{
 		Service:  node,
 		Rate:     rate,
-		Detect:   dist.Fixed{Time: time},
+		Detect:   dist.Fixed{Time: duration},
 		Rollback: dist.Fixed{},
 		Hits:     share,
 		Pos:      b.pos(at.Extent()),
@@ -95,7 +89,7 @@ func (b *builder) addDroppingService(name string, rate, time float64, share mode
 	if d.MeanLive() > 1 { // the mean number of events in progress
 		b.report("E034", at.Extent(),
 			"`drops %s` is too long: the next deploy or maintenance would start before the service has recovered.",
-			secondsText(time)).
+			secondsText(duration)).
 			help("Write the time for which each one drops requests, such as `drops 5s`.")
 	}
 	b.sys.Nodes[node].Name = name + ": drops"
@@ -114,8 +108,11 @@ func droppedShare(pool *model.Node, leaving int) model.Prob {
 	return model.Prob{P: s.None, Q: s.OK} // the shares of requests that get no response, and that succeed
 }
 
-// deployDrops adds nodes for the `drops` option of a `deploys` clause, and returns them. A deploy restarts the
-// instances in the given pools one at a time. If the service sym has no pools, a deploy drops all its requests.
+// deployDrops adds nodes for the `drops` option of a `deploys` clause, and returns them. The option says how long a
+// restarting instance still gets requests and fails them.
+//
+// A deploy restarts the instances in the given pools one at a time. If the service has no pools, a deploy drops all
+// its requests.
 func (b *builder) deployDrops(sym *symbol, pools []int, d *syntax.Deploys) (nodes []int) {
 	if d.Drops == nil {
 		return nil
@@ -223,7 +220,7 @@ func (b *builder) countMembersAmong(pool *model.Node, parts []int) int {
 // the pool gets drops as one more hard dependency. Everywhere else, a new series of both nodes replaces the pool.
 func (b *builder) attachDrops(pool, drops int, at syntax.Node) {
 	poolWithDrops := b.addNode(model.NewNode(model.Series, pool, drops), at)
-	for user := range poolWithDrops { // every node before the new one
+	for user := range b.sys.Nodes[:poolWithDrops] { // every node but the new one
 		u := &b.sys.Nodes[user]
 		if i := slices.Index(u.Children, pool); i >= 0 {
 			if u.Kind == model.Service {

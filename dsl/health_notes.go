@@ -8,12 +8,11 @@ import (
 	"nines/model"
 )
 
-// The Health of a pool or standby holds its health check, ejection time, timeout and deadline. These settings are
-// applied by rewriting the failure modes of its members. A part is anything that can fail, and Part.Declared keeps its
-// modes from before the rewriting. With ejection, Health.Gap is the mean time between two requests to one member.
+// The [model.Health] settings of a pool or standby, such as its health check, are applied by rewriting the failure
+// modes of its members. This file tells the user where that is not exact.
 
 // noteHealthLimits adds a note for each case in which the settings of a group are applied only approximately, or not at
-// all. crewed says by part whether it has a repair crew.
+// all. crewed is the set of parts that have a repair crew.
 func (b *builder) noteHealthLimits(crewed map[int]bool) {
 	direct := b.neededDirectly()
 	for node := range b.sys.Nodes {
@@ -58,10 +57,11 @@ func (b *builder) neededDirectly() map[int]bool {
 	return direct
 }
 
-// noteSharedView adds a note that callers outside the pool n see the faults of its member p as the pool does. The note
-// says how much longer or shorter that makes each fault. There is none if the pool's settings do not change p.
+// noteSharedView adds a note about p, a member of the pool n that is also used outside the pool. The pool's settings
+// change how long the faults of p last, and the model applies that change to every user of p. The note says by how
+// much. There is no note if the settings do not change p.
 func (b *builder) noteSharedView(n *model.Node, p *model.Part) {
-	if p.Declared == nil { // the settings change nothing
+	if p.Declared == nil { // Declared is set only if the failure modes were rewritten
 		return
 	}
 	longer := n.Health.LongestReadmission() // a recovered member stays out of the pool for up to this time
@@ -84,10 +84,13 @@ func (b *builder) noteSharedView(n *model.Node, p *model.Part) {
 		help("If that difference matters, declare separate components for the other use.")
 }
 
-// noteDomainFailures notes each failure of a domain that the pool n sees at once, although its settings would take some
-// time to notice it. It skips a domain that contains all members, whose failure leaves nothing to send requests to.
+// noteDomainFailures adds a note for each crash of a failure domain that contains members of the pool n. The model
+// removes those members at once, although the pool's settings would take some time to notice the crash.
+//
+// A domain that contains all members gets no note, because its failure leaves nothing to send requests to.
 func (b *builder) noteDomainFailures(n *model.Node) {
-	delay := n.Health.Gap // the mean time that the pool needs to notice a crash
+	// delay is the mean time that the pool needs to notice a crash: until the next request, or until a check fails.
+	delay := n.Health.Gap
 	if n.Health.Check.Every > 0 {
 		delay = n.Health.Check.CrashDetection().Mean()
 	}
@@ -115,14 +118,14 @@ func (b *builder) noteDomainFailures(n *model.Node) {
 	}
 }
 
-// noteUncountedTrials adds a note for each failure of p whose repair waits for a person or never happens. The pool n
-// keeps sending trial requests to the ejected p during that wait, and the model does not count them. crewed says
+// noteUncountedTrials adds a note for each failure of p whose repair waits for a person or never happens. Meanwhile
+// the pool n has ejected p and keeps sending it trial requests. The model does not count those requests. crewed says
 // whether p has a repair crew.
 func (b *builder) noteUncountedTrials(n *model.Node, p *model.Part, crewed bool) {
 	if n.Health.Gap == 0 { // the pool has no ejection, or no requests
 		return
 	}
-	for _, m := range p.Declared {
+	for _, m := range p.Declared { // the failure modes as the user wrote them
 		// The repair never happens, or waits for working hours or for a crew.
 		waits := m.Repair == nil || m.Shift != nil || (crewed && m.NeedsRepairer())
 		if waits && m.Kind != model.FailByzantine && !isStartFailure(m) {
@@ -134,8 +137,8 @@ func (b *builder) noteUncountedTrials(n *model.Node, p *model.Part, crewed bool)
 	}
 }
 
-// noteUnnoticedHangs notes each hang that can take down a member of a standby without triggering a failover, because it
-// is not a hang of the member itself.
+// noteUnnoticedHangs adds a note for each hang that stops a member of a standby but triggers no failover. A standby
+// notices only the hangs of its own members. It misses, for example, a hang of the failure domain around a member.
 func (b *builder) noteUnnoticedHangs(standby int) {
 	n := &b.sys.Nodes[standby]
 	for _, part := range b.sys.Around(standby) {

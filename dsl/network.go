@@ -7,16 +7,14 @@ import (
 	"nines/model"
 )
 
-// A network holds the builder's state for one declared network.
-//
-// A network node is a domain or component that the network connects. Network nodes are numbered from 0. A part is
-// anything that can fail, and its leaf is the entry of System.Nodes that is up while the part is up.
+// A network holds the builder's state for one declared network. The domains and components that it connects are its
+// "network nodes", which are numbered from 0.
 type network struct {
 	timingValid bool        // its delay, loss and timing have no errors
 	nodesValid  bool        // its nodes, and the placement of all parts, have no errors
 	index       int         // into System.Networks
 	nodes       map[int]int // by part: its number as a network node
-	leaves      []int       // by network node: the leaf of its part
+	leaves      []int       // by network node: the index in System.Nodes of the leaf for its part
 }
 
 // nodeOf returns the number of the network node that is the given part or contains it, or model.None if there is none.
@@ -42,7 +40,7 @@ func (b *builder) findNetwork(name *syntax.Name) (*symbol, *network) {
 }
 
 // readNetworks adds each network to the system with its delay, loss and timing model. Nodes and links are added later,
-// by readTopology. It reports loss or delay that a synchronous network rules out.
+// by readTopology. It reports an error if a synchronous network can lose a message or exceed its delay bound.
 func (b *builder) readNetworks() {
 	for sym, s := range declaredAs[*syntax.Network](b) {
 		n := model.Network{Name: sym.fullName, Loss: model.ProbOf(0), Pos: b.pos(sym.name.Span)}
@@ -72,8 +70,8 @@ func (b *builder) readNetworks() {
 			b.report("E082", timing.Span, "A synchronous network never loses messages, so it cannot have `loss`.").
 				help("Write `timing asynchronous`, or remove `loss`.")
 		}
-		// The method Survival returns the probability that a delay exceeds the given time.
-		if n.Timing == model.Synchronous && n.Bound > 0 && n.Delay != nil && n.Delay.Survival(n.Bound) > 0 {
+		delayCanExceedBound := n.Bound > 0 && n.Delay != nil && n.Delay.Survival(n.Bound) > 0
+		if n.Timing == model.Synchronous && delayCanExceedBound {
 			b.report("E082", timing.Span,
 				"The `delay` of this network can exceed %s, which `timing synchronous` rules out.",
 				secondsText(n.Bound)).
@@ -127,8 +125,7 @@ func (b *builder) readDetectors() {
 				"`timing partial` needs a maximum delay, but the delays of network `%s` are unbounded.", n.Name).
 				related(n.Pos, "the network is declared here").
 				help("Add the maximum, such as `timing partial 200ms`.")
-		// The method Heard returns the probability that a heartbeat arrives in time.
-		case n.Timing == model.Asynchronous && d.Heard(n) == 0:
+		case n.Timing == model.Asynchronous && d.Heard(n) == 0: // no heartbeat arrives in time
 			b.report("E082", s.Timeout.Extent(),
 				"No heartbeat can arrive over network `%s` before the `timeout` expires.", n.Name).
 				related(n.Pos, "the network is declared here").

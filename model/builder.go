@@ -78,9 +78,10 @@ func (b *Builder) addNode(n Node) Element {
 	return Element{builder: b, node: len(b.system.Nodes) - 1}
 }
 
-// Component adds a component with the given failure modes. Without any modes it never fails. Each mode must set Every,
-// its time to failure. A failure that is not detected at once must also set Detect, its time to detection. Otherwise
-// Component records an error and returns the zero Element.
+// Component adds a component with the given failure modes. Without any modes it never fails.
+//
+// Each mode must set Every, its time to failure. A failure that is not detected at once must also set Detect, its time
+// to detection. If either is missing, Component records an error and returns the zero Element.
 func (b *Builder) Component(name string, modes ...Mode) Element {
 	for _, m := range modes {
 		lacksDetect := m.Kind.Hidden() && m.Detect == nil
@@ -105,7 +106,7 @@ func (b *Builder) Domain(name string, modes ...Mode) Element {
 	return domain
 }
 
-// Place puts components or other failure domains into a failure domain, in place of any domain that they were in. It
+// Place moves components or other failure domains into a failure domain. They leave any domain that they were in. It
 // records an error for an element that is a gate or belongs to another Builder.
 func (b *Builder) Place(domain Element, holds ...Element) {
 	outer := b.partIndexes("a domain", []Element{domain})
@@ -118,8 +119,8 @@ func (b *Builder) Place(domain Element, holds ...Element) {
 	}
 }
 
-// nodeIndexes returns the node indexes of the elements. It skips an element of another builder, and records an error.
-// owner is the name with which that error begins.
+// nodeIndexes returns the node indexes of the elements. It skips an element of another builder, and records an error
+// that names owner.
 func (b *Builder) nodeIndexes(owner string, elements []Element) []int {
 	var nodes []int
 	for _, e := range elements {
@@ -133,7 +134,7 @@ func (b *Builder) nodeIndexes(owner string, elements []Element) []int {
 }
 
 // partIndexes returns the part indexes of the elements. It skips an element that is not a part of this builder, and
-// records an error. owner is the name with which that error begins.
+// records an error that names owner.
 func (b *Builder) partIndexes(owner string, elements []Element) []int {
 	var parts []int
 	for _, node := range b.nodeIndexes(owner, elements) {

@@ -2,16 +2,14 @@ package model
 
 import "cmp"
 
-// This file names the causes of downtime. The solver and the simulator both use it, so their breakdowns have the same
-// entries. An Event identifies one cause by a name and a kind (Event.Cause). A part is anything that can fail, and a
-// target is a service or system for which results are reported.
+// This file names the causes of downtime. The solver and the simulator share it, so they report the same causes.
 
-// PartEvent returns the event that a part has failed. The own failures of a service are named after the service.
+// PartEvent returns the event that a part has failed. If the part represents the failures of a service itself, the
+// event is named after that service.
 func (s *System) PartEvent(part int) Event {
 	p := &s.Parts[part]
 	event := Event{Name: p.Name, Title: p.Title, Cause: p.Kind.Cause(), Pos: p.Pos}
-	// Such a part represents the failures of the service itself. p.Owner is the node of that service, or None if this
-	// system is an extract that lacks the node.
+	// p.Owner is the node of the service. It is None in a system that was extracted without that node.
 	if p.Kind == ServiceItself && p.Owner != None {
 		event.Name = s.Nodes[p.Owner].Name
 	}
@@ -58,8 +56,8 @@ func MaintenanceEvent(name string, pos Pos) Event {
 	return Event{Name: name, Cause: PlannedWork.Cause(), Pos: pos}
 }
 
-// MaintenanceIn returns the Mode (failure mode) that has led to the given state of p's state machine, if that mode
-// represents maintenance at random times. Otherwise it returns nil.
+// MaintenanceIn returns the failure mode that has led to the given state of p.Automaton, if that mode is maintenance
+// at random times. Otherwise it returns nil.
 func (p *Part) MaintenanceIn(state int) *Mode {
 	mode := p.Automaton.States[state].Mode
 	isListed := mode != None && mode < len(p.Modes) // a state can have a mode that p.Modes does not list
@@ -101,8 +99,8 @@ func (s *System) CostOf(c Culprit, t Target) Cost {
 	return Cost{Name: c.Name, Cause: c.Cause, Own: c.Owner == s.ownerOfOwnCauses(t), Pos: c.Pos, Title: c.Title}
 }
 
-// ownerOfOwnCauses returns the node of a target that is a service. For other targets it returns None, because their
-// own causes are those that belong to no service.
+// ownerOfOwnCauses returns the Culprit.Owner that marks a cause as t's own, and not a dependency's. For a service,
+// that is its node. For any other target it is None, so the causes that belong to no service count as its own.
 func (s *System) ownerOfOwnCauses(t Target) int {
 	if s.Nodes[t.Node].Kind == Service && t.Kind == "service" {
 		return t.Node

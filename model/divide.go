@@ -7,13 +7,12 @@ import (
 	"nines/model/dist"
 )
 
-// A part is anything that can fail. Its "causes" are other parts that take it down. A shock fails several parts at
-// once. Parts are "tied" if they interact other than through a failure domain, as by sharing a repair crew.
-
-// Divide splits c, a set of parts that interact over time, into smaller sets that share only failure domains. It
-// returns those domains and the sets. The sets are independent given the history of the shared domains. Each set
-// includes the domains around it. If several sets need the same part in order to start, and that part interacts with
-// nothing else, it counts as a shared domain.
+// Divide splits c into smaller sets that share only failure domains. It returns the shared domains and the sets.
+//
+// For example, two databases, each with its own standby, may run in the same zones. Each database then forms a set
+// that includes those zones. The sets are independent given the history of the shared domains.
+//
+// A part that several sets need in order to start also counts as a shared domain, if it interacts with nothing else.
 //
 // Divide returns nil if there are no such sets, or if c has scheduled maintenance. It also returns nil if a shared
 // domain interacts with other parts, has times that are not exponential, or is never repaired.
@@ -24,16 +23,15 @@ func (c *Coupled) Divide() (domains []int, sets []*Coupled) {
 	return c.DivideAtDomains(nil)
 }
 
-// DivideAtDomains is like Divide, but allows scheduled maintenance and inspections, and puts all parts that they affect
-// into one set. targets are the services for which results are wanted. If one of them is a standby, its failovers will
-// be counted.
+// DivideAtDomains is like Divide, but allows scheduled maintenance and inspections. It puts all parts that they affect
+// into one set. The sets count the failovers of each standby that is among targets.
 //
-// given lists the shocks, as indexes of System.Shocks, whose times the caller conditions on. The parts that such a
-// shock strikes may then be in different sets.
+// A [Shock] normally keeps the parts that it strikes in one set. The shocks in given do not, because the caller
+// conditions on their times. They are indexes of System.Shocks.
 func (c *Coupled) DivideAtDomains(targets []Target, given ...int) (domains []int, sets []*Coupled) {
 	ties := c.directTies(given)
-	// The maps are keyed by the representative of each set in ties.
-	inside := map[int][]int{} // the parts that are tied together
+	// inside lists the parts that interact directly, by the representative of their set in ties.
+	inside := map[int][]int{}
 	for i, part := range c.Parts {
 		if ties.isTied[i] {
 			root := ties.sets.Find(i)
@@ -45,6 +43,7 @@ func (c *Coupled) DivideAtDomains(targets []Target, given ...int) (domains []int
 	}
 	around := c.partsAroundSets(ties)
 
+	// Add to each set the outer parts that can affect it, such as its failure domains.
 	timesAdded := map[int]int{} // by outer part: the number of sets that it was added to
 	for _, root := range slices.Sorted(maps.Keys(inside)) {
 		outer := c.outerParts(inside[root], around[root])
@@ -56,6 +55,7 @@ func (c *Coupled) DivideAtDomains(targets []Target, given ...int) (domains []int
 		sets = append(sets, &Coupled{System: c.System, Parts: parts})
 	}
 
+	// An outer part that was added to several sets is a shared domain.
 	for part, times := range timesAdded {
 		i := c.Local(part)
 		if belongsToAnotherSet := ties.isTied[i]; belongsToAnotherSet {
@@ -75,8 +75,8 @@ func (c *Coupled) DivideAtDomains(targets []Target, given ...int) (domains []int
 	return domains, sets
 }
 
-// partsAroundSets lists, by the representative of each set in ties, the parts that can affect the groups of the set or
-// the restarts of its parts. They are indexes of System.Parts.
+// partsAroundSets returns the parts that can affect each set in ties, through its groups or through the restarts of
+// its parts. The map is keyed by the representative of the set, and holds indexes of System.Parts.
 func (c *Coupled) partsAroundSets(ties partTies) map[int][]int {
 	around := map[int][]int{}
 	for _, node := range c.Groups {
@@ -94,8 +94,8 @@ func (c *Coupled) partsAroundSets(ties partTies) map[int][]int {
 	return around
 }
 
-// outerParts lists the parts of c that a set needs besides those inside it, each once. These are the parts in around,
-// and the failure domains and causes of the parts in both lists, direct or not.
+// outerParts returns the parts in around, and the failure domains and Causes of every part in inside or around. It
+// follows domains and Causes recursively. The result has no duplicates, no part of inside, and no part outside c.
 func (c *Coupled) outerParts(inside, around []int) []int {
 	known := map[int]bool{}
 	candidates := slices.Clone(around)
@@ -119,11 +119,11 @@ func (c *Coupled) outerParts(inside, around []int) []int {
 	return outer
 }
 
-// directTies partitions the local indexes (positions in c.Parts) into sets that interact other than through domains.
-// The shocks in ignoredShocks join no parts.
+// directTies partitions the parts of c into sets that interact other than through failure domains, such as by sharing
+// a repair crew. The result identifies parts by their positions in c.Parts. The shocks in ignoredShocks join no parts.
 //
-// A part is marked as tied if it belongs to a group, crew, shock, maintenance or risk of data loss. A part that is only
-// a domain around other parts is not.
+// A part is marked as tied if it belongs to a group, crew, shock, maintenance or risk of data loss. A failure domain
+// that only contains other parts stays untied.
 func (c *Coupled) directTies(ignoredShocks []int) partTies {
 	ties := newPartTies(len(c.Parts))
 	for _, node := range c.Groups {
@@ -173,10 +173,10 @@ func (c *Coupled) localIndexes(parts []int) []int {
 	return indexes
 }
 
-// tieStartups ties each part that has start dependencies to the parts that decide when it is up
-// (System.partsDecidingStart). It does the same for the timer of each cold start, which is a start without these
-// dependencies. It ties them only to parts that are already tied, so a plain failure domain can still be shared. ties
-// holds local indexes.
+// tieStartups ties each part with start dependencies to the parts that decide when it is up. It does the same for the
+// timer of each cold start (a start without those dependencies).
+//
+// A deciding part that is not tied to anything stays untied, so that several sets can still share a failure domain.
 func (c *Coupled) tieStartups(ties partTies) {
 	starting := slices.Concat(c.startups.mayWait, c.startups.timers)
 	for _, i := range starting {

@@ -7,16 +7,12 @@ import (
 	"nines/model"
 )
 
-// A request to a node of the dependency graph has one of three outcomes: no answer, a wrong answer or success. The
-// shares of a node are the probabilities of these outcomes. An evaluator calculates them for the current state.
+// This file calculates how likely a request is to succeed when the children of a node are correlated. For example, two
+// services may depend on one fallback that covers only some requests. Their probabilities cannot simply be multiplied.
 //
-// A coin is a random variable that is drawn for each request, such as which member of a pool gets it. Several children
-// of a node may depend on the same coins. Their outcomes are then correlated, so their shares are not enough to give
-// the node's shares. An example is a fallback with limited coverage that two services depend on.
-//
-// The outcome of each node is therefore kept as a function of the coins: a decision diagram whose leaves are outcomes
-// (Bahar et al. 1993). Each diagram node stores its shares, and the diagram nodes of one state are reused in later
-// states.
+// Each random choice that is made per request, such as whether the fallback covers it, is called a coin. The outcome
+// of a node (no answer, a wrong answer or success) is a function of the coins. That function is kept as a decision
+// diagram whose leaves are outcomes (Bahar et al. 1993). The diagrams are reused as the state of the system changes.
 
 // A coinFunction identifies a decision diagram. The values 0 to 2 are the three constant outcomes. Larger values are
 // indexes of coinFunctions.branches. The value unknownFunction means that there is no diagram.
@@ -30,8 +26,9 @@ const (
 	rightAnswer     = coinFunction(model.OK)
 	coinsPerNode    = 1 << 16 // the positions that are reserved for each node in the order of the coins
 
-	picksKept = 1 << 18 // cached results of pick after which all diagrams are discarded between evaluations
-	maxPicks  = 1 << 21 // cached results of pick after which the slower model.Structure evaluates the state instead
+	// Limits on the number of results that pick has cached.
+	picksKept = 1 << 18 // above this, all diagrams are discarded before the next evaluation
+	maxPicks  = 1 << 21 // at this, pick gives up, and the slower model.Structure evaluates the state
 )
 
 // A coinBranch is a node of a decision diagram. It leads to yes with the probability p.P, and to no with the
@@ -183,19 +180,20 @@ func (ev *evaluator) function(n int32) coinFunction {
 	return s.function
 }
 
-// compose returns the outcome of node n as a decision diagram over the coins, which are the random variables drawn for
-// each request. It combines the diagrams of the children by the rule of the node's kind, and returns unknownFunction if
-// one of them is unknown. A group or network is not composed from its children. It gets new coins that reproduce its
-// current shares. The exception is a standby that delivers what its active members deliver.
+// compose builds the outcome of node n as a function of the coins. It combines the functions of the children, and
+// returns unknownFunction if one of them is unknown.
+//
+// A network or a group, such as a pool or quorum, is not composed from its children. It gets coins of its own that
+// reproduce its current probabilities. The exception is a standby of whole services, which is composed from its active
+// members.
 func (ev *evaluator) compose(n int32) coinFunction {
 	c := ev.coins
 	node := &ev.g.nodes[n]
-	// A group is a node such as a pool, a quorum or a standby.
 	isGroupOrNetwork := node.hasOwnState || node.kind.IsGroup() || node.kind == model.Connected
 	if isGroupOrNetwork && !node.answersAsActive {
 		return c.independent(node, ev.nodes[n].value.Shares)
 	}
-	// children has an element for each child. It is stored in the array few if it fits, which avoids an allocation.
+	// Make a slice with an element for each child. The array few backs it if it fits, which avoids an allocation.
 	var few [16]coinFunction
 	children := append(few[:0], make([]coinFunction, len(node.def.Children))...)
 	all := rightAnswer // the children in series
@@ -244,8 +242,8 @@ func (ev *evaluator) compose(n int32) coinFunction {
 	return unknownFunction
 }
 
-// coin returns the position, in the order of all coins, of the node's coin with the given number. A node's coin 0 is
-// tested before its coin 1, and both before the coins of nodes with a lower rank.
+// coin returns the position of one of n's coins in the order of all coins. Higher positions are tested first. So coin
+// 0 comes before coin 1, and both come before the coins of any node with a lower rank.
 func (n *node) coin(number int) int64 { return int64(n.rank)*coinsPerNode - int64(number) }
 
 // ifUnanswered returns the function that equals f where f answers, rightly or wrongly, and equals fallback elsewhere.

@@ -6,9 +6,7 @@ import (
 	"nines/model"
 )
 
-// A subsystem holds some targets of a system and everything that they depend on, as a system of its own. A target is a
-// system or service whose results are reported. Nodes are the vertices of the dependency graph, and parts are the
-// components and failure domains at its leaves.
+// A subsystem holds some targets of a system and everything that they depend on, as a system of its own.
 type subsystem struct {
 	sys         *model.System
 	targets     []int   // by target of sys: its index in the whole system
@@ -21,8 +19,8 @@ type subsystem struct {
 	followsMembers bool // simulate each member of a standby, not only how many have failed (counted.go)
 }
 
-// extract returns a subsystem with only the targets that have the given indexes, and the nodes and parts that they
-// depend on or that interact with those. Its effort is unlimited.
+// extract returns a subsystem for the given targets, which are indexes of sys.Targets. It includes their dependencies,
+// and the components that interact with a dependency. Its effort is unlimited.
 func extract(sys *model.System, targets []int) *subsystem {
 	r := newReach(sys, targets)
 	var own []model.Target
@@ -44,8 +42,8 @@ func indices(all []bool) (list []int) {
 }
 
 // Simulating components that a target does not depend on is wasted work. So up to fewTargets targets are simulated
-// separately. More targets are combined into clusters. A cluster must keep few failures under way at a time, or
-// rare-event simulation would not apply to it. Both limits on a cluster grow with the number of clusters.
+// separately. If there are more, they are combined into clusters. Rare-event simulation needs few failures at a time,
+// which puts two limits on the size of a cluster. Both limits grow with the number of clusters.
 const (
 	fewTargets                 = 8
 	clusterMeanFailed          = 0.05 // the limit on the mean number of failed components
@@ -53,10 +51,11 @@ const (
 	fewClusters                = 32   // the number of clusters at which these limits have grown fourfold
 )
 
-// clusters divides targets, which are indexes of sys.Targets, into consecutive groups that are simulated together. A
-// target with hours, varying traffic or a minimum outage length is always alone, and so is every target if there are at
-// most fewTargets. Otherwise a target joins the last group, unless that group would then have too many failed
-// components on average, or too many failures during its longest recovery. Both limits grow with the number of groups.
+// clusters divides targets, which are indexes of sys.Targets, into clusters that are simulated together. Each cluster
+// takes consecutive targets for as long as it stays within the limits above.
+//
+// If there are at most fewTargets, each target is a cluster by itself. So is any target that has service hours,
+// varying traffic or a minimum outage length.
 func clusters(sys *model.System, targets []int) [][]int {
 	var all [][]int
 	r := newReach(sys, targets) // of the last cluster
@@ -64,14 +63,12 @@ func clusters(sys *model.System, targets []int) [][]int {
 		r.add(sys.Targets[t].Node)
 		// growth is the factor by which the limits have grown: 1 at first, and 4 at fewClusters clusters.
 		growth := math.Pow(1+float64(len(all))/fewClusters, 2)
-		if len(all) > 0 && len(targets) > fewTargets && !r.isTooBusy(growth) {
-			last := len(all) - 1
-			// Timeless means that a target has no hours, varying traffic or minimum outage length. Any other target
-			// is alone in its cluster, so it is enough to check the cluster's first target.
-			if sys.Targets[t].Timeless() && sys.Targets[all[last][0]].Timeless() {
-				all[last] = append(all[last], t)
-				continue
-			}
+		last := len(all) - 1
+		hasRoom := last >= 0 && len(targets) > fewTargets && !r.isTooBusy(growth)
+		// A target that is not Timeless stays alone, so it is enough to check the first target of the cluster.
+		if hasRoom && sys.Targets[t].Timeless() && sys.Targets[all[last][0]].Timeless() {
+			all[last] = append(all[last], t)
+			continue
 		}
 		// Begin a new cluster.
 		r.reset()
@@ -93,8 +90,8 @@ type reach struct {
 	longest    float64 // their longest mean recovery time, in seconds
 }
 
-// newReach returns an empty reach, which collects the nodes and parts of sys that some targets depend on. targets holds
-// the indexes of all targets whose nodes may be added. These targets decide which components count as interacting.
+// newReach returns an empty reach for sys. targets lists the indexes of all targets that may be added later, because
+// they decide which components count as interacting.
 func newReach(sys *model.System, targets []int) *reach {
 	chosen := make([]model.Target, len(targets))
 	for i, t := range targets {
@@ -168,8 +165,7 @@ func (r *reach) addPart(part int) {
 	}
 }
 
-// count adds the failure modes of a component with the automaton a to the totals of r: the failure rate r.rate, the
-// mean number of failed components r.meanFailed, and the longest mean recovery time r.longest.
+// count adds the failure modes in a, the automaton of a component, to r.rate, r.meanFailed and r.longest.
 func (r *reach) count(a *model.Automaton) {
 	// State 0 is fully operational, so its clocks (pending transitions) are the failure modes.
 	for _, failure := range a.States[0].Clocks {

@@ -10,8 +10,7 @@ import (
 	"nines/dsl/syntax"
 )
 
-// This file has the methods with which an update looks up declarations in an existing model, and collects edits of
-// its text. u.text is that text. u.code is the same text with blanks in place of comments and strings.
+// This file has the methods of update that look up declarations in the existing model and edit its source.
 
 // A block is a declaration in an existing model.
 type block struct {
@@ -20,7 +19,7 @@ type block struct {
 	statement    syntax.Statement
 	parent       *block          // the domain that it is declared in; nil if there is none
 	words        map[string]bool // the words in the statement, outside of comments and strings
-	commentWords map[string]bool // the words in its comments that satisfy countsAsMention
+	commentWords map[string]bool // the words in its comments; see commentWordsOf
 }
 
 var (
@@ -65,8 +64,8 @@ func (u *update) readBlocks(statements []syntax.Statement, parent *block) {
 	}
 }
 
-// commentWordsOf returns the words in the comments of s that satisfy countsAsMention. That includes a comment after
-// s on its last line.
+// commentWordsOf returns the words in the comments of s, including a comment at the end of its last line. It skips the
+// comments in which an import has listed services (see countsAsMention).
 func (u *update) commentWordsOf(s syntax.Statement) map[string]bool {
 	at := s.Extent()
 	var text []byte
@@ -102,8 +101,8 @@ func canBeNeeded(keyword string) bool {
 	return false
 }
 
-// isVisible reports whether a service can write `needs name`. The argument from is the domain that declares the
-// service, or nil for the top level. Services that this update adds count as declared.
+// isVisible reports whether a service in the domain from can write `needs name`. A nil domain means the top level.
+// Services that this update adds are visible too.
 func (u *update) isVisible(name string, from *block) bool {
 	// Search from the innermost domain outward. The nearest declaration decides.
 	for ; from != nil; from = from.parent {
@@ -128,8 +127,8 @@ func (u *update) declaredIn(domain *block, name string) *block {
 	return nil
 }
 
-// mentions reports whether name appears in b, or in a group, store, system or `let` that b refers to at any depth. The
-// map seen holds the blocks that were already searched.
+// mentions reports whether name appears in b. It also searches the groups, stores, systems and `let` declarations that
+// b refers to, recursively. seen holds the blocks that were already searched.
 func (u *update) mentions(b *block, name string, seen map[*block]bool) bool {
 	if b.words[name] {
 		return true
@@ -137,14 +136,20 @@ func (u *update) mentions(b *block, name string, seen map[*block]bool) bool {
 	seen[b] = true
 	for w := range b.words {
 		for _, next := range u.blocks[w] {
-			_, isComponent := next.statement.(*syntax.Component)
-			isGroup := !isComponent && canBeNeeded(next.keyword) && next.keyword != "service"
-			if isGroup && !seen[next] && u.mentions(next, name, seen) {
+			if next.isCombination() && !seen[next] && u.mentions(next, name, seen) {
 				return true
 			}
 		}
 	}
 	return false
+}
+
+// isCombination reports whether b declares a group, a store, a system or a `let`.
+func (b *block) isCombination() bool {
+	if _, isComponent := b.statement.(*syntax.Component); isComponent {
+		return false
+	}
+	return canBeNeeded(b.keyword) && b.keyword != "service"
 }
 
 // commentsIn returns the comments that start at or after the byte offset from, and before the offset to.

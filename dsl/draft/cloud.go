@@ -40,15 +40,14 @@ func NewCloud(c *topology.Cloud) []byte {
 	return format(fmt.Appendf(text, "\n%s\n", record.text()))
 }
 
-// A cloudDrafter generates the model text for a topology.Cloud. A part is one resource of the cloud, such as a database
-// or a workload. The catalog is the list of published values that `nines known` prints. The Figure of a part is the key
-// of its entry in the catalog.
+// A cloudDrafter generates the source of a model from a topology.Cloud. Each [topology.Part] is one cloud resource,
+// such as a database or a workload.
 //
 // Many methods, such as param, declareZones and declareMachine, return a name for use in the text. They also write the
 // declaration of that name on first use.
 type cloudDrafter struct {
 	*topology.Cloud
-	catalog map[string]figures.Figure // by key
+	catalog map[string]figures.Figure // the published values that `nines known` prints, keyed like Part.Figure
 	names   map[string]string         // by the name of a part: its name in the model
 	called  map[string]bool           // the parts that others need
 	regions []string                  // in order of appearance; parts without a region are in the first
@@ -131,7 +130,7 @@ func newCloudDrafter(c *topology.Cloud) *cloudDrafter {
 	return d
 }
 
-// markCallees adds the parts that p calls or routes to to d.called.
+// markCallees marks the destinations of p's calls and routes in d.called.
 func (d *cloudDrafter) markCallees(p *topology.Part) {
 	for _, call := range p.Calls {
 		d.called[call.To] = true
@@ -164,12 +163,12 @@ func (d *cloudDrafter) nameParts() {
 // cloudBaseName returns the name of p in the model, before it is made unique. A reserved name gets the suffix
 // "-service". For a data store, the suffix is its product instead, as in "cache-redis".
 func cloudBaseName(p *topology.Part) string {
-	base := nameFor(p.Name) // nameFor also adds "-service" to the names that it reserves
+	base := nameFor(p.Name)
 	if cloudReserved().MatchString(base) {
 		base += "-service"
 	}
 	isData := p.Kind == topology.Store || p.Kind == topology.Hosted
-	wasReserved := base == p.Name+"-service"
+	wasReserved := base == p.Name+"-service" // the suffix was added above, or by nameFor for its own reserved names
 	if isData && wasReserved {
 		return p.Name + "-" + strings.ToLower(syntax.NameFor(cmp.Or(p.Title, "store")))
 	}
@@ -206,7 +205,7 @@ func (d *cloudDrafter) param(name string) string {
 }
 
 // figureParam declares the named param on first use, and returns name. Its value and range come from the catalog entry
-// with the given key. The argument meaning is the text of its comment, to which the source of the value is added.
+// with the given key. Its comment gives the meaning and the source of the value.
 func (d *cloudDrafter) figureParam(name, key, meaning string) string {
 	f := d.catalog[key]
 	p := Param{Value: f.Value, Low: f.Low, High: f.High}
@@ -392,7 +391,7 @@ func (d *cloudDrafter) storeMachines(name string, p *topology.Part) string {
 		head := fmt.Sprintf("component %s %s in %s[1]", name, quoted(p.Title), d.declareZones(p))
 		return fmt.Sprintf("%s { %s }%s\n", head, d.machineFailure(), trailingComment(p.Remark))
 	}
-	// The key "aws.rds.failover" gives the name "aws-rds-failover".
+	// Name the param after the catalog key, and make it end in "-failover" only once: "aws-rds-failover".
 	failoverTime := strings.TrimSuffix(syntax.NameFor(p.Figure), "-failover") + "-failover"
 	d.figureParam(failoverTime, p.Figure, "time to fail over to another machine")
 	members := d.replicas(d.declareMachine(), p)
@@ -423,8 +422,9 @@ func (d *cloudDrafter) serviceText(p *topology.Part) string {
 	}
 	for _, c := range p.Calls {
 		name := d.names[c.To]
+		isOutside := name == "" || c.Source != "" // only a call to an outside host has a Source
 		switch {
-		case name == "" || c.Source != "": // only a call to an outside host has a Source
+		case isOutside:
 			outside = append(outside, outsideComment(c))
 		case c.Doubt == "":
 			needs = append(needs, name)

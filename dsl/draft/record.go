@@ -52,15 +52,14 @@ var recordKinds = map[topology.Platform]string{
 	topology.Catalogue:  "backstage",
 }
 
-// recordMarker returns the tag, such as [import-record: compose], for the given kind of imported files. It begins the
-// comment in which an import lists the services and calls that it found.
+// recordMarker returns the marker that begins a record for the given kind of files, such as [import-record: compose].
 func recordMarker(of topology.Platform) marker {
 	return marker{tag: tagRecord, value: recordKinds[of]}
 }
 
-// Newer checks whether a later release of nines wrote one of the [import-record] comments in a model's text. It
-// returns the format number of the first such comment, as in [import-record: compose, format 2], or "" if there is
-// none. Only formats that this release cannot read have a number.
+// Newer checks whether the source of a model has an [import-record] comment that this release of nines cannot read. A
+// later release marks such a comment with a format number, as in [import-record: compose, format 2]. Newer returns the
+// first such number, or "" if there is none.
 func Newer(text []byte) string {
 	for line := range strings.Lines(string(text)) {
 		if !strings.HasPrefix(line, "#") {
@@ -82,8 +81,8 @@ var recordedLine = sync.OnceValue(func() *regexp.Regexp {
 	return regexp.MustCompile(`^` + recordLinePrefix + `(` + services + `)(?:: (` + calls + `))?$`)
 })
 
-// readRecords parses the [import-record] comments for one kind of files, each of which lists the services and calls of
-// an earlier import. A record continues over consecutive comment lines, and lines of another form in it are skipped.
+// readRecords parses the records for one kind of files. A record continues over consecutive comment lines. Lines in it
+// that do not match recordedLine are skipped.
 func readRecords(comments []*syntax.Comment, of topology.Platform) []*record {
 	var all []*record
 	var current *record // the record that is being read; nil between records
@@ -110,8 +109,8 @@ func readRecords(comments []*syntax.Comment, of topology.Platform) []*record {
 // matches reports whether r was written for the files that define the given services. The keys of services are the
 // names in the files, and the values are the names in the model.
 //
-// The record and the files match if they share more than half of the services of whichever has fewer.
-// If the files have the same title as the model, one shared service is enough.
+// The record and the files each have a set of services. They match if more than half of the smaller set is also in the
+// other set. If the files have the same title as the model, one shared service is enough.
 func (r *record) matches(services map[string]string, sameTitle bool) bool {
 	shared := 0
 	for _, name := range services {
@@ -236,8 +235,9 @@ func (u *update) readAllRecords(t *topology.Topology) {
 	kinds := []topology.Platform{topology.Kubernetes, topology.Compose, topology.Unknown, topology.Catalogue}
 	for _, kind := range kinds {
 		for _, r := range readRecords(u.file.Comments, kind) {
-			// All traces (topology.Unknown) share one record. Any other record must list mostly the same services as t.
-			ofTheseFiles := kind == t.Platform && (kind == topology.Unknown || r.matches(names, sameTitle))
+			// All traces share one record. Any other record must list mostly the same services as t.
+			fromTraces := kind == topology.Unknown
+			ofTheseFiles := kind == t.Platform && (fromTraces || r.matches(names, sameTitle))
 			u.mergeRecord(r, kind, t.Platform, ofTheseFiles)
 			if ofTheseFiles { // a merge in version control may leave several such records; the update replaces them all
 				r.comments = append(u.record.comments, r.comments...)
@@ -247,19 +247,19 @@ func (u *update) readAllRecords(t *topology.Topology) {
 	}
 }
 
-// mergeRecord adds the services and calls of r to u.recorded. The record r is for files of the given kind, and imported
-// is the kind of the files that are being imported. The argument ofTheseFiles says whether r belongs to these very
-// files. If not, mergeRecord also adds its services to u.elsewhere and its calls to u.otherCalls.
-func (u *update) mergeRecord(r *record, kind, imported topology.Platform, ofTheseFiles bool) {
+// mergeRecord adds the services and calls of r to u.recorded. ofTheseFiles says whether r is the record of the files
+// that are being imported. If it is not, mergeRecord also adds the services to u.elsewhere and the calls to
+// u.otherCalls. recordKind is the kind of files that r describes, and importedKind is the kind being imported.
+func (u *update) mergeRecord(r *record, recordKind, importedKind topology.Platform, ofTheseFiles bool) {
 	for name, s := range r.services {
 		was := u.recorded[name]
 		if was == nil {
 			was = &recordedService{name: name}
 			u.recorded[name] = was
 		}
-		// Other manifests may run the service with a different number of instances, so their number is ignored.
-		// Kinds of files that give no numbers, such as traces, only fill in a number that is still unset.
-		fillsGap := !kind.Counts() && was.instances == 0
+		// Ignore the instance count in the record of other manifests, which may run the service at another size.
+		// A record of files without counts, such as traces, is used only while the count is still unset.
+		fillsGap := !recordKind.Counts() && was.instances == 0
 		if ofTheseFiles || fillsGap {
 			was.instances = s.instances
 			was.spread = s.spread
@@ -268,7 +268,7 @@ func (u *update) mergeRecord(r *record, kind, imported topology.Platform, ofThes
 		if ofTheseFiles {
 			continue
 		}
-		u.elsewhere[name] = otherRecord{sameKind: u.elsewhere[name].sameKind || kind == imported}
+		u.elsewhere[name] = otherRecord{sameKind: u.elsewhere[name].sameKind || recordKind == importedKind}
 		for _, to := range s.calls {
 			u.otherCalls[callPair{caller: name, callee: to}] = true
 		}

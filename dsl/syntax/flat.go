@@ -249,7 +249,8 @@ func (f *flatPrinter) members(m *Members) {
 		f.put(countPrefix(m), flatText(m.Size), " ")
 	case Voted: // "2oo3 pod"
 		f.put(flatText(m.K), "oo", flatText(m.Size), " ")
-	case Every: // "pod x 3", in which "all of" is implied
+	case Every: // "pod x 3"
+		// There is no prefix, because "all of" is implied.
 	default:
 		f.put(countPrefix(m))
 	}
@@ -304,8 +305,8 @@ func (f *flatPrinter) operand(q Quantity, minPrec int) {
 	f.node(q)
 }
 
-// layout prints a statement, a clause or an option. The argument l gives its first words (head) and the words and nodes
-// that follow (parts). If l has a body, the parts go in braces. It stops once the output is longer than the limit.
+// layout prints a statement, a clause or an option: first l.head, then l.parts, in braces if l has them. It stops once
+// the output is longer than the limit.
 func (f *flatPrinter) layout(l layout) {
 	start := f.Len()
 	f.put(l.head)

@@ -15,15 +15,14 @@ type label struct {
 	title    string
 }
 
-// A nameTable holds the names that are taken in the file. The value for a name such as "db" is the last suffix that was
-// used with it: 3 after "db-3" was made, and noSuffix if no suffix was needed yet.
+// A nameTable maps each name that is taken in the file to its latest suffix. For example, "db" maps to 3 once "db-3"
+// has been made. Before "db-2" is made, it maps to noSuffix.
 type nameTable map[string]int
 
 // noSuffix marks a name that is taken only once. The plain name counts as number 1, so the first suffix is 2.
 const noSuffix = 1
 
-// assign gives each label (the name and title of one declaration) a unique, valid name. Labels whose original names
-// are valid keep them, and take priority.
+// assign gives each label a unique, valid name. Labels whose original names are valid keep them, and take priority.
 //
 // A renamed label without a title gets its original name as the title. Changing dots to hyphens, as from "eu.db" to
 // "eu-db", does not count as renaming.

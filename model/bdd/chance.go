@@ -77,12 +77,8 @@ func (c *Chance) exists(f Ref) Ref {
 // Likely returns the set of states in which the probability of f reaches the threshold, as a function of the state
 // variables.
 //
-// It branches on the state variables from the top down. After some branches, one of several subfunctions of f remains,
-// depending on the drawn variables passed on the way. These subfunctions and their probabilities are the "residual".
-// A branch ends when its residual is certain to reach the threshold, or certain to miss it.
-//
-// Similar residuals often give the same set of states, so the search reuses its results. If it has to store more than
-// Options.MaxNodes of them, the manager fails with ErrNodes.
+// The search reuses its intermediate results. If it has to store more than Options.MaxNodes of them, the manager fails
+// with ErrNodes.
 func (c *Chance) Likely(f Ref, threshold float64) Ref {
 	l := thresholdSearch{
 		Chance:      c,
@@ -95,7 +91,9 @@ func (c *Chance) Likely(f Ref, threshold float64) Ref {
 	return c.w.m.keepResult(l.decide(start).states)
 }
 
-// A thresholdSearch holds the state of one call of Likely.
+// A thresholdSearch holds the state of one call of Likely. The search branches on the state variables from the top
+// down, and keeps what is left of the function as a [residual]. A branch ends when its residual is certain to reach
+// the threshold, or certain to miss it.
 type thresholdSearch struct {
 	*Chance
 	threshold   float64
@@ -110,11 +108,11 @@ const maxSimilar = 16
 // A residual is what remains of a function below some level, after the drawn variables above it have been averaged out.
 // It is a random choice among subfunctions.
 //
-// For example, let x be drawn with the probability 0.9. Below x, the function "x or g" has the residual with
-// sure = 0.9 and open = {g: 0.1}.
+// For example, let x be a drawn variable that is true with probability 0.9. Below x, the function "x or g" is True
+// with probability 0.9, and g with probability 0.1. So its residual has sure = 0.9 and open = {g: 0.1}.
 type residual struct {
-	sure float64       // the probability that it is True
-	open []weightedRef // the non-constant functions that it may be, sorted by Ref; with the rest it is False
+	sure float64       // the probability of True; the probability of False is not stored
+	open []weightedRef // the non-constant subfunctions, sorted by Ref
 }
 
 // A weightedRef is a subfunction together with the probability that it is the one that remains.
@@ -123,9 +121,8 @@ type weightedRef struct {
 	p float64
 }
 
-// A likelyStates value holds the set of states in which a residual reaches the threshold. It can be reused for another
-// residual with the same functions, if the probabilities of these functions differ so little that no state crosses the
-// threshold. The fields fallMargin and riseMargin say how little.
+// A likelyStates value holds the set of states in which a residual reaches the threshold. The set stays the same if
+// the probabilities in the residual change by less than the two margins, so similar residuals can share it.
 type likelyStates struct {
 	residual
 	states     Ref
@@ -133,10 +130,8 @@ type likelyStates struct {
 	riseMargin float64 // if they rise by less than this in total, no further state reaches it
 }
 
-// decide returns the set of states in which the probability of s reaches l.threshold. s is a residual, a random choice
-// among subfunctions. The result also says by how much the probabilities in s may change without changing that set.
-// decide reuses the result of an earlier residual that is equal to s or within those margins. It makes the manager
-// fail once it has stored more results than the node limit.
+// decide returns the set of states in which the probability of s reaches l.threshold. It reuses an earlier result if s
+// is within the margins of that result. It makes the manager fail once it has stored more results than the node limit.
 func (l *thresholdSearch) decide(s residual) likelyStates {
 	m := l.w.m
 	upperBound := s.sure          // an upper bound on the probability in any state
@@ -191,9 +186,8 @@ func (l *thresholdSearch) remember(v likelyStates, functionsKey, fullKey string)
 	}
 }
 
-// branch returns the set of states in which the probability of s, a random choice among subfunctions, reaches
-// l.threshold. It expands the variable at the given level, which must be the topmost in s. It averages over a variable
-// that is drawn at random, and creates a node for a state variable.
+// branch does the work of decide by expanding the variable at the given level, which must be the topmost in s. It
+// averages over a drawn variable, and creates a node for a state variable.
 func (l *thresholdSearch) branch(s residual, level int32) likelyStates {
 	m := l.w.m
 	top := m.varAt[level]
@@ -227,8 +221,8 @@ func (l *thresholdSearch) branch(s residual, level int32) likelyStates {
 	}
 }
 
-// distanceFrom returns the total amounts by which the probabilities in s are smaller and larger than those in other.
-// Both residuals must have the same functions. A residual is a random choice among subfunctions.
+// distanceFrom compares the probabilities in s with those in other, which must have the same functions. fall is the
+// sum of the decreases from other to s, and rise is the sum of the increases.
 func (s residual) distanceFrom(other residual) (fall, rise float64) {
 	fall = max(other.sure-s.sure, 0)
 	rise = max(s.sure-other.sure, 0)
@@ -240,8 +234,8 @@ func (s residual) distanceFrom(other residual) (fall, rise float64) {
 	return fall, rise
 }
 
-// mergeTerms combines lists of weighted functions into one residual, which is a random choice among them. It adds up
-// the weights of equal functions, and drops False.
+// mergeTerms combines lists of weighted functions into one residual. It adds up the weights of equal functions, and
+// drops False.
 func mergeTerms(lists ...[]weightedRef) residual {
 	all := slices.Concat(lists...)
 	slices.SortFunc(all, func(a, b weightedRef) int { return cmp.Compare(a.f, b.f) })
@@ -284,9 +278,9 @@ func (l *thresholdSearch) maxProb(f Ref) float64 {
 	return p
 }
 
-// key returns two map keys for s. The result functions identifies only the subfunctions in s.open. The result all also
-// includes the probabilities. Their last 6 bits are rounded off, so that rounding errors rarely change the key.
-func (s residual) key() (functions, all string) {
+// key returns two map keys for s. functionsKey identifies only the subfunctions in s.open. fullKey also includes the
+// probabilities, without their last 6 bits, so that rounding errors rarely change the key.
+func (s residual) key() (functionsKey, fullKey string) {
 	const refBytes, probBytes = 4, 8
 	key := make([]byte, 0, (refBytes+probBytes)*len(s.open)+probBytes)
 	for _, x := range s.open {
@@ -297,8 +291,8 @@ func (s residual) key() (functions, all string) {
 		key = binary.LittleEndian.AppendUint64(key, roundedBits(x.p))
 	}
 	key = binary.LittleEndian.AppendUint64(key, roundedBits(s.sure))
-	all = string(key)
-	return all[:functionsEnd], all
+	fullKey = string(key)
+	return fullKey[:functionsEnd], fullKey
 }
 
 // roundedBits returns the bit pattern of p without its last 6 bits, rounded to the nearest value.

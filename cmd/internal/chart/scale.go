@@ -22,7 +22,7 @@ const (
 	Share                      // a fraction from 0 to 1, shown in percent
 	Time                       // a duration in seconds
 	Down                       // an unavailability, shown as the availability on an axis of nines
-	Complement                 // a fraction x, shown as 1 - x in percent; passing x keeps the precision near 100 %
+	Complement                 // a small fraction x, shown as 1 - x in percent without loss of precision
 )
 
 // An Axis describes the scale along one side of a chart.
@@ -88,8 +88,8 @@ func (s span) padded(share float64) span {
 	return span{low: s.low - room, high: s.high + room}
 }
 
-// ticks returns ticks at round values within s, in ascending order. About wanted of them have a label. The unit is for
-// the axis title. Only a linear time axis has one, such as "hours", and otherwise it is "".
+// ticks returns ticks at round values within s, in ascending order. wanted is the approximate number of labeled ticks.
+// For a linear time axis, it also returns the unit for the axis title, such as "hours". Other axes have the unit "".
 func (a *Axis) ticks(s span, wanted int) (list []tick, unit string) {
 	switch {
 	case a.Of == Down:
@@ -252,8 +252,9 @@ func decadeTicks(s span, wanted int) []tick {
 	return within(s, list)
 }
 
-// ninesTicks returns ticks for an axis of nines. If s covers three or more whole nines, it marks only those. Otherwise
-// it tries ever finer round unavailabilities until it has about wanted ticks, and finally uses equal steps.
+// ninesTicks returns ticks for an axis of nines. If s covers three or more whole nines, it marks only whole nines.
+// Otherwise it uses the coarsest set of round values that gives from 3 to wanted+2 ticks. If there is no such set, it
+// uses equal steps of availability.
 func (a *Axis) ninesTicks(s span, wanted int) []tick {
 	const minTicks = 3
 	wholeNines := math.Floor(s.high) - math.Ceil(s.low) + 1 // the number of integers in s

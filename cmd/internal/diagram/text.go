@@ -161,7 +161,7 @@ type nodeWriter struct {
 // writeAll writes all nodes of the graph.
 func (w nodeWriter) writeAll() {
 	children := w.graph.Inside()
-	topLevel := children[len(w.graph.Nodes)] // Inside lists them in an extra last element
+	topLevel := children[len(w.graph.Nodes)] // the last element lists the nodes that are in no container
 	w.write(topLevel, children, "  ")
 }
 

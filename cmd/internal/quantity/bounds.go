@@ -16,8 +16,6 @@ import (
 //   - If fewer digits agree, it gets ApproxSign.
 //   - If fewer than minDigits agree, both bounds are written, rounded away from each other.
 //   - A trivial bound, such as a probability being at least 0, is left out.
-//
-// A model.Prob holds a probability P and its complement Q = 1 - P, so that neither loses digits.
 
 // minDigits is the fewest significant digits that are written. Rounding to them changes a value by at most 5 %.
 const minDigits = 2
@@ -110,10 +108,11 @@ func (s scale) formatBetween(low, high float64, extraDigits int) formatted {
 	}
 
 	// Look for the most decimal places at which both bounds round to the same number. For 12.31 and 12.34, that is one
-	// place. finest shows all allowed digits of high, and coarsest shows minDigits of low.
-	finest := placesFor(high, s.maxDigits+extraDigits)
-	coarsest := minDigits - 1 - int(math.Floor(math.Log10(low)))
-	if high < exponentThreshold { // without an exponent all digits before the point appear, so never round to tens
+	// place. The search goes from finest down to coarsest.
+	finest := placesFor(high, s.maxDigits+extraDigits)           // shows all allowed digits of high
+	coarsest := minDigits - 1 - int(math.Floor(math.Log10(low))) // shows minDigits of low
+	if high < exponentThreshold {
+		// Without an exponent all digits before the point appear, so never round to tens.
 		finest = max(finest, 0)
 		coarsest = max(coarsest, 0)
 	}
@@ -173,7 +172,8 @@ func lowerBound(text string) formatted { return formatted{text: "> " + text, for
 func (s scale) formatBound(x float64, digits int, dir direction) string {
 	digits = max(digits, minDigits)
 	places := placesFor(x, digits)
-	// placesFor rounds to nearest, so for 0.0999 it gives the 2 places of 0.10. Rounding down to 0.099 needs one more.
+	// placesFor assumes rounding to nearest. With 2 digits, 0.0999 becomes 0.10, which has 2 places. Rounded down it
+	// becomes 0.099, which has 3.
 	if dir == roundDown && digitsAt(x, places) < digits {
 		places++
 	}
@@ -231,7 +231,7 @@ func roundOutward(x float64, places int, dir direction) float64 {
 }
 
 // betweenShares formats a probability that lies between low and high, with up to extraDigits beyond the usual number.
-// For a bound near 1, it counts the digits of the complement.
+// For a bound near 1, it counts the digits of the complement Q = 1 - P.
 func betweenShares(low, high model.Prob, extraDigits int) formatted {
 	switch {
 	case low.P <= 0 && high.Q <= 0:
@@ -240,8 +240,8 @@ func betweenShares(low, high model.Prob, extraDigits int) formatted {
 		return complementScale.formatBetween(high.Q, low.Q, extraDigits)
 	case high.Q > 0.1: // both bounds are below 90 %
 		return shareScale.formatBetween(low.P, high.P, extraDigits)
-	case low.P <= 0: // only the upper bound says anything; rounding its complement down rounds it up
-		return upperBound(complementScale.formatBound(high.Q, minDigits, roundDown))
+	case low.P <= 0: // the lower bound is 0 %, so only the upper bound says anything
+		return upperBound(complementScale.formatBound(high.Q, minDigits, roundDown)) // rounding Q down rounds P up
 	case high.Q <= 0: // the upper bound is 100 %, so only the lower bound says anything
 		return lowerBound(shareScale.formatBound(low.P, minDigits, roundDown))
 	}

@@ -12,10 +12,6 @@ import (
 	"nines/model/dist"
 )
 
-// A mesh divides a range of times into panels, on each of which a function is approximated by a polynomial. A table
-// holds one function on a mesh. A dist.Law is a probability distribution. Its kinks are the times at which its density
-// jumps or bends. Its breaks are the kinks and other times at which a quadrature should be split.
-
 // An Inspected solves a component whose failures are only found by periodic inspections, for any distributions. Every
 // repair begins at an inspection, so the starts of repairs are renewal points. Let R be the repair time, X the life
 // after it and T the inspection interval. The next repair begins at the first inspection after R + X.
@@ -106,8 +102,8 @@ func NewInspected(life, repair dist.Law, every float64) *Inspected {
 	return r
 }
 
-// breaksOfSum returns times between which the densities of life, of repair and of their sum are smooth. They are the
-// breaks of both densities, and each such break plus each kink of the other distribution, in no particular order.
+// breaksOfSum returns break points, in no particular order. Between them, the densities of life, of repair and of
+// their sum are all smooth.
 func breaksOfSum(life, repair dist.Law) []float64 {
 	lifeBreaks := breaksOfDensity(life)
 	repairBreaks := breaksOfDensity(repair)
@@ -119,7 +115,8 @@ func breaksOfSum(life, repair dist.Law) []float64 {
 			}
 		}
 	}
-	// The density of the sum has a break wherever a kink of one distribution adds to a break of the other.
+	// A kink is a time at which a density jumps or bends. The density of the sum has a break at each kink of one
+	// distribution plus each break of the other.
 	addShifted(dist.Kinks(repair), lifeBreaks)
 	addShifted(dist.Kinks(life), repairBreaks)
 	return breaks
@@ -138,26 +135,29 @@ func breaksOfDensity(l dist.Law) []float64 {
 	return breaks
 }
 
-// FromStart returns the transient solution for a component that is new at time 0. The argument is the time of the first
-// inspection. The returned function gives the probabilities p of up, hidden failure and repair just before t. If rate
-// is set, it also gives the failure intensity as its second result.
+// FromStart returns the transient solution for a component that is new at time 0 and is first inspected at time first.
 //
-// Let u(k) be the probability that a repair begins at the k-th inspection d(k). The component fails within (a, b],
-// between two inspections, with probability P(a < X <= b) + Σ u(k) P(a < d(k) + R + X <= b), and it is in repair with
-// probability Σ u(k) P(d(k) + R > t).
+// The returned function gives the probabilities p of up, hidden failure and repair just before t. If rate is set, it
+// also gives the failure intensity.
 func (r *Inspected) FromStart(first float64) func(t float64, rate bool) (p [3]float64, fails float64) {
 	solution := &inspectedFromStart{Inspected: r, first: first}
 	return solution.at
 }
 
-// An inspectedFromStart is the transient solution of an Inspected. See Inspected.FromStart for d(k) and u(k).
+// An inspectedFromStart is the transient solution of an Inspected.
+//
+// Let d(k) be the time of inspection k, and u(k) the probability that a repair begins then. R is the repair time and X
+// the life. For times a < b between the same two inspections, with sums over the earlier inspections:
+//
+//	P(failure within (a, b])   P(a < X <= b) + Σ u(k) P(a < d(k) + R + X <= b)
+//	P(in repair at b)          Σ u(k) P(d(k) + R > b)
 type inspectedFromStart struct {
 	*Inspected
 	first float64 // d(0), the time of the first inspection
 
 	// These are indexed by inspection, and grow on demand.
 	repairBegins   []float64 // u(k)
-	refailedBefore []float64 // refailed(d(k), k)
+	refailedBefore []float64 // the expected number of failures up to d(k), not counting the first failure
 }
 
 // date returns d(k), the time of inspection k.
@@ -168,9 +168,8 @@ func (r *inspectedFromStart) since(k int, t float64) float64 {
 	return t - r.first - float64(k)*r.interval
 }
 
-// refailed returns the expected number of failures up to t that follow a repair begun at one of the first n
-// inspections. That is the sum of u(k) P(d(k) + R + X <= t) over k < n. Here u(k) is the probability that a repair
-// begins at the inspection time d(k), R is the repair time and X the life.
+// refailed returns the expected number of failures up to t, not counting the first failure. n is the number of
+// inspections before t. The result is the sum of u(k) P(d(k) + R + X <= t) over k < n.
 func (r *inspectedFromStart) refailed(t float64, n int) float64 {
 	end := r.cycleMesh.end()
 	total := 0.0
@@ -180,7 +179,8 @@ func (r *inspectedFromStart) refailed(t float64, n int) float64 {
 	return total
 }
 
-// hidden returns the probability of a failure between the last of the first n inspections and t.
+// hidden returns the probability that the component has failed between the latest inspection and t. n is the number of
+// inspections before t.
 func (r *inspectedFromStart) hidden(t float64, n int) float64 {
 	if n == 0 {
 		return r.life.CDF(t)
@@ -193,8 +193,7 @@ func (r *inspectedFromStart) hidden(t float64, n int) float64 {
 	return max(0, firstFailure+r.refailed(t, n)-r.refailedBefore[n-1])
 }
 
-// extend fills two tables up to the first n inspections. r.repairBegins gets the probability that a repair begins at
-// each inspection. r.refailedBefore gets the expected number of failures up to that inspection that follow a repair.
+// extend fills in r.repairBegins and r.refailedBefore for the first n inspections.
 func (r *inspectedFromStart) extend(n int) {
 	for k := len(r.repairBegins); k < n; k++ {
 		date := r.date(k)
@@ -251,9 +250,11 @@ type End struct {
 	Share float64 // the fraction of the repairs in progress that finish at this time
 }
 
-// Ends lists the times within one inspection interval at which repairs finish: each positive repair time modulo the
-// interval, with a multiple of the interval counted as its end. It returns nil unless the distribution of the repair
-// time is discrete.
+// Ends lists the times within one inspection interval at which repairs finish. It returns nil unless the distribution
+// of the repair time is discrete.
+//
+// For example, with daily inspections, a repair of 30 hours ends 6 hours after an inspection. A repair of 48 hours
+// ends after 24 hours, not 0. Repairs that take no time are not listed.
 func (r *Inspected) Ends() []End {
 	if !isDiscrete(r.repair) {
 		return nil

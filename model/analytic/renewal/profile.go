@@ -18,9 +18,8 @@ type Profile struct {
 	Operational float64   // the steady-state probability of being fully operational
 }
 
-// NewProfile summarizes a component from new up to the given age in seconds. The component is given by its automaton
-// (its state machine), in which state 0 is fully operational. The profile has its highest hazard rates, its repair
-// times, and the probability that it is fully operational.
+// NewProfile returns the profile of a component from new up to the given age in seconds. a is the state machine of the
+// component, in which state 0 is fully operational.
 //
 // ok is false if a hazard rate or a repair time is unbounded, which includes a failure that is never repaired. A
 // component that never fails has no hazards and is always operational.
@@ -78,10 +77,11 @@ func maxHazard(l dist.Law, age float64) float64 {
 	return highest
 }
 
-// maxResidualLife bounds the mean residual time of a stay with distribution l that is observed in progress. If stays
-// begin at a constant rate (constantRate), the result is the larger of the mean of l and the equilibrium value
-// E(X²)/2E(X). Otherwise it is the largest mean residual life at a sample of ages from 0 to age. For a memoryless l it
-// is the mean.
+// maxResidualLife bounds the mean time that is left of a repair stage when the stage is found in progress. l is the
+// distribution of the stage's duration. If l is memoryless, the result is its mean.
+//
+// constantRate says that such stages begin at a constant rate. The result is then the larger of the mean and the
+// equilibrium value E(X²)/2E(X). Otherwise it is the largest mean residual life at a sample of ages from 0 to age.
 func maxResidualLife(l dist.Law, constantRate bool, age float64) float64 {
 	mean := l.Mean()
 	switch {
@@ -91,10 +91,10 @@ func maxResidualLife(l dist.Law, constantRate bool, age float64) float64 {
 		return max(mean, (l.Variance()/mean+mean)/2)
 	}
 	most := mean
-	// Sample the ages that a stay outlasts with these probabilities.
+	// Sample the ages at which the survival probability is p.
 	for _, p := range [...]float64{0.9, 0.5, 0.1, 1e-2, 1e-3, 1e-4, 1e-6, 1e-9} {
 		if from := min(l.SurvivalQuantile(p), age); l.Survival(from) > 0 {
-			// The mean residual life is the integral of the survival function from that age on, over its value there.
+			// The mean residual life is ∫ S(t) dt / S(from), with t from that age on. S is the survival function.
 			rest, _ := dist.Integrate(l.Survival, from, math.Inf(1), dist.Breaks(l))
 			most = max(most, rest/l.Survival(from))
 		}

@@ -1,7 +1,7 @@
 // Package renewal solves single components whose times to failure and repair have any distribution, by renewal theory.
-// The input is usually a model.Automaton, and the output is the probability of each of its states. An automaton is the
-// state machine of a component, in which state 0 is new. The transitions out of a state are called clocks. Each has a
-// distribution (a dist.Law), and the first to fire decides the next state.
+// The input is usually a [model.Automaton], the state machine of a component, and the output is the probability of
+// each state. A new component is in state 0. Each transition out of a state has a timer with a random duration (a
+// [model.Clock]), and the first timer to expire decides the next state.
 //
 //   - LongRun gives the steady state, and Recovering the recovery from it.
 //   - Unrepaired gives the state at a given time without repair.
@@ -26,7 +26,7 @@ import (
 
 // Limits on the solution of the renewal equation.
 const (
-	maxKinks     = 24   // only this many of the earliest kinks (times without smoothness) become panel boundaries
+	maxKinks     = 24   // at most this many kinks become panel boundaries, the earliest first; see Solution.Kinks
 	maxCycles    = 40   // the renewal equation is solved over at most this many mean cycle lengths
 	sumTolerance = 1e-9 // a solution is rejected if the sum of its probabilities differs from 1 by more than this
 )
@@ -58,8 +58,14 @@ func Solve(a *model.Automaton, end float64) *Solution {
 	if slices.ContainsFunc(failures, isDiscrete) {
 		return nil
 	}
-	// meanCycle starts as the mean time to the first failure. The mean stays in all other states are added below.
+	// A cycle is the time to the first failure, plus the time in all other states.
 	meanCycle := dist.Race(failures).Mean
+	for _, s := range a.States[1:] {
+		for _, clock := range s.Clocks {
+			meanCycle += clock.Law.Mean()
+		}
+	}
+
 	// Breaks are the times at which a quadrature of a distribution should be split. Kinks are the times at which a
 	// density jumps or bends. Both become panel boundaries.
 	var breaks []float64
@@ -70,7 +76,6 @@ func Solve(a *model.Automaton, end float64) *Solution {
 	}
 	for _, s := range a.States[1:] {
 		for _, clock := range s.Clocks {
-			meanCycle += clock.Law.Mean()
 			breaks = append(breaks, dist.Breaks(clock.Law)...)
 			kinks = withPairSums(kinks, dist.Kinks(clock.Law), end)
 		}
@@ -160,7 +165,7 @@ func (r *Solution) solveRenewalEquation() {
 			known[k] = r.cycleDensity.at(t)
 			addChebyshev(row, chebyshevNode(k), 1)
 			r.convolve(t, func(u, rest, weight float64) {
-				kernel := weight * r.cycleDensity.at(rest)
+				kernel := weight * r.cycleDensity.at(rest) // weight * f(t-u)
 				// On earlier panels h(u) is known, and goes to the right-hand side. On this panel it is the unknown.
 				if u <= r.panelEnds[p] {
 					known[k] += kernel * r.renewalDensity.at(u)

@@ -18,8 +18,8 @@ func (r *decoder) read(file File, includers []string) *element {
 	}
 	root := r.parse(file)
 	if root != nil {
-		// Clip makes append copy the slice, so that the caller's list is not shared.
-		r.expandIncludes(root, append(slices.Clip(includers), file.Name))
+		stack := append(slices.Clip(includers), file.Name) // Clip keeps append from writing to the caller's array
+		r.expandIncludes(root, stack)
 	}
 	return root
 }

@@ -40,8 +40,8 @@ func (r *decoder) readMetrics(file, text string) {
 	}
 }
 
-// cutLabels adds the label="value" pairs at the start of text to labels, and returns the text from the closing brace
-// on. If a pair is malformed, valid is false, and rest starts with that pair.
+// cutLabels adds the label="value" pairs at the start of text to labels. It returns the rest of text, starting with
+// the closing brace. If a pair is malformed, valid is false, and rest starts with that pair.
 func cutLabels(text string, labels map[string]string) (rest string, valid bool) {
 	rest = strings.TrimLeft(text, " \t")
 	for rest != "" && rest[0] != '}' {
@@ -71,9 +71,11 @@ func isCallMetric(name string) bool {
 	return strings.HasSuffix(name, totalMetric) || strings.HasSuffix(name, failedMetric) || name == istioMetric
 }
 
-// addSeries adds the calls in one Prometheus series, given its labels and its value. A series of failedMetric adds
-// only to the failed requests. Any other adds to all requests, and also to the failed ones if Istio's labels show a
-// failure. A series without a name is the result of an aggregation, and is taken to count all requests.
+// addSeries adds the calls in one Prometheus series, given its labels and its value.
+//
+// A series of failedMetric counts only failed requests. The other metrics count all requests. Istio's requests also
+// count as failed if their labels show a failure. A series without a name comes from an aggregation, and is treated as
+// totalMetric.
 //
 // It ignores other metrics, and series that have no calls, no client or no server. It reports an error if the value is
 // not a valid count.

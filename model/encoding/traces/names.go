@@ -9,13 +9,10 @@ import (
 	"nines/model"
 )
 
-// This file decides which names in the data mean the same service. Until resolveNames has run, the client and the
-// server of a call are identities. An identity is a name and a namespace in one string.
-//
-// A call sums up the requests from one client to one server. Its server is "traced" if it reports data itself.
-// Otherwise the server may be known only by its address.
+// This file decides which names and addresses in the data refer to the same service.
 
 // identity joins the name of a service and its namespace with a NUL byte. It returns just the name if either is "".
+// The client and the server of each call are such identities until resolveNames has run.
 func identity(name, namespace string) string {
 	if name == "" || namespace == "" {
 		return name
@@ -47,8 +44,7 @@ func isIPOrLocalhost(address string) bool {
 // A directory lists the services that report data themselves: for each name, the set of its namespaces.
 type directory map[string]map[string]bool
 
-// add records a service's name in d, and adds its namespace, if it has one, to the set for that name. id holds the
-// name and the namespace, as joined by the function identity.
+// add records the name and the namespace, if any, of the service with the given identity.
 func (d directory) add(id string) {
 	name, namespace := splitIdentity(id)
 	if d[name] == nil {
@@ -59,9 +55,9 @@ func (d directory) add(id string) {
 	}
 }
 
-// nameOf returns the name that a service gets in the model. id holds its name and namespace, as joined by the function
-// identity. The result is "name-namespace" if id has a namespace and d lists the name in several namespaces. Otherwise
-// it is the plain name.
+// nameOf returns the name in the model for the service with the given identity. That is the plain name, such as
+// "cart", unless d lists the name in several namespaces. Then the service's namespace, if it has one, is added:
+// "cart-shop".
 func (d directory) nameOf(id string) string {
 	name, namespace := splitIdentity(id)
 	if namespace != "" && len(d[name]) > 1 {
@@ -70,10 +66,10 @@ func (d directory) nameOf(id string) string {
 	return name
 }
 
-// serviceAt returns the identity of the service in d that an address such as "cart:80" or "cart.shop.svc" refers to.
-// client is the identity of the caller. The result is "" if d has no such service.
-func (d directory) serviceAt(address, client string) string {
-	address, namespace := splitIdentity(address)
+// serviceAt returns the identity of the service in d that server refers to, or "" if d has no such service. Both
+// arguments are identities. In place of a name, server has an address such as "cart:80" or "cart.shop.svc".
+func (d directory) serviceAt(server, client string) string {
+	address, namespace := splitIdentity(server)
 	_, clientNamespace := splitIdentity(client)
 	host := hostOf(address)
 	if d[host] != nil {
@@ -125,9 +121,10 @@ func (r *decoder) resolveNames(at model.Pos) {
 	clear(r.callsByPair)
 	dropped := 0.0
 	for _, c := range calls {
-		// Look for the service at the server's address, unless the server is a data store. Skip the calls from "user",
-		// the placeholder for a client without traces. Marking them as traced would make "user" look like a service.
-		if !c.serverTraced && !c.toStore && c.client != untracedUser {
+		mayBeServiceAddress := !c.serverTraced && !c.toStore
+		// The client "user" is a placeholder for callers without traces. If its server were marked as traced, "user"
+		// would later be taken for a real service.
+		if mayBeServiceAddress && c.client != untracedUser {
 			if service := services.serviceAt(c.server, c.client); service != "" {
 				c.server = service
 				c.serverTraced = true

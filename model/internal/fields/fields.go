@@ -65,8 +65,7 @@ var reviewed = map[string]string{
 	"Pos":   "File Line Column EndLine EndColumn",
 }
 
-// isReviewed reports whether the package variable reviewed lists the given field of the struct type owner. A field is
-// listed once every shortcut of the solver has been checked to handle or refuse it.
+// isReviewed reports whether the given field of the struct type owner is listed in the reviewed map.
 func isReviewed(owner reflect.Type, field string) bool {
 	return slices.Contains(strings.Fields(reviewed[owner.Name()]), field)
 }
@@ -100,16 +99,16 @@ func newSearch(t reflect.Type) search {
 	case reflect.Struct:
 		return newStructSearch(t)
 	case reflect.Pointer, reflect.Slice, reflect.Array, reflect.Map:
-		if find := newSearch(t.Elem()); find != nil {
-			return find.inElements // a method value, which is itself a search
+		if findInElement := newSearch(t.Elem()); findInElement != nil {
+			return func(v reflect.Value) string { return searchElements(v, findInElement) }
 		}
 	}
 	return nil
 }
 
-// inElements applies a search to the elements of a slice, array or map, or to the target of a pointer. It returns the
-// first field name that the search finds, or "" if it finds none or v is nil.
-func (find search) inElements(v reflect.Value) string {
+// searchElements calls find for each element of a slice, array or map, or for the target of a pointer. It returns the
+// first field name that find returns, or "" if there is none or v is nil.
+func searchElements(v reflect.Value, find search) string {
 	if v.Kind() == reflect.Pointer {
 		if v.IsNil() {
 			return ""

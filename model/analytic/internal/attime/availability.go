@@ -1,13 +1,14 @@
 // Package attime computes the time-dependent measures of a system that is new at time 0: point availability, interval
 // availability, and the expected number of outages.
 //
-// The input is a structure.Structure, whose decision diagram is a function of independent blocks. A block is a random
-// variable, such as the condition of a component or of a group of interacting components. Each block is solved
-// separately at the times of a quadrature (a renewal.Schedule). Such a transient solution is a process.Course. The
-// diagram then combines the blocks at each time, and the quadrature turns the resulting curve into an integral.
+// The input is a [structure.Structure], which describes the system as a decision diagram over independent variables.
+// Each variable is a [structure.Block], such as one component or a group of interacting components.
 //
-// The quadrature divides the time into panels. A panel must end at each kink, which is a time at which the curve is not
-// smooth. A target is a system or service whose results are reported. METHODS.md in this folder has the formulas.
+// The package solves each block separately at a list of times. The diagram combines these solutions into a curve of
+// the availability over time. The times are the points of a quadrature, so a weighted sum gives the integral of the
+// curve.
+//
+// METHODS.md in this folder has the formulas.
 package attime
 
 import (
@@ -28,9 +29,9 @@ import (
 // availabilityMeasures are the measures that AddAvailability adds to a report.
 var availabilityMeasures = []model.Measure{model.PointAvailability, model.IntervalAvailability}
 
-// Applies reports whether AddAvailability can handle t up to time at, in seconds. It cannot if t depends on too many
-// maintenance and inspection dates before that time. Applies then records point and interval availability as omitted
-// in the report of t.
+// Applies reports whether AddAvailability can handle t for the period from 0 to at, in seconds. It cannot if t depends
+// on too many maintenance and inspection dates in that period. Applies then records point and interval availability as
+// omitted in the report of t.
 func Applies(s *structure.Structure, t *structure.Target, at float64) bool {
 	if calendarDates(s, t, at) == nil {
 		t.Omit(model.DependsOnDates, availabilityMeasures...)
@@ -39,8 +40,8 @@ func Applies(s *structure.Structure, t *structure.Target, at float64) bool {
 	return true
 }
 
-// calendarDates returns the quadrature breakpoints up to time at that the maintenance and inspections of t cause.
-// The result is empty if there are no such dates, and nil if there are too many.
+// calendarDates returns the quadrature breakpoints from 0 to at that the maintenance and inspections of t cause. The
+// result is empty if there are none, and nil if they take too much work (see process.AllDates).
 func calendarDates(s *structure.Structure, t *structure.Target, at float64) []float64 {
 	var dated []process.Process
 	// Affecting lists the blocks on which the success of a request depends.
@@ -121,19 +122,22 @@ func meanOverTime(curve []model.Prob, schedule renewal.Schedule) (mean model.Pro
 	return mean
 }
 
-// breakpointsOf returns the times up to at where the availability of targets may not be smooth, and the ratio by which
-// successive quadrature panels may grow between those times. The times are the calendar dates of the targets, and the
-// kinks of their blocks that have non-exponential distributions. The ratio is renewal.OscillatingRatio if there is
-// such a block, and otherwise renewal.SmoothRatio.
+// breakpointsOf returns the kinks from 0 to at, which are the times where the availability of targets may not be
+// smooth. They come from calendar dates and from non-exponential distributions. The quadrature divides the time into
+// panels, and a panel must end at each kink.
+//
+// ratio limits the length of the panels: with 10, a panel that starts at 1h ends by 10h. It is
+// renewal.OscillatingRatio if any block has a non-exponential distribution, and otherwise renewal.SmoothRatio.
 func breakpointsOf(s *structure.Structure, targets []*structure.Target, at float64) (kinks []float64, ratio float64) {
 	ratio = renewal.SmoothRatio
 	done := map[*process.Chain]bool{}
 	for _, b := range blocksOf(targets) {
-		// Only a chain with non-exponential distributions (Phased) has kinks. For a population of identical
-		// components, Member is the block of one of them. For any other block it is the block itself.
-		if c := s.ChainOf(b.Member()); c != nil && c.Phased && !done[c] {
+		member := b.Member() // b itself, or one member if b is a population of identical components
+		c := s.ChainOf(member)
+		isNonExponential := c != nil && c.Phased
+		if isNonExponential && !done[c] {
 			done[c] = true
-			more, _ := s.ProcessOf(b.Member()).Kinks(at)
+			more, _ := s.ProcessOf(member).Kinks(at)
 			kinks = append(kinks, more...)
 			ratio = renewal.OscillatingRatio
 		}
@@ -163,8 +167,7 @@ func fastestRate(s *structure.Structure, targets []*structure.Target) float64 {
 	return highest + failing
 }
 
-// blocksOf lists the blocks that affect the availability of any of targets, each block once. A block is a random
-// variable of the model, such as the condition of a component.
+// blocksOf lists the blocks that affect the availability of any of targets, each block once.
 func blocksOf(targets []*structure.Target) []*structure.Block {
 	var blocks []*structure.Block
 	for _, t := range targets {
@@ -218,9 +221,10 @@ func (c *transientSolutions) solveBlock(b *structure.Block, chain *process.Chain
 		const withFailureRates = false
 		return c.ProcessOf(b).Course(ctx, c.times, withFailureRates)
 	}
-	// The digest identifies the solution only if the chain describes the block completely. It does not for a
-	// population, for approximated distributions (Phases), or for events at fixed times (Dates).
-	if chain != nil && b.Population == nil && len(chain.Phases) == 0 && chain.Dates == nil {
+	// The cache is keyed by the chain, so the chain must describe the block completely. That rules out populations,
+	// approximated distributions (Phases) and events at fixed times (Dates).
+	isCacheable := chain != nil && b.Population == nil && len(chain.Phases) == 0 && chain.Dates == nil
+	if isCacheable {
 		return c.Cache.Courses.Get(c.Ctx, fmt.Sprint(chain.Digest(), chain.Values, c.timesKey), solve)
 	}
 	return solve(c.Ctx)
@@ -266,11 +270,11 @@ func (c *transientSolutions) varsAt(k int) []bdd.Prob {
 		// Encode turns the distribution of a block into the probabilities of its binary variables, which begin at
 		// b.First.
 		copy(vars[b.First:], structure.Encode(pi))
-		// The block for the bad deploys of a service has the value someLive while some of them are live. Only such a
-		// block has a further variable, b.Coin, which is true if none of them hits the request.
+		// A block of bad deploys may have just two values: none are live, or some are. It then has one more variable,
+		// b.Coin, which is true if no bad deploy hits the request.
 		const someLive = 1
-		hasCoin := b.Coin > 0
-		if hasCoin && pi[someLive] > 0 {
+		isDeploys := b.Coin > 0
+		if isDeploys && pi[someLive] > 0 {
 			// The number of live bad deploys has a Poisson distribution, so pi[someLive] = 1 - exp(-meanLive).
 			meanLive := -math.Log1p(-pi[someLive])
 			vars[b.Coin] = bdd.Prob(structure.SparedBySome(meanLive, c.Sys.Deploys[b.Deploys].Hits))

@@ -12,19 +12,17 @@ import (
 	"nines/model/bdd"
 )
 
-// A target is a system or service whose unavailability is divided. A structure.Structure holds its decision diagram,
-// which is a function of blocks. A block is an independent part of the system's state: one component, a group of
-// interacting components, or a population of identical components. It has value 0 while nothing in it has failed.
-// A scenario is a condition under which the blocks are independent, such as a history of shared failure domains.
+// This file divides the unavailability of a system or service among independent causes. Each cause is a
+// [structure.Block], such as one component or a group of interacting components.
 //
-// The share of a block is its Shapley value (Shapley, A value for n-person games, 1953). In the game, a set of blocks
-// is worth the unavailability U that the target would have if only those blocks ever failed. By Owen's multilinear
-// extension (Management Science 18, 1972), the share of block i is
+// The share of a block is its Shapley value (Shapley, A value for n-person games, 1953). The value of a coalition of
+// blocks is the unavailability U if only those blocks ever fail. By Owen's multilinear extension (Management Science
+// 18, 1972), the share of block i is
 //
 //	∫ q_i * dU/dq_i dt, t from 0 to 1, all q scaled by t
 //
 // where q_i is the probability that i has failed. U is a polynomial in t, so Gauss-Legendre quadrature converges fast.
-// Each quadrature point costs two passes over the diagram, however many blocks there are.
+// Each quadrature point costs two passes over the decision diagram, however many blocks there are.
 
 // Points lists the numbers of quadrature points that are tried in turn, until AddsUp accepts the result.
 var Points = []int{4, 8, 16, 32, 64}
@@ -53,8 +51,7 @@ type Divider struct {
 	causesByGroup map[*structure.Group]*stateCauses // cache, valid for the most recent target
 }
 
-// NewDivider returns a Divider, which attributes the unavailability of a system or service to its causes. s holds the
-// decision diagram of the systems and services to analyze. Call Divide to calculate the share of each cause.
+// NewDivider returns a Divider for the systems and services in s.
 func NewDivider(s *structure.Structure) *Divider {
 	return &Divider{Structure: s, causesByGroup: map[*structure.Group]*stateCauses{}}
 }
@@ -66,9 +63,9 @@ type Share struct {
 	Tally *Tally  // receives the result
 }
 
-// Divide divides the unavailability in each of shares among its causes, by their Shapley values in scenario s. It adds
-// the amounts, times s.Weight, to the share's tally. If the amounts do not add up, or the context ends first, the
-// tally is marked Incomplete.
+// Divide divides the unavailability of each Share among its causes, by their Shapley values in scenario s. It
+// multiplies the values by s.Weight and adds them to Share.Tally. It marks a tally Incomplete if the values do not add
+// up to Share.Down, or if the context ends first.
 func (d *Divider) Divide(shares []Share, s *longrun.Scenario) {
 	var open []Share // the shares that are not divided yet
 	for _, share := range shares {
@@ -110,9 +107,8 @@ type quadrature struct {
 	diagram []*bdd.Weights // the probabilities in the decision diagram at each point
 }
 
-// shapley returns, for the target of each of shares, how much of its unavailability in scenario s is due to each
-// block, to lost calls and to overload. These are Shapley values. A block is a random variable of the model, such as
-// the condition of a component. points is the number of quadrature points on each panel; see panelEnds.
+// shapley returns the Shapley values in scenario s for each element of shares. points is the number of quadrature
+// points on each panel; see panelEnds.
 func (d *Divider) shapley(shares []Share, s *longrun.Scenario, points int) []shapleyValues {
 	targets := make([]*structure.Target, len(shares))
 	for i, share := range shares {
@@ -123,14 +119,15 @@ func (d *Divider) shapley(shares []Share, s *longrun.Scenario, points int) []sha
 	q.diagram = make([]*bdd.Weights, len(q.factors))
 	vars := make([][]bdd.Prob, len(q.factors))
 	for k, t := range q.factors {
-		// At this point, the probabilities of all lost calls and all failures are scaled by t. Member and FromMember
-		// convert between a population and one of its members, and change nothing for other blocks.
+		// Scale the probabilities of all lost calls and all failures by t. In a population of identical components,
+		// that applies to each member.
 		vars[k] = d.Vars(d.CoinsLosing(t), func(b *structure.Block) []float64 {
-			return b.FromMember(Scaled(s.Pi(b.Member()), t))
+			oneMember := Scaled(s.Pi(b.Member()), t)
+			return b.FromMember(oneMember)
 		})
 		q.diagram[k] = d.M.Weigh(vars[k])
 	}
-	// birnbaum(i) gives the Birnbaum importances for target i, which are derivatives by the variables' probabilities.
+	// birnbaum(i) returns the Birnbaum importances for target i, in the two forms that blockValues takes.
 	birnbaum := d.Birnbaum(targets, vars, q.diagram)
 	// If a node can shed requests, perfect holds the probabilities for a system in which nothing fails.
 	var perfect *bdd.Weights
@@ -146,8 +143,6 @@ func (d *Divider) shapley(shares []Share, s *longrun.Scenario, points int) []sha
 		x := &all[i]
 		x.blocks = make([][]float64, len(t.Affecting))
 		x.lostCalls = make([]float64, len(d.Losses.Keys))
-		// By quadrature point and variable: slopes are the derivatives of the probability of success. drops say how
-		// much lower that probability is with each failed value of a block than with value 0.
 		slopes, drops := birnbaum(i)
 		for j, b := range t.Affecting {
 			x.blocks[j] = d.blockValues(t, b, s.Pi(b.Member()), &q, slopes, drops)
@@ -182,9 +177,11 @@ func (d *Divider) addLostCalls(byCause, weights []float64, slopes [][]float64) {
 //   - A group of interacting components, or a part with several failed conditions, has one for each value of b.
 //   - Any other block has its whole share in entry 0.
 //
-// pi is the distribution of b, or of one member if b is a population. slopes and drops are indexed by point of q, and
-// then by variable. A slope is the derivative of the probability of success. A drop is how much a failed value of a
-// block lowers that probability. drops may be nil.
+// pi is the distribution of b, or of one member if b is a population.
+//
+// slopes and drops are indexed by quadrature point, and then by variable. A slope is the derivative of the probability
+// of success with respect to the variable's probability. A drop is the amount by which the probability of success
+// falls when a block goes from value 0 to a failed value. drops may be nil.
 func (d *Divider) blockValues(t *structure.Target, b *structure.Block, pi []float64, q *quadrature,
 	slopes, drops [][]float64) []float64 {
 	count := len(b.Pi)
@@ -196,10 +193,10 @@ func (d *Divider) blockValues(t *structure.Target, b *structure.Block, pi []floa
 		switch {
 		case b.Population != nil:
 			for n, section := range b.Population.Sections {
-				// Swings returns the probabilities that one member's failure makes a request fail (loses) or succeed
-				// (gains). The failure matters only while nothing else takes the member's section down, which is the
-				// condition section.Spared.
-				loses, gains := d.Swings(q.diagram[k], d.M.And(t.Right, section.Spared), b, Scaled(pi, q.factors[k]))
+				// A member's failure matters only while nothing else takes its section down.
+				succeedsAndSpared := d.M.And(t.Right, section.Spared)
+				// These are the probabilities that the failure makes a request fail (loses) or succeed (gains).
+				loses, gains := d.Swings(q.diagram[k], succeedsAndSpared, b, Scaled(pi, q.factors[k]))
 				values[n] += q.weights[k] * structure.Failed(pi) * (loses - gains) * float64(len(section.Parts))
 			}
 		case hasSeveralFailures(b) && drops == nil: // a diagram that is split into modules provides only slopes
@@ -245,9 +242,10 @@ func dropsFromSlopes(slopes, pi []float64) []float64 {
 }
 
 // panelEnds returns the sorted ends of the panels (subintervals) into which the range 0 <= t <= 1 is split for
-// quadrature. A threshold of a population is a number of members that must work. The integrand has a narrow peak where
-// the expected number of working members falls to a threshold. So the range is split there, and ten standard deviations
-// before and after.
+// quadrature.
+//
+// Suppose that 90 of 100 identical components must work. The integrand then has a narrow peak at the t for which 11
+// of them are expected to fail. The range is split at each such peak, and ten standard deviations before and after it.
 func panelEnds(targets []*structure.Target, s *longrun.Scenario) []float64 {
 	const deviations = 10 // standard deviations from a peak to the splits before and after it
 	ends := []float64{0, 1}
@@ -280,8 +278,8 @@ func panelEnds(targets []*structure.Target, s *longrun.Scenario) []float64 {
 }
 
 // addCauses attributes x, the Shapley values of t in scenario s, to named causes. It adds them to tally, weighted by
-// s.Weight. The value of a dependence group is divided by addGroup. That of a section of a population is divided
-// equally among its members. Bad deploys, lost calls and overload are causes of their own.
+// s.Weight. Bad deploys, lost calls and overload are causes of their own. The members of a population's section get
+// equal shares. For a group of interacting components, see addGroup.
 func (d *Divider) addCauses(tally *Tally, t *structure.Target, x shapleyValues, s *longrun.Scenario) {
 	var needs *model.Needs
 	for i, b := range t.Affecting {
@@ -341,9 +339,8 @@ func (d *Divider) addOverload(tally *Tally, t *structure.Target, overload float6
 	nodes := d.Overloaded(t.Target)
 	shed := make([]float64, len(nodes))
 	for i, node := range nodes {
-		admitted := d.Admitted[node]
-		// Admitted is the function "the node does not shed the request". It covers only the overload of a service. A
-		// pool's overload shows in OK, the function "the node answers correctly".
+		admitted := d.Admitted[node] // true if the node does not shed the request
+		// That covers only services. An overloaded pool shows up as failed requests instead.
 		if d.Sys.Nodes[node].Kind != model.Service {
 			admitted = d.M.And(admitted, d.OK(node))
 		}

@@ -14,13 +14,6 @@ import (
 // A candidate is something that a fix may change: a component, the deploys of services, the failovers of a group, a
 // shock, or scheduled maintenance. It covers all copies made from one declaration, because an edit of the file changes
 // them all.
-//
-// A block is a variable of the target's decision diagram (BDD), such as one component or a set of interacting
-// components.
-//
-// A part is a component or a failure domain. A shock is an event that fails several parts at once. An event
-// (model.Event) names a cause of downtime, such as the failure of a part. The argument "how" is the kind of change that
-// a fix makes, such as model.HalfRepair.
 type candidate struct {
 	// At most one of the next four fields is set. If none is, the candidate represents the deploys of its blocks.
 	parts        []int // indexes of System.Parts
@@ -28,17 +21,16 @@ type candidate struct {
 	shocks       []int // indexes of System.Shocks
 	maintenances []int // indexes of System.Maintenances
 
-	events          []model.Event      // one per element of the field set above, or one per block for deploys
-	partsByCopy     [][]int            // the members of each copy of a redundancy group; set by splitByGroup
-	blocks          []*structure.Block // the blocks that the candidate belongs to
+	events          []model.Event      // one per part, standby, shock, maintenance or block of deploys
+	partsByCopy     [][]int            // the members of each copy of a redundancy group; see splitByGroup
+	blocks          []*structure.Block // the variables of the decision diagram (BDD) that it belongs to
 	needsNewDiagram bool               // a change needs a new BDD, not just new probabilities for blocks
-	weight          float64            // the sum of its criticalities, including those of domains
+	weight          float64            // its rank: the sum of its criticalities, including those of domains
 	domains         map[int]bool       // the failure domains that count toward weight
 }
 
-// addDomains adds weightOf(domain) to c.weight for each failure domain around part that c has not counted yet. The
-// weight ranks c among the things that a fix may change. Domains count because a replica in another domain could save
-// their downtime too.
+// addDomains adds weightOf(domain) to c.weight for each failure domain around part that c has not counted yet. Domains
+// count because a replica in another domain could save their downtime too.
 func (c *candidate) addDomains(sys *model.System, part int, weightOf func(domain int) float64) {
 	if c.domains == nil {
 		c.domains = map[int]bool{}
@@ -51,7 +43,8 @@ func (c *candidate) addDomains(sys *model.System, part int, weightOf func(domain
 	}
 }
 
-// A declaration identifies what is changed together: by its position in the file, or by its name if it has none.
+// A declaration is a map key for one declaration in the model. It holds the position of the declaration in the file,
+// or the name if the position is unknown.
 type declaration struct {
 	cause, name string
 	pos         model.Pos
@@ -79,12 +72,11 @@ func (l *candidateList) candidateFor(key declaration) *candidate {
 	return c
 }
 
-// add records the event e in a candidate, and returns that candidate. A candidate is something that a fix may change,
-// such as a component, a failover or a maintenance. b is the block that the event belongs to. weight is added to the
-// candidate's total, by which candidates are ranked.
+// add adds the event e, its block b and weight to a candidate, and returns that candidate. It creates the candidate if
+// necessary.
 //
-// The candidate is identified by the cause of e and by pos, the position of its declaration. If pos is unknown, name
-// takes its place. add creates the candidate if necessary.
+// Events go to the same candidate if they have the same Cause and are declared at the same pos. If pos is unknown,
+// name takes its place.
 func (l *candidateList) add(b *structure.Block, e model.Event, name string, pos model.Pos, weight float64) *candidate {
 	key := declaration{cause: e.Cause, name: model.Unindexed(name), pos: pos}
 	// A known position identifies the declaration by itself.
@@ -97,15 +89,13 @@ func (l *candidateList) add(b *structure.Block, e model.Event, name string, pos 
 	}
 	c.events = append(c.events, e)
 	c.weight += weight
-	// b.Group is set if the block is a set of interacting components.
-	c.needsNewDiagram = c.needsNewDiagram || l.outsideDiagram || b.Group != nil
+	hasInteractingParts := b.Group != nil
+	c.needsNewDiagram = c.needsNewDiagram || l.outsideDiagram || hasInteractingParts
 	return c
 }
 
-// addPart adds part, its failure event and weight to the candidate for the part's declaration, and returns that
-// candidate. A candidate is something that a fix may change, such as a component, a failover or a maintenance. All
-// replicas of a component form one candidate, even in different groups. b is the variable of the decision diagram that
-// the part belongs to.
+// addPart is like add for the failure of a part, and also records the part in the candidate. All replicas of a
+// component go to one candidate, even if they are in different groups.
 func (l *candidateList) addPart(b *structure.Block, part int, weight float64) *candidate {
 	p := &l.sys.Parts[part]
 	e := structure.PartEvent(l.sys, part)
@@ -122,8 +112,7 @@ func (l *candidateList) addPart(b *structure.Block, part int, weight float64) *c
 	return c
 }
 
-// sorted returns the candidates with the largest weight first, each with its parts in ascending order. A candidate is
-// something that a fix may change, such as a component, a failover or a maintenance.
+// sorted returns the candidates with the largest weight first, each with its parts in ascending order.
 func (l *candidateList) sorted() []*candidate {
 	for _, c := range l.all {
 		slices.Sort(c.parts)
@@ -135,8 +124,8 @@ func (l *candidateList) sorted() []*candidate {
 	return l.all
 }
 
-// candidatesInStacks lists the candidates inside the members of the given standby nodes. Those members must be stacks
-// (whole services). The BDD sees a stack only from outside, so these candidates are sorted by failure rate instead of
+// candidatesInStacks lists the candidates inside the given standbys, whose members must be whole services ("stacks").
+// The BDD does not see the components inside such a member. So the candidates are sorted by failure rate instead of
 // criticality.
 func candidatesInStacks(sys *model.System, standbys []int) []*candidate {
 	list := &candidateList{sys: sys, outsideDiagram: true}
@@ -231,21 +220,19 @@ func candidatesBelow(sys *model.System, t model.Target, shares causeShares) []*c
 	return list.sorted()
 }
 
-// affectedCauses returns the causes of downtime that a change to c acts on. how is the kind of change. A start
-// dependency is something that a component needs only to start. The causes always include:
+// affectedCauses returns the causes of downtime that the given change to c acts on. They always include:
 //
 //   - the events of c
 //   - the work of its maintenance
 //   - the undetected failures of its standbys
-//   - the waits for start dependencies that the change shortens
+//   - the waits for start dependencies that the change shortens (see waitsShortenedBy)
 //
 // Some changes act on more:
 //
 //   - Fewer failed failovers act on the members of the standby.
 //   - Faster detection acts on the failovers of the groups that the components are in.
 //   - Faster repair acts on the queue of the components' crew.
-//   - A new replica acts on the other parts that take the components down, such as their maintenance. It also acts on
-//     their failure domains if gainsAgainstDomains holds.
+//   - A new replica acts on the outages that it may survive (see outagesCoveredByNewReplica).
 func (c *candidate) affectedCauses(sys *model.System, how model.Change) []model.Event {
 	events := slices.Clone(c.events)
 	for _, k := range c.maintenances {
@@ -268,7 +255,6 @@ func (c *candidate) affectedCauses(sys *model.System, how model.Change) []model.
 			}
 		}
 	}
-	// Components wait less for a start dependency that is down less, and a replica may be up while others wait.
 	events = append(events, waitsShortenedBy(sys, c, how)...)
 	if how.Adds() {
 		events = append(events, c.outagesCoveredByNewReplica(sys, how)...)
@@ -288,9 +274,9 @@ func failoversAround(sys *model.System, parts []int) []model.Event {
 	return events
 }
 
-// outagesCoveredByNewReplica returns the events that take the components of c down, but that a new replica may stay up
-// through. These are their Causes, such as their maintenance, and their failure domains if gainsAgainstDomains holds.
-// how is the change that adds the replica.
+// outagesCoveredByNewReplica returns the events that take down the components of c but may spare a new replica. These
+// are the Causes of the components, such as their maintenance. Their failure domains are included if the given change
+// lets the group survive the loss of a domain.
 func (c *candidate) outagesCoveredByNewReplica(sys *model.System, how model.Change) []model.Event {
 	var covered []int
 	survivesDomains := c.gainsAgainstDomains(sys, how)
@@ -333,12 +319,11 @@ func (f *failureAnalysis) candidates(importance []model.Importance) []*candidate
 		}
 		for _, part := range b.Parts() {
 			shared := slices.Contains(f.Domains, part) // a failure domain that several submodels share
-			// A shared domain is skipped within a set of interacting components, because it also has a block of its
-			// own.
+			// A shared domain appears in the block of each submodel, and in a block of its own. Count only the latter.
 			hasOwnBlock := shared && b.Group != nil
-			// A surrogate is a part that the solver has added after those of the user's model (Division.Given).
-			isSurrogate := f.Division != nil && part >= len(f.Division.Given.Parts)
-			if isSurrogate || hasOwnBlock || f.Sys.Parts[part].Kind == model.PlannedWork {
+			// The solver appends its own parts to those of the user's model, which is Division.Given.
+			addedBySolver := f.Division != nil && part >= len(f.Division.Given.Parts)
+			if addedBySolver || hasOwnBlock || f.Sys.Parts[part].Kind == model.PlannedWork {
 				continue
 			}
 			c := list.addPart(b, part, criticality[structure.PartEvent(f.Sys, part).String()])
@@ -355,8 +340,8 @@ func (f *failureAnalysis) candidates(importance []model.Importance) []*candidate
 	return list.sorted()
 }
 
-// addGroupEvents adds the failovers, shocks and maintenance of b, a block of interacting components. The argument whole
-// is the event that represents the entire block. criticality is indexed by the identifiers of events.
+// addGroupEvents adds the failovers, shocks and maintenance of b, a block of interacting components. whole is the
+// event for the entire block. criticality is keyed by Event.String.
 //
 // A failover gets the criticality of the entire block as its weight. A shock or maintenance gets its own criticality.
 // Inspections are left out.
@@ -399,14 +384,16 @@ func repairedByOthers(sys *model.System, part int) bool {
 	return inspected || slices.ContainsFunc(sys.Shocks, strikes)
 }
 
-// splitByGroup splits c into one candidate for each declared redundancy group, which is the unit that a replica can be
-// added to. A group that is declared inside a replicated failure domain has one copy in each domain. Its candidate
-// holds the members of all those copies.
+// splitByGroup splits c into one candidate for each declared redundancy group, because a replica is added to a group.
+//
+// One declaration can create several copies of a group. For example, a pool that is declared inside region[2] exists
+// once in each of the two regions. Both copies go to one candidate, and partsByCopy lists the members of each.
 func (c *candidate) splitByGroup(sys *model.System) []*candidate {
 	declared := func(part int) declaration {
 		return declaration{name: model.Unindexed(sys.Parts[part].Group), pos: sys.Parts[part].Pos}
 	}
-	// The members of one copy of a group share the group's indexed name, and the name in their own declaration.
+	// Two parts are in the same copy if their group has the same full name, such as "region[1].web", and they are
+	// replicas of the same component.
 	type groupCopy struct{ group, template string }
 	copyOf := func(part int) groupCopy {
 		return groupCopy{group: sys.Parts[part].Group, template: sys.Parts[part].Template}
@@ -552,7 +539,7 @@ func (c *candidate) newImprovement(sys *model.System, how model.Change) model.Im
 	if c.shocks == nil { // a shock keeps its name
 		c.widenSubject(sys, &fix)
 	}
-	if how.Adds() { // the count is that of each copy of the group
+	if how.Adds() { // count the members of one copy of the group, not of all copies
 		fix.Parts = len(c.partsByCopy[0])
 	}
 	return fix

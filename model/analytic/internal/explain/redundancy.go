@@ -9,21 +9,19 @@ import (
 	"nines/model/analytic/internal/structure"
 )
 
-// A candidate is something that a fix may change. In this file it is a single component or the members of one
-// redundancy group. The proposer's text is the source of the model, and is nil if there is none.
-
-// oneMore proposes adding a component like those in c. The new component becomes a further member of their group, or a
-// spare for a single component. The caller must pass the fix to loadOneMore, which fills in its remaining fields.
+// oneMore proposes adding a component like those in c, which is a single component or the members of a redundancy
+// group. The new component becomes a spare or a further member. The caller must pass the fix to loadOneMore, which
+// fills in its remaining fields.
 //
-// ok is false if the parts of c are not ordinary components. With source text, it is also false if they are in series,
-// or if the fix has no new edits.
+// ok is false if the parts of c are not ordinary components. If the source of the model is available, ok is also false
+// if the parts are in series, or if the fix needs no edits that have not been proposed before.
 func (p *proposer) oneMore(c *candidate) (fix model.Improvement, ok bool) {
 	part := &p.sys.Parts[c.parts[0]]
 	if part.Kind != model.Component {
 		return fix, false
 	}
-	// A group inside a replicated failure domain has several copies. partsByCopy lists the members of each.
-	fix = c.newImprovement(p.sys, redundancyChange(part, len(c.partsByCopy[0])))
+	groupSize := len(c.partsByCopy[0])
+	fix = c.newImprovement(p.sys, redundancyChange(part, groupSize))
 	if p.text == nil {
 		return fix, true
 	}
@@ -38,7 +36,7 @@ func (p *proposer) oneMore(c *candidate) (fix model.Improvement, ok bool) {
 // the failover time and the failure domain of the new component in fix.
 func (p *proposer) loadOneMore(c *candidate, fix *model.Improvement) *model.System {
 	changed := p.loadEdited(fix.Edits)
-	// Without source text, add the replica to the system directly, in each copy of the group.
+	// If the model has no source, there are no edits to load. Add the replica directly, to each copy of the group.
 	if p.text == nil && len(c.partsByCopy) <= maxCandidates {
 		changed = p.sys
 		for k := 0; k < len(c.partsByCopy) && changed != nil; k++ {
@@ -80,8 +78,7 @@ func redundancyChange(p *model.Part, count int) model.Change {
 	return model.OneMore
 }
 
-// blocksAndTheirDomains returns the blocks (variables of the decision diagram) of a candidate, and the blocks of the
-// failure domains around its parts.
+// blocksAndTheirDomains returns the blocks of c, and the blocks of the failure domains around its parts.
 func (f *failureAnalysis) blocksAndTheirDomains(c *candidate) []*structure.Block {
 	around := map[int]bool{}
 	for _, part := range c.parts {
@@ -98,9 +95,10 @@ func (f *failureAnalysis) blocksAndTheirDomains(c *candidate) []*structure.Block
 	return blocks
 }
 
-// twoMoreVoters proposes adding two members if the components of c form a group that needs a majority. Adding just one
-// to an odd number of members would tolerate no more failures than before.
-// ok is also false if there is no source text, or the fix has no new edits.
+// twoMoreVoters proposes adding two members to a group that needs a majority. One would not help a group of odd size:
+// four voters tolerate only one failure, as three do.
+//
+// ok is false if the components of c form no such group, if the model has no source, or if the fix has no new edits.
 func (p *proposer) twoMoreVoters(c *candidate) (fix model.Improvement, ok bool) {
 	members := c.partsByCopy[0]
 	needsMajority := func(n model.Node) bool {
@@ -150,9 +148,8 @@ func areInSeries(sys *model.System, parts []int) bool {
 	return len(parts) > 1 && slices.ContainsFunc(sys.Nodes, needsSeveral)
 }
 
-// addedSwitchTime looks for a standby that a fix has built around part, a single component. The arguments sys and
-// changed are the system before and after the fix. It returns the standby's mean switchover time in seconds, or 0 if
-// there is no such standby.
+// addedSwitchTime returns the mean failover time in seconds of the standby that a fix has built around part, a single
+// component. It returns 0 if there is no such standby. sys and changed are the system before and after the fix.
 func addedSwitchTime(sys, changed *model.System, part *model.Part) float64 {
 	if part.Group != "" {
 		return 0
@@ -171,13 +168,13 @@ func addedSwitchTime(sys, changed *model.System, part *model.Part) float64 {
 	return 0
 }
 
-// domainsOfAddedParts lists, as text, the failure domains that a fix has added replicas to. The arguments sys and
-// changed are the system before and after the fix. The argument like is one of the replicas. Parts that are declared
-// inside their domain do not count.
-func domainsOfAddedParts(sys, changed *model.System, like *model.Part) string {
-	before := replicasByDomain(sys, like)
+// domainsOfAddedParts returns the failure domains that a fix has added replicas to, as in "zone[1] and zone[2]". sys
+// and changed are the system before and after the fix, and original is one of the existing replicas. Replicas that are
+// declared inside their domain do not count.
+func domainsOfAddedParts(sys, changed *model.System, original *model.Part) string {
+	before := replicasByDomain(sys, original)
 	var grown []string
-	for domain, count := range replicasByDomain(changed, like) {
+	for domain, count := range replicasByDomain(changed, original) {
 		if count > before[domain] {
 			grown = append(grown, domain)
 		}
@@ -186,14 +183,14 @@ func domainsOfAddedParts(sys, changed *model.System, like *model.Part) string {
 	return result.List(grown, "and")
 }
 
-// replicasByDomain counts the replicas of the part like in sys, by the name of their failure domain. It leaves out the
-// replicas that are in no domain, or are declared inside theirs.
-func replicasByDomain(sys *model.System, like *model.Part) map[string]int {
+// replicasByDomain counts the replicas of original in each failure domain of sys, by the name of the domain. It leaves
+// out replicas that are declared inside their domain.
+func replicasByDomain(sys *model.System, original *model.Part) map[string]int {
 	counts := map[string]int{}
 	for i := range sys.Parts {
 		p := &sys.Parts[i]
-		// A replica has the same declared name (Template), and the same group if there is one.
-		isReplica := p.Template == like.Template && p.Kind == like.Kind && (like.Group == "" || p.Group == like.Group)
+		sameDeclaration := p.Template == original.Template && p.Kind == original.Kind
+		isReplica := sameDeclaration && (original.Group == "" || p.Group == original.Group)
 		if isReplica && p.Place != model.None && !declaredIn(p, &sys.Parts[p.Place]) {
 			counts[sys.Parts[p.Place].Name]++
 		}

@@ -18,19 +18,14 @@ const maxUnlumpedStates = 50_000
 // A staticModel is a system rewritten without the dynamic dependencies between its components, so that its cut sets are
 // sets of components.
 //
-// A standby or an electing quorum becomes a k-out-of-n gate in series with an added part that represents its
-// failovers. A shock is an event that takes down several components at once. It becomes an added part that is down
-// while the shock holds all of its components down. If it holds only some down, they count as coincident failures. The
-// joint probabilities of all parts come from the Markov chains of the interacting components.
+// Failovers and shocks get parts of their own. A standby or an electing quorum becomes a k-out-of-n gate in series
+// with an added part, which is down during a failover. A [model.Shock] becomes an added part that is down while the
+// shock holds all of its components down. If the shock holds only some down, they count as coincident failures.
 //
-// A block is a variable of the structure's decision diagram, such as the condition of a part. If there are no chains,
-// the blocks are independent.
-//
-// A large system may be divided into cells, which are submodels that share only failure domains and shocks. A scenario
-// is a condition under which the chains are independent, such as a recent history of those domains.
+// The parts are not independent. Their joint probabilities come from the Markov chains of the interacting components.
 type staticModel struct {
 	*structure.Structure
-	domains    []int              // the failure domains that submodels (cells) share
+	domains    []int              // if the system is divided into submodels: the failure domains that they share
 	addedParts map[int]*addedPart // by part index
 	chains     []*unlumpedChain   // one for each set of interacting components
 }
@@ -53,12 +48,11 @@ type unlumpedChain struct {
 	values map[*structure.Block][]int // the results of staticModel.valuesOf
 }
 
-// newStaticModel returns the model in which the cut sets of the solved system l are found. In that model, failovers and
-// shocks are parts of their own, next to the components. It returns an error if the context ends or the static
+// newStaticModel returns the static model of a solved system. It returns an error if the context ends or the static
 // structure cannot be built.
 //
-// The model is the unchanged structure of l in two cases: if no components interact, or if some have too many states
-// once identical components are told apart.
+// The structure of l is used unchanged if no components interact. It is also used unchanged if a Markov chain has too
+// many states once identical components are told apart.
 func newStaticModel(l *longrun.Solution) (m *staticModel, err error) {
 	s := l.Structure
 	m = &staticModel{Structure: s, domains: s.Domains, addedParts: map[int]*addedPart{}}
@@ -158,9 +152,8 @@ func (m *staticModel) rewrite(l *longrun.Solution) *model.System {
 	return sys
 }
 
-// addPart adds to sys a static part, which has only a probability, to represent the event e. The argument added
-// describes the part, and is stored in m.addedParts. addPart returns the indexes of the part and of its leaf node. The
-// part's probability of 0.5 is a placeholder.
+// addPart adds a part for the event e to sys, and records its description, added, in m.addedParts. It returns the
+// indexes of the part and of its leaf node. The part has only a probability of being up, with 0.5 as a placeholder.
 func (m *staticModel) addPart(sys *model.System, e model.Event, kind model.PartKind, added addedPart) (part, leaf int) {
 	p := model.NewStaticPart(e.Name, model.ProbOf(0.5))
 	p.Title = e.Title
@@ -200,6 +193,8 @@ func (m *staticModel) addShock(sys *model.System, l *longrun.Solution, k int) {
 
 // addFailovers replaces the standby or electing quorum at node by its members in series with a part for its failovers.
 func (m *staticModel) addFailovers(sys *model.System, node int) {
+	// The node is split in two. group stays at its index and becomes the series, and members becomes the gate below
+	// it.
 	group := sys.Nodes[node]
 	members := group
 	// Without an election time and failover settings, the gate reacts at once.
@@ -226,12 +221,12 @@ func (m *staticModel) addFailovers(sys *model.System, node int) {
 	sys.Nodes[node] = group
 }
 
-// allStruckTogether returns the probability that shock holds all of its parts down in every one of the submodels in
-// cells. It is a weighted sum over situation.Scenarios, the conditions under which the submodels are independent.
-func allStruckTogether(situation *longrun.Situation, cells []*unlumpedChain, shock *model.Shock) (total float64) {
+// allStruckTogether returns the probability that shock holds all of its parts down in all submodels at once. The
+// submodels are independent within each scenario of the situation, so the result is a weighted sum of products.
+func allStruckTogether(situation *longrun.Situation, submodels []*unlumpedChain, shock *model.Shock) (total float64) {
 	for _, s := range situation.Scenarios {
 		p := s.Weight
-		for _, c := range cells {
+		for _, c := range submodels {
 			isStruck := func(state int) bool { return c.allStruck(c.group.Chain.State(state), shock) }
 			p *= sumByPredicate(s.StatesOf(c.group), isStruck).P
 		}
@@ -244,7 +239,6 @@ func allStruckTogether(situation *longrun.Situation, cells []*unlumpedChain, sho
 // contains the part of b. It does nothing if no chain contains that part.
 func (m *staticModel) weighByChain(b *structure.Block) {
 	if chain := m.chainOf(b); chain != nil {
-		// Pi holds the probability of each value of the block.
 		b.Pi = make([]float64, len(b.Pi))
 		for i, value := range m.valuesOf(chain, b) {
 			b.Pi[value] += chain.steady[i]
@@ -262,9 +256,8 @@ func (m *staticModel) subject(b *structure.Block) model.Event {
 	return subject
 }
 
-// chainOf returns the Markov chain of interacting components that contains the part of block b, or nil if there is
-// none. For an added part, which represents failovers or a shock, it returns the chain that is recorded in
-// m.addedParts.
+// chainOf returns the chain that contains the part of block b, or nil if there is none. For an added part, it returns
+// the chain that is recorded in m.addedParts.
 func (m *staticModel) chainOf(b *structure.Block) *unlumpedChain {
 	if added := m.addedParts[b.Part]; added != nil {
 		return added.chain
@@ -273,8 +266,7 @@ func (m *staticModel) chainOf(b *structure.Block) *unlumpedChain {
 	return m.chainWith(func(c *unlumpedChain) bool { return c.Local(b.Part) != model.None })
 }
 
-// chainWith returns the first of m.chains, the Markov chains of interacting components, for which has returns true. It
-// returns nil if there is none.
+// chainWith returns the first of m.chains for which has returns true, or nil if there is none.
 func (m *staticModel) chainWith(has func(*unlumpedChain) bool) *unlumpedChain {
 	if i := slices.IndexFunc(m.chains, has); i >= 0 {
 		return m.chains[i]
@@ -405,8 +397,7 @@ func (e *events) probabilityInScenario(byChain map[*unlumpedChain][]basicEvent, 
 	return all
 }
 
-// allHappen returns a function that reports whether all events of set have happened in the state of their chain with
-// the given index.
+// allHappen returns a function that reports whether all events of set have happened in a given state of chain.
 func (m *staticModel) allHappen(set []basicEvent, chain *unlumpedChain) func(state int) bool {
 	values := make([][]int, len(set))
 	for k, x := range set {
@@ -427,23 +418,25 @@ func (m *staticModel) allHappen(set []basicEvent, chain *unlumpedChain) func(sta
 // several submodels.
 func (m *staticModel) groupByChain(set []basicEvent) (map[*unlumpedChain][]basicEvent, bool) {
 	isSharedDomain := func(x basicEvent) bool { return slices.Contains(m.domains, x.block.Part) }
-	var cell *unlumpedChain // the one submodel that has an event other than a shared domain's
+	// Find the submodel that the events belong to. A shared domain is in several submodels, so it does not decide.
+	var submodel *unlumpedChain
 	for _, x := range set {
 		c := m.chainOf(x.block)
 		inSubmodel := c != nil && c.group.IsCell
 		if !inSubmodel || isSharedDomain(x) {
 			continue
 		}
-		if cell != nil && cell != c {
+		if submodel != nil && submodel != c {
 			return nil, false
 		}
-		cell = c
+		submodel = c
 	}
 	byChain := map[*unlumpedChain][]basicEvent{}
 	for _, x := range set {
 		c := m.chainOf(x.block)
-		if cell != nil && isSharedDomain(x) && cell.Local(x.block.Part) != model.None { // the domain is around cell
-			c = cell
+		isDomainOfSubmodel := submodel != nil && isSharedDomain(x) && submodel.Local(x.block.Part) != model.None
+		if isDomainOfSubmodel {
+			c = submodel
 		}
 		byChain[c] = append(byChain[c], x)
 	}

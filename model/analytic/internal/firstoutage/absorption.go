@@ -9,18 +9,12 @@ import (
 	"nines/model/markov"
 )
 
-// This file computes the reliability of an explored productChain at the end of the mission. It uses the chain's slowest
-// exponential decay (its dominant eigenvalue) if that is accurate enough. Otherwise it uses a transient solution,
-// within the limits of package process.
-//
-// A productChain p is the joint Markov chain of the components until the first outage. p.space holds its states. To
-// stay small, the chain follows only a limited number of simultaneous failures. p.absorbed says where its paths end
-// after an infinite time. p.failureIsRare is set if the probability of an outage is wanted to relative accuracy,
-// however small it is. p.singlePointRate is the total failure rate of the single points of failure.
+// This file computes the reliability of a [productChain] at the end of the mission. It uses the chain's slowest
+// exponential decay (its dominant eigenvalue) if that is accurate enough, and a transient solution otherwise.
 
 const (
 	tinyChain         = 20                     // a chain with at most this many states always gets a transient solution
-	maxRareSteps      = 10 * process.MostSteps // the step limit of a transient solution if p.failureIsRare is set
+	maxRareSteps      = 10 * process.MostSteps // the step limit of a transient solution if outages are rare
 	asymptoticError   = 1e-12                  // an error of the slowest decay that counts as exact
 	maxUsefulError    = 0.5                    // the largest relative error that is still worth reporting
 	otherDecaysMargin = 10                     // a safety factor on the error from all decays but the slowest
@@ -34,9 +28,12 @@ const (
 )
 
 // An absorption holds the probabilities that the chain is in a transient state or in each absorbing state, either at a
-// given time or in the limit. The absorbing state "down" is an outage. The chain enters "truncated" or "regenerated"
-// when it exceeds its limit on simultaneous failures. "Regenerated" holds the cases in which everything is then
-// repaired before anything else fails.
+// given time or after an infinite time. There are three absorbing states:
+//
+//   - down: an outage has begun.
+//   - regenerated: the chain has exceeded its limit on simultaneous failures, but everything is then repaired before
+//     anything else fails.
+//   - truncated: the chain has exceeded that limit, and what happens next is unknown.
 type absorption struct {
 	up                           float64 // the probability of being in a transient state
 	down, truncated, regenerated float64 // the probability of each absorbing state
@@ -47,9 +44,8 @@ type absorption struct {
 	relError    float64 // a further relative error of down, truncated and regenerated
 }
 
-// absorbedBy summarizes p, the first passage of a chain to its absorbing states. space holds the states of that chain.
-// The result has the probability of ending in each absorbing state, the mean time until then, and whether the passage
-// may never end.
+// absorbedBy returns the absorption after an infinite time. p is the first passage of a chain to its absorbing states,
+// and space holds the states of that chain.
 func absorbedBy(space *markov.Space[string], p *markov.Passage) absorption {
 	a := absorbedIn(space, p.Hit)
 	a.mean = p.Mean
@@ -79,7 +75,7 @@ func absorbedIn(space *markov.Space[string], prob []float64) (a absorption) {
 func (a absorption) unresolved() float64 { return a.truncated + a.regenerated }
 
 // isAccurateTo reports whether the probability of being up meets a relative tolerance. If failureIsRare is set, the
-// probability of an outage must meet it too.
+// probability of an outage must meet it too, however small that probability is.
 func (a absorption) isAccurateTo(tolerance float64, failureIsRare bool) bool {
 	upIsAccurate := a.absError <= tolerance*a.up
 	downIsAccurate := a.absError+a.relError*a.down <= tolerance*a.down
@@ -97,8 +93,7 @@ func (p *productChain) absorbedAtEnd() (a absorption, ok bool) {
 	if p.space.Len() > tinyChain {
 		a, approximated = p.asymptotic()
 	}
-	// The error in the probability of an outage must be so small that the result counts as exact. value.OneNumber is
-	// the relative limit for that.
+	// value.OneNumber is the largest relative error with which a result still counts as exact.
 	downIsInexact := a.absError > value.OneNumber*a.down
 	if approximated && a.isAccurateTo(asymptoticError, p.failureIsRare) && !downIsInexact {
 		return a, true
@@ -157,8 +152,8 @@ func (p *productChain) survival() (value.Chance, bool) {
 	upLow := max(a.up*(1-value.Rounding)-a.absError, 1-downHigh-value.Rounding, 0)
 	singlePointsSurvive := math.Exp(-p.singlePointRate * p.missionEnd)
 	upHigh := min(a.up*(1+value.Rounding)+unresolved+a.absError, singlePointsSurvive)
-	// a.up treats the paths that end at the limit on failures as lost. The best estimate removes their share from the
-	// failure rate. The reliability is about exp(-rate*t), so a factor on the rate becomes a power.
+	// a.up is too low, because it counts unresolved paths as failures. The best estimate removes their share from the
+	// failure rate. The reliability is about exp(-rate*t), so multiplying the rate by k raises it to the power k.
 	upBest := math.Pow(a.up, 1-p.absorbed.unresolved())
 	up := value.Bracket(upLow, upBest, upHigh)
 	return value.Chance{Up: up, Down: value.Bracket(downLow, 1-up.Best, downHigh)}, true
@@ -171,15 +166,15 @@ func (p *productChain) survival() (value.Chance, bool) {
 // for the weight w and rate r of the decay. Later absorptions are divided among the absorbing states as if the chain
 // started in its quasi-stationary distribution.
 func (p *productChain) asymptotic() (absorption, bool) {
-	// d has the weight and rate of the slowest decay, the rate of the next decay (Next), and the quasi-stationary
-	// distribution (Settled).
 	d, err := p.passage.decay()
 	if err != nil {
 		return absorption{}, false
 	}
+	quasiStationary := d.Settled
 	logWeight, ok := math.Log(d.Weight), true
-	if d.Rate*p.missionEnd <= rareProbability { // an outage is so unlikely that d.Weight rounds to about 1
-		logWeight, ok = p.rareLogWeight(d.Rate, d.Settled)
+	if d.Rate*p.missionEnd <= rareProbability {
+		// An outage is so unlikely that d.Weight rounds to about 1, so its logarithm has too few digits.
+		logWeight, ok = p.rareLogWeight(d.Rate, quasiStationary)
 	}
 	logUp := logWeight - d.Rate*p.missionEnd
 	if !ok || logUp >= 0 {
@@ -216,8 +211,8 @@ func (p *productChain) asymptotic() (absorption, bool) {
 		a.down = max(0, absorbed-eventual.unresolved())
 		a.truncated = min(absorbed, eventual.unresolved())
 	default:
-		// Divide the later absorptions as from d.Settled, the quasi-stationary distribution.
-		later, err := p.passage.absorbedFrom(d.Settled)
+		// later says where the chain ends if it is still up after the mission.
+		later, err := p.passage.absorbedFrom(quasiStationary)
 		if err != nil {
 			return absorption{}, false
 		}
@@ -235,9 +230,12 @@ func (p *productChain) asymptotic() (absorption, bool) {
 // rare that 1 - w would be lost in rounding. The arguments are the rate r of that decay and the quasi-stationary
 // distribution. It returns false if the result would not be accurate.
 //
-// Let T be the time until the chain is back in its initial state. The eigenvector of r has the mean 1 over the
-// quasi-stationary distribution. Its entry for any state is w times E(exp(r T); not absorbed before T). So, from the
-// quasi-stationary distribution,
+// Let v be the eigenvector of the decay, scaled so that its mean over the quasi-stationary distribution is 1. Let T be
+// the time until the chain is back in its initial state. For a chain that starts in state i,
+//
+//	v(i) = w E(exp(r T); not absorbed before T)
+//
+// Averaging over the quasi-stationary distribution and expanding the exponential gives
 //
 //	1/w = 1 - P(absorbed before T) + r E(T) + r² E(T²)/2 + ...
 //

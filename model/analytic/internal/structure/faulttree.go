@@ -12,9 +12,8 @@ import (
 // A faultTreePart is the portion of a system that is a plain fault tree. Its components are either up or down, and
 // never give wrong answers.
 //
-// A node is an element of the system, such as a component or a service. Only two kinds of nodes in the tree get a
-// Boolean function in the decision diagram. These are the targets (Structure.Roots), for which results are reported,
-// and the nodes that something outside the tree depends on.
+// Most nodes in the tree need no Boolean function of their own in the decision diagram. A node gets one only if it is
+// a target, or if a node outside the tree depends on it.
 type faultTreePart struct {
 	*faulttree.Tree
 	nodes         []int               // the nodes that get a function, children first
@@ -23,17 +22,18 @@ type faultTreePart struct {
 	hasAllTargets bool                // all targets are inside
 }
 
-// newFaultTreePart finds the nodes that form a plain fault tree, and simplifies the tree. Input i of the tree
-// represents component i. Input len(s.Sys.Parts)+n represents node n if that is a countingGate, which counts the
-// working members of a population (a set of identical components).
+// newFaultTreePart finds the nodes that form a plain fault tree, and simplifies the tree.
+//
+// The inputs of the tree are components and counting gates (see [countingGate]). Component i is input i. The counting
+// gate at node n is input len(s.Sys.Parts)+n.
 func (s *Structure) newFaultTreePart() *faultTreePart {
 	nodes := s.Sys.Nodes
 	p := &faultTreePart{Tree: faulttree.New(), containsNode: make([]bool, len(nodes)), hasAllTargets: true}
 	literals := make([]faulttree.Literal, len(nodes))
 	needed := make([]bool, len(nodes)) // by node: it is a target, or a node outside the tree depends on it
 	// Visit the strongly connected components of the dependency graph, children first.
-	for c, component := range s.nodeGraph.Components {
-		for _, node := range component {
+	for c, scc := range s.nodeGraph.Components {
+		for _, node := range scc {
 			if !s.Reached[node] {
 				continue
 			}
@@ -58,8 +58,9 @@ func (s *Structure) newFaultTreePart() *faultTreePart {
 		needed[t.Node] = true
 		p.hasAllTargets = p.hasAllTargets && p.containsNode[t.Node]
 	}
-	for _, component := range s.nodeGraph.Components {
-		if node := component[0]; needed[node] && p.containsNode[node] {
+	for _, scc := range s.nodeGraph.Components {
+		// Cycles are never in the tree, so only an scc with a single node matters.
+		if node := scc[0]; needed[node] && p.containsNode[node] {
 			p.nodes = append(p.nodes, node)
 			p.roots = append(p.roots, literals[node])
 		}
@@ -68,7 +69,7 @@ func (s *Structure) newFaultTreePart() *faultTreePart {
 	return p
 }
 
-// isBoolean reports whether node belongs to the faultTreePart. inside must hold this result for each child.
+// isBoolean reports whether node belongs to the faultTreePart. inside[child] must already say whether each child does.
 //
 // A node with a capacity limit never belongs. A counting gate belongs if it has no children besides its population. Any
 // other node needs all its children inside, and must be one of these:

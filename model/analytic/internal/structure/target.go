@@ -11,10 +11,6 @@ import (
 	"nines/model/markov"
 )
 
-// A block is a variable of the system's state, such as the condition of a component. A dependence group is a set of
-// components that interact in time and share one block and one Markov chain. A truncated chain omits the states with
-// many failures. A module is an independent subsystem that is a single variable of a second diagram; see modules.go.
-
 // A Target holds the Boolean functions of a system, service or store, and the report that is computed from them.
 type Target struct {
 	*result.Report
@@ -32,8 +28,7 @@ type Target struct {
 	Truncation *Truncation // bounds the error from truncated chains; nil if there are none
 }
 
-// NewTarget returns the Target of root, which must be one of s.Roots. It holds the Boolean functions that say when
-// root is up and when a request to it succeeds, and an empty report.
+// NewTarget returns the Target for root, with an empty report. root must be one of s.Roots.
 func (s *Structure) NewTarget(root model.Target) *Target {
 	t := &Target{
 		Report:     result.New(root),
@@ -49,24 +44,25 @@ func (s *Structure) NewTarget(root model.Target) *Target {
 	return t
 }
 
-// FindBlocks finds the blocks (variables of the system's state) that t depends on. It sets t.Deciding to those that
-// decide whether t is up, and t.Affecting to those that affect whether a request succeeds. It is separate from
-// NewTarget because it is slow for thousands of targets, and not all measures need it.
+// FindBlocks sets t.Deciding to the blocks that decide whether t is up. It passes the blocks that affect the success
+// of a request to [Target.DependOn].
+//
+// It is separate from NewTarget because it is slow for thousands of targets, and not all measures need it.
 func (s *Structure) FindBlocks(t *Target) {
 	functions := []bdd.Ref{t.Right}
 	if s.Modules != nil {
-		// Take the modules that the success function depends on.
+		// Each module is an independent subsystem (see modules.go). Use those that the success of a request depends
+		// on.
 		functions = lists.Pick(s.Modules.Modules, s.Modules.Support(s.successByModules(t.Target.Node)))
 	}
 	t.Deciding = s.Support(t.Up)
 	t.DependOn(s.Support(functions...))
 }
 
-// DependOn records blocks in t.Affecting, as the variables that affect whether a request to t succeeds. It sets
-// t.CanFail if the value of any of them is uncertain, and t.Drawn if any is drawn once at the start and never changes.
+// DependOn sets t.Affecting to blocks. It sets t.CanFail if any block has an uncertain value. It sets t.Drawn if any
+// block gets a random value at the start and keeps it forever, like a component with only a failure probability.
 func (t *Target) DependOn(blocks []*Block) {
 	t.Affecting = blocks
-	// Drawn means that some component is up or down at random from the start, and never changes.
 	t.Drawn = slices.ContainsFunc(blocks, (*Block).IsDrawn)
 	t.CanFail = slices.ContainsFunc(blocks, func(b *Block) bool { return !b.Member().IsCertain() })
 }
@@ -90,8 +86,8 @@ func (t *Target) IsStatic() bool {
 	return t.Drawn && !slices.ContainsFunc(t.Affecting, func(b *Block) bool { return !b.IsStatic() })
 }
 
-// HasDynamics reports whether t changes over time, that is, IsStatic is false. If t does not, the given measures are
-// marked as absent from its report, with the reason that repair times are missing.
+// HasDynamics reports whether t changes over time. For a static target (see IsStatic), it also marks the given
+// measures as absent from the report, because repair times are missing.
 func (t *Target) HasDynamics(measures []model.Measure) bool {
 	if !t.IsStatic() {
 		return true
@@ -114,11 +110,11 @@ func (s *Structure) MayAnswerWrongly(t model.Target) bool {
 	return slices.ContainsFunc(relevant, func(p int) bool { return answersWrongly(&s.Sys.Parts[p]) })
 }
 
-// Phases returns the names of the distributions that the dependence groups of t approximate by phase-type
-// distributions.
+// Phases returns the names of the distributions that are approximated by phase-type distributions in the groups that t
+// depends on.
 //
-// The second result is nil unless one of these distributions is a time to failure. It then lists all groups with an
-// approximation, because their results are unusable (see package longrun).
+// If a time to failure is among them, the results are unusable (see package longrun). In that case ageing lists every
+// group of t that has an approximation. Otherwise ageing is nil.
 func (s *Structure) Phases(t *Target) (laws []string, ageing []*Group) {
 	if !s.hasGroups() {
 		return nil, nil
@@ -141,16 +137,16 @@ func (s *Structure) Phases(t *Target) (laws []string, ageing []*Group) {
 	return laws, nil
 }
 
-// Neglected returns a note for the report if scheduled maintenance on t may be delayed by other maintenance, and ""
-// otherwise. That is so if t depends on a group with maintenance that takes components out of service, and the system
-// has such maintenance outside that group too. The delay affects transient results but not steady-state results.
+// Neglected returns a note for the report if the solver ignores a possible delay of maintenance, and "" otherwise.
+//
+// Such a delay is possible if t depends on a [Group] with scheduled maintenance, and the system has more maintenance
+// outside that group. Inspections do not count. The delay affects transient results but not steady-state results.
 func (s *Structure) Neglected(t *Target) string {
 	for _, b := range t.Affecting {
 		if b.Group == nil || !HasPlannedWork(b.Group.Coupled) {
 			continue
 		}
 		for k, m := range s.Sys.Maintenances {
-			// m is maintenance that takes components out of service, and it lies outside this group.
 			if !m.Inspects && !slices.Contains(b.Group.Maintenances, k) {
 				return "the solver ignores that maintenance can be delayed by maintenance on other components"
 			}
@@ -159,10 +155,12 @@ func (s *Structure) Neglected(t *Target) string {
 	return ""
 }
 
-// BuildExact builds the structure and Target of root alone, without any approximation. Every component must have its
-// own block, or be in a dependence group whose Markov chain is exact and independent of the dates of maintenance and
-// inspections. Otherwise it returns an error. If the argument full is true, it also finds the states in which root is
-// up and not degraded (Target.Full).
+// BuildExact builds the structure and Target of root alone, without any approximation. If full is true, it also finds
+// the states in which root is up and not degraded (Target.Full). Identical components are not merged into a
+// [Population].
+//
+// It returns an error if a [Group] of interacting components has no exact Markov chain, or if its chain depends on the
+// dates of maintenance or inspections.
 func BuildExact(
 	ctx context.Context, sys *model.System, root model.Target, limits Limits, full bool,
 ) (*Structure, *Target, error) {
