@@ -57,12 +57,12 @@ func (l *wordList) String() string { return strings.Join(l.chosen, ",") }
 // Type names the kind of value for package pflag.
 func (l *wordList) Type() string { return "words" }
 
-// Set adds the comma-separated words in s to the chosen words, without duplicates. It returns an error for a word that
-// is not one of the choices, unless it is l.oldWord, an outdated word that is still accepted.
+// Set adds the comma-separated words in s to the chosen words, without duplicates. It returns an error if a word is
+// neither one of l.options nor l.oldWord.
 func (l *wordList) Set(s string) error {
 	for _, word := range strings.Split(s, ",") {
-		isFormer := l.oldWord != "" && word == l.oldWord
-		if !slices.Contains(l.options, word) && !isFormer {
+		isOldWord := l.oldWord != "" && word == l.oldWord
+		if !slices.Contains(l.options, word) && !isOldWord {
 			return usageError(failure.DidYouMean(word, l.options), "`%s` is not one of the choices.", word)
 		}
 		l.chosen = append(l.chosen, word)

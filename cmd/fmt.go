@@ -42,9 +42,10 @@ searched for *.nines files, and files loaded with "use" are included too.`,
 // printsModel reports whether the command prints the formatted model, which it does if it has no flags.
 func (f fmtFlags) printsModel() bool { return !f.write && !f.check && !f.diff }
 
-// formatAll runs `nines fmt` on the models in some files and folders. With --write, --check or --diff, it also formats
-// the files that they use. Without those flags there must be exactly one model, which it prints. It goes on after a
-// file with errors, so that all errors are shown, and returns the highest exit code of any file as an error.
+// formatAll runs `nines fmt` on the files and folders in args. With --write, --check or --diff, it also follows `use`
+// statements. Without those flags there must be exactly one model, which it prints.
+//
+// It continues after a file with errors, so that all errors are shown. Its error has the highest exit code of any file.
 func (p *program) formatAll(args []string, f fmtFlags) error {
 	files, err := load.Find(args, load.Extension)
 	switch {

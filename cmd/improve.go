@@ -31,8 +31,8 @@ type improveFlags struct {
 	picture      pictureFlags // --plot and the appearance of its chart
 }
 
-// softenings holds the values of --soften. Each names a hard dependency that a plan may make optional, or whose outages
-// it may hide for some time with a queue or cache.
+// softenings holds the values of --soften. Each value names a hard dependency that a plan may weaken. NAME lets the
+// plan make the dependency optional. NAME=30m lets it ride out 30 minutes of outage with a queue or cache.
 type softenings []analyze.Softening
 
 // Set appends a value of the form NAME or NAME=DURATION. It returns an error if DURATION is not a time above zero.
@@ -97,8 +97,8 @@ improve exits with 1 if it finds no plan, and names the remaining causes.`,
 }
 
 // improve runs `nines improve` on the only element of files. It searches for plans and writes the report, and with
-// --plot also a chart. --write saves the changed model, but only if every plan reaches its target. If one does not,
-// the error has the code exitUnmet.
+// --plot also a chart. If every plan reaches its target, --write saves the changed model. Otherwise improve returns an
+// error with the code exitUnmet.
 func (p *program) improve(files []string, f *improveFlags) error {
 	writeErr := checkOutputFile("write", f.write, files)
 	plotErr := f.picture.checkPlot(files, f.file, f.write)
@@ -149,8 +149,9 @@ func (p *program) improve(files []string, f *improveFlags) error {
 		}
 	}
 	// With `--write -`, the changed model has gone to standard output, so the report must not follow it there.
-	modelIsOutput := f.write == stdio && f.file == stdio && reached
-	if !modelIsOutput {
+	modelWentToStdout := f.write == stdio && reached
+	reportGoesToStdout := f.outputFlags.file == stdio
+	if !modelWentToStdout || !reportGoesToStdout {
 		if err := p.publish(r, &f.outputFlags); err != nil {
 			return err
 		}

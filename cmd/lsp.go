@@ -35,8 +35,8 @@ repository, in docs/how-to/editor.md.`,
 	}
 }
 
-// newFileOpener returns a function that reads the file that a `use` statement in the file from refers to. The language
-// server asks for a new one for each version of a document. It has nothing cached, so it sees the current texts.
+// newFileOpener returns a function that reads the files that `use` statements refer to. Each new function starts with
+// an empty cache. The language server creates one for each version of a document, so it sees the current files.
 func newFileOpener() func(from, name string) (dsl.File, error) {
 	return load.NewFiles(nil /* stdin */).OpenUsed
 }

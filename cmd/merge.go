@@ -35,9 +35,10 @@ the runs. The part files contain the model, so you do not need it here.`,
 	return c
 }
 
-// merge combines part files, each of which holds one shard (a share of the runs) of a simulation. It writes the
-// result, using the model and the flags stored in them. If another version of nines wrote any part, it says so and
-// runs the whole simulation again instead. It returns an error if shards are missing or do not belong together.
+// merge runs `nines merge`. It combines the part files of a simulation and writes the result. The model and the flags
+// come from the part files. It returns an error if shards are missing or do not belong together.
+//
+// If another version of nines wrote any of the files, merge tells the user and runs the whole simulation again.
 func (p *program) merge(files []string, out *outputFlags) error {
 	parts, err := readParts(files)
 	if err != nil {
@@ -130,8 +131,8 @@ func readParts(files []string) ([]*record, error) {
 	return parts, nil
 }
 
-// checkAllShardsPresent returns an error that lists the shards from 1 to count that have no file in fileOf. It returns
-// nil if there are none.
+// checkAllShardsPresent checks that fileOf has a file for each shard from 1 to count. The error lists the missing
+// shards.
 func checkAllShardsPresent(count int, fileOf map[int]string) error {
 	var missing []string
 	for i := 1; i <= count; i++ {

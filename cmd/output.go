@@ -141,8 +141,8 @@ func (f *outputsFlags) bind(c *cobra.Command, formats ...string) {
 		"write the result to `FILE`, or write an extra copy in another format with FORMAT:FILE (repeatable)")
 }
 
-// outputs returns the formats and files to write. An --output of the form FORMAT:FILE is written in addition to
-// standard output, and a plain FILE instead of it.
+// outputs returns the formats and files to write. `--output FILE` replaces standard output. `--output FORMAT:FILE` only
+// adds a copy, so standard output is still written.
 //
 // It is an error if a file is one of the inputs or is named twice, if a format is unknown, or if two files lack a
 // format.

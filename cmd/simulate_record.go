@@ -15,8 +15,8 @@ import (
 	"nines/cmd/internal/load"
 )
 
-// A record is the content of a checkpoint, or of a part file, which holds one shard of a simulation. It has everything
-// that the result depends on, including the texts of the model, so that the simulation can continue on any machine.
+// A record is the saved state of a simulation. It is either a checkpoint or a part file, which holds one shard. It has
+// everything that the result depends on, including the source of the model, so it can be used on any machine.
 type record struct {
 	Version string              `json:"nines"`
 	Files   []string            `json:"files"`  // the paths of the model, as the user gave them
@@ -68,15 +68,18 @@ func (r *record) difference(other *record) string {
 	return ""
 }
 
-// The file of a record has three lines and then the simulator's state. The first line is recordPrefix and the number
-// of the format. The second is the SHA-256 checksum of everything after it. The third is the record as JSON.
+// The first line of a record's file is recordPrefix followed by the number of the format.
 const (
 	recordPrefix = "nines record "
 	recordFormat = 4
 )
 
-// bytes returns the content of a checkpoint or part file: a line with the format number, a line with the SHA-256
-// checksum of the rest, a line with r as JSON, and then the simulator's state.
+// bytes returns the content of a checkpoint or part file, which has this layout:
+//
+//	nines record 4
+//	<SHA-256 checksum of the rest>
+//	<r as JSON>
+//	<the simulator's state>
 func (r *record) bytes() []byte {
 	header, err := json.Marshal(r)
 	if err != nil {

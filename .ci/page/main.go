@@ -111,8 +111,8 @@ func (t *trial) testWatch(nines string) error {
 		func() error { return t.testPlan("watch") })
 }
 
-// testStandalone opens index.html in dir, and runs testEditing and testPlan on it. Between the two it leaves the page
-// and reopens its URL, which must restore the edited model with the same downtime.
+// testStandalone opens index.html in dir, and runs testEditing and testPlan on it. It also checks that reopening the
+// page's URL restores the edited model.
 func (t *trial) testStandalone(dir string) error {
 	dir, err := filepath.Abs(dir)
 	if err != nil {
@@ -187,7 +187,7 @@ func (t *trial) runSteps(name string, steps ...func() error) error {
 }
 
 // testEditing types a model, makes and fixes an error, drags a slider, and uses the buttons that add to the model.
-// name is the prefix for error messages and screenshots. The first argument of each t.expect is the ID of an element.
+// name is the prefix for error messages and screenshots.
 func (t *trial) testEditing(name string) error {
 	const selectAll = "\ue009a\ue000" // WebDriver key codes: press Ctrl, type a, release Ctrl
 	const backspace = "\ue003"
@@ -205,7 +205,7 @@ func (t *trial) testEditing(name string) error {
 		func() error { return t.expect("headline", "shop (<b>Shop</b>): 99.9855 % available") },
 		func() error { return t.expect("lines", "120 d on average (MTTF)") },
 
-		// Add a requirement. The page must recover from the exceptions on the way.
+		// Make the page's script throw exceptions while a requirement is typed. The page must recover.
 		t.breakGraphTwice,
 		func() error { return t.typeText("require shop.availability >= 99.9%\n") },
 		func() error { return t.expect("requirements", "uses 14 % of the error budget") },

@@ -9,8 +9,8 @@ import (
 
 // A Check holds the verdicts on the requirements and SLOs of a model.
 type Check struct {
-	// Verdicts has one element for each requirement on a selected service, in the order of the file. The first missed
-	// requirements also have a suggested fix, if one was found.
+	// Verdicts has one element for each requirement on a selected service, in the order of the file. Fixes are
+	// suggested only for the first few requirements that are missed.
 	Verdicts []model.Verdict
 
 	// Diagnostics holds the warnings and notes about the model.

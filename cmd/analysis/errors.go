@@ -49,8 +49,8 @@ func publicError(err error) error {
 	return err
 }
 
-// invalidModel returns the error for a model whose diagnostics include errors. It holds all the diagnostics, and takes
-// its message, with the position in front, and its hint from the first one that is an error.
+// invalidModel returns an Error that holds all the diagnostics of a model. The first diagnostic with the severity
+// model.Error supplies the hint and the message. The message starts with the position, if there is one.
 func invalidModel(diagnostics []model.Diagnostic) *Error {
 	e := &Error{Message: "The model has errors.", Diagnostics: diagnostics}
 	for _, d := range diagnostics {

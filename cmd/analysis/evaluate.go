@@ -59,8 +59,8 @@ func (e *Evaluation) Value(service string, m model.Measure) (model.Value, bool) 
 // Evaluate calculates the availability, the time to failure and the causes of downtime of each selected service, as
 // `nines eval` does. It solves the model exactly where it can, and otherwise estimates or simulates.
 //
-// If the solver has no precise time to failure for a service in [Evaluation.Headline], the result has a simulated one.
-// That is the value in the summary of `nines eval`, which its JSON calls simulated_mttf.
+// For the services in [Evaluation.Headline], Evaluate simulates the time to failure if the solver cannot calculate it
+// precisely. The summary of `nines eval` shows the same value, and its JSON output calls it simulated_mttf.
 func (m *Model) Evaluate(ctx context.Context) (*Evaluation, error) {
 	return run(ctx, m, func(a *analyze.Analyzer) (*Evaluation, error) {
 		found, err := a.Evaluate(ctx, m.evaluateOptions())

@@ -28,8 +28,7 @@ type observer struct {
 	callback func(Progress)
 }
 
-// report tells the user's progress callback that done of the total steps of an activity are finished. Calls from
-// several goroutines take turns.
+// report calls the user's progress callback. It is safe for concurrent use, and makes one call at a time.
 func (o *observer) report(activity string, done, total int) {
 	o.mutex.Lock()
 	defer o.mutex.Unlock()
@@ -47,7 +46,7 @@ func (o *observer) Tried(combinations int, _ float64) {
 	o.report("looking for changes", combinations, unknownTotal)
 }
 
-// RatedFixes reports how many of the steps that rate the fixes for a service or system are done.
+// RatedFixes reports the progress of evaluating the suggested fixes for a service or system.
 func (o *observer) RatedFixes(target string, done, all int) {
 	o.report("rating the fixes for "+target, done, all)
 }

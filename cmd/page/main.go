@@ -84,8 +84,8 @@ func standaloneFiles(engine, support []byte) (map[string][]byte, error) {
 	if err != nil {
 		return nil, err
 	}
-	// The page loads engine.js to evaluate models. The script browser.js does that with the two files that it finds in
-	// the JavaScript constant `parts`.
+	// The page loads engine.js to evaluate models. Here that is browser.js, preceded by a constant `parts` from which
+	// browser.js takes the WebAssembly program and its support script.
 	files["engine.js"] = slices.Concat([]byte("const parts = "), parts, []byte("\n"), files["browser.js"])
 	// Forbid all connections, so that the model stays in the browser. The policy goes in front of the title.
 	const policy = `<meta http-equiv="Content-Security-Policy" ` +

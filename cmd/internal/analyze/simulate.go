@@ -9,7 +9,7 @@ import (
 	"nines/montecarlo"
 )
 
-// SimulateOptions are the options of the simulator. The methods that take them do not look at Analyzer.Options.
+// SimulateOptions are the options of the simulator. They are independent of Analyzer.Options.
 type SimulateOptions = montecarlo.Options
 
 // A SimulationMethod is a way to simulate the steady state.
@@ -31,7 +31,7 @@ type Simulation struct {
 	Events     int64
 	Confidence float64 // the confidence level of the intervals
 	Partial    bool    // the user interrupted the simulation
-	Unfinished string  // the reason if it stopped early for another cause, such as a timeout
+	Unfinished string  // why it stopped early without an interruption, such as a timeout; otherwise ""
 }
 
 // DescribeSimulation summarizes a simulation that ran in ctx. If it stopped early, the summary distinguishes an
@@ -84,16 +84,17 @@ func (a *Analyzer) Story(ctx context.Context, opts SimulateOptions) (*model.Stor
 	return montecarlo.Tell(ctx, a.System, opts)
 }
 
-// newSimulated converts the report of a simulation that ran in ctx, and records the seed and the confidence level of
-// opts. A simulation that was interrupted or timed out counts as converged, because its Simulation field reports that.
+// newSimulated converts the report of a simulation that ran in ctx with opts.
 func (a *Analyzer) newSimulated(ctx context.Context, found *montecarlo.Report, opts SimulateOptions) *Simulated {
 	simulation := a.DescribeSimulation(ctx, found, opts.Confidence)
-	simulation.Seed = opts.Seed
+	simulation.Seed = opts.Seed // DescribeSimulation used the Analyzer's seed, which may differ
+	// The field Simulation already reports an interruption or a timeout, so Converged does not report it again.
+	converged := found.Converged || found.Partial
 	return &Simulated{
 		Results:    found.Results,
 		Notes:      found.Diagnostics,
 		Simulation: simulation,
 		Methods:    found.Methods,
-		Converged:  found.Converged || found.Partial, // Simulation already reports an interruption or a timeout.
+		Converged:  converged,
 	}
 }

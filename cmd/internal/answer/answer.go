@@ -33,8 +33,8 @@ const (
 
 // Goals for the precision of an answer. Both are half-widths of an interval, relative to the value.
 const (
-	wideHalfWidth = 0.1  // the solver's bounds are too wide above this, and the target is simulated
-	defaultUntil  = 0.02 // a simulation stops at this precision, unless another one is asked for
+	wideHalfWidth = 0.1  // if the solver's bounds are wider than this, the target is simulated
+	defaultUntil  = 0.02 // the default for Options.Until
 )
 
 // minValueForWidth is a floor for the value in a relative half-width. It makes bounds such as 0 to 1e-15 count as
@@ -69,7 +69,7 @@ const Seed = 1
 // Confidence is the confidence level of simulated intervals.
 const Confidence = 0.95
 
-// Simulated is the code of the note which says that targets were simulated.
+// Simulated is the diagnostic code of the note "Results for ... are simulated".
 const Simulated = summary.SimulatedCode
 
 // Work returns the number of steps that the solver may take on sys before the simulator takes over.
@@ -141,9 +141,8 @@ func emptyResults(sys *model.System, selected []string, err error) []model.Resul
 	return results
 }
 
-// limitAbsence returns the reason why a target has no values after the solver stopped at a limit with err. The reason
-// is model.Stopped for a deadline, and otherwise model.LimitReached with the text of err. It names no measures (nil),
-// because all of them are missing.
+// limitAbsence converts err, a limit that stopped the solver, to the reason why a target has no values. The reason is
+// model.Stopped for a deadline, and otherwise model.LimitReached. Its list of measures is nil because all are missing.
 func limitAbsence(err error) model.Absence {
 	if errors.Is(err, context.DeadlineExceeded) {
 		return model.Stopped.Absence(nil, "the time limit was reached")
@@ -192,18 +191,19 @@ func isWiderThan(v model.Value, share float64) bool {
 	return v.High-v.Low > 2*share*max(v.Value, minValueForWidth)
 }
 
-// Calculate returns the solver's results without simulating. If the solver reaches a limit on a model for which bounds
-// can be calculated, the affected targets get these bounds instead. It reserves half of the time of ctx for them.
+// Calculate returns the solver's results without simulating. If the solver reaches a limit, Calculate falls back on
+// upper and lower bounds for the affected targets. Not every model allows such bounds. If this one does, half of the
+// time of ctx is reserved for them.
 func Calculate(
 	ctx context.Context, sys *model.System, opts analytic.Options,
 ) ([]model.Result, []model.Diagnostic, error) {
-	first := ctx // for the first attempt, before any bounds
+	solveCtx := ctx
 	if analytic.HasBounds(sys, opts) {
 		half, cancel := HalfTime(ctx)
 		defer cancel()
-		first = half
+		solveCtx = half
 	}
-	results, notes, err := analytic.Evaluate(first, sys, opts)
+	results, notes, err := analytic.Evaluate(solveCtx, sys, opts)
 	// If the whole evaluation hit a limit, all targets get bounds.
 	if IsLimit(err) && analytic.HasBounds(sys, opts) {
 		results, err = analytic.Bounds(ctx, sys, opts)

@@ -8,21 +8,23 @@ import (
 	"nines/montecarlo"
 )
 
-// This file simulates the measures that the solver could not supply for a target, which is a service or system. An
-// estimate is a calculated value whose range is likely, but not proven, to hold the truth. An approximation of unknown
-// error has no such range (see Unranged).
+// This file runs a follow-up simulation for the measures that still have no usable value after the main simulation.
 
 // followUpEvents limits the simulation of the measures that a target still lacks to a few tenths of a second.
 const followUpEvents = 2_000_000
 
-// missingMeasures lists the measures of a target that still need a simulation once its long-run averages are known:
+// missingMeasures returns the measures of r that need a follow-up simulation:
 //
-//   - the number of failures, if it is absent and a simulation may find it
-//   - every approximation of unknown error that is not a long-run average
-//   - if the unavailability is only an estimate, a time to failure or reliability that is absent or has a wide range
+//   - The number of failures, if it is absent and a simulation may find it.
+//   - Every approximation of unknown error (see Unranged), except for long-run averages.
+//   - The MTTF and the reliability, if they are absent or have a wide range. This applies only if the unavailability
+//     is itself an estimate.
 func missingMeasures(r *model.Result) []model.Measure {
 	down, _ := r.Find(model.Unavailability)
-	needsEstimate := func(m model.Measure) bool { return down.Estimated && (m == model.MTTF || m == model.Reliability) }
+	needsEstimate := func(m model.Measure) bool {
+		isAboutFirstFailure := m == model.MTTF || m == model.Reliability
+		return isAboutFirstFailure && down.Estimated
+	}
 	var all []model.Measure
 	for _, a := range r.Absent {
 		for _, m := range a.Measures {
@@ -98,6 +100,7 @@ func takeMissing(r, simulated *model.Result) bool {
 		took = true
 		setMeasure(r, m, v)
 	}
+	// Drop the reasons for absence that no longer apply to any measure.
 	r.Absent = slices.DeleteFunc(r.Absent, func(a model.Absence) bool { return a.Open && len(a.Measures) == 0 })
 	r.Conclude() // adds the measures that follow from the new values
 	return took

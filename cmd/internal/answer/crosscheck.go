@@ -10,8 +10,8 @@ import (
 	"nines/montecarlo"
 )
 
-// This file cross-checks the solver's estimates against a short simulation. An estimate is a value whose range is
-// likely, but not proven, to hold the truth. A target is a service or system that has results.
+// Some of the solver's values are only estimates: their range is likely, but not proven, to hold the true value. This
+// file checks these estimates against a short simulation.
 
 // Limits of the short simulation that cross-checks estimates.
 const (
@@ -22,7 +22,7 @@ const (
 	crossCheckSeed = 1 << 32
 )
 
-// A simulation contradicts an estimate if their ranges stay apart after both of these allowances.
+// Tolerances for comparing an estimate with a simulation. See contradicts.
 const (
 	noiseFactor = 2    // widens a 95 % confidence interval to about four standard errors
 	negligible  = 0.01 // relative difference that does not matter
@@ -37,9 +37,10 @@ func Unranged(v model.Value) bool {
 	return v.Method == model.Approximate && (!v.Bounded || v.Simplified)
 }
 
-// CrossCheck removes from the solver's results the bounds that must not decide a requirement. It removes bounds that
-// hold only for a simplified model. If a short simulation contradicts one estimate of a target, it also removes all
-// estimated ranges of that target.
+// CrossCheck removes the bounds in results that are too unreliable to decide a requirement:
+//
+//   - Bounds that hold only for a simplified model.
+//   - All estimated ranges of a service or system, if a short simulation contradicts any one of them.
 //
 // It uses only At, Measures, Events, Seed and Workers of opts. It fails if the simulation fails, or if ctx ends before
 // the estimates are checked.
@@ -114,8 +115,8 @@ func findContradicted(
 // not estimates, or that have no simulated interval for the same measure and time, are skipped.
 func contradicts(simulated, r *model.Result) bool {
 	for _, v := range r.Values {
-		// Verified is false for a measure that merely restates another one.
-		if !v.Estimated || !v.Bounded || !v.Measure.Verified() {
+		isRedundant := !v.Measure.Verified() // an equivalent measure is compared instead
+		if !v.Estimated || !v.Bounded || isRedundant {
 			continue
 		}
 		s, known := simulated.Find(v.Measure)
@@ -137,12 +138,13 @@ func contradicts(simulated, r *model.Result) bool {
 	return false
 }
 
-// plausibleRange widens the confidence interval of s, by moving each bound noiseFactor times as far from the value. If
-// the simulation saw no event, one bound equals the value, so there is no distance to multiply. Such a lower bound is
-// divided by 2*noiseFactor instead, and such an upper bound is multiplied by it.
+// plausibleRange returns the confidence interval of s, widened so that the true value almost surely lies inside. For
+// example, 10 ± 1 becomes 10 ± 2.
 func plausibleRange(s model.Value) (low, high float64) {
 	low = s.Value - noiseFactor*(s.Value-s.Low)
 	high = s.Value + noiseFactor*(s.High-s.Value)
+	// If the simulation saw no event, one bound equals the value, and the lines above have not moved it. Scale that
+	// bound itself.
 	if s.Value == s.Low {
 		low = s.Low / (2 * noiseFactor)
 	}
@@ -171,9 +173,9 @@ func removeBounds(v *model.Value) {
 	v.Complement = model.Estimate{Value: v.Complement.Value} // 1 - v.Value loses its bounds too
 }
 
-// WithWideIntervals returns a copy of r in which the simulated values are marked as estimates. An estimate decides a
-// requirement only if the threshold is at least three half-widths away. Closer cases are left to `nines check`, which
-// simulates at a higher confidence level.
+// WithWideIntervals returns a copy of r in which simulated values need a wider margin to decide a requirement: the
+// threshold must be at least three half-widths away. It does that by marking them as Estimated. Closer cases are left
+// to `nines check`, which simulates at a higher confidence level.
 func WithWideIntervals(r model.Result) *model.Result {
 	r.Values = slices.Clone(r.Values)
 	for i := range r.Values {

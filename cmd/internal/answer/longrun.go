@@ -7,9 +7,9 @@ import (
 	"nines/model"
 )
 
-// estimateFromLongRun improves the results for a mission, which is a period that starts with a new system. If all
-// simulated missions ended alike, for example without a failure, the simulation gives only a bound. Such a value is
-// replaced by a guess from the long-run averages. The simulated interval stays as its range.
+// estimateFromLongRun fills in the values of r for which the simulation found only a bound. For example, if no run
+// fails within 30 days, the simulation shows only that the 30-day reliability is above some bound. The value is then
+// estimated from the long-run averages, and the simulated interval stays as its range.
 func estimateFromLongRun(r *model.Result) {
 	for i := range r.Values {
 		v := &r.Values[i]
@@ -35,11 +35,11 @@ func estimateFromLongRun(r *model.Result) {
 // isOneSided reports whether only one bound of v is known.
 func isOneSided(v model.Value) bool { return quantity.SideOf(v) != quantity.NoSide }
 
-// longRunGuess returns what the measure m would be after at seconds, if the service of r were in its steady state from
-// the start. guess.P is that value, and guess.Q is 1 - guess.P.
+// longRunGuess estimates the measure m for a period of at seconds, assuming that the system starts in its steady
+// state. It returns the value in guess.P and its complement in guess.Q.
 //
-// m must be reliability, which is derived from the MTTF, or a point or interval availability, which is derived from the
-// steady-state availability. known is false for other measures, and if r lacks that input or has only one bound for it.
+// Reliability is derived from the MTTF in r. Point and interval availability equal the steady-state availability in r.
+// known is false if that input is missing or has only one bound, and for all other measures.
 func longRunGuess(r *model.Result, m model.Measure, at float64) (guess model.Prob, known bool) {
 	switch m {
 	case model.PointAvailability, model.IntervalAvailability:

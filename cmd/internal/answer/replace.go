@@ -9,11 +9,9 @@ import (
 	"nines/montecarlo"
 )
 
-// This file replaces unreliable results of the solver with simulated ones. A target is a service or system that has a
-// result, and the result's Budget lists its causes of downtime. A value is an estimate if its range is likely, but not
-// proven, to hold the truth. It has an unknown error if it is approximate and has no usable range (see Unranged).
+// This file replaces unreliable results of the solver with simulated ones.
 
-// A doubt is a reason to simulate the long-run averages of a target. Its text is a clause of the note about it.
+// A doubt is a reason to simulate the long-run averages of a service or system. Its text appears in a note to the user.
 type doubt string
 
 const (
@@ -26,9 +24,8 @@ const (
 	contradicted         doubt = "the solver's estimate disagreed with the simulation"
 )
 
-// doubtAbout returns the first reason to simulate r that applies: the solver ran out of time, it reached another
-// limit, a long-run average has an unknown error, the downtime has a wide range, or the number of outages is imprecise
-// or missing. Otherwise it returns noDoubt. It looks only at r, and runs no cross-check.
+// doubtAbout returns the reason to simulate r, or noDoubt if the solver's values are good enough. If several reasons
+// apply, it returns the first in the list above. It runs no simulation, so it never returns contradicted.
 func doubtAbout(r *model.Result) doubt {
 	down, _ := r.Find(model.Unavailability)
 	outages, _ := r.Find(model.Outages)
@@ -50,15 +47,16 @@ func doubtAbout(r *model.Result) doubt {
 	return noDoubt
 }
 
-// isLongRunAverage reports whether m is a long-run average, as opposed to a measure of a new system or of data.
+// isLongRunAverage reports whether m is a long-run average, such as the availability. It is false for measures of data
+// loss, and for measures that start from a new system, such as the reliability.
 func isLongRunAverage(m model.Measure) bool {
 	// Basis is the measure from which m is derived. Reports show the measures of a new system in the table FromNew.
 	table, _ := m.Basis().Column()
 	return table != model.FromNew && !m.OfData()
 }
 
-// leadOf returns the lead of m: the measure that m restates, or m itself if there is none. For example, the nines
-// restate the unavailability. The values of a measure and of its lead must come from the same method.
+// leadOf returns the measure from which m is derived, or m itself if there is none. For example, the nines are derived
+// from the unavailability. To stay consistent, both values must come from the solver, or both from the simulator.
 func leadOf(m model.Measure) model.Measure {
 	switch m {
 	case model.Availability, model.Nines:
@@ -114,10 +112,11 @@ func (a *Answer) simulateDoubtful(
 	return nil
 }
 
-// repeatForCauses returns the simulation to use, given a first one that ran with opts. Finding causes of downtime takes
-// most of a simulation's time, so the first one left them out for the targets whose calculated causes may still be
-// valid. If it contradicts such a target, repeatForCauses simulates again with those causes. It returns the first
-// simulation if that is not necessary, or if ctx ends the second one.
+// repeatForCauses runs a simulation again if more targets turn out to need simulated causes of downtime. first is the
+// simulation that ran with opts. It returns the new simulation, or first if no repeat is needed or ctx cuts it short.
+//
+// Finding causes takes most of a simulation's time, so the first simulation skipped them wherever the solver's causes
+// seemed valid. If it then contradicts the solver, those causes must be simulated after all.
 func (a *Answer) repeatForCauses(
 	ctx context.Context, sys *model.System, opts montecarlo.Options, first *montecarlo.Report,
 ) (*montecarlo.Report, error) {
@@ -136,9 +135,9 @@ func (a *Answer) repeatForCauses(
 	return second, nil
 }
 
-// needingCauses returns those of the named targets whose causes of downtime must come from a simulation. That is so if
-// the solver found no causes, if its downtime is in doubt, or if a result in simulated contradicts it. A doubt that
-// concerns only the number of outages leaves the causes valid.
+// needingCauses returns the names of the targets whose causes of downtime must be simulated. A target is included if
+// the solver found no causes for it, if the solver's downtime is in doubt, or if simulated contradicts the solver. An
+// imprecise number of outages is no reason, because it leaves the causes valid.
 func (a *Answer) needingCauses(names []string, simulated []model.Result) []string {
 	var needing []string
 	for _, name := range names {
@@ -147,7 +146,8 @@ func (a *Answer) needingCauses(names []string, simulated []model.Result) []strin
 		downtimeInDoubt := why != noDoubt && why != impreciseOutageCount
 		s := resultOf(simulated, name)
 		isContradicted := s != nil && contradicts(s, r)
-		if r.Budget == nil || downtimeInDoubt || isContradicted {
+		hasNoCauses := r.Budget == nil
+		if hasNoCauses || downtimeInDoubt || isContradicted {
 			needing = append(needing, name)
 		}
 	}
@@ -157,8 +157,8 @@ func (a *Answer) needingCauses(names []string, simulated []model.Result) []strin
 // mergeSimulation merges a simulation into a.Results. If a result is in doubt or the simulation contradicts it, the
 // result gets the better simulated values and matching causes of downtime.
 //
-// The solver's values stay if they are in no doubt, or if their wide range is still narrower than the simulated one.
-// Such a result gets only the causes of downtime, and only if it has none.
+// A result keeps the solver's values if they are reliable, or if the simulated interval is no narrower than the
+// solver's wide range. Such a result takes only the simulated causes of downtime, and only if it has none.
 //
 // If any result was replaced, mergeSimulation sets a.Simulation. It then adds the simulator's warnings, and one note
 // for each reason to simulate.
@@ -272,7 +272,7 @@ func takeBetterValues(r, simulated *model.Result) {
 	// Drop the values that the simulation improves on, and then fill all gaps with simulated values.
 	var kept []model.Value
 	for _, v := range r.Values {
-		lead, _ := r.Find(leadOf(v.Measure))
+		lead, _ := r.Find(leadOf(v.Measure)) // the value that v is derived from
 		improved := isTooImprecise(lead) && simulationIsNarrower(simulated, r, lead.Measure)
 		if v.Method == model.Exact || slices.Contains(settled, v.Measure) || !improved {
 			kept = append(kept, v)
@@ -298,7 +298,8 @@ func takeBetterValues(r, simulated *model.Result) {
 }
 
 // replaceUnranged replaces the approximations of unknown error in r by simulated values, and returns their measures.
-// An approximation that agrees with an imprecise simulation stays as the best guess, with a range that covers both.
+// If the simulation is imprecise and agrees with an approximation, the approximation is still the better guess. It then
+// keeps its value, and takes only its range from the simulation.
 func replaceUnranged(r, simulated *model.Result) (settled []model.Measure) {
 	values := slices.Clone(r.Values)
 	for i, v := range r.Values {
@@ -309,7 +310,7 @@ func replaceUnranged(r, simulated *model.Result) (settled []model.Measure) {
 		}
 		values[i] = s
 		settled = append(settled, v.Measure)
-		// The lead measure decides, so that all measures that restate it are treated alike.
+		// Decide by the measure that v is derived from, so that related values are all treated alike.
 		lead, _ := r.Find(leadOf(v.Measure))
 		if interval, _ := simulated.Find(lead.Measure); agreesButIsImprecise(interval, lead) {
 			values[i] = withRangeOf(v, s)
@@ -334,19 +335,20 @@ func withRangeOf(v, s model.Value) model.Value {
 }
 
 // agreesButIsImprecise reports whether the simulated value s agrees with the approximation v, but is too imprecise to
-// improve on it. s is too imprecise if its interval is more than twice as wide as the default goal. It agrees if the
-// interval contains v. A very wide interval rests on few failures, so it is widened further for this test.
+// improve on it. s agrees if its interval contains v. s is too imprecise if its interval is more than twice as wide as
+// a simulation aims for by default.
 func agreesButIsImprecise(s, v model.Value) bool {
 	if s.Measure.NearOne() && v.Value > 0.5 {
 		s, v = s.Not(), v.Not()
 	}
 	low, high := s.Low, s.High
-	// The bounds are about 1 - h and 1 + h times the value, for a relative half-width h. So their ratio is about 1 +
-	// 2h.
-	if s.High > (1+2*wideHalfWidth)*s.Low { // h is above wideHalfWidth
+	// An interval of ±h has a ratio High/Low of about 1 + 2h. For example, ±10 % gives about 1.2.
+	isVeryWide := s.High > (1+2*wideHalfWidth)*s.Low // wider than ±10 %
+	imprecise := s.High > (1+4*defaultUntil)*s.Low   // wider than ±4 %
+	if isVeryWide {
+		// The interval rests on few failures, so widen it further.
 		low, high = plausibleRange(s)
 	}
-	imprecise := s.High > (1+4*defaultUntil)*s.Low // h is above twice defaultUntil
 	agrees := low <= v.Value && v.Value <= high
 	return s.Bounded && imprecise && agrees
 }

@@ -13,10 +13,10 @@ import (
 	"nines/model/analytic"
 )
 
-// This file collects the changes among which a plan is chosen. A plan lowers the unavailability of one service or
-// system, its target. Each change is a list of edits to the model's source, and its saving is the unavailability that
-// it removes. The planner's budget limits the work of the search. Whenever the planner leaves a change out, it adds the
-// most that the change could save to p.untriedSaving. That sum later decides whether the plan counts as proven.
+// This file collects the candidates for a plan, which are the changes that the search may combine.
+//
+// Not every possible change becomes a candidate. The planner adds up in p.untriedSaving how much unavailability the
+// omitted changes could remove at most. That sum later decides whether the plan counts as proven.
 
 const (
 	maxCandidates  = 24   // changes that the search combines
@@ -28,11 +28,11 @@ const (
 	minSofteningShare = 0.1
 )
 
-// A candidate is a change with the unavailability that it saves.
+// A candidate is a change with its saving, which is the unavailability that it removes.
 type candidate struct {
 	model.Improvement
-	savingAlone float64 // its saving as the only change
-	maxSaving   float64 // the larger of its saving alone and its saving after all others
+	savingAlone float64 // the saving if no other change is made
+	maxSaving   float64 // savingAlone, or more if measureAsLast finds that it saves more on top of the other changes
 }
 
 // selectCandidates picks the changes that save the most, at most maxCandidates by default, and sets up the search among
@@ -48,7 +48,8 @@ func (p *planner) selectCandidates(before float64) error {
 	together, rivals := p.splitCompatible(p.keepFirst(list, 2*maxCandidates))
 
 	withAll := p.outcomeOf(editsOf(together)).unavailability // +Inf if it is unknown
-	// The plan will end at the goal or, if that is out of reach, at what all changes reach.
+	// Judge savings against the unavailability that the plan will end at. That is the goal, or withAll if the goal is
+	// out of reach.
 	finalDown := min(before, max(withAll, p.opts.Allowed))
 	minSaving := negligible * finalDown
 	p.measureAsLast(together, withAll, minSaving)
@@ -65,9 +66,11 @@ func (p *planner) selectCandidates(before float64) error {
 	return nil
 }
 
-// measureAsLast raises the maxSaving of candidates that save more as the last of all changes than alone. For example, a
-// replica of a component that shares a failure domain with others saves little until the others are redundant too.
-// withAll is the unavailability with all the candidates, which must be compatible.
+// measureAsLast measures what a candidate saves once all the other candidates are applied, and raises its maxSaving if
+// that is more. For example, take a web server and a database in the same zone. A second web server in another zone
+// saves little until the database has a replica there too.
+//
+// withAll is the unavailability with all the candidates, which must not conflict.
 //
 // Each measurement costs an evaluation, so it measures only some candidates:
 //
@@ -91,12 +94,11 @@ func (p *planner) measureAsLast(all []candidate, withAll, minSaving float64) {
 	}
 }
 
-// negligibleAsLast reports, for each candidate, whether it is known to save less than minSaving even as the last of
-// all changes. withAll is the unavailability with all the candidates.
+// negligibleAsLast is a shortcut for measureAsLast. Element i of its result is true if all[i] is known to save less
+// than minSaving even when all the other candidates are applied. withAll is the unavailability with all the candidates.
 //
 // It considers only the changes that add a component and save little alone. A large model can have dozens of them, one
-// for each service. So it evaluates the model without a whole batch of them at a time. If the batch saves less than
-// minSaving, so does each of its members.
+// for each service, so it measures them in batches. If a whole batch saves less than minSaving, so does each member.
 func (p *planner) negligibleAsLast(all []candidate, withAll, minSaving float64) []bool {
 	const minBatch, maxBatch = 3, 8
 	var minor []int // indexes into all
@@ -174,12 +176,11 @@ func (p *planner) explainOptions() analytic.ExplainOptions {
 	return opts
 }
 
-// solverFixes returns the fixes that the solver suggests and that wanted accepts. The solver spends no work on the
-// others. before is the unavailability without changes.
+// solverFixes asks the solver to suggest fixes. The solver spends no work on a fix for which wanted returns false.
+// before is the unavailability without changes.
 //
-// rated reports whether the savings of the fixes hold for the model as it is. It is false if the model had to be
-// simplified, the solver hit a limit, or components age. The list then also gets fixes that follow from the structure
-// of the model.
+// rated reports whether the caller can rely on the savings of the fixes. It is false if the model had to be simplified,
+// if the solver hit a limit, or if components age. In that case solverFixes appends the outlinedFixes.
 //
 // solverFixes also sets p.untriedSaving, and adds the softenings that save at least minSofteningShare to p.softenings.
 func (p *planner) solverFixes(
@@ -290,8 +291,8 @@ func (p *planner) helpfulChanges(changes []model.Improvement, before float64) []
 	return list
 }
 
-// recordUnrated records a change whose effect is unknown, provided that it gives a valid model. Such a change might
-// save the whole unavailability before, so that amount is added to p.untriedSaving.
+// recordUnrated records a change whose effect is unknown, provided that it gives a valid model. before is the
+// unavailability without changes. The change might remove all of it, so before is added to p.untriedSaving.
 func (p *planner) recordUnrated(change model.Improvement, before float64) {
 	if p.ctx.Err() == nil && p.opts.Text.Load(change.Edits) != nil {
 		p.unratedChanges = append(p.unratedChanges, change)
@@ -315,8 +316,8 @@ func (p *planner) outlinedFixes() []model.Improvement {
 	return outlines[0].Open
 }
 
-// withOutlinedFixes returns list followed by those outlinedFixes that it lacks and that soften nothing, up to a total
-// of maxCandidates.
+// withOutlinedFixes appends the outlinedFixes to list until it has maxCandidates elements. It skips duplicates, and
+// fixes that soften a dependency.
 func (p *planner) withOutlinedFixes(list []model.Improvement) []model.Improvement {
 	for _, fix := range p.outlinedFixes() {
 		if !hasEdits(list, fix.Edits) && !fix.Change.Softens() && len(list) < maxCandidates {
@@ -469,14 +470,14 @@ func (p *planner) bulkChanges() []model.Improvement {
 	return list
 }
 
-// bulkChange returns one change of the kind how that edits all the given places in the source. cause is the kind of
-// downtime that it reduces, and services is the number of services that the places belong to.
-func (p *planner) bulkChange(how model.Change, cause string, services int, places []model.Pos) model.Improvement {
+// bulkChange returns a single change that makes the same kind of edit at all the given places in the source. cause is
+// the cause of downtime that it reduces, and services is the number of services that it affects.
+func (p *planner) bulkChange(kind model.Change, cause string, services int, places []model.Pos) model.Improvement {
 	return model.Improvement{
 		Subject: model.Event{Name: fmt.Sprintf("%d services", services), Cause: cause},
 		Parts:   1, // the Subject already gives the number
-		Change:  how,
-		Edits:   p.opts.Text.Edits(how, lists.Unique(places)),
+		Change:  kind,
+		Edits:   p.opts.Text.Edits(kind, lists.Unique(places)),
 	}
 }
 

@@ -11,29 +11,28 @@ import (
 	"nines/montecarlo"
 )
 
-// This file finds the fix for a missed requirement when the solver cannot rate the changes. That happens in two cases.
-// The solver may have only wide bounds. Or the requirement is on the share of good windows, such as an SLO that must
-// be met in 95 % of all months. Each change is rated by a short simulation of the required measure.
+// This file finds a fix for a missed requirement by running a short simulation of each possible change. That is
+// necessary in two cases:
 //
-// The fix is recorded in the requirement's verdict. Remedy is a single change, and Enough says whether it meets the
-// requirement. If it does not, Together may hold a plan of several changes.
+//   - The solver has only wide bounds for the effect of the changes.
+//   - The requirement is on the share of good windows, such as an SLO that must be met in 95 % of all months.
 
 // Limits on the simulations for one requirement.
 const (
 	maxRated      = 12        // changes that are simulated on their own
 	maxAdded      = 4         // changes that are simulated on top of the best ones so far
-	maxDecided    = 4         // sets of changes for which the requirement is decided
+	maxDecided    = 4         // sets of changes that get a longer simulation to confirm them
 	maxTogether   = 3         // changes in a fix
 	ratingUntil   = 0.01      // half-width at which a simulation may stop early
 	ratingEvents  = 300_000   // about a tenth of a second
-	confirmEvents = 1_000_000 // for deciding the requirement with some changes
+	confirmEvents = 1_000_000 // events in that longer simulation
 )
 
 // An attempt is a set of changes with its simulated effect.
 type attempt struct {
 	changes        []model.Improvement
-	required       model.Value // of the required measure
-	unavailability model.Value // the unavailability
+	required       model.Value // the value of the measure that the requirement is about
+	unavailability model.Value
 }
 
 // A remedySearch simulates changes for one missed requirement.
@@ -46,12 +45,13 @@ type remedySearch struct {
 	decideCalls int                // simulations by decide so far
 }
 
-// RemedyWindows advises on a missed requirement on the share of good windows, and records the fix in v. The fix is up
-// to three changes that meet the requirement, or else the step that raises that share the most. v is unchanged if no
-// change clearly helps. Only the Confidence, Seed and Workers of simulation are used.
+// RemedyWindows looks for a fix for the missed requirement in v, which must be on the share of good windows. A fix is
+// up to three changes that meet the requirement. If it finds none, it settles for the step that helps the most. It
+// records the first change in v.Remedy, and a fix of several changes in v.Together. v is unchanged if no change clearly
+// helps. Only the Confidence, Seed and Workers of simulation are used.
 //
-// The average downtime is no guide here. Halving many short outages lowers it, but saves no window that one long outage
-// ruins.
+// The changes cannot be ranked by the average downtime. Halving many short outages lowers that average, but does not
+// rescue a month that has one long outage.
 func RemedyWindows(
 	ctx context.Context, sys *model.System, v *model.Verdict, opts Options, simulation montecarlo.Options,
 ) {
@@ -108,8 +108,8 @@ func (s *remedySearch) extendUntilMet(base attempt, others []attempt) *attempt {
 	}
 }
 
-// RemedyOpen simulates v.OpenFixes, the fixes whose effect the solver could not calculate. It makes the best of them
-// the remedy of v if that meets the requirement, or is clearly better than the remedy that the solver found.
+// RemedyOpen simulates v.OpenFixes, the fixes whose effect the solver could not calculate. The best of them replaces
+// v.Remedy if it meets the requirement, or if it is clearly better than the current remedy.
 func RemedyOpen(ctx context.Context, sys *model.System, v *model.Verdict, text Text, simulation montecarlo.Options) {
 	s := &remedySearch{ctx: ctx, sys: sys, verdict: v, text: text, simulation: simulation}
 	var attempts []attempt
@@ -208,9 +208,9 @@ func detectAndRepairPairs(fixes []model.Improvement) (sets [][]model.Improvement
 	return sets
 }
 
-// extend combines base with each of the first maxAdded other attempts that are compatible with it. Such an attempt adds
-// a new change, has no conflicting edits, and keeps the total within maxTogether changes. extend simulates these
-// combinations and returns those that have a result, the best first.
+// extend simulates base together with one of the other attempts, for at most maxAdded of them. It returns the
+// combinations that have a result, the best first. It skips a combination that adds no new change, has conflicting
+// edits, or has more than maxTogether changes.
 func (s *remedySearch) extend(base attempt, others []attempt) (larger []attempt) {
 	tried := 0
 	for _, other := range others {
@@ -420,8 +420,7 @@ func (s *remedySearch) meets(t *attempt) bool {
 		return false
 	}
 	value, met := s.decide(t.changes)
-	// If the interval of the first estimate does not clearly pass, keep the second estimate, which supports the
-	// verdict.
+	// Keep the simulated value that supports the verdict. That is the second one if the first does not clearly pass.
 	if met && value != nil && s.judge(t.required) != model.Pass {
 		t.required = *value
 	}

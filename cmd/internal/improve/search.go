@@ -7,8 +7,7 @@ import (
 	"slices"
 )
 
-// A set is a bit set of changes to a model. Bit i is set if change i is made. The saving of a change is the
-// unavailability that it removes. Two changes conflict if their edits overlap, and a compatible set has no conflicts.
+// A set is a bit set of changes to a model. Bit i is 1 if change i is made.
 type set uint64
 
 // noChanges is the empty set.
@@ -35,23 +34,24 @@ func (s set) members() []int {
 	return list
 }
 
-// A search finds the cheapest set of changes whose unavailability is at most the goal. It has three stages:
+// A search finds the cheapest set of changes that brings the unavailability down to the goal. Each change has a price
+// and a saving, which is the unavailability that it removes. The search has three stages:
 //
 //  1. A greedy pass adds the change with the best saving for its price until the goal is reached.
 //  2. A local search exchanges one or two changes for cheaper ones.
 //  3. Branch and bound proves that the set is the cheapest, or finds a cheaper one. It drops a branch that misses the
 //     goal even with all remaining changes.
 //
-// The budget is the limit on the work of the search. If half of it is spent before the proof is complete, branch and
-// bound starts again. It then also drops branches by a heuristic bound, so its result is not proven.
+// The search has a limited budget of work. If half of the budget is spent before the proof is complete, branch and
+// bound starts again with an additional, heuristic bound. The result is then not proven to be the cheapest.
 type search struct {
 	prices      []float64         // the positive price of each change; the prices in a set add up
 	surcharge   func(set) float64 // what a set costs beyond the sum of its prices; nil means nothing
-	maxSavings  []float64         // the largest known drop in unavailability from each change
-	conflicts   []set             // for each change, the changes that it conflicts with; nil means none
+	maxSavings  []float64         // the largest known saving of each change
+	conflicts   []set             // for each change, the changes whose edits overlap its own; nil means none
 	goal        float64           // the highest acceptable unavailability
-	maxChanges  int               // the most changes in a set, which requires all prices to be 1; 0 means no limit
-	evaluateSet func(set) float64 // the unavailability with a compatible set; +Inf if it is unknown
+	maxChanges  int               // the largest size of a set, or 0 for no limit; with a limit, all prices must be 1
+	evaluateSet func(set) float64 // the unavailability with a set that has no conflicts; +Inf if it is unknown
 	acceptable  func(set) bool    // whether a set that reaches the goal may be chosen
 	budgetSpent func() float64    // the share of the budget that is spent
 
@@ -63,8 +63,8 @@ type search struct {
 	exhausted bool            // the budget ran out before the search ended
 }
 
-// synergy is the assumed limit on the ratio of the saving of a set to the sum of the savings of its changes. The
-// heuristic bound relies on it.
+// synergy allows for changes that save more together than apart. The heuristic bound assumes that a set saves at most
+// synergy times the sum of its individual savings.
 const synergy = 1.1
 
 // maxExchanges is the number of exchanges that are evaluated for one set.
@@ -83,13 +83,13 @@ const priceTolerance = 1e-12
 func isNoCheaper(price, other float64) bool { return price >= other-priceTolerance*other }
 
 // unavailability returns the unavailability with a set of changes. If some of them conflict, it returns the lowest
-// unavailability of a compatible subset.
+// unavailability of a subset without conflicts.
 func (s *search) unavailability(chosen set) float64 {
 	v, known := s.downBySet[chosen]
 	if !known {
-		with, without := s.splitConflict(chosen)
-		if hasConflict := with != chosen; hasConflict {
-			v = min(s.unavailability(with), s.unavailability(without))
+		kept, dropped := s.splitConflict(chosen)
+		if hasConflict := kept != chosen; hasConflict {
+			v = min(s.unavailability(kept), s.unavailability(dropped))
 		} else {
 			v = s.evaluateSet(chosen)
 		}
@@ -98,9 +98,10 @@ func (s *search) unavailability(chosen set) float64 {
 	return v
 }
 
-// splitConflict returns the two ways to resolve the first conflict in a set. with keeps the first change that has a
-// conflict, and drops its rivals. without drops that change. If there is no conflict, both are the whole set.
-func (s *search) splitConflict(chosen set) (with, without set) {
+// splitConflict finds the first chosen change that conflicts with other chosen changes, and returns the two ways to
+// resolve that conflict. In kept, the change stays and its rivals go. In dropped, the change goes. If there is no
+// conflict, both results equal chosen.
+func (s *search) splitConflict(chosen set) (kept, dropped set) {
 	for i, rivals := range s.conflicts {
 		if chosen.has(i) && chosen&rivals != 0 {
 			return chosen.minus(rivals), chosen.without(i)
@@ -112,14 +113,14 @@ func (s *search) splitConflict(chosen set) (with, without set) {
 // resolveConflicts returns the subset of a set that has no conflicts and the lowest unavailability. A set without
 // conflicts is returned unchanged.
 func (s *search) resolveConflicts(chosen set) set {
-	with, without := s.splitConflict(chosen)
+	kept, dropped := s.splitConflict(chosen)
 	switch {
-	case with == chosen:
+	case kept == chosen: // no conflict
 		return chosen
-	case s.unavailability(with) <= s.unavailability(without):
-		return s.resolveConflicts(with)
+	case s.unavailability(kept) <= s.unavailability(dropped):
+		return s.resolveConflicts(kept)
 	}
-	return s.resolveConflicts(without)
+	return s.resolveConflicts(dropped)
 }
 
 // reaches reports whether the unavailability with a set of changes is at most the goal.
@@ -146,12 +147,13 @@ func (s *search) fullPrice(chosen set) float64 {
 // allChanges returns the set of all changes.
 func (s *search) allChanges() set { return 1<<len(s.prices) - 1 }
 
-// findCheapest returns the cheapest set that reaches the goal. found says whether best reaches the goal and is
-// acceptable. proven means that no set is cheaper, or that none reaches the goal. It assumes that no change does harm.
+// findCheapest returns the cheapest acceptable set that reaches the goal, and reports whether it found one. proven
+// means that no set is cheaper or, if found is false, that no set will do. The proof assumes that no change increases
+// the unavailability.
 //
 // If found is false, best is one of these:
 //
-//   - All compatible changes, if no set reaches the goal.
+//   - All changes, with their conflicts resolved, if no set reaches the goal.
 //   - The empty set, if the heuristic bound rules out every set of at most maxChanges.
 //   - The greedy set, if it misses the goal and the set of all changes cannot be evaluated.
 //   - Meaningless, if some sets reach the goal but none is acceptable.
@@ -174,8 +176,8 @@ func (s *search) findCheapest() (best set, found, proven bool) {
 	greedySet := s.greedy()
 	withAll := s.unavailability(s.allChanges())
 	if !s.reaches(greedySet) {
-		// The greedy search falls back on all changes, so all changes together miss the goal too. That proves the goal
-		// to be out of reach, provided that they could be evaluated.
+		// greedy has also tried all changes together, without success. If that set could be evaluated, the goal is
+		// proven to be out of reach.
 		if evaluated := !math.IsInf(withAll, 1); evaluated {
 			return s.resolveConflicts(s.allChanges()), false, true
 		}
@@ -184,7 +186,8 @@ func (s *search) findCheapest() (best set, found, proven bool) {
 	improved := s.exchange(greedySet)
 	s.recordIfBest(s.resolveConflicts(improved))
 
-	// The exact search assumes that no change does harm. Some do if all changes together miss the goal.
+	// The exact search assumes that no change does harm. The greedy set reaches the goal, so if the set of all changes
+	// misses it, that assumption fails.
 	someDoHarm := withAll > s.goal
 	s.heuristic = s.maxChanges > 0 || someDoHarm
 	if !s.heuristic {
@@ -207,7 +210,8 @@ func (s *search) recordIfBest(chosen set) bool {
 		return false
 	}
 	price := s.fullPrice(chosen)
-	if price >= s.bestPrice-priceTolerance*price || !s.acceptable(chosen) {
+	isNoImprovement := price >= s.bestPrice-priceTolerance*price
+	if isNoImprovement || !s.acceptable(chosen) {
 		return false
 	}
 	s.best = chosen
@@ -219,8 +223,7 @@ func (s *search) recordIfBest(chosen set) bool {
 // isCompatible reports whether no two of the chosen changes conflict. It may evaluate subsets of them.
 func (s *search) isCompatible(chosen set) bool { return s.resolveConflicts(chosen) == chosen }
 
-// bySavingPerPrice returns the indexes of the chosen changes, sorted by descending ratio of saving to price. The
-// saving of a change is the largest known drop in unavailability from it.
+// bySavingPerPrice returns the indexes of the chosen changes, sorted by descending ratio of maxSavings to price.
 func (s *search) bySavingPerPrice(chosen set) []int {
 	list := chosen.members()
 	slices.SortStableFunc(list, func(a, b int) int {
@@ -229,8 +232,9 @@ func (s *search) bySavingPerPrice(chosen set) []int {
 	return list
 }
 
-// greedy builds a set by adding the change that closes most of the gap to the goal for its price, and then removes
-// changes that are not needed. The set may miss the goal if all changes together miss it or cannot be evaluated.
+// greedy adds the most cost-effective change until the goal is reached, and then removes the changes that are not
+// needed. If it gets stuck, it starts from all changes instead. If those do not reach the goal either, it returns the
+// set at which it got stuck.
 func (s *search) greedy() set {
 	var chosen set
 	saves := slices.Clone(s.maxSavings)
@@ -255,13 +259,13 @@ func (s *search) greedy() set {
 
 // bestAddition returns the candidate that is worth the most when added to chosen.
 //
-// It uses the lazy greedy algorithm. saves holds the last known saving of each change, which serves as an upper bound.
-// bestAddition evaluates the leading candidate again and updates saves, until the leader's saving is up to date.
-// The function worth must calculate its result from saves.
+// saves holds the last known saving of each change, and worth must calculate its result from saves. bestAddition
+// updates the entries of saves for the candidates that it evaluates.
 func (s *search) bestAddition(chosen, candidates set, saves []float64, worth func(i int) float64) int {
 	byWorth := func(a, b int) int { return cmp.Compare(worth(a), worth(b)) }
 	remaining := candidates.minus(chosen).members()
 	upToDate := noChanges // the candidates whose saving on top of chosen is known
+	// This is the lazy greedy algorithm. It treats an outdated saving as an upper bound, and evaluates only the leader.
 	for {
 		best := slices.MaxFunc(remaining, byWorth)
 		if upToDate.has(best) { // The other savings are upper bounds, so no other change can beat it.
@@ -393,8 +397,8 @@ func (s *search) isHopeless(chosen set, price float64, rest []int) bool {
 	if s.heuristic && price+s.lowerBound(chosen, rest) >= s.bestPrice {
 		return true
 	}
-	// If all remaining changes together miss the goal, so do fewer of them, unless a change does harm. Trust this rule
-	// only if the set of all changes reaches the goal. Otherwise some change is known to do harm.
+	// If chosen misses the goal even with all of rest, it also misses it with a part of rest. That rule fails if a
+	// change does harm, so trust it only if the set of all changes reaches the goal.
 	down := s.unavailability(withRest)
 	restMisses := down > s.goal && !math.IsInf(down, 1)
 	return restMisses && s.reaches(s.allChanges())
@@ -440,9 +444,9 @@ func (s *search) breakTies(chosen set) set {
 	}
 }
 
-// betterSwap returns chosen with the change out replaced by the first other change that has the same price and lowers
-// the unavailability. The new set must be acceptable, free of conflicts and no more expensive. betterSwap reports false
-// if there is no such change, or if the budget is spent.
+// betterSwap tries to lower the unavailability by replacing out, one of the chosen changes, with another change of the
+// same price. It returns the first such set that is acceptable, free of conflicts and no more expensive. It reports
+// false if there is none, or if the budget is spent.
 func (s *search) betterSwap(chosen set, out int) (set, bool) {
 	for _, in := range s.allChanges().minus(chosen).members() {
 		samePrice := math.Abs(s.prices[in]-s.prices[out]) <= priceTolerance*s.prices[out]

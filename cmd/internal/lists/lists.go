@@ -27,8 +27,8 @@ func UniqueBy[T any, K comparable](list []T, key func(T) K) []T {
 	return unique
 }
 
-// Few shortens names to the first limit names and a count of the rest, such as "3 more". It returns names unchanged if
-// that would leave out fewer than two.
+// Few keeps the first limit names, and replaces the rest with a count such as "3 more". It never writes "1 more": a
+// list of up to limit+1 names is returned unchanged.
 func Few(names []string, limit int) []string {
 	more := len(names) - limit
 	if more > 1 {

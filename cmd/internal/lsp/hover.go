@@ -28,7 +28,7 @@ func (d *document) nameAt(at position) (*dsl.Name, model.Pos) {
 // hover handles textDocument/hover. For a name, it shows the declaration and its results. For a keyword, it shows the
 // meaning.
 func (s *server) hover(d *document, params *requestParams) (any, error) {
-	// Look the name up in the last indexed version, so that the hover need not wait for a new index.
+	// Do not wait for the latest edit to be indexed. Look the name up in the last version that has an index.
 	indexed, at := d.mapToIndexed(params.Position)
 	name, place := indexed.nameAt(at)
 	if name == nil {
@@ -128,9 +128,10 @@ func describeAvailability(result *model.Result, qualifier string) string {
 	return sentence + "."
 }
 
-// describeParam returns the hover text for the instance p of a param: its value, or its range if it has one.
+// describeParam returns the hover text for a param: its range if it has one, and otherwise its value.
 func describeParam(name *dsl.Name, p model.Param) string {
-	if hasRange := p.Declared != ""; hasRange {
+	hasRange := p.Declared != "" // Declared is set only for a param with a range.
+	if hasRange {
 		return p.Text + instanceSuffix(name, p.Name) + ". The true value is in this range with 90 % probability."
 	}
 	return p.Worth + instanceSuffix(name, p.Name) // Worth is the value with its unit.

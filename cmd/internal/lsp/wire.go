@@ -48,8 +48,8 @@ const (
 	requestFailed = -32803
 )
 
-// lengthHeader matches Content-Length anywhere in a line. If the previous message declared too small a length, the rest
-// of that message comes before the header on the same line.
+// lengthHeader matches a Content-Length header, even in the middle of a line. That is where the header ends up if the
+// previous message was longer than it claimed to be.
 var lengthHeader = lazyRegexp(`(?i).*content-length:\s*(\S+)`)
 
 // read returns the next message. It skips garbage between messages, so that a wrong length loses only one or two of

@@ -10,19 +10,21 @@ import (
 	"nines/model/dist"
 )
 
-// renewalNote returns a note for a component that wears out and has maintenance, which does not make it new. It returns
-// nil unless the component's estimated downtime is at least 15 % higher than if each maintenance replaced it. Only the
-// first component of each maintenance is checked, and inspections are skipped.
+// renewalNote returns a note if the author may expect maintenance to renew a component that wears out. In nines,
+// maintenance does not reset the age of a component.
+//
+// It returns nil unless the component has at least 15 % more downtime than it would have with renewal. It checks only
+// the first component of each maintenance, and skips inspections.
 func (c *misreadingCheck) renewalNote() *model.Diagnostic {
 	sys := c.System
 	for _, m := range sys.Maintenances {
-		// Skip inspections. Takes lists the components to work on, and only the first is checked.
-		if m.Inspects || len(m.Takes) == 0 || m.Takes[0] == model.None {
+		hasComponent := len(m.Takes) > 0 && m.Takes[0] != model.None
+		if m.Inspects || !hasComponent {
 			continue
 		}
 		p := &sys.Parts[m.Takes[0]]
-		// m.Every is the interval between maintenances. The Every of a failure mode is its time to failure.
-		i := slices.IndexFunc(p.Modes, func(mode model.Mode) bool { return wearsOut(mode, m.Every) })
+		interval := m.Every // the time between maintenances
+		i := slices.IndexFunc(p.Modes, func(mode model.Mode) bool { return wearsOut(mode, interval) })
 		// A slot is an artificial part that represents the maintenance of p. Its repair time is the length of the work.
 		slot := &sys.Parts[m.Slots[0]]
 		if i < 0 || len(slot.Modes) == 0 {
@@ -31,12 +33,11 @@ func (c *misreadingCheck) renewalNote() *model.Diagnostic {
 		life := p.Modes[i].Every
 		repair := meanOf(p.Modes[i].Detect) + p.Modes[i].Repair.Mean()
 		work := meanOf(slot.Modes[0].Repair)
-		// As written, the component is down for its failures, and otherwise for the share of time that maintenance
-		// takes.
+		// Compare the unavailability without and with renewal.
 		fromFailures := repair / (life.Mean() + repair)
-		written := fromFailures + (1-fromFailures)*work/m.Every
-		renewed := ageReplacement(life, m.Every, repair, work) // the unavailability if maintenance made it new
-		if written < smallFactor*renewed {
+		asWritten := fromFailures + (1-fromFailures)*work/interval // failures plus maintenance
+		renewed := ageReplacement(life, interval, repair, work)
+		if asWritten < smallFactor*renewed {
 			continue
 		}
 		return &model.Diagnostic{
@@ -44,24 +45,25 @@ func (c *misreadingCheck) renewalNote() *model.Diagnostic {
 			Pos:  m.Pos,
 			Summary: fmt.Sprintf("Maintenance does not make `%s` new, so it keeps wearing out. If it is replaced at "+
 				"that age, wear and maintenance take it down for about %s per year, not %s.",
-				declaredName(p), quantity.Duration(renewed*model.Year), quantity.Duration(written*model.Year)),
+				declaredName(p), quantity.Duration(renewed*model.Year), quantity.Duration(asWritten*model.Year)),
 			Help: fmt.Sprintf("To replace it, remove the maintenance and add `fails every fixed(%s) repair %s` to `%s`.",
-				durationLiteral(m.Every), durationLiteral(work), declaredName(p)),
+				durationLiteral(interval), durationLiteral(work), declaredName(p)),
 		}
 	}
 	return nil
 }
 
-// wearsOut reports whether a failure mode becomes more likely with age. It does if its failure rate at its mean life is
-// higher than halfway through the first maintenance interval. Fixed and exponential lives, permanent failures and
-// failures to start do not count as wear.
+// wearsOut reports whether a failure mode becomes more likely with age. interval is the time between maintenances.
+// Fixed and exponential lifetimes, permanent failures and failures to start do not count as wear.
 func wearsOut(mode model.Mode, interval float64) bool {
 	life := mode.Every // the distribution of the time to failure
 	_, isFixed := life.(dist.Fixed)
 	if isFixed || mode.Repair == nil || mode.Starts != nil || dist.Memoryless(life) {
 		return false
 	}
-	return life.Hazard(life.Mean()) > life.Hazard(interval/2)
+	rateWhenYoung := life.Hazard(interval / 2) // halfway to the first maintenance
+	rateWhenOld := life.Hazard(life.Mean())
+	return rateWhenOld > rateWhenYoung
 }
 
 // ageReplacement returns the unavailability of a component that is renewed when it fails or reaches an age, whichever

@@ -10,14 +10,13 @@ import (
 	"nines/model/dist"
 )
 
-// restartDependencyNote returns a note for replicas with `needs X` directly after their repair time. That looks as if
-// only the repair needed X, but it means that all replicas go down with X.
+// restartDependencyNote returns a note for replicas with a clause such as `repair 5m needs registry`. That reads as if
+// only the repair needed the registry, but it means that all replicas go down with the registry.
 //
-// There is a note only if both of these hold:
-//   - The group's downtime as written is at least twice what it would be if X only blocked repairs.
-//   - The dependency on X changes the downtime of a top-level service or system by a factor of 1.5.
-//
-// There is no note if X is declared as a domain.
+// It returns nil unless all of these hold:
+//   - The group has at least twice the downtime that it would have if the dependency only blocked repairs.
+//   - The dependency changes the downtime of a top-level service or system by a factor of 1.5.
+//   - The dependency is not declared as a domain.
 func (c *misreadingCheck) restartDependencyNote() *model.Diagnostic {
 	sys := c.System
 	for node := range sys.Nodes {
@@ -32,19 +31,20 @@ func (c *misreadingCheck) restartDependencyNote() *model.Diagnostic {
 			continue
 		}
 		replicaRates, replicaOK := ratesOf(p)
-		x, xOK := ratesOf(dependency)
-		if !replicaOK || !xOK {
+		dependencyRates, dependencyOK := ratesOf(dependency)
+		if !replicaOK || !dependencyOK {
 			continue
 		}
-		// The unavailability of the group if X never fails, if X only blocks repairs, and as written. As written, the
-		// group is also down whenever X is.
+		// Calculate the unavailability of the group in three cases: the dependency never fails, it only blocks repairs,
+		// or it takes the group down, as written.
 		neverFails := rates{failure: 0, repair: 1}
 		independent := groupUnavailability(n.K, len(replicas), replicaRates, neverFails)
-		blocked := groupUnavailability(n.K, len(replicas), replicaRates, x)
-		written := independent + (1-independent)*x.failure/(x.failure+x.repair)
+		blocked := groupUnavailability(n.K, len(replicas), replicaRates, dependencyRates)
+		sumOfRates := dependencyRates.failure + dependencyRates.repair
+		written := independent + (1-independent)*dependencyRates.failure/sumOfRates
 		withoutDependency := func(sys *model.System) {
 			for _, part := range replicas {
-				sys.Parts[part].Place = dependency.Place // the domain around X, if there is one
+				sys.Parts[part].Place = dependency.Place // the dependency's own failure domain, if it has one
 			}
 		}
 		dependencyMatters := c.compareDependents(node, mediumFactor, withoutDependency) != nil
@@ -66,8 +66,9 @@ func (c *misreadingCheck) restartDependencyNote() *model.Diagnostic {
 	return nil
 }
 
-// redundantReplicas returns the members of n if they are at most maxGroupMembers replicas of one component in one
-// failure domain, and n is a group with spares and without a capacity. Otherwise it returns nil.
+// redundantReplicas returns the members of n if n is a simple redundant group, and otherwise nil. Such a group has
+// spares and no capacity limit. Its members are replicas of one component, all in the same failure domain, and there
+// are at most maxGroupMembers of them.
 func redundantReplicas(sys *model.System, n *model.Node) []int {
 	isGroup := n.Kind == model.AtLeast || n.Kind == model.Pool // AtLeast is a k-out-of-n group
 	needsAll := n.K == len(n.Children)                         // K is the number of members that must be up
@@ -87,8 +88,8 @@ func redundantReplicas(sys *model.System, n *model.Node) []int {
 	return replicas
 }
 
-// needsAfterRepair reports whether the source of p has `needs X` right after a failure mode with a repair time, where X
-// is dependency. It is false if X is declared as a domain, because the author then meant X to take p down.
+// needsAfterRepair reports whether the source of p has a clause such as `repair 5m needs X`, where X is the name of
+// dependency. It is false if X is declared as a domain, because the author then meant X to take p down.
 func (c *misreadingCheck) needsAfterRepair(p, dependency *model.Part) bool {
 	if slices.Contains(strings.Fields(c.lineAt(dependency.Pos)), "domain") {
 		return false
@@ -133,25 +134,25 @@ func meanOf(law dist.Law) float64 {
 
 // groupUnavailability returns the steady-state probability that fewer than k of n replicas are up, if their repairs
 // pause while a dependency is down.
-//
-// It solves the balance equations of a Markov chain, one level at a time. Level i has two states with i failed
-// replicas: up[i], in which the dependency is up, and down[i]. The flow into down[i] comes from up[i] and down[i-1],
-// which gives its weight. The flows between levels i and i+1 are equal, which gives the weight of up[i+1].
 func groupUnavailability(k, n int, replica, dependency rates) float64 {
-	up := 1.0       // up[0]; the weights are probabilities up to a common factor
-	arriving := 0.0 // the flow from down[i-1] to down[i]
+	// Solve the balance equations of a Markov chain, one level at a time. The level is the number of failed replicas.
+	// Each level has two states, one with the dependency up and one with it down. The variables up and down hold their
+	// probabilities, up to a common factor.
+	up := 1.0
+	arriving := 0.0 // the flow from the previous level while the dependency is down
 	total := 0.0
 	unavailable := 0.0
 	for failed := 0; failed <= n; failed++ {
 		failure := float64(n-failed) * replica.failure // the rate at which one more replica fails
-		// down[failed] is the flow into that state divided by the rate of leaving it.
+		// The probability of a state is the flow into it, divided by the rate of leaving it.
 		down := (up*dependency.failure + arriving) / (dependency.repair + failure)
 		total += up + down
 		if n-failed < k {
 			unavailable += up + down
 		}
 		arriving = down * failure
-		// Failures lead to the next level as often as repairs lead back, and repairs start only from up[failed+1].
+		// Failures lead to the next level as often as repairs lead back. Repairs need the dependency to be up, so this
+		// balance gives the next level's value of up.
 		up = (up + down) * failure / (float64(failed+1) * replica.repair)
 	}
 	return unavailable / total

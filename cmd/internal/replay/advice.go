@@ -15,17 +15,16 @@ import (
 	"nines/model/dist"
 )
 
-// This file writes the advice of a diagnosis, which is an edit of the model. A suspect is a component or service that a
-// diagnosis is about, with its logged faults. Its members represent it in the model. Each member has a part, which is
-// something that can fail, or nodes of the dependency graph, or both. The target is the service that is replayed.
+// This file suggests edits that would make the model explain the outages in the log.
 
-// dependencyAdvice returns why the model considers the faults of a suspect harmless, as a clause of a sentence. It also
-// returns the edit that makes the suspect a hard dependency. There are four cases, in this order:
+// dependencyAdvice advises on a component or service s whose faults seem to cause outages that the model does not
+// predict. reason is a clause that says why the model considers the faults harmless. help suggests how to make s a hard
+// dependency. There are four cases, in this order:
 //
-//   - The model lacks the suspect. The edit declares it.
-//   - The suspect is already a hard dependency, perhaps indirectly. The advice is to check its redundancy.
-//   - It is behind a soft dependency. The edit moves that dependency from `optional` to `needs`.
-//   - Otherwise the edit adds a dependency on it or, for a failure domain, puts components in it.
+//   - The model lacks s. The advice is to declare it.
+//   - s is already a hard dependency, perhaps indirectly. The advice is to check its redundancy.
+//   - s is behind a soft dependency. The advice is to move that dependency from `optional` to `needs`.
+//   - Otherwise the advice is to add a dependency on s or, if s is a failure domain, to put components in it.
 func (l *faultLog) dependencyAdvice(s suspect) (reason, help string) {
 	if s.members == nil {
 		name := syntax.NameFor(s.name)
@@ -40,7 +39,7 @@ func (l *faultLog) dependencyAdvice(s suspect) (reason, help string) {
 			fmt.Sprintf("Check the capacity, health checks, retries and fallbacks that should hide a fault of `%s`. "+
 				"If they do not work, %s.", s.name, l.addDependencyAdvice(s.name))
 	}
-	needed := withDependencies(hard, l.target.Node) // by node: it is the target or one of its hard dependencies
+	needed := withDependencies(hard, l.target.Node) // the set of the replayed service and its hard dependencies
 	for node := range l.sys.Nodes {
 		service := &l.sys.Nodes[node]
 		i := slices.IndexFunc(service.Uses, needsSuspect) // Uses lists the soft dependencies
@@ -57,7 +56,8 @@ func (l *faultLog) dependencyAdvice(s suspect) (reason, help string) {
 	return "the model expects it to survive them", "If it cannot, " + edit + "."
 }
 
-// isNeededBy reports whether a node of sys is a member of s, or depends on one directly or indirectly.
+// isNeededBy reports whether the given node depends on s in sys, directly or indirectly. It also reports true if the
+// node represents s itself.
 func (s *subject) isNeededBy(sys *model.System, node int) bool {
 	for dependency := range withDependencies(sys, node) {
 		n := &sys.Nodes[dependency]
@@ -125,8 +125,8 @@ func (l *faultLog) allowCommonCause(members []member) bool {
 			return false
 		}
 		p, first := &l.sys.Parts[m.part], &l.sys.Parts[members[0].part]
-		ages := slices.ContainsFunc(p.Modes, func(mode model.Mode) bool { return !dist.Memoryless(mode.Every) })
-		if p.Kind != model.Component || p.Modes == nil || ages {
+		hasAging := slices.ContainsFunc(p.Modes, func(mode model.Mode) bool { return !dist.Memoryless(mode.Every) })
+		if p.Kind != model.Component || p.Modes == nil || hasAging {
 			return false
 		}
 		// Group is the service or group that created a replica. Automaton describes how it fails and recovers.

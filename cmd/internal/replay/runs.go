@@ -37,18 +37,19 @@ func (s *scriptedSystem) runStrided(ctx context.Context, e *exposure, seed uint6
 	if err != nil {
 		return err
 	}
-	// A run begins before the replayed period if there are earlier faults, because they decide which members of a
-	// standby are active. Such faults have negative times, and rows is sorted by time.
-	leadTime := max(0, -s.log.rows[0].Start)
-	// Find the time of the week at which a run begins. math.Mod can return a negative number, so wrap it around.
-	weekOffset := math.Mod(e.startInWeek-leadTime, model.Week)
-	week := math.Mod(weekOffset+model.Week, model.Week)
+	// Faults from before the replayed period decide which members of a standby are active when the period begins. So
+	// each run starts at the earliest fault, if that comes before the period.
+	earliestFault := s.log.rows[0].Start // negative if it is before the period
+	leadTime := max(0, -earliestFault)
+	// Find the time of the week at which a run begins.
+	remainder := math.Mod(e.startInWeek-leadTime, model.Week) // may be negative
+	timeOfWeek := math.Mod(remainder+model.Week, model.Week)
 	script := newScript(s, leadTime) // turns the logged faults into steps for the simulator
 	meter := &meter{exposure: e}
 	var spans []montecarlo.Span // the intervals in which requests fail
 	for run := first; run < len(runs); run += stride {
 		steps := script.draw(replayer.Seed(seed, run))
-		spans, err = replayer.Run(ctx, steps, week, leadTime+e.length, spans)
+		spans, err = replayer.Run(ctx, steps, timeOfWeek, leadTime+e.length, spans)
 		if err != nil {
 			return err
 		}
@@ -66,12 +67,12 @@ func (s *scriptedSystem) runStrided(ctx context.Context, e *exposure, seed uint6
 // their unavailability.
 func (r *Result) summarize(runs []*measurement, e *exposure) {
 	r.Predicted = e.totals(runs...)
-	var shares []float64
+	var unavailabilities []float64
 	for _, run := range runs {
-		shares = append(shares, min(1, run.downtime/e.observedTime.total())) // divided by the observed time
+		unavailabilities = append(unavailabilities, min(1, run.downtime/e.observedTime.total()))
 	}
-	slices.Sort(shares)
-	tail := int(rareShare * float64(len(runs))) // the 5 % of the runs that are left out at each end
-	r.Low = shares[tail]
-	r.High = shares[len(shares)-1-tail]
+	slices.Sort(unavailabilities)
+	tail := int(rareShare * float64(len(runs))) // the number of runs to leave out at each end
+	r.Low = unavailabilities[tail]
+	r.High = unavailabilities[len(runs)-1-tail]
 }

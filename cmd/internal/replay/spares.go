@@ -6,28 +6,29 @@ import (
 	"nines/model"
 )
 
-// This file finds out what a fault says about which member of a standby was active. A standby is a group with active
-// members and waiting spares. A run is one simulation of the logged faults.
+// This file infers from logged faults which member of a standby group was active.
 //
-// A log does not record failovers, so a run can end up on another member than the real system did. With hot spares
-// that evens out, because faults hit all members alike. But if spares fail less often, the logged faults follow the
-// member that really was active. A run on another member then takes them for harmless faults of a spare, and predicts
+// A log does not record failovers. So the replay may have db-1 active at a time when db-2 really was. With hot spares
+// that evens out, because faults hit all members alike. But if spares fail less often, most logged faults hit the
+// member that really was active. The replay then takes the faults of db-2 for harmless faults of a spare, and predicts
 // too little downtime.
 
-// An evidence is what the faults of a part say about whether the part was active. The zero value says nothing.
+// An evidence is what a fault says about whether the failed component was active. The zero value says nothing.
 type evidence struct {
 	provesActive bool // only an active member can fail like this
 
-	// suggestsActiveIn is set if the fault is no proof, but is likelier in an active member than in a spare.
-	// It is the standby that the part belongs to.
+	// suggestsActiveIn is the standby group in which the component was probably active. It is set only if the fault
+	// is more likely in an active member, but is also possible in a spare.
 	suggestsActiveIn *model.Node
 }
 
-// evidenceOf returns what a fault in one of the given modes says about whether a part was the active member of its
-// standby. The fault is proof if no mode, shock or common cause can strike the part alone while it is a spare.
-// Otherwise the fault suggests an active member if some mode is rarer in a spare.
+// evidenceOf returns the evidence from a fault of part in one of the given failure modes.
 //
-// The fault says nothing if the part is in no standby, if it is in a quorum, or if a mode does not begin by itself.
+// The fault proves that the part was active if a spare cannot have it. That requires that none of the modes strikes a
+// spare, and that no shock or common cause can strike the part alone. Otherwise the fault suggests that the part was
+// active if one of the modes is rarer in a spare.
+//
+// The fault says nothing if the part is in no standby, if it is in a quorum, or if a mode is not spontaneous.
 func evidenceOf(sys *model.System, part int, modes []model.Mode) evidence {
 	var standby *model.Node // the last standby that has the part as a member
 	spareRate := 0.0        // relative to the rate of an active member
@@ -100,8 +101,7 @@ func strikesAlone(sys *model.System, part int, standby *model.Node) bool {
 // prove which member that was.
 func (s *scriptedSystem) noteUnknownActive() {
 	noted := map[*model.Node]bool{}
-	// A site is a place in the model where a logged fault can happen. Each row of the log has its candidates.
-	for _, sites := range s.sitesByRow {
+	for _, sites := range s.sitesByRow { // the places in the model where each logged fault may have happened
 		for _, site := range sites {
 			standby := site.evidence.suggestsActiveIn
 			if standby == nil || site.part == model.None || noted[standby] {

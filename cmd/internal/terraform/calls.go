@@ -8,24 +8,19 @@ import (
 	"nines/model/encoding/topology"
 )
 
-// This file finds dependencies in settings. A setting is a value that a program gets, such as an environment variable
-// or a startup script. It is resolved once we can tell what it refers to, even if that is nothing.
-//
-// A node is a resource that can appear in the generated model. node.assume records a guess about it for a warning, in
-// which "%s" is its name. The graph importer.forwards says where a request to each resource goes next.
-//
-// Config.Spend counts work against the limit of the import, and returns false if the import must stop.
+// This file finds the dependencies of a service, mostly by searching its settings for addresses. A setting is a value
+// that the program gets, such as an environment variable or a startup script.
 
-// A call is a dependency of a node. It is on another node, or else on the host in To.
+// A call is a dependency on another node, or on an outside host.
 type call struct {
 	topology.Call
-	callee *node
+	callee *node // nil for an outside host, whose name is in To
 }
 
-// noDoubt is the doubt of a call that certainly exists.
+// noDoubt is the value of Call.Doubt for a dependency that certainly exists.
 const noDoubt = ""
 
-// callsPerStep is the number of calls that can be searched for one step of the work limit.
+// callsPerStep is the cost of searching a list of calls: this many calls count as one step of the import's work limit.
 const callsPerStep = 10
 
 // addCall records that n needs callee, and marks callee as called. doubt says why the call may not exist, or is
@@ -96,10 +91,13 @@ func (n *node) callsOnlyGateways() bool {
 	return true
 }
 
-// A scan searches the settings of one node for its dependencies.
+// A scan searches the settings of one service for addresses, and adds them to the service as dependencies.
+//
+// Most of its methods report whether a setting was resolved. DB_HOST is resolved if the scan finds out what it points
+// to. DB_PASSWORD is always resolved, because it is not an address.
 type scan struct {
 	*node
-	// visited has the resources that carry settings and have been read, with the result of readResource.
+	// visited holds the result of readResource for each resource that has been read.
 	visited  map[*tfconfig.Resource]bool
 	inScript bool // the setting that is being read is a startup script
 }
@@ -110,9 +108,8 @@ const noName = ""
 // scriptPaths lists the settings that are startup scripts.
 var scriptPaths = strings.Fields("custom_data metadata_startup_script part.content user_data user_data_base64")
 
-// readResource searches the settings of r, such as environment variables, for addresses, and adds them as dependencies
-// of the scanned service. name is the setting that refers to r, or noName. It reports whether any setting was
-// resolved, which means that its destination is known or that it needs none. Each resource is read only once.
+// readResource adds the dependencies in the settings of r, and reports whether any setting was resolved. name is the
+// setting that refers to r, or noName. Each resource is read only once.
 func (s *scan) readResource(r *tfconfig.Resource, name string) bool {
 	if resolved, done := s.visited[r]; done {
 		return resolved
@@ -150,9 +147,8 @@ func (s *scan) containerSettings(definitions tfconfig.Value) []tfconfig.Value {
 	return settings
 }
 
-// readValue searches value for addresses, and adds them as dependencies of the scanned service. value is one setting
-// with the given name, or a collection of settings. It reports whether any setting was resolved, which means that its
-// destination is known or that it needs none.
+// readValue adds the dependencies in value, and reports whether any setting was resolved. value is one setting with
+// the given name, or a collection of settings.
 func (s *scan) readValue(name string, value tfconfig.Value) bool {
 	resolved := false
 	for _, item := range value.Decoded().Items() {
@@ -165,9 +161,8 @@ func (s *scan) readValue(name string, value tfconfig.Value) bool {
 	return resolved
 }
 
-// readObject adds the addresses in an object as dependencies of the scanned service. The object is either one setting,
-// as in { name = "DB_HOST", value = ... }, or a map of settings. It reports whether any setting was resolved, which
-// means that its destination is known or that it needs none.
+// readObject adds the dependencies in an object, and reports whether any setting was resolved. The object is either one
+// setting, as in { name = "DB_HOST", value = ... }, or a map of settings.
 func (s *scan) readObject(object tfconfig.Value) bool {
 	name, hasName := object.Get("name").Text()
 	isOneSetting := hasName && hasValueField(object)
@@ -199,9 +194,8 @@ func hasValueField(setting tfconfig.Value) bool {
 	return false
 }
 
-// readSetting adds the addresses in the named setting as dependencies of the scanned service. It reports whether the
-// setting was resolved, which means that its destination is known or that it needs none. If an unresolved setting is
-// named like an address, it records the assumption that the setting adds no dependency.
+// readSetting adds the dependencies in the named setting, and reports whether the setting was resolved. If the setting
+// has a value that cannot be resolved, readSetting calls reportUnresolved.
 func (s *scan) readSetting(name string, value tfconfig.Value) bool {
 	resolved := s.readValue(name, value)
 	if !resolved && value.IsSet() {
@@ -220,8 +214,8 @@ func (s *scan) reportUnresolved(name string, value tfconfig.Value) {
 	}
 }
 
-// probeAddress shows what the name of a setting alone says about its value. It returns the address that the setting
-// would have with dummyValue as its value, and false if the setting would have none.
+// probeAddress classifies a setting by its name alone. It pretends that the setting has dummyValue as its value, and
+// returns the first address that topology.Addresses finds in it. It reports false if there is none.
 func probeAddress(name, dummyValue string) (topology.Address, bool) {
 	addresses := topology.Addresses(name, dummyValue)
 	if len(addresses) == 0 {
@@ -234,7 +228,7 @@ func probeAddress(name, dummyValue string) (topology.Address, bool) {
 // scanned service. causes are the unknown values that would decide that.
 func (s *scan) ignoreSetting(name string, causes []tfconfig.Ref) {
 	s.hasUnresolved = true
-	escapedName := strings.ReplaceAll(name, "%", "%%") // the claim is a format string
+	escapedName := strings.ReplaceAll(name, "%", "%%") // assume takes a format string, with %s for the service
 	s.assume(causes, "the setting "+escapedName+" adds no dependency to %s")
 }
 
@@ -265,9 +259,8 @@ func containsAny(words, wanted []string) bool {
 	return slices.ContainsFunc(words, func(word string) bool { return slices.Contains(wanted, word) })
 }
 
-// readText adds dependencies to the scanned service for the resources and hosts that the text of the named setting
-// refers to. It reports whether the setting was resolved, which means that its destination is known or that it needs
-// none, as with a password.
+// readText adds dependencies on the resources and hosts that a text refers to. value is the text, and name is the name
+// of its setting. It reports whether the setting was resolved.
 func (s *scan) readText(name string, value tfconfig.Value) bool {
 	if isNotAddress(name) {
 		return true
@@ -290,8 +283,8 @@ func (s *scan) readText(name string, value tfconfig.Value) bool {
 	if secret := s.secretNamed(name, value); secret != nil {
 		resolved = s.follow(name, tfconfig.Ref{Resource: secret}, map[*tfconfig.Resource]bool{}) || resolved
 	}
-	// If a whole collection of settings is unknown, record an assumption. A value that a plan leaves to the provider
-	// does not count, because the user did not set it. Such a value refers to a resource, but to no attribute.
+	// If a whole collection of settings is unknown, assume that it adds no dependency. No assumption is needed if the
+	// user did not set the value at all, and a Terraform plan leaves it to the provider.
 	isProvidersChoice := len(refs) == 1 && refs[0].Resource != nil && refs[0].Attribute == ""
 	isUnknownCollection := name == noName && len(refs) > 0 && value.Spell("") == "" // it has no known text
 	if !resolved && isUnknownCollection && !isProvidersChoice {
@@ -312,9 +305,9 @@ func mayBeAddress(ref tfconfig.Ref) bool {
 	return ref.Resource != nil && !isNotAddress(ref.Attribute) && !isCredential
 }
 
-// readHosts adds the hosts in the text of the named setting as dependencies of the scanned service. hasRefs says
-// whether the text is derived from references to other resources. resolved says whether the setting is resolved.
-// readHosts returns true if it was, or if a host was recognized.
+// readHosts adds dependencies on the hosts in text, which is the value of the named setting. hasRefs says whether the
+// text contains references to other resources. resolved says whether the caller has already resolved the setting. The
+// result is true if resolved is true or a host was recognized.
 func (s *scan) readHosts(name, text string, hasRefs, resolved bool) bool {
 	isScript := strings.Contains(strings.TrimSpace(text), "\n") || name == noName
 	for _, a := range topology.Addresses(name, text) {
@@ -345,9 +338,9 @@ func (s *scan) readHosts(name, text string, hasRefs, resolved bool) bool {
 	return resolved
 }
 
-// follow adds what ref, a Terraform reference in the named setting, leads to as a dependency of the scanned service.
-// It reports whether ref leads to anything known. It adds a node for a dependency that has none yet, such as a
-// database that is managed elsewhere. seen holds the resources that have already been followed.
+// follow adds dependencies on the resources that ref leads to, and reports whether it found anything known. ref is a
+// Terraform reference in the named setting. If a dependency has no node yet, such as a database that is managed
+// elsewhere, follow creates one. seen holds the resources that have already been followed.
 func (s *scan) follow(name string, ref tfconfig.Ref, seen map[*tfconfig.Resource]bool) bool {
 	r := ref.Resource
 	if seen[r] || !s.config.Spend(1) {
@@ -395,8 +388,8 @@ func (im *importer) addForDataSource(r *tfconfig.Resource) *node {
 	return n
 }
 
-// addForUnknownType adds and returns a node for the resource of ref, whose type the tables lack, if ref is an address
-// that the named setting uses to call it. Otherwise it returns nil.
+// addForUnknownType adds and returns a node for a resource whose type nines does not know. The named setting refers to
+// the resource with ref. It returns nil unless ref looks like the address of a dependency, such as an endpoint or URL.
 func (im *importer) addForUnknownType(name string, ref tfconfig.Ref) *node {
 	r := ref.Resource
 	words := topology.Words(ref.Attribute)
@@ -424,12 +417,12 @@ func isOwnAddress(name string) bool {
 	return ok && !address.Certain // Certain means that the address is certainly a dependency
 }
 
-// callNodes adds calls for the named setting, which holds the address of the nodes. The address of a gateway stands for
-// the services behind it.
+// callNodes adds dependencies on the nodes whose address is in the named setting. It replaces a gateway with the
+// services behind it.
 //
-// If the address leads to several services, the calls are doubtful. If the setting is named after some of them, as
-// CART_URL is after "cart", only those are called. In any other case, an address that leads to the caller itself is its
-// own URL, and adds no call.
+// If the address leads to several services, the calls are marked as doubtful. The name of the setting can narrow them
+// down: CART_URL selects only the service "cart". If the name selects nothing and the address leads to the scanned
+// service itself, it is that service's own URL, and no dependency is added.
 func (s *scan) callNodes(name string, nodes []*node) {
 	targets := s.pastGateways(nodes)
 	doubt := noDoubt
@@ -452,7 +445,7 @@ func (s *scan) callNodes(name string, nodes []*node) {
 		if target.kind.role == cluster || isOwnRouter {
 			continue
 		}
-		// Even a setting that is named like the caller's own address cannot mean that if it leads to data.
+		// The name of the setting may suggest the service's own address. Ignore that hint if the address leads to data.
 		isData := target.kind.role == store || target.kind.role == hosted
 		if isData || !isOwnAddress(name) {
 			s.addCall(target, doubt)
@@ -477,8 +470,9 @@ func (n *node) routesTo(other *node) bool {
 	return slices.ContainsFunc(n.routes, func(r route) bool { return slices.Contains(r.targets, other) })
 }
 
-// callHost adds a call to a host that the files do not declare. A data store becomes a part with a typical SLA. A name
-// without a dot is never printed, because it could be a secret that only looks like a host.
+// callHost adds a dependency on a host that the Terraform files do not declare. If the host is a data store, it gets a
+// node with a typical SLA. A host name without a dot only gets a warning. The warning does not print that name, because
+// it could be a secret that only looks like a host.
 func (s *scan) callHost(name string, a topology.Address) {
 	if !strings.Contains(a.Host, ".") {
 		s.ignoreSetting(name, []tfconfig.Ref{{Name: "its host"}}) // the warning says "its host is unknown"

@@ -6,9 +6,8 @@ import (
 	"nines/cmd/internal/tfconfig"
 )
 
-// addOriginGroups adds a router for each origin group of CloudFront, which tries its second origin if the first fails.
-// A router is a node (an element of the generated model) that sends each request along one of several routes. The
-// distribution then forwards to the router instead of the origins in the group.
+// addOriginGroups models the origin groups of CloudFront. Such a group tries its second origin if the first fails.
+// Each group becomes a router between the distribution and those origins.
 func (im *importer) addOriginGroups() {
 	for _, r := range im.ofTypes("aws_cloudfront_distribution") {
 		for _, group := range r.Get("origin_group").Items() {
@@ -47,7 +46,8 @@ func (im *importer) routesOfGroup(
 	return routes, origins
 }
 
-// originResources returns the resources that the domain name of the distribution's origin with an ID refers to.
+// originResources finds the origin with the given ID in a distribution. It returns the resources that the origin's
+// domain_name refers to.
 func (im *importer) originResources(distribution *tfconfig.Resource, id tfconfig.Value) []*tfconfig.Resource {
 	var resources []*tfconfig.Resource
 	for _, origin := range distribution.Get("origin").Items() {

@@ -60,8 +60,6 @@ func google() *provider {
 			"google_compute_instance_template google_compute_region_instance_template": {settings: startup},
 			"google_secret_manager_secret_version":                                     {settings: "secret_data"},
 		},
-		// Each link leads from the resource named in the argument `from` to the resource named in the argument `to`.
-		// An omitted end is the resource of the listed type itself. So a secret leads to its version.
 		forwards: []link{
 			{types: "google_compute_global_forwarding_rule google_compute_forwarding_rule", to: "target backend_service"},
 			{
@@ -76,7 +74,7 @@ func google() *provider {
 			{types: "google_pubsub_subscription", to: "topic"},
 			{types: "google_sql_database", to: "instance"},
 			{types: "google_dns_record_set", to: "rrdatas"},
-			{types: "google_secret_manager_secret_version", from: "secret"},
+			{types: "google_secret_manager_secret_version", from: "secret"}, // from a secret to its version
 		},
 		consumers: []link{
 			{types: "google_pubsub_subscription", from: "push_config.push_endpoint", to: "topic"},
@@ -97,9 +95,6 @@ func isGoogleZone(location string) bool {
 	return strings.Count(location, "-") == 2 && endsInOneLetter
 }
 
-// Each function below fills in a node, which holds what the generated model says about the resource n.resource.
-// n.members lists all resources of the node. The methods n.textOr and n.numberOr read an argument, with a default.
-
 // readInstanceGroup sets the size and the zones of a managed instance group, and its detection time from the health
 // check for auto-healing. A regional group that lists no zones has 3 (googleZones).
 func readInstanceGroup(n *node) {
@@ -119,9 +114,9 @@ func readInstanceGroup(n *node) {
 	}
 }
 
-// readGKE sets the number of zones of a GKE cluster from the node_locations of its pools. If they list none, it counts
-// the cluster's own node_locations, and its location if that is a zone. A regional cluster that lists no zones has 3
-// (googleZones).
+// readGKE sets the number of zones of a GKE cluster. It counts the node_locations of the node pools. If no pool lists
+// any, it counts the node_locations of the cluster, plus the cluster's location if that is a zone. A regional cluster
+// that lists no zones has 3 (googleZones).
 func readGKE(n *node) {
 	pools := n.referring("google_container_node_pool", "cluster")
 	location, known := n.resource.Get("location").Text()

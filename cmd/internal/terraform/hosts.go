@@ -9,11 +9,8 @@ import (
 	"nines/cmd/internal/tfconfig"
 )
 
-// A node is a resource that can appear in the generated model. im.reach(im.forwards, r) returns the nodes that a
-// request to the resource r reaches first.
-
-// placeholder is the word that Value.Spell writes for each unknown part of a text. It is valid in a host name, so two
-// names with the same known parts still match.
+// placeholder replaces each unknown part of a text, such as an ID that the cloud assigns later. It uses only letters
+// and digits, so a host name that contains it can still be parsed and compared.
 const placeholder = "x0unknown0x"
 
 // recordName returns the full name of a DNS record, in lower case and without a final dot.
@@ -40,7 +37,7 @@ const dnsRecords = `aws_route53_record aws_service_discovery_service azurerm_dns
 	azurerm_private_dns_cname_record google_dns_record_set`
 
 // readHostNames fills im.hosts with the host names that DNS records, service discovery, RDS proxies and Container Apps
-// declare. It skips names that are entirely unknown, and DNS records that lead to no node.
+// declare. It skips names that are entirely unknown, and DNS records that lead to nothing that can be modeled.
 func (im *importer) readHostNames() {
 	im.hosts = map[string][]*tfconfig.Resource{}
 	for _, r := range im.ofTypes(dnsRecords) {
@@ -81,8 +78,8 @@ func serviceConnectName(service tfconfig.Value) string {
 	return ""
 }
 
-// hostPatterns returns the patterns of the host names that the provider gives n. It has none if the name of n is not
-// known at all.
+// hostPatterns returns patterns for the host names that the cloud assigns to n, such as "shop.vault.azure.net". A "*"
+// matches any text. It returns nil if the name of n is entirely unknown.
 func (n *node) hostPatterns() []string {
 	var patterns []string
 	for template := range strings.FieldsSeq(n.kind.hostTemplates) {
@@ -146,7 +143,9 @@ func (im *importer) hostsByNode() map[*node][]string {
 	for _, host := range slices.Sorted(maps.Keys(im.hosts)) {
 		targets := im.servingNodes(im.hosts[host])
 		pattern := strings.ReplaceAll(host, placeholder, "*")
-		if len(targets) == 1 && strings.Contains(host, ".") && isHostPattern(pattern) {
+		hasDomain := strings.Contains(host, ".")
+		isUnambiguous := len(targets) == 1
+		if isUnambiguous && hasDomain && isHostPattern(pattern) {
 			hosts[targets[0]] = append(hosts[targets[0]], pattern)
 		}
 	}

@@ -9,8 +9,7 @@ import (
 	"nines/cmd/internal/tfconfig"
 )
 
-// This file names the nodes, which are the Terraform resources that can appear in the generated model. n.kind.noun is
-// a general word for the type of a node, such as "db" or "bucket".
+// This file chooses the name that each Terraform resource gets in the generated model.
 
 // genericNames are the names that say nothing about a resource or a module.
 var genericNames = strings.Fields("_ default example main resource self this")
@@ -30,7 +29,7 @@ func (n *node) meaningfulNames() []string {
 		isLaterInstance := step.Key == "" && step.Index > 0 // of a block with count
 		if isLaterInstance {
 			if names == nil {
-				names = []string{n.kind.noun}
+				names = []string{n.kind.noun} // a general word such as "db" or "bucket"
 			}
 			names[len(names)-1] += fmt.Sprintf("-%d", step.Index+1)
 		}
@@ -48,21 +47,21 @@ func (n *node) stepName(i int) string {
 	keyReplacesName := isModule && hasKey
 	// A name is foreign if the authors of a downloaded module chose it.
 	isMeaningful := !step.Foreign && !slices.Contains(genericNames, step.Name)
-	// Machines that share a node have different keys, so none of their keys can name it.
-	sharesNode := isLast && len(n.members) > 1
+	// If n combines several machines, the key belongs to only one of them, and would be a poor name for all.
+	combinesMachines := isLast && len(n.members) > 1
 
 	var words []string
 	if isMeaningful && !keyReplacesName {
 		words = append(words, step.Name)
 	}
-	if hasKey && !sharesNode {
+	if hasKey && !combinesMachines {
 		words = append(words, step.Key)
 	}
 	return strings.Join(words, "-")
 }
 
-// shortName returns the name that n gets in the model if no other node wants it. That is the last meaningful name in
-// its Terraform address, or else the noun for its kind of resource.
+// shortName returns the preferred name of n in the model. That is the last meaningful name in its Terraform address.
+// If the address has none, it is a general word such as "db" or "bucket".
 func (n *node) shortName() string {
 	if names := n.meaningfulNames(); len(names) > 0 {
 		return names[len(names)-1]
@@ -83,7 +82,7 @@ func (n *node) candidates() [candidateCount]string {
 		module = names[len(names)-2]
 	}
 	full := cmp.Or(strings.Join(names, "-"), short)
-	var modules []string // the path of n with the name of each module, even if that has a key
+	var modules []string // the name and key of each enclosing module, whether meaningful or not
 	for _, step := range n.resource.Path[:len(n.resource.Path)-1] {
 		modules = append(modules, strings.Trim(step.Name+"-"+step.Key, "-"))
 	}
@@ -125,7 +124,7 @@ func (im *importer) assignNames() {
 }
 
 // grantCandidates gives each node its candidate name for a round, unless that name is taken or several nodes want it.
-// It adds the new names to taken, and returns the nodes that still have no name. It overwrites the slice nodes.
+// It adds the new names to taken. It filters nodes in place, and returns those that still have no name.
 func grantCandidates(nodes []*node, round int, taken map[string]bool) []*node {
 	requests := map[string]int{}
 	for _, n := range nodes {

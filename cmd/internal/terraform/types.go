@@ -13,12 +13,12 @@ import (
 // argument, such as "settings.tier". Several paths or types in one string are separated by spaces.
 type provider struct {
 	kinds       map[string]kind // by resource type
-	forwards    []link          // a request to the link's `from` goes on to its `to`
-	grants      []link          // the link's `from` has the permissions of its `to`, or may use it
-	consumers   []link          // the link's `from` takes its work from its `to`
+	forwards    []link          // where requests go next, as from a load balancer to a machine
+	grants      []link          // permissions, as from a program to its role, or from a policy to a bucket
+	consumers   []link          // sources of work, as from a function to its queue
 	origins     []origin
-	secretTypes string // the types of parameters and secrets, which a setting can refer to by their names
-	helperTypes string // further types that the functions in kind.read look for
+	secretTypes string // the types that store a parameter or a secret; a setting can refer to these by name
+	helperTypes string // other types that the import must read, such as autoscalers
 	// unsupportedTypes lists types that run the team's code, but that nines cannot model. They get a warning.
 	unsupportedTypes string
 }
@@ -41,14 +41,14 @@ type role int
 
 // These are the roles.
 const (
-	noRole   role = iota // it only carries settings
-	workload             // it runs instances of the team's code
-	function             // it runs the team's code on a shared platform
-	store                // it is a data store whose redundancy the files choose
-	hosted               // it is a product that is modeled by its SLA, if something calls it
-	gateway              // it is a hosted product that passes requests on, so that its targets need it
-	router               // it is a way in for users; no resource type has this role by itself
-	cluster              // it is a Kubernetes cluster
+	noRole   role = iota // only carries settings, as a secret does
+	workload             // runs instances of the team's code, as an Auto Scaling group does
+	function             // runs the team's code on a shared platform, as Lambda does
+	store                // a data store whose redundancy is set in the Terraform files
+	hosted               // a cloud product that is modeled by its SLA, and only if something calls it
+	gateway              // a hosted product in front of services, such as a load balancer
+	router               // chooses among several routes for users' requests; no resource type has this role
+	cluster              // a Kubernetes cluster
 )
 
 // partKinds says how each role is modeled.
@@ -72,27 +72,31 @@ type kind struct {
 	instance  string // what an instance of a workload is called: "task", "vm" or "worker"
 	isMachine bool   // each resource is a single machine, so that several of them can form one workload
 
-	// settings lists the paths at which the program that runs in a workload or a function gets addresses. For a
-	// resource without a role, such as a secret, these are read if a setting refers to the resource.
+	// settings lists the paths to search for the addresses of dependencies, such as the environment variables.
+	// A resource without a role, such as a secret, is searched only if another setting refers to it.
 	settings string
-	// hostTemplates lists the patterns of the resource's host names. The path between braces is replaced by its value.
-	// A hyphen before the path removes all hyphens from that value.
+	// hostTemplates lists the patterns of the resource's host names, such as "{name}.vault.azure.net". Here {name} is
+	// the value of the argument name. {-name} would be the same value without its hyphens.
 	hostTemplates string
-	// read sets the node's instances, zones and other facts, or is nil if the columns above are enough.
+	// read sets the node's instances, zones and other facts. It is nil if the fields above are enough.
 	read func(*node)
 }
 
-// A link says that each resource of some types connects a first resource to a second. It refers to the first at the
-// path from, and to the second at the path to. An empty path stands for the resource itself. For example,
-// {types: "aws_elb_attachment", from: "elb", to: "instance"} connects a load balancer to a machine.
+// A link describes types of resource that connect two resources. For example,
+//
+//	{types: "aws_elb_attachment", from: "elb", to: "instance"}
+//
+// says that an attachment connects the load balancer in its argument elb to the machine in its argument instance.
+// If from or to is empty, that end is the resource itself.
 type link struct{ types, from, to string }
 
-// An origin is a type of resource that names one of several places to which users can be sent.
+// An origin describes types of resource that each declare one of several alternative destinations for users' requests.
+// Examples are a DNS failover record and an origin of Azure Front Door.
 type origin struct {
 	types       string
 	groupPath   string // the path that refers to the group of alternatives; "" for DNS records, which group by name
 	gatewayPath string // the path, in the group, that refers to the gateway; "" if the group is the gateway
-	targetPath  string // the path that refers to the place
+	targetPath  string // the path that refers to the destination
 	rankPath    string // the path of its priority; lower ranks are preferred
 }
 

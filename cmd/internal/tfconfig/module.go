@@ -10,17 +10,13 @@ import (
 	"github.com/hashicorp/hcl/v2/hclsyntax"
 )
 
-// An unknown value is a string with tokens, which are special characters that say what the value depends on. A failure
-// is the result of an invalid operation. See token.go and value.go.
-
-// A module is one instance of a module. If the source of a common registry module is not available, a small built-in
-// module replaces it. That is called a stand-in; see standIns.
+// A module is one instance of a Terraform module.
 type module struct {
 	config   *Config
 	folder   *folder
 	caller   *instance // nil for the root module
 	callPath string    // the names of the calls that lead to it, such as "app.db"
-	remote   bool      // it is, or is part of, a module that was downloaded or that has a stand-in
+	remote   bool      // its code is not the user's own: it was downloaded, or comes from standIns
 
 	values map[string]*memoized // variables, locals, outputs, resources and module calls, by address
 }
@@ -28,9 +24,9 @@ type module struct {
 // An instance is one result of expanding a resource or a module call with count or for_each.
 type instance struct {
 	block  *block
-	scope  scope // has the binding count or each
+	scope  scope // defines count.index, or each.key and each.value
 	path   []Step
-	key    string // the key of for_each, with its tokens
+	key    string // the key of for_each, which may have unknown parts
 	doubts []Ref  // the unknown values that decide whether the instance exists
 }
 
@@ -57,7 +53,8 @@ func remember(cache map[string]*memoized, name string, evaluate func() any) any 
 }
 
 // lookUp returns the value of a name such as "var.size", "local.url", "output.id", "module.app" or "aws_lb.door". It
-// evaluates each name only once, and returns a failure if m does not declare it.
+// evaluates each name only once. If m does not declare the name, the result is a [failure], which marks an invalid
+// operation.
 func (m *module) lookUp(address string) any {
 	if m.values == nil {
 		m.values = map[string]*memoized{}
@@ -79,11 +76,13 @@ func (m *module) lookUp(address string) any {
 	})
 }
 
-// output returns the value of the named output of m, or a failure if m does not declare it. If m is a built-in
-// stand-in for a module of the registry, an undeclared output is instead an unknown attribute of its first resource,
-// or nil if it has no resources.
+// output returns the value of the named output of m, or a failure if m does not declare it.
+//
+// The modules in standIns need not declare their outputs. For them, an undeclared output is an unknown value that
+// refers to the module's first resource, or nil if there are no resources.
 func (m *module) output(name string) any {
-	if !m.folder.isStandIn || m.folder.byAddress["output."+name] != nil {
+	isDeclared := m.folder.byAddress["output."+name] != nil
+	if isDeclared || !m.folder.isStandIn {
 		return m.lookUp("output." + name)
 	}
 	for _, b := range m.folder.blocks {
@@ -141,8 +140,8 @@ func instancesIn(value any) []any {
 // expand returns the instances of a resource or a module call: one for each index of its count or key of its for_each,
 // and a single one if it has neither. It returns nil after an error, such as exceeding MaxInstances.
 //
-// If count or for_each is unknown, the block gets one instance, and the unknown values become its doubts. Instances
-// also inherit the doubts of the call of m.
+// If count or for_each is unknown, the block gets one instance, which may not really exist. The field doubts then lists
+// the unknown values that decide this. It also includes the doubts about whether m itself exists.
 func (m *module) expand(b *block) []*instance {
 	c := m.config
 	inside := scope{module: m}
@@ -216,8 +215,8 @@ func (c *Config) forEachEntries(collection any) (entries []entry, unknown any) {
 	return entries, unknown
 }
 
-// newResource returns the resource of a type for an instance. A resource in a remote module gets the position of the
-// call in the user's own files.
+// newResource returns the Resource for one instance of a block. If the block is in a remote module, the resource gets
+// the position of the module call in the user's own files.
 func (m *module) newResource(in *instance, resourceType string) *Resource {
 	at := in.block.at
 	for outer := m; outer.remote; outer = outer.caller.scope.module {
@@ -247,7 +246,7 @@ func (m *module) loadCalled(in *instance) any {
 	called := &module{
 		config:   c,
 		caller:   in,
-		callPath: strings.TrimPrefix(m.callPath+"."+in.block.name(), "."), // the key of the root module is ""
+		callPath: strings.TrimPrefix(m.callPath+"."+in.block.name(), "."), // the root module's callPath is ""
 		remote:   true,
 	}
 	source := strings.ReplaceAll(literalText(in.block.attributes["source"]), `\`, "/")
@@ -266,15 +265,15 @@ func (m *module) loadCalled(in *instance) any {
 	return called
 }
 
-// input returns the value that a module call gives to a variable, and false if it gives none. A call inside a stand-in
-// may have the argument `inputs`, an object with a field for each variable. If that object is unknown, so is the value.
+// input returns the value that a module call gives to the named variable, and false if it gives none.
 func (in *instance) input(name string) (any, bool) {
+	// The modules in standIns can pass all variables as one object, as in `inputs = each.value`.
 	if e := in.block.attributes["inputs"]; e != nil && in.scope.module.folder.isStandIn {
 		all := in.scope.evaluateOrUnknown(e)
 		if fields, ok := all.(object); ok {
 			return fields[name], fields[name] != nil
 		}
-		return all, true
+		return all, true // The object is unknown, so the variable is unknown too.
 	}
 	if e := in.block.attributes[name]; e != nil {
 		return in.scope.evaluateOrUnknown(e), true

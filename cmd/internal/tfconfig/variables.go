@@ -58,8 +58,9 @@ func (c *Config) applyFile(name string, file *block) {
 			"A variable file cannot contain blocks.")
 	}
 	for _, variable := range slices.Sorted(maps.Keys(file.attributes)) {
-		if e := file.attributes[variable]; c.root.folder.byAddress["variable."+variable] != nil {
-			// A scope evaluates expressions with the names of a module.
+		isDeclared := c.root.folder.byAddress["variable."+variable] != nil
+		if isDeclared {
+			e := file.attributes[variable]
 			c.setRootVariable(variable, scope{module: c.root}.evaluateOrUnknown(e), e.Range())
 		}
 	}
@@ -107,9 +108,9 @@ func declaredType(variable *block) (cty.Type, *typeexpr.Defaults) {
 	return cty.DynamicPseudoType, nil
 }
 
-// variable returns the value of a variable of m, converted to its type. The value comes from the module call, or from
-// the inputs for the root module, or else from the default. Without any of these, the result is an unknown token, a
-// special character that stands for an unknown value.
+// variable returns the value of a variable of m, converted to its type. The root module gets the value from the inputs,
+// and any other module from its call. If no value is given, the default applies. Without a default, the value is
+// unknown.
 func (m *module) variable(name string) any {
 	c := m.config
 	value, given := c.rootVariables[name]
@@ -125,8 +126,10 @@ func (m *module) variable(name string) any {
 	}
 	inside := scope{module: m}
 	// With nullable = false, a null selects the default.
-	if e := declaration.attributes["nullable"]; e != nil && value == nil && inside.evaluateOrUnknown(e) == false {
-		given = false
+	if nullable := declaration.attributes["nullable"]; nullable != nil && value == nil {
+		if inside.evaluateOrUnknown(nullable) == false {
+			given = false
+		}
 	}
 	if !given {
 		e := declaration.attributes["default"]
@@ -143,7 +146,8 @@ func (m *module) variable(name string) any {
 // convert converts a value to a type, and fills in optional attributes. If some part does not fit, it leaves that part
 // as it is and returns false.
 func (c *Config) convert(value any, to cty.Type, defaults *typeexpr.Defaults) (any, bool) {
-	fitsAsItIs := value == nil || isUnknownText(value) || isMore(value) || to == cty.DynamicPseudoType
+	isUnknownValue := isUnknownText(value) || isMore(value)
+	fitsAsItIs := value == nil || isUnknownValue || to == cty.DynamicPseudoType
 	if fitsAsItIs || !c.Spend(1) { // Spend returns false if the evaluation must stop
 		return value, true
 	}

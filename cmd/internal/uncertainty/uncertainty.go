@@ -17,8 +17,8 @@ import (
 	"nines/model"
 )
 
-// A Choice sets params to a quantile of their distribution, by their declared names. {"mttr": 0.95} uses the 95th
-// percentile of mttr. The other params keep the values of the model file.
+// A Choice maps the names of params to quantiles of their distributions. For example, {"mttr": 0.95} sets mttr to its
+// 95th percentile. Params that are not in the map keep their values from the model file.
 type Choice map[string]float64
 
 // Points is the number of choices. With fewer, the bounds of a likely range can be wrong by 10 % or more.
@@ -48,8 +48,8 @@ func Params(systems ...*model.System) []string {
 // Quick reports whether a model is small enough to be evaluated for all 1,024 samples of its uncertain params in
 // about a second. That is the case if all of these hold:
 //
-//   - Its components and the nodes of its dependency graph are at most 130 together.
-//   - It has at most 130 Markov states, by estimate.
+//   - The number of components plus the number of nodes in its dependency graph is at most 130.
+//   - The estimated number of Markov states is at most 130.
 //   - It has no latencies and no scheduled maintenance.
 func Quick(s *model.System) bool {
 	const maxSize, maxStates = 130, 130
@@ -82,16 +82,15 @@ func estimateStates(c *model.Coupled) float64 {
 	replicas := map[string]float64{} // counted so far, by the name of the declaration
 	for _, p := range c.Parts {
 		part := &c.System.Parts[p]
-		n := 0.0 // the number of earlier identical components that this one is lumped with
+		earlier := 0.0 // the number of earlier identical components that this one is lumped with
 		if !inGroup[p] && part.Kind != model.Domain {
-			n = replicas[part.Template]
+			earlier = replicas[part.Template]
 			replicas[part.Template]++
 		}
 		// n identical components with k states each have (n+k-1 choose n) lumped states. One more multiplies that by
-		// (n+k)/(n+1). For example, replicas with 2 states give the factors 2/1, 3/2 and 4/3, so three of them have 4
-		// states. A component that is not lumped has n = 0, and so gives the factor k.
-		k := float64(len(part.Automaton.States))
-		states *= (n + k) / (n + 1)
+		// (n+k)/(n+1). For example, three replicas with 2 states each have 2/1 * 3/2 * 4/3 = 4 lumped states.
+		ownStates := float64(len(part.Automaton.States))
+		states *= (earlier + ownStates) / (earlier + 1)
 	}
 	return states
 }
@@ -160,8 +159,7 @@ func Spread(results []model.Result, samples [][]model.Result) {
 func RangeOf(all []float64) *model.Range {
 	sorted := slices.Sorted(slices.Values(all))
 	quantile := func(share float64) float64 {
-		// sorted[i] stands for the middle of the i-th of Points equal slices, which is the quantile (i+0.5)/Points.
-		// Solve that for a fractional index.
+		// sorted[i] estimates the quantile (i+0.5)/Points. Solve that for i, and interpolate between its neighbors.
 		index := share*Points - 0.5
 		i := int(index)
 		fraction := index - float64(i)

@@ -17,14 +17,13 @@ import (
 //go:embed page examples
 var files embed.FS
 
-// A Block is a snippet that a button adds to the model. Declares holds its declarations, and Needs is the clause to add
-// to a service. Names lists the names that it declares. The page appends a number to any that the model already uses.
+// A Block is a snippet that a button adds to the model.
 type Block struct {
 	Name     string   `json:"name"`
 	About    string   `json:"about"`
-	Names    []string `json:"names"`
-	Declares string   `json:"declares"`
-	Needs    string   `json:"needs"`
+	Names    []string `json:"names"`    // the declared names; the page appends a number to a name that is taken
+	Declares string   `json:"declares"` // the declarations to add to the model
+	Needs    string   `json:"needs"`    // the clause to add to a service
 }
 
 // blocks lists the page's buttons for adding to a model.
