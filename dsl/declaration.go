@@ -101,9 +101,9 @@ func (src *Source) ownDeclarations() []Declaration {
 	return list
 }
 
-// takeComments removes from comments, which is keyed by line, the comments on the lines of a statement and the block
-// of comments directly above it. It returns their text joined by spaces. The block never reaches back to line
-// previousEnd, where the previous statement ends.
+// takeComments returns the comments on the lines of a statement and directly above it, joined by spaces. It deletes
+// them from the map comments, which is keyed by line. The search upward stops before previousEnd, the last line of the
+// previous statement.
 func takeComments(comments map[int]string, statement model.Pos, previousEnd int) string {
 	first := statement.Line
 	for first-1 > previousEnd {

@@ -12,13 +12,10 @@ import (
 
 // An Index maps the names in a model file, and in the files that it uses, to their declarations and references. It is
 // meant for editors, and covers the statements that parse even if the file has errors.
-//
-// Internally, a symbol is one declaration, and a namespace holds the symbols of one file or domain. The field contents
-// of a symbol holds the namespace of its contents, if it is a domain or a `use` statement.
 type Index struct {
 	open       func(from, name string) (File, error)
 	files      map[string]*namespace  // by file name
-	leadingUse map[string]syntax.Span // by name of a used file: the `use` in the main file that leads to that file
+	leadingUse map[string]syntax.Span // by file name: the `use` in the main file through which the file is reached
 	names      map[*symbol]*Name
 	mentions   map[string][]mention // by file name, sorted by position
 }
@@ -124,8 +121,8 @@ func (x *Index) declare(s *namespace, statements []syntax.Statement) {
 	}
 }
 
-// addUsedFile indexes the file that a `use` names, and makes it the contents of sym. It does nothing if the
-// file is not a .nines file or cannot be opened.
+// addUsedFile indexes the file that a `use` statement names, and stores its namespace in sym.contents. sym is the
+// symbol of the statement. addUsedFile does nothing if the file is not a .nines file or cannot be opened.
 func (x *Index) addUsedFile(sym *symbol, use *syntax.Use) {
 	if !strings.HasSuffix(use.File.Value(), modelExtension) {
 		return
@@ -260,7 +257,8 @@ func (x *Index) Text(file string) string {
 // Used returns the position of the `use` in the main file that leads to the given file, directly or indirectly.
 func (x *Index) Used(file string) model.Pos { return x.leadingUse[file].ModelPos() }
 
-// Opened returns the name of a file that the `use` path at the given position leads to, or "" if there is none.
+// Opened returns the name of a file that is read, directly or indirectly, because of a `use` in the main file. The
+// position must be on the path in that statement. For any other position, Opened returns "".
 func (x *Index) Opened(file string, line, column int) string {
 	for name, at := range x.leadingUse {
 		at := at.ModelPos()
@@ -281,8 +279,8 @@ func (x *Index) Broken() string {
 	return ""
 }
 
-// Taken looks for a conflict with renaming name to text. It returns another name that is already spelled text and
-// appears in the file that declares name, or nil if there is none.
+// Taken checks whether name can be renamed to text. If the file that declares name already mentions something else
+// called text, Taken returns that other name. Otherwise it returns nil.
 func (x *Index) Taken(name *Name, text string) *Name {
 	for _, m := range x.mentions[name.Places[0].File] {
 		if m.name != name && m.name.Text == text {

@@ -8,8 +8,8 @@ import (
 	"nines/model"
 )
 
-// readCosts adds up the running costs of the model, and stores them and the cost of downtime in each target (a service
-// or system with results). It then checks the requirements on costs, unless the model has errors.
+// readCosts sets two costs in each reported service or system: the running cost of the whole model, and its own cost of
+// downtime. It then checks the requirements on costs, unless the model has errors.
 func (b *builder) readCosts() {
 	money, downtimeCosts := b.collectCosts()
 	money.Currency = b.readCurrency()
@@ -18,8 +18,7 @@ func (b *builder) readCosts() {
 	}
 	for i := range b.sys.Targets {
 		t := &b.sys.Targets[i]
-		// A target with Over set ignores outages shorter than that time, so its costs would be too low.
-		if t.Over > 0 {
+		if ignoresShortOutages := t.Over > 0; ignoresShortOutages { // its cost of downtime would be too low
 			continue
 		}
 		t.Money = money
@@ -152,8 +151,8 @@ func (b *builder) readCurrency() string {
 	return first.Code.Text
 }
 
-// checkMoney reports each requirement on a cost that the model has no prices for. A running cost needs a `costs` clause
-// somewhere in the model. A downtime cost needs `downtime costs` on the target. A total cost needs both.
+// checkMoney reports an error for each cost requirement that lacks the prices it needs. A running cost needs a `costs`
+// clause somewhere in the model. A downtime cost needs `downtime costs` on the target. A total cost needs both.
 func (b *builder) checkMoney() {
 	for i := range b.sys.Requirements {
 		q := &b.sys.Requirements[i]

@@ -44,8 +44,8 @@ type listedName struct {
 	overlap string      // the member that ref and repeat have in common, such as "disk[2]"; "" if they are identical
 }
 
-// warnRepeatedIn warns about names in a list that refer to the same thing. For a repeated single component, the message
-// suggests replicas, such as `db x 2`. The argument prefix, such as "any of ", goes before that suggestion.
+// warnRepeatedIn warns about names in a list that refer to the same thing. For a repeated single component, the warning
+// suggests replicas instead. The suggestion begins with prefix, so "any of " gives `any of db x 2`.
 func (b *builder) warnRepeatedIn(list []syntax.Expr, prefix string) {
 	for _, e := range b.entriesOf(list) {
 		if e.repeat == nil {
@@ -78,7 +78,7 @@ func (b *builder) warnRepeatedIn(list []syntax.Expr, prefix string) {
 func (b *builder) entriesOf(list []syntax.Expr) []*listedName {
 	var entries []*listedName
 	byName := map[string]*listedName{}
-	arrays := map[string]*listedName{} // by the name of an array: an entry for the array or one of its members
+	byArray := map[string]*listedName{} // like byName, but without the index: `disk[2]` is stored under "disk"
 	for _, x := range list {
 		ref, named := unparen(x).(*syntax.Ref)
 		if !named {
@@ -95,15 +95,15 @@ func (b *builder) entriesOf(list []syntax.Expr) []*listedName {
 		case isMember && byName[array] != nil: // a member, after its whole array
 			first = byName[array]
 			overlap = name
-		case !isMember && arrays[array] != nil: // a whole array, after one of its members
-			first = arrays[array]
+		case !isMember && byArray[array] != nil: // a whole array, after one of its members
+			first = byArray[array]
 			overlap = refText(first.ref)
 		}
 		if first == nil {
 			e := &listedName{ref: ref}
 			entries = append(entries, e)
 			byName[name] = e
-			arrays[array] = e
+			byArray[array] = e
 			continue
 		}
 		if first.repeat == nil {

@@ -12,8 +12,6 @@ import (
 
 // This file implements `errors`, the share of requests that fail at random while a component or service is up. The
 // engines model such errors with a call: a model.Called node that loses a share of the requests to its only child.
-//
-// A leaf is the node of one part, a thing that can fail. The Template of a part is the name of its declaration.
 
 // readErrors records the `errors` rate of a component or service in b.errorRates, if it is above zero.
 func (b *builder) readErrors(sym *symbol) {
@@ -53,7 +51,7 @@ func (b *builder) errorsOf(node int) (share model.Prob) {
 	return share
 }
 
-// reportUnsupportedErrors reports that the error rates of the members of the group node cannot be calculated with.
+// reportUnsupportedErrors reports that `errors` is not supported for the members of the group node.
 func (b *builder) reportUnsupportedErrors(node int) {
 	n := &b.sys.Nodes[node]
 	// A name with this prefix marks a standby that the builder generated for a component with `fails to start`.
@@ -119,8 +117,7 @@ func (b *builder) propagateErrors() {
 	for node := range b.sys.Nodes {
 		p.redirectDependencies(node)
 	}
-	// A target is a node whose results are reported. For a standby, they must include its errors, so move it to the
-	// call.
+	// The results of a standby must include its errors, so report the call to the standby instead of the node itself.
 	for i := range b.sys.Targets {
 		if t := &b.sys.Targets[i]; b.sys.Nodes[t.Node].Kind == model.Standby && p.shares[t.Node].P > 0 {
 			t.Node = p.callTo(t.Node, p.shares[t.Node])
@@ -139,11 +136,11 @@ func (p *errorPropagator) callTo(node int, share model.Prob) int {
 	return p.calls[node]
 }
 
-// splitService splits the service sym in two if it has errors. A new inner node takes its dependencies and has no
-// errors. The original node calls the inner one.
+// splitService models the errors of the service sym by splitting its node in two. A new inner node takes over the
+// dependencies, and the original node makes a lossy call to the inner one.
 //
-// If the service has its own `errors` or a caller that retries, the errors of its instances become errors of the
-// service, so that callers can retry them.
+// That call loses the service's own `errors` and also the errors of its instances, so that callers can retry both. A
+// service without its own `errors` is split only if its instances have errors and some caller retries.
 func (p *errorPropagator) splitService(sym *symbol) {
 	retried := slices.ContainsFunc(p.sys.Nodes, func(n model.Node) bool {
 		return n.Kind == model.Called && n.Call.Retry > 0 && n.Children[0] == sym.node

@@ -2,16 +2,17 @@ package model
 
 import "slices"
 
-// A standby is a group in which spare members wait to replace the active ones. A Coupled is a set of parts (components)
-// that interact, and a Joint is their state. A slot's share of that state is a few words, such as its phase.
-
 // WithActive returns a copy of s in which part i (a position in c.Parts) is an active member of a standby. The replay
 // of an incident log uses it when a logged failure proves that the part was active. If the part has failed to start in
 // s, that failure is undone.
 //
-// A standby has one "slot" for each active member. The part takes a slot that is already promoting it, or else a slot
-// that is failing over, or else any slot of its standbys. If n slots are equally good, pick(n) chooses one of them by
-// returning a number from 0 to n-1.
+// A standby has one slot for each active member. The part takes a slot in this order of preference:
+//
+//  1. a slot that is already promoting the part
+//  2. a slot that is failing over
+//  3. any other slot of its standbys
+//
+// If n slots are equally good, pick(n) chooses one of them by returning a number from 0 to n-1.
 //
 // WithActive returns nil if the part is already active, has stopped responding or is in no standby. It also returns nil
 // if the part cannot have been active, because its standby would have switched back to a preferred member.
@@ -53,8 +54,8 @@ func (c *Coupled) WithActive(s Joint, i int, pick func(n int) int) Joint {
 	return nil
 }
 
-// wouldFailBack reports whether a standby would at once begin to switch the slot back to a preferred member, in state
-// s. A slot is the role of one active member. The slot must be in normal operation. s is not changed.
+// wouldFailBack reports whether a standby in state s would at once begin to switch the slot back to a preferred member.
+// The slot must be in the phase running. s is not changed.
 func (c *Coupled) wouldFailBack(s Joint, slot int) bool {
 	next := slices.Clone(s)
 	c.failBackIfWanted(next, slot)

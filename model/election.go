@@ -2,12 +2,10 @@ package model
 
 import "slices"
 
-// This file has the rules of a quorum with a leader. The quorum elects a leader as soon as enough voters can reach each
-// other. The election takes the time Node.Elect, and every voter is equally likely to win.
-// A voter is a member that answers with up-to-date state and can reach the other voters.
+// This file has the rules of a quorum that elects a leader. A voter is a member that answers with up-to-date state and
+// can reach the other voters. An election starts as soon as there are enough voters, and takes the time Node.Elect.
 //
-// The role of the leader is a "slot". Its state is a few words of the joint state s: the word at phaseWord is its
-// phase, and the word at memberWord is the leader's position among the members. See slot.go.
+// The functions identify a quorum by its slot, the place in the state that records its leader. See slot.go.
 
 // The phases of the slot of an electing quorum.
 const (
@@ -16,8 +14,8 @@ const (
 	noQuorum         // it has too few voters
 )
 
-// voters lists the members of the slot's quorum that answer with up-to-date state and can reach each other. wrong
-// is the number of them that answer wrongly. The slot is the place in the state s that records the quorum's leader.
+// voters returns the members of a quorum that answer with up-to-date state in s and can reach each other. wrong is the
+// number of them that answer wrongly.
 func (c *Coupled) voters(s Joint, slot int) (members []int, wrong int) {
 	return c.appendVoters(nil, s, slot)
 }
@@ -25,17 +23,15 @@ func (c *Coupled) voters(s Joint, slot int) (members []int, wrong int) {
 // usualVoters is the initial capacity of a list of voters. A list of this size needs no heap allocation.
 const usualVoters = 16
 
-// appendVoters appends to members those members of the slot's quorum that answer with up-to-date state in s and
-// can reach each other. wrong is the number of them that answer wrongly. The slot is the place in s that records the
-// quorum's leader.
+// appendVoters is like [Coupled.voters], but appends the voters to members.
 func (c *Coupled) appendVoters(members []int, s Joint, slot int) (_ []int, wrong int) {
 	// Without a network, all members can reach each other. Otherwise only the largest connected set counts.
-	reached := c.memberNumbers[c.slots[slot].group]
+	connected := c.memberNumbers[c.slots[slot].group]
 	if n := c.slotNode(slot); n.Over != nil {
-		reached = c.System.connectedMembers(n, func(part int) Condition { return c.Condition(s, c.localIndex[part]) })
+		connected = c.System.connectedMembers(n, func(part int) Condition { return c.Condition(s, c.localIndex[part]) })
 	}
 	all := c.slotMembers(slot)
-	for _, m := range reached {
+	for _, m := range connected {
 		switch c.conditionOfMember(s, all[m]) {
 		case Wrong:
 			wrong++
@@ -47,9 +43,8 @@ func (c *Coupled) appendVoters(members []int, s Joint, slot int) (_ []int, wrong
 	return members, wrong
 }
 
-// reactQuorum updates a quorum that elects a leader, in state s, after the conditions of its members have changed. The
-// slot is the place in s that records its leader. The quorum stops if it has too few voters. It
-// starts an election if it has regained enough voters or has lost its leader.
+// reactQuorum updates the phase of a quorum in s after its members have failed or recovered. The quorum stops if it has
+// too few voters. It starts an election if it has regained enough voters or has lost its leader.
 func (c *Coupled) reactQuorum(s Joint, slot int) {
 	state := c.slotState(s, slot)
 	voters, _ := c.appendVoters(make([]int, 0, usualVoters), s, slot)
@@ -66,9 +61,8 @@ func (c *Coupled) reactQuorum(s Joint, slot int) {
 	}
 }
 
-// fireElection ends the leader election of a quorum in state s. The slot is the place in s that
-// records its leader. Every voter is equally likely to win. fireElection calls visit once for each voter, with that
-// probability and a copy of s in which the voter leads.
+// fireElection ends the election of a quorum. Every voter is equally likely to win, so fireElection calls visit once
+// for each voter, with that probability and a copy of s in which the voter is the leader.
 func (c *Coupled) fireElection(s Joint, slot int, visit func(chance float64, next Joint)) {
 	voters, _ := c.appendVoters(make([]int, 0, usualVoters), s, slot)
 	for _, m := range voters {

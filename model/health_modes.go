@@ -42,25 +42,23 @@ func (e *ModeError) Error() string {
 // Unwrap returns e.Reason, which is ErrRateVaries, ErrInspected or ErrSharedHang.
 func (e *ModeError) Unwrap() error { return e.Reason }
 
-// negligibleShare is the share of the faults of a mode below which they get no mode of their own.
+// negligibleShare is the smallest share of a mode's faults that is worth a separate mode.
 const negligibleShare = 1e-12
 
-// allFaultsShare is the share above which faults count as all the faults of their mode. It allows for rounding.
+// allFaultsShare is 1 less a margin for rounding. A larger share of a mode's faults counts as all of them.
 const allFaultsShare = 1 - 1000*negligibleShare
 
 // ApplyHealth replaces the modes and the automaton of p by those that result from p.Health, and keeps the original
 // modes in p.Declared. crewed says whether a repair crew is responsible for p. triggered lists the indexes of the modes
-// that shocks trigger. A shock is an event that fails several parts at once. If triggered is not empty, each declared
-// mode keeps its index.
+// that a [Shock] triggers. If triggered is not empty, each declared mode keeps its index.
 //
 // If a mode cannot be translated, ApplyHealth returns a *ModeError and leaves p unchanged.
 func (p *Part) ApplyHealth(crewed bool, triggered []int) error {
 	return new(HealthCache).Apply(p, crewed, triggered)
 }
 
-// Apply rewrites the failure modes of p to include the effect of p.Health, such as a health check. It is like
-// p.ApplyHealth, but reuses the integrals that c has calculated before. crewed says whether p has a repair crew, and
-// triggered lists the modes that shocks trigger.
+// Apply is like [Part.ApplyHealth]: it rewrites the failure modes of p to include the effect of p.Health. But it reuses
+// the integrals that c has calculated before.
 func (c *HealthCache) Apply(p *Part, crewed bool, triggered []int) error {
 	h := p.Health
 	declared := p.DeclaredModes()
@@ -122,8 +120,8 @@ func (h *Health) translate(m Mode, crewed, triggered bool, cache *HealthCache) (
 	case m.Shift != nil || (crewed && m.NeedsRepairer()): // the repair waits for working hours or for a crew
 		return []Mode{h.repairedAfterDetection(m)}, nil
 	case triggered && m.Kind == FailHang && (h.Standby || h.Wait() > 0):
-		// A mode that a shock triggers cannot be split in two. A single mode would need states that last no time, and
-		// these would start failovers or count as outages.
+		// A mode that a shock triggers cannot be split in two. So a brief, harmless hang would still pass through Lost
+		// and Down for zero seconds, which would start a failover or count as an outage.
 		return nil, ErrSharedHang
 	}
 
@@ -143,16 +141,16 @@ func (h *Health) translate(m Mode, crewed, triggered bool, cache *HealthCache) (
 	return modes, nil
 }
 
-// A faultCourse is one way in which the faults of a mode can go: they are detected, or they end before that.
+// A faultCourse describes the faults of a mode that end in the same way: either after they are detected, or before.
 type faultCourse struct {
 	share      float64  // of the mode's faults
-	lost, down dist.Law // the times in the two states
+	lost, down dist.Law // how long the member is failed but undetected, and how long it is then removed
 }
 
-// courses returns how the faults of mode m can go under the health settings h. A fault is either detected or ends
-// before that. Each result has the share of the faults that go that way, and the times for which the member is
-// undetected and removed. The results depend only on the kind of m and on its detection and repair times. triggered
-// says whether a shock triggers m.
+// courses divides the faults of mode m into those that h detects and those that end before detection. It leaves out a
+// course whose share is negligible. triggered says whether a shock triggers m.
+//
+// The result depends only on the kind of m and on its detection and repair times, not on its failure rate.
 func (h *Health) courses(m Mode, triggered bool) []faultCourse {
 	duration := m.Repair
 	if m.Kind == FailHang {
@@ -189,9 +187,10 @@ func withTimes(m Mode, lost, down dist.Law) Mode {
 		return m
 	}
 	m.Detect = lost
-	// The part is now Lost at first, so the kind must be FailHang or FailSilent. Only FailSilent occupies a repairer.
+	// Only two kinds of mode begin in the state Lost. FailSilent occupies a repairer, and FailHang does not.
+	recoversByItself := m.Kind.Info().Returns
 	instantRepair := down != nil && down.Mean() == 0
-	if m.Kind.Info().Returns || instantRepair { // Returns means that the part comes back by itself
+	if recoversByItself || instantRepair {
 		m.Kind = FailHang
 	} else {
 		m.Kind = FailSilent
@@ -207,7 +206,8 @@ func (h *Health) repairedAfterDetection(m Mode) Mode {
 	readmission := h.readmission()
 	trialTime := 0.0
 	if h.Eject > 0 && m.Repair != nil {
-		// The repair ends at a random moment between two trials.
+		// An ejected member gets a trial request once per period, and the repair ends at a random moment between two
+		// trials. Each trial during the repair fails, which counts as extra time in the state Lost.
 		period := h.trialPeriod(f)
 		readmission = dist.Uniform{High: period}
 		trialTime = h.trialCost() * m.Repair.Mean() / period
@@ -291,8 +291,8 @@ func (h *Health) integrate(m Mode, duration dist.Law, visit func(weight, lost, d
 	}
 }
 
-// resolvedTrials returns the number of trials after an ejection that one of several integrals counts one by one. The
-// integrals share the budget resolvedPeriods, which bounds the total work.
+// resolvedTrials divides the budget resolvedPeriods among the given number of integrals, to bound their total work. It
+// returns how many trial requests after an ejection each integral may count one by one.
 func resolvedTrials(integrals int) int {
 	const minTrials = 16
 	return max(resolvedPeriods/integrals, minTrials)
@@ -302,20 +302,20 @@ func resolvedTrials(integrals int) int {
 // the mean number of trials. The relative error of that is about 1 / (12 * resolvedPeriods^2).
 const resolvedPeriods = 1000
 
-// detectionCuts returns the durations of a fault at which to cut its quadrature. phases is the quadrature of the
-// detection time. A fault stops failing requests shortening seconds before it ends.
+// detectionCuts returns the fault durations at which to cut the quadrature over the duration. phases is the quadrature
+// of the detection time. harmlessTail is the time at the end of a fault in which requests no longer fail.
 //
 // There is a cut wherever the chance of detection jumps or bends. The durations that are too short to be detected get
 // evenly spaced cuts, to capture the shape of their distribution.
-func detectionCuts(phases quadrature, shortening float64) []float64 {
+func detectionCuts(phases quadrature, harmlessTail float64) []float64 {
 	const pieces = 8
 	var cuts []float64
 	for _, edge := range phases.edges {
-		cuts = append(cuts, shortening+edge)
+		cuts = append(cuts, harmlessTail+edge)
 	}
 	pieceLength := phases.edges[0] / pieces // edges[0] is the shortest detection time
 	for i := range pieces {
-		cuts = append(cuts, shortening+pieceLength*float64(i))
+		cuts = append(cuts, harmlessTail+pieceLength*float64(i))
 	}
 	return cuts
 }

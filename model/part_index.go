@@ -5,25 +5,24 @@ import "slices"
 // This file has the tables that let a Coupled find the condition of a part quickly. The rules ask for conditions dozens
 // of times in each transition, and a simulation of a large set calculates millions of transitions.
 
-// A partIndex holds what the rules of a Coupled look up about its parts. All slices are by local index, which is a
-// position in Coupled.Parts.
+// A partIndex holds lookup tables for the parts of a Coupled. Each slice is indexed by the position in Coupled.Parts.
 type partIndex struct {
-	states             [][]State     // the automaton states in Coupled.behaviour
-	seenStates         [][]State     // those in System.Parts, which differ only in a System.DataView
-	influences         [][]influence // its failure domain and its causes, as far as they are in the set
-	allInfluences      [][]int       // its influences, their influences, and so on
+	states             [][]State     // the states of the part's automaton
+	seenStates         [][]State     // the states as the nodes see them; see indexStates
+	influences         [][]influence // the parts in the set that take the part down directly
+	allInfluences      [][]int       // the parts in the set that take it down directly or indirectly
 	failsIndependently []bool        // see Coupled.HasInitialClocks
 }
 
-// An influence is a failure domain or a cause that can take a part down.
+// An influence is a part whose failure takes another part down. It is that part's failure domain (Part.Place), or one
+// of its Part.Causes.
 type influence struct {
 	part int // its local index
 	kind PartKind
 }
 
-// indexStates stores the automaton states of each part of c, for fast lookup by position in c.Parts.
-// c.partTables.states gets them from c.behaviour, and c.partTables.seenStates from c.System.Parts. The two differ only
-// in a System.DataView.
+// indexStates fills in the tables states and seenStates. They are equal except in a [System.DataView]. There, states
+// has the real failures and repairs, and seenStates tells only whether the data exists.
 func (c *Coupled) indexStates() {
 	c.partTables.states = make([][]State, len(c.Parts))
 	c.partTables.seenStates = make([][]State, len(c.Parts))
@@ -33,9 +32,8 @@ func (c *Coupled) indexStates() {
 	}
 }
 
-// indexInfluences records, for each part of c, the other parts of c that can take it down. c.partTables.influences gets
-// its own failure domain and causes. c.partTables.allInfluences gets these and also the indirect ones. c.Ties must be
-// filled in.
+// indexInfluences fills in the tables influences and allInfluences, which list the parts that can take each part of c
+// down. c.Ties must already be set.
 func (c *Coupled) indexInfluences() {
 	c.partTables.influences = make([][]influence, len(c.Parts))
 	for i, p := range c.Parts {
@@ -56,8 +54,8 @@ func (c *Coupled) indexInfluences() {
 	}
 }
 
-// appendAround appends to list the parts that can take part i down: its failure domain and causes, then theirs, and so
-// on. It skips those that list already has. Parts are given by their positions in c.Parts.
+// appendAround appends to list the influences of part i, then their influences, and so on. It skips any part that is
+// already in list.
 func (c *Coupled) appendAround(list []int, i int) []int {
 	for _, other := range c.partTables.influences[i] {
 		if !slices.Contains(list, other.part) {
@@ -68,8 +66,8 @@ func (c *Coupled) appendAround(list []int, i int) []int {
 	return list
 }
 
-// isUndisturbed reports whether it is certain that no failure domain or cause affects part i in s, and that the part
-// does not wait for a start dependency. That is the usual case, and is much faster to test than the general rule.
+// isUndisturbed reports whether all parts that can take part i down are up in s, and c has no start dependencies. The
+// condition of part i then depends only on its own state. This is a fast test for the usual case.
 func (c *Coupled) isUndisturbed(s Joint, i int) bool {
 	for _, other := range c.partTables.allInfluences[i] {
 		if s[other] != upState {

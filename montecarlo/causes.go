@@ -12,8 +12,8 @@ import (
 // requests fail, that loss is divided among the causes that are present (see shapley.go). This file adds up these
 // charges over a run and over all runs, and turns the sums into a list with confidence intervals.
 //
-// A process is the state of one worker's simulation, and does one run at a time. A weighted time is a time in seconds,
-// multiplied by the weight with which it counts in the results, such as a likelihood ratio or the level of traffic.
+// Times in this file are weighted: seconds are multiplied by a likelihood ratio or by the level of traffic, where those
+// apply.
 
 // An account collects the failed requests of one target that are due to one cause.
 type account struct {
@@ -24,25 +24,22 @@ type account struct {
 // unexplained is the cause of requests that fail although nothing has failed and nothing is overloaded.
 const unexplained = -1
 
-// A charge is a loss that is attributed to one account. The amount is normally seconds of downtime. The exception is
-// the field division.charges below, where it is a share of the requests.
+// A charge is a loss that is attributed to one cause, such as "30 seconds of the shop's downtime are due to db".
 type charge struct {
 	account
-	amount float64
+	amount float64 // seconds of downtime; in a division, the share of requests that fail
 }
 
-// A division says how the failed requests of one state are divided among the causes. It also holds the weighted time in
-// seconds that the run has spent in that state.
+// A division says how the failed requests of one state of the system are divided among the causes.
 type division struct {
 	charges []charge
-	time    float64
+	time    float64 // the weighted seconds that the run has spent in the state since the last flush
 }
 
 // visits lists the divisions of the states in which a run has spent time, in the order of their first visit.
 type visits []*division
 
-// spend adds a weighted time to d.time, the total for the state that d describes. If that is the first time spent in
-// the state, spend also appends d to the list v.
+// spend records a weighted time in the state that d describes. On the first visit to the state, it appends d to v.
 func (v *visits) spend(d *division, time float64) {
 	if d.time == 0 && time != 0 {
 		*v = append(*v, d)
@@ -58,8 +55,8 @@ type causeLog struct {
 	charges []charge // of this run so far; an account may appear several times
 }
 
-// mark returns the number of charges in l, or 0 if l is nil. A charge is downtime that is attributed to one cause.
-// Callers pass the result to weighSince or discard, to select the charges that were added since.
+// mark returns the present length of the log, or 0 if l is nil. Pass the result to weighSince or discard to select the
+// charges that were added after this call.
 func (l *causeLog) mark() int {
 	if l == nil {
 		return 0
@@ -67,19 +64,17 @@ func (l *causeLog) mark() int {
 	return len(l.charges)
 }
 
-// weigh multiplies the downtime of each charge in l.charges[from:to] by weight, a likelihood ratio. A charge is
-// downtime that is attributed to one cause.
+// weigh multiplies the downtime of each charge in l.charges[from:to] by weight, a likelihood ratio.
 func (l *causeLog) weigh(from, to int, weight float64) {
 	for i := from; i < to; i++ {
 		l.charges[i].amount *= weight
 	}
 }
 
-// weighSince multiplies the downtime of each charge by weight, if the charge was added since the method mark returned
-// from. l may be nil.
+// weighSince multiplies the downtime of the latest charges by weight. from is a result of l.mark. l may be nil.
 func (l *causeLog) weighSince(from int, weight float64) { l.weigh(from, l.mark(), weight) }
 
-// discard truncates l.charges, the downtime attributed to causes in this run, to the length from. l may be nil.
+// discard removes the latest charges from the log. from is a result of l.mark. l may be nil.
 func (l *causeLog) discard(from int) {
 	if l != nil {
 		l.charges = l.charges[:from]
@@ -104,8 +99,7 @@ func (l *causeLog) flush() {
 // spend records that the run has spent a weighted time in the present state. If causes are wanted, it also counts the
 // time toward the causes of the requests that fail in that state.
 //
-// row is the index of the state's entry in the cache x.answers.rows. The entry records, for each target, whether the
-// target is up and what share of its requests fail. States with the same results share one row.
+// row is the index in x.answers.rows of the entry that says how well each target serves requests in that state.
 func (x *process) spend(row int32, time float64) {
 	x.answers.spend(row, time)
 	if x.answers.causes != nil {
@@ -122,11 +116,12 @@ func (x *process) chargeTime(row int32, time float64) {
 	}
 }
 
-// ledgerCharges holds the charges of a ledger. A ledger (see week.go) keeps the statistics of a target that counts only
-// certain hours or only long outages. The ledger decides which time counts, and calls the methods below.
+// ledgerCharges holds the charges of a target that counts only certain hours or only long outages. The target's
+// [ledger] decides which time counts, and calls these methods:
 //
-// Charges move in three steps. The method add puts them in the field open. Once they are known to count, enter moves
-// them to the field entered. At the end of the run, close moves them to the causeLog.
+//  1. add, while an outage lasts
+//  2. enter, once the outage is known to count
+//  3. close, at the end of the run
 type ledgerCharges struct {
 	open    []charge // of the present outage, which has not lasted long enough yet
 	entered []charge // of the outages that have lasted long enough to count
@@ -142,8 +137,7 @@ func (l *ledgerCharges) add(d *division, time float64) {
 	}
 }
 
-// enter moves the charges of the present outage from l.open to l.entered, once the outage has lasted long enough to
-// count. A charge is downtime that is attributed to one cause.
+// enter moves the charges of the present outage to l.entered, because the outage has lasted long enough to count.
 func (l *ledgerCharges) enter() {
 	for _, c := range l.open {
 		l.entered = addCharge(l.entered, c.account, c.amount)
@@ -151,8 +145,7 @@ func (l *ledgerCharges) enter() {
 	l.open = l.open[:0]
 }
 
-// close appends the charges in l.entered to log, multiplied by scale, and empties l.entered. These charges are the
-// downtime, by cause, of the outages that have lasted long enough to count.
+// close moves the charges of the outages that count from l.entered to log, and multiplies them by scale.
 func (l *ledgerCharges) close(log *causeLog, scale float64) {
 	for _, c := range l.entered {
 		log.charges = append(log.charges, charge{account: c.account, amount: c.amount * scale})
@@ -256,8 +249,8 @@ func (s accountSums) sampleOf(whole sample) sample {
 	return whole
 }
 
-// planCauses makes a study charge downtime to causes, for the targets that Options.Causes names. long is a study of the
-// steady state (the long-run average).
+// planCauses makes a study of the steady state record the causes of downtime, for the targets that Options.Causes
+// names.
 func (s *simulation) planCauses(steady *study) {
 	p := steady.program
 	var targets []int32
@@ -274,7 +267,7 @@ func (s *simulation) planCauses(steady *study) {
 }
 
 // addCauses sets the causes of the downtime of target t from a steady-state study, the largest first. It adds nothing
-// if no request failed. If requests fail for no cause that has a name, it records the causes as absent.
+// if no request failed. If some requests failed without any known cause, it marks the causes as absent instead.
 func (f *finding) addCauses(s *study, t int, confidence float64) {
 	var accounts []account
 	for to := range s.causes {

@@ -11,19 +11,15 @@ import (
 	"nines/model"
 )
 
-// A study is a number of independent runs of one kind. A mission is a run of fixed length that starts with a new
-// system. Fresh branches estimate the probability of a failure during a mission by rare-event simulation.
-//
-// A target is a system or service whose results are reported. A program is some targets and their dependencies,
-// compiled for simulation. A window is a period of fixed length, such as the 30 days of an SLO. A look is one
-// examination of a study's results so far.
+// This file decides requirements by simulation. Each requirement is assigned to a [study] that estimates its measure.
+// The results are checked from time to time, until the confidence interval lies on one side of the threshold.
 
 // A question is a requirement that the simulation is to decide.
 type question struct {
 	verdict model.Verdict // the best verdict so far
 	at      float64       // for a measure over a given time, such as reliability: that time in seconds
 	study   *study        // the study that estimates the measure; nil if none can
-	fresh   *study        // a study of fresh branches, which may decide a rare failure sooner; may be nil
+	fresh   *study        // a rare-event study (see freshstart.go), which may reach a verdict sooner; may be nil
 	source  *study        // the study that gave the verdict, which is study or fresh
 	target  int           // the index of the target in the study's program
 	limit   int           // for a requirement on windows: its index in the study's limits
@@ -55,7 +51,7 @@ func Decide(ctx context.Context, sys *model.System, list []*model.Requirement,
 		q := &question{verdict: verdict}
 		switch {
 		case r.Measure.TakesTime(): // such as reliability
-			q.at = cmp.Or(r.At, opts.At)
+			q.at = cmp.Or(r.At, opts.At) // check has set opts.At to the model's mission time, or a year
 		case r.Measure.OfData(): // a measure of data loss, which is for a year by default
 			q.at = cmp.Or(r.At, model.Year)
 		}
@@ -92,23 +88,24 @@ func Decide(ctx context.Context, sys *model.System, list []*model.Requirement,
 // isOpen reports whether the requirement is still undecided.
 func (q *question) isOpen() bool { return q.verdict.Status == model.Undecided }
 
-// studyFor returns the kind of study that estimates the measure of r. It also reports whether that measure is defined
-// for r's target, whose properties are in target. steadyState is the kind of study for the steady state. regenerative
-// says whether that study also gives the time to failure.
+// studyFor returns the kind of study that estimates the measure of r, and whether that measure is defined for the
+// target. steadyState is the kind of study to use for the steady state, and regenerative says whether that study also
+// gives the time to failure.
 //
 // The kind of study depends on the requirement:
 //
-//   - A requirement with a confidence, such as `in 30d with 95%`, is simulated in windows.
-//   - A measure over a given time, such as reliability or data loss, is simulated in missions.
+//   - A requirement such as `in 30d with 95%` is simulated in windows of that length.
+//   - A measure over a given time, such as reliability or data loss, is simulated in missions: runs of that length that
+//     start with a new system.
 //   - The MTTF and MTTDL come from rare-event simulation if regenerative is set, and otherwise from whole lifetimes.
 //   - All other measures come from the steady state, and are always defined.
 func studyFor(r *model.Requirement, target scope, steadyState kind, regenerative bool) (k kind, defined bool) {
 	measure := r.Measure.Basis() // the measure that r.Measure is derived from
 	switch {
 	case isAboutWindows(r):
-		// Windows are undefined if the target depends on a part that has only a probability of being up. Each of these
-		// two flags rules that out.
-		return windows, target.hasMTTF || target.longRunOnly
+		// A static part has only a probability of being up, so its downtime in a window is undefined.
+		hasNoStaticParts := target.hasMTTF || target.longRunOnly
+		return windows, hasNoStaticParts
 	case measure.TakesTime(), measure.OfData() && measure != model.MTTDL:
 		return mission, target.hasTimeMeasures() // runs from time 0 to the measure's time
 	case measure != model.MTTF && measure != model.MTTDL:
@@ -123,10 +120,11 @@ func studyFor(r *model.Requirement, target scope, steadyState kind, regenerative
 // a requirement has a confidence.
 func isAboutWindows(r *model.Requirement) bool { return r.Confidence.P > 0 }
 
-// planQuestions gives each question about a target of p the study that estimates its measure, and adds that study to s
-// if it is new. Questions share a study of the same kind and length. A question on reliability or data loss also gets
-// fresh branches where they apply. A question whose measure is undefined for its target gets no study. planQuestions
-// returns ErrRare if the chosen method does not apply to p.
+// planQuestions assigns a study to each question about a target of p, unless its measure is undefined for that target.
+// Questions share a study if they need the same kind and length. New studies are added to s. A question on reliability
+// or data loss may also get a rare-event study, in q.fresh.
+//
+// planQuestions returns ErrRare if the chosen method does not apply to p.
 func (s *simulation) planQuestions(p *program, processes []*process) error {
 	steadyState, err := s.method(p)
 	if err != nil {
@@ -138,7 +136,7 @@ func (s *simulation) planQuestions(p *program, processes []*process) error {
 		r := q.verdict.Requirement
 		target := slices.Index(p.targets, r.Target)
 		measure := r.Measure.Basis()
-		// Data loss has programs of its own. So does Planned, which is the downtime from announced maintenance.
+		// A target can appear in several programs, because data loss and planned downtime are each compiled separately.
 		fitsProgram := measure.OfData() == p.isStoreData && (measure == model.Planned) == p.measuresPlannedDowntime()
 		if target < 0 || !fitsProgram {
 			continue
@@ -175,8 +173,7 @@ func (s *simulation) planQuestions(p *program, processes []*process) error {
 	return nil
 }
 
-// freshBranchesFor returns the study of fresh branches that belongs to a study of missions, and adds it to s if it is
-// new.
+// freshBranchesFor returns the rare-event study that accompanies a study of missions, and adds it to s if it is new.
 func (s *simulation) freshBranchesFor(missions *study) *study {
 	if missions.fresh == nil {
 		missions.fresh = s.addStudy(freshBranches, missions.program, missions.processes)
@@ -222,8 +219,8 @@ func (q *question) judgeByFresh(sys *model.System, confidence float64) bool {
 	return q.isOpen()
 }
 
-// offer makes v the verdict of q, and records the study from as its source. There is one exception. If v is undecided,
-// it does not replace another study's verdict whose interval is at least as narrow.
+// offer makes v, which comes from the given study, the verdict of q. But if v is undecided and another study gave the
+// present verdict, v replaces that verdict only if v has a narrower confidence interval.
 func (q *question) offer(v model.Verdict, from *study) {
 	width := func(v model.Verdict) float64 {
 		if v.Value == nil || !v.Value.Bounded {

@@ -8,24 +8,19 @@ import (
 	"nines/model/dist"
 )
 
-// A branch is a forced failure and the recovery from it (branches.go). A rare failure may cause most of a target's
-// downtime. So the first failure of a branch is drawn from a mixture: by rate, by impact on each target, and evenly
-// over the kinds of component.
-//
-// A target is a system or service whose results are reported. A part is a component, a failure domain or a link. Parts
-// from the same template have the same kind. A set is a group of parts that interact in time. A program is the compiled
-// system, and a process is the state of one simulation of it.
+// Rare-event simulation forces a failure and follows the recovery from it, in a so-called branch (see branches.go).
+// This file chooses the failure that begins a branch. Drawing it by rate alone would not do, because a rare failure may
+// cause most of the downtime.
 
-// An initiator is a failure that can occur while the system is idle, which means that no recovery is under way. It
-// belongs to a module (an independent state machine), in which it is a clock (a pending transition).
+// An initiator is a failure that can occur while the system is idle, that is, while no recovery is under way.
 type initiator struct {
-	module         int32
-	clock          int32    // the number of its clock in the module
+	module         int32    // the state machine in which it occurs
+	clock          int32    // identifies the failure within that module
 	part           int32    // the part that fails, or model.None
-	kind           int32    // the kind of that part; a failure without a part has a kind of its own
+	kind           int32    // shared by replicas (see program.kinds); unique if there is no part
 	rate           float64  // the mean rate, per second
 	meanRecovery   float64  // the mean time until the system is idle again, in seconds
-	unforceableLaw dist.Law // its distribution if that has no usable hazard; else nil
+	unforceableLaw dist.Law // the distribution of the time to failure; set only if canBeForced is false
 	evaluations    float64  // the mean number of nodes evaluated for each event that follows it
 }
 
@@ -54,9 +49,8 @@ func (p *program) listInitiators(x *process) {
 			if !(o.rate > 0) || math.IsInf(o.rate, 1) {
 				continue
 			}
-			// Take the rate of the initial state if the failure can occur there. Otherwise check whether it can be
-			// forced.
 			if transitionID := x.failureByClock(m.rule, m.initial, o.clock); transitionID != noTransition {
+				// The failure has a rate in the initial state, so use that instead of the mean rate.
 				o.rate = x.transitions[transitionID].rate
 			} else if !memoryless(c.Law) && !x.hasUsableHazard(c.Law) {
 				o.unforceableLaw = c.Law
@@ -108,8 +102,8 @@ type initiatorSampler struct {
 	upTo  []float64 // the cumulative sums of share
 }
 
-// newInitiatorSampler returns a sampler that draws initiator i with a probability proportional to weights[i]. An
-// initiator is a failure that can begin a branch of rare-event simulation. The sampler takes ownership of weights.
+// newInitiatorSampler returns a sampler that draws initiator i with a probability proportional to weights[i]. The
+// sampler takes ownership of weights.
 func newInitiatorSampler(weights []float64) initiatorSampler {
 	o := initiatorSampler{share: normalize(weights)}
 	total := 0.0
@@ -129,14 +123,21 @@ func (o *initiatorSampler) at(u float64) int {
 	return i
 }
 
-// chooseInitiators lists the initiators, tries them out in x, and sets up two distributions over them:
+// chooseInitiators lists the initiators, tries them out in x, and sets up two mixture distributions over them.
 //
-//   - p.byImpact makes half of its draws by the harm of single failures, and half evenly by kind.
-//   - p.branching.firstFailure draws the first failure of a branch. It makes half of its draws by rate, a sixth by rate
-//     times recovery time, and a third like p.byImpact. The half by rate keeps the likelihood ratio at most 2.
+// p.byImpact favors harmful failures and rare kinds of component:
 //
-// It also estimates the cost of events and of branches. If no initiator can be forced, it leaves the distributions and
-// these estimates unset.
+//	1/2  in proportion to the harm that the failure does on its own
+//	1/2  equally for each kind of component
+//
+// p.branching.firstFailure draws the first failure of a branch:
+//
+//	1/2  in proportion to the rate, which keeps the likelihood ratio at most 2
+//	1/6  in proportion to the rate times the recovery time
+//	1/3  like p.byImpact
+//
+// chooseInitiators also estimates the cost of events and of branches. If no initiator can be forced, it leaves the
+// distributions and these estimates unset.
 func (p *program) chooseInitiators(x *process) {
 	p.impacts = make([][]impact, len(p.sys.Targets))
 	p.listInitiators(x)
@@ -199,11 +200,11 @@ func (p *program) estimateCosts(first []float64) {
 	}
 }
 
-// relevance returns the weight of o among the initiators of its kind. It is 0.05 for a component that no other
-// component backs up, and 1 otherwise. Such a component can contribute to a multiple failure only by keeping a repair
-// crew busy.
+// relevance returns the weight of o among the initiators of its kind. The weight is normally 1, but is small for a
+// component without a backup. Its failure contributes to a multiple failure only by keeping a repair crew busy.
 func (p *program) relevance(o *initiator) float64 {
-	if o.part != model.None && len(p.partners[o.part]) == 0 {
+	lacksBackup := o.part != model.None && len(p.partners[o.part]) == 0
+	if lacksBackup {
 		return 0.05
 	}
 	return 1
@@ -212,8 +213,8 @@ func (p *program) relevance(o *initiator) float64 {
 // evaluationsPerEvent is the number of node evaluations that take as long as one event of a small system.
 const evaluationsPerEvent = 4
 
-// newStateCost estimates the extra cost of an event in set, in events of a small system, as (parts/50)². In a large set
-// most states are met only once, so nearly every event must list the transitions of a new state.
+// newStateCost estimates the extra cost of an event in a set of interacting parts. An event of a small system costs 1.
+// A large set visits most states only once, so nearly every event must list the transitions of a new state.
 func newStateCost(set *model.Coupled) float64 { return math.Pow(float64(len(set.Parts))/50, 2) }
 
 // normalize scales xs in place so that they add up to 1, and returns xs. If their sum is not positive, it makes them

@@ -8,23 +8,22 @@ import (
 
 // Rare-event simulation forces sequences of failures, called branches. This file plans how many failures a branch has,
 // and which components are worth failing together.
-//
-// A program is the compiled system. A target is a system or service whose results are reported. A part is a component,
-// a failure domain or a link. Parts from the same template have the same kind. A crew is a group of shared repairers.
 
 // maxForcedFailures is the most failures that a branch of rare-event simulation is forced to have.
 const maxForcedFailures = 12
 
-// chooseForcings sets p.branching.forcings to the numbers of failures that branches are forced to have. Half of the
-// branches have no forced failure after the first. The other half is divided equally among these numbers, if there are
-// any:
+// chooseForcings decides how many failures each branch is forced to have, and stores the plan in p.branching.forcings.
+// For example, a quorum of five goes down after three failures, so some branches are forced to have three.
 //
-//   - the size of the smallest cut set of each redundant node, and of each target with nested redundancy;
-//   - one more than the size of each crew with several repairers;
+// The useful numbers of failures are:
+//
+//   - the fewest failures that take down a redundant node, or a target with nested redundancy;
+//   - one more than the size of each repair crew with several repairers;
 //   - two, for a failure domain and a component outside it;
 //   - one more than each of these, if components need others in order to start.
 //
-// A cut set is a set of components whose failures together take a node down.
+// Half of the branches are divided equally among these numbers, if there are any. In the remaining branches, only the
+// first failure is forced.
 func (p *program) chooseForcings() {
 	const domainAndComponent = 2
 	var sizes []int
@@ -111,7 +110,8 @@ func (p *program) forceOnlyFailovers() {
 		}
 	}
 	b := &p.branching
-	// No branch uses the last entry. It keeps the other biases, which depend on maxForced, as they were in planning.
+	// maxForced reads the last forcing, and other sampling biases depend on it. Keep its result unchanged by appending
+	// a forcing that no branch uses.
 	unused := forcing{failures: b.maxForced(), share: 0}
 	for i := range b.forcings {
 		b.forcings[i].failures = min(b.forcings[i].failures, enough)
@@ -119,14 +119,15 @@ func (p *program) forceOnlyFailovers() {
 	b.forcings = append(b.forcings, unused)
 }
 
-// maxPartners is the most partners of one kind (one template) that a component may have. If it would have more, it gets
-// no partners of that kind, because a failure drawn by rate then hits one of them often enough.
+// maxPartners limits the partners of one kind, such as the replicas in a large pool. Above the limit, that kind gives
+// no partners at all. Its members are then so numerous that a failure drawn by rate hits them often enough.
 const maxPartners = 256
 
-// findPartners fills p.partners. The partners of a component are the components that back it up: those below the other
-// children of a redundant node, and the failure domains around them. A part that can take another part down, such as a
-// maintenance, gets that part's partners. Parts that cannot fail over time are not partners. Very large groups give no
-// partners either; see maxPartners.
+// findPartners fills p.partners. The partners of a component are the components that back it up, and the failure
+// domains around those. In `a or b`, for example, the partners of a are b and the zone of b.
+//
+// A part that can take another part down, such as a maintenance, gets that part's partners. Parts that cannot fail over
+// time are not partners. Very large groups give no partners either; see maxPartners.
 func (p *program) findPartners() {
 	p.partners = make([][]int32, len(p.parts))
 	for n := range p.graph.nodes {
@@ -144,8 +145,8 @@ func (p *program) findPartners() {
 	p.prunePartners()
 }
 
-// addPartnersBelow gives each part below a child of the redundant node the parts below all other children as partners.
-// It leaves out parts that cannot fail over time, and does nothing if there are more than maxPartners parts in all.
+// addPartnersBelow records two parts as partners if they are below different children of the redundant node. It leaves
+// out parts that cannot fail over time, and does nothing if there are more than maxPartners parts in all.
 func (p *program) addPartnersBelow(node *model.Node) {
 	cannotFail := func(part int) bool {
 		isFailed := func(s model.State) bool { return s.Condition != model.Up }
@@ -182,8 +183,8 @@ func isRedundantNode(n *model.Node) bool {
 	return false
 }
 
-// prunePartners removes duplicates from each list in p.partners. It also removes all partners of any kind of which the
-// list has more than maxPartners.
+// prunePartners removes duplicates from each list in p.partners. If a list has more than maxPartners partners of one
+// kind, it removes all of those too.
 func (p *program) prunePartners() {
 	count := make([]int, len(p.kinds)) // by kind: the partners of the current part
 	isTooCommon := func(peer int32) bool { return count[p.kinds[peer]] > maxPartners }
@@ -208,8 +209,8 @@ type partnerSet struct {
 	count   []int32 // by kind: the number of members
 }
 
-// reset sets l to the partners of the failed parts. It leaves out those parts themselves, and components whose domain
-// is among them.
+// reset sets l to the partners of the failed parts. It leaves out a partner that has itself failed, or whose failure
+// domain has.
 func (l *partnerSet) reset(p *program, failed []int32) {
 	if l.seen == nil {
 		l.seen = make([]bool, len(p.parts))

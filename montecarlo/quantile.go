@@ -30,23 +30,23 @@ type step struct {
 
 // curve returns the empirical distribution function of the values in d.
 //
-// Values from the same run may be correlated, so they may be worth fewer independent trials than their number. Each
-// step gets its trials from the variance between runs (design effect: Kish, Survey Sampling, 1965, section 8.2). The
-// trials are reduced further if there are few runs (Korn and Graubard 1998). They are allowed to exceed the number of
-// values, because a cap would make the intervals for independent values too wide.
+// Values from the same run may be correlated, so 1000 values may be worth only 100 independent trials. Each step
+// estimates that number from the variance between runs (design effect: Kish, Survey Sampling, 1965, section 8.2), and
+// reduces it further if there are few runs (Korn and Graubard 1998). The estimate may exceed the number of values. A
+// cap would make the intervals for independent values too wide.
 func (d *quantileSketch) curve(confidence float64) curve {
 	var c curve
-	var sum bin
+	var cumulative bin
 	factor := d.studentFactor(confidence)
 	for _, b := range d.sorted() {
-		before := d.share(sum.count)
-		sum.add(&b)
+		before := d.share(cumulative.count)
+		cumulative.add(&b)
 		c = append(c, step{
 			low:    b.low,
 			high:   b.high,
 			before: before,
-			share:  d.share(sum.count),
-			trials: d.effectiveTrials(&sum, factor),
+			share:  d.share(cumulative.count),
+			trials: d.effectiveTrials(&cumulative, factor),
 			count:  b.count,
 		})
 	}
@@ -56,16 +56,15 @@ func (d *quantileSketch) curve(confidence float64) curve {
 // share returns count as a share of all values in d.
 func (d *quantileSketch) share(count int64) float64 { return float64(count) / float64(d.count) }
 
-// effectiveTrials returns the number of independent trials that would estimate the share of the values in sum as
-// precisely as d does. sum is a sum of bins of d. The number comes from the variance between runs, and is the number of
-// all values if that variance is 0. It is multiplied by factor, the result of studentFactor, and is at least 1.
-func (d *quantileSketch) effectiveTrials(sum *bin, factor float64) float64 {
-	p := d.share(sum.count)
+// effectiveTrials returns how many independent trials would estimate P(value <= x) as precisely as d does. cumulative
+// is the sum of the bins up to x. The result is multiplied by factor, which comes from studentFactor, and is at
+// least 1.
+func (d *quantileSketch) effectiveTrials(cumulative *bin, factor float64) float64 {
+	p := d.share(cumulative.count)
 	all := float64(d.count)
-	trials := all
-	// between is the sum over the runs of (C - pN)². C is a run's number of values in sum, and N is the number of all
-	// its values.
-	between := float64(sum.square) - 2*p*float64(sum.cross) + p*p*float64(d.squares)
+	trials := all // if there is no variance between runs
+	// between is the sum over the runs of (C - pN)², where a run has N values and C of them are at most x.
+	between := float64(cumulative.square) - 2*p*float64(cumulative.cross) + p*p*float64(d.squares)
 	if between > sumTolerance*float64(d.squares) {
 		// between/all² estimates the variance of p. Equate it with the binomial variance p(1-p)/trials.
 		trials = p * (1 - p) * all * all / between
@@ -133,7 +132,7 @@ var quantiles = [...]float64{0.5, 0.9, 0.95, 0.99}
 
 // summarize returns the 50th, 90th, 95th and 99th percentiles of c with confidence intervals. For plotting, it also
 // returns every second percentile, and the 99th, 99.5th and 99.9th. count is the number of observations, mean is the
-// estimate of their mean, and most is the largest value that is possible.
+// estimate of their mean, and maxValue is the largest possible value.
 func (c curve) summarize(count int64, mean estimate, confidence, maxValue float64) model.Spread {
 	const steps = 50
 	var plotted []float64
@@ -149,7 +148,7 @@ func (c curve) summarize(count int64, mean estimate, confidence, maxValue float6
 	}
 }
 
-// at estimates the quantile of c for each probability in shares. most is the largest value that is possible.
+// at estimates the quantile of c for each probability in shares. maxValue is the largest possible value.
 func (c curve) at(shares []float64, confidence, maxValue float64) []model.Quantile {
 	var all []model.Quantile
 	for _, p := range shares {
@@ -158,18 +157,18 @@ func (c curve) at(shares []float64, confidence, maxValue float64) []model.Quanti
 	return all
 }
 
-// quantile estimates the value that is not exceeded with the probability p. most is the largest value that is possible,
-// and is used where the observations give no upper limit. The confidence interval comes from the order statistics and
-// the binomial distribution (Hahn and Meeker, Statistical Intervals, 1991, section 5.2).
+// quantile estimates the p-quantile of c. It uses maxValue, the largest possible value, where the observations give no
+// upper limit. The confidence interval comes from the order statistics and the binomial distribution (Hahn and Meeker,
+// Statistical Intervals, 1991, section 5.2).
 func (c curve) quantile(p, confidence, maxValue float64) model.Estimate {
 	tail := (1 - confidence) / 2
 	value := c.valueAt(p, maxValue)
 	return model.Estimate{Value: value, Low: c.lowerBound(p, tail, value), High: c.upperBound(p, tail, value, maxValue)}
 }
 
-// valueAt returns the observed p-quantile of c, or most if c does not reach the share p.
+// valueAt returns the observed p-quantile of c, or maxValue if c does not reach the share p.
 func (c curve) valueAt(p, maxValue float64) float64 {
-	// The factor 1-rounding keeps a rounding error from skipping a step whose share is exactly p.
+	// The margin keeps a rounding error from skipping a step whose share is exactly p.
 	i := c.search(func(s *step) bool { return s.share >= p*(1-roundingMargin) })
 	if i == len(c) {
 		return maxValue
@@ -189,8 +188,8 @@ func (c curve) lowerBound(p, tail, value float64) float64 {
 	if len(c) == 0 {
 		return 0
 	}
-	// The lower bound is the first step whose true share may be p or more. That is so if, with a true share of p, the
-	// observed share or a smaller one has a probability of at least tail.
+	// Find the first step that could be the quantile. A step is ruled out if it has implausibly few values at or below
+	// it, given that each value would fall there with the probability p.
 	low := c.search(func(s *step) bool {
 		k := s.share * s.trials
 		// The regularized incomplete beta function gives the binomial tail: this is P(at most k successes).
@@ -214,7 +213,7 @@ func (c curve) lowerBound(p, tail, value float64) float64 {
 }
 
 // upperBound returns an upper confidence bound on the p-quantile, which is wrong with the probability tail. value is
-// the estimate of that quantile. The result is most if the observations give no bound.
+// the estimate of that quantile. The result is maxValue if the observations give no bound.
 func (c curve) upperBound(p, tail, value, maxValue float64) float64 {
 	// The upper bound is the first step whose true share is significantly more than p.
 	high := c.search(func(s *step) bool { return s.probBelow(p) < tail })
@@ -282,9 +281,9 @@ func (c curve) search(holds func(*step) bool) int {
 // greatest of them. So a quantile has a relative error below 2^-10, and none if all values in its bin are equal.
 // Sketches can be merged in any order with the same result.
 //
-// Values are added by run. Runs are independent, but the values within a run need not be. Let C(x) be the number of a
-// run's values up to x, and N the number of all its values. For the upper end x of each bin, the sketch can give the
-// sums over the runs of C, C² and C·N. These give the mean and the variance of C/N.
+// Values are added one run at a time. Runs are independent, but the values within a run need not be. So the sketch also
+// tracks how much the runs differ. Suppose that a run has N values, and C of them are at most x. Adding up the bins as
+// far as x gives the sums of C, C² and C·N over all runs, and so the mean and the variance of C/N.
 type quantileSketch struct {
 	runs    int64          // including runs without any value
 	count   int64          // the number of values

@@ -20,19 +20,19 @@ type guessFinder struct {
 	found    func(place string, g *Guess)
 }
 
-// walk calls g.found for each Guess below n. place describes where n is, as in "pump: fails".
-func (g guessFinder) walk(n Node, place string) {
+// walk calls f.found for each Guess below n. place describes where n is, as in "pump: fails".
+func (f guessFinder) walk(n Node, place string) {
 	keywordBefore := childKeywords(n)
 	for _, child := range children(n) {
 		childPlace := strings.TrimSpace(place + " " + keywordBefore[child])
 		switch child := child.(type) {
 		case *Guess:
-			g.found(childPlace, child)
+			f.found(childPlace, child)
 		case Clause: // this case comes before the next, because some clauses are also statements
-			g.walk(child, g.declared+": "+clauseName(child))
+			f.walk(child, f.declared+": "+clauseName(child))
 		case Statement: // skip a statement that is nested in a domain
 		default:
-			g.walk(child, childPlace)
+			f.walk(child, childPlace)
 		}
 	}
 }

@@ -5,12 +5,10 @@ import (
 	"nines/model"
 )
 
-// A system is a graph of nodes. A leaf is the node of a part, which is one thing that can fail. A target is a node
-// that gets results, such as a service.
-
-// targetStatements returns the declarations of the stores, services and systems, in the order of the targets. A system
-// whose node is declared elsewhere becomes an alias of it. It records an error for targets that cannot be written,
-// such as a standby or a service with service hours.
+// targetStatements returns the declarations of the stores, services and systems, in the order of w.system.Targets. If
+// another statement already declares the node of a system, the system becomes an alias, as in `system s = shop`.
+//
+// It records an error for each target that cannot be written, such as a standby or a service with service hours.
 func (w *writer) targetStatements() []syntax.Statement {
 	var list []syntax.Statement
 	for i, t := range w.system.Targets {
@@ -18,9 +16,10 @@ func (w *writer) targetStatements() []syntax.Statement {
 			continue
 		}
 		n := &w.system.Nodes[t.Node]
-		l := w.nodeLabels[t.Node]                // the node's name and title in the file
-		owner, owned := w.definingTarget[t.Node] // the target whose statement defines the node
-		definesNode := owned && owner == i       // otherwise another statement defines the node
+		l := w.nodeLabels[t.Node] // the node's name and title in the file
+		// Several targets can share a node, but at most one of their statements defines it.
+		definer, hasDefiner := w.definingTarget[t.Node]
+		definesNode := hasDefiner && definer == i
 		definesService := definesNode && n.Kind == model.Service
 		store := w.system.StoreOf(t) // nil unless t is a store
 		switch {
@@ -182,7 +181,7 @@ func (w *writer) isOwnFailure(n *model.Node, service int) bool {
 // `recovers in`.
 func (w *writer) needItem(node int) *syntax.Need {
 	need := &syntax.Need{}
-	// Each option is a node that wraps the dependency. HasTail identifies the wrapper for `recovers in`.
+	// `recovers in` and `tolerates` are each stored as a node that wraps the dependency. Unwrap them in that order.
 	if n := &w.system.Nodes[node]; n.HasTail() {
 		need.Recovers = duration(n.Recovers)
 		node = n.Children[0]
@@ -238,9 +237,9 @@ func upAt(share float64) syntax.Quantity {
 	return probability(model.ProbOf(share))
 }
 
-// componentStatement returns the declaration of a, an array of one or more identical components or domains. It takes
-// the failures and the latency from the first member. The `in` clause names the domain of the members, or the array of
-// domains if they are spread over one.
+// componentStatement returns the declaration of an array of one or more identical components or domains. It takes the
+// failures and the latency from the first member. The `in` clause names the failure domain of the members. If they are
+// spread over an array of domains, it names that array.
 func (w *writer) componentStatement(a *partArray) syntax.Statement {
 	s := w.system
 	p := &s.Parts[a.first]

@@ -1,28 +1,25 @@
 package bdd
 
-// In a Prob, P is the probability of true, and Q of false. A Ref is a node with a complement bit, which is its sign.
-// A layout is a compact array of the nodes of some diagrams.
-
-// lanes is the number of probability assignments that share one pass over a diagram. A pass is limited by memory and
-// not by arithmetic, so the extra assignments are almost free.
+// lanes is the number of sets of weights that one pass over a diagram evaluates side by side. Memory access limits the
+// speed of a pass, so the extra arithmetic is almost free.
 const lanes = 4
 
-// A row holds the probabilities of one variable or node under several assignments.
+// A row holds the probabilities of one variable or node in each lane.
 type row [lanes]Prob
 
-// Birnbaum calculates the Birnbaum importance (1969) of every variable for the sum of the probabilities of fs, under
-// each of the given weights. For a single function f:
+// Birnbaum calculates the Birnbaum importance (1969) of every variable, once for each of the given weights. The results
+// are summed over the functions fs. For a single function f, and under weights[k]:
 //
-//   - slopes[k][v] is P(f | v) - P(f | not v) under weights[k], which is the derivative of P(f) with respect to P(v).
-//   - drops[k][g+i] is P(f | case 0) - P(f | case i+1) for the group of variables that begins at g. A group encodes
-//     one variable with several values, called its cases; see the package comment.
+//   - slopes[k][v] is P(f | v) - P(f | not v), which is the derivative of P(f) with respect to P(v).
+//   - drops[k] is the equivalent for multi-valued variables; see [Manager.Group]. If a group begins at variable g, then
+//     drops[k][g] is P(f | case 0) - P(f | case 1), drops[k][g+1] is P(f | case 0) - P(f | case 2), and so on.
 //
-// It makes two passes over the nodes for each batch of four weights, however many variables there are. If the context
-// is canceled, the manager fails and the remaining results are 0.
+// Birnbaum makes two passes over the nodes for every four weights, however many variables there are. If the context is
+// canceled, the manager fails and the remaining results are 0.
 //
 // The results are differences, so they can lose digits. That matters only for a variable that is about 1e10 times less
-// important than the others. The absolute error is about 1e-16 times the most that the variable can contribute to P(f)
-// or to P(not f), whichever probability is smaller.
+// important than the others. The absolute error is about 1e-16 times the variable's largest possible contribution to
+// min(P(f), P(not f)).
 func (m *Manager) Birnbaum(fs []Ref, weights ...*Weights) (slopes, drops [][]float64) {
 	l, roots := m.newLayout(fs)
 	slopes = make([][]float64, len(weights))
@@ -77,9 +74,8 @@ type backwardPass struct {
 	entered [][lanes]float64
 }
 
-// run adds the derivatives of the total probability of roots to slopes and drops, which have one slice for each
-// assignment of probabilities (lane) in use. See Birnbaum for their meaning. It leaves out the drops of groups that
-// have a single variable.
+// run adds the derivatives of the total probability of roots to slopes and drops, which have one slice for each lane in
+// use. See [Manager.Birnbaum] for their meaning. It leaves out the drops of groups that have a single variable.
 func (b *backwardPass) run(roots []Ref, slopes, drops [][]float64) {
 	p, adjoint, entered := b.probs, b.adjoint, b.entered
 	clear(adjoint)
@@ -97,28 +93,28 @@ func (b *backwardPass) run(roots []Ref, slopes, drops [][]float64) {
 		x := &b.vars[d.v]
 		lo, hi := d.lo.node(), d.hi.node()
 		sign := signFactor(d.hi)
-		ofNode := &adjoint[i]
-		ofLo, ofHi := &adjoint[lo], &adjoint[hi]
+		adjNode := &adjoint[i]
+		adjLo, adjHi := &adjoint[lo], &adjoint[hi]
 		// The node's probability is x.Q*P(lo) + x.P*P(hi). So its derivative is P(hi) - P(lo) with respect to the
 		// variable, x.Q with respect to lo, and x.P with respect to hi. Only the high edge can be complemented. The
 		// float64 conversions prevent fused multiply-adds, so that all processors give the same result.
 		for k, slope := range slopes {
 			pLo, pHi := p[lo][k], p[hi][k].negatedIf(d.hi.sign())
-			slope[d.v] += float64(ofNode[k] * Rise(pLo, pHi))
-			ofLo[k] += float64(ofNode[k] * x[k].Q)
-			ofHi[k] += float64(sign * ofNode[k] * x[k].P)
+			slope[d.v] += float64(adjNode[k] * Rise(pLo, pHi))
+			adjLo[k] += float64(adjNode[k] * x[k].Q)
+			adjHi[k] += float64(sign * adjNode[k] * x[k].P)
 		}
 
 		// Record the edges that leave the group.
 		g := b.groups[d.v]
 		if b.groups[b.nodes[lo].v] != g {
 			for k := range lanes {
-				entered[lo][k] += float64(ofNode[k] * x[k].Q)
+				entered[lo][k] += float64(adjNode[k] * x[k].Q)
 			}
 		}
 		if b.groups[b.nodes[hi].v] != g {
 			for k := range lanes {
-				entered[hi][k] += float64(sign * ofNode[k] * x[k].P)
+				entered[hi][k] += float64(sign * adjNode[k] * x[k].P)
 			}
 		}
 		isEntry := entered[i] != [lanes]float64{} // some paths enter the group at this node
@@ -129,9 +125,8 @@ func (b *backwardPass) run(roots []Ref, slopes, drops [][]float64) {
 	}
 }
 
-// addDrops adds the contribution of one node to the drops of its group g. cases holds the node's cofactor for each
-// case of g. weight is, for each lane, the adjoint of the paths that enter g at the node. A drop is P(f | case 0) -
-// P(f | another case), and a lane is one assignment of probabilities to the variables.
+// addDrops adds one node's contribution to P(f | case 0) - P(f | case i), for each later case i of the node's group g.
+// cases holds the node's cofactor for each case. weight is the adjoint of the paths that enter g at the node.
 func (b *backwardPass) addDrops(drops [][]float64, g group, cases []Ref, weight *[lanes]float64) {
 	first := cases[0]
 	for c, other := range cases[1:] {

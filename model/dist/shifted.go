@@ -9,15 +9,16 @@ import (
 // Shifted is the distribution of a failure-free period, After, plus a duration drawn from Law. Textbooks call After the
 // location parameter.
 //
-// It has the accuracy that Law has at t - After. The relative error of a quantile t refers to t - After, not to t.
+// Its methods evaluate Law at t - After, and are as accurate as Law is there. So the relative error of a quantile t
+// refers to t - After, not to t.
 type Shifted struct {
 	Law
 	After float64
 }
 
-// shiftable returns f with its Shifted family filled in. A form is one way to give the parameters of a family. Each
-// form of the Shifted family takes the failure-free period as an extra, last parameter. A mean, median or percentile
-// then includes that period. A scale, shape, sigma or coefficient of variation describes only the time after it.
+// shiftable returns a copy of f with the field Shifted filled in. The shifted family has the same forms as f, each with
+// the failure-free period `after` as an extra, last parameter. A mean, median or percentile includes that period. A
+// scale, shape, sigma or coefficient of variation describes only the time after it.
 func shiftable(f Family) *Family {
 	shifted := f
 	shifted.Forms = nil

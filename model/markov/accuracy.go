@@ -2,8 +2,8 @@ package markov
 
 import "math"
 
-// Throughout this package, products are written as float64(x * y) where they are added to something. The conversion
-// keeps the compiler from fusing the two operations, so that results are the same on every processor.
+// Throughout this package, x*y + z is written as float64(x*y) + z. The conversion keeps the compiler from using a fused
+// multiply-add, so that results are the same on every processor.
 
 const (
 	roundoff       = 0x1p-53 // the relative error of one floating-point operation

@@ -13,7 +13,7 @@ import (
 // Poisson. The distribution after k jumps is v P^k, where v is the start and P has the probabilities of one jump.
 type uniformised struct {
 	jumpRate float64
-	columns            // the transitions by destination (start, from, rate); rate holds the probability per jump
+	columns            // the transitions into each state; its field rate holds probabilities per jump, not rates
 	leave    []float64 // by state: the probability that a jump leads to another state
 	ctx      context.Context
 
@@ -92,10 +92,10 @@ func (u *uniformised) advance(m *Moment, dt float64) (relErr float64, err error)
 	const checkEvery = 4 // the jumps between two tests for convergence and cancellation
 	workPerJump := len(u.from) + 4*len(u.now)
 	for k := 0; ; k++ { // k is the number of jumps
-		exactly, above := w.at(k) // the probabilities of k jumps, and of more than k
-		u.accumulateAndJump(exactly, above)
+		pExactly, pMore := w.at(k) // the probabilities of exactly k jumps, and of more than k
+		u.accumulateAndJump(pExactly, pMore)
 		check := k%checkEvery == 0
-		if above == 0 || (check && u.hasConverged(above)) {
+		if pMore == 0 || (check && u.hasConverged(pMore)) {
 			u.storeSums(m, dt)
 			roundings := k + 4 // one for each jump, and a few for the weights and the sums
 			return float64(roundings) * roundoff, nil
@@ -123,10 +123,11 @@ func (u *uniformised) storeSums(m *Moment, dt float64) {
 }
 
 // accumulateAndJump adds u.now, the distribution after k jumps, to the sums u.prob and u.time. It also sets u.next to
-// the distribution after one more jump. The argument exactly is the probability of k jumps, and is the weight in
-// u.prob. The argument above is the probability of more than k jumps, and is the weight in u.time. It is proportional
-// to the expected time between jump k and the next.
-func (u *uniformised) accumulateAndJump(exactly, above float64) {
+// the distribution after one more jump.
+//
+// The weight in u.prob is pExactly, the probability of exactly k jumps. The weight in u.time is pMore, the probability
+// of more than k jumps, because that is proportional to the expected time between jump k and the next.
+func (u *uniformised) accumulateAndJump(pExactly, pMore float64) {
 	// Slicing everything to the same length lets the compiler drop the bounds checks.
 	now := u.now
 	next := u.next[:len(now)]
@@ -136,8 +137,8 @@ func (u *uniformised) accumulateAndJump(exactly, above float64) {
 	end := u.start[1:][:len(now)] // the transitions into state j end before the position end[j] in u.from and u.rate
 	first := 0
 	for j, v := range now {
-		prob[j] += float64(v * exactly) // the conversion prevents a fused multiply-add, which varies by processor
-		time[j] += float64(v * above)
+		prob[j] += float64(v * pExactly) // the conversion prevents a fused multiply-add, which varies by processor
+		time[j] += float64(v * pMore)
 		last := end[j]
 		from := u.from[first:last]
 		rate := u.rate[first:last][:len(from)]
@@ -145,22 +146,22 @@ func (u *uniformised) accumulateAndJump(exactly, above float64) {
 		for e, i := range from {
 			in += float64(now[i] * rate[e])
 		}
-		// Use v - v leave, and not v (1 - leave). For a state that is rarely left, the rounding error of 1 - leave
+		// Do not simplify this to v*(1-leave[j]). For a state that is rarely left, the rounding error of 1-leave[j]
 		// would be the same in every jump, and would add up.
 		next[j] = (v - float64(v*leave[j])) + in
 		first = last
 	}
 }
 
-// hasConverged reports whether further jumps would leave the sums of all states practically unchanged. The argument
-// above is the total probability of these jumps.
+// hasConverged reports whether further jumps would leave the sums of all states practically unchanged. pMore is the
+// probability that there are further jumps.
 //
 // It is safe to test only the states that have been reached so far. If a state is still to be reached, then an earlier
 // state on the path to it has just received its first probability, and that state fails the test.
-func (u *uniformised) hasConverged(above float64) bool {
+func (u *uniformised) hasConverged(pMore float64) bool {
 	const negligibleShare = 0x1p-60 // well below one rounding error
 	for j, v := range u.now {
-		if float64(v*above) > negligibleShare*min(u.prob[j], u.time[j]) {
+		if float64(v*pMore) > negligibleShare*min(u.prob[j], u.time[j]) {
 			return false
 		}
 	}

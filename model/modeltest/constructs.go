@@ -5,16 +5,9 @@ import (
 	"strings"
 )
 
-// Each method in this file writes the statements for one language feature of a random model. They use these helpers:
-//
-//   - w.newName returns an unused name with the given prefix: "c" for a component, "g" for a group, "a" for a service,
-//     "z" for a failure domain, and so on.
-//   - w.offer lets later expressions use a name, and returns it. w.operand picks such a name at random.
-//   - w.parts lists the components and groups that a shock may hit or a crew may repair.
-//   - w.stopFailure, w.hiddenFailure, w.restartFailure and w.failureModes return `fails` clauses with random times.
-//   - w.between, w.duration and w.percent draw a value between two bounds. w.formatTime formats a number of seconds.
-//   - w.list joins items with commas.
-//   - w.wrap puts an operand into an expression that the test asks for, such as series(...), if there is one.
+// Each method in this file adds one language feature to a random model. A method "offers" what it has declared, so that
+// w.operand can pick it for a later expression. The prefix of a name tells its kind, such as "c" for a component, "g"
+// for a group, "a" for a service and "z" for a failure domain.
 
 // nestedDomains declares a region with two zones, and three components in those zones. It offers a random one of the
 // components, and a random "k of" them, as operands for later expressions.
@@ -189,8 +182,7 @@ func (w *writer) commonCause() {
 	w.offer(fmt.Sprintf("%d of %s", 1+w.IntN(3), c))
 }
 
-// shock adds to the random model a new component and a shock, which is an event that can fail several components at
-// once. The shock hits the new component and a random component or group from w.parts.
+// shock declares a new component, and a shock that can fail it together with a random component or group from w.parts.
 func (w *writer) shock() {
 	every := w.mttf()
 	other := w.oneOf(w.parts...)
@@ -200,8 +192,8 @@ func (w *writer) shock() {
 		w.formatTime(every), w.list([]string{other, c}), w.percent(0.1, 100), w.repair(every))
 }
 
-// aging declares two components whose time to failure or repair time is not exponential. It adds the first one to
-// w.line, a series that every random model has. It offers that component and a random "k of" both as operands.
+// aging declares two components whose time to failure or repair time is not exponential. The first one joins the
+// system Line. It offers two operands: the first component, and either "1 of" or "2 of" the pair.
 func (w *writer) aging() {
 	every := w.between(year, 1e6*year)
 	mean := w.formatTime(every)
@@ -306,8 +298,8 @@ func (w *writer) failover() {
 	w.offer(g)
 }
 
-// spares adds to the random model spares that serve two active members: either one standby with two active members, or
-// two standbys that share a spare. It offers the standbys as operands for later expressions.
+// spares declares either one standby with two active members, or two standbys that share a spare. It offers the
+// standbys as operands for later expressions.
 func (w *writer) spares() {
 	c := w.newName("c")
 	g := w.newName("g")

@@ -11,7 +11,7 @@ const (
 type proportion struct {
 	aspect float64 // width divided by height
 	weight float64 // how much the aspect matters, compared with wasted area
-	tight  bool    // the rows of a layered layout are close together, to make the nodes larger in a given area
+	tight  bool    // for layered layouts only: use small gaps between the ranks, which leaves more room for the nodes
 }
 
 // compact is the proportion at the default size.
@@ -108,14 +108,14 @@ func (p packer) makeAbsolute(node int, parent Box) {
 	}
 }
 
-// packRows arranges boxes in rows, and returns their top left corners and the overall size. The row width lies between
-// minRow and maxRow, unless a box is wider. It tries ending the first row after each box, and picks the width that
-// gives a small area and an aspect ratio close to shape.
+// packRows arranges boxes in rows, and returns their top left corners and the overall size. It chooses the row width
+// with the lowest shape.cost. That width lies between minRow and maxRow, unless a box is wider.
 func packRows(boxes []size, minRow, maxRow float64, shape proportion) (corners []Point, whole size) {
 	corners = make([]Point, len(boxes))
 	bestWidth := 0.0
 	bestCost := math.Inf(1)
-	firstRow := 0.0 // the width of the first row if it ends after b
+	// Try the widths that fit exactly one box into the first row, then two boxes, and so on.
+	firstRow := 0.0
 	for _, b := range boxes {
 		firstRow += b.width
 		hasBest := !math.IsInf(bestCost, 1)

@@ -81,9 +81,8 @@ func numberIf(x float64, applies bool) string {
 	return finiteNumber(x)
 }
 
-// spreadRows returns the CSV rows for the simulated distributions of a result. A window is a period such as a month.
-// The rows give:
-//   - the mean and percentiles of the downtime and of the number of outages per window
+// spreadRows returns the CSV rows for the simulated distributions of a result. The rows give:
+//   - the mean and percentiles of the downtime and of the number of outages per window, such as 30 days
 //   - the share of windows within each error budget
 //   - the mean and percentiles of the outage length and of the time to failure
 //   - the share of outages that each cause begins and ends

@@ -115,7 +115,8 @@ func (p *printer) severityColor(s model.Severity) lipgloss.Style {
 	return colors[s]
 }
 
-// emptyGutter returns blanks in place of a line number that is gutter columns wide, followed by border.
+// emptyGutter returns the left margin of a line without a line number: blanks, followed by border. gutter is the width
+// of the line numbers on the other lines.
 func (p *printer) emptyGutter(gutter int, border string) string {
 	return strings.Repeat(" ", gutter+1) + p.style.excerptMargin.Render(border)
 }

@@ -51,9 +51,8 @@ func (f valueForms) marks() []string {
 	return marks
 }
 
-// exactness returns the phrase of the header that says how exact the values are. If some are exact, the phrase lists
-// the marks of the others. Otherwise it is the first that applies of "approximate", "bounds only" and "simulated".
-// hasServices says that the report has services, so that a lack of values is worth a remark.
+// exactness returns the phrase of the header that says how exact the values are, such as "approximate" or "exact for
+// these inputs, except where marked ≈". If the report has services but no values, the phrase is "no results".
 func (f valueForms) exactness(hasServices bool) string {
 	const exact = "exact for these inputs"
 	switch marks := f.marks(); {
@@ -71,11 +70,11 @@ func (f valueForms) exactness(hasServices bool) string {
 	return exact
 }
 
-// heading returns the header for an output that shows the given values. Set approximate if the output also has an
-// approximate number that is not in shown.
+// heading returns the phrases of the header for an output that shows the given values. Set approximate if the output
+// also has an approximate number that is not in shown.
 //
 // The phrases name the input, and then say how exact the values are. They mention a mark, such as "≈" or "±", only if
-// it appears in the output. The legend explains the mark of simulated values, and is "" if there are none.
+// it appears in the output. The legend is a sentence that explains "±". It is "" if nothing was simulated.
 func (r *Report) heading(shown []summary.Shown, approximate bool) (phrases []string, legend string) {
 	forms := formsOf(shown)
 	forms.approximate = forms.approximate || approximate

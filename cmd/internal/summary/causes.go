@@ -20,14 +20,11 @@ const (
 	minGrouped = 3     // the fewest causes of one kind that may share a row
 )
 
-// A Cause is one row in a list of the causes of downtime. It is a single cause, the replicas of a component that have
-// equal shares, or all the causes of one kind.
-//
-// An entry is a model.Cost, which is the downtime from one cause. Its field Cause is the kind, such as "deploys". Down
-// is the downtime per year, and Share is its share of the total.
+// A Cause is one row in a list of the causes of downtime. A row can hold a single cause ("pg"), replicas with equal
+// shares ("web x 3"), or all causes of one kind ("8 services (bad deploys)").
 type Cause struct {
-	model.Cost              // the first entry, with the share and the downtime of all entries
-	Entries    []model.Cost // the entries that the row adds up; empty in a row for the rest if no cause is left over
+	model.Cost              // a copy of Entries[0], but with the total share and downtime of the row
+	Entries    []model.Cost // the individual causes; empty only in the zero Cause
 
 	isSubset bool // other replicas of the same component have their own row
 }
@@ -42,11 +39,11 @@ var countedNouns = map[string]string{
 	"partition": "nodes",
 }
 
-// Causes returns the rows for the causes of a service's downtime, the largest first. rest adds up the causes that get
-// no row because they are below minShare or too many. It is empty if its own share is below minShare.
+// Causes returns the rows for the causes of a service's downtime, the largest first. Causes that are below minShare or
+// do not fit are added up in rest. If even their sum is below minShare, rest is the zero Cause.
 //
-// If listAll is set, the number of rows has no limit. Otherwise there are at most MaxCauses rows, or one more if that
-// completes the list. Causes of one kind then share a row if the list would be too long.
+// Unless listAll is set, Causes shortens a list of more than MaxCauses+1 rows. It first combines the causes of each
+// kind into one row. If the list is still too long, it keeps the largest MaxCauses rows.
 func Causes(causes []model.Cost, listAll bool) (rows []Cause, rest Cause) {
 	groups := newGrouping(causes)
 	rows = groups.rows(groups.replicaRow)
@@ -68,9 +65,8 @@ func Causes(causes []model.Cost, listAll bool) (rows []Cause, rest Cause) {
 	return rows[:listed], rest
 }
 
-// MainCauses returns the rows for the largest causes of a service's downtime, for a summary. rest adds up the other
-// causes. There are at most limit rows, or one more if that completes the list. Rows below 1 % move into rest,
-// provided that it then holds at least two causes.
+// MainCauses is like [Causes], but returns a shorter list for a summary. It moves the rows below 1 % into rest, unless
+// rest would then hold only one cause. It returns at most limit rows, or limit+1 if that leaves rest empty.
 func MainCauses(causes []model.Cost, limit int) (rows []Cause, rest Cause) {
 	rows, rest = Causes(causes, false /* limit the rows */)
 	listed := len(rows)
@@ -134,8 +130,8 @@ func newGrouping(causes []model.Cost) *grouping {
 	return g
 }
 
-// replicaRow returns the row of c if replicas with equal shares are to share a row. All the work of one maintenance
-// shares a row too, whatever its shares.
+// replicaRow returns a key that c has in common with those of its replicas that have an equal share of the downtime.
+// For a scheduled maintenance, the key is the same on all components, whatever their shares.
 func (g *grouping) replicaRow(c model.Cost) rowKey {
 	key := nameKey(c)
 	if c.Cause == "maintenance" {
@@ -187,8 +183,8 @@ func markSubsets(rows []Cause) {
 // firstAlike returns the first of the replicas whose simulated downtime cannot be distinguished from the downtime of c.
 // That may be c itself. The replicas must be sorted by their downtime, the largest first.
 func firstAlike(c model.Cost, replicas []model.Cost) model.Cost {
-	// Even equal replicas have disjoint 95 % intervals now and then. Intervals of twice that width hardly ever do.
-	// Down is the estimate, and Low and High are the bounds of its interval.
+	// Even equal replicas have disjoint 95 % intervals now and then. So make each interval twice as wide, by doubling
+	// the distance of its bounds from the estimate Down. Such intervals almost always overlap.
 	doubledHigh := 2*c.High - c.Down
 	for _, other := range replicas {
 		if doubledLow := 2*other.Low - other.Down; doubledLow <= doubledHigh {
@@ -223,9 +219,8 @@ func causeOf(entries []model.Cost) Cause {
 	return row
 }
 
-// GroupName returns the name under which causes are grouped. Members of an array are grouped under the name of the
-// array. The work of a maintenance on each component is grouped under the name of the maintenance. Links are not
-// grouped.
+// GroupName returns the name under which a cause of the given kind is grouped. For example, "web[2]" gives "web", and
+// the maintenance "patching of db" gives "patching". A link keeps its full name.
 func GroupName(name, kind string) string {
 	switch kind {
 	case "link":
@@ -358,7 +353,7 @@ func (c Cause) Amounts(total model.Value) (downtime, share string) {
 		return quantity.ProseDuration(c.Down), Percent(c.Share)
 	}
 	share = Percent(c.Share)
-	if c.Share >= 0.095 { // this rounds to 10 % or more, which has two digits without a decimal
+	if c.Share >= 0.095 { // from 10 % on, after rounding, drop the decimal
 		share = fmt.Sprintf("%.0f %%", 100*c.Share)
 	}
 	if c.Share >= minShare/2 { // a smaller share is already written as "< 0.1 %"

@@ -12,13 +12,13 @@ import (
 // which has a variable for the value of every gate.
 //
 // The method rests on P(false) = 1 - P(true). Each conjunction below the root has a binary variable, its selector,
-// that picks one term on the right side:
-//   - With selector 0, the tables of the conjunction contribute the constant 1.
-//   - With selector 1, they contribute P(true), the probability that all its arguments are true.
+// that picks one of the two terms on the right. The tables of the conjunction contribute 1 if the selector is 0, and
+// P(true) if it is 1. The parent gate then weights these two terms:
 //
-// A parent that needs the conjunction to be true gives these two terms the weights 0 and 1. A parent that needs it to
-// be false gives them the weights 1 and -1. A gate with several parents also has a variable for its value, so that all
-// parents see the same value.
+//	the conjunction must be true:   0·1 + 1·P(true)
+//	the conjunction must be false:  1·1 - 1·P(true)
+//
+// A gate with several parents also has a variable for its value, so that all parents see the same value.
 //
 // No table has more than two variables, which is fewer than factorize needs. The price is the negative weights.
 // Subtractions lose digits, so the tables carry bounds on their errors.
@@ -134,8 +134,8 @@ var (
 // selector, and counts as always selected. parents and selector hold the number of parents and the selector variable
 // of each gate. inputs holds the probability of each input.
 func (t *Tree) tieArguments(p *products, i int, isRoot bool, parents, selector []int, inputs []bdd.Prob) {
-	// tie adds a table for the variable v of an argument. The weights selected apply if the selector of gate i is 1,
-	// and the weights unselected if it is 0.
+	// tie adds a table that weights v, the variable of an argument. The table has one pair of weights for when gate i
+	// is selected (its selector is 1), and another for when it is not.
 	tie := func(v int, selected, unselected termWeights) {
 		if isRoot {
 			p.add([]float64{selected.atZero, selected.atOne}, v)

@@ -115,7 +115,7 @@ func (r *decoder) setDistributions(e *event, v map[string]float64) (problem, hel
 	switch form := strings.Join(given, " "); {
 	case form == "prob":
 		e.failedAtStart = v["prob"]
-	case form == "lambda" && v["lambda"] == 0, form == "lambda phases" && v["lambda"] == 0:
+	case (form == "lambda" || form == "lambda phases") && v["lambda"] == 0:
 		// The event never occurs.
 	case form == "lambda":
 		e.failure, err = dist.NewExponential(hour / v["lambda"])

@@ -14,8 +14,7 @@ const hour = 3600.0
 // An event is a gate or a basic event of the fault tree.
 //
 // A fault tree describes failure, but a model describes success. Each event therefore becomes a node of the model
-// that is up until the event occurs. A standby group is a node whose spare members are idle until they are needed.
-// A failure domain is an element of the model that takes down the components in it.
+// that is up until the event occurs.
 type event struct {
 	name      string
 	at        model.Pos
@@ -27,7 +26,7 @@ type event struct {
 
 	spareGates   []*event // the spare gates that have this event as an input
 	ordinaryGate *event   // a gate other than a spare or fdep gate that has this event as an input, or nil
-	needsStandby bool     // this spare gate needs a standby group, and is not plain redundancy
+	needsStandby bool     // this spare gate becomes a model.Standby, because plain redundancy cannot express it
 	domains      []*event // the triggers of this event that are modeled as failure domains around it
 
 	part  model.Element // the component or domain of a basic event
@@ -55,7 +54,7 @@ type decoder struct {
 	hasRepairs bool                // some basic event has a repair rate
 	effects    map[*event][]*event // the events that each event can directly cause; built on first use
 	steps      int                 // the number of events that isRedundantTrigger has visited so far
-	cycles     map[*event]*cycle   // for each event in a set of events that cause each other: that set
+	cycles     map[*event]*cycle   // the cycle that each event belongs to, if any
 	builder    model.Builder
 }
 
@@ -296,14 +295,14 @@ func (r *decoder) buildStaticGate(e *event, depth int) model.Element {
 func (r *decoder) placeInDomains() {
 	dependents := map[*event]int{}
 	for _, e := range r.all {
-		for _, cause := range e.domains {
-			dependents[cause]++
+		for _, trigger := range e.domains {
+			dependents[trigger]++
 		}
 	}
 	outermostFirst := func(a, b *event) int {
 		return cmp.Or(
 			cmp.Compare(dependents[b], dependents[a]),
-			// The state built is the largest, so a trigger that the tree also uses directly comes first.
+			// On a tie, prefer a trigger that the tree also uses directly. Its state is built, which is the largest.
 			cmp.Compare(b.state, a.state),
 			cmp.Compare(a.at.Line, b.at.Line),
 			cmp.Compare(a.at.Column, b.at.Column),
@@ -314,23 +313,23 @@ func (r *decoder) placeInDomains() {
 	for _, e := range r.all {
 		slices.SortStableFunc(e.domains, outermostFirst)
 		var outer *event
-		for _, cause := range e.domains {
-			parent, placed := parents[cause]
+		for _, trigger := range e.domains {
+			parent, placed := parents[trigger]
 			placedElsewhere := placed && parent != outer
 			// A trigger that the tree also uses directly cannot be nested. It would then fail with the outer
 			// domain, which would change the tree's result.
-			usedInTree := outer != nil && cause.state == built
+			usedInTree := outer != nil && trigger.state == built
 			if placedElsewhere || usedInTree {
 				r.errorf("E125", e.at, "Combine the triggers into one event with the same dependent events.",
 					"%q depends on %q and on other triggers whose dependent events only partly overlap, "+
-						"which is not supported.", e.name, cause.name)
+						"which is not supported.", e.name, trigger.name)
 				return
 			}
 			if !placed && outer != nil {
-				r.builder.Place(r.partOf(outer), r.partOf(cause))
+				r.builder.Place(r.partOf(outer), r.partOf(trigger))
 			}
-			parents[cause] = outer
-			outer = cause
+			parents[trigger] = outer
+			outer = trigger
 		}
 		if outer != nil {
 			r.builder.Place(r.partOf(outer), r.partOf(e))

@@ -18,8 +18,9 @@ type Options struct {
 	// Mission is the system mission time in seconds. Zero means one year.
 	Mission float64
 
-	// Open returns the file that the file named from includes as name. If that file is also passed to
-	// Decode, both must have the same Name. If Open is nil, including a file is an error.
+	// Open reads an included file. from is the name of the including file, and name is the path that it gives. If the
+	// included file is also passed to Decode, both Files must have the same Name. If Open is nil, including a file is
+	// an error.
 	Open func(from, name string) (File, error)
 }
 
@@ -44,9 +45,8 @@ type decoder struct {
 	noted            map[string]bool // the codes of the notes that have been reported
 }
 
-// Decode converts the fault trees in the given files to one system. Each top gate becomes a target, which is a node
-// whose results are reported. A file that another file includes is read only as part of that file. The system is nil
-// if any diagnostic is an error.
+// Decode converts the fault trees in the given files to one system, with a [model.Target] for each top gate. A file
+// that another file includes is read only as part of that file. The system is nil if any diagnostic is an error.
 func Decode(opts Options, list ...File) (*model.System, []model.Diagnostic) {
 	r := &decoder{
 		open:             opts.Open,
@@ -284,15 +284,15 @@ func qualifiedName(d *definition) string {
 // addTargets adds a target for each gate that no other gate uses. It reports an error if there is none,
 // and warns about unused events.
 func (r *decoder) addTargets() {
-	below := map[*definition]bool{} // the definitions that another definition uses
+	hasParent := map[*definition]bool{}
 	for _, d := range r.definitions {
 		for _, u := range d.uses {
-			below[u.target] = true
+			hasParent[u.target] = true
 		}
 	}
 	var unused []*definition
 	for _, d := range r.definitions {
-		if d.kind == gate && !below[d] {
+		if d.kind == gate && !hasParent[d] {
 			target := model.Target{Name: d.uniqueName, Title: d.title, Kind: "system", Node: d.node, Pos: d.pos}
 			r.system.Targets = append(r.system.Targets, target)
 		}

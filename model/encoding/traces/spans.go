@@ -182,10 +182,10 @@ func (s *spanStore) sameService(a, b *spanRecord) bool {
 	return s.names[a.service] == s.names[b.service]
 }
 
-// add stores a compact record of the span x: its hashed ID and parent, its kind, and whether its status or tags show
-// an error. For a client or producer span, it also stores the peer that the span names, and whether that is a database
-// or message broker. The span belongs to the service with the given index in s.names, unless it comes from an Istio
-// waypoint proxy. It then belongs to the service behind the proxy. No calls are counted until countCalls.
+// add stores x as a spanRecord. It does not count any calls; see countCalls.
+//
+// service is the index in s.names of the service that reported the span. A span from an Istio waypoint proxy is stored
+// under the service behind the proxy instead.
 func (s *spanStore) add(service int32, x *span) {
 	if destination := behindWaypoint(x); destination != "" {
 		service = s.intern(destination)
@@ -326,7 +326,7 @@ func (s *spanStore) parentOf(child *spanRecord) *spanRecord {
 // A route is a calling service together with an address that it calls.
 type route struct{ caller, peer string }
 
-// severalServices takes the place of the service that answers on a route, if more than one does.
+// severalServices is used in place of a service name if more than one service answers the calls on a route.
 const severalServices = ""
 
 // countCalls adds to r the calls that the stored spans show. New calls get the given position.
@@ -336,8 +336,8 @@ const severalServices = ""
 func (s *spanStore) countCalls(r *decoder, at model.Pos) {
 	firstNew := len(r.calls) // callBetween appends the new calls to this list
 	s.sortByID()
-	answered, answering := s.countAnswered(r, at)
-	s.countUnanswered(r, at, answered, answering)
+	answered, calleeOf := s.countAnswered(r, at)
+	s.countUnanswered(r, at, answered, calleeOf)
 
 	// The spans are in the order of their hashes, so sort the new calls by name.
 	slices.SortFunc(r.calls[firstNew:], func(a, b *call) int {
@@ -345,12 +345,13 @@ func (s *spanStore) countCalls(r *decoder, at model.Pos) {
 	})
 }
 
-// countAnswered adds to r the calls for which the callee has a span, and sets s.hasSpans. It returns the IDs of the
-// spans that have a child in another service. It also returns the service that answered each route, or
-// severalServices.
-func (s *spanStore) countAnswered(r *decoder, at model.Pos) (answered map[uint64]bool, answering map[route]string) {
+// countAnswered adds to r the calls for which the callee has a span, and sets s.hasSpans.
+//
+// answered holds the IDs of the spans that have a child in another service. calleeOf maps each route to the service
+// that answered there, or to severalServices.
+func (s *spanStore) countAnswered(r *decoder, at model.Pos) (answered map[uint64]bool, calleeOf map[route]string) {
 	answered = map[uint64]bool{}
-	answering = map[route]string{}
+	calleeOf = map[route]string{}
 	s.hasSpans = map[string]bool{}
 	for child := range s.all {
 		service := s.names[child.service]
@@ -378,14 +379,14 @@ func (s *spanStore) countAnswered(r *decoder, at model.Pos) (answered map[uint64
 		// If the client span names the address that it called, remember which service answered there.
 		if parent.peer != noPeer && parent.kind == client && !parent.toStore {
 			to := route{caller: caller, peer: s.names[parent.peer]}
-			if other, known := answering[to]; known && other != service {
-				answering[to] = severalServices
+			if other, known := calleeOf[to]; known && other != service {
+				calleeOf[to] = severalServices
 			} else {
-				answering[to] = service
+				calleeOf[to] = service
 			}
 		}
 	}
-	return answered, answering
+	return answered, calleeOf
 }
 
 // countUnanswered adds to r the calls for which only the caller has a span, such as the calls to a database. The last
@@ -393,13 +394,13 @@ func (s *spanStore) countAnswered(r *decoder, at model.Pos) (answered map[uint64
 //
 // The callee is the service that answered other calls on the same route, or else the peer that the span names. If
 // several services answered and the peer has no spans of its own, the call is only counted in r.ambiguousCalls.
-func (s *spanStore) countUnanswered(r *decoder, at model.Pos, answered map[uint64]bool, answering map[route]string) {
+func (s *spanStore) countUnanswered(r *decoder, at model.Pos, answered map[uint64]bool, calleeOf map[route]string) {
 	for x := range s.all {
 		if x.peer == noPeer || answered[x.id] {
 			continue
 		}
 		service, peer := s.names[x.service], s.names[x.peer]
-		callee, known := answering[route{caller: service, peer: peer}]
+		callee, known := calleeOf[route{caller: service, peer: peer}]
 		severalAnswered := known && callee == severalServices
 		if severalAnswered && !s.hasSpans[peer] {
 			r.ambiguousCalls++

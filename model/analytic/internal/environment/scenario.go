@@ -11,23 +11,19 @@ import (
 	"nines/model/internal/effort"
 )
 
-// A cell is a submodel of interacting components, and identical cells share a Kind. Each state of a cell has a value,
-// which is what the rest of the system sees of it.
+// This file lists the recent histories of the failure domains, and calculates the state of each [Cell] after each
+// history. Similar histories are merged to keep their number small. The package comment describes the method.
 //
-// A domain is a failure domain or a shock that several cells share. An event is a move (transition) of one domain, and
-// its age is the time since it happened. A joint state of the domains holds the state of each domain, and is named "at"
-// in this file. A cell's surroundings are the states of only those domains that it is in. Kind.statesIn lists the
-// cell's states for each of its surroundings.
-//
-// See the package comment for the method.
+// A parameter named "at" is a joint state of the domains: at[d] is the state of domain d.
 
-// minHistoryProbability is the probability of a joint state of the domains below which its history is ignored.
+// minHistoryProbability limits the work on rare joint states of the domains. If a state is less likely than this, the
+// events that led to it are ignored.
 const minHistoryProbability = 1e-7
 
-// A Detail says how finely the histories of the domains are distinguished. The history decides which member is active
-// in each cell, and so which cells a domain failure hits together.
+// A Detail says how finely the histories of the domains are distinguished. The history matters because it decides
+// where the primary of each database is, and so which databases fail over when a zone fails.
 type Detail struct {
-	eventsWithoutAge int     // the number of older events for which only the domain counts, not the time
+	eventsWithoutAge int     // how many older events a history records without the time since they happened
 	mergeTolerance   float64 // the largest mergeError at which two histories are merged
 }
 
@@ -38,23 +34,24 @@ var (
 	Fine = Detail{eventsWithoutAge: 20, mergeTolerance: 1e-5}
 )
 
-// A Scenario is a recent history of the domains, given which the cells are treated as independent.
+// A Scenario is a recent history of the domains, such as "zone a failed a minute ago". Within one scenario, the cells
+// are treated as independent.
 type Scenario struct {
 	Weight  float64     // its probability, or how often per second it occurs
 	Domains []int       // the present states of the domains
 	Cells   [][]float64 // by kind of cell: the probabilities of the states of its chain
 	Error   float64     // a second-order bound on what merging has added to the probability of any event
 
-	values [][]float64 // by kind of cell: the probabilities of its values
+	values [][]float64 // by kind of cell: the probability of each Cell.Value
 }
 
-// Scenarios divides the steady state into scenarios whose weights are probabilities. Scenarios differ in the joint
-// state of the domains, in their latest events, and in the times since those events. events is the number of events
-// whose time is distinguished. Two scenarios are merged if that adds at most tolerance to the error.
-func (e *Environment) Scenarios(events int, tolerance float64) []Scenario {
+// Scenarios divides the steady state into scenarios whose weights are probabilities. A scenario records the present
+// state of the domains and their latest events, such as failures and repairs. For the last timedEvents events, it also
+// records how long ago they happened. Two scenarios are merged if that adds at most tolerance to the error.
+func (e *Environment) Scenarios(timedEvents int, tolerance float64) []Scenario {
 	allEvents := 0
-	if events > 0 {
-		allEvents = events + e.eventsWithoutAge // also follow some older events, whose time is not distinguished
+	if timedEvents > 0 {
+		allEvents = timedEvents + e.eventsWithoutAge
 	}
 	var all []Scenario
 	for _, now := range e.domainStates() {
@@ -69,15 +66,15 @@ func (e *Environment) Scenarios(events int, tolerance float64) []Scenario {
 }
 
 // AfterMoves returns the scenarios right after each domain move for which wanted returns true. Their weights are
-// frequencies per second. The scenarios also differ in the events before that move. events is the number of those
-// earlier events whose time is distinguished.
-func (e *Environment) AfterMoves(events int, wanted func(domain int, m Move) bool) []Scenario {
+// frequencies per second. As in [Environment.Scenarios], they record the times of the last timedEvents events before
+// that move.
+func (e *Environment) AfterMoves(timedEvents int, wanted func(domain int, m Move) bool) []Scenario {
 	var all []Scenario
 	for _, before := range e.domainStates() {
 		for d, domain := range e.domains {
 			for _, m := range domain.Moves {
 				if m.From == before.states[d] && wanted(d, m) {
-					all = append(all, e.afterMove(before, d, m, events)...)
+					all = append(all, e.afterMove(before, d, m, timedEvents)...)
 				}
 			}
 		}
@@ -86,8 +83,8 @@ func (e *Environment) AfterMoves(events int, wanted func(domain int, m Move) boo
 }
 
 // afterMove returns the scenarios right after the given domain makes the move m from the joint state before. It returns
-// none if the chain of some cell lacks the resulting state. events is the same as for AfterMoves.
-func (e *Environment) afterMove(before domainState, domain int, m Move, events int) []Scenario {
+// none if the chain of some cell lacks the resulting state. timedEvents is the same as for AfterMoves.
+func (e *Environment) afterMove(before domainState, domain int, m Move, timedEvents int) []Scenario {
 	now := slices.Clone(before.states)
 	now[domain] = m.To
 	if !e.isCovered(now) {
@@ -95,7 +92,7 @@ func (e *Environment) afterMove(before domainState, domain int, m Move, events i
 	}
 	var merged []Scenario
 	rate := before.weight * m.Rate
-	for _, p := range e.mergedHistories(before.states, events+e.eventsWithoutAge) {
+	for _, p := range e.mergedHistories(before.states, timedEvents+e.eventsWithoutAge) {
 		cells := e.afterEvent(p.cells, domain, before.states, now)
 		merged = e.merge(merged, Scenario{Weight: rate * p.weight, Domains: now, Cells: cells}, e.mergeTolerance*rate)
 	}
@@ -108,8 +105,9 @@ type history struct {
 	cells  [][]float64 // by kind of cell: its state distribution, given the present states of the domains around it
 }
 
-// eachHistory calls visit for each history that ends in at, a joint state of the domains. A history consists of the
-// given number of events. All but the oldest e.eventsWithoutAge events are also distinguished by their age.
+// eachHistory calls visit for each history that has the given number of events and leaves the domains in the state at.
+// The oldest e.eventsWithoutAge events are averaged over their age, the time since they happened. Each newer event
+// gives separate histories for different ages.
 //
 // If no event is to be followed, or the joint state is very unlikely, eachHistory visits a single history with each
 // cell in its steady state. The cells of a history are valid only until visit returns.
@@ -223,8 +221,8 @@ func (e *Environment) meanMatricesIn(at []int, ages, weights []float64) []blas64
 
 // mergedHistories returns the histories that eachHistory visits, with similar histories merged. The result is cached.
 //
-// Histories must be similar in the states of the cells, not only in their values. The value does not show which member
-// of a standby is active, but that can stay the same for months, and it decides what the next failure does.
+// It compares the full states of the cells, because Cell.Value hides too much. For example, the value does not show
+// which member of a standby is active. Yet that can stay the same for months, and decides what the next failure does.
 func (e *Environment) mergedHistories(at []int, events int) []history {
 	const maxCellsPerKind = 3 // further identical cells do not add to the distance between histories
 	key := fmt.Sprint(at, events)
@@ -280,9 +278,8 @@ func (e *Environment) overAllStates(scenarios []Scenario) []Scenario {
 	return scenarios
 }
 
-// valuesIn returns, for each kind of cell (submodel), the probability of each of its values in s. A value is a class
-// of states that look the same to the rest of the system. s.Cells must cover only the states that match s.Domains. The
-// result is valid until the next call.
+// valuesIn returns, for each kind of cell, the probability of each Cell.Value in s. s.Cells must not have been expanded
+// by overAllStates. The result is valid until the next call.
 func (e *Environment) valuesIn(s Scenario) [][]float64 {
 	for i, c := range e.kinds {
 		values := e.valueBuffers[i]
@@ -295,8 +292,8 @@ func (e *Environment) valuesIn(s Scenario) [][]float64 {
 }
 
 // merge merges s into the nearest scenario in all, or appends a copy of s if the error of merging would exceed
-// tolerance. It returns the updated list. All the scenarios must have the same states of the domains, and their Cells
-// must be as in a history.
+// tolerance. It returns the updated list. The scenarios must have equal Domains, and must not have been expanded by
+// overAllStates.
 func (e *Environment) merge(all []Scenario, s Scenario, tolerance float64) []Scenario {
 	s.values = e.valuesIn(s)
 	const allCells = math.MaxInt // every cell of a kind adds to the distance

@@ -12,13 +12,9 @@ import (
 	"nines/model/bdd"
 )
 
-// The top event is the condition to explain, usually that some requests fail. A cut set is a set of basic events
-// (failures) that together cause it. A block is a variable of the decision diagram, such as a component. Its value 0
-// means no failure. In a model.Prob, P is a probability and Q is 1 - P.
-//
-// The receiver e holds the top event (e.topEvent) and its basic events (e.list). For each block, e.choices lists the
-// value 0 and one value for each basic event. e.M builds and examines Boolean functions. A bdd.Family is a set of sets,
-// and a bdd.Families is the store that holds such families. The order of a cut set is its number of events.
+// This file finds minimal cut sets and path sets. A cut set is a set of failures that together cause the top event,
+// which is usually that some requests fail. The order of a cut set is its number of failures. The type [events] holds
+// the top event and the possible failures.
 
 const (
 	maxPrimeNodes = 5_000_000 // prime implicants can take many times the nodes of the function
@@ -67,11 +63,10 @@ func (e *events) cuts(opts Options) model.Cuts {
 	return c
 }
 
-// sumDependentCuts adds up the joint probabilities of a family of cut sets, one by one. The family is all, and sets is
-// its store. weights holds the probability of each event. The result is NaN if there are more than maxSummedCuts cut
-// sets.
-func (e *events) sumDependentCuts(sets *bdd.Families, all bdd.Family, weights []float64) float64 {
-	listed := sets.Best(all, weights, maxSummedCuts+1)
+// sumDependentCuts adds up the joint probabilities of cutSets, one by one. weights holds the probability of each event.
+// The result is NaN if there are more than maxSummedCuts cut sets.
+func (e *events) sumDependentCuts(store *bdd.Families, cutSets bdd.Family, weights []float64) float64 {
+	listed := store.Best(cutSets, weights, maxSummedCuts+1)
 	if len(listed) > maxSummedCuts {
 		return math.NaN()
 	}
@@ -83,20 +78,18 @@ func (e *events) sumDependentCuts(sets *bdd.Families, all bdd.Family, weights []
 }
 
 // isCoherent reports whether the structure is coherent, which means that no further failure ever ends the top event.
-// The top event is the condition whose cut sets e describes, such as that some requests fail.
 func (e *events) isCoherent() bool {
 	// A failure can help only through a `not`, or by turning a wrong answer into no answer. Skip the full test if
-	// neither can happen. b.Group is set for a block of interacting components, which is assumed to have wrong answers.
+	// neither can happen. To be safe, assume that any group of interacting components can answer wrongly.
 	mayAnswerWrongly := func(b *structure.Block) bool {
 		return b.Group != nil || slices.Contains(b.Conditions, model.Wrong)
 	}
-	doubtful := e.HasNot() || slices.ContainsFunc(e.blocks, mayAnswerWrongly)
-	return !doubtful || e.M.Coherent(e.topEvent, e.choices)
+	failureMayHelp := e.HasNot() || slices.ContainsFunc(e.blocks, mayAnswerWrongly)
+	return !failureMayHelp || e.M.Coherent(e.topEvent, e.choices)
 }
 
-// countPrimeImplicants returns the number of prime implicants of the top event, or nil if there are too many. The top
-// event is the condition whose cut sets e describes, such as that some requests fail. Each block (a variable such as a
-// component) must have at most one failure event.
+// countPrimeImplicants returns the number of prime implicants of the top event, or nil if there are too many. It
+// requires that e.hasOneEventPerBlock is true.
 func (e *events) countPrimeImplicants() *big.Int {
 	sets := bdd.NewFamilies(bdd.Options{MaxNodes: maxPrimeNodes, Context: e.Ctx})
 	// The first value of a choice is always "no failure".
@@ -194,8 +187,8 @@ func (e *events) valuesGiven(x basicEvent) []float64 {
 // singlePointsOfFailure lists the cut sets of one event, the likeliest first. If one failure among identical components
 // is a cut set, it lists each of them.
 //
-// The argument outages is the target's outage frequency, and importance states the share of it that each event begins.
-// Each entry gets the product of the two, or NaN if its event is not in importance.
+// Each entry also says how often its event begins an outage. That rate is the target's outage frequency, outages, times
+// the event's share of the outages in importance. It is NaN if the event is not in importance.
 func (e *events) singlePointsOfFailure(importance []model.Importance, outages float64) []model.Single {
 	outagesBegun := map[eventKey]float64{} // per second
 	for _, i := range importance {
@@ -211,7 +204,7 @@ func (e *events) singlePointsOfFailure(importance []model.Importance, outages fl
 	for _, x := range e.eventsAt(slices.Concat(likeliestFirst...)) {
 		failing := e.failedShare(x)
 		members := []model.Event{x.Event}
-		// A population is a block of identical components, and One is the block of a single member.
+		// If the block counts identical components, list each of them. p.One is the block of a single component.
 		if p := x.block.Population; p != nil {
 			members = partEvents(e.Sys, p.Parts)
 			for k := range members {
@@ -239,10 +232,9 @@ func (e *events) singleCuts(sets *bdd.Families) bdd.Family {
 	for i, b := range e.blocks {
 		choices[i].Values = slices.Clone(choices[i].Values)
 		for k, v := range choices[i].Values {
-			// Replace the value by 0, which hides the event, if several members of the population must fail to reach
-			// it.
-			if v > 0 && b.Population != nil && b.Population.FailuresFor(v) > 1 {
-				choices[i].Values[k] = 0
+			needsSeveralFailures := v > 0 && b.Population != nil && b.Population.FailuresFor(v) > 1
+			if needsSeveralFailures {
+				choices[i].Values[k] = 0 // 0 means no failure, so this hides the event
 			}
 		}
 	}

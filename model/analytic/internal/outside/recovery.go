@@ -16,12 +16,11 @@ import (
 
 // This file finds the outages that last longer than a time t. Start everything in its steady state, and let it recover
 // for the time t while nothing new fails. Whatever is still down then has been down all the time. So one pass over the
-// diagram gives L(t), the share of time spent in outages older than t. -L'(t) is how often an outage reaches that age.
+// decision diagram gives L(t), the share of time spent in outages older than t. Its negative derivative -L'(t) is how
+// often an outage reaches that age.
 //
-// The diagram is the decision diagram that tells whether the subsystem is up. A part is a component. A block is an
-// independent variable of the diagram: a part, a group of interacting parts, or the bad deploys of a service. Its value
-// 0 means that nothing in it has failed. The process of a block holds the probability of each value (Pi) and the
-// frequency of each move between values. A Spell holds the share of time and the frequency of some outages.
+// Each [structure.Block] of the diagram, such as a component or a standby, recovers independently. A [renewal.Process]
+// describes the state of one block at one time.
 //
 // Unlike the method in twotime.go, this one is exact for one part with any distributions, and it also holds for partial
 // outages. For several parts it ignores that a new failure can prolong an outage. Let Q(t) be the expected number of
@@ -50,7 +49,7 @@ type Subsystem struct {
 	*structure.Structure
 	Top      *structure.Target // the target, with the Boolean functions that tell whether it is up
 	StandIns map[int]Recovery  // by part: the recovery of each part that replaces an inner subsystem
-	Ignored  map[int]bool      // parts that count as perfect, since the subsystem's user is down without them anyway
+	Ignored  map[int]bool      // parts that count as never failing, because the caller needs them directly anyway
 }
 
 // Recovers reports whether the subsystem meets the conditions of After: every part is repaired, no recovery can cause
@@ -153,8 +152,8 @@ func (r *groupRecovery) worsens(from, to int) bool {
 	return g.Chain.Failed(g.Chain.State(to)) > g.Chain.Failed(g.Chain.State(from))
 }
 
-// destination returns the state that the transition between two states leads to during the recovery. It returns from
-// for a transition that is dropped.
+// destination redirects a transition of the group's chain for the recovery. A transition that starts or ends in a
+// harmless state leads to recovered. A failure that changes the effect is dropped, so the group stays where it is.
 func (r *groupRecovery) destination(from, to int) int {
 	if !r.isHarmful(from) || !r.isHarmful(to) {
 		return recovered
@@ -241,8 +240,10 @@ func deploysRecovering(d *model.Deploys, values int, times []float64) ([]renewal
 func (s *Subsystem) Given(processOf func(*structure.Block) renewal.Process) Remainder {
 	w, exits := s.Under(processOf)
 	whileFalse := func(f bdd.Ref) Spell {
-		// Q is the probability that f is false. It falls by the frequency of turning true, minus that of turning false.
-		return Spell{Share: w.Prob(f).Q, Rate: max(0, exits(f.Not())-exits(f))}
+		down := w.Prob(f).Q // the probability that f is false
+		// exits(f) is the frequency with which f stops being true.
+		netRecoveries := exits(f.Not()) - exits(f)
+		return Spell{Share: down, Rate: max(0, netRecoveries)}
 	}
 	return Remainder{Any: whileFalse(s.Top.Up), Complete: whileFalse(s.Top.Serving), Lost: whileFalse(s.Top.Right)}
 }
@@ -256,11 +257,13 @@ func (s *Subsystem) After(times []float64) ([]Remainder, error) {
 		return nil, err
 	}
 	all := make([]Remainder, len(times))
-	down := make([]Spell, len(times)) // includes the failures of the ignored parts
+	down := make([]Spell, len(times)) // for the error estimate, which also counts the failures of the ignored parts
 	for k := range all {
-		all[k] = s.remainderAt(courses, k, nil)
-		down[k] = all[k].Any
-		if len(s.Ignored) > 0 {
+		withAllParts := s.remainderAt(courses, k, nil)
+		down[k] = withAllParts.Any
+		if len(s.Ignored) == 0 {
+			all[k] = withAllParts
+		} else {
 			all[k] = s.remainderAt(courses, k, s.Ignored)
 		}
 	}
@@ -335,9 +338,9 @@ func (s *Subsystem) recoveryCurves(times []float64) (map[*structure.Block][]rene
 	return courses, failed, nil
 }
 
-// sharedAutomaton identifies the automaton (state machine) of b by the address of its first state, which replicas of a
-// part share. It returns nil if b cannot share results with replicas. That needs b to be a single part, in which each
-// state has its own value.
+// sharedAutomaton returns a key under which replicas of a component can share their results. The key is the address of
+// the first state of their common automaton. It is nil unless b is a single component with a separate value for each
+// state of the automaton.
 func (s *Subsystem) sharedAutomaton(b *structure.Block) *model.State {
 	valuePerState := len(b.Pi) == len(b.ValueOf)
 	if b.Part == model.None || !valuePerState {

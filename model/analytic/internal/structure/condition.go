@@ -5,14 +5,14 @@ import (
 	"nines/model/bdd"
 )
 
-// A part is a component or a failure domain, identified by its index in the system. The causes of a part are other
-// parts that take it down while they are down. A bdd.Ref is a Boolean function of the variables of a decision diagram,
-// and is read as the set of system states in which it is true.
-
-// A partCondition holds the states in which a component appears in each condition, taking the failure domains around it
-// into account. In all other states it is down. A stale component has outdated data, a wrong one gives wrong answers,
-// and a lost one has failed but is not yet detected.
-type partCondition struct{ up, stale, wrong, lost bdd.Ref }
+// A partCondition describes the condition of a component as Boolean functions of the state of the system. It includes
+// the effect of the failure domains around the component. If none of the functions is true, the component is down.
+type partCondition struct {
+	up    bdd.Ref
+	stale bdd.Ref // it has outdated data
+	wrong bdd.Ref // it gives wrong answers
+	lost  bdd.Ref // it has failed, but that is not yet detected
+}
 
 // addVariablesOfParts calls addPartVariables for each of parts.
 func (s *Structure) addVariablesOfParts(parts []int) {
@@ -29,23 +29,23 @@ func (s *Structure) addPartVariables(part int) {
 	}
 	s.hasVariables[part] = true
 	domain := s.outerDomain(part) // the nearest domain around it that its own Markov chain does not cover
-	spared := s.addDomainVariables(part, domain)
-	lost := s.lostWithDomains(part, domain)
-	is := s.addOwnCondition(part)
-	if is == nil {
+	notTakenDown := s.addDomainVariables(part, domain)
+	domainLost := s.lostWithDomains(part, domain)
+	itselfIs := s.addOwnCondition(part)
+	if itselfIs == nil {
 		return
 	}
 	s.partConditions[part] = partCondition{
-		up:    s.M.And(spared, is(model.Up)),
-		stale: s.M.And(spared, is(model.Stale)),
-		wrong: s.M.And(spared, is(model.Wrong)),
-		lost:  s.M.Or(lost, s.M.And(spared, is(model.Lost))),
+		up:    s.M.And(notTakenDown, itselfIs(model.Up)),
+		stale: s.M.And(notTakenDown, itselfIs(model.Stale)),
+		wrong: s.M.And(notTakenDown, itselfIs(model.Wrong)),
+		lost:  s.M.Or(domainLost, s.M.And(notTakenDown, itselfIs(model.Lost))),
 	}
 }
 
-// addOwnCondition creates the variables that decide the condition of part, apart from its outer domain and its causes.
-// The result is(c) gives the states in which the component has condition c. If the Markov chain of the component's
-// group cannot be solved, addOwnCondition returns nil, and s.err has the reason.
+// addOwnCondition creates the variables for the condition of part itself, ignoring anything outside its dependence
+// group that can take it down. The result is(c) is the Boolean function "the component has condition c". If the Markov
+// chain of the group cannot be solved, addOwnCondition returns nil, and s.err has the reason.
 func (s *Structure) addOwnCondition(part int) (is func(model.Condition) bdd.Ref) {
 	g := s.groupOf[part]
 	if g == nil {
@@ -70,20 +70,20 @@ func (s *Structure) addOwnCondition(part int) (is func(model.Condition) bdd.Ref)
 	}
 }
 
-// addDomainVariables creates the variables of domain, a failure domain around part, and of the causes of part. It
-// returns the Boolean function "neither the domain nor a cause takes the component down". domain may be model.None.
+// addDomainVariables creates the variables of the parts that can take part down: the given failure domain, which may be
+// model.None, and the parts in its Part.Causes. It returns the Boolean function "none of them takes part down".
 func (s *Structure) addDomainVariables(part, domain int) bdd.Ref {
 	s.addPartVariables(domain)
-	spared := s.responds(domain)
+	notTakenDown := s.responds(domain)
 	for _, cause := range s.Sys.Parts[part].Causes {
 		s.addPartVariables(cause)
-		spared = s.M.And(spared, s.responds(cause))
+		notTakenDown = s.M.And(notTakenDown, s.responds(cause))
 	}
-	return spared
+	return notTakenDown
 }
 
-// lostWithDomains returns the Boolean function "domain, or a domain among the causes of part, has an undetected
-// failure". Their variables must exist.
+// lostWithDomains returns the Boolean function "a failure domain around part has an undetected failure". It considers
+// the given domain and any domain in Part.Causes. Their variables must exist.
 func (s *Structure) lostWithDomains(part, domain int) bdd.Ref {
 	lost := bdd.False
 	if domain != model.None {

@@ -16,22 +16,20 @@ import (
 )
 
 // A Group is a dependence group: components that interact in time, such as the members of a standby or the components
-// that share a repair crew. It has one Markov chain, and one block whose values are the classes of states that the rest
-// of the structure can tell apart.
+// that share a repair crew.
 //
-// Interchangeable components are lumped. A state of the chain represents all its permutations, which look the same from
-// outside.
+// A group has one Markov chain, and appears in the decision diagram as one [Block]. States of the chain that look the
+// same from outside the group share a value of the block. For example, a standby may have many states but only the two
+// values "up" and "down".
 //
-// A block is a variable of the decision diagram with several values. A local index is an index into Parts. The causes
-// of a component are other components that take it down while they are down. A shock is a common cause that fails
-// several components at once. The calendar is the repeating schedule of maintenance and inspections.
+// The chain lumps interchangeable components, so "replica 1 is down" and "replica 2 is down" are one state.
 type Group struct {
 	*model.Coupled // lists the components (Parts), and the nodes of the standbys and electing quorums (Groups)
 	Block          *Block
 	Chain          *coupled.Chain
 
 	SeenGroups []int         // indexes into Coupled.Groups of the standbys and quorums that the targets depend on
-	SeenParts  []int         // local indexes of the components whose own condition matters outside the group
+	SeenParts  []int         // indexes into Parts of the components whose own condition matters outside the group
 	Visible    []model.Joint // by value of the block: a representative state
 	Values     []int         // by state of the chain: the value of the block
 
@@ -39,16 +37,17 @@ type Group struct {
 	// outside, this value looks like the initial state. Truncated is model.None if the chain is complete.
 	Truncated int
 
+	// The calendar is the repeating schedule of the group's maintenance and inspections.
 	Steady      []float64          // by state: its steady-state probability
-	PeriodStart []float64          // by state: the same at the start of a period of the calendar
-	Shifted     []markov.Passed    // the jumps at the dates of the calendar
+	PeriodStart []float64          // by state: its probability at the start of a period of the calendar
+	Shifted     []markov.Passed    // the changes of state that occur on the dates of the calendar
 	Inspected   *renewal.Inspected // the exact solution for an inspected component; nil if the chain is used
 
 	// The following are set only for a cell, a group that shares failure domains or shocks with other groups.
 	IsCell       bool
 	Around       []int   // the shared domains around the cell, as indexes into Structure.Domains
 	SharedShocks []int   // the elements of Shocks that strike other cells too
-	SeenDomains  []int   // local indexes of the shared domains that also hold something outside of the cells
+	SeenDomains  []int   // indexes into Parts of the shared domains that also hold something outside of the cells
 	DomainStates [][]int // by state of the chain: the states of the domains in Around
 	Kind         int     // equal for cells with the same chain; set by package longrun
 
@@ -57,9 +56,9 @@ type Group struct {
 	phaseTypeChain  *coupled.Chain // for an inspected component: its chain with phase-type distributions
 }
 
-// Couplings lists the sets of components that interact in time and affect targets. Components that share only the dates
-// of inspections are kept apart, unless the dates are so many and the components so few that one chain for all is
-// faster.
+// Couplings lists the sets of components that interact in time and affect targets. Components that share only their
+// inspection dates normally go into separate sets. The exception is a few components with many dates, for which one
+// joint chain is faster.
 func Couplings(sys *model.System, targets []model.Target) []*model.Coupled {
 	// One chain for all is faster with more than manyDates dates and at most fewParts components.
 	const manyDates, fewParts = 50, 4
@@ -115,7 +114,7 @@ func (s *Structure) findGroups() {
 		roots[i] = t.Node
 	}
 	const includeSoft = true // soft dependencies count too
-	// The references of a component describe how the nodes use it. Only components with equal references are lumped.
+	// Label each component with the nodes that refer to it. Only components with equal labels can be lumped.
 	s.partReferences = coupled.References(s.Sys, roots, includeSoft)
 	unsplit := couplings
 	if s.Division != nil {
@@ -129,7 +128,7 @@ func (s *Structure) findGroups() {
 	for p := range s.partReferences {
 		s.markObserved(p)
 	}
-	for _, p := range s.Domains { // a unique reference keeps a shared domain from being lumped
+	for _, p := range s.Domains { // a unique label keeps a shared domain from being lumped
 		s.partReferences[p] = append(s.partReferences[p], fmt.Sprint("shared domain ", p))
 	}
 }
@@ -159,8 +158,8 @@ func (s *Structure) addGroup(c *model.Coupled, isCell bool) {
 	}
 }
 
-// markObserved records that the condition of part matters outside its dependence group. It does the same for the
-// component's outerDomain, and for its causes unless the chain of its group accounts for them.
+// markObserved records that the condition of part matters outside its dependence group. It also marks the failure
+// domains and other parts that can take part down, unless the chain of the group already accounts for them.
 func (s *Structure) markObserved(part int) {
 	g := s.groupOf[part]
 	for _, cause := range s.Sys.Parts[part].Causes {
@@ -198,9 +197,11 @@ func (s *Structure) outerDomain(part int) int {
 	return domain
 }
 
-// hasMixedSurroundings reports whether part is in several domains or has a cause outside its dependence group. It also
-// checks the domains around part that belong to the same group. If the result is true, the chain of the group and one
-// outer domain may not be enough to tell the condition of part. It is false for a component without a group.
+// hasMixedSurroundings reports whether part is in several failure domains that are not nested, or has one of its
+// Part.Causes outside its dependence group. The group's chain and one outer domain may then not be enough to tell the
+// condition of part.
+//
+// The same test applies to the domains around part that belong to its group. The result is false if it has no group.
 func (s *Structure) hasMixedSurroundings(part int) bool {
 	g := s.groupOf[part]
 	if g == nil {
@@ -275,8 +276,8 @@ func (g *Group) ByValue(p []float64) []float64 {
 	return pi
 }
 
-// WithoutStates returns the steady-state distribution over the values of the block, with the probability of the states
-// for which harmless returns true moved to value 0, in which nothing has failed.
+// WithoutStates returns the steady-state distribution over the values of the block, but counts every harmless state as
+// value 0, in which nothing has failed.
 func (g *Group) WithoutStates(harmless func(model.Joint) bool) []float64 {
 	pi := make([]float64, len(g.Visible))
 	for i, v := range g.Values {
@@ -358,8 +359,8 @@ func TakesOver(c *model.Coupled, state model.Joint, k int) bool {
 // AverageLumped replaces a quantity of each component by its mean over the components that are lumped with it. The
 // function quantity returns a pointer to the quantity of the component with the given index in g.Parts.
 func (g *Group) AverageLumped(quantity func(local int) *float64) {
-	// Each element of Symmetry lists interchangeable units, such as replicas. A unit is a list of local indexes. The
-	// k-th components of all these units are lumped together.
+	// Each element of Symmetry lists interchangeable units, and each unit lists its components. For example, the units
+	// may be [host1, db1] and [host2, db2]. The hosts (k = 0) are then averaged, and so are the databases (k = 1).
 	for _, units := range g.Chain.Symmetry {
 		for k := range units[0] {
 			mean := 0.0

@@ -1,18 +1,18 @@
 // Package tolerance rewrites a system in which the length of outages matters into one in which it does not.
 //
-// Rewrite replaces each dependency whose short outages are tolerated by an equivalent part, a single component. That
-// part is down as long and as often as the dependency is down beyond the tolerated time. If some outages fail only a
-// share of the requests, a second part represents those outages.
+// Suppose that a service tolerates outages of its database for 30 seconds. [Rewrite] replaces the database by a single
+// component, the "equivalent part". That part is down whenever an outage of the database has lasted longer than 30
+// seconds. If some outages fail only a share of the requests, a second part represents those outages.
 //
-// A target is a service or system that gets results. If only its long outages count, it is replaced in the same way.
-// A recovery tail keeps a caller down for a fixed time after each outage of its dependency. Such a dependency is
-// replaced only in the simple case that tail.go describes.
+// Rewrite does the same for a reported service or system that counts only long outages. It also replaces a dependency
+// with `recovers in`, but only in the simple case that tail.go describes.
 //
 // The caller then evaluates Rewriting.Sys with the ordinary methods, evaluates the pessimistic system from
 // Rewriting.Worst, and passes both results to Target.AddErrors.
 //
-// In the steady state nothing else about the replaced subsystem matters, provided that it shares nothing with the rest
-// of the system. overlap.go handles the case where it does. METHODS.md in this folder describes the errors.
+// In the steady state, it is enough that the equivalent part is down as long and as often as the subsystem that it
+// replaces. That assumes that the subsystem shares nothing with the rest of the system. overlap.go handles the case
+// where it does. METHODS.md in this folder describes the errors.
 package tolerance
 
 import (
@@ -53,8 +53,9 @@ type Target struct {
 // HasEquivalents reports whether the target depends on an equivalent part, which replaces one of its subsystems.
 func (t *Target) HasEquivalents() bool { return t.equivalents != nil }
 
-// Rewrite returns a copy of the given system in which the length of outages does not matter to targets. Equivalent
-// parts replace the tolerated dependencies, innermost first, and then the targets that count only long outages.
+// Rewrite returns a copy of the system whole in which the length of outages does not matter to targets. It first
+// replaces each tolerated dependency by an equivalent part, from the inside out. It then replaces each target that
+// counts only long outages.
 //
 // limits bounds the work on each subsystem. Rewrite calls evaluate to bound the error where a replaced subsystem shares
 // components with the rest. A target that reaches a limit gets the error in its Refused field. Any other error is
