@@ -128,10 +128,10 @@ func (f *checkFlags) outcome(c *report.Checks) error {
 	case c.Wrong(): // a model has errors
 		return &exitError{code: exitInvalid}
 	case errors.Is(f.stopped, context.Canceled):
-		// The interruption made checkAll skip files. showSkipped has reported that, so no further message is needed.
+		// The user interrupted, and files were skipped. showSkipped has already printed a message.
 		return &exitError{code: exitInterrupted}
 	case c.Partial():
-		// The interruption left a model with only partial results. The message "Interrupted." is still to be printed.
+		// The user interrupted, and a model has only partial results. No message has been printed yet.
 		return &exitError{code: exitInterrupted, err: errInterrupted}
 	case f.exitZero:
 		return nil
@@ -200,7 +200,7 @@ func (p *program) checkScenario(paths []string, scenario string, f *checkFlags) 
 	a := &analyze.Analyzer{Model: m, Options: p.analysisOptions(&f.modelFlags)}
 	opts := analyze.CheckOptions{DecideOptions: f.applyTo(a), Sure: f.sure.fraction()}
 	diagnostics, hasErrors := analyze.CheckDiagnostics(m)
-	// A model with errors has no services to select. The call of a.Check below accepts it, and reports its errors.
+	// A model with errors has no services to select. It still goes to a.Check, which reports the errors.
 	if !hasErrors {
 		a.Targets, err = m.Select(f.systems)
 		if err != nil {

@@ -149,8 +149,7 @@ func (p *program) readIncidents(file string, f *fitFlags) (*history.History, err
 		return nil, p.rejectFiles([]string{file}, diagnostics...)
 	}
 	p.showDiagnostics(diagnostics, model.Note)
-	// If the table has no component column, every incident gets the name from --component. Any other name must
-	// therefore come from such a column.
+	// Without a component column, all incidents have the name from --component. So any other name reveals a column.
 	hasComponentColumn := incidents.Components != nil && !slices.Equal(incidents.Components, []string{f.component})
 	if f.component != "" && hasComponentColumn {
 		return nil, usageError("Remove --component, or delete that column.",
@@ -207,8 +206,8 @@ func (p *program) instanceCounter(given map[string]int, modelFile string) (func(
 	return func(component string) int { return max(counts[normalize(component)], 1) }, nil
 }
 
-// priors turns the COMPONENT=KEY pairs of --known into a Bayesian prior for each component. KEY names an entry of the
-// catalog, which includes the team's entries in the folder of modelFile. An unknown component or key is an error.
+// priors turns the COMPONENT=KEY pairs of --known into a Bayesian prior for each component. It looks up KEY in the
+// catalog that readCatalog returns for modelFile. An unknown component or key is an error.
 func (p *program) priors(pairs, components []string, modelFile string) (map[string]history.Prior, error) {
 	if pairs == nil {
 		return nil, nil
@@ -255,7 +254,7 @@ func (p *program) priorOf(entry *figures.Figure) (history.Prior, error) {
 	sys, _ := dsl.Load("", text, dsl.Options{})
 	// The entry must be one component with one failure mode.
 	hasOneMode := len(sys.Parts) == 1 && len(sys.Parts[0].Modes) == 1
-	if !hasOneMode || sys.Parts[0].Bought { // A bought component has only a provider's SLA.
+	if !hasOneMode || sys.Parts[0].Bought { // Bought means that the entry gives only a provider's SLA.
 		return history.Prior{}, usageError("Choose an entry that uses `fails every`, such as host.node.",
 			"--known cannot use %s, because that entry has no failure rate.", entry.Key)
 	}
@@ -285,10 +284,11 @@ func (p *program) updateParams(modelFile, output string, params []draft.Param, f
 	if deployRate := draft.Releases(text, fit); deployRate != nil {
 		params = append(params, *deployRate)
 	}
-	// The services of such a model share their params. Give each service that had incidents its own.
+	// In an imported model, all services share the default params. Add separate params for each service with
+	// incidents.
 	updated, serviceChanges := draft.Measured(text, fit)
 
-	// Set the fitted params. The list absent names those that the model does not have.
+	// Set the fitted params. absent lists the ones that the model does not declare.
 	updated, paramChanges, absent := draft.Set(updated, params)
 	changes := append(serviceChanges, paramChanges...)
 	if len(params) == 0 {
@@ -304,7 +304,7 @@ func (p *program) updateParams(modelFile, output string, params []draft.Param, f
 			"Some results were not used: the model has no param named "+joinAlternatives(absent)+".")
 	}
 	if len(changes) > 0 {
-		// Start the list with the data behind the estimates for components that have several instances.
+		// Before the changes, say how often the components failed and for how long they were observed.
 		changes = append(draft.Exposures(fit), changes...)
 	}
 

@@ -113,7 +113,7 @@ func modelsInFolder() []string {
 	return files
 }
 
-// noDefaultModel returns the error for a command without a model in a folder that has no models or several.
+// noDefaultModel returns the error to show when the current folder does not have exactly one model.
 func noDefaultModel(c *cobra.Command, args, models []string) error {
 	command := strings.Join(append([]string{c.CommandPath()}, args...), " ")
 	if against := c.Flag("against"); against != nil {

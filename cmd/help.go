@@ -43,8 +43,8 @@ func help(c *cobra.Command, _ []string) {
 		fmt.Fprintf(&b, "\nExamples:\n%s\n", c.Example)
 	}
 	b.WriteString(commandList(c))
-	// pflag keeps its lines shorter than the width that it is given.
-	fmt.Fprintf(&b, "\nFlags:\n%s", c.Flags().FlagUsagesWrapped(report.DefaultWidth+1))
+	const wrapWidth = report.DefaultWidth + 1 // pflag never uses the last column
+	fmt.Fprintf(&b, "\nFlags:\n%s", c.Flags().FlagUsagesWrapped(wrapWidth))
 	if !c.HasParent() {
 		b.WriteString("\nRun `nines COMMAND --help` for the flags and examples of a command.\n")
 	}

@@ -112,9 +112,9 @@ func (p *program) importFaultTree(format *load.Format, files []string, output st
 	return p.writeDraft(output, text.Bytes())
 }
 
-// importTopology drafts a model from a topology, which is the list of services and calls in manifests, traces or the
-// like. It writes the model to the file output, which must not exist yet. If update is not "", it updates the model in
-// that file instead of starting a new one.
+// importTopology drafts a model from the services and calls in manifests, traces or the like. It writes the model to
+// the file output, which must not exist yet. If update is not "", it updates the model in that file instead of
+// starting a new one.
 func (p *program) importTopology(format *load.Format, args []string, output, update string) error {
 	files, err := filesToImport(format, args)
 	if err != nil {
@@ -189,8 +189,6 @@ func (p *program) readImported(file string) ([]byte, error) {
 	if err != nil {
 		return nil, err
 	}
-	// An imported model has comments that record the previous import. draft.Newer returns their format if it is too
-	// new.
 	if recordFormat := draft.Newer(text); recordFormat != "" {
 		return nil, usageError("Upgrade nines.",
 			"%s was last updated by a newer version of nines. "+

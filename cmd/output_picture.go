@@ -24,7 +24,7 @@ type pictureFlags struct {
 	outputFlags
 	theme       choice
 	size        pictureSize
-	defaultStem string // the file name, without extension, to use if standard output is a terminal; "" if -o was given
+	defaultStem string // such as "shop-depends", or "" if -o was given; see setDefaultName
 }
 
 // bind adds the flags of a command whose output is a picture or one of textFormats.
@@ -124,9 +124,10 @@ func (p *program) draw(picture chart.Picture, f *pictureFlags) error {
 	return p.writePicture(b.Bytes(), f, terminal)
 }
 
-// writePicture writes a rendered picture. The flag terminal says whether standard output is a terminal. If it is, and
-// there is no -o, the picture goes to a new file. With `-o -` a text format is printed to the terminal, and a binary
-// format is an error.
+// writePicture writes a rendered picture to f.file. terminal says whether standard output is a terminal.
+//
+// A picture goes to a terminal only if the user asks for that with `-o -`, and a binary format is then an error.
+// Without -o, the picture goes to a new file instead.
 func (p *program) writePicture(picture []byte, f *pictureFlags, terminal bool) error {
 	toTerminal := terminal && f.file == stdio
 	if !toTerminal {

@@ -148,8 +148,8 @@ func (o progressObserver) Answered(done, all int) {
 	}
 }
 
-// Tried shows how many combinations of changes the search for a better model has tried, and how much of it may be
-// left. The argument used is the share of its work limit that has been spent.
+// Tried shows how many combinations of changes the search for a plan has tried, and how much work may be left.
+// used is the share of the work limit that has been spent.
 func (o progressObserver) Tried(combinations int, used float64) {
 	o.p.showCount(fmt.Sprintf("%d tried, up to %.0f %% left", combinations, 100*max(0, 1-used)))
 }
@@ -159,14 +159,14 @@ func (o progressObserver) RatedFixes(target string, done, all int) {
 	o.p.showCount(fmt.Sprintf("%d of %d fixes for %s", done, all, target))
 }
 
-// BeginSimulation returns the callback that shows the progress of a simulation on the terminal. The two arguments are
-// the fields of a stoppingRule: the precision to reach and the time limit. They serve to estimate the time left.
+// BeginSimulation returns the callback that shows the progress of a simulation on the terminal. The simulation stops
+// at the precision until or after the time limit.
 func (o progressObserver) BeginSimulation(until float64, limit time.Duration) func(analyze.SimulationProgress) {
 	return o.p.simulationProgress(progressAuto, stoppingRule{until: until, time: limit})
 }
 
-// BeginBatch starts a new progress line for a batch of evaluations. The argument is their total number. The first
-// function shows how many are done and an estimate of the time left. The second erases the line.
+// BeginBatch starts a new progress line for a batch with the given number of evaluations. Calling finished
+// shows how many are done and estimates the time left. Calling end erases the line.
 func (o progressObserver) BeginBatch(all int) (finished func(done int), end func()) {
 	line := o.p.startProgressLine()
 	batchStart := time.Now()
@@ -208,9 +208,8 @@ func (r stoppingRule) describe(now analyze.SimulationProgress) string {
 	return line
 }
 
-// secondsLeft estimates the seconds until the simulation stops. It takes the smallest of the time until the time limit,
-// the time for the remaining runs at the speed so far, and the simulator's own estimate. It returns +Inf if there is
-// none of these, and never a negative number.
+// secondsLeft estimates the seconds until the simulation stops, which is never negative. It considers the time limit,
+// the remaining runs and the simulator's own estimate, and takes the earliest. It returns +Inf if none is known.
 func (r stoppingRule) secondsLeft(now analyze.SimulationProgress) float64 {
 	left := math.Inf(1)
 	if r.time > 0 {

@@ -40,7 +40,7 @@ type program struct {
 	// A command is abandoned if it uses too much memory, or does not stop soon after ctx has ended. Run then returns
 	// without waiting for it.
 	abandoned context.Context         // ends when the command is abandoned
-	abandon   context.CancelCauseFunc // ends abandoned, with the error to report
+	abandon   context.CancelCauseFunc // abandons the command; the cause is the error to report
 
 	writing      sync.Mutex               // held while a result is written
 	progressLine atomic.Pointer[progress] // the current progress line on the terminal, or nil

@@ -12,8 +12,7 @@ import (
 	"nines/model"
 )
 
-// sweepFlags holds the flags of `nines sweep`. A sweep evaluates a model for many values of one or two params, which
-// are the named inputs of the model.
+// sweepFlags holds the flags of `nines sweep`.
 type sweepFlags struct {
 	modelFlags
 	outputFlags
@@ -61,8 +60,8 @@ first measure as a chart too.`,
 	return c
 }
 
-// check returns an error if the flags ask for no sweep, for one that is too large, or for a chart that cannot be
-// saved. files are the model files, which the chart must not overwrite.
+// check returns an error if --vary is missing, if it gives more than maxPoints combinations, or if the chart cannot be
+// saved. The chart must not overwrite any of the model files.
 func (f *sweepFlags) check(files []string) error {
 	points := 1
 	for _, param := range f.varied {
@@ -101,7 +100,7 @@ func (p *program) sweep(files []string, f *sweepFlags) error {
 		return err
 	}
 	// A chart of two params can show only one service. Choose it now, so that an error comes before the slow work.
-	var charted string // the name of that service, or "" for other charts
+	var charted string // the chosen service, if there is such a chart
 	if len(f.varied) > 1 && f.picture.file != "" {
 		charted, err = analyze.OnlyHeadline(a.System, a.Targets, "A chart of two params")
 		if err != nil {

@@ -16,10 +16,10 @@ type sweptParams []present.SweptParam
 
 // Limits of --vary.
 const (
-	maxVaried     = 2    // the most params
-	maxValues     = 1000 // the most values of one param
-	defaultValues = 20   // the number of values in a range that gives no count
-	maxWholeSteps = 100  // the widest range, such as 0..100, that defaults to every whole number in it
+	maxVaried     = 2    // maximum number of params
+	maxValues     = 1000 // maximum number of values of one param
+	defaultValues = 20   // number of values in a range without :COUNT
+	maxWholeSteps = 100  // a range up to this width, such as 0..100, gives every whole number instead
 )
 
 const (
@@ -167,8 +167,8 @@ func (r rangeEnds) areWholeNumbers() bool {
 	return unitless && r.first == math.Trunc(r.first) && r.last == math.Trunc(r.last)
 }
 
-// interpolate returns the value at a fraction of the way from the first end to the last. With log, the scale is
-// logarithmic, and a value between two whole numbers is rounded to a whole number.
+// interpolate returns the value at a fraction of the way from r.first to r.last. With log, the scale is logarithmic,
+// and the result is rounded if both ends are whole numbers without a unit.
 func (r rangeEnds) interpolate(fraction float64, log bool) float64 {
 	if !log {
 		return r.first + fraction*(r.last-r.first)

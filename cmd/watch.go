@@ -116,7 +116,7 @@ type watchedModel struct {
 	lineEnding string          // of file, when it was last read
 }
 
-// noteUsedFiles adds every file that files has read, except the model's own file, to the set of watched files f.used.
+// noteUsedFiles adds the files that have been read so far to f.used. It skips the model's own file.
 func (f *watchedModel) noteUsedFiles(files *load.Files) {
 	f.mutex.Lock()
 	defer f.mutex.Unlock()
@@ -154,8 +154,8 @@ func (f *watchedModel) write(text []byte) error {
 	return replaceFile(f.file, textfile.WithEnds(text, f.lineEnding))
 }
 
-// request prepares the evaluation of a text from the page. It normalizes the text as if it had been read from the file.
-// The evaluation rereads each file that the text includes with `use`, and adds it to the watched files.
+// request returns a request to evaluate text, a version of the model from the page. It normalizes text as if it came
+// from the file. Evaluating the request rereads the files that text includes with `use`, and adds them to f.used.
 func (f *watchedModel) request(text []byte) live.Request {
 	fresh := load.NewFiles(nil /* stdin */)
 	if normal, err := fresh.Add(f.file, text); err == nil {

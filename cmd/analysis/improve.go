@@ -24,9 +24,11 @@ type Improvements struct {
 // Improve finds the fewest changes that together reach an availability target, as `nines improve --format json` does.
 // A plan does not break a requirement that is met today.
 //
-// With [Options.Goal], Improve makes a plan for each selected service, or else for each top-level one. Without it, the
-// targets come from the model's availability and downtime requirements. The error is an [*Error] if there is no target,
-// or if the model is not in the nines language.
+// If [Options.Goal] is set, it is the availability target. Improve then makes a plan for each selected service, or for
+// each top-level service if none is selected. If Goal is not set, the availability targets come from the model's
+// availability and downtime requirements.
+//
+// The error is an [*Error] if there is no availability target, or if the model is not in the nines language.
 func (m *Model) Improve(ctx context.Context) (*Improvements, error) {
 	return run(ctx, m, func(a *analyze.Analyzer) (*Improvements, error) {
 		opts := analyze.ImproveOptions{AllTargets: true, Keep: m.options.Keep, Soften: softenings(m.options.Soften)}
@@ -41,8 +43,8 @@ func (m *Model) Improve(ctx context.Context) (*Improvements, error) {
 	})
 }
 
-// complement returns 1 - p for the decimal number that p was written as. In floating point, 1 - 0.9999 is a little less
-// than 0.0001, so a service with exactly four nines would miss that goal.
+// complement returns 1 - p, calculated in decimal. In binary floating point, 1 - 0.9999 is a little less than 0.0001,
+// so a service with exactly four nines would miss a goal of 0.9999.
 func complement(p float64) float64 {
 	// Subtract exactly, using the shortest decimal that gives p. That text always parses, because p is finite.
 	written := strconv.FormatFloat(p, 'g', -1, 64)

@@ -19,7 +19,7 @@ func (t *Text) spreadOut(n syntax.Node) []model.Edit {
 		case n.Place != nil: // `in` is followed by one domain
 			return t.replaceByArray(n.Place)
 		}
-		// The replicas are where their component is declared to be.
+		// The group has no `in`, so the replicas get their placement from the declaration of the component.
 		if component, ok := t.declarationOf(n.Part).(*syntax.Component); ok && component.Place != nil {
 			return insert(n.EndPos, " in "+t.arrayOf(component.Place))
 		}

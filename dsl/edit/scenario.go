@@ -5,11 +5,11 @@ import (
 	"nines/model"
 )
 
-// Scenarios returns an improvement (a suggested change) for each `scenario` of the main file. Its edits write the
+// Scenarios turns each `scenario` of the main file into a suggested change. The edits of that change write the
 // scenario's values into the declarations of the params.
 //
-// It skips a scenario that sets a param inside a domain or another file, or a param that Options.Set overrides. It
-// returns nil if Options.Scenario selects a scenario.
+// A scenario is skipped if one of its params is declared inside a domain, is declared in another file, or is
+// overridden by Options.Set. The result is nil if Options.Scenario selects a scenario.
 func (t *Text) Scenarios() (list []model.Improvement) {
 	t.parseFiles()
 	if t.opts.Scenario != "" {

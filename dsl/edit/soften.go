@@ -6,7 +6,7 @@ import (
 	"nines/model"
 )
 
-// defaultBuffer is the outage length that a suggested `tolerates` rides out. It is model.DefaultBuffer as model text.
+// defaultBuffer is the duration in a suggested `tolerates` option. It is model.DefaultBuffer in the model's syntax.
 const defaultBuffer = "15m"
 
 // Soften returns the edits that weaken the named hard dependency, in every service that lists it directly after `needs`
@@ -65,9 +65,8 @@ type dependency struct {
 	need      *syntax.Need    // its item in that clause; nil for a `calls` clause
 }
 
-// dependencies lists the hard dependencies of all services that are plain names rather than expressions.
-// These are the items of `needs` and `calls`, except those that are optional or needed only `to start`. The list is
-// cached.
+// dependencies lists the hard dependencies of all services, which are the items of `needs` and `calls`. It skips an
+// item that is optional, is needed only `to start`, or is an expression rather than a plain name. The list is cached.
 func (t *Text) dependencies() []dependency {
 	t.parseFiles()
 	if t.hardDependencies != nil {

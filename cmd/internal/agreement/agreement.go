@@ -4,8 +4,8 @@ package agreement
 import "nines/model"
 
 // Comparable reports whether simulated can confirm or contradict calculated, a value of the same measure. Both must
-// refer to the same time (At), and simulated must have a confidence interval (Bounded). If several measures follow from
-// each other, such as unavailability and downtime, only the one that is marked as Verified is comparable.
+// refer to the same time, and simulated must have a confidence interval. Equivalent measures, such as unavailability
+// and downtime, are compared only once (see [model.Measure.Verified]).
 func Comparable(calculated, simulated model.Value) bool {
 	return calculated.Measure.Verified() && simulated.At == calculated.At && simulated.Bounded
 }

@@ -16,16 +16,15 @@ import (
 	"nines/montecarlo"
 )
 
-// This file decides whether a model meets its requirements. A target is a service or system that has results. The
-// solver calculates values without simulating. A param is a named input of the model, and has a range if it is
-// uncertain.
-
 // DecideOptions control how requirements are decided. The zero value works.
 type DecideOptions struct {
-	Quick       bool          // do not simulate requirements or look for fixes, which can leave some undecided
-	SimulateAll bool          // simulate even the requirements that the solver can decide
-	Confidence  float64       // the confidence level of simulated verdicts; 0 means DefaultConfidence
-	Time        time.Duration // limits the simulation, then again the search for fixes; 0 means a fixed amount of work
+	Quick       bool    // do not simulate requirements or look for fixes; some requirements may stay undecided
+	SimulateAll bool    // simulate even the requirements that the solver can decide
+	Confidence  float64 // the confidence level of simulated verdicts; 0 means DefaultConfidence
+
+	// Time limits the simulation. The search for fixes gets the same time again. If Time is 0, both do a fixed amount
+	// of work.
+	Time time.Duration
 
 	// Before is the previous version of the model, or nil. Fixes for what has changed since then are preferred.
 	Before *model.System
@@ -58,7 +57,7 @@ func (a *Analyzer) Decide(ctx context.Context, opts DecideOptions) (*Decision, e
 	}
 	found, err := verdict.Decide(ctx, a.System, verdict.Select(a.System, a.Targets), verdict.Options{
 		Effort:     effort,
-		Solver:     a.Solver(nil), // nil does not restrict the targets
+		Solver:     a.Solver(nil /* all targets */),
 		Simulation: montecarlo.Options{Time: opts.Time, Confidence: opts.Confidence, Seed: a.Seed, Workers: a.Workers},
 		Simulating: func() func(SimulationProgress) {
 			return a.Progress().BeginSimulation(noPrecisionGoal, opts.Time)
@@ -67,9 +66,7 @@ func (a *Analyzer) Decide(ctx context.Context, opts DecideOptions) (*Decision, e
 		RoughValues: opts.roughValues,
 		Timeout:     a.Timeout,
 	})
-	// verdict.Decide returns no decision only if the model has a dependency cycle without a stable state. err describes
-	// that cycle.
-	if found == nil {
+	if found == nil { // The model has a dependency cycle without a stable state, which err describes.
 		return &Decision{Invalid: &model.Diagnostic{
 			Summary: "The model cannot be evaluated: " + err.Error() + ".",
 			Help:    failure.UnsettledHint,
@@ -104,7 +101,7 @@ type Check struct {
 	Decision
 	Diagnostics []model.Diagnostic // from loading the model and from checking it
 	HasErrors   bool               // the model could not be checked, and Diagnostics say why
-	BySure      bool               // the verdicts compare each requirement's chance with CheckOptions.Sure
+	BySure      bool               // CheckOptions.Sure was used to decide which requirements pass
 }
 
 // CheckDiagnostics returns the diagnostics of a model, and whether they include an error that prevents a check. Unlike
@@ -116,10 +113,12 @@ func CheckDiagnostics(m *load.Model) (diagnostics []model.Diagnostic, hasErrors 
 }
 
 // Check calculates what `nines check` shows for one model: the verdicts and fixes of Decide, and notes on likely
-// modeling errors. If params have ranges, it adds each requirement's chance of being met, provided that opts.Sure is
-// set or sampling is quick.
+// modeling errors.
 //
-// Unlike the other methods, it accepts a model with errors. The result then has HasErrors set and no verdicts.
+// If params have ranges, Check also calculates the chance that each requirement is met. For a model that is slow to
+// sample, it does so only if opts.Sure is set.
+//
+// Unlike the other methods, Check accepts a model with errors. The result then has HasErrors set and no verdicts.
 func (a *Analyzer) Check(ctx context.Context, opts CheckOptions) (*Check, error) {
 	c := &Check{}
 	c.Diagnostics, c.HasErrors = CheckDiagnostics(a.Model)
@@ -152,7 +151,6 @@ func (a *Analyzer) Check(ctx context.Context, opts CheckOptions) (*Check, error)
 	return c, nil
 }
 
-// comparesMeasure reports whether the requirement of v compares a measure with a threshold, so that the ranges of the
-// params affect it. The only other kind is a `survives` requirement, which is about the failures that a service
-// tolerates.
+// comparesMeasure reports whether the requirement of v compares a measure with a threshold. That is true of every
+// requirement except `survives`.
 func comparesMeasure(v model.Verdict) bool { return v.Requirement.Survives == nil }

@@ -11,15 +11,12 @@ import (
 	"nines/montecarlo"
 )
 
-// This file compares two versions of a model. A target is a service or system that has results, and the headline
-// services are those that a report shows first. An uncertain param is an input of the model that has a range.
-
 // A Version holds what a comparison needs to know about one version of a model.
 type Version struct {
 	*Analyzer
 	Decision      *Decision              // if Decision.Invalid is set, the fields below are empty
 	Results       []model.Result         // all measures of the selected targets
-	SimulatedMTTF map[string]model.Value // for the headline services for which the solver has no precise MTTF
+	SimulatedMTTF map[string]model.Value // by main service; replaces a missing or imprecise MTTF in Results
 	Explanations  []model.Explanation    // the minimal cut sets: combinations of failures that cause an outage
 }
 
@@ -51,7 +48,7 @@ func (a *Analyzer) EvaluateVersion(ctx context.Context, opts DecideOptions) (*Ve
 	cutSets.CutsOnly = true
 	cutSets.LongRun = true               // only the steady state
 	cutSets.Work = answer.Work(a.System) // the usual limit on the solver's steps
-	// Outlines finds the cut sets for results that are already known, and simulates nothing.
+	// Find the cut sets without simulating again.
 	v.Explanations, err = answer.Outlines(ctx, a.System, cutSets, v.Results)
 	if err != nil {
 		return nil, err

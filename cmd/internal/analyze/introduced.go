@@ -8,19 +8,18 @@ import (
 	"nines/model/analytic"
 )
 
-// This file finds what an edit of a model has changed for a target, which is a service or system. A model is a graph of
-// nodes, whose leaves refer to parts. A part is anything that can fail, such as a component or a failure domain.
+// This file finds the causes of downtime that an edit of a model has added or changed, so that fixes for those causes
+// can be preferred.
 
 // A causeKey identifies a cause of downtime across two versions of a model: by its name without indexes, and its kind.
 type causeKey struct{ name, cause string }
 
-// keyOf returns the map key for a cause of downtime: its name without indexes, and its kind of cause. So db[1] and
-// db[2] have the same key for the same kind of cause.
+// keyOf returns the key of a cause of downtime. Replicas such as db[1] and db[2] have the same key.
 func keyOf(e model.Event) causeKey { return causeKey{name: model.Unindexed(e.Name), cause: e.Cause} }
 
-// introducedBy compares two versions of a model, to find what has changed for the named target. That can be a new hard
-// dependency, or a component, group or schedule that is different now. It returns a function that reports whether a fix
-// acts on such a change. It returns nil if nothing has changed, or if the target itself is new.
+// introducedBy compares two versions of a model, and returns a function that reports whether a fix addresses something
+// that has changed for the named service or system. Examples of a change are a new hard dependency, or a different
+// component, group or schedule. The result is nil if nothing has changed, or if the target itself is new.
 func introducedBy(before, after *model.System, target string) func(model.Improvement) bool {
 	was := fingerprintCauses(before, target)
 	if was == nil {
@@ -39,10 +38,10 @@ func introducedBy(before, after *model.System, target string) func(model.Improve
 		if fix.Change == model.SpreadOut || fix.Change == model.AddDomain { // These only move replicas between domains.
 			return introduced[placementKey]
 		}
-		// The fix must act on a changed cause. That cause must also be of the kind that the fix is for, such as
-		// deploys. A fix that softens a dependency is the exception, because it helps against every kind.
 		return slices.ContainsFunc(fix.Affects, func(e model.Event) bool {
-			return introduced[keyOf(e)] && (e.Cause == fix.Subject.Cause || fix.Change.Softens())
+			// Most fixes help against one kind of cause, such as deploys. Softening a dependency helps against all.
+			helps := e.Cause == fix.Subject.Cause || fix.Change.Softens()
+			return helps && introduced[keyOf(e)]
 		})
 	}
 }
@@ -68,14 +67,13 @@ func fingerprintCauses(sys *model.System, target string) map[causeKey]string {
 		}
 	}
 	for _, m := range sys.Maintenances {
-		// A slot is a part that represents the work on one component. Its unavailability reflects the duration.
-		slot := &sys.Parts[m.Slots[0]]
+		work := &sys.Parts[m.Slots[0]] // the extra part that is down while a component is being worked on
 		prints.add(m.Name, model.PlannedWork.Cause(),
-			m.Every,      // the interval
-			m.Together,   // how many components are out of service at a time
-			m.Anyway,     // whether the work goes on while another component is down
-			len(m.Takes), // the number of components
-			analytic.Down(slot))
+			m.Every,             // the interval
+			m.Together,          // how many components are out of service at a time
+			m.Anyway,            // whether the work goes on while another component is down
+			len(m.Takes),        // the number of components
+			analytic.Down(work)) // changes with the duration of the work
 	}
 	// For each repair crew, record its size and the number of components that it repairs.
 	for i := range sys.Crews {
@@ -108,8 +106,8 @@ func (f fingerprints) addOwnFailures(sys *model.System, node int) {
 	f.add(name, part.Kind.Cause(), analytic.Down(part))
 }
 
-// addMembers records, for each component in a group node, how the group combines it with the others, and its failure
-// domain. A service is not a group.
+// addMembers records two things about each component in a group node: the group's rule, such as 2 of 3, and the
+// component's failure domain. It ignores services.
 func (f fingerprints) addMembers(sys *model.System, node int) {
 	group := &sys.Nodes[node]
 	if group.Kind == model.Service {
@@ -134,12 +132,12 @@ func (f fingerprints) addMembers(sys *model.System, node int) {
 // rollback of a bad deploy.
 func (f fingerprints) addRecovery(sys *model.System, node int) {
 	const failoverCause = "takeover"
-	// After a failover, a standby group may serve only a share of its requests for some time. The node reduced holds
-	// that share in Covers. Its first child refers to a part that acts as the timer.
+	// After a failover, a standby group may serve only a share of its requests until a timer expires.
 	if reduced := sys.ReducedShare(node); reduced != nil {
 		timerLeaf := &sys.Nodes[reduced.Children[0]]
 		timer := &sys.Parts[timerLeaf.Part]
-		f.add(timer.Name, timer.Kind.Cause(), reduced.Covers)
+		servedShare := reduced.Covers
+		f.add(timer.Name, timer.Kind.Cause(), servedShare)
 	}
 	n := &sys.Nodes[node]
 	switch {

@@ -15,7 +15,7 @@ import (
 // SimulationProgress says how far a simulation has come.
 type SimulationProgress = montecarlo.Progress
 
-// Values for the arguments of Observer.BeginSimulation that do not apply.
+// Arguments of Observer.BeginSimulation for a simulation without a precision goal or without a time limit.
 const (
 	noPrecisionGoal = 0
 	noTimeLimit     = 0
@@ -29,11 +29,11 @@ type Observer interface {
 	// Answered reports how many of the services and systems of the current activity have a result.
 	Answered(done, all int)
 
-	// Tried reports how many combinations of changes the search for a plan has tried, and which share of its limit on
-	// work it has used. The search may end sooner.
+	// Tried reports how many combinations of changes the search for a plan has tried. used is the share of the work
+	// limit that has been spent. The search may end before it reaches that limit.
 	Tried(combinations int, used float64)
 
-	// RatedFixes reports how many of the steps that rate the fixes for a service or system are done.
+	// RatedFixes reports progress in rating the fixes for a service or system, as a number of finished steps.
 	RatedFixes(target string, done, all int)
 
 	// BeginSimulation reports the start of a simulation, and returns the function that receives its progress. until is
@@ -58,24 +58,24 @@ func (o Options) Progress() Observer {
 // silent is an Observer that does nothing.
 type silent struct{}
 
-// Begin ignores the progress report that an activity has begun.
+// Begin does nothing.
 func (silent) Begin(string) {}
 
-// Answered ignores the progress report of how many results are done.
+// Answered does nothing.
 func (silent) Answered(int, int) {}
 
-// Tried ignores the progress report of how many combinations of changes have been tried.
+// Tried does nothing.
 func (silent) Tried(int, float64) {}
 
-// RatedFixes ignores the progress report of how many fixes have been rated.
+// RatedFixes does nothing.
 func (silent) RatedFixes(string, int, int) {}
 
-// BeginSimulation returns a progress callback for a simulation that does nothing.
+// BeginSimulation returns a callback that does nothing.
 func (silent) BeginSimulation(float64, time.Duration) func(SimulationProgress) {
 	return func(SimulationProgress) {}
 }
 
-// BeginBatch returns the two progress callbacks for a batch of evaluations. Both do nothing.
+// BeginBatch returns two callbacks that do nothing.
 func (silent) BeginBatch(int) (func(int), func()) { return func(int) {}, func() {} }
 
 // Parallel calls do with each index from 0 to n-1, on all cores, and reports the progress. No new call begins after an

@@ -18,9 +18,9 @@ import (
 	"nines/model/analytic"
 )
 
-// This file propagates the uncertainty of params, the named inputs of a model, that have a range of values. A choice
-// picks one value for each such param. A sample holds the results of the targets (services and systems) for one choice.
-// The likely range of a result holds the middle 90 % of the samples.
+// This file carries the uncertainty of params over to the results. It solves the model for many choices of param
+// values, and the results for one choice are a sample. The middle 90 % of the samples give the likely range of a
+// result.
 
 // rangesCode is the code of the notes that say why a likely range is missing.
 const rangesCode = "N224"
@@ -113,7 +113,7 @@ func (a *Analyzer) addSensitivity(
 			if !lowKnown || !highKnown || low.Value == high.Value {
 				continue
 			}
-			// name has no indexes of replicas, so compare it with the name in the param's declaration.
+			// Replicas have their own instances of a param. Report the first one.
 			i := slices.IndexFunc(a.System.Params, func(p model.Param) bool { return p.Declared == name })
 			r.Sensitivity = append(r.Sensitivity, model.Sensitivity{
 				Param: a.System.Params[i],
@@ -172,9 +172,9 @@ func (a *Analyzer) addChances(ctx context.Context, verdicts []model.Verdict, sur
 		if sure > 0 { // The verdict stays undecided unless setChance finds the chance.
 			markChanceUnknown(v)
 		}
-		// The solver cannot decide a requirement such as `in 30d with 95%`, which must hold in a share of all time
-		// windows. Confidence.P is that share, or 0 for any other requirement.
-		if onWindows := q.Confidence.P != 0; !onWindows {
+		// The solver cannot decide a requirement on a share of all time windows, such as `in 30d with 95%`.
+		isAboutWindows := q.Confidence.P != 0
+		if !isAboutWindows {
 			byPeriod[q.At] = append(byPeriod[q.At], v)
 		}
 	}
@@ -215,9 +215,8 @@ func (a *Analyzer) solverFor(verdicts []*model.Verdict, period float64) analytic
 	return solver
 }
 
-// setChance records in v the share of the samples that meet its requirement. A sample holds the results for one choice
-// of the uncertain params. If sure is above 0, v passes if that share is at least sure, and fails otherwise. v stays
-// unchanged if any sample leaves the requirement undecided.
+// setChance records in v the share of the samples that meet its requirement. If sure is above 0, v passes if that
+// share is at least sure, and fails otherwise. v stays unchanged if any sample leaves the requirement undecided.
 func (a *Analyzer) setChance(v *model.Verdict, samples [][]model.Result, sure float64) {
 	target := a.System.Targets[v.Requirement.Target]
 	met := 0

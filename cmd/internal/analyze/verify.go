@@ -40,11 +40,12 @@ func (v *Verification) Disagreements() (all, approximate int) {
 	return all, approximate
 }
 
-// Verify simulates the model and compares the outcome with results. runs limits the number of runs, unless it is 0.
+// Verify simulates the model and compares the simulated values with results. If runs is not 0, it limits the number of
+// runs.
 //
-// The confidence intervals are wide enough that they all contain the true values with probability 1 - FalseAlarm.
-// Rare, long outages make a false alarm likelier than that (see montecarlo/METHODS.md). So if the first simulation
-// disagrees, Verify runs a second one with the next seed and returns its outcome.
+// If results are right, the chance of a disagreement should be at most FalseAlarm. Rare, long outages can make that
+// chance higher (see montecarlo/METHODS.md). So if the first simulation disagrees, Verify runs a second one with the
+// next seed and returns its outcome.
 func (a *Analyzer) Verify(ctx context.Context, results []model.Result, runs int) (*Verification, error) {
 	values := 0
 	for _, r := range results {

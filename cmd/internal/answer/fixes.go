@@ -10,30 +10,30 @@ import (
 	"nines/montecarlo"
 )
 
-// This file rates fixes, which means that it finds how much downtime they save. An explanation of a service or system
-// (its target) has three lists of fixes. Improvements and Softenings are rated. A softening makes a dependency optional
-// or tolerates its short outages. Open holds the fixes that the solver could not rate.
+// This file rates fixes: it finds how much downtime each one saves. It handles the fixes that the solver left unrated,
+// which are in the list Open of a [model.Explanation].
 
 // Limits on rating the open fixes.
 const (
 	maxSimulatedFixes = 6       // for each service, not counting softenings
 	maxSoftenings     = 2       // fixes that make a dependency optional or tolerate its short outages
 	eventsPerFix      = 400_000 // about a tenth of a second
-	wantedFixes       = 2       // until this many fixes clearly help, less promising ones are tried too
-	enoughFixes       = 3       // once this many fixes clearly help, another is tried only if it may beat one of them
+	wantedFixes       = 2       // with fewer helpful fixes, even unpromising ones are tried
+	enoughFixes       = 3       // with this many helpful fixes, only ones that may be better are tried
 	leastSaving       = 0.01    // share of the downtime below which a fix does not count as helping
 	retryEventsFactor = 4       // multiplies the events when a fix is simulated again
 	leastLikelySaving = 0.02    // share of the downtime below which a fix is not promising
 	fixWorkDivisor    = 20      // the solver may spend Work divided by this on one fix
 )
 
-// CompleteFixes rates the most promising open fixes of x, and moves them to their rank among its rated fixes. x
-// explains a target of sys, and opts.Text is the source of sys. If x has too few fixes that help, further candidates
-// come from the structure of sys. effort limits the simulations.
+// CompleteFixes rates the most promising fixes in x.Open, and inserts them in order among the rated fixes of x. If too
+// few fixes help, it looks for more in the structure of sys. x must explain a service or system of sys, and opts.Text
+// must be the source of sys.
 //
-// A fix is rated by the solver if that is quick, and otherwise by simulation. If ctx ends, the fixes so far are kept.
+// It rates a fix with the solver if that is quick, and otherwise with a simulation that effort limits. If ctx ends, x
+// keeps the fixes that were rated so far.
 //
-// It does nothing unless opts asks for advice and has a Text, and x is about a steady-state downtime above zero.
+// It does nothing unless opts.Advise and opts.Text are set, and x has a steady-state downtime above zero.
 func CompleteFixes(
 	ctx context.Context, sys *model.System, x *model.Explanation, opts analytic.ExplainOptions, effort Effort,
 ) {
@@ -43,16 +43,16 @@ func CompleteFixes(
 	if !wantsFixes || isAboutMission || !hasDowntime {
 		return
 	}
-	if !isRepaired(sys, x.Target) && x.Down >= 1-model.UpTolerance {
-		x.Open = nil // it ends up down for good, with any fix
+	endsUpDown := !isRepaired(sys, x.Target) && x.Down >= 1-model.UpTolerance
+	if endsUpDown {
+		x.Open = nil // No fix prevents that.
 		return
 	}
-	// Look for more fixes if the solver stopped early. Untried is the share of the downtime that the rest might save.
-	cutShort := x.Untried > 0 && countHelpful(x) < enoughFixes
-	// Do so too if no open fix is left and few help. If the result is approximate, the solver may have dropped fixes
-	// because it could not evaluate the changed models.
-	exhausted := x.Open == nil && !isExact(&x.Result) && countHelpful(x) < wantedFixes
-	if cutShort || exhausted {
+	// The solver may have missed helpful fixes in two ways. It may have stopped before it tried them all.
+	stoppedEarly := x.Untried > 0 && countHelpful(x) < enoughFixes
+	// Or, if its result is approximate, it may have dropped the fixes that it could not evaluate.
+	mayHaveDropped := x.Open == nil && !isExact(&x.Result) && countHelpful(x) < wantedFixes
+	if stoppedEarly || mayHaveDropped {
 		x.Open = append(x.Open, untriedFixes(ctx, sys, x, opts)...)
 	}
 	if x.Open == nil {
@@ -76,8 +76,8 @@ func countHelpful(x *model.Explanation) int {
 	return count
 }
 
-// untriedFixes returns the unrated fixes that follow from the structure of sys, without those whose edits x already
-// has among its improvements, softenings or open fixes. It returns nil if the solver fails.
+// untriedFixes returns the unrated fixes that the structure of sys suggests and that x does not list yet. It returns
+// nil if the solver fails.
 func untriedFixes(
 	ctx context.Context, sys *model.System, x *model.Explanation, opts analytic.ExplainOptions,
 ) []model.Improvement {
@@ -112,8 +112,8 @@ type rater struct {
 // rateOpenFixes rates the open fixes of r.explained in the order of their likely saving, and adds them to that
 // explanation. Only the fixes that it tried and failed to rate stay open.
 //
-// It skips the fixes that are unpromising or beyond its limits. It records in the explanation's Untried the largest
-// share of the downtime that a skipped fix is likely to save.
+// It skips the fixes that are unpromising or beyond its limits. It raises r.explained.Untried to the largest share of
+// the downtime that a skipped fix is likely to save.
 func (r *rater) rateOpenFixes() {
 	x := r.explained
 	candidates := slices.Clone(x.Open)
@@ -127,21 +127,17 @@ func (r *rater) rateOpenFixes() {
 		}
 		likely := fix.LikelySaving(x.Budget)
 		softens := fix.Change.Softens()
-		hasQuota := fixesLeft != 0
+		quota := &fixesLeft
 		if softens {
-			hasQuota = softeningsLeft != 0
+			quota = &softeningsLeft
 		}
-		if !isPromising(x, fix, likely) || !hasQuota || r.ctx.Err() != nil {
+		if !isPromising(x, fix, likely) || *quota == 0 || r.ctx.Err() != nil {
 			if !softens {
 				x.Untried = max(x.Untried, likely)
 			}
 			continue
 		}
-		if softens {
-			softeningsLeft--
-		} else {
-			fixesLeft--
-		}
+		*quota--
 		rated := r.rate(&fix)
 		switch {
 		case !rated && r.ctx.Err() != nil:
@@ -157,9 +153,8 @@ func (r *rater) rateOpenFixes() {
 	r.addUnclear(unclear)
 }
 
-// addUnclear adds fixes whose simulated saving cannot be told from noise to the explanation r.explained. While fewer
-// than wantedFixes fixes clearly help, it first simulates a fix again, more precisely. At most wantedFixes fixes get
-// that second try, and none that softens a dependency or adds a component.
+// addUnclear adds the unclear fixes to r.explained. A fix is unclear if its simulated saving is within the noise. As
+// long as too few fixes clearly help, addUnclear first simulates some of them again, more precisely.
 func (r *rater) addUnclear(unclear []model.Improvement) {
 	x := r.explained
 	tries := wantedFixes
@@ -281,14 +276,15 @@ func (r *rater) simulate(fix *model.Improvement, changed *model.System, events i
 	if !known || !after.Bounded {
 		return false
 	}
-	if after.Low == 0 && after.High >= r.before.Value { // no run saw a failure, but too few ran to show a gain
+	sawNoFailure := after.Low == 0
+	if sawNoFailure && after.High >= r.before.Value { // The simulation was too short to show a gain.
 		return false
 	}
 	r.setEffect(fix, after.Value)
 	fix.Simulated = &after
-	// The saving is a difference of two uncertain values. Each of its margins of error is the root of the sum of the
-	// squares of theirs (Zou and Donner, Statistics in Medicine 27, 2008). The two simulations may share a seed, but
-	// that can only make the true error smaller.
+	// The saving is the difference of two uncertain values. If their margins of error are a and b, the margin of the
+	// difference is sqrt(a² + b²) (Zou and Donner, Statistics in Medicine 27, 2008). The two simulations may share a
+	// seed, but that can only make the true error smaller.
 	low, high := r.before.Value, r.before.Value
 	if r.before.Bounded {
 		low, high = r.before.Low, r.before.High
@@ -298,9 +294,9 @@ func (r *rater) simulate(fix *model.Improvement, changed *model.System, events i
 	return true
 }
 
-// refine simulates a fix again whose saving could not be told from noise, and updates that saving in place. If it can,
-// it simulates the model with and without the fix on the same random numbers. Otherwise it simulates the changed model
-// alone, with more events than before.
+// refine repeats the simulation of a fix with more precision, and updates its saving. If it can, it simulates the
+// model with and without the fix on the same random numbers. Otherwise it simulates the changed model alone, with more
+// events than before.
 func (r *rater) refine(fix *model.Improvement) {
 	changed := r.opts.Text.Load(fix.Edits)
 	if changed == nil {
@@ -338,8 +334,8 @@ func (r *rater) compare(fix *model.Improvement, changed *model.System) bool {
 	return true
 }
 
-// movedTo returns a copy of v with the given value. The bound on the side that the value moves to changes by the same
-// factor as the value. The other bound stays.
+// movedTo returns a copy of v with the given value, and widens its bounds to match. For example, if the value doubles,
+// High doubles and Low stays. If the value halves, Low halves and High stays.
 func movedTo(v model.Value, value float64) *model.Value {
 	scale := value / v.Value
 	v.Value = value

@@ -12,14 +12,14 @@ import (
 
 // Limits of the simulation of a time to failure.
 const (
-	widestMTTF = 0.1       // distance between calculated bounds, relative to the value, above which it is simulated
+	widestMTTF = 0.1       // simulate if the solver's bounds are further apart than this share of the value
 	mttfUntil  = 0.01      // relative half-width of the confidence interval at which the simulation stops
 	mttfEvents = 3_000_000 // about a second
 )
 
-// TimeToFailure simulates the MTTF of the named services and systems, if results has no value for them or only wide
-// bounds. It returns the simulated values that are new or more precise, by name. It returns no values if ctx ends
-// first. It does not change results.
+// TimeToFailure simulates the MTTF of the named services and systems. It simulates only those whose MTTF in results is
+// missing or has wide bounds, and it returns the values that improve on results, by name. It returns no values if ctx
+// ends first. It does not change results.
 func TimeToFailure(
 	ctx context.Context, sys *model.System, results []model.Result, names []string, seed uint64,
 ) (map[string]model.Value, error) {
@@ -50,16 +50,18 @@ func TimeToFailure(
 		if !known || !v.Bounded || !quantity.Finite(v.Value) {
 			continue
 		}
-		if before, had := calculated[r.Target.Name].Find(model.MTTF); !had || v.High-v.Low < before.High-before.Low {
+		solved, wasSolved := calculated[r.Target.Name].Find(model.MTTF)
+		isNarrower := v.High-v.Low < solved.High-solved.Low
+		if !wasSolved || isNarrower {
 			values[r.Target.Name] = v
 		}
 	}
 	return values, nil
 }
 
-// lacksMTTF reports whether a simulation could give a better time to failure than r has. That is so if r has an
-// approximation whose bounds are more than 10 % of the value apart. It is also so if the value is absent and a
-// simulation may find it, unless the solver has no value at all for the target.
+// lacksMTTF reports whether the MTTF of r is worth simulating. That is so in two cases:
+//   - The MTTF is approximate, and its bounds are more than 10 % of the value apart.
+//   - The solver found other values but no MTTF, and a simulation may find one.
 func lacksMTTF(r *model.Result) bool {
 	if v, known := r.Find(model.MTTF); known {
 		return v.Method == model.Approximate && v.Bounded && v.High-v.Low > widestMTTF*v.Value

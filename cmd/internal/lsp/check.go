@@ -45,7 +45,7 @@ type evaluation struct {
 	failure string                     // why there are no results, if there are none
 }
 
-// A downtimeShare is a fraction of the downtime of a target, which is a service or system that has results.
+// A downtimeShare is a fraction of the downtime of one service or system.
 type downtimeShare struct {
 	target string
 	share  float64
@@ -125,9 +125,9 @@ func notChecked(d *document, reason string) checkMessage {
 	return checkMessage{document: d, diagnostics: []model.Diagnostic{note}}
 }
 
-// applyCheck handles a message from the background check. The first message has diagnostics, which it stores and
-// publishes. The last one ends the running check, and its evaluation is only stored, for hovers. Both results are
-// dropped if the document has changed since. A panic is returned as an error.
+// applyCheck handles a message from the background check. It stores and publishes diagnostics, and it stores an
+// evaluation for later hovers. It drops either one if the document has changed since the check began. After the last
+// message, another check may start. A panic is returned as an error.
 func (s *server) applyCheck(c checkMessage) (err error) {
 	defer model.Catch(&err)
 	if c.done {
@@ -138,7 +138,7 @@ func (s *server) applyCheck(c checkMessage) (err error) {
 		return nil
 	}
 	if !c.done {
-		d.previous = nil // runCheck has indexed the names of d or given up, so free the earlier version
+		d.previous = nil // runCheck is done with indexing, so the earlier version can be freed
 		s.diagnostics[d.path] = c.diagnostics
 		s.publish(d, c.diagnostics)
 	} else if c.evaluation != nil {
@@ -204,9 +204,10 @@ func evaluate(ctx context.Context, sys *model.System) *evaluation {
 	return e
 }
 
-// sharesByDeclaration returns, for each declared name, the shares of the results' downtime that it causes, largest
-// first. The downtime that a component causes counts toward up to three names: its own, the name of its declaration,
-// and the name of the group or service that created it. A service is not listed as a cause of its own downtime.
+// sharesByDeclaration returns the shares of downtime that each declared name causes in results, largest first.
+//
+// The downtime that a component causes is counted under the component's name, under the name of its declaration, and
+// under the name of the group or service that created it. A service is not listed as a cause of its own downtime.
 func sharesByDeclaration(sys *model.System, results []model.Result) map[string][]downtimeShare {
 	declarations := map[string][]string{} // by part name
 	for _, p := range sys.Parts {

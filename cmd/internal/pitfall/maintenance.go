@@ -10,14 +10,12 @@ import (
 	"nines/model"
 )
 
-// A maintenance works on the components in Takes, and takes at most Together of them out of service at a time. It
-// repeats in rounds. The first round begins at the time First, and Every is the interval between rounds. Times are in
-// seconds since a Monday at 00:00. The `hours` of a service are the times of the week at which its downtime counts.
-
-// sharedWindowNote returns a note for a maintenance that takes several components out together for an exponential
-// time. Each component then gets a random time of its own, so the last one returns later than the stated time. It
-// returns nil unless a fixed time changes the downtime by at least 15 %. It skips inspections, announced maintenance,
-// and models that name the exponential distribution.
+// sharedWindowNote returns a note if a maintenance looks like one shared window but is not. For example, a maintenance
+// takes three replicas out together `for 1h`. Each replica then draws its own exponential time, so on average the last
+// one returns after more than an hour.
+//
+// It returns nil unless a fixed time would change the downtime by at least 15 %. It skips inspections, announced
+// maintenance, and models that name the exponential distribution.
 func (c *misreadingCheck) sharedWindowNote() *model.Diagnostic {
 	if c.choosesExponential() {
 		return nil
@@ -27,22 +25,22 @@ func (c *misreadingCheck) sharedWindowNote() *model.Diagnostic {
 		if m.Inspects || m.Announced || !takesSeveralAtOnce {
 			continue
 		}
-		// A slot is an artificial part that represents the maintenance of one component. Its repair is the work.
-		work := c.System.Parts[m.Slots[0]].Modes[0].Repair
-		if !isExponential(work) {
+		// The work on each component is modeled as an extra part in m.Slots, whose repair time is the duration.
+		duration := c.System.Parts[m.Slots[0]].Modes[0].Repair
+		if !isExponential(duration) {
 			continue
 		}
-		fixWork := func(sys *model.System) {
+		useFixedDuration := func(sys *model.System) {
 			for _, slot := range m.Slots {
 				editModes(&sys.Parts[slot], func(mode *model.Mode) { mode.Repair = asFixed(mode.Repair) })
 			}
 		}
 		for _, t := range c.topTargetsAffectedBy(m.Takes) {
-			downtimes := c.compare(t, smallFactor, maySimulate, fixWork)
+			downtimes := c.compare(t, smallFactor, maySimulate, useFixedDuration)
 			if downtimes == nil {
 				continue
 			}
-			length := durationLiteral(work.Mean())
+			length := durationLiteral(duration.Mean())
 			return &model.Diagnostic{
 				Code: "N332",
 				Pos:  m.Pos,
@@ -61,9 +59,11 @@ var (
 	fromOrWeekday = regexp.MustCompile(`(?i)\b(from|mon|tue|wed|thu|fri|sat|sun)(\b|[a-z]*day)`) // as in tue or Tuesday
 )
 
-// untimedMaintenanceNote returns a note for a maintenance without a start time, if a service has `hours` that the
-// maintenance never starts in. It returns nil unless starting at the beginning of those hours changes the downtime by
-// at least 15 %. It skips inspections and announced maintenance.
+// untimedMaintenanceNote returns a note if a maintenance misses a service's `hours` only because it has no start time.
+// For example, a weekly maintenance starts at midnight by default, and the service counts downtime only from 9 to 17.
+//
+// It returns nil unless a start at the beginning of the hours would change the downtime by at least 15 %. It skips
+// inspections and announced maintenance.
 func (c *misreadingCheck) untimedMaintenanceNote() *model.Diagnostic {
 	for i, m := range c.System.Maintenances {
 		if m.Inspects || m.Announced || c.statesStart(m) {
@@ -73,8 +73,8 @@ func (c *misreadingCheck) untimedMaintenanceNote() *model.Diagnostic {
 			if t.Hours == nil || startsInHours(m, t.Hours) || !c.affects(m.Takes, t) {
 				continue
 			}
-			opening := t.Hours.Next(0) // the first time of the week at which the hours begin
-			if opening > m.Every {     // the first round cannot be later than one interval
+			opening := t.Hours.Next(0) // when the hours first begin, in seconds since Monday at 00:00
+			if opening > m.Every {     // m.First must not exceed m.Every
 				continue
 			}
 			downtimes := c.compare(t, smallFactor, maySimulate, func(sys *model.System) {
@@ -96,10 +96,10 @@ func (c *misreadingCheck) untimedMaintenanceNote() *model.Diagnostic {
 	return nil
 }
 
-// statesStart reports whether the source of m says when it starts. It does if the first round is not at the default
-// time, or if the maintenance's line has a time of day, a weekday or `from` before any `hours`.
+// statesStart reports whether the model gives m a start time. Any time other than the default counts. So does a time
+// of day, a weekday or `from` in the source line of m.
 func (c *misreadingCheck) statesStart(m model.Maintenance) bool {
-	if m.First != m.Every { // the default is one interval
+	if m.First != m.Every { // by default, the first round starts after one interval
 		return true
 	}
 	line := c.lineAt(m.Pos)
@@ -109,10 +109,11 @@ func (c *misreadingCheck) statesStart(m model.Maintenance) bool {
 	return clockTime.MatchString(clause) || fromOrWeekday.MatchString(clause)
 }
 
-// startsInHours reports whether any round of m starts during hours, or at a time other than midnight.
+// startsInHours reports whether a round of m may start during hours. It assumes so if the interval between rounds is
+// not a whole number of days.
 func startsInHours(m model.Maintenance, hours *model.Hours) bool {
 	if math.Mod(m.Every, day) != 0 {
-		return true // the rounds move through the day
+		return true // the time of day changes from round to round
 	}
 	// The interval is a whole number of days, so seven rounds reach every weekday on which a round ever starts.
 	const daysPerWeek = 7

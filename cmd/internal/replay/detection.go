@@ -12,10 +12,10 @@ import (
 
 // A detector draws when the silent or byzantine faults of one mode are detected. It is safe for concurrent use.
 //
-// In the model, such a fault lasts for its detection time plus its repair time. The log gives that sum, which says
-// something about the detection time: if a repair takes seconds, a fault of an hour was undetected for nearly an hour.
-// So the detection time is drawn from its distribution given the sum. Drawing it freely and cutting it off at the end
-// of the fault would lose up to half of the undetected time.
+// In the model, such a fault lasts for its detection time plus its repair time. The log gives the length of the fault,
+// and that length constrains the detection time. For example, if a repair takes seconds, a fault of an hour was
+// undetected for nearly an hour. So a detector draws from the conditional distribution, given the length. An
+// unconditional draw, cut off at the end of the fault, would lose up to half of the undetected time.
 type detector struct {
 	detect    dist.Law
 	repair    dist.Law // nil if the length of a fault also includes other times, such as a wait for a repairer
@@ -28,12 +28,14 @@ type detectionCell struct {
 	total float64 // the weight of this cell and all earlier ones
 }
 
-// newDetector returns a detector, which draws how long a logged fault of the failure mode m goes undetected. crewed
-// says whether the repair can wait for a crew. If it can wait for a crew, for working hours (Shift) or for an
-// inspection, the length of a fault includes that wait. The detector then ignores the repair time.
+// newDetector returns the detector for the failure mode m. crewed says whether the part is repaired by a crew.
+//
+// If a repair can wait for a crew, for working hours or for an inspection, the logged length includes that wait. The
+// detector then ignores the repair time.
 func newDetector(m model.Mode, crewed bool) *detector {
 	d := &detector{detect: m.Detect}
-	if !crewed && m.Shift == nil && m.Inspection == nil {
+	repairCanWait := crewed || m.Shift != nil || m.Inspection != nil
+	if !repairCanWait {
 		d.repair = m.Repair
 	}
 	return d
@@ -85,17 +87,17 @@ func (d *detector) cells(length float64) []detectionCell {
 		return known.([]detectionCell)
 	}
 	var cells []detectionCell
-	var previous detectionCell
+	start, total := 0.0, 0.0
 	for _, end := range d.cellEnds(length) {
-		start := previous.end
 		// The weight is the product of the two mean densities, times the width of the cell.
 		detected := probabilityBetween(d.detect, start, end)
 		repaired := probabilityBetween(d.repair, length-end, length-start)
 		weight := detected * repaired / (end - start)
-		previous = detectionCell{end: end, total: previous.total + weight}
-		cells = append(cells, previous)
+		total += weight
+		cells = append(cells, detectionCell{end: end, total: total})
+		start = end
 	}
-	if !(previous.total > 0) { // 0 or NaN
+	if !(total > 0) { // 0 or NaN
 		cells = nil
 	}
 	d.cellCache.Store(length, cells)

@@ -12,16 +12,16 @@ import (
 	"nines/montecarlo"
 )
 
-// An exposure says when the target was observed, and how many requests it received. The target is the service whose
-// outages are replayed. Predicted and observed failures are both measured against its exposure. Gaps in a time series
-// and the times outside the target's service hours are not observed.
+// An exposure says when the replayed service was observed, and how many requests it received. Gaps in a time series
+// and times outside the service hours are not observed. Predicted and observed failures are measured against the same
+// exposure.
 type exposure struct {
 	windows      timeline // intervals with constant traffic, weighted by that traffic
 	observedTime timeline // the observed time, with adjacent windows joined and all weights 1
 
 	length      float64 // of the replayed period, in seconds
 	startInWeek float64 // the time of the week at which the period begins
-	threshold   float64 // the share of failed requests that an outage exceeds
+	threshold   float64 // the service has an outage while more than this share of its requests fail
 	slack       float64 // outages that are at most this many seconds apart count as one
 	minOutage   float64 // outages count only if they are longer than this; see model.Target.Over
 
@@ -88,11 +88,10 @@ func (t timeline) clip(dst, spans []montecarlo.Span) []montecarlo.Span {
 	return dst
 }
 
-// newExposure returns when the log's target was observed, and how much traffic it had. The observed time is that of
-// the samples of the time series, or else the whole period, limited to the service hours. Samples are weighted by
-// their request rate if it was counted. It returns an error if no part of the period was observed.
+// newExposure returns the exposure of the service that l replays, with the given threshold and slack.
 //
-// threshold is the share of failed requests that an outage exceeds. Outages at most slack seconds apart count as one.
+// If l has a time series, only the time of its samples is observed. Otherwise the whole period is. In both cases only
+// the service hours count. newExposure returns an error if that leaves no observed time.
 func newExposure(l *faultLog, threshold, slack float64) (*exposure, error) {
 	// The observations, if there are any, are either a time series (l.series) or a list of outages.
 	e := &exposure{
@@ -112,7 +111,7 @@ func newExposure(l *faultLog, threshold, slack float64) (*exposure, error) {
 		for _, s := range l.series.Samples {
 			weight := 1.0
 			if e.hasRequestCounts {
-				weight = s.Requests / (s.End - s.Start)
+				weight = s.Requests / (s.End - s.Start) // requests per second
 			}
 			e.addWindows(l.target, max(0, offset+s.Start), min(l.length, offset+s.End), weight)
 		}
@@ -179,8 +178,8 @@ func (e *exposure) markObserved(start, end float64) {
 // were counted, and otherwise a relative weight.
 func (e *exposure) meanWeight() float64 { return e.windows.total() / e.observedTime.total() }
 
-// downtime converts a span to downtime. A span is an interval in which the share Failing of the requests fail. Its
-// downtime is the length of a complete outage at average traffic that would fail as many requests.
+// downtime returns the length of a complete outage at average traffic that would fail as many requests as s does. For
+// example, if half of the requests fail for 10 minutes at average traffic, the downtime is 5 minutes.
 func (e *exposure) downtime(s montecarlo.Span) float64 {
 	return s.Failing * e.windows.integralBetween(s.Start, s.End) / e.meanWeight()
 }
@@ -191,8 +190,8 @@ const profileColumns = 360
 // A measurement holds the failures of one run, or the observed failures.
 type measurement struct {
 	downtime float64
-	outages  []outageSpan // in order, and more than the slack apart
-	profile  [profileColumns]float64
+	outages  []outageSpan            // in order, and more than the slack apart
+	profile  [profileColumns]float64 // the share of failed requests in equal slices of the period
 }
 
 // An outageSpan is an outage of a measurement. Where only its times matter, downtime is left 0.
@@ -209,11 +208,12 @@ type meter struct {
 // measure returns the downtime, the outages and the profile of some spans, which must be in order. Only the observed
 // time counts.
 //
-// An outage is a time in which faults fail a larger share of the requests (Span.ByFaults) than the threshold. Outages
-// within the slack of each other are joined.
+// An outage is a time in which the share of requests that faults fail (Span.ByFaults) exceeds m.threshold. Outages at
+// most m.slack seconds apart are joined.
 //
-// The downtime also includes failures below the threshold, unless the target counts only long outages. It includes
-// calls that fail at random, unless the observations are a list of outages.
+// The downtime normally covers all failed requests, with two exceptions:
+//   - If m.minOutage is set, only the requests that fail during long outages count.
+//   - If the observations are a list of outages, calls that fail at random do not count.
 func (m *meter) measure(spans []montecarlo.Span) *measurement {
 	m.clipped = m.observedTime.clip(m.clipped[:0], spans)
 	m.faulty = m.faulty[:0]
@@ -243,8 +243,8 @@ func (m *meter) measure(spans []montecarlo.Span) *measurement {
 // aboveThreshold returns the spans that belong to outages, because faults fail more than m.threshold of their requests.
 // It may overwrite spans.
 //
-// A time series shows only the mean share of each window. So if the observations are a time series and the threshold
-// is above 0, the mean share of each window is compared with the threshold. Its spans are kept or dropped together.
+// A time series shows only the mean error rate of each sample. To match that, aboveThreshold averages the spans within
+// each sample, and keeps or drops them together.
 func (m *meter) aboveThreshold(spans []montecarlo.Span) []montecarlo.Span {
 	limit := m.threshold + model.UpTolerance
 	if !m.isTimeSeries || m.threshold == 0 {
@@ -253,12 +253,12 @@ func (m *meter) aboveThreshold(spans []montecarlo.Span) []montecarlo.Span {
 	m.pieces = m.windows.clip(m.pieces[:0], spans)
 	// Filter the pieces in place: kept never grows beyond the pieces that have been read.
 	kept := m.pieces[:0]
-	at := 0 // the index in m.windows of the window that contains the first remaining piece
+	index := 0
 	for rest := m.pieces; len(rest) > 0; {
-		at = m.windows.advance(at, rest[0].Start)
-		w := &m.windows[at]
-		n := 0        // the number of pieces in w
-		failed := 0.0 // the integral of their failed share
+		index = m.windows.advance(index, rest[0].Start)
+		w := &m.windows[index] // the window that contains rest[0]
+		n := 0                 // the number of pieces in w
+		failed := 0.0          // the integral of their failed share
 		for ; n < len(rest) && rest[n].Start < w.end; n++ {
 			failed += rest[n].ByFaults * (rest[n].End - rest[n].Start)
 		}
@@ -293,9 +293,8 @@ func joinSpan(spans []montecarlo.Span, s montecarlo.Span) []montecarlo.Span {
 	return append(spans, s)
 }
 
-// keepLongOutages returns the spans that belong to an uninterrupted outage longer than e.minOutage, the length in
-// seconds above which the target counts an outage. Unobserved time neither interrupts an outage nor adds to its length.
-// It overwrites spans.
+// keepLongOutages returns the spans that belong to an uninterrupted outage longer than e.minOutage. Unobserved time
+// neither interrupts an outage nor adds to its length. It overwrites spans.
 func (e *exposure) keepLongOutages(spans []montecarlo.Span) []montecarlo.Span {
 	const rounding = 1e-6 // seconds
 	kept := spans[:0]
@@ -328,8 +327,8 @@ func (e *exposure) mergeIntoOutages(spans []montecarlo.Span) []outageSpan {
 	return slices.Clone(outages) // drops the spare capacity, because the outages of all runs are kept
 }
 
-// addToProfile adds the span s to profile, which has the share of failed requests in each of profileColumns equal
-// slices of the period. Each slice gains s.Failing times the fraction of the slice that s covers.
+// addToProfile adds the failed requests of s to profile. Each column of profile is an equal slice of the period, and
+// gains s.Failing times the fraction of that slice that s covers.
 func (e *exposure) addToProfile(profile *[profileColumns]float64, s montecarlo.Span) {
 	width := e.length / profileColumns
 	for i := int(s.Start / width); i < profileColumns && float64(i)*width < s.End; i++ {
@@ -338,9 +337,8 @@ func (e *exposure) addToProfile(profile *[profileColumns]float64, s montecarlo.S
 	}
 }
 
-// totals averages some measurements, each of one run or of the observations. It returns their mean downtime, number of
-// outages and profile, which is the share of failed requests over time. The unavailability is that downtime divided by
-// the observed time, and at most 1.
+// totals returns the mean downtime, number of outages and profile of the measurements. Its unavailability is the mean
+// downtime divided by the observed time, and at most 1.
 func (e *exposure) totals(all ...*measurement) Totals {
 	t := Totals{Profile: make([]float64, profileColumns)}
 	n := float64(len(all))

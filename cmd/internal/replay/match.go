@@ -7,21 +7,20 @@ import (
 	"nines/model"
 )
 
-// rareShare is the share of the runs below which something counts as not predicted. An outage that is missing from at
-// most this share of the runs is certain.
+// rareShare is the share of the simulated runs that is small enough to ignore. An outage is "predicted" if it occurs
+// in at least 5 % of the runs, and "certain" if it occurs in at least 95 %.
 const rareShare = 0.05
 
-// leastFailures is the number of failed requests that a predicted outage must have, on average, for it to be surprising
-// that none was observed. With a mean of 3, a Poisson count is 0 with a probability of 5%.
+// leastFailures is the expected number of failed requests at which an outage should show in the observations. If 3
+// failures are expected, the chance of seeing none is 5 % (Poisson distribution).
 const leastFailures = 3
 
-// A matcher compares the outages of the runs with the observed outages. A run is one simulation of the logged faults.
-// Two outages are near each other if the gap between them is at most the slack, a tolerance in seconds.
-// The exposure holds the slack, and says when the service was observed and how much traffic it had.
+// A matcher compares simulated outages with observed ones. It treats two outages as near each other if they are at
+// most exposure.slack seconds apart.
 type matcher struct {
 	log      *faultLog
 	exposure *exposure
-	runs     []*measurement
+	runs     []*measurement // one for each simulation of the logged faults
 }
 
 // match fills the observed totals of r and its lists of outages:
@@ -50,8 +49,8 @@ func (m *matcher) match(r *Result) {
 		}
 	}
 	for _, o := range certain {
-		// With request counts, meanWeight is the mean number of requests per second.
-		noticeable := !m.exposure.hasRequestCounts || o.downtime*m.exposure.meanWeight() >= leastFailures
+		expectedFailures := o.downtime * m.exposure.meanWeight() // a number of requests, if they were counted
+		noticeable := !m.exposure.hasRequestCounts || expectedFailures >= leastFailures
 		if noticeable && len(outagesNear(observed.outages, o.start, o.end, m.exposure.slack)) == 0 {
 			unobserved = append(unobserved, o)
 		}
@@ -61,7 +60,8 @@ func (m *matcher) match(r *Result) {
 	r.Unobserved = m.toOutages(unobserved)
 }
 
-// outagesNear returns the outages that overlap an interval, or are at most slack away from it. They must be in order.
+// outagesNear returns the outages that are at most slack seconds from the interval from start to end. outages must be
+// in order.
 func outagesNear(outages []outageSpan, start, end, slack float64) []outageSpan {
 	first := sort.Search(len(outages), func(i int) bool { return outages[i].end >= start-slack })
 	last := first
@@ -102,7 +102,8 @@ func (m *matcher) meanDowntime(start, end, slack float64) float64 {
 // certainOutages returns the outages that occur in at least 95 % (1 - rareShare) of the simulated runs, with their
 // mean start, end and downtime.
 func (m *matcher) certainOutages() []outageSpan {
-	margin := m.exposure.slack / 2 // outages that are within the slack overlap if each is this much wider
+	// Widen each outage by half the slack at both ends, so that outages near each other overlap.
+	margin := m.exposure.slack / 2
 	var outages []outageSpan
 	var starts, ends []float64 // of one outage, in each run that has it
 	for _, common := range m.commonTimes(margin) {
@@ -149,8 +150,8 @@ func (m *matcher) commonTimes(margin float64) []outageSpan {
 	return coveredAtLeast(needed, starts, ends)
 }
 
-// coveredAtLeast returns the times that lie in at least needed of some intervals. It takes their starts and their ends
-// as two separately sorted lists.
+// coveredAtLeast returns the periods in which needed or more intervals overlap. starts and ends are the bounds of the
+// intervals, each list sorted on its own.
 func coveredAtLeast(needed int, starts, ends []float64) []outageSpan {
 	// The number of open intervals at a time is the number of starts before it, minus the number of ends before it.
 	// After starts[i+needed-1] and before ends[i], at least i+needed have started and at most i have ended. So at
@@ -179,9 +180,8 @@ func mean(times []float64) float64 {
 	return times[0] + excess/float64(len(times))
 }
 
-// toOutages converts some outages, which must be in order, to Outages. Each gets the logged faults within the slack of
-// it, and the mean downtime that the runs have near it. LeaderUnknown is set if one of those faults is in a standby or
-// quorum, where its effect depends on which member was active.
+// toOutages converts outages, which must be in order, to the exported type. It adds the logged faults near each outage
+// and the mean downtime of the runs near it. It sets LeaderUnknown if one of those faults affects a standby or quorum.
 func (m *matcher) toOutages(outages []outageSpan) []Outage {
 	slack := m.exposure.slack
 	hasLeader := m.log.subjectsWithLeader()
@@ -210,8 +210,8 @@ func (m *matcher) toOutages(outages []outageSpan) []Outage {
 	return described
 }
 
-// subjectsWithLeader returns the subjects whose faults matter more or less depending on which member of a standby or
-// quorum is active. A subject is a component or service that the log names.
+// subjectsWithLeader returns the subjects that can affect a standby or quorum. The effect of their faults depends on
+// which member of that group was the leader at the time.
 func (l *faultLog) subjectsWithLeader() map[*subject]bool {
 	inGroup := map[int]bool{} // by part
 	// Couplings returns the sets of interacting parts. Their Groups are the standbys and quorums among them, and Around
@@ -230,9 +230,9 @@ func (l *faultLog) subjectsWithLeader() map[*subject]bool {
 	return subjects
 }
 
-// noteBackgroundErrors adds a note if background errors, which even a healthy service has, seem to count as outages.
-// That can happen only with a time series and a threshold of 0. A sample counts as background if some requests failed,
-// but fewer than 1 %. Such samples must cover more than 5 % of the period.
+// noteBackgroundErrors adds a note if the few errors of a healthy service seem to count as outages. It does so if the
+// observations are a time series, the threshold is 0, and the error rate is between 0 and 1 % for more than 5 % of the
+// period.
 func (m *matcher) noteBackgroundErrors() {
 	const backgroundShare = 0.01 // an assumption about what nobody would call an outage
 	length := 0.0

@@ -32,14 +32,15 @@ var modeWords = []modeWord{
 	{word: "byzantine", kinds: []model.ModeKind{model.FailByzantine}},
 }
 
-// matchingModes returns the failure modes that a word from the mode column can mean. It considers only the declared
-// modes that begin by themselves, unlike a failure to start. It applies the first rule that gives a result:
+// matchingModes returns the failure modes that a word from the mode column can mean. It applies the first rule that
+// gives a result:
 //
-//  1. A word matches the modes with that name. An empty word matches all modes.
-//  2. A word in modeWords matches the modes of its kinds, or else of its fallback. An empty word counts as "stop".
+//  1. The word matches the declared modes with that name. An empty word matches all of them.
+//  2. A word in modeWords matches the declared modes of its kinds, or else of its fallback kinds.
 //  3. A word in modeWords gets one new mode of its first kind.
 //
-// For any other word, it returns nil.
+// In rules 2 and 3, an empty word counts as "stop". Modes that need a trigger, such as a failure to start, never
+// match. If no rule applies, the result is nil.
 func matchingModes(declared []model.Mode, word string) []model.Mode {
 	hasName := func(m model.Mode) bool { return word == "" || strings.EqualFold(m.Name, word) }
 	if named := spontaneousModes(declared, hasName); named != nil {
@@ -103,12 +104,12 @@ type scriptedFailure struct {
 	health   *model.Health // the health check, ejection and timeouts that apply; may be nil
 	detector *detector     // draws the detection times, if the mode is silent or byzantine
 
-	// A replay triggers failures through extra modes that it adds to the part. detectedMode is the index of the mode
-	// for a failure that is detected at once, and hiddenMode is for a failure that is undetected at first.
-	detectedMode, hiddenMode int
+	// The replay adds two modes to the part, through which it triggers this failure. These are their indexes.
+	detectedMode int // the failure is detected at once
+	hiddenMode   int // the failure is undetected at first
 
-	// waitsToRestart is set if a restart after the fault has to wait for a start dependency. A part restarts only if it
-	// was known to be down, so such a fault must be detected by the time it ends.
+	// waitsToRestart means that the part needs other components in order to restart. The simulator applies that rule
+	// only to a detected failure, so the replay must mark the fault as detected by the time it ends.
 	waitsToRestart bool
 }
 
@@ -131,8 +132,9 @@ func drawFailure(all []scriptedFailure, random *rand.Rand) *scriptedFailure {
 	return &all[len(all)-1]
 }
 
-// respond draws for how long a fault of the given duration is undetected, and for how long the part is then out of
-// service. removed is the time for which the part would still be out of service because of its previous fault.
+// respond draws the response to a fault of the given duration. It returns how long the fault is undetected, and how
+// long the part is then out of service. If the part is still out of service after its previous fault, removed is the
+// time until it would have returned.
 func (f *scriptedFailure) respond(duration, removed float64, random *rand.Rand) (undetected, down float64) {
 	fault := model.MemberFault{Duration: duration, Removed: removed}
 	switch {

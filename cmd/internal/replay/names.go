@@ -18,8 +18,8 @@ type subject struct {
 	members []member // several for replicas; none if the model has no such name
 }
 
-// A member is a named part or node of the model. A part is something that can fail, such as a component. A node belongs
-// to the dependency graph. A service that has failures of its own is both.
+// A member is one named thing in the model. A component has a part, and a service or group has nodes. A service with
+// failures of its own has both.
 type member struct {
 	name  string
 	part  int   // an index of System.Parts, or model.None
@@ -77,8 +77,8 @@ func (d *directory) findOrAdd(byName map[string]int, name, title string) *member
 	return &d.members[byName[name]]
 }
 
-// failsByItself reports whether a part represents something real that can fail. Other parts only help the engines to
-// follow a rule, such as the part that represents maintenance work.
+// failsByItself reports whether p represents something real that can fail. It is false for the artificial parts that
+// model timers, maintenance work and the like.
 func failsByItself(p *model.Part) bool {
 	switch p.Kind {
 	case model.Component, model.Domain, model.ServiceItself, model.CommonCause, model.NetworkLink, model.Partition:
@@ -145,9 +145,9 @@ func (d *directory) names() []string {
 	return names
 }
 
-// newSubject returns the subject that consists of some replicas of one declaration, or of a single member. A single
-// member keeps its name. Replicas get the name of their array or, if they are in several arrays, their name without any
-// indexes.
+// newSubject returns the subject for a single member, or for several replicas of one declaration. A single member
+// keeps its name. The replicas region[1].pod[1] and region[1].pod[2] are named region[1].pod. If the replicas are in
+// several regions, the name is region.pod.
 func newSubject(members []member) *subject {
 	name := members[0].name
 	if len(members) > 1 {
@@ -162,9 +162,9 @@ func newSubject(members []member) *subject {
 // numberedName matches a name that ends in a number, such as pg-0, pg2 or pg[7]. Its group is the rest of the name.
 var numberedName = sync.OnceValue(func() *regexp.Regexp { return regexp.MustCompile(`^(.+?)[-_ \[]?\d+\]?$`) })
 
-// renameHelp returns the help for a name that the model lacks, which suggests a `--map` flag. logged is the name as the
-// log has it, and name is the same after any renaming. For a numbered name such as pg-0, the help names the replicas
-// that may be meant. Otherwise it names the most similar name, if there is one.
+// renameHelp suggests a `--map` flag for a name that the model lacks. logged is the name in the log, and name is the
+// result of renaming it. For a numbered name such as pg-0, the help lists the replicas that may be meant. Otherwise it
+// offers the most similar name in the model, if there is one.
 func (l *faultLog) renameHelp(logged, name string) string {
 	if match := numberedName().FindStringSubmatch(name); match != nil {
 		// Logs often count replicas from 0, so the number does not say which one is meant.
@@ -188,7 +188,7 @@ func (r Rename) matches(name string) bool {
 	return matches
 }
 
-// renamed returns the new name from the first rename that matches a name from the log, or that name if none does.
+// renamed applies the first matching rename to name. If none matches, it returns name unchanged.
 func renamed(name string, renames []Rename) string {
 	for _, r := range renames {
 		if r.matches(name) {

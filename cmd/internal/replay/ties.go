@@ -6,9 +6,8 @@ import (
 	"nines/model"
 )
 
-// This file finds out how the model connects the failures of two subjects. A subject is what a name in the fault log
-// refers to: a part, a service, a group, or any one of some replicas. A part is something that can fail, such as a
-// component or a failure domain. A shock is an event that can take down several parts at once.
+// This file finds out whether the model lets two names from the fault log fail together, for example because they
+// share a failure domain.
 
 // withDependencies returns the nodes that some nodes depend on, directly or not, including those nodes themselves.
 func withDependencies(sys *model.System, nodes ...int) map[int]bool {
@@ -38,55 +37,53 @@ func (l *faultLog) callers() map[*subject]bool {
 	return found
 }
 
-// ties finds out what the model lets two subjects have in common.
+// ties finds the causes of failure that two subjects share in the model.
 type ties struct {
 	sys        *model.System
-	footprints map[*subject]*footprint
+	footprints map[*subject]*footprint // a cache for footprintOf
 }
 
-// A footprint holds the parts whose failures the log could report under the name of a subject.
+// A footprint holds the parts that can make a [subject] fail. For a database on one machine in a zone, own has the
+// machine and around has the zone.
 type footprint struct {
-	own    map[int]bool // the subject's parts, and the parts that its services depend on
-	around map[int]bool // the failure domains and other causes that take down any of them
+	own    map[int]bool // the parts of the subject and of its dependencies
+	around map[int]bool // the failure domains and other causes that take down a part in own
 }
 
-// newTies returns a helper that finds what two components or services in the log l have in common in its model, such
-// as a failure domain. Its cache starts empty.
+// newTies returns the ties for the model of l.
 func newTies(l *faultLog) *ties { return &ties{sys: l.sys, footprints: map[*subject]*footprint{}} }
 
-// footprintOf returns the parts whose failures the log could report under the name of s. Those are the parts of s and
-// of its dependencies (own), and the failure domains and other causes that take them down (around). It caches the
-// result.
+// footprintOf returns the parts that can make s fail. It caches the result.
 func (t *ties) footprintOf(s *subject) *footprint {
-	if r, known := t.footprints[s]; known {
-		return r
+	if f, known := t.footprints[s]; known {
+		return f
 	}
-	r := &footprint{own: map[int]bool{}, around: map[int]bool{}}
+	f := &footprint{own: map[int]bool{}, around: map[int]bool{}}
 	for _, m := range s.members {
 		if m.part != model.None {
-			r.own[m.part] = true
+			f.own[m.part] = true
 		}
 		for node := range withDependencies(t.sys, m.nodes...) {
 			if n := &t.sys.Nodes[node]; n.Kind == model.Leaf {
-				r.own[n.Part] = true
+				f.own[n.Part] = true
 			}
 		}
 	}
-	for part := range r.own {
-		t.addAround(r, part)
+	for part := range f.own {
+		t.addAround(f, part)
 	}
-	t.footprints[s] = r
-	return r
+	t.footprints[s] = f
+	return f
 }
 
-// addAround adds the failure domain of part and the other causes that take it down to the set r.around, recursively.
-func (t *ties) addAround(r *footprint, part int) {
+// addAround adds to f.around every part that takes down the given part, directly or indirectly.
+func (t *ties) addAround(f *footprint, part int) {
 	p := &t.sys.Parts[part]
 	// Place is the failure domain. Causes are other parts that take p down, such as its maintenance.
 	for _, outer := range append([]int{p.Place}, p.Causes...) {
-		if outer != model.None && !r.around[outer] {
-			r.around[outer] = true
-			t.addAround(r, outer)
+		if outer != model.None && !f.around[outer] {
+			f.around[outer] = true
+			t.addAround(f, outer)
 		}
 	}
 }
@@ -105,15 +102,14 @@ func (t *ties) sharedRate(a, b *subject) (rate float64, independent bool) {
 		return 0, false
 	}
 	for part := range t.sys.Parts {
-		inFirst, inSecond := first.own[part], second.own[part]
-		aroundFirst, aroundSecond := first.around[part], second.around[part]
-		commonDependency := inFirst && inSecond && a != b
-		nested := (inFirst && aroundSecond) || (inSecond && aroundFirst)
-		if commonDependency || nested {
+		commonDependency := a != b && first.own[part] && second.own[part]
+		firstContainsSecond := first.own[part] && second.around[part]
+		secondContainsFirst := second.own[part] && first.around[part]
+		if commonDependency || firstContainsSecond || secondContainsFirst {
 			return 0, false
 		}
 		p := &t.sys.Parts[part]
-		takesDownBoth := aroundFirst && aroundSecond && failsByItself(p)
+		takesDownBoth := first.around[part] && second.around[part] && failsByItself(p)
 		if !takesDownBoth {
 			continue
 		}
@@ -127,8 +123,7 @@ func (t *ties) sharedRate(a, b *subject) (rate float64, independent bool) {
 	return rate, true
 }
 
-// shareShock reports whether one shock or common cause strikes both a part in first.own and a part in second.own. Each
-// of these sets holds the parts of a logged component or service, and of its dependencies.
+// shareShock reports whether one shock or common cause strikes both a part in first.own and a part in second.own.
 func (t *ties) shareShock(first, second *footprint) bool {
 	for _, shock := range t.sys.Shocks {
 		if slices.ContainsFunc(shock.Parts, first.owns) && slices.ContainsFunc(shock.Parts, second.owns) {
@@ -138,9 +133,8 @@ func (t *ties) shareShock(first, second *footprint) bool {
 	return false
 }
 
-// owns reports whether part is in r.own: whether it belongs to the logged component or service that r describes, or to
-// one of its dependencies.
-func (r *footprint) owns(part int) bool { return r.own[part] }
+// owns reports whether part belongs to the subject of f or to one of its dependencies.
+func (f *footprint) owns(part int) bool { return f.own[part] }
 
 // shareIdleStandby reports whether first and second both have a member in a standby whose spares fail less often than
 // its active members.
@@ -154,11 +148,10 @@ func (t *ties) shareIdleStandby(first, second *footprint) bool {
 	return false
 }
 
-// hasMember reports whether a direct member of group is a part in r.own. That set holds the parts of a logged
-// component or service, and of its dependencies.
-func (t *ties) hasMember(group *model.Node, r *footprint) bool {
+// hasMember reports whether a direct member of group is a part in f.own.
+func (t *ties) hasMember(group *model.Node, f *footprint) bool {
 	return slices.ContainsFunc(group.Children, func(child int) bool {
-		return t.sys.Nodes[child].Kind == model.Leaf && r.own[t.sys.Nodes[child].Part]
+		return t.sys.Nodes[child].Kind == model.Leaf && f.own[t.sys.Nodes[child].Part]
 	})
 }
 

@@ -96,8 +96,8 @@ func aws() *provider {
 			"data.aws_ecs_task_definition":                         {settings: "task_definition"},
 			"data.cloudinit_config data.template_cloudinit_config": {settings: "part.content"},
 		},
-		// Each link leads from the resource named in the argument `from` to the resource named in the argument `to`.
-		// An omitted end is the resource of the listed type itself. So a load balancer leads to its listener.
+		// Requests flow from the resource in the argument `from` to the resource in the argument `to`. Either one
+		// defaults to the resource itself. So the first entry says that a load balancer forwards to its listener.
 		forwards: []link{
 			{types: "aws_lb_listener aws_alb_listener", from: "load_balancer_arn"},
 			{types: "aws_lb_listener aws_alb_listener", to: "default_action.target_group_arn default_action.forward"},
@@ -167,11 +167,6 @@ func aws() *provider {
 
 // launchPaths lists where an Auto Scaling group refers to the description of its machines.
 const launchPaths = "launch_template launch_configuration mixed_instances_policy.launch_template"
-
-// The functions below fill in a node, which holds what the generated model says about the resource n.resource.
-// n.members lists all resources of the node. The methods n.textOr and n.numberOr read an argument, with a default.
-// n.assume records a guess for a warning. It takes the unknown values that forced the guess, and a clause in which
-// "%s" is the name of the node.
 
 // readTargetGroups sets the detection time of n from the fastest health check of the target groups and classic load
 // balancers that forward to it.
@@ -312,8 +307,8 @@ func readDatabaseCluster(n *node) {
 	if mode, _ := n.resource.Get("engine_mode").Text(); len(instances) == 0 && mode != "serverless" {
 		n.simplify("%s has one instance, although the files declare none")
 	}
-	// Doubts lists the unknown values that decide whether a resource exists. If an instance has more doubts than the
-	// cluster, the count or for_each of the instances is unknown.
+	// Doubts are the unknown values that decide whether a resource exists. An instance that has more of them than its
+	// cluster must have an unknown count or for_each.
 	isCountUnknown := len(instances) > 0 && len(instances[0].Doubts) > len(n.resource.Doubts)
 	if isCountUnknown {
 		n.assume(instances[0].Doubts, "the number of instances of %s is "+fmt.Sprint(len(instances)))

@@ -78,8 +78,8 @@ func (c *Config) jsonBlocks(p property, labelCount int) []*block {
 	return c.labeledBlocks(p.name, p, nil, labelCount)
 }
 
-// labeledBlocks converts the value of p to blocks of a kind, one for each object in it. labels are the labels that
-// lead to p, and missing is the number still to come.
+// labeledBlocks implements jsonBlocks. labels holds the labels that have been read so far, and missing is the number
+// of labels that are still nested in p. Once none are missing, each object in p is the body of a block.
 func (c *Config) labeledBlocks(kind string, p property, labels []string, missing int) []*block {
 	var blocks []*block
 	if missing > 0 {
@@ -99,9 +99,10 @@ func (c *Config) labeledBlocks(kind string, p property, labels []string, missing
 	return blocks
 }
 
-// addJSONArgument adds a property to b. Dynamic blocks, their content, and objects that contain them become nested
-// blocks. Any other property becomes an attribute, whose strings are templates unless b is a variable. The type of a
-// variable is parsed as an expression.
+// addJSONArgument adds the property p to b, usually as an attribute. p becomes nested blocks instead if it is a
+// dynamic block, is the content of one, or contains one.
+//
+// Strings are read as templates, except in a variable block. There they are literal, and the type is an expression.
 func (c *Config) addJSONArgument(b *block, p property) {
 	switch {
 	case b.kind == "variable" && p.name == "type": // a string that holds an expression, such as "list(string)"

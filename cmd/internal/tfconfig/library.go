@@ -2,6 +2,7 @@ package tfconfig
 
 import (
 	"maps"
+	"math"
 	"regexp"
 	"slices"
 	"strings"
@@ -13,15 +14,11 @@ import (
 	"github.com/zclconf/go-cty/cty/function/stdlib"
 )
 
-// A failure is the result of an invalid operation. c.unknownOrFailure returns an unknown value if one of its arguments
-// is unknown, and otherwise a failure. c.Spend counts work in steps, and returns false if evaluation must stop.
-
 // A libraryFunction is a function of Terraform that go-cty provides.
 type libraryFunction struct {
 	function.Function
-	// keepsTokens means that the function only rearranges text, so that tokens can pass through it. A token is a
-	// special character that stands for an unknown part of a string, or marks its origin. Other functions need known
-	// arguments.
+	// keepsTokens means that the function only rearranges text, as join does. It can therefore run on partly unknown
+	// strings, and passes their tokens (see token.go) on to its result. Other functions need known arguments.
 	keepsTokens bool
 	// multiplies means that the size of the result may be the product of the sizes of the arguments.
 	multiplies bool
@@ -78,8 +75,8 @@ var replaceFunction = function.New(&function.Spec{
 // hugeWidth matches a format verb whose width or precision has four or more digits, such as %9999d.
 var hugeWidth = sync.OnceValue(func() *regexp.Regexp { return regexp.MustCompile(`%[-+# .\d]*\d{4}`) })
 
-// callLibrary converts the arguments, calls a function of go-cty, and converts its result. The result is unknown if
-// the function needs known arguments and one is unknown, or if it would be too large. Wrong arguments give a failure.
+// callLibrary calls f with args, converting to and from the values of go-cty. The result is unknown if f needs known
+// arguments and one is unknown, or if the result would be too large. Invalid arguments give a [failure].
 func (c *Config) callLibrary(f libraryFunction, args []any) any {
 	if !f.keepsTokens && !c.isKnown(args) {
 		return c.unknown(args)
@@ -91,9 +88,9 @@ func (c *Config) callLibrary(f libraryFunction, args []any) any {
 	if !c.Spend(f.estimateWork(args)) {
 		return c.unknown(args)
 	}
-	// Refuse a format with a width such as %9999d. The functions that take a format are variadic.
-	isVariadic := f.VarParam() != nil
-	if isVariadic && hugeWidth().MatchString(firstText(args)) {
+	// A format such as %9999d could make a huge result. Only variadic functions take a format.
+	mayTakeFormat := f.VarParam() != nil
+	if mayTakeFormat && hugeWidth().MatchString(firstText(args)) {
 		return c.unknown(args)
 	}
 	value, err := f.Call(converted)
@@ -134,7 +131,7 @@ func (c *Config) convertArguments(f libraryFunction, args []any) ([]cty.Value, b
 // estimateWork returns the number of steps that a call of f with these arguments may take.
 func (f libraryFunction) estimateWork(args []any) int {
 	const (
-		stepsPerItem = 10 // go-cty takes about as long for an item as this package takes for ten steps
+		stepsPerItem = 10 // the cost of one item in go-cty, roughly
 		bytesPerItem = 4  // this much text counts as one item
 	)
 	longest := 1 // the most items in any argument
@@ -158,13 +155,13 @@ func firstText(args []any) string {
 	return text
 }
 
-// spendOnSize counts the size of a value as work.
+// spendOnSize counts the size of a value toward the work limit.
 func (c *Config) spendOnSize(value any) {
 	c.tokensIn(value) // visits every part of the value, and spends steps on each
 }
 
-// toCty converts a value for go-cty, and returns false if it has no equivalent there. Origin tokens, the special
-// characters that mark where a value comes from, are removed unless keepTokens is true.
+// toCty converts a value for go-cty, and returns false if it has no equivalent there. It removes origin tokens from
+// strings unless keepTokens is true.
 func (c *Config) toCty(value any, keepTokens bool) (cty.Value, bool) {
 	if !c.Spend(1) {
 		return cty.NilVal, false
@@ -221,7 +218,7 @@ func fromCty(value cty.Value) any {
 		return value.True()
 	case t == cty.Number:
 		n, _ := value.AsBigFloat().Float64()
-		if isFailure(finite(n)) {
+		if math.IsInf(n, 0) {
 			return unknownValue
 		}
 		return n

@@ -16,7 +16,7 @@ import (
 	"nines/model/encoding/textfile"
 )
 
-// A block is a block of a file, or the whole file. It has the same form for the native syntax and for JSON.
+// A block is a parsed Terraform block, from either the native syntax or JSON. A whole file is also held as a block.
 type block struct {
 	kind       string
 	labels     []string
@@ -139,8 +139,9 @@ func newFolder(path string) *folder {
 	return &folder{path: path, byAddress: map[string]*block{}, locals: map[string]hclsyntax.Expression{}}
 }
 
-// readFolder parses the module in a folder, applies its override files, and caches the result. If the folder cannot be
-// read or is outside the repository, it records an error at the position of the call and returns an empty folder.
+// readFolder parses the module in dir, applies its override files, and caches the result. If dir cannot be read or is
+// outside the repository, readFolder returns an empty folder and records an error at call, the position of the module
+// call.
 func (c *Config) readFolder(dir string, call hcl.Range) *folder {
 	if f := c.folders[dir]; f != nil {
 		return f
@@ -193,7 +194,7 @@ func (c *Config) readFile(file string) ([]byte, error) {
 	return textfile.FromWindows(text), causeOf(err)
 }
 
-// parseFile reads and parses a file. If it cannot be read, the error is reported at the position of the call.
+// parseFile reads and parses a file. It records a read error at call, the position of the module call.
 func (c *Config) parseFile(file string, call hcl.Range) *block {
 	text, err := c.readFile(file)
 	if err != nil {
@@ -242,8 +243,9 @@ type lexer func(text []byte, name string, start hcl.Pos) (hclsyntax.Tokens, hcl.
 
 // checkNesting reports whether text can be parsed without overflowing the stack, and records an error if not.
 func (c *Config) checkNesting(name string, text []byte, lex lexer) bool {
-	const alwaysSafe = 20_000 // the stack has room for this many levels, so most files need not be scanned twice
-	// Each level of nesting begins with one of these characters, so their number is an upper bound for the depth.
+	// Each level of nesting begins with one of a few characters, so their count is an upper bound on the depth. For
+	// most files that bound is low enough, and the lexer need not run.
+	const alwaysSafe = 20_000 // the stack has room for this many levels
 	levels := 0
 	for _, opener := range []byte("([{!-?") {
 		levels += bytes.Count(text, []byte{opener})
@@ -297,9 +299,10 @@ func blockOf(native *hclsyntax.Block) *block {
 	return b
 }
 
-// declare adds the blocks of a file to the module f, and ignores the kinds of block that the import does not need. The
-// blocks of an override file change those that are already there. In an ordinary file, a block that is declared twice
-// is an error. In any file, so is a block with the wrong number of labels.
+// declare adds the blocks of a file to the module f. It ignores the kinds of block that are not in labelCounts.
+//
+// If f already has a block with the same address, an override file changes that block, and an ordinary file causes an
+// error. A block with the wrong number of labels is also an error.
 func (c *Config) declare(f *folder, file *block, kind fileKind) {
 	for _, b := range file.blocks {
 		labelCount, matters := labelCounts[b.kind]
@@ -339,8 +342,8 @@ func (b *block) override(with *block) {
 // isDynamic reports whether a nested block generates other blocks.
 func (b *block) isDynamic() bool { return b.kind == "dynamic" && len(b.labels) == 1 }
 
-// argumentName returns the name under which a nested block appears in the value of the block around it. That is the
-// label of a dynamic block, and the kind of any other block.
+// argumentName returns the name of the argument that a nested block sets. For example, it returns "ingress" for both
+// `ingress {...}` and `dynamic "ingress" {...}`.
 func (b *block) argumentName() string {
 	if b.isDynamic() {
 		return b.labels[0]

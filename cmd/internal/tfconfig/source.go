@@ -6,7 +6,8 @@ import (
 	"sync"
 )
 
-// sourcePrefix matches the start of a module's source that only says how to reach it. All of its parts are optional.
+// sourcePrefix matches the access details at the start of a module source, such as "git::ssh://git@". Each of its
+// parts is optional.
 var sourcePrefix = sync.OnceValue(func() *regexp.Regexp {
 	const (
 		method   = `(\w+::)?`  // "git::"

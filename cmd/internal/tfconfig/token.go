@@ -6,12 +6,14 @@ import (
 	"strings"
 )
 
-// A token is one private-use character in a string. It stands for a Ref. Because it is text, it survives templates,
-// jsonencode and most other functions. There are two kinds:
+// Strings carry tokens to record where their contents come from. A token is one Unicode private-use character that
+// represents a [Ref]. Because a token is text, it passes through templates, jsonencode and most other functions.
+// There are two kinds:
 //
-//   - An unknown token replaces a value that is not known, such as the endpoint of a database.
-//   - An origin token follows a known value that identifies a resource, such as the name of a table. It adds nothing
-//     to the text.
+//   - An unknown token replaces a value that is not known. For example, "postgres://${aws_db_instance.db.endpoint}"
+//     becomes "postgres://" and an unknown token.
+//   - An origin token follows a known value that identifies a resource. For example, the name of a table becomes
+//     "orders" and an origin token. The token is not part of the value.
 const (
 	firstUnknown = 0xF0000  // the start of Unicode's plane 15
 	firstOrigin  = 0x100000 // the start of plane 16
@@ -35,8 +37,8 @@ func (c *Config) unknownToken(ref Ref) string { return c.token(firstUnknown, ref
 // originToken returns the token that follows a known value in a string, to mark that it comes from ref.
 func (c *Config) originToken(ref Ref) string { return c.token(firstOrigin, ref) }
 
-// token returns the character for ref in the plane that begins at first. ref has the same offset in both planes, which
-// is assigned on first use. If no offsets are left, token records an error and returns unknownValue.
+// token returns the character first+i, where i is the index of ref in c.refs. It appends ref to c.refs on first use.
+// If c.refs is full, token records an error and returns unknownValue.
 func (c *Config) token(first rune, ref Ref) string {
 	i, known := c.tokens[ref]
 	if !known {
@@ -52,8 +54,8 @@ func (c *Config) token(first rune, ref Ref) string {
 	return string(first + rune(i))
 }
 
-// refOf returns the resource attribute or named value that a token, a private-use character, stands for. It returns
-// the zero Ref for a character that was never assigned, which a file may itself contain.
+// refOf returns the Ref that a token represents. A Terraform file may contain private-use characters of its own, so
+// the token may never have been assigned. The result is then the zero Ref.
 func (c *Config) refOf(token rune) Ref {
 	i := int(token - firstUnknown)
 	if isOrigin(token) {
@@ -65,15 +67,13 @@ func (c *Config) refOf(token rune) Ref {
 	return c.refs[i]
 }
 
-// isToken reports whether r is a token: a private-use character that stands for an unknown value, or that marks where
-// a known value comes from.
+// isToken reports whether r is a token of either kind.
 func isToken(r rune) bool { return r >= firstUnknown }
 
-// isOrigin reports whether r is an origin token: a private-use character that follows a known value and marks the
-// resource that it comes from.
+// isOrigin reports whether r is an origin token, which marks where a known value comes from.
 func isOrigin(r rune) bool { return r >= firstOrigin }
 
-// isUnknown reports whether r is an unknown token: a private-use character that replaces a value that is not known.
+// isUnknown reports whether r is an unknown token, which replaces a value that is not known.
 func isUnknown(r rune) bool { return isToken(r) && !isOrigin(r) }
 
 // without returns text without the characters for which drop is true.
@@ -100,7 +100,7 @@ func (c *Config) tokensIn(values ...any) string {
 	return string(collector.tokens)
 }
 
-// A tokenCollector gathers the distinct tokens in values, and counts that as work.
+// A tokenCollector gathers the distinct tokens in values. Its work counts toward the limit of [Config.Spend].
 type tokenCollector struct {
 	config *Config
 	tokens []rune // in order of their first appearance
@@ -147,8 +147,8 @@ func (t *tokenCollector) addText(text string) {
 	}
 }
 
-// unknown returns an unknown value, as the result of an operation that cannot be carried out on the values. The
-// result includes the tokens of the values, so it still shows what it depends on.
+// unknown returns the unknown result of an operation on values. The result contains their tokens, which record what
+// it depends on.
 func (c *Config) unknown(values ...any) string {
 	return c.tokensIn(unknownValue, values)
 }

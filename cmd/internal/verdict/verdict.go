@@ -60,7 +60,7 @@ type Options struct {
 	// Simulation has the Confidence, Seed, Workers, Time and Events of the simulation.
 	Simulation montecarlo.Options
 
-	// Simulating, if not nil, is called when step 3 begins. It returns the function that receives the progress.
+	// Simulating, if not nil, is called when the simulation of step 3 begins. It returns a progress callback.
 	Simulating func() func(montecarlo.Progress)
 
 	SimulateAll bool   // use the solver only for `survives` requirements
@@ -104,8 +104,8 @@ func Decide(
 	opts.Simulation.Confidence = cmp.Or(opts.Simulation.Confidence, DefaultConfidence)
 	d := &decider{sys: sys, opts: opts}
 	for _, q := range requirements {
-		// Open means that a simulation may decide the verdict, which is never true of a `survives` requirement.
-		d.Verdicts = append(d.Verdicts, model.Verdict{Requirement: q, Status: model.Undecided, Open: q.Survives == nil})
+		canSimulate := q.Survives == nil
+		d.Verdicts = append(d.Verdicts, model.Verdict{Requirement: q, Status: model.Undecided, Open: canSimulate})
 	}
 	unsolved := d.judgeKnown(ctx)
 	outOfWork, err := d.solve(ctx, unsolved, cmp.Or(opts.Solver.Work, answer.Work(sys)))
@@ -139,8 +139,8 @@ func (d *decider) targetOf(v *model.Verdict) string {
 	return d.sys.Targets[v.Requirement.Target].Name
 }
 
-// judgeKnown updates d.Verdicts from Options.Known, the results that the caller has already calculated. It returns
-// the verdicts for which the solver must still run, for one of these reasons:
+// judgeKnown updates d.Verdicts from Options.Known. It returns the verdicts that still need the solver, for one of
+// these reasons:
 //   - The requirement is a `survives` requirement.
 //   - Its target or measure has not been calculated yet.
 //   - The solver calculated the known value for another period.
@@ -157,7 +157,7 @@ func (d *decider) judgeKnown(ctx context.Context) (unsolved []*model.Verdict) {
 		value, hasValue := r.Find(q.Measure)
 		if hasValue && d.isForOtherPeriod(value, q) {
 			*v = q.Judge(&model.Result{Target: r.Target}) // an empty result leaves the requirement undecided
-			// If the value had to be simulated, the solver will fail for the required period too.
+			// A simulated value means that the solver failed. It would fail for the required period too.
 			if value.Method != model.Simulated {
 				unsolved = append(unsolved, v)
 			}
@@ -180,11 +180,11 @@ func (d *decider) isForOtherPeriod(value model.Value, q *model.Requirement) bool
 	if q.Measure.TakesTime() && value.At != cmp.Or(q.At, d.sys.Mission) {
 		return true
 	}
-	return q.Measure.OfData() && value.At != q.At // for measures of data loss, 0 means one year in both
+	return q.Measure.OfData() && value.At != q.At // For data loss, an At of 0 always means one year.
 }
 
-// checkedKnown returns copies of the known results that the requirements are about, by the name of their target. The
-// copies have only bounds that a verdict may rely on.
+// checkedKnown returns copies of the results in Options.Known, by target name. It skips targets whose values no
+// requirement needs. It cross-checks the copies, and removes the bounds that a verdict must not rely on.
 func (d *decider) checkedKnown(ctx context.Context) map[string]*model.Result {
 	measures := map[string][]model.Measure{} // what is required of each target
 	for i := range d.Verdicts {
@@ -236,13 +236,13 @@ func removeUncheckedBounds(results []model.Result) {
 // solve decides requirements with the solver, in half of the remaining time. Requirements about the same period are
 // solved together, in at most work steps (0 means no limit). It returns the verdicts for which the steps ran out.
 func (d *decider) solve(ctx context.Context, verdicts []*model.Verdict, work int64) ([]*model.Verdict, error) {
-	half, cancel := answer.HalfTime(ctx)
+	solverCtx, cancel := answer.HalfTime(ctx)
 	defer cancel()
 	var measured, outOfWork []*model.Verdict // measured are the verdicts that compare a value with a threshold
 	for _, v := range verdicts {
 		switch {
 		case v.Requirement.Survives != nil:
-			if err := d.solveSurvival(half, v); err != nil {
+			if err := d.solveSurvival(solverCtx, v); err != nil {
 				return nil, err
 			}
 		case !d.opts.SimulateAll:
@@ -253,7 +253,7 @@ func (d *decider) solve(ctx context.Context, verdicts []*model.Verdict, work int
 	for _, group := range lists.Group(measured, periodOf) {
 		opts := d.solverOptions(group)
 		opts.Work = work
-		results, _, err := answer.Calculate(half, d.sys, opts)
+		results, _, err := answer.Calculate(solverCtx, d.sys, opts)
 		if err == nil {
 			err = d.crossCheck(ctx, results, opts)
 		}
@@ -282,8 +282,8 @@ func (d *decider) solveSurvival(ctx context.Context, v *model.Verdict) error {
 	return nil
 }
 
-// solverOptions returns the solver options that calculate just the targets and measures that the requirements of
-// verdicts need, within the solver limits of d. The requirements must all be about the same length of time.
+// solverOptions returns solver options with the limits of d. They ask for only the targets and measures that verdicts
+// need. The requirements of verdicts must all be about the same length of time.
 func (d *decider) solverOptions(verdicts []*model.Verdict) analytic.Options {
 	opts := analytic.Options{
 		MaxNodes:  d.opts.Solver.MaxNodes,
@@ -346,8 +346,7 @@ func (d *decider) judge(verdicts []*model.Verdict, results []model.Result) (outO
 	return outOfWork
 }
 
-// record adds r to d.Results. If that list already has a result for the same service or system, that result gets only
-// the values of the measures that it lacks.
+// record adds r to d.Results. If the target of r already has a result there, record adds only the missing measures.
 func (d *decider) record(r *model.Result) {
 	i := slices.IndexFunc(d.Results, func(old model.Result) bool { return old.Target.Name == r.Target.Name })
 	if i < 0 {
@@ -363,8 +362,9 @@ func (d *decider) record(r *model.Result) {
 }
 
 // simulate runs one simulation for all undecided requirements that a simulation can decide, and updates their verdicts.
-// A verdict keeps the solver's value if the simulation has none. simulate does nothing if there are no such
-// requirements or ctx has ended. If it fails, the verdicts get the reason, and only model.ErrUnsettled is returned.
+// It does nothing if there are no such requirements or ctx has ended.
+//
+// If the simulation fails, simulate records the reason in the verdicts. It returns no error except model.ErrUnsettled.
 func (d *decider) simulate(ctx context.Context) error {
 	var open []*model.Verdict
 	var requirements []*model.Requirement

@@ -70,7 +70,7 @@ func (s *Server) Serve(ctx context.Context, ready func(address string)) error {
 	s.token = fmt.Sprintf("%x", secret)
 	s.host = listener.Addr().String()
 	s.files = Files()
-	// The page loads engine.js to evaluate models. The script server.js does that by calling this server.
+	// The page evaluates models through engine.js. Here that script is server.js, which sends them to this server.
 	s.files["engine.js"] = s.files["server.js"]
 	server := &http.Server{
 		Handler:           s,
@@ -160,8 +160,8 @@ func evaluate[T any](
 // and a failed write gets 500.
 func (s *Server) save(w http.ResponseWriter, r *http.Request) {
 	var change struct{ Text, Before string }
-	// The body holds two versions of the model, and the third maxText leaves room for JSON escapes.
-	if err := json.NewDecoder(http.MaxBytesReader(w, r.Body, 3*maxText)).Decode(&change); err != nil {
+	const maxBody = 3 * maxText // two versions of the model, and room for JSON escapes
+	if err := json.NewDecoder(http.MaxBytesReader(w, r.Body, maxBody)).Decode(&change); err != nil {
 		http.Error(w, err.Error(), http.StatusBadRequest)
 		return
 	}
