@@ -134,8 +134,8 @@ func (p *program) evaluateVersions(files []string, f *diffFlags) (before, after 
 	return before, after, err
 }
 
-// evaluateVersion loads and evaluates one version of the model. For the newer version, the argument before is the
-// older one, if there is any. If the model is invalid, it shows why and returns the error that ends the command.
+// evaluateVersion loads and evaluates one version of the model. before is the version that precedes it, or nil. If the
+// model is invalid, evaluateVersion shows why and returns the error that ends the command.
 func (p *program) evaluateVersion(file string, f *diffFlags, before *analyze.Version) (*analyze.Version, error) {
 	a, err := p.load([]string{file}, &f.modelFlags)
 	if err != nil {

@@ -126,8 +126,8 @@ func readPlan(files *load.Files, file string, f *terraformFlags) (*tfconfig.Conf
 	return tfconfig.LoadPlan(file, text), nil
 }
 
-// moduleSource gives access to a module and the other files of its repository. inside is the module's path within the
-// repository. folder is the module's path as the user typed it, with which the file names in messages start.
+// moduleSource returns the Source for the module at the path inside in a repository. folder is the same module as the
+// user typed it. File names in messages start with folder.
 func moduleSource(repository *os.Root, inside, folder string) tfconfig.Source {
 	nameInMessages := func(file string) string {
 		// Rel cannot fail, because both paths are relative and inside has no "..".
@@ -157,8 +157,8 @@ func readRootModule(
 	return config, append(origins, options...), nil
 }
 
-// readVariables returns one input for each --var and --var-file, in order. The result options describes each --var
-// without its value, as in "--var stage". It returns an error if a file cannot be read or a --var has no value.
+// readVariables returns one input for each --var and --var-file, in order. It also returns each --var without its
+// value, as in "--var stage". It returns an error if a file cannot be read or a --var has no value.
 func (f *terraformFlags) readVariables(files *load.Files) (inputs []tfconfig.Input, options []string, err error) {
 	for _, v := range f.variables {
 		if v.isFile {
@@ -195,7 +195,7 @@ func repositoryOf(folder string) (top, inside string) {
 	}
 	top, found := nearestGitFolder(absolute)
 	if !found {
-		// After an error, top is not an absolute path, so Rel fails below.
+		// These errors need no check: top is then a relative path, which makes Rel fail below.
 		workingDir, _ := os.Getwd()
 		top, _ = filepath.EvalSymlinks(workingDir)
 	}

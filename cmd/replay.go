@@ -239,10 +239,10 @@ func (p *program) readObservedFile(
 	if err != nil {
 		return nil, err
 	}
-	// Relative means that the faults have plain seconds instead of dates. A number such as 45000 must then be read as
-	// seconds here too, and not as a spreadsheet's date.
+	// If the faults have plain seconds instead of dates, read a number such as 45000 as seconds here too, and not as a
+	// spreadsheet's date.
 	likeFaults := reading
-	if f.options.Faults.Relative {
+	if faultsHaveSeconds := f.options.Faults.Relative; faultsHaveSeconds {
 		likeFaults.Dates = history.Seconds
 	}
 	notes, ok := f.readObservations(text, likeFaults)

@@ -17,8 +17,8 @@ import (
 // gracePeriod is how long a command may go on after a timeout or a signal, to print what it knows.
 const gracePeriod = time.Second
 
-// signalDebounce is the time within which a second signal counts as the same one: timeout(1) sends one to the program
-// and one to its process group.
+// signalDebounce is the time within which two signals count as one. The command timeout(1) signals both the program and
+// its process group, so the program gets the signal twice.
 const signalDebounce = 100 * time.Millisecond
 
 // defaultSoftMemory is the soft memory limit without --max-memory. Above it the garbage collector works harder.
@@ -56,7 +56,7 @@ func afterEnd(ctx context.Context, delay time.Duration, f func()) {
 // setSoftMemoryLimit makes the garbage collector aim for 90 % of maxBytes, or for defaultSoftMemory if maxBytes is 0. A
 // lower limit from GOMEMLIMIT stays in effect.
 func setSoftMemoryLimit(maxBytes int64) {
-	// The ballast is an untouched allocation that counts as heap but takes no physical memory, so it is added on top.
+	// The garbage collector counts the ballast, which takes no physical memory, so raise the limit by its size.
 	limit := cmp.Or(maxBytes/10*9, defaultSoftMemory) + ballastSize
 	current := debug.SetMemoryLimit(-1) // a negative argument only reads the limit
 	debug.SetMemoryLimit(min(current, limit))

@@ -326,7 +326,7 @@ const defaultStoryRuns = 1000
 // run is the first one or, with `--story worst`, the worst of --runs runs (defaultStoryRuns without that flag).
 func (s *simulation) writeTimeline() error {
 	opts := s.options(s.analyzer.System)
-	// Story returns the worst of opts.Runs runs, so a single run gives the first.
+	// Story returns the worst of opts.Runs runs. To get the first run, simulate only one.
 	if s.story.value == storyWorst {
 		opts.Runs = cmp.Or(opts.Runs, defaultStoryRuns)
 	} else {

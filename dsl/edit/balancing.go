@@ -5,9 +5,9 @@ import (
 	"nines/model"
 )
 
-// poolEdits returns the edits that halve the health check interval of a pool or `runs` clause, or that add a retry to
-// it. The result is nil for any other change. The arguments members, check and retry are the pool's current syntax. The
-// last two may be nil.
+// poolEdits returns the edits that make a change to a pool or a `runs` clause. It supports two changes: halving the
+// health check interval and adding a retry. It returns nil for any other change. check and retry are nil if the pool
+// does not have them.
 func (t *Text) poolEdits(change model.Change, members *syntax.Members, check *syntax.HealthCheck,
 	retry syntax.Count) []model.Edit {
 	switch {

@@ -23,8 +23,8 @@ var (
 	double = factor{by: big.NewRat(2, 1), written: " * 2"}
 )
 
-// scaleEdits returns the edits that multiply some times or shares by a factor. It skips those that are nil. The result
-// is nil if one of them is a detector or a distribution that is read from a file.
+// scaleEdits returns the edits that multiply some durations or shares by f. It skips nil quantities. It returns nil if
+// a quantity names a detector, or is a distribution that is read from a file.
 func (t *Text) scaleEdits(f factor, times ...syntax.Quantity) []model.Edit {
 	var edits []model.Edit
 	for _, q := range times {
@@ -128,9 +128,8 @@ func unitSize(name string) *big.Rat {
 	return syntax.Units[i].Worth()
 }
 
-// badShareSource returns the quantities to edit in order to change bad, the share of deploys that are bad. If that
-// share is a param that is used for nothing else, they are the param's value and range. Otherwise the result is the
-// share itself.
+// badShareSource returns the quantities to edit in order to change a share of bad deploys. Normally that is just the
+// given quantity. If the quantity names a param that has no other purpose, it returns the param's value and range.
 func (t *Text) badShareSource(bad syntax.Quantity) []syntax.Quantity {
 	ref, ok := bad.(*syntax.Name)
 	if !ok {
@@ -194,8 +193,8 @@ func (t *Text) halfAsOften(m *syntax.Maintenance) []model.Edit {
 		}
 		return insert(at.Pos, "every 2w ")
 	}
-	// The parser turns a rate such as `3/y` into the period 1 / (3/y), whose divisor Y is the rate. Nobody wrote the
-	// "1 /", so such a quotient has the same source span as its divisor.
+	// The parser turns a rate such as `3/y` into the period 1 / (3/y). The "1 /" is not in the source, so the quotient
+	// has the same span as its divisor Y.
 	inverse, isBinary := m.Every.(*syntax.Binary)
 	writtenAsRate := isBinary && inverse.Y.Extent() == at
 	if !writtenAsRate {
@@ -209,8 +208,8 @@ func (t *Text) halfAsOften(m *syntax.Maintenance) []model.Edit {
 	return []model.Edit{{At: at.ModelPos(), Text: "every " + period}}
 }
 
-// halveFailedFailovers returns the edits that halve the share of the failovers of a standby that fail. The text gives
-// that share after `fails`, or its complement after `succeeds`. The result is nil if it gives neither.
+// halveFailedFailovers returns the edits that make a standby's failover fail half as often. For example, `fails 2%`
+// becomes `fails 1%`, and `succeeds 98%` becomes `succeeds 99%`. It returns nil if the standby has neither clause.
 func (t *Text) halveFailedFailovers(s *syntax.Standby) []model.Edit {
 	for _, clause := range s.Clauses {
 		if clause.Share != nil {

@@ -11,9 +11,6 @@ import (
 	"nines/model/analytic"
 )
 
-// This file explains the downtime of targets, which are the services and systems of a model. The summary is the short
-// overview at the top of a report, and the headline services are the targets that it is about.
-
 // DefaultCuts is the usual number of minimal cut sets to list. A cut set is a combination of failures that causes an
 // outage.
 const DefaultCuts = 5
@@ -27,9 +24,10 @@ type ExplainOptions struct {
 	Order int // the most failures in a cut set; 0 means no limit
 	Paths int // the number of minimal path sets to list: sets of components that keep the service up
 
-	NoSummary    bool // leave out the measures that only a summary needs, such as the time to failure
-	HeadlineOnly bool // explain only the headline services, and list the others in Explained.Helpers
-	SummarizeAll bool // calculate those measures for all explained services, not only for the headline
+	// A report begins with a summary of the main services, which [Analyzer.Headline] returns.
+	NoSummary    bool // leave out the measures that only the summary needs, such as the time to failure
+	HeadlineOnly bool // explain only the main services, and list the others in Explained.Helpers
+	SummarizeAll bool // calculate the measures of the summary for all explained services, not only the main ones
 }
 
 // Explained holds the causes of downtime of some services and systems, and the fixes for them.
@@ -69,9 +67,9 @@ func (a *Analyzer) Explain(ctx context.Context, opts ExplainOptions) (*Explained
 	return e, nil
 }
 
-// Causes is the first step of Explain. It finds the causes of downtime, cut sets and fixes of the targets (see
-// explainedTargets). Targets that have a requirement come first. It also decides the `survives` requirements on the
-// selected targets. It adds no uncertainty and no summary.
+// Causes is the first step of Explain. It finds the causes of downtime, cut sets and fixes of each service or system to
+// explain. Those with a requirement come first. It also decides the `survives` requirements on the selected services
+// and systems. It adds no uncertainty and no summary.
 func (a *Analyzer) Causes(ctx context.Context, opts ExplainOptions) (*Explained, error) {
 	names, helpers := a.explainedTargets()
 	if headline := a.Headline(); opts.HeadlineOnly && headline != nil {
@@ -166,11 +164,11 @@ func resultsOf(explanations []model.Explanation) []model.Result {
 	return results
 }
 
-// explainedTargets returns the names of the services and systems to explain. If the user has selected some, it returns
-// those. Otherwise it returns the systems or, if there are none, the services.
+// explainedTargets returns the names of the services and systems to explain. If the user has made a selection, names is
+// that selection.
 //
-// Without a selection, a service that is a dependency of another and has no requirement goes into helpers instead of
-// names. The headline services are always in names.
+// Otherwise names has the model's systems or, if there are none, its services. A service that is a dependency of
+// another and has no requirement goes into helpers instead. The services of a.Headline are always in names.
 func (a *Analyzer) explainedTargets() (names, helpers []string) {
 	if a.Targets != nil {
 		return a.Targets, nil
@@ -238,10 +236,11 @@ func explanationRanks(sys *model.System) map[string]int {
 	return ranks
 }
 
-// summarizeExplained chooses the headline services and sets e.MissesSLO. It also adds the values that their summaries
-// need and that an explanation lacks, such as the time to failure. With all, it adds them for every explained service.
+// summarizeExplained prepares the summary of a report. It sets e.Chosen and e.MissesSLO, and adds values such as the
+// time to failure to the explanations of the chosen services. If all is set, it adds them to every explanation.
 //
-// It leaves out values that take more than half of the remaining time. For a fault tree it only chooses the services.
+// It spends at most half of the time that ctx has left, and omits the values that are not ready by then. For a fault
+// tree it only sets e.Chosen.
 func (a *Analyzer) summarizeExplained(ctx context.Context, e *Explained, all bool) error {
 	e.Chosen = a.Headline()
 	if a.Format().FaultTree {
@@ -268,7 +267,8 @@ func (a *Analyzer) summarizeExplained(ctx context.Context, e *Explained, all boo
 }
 
 // addSummaryValues adds the time to failure and the measures of data loss to the explanations of the named services,
-// and updates e.Results and e.SimulatedMTTF. It leaves out values that take more than half of the remaining time.
+// and updates e.Results and e.SimulatedMTTF. It spends at most half of the time that ctx has left, and omits the values
+// that are not ready by then.
 func (a *Analyzer) addSummaryValues(ctx context.Context, e *Explained, names []string) error {
 	solver := a.Solver(names)
 	solver.At = a.At
@@ -331,8 +331,8 @@ func copyMeasures(to, from *model.Result, measures []model.Measure) {
 			continue
 		}
 		reason := absence.Reason
-		// An absence with Limit set would claim that the result has no values at all, but here only m is missing.
-		// TooManyStates also says that the solver gave up, but only for the listed measure.
+		// Limit means that the solver gave up on the whole result. Here only m is missing, so use a reason that applies
+		// to single measures.
 		if absence.Limit {
 			reason = model.TooManyStates
 		}

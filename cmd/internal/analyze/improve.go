@@ -18,9 +18,6 @@ import (
 	"nines/model"
 )
 
-// This file makes plans. A plan is a list of changes to a model that together bring one service or system (a target) to
-// an availability goal. To soften a hard dependency is to make it optional, or to tolerate its short outages.
-
 // ImproveOptions control Improve. The zero value works.
 type ImproveOptions struct {
 	Allowed    float64     // the unavailability to reach; 0 means that the model's requirements set the goals
@@ -31,14 +28,14 @@ type ImproveOptions struct {
 	Fewest     bool        // minimize the number of changes even if the model has prices
 }
 
-// A Softening allows a plan to depend less on one hard dependency.
+// A Softening allows a plan to make one hard dependency optional, or to tolerate its short outages.
 type Softening struct {
 	Name      string  // of the dependency
 	Tolerates float64 // the seconds of each outage that a queue or cache would hide; 0 makes the dependency optional
 	Written   string  // Tolerates as a model file writes it, such as "30m"
 }
 
-// Improved holds the plans that reach availability targets.
+// Improved holds the results of Improve. Each plan lists changes to the model that aim at one availability goal.
 type Improved struct {
 	Plans []model.Plan
 	Notes []model.Diagnostic
@@ -111,8 +108,7 @@ func (a *Analyzer) Improve(ctx context.Context, opts ImproveOptions) (*Improved,
 }
 
 // softeningFixes returns the fix for each of the allowed softenings. It returns an error if one of them names no hard
-// dependency in text, or would make the model invalid. A softening makes a dependency optional, or tolerates its short
-// outages.
+// dependency in text, or would make the model invalid.
 func softeningFixes(text *edit.Text, allowed []Softening) ([]model.Improvement, error) {
 	var fixes []model.Improvement
 	for _, s := range allowed {
@@ -148,9 +144,8 @@ func (a *Analyzer) checkKeep(keep []string) error {
 	known := a.keepableNames()
 	for _, name := range keep {
 		unindexed := model.Unindexed(name)
-		// name must be the other name, or that of a service, failure domain or file that contains it.
-		isKept := func(other string) bool { return other == name || improve.Keeps(unindexed, other) }
-		if slices.ContainsFunc(known, isKept) {
+		covers := func(element string) bool { return element == name || improve.Keeps(unindexed, element) }
+		if slices.ContainsFunc(known, covers) {
 			continue
 		}
 		known = slices.DeleteFunc(known, func(other string) bool { return other == "" })
@@ -214,8 +209,8 @@ func (a *Analyzer) goals(opts ImproveOptions) ([]goal, error) {
 	return nil, a.noGoalError(names)
 }
 
-// noGoalError returns the error which explains why no requirement sets a goal. names are the services that the option
-// `--to` would apply to.
+// noGoalError returns an error that explains why the requirements set no goal. It may suggest the flag --to for the
+// services in names.
 func (a *Analyzer) noGoalError(names []string) error {
 	sys := a.System
 	for i := range sys.Requirements {

@@ -13,15 +13,14 @@ import (
 // its causes.
 const maxTargetsForCauses = 16
 
-// targetsForCauses returns those of the named targets whose causes of downtime are simulated. That is all of them if
-// there are at most maxTargetsForCauses. Otherwise it is at most maxTargetsForCauses of them: the headline targets,
-// followed by the targets that nothing depends on.
+// targetsForCauses chooses at most maxTargetsForCauses of the named targets. If there are too many, it takes the
+// targets that a report shows first, then the targets that nothing depends on, and no others.
 func targetsForCauses(sys *model.System, names []string) []string {
 	if len(names) <= maxTargetsForCauses {
 		return names
 	}
-	preferred := summary.Choose(sys, nil) // the headline targets, which a report shows first
-	needed := sys.Needed()                // by node, whether any other node depends on it
+	preferred := summary.Choose(sys, nil)
+	needed := sys.Needed() // by node, whether any other node depends on it
 	for _, t := range sys.Targets {
 		if !needed[t.Node] {
 			preferred = append(preferred, t.Name)
@@ -36,8 +35,8 @@ func targetsForCauses(sys *model.System, names []string) []string {
 	return chosen
 }
 
-// lacksCauses reports whether r has a downtime above zero whose causes (r.Budget) are missing and could be simulated.
-// A simulation can find them only if everything that the target depends on has a repair time.
+// lacksCauses reports whether r has downtime but no causes for it, and a simulation could find them. The simulation
+// needs a repair time for everything that the target depends on.
 func lacksCauses(sys *model.System, r *model.Result) bool {
 	down, known := r.Find(model.Unavailability)
 	hasDowntime := known && down.Value > 0
@@ -50,9 +49,8 @@ func isRepaired(sys *model.System, t model.Target) bool {
 	return len(summary.FactsOf(sys, t).Unrepaired) == 0 && len(sys.WithoutRepairTime(t)) == 0
 }
 
-// completeCauses simulates the causes of downtime for the targets whose downtime the solver has calculated without
-// them, and adds them to a.Results with takeCauses. It covers at most maxTargetsForCauses targets, and does nothing if
-// ctx has ended.
+// completeCauses adds causes of downtime to the results in a.Results for which the solver found only the total. It gets
+// the causes from a simulation. It covers at most maxTargetsForCauses targets, and does nothing if ctx has ended.
 func (a *Answer) completeCauses(ctx context.Context, sys *model.System, opts montecarlo.Options) error {
 	var names []string
 	for i := range a.Results {
@@ -80,9 +78,9 @@ func (a *Answer) completeCauses(ctx context.Context, sys *model.System, opts mon
 	return nil
 }
 
-// takeCauses gives r the causes of a simulated result, scaled so that they add up to the downtime of r. It reports
-// false and leaves r alone if there are no causes, if the downtime of r is unknown, or if the two downtimes differ by
-// more than a factor of 2. The simulation must then have missed a main cause.
+// takeCauses copies the causes of downtime from simulated to r, scaled so that they add up to the downtime of r. It
+// reports false and leaves r alone if there are no causes, if the downtime of r is unknown, or if the two downtimes
+// differ by more than a factor of 2.
 func takeCauses(r, simulated *model.Result) bool {
 	down, known := r.Find(model.Unavailability)
 	if simulated.Budget == nil || !known {
@@ -91,7 +89,7 @@ func takeCauses(r, simulated *model.Result) bool {
 	const maxRatio = 2 // between the two downtimes, in either direction
 	seen, _ := simulated.Find(model.Unavailability)
 	if seen.Value*maxRatio < down.Value || seen.Value > maxRatio*down.Value {
-		return false
+		return false // The simulation must have missed a main cause.
 	}
 	r.Budget = slices.Clone(simulated.Budget)
 	for i := range r.Budget {
@@ -105,8 +103,8 @@ func takeCauses(r, simulated *model.Result) bool {
 	return true
 }
 
-// withoutCauses returns a copy of a list of absent measures that no longer names the causes of downtime. It drops an
-// entry that named nothing else.
+// withoutCauses returns a copy of list with model.CausesOfDowntime removed from the measures of each entry. It drops an
+// entry if that was its only measure.
 func withoutCauses(list []model.Absence) []model.Absence {
 	var absent []model.Absence
 	for _, a := range list {

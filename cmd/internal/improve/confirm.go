@@ -7,9 +7,9 @@ import (
 	"nines/model"
 )
 
-// A planner searches for a set of changes that lowers the unavailability of a service. For some models, the solver has
-// only an approximation of unknown error. Such values are fast and rank changes well enough, so the search uses them.
-// They can be off by a factor of three, though. Every result that a plan reports or relies on is therefore simulated.
+// This file confirms results by simulation. For some models, the solver has only an approximation of unknown error. The
+// search uses it because it is fast and ranks changes well enough. But it can be off by a factor of three, so every
+// result that a plan reports or relies on is simulated.
 
 // A confirmation is the simulated unavailability with a set of changes.
 type confirmation struct {

@@ -1,6 +1,6 @@
-// Package improve finds the fewest or cheapest changes to a model that bring a service or system, the target, to an
-// availability goal. Each change is a few edits of the model's source, a [Text]. A combination of changes is evaluated
-// by loading the source with all of their edits and solving the resulting model.
+// Package improve finds the fewest or cheapest changes to a model that bring a service or system to an availability
+// goal. Each change is a few edits of the model's source. To evaluate a combination of changes, the package applies all
+// of their edits, loads the edited source and solves the resulting model.
 //
 // [Find] returns a [model.Plan] in three steps:
 //
@@ -103,7 +103,9 @@ type outcome struct {
 	unavailability float64 // upper bound on the unavailability; +Inf if it is unknown
 	cost           float64 // added cost per month
 
-	unconfirmed bool // down is an approximation of unknown error, which may guide the search but proves nothing
+	// unconfirmed means that unavailability is an approximation of unknown error. It may guide the search, but it
+	// proves nothing.
+	unconfirmed bool
 }
 
 // A planner evaluates sets of changes for one target, and caches the outcomes.
@@ -119,7 +121,7 @@ type planner struct {
 	budget          budget
 	stepsPerSet     int64        // limit on the solver's steps for each set
 	solverSteps     func() int64 // returns the solver's steps so far
-	simulatedEvents int64        // simulatedEvents simulated so far
+	simulatedEvents int64        // the number of events simulated so far
 
 	// Cached results.
 	outcomes  map[string]outcome   // keyed by the sorted edits
@@ -136,8 +138,8 @@ type planner struct {
 	softenings     []model.Improvement // changes that would save much, but that the options do not allow
 }
 
-// newPlanner returns a planner, which searches for changes that lower the unavailability of the named target. The
-// target must exist in sys. The caller must call its stop function.
+// newPlanner returns a planner for the named service or system, which must exist in sys. The caller must call the
+// planner's stop function.
 func newPlanner(ctx context.Context, sys *model.System, target string, opts Options) *planner {
 	p := &planner{
 		sys:         sys,
@@ -154,8 +156,8 @@ func newPlanner(ctx context.Context, sys *model.System, target string, opts Opti
 	p.ctx, p.stop = context.WithCancelCause(ctx)
 	index := slices.IndexFunc(sys.Targets, func(t model.Target) bool { return t.Name == target })
 	p.target = sys.Targets[index]
-	// Money holds the prices of the whole model. A target that counts only long outages lacks it, so use the prices
-	// that the model's first target holds.
+	// A target that counts only long outages has no prices. Prices apply to the whole model, so take them from the
+	// first target.
 	p.target.Money = cmp.Or(p.target.Money, sys.Targets[0].Money)
 	p.requirements = &requirementCheck{
 		sys:       sys,
@@ -255,8 +257,8 @@ func (p *planner) plan() (*model.Plan, error) {
 	if before.Value == 1 { // before is an unavailability, so the target is always down
 		return nil, fmt.Errorf("%s: %w", p.target.Name, ErrUnrepaired)
 	}
-	// Savings are differences between the solver's values. So keep its upper bound (Most) as their baseline, even if a
-	// simulation replaces before.
+	// Savings are measured with the solver, so their baseline must come from the solver too. Take it now, because a
+	// simulation may replace the value below.
 	baseline := before.Most()
 	if answer.Unranged(before) { // an approximation of unknown error
 		if before, err = p.simulate(p.sys); err != nil {
@@ -339,8 +341,8 @@ func (p *planner) limitsChanges() bool { return p.opts.Most > 0 }
 // hasSimulated reports whether any evaluation of a set of changes has needed a simulation so far.
 func (p *planner) hasSimulated() bool { return p.simulatedEvents > 0 }
 
-// choose returns the changes that reach the goal or, if none do, all compatible ones. It sets three fields of the plan:
-// whether the goal is Reached, whether that outcome is Proven, and the requirements that the plan Breaks.
+// choose searches for the changes to report, and sets plan.Reached, plan.Proven and plan.Breaks. It returns the
+// cheapest changes that reach the goal. If the goal is out of reach, it returns all changes, minus those that conflict.
 //
 // If the goal can be reached only by breaking a requirement, it returns the changes that do so, and Reached is false.
 func (p *planner) choose(plan *model.Plan) (best set) {
@@ -357,28 +359,28 @@ func (p *planner) choose(plan *model.Plan) (best set) {
 		}
 	}
 	// An approximation of unknown error may also be too pessimistic, so simulate a set that seems to miss the goal.
-	if isOutOfReach(plan) && p.opts.Most == 0 && p.outcomeWith(best).unconfirmed {
+	if isOutOfReach(plan) && !p.limitsChanges() && p.outcomeWith(best).unconfirmed {
 		plan.Reached = acceptable(best)
 	}
 	plan.Proven = plan.Proven && p.isConclusive(plan)
 	return best
 }
 
-// fallBack returns the changes to report if no acceptable set reaches the goal. first is the set that seemed to reach
-// it. If first really does, it must break a requirement. fallBack then returns first, and records what it breaks in
-// plan.Breaks. Otherwise it returns all compatible changes.
-func (p *planner) fallBack(plan *model.Plan, first set) set {
-	if !p.surelyReaches(first) {
+// fallBack returns the changes to report when no acceptable set reaches the goal. rejected is the set that the first
+// search found. If it reaches the goal but breaks requirements, fallBack returns it and lists them in plan.Breaks.
+// Otherwise fallBack returns all changes, minus those that conflict.
+func (p *planner) fallBack(plan *model.Plan, rejected set) set {
+	if !p.surelyReaches(rejected) {
 		return p.resolveConflicts(p.allChanges())
 	}
-	if changed := p.load(first); changed != nil {
+	if changed := p.load(rejected); changed != nil {
 		plan.Breaks = p.requirements.broken(p.ctx, changed)
 	}
-	return first
+	return rejected
 }
 
-// isConclusive reports whether the result of the search also holds for the changes that it left out. It reports false
-// if anything was simulated, because simulated results prove nothing.
+// isConclusive reports whether the search would have had the same result with the changes that it did not try. It
+// reports false if anything was simulated, because simulated results prove nothing.
 func (p *planner) isConclusive(plan *model.Plan) bool {
 	if p.hasSimulated() {
 		return false
@@ -491,8 +493,8 @@ func (p *planner) outcomeOf(edits []model.Edit) outcome {
 	if cached, known := p.outcomes[key]; known {
 		return cached
 	}
-	// The search itself stops when the budget is spent, but choosing candidates and ordering steps do not. So a quick
-	// plan fails once it has used all of its sets, or twice its budget.
+	// The search respects the budget, but choosing candidates and ordering steps do not check it. Stop a quick plan
+	// here once it has evaluated the maximum number of sets, or has spent twice its budget.
 	if p.opts.Quick && (len(p.outcomes) >= p.budget.sets || p.budgetUsed() > 2) {
 		p.stop(ErrLong)
 	}
@@ -512,9 +514,8 @@ func (p *planner) outcomeOf(edits []model.Edit) outcome {
 	return result
 }
 
-// budgetUsed returns the share of the budget that is spent, or +Inf if the planner has stopped. That is the larger of
-// two shares: of the sets that may be evaluated, and of the steps for solving, simulating and loading. It holds back
-// some sets for putting the chosen changes in order.
+// budgetUsed returns the share of the budget that is spent, or +Inf if the planner has stopped. The budget limits both
+// the number of sets and the number of steps, and the result is for whichever is closer to its limit.
 func (p *planner) budgetUsed() float64 {
 	if p.ctx.Err() != nil {
 		return math.Inf(1)
@@ -525,7 +526,7 @@ func (p *planner) budgetUsed() float64 {
 	loadingSteps := stepsPerPart * int64(evaluated*len(p.sys.Parts))
 	shareOfSteps := float64(solvingSteps+simulatingSteps+loadingSteps) / float64(p.budget.steps)
 
-	const reservedSets = 3 * maxCandidates // for addSteps
+	const reservedSets = 3 * maxCandidates // addSteps needs these to put the chosen changes in order
 	shareOfSets := float64(evaluated) / float64(p.budget.sets-reservedSets)
 	return max(shareOfSets, shareOfSteps)
 }
@@ -562,7 +563,7 @@ func (p *planner) addSteps(plan *model.Plan, chosen set) (done set) {
 		}
 		step := p.newStep(next, before, after)
 		// Only a search without a limit on the changes and without simulations can show that a step is indispensable.
-		canProveNeed := plan.Reached && p.opts.Most == 0 && !p.hasSimulated()
+		canProveNeed := plan.Reached && !p.limitsChanges() && !p.hasSimulated()
 		step.Needed = canProveNeed && p.indispensable(next)
 		plan.Steps = append(plan.Steps, step)
 		done = done.with(next)
@@ -592,10 +593,9 @@ func (p *planner) isNoticeablyBetter(a, b set) bool {
 // indispensable reports whether the goal is out of reach without candidate i, even with all other changes, tried or
 // not.
 func (p *planner) indispensable(i int) bool {
-	// First try to answer without an evaluation. Leaving out candidate i loses at most its largest saving times
-	// synergy, a factor for changes that save more together than apart. The untried changes may make up for even that
-	// loss.
-	worstWithout := p.unavailability(p.allChanges()) + synergy*p.maxSavings[i]
+	// Skip the evaluation if the untried changes might make up for the most that leaving out i can lose.
+	maxLoss := synergy * p.maxSavings[i]
+	worstWithout := p.unavailability(p.allChanges()) + maxLoss
 	if worstWithout-p.untriedSaving <= p.goal && p.untriedSaving > 0 {
 		return false
 	}

@@ -74,7 +74,6 @@ func (s *server) complete(d *document, params *requestParams) (any, error) {
 			items = append(items, completionItem(string(m), "measure", dsl.About(string(m)), propertyItem))
 		}
 	}
-	// next says what can come next: keywords (Words), and declared names of one kind (Names).
 	qualifier := qualifierAtEnd(before)
 	next := syntax.Continuation{Names: anyDependency} // after a qualifier such as "eu.", only a name can follow
 	if qualifier == nil {
@@ -83,7 +82,7 @@ func (s *server) complete(d *document, params *requestParams) (any, error) {
 	for _, word := range next.Words {
 		items = append(items, completionItem(word, "" /* detail */, dsl.About(word), keywordItem))
 	}
-	if next.Names == "" {
+	if next.Names == "" { // No declared name can come next.
 		return items, nil
 	}
 

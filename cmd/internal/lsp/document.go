@@ -31,9 +31,8 @@ type document struct {
 	previous *document   // the newest earlier version that has an index; kept until this version has one
 }
 
-// newDocument returns a new version of a file that is open in the editor. open reads the files that it imports. The
-// previous version may be nil. Its index, or an earlier one, answers requests until the new version has been
-// indexed.
+// newDocument returns a new version of a file that is open in the editor. open reads the files that it imports.
+// previous is the version before it, or nil. Until the new version is indexed, requests can use the latest older index.
 func newDocument(uri string, version int, text string, open opener, previous *document) *document {
 	d := &document{uri: uri, path: pathOf(uri), version: version, text: text, open: open}
 	if previous != nil {

@@ -36,8 +36,8 @@ const quickDetection = 3600
 // different downtimes, it returns a note with both. It evaluates at most maxGroupsChecked groups. texts holds the
 // source of each file by name.
 //
-// diagnostics may contain notes with the code dsl.Copies, which list the dependencies that each copy of a service gets
-// for itself. Ambiguities extends those notes in place.
+// Ambiguities may also modify diagnostics. A note with the code dsl.Copies says that each copy of a service has its own
+// dependencies. Ambiguities can add the downtime that the copies would have if they shared those dependencies.
 func Ambiguities(
 	ctx context.Context, sys *model.System, texts map[string][]byte, diagnostics []model.Diagnostic,
 ) []model.Diagnostic {
@@ -80,10 +80,10 @@ func Ambiguities(
 }
 
 // partialCapacityGroups finds the groups whose members each serve only a share of the requests, as with `capacity 25%`.
-// The loader represents such a group as a traffic split (a Mix node) over several groups with the same members. The
-// downtime of one of those says little about the service, so Ambiguities skips them.
+// It returns the membersKey of each.
 //
-// The result is a set of member lists, by their membersKey.
+// The loader turns such a group into several groups with the same members, under one Mix node. The downtime of any one
+// of them says little about the service, so Ambiguities skips them.
 func partialCapacityGroups(sys *model.System) map[string]bool {
 	divided := map[string]bool{}
 	for i := range sys.Nodes {
@@ -103,8 +103,7 @@ func partialCapacityGroups(sys *model.System) map[string]bool {
 // membersKey converts a list of nodes to a key for a map.
 func membersKey(members []int) string { return fmt.Sprint(members) }
 
-// An ambiguityCheck evaluates other meanings of the groups of one system. The system is a graph of nodes, and a group
-// is a node whose children are its members. A leaf node refers to a part, such as a component or a failure domain.
+// An ambiguityCheck holds the state of one call of Ambiguities.
 type ambiguityCheck struct {
 	ctx   context.Context
 	sys   *model.System
@@ -216,8 +215,8 @@ func (c *ambiguityCheck) describeSharers(group *model.Node, component string) (s
 	return joinWithAnd(members), help
 }
 
-// sharedParts returns the components whose failure alone takes down too many members of a redundant group. It leaves
-// out replicas, and components that a shock or a common cause hits. Both are events that fail several at once.
+// sharedParts returns the components whose failure alone takes down too many members of a redundant group. It considers
+// only components for which isIndependentSingle is true.
 //
 // It returns nil if all components of the group qualify, because warning W136 already reports that.
 // It also returns nil once more than maxPartsChecked components have been examined.
@@ -260,8 +259,8 @@ func (c *ambiguityCheck) sharedParts(n *model.Node) []int {
 	return shared
 }
 
-// isIndependentSingle reports whether a part is a component that can fail, is not a replica, and is hit by no shock or
-// common cause.
+// isIndependentSingle reports whether a part is a component that can fail, is not a replica, and never fails together
+// with others through a shock or a common cause.
 func (c *ambiguityCheck) isIndependentSingle(part int) bool {
 	p := &c.sys.Parts[part]
 	isSingle := p.Kind == model.Component && p.Group == "" // declared by itself, not created as a replica
@@ -277,7 +276,6 @@ func (c *ambiguityCheck) failbackNote(node int) *model.Diagnostic {
 	if n.Kind != model.Standby {
 		return nil
 	}
-	// Waiting describes the failover of a standby, and its field Switch is the time to promote a member.
 	failsBack := n.Waiting.Returns
 	switchesInstantly := n.Waiting.Switch == nil || n.Waiting.Switch.Mean() == 0
 	if failsBack || switchesInstantly || c.hasIdenticalMembers(n) {

@@ -8,18 +8,19 @@ import (
 	"nines/model"
 )
 
-// commonRepairNote returns a note for a common cause whose components each have their own exponential repair time. The
-// first of them is then back much sooner than the stated repair time. It returns nil unless fixed repair times change
-// the downtime by a factor of 1.5. It also returns nil if the model names the exponential distribution, or if the
-// loader has already noted the separate repairs.
+// commonRepairNote returns a note for a `common cause` that takes down replicas with exponential repair times. Each
+// replica is repaired separately, so with three replicas and `repair 3h`, the first is back after only an hour.
+//
+// It returns nil unless fixed repair times would change the downtime by a factor of 1.5. It also returns nil if the
+// model names the exponential distribution, or if the loader has already noted the separate repairs.
 func (c *misreadingCheck) commonRepairNote() *model.Diagnostic {
 	isNoted := func(d model.Diagnostic) bool { return d.Code == dsl.SeparateRepairs }
 	if c.choosesExponential() || slices.ContainsFunc(c.Diagnostics, isNoted) {
 		return nil
 	}
 	for _, s := range c.System.Shocks {
-		// A shock is an event that takes down several components (Parts). Common marks a `common cause`.
-		if !s.Common || len(s.Parts) < 2 {
+		isCommonCause := s.Common && len(s.Parts) >= 2
+		if !isCommonCause {
 			continue
 		}
 		modes := c.System.Parts[s.Parts[0]].DeclaredModes()
@@ -42,8 +43,9 @@ func (c *misreadingCheck) commonRepairNote() *model.Diagnostic {
 	return nil
 }
 
-// compareFixedRepairs gives the components of a common cause fixed repair times, whose mean is repair seconds. It
-// returns the comparison for the first top-level service whose downtime changes by mediumFactor, or nil if none does.
+// compareFixedRepairs compares the model with a version in which the components of cause have fixed repair times.
+// repair is their mean repair time in seconds. It returns the downtimes of the first top-level service for which the
+// versions differ by mediumFactor, or nil if there is no such service.
 func (c *misreadingCheck) compareFixedRepairs(cause model.Shock, repair float64) *comparison {
 	rate := 0.0 // common failures per second
 	for _, strike := range cause.Strikes {

@@ -17,9 +17,11 @@ const (
 	maxFirstYearNotes = 3
 )
 
-// FirstYear returns notes on the results whose downtime in the first year certainly differs from the steady state by a
-// factor of 1.5 (firstYearRatio). That happens when components age, because all of them start new. seed is for any
-// simulation that it needs. It returns at most maxFirstYearNotes notes, and none if the mission is shorter than a year.
+// FirstYear returns notes on the results whose first year is clearly better or worse than the steady state. That
+// happens when components age, because all of them start new. The two downtimes must differ by a factor of at least
+// firstYearRatio. If FirstYear has to simulate, it uses seed.
+//
+// It returns at most maxFirstYearNotes notes, and none if the mission is shorter than a year.
 func FirstYear(ctx context.Context, sys *model.System, results []model.Result, seed uint64) []model.Diagnostic {
 	if sys.Mission < model.Year {
 		return nil
@@ -40,9 +42,8 @@ func FirstYear(ctx context.Context, sys *model.System, results []model.Result, s
 	return notes
 }
 
-// agingResults returns the results that depend on aging components and have a usable steady-state unavailability. A
-// usable value is above zero and has a small, known error. Each result is about a target, which is a service or system.
-// Targets that count only long outages are left out.
+// agingResults returns the results that depend on aging components. It keeps only those whose steady-state
+// unavailability is above zero and has a small, known error. It leaves out results that count only long outages.
 func agingResults(sys *model.System, results []model.Result) []model.Result {
 	var targets []model.Target
 	for _, r := range results {
@@ -54,7 +55,8 @@ func agingResults(sys *model.System, results []model.Result) []model.Result {
 		steady, known := r.Find(model.Unavailability)
 		// Loose means that the bounds are far apart, and Unranged that the error is unknown.
 		usable := known && steady.Value > 0 && !quantity.Loose(steady) && !answer.Unranged(steady)
-		if usable && r.Target.Over == 0 && ages[r.Target.Name] { // Over is the length that an outage needs to count
+		countsAllOutages := r.Target.Over == 0
+		if usable && countsAllOutages && ages[r.Target.Name] {
 			aging = append(aging, r)
 		}
 	}

@@ -8,17 +8,17 @@ import (
 	"nines/model"
 )
 
-// This file has the checks of Misreadings on the members of groups. A group is a node whose children are its members,
-// and K of them must be up. Each check evaluates what the author may have meant instead. It returns nil unless that
-// changes the downtime by a given factor. compareDependents does this for the top-level services that depend on a node.
+// This file has the checks of [Misreadings] that concern the members of redundancy groups. Each check evaluates what
+// the author may have meant, and returns a note if the downtime would be noticeably different.
 
 // noRedundancyCode is the code of the warning about a group that needs all its members.
 const noRedundancyCode = "W119"
 
-// equalSharesNote returns a note for a group that needs all its replicas, where each may have been meant to serve an
-// equal share of the requests. It skips groups with a limited capacity. It also skips groups whose warning W119 is not
-// among the diagnostics, for example because the author has silenced it. It returns nil unless equal shares change the
-// downtime by at least 15 %.
+// equalSharesNote returns a note for a group such as `3 of web x 3`, which is down when any replica is. The author may
+// have meant each replica to serve a third of the requests. It returns nil unless that changes the downtime by 15 %.
+//
+// It skips groups with a limited capacity. It also skips groups without the warning W119, which the author may have
+// silenced.
 func (c *misreadingCheck) equalSharesNote() *model.Diagnostic {
 	sys := c.System
 	for node := range sys.Nodes {
@@ -71,9 +71,11 @@ func splitEqually(group *model.Node) {
 }
 
 // byzantineNote returns a note for a plain `k of` group whose members can give wrong answers. Unlike `vote` and `bft`,
-// such a group does not outvote them. The group must need a majority of its replicas, but not all. The note suggests
-// `bft` if k is the Byzantine quorum, and otherwise `vote`. It is nil unless that changes the downtime by a factor of
-// 1.5.
+// such a group does not outvote a wrong answer. The note suggests `bft` if k is the Byzantine quorum, and otherwise
+// `vote`.
+//
+// It checks only groups that need a majority of their replicas, but not all. It returns nil unless the suggestion
+// changes the downtime by a factor of 1.5.
 func (c *misreadingCheck) byzantineNote() *model.Diagnostic {
 	sys := c.System
 	isByzantine := func(m model.Mode) bool { return m.Kind == model.FailByzantine }
@@ -113,14 +115,15 @@ func (c *misreadingCheck) byzantineNote() *model.Diagnostic {
 	return nil
 }
 
-// idleFailureNote returns a note for a spare that can fail to start, but whose other failures also happen at the full
-// rate while it is off. It skips spares that already use `while running`, and returns nil unless failing only while
-// running changes the downtime by at least 15 %.
+// idleFailureNote returns a note for a spare that has to start, such as a generator, but that fails as often while it
+// is off as while it runs. It skips spares that already use `while running`. It returns nil unless adding
+// `while running` changes the downtime by at least 15 %.
 func (c *misreadingCheck) idleFailureNote() *model.Diagnostic {
 	sys := c.System
 	for node := range sys.Nodes {
 		n := &sys.Nodes[node]
-		if n.Kind != model.Standby || n.Waiting.Rate != 1 { // At a Rate of 1, spares fail as often as the active member.
+		isHotStandby := n.Kind == model.Standby && n.Waiting.Rate == 1 // Spares fail as often as the active member.
+		if !isHotStandby {
 			continue
 		}
 		for _, child := range n.Children[1:] { // the spares
@@ -151,10 +154,12 @@ func (c *misreadingCheck) idleFailureNote() *model.Diagnostic {
 	return nil
 }
 
-// failsWhileOff reports whether m is an ordinary failure that can happen while its component is off. It is false for a
-// failure to start, a failure with `while running`, maintenance at random times, and one that an inspection finds.
+// failsWhileOff reports whether m is an ordinary failure that can happen while its component is off.
 func failsWhileOff(m model.Mode) bool {
-	return m.Starts == nil && !m.Running && m.Round == nil && m.Inspection == nil
+	isStartFailure := m.Starts != nil
+	isMaintenance := m.Round != nil
+	isFoundByInspection := m.Inspection != nil
+	return !isStartFailure && !m.Running && !isMaintenance && !isFoundByInspection
 }
 
 // failOnlyWhileRunning changes every replica of the component that is declared as template, so that its ordinary
@@ -171,9 +176,9 @@ func failOnlyWhileRunning(sys *model.System, template string) {
 	}
 }
 
-// manualFailoverNote returns a note for a standby of components with failback, whose manual failover takes longer than
-// the repair of its first member. The outage then continues although that member is back. It returns nil unless
-// waiting for the repair instead would lower the downtime noticeably.
+// manualFailoverNote returns a note for a standby whose manual failover takes longer than the repair of its primary.
+// The outage then continues although the primary is back. It checks only standbys that fail back and whose members are
+// single components. It returns nil unless waiting for the repair instead changes the downtime by at least 15 %.
 func (c *misreadingCheck) manualFailoverNote() *model.Diagnostic {
 	sys := c.System
 	for node := range sys.Nodes {
@@ -232,8 +237,12 @@ func (c *misreadingCheck) sameClusterNote() *model.Diagnostic {
 			continue
 		}
 		replicas := replicasOf(sys, n)
-		// Group names the service that created the replicas. It is "" for shared replicas, which are declared alone.
-		if replicas == nil || sys.Parts[replicas[0]].Group == "" {
+		if replicas == nil {
+			continue
+		}
+		service := sys.Parts[replicas[0]].Group // the service that created the replicas
+		if service == "" {
+			// The replicas have their own declaration, so they are shared already.
 			continue
 		}
 		key := clusterKey(sys, replicas)
@@ -243,7 +252,6 @@ func (c *misreadingCheck) sameClusterNote() *model.Diagnostic {
 			continue
 		}
 		earlier := &sys.Nodes[first]
-		service := sys.Parts[replicas[0]].Group
 		earlierService := sys.Parts[replicasOf(sys, earlier)[0]].Group
 		// Skip two clusters in the same service, and copies of the same statement.
 		if earlierService == service || earlier.Pos == n.Pos {
@@ -255,7 +263,8 @@ func (c *misreadingCheck) sameClusterNote() *model.Diagnostic {
 			downtimes = c.compareSharedMembers(first, node)
 		}
 		if downtimes == nil {
-			return nil // further clusters are probably made from a general-purpose component too
+			// The component is probably a general-purpose one. Further clusters are likely to be the same, so stop.
+			return nil
 		}
 		name := declaredName(&sys.Parts[replicas[0]])
 		size := len(replicas)
@@ -272,8 +281,8 @@ func (c *misreadingCheck) sameClusterNote() *model.Diagnostic {
 	return nil
 }
 
-// clusterKey returns a text that is equal for two lists of replicas if they have the same declared component (Template)
-// and the same sequence of failure domains (Place).
+// clusterKey returns a map key for a list of replicas. Two lists have the same key if they are replicas of the same
+// component, in the same sequence of failure domains.
 func clusterKey(sys *model.System, replicas []int) string {
 	key := sys.Parts[replicas[0]].Template
 	for _, part := range replicas {
@@ -282,8 +291,8 @@ func clusterKey(sys *model.System, replicas []int) string {
 	return key
 }
 
-// compareSharedMembers gives a group the members of the group owner. It returns the comparison for the first top-level
-// service whose downtime then changes by smallFactor, or nil if there is none.
+// compareSharedMembers compares the model with a version in which group uses the members of another group, owner. It
+// returns the downtimes of the first top-level service for which the versions differ by smallFactor, or else nil.
 func (c *misreadingCheck) compareSharedMembers(group, owner int) *comparison {
 	return c.compareDependents(group, smallFactor, func(sys *model.System) {
 		sys.Nodes[group].Children = sys.Nodes[owner].Children

@@ -12,9 +12,6 @@ import (
 
 // This file finds clauses and measures that cover more, or less, than their author probably expects.
 
-// With `needs db tolerates 2h`, a service stays up during the first two hours of each outage of db. The model
-// represents that as a Tolerant node between the service and its dependency.
-
 // toleratedList matches a `needs` clause with a list of plain names, of which only the last has `tolerates`. It
 // captures the earlier names and the last one.
 var toleratedList = regexp.MustCompile(`\bneeds +(` + namesWithCommas + `)(` + plainName + `) +tolerates\b`)
@@ -35,7 +32,8 @@ func (c *misreadingCheck) toleranceScopeNote() *model.Diagnostic {
 		}
 		for _, tolerant := range sys.Nodes[service].Children {
 			n := sys.Nodes[tolerant]
-			// With a tail, the node prolongs outages instead of hiding them.
+			// `tolerates` puts a Tolerant node between a service and its dependency. A recovery tail uses the same kind
+			// of node, but prolongs outages instead of hiding them.
 			if n.Kind != model.Tolerant || n.HasTail() {
 				continue
 			}
@@ -83,8 +81,10 @@ func tolerateToo(sys *model.System, service int, tolerant model.Node, names []st
 }
 
 // partialOutagesNote returns a note for a limit on the number of outages that is missed only because partial outages
-// count. It tries `up at 50%`, with which a service is up as long as half of its requests succeed. That must meet the
-// limit and lower the number of outages by a factor of 1.5. It returns nil if the model has `up at` anywhere.
+// count. The note suggests `up at 50%`, with which a service is up as long as half of its requests succeed.
+//
+// It returns nil unless the suggestion meets the limit and lowers the number of outages by a factor of 1.5. It also
+// returns nil if the model has `up at` anywhere.
 func (c *misreadingCheck) partialOutagesNote() *model.Diagnostic {
 	const upAt = 0.5
 	for _, q := range c.System.Requirements {
@@ -125,9 +125,9 @@ func (c *misreadingCheck) firstMaintenanceNote() *model.Diagnostic {
 	for _, r := range c.Results {
 		mttf, hasMTTF := r.Find(model.MTTF)
 		outages, hasOutages := r.Find(model.Outages) // per year
-		// The mean time between outages is Year/outages. Compare with it without dividing by a number that may be 0.
-		isOverHalfOfMeanTime := mttf.Value*outages.Value > model.Year/largeFactor
-		if !hasMTTF || !hasOutages || isOverHalfOfMeanTime {
+		// Compare mttf with half of the mean time between outages, Year/outages. Multiply, because outages may be 0.
+		isLongMTTF := mttf.Value*outages.Value > model.Year/largeFactor
+		if !hasMTTF || !hasOutages || isLongMTTF {
 			continue
 		}
 		for _, m := range c.System.Maintenances {

@@ -14,13 +14,7 @@ import (
 	"nines/model"
 )
 
-// This file looks for patterns in a log of faults that suggest errors in the model. It uses these terms:
-//
-//   - The target is the service whose outages are replayed.
-//   - A subject is the component, service or array of replicas that a name in the log refers to.
-//   - The slack is the tolerance in seconds within which two events count as simultaneous.
-//   - The period is the stretch of time that is replayed. Times count from its start, and m.log.length is its length.
-//     m.exposure.observedTime holds the parts of it in which the target was observed.
+// This file looks for patterns in a log of faults that suggest errors in the model, such as a missing dependency.
 
 // The kinds of Diagnosis.
 const (
@@ -52,7 +46,8 @@ func (m *matcher) diagnose(unexplained []Outage) []Diagnosis {
 	return slices.Concat(m.hiddenDependencies(unexplained), m.commonCauses(), m.withoutFault(unexplained))
 }
 
-// A suspect is a subject, or all replicas of a declaration, with its faults in order of their start.
+// A suspect is a component or service that failed often enough to be tested for a pattern. It can also be all replicas
+// of a component together. Its faults are in order of their start.
 type suspect struct {
 	*subject
 	faults []fault
@@ -88,12 +83,12 @@ func pooledSuspects(faults []fault) []suspect {
 	return all
 }
 
-// hiddenDependencies finds the subjects that the target seems to depend on, although the model says otherwise.
+// hiddenDependencies finds the components and services that the replayed service seems to depend on, although the model
+// says otherwise.
 //
-// It considers the faults that should be harmless: the model predicts no outage for them, they lie in observed time,
-// and their subject does not itself depend on the target. At least 3 and at least 80 % of a subject's harmless faults
-// must overlap unexplained outages, and that must be unlikely by chance. If this holds for all replicas of a
-// declaration together, they get a single diagnosis.
+// It looks at the faults that should be harmless (see harmlessFaults). A component gets a diagnosis if at least 3 and
+// at least 80 % of those faults overlap unexplained outages, and that is unlikely by chance. Replicas that pass this
+// test together get a single diagnosis.
 func (m *matcher) hiddenDependencies(unexplained []Outage) []Diagnosis {
 	if unexplained == nil {
 		return nil
@@ -133,8 +128,8 @@ func (m *matcher) hiddenDependencies(unexplained []Outage) []Diagnosis {
 	return found
 }
 
-// harmlessFaults returns the faults in observed time for which the model predicts no outage. It leaves out the faults
-// of subjects that depend on the target, because those can be effects of its outages.
+// harmlessFaults returns the faults for which the model predicts no outage, and during which the replayed service was
+// observed. It leaves out the faults of that service's callers, because its own outages can cause them.
 func (m *matcher) harmlessFaults() []fault {
 	isCaller := m.log.callers()
 	var harmless []fault
@@ -165,24 +160,27 @@ func (m *matcher) overlaps(faults []fault, outages []outageSpan) (count int, exp
 		if len(outagesNear(outages, f.Start, f.End, slack)) > 0 {
 			count++
 		}
-		// A longer fault is also near each outage if it starts up to its own length earlier.
+		// A fault that lasts an hour can also start up to an hour earlier and still be near an outage.
 		nearStarts := nearTime + float64(len(outages))*(f.End-f.Start)
 		expected += min(1, nearStarts/m.exposure.observedTime.total())
 	}
 	return count, expected
 }
 
-// A coincidence counts how often two suspects, or two replicas of one suspect, failed within the slack of each other.
+// A coincidence counts how often two suspects, or two replicas of one suspect, failed together. Two faults happen
+// together if they begin at most [Options.Slack] seconds apart.
 type coincidence struct {
 	first, second int // indexes of the suspects
 	count         int
 	expected      float64
 }
 
-// commonCauses finds the subjects that fail within the slack of each other more often than the model allows for. A pair
-// must coincide at least 3 times, and significantly more often than chance and shared failure domains explain. Pairs
-// that the model connects in another way are skipped. Maintenance and faults that began before the period do not count.
-// Pairs that have a subject in common get a single diagnosis.
+// commonCauses finds components that fail together more often than the model predicts. A pair must fail together at
+// least 3 times, and significantly more often than chance and shared failure domains explain. Overlapping pairs, such
+// as (a, b) and (b, c), get a single diagnosis.
+//
+// It skips pairs that the model connects in another way. It ignores maintenance, and faults that began before the
+// replayed period.
 func (m *matcher) commonCauses() []Diagnosis {
 	isExcluded := func(f fault) bool { return m.log.isMaintenance(f.Mode) || f.Start < 0 }
 	all := suspects(slices.DeleteFunc(slices.Clone(m.log.inPeriod), isExcluded))
@@ -213,7 +211,8 @@ func (m *matcher) commonCauses() []Diagnosis {
 // often than independent suspects would. A suspect with several replicas is also paired with itself. candidates is the
 // number of pairs that were tested.
 func (m *matcher) frequentPairs(all []suspect) (frequent []coincidence, candidates int) {
-	chancePerPair := 2 * m.exposure.slack / m.log.length // that two given faults begin within the slack of each other
+	// This is the chance that two faults at random times begin close enough to count as together.
+	chancePerPair := 2 * m.exposure.slack / m.log.length
 	for i, a := range all {
 		for j := i; j < len(all); j++ {
 			b := all[j]
@@ -278,9 +277,8 @@ func countBursts(faults []fault, slack float64) int {
 	return count
 }
 
-// commonCause returns a diagnosis that names components which failed together more often than the model expects, with
-// advice on how to model that. Each of pairs refers to two elements of all. The numbers in the diagnosis come from the
-// pair that failed together most often.
+// commonCause returns the diagnosis for some pairs of suspects that failed together too often. The indexes in pairs
+// refer to all. The numbers in the diagnosis come from the pair that failed together most often.
 func (m *matcher) commonCause(all []suspect, pairs []coincidence) Diagnosis {
 	involved := map[int]bool{}
 	for _, c := range pairs {
@@ -312,7 +310,8 @@ func (m *matcher) commonCause(all []suspect, pairs []coincidence) Diagnosis {
 }
 
 // withoutFault returns one diagnosis for all unexplained outages that overlap no logged fault, or nil if there are
-// none. It names the one with the most downtime, and suggests a failure with their frequency and mean downtime.
+// none. The diagnosis names the largest of these outages, and suggests a `fails` clause that would reproduce their
+// frequency and mean downtime.
 func (m *matcher) withoutFault(unexplained []Outage) []Diagnosis {
 	alone := slices.DeleteFunc(slices.Clone(unexplained), func(o Outage) bool { return o.Faults != nil })
 	if len(alone) == 0 {

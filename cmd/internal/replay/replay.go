@@ -29,7 +29,7 @@ import (
 // The defaults of Options.
 const (
 	DefaultRuns  = 400
-	DefaultSlack = 5 * 60.0 // unless the observations are a time series
+	DefaultSlack = 5 * 60.0 // in seconds; with a time series, the default is its shortest sample instead
 )
 
 // Options say what to replay.
@@ -42,10 +42,12 @@ type Options struct {
 	Series  *history.Series
 	Outages *history.History
 
-	From, To  time.Time // the period; if zero, the start or end of Series, or else of the tables
-	Threshold *float64  // the share of failed requests that an outage exceeds; nil means what the target allows
-	Slack     float64   // the seconds within which outages merge and match; 0 means the default
-	Runs      int       // 0 means DefaultRuns
+	// From and To limit the period. They default to the extent of Series or, without it, of Faults and Outages.
+	From, To time.Time
+
+	Threshold *float64 // the share of failed requests that an outage exceeds; nil means what the target allows
+	Slack     float64  // the seconds within which outages merge and match; 0 means the default
+	Runs      int      // 0 means DefaultRuns
 	Seed      uint64
 }
 
@@ -94,7 +96,7 @@ type Fault struct {
 // An Outage is an interval in which more requests fail than the threshold allows.
 type Outage struct {
 	Start, End    float64
-	Downtime      float64 // the length of a complete outage at average traffic that fails as many requests
+	Downtime      float64 // the failed requests, expressed as seconds of complete outage at average traffic
 	Predicted     float64 // the mean downtime that the runs have at this time
 	Faults        []Fault // the faults that overlap it
 	LeaderUnknown bool    // one of the faults is in a standby or quorum, whose real leader the log does not give

@@ -8,18 +8,16 @@ import (
 	"nines/montecarlo"
 )
 
-// A script turns the rows of a fault log into the steps of a simulated run. Each fault happens at a site, which is
-// either a part of the model, such as a component, or the deploys of a service. A part has one site for each kind of
-// logged fault. The embedded system holds all sites (siteByKey), and the candidate sites of each row (sitesByRow).
-//
-// A script reuses its storage, so each goroutine needs its own.
+// A script turns the rows of a fault log into the steps of a simulated run. It reuses its storage from run to run, so
+// each goroutine needs its own.
 type script struct {
 	*scriptedSystem
 	leadTime float64 // the seconds by which a run begins before the period
 
-	// A place is one part or service. All sites of a part have the same place, so that their faults can be merged.
-	places        map[*site]int // the number of the place of each site
-	latestEpisode []int         // by place: the index in episodes of its latest fault, or model.None
+	// A component has one [site] for each kind of logged fault, such as a crash and a hang. Its faults are merged
+	// whatever their kind, so places gives all sites of one component or service the same number.
+	places        map[*site]int
+	latestEpisode []int // for each number in places, the index in episodes of its latest fault, or model.None
 	episodes      []episode
 	steps         []montecarlo.Step
 }
@@ -29,12 +27,12 @@ type episode struct {
 	site       *site
 	failure    *scriptedFailure // the way in which the part fails; nil for a bad deploy
 	start, end float64          // of the fault
-	previous   int              // the index of the previous episode in the same place, or model.None
+	previous   int              // the index of the previous episode of the same part, or model.None
 
 	removedAt, returnsAt float64 // when the part is taken out of service and when it returns; equal if it never is
 
-	// prolongs is set if the fault begins while an earlier episode still keeps the part out of service.
-	// It is the index of that episode, or else model.None.
+	// prolongs is the index of an earlier episode that still has the part out of service when this fault begins.
+	// It is model.None if there is no such episode.
 	prolongs int
 }
 
@@ -113,8 +111,8 @@ func (c *script) drawEpisodes(random *rand.Rand) {
 	}
 }
 
-// drawSite picks at random where a logged fault happens. sites are the candidates, such as the replicas that the row
-// may mean. It picks one that has no ongoing fault at the given time, or any one if all have.
+// drawSite picks one of sites at random for a fault that begins at the given time. For example, a row that names "web"
+// may mean any replica of web. It avoids sites with an ongoing fault, unless all of them have one.
 func (c *script) drawSite(sites []*site, at float64, random *rand.Rand) *site {
 	if len(sites) == 1 {
 		return sites[0]
@@ -163,9 +161,10 @@ func (c *script) ongoingRemoval(e *episode) int {
 	if e.previous == model.None {
 		return model.None
 	}
+	// If the previous episode only prolonged a removal, go back to the episode that began it.
 	removal := e.previous
-	if earlier := c.episodes[removal].prolongs; earlier != model.None {
-		removal = earlier
+	if original := c.episodes[removal].prolongs; original != model.None {
+		removal = original
 	}
 	if c.episodes[removal].returnsAt > e.start {
 		return removal
@@ -180,7 +179,7 @@ func (c *script) addSteps(e *episode) {
 	if e.returnsAt <= e.start || !affectsTarget {
 		return
 	}
-	// Active tells the simulator that the fault proves the part to be the active member of its standby.
+	// The log can show that the part was the active member of its standby. Active passes that on to the simulator.
 	step := montecarlo.Step{Part: e.site.part, Deploys: e.site.deploys, Active: e.site.evidence.provesActive}
 	if e.failure != nil {
 		step.Mode = e.failure.detectedMode
@@ -199,11 +198,12 @@ func (c *script) addSteps(e *episode) {
 	c.addStep(step, e.returnsAt, model.Up)
 }
 
-// addStep inserts a step with the given time and condition after all steps that are not later. Episodes come in order
-// of their start, so only the steps of the faults that are still under way have to move.
+// addStep sets the time and the condition of step, and inserts it into c.steps in order of time. Steps with the same
+// time stay in the order in which they were added.
 func (c *script) addStep(step montecarlo.Step, at float64, condition model.Condition) {
 	step.Time = c.leadTime + at
 	step.Condition = condition
+	// Search from the end. Episodes come in order of their start, so only the steps of ongoing faults can be later.
 	i := len(c.steps)
 	for i > 0 && c.steps[i-1].Time > step.Time {
 		i--

@@ -75,8 +75,8 @@ func azure() *provider {
 
 			"azurerm_key_vault_secret": {settings: "value"},
 		},
-		// Each link leads from the resource named in the argument `from` to the resource named in the argument `to`.
-		// An omitted end is the resource of the listed type itself. So a SQL server leads to its database.
+		// A link without `from` or `to` has the resource itself at that end. For example, the link for
+		// azurerm_mssql_database leads from the server in server_id to the database.
 		forwards: []link{
 			{types: "azurerm_application_gateway", to: "backend_address_pool"},
 			{types: "azurerm_cdn_frontdoor_endpoint", to: "cdn_frontdoor_profile_id"},
@@ -105,19 +105,15 @@ func azure() *provider {
 	}
 }
 
-// The functions below fill in a node, which holds what the generated model says about the resource n.resource.
-// n.members lists all resources of the node. The methods n.textOr and n.numberOr read an argument, with a default.
-// n.assume records a guess for a warning, in which "%s" is the name of the node.
-
-// setAzureSize sets the number of instances of a workload to the minimum of the autoscale setting of r. Without such a
-// setting, it uses the number that r has at the path.
+// setAzureSize sets the number of instances of n. If r has an autoscale setting, it uses that setting's minimum.
+// Otherwise it uses the argument of r at path.
 func (n *node) setAzureSize(r *tfconfig.Resource, path string) {
 	autoscalers := n.referringTo(r, "azurerm_monitor_autoscale_setting", "target_resource_id")
 	n.setScaledSize(r, path, autoscalers, "profile.capacity.minimum")
 }
 
-// readWebApp sets the size, the zones and the detection time of an app of App Service, which runs on all workers of
-// its plan. If the files do not manage the plan, it assumes one instance.
+// readWebApp sets the size, the zones and the detection time of an App Service app. The app runs on all workers of its
+// service plan. If the configuration does not manage that plan, readWebApp assumes one instance.
 func readWebApp(n *node) {
 	r := n.resource
 	plans := referenced(r, "service_plan_id app_service_plan_id")

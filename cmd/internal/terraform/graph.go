@@ -7,13 +7,10 @@ import (
 	"nines/cmd/internal/tfconfig"
 )
 
-// A node is a resource that can appear in the generated model. A path is the dotted name of an argument, such as
-// "settings.tier". Config.Spend counts work against the limit of the import, and returns false if the import must stop.
-
-// A graph gives the resources that each resource leads to.
+// A graph maps each resource to the resources that it leads to. For example, a load balancer leads to its machines.
 type graph map[*tfconfig.Resource][]*tfconfig.Resource
 
-// ofTypes returns the resources of the types in a list that is separated by spaces.
+// ofTypes returns all resources that have one of the space-separated types.
 func (im *importer) ofTypes(types string) []*tfconfig.Resource {
 	var list []*tfconfig.Resource
 	for name := range strings.FieldsSeq(types) {
@@ -22,8 +19,8 @@ func (im *importer) ofTypes(types string) []*tfconfig.Resource {
 	return list
 }
 
-// referenced returns the distinct resources that r refers to in the arguments at the space-separated paths. Without
-// paths, it returns r itself.
+// referenced returns the distinct resources that some arguments of r refer to. paths lists those arguments, separated
+// by spaces, as in "server_id settings.network". If paths is empty, the result is r itself.
 func referenced(r *tfconfig.Resource, paths string) []*tfconfig.Resource {
 	if paths == "" {
 		return []*tfconfig.Resource{r}
@@ -41,8 +38,8 @@ func referenced(r *tfconfig.Resource, paths string) []*tfconfig.Resource {
 	return list
 }
 
-// addLink adds the connections of a link to g. Each resource of the types l.types connects the resources that it refers
-// to at the paths l.from with those at the paths l.to.
+// addLink adds to g the edges that l describes. For each resource of l.types, they run from the resources in its
+// arguments l.from to the resources in its arguments l.to.
 func (im *importer) addLink(g graph, l link) {
 	for _, r := range im.ofTypes(l.types) {
 		targets := referenced(r, l.to)
@@ -54,8 +51,8 @@ func (im *importer) addLink(g graph, l link) {
 	}
 }
 
-// graphOf returns the connections between resources that one kind of link gives, for all cloud providers together.
-// table selects that kind of link from a provider, such as the links along which requests are forwarded.
+// graphOf builds one graph from the links of all cloud providers. The function table chooses which of a provider's
+// links to use, such as p.forwards.
 func (im *importer) graphOf(table func(*provider) []link) graph {
 	g := graph{}
 	for _, p := range providers() {
@@ -66,7 +63,7 @@ func (im *importer) graphOf(table func(*provider) []link) graph {
 	return g
 }
 
-// inverse returns g with its connections reversed. It keeps only those that start at one of the given resources.
+// inverse returns g with its edges reversed. It leaves out the edges of g that do not start at one of resources.
 func (g graph) inverse(resources []*tfconfig.Resource) graph {
 	inverse := graph{}
 	for _, from := range resources {
@@ -87,8 +84,9 @@ func nameOf(r *tfconfig.Resource) string {
 	return ""
 }
 
-// referring returns the resources of the types that refer to n at a path. If none does, it returns those that repeat
-// the name of n there, alone or after a slash. For example, resource_id = "service/shop/web" names the service "web".
+// referring returns the resources of the given types whose argument at path refers to n. If there are none, it matches
+// by name instead: the argument must be the name of n, or end in a slash and that name. For example,
+// resource_id = "service/shop/web" matches the service "web".
 func (n *node) referring(types, path string) []*tfconfig.Resource {
 	list := n.referringTo(n.resource, types, path)
 	name := nameOf(n.resource)
@@ -106,7 +104,8 @@ func (n *node) referring(types, path string) []*tfconfig.Resource {
 	return list
 }
 
-// referringTo returns the resources of the types that refer to r at a path. It caches them for all values of r at once.
+// referringTo returns the resources of the given types whose argument at path refers to r. The first call for a
+// combination of types and path builds an index, which later calls reuse.
 func (im *importer) referringTo(r *tfconfig.Resource, types, path string) []*tfconfig.Resource {
 	l := link{types: types, from: path} // without `to`, the link leads from r back to each resource that refers to it
 	if im.referrers[l] == nil {
@@ -116,8 +115,8 @@ func (im *importer) referringTo(r *tfconfig.Resource, types, path string) []*tfc
 	return im.referrers[l][r]
 }
 
-// reach returns the distinct nodes that g leads to from the resources. The search stops at each resource that has a
-// node. It ends early if the import exceeds its work limit.
+// reach follows the edges of g from the given resources, and returns the distinct nodes that it finds. It does not go
+// past a resource that has a node. It ends early if the import exceeds its work limit.
 func (im *importer) reach(g graph, from ...*tfconfig.Resource) []*node {
 	var nodes []*node
 	seen := map[*tfconfig.Resource]bool{}
@@ -133,8 +132,11 @@ func (im *importer) reach(g graph, from ...*tfconfig.Resource) []*node {
 			queue = append(queue, g[r]...)
 			continue
 		}
-		const comparisonsPerStep = 100 // converts the search in nodes to steps of the work limit
-		if !slices.Contains(nodes, n) && im.config.Spend(len(nodes)/comparisonsPerStep) {
+		if slices.Contains(nodes, n) {
+			continue
+		}
+		const comparisonsPerStep = 100 // the cost of slices.Contains, for the work limit
+		if im.config.Spend(len(nodes) / comparisonsPerStep) {
 			nodes = append(nodes, n)
 		}
 	}

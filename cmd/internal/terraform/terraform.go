@@ -121,9 +121,9 @@ func (im *importer) addNodes(all []*tfconfig.Resource) {
 	}
 }
 
-// groupOf returns a key that is the same for machines that back each other up. Those are the machines behind one
-// target group or load balancer, and otherwise the instances of one block with count. Other resources are their own
-// key.
+// groupOf returns a key that is the same for machines that back each other up. Machines share a key if they are behind
+// the same target group or load balancer. Failing that, they share one if `count` creates them from the same block.
+// For any other resource, the key is r itself.
 func (im *importer) groupOf(r *tfconfig.Resource, k kind) any {
 	if !k.isMachine {
 		return r
@@ -165,11 +165,13 @@ func (im *importer) newNode(r *tfconfig.Resource, k kind) *node {
 	return n
 }
 
-// regionByVariable begins the name of a region that is given by a variable without a value.
+// regionByVariable is the prefix of a made-up region name. If var.home gives the region but has no value, the region is
+// called "var-home".
 const regionByVariable = "var-"
 
-// regionOf returns the region of a resource in lower case and without spaces. If a variable without a value gives the
-// region, it is named after that variable. Any other unknown region is "".
+// regionOf returns the region of a resource in lower case and without spaces. If the region is unknown because one
+// variable has no value, it returns regionByVariable and the variable's name. For any other unknown region it returns
+// "".
 func regionOf(r *tfconfig.Resource) string {
 	isGoogle := strings.HasPrefix(r.Type, "google_")
 	places := []tfconfig.Value{r.Get("region"), r.Get("location")} // in order of precedence
@@ -197,7 +199,7 @@ func regionOf(r *tfconfig.Resource) string {
 	return ""
 }
 
-// checkRegions records an assumption for each region that is unknown or is given by a variable without a value. It
+// checkRegions records an assumption for each region that is unknown or has a made-up name (see regionByVariable). It
 // does nothing unless the system has at least two regions with a name.
 func (im *importer) checkRegions() {
 	var regions []string

@@ -12,10 +12,6 @@ import (
 	"nines/model/encoding/topology"
 )
 
-// A node is a Terraform resource that can appear in the generated model. An assumption is a guess about a node. Its
-// claim is a clause in which "%s" is the node's name, and its causes are the unknown values that forced the guess.
-// Problems.Report takes a severity, a code, a position, the help text, and then the message as a format.
-
 // warnings returns the warnings about what the Terraform files leave open: assumed values, unread modules and data
 // stores that nothing calls. Each Kubernetes cluster gets a note that its workloads are not read. It also adds the
 // assumptions to the cloud, so that every evaluation of the model can repeat them.
@@ -46,8 +42,8 @@ func (im *importer) modeledNodes() []*node {
 	return slices.DeleteFunc(slices.Clone(im.nodes), func(n *node) bool { return !n.isInModel() })
 }
 
-// reportVariables gives one warning for all assumptions that the value of a variable would decide, and adds them to
-// cloud.Assumed.
+// reportVariables reports, in one warning, the assumptions that the import made because a variable has no value. It
+// also adds them to cloud.Assumed.
 func (im *importer) reportVariables(problems *model.Problems, cloud *topology.Cloud) {
 	var variables []string
 	var claims claimList
@@ -72,7 +68,7 @@ func (im *importer) reportVariables(problems *model.Problems, cloud *topology.Cl
 // A claimList collects the assumptions that one warning lists.
 type claimList struct {
 	texts []string
-	at    model.Pos // where the warning points: the position of the first resource that has one
+	at    model.Pos // where the warning points: the first known position among the resources
 }
 
 // add appends a claim about the resource r.
@@ -81,9 +77,9 @@ func (l *claimList) add(claim string, r *tfconfig.Resource) {
 	l.at = cmp.Or(l.at, r.Pos)
 }
 
-// reportAssumptions gives one warning for the assumptions that no variable would decide, and adds them to
-// cloud.Assumed. Besides the assumptions of the nodes, it lists two kinds of resource that the model leaves out: hosted
-// databases that nothing calls, and resources of an unsupported type.
+// reportAssumptions reports, in one warning, the assumptions that reportVariables does not cover. It also adds them to
+// cloud.Assumed. The warning includes two kinds of resource that the model leaves out: hosted databases that nothing
+// calls, and resources of an unsupported type.
 func (im *importer) reportAssumptions(problems *model.Problems, cloud *topology.Cloud) {
 	var claims claimList
 	for _, n := range im.modeledNodes() {
@@ -165,8 +161,8 @@ func noValueText(variables []string) string {
 	return "the variables " + listOf(quoted, ", ", " and ") + " have no value"
 }
 
-// describeCause returns text for a warning that says why a value is unknown, such as "var.size is unknown". It uses the
-// first of causes that has a name or is an attribute of a resource, and returns "" if there is none.
+// describeCause says why a value is unknown, as in "var.size is unknown". It describes the first of causes that is a
+// named value or an attribute of a resource. It returns "" if there is none.
 func describeCause(causes []tfconfig.Ref) string {
 	for _, ref := range causes {
 		switch {
@@ -195,7 +191,7 @@ func listOf(items []string, separator, lastSeparator string) string {
 	return strings.Join(items[:last], separator) + lastSeparator + items[last]
 }
 
-// supportWords mark the source of a module that contains nothing that a request could need.
+// supportWords identify modules that no request depends on. They are matched against the module's source address.
 var supportWords = strings.Fields(`acm alarm cloudwatch ecr factory iam irsa kms label labels naming pair policy
 	role security tags`)
 
@@ -213,7 +209,7 @@ func (im *importer) unreadModules() []*tfconfig.Resource {
 	return list
 }
 
-// mayRunCode reports whether a module that was not read gets an image or environment variables.
+// mayRunCode reports whether the inputs of an unread module include a container image or environment variables.
 func mayRunCode(module *tfconfig.Resource) bool {
 	const inputs = `container_definition_json container_definitions container_image containers env_vars
 		environment_variables image`

@@ -70,7 +70,7 @@ func newConfig() *Config {
 	return &Config{
 		folders:       map[string]*folder{},
 		rootVariables: map[string]any{},
-		refs:          []Ref{{}}, // the token for a value of unknown origin
+		refs:          []Ref{{}}, // Token 0 is unknownValue, which has the zero Ref.
 		tokens:        map[Ref]int{{}: 0},
 	}
 }

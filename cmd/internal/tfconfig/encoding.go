@@ -8,10 +8,8 @@ import (
 	"go.yaml.in/yaml/v3"
 )
 
-// A token is a special character in a string; see token.go. An unknown token replaces a value that is not known. An
-// origin token follows a known value, and only marks the resource that it comes from.
-//
-// A failure is the result of an invalid operation. c.Spend counts work, and returns false if evaluation must stop.
+// This file converts values to JSON, and from JSON and YAML. Tokens, the characters that mark unknown values and
+// references (see token.go), pass through as part of the text.
 
 // encodeJSON returns the JSON text of a value. The text keeps the value's tokens.
 func (c *Config) encodeJSON(value any) string {

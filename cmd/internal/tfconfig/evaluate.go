@@ -11,15 +11,8 @@ import (
 	"github.com/zclconf/go-cty/cty"
 )
 
-// Besides an ordinary value, an expression can have these results (see value.go and token.go):
-//
-//   - An unknown value is a string with tokens, which are special characters that say what the value depends on.
-//     c.unknown makes one from its operands.
-//   - A failure is the result of an invalid operation. Terraform's function try can catch it.
-//   - A value of the type moreItems is an item of a collection that stands for an unknown number of further items. An
-//     object holds it under moreKey.
-//
-// c.orUnknown converts the last two to unknown values. c.Spend counts work, and returns false if evaluation must stop.
+// This file evaluates Terraform expressions. Their values have the types that value.go lists. A value that is not known
+// is a string that contains unknown tokens; see token.go.
 
 // A scope gives the names in an expression their values.
 type scope struct {
@@ -45,9 +38,8 @@ func (s scope) with(name string, value any) scope {
 	return scope{module: s.module, bindings: &binding{name: name, value: value, outer: s.bindings}}
 }
 
-// lookUp returns the value of the first part of a dotted name. If s binds the name, as it does for `each` or the
-// variable of a `for`, that is the innermost bound value. Otherwise it is the name itself as a namespace, such as
-// "var".
+// lookUp returns the value of the first part of a dotted name. For a local name, such as the "each" of each.key, it
+// returns the value of the innermost binding. Any other name, such as the "var" of var.size, becomes a namespace.
 func (s scope) lookUp(name string) any {
 	for b := s.bindings; b != nil; b = b.outer {
 		if b.name == name {
@@ -62,8 +54,8 @@ func (s scope) evaluateOrUnknown(e hclsyntax.Expression) any {
 	return s.module.config.orUnknown(s.evaluate(e))
 }
 
-// evaluateArgument evaluates the attribute or the nested blocks of b that have a name. It returns nil if there are
-// none.
+// evaluateArgument evaluates the attribute of b with the given name. If b has no such attribute, it returns a list of
+// the values of the nested blocks with that name, or nil if there are none.
 func (s scope) evaluateArgument(b *block, name string) any {
 	if e := b.attributes[name]; e != nil {
 		return s.evaluateOrUnknown(e)
@@ -99,8 +91,8 @@ func (s scope) evaluateBody(b *block) object {
 	return fields
 }
 
-// dynamicBlocks evaluates the blocks that the dynamic block b generates, one for each entry of its for_each. Unknown
-// entries give a value of the type moreItems.
+// dynamicBlocks evaluates the blocks that the dynamic block b generates, one for each entry of its for_each. If the
+// number of entries is unknown, the result includes a [moreItems] placeholder.
 func (s scope) dynamicBlocks(b *block) []any {
 	c := s.module.config
 	iterator := literalText(b.attributes["iterator"])
@@ -147,11 +139,12 @@ func entriesOf(collection any) []entry {
 	return entries
 }
 
-// entriesOrUnknown returns the keys and values of a list, a set or an object. An unknown collection gives one entry
-// whose key and value have the type moreItems. Other values give nil.
+// entriesOrUnknown is like entriesOf, but also accepts a collection whose entries are unknown. It then returns a single
+// entry whose key and value are [moreItems] placeholders.
 func (c *Config) entriesOrUnknown(collection any) []entry {
+	// A string in place of a collection is an unknown value. The attributes of a resource or module cannot be listed.
 	switch collection.(type) {
-	case string, *Resource, *module: // an unknown value is a string; the attributes of the other two cannot be listed
+	case string, *Resource, *module:
 		rest := moreItems(c.unknown(collection))
 		return []entry{{key: rest, value: rest}}
 	}
@@ -160,8 +153,8 @@ func (c *Config) entriesOrUnknown(collection any) []entry {
 	return entries
 }
 
-// evaluate returns the value of an expression, which may be a failure. It counts the work and the nesting against their
-// limits, and returns an unknown value once the configuration has an error.
+// evaluate returns the value of an expression, or a [failure] if the expression is invalid. It records an error if the
+// work or the nesting exceeds its limit. Once the configuration has an error, every result is unknown.
 func (s scope) evaluate(e hclsyntax.Expression) any {
 	c := s.module.config
 	if c.depth >= maxDepth {
@@ -345,9 +338,12 @@ func (c *Config) listItem(list []any, key any) any {
 	return failure("")
 }
 
-// lookUpIn returns the value of a name in a namespace, such as "size" in "var". The value of a name in "data" is
-// another namespace, such as "data.aws_subnet". A name in "path" gives the folder of this module or of the root module.
-// The workspace is unknown unless an input sets it. Any other name is looked up in the module, and fails if undeclared.
+// lookUpIn returns the value of a name in a namespace, such as "size" in "var". The result is a failure if the module
+// does not declare the name. These names are special:
+//
+//   - data.TYPE is another namespace.
+//   - path.module is the folder of this module. Any other name in path is the folder of the root module.
+//   - terraform.workspace is unknown unless an input sets it.
 func (s scope) lookUpIn(in namespace, name string) any {
 	c := s.module.config
 	address := string(in) + "." + name
@@ -408,8 +404,8 @@ func (s scope) objectLiteral(e *hclsyntax.ObjectConsExpr) any {
 	return fields
 }
 
-// forExpression evaluates a `for` expression to a list or an object. An item whose condition is unknown is kept. The
-// result then also has an item of the type moreItems, to show that its size is uncertain.
+// forExpression evaluates a `for` expression to a list or an object. It keeps an item whose condition is unknown, and
+// adds a [moreItems] placeholder to show that the size of the result is uncertain.
 func (s scope) forExpression(e *hclsyntax.ForExpr) any {
 	c := s.module.config
 	collection := s.evaluate(e.CollExpr)
@@ -588,9 +584,9 @@ func finite(n float64) any {
 	return n
 }
 
-// equal evaluates a == b, ignoring the tokens that only mark where a known value comes from. The result is a bool, or a
-// failure if a or b is one. It is unknown if a or b has an unknown part. The exception is a comparison with null or "",
-// which is false for a value that is certainly not empty.
+// equal evaluates a == b. It ignores origin tokens. The result is a failure if either operand is a failure, and is
+// normally unknown if either has an unknown part. A comparison with null or "" can still be decided: for example,
+// "db-${unknown}" == "" is false.
 func (c *Config) equal(a, b any) any {
 	if isFailure(a) || isFailure(b) {
 		return failure(c.tokensIn(a, b))

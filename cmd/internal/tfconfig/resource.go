@@ -95,9 +95,9 @@ func (r *Resource) argument(name string) any {
 var identifiers = strings.Fields(`broker_name bucket cluster_id cluster_identifier cluster_name dataset_id domain_name
 	family function_name identifier name private_ip replication_group_id secret_id`)
 
-// attribute returns what an expression gets when it reads an attribute of r. That is normally the configured value. If
-// the value names r, it gets an origin token, a special character that marks it as a reference to r. An attribute that
-// is not configured is an unknown token, which stands for a value that only the cloud knows.
+// attribute returns the value of an expression such as aws_s3_bucket.logs.bucket. That is normally the configured
+// value. If the attribute is one of identifiers, the value ends in an origin token that refers to r. If the attribute
+// is not configured, only the cloud knows it, and the result is an unknown token. See token.go.
 func (r *Resource) attribute(name string) any {
 	c := r.config
 	if value := r.builtInAttribute(name); value != nil {
@@ -108,7 +108,7 @@ func (r *Resource) attribute(name string) any {
 		return c.unknownToken(Ref{Resource: r, Attribute: name})
 	}
 	if text, ok := value.(string); ok && slices.Contains(identifiers, name) {
-		// A name that is derived from the name of another resource does not refer to that other resource.
+		// Drop earlier origins. A queue that is named after a bucket should refer to the queue, not to the bucket.
 		return withoutOrigins(text) + c.originToken(Ref{Resource: r, Attribute: name})
 	}
 	return value

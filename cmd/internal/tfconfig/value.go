@@ -52,8 +52,8 @@ func isFailure(value any) bool {
 	return ok
 }
 
-// orUnknown converts two kinds of value to an ordinary unknown value: a failure, which results from an invalid
-// operation, and a placeholder for an unknown number of items (moreItems). It returns any other value unchanged.
+// orUnknown converts a [failure] or a [moreItems] placeholder to an ordinary unknown value. It returns any other value
+// unchanged.
 func (c *Config) orUnknown(value any) any {
 	if isFailure(value) || isMore(value) {
 		return c.unknown(value)
@@ -88,7 +88,8 @@ func numberOf(value any) (float64, bool) {
 	}
 	text, _ := keyOf(value)
 	n, err := strconv.ParseFloat(text, 64)
-	isNaNOrInf := strings.ContainsAny(text, "nN") // ParseFloat accepts these words, and no finite number has an n
+	// ParseFloat also accepts "NaN" and "Inf". Both contain the letter n, and no finite number does.
+	isNaNOrInf := strings.ContainsAny(text, "nN")
 	return n, err == nil && !isNaNOrInf
 }
 
@@ -240,8 +241,7 @@ func (v Value) Refs() []Ref { return v.config.refsIn(v.items, isToken) }
 // Unknowns returns the unknown values that v is derived from.
 func (v Value) Unknowns() []Ref { return v.config.refsIn(v.items, isUnknown) }
 
-// refsIn returns the resource attributes and named values that the tokens in a value stand for. Only the tokens for
-// which wanted is true count.
+// refsIn returns the Ref of each token in value for which wanted is true.
 func (c *Config) refsIn(value any, wanted func(token rune) bool) []Ref {
 	var refs []Ref
 	for _, token := range c.tokensIn(value) {

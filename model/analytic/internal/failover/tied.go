@@ -9,15 +9,11 @@ import (
 	"nines/model/analytic/internal/structure"
 )
 
-// A tie is the correction for a standby whose stacks (members that are whole services) are all down at once more often
-// than by chance.
-//
-// An outside.Spell describes one kind of outage by its share of time (Share) and its frequency per second (Rate). Each
-// stack has several spells. Complete covers the outages in which all requests fail, and Any those in which at least
-// some fail. afterDetection is what is left of its outages once the standby has detected them.
+// A tie corrects the results of a standby whose members can fail together, such as two regions with a common cause.
+// All members are then down at once more often than if they were independent.
 type tie struct {
-	// wait holds the share of time in which the standby waits for any stack to come up, and how often such a wait ends
-	// without a failover.
+	// wait describes the time in which all stacks are down. Its Share is the added share of time. Its Rate counts only
+	// the outages that end without a failover, per second.
 	wait outside.Spell
 
 	shareError      float64 // absolute error of the standby's unavailability
@@ -25,23 +21,22 @@ type tie struct {
 	activeTimeError float64 // relative error of all results, from the uncertainty in how long each stack stays active
 }
 
-// minWait is the shortest mean duration, in seconds, of an outage that ends without a failover. It keeps these outages
-// from vanishing when their share of time is too small to tell apart from chance.
+// minWait is a lower limit, in seconds, on the mean duration of the outages in tie.wait. Without it, those outages
+// would vanish whenever their calculated share of time is close to zero.
 const minWait = 1e-3
 
-// correctForTie returns the correction for stacks that fail together, or the zero tie if f.tied is false. It computes
-// the outages in which all stacks are down by treating the stacks as one subsystem. It returns an error if the stacks
-// differ and either there are more than two, or one of them has partial outages.
+// correctForTie returns the correction for stacks that fail together, or the zero tie if f.tied is false. The stacks
+// must be alike, or there must be only two and neither may have partial outages. Otherwise it returns an error.
 //
-// If the active stack is the first to come up from a joint outage, there is no failover. correctForTie changes the
-// elements of stacks to remove these cases from their detected outages. It assumes that each stack is equally likely
-// to come up first. The error covers the extremes, in which the active stack is always first or never first.
+// A joint outage is one in which all stacks are down. If the active stack recovers first, no failover happens, so
+// correctForTie lowers the rate of detected outages in each element of stacks. It assumes that each stack is equally
+// likely to recover first. The error estimates in the result allow for the active stack being always or never first.
 func (f *failover) correctForTie(stacks []stack) (tie, error) {
 	if !f.tied {
 		return tie{}, nil
 	}
 	alike := areAlike(stacks)
-	// If the stacks differ, their common failures also decide which is active, and how many requests it then serves.
+	// Among stacks that differ, a common failure also affects which stack is active and how many requests it serves.
 	canBePartlyDown := slices.ContainsFunc(stacks, func(s stack) bool { return !isNear(s.Any.Share, s.Complete.Share) })
 	if !alike && (len(stacks) > 2 || canBePartlyDown) {
 		return tie{}, f.refuse("its members differ and can fail together")
@@ -57,8 +52,8 @@ func (f *failover) correctForTie(stacks []stack) (tie, error) {
 	}
 	shareUntilDetected := joint.Complete.Share - afterDetection.Share
 
-	// The standby of equivalent parts (see addSmallStandby) already has the joint outages of independent stacks. Only
-	// the excess is added.
+	// The standby that addSmallStandby builds treats the stacks as independent, so it already has the joint outages
+	// that happen by chance. Add only the excess.
 	excess := afterDetection.Minus(jointOutagesByChance(stacks))
 	if excess.Rate == 0 { // no outages to remove, so only the error remains
 		return tie{shareError: shareUntilDetected + excess.Share}, nil
@@ -69,16 +64,17 @@ func (f *failover) correctForTie(stacks []stack) (tie, error) {
 		wait:      outside.Spell{Share: max(excess.Share, withoutFailover*minWait), Rate: withoutFailover},
 		rateError: excess.Rate * (1 - 1/n), // the gap to the extreme in which the active stack is always first
 	}
-	// Without failback (Returns), each stack stays active for 1/Rate on average. An error in the rates changes that
-	// time the most for the stack with the lower rate. Stacks that differ are always two.
-	if !alike && !f.node.Waiting.Returns {
+	// Without failback, each stack stays active for 1/Rate on average. An error in the rates matters most for the stack
+	// with the lower rate.
+	failsBack := f.node.Waiting.Returns
+	if !alike && !failsBack { // There are exactly two stacks.
 		t.activeTimeError = t.rateError / min(stacks[0].afterDetection.Rate, stacks[1].afterDetection.Rate)
 	}
 	for i := range stacks {
 		stacks[i].removeDetectedOutages(withoutFailover)
 	}
-	// The time until a joint outage is detected counts once if the stacks fail together, but again if one stack fails
-	// after the others. Half of that time is taken as the error.
+	// Stacks that fail at the same moment need one detection time. A stack that fails after the others needs another.
+	// Take half of the time until detection as the error.
 	detectionError := shareUntilDetected / 2
 	t.shareError = joint.Error*afterDetection.Share + t.rateError*f.node.Waiting.Switch.Mean() + detectionError
 	return t, nil
