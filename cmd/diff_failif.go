@@ -15,8 +15,8 @@ import (
 // conditions holds the values of --fail-if.
 type conditions []condition
 
-// A condition is something that makes diff fail. It is either an event, such as a requirement that breaks, or a change
-// of a measure. A measure is a calculated result, such as availability.
+// A condition is something that makes diff fail. It is either an event, such as "requirement breaks", or a change of a
+// measure, such as "availability drops 5%".
 type condition struct {
 	text        string        // as written, with single spaces
 	measure     model.Measure // the measure that changes; "" for an event
@@ -107,9 +107,9 @@ const (
 	amountHint = "Write the amount like `5%` or `10m/y`."
 )
 
-// check returns the conditions that are true, and those that the results are too imprecise to decide. d is the
-// comparison of the two reports. Each result has the form "condition (names)", with the names of the services,
-// requirements or single points of failure that it applies to. The list failed is never nil.
+// check tests the conditions against two reports and their difference d. failed lists the conditions that are true, and
+// is never nil. unclear lists the conditions that the results are too imprecise to decide. Each entry has the form
+// "condition (names)", with the names of the affected services, requirements or single points of failure.
 func (c conditions) check(d *report.Diff, before, after *report.Report) (failed, unclear []string) {
 	failed = []string{}
 	for _, condition := range c {
@@ -168,7 +168,7 @@ func (c *condition) judge(before, after report.Measures, edited bool) judgment {
 	oldValue, oldKnown := before.Find(c.measure)
 	newValue, newKnown := after.Find(c.measure)
 	if !oldKnown || !newKnown {
-		// If the solver found only bounds, the measure may be missing for that reason. An edit may have changed it.
+		// The solver may have omitted the measure because it found only bounds. An edit could then change it unseen.
 		if edited && (onlyBounded(before) || onlyBounded(after)) {
 			return maybeViolated
 		}
@@ -189,9 +189,9 @@ func (c *condition) judge(before, after report.Measures, edited bool) judgment {
 	return notViolated
 }
 
-// allowedChange returns bounds on how much the --fail-if condition c lets its measure change, in the unit of the
-// measure. For a percentage, the bounds are that share of the lower and of the upper bound of old. For a downtime,
-// both bounds are that downtime. Without an amount, both are 0.
+// allowedChange returns how much c lets the measure change from old, in the unit of the measure. The result is a range,
+// because old may be known only within bounds. For example, 10% of a value between 50 and 60 allows a change of 5 to 6.
+// If c has no amount, both results are 0.
 func (c *condition) allowedChange(old model.Value) (least, most float64) {
 	if c.maxRelative > 0 {
 		old = report.WithBounds(old)
@@ -208,20 +208,19 @@ func (c *condition) allowedChange(old model.Value) (least, most float64) {
 // the direction that c names, such as "drops" or "worsens". A probability near 1 is compared by its complement, which
 // loses fewer digits to rounding.
 func (c *condition) change(before, after model.Value) (least, most float64) {
-	// falls says whether the condition is about a decrease of the value.
-	falls := c.direction == drops
+	watchesDecrease := c.direction == drops
 	if c.direction == worsens {
-		falls = c.measure.MoreIsBetter()
+		watchesDecrease = c.measure.MoreIsBetter()
 	}
 	if c.measure.NearOne() && before.Value > 0.5 {
 		before = before.Not() // 1 - before
 		after = after.Not()
-		falls = !falls
+		watchesDecrease = !watchesDecrease
 	}
 	// Give values without bounds a Low and a High that equal the value.
 	before = report.WithBounds(before)
 	after = report.WithBounds(after)
-	if falls {
+	if watchesDecrease {
 		return before.Low - after.High, before.High - after.Low
 	}
 	return after.Low - before.High, after.High - before.Low

@@ -60,7 +60,7 @@ func (p *program) export(format *load.Format, files []string, f *modelFlags, out
 		return err
 	}
 	sys := a.System
-	// Targets are the services and systems that get results. Keep only those that --system selects.
+	// Export only the services and systems that --system selects.
 	if len(f.systems) > 0 {
 		unselected := func(t model.Target) bool { return !slices.Contains(f.systems, t.Name) }
 		sys.Targets = slices.DeleteFunc(sys.Targets, unselected)

@@ -26,7 +26,7 @@ func (f *variantFlags) bind(c *cobra.Command) {
 // scenario named "all", the value means only that scenario.
 const everyScenario = "all"
 
-// noScenario takes the place of a scenario's name for the model as it is written.
+// noScenario is the scenario name that selects the unchanged model.
 const noScenario = ""
 
 // expandScenarios expands names, the values of --scenario, for the model in file. Without names, the result is only

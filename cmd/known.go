@@ -15,7 +15,7 @@ import (
 	"nines/model/figures"
 )
 
-// teamCatalogFile is the file in which a team keeps its own catalog entries. The code calls such an entry a figure.
+// teamCatalogFile is the file in which a team keeps its own catalog entries.
 const teamCatalogFile = "figures.csv"
 
 // knownCommand defines `nines known`.

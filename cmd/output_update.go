@@ -28,8 +28,8 @@ func (p *program) readForUpdate(file string) ([]byte, error) {
 // from. destination is the file to write, or "-" to update source in place. If both are "-", it prints the model
 // instead of the changes.
 //
-// It refuses an update that makes a valid model invalid. For example, a `survives` requirement is invalid if it is
-// about losing more instances than the updated model has.
+// It refuses an update that makes a valid model invalid. For example, a requirement to survive the loss of three
+// instances becomes invalid if the update leaves only two.
 func (p *program) writeUpdated(source, destination string, updated []byte, changes []string) error {
 	wasValid, _ := p.validateModel(source, p.files.Texts[source])
 	isValid, diagnostics := p.validateModel(source, updated)

@@ -14,8 +14,8 @@ import (
 // count is 0 if the flag is not set.
 type shard struct{ index, count int }
 
-// Set parses the value of --shard. It is either I/N, with I from 1 to N, or else auto or auto/N, which take the missing
-// numbers from the environment of a job array.
+// Set parses the value of --shard, such as "3/10" for the third of ten shards. "auto/10" takes the index from the
+// environment of a job array, and "auto" takes the count from there too.
 func (s *shard) Set(text string) error {
 	indexText, countText, _ := strings.Cut(text, "/")
 	if indexText == "auto" {

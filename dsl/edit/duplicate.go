@@ -12,7 +12,7 @@ import (
 	"nines/model"
 )
 
-// errNoFiles is the error for opening a used file without Options.Open.
+// errNoFiles is returned if the model imports a file, but Options.Open is nil.
 var errNoFiles = errors.New("other files are not read")
 
 // A use is a place where an expression names a component.
@@ -56,9 +56,9 @@ func hasRepairTime(c syntax.Clause) bool {
 	return false
 }
 
-// pairEdits returns the edits that replace a component by a pair of replicas. The argument takeover is a failover time,
-// which makes the pair a standby group. It may also be bothActive. The result is nil if the component is
-// unused or is a node of a network.
+// pairEdits returns the edits that replace a component by a pair of replicas. The pair is a standby group with the
+// failover time takeover, unless takeover is bothActive. The result is nil if the component is unused or is a node of
+// a network.
 //
 // A component that appears only in lists such as `any of db, cache` becomes the array db[2]. Otherwise the pair
 // replaces each use, either directly or under a new name. Crews and shocks that name the component then apply to both
@@ -164,8 +164,7 @@ type useFinder struct {
 	found   []use
 }
 
-// mark stores u in f.context for each expression in list that is a reference to a name. The argument u describes the
-// syntax around these references, such as a `k of` list or a call with a timeout.
+// mark records u as the context of each reference in list. It ignores other kinds of expression.
 func (f *useFinder) mark(u use, list ...syntax.Expr) {
 	for _, ref := range syntax.OfType[*syntax.Ref](list) {
 		f.context[ref] = u
@@ -191,7 +190,7 @@ func (f *useFinder) visitStatements(list []syntax.Statement) {
 	}
 }
 
-// markDependencies notes in f.context the references that stand directly after `needs` or `calls` in a service.
+// markDependencies records the context of the references that directly follow `needs` or `calls` in a service.
 func (f *useFinder) markDependencies(service *syntax.Service) {
 	for _, c := range service.Clauses {
 		switch c := c.(type) {
@@ -205,8 +204,8 @@ func (f *useFinder) markDependencies(service *syntax.Service) {
 	}
 }
 
-// visitExpr appends x to f.found if x is a reference to the component f.name. If x is a list, a series, a parallel or a
-// path through a network, it notes that in f.context for the references directly inside x, which are visited later.
+// visitExpr appends x to f.found if x refers to the component f.name. If x combines other expressions, as a list or a
+// series does, visitExpr records the context of its operands. They are visited later.
 func (f *useFinder) visitExpr(x syntax.Expr) {
 	switch x := x.(type) {
 	case *syntax.Members:

@@ -1,8 +1,8 @@
 // Package edit turns the fixes that nines suggests into edits of a model file.
 //
 // A Text holds the file and the files that it uses. Text.Edits finds the syntax at the positions that a model.System
-// records, and returns the edits for one kind of change. Text.Load then loads the edited model, so that the effect of a
-// fix is always that of the text that the user would get.
+// records, and returns the edits for one kind of change. Text.Load then loads the edited model. A fix is therefore
+// always evaluated on exactly the source that the user would get.
 //
 // This package is not meant for users. It stays public only so that existing programs keep compiling.
 package edit
@@ -64,9 +64,8 @@ func New(name string, src []byte, opts dsl.Options) *Text {
 }
 
 // Load loads the model with some edits applied. It returns nil if the edited model has errors.
-// Some edits, such as those that add a standby, are loaded when they are made, to check them. If Load gets the edits
-// that were checked last, it returns the system from that check. It does so only once.
 func (t *Text) Load(edits []model.Edit) *model.System {
+	// Reuse the system that duplicate loaded to check these edits.
 	if sys := t.checkedSystem; sys != nil && slices.Equal(edits, t.checkedEdits) {
 		t.checkedSystem = nil // The caller may change the system, so it must not be returned twice.
 		return sys
@@ -143,9 +142,11 @@ func (t *Text) editsAt(change model.Change, place model.Pos) []model.Edit {
 }
 
 // editsOfNode returns the edits that make a change to the syntax node n, or nil if n cannot be changed.
-// Each kind of node handles a few values of change specially. For all other values it makes its default change.
-// The default for a failure, deploy, standby or quorum is to halve the time to recover. The default for a group, crew
-// or component is to add a member, and the default for a call is to add a retry.
+// Most kinds of node have one natural fix, which applies unless change selects another:
+//
+//   - A failure, deploy, standby or quorum recovers in half the time.
+//   - A group, crew or component gets one more member.
+//   - A call gets one more retry.
 func (t *Text) editsOfNode(change model.Change, n syntax.Node) []model.Edit {
 	switch n := n.(type) {
 	case *syntax.Fails:

@@ -10,9 +10,9 @@ import (
 	"nines/model"
 )
 
-// WithSettings returns source, a version of the main file, with the values of the selected scenario and of Options.Set
-// written into it. Loading the result without those options should give the same params as loading source with them.
-// The result ok is false if it does not, or if source does not load.
+// WithSettings writes the values of the selected scenario and of Options.Set into source, which is a version of the
+// main file. The returned text needs neither option to give its params those values. WithSettings checks this by
+// loading the text. ok is false if the check fails, or if source does not load.
 func (t *Text) WithSettings(source []byte) (written []byte, ok bool) {
 	if len(t.opts.Set) == 0 && t.opts.Scenario == "" {
 		return source, true
@@ -60,9 +60,9 @@ func (t *Text) settings(source []byte) (list []setting) {
 	return list
 }
 
-// writeSetting returns source with the value of s written into the `set` statement of its param, or else into the
-// declaration, which loses its uncertainty range. If the top level of source has neither, it appends a `set`
-// statement. The argument name is the file name of source.
+// writeSetting returns source, the text of the named file, with the setting s written into it. It updates the param's
+// top-level `set` statement if there is one. Otherwise it updates the param's top-level declaration and drops any
+// uncertainty range. If neither exists, it appends a `set` statement.
 func writeSetting(name string, source []byte, s setting) []byte {
 	file, _ := syntax.Parse(name, source)
 	replace := func(at syntax.Span) []byte {

@@ -5,9 +5,6 @@
 // Improve and Verify. They get values from package answer, verdicts from package verdict, fixes from package improve
 // and notes from package pitfall. They return typed results and print nothing. Package present turns those results
 // into reports.
-//
-// A target is a service or system for which results are reported. The headline targets are the few that a summary is
-// about.
 package analyze
 
 import (
@@ -48,14 +45,14 @@ type Limits struct {
 	cache *analytic.Cache // the solver's intermediate results; may be nil
 }
 
-// NewLimits returns the default limits on the solver's nodes and states, with an empty cache. The operations that use
-// them, or a copy of them, share intermediate results.
+// NewLimits returns the solver's default limits, with an empty cache. All copies of the result share that cache, so
+// one operation can reuse the intermediate results of another.
 func NewLimits() Limits {
 	return Limits{cache: new(analytic.Cache)}
 }
 
-// Solver returns solver options for the named services and systems, with the limits of l on nodes and states, and its
-// shared cache. If targets is nil, the options cover all services and systems.
+// Solver returns solver options that use the limits and the cache of l. The options select the named services and
+// systems, or all of them if targets is nil.
 func (l Limits) Solver(targets []string) analytic.Options {
 	return analytic.Options{Targets: targets, MaxNodes: l.MaxNodes, MaxStates: l.MaxStates, Cache: l.cache}
 }
@@ -66,9 +63,9 @@ func IsLimit(err error) bool { return answer.IsLimit(err) }
 // Timed reports whether the user has asked about a particular period, by setting At or overriding the mission time.
 func (a *Analyzer) Timed() bool { return a.At > 0 || a.Variant.Mission > 0 }
 
-// Headline returns the names of the services and systems that the summary at the top of a report is about. Those are
-// the ones that the user has selected (a.Targets). Without a selection, they are normally the model's top-level ones,
-// and one with a requirement is preferred (see summary.Choose).
+// Headline returns the names of the services and systems that appear in the summary at the top of a report. The user
+// selects them with a.Targets. Without a selection, Headline normally picks top-level services and systems, and prefers
+// those that have a requirement (see summary.Choose).
 func (a *Analyzer) Headline() []string { return summary.Choose(a.System, a.Targets) }
 
 // isSelected reports whether a.Targets contains the named service or system. An empty a.Targets selects every name.
@@ -94,8 +91,8 @@ func MainTargets(sys *model.System, selected []string) []string {
 	return load.TargetNames(sys.Targets)
 }
 
-// OnlyHeadline returns the one service or system that a summary is about. If there is not exactly one, it returns an
-// error that begins with subject, such as "The blocks view".
+// OnlyHeadline is like [Analyzer.Headline], for output that can show only one service or system. It returns an error
+// unless there is exactly one. subject names the output in the error message, as in "The blocks view".
 func OnlyHeadline(sys *model.System, selected []string, subject string) (string, error) {
 	headline := summary.Choose(sys, selected)
 	names := MainTargets(sys, headline) // without a headline, the systems or else all services

@@ -15,9 +15,6 @@ import (
 	"nines/montecarlo"
 )
 
-// This file evaluates the targets of a model, which are its services and systems. The headline services are those that
-// a report shows first. A param is a named input of the model. If params are uncertain, each result has a likely range.
-
 // A Method says which kinds of results an evaluation may give.
 type Method string
 
@@ -47,7 +44,7 @@ type Evaluation struct {
 	// The remaining fields are for the summary, which is the short overview that `nines eval` prints. They are empty
 	// for a fault tree, and with EvaluateOptions.NoSummary.
 	Summarized    bool
-	SimulatedMTTF map[string]model.Value // for the headline services for which the solver has no precise MTTF
+	SimulatedMTTF map[string]model.Value // by service; see Analyzer.SimulateMTTF
 	Verdicts      []model.Verdict        // on the requirements, decided with little effort
 }
 
@@ -63,8 +60,7 @@ func (a *Analyzer) Evaluate(ctx context.Context, opts EvaluateOptions) (*Evaluat
 	if err != nil {
 		return nil, err
 	}
-	// Params with ranges give each result a likely range. Unless the user asks for it, calculate it only if that is
-	// quick.
+	// Uncertain params give each result a likely range.
 	if opts.Ranges || uncertainty.Quick(a.System) {
 		e.Notes = append(e.Notes, a.addRanges(ctx, e.Results, a.Solver(a.Targets))...)
 	} else {
@@ -151,7 +147,7 @@ func (a *Analyzer) Measures(ctx context.Context, opts EvaluateOptions) (*Evaluat
 }
 
 // lazySimulationProgress returns a function that passes the progress of a simulation to the observer. Most models need
-// no simulation, so the function announces it only when the first report arrives. until is its precision goal.
+// no simulation, so the observer hears of one only when its first report arrives. until is the precision goal.
 func (a *Analyzer) lazySimulationProgress(until float64) func(SimulationProgress) {
 	beginOnce := sync.OnceValue(func() func(SimulationProgress) {
 		return a.Progress().BeginSimulation(until, noTimeLimit)
@@ -162,8 +158,8 @@ func (a *Analyzer) lazySimulationProgress(until float64) func(SimulationProgress
 	}
 }
 
-// SimulateMTTF simulates the time to failure of the services that a summary is about (see Headline). It skips those for
-// which results already has a precise value.
+// SimulateMTTF simulates the time to failure of each service in a.Headline. It skips a service that already has a
+// precise value in results.
 func (a *Analyzer) SimulateMTTF(ctx context.Context, results []model.Result) (map[string]model.Value, error) {
 	return answer.TimeToFailure(ctx, a.System, results, a.Headline(), a.Seed)
 }

@@ -15,8 +15,7 @@ import (
 	"nines/montecarlo"
 )
 
-// This file adds fixes to the verdicts on missed requirements. A verdict's Remedy is a single change to the model, and
-// Enough says whether that change meets the requirement. If it does not, Together may hold a plan of several changes.
+// This file suggests fixes for missed requirements, and records them in the verdicts.
 
 // Limits on the search for fixes of missed requirements.
 const (
@@ -88,8 +87,7 @@ func (a *Analyzer) targetOf(v *model.Verdict) string {
 }
 
 // advise adds the best single change to each of the missed requirements. confidence is the confidence level for fixes
-// that must be simulated. text and advice.Text must refer to the same value, because advise sets text.Takeover to tell
-// the solver the failover time of added replicas.
+// that must be simulated. advice.Text must be text, because advise steers the solver by setting text.Takeover.
 func (a *Analyzer) advise(
 	ctx context.Context, missed []*model.Verdict, text *edit.Text, advice analytic.ExplainOptions, confidence float64,
 ) {
@@ -141,12 +139,12 @@ func (a *Analyzer) remediesForChange(ctx context.Context, missed []*model.Verdic
 	return advised
 }
 
-// startWith makes the advice of v start with a fix for what has changed since the previous version of the model.
-// fixesChange reports whether a fix is of that kind. withFix is a copy of v whose Remedy is such a fix, but is not
-// enough to meet the requirement.
+// startWith rearranges the advice in v so that it first addresses what has changed since the previous version of the
+// model. fixesChange reports whether a fix addresses that. withFix is a copy of v that has such a fix as its Remedy,
+// although the fix alone does not meet the requirement.
 //
-// If the plan of v (v.Together) has a step that is such a fix, that step moves to the front. Otherwise withFix
-// replaces v.
+// If the plan v.Together contains such a fix, startWith moves that step to the front. Otherwise it overwrites v with
+// withFix.
 func startWith(v, withFix *model.Verdict, fixesChange func(model.Improvement) bool) {
 	var steps []model.Step
 	if v.Together != nil {

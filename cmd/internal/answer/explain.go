@@ -12,10 +12,6 @@ import (
 	"nines/montecarlo"
 )
 
-// This file explains the downtime of targets, which are services and systems. To rate a fix is to find how much
-// downtime it saves. An outline is the part of an explanation that follows from the structure of the model alone, such
-// as its cut sets and its unrated fixes.
-
 // Effort limits the simulations behind an explanation. Its zero value allows a few seconds.
 type Effort struct {
 	Events       int64 // for the downtime and its causes
@@ -23,8 +19,7 @@ type Effort struct {
 	Fixes        int // the number of fixes that are simulated for each service
 }
 
-// withDefaults returns a copy of e in which each limit that is 0 has its default. The limits are the events to
-// simulate for the explanation, the events for each fix, and the number of fixes to rate.
+// withDefaults returns a copy of e in which each limit of 0 is replaced by its default.
 func (e Effort) withDefaults() Effort {
 	return Effort{
 		Events:       cmp.Or(e.Events, explainEvents),
@@ -80,8 +75,8 @@ func Explain(
 	return list, notes, found, nil
 }
 
-// explainWork returns the number of steps that the solver may spend on explaining sys. Without interacting components
-// it gets twice as many as for an evaluation, because it then rarely fails and can use them to rate fixes.
+// explainWork returns the number of steps that the solver may spend on explaining sys. If no components interact, the
+// usual limit is doubled. The solver rarely fails on such a model, and can spend the extra steps on evaluating fixes.
 func explainWork(sys *model.System) int64 {
 	if model.Couplings(sys, sys.Targets) == nil {
 		return 2 * Work(sys)
@@ -108,9 +103,9 @@ func SimulatedExplanation(
 	return list[0], nil
 }
 
-// Outlines explains targets whose results are known already, and simulates nothing. The solver explains the targets
-// that it can. Each other target gets its result together with what follows from the structure. A target that is
-// neither in results nor within the solver's limits is left out.
+// Outlines explains targets whose results are known already, without any simulation. It tries the solver first. If
+// the solver cannot explain a target, Outlines combines the known result with [analytic.Outline], which lists the cut
+// sets and the possible fixes. If such a target is not in results either, it is left out.
 func Outlines(
 	ctx context.Context, sys *model.System, opts analytic.ExplainOptions, results []model.Result,
 ) ([]model.Explanation, error) {
@@ -190,9 +185,12 @@ func isSimulated(r *model.Result) bool {
 	return down.Method == model.Simulated
 }
 
-// needsSimulation reports whether a simulation must complete the solver's explanation x. That is so if x lacks the
-// downtime or its causes, or has only wide bounds for the downtime. With wantsFixes, it is also so if fixes must be
-// simulated and the downtime has an unknown error. A simulated fix cannot be compared with such a value.
+// needsSimulation reports whether a simulation must complete the solver's explanation x. There are three reasons:
+//
+//   - x lacks the downtime or its causes.
+//   - x has only wide bounds for the downtime.
+//   - wantsFixes is set and fixes must be simulated, but the downtime has an unknown error. A simulated fix cannot be
+//     compared with such a value.
 //
 // It reports false unless x is about the steady state of a target that is always repaired.
 func needsSimulation(sys *model.System, x *model.Explanation, wantsFixes bool) bool {
@@ -200,7 +198,7 @@ func needsSimulation(sys *model.System, x *model.Explanation, wantsFixes bool) b
 		return false
 	}
 	down, _ := x.Find(model.Unavailability)
-	// Fixes must be simulated if the solver left some unrated (Open), or found too few that help.
+	// Fixes must be simulated if the solver could not evaluate some of them (x.Open), or found too few that help.
 	mustSimulateFixes := wantsFixes && (x.Open != nil || countHelpful(x) < wantedFixes)
 	if mustSimulateFixes && Unranged(down) {
 		return true
@@ -218,12 +216,12 @@ func setResult(x *model.Explanation, r model.Result) {
 	}
 }
 
-// addSimulated simulates the named targets for at most the given number of events, and returns list with an
-// explanation of each. list may be nil. windows holds lengths of time in seconds. For each of them, the simulation also
-// finds the distribution of the downtime in a period of that length.
+// addSimulated simulates the named targets for at most the given number of events, and adds their explanations to list,
+// which may be nil. It returns the updated list and the simulator's report. windows is passed on to the simulator, as
+// [montecarlo.Options.Windows].
 //
 // An explanation that is already in list keeps its cut sets. If the simulated downtime is more reliable, it replaces
-// the result, and the fixes have to be rated again. Otherwise the simulation only supplies missing causes.
+// the result, and the fixes have to be evaluated again. Otherwise the simulation only supplies missing causes.
 func addSimulated(ctx context.Context, sys *model.System, list []model.Explanation, names []string,
 	opts analytic.ExplainOptions, events int64, windows []float64) ([]model.Explanation, *montecarlo.Report, error) {
 	opts.Targets = names
@@ -258,7 +256,7 @@ func addSimulated(ctx context.Context, sys *model.System, list []model.Explanati
 		switch {
 		case math.IsNaN(x.Down) || isBetter(simulated, &x.Result):
 			setResult(x, *simulated)
-			// The savings of the fixes referred to the old downtime. Start again from the outline's unrated fixes.
+			// The savings of the fixes referred to the old downtime, so start again with unevaluated fixes.
 			x.Improvements = nil
 			x.Softenings = nil
 			x.Open = outline.Open
@@ -276,11 +274,11 @@ func addSimulated(ctx context.Context, sys *model.System, list []model.Explanati
 func preferCalculated(
 	ctx context.Context, sys *model.System, list []model.Explanation, names []string, opts analytic.Options,
 ) {
-	weekly := len(sys.Changes()) > 1 // Something in the model varies over the week.
+	variesOverWeek := len(sys.Changes()) > 1
 	opts.Targets = nil
 	for _, name := range names {
 		// A timeless target counts outages of any length, and weights all times of the week equally.
-		if weekly || !explanationOf(list, name).Target.Timeless() {
+		if variesOverWeek || !explanationOf(list, name).Target.Timeless() {
 			opts.Targets = append(opts.Targets, name)
 		}
 	}
@@ -330,10 +328,9 @@ func isExact(r *model.Result) bool {
 	return down.Method == model.Exact
 }
 
-// simulationNotes updates the solver's notes after a simulation, whose report is found, and returns them. It removes
-// the notes that the simulation has made obsolete. If any explanation in list is simulated, it adds the simulator's
-// warnings and a note that names the simulated targets.
-func simulationNotes(notes []model.Diagnostic, list []model.Explanation, found *montecarlo.Report) []model.Diagnostic {
+// simulationNotes returns the solver's notes without those that the simulation has made obsolete. If any explanation in
+// list is simulated, it adds the warnings from report, and a note that names the simulated targets.
+func simulationNotes(notes []model.Diagnostic, list []model.Explanation, report *montecarlo.Report) []model.Diagnostic {
 	var names []string
 	isSimulatedAt := map[model.Pos]bool{} // by the position of the target
 	for i := range list {
@@ -351,7 +348,7 @@ func simulationNotes(notes []model.Diagnostic, list []model.Explanation, found *
 	if names == nil {
 		return notes
 	}
-	for _, d := range found.Diagnostics {
+	for _, d := range report.Diagnostics {
 		if d.Code == montecarlo.CautionCode {
 			notes = append(notes, d)
 		}

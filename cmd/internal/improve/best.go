@@ -19,8 +19,7 @@ import (
 func Best(x *model.Explanation, limit int) []model.Improvement {
 	var best []model.Improvement
 	unavailability := x.Down
-	// left is the unavailability that the fixes so far have not removed. The savings may exceed it by a negligible
-	// share.
+	// left is the unavailability that the fixes so far have not removed, plus a small tolerance.
 	left := unavailability * (1 + negligible)
 	for _, fix := range x.Improvements {
 		saved := fix.Saved / model.Year // from seconds per year to unavailability
@@ -38,9 +37,9 @@ func Best(x *model.Explanation, limit int) []model.Improvement {
 	return best
 }
 
-// Together returns the availability of the explained service with all the fixes applied to text, the model's source.
-// For a service that is never repaired, it returns the chance of surviving the mission instead. If the downtime of x
-// is simulated, so is the result.
+// Together applies all the fixes to text, the source of the model, and returns the new availability of x.Target. For a
+// service that is never repaired, it returns the chance of surviving the mission instead. If the downtime of x is
+// simulated, so is the result.
 //
 // The result is nil if the fixes cannot be applied, if there is no quick answer, or if there are only wide bounds.
 func Together(

@@ -8,11 +8,10 @@ import (
 	"nines/model"
 )
 
-// setPrices sets p.prices, which has one weight for each candidate change. The search looks for the set of changes with
-// the lowest total weight.
+// setPrices fills p.prices with a weight for each candidate change. The search minimizes the total weight of a plan.
 //
-// If the model has no prices, or the options ask for few changes, every weight is 1. Otherwise the weights rank sets
-// first by their number of changes without a price, then by their monthly cost, then by their number of changes.
+// If the model has no prices, or the options ask for few changes, every weight is 1. Otherwise the weights favor the
+// plan with the fewest unpriced changes. Among such plans, the lowest monthly cost wins, and then the fewest changes.
 func (p *planner) setPrices() {
 	p.prices = slices.Repeat([]float64{1}, len(p.changes))
 	modelHasPrices := p.target.Money != nil && p.target.Money.Priced
@@ -28,9 +27,10 @@ func (p *planner) setPrices() {
 	for _, i := range p.pricedChanges().members() {
 		total += max(p.costs[i], 0)
 	}
+	// These weights are multiples of total.
 	const (
-		unpricedWeight = 1e3  // times total, so that one unpriced change outweighs all money
-		countWeight    = 1e-7 // times total, so that the number of changes only breaks ties
+		unpricedWeight = 1e3  // large, so that one unpriced change outweighs all money
+		countWeight    = 1e-7 // small, so that the number of changes only breaks ties
 	)
 	for i, cost := range p.costs {
 		if math.IsNaN(cost) {
@@ -74,9 +74,9 @@ func (p *planner) extraCost(changed *model.System) float64 {
 	return math.Round(extra*precision) / precision
 }
 
-// monthlyCost returns the added cost per month of one change, or NaN if the change has no price. A change that leaves
-// the model's cost the same counts as free only if it adds components that have a price. Any other such change has no
-// price. For example, it may take only engineering effort.
+// monthlyCost returns the added cost per month of one change, or NaN if the change has no price. If the model's cost
+// stays the same, the change normally has no price: for example, it may take only engineering effort. The exception is
+// a change that adds components with a declared price. That change is free.
 func (p *planner) monthlyCost(change model.Improvement) float64 {
 	extra := p.outcomeOf(change.Edits).cost
 	// Money.Unknown lists the declarations that have no price.
@@ -90,11 +90,11 @@ func (p *planner) monthlyCost(change model.Improvement) float64 {
 	return math.NaN()
 }
 
-// declaredBy reports whether the component or group named subject has an instance of the named declaration.
+// declaredBy reports whether the component or group named subject contains a part that comes from the named
+// declaration, such as "vm". A component contains itself.
 func (p *planner) declaredBy(subject, declaration string) bool {
 	return slices.ContainsFunc(p.sys.Parts, func(part model.Part) bool {
 		inSubject := part.Name == subject || strings.HasPrefix(part.Name, subject+".")
-		// Template is the name in the part's declaration, such as "vm".
 		return inSubject && model.Unindexed(part.Template) == declaration
 	})
 }

@@ -15,7 +15,7 @@ import (
 // quickEvents is the number of events that can be simulated in about a tenth of a second.
 const quickEvents = 300_000
 
-// A requirementCheck finds the requirements that a model meets and that changes would break.
+// A requirementCheck finds out whether changes to a model break any of its requirements.
 type requirementCheck struct {
 	sys       *model.System // the model without changes
 	opts      analytic.Options

@@ -15,10 +15,7 @@ import (
 // simulated causes of downtime which changes are promising, simulates these, and keeps the best. It then simulates the
 // plan so far again with another seed, because the best of several noisy results tends to look better than it is.
 //
-// A target is the service or system that the plan is for. A softening is a change that makes a dependency optional, or
-// that lets the target tolerate its short outages. It alters the product, so a plan uses it only if the user allows it.
-//
-// The search judges a simulated unavailability by Value.Most, which is the upper bound of its confidence interval.
+// To be safe, the search judges an unavailability by the upper bound of its confidence interval, [model.Value.Most].
 
 // A simulationBudget limits a greedy search.
 type simulationBudget struct {
@@ -34,7 +31,7 @@ var (
 
 const (
 	trialsPerRound   = 5    // a round ends after this many trials if one of the changes helps
-	softeningTrials  = 3    // softenings that are simulated only to mention them
+	softeningTrials  = 3    // the most changes that confirmedSoftenings simulates
 	confirmingFactor = 3    // the simulation of a step may take this many times the events of a trial
 	failedDiscount   = 0.25 // multiplies the likely saving of a change for each trial in which it did not help
 )
@@ -78,8 +75,7 @@ func (p *planner) simulatedPlan() (*model.Plan, error) {
 	if before.Value == 1 { // before is an unavailability, so the target is always down
 		return nil, fmt.Errorf("%s: %w", p.target.Name, ErrUnrepaired)
 	}
-	// Allowed is the goal, as the highest acceptable unavailability. Next means that the user gave no goal. The goal is
-	// then the limit of a requirement that the target misses, or else the next power of ten below its unavailability.
+	// Allowed is the highest acceptable unavailability. Next means that the user has not chosen one.
 	if p.opts.Next {
 		p.opts.Allowed = p.defaultGoal(before.Most())
 	}
@@ -124,8 +120,9 @@ func (s *greedySearch) addStepsUntilGoal() {
 // findProspects fills s.prospects with the changes that the search may use. It skips duplicates and the changes that
 // Options.Keep forbids.
 //
-// A softening that the options do not allow is not a prospect. If it saves at least minSofteningShare of the downtime,
-// findProspects mentions it in s.plan.Softenable.
+// A softening is a change that makes a dependency optional, or that tolerates its short outages. It alters the product,
+// so it is a prospect only if Options.Soften allows it. If any other softening saves at least minSofteningShare of the
+// downtime, findProspects mentions it in s.plan.Softenable.
 func (s *greedySearch) findProspects() {
 	var softenings []model.Improvement
 	// The candidates are the allowed softenings, the model's own scenarios, and the fixes that its structure suggests.
@@ -144,14 +141,12 @@ func (s *greedySearch) findProspects() {
 			softenings = append(softenings, fix)
 		}
 	}
-	// Keep the softenings whose saving a simulation confirms, and list the names of the dependencies that they soften.
 	s.plan.Softenable = s.softenableNames(s.confirmedSoftenings(softenings))
 }
 
-// confirmedSoftenings simulates the most promising softenings, one at a time, on the unchanged model. A softening
-// makes a dependency optional or tolerates its outages. It returns those that clearly save minSofteningShare of the
-// downtime. A dependency's share of the downtime does not prove such a saving, because the service may still need the
-// same components through another dependency.
+// confirmedSoftenings simulates the most promising softenings, one at a time, on the unchanged model. It returns those
+// that clearly save minSofteningShare of the downtime. A dependency's share of the downtime does not prove such a
+// saving, because the service may still need the same components through another dependency.
 func (s *greedySearch) confirmedSoftenings(softenings []model.Improvement) []model.Improvement {
 	model.RankByCauses(softenings, s.causes)
 	var confirmed []model.Improvement
@@ -233,9 +228,8 @@ func (s *greedySearch) try(c *prospect) (after model.Value, known bool) {
 	return after, known && after.Bounded // Bounded means that it has a confidence interval
 }
 
-// addStep simulates the plan so far plus the change c, with fresh random numbers. If that lowers the upper bound on
-// the unavailability, it appends c to s.plan.Steps. Either way it removes c from s.prospects, the changes that are
-// still to be tried. A new step also removes the prospects whose edits conflict with it.
+// addStep removes c from s.prospects, and simulates the plan so far plus c with fresh random numbers. If c lowers the
+// upper bound on the unavailability, addStep appends c to the plan and drops the prospects whose edits conflict with c.
 func (s *greedySearch) addStep(c *prospect) {
 	s.prospects = slices.DeleteFunc(s.prospects, func(other *prospect) bool { return other == c })
 	changed := s.loadWith(c)

@@ -10,7 +10,7 @@ import (
 	"nines/montecarlo"
 )
 
-// windowsCode is the code of the note about a requirement on good windows, which plans do not aim for.
+// windowsCode is the code of the notes that WindowNotes returns.
 const windowsCode = "N238"
 
 // IsWindowed reports whether q asks that a share of time windows meet a threshold, as in `in 30d with 95%`.
@@ -20,9 +20,9 @@ func IsWindowed(q *model.Requirement) bool {
 	return q.Survives == nil && goodShare > 0
 }
 
-// WindowNotes returns a note for each windowed requirement of a service, to say that plans do not aim for it.
-// The note also says whether the requirement is met, according to a short simulation.
-// sys is the model after the service's plan has been applied. changed reports whether that plan has any steps.
+// WindowNotes returns a note for each windowed requirement of a service (see IsWindowed). The note warns that plans
+// ignore the requirement, and says whether a short simulation finds it met. sys is the model with the service's plan
+// applied. Set changed if that plan has any steps.
 func WindowNotes(ctx context.Context, sys *model.System, service string, changed bool) (notes []model.Diagnostic) {
 	var list []*model.Requirement
 	for i := range sys.Requirements {

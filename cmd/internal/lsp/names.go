@@ -39,8 +39,7 @@ func (s *server) definition(d *document, params *requestParams) (any, error) {
 	return nil, nil
 }
 
-// locator returns a function that converts a range in any file of x to a protocol location. An index such as x records
-// where each name is declared and used, in one model file and its imports.
+// locator returns a function that converts a range in any file of x to a protocol location.
 func (s *server) locator(x *dsl.Index) func(model.Pos) location {
 	lines := map[string][]string{}
 	return func(at model.Pos) location {
@@ -98,7 +97,7 @@ const (
 	maxBytesRead = 64 << 20 // total bytes read
 )
 
-// useStatement is a quick test for files that may import others, which avoids parsing the rest.
+// useStatement is a quick test for whether a file may import others. Files that do not match need not be parsed.
 var useStatement = lazyRegexp(`\buse\s*"`)
 
 // importerIndexes returns an index for each file other than d that has a `use` statement, and so might refer to a name

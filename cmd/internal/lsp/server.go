@@ -26,19 +26,19 @@ import (
 	"nines/model"
 )
 
-// An opener reads the file that the model file from refers to by name, like dsl.Options.Open.
+// An opener reads an imported file, like dsl.Options.Open. from is the importing file, and name is the path it gives.
 type opener = func(from, name string) (dsl.File, error)
 
 // ErrNoShutdown means that the editor sent `exit` without `shutdown`. The protocol then requires the exit code 1.
 var ErrNoShutdown = errors.New("exit without shutdown")
 
 // Serve runs a language server on in and out until the editor sends `exit` or closes the input. It returns
-// ErrNoShutdown or an error from writing. For each version of a document, it calls files to get a reader for imported
-// files.
-func Serve(in io.Reader, out io.Writer, files func() opener) error {
+// ErrNoShutdown or an error from writing. For each version of a document, it calls newOpener to get a function that
+// reads imported files.
+func Serve(in io.Reader, out io.Writer, newOpener func() opener) error {
 	s := &server{
 		out:         out,
-		newOpener:   files,
+		newOpener:   newOpener,
 		documents:   map[string]*document{},
 		evaluations: map[string]*evaluation{},
 		diagnostics: map[string][]model.Diagnostic{},
@@ -298,14 +298,14 @@ func (s *server) initialize(params json.RawMessage) (any, error) {
 func (s *server) setText(uri string, version int, text string) {
 	path := pathOf(uri)
 	delete(s.diagnostics, path)
-	// The opener can be nil, because recheck replaces this document with one that has an opener.
-	s.documents[path] = newDocument(uri, version, text, nil, s.documents[path])
+	var noOpener opener // recheck supplies the real one
+	s.documents[path] = newDocument(uri, version, text, noOpener, s.documents[path])
 	s.waiting = append([]string{path}, s.waiting...)
 	s.recheck()
 }
 
-// recheck cancels the running check and queues it again, along with every document that imports other files. All queued
-// documents get the editor's current texts for their imports, and their results are marked as stale.
+// recheck cancels the running check and queues it again, along with every document that imports other files. It marks
+// the results of all queued documents as stale. Their next check sees the editor's current text of each imported file.
 func (s *server) recheck() {
 	s.cancelCheck()
 	if s.checking != nil {

@@ -15,8 +15,8 @@ import (
 // The compiler lists those in a note with the code dsl.Copies. This file adds to that note what the downtime would be
 // if the copies shared them.
 
-// findCopiesNote returns the note among diagnostics about the copies of a service that form the group node. It returns
-// nil if the members are not such copies, or if the note has been extended already.
+// findCopiesNote returns the dsl.Copies note for the group at node. It returns nil unless the members of the group are
+// copies of one service. It also returns nil if the note has been extended already.
 func (c *ambiguityCheck) findCopiesNote(node int, diagnostics []model.Diagnostic) *model.Diagnostic {
 	members := c.sys.Nodes[node].Children
 	first := c.sys.Nodes[members[0]].Name
@@ -44,10 +44,12 @@ func (c *ambiguityCheck) findCopiesNote(node int, diagnostics []model.Diagnostic
 
 // startsWithin reports whether inner starts inside outer.
 func startsWithin(inner, outer model.Pos) bool {
-	// Each comparison is negative, zero or positive as inner starts before, at or after that end of outer.
-	fromStart := cmp.Or(cmp.Compare(inner.Line, outer.Line), cmp.Compare(inner.Column, outer.Column))
-	fromEnd := cmp.Or(cmp.Compare(inner.Line, outer.EndLine), cmp.Compare(inner.Column, outer.EndColumn))
-	return inner.File == outer.File && fromStart >= 0 && fromEnd < 0
+	order := func(line, column int) int { // negative if inner starts before line:column
+		return cmp.Or(cmp.Compare(inner.Line, line), cmp.Compare(inner.Column, column))
+	}
+	atOrAfterStart := order(outer.Line, outer.Column) >= 0
+	beforeEnd := order(outer.EndLine, outer.EndColumn) < 0
+	return inner.File == outer.File && atOrAfterStart && beforeEnd
 }
 
 // addSharedDowntime extends the note on a group of copies with the downtime that they would have if they shared their
@@ -95,8 +97,8 @@ func shareDependencies(sys *model.System, group int) (shared []int) {
 	return shared
 }
 
-// belongsToCopy reports whether a child of a service is part of the service itself, and so cannot be shared. That is so
-// for its pool of replicas, and for a leaf that is not a component, such as the failure domain around the service.
+// belongsToCopy reports whether a child of a service is part of the service itself, and so cannot be shared. The
+// service's pool of replicas is such a child. So is any leaf other than a component, such as the enclosing domain.
 func belongsToCopy(sys *model.System, child int) bool {
 	n := &sys.Nodes[child]
 	if n.Kind == model.Leaf {
@@ -105,8 +107,8 @@ func belongsToCopy(sys *model.System, child int) bool {
 	return n.Kind == model.Pool && n.Name == "" // the pool that `runs` creates has no name
 }
 
-// sharingHelp says how to make copies share one of the given dependencies. It suggests `external` for the first named
-// component, or else a reference from outside for the first other named dependency, or else gives general advice.
+// sharingHelp says how to make the copies of a service share one of the given dependencies. It prefers a component as
+// its example. If no dependency has a name, it gives general advice.
 func (c *ambiguityCheck) sharingHelp(dependencies []int) string {
 	for _, node := range dependencies {
 		if name := c.declaredNodeName(node); name != "" && c.sys.Nodes[node].Kind == model.Leaf {
@@ -132,9 +134,9 @@ func (c *ambiguityCheck) declaredNodeName(node int) string {
 	return name[strings.LastIndex(name, ".")+1:]
 }
 
-// addSharedDomains extends a note on copies of a service if each copy has its own array of failure domains, such as
-// `node[3]`. It adds what the downtime would be if all copies shared one array, provided that the two downtimes differ
-// by at least 15 %. It skips copies that are placed in different domains, because they cannot share an array.
+// addSharedDomains extends the dsl.Copies notes for services that contain an array of failure domains. For example, if
+// shop declares `node[3]`, then `shop x 2` has six nodes. The note gains the downtime with three shared nodes, provided
+// that it differs by at least 15 %. Copies that are placed in different domains cannot share nodes, and are skipped.
 func (c *misreadingCheck) addSharedDomains() {
 	sys := c.System
 	for i := range c.Diagnostics {
@@ -171,7 +173,8 @@ type copiedArray struct {
 	counterpart map[int]int
 }
 
-// findCopiedArray returns the first array of failure domains inside the copies that are declared at a position.
+// findCopiedArray returns the first array of failure domains inside the copies of a service. declaration is the
+// position of the expression that creates the copies, such as `shop x 2`.
 func findCopiedArray(sys *model.System, declaration model.Pos) copiedArray {
 	array := copiedArray{counterpart: map[int]int{}}
 	inFirstCopy := map[string]int{} // the domains of the first copy, by their names within it
@@ -196,8 +199,8 @@ func findCopiedArray(sys *model.System, declaration model.Pos) copiedArray {
 	return array
 }
 
-// isArrayDomainOfCopy reports whether p is a member of an array of failure domains, directly inside one of the copies
-// that are declared at a position. Copies that are themselves inside a domain do not count.
+// isArrayDomainOfCopy reports whether p is a failure domain like shop[2].node[3]: an array element directly inside a
+// copy of a service. The copy must be created at declaration, and must not itself be inside a domain.
 func isArrayDomainOfCopy(sys *model.System, p *model.Part, declaration model.Pos) bool {
 	isIndexed := strings.HasSuffix(p.Name, "]")
 	if p.Kind != model.Domain || p.Place == model.None || !isIndexed {

@@ -11,16 +11,16 @@ import (
 // crewHoursNote returns a note for a line such as `crew 2 hours ...`. The hours look like the working hours of the
 // repair crew, but they are the service hours, during which downtime counts.
 //
-// The note gives the downtime that would result if they were working hours. There is no note if that differs little.
-// Such a line is rarely intended, so the note also appears if that downtime is too hard to calculate.
+// The note gives the downtime with the hours read as working hours. It is omitted if the downtime would hardly change.
+// If that downtime is too hard to calculate, the note appears without it, because such a line is rarely intended.
 func (c *misreadingCheck) crewHoursNote() *model.Diagnostic {
 	for _, crew := range c.System.Crews {
 		if !saysCrewHours(c.lineAt(crew.Pos)) || len(crew.Parts) == 0 {
 			continue
 		}
 		for _, t := range c.System.Targets {
-			// The hours must belong to a service t that is declared at or above that line. It must contain the
-			// components that the crew repairs (Parts).
+			// Find the service that these hours belong to. It starts at or above the crew's line, and contains the
+			// components that the crew repairs.
 			isDeclaredAbove := t.Pos.File == crew.Pos.File && t.Pos.Line <= crew.Pos.Line
 			if t.Hours == nil || !isDeclaredAbove || !slices.Contains(c.System.Inside(t.Node), crew.Parts[0]) {
 				continue
@@ -54,8 +54,8 @@ func saysCrewHours(line string) bool {
 	return at >= 0 && at+2 < len(words) && words[at+2] == "hours"
 }
 
-// moveHoursToRepairs turns the service hours of the only target of sys into the working hours (Shift) of the repairs
-// of the given parts. It keeps any working hours that they already have. sys must come from editableCopy.
+// moveHoursToRepairs removes the service hours from the only target of sys, and limits the repairs of parts to those
+// hours instead. A repair that already has working hours keeps them. sys must come from editableCopy.
 func moveHoursToRepairs(sys *model.System, parts []int) {
 	hours := sys.Targets[0].Hours
 	sys.Targets[0].Hours = nil

@@ -45,9 +45,9 @@ func Independence(sys *model.System, results []model.Result) []model.Diagnostic 
 	}}
 }
 
-// assumedIndependent returns the parts on whose independence a result above nine nines rests. A part is something that
-// can fail, such as a component or a failure domain. It counts if it causes at least 5 % of the downtime and has fewer
-// than nine nines by itself. If only the durability is above nine nines, the parts that can lose data count instead.
+// assumedIndependent returns the parts that must fail independently for r to exceed nine nines. For availability, these
+// are the parts that cause at least 5 % of the downtime and have fewer than nine nines by themselves. If only the
+// durability exceeds nine nines, they are the parts that can lose data.
 func assumedIndependent(sys *model.System, r *model.Result) []*model.Part {
 	down, _ := r.Find(model.Unavailability)
 	// Believable is an unavailability of one billionth, which is nine nines.
@@ -57,7 +57,8 @@ func assumedIndependent(sys *model.System, r *model.Result) []*model.Part {
 	var parts []*model.Part
 	const leastShare = 0.05
 	for _, c := range r.Budget { // the causes of downtime
-		if !(c.Share >= leastShare) { // too small, or NaN
+		isMajorCause := c.Share >= leastShare // false for NaN
+		if !isMajorCause {
 			continue
 		}
 		part := slices.IndexFunc(sys.Parts, func(p model.Part) bool { return p.Name == c.Subject() })
@@ -80,7 +81,7 @@ func partsThatLoseData(sys *model.System, t model.Target) []*model.Part {
 }
 
 // losesData reports whether a failure can destroy the data of its component.
-func losesData(m model.Mode) bool { return m.Loses.P > 0 } // the probability that it does
+func losesData(m model.Mode) bool { return m.Loses.P > 0 }
 
 // commonCauseHelp says how to declare that the replicas of p can fail together: with a `common cause` statement of its
 // own if p is a failure domain, and otherwise with a clause in the declaration of p.

@@ -23,8 +23,8 @@ const (
 	comparisonEvents  = 100_000    // events of one simulation
 )
 
-// Thresholds for the ratio between two downtimes. A check writes a note only if the ratio reaches its threshold.
-// A check whose pattern is more likely to be an error uses a lower threshold.
+// A check writes a note only if two downtimes differ by at least one of these factors. The more likely its pattern is
+// to be an error, the smaller the factor that it uses.
 const (
 	smallFactor  = 1.15
 	mediumFactor = 1.5
@@ -52,8 +52,8 @@ type Subject struct {
 // Misreadings looks for statements that probably do not mean what their author intended. Where the intended model has a
 // different result, it returns a note with both results. It skips models with more than maxComparedParts parts.
 //
-// The diagnostics of subject may contain notes with the code dsl.Copies, which list the dependencies that each copy of
-// a service gets for itself. Misreadings extends those notes in place.
+// Misreadings may also append to the dsl.Copies notes in subject.Diagnostics, in place. The compiler writes such a note
+// for `shop x 2`, to list the dependencies that are duplicated along with the service.
 //
 // Each check first looks for a pattern in the model, so most models are not evaluated at all.
 func Misreadings(ctx context.Context, subject Subject) []model.Diagnostic {
@@ -106,8 +106,7 @@ func Misreadings(ctx context.Context, subject Subject) []model.Diagnostic {
 	return notes
 }
 
-// A misreadingCheck evaluates other meanings of one model. Each of its checks returns at most one note. In the model, a
-// target is a service or system that has results, and a part is something that can fail, such as a component.
+// A misreadingCheck holds the state of one call of Misreadings. Each of its checks returns at most one note.
 type misreadingCheck struct {
 	Subject
 	ctx          context.Context
@@ -156,9 +155,8 @@ func differByFactor(a, b model.Value, ratio float64) bool {
 	return larger.Value >= ratio*smaller.Value && largerLow > smallerHigh
 }
 
-// compareDependents applies change to a copy of the system, and compares the downtime before and after for each
-// top-level service or system that depends on node. It returns the first comparison whose values differ by at least the
-// factor ratio, or nil if there is none. It never simulates.
+// compareDependents calls compare for each top-level service or system that depends on node, and returns the first
+// result that is not nil. It returns nil if there is none. It never simulates.
 func (c *misreadingCheck) compareDependents(node int, ratio float64, change func(*model.System)) *comparison {
 	for _, t := range c.topTargets {
 		if !t.dependsOn[node] {
@@ -171,9 +169,8 @@ func (c *misreadingCheck) compareDependents(node int, ratio float64, change func
 	return nil
 }
 
-// compare returns the unavailability of t as written and after a change to a copy of the system, as evaluateChange
-// does. It returns nil if either value is unknown, if they differ by less than the factor ratio, or if their bounds
-// overlap.
+// compare is like evaluateChange, but it returns only a clear difference. The result is also nil if the two values
+// differ by less than the factor ratio, or if their bounds overlap.
 func (c *misreadingCheck) compare(t model.Target, ratio float64, how effort, change func(*model.System)) *comparison {
 	found := c.evaluateChange(t, how, change)
 	if found == nil || !differByFactor(found.written, found.changed, ratio) {
@@ -182,8 +179,8 @@ func (c *misreadingCheck) compare(t model.Target, ratio float64, how effort, cha
 	return found
 }
 
-// evaluateChange evaluates t as written and after a change to a copy of the system. It returns nil unless both values
-// are quick to find, and always after maxComparisons calls.
+// evaluateChange applies change to a copy of the system, and returns the unavailability of t before and after. It
+// returns nil unless both values are quick to find. After maxComparisons calls, it always returns nil.
 func (c *misreadingCheck) evaluateChange(t model.Target, how effort, change func(*model.System)) *comparison {
 	if c.comparisons == maxComparisons {
 		return nil
@@ -282,8 +279,8 @@ func (c *misreadingCheck) shortSimulation(sys *model.System, windows ...float64)
 	return &report.Results[0]
 }
 
-// editableCopy returns a copy of sys with the single target t. Its parts, nodes, deploys and shocks may be replaced,
-// but the slices and pointers inside them are shared with sys.
+// editableCopy returns a copy of sys with the single target t and no requirements. The caller may assign to the
+// elements of Parts, Nodes, Deploys and Shocks. The slices and pointers inside those elements are shared with sys.
 func editableCopy(sys *model.System, t model.Target) *model.System {
 	edited := *sys
 	edited.Parts = slices.Clone(sys.Parts)
@@ -307,7 +304,7 @@ func editModes(p *model.Part, edit func(*model.Mode)) {
 	p.Automaton = model.NewAutomaton(p.Modes)
 }
 
-// lineAt returns the line of a model file in which a position starts, without its comment, or "" if it is unknown.
+// lineAt returns the source line on which at starts, without its comment. It returns "" if the line is unknown.
 func (c *misreadingCheck) lineAt(at model.Pos) string { return c.line(at.File, at.Line) }
 
 // line returns a line of a model file without its comment, or "" if it is unknown. Lines count from 1.
@@ -335,7 +332,8 @@ func (c *misreadingCheck) wordsAfter(at model.Pos) []string {
 	return strings.Fields(string(line[at.EndColumn-1:]))
 }
 
-// replicasOf returns the parts of the members of n if they are at least two replicas of one component, or else nil.
+// replicasOf returns the children of n as indexes of sys.Parts. It returns nil unless the children are two or more
+// replicas of the same component.
 func replicasOf(sys *model.System, n *model.Node) []int {
 	if len(n.Children) < 2 {
 		return nil

@@ -10,9 +10,9 @@ import (
 	"nines/model/analytic"
 )
 
-// dataPeriodNote returns a note for a requirement on durability or data loss, if the model's mission is clearly longer
-// than a year. The mission is the period for which reliability is calculated. These two measures refer to one year
-// instead. It returns nil if any requirement on data loss or durability names its period, as in durability(10y).
+// dataPeriodNote returns a note for a requirement on durability or data loss in a model with a long mission. With
+// `mission 10y`, for example, reliability refers to ten years, but these two measures still refer to one. It returns
+// nil if any requirement on data loss or durability names its period, as in durability(10y).
 func (c *misreadingCheck) dataPeriodNote() *model.Diagnostic {
 	sys := c.System
 	namesPeriod := func(q model.Requirement) bool {

@@ -15,15 +15,15 @@ import (
 // This file finds the results that depend on the shape too, and evaluates them again with fixed times.
 
 // plainTimeSentence returns the first sentence of the notes in this file. clause is an example from the model, such as
-// "repair 1h", and decides says what depends on the shape of its distribution.
+// "repair 1h". decides completes the sentence, as in "how many requests time out".
 func plainTimeSentence(clause, decides string) string {
 	return fmt.Sprintf("A plain time, such as `%s`, is the mean of an exponential distribution, "+
 		"and that shape decides %s.", clause, decides)
 }
 
-// fixedTimesNote returns a note for the first top-level service or system whose downtime doubles or halves when
-// exponential durations are replaced by fixed ones. It tries only those with at most maxFixedParts parts for which a
-// rough estimate suggests such an effect. It returns nil if the model names the exponential distribution anywhere.
+// fixedTimesNote returns a note if the downtime doubles or halves when exponential durations are replaced by fixed
+// ones. The note is about the first top-level service or system that shows this. A service is skipped if it is large,
+// or if a rough estimate shows little effect. The result is nil if the model names the exponential distribution.
 func (c *misreadingCheck) fixedTimesNote() *model.Diagnostic {
 	if c.choosesExponential() {
 		return nil
@@ -80,12 +80,11 @@ type shapeEffect struct {
 	decides string  // what the shape decides, for the note
 }
 
-// clause returns the model's clause for the duration that e is about. That is e.keyword followed by the mean duration,
-// as in "repair 1h".
+// clause returns the duration as the model writes it, such as "repair 1h".
 func (e shapeEffect) clause() string { return e.keyword + " " + durationLiteral(e.mean) }
 
-// help returns the help text of a note about the duration that e.keyword names, such as a repair time. The text shows
-// how to write that duration with a fixed, lognormal or explicitly exponential distribution.
+// help returns the help text of a note. It shows how to give the duration a fixed, lognormal or explicitly exponential
+// distribution.
 func (e shapeEffect) help() string {
 	mean := durationLiteral(e.mean)
 	return fmt.Sprintf("If the times vary little, write them like `%s fixed(%s)`, or use `lognormal(median T, p99 T)`. "+
@@ -104,7 +103,7 @@ func (c *misreadingCheck) largestShapeEffect(t topTarget) shapeEffect {
 		effects = thresholdEffects(sys, t.Node, t.Over, wholeOutage)
 	}
 	for node := range sys.Nodes {
-		if !t.dependsOn[node] { // t does not depend on this node.
+		if !t.dependsOn[node] {
 			continue
 		}
 		n := &sys.Nodes[node]
@@ -116,8 +115,7 @@ func (c *misreadingCheck) largestShapeEffect(t topTarget) shapeEffect {
 		}
 	}
 	for _, s := range sys.Shocks {
-		// A shock is an event that can take down several components at once. Look for one that has its own exponential
-		// repair time, which a common cause does not.
+		// Only a shock with an exponential repair time of its own matters. A common cause has no such time.
 		if s.Common || len(s.Parts) < 2 || !isExponential(s.Repair) {
 			continue
 		}
@@ -167,8 +165,8 @@ func shockEffect(s model.Shock) shapeEffect {
 	timeBetweenShocks := s.Strikes[0].Every.Mean()
 	added := hitsBoth * s.Repair.Mean() / timeBetweenShocks
 	return shapeEffect{
-		// fixedTimesNote looks for an effect of half the downtime, which is what it takes to halve the downtime.
-		// Doubling it takes twice as much, so an increase counts only half.
+		// fixedTimesNote requires a size of half the downtime, because removing that much halves the downtime.
+		// To double the downtime, an increase must be twice as large. So an increase counts only half.
 		size:    added / largeFactor,
 		keyword: "repair",
 		mean:    s.Repair.Mean(),
@@ -185,8 +183,8 @@ const (
 	excessOnly                  // only the time beyond the threshold counts
 )
 
-// thresholdEffects returns an estimate for each exponential repair, failover or rollback time that node depends on:
-// how much the unavailability would change if that time were fixed. Only outages longer than threshold seconds count.
+// thresholdEffects returns a shapeEffect for each exponential repair, failover or rollback time that node depends on.
+// Only outages longer than threshold seconds count as downtime.
 func thresholdEffects(sys *model.System, node int, threshold float64, counts counting) []shapeEffect {
 	var effects []shapeEffect
 	for i, isBelow := range sys.Below(node) {
@@ -347,11 +345,13 @@ func (c *misreadingCheck) missedWindows(sys *model.System) (model.Value, bool) {
 	}
 	// Limits has the share of windows that exceed each of several downtimes. Find the one for the requirement.
 	for _, limit := range result.Spread.Windows[0].Limits {
-		if missed := limit.Missed; limit.Requirement != nil {
-			const widest = 0.05 // the width of a confidence interval that is still worth quoting
-			v := model.Value{Value: missed.Value, Bounded: true, Low: missed.Low, High: missed.High}
-			return v, missed.High-missed.Low <= widest
+		if limit.Requirement == nil {
+			continue
 		}
+		const widest = 0.05 // the width of a confidence interval that is still worth quoting
+		missed := limit.Missed
+		v := model.Value{Value: missed.Value, Bounded: true, Low: missed.Low, High: missed.High}
+		return v, missed.High-missed.Low <= widest
 	}
 	return model.Value{}, false
 }

@@ -15,9 +15,11 @@ import (
 var repairInDays = regexp.MustCompile(`\b(repair|mttr) +[\d.]+ ?(d|w|days?|weeks?)\b`)
 
 // workingDaysNote returns a note for a repair time that is written in days, although the repair advances only in
-// working hours. Each of those days counts as 24 working hours, where the author probably meant one working day.
-// The note has the downtime for working days, if that is quick to calculate. There is no note if that downtime differs
-// by less than 15 %, or if a working day has more than 16 hours.
+// working hours. For example, `repair 1d` means 24 working hours, which is three eight-hour days. The author probably
+// meant one working day.
+//
+// The note gives the downtime with the intended repair time, if that is quick to calculate. There is no note if the
+// downtime differs by less than 15 %, or if a working day has more than 16 hours.
 func (c *misreadingCheck) workingDaysNote() *model.Diagnostic {
 	for part := range c.System.Parts {
 		for _, m := range c.System.Parts[part].DeclaredModes() {
@@ -65,8 +67,8 @@ func (c *misreadingCheck) workingDaysNoteFor(part int, m model.Mode) *model.Diag
 	return note
 }
 
-// setWorkingRepair sets the mean repair time of the failure modes with working hours that are declared at a position.
-// Each replica has such a mode. sys must come from editableCopy.
+// setWorkingRepair sets the mean repair time of the failure mode that is declared at a position, in every replica. It
+// changes only repairs that are limited to working hours. sys must come from editableCopy.
 func setWorkingRepair(sys *model.System, at model.Pos, mean float64) {
 	for i := range sys.Parts {
 		editModes(&sys.Parts[i], func(m *model.Mode) {
@@ -90,9 +92,9 @@ func meanWorkingDay(hours *model.Hours) float64 {
 	return hours.Until(model.Week) / days
 }
 
-// missionHoursNote returns a note for a requirement on the reliability of a service with `hours`, over less than a
-// week. That period starts on Monday at 00:00, and only its service hours count. It returns nil unless some of the
-// period lies before the service hours begin.
+// missionHoursNote returns a note for a requirement such as reliability(8h) on a service with `hours`. The period
+// starts on Monday at 00:00, not when the service opens, and only the service hours in it count. There is no note if
+// the period is a week or longer, or if the service is open on Monday at 00:00.
 func (c *misreadingCheck) missionHoursNote() *model.Diagnostic {
 	sys := c.System
 	i := slices.IndexFunc(sys.Requirements, func(q model.Requirement) bool {

@@ -16,18 +16,16 @@ import (
 	"nines/montecarlo"
 )
 
-// A faultLog holds the faults and observations of a replay, matched with a model. The period is the stretch of time
-// that is replayed. The target is the service whose outages are predicted and observed. A subject is what a name in the
-// log refers to. Its members are the components or services of the model that the name can mean.
+// A faultLog holds the faults and observations of a replay, matched with a model.
 type faultLog struct {
 	model.Problems
 	sys       *model.System
-	target    model.Target
+	target    model.Target        // the service or system whose outages are predicted and observed
 	directory *directory          // finds members by name
 	allNames  func() []string     // returns directory.names, calculated once
 	subjects  map[string]*subject // by the name in the log; nil for a name that is ambiguous
 
-	from   time.Time // the start of the period
+	from   time.Time // the start of the replayed period
 	length float64   // of the period, in seconds
 
 	rows     []fault // the rows that begin before the end of the period, by start
@@ -143,7 +141,7 @@ func (l *faultLog) divideRows(o Options) (faults, outages []history.Incident) {
 	return faults, outages
 }
 
-// isTarget reports whether members has exactly one element, and that has the target's name or node.
+// isTarget reports whether members consists of the target alone. It recognizes the target by its name or its node.
 func (l *faultLog) isTarget(members []member) bool {
 	return len(members) == 1 && (members[0].name == l.target.Name || slices.Contains(members[0].nodes, l.target.Node))
 }
@@ -183,8 +181,8 @@ func (l *faultLog) subjectOf(row history.Incident, renames []Rename) *subject {
 	return s
 }
 
-// outagesIn returns the outages of the target in a table of observations. If the table names several services, those
-// are the rows that name the target, and it is an error if there are none. Otherwise they are all of its rows.
+// outagesIn returns the outages of the target in a table of observations. A table with only one service is taken to be
+// about the target. From any other table it selects the rows that name the target, and fails if there are none.
 func (l *faultLog) outagesIn(table *history.History, renames []Rename) ([]history.Incident, error) {
 	if len(table.Components) <= 1 {
 		return table.Incidents(), nil
@@ -303,8 +301,7 @@ func (l *faultLog) observeSeries() {
 	offset := l.series.Origin.Sub(l.from).Seconds()
 	for _, s := range l.series.Samples {
 		if s.Failed > 0 {
-			// Failing is the share of requests that fail, and ByFaults is the share that fail because of faults. An
-			// observation cannot tell them apart.
+			// An observation does not show why requests failed, so attribute all failures to faults.
 			span := montecarlo.Span{Start: offset + s.Start, End: offset + s.End, Failing: s.Failed, ByFaults: s.Failed}
 			l.observedFailures = append(l.observedFailures, span)
 		}
@@ -342,8 +339,8 @@ func (l *faultLog) observeOutages(rows []history.Incident) {
 	}
 }
 
-// defaultSlack returns the length of the shortest sample of the time series, or DefaultSlack if there is no series.
-// The slack is the number of seconds within which outages merge and match.
+// defaultSlack returns the default for Options.Slack. That is the length of the shortest sample of the time series, or
+// DefaultSlack if there is no series.
 func (l *faultLog) defaultSlack() float64 {
 	if l.series == nil {
 		return DefaultSlack

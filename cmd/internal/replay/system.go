@@ -26,19 +26,18 @@ type scriptedSystem struct {
 	siteByKey  map[siteKey]*site // the sites created so far
 	addedParts map[string]int    // the indexes of the parts that were added to the copy, by name
 
-	alwaysDown []*site // the parts with an availability of 0, which are down without being in the log
-	// forcesRestart holds the parts whose faults force a component to restart, if that component has start
-	// dependencies. Those are other components that must be up before it can start.
-	forcesRestart map[int]bool
+	alwaysDown    []*site      // the parts with an availability of 0, which are down without being in the log
+	forcesRestart map[int]bool // see partsThatForceRestarts
 }
 
 // A site is one place in which a fault can happen: a part, such as a component, or the deploys of a service.
+// If both part and deploys are model.None, the site cannot affect the target.
 type site struct {
 	name     string            // of the part or service
-	part     int               // an index of the parts of scriptedSystem.sys, or model.None
-	deploys  int               // likewise for its deploys; if both are None, the site cannot affect the target
+	part     int               // an index of Parts in scriptedSystem.sys, or model.None
+	deploys  int               // an index of Deploys in scriptedSystem.sys, or model.None
 	isDeploy bool              // the fault is a bad deploy
-	failures []scriptedFailure // the ways in which the part may fail, if it is one
+	failures []scriptedFailure // for a part, the ways in which it may fail
 	evidence evidence          // what a fault here says about the active member of a standby
 }
 
@@ -76,8 +75,8 @@ func newScriptedSystem(l *faultLog) (*scriptedSystem, error) {
 	return s, nil
 }
 
-// sitesOf returns the site of the fault f on each member that its row may mean, and creates the sites that are new.
-// The result is incomplete once the log has an error.
+// sitesOf returns the sites at which f may happen, and creates those that are new. For example, a fault of "pod" has
+// one site for each replica of pod. The result is incomplete once the log has an error.
 func (s *scriptedSystem) sitesOf(f fault) []*site {
 	var sites []*site
 	for _, m := range f.subject.members {
@@ -103,8 +102,9 @@ func (s *scriptedSystem) addAlwaysDown() {
 	}
 }
 
-// partsThatForceRestarts returns the set of parts after whose faults a component must wait for a start dependency.
-// Those are the parts that have start dependencies, their failure domains, and the other causes that take them down.
+// partsThatForceRestarts finds the components that have start dependencies, which must be up before the component can
+// start. It returns the set of parts whose faults force such a component to restart: the component itself, its failure
+// domains, and any other cause that takes it down.
 func partsThatForceRestarts(sys *model.System) map[int]bool {
 	found := map[int]bool{}
 	for i := range sys.Parts {
@@ -187,9 +187,8 @@ func scriptedAutomaton(modes []model.Mode) model.Automaton {
 	return a
 }
 
-// newSite returns where and how the logged fault f is replayed on m, one of the components or services that its row
-// may mean. That place, the site, is a part or the deploys of a service. newSite adds the parts and modes that the
-// site needs to s.sys. If the mode of f does not apply to m, it reports an error and returns an empty site.
+// newSite returns the site that replays the fault f on the member m. It adds the parts and failure modes that the site
+// needs to s.sys. If m does not have the failure mode of f, it reports an error and returns an empty site.
 func (s *scriptedSystem) newSite(m member, f fault) *site {
 	var declared []model.Mode
 	var health *model.Health
@@ -229,9 +228,8 @@ func (s *scriptedSystem) hasDeploys(node int) bool {
 	return n.Kind == model.Service && n.Deploys != model.None
 }
 
-// addScriptedFailure gives a part two scripted modes that imitate a declared mode: one for a failure that is known at
-// once, and one for a failure that is hidden at first. It returns their indexes, with what is needed to draw the
-// detection.
+// addScriptedFailure lets the replay trigger a declared failure mode of a part. It adds two modes to the part: one for
+// a failure that is detected at once, and one for a failure that is hidden at first. The result refers to both.
 func (s *scriptedSystem) addScriptedFailure(part int, declared model.Mode, health *model.Health) scriptedFailure {
 	// Each mode has a repair, so that a start dependency delays only the return of the part. Resync is the time to
 	// catch up after a restart, and Loses is the probability of losing data.
@@ -263,9 +261,9 @@ func (s *scriptedSystem) addScriptedFailure(part int, declared model.Mode, healt
 	}
 }
 
-// maintenanceSite returns the site, or place in the model, at which logged maintenance on a part is replayed. As in
-// the model, the work is a separate part that takes the real one down. Its mode has a Round, which marks scheduled
-// work, so that standbys and quorums hand over without an interruption.
+// maintenanceSite returns the site that replays logged maintenance on a part. As in the model, the work is a separate
+// part that takes the real one down. A Round marks the work as scheduled, so that standbys and quorums hand over
+// without an interruption.
 func (s *scriptedSystem) maintenanceSite(part int) *site {
 	name := s.sys.Parts[part].Name + " (maintenance)"
 	work, isNew := s.addPart(name)
@@ -375,9 +373,8 @@ func (s *scriptedSystem) addNode(n model.Node) int {
 	return len(s.sys.Nodes) - 1
 }
 
-// locateSites sets the index of the part or the deploys in each site, which is a place where a logged fault can
-// happen. It looks them up by name, after s.sys has been reduced to what the target needs. Sites that are gone get
-// model.None.
+// locateSites sets the part and deploys fields of each site. Reducing s.sys to what the target needs changes the
+// indexes, so it looks them up by name. A site that is no longer in s.sys gets model.None.
 func (s *scriptedSystem) locateSites() {
 	parts := map[string]int{}
 	for i := range s.sys.Parts {

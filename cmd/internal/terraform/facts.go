@@ -9,30 +9,28 @@ import (
 	"nines/model/encoding/topology"
 )
 
-// This file has the helpers that read facts, such as sizes and zones, from Terraform resources into nodes. A node is a
-// resource that can appear in the generated model. A path is the dotted name of an argument, such as "settings.tier".
-// Where the files leave a fact open, the helpers use the provider's default, and record an assumption.
+// This file reads facts such as sizes and zones from Terraform resources. The helpers find an argument by its dotted
+// path, such as "settings.tier". If its value is unknown, they use the provider's default and record an assumption.
 
 // An assumption is something that the import had to guess about a node.
 type assumption struct {
-	causes []tfconfig.Ref // the unknown values that would decide it; nil if the import simplifies on purpose
+	causes []tfconfig.Ref // the unknown values that forced the guess; nil if the import simplifies on purpose
 	claim  string         // a clause in which "%s" stands for the name of the node
 }
 
-// assume records an assumption about n, unless n already has one with the same claim. In claim, "%s" represents the
-// name of n. causes are the unknown values that would decide it.
+// assume records a guess about n, such as "%s runs in 2 zones", where %s represents the name of n. causes are the
+// unknown values that forced the guess. A claim that n already has is ignored.
 func (n *node) assume(causes []tfconfig.Ref, claim string) {
 	if !slices.ContainsFunc(n.assumptions, func(a assumption) bool { return a.claim == claim }) {
 		n.assumptions = append(n.assumptions, assumption{causes: causes, claim: claim})
 	}
 }
 
-// simplify records an assumption about n that the import makes on purpose, and that no unknown value would decide. In
-// claim, "%s" represents the name of n.
+// simplify is like assume, but records a deliberate simplification instead of a guess.
 func (n *node) simplify(claim string) { n.assume(nil, claim) }
 
-// isSet reports whether the files give r a block or a value that is not empty at a path. An unknown value counts,
-// unless it is one that a plan leaves to the provider.
+// isSet reports whether r has a block or a nonempty value at path. An unknown value counts as set, unless a plan leaves
+// that value for the provider to choose.
 func isSet(r *tfconfig.Resource, path string) bool {
 	value := r.Get(path)
 	// A value that a plan leaves to the provider is an unknown whose only reference is to r itself.
@@ -52,8 +50,8 @@ func (n *node) textOr(r *tfconfig.Resource, path, fallback string) string {
 	return fallback
 }
 
-// assumeIfUnknown is called when value, the argument of r at a path, cannot be used. If the files do set the argument,
-// it records the assumption that the argument equals fallback, or that it is absent if fallback is "".
+// assumeIfUnknown records the assumption that the argument of r at path equals fallback. If fallback is "", it assumes
+// that the argument is absent. value is the argument's unusable value. Nothing is recorded if the argument is not set.
 func (n *node) assumeIfUnknown(r *tfconfig.Resource, path string, value tfconfig.Value, fallback string) {
 	if !isSet(r, path) {
 		return
@@ -86,8 +84,7 @@ func (n *node) numberOr(r *tfconfig.Resource, path string, fallback int) int {
 	return fallback
 }
 
-// setSize sets the number of instances of a workload to the number that r has at the path. A missing size or a size of
-// 0 becomes 1.
+// setSize reads the number of instances of the workload n from r at path. A missing size or a size of 0 becomes 1.
 func (n *node) setSize(r *tfconfig.Resource, path string) {
 	n.Instances = n.numberOr(r, path, 1)
 	if n.Instances == 0 {
@@ -96,8 +93,8 @@ func (n *node) setSize(r *tfconfig.Resource, path string) {
 	}
 }
 
-// setScaledSize is like setSize, but if there are autoscalers, the size is the number that the first autoscaler has at
-// minimumPath.
+// setScaledSize is like setSize for a workload that may have autoscalers. If it has any, the size is the minimum of the
+// first autoscaler, which is read from minimumPath.
 func (n *node) setScaledSize(r *tfconfig.Resource, path string, autoscalers []*tfconfig.Resource, minimumPath string) {
 	if len(autoscalers) > 0 {
 		n.setSize(autoscalers[0], minimumPath)
@@ -125,9 +122,9 @@ func (n *node) setQuorum(members, zones int) {
 	n.Zones = zones
 }
 
-// limitSize caps the instances of n at 3 for a primary with standbys, 5 for a quorum, and otherwise
-// topology.MaxInstances. More would make the model slow. A remark on n says if instances are left out. It also keeps
-// the number of zones from 1 to 6 and, except for a Kubernetes cluster, at most the number of instances.
+// limitSize caps the numbers of instances and zones of n, because a large model is slow to evaluate. If it leaves out
+// instances, it says so in n.Remark. Afterward n has at least one zone. Only a Kubernetes cluster may have more zones
+// than instances.
 func (n *node) limitSize() {
 	const maxStandby, maxQuorum = 3, 5
 	limit := topology.MaxInstances
@@ -226,7 +223,8 @@ func typeOf(r *tfconfig.Resource) string {
 	return r.Type
 }
 
-// zonesOf returns the zones of the resources. Each has them at the first of the paths that is set.
+// zonesOf returns the zones of the resources. paths is a space-separated list of the arguments that may hold zones or
+// subnets. For each resource, zonesOf reads the first argument that is set.
 func zonesOf(resources []*tfconfig.Resource, paths string) zoneSet {
 	z := zoneSet{names: map[string]bool{}}
 	for _, r := range resources {
@@ -240,9 +238,8 @@ func zonesOf(resources []*tfconfig.Resource, paths string) zoneSet {
 	return z
 }
 
-// setZones sets the number of zones of a workload or a cluster from the arguments that the resources have at the
-// space-separated paths. If the files leave open whether a cluster or several instances span zones, it assumes 2 zones
-// (guessedZones). Call it after setting the size.
+// setZones sets n.Zones to the number of zones that zonesOf finds. Some or all zones may be unknown. If so, it assumes
+// that a cluster or a workload with several instances spans at least guessedZones. Call it after setting the size.
 func (n *node) setZones(resources []*tfconfig.Resource, paths string) {
 	z := zonesOf(resources, paths)
 	n.Zones = len(z.names)
@@ -264,8 +261,8 @@ func (n *node) zonesAtLeastTwo(paths string) int {
 	return max(2, len(z.names))
 }
 
-// setDetection records a health check that fails after a number of checks at an interval in seconds. The fastest health
-// check counts.
+// setDetection sets the detection time of n from a health check. The check runs every interval seconds, and must fail
+// checks times. If n has several health checks, the fastest one counts.
 func (n *node) setDetection(interval, checks int) {
 	seconds := float64(interval * checks)
 	isFirstCheck := n.Detect == 0
@@ -277,8 +274,9 @@ func (n *node) setDetection(interval, checks int) {
 // readReplica is the reason for leaving a read replica out of the model.
 const readReplica = "a read replica, which does not take over automatically"
 
-// figureIf returns a function that reads a resource into its node (kind.read). figure is a key in the catalog of
-// published SLAs. The node gets that key if the resource has a block at the path, or a known value other than false.
+// figureIf returns a kind.read function for a product whose SLA depends on an optional feature. If the feature is on,
+// the function sets the node's Figure, which is a key in the catalog of published SLAs. The feature is on if the
+// resource has a block at path, or a known value other than false.
 func figureIf(path, figure string) func(*node) {
 	return func(n *node) {
 		if n.resource.Get(path).IsObject() {
@@ -289,8 +287,8 @@ func figureIf(path, figure string) func(*node) {
 	}
 }
 
-// readMachines returns a function that reads a resource into its node (kind.read), for a workload of single machines
-// whose zones are at the paths. Each member is one instance and is repaired by hand. A machine that is named like a
+// readMachines returns a kind.read function for a workload that runs on individual machines. zonePaths says where a
+// machine declares its zone. Each machine is one instance and is repaired by hand. A machine that is named like a
 // bastion or jump host is left out.
 func readMachines(zonePaths string) func(*node) {
 	return func(n *node) {

@@ -6,9 +6,8 @@ import (
 	"nines/cmd/internal/tfconfig"
 )
 
-// A node is a resource that can appear in the generated model. A gateway is a node that passes requests on, such as a
-// load balancer. A router is a node that chooses among alternative destinations, which are called origins. The graph
-// im.forwards says where a request to each resource goes next, and im.reach follows it to the nearest nodes.
+// This file models how requests reach the services. They pass through gateways, such as load balancers. Where a request
+// has several alternative destinations, called origins, the import adds a router node that chooses among them.
 
 // A route is one of the places to which a router can send a request.
 type route struct {
@@ -47,11 +46,10 @@ func (im *importer) originGroups(o origin) [][]*tfconfig.Resource {
 	return groups
 }
 
-// originGroupKey returns a key that is the same for r and the origins (destinations of traffic) that can replace it.
-// The key is the resource that r refers to at the path o.groupPath. For a DNS record with a routing policy, it is the
-// record's name and type. The result is nil if r is in no group.
+// originGroupKey returns a key for the group of the origin r, or nil if r is in no group. Origins with the same key
+// can replace each other.
 func originGroupKey(o origin, r *tfconfig.Resource) any {
-	if o.groupPath != "" { // the origin refers to a resource for its group, which a DNS record does not
+	if o.groupPath != "" { // Any origin other than a DNS record refers to a resource that represents its group.
 		if owners := referenced(r, o.groupPath); len(owners) > 0 {
 			return owners[0]
 		}
@@ -64,9 +62,8 @@ func originGroupKey(o origin, r *tfconfig.Resource) any {
 	return nil
 }
 
-// addRouter adds a router node for a group of origins, which are destinations of traffic that can replace each other.
-// The router has a route for each origin that is switched on and leads to a node. With fewer than two routes, it adds
-// no router, and lets the group's gateways forward to the origin instead.
+// addRouter adds a router node for a group of origins. The router has a route for each origin that is switched on and
+// leads to a node. With fewer than two routes, it adds no router, and lets the group's gateways forward to the origin.
 func (im *importer) addRouter(o origin, group []*tfconfig.Resource) {
 	owner := group[0] // the resource that represents the group; for DNS records, it is the first record
 	var gateways []*tfconfig.Resource
@@ -91,7 +88,8 @@ func (im *importer) addRouter(o origin, group []*tfconfig.Resource) {
 			n.assume(rank.Unknowns(), "the origins of %s have the same priority")
 		}
 	}
-	for _, g := range im.reach(graph{}, gateways...) { // in an empty graph, reach finds only the gateways' own nodes
+	gatewayNodes := im.reach(graph{}, gateways...) // With no edges to follow, reach just looks up the nodes.
+	for _, g := range gatewayNodes {
 		n.needGateway(g)
 	}
 }
@@ -183,8 +181,8 @@ func (im *importer) connectGateways() {
 	}
 }
 
-// connectGateway makes the services and routers behind g depend on g. Its other targets, such as buckets, cannot have
-// dependencies. One router, the site, depends on them and on g.
+// connectGateway makes the services and routers behind g depend on g. A target such as a bucket cannot have
+// dependencies. Instead, one router represents the site, and depends on both g and all such targets.
 func (im *importer) connectGateway(g *node) {
 	targets := im.pastGateways([]*node{g})
 	var site *node

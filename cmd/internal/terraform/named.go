@@ -10,12 +10,12 @@ import (
 	"nines/model/encoding/topology"
 )
 
-// This file finds the resources whose names a setting repeats, without referring to them. A setting is a value that a
-// program gets, such as an environment variable. A node is a resource that can appear in the generated model.
+// A setting, such as an environment variable, may spell out the name of a resource instead of using a Terraform
+// reference. This file finds the resource for such a name.
 
-// storeNamed returns the node of the hosted product, such as a table or a bucket, whose name is the value of a setting.
-// The name of the setting must contain the noun for that kind of product, as TABLE_NAME = "orders" does. storeNamed
-// returns nil if there is no such node.
+// storeNamed returns the hosted product, such as a table or a bucket, that a setting names. For example,
+// TABLE_NAME = "orders" names the table "orders". The name of the setting must contain the noun for the product, here
+// "table". storeNamed returns nil if there is no such product.
 func (im *importer) storeNamed(setting string, value tfconfig.Value) *node {
 	text, known := value.Text()
 	words := topology.Words(setting)

@@ -10,15 +10,9 @@ import (
 	"github.com/hashicorp/hcl/v2/hclsyntax"
 )
 
-// The functions in this file are those that have a useful result when parts of their arguments are unknown. Package
-// stdlib of go-cty provides the others. See library.go.
-//
-// An unknown value is a string with tokens, which are special characters that say what the value depends on. A failure
-// is the result of an invalid operation. A value of the type moreItems stands for an unknown number of further items in
-// a collection, and an object has it under moreKey. See value.go and token.go.
-//
-// c.orUnknown turns a failure or a moreItems into an unknown value. c.unknownOrFailure returns an unknown value if one
-// of its arguments is unknown, and otherwise a failure. c.Spend counts work, and returns false if evaluation must stop.
+// This file implements the Terraform functions that can give a useful result for partly unknown arguments. For example,
+// merge keeps the known fields even if one of its objects is unknown. The other functions come from go-cty (see
+// library.go). value.go and token.go describe how unknown values and failures are represented.
 
 // call evaluates a call of a Terraform function. The result is a failure if the arguments do not fit, or if one of them
 // fails outside try and can. It is unknown if unknown arguments leave it open, or if the function is not supported.
@@ -88,7 +82,7 @@ func (s scope) can(args []hclsyntax.Expression) any {
 		return failure("")
 	}
 	value := s.evaluate(args[0])
-	if s.module.config.mayBeEmpty(value) { // nothing shows that it exists
+	if s.module.config.mayBeEmpty(value) { // the value may not exist, so the answer is unknown too
 		return value
 	}
 	return !isFailure(value)
@@ -473,8 +467,8 @@ func (c *Config) zipmap(items, args []any) (any, bool) {
 // rootPrefix begins the values of path.module and path.root. The rest of such a value is a path in Source.FS.
 const rootPrefix = "/repository/"
 
-// fileContent returns the text of the file with a name, which is relative to the root module unless it begins with
-// rootPrefix. The result is unknown if the name is, and a failure if the file cannot be read.
+// fileContent returns the text of the named file. The name is relative to the root module unless it begins with
+// rootPrefix. The result is unknown if the name is unknown, and a failure if the file cannot be read.
 func (c *Config) fileContent(name any) any {
 	file, ok := keyOf(name)
 	if !ok || isUnknownText(file) {

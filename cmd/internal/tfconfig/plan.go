@@ -16,11 +16,9 @@ import (
 	"nines/model"
 )
 
-// A plan holds plain values, which do not say where they come from. This file adds that in the form of tokens, which
-// are special characters in a string (see token.go). An unknown token replaces a value that is not known yet. An origin
-// token follows a known value, and marks the resource that it identifies.
-//
-// Config.Spend counts work, and returns false if the import must stop.
+// A plan holds plain values, which do not say where they come from. This file recovers that information and records it
+// as tokens (see token.go). For example, if an environment variable holds the endpoint of a database, the variable gets
+// a token that refers to the database.
 
 // A plan is the output of `terraform show -json` for a saved plan.
 type plan struct {
@@ -425,9 +423,10 @@ func (p *planReader) addReferences(m *planModule, r *Resource, value, expression
 	return value
 }
 
-// matchingBlock returns the index of the block of values that belongs to the block of expressions at a position. The
-// plan sorts some lists of blocks, so it first looks for a block with the same name. Failing that, it returns the same
-// position, or len(values) if there is no block there.
+// matchingBlock pairs a nested block of the configuration with its planned values. The block has the given expressions,
+// and is at position in its list. The result is an index of values, or len(values) if there is no match.
+//
+// The plan sorts some lists of blocks, so matchingBlock matches by name first, and only then by position.
 func matchingBlock(values []any, expressions any, position int) int {
 	if i := slices.IndexFunc(values, func(block any) bool { return hasSameName(block, expressions) }); i >= 0 {
 		return i
@@ -444,11 +443,12 @@ func hasSameName(values, expressions any) bool {
 	return ok && fields["name"] == name
 }
 
-// withTokens adds tokens to a planned value. tokens holds an unknown token for each name in the value's expression. A
-// missing value becomes those tokens. A known value gets an origin token for each of them that refers to a resource.
+// withTokens marks a planned value with what its expression refers to. tokens holds an unknown token for each such
+// reference. If the value is missing, the result is tokens. Otherwise the result is the value with an origin token for
+// each reference to a resource.
 //
-// A text that already has a token is left alone. That token identifies one instance, whereas a name can refer to all
-// instances of a block.
+// A string that already has a token is left alone. That token is more precise: it identifies one instance, whereas a
+// reference can cover all instances of a block.
 func (p *planReader) withTokens(value any, tokens string) any {
 	origins := "" // the same tokens as origins, for the resources among them
 	for _, token := range tokens {
@@ -490,9 +490,9 @@ func firstOf(items []any) any {
 	return items[0]
 }
 
-// resolveAll returns one string with a token for each resource attribute or local that the names lead to. The names
-// come from an expression in the module m. step gives the index or key of the instance that the expression belongs
-// to, which matters only if it uses count.index or each.
+// resolveAll resolves the names in an expression of the module m, and returns their tokens as one string. It caches the
+// results of resolve. step identifies the instance that the expression belongs to. It matters only if the expression
+// uses count.index or each.
 func (p *planReader) resolveAll(m *planModule, names []string, step Step) string {
 	usesKey := func(name string) bool { return name == "count.index" || strings.HasPrefix(name, "each.") }
 	if !slices.ContainsFunc(names, usesKey) {
@@ -553,8 +553,8 @@ func (p *planReader) resolve(n planName) string {
 	return tokens
 }
 
-// selectInstances narrows the instances of a block to the one with the index or key of a step. It tries the steps in
-// order, and skips those without an index or key. It returns all instances if no step selects one.
+// selectInstances picks one instance of a block by its index or key, as in web[0] or app["eu"]. It takes the index or
+// key from the first of steps that matches an instance. If no step matches, it returns all instances.
 func selectInstances[T any](instances []T, pathOf func(T) []Step, steps ...Step) []T {
 	for _, step := range steps {
 		for _, instance := range instances {

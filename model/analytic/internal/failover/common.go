@@ -9,18 +9,13 @@ import (
 	"nines/model/bdd"
 )
 
-// A stack is a member of a standby that is a whole service, such as a region, and not a single component. A common part
-// is one that all stacks depend on. All other parts of a stack are its own parts.
-//
-// This file finds the common parts of one standby of stacks, so that they can be put in series with it. In the methods,
-// f.node is that standby, and f.before is the system that contains its stacks. The stacks are tied if they fail
-// together more often than by chance, even without their common parts. A shock is an event that fails several parts at
-// once.
+// This file separates what all stacks of a standby have in common from what is their own. For example, two regions may
+// both need one DNS service. No failover helps when DNS is down, so DNS can be put in series with the standby.
 
 // A subset is a set of parts and nodes of a system, by index.
 type subset struct{ parts, nodes map[int]bool }
 
-// newSubset returns an empty set of parts and nodes of a system.
+// newSubset returns an empty subset.
 func newSubset() subset {
 	return subset{parts: map[int]bool{}, nodes: map[int]bool{}}
 }
@@ -112,9 +107,9 @@ func (f *failover) checkShocks(stacksOfPart map[int][]int) error {
 	return nil
 }
 
-// addSharedSurrogateErrors sums in f.sharedSurrogateError the errors of surrogates that reach beyond a single stack.
-// A surrogate is an approximation that the solver has put into each submodel in place of something that they share,
-// such as a repair crew. stacksOfPart lists the stacks that depend on each part.
+// addSharedSurrogateErrors adds to f.sharedSurrogateError the error of each surrogate that reaches beyond a single
+// stack. A surrogate approximates something that submodels share, such as a repair crew (see cells.Image).
+// stacksOfPart lists the stacks that depend on each part.
 func (f *failover) addSharedSurrogateErrors(stacksOfPart map[int][]int) {
 	for _, surrogate := range f.before.Images {
 		partsOfSubmodels := slices.Concat(surrogate.Cells...)
@@ -125,8 +120,9 @@ func (f *failover) addSharedSurrogateErrors(stacksOfPart map[int][]int) {
 	}
 }
 
-// crossesStackBoundary reports whether the given parts link a stack to anything outside it. That is so if one of them
-// is in a stack, but not all of them are in that stack alone. stacksOfPart lists the stacks that depend on each part.
+// crossesStackBoundary reports whether parts link a stack to anything outside it. It reports false in two cases: no
+// part is in any stack, or all parts belong exclusively to the same stack. stacksOfPart lists the stacks that depend on
+// each part.
 func crossesStackBoundary(parts []int, stacksOfPart map[int][]int) bool {
 	i := slices.IndexFunc(parts, func(p int) bool { return stacksOfPart[p] != nil })
 	if i < 0 {
@@ -147,11 +143,11 @@ func isMaintained(p *model.Part) bool {
 	return slices.ContainsFunc(p.Modes, func(m model.Mode) bool { return m.Round != nil })
 }
 
-// checkCommonParts decides whether the parts that all stacks share can be put in series with the standby. parts lists
-// those common parts and the maintained parts.
+// checkCommonParts checks that the common parts can be put in series with the standby. The argument lists the common
+// parts and the parts that have scheduled maintenance.
 //
-// They can if all stacks depend on the common parts in the same way. In addition, a common domain that contains a
-// stack's own parts must take down every stack. Otherwise checkCommonParts sets f.tied.
+// It sets f.tied if the stacks depend on the common parts in different ways. It also sets f.tied if a common failure
+// domain contains a stack's own parts, but does not take down every stack.
 //
 // If the stacks are tied, a part stays common only if it takes down each stack by itself and causes no failover inside
 // a stack. The other parts move to f.ownOfStacks.
@@ -187,8 +183,8 @@ func (f *failover) checkCommonParts(parts []int) error {
 	return nil
 }
 
-// compareStacks sets f.tied unless all stacks are the same function of the common parts while their own parts are up.
-// It returns, for each part that can fail in the decision diagram s, how many stacks that part takes down by itself.
+// compareStacks sets f.tied if the stacks react differently to failures of the common parts while their own parts are
+// up. For each part that can fail in s, it returns the number of stacks that this part alone takes down.
 func (f *failover) compareStacks(s *structure.Structure) (stacksDown map[int]int) {
 	// Each part that can fail has a block b in the diagram. b.First is the variable that is true while the part is up.
 	ownPartsUp := map[int]bool{} // by variable

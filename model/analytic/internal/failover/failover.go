@@ -11,9 +11,8 @@
 //
 // tied.go corrects for stacks that fail together more often than by chance.
 //
-// The result is a cells.Division that the ordinary methods can solve. A Division is a system in which approximations
-// (surrogates) replace what its submodels share. Its field Given holds the user's original system. METHODS.md in this
-// folder has the formulas and the error estimate.
+// The result is a [cells.Division] that the ordinary methods can solve. METHODS.md in this folder has the formulas and
+// the error estimate.
 package failover
 
 import (
@@ -50,9 +49,9 @@ func Standbys(sys *model.System, t model.Target) []int {
 	return standbys
 }
 
-// WithoutIdleThresholds returns sys with instant detection in each standby whose stacks all have the same hard
-// dependencies and nothing else. Such stacks fail and recover together, so no failover ever happens and the detection
-// time makes no difference. A standby with a detector is left as it is. sys itself is not changed.
+// WithoutIdleThresholds removes detection times that have no effect. If all stacks of a standby consist of the same
+// hard dependencies, they fail and recover together, so no failover ever happens. The result is sys with instant
+// detection in each such standby, unless the standby has a detector. sys itself is not changed.
 func WithoutIdleThresholds(sys *model.System) *model.System {
 	elementsOf := func(stack int) string { return fmt.Sprint(seriesElements(sys, stack)) }
 	for node := range sys.Nodes {
@@ -89,8 +88,8 @@ func seriesElements(sys *model.System, root int) []int {
 // Replace returns a copy of d in which the standbys of stacks are replaced by equivalent parts. targets are indexes
 // into d.Targets. The function Standbys must return the same nodes for all of them.
 //
-// Replace also filters targets, in place, to those for which the copy is valid: those that depend on the stacks only
-// through the standbys. It returns markov.ErrSize if the method does not apply.
+// The copy is valid only for a target that reaches the stacks solely through the standbys. Replace deletes all other
+// targets from the slice, in place, and returns the rest. It returns markov.ErrSize if the method does not apply.
 func Replace(ctx context.Context, d *cells.Division, targets []int,
 	limits structure.Limits) (*cells.Division, []int, error) {
 	next := &cells.Division{
@@ -129,12 +128,12 @@ func Replace(ctx context.Context, d *cells.Division, targets []int,
 	return next, slices.DeleteFunc(targets, usesStackDirectly), nil
 }
 
-// UntilTakeover returns a simpler system with the same time to the first outage of the target t. s is the structure
-// that was built from the result of Replace. The simpler system is a copy of the user's system in which each replaced
-// standby consists of its first stack alone.
+// UntilTakeover returns a simpler system in which the target t has the same time to failure. s must have been built
+// from the result of Replace.
 //
-// That is valid only if every failover takes t down. So UntilTakeover returns nil if a failover is instant, or if t can
-// be up while all requests to a standby fail.
+// If every failover takes t down, then t fails before any other stack gets to serve. So the result is a copy of the
+// user's system in which each replaced standby consists of its first stack alone. UntilTakeover returns nil if t might
+// survive a failover: if the failover is instant, or if t can be up while all requests to the standby fail.
 func UntilTakeover(s *structure.Structure, t *structure.Target) *model.System {
 	sys := structure.Clone(s.Division.Given)
 	for node := range s.Division.Standbys {
@@ -176,14 +175,13 @@ type failover struct {
 	before *cells.Division // the input, without the standby
 	after  *cells.Division // the output
 
-	commonToStacks subset // what all stacks share, and is put in series with the standby
+	commonToStacks subset // what all stacks share; it goes in series with the standby
 	ownOfStacks    subset // everything else in the stacks
 	tied           bool   // the stacks fail together more often than by chance, even without commonToStacks
 	neverCommon    []int  // parts that never count as common; see findCommon and checkCommonParts
 
-	// A cells.Image describes a surrogate, which is an approximation in the model, and its errors.
-	sharedSurrogateError float64     // the sum of Image.Together over the surrogates that span several stacks
-	errorEstimate        cells.Image // the parts that are added, and their errors
+	sharedSurrogateError float64     // see addSharedSurrogateErrors
+	errorEstimate        cells.Image // the parts that replace adds, and the errors that they cause
 }
 
 // refuse returns an error that wraps markov.ErrSize and says why the standby cannot be replaced.
@@ -191,8 +189,7 @@ func (f *failover) refuse(why string) error {
 	return fmt.Errorf("%w: %s: %s", markov.ErrSize, f.node.Name, why)
 }
 
-// A stack describes the outages of one member of the standby, without the failures that all members have in common. An
-// outside.Spell holds the share of time and the frequency of one kind of outage.
+// A stack describes the outages of one member of the standby, without the failures that all members have in common.
 type stack struct {
 	*outside.Outages                 // its complete outages, any outages, and the share of requests lost
 	afterDetection   outside.Spell   // what is left of its outages once the standby has detected them
@@ -273,9 +270,8 @@ type stackLosses struct {
 	allDown      float64       // the share of time in which all stacks are known to be down
 }
 
-// sumLosses adds up the losses of stacks, the services that are the members of the standby. The losses are outages
-// that are not yet detected, partial outages, failed requests and failovers. Each stack is weighted by the share of
-// time in which it is active. The result also has the share of time in which all stacks are known to be down.
+// sumLosses adds up the losses of the stacks. Only the active stack causes losses, so each stack is weighted by the
+// share of time in which it is active.
 func (f *failover) sumLosses(stacks []stack) stackLosses {
 	sum := stackLosses{allDown: 1}
 	for i, active := range f.activeShares(stacks) {
@@ -335,7 +331,7 @@ func (f *failover) addSeries(smallStandby int, losses stackLosses, tie tie) (mod
 		series.Children = append(series.Children, f.addPartialOutages(losses))
 	}
 	if len(f.commonToStacks.parts)+len(f.commonToStacks.nodes) > 0 {
-		// The first stack represents the common parts, once its own parts can no longer fail.
+		// To put the common parts in the series, add the first stack and make its other parts perfect.
 		series.Children = append(series.Children, f.node.Children[0])
 		f.ownOfStacks.makePerfect(f.after.System)
 	}
@@ -375,9 +371,9 @@ func (f *failover) estimateError(stacks []stack, losses stackLosses, tie tie) {
 	e.Memory = initialStateMemory(stacks[0], losses)
 }
 
-// initialStateMemory returns for how many seconds a new system differs from the steady state. In a new system, the
-// first stack is up and active. The result is the mean length of an outage of that stack, plus the mean time between
-// failovers. The second term is weighted by how far the losses of that stack are from the average losses.
+// initialStateMemory estimates how many seconds the system takes to reach the steady state. It starts with the first
+// stack up and active. The result is the mean length of an outage of that stack, plus the mean time between failovers.
+// The second term counts only to the extent that the first stack loses more or fewer requests than the average.
 func initialStateMemory(first stack, losses stackLosses) float64 {
 	memory := first.Any.Share / max(first.Any.Rate, math.SmallestNonzeroFloat64)
 	if losses.lost > 0 && losses.failoverRate > 0 {
@@ -443,11 +439,10 @@ func (f *failover) hiddenFailureError(stacks []stack, down float64) float64 {
 	return detected.Rate*longest + detected.Share*hiddenShare/down
 }
 
-// sharesMatter reports whether the results of sys depend on the share of requests that fails in each outage, and not
-// only on the mean of that share. That is so if any node or target has an `up at` threshold, or if the load on any node
-// depends on a fallback.
+// sharesMatter reports whether the results of sys depend on the size of each partial outage. If they do not, losing
+// half of the requests for two hours is the same as losing all of them for one hour. The size matters if any node or
+// target has an `up at` threshold, or if the load on any node depends on a fallback.
 func sharesMatter(sys *model.System) bool {
-	// UpAt is a threshold on the share of requests that succeed. TakesOverflow means that load depends on a fallback.
 	return slices.ContainsFunc(sys.Nodes, func(n model.Node) bool { return n.UpAt > 0 || n.TakesOverflow() }) ||
 		slices.ContainsFunc(sys.Targets, func(t model.Target) bool { return t.UpAt > 0 })
 }
@@ -461,8 +456,7 @@ func (f *failover) stackTargets() []model.Target {
 	return targets
 }
 
-// solveStacks computes the outages of each stack, that is, of each service that is a member of the standby f.node.
-// Identical stacks are solved only once.
+// solveStacks computes the outages of each stack. Identical stacks are solved only once.
 func (f *failover) solveStacks() ([]stack, error) {
 	actual, detectable := f.actualAndDetectable()
 	alike := copies.Find(actual.System, f.stackTargets())
@@ -568,7 +562,7 @@ func (f *failover) hasHiddenFailureInGroup() bool {
 func withoutHiddenFailures(sys *model.System, parts map[int]bool) *model.System {
 	differs := len(sys.Deploys) > 0
 	detectable := structure.Clone(sys)
-	// Crews and failovers still react to the real conditions of the parts. Behaviour holds the parts that they look at.
+	// Repair crews and failovers must still react to the real conditions of the parts. They read those from Behaviour.
 	detectable.Behaviour = sys.Parts
 	for i := range detectable.Nodes {
 		detectable.Nodes[i].Deploys = model.None
@@ -612,8 +606,8 @@ func (f *failover) activeShares(stacks []stack) []float64 {
 	return process.Scaled(shares, 1/process.Sum(shares))
 }
 
-// timeOnSecondStack returns the mean time for which the second stack is active after one of the detected outages of the
-// first, if the standby fails back. That is the rest of the outage after the failover, plus the failback.
+// timeOnSecondStack returns how long the second stack stays active on average, in a standby that fails back. That is
+// the rest of the first stack's outage, plus the failback. detected describes the first stack's detected outages.
 func (f *failover) timeOnSecondStack(detected outside.Spell) float64 {
 	outage := detected.Share / detected.Rate
 	switchTime := f.node.Waiting.Switch.Mean()
@@ -623,9 +617,8 @@ func (f *failover) timeOnSecondStack(detected outside.Spell) float64 {
 	return restOfOutage + switchTime
 }
 
-// addEquivalentPart adds a part to f.after, the rewritten system, and returns the index of the part's leaf node. Each
-// of spells is a kind of outage, given by its share of time and its rate. The part gets one failure mode for each
-// spell that has any downtime.
+// addEquivalentPart adds a part with the given kinds of outage to f.after, and returns the index of its leaf node. The
+// part gets one failure mode for each spell that has any downtime.
 func (f *failover) addEquivalentPart(name string, pos model.Pos, spells ...outside.Spell) int {
 	down := 0.0
 	for _, s := range spells {
