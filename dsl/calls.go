@@ -51,15 +51,14 @@ func (b *builder) computeTimeouts(ctx context.Context) {
 		key := timeoutKey(n.Call.Timeout, laws)
 		tooLate, ok := known[key]
 		if !ok {
-			var err error
-			// SumAt returns the probabilities that the sum is within the timeout (Q), and that it is longer (P).
-			tooLate.Q, tooLate.P, err = dist.SumAt(laws, n.Call.Timeout)
+			onTime, late, err := dist.SumAt(laws, n.Call.Timeout)
 			if err != nil {
 				b.report("E091", c.Timeout.Extent(),
 					"The share of requests that time out cannot be calculated: %s.", err).
 					help("Use a simpler distribution for the latency and the network delay, such as `lognormal`.")
 				continue
 			}
+			tooLate = model.Prob{P: late, Q: onTime}
 			known[key] = tooLate
 		}
 		n.Call.Late = tooLate
@@ -143,6 +142,7 @@ func (b *builder) isFanOut(c *syntax.Calls, callee int) bool {
 		return false
 	}
 	n := &b.sys.Nodes[callee]
-	// The node must belong to this clause alone, so it must be an unnamed `all of` (Series) or `k of` (AtLeast).
+	// callEachMember changes the node in place, so nothing else may refer to it. That is the case for an unnamed
+	// `all of` (Series) or `k of` (AtLeast).
 	return n.Name == "" && (n.Kind == model.Series || n.Kind == model.AtLeast)
 }

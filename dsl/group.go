@@ -335,7 +335,8 @@ func (b *builder) buildStore(sym *symbol, s *syntax.Store) model.Node {
 }
 
 // operationQuorum returns the number of members that the operation "read" or "write" needs, in a store with size
-// members. That is the value of count, or fragments if count is nil. A result of 0 or above size counts as an error.
+// members. That is the value of count, or fragments if count is nil. If the result is 0 or above size, it also makes
+// the build fail.
 func (b *builder) operationQuorum(operation string, count syntax.Count, fragments, size int) int {
 	k := fragments
 	if count != nil {

@@ -49,9 +49,9 @@ func (b *builder) buildStandby(sym *symbol, s *syntax.Standby) model.Node {
 	return n
 }
 
-// withStackedMembers returns symbols with each standby of services replaced by those services. For example, a standby
-// of the services east and west becomes east and west. The same goes for members that are systems or groups, and for
-// nested standbys. A standby that has a component among its members stays in the list as well.
+// withStackedMembers returns symbols with each standby replaced by its stacked members, which are the members that are
+// whole services, systems or groups. For example, a standby of the services east and west becomes east and west.
+// Nested standbys are replaced in the same way. A standby that also has components as members stays in the list too.
 func (b *builder) withStackedMembers(symbols []*symbol) []*symbol {
 	var list []*symbol
 	pending := slices.Clone(symbols)
@@ -60,7 +60,8 @@ func (b *builder) withStackedMembers(symbols []*symbol) []*symbol {
 		sym := pending[0]
 		pending = pending[1:]
 		stacked := b.stackedMembers(sym)
-		if stacked == nil || len(sym.members) > 0 {
+		hasComponents := len(sym.members) > 0
+		if stacked == nil || hasComponents {
 			list = append(list, sym)
 		}
 		for _, member := range stacked {
@@ -234,11 +235,12 @@ func (b *builder) checkFailoverMembers(sym *symbol, members *syntax.Members, ove
 			break
 		}
 		b.failoverGroups[part] = sym
-		timed := b.sys.WithEnclosing(part) // the part, followed by its domains
-		if sym.kind == standbyKind {       // checkStartChances checks the member itself
-			timed = timed[1:]
+		mustHaveRepairTime := b.sys.WithEnclosing(part) // the part, followed by its failure domains
+		if sym.kind == standbyKind {
+			// A spare may have only a probability of starting, so leave the member itself to checkStartChances.
+			mustHaveRepairTime = mustHaveRepairTime[1:]
 		}
-		if !b.checkRepairTimes(timed, members) {
+		if !b.checkRepairTimes(mustHaveRepairTime, members) {
 			break
 		}
 	}
@@ -297,10 +299,11 @@ func (b *builder) readFailedFailover(s *syntax.Standby, n *model.Node) {
 // resolveFailedFailovers handles standbys whose failover can fail, but that give no time for a manual failover. All
 // failure modes and crews must be known.
 //
-// After a failed failover, such a standby stays down until the failed member is repaired. If commonRepairTime finds the
-// distribution of that wait, it is used as the time of a manual failover. Otherwise the solver and the simulator must
-// track the repair itself. They support that only with one active member and no detector. Any other standby gets an
-// error.
+// After a failed failover, such a standby stays down until the failed member is repaired. There are three cases:
+//   - The standby has two members, and all repairs have the same exponential time (see commonRepairTime). That
+//     distribution is memoryless, so it also describes the rest of the repair. It becomes the manual failover time.
+//   - The standby has one active member and no detector. The solver and the simulator then follow the repair itself.
+//   - Any other standby is not supported, and gets an error.
 func (b *builder) resolveFailedFailovers() {
 	for sym, s := range declaredAs[*syntax.Standby](b) {
 		n := &b.sys.Nodes[sym.node]

@@ -94,8 +94,8 @@ func startedParts(sym *symbol) []int {
 
 // attachStartNeed makes node a start dependency of parts. at is the place in the source that asks for it.
 func (b *builder) attachStartNeed(parts []int, node int, at syntax.Node) {
-	// Later passes that replace a node look only at the children of other nodes. Wrap node in a series, so that they
-	// find it.
+	// A later pass may replace node, as attachDrops replaces a pool. Such a pass updates Node.Children, but not
+	// Part.StartNeeds. So the parts refer to a series that has node as its only child.
 	n := model.NewNode(model.Series, node)
 	n.UpAt = b.upAtOf(node)
 	series := b.addNode(n, at)
@@ -125,8 +125,9 @@ func (b *builder) addColdStart(sym *symbol, cold *syntax.ColdStart, structure *m
 			help("Move `cold start` to a service on the cycle that has `runs` or `fails`.")
 		return
 	}
+	cycleOf := structure.Component // by node: its strongly connected component
 	for _, child := range b.sys.Nodes[sym.node].Children {
-		if structure.Component[child] == structure.Component[sym.node] { // each depends on the other
+		if cycleOf[child] == cycleOf[sym.node] {
 			b.attachStartNeed(sym.members, child, cold)
 		}
 	}

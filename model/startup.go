@@ -134,9 +134,11 @@ func (s *System) withoutStartNeeds() []Part {
 // Deadlocked lists the parts that could never start again if all parts with start dependencies were down at once. It
 // returns nil if all of them would start.
 //
-// It repeatedly starts the parts that have a cold start or whose start dependencies are available. A standby counts as
-// available only together with the dependencies of its failover, because it may be in the middle of one.
+// A part with a cold start can always start. A standby counts as available only while the dependencies of its failover
+// are available too, because it may be in the middle of a failover.
 func (s *System) Deadlocked() []int {
+	// Take down each part that can only wait for its start dependencies. Then start these parts in rounds, until all
+	// are up or a round starts none.
 	var waiting []int
 	conditions := make([]Condition, len(s.Parts))
 	for i := range s.Parts {
@@ -172,8 +174,8 @@ func (s *System) Deadlocked() []int {
 	}
 }
 
-// duringFailovers returns a copy of s in which failovers take no time (see Settled). In the copy, each standby is down
-// while a dependency of its failover is down.
+// duringFailovers returns a copy of s in which every standby behaves as if it had to fail over: it is down while a
+// dependency of its failover is down. As in the result of Settled, the failover itself takes no time.
 func (s *System) duringFailovers() *System {
 	settled := s.Settled()
 	for node := range s.Nodes {

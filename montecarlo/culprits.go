@@ -75,7 +75,8 @@ func (c *causeTable) addCall(sys *model.System, node int) {
 	c.lossy = append(c.lossy, int32(node))
 	for _, loss := range sys.TryLosses(node) { // lost messages, errors and timeouts
 		c.add(loss.Event, model.None)
-		for _, t := range c.targets { // if the errors are a target's own, number them again with an owner
+		// A loss usually has no owner. The exception is a random error of a target itself, which that target owns.
+		for _, t := range c.targets {
 			c.add(loss.Event, sys.OwnerOfLoss(loss.Event, sys.Targets[t]))
 		}
 	}

@@ -15,7 +15,7 @@ import (
 func (ev *evaluator) value(n int32) value {
 	node := &ev.g.nodes[n]
 	s := &ev.nodes[n]
-	// In a standby of whole services, the result depends on how well the active services work.
+	// A standby of whole services answers as its active members do, except in a split brain or a failover.
 	if node.answersAsActive {
 		switch {
 		case ev.groupOutcomes[n] == model.WrongAnswer: // a split brain
@@ -33,7 +33,7 @@ func (ev *evaluator) value(n int32) value {
 		return certain(ev.effective[node.def.Part].Outcome())
 	case node.kind == model.Series:
 		return ev.atLeast(n, len(node.def.Children))
-	// A service that admits all requests is just its dependencies in series.
+	// If no bad deploy or capacity limit stops any request, a service is just its dependencies in series.
 	case node.kind == model.Service && ev.admitted(n).None == 0:
 		return ev.atLeast(n, len(node.def.Children))
 	case node.kind == model.AtLeast:
@@ -85,12 +85,14 @@ func (n *node) isHealthyPool(t *model.Tally) bool {
 	return n.kind == model.Pool && !n.hasLoad && allUsable && t.Up+t.Stale >= n.def.K
 }
 
-// isFull reports whether node n is up and not degraded. v is its value, and fullChildren is the number of its hard and
-// soft dependencies that are full.
+// isFull reports whether node n gives full service, which means that it is up and not degraded. v is its value, and
+// fullChildren is the number of its hard and soft dependencies that are full.
 //
-// A series, mix, cache or call needs all its children to be full, and an AtLeast node needs K of them. A node with a
-// fallback needs its first child. A service must be up, and have only full dependencies, no live bad deploy and no
-// overload. Any other node is full if all its requests succeed and it is not overloaded.
+//   - A series, mix, cache or call is full if all its children are.
+//   - An AtLeast node is full if K of its children are.
+//   - A node with a fallback is full if its first child is.
+//   - A service is full if it is up, all its dependencies are full, and it has no live bad deploy and no overload.
+//   - Any other node is full if all its requests succeed and it is not overloaded.
 func (ev *evaluator) isFull(n int32, v value, fullChildren int32) bool {
 	node := &ev.g.nodes[n]
 	switch node.kind {
@@ -102,10 +104,10 @@ func (ev *evaluator) isFull(n int32, v value, fullChildren int32) bool {
 		return ev.nodes[node.def.Children[0]].full
 	case model.Service:
 		noBadDeploy := node.deploys == model.None || ev.liveDeploys[node.deploys] == 0
-		// Children are the hard dependencies, and Uses are the soft ones. UpAt is the share of requests that must
-		// succeed.
-		allFull := int(fullChildren) == len(node.def.Children)+len(node.def.Uses)
-		return allFull && noBadDeploy && v.Up(node.def.UpAt) && !ev.overloaded(n)
+		hard, soft := node.def.Children, node.def.Uses
+		allFull := int(fullChildren) == len(hard)+len(soft)
+		requiredShare := node.def.UpAt // of the requests that must succeed
+		return allFull && noBadDeploy && v.Up(requiredShare) && !ev.overloaded(n)
 	}
 	return v.Up(allRequests) && !ev.overloaded(n)
 }

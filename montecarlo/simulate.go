@@ -13,9 +13,9 @@ import (
 	"nines/model"
 )
 
-// This file plans a simulation and runs it. Each [subsystem] is compiled to a [program], and gets one [study] for each
-// kind of run that the wanted measures need. The studies take turns. In each turn, a study does a stage of runs, and
-// then its results decide whether it needs more.
+// This file plans a simulation and runs it. The system is cut into subsystems, and each [subsystem] is compiled to a
+// [program]. A program gets one [study], a series of independent runs, for each [kind] of run that the wanted measures
+// need. The studies take turns. In its turn, called a stage, a study does some runs and then checks if it needs more.
 
 // Options say how long to simulate and what to report. The zero value reports every target, and stops at a relative
 // half-width of one percent or after a few seconds of work.
@@ -193,9 +193,9 @@ func (s *simulation) subsystemsFor(chosen []int) []*subsystem {
 	if s.wantsAny(model.Measure.OfData) {
 		all = append(all, s.dataSubsystems(chosen)...)
 	}
-	// Planned is the downtime that announced maintenance causes, so it needs at least one such maintenance.
+	wantsAnnouncedDowntime := s.wants(model.Planned)
 	hasAnnounced := len(unannounced.Maintenances) < len(s.system.Maintenances)
-	if s.wants(model.Planned) && hasAnnounced {
+	if wantsAnnouncedDowntime && hasAnnounced {
 		all = append(all, s.plannedSubsystems(chosen)...)
 	}
 	return all
@@ -316,10 +316,14 @@ type simulation struct {
 // When requirements are decided, planQuestions chooses the studies. Otherwise each subsystem gets a study of the steady
 // state (see planSteadyState), and a study of missions if a measure over a given time is wanted and defined.
 func (s *simulation) plan(ctx context.Context, subsystems []*subsystem) error {
+	// The subsystems share the effort for first results equally. Together they get at most a third of the budget.
+	firstResultsEffort := min(firstEffort, s.budget()/3)
 	for _, sub := range subsystems {
 		sub.subsystems = len(subsystems)
+		// A standby can be simulated by following each member, or by counting the failed members. If a saved state
+		// has followed them, the resumed simulation must do the same.
 		sub.followsMembers = followedMembers(s.Resume)
-		sub.effort = min(firstEffort, s.budget()/3) / float64(len(subsystems)) // at most a third of the budget in all
+		sub.effort = firstResultsEffort / float64(len(subsystems))
 		if err := s.planSubsystem(ctx, sub); err != nil {
 			return err
 		}
@@ -339,6 +343,8 @@ func (s *simulation) planSubsystem(ctx context.Context, sub *subsystem) error {
 	if err != nil {
 		return err
 	}
+	// The results can depend on which members of each standby are active at the start. planFailovers removes that
+	// dependence from the steady state. tryOtherMembers measures it for the other kinds of study.
 	if err := p.planFailovers(ctx, s.warmedSets(p), s.Horizon); err != nil {
 		return err
 	}
@@ -371,7 +377,8 @@ func (s *simulation) planSubsystem(ctx context.Context, sub *subsystem) error {
 	return nil
 }
 
-// needsOnlyBranches reports whether it is certain that branches of the steady state will be the only study of p.
+// needsOnlyBranches reports whether p is certain to get just one study, of the kind steadyBranches. Such a study is a
+// rare-event simulation of the steady state. Each of its branches forces some failures and follows the recovery.
 func (s *simulation) needsOnlyBranches(p *program) bool {
 	if k, err := s.method(p); err != nil || k != steadyBranches {
 		return false
@@ -383,16 +390,16 @@ func (s *simulation) needsOnlyBranches(p *program) bool {
 }
 
 // planDistributions adds the studies that only the distributions of downtime, outage length and time to failure need.
-// Each study of the steady state gets one study of windows for each length in s.Windows. If it is regenerative and some
-// target has a time to failure, it also gets a study of lives. Programs for data or announced maintenance get none.
+// For each study of the steady state, it adds a study of windows for each length in s.Windows, and a study of lives if
+// that is missing. It adds nothing for the data of a store or for announced maintenance.
 func (s *simulation) planDistributions() {
 	for _, steady := range slices.Clone(s.studies) {
 		p := steady.program
 		if !steady.kind.isSteadyState() || p.isStoreData || p.measuresPlannedDowntime() {
 			continue
 		}
-		// Regenerative branches all begin in the same state, so they give the mean time to failure without a study of
-		// lives. The distribution still needs such a study.
+		// planSteadyState has added no lives to a regenerative study, which gives the mean time to failure by itself.
+		// But only lives can give the distribution of that time.
 		if steady.regenerative && p.hasLifetime() {
 			lives := s.addStudy(lifetime, p, steady.processes)
 			lives.distributionOnly = true
@@ -419,15 +426,18 @@ func (s *simulation) windowLimits(target int, length float64) []limit {
 	for i := range s.system.Requirements {
 		r := &s.system.Requirements[i]
 		if r.Target == target && r.Measure == model.Downtime && isAboutWindows(r) && r.Window == length {
-			limits = append(limits, limit{time: r.Bound.P, atLeast: r.AtLeast, from: r})
+			downtime := r.Bound.P // in seconds
+			limits = append(limits, limit{time: downtime, atLeast: r.AtLeast, from: r})
 		}
 	}
 	return limits
 }
 
-// planFreshBranches adds studies of fresh branches, which force failures during a mission. They help where plain
-// missions may be too reliable to show a failure. A study of missions gets one if its steady state uses branches and
-// needsFreshBranches holds. planFreshBranches does nothing unless reliability, durability or data loss is wanted.
+// planFreshBranches adds studies of the kind freshBranches. A mission is a run of a new system for a fixed time. In a
+// very reliable system, hardly any mission fails, so these studies force failures during the mission.
+//
+// A study of missions gets such a companion if its steady state is simulated by branches and needsFreshBranches is
+// true. planFreshBranches does nothing unless reliability, durability or data loss is wanted.
 func (s *simulation) planFreshBranches() {
 	if !s.wants(model.Reliability, model.Durability, model.DataLoss) {
 		return
@@ -452,9 +462,12 @@ func (s *simulation) windowed() bool {
 	})
 }
 
-// warmedSets returns the indexes of the sets in p.sets that must be simulated for a while to reach their steady state
-// (a warm-up). Plain runs of the steady state need this for all sets, and so do windows. Branches need it only for
-// p.branching.sets. The result is nil if the chosen method does not apply.
+// warmedSets returns the indexes of the elements of p.sets that need a warm-up. A set holds components that interact,
+// such as the members of a standby. A warm-up simulates them, without counting, until they reach their steady state.
+//
+// Plain runs of the steady state and windows need a warm-up for every set. Branches need one only for the sets in
+// p.branching.sets, which remember something between failures, such as their active members. The result is nil if
+// Options.Method does not apply to p.
 func (s *simulation) warmedSets(p *program) []int {
 	k, err := s.method(p)
 	switch {
@@ -486,6 +499,7 @@ func (s *simulation) planSteadyState(p *program, processes []*process) (steady *
 	steady.regenerative = kind == steadyBranches && p.regenerative()
 	if !steady.regenerative && p.hasLifetime() && s.wants(model.MTTF, model.MTTDL) {
 		steady.lives = s.addStudy(lifetime, p, processes)
+		// If the lives turn out to be too long to simulate, branches can estimate the mean time to failure instead.
 		steady.lives.hasFallback = kind == steadyBranches
 	}
 	return steady, nil
@@ -603,10 +617,11 @@ func (s *simulation) hasEnoughRuns(study *study) bool {
 	return s.goal() > 0 && study.samplingPrecision(s.Confidence) <= s.goal()
 }
 
-// runEvents returns the most events that one run of study may take, or 0 if there is no limit. That is an equal share
-// of the budget for each study, so that the runs that turn out to be too long take no more than the budget together.
-// The result is never below minRunEvents, unless it is 0.
+// runEvents returns the most events that one run of study may take, or 0 if there is no limit. A limit is at least
+// minRunEvents.
 func (s *simulation) runEvents(study *study) int64 {
+	// A run that exceeds the limit ends its study, so each study wastes at most one run. With an equal share of the
+	// budget as the limit, all the wasted runs together fit into the budget.
 	events := s.budget() / float64(len(s.studies)) / study.program.eventCost
 	if events > math.MaxInt64/2 { // the budget is practically unlimited
 		return 0
@@ -639,8 +654,8 @@ func (s *simulation) nextStudy() *study {
 	return furthestBehind
 }
 
-// weightedEffort returns the effort of s so far, times its effortDivisor. Studies that have each had their share of
-// the effort have the same weighted effort.
+// weightedEffort returns the effort of s so far, scaled so that studies of all kinds can be compared. For example, a
+// study of missions gets a quarter of the effort of a study of the steady state, so its effort counts four times.
 func (s *study) weightedEffort() float64 { return s.effort() * s.effortDivisor() }
 
 // effort returns the cost of all studies so far, in events of a small system.
@@ -664,8 +679,10 @@ func (s *simulation) planNextStage(next *study) int {
 	var n int
 	switch {
 	case next.runs > 0:
-		toQuadruple := min(3*next.runs, firstStage-next.runs)
-		wanted := max(toQuadruple, int(stageGrowth*float64(next.runs)))
+		// For example, the total grows from 4 runs to 16, 64, 89, 124 and so on.
+		fastGrowth := min(3*next.runs, firstStage-next.runs) // quadruples the total, up to firstStage
+		slowGrowth := int(stageGrowth * float64(next.runs))
+		wanted := max(fastGrowth, slowGrowth)
 		affordable := math.Ceil(share / next.effort() * float64(next.runs)) // at the mean cost of the runs so far
 		n = max(1, int(min(float64(wanted), affordable)))
 	case next.kind == lifetime:

@@ -170,7 +170,7 @@ func (b *batcher) checkSameAsFirst(first *lexer.Token, t lexer.Token, kind, help
 
 // endsWithClock reports whether the last significant tokens end a time of day, as in "08:00", "8-18" or "5pm".
 func (b *batcher) endsWithClock() bool {
-	// The window ends with the two tokens that were scanned last.
+	// The scanner runs two tokens ahead of window.current, so window.next and window.newest were scanned last.
 	beforeLast, last := b.window.next.Token, b.window.newest.Token
 	if halfOfDay(last.Value) != "" { // "am" or "pm"
 		return true

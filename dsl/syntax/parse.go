@@ -31,7 +31,9 @@ type parser struct {
 	inRequirement bool // the current statement is a requirement
 	lastSynonym   int  // the source offset of the last synonym that was replaced, or noSynonym
 
-	interruptedUntil Position // the end of the last body that held a misplaced statement
+	// A statement that is not allowed inside a body, such as a component in another component, interrupts that body.
+	// interruptedUntil is the end of the last such body. The parser skips the clauses that remain before it.
+	interruptedUntil Position
 }
 
 // Parse parses a model file. The name is used only in positions. The File is never nil: after errors, it
@@ -118,8 +120,8 @@ func (p *parser) recordError(e Error) {
 // the next statement may start, and returns nil. After some errors, such as an invalid clause, it still returns the
 // statement.
 //
-// After a misplaced statement has cut a body short, the leftover tokens of that body are not reported as further
-// errors. Each call skips one of them and returns nil.
+// If the next token is left over from an interrupted body (see parser.interruptedUntil), statement only skips that
+// token, and returns nil without an error.
 func (p *parser) statement() Statement {
 	if p.skipInterrupted() {
 		return nil
@@ -328,10 +330,11 @@ func (r *reader) clauseRule(kind string) rule[Clause] {
 	if read == nil {
 		read = r.clauseWithoutKeyword(kind)
 	}
-	// In a domain, words such as "crew" and "maintenance" can start either a clause or a statement. In other bodies,
-	// only "crew" is ambiguous. The statement wins if the next tokens fit it.
-	ambiguous := (kind == "domain" || t.Value == "crew") && !clauseStarts[t.Value]
-	if ambiguous && startsStatement(t, r.peekAt(1), r.peekAt(2)) {
+	// Some keywords can start either a clause or a statement: "crew" in any body, and words such as "maintenance" in a
+	// domain. Such a keyword starts a statement if the next tokens fit one.
+	alwaysStartsClause := clauseStarts[t.Value]
+	mayStartStatement := (kind == "domain" || t.Value == "crew") && !alwaysStartsClause
+	if mayStartStatement && startsStatement(t, r.peekAt(1), r.peekAt(2)) {
 		return nil
 	}
 	return read
@@ -356,17 +359,16 @@ func (p *parser) atDeclaration() bool {
 	return slices.ContainsFunc(p.restOfBody(t), listsComponents)
 }
 
-// isInsideBody reports whether the statement that starts at t belongs to the body that is being read. The alternative
-// is that the body lacks its closing brace.
-//
-// An indented statement always belongs to the body. An unindented one does only if a closing brace follows before any
-// other statement, and there is no enclosing domain that this brace could close instead.
+// isInsideBody reports whether the statement that starts at t belongs to the body that is being read. If it does not,
+// the user has forgotten the closing brace of that body before t. An indented statement always belongs to the body.
 func (p *parser) isInsideBody(t lexer.Token, unindented bool) bool {
 	if !unindented {
 		return true
 	}
-	rest := p.restOfBody(t)
-	return p.domainDepth == 0 && rest != nil && !holdsStatement(rest[1:])
+	// The statement belongs to the body if the body's closing brace comes before the next statement. Inside a domain,
+	// a brace proves nothing, because it may close the domain.
+	untilBrace := p.restOfBody(t) // starts with t; nil if no closing brace follows
+	return p.domainDepth == 0 && untilBrace != nil && !holdsStatement(untilBrace[1:])
 }
 
 // clauseWithoutKeyword returns the rule for the next clause in a body of the given kind, if that clause starts with
@@ -378,8 +380,8 @@ func (r *reader) clauseWithoutKeyword(kind string) rule[Clause] {
 	case (kind == "component" || kind == "service") && r.isAny("replicas", "instances") && r.valueAt(1):
 		return replicasRule
 	case (kind == "component" || kind == "domain") && r.is("by") && IsName(r.peekAt(1).Value):
-		// Read the "by ops" of "repair 1h by ops" as a clause that names the crew. In a service, that clause would be
-		// wrong: it would assign the crew to the service's replicas, and not to this one failure.
+		// In "repair 1h by ops", the words "by ops" form a clause of their own, which names the crew. A service does
+		// not allow this form. There the clause would apply to the replicas, although the user means this one failure.
 		return repairedByClause
 	}
 	return nil

@@ -142,24 +142,25 @@ func (s *Families) Without(f, g Family) Family {
 	if !s.takeStep() {
 		return Empty
 	}
-	// Branch on the smaller of the two top elements. a.hi holds the sets of f that have a.v, and a.lo the others.
-	a, b := s.nodes[f], s.nodes[g]
+	// Split both families by the smallest element v that occurs in either. The sets without v are in lo, and the sets
+	// with v are in hi.
+	fNode, gNode := s.nodes[f], s.nodes[g]
 	var r Family
 	switch {
-	case a.v < b.v:
-		// No set in g has the element a.v.
-		lo := s.Without(a.lo, g)
-		r = s.makeNode(a.v, lo, s.Without(a.hi, g))
-	case a.v > b.v:
-		// No set in f has the element b.v, so the sets of g that have it remove nothing.
-		r = s.Without(f, b.lo)
+	case fNode.v < gNode.v:
+		// Only f has v, so v does not affect which sets are supersets.
+		lo := s.Without(fNode.lo, g)
+		r = s.makeNode(fNode.v, lo, s.Without(fNode.hi, g))
+	case fNode.v > gNode.v:
+		// Only g has v. No set in f is a superset of a set with v, so ignore gNode.hi.
+		r = s.Without(f, gNode.lo)
 	default:
-		// f and g have the same top element v. A set of f without v can only be a superset of the sets in b.lo. A set
-		// with v can also be a superset of the sets in b.hi.
-		lo := s.Without(a.lo, b.lo)
-		hi := s.Without(a.hi, b.lo)
-		hi = s.Without(hi, b.hi)
-		r = s.makeNode(a.v, lo, hi)
+		// Both have v. A set without v can be a superset only of sets without v. A set with v can be a superset of
+		// either kind.
+		lo := s.Without(fNode.lo, gNode.lo)
+		hi := s.Without(fNode.hi, gNode.lo)
+		hi = s.Without(hi, gNode.hi)
+		r = s.makeNode(fNode.v, lo, hi)
 	}
 	return s.remember(f, g, withoutOp, r)
 }
@@ -178,17 +179,17 @@ func (s *Families) Minus(f, g Family) Family {
 	if !s.takeStep() {
 		return Empty
 	}
-	// Branch on the smaller of the two top elements. Sets that have it can only equal other sets that have it.
-	a, b := s.nodes[f], s.nodes[g]
+	// Split both families by the smallest element v that occurs in either, as in Without.
+	fNode, gNode := s.nodes[f], s.nodes[g]
 	var r Family
 	switch {
-	case a.v < b.v:
-		r = s.makeNode(a.v, s.Minus(a.lo, g), a.hi)
-	case a.v > b.v:
-		r = s.Minus(f, b.lo)
-	default:
-		lo := s.Minus(a.lo, b.lo)
-		r = s.makeNode(a.v, lo, s.Minus(a.hi, b.hi))
+	case fNode.v < gNode.v: // only f has v, so all its sets with v remain
+		r = s.makeNode(fNode.v, s.Minus(fNode.lo, g), fNode.hi)
+	case fNode.v > gNode.v: // only g has v, so its sets with v remove nothing
+		r = s.Minus(f, gNode.lo)
+	default: // both have v
+		lo := s.Minus(fNode.lo, gNode.lo)
+		r = s.makeNode(fNode.v, lo, s.Minus(fNode.hi, gNode.hi))
 	}
 	return s.remember(f, g, minusOp, r)
 }

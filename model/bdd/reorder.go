@@ -15,7 +15,8 @@ func (m *Manager) Reorder() {
 const (
 	maxSiftWork = 100 // sifting ends after this much work
 
-	// Sifting ends after only maxFruitlessWork if the diagrams still have more than fruitlessFraction of their size.
+	// Sifting is fruitless if the diagrams still have more than fruitlessFraction of their initial size after
+	// maxFruitlessWork. It then ends early.
 	maxFruitlessWork  = 20
 	fruitlessFraction = 0.99
 
@@ -30,11 +31,15 @@ const (
 // Manager.live is always the exact size of the diagrams.
 type sifter struct {
 	*Manager
-	refs            []uint32 // by node: the number of edges to it, plus 1 if it is a root of the garbage collector
-	order           []group  // from top to bottom
-	interactionSets []int32  // by variable: a union-find forest of the variables that occur in a function together
-	moved           []uint32 // scratch for swap
-	work            int      // the number of nodes visited so far
+	refs  []uint32 // by node: the number of edges to it, plus 1 if it is a root of the garbage collector
+	order []group  // from top to bottom
+	moved []uint32 // the nodes that the current swap rewrites
+	work  int      // the number of nodes visited so far
+
+	// interactionSets divides the variables into sets, so that no function depends on variables from two sets. Swapping
+	// variables from different sets therefore changes no node. It is a union-find forest that holds the parent of each
+	// variable.
+	interactionSets []int32
 }
 
 // sift moves each group of variables that is in use to its best position, from the bottom group up. It stops early if
@@ -113,8 +118,7 @@ func (s *sifter) joinInteractionSets(a, b uint32) {
 	s.interactionSets[rootA] = int32(rootB)
 }
 
-// interactionSet returns the representative of v in the union-find forest of variables that occur in a function
-// together.
+// interactionSet returns the variable that represents the interaction set of v, which is the root of its tree.
 func (s *sifter) interactionSet(v uint32) uint32 {
 	for s.interactionSets[v] != int32(v) {
 		s.interactionSets[v] = s.interactionSets[s.interactionSets[v]] // shorten the path for the next search
@@ -138,7 +142,8 @@ func (s *sifter) unused(v uint32) bool {
 	if s.tables[v].count != 1 {
 		return false
 	}
-	// The only node of v is the function v itself. Its one reference as a root is always there.
+	// Every variable has a node for its literal, "if v then True else False". That node is a root of the garbage
+	// collector, which accounts for one reference. Any further reference comes from another function.
 	literal := s.findOrAdd(v, False, True)
 	return s.refs[literal.node()] == 1
 }
@@ -186,13 +191,14 @@ func (b *placement) offer(at, size int) {
 // siftDown moves the group at position at downward one step at a time, and offers each position to best. It returns the
 // final position. It stops early if no lower position can beat best, or if the diagrams grow too much.
 func (s *sifter) siftDown(at int, best *placement) int {
-	// Only the groups below can shrink as this one moves down. So the diagrams can lose at most gain nodes.
-	gain := 0
+	// A swap frees only nodes of the lower variable. So at best, the moving group removes all nodes of the groups that
+	// it has yet to pass.
+	removable := 0
 	for _, g := range s.order[at+1:] {
-		gain += s.nodesIn(g)
+		removable += s.nodesIn(g)
 	}
-	for at < len(s.order)-1 && s.live-gain < best.size && s.mayKeepMoving(best) {
-		gain -= s.nodesIn(s.order[at+1])
+	for at < len(s.order)-1 && s.live-removable < best.size && s.mayKeepMoving(best) {
+		removable -= s.nodesIn(s.order[at+1]) // the group that is passed next
 		s.swapGroups(at)
 		at++
 		best.offer(at, s.live)
@@ -203,19 +209,20 @@ func (s *sifter) siftDown(at int, best *placement) int {
 // siftUp moves the group at position at upward one step at a time, and offers each position to best. It returns the
 // final position. It stops early if no higher position can beat best, or if the diagrams grow too much.
 func (s *sifter) siftUp(at int, best *placement) int {
-	// Only this group and the groups above can shrink as it moves up. So the diagrams can lose at most gain nodes.
-	gain := 0
+	// A swap changes only the nodes of its two variables. So at best, the moving group removes its own nodes and all
+	// nodes of the groups that it has yet to pass.
+	removable := 0
 	for _, g := range s.order[:at+1] {
-		gain += s.nodesIn(g)
+		removable += s.nodesIn(g)
 	}
-	for at > 0 && s.live-gain < best.size && s.mayKeepMoving(best) {
-		passed := s.nodesIn(s.order[at-1])
-		oldSize := s.nodesIn(s.order[at])
+	for at > 0 && s.live-removable < best.size && s.mayKeepMoving(best) {
+		passedNodes := s.nodesIn(s.order[at-1])
+		ownNodesBefore := s.nodesIn(s.order[at])
 		s.swapGroups(at - 1)
 		at--
-		newSize := s.nodesIn(s.order[at])
-		gain -= passed // the group that was passed can no longer shrink
-		gain += newSize - oldSize
+		ownNodesAfter := s.nodesIn(s.order[at])
+		removable -= passedNodes
+		removable += ownNodesAfter - ownNodesBefore
 		best.offer(at, s.live)
 	}
 	return at

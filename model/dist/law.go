@@ -86,7 +86,8 @@ func logSurvival(cdf, survival float64) float64 {
 // invert uses Newton's method, and keeps a bracket [lo, hi] around the solution. If a step leaves the bracket or
 // convergence is slow, it bisects the bracket instead, which takes at most 64 steps.
 //
-// A relative error e in CDF causes a relative error of e*p/(t*Density) in t. For Survival, it is e*q/(t*Density).
+// The result is only as accurate as the distribution's methods. A relative error e in CDF causes a relative error of
+// e*p/(t*Density) in t. A relative error e in Survival causes e*q/(t*Density).
 func invert(l Law, p, q float64) float64 {
 	switch {
 	case math.IsNaN(p) || p == 0:

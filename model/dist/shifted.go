@@ -25,9 +25,11 @@ func shiftable(f Family) *Family {
 	for _, form := range f.Forms {
 		shifted.Forms = append(shifted.Forms, form.withAfter())
 	}
-	// The last form must accept the values that Shifted.Parameters returns. For 1h plus an exponential time with the
-	// mean 2h, those are 2h and 1h. The form (mean, after) would read 2h as the overall mean, which is 3h. So unless
-	// the last form has a scale, add a copy of it that takes one: (scale, after).
+	// Passing the result of Shifted.Parameters to the last form must recreate the distribution. That works if the form
+	// takes a scale, but not if it takes a mean or median.
+	//
+	// For example, take 1h plus an exponential time with the mean 2h. Its parameters are (2h, 1h). The form
+	// (mean, after) would read 2h as the overall mean, which is really 3h. So append the form (scale, after).
 	last := f.Forms[len(f.Forms)-1]
 	if !slices.Contains(last.Parameters, scaleParam) {
 		last.Parameters = slices.Clone(last.Parameters)

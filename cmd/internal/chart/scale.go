@@ -103,8 +103,8 @@ func (a *Axis) ticks(s span, wanted int) (list []tick, unit string) {
 	case a.Of == Share:
 		list = stepTicks(s, wanted, tickUnit{size: 0.01, suffix: " %"})
 	case a.Of == Complement:
-		// The coordinates are the negated values.
-		list = a.linearTicks(span{low: -s.high, high: -s.low}, wanted, formatComplement)
+		values := span{low: -s.high, high: -s.low} // on this axis, the value x has the coordinate -x
+		list = a.linearTicks(values, wanted, formatComplement)
 	case a.Whole:
 		// Ask for so few ticks that they are at least 1 apart.
 		wholeSteps := max(1, int(s.high-s.low))

@@ -40,7 +40,8 @@ func (b *builder) describeNetwork(box *Node, index int) {
 		box.State = Degraded
 	}
 
-	// Links in different networks can have the same name, so count only the targets that use this network.
+	// An explanation identifies a link only by its name, which a link in another network may have too. So use only the
+	// explanations of targets that depend on this network.
 	for i := range b.Explanations {
 		if x := &b.Explanations[i]; b.usesNetwork(x.Target.Node, index) {
 			assignNetworkCauses(box, x)

@@ -126,13 +126,16 @@ func causeFootnotes(anySingle, anyPartial bool, unlisted []string) []string {
 func (v targetView) outagesOf(c summary.Cause) string {
 	share := 0.0 // of all outages
 	for _, entry := range c.Entries {
-		// Find the importance of the whole component, not of one failure mode. Its Outages field is the share of the
-		// outages that the component starts.
+		// Look for the component as a whole, and skip the entries for its single failure modes.
 		i := slices.IndexFunc(v.Importance, func(event model.Importance) bool {
-			return event.Name == v.starterOf(entry) && event.Cause == entry.Cause && !event.Mode
+			isFailureMode := event.Mode
+			return event.Name == v.starterOf(entry) && event.Cause == entry.Cause && !isFailureMode
 		})
-		if i >= 0 && v.Importance[i].Outages > 0 {
-			share += v.Importance[i].Outages
+		if i < 0 {
+			continue
+		}
+		if shareStarted := v.Importance[i].Outages; shareStarted > 0 {
+			share += shareStarted
 		}
 	}
 	rate, known := v.Find(model.Outages)
@@ -145,20 +148,21 @@ func (v targetView) outagesOf(c summary.Cause) string {
 	return v.numberText(rate.Value * share)
 }
 
-// starterOf returns the name under which v.Importance lists the outages for the row of a cause. That is usually the
-// name of the cause itself.
+// starterOf returns the name of the entry in v.Importance that counts the outages that a cause starts. That is usually
+// the name of the cause itself.
 //
-// The exception is a cause such as "db: not noticed". If "db" has no row of its own, this row shows the outages of
-// "db", unless v.Importance has a separate entry for "db: not noticed".
+// The exception is the detection time of a component, such as "db: not noticed". If v.Importance has no entry
+// for it, and "db" itself is not among the causes of downtime, starterOf returns "db".
 func (v targetView) starterOf(cause model.Cost) string {
-	hasOwnRow := slices.ContainsFunc(v.Budget, func(c model.Cost) bool {
-		return c.Name == cause.Subject() && c.Cause == cause.Cause
+	component := cause.Subject() // "db" for both "db" and "db: not noticed"
+	componentIsCause := slices.ContainsFunc(v.Budget, func(c model.Cost) bool {
+		return c.Name == component && c.Cause == cause.Cause
 	})
-	hasOwnEvent := slices.ContainsFunc(v.Importance, func(i model.Importance) bool { return i.Name == cause.Name })
-	if hasOwnRow || hasOwnEvent {
+	hasOwnEntry := slices.ContainsFunc(v.Importance, func(i model.Importance) bool { return i.Name == cause.Name })
+	if componentIsCause || hasOwnEntry {
 		return cause.Name
 	}
-	return cause.Subject()
+	return component
 }
 
 // placeOf returns the line that declares a cause, or "" if the causes that c sums up are on different lines.
@@ -415,10 +419,10 @@ func domainNoun(name string) string {
 func (v targetView) overloads() table {
 	t := table{align: "lrl", head: []string{"OVERLOADED", "SHARE OF TIME", "ONE FAILURE IS ENOUGH"}}
 	for _, o := range v.Overloads {
-		// o.Alone lists the failures that are enough on their own. Merge web[1] and web[2] into web[1..2]. A label has
-		// no text besides the name.
-		splitLabel := func(label *string) (name *string, rest string) { return label, "" }
-		labels := mergeCopies(eventLabels(o.Alone), splitLabel)
+		enoughAlone := eventLabels(o.Alone)
+		// Merge labels such as web[1] and web[2] into web[1..2].
+		wholeLabelIsName := func(label *string) (name *string, rest string) { return label, "" }
+		labels := mergeCopies(enoughAlone, wholeLabelIsName)
 		alone := lists.Join(labels, maxNames)
 		t.rows = append(t.rows, []string{chart.Clean(o.Name), v.probabilityText(o.Probability), alone})
 	}

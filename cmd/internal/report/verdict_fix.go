@@ -60,15 +60,17 @@ func (w *verdictWriter) fix() *fix {
 
 // addAssumptions records in f what the predicted effect of a change on the measure m assumes.
 func (f *fix) addAssumptions(change model.Improvement, m model.Measure) {
-	f.Failover = max(f.Failover, change.Takeover) // Takeover is the assumed failover time, or 0 for none
+	failoverTime := change.Takeover
+	f.Failover = max(f.Failover, failoverTime)
 	f.Fallback = f.Fallback || change.Change == model.Fallback
 	if premise := chart.Clean(summary.Premise(change)); premise != "" && !slices.Contains(f.Assumes, premise) {
 		f.Assumes = append(f.Assumes, premise)
 	}
-	// Even a short failover is an outage, so a spare lowers the number of outages only if it takes over instantly.
-	addsSecondReplica := change.Change == model.OneMore && change.Parts == 1
+	// Even a short failover is an outage, so a spare lowers the number of outages only if the failover is instant.
+	replicasBefore := change.Parts
+	addsSecondReplica := change.Change == model.OneMore && replicasBefore == 1
 	addsSpare := change.Change == model.Fallback || addsSecondReplica
-	if addsSpare && change.Takeover == 0 && model.CountsOutages(m) {
+	if addsSpare && failoverTime == 0 && model.CountsOutages(m) {
 		f.InstantFailover = true
 	}
 }
@@ -76,23 +78,27 @@ func (f *fix) addAssumptions(change model.Improvement, m model.Measure) {
 // resultAfterFix formats the value that the required measure has after the plan or, without a plan, after the remedy.
 // It returns "" if that value cannot be predicted.
 func (w *verdictWriter) resultAfterFix() string {
-	// A change predicts the unavailability. If the requirement is about another measure, the change may also predict
-	// that measure in its Value, which then takes precedence.
+	// A change may come with a prediction of the required measure, such as the MTTF. Without such a prediction, the
+	// measure is derived from the unavailability after the change.
 	if plan := w.Together; plan != nil {
-		text := w.resultOf(plan.After.Value, quantity.FormOf(plan.After)) // the unavailability after all steps
-		if last := plan.Steps[len(plan.Steps)-1].Improvement; last.Value != nil {
-			text, _ = w.describe(*last.Value)
+		lastChange := plan.Steps[len(plan.Steps)-1].Improvement
+		if predicted := lastChange.Value; predicted != nil {
+			text, _ := w.describe(*predicted)
+			return text
 		}
-		return text
+		unavailability := plan.After // after all steps
+		return w.resultOf(unavailability.Value, quantity.FormOf(unavailability))
 	}
-	if w.Requirement.Survives != nil || w.Value == nil { // the verdict is not about a value
+	current := w.Value // the required measure without any change
+	isAboutNumber := w.Requirement.Survives == nil && current != nil
+	if !isAboutNumber {
 		return ""
 	}
-	if w.Remedy.Value != nil {
-		text, _ := w.describe(*w.Remedy.Value)
+	if predicted := w.Remedy.Value; predicted != nil {
+		text, _ := w.describe(*predicted)
 		return text
 	}
-	return w.resultOf(w.Remedy.Unavailability, quantity.FormOf(*w.Value))
+	return w.resultOf(w.Remedy.Unavailability, quantity.FormOf(*current))
 }
 
 // resultOf converts an unavailability to the measure of the requirement and formats it. It returns "" if the measure

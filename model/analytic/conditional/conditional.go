@@ -165,14 +165,14 @@ func (d *Diagram) Slopes(fs []bdd.Ref, under [][]bdd.Prob) *Slopes {
 
 // Of returns the derivatives of the probability of f. f must be fs[i], where fs was passed to Diagram.Slopes.
 //
-// modules[c][k] is the derivative with respect to module k in case c, times the probability of that case. shared[a][k]
-// is the derivative with respect to the variable Shared[k] under assignment a.
+// modules[c][m] is the derivative with respect to module m in case c, times the probability of that case.
+// shared[a][k] is the derivative with respect to the variable Shared[k] under assignment a.
 func (s *Slopes) Of(i int, f bdd.Ref) (modules, shared [][]float64) {
 	// The Birnbaum importance of a variable is the derivative of the probability of f with respect to it.
 	modules, _ = s.Manager.Birnbaum([]bdd.Ref{f}, s.weights...)
 	for c, slopes := range modules {
-		for k := range slopes {
-			slopes[k] *= s.sharedStateProb[c]
+		for m := range slopes {
+			slopes[m] *= s.sharedStateProb[c]
 		}
 		a := s.assignment[c]
 		if c == 0 || a != s.assignment[c-1] { // the first case of an assignment; its cases are consecutive
@@ -183,17 +183,24 @@ func (s *Slopes) Of(i int, f bdd.Ref) (modules, shared [][]float64) {
 	return modules, shared
 }
 
-// addSharedSlopes adds the contribution of case c to slopes, the derivatives of function i with respect to the shared
-// variables. For each shared variable k that is false in c, it looks for the earlier case that differs only in k. That
-// pair of cases adds this term to slopes[k]:
+// addSharedSlopes adds the terms for case c to slopes, which holds the derivatives of function i with respect to the
+// shared variables.
 //
-//	P(state of the other shared variables) * (P(function | k true) - P(function | k false))
+// The derivative for variable k is P(function | k true) - P(function | k false), averaged over the states of the other
+// shared variables. Each of these states has a pair of cases, one with k true and one with k false, and gives the term
+//
+//	P(either case of the pair) * (P(function | case with k true) - P(function | case with k false))
+//
+// addSharedSlopes adds the terms of the pairs in which c is the case with k false. A pair adds nothing if one of its
+// cases was left out for having probability 0.
 func (s *Slopes) addSharedSlopes(slopes []float64, i, c int) {
+	// The case with k true has the lower state, so it comes before c.
 	for other := c - 1; other >= 0 && s.assignment[other] == s.assignment[c]; other-- {
 		for k := range s.Shared {
 			if differOnlyIn(k, s.sharedState[other], s.sharedState[c]) {
 				pairProb := s.sharedStateProb[other] + s.sharedStateProb[c]
-				slopes[k] += pairProb * bdd.Rise(s.functionProbs[c][i], s.functionProbs[other][i])
+				whenTrue, whenFalse := s.functionProbs[other][i], s.functionProbs[c][i]
+				slopes[k] += pairProb * bdd.Rise(whenFalse, whenTrue)
 			}
 		}
 	}
@@ -217,8 +224,8 @@ func (d *Diagram) Birnbaum(fs []bdd.Ref, under [][]bdd.Prob) func(i int) [][]flo
 	for c, vars := range s.Vars {
 		weights[c] = d.fullDiagram.Weigh(vars)
 	}
-	// withinModule[c][v] is the derivative, in case c, of a module with respect to its private variable v. Such a
-	// variable matters to only one module, so one pass gives the derivatives of all modules.
+	// withinModule[c][v] is the derivative in case c of the module that owns the private variable v, with respect to v.
+	// The call returns the sum of the derivatives of all modules, but the other modules do not depend on v and add 0.
 	withinModule, _ := d.fullDiagram.Birnbaum(d.Modules, weights...)
 	return func(i int) [][]float64 {
 		slopes := make([][]float64, len(under))
@@ -229,13 +236,14 @@ func (d *Diagram) Birnbaum(fs []bdd.Ref, under [][]bdd.Prob) func(i int) [][]flo
 				slopes[a][v] = shared[a][k]
 			}
 		}
-		// Apply the chain rule for the private variables.
+		// A private variable v affects the function only through its module m. By the chain rule,
+		// d function/d v = d function/d m * d m/d v. The first factor is already weighted by the probability of case c.
 		for c, byModule := range modules {
-			for k, slope := range byModule {
+			for m, slope := range byModule {
 				if slope == 0 {
 					continue
 				}
-				for _, v := range d.privateVars[k] {
+				for _, v := range d.privateVars[m] {
 					// The conversion prevents fused multiply-add, as in Probs.
 					slopes[s.assignment[c]][v] += float64(slope * withinModule[c][v])
 				}

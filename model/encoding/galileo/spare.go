@@ -186,7 +186,8 @@ func (r *decoder) applyTriggers(gates, members []*event) {
 			hits[t]++
 		}
 	}
-	domains := map[*event][]*event{} // for each trigger, the basic events that become failure domains
+	// A trigger that is an `or` of several basic events becomes several failure domains, one for each event.
+	domains := map[*event][]*event{} // by trigger
 	for _, m := range members {
 		var common []*event // the triggers that take down every member
 		for _, t := range m.triggers {
@@ -248,7 +249,7 @@ func (e *event) addDomains(domains []*event) {
 // have a failure rate, and must not be an input of a spare gate or have triggers of its own.
 func (r *decoder) markDomains(t *event) []*event {
 	const maxEvents = 100
-	var causes []*event
+	var domains []*event
 	queue := []*event{t}
 	for i := 0; i < len(queue); i++ {
 		e := queue[i]
@@ -263,12 +264,12 @@ func (r *decoder) markDomains(t *event) []*event {
 		if !canBeDomain {
 			return nil
 		}
-		if !slices.Contains(causes, e) {
-			causes = append(causes, e)
+		if !slices.Contains(domains, e) {
+			domains = append(domains, e)
 		}
 	}
-	for _, e := range causes {
+	for _, e := range domains {
 		e.isDomain = true
 	}
-	return causes
+	return domains
 }

@@ -8,13 +8,20 @@ import (
 	"nines/model"
 )
 
-// A slot is the state of one active position in a standby, or of the leadership of a quorum. Methods identify a slot
-// by its index k, and a member by its position among the children of the group's node. Each member is a single part.
+// A slot is the state of one active position in a standby, or of the leadership of a quorum. For example, a standby in
+// which two of three servers are active has two slots. Each slot fails over by itself.
+//
+// Methods identify a slot by its index k in state.slots. They identify a member of a standby or quorum by its position
+// among the children of the group's node. Each member is a single part.
 type slot struct {
-	phase     phase
-	member    uint8 // the member that is active, or was active last
-	candidate uint8 // the member that is being promoted, or was tried last
-	turn      uint8 // its position among the slots that wait for a member, from 1
+	phase  phase
+	member uint8 // the member that is active, or was active last
+
+	// candidate is the member that is being promoted. In a slot that waits for a member, the next search begins after
+	// candidate.
+	candidate uint8
+
+	turn uint8 // the position of the slot in the queue of waiting slots, from 1
 }
 
 // A phase is a step in the failover of a slot. The code compares phases, so their order matters.
@@ -177,15 +184,19 @@ func (in *Interpreter) canSwitch(s *state, k int) bool {
 	return true
 }
 
-// available reports whether slot k may promote a member now. The member must not be known to be down, no other slot
-// may have it, and the dependencies of the failover must be up. If promotions take no time, a member is also
-// unavailable when its failure domain has an undetected failure and the member itself has none.
+// available reports whether slot k may promote a member now. It may, unless one of these holds:
+//   - The member is known to be down.
+//   - Promotions are instant, and a failure domain of the member has an undetected failure, but the member has none.
+//   - Another slot holds the member or is promoting it.
+//   - A dependency of the failover is down.
 func (in *Interpreter) available(s *state, k int, member uint8) bool {
 	i := in.partOf(k, member)
-	c := in.condition(s, k, member)
-	// Lost means failed but not yet detected. c includes the member's domains, and s.parts[i] does not.
-	inLostDomain := c == model.Lost && s.parts[i].condition != model.Lost
-	if c == model.Down || (inLostDomain && mean(in.group(k).Waiting.Switch) == 0) {
+	withDomains := in.condition(s, k, member)
+	if withDomains == model.Down {
+		return false
+	}
+	onlyDomainUndetected := withDomains == model.Lost && s.parts[i].condition != model.Lost
+	if onlyDomainUndetected && mean(in.group(k).Waiting.Switch) == 0 {
 		return false
 	}
 	for other, sl := range in.slotsIn(s) {
@@ -221,8 +232,10 @@ func (in *Interpreter) isPlainStandby(k int) bool {
 			return false
 		}
 	}
-	// K is 0 or 1 for a single active member. Returns means failback.
-	return n.K <= 1 && len(n.Waiting.Needs) == 0 && !n.Waiting.Returns
+	hasOneActive := n.K <= 1
+	failsBack := n.Waiting.Returns
+	failoverHasDependencies := len(n.Waiting.Needs) > 0
+	return hasOneActive && !failsBack && !failoverHasDependencies
 }
 
 // promote begins a failover of slot k to the next available member after the given one.
@@ -241,12 +254,15 @@ func (in *Interpreter) promote(s *state, k int, after uint8) {
 		return
 	}
 	sl.phase = vacant
+	// The next search will begin after sl.candidate.
+	hasSeveralActive := in.group(k).K > 1
 	switch {
-	case in.group(k).K > 1: // with several active members, the search starts over at the first member
-		sl.candidate = in.memberCount(k) - 1
-	case in.isPlainStandby(k): // the search continues where it stopped
-		sl.candidate = after
-	default: // the search continues after the member that was active
+	case hasSeveralActive:
+		lastMember := in.memberCount(k) - 1
+		sl.candidate = lastMember // the search wraps around to the first member
+	case in.isPlainStandby(k):
+		sl.candidate = after // repeat the same search
+	default:
 		sl.candidate = sl.member
 	}
 }
@@ -262,14 +278,17 @@ func (in *Interpreter) reactToDetection(s *state, i int) {
 	}
 }
 
-// failbackMember returns an available member that slot k should fail back to, if there is one. A standby with Returns
-// prefers the slot's first member. Every standby also moves away from a spare that is shared or can fail to start. It
-// prefers the first available member that is neither.
+// failbackMember returns an available member that slot k should fail back to, if there is one.
+//
+// A standby that is declared to fail back returns to the slot's first member, unless the current member can fail to
+// start. In all other cases, a slot leaves only a stopgap (see isStopgap). It then moves to the first available member
+// that is not a stopgap.
 func (in *Interpreter) failbackMember(s *state, k int) (member uint8, found bool) {
 	current := s.slots[k].member
 	first := uint8(in.firstMember(k))
-	// Fail back to the first member, unless the current member can fail to start.
-	if in.group(k).Waiting.Returns && in.startChance(k, current) == nil && current != first {
+	failsBack := in.group(k).Waiting.Returns
+	currentCanFailToStart := in.startChance(k, current) != nil
+	if failsBack && current != first && !currentCanFailToStart {
 		return first, in.available(s, k, first)
 	}
 	if in.isStopgap(k, current) {
@@ -354,8 +373,9 @@ func (in *Interpreter) settle(s state, rate float64, to emit) {
 			break
 		}
 	}
+	// A standby may serve only some requests for a while after a failover. The next failover ends that period.
 	for k, sl := range in.slotsIn(&s) {
-		if !sl.hasMember() || sl.phase == splitBrain { // a failover has begun
+		if failoverBegun := !sl.hasMember() || sl.phase == splitBrain; failoverBegun {
 			in.endReducedService(&s, k)
 		}
 	}
@@ -456,11 +476,11 @@ func (in *Interpreter) dropCandidate(s *state, k int) {
 	case splitBrain:
 		*sl = slot{phase: active, member: sl.member}
 	case returning:
-		// Another failover must bring the requests back. It should try the old member first, so the search begins
-		// after the member that precedes it in cyclic order.
+		// The failback has failed, and the old member has already left the slot. An ordinary failover follows, which
+		// tries the old member first.
 		sl.phase = switching
-		preceding := sl.member + in.memberCount(k) - 1
-		in.promote(s, k, preceding)
+		beforeOldMember := sl.member + in.memberCount(k) - 1 // modulo the number of members
+		in.promote(s, k, beforeOldMember)
 	default:
 		in.promote(s, k, sl.candidate)
 	}
@@ -492,7 +512,8 @@ func (in *Interpreter) completePromotion(s state, k int, rate float64, to emit) 
 
 // activate makes the candidate of slot k its active member, and records whether that counts as a failover.
 //
-// Some members can fail to start. Once a member without that risk is active, they are reset to up for another try.
+// A member that has failed to start stays down until the slot activates a member that always starts. activate then
+// resets the failed member to up, so that a later failover can try it again.
 func (in *Interpreter) activate(s *state, k int) {
 	sl := &s.slots[k]
 	if sl.phase == returning { // a failback is no failover

@@ -151,7 +151,7 @@ func (in *Interpreter) unsupported() string {
 	if in.sys.Maintenances != nil || !in.sys.Timeless() {
 		return "maintenance, hours or the length of outages"
 	}
-	if in.sys.Behaviour != nil {
+	if isDataView := in.sys.Behaviour != nil; isDataView { // the system comes from model.System.DataView
 		return "the data view of a store"
 	}
 	if what := in.unsupportedPart(); what != "" {

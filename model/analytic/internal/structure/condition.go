@@ -28,7 +28,9 @@ func (s *Structure) addPartVariables(part int) {
 		return
 	}
 	s.hasVariables[part] = true
-	domain := s.outerDomain(part) // the nearest domain around it that its own Markov chain does not cover
+	// The Markov chain of a dependence group already accounts for the failure domains in that group. Only the domains
+	// further out remain to be applied.
+	domain := s.outerDomain(part)
 	notTakenDown := s.addDomainVariables(part, domain)
 	domainLost := s.lostWithDomains(part, domain)
 	itselfIs := s.addOwnCondition(part)
@@ -63,8 +65,9 @@ func (s *Structure) addOwnCondition(part int) (is func(model.Condition) bdd.Ref)
 	}
 	return func(c model.Condition) bdd.Ref {
 		return s.whenState(g, func(state model.Joint) bool {
-			condition := g.Seen(state, g.Local(part))
-			// Observe merges the conditions that no gate distinguishes.
+			indexInGroup := g.Local(part)
+			condition := g.Seen(state, indexInGroup)
+			// If no gate distinguishes two conditions, Observe returns the same value for both.
 			return s.observableConditions[part].Observe(condition) == c
 		})
 	}

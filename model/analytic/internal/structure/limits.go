@@ -23,10 +23,15 @@ type Limits struct {
 const (
 	defaultMaxGroupStates = 300_000 // the default limit
 
-	// Lower limits apply to a group that could be split into submodels instead.
-	FewStates             = 30_000 // for an ordinary group
-	maxJointStatesStacks  = 12_000 // with standbys whose members have dependencies of their own
-	maxJointStatesPlanned = 5000   // with scheduled maintenance
+	// Lower limits apply if a large group can be split into submodels instead.
+
+	// FewStates is the lower limit for an ordinary group.
+	FewStates = 30_000
+	// maxJointStatesStacks is the limit for a group with stacks. A stack is a member of a standby that has dependencies
+	// of its own, such as a whole service.
+	maxJointStatesStacks = 12_000
+	// maxJointStatesPlanned is the limit for a group with planned maintenance.
+	maxJointStatesPlanned = 5000
 )
 
 // StatesOfGroup returns the maximum number of states in the Markov chain of a dependence group.
