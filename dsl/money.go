@@ -18,7 +18,8 @@ func (b *builder) readCosts() {
 	}
 	for i := range b.sys.Targets {
 		t := &b.sys.Targets[i]
-		if ignoresShortOutages := t.Over > 0; ignoresShortOutages { // its cost of downtime would be too low
+		// A target that ignores short outages gets no costs, because its cost of downtime would be too low.
+		if ignoresShortOutages := t.Over > 0; ignoresShortOutages {
 			continue
 		}
 		t.Money = money

@@ -180,10 +180,11 @@ func (b *builder) addDomainNeeds() {
 // failsWithDomain reports whether a node is known to go down with a failure domain. That is true of:
 //   - a part in the domain
 //   - a group whose members are all in the domain
-//   - a service that is declared in the domain, if it is in handled
+//   - a service that is declared in the domain and is in handled
 //
-// handled holds the services that addDomainNeeds has finished. Without this check, two services that need each other
-// could each rely on the other, and neither would get the dependency on the domain.
+// handled holds the services that already go down with their domains (see addDomainNeeds). A service that is not yet
+// handled does not count. Suppose that a and b are in one zone and need each other. If a relied on b for the zone's
+// failures, and b relied on a, then neither would depend on the zone.
 func (b *builder) failsWithDomain(node, domain int, handled map[int]bool) bool {
 	if node == model.None { // it has an error
 		return false

@@ -1,12 +1,13 @@
 package model
 
-// This file evaluates dependency cycles. The parameter named component identifies a cycle. It is an index of
-// Structure.Components, the strongly connected components of the dependency graph.
+// This file evaluates dependency cycles. A cycle is a strongly connected component of the dependency graph. So in this
+// file, "component" is the index of a cycle in Structure.Components, and not a part of the system.
 
 // valueInCycle returns the outcome distribution of a node in a dependency cycle.
 //
-// Once all coins (the random choices per request, see [Evaluation]) are fixed, each node has a single outcome: the
-// greatest fixed point of the cycle. valueInCycle averages these outcomes over the coins that can affect the cycle.
+// The outcome of a request can depend on random choices, such as whether it hits a cache. Each such choice is called a
+// coin (see [Evaluation]). Once all coins are fixed, each node has a single outcome: the greatest fixed point of the
+// cycle. valueInCycle averages these outcomes over the coins that can affect the cycle.
 func (e *Evaluation) valueInCycle(component, node int) value {
 	if coin, found := e.findUnfixedCoin(component); found {
 		return e.conditionOn(node, coin) // evaluates the node again for each value of the coin

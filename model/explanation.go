@@ -57,7 +57,7 @@ var eventFormats = map[string]string{
 // String returns the identifier of the event, such as "pg" or "deploys of api", followed by e.How if that is set.
 // Programs read the identifier in stored results, so its wording must not change. Use Label to show an event to people.
 func (e Event) String() string {
-	if e.Cause == "module" && e.How != "" { // How then names all failed components
+	if e.Cause == "module" && e.How != "" { // e.How lists the failed components, so the name is not needed
 		return e.How
 	}
 	name := e.Name
@@ -91,7 +91,7 @@ var eventKinds = map[string]string{
 // Label returns the name of the event for people, as in "pg", "api (bad deploys)" or "web[1] (failed undetected)".
 func (e Event) Label() string {
 	detail := cmp.Or(e.Detail, e.How)
-	if e.Cause == "module" && detail != "" { // the detail names all failed components
+	if e.Cause == "module" && detail != "" { // detail lists the failed components, so the name is not needed
 		return detail
 	}
 	name, kind := e.NameAndKind()
@@ -194,7 +194,7 @@ type Importance struct {
 	RAW           float64 // risk achievement worth, P(down | E) / P(down)
 	RRW           float64 // risk reduction worth, P(down) / P(down | not E); may be +Inf
 	DIF           float64 // diagnostic importance factor, P(E | down)
-	Outages       float64 // share of the outages that begin with it; NaN where there are none
+	Outages       float64 // share of the outages that begin with E; NaN if there are no outages
 }
 
 // A Loss is the state of a service while one failure domain is down and everything else is up, after all failovers and

@@ -213,7 +213,8 @@ func (s *System) validateStandby(node int) error {
 	n := &s.Nodes[node]
 	w := n.Waiting
 	incomplete := w == nil || w.Detect == nil || w.Switch == nil || !w.Succeeds.valid()
-	// A standby with several active members or with a detector needs a manual promotion, unless failover cannot fail.
+	// A standby with several active members or with a detector needs a manual promotion (w.Else) if an automatic
+	// promotion can fail.
 	lacksElse := !incomplete && (n.K > 1 || w.By != "") && w.canFailUnaided()
 	switch {
 	case incomplete || lacksElse:
@@ -245,8 +246,8 @@ func validShares(shares []Prob) bool {
 func (e *Evaluation) applyRule(node int, valueOf func(int) value) value {
 	n := &e.structure.System.Nodes[node]
 	// A standby or a quorum that elects a leader has a state of its own. That state is an input of the evaluation.
-	if e.structure.System.Timed(node) {
-		if e.structure.System.Stacked(node) {
+	if hasOwnState := e.structure.System.Timed(node); hasOwnState {
+		if membersAreServices := e.structure.System.Stacked(node); membersAreServices {
 			return e.standbyOfStacks(node, valueOf)
 		}
 		return e.groupValue(node)
@@ -539,19 +540,19 @@ func (e *Evaluation) mixValue(node int, valueOf func(int) value) value {
 		return valueOf(n.Children[drawn])
 	}
 	var total value
-	var first Shares
-	random := false // requests can get different outcomes
+	var first Shares    // the distribution of the first child
+	sameOutcome := true // every child gives every request the same outcome
 	for i, child := range n.Children {
 		v := valueOf(child)
 		if i == 0 {
 			first = v.Shares
 		}
 		_, certain := v.Outcome()
-		random = random || !certain || v.Shares != first
+		sameOutcome = sameOutcome && certain && v.Shares == first
 		total.Shares = total.plus(v.scaled(n.Shares[i].P))
 		total.coins = union(total.coins, v.coins)
 	}
-	if !random {
+	if sameOutcome { // the choice of the child makes no difference, so the result depends on no coin
 		return value{Shares: first}
 	}
 	total.coins = union(total.coins, []int{node})

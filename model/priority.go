@@ -57,7 +57,8 @@ func (s Shares) ShedAfter(capacity, ahead, load float64) Shares {
 	if ahead == 0 {
 		return s.Shed(capacity, load)
 	}
-	answered := s.OK + s.Wrong // only this share of the requests uses capacity
+	// Only requests that get an answer use capacity. This share applies to both ahead and load.
+	answered := s.OK + s.Wrong
 	switch {
 	case (ahead+load)*answered <= capacity*(1+loadTolerance): // everything fits
 		return s

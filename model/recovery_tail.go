@@ -25,8 +25,8 @@ func (s *System) RecoveryEvent(node int) Event {
 }
 
 // PassesTail returns the probability that a request succeeds during a recovery tail, given that the dependency answers
-// it. now is the share of requests that the dependency fails at present. held is the largest share that the dependency
-// has failed within the recovery time. The caller keeps failing the share held.
+// it. now is the share of requests that the dependency fails at present. held is the peak of that share within the
+// recovery time. Until the recovery time has passed, the caller keeps failing as many requests as it did at the peak.
 //
 // For example, if held is 60% and now is 20%, the dependency answers 80% of the requests, but only 40% may succeed. The
 // result is then 50%.

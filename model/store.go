@@ -69,9 +69,10 @@ func (s *System) StoresOf(t Target) []*Store {
 // DataView returns a system with a single target that is up as long as the data of a store exists. Its MTTF is the mean
 // time to data loss.
 //
-// The result describes each part twice. Its Behaviour has the real failures and repairs. Its Parts say only whether the
-// data exists. There, a disk that crashes but keeps its data stays up. A disk that loses its data is down until it has
-// recovered. The same holds for the failure domains around the disk.
+// The result describes each part twice. In the field Parts, a part is up while its copy of the data exists. So a disk
+// that crashes but keeps its data stays up, and a disk that loses its data is down until it has recovered. The same
+// holds for the failure domains around the disk. The field Behaviour has the same parts with their real conditions,
+// because repair crews and failovers still react to those.
 func (s *System) DataView(st *Store) *System {
 	i := slices.IndexFunc(s.Targets, func(t Target) bool { return t.Node == st.Node })
 	return s.dataView(s.Targets[i], []*Store{st})
@@ -111,8 +112,8 @@ func (s *System) dataView(t Target, stores []*Store) *System {
 	view.Parts = slices.Clone(s.Parts)
 	for _, i := range s.holdersAndDomains(holders) {
 		p := &view.Behaviour[i]
-		destroysByChance := s.separateLosses(p, i)
-		if destroysByChance {
+		// Change p so that each failure mode destroys the data either always or never, as far as that is possible.
+		if unsplit := s.separateLosses(p, i); unsplit {
 			// Some failure mode still destroys data only by chance. List the copies that p can destroy, so that the
 			// solver and the simulator can track each of them.
 			p.Risks = s.partsInside(i, holders)
@@ -172,7 +173,8 @@ func (s *System) separateLosses(p *Part, index int) (unsplit bool) {
 			unsplit = true
 			continue
 		}
-		// The share loses.P of the failures destroys the data, and loses.Q does not. Divide the mean time by each.
+		// For example, a failure every year that destroys the data with loses.P = 20% becomes a destructive failure
+		// every 5 years and a harmless one every 1.25 years.
 		harmless := p.Modes[i]
 		harmless.Every = dist.Exponential{MeanTime: every.MeanTime / loses.Q}
 		harmless.Loses = Prob{Q: 1}

@@ -106,8 +106,8 @@ func (st *Structure) findComponents() {
 	}
 }
 
-// A componentSearch holds the state of Tarjan's algorithm. A visited node is "open" until its component is known, and
-// its entry in Component is None until then.
+// A componentSearch holds the state of Tarjan's search for strongly connected components (SCCs). A visited node is
+// "open" until its SCC is known. While a node is open, Component[node] is None.
 type componentSearch struct {
 	*Structure
 	visited int   // the number of nodes visited so far

@@ -5,8 +5,9 @@ import "math"
 // This file has a faster simulation loop for systems with independent components that age. The time to failure of such
 // a component is not exponential, so a timer fires the failure.
 //
-// The general loop, process.advance, also draws these wear-out failures from the Poisson stream of all failures, and
-// then discards them. Only rare-event simulation needs them in that stream, so the loop in this file leaves them out.
+// The general loop, process.advance, draws failures at random from a [pool] that has a rate for every failure. The pool
+// includes wear-out failures, because rare-event simulation must be able to force them. A plain run has no use for such
+// a draw, and discards it. The loop in this file saves that work with a pool that leaves out the components that age.
 
 // isAging reports whether r is the rule of an independent component that fails only by wear-out. No shock may hit the
 // component. Each of its times to failure must be non-exponential, and must pass hasUsableHazard.
@@ -35,19 +36,23 @@ func (p *program) planAging(x *process) {
 	p.branching.someAge = len(ageless) < len(x.modules)
 }
 
-// agelessRates is like totalRates, but leaves out the failures of components that age. ageless is the pool of all other
-// modules. The recovery rate still includes all modules. Like totalRates, it updates x.excessRate for drawFailure.
+// agelessRates returns the current total rates, per second, of all exponential recoveries and of the failures in the
+// pool ageless. That pool must hold the modules that do not age.
+//
+// It also sets x.excessRate, which drawFailure needs. That is the total amount by which modules of the pool fail faster
+// than in their initial states.
 func (x *process) agelessRates(ageless *pool) (recovery, failure float64) {
-	// Start from the rate with all modules in their initial states. Then correct it for the perturbed modules, which
-	// are recovering or have a changed failure rate. rateDeficit is the initial failure rate minus the current one.
+	// The pool's rate assumes that every module is in its initial state. Correct it for the modules in x.perturbed,
+	// which are recovering or have a changed failure rate.
 	failure = ageless.rate
 	x.excessRate = 0
 	for i := range x.perturbed {
-		a := &x.perturbed[i]
-		recovery += a.recoveryRate
-		if !a.ages {
-			failure -= a.rateDeficit
-			x.excessRate += max(0, -a.rateDeficit)
+		module := &x.perturbed[i]
+		recovery += module.recoveryRate
+		if !module.ages {
+			decrease := module.rateDeficit // of its failure rate; negative if the rate has risen
+			failure -= decrease
+			x.excessRate += max(0, -decrease)
 		}
 	}
 	if failure <= cancellationLimit*ageless.rate { // the subtraction has lost too many digits
@@ -114,7 +119,9 @@ func (x *process) fireRandom(p *pool, recoveryRate, failureRate float64) {
 	u := x.stream.Float64() * (failureRate + recoveryRate)
 	if u >= recoveryRate && failureRate > 0 {
 		module, transitionID := x.drawFailure(p, failureRate)
-		if !x.transitions[transitionID].isWearOut { // a wear-out failure is fired by its timer instead
+		// The pool can still hold wear-out failures, for example of a component that also fails at a constant rate.
+		// Their timers fire them, so discard such a draw.
+		if !x.transitions[transitionID].isWearOut {
 			x.fire(module, transitionID)
 		}
 		return

@@ -61,13 +61,14 @@ func Compare(ctx context.Context, before, after *model.System, opts Options) ([]
 type twins struct {
 	processes [2]*process // the simulations of the system before the change and after it
 
-	// moments holds the means and covariances over the pairs of runs. Each pair adds one vector of statistics, with
-	// the totals of processes[0] followed by the totals of processes[1].
+	// moments holds the means and covariances of the totals, such as outageCount, over all pairs of runs. Each pair
+	// gives one sample, a vector. For example, sample[outageCount] comes from processes[0], and
+	// sample[secondOffset+outageCount] comes from processes[1].
 	moments
 }
 
 const (
-	// secondOffset is the index in that vector at which the totals of processes[1] begin. Each process contributes its
+	// secondOffset is the index in a sample at which the totals of processes[1] begin. Each process contributes its
 	// totals up to and including outageCount.
 	secondOffset = outageCount + 1
 
@@ -88,15 +89,16 @@ func newTwins(
 	name := before.Targets[target].Name
 	for i, sys := range [...]*model.System{before, after} {
 		subsystem := extract(sys.Unannounced(), []int{target}) // the target alone, without announced maintenance
-		// Planning limits a run to about effort/firstRuns events. With this effort, a run gets 1/64 of all events.
-		// That leaves room for 32 pairs of runs, just above minPairs.
+		// Make the runs short enough that minPairs pairs fit into the given number of events. The planner sizes a run
+		// so that firstRuns (16) runs fit into the effort. So a quarter of the events is enough for 16 runs, and all
+		// events are enough for 64 runs, or 32 pairs.
 		subsystem.effort = events / 4
 		subsystem.followsMembers = followsMembers
 		program, err := compile(ctx, subsystem)
 		if err != nil {
 			return nil, err
 		}
-		if !program.branchesApply() { // branches are the forced failures of rare-event simulation
+		if canUseRareEvents := program.branchesApply(); !canUseRareEvents {
 			return nil, fmt.Errorf("cannot compare the versions of %s: that %s", name, rareConditions)
 		}
 		const noHorizon = 0
@@ -120,17 +122,25 @@ func newTwins(
 		const followAll = true
 		return newTwins(ctx, before, after, target, events, followAll)
 	}
-	// The programs must match in their state machines (modules) and in the failures that can begin a branch.
+	// The programs must have the same state machines (modules), and the same failures that can occur while the system
+	// is idle (initiators).
 	if len(first.modules) != len(second.modules) || len(first.initiators) != len(second.initiators) {
 		return nil, fmt.Errorf("cannot compare the versions of %s: they have different components", name)
 	}
-	// Both programs draw their failures from the same biased distributions. Each weights them by its own rates.
-	second.byImpact = first.byImpact // the distribution that favors harmful and rare failures
-	second.branching.firstFailure = first.branching.firstFailure
-	second.branching.forcings = first.branching.forcings
-	second.branching.interval = first.branching.interval
-	second.branching.branchesPerRun = first.branching.branchesPerRun
+	second.adoptSamplingPlan(first)
 	return p, nil
+}
+
+// adoptSamplingPlan makes p force the same failures as other, at the same times, if both get the same random numbers.
+// Each program still weights these failures by its own rates.
+//
+// A branch is an excursion from the idle system that begins with a forced failure.
+func (p *program) adoptSamplingPlan(other *program) {
+	p.byImpact = other.byImpact                             // how to draw the later failures of a branch
+	p.branching.firstFailure = other.branching.firstFailure // how to draw its first failure
+	p.branching.forcings = other.branching.forcings         // how many failures to force
+	p.branching.interval = other.branching.interval         // the idle time between two branches
+	p.branching.branchesPerRun = other.branching.branchesPerRun
 }
 
 // run simulates pairs of runs in growing stages. It stops after a stage if the half-width of the change in
@@ -167,8 +177,9 @@ func (p *twins) runPair(ctx context.Context, seed uint64) error {
 		if x.err() != nil || x.stopped {
 			return cmp.Or(x.err(), ctx.Err())
 		}
-		sums := &x.sums[0]                   // of the only target
-		sums[unservedTime] = sums.downtime() // include the calls that are lost in transit
+		sums := &x.sums[0] // of the only target
+		// The comparison needs only the whole downtime, including calls lost in transit. Store it as unservedTime.
+		sums[unservedTime] = sums.downtime()
 		copy(both[i*secondOffset:], sums[:secondOffset])
 	}
 	p.add(&both)

@@ -33,7 +33,7 @@ func (ev *evaluator) publishGroups(set *model.Coupled, state model.Joint) {
 // causes. Each [subsystem] evaluates every state with and without announced maintenance, and counts the difference.
 //
 // chosen holds the indexes of the targets to consider. A target is included only if it has announced maintenance. If
-// the simulation decides requirements, the target must also have a requirement on model.Planned.
+// the simulation only checks requirements, the target must also have a requirement on model.Planned.
 func (s *simulation) plannedSubsystems(chosen []int) []*subsystem {
 	isPlanned := func(m model.Measure) bool { return m == model.Planned }
 	var asked []int

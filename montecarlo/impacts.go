@@ -25,9 +25,11 @@ type impact struct {
 // adds to a statistic of a target, such as its downtime.
 func (i *impact) magnitude() int { return math.Ilogb(i.harm / i.rate) }
 
-// singleImpacts tries out every [initiator] in x, and adds the impacts to p.impacts. It also compares the harm that
-// the initiators do on their own, without further failures, and returns each initiator's share of the total. Every
-// statistic of every target has the same weight in that total.
+// singleImpacts tries out every [initiator] in x, and adds all the impacts that it finds to p.impacts.
+//
+// It returns each initiator's share of the harm that single failures do. Harm comes in different units, so the shares
+// are calculated for each statistic of each target, and then averaged. For example, an initiator that causes 80% of the
+// downtime and 20% of the outages gets the share 50%, if no other statistic is harmed.
 func (p *program) singleImpacts(x *process) []float64 {
 	all := p.tryInitiators(x)
 	totals := make([]vector, len(p.sys.Targets))
@@ -64,10 +66,12 @@ func (p *program) addImpact(i impact) {
 // unobserved returns the harm per second to target that an unbiased simulation of the given time in seconds may have
 // missed. The result has one element for each statistic.
 //
-// It starts with the impacts that do the most harm per occurrence. It counts an impact as missed if, with a probability
-// above (1-confidence)/2, neither this impact nor a more harmful one has occurred.
+// The more often an impact occurs, the less likely it is to be missed. Take the probability that the simulation has
+// seen neither an impact nor any more harmful one. The impact counts as missed if that probability is above
+// (1-confidence)/2. At 95% confidence, that is the case if fewer than 3.7 occurrences of them are expected.
 func (p *program) unobserved(target int, time, confidence float64) (harm vector) {
-	var expected vector // the expected occurrences of the impacts so far
+	// For each statistic, p.impacts lists the impacts with the most harm per occurrence first.
+	var expected vector // the expected occurrences of the impact i and the more harmful ones
 	for _, i := range p.impacts[target] {
 		expected[i.stat] += i.rate * time
 		// exp(-n) is the Poisson probability of no occurrence when n are expected.
@@ -78,15 +82,17 @@ func (p *program) unobserved(target int, time, confidence float64) (harm vector)
 	return harm
 }
 
-// A trial describes one failure to try out. The failure is followed until its module has recovered, and each step of
-// the recovery takes its mean time.
+// A trial describes one failure to try out. The failure is followed until its module (the state machine of the failed
+// component) has recovered. Each step of the recovery takes its mean time.
 //
-// The failure may come during the recovery from earlier ones, and may then occur several times before the system is
-// idle again. frequency counts every occurrence, while rate counts at most one in each such period.
+// A trial can begin during the recovery from an earlier failure. Suppose that a primary fails once a year and is down
+// for 2 hours, and that its replica fails every 30 minutes. The trial of the replica's failure then has a frequency of
+// 4 per year, because the replica fails 4 times during each repair. Its rate is only 1 per year, because the rate
+// counts each repair of the primary at most once.
 type trial struct {
-	module, clock int32
-	rate          float64 // per second
-	frequency     float64 // per second
+	module, clock int32   // the module that fails, and the number of the failure within that module
+	rate          float64 // per second; it determines whether a simulation is likely to see the failure
+	frequency     float64 // per second; it determines the harm
 	longest       float64 // the time spent in each state is capped at this many seconds
 	depth         int     // the number of earlier failures
 	budget        int     // the number of further failures that may be tried
@@ -103,13 +109,12 @@ const (
 // fields meanRecovery and evaluations of each initiator.
 func (p *program) tryInitiators(x *process) []impact {
 	var all []impact
-	type result struct{ initiator, first, end int } // the initiator's impacts are all[first:end]
-	// Identical members of a group have the same impacts, so only one of them is tried. Their modules have the same
-	// keyFactor.
+	// Interchangeable members of a group have the same impacts, so try only the first and copy its result.
 	type failure struct {
-		keyFactor uint64
+		keyFactor uint64 // equal for the modules of interchangeable members, and only for those
 		clock     int32
 	}
+	type result struct{ initiator, first, end int } // the initiator's impacts are all[first:end]
 	tried := map[failure]result{}
 	x.inBranch = true // record all changes, so that they can be undone
 	for n := range p.initiators {
@@ -148,19 +153,20 @@ func (p *program) tryInitiators(x *process) []impact {
 // It returns the mean time until the failed module has recovered, in seconds, and the mean number of nodes evaluated
 // for each transition.
 func (x *process) runTrial(t trial, all *[]impact) (meanRecovery, evaluations float64) {
-	undos := len(x.undos)
+	beforeFailure := len(x.undos) // a position in the undo log
 	run := trialRun{trial: t, impacts: all, chance: 1}
 	meanRecovery, evaluations = x.followTrial(&run)
 
-	// Go back through the states, and try further failures in each.
+	// Go back through the states of the recovery, and try further failures in each. The states share the budget.
 	for _, s := range slices.Backward(run.steps) {
 		x.rollBack(s.undos)
 		if s.stay > 0 && t.depth+1 < trialDepth {
 			x.tryMeanwhile(t, s.chance, s.stay, t.budget/len(run.steps), all)
 		}
 	}
-	x.rollBack(undos)
-	if run.chance < 1 && !t.unlucky { // some outcome was random, so try the other outcomes too
+	x.rollBack(beforeFailure)
+	// If some step succeeded that could have failed, repeat the trial and let all such steps fail.
+	if wasLucky := run.chance < 1 && !t.unlucky; wasLucky {
 		t.unlucky = true
 		x.runTrial(t, all)
 	}
@@ -172,7 +178,7 @@ type trialRun struct {
 	trial
 	impacts *[]impact // where the harm is appended
 	steps   []trialStep
-	chance  float64 // the probability of the random outcomes so far, taken to be that of the least likely one
+	chance  float64 // estimates the probability of all random outcomes so far by the smallest of their probabilities
 	hidden  bool    // the trial has ended with a failure that waits for an inspection
 }
 
@@ -213,43 +219,59 @@ func (r *trialRun) addHarm(target int32, stat int, harm float64) {
 // itself. It records the states and the harm in run, and leaves x in the last state. Its results are those of runTrial.
 func (x *process) followTrial(run *trialRun) (meanRecovery, evaluations float64) {
 	m := &x.modules[run.module]
-	start := x.currentRow() // identifies what the targets deliver before the failure
-	row := start
+	// A row identifies how well all targets serve requests in a state.
+	rowBeforeFailure := x.currentRow()
+	row := rowBeforeFailure
 	ev := x.answers.evaluators[mainEvaluator]
 	evaluatedBefore := ev.evaluations
-	clock := run.clock // the next clock to fire
+	clock := run.clock // the next transition to fire: first the failure, then each step of the recovery
 	for clock != noClock && len(run.steps) < maxTrialSteps {
 		if len(run.steps) > 0 && x.numRecovering <= 0 { // the system is idle again
 			break
 		}
+		// Fire the transition. run.decide chooses its random outcomes, such as whether a failover works.
 		next := x.p.rules[m.rule].next(x.details[m.state].joint, int(clock), run.decide)
 		x.applyChange(run.module, x.stateID(m.rule, next), clock)
-		passage := x.answers.newPassage(row, x.currentRow())
-		for _, target := range passage.goDown {
-			run.addHarm(target, outageCount, 1)
-		}
-		for _, target := range passage.failCompletely {
-			run.addHarm(target, completeOutageCount, 1)
-		}
+		change := x.answers.newPassage(row, x.currentRow())
+		run.addOutages(&change)
+		row = change.to
+
+		// Find the next transition, and how long the module stays in the new state.
 		var stay float64
 		clock, stay = x.typicalNext(run.module)
 		if clock == noClock {
-			stay = x.inspectionWait(run.module) // this wait does harm, but is not part of a branch
+			// No recovery is under way, but an inspection may find the failure. The wait for it does harm. The system
+			// counts as idle meanwhile, so the wait is not part of meanRecovery.
+			stay = x.inspectionWait(run.module)
 			run.hidden = stay > 0
 		} else {
 			meanRecovery += run.chance * stay
 		}
 		stay = min(stay, run.longest)
-		row = passage.to
 		run.steps = append(run.steps, trialStep{undos: len(x.undos), chance: run.chance, stay: stay})
-		// For the length of the stay, add how much faster each statistic grows than before the trial.
-		for _, now := range x.answers.rows[row].targets {
-			for stat, before := range x.answers.answerIn(start, now.target).rates {
-				run.addHarm(now.target, stat, stay*(now.rates[stat]-before))
-			}
-		}
+		run.addStay(x, rowBeforeFailure, row, stay)
 	}
 	return meanRecovery, float64(ev.evaluations-evaluatedBefore) / float64(len(run.steps))
+}
+
+// addOutages records as harm the outages that begin with the given change of state.
+func (r *trialRun) addOutages(change *passage) {
+	for _, target := range change.goDown {
+		r.addHarm(target, outageCount, 1)
+	}
+	for _, target := range change.failCompletely {
+		r.addHarm(target, completeOutageCount, 1)
+	}
+}
+
+// addStay records the harm, such as downtime, of spending stay seconds in row instead of in rowBeforeFailure. For
+// example, if 50% of the requests fail in row and 20% failed before, 10 seconds add 3 seconds to unservedTime.
+func (r *trialRun) addStay(x *process, rowBeforeFailure, row int32, stay float64) {
+	for _, now := range x.answers.rows[row].targets {
+		for stat, rateBefore := range x.answers.answerIn(rowBeforeFailure, now.target).rates {
+			r.addHarm(now.target, stat, stay*(now.rates[stat]-rateBefore))
+		}
+	}
 }
 
 // tryMeanwhile tries further failures in the current state of the trial t, and appends their impacts to *all. budget is
@@ -265,8 +287,9 @@ func (x *process) tryMeanwhile(t trial, chance, stay float64, budget int, all *[
 			modules = append(modules, x.p.moduleOf[partner])
 		}
 	}
+	// Count all failures that are possible in these modules, but make only as many trials as the budget allows.
 	var next []trial
-	possible := 0 // the number of further failures, of which next holds only as many as the budget allows
+	possible := 0
 	for _, module := range distinct(modules) {
 		if module == model.None {
 			continue
@@ -296,7 +319,7 @@ func (x *process) tryMeanwhile(t trial, chance, stay float64, budget int, all *[
 // followedBy returns the trial of a further failure of module, in a state that t reaches with the probability chance
 // and that lasts for stay seconds. The result has no budget.
 func (t *trial) followedBy(module int32, failure *transition, chance, stay float64) trial {
-	// The failure comes within a mean time of 1/failure.rate, which limits how long the states after it count.
+	// Each state after the failure counts for at most the mean time between two such failures.
 	longest := min(t.longest, 1/failure.rate)
 	// A failure of another module matters only while the current state lasts.
 	if module != t.module {

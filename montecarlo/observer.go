@@ -6,15 +6,13 @@ const (
 	simulatedTime = iota // the time of the run
 	downTime             // the time in which the target is down
 
-	// unservedTime is time weighted by the share of requests that fail. It leaves out the periods that count as
-	// transitLossTime.
+	// Time weighted by the share of requests that fail is split between unservedTime and transitLossTime. A period
+	// counts as transitLossTime if requests fail only because calls are lost in transit. Such a call fails at random,
+	// although the service that it calls is up. Every other period counts as unservedTime.
 	unservedTime
-	wrongAnswerTime // time weighted by the share of requests that get a wrong answer
-	degradedTime    // the time in which the target is up but degraded
-
-	// transitLossTime is like unservedTime, but covers the periods in which requests fail only because calls are lost
-	// in transit. Such a call fails at random, although the service that it calls is up.
-	transitLossTime
+	wrongAnswerTime     // time weighted by the share of requests that get a wrong answer
+	degradedTime        // the time in which the target is up but degraded
+	transitLossTime     // see unservedTime
 	outageCount         // transitions from up to down
 	completeOutageCount // transitions to a state in which all requests fail
 
@@ -22,8 +20,8 @@ const (
 	timeToOutage     // the time until the target's first outage, or the whole run if it has no outage
 	firstOutageCount // the number of first outages; in a plain run, 1 if the target has had an outage and otherwise 0
 
-	// The next two hold the share of requests that fail at the last moment of a run. The share is multiplied by
-	// simulatedTime, so that they are times like unservedTime and transitLossTime. At most one of them is not 0.
+	// The next two statistics describe the last moment of a run. If 20% of the requests fail at that moment, one of
+	// them is 0.2 * simulatedTime and the other is 0.
 	unservedAtEnd    // used unless lost calls are the only cause
 	transitLossAtEnd // used if lost calls are the only cause
 
@@ -96,8 +94,8 @@ func (p *program) newObservers() []observer {
 // If evs includes the unannouncedEvaluator, w.rates counts only the requests that fail because of announced
 // maintenance.
 func (w *observer) read(evs []*evaluator) {
-	actual := &evs[mainEvaluator].nodes[w.node].value
-	lossless := &evs[mainEvaluator].nodes[w.losslessNode].answer
+	actual := &evs[mainEvaluator].nodes[w.node].value            // the outcomes of the target's requests
+	lossless := &evs[mainEvaluator].nodes[w.losslessNode].answer // its state if no call were lost in transit
 	w.up = lossless.value.Up(w.upAt)
 	// OK, Wrong and None are the shares of requests with a correct answer, a wrong answer and no answer.
 	w.allFail = lossless.value.OK == 0

@@ -120,8 +120,8 @@ func newAlias(weights []float64) alias { return new(aliasBuilder).build(weights)
 // An aliasBuilder builds one alias table after another in the same memory. Its zero value is ready to use.
 type aliasBuilder struct {
 	table        alias
-	keep         []float64 // the probability that each column yields its own index
-	small, large []int32   // the columns that have too little weight, and those that have enough
+	keep         []float64 // by column: the weight of its own index that is not yet in another column
+	small, large []int32   // the unfinished columns whose keep is below 1, and those whose keep is at least 1
 }
 
 // build is like newAlias, but the result is valid only until the next call.
@@ -134,6 +134,7 @@ func (b *aliasBuilder) build(weights []float64) alias {
 	a, keep := b.table, b.keep[:n]
 	small, large := b.small, b.large
 	total := sum(weights)
+	// Scale the weights to a mean of 1, and put each into its own column.
 	for i, w := range weights {
 		keep[i] = w / total * float64(len(a))
 		if keep[i] < 1 {
@@ -142,8 +143,10 @@ func (b *aliasBuilder) build(weights []float64) alias {
 			large = append(large, int32(i))
 		}
 	}
-	// Each column must hold a weight of 1. Fill up a light column with weight from a heavy one, which becomes its
-	// alias.
+	// Each column must hold a weight of exactly 1. Fill up a light column with weight from a heavy one, which becomes
+	// its alias. For example, with the weights 0.4 and 1.6, column 0 takes 0.6 from column 1. A draw of column 0 then
+	// yields 0 with the probability 0.4, and otherwise 1. The columns that remain at the end hold 1, apart from
+	// rounding, and need no alias.
 	for len(small) > 0 && len(large) > 0 {
 		light := small[len(small)-1]
 		heavy := large[len(large)-1]

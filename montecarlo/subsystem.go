@@ -42,8 +42,10 @@ func indices(all []bool) (list []int) {
 }
 
 // Simulating components that a target does not depend on is wasted work. So up to fewTargets targets are simulated
-// separately. If there are more, they are combined into clusters. Rare-event simulation needs few failures at a time,
-// which puts two limits on the size of a cluster. Both limits grow with the number of clusters.
+// separately. If there are more, they are combined into clusters.
+//
+// Rare-event simulation works only if few components are failed at a time, so a cluster must not get too large. The
+// limits begin at the two values below, and grow a little with each cluster.
 const (
 	fewTargets                 = 8
 	clusterMeanFailed          = 0.05 // the limit on the mean number of failed components
@@ -58,19 +60,21 @@ const (
 // varying traffic or a minimum outage length.
 func clusters(sys *model.System, targets []int) [][]int {
 	var all [][]int
-	r := newReach(sys, targets) // of the last cluster
+	r := newReach(sys, targets) // everything that the last cluster depends on
 	for _, t := range targets {
+		// Tentatively add t to the last cluster, to see whether the cluster stays within the limits.
 		r.add(sys.Targets[t].Node)
 		// growth is the factor by which the limits have grown: 1 at first, and 4 at fewClusters clusters.
 		growth := math.Pow(1+float64(len(all))/fewClusters, 2)
 		last := len(all) - 1
 		hasRoom := last >= 0 && len(targets) > fewTargets && !r.isTooBusy(growth)
-		// A target that is not Timeless stays alone, so it is enough to check the first target of the cluster.
+		// Timeless means no service hours, varying traffic or minimum outage length. Any other target stays alone,
+		// so it is enough to check t and the first target of the cluster.
 		if hasRoom && sys.Targets[t].Timeless() && sys.Targets[all[last][0]].Timeless() {
 			all[last] = append(all[last], t)
 			continue
 		}
-		// Begin a new cluster.
+		// Begin a new cluster with t instead.
 		r.reset()
 		r.add(sys.Targets[t].Node)
 		all = append(all, []int{t})

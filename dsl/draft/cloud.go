@@ -168,7 +168,8 @@ func cloudBaseName(p *topology.Part) string {
 		base += "-service"
 	}
 	isData := p.Kind == topology.Store || p.Kind == topology.Hosted
-	wasReserved := base == p.Name+"-service" // the suffix was added above, or by nameFor for its own reserved names
+	// The suffix shows that the name was reserved. It was added above, or by nameFor, which reserves further names.
+	wasReserved := base == p.Name+"-service"
 	if isData && wasReserved {
 		return p.Name + "-" + strings.ToLower(syntax.NameFor(cmp.Or(p.Title, "store")))
 	}
@@ -281,8 +282,14 @@ func (d *cloudDrafter) declareMachine() string {
 	return d.declare(&d.components, "machine", "component machine { "+d.machineFailure()+" }\n")
 }
 
-// declareInstance declares the component for an instance of a workload, and returns its name. The name says how hangs
-// are detected and repaired, as in "task-30s" or "vm-unchecked-by-hand".
+// declareInstance declares the component for an instance of a workload, and returns its name. An instance can crash,
+// hang or lose its machine. Workloads that recover in the same way share a component, so the name describes the
+// recovery:
+//
+//	task-30s            a health check detects a hang after 30s, and the instance is replaced
+//	task-30s-left-hung  a health check detects the hang, but a person must repair it
+//	vm-unchecked        there is no health check, so a person must notice a hang
+//	vm-30s-by-hand      a person must repair every kind of failure
 func (d *cloudDrafter) declareInstance(p *topology.Part) string {
 	// These three params are the mean times between crashes, hangs and failures of the machine.
 	crash := d.param("crash")

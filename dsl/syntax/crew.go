@@ -62,7 +62,7 @@ func (r *reader) crewOption(c *Crew) (err error) {
 		c.Costs, err = r.quantity()
 	case isAnyOf(t, "size", "count", "people", "members"):
 		repeated = c.Size != nil
-		c.printAsTyped()
+		c.printAsTyped() // the tree does not record that the size was written as an option
 		r.Next()
 		c.Size, err = r.count()
 	case isAnyOf(t, "hours", "during", "oncall"):
@@ -73,7 +73,7 @@ func (r *reader) crewOption(c *Crew) (err error) {
 	case isAnyOf(t, "travel", "response"):
 		repeated = c.Travel != nil
 		if keyword := r.Next(); keyword.Value == "response" {
-			c.printAsTyped()
+			c.printAsTyped() // the tree does not record this synonym of "travel"
 		}
 		c.Travel, err = r.time()
 	default:

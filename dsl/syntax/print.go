@@ -125,19 +125,19 @@ func (p *printer) keepBlankLine(n Node) {
 	}
 }
 
-// commentBoundary returns the source offset up to which comments are printed before n.
+// commentBoundary returns a source offset. The comments before that offset must be printed above n.
 //
-// If n can be broken into lines, as "series(a, b)" can, the comments inside n stay there, so the offset is the start
-// of n. If n must stay on one line, the comments inside n move above it, so the offset is the end of n.
+// The offset is the start of n if n can be broken into lines, as "series(a, b)" can. A comment inside n then stays
+// inside. The offset is the end of n if n must stay on one line, so that a comment inside n moves above it.
 func commentBoundary(n Node) int {
 	at := n.Extent()
 	if open, _ := splitParenList(n); open != "" { // n is a list in parentheses, such as "series(a, b)"
 		return at.Pos.Offset
 	}
 	switch n := n.(type) {
-	case *Else: // "X else Y"
+	case *Else: // in "X else Y", the line can break before "else", so only X matters
 		return commentBoundary(n.X)
-	case *Branch: // a share of the requests, followed by X
+	case *Branch: // in "30% X", the share stays on the first line of X
 		return commentBoundary(n.X)
 	case Expr, Quantity, *Arg, *String:
 		return at.EndPos.Offset

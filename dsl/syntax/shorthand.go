@@ -97,7 +97,9 @@ func (p *parser) splitOffDemand(began lexer.Checkpoint, rules map[string]rule[Cl
 	if i <= 0 {
 		return false
 	}
-	demand := &tokens[i] // points into the lexer's own tokens, as the result of Peek does
+	// tokens shares its memory with the lexer. So writing to *demand changes what the parser reads, and Peek returns
+	// this same pointer when the parser reaches the word.
+	demand := &tokens[i]
 
 	here := p.lex.MakeCheckpoint()
 	p.lex.LoadCheckpoint(began)

@@ -166,8 +166,12 @@ func ReadAs(word string) string {
 // opensDomain reports whether word is "domain" or a synonym for it, such as "zone".
 func opensDomain(word string) bool { return word == "domain" || statementSynonyms[word] == "domain" }
 
-// atSynonym reports whether one of the Synonyms comes next. It compares at most the first two words. If the second
-// word is the placeholder "_", as in "for _", the first word must also be a clause keyword.
+// atSynonym reports whether the next tokens look like the start of one of the Synonyms:
+//
+//   - A synonym of one word, such as "sla", must be the next token.
+//   - For a synonym of several words, such as "depends on", the first two words must come next.
+//   - If a value follows the first word, as in "for _", that word must come next and must be a clause keyword. The
+//     value is not checked.
 func (r *reader) atSynonym() bool {
 	return slices.ContainsFunc(Synonyms, func(syn Synonym) bool {
 		first, rest, hasSecond := strings.Cut(syn.Typed, " ")
@@ -253,6 +257,7 @@ func (p *parser) substitute(start lexer.Checkpoint, unexpected lexer.Token) (und
 		p.lex.LoadCheckpoint(here)
 		return nil
 	}
+	// Record the source offset of the change, so that the parser later stores the typed words for the printer.
 	previous := p.lastSynonym
 	p.lastSynonym = max(previous, original[0].Pos.Offset)
 	return func() {
@@ -299,23 +304,25 @@ func rewriteAround(tokens []lexer.Token, unexpected lexer.Token) (changedAt int,
 	return 0, nil
 }
 
-// commaBeforeKeyword returns the index of a comma, at or just before tokens[at], that is followed by the
-// keyword of a clause or option. It returns -1 if there is none.
+// commaBeforeKeyword looks for a needless comma near tokens[at], the token at which the parser stopped. A comma is
+// needless if the keyword of a clause or option follows it. The function returns the index of the comma, or -1.
+//
+// The parser may have stopped at the comma, at the keyword, or at the word after the keyword.
 func commaBeforeKeyword(tokens []lexer.Token, at int) int {
-	// Expect the comma just before tokens[at], unless tokens[at] is itself a comma.
-	comma, next := indexBefore(tokens, at), at
+	// Guess the indexes of the comma and the keyword, and check the guess at the end.
+	comma, keyword := indexBefore(tokens, at), at
 	if tokens[at].Value == "," {
-		comma, next = at, skipSpaces(tokens, at+1)
+		comma, keyword = at, skipSpaces(tokens, at+1)
 	}
-	// In ", maintenance every", the parser reads "maintenance" as a name and stops only at "every". So if a clause
-	// keyword stands where the comma was expected, look one token further back.
-	if comma >= 0 && bodiesWith(tokens[comma].Value) != nil {
-		comma, next = indexBefore(tokens, comma), comma
+	// In ", maintenance every", the parser reads the keyword "maintenance" as a name, and stops only at "every". The
+	// comma and the keyword are then one token further back.
+	if comma >= 0 && bodiesWith(tokens[comma].Value) != nil { // the word starts a clause in some kind of body
+		comma, keyword = indexBefore(tokens, comma), comma
 	}
-	if comma < 0 || next == len(tokens) {
+	if comma < 0 || keyword == len(tokens) {
 		return -1
 	}
-	if tokens[comma].Value != "," || !continuesClause(tokens[next].Value) {
+	if tokens[comma].Value != "," || !continuesClause(tokens[keyword].Value) {
 		return -1
 	}
 	return comma

@@ -43,7 +43,7 @@ func (w *writer) repairedServices(c *model.Crew) map[int]int {
 			continue
 		}
 		members := []int{part}
-		// p.Owner is the node of the service. Add the instances that it runs, which are the leaves of its pool.
+		// p.Owner is the node of the service. Add the parts of its instances, which are the first children of its pool.
 		if pool := w.instancePool(&w.system.Nodes[p.Owner]); pool != model.None {
 			members = append(members, w.leadingParts(w.system.Nodes[pool].Children)...)
 		}

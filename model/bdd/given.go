@@ -21,35 +21,42 @@ func (w *Weights) Given(f Ref) (prob, rises [][]float64) {
 			rises[g.first] = make([]float64, g.size+1)
 		}
 	}
-	// Follow all paths from the top down. A path that enters a group contributes the probability of the cofactor for
-	// each case. A path that skips a group contributes the same to all its cases, and is collected in skipping.
-	skipping := make(segmentTree, 2*m.Vars()) // by level: the probability of the paths to True that skip it
+	// Think of a random path from the root to a constant. For a given group, the path either tests some variable of the
+	// group or skips the whole group. So the probability of f given a case is a sum of two terms:
+	//
+	//  1. For each node at which a path can enter the group: the probability of entering there, times the probability
+	//     of the node's cofactor for that case.
+	//  2. The probability that a path skips the group and ends in True. This term is the same for all cases, so it does
+	//     not affect the rises.
+	//
+	// One pass from the top down adds term 1 to prob, and collects term 2 in skipping.
+	skipping := make(segmentTree, 2*m.Vars()) // by level of the variable order
 	w.addSkippedLevels(skipping, 0, f, 1)     // every path skips the levels above the root
-	var cases []Ref
+	var cofactors []Ref
 	w.descend(f, nodes, func(sub Ref, reach flow) {
-		// reach.enter is the probability that a path enters the group at this node. reach.within is the probability
-		// that it comes from another node of the group.
 		g := m.topGroup(sub)
+		// Term 1. reach.enter is the probability that a path enters the group g at the node sub.
 		if reach.enter > 0 {
-			cases = m.Cases(sub, int(g.first), int(g.size), cases)
-			first := w.prob(cases[0])
-			for i, cofactor := range cases {
+			cofactors = m.Cases(sub, int(g.first), int(g.size), cofactors)
+			firstCase := w.prob(cofactors[0])
+			for i, cofactor := range cofactors {
 				p := w.prob(cofactor)
 				prob[g.first][i] += reach.enter * p.P
-				rises[g.first][i] += reach.enter * Rise(first, p)
+				rises[g.first][i] += reach.enter * Rise(firstCase, p)
 			}
 		}
-		// x.P is the probability that the variable is true, and x.Q that it is false.
-		x := w.vars[m.topVar(sub)]
+		// Term 2. Each of the two edges out of sub may skip some groups below g.
+		reached := reach.enter + reach.within // from above g, or from another node of g
 		belowGroup := int(m.level[g.first] + g.size)
-		total := reach.enter + reach.within
+		variable := w.vars[m.topVar(sub)] // it is true with the probability P, and false with Q
 		lo, hi := m.children(sub)
-		w.addSkippedLevels(skipping, belowGroup, lo, total*x.Q)
-		w.addSkippedLevels(skipping, belowGroup, hi, total*x.P)
+		w.addSkippedLevels(skipping, belowGroup, lo, reached*variable.Q)
+		w.addSkippedLevels(skipping, belowGroup, hi, reached*variable.P)
 	})
-	for v, list := range prob {
-		for i := range list {
-			list[i] += skipping.at(int(m.level[v]))
+	// Add term 2 to every case of every group.
+	for firstVar, byCase := range prob {
+		for i := range byCase {
+			byCase[i] += skipping.at(int(m.level[firstVar]))
 		}
 	}
 	return prob, rises

@@ -21,7 +21,7 @@ import (
 // A repair that has not ended is a censored observation. It weights the posterior with the probability of
 // lasting at least that long.
 type repairTimes struct {
-	prior float64   // the known mean in seconds, or 0
+	prior float64   // the mean repair time in seconds if it is known in advance, or 0
 	logs  []float64 // the logarithms of the finished repair times
 	open  []float64 // the logarithms of the times so far of unfinished repairs
 }
@@ -147,14 +147,14 @@ func quantiles(list []weighted, probabilities ...float64) []float64 {
 	return found
 }
 
-// estimateMean estimates the mean repair time in seconds, given the result of posteriorMeans. The interval is normally
-// the 90% interval of that posterior.
+// estimateMean estimates the mean repair time in seconds, given the result of posteriorMeans.
 //
-// If r has only finished repairs and no known mean, the value is the observed mean, which is unbiased for any
-// distribution. The same goes if the observed mean is above the interval. Otherwise it is the posterior's median.
+// The value is the observed mean, which is unbiased for any distribution. If r has unfinished repairs or a known mean,
+// the value is the median of the posterior instead, unless the observed mean is above the posterior's 90% interval.
 //
-// A value outside the interval shows that the times are not log-normal, usually because of one very long incident.
-// The interval is then widened to include the 90% interval of the observed mean itself, and widened is true.
+// The interval is normally that 90% interval. A value outside it shows that the times are not log-normal, usually
+// because of one very long incident. estimateMean then widens the interval to include the 90% interval of the observed
+// mean, and sets widened.
 func (r *repairTimes) estimateMean(posterior []weighted) (e Estimate, widened bool) {
 	q := quantiles(posterior, tailProbability, 0.5, 1-tailProbability)
 	e = Estimate{Low: q[0], Value: q[1], High: q[2]}

@@ -161,12 +161,13 @@ func (g *Curves) spans() (x, y span) {
 
 // withoutImpossible cuts off the parts of s that no measure can reach, such as a share above 100 %.
 func (a *Axis) withoutImpossible(s span) span {
+	showsNines := a.Of == Down // an unavailability is shown as a number of nines, whether or not a.Log is set
 	switch {
 	case a.Of == Share:
 		return span{low: max(s.low, 0), high: min(s.high, 1)}
 	case a.Of == Complement: // The axis shows 1 - v for a share v, and the coordinate is -v.
 		return span{low: max(s.low, -1), high: min(s.high, 0)}
-	case a.Log && a.Of != Down: // The coordinate is a logarithm, which can be any number.
+	case a.Log && !showsNines: // The coordinate is a logarithm, which can be any number.
 		return s
 	}
 	// The coordinate is the value itself or a number of nines. Neither can be negative.

@@ -108,6 +108,7 @@ func graphSubject(
 	for _, x := range s.Explanations {
 		s.Results = append(s.Results, x.Result)
 	}
+	// Own gives the unavailability of a component from its own failures alone.
 	s.Own = partUnavailability(sys, s.Explanations)
 	if opts.View == DomainsView { // It shows no services.
 		return s, omission, nil

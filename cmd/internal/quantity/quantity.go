@@ -268,13 +268,14 @@ func (n notation) formatUnmarked(v model.Value) string {
 // nearOneText formats a probability that is usually close to 1, such as an availability, with its interval. The
 // complement determines the number of digits. If only one bound is informative, it writes that bound after "<" or ">".
 func nearOneText(v model.Value) string {
-	q := v.Not()        // 1 - v, with its bounds
-	sign, x := Bound(q) // an upper bound on q is a lower bound on v, so the signs are reversed below
+	q := v.Not() // 1 - v, with its bounds
+	// If only one bound of q is informative, the opposite bound of v is too: q < 0.001 means v > 99.9 %.
+	sign, boundOfQ := Bound(q)
 	switch {
 	case sign == "< ":
-		return "> " + Share(model.Prob{P: v.Low, Q: x})
+		return "> " + Share(model.Prob{P: v.Low, Q: boundOfQ})
 	case sign == "> ":
-		return "< " + Share(model.Prob{P: v.High, Q: x})
+		return "< " + Share(model.Prob{P: v.High, Q: boundOfQ})
 	case Bounded(q) && q.Value < Tiny:
 		return formatOneMinus(q)
 	case Bounded(q) && isWide(q.Low, q.High):

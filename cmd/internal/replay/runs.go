@@ -12,8 +12,9 @@ import (
 	"nines/montecarlo"
 )
 
-// runAll simulates the log of faults count times on all cores. It returns the downtime and outages of each run, counted
-// over the observed time that e describes. The results do not depend on the number of cores.
+// runAll simulates the log of faults count times on all cores, and returns the downtime and outages of each run. It
+// counts only the times at which the real service was observed, which e lists. The results do not depend on the number
+// of cores.
 func (s *scriptedSystem) runAll(ctx context.Context, e *exposure, count int, seed uint64) ([]*measurement, error) {
 	runs := make([]*measurement, count)
 	workerCount := min(count, runtime.GOMAXPROCS(0))

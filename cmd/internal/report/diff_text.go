@@ -53,7 +53,8 @@ func (d *Diff) versionsLine() string {
 // failedText returns the line that reports a true condition of --fail-if.
 func failedText(condition string) string { return "Failed on --fail-if: " + chart.Clean(condition) }
 
-// noteBlock returns a block with the advice on a result that an earlier version of nines saved, if there is any.
+// noteBlock returns a block with d.Note, or an empty block if there is no note. The note is about a saved result that
+// comes from an earlier version of nines.
 func (d *Diff) noteBlock() table {
 	if d.Note == "" {
 		return table{}

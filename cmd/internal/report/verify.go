@@ -29,7 +29,7 @@ func (v verified) word() string {
 }
 
 // Verify compares the report's results with simulated ones, and records the outcome in each result. It replaces any
-// earlier verification. If several measures follow from each other, it compares only one of them.
+// earlier verification. Of equivalent measures, such as unavailability and downtime, it compares only one.
 //
 // The caller must set s.Error to the probability that any simulated confidence interval misses the true value.
 func (r *Report) Verify(simulated []model.Result, s *Simulation) {
@@ -42,9 +42,10 @@ func (r *Report) Verify(simulated []model.Result, s *Simulation) {
 			continue
 		}
 		res.Verified = nil
-		for _, v := range res.Measures.where(value.finite).values() {
+		finite := res.Measures.where(value.finite)
+		for _, v := range finite.values() {
 			sim, ok := other.Find(v.Measure)
-			if !ok || !agreement.Comparable(v, sim) {
+			if !ok || !agreement.Comparable(v, sim) { // this also skips the equivalent measures
 				continue
 			}
 			boundSign, _ := quantity.Bound(sim) // not "" if the simulation gives only one bound

@@ -7,8 +7,9 @@ import (
 	"nines/model"
 )
 
-// Sort puts s into canonical form by sorting the interchangeable units of each [Class]. States that differ only in the
-// order of those units become equal. For example, two identical replicas get one state for "one of them is down".
+// Sort puts the state s into canonical form. A [Class] lists interchangeable units, such as the replicas of a service,
+// and Sort orders the units of each class by their states. For example, with two identical replicas, "the first is
+// down" and "the second is down" become the same state.
 func (c *Chain) Sort(s model.Joint) {
 	for _, units := range c.Symmetry {
 		if g := c.symmetricStandbyOf(units); g != model.None {
@@ -22,17 +23,25 @@ func (c *Chain) Sort(s model.Joint) {
 			}
 		}
 	}
+	// A standby has one slot for each member that should be active. The slot records the progress of a failover. If
+	// all members are interchangeable, so are the slots, and they are sorted too.
 	for _, g := range c.symmetricStandbys {
-		// A symmetric standby has one slot for each active member, and each slot has a clock. Whenever SortSlots swaps
-		// the slots first and first+1, swap the phases of their clocks too.
-		c.SortSlots(s, g, func(first int) {
-			owner := len(c.Parts) + g // in c.phases.offsets, the groups follow the components
-			begin, end := c.phases.offsets[owner], c.phases.offsets[owner+1]
-			if at := begin + first; at+1 < end { // false if the group has no phases
-				s[at], s[at+1] = s[at+1], s[at]
-			}
-		})
+		c.SortSlots(s, g, func(first int) { c.swapSlotPhases(s, g, first) })
 	}
+}
+
+// swapSlotPhases exchanges the clock phases of the slots first and first+1 of the standby g in s. A clock has phases
+// only if its time is not exponential. swapSlotPhases does nothing if the standby has no such clock.
+func (c *Chain) swapSlotPhases(s model.Joint, g, first int) {
+	if phases := c.slotPhases(s, g); first+1 < len(phases) {
+		phases[first], phases[first+1] = phases[first+1], phases[first]
+	}
+}
+
+// slotPhases returns the subslice of s that holds the clock phase of each slot of the standby g. It is empty if the
+// standby's times are exponential.
+func (c *Chain) slotPhases(s model.Joint, g int) model.Joint {
+	return c.phasesOf(s, len(c.Parts)+g) // the phases of the groups follow those of the components
 }
 
 // swapUnits exchanges the states and clock phases of a and b in s. They must be units of the same [Class].
@@ -110,13 +119,14 @@ type memberSorter struct {
 
 // sortMembers sorts units, the members of the symmetric standby g, in s.
 //
-// Members that are otherwise equal are ordered by the states of their slots. Without that, m failed members that wait
-// for a spare would give a different state for each of the m! orders of their queue.
+// It orders the members by their own states first, and then by the states of their slots. The second step keeps the
+// chain small. For example, three failed members may wait in a queue for a spare. Their own states are equal, so
+// without that step each of the 3! orders of the queue would be a separate state.
 func (c *Chain) sortMembers(s model.Joint, g int, units Class) {
 	m := &c.memberBuffers
 	m.duties = c.Duties(s, g, m.duties)
 	m.unsorted = append(m.unsorted[:0], s...)
-	slotPhases := c.phasesOf(m.unsorted, len(c.Parts)+g) // by slot; empty if the standby's times are exponential
+	slotPhases := c.slotPhases(m.unsorted, g)
 	compare := func(x, y int) int {
 		if order := c.compareOwnStates(m.unsorted, x, y); order != 0 {
 			return order
@@ -131,6 +141,8 @@ func (c *Chain) sortMembers(s model.Joint, g int, units Class) {
 		}
 		return cmp.Compare(slotPhases[a.Slot], slotPhases[b.Slot])
 	}
+
+	// Find the sorted order, without changing s yet.
 	m.held = m.held[:0]
 	for _, unit := range units {
 		m.held = append(m.held, unit[0])
@@ -138,16 +150,19 @@ func (c *Chain) sortMembers(s model.Joint, g int, units Class) {
 	m.sorted = append(m.sorted[:0], m.held...)
 	slices.SortStableFunc(m.sorted, compare)
 
-	// Move the states in s into that order. A swap takes a pass over all slots, so skip a position that already holds
-	// an equal state.
+	// Swap the states in s into that order. A swap takes a pass over all slots, so swap as little as possible. Members
+	// that compare equal are interchangeable, so a position is correct as soon as it holds any of them.
 	for i, wanted := range m.sorted {
 		if compare(m.held[i], wanted) == 0 {
 			continue
 		}
-		// Find a later position j that holds the wanted state, and is not yet correct itself.
+		// Fetch the wanted state from a later position j, but leave the correct positions alone.
 		j := i + 1
-		for compare(m.held[j], wanted) != 0 || compare(m.held[j], m.sorted[j]) == 0 {
-			j++
+		for ; ; j++ {
+			holdsWanted := compare(m.held[j], wanted) == 0
+			if holdsWanted && compare(m.held[j], m.sorted[j]) != 0 {
+				break
+			}
 		}
 		c.swapUnits(s, units[i], units[j])
 		m.held[i], m.held[j] = m.held[j], m.held[i]

@@ -31,9 +31,9 @@ const mergeTolerance = 0.03
 // target's report. It does so separately in each scenario, such as a state of the shared failure domains, and sums the
 // results. It skips a target that is never down.
 func Add(l *longrun.Solution) {
-	situations := l.Situations
-	// With submodels in shared failure domains, use fewer and coarser scenarios than for the unavailability.
-	if l.HasCells {
+	situations := l.Situations // each holds some targets, and the scenarios that they have in common
+	// If submodels share failure domains, use fewer and coarser scenarios than for the unavailability.
+	if hasSubmodels := l.HasCells; hasSubmodels {
 		byDowntime := func(a, b *structure.Target) int { return cmp.Compare(a.Down, b.Down) }
 		largest := slices.MaxFunc(l.Targets, byDowntime).Down
 		tolerance := mergeTolerance * max(largest, 1e-15) // always positive
@@ -44,26 +44,34 @@ func Add(l *longrun.Solution) {
 	}
 	d := NewDivider(l.Structure)
 	for _, situation := range situations {
-		var shares []Share
-		for _, t := range situation.Targets {
-			if t.Down > 0 {
-				shares = append(shares, Share{Of: t, Down: t.Down, Tally: NewTally(l.Sys, t.Target)})
+		divideSituation(l, d, situation)
+	}
+}
+
+// divideSituation uses d to divide the unavailability of each target of situation among its causes, and writes them
+// into the target's report. It skips a target that is never down.
+func divideSituation(l *longrun.Solution, d *Divider, situation *longrun.Situation) {
+	var shares []Share // one for each target
+	for _, t := range situation.Targets {
+		if t.Down > 0 {
+			shares = append(shares, Share{Of: t, Down: t.Down, Tally: NewTally(l.Sys, t.Target)})
+		}
+	}
+	// The iterator updates the probabilities in w to each scenario before it yields that scenario.
+	w, scenarios := l.Walk(situation)
+	for s := range scenarios {
+		if hasSeveralScenarios := situation.Blocks != nil; hasSeveralScenarios {
+			// Replace each target's overall unavailability with its unavailability in this scenario.
+			for i := range shares {
+				requestSucceeds := shares[i].Of.Right      // a decision diagram
+				shares[i].Down = w.Prob(requestSucceeds).Q // the probability that it is false
 			}
 		}
-		// The iterator updates the probabilities in w to each scenario before it yields that scenario.
-		w, scenarios := l.Walk(situation)
-		for s := range scenarios {
-			if hasSeveralScenarios := situation.Blocks != nil; hasSeveralScenarios {
-				for i := range shares {
-					succeeds := w.Prob(shares[i].Of.Right)
-					shares[i].Down = succeeds.Q // the share of requests that fail in this scenario
-				}
-			}
-			d.Divide(shares, s)
-		}
-		for _, share := range shares {
-			share.Tally.Report(share.Of.Report, share.Of.Down*model.Year)
-		}
+		d.Divide(shares, s) // adds to the tallies
+	}
+	for _, share := range shares {
+		target := share.Of
+		share.Tally.Report(target.Report, target.Down*model.Year)
 	}
 }
 
@@ -100,18 +108,18 @@ func (t *Tally) AddPart(part int, share float64) {
 // addStates divides share in proportion to the time spent in each state.
 func (t *Tally) addStates(part int, share float64, failed func(state int) bool) {
 	p := &t.sys.Parts[part]
-	own := model.Culprit{Event: t.sys.PartEvent(part), Owner: p.Owner}
+	partItself := model.Culprit{Event: t.sys.PartEvent(part), Owner: p.Owner} // the usual cause
 	var states []int
-	mixed := false // some failed state has a cause other than the part's plain failure
+	hasOtherCause := false // some failed state is blamed on slow detection, a shock or maintenance instead
 	// State 0 is fully operational.
 	for state := 1; state < len(p.Automaton.States); state++ {
 		if failed(state) {
 			states = append(states, state)
-			mixed = mixed || t.sys.CulpritOf(part, state) != own
+			hasOtherCause = hasOtherCause || t.sys.CulpritOf(part, state) != partItself
 		}
 	}
-	if !mixed {
-		t.add(own.Event, own.Owner, share)
+	if !hasOtherCause {
+		t.add(partItself.Event, partItself.Owner, share)
 		return
 	}
 	pi := t.steadyState(&p.Automaton)
@@ -120,7 +128,7 @@ func (t *Tally) addStates(part int, share float64, failed func(state int) bool) 
 		total += pi[state]
 	}
 	if total == 0 { // the failed states have no probability to divide by
-		t.add(own.Event, own.Owner, share)
+		t.add(partItself.Event, partItself.Owner, share)
 		return
 	}
 	for _, state := range states {

@@ -72,9 +72,11 @@ func (g *Group) SharesShock(e model.Event) bool {
 func (g *Group) couplingCauses() []model.Event {
 	all := slices.DeleteFunc(g.Events(), g.SharesShock)
 	failovers := len(g.Groups) // the number of failover events, which come first
+	// The other events are shocks and maintenance. Rename each shock from "web" to "shock of web", because callers
+	// print only the name.
 	for i := failovers; i < len(all); i++ {
 		if isShock := all[i].Cause != model.PlannedWork.Cause(); isShock {
-			all[i].Name = all[i].String() // the full description of the event
+			all[i].Name = all[i].String()
 		}
 	}
 	if len(all) == 0 && len(g.Crews) == 0 {

@@ -19,13 +19,13 @@ import (
 // time down would lose too many digits.
 const minTailAvailability = 1e-6
 
-// replaceTail replaces the child of node by an equivalent part. The node is a recovery tail, and T is its length. It
-// does nothing if the child never changes over time. If there is no exact equivalent, it records why in
-// w.equivalentByNode[node].
+// replaceTail replaces the child of node, a recovery tail, by one part that is down during both the child's outages and
+// the tails after them. It does nothing if the child never changes over time. If there is no exact equivalent, it
+// records why in w.equivalentByNode[node].
 //
-// The child must be a series of independent components that fail at constant rates. Let A be its availability and λ the
-// sum of these rates. The node is up if the child was up T ago and has not failed since, which has the probability
-// A·exp(-λT). While it is up, it fails at the rate λ.
+// The child must be a series of independent components that fail at constant rates. Let A be its availability, λ the
+// sum of these rates, and T the length of the tail. The node is up if the child was up T ago and has not failed since,
+// which has the probability A·exp(-λT). While the node is up, it fails at the rate λ.
 func (w *Rewriting) replaceTail(node int) {
 	n := &w.original.Nodes[node]
 	t := model.Target{Name: w.original.NameOf(node), Node: n.Children[0]}
@@ -48,8 +48,9 @@ func (w *Rewriting) replaceTail(node int) {
 			rate += 1 / failure.Law.Mean()
 		}
 		down := 0.0
-		for _, pi := range renewal.LongRun(a).Pi[1:] { // state 0 is the only state in which the part answers
-			down += pi
+		steadyState := renewal.LongRun(a).Pi
+		for _, share := range steadyState[1:] { // state 0 is the only state in which the part answers
+			down += share
 		}
 		logUp += math.Log1p(-down)
 	}
@@ -58,10 +59,15 @@ func (w *Rewriting) replaceTail(node int) {
 		x.refused = structure.Refusef("%s hardly ever stays up for as long as its caller needs to recover", t.Name)
 		return
 	}
-	outages := outside.Spell{Share: -math.Expm1(logUp), Rate: rate * math.Exp(logUp)}
+	outages := outside.Spell{
+		Share: -math.Expm1(logUp),     // the share of time down, 1 - A·exp(-λT)
+		Rate:  rate * math.Exp(logUp), // the outages per second, λ·A·exp(-λT)
+	}
 	x.outages = outageSplit{complete: outages}
 	x.settlingTime = outages.Share / outages.Rate // the mean length of an outage
 	x.failureSources = w.failureSources(t.Node)
+
+	// Make a new part the only child of node, and give it a failure mode with these outages.
 	part, leaf := structure.AddPart(w.Sys, outside.StandIn(t.Name, n.Pos))
 	x.parts = []int{part}
 	w.Sys.Nodes[node].Children = []int{leaf}
