@@ -104,16 +104,17 @@ func (p *copier) link(l *level) {
 		case *syntax.Crew, *syntax.Maintenance: // they apply to all copies, so they do not make anything shared
 			continue
 		}
-		// If ref is the T of a `T x n`, copied is that whole expression. For a plain reference, copied is nil.
-		syntax.Dependencies(s, func(ref *syntax.Ref, copied *syntax.Members) {
+		// If ref is the T of a `T x n`, replicas is that whole expression. For a plain reference, replicas is nil.
+		syntax.Dependencies(s, func(ref *syntax.Ref, replicas *syntax.Members) {
 			to := l.follow(ref)
-			// Skip undeclared names, and a definition that refers to itself without copying itself.
-			if to == nil || (to == d && copied == nil) {
+			// Skip undeclared names, and a plain reference from a definition to itself.
+			if to == nil || (to == d && replicas == nil) {
 				return
 			}
 			d.needs = append(d.needs, to)
-			// The copier leaves the replicas of a component to the builder, so they count as a plain dependency.
-			if copied != nil && copyable(to.Statement) && !isComponent(to.Statement) {
+			// The copier does not expand `pod x 3` if pod is a component, because the builder does that later. So
+			// such replicas count as a plain dependency here.
+			if replicas != nil && copyable(to.Statement) && !isComponent(to.Statement) {
 				to.copied = true
 			} else {
 				to.neededBy = append(to.neededBy, d)
@@ -254,11 +255,12 @@ func (d *definition) users() []*definition {
 	return list
 }
 
-// remains reports whether d itself is part of the model, as opposed to only its copies or replicas:
+// remains reports whether d itself is part of the model, or only serves as a pattern for copies and replicas. For
+// example, the component pod remains if a service says `needs pod`, but not if all just say `runs pod` or `pod x 3`.
+// The service web does not remain if `web x 2` is its only use.
 //
-//   - A single component remains if something refers to it other than by replicating or running it.
-//   - Any other `external` declaration remains.
-//   - Any other declaration remains if it is copyable and is not only copied.
+// An `external` declaration remains, unless it is a single component that only serves as a pattern. Params, networks
+// and the other declarations that are not copyable do not count as remaining.
 func (d *definition) remains() bool {
 	if d.isSingleComponent() {
 		return slices.ContainsFunc(d.neededBy, func(by *definition) bool { return by.refersTo(d, exceptRuns) })
@@ -398,6 +400,9 @@ type expansion struct {
 
 // replace adds a domain for m, which is `T x n` or `T in D`, to e.domains. It returns a member list that refers to the
 // copies of T in that domain. It returns m itself if T is a component or cannot be copied, and after an error.
+//
+// If one statement copies T several times, each `T x n` gets a domain of its own. But `T in a, T in b` becomes a single
+// array of domains, as if the statement said `T x 2 in (a, b)`.
 func (e *expansion) replace(m *syntax.Members) *syntax.Members {
 	original := e.user.level.follow(m.Part)
 	if original == nil || isComponent(original.Statement) || !copyable(original.Statement) {
@@ -413,7 +418,7 @@ func (e *expansion) replace(m *syntax.Members) *syntax.Members {
 	places := e.placed[original]
 	sharesArray := isSinglePlacedCopy(m) && len(places) > 1
 	if sharesArray {
-		// The copies in `T in a, T in b` form one array, as if the statement said `T x 2 in (a, b)`.
+		// Refer to this copy's element of the array, and request an array with one element in each of places.
 		memberNumber := 1 + slices.Index(places, m.Place) // indexes in a model start at 1
 		domainSegment.Index = &syntax.Number{Span: at, Text: fmt.Sprint(memberNumber)}
 		request = &syntax.Members{
@@ -511,13 +516,14 @@ func sameDeclaration(a, b *definition) bool {
 	return nameOfA.Span == nameOfB.Span
 }
 
-// privateNames returns the names of the private dependencies of original, for a note to the user. It leaves out a
-// dependency if only its copies or replicas are part of the model, unless a `runs` clause names it.
+// privateNames returns the names of the private dependencies of original, for a note to the user. It lists those that
+// are part of the model themselves, and those that a service runs. It leaves out the ones that only serve as the T of
+// a `T x n`.
 func privateNames(private []*definition, original *definition) []string {
 	var names []string
 	for _, d := range private {
-		usesIt := func(other *definition) bool { return other.refersTo(d, includingRuns) }
-		if d != original && (d.remains() || slices.ContainsFunc(d.neededBy, usesIt)) {
+		needsOrRunsIt := func(other *definition) bool { return other.refersTo(d, includingRuns) }
+		if d != original && (d.remains() || slices.ContainsFunc(d.neededBy, needsOrRunsIt)) {
 			names = append(names, d.name)
 		}
 	}

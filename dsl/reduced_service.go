@@ -43,17 +43,17 @@ func (b *builder) reduceService(sym *symbol, timer int, share model.Prob, at syn
 	standby := sym.node
 	b.sys.Nodes[standby].Waiting.Reduced = &model.Reduced{Timer: timer}
 
-	// Build Series(standby, Else(timer, alwaysUp)). While the timer is down, a request needs the fallback alwaysUp,
-	// which covers only the given share of the requests.
+	// A request must get past both the standby and a throttle. The throttle is "timer else alwaysUp". While the timer
+	// is up, every request passes. While it is down, requests go to the fallback alwaysUp, which covers only the share.
 	alwaysUp := b.addAlwaysUp(at)
-	served := model.NewNode(model.Else, b.leaf(timer, at), alwaysUp)
-	served.Covers = share
-	whole := model.NewNode(model.Series, standby, b.addNode(served, at))
-	whole.Name = sym.fullName
-	whole.Pos = b.sys.Nodes[standby].Pos
-	node := b.addBeside(whole, standby)
+	throttle := model.NewNode(model.Else, b.leaf(timer, at), alwaysUp)
+	throttle.Covers = share
+	wrapper := model.NewNode(model.Series, standby, b.addNode(throttle, at))
+	wrapper.Name = sym.fullName
+	wrapper.Pos = b.sys.Nodes[standby].Pos
+	node := b.addBeside(wrapper, standby)
 
-	for caller := range node { // every node but the new series, which is the last
+	for caller := range node { // every node but the wrapper, which is the last
 		for _, callees := range dependencyLists(&b.sys.Nodes[caller]) {
 			for i := range callees {
 				if callees[i] == standby {

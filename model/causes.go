@@ -99,8 +99,9 @@ func (s *System) CostOf(c Culprit, t Target) Cost {
 	return Cost{Name: c.Name, Cause: c.Cause, Own: c.Owner == s.ownerOfOwnCauses(t), Pos: c.Pos, Title: c.Title}
 }
 
-// ownerOfOwnCauses returns the Culprit.Owner that marks a cause as t's own, and not a dependency's. For a service,
-// that is its node. For any other target it is None, so the causes that belong to no service count as its own.
+// ownerOfOwnCauses returns the Culprit.Owner of the causes that count as t's own, and not as a dependency's. A service
+// owns the causes whose Owner is its node. Any other target, such as a system, owns the causes that belong to no
+// service. Their Owner is None.
 func (s *System) ownerOfOwnCauses(t Target) int {
 	if s.Nodes[t.Node].Kind == Service && t.Kind == "service" {
 		return t.Node

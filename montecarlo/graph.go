@@ -155,14 +155,14 @@ func (g *graph) rankNodes() {
 	}
 }
 
-// withLosslessCopies separates outages from calls that are lost in transit. Such a call fails at random although the
-// called service is up, so it is a failed request but not an outage.
+// withLosslessCopies separates outages from calls that are lost in transit. If a network loses 1% of the calls from
+// shop to db, then 1% of the requests to shop fail, but shop has no outage.
 //
-// It returns sys with a copy of each node that depends on such a call. In the copies no call is lost. It also returns
-// the index of each node's copy, or the node's own index if it has no copy.
+// So each node that depends on such a call is evaluated twice. The original gives the share of requests that succeed.
+// A copy, in which no call is lost, decides whether a target is up or degraded. Both have the same load.
 //
-// The original nodes give the share of requests that succeed. The copies decide whether a target is up or degraded.
-// A copy has the same load as its original.
+// withLosslessCopies returns a system with these copies after the nodes of sys. It also returns the index of each
+// node's copy, or the node's own index if it has no copy.
 func withLosslessCopies(sys *model.System) (*model.System, []int32) {
 	lossless := make([]int32, len(sys.Nodes))
 	var lossy []int
@@ -212,8 +212,9 @@ func withLosslessCopies(sys *model.System) (*model.System, []int32) {
 		n.Uses = copies(n.Uses)
 		lossless = append(lossless, int32(i))
 	}
-	// A Tolerant node hides short outages of its child. Lost calls are not outages, so the node must also watch the
-	// child's lossless copy. Uses, which otherwise lists soft dependencies, holds that copy.
+	// A Tolerant node hides short outages of its child. It finds these outages in the child's lossless copy, so it must
+	// be evaluated again when that copy changes. Record the copy in Uses, from which graph.link makes the edge. In any
+	// other node, Uses lists the soft dependencies.
 	for i := range sys.Nodes {
 		if n := &extended.Nodes[i]; n.Kind == model.Tolerant && lossless[i] != int32(i) {
 			n.Uses = copies(n.Children)

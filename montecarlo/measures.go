@@ -104,13 +104,15 @@ func (f *finding) addFirstFailure(s sample, m model.Measure) {
 // because a new system does not start in the steady state.
 func (f *finding) addFailureInterval(s sample, m model.Measure, p *program, target int) {
 	e := s.rate(firstOutageCount, simulatedTime).mapDecreasing(inverse)
-	// Estimate the relative error from ignoring the start in two ways, and take the larger. First, the system needs the
-	// mixing time to reach its steady state. Second, each standby starts with its first member active, which changes
-	// the outage rate by up to startFactor. The second effect is largest for the shortest life.
+	// A new system differs from the steady state in two ways. Estimate the relative error from each, and take the
+	// larger. First, it takes the mixing time to reach the steady state.
 	byMixing := p.mixingTime() / e.value
+	// Second, each standby starts with its first member active, and other members may fail more or less often.
+	// startFactor says by how much that can change the mean outage rate during a life. The shorter the life, the more
+	// its start matters, so assume the shortest life that the largest factor allows.
 	shortestLife := e.value / p.maxStartFactor(target)
-	byMembers := p.startFactor(target, shortestLife) - 1
-	startError := max(byMixing, byMembers)
+	byActiveMembers := p.startFactor(target, shortestLife) - 1
+	startError := max(byMixing, byActiveMembers)
 	e.low /= 1 + startError
 	e.high *= 1 + startError
 	f.add(m, e, s)
@@ -251,7 +253,8 @@ func (f *finding) addSteadyState(s *study, t int, found sample) {
 	if slices.ContainsFunc([]int{downTime, unservedTime, outageCount, firstOutageCount}, found.isDominatedByFew) {
 		f.fewRuns = true
 	}
-	// Branches cannot force a failure that comes at a fixed age, so the simulated idle time must contain it.
+	// Branches cannot force a failure that comes at a fixed age. It shows up only if the runs simulate enough idle time
+	// between their branches for a component to reach that age.
 	if s.kind == steadyBranches && p.missesFixedFailures(found.runs*p.branching.idleTime(), found.confidence) {
 		f.missedRegular = true
 	}
@@ -324,11 +327,10 @@ type forecast struct {
 	odds    estimate // the odds that a request during the mission fails
 }
 
-// The steady state can describe a mission that lasts for at least missionRecoveries mean recovery times. Starting new
-// then delays the first failure by at most startRecoveries recovery times.
+// These constants relate a mission to the steady state. Both are multiples of the longest mean recovery time.
 const (
-	missionRecoveries = 40
-	startRecoveries   = 4
+	missionRecoveries = 40 // a mission of at least this length is in the steady state nearly all the time
+	startRecoveries   = 4  // starting with a new system delays the first failure by at most this much
 )
 
 // forecastMission estimates the results of a mission of target t, from the study of missions s. If few missions have
@@ -336,16 +338,18 @@ const (
 // estimate must be more precise than the missions, and must not contradict them.
 func (s *study) forecastMission(t int, confidence float64) forecast {
 	p := s.forecastWithoutFresh(t, confidence)
-	seen := s.sample(t, confidence)
-	if s.fresh == nil || !s.program.scopes[t].hasMTTF || seen.nonzero[firstOutageCount] >= fewRuns {
+	missions := s.sample(t, confidence)
+	failedMissions := missions.nonzero[firstOutageCount]
+	const enoughFailures = fewRuns
+	if s.fresh == nil || !s.program.scopes[t].hasMTTF || failedMissions >= enoughFailures {
 		return p
 	}
-	fresh, known := s.fresh.freshFailure(t, confidence)
-	// This interval is deliberately wide, so that only a clear disagreement rejects the fresh branches.
-	plain := binomialEstimate(float64(seen.nonzero[firstOutageCount]), seen.runs, 1-contradictionLevel)
-	consistent := fresh.high >= plain.low && fresh.low <= plain.high
-	if known && consistent && fresh.halfWidth() < seen.probability(firstOutageCount).halfWidth() {
-		p.failure = fresh
+	byBranches, known := s.fresh.freshFailure(t, confidence)
+	// This interval is deliberately wide, so that only a clear disagreement rejects the branches.
+	plausible := binomialEstimate(float64(failedMissions), missions.runs, 1-contradictionLevel)
+	consistent := byBranches.high >= plausible.low && byBranches.low <= plausible.high
+	if known && consistent && byBranches.halfWidth() < missions.probability(firstOutageCount).halfWidth() {
+		p.failure = byBranches
 	}
 	return p
 }
@@ -376,14 +380,16 @@ func (s *study) forecastWithoutFresh(t int, confidence float64) forecast {
 		return s.forecastFromSteadyState(t, steady, recovery)
 	}
 
-	// The missions may have missed a rare complete outage among frequent partial ones, or a static part that is rarely
-	// down. They may also have missed a rare long outage, if planning could not try out every sequence of failures. The
-	// study of the steady state has seen more, so the upper bounds are raised to its upper bound.
+	// The missions may have missed a rare kind of outage. The study of the steady state has seen more, so raise the
+	// upper bounds to its upper bound in three cases:
 	//
-	// The statistic unservedTime is weighted by the share of failed requests. It equals downTime if every outage is
-	// complete.
+	//   - Frequent partial outages may hide a rare complete one. unservedTime weights the downtime by the share of
+	//     failed requests, so it differs from downTime only if some outages are partial.
+	//   - A static part, such as one with `availability 99.999%`, may have been up in every mission.
+	//   - Some sequences of failures were not tried out before the simulation, and one may cause a long outage.
 	hasPartialOutages := steady.mean[unservedTime] != steady.mean[downTime]
-	mayHaveMissed := hasPartialOutages || scope.hasStatics || (s.program.trialsIncomplete && forgetsStart)
+	hasUntriedSequences := s.program.trialsIncomplete
+	mayHaveMissed := hasPartialOutages || scope.hasStatics || (hasUntriedSequences && forgetsStart)
 	if mayHaveMissed && s.steadyState.runs > 1 && p.odds.side == twoSided {
 		steadyOdds := steady.failedOdds()
 		p.odds.high = max(p.odds.high, steadyOdds.high)
@@ -400,7 +406,9 @@ func (s *study) forecastWithoutFresh(t int, confidence float64) forecast {
 // If nothing ages, rare outages form a Poisson stream (Keilson, Markov Chain Models, 1979, chapter 8). A mission starts
 // new, so its outages come later by a few recovery times at most. The lower bounds allow for that.
 func (s *study) forecastFromSteadyState(t int, steady sample, recovery float64) forecast {
-	exposure := simulatedTime // the index of the statistic that the failures are divided by
+	// The rate of outages is their number divided by the time in which they could happen. exposure is the statistic
+	// that holds this time. In a regeneration cycle, only the time until the first outage counts.
+	exposure := simulatedTime
 	if s.steadyState.regenerative {
 		exposure = timeToOutage
 	}

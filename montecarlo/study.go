@@ -88,13 +88,13 @@ type study struct {
 	unwidened bool      // intervals show only the sampling error; see samplingPrecision
 }
 
-// abandonLongLived marks the targets whose lives are too long to simulate, judging by the first lives of the study. It
-// reports whether any target with a time to failure is left.
+// abandonLongLived marks the targets whose time to failure is too long to simulate, judging by the first runs of s. s
+// must be a study of lives, in which each run follows a new system until it fails. abandonLongLived reports whether any
+// target with a time to failure is left.
 //
-// A target is abandoned if none of its lives has ended. A study with a fallback abandons targets in two more cases,
-// because branches can give the mttf instead:
-//   - Some life has not ended.
-//   - Lives take many events, and the initial state hardly affects the mttf.
+// A target is abandoned if none of its lives has ended. If s.hasFallback is set, a study of branches can give the MTTF
+// instead. Then a target is also abandoned if some life is unfinished, or if lives are costly and the initial state
+// hardly affects the MTTF.
 func (s *study) abandonLongLived() bool {
 	someLeft := false
 	for t := range s.totals {
@@ -102,19 +102,17 @@ func (s *study) abandonLongLived() bool {
 			continue
 		}
 		found := &s.totals[t]
-		// nonzero counts the runs in which a statistic is not 0. A life has ended if the target has failed, or can
-		// never fail.
+		// A life has ended if the target has failed, or can never fail. nonzero counts the runs in which that happened.
 		ended := found.nonzero[firstOutageCount] + found.nonzero[neverFails]
 		someUnfinished := ended < int(found.runs)
+
+		// Branches measure the time to failure in the steady state, and not from a new system. The difference is
+		// negligible if the system forgets its start (mixingTime) within a tiny fraction of a life.
 		meanLife := found.mean[timeToOutage]
 		costly := s.effort() > longLives*found.runs
-		// mixingTime is the time in which the system forgets its start.
-		branchesSuffice := costly && s.program.mixingTime() < negligibleStartError*meanLife
-		if s.hasFallback {
-			s.abandoned[t] = ended == 0 || someUnfinished || branchesSuffice
-		} else {
-			s.abandoned[t] = ended == 0
-		}
+		prefersBranches := costly && s.program.mixingTime() < negligibleStartError*meanLife
+
+		s.abandoned[t] = ended == 0 || (s.hasFallback && (someUnfinished || prefersBranches))
 		someLeft = someLeft || !s.abandoned[t]
 	}
 	return someLeft
@@ -122,6 +120,7 @@ func (s *study) abandonLongLived() bool {
 
 // giveUp ends the study after a run that is too long. The batches before the one with that run still count.
 func (s *study) giveUp() {
+	// Shorten the stage to the batches and runs that have been added to the sums.
 	s.stage.batches = s.stage.next
 	s.stage.runs = s.runs - s.stage.first
 	s.overran = false
@@ -138,14 +137,14 @@ func (s *study) run(x *process) {
 	case steadyBranches:
 		x.runBranches()
 	case steadyPlain:
-		// Simulate once for each of a few choices of the standbys' active members.
+		// A placement is a choice of the standbys' active members. Simulate each of a few placements once.
 		x.overPlacements(steadyPlain, func() {
 			x.beginRun(fromSteadyState)
 			earlierCauses := x.answers.causes.mark()
 			x.runFor(s.duration)
 			x.finishRun()
-			// The parts that have only a probability of being up were drawn with a bias. Correct the statistics for
-			// that bias, and also the causes of downtime that were just logged.
+			// A static part, such as one with `availability 99%`, is drawn as up or down with a bias. staticsWeight is
+			// the likelihood ratio that undoes the bias. Apply it to the statistics and the causes of this interval.
 			weigh(x.sums, x.staticsWeight)
 			x.answers.causes.weighSince(earlierCauses, x.staticsWeight)
 		})
@@ -198,42 +197,54 @@ func (s *study) effort() float64 {
 }
 
 // sample returns the totals of target together with all that is needed to compute confidence intervals from them.
-// That includes three allowances for rare events that the runs may have missed:
-//   - widening is a factor for the intervals of the steady state if failovers are too rare to simulate.
-//   - minHalfWidth keeps an interval from vanishing if all runs happen to be alike.
-//   - unobserved holds the harm of failures that plain runs and missions are too short to have met.
+// The variance of the runs does not show the rare events that they have missed, so the sample includes allowances for
+// such events.
 func (s *study) sample(target int, confidence float64) sample {
 	found := sample{moments: &s.totals[target], kind: s.kind, decides: s.looks > 0, confidence: confidence}
+	found.minHalfWidth = s.minHalfWidth(found.runs, confidence)
+	// Allow for failovers that are too rare to simulate.
 	describesSteadyState := s.kind.isSteadyState() || s.kind == restarts
 	if describesSteadyState && s.program.widening != nil && !s.unwidened {
 		found.widening = s.program.widening[target]
-	}
-	if (s.meanStays() || s.program.measuresPlannedDowntime()) && s.runs > 0 {
-		// With mean holding times, or where only announced maintenance counts, the runs may all be alike.
-		// Something that none of n lives or events has shown may still have a probability of about 3/n.
-		trials := found.runs
-		if s.kind == steadyPlain {
-			trials += float64(s.events)
-		}
-		found.minHalfWidth = roundingMargin + zeroCountBound(trials, confidence)
-	}
-	if s.kind == lifetime && s.runs > 0 && !s.program.isClockwork() {
-		// Lives that all end at the same scheduled event show no variance, although a few would have ended much
-		// earlier.
-		found.minHalfWidth = max(found.minHalfWidth, zeroCountBound(found.runs, confidence))
 	}
 	switch s.kind {
 	case steadyBranches, freshBranches, restarts:
 		found.kind = steadyBranches // the estimators treat all three as weighted sums of branches
 		found.idleSeconds = found.mean[idleSeconds]
-		// The branches of a run spread their first failures evenly over the kinds of failure, so nearly all runs may
-		// be alike. Allow for an outcome that none of the branches has shown.
-		allBranches := found.runs * float64(s.program.branching.branchesPerRun)
-		found.minHalfWidth = roundingMargin + zeroCountBound(allBranches, confidence)
 	case steadyPlain, mission:
+		// These runs force no failures, so allow for failures that are too rare to have happened.
 		found.unobserved = s.unobservedPerRun(target, confidence)
 	}
 	return found
+}
+
+// minHalfWidth returns the least relative half-width that a confidence interval from the given number of runs may have.
+// It is 0 if the variance of the runs can be trusted.
+//
+// In some studies all runs may be alike, and the interval would shrink to a point. But an outcome that none of n trials
+// has shown may still have a probability of about 3/n, which zeroCountBound calculates.
+func (s *study) minHalfWidth(runs, confidence float64) float64 {
+	switch s.kind {
+	case steadyBranches, freshBranches, restarts:
+		// Runs may be alike because each spreads the first failures of its branches evenly over the kinds of failure.
+		allBranches := runs * float64(s.program.branching.branchesPerRun)
+		return roundingMargin + zeroCountBound(allBranches, confidence)
+	}
+	least := 0.0
+	if (s.meanStays() || s.program.measuresPlannedDowntime()) && s.runs > 0 {
+		// Runs may be alike because holding times are not random, or because only announced maintenance counts.
+		trials := runs
+		if s.kind == steadyPlain {
+			trials += float64(s.events)
+		}
+		least = roundingMargin + zeroCountBound(trials, confidence)
+	}
+	if s.kind == lifetime && s.runs > 0 && !s.program.isClockwork() {
+		// All lives may end at the same scheduled event, although a few would have ended much earlier. Only a system
+		// without any randomness (isClockwork) rules that out.
+		least = max(least, zeroCountBound(runs, confidence))
+	}
+	return least
 }
 
 // unobservedPerRun returns the amount by which each statistic of a run may be too low for target, because the runs so
@@ -247,8 +258,8 @@ func (s *study) unobservedPerRun(target int, confidence float64) vector {
 		if stat == outageCount || stat == completeOutageCount { // counts grow with the length of the run
 			missed[stat] *= runLength
 		} else {
-			// The other statistics are lost time. Losing x seconds for each second of uptime takes the share x/(1+x)
-			// of the time that is not already lost.
+			// The other statistics are lost time, and the missed failures can take only time that is not lost yet.
+			// With x = perSecond, each second of uptime brings x lost seconds. So x of every 1+x seconds are lost.
 			notLost := runLength - totals.mean[stat]
 			missed[stat] *= notLost / (1 + perSecond)
 		}
@@ -359,6 +370,7 @@ func (s *study) precisionOf(t int, confidence float64) float64 {
 	}
 	switch {
 	case s.kind == steadyBranches && s.estimatesMTTF(t):
+		// Here the MTTF is the inverse of the rate of first outages, so the precision of that rate counts.
 		return max(worst, found.precision(firstOutageCount, found.rate(firstOutageCount, simulatedTime)))
 	case s.kind == lifetime || s.regenerative:
 		return max(worst, found.precision(firstOutageCount, found.meanLife()))
@@ -424,13 +436,15 @@ func (s *study) expectedEffort() float64 {
 	case windows:
 		events = p.eventRate() * s.windowLength * float64(s.windowsPerRun)
 	case steadyBranches:
-		// Each stratum (a choice of active members) has its own warm-up and branches.
-		events = (b.warmUpEvents + b.eventsPerBranch*float64(b.branchesPerRun)) * float64(max(1, len(b.strata.states)))
+		// The warm-up and the branches are repeated for each choice of the standbys' active members.
+		choices := max(1, len(b.strata.states))
+		events = (b.warmUpEvents + b.eventsPerBranch*float64(b.branchesPerRun)) * float64(choices)
 	case freshBranches:
 		events = p.eventRate()*s.duration + b.eventsPerBranch*float64(b.branchesPerRun)
 	case restarts:
-		flows, _ := p.restartFlows()
-		events = (b.warmUpEvents + b.eventsPerBranch*float64(b.branchesPerRun)) * float64(len(flows))
+		flows, _ := p.restartFlows() // has one row for each choice of active members
+		choices := len(flows)
+		events = (b.warmUpEvents + b.eventsPerBranch*float64(b.branchesPerRun)) * float64(choices)
 	case lifetime:
 		events = float64(min(s.lifeEvents, trialEvents)) // most take less
 	}
@@ -438,9 +452,10 @@ func (s *study) expectedEffort() float64 {
 		events += p.warmUpEvents
 	}
 	if s.kind.isSteadyState() {
-		// A run is repeated for count placements, and spends weightEvents further events on estimating their weights.
-		count, weightEvents := p.placementCost(s.kind)
-		events = float64(count)*events + weightEvents
+		// overPlacements repeats the run for several random choices of active members, and spends further events on
+		// estimating their weights.
+		repeats, weightEvents := p.placementCost(s.kind)
+		events = float64(repeats)*events + weightEvents
 	}
 	return events*p.eventCost + float64(1+len(p.parts))
 }

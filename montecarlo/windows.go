@@ -35,11 +35,12 @@ func (s *study) setWindows(length float64) {
 // an effective number of windows that allows for the correlation within a run.
 func (r *record) shareWithin(i int, confidence float64) estimate {
 	d := &r.downtimes
-	// Windows of the same run are correlated. n is the number of independent windows that would be as informative.
-	// studentFactor lowers it if there are few runs.
-	n := d.effectiveTrials(&r.met[i], d.studentFactor(confidence))
-	successes := d.share(r.met[i].count) * n
-	return binomialEstimate(successes, n, confidence)
+	// Windows of the same run are correlated, so they tell less than as many independent windows would. Use the number
+	// of independent windows that would give the same variance. studentFactor lowers that number further if the
+	// variance itself is estimated from few runs.
+	trials := d.effectiveTrials(&r.met[i], d.studentFactor(confidence))
+	successes := d.share(r.met[i].count) * trials
+	return binomialEstimate(successes, trials, confidence)
 }
 
 // medianHalfWidth returns the half-width of the confidence interval for the median of n independent values, as a share
@@ -110,6 +111,7 @@ func (s *study) summarizeWindows(t int, target *model.Target, confidence float64
 // if no life has ended, or if some life can never end.
 func (f *finding) addLifetimes(s *study, t int, confidence float64) {
 	r := &s.records[t]
+	// addLife records a life that can never end as censored at +Inf.
 	isEndless := func(b bin) bool { return math.IsInf(b.high, 1) }
 	if r.ended.count <= 0 || slices.ContainsFunc(r.censored.sorted(), isEndless) {
 		return

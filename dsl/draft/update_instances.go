@@ -57,31 +57,35 @@ func (u *update) updateSpread(b *block, was *recordedService, s *topology.Servic
 	if b == nil || was == nil || was.instances == 0 {
 		return
 	}
-	before := *s // becomes the service as it was at the last import
+	// Reconstruct the service as it was at the last import. The record in was has only its number of instances and
+	// their spread. The Kubernetes settings (the schedule), such as a pinned zone, are recorded separately.
+	before := *s
 	before.Instances = was.instances
 	before.Spread = was.spread
-	current := scheduleOf(s) // the Kubernetes settings, such as the pinned zone
-	recorded := current
+	newSchedule := scheduleOf(s)
+	oldSchedule := newSchedule
 	if u.topology.Platform == topology.Kubernetes {
-		recorded = u.previousSchedule(b, current)
-		before.MovedAfter = recorded.movedAfter
-		before.NeverEvicted = recorded.neverEvicted
-		before.Recreated = recorded.recreated
+		oldSchedule = u.previousSchedule(b, newSchedule)
+		before.MovedAfter = oldSchedule.movedAfter
+		before.NeverEvicted = oldSchedule.neverEvicted
+		before.Recreated = oldSchedule.recreated
 	}
-	if recorded.zone != current.zone {
+
+	zoneChanged := oldSchedule.zone != newSchedule.zone
+	if zoneChanged {
 		u.updateZone(b, s)
 	}
 	if b.keyword != "service" {
 		return
 	}
-	u.reportSchedule(b.name, recorded, current)
+	u.reportSchedule(b.name, oldSchedule, newSchedule)
 	editsBefore := len(u.edits)
 	u.updateCommonFailures(b, &before, s)
 	m := u.instancesOf(b)
 	// The replicas have no `in`, and the service is not nested in a failure domain.
 	unplaced := m != nil && m.Size != nil && m.Place == nil && b.parent == nil
 	nowSpansZones := spansZones(*s) && !spansZones(before)
-	if unplaced && recorded.zone == current.zone && nowSpansZones {
+	if unplaced && !zoneChanged && nowSpansZones {
 		u.insert(m.EndPos.Offset, u.zonePlacement(s))
 	}
 	replicated := was.instances > 1 && s.Instances > 1

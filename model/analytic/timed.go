@@ -1,7 +1,6 @@
 package analytic
 
 import (
-	"cmp"
 	"slices"
 
 	"nines/model"
@@ -68,10 +67,12 @@ func (j job) evaluateTimed(whole *model.System, targets []model.Target) ([]*resu
 		r := estimates[t]
 		r.Target = targets[i]
 		if t.HasEquivalents() {
-			// Widen the bounds of r by its distance from the worst case. worst has no entry for t if the equivalent
-			// components have no error.
-			worstCase := cmp.Or(worst[t], new(result.Report))
-			t.AddErrors(r, worstCase.Result)
+			// Widen the bounds of r by its distance from the worst case.
+			var worstCase model.Result // stays empty if the equivalent components have no error
+			if report := worst[t]; report != nil {
+				worstCase = report.Result
+			}
+			t.AddErrors(r, worstCase)
 		}
 		if t.HasEquivalents() || t.Weekly {
 			j.leaveToSimulation(whole, r, wantsFailures(targets[i]))
@@ -111,6 +112,7 @@ func (j job) evaluateRewritten(
 		if t.Refused == nil && t.Weekly {
 			reports[t], t.Refused = weekly.Solve(j.ctx, sys, t.Target, j.Budget, j.Limits)
 		}
+		// Only a limit or the end of the context refuses a single target. Any other error fails the whole evaluation.
 		if t.Refused != nil && !structure.IsLimitOrEnd(t.Refused) {
 			return nil, t.Refused
 		}

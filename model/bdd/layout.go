@@ -38,26 +38,28 @@ func (l *layout) add(f Ref) Ref {
 	return refTo(l.positionOf[n]) | f.sign() // keep the complement bit of f
 }
 
-// cases returns the cofactors of f for the group of variables g. f is a function within the layout. Element i of the
-// result is f with the group's i-th variable true and its other variables false. One more element at the end is f with
-// all of them false. cases reuses the storage of dst.
+// cases returns what is left of f, a function within the layout, for each value of the group g. At most one variable
+// of a group is true. For a group of the variables a and b, the result has three functions: f with only a true, f with
+// only b true, and f with both false. cases reuses the storage of dst.
 func (l *layout) cases(f Ref, g group, dst []Ref) []Ref {
 	dst = dst[:0]
+	rest := f // f with the group's variables before i set to false
 	for i := range g.size {
-		// At this point, the group's variables before i are false in f.
-		cofactor := f
-		if l.topIsIn(f, g) && int32(l.nodes[f.node()].v) == g.first+i {
-			d := &l.nodes[f.node()]
-			// XOR with the sign passes the complement bit of f on to its children.
-			cofactor = d.hi ^ f.sign()
-			f = d.lo ^ f.sign()
+		// Set variable i to true in onlyThis, and to false in rest. If rest does not test it, nothing changes.
+		onlyThis := rest
+		if l.topIsIn(rest, g) && int32(l.nodes[rest.node()].v) == g.first+i {
+			d := &l.nodes[rest.node()]
+			// If rest is the complement of its node, the XOR complements the children too.
+			onlyThis = d.hi ^ rest.sign()
+			rest = d.lo ^ rest.sign()
 		}
-		for l.topIsIn(cofactor, g) { // the variables after i are false too
-			cofactor = l.nodes[cofactor.node()].lo ^ cofactor.sign()
+		// Set the variables after i to false in onlyThis.
+		for l.topIsIn(onlyThis, g) {
+			onlyThis = l.nodes[onlyThis.node()].lo ^ onlyThis.sign()
 		}
-		dst = append(dst, cofactor)
+		dst = append(dst, onlyThis)
 	}
-	return append(dst, f)
+	return append(dst, rest)
 }
 
 // topIsIn reports whether the top variable of f, a function within the layout, belongs to the group g.
@@ -65,8 +67,8 @@ func (l *layout) topIsIn(f Ref, g group) bool {
 	return !f.isConstant() && l.groups[l.nodes[f.node()].v] == g
 }
 
-// weigh sets p[i] to the probability of node i of the layout, given the probability vars[v] of each variable v. It
-// does this for several assignments at once: p[i][k] is calculated from vars[v][k].
+// weigh sets p[i] to the probability of node i of the layout, given the probability vars[v] of each variable v. A [row]
+// has room for several assignments side by side, called lanes, and p[i][k] is calculated from vars[v][k].
 func (l *layout) weigh(vars, p []row) {
 	// Position 0 is the constant False. P is the probability of true, and Q of false.
 	for k := range lanes {

@@ -34,8 +34,8 @@ func (v targetView) sensitivity() table {
 	effect := func(s model.Sensitivity) float64 { return math.Abs(s.High - s.Low) }
 	for i, s := range v.Sensitivity {
 		enoughRows := i == summary.MaxCauses && !v.Complete
-		// Also stop at the first param whose effect is negligible beside the largest.
-		if enoughRows || effect(s) < minGain*effect(v.Sensitivity[0]) {
+		negligible := effect(s) < minGain*effect(v.Sensitivity[0])
+		if enoughRows || negligible {
 			break
 		}
 		row := []string{s.Param.Declared, chart.Clean(s.Param.Text), v.downText(s.Low), v.downText(s.High)}

@@ -136,10 +136,10 @@ func (r *Report) resultTables(width int) []table {
 	if len(r.Results) == 0 {
 		return nil
 	}
-	// If some component is never repaired, columnGroups returns the groups FromNew and Data before the steady state.
-	// The steady-state tables then need a caption to set them apart.
+	// If some component is never repaired, the tables about a mission come first. The steady-state tables after them
+	// get a caption, and the first of them starts a new table.
 	steadyStateLast := r.Unrepaired && !r.FaultTree
-	const firstSteadyState = 2 // the index of the group after FromNew and Data
+	const firstSteadyState = 2 // in that order, the index of model.LongRun in the result of columnGroups
 	var tables []table
 	var previous []column // the columns of the last table
 	for i, group := range r.columnGroups() {

@@ -14,18 +14,15 @@ import (
 // This file lumps Markov chains. A lump is a set of states that differ only by an exchange of identical components.
 // For example, with three identical replicas, the three states in which one replica is down form one lump.
 
-// Lump builds the lumped chain of c. If that is too large and mayTruncate is set, it builds the truncated chain
-// instead, which limits the number of simultaneous failures.
-// references is the result of [References].
-//
-// When components fail at the same moment, a repair crew takes them in the order of its list. The lumped chain keeps
-// identical components apart if that order could affect the result. The truncated chain merges them anyway, and leaves
-// out the transitions in which the order matters.
+// Lump builds the lumped chain of c. references is the result of [References]. If the chain is too large and
+// mayTruncate is set, Lump builds a truncated chain instead, which limits the number of simultaneous failures.
 func Lump(c *model.Coupled, references map[int][]string, opts markov.Options, mayTruncate bool) (*Chain, error) {
-	symmetry, strict := symmetries(c, references)
+	// The truncated chain can use the looser symmetry, because it leaves out the transitions in which the order of
+	// repairs matters. See repairOrderMatters.
+	loose, strict := symmetries(c, references)
 	chain, err := New(c, strict, opts)
 	if mayTruncate && errors.Is(err, markov.ErrSize) {
-		return Truncate(c, symmetry, opts)
+		return Truncate(c, loose, opts)
 	}
 	return chain, err
 }
@@ -105,17 +102,21 @@ func (c *Chain) Beyond(p []float64) float64 {
 	return last * last / previous
 }
 
-// Distribute returns the steady-state probabilities of unlumped, the chain of the same components as c without lumping.
-// p holds the steady-state probabilities of c. Each lump's probability is divided equally among its states, because
-// exchanges of identical components preserve the unique stationary distribution.
+// Distribute turns p, the steady-state probabilities of the lumps of c, into probabilities of single states. unlumped
+// is the chain of the same components without lumping, and the result has one element for each of its states. By
+// symmetry, the states of a lump are equally likely, so each gets an equal share.
 //
-// Distribute returns nil if the states of a lump may not be equally likely, as in a truncated chain. It also returns
-// nil if it cannot find the lump of a state.
+// Distribute returns nil if the symmetry may not hold, as in a truncated chain. It also returns nil if it cannot find
+// the lump of a state.
 func (c *Chain) Distribute(p []float64, unlumped *Chain) []float64 {
-	if p[0] == 0 || // the chain leaves its initial state for good
-		c.MaxFailed > 0 || // the chain is truncated
-		c.Rivals() != nil || // a crew repairs simultaneous failures in a fixed order
-		c.symmetricStandbys != nil { // lumping also ignores which member of a standby is promoted
+	neverReturnsToStart := p[0] == 0
+	isTruncated := c.MaxFailed > 0
+	if neverReturnsToStart || isTruncated {
+		return nil
+	}
+	// Identical components are not treated alike if a crew repairs their simultaneous failures in a fixed order.
+	// Nor are they if a standby promotes them in an order that the lumps ignore.
+	if c.Rivals() != nil || c.symmetricStandbys != nil {
 		return nil
 	}
 	// Encoding a state of unlumped as a state of c gives the name of its lump.
@@ -139,22 +140,26 @@ func (c *Chain) Distribute(p []float64, unlumped *Chain) []float64 {
 	return spread
 }
 
-// symmetries returns two versions of the classes of interchangeable components of c. symmetry ignores the order in
-// which crews repair simultaneous failures, and strict respects it. They are the same if that order never matters.
-func symmetries(c *model.Coupled, references map[int][]string) (symmetry, strict Symmetry) {
-	symmetry = symmetryOf(c, references, nil)
-	if order := repairOrder(c, symmetry); order != nil {
-		return symmetry, symmetryOf(c, references, order)
+// symmetries returns two versions of the classes of interchangeable components of c.
+//
+// If one shock takes down two identical replicas, a repair crew takes them in the order of its list, and so treats
+// them differently. loose ignores this. strict keeps the replicas apart wherever the order could affect the result.
+func symmetries(c *model.Coupled, references map[int][]string) (loose, strict Symmetry) {
+	loose = symmetryOf(c, references, nil)
+	if order := repairOrder(c, loose); order != nil {
+		return loose, symmetryOf(c, references, order)
 	}
-	return symmetry, symmetry
+	return loose, loose
 }
 
 // symmetryOf finds the interchangeable components of c. order holds the labels from repairOrder, and may be nil.
 // Components with different labels are not interchangeable.
 func symmetryOf(c *model.Coupled, references map[int][]string, order map[int]string) Symmetry {
-	// The position of a member in its standby can be ignored only if the standby can promote any member (AnyTakesOver)
-	// and all members are interchangeable. Assume at first that they are. Withdraw that assumption for each standby
-	// whose members turn out to differ, and repeat.
+	// ordered[g] is set if it matters which position a member has in group g. The position does not matter in a
+	// standby that may promote any member (AnyTakesOver), provided that all its members are interchangeable.
+	//
+	// But whether they are interchangeable depends in turn on ordered. So assume at first that they are, and find the
+	// classes. If the members of such a standby end up in different classes, mark it as ordered and try again.
 	ordered := make([]bool, len(c.Groups))
 	for g := range ordered {
 		ordered[g] = c.Ordered(g) && !c.AnyTakesOver(g)
@@ -310,24 +315,30 @@ func describeModes(c *model.Coupled, i int) string {
 	return b.String()
 }
 
-// repairOrder returns, by index in c.Parts, a label for the turn in which a crew repairs the component when several
-// fail together. Interchangeable neighbors in the crew's list share a turn. It returns nil if the order never matters.
+// repairOrder returns a label for each component whose repair can compete with others after a shock. The map is by
+// index in c.Parts, and the label says when the component gets its turn. repairOrder returns nil if the order of
+// repairs never matters.
+//
+// Neighbors in the crew's list share a turn if it makes no difference which of them goes first. For example, if a crew
+// repairs web[1], web[2] and db in this order, the two replicas get turn 0 and db gets turn 2.
 func repairOrder(c *model.Coupled, symmetry Symmetry) map[int]string {
-	class := map[int]int{} // by component that may share a turn: the index of its class in symmetry
+	// Two components share a turn only if they are in the same class of symmetry. Even then, the order could show in
+	// their failure domains, in the active member of a standby, or in the copies of data that are lost (c.Risky).
+	// Such components get no entry in class.
+	class := map[int]int{} // by component: the index of its class in symmetry
 	inStandby := func(r model.Membership) bool { return c.System.Nodes[c.Groups[r.Group]].Kind == model.Standby }
 	for k, units := range symmetry {
 		for _, u := range units {
-			if len(u) == 1 && // the unit is a single component, not a failure domain with its contents
-				!c.Risky && // no failure destroys copies of data at random
-				!slices.ContainsFunc(c.Ties[u[0]].Roles, inStandby) { // the component is not a member of a standby
+			isSingleComponent := len(u) == 1 // and not a failure domain with its contents
+			if isSingleComponent && !c.Risky && !slices.ContainsFunc(c.Ties[u[0]].Roles, inStandby) {
 				class[u[0]] = k
 			}
 		}
 	}
 	shareTurn := func(a, b int) bool {
-		classOfA, aMayShare := class[a]
-		classOfB, bMayShare := class[b]
-		return aMayShare && bMayShare && classOfA == classOfB
+		classOfA, aHasClass := class[a]
+		classOfB, bHasClass := class[b]
+		return aHasClass && bHasClass && classOfA == classOfB
 	}
 	order := map[int]string{}
 	matters := false
@@ -349,10 +360,12 @@ func repairOrder(c *model.Coupled, symmetry Symmetry) map[int]string {
 }
 
 // repairOrderMatters reports whether lumping may get the order of repairs wrong in the transition from c.currentState
-// to s. It is true if all of these hold:
-//   - Two or more components join the queue of the same repair crew.
-//   - c.currentState is lumped with some other state.
-//   - s is lumped with some other state too, once the components that just joined are taken out of the queues.
+// to s.
+//
+// If several components join the queue of one crew at once, they are queued in the order of the crew's list. The other
+// states in the lump of c.currentState have the components exchanged, so the same event may give them another queue.
+// That cannot happen if c.currentState is alone in its lump. Nor can it happen if s, apart from the new entries in the
+// queues, is alone in its lump.
 func (c *Chain) repairOrderMatters(s model.Joint) bool {
 	unqueued := slices.Clone(s)
 	arrivals := map[int]int{} // by crew: the number of components that join its queue

@@ -11,8 +11,8 @@ import (
 // out only after spending most of the allowed work.
 //
 // A standby has one slot for each active member. When it runs out of spares, the slots that need a spare form a queue.
-// Each slot in the queue is either still held by its failed member, or vacant because the replacement failed during
-// the failover. A queue of n slots can therefore be in 2^n states.
+// A slot in the queue is either "held" or "vacant". It is held if it still has the active member that failed. It is
+// vacant if it was failing over and the replacement failed too. A queue of n slots can therefore be in 2^n states.
 
 // refusalForQueues returns an error if the queue of some standby gives c more states or steps than limit. The error is
 // the one that exploring the chain would return: markov.ErrWork, or the result of tooManyStates.
@@ -42,16 +42,17 @@ func (c *Chain) sizeOfQueues(g int) size {
 	slots := min(standby.K, mostSlots)
 	states := 0.0
 	for queued := range slots + 1 {
-		// A slot outside the queue is running or failing over. If detection takes time, it can also be about to detect
-		// a failure. Only the number of slots in each phase matters. So n slots have n+1 combinations of two phases,
-		// or (n+1)(n+2)/2 of three.
-		others := float64(slots - queued)
-		combinations := others + 1
+		// Count the states of the slots outside the queue. Each is either running or failing over. The slots are
+		// interchangeable, so only the number in each phase matters: from 0 to n of them are running, which gives n+1
+		// combinations. If detection takes time, there is a third phase, and there are (n+1)(n+2)/2 combinations.
+		n := float64(slots - queued)
+		combinations := n + 1
 		if standby.Waiting.Detect.Mean() > 0 {
-			combinations *= (others + 2) / 2
+			combinations *= (n + 2) / 2
 		}
 		states += math.Ldexp(combinations, queued) // times 2^queued, as each queued slot is held or vacant
 	}
+	// Exploring a state fires each timer (clock) that runs in it.
 	clocks := len(standby.Children) // each member has a clock for its failure or its repair
 	if len(c.Crews) > 0 {
 		clocks = 1 // a member that waits for a repairer has none
@@ -62,9 +63,10 @@ func (c *Chain) sizeOfQueues(g int) size {
 // hasMixedQueues reports whether held and vacant slots can occur in any order in the queue of standby g. The members of
 // g must be interchangeable.
 //
-// Every order is possible if a spare can fail and be repaired, and a failover takes time. Each repaired member becomes
-// a spare for another failover, so any number of slots can be failing over at once. From such a state, the spares, the
-// replacements and the active members can fail in any order.
+// It suffices that a failover takes time, and that a spare can fail and be repaired. A failed member then comes back as
+// a spare, and can start another failover while the first is still under way. In this way, any number of slots can be
+// failing over at once. Now let the remaining spares fail. Each failure of an active member then adds a held slot to
+// the queue, and each failure of a replacement adds a vacant one. These failures can come in any order.
 func (c *Chain) hasMixedQueues(g int) bool {
 	standby := &c.System.Nodes[c.Groups[g]]
 	hasSpare := len(standby.Children) > standby.K
@@ -74,13 +76,13 @@ func (c *Chain) hasMixedQueues(g int) bool {
 	spare := c.System.Nodes[standby.Children[standby.K]].Part // the first K members are active at the start
 	automaton := &c.System.Parts[spare].Automaton
 	takesTime := func(clock model.Clock) bool { return clock.Law.Mean() > 0 && !math.IsInf(clock.Law.Mean(), 1) }
+	// Among the clocks that run in the initial state, look for a failure of the spare that a single repair undoes.
 	for _, clock := range c.Running(c.Start(), nil) {
 		owner, _, _ := c.Owner(clock.Clock)
-		spareCanFail := owner == c.Local(spare) && clock.Speed != 0
+		spareCanFail := owner == c.Local(spare) && clock.Speed != 0 // a clock with the speed 0 is paused
 		if !spareCanFail {
 			continue
 		}
-		// Look for a failure of the spare that a single repair undoes.
 		failure := automaton.States[operational].Clocks[c.Rank(clock.Clock)]
 		repairs := automaton.States[failure.To].Clocks
 		hasSimpleRepair := len(repairs) == 1 && repairs[0].To == operational

@@ -63,10 +63,11 @@ func (w *referenceWalk) visit(node int, label string) {
 	for i, cache := range n.Caches() {
 		w.visit(cache, fmt.Sprintf("%d loads %d", node, i))
 	}
-	// The Markov chain of a standby or an electing quorum hides its members, so the walk stops there. But in some
-	// standbys of whole services, the result depends on which member is active.
-	hidesMembers := w.sys.Timed(node) && !w.sys.Selects(node)
-	if hidesMembers {
+	// A standby or an electing quorum has a Markov chain of its own, which tells only the outcome of the whole group.
+	// So the walk stops there, unless the outcome also depends on which member is active. That is so if the members
+	// are whole services that may answer only some of their requests.
+	hasOwnChain := w.sys.Timed(node)
+	if hasOwnChain && !w.sys.Selects(node) {
 		return
 	}
 	usesNetwork := n.Over != nil
@@ -152,11 +153,11 @@ func NewSymmetry(
 	return f.found
 }
 
-// causesOfBehaviour lists the candidates that can stop part without destroying its data. Such a stop can still cause a
-// failover.
+// causesOfBehaviour lists the candidates that can stop part without destroying its data. It returns nil unless f.sys is
+// a system for calculating durability (see [model.System.DataView]).
 //
-// The result is nil unless f.sys comes from DataView, which builds the system for calculating durability. In that
-// system, sys.Parts[part] models whether the data exists, and sys.Behaviour[part] whether the component is running.
+// In such a system, sys.Parts[part] says whether the data exists, so its Causes list only what destroys the data.
+// sys.Behaviour[part] says whether the component is running. That matters too, because a stop can cause a failover.
 func (f *symmetryFinder) causesOfBehaviour(part int) []int {
 	if f.sys.Behaviour == nil || part >= len(f.sys.Behaviour) {
 		return nil
@@ -224,17 +225,18 @@ func (f *symmetryFinder) exchangeableUnit(part int) []int {
 // does a failure domain that contains a relevant component that is not a candidate.
 func (f *symmetryFinder) describe(part int) string {
 	p := &f.sys.Parts[part]
-	place := p.Place
-	if f.isCandidate(place) {
-		place = model.None // so that the contents of two interchangeable domains get equal signatures
+	// If zone a and zone b are candidates, a server in a must get the same signature as its twin in b. So the
+	// signature names the enclosing domain only if that domain is not a candidate.
+	domain := p.Place
+	if f.isCandidate(domain) {
+		domain = model.None
 	}
-	// A cause that is never down has no effect, so it must not make two signatures differ.
+	// p.Causes lists the components that take p down. One that is never down must not make two signatures differ.
 	causes := slices.DeleteFunc(slices.Clone(p.Causes), f.isNeverDown)
 	var b strings.Builder
-	// The signature begins with the component's state machine, capacity, failure domain, causes, coupling and
-	// references. It is only compared, so the words between the values are just separators.
+	// The signature is only compared, so the words between the values are just separators.
 	fmt.Fprintf(&b, "%#v for %v at %d of %v %s from %q",
-		p.Automaton, p.Capacity, place, causes, f.coupling(part), f.references[part])
+		p.Automaton, p.Capacity, domain, causes, f.coupling(part), f.references[part])
 	if p.Static != nil {
 		fmt.Fprintf(&b, " static %v", *p.Static)
 	}
@@ -245,11 +247,11 @@ func (f *symmetryFinder) describe(part int) string {
 		fmt.Fprintf(&b, " stopped by %v", causes)
 	}
 	writeModes(&b, p)
-	// A component is unique if it takes others down. A failure domain is unique if it contains a component that matters
-	// but is not a candidate, because that component would not be exchanged together with the domain.
-	relevantOutsider := func(p int) bool { return !f.isCandidate(p) && f.isRelevant(p) }
-	if f.isCause[part] || slices.ContainsFunc(f.partsInside[part], relevantOutsider) {
-		fmt.Fprintf(&b, " only %d", part)
+	// Exchanging two failure domains exchanges only the candidates inside them. Any other component would stay behind.
+	staysBehind := func(inside int) bool { return !f.isCandidate(inside) && f.isRelevant(inside) }
+	takesOthersDown := f.isCause[part]
+	if takesOthersDown || slices.ContainsFunc(f.partsInside[part], staysBehind) {
+		fmt.Fprintf(&b, " only %d", part) // its own index makes the signature unique
 	}
 	for _, inside := range f.candidatesIn(part) {
 		fmt.Fprintf(&b, " {%s}", f.signature(inside))

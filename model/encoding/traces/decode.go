@@ -294,11 +294,12 @@ func (b *topologyBuilder) addCall(c *call) {
 	if client == server {
 		return // a call between instances of one service
 	}
-	// The client "user" normally means people. But if its call is traced or something calls it, it is a real service.
-	isRealService := c.serverTraced || b.called[untracedUser]
-	user := c.client == untracedUser && !isRealService
+	// Service graphs call an unknown client "user". But a real service can have that name too. Assume that it does if
+	// the call is traced, or if something calls "user".
+	userIsService := c.serverTraced || b.called[untracedUser]
+	fromUser := c.client == untracedUser && !userIsService
 	from := notListed
-	if !user {
+	if !fromUser {
 		from = b.serviceIndex(c.client, c.at)
 	}
 	to := b.serviceIndex(c.server, c.at)
@@ -309,12 +310,12 @@ func (b *topologyBuilder) addCall(c *call) {
 		return
 	}
 	service := &t.Services[to]
-	if c.serverTraced || user {
+	if c.serverTraced || fromUser {
 		service.External = false
 	}
 	if from == notListed {
 		isLoadGenerator := topology.SoftwareOf(client, "").LeftOut == topology.Drives
-		if user || isLoadGenerator {
+		if fromUser || isLoadGenerator {
 			service.Entry = "calls from " + client
 		}
 		return
@@ -338,9 +339,13 @@ func (c *call) failureShare() float64 {
 // namespaced matches a name of the form "service.namespace".
 var namespaced = regexp.MustCompile(`^([a-z0-9-]+)\.([a-z0-9-]+)$`)
 
-// shortNames maps long names to the short ones that manifests use. The host of a managed service is shortened to its
-// first label. A name such as "cart.shop" loses its namespace, but only if some namespace has several services, as in
-// a service mesh. A name that is not shortened, for example because the result would be ambiguous, has no entry.
+// shortNames maps the long names of clients and servers to the short ones that manifests use. It shortens two kinds:
+//
+//   - The host of a managed cloud service becomes its first label, the text before the first dot.
+//   - In a service mesh, "cart.shop" becomes "cart". The data counts as coming from a mesh if some namespace, here
+//     "shop", has several services.
+//
+// Other names have no entry. Neither has a name whose short form would be ambiguous.
 func (r *decoder) shortNames() map[string]string {
 	short := map[string]string{}
 	inNamespace := map[string]int{} // the number of services in each namespace

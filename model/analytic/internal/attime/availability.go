@@ -61,8 +61,9 @@ func AddAvailability(s *structure.Structure, targets []*structure.Target, at flo
 		return
 	}
 	kinks, ratio := breakpointsOf(s, targets, at)
-	// The fastest rate decides the times of the quadrature. Round it up until at*rate is a power of ratio. Evaluations
-	// with similar rates then use the same times, and find their solutions in the cache.
+	// The quadrature must resolve the fastest rate of change, so that rate decides its times. Round the rate up to the
+	// next of the values 1/at, ratio/at, ratio²/at, and so on. Evaluations with similar rates then use the same times,
+	// and find their solutions in the cache.
 	exponent := math.Ceil(math.Log(at*fastestRate(s, targets)) / math.Log(ratio))
 	fastest := math.Pow(ratio, exponent) / at
 
@@ -233,18 +234,20 @@ func (c *transientSolutions) solveBlock(b *structure.Block, chain *process.Chain
 // availabilities returns the point availability (the probability that a request succeeds), indexed by target and then
 // by time.
 func (c *transientSolutions) availabilities(targets []*structure.Target) [][]model.Prob {
+	// The solutions often reach their steady state long before the last time. Evaluate the diagram at each time before
+	// firstSettled, and just once for all later times.
 	last := len(c.times) - 1
-	settled := last // no probability changes from this index on, so the diagram is evaluated only once for the rest
-	for settled > 0 && c.isSettledAt(settled-1) {
-		settled--
+	firstSettled := last
+	for firstSettled > 0 && c.isSettledAt(firstSettled-1) {
+		firstSettled--
 	}
-	vars := make([][]bdd.Prob, 0, settled+1)
-	for k := range settled {
+	vars := make([][]bdd.Prob, 0, firstSettled+1)
+	for k := range firstSettled {
 		vars = append(vars, c.varsAt(k))
 	}
 	vars = append(vars, c.varsAt(last))
-	// RightProbs gives the probabilities of success by time. Curves arranges them by target, and repeats the last one.
-	return structure.Curves(c.RightProbs(targets, vars), len(c.times))
+	successByTime := c.RightProbs(targets, vars)
+	return structure.Curves(successByTime, len(c.times)) // repeats the last result for the remaining times
 }
 
 // isSettledAt reports whether the transient solutions in c have stopped changing by c.times[k]. That is so if all
@@ -270,14 +273,14 @@ func (c *transientSolutions) varsAt(k int) []bdd.Prob {
 		// Encode turns the distribution of a block into the probabilities of its binary variables, which begin at
 		// b.First.
 		copy(vars[b.First:], structure.Encode(pi))
-		// A block of bad deploys may have just two values: none are live, or some are. It then has one more variable,
-		// b.Coin, which is true if no bad deploy hits the request.
-		const someLive = 1
-		isDeploys := b.Coin > 0
-		if isDeploys && pi[someLive] > 0 {
+		// A block of bad deploys may say only whether some are live, and not how many. One more variable then says
+		// whether the request is spared by all of them. Its probability depends on how many are live at this time.
+		const someLive = 1  // the value of such a block if at least one bad deploy is live
+		sparedVar := b.Coin // 0 for any other block
+		if sparedVar > 0 && pi[someLive] > 0 {
 			// The number of live bad deploys has a Poisson distribution, so pi[someLive] = 1 - exp(-meanLive).
 			meanLive := -math.Log1p(-pi[someLive])
-			vars[b.Coin] = bdd.Prob(structure.SparedBySome(meanLive, c.Sys.Deploys[b.Deploys].Hits))
+			vars[sparedVar] = bdd.Prob(structure.SparedBySome(meanLive, c.Sys.Deploys[b.Deploys].Hits))
 		}
 	}
 	return vars

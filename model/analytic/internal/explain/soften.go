@@ -79,10 +79,12 @@ func softenableDependencies(sys *model.System, t model.Target) []int {
 			continue
 		}
 		for _, child := range sys.Nodes[service].Children {
-			// Both child and the dependency inside it may be copies for one priority ([model.View]). Use the originals.
+			// If requests have priorities, a node is copied for each priority (see [model.View]). The fix applies to
+			// the original. Both the child and the dependency inside its options may be such copies.
 			unwrapped := withoutOptions(sys, sys.Original(child))
 			node := sys.Original(unwrapped)
-			if node == sys.Original(service) { // the bad deploys that the copies of the service share
+			// The copies of a service share its bad deploys through a child that is itself a copy of the service.
+			if node == sys.Original(service) {
 				continue
 			}
 			if isSoftenable(sys, hard, node, service) && !slices.Contains(found, node) {

@@ -16,8 +16,11 @@ import (
 )
 
 // A cell is a group of interacting parts with its own Markov chain, such as a database and its standby. Two cells in
-// the same zone are not independent, because they fail together when the zone does. But they are independent once the
-// recent history of the zone is known. This file turns the likely histories of such shared domains into scenarios.
+// the same zone are not independent, because they fail together when the zone does. But they can be treated as
+// independent once the recent history of the zone is known, such as "it came back a minute ago".
+//
+// Package environment lists the likely histories. This file prepares its input, and turns each history into a
+// [Scenario] in which the cells are independent.
 
 // sharedDomains describes the shared failure domains and their cells in the form that package environment needs.
 type sharedDomains struct {
@@ -52,10 +55,10 @@ func (s *sharedDomains) asCell(g *structure.Group) environment.Cell {
 	c := environment.Cell{
 		Chain:  g.Chain.Chain,
 		Steady: g.Steady,
-		Around: g.Around,
-		States: g.DomainStates,
-		Value:  g.Values,
-		Values: len(g.Visible),
+		Around: g.Around,       // the shared domains that the cell is in
+		States: g.DomainStates, // by state of the chain: the states of these domains
+		Value:  g.Values,       // by state of the chain: the value that the rest of the system sees, such as up or down
+		Values: len(g.Visible), // the number of such values
 	}
 	if s.strikes == nil {
 		return c
@@ -259,10 +262,12 @@ func (l *Solution) situationFromHistories(name string,
 	found, _ := l.Cache.Scenarios.Get(l.Ctx, key, func(context.Context) ([]environment.Scenario, error) {
 		return find(l.environment()), l.Ctx.Err()
 	})
-	// processOf[k] takes the state probabilities of a cell of kind k, and returns the process of the cell's block.
+	// A history gives the probability of each state of a cell's chain. A Scenario needs what the rest of the system
+	// sees: the probability of each value, such as up or down, and how often the value changes. processOf[k] converts
+	// one to the other for the cells of kind k. It counts only the changes that the cell's own parts cause (IsOwn).
 	processOf := make([]func([]float64) renewal.Process, len(s.kinds))
 	for k, kind := range s.kinds {
-		processOf[k] = kind.cells[0].Processes(kind.IsOwn) // without the moves that domains cause
+		processOf[k] = kind.cells[0].Processes(kind.IsOwn)
 	}
 	situation = &Situation{Targets: l.Targets, Blocks: s.blocks}
 	for _, history := range found {

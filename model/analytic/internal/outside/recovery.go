@@ -19,15 +19,13 @@ import (
 // decision diagram gives L(t), the share of time spent in outages older than t. Its negative derivative -L'(t) is how
 // often an outage reaches that age.
 //
-// Each [structure.Block] of the diagram, such as a component or a standby, recovers independently. A [renewal.Process]
-// describes the state of one block at one time.
+// The diagram is built from independent blocks ([structure.Block]), such as a component or a standby. Each block has
+// one of a few values, and value 0 means that nothing in it has failed. A [renewal.Process] describes a block at one
+// time: the probability of each value (Pi), and the frequency of each move between two values.
 //
 // Unlike the method in twotime.go, this one is exact for one part with any distributions, and it also holds for partial
-// outages. For several parts it ignores that a new failure can prolong an outage. Let Q(t) be the expected number of
-// blocks that have not recovered. Then, for s from 0 to t, such failures add at most about
-//
-//	∫ -L'(s) (Q(t-s) - Q(t)) ds   to L(t), and
-//	∫ L'(s) Q'(t-s) ds            to the frequency.
+// outages. For several parts it ignores that a new failure can prolong an outage. prolongationError estimates by how
+// much.
 
 // Prolonged is the note on results whose error comes from new failures that prolong an outage.
 const Prolonged = "a second failure can prolong an outage, and that effect is not calculated exactly"
@@ -130,8 +128,10 @@ const recovered = 0
 
 // A groupRecovery decides which transitions a group of interacting parts makes while it recovers.
 //
-// No new outage may begin during the recovery. So the group counts as recovered as soon as its state is harmless,
-// even if some members are still down. A further failure is followed only if it leaves the effect unchanged.
+// The recovery must follow only the outage that is under way, or new outages would be mistaken for old ones. A state is
+// harmless if it affects the subsystem like the state without failures. For example, a standby is harmless once it has
+// failed over, although one member is still down. The group counts as recovered as soon as it is harmless. Until then,
+// a further failure can happen only if it leaves the effect unchanged.
 type groupRecovery struct {
 	group   *structure.Group
 	effects []effect // by value of the group's block
@@ -195,23 +195,25 @@ func (s *Subsystem) groupRecovering(b *structure.Block, times []float64) ([]rene
 	if err != nil {
 		return nil, err
 	}
+	// Start from the steady state, given that the group is in a harmful state. The absorbing state starts empty.
+	initial := append(process.Scaled(steady, 1/harmfulShare), 0)
+	processOf := g.Processes(r.follows) // converts probabilities of states to a process over the block's values
+	stateProbs := make([]float64, len(g.Steady))
 	var all []renewal.Process
-	// processOf turns state probabilities into a process whose moves are the transitions of the chain above.
-	processOf := g.Processes(r.follows)
-	p := make([]float64, len(g.Steady))
-	initial := append(process.Scaled(steady, 1/harmfulShare), 0) // the steady state, given that it is harmful
+	// Transient calls the function once for each of times.
 	err = process.Transient(space.Chain, initial, times, opts, func(now markov.Moment) {
 		for n, state := range harmful {
-			p[state] = harmfulShare * now.Prob[n]
+			stateProbs[state] = harmfulShare * now.Prob[n] // the factor undoes the scaling of initial
 		}
-		x := processOf(p)
-		for k, move := range x.Moves {
-			if r.isHarmlessValue(move.To) { // this is a full recovery
-				x.Moves[k].To = 0
+		p := processOf(stateProbs)
+		// Value 0 represents all harmless values. It receives their moves, and all the remaining probability.
+		for k, move := range p.Moves {
+			if r.isHarmlessValue(move.To) {
+				p.Moves[k].To = 0
 			}
 		}
-		x.Pi[0] = max(0, 1-structure.Failed(x.Pi)) // value 0 gets all the probability that the others do not have
-		all = append(all, x)
+		p.Pi[0] = max(0, 1-structure.Failed(p.Pi))
+		all = append(all, p)
 	})
 	return all, err
 }
@@ -224,8 +226,10 @@ func deploysRecovering(d *model.Deploys, values int, times []float64) ([]renewal
 	tails, err := renewal.Tails([]dist.Law{d.Detect, d.Rollback}, times)
 	all := make([]renewal.Process, len(tails))
 	for k, tail := range tails {
-		// On average d.Rate*tail.Excess bad deploys are still live, and d.Rate*tail.Survival end per second.
+		// On average, d.Rate*tail.Excess bad deploys are still live.
 		pi := process.Poisson(d.Rate*tail.Excess, values)
+		// In total, d.Rate*tail.Survival of them end per second. When one ends, the number of the others has the same
+		// Poisson distribution. So the share pi[n] of these rollbacks lowers the count from n+1 to n.
 		rollbacks := make([]renewal.Move, values-1)
 		for n := range rollbacks {
 			rollbacks[n] = renewal.Move{From: n + 1, To: n, Rate: pi[n] * d.Rate * tail.Survival}
@@ -241,9 +245,9 @@ func (s *Subsystem) Given(processOf func(*structure.Block) renewal.Process) Rema
 	w, exits := s.Under(processOf)
 	whileFalse := func(f bdd.Ref) Spell {
 		down := w.Prob(f).Q // the probability that f is false
-		// exits(f) is the frequency with which f stops being true.
-		netRecoveries := exits(f.Not()) - exits(f)
-		return Spell{Share: down, Rate: max(0, netRecoveries)}
+		// exits(f) is how often per second f turns from true to false.
+		recoveries, failures := exits(f.Not()), exits(f)
+		return Spell{Share: down, Rate: max(0, recoveries-failures)}
 	}
 	return Remainder{Any: whileFalse(s.Top.Up), Complete: whileFalse(s.Top.Serving), Lost: whileFalse(s.Top.Right)}
 }
@@ -287,17 +291,26 @@ func (s *Subsystem) remainderAt(courses map[*structure.Block][]renewal.Process, 
 	})
 }
 
-// prolongationError estimates how much new failures add to the outages that are older than the last of times. It uses
-// the integrals at the top of this file. times must have equal steps from 0.
+// prolongationError estimates how much new failures add to the outages that are older than t, the last of times. times
+// must have equal steps from 0. The slices down and failed hold two functions of the time, and their derivatives:
 //
-// At times[k], down[k].Share is L and down[k].Rate is -L'. Likewise, failed[k].Share is Q and failed[k].Rate is -Q'.
+//   - down[k].Share is L, the share of time in outages that are older than times[k]. Its Rate is -L'.
+//   - failed[k].Share is Q, the expected number of blocks that have not recovered by times[k]. Its Rate is -Q'.
+//
+// Consider an outage that would end at the age s. It reaches the age t only if some block fails during these s seconds
+// and is still down at t. That failure is then between t-s and t old, and Q(t-s) - Q(t) such failures are expected.
+// So, for s from 0 to t, new failures add at most about
+//
+//	∫ -L'(s) (Q(t-s) - Q(t)) ds   to L(t), and
+//	∫ L'(s) Q'(t-s) ds            to the frequency.
 func prolongationError(times []float64, down, failed []Spell) Spell {
 	last := len(times) - 1
 	var sum Spell
 	for k := range last {
 		ended := max(0, down[k].Share-down[k+1].Share) // -L'(s) ds
 		newer := failed[last-k-1]                      // Q and -Q' at t-s
-		sum = sum.Plus(ended, Spell{Share: max(0, newer.Share-failed[last].Share), Rate: newer.Rate})
+		stillDown := max(0, newer.Share-failed[last].Share)
+		sum = sum.Plus(ended, Spell{Share: stillDown, Rate: newer.Rate})
 	}
 	// The outages that are left can also overlap with new ones. The number of new failures is at most their rate times
 	// the time, and the probability that one is under way is at most Q(0).
