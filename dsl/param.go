@@ -220,8 +220,9 @@ func rangeQuantile(low, high *big.Rat, share float64, probability bool) *big.Rat
 }
 
 // normalQuantile returns the quantile at share of the normal distribution whose 5th and 95th percentiles are a and b.
-// Its mean is (a+b)/2, and its standard deviation is (b-a)/2/z95. The standard normal quantile is
-// Sqrt2*Erfinv(2*share-1).
+//
+// The mean lies halfway between a and b. The distance (b-a)/2 from there to b is z95 standard deviations. The result
+// lies Sqrt2*Erfinv(2*share-1) standard deviations above the mean.
 func normalQuantile(a, b, share float64) float64 {
 	const z95 = 1.6448536269514722 // the 95th percentile of the standard normal distribution
 	return (a+b)/2 + (b-a)/2*math.Sqrt2*math.Erfinv(2*share-1)/z95

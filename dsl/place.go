@@ -123,8 +123,8 @@ func (b *builder) applyComponentNeeds() {
 	}
 }
 
-// addCauses adds the domains in sym.extraPlaces to the Causes of part, so that their failures take it down. part is the
-// i-th part of sym. If sym needs an array of domains, part gets the i-th of those domains, round-robin.
+// addCauses makes part go down with the failure domains in sym.extraPlaces, by adding them to part.Causes. part is the
+// i-th replica of sym. If sym needs an array of domains, its replicas are assigned to those domains round-robin.
 func (b *builder) addCauses(sym *symbol, part *model.Part, i int) {
 	for _, p := range sym.extraPlaces {
 		part.Causes = append(slices.Clip(part.Causes), p.at(i))
@@ -173,11 +173,11 @@ func (b *builder) checkNeeds() {
 // beingCounted marks a symbol for which countDomainPaths has not returned yet. A finished count is at least 1.
 const beingCounted = 0
 
-// countDomainPaths searches depth-first along `in` and `needs`, and stores in paths the number of paths that start at
-// sym. It reports and removes the `needs` of a symbol if they close a cycle or give too many paths.
+// countDomainPaths stores in paths the number of paths that start at sym and follow `in` and `needs`. It searches
+// depth-first. It reports and removes the `needs` of a symbol if they close a cycle or give too many paths.
 //
-// It returns true if it is already counting sym or a domain around sym, which means that there is a cycle. The result
-// is passed up to the nearest call that followed a `needs`, and that call reports the cycle.
+// circular is true if sym, or a domain around sym, is already being counted. The cycle is then not reported yet. The
+// nearest caller that followed a `needs` reports it, because removing that `needs` breaks the cycle.
 func (b *builder) countDomainPaths(sym *symbol, paths map[*symbol]int) (circular bool) {
 	if n, seen := paths[sym]; seen {
 		return n == beingCounted
@@ -229,17 +229,17 @@ func (b *builder) reportIfArrayPlace(sym *symbol, p *place, ref *syntax.Ref, key
 // maxNesting limits the depth to which domains can be nested.
 const maxNesting = 15
 
-// A place is a list of failure domains over which parts are spread round-robin.
+// A place is a list of failure domains over which parts are spread round-robin. A failure domain is a part too, so it
+// is identified by its index in System.Parts.
 type place struct {
 	symbol     *symbol // the declaration of the first domain
-	first      int     // the part of the first domain, if the domains are consecutive parts
-	domains    []int   // the parts of the domains; nil if first is used instead
+	first      int     // the index of the first domain, if the indexes are consecutive
+	domains    []int   // the indexes of the domains; nil if first is used instead
 	count      int     // the number of domains
 	isMultiple bool    // the model names a whole array or a list, not one domain
 }
 
-// at returns the part of the domain in which the replica with the zero-based index i is placed. After the last domain,
-// it starts again with the first.
+// at returns the domain for replica i, counted from 0. After the last domain, it starts again with the first.
 func (p *place) at(i int) int {
 	if p.domains != nil {
 		return p.domains[i%p.count]

@@ -9,8 +9,8 @@ import (
 // warnRedundancy warns about stores and groups that have less redundancy than they appear to. It checks no further
 // groups once it has seen maxGroupWork members.
 func (b *builder) warnRedundancy() {
-	// Find the replaceable nodes, which lie inside one of several alternatives. A replaceable group may be in a single
-	// failure domain on purpose, because its alternative is in another region.
+	// A node is replaceable if it lies inside one of several alternatives, such as east in `east else west`. A group
+	// in east may keep all its members in one failure domain on purpose, because west can replace it.
 	var alternatives []int
 	for i := range b.sys.Nodes {
 		n := &b.sys.Nodes[i]
@@ -233,7 +233,8 @@ func (b *builder) spreadOf(n *model.Node) memberSpread {
 	return spread
 }
 
-// declaredDomain returns the first domain in which the declaration of a leaf's component places it, or model.None.
+// declaredDomain returns the domain after `in` in the declaration of a leaf's component, or model.None if the
+// declaration names no place. For an array of domains, it returns the first.
 func (b *builder) declaredDomain(leaf int) int {
 	part := &b.sys.Parts[b.sys.Nodes[leaf].Part]
 	if sym := b.byName[part.Template]; sym != nil && sym.place != nil {

@@ -136,8 +136,8 @@ func (m *Mode) stages() []failureStage {
 	undetected := failureStage{condition: m.Kind.Info().First, duration: m.Detect}
 	inRepair := failureStage{condition: Down, duration: m.Repair, shift: m.Shift}
 	if m.Repair == nil && m.Starts != nil {
-		// This is a failure to start that has no repair. The standby resets this state, so the clock never runs and its
-		// mean time is arbitrary.
+		// A standby member that fails to start may have no repair. The standby itself then puts the member back into
+		// the up state (see NewStart). The clock of this stage never runs, so its mean time is arbitrary.
 		inRepair.duration = dist.Exponential{MeanTime: 1}
 	}
 
@@ -145,7 +145,8 @@ func (m *Mode) stages() []failureStage {
 	switch {
 	case !isUndetectedAtFirst:
 		stages = append(stages, inRepair)
-	case m.neverDetected(): // a hang that ends by itself
+	case m.neverDetected():
+		// The hang ends by itself and has no repair stage. Any working hours apply to the hang instead.
 		undetected.shift = m.Shift
 		stages = append(stages, undetected)
 	default:

@@ -17,7 +17,7 @@ import (
 // Each pending transition of a module, such as a failure or a repair, is called a clock and has a number.
 type module struct {
 	rule         int32      // an index of program.rules
-	keyFactor    uint64     // an odd number that multiplies the hash of its state in the hash of the system's state
+	keyFactor    uint64     // its weight in the hash of the system's state; see nextKeyFactor
 	part         int32      // for a single component: its index in System.Parts; else model.None
 	deploys      int32      // for bad deploys: their index in System.Deploys; else model.None
 	set          int32      // the index in program.sets of the set that it belongs to, or model.None
@@ -176,8 +176,11 @@ func (p *program) addSetModules(s int) {
 // share a rule, unless a shock strikes them. Interchangeable members of a group also share a keyFactor.
 func (p *program) addSingleModules() {
 	struck := p.struckParts()
-	rules := map[int32]int32{}         // by part.firstAlike: the rule for these identical parts
-	latestByCycle := map[float64]int{} // by part.cycle: the latest part that got a new rule
+	// A part is known to be identical to the part firstAlike, so the two can share a rule.
+	rules := map[int32]int32{} // by firstAlike
+	// Parts from different templates can share a rule too, which keeps the tables small enough for the CPU's cache.
+	// Such parts are found by their cycle, the mean time from one renewal to the next, and then compared in full.
+	latestByCycle := map[float64]int{} // the latest part that got a new rule
 	factors := map[memberClass]uint64{}
 	for i := range p.parts {
 		if !p.needsOwnModule(i) {
@@ -186,8 +189,6 @@ func (p *program) addSingleModules() {
 		at := &p.parts[i]
 		m := module{part: int32(i), deploys: model.None, set: model.None}
 		sharedRule, canShare := rules[at.firstAlike]
-		// Parts from different templates can share a rule too, which keeps the tables small enough for the CPU's cache.
-		// Compare only with a part that has the same mean time from one renewal to the next.
 		other, hasSameCycle := latestByCycle[at.cycle]
 		if !canShare && hasSameCycle && p.behaveAlike(i, other) {
 			sharedRule = rules[p.parts[other].firstAlike]
@@ -254,6 +255,7 @@ func (p *program) behaveAlike(a, b int) bool {
 	if describesDataLoss || !reflect.DeepEqual(p.sys.Parts[a].Automaton, p.sys.Parts[b].Automaton) {
 		return false
 	}
+	// List the harmless fields, so that a field that is added to the model prevents sharing until it is listed here.
 	for _, part := range []*model.Part{&p.sys.Parts[a], &p.sys.Parts[b]} {
 		const partFields = "Name Title Kind Bought Template Group Owner Place Modes Automaton " +
 			"Capacity Health Declared Pos"
@@ -308,34 +310,40 @@ func (r *rule) completedFailover(s, next model.Joint, clock int) int {
 func (r *rule) findFirstFailure() {
 	start := r.set.Start()
 	for _, c := range r.set.Running(start, nil) {
-		for _, h := range r.set.Hits(start, c.Clock) { // count only the strikes of a shock that hit the component
-			// Hitting with the probability P makes the mean time between hits 1/P times as long.
-			c.Law = dist.Exponential{MeanTime: c.Law.Mean() / h.Chance.P}
+		law := c.Law
+		// If c is the clock of a shock, Hits has an entry for the component. Only some strikes hit it: a chance of 0.1
+		// makes the mean time between hits ten times the mean time between strikes.
+		for _, hit := range r.set.Hits(start, c.Clock) {
+			law = dist.Exponential{MeanTime: law.Mean() / hit.Chance.P}
 		}
-		r.failureLaws = append(r.failureLaws, c.Law)
+		r.failureLaws = append(r.failureLaws, law)
 		r.failureClocks = append(r.failureClocks, int32(c.Clock))
 	}
 	r.failureRace = dist.Race(r.failureLaws)
 }
 
-// hazard returns the rate of one failure mode of an independent component whose age is unknown. clock identifies that
-// failure mode. All that is known is that the component was working at a random moment of the steady state, and has
-// worked since. elapsed is the number of seconds since that moment.
-//
-// The rate is a ratio. The numerator is the probability that a life lasts longer than elapsed and ends by this clock.
-// The denominator is the integral of the survival function from elapsed on.
+// hazard returns the current rate, per second, of the failure mode with the given clock. It is for an independent
+// component of unknown age. The component was working at a random moment of the steady state, and has kept working for
+// elapsed seconds since then.
 func (r *rule) hazard(clock int32, elapsed float64) float64 {
-	mode := slices.Index(r.failureClocks, clock)
-	// The integral of the survival function from elapsed on is the mean life minus the integral up to elapsed.
-	// Approximate the latter by Simpson's rule.
+	// Let T be a whole life of the component, and S its survival function. By renewal theory, the life that remains
+	// after a random moment has the density S(t)/E(T). Its hazard for one failure mode is therefore
+	//
+	//	P(T > elapsed, and this mode ends the life) / (the integral of S from elapsed to infinity)
+	//
+	// Calculate the numerator and the denominator each as a total over all ages, minus the share before elapsed.
+	meanLife := r.failureRace.Mean // the integral of S over all ages
+	// Simpson's rule approximates the integral of S up to elapsed.
 	upToElapsed := elapsed / 6 * (1 + 4*r.survival(elapsed/2, noMode) + r.survival(elapsed, noMode))
-	if upToElapsed >= r.failureRace.Mean {
+	if upToElapsed >= meanLife {
 		return 0
 	}
-	// These are the probabilities that this mode ends a life at any age, and (approximately) before the age elapsed.
-	endsEver := r.failureRace.Win[mode]
+	mode := slices.Index(r.failureClocks, clock)
+	endsEver := r.failureRace.Win[mode] // the probability that this mode ends the life
+	// To end the life before elapsed, this mode must fire by then, and no other mode may fire first. Approximate the
+	// time at which it fires by elapsed/2.
 	endsEarlier := r.failureLaws[mode].CDF(elapsed) * r.survival(elapsed/2, mode)
-	return max(0, endsEver-endsEarlier) / (r.failureRace.Mean - upToElapsed)
+	return max(0, endsEver-endsEarlier) / (meanLife - upToElapsed)
 }
 
 // noMode makes rule.survival consider all failure modes.
@@ -466,12 +474,14 @@ func (r *rule) isFailure(s model.Joint, clock int) bool {
 	if r.set == nil {
 		return clock == newDeployClock
 	}
-	part, group, shock := r.set.Owner(clock)
-	if group != model.None {
-		return r.set.Mistaken(s, clock)
+	part, group, _ := r.set.Owner(clock)
+	switch {
+	case group != model.None:
+		return r.set.Mistaken(s, clock) // a false positive
+	case part != model.None:
+		return s[part] == 0 // state 0 of a part is fully operational
 	}
-	// The calendar's clock belongs to no part. State 0 of a part is fully operational.
-	return shock != model.None || part == model.None || s[part] == 0
+	return true // a shock or a calendar date
 }
 
 // isSharedClock reports whether clock belongs to a shared failure domain. The domain's own module fires such a clock.
@@ -581,8 +591,8 @@ func hashInt(h uint64, x int) uint64 { return mix(h ^ uint64(x+1)) }
 // hashGroups returns the hash h with the outcomes of the groups of r.set in state s folded into it. It includes their
 // active members where these matter.
 func (r *rule) hashGroups(h uint64, s model.Joint) uint64 {
-	// The number of active members varies, so a member must not hash like an outcome. Each case below keeps the two
-	// apart by mapping one of them to negative numbers.
+	// Members and outcomes are both small integers, and the number of active members varies. So a member could be
+	// mistaken for an outcome. Subtracting one of the two from a negative offset keeps them apart.
 	const agreementOffset, memberOffset = -2, -8
 	for g, node := range r.set.Groups {
 		n := &r.graph.nodes[node]
@@ -590,7 +600,8 @@ func (r *rule) hashGroups(h uint64, s model.Joint) uint64 {
 			for _, member := range r.set.Active(s, g) {
 				h = hashInt(h, member)
 			}
-			h = hashInt(h, agreementOffset-int(r.set.Agreement(s, g)))
+			agreement := r.set.Agreement(s, g) // the outcome WrongAnswer during a split brain, and otherwise OK
+			h = hashInt(h, agreementOffset-int(agreement))
 			continue
 		}
 		h = hashInt(h, int(r.set.Outcome(s, g)))
@@ -623,17 +634,18 @@ func (r *rule) appendFailedParts(dst []int32, s model.Joint) []int32 {
 // maxHazardSpread is the limit on the unevenness of a hazard rate; see hasUsableHazard.
 const maxHazardSpread = 16
 
-// hasUsableHazard reports whether rare-event simulation can force failures by the hazard rate h of the lifetime
-// distribution l. That requires that h does not vary too much with age.
+// hasUsableHazard reports whether the hazard rate of the lifetime distribution l is even enough for rare-event
+// simulation to force failures by it. The mean of l must be positive and finite.
 //
-// For a lifetime T, the unevenness of h is E(h(T))·E(T), which is 1 for a constant hazard. It must lie between 0.5 and
-// maxHazardSpread. The hazard must also stay moderate at very old age, and the mean of l must be positive and finite.
+// The test compares the hazard with the mean failure rate, 1/l.Mean(). The unevenness is their ratio, averaged
+// over the ages at which lives end. It is 1 for an exponential distribution, and must lie between 0.5 and
+// maxHazardSpread. The ratio must also stay moderate at a very old age.
 func hasUsableHazard(l dist.Law) bool {
 	if !(l.Mean() > 0) || math.IsInf(l.Mean(), 1) {
 		return false
 	}
 	const n = 64
-	meanHazard := 0.0 // E(h(T)), averaged over n evenly spaced quantiles
+	meanHazard := 0.0 // the hazard at the end of a life, averaged over n evenly spaced quantiles
 	for i := range n {
 		meanHazard += l.Hazard(l.Quantile((float64(i)+0.5)/n)) / n
 	}

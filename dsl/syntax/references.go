@@ -52,7 +52,7 @@ func References(n Node, f func(path []Segment)) {
 		own = n.Name
 	case *Per: // a rate, such as "3/day"
 		own = n.Unit
-		if n.Word != nil { // a word such as "day" can also be a param
+		if n.Word != nil { // the unit is spelled out, so "day" in "3/day" may be the name of a param
 			f(n.Word.Ref().Path)
 			inner = []Node{n.X} // only the numerator is left to visit
 		}

@@ -9,9 +9,13 @@ import (
 // jointChains plans the exact method, which solves one Markov chain for each set of interacting components. It returns
 // the subproblems for open, the targets that have no result yet. If no components interact, they form one subproblem.
 //
-// The size of a chain is the product of the state counts of the redundancy groups in its set. The method that is tried
-// next, byCells, avoids that growth by splitting the set into small submodels, called cells. So jointChains allows only
-// small chains for a target that cells would help, and leaves out a target that requires cells.
+// A chain's size is the product of the state counts of the redundancy groups in its set, so it can be huge. The next
+// method, byCells, avoids that growth by splitting the set into small submodels, called cells. jointChains therefore
+// treats a target according to what cells would do for it:
+//
+//   - If cells change nothing, the target is solved here.
+//   - If cells shrink its chains, it is solved here only if the chains are small anyway, and p.ByCells is not set.
+//   - If it requires cells, it is left out.
 func (p *planner) jointChains(open []int) []*subproblem {
 	if p.dependenceSets == nil { // nothing interacts in time
 		return []*subproblem{wholeProblem(p.sys, open)}

@@ -121,8 +121,12 @@ type weightedRef struct {
 	p float64
 }
 
-// A likelyStates value holds the set of states in which a residual reaches the threshold. The set stays the same if
-// the probabilities in the residual change by less than the two margins, so similar residuals can share it.
+// A likelyStates value holds the set of states in which a residual reaches the threshold.
+//
+// Its two margins say how far the probabilities in the residual can change without changing that set, so that similar
+// residuals can share the result. For example, take the residual with sure = 0.9 and open = {g: 0.1}, where g has only
+// state variables. Its probability is 1 where g is true, and 0.9 elsewhere. With a threshold of 0.98, states is g,
+// fallMargin is 0.02 and riseMargin is 0.08.
 type likelyStates struct {
 	residual
 	states     Ref
@@ -206,8 +210,9 @@ func (l *thresholdSearch) branch(s residual, level int32) likelyStates {
 			hi[i].p *= x.P
 		}
 		v := l.decide(mergeTerms(lo, hi, sure))
-		// The merged residual has the same probability as s in every state, so its result holds for s. The margins hold
-		// too: x.P + x.Q is 1, so splitting the terms of s cannot enlarge a total change in their probabilities.
+		// The merged residual has the same probability as s in every state, so v.states is also the result for s. The
+		// margins carry over too. A change in a term of s is split between lo and hi in the shares x.Q and x.P. These
+		// add up to 1, so the merged residual changes by no more in total than s does.
 		v.residual = s
 		return v
 	}

@@ -82,7 +82,8 @@ func (s *step) encloseAll(ctx context.Context, a, b, c Rounded) {
 
 // enclose calculates the values and error bounds in one block of c, the result of the step with the operands a and b.
 //
-// The operands are indexed as in step.result.
+// Each entry of c is the product of an entry of a and an entry of b. If the step eliminates a variable, the entry is
+// the sum of two such products: one where that variable is 0, and one where it is 1.
 func (s *step) enclose(a, b, c Rounded, block int) {
 	size := s.blockSize()
 	values, errors := c.Values[block*size:][:size], c.Errors[block*size:][:size]
@@ -101,7 +102,7 @@ func (s *step) enclose(a, b, c Rounded, block int) {
 			roundoff*float32(math.Abs(z))
 	}
 	for i := range values {
-		inA, inB := s.a.offsets[i], s.b.offsets[i]
+		inA, inB := s.a.offsets[i], s.b.offsets[i] // the entries of a and b that belong to entry i of the block
 		sum, sumError := product(aValues[inA], aErrors[inA], bValues[inB], bErrors[inB])
 		if s.eliminates {
 			term, termError := product(aValues1[inA], aErrors1[inA], bValues1[inB], bErrors1[inB])

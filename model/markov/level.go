@@ -105,23 +105,23 @@ func (l *level) lumpInto(c *level) {
 // level has its transitions, but lumpInto must fill in their rates.
 func (l *level) aggregate() *level {
 	n := l.formGroups()
-	members := l.groupMembers(n)
+	byGroup, groupStart := l.sortByGroup(n)
 	c := newLevel(n)
 	c.start = make([]int, n+1)
 	l.coarseIndex = make([]int32, len(l.from))
-	// All transitions from one group into another merge into one transition of c. latest[from] is the index of the last
-	// transition of c that was added out of the group from, or -1 if there is none yet.
+	// All transitions from one group into another merge into one transition of c. The transitions of c are created in
+	// the order of their destination g. latest[from] is the index of the newest one that leaves the group from, or -1.
 	latest := slices.Repeat([]int32{-1}, n)
 	for g := range n {
-		first := len(c.from) // the transitions into g begin at this index
-		for _, j := range members(g) {
+		firstIntoG := len(c.from) // a transition with a lower index leads into an earlier group
+		for _, j := range byGroup[groupStart[g]:groupStart[g+1]] {
 			for e := l.start[j]; e < l.start[j+1]; e++ {
 				from := l.group[l.from[e]]
 				if int(from) == g {
 					l.coarseIndex[e] = withinGroup
 					continue
 				}
-				if int(latest[from]) < first { // that group has no transition into g yet
+				if int(latest[from]) < firstIntoG { // c has no transition from that group into g yet
 					latest[from] = int32(len(c.from))
 					c.from = append(c.from, from)
 				}
@@ -134,16 +134,24 @@ func (l *level) aggregate() *level {
 	return c
 }
 
-// groupMembers returns a function that lists the states in one of the n groups of l, in ascending order.
-func (l *level) groupMembers(n int) func(group int) []int32 {
-	// newColumns sorts transitions by destination. Passing each state as a transition into its group sorts the states
-	// by group.
-	sorted := newColumns(n, func(visit func(state, group int32, unusedRate float64)) {
-		for i, g := range l.group {
-			visit(int32(i), g, 0)
-		}
-	})
-	return func(group int) []int32 { return sorted.from[sorted.start[group]:sorted.start[group+1]] }
+// sortByGroup returns the states of l, sorted by their group. n is the number of groups. The states of group g are
+// states[start[g]:start[g+1]], in ascending order.
+func (l *level) sortByGroup(n int) (states []int32, start []int) {
+	// This is a counting sort. Count the states in each group, then turn the counts into start positions.
+	start = make([]int, n+1)
+	for _, g := range l.group {
+		start[g+1]++
+	}
+	for g := range n {
+		start[g+1] += start[g]
+	}
+	states = make([]int32, len(l.group))
+	free := slices.Clone(start) // the next free position of each group
+	for i, g := range l.group {
+		states[free[g]] = int32(i)
+		free[g]++
+	}
+	return states, start
 }
 
 const (
@@ -152,9 +160,9 @@ const (
 	noState      = -1
 )
 
-// strongestInflows returns the predecessor source that sends the largest flow to state j. partner is chosen in the same
-// way, but ignoring the predecessors whose group is full. Either is noState if there is none. size holds the number of
-// states in each group.
+// strongestInflows compares the flows into state j. source is the state that sends the largest flow. partner is the
+// state that sends the largest flow among those that j can still join, because their group is not full. Each result is
+// noState if there is no such state. size holds the number of states in each group.
 func (l *level) strongestInflows(j int, size []int8) (source, partner int) {
 	source, partner = noState, noState
 	var sourceFlow, partnerFlow float64

@@ -54,8 +54,9 @@ func (m *multilevel) solve(x []float64) (exponent int, err error) {
 }
 
 const (
-	convergedChange = 1e-14 // the iteration stops when a cycle changes no value by more than this share
-	stalledChange   = 1e-11 // below this change it also stops if it no longer improves, because only rounding is left
+	// The change of a cycle is the largest relative change of any value in that cycle.
+	convergedChange = 1e-14 // a smaller change ends the iteration
+	stalledChange   = 1e-11 // a smaller change that no longer shrinks is rounding noise, and also ends the iteration
 	tolerableError  = 1e-6  // the largest relative error that is accepted after the last cycle
 
 	// Convergence is judged by the ratio of a cycle's change to the change in the cycle before.
@@ -83,7 +84,7 @@ func (m *multilevel) iterate(x []float64, cycles int) error {
 		return err
 	}
 	lastChange := math.Inf(1)
-	regroupAt := 2 // the groups are formed again from the improved solution after the cycles 2, 5, 11, ...
+	regroupAt := 2 // when k is 2, 5, 11, ..., the groups are formed again from the improved solution
 	for k := range cycles {
 		copy(old, l.x)
 		if err := m.cycle(0); err != nil {
@@ -94,8 +95,10 @@ func (m *multilevel) iterate(x []float64, cycles int) error {
 		if ratio > slowRatio && m.sweeps < maxSweeps {
 			m.sweeps *= 2
 		}
-		// The error is an allowance for each level plus the changes still to come, which form a geometric series.
-		m.relErr = float64(len(m.levels))*convergedChange + change*ratio/(1-ratio)
+		// Assume that the change keeps shrinking by ratio in every cycle. The changes still to come then add up to
+		// change * (ratio + ratio² + ...). Allow a further error of convergedChange for each level.
+		stillToCome := change * ratio / (1 - ratio)
+		m.relErr = float64(len(m.levels))*convergedChange + stillToCome
 		onlyRoundingLeft := change < stalledChange && ratio > stalledRatio
 		if change < convergedChange || onlyRoundingLeft {
 			copy(x, l.x)

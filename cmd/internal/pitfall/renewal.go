@@ -37,7 +37,7 @@ func (c *misreadingCheck) renewalNote() *model.Diagnostic {
 		fromFailures := repair / (life.Mean() + repair)
 		asWritten := fromFailures + (1-fromFailures)*work/interval // failures plus maintenance
 		renewed := ageReplacement(life, interval, repair, work)
-		if asWritten < smallFactor*renewed {
+		if asWritten < smallFactor*renewed { // less than 15 % worse
 			continue
 		}
 		return &model.Diagnostic{

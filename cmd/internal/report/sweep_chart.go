@@ -152,7 +152,7 @@ func (s *Sweep) marks(m model.Measure, service string) []chart.Mark {
 		if q.Confidence.P > 0 { // it limits a share of time windows, not the average that the chart shows
 			continue
 		}
-		bound := model.Share(m, q.Bound) // the threshold as a value of m, which need not be a probability
+		bound := model.Share(m, q.Bound) // converts the threshold to a model.Value, whatever the unit of m
 		if m == model.Downtime {
 			// The requirement limits the downtime per Window, but the chart shows it per year.
 			bound.Value *= model.Year / cmp.Or(q.Window, model.Year)

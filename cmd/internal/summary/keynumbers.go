@@ -118,9 +118,9 @@ const (
 // Plainly writes a value for a sentence. To avoid an exponent, it writes a tiny positive downtime as "under 1 ms" and a
 // huge time as "over 999 billion y". Any other value gets the usual format of a summary.
 func Plainly(v model.Value) string {
-	// If a value has bounds, they must be beyond the limit too. Without bounds, v.High is not set, so max returns
-	// v.Value.
-	if v.Measure == model.Downtime && v.Value > 0 && max(v.Value, v.High) < shortestDowntime {
+	// If a value has bounds, they must be beyond the limit too.
+	highest := max(v.Value, v.High) // High is 0 if v has no bounds
+	if v.Measure == model.Downtime && v.Value > 0 && highest < shortestDowntime {
 		return "under 1 ms"
 	}
 	isHuge := v.Value >= longestMeanTime && (!v.Bounded || v.Low >= longestMeanTime)

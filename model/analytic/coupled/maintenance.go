@@ -52,10 +52,10 @@ func newPeriodicChain(ctx context.Context, c *model.Coupled) (*Chain, []calendar
 	for i, due := range calendar.Dues {
 		events[i] = calendarEvent{at: due.At, rounds: due.Rounds}
 	}
+	// So far, clocks end the maintenance. If its end times are known in advance, make them calendar events instead.
 	if hasFixedEnds(c) {
 		if withEnds := chain.addEndEvents(events, calendar.Period); withEnds != nil {
 			events = withEnds
-			// Start again with a chain in which the calendar ends the maintenance.
 			if chain, err = newChain(ctx, c, noLumping, endedByCalendar); err != nil {
 				return nil, nil, err
 			}
@@ -126,10 +126,10 @@ func (c *Chain) fireAll(s model.Joint, clocks []int, weight float64, visit state
 }
 
 // synchronousClocks lists the clocks that must advance to their next phase together with clock, including clock itself.
-// Usually there are no others.
+// A phase is one of the exponential steps by which the chain approximates the duration of a clock.
 //
-// The exception is maintenance of a fixed duration. If work begins on two replicas at once, it must also end on both at
-// once. So the list has every maintenance clock that is in the same phase in s.
+// Usually the list has only clock. The exception is maintenance of a fixed duration. If work begins on two replicas at
+// once, it must also end on both at once. So the list has every maintenance clock that is in the same phase in s.
 func (c *Chain) synchronousClocks(s model.Joint, clock model.Running) []int {
 	if _, fixed := clock.Law.(dist.Fixed); !fixed || !c.isPlanned(clock.Clock) {
 		return []int{clock.Clock}
@@ -184,43 +184,43 @@ func hasFixedEnds(c *model.Coupled) bool {
 // it ends. It returns nil if a round is not over before the first round of the next period, or if there are more than
 // model.MostDues events.
 func (c *Chain) addEndEvents(dues []calendarEvent, period float64) []calendarEvent {
-	// Play through one period in which nothing fails.
+	// Simulate one period in which nothing fails. Each iteration handles whichever comes first: the next due date, or
+	// the end of the work in progress.
 	s := c.Start()
 	events := slices.Clone(dues)
-	next := 0  // the index of the next event in dues
-	end := 0.0 // the time at which the maintenance in progress ends
+	pending := dues // the due dates that are still to come
+	end := 0.0      // the time at which the work in progress ends
 	for {
 		inProgress := c.plannedClocks(s)
 		idle := len(inProgress) == 0
-		moreDues := next < len(dues)
-		if idle && !moreDues { // all rounds are over
+		switch {
+		case idle && len(pending) == 0: // all rounds are over
 			slices.SortStableFunc(events, compareEvents)
 			return events
-		}
-		if moreDues && (idle || dues[next].at < end) { // a round falls due next
-			due := dues[next]
-			next++
-			c.Begin(s, due.rounds)
-			if !idle {
-				continue // the new rounds wait for the maintenance in progress
-			}
-			if duration, begun := c.plannedDuration(s); begun {
-				end = due.at + duration
-			}
-			continue
-		}
 
-		// The maintenance in progress ends next.
-		overlapsNextPeriod := end > period+dues[0].at
-		if overlapsNextPeriod || len(events) > model.MostDues {
-			return nil
-		}
-		events = append(events, calendarEvent{at: math.Mod(end, period)})
-		for _, clock := range inProgress {
-			c.Fire(s, clock, func(_ float64, after model.Joint) { s = after })
-		}
-		if duration, begun := c.plannedDuration(s); begun { // work on the next components has begun
-			end += duration
+		case idle: // the next rounds begin on time
+			c.Begin(s, pending[0].rounds)
+			if duration, begun := c.plannedDuration(s); begun {
+				end = pending[0].at + duration
+			}
+			pending = pending[1:]
+
+		case len(pending) > 0 && pending[0].at < end: // the next rounds fall due, but wait for the work in progress
+			c.Begin(s, pending[0].rounds)
+			pending = pending[1:]
+
+		default: // the work in progress ends
+			overlapsNextPeriod := end > period+dues[0].at
+			if overlapsNextPeriod || len(events) > model.MostDues {
+				return nil
+			}
+			events = append(events, calendarEvent{at: math.Mod(end, period)})
+			for _, clock := range inProgress {
+				c.Fire(s, clock, func(_ float64, after model.Joint) { s = after })
+			}
+			if duration, begun := c.plannedDuration(s); begun { // work on the next components has begun
+				end += duration
+			}
 		}
 	}
 }

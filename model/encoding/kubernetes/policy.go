@@ -149,7 +149,7 @@ func (d *decoder) finish() {
 		isStatusPage := p.healthChecks > 1 && len(p.Calls) == 0 && !p.called
 		switch {
 		case isStatusPage:
-			d.leaveOut(p.Name, topology.Operators) // this constant is the text "admin tool"
+			d.leaveOut(p.Name, topology.Operators) // reported as an "admin tool"
 		case p.leftOut:
 			// It has already been recorded as left out.
 		case p.External && !p.called:

@@ -299,10 +299,11 @@ func (s *spanStore) withID(id uint64) []spanRecord {
 
 // parentOf returns the span that caused child, or nil if it is not in the store. The store must be sorted.
 //
-// In Zipkin, the client span and the server span of one call share an ID. This leads to two special rules:
-//   - If child is such a server span, its parent is the client span, provided that is in another service.
-//   - If child.parent is such a shared ID, the parent is normally the server span. But if child itself receives a
-//     request or message, the parent is the client span.
+// In Zipkin, the two ends of a call share one ID. If shop calls cart, the client span in shop and the server span in
+// cart have the same ID. The client span is then the parent of the server span, if their services differ.
+//
+// child.parent can be such a shared ID too. The parent is then the server span, unless child itself receives a request
+// or message. In that case it is the client span.
 func (s *spanStore) parentOf(child *spanRecord) *spanRecord {
 	if child.kind.receives() && child.id != noID {
 		shared := s.withID(child.id)

@@ -100,9 +100,9 @@ func lostRequestShare(member *model.Part, retries int) float64 {
 // isHang reports whether a failure in mode m is undetected at first and ends by itself.
 func isHang(m model.Mode) bool { return m.Kind == model.FailHang }
 
-// hasDerivedTimes reports whether other times are derived from the times that the model file gives for c. Halving a
-// time in the file then changes more than one state. That is the case if a part of c can hang, or if the health
-// settings of its group have rewritten its failure modes.
+// hasDerivedTimes reports whether halving one of the times of c in the model file can change more than one state of a
+// part. That happens if the part can hang, or if the health settings of its group have rewritten its failure modes. In
+// both cases, the durations of the states are derived from the times in the file.
 func (c *candidate) hasDerivedTimes(sys *model.System) bool {
 	return slices.ContainsFunc(c.parts, func(part int) bool {
 		p := &sys.Parts[part]

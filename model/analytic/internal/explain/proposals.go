@@ -78,9 +78,11 @@ func (p *proposer) partsDeclaredTogether(c *candidate) (names []string, others [
 		if !inCandidate {
 			others = append(others, i)
 		}
+		if inCandidate && i != c.parts[0] { // the first component of c gives the name for all of c
+			continue
+		}
 		name := model.Unindexed(cmp.Or(part.Template, part.Name)) // Template is the name in the declaration
-		// Name the candidate once, and each other declaration once.
-		if (i == c.parts[0] || !inCandidate) && !slices.Contains(names, name) {
+		if !slices.Contains(names, name) {
 			names = append(names, name)
 		}
 	}

@@ -165,10 +165,9 @@ func productCurve(lives []*Lifetime) curve {
 // meanOfProduct returns the mean time to failure, in seconds, of a series system whose elements have the given
 // lifetimes. That is the integral over all time of the product of their reliability curves.
 //
-// It returns [0, +Inf] if it cannot compute the integral, and exactly +Inf if every lifetime is Endless or has an
-// infinite Scale. A lifetime that may end during the mission rules out the second result.
+// It returns exactly +Inf if the system may run forever, and [0, +Inf] if it cannot compute the mean.
 func meanOfProduct(lives []*Lifetime) value.Interval {
-	scale := math.Inf(1)
+	scale := math.Inf(1) // a rough estimate of the shortest lifetime
 	fastest := 0.0
 	var kinks []float64
 	for _, l := range lives {
@@ -179,8 +178,9 @@ func meanOfProduct(lives []*Lifetime) value.Interval {
 		kinks = append(kinks, l.Kinks...)
 	}
 	if math.IsInf(scale, 1) {
-		// A chain that was truncated before any outage has no finite scale either, but its bounds allow an early
-		// failure.
+		// No element has a finite estimate of its lifetime. That usually means that the system may run forever. But a
+		// Markov chain that was truncated before it reached an outage gives no estimate either. Such a lifetime can be
+		// recognized by its bounds, which allow a failure during the mission.
 		if slices.ContainsFunc(lives, (*Lifetime).mayEndDuringMission) {
 			return unknownMean()
 		}
@@ -239,7 +239,8 @@ func integrateCurve(reliability curve, end, fastest float64, kinks []float64) va
 	}
 	mean := integral.area
 	coarse := mean.Best
-	coarseIsEnough := coarse > 0 && len(kinks) == 0 // the curve is a sum of exponentials
+	// A curve without kinks is a sum of exponentials, and the coarse quadrature is accurate enough for it.
+	coarseIsEnough := coarse > 0 && len(kinks) == 0
 	if !coarseIsEnough {
 		if _, err := renewal.Refined(end, fastest, math.Sqrt(coarseGrowth), kinks, integral.evaluate); err != nil {
 			return unknownMean()
@@ -253,8 +254,8 @@ func integrateCurve(reliability curve, end, fastest float64, kinks []float64) va
 			mean.High += difference
 		}
 	}
-	// The integral ignores the curve after end, but its upper bound may still be large there. If so, the mean has no
-	// upper bound.
+	// The integral leaves out the tail of the curve after end. The upper bound of the curve may still be noticeable
+	// there, compared with both the best estimate of the curve and the mean. The mean then has no upper bound.
 	const tolerance = value.OneNumber
 	atEnd := integral.atEnd
 	boundIsNoticeable := atEnd.High > tolerance*atEnd.Best
@@ -273,9 +274,10 @@ func effectiveEnd(curve curve, scale float64) (end float64, found bool) {
 		atOnce          = 4                      // times per call of curve; few, because late times may be slow
 		latest          = math.MaxFloat64 / 1e40 // the search ends well before the times overflow
 	)
-	// Shrink scale until the search starts where the curve is still above one half.
+	// The search must start before the curve has fallen, so move start back until the curve is above one half there.
 	for ; scale > 0; scale /= 1024 {
-		first := curve([]float64{scale / 8})
+		start := scale / 8
+		first := curve([]float64{start})
 		if len(first) == 0 {
 			return 0, false
 		}
@@ -283,7 +285,7 @@ func effectiveEnd(curve curve, scale float64) (end float64, found bool) {
 			break
 		}
 	}
-	// Keep doubling t until the area t × curve(t) is negligible compared with the largest such area so far.
+	// From that start, keep doubling t until the area t × curve(t) is negligible compared with the largest so far.
 	largestArea := 0.0 // a lower bound on the integral
 	for from := scale / 8; from < latest; from *= 1 << atOnce {
 		times := make([]float64, atOnce)

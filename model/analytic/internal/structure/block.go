@@ -130,7 +130,8 @@ func Encode(weights []float64) []bdd.Prob {
 
 // When returns the Boolean function "block b has a value v that satisfies in(v)".
 func (s *Structure) When(b *Block, in func(value int) bool) bdd.Ref {
-	// Start with the last value, for which all bits are false. Each earlier bit decides its own value if it is true.
+	// The value of b is the index of its first true bit, or the last value if all bits are false. So the function is
+	// "if bit 0 then in(0), else if bit 1 then in(1), ..., else in(last value)". Build it from the end.
 	f := Constant(in(len(b.bits)))
 	for i, bit := range slices.Backward(b.bits) {
 		f = s.M.Ite(bit, Constant(in(i)), f)

@@ -35,17 +35,21 @@ func (s *Structure) coinOf(node int) bdd.Ref { return s.nodeCoins[node][0] }
 func (s *Structure) isCoin(variable int) bool { return s.Coins[variable].P > 0 }
 
 // coinsByChance returns a version of newCoin that returns the same coin whenever it is given the same probability.
-// Different states of the system can share a coin, because a request sees only one state.
+// Use it for coins that matter in different states of the system. A request meets only one state, so such coins need
+// not be independent.
 func (s *Structure) coinsByChance() func(bdd.Prob) bdd.Ref { return memo.Func(s.newCoin) }
 
-// newUniformDraw creates the coins that represent one uniform random number per request. The result below(p) is the
-// Boolean function "the number is less than p", where p must be 0, 1 or an element of probabilities. The slice
-// probabilities is overwritten.
+// newUniformDraw creates coins that together represent a random number between 0 and 1, drawn once per request. It
+// returns a function below, where below(p) is the Boolean function "the number is less than p". Unlike separate coins,
+// these functions are correlated: below(0.1) implies below(0.3).
+//
+// p must be 0, 1 or an element of probabilities. newUniformDraw overwrites that slice.
 func (s *Structure) newUniformDraw(probabilities []float64) (below func(p float64) bdd.Ref) {
 	cuts := slices.DeleteFunc(probabilities, func(p float64) bool { return p <= 0 || p >= 1 })
 	slices.Sort(cuts)
 	cuts = slices.Compact(cuts)
-	// The cuts divide [0, 1] into intervals, and the coins choose one of the intervals.
+	// The cuts divide [0, 1] into intervals, and the coins choose one in proportion to its length. For example,
+	// the cuts 0.1 and 0.3 give three intervals with the weights 0.1, 0.2 and 0.7.
 	var weights []float64
 	start := 0.0
 	for _, end := range append(slices.Clip(cuts), 1) {
@@ -102,9 +106,10 @@ func (s *Structure) addCallVariable(node int) {
 func (s *Structure) CoinsLosing(factor float64) []bdd.Prob {
 	coins := slices.Clone(s.Coins)
 	for _, c := range s.Lossy {
-		lost := factor * coins[c.Coin].Q
-		// P + Q is 1, up to rounding.
-		coins[c.Coin] = bdd.Prob{P: coins[c.Coin].P + coins[c.Coin].Q - lost, Q: lost}
+		through := coins[c.Coin] // P is the probability that the call gets through, and Q that it is lost
+		lost := factor * through.Q
+		total := through.P + through.Q // 1, up to rounding
+		coins[c.Coin] = bdd.Prob{P: total - lost, Q: lost}
 	}
 	return coins
 }

@@ -23,8 +23,9 @@ func (s *Structure) addAllVariables(inputs []int) {
 			s.addPartVariables(part)
 		}
 	}
-	// A cell is a Group that shares failure domains or shocks with other groups. Put the cells first if that does not
-	// enlarge the diagram. The rest of the diagram is then evaluated only once, whatever the states of the cells.
+	// A cell is a [Group] that is solved by itself, although it shares failure domains or shocks with other groups.
+	// Put the shared domains and the cells at the top of the diagram if that does not enlarge it. The rest of the
+	// diagram then does not depend on them, and is evaluated only once for all their states.
 	if s.HasCells && s.cellsInSeries() {
 		s.addVariablesOfParts(s.Domains)
 		for _, g := range s.groupOf {
@@ -63,6 +64,7 @@ func (s *Structure) cellsInSeries() bool {
 		}
 		return slices.ContainsFunc(s.Sys.Dependencies(node), func(child int) bool { return aboveCell[child] })
 	}
+	// Visit dependencies before their dependents. Each list is a single node, or all nodes of a dependency cycle.
 	for _, nodes := range s.nodeGraph.Components {
 		if !slices.ContainsFunc(nodes, dependsOnCell) {
 			continue
@@ -113,7 +115,13 @@ func (s *Structure) addTimedNodeVariables(node int, done []bool) {
 		return s.whenState(g, func(j model.Joint) bool { return g.Outcome(j, k) == o })
 	}
 	s.answers[node] = answer{ok: whenOutcome(model.OK), wrong: whenOutcome(model.WrongAnswer)}
-	if n.Loads != nil {
+	s.addCapacityLimit(node)
+}
+
+// addCapacityLimit creates the coins that decide whether node admits a request under its load, and sets
+// s.Admitted[node]. It does nothing if node has no capacity limit.
+func (s *Structure) addCapacityLimit(node int) {
+	if hasLimit := s.Sys.Nodes[node].Loads != nil; hasLimit {
 		s.Admitted[node] = s.withinCapacity(node, allServed)
 	}
 }
@@ -191,10 +199,7 @@ func (s *Structure) addOwnVariables(node int) {
 			}
 		}
 	}
-	// The node has a capacity limit.
-	if n.Loads != nil {
-		s.Admitted[node] = s.withinCapacity(node, allServed)
-	}
+	s.addCapacityLimit(node)
 }
 
 // networkSteps returns the order in which to visit the components of the network that the members of n communicate

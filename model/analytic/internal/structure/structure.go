@@ -107,7 +107,7 @@ type Structure struct {
 	// Dependence groups and populations.
 	partReferences    map[int][]string      // by component: how the nodes refer to it; see coupled.References
 	groupOf           []*Group              // by component; nil if it interacts with no other
-	observedDomains   map[int]bool          // shared failure domains that also hold something outside of the cells
+	observedDomains   map[int]bool          // the Domains that also affect a node or component outside the cells
 	exponentialSystem func() *model.System  // returns withExponentialTimes(Sys), computed once
 	countingGates     map[int]*countingGate // by node
 	processKinds      *process.Kinds
@@ -188,8 +188,8 @@ func (s *Structure) buildFunctions() (err error) {
 	var diagram *faulttree.Diagram
 	var order []int
 	if s.faultTree.hasAllTargets {
-		if s.ByModules { // modules are not used for a plain fault tree
-			return ErrDependent
+		if s.ByModules {
+			return ErrDependent // tells the caller to do without modules, which are not used for a plain fault tree
 		}
 		instead := func() bool { return s.Instead != nil && s.Instead() }
 		inputs := len(s.Sys.Parts) + len(s.Sys.Nodes)
@@ -270,7 +270,8 @@ func (s *Structure) markReached(node int) {
 	s.Reached[node] = true
 	n := &s.Sys.Nodes[node]
 	s.trackLowestUpAt(n.UpAt)
-	// The load on n depends on the caches in front of it, and on the nodes for which it is the fallback.
+	// The load on n rises when a cache in front of it fails, or a primary for which n is the fallback.
+	// Caches lists both kinds of node.
 	below := n.Caches()
 	// If the members communicate over a network, the components of that network matter too.
 	if n.Over != nil {

@@ -40,7 +40,8 @@ type week struct {
 	subsystemByLoad []*outside.Subsystem // the decision diagram of the target under each of the different loads
 	closedFor       float64              // for how many seconds the target has been closed; 0 within its hours
 
-	// parts is keyed by the first state of a part's automaton (its state machine), so that replicas share one entry.
+	// parts holds the parts that are repaired only during certain hours. Replicas have the same states in memory, so
+	// using the address of the first state as the key gives them a single entry.
 	parts map[*model.State]*partRepairedInShifts
 
 	longrun.Sums                 // the weighted totals of the measures so far
@@ -93,11 +94,13 @@ func endsOutsideHours(sys *model.System, m *model.Maintenance, t model.Target) b
 	if !bounded {
 		return false
 	}
-	representsWork := func(part int) bool { return slices.Contains(m.Slots, part) }
+	// The model represents the work on each component by an artificial part, called a slot. If a slot is among the
+	// parts that can affect a group with failovers, the work can make another member active.
+	isSlot := func(part int) bool { return slices.Contains(m.Slots, part) }
 	for node := range sys.Nodes {
 		canFailOver := sys.Timed(node)
-		if canFailOver && slices.ContainsFunc(sys.Around(node), representsWork) {
-			return false // the work causes a failover, so another member is active afterward
+		if canFailOver && slices.ContainsFunc(sys.Around(node), isSlot) {
+			return false
 		}
 	}
 	openTimeUntil := t.Hours.Until
@@ -220,8 +223,9 @@ func (w *week) accumulate(s span) error {
 // advanceThrough moves w.parts and w.closedFor from the start of s to its end.
 func (w *week) advanceThrough(s span) {
 	for _, p := range w.parts {
-		// If the target was open until now, s may be the start of a closed period.
-		if w.closedFor == 0 {
+		// p.sinceClosing starts as the state distribution at closing time. While the target is closed, it follows only
+		// the recoveries, so that addOpening can tell old outages from new ones.
+		if wasOpen := w.closedFor == 0; wasOpen {
 			p.sinceClosing = p.distribution
 		}
 		p.distribution = p.advance(p.distribution, s.from, s.length, withFailures)
@@ -300,7 +304,8 @@ func (w *week) scenario(s *outside.Subsystem, t float64,
 // addSpan integrates the measures of s over the span of the week from time from to from+length, and adds them to the
 // totals in w. No opening or repair hours may begin or end inside the span.
 func (w *week) addSpan(s *outside.Subsystem, from, length float64) {
-	// The schedule is a quadrature. If no part is repaired in shifts, nothing changes, and one point is enough.
+	// The integral is a weighted sum over the times of a schedule. If no part is repaired in shifts, nothing changes
+	// during the span, and one time is enough.
 	schedule := renewal.Schedule{Times: []float64{length}, Weights: []float64{1}}
 	if len(w.parts) > 0 {
 		schedule = renewal.NewSchedule(length, w.fastestRate, renewal.SmoothRatio, nil)
@@ -311,13 +316,16 @@ func (w *week) addSpan(s *outside.Subsystem, from, length float64) {
 		now := w.scenario(s, from, func(p *partRepairedInShifts) []float64 {
 			return p.advance(p.distribution, from, t, withFailures)
 		})
-		time := schedule.Weights[k] * length
-		// Shares of requests are also weighted by the traffic at this time of the week.
-		now.Weight = time * w.target.Weight(from)
+		timeWeight := schedule.Weights[k] * length          // the seconds that time t represents
+		requestWeight := timeWeight * w.target.Weight(from) // the same, scaled by the traffic during the span
+		now.Weight = requestWeight
+		// For any Boolean function, probabilities gives its probability at time t, and exitRates the frequency with
+		// which it turns false.
 		probabilities, exitRates := s.Under(now.Process)
-		w.Add(s.M, s.Top, bdd.True, probabilities, exitRates, now.Weight, time)
-		w.requestWeight += now.Weight
-		w.openTime += time
+		const allStates = bdd.True
+		w.Sums.Add(s.M, s.Top, allStates, probabilities, exitRates, requestWeight, timeWeight)
+		w.requestWeight += requestWeight
+		w.openTime += timeWeight
 		if w.tally != nil && !w.tally.Incomplete {
 			failing := probabilities.Prob(s.Top.Right).Q // the share of requests that fail
 			divider.Divide([]budget.Share{{Of: s.Top, Down: failing, Tally: w.tally}}, now)
@@ -354,8 +362,9 @@ func (w *week) addOpening(s *outside.Subsystem, at, closedFor float64) {
 	begun := all.Any.Share - fromBeforeClosing.Any.Share
 	w.Outages += begun
 	w.Complete = w.Complete + all.Complete.Share - fromBeforeClosing.Complete.Share
-	// Another failure can prolong an outage that would have ended before the opening. So each block that decides
-	// whether the target is up adds an error, in proportion to the probability that it has failed.
+	// The count is an estimate. An outage from before the closing may have been prolonged by a second failure, and it
+	// is then counted as new. So each block that can take the target down adds to the error, in proportion to the
+	// probability that the block has failed.
 	for _, b := range s.Top.Deciding {
 		w.rateError += 2 * structure.Failed(now.Pi(b)) * begun
 	}
