@@ -89,7 +89,8 @@ func (b *builder) parseSetting(name, value string) *syntax.Setting {
 func (b *builder) checkOverrides() {
 	for sym := range b.allSymbols() {
 		if use, ok := sym.decl.(*syntax.Use); ok && len(sym.contents) > 0 {
-			b.checkSettings(use.Settings, sym.contents[0], " in this `use`")
+			firstCopy := sym.contents[0] // the declarations of the used file; `use ... as name[3]` has three copies
+			b.checkSettings(use.Settings, firstCopy, " in this `use`")
 		}
 	}
 	b.here = b.root
@@ -135,12 +136,13 @@ func (b *builder) checkSettings(settings []*syntax.Setting, in *namespace, where
 		if !inModelFile {
 			at = set.Span
 		}
-		sym, rest := in.lookupPath(set.Param.Path) // rest starts with the name of sym itself
-		resolvedToEnd := len(rest) == 1
+		// For `shop.pod`, lookupPath may stop at the service shop. rest is the path from sym on, including sym's name.
+		sym, rest := in.lookupPath(set.Param.Path)
+		pathEndsAtSym := len(rest) == 1
 		switch {
 		case sym != nil && !sym.valid: // already reported
 			b.failWithoutMessage()
-		case sym != nil && resolvedToEnd && sym.kind == paramKind:
+		case sym != nil && pathEndsAtSym && sym.kind == paramKind:
 			// evalParam has already checked the override that is in effect. Check the dimension of any other one here.
 			if inEffect := sym.param.override == set.Value; !inEffect && sym.param.value.valid() {
 				b.evalOverride(sym, set.Value, sym.param.value.dim)

@@ -31,9 +31,10 @@ func (s *System) arrivalChance(c *Call) Prob {
 // Lost returns the probability that one try of a call fails. A try fails if the request or the response is lost, or if
 // the response is an error or comes too late. The result late is the share of the failed tries that are timeouts.
 func (s *System) Lost(c *Call) (lost Prob, late float64) {
-	arrives := s.arrivalChance(c)
-	// A try is lost if the request is lost, or if the request arrives and the response is lost. That has the
-	// probability arrives.Q + arrives.P*arrives.Q, where Q is 1 - P. In the opposite case, both messages arrive.
+	// Each Prob holds a probability P and its complement Q. Both are calculated directly, to keep their precision.
+	arrives := s.arrivalChance(c) // for one message
+	// The network loses the request with the probability Q. It delivers the request but loses the response with the
+	// probability P*Q. The sum is Q*(1+P). Otherwise, both messages arrive.
 	lost = Prob{P: arrives.Q * (1 + arrives.P), Q: arrives.P * arrives.P}
 	if c.Errors.P > 0 {
 		// A try now succeeds only if it is not lost and gets no error.
@@ -87,10 +88,11 @@ func (s *System) TryLosses(node int) []TryLoss {
 	}
 
 	var losses []TryLoss
-	hasOtherFailures := timeoutShare < 1 // not all failed tries are timeouts
-	// A network that loses nothing is still listed, unless errors or timeouts explain the failed tries.
-	mayBlameNetwork := errorShare == 0 || arrives.Q > 0
-	if call.Network != None && hasOtherFailures && mayBlameNetwork {
+	// The network gets the share that timeouts and errors leave. It is left out if all failed tries are timeouts, or if
+	// the callee returns errors and the network loses nothing.
+	notAllTimeouts := timeoutShare < 1
+	mayLoseMessages := arrives.Q > 0
+	if call.Network != None && notAllTimeouts && (errorShare == 0 || mayLoseMessages) {
 		net := &s.Networks[call.Network]
 		event := Event{Name: net.Name, Cause: "messages", Pos: net.Pos}
 		losses = append(losses, TryLoss{Event: event, Share: max(0, 1-timeoutShare-errorShare)})

@@ -27,7 +27,10 @@ const unexplained = -1
 // A charge is a loss that is attributed to one cause, such as "30 seconds of the shop's downtime are due to db".
 type charge struct {
 	account
-	amount float64 // seconds of downtime; in a division, the share of requests that fail
+
+	// amount is the downtime in seconds. In division.charges, it is the downtime per second spent in the state, which
+	// is the share of requests that fail.
+	amount float64
 }
 
 // A division says how the failed requests of one state of the system are divided among the causes.
@@ -99,7 +102,7 @@ func (l *causeLog) flush() {
 // spend records that the run has spent a weighted time in the present state. If causes are wanted, it also counts the
 // time toward the causes of the requests that fail in that state.
 //
-// row is the index in x.answers.rows of the entry that says how well each target serves requests in that state.
+// row selects the entry of x.answers.rows for the present state. That entry says how well each target serves requests.
 func (x *process) spend(row int32, time float64) {
 	x.answers.spend(row, time)
 	if x.answers.causes != nil {
@@ -165,12 +168,13 @@ func addCharge(list []charge, to account, amount float64) []charge {
 	return append(list, charge{account: to, amount: amount})
 }
 
-// accountSums holds the sums over all runs of x, the downtime on one account in a run.
+// accountSums holds the statistics of one account over many runs. Below, x is the account's downtime in one run, and L
+// is the length of that run.
 type accountSums struct {
 	sum, sumOfSquares, sumOfCubes float64 // Σx, Σx² and Σx³
-	withLength                    float64 // of x times the length of the run
+	withLength                    float64 // ΣxL
 	peak                          float64 // the largest x
-	runs                          int     // in which x is not 0
+	runs                          int     // the number of runs in which x is not 0
 }
 
 // merge adds the sums of other runs.
@@ -219,11 +223,10 @@ func (all causeSums) merge(other causeSums) {
 	}
 }
 
-// sampleOf returns the statistics of one account as a sample, from which a confidence interval can be calculated. whole
-// is the sample of the account's target.
+// sampleOf returns the sample that the account's target would have if this account were its only downtime. whole is the
+// target's real sample. The methods that give a confidence interval for a target then also give one for the account.
 //
-// A sample has no index for the downtime of an account. So the result stores it at the index unservedTime, which
-// normally holds the downtime of the whole target. The statistics at the index simulatedTime are copied from whole.
+// The result has only two statistics: the account's downtime (unservedTime), and the length of a run (simulatedTime).
 func (s accountSums) sampleOf(whole sample) sample {
 	n := whole.runs
 	mean := s.sum / n
@@ -241,9 +244,8 @@ func (s accountSums) sampleOf(whole sample) sample {
 	m.cubes[unservedTime] = s.sumOfCubes - 3*mean*s.sumOfSquares + 2*mean*mean*s.sum
 	m.peak[unservedTime] = s.peak
 	m.nonzero[unservedTime] = s.runs
-	// belowLength counts the runs whose downtime is shorter than the run. sample.odds uses that count to detect a
-	// target that is almost always down. s has no such count, so assume that the account's downtime was shorter than
-	// the run in every run.
+	// belowLength counts the runs in which the target was not down the whole time. If there are none, sample.odds gives
+	// only a lower bound. Accounts do not keep this count, so assume that no account filled a whole run.
 	m.belowLength[unservedTime] = int(n)
 	whole.moments = &m
 	return whole
@@ -302,13 +304,14 @@ func (f *finding) addCauses(s *study, t int, confidence float64) {
 	slices.SortStableFunc(f.Budget, func(a, b model.Cost) int { return cmp.Compare(b.Share, a.Share) })
 }
 
-// interval returns the confidence interval of the downtime on an account, in seconds of a year of the given length.
+// interval returns the confidence interval of the account's downtime, in seconds per year. whole is the sample of the
+// account's target, and year is the length of a year in seconds.
 func (s accountSums) interval(whole sample, year float64) (low, high float64) {
 	own := s.sampleOf(whole)
 	if s.sum > 0 {
-		// The interval is calculated for the odds p/(1-p) of the share of time p, and then converted back to p.
-		e := own.odds(unservedTime).mapIncreasing(shareOfOdds)
-		return e.low * year, math.Min(e.high, 1) * year
+		// With p for the downtime as a share of all time, find the interval of the odds p/(1-p). Then convert it to p.
+		share := own.odds(unservedTime).mapIncreasing(shareOfOdds)
+		return share.low * year, math.Min(share.high, 1) * year
 	}
 	// The total is zero or negative, because a failure can also reduce downtime, for example under a `not`. The
 	// interval for the odds needs a positive total, so use the mean plus or minus Student's t times its standard error.

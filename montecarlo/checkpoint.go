@@ -16,7 +16,8 @@ import (
 )
 
 // This file saves and restores the progress of a simulation, and divides a simulation among machines (shards).
-// Both work by encoding the state of each [study] as bytes.
+// Both work by encoding the state of each [study] as bytes. A study is a set of independent runs of the same kind. It
+// proceeds in stages, and each [stage] is divided into batches of runs. Every shard does some batches of each stage.
 
 // A coder encodes numbers into bytes, or decodes them. The same code walks over the data in both directions, so that
 // the two formats cannot differ.
@@ -142,15 +143,16 @@ func (r *record) code(c *coder) {
 		d.code(c)
 	}
 	codeList(c, &r.met, func(b *bin) { b.code(c) }) // the windows that meet each limit on downtime
-	// For each subject (a part, deploys, a node or a shock), the numbers of outages that it began and ended.
+	// r.causes counts the outages that each subject (a part, deploys, a node or a shock) began and ended. The map is
+	// stored as a list of (subject, begins, ends), sorted by subject.
 	subjects := slices.Sorted(maps.Keys(r.causes))
 	codeList(c, &subjects, func(subject *int32) {
-		// When decoding, c.numbers overwrites number and count with the saved values.
-		number := int64(*subject)
+		// When encoding, these two variables are the values to write. When decoding, c.numbers overwrites them.
+		savedSubject := int64(*subject)
 		count := r.causes[*subject]
-		c.numbers(&number, &count.begins, &count.ends)
+		c.numbers(&savedSubject, &count.begins, &count.ends)
 		if c.decoding {
-			r.addCauseCount(int32(number), count)
+			r.addCauseCount(int32(savedSubject), count)
 		}
 	})
 }
@@ -177,11 +179,10 @@ func (s *simulation) encodeState() []byte {
 // checksum returns the CRC-64 of data.
 func checksum(data []byte) uint64 { return crc64.Checksum(data, crc64.MakeTable(crc64.ECMA)) }
 
-// countedMark begins the saved state of a simulation that counts the members of some standby. Any other state begins
-// with its number of studies, which is never so large.
-//
-// A large standby is simulated either by following each member, or by counting how many members are in each state (see
-// counted.go). The mark lets a resumed simulation make the same choice as the saved one.
+// countedMark records in a saved state how large standbys were simulated, so that a resumed simulation does the same.
+// A standby is simulated either by following each member, or by counting how many members are in each state (see
+// counted.go). If any standby was counted, the saved state begins with countedMark. Otherwise it begins with the number
+// of studies, which is never so large.
 const countedMark = math.MaxUint64
 
 // followedMembers reports whether a saved state comes from runs that followed each member of every standby.
@@ -356,7 +357,8 @@ func (s *study) joinBlocks() error {
 		nextBatch += b.numBatches()
 		s.batchSums.push(b)
 	}
-	if nextBatch != s.stage.base+s.stage.batches {
+	totalBatches := s.stage.base + s.stage.batches // those of the earlier stages, plus those of the last stage
+	if nextBatch != totalBatches {
 		return ErrState
 	}
 	return nil

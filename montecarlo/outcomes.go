@@ -2,8 +2,9 @@ package montecarlo
 
 import "nines/model"
 
-// Some transitions have a random outcome, such as the winner of an election. To calculate the next state, the rule of
-// the module asks a series of yes-or-no questions, such as "does this promotion succeed?".
+// The simulator divides a system into state machines, each called a [module]. The [rule] of a module calculates its
+// next state. Some transitions have a random outcome, such as the winner of an election. The rule then asks a series of
+// yes-or-no questions, such as "does this promotion succeed?", and a random draw answers each question.
 //
 // Running the rule is slow, so each such transition caches its questions and resulting states in a decision tree. The
 // tree asks the same questions as the rule would. So the random draws are the same whether or not a result is cached.
@@ -56,15 +57,16 @@ func (x *process) followForks(m *moduleState, transitionID int32, occurs func(mo
 	return x.growForks(m, transitionID, last, occurs)
 }
 
-// growForks continues followForks where the decision tree ends. It runs the module's rule from the start, and replays
-// x.forkAnswers to the rule's first questions. last is the last of those answers. Each further question becomes a new
-// fork, and is decided by occurs. growForks stores the resulting state in the tree, and returns its index.
+// growForks continues followForks where the decision tree ends. x.forkAnswers holds the answers that led there, and
+// last is the last of them. growForks runs the module's rule, adds the further questions and the resulting state to the
+// tree, and returns the index of that state.
 func (x *process) growForks(m *moduleState, transitionID int32, last forkAnswer, occurs func(model.Prob) bool) int32 {
-	repeated := x.forkAnswers
+	// The rule starts from its first question. So replay the answers that have been drawn, and only then draw new ones.
+	toReplay := x.forkAnswers
 	answerRule := func(p model.Prob) bool {
-		if len(repeated) > 0 {
-			answer := repeated[0]
-			repeated = repeated[1:]
+		if len(toReplay) > 0 {
+			answer := toReplay[0]
+			toReplay = toReplay[1:]
 			return answer
 		}
 		added := x.addFork(p)
@@ -72,7 +74,9 @@ func (x *process) growForks(m *moduleState, transitionID int32, last forkAnswer,
 		last = x.askFork(added, occurs)
 		return last.occurred()
 	}
-	next := x.tables[m.rule].next(x.details[m.state].joint, int(x.transitions[transitionID].clock), answerRule)
+	current := x.details[m.state].joint
+	firedClock := int(x.transitions[transitionID].clock)
+	next := x.tables[m.rule].next(current, firedClock, answerRule)
 	to := x.stateID(m.rule, next)
 	x.forks[last.fork].next[last.side] = to
 	return to

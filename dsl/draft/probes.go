@@ -9,8 +9,8 @@ import (
 	"nines/model/encoding/topology"
 )
 
-// slowStart is the longest initial delay of a readiness probe, in seconds, that fits within the 20 s that a restart is
-// assumed to take. A longer delay is added to the time of the restart.
+// slowStart is the initial delay of a readiness probe, in seconds, above which the delay is added to the restart time.
+// A shorter delay counts as part of the 20 s that a restart is assumed to take.
 const slowStart = 10
 
 // unreachableAfter is the default time after which Kubernetes marks a silent node as unreachable. Its pods then get no
@@ -51,9 +51,10 @@ func plusStartDelay(s *topology.Service) string {
 	return " + " + seconds(s.Readiness.InitialDelay)
 }
 
-// livenessDetection returns the model text for the time until a liveness probe restarts a hung instance of s. Services
-// with slow probes (see slowProbe) share components, and so do all other services. The result is therefore the longest
-// time among the services on the same side of that limit as s.
+// livenessDetection returns the model text for the time until a liveness probe restarts a hung instance of s.
+//
+// Several services share one component declaration, so they must agree on this time. The services whose probes take
+// longer than slowProbe all get the longest time among them. The other services get the longest time among the rest.
 //
 // If any service has a readiness probe, the restart races against a health check, so the distribution of the time
 // matters. The time is then written as fixed(...), because it is nearly constant in reality. Otherwise only the mean

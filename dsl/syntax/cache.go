@@ -18,8 +18,8 @@ type StatementCache struct {
 // first maxCachedVersions calls of Parse add to the cache. They see nearly all the statements that never change.
 const maxCachedVersions = 4
 
-// A statementText is the source of one batch of tokens, which is usually a single top-level statement. It includes
-// the spaces and comments after the statement.
+// A statementText is the source of the tokens that the parser reads at one time, called a batch. With a cache, a batch
+// is usually a single top-level statement. The text includes the spaces and comments after the statement.
 type statementText struct {
 	file   string
 	column int // of the first token; indentation can decide where a body ends

@@ -32,9 +32,9 @@ type part struct {
 // end returns the source position at which the last node of the part q ends. q must have a node.
 func (q part) end() Position { return q.nodes[len(q.nodes)-1].Extent().EndPos }
 
-// alignmentKinds returns two keys that decide how a one-line layout is aligned with its neighbors. Neighbors with the
-// same statementKind align their first column. Neighbors that also have the same clauseKind align all their columns.
-// An empty key means no alignment.
+// alignmentKinds returns two keys that tell the printer which neighboring lines to align with l. A line is divided into
+// columns at its tabs. Lines with the same statementKind align their first column. If they also have the same
+// clauseKind, they align all their columns. An empty key means no alignment.
 //
 //	line                              statementKind  clauseKind
 //	component db { fails every 90d }  "{"            "fails"
@@ -114,11 +114,11 @@ func Declares(s Statement) (keyword string, name *Name) {
 }
 
 // layoutOf returns how to print a statement, a clause, a setting or a dependency: its leading text, followed by its
-// options or clauses. If the node was written with synonyms, the layout keeps the original wording.
+// options or clauses. If the node was written with a synonym, such as "uptime" for "availability", the layout keeps it.
 func layoutOf(n Node) layout {
 	l := canonicalLayout(n)
-	if t, ok := n.(worded); ok && t.original().sourceTokens != nil {
-		l = l.withOriginalWords(t.original().sourceTokens)
+	if node, allowsSynonyms := n.(worded); allowsSynonyms && node.original().sourceTokens != nil {
+		l = l.withOriginalWords(node.original().sourceTokens)
 	}
 	return l
 }

@@ -7,8 +7,8 @@ import (
 	"nines/model"
 )
 
-// This file decides which nodes of a system get a statement of their own, and chooses their names. All other nodes are
-// written inline, as part of an expression.
+// This file decides which nodes of a system get a statement of their own. Each such node gets a [label], which holds
+// the name that the statement declares. All other nodes are written inline, as part of an expression.
 
 // maxNesting limits the depth of an expression. A deeper subexpression is declared with `let`.
 const maxNesting = 5
@@ -48,11 +48,11 @@ func (w *writer) instancePool(n *model.Node) int {
 	return model.None
 }
 
-// labelTargets labels the nodes that are written as part of a target's statement, and returns those labels. If several
-// targets share a node, the first target defines it. No target defines a single component or a group such as a pool,
-// because these have statements of their own.
+// labelTargets gives the top node of each target a label with the target's name, and returns those labels. It records
+// the target in w.definingTarget. If several targets share a node, the first target gets it. A single component or a
+// group, such as a pool, gets no label here, because it has a statement of its own.
 //
-// labelTargets also fills w.order with all nodes that the targets and the named groups need.
+// labelTargets also visits the targets and the named groups, which fills w.order and w.useCount.
 func (w *writer) labelTargets() []*label {
 	s := w.system
 	var labels []*label

@@ -11,13 +11,17 @@ type Outcome struct {
 // Race returns the outcome of a race between independent clocks that all start at 0 and have the given distributions.
 // On a tie, the clock with the lowest index wins. A race without clocks lasts forever.
 //
-// Let T_i be the duration of clock i, with the density f_i and the survival function S_i. An atom is a time t for
-// which m_i(t) = P(T_i = t) is above 0. Clock i wins with the probability
+// Let T_i be the duration of clock i. To win, clock i must fire while all other clocks are still running. If T_i has
+// the density f_i, the probability of that is
 //
-//	∫ f_i(t) Π_{j≠i} S_j(t) dt + Σ_atoms m_i(t) Π_{j<i} P(T_j > t) Π_{j>i} P(T_j >= t)
+//	∫ f_i(t) Π_{j≠i} P(T_j > t) dt
 //
-// This has a closed form if there is only one clock, or if all are exponential. Otherwise Integrate calculates it
-// separately for each clock.
+// If T_i is discrete, ties are possible, and the probability is a sum over the values t of T_i:
+//
+//	Σ P(T_i = t) Π_{j<i} P(T_j > t) Π_{j>i} P(T_j >= t)
+//
+// The integral has a closed form if there is only one clock, or if all are exponential. Otherwise Integrate calculates
+// it separately for each clock.
 //
 // The relative error is 1e-12 for probabilities down to 1e-300, plus the error of the distributions. That holds at any
 // scale, if the coefficients of variation are above 1e-3 and the Weibull and gamma shapes are above 0.1.
@@ -77,8 +81,8 @@ func discreteWinBy(laws []Law, i int, t float64) float64 {
 // IntegrateFirst returns the integral of f(x) * RaceDensity(laws, i, x) for x from 0 to t. The distribution laws[i]
 // must be continuous. breaks holds the break points for Integrate.
 func IntegrateFirst(laws []Law, i int, t float64, f func(t float64) float64, breaks []float64) float64 {
-	// Start at the end of a failure-free period. The density may have a singularity there, and Integrate handles one
-	// only at 0.
+	// A Shifted duration cannot end before the time After, and its density may be infinite right at that time.
+	// Integrate handles such a singularity only at 0. So integrate over the time since After.
 	law := laws[i]
 	start := 0.0
 	if l, shifted := law.(Shifted); shifted {

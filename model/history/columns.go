@@ -48,7 +48,7 @@ var columns = []table.Column{
 	{Name: "updated", Others: []string{"updated at"}},
 	{Name: "status", Others: []string{"state"}},
 
-	// These columns and the status can show that a row is not an outage.
+	// The status, resolution, type or impact can show that a row is not an outage, but a duplicate, for example.
 	{Name: "resolution", Others: []string{"close code", "resolution code"}},
 	{Name: "type", Others: []string{"incident type", "outage type", "issue type", "kind", "Typ"}},
 	{Name: "impact"},

@@ -23,9 +23,12 @@ func (o outage) start() time.Time { return o.incidents[0].Start }
 // length returns the length of the outage in seconds.
 func (o outage) length() float64 { return o.end.Sub(o.start()).Seconds() }
 
-// mergeIncidents converts the incidents of a component with the given number of units to outages, sorted by
-// start. An incident starts a new outage if some unit is still up. Otherwise it joins the current outage
-// that ends first. An open incident is taken to last until now.
+// mergeIncidents converts the incidents of a component with the given number of units to outages, sorted by start. An
+// open incident is taken to last until now.
+//
+// An incident does not say which unit it is about. If some unit is still up, the incident is assumed to take that unit
+// down, and starts a new outage. If all units are down, it joins the current outage that ends first. So two overlapping
+// incidents are one outage of a single database, but two outages of a set of 50 pumps.
 func mergeIncidents(list []Incident, now time.Time, units int) []outage {
 	list = slices.Clone(list)
 	slices.SortStableFunc(list, func(a, b Incident) int { return a.Start.Compare(b.Start) })
@@ -88,9 +91,11 @@ func (b *byEnd) Pop() any {
 	return last
 }
 
-// lostTime returns the integral over time, in seconds, of the largest share of failed requests among the
-// incidents that are active. An unknown share counts as 1. The list must not be empty, and the incidents must have
-// ends and be sorted by start.
+// lostTime returns the downtime of the incidents in seconds, weighted by the share of requests that failed. For
+// example, 100 seconds in which 30% of the requests failed count as 30 seconds. While incidents overlap, only the
+// largest share counts. An unknown share counts as 1.
+//
+// The list must not be empty, and the incidents must have ends and be sorted by start.
 func lostTime(list []Incident) float64 {
 	var times []time.Time
 	for _, i := range list {

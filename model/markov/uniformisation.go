@@ -19,8 +19,10 @@ type uniformised struct {
 
 	weights map[float64]*poissonWeights // a cache by mean number of jumps, because step lengths often recur
 
-	now, next  []float64 // scratch: the distribution after k jumps, and after k+1
-	prob, time []float64 // scratch: the weighted sums over k
+	// Scratch space for advance.
+	now, next []float64 // the distribution after k jumps, and after k+1
+	prob      []float64 // adds up to the probability of each state at the end of the step
+	time      []float64 // adds up to the time in each state during the step, multiplied by jumpRate
 }
 
 // jumpRateMargin is the ratio of the jump rate to the largest exit rate. It is above 1, so that a jump can stay in any
@@ -111,7 +113,8 @@ func (u *uniformised) advance(m *Moment, dt float64) (relErr float64, err error)
 }
 
 // storeSums completes a step of the length dt: it sets m.Prob to u.prob, and adds u.time to m.Time. It first scales
-// both sums to their true totals, because a step preserves the total probability.
+// both sums to the totals that they must have. The total probability is the same as before the step, and the total time
+// is dt times that probability.
 func (u *uniformised) storeSums(m *Moment, dt float64) {
 	total := sum(m.Prob)
 	scale(u.prob, total/sum(u.prob))
@@ -125,8 +128,9 @@ func (u *uniformised) storeSums(m *Moment, dt float64) {
 // accumulateAndJump adds u.now, the distribution after k jumps, to the sums u.prob and u.time. It also sets u.next to
 // the distribution after one more jump.
 //
-// The weight in u.prob is pExactly, the probability of exactly k jumps. The weight in u.time is pMore, the probability
-// of more than k jumps, because that is proportional to the expected time between jump k and the next.
+// The step ends after exactly k jumps with the probability pExactly, so that is the weight in u.prob. pMore is the
+// probability of more than k jumps. On average, the step spends the time pMore/jumpRate between jump k and the next.
+// So pMore is the weight in u.time, and storeSums corrects the scale.
 func (u *uniformised) accumulateAndJump(pExactly, pMore float64) {
 	// Slicing everything to the same length lets the compiler drop the bounds checks.
 	now := u.now
@@ -155,11 +159,11 @@ func (u *uniformised) accumulateAndJump(pExactly, pMore float64) {
 
 // hasConverged reports whether further jumps would leave the sums of all states practically unchanged. pMore is the
 // probability that there are further jumps.
-//
-// It is safe to test only the states that have been reached so far. If a state is still to be reached, then an earlier
-// state on the path to it has just received its first probability, and that state fails the test.
 func (u *uniformised) hasConverged(pMore float64) bool {
 	const negligibleShare = 0x1p-60 // well below one rounding error
+	// A state that has not been reached yet has v = 0 and passes the test. That cannot end the sums too early. As long
+	// as states remain to be reached, each jump reaches some state for the first time. The time of that state consists
+	// of the single term v*pMore, so it fails the test.
 	for j, v := range u.now {
 		if float64(v*pMore) > negligibleShare*min(u.prob[j], u.time[j]) {
 			return false

@@ -8,9 +8,11 @@ import (
 	"gonum.org/v1/plot/vg/draw"
 )
 
-// A picture of a requested size is laid out on a smaller canvas and then magnified, so that its text grows with it.
-// For a 16:9 picture, the height of that canvas lies between roomyHeight and crowdedHeight. The label sizes below are
-// for a slide of 1280 x 720 pixels.
+// To make text grow with the requested size, a picture is laid out on a small canvas and then magnified. For example, a
+// slide of 1280 x 720 pixels may be laid out at a height of 400, and magnified 1.8 times. A taller canvas has room for
+// more content, but its text comes out smaller.
+//
+// These constants limit the height of the canvas for a 16:9 picture. The label sizes are for the slide in the example.
 const (
 	roomyHeight   = 400 // labels are about 20 pixels high
 	crowdedHeight = 520 // labels are about 15 pixels high, the least that an audience can read

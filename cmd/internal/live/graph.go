@@ -63,11 +63,11 @@ const maxGraphNodes = 150
 func (e *evaluation) layOut(ctx context.Context) *Graph {
 	options := e.options
 	options.Targets = []string{e.shown.Target.Name}
-	// The colors show the causes of downtime. If these cannot be found, the diagram shows only the result.
+	// The colors show the causes of downtime.
 	const cutSetSize = 1 // the diagram marks only single points of failure
 	explainOptions := analytic.ExplainOptions{Options: options, Order: cutSetSize}
 	explained, err := answer.Outlines(ctx, e.sys, explainOptions, e.results)
-	if err != nil || len(explained) == 0 {
+	if err != nil || len(explained) == 0 { // the causes are unknown, so show only the result
 		explained = []model.Explanation{{Result: *e.shown}}
 	}
 	// Label each component with its own steady-state unavailability, unless the explanation is about a mission.

@@ -124,9 +124,10 @@ func NinesChart(list []Variant) *chart.Dots {
 		g.Rows = slices.Insert(slices.Delete(g.Rows, i, i+1), 0, first)
 	}
 	// Merge rows such as region[1].shop and region[2].shop if they have the same dots and the same requirement.
-	g.Rows = mergeCopies(g.Rows, func(r *chart.DotRow) (name *string, key string) {
+	nameAndContent := func(r *chart.DotRow) (name *string, content string) {
 		return &r.Name, fmt.Sprintf("%.9g %g", r.Dots, r.Required)
-	})
+	}
+	g.Rows = mergeCopies(g.Rows, nameAndContent)
 	return g
 }
 
@@ -262,6 +263,7 @@ func unavailabilityLimit(q *model.Requirement) float64 {
 	if aboutWindows || q.Survives != nil {
 		return 0
 	}
+	// Bound has the type of a probability, but holds a threshold in any unit. Q is valid only if that is a probability.
 	threshold, oneMinusThreshold := q.Bound.P, q.Bound.Q
 	switch q.Measure {
 	case model.Availability:

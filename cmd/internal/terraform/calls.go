@@ -49,7 +49,8 @@ func (im *importer) findCalls() {
 		for _, r := range n.members {
 			s.readResource(r, noName)
 		}
-		for _, queue := range im.reach(im.forwards, eventSources[n.resource]...) {
+		queues := im.reach(im.forwards, eventSources[n.resource]...) // the nodes from which n takes its work
+		for _, queue := range queues {
 			n.addCall(queue, noDoubt)
 		}
 		permitted := im.reach(im.grants, im.grants[n.resource]...) // the nodes that the roles and policies of n name
@@ -204,15 +205,19 @@ func (s *scan) readSetting(name string, value tfconfig.Value) bool {
 	return resolved
 }
 
-// reportUnresolved handles a setting whose destination is unknown. If the setting is named like an address, it records
-// the assumption that the setting adds no dependency to the scanned service. Otherwise it does nothing.
+// reportUnresolved handles a setting whose destination is unknown. If the setting is named like an address, as DB_HOST
+// is, it records the assumption that the setting adds no dependency to the scanned service. Otherwise it does nothing.
 func (s *scan) reportUnresolved(name string, value tfconfig.Value) {
+	// A plain word counts as a certain address only if the name of its setting says so.
 	address, ok := probeAddress(name, "any-host")
-	isHardDependency := ok && address.For == topology.Ask && address.Certain // Ask means that requests use it
-	if isHardDependency && !isNotAddress(name) {
+	namedLikeAddress := ok && address.Certain && isForRequests(address)
+	if namedLikeAddress && !isNotAddress(name) {
 		s.ignoreSetting(name, value.Unknowns())
 	}
 }
+
+// isForRequests reports whether a program uses the address to serve requests, and not for telemetry, for example.
+func isForRequests(a topology.Address) bool { return a.For == topology.Ask }
 
 // probeAddress classifies a setting by its name alone. It pretends that the setting has dummyValue as its value, and
 // returns the first address that topology.Addresses finds in it. It reports false if there is none.
@@ -250,8 +255,7 @@ func isNotAddress(name string) bool {
 		return true
 	}
 	address, ok := probeAddress(name, "http://any-host")
-	isForRequests := ok && address.For == topology.Ask
-	return !isForRequests || containsAny(words, notForRequestsWords)
+	return !ok || !isForRequests(address) || containsAny(words, notForRequestsWords)
 }
 
 // containsAny reports whether at least one of the words is among the wanted words.
@@ -283,10 +287,12 @@ func (s *scan) readText(name string, value tfconfig.Value) bool {
 	if secret := s.secretNamed(name, value); secret != nil {
 		resolved = s.follow(name, tfconfig.Ref{Resource: secret}, map[*tfconfig.Resource]bool{}) || resolved
 	}
-	// If a whole collection of settings is unknown, assume that it adds no dependency. No assumption is needed if the
-	// user did not set the value at all, and a Terraform plan leaves it to the provider.
+	// A whole collection of settings may be unknown, such as an environment that comes from a variable without a value.
+	// Record the assumption that such a collection adds no dependency.
+	isUnknownCollection := name == noName && len(refs) > 0 && value.Spell("") == "" // no part of its text is known
+	// A Terraform plan also shows a value as unknown if the user did not set it, and the provider will choose it.
+	// That needs no assumption.
 	isProvidersChoice := len(refs) == 1 && refs[0].Resource != nil && refs[0].Attribute == ""
-	isUnknownCollection := name == noName && len(refs) > 0 && value.Spell("") == "" // it has no known text
 	if !resolved && isUnknownCollection && !isProvidersChoice {
 		s.hasUnresolved = true
 		s.assume(value.Unknowns(), "the unknown settings of %s add no dependency")
@@ -311,7 +317,7 @@ func mayBeAddress(ref tfconfig.Ref) bool {
 func (s *scan) readHosts(name, text string, hasRefs, resolved bool) bool {
 	isScript := strings.Contains(strings.TrimSpace(text), "\n") || name == noName
 	for _, a := range topology.Addresses(name, text) {
-		if a.For != topology.Ask { // the host is not used for requests
+		if !isForRequests(a) {
 			continue
 		}
 		if resources := s.resolveHost(a.Host); resources != nil {
@@ -326,8 +332,8 @@ func (s *scan) readHosts(name, text string, hasRefs, resolved bool) bool {
 		if isScript && topology.Managed(a.Host) == "" { // in a script, only the hosts of cloud services count
 			continue
 		}
-		// The text may be the name of a resource, as in `host = aws_db_instance.main.identifier`, and not an outside
-		// host. That is likely if it comes from a reference, and is either resolved already or has no domain.
+		// In `host = aws_db_instance.main.identifier`, the text looks like a host but is the name of a resource. So
+		// a text with references names an outside host only if the references led nowhere and the host has a domain.
 		hasDomain := strings.Contains(a.Host, ".")
 		mayNameResource := hasRefs && (resolved || !hasDomain)
 		if !mayNameResource {
@@ -413,27 +419,30 @@ var neverCalled = strings.Fields("aws_ecr_repository aws_prometheus_workspace az
 
 // isOwnAddress reports whether the name of a setting suggests that it holds the address of the program itself.
 func isOwnAddress(name string) bool {
+	// A URL is normally a certain address. It loses that mark if the name of its setting suggests the program's own
+	// address, or telemetry.
 	address, ok := probeAddress(name, "http://any-host")
-	return ok && !address.Certain // Certain means that the address is certainly a dependency
+	return ok && !address.Certain
 }
 
 // callNodes adds dependencies on the nodes whose address is in the named setting. It replaces a gateway with the
 // services behind it.
 //
-// If the address leads to several services, the calls are marked as doubtful. The name of the setting can narrow them
-// down: CART_URL selects only the service "cart". If the name selects nothing and the address leads to the scanned
-// service itself, it is that service's own URL, and no dependency is added.
+// An address can lead to several services, as a shared load balancer does. The calls are then marked as doubtful, and
+// the name of the setting can select among the services. For example, CART_URL selects only the service "cart".
+//
+// callNodes adds nothing if the address is the scanned service's own URL.
 func (s *scan) callNodes(name string, nodes []*node) {
 	targets := s.pastGateways(nodes)
 	doubt := noDoubt
-	var named []*node
+	var selected []*node
 	if len(targets) > 1 {
 		doubt = "the address in " + name + " leads to several services"
-		named = s.namedAfter(name, targets)
+		selected = s.namedAfter(name, targets)
 	}
-	if len(named) > 0 {
-		targets = named
-	} else if slices.Contains(targets, s.node) {
+	if len(selected) > 0 {
+		targets = selected
+	} else if isOwnURL := slices.Contains(targets, s.node); isOwnURL {
 		return
 	}
 	for _, target := range targets {

@@ -15,11 +15,10 @@ import (
 var genericNames = strings.Fields("_ default example main resource self this")
 
 // meaningfulNames returns the meaningful names in the Terraform address of n, from the outermost module to the
-// resource. It skips generic names and those that the authors of a downloaded module chose. For example, the address
-// module.site["north"].aws_instance.web[1] gives "north" and "web-2".
+// resource. It skips generic names, and names that the authors of a downloaded module chose.
 //
-// The for_each key of a module replaces its name. An index appears only from the second instance on, so that raising a
-// count renames nothing.
+// For example, module.site["north"].aws_instance.web[1] gives "north" and "web-2". The for_each key "north" replaces
+// the name of its module. The instance web[0] would be plain "web", so that raising a count renames nothing.
 func (n *node) meaningfulNames() []string {
 	var names []string
 	for i, step := range n.resource.Path {

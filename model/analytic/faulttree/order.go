@@ -9,13 +9,17 @@ import (
 
 // The size of a binary decision diagram depends on the order of its variables, which are the inputs (basic events) of
 // the fault tree. This file proposes orders that keep related inputs close together.
+//
+// Tree.gates holds the inputs too, as gates without arguments. A variable order lists the numbers of the inputs
+// (gate.basicEvent), not their indexes in Tree.gates.
 
 // listedOrder is the comparison for depthFirst that visits the arguments of a gate in the order in which they are
 // listed.
 func listedOrder(a, b int) int { return 0 }
 
 // orders returns five candidate variable orders, sorted by totalSpan. No candidate is best for all trees, and each wins
-// by far on some. In every candidate, the inputs of a module (see [modularTree]) stay together.
+// by far on some. In every candidate, the inputs of a module stay together. A module is a subtree that shares nothing
+// with the rest of the tree; see [modularTree].
 //
 // One candidate comes from the FORCE heuristic (see forcePositions). The other four are depth-first orders (Rauzy,
 // "New algorithms for fault trees analysis", Reliability Engineering and System Safety 40, 1993). They differ in the
@@ -68,7 +72,8 @@ func (m *modularTree) orders() [][]int {
 // moduleOfInputs returns for each input the index of the module that uses it. An input outside all modules gets -1,
 // so that it sorts first.
 func (m *modularTree) moduleOfInputs() []int {
-	moduleOf := slices.Repeat([]int{-1}, m.inputs+len(m.modules))
+	inputCount := m.inputs + len(m.modules) // each module is itself an input of the gates above it
+	moduleOf := slices.Repeat([]int{-1}, inputCount)
 	for i, l := range m.modules {
 		for _, input := range m.depthFirst([]Literal{l}, listedOrder) {
 			moduleOf[input] = i

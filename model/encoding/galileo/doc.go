@@ -26,13 +26,15 @@
 //	seq                   a cold standby group
 //	fdep                  each dependent event is in series with the trigger
 //
-// A spare that several gates list is a member of several standby groups. A seq gate that is not an input
-// of any gate applies to the and gate with the same inputs. Events that trigger each other are merged
-// into one node.
+// Some uses of the dynamic gates need special treatment:
 //
-// An fdep trigger may take down only some members of a standby group, such as P1 but not P2 above. A
-// series is then not enough, because the group has to know which members are left. Such a trigger
-// becomes a failure domain that contains its dependent events.
+//   - If several gates list the same spare, the spare is a member of several standby groups.
+//   - A seq gate may stand alone, without being an input of any gate. It then gives the order of failures
+//     for the and gate that has the same inputs.
+//   - Events that trigger each other through fdep gates are merged into one node.
+//   - An fdep trigger may take down only some members of a standby group, such as P1 but not P2 above. A
+//     series is then not enough, because the group has to know which members are left. Such a trigger
+//     becomes a failure domain that contains its dependent events.
 //
 // # Basic events
 //

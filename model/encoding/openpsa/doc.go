@@ -61,7 +61,8 @@
 // bad deploys and failure domains. It also exports pools, quorums, votes and bft groups whose members
 // are simply up or down. Decoding the output gives a system with the same structure function.
 //
-// Each random choice that is made per request becomes a basic event. For example, the number of live bad
-// deploys has a Poisson distribution with mean m, and each affects a request with probability h. The
-// event that some deploy affects the request therefore has the probability 1 - exp(-mh).
+// Each random choice that is made per request becomes a basic event, such as "a bad deploy affects this
+// request". Suppose that m bad deploys are live on average, and each affects a request with probability h.
+// The number of bad deploys that affect the request then has a Poisson distribution with mean mh. So the
+// basic event has the probability 1 - exp(-mh).
 package openpsa

@@ -248,7 +248,8 @@ func (r *decoder) connectiveNode(e *element, args []int) model.Node {
 		return series(r.addNode(not(args[0])), args[1])
 	case "atleast":
 		minFailed := r.intAttribute(e, "min", 1, len(args))
-		// It is false while at most minFailed-1 nodes are down, so all the other nodes must be up.
+		// It is false while fewer than minFailed nodes are down. For example, "at least 2 of 5 have failed" is false
+		// while at least 4 of the 5 are up.
 		return atLeast(len(args)-minFailed+1, args...)
 	case "cardinality":
 		return r.cardinality(e, args)

@@ -8,7 +8,9 @@ import (
 	"nines/model/analytic/internal/lists"
 )
 
-// This file shrinks the Markov chain of a [Cell] that is too costly to evaluate, by leaving out rare states.
+// A [Cell] is a submodel, such as a database with its standby. Its Markov chain also includes the failure domains
+// around it, such as the zones of the two servers. This file shrinks a chain that is too costly to evaluate, by leaving
+// out rare states.
 
 // The range of the total probability of the states that Reduce leaves out.
 const (
@@ -24,7 +26,7 @@ const minStay = 300
 // Visits returns how often per second the cell enters state. It returns 0 if the state looks fully operational to the
 // rest of the system.
 func (c *Cell) Visits(state int) float64 {
-	if c.Value[state] == 0 {
+	if looksOperational := c.Value[state] == 0; looksOperational {
 		return 0
 	}
 	return c.Steady[state] * c.Chain.ExitRate(state)
@@ -54,35 +56,36 @@ func (c *Cell) Work() int {
 // Reduce picks rare states to leave out so that Work does not exceed maxWork, if possible. For each state it returns
 // the state that replaces it. A kept state replaces itself. Reduce returns nil if the cell is small enough already.
 //
-// The states left out have a total probability of at most maxDroppedProbability. The likeliest state for each joint
-// state of the domains is always kept. To find the replacement for a state, Reduce follows the fastest transitions that
-// change no domain until it reaches a kept state.
+// The states left out have a total probability of at most maxDroppedProbability. A state and its replacement always
+// agree on the states of the failure domains.
 func (c *Cell) Reduce(maxWork int) []int {
 	if c.Work() <= maxWork {
 		return nil
 	}
-	surroundingsKey := make([]string, len(c.States)) // by state: a key for the joint state of the domains
-	weight := make([]float64, len(c.States))
-	for i, domains := range c.States {
-		surroundingsKey[i] = KeyOfStates(domains)
-		// A state matters if it is likely, or if it is entered often.
-		weight[i] = max(c.Steady[i], c.Visits(i)*minStay)
+	domainsKey := make([]string, len(c.States)) // by state: a key for the states of the failure domains
+	importance := make([]float64, len(c.States))
+	for i, domainStates := range c.States {
+		domainsKey[i] = KeyOfStates(domainStates)
+		// A state is important if it is likely, or if it is entered often.
+		importance[i] = max(c.Steady[i], c.Visits(i)*minStay)
 	}
-	order := lists.Range(len(c.States)) // the likeliest state first
-	slices.SortStableFunc(order, func(i, j int) int { return cmp.Compare(weight[j], weight[i]) })
-	likeliest := map[string]int{} // by surroundingsKey: the likeliest state, which is always kept
+	order := lists.Range(len(c.States)) // the most important state first
+	slices.SortStableFunc(order, func(i, j int) int { return cmp.Compare(importance[j], importance[i]) })
+	// Among the states with the same domainsKey, always keep the most important one. Then every state has a possible
+	// replacement.
+	mostImportant := map[string]int{} // by domainsKey
 	for _, i := range slices.Backward(order) {
-		likeliest[surroundingsKey[i]] = i // overwrites any less likely state
+		mostImportant[domainsKey[i]] = i // overwrites any less important state
 	}
 
 	// Drop more and more probability until the cell is small enough.
 	var kept []bool
 	for dropped := minDroppedProbability; dropped <= maxDroppedProbability; dropped *= 10 {
-		keep := countKept(order, weight, dropped)
-		var reduced Cell
+		keep := countKept(order, importance, dropped)
+		var reduced Cell // only for Work, which needs no field but States
 		kept = make([]bool, len(order))
-		for n, i := range order {
-			if n < keep || likeliest[surroundingsKey[i]] == i {
+		for rank, i := range order {
+			if rank < keep || mostImportant[domainsKey[i]] == i {
 				kept[i] = true
 				reduced.States = append(reduced.States, c.States[i])
 			}
@@ -94,32 +97,32 @@ func (c *Cell) Reduce(maxWork int) []int {
 
 	replacements := make([]int, len(order))
 	for i := range replacements {
-		replacements[i] = c.nearestKept(i, kept, surroundingsKey, likeliest[surroundingsKey[i]])
+		replacements[i] = c.nearestKept(i, kept, domainsKey, mostImportant[domainsKey[i]])
 	}
 	return replacements
 }
 
-// countKept returns how many states at the start of order remain after dropping states from its end. The weights of
-// the dropped states add up to at most allowed.
-func countKept(order []int, weight []float64, allowed float64) int {
+// countKept drops states from the end of order for as long as their total importance is at most allowed. It returns the
+// number of states that remain, and does not change order.
+func countKept(order []int, importance []float64, allowed float64) int {
 	keep := len(order)
-	for weight[order[keep-1]] <= allowed {
-		allowed -= weight[order[keep-1]]
+	for importance[order[keep-1]] <= allowed {
+		allowed -= importance[order[keep-1]]
 		keep--
 	}
 	return keep
 }
 
 // nearestKept follows the fastest transitions from start, and returns the first kept state that it reaches. It visits
-// only states with the same surroundingsKey as start, and none twice. At a dead end, it goes to fallback.
-func (c *Cell) nearestKept(start int, kept []bool, surroundingsKey []string, fallback int) int {
+// only states with the same domainsKey as start, and none twice. At a dead end, it returns fallback, a kept state.
+func (c *Cell) nearestKept(start int, kept []bool, domainsKey []string, fallback int) int {
 	at := start
 	visited := []int{start}
 	for !kept[at] {
 		next := fallback
 		highest := 0.0
 		for j, rate := range c.Chain.From(at) {
-			if rate > highest && surroundingsKey[j] == surroundingsKey[start] && !slices.Contains(visited, j) {
+			if rate > highest && domainsKey[j] == domainsKey[start] && !slices.Contains(visited, j) {
 				next, highest = j, rate
 			}
 		}

@@ -7,7 +7,6 @@ import (
 	"slices"
 
 	"nines/model"
-	"nines/model/analytic/coupled"
 	"nines/model/analytic/internal/failover"
 	"nines/model/analytic/internal/longrun"
 	"nines/model/analytic/internal/process"
@@ -18,8 +17,12 @@ import (
 	"nines/model/internal/effort"
 )
 
-// This file evaluates fixes, such as one more replica or faster repairs. For each [candidate], it applies the possible
-// changes and calculates the downtime that remains. Most changes are edits of the model's source.
+// This file evaluates fixes, such as one more replica or faster repairs. A [candidate] is something that a fix may
+// change, such as a component or a failover. For each candidate, the adviser applies the possible changes and
+// calculates the downtime that remains. Most changes are edits of the model's source.
+//
+// Normally a fix is rated by its effect on availability. If the user asks how to meet a certain requirement
+// (Options.Asked), it is rated by its effect on that requirement instead.
 
 const (
 	maxCandidates         = 24   // the most candidates to try, and the most redundancy groups to try for each
@@ -31,8 +34,8 @@ const (
 
 // An adviser evaluates the possible fixes for one target.
 type adviser struct {
-	*failureAnalysis // the unchanged target, with its BDD and its system Sys
-	proposer         // describes the fixes; its field sys is the system that they change
+	*failureAnalysis // the target as it was solved, with its binary decision diagram (BDD)
+	proposer         // describes the fixes, and holds the system that they change
 	opts             Options
 	ctx              context.Context     // limited to the work that the fixes may take
 	improvements     []model.Improvement // the fixes evaluated so far
@@ -60,9 +63,11 @@ func (f *failureAnalysis) addFixes(x *model.Explanation, opts Options) {
 		ctx:             effort.Part(f.Ctx, fixesWorkShare),
 	}
 	candidates := f.candidates(x.Importance)
-	// A member of a standby can be a whole service, called a stack. When the solver divides a system into submodels, it
-	// replaces each stack by equivalent parts. So look for fixes inside stacks in the undivided system, Division.Given.
-	editsUndivided := f.Division != nil && opts.Text != nil
+	// A member of a standby can be a whole service with its dependencies, called a stack. When the solver divides a
+	// system into submodels, it replaces each stack by equivalent components. The stack's own components then exist
+	// only in the undivided system, Division.Given, so their fixes must be applied there.
+	isDivided, hasSource := f.Division != nil, opts.Text != nil
+	editsUndivided := isDivided && hasSource
 	var inStacks []*candidate
 	if editsUndivided {
 		inStacks = candidatesInStacks(f.Division.Given, failover.Standbys(f.Division.Given, f.target.Target))
@@ -107,12 +112,13 @@ func firstN[T any](list []T, n int) []T { return list[:min(len(list), n)] }
 // runs out. It returns the summed criticality of the candidates that it did not try in full.
 func (a *adviser) tryMostCritical(candidates []*candidate) (untried float64) {
 	for i, c := range candidates {
+		criticality := c.weight
 		if i >= maxCandidates || a.ctx.Err() != nil {
-			untried += c.weight
+			untried += criticality
 			continue
 		}
 		if complete := a.tryAll(c); !complete {
-			untried += c.weight
+			untried += criticality
 		}
 	}
 	return untried
@@ -147,10 +153,10 @@ func (a *adviser) finishStep() {
 	}
 }
 
-// sortedByEffect sorts fixes by the unavailability that they lead to, the lowest first, and returns them.
+// sortedByEffect sorts fixes in place, and returns them. The fix that leaves the lowest unavailability comes first.
 func sortedByEffect(fixes []model.Improvement) []model.Improvement {
 	slices.SortStableFunc(fixes, func(a, b model.Improvement) int {
-		lowestFirst := result.Descending(b.Unavailability, a.Unavailability) // swapped arguments make it ascending
+		lowestFirst := -result.Descending(a.Unavailability, b.Unavailability) // Descending ignores rounding errors
 		return cmp.Or(lowestFirst, result.CompareEvents(a.Subject, b.Subject))
 	})
 	return fixes
@@ -190,10 +196,11 @@ func (f *failureAnalysis) mostCriticalGroups(groups []*candidate) []*candidate {
 		return groups
 	}
 	for _, g := range groups {
-		if !g.needsNewDiagram {
-			// The lower the unavailability with a perfect group, the higher its weight.
-			g.weight = -f.unavailabilityWith(g.blocks, structure.Perfect)
+		if g.needsNewDiagram { // the present BDD cannot rate g, so it keeps its weight
+			continue
 		}
+		downIfPerfect := f.unavailabilityWith(g.blocks, structure.Perfect)
+		g.weight = -downIfPerfect // the less downtime remains, the higher the group ranks
 	}
 	slices.SortStableFunc(groups, func(a, b *candidate) int { return result.Descending(a.weight, b.weight) })
 	return groups[:maxCandidates]
@@ -203,8 +210,10 @@ func (f *failureAnalysis) mostCriticalGroups(groups []*candidate) []*candidate {
 // asked how to meet a requirement, because nobody can apply this change. It also skips the candidates from
 // candidatesInStacks.
 func (a *adviser) tryPerfect(c *candidate) {
-	changesSolvedSystem := a.proposer.sys == a.failureAnalysis.Sys // false for the candidates inside stacks
-	if a.opts.Asked != nil || !changesSolvedSystem {
+	forRequirement := a.opts.Asked != nil
+	// For the candidates inside stacks, addFixes has switched the proposer to the undivided system.
+	insideStack := a.proposer.sys != a.failureAnalysis.Sys
+	if forRequirement || insideStack {
 		return
 	}
 	fix := c.newImprovement(a.sys, model.Perfect)
@@ -225,11 +234,17 @@ func (a *adviser) tryTiming(c *candidate, how model.Change) {
 	if !ok {
 		return
 	}
-	onlyIndependentComponents := !affectsOthers && !c.needsNewDiagram && c.parts != nil
+	// If the fix changes only the probabilities of c's own components, the present BDD gives the new availability.
+	// Any other fix, and any fix for a requirement, needs a changed system that is solved anew.
+	isComponent := c.parts != nil
+	changesOnlyProbabilities := isComponent && !affectsOthers && !c.needsNewDiagram
+	forRequirement := a.opts.Asked != nil
 	switch {
-	case onlyIndependentComponents && a.opts.Asked == nil:
-		// Only probabilities change, so the same BDD gives the new availability. The other cases need a new system.
-		halved := func(b *structure.Block) []float64 { return b.FromMember(withHalvedTime(a.sys, b.Member(), how)) }
+	case changesOnlyProbabilities && !forRequirement:
+		halved := func(b *structure.Block) []float64 {
+			// b may count several identical components. Change one member, and derive the count from that member.
+			return b.FromMember(withHalvedTime(a.sys, b.Member(), how))
+		}
 		a.addImprovement(fix, a.unavailabilityWith(c.blocks, halved))
 	case fix.Edits != nil:
 		a.evaluateEdits(fix)
@@ -256,13 +271,14 @@ func (a *adviser) tryOneMore(c *candidate) bool {
 	return a.evaluateChange(fix, changed)
 }
 
-// withHalvedTime returns the probability of each value of b, the block of a component, after one of its times is
-// halved. how is model.HalfRepair for the repair time, or model.HalfDetect for the detection time. The component visits
-// its states in the same ratio as before, but spends half the time in the affected ones.
+// withHalvedTime halves the repair time (model.HalfRepair) or the detection time (model.HalfDetect) of a component. b
+// is the component's block. It returns the new steady-state probability of each value of b, and leaves b unchanged.
 func withHalvedTime(sys *model.System, b *structure.Block, how model.Change) []float64 {
-	p := &sys.Parts[b.Part]
-	pi := slices.Clone(renewal.LongRun(&p.Automaton).Pi)
-	for i, s := range p.Automaton.States {
+	part := &sys.Parts[b.Part]
+	// The change does not affect the sequence of states that the component goes through. It only halves the time spent
+	// in some of them. So halve the probabilities of those states, and scale all probabilities to a total of 1.
+	timeInState := slices.Clone(renewal.LongRun(&part.Automaton).Pi)
+	for i, s := range part.Automaton.States {
 		// A component is Down while it is repaired, and Hidden until its failure is detected.
 		affected := false
 		switch how {
@@ -271,12 +287,12 @@ func withHalvedTime(sys *model.System, b *structure.Block, how model.Change) []f
 		case model.HalfDetect:
 			affected = s.Condition.Hidden()
 		}
-		if affected && coupled.WorkIn(p, i) == nil { // the state is not maintenance
-			pi[i] /= 2
+		if affected && part.MaintenanceIn(i) == nil { // maintenance takes as long as before
+			timeInState[i] /= 2
 		}
 	}
-	// Normalize the probabilities of the states, and add them up by the value of the block.
-	return b.Lump(renewal.Process{Pi: process.Scaled(pi, 1/process.Sum(pi))}).Pi
+	states := renewal.Process{Pi: process.Scaled(timeInState, 1/process.Sum(timeInState))}
+	return b.Lump(states).Pi // Lump adds up the states that have the same value of b
 }
 
 // tryRetriesAndCapacity evaluates and records two kinds of fixes: one more retry for calls that fail, and more
@@ -375,16 +391,18 @@ func (a *adviser) leaveOpen(i model.Improvement) {
 
 // rateUnavailability says whether u, the unavailability after a change, is precise enough to show the effect of the
 // change. before is the unavailability without the change.
-//
-// An exact value is always precise enough, and so is a value with very narrow bounds. Any other value is too imprecise
-// in two cases: its bounds are Loose, or it is only a bound and does not show whether the change helps.
 func rateUnavailability(u model.Value, before float64) rating {
-	if !u.Bounded || u.High-u.Low <= minSavedShare*before {
+	isExact := !u.Bounded
+	errorIsNegligible := u.High-u.Low <= minSavedShare*before
+	if isExact || errorIsNegligible {
 		return rated
 	}
-	isOnlyBound := u.Value == u.Low || u.Value == u.High
+	boundsTooWide := u.Loose()
+	// A value that equals one of its bounds is not an estimate. It is useful only if the bounds show whether the change
+	// helps.
+	valueIsBound := u.Value == u.Low || u.Value == u.High
 	mayHelpOrHarm := u.Low < before && before < u.High
-	if u.Loose() || (isOnlyBound && mayHelpOrHarm) {
+	if boundsTooWide || (valueIsBound && mayHelpOrHarm) {
 		return onlyBounded
 	}
 	return rated
@@ -408,24 +426,27 @@ func setEffect(i *model.Improvement, before, after float64) {
 	i.Nines = math.Log10(before / after)
 }
 
-// unavailabilityWith returns the target's unavailability if the given blocks have other distributions. pi(b) returns
-// the new probability of each value of the block b.
+// unavailabilityWith returns the target's unavailability if the given blocks have other distributions. A block is a
+// random variable of the BDD, such as a component with the values up and down. pi(b) returns the new probability of
+// each value of the block b.
 func (f *failureAnalysis) unavailabilityWith(blocks []*structure.Block,
 	pi func(*structure.Block) []float64) (down float64) {
-	// For a single block, reuse the probabilities of being down given each of its values.
-	// b.First, the index of the block's first Boolean variable, identifies the block.
 	if len(blocks) == 1 {
-		for v, p := range pi(blocks[0]) {
-			down += p * f.downGivenValue[blocks[0].First][v]
+		// The probability of being down is already known for each value of the block, so take the weighted mean.
+		b := blocks[0]
+		for v, p := range pi(b) {
+			down += p * f.downGivenValue[b.First][v]
 		}
 		return down
 	}
 	f.prepareTrial()
-	// Encode converts the distribution of a block to the probabilities of its Boolean variables.
-	changed := make([][]bdd.Prob, len(blocks))
+	// The BDD encodes each block b by Boolean variables, which start at the index b.First.
+	changed := make([][]bdd.Prob, len(blocks)) // by block: the new probabilities of its variables
 	for k, b := range blocks {
 		changed[k] = structure.Encode(pi(b))
 	}
+	// Blocks are independent only within a scenario, such as "zone 1 is down". So evaluate the BDD for each scenario,
+	// and take the weighted mean.
 	var vars []bdd.Prob
 	for i, s := range f.scenarios {
 		vars = append(vars[:0], f.varsByScenario[i]...)
@@ -433,8 +454,8 @@ func (f *failureAnalysis) unavailabilityWith(blocks []*structure.Block,
 			copy(vars[b.First:], changed[k])
 		}
 		f.trialWeights.ChangeAll(vars)
-		success := f.trialWeights.Prob(f.target.Right) // the probability that a request succeeds
-		down += s.Weight * success.Q
+		requestSucceeds := f.target.Right
+		down += s.Weight * f.trialWeights.Prob(requestSucceeds).Q // Q is the complement of the probability
 	}
 	return down
 }
@@ -490,9 +511,10 @@ func (a *adviser) solveInFull(changed *model.System) (down float64, quality rati
 	return u.Value, rateUnavailability(u, a.downProbability)
 }
 
-// coarseEstimate estimates the target's unavailability in a changed system from evaluations with small Markov chains.
-// It scales the original unavailability by the ratio of the coarse results for the changed and the original system.
-// The estimate is unrated if those two results are too close to tell apart.
+// coarseEstimate estimates the target's unavailability in a changed system without solving it in full. It solves
+// both the original and the changed system coarsely, with small Markov chains. If the change lowers the coarse result
+// by 20%, the estimate is 20% below the accurate unavailability of the original. The estimate is unrated if the two
+// coarse results are too close to tell apart.
 func (a *adviser) coarseEstimate(changed *model.System) (down float64, quality rating) {
 	limits := a.opts.Limits
 	limits.MaxStates = coarseStates
@@ -505,9 +527,8 @@ func (a *adviser) coarseEstimate(changed *model.System) (down float64, quality r
 	before := a.coarseBaseline
 	after := a.inOneDiagram(changed, limits)
 
-	// The error of each result is at most leftOut. In practice it is well below a fifth of that bound.
-	const boundOverError = 5
-	likelyError := (after.leftOut + before.leftOut) / boundOverError
+	// The error of each result is at most its leftOut. In practice it is well below a fifth of leftOut.
+	likelyError := (after.leftOut + before.leftOut) / 5
 	distinct := before.down > 0 && math.Abs(after.down-before.down) >= likelyError
 	quality = after.quality
 	if quality == rated && !distinct {

@@ -13,13 +13,15 @@ import (
 	"nines/model/markov"
 )
 
-// A productChain is the joint Markov chain of independent components until a target is first down. Components move one
-// at a time, so its generator is the Kronecker sum of theirs (Plateau, ACM SIGMETRICS 1985).
+// A productChain is a Markov chain that follows several independent components until a target is first down. A state of
+// the chain, called a joint state, consists of one state for each component. Each transition changes one component, so
+// the generator is the Kronecker sum of the components' generators (Plateau, ACM SIGMETRICS 1985).
 //
 // A joint state is identified by a string, its name. The name lists an index and a state for each component that is not
 // in its initial state 0 (see appendPair). So the empty name means that every component is new.
 //
-// A chain that is too large is truncated to few simultaneous failures. METHODS.md derives the bounds.
+// If there are too many joint states, the chain is truncated: it stops as soon as more than failureLimit failures are
+// present at once. The results then have lower and upper bounds, which METHODS.md derives.
 type productChain struct {
 	components      []*process.Chain
 	structure       *mdd.Diagram // true while the target is up
@@ -31,10 +33,10 @@ type productChain struct {
 	cache           *cache.Cache
 
 	// Lumping merges symmetric states. For example, it does not matter which of three identical pools has a failed
-	// member. Each pool is then a unit, and the three units form a class; see [coupled.Class]. A unit can be a single
-	// part, a failure domain with its contents, or a module (see alikeModules).
+	// member. Each pool is then called a unit, and the three units form a class; see [coupled.Class]. A unit can be a
+	// single component, a failure domain with its contents, or an independent subsystem (a module; see alikeModules).
 	symmetry         coupled.Symmetry
-	firstModuleClass int     // earlier classes hold parts and domains; this and later ones hold modules
+	firstModuleClass int     // symmetry lists the classes of modules last, starting at this index
 	classesOf        [][]int // by component: the classes that it is in, inner ones first
 	allClasses       []int   // the indexes of all classes
 
@@ -52,7 +54,7 @@ type productChain struct {
 
 	// The state whose transitions are being listed.
 	currentState []int   // by component
-	multiplicity []int   // by component: how many interchangeable components in the same state it represents
+	multiplicity []int   // by component: the factor on the rates of its transitions; see mergeAlike
 	failureCount int     // the failed components and live bad deploys in the current state
 	repairTime   float64 // a bound on the mean time to repair everything in the current state
 
@@ -156,7 +158,7 @@ func (p *productChain) findRepairBounds(t *Target) error {
 	return nil
 }
 
-// findSymmetry finds the classes of interchangeable parts and modules of t, and stores them in p for lumping.
+// findSymmetry finds the classes of interchangeable units of t, and stores them in p for lumping.
 func (s *Solver) findSymmetry(p *productChain, t *Target) {
 	p.symmetry = t.Alike(t.Processes)
 	p.firstModuleClass = len(p.symmetry)
@@ -177,11 +179,12 @@ func (s *Solver) findSymmetry(p *productChain, t *Target) {
 // rest given the failure domains, such as the instance pool of a service. Modules are interchangeable if they have the
 // same mdd.Module.Key and their processes behave alike. A class has at least two modules.
 func (s *Solver) alikeModules(t *Target) coupled.Symmetry {
-	// Failure domains come first in t.Processes. If there is nothing else, domains is -1, which counts as 0 below.
-	domains := slices.IndexFunc(t.Processes, func(p process.Process) bool { return !t.Domain(p) })
+	// Failure domains come first in t.Processes, so the index of the first other process is their number.
+	firstOther := slices.IndexFunc(t.Processes, func(p process.Process) bool { return !t.Domain(p) })
+	domainCount := max(firstOther, 0) // if there are only domains, treat them as ordinary processes
 	key := func(m mdd.Module) string { return m.Key + s.chainsKey(t.Processes[m.From:m.To]) }
 	var symmetry coupled.Symmetry
-	for _, alike := range lists.Group(t.Modules(max(domains, 0)), key) {
+	for _, alike := range lists.Group(t.Modules(domainCount), key) {
 		if len(alike) < 2 {
 			continue
 		}
@@ -271,20 +274,23 @@ func (p *productChain) transitions(name string, emit func(string, float64)) {
 	emit(stateTruncated, truncated)
 }
 
-// findMultiplicities sets p.multiplicity for the current state, and charges the state's transitions to p.workSpent.
-// The charge covers only one of several identical modules, but every one of several identical parts.
+// findMultiplicities sets p.multiplicity for the current state. It also adds the number of the state's transitions to
+// p.workSpent.
 func (p *productChain) findMultiplicities() {
+	moduleClasses, otherClasses := p.symmetry[p.firstModuleClass:], p.symmetry[:p.firstModuleClass]
 	for i := range p.multiplicity {
 		p.multiplicity[i] = 1
 	}
-	p.mergeAlike(p.symmetry[p.firstModuleClass:])
+	// Count the transitions after merging the modules, but before merging the other units. So three identical modules
+	// in the same state are charged once, but three identical disks are charged three times.
+	p.mergeAlike(moduleClasses)
 	for i, c := range p.components {
 		if p.multiplicity[i] > 0 {
 			successors, _ := c.Row(p.currentState[i])
 			p.workSpent += len(successors)
 		}
 	}
-	p.mergeAlike(p.symmetry[:p.firstModuleClass])
+	p.mergeAlike(otherClasses)
 }
 
 // regenerationProbability returns a lower bound on the probability that everything is repaired before anything else
@@ -293,24 +299,27 @@ func (p *productChain) regenerationProbability(i, to int) float64 {
 	if p.repairs == nil || !p.repairsHarmless {
 		return 0
 	}
-	times := p.repairs[i].Times // by state: the mean time until the component is operational
-	repairTime := p.repairTime + times[to] - times[p.currentState[i]]
-	// The product bounds the expected number of failures during the repairs.
+	// p.repairTime is the sum of the components' mean repair times. Replace the term of component i.
+	repairTimeFrom := p.repairs[i].Times // by state of component i
+	repairTime := p.repairTime + repairTimeFrom[to] - repairTimeFrom[p.currentState[i]]
+	// On average, at most maxFailureRate*repairTime failures occur during the repairs. The probability that any failure
+	// occurs cannot be higher than that mean (Markov's inequality).
 	return max(0, 1-p.maxFailureRate*repairTime)
 }
 
 // mergeAlike updates p.multiplicity so that one unit represents all units of its class that are in the same state. For
-// example, three identical disks that are all up get the multiplicities 0, 0 and 3. The units of each class must be
-// sorted by state.
+// example, three identical disks that are all up get the multiplicities 0, 0 and 3. The chain then lets only the last
+// disk fail, at three times its rate. The units of each class must be sorted by state.
 func (p *productChain) mergeAlike(classes coupled.Symmetry) {
 	for _, units := range classes {
 		// Each unit takes over the multiplicities of an equal unit before it. So the last one ends up with the total.
 		for k := 1; k < len(units); k++ {
 			before, unit := units[k-1], units[k]
 			if p.compareUnits(before, unit) == 0 {
-				for x, i := range before {
-					p.multiplicity[unit[x]] += p.multiplicity[i]
-					p.multiplicity[i] = 0
+				for position, component := range before {
+					counterpart := unit[position]
+					p.multiplicity[counterpart] += p.multiplicity[component]
+					p.multiplicity[component] = 0
 				}
 			}
 		}
@@ -348,7 +357,7 @@ func (p *productChain) nameAfterMove(i, to int) string {
 		}
 	}
 	p.currentState[i] = to
-	name := p.lumpedName(p.classesOf[i])
+	name := p.lumpedName(p.classesOf[i]) // the move does not affect the other classes, so they are still sorted
 	p.currentState[i] = from
 	return name
 }

@@ -13,20 +13,21 @@ import (
 // share a repair crew, or those that scheduled maintenance takes out in turn.
 type Group struct{ markovian }
 
-// NewGroup returns the process of the components whose joint Markov chain is chain. The function value returns the
-// value of the process in each state. Two states have the same value if the rest of the system cannot tell them apart.
-// longRun is the steady-state solution.
+// NewGroup returns the process of the components whose joint Markov chain is chain. The function value maps each state
+// to what the rest of the system sees of it, such as whether a standby is up. States that look the same from outside
+// have the same value. longRun is the steady-state solution.
 //
 // Scheduled maintenance and inspections make the chain jump at fixed times. These jumps are recorded in Chain.Dates.
 func NewGroup(chain *coupled.Chain, value func(state int) int, longRun renewal.Process) *Group {
 	c := newChain(chain, value)
 	if len(chain.Maintenances) > 0 {
+		keepsInitialState := !slices.ContainsFunc(chain.Shifts, LeavesInitialState)
 		c.Dates = &Dates{
 			Period: chain.Period,
-			Shifts: chain.Shifts,
-			Until:  chain.Dates,
+			Shifts: chain.Shifts, // the jumps within one period
+			Until:  chain.Dates,  // lists the times of the jumps up to a given time
 			Works:  lists.Pick(chain.System.Maintenances, chain.Maintenances),
-			Still:  !slices.ContainsFunc(chain.Shifts, LeavesInitialState),
+			Still:  keepsInitialState,
 		}
 	}
 	return &Group{markovian{longRun: longRun, chain: c}}

@@ -12,20 +12,21 @@ import (
 // A faultTreePart is the portion of a system that is a plain fault tree. Its components are either up or down, and
 // never give wrong answers.
 //
-// Most nodes in the tree need no Boolean function of their own in the decision diagram. A node gets one only if it is
-// a target, or if a node outside the tree depends on it.
+// The rest of the system sees the tree only through its outputs. An output is a node of the tree that is a target, or
+// that a node outside the tree depends on. Only the outputs need a Boolean function in the decision diagram.
 type faultTreePart struct {
 	*faulttree.Tree
-	nodes         []int               // the nodes that get a function, children first
-	roots         []faulttree.Literal // by element of nodes: its gate or input in Tree, possibly negated
-	containsNode  []bool              // by node
-	hasAllTargets bool                // all targets are inside
+	nodes         []int               // the outputs, as indexes of System.Nodes, children first
+	roots         []faulttree.Literal // roots[i] is the gate or input of Tree for nodes[i], possibly negated
+	containsNode  []bool              // by node: it is in the tree
+	hasAllTargets bool                // all targets are in the tree
 }
 
 // newFaultTreePart finds the nodes that form a plain fault tree, and simplifies the tree.
 //
-// The inputs of the tree are components and counting gates (see [countingGate]). Component i is input i. The counting
-// gate at node n is input len(s.Sys.Parts)+n.
+// The inputs of the tree are components and counting gates. A [countingGate] is a k-out-of-n gate that only counts how
+// many of some identical components are up. Component i is input i. The counting gate at node n is input
+// len(s.Sys.Parts)+n.
 func (s *Structure) newFaultTreePart() *faultTreePart {
 	nodes := s.Sys.Nodes
 	p := &faultTreePart{Tree: faulttree.New(), containsNode: make([]bool, len(nodes)), hasAllTargets: true}
@@ -71,8 +72,8 @@ func (s *Structure) newFaultTreePart() *faultTreePart {
 
 // isBoolean reports whether node belongs to the faultTreePart. inside[child] must already say whether each child does.
 //
-// A node with a capacity limit never belongs. A counting gate belongs if it has no children besides its population. Any
-// other node needs all its children inside, and must be one of these:
+// A node with a capacity limit never belongs. A counting gate belongs if its children are only the identical components
+// that it counts. Any other node needs all its children inside, and must be one of these:
 //
 //   - a component that never answers wrongly,
 //   - a service without soft dependencies and bad deploys, or

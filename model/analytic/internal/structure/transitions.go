@@ -8,9 +8,9 @@ import (
 	"nines/model/bdd"
 )
 
-// Moves lists the ways in which each [Block] can change its value, such as a component going from up to down. The Rate
-// of a move is its frequency per second. The moves of block b are at the index b.First, its first variable in the
-// decision diagram.
+// Moves lists the ways in which each [Block] can change its value. A block is a random variable of the decision
+// diagram, such as a component, and a move is a change such as from up to down. The Rate of a move is its frequency per
+// second. The moves of block b are at the index b.First, its first variable in the diagram.
 type Moves [][]renewal.Move
 
 // MovesOf calls the given function for each block of s, and collects the moves that it returns.
@@ -29,19 +29,24 @@ func (s *Structure) MovesOf(of func(*Block) []renewal.Move) Moves {
 // replace the moves whenever it changes w.
 func (s *Structure) ExitRates(w *bdd.Weights, moves *Moves) func(f bdd.Ref) float64 {
 	var given []bdd.Ref // by value of the current block: f with the block fixed at that value
-	// Sum calls this function at each node where a path through the diagram first tests a block. It passes the block's
-	// first variable and the function at that node, and multiplies the result by the probability of the path.
-	return w.Sum(func(first int, f bdd.Ref) float64 {
-		rate := 0.0
-		if len((*moves)[first]) > 0 {
-			given = s.Cases(f, s.BlockOf[first], given)
+	// rateByBlock returns how often f turns false by a move of one block. f starts by testing that block, and first is
+	// the block's first variable.
+	rateByBlock := func(first int, f bdd.Ref) float64 {
+		blockMoves := (*moves)[first]
+		if len(blockMoves) == 0 {
+			return 0
 		}
-		for _, m := range (*moves)[first] {
+		given = s.Cases(f, s.BlockOf[first], given)
+		rate := 0.0
+		for _, m := range blockMoves {
 			// Diff(f, g) is the probability that f holds and g does not.
 			rate += m.Rate * w.Diff(given[m.From], given[m.To])
 		}
 		return rate
-	})
+	}
+	// Sum calls rateByBlock at each node where the diagram starts to test a block. It weights each result by the
+	// probability of reaching that node.
+	return w.Sum(rateByBlock)
 }
 
 // Under prepares to evaluate the diagram when each block b follows the random process processOf(b). It returns the
@@ -65,7 +70,7 @@ func Reversed(moves []renewal.Move) []renewal.Move {
 	return reversed
 }
 
-// Rated returns the moves in sums.Keys, each with its total in sums as its Rate.
+// Rated converts rates that have been added up by move to a list of moves. The Rate of each move is its total in sums.
 func Rated(sums value.Sums[renewal.Move]) []renewal.Move {
 	moves := make([]renewal.Move, len(sums.Keys))
 	for i, m := range sums.Keys {
@@ -74,8 +79,9 @@ func Rated(sums value.Sums[renewal.Move]) []renewal.Move {
 	return moves
 }
 
-// Flows groups the transitions of a Markov chain into classes of type K. It can then compute the frequency of each
-// class under any number of state distributions.
+// Flows groups the transitions of a Markov chain into classes of type K. For example, one class may hold all the
+// transitions that take a standby from up to down. Once the transitions are added, [Flows.Under] computes how often
+// each class occurs, for any probabilities of the states.
 type Flows[K comparable] struct {
 	classes     value.Sums[K]
 	transitions []transition
@@ -108,14 +114,15 @@ func (s *Structure) Preserved(f bdd.Ref, moves map[*Block][]renewal.Move) bool {
 	return s.ByBlocks(f, blocks).Preserved(func(i int) []renewal.Move { return moves[blocks[i]] })
 }
 
-// ByBlocks converts f, a function of states, into a multi-valued decision diagram with one variable for each of blocks,
-// which must be the Support of f.
+// ByBlocks converts f into a multi-valued decision diagram in which variable i is blocks[i]. f must depend only on
+// blocks, not on random choices per request. blocks must be s.Support(f), the blocks that f depends on.
 func (s *Structure) ByBlocks(f bdd.Ref, blocks []*Block) *mdd.Diagram {
 	index := lists.Positions(blocks)
-	return mdd.New(f, len(blocks), func(f bdd.Ref) (int, []bdd.Ref) {
+	splitAtFirstBlock := func(f bdd.Ref) (variable int, byValue []bdd.Ref) {
 		b := s.BlockOf[s.M.Top(f)]
 		return index[b], s.Cases(f, b, nil)
-	})
+	}
+	return mdd.New(f, len(blocks), splitAtFirstBlock)
 }
 
 // MostPairs is a limit on work: the recommended number of pairs of functions that ThenNot may visit.
