@@ -39,8 +39,7 @@ func (i Improvement) LikelySaving(causes []Cost) float64 {
 	share := 0.0
 	for _, cost := range causes {
 		direct := causeKey{name: cost.Name, kind: cost.Cause}
-		// The detection time of a component is a separate cause, which a fix of the component affects too.
-		// cost.Subject returns the name of that component.
+		// A fix of "db" also affects the cause "db: not noticed", whose Subject is "db".
 		component := causeKey{name: cost.Subject(), kind: cost.Cause}
 		if affected[direct] || affected[component] {
 			share += cost.Share

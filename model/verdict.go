@@ -143,10 +143,11 @@ func (q *Requirement) valueToCompare(r *Result) (Value, bool) {
 	if !r.isInfinite(q.Measure) {
 		return Value{}, false
 	}
-	// The measure may be derived from a more basic measure. Make the basis infinite, and let Conclude derive the rest.
-	endless := Result{Values: []Value{{Measure: q.Measure.Basis(), Method: Exact, Value: math.Inf(1)}}}
-	endless.Conclude()
-	return endless.Find(q.Measure)
+	// The measure may be derived from another one, its Basis. So build a result in which the basis is +Inf, and let
+	// Conclude add the measures that follow from it.
+	infinite := Result{Values: []Value{{Measure: q.Measure.Basis(), Method: Exact, Value: math.Inf(1)}}}
+	infinite.Conclude()
+	return infinite.Find(q.Measure)
 }
 
 // acceptsTime reports whether the requirement can be checked against a value with the time argument at, such as the
@@ -179,10 +180,6 @@ func (r *Result) neverDown() bool {
 
 // shareOfGoodWindows returns the share of time windows that meet the requirement's downtime limit, and whether anything
 // is known about it. It uses the measure Met if r has it. Otherwise it derives bounds from the mean downtime, provided
-// that the mean has known bounds and the limit is a maximum.
-//
-// Let D be the downtime in a window of length W, and b the limit. By Markov's inequality, P(D > b) <= E(D)/b. Since
-// W - D is not negative either, P(D <= b) <= E(W - D)/(W - b).
 func (q *Requirement) shareOfGoodWindows(r *Result) (Value, bool) {
 	if v, ok := r.Find(Met); ok {
 		return v, true
@@ -194,18 +191,25 @@ func (q *Requirement) shareOfGoodWindows(r *Result) (Value, bool) {
 		return Value{}, false
 	}
 	_, mostUp, _ := up.safeBounds()
-	limit := q.Bound.P
-	// Apply the two inequalities above. E(D) is the unavailability times W, and E(W - D) is the availability times W.
+	limit := q.Bound.P // the seconds of downtime that a window may have
+
+	// Bound the share of windows that miss the limit, by Markov's inequality. For example, if the mean downtime is 10
+	// minutes per window, at most a quarter of the windows can have more than 40 minutes.
 	mostMissed := 1.0
 	switch {
 	case limit >= q.Window || mostDown == 0: // no window can exceed the limit
 		mostMissed = 0
-	case limit > 0: // P(D > b) <= E(D)/b
-		mostMissed = min(1, mostDown*q.Window/limit)
+	case limit > 0:
+		meanDowntime := mostDown * q.Window
+		mostMissed = min(1, meanDowntime/limit)
 	}
+	// The same inequality for the uptime bounds the share of windows that meet the limit. It helps only if the mean
+	// downtime exceeds the limit.
 	mostMet := 1.0
-	if leastDown*q.Window > limit { // the second inequality helps only if the mean downtime exceeds the limit
-		mostMet = min(1, mostUp*q.Window/(q.Window-limit)) // P(D <= b) <= E(W - D)/(W - b)
+	if leastDown*q.Window > limit {
+		meanUptime := mostUp * q.Window
+		requiredUptime := q.Window - limit
+		mostMet = min(1, meanUptime/requiredUptime)
 	}
 	leastMet := 1 - mostMissed
 	leastMissed := 1 - mostMet

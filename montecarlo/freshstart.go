@@ -36,8 +36,9 @@ func (p *program) freshBranchesApply() bool {
 	return p.hasLifetime() && len(p.staticParts) == 0 && p.canForceAllFailures()
 }
 
-// freshBranchesSuffice reports whether freshBranches apply and need no study of the steady state for their upper bound.
-// They need one if a failure waits for an inspection, or if the members of a standby differ.
+// freshBranchesSuffice reports whether freshBranches can estimate the reliability without a simulation of the steady
+// state. They need that simulation if a failure stays hidden until an inspection, or if the members of a standby differ
+// (see freshFailure).
 func (p *program) freshBranchesSuffice() bool {
 	return p.freshBranchesApply() && !p.hasInspections() && !p.hasMixedStandby()
 }
@@ -95,23 +96,27 @@ func (x *process) runFreshBranches(end float64) {
 		}
 	}
 	gap := end / float64(plan.branchesPerRun) // the seconds between two branches
-	// Each offset is drawn once and used for the whole run, which spreads the branches evenly.
+	// A branch has three random choices: its first failure, its start time, and how many failures it is forced to have.
+	// The branches take evenly spaced samples of each choice, so one random offset for each serves the whole run.
 	failureOffset := x.stream.Float64()
 	timeOffset := x.stream.Float64()
 	forcingOffset := x.stream.Float64()
-	firstSlot := x.stream.rng.IntN(plan.branchesPerRun) // so that each failure is as likely at any time of the mission
+	// The distribution of the first failure is cut into equal slots, one for each branch. The branches take the slots
+	// in a shuffled order from a random start, so that each failure is equally likely at any time of the mission.
+	firstSlot := x.stream.rng.IntN(plan.branchesPerRun)
 	// The extra last pass begins no branch. It only takes the mission to its end.
 	for n := 0; n <= plan.branchesPerRun; n++ {
-		x.followMission(min(end, (float64(n)+timeOffset)*gap))
-		if x.numAlive == 0 || x.stopped {
+		branchTime := min(end, (float64(n)+timeOffset)*gap)
+		x.followMission(branchTime)
+		if allTargetsFailed := x.numAlive == 0; allTargetsFailed || x.stopped {
 			break
 		}
 		if n < plan.branchesPerRun && !x.isBusy() {
 			x.excludeFailedTargets()
-			slot := firstSlot + n*shuffleStride // shuffles the order in which the first failures are tried
+			slot := firstSlot + n*shuffleStride
 			x.beginNthBranch(x.row, n, slot, failureOffset, forcingOffset, gap)
 			x.branchWithOtherFailures(gap)
-			x.resume(plan.strata.modules) // a branch leaves these suspended, but the mission simulates them
+			x.resumeMission()
 		}
 	}
 	failedOver := x.allMixedStandbysMoved()
@@ -126,47 +131,61 @@ func (x *process) runFreshBranches(end float64) {
 	clear(b.failed)
 }
 
+// resumeMission must be called before the mission continues after a branch. A branch ends by suspending the state
+// machines of some standbys and quorums, but a mission has to simulate them.
+func (x *process) resumeMission() { x.resume(x.p.branching.strata.modules) }
+
 // followMission continues the mission up to the time until, in seconds since its start. It returns earlier if every
-// target has failed or the run is stopped. A timer that expires while the system is idle, such as the start of a
-// maintenance, begins branches too.
+// target has failed or the run is stopped.
+//
+// A timer, such as the start of a maintenance, can begin a busy period just as a failure can. So followMission begins
+// branches at each timer that expires while no recovery is under way.
 func (x *process) followMission(until float64) {
-	plan := &x.p.branching
 	for x.elapsed < until && x.numAlive > 0 && !x.stopped {
 		// Set x.now to 0, so that x.nextExpiry is the time until the next timer.
 		x.rebase()
 		left := until - x.elapsed
 		if x.isBusy() || x.nextExpiry > left {
-			if !x.advance(left) {
+			if hadEvent := x.advance(left); !hadEvent {
 				return
 			}
 			continue
 		}
-		// A timer is due while the system is idle. Advance to just before it.
+		// The branches must begin before the timer fires, so stop just short of it.
 		if x.nextExpiry > 0 {
-			if eventCameFirst := x.advance(math.Nextafter(x.nextExpiry, 0)); eventCameFirst {
+			justBeforeTimer := math.Nextafter(x.nextExpiry, 0)
+			if eventCameFirst := x.advance(justBeforeTimer); eventCameFirst {
 				continue
 			}
 		}
-		// Cover the tiny remaining step to the timer without firing it.
+		// Move the clock over the tiny remaining step by hand, because advance would fire the timer.
 		x.rebase()
 		x.elapsed += x.nextExpiry
 		x.now = x.nextExpiry
-		x.excludeFailedTargets()
-		count := plan.branchesPerTimer(x.branches.deadline)
-		for range count {
-			// Each branch fires the timer, and draws how many failures it is forced to have.
-			x.branchAt(x.row, 1/float64(count), x.drawForcing(), x.expireTimers)
-			x.resume(plan.strata.modules)
-		}
+		x.branchFromTimer()
+		// Now fire the timer in the mission itself.
 		x.expireTimers()
 		x.observe()
+	}
+}
+
+// branchFromTimer simulates several branches that each begin by firing the timer that is due now. The timer expires
+// only once in the mission, so the weights of these branches add up to 1.
+func (x *process) branchFromTimer() {
+	x.excludeFailedTargets()
+	missionLength := x.branches.deadline
+	count := x.p.branching.branchesPerTimer(missionLength)
+	for range count {
+		x.branchAt(x.row, 1/float64(count), x.drawForcing(), x.expireTimers)
+		x.resumeMission()
 	}
 }
 
 // branchesPerTimer returns how many branches begin when a timer expires in a mission of the given length in seconds.
 // The result is at least 1. All timers together get about b.branchesPerRun branches, as many as the random failures.
 func (b *branching) branchesPerTimer(mission float64) int {
-	// b.interval*branchesPerEvent is the mean time between the events of the idle system.
+	// Estimate the number of timers in the mission. While no recovery is under way, a timer or another event occurs
+	// about every b.interval*branchesPerEvent seconds.
 	timers := max(1, mission/b.interval/branchesPerEvent)
 	return max(1, int(float64(b.branchesPerRun)/timers))
 }
@@ -190,8 +209,7 @@ func (x *process) branchWithOtherFailures(gap float64) {
 		}
 		first, count := x.failuresNow(module)
 		for transitionID := first; transitionID < first+count; transitionID++ {
-			// An initiator can also occur at the start, so beginNthBranch covers it.
-			if x.p.isInitiator(module, x.transitions[transitionID].clock) {
+			if possibleAtStart := x.p.isInitiator(module, x.transitions[transitionID].clock); possibleAtStart {
 				continue
 			}
 			if rate := x.rateNow(module, transitionID); rate > 0 {
@@ -226,9 +244,8 @@ const minFreshRuns = 3
 // freshFailure returns the probability that target t fails in a mission, from a study of the kind freshBranches. It
 // reports false if the effective sample size is below minFreshRuns, or if there is only a one-sided bound.
 //
-// The missions may have missed states that follow a hidden failure or a rare failover. In that case, the upper bound
-// also includes the outages that the study of the steady state expects. freshFailure then reports false if that study
-// has fewer than two runs.
+// If failures can stay hidden or failovers are rare, the upper bound also uses s.steadyState, the simulation of the
+// steady state. freshFailure then reports false if that simulation has fewer than two runs.
 func (s *study) freshFailure(t int, confidence float64) (estimate, bool) {
 	found := s.sample(t, confidence)
 	p := s.program
@@ -239,9 +256,9 @@ func (s *study) freshFailure(t int, confidence float64) (estimate, bool) {
 	if e.side != twoSided {
 		return estimate{}, false
 	}
-	// Branches begin only in the states that the missions reach. A rare failover or a hidden failure may lead to a
-	// state that no mission has reached, and in which outages are much likelier. A mission spends no more of its time
-	// in such a state than the steady state does, so the upper bound allows for the steady state's outages too.
+	// Branches begin only in states that the missions reach, and the missions may all have missed a risky state. An
+	// example is a standby that runs on its weaker member after a rare failover. A mission spends no larger share of
+	// its time in such a state than the steady state does. So add the outages of the steady state to the upper bound.
 	missionsWithFailover := found.nonzero[failoverCount] // see runFreshBranches
 	failoversAreRare := p.hasMixedStandby() && missionsWithFailover < fewRuns
 	if p.hasInspections() || failoversAreRare {

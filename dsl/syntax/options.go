@@ -125,7 +125,7 @@ func (p *parser) checkOptions(n Node, start lexer.Checkpoint) {
 	for _, node := range nodes {
 		given, tokens = p.checkRepeated(node, tokens)
 	}
-	p.checkRequired(n, given)
+	p.checkRequired(n, given) // given covers only the last item of a list, but a list has no required options
 	// checkRepeated compares keywords, so it misses a rate in another notation, as in "afr 2% every 1y".
 	if f, ok := n.(*Fails); ok && f.Every != nil && f.At != nil && f.usesOtherNotation {
 		e := errorAt(f.Every.Extent(), codeRepeated, "This failure has both a rate and a mean time to failure.")
@@ -224,11 +224,11 @@ func (p *parser) checkGroupFailures(s Statement) {
 	}
 }
 
-// checkRequired reports the required options of n that are not in given, which is a result of checkRepeated. It
-// reports nothing if an unknown word comes next, because that word gets its own error.
+// checkRequired reports an error if n lacks a required option. given holds the options that n has, as returned by
+// checkRepeated. If an unknown word follows n, checkRequired reports nothing, because that word gets its own error.
 //
-// If a "deploys" clause has none of its required options and is followed by text such as "outage 20s", checkRequired
-// consumes that text. It then does report the error, and suggests the option "downtime".
+// One mistake gets special help. In "deploys 2/d outage 20s", the user probably meant the option "downtime".
+// checkRequired consumes "outage 20s", and reports the error with that suggestion.
 func (p *parser) checkRequired(n Node, given map[string]lexer.Token) {
 	keyword, required := requiredOptions(n)
 	var missing []string

@@ -55,15 +55,16 @@ func (p *parser) skipToStatement(offset int) {
 			return
 		}
 		pastError := n > 0 && t.Pos.Offset >= offset // n > 0 ensures that at least one token is skipped
-		if pastError && isStatement(t.Value) && !clauseStarts[t.Value] {
-			// Two signs suggest that the keyword begins a statement: it is outside brackets, and it starts a line.
-			// Both together are enough. With only one, the next tokens must also look like a statement.
-			outside := depth == 0
+		isStatementKeyword := isStatement(t.Value) && !clauseStarts[t.Value]
+		if pastError && isStatementKeyword {
+			// A keyword that is outside brackets and starts a line begins a statement. If only one of the two holds,
+			// the next tokens must also look like a statement.
+			outsideBrackets := depth == 0
 			startsLine := t.Pos.Line > line
-			if outside && startsLine {
+			if outsideBrackets && startsLine {
 				return
 			}
-			if (outside || startsLine) && p.atStatement() {
+			if (outsideBrackets || startsLine) && p.atStatement() {
 				return
 			}
 		}

@@ -35,8 +35,9 @@ func (t *table) bucket(lo, hi Ref) *uint32 {
 // hashPair returns a hash of two functions. For the same g, nearby values of f get nearby hashes. That saves cache
 // misses, because functions that were created in sequence tend to be looked up in sequence.
 func hashPair(f, g Ref) uint32 {
-	// Nodes form runs of 128 consecutive indexes, and f>>8 is the number of f's run. Scramble that number together with
-	// g and the complement bit of f. Then add f>>1, the node's index, so that each run gets consecutive hashes.
+	// The lowest bit of f is its complement bit, and f>>1 is the index of its node. f>>8 drops 7 more bits, so it is
+	// the same for 128 consecutive nodes. These nodes share the scrambled term, and adding f>>1 gives them consecutive
+	// hashes.
 	const scramble = 0x9e3779b97f4a7c15 // 2^64 divided by the golden ratio
 	word := uint64(g)<<32 | uint64(f&1)<<31 | uint64(f>>8)
 	return uint32(word*scramble>>32) + uint32(f>>1)
@@ -98,8 +99,9 @@ func (m *Manager) alloc() uint32 {
 	return uint32(n)
 }
 
-// reachLimit stops the current operation because m.interruptAt nodes are in use, unless that limit can be raised.
-// If the limit is maxNodes, the manager fails. If it is lower, apply will collect garbage and try again.
+// reachLimit is called when m.interruptAt nodes are in use, and stops the current operation. If m.interruptAt is below
+// m.maxNodes, the stop is temporary: apply collects garbage and tries again. Otherwise the manager fails, unless
+// raiseLimit gets it more nodes, in which case the operation goes on.
 func (m *Manager) reachLimit() {
 	if m.raiseLimit() {
 		return

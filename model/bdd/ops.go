@@ -328,7 +328,7 @@ func (c *composition) substitute(f Ref) Ref {
 	case c.err != nil:
 		return False
 	}
-	stored := c.done.at(f.node())
+	stored := c.done.at(f.node()) // the result for f's node, which f and its complement share
 	if *stored == 0 {
 		d := &c.from.nodes[f.node()]
 		lo := c.substitute(d.lo)

@@ -102,15 +102,16 @@ type overhang struct {
 	beyond   vg.Length
 }
 
-// axisEnd returns where an axis that starts at low must end so that its outermost label does not extend past high.
+// axisEnd returns the end of an axis that starts at low. That is high, unless a label would then stick out past high.
+// In that case the axis is shortened until the label that stuck out farthest ends at high.
 func axisEnd(low, high vg.Length, labels []overhang) vg.Length {
-	farthest := high // the outermost edge of a label so far, if the axis ended at high
 	end := high
+	farthestEdge := high
 	for _, label := range labels {
 		onAxis := label.fraction > 0 && label.fraction <= 1
-		edge := low + vg.Length(label.fraction)*(high-low) + label.beyond
-		if onAxis && edge > farthest {
-			farthest = edge
+		edge := low + vg.Length(label.fraction)*(high-low) + label.beyond // where the label ends on the full axis
+		if onAxis && edge > farthestEdge {
+			farthestEdge = edge
 			// Solve low + fraction*(end-low) + beyond = high for end.
 			end = low + (high-label.beyond-low)/vg.Length(label.fraction)
 		}

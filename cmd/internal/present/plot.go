@@ -263,7 +263,7 @@ func (p *plot) drawDistribution(ctx context.Context) (chart.Picture, error) {
 	if len(charts) > 1 {
 		return report.SpreadCurves(p.variants, charts), nil
 	}
-	if points := charts[0].Above; len(points) < 2 {
+	if curvePoints := charts[0].Above; len(curvePoints) < 2 {
 		return nil, failure.NoResult(moreRuns,
 			"There is nothing to draw, because the simulation saw almost no downtime.")
 	}

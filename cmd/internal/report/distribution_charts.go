@@ -97,20 +97,17 @@ func fillDistribution(g *chart.Distribution, s *spread) {
 	}
 }
 
-// survivalPoint returns the point of the survival function at the quantile q of curve, with its confidence band.
-//
-// Each quantile has a confidence interval. If all quantiles were at their lower bounds, fewer values would exceed
-// q.Value, which gives the lower edge of the band. Their upper bounds give the upper edge.
+// survivalPoint returns the point of the chart for the quantile q of curve. X is the quantile's value, and Y is the
+// share of the values above it. Low and High give a confidence band for that share.
 func survivalPoint(curve []model.Quantile, q model.Quantile) chart.Point {
+	above := 1 - q.P
+	// Calculate the same share twice more: with every quantile moved to the lower bound of its confidence interval, and
+	// with every quantile moved to the upper bound.
 	lowerBound := func(q model.Quantile) float64 { return q.Low }
 	upperBound := func(q model.Quantile) float64 { return q.High }
-	above := 1 - q.P
-	return chart.Point{
-		X:    q.Value,
-		Y:    above,
-		Low:  min(1-shareAt(curve, lowerBound, q.Value), above),
-		High: max(1-shareAt(curve, upperBound, q.Value), above),
-	}
+	leastAbove := 1 - shareAt(curve, lowerBound, q.Value)
+	mostAbove := 1 - shareAt(curve, upperBound, q.Value)
+	return chart.Point{X: q.Value, Y: above, Low: min(leastAbove, above), High: max(mostAbove, above)}
 }
 
 // histogram returns bins of equal width from 0 to the last quantile of curve. Values of exactly 0 are in no bin.

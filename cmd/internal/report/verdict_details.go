@@ -42,7 +42,8 @@ func (w *verdictWriter) details() []string {
 	return lines
 }
 
-// A conversion calculates an amount from a value x. complement is 1 - x with all its digits, if x is a probability.
+// A conversion calculates an amount to print from a value x, such as the yearly downtime from an availability. If x is
+// a probability, complement is 1 - x. It is passed separately because the subtraction would lose digits near 1.
 type conversion func(x, complement float64) float64
 
 // distanceFrom returns the conversion x - bound for values of the measure m.
@@ -116,10 +117,10 @@ func (w *verdictWriter) downtimeShortfall() string {
 	bound := w.threshold(m)
 	allowed := downtime(bound.Value, bound.Complement.Value)
 	excess := func(x, complement float64) float64 { return downtime(x, complement) - allowed }
+	wantsHighValue := w.Requirement.AtLeast
 	comparison := " over the error budget"
-	// This is unusual: "availability <= x" or "unavailability >= x".
-	asksForDowntime := w.Requirement.AtLeast != m.MoreIsBetter()
-	if asksForDowntime {
+	// An unusual requirement, such as "availability <= 99%" or "unavailability >= 1%", asks for downtime.
+	if asksForDowntime := wantsHighValue != m.MoreIsBetter(); asksForDowntime {
 		comparison = " less than required"
 	}
 	total := w.derivedText(model.Downtime, downtime)
@@ -134,7 +135,8 @@ func (w *verdictWriter) riskShortfall(bound model.Value) string {
 		leastFactor = 1.01 // smaller factors would be written as 1.00
 	)
 	m := w.Value.Measure
-	// A lower limit on a measure near 1, such as durability, is an upper limit on the risk that is its complement.
+	// The risk is the value itself, except for a measure near 1. For example, "durability >= 99.99%" is an upper limit
+	// of 0.01 % on the risk of data loss, which is the complement of the durability.
 	risk := func(x, _ float64) float64 { return x }
 	isUpperLimit := !w.Requirement.AtLeast
 	if m.NearOne() {
@@ -142,10 +144,10 @@ func (w *verdictWriter) riskShortfall(bound model.Value) string {
 		isUpperLimit = w.Requirement.AtLeast
 	}
 	limit := risk(bound.Value, bound.Complement.Value)
-	factor := func(x, complement float64) float64 { return risk(x, complement) / limit }
 	if !isUpperLimit || limit <= 0 || limit > smallRisk {
 		return ""
 	}
+	factor := func(x, complement float64) float64 { return risk(x, complement) / limit }
 	if factor(w.Value.Value, w.Value.Complement.Value) < leastFactor {
 		return ""
 	}
@@ -171,7 +173,7 @@ func (w *verdictWriter) derivedNumber(convert conversion) string {
 // derivedText applies convert to the verdict's value, and formats the absolute result as a value of the measure
 // formatAs. The text is marked as approximate unless the verdict's value is exact.
 func (w *verdictWriter) derivedText(formatAs model.Measure, convert conversion) string {
-	x := w.inUnitOfBound(*w.Value)
+	x := w.inUnitOfBound(*w.Value) // a downtime is now per window of the requirement, not per year
 	amount := model.Value{Measure: formatAs, Method: model.Exact, Value: math.Abs(convert(x.Value, x.Complement.Value))}
 	switch {
 	case x.Method == model.Exact:

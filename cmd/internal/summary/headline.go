@@ -19,9 +19,10 @@ import (
 //
 // If selected is not empty, Choose returns the names in it that the model has. Otherwise the candidates are the
 // systems of the model or, if it has none, its services and stores. The first of these rules that applies decides:
-//  1. Some candidates have a requirement. If exactly one of them is not a dependency of the others, Choose returns it.
-//  2. No candidate has a requirement. If requiredOutside finds exactly one service or store, Choose returns it.
-//  3. Choose returns all candidates that are not dependencies of other candidates.
+//  1. If some candidates have a requirement, and exactly one of these is not a dependency of the others, it is chosen.
+//  2. If no candidate has a requirement, Choose looks at the services and stores that have one and that no candidate
+//     depends on. If exactly one of these is not a dependency of the others, it is chosen.
+//  3. All candidates that are not dependencies of other candidates are chosen.
 func Choose(sys *model.System, selected []string) []string {
 	if len(selected) > 0 {
 		return namesOf(targetsNamed(sys, selected))

@@ -146,7 +146,7 @@ func (m *module) variable(name string) any {
 // convert converts a value to a type, and fills in optional attributes. If some part does not fit, it leaves that part
 // as it is and returns false.
 func (c *Config) convert(value any, to cty.Type, defaults *typeexpr.Defaults) (any, bool) {
-	isUnknownValue := isUnknownText(value) || isMore(value)
+	isUnknownValue := isUnknownText(value) || isMore(value) // isMore: an unknown number of items
 	fitsAsItIs := value == nil || isUnknownValue || to == cty.DynamicPseudoType
 	if fitsAsItIs || !c.Spend(1) { // Spend returns false if the evaluation must stop
 		return value, true

@@ -69,15 +69,15 @@ func (t *Tree) Eliminate(ctx context.Context, root Literal, maxCost float64) *El
 	}
 }
 
-// cheapestOrder draws random elimination orders from s, and returns the cheapest. maxCost is the cost that the caller
-// can afford. The search stops when it has taken more work than an elimination in the best order would. It also stops
-// if the best order still costs far more than maxCost after several draws.
+// cheapestOrder draws random elimination orders from s, and returns the cheapest. It abandons a draw as soon as its
+// cost reaches abandonAt. If all draws are abandoned, the Cost of the result is +Inf.
 //
-// A single draw is abandoned as soon as its cost reaches limit. If all are abandoned, the Cost of the result is +Inf.
-func cheapestOrder(ctx context.Context, s *elimination.Search, maxCost, limit float64) elimination.Order {
+// The search stops once it has cost more than an elimination in the best order would. It also stops if, after several
+// draws, the best order costs far more than the caller can afford, which is maxCost.
+func cheapestOrder(ctx context.Context, s *elimination.Search, maxCost, abandonAt float64) elimination.Order {
 	best := elimination.Order{Cost: math.Inf(1)}
 	for draw := range maxOrdersTried {
-		if o, cheaper := s.Draw(min(best.Cost, limit), uint64(draw)); cheaper {
+		if o, cheaper := s.Draw(min(best.Cost, abandonAt), uint64(draw)); cheaper {
 			best = o
 		}
 		n := float64(s.Core()) // the number of variables that each draw has to order
@@ -113,8 +113,11 @@ func (e *Elimination) Prob(ctx context.Context, inputs []bdd.Prob) (bdd.Prob, er
 // given[i].P is conditioned on the input e.Inputs[i] being true, and given[i].Q on its being false. inputs[i] is the
 // probability of the input e.Inputs[i].
 func (e *Elimination) Given(ctx context.Context, inputs []bdd.Prob) (fails float64, given []bdd.Prob, err error) {
-	// Slopes also returns the derivatives by the entries of the inputs' tables. The sum is linear in each table, so a
-	// derivative is the probability given that value of the input.
+	// For any input with the table {Q, P},
+	//
+	//	fails = Q*Pr(root is false | input is false) + P*Pr(root is false | input is true).
+	//
+	// So the conditional probabilities are the derivatives of fails with respect to Q and P, which Slopes returns.
 	rootIsFalse := 1 - e.rootValue
 	fails, slopes, err := e.plan.Slopes(ctx, e.tablesWith(inputs), rootIsFalse, len(inputs))
 	if err != nil {
@@ -152,9 +155,10 @@ type factors struct {
 // them in.
 func (t *Tree) factorize(gates []int) *factors {
 	f := &factors{variables: len(gates)}
-	variable := make([]int, len(t.gates))
+	// The gate gates[v] becomes the variable v.
+	variableOfGate := make([]int, len(t.gates))
 	for v, i := range gates {
-		variable[i] = v
+		variableOfGate[i] = v
 		if g := &t.gates[i]; g.op == opInput {
 			f.inputs = append(f.inputs, g.basicEvent)
 			f.scopes = append(f.scopes, []int{v})
@@ -162,9 +166,10 @@ func (t *Tree) factorize(gates []int) *factors {
 		}
 	}
 	for v, i := range gates {
-		args := make([]Literal, len(t.gates[i].args)) // with variables in place of gates
+		// Translate the arguments, so that each Literal holds the number of a variable instead of a gate.
+		args := make([]Literal, len(t.gates[i].args))
 		for k, a := range t.gates[i].args {
-			args[k] = literalOf(variable[a.gate()])
+			args[k] = literalOf(variableOfGate[a.gate()])
 			if a.negated() {
 				args[k] = args[k].Not()
 			}

@@ -13,7 +13,8 @@ func (e *encoder) fewerUp(k int, children []formula) formula {
 		}
 	}
 	minFailed := len(children) - k + 1
-	// If minFailed is 1 or all children, the formula is a plain "or" or "and", which needs no decomposition.
+	// Find the arguments that might become constant or equal when they are simplified. That does no harm in a plain
+	// "or" (minFailed is 1) or a plain "and" (all children must fail).
 	if 1 < minFailed && minFailed < len(children) {
 		c.entangled = e.entangled(c.args)
 	}
@@ -37,8 +38,8 @@ type atLeastBuilder struct {
 // A subproblem holds the arguments of one call to atLeastBuilder.atLeast.
 type subproblem struct{ k, from int }
 
-// rank returns 1 if the argument f can stay in the atleast formula, and a higher number if it must be taken out. Each
-// appearance of f counts 1, and being entangled with another argument adds 1 more.
+// rank orders the arguments for decomposition. It returns 1 if the argument f can stay in the atleast formula. It
+// returns a higher number if f must be taken out, because it is repeated or entangled (see [encoder.entangled]).
 func (c *atLeastBuilder) rank(f formula) int {
 	if c.entangled[f.key()] {
 		return 1 + c.appearances[f.key()]

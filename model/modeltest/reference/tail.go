@@ -11,10 +11,6 @@ import (
 //
 // The system itself must have no such tail, and t must give no wrong answers and lose no calls. An error from
 // Interpreter.States is returned.
-//
-// At any moment, the caller's share of failing requests is the largest share that t has had in the last recoveryTime
-// seconds. The mean of this maximum M is the integral of P(M > x) over x. P(M > x) is the probability that the chain,
-// starting from its steady state, visits a state with a share above x within that time.
 func (in *Interpreter) UnavailabilityWithTail(t model.Target, recoveryTime float64) (float64, error) {
 	states, err := in.States()
 	if err != nil {
@@ -22,13 +18,16 @@ func (in *Interpreter) UnavailabilityWithTail(t model.Target, recoveryTime float
 	}
 	q := query{Interpreter: in, target: t}
 	failing := map[*State]float64{}
-	levels := []float64{0} // the shares that occur; P(M > x) is constant between two of them
+	levels := []float64{0} // the shares of failing requests that occur
 	for _, s := range states {
 		failing[s] = q.shares(s).None // the share of requests to t that get no response
 		levels = append(levels, failing[s])
 	}
 	slices.Sort(levels)
 	levels = slices.Compact(levels)
+	// At any moment, the caller's share of failing requests is M, the largest share that t has had in the last
+	// recoveryTime seconds. The mean of M is the integral of P(M > x) over x. For example, with the levels 0, 0.4 and 1
+	// it is 0.4*P(M > 0) + 0.6*P(M > 0.4). M exceeds a level if t visited a state above that level within recoveryTime.
 	mean := 0.0
 	for i, level := range levels[:len(levels)-1] {
 		width := levels[i+1] - level
@@ -47,7 +46,8 @@ func visitsWithin(states []*State, time float64, bad func(*State) bool) float64 
 	for i, s := range states {
 		index[s] = i
 	}
-	// A bad state is never left.
+	// Copy the chain without the transitions out of bad states. The copy is then in a bad state at the end exactly if
+	// it has ever visited one.
 	c := make(chain, len(states))
 	start := make([]float64, len(states))
 	for i, s := range states {

@@ -23,67 +23,67 @@ const (
 // MostWays is the most combinations of failures that a verdict on a `survives` requirement lists.
 const MostWays = 6
 
-// Survives judges the `survives` requirement r; see analytic.Survives. The requirement lists some parts, and a number
-// of them that fail. It is met if the target stays up for every choice of the failed parts. Nothing else fails, and all
-// failovers are taken to be over.
+// Survives judges the `survives` requirement r; see analytic.Survives. For example, "survives any 2 of zone" is met if
+// the target stays up whichever two zones are down. Nothing else fails, and all failovers are taken to be over.
 //
-// A failing verdict lists up to MostWays failing combinations, and the share of requests that still succeed. Survives
-// returns an error if the decision diagram reaches a limit or ctx ends.
+// A failing verdict lists up to MostWays combinations of failures that take the target down, and the share of requests
+// that still succeed. Survives returns an error if the decision diagram reaches a limit or ctx ends.
 func Survives(ctx context.Context, sys *model.System, r *model.Requirement,
 	limits structure.Limits) (model.Verdict, error) {
 	t := sys.Targets[r.Target]
-	loss := r.Survives
+	loss := r.Survives // any loss.Count of loss.Parts may fail
 	// Build a diagram in which only these parts can fail, and all failovers are over.
 	s, err := structure.BuildSettled(ctx, sys, loss.Parts, []model.Target{t}, limits)
 	if err != nil {
 		return model.Verdict{}, err
 	}
-	// Find the states in which exactly loss.Count parts are down. The diagram omits the parts that the target does not
-	// depend on. Those may be among the failed ones, so the diagram may show fewer failures.
-	irrelevant := len(loss.Parts) - len(s.Blocks)
+	// Find the states that the target must survive. The diagram omits the parts that the target does not depend on, but
+	// these can fail too. If 2 of 3 zones fail and one zone is omitted, then 1 or 2 zones of the diagram are down.
+	omittedParts := len(loss.Parts) - len(s.Blocks)
+	fewestDown, mostDown := loss.Count-omittedParts, loss.Count
 	failures := areDown(s, s.Blocks)
-	notTooMany := s.M.AtLeast(loss.Count+1, failures).Not()
-	enough := s.M.AtLeast(loss.Count-irrelevant, failures)
-	combinations := s.M.And(notTooMany, enough)
-	down := s.Up(t.Node, t.UpAt).Not() // UpAt is the share of requests that must succeed
-	if s.M.And(down, combinations) == bdd.False {
+	tooMany := s.M.AtLeast(mostDown+1, failures)
+	enough := s.M.AtLeast(fewestDown, failures)
+	mustSurvive := s.M.And(tooMany.Not(), enough)
+	targetDown := s.Up(t.Node, t.UpAt).Not() // UpAt is the share of requests that must succeed
+	if s.M.And(targetDown, mustSurvive) == bdd.False {
 		return model.Verdict{Requirement: r, Status: model.Pass}, s.M.Err()
 	}
 
-	ways, count := failingCombinations(s, down, combinations, loss.Count)
-	// Answered and AtBest are the lowest and the highest share of requests that succeed in a failing combination.
-	v := model.Verdict{Requirement: r, Status: model.Fail, Ways: count, Answered: 1}
-	for _, blocks := range ways {
+	combinations, count := failingCombinations(s, targetDown, mustSurvive, loss.Count)
+	v := model.Verdict{Requirement: r, Status: model.Fail, Ways: count}
+	bestShare, worstShare := 0.0, 1.0 // of the requests that still succeed
+	for _, blocks := range combinations {
 		share := successShareWithout(s, t.Node, blocks)
-		v.AtBest = max(v.AtBest, share)
-		v.Answered = min(v.Answered, share)
+		bestShare = max(bestShare, share)
+		worstShare = min(worstShare, share)
 		names := make([]string, len(blocks))
 		for i, b := range slices.SortedFunc(slices.Values(blocks), byPart) {
 			names[i] = sys.Parts[b.Part].Name
 		}
 		v.Broken = append(v.Broken, names)
 	}
-
-	v.Answered = lowestSuccessShare(s, t.Node, combinations, v.Answered)
+	v.AtBest = bestShare
+	// A combination that is not listed may be worse than all that are.
+	v.Answered = lowestSuccessShare(s, t.Node, mustSurvive, worstShare)
 	return v, s.M.Err()
 }
 
-// lowestSuccessShare returns the lowest share of successful requests to node in the states in which combinations is
-// true. known is the share in one such state. It repeatedly looks for a state that is worse than the worst so far.
-// After MostWays tries, or if the state found is no worse after all, it assumes that no request succeeds.
-func lowestSuccessShare(s *structure.Structure, node int, combinations bdd.Ref, known float64) float64 {
-	lowest := known
+// lowestSuccessShare returns the lowest share of successful requests to node in any of the given states. The search
+// starts from upperBound, a share that is already known to occur. If the search gives up, the result is 0.
+func lowestSuccessShare(s *structure.Structure, node int, states bdd.Ref, upperBound float64) float64 {
+	lowest := upperBound
 	for tries := 0; lowest > 0 && s.M.Err() == nil; tries++ {
-		worse := s.M.And(s.Up(node, lowest).Not(), combinations)
-		if worse == bdd.False {
+		worseStates := s.M.And(s.Up(node, lowest).Not(), states)
+		if worseStates == bdd.False {
 			break
 		}
-		share := successShareWithout(s, node, oneCombination(s, worse))
-		if share < lowest && tries < MostWays {
-			lowest = share
-		} else {
-			lowest = 0
+		share := successShareWithout(s, node, oneCombination(s, worseStates))
+		madeProgress := share < lowest
+		if !madeProgress || tries >= MostWays {
+			return 0
 		}
+		lowest = share
 	}
 	return lowest
 }
@@ -100,41 +100,42 @@ func areDown(s *structure.Structure, blocks []*structure.Block) []bdd.Ref {
 	return failures
 }
 
-// failingCombinations lists up to MostWays combinations of failed parts that take the target down, and counts all of
-// them. The arguments down and combinations are sets of states: those in which the target is down, and those that the
-// requirement covers. order is the number of failures that the target must survive.
+// failingCombinations lists up to MostWays combinations of failed parts that take the target down. count is the number
+// of all such combinations, or nil if that is unknown.
 //
-// Usually no failure can bring the target back up (it is coherent). The combinations are then the minimal cut sets with
-// at most order parts. Otherwise they come from the states that are in both sets, and count is nil if there are more
-// than MostWays.
-func failingCombinations(s *structure.Structure, down, combinations bdd.Ref,
-	order int) (ways [][]*structure.Block, count *big.Int) {
-	blocks := s.Support(down)
+// targetDown is true in the states in which the target is down. mustSurvive is true in the states that the requirement
+// covers, which have up to maxFailures failed parts.
+func failingCombinations(s *structure.Structure, targetDown, mustSurvive bdd.Ref,
+	maxFailures int) (combinations [][]*structure.Block, count *big.Int) {
+	blocks := s.Support(targetDown)
 	choices := make([]bdd.Choice, len(blocks))
 	for i, b := range blocks {
 		// A Choice lists the values of a block. Group is the block's first variable in the diagram.
 		choices[i] = bdd.Choice{Group: b.First, Values: []int{blockUp, blockDown}}
 	}
-	if s.M.Coherent(down, choices) {
+	// Usually the target is coherent: a further failure never brings it back up. The combinations are then its minimal
+	// cut sets, which can be counted without listing them.
+	if s.M.Coherent(targetDown, choices) {
 		sets := bdd.NewFamilies(bdd.Options{Context: s.Ctx})
-		all := sets.Minimal(s.M, down, choices, order)
+		cutSets := sets.Minimal(s.M, targetDown, choices, maxFailures)
 		equalWeights := slices.Repeat([]float64{0.5}, len(blocks)) // so the smallest sets come first
-		for _, set := range sets.Best(all, equalWeights, MostWays) {
-			ways = append(ways, lists.Pick(blocks, set))
+		for _, set := range sets.Best(cutSets, equalWeights, MostWays) {
+			combinations = append(combinations, lists.Pick(blocks, set))
 		}
-		return ways, sets.Count(all)
+		return combinations, sets.Count(cutSets)
 	}
-	left := s.M.And(down, combinations)
-	for left != bdd.False {
-		if len(ways) == MostWays {
-			return ways, nil
+	// Otherwise, pick the states that break the requirement one at a time.
+	unlisted := s.M.And(targetDown, mustSurvive)
+	for unlisted != bdd.False {
+		if len(combinations) == MostWays {
+			return combinations, nil
 		}
-		failed := oneCombination(s, left)
-		ways = append(ways, failed)
-		// Exclude the states in which all of these parts are down.
-		left = s.M.And(left, s.M.And(areDown(s, failed)...).Not())
+		failed := oneCombination(s, unlisted)
+		combinations = append(combinations, failed)
+		allFailed := s.M.And(areDown(s, failed)...)
+		unlisted = s.M.And(unlisted, allFailed.Not())
 	}
-	return ways, big.NewInt(int64(len(ways)))
+	return combinations, big.NewInt(int64(len(combinations)))
 }
 
 // oneCombination picks one state in which f is true, and returns the parts that are down in it. Wherever it has a
@@ -187,26 +188,17 @@ func lossesOf(d *structure.Structure, t model.Target, e *events, singles []model
 	if d == nil {
 		return nil
 	}
-	inside := map[int][]string{} // by domain: the parts in it that the target depends on
-	for _, b := range e.blocks {
-		if b.Group != nil {
-			continue
-		}
-		for _, part := range b.Parts() {
-			for _, domain := range e.Sys.Enclosing(part) {
-				inside[domain] = append(inside[domain], e.Sys.Parts[part].Name)
-			}
-		}
-	}
+	inside := componentsByDomain(e)
 	up := d.Up(t.Node, t.UpAt)
 	succeeds := d.OK(t.Node)
 	allUp := d.Weigh(structure.Perfect)
-	// Given returns the probability of a function for each value of each block, so one pass serves all domains. The
-	// result is indexed by the block's first variable. The entry of a block that makes no difference is nil.
+	// upGiven[b.First][v] is the probability of up if the domain b has the value v and all other domains are up.
+	// upGiven[b.First] is nil if b makes no difference. One pass over the diagram computes this for all domains.
 	upGiven, _ := allUp.Given(up)
 	succeedsGiven, _ := allUp.Given(succeeds)
 	for _, b := range slices.SortedFunc(slices.Values(d.Blocks), byPart) {
-		if inside[b.Part] == nil && upGiven[b.First] == nil {
+		dependsOnDomain := inside[b.Part] != nil || upGiven[b.First] != nil
+		if !dependsOnDomain {
 			continue
 		}
 		// whileDown returns the probability of f while only the domain b is down.
@@ -230,4 +222,21 @@ func lossesOf(d *structure.Structure, t model.Target, e *events, singles []model
 		losses = append(losses, loss)
 	}
 	return losses
+}
+
+// componentsByDomain returns the names of the components in e.blocks that lie inside each failure domain. The keys are
+// the domains' indexes in e.Sys.Parts. Blocks that represent a [structure.Group] are skipped.
+func componentsByDomain(e *events) map[int][]string {
+	inside := map[int][]string{}
+	for _, b := range e.blocks {
+		if b.Group != nil {
+			continue
+		}
+		for _, part := range b.Parts() {
+			for _, domain := range e.Sys.Enclosing(part) {
+				inside[domain] = append(inside[domain], e.Sys.Parts[part].Name)
+			}
+		}
+	}
+	return inside
 }

@@ -55,30 +55,34 @@ func (r *Reporter) Add(t *structure.Target, q result.Request) {
 	}
 }
 
-// quickOutage tries to bound the first outage of t with a small part of the work budget. It starts with little work
-// and adds more until the bounds are within 10 % of each other and decide the requirements of q. decides reports
-// whether it succeeded. It does not try if q.Deciding is nil. Nor does it try if the system is divided into submodels,
-// since their error is added later.
+// quickOutage tries to decide the requirements of q with rough bounds on the first outage of t, which take little work.
+// decides reports whether it found bounds that are within 10 % of each other and decide the requirements. If so, t is
+// no longer counted in r.solver.Waiting.
+//
+// It does not try if q wants full precision, or if the system is divided into submodels, whose error is added later.
 func (r *Reporter) quickOutage(t *structure.Target, q result.Request) (o Outage, decides bool) {
 	wantsFullPrecision := q.Deciding == nil
 	hasSubmodels := r.Division != nil
 	if wantsFullPrecision || hasSubmodels {
 		return o, false
 	}
-	fullWork := r.solver.Work / max(1, r.solver.Waiting)
 	const (
-		growth   = 8   // each attempt gets this many times the work of the one before
-		maxRatio = 1.1 // of an upper bound to its lower bound
+		firstWork = cheapStep / 4 // the work budget of the first attempt
+		growth    = 8             // each attempt gets this many times the work of the one before
+		maxRatio  = 1.1           // of an upper bound to its lower bound
 	)
-	// Stop while an attempt is still small compared with the target's full share of the work.
-	for work := cheapStep / 4; growth*work < fullWork; work *= growth {
+	isNarrow := func(x value.Interval) bool { return x.High <= maxRatio*x.Low }
+	fullWork := r.solver.Work / max(1, r.solver.Waiting) // what t would get for a full solution
+	// An attempt is worthwhile only if it costs much less than the full solution.
+	for work := firstWork; growth*work < fullWork; work *= growth {
 		quick := NewReporter(r.Structure, r.solver.At, 1) // its budget is replaced below
 		quick.solver.Work = work
 		quick.solver.Waiting = 1
 		o = quick.meanOverStaticParts(t)
 		found := result.New(t.Target)
 		o.addTo(found, model.MTTF, model.Reliability, r.solver.At)
-		narrow := o.Known && o.Mean.High <= maxRatio*o.Mean.Low && o.End.Down.High <= maxRatio*o.End.Down.Low
+		mttf, unreliability := o.Mean, o.End.Down
+		narrow := o.Known && isNarrow(mttf) && isNarrow(unreliability)
 		if narrow && q.IsDecidedBy(&found.Result, model.MTTF, model.Reliability) {
 			r.solver.Waiting--
 			return o, true
@@ -94,15 +98,18 @@ func (r *Reporter) Within(t *structure.Target, limit int) (o Outage, complete bo
 	if limit == 0 {
 		return r.outage(t, t.Up), true
 	}
-	whole := r.toProcessFunction(t.Up, r.Support(t.Up), t.Target.Node)
-	rest, singles := r.solver.withoutSinglePoints(whole)
-	p, err := r.solver.newProductChain(rest, singles.rate)
+	target := r.toProcessFunction(t.Up, r.Support(t.Up), t.Target.Node)
+	// A single point of failure needs no states, because its first failure is the outage. So build one joint Markov
+	// chain of the other components, and give it the total failure rate of the single points.
+	others, singlePoints := r.solver.withoutSinglePoints(target)
+	chain, err := r.solver.newProductChain(others, singlePoints.rate)
 	if err != nil {
 		return Outage{}, false
 	}
-	p.workAllowed = 10_000_000 // ample for a test
-	o = p.boundWithin(limit)
-	return o, o.Known && p.absorbed.unresolved() == 0
+	chain.workAllowed = 10_000_000 // ample for a test
+	o = chain.boundWithin(limit)
+	mayExceedLimit := chain.absorbed.unresolved() != 0
+	return o, o.Known && !mayExceedLimit
 }
 
 // addTo adds two measures to r. The mean time to the outage is added as the measure mean. The probability of no outage
@@ -147,29 +154,36 @@ func (r *Reporter) outage(t *structure.Target, up bdd.Ref) Outage {
 	return o
 }
 
-// widenForTruncation lowers the lower bounds of o to allow for the states that a truncated Markov chain leaves out. cut
-// describes those states, and missionEnd is in seconds.
+// widenForTruncation widens the bounds of o, which come from a truncated Markov chain. Such a chain omits the states
+// that exceed a limit on simultaneous failures. cut describes those states, and missionEnd is in seconds.
 //
-// A truncated chain is optimistic. It treats the target as up while the limit on failures is exceeded, and as new
-// afterward. So the upper bounds of o already hold. For the lower bounds, exceeding the limit counts as an outage too,
-// which happens no earlier than after an exponential time. Such outages are positively correlated with the real ones.
-// So the probability that neither occurs is at least the product of the two probabilities.
+// The truncated chain is optimistic: it treats the target as up while the limit is exceeded, and as new afterward. So
+// the optimistic bounds of o already hold. The pessimistic bounds get two corrections:
+//
+//  1. The chain has no outages while the limit is exceeded, so that time must not count as time survived.
+//  2. Exceeding the limit might be an outage, so it is counted as one.
 func (o *Outage) widenForTruncation(cut *structure.Truncation, missionEnd float64) {
+	timeWithinLimit := 1 - cut.Share // a lower bound on the share of time
+	exceedRate := cut.Entered        // an upper bound on how often per second the limit is exceeded
 	// The truncated chain never fails, but the full one may, as soon as the limit is exceeded.
 	if o.Never {
 		o.Never = false
 		o.Why = model.TooManyStates
-		o.Mean = value.Interval{Low: 1 / cut.Entered, Best: math.Inf(1), High: math.Inf(1)}
+		o.Mean = value.Interval{Low: 1 / exceedRate, Best: math.Inf(1), High: math.Inf(1)}
 	}
-	// cut.Share bounds the share of time beyond the limit, and cut.Entered how often per second the limit is exceeded.
-	o.Mean.Low *= 1 - cut.Share              // nothing fails beyond the limit, so that time does not count
-	o.Mean.Low /= 1 + cut.Entered*o.Mean.Low // adds cut.Entered to the failure rate, 1/o.Mean.Low
-	// Make the same two corrections to the probabilities at the end of the mission.
-	up := math.Pow(o.End.Up.Low, 1/(1-cut.Share))
-	down := min(1, o.End.Down.High/(1-cut.Share))
-	within := value.Exponential(cut.Entered, missionEnd) // Up is the probability that the limit is never exceeded
-	o.End.Up.Low = up * within.Up.Low
-	o.End.Down.High = min(1, down+up*within.Down.High)
+
+	// Correction 1. up and down are the probabilities of no outage and of an outage during the mission.
+	o.Mean.Low *= timeWithinLimit
+	up := math.Pow(o.End.Up.Low, 1/timeWithinLimit)
+	down := min(1, o.End.Down.High/timeWithinLimit)
+
+	// Correction 2. At worst, the limit is exceeded after an exponential time. That event is positively correlated with
+	// an outage, so it is safe to treat the two as independent.
+	o.Mean.Low /= 1 + exceedRate*o.Mean.Low // adds exceedRate to the failure rate, 1/o.Mean.Low
+	limit := value.Exponential(exceedRate, missionEnd)
+	neverExceeded, exceeded := limit.Up.Low, limit.Down.High
+	o.End.Up.Low = up * neverExceeded
+	o.End.Down.High = min(1, down+up*exceeded)
 	o.Basis.Note = structure.TruncationNote
 }
 
@@ -236,19 +250,21 @@ func (r *Reporter) toProcessFunction(up bdd.Ref, blocks []*structure.Block, root
 			partOf[t.Processes[i]] = part
 		}
 	}
-	// Where the system refers to each part decides which parts are interchangeable.
+	// Alike tells the solver which processes are interchangeable, such as the identical replicas of a pool. They must
+	// be components that the system refers to in the same way.
 	const withSoftDependencies = false
 	references := coupled.References(r.Sys, []int{root}, withSoftDependencies)
-	t.Alike = func(some []process.Process) coupled.Symmetry {
-		local := map[int]int{} // by part: its index in some
-		for i, p := range some {
+	t.Alike = func(processes []process.Process) coupled.Symmetry {
+		indexOfPart := map[int]int{} // the index in processes
+		for i, p := range processes {
 			if part, known := partOf[p]; known {
-				local[part] = i
+				indexOfPart[part] = i
 			}
 		}
-		// The constant function adds no further distinction between the parts.
-		return coupled.NewSymmetry(r.Sys, local, func(int) string { return "" }, references)
+		noInteractions := func(int) string { return "" } // the processes are independent
+		return coupled.NewSymmetry(r.Sys, indexOfPart, noInteractions, references)
 	}
+	// Domain tells the solver which processes are failure domains with components inside.
 	t.Domain = func(p process.Process) bool {
 		part, known := partOf[p]
 		return known && containsParts(r.Sys, part)

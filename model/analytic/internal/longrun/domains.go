@@ -13,14 +13,18 @@ import (
 )
 
 // This file solves systems in which several groups of components share failure domains, such as two database clusters
-// in the same three zones. Each such group is a submodel, called a cell. The cells are independent once the history of
-// the domains is known, so the results are averaged over the possible recent histories.
+// in the same three zones. Each such group is a submodel, called a cell.
+//
+// The cells are not independent: just after a zone comes back, both clusters are still recovering. They are independent
+// once the history of the domains is known. So the system is solved for each [Scenario], a possible recent history such
+// as "zone a came back a minute ago", and the results are averaged.
 
 // Events is how many of the latest events (failures and repairs) of the shared domains the scenarios distinguish.
 const Events = 2
 
-// The merge tolerance is the error that merging two scenarios may add to a probability. It is relativeMergeTolerance
-// times the smallest unavailability of any target, clamped between minMergeTolerance and maxMergeTolerance.
+// Similar scenarios are merged to save work. The merge tolerance is the error that one merge may add to a probability.
+// It is relativeMergeTolerance times the smallest unavailability of any target, clamped between minMergeTolerance and
+// maxMergeTolerance.
 const (
 	minMergeTolerance      = 1e-15
 	maxMergeTolerance      = 1e-10
@@ -49,13 +53,14 @@ func (l *Solution) overDomainEvents(open []*structure.Target) ([]*Situation, err
 	}
 	tolerance := maxMergeTolerance
 	for _, t := range open {
-		if len(l.datedBlocks(t.Up, t.Right)) > 1 { // they would need scenarios of their own
+		// Each group with a calendar would need scenarios of its own.
+		if withCalendar := l.datedBlocks(t.Up, t.Right); len(withCalendar) > 1 {
 			return nil, fmt.Errorf("%w (scheduled dates are combined with groups that share failure domains)",
 				markov.ErrWork)
 		}
-		// Q is the probability that a request fails. Rarer failures need a tighter tolerance.
-		if down := l.Weights.Prob(t.Right).Q; down > 0 {
-			tolerance = max(minMergeTolerance, min(tolerance, relativeMergeTolerance*down))
+		// Rarer failures need a tighter tolerance. t.Right is true when a request succeeds.
+		if unavailability := l.Weights.Prob(t.Right).Q; unavailability > 0 {
+			tolerance = max(minMergeTolerance, min(tolerance, relativeMergeTolerance*unavailability))
 		}
 	}
 	rough := l.solveByEvents(Events-1, tolerance)
@@ -79,12 +84,15 @@ func (l *Solution) overDomainEvents(open []*structure.Target) ([]*Situation, err
 // addOlderEventsError adds the estimated error from ignoring older domain events to x. The estimate is the difference
 // from rough, which holds the same results with one event less.
 func (x *scenarioMeans) addOlderEventsError(rough *scenarioMeans) {
-	x.olderEventsError = math.Abs(x.Right.Q - rough.Right.Q)
+	unavailability, roughUnavailability := x.Right.Q, rough.Right.Q
+	x.olderEventsError = math.Abs(unavailability - roughUnavailability)
 	x.failedShareError += x.olderEventsError
+
+	// The error of the outage frequency is twice the difference. The two frequencies may agree by chance, so also
+	// assume that the frequency has a quarter of the relative error of the unavailability.
 	x.rateError += 2 * math.Abs(x.Outages-rough.Outages)
 	if x.olderEventsError > 0 {
-		// The two frequencies may agree by chance. So also add a quarter of the unavailability's relative error.
-		x.rateError += x.Outages * x.olderEventsError / max(x.Right.Q, x.olderEventsError) / 4
+		x.rateError += x.Outages * x.olderEventsError / max(unavailability, x.olderEventsError) / 4
 	}
 }
 
@@ -122,9 +130,10 @@ func (l *Solution) hasStrongCommonCause(rough *Situation, tolerance float64) boo
 	}
 	// With no events distinguished, the cells are independent given the present state of the domains.
 	withoutHistory, _ := l.ByEvents(0, tolerance)
-	// Unless returns the probability that each function is false.
-	for i, down := range l.Unless(withoutHistory, functions...) {
-		isWeak := rough.means[i].Right.Q <= strongCommonCause*down // false for NaN
+	unavailabilities := l.Unless(withoutHistory, functions...) // the probability that each function is false
+	for i, ifIndependent := range unavailabilities {
+		withHistory := rough.means[i].Right.Q
+		isWeak := withHistory <= strongCommonCause*ifIndependent // false for NaN
 		if !isWeak {
 			return true
 		}
@@ -136,17 +145,23 @@ func (l *Solution) hasStrongCommonCause(rough *Situation, tolerance float64) boo
 // returns the targets, these histories (the scenarios) and the means. events and tolerance select the histories, as in
 // ByEvents.
 //
-// An outage begins in one of two ways. Either a single block changes its value, or a domain fails and affects all its
-// cells at once. To count outages of the second kind, take how often the target is down right after a domain fails, and
-// subtract how often it was already down. See nonCoherentMoves for the exceptions.
+// The outage frequency needs extra steps, because the failure of a domain changes all its cells at once. It is the sum
+// of these terms:
+//
+//   - the outages that a change of a single component or cell starts (averageOverScenarios)
+//   - plus how often the target is down right after a domain fails (addDownAfterDomainFailures)
+//   - minus how often it was already down right before (frequencyCorrector)
+//   - plus the outages that the repair of a domain starts (frequencyCorrector)
 func (l *Solution) solveByEvents(events int, tolerance float64) *Situation {
 	situation, mergeError := l.ByEvents(events, tolerance)
 	wantsFrequency := situation.countsOutages()
-	omitted := 1.0 // the weight of the scenarios that are left out
+	omittedProbability := 1.0 // of the histories that no scenario covers
+	// averageOverScenarios calls newVisitor once, and then calls the returned function for each scenario. During each
+	// call, w holds the probabilities of that scenario.
 	newVisitor := func(w *bdd.Weights) func(*Scenario) {
 		correctFrequencies := l.frequencyCorrector(situation, w)
-		return func(s *Scenario) { // called once for each scenario
-			omitted -= s.Weight
+		return func(s *Scenario) {
+			omittedProbability -= s.Weight
 			if wantsFrequency {
 				correctFrequencies(s)
 			}
@@ -154,7 +169,7 @@ func (l *Solution) solveByEvents(events int, tolerance float64) *Situation {
 	}
 	l.averageOverScenarios(situation, newVisitor)
 	for i := range situation.means {
-		situation.means[i].failedShareError = mergeError + max(0, omitted)
+		situation.means[i].failedShareError = mergeError + max(0, omittedProbability)
 	}
 	if wantsFrequency {
 		l.addDownAfterDomainFailures(situation, events)
@@ -162,29 +177,33 @@ func (l *Solution) solveByEvents(events int, tolerance float64) *Situation {
 	return situation
 }
 
-// frequencyCorrector returns a function that corrects the outage frequencies in situation.means for the moves of the
-// domains in one scenario. w must hold the probabilities of that scenario when the function is called.
+// frequencyCorrector returns a function that corrects the outage frequencies in situation.means for one scenario. It
+// subtracts how often a target is already down when a domain fails, and adds the outages that the repair of a domain
+// starts. w must hold the probabilities of the scenario when the function is called.
 //
-// The function adds the outages that the repair of a domain causes. It subtracts how often a target is already down
-// when a domain fails, because addDownAfterDomainFailures counts those cases too.
+// A repair can start an outage, and a failure can end one. For example, a hung member of a pool does no harm while its
+// zone is known to be down. Both cases are counted only roughly, as if one component or cell changed at a time. So
+// their whole frequency is also added to the error.
 func (l *Solution) frequencyCorrector(situation *Situation, w *bdd.Weights) func(*Scenario) {
-	var failures, repairs structure.Moves
-	// For each scenario, the function below assigns failures and repairs. Then downByRepair(f) is how often a repair
-	// turns f false. The failures are stored reversed, so upByFailure(f) is how often a failure turns f true.
+	// ExitRates returns a function that tells how often per second the given moves turn a Boolean function false. It
+	// reads the moves through the pointer, so they can change with each scenario. A reversed failure turns a function
+	// false exactly if the failure itself turns it true.
+	var reversedFailures, repairs structure.Moves
 	downByRepair := l.ExitRates(w, &repairs)
-	upByFailure := l.ExitRates(w, &failures)
-	movesIn := l.nonCoherentMoves()
+	upByFailure := l.ExitRates(w, &reversedFailures)
+	movesIn := l.movesCausedByDomains()
 	return func(s *Scenario) {
-		failures, repairs = movesIn(s)
-		failing := s.Weight * l.domainFailureRate(s.Domains) // domain failures per second in this scenario
+		reversedFailures, repairs = movesIn(s)
+		failureFrequency := s.Weight * l.domainFailureRate(s.Domains) // domain failures per second in this scenario
 		for i, t := range situation.Targets {
 			if !t.Counted { // the target's outage frequency is not wanted
 				continue
 			}
 			x := &situation.means[i]
-			// Outages is based on t.Up. Complete counts the outages in which no request succeeds, so it uses t.Serving.
-			x.Outages += s.Weight*downByRepair(t.Up) - failing*w.Prob(t.Up).Q
-			x.Complete += s.Weight*downByRepair(t.Serving) - failing*w.Prob(t.Serving).Q
+			// Q is the probability that a function is false, so that the target is already down.
+			x.Outages += s.Weight*downByRepair(t.Up) - failureFrequency*w.Prob(t.Up).Q
+			// Complete counts only the outages in which no request succeeds, that is, in which t.Serving is false.
+			x.Complete += s.Weight*downByRepair(t.Serving) - failureFrequency*w.Prob(t.Serving).Q
 			x.rateError += s.Weight * max(
 				downByRepair(t.Up)+upByFailure(t.Up),
 				downByRepair(t.Serving)+upByFailure(t.Serving))
@@ -212,47 +231,58 @@ func (l *Solution) addDownAfterDomainFailures(situation *Situation, events int) 
 	}
 }
 
-// nonCoherentMoves helps to count the cases in which a target comes up when a domain fails, or goes down when a domain
-// is repaired. For example, a hung member of a pool does no harm while its zone is known to be down. These cases are
-// counted as if one block changed at a time, and all of them are added to the error.
+// movesCausedByDomains returns a function that lists how the shared domains change the blocks in a scenario. A
+// [structure.Block] is the random variable of a cell or a domain, and a move is a change of its value, such as from up
+// to down.
 //
-// The returned function lists how the blocks change their values in a scenario. failures holds the changes that domain
-// failures cause, with From and To swapped. repairs holds the changes that all other transitions of domains cause.
-func (l *Solution) nonCoherentMoves() func(s *Scenario) (failures, repairs structure.Moves) {
-	// For each kind of cell, these functions convert state probabilities to the frequencies of the selected moves.
-	var byFailures, byRepairs []func([]float64) renewal.Process // by kind
+// reversedFailures holds the moves that the failures of domains cause, with From and To swapped. repairs holds the
+// moves that all other transitions of domains cause.
+func (l *Solution) movesCausedByDomains() func(s *Scenario) (reversedFailures, repairs structure.Moves) {
+	// Cells of one kind have the same Markov chain, so the first cell represents them all. byFailures[k] takes the
+	// state probabilities of a cell of kind k, and returns the moves that failures cause. byRepairs is the same for
+	// repairs.
+	var byFailures, byRepairs []func([]float64) renewal.Process
 	for _, kind := range l.sharedDomains.kinds {
 		isFailure := func(i, j int) bool { return l.causeOfTransition(&kind, i, j) == causedByFailure }
 		isRepair := func(i, j int) bool { return l.causeOfTransition(&kind, i, j) == causedByRepair }
 		byFailures = append(byFailures, kind.cells[0].Processes(isFailure))
 		byRepairs = append(byRepairs, kind.cells[0].Processes(isRepair))
 	}
-	return func(s *Scenario) (failures, repairs structure.Moves) {
-		failures = make(structure.Moves, l.M.Vars())
+	return func(s *Scenario) (reversedFailures, repairs structure.Moves) {
+		// The moves of a block b are stored at the index b.First.
+		reversedFailures = make(structure.Moves, l.M.Vars())
 		repairs = make(structure.Moves, l.M.Vars())
 		for k, kind := range l.sharedDomains.kinds {
-			states := s.StatesOf(kind.cells[0])
-			kindFailures := structure.Reversed(byFailures[k](states).Moves)
-			kindRepairs := byRepairs[k](states).Moves
-			for _, g := range kind.cells {
-				failures[g.Block.First] = kindFailures
-				repairs[g.Block.First] = kindRepairs
+			stateProbs := s.StatesOf(kind.cells[0])
+			cellFailures := structure.Reversed(byFailures[k](stateProbs).Moves)
+			cellRepairs := byRepairs[k](stateProbs).Moves
+			for _, cell := range kind.cells {
+				reversedFailures[cell.Block.First] = cellFailures
+				repairs[cell.Block.First] = cellRepairs
 			}
 		}
-		for b, k := range l.sharedDomains.domainBlocks {
-			for _, m := range l.sharedDomains.domains[k].Moves {
-				from, to := b.ValueOf[m.From], b.ValueOf[m.To]
-				if m.From != s.Domains[k] || from == to { // the move cannot happen now, or makes no visible change
-					continue
-				}
-				if l.isDomainFailure(k, m) {
-					failures[b.First] = append(failures[b.First], renewal.Move{From: to, To: from, Rate: m.Rate})
-				} else {
-					repairs[b.First] = append(repairs[b.First], renewal.Move{From: from, To: to, Rate: m.Rate})
-				}
+		l.addMovesOfDomainBlocks(s, reversedFailures, repairs)
+		return reversedFailures, repairs
+	}
+}
+
+// addMovesOfDomainBlocks adds the moves that the shared domains' own blocks can make in the scenario s. It adds a
+// failure to reversedFailures, with From and To swapped, and any other move to repairs.
+func (l *Solution) addMovesOfDomainBlocks(s *Scenario, reversedFailures, repairs structure.Moves) {
+	for b, domain := range l.sharedDomains.domainBlocks {
+		for _, m := range l.sharedDomains.domains[domain].Moves {
+			isPossible := m.From == s.Domains[domain]
+			from, to := b.ValueOf[m.From], b.ValueOf[m.To] // several states of the domain may share a value
+			if !isPossible || from == to {
+				continue
+			}
+			if l.isDomainFailure(domain, m) {
+				reversed := renewal.Move{From: to, To: from, Rate: m.Rate}
+				reversedFailures[b.First] = append(reversedFailures[b.First], reversed)
+			} else {
+				repairs[b.First] = append(repairs[b.First], renewal.Move{From: from, To: to, Rate: m.Rate})
 			}
 		}
-		return failures, repairs
 	}
 }
 

@@ -90,18 +90,17 @@ func (k *Kinds) NewPart(sys *model.System, index int, valueOfState []int, longRu
 	return &Part{k.sharedProcesses[key]}
 }
 
-// Course returns the probability of each value of the component at each of times, starting from new (see
-// Process.Course). If rates is set, it also computes the failure frequencies.
+// Course returns the probability of each value of the component, such as up or down, at each of times. The component is
+// new at time 0. If rates is set, Course also computes the failure frequencies.
 //
-// It solves the Markov chain if no distribution is approximated by phases. Otherwise it uses the closed form for a
-// component that is never repaired, or the renewal equation for one that is. If that fails, it falls back on the
-// approximate chain.
+// If the component's Markov chain is exact, Course solves that chain. Otherwise it tries exactCourse first, and falls
+// back on the approximate chain.
 func (p *Part) Course(ctx context.Context, times []float64, rates bool) (*Course, error) {
 	c, err := p.Chain(ctx)
 	if err != nil {
 		return nil, err
 	}
-	if len(c.Phases) > 0 {
+	if isApproximate := len(c.Phases) > 0; isApproximate {
 		if course := p.exactCourse(times, rates); course != nil {
 			return course, nil
 		}
@@ -109,8 +108,8 @@ func (p *Part) Course(ctx context.Context, times []float64, rates bool) (*Course
 	return p.markovian.Course(ctx, times, rates)
 }
 
-// exactCourse computes the transient solution at times from the component's own distributions, without a phase-type
-// approximation. It returns nil if it cannot. If rates is set, it also computes Course.Leaving.
+// exactCourse is like Course, but uses the component's own distributions instead of its Markov chain. It solves the
+// renewal equation or, if the component is never repaired, uses a closed form. It returns nil if that fails.
 func (p *Part) exactCourse(times []float64, rates bool) *Course {
 	a := &p.part.Automaton
 	// at returns the state probabilities and the failure intensity of each mode at a given time.
@@ -159,13 +158,11 @@ func (p *Part) solve(end float64) *renewal.Solution {
 	return p.solution
 }
 
-// Kinks returns the times up to end at which the component's transient solution is not smooth.
-//
-// If the component is never repaired, these are the break points of its distributions. Otherwise there are none if
-// the Markov chain is exact or not yet built. In the remaining case the times come from the renewal equation, and Kinks
-// returns false if that has no solution.
+// Kinks returns the times up to end at which the component's state probabilities are not smooth, such as the end of a
+// repair of fixed length. It returns false if that needs the renewal equation, and the equation cannot be solved.
 func (p *Part) Kinks(end float64) ([]float64, bool) {
-	if !p.part.Automaton.Renews() { // the component is never repaired
+	// Without repairs, the only kinks are those of the distributions themselves.
+	if isRepaired := p.part.Automaton.Renews(); !isRepaired {
 		var breaks []float64
 		for _, s := range p.part.Automaton.States {
 			for _, law := range s.Laws() {
@@ -174,6 +171,7 @@ func (p *Part) Kinks(end float64) ([]float64, bool) {
 		}
 		return breaks, true
 	}
+	// An exact Markov chain has a smooth solution. No kinks are reported for a chain that is not built yet either.
 	if p.chain == nil || len(p.chain.Phases) == 0 {
 		return nil, true
 	}

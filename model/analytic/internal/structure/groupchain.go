@@ -11,9 +11,11 @@ import (
 	"nines/model/markov"
 )
 
-// addGroupVariables solves the Markov chain of g and creates g.Block with its variables. It does nothing if g.Block
-// exists or s.err is set. It sets s.err if the chain cannot be solved, or if s.exactOnly is set and the chain would not
-// be exact.
+// addGroupVariables solves the Markov chain of g, a group of components that interact in time. It then creates g.Block,
+// the random variable that represents the group in the decision diagram.
+//
+// It does nothing if g.Block exists or s.err is set. It sets s.err if the chain cannot be solved, or if s.exactOnly is
+// set and the chain would not be exact.
 func (s *Structure) addGroupVariables(g *Group) {
 	if g.Block != nil || s.err != nil {
 		return
@@ -27,31 +29,40 @@ func (s *Structure) addGroupVariables(g *Group) {
 	if s.err != nil {
 		return
 	}
-	// The chains were built under a context with only a share of the work limit. Later calculations get the full
-	// context.
+	// solveGroup gave the chains a context with only a share of the work limit. Later calculations get the full limit.
 	g.Chain.Within(s.Ctx)
 	if g.phaseTypeChain != nil {
 		g.phaseTypeChain.Within(s.Ctx)
 	}
-	// Some components matter outside the group too. Record which of their conditions the rest of the system can tell
-	// apart.
+	// The components in g.SeenParts matter outside the group too. Record which of their conditions, such as up or down,
+	// the rest of the system can tell apart.
 	for _, i := range g.SeenParts {
 		g.observable = append(g.observable, s.observableConditions[g.Parts[i]])
 	}
-	// Find the failure domains that g shares with other groups, as indexes into g.Parts.
-	domains := make([]int, len(g.Around))
+	sharedDomains := s.locateSharedDomains(g)
+	g.classifyStates(sharedDomains)
+
+	// The block changes its value in two ways: by transitions of the chain, and by the jumps that the chain makes on
+	// the dates of maintenance and inspections.
+	processOf := g.Processes(nil) // nil selects all transitions
+	g.Block = &Block{Part: model.None, Deploys: model.None, Group: g, Process: processOf(g.Steady)}
+	jumpsOnDates := g.Jumps(g.Shifted)
+	g.Block.Moves = append(g.Block.Moves, jumpsOnDates...)
+	s.addBlock(g.Block)
+}
+
+// locateSharedDomains returns the failure domains that g shares with other groups, as indexes into g.Parts. If such a
+// domain also holds a component outside those groups, its index is appended to g.SeenDomains.
+func (s *Structure) locateSharedDomains(g *Group) []int {
+	indexes := make([]int, len(g.Around))
 	for i, k := range g.Around {
-		domains[i] = g.Local(s.Domains[k])
-		if s.observedDomains[s.Domains[k]] {
-			g.SeenDomains = append(g.SeenDomains, domains[i])
+		domain := s.Domains[k]
+		indexes[i] = g.Local(domain)
+		if s.observedDomains[domain] {
+			g.SeenDomains = append(g.SeenDomains, indexes[i])
 		}
 	}
-	g.classifyStates(domains)
-	// The block changes its value by any transition of the chain, and also at the dates of maintenance and inspections.
-	processOf := g.Processes(nil)
-	g.Block = &Block{Part: model.None, Deploys: model.None, Group: g, Process: processOf(g.Steady)}
-	g.Block.Moves = append(g.Block.Moves, g.Jumps(g.Shifted)...)
-	s.addBlock(g.Block)
+	return indexes
 }
 
 // refuseInexact returns an error for target t if the chain of g would depend on the dates of maintenance or
@@ -66,12 +77,13 @@ func refuseInexact(g *Group, t model.Target) error {
 	return nil
 }
 
-// classifyStates sets g.Values, which maps each state of g.Chain to a value of the group's block. States that look the
-// same from outside g get the same value. It appends the first state of each value to g.Visible.
+// classifyStates numbers the ways in which g can look from outside. These numbers are the values of g.Block. For
+// example, the many states of a database with a standby may all look either "up" (value 0) or "down" (value 1).
+// It sets g.Values to the value of each state of g.Chain, and g.Visible to the first state with each value.
 //
-// If g is a cell, it also records the states of the shared failure domains in g.DomainStates. domains lists them, as
-// indexes into g.Parts.
-func (g *Group) classifyStates(domains []int) {
+// If g shares failure domains with other groups (g.IsCell), it also sets g.DomainStates to the states of those domains
+// in each state of the chain. sharedDomains lists the domains as indexes into g.Parts.
+func (g *Group) classifyStates(sharedDomains []int) {
 	g.valueOfObserved = map[string]int{}
 	g.Values = make([]int, g.Chain.Len())
 	g.Truncated = model.None
@@ -79,21 +91,22 @@ func (g *Group) classifyStates(domains []int) {
 	for i := range g.Values {
 		state := g.Chain.State(i)
 		observed := g.observedState(state)
-		// The state that represents all omitted states gets a value of its own.
+		nextValue := len(g.Visible)
+		// A truncated chain replaces all states with too many failures by one state, which gets a value of its own.
 		if i == truncated {
 			observed = "truncated"
-			g.Truncated = len(g.Visible)
+			g.Truncated = nextValue
 		}
 		v, known := g.valueOfObserved[observed]
 		if !known {
-			v = len(g.Visible)
+			v = nextValue
 			g.valueOfObserved[observed] = v
 			g.Visible = append(g.Visible, state)
 		}
 		g.Values[i] = v
 		if g.IsCell {
-			domainStates := make([]int, len(domains))
-			for k, local := range domains {
+			domainStates := make([]int, len(sharedDomains))
+			for k, local := range sharedDomains {
 				domainStates[k] = int(state[local])
 			}
 			g.DomainStates = append(g.DomainStates, domainStates)
@@ -146,9 +159,12 @@ func (s *Structure) solveChain(g *Group, opts markov.Options) (err error) {
 		g.Chain, g.Steady, err = coupled.Cell(g.Coupled, s.partReferences, opts, steady)
 		return err
 	}
-	// Truncation omits the states with many failures. A standby of whole services (stacks) is never truncated, because
-	// it would be unknown afterward which service is active. Tests can switch truncation off too.
-	mayTruncate := !s.SmallChains && !g.HasStacks() && !method.Off(s.Ctx)["truncated"]
+	// A chain that is too large can be truncated, which omits the states with many failures. That does not work for a
+	// standby of whole services, because it would be unknown afterward which service is active.
+	hasServiceStandby := g.HasStacks()
+	callerCanSplit := s.SmallChains // it can split a large group into smaller ones instead
+	// Tests can switch truncation off too.
+	mayTruncate := !callerCanSplit && !hasServiceStandby && !method.Off(s.Ctx)["truncated"]
 	// Lump merges the states that differ only in the order of interchangeable components.
 	g.Chain, err = coupled.Lump(g.Coupled, s.partReferences, opts, mayTruncate)
 	if err != nil {
@@ -158,25 +174,26 @@ func (s *Structure) solveChain(g *Group, opts markov.Options) (err error) {
 	return err
 }
 
-// maxStatesOf returns the limit on the states of the Markov chain of g. That is s.GroupStates or less. Most limits are
-// tighter with Plan.SmallChains, because the caller can then split a large group into cells.
+// maxStatesOf returns the limit on the states of the Markov chain of g, which is s.GroupStates or less. The limit is
+// usually lower if the caller can split a large group into smaller ones.
 func (s *Structure) maxStatesOf(g *Group) int {
-	if !s.SmallChains {
-		if g.HasStacks() && s.GroupStates == defaultMaxGroupStates {
-			return FewStates // a standby of whole services that exceeds this is far larger, so give up early
+	hasServiceStandby := g.HasStacks() // a standby whose members are whole services
+	if callerCanSplit := s.SmallChains; !callerCanSplit {
+		if hasServiceStandby && s.GroupStates == defaultMaxGroupStates {
+			return FewStates // such a chain is either below this limit or far above it, so give up early
 		}
 		return s.GroupStates
 	}
 	switch {
-	case HasPlannedWork(g.Coupled):
+	case HasPlannedWork(g.Coupled): // scheduled maintenance
 		return min(s.GroupStates, maxJointStatesPlanned)
-	case g.HasStacks():
+	case hasServiceStandby:
 		return min(s.GroupStates, maxJointStatesStacks)
 	case len(g.Shocks) > 0:
 		return s.GroupStates
 	}
-	// Scale the limit down in the same proportion as FewStates scales down the default.
-	return s.GroupStates / (defaultMaxGroupStates / FewStates)
+	const reduction = defaultMaxGroupStates / FewStates // turns the default limit into FewStates
+	return s.GroupStates / reduction
 }
 
 // solvePeriodic builds the chain of g, a group with a calendar of scheduled maintenance or inspections, and computes
@@ -191,10 +208,11 @@ func (s *Structure) solvePeriodic(g *Group, opts markov.Options) (err error) {
 	if g.Chain, err = coupled.Maintain(g.Coupled, opts); err != nil {
 		return err
 	}
-	// Give up early if following the chain for three periods would be costly, since the caller can split the group
-	// into cells. This applies only if every date of the calendar starts maintenance.
-	mayGiveUp := s.SmallChains && g.Chain.OnlyBegins()
-	if mayGiveUp && process.TooStiff(g.Chain.Chain, 3*g.Chain.Period) {
+	// If the caller can split the group, give up early when solving three periods of the calendar would be too much
+	// work. This applies only if each date starts maintenance, and none is an inspection or the end of maintenance.
+	callerCanSplit := s.SmallChains
+	datesOnlyStartMaintenance := g.Chain.OnlyBegins()
+	if callerCanSplit && datesOnlyStartMaintenance && process.TooStiff(g.Chain.Chain, 3*g.Chain.Period) {
 		return markov.ErrWork
 	}
 	found, err := s.Cache.Periodic(g.Chain, opts)
