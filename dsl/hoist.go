@@ -239,15 +239,16 @@ func (b *builder) neededComponents(in syntax.Statement) (list []*syntax.Ref) {
 	}
 	for _, needs := range syntax.OfType[*syntax.Needs](s.Clauses) {
 		syntax.Structures(needs, func(x syntax.Expr) {
-			// Accept a plain name, or the name in a form such as `2 of db` that has no `x n` (Size).
-			ref, _ := x.(*syntax.Ref)
-			if m, ok := x.(*syntax.Members); ok && m.Size == nil {
-				ref = m.Part
+			var ref *syntax.Ref
+			switch x := x.(type) {
+			case *syntax.Ref: // `db`
+				ref = x
+			case *syntax.Members:
+				if x.Size == nil { // `2 of db`, but not `2 of db x 3`
+					ref = x.Part
+				}
 			}
-			if ref == nil || containsRef(list, ref) {
-				return
-			}
-			if b.topComponents[refText(ref)] != nil {
+			if ref != nil && !containsRef(list, ref) && b.topComponents[refText(ref)] != nil {
 				list = append(list, ref)
 			}
 		})
@@ -274,13 +275,14 @@ func (b *builder) instanceRefs(declRef *syntax.Ref, decl syntax.Statement, among
 		if part == nil || (among != nil && !containsRef(among, part)) {
 			continue
 		}
-		// Both `runs pod x 3` and `runs pod` create replicas, unless the latter names an array. The replicas are named
-		// after the service, as in `web.pod`.
+		// `runs pod x 3` creates replicas of pod. So does `runs pod`, unless pod is declared as an array.
 		component := b.topComponents[refText(part)]
 		isSingleComponent := component != nil && component.Size == nil
 		createsReplicas := m.Size != nil || isSingleComponent
 		if createsReplicas {
-			part = &syntax.Ref{Span: part.Span, Path: append(slices.Clone(declRef.Path), part.Path[len(part.Path)-1])}
+			// The replicas are named after the service, as in `web.pod`.
+			componentName := part.Path[len(part.Path)-1]
+			part = &syntax.Ref{Span: part.Span, Path: append(slices.Clone(declRef.Path), componentName)}
 		}
 		list = append(list, part)
 	}
@@ -297,7 +299,10 @@ func instanceLists(s *syntax.Service) []*syntax.Members {
 			lists = append(lists, c.Members)
 		case *syntax.Needs:
 			for _, need := range c.Items {
-				if m, ok := need.X.(*syntax.Members); ok && m.Size != nil && need.ToStart == nil {
+				m, ok := need.X.(*syntax.Members)
+				createsReplicas := ok && m.Size != nil
+				onlyToStart := need.ToStart != nil // a start dependency, not a hard one
+				if createsReplicas && !onlyToStart {
 					lists = append(lists, m)
 				}
 			}

@@ -125,21 +125,22 @@ func (h *Hours) After(t, length float64) float64 {
 		return t + length
 	}
 	workPerWeek := h.Until(Week)
-	whole, at := splitWeeks(t)
-	// Pretend that the job began at the start of t's week, and add the work that it would have done until t.
-	left := h.Until(at) + length
-	skippedWeeks := math.Ceil(left/workPerWeek) - 1 // all weeks but the one in which the work ends
-	left -= skippedWeeks * workPerWeek
-	// Use up the rest span by span. end is the time within the last week.
+	startWeek, timeInWeek := splitWeeks(t)
+	// Count the work from the start of t's week, as if the job had begun then. For example, a job of 3 hours that
+	// starts after 10 working hours of the week ends after 13 working hours.
+	workLeft := h.Until(timeInWeek) + length
+	skippedWeeks := math.Ceil(workLeft/workPerWeek) - 1 // all weeks but the one in which the job ends
+	workLeft -= skippedWeeks * workPerWeek
+	// Do the remaining work span by span. end is the time within the last week.
 	end := 0.0
 	for _, s := range h.Spans {
-		end = min(s.From+left, s.To)
-		if left <= s.To-s.From {
+		end = min(s.From+workLeft, s.To)
+		if workLeft <= s.To-s.From {
 			break
 		}
-		left -= s.To - s.From
+		workLeft -= s.To - s.From
 	}
-	return max(t, (whole+skippedWeeks)*Week+end) // rounding must not put the end before the start
+	return max(t, (startWeek+skippedWeeks)*Week+end) // rounding must not put the end before the start
 }
 
 // A Shift holds the working hours of repairers. Outside these hours, a repairer stays assigned to the same component.

@@ -15,13 +15,15 @@ import (
 // single state, and stores the history in its timers. That way, the history is undone and shifted in time along with
 // all other timers.
 //
-// Suppose that a node tolerates 5 minutes, and its healthy dependency begins to fail half of all requests. The module
-// then has two timers. The first holds the share 0, which the node passes on now. The second holds the share 0.5, and
-// expires in 5 minutes.
+// Suppose that a node tolerates 5 minutes. Its healthy dependency begins to fail 50% of the requests at 12:00, and all
+// of them at 12:02. At 12:03 the module has three timers:
 //
-// In general, the shares increase from the first timer to the last, which holds the dependency's current share. Each
-// timer after the first expires when the dependency has failed at least its share for the tolerated time. If there are
-// no timers, the node passes on all failures.
+//	  0%  never expires     the share that the node passes on now
+//	 50%  expires at 12:05
+//	100%  expires at 12:07  the share that the dependency fails now
+//
+// When a timer expires, it replaces the first timer, and the node passes on its share from then on. The shares always
+// increase from the first timer to the last. If there are no timers, the node passes on all failures.
 type buffer struct {
 	module, node int32
 	evaluator    int // an index of answers.evaluators
@@ -57,11 +59,11 @@ func (p *program) addBuffer(node, evaluator int) {
 	})
 }
 
-// buffersDrainWhileIdle reports whether a tolerated dependency can fail requests while no recovery is under way.
-// Rare-event simulation follows buffers only during recoveries, so it would count such a failure as if nothing
-// tolerated it.
+// buffersDrainWhileIdle reports whether a dependency can use up its tolerated time while the system is idle, that is,
+// while no recovery is under way. Rare-event simulation follows buffers only during recoveries, so it would count such
+// a failure as if nothing tolerated it.
 //
-// The result is true if the hard dependencies of some buffer include any of these:
+// A dependency can fail requests in an idle system if it includes any of these:
 //
 //   - a failure that stays hidden until an inspection
 //   - a negation
@@ -76,16 +78,16 @@ func (p *program) buffersDrainWhileIdle() bool {
 				}
 			}
 		}
-		var failsOver, loaded bool
+		var hasStandby, hasCapacityLimit bool
 		for _, node := range below.nodes {
 			n := &p.sys.Nodes[node]
 			if n.Kind == model.Not { // a negation fails while its operand is up
 				return true
 			}
-			failsOver = failsOver || n.Kind == model.Standby
-			loaded = loaded || n.Loads != nil
+			hasStandby = hasStandby || n.Kind == model.Standby
+			hasCapacityLimit = hasCapacityLimit || n.Loads != nil
 		}
-		if failsOver && loaded { // a member that is too small sheds load for as long as it is active
+		if hasStandby && hasCapacityLimit { // a member that is too small sheds load for as long as it is active
 			return true
 		}
 	}
@@ -135,10 +137,11 @@ func (x *process) currentRowInTime() int32 {
 		key += mix(math.Float64bits(x.bufferedShare(&x.p.buffers[i])) ^ mix(uint64(i)))
 	}
 	row := x.rowOf(key)
-	if x.planning { // the planner keeps no history
+	if x.planning { // failures are only being tried out before the runs, and buffers hide nothing then
 		return row
 	}
-	for i, share := range x.answers.rows[row].unanswered {
+	failingShares := x.answers.rows[row].unanswered // by buffer: the share of requests that its dependency fails
+	for i, share := range failingShares {
 		x.recordBufferShare(&x.p.buffers[i], share)
 	}
 	return row
@@ -161,8 +164,9 @@ func (x *process) recordBufferShare(b *buffer, share float64) {
 	if n > 0 {
 		expiry = x.now + x.p.sys.Nodes[b.node].Tolerates
 	}
-	// Drop the timers whose share is at least as large, and keep the earliest of their expiries. The dependency has
-	// failed at least the new share ever since that timer began.
+	// If the share has fallen, the new timer replaces the timers whose share is at least as large, and takes the expiry
+	// of the oldest of them. For example, a dependency fails 100% from 12:00 and 50% from 12:02. It has then failed at
+	// least 50% since 12:00, so the tolerated time counts from 12:00.
 	for n > 0 && m.timers[n-1].share >= share {
 		n--
 		expiry = m.timers[n].expiry
@@ -182,7 +186,8 @@ func (x *process) exhaustBuffer(module int32) {
 	b := x.p.bufferOf(module)
 	subject := x.p.nodeSubject(int(b.node)) // the node's number in the event log
 	if b.tail {
-		if x.log != nil && x.log.story && !x.inBranch {
+		narrates := x.log != nil && x.log.story // the user has asked for the story of a run
+		if narrates && !x.inBranch {            // the events of a rare-event branch are undone later
 			what := "ends"
 			if x.inTail(b) {
 				what = "ends for some of the requests"
@@ -209,10 +214,11 @@ func (ev *evaluator) unansweredShare(n int32) float64 {
 
 // setPassedShare sets the largest share of failing requests that the Tolerant node n passes on.
 func (ev *evaluator) setPassedShare(n int32, share float64) {
-	for _, n := range [...]int32{n, ev.g.lossless[n]} { // the node, and its copy in which no call is lost
-		if was, known := ev.passedShares[int(n)]; !known || was != share {
-			ev.passedShares[int(n)] = share
-			ev.markDirty(ev.g.nodes[n].component) // schedule the node for evaluation
+	losslessCopy := ev.g.lossless[n] // a copy of the node in which no call is lost in transit, or else n itself
+	for _, node := range [...]int32{n, losslessCopy} {
+		if old, known := ev.passedShares[int(node)]; !known || old != share {
+			ev.passedShares[int(node)] = share
+			ev.markDirty(ev.g.nodes[node].component) // schedule the node for evaluation
 		}
 	}
 }

@@ -34,7 +34,7 @@ const (
 // A coinBranch is a node of a decision diagram. It leads to yes with the probability p.P, and to no with the
 // probability p.Q.
 type coinBranch struct {
-	coin    int64 // the position of its coin in the order; higher coins belong to higher nodes and are tested first
+	coin    int64 // the coin that it tests, as returned by node.coin; a diagram tests higher coins first
 	p       model.Prob
 	yes, no coinFunction
 }
@@ -190,22 +190,24 @@ func (ev *evaluator) compose(n int32) coinFunction {
 	c := ev.coins
 	node := &ev.g.nodes[n]
 	isGroupOrNetwork := node.hasOwnState || node.kind.IsGroup() || node.kind == model.Connected
-	if isGroupOrNetwork && !node.answersAsActive {
+	isStandbyOfServices := node.answersAsActive
+	if isGroupOrNetwork && !isStandbyOfServices {
 		return c.independent(node, ev.nodes[n].value.Shares)
 	}
-	// Make a slice with an element for each child. The array few backs it if it fits, which avoids an allocation.
-	var few [16]coinFunction
-	children := append(few[:0], make([]coinFunction, len(node.def.Children))...)
-	all := rightAnswer // the children in series
+	// Collect the functions of the children. If the node needs all of them, also combine them in series.
+	var buffer [16]coinFunction // avoids an allocation for up to 16 children
+	children := append(buffer[:0], make([]coinFunction, len(node.def.Children))...)
+	needsAll := isStandbyOfServices || node.kind == model.Series || node.kind == model.Service
+	all := rightAnswer
 	for i, child := range node.def.Children {
-		if node.answersAsActive && !slices.Contains(ev.active[n], i) {
+		if isStandbyOfServices && !slices.Contains(ev.active[n], i) { // only the active members count
 			continue
 		}
 		children[i] = ev.function(int32(child))
 		if children[i] == unknownFunction {
 			return unknownFunction
 		}
-		if node.answersAsActive || node.kind == model.Series || node.kind == model.Service {
+		if needsAll {
 			all = c.series(all, children[i])
 		}
 	}
@@ -242,8 +244,11 @@ func (ev *evaluator) compose(n int32) coinFunction {
 	return unknownFunction
 }
 
-// coin returns the position of one of n's coins in the order of all coins. Higher positions are tested first. So coin
-// 0 comes before coin 1, and both come before the coins of any node with a lower rank.
+// coin returns the position of n's coin with the given number in the order of all coins. A diagram tests higher
+// positions first.
+//
+// Each node has a block of coinsPerNode positions. The blocks are ordered by rank, which puts a node above its
+// dependencies, except in a dependency cycle. Within a block, coin 0 has the highest position.
 func (n *node) coin(number int) int64 { return int64(n.rank)*coinsPerNode - int64(number) }
 
 // ifUnanswered returns the function that equals f where f answers, rightly or wrongly, and equals fallback elsewhere.
@@ -262,13 +267,14 @@ func (c *coinFunctions) independent(n *node, s model.Shares) coinFunction {
 
 // atLeast returns the function of a node that needs answers from the given number of its children.
 func (c *coinFunctions) atLeast(needed int, children []coinFunction) coinFunction {
-	// enough[k] is the function of "at least k" over the children so far. It starts as noAnswer, except for k = 0.
+	// Add one child at a time. enough[k] is the outcome if k answers are needed from the children added so far. With no
+	// children, that is success for k = 0, and otherwise noAnswer, the zero value.
 	enough := make([]coinFunction, needed+1)
 	enough[0] = rightAnswer
 	for _, child := range children {
-		for k := needed; k >= 0; k-- {
-			ifUnanswered := enough[k]              // k of the earlier children are still needed
-			ifOK := enough[max(k-1, 0)]            // k-1 of them are enough
+		for k := needed; k >= 0; k-- { // downward, so that enough[k-1] does not include this child yet
+			ifUnanswered := enough[k]              // the earlier children must give all k answers
+			ifOK := enough[max(k-1, 0)]            // they must give only k-1
 			ifWrong := c.series(ifOK, wrongAnswer) // the child counts, but spoils the answer
 			enough[k] = c.pick(child, ifUnanswered, ifWrong, ifOK)
 		}

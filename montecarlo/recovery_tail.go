@@ -55,36 +55,43 @@ func (x *process) isBusy() bool {
 	return false
 }
 
-// tailLoad returns an upper bound on the mean number of recovery tails that are under way. It assumes that every
-// failure among the node's hard dependencies starts one.
+// tailLoad returns an upper bound on the mean number of recovery tails that are under way at one time.
 func (p *program) tailLoad() float64 {
 	load := 0.0
 	for _, b := range p.buffers {
 		if !b.tail {
 			continue
 		}
-		below := p.graph.hardDependencies(int(b.node))
-		rate := 0.0
-		for _, part := range below.parts {
-			for _, failure := range p.statesOf(part)[0].Clocks { // the transitions out of the healthy state
-				rate += 1 / failure.Law.Mean()
+		// At worst, every failure and every bad deploy among the node's hard dependencies starts a tail.
+		dependencies := p.graph.hardDependencies(int(b.node))
+		tailsPerSecond := 0.0
+		for _, part := range dependencies.parts {
+			healthy := p.statesOf(part)[0]
+			for _, failure := range healthy.Clocks { // the transitions out of that state
+				tailsPerSecond += 1 / failure.Law.Mean()
 			}
 		}
-		for _, d := range below.deploys {
-			rate += p.sys.Deploys[d].Rate
+		for _, d := range dependencies.deploys {
+			tailsPerSecond += p.sys.Deploys[d].Rate
 		}
-		load += rate * p.sys.Nodes[b.node].Recovers
+		tailLength := p.sys.Nodes[b.node].Recovers
+		load += tailsPerSecond * tailLength // Little's law
 	}
 	return load
 }
 
-// tailsFollowMemory reports whether a recovery tail depends on a component that ages or interacts with others.
-// Rare-event simulation cannot handle that. It simulates such components between its branches, and assumes that no
-// recovery is under way during that time. So it would overlook the time in a tail.
+// tailsFollowMemory reports whether a node with a recovery tail depends on a component that has memory. A component has
+// memory if it ages, or if it interacts with other components, as the members of a standby do.
+//
+// Rare-event simulation cannot handle such a node. Between the recoveries that it follows, it advances the components
+// with memory and assumes that no recovery is under way. So it would overlook the time in a tail.
 func (p *program) tailsFollowMemory() bool {
-	remembers := func(part int) bool { return p.parts[part].inSet || p.sys.Parts[part].Ages() }
+	hasMemory := func(part int) bool {
+		interacts := p.parts[part].inSet
+		return interacts || p.sys.Parts[part].Ages()
+	}
 	for _, b := range p.buffers {
-		if b.tail && slices.ContainsFunc(p.graph.hardDependencies(int(b.node)).parts, remembers) {
+		if b.tail && slices.ContainsFunc(p.graph.hardDependencies(int(b.node)).parts, hasMemory) {
 			return true
 		}
 	}

@@ -12,17 +12,19 @@ type slowStart struct {
 	ratios []float64 // by target: the largest factor by which other active members change the outage rate
 }
 
-// newSlowStart returns a slowStart for a system that moves between several choices of active members. flows[i][j] is
-// the rate per second from choice i to choice j. All ratios of the result are 1 until compare is called.
+// newSlowStart returns a slowStart for a system that moves between two or more choices of active members, such as
+// "db1 is active" and "db2 is active". flows[i][j] is the rate per second from choice i to choice j. All ratios of the
+// result are 1 until compare is called.
 func (p *program) newSlowStart(flows [][]float64) slowStart {
-	var exits []float64
+	var exitRates []float64
 	for _, from := range flows {
-		exits = append(exits, sum(from))
+		exitRates = append(exitRates, sum(from))
 	}
-	slices.Sort(exits)
-	// The start stops mattering once the system has left every choice except the longest-lasting one. That choice has
-	// the lowest exit rate, exits[0], so the second lowest rate decides.
-	return slowStart{time: 1 / exits[1], ratios: slices.Repeat([]float64{1}, len(p.sys.Targets))}
+	slices.Sort(exitRates)
+	// Suppose that db1 stays active for a year on average, and db2 for a day. After a few days, db1 is almost surely
+	// active, whichever was active at the start. So the time is that of the second longest-lasting choice.
+	secondLongestStay := 1 / exitRates[1]
+	return slowStart{time: secondLongestStay, ratios: slices.Repeat([]float64{1}, len(p.sys.Targets))}
 }
 
 // compare records the effect of one choice of active members in s.ratios. atStart holds each target's outage rate with
@@ -51,11 +53,13 @@ func (p *program) outageRates(impacts []impact) []float64 {
 func (p *program) maxStartFactor(target int) float64 { return p.startFactor(target, 0) }
 
 // startFactor returns the factor by which the mean outage rate of target may differ from its steady-state rate, during
-// the first period seconds of a new system. It is the product of the target's ratios in p.slowStarts, or 1 if there are
-// none. Each ratio applies only for the time of its slowStart. If period is 0, all ratios count fully.
+// the first period seconds of a new system. A period of 0 gives the largest factor. The factor is 1 if p has no
+// slowStarts.
 func (p *program) startFactor(target int, period float64) float64 {
 	factor := 1.0
 	for _, s := range p.slowStarts {
+		// The rate differs by the ratio for the first s.time seconds, and not at all afterward. Average that over the
+		// period. For example, a ratio of 3 during a tenth of the period gives 1.2.
 		affectedShare := min(1, s.time/period)
 		factor *= 1 + (s.ratios[target]-1)*affectedShare
 	}

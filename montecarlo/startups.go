@@ -6,19 +6,19 @@ import (
 	"nines/model"
 )
 
-// This file makes rare-event simulation (branches.go) try failures of start dependencies more often.
+// This file makes rare-event simulation try failures of start dependencies more often. That simulation forces a few
+// failures and follows the recovery from them, which is called a branch (see branches.go).
 //
 // For example, pods need a registry in order to start. While the registry is down, pod failures that are usually short
 // pile up. No single failure shows that harm, and the registry may fail far less often than the pods.
-//
-// A part is "behind" a start dependency if the dependency needs it, as the registry needs its disk. Parts of the kind
-// model.ColdStart are skipped, because such a part is only the timer of a service's cold start.
 
-// startShare is the share of branches that begin with a failure behind a start dependency, on top of their usual share.
-// It was chosen by hand, and affects only the width of the intervals.
+// startShare is the share of branches that are set aside to begin with the failure of a start dependency. It was chosen
+// by hand, and affects only the width of the confidence intervals.
 const startShare = 0.4
 
-// behindStarts reports, by part, whether the part is behind some start dependency.
+// behindStarts reports, by part, whether the part is behind a start dependency, that is, whether a start dependency
+// needs it. For example, a registry that pods need in order to start may need a disk. It ignores the start dependencies
+// of a model.ColdStart part, which is only the timer of a service's cold start.
 func (p *program) behindStarts() []bool {
 	var nodes []int
 	for i := range p.sys.Parts {
@@ -57,25 +57,28 @@ func (p *program) favorStartNeeds(first []float64) {
 	}
 }
 
-// withStartFailures returns sizes with extra entries if the system has start dependencies. Each size is a number of
-// failures that a branch may be forced to have. A start dependency takes one more failure, so the extra entries are 2
-// and each size plus one, up to maxForcedFailures. For example, [1, 3] becomes [1, 3, 2, 2, 4].
+// withStartFailures adds to sizes the numbers of failures that an outage takes if a start dependency fails too. Each
+// size is a number of failures that a branch may be forced to have. The result may contain duplicates. It is sizes
+// itself if the system has no start dependencies.
 func (p *program) withStartFailures(sizes []int) []int {
 	if !p.sys.HasStartNeeds() {
 		return sizes
 	}
-	all := append(slices.Clone(sizes), 2)
+	const partAndStartDependency = 2
+	all := append(slices.Clone(sizes), partAndStartDependency)
 	for _, size := range sizes {
-		all = append(all, min(size+1, maxForcedFailures))
+		all = append(all, min(size+1, maxForcedFailures)) // the same failures, and a start dependency
 	}
 	return all
 }
 
-// addStartPartners makes a branch prefer to fail a start dependency after the part that needs it. For example, if a pod
-// needs a registry to start, it adds the parts behind the registry to p.partners of the pod. It also adds them to the
-// partners of everything that can take the pod down, such as its failure domains.
+// addStartPartners makes a branch prefer to fail a start dependency after the part that needs it. p.partners lists, for
+// each part, the parts that a branch prefers to fail next.
+//
+// For example, suppose that a pod needs a registry in order to start. The parts behind the registry then become
+// partners of the pod. They also become partners of everything that can take the pod down, such as its failure domains.
 func (p *program) addStartPartners() {
-	behind := map[int][]int32{} // by node
+	behind := map[int][]int32{} // by node of a start dependency: the parts behind it that can fail
 	for i := range p.sys.Parts {
 		if p.sys.Parts[i].Kind == model.ColdStart {
 			continue

@@ -73,9 +73,8 @@ func isComparable(law dist.Law) bool {
 // newTail returns the biased distribution of a recovery time whose true distribution is law. It returns nil if the
 // tail is not heavy, or so heavy that the weights overflow.
 //
-// Consider outages that take k overlapping failures. The downtime that they cause during a recovery of length t grows
-// as t^k, so a level's importance is its probability times t^k. Each k from 1 to maxOverlap gets an equal share of the
-// draws. In this calculation, times above longest count as longest.
+// The bias favors the levels that cause the most downtime. maxOverlap is the largest number of overlapping failures
+// that an outage is assumed to take. Times above longest are favored no more than longest itself.
 func newTail(law dist.Law, longest float64, maxOverlap int) *tail {
 	mean := law.Mean()
 	// The negated comparison also rejects NaN.
@@ -87,6 +86,9 @@ func newTail(law dist.Law, longest float64, maxOverlap int) *tail {
 		middle := 1.4 * levelChance(level) // 1.4 is about √2, so this is the geometric middle of the level
 		times[level] = min(law.SurvivalQuantile(middle), max(longest, mean)) / mean
 	}
+	// Suppose that an outage takes k overlapping failures. The chance of k-1 more failures during a recovery of length
+	// t grows as t^(k-1), and the outage then lasts for a time that grows as t. So the importance of a level is its
+	// probability times t^k. Each k from 1 to maxOverlap gets an equal share of the draws.
 	t := &tail{shares: make([]float64, tailLevels)}
 	for k := 1; k <= maxOverlap; k++ {
 		importance := make([]float64, tailLevels)
@@ -108,22 +110,26 @@ func newTail(law dist.Law, longest float64, maxOverlap int) *tail {
 // which holds the times whose survival probability is between 2^-(level+1) and 2^-level.
 func levelChance(level int) float64 { return math.Ldexp(1, -level-1) }
 
-// drawLong draws a heavy-tailed recovery time in a branch and updates the likelihood ratio. The nth such draw of a
-// branch is biased with probability 1/(2n²), and unbiased otherwise. That keeps the product of the ratios below 2.8.
+// drawLong draws a heavy-tailed recovery time for timer, with a bias toward long times. It corrects for the bias in
+// the likelihood ratio of the current branch, which is one recovery that rare-event simulation follows.
 func (x *process) drawLong(timer *stateTimer) float64 {
 	b := &x.branches
 	b.longDraws++
+	// The nth draw of a branch is biased with the probability 1/(2n²). A draw multiplies the likelihood ratio by at
+	// most 1/(1-biasChance), and the product of these factors over all n is below 2.8.
 	biasChance := 0.5 / float64(b.longDraws*b.longDraws)
 	u := x.stream.positiveUniform()
 	if x.stream.Float64() < biasChance {
-		// Pick a level by its importance. Its values of u range from levelChance to twice that.
-		u = levelChance(int(timer.tail.pick.draw(&x.stream))) * (1 + x.stream.Float64())
+		level := int(timer.tail.pick.draw(&x.stream))
+		u = levelChance(level) * (1 + x.stream.Float64()) // the level ranges from levelChance to twice that
 	}
-	// density is the density of u under the mixture of both draws. Its true density is 1.
-	density := 1 - biasChance
-	// u lies between 2^(exponent-1) and 2^exponent, so its level is -exponent.
-	_, exponent := math.Frexp(u)
+
+	// The likelihood ratio is the true density of u, which is 1, divided by the density with which u was drawn. Either
+	// kind of draw could have given this u, so both add to that density.
+	density := 1 - biasChance    // from the unbiased draw
+	_, exponent := math.Frexp(u) // u lies between 2^(exponent-1) and 2^exponent, so its level is -exponent
 	if level := max(0, -exponent); level < tailLevels {
+		// The biased draw spreads the share of the level evenly over its width, which is levelChance.
 		density += biasChance * timer.tail.shares[level] / levelChance(level)
 	}
 	b.likelihoodRatio /= density

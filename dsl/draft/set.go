@@ -89,9 +89,10 @@ func (u *update) setParam(d *syntax.Param, p *Param) {
 		if c.Pos.Line != d.EndPos.Line {
 			continue
 		}
-		// The comment marks the old value as a default. Keep its text, but end it with [measured] instead.
-		if meaning, m := trailingMarker(c.Text); m.isDefault() {
-			u.replace(c, marker{tag: tagMeasured}.suffixComment(meaning))
+		// A comment on the same line may end with a tag that marks the old value as a default. Replace that tag
+		// with [measured], and keep the description before it.
+		if description, oldMarker := trailingMarker(c.Text); oldMarker.isDefault() {
+			u.replace(c, marker{tag: tagMeasured}.suffixComment(description))
 		}
 	}
 }

@@ -103,8 +103,9 @@ func (r *reader) atDigitGroup(soFar string, before lexer.Token) bool {
 		return false
 	}
 	group, afterGroup := r.peekAt(1), r.peekAt(2)
-	adjacent := r.RawPeek().Value == "," && group.Pos.Offset == r.Peek().Pos.Offset+1 // no space around the comma
-	if !adjacent || countDigits(group.Value) != 3 {
+	spaceBeforeComma := r.RawPeek().Value != "," // unlike Peek, RawPeek does not skip spaces
+	spaceAfterComma := group.Pos.Offset != r.Peek().Pos.Offset+1
+	if spaceBeforeComma || spaceAfterComma || countDigits(group.Value) != 3 {
 		return false
 	}
 	isShare := strings.HasSuffix(group.Value, "%") || isAnyOf(afterGroup, "%", "nines")

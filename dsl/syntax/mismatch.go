@@ -139,7 +139,7 @@ func (p *parser) reportError(err error, keyword string, n Node) int {
 	s.node = n
 	e := errorAt(s.span(), cmp.Or(m.code, codeUnexpected), "%s", cmp.Or(m.message, s.message()))
 	if s.token.EOF() {
-		e.awaited = m.want.kind
+		e.awaited = m.want.kind // tells an editor which completions to offer
 	}
 	fallback := m.help // the help to use if nothing more specific is found
 	if bracket, ok := p.unclosedBracket(m); ok {
@@ -185,8 +185,8 @@ func (p *parser) siteOf(m *mismatch) errorSite {
 	s.beforePrevious = p.preceding(s.previous)
 	s.next = p.following(s.token)
 	s.previousText = s.previous.Value
-	// Read the word from the source, since a synonym may have been replaced in the token.
-	// A replacement can be longer than the synonym, so its offset may lie beyond the end of the source.
+	// The parser replaces synonyms with keywords in its tokens, so take the word that the user typed from the source.
+	// A keyword can be longer than its synonym, so the offset of a token may lie beyond the end of the source.
 	rest := p.src[min(s.previous.Pos.Offset, len(p.src)):]
 	if s.previous.Type == nameToken && nameLength(rest) > 0 {
 		s.previousText = rest[:nameLength(rest)]

@@ -50,8 +50,8 @@ func (m *Manager) keepResult(f Ref) Ref {
 }
 
 // reclaimAndReorder collects garbage. If reordering is enabled and many nodes survive, it then reorders the variables.
-// The functions in more are extra roots. The next collection is put off until the live nodes have at least doubled, or
-// reach the node limit.
+// The functions in more are extra roots. It also raises m.collectAt, the number of nodes at which an operation collects
+// garbage by itself, to at least twice the live nodes or else to the node limit.
 func (m *Manager) reclaimAndReorder(more ...Ref) {
 	m.reclaim(more)
 	// Reorder by sifting, and do not sift again until the number of live nodes has doubled.

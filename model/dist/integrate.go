@@ -118,9 +118,7 @@ func integratePanel(f func(float64) float64, lo, hi float64) panel {
 }
 
 // initialPanelEnds returns the sorted ends of the initial panels for integrating over [a, b], as distances from a.
-// They include the breaks. The scale of the integrand is unknown before the first break and after the last, so the
-// panels grow quickly there. The first break is divided by e, e^4, e^16 and so on, and the last is multiplied by the
-// same factors.
+// They include the breaks.
 func initialPanelEnds(a, b float64, breaks []float64) []float64 {
 	width := min(b-a, math.MaxFloat64)
 	var all []float64
@@ -136,6 +134,8 @@ func initialPanelEnds(a, b float64, breaks []float64) []float64 {
 			all = append(all, width)
 		}
 	}
+	// The scale of f is unknown before the first break and after the last, so cover those ranges with panels that grow
+	// quickly. Divide the first break by e, e^4, e^16 and so on, and multiply the last break by the same factors.
 	first, last := slices.Min(all), slices.Max(all)
 	for step := 1.0; step < 700; step *= 4 { // Exp overflows a little above 700
 		all = append(all, first*math.Exp(-step), last*math.Exp(step))
@@ -156,7 +156,7 @@ const minDistance = 1e-250
 //
 // The estimate is the difference from the embedded 10-point Gauss rule. QUADPACK's empirical formula scales it down,
 // because the Kronrod rule is far more accurate. It is never below the rounding error of the sum.
-func kronrod(g func(float64) float64, width float64) (value, size, err float64) {
+func kronrod(g func(float64) float64, width float64) (value, absIntegral, err float64) {
 	half := width / 2
 	var low, high [11]float64 // the values of g at the nodes left and right of the center
 	for i, x := range kronrodNodes {
@@ -169,7 +169,7 @@ func kronrod(g func(float64) float64, width float64) (value, size, err float64) 
 			w /= 2
 		}
 		value += w * (low[i] + high[i])
-		size += w * (math.Abs(low[i]) + math.Abs(high[i]))
+		absIntegral += w * (math.Abs(low[i]) + math.Abs(high[i]))
 		if i%2 == 1 { // a node of the Gauss rule
 			gauss += gaussWeights[i/2] * (low[i] + high[i])
 		}
@@ -184,8 +184,8 @@ func kronrod(g func(float64) float64, width float64) (value, size, err float64) 
 		err = spread * min(1, math.Pow(200*err/spread, 1.5)) // QUADPACK's formula
 	}
 	const roundoff = 0x1p-53 // the relative error of one operation
-	err = max(err, 100*roundoff*size)
-	return half * value, half * size, half * err // scale from the rule's interval [-1, 1] to the width
+	err = max(err, 100*roundoff*absIntegral)
+	return half * value, half * absIntegral, half * err // scale from the rule's interval [-1, 1] to the width
 }
 
 // The nodes and weights of the rules on [-1, 1], to 20 digits. The rules are symmetric, so the negative nodes are left

@@ -30,32 +30,39 @@ func (d *Decay) Survival(t float64) (p, err float64) {
 //
 // The error wraps ErrWork if the two slowest decay rates are too close to separate. Other errors are as for Passage.
 func (r *Passage) Decay() (*Decay, error) {
-	// This is inverse iteration. Let s be the initial distribution, and A the negated generator without the target
-	// states. The elements of s A^-k add up to E[T^k]/k!, where T is the passage time. As k grows, the slowest decay
-	// dominates that sum. Each step from k to k+1 solves the linear system p, without subtractions.
-	p := r.beforeTarget
-	for k, i := range p.states {
-		p.start[k] = r.initial[i]
+	system := r.beforeTarget // the linear system for the time spent in each state on the way to the target
+	for k, state := range system.states {
+		system.start[k] = r.initial[state]
 	}
-	means, err := p.inverseIteration()
+	means, err := system.inverseIteration()
 	if err != nil {
 		return nil, err
 	}
-	mean := means[len(means)-1]
-	d := &Decay{Rate: 1 / mean, Weight: 1, Settled: make([]float64, len(r.initial))}
-	// The product of the first k means is E[T^k]/k!, which approaches Weight * mean^k.
-	for _, m := range means {
-		d.Weight *= m / mean
+	// The last step starts from the quasi-stationary distribution. From there, the time to the target is exponential,
+	// so its rate is 1 over its mean.
+	lastMean := means[len(means)-1]
+	d := &Decay{Rate: 1 / lastMean, Weight: 1, Settled: make([]float64, len(r.initial))}
+
+	// Weight follows from two expressions for E[T^k]/k!, where T is the passage time and k is len(means):
+	//
+	//   - It equals the product of the means. Both are the sum of the vector s A^-k, where s is the initial
+	//     distribution, and A is the negated generator without the target states.
+	//   - For a large k, only the tail of T matters. The tail Weight*exp(-t/lastMean) gives Weight * lastMean^k.
+	//
+	// So Weight is the product of the means, divided by lastMean^k.
+	for _, mean := range means {
+		d.Weight *= mean / lastMean
 	}
 	d.Next = secondRate(d.Rate, means)
-	for k, i := range p.states {
-		d.Settled[i] = p.start[k]
+	for k, state := range system.states {
+		d.Settled[state] = system.start[k]
 	}
 	return d, nil
 }
 
 // inverseIteration moves p.start toward the quasi-stationary distribution. Each step starts the chain from p.start and
 // calculates the mean time until it leaves p.states. The share of that time spent in each state is the next p.start.
+// Finding these times takes no subtractions.
 //
 // The iteration stops when the mean no longer changes. It returns the mean of each step, and takes at least two steps.
 // The error wraps ErrWork if the means do not settle.
@@ -93,18 +100,22 @@ func (p *sojourn) inverseIteration() (means []float64, err error) {
 func changeAt(means []float64, i int) float64 { return math.Abs(means[i]/means[i-1] - 1) }
 
 // secondRate estimates the second slowest decay rate from the slowest rate and the means of the inverse iteration.
-// The relative change between two successive means shrinks by the ratio of the two rates in each step.
+//
+// The change between two successive means shrinks in each step, by the factor second rate / slowest rate. For example,
+// if the changes are 1e-2, 1e-4 and 1e-6, the second rate is 100 times the slowest.
 func secondRate(slowest float64, means []float64) float64 {
 	// Compare the first change with the second to last, because the last change is mostly rounding error.
 	const first = 1
 	late := len(means) - 2
 	firstChange := changeAt(means, first)
-	if late > first {
+	if steps := late - first; steps > 0 {
 		lateChange := max(changeAt(means, late), roundoff)
 		if firstChange > lateChange {
-			return slowest * math.Pow(firstChange/lateChange, 1/float64(late-first))
+			factorPerStep := math.Pow(firstChange/lateChange, 1/float64(steps))
+			return slowest * factorPerStep
 		}
 	}
-	// There is no trend to measure, so take the first change itself as the ratio.
+	// There are too few changes, or they do not shrink. Assume that firstChange is what one step leaves of a change
+	// of 1, so that the factor is 1/firstChange.
 	return slowest / max(firstChange, roundoff)
 }

@@ -64,6 +64,7 @@ func writeParagraph(c draw.Canvas, font Font, text string, y vg.Length) vg.Lengt
 	for _, line := range font.Wrap(text, c.Size().X) {
 		y -= font.Size * leading
 		baseline := y + font.Size*(leading-1) // one font size below the top of the line
+		// Right is the side of the point on which the text goes, so the text is left-aligned.
 		font.Write(c, vg.Point{X: c.Min.X, Y: baseline}, Right, line)
 	}
 	return y

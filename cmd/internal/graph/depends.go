@@ -221,9 +221,12 @@ func (b *builder) addPart(part int) int {
 	if p.Kind == model.Domain {
 		kind = Domain
 	}
-	alike := b.alike[part]       // the parts that share this node
-	array := model.Array(p.Name) // the name without its last index
-	isWholeArray := len(alike) == len(b.arrays[arrayKey{name: array, kind: p.Kind}])
+	// Suppose that part is lb[2] of the array lb. If all members of lb have the same dependents, they share the node
+	// "lb". Otherwise lb[2] shares a node with the members that are alike, and the first of them gives the ID.
+	alike := b.alike[part]
+	array := model.Array(p.Name)
+	allMembers := b.arrays[arrayKey{name: array, kind: p.Kind}]
+	isWholeArray := len(alike) == len(allMembers)
 	id := array
 	if !isWholeArray {
 		id = b.System.Parts[alike[0]].Name

@@ -56,9 +56,9 @@ func (e *evaluation) summarize(pending bool) *Summary {
 		s.Lines = append(s.Lines, Line{Label: line.Label, Text: line.Text, Definitions: line.Definitions})
 	}
 
-	// A note will explain why each of these measures is missing, if it is. The causes of downtime are always on the
-	// list, because the page always has a place for them.
-	missing := []model.Measure{model.CausesOfDowntime}
+	// Each of these measures gets a note that explains why it is missing, if the result lacks it. The causes of
+	// downtime are always included, because the page always has a place for them.
+	toExplain := []model.Measure{model.CausesOfDowntime}
 	for _, v := range text.Missing {
 		if pending && v.Measure == model.MTTF && mayBeSimulated(e.shown, v.Measure) {
 			line := &s.Lines[timeToFailureLine(text)]
@@ -66,7 +66,7 @@ func (e *evaluation) summarize(pending bool) *Summary {
 			line.Pending = true
 			continue
 		}
-		missing = append(missing, v.Measure)
+		toExplain = append(toExplain, v.Measure)
 	}
 	if text.Measure == model.Availability { // the measure in the headline
 		s.Causes = causeRows(e.shown)
@@ -74,7 +74,7 @@ func (e *evaluation) summarize(pending bool) *Summary {
 
 	values := slices.Concat(text.Shown, e.requirementValues)
 	s.Legend = legend(values)
-	notes := e.notesAbout(values, missing)
+	notes := e.notesAbout(values, toExplain)
 	for _, note := range notes {
 		s.Notes = append(s.Notes, newDiagnostic(e.File, note))
 	}

@@ -156,19 +156,24 @@ func tooManyStates(limit size) error {
 	return fmt.Errorf("%w: more than %.0f states", markov.ErrSize, limit.states)
 }
 
-// statesOfFreeFailures returns a lower bound on the number of states of c, without exploring any. It considers only the
-// components that can fail regardless of each other. A set of n interchangeable ones has at least n+1 states, because
-// lumping never merges states with different numbers of failures. The bound is the product over these sets. It is 1 if
-// c limits the number of simultaneous failures.
+// statesOfFreeFailures returns a lower bound on the number of states of c, without exploring any. It counts the
+// combinations of failed components, among the components that can fail regardless of each other. It returns 1 if c
+// limits the number of simultaneous failures.
+//
+// The chain records how many interchangeable components have failed, but not which ones. So three replicas (0 to 3
+// failed) and one database (0 or 1 failed) give 4 * 2 states.
 func (c *Chain) statesOfFreeFailures() float64 {
 	if c.failureCap > 0 || c.MaxFailed > 0 { // the chain leaves out most combinations
 		return 1
 	}
+	// Each class lists units that are interchangeable, such as three zones with everything in them. The k-th components
+	// of these units are interchangeable too.
 	interchangeable := model.NewDisjointSets(len(c.Parts))
-	for _, units := range c.Symmetry {
-		for _, unit := range units[1:] {
+	for _, class := range c.Symmetry {
+		firstUnit := class[0]
+		for _, unit := range class[1:] {
 			for k, part := range unit {
-				interchangeable.Join(units[0][k], part)
+				interchangeable.Join(firstUnit[k], part)
 			}
 		}
 	}
@@ -192,7 +197,8 @@ func (c *Chain) freeFailures() []int {
 	skeleton := c.skeleton()
 	state := decodeState(c.startName, nil)
 	var failed []int
-	for _, clock := range c.Running(state, nil) {
+	initialClocks := c.Running(state, nil)
+	for _, clock := range initialClocks {
 		part, _, _ := c.Owner(clock.Clock)
 		if part == model.None || state[part] != operational { // not the failure clock of an operational component
 			continue
@@ -200,7 +206,7 @@ func (c *Chain) freeFailures() []int {
 		if clock.Speed == 0 || math.IsInf(clock.Law.Mean(), 1) { // it never fires
 			continue
 		}
-		running := c.Running(state, nil)
+		running := c.Running(state, nil) // state now includes the earlier failures, which may have stopped the clock
 		stillRuns := func(r model.Running) bool { return r.Clock == clock.Clock && r.Speed > 0 }
 		if !slices.ContainsFunc(running, stillRuns) {
 			continue
@@ -238,7 +244,12 @@ func (c *Chain) forecast(events []calendarEvent, limit size) (least size, spent 
 	search := &skeletonSearch{chain: c, seen: map[string]bool{truncatedState: true}}
 	skeleton := c.skeleton()
 	eventsByKind := lists.Group(events, calendarEvent.kind)
-	search.add(c.startName, 1) // any rate but 0 will do
+	search.add(c.startName)
+	addSuccessor := func(name string, rate float64) {
+		if rate != 0 {
+			search.add(name)
+		}
+	}
 	for visits := 0.0; len(search.stack) > 0; visits++ {
 		allowedVisits := freeVisits + search.least.states/statesPerVisit
 		if visits >= allowedVisits || search.least.exceeds(limit) || c.ctx.Err() != nil {
@@ -246,9 +257,9 @@ func (c *Chain) forecast(events []calendarEvent, limit size) (least size, spent 
 		}
 		name := search.pop()
 		firstSuccessor := len(search.stack)
-		skeleton.transitions(name, search.add)
+		skeleton.transitions(name, addSuccessor)
 		for _, alike := range eventsByKind { // events of one kind have the same effect, so try only the first
-			skeleton.afterCalendarEvent(decodeState(name, nil), alike[0].rounds, search.add)
+			skeleton.afterCalendarEvent(decodeState(name, nil), alike[0].rounds, addSuccessor)
 		}
 		// Sort the successors just pushed, so that the one that represents the most states is visited next.
 		slices.SortStableFunc(search.stack[firstSuccessor:], func(a, b skeletonState) int {
@@ -273,9 +284,9 @@ type skeletonState struct {
 	represents float64 // the number of states that it represents in the chain with all phases
 }
 
-// add counts the named state and pushes it on the stack, unless it has been seen or the rate that leads to it is 0.
-func (s *skeletonSearch) add(name string, rate float64) {
-	if rate == 0 || s.seen[name] {
+// add counts the named state and pushes it on the stack, unless it has been seen.
+func (s *skeletonSearch) add(name string) {
+	if s.seen[name] {
 		return
 	}
 	s.seen[name] = true
@@ -312,12 +323,13 @@ func (c *Chain) skeleton() *Chain {
 // on the steps of work to visit them. All phases of s must be 0. It overwrites c.runningClocks.
 func (c *Chain) sizeOf(s model.Joint) size {
 	c.runningClocks = c.Running(s, c.runningClocks)
+	// A visit to a state fires each running clock once. A shock, which can fail several components at once, may have
+	// many outcomes. fireClock charges an extra firing for each outcome after the first paidOutcomes.
 	firings := len(c.runningClocks)
 	for _, clock := range c.runningClocks {
-		// A shock, which can fail several components at once, costs one more firing for each further outcome, as in
-		// fireClock. Hits returns the components that the shock may fail.
 		if _, _, shock := c.Owner(clock.Clock); shock != model.None && dist.Memoryless(clock.Law) {
-			firings += max(0, c.countOutcomes(s, c.Hits(s, clock.Clock))-paidOutcomes)
+			outcomes := c.countOutcomes(s, c.Hits(s, clock.Clock))
+			firings += max(0, outcomes-paidOutcomes)
 		}
 	}
 	states := c.phaseCombinations(s, c.runningClocks)
@@ -326,20 +338,21 @@ func (c *Chain) sizeOf(s model.Joint) size {
 
 // phaseCombinations returns a lower bound on the number of states of c that differ from s only in the phases of their
 // clocks. All phases of s must be 0, and running must list its clocks.
+//
+// The bound is the product of the numbers of phases of the running clocks. The product is smaller if clocks share
+// their phase, or if they are interchangeable (see lumpedFactor).
 func (c *Chain) phaseCombinations(s model.Joint, running []model.Running) float64 {
-	// Count the combinations of phases separately for each component, standby, quorum or shock that owns clocks.
+	// The result is the product of one factor for each owner of clocks: a component, standby, quorum or shock.
 	owners := len(c.phases.offsets) - 1 // offsets has an extra entry at its end
-	byOwner := slices.Repeat([]float64{1}, owners)
-	// In a symmetric standby, all members are interchangeable, and so are its clocks with the same distribution.
-	// equalBefore counts the clocks seen so far, by standby and distribution.
+	factors := slices.Repeat([]float64{1}, owners)
 	type clockKind struct {
-		group int
+		group int // the standby that owns the clock
 		law   *phaseType
 	}
-	equalBefore := map[clockKind]float64{}
+	equalBefore := map[clockKind]float64{} // the number of clocks of each kind so far
 	for _, clock := range running {
-		// These clocks never leave phase 0.
-		if clock.Speed == 0 || dist.Memoryless(clock.Law) || c.endsByCalendar(clock.Clock) {
+		staysInPhase0 := clock.Speed == 0 || dist.Memoryless(clock.Law) || c.endsByCalendar(clock.Clock)
+		if staysInPhase0 {
 			continue
 		}
 		if c.synchronousClocks(s, clock)[0] != clock.Clock {
@@ -351,38 +364,47 @@ func (c *Chain) phaseCombinations(s model.Joint, running []model.Running) float6
 		owner := c.ownerOf(clock.Clock)
 		switch {
 		case shock != model.None: // the clocks of a shock share their phase
-			byOwner[owner] = max(byOwner[owner], phases)
+			factors[owner] = max(factors[owner], phases)
 		case slices.Contains(c.symmetricStandbys, group):
-			// The clocks with the same distribution are interchangeable, as in lumpCombinations.
+			// The members of this standby are interchangeable, and so are its clocks with the same distribution.
 			kind := clockKind{group: group, law: law}
-			byOwner[owner] *= (phases + equalBefore[kind]) / (equalBefore[kind] + 1)
+			factors[owner] *= lumpedFactor(phases, equalBefore[kind])
 			equalBefore[kind]++
 		default: // the owner's clocks take their phases independently
-			byOwner[owner] *= phases
+			factors[owner] *= phases
 		}
 	}
-	for _, units := range c.Symmetry {
-		c.lumpCombinations(s, units, byOwner)
+	for _, class := range c.Symmetry {
+		c.lumpCombinations(s, class, factors)
 	}
 	total := 1.0
-	for _, n := range byOwner {
-		total *= n
+	for _, factor := range factors {
+		total *= factor
 	}
 	return total
 }
 
-// lumpCombinations reduces the counts in combinations to allow for the lumping of a [Class] of interchangeable units.
-// On entry, combinations[i] is the number of combinations of phases of component i. Afterward, only the product of all
-// entries is meaningful.
+// lumpedFactor returns the factor by which one more clock multiplies the number of combinations of phases. The clock
+// has n phases, and is interchangeable with equalBefore clocks that have been counted already.
 //
-// Suppose that m units are in the same state in s, and each has n combinations. Lumping ignores their order, which
-// leaves C(n+m-1, m) combinations instead of n^m. For example, two units with three each leave 6 instead of 9.
-func (c *Chain) lumpCombinations(s model.Joint, units Class, combinations []float64) {
+// The chain ignores the order of interchangeable clocks, which is called lumping. Two clocks with three phases each
+// then have 6 combinations instead of 9: 00, 01, 02, 11, 12 and 22. In general, m clocks have C(n+m-1, m) combinations.
+// That is n/1 * (n+1)/2 * ... * (n+m-1)/m, with one factor for each clock.
+func lumpedFactor(n, equalBefore float64) float64 { return (n + equalBefore) / (equalBefore + 1) }
+
+// lumpCombinations lowers the product of factors, so that it ignores the order of interchangeable units. A unit is a
+// component, or a failure domain with the components in it. Two of the given units are interchangeable if they are in
+// the same state in s.
+//
+// On entry, factors[i] is the number of combinations of phases of component i. Afterward, only the product of all
+// factors is meaningful.
+func (c *Chain) lumpCombinations(s model.Joint, units Class, factors []float64) {
 	for i, unit := range units {
+		// Treat the unit like one clock with n phases. Its first component will hold the factor of the whole unit.
 		n := 1.0
 		for _, part := range unit {
-			n *= combinations[part]
-			combinations[part] = 1
+			n *= factors[part]
+			factors[part] = 1
 		}
 		if n == 1 {
 			continue
@@ -393,7 +415,6 @@ func (c *Chain) lumpCombinations(s model.Joint, units Class, combinations []floa
 				equalBefore++
 			}
 		}
-		// Over the m equal units, these factors multiply to n/1 * (n+1)/2 * ... * (n+m-1)/m, which is C(n+m-1, m).
-		combinations[unit[0]] = (n + float64(equalBefore)) / float64(equalBefore+1)
+		factors[unit[0]] = lumpedFactor(n, float64(equalBefore))
 	}
 }

@@ -45,8 +45,10 @@ func (t *Tree) Diagram(
 	best, err := m.diagram(m.depthFirst(outputs, listedOrder), within(budget))
 	if errors.Is(err, bdd.ErrNodes) {
 		orders := m.orders()
-		// race tries the orders in turns, and calls tryOther once they have used this many nodes together.
-		patience := min(edges*edges/edgePairsPerNode, maxNodesBeforeElimination)
+		// Planning a variable elimination takes about as long as building this many nodes. race tries the orders in
+		// turns, and calls tryOther once they have used that many nodes together.
+		planningCost := edges * edges / edgePairsPerNode
+		patience := min(planningCost, maxNodesBeforeElimination)
 		best, err = m.race(ctx, orders, maxNodes, patience, tryOther)
 		if best == nil && err == nil { // the caller has switched to another method
 			return nil, nil
@@ -60,7 +62,8 @@ func (t *Tree) Diagram(
 	if err != nil {
 		return nil, err
 	}
-	// The diagram fits, but may be too large once its modules are expanded. Reordering can shrink it.
+	// So far, each module has counted as a single input. Compose will put in its whole diagram wherever it is used,
+	// which may exceed maxNodes. Reordering can shrink the result.
 	if best.size() > maxNodes {
 		best.manager.Reorder()
 	}

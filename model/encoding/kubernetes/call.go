@@ -343,23 +343,23 @@ func isAddressSetting(name string) bool {
 // readArguments adds calls from w to the known hosts in the command and arguments of a container. For a
 // Cloud SQL proxy, it adds a call to the database.
 func (d *decoder) readArguments(w *workload, container *yaml.Node, env environment) {
-	pendingFlag := "" // the previous argument, if it is a flag that takes this one as its value
+	previousFlag := "" // such as "--db", while the loop is at the argument "host" of "--db host"
 	for _, argument := range slices.Concat(container.Get("command").Items(), container.Get("args").Items()) {
 		text := env.expand(argument.Text())
 		isFlag := strings.HasPrefix(text, "-")
-		beforeEquals, _, hasValue := strings.Cut(text, "=")
-		// The source of a call is the flag that its address belongs to: "--db" for "--db=host" and for "--db host".
-		flag := pendingFlag
-		if isFlag && !strings.ContainsAny(beforeEquals, " \n") {
-			flag = beforeEquals
+		name, _, hasValue := strings.Cut(text, "=")
+		// Find the flag that this argument belongs to. It is "--db" for both "--db=host" and "--db host".
+		flag := previousFlag
+		if isFlag && !strings.ContainsAny(name, " \n") { // the name of a flag is a single word
+			flag = name
 		}
-		for _, a := range topology.Addresses(pendingFlag, text) {
+		for _, a := range topology.Addresses(previousFlag, text) {
 			a.Certain = false // an argument can name anything, so ignore unknown hosts
 			d.callAddress(w, address{Address: a, source: cmp.Or(flag, "arguments"), at: argument.Pos()}, noDoubt)
 		}
-		pendingFlag = ""
-		if isFlag && !hasValue {
-			pendingFlag = flag
+		previousFlag = ""
+		if isFlag && !hasValue { // the next argument may be its value
+			previousFlag = flag
 		}
 		d.callCloudSQL(w, container, text, argument.Pos())
 	}

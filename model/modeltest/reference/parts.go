@@ -132,13 +132,15 @@ func (in *Interpreter) fail(s state, i, mode int, rate float64, to emit) {
 func (in *Interpreter) loseData(s state, i int, loses model.Prob, first int, rate float64, to emit) {
 	for c := first; c < len(in.copies) && loses.P > 0; c++ {
 		if in.liesIn(in.copies[c], i) {
+			// Split off the case that copy c is destroyed. The recursive call decides the later copies for that case.
 			lost := s
 			lost.parts[i].lostData |= 1 << c
 			in.loseData(lost, i, loses, c+1, rate*loses.P, to)
-			rate *= loses.Q // Q is 1 - P: from here on, copy c has survived
+			// Continue with the case that copy c survives, which has the probability Q = 1 - P.
+			rate *= loses.Q
 		}
 	}
-	to(s, rate)
+	to(s, rate) // all of in.copies[first:] have survived
 }
 
 // liesIn reports whether the part inner is the part outer, or is directly or indirectly in the failure domain outer.
@@ -296,9 +298,9 @@ func (in *Interpreter) snapshot(s *state) model.Snapshot {
 	}
 	for k, node := range in.slotNodes {
 		snapshot.Active[node] = append(snapshot.Active[node], int(s.slots[k].member))
-		// NoAnswer is worse than a wrong answer, which is worse than OK.
-		answer := in.answer(s, k)
-		if answer != model.OK && snapshot.Groups[node] != model.NoAnswer {
+		// NoAnswer is worse than WrongAnswer, which is worse than OK.
+		answer, worstSoFar := in.answer(s, k), snapshot.Groups[node]
+		if answer == model.NoAnswer || (answer == model.WrongAnswer && worstSoFar == model.OK) {
 			snapshot.Groups[node] = answer
 		}
 	}

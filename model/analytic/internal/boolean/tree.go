@@ -142,18 +142,19 @@ func (t *faultTree) isBoolean(node int) bool {
 // observesOnlyUpOrDown describes a node that sees only whether a component works, and no further conditions.
 const observesOnlyUpOrDown structure.Observable = 0
 
-// upOrDown reports whether part and its enclosing domains always look either up or down to the node that uses the
-// part. o says which other conditions that node can see. For example, a pool sees undetected failures, so upOrDown is
-// false for a member of a pool that can fail undetected.
-func upOrDown(sys *model.System, part int, o structure.Observable) bool {
-	for _, p := range sys.WithEnclosing(part) {
+// upOrDown reports whether part always looks either up or down to the node that uses it. The same must be true of the
+// failure domains that enclose the part. observed says which special conditions the node can tell from up and down. For
+// example, a pool observes undetected failures, so the result is false for a pool member that can fail undetected.
+func upOrDown(sys *model.System, part int, observed structure.Observable) bool {
+	for _, p := range sys.WithEnclosing(part) { // the part itself comes first, and then its domains
 		for _, state := range sys.Parts[p].Automaton.States {
-			if c := o.Observe(state.Condition); c != model.Up && c != model.Down {
+			if looks := observed.Observe(state.Condition); looks != model.Up && looks != model.Down {
 				return false
 			}
 		}
-		// Of the conditions in o, only an undetected failure (Lost) of a domain passes on to its members.
-		o &= structure.ObservesLost
+		// The remaining parts are domains. The only special condition that a domain passes on to its members is an
+		// undetected failure (Lost).
+		observed &= structure.ObservesLost
 	}
 	return true
 }

@@ -12,10 +12,12 @@ import (
 	"nines/model/markov"
 )
 
-// A Kind is a [Cell] that is prepared for evaluation. Identical cells share one Kind.
+// A Kind is a [Cell] that is prepared for evaluation. A cell is a submodel of interacting components, such as a
+// database with its standby. Identical cells share one Kind.
 //
-// A Kind groups the states of the cell's chain by their surroundings: the joint state of the failure domains that the
-// cell is in. For example, a database in zones a and b has one group of states for "a is down and b is up".
+// A Kind groups the states of the cell's Markov chain by their surroundings: the joint state of the failure domains
+// that the cell is in. For example, a database in zones a and b has one group of states for "a is down and b is up".
+// Methods identify surroundings by their index. They take a distribution over the states of one group.
 //
 // A Kind caches its transition matrices, and is safe for concurrent use.
 type Kind struct {
@@ -53,17 +55,17 @@ func NewKind(cell Cell, domains []Domain) *Kind {
 	}
 	c.statesIn = make([][]int, count)
 	c.steady = make([][]float64, count)
-	// cell.States[i] holds the state of each domain around the cell, in state i of the chain.
-	for i, states := range cell.States {
-		at := c.index(func(k int) int { return states[k] })
+	for i, domainStates := range cell.States { // the state of each domain around the cell, in state i of the chain
+		at := c.index(func(k int) int { return domainStates[k] })
 		c.surroundingsOf = append(c.surroundingsOf, at)
 		c.position = append(c.position, len(c.statesIn[at]))
 		c.statesIn[at] = append(c.statesIn[at], i)
 		c.steady[at] = append(c.steady[at], cell.Steady[i])
 	}
 	for at, states := range c.statesIn {
-		// Restrict the chain to these states, and to the transitions that no domain or shock causes.
-		own, _ := cell.Chain.Only(states, cell.IsOwn, markov.Options{}) // a subchain of a valid chain is valid
+		// Restrict the chain to these states, and to the transitions that no domain or shock causes. That cannot fail,
+		// because a subchain of a valid chain is valid.
+		own, _ := cell.Chain.Only(states, cell.IsOwn, markov.Options{})
 		c.own = append(c.own, own)
 		for i := range own.Len() {
 			c.maxRate = max(c.maxRate, own.ExitRate(i))
@@ -74,7 +76,7 @@ func NewKind(cell Cell, domains []Domain) *Kind {
 }
 
 // index returns the index of the surroundings in which the k-th domain around the cell is in state(k). The states are
-// the digits of a mixed-radix number.
+// the digits of a mixed-radix number. For two domains with three states each, the index is 3*state(0) + state(1).
 func (c *Kind) index(state func(k int) int) int {
 	at := 0
 	for k, size := range c.domainSizes {
@@ -122,15 +124,15 @@ func (c *Kind) afterJump(p []float64, from, to int) []float64 {
 	return next
 }
 
-// afterStrike returns the cell's state distribution right after a shock strikes. p is the distribution just before
-// the strike, and at is the index of the surroundings. The environment lists its shocks among its domains, and shock
-// is an index into that list. rate is the number of strikes per second.
-func (c *Kind) afterStrike(p []float64, at, shock int, rate float64) []float64 {
+// afterStrike returns the cell's state distribution right after a shock strikes in the given surroundings. p is the
+// distribution just before the strike. The environment lists its shocks among its domains, and shock is an index into
+// that list. rate is the number of strikes per second.
+func (c *Kind) afterStrike(p []float64, surroundings, shock int, rate float64) []float64 {
 	next := make([]float64, len(p))
-	for i, state := range c.statesIn[at] {
+	for i, state := range c.statesIn[surroundings] {
 		spared := 1.0 // the probability that the strike leaves this state unchanged
 		for j, outcomeRate := range c.Chain.From(state) {
-			if c.Shock(state, j) == shock && c.surroundingsOf[j] == at {
+			if c.Shock(state, j) == shock && c.surroundingsOf[j] == surroundings {
 				// One strike leads to state j with the probability outcomeRate/rate.
 				next[c.position[j]] += p[i] * outcomeRate / rate
 				spared -= outcomeRate / rate
@@ -153,29 +155,29 @@ func advance(next, p [][]float64, m []blas64.General) {
 // vector returns a BLAS vector that shares the storage of p.
 func vector(p []float64) blas64.Vector { return blas64.Vector{N: len(p), Inc: 1, Data: p} }
 
-// meanMatrix returns the weighted mean of c.transitionMatrix(at, t) over each t in times.
-func (c *Kind) meanMatrix(at int, times, weights []float64) blas64.General {
-	mean := zeros(len(c.statesIn[at]))
+// meanMatrix returns the weighted mean of c.transitionMatrix(surroundings, t) over each t in times.
+func (c *Kind) meanMatrix(surroundings int, times, weights []float64) blas64.General {
+	mean := zeros(len(c.statesIn[surroundings]))
 	for k, t := range times {
-		floats.AddScaled(mean.Data, weights[k], c.transitionMatrix(at, t).Data)
+		floats.AddScaled(mean.Data, weights[k], c.transitionMatrix(surroundings, t).Data)
 	}
 	return mean
 }
 
-// transitionMatrix returns the cell's transition probabilities over time seconds, while its surroundings stay at index
-// at. It uses uniformization (Jensen 1953) for a short time, and squaring otherwise. Both add only positive terms.
+// transitionMatrix returns the cell's transition probabilities over time seconds, while its surroundings stay the same.
+// It uses uniformization (Jensen 1953) for a short time, and squaring otherwise. Both add only positive terms.
 // The result is cached and must not be changed.
-func (c *Kind) transitionMatrix(at int, time float64) blas64.General {
-	key := matrixKey{surroundings: at, time: time}
+func (c *Kind) transitionMatrix(surroundings int, time float64) blas64.General {
+	key := matrixKey{surroundings: surroundings, time: time}
 	if m, known := c.matrices.Load(key); known {
 		return m.(blas64.General)
 	}
 	var m blas64.General
 	if time*c.maxRate <= 1 {
-		m = c.uniformize(at, time)
+		m = c.uniformize(surroundings, time)
 	} else {
 		// Squaring twice multiplies the time by 4.
-		m = squared(squared(c.transitionMatrix(at, time/4)))
+		m = squared(squared(c.transitionMatrix(surroundings, time/4)))
 	}
 	c.matrices.Store(key, m)
 	return m
@@ -192,10 +194,10 @@ func squared(m blas64.General) blas64.General {
 }
 
 // uniformize calculates the result of transitionMatrix for a time of at most 1/c.maxRate.
-func (c *Kind) uniformize(at int, time float64) blas64.General {
+func (c *Kind) uniformize(surroundings int, time float64) blas64.General {
 	// The result is the sum over k of Poisson(k; maxRate*time) * P^k, where P is the matrix of uniformizedStep.
 	const negligibleWeight = 1e-20
-	n := len(c.statesIn[at])
+	n := len(c.statesIn[surroundings])
 	weight := math.Exp(-c.maxRate * time) // the Poisson probability of k steps
 	power := zeros(n)                     // the k-th power of the uniformized chain's matrix
 	total := zeros(n)
@@ -205,19 +207,20 @@ func (c *Kind) uniformize(at int, time float64) blas64.General {
 	}
 	for k := 1; weight > negligibleWeight; k++ {
 		weight *= c.maxRate * time / float64(k)
-		power = c.uniformizedStep(at, power)
+		power = c.uniformizedStep(surroundings, power)
 		floats.AddScaled(total.Data, weight, power.Data)
 	}
 	return total
 }
 
-// uniformizedStep returns P*m, where P is the one-step matrix of the chain c.own[at] after uniformization.
-func (c *Kind) uniformizedStep(at int, m blas64.General) blas64.General {
+// uniformizedStep returns P*m, where P is the one-step matrix of the chain c.own[surroundings] after uniformization.
+func (c *Kind) uniformizedStep(surroundings int, m blas64.General) blas64.General {
+	chain := c.own[surroundings]
 	next := zeros(m.Rows)
 	for i := range m.Rows {
 		// P is I + Q/maxRate for the generator Q: first its diagonal entry, then the transitions.
-		floats.AddScaled(row(next, i), 1-c.own[at].ExitRate(i)/c.maxRate, row(m, i))
-		for j, rate := range c.own[at].From(i) {
+		floats.AddScaled(row(next, i), 1-chain.ExitRate(i)/c.maxRate, row(m, i))
+		for j, rate := range chain.From(i) {
 			floats.AddScaled(row(next, i), rate/c.maxRate, row(m, j))
 		}
 	}

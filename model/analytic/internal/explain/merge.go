@@ -21,8 +21,9 @@ func HasModuleEvents(x *model.Explanation) bool {
 	return slices.ContainsFunc(x.Singles, func(s model.Single) bool { return s.Cause == causeModule })
 }
 
-// TakeCutSets copies three lists from outline to x: the single points of failure, the cut sets, and the effects of
-// losing each failure domain. If x already has a probability for one of the events or cut sets, it keeps that value.
+// TakeCutSets replaces three lists in x with those of outline: the single points of failure, the cut sets, and the
+// effects of losing each failure domain. An outline has no probabilities, so TakeCutSets first writes into outline the
+// probabilities that x has for the same events and cut sets.
 func TakeCutSets(x, outline *model.Explanation) {
 	for i := range outline.Singles {
 		single := &outline.Singles[i]
@@ -83,7 +84,8 @@ func ToleratedFixes(sys *model.System, x, outline *model.Explanation) []model.Im
 		if slices.ContainsFunc(listed, hasSameEdits) {
 			continue
 		}
-		// The solver blames the dependency as a whole, so add its event to a fix for any cause inside it.
+		// The causes of downtime in x name only the dependency as a whole, such as a service, and not the database
+		// inside it. RankByCauses matches them against fix.Affects, so add the service to a fix of the database.
 		isInside := false
 		for _, d := range dependencies {
 			if slices.ContainsFunc(fix.Affects, func(e model.Event) bool { return d.inside[e] }) {
@@ -113,10 +115,13 @@ func RateFixes(ctx context.Context, x *model.Explanation, fixes []model.Improvem
 			continue
 		}
 		r, _ := opts.Evaluate(ctx, changed, x.Target.Name, request, opts.Limits) // an error leaves r empty
+		// Compare the unavailability without and with the fix.
+		before := x.Down
 		after, known := r.Find(model.Unavailability)
+		isPreciseEnough := known && rateUnavailability(after, before) == rated
 		switch {
-		case known && rateUnavailability(after, x.Down) == rated: // precise enough to compare with the old x.Down
-			setEffect(&fix, x.Down, after.Value)
+		case isPreciseEnough:
+			setEffect(&fix, before, after.Value)
 			x.AddFix(fix)
 		case !fix.Change.Softens():
 			x.Open = append(x.Open, fix)

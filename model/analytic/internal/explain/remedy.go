@@ -61,8 +61,7 @@ func AddRemedies(ctx context.Context, sys *model.System, failed []*model.Verdict
 	if names == nil {
 		return
 	}
-	var byAvailability *model.Requirement // without a requirement, explain rates the fixes by availability
-	for _, x := range explain(byAvailability, names...) {
+	for _, x := range explain(nil, names...) { // nil rates the fixes by availability
 		for _, v := range byTarget[x.Target.Name] {
 			remedyAvailability(v, &x)
 		}
@@ -118,13 +117,11 @@ func meetsRequirement(q *model.Requirement, unavailability float64) bool {
 func remedyMeasure(ctx context.Context, v *model.Verdict, target string, opts Options, explain Explainer) {
 	q := v.Requirement
 	slow := q.Measure == model.PointAvailability || q.Measure == model.IntervalAvailability
-	// For a slow measure, let explain rate the fixes by steady-state availability. The best of them are rated again
-	// below.
 	asked := q
 	if slow {
-		asked = nil
+		asked = nil // makes explain rate the fixes by steady-state availability instead
 	}
-	best := math.Inf(1)
+	best := math.Inf(1) // the lowest badness so far
 	for _, x := range explain(asked, target) {
 		v.OpenFixes = x.Open
 		fixes := slices.DeleteFunc(x.Improvements, func(i model.Improvement) bool { return i.Change == model.Perfect })
@@ -132,16 +129,15 @@ func remedyMeasure(ctx context.Context, v *model.Verdict, target string, opts Op
 			fixes = firstN(fixes, maxSlowFixes)
 		}
 		for _, fix := range fixes {
-			// Unless the measure is slow, explain has already set fix.Value, the measure after the fix.
-			valueRating := rated
+			// fix.Value is the required measure after the fix. For a slow measure, explain has not calculated it.
 			if slow {
-				valueRating = addRequiredValue(ctx, &fix, q, target, opts.Text.Load(fix.Edits), opts)
-			}
-			if valueRating == onlyBounded { // the value is too uncertain, so leave the fix to a simulation
-				v.OpenFixes = append(v.OpenFixes, fix)
-			}
-			if valueRating != rated {
-				continue
+				switch addRequiredValue(ctx, &fix, q, target, opts.Text.Load(fix.Edits), opts) {
+				case onlyBounded: // the value is too uncertain, so leave the fix to a simulation
+					v.OpenFixes = append(v.OpenFixes, fix)
+					continue
+				case unrated:
+					continue
+				}
 			}
 			score := badness(q, fix.Value)
 			helpsEnough := score <= (1-minRemedyShare)*badness(q, v.Value)
@@ -189,13 +185,15 @@ func addRequiredValue(ctx context.Context, fix *model.Improvement, q *model.Requ
 	if found.Value.Loose() { // the bounds are too wide to use
 		return onlyBounded
 	}
-	// Update the effect on availability. With bounds that are too wide, NaN marks that effect as unknown.
-	if u, known := r.Find(model.Unavailability); known && u.Loose() {
-		setEffect(fix, math.NaN(), math.NaN())
-	} else if known {
-		// Recover the unavailability without the fix from the earlier estimate. Saved is in seconds per year.
-		before := fix.Unavailability + fix.Saved/model.Year
-		setEffect(fix, before, u.Value)
+	// The evaluation may also have found the unavailability. That replaces the earlier estimate of the fix's effect.
+	after, known := r.Find(model.Unavailability)
+	switch {
+	case known && after.Loose():
+		setEffect(fix, math.NaN(), math.NaN()) // marks the effect as unknown
+	case known:
+		savedUnavailability := fix.Saved / model.Year // Saved is in seconds per year
+		before := fix.Unavailability + savedUnavailability
+		setEffect(fix, before, after.Value)
 	}
 	fix.Value = found.Value
 	return rated
@@ -210,7 +208,8 @@ func remedySurvival(ctx context.Context, sys *model.System, v *model.Verdict, op
 	requirementIndex := slices.IndexFunc(sys.Requirements, func(q model.Requirement) bool {
 		return q.Pos == v.Requirement.Pos && q.Target == v.Requirement.Target
 	})
-	fewest := v.Ways // the lowest number of failing combinations so far; nil if they were not counted
+	// Ways is the number of combinations of failures that take the target down, or nil if they were not counted.
+	fewest := v.Ways
 	for _, proposed := range survivalFixes(sys, v, opts) {
 		fix := proposed.fix
 		if !opts.allows(fix) || ctx.Err() != nil {

@@ -117,31 +117,34 @@ func (s *Structure) passingCases(front model.Front) (all []loadCase) {
 	if front.Overflow { // front.Cache is the primary side of a fallback
 		return s.overflowCases(front.Cache)
 	}
-	for _, level := range s.cacheHitCases(&s.Sys.Nodes[front.Cache]) {
-		all = append(all, loadCase{load: front.Passes(level.shares), when: level.when})
+	for _, hit := range s.cacheHitCases(&s.Sys.Nodes[front.Cache]) {
+		all = append(all, loadCase{load: front.Passes(hit.shares), when: hit.when})
 	}
 	return all
 }
 
-// cacheHitCases partitions the system states by the fraction of requests that the cache n answers correctly. The node n
-// is a pool. The states in which too few of its members answer form a case in which no request gets an answer.
-func (s *Structure) cacheHitCases(n *model.Node) (levels []servedShare) {
-	for _, d := range s.loadCases(n) {
-		var distinct []model.Shares // one for each fraction of correct answers
-		for _, shares := range s.possibleShares(n, d) {
+// cacheHitCases partitions the system states by the fraction of requests that a cache answers correctly. The cache must
+// be a pool. The states in which too few of its members answer form a case in which no request gets an answer.
+func (s *Structure) cacheHitCases(cache *model.Node) (cases []servedShare) {
+	for _, load := range s.loadCases(cache) {
+		// Under this load, the fraction of correct answers (OK) depends on which members have failed.
+		var distinct []model.Shares // one for each possible fraction
+		for _, shares := range s.possibleShares(cache, load) {
 			if !slices.ContainsFunc(distinct, func(other model.Shares) bool { return other.OK == shares.OK }) {
 				distinct = append(distinct, shares)
 			}
 		}
-		none := d.when // the states with this load that no fraction covers yet
+		// Give each fraction a case. In the states that remain, too few members answer.
+		remaining := load.when
 		for _, shares := range distinct {
-			when := s.whenPool(n, d, func(other model.Shares, _ bool) bool { return other.OK == shares.OK })
-			levels = append(levels, servedShare{shares: shares, when: s.M.And(d.when, when)})
-			none = s.M.And(none, when.Not())
+			hasThisFraction := func(other model.Shares, overloaded bool) bool { return other.OK == shares.OK }
+			when := s.whenPool(cache, load, hasThisFraction)
+			cases = append(cases, servedShare{shares: shares, when: s.M.And(load.when, when)})
+			remaining = s.M.And(remaining, when.Not())
 		}
-		levels = append(levels, servedShare{shares: model.Always(model.NoAnswer), when: none})
+		cases = append(cases, servedShare{shares: model.Always(model.NoAnswer), when: remaining})
 	}
-	return levels
+	return cases
 }
 
 // A capacityCase is the capacity of a node in some of the system's states.
@@ -164,23 +167,28 @@ func (s *Structure) capacityCases(node int) (all []capacityCase) {
 	if !n.CapacityVaries() {
 		return []capacityCase{{capacity: n.Capacity, when: bdd.True}}
 	}
-	if !s.Sys.Timed(node) { // no Markov chain tracks the active members
-		// n.K is the number of members that are active at once.
-		return s.firstMembersCapacity(n.Children, max(n.K, 1))
+	if hasChain := s.Sys.Timed(node); !hasChain {
+		// Nothing tracks the active members, so they are simply the first members that respond.
+		activeAtOnce := max(n.K, 1)
+		return s.firstMembersCapacity(n.Children, activeAtOnce)
 	}
-	g, k := s.GroupOf(node) // the group of interacting components with the standby, and the standby's index in it
-	omitsStates := g.Truncated != model.None
-	isSubmodel := g.IsCell
+	// One Markov chain describes a whole group of interacting components, which may include several standbys.
+	group, standby := s.GroupOf(node) // standby is the index of this one
+	omitsStates := group.Truncated != model.None
+	isSubmodel := group.IsCell
 	hasSurrogates := s.Division != nil && len(s.Division.Images) > 0 // they replace shared crews or maintenance
 	if omitsStates || isSubmodel || hasSurrogates {
 		s.fail(errActiveUnknown)
 		return nil
 	}
-	// g.Visible has one state for each class of states that look the same from outside the group.
-	for _, state := range g.Visible {
-		capacity := g.ActiveCapacity(state, k)
-		if capacity > 0 && !slices.ContainsFunc(all, func(c capacityCase) bool { return c.capacity == capacity }) {
-			when := s.whenState(g, func(j model.Joint) bool { return g.ActiveCapacity(j, k) == capacity })
+	// Make a case for each capacity that occurs in the chain. Visible has one example of each state that looks
+	// different from outside the group.
+	capacityIn := func(state model.Joint) float64 { return group.ActiveCapacity(state, standby) }
+	for _, example := range group.Visible {
+		capacity := capacityIn(example)
+		hasCase := slices.ContainsFunc(all, func(c capacityCase) bool { return c.capacity == capacity })
+		if capacity > 0 && !hasCase {
+			when := s.whenState(group, func(state model.Joint) bool { return capacityIn(state) == capacity })
 			all = append(all, capacityCase{capacity: capacity, when: when})
 		}
 	}
@@ -190,19 +198,19 @@ func (s *Structure) capacityCases(node int) (all []capacityCase) {
 // firstMembersCapacity partitions the system states by the total capacity of the first k members that respond. It is
 // for a standby without a Markov chain. The states in which fewer than k members respond belong to no case.
 func (s *Structure) firstMembersCapacity(members []int, k int) []capacityCase {
-	cases := make([][]capacityCase, k+1) // by the number of members chosen so far
+	// Go through the members in order, and choose each one that responds until k are chosen. cases[j] covers the states
+	// in which j members have been chosen so far, with their total capacity.
+	cases := make([][]capacityCase, k+1)
 	cases[0] = []capacityCase{{capacity: 0, when: bdd.True}}
 	for _, member := range members {
 		part := s.Sys.Nodes[member].Part
-		// Count down, so that the same member is not chosen twice.
-		for chosen := k - 1; chosen >= 0; chosen-- {
-			// Each case splits: it gains the member if that responds, and stays otherwise.
-			for i, c := range cases[chosen] {
-				// Carries is the capacity of the member.
-				capacity := c.capacity + s.Sys.Parts[part].Carries()
-				when := s.M.And(c.when, s.responds(part))
-				cases[chosen][i].when = s.M.And(c.when, s.responds(part).Not())
-				cases[chosen+1] = s.addCapacityCase(cases[chosen+1], capacityCase{capacity: capacity, when: when})
+		memberCapacity := s.Sys.Parts[part].Carries()
+		for j := k - 1; j >= 0; j-- { // downward, so that the same member is not chosen twice
+			for i, c := range cases[j] {
+				// The states in which the member responds move to cases[j+1]. The other states stay in cases[j].
+				moved := capacityCase{capacity: c.capacity + memberCapacity, when: s.M.And(c.when, s.responds(part))}
+				cases[j][i].when = s.M.And(c.when, s.responds(part).Not())
+				cases[j+1] = s.addCapacityCase(cases[j+1], moved)
 			}
 		}
 	}
@@ -234,49 +242,54 @@ func (g *Group) ActiveCapacity(state model.Joint, k int) float64 {
 // unlimited gives the fractions that the node would answer without a capacity limit. The states in which the node is
 // overloaded are added to s.Shedding[node].
 func (s *Structure) withinCapacity(node int, unlimited []servedShare) bdd.Ref {
-	levels := s.servedWithinCapacity(node, unlimited)
-	// coin(p) is a random variable that is drawn anew for each request. It is true with the probability p.P.
-	coin := s.coinsByChance()
-	// SameDraws asks that a request draw the same random number in every state, so that states can be compared. The
-	// request is refused if that number is below the refused share.
+	cases := s.servedWithinCapacity(node, unlimited)
+	// A case may answer only some requests, such as 80%. isAnswered(p) turns that fraction into a Boolean function of
+	// new random variables, which is true for a request with the probability p.P.
+	isAnswered := s.coinsByChance()
 	if s.SameDraws {
-		refused := make([]float64, len(levels))
-		for i, l := range levels {
-			refused[i] = l.shares.None
+		// The caller compares states, so a request must have the same luck in all of them. It draws a single number
+		// between 0 and 1. A case that refuses 20% of the requests refuses it if that number is below 0.2.
+		refusedShares := make([]float64, len(cases))
+		for i, c := range cases {
+			refusedShares[i] = c.shares.None
 		}
-		below := s.newUniformDraw(refused)
-		coin = func(p bdd.Prob) bdd.Ref { return below(p.Q).Not() }
+		numberIsBelow := s.newUniformDraw(refusedShares)
+		isAnswered = func(p bdd.Prob) bdd.Ref {
+			isRefused := numberIsBelow(p.Q)
+			return isRefused.Not()
+		}
 	}
-	f := bdd.False
-	for _, l := range levels {
-		f = s.M.Or(f, s.M.And(l.when, coin(bdd.Prob{P: l.shares.OK, Q: l.shares.None})))
+	answers := bdd.False
+	for _, c := range cases {
+		chance := bdd.Prob{P: c.shares.OK, Q: c.shares.None}
+		answers = s.M.Or(answers, s.M.And(c.when, isAnswered(chance)))
 	}
-	return f
+	return answers
 }
 
 // servedWithinCapacity returns the fractions of requests that node answers, for each combination of its load, its
 // capacity and an element of unlimited. It adds the states in which the node is overloaded to s.Shedding[node].
-func (s *Structure) servedWithinCapacity(node int, unlimited []servedShare) (levels []servedShare) {
+func (s *Structure) servedWithinCapacity(node int, unlimited []servedShare) (cases []servedShare) {
 	n := &s.Sys.Nodes[node]
+	hasCapacityLimit := n.Loads != nil
 	capacities := s.capacityCases(node)
-	for _, d := range s.loadCases(n) {
-		for _, c := range capacities {
-			for _, l := range unlimited {
-				shares := l.shares
-				when := s.M.And(d.when, c.when, l.when)
-				// n.Loads is nil for a node without a capacity limit. ShedAfter first gives capacity to the load of
-				// higher priorities. It then rejects the part of d.load that does not fit in the rest.
-				if n.Loads != nil {
-					shares = shares.ShedAfter(c.capacity, d.priorityLoad, d.load)
+	for _, demand := range s.loadCases(n) {
+		for _, limit := range capacities {
+			for _, withoutLimit := range unlimited {
+				when := s.M.And(demand.when, limit.when, withoutLimit.when)
+				shares := withoutLimit.shares
+				if hasCapacityLimit {
+					// The load of higher priorities takes its capacity first. The load that then does not fit is shed.
+					shares = shares.ShedAfter(limit.capacity, demand.priorityLoad, demand.load)
 				}
-				levels = append(levels, servedShare{shares: shares, when: when})
-				if shares != l.shares {
+				cases = append(cases, servedShare{shares: shares, when: when})
+				if shares != withoutLimit.shares {
 					s.Shedding[node] = s.M.Or(s.Shedding[node], when)
 				}
 			}
 		}
 	}
-	return levels
+	return cases
 }
 
 // Sheds reports whether any node ever sheds requests.
