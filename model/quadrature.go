@@ -31,8 +31,8 @@ var gaussLegendre = [...]quadratureNode{
 	{at: 0.906179845938664, weight: 0.236926885056189},
 }
 
-// A smooth distribution is divided into panels where its CDF has a value in lowerTail, and where its survival function
-// has a value in upperTail.
+// These tail probabilities place the edges of the panels of a smooth distribution. For example, 0.02 in lowerTail puts
+// an edge at the 2nd percentile, and 0.02 in upperTail puts one at the 98th.
 var (
 	lowerTail = []float64{0, 1e-9, 1e-7, 1e-5, 1e-4, 1e-3, 0.005, 0.02, 0.06, 0.125, 0.25, 0.375, 0.5}
 	upperTail = []float64{
@@ -142,28 +142,31 @@ func (q quadrature) appendPanel(nodes []quadratureNode, low, high float64) []qua
 	return nodes
 }
 
-// periodicNodes returns the nodes for a function that is smooth below start and a staircase above it. All steps have
-// the width period and the same height.
+// periodicNodes is like nodes, for a function that is smooth below start and a staircase above it. An example is the
+// number of periodic retries during an outage, as a function of the outage's length. Every step of the staircase must
+// have the width period, and all steps must be equally high.
 //
-// The argument steps says how many steps get a panel of their own. Beyond them, the staircase is approximated by the
-// straight line through the middles of its steps. To do so, each node is split between the two nearest middles.
+// The function jumps at every step, but there may be too many steps to cut the panels at all of them. So the argument
+// steps limits how many are integrated separately. The later steps are approximated by a straight line.
 func (q quadrature) periodicNodes(start, period float64, steps int) []quadratureNode {
 	if q.discrete {
 		return q.nodes()
 	}
-	first := max(0, math.Floor((q.edges[0]-start)/period)) // the step in which the distribution begins
+	skipped := max(0, math.Floor((q.edges[0]-start)/period)) // the steps that end before the distribution begins
 	var cuts []float64
 	for i := range steps + 1 {
-		cuts = append(cuts, start+(first+float64(i))*period)
+		cuts = append(cuts, start+(skipped+float64(i))*period)
 	}
-	resolved := cuts[steps] // the end of the last step that has its own panel
+	lastCut := cuts[steps]
 	var nodes []quadratureNode
 	for _, n := range q.nodes(cuts...) {
-		if n.at <= resolved {
+		if n.at <= lastCut {
 			nodes = append(nodes, n)
 			continue
 		}
-		// The node lies between the middles of two steps. fraction is 0 at the first middle and 1 at the second.
+		// The straight line meets the staircase in the middle of each step. So the line's value at n is a weighted
+		// mean of the function's values at the two nearest middles. Replace n by two nodes at these middles.
+		// fraction is 0 if n lies at the first middle, and 1 at the second.
 		step, fraction := math.Modf((n.at-start)/period - 0.5)
 		middle := start + (step+0.5)*period
 		nodes = append(nodes,

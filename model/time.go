@@ -219,8 +219,8 @@ func (e *Evaluation) sparedChance(node int) Prob {
 	if !known {
 		return never
 	}
-	// Find the share of requests that get no response from the child, apart from calls that fail at random. The share
-	// must be taken over all requests, so it comes from e.base.
+	// failingNow is the share of requests that get no response (None) from the child, apart from calls that fail at
+	// random. e may cover only some of the requests, so ask e.base, which covers them all.
 	child := e.structure.System.Nodes[node].Children[0]
 	failingNow := e.base.withoutCallFailures().nodeValue(child).None
 	if failingLong >= failingNow {
@@ -234,8 +234,8 @@ func (e *Evaluation) sparedChance(node int) Prob {
 // node.
 func (e *Evaluation) toleratedValue(node int, valueOf func(int) value) value {
 	child := valueOf(e.structure.System.Nodes[node].Children[0])
-	// Each request draws at random whether its failure is hidden. If the child can fail, coinChance adds this draw to
-	// the random variables (coins) that the outcome depends on.
+	// Whether a failure is hidden is a random variable of each request, called a coin. The outcome depends on the coins
+	// of the child and, if the child can fail, on this coin too.
 	canFail := child.None > 0
 	hidden, coins := e.coinChance(node, e.sparedChance(node), canFail, child.coins)
 	shares := Shares{OK: child.OK + child.None*hidden.P, Wrong: child.Wrong, None: child.None * hidden.Q}
@@ -244,16 +244,18 @@ func (e *Evaluation) toleratedValue(node int, valueOf func(int) value) value {
 
 // Misplaced returns a time-dependent node in a position that is not supported, or None if there is no such node.
 //
-// A Tolerant node must not be in a dependency cycle, and no standby or failover may depend on it.
+// A standby watches its members, and the hard dependencies of its failover. The rules are:
 //
-// A node with weekly loads must not make a standby's decisions depend on the time of the week. So no failover may
-// depend on it. Neither may a standby member that needs a minimum share of successful requests (UpAt).
+//   - A Tolerant node must not be at or below a watched node. It must not be in a dependency cycle either.
+//   - A node with weekly loads changes the share of requests that succeed. It must not be at or below a node whose
+//     share the standby watches. Such a node is a dependency of the failover, or a member that counts as up only from
+//     a minimum share (UpAt).
 func (s *System) Misplaced() int {
 	if !slices.ContainsFunc(s.Nodes, func(n Node) bool { return n.Kind == Tolerant || n.Weekly() }) {
 		return None
 	}
-	var watched []int        // the nodes that a standby reacts to
-	var watchedByShare []int // the nodes whose share of successful requests a standby reacts to
+	var watched []int        // the nodes that a standby watches
+	var watchedByShare []int // those of them whose share of successful requests matters
 	for i := range s.Nodes {
 		n := &s.Nodes[i]
 		if n.Waiting == nil { // it is not a standby
@@ -273,7 +275,7 @@ func (s *System) Misplaced() int {
 	isWatchedByShare := hard.Below(watchedByShare...)
 	for i := range s.Nodes {
 		n := &s.Nodes[i]
-		if n.Kind == Tolerant && (isWatched[i] || st.Cyclic(st.Component[i])) {
+		if n.Kind == Tolerant && (isWatched[i] || st.Cyclic(st.Component[i])) { // watched, or in a dependency cycle
 			return i
 		}
 		if n.Weekly() && isWatchedByShare[i] {

@@ -278,7 +278,7 @@ func (r *reader) choice() (Expr, error) {
 // else diesel", and returns x with that tolerance. It reads nothing and returns x if something else comes next.
 func (r *reader) tolerantPrimary(x Expr) Expr {
 	here := r.MakeCheckpoint()
-	// After another "else", the tolerance could also apply to the alternatives before x.
+	// Leave "a else b tolerates 10m else c" alone. There, the tolerance could apply to b or to "a else b".
 	if r.is("tolerates") && r.tokenBefore(x.Extent().Pos).Value != "else" {
 		r.Next()
 		if time, err := r.quantity(); err == nil && (r.is("or") || r.atElse()) {
@@ -299,7 +299,7 @@ func (r *reader) tokenBefore(at Position) lexer.Token {
 	return lexer.Token{}
 }
 
-// atLeast reports whether "at least" and a count come next, as in "at least 2 of".
+// atLeast reports whether the next four tokens look like "at least 2 of" or "at least 2 out".
 func (r *reader) atLeast() bool {
 	return r.is("at") && r.peekAt(1).Value == "least" && isAnyOf(r.peekAt(3), "of", "out")
 }
@@ -447,22 +447,24 @@ func (r *reader) branch() (*Branch, error) {
 		return nil, err
 	}
 
-	if r.followsComponent() { // what was read as the share is really a component
+	if r.followsComponent() { // in "mix(a, b)", the component a has just been read as a share
 		return nil, missingShare
 	}
 	x, err := r.expr()
 	return &Branch{Span: r.span(first.Pos), Share: share, X: x}, err
 }
 
-// followsComponent reports whether the next token can come only after the name of a component, as "," and "else" do.
+// followsComponent reports whether the next token shows that the preceding word was a component and not a share. For
+// example, "," and "else" can follow a component, but never a share.
 func (r *reader) followsComponent() bool {
 	next := *r.Peek()
-	if operators[next.Value] {
-		// The word "x" is an operator in "pod x 3", but the name of a component in "70% x, 30% y".
-		isComponentName := onlyFollowsName(r.peekAt(1))
-		return !isComponentName
+	if !operators[next.Value] {
+		return onlyFollowsName(next)
 	}
-	return onlyFollowsName(next)
+	// A word such as "x" is ambiguous. In "pod x 3" it is an operator, which follows a component. In "70% x, 30% y" it
+	// is a name, which follows a share. The token after it decides.
+	nextIsOperator := !onlyFollowsName(r.peekAt(1))
+	return nextIsOperator
 }
 
 // onlyFollowsName reports whether t, in a branch of a mix, can come only after the name of a component.

@@ -101,13 +101,13 @@ func rate(perSecond float64) syntax.Quantity {
 	return &syntax.Per{X: number(perSecond, ""), Unit: nameNode("s")}
 }
 
-// probability returns p.P as a percentage or a plain number. If that would lose the precision of a small complement
-// p.Q, it returns 1 minus the complement instead.
+// probability returns p.P as a percentage or a plain number. If p.P is so close to 1 that this would lose digits of its
+// complement p.Q, it returns a difference such as `1 - 1e-20` instead.
 func probability(p model.Prob) syntax.Quantity {
-	direct, value := share(p.P)
-	complement, _ := value.Sub(big.NewRat(1, 1), value).Float64()
-	// The direct text is good enough if P is the smaller probability, or if 1 minus the text gives Q to 15 digits.
-	if p.P <= p.Q || math.Abs(complement-p.Q) <= 1e-15*p.Q {
+	direct, writtenP := share(p.P)
+	impliedQ, _ := new(big.Rat).Sub(big.NewRat(1, 1), writtenP).Float64()
+	keepsQ := math.Abs(impliedQ-p.Q) <= 1e-15*p.Q // to 15 digits
+	if p.P <= p.Q || keepsQ {
 		return direct
 	}
 	return &syntax.Binary{Op: "-", X: countNode(1), Y: number(p.Q, "")}

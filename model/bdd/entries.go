@@ -47,8 +47,9 @@ type expectation struct {
 
 // A cachedGains value holds the results of expectation.enter and expectation.within for one subfunction.
 //
-// Each result records the last round of the [Weights] in which it was valid. It is stale if a later round has changed a
-// probability that it depends on.
+// The probabilities in a [Weights] can change, and each change starts a new, numbered round. A result is stored with
+// the last round in which it was known to be valid. It is stale if a later round has changed a probability at or below
+// the top variable of the subfunction. Weights.changedIn has the round of the latest such change.
 type cachedGains struct {
 	entered, within           float64 // the two results
 	enteredRound, withinRound uint32  // their rounds; 0 if they have not been calculated
@@ -67,16 +68,16 @@ func (x *expectation) enter(f Ref) float64 {
 	if f.isConstant() {
 		return 0
 	}
-	// A Ref consists of a node index and a complement bit, its sign.
 	known := &x.known.at(f.node())[f.sign()]
-	if known.enteredRound != x.w.round {
-		m := x.w.m
-		v := m.topVar(f)
-		if stale := known.enteredRound < x.w.changedIn[v]; stale {
-			known.entered = x.gain(int(m.groups[v].first), f) + x.within(f)
-		}
-		known.enteredRound = x.w.round
+	if known.enteredRound == x.w.round {
+		return known.entered
 	}
+	m := x.w.m
+	v := m.topVar(f)
+	if stale := known.enteredRound < x.w.changedIn[v]; stale {
+		known.entered = x.gain(int(m.groups[v].first), f) + x.within(f)
+	}
+	known.enteredRound = x.w.round
 	return known.entered
 }
 
@@ -84,19 +85,20 @@ func (x *expectation) enter(f Ref) float64 {
 // The sum leaves out the group of the root itself. The result is cached.
 func (x *expectation) within(f Ref) float64 {
 	known := &x.known.at(f.node())[f.sign()]
-	if known.withinRound != x.w.round {
-		d := &x.w.m.nodes[f.node()]
-		if stale := known.withinRound < x.w.changedIn[d.v]; stale {
-			// p.P is the probability that the variable is true, and p.Q that it is false.
-			p := x.w.vars[d.v]
-			// XOR with the sign passes the complement bit of f on to its children.
-			lo := x.afterEdge(d, d.lo^f.sign(), p.Q)
-			hi := x.afterEdge(d, d.hi^f.sign(), p.P)
-			// The conversions prevent fused multiply-adds, so that all processors give the same result.
-			known.within = float64(p.Q*lo) + float64(p.P*hi)
-		}
-		known.withinRound = x.w.round
+	if known.withinRound == x.w.round {
+		return known.within
 	}
+	d := &x.w.m.nodes[f.node()]
+	if stale := known.withinRound < x.w.changedIn[d.v]; stale {
+		// p.P is the probability that the variable is true, and p.Q that it is false.
+		p := x.w.vars[d.v]
+		// XOR with the sign passes the complement bit of f on to its children.
+		lo := x.afterEdge(d, d.lo^f.sign(), p.Q)
+		hi := x.afterEdge(d, d.hi^f.sign(), p.P)
+		// The conversions prevent fused multiply-adds, so that all processors give the same result.
+		known.within = float64(p.Q*lo) + float64(p.P*hi)
+	}
+	known.withinRound = x.w.round
 	return known.within
 }
 
@@ -196,19 +198,18 @@ func (m *Manager) Cases(f Ref, group, n int, dst []Ref) []Ref {
 		lo, hi := m.children(f)
 		return append(dst, hi, lo)
 	}
+	rest := f // f with the group's variables before i set to false
 	for i := range n {
-		// At this point, the group's variables before i are false in f.
-		cofactor := f
-		if m.Top(f) == group+i {
-			// Variable i is true in case i, and false in all later cases.
-			lo, hi := m.children(f)
-			cofactor = hi
-			f = lo
+		// Set variable i to true for case i, and to false for the later cases.
+		ifFalse, ifTrue := rest, rest
+		if m.Top(rest) == group+i {
+			ifFalse, ifTrue = m.children(rest)
 		}
-		const allFalse = 0 // the variables after i are false too
-		dst = append(dst, m.fixGroup(cofactor, group, allFalse))
+		const allFalse = 0 // the values of the variables after i
+		dst = append(dst, m.fixGroup(ifTrue, group, allFalse))
+		rest = ifFalse
 	}
-	return append(dst, f)
+	return append(dst, rest)
 }
 
 // Alike finds the cases of each group that f cannot distinguish. Two cases are alike if f has the same value in both,
@@ -217,6 +218,8 @@ func (m *Manager) Cases(f Ref, group, n int, dst []Ref) []Ref {
 // The result is indexed by the first variable of a group, and then by case. Each element is the first case that is
 // alike. For example, {0, 1, 1} means that cases 1 and 2 are alike. A group that f does not depend on has a nil slice.
 func (m *Manager) Alike(f Ref) [][]int {
+	// Two cases are alike if they have the same cofactor at every node where a path enters their group. So start with
+	// all cases in one class, and let each such node split the classes.
 	nodes := m.reachable(f)
 	entered := m.entryNodes(f, nodes)
 	classes := make([][]int, m.Vars())

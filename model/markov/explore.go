@@ -3,6 +3,7 @@ package markov
 import (
 	"cmp"
 	"fmt"
+	"slices"
 )
 
 // A Space is a chain together with the values that its states represent.
@@ -114,12 +115,10 @@ type Jump[S comparable] struct {
 func ExplorePeriodic[S comparable](
 	initial S, next func(s S, emit func(to S, rate float64)), jumps []Jump[S], opts Options,
 ) (*Space[S], []Shift, error) {
-	var kinds []Jump[S]        // one jump of each kind
-	rows := map[string][]Row{} // by kind of jump and state: where the jump leads
+	var kinds []Jump[S] // one jump of each kind
 	for _, j := range jumps {
-		if _, known := rows[j.Kind]; !known {
+		if !slices.ContainsFunc(kinds, func(other Jump[S]) bool { return other.Kind == j.Kind }) {
 			kinds = append(kinds, j)
-			rows[j.Kind] = nil
 		}
 	}
 
@@ -140,6 +139,7 @@ func ExplorePeriodic[S comparable](
 		return nil, nil, err
 	}
 
+	rows := map[string][]Row{} // by kind of jump and then by state: where the jump leads
 	index := space.Index()
 	for _, j := range kinds {
 		for _, s := range space.States {

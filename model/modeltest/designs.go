@@ -44,7 +44,7 @@ func Design(seed uint64) string {
 	groups := 2 + d.IntN(3)
 	hasCrew := d.IntN(3) == 0
 	hasMaintenance := d.IntN(3) == 0
-	regions := max(1, d.IntN(6)-2) // 2 or 3 in a third of the designs
+	regions := []int{1, 1, 1, 1, 2, 3}[d.IntN(6)]
 	lifeDays := d.between(20, 400)
 	repairMinutes := d.between(10, 600)
 	if hasCrew && regions == 1 {

@@ -120,8 +120,8 @@ func Evaluate(ctx context.Context, sys *model.System, opts Options) (*Answer, er
 			return nil, err
 		}
 	}
-	// If all simulated runs ended alike, a measure has only a bound, so estimate its value from the steady state. For
-	// example, that happens to the reliability if no run saw a failure.
+	// A simulation may give only a bound. For example, if no run saw a failure, it shows only that the reliability is
+	// above some number. Estimate such values from the steady state.
 	for i := range a.Results {
 		estimateFromLongRun(&a.Results[i])
 	}

@@ -44,6 +44,7 @@ func (d *blockDiagram) attachReducedStandby(node int, ends []Edge) []Edge {
 // reducedServiceEvent returns the cause of downtime that represents the reduced service of a standby group. node is the
 // series node in the model.
 func (b *builder) reducedServiceEvent(node int) event {
+	// The node that lets the share through has one child: the leaf of the timer, which is a part of the system.
 	timerLeaf := b.System.ReducedShare(node).Children[0]
 	timer := b.System.Nodes[timerLeaf].Part
 	return eventOf(b.System.PartEvent(timer))

@@ -137,7 +137,8 @@ func (d *Diff) combinationsTable() table {
 		if len(c.Events) <= 1 {
 			continue
 		}
-		// A set is negligible if it causes less than minShare of the service's unavailability.
+		// The unavailability that a set causes is its probability times the share of requests that it makes fail.
+		// The set is negligible if that is less than minShare of the service's unavailability.
 		negligible := !d.New.FaultTree && c.Probability != nil &&
 			*c.Probability*c.Failing < minShare*unavailability[c.Name]
 		if negligible && !d.Complete {

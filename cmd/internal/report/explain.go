@@ -139,9 +139,10 @@ func (r *Explained) explanationNotes(hidden []model.Target, values, missing []su
 		}
 	}
 	absenceNeedsNote := func(service string, m model.Measure) bool {
-		if m == model.CausesOfDowntime { // Budget is nil if they are unknown
+		if m == model.CausesOfDowntime {
 			return slices.ContainsFunc(r.Explanations, func(x model.Explanation) bool {
-				return x.Target.Name == service && x.Budget == nil
+				causesUnknown := x.Budget == nil
+				return x.Target.Name == service && causesUnknown
 			})
 		}
 		return containsMeasure(missing, service, m)
@@ -299,7 +300,8 @@ func (v targetView) blocks() []table {
 	causes := v.causes()
 	causes.bars = nil // there is no room beside its columns
 	cutSets := v.jointCutSets()
-	if onlyCounted := cutSets.rows == nil && cutSets.caption != nil; onlyCounted {
+	// If no cut set is worth a row, the caption says how many there are. Turn it into a footnote of the causes.
+	if onlyCaption := cutSets.rows == nil && cutSets.caption != nil; onlyCaption {
 		text := strings.Join(cutSets.caption, " ")
 		if len(v.Cuts.Joint) > 0 && !v.CutsAsked {
 			text += " (--cuts 20 lists some)"
@@ -379,7 +381,8 @@ func (v targetView) inProbabilities() bool { return v.FaultTree || v.isAtMission
 func (v targetView) isAtMissionEnd() bool { return v.At > 0 }
 
 // endsDownForGood reports whether the service is permanently down in the steady state, because some components are
-// never repaired. The amounts in the explanation are then meaningless.
+// never repaired. The amounts in the explanation are then meaningless. It is false for a service that is down even
+// before anything fails (see alwaysDown).
 func (v targetView) endsDownForGood() bool {
 	steadyStateWithoutRepair := v.Unrepaired && !v.inProbabilities()
 	certainlyDown := v.Down >= 1-model.UpTolerance // the tolerance allows for rounding errors

@@ -147,8 +147,10 @@ func (r *Improved) nextStep() string {
 		return "--system NAME --write FILE saves the model with one of these plans."
 	case changing == 1:
 		return "--write FILE saves the model with these changes."
-	case len(r.Plans) > 0 && r.Plans[0].Before.Most() > nineNines: // the goal is met, and a higher one makes sense
-		return "--to " + nextNine(r.Plans[0].Before.Most()) + " finds the changes for a higher target."
+	case len(r.Plans) > 0: // the goals are met without changes, so suggest a higher one if that makes sense
+		if unavailability := r.Plans[0].Before.Most(); unavailability > nineNines {
+			return "--to " + nextNine(unavailability) + " finds the changes for a higher target."
+		}
 	}
 	return "nines explain shows the causes of downtime."
 }

@@ -70,9 +70,10 @@ func Causes(causes []model.Cost, listAll bool) (rows []Cause, rest Cause) {
 func MainCauses(causes []model.Cost, limit int) (rows []Cause, rest Cause) {
 	rows, rest = Causes(causes, false /* limit the rows */)
 	listed := len(rows)
-	// Move the small rows into the rest only if it then adds up at least two causes.
+	// Move the small rows into the rest, unless the rest would then hold a single cause.
 	large := countAbove(rows, smallShare)
-	if small := listed - large; small+len(rest.Entries) >= 2 {
+	small := listed - large
+	if small+len(rest.Entries) >= 2 {
 		listed = large
 	}
 	// One extra row is allowed if it saves the row for the rest.
@@ -183,8 +184,10 @@ func markSubsets(rows []Cause) {
 // firstAlike returns the first of the replicas whose simulated downtime cannot be distinguished from the downtime of c.
 // That may be c itself. The replicas must be sorted by their downtime, the largest first.
 func firstAlike(c model.Cost, replicas []model.Cost) model.Cost {
-	// Even equal replicas have disjoint 95 % intervals now and then. So make each interval twice as wide, by doubling
-	// the distance of its bounds from the estimate Down. Such intervals almost always overlap.
+	// Two downtimes count as alike if their confidence intervals overlap. But even equal replicas have disjoint 95 %
+	// intervals now and then. So first double the distance of each bound from the estimate, which is Down.
+	//
+	// The replicas before c have more downtime than c, so only their lower bounds need to be compared.
 	doubledHigh := 2*c.High - c.Down
 	for _, other := range replicas {
 		if doubledLow := 2*other.Low - other.Down; doubledLow <= doubledHigh {
@@ -292,9 +295,11 @@ func commonName(entries []model.Cost) string {
 
 // Kind returns the kind of the cause in words, as in "bad deploys". It is "" for a component or a failure domain.
 func (c Cause) Kind() string {
+	// The words for a kind can depend on the name of the cause, such as the dependency that a component waits for. If
+	// the row combines different causes of one kind, leave out the name to get the general words.
 	name := c.Cost.Name
 	if len(c.Entries) > 1 && countedNouns[c.Cause] != "" && !c.waitsForOneDependency() {
-		name = "" // the row stands for the whole kind
+		name = ""
 	}
 	return kindOf(model.Cost{Name: name, Cause: c.Cause})
 }

@@ -35,7 +35,8 @@ func newPhaseType(l dist.Law) *phaseType {
 		if len(l.Branches) == 2 {
 			// Let the fast branch have the rate a, and the slow branch the rate b and the probability q. Start with a
 			// phase of rate a, and continue with probability q(a-b)/a to a phase of rate b. That has the same Laplace
-			// transform as the mixture: (1-q)a/(s+a) + qb/(s+b).
+			// transform as the mixture: (1-q)a/(s+a) + qb/(s+b). The code uses the mean times 1/a and 1/b, in which
+			// (a-b)/a is (1/b - 1/a)/(1/b).
 			fast, slow := l.Branches[0], l.Branches[1]
 			if fast.MeanTime > slow.MeanTime {
 				fast, slow = slow, fast
@@ -83,7 +84,7 @@ func equalPhases(k int, mean, skip float64) *phaseType {
 // reachablePhases returns the number of phases that have a positive probability of being entered.
 func (p *phaseType) reachablePhases() int {
 	n := 1
-	for p.rate[n-1]*p.continueProb[n-1] > 0 {
+	for p.rate[n-1]*p.continueProb[n-1] > 0 { // the rate from phase n-1 into phase n
 		n++
 	}
 	return n
@@ -112,8 +113,8 @@ type clockInfo struct {
 	indexInOwner        int // position among the clocks of its owner that run together
 }
 
-// The activities that a clock can time, besides "repair", "resync", "detection" and "election", which appear only in
-// messages.
+// These are values of clockInfo.activity. The other values are "repair", "resync", "detection" and "election". They
+// need no constants, because they are only printed.
 const (
 	untilFailure      = "failure"      // the time to failure of a component
 	untilShock        = "time"         // the time between two occurrences of a shock
@@ -202,8 +203,8 @@ func (p *phaseLayout) addGroupClocks(group *model.Node, owner int) {
 	if standby == nil {
 		return
 	}
-	// Each of the K active members has its own clock. Adding only the last is enough, because reserveWords reserves
-	// words up to the highest index.
+	// A standby with K active members has K clocks of each kind, one for each active member. It is enough to add those
+	// of the last member, because reserveWords also reserves the words for all lower values of indexInOwner.
 	last := max(group.K, 1) - 1
 	add := func(law dist.Law, activity string) {
 		p.addClock(clockInfo{law: law, activity: activity, ownerName: group.Name, owner: owner, indexInOwner: last})
@@ -326,9 +327,9 @@ func WorkIn(p *model.Part, state int) *model.Mode {
 	return p.MaintenanceIn(state)
 }
 
-// Coincides reports whether state s has a failure during maintenance. Only maintenance whose duration is approximated
-// by phases counts. The probability of such a state is inexact, because it is proportional to the second moment of the
-// duration. For a fixed duration, phases overstate that moment by a tenth.
+// Coincides reports whether, in state s, a failure coincides with maintenance whose duration is only approximated by
+// phases. The chain's probability for such a state is inexact. That probability is proportional to the mean square of
+// the duration, which the phases may overstate. For a fixed duration, they overstate it by a tenth.
 func (c *Chain) Coincides(s model.Joint) bool {
 	for i, part := range c.Parts {
 		// s[i] is the state of the automaton of component i.

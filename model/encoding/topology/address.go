@@ -66,7 +66,8 @@ func Addresses(setting, value string) []Address {
 		found.addURL(words, url)
 	}
 
-	// A plain name, in a setting that is not named like an address, is only a mention.
+	// In a setting such as CACHE=redis, the value may or may not be a host, so it is only a Mention. If the setting's
+	// name shows a purpose, such as health checks or telemetry, the address keeps that purpose.
 	whole := strings.TrimSpace(value)
 	isPlainName := isHostName(strings.ToLower(whole))
 	isOtherSetting := len(words) > 0 && !namesAddress(words) && !containsAny(words, identityWords)
@@ -213,7 +214,8 @@ func (l *addressList) add(words []string, text hostText) {
 		a.For = Tell
 		a.Certain = false
 	}
-	if len(*l) < maxHosts && !slices.ContainsFunc(*l, func(a Address) bool { return a.Host == host }) {
+	isListed := slices.ContainsFunc(*l, func(other Address) bool { return other.Host == host })
+	if len(*l) < maxHosts && !isListed {
 		*l = append(*l, a)
 	}
 }

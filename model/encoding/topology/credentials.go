@@ -8,8 +8,8 @@ import "strings"
 var (
 	// wholeURL matches a URL up to the next space or quotation mark, whatever other characters it has.
 	wholeURL = lazyRegexp(schemeSyntax + `[^\s"']*`)
-	// userAndPassword matches a start such as "user:secret", but not "host:80" or "host:80/path". To tell them apart,
-	// it skips any digits after the colon, and requires that the next character is not a separator such as "/".
+	// userAndPassword matches the start of "user:secret@db", but not "host:80" or "host:80/path". A port has only
+	// digits, up to the end or a separator such as "/". So any other character there shows that it is a password.
 	userAndPassword = lazyRegexp(`^[^/:@,\[]*:\d*[^\d/?#;,]`)
 	// urlParameter matches the start of a parameter, such as "?user=".
 	urlParameter = lazyRegexp(`[?&;][\w.-]+=`)
@@ -36,7 +36,8 @@ func stripUserInfo(url string) string {
 	if storeOfScheme(scheme) == "" && !hasPassword {
 		return url
 	}
-	end := len(rest) // the user and the password are within rest[:end]
+	// Look for the "@" only in rest[:end], before the parameters, because they may have an "@" of their own.
+	end := len(rest)
 	if parameter := urlParameter().FindStringIndex(rest); parameter != nil {
 		end = parameter[0]
 	}

@@ -111,7 +111,7 @@ func (r *decoder) addSeries(at model.Pos, labels map[string]string, value string
 		return
 	}
 	side.requests += n
-	side.withOutcome += n
+	side.withOutcome += n // these metrics also count failures, so the outcome of each request is known
 	// Istio has no separate metric for failures.
 	if mesh && isMeshFailure(labels) {
 		side.failed += n

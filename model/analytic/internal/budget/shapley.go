@@ -15,14 +15,19 @@ import (
 // This file divides the unavailability of a system or service among independent causes. Each cause is a
 // [structure.Block], such as one component or a group of interacting components.
 //
-// The share of a block is its Shapley value (Shapley, A value for n-person games, 1953). The value of a coalition of
-// blocks is the unavailability U if only those blocks ever fail. By Owen's multilinear extension (Management Science
-// 18, 1972), the share of block i is
+// The share of a block is its Shapley value (Shapley, A value for n-person games, 1953). Imagine that the blocks become
+// able to fail one by one, in a random order. The Shapley value of a block is the unavailability that it adds on
+// average when its turn comes. For example, each of two equal replicas gets half of the time in which both are down.
 //
-//	∫ q_i * dU/dq_i dt, t from 0 to 1, all q scaled by t
+// There are too many orders to try, but an integral gives the same result (Owen's multilinear extension, Management
+// Science 18, 1972). Let U(q) be the unavailability if each block i has failed with the probability q_i. Then the share
+// of block i is
 //
-// where q_i is the probability that i has failed. U is a polynomial in t, so Gauss-Legendre quadrature converges fast.
-// Each quadrature point costs two passes over the decision diagram, however many blocks there are.
+//	q_i * ∫ ∂U/∂q_i (t*q) dt, for t from 0 to 1
+//
+// The factor t scales all failure probabilities at once. The integrand is a polynomial in t, so Gauss-Legendre
+// quadrature converges fast. Each quadrature point costs two passes over the decision diagram, however many blocks
+// there are.
 
 // Points lists the numbers of quadrature points that are tried in turn, until AddsUp accepts the result.
 var Points = []int{4, 8, 16, 32, 64}
@@ -94,7 +99,7 @@ func (d *Divider) Divide(shares []Share, s *longrun.Scenario) {
 
 // A shapleyValues holds the Shapley values of one target.
 type shapleyValues struct {
-	blocks    [][]float64 // indexed like Target.Affecting; see blockValues for the second index
+	blocks    [][]float64 // indexed like Target.Affecting; see blockShares for the second index
 	lostCalls []float64   // by index of Structure.Losses
 	overload  float64     // the share of requests that is shed even when nothing has failed
 	total     float64     // the sum of all the above
@@ -119,15 +124,16 @@ func (d *Divider) shapley(shares []Share, s *longrun.Scenario, points int) []sha
 	q.diagram = make([]*bdd.Weights, len(q.factors))
 	vars := make([][]bdd.Prob, len(q.factors))
 	for k, t := range q.factors {
-		// Scale the probabilities of all lost calls and all failures by t. In a population of identical components,
-		// that applies to each member.
-		vars[k] = d.Vars(d.CoinsLosing(t), func(b *structure.Block) []float64 {
+		// Scale by t both the probability that a call is lost and the probability that a block has failed. If a block
+		// is a population of identical components, scale the probability of each member.
+		scaledCalls := d.CoinsLosing(t)
+		vars[k] = d.Vars(scaledCalls, func(b *structure.Block) []float64 {
 			oneMember := Scaled(s.Pi(b.Member()), t)
 			return b.FromMember(oneMember)
 		})
 		q.diagram[k] = d.M.Weigh(vars[k])
 	}
-	// birnbaum(i) returns the Birnbaum importances for target i, in the two forms that blockValues takes.
+	// birnbaum(i) returns the derivatives in the integral (the Birnbaum importances) for target i; see blockShares.
 	birnbaum := d.Birnbaum(targets, vars, q.diagram)
 	// If a node can shed requests, perfect holds the probabilities for a system in which nothing fails.
 	var perfect *bdd.Weights
@@ -145,7 +151,7 @@ func (d *Divider) shapley(shares []Share, s *longrun.Scenario, points int) []sha
 		x.lostCalls = make([]float64, len(d.Losses.Keys))
 		slopes, drops := birnbaum(i)
 		for j, b := range t.Affecting {
-			x.blocks[j] = d.blockValues(t, b, s.Pi(b.Member()), &q, slopes, drops)
+			x.blocks[j] = d.blockShares(t, b, s.Pi(b.Member()), &q, slopes, drops)
 			x.total += process.Sum(x.blocks[j])
 		}
 		d.addLostCalls(x.lostCalls, q.weights, slopes)
@@ -161,83 +167,96 @@ func (d *Divider) shapley(shares []Share, s *longrun.Scenario, points int) []sha
 // addLostCalls adds to byCause the Shapley value of each cause of lost calls. weights holds the weight of each
 // quadrature point. slopes holds the derivatives of the probability of success, by point and then by variable.
 func (d *Divider) addLostCalls(byCause, weights []float64, slopes [][]float64) {
-	// Each call that may be lost has the variable call.Coin, which is false with the probability Q of a loss.
-	// call.Shares divides these losses among their causes.
 	for k, slope := range slopes {
 		for _, call := range d.Lossy {
-			for cause, share := range call.Shares {
-				byCause[cause] += share * weights[k] * slope[call.Coin] * d.Coins[call.Coin].Q
+			variable := call.Coin // false if the call is lost
+			lossProb := d.Coins[variable].Q
+			for cause, share := range call.Shares { // the share of the call's losses that each cause has
+				byCause[cause] += share * weights[k] * slope[variable] * lossProb
 			}
 		}
 	}
 }
 
-// blockValues returns the Shapley values of block b for target t. The entries of the result depend on the kind of b:
-//   - A population of identical components has one for each section, which holds the members in one failure domain.
-//   - A group of interacting components, or a part with several failed conditions, has one for each value of b.
+// blockShares returns the share of block b in the unavailability of target t, which is its Shapley value. The share is
+// broken down in a way that depends on the kind of block:
+//   - A population of identical components has one entry for each section (the members in one failure domain).
+//   - A group of interacting components, or a part with several failed conditions, has one entry for each value of b.
+//     The values number the conditions of a block, and 0 means that nothing has failed.
 //   - Any other block has its whole share in entry 0.
 //
-// pi is the distribution of b, or of one member if b is a population.
+// pi holds the probability of each value of b, or of one member if b is a population.
 //
 // slopes and drops are indexed by quadrature point, and then by variable. A slope is the derivative of the probability
 // of success with respect to the variable's probability. A drop is the amount by which the probability of success
 // falls when a block goes from value 0 to a failed value. drops may be nil.
-func (d *Divider) blockValues(t *structure.Target, b *structure.Block, pi []float64, q *quadrature,
+func (d *Divider) blockShares(t *structure.Target, b *structure.Block, pi []float64, q *quadrature,
 	slopes, drops [][]float64) []float64 {
 	count := len(b.Pi)
 	if b.Population != nil {
 		count = len(b.Population.Sections)
 	}
-	values := make([]float64, count)
+	shares := make([]float64, count)
+	// Each quadrature point adds its weight, times the probability of a failure, times the effect of that failure.
 	for k, slope := range slopes {
 		switch {
 		case b.Population != nil:
 			for n, section := range b.Population.Sections {
-				// A member's failure matters only while nothing else takes its section down.
+				// A member's failure matters only while its section is spared, which means that nothing else takes the
+				// section down.
 				succeedsAndSpared := d.M.And(t.Right, section.Spared)
 				// These are the probabilities that the failure makes a request fail (loses) or succeed (gains).
 				loses, gains := d.Swings(q.diagram[k], succeedsAndSpared, b, Scaled(pi, q.factors[k]))
-				values[n] += q.weights[k] * structure.Failed(pi) * (loses - gains) * float64(len(section.Parts))
+				shares[n] += q.weights[k] * structure.Failed(pi) * (loses - gains) * float64(len(section.Parts))
 			}
 		case hasSeveralFailures(b) && drops == nil: // a diagram that is split into modules provides only slopes
 			ownDrops := dropsFromSlopes(slope[b.First:], Scaled(pi, q.factors[k]))
-			addDrops(values, pi, ownDrops, q.weights[k])
+			addDrops(shares, pi, ownDrops, q.weights[k])
 		case b.Group != nil, hasSeveralFailures(b):
-			addDrops(values, pi, drops[k][b.First:], q.weights[k])
-		default: // the block has a single variable
-			values[0] += q.weights[k] * slope[b.First] * structure.Failed(pi)
+			addDrops(shares, pi, drops[k][b.First:], q.weights[k])
+		default: // the block has a single variable, b.First
+			shares[0] += q.weights[k] * slope[b.First] * structure.Failed(pi)
 		}
 	}
-	return values
+	return shares
 }
 
-// addDrops adds one quadrature point of the given weight to the Shapley values of the failed values 1, 2, ... of a
-// block. pi is the distribution of the block. drops[v-1] is how much value v lowers the probability of success.
-func addDrops(values, pi, drops []float64, weight float64) {
+// addDrops adds one quadrature point of the given weight to shares[v], for each failed value v = 1, 2, ... of a block.
+// pi[v] is the probability of value v, and drops[v-1] is how much that value lowers the probability of success.
+func addDrops(shares, pi, drops []float64, weight float64) {
 	for v := 1; v < len(pi); v++ {
-		values[v] += weight * pi[v] * drops[v-1]
+		shares[v] += weight * pi[v] * drops[v-1]
 	}
 }
 
-// dropsFromSlopes returns the drop of each value of a block after the first. The drop of a value is how much less
-// likely a request is to succeed with that value than with value 0. pi is the distribution of the block.
+// dropsFromSlopes returns the drop of each failed value v of a block, at index v-1. The drop is how much less likely a
+// request is to succeed with value v than with value 0. pi[v] is the probability of value v.
 //
-// The block is encoded as a chain of binary variables (see structure.Encode). Variable v decides between value v and
+// The block is encoded as a chain of binary variables (see [structure.Encode]). Variable v decides between value v and
 // the later values. slopes[v] is the derivative of the probability of success with respect to that variable.
 func dropsFromSlopes(slopes, pi []float64) []float64 {
+	// Let mean(v) be the mean drop of the values from v on. Variable v matters only if no earlier value was chosen,
+	// which has the probability reached. It then chooses value v with the probability here = pi[v]/reached. So
+	//
+	//	slopes[v] = reached * gap, where gap = mean(v+1) - drop(v)
+	//	mean(v)   = here*drop(v) + (1-here)*mean(v+1)
+	//
+	// The loop solves these equations for drop(v) and mean(v+1). It starts from mean(1) = slopes[0], which holds
+	// because variable 0 is always reached and drop(0) is 0.
 	drops := make([]float64, len(pi)-1)
-	mean := slopes[0] // the mean drop of the values from v on
+	mean := slopes[0]
 	for v := 1; v < len(pi)-1; v++ {
-		// reached is the probability that the block has value v or a later one.
 		reached := process.Sum(pi[v:])
 		if reached == 0 {
 			return drops
 		}
-		gap := slopes[v] / reached // the mean drop of the values after v, minus the drop of v
-		drops[v-1] = mean - process.Sum(pi[v+1:])/reached*gap
-		mean += pi[v] / reached * gap
+		gap := slopes[v] / reached
+		here := pi[v] / reached
+		later := process.Sum(pi[v+1:]) / reached // 1 - here
+		drops[v-1] = mean - later*gap
+		mean += here * gap
 	}
-	drops[len(drops)-1] = mean
+	drops[len(drops)-1] = mean // only the last value is left
 	return drops
 }
 
@@ -257,12 +276,13 @@ func panelEnds(targets []*structure.Target, s *longrun.Scenario) []float64 {
 			q := structure.Failed(s.Pi(b.Member()))
 			lastPeak := 0.0
 			for _, threshold := range b.Population.Thresholds {
-				// The threshold asks for at least Least working members out of Of.
+				// A threshold such as "90 of 100" is missed once a critical share of the members has failed, here 11 %.
 				members := float64(threshold.Of)
-				fatal := float64(threshold.Of-threshold.Least+1) / members // the share that must fail to miss it
-				// The t at which that share is expected to fail, and its binomial standard deviation.
-				peak := fatal / q
-				width := math.Sqrt(fatal*(1-fatal)/members) / q
+				criticalShare := float64(threshold.Of-threshold.Least+1) / members
+				// At t, each member has failed with the probability t*q, so the peak is where t*q = criticalShare.
+				// Its width is the binomial standard deviation of the failed share, converted to t in the same way.
+				peak := criticalShare / q
+				width := math.Sqrt(criticalShare*(1-criticalShare)/members) / q
 				// Skip a peak that is within one standard deviation of the previous peak.
 				if peak-lastPeak < width {
 					continue
@@ -318,7 +338,7 @@ func hasSeveralFailures(b *structure.Block) bool {
 	return b.Part != model.None && len(b.Pi) > 2
 }
 
-// addPart adds the Shapley values of the independent part b, as blockValues returns them, to tally. If b has several
+// addPart adds the Shapley values of the independent part b, as blockShares returns them, to tally. If b has several
 // failed values, shares[v] goes to the part's states with value v. Otherwise shares[0] goes to all its failed states.
 func addPart(tally *Tally, b *structure.Block, shares []float64) {
 	if !hasSeveralFailures(b) {
@@ -339,12 +359,13 @@ func (d *Divider) addOverload(tally *Tally, t *structure.Target, overload float6
 	nodes := d.Overloaded(t.Target)
 	shed := make([]float64, len(nodes))
 	for i, node := range nodes {
-		admitted := d.Admitted[node] // true if the node does not shed the request
-		// That covers only services. An overloaded pool shows up as failed requests instead.
+		// A service sheds the requests that it does not admit. At any other node, such as a pool, an overload shows up
+		// as failed requests, so count those too.
+		served := d.Admitted[node]
 		if d.Sys.Nodes[node].Kind != model.Service {
-			admitted = d.M.And(admitted, d.OK(node))
+			served = d.M.And(served, d.OK(node))
 		}
-		shed[i] = perfect.Prob(admitted).Q
+		shed[i] = perfect.Prob(served).Q // the probability that served is false
 	}
 	for i, node := range nodes {
 		if shed[i] > 0 {

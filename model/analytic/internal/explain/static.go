@@ -12,15 +12,18 @@ import (
 	"nines/model/markov"
 )
 
-// maxUnlumpedStates limits the Markov chains in which identical components are told apart.
+// maxUnlumpedStates is the most states that an unlumpedChain may have.
 const maxUnlumpedStates = 50_000
 
-// A staticModel is a system rewritten without the dynamic dependencies between its components, so that its cut sets are
-// sets of components.
+// A staticModel is a system rewritten like a static fault tree: whether it is up depends only on which parts are down,
+// and not on the order of their failures. That makes it possible to list its cut sets.
 //
-// Failovers and shocks get parts of their own. A standby or an electing quorum becomes a k-out-of-n gate in series
-// with an added part, which is down during a failover. A [model.Shock] becomes an added part that is down while the
-// shock holds all of its components down. If the shock holds only some down, they count as coincident failures.
+// Failovers and shocks get parts of their own:
+//
+//   - A database with a standby becomes "1 of 2 members, and no failover in progress". The added part is down during
+//     a failover. A quorum that elects a leader is treated in the same way.
+//   - A [model.Shock] (a common-cause failure) gets a part that is down while the shock keeps all of its components
+//     down. If the shock takes down only some of them, they count as separate failures that coincide.
 //
 // The parts are not independent. Their joint probabilities come from the Markov chains of the interacting components.
 type staticModel struct {
@@ -39,6 +42,8 @@ type addedPart struct {
 }
 
 // An unlumpedChain is the Markov chain of a set of interacting components in which identical components are told apart.
+// The solver's own chain may be lumped, with a single state for "one of three replicas is down". An unlumpedChain has
+// three such states, because a cut set must name the replica.
 type unlumpedChain struct {
 	*coupled.Chain
 	group  *structure.Group // the same components in the solver's model, whose chain may be lumped
@@ -73,10 +78,12 @@ func newStaticModel(l *longrun.Solution) (m *staticModel, err error) {
 	if err != nil {
 		return nil, err
 	}
+	// Where the capacity of a standby varies, addFailovers has moved the load to a new gate. Let the standby's original
+	// node be overloaded (shedding) whenever that gate is.
 	for node := range s.Sys.Nodes {
-		if s.Sys.Nodes[node].CapacityVaries() { // rewrite has moved its load to its first child
-			// Shedding holds, by node, the states in which the node is overloaded.
-			m.Shedding[node] = m.Shedding[m.Sys.Nodes[node].Children[0]]
+		if s.Sys.Nodes[node].CapacityVaries() {
+			gate := m.Sys.Nodes[node].Children[0]
+			m.Shedding[node] = m.Shedding[gate]
 		}
 	}
 	for _, b := range m.Blocks {
@@ -191,34 +198,38 @@ func (m *staticModel) addShock(sys *model.System, l *longrun.Solution, k int) {
 	}
 }
 
-// addFailovers replaces the standby or electing quorum at node by its members in series with a part for its failovers.
+// addFailovers replaces the standby or electing quorum at node by a series of two new nodes. The first is a gate over
+// the members, and the second is an added part that is down during a failover.
 func (m *staticModel) addFailovers(sys *model.System, node int) {
-	// The node is split in two. group stays at its index and becomes the series, and members becomes the gate below
-	// it.
-	group := sys.Nodes[node]
-	members := group
-	// Without an election time and failover settings, the gate reacts at once.
-	members.Elect = nil
-	members.Waiting = nil
-	members.Loads = nil
-	if group.Kind == model.Standby {
-		members.Kind = model.AtLeast
-		members.K = max(group.K, 1)
+	original := sys.Nodes[node]
+
+	// The gate has no election time and no failover settings, so it reacts at once.
+	gate := original
+	gate.Elect = nil
+	gate.Waiting = nil
+	gate.Loads = nil
+	if original.Kind == model.Standby {
+		gate.Kind = model.AtLeast
+		gate.K = max(original.K, 1)
 	}
-	if group.CapacityVaries() {
-		// The capacity depends on which members are active, so keep the gate a standby and give it the load.
-		// Without failover settings, its first working members are the active ones.
-		members.Kind = model.Standby
-		members.Loads = group.Loads
-		group.Loads = nil
+
+	series := original
+	series.Kind = model.Series
+	series.Over = nil // the network between the members stays with the gate
+
+	// The load normally stays with the series. But if the capacity depends on which members are active, the gate must
+	// remain a standby and carry the load. Its first working members then count as the active ones.
+	if original.CapacityVaries() {
+		gate.Kind = model.Standby
+		gate.Loads = original.Loads
+		series.Loads = nil
 	}
+
 	chain := m.chainWith(func(c *unlumpedChain) bool { return slices.Contains(c.Groups, node) })
 	added := addedPart{chain: chain, node: node}
-	_, failovers := m.addPart(sys, structure.TakeoverEvent(&group), model.Component, added)
-	group.Kind = model.Series
-	group.Over = nil // the network between the members stays with the members' gate
-	group.Children = []int{structure.AddNode(sys, members), failovers}
-	sys.Nodes[node] = group
+	_, failovers := m.addPart(sys, structure.TakeoverEvent(&original), model.Component, added)
+	series.Children = []int{structure.AddNode(sys, gate), failovers}
+	sys.Nodes[node] = series
 }
 
 // allStruckTogether returns the probability that shock holds all of its parts down in all submodels at once. The
@@ -299,9 +310,9 @@ func (m *staticModel) valuesOf(c *unlumpedChain, b *structure.Block) []int {
 //
 // An added part has value 1 while its group is failing over, or while its shock holds down all its parts in c.
 //
-// An original part normally has the value of its own state. The exception is a state in which a shock holds down this
-// part and all the other parts that it hits. The shock's added part represents that failure, so the original part
-// counts as up. The exception does not apply to a shock that also strikes other submodels.
+// An original part has the value of its own state, with one exception. Suppose that a shock has taken down all three
+// replicas that it can hit. The shock's added part already represents that failure, so the replicas count as up. If the
+// shock also strikes other submodels, c cannot tell whether it has taken down everything, so the replicas stay down.
 func (m *staticModel) valueIn(c *unlumpedChain, b *structure.Block, state model.Joint) int {
 	added := m.addedParts[b.Part]
 	var happens bool
@@ -360,7 +371,9 @@ func (e *events) jointProbability(set []basicEvent) model.Prob {
 		return model.Prob{P: math.NaN(), Q: math.NaN()}
 	}
 	scenarios := e.analysis.scenarios
-	if e.analysis.HasCells { // the chain of a submodel already includes the domains, so do not condition on them again
+	if hasSubmodels := e.analysis.HasCells; hasSubmodels {
+		// The chain of a submodel already includes the shared failure domains, so there is no need to distinguish
+		// their scenarios. Use a single, empty scenario, in which every chain has its steady state.
 		scenarios = []weightedScenario{{Scenario: &longrun.Scenario{Weight: 1}}}
 	}
 	// Average over the scenarios, in each of which the chains are independent.
@@ -383,8 +396,8 @@ func (e *events) probabilityInScenario(byChain map[*unlumpedChain][]basicEvent, 
 		if inside == nil {
 			continue
 		}
-		// The chain has no state with that many failures, so treat the events as independent.
-		if chain.MaxFailed > 0 && len(inside) > chain.MaxFailed {
+		tooManyFailures := chain.MaxFailed > 0 && len(inside) > chain.MaxFailed
+		if tooManyFailures { // the chain has no such state, so treat the events as independent
 			all = all.And(e.productProbability(inside))
 			continue
 		}

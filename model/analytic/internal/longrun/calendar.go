@@ -18,12 +18,13 @@ import (
 // repeat after a period. A component is less likely to be down right after its inspection than right before it, so the
 // results are averaged over the period.
 
-// overCalendar solves the targets in open that depend on several blocks with a calendar. It returns one Situation for
-// each set of targets that have the same dates.
+// overCalendar solves those targets in open that depend on two or more blocks with a calendar, such as two pumps that
+// are both inspected monthly. It returns one Situation for each set of targets that have the same dates.
 //
-// At any given time, the blocks are independent. So each result is an integral over their common period, and each node
-// of the quadrature becomes a Scenario. The method is exact to about nine digits, and costs one pass over the decision
-// diagram for each scenario.
+// The long-run averages of such blocks cannot simply be combined, because both pumps are most likely to be down at the
+// same time, just before the inspection. But at any fixed time of the period, the blocks are independent. So each
+// result is an integral over the period, and each time that the quadrature samples becomes a Scenario. The method is
+// exact to about nine digits, and costs one pass over the decision diagram for each scenario.
 func (l *Solution) overCalendar(open []*structure.Target) (all []*Situation, err error) {
 	if !slices.ContainsFunc(l.Blocks, (*structure.Block).IsDated) {
 		return nil, nil
@@ -84,19 +85,19 @@ func (l *Solution) maintenancesOf(blocks []*structure.Block) []model.Maintenance
 	return all
 }
 
-// buildPeriodQuadrature fills in situation.Scenarios and situation.Dates. The scenarios are the nodes of a quadrature
-// over the common period of maintenance and inspections. The quadrature is refined until the curves of all targets are
-// smooth on each of its panels.
+// buildPeriodQuadrature fills in situation.Scenarios and situation.Dates. The scenarios are the times and weights of a
+// quadrature over the common period of maintenance and inspections. The quadrature divides the period into intervals,
+// called panels. They are subdivided until the averages of all targets are accurate (see [renewal.Refined]).
 //
 // It returns markov.ErrWork if the scenarios would take too much memory.
 func (l *Solution) buildPeriodQuadrature(situation *Situation) error {
 	const maxProbabilities = 1 << 24 // of all states at all times: 128 MB
 	calendar, _ := model.NewCalendar(l.maintenancesOf(situation.Blocks))
 	var dates []float64
-	fastest := 0.0               // the sum of the highest transition rates of the chains
-	ratio := renewal.SmoothRatio // how fast the panels of the quadrature grow
-	states := 0                  // of all chains, counting groups that behave alike once
-	kinds := map[string]bool{}
+	fastest := 0.0               // the sum of the highest exit rates of the chains
+	ratio := renewal.SmoothRatio // the factor by which the panels grow after a date
+	states := 0                  // the number of states of all chains; groups that behave alike count once
+	kinds := map[string]bool{}   // the periodicBehaviorKey of each group so far
 	for _, b := range situation.Blocks {
 		chain := b.Group.Chain
 		dates = append(dates, chain.Dates(calendar.Period)...)
@@ -114,10 +115,12 @@ func (l *Solution) buildPeriodQuadrature(situation *Situation) error {
 		functions = append(functions, t.Right, t.Up) // a request succeeds; the target is up
 	}
 	dates = process.Distinct(dates)
+	// The probabilities change quickly just after a date, and then settle. So the first panel after each date is only
+	// 1/fastest long, and the later ones grow by ratio.
 	breaks := process.WithRecoveries(dates, calendar.Period, fastest, ratio)
 
-	// curvesAt returns the probability of each function at the times of a schedule, which is a quadrature. Refined
-	// calls it with finer and finer schedules. The scenarios of the last call are kept.
+	// curvesAt returns the probability of each of functions at each time of the quadrature s. It also stores the
+	// scenarios for these times in situation. Refined calls it with ever finer quadratures, so the finest one remains.
 	curvesAt := func(s renewal.Schedule) (_ [][]model.Prob, err error) {
 		if len(s.Times)*states > maxProbabilities {
 			return nil, fmt.Errorf("%w (%d scheduled dates for %d groups of components)",
@@ -202,6 +205,8 @@ func addInspected(scenarios []Scenario, b *structure.Block, times []float64) {
 	g := b.Group
 	processOf := g.Processes(nil) // converts state probabilities to the values and moves of the block
 	for k, s := range scenarios {
+		// The probabilities of the values come from States. The frequencies of the moves come from Leaving, which
+		// corrects for the fact that the true times are not exponential.
 		s.States[g], s.Leaving[g] = g.InspectedAt(times[k])
 		s.Processes[b] = renewal.Process{Pi: g.ByValue(s.States[g]), Moves: processOf(s.Leaving[g]).Moves}
 	}
@@ -229,11 +234,12 @@ func (l *Solution) jumpsAt(blocks []*structure.Block, dates []float64, period fl
 		for _, b := range blocks {
 			g := b.Group
 			shifts := shiftsAt(g, dates[k])
-			after := slices.Clone(now.States[g])
+			// Apply changes statesAfter in place. It also records in passed how often each change of state happens,
+			// which is its probability times 1/period.
+			statesAfter := slices.Clone(now.States[g])
 			var passed []markov.Passed
 			for _, shift := range shifts {
-				// Apply updates after in place. The factor 1/period turns the probability that moves into a frequency.
-				passed = shift.Apply(after, 1/period, passed)
+				passed = shift.Apply(statesAfter, 1/period, passed)
 			}
 			if len(g.Jumps(passed)) == 0 { // no shift changes the value of the block
 				continue
@@ -244,7 +250,7 @@ func (l *Solution) jumpsAt(blocks []*structure.Block, dates []float64, period fl
 				Passed:     passed,
 				jointProbs: jointValues(g, now.States[g], shifts),
 			})
-			now.Processes[b] = renewal.Process{Pi: g.ByValue(after)} // later jumps at this date see the new state
+			now.Processes[b] = renewal.Process{Pi: g.ByValue(statesAfter)} // for the later jumps at this date
 		}
 	}
 	return all, nil
@@ -283,36 +289,30 @@ func (c crossings) cancelable() float64 { return min(c.down, c.up) }
 
 // addOutagesAtDates adds the outages that begin at calendar dates to situation.means, the results of each target.
 //
-// One jump may take a target down while another jump at the same date brings it up, so that no outage begins. The jumps
-// of such a date are evaluated jointly. If that takes too much work, the outages that might cancel out are added to the
-// error instead.
+// One jump may take a target down while another jump at the same date brings it up, so that no outage begins. For
+// example, the maintenance of one replica may start at the moment when the maintenance of the other ends. The jumps of
+// such a date are evaluated jointly. If that takes too much work, they are counted separately, and the outages that
+// might cancel out are added to the error of the result.
 func (l *Solution) addOutagesAtDates(situation *Situation) {
-	// For each jump, the loop below calls set to load its scenario into w, and assigns moves and reversed. Then
-	// exits(f) is how often that jump turns f false, and entries(f) is how often it turns f true.
-	var moves, reversed structure.Moves
-	w, set := l.scenarioWeights(situation)
-	exits := l.ExitRates(w, &moves)
-	entries := l.ExitRates(w, &reversed)
+	selectJump, turnsFalse, turnsTrue := l.jumpRates(situation)
 	pairsLeft := structure.MostPairs // the work budget of the joint evaluation, in pairs of functions visited
 	for _, jumps := range situation.Dates {
-		// By target: the crossings of Up, and of Serving, which is true while some requests succeed.
+		// First count each jump by itself. An outage begins when a target's Up turns false. A complete outage begins
+		// when its Serving turns false, so that no request succeeds.
 		outages := make([]crossings, len(situation.Targets))
 		completeOutages := make([]crossings, len(situation.Targets))
 		joint := map[*structure.Block][][]float64{}
 		for _, j := range jumps {
-			set(&j.Scenario)
+			selectJump(&j)
 			joint[j.Block] = j.jointProbs
-			moves = make(structure.Moves, l.M.Vars())
-			moves[j.Block.First] = j.Block.Group.Jumps(j.Passed)
-			reversed = make(structure.Moves, l.M.Vars())
-			reversed[j.Block.First] = structure.Reversed(moves[j.Block.First])
 			for i, t := range situation.Targets {
-				outages[i].down += exits(t.Up)
-				outages[i].up += entries(t.Up)
-				completeOutages[i].down += exits(t.Serving)
-				completeOutages[i].up += entries(t.Serving)
+				outages[i].down += turnsFalse(t.Up)
+				outages[i].up += turnsTrue(t.Up)
+				completeOutages[i].down += turnsFalse(t.Serving)
+				completeOutages[i].up += turnsTrue(t.Serving)
 			}
 		}
+		// Then remove the outages that cancel out.
 		for i, t := range situation.Targets {
 			outage := l.netCrossings(t.Up, outages[i], jumps, joint, &pairsLeft)
 			complete := l.netCrossings(t.Serving, completeOutages[i], jumps, joint, &pairsLeft)
@@ -324,9 +324,27 @@ func (l *Solution) addOutagesAtDates(situation *Situation) {
 	}
 }
 
-// netCrossings returns how often the jumps of one date, taken together, turn f false. The argument separate holds the
-// crossings when each jump is counted by itself. joint holds the distribution of each block's value before and after
-// its jump.
+// jumpRates returns functions that measure the effect of a single jump of situation. After a call of selectJump,
+// turnsFalse(f) is how often per second that jump turns f false, and turnsTrue(f) is how often it turns f true.
+func (l *Solution) jumpRates(situation *Situation) (
+	selectJump func(*Jump), turnsFalse, turnsTrue func(f bdd.Ref) float64,
+) {
+	w, setScenario := l.scenarioWeights(situation)
+	var moves, reversed structure.Moves // the changes of value in the selected jump, and the same changes backward
+	selectJump = func(j *Jump) {
+		setScenario(&j.Scenario)
+		moves = make(structure.Moves, l.M.Vars())
+		moves[j.Block.First] = j.Block.Group.Jumps(j.Passed)
+		reversed = make(structure.Moves, l.M.Vars())
+		reversed[j.Block.First] = structure.Reversed(moves[j.Block.First])
+	}
+	// A move turns f true exactly if the reversed move turns f false.
+	return selectJump, l.ExitRates(w, &moves), l.ExitRates(w, &reversed)
+}
+
+// netCrossings evaluates the jumps of one date jointly. In the result, down is how often they turn f false, and up is
+// 0 because nothing is left to cancel out. separate holds the crossings when each jump is counted by itself. joint
+// holds the distribution of each block's value before and after its jump.
 //
 // netCrossings deducts its work from *pairsLeft. It returns separate unchanged if that budget runs out, or if no jumps
 // can cancel out.

@@ -72,7 +72,8 @@ func (m *Memo[K, V]) GetMetered(ctx context.Context, key K, find func() (V, erro
 	}
 	before := effort.Spent(ctx)
 	v, err := find()
-	effort.Once(ctx, id, 0) // find has already charged ctx, so later hits are free
+	// find has already charged ctx. Record the entry as paid for, so that later hits in this calculation are free.
+	effort.Once(ctx, id, 0)
 	if err != nil {
 		return v, err
 	}

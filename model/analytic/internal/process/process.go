@@ -147,11 +147,14 @@ func Courses(ctx context.Context, processes []Process, times []float64, rates bo
 	all := make([]*Course, len(processes))
 	for i, p := range processes {
 		c, err := p.Chain(ctx)
-		if err == nil && known[c] == nil {
-			known[c], err = p.Course(ctx, times, rates)
-		}
 		if err != nil {
 			return nil
+		}
+		if known[c] == nil {
+			known[c], err = p.Course(ctx, times, rates)
+			if err != nil {
+				return nil
+			}
 		}
 		all[i] = known[c]
 	}

@@ -16,9 +16,9 @@ type Spares struct {
 	solve func() *renewal.Spares // returns the exact solution, or nil if the group's Markov chain must be used
 }
 
-// NewSpares returns the Spares process of the standby group g. lives holds the distributions of the times to failure
-// of each member, in failover order. speed is how fast a waiting member ages, relative to the active one. Standbys with
-// equal lives and speed share one solution.
+// NewSpares returns the Spares process of the standby group g. lives[i] describes the i-th member in failover order,
+// with a distribution of the time to failure for each way in which that member can fail. speed is how fast a waiting
+// member ages, from 0 for a cold spare to 1 for a hot one. Standbys with equal lives and speed share one solution.
 func (k *Kinds) NewSpares(g *Group, lives [][]dist.Law, speed float64) *Spares {
 	key := fmt.Sprintf("%#v %v", lives, speed)
 	if k.spareSolvers[key] == nil {
