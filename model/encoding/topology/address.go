@@ -72,9 +72,10 @@ func Addresses(setting, value string) []Address {
 	isPlainName := isHostName(strings.ToLower(whole))
 	isOtherSetting := len(words) > 0 && !namesAddress(words) && !containsAny(words, identityWords)
 	if isPlainName && isOtherSetting {
+		fromURLs := len(found)
 		found.add(words, hostText{hostPort: whole})
-		if len(found) == 1 && found[0].For == Ask {
-			found[0].For = Mention
+		if len(found) > fromURLs && found[fromURLs].For == Ask {
+			found[fromURLs].For = Mention
 		}
 		return found
 	}

@@ -121,3 +121,18 @@ func TestAddressesIn(t *testing.T) {
 		}
 	}
 }
+
+// TestPlainNameBesideURL checks that only the plain name is a mere mention, even if the URL has the same host.
+func TestPlainNameBesideURL(t *testing.T) {
+	for _, value := range []string{"cart http://cart", "redis http://cart"} {
+		found := Addresses("ARGS", value)
+		if len(found) == 0 {
+			t.Errorf("%q: found no address", value)
+		}
+		for _, a := range found {
+			if isMention := a.For == Mention; isMention != (a.Host == "redis") {
+				t.Errorf("%q: got %+v", value, a)
+			}
+		}
+	}
+}
