@@ -31,11 +31,12 @@ func (b *builder) desugar(file *syntax.File) []syntax.Statement {
 	if !hasCopies {
 		return statements
 	}
-	// Index the declarations, find the dependencies between them, make the copies, and update references to them.
+	// Turn each `web x 2` into an array of domains, each with its own copy of web.
 	c := &copier{builder: b, copyDomains: map[string]bool{}}
-	top := c.newLevel(nil, nil, statements)
-	c.link(top)
-	return c.redirectLists(top, c.expand(top, nil))
+	top := c.newLevel(nil, nil, statements) // index the declarations
+	c.link(top)                             // find the dependencies between them
+	withCopies := c.expand(top, nil)
+	return c.redirectLists(top, withCopies) // make references point to the copies
 }
 
 // splitNames returns list with each declaration such as `component a, b` split into one declaration for each name.
@@ -61,12 +62,13 @@ func splitNames(list []syntax.Statement) []syntax.Statement {
 	return plain
 }
 
-// resolvePlurals returns list with two kinds of member lists rewritten:
+// resolvePlurals returns list with each member list, such as `3 seats`, pointing to the declaration that it means:
 //
 //   - A plural is replaced by the declared name, so `3 seats` refers to `seat`.
 //   - If pod is declared as an array of 5, then `4 of 5 pod` refers to that array and creates no new replicas.
 //
-// copied holds the names that the file replicates. The second result is copied with the singular names added.
+// copied holds the names that the file replicates, as they are written: "seats". The second result holds these names
+// and their singulars: "seats" and "seat".
 func resolvePlurals(list []syntax.Statement, copied map[string]bool) ([]syntax.Statement, map[string]bool) {
 	if len(copied) == 0 {
 		return list, copied
@@ -246,9 +248,12 @@ func firstGroup(m *syntax.Members) (group *syntax.Members, length int) {
 		}
 		return &clone, 1
 	}
+	// Without a count, the group is one item. A count covers all items up to the next count, as in `2 of a, b, 1 of c`.
 	length = 1
-	for hasCount(m) && length < len(m.List) && !startsWithCount(m.List[length]) {
-		length++
+	if hasCount(m) {
+		for length < len(m.List) && !startsWithCount(m.List[length]) {
+			length++
+		}
 	}
 	if length > 1 { // `2 of a, b, c`
 		clone := *m

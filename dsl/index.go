@@ -159,13 +159,8 @@ func (x *Index) addMention(sym *symbol, at syntax.Span) {
 func (x *Index) addReferences(s *namespace, statements []syntax.Statement) {
 	for _, statement := range statements {
 		if use, ok := statement.(*syntax.Use); ok {
-			// The params that a `use` sets are declared in the used file, but their values belong to this one.
-			for _, set := range use.Settings {
-				if used := s.symbols[s.names[use.Name.Text]]; len(used.contents) > 0 {
-					x.addPathsIn(used.contents[0], set.Param)
-				}
-				x.addPathsIn(s, set.Value)
-			}
+			x.addSettings(s, use)
+			// Hide the settings from addPathsIn below, which would look up their params in the wrong file.
 			withoutSettings := *use
 			withoutSettings.Settings = nil
 			statement = &withoutSettings
@@ -179,6 +174,19 @@ func (x *Index) addReferences(s *namespace, statements []syntax.Statement) {
 		if d, ok := sym.decl.(*syntax.Component); ok && d.Inside != nil {
 			x.addReferences(sym.contents[0], d.Inside)
 		}
+	}
+}
+
+// addSettings records the references in the settings of a `use` statement in s. In a setting such as `size = n`, the
+// param size is declared in the used file, but the value n is looked up in s.
+func (x *Index) addSettings(s *namespace, use *syntax.Use) {
+	for _, setting := range use.Settings {
+		sym := s.symbols[s.names[use.Name.Text]]
+		if isIndexed := len(sym.contents) > 0; isIndexed {
+			usedFile := sym.contents[0]
+			x.addPathsIn(usedFile, setting.Param)
+		}
+		x.addPathsIn(s, setting.Value)
 	}
 }
 
@@ -212,9 +220,10 @@ func (x *Index) addPath(s *namespace, path []syntax.Segment) {
 		}
 	}
 	for i, sym := range found {
+		// The mention covers only the name, not its index: `disk` in `disk[2]`.
 		at := path[i].Span
 		at.EndPos = at.Pos
-		at.EndPos.Column += len([]rune(path[i].Text)) // without the index
+		at.EndPos.Column += len([]rune(path[i].Text))
 		x.addMention(sym, at)
 	}
 }
@@ -257,8 +266,9 @@ func (x *Index) Text(file string) string {
 // Used returns the position of the `use` in the main file that leads to the given file, directly or indirectly.
 func (x *Index) Used(file string) model.Pos { return x.leadingUse[file].ModelPos() }
 
-// Opened returns the name of a file that is read, directly or indirectly, because of a `use` in the main file. The
-// position must be on the path in that statement. For any other position, Opened returns "".
+// Opened returns the file that is read because of the `use` at a position in the main file. The position must be on the
+// quoted path, and the result is "" for any other position. If the used file uses further files, the result may be any
+// one of them.
 func (x *Index) Opened(file string, line, column int) string {
 	for name, at := range x.leadingUse {
 		at := at.ModelPos()

@@ -313,7 +313,8 @@ func (b *builder) buildConnected(over *syntax.Name, ends []*syntax.Ref, x syntax
 		return n
 	}
 	if len(net.leaves) == 0 {
-		b.failWithoutMessage() // count the error even if readTopology has already reported it
+		// A network without nodes cannot be connected. If its nodes are invalid, there is already a message about them.
+		b.failWithoutMessage()
 		if net.nodesValid {
 			b.reportNoNodes(sym, x)
 		}

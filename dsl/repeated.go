@@ -47,7 +47,7 @@ type listedName struct {
 // warnRepeatedIn warns about names in a list that refer to the same thing. For a repeated single component, the warning
 // suggests replicas instead. The suggestion begins with prefix, so "any of " gives `any of db x 2`.
 func (b *builder) warnRepeatedIn(list []syntax.Expr, prefix string) {
-	for _, e := range b.entriesOf(list) {
+	for _, e := range b.listedNames(list) {
 		if e.repeat == nil {
 			continue
 		}
@@ -73,9 +73,9 @@ func (b *builder) warnRepeatedIn(list []syntax.Expr, prefix string) {
 	}
 }
 
-// entriesOf returns an entry for the first occurrence of each name in list, with its repeats. An array and one of its
-// members count as the same name.
-func (b *builder) entriesOf(list []syntax.Expr) []*listedName {
+// listedNames returns the first occurrence of each name in list, with its repeats. An array and one of its members
+// count as the same name.
+func (b *builder) listedNames(list []syntax.Expr) []*listedName {
 	var entries []*listedName
 	byName := map[string]*listedName{}
 	byArray := map[string]*listedName{} // like byName, but without the index: `disk[2]` is stored under "disk"

@@ -54,11 +54,12 @@ func (b *builder) resolve(ref *syntax.Ref) *referent {
 		}
 	}
 	last := w.rest[len(w.rest)-1]
-	if w.isMultiple && last.Index != nil { // as in `region.zone[2]`
-		if len(w.rest) > 1 {
-			w.example += w.found[0].name.Text + "."
+	if w.isMultiple && last.Index != nil { // as in `region.zone[2]`, where region is an array too
+		beforeLast := w.example
+		if namesReplica := len(w.rest) > 1; namesReplica { // as in `region.web.pod[2]`; the walk stopped at web
+			beforeLast += w.found[0].name.Text + "."
 		}
-		b.reportAmbiguousIndex(last, w.example)
+		b.reportAmbiguousIndex(last, beforeLast)
 		return nil
 	}
 	r := &referent{symbol: w.found[0], all: w.found, isMultiple: w.isMultiple}

@@ -231,19 +231,26 @@ func (b *builder) buildRunsOfServices(m *syntax.Members, r *syntax.Runs) int {
 
 // hasNonComponent reports whether the members of a `runs` clause include a service, group or expression.
 func (b *builder) hasNonComponent(m *syntax.Members) bool {
-	if m.List != nil {
-		return slices.ContainsFunc(m.List, func(x syntax.Expr) bool {
-			switch x := unparen(x).(type) {
-			case *syntax.Ref:
-				return b.hasNonComponent(&syntax.Members{Part: x})
-			case *syntax.Members:
-				return hasCount(x) || b.hasNonComponent(x)
-			}
-			return true
-		})
+	if m.List == nil { // a single name, as in `web` or `pod x 3`
+		return b.namesNonComponent(m.Part)
 	}
-	sym := b.here.lookupExact(m.Part.Path)
-	return sym != nil && sym.node != model.None // components and domains have no node of their own
+	return slices.ContainsFunc(m.List, func(x syntax.Expr) bool {
+		switch x := unparen(x).(type) {
+		case *syntax.Ref:
+			return b.namesNonComponent(x)
+		case *syntax.Members:
+			isGroup := hasCount(x) // as in `2 of pod x 3`
+			return isGroup || b.hasNonComponent(x)
+		}
+		return true // an expression, such as `a or b`
+	})
+}
+
+// namesNonComponent reports whether ref names something that has a node of its own, such as a service or group.
+// Components and domains have none.
+func (b *builder) namesNonComponent(ref *syntax.Ref) bool {
+	sym := b.here.lookupExact(ref.Path)
+	return sym != nil && sym.node != model.None
 }
 
 // readUpAt evaluates an `up at` threshold: the share of requests that must succeed for a service to count as up. It

@@ -86,12 +86,12 @@ func (b *builder) warnUnused() {
 func (b *builder) warnRetryStorms() {
 	chains := b.sys.Chains() // for each call, the chain of calls to it that multiplies retries the most
 	for i, c := range chains {
-		// c.Retrying counts the calls in the chain that have retries, and c.Most is the largest number of attempts.
-		n := &b.sys.Nodes[c.Call]
-		if c.Retrying > 1 && c.Most > maxTries && n.Call.Retry > 0 {
-			b.reportAt("W131", n.Pos,
+		call := &b.sys.Nodes[c.Call]
+		callsWithRetries, attempts := c.Retrying, c.Most
+		if callsWithRetries > 1 && attempts > maxTries && call.Call.Retry > 0 {
+			b.reportAt("W131", call.Pos,
 				"Retries multiply along %s: one request can cause up to %d attempts, which risks a retry storm.",
-				b.sys.Route(chains, i), c.Most).
+				b.sys.Route(chains, i), attempts).
 				help("Keep `retry` on only one call in this chain.")
 		}
 	}
@@ -142,14 +142,19 @@ func (b *builder) homeOf(node int) int {
 // around it must have none either.
 func (b *builder) neverFails(node int) bool {
 	n := &b.sys.Nodes[node]
+	if n.Kind != model.Leaf {
+		return false
+	}
+	// Place is the enclosing failure domain, so this walks outward from the component.
 	for part := n.Part; part != model.None; part = b.sys.Parts[part].Place {
 		p := &b.sys.Parts[part]
+		hasErrors := b.errorRates[p.Template].P > 0
 		hasPlainDowntime := lacksRepairTime(p) // no failure modes, but an availability below 100%
-		if len(p.Modes) > 0 || b.errorRates[p.Template].P > 0 || hasPlainDowntime {
+		if len(p.Modes) > 0 || hasErrors || hasPlainDowntime {
 			return false
 		}
 	}
-	return n.Kind == model.Leaf
+	return true
 }
 
 // hasRandomTime reports whether any time in the state machine of p, such as a time to failure or a repair time, has a

@@ -24,8 +24,11 @@ func (s *System) NeedsOf(node int) *Needs {
 
 	// For Direct, stop at standbys and at quorums that elect a leader. The exception is a standby of whole services
 	// that can fail just a share of their requests.
-	isTransparent := func(node int) bool { return !s.Timed(node) || s.Selects(node) }
-	_, n.Direct = s.markDependencies(node, isTransparent)
+	_, n.Direct = s.markDependencies(node, func(node int) bool {
+		isStandbyOrElects := s.Timed(node)
+		canFailShare := s.Selects(node)
+		return !isStandbyOrElects || canFailShare
+	})
 	return n
 }
 
@@ -105,16 +108,18 @@ func (c *Coupled) Blame(s Joint, r *Reliance) []Culprit {
 		if !r.Parts[i] {
 			continue
 		}
-		isDown := s[i] != upState || c.Waits(s, i) // s[i] is the state of the part's automaton
-		if !isDown {
+		hasFailed := s[i] != upState
+		waitsToStart := c.Waits(s, i)
+		if !hasFailed && !waitsToStart {
 			continue
 		}
+		// A group excuses its parts only if the node does not also need them directly.
 		isExcused := !r.Direct[i] && slices.Contains(groups.excusedParts, part)
 		if isExcused || slices.Contains(groups.harmlessTimers, i) {
 			continue
 		}
 		culprit := c.System.CulpritOf(part, int(s[i]))
-		if c.Blocked(s, i) {
+		if lacksStartDependency := c.Blocked(s, i); lacksStartDependency {
 			culprit = c.blockedCulprit(s, i)
 		}
 		if c.waitsForCrew(s, i) {
@@ -134,9 +139,10 @@ type groupBlame struct {
 	// domains. These are indexes of System.Parts.
 	excusedParts []int
 
-	// After a failover, a standby may serve only some requests for a while. An auxiliary part, the timer, is down
-	// during this reduced service. The timer does no harm while the whole standby is down. harmlessTimers lists such
-	// timers, as indexes of Coupled.Parts.
+	// After a failover, a standby may serve only some requests for a while. The model represents this reduced service
+	// by an auxiliary part, the timer, which is down for that long. Normally the timer is blamed like any failed part.
+	// But it loses no requests while its standby is down anyway. harmlessTimers lists the timers of the standbys that
+	// are down, as indexes of Coupled.Parts.
 	harmlessTimers []int
 }
 
@@ -149,7 +155,7 @@ func (c *Coupled) blameGroups(s Joint, r *Reliance) groupBlame {
 		}
 		timer := c.reducedTimerIn(s, g)
 		atReducedService := timer != None
-		if atReducedService && c.Outcome(s, g) == NoAnswer {
+		if atReducedService && c.Outcome(s, g) == NoAnswer { // the standby is down anyway
 			blame.harmlessTimers = append(blame.harmlessTimers, timer)
 			atReducedService = false
 		}
@@ -158,8 +164,9 @@ func (c *Coupled) blameGroups(s Joint, r *Reliance) groupBlame {
 			blame.culprits = append(blame.culprits, Culprit{Event: c.System.FailoverEvent(node), Owner: None})
 		}
 		if failsOver || atReducedService {
-			for _, inside := range c.System.Inside(node) {
-				blame.excusedParts = append(blame.excusedParts, c.System.WithEnclosing(inside)...)
+			for _, part := range c.System.Inside(node) {
+				partAndDomains := c.System.WithEnclosing(part)
+				blame.excusedParts = append(blame.excusedParts, partAndDomains...)
 			}
 		}
 	}

@@ -10,9 +10,11 @@ import (
 // irrelevant. But a round on batch can still make a round on db start late. Most such delays do not change the
 // steady-state results of the service. This file finds the delays that do.
 
-// addDelayingWork finds each backlog in which irrelevant rounds change the results by delaying a relevant round. It
-// marks every maintenance in such a backlog as relevant, up to the last relevant round. It reports whether it found
-// such a backlog.
+// addDelayingWork marks irrelevant maintenance as relevant if it changes the results by delaying a relevant round. It
+// reports whether it found any such delay.
+//
+// It examines each [backlog], which is a sequence of rounds that may have to wait for each other. If a delay in a
+// backlog matters, it marks the maintenance of every round up to the last relevant one.
 func (r *relevance) addDelayingWork() bool {
 	work := r.nonInspections()
 	// Such a delay needs maintenance of both kinds.
@@ -155,27 +157,36 @@ type earlierRounds struct {
 	irrelevantSinceOutage bool         // an irrelevant round comes after lastOutage
 }
 
-// delayMatters reports whether the results change because a relevant round has to wait for the earlier rounds.
+// delayMatters reports whether the results change because a relevant round has to wait for the earlier rounds, of which
+// at least one is irrelevant.
 func (d *delays) delayMatters(round *queuedRound, earlier earlierRounds) bool {
+	// The round may wait until its successor is due, which is then skipped. Or the time of the round matters.
 	if round.skips || d.timeMatters {
 		return true
 	}
 
-	// Two rounds cause one outage if they run back to back, and otherwise two. The delay can decide which.
+	// Two rounds that take a target down cause one outage if they run back to back, and otherwise two. The delay can
+	// decide which, unless both are due at the same time and no irrelevant round runs between them.
 	m := &d.Maintenances[round.maintenance]
 	causesOutage := d.mayCauseOutage(m)
 	if causesOutage && earlier.lastOutage != nil {
-		alwaysBackToBack := !earlier.irrelevantSinceOutage && earlier.lastOutage.due == round.due
-		if !alwaysBackToBack {
+		irrelevantBetween := earlier.irrelevantSinceOutage
+		if irrelevantBetween || earlier.lastOutage.due != round.due {
 			return true
 		}
 	}
 
-	// If an earlier round pauses while parts are down, this round tends to start while they are up. It then coincides
-	// less often with the failure of a redundant part. That has no effect if m waits for repairs anyway, or if m takes
-	// out only parts without redundancy.
-	avoidsFailures := !causesOutage && m.waitsForRepairs()
-	return earlier.irrelevantWaits && !avoidsFailures && !d.takesOnlyEssential(m)
+	// Suppose that an earlier round pauses while replica a is down, and this round works on replica b. This round then
+	// tends to start while a is up, so both replicas are out together less often than by chance.
+	switch {
+	case !earlier.irrelevantWaits: // no irrelevant round pauses for relevant parts
+		return false
+	case m.waitsForRepairs() && !causesOutage: // m avoids failed replicas by itself
+		return false
+	case d.takesOnlyEssential(m): // the targets are down during m, whatever else has failed
+		return false
+	}
+	return true
 }
 
 // waitsForRelevant reports whether the rounds of a maintenance pause while some relevant part is down.

@@ -29,28 +29,28 @@ func (c *Coupled) Divide() (domains []int, sets []*Coupled) {
 // A [Shock] normally keeps the parts that it strikes in one set. The shocks in given do not, because the caller
 // conditions on their times. They are indexes of System.Shocks.
 func (c *Coupled) DivideAtDomains(targets []Target, given ...int) (domains []int, sets []*Coupled) {
+	// Group the parts that interact directly, such as a database and its standby. Each group is the core of one set.
 	ties := c.directTies(given)
-	// inside lists the parts that interact directly, by the representative of their set in ties.
-	inside := map[int][]int{}
+	cores := map[int][]int{} // by the root that identifies the group in the union-find structure ties.sets
 	for i, part := range c.Parts {
 		if ties.isTied[i] {
 			root := ties.sets.Find(i)
-			inside[root] = append(inside[root], part)
+			cores[root] = append(cores[root], part)
 		}
 	}
-	if len(inside) < 2 {
+	if len(cores) < 2 {
 		return nil, nil
 	}
-	around := c.partsAroundSets(ties)
 
-	// Add to each set the outer parts that can affect it, such as its failure domains.
+	// Complete each set with the outer parts that can affect its core, such as the zones that the database runs in.
+	around := c.partsAroundSets(ties)
 	timesAdded := map[int]int{} // by outer part: the number of sets that it was added to
-	for _, root := range slices.Sorted(maps.Keys(inside)) {
-		outer := c.outerParts(inside[root], around[root])
+	for _, root := range slices.Sorted(maps.Keys(cores)) {
+		outer := c.outerParts(cores[root], around[root])
 		for _, part := range outer {
 			timesAdded[part]++
 		}
-		parts := slices.Concat(inside[root], outer)
+		parts := slices.Concat(cores[root], outer)
 		slices.Sort(parts)
 		sets = append(sets, &Coupled{System: c.System, Parts: parts})
 	}
@@ -58,8 +58,8 @@ func (c *Coupled) DivideAtDomains(targets []Target, given ...int) (domains []int
 	// An outer part that was added to several sets is a shared domain.
 	for part, times := range timesAdded {
 		i := c.Local(part)
-		if belongsToAnotherSet := ties.isTied[i]; belongsToAnotherSet {
-			return nil, nil
+		if isInAnotherCore := ties.isTied[i]; isInAnotherCore {
+			return nil, nil // one set affects the other, so they are not independent
 		}
 		if isShared := times > 1; isShared {
 			if !c.automaton(i).isRepairableMarkov() {
@@ -75,8 +75,9 @@ func (c *Coupled) DivideAtDomains(targets []Target, given ...int) (domains []int
 	return domains, sets
 }
 
-// partsAroundSets returns the parts that can affect each set in ties, through its groups or through the restarts of
-// its parts. The map is keyed by the representative of the set, and holds indexes of System.Parts.
+// partsAroundSets returns the parts that can affect each set in ties. These are the parts that its standbys and quorums
+// depend on, and the parts that its members need in order to restart. The map is keyed by the root of the set in
+// ties.sets, and holds indexes of System.Parts.
 func (c *Coupled) partsAroundSets(ties partTies) map[int][]int {
 	around := map[int][]int{}
 	for _, node := range c.Groups {
@@ -94,12 +95,12 @@ func (c *Coupled) partsAroundSets(ties partTies) map[int][]int {
 	return around
 }
 
-// outerParts returns the parts in around, and the failure domains and Causes of every part in inside or around. It
-// follows domains and Causes recursively. The result has no duplicates, no part of inside, and no part outside c.
-func (c *Coupled) outerParts(inside, around []int) []int {
+// outerParts returns the parts of c outside core that can affect it, each once. It starts from the parts in around, and
+// from the failure domains and Causes of the parts in core. It then adds their domains and Causes recursively.
+func (c *Coupled) outerParts(core, around []int) []int {
 	known := map[int]bool{}
 	candidates := slices.Clone(around)
-	for _, part := range inside {
+	for _, part := range core {
 		known[part] = true
 		candidates = append(candidates, c.System.Parts[part].Place) // its failure domain
 		candidates = append(candidates, c.System.Parts[part].Causes...)
@@ -176,7 +177,9 @@ func (c *Coupled) localIndexes(parts []int) []int {
 // tieStartups ties each part with start dependencies to the parts that decide when it is up. It does the same for the
 // timer of each cold start (a start without those dependencies).
 //
-// A deciding part that is not tied to anything stays untied, so that several sets can still share a failure domain.
+// Only deciding parts that are tied already are joined. Suppose that two databases need a registry to start. If the
+// registry shares a repair crew with something, all of them end up in one set. If it interacts with nothing else, it
+// stays untied, and two separate sets can share it like a failure domain.
 func (c *Coupled) tieStartups(ties partTies) {
 	starting := slices.Concat(c.startups.mayWait, c.startups.timers)
 	for _, i := range starting {

@@ -7,7 +7,7 @@ type Plan struct {
 	Before  Value         // the unavailability without changes
 	After   Value         // the unavailability with all steps
 	Reached bool          // the steps meet the goal
-	Proven  bool          // no better plan exists among the known changes, provided that no change does harm
+	Proven  bool          // the search ruled out any better mix of the known changes, assuming that none does harm
 	Steps   []Step        // the largest saving first; if the goal is out of reach, all the steps that help
 	Priced  bool          // prices are known; the plan has the fewest unpriced changes, and then the lowest cost
 	Cost    float64       // the added cost per month of all steps
@@ -26,8 +26,10 @@ type Plan struct {
 // Method returns how the plan's unavailabilities, p.Before and p.After, were calculated. If their methods differ, it
 // returns the less certain one. Exact is the most certain, and Simulated the least.
 func (p *Plan) Method() Method {
-	afterMayBeLessCertain := p.Before.Method == Exact || p.After.Method == Simulated
-	if afterMayBeLessCertain {
+	switch {
+	case p.After.Method == Simulated:
+		return Simulated
+	case p.Before.Method == Exact:
 		return p.After.Method
 	}
 	return p.Before.Method

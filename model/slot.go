@@ -18,7 +18,8 @@ type slotInfo struct {
 	number int // its position in the group, and the member that fills it at time 0
 }
 
-// The state of a slot is four words of a Joint. These constants are their offsets.
+// A [Joint] stores the state of all parts and groups as a slice of 16-bit words. Each slot takes four of them, at these
+// offsets.
 const (
 	// phaseWord holds the phase, such as running (a member is active) or electing.
 	phaseWord = iota
@@ -178,7 +179,8 @@ func (c *Coupled) reactGroups(old, s Joint) {
 			queue = append(queue, slot)
 		}
 	}
-	// The order of the slots matters only if they can want the same member, and if members can recover.
+	// If several slots can want the same member, the slot that has waited longest must get it once it recovers.
+	// If the slots do not compete, or no member ever recovers, their order does not matter.
 	if c.slotsCompete && !c.nothingRecovers {
 		c.promoteInTurn(s, queue)
 		return
@@ -186,8 +188,9 @@ func (c *Coupled) reactGroups(old, s Joint) {
 	for _, slot := range queue {
 		c.beginFailover(s, slot)
 		state := c.slotState(s, slot)
-		if c.nothingRecovers && state[phaseWord] != autoFailover {
-			// The slot stays vacant for good. Forget who was active, which saves states.
+		foundMember := state[phaseWord] == autoFailover
+		if c.nothingRecovers && !foundMember {
+			// The slot stays vacant for good. Forget who was active, so that all such states are equal.
 			state[phaseWord] = vacant
 			state[memberWord] = noMember
 			state[candidateWord] = notQueued
@@ -247,7 +250,8 @@ func (c *Coupled) endPhase(s Joint, slot int, visit func(chance float64, next Jo
 	case detecting:
 		c.beginFailover(s, slot)
 	case splitBrain:
-		// If the new member answers, the old member steps down. The probe also reveals undetected failures.
+		// The old member steps down only if the new member answers. Probing the new member also reveals its undetected
+		// failures.
 		if c.probeCandidate(s, slot) {
 			state[memberWord] = state[candidateWord]
 			c.beginReducedService(s, slot)

@@ -32,10 +32,10 @@ type program struct {
 	warmUpEvents float64           // the expected events before a plain run of the steady state starts to count
 	coupledRate  float64           // the approximate events per second in all sets
 
-	// Standbys that fail over too rarely for a warm-up. Their active members are either drawn at random (placements.go)
-	// or enumerated as strata (leaders.go).
-	placements []*placementPlan // for the sets whose active members are drawn at the start of a run
-	widening   []float64        // by target: the factor by which widenFor widens its intervals; nil if there is none
+	// Some standbys fail over so rarely that no warm-up would randomize their active members. A run then either draws
+	// the active members at random (placements.go), or simulates each choice of them as a separate stratum (leaders.go).
+	placements []*placementPlan // one for each set whose active members are drawn
+	widening   []float64        // by target: the factor that widens its confidence intervals (widenFor); may be nil
 	slowStarts []slowStart      // how outage rates depend on the active members: one for the strata, one for each plan
 
 	// Tolerated outages and weekly schedules.
@@ -51,8 +51,8 @@ type program struct {
 
 	slack []int64 // the redundancy that the groups have in a new system; see slack.go
 
-	// Importance sampling, which forces failures and follows the recovery from them in branches. See partners.go and
-	// initiating.go.
+	// Importance sampling, for outages that are too rare to wait for. It forces a first failure, the [initiator], and
+	// simulates the recovery from it. That excursion is called a branch. See partners.go and initiating.go.
 	kinds               []int32   // by part: a number that parts from the same template share
 	partners            [][]int32 // by part: the parts that back it up
 	initiators          []initiator
@@ -126,9 +126,9 @@ func compile(ctx context.Context, piece *subsystem) (*program, error) {
 	p.focusOnLoss(x)
 	p.planBranching(x)
 	p.branching.strata = p.chooseStrata(x)
-	if p.branching.strata.states != nil {
-		// Each choice of active members now gets branches of its own. Plan again, so that these standbys are not also
-		// simulated between branches.
+	if hasStrata := p.branching.strata.states != nil; hasStrata {
+		// Some standbys now get separate branches for each choice of active members. The first plan also simulates
+		// these standbys between branches, which is no longer needed, so plan again.
 		p.planBranching(x)
 	}
 	x.planning = false
@@ -186,19 +186,19 @@ func (p *program) hasLifetime() bool {
 //   - t can be wrong if a part can give wrong answers, or if a split brain is possible.
 //   - t can be degraded if it counts as up although some requests fail, or if one of its nodes can be degraded.
 func (p *program) scope(t *model.Target) scope {
-	cone := p.graph.hardDependencies(t.Node)
-	// UpAt above 0 means that t can count as up although some of its requests fail.
-	s := scope{canDegrade: t.UpAt > 0 || slices.ContainsFunc(cone.nodes, p.graph.degrades)}
+	needs := p.graph.hardDependencies(t.Node)
+	upDespiteFailedRequests := t.UpAt > 0
+	s := scope{canDegrade: upDespiteFailedRequests || slices.ContainsFunc(needs.nodes, p.graph.degrades)}
 	dependsOnStatic := false
-	changes := len(cone.deploys) > 0 // something that t depends on changes over time
-	for _, i := range cone.parts {
+	dependsOnDynamic := len(needs.deploys) > 0 // something that t depends on changes over time
+	for _, i := range needs.parts {
 		static := p.parts[i].static
 		// A static part that is certainly up or certainly down does not count.
 		if chance := p.sys.Parts[i].Static; static && chance.P > 0 && chance.Q > 0 {
 			dependsOnStatic = true
 		}
 		if !static && len(p.statesOf(i)) > 1 {
-			changes = true
+			dependsOnDynamic = true
 		}
 		for _, state := range p.statesOf(i) {
 			s.canBeWrong = s.canBeWrong || state.Condition == model.Wrong
@@ -209,13 +209,13 @@ func (p *program) scope(t *model.Target) scope {
 		for g, node := range set.Groups {
 			// A false positive of a failure detector can cause a split brain, which gives wrong answers.
 			_, splitBrainTime := set.Mistakes(g)
-			if splitBrainTime > 0 && slices.Contains(cone.nodes, node) {
+			if splitBrainTime > 0 && slices.Contains(needs.nodes, node) {
 				s.canBeWrong = true
 			}
 		}
 	}
 	definesMTTF := t.Defines(model.MTTF) // false if t counts only long outages
-	s.hasStatics = dependsOnStatic && changes
+	s.hasStatics = dependsOnStatic && dependsOnDynamic
 	s.hasMTTF = !dependsOnStatic && definesMTTF
 	s.longRunOnly = !dependsOnStatic && !definesMTTF
 	return s
@@ -226,22 +226,24 @@ func (p *program) scope(t *model.Target) scope {
 func (p *program) addParts() error {
 	latestOf := map[string]int32{} // by template: the latest part
 	for i := range p.sys.Parts {
-		m := &p.sys.Parts[i]
-		for _, c := range m.Automaton.States[0].Clocks {
-			if c.Law.CDF(0) > 0 {
+		declared := &p.sys.Parts[i]
+		for _, failure := range p.statesOf(i)[0].Clocks {
+			if failure.Law.CDF(0) > 0 {
 				return fmt.Errorf("%v: %s cannot be simulated because its time to failure can be 0 "+
-					"(use a distribution that starts above 0)", m.Pos, m.Name)
+					"(use a distribution that starts above 0)", declared.Pos, declared.Name)
 			}
 		}
-		at := part{firstAlike: int32(i), static: m.Static != nil}
-		if j, known := latestOf[m.Template]; known && reflect.DeepEqual(m.Automaton, p.sys.Parts[j].Automaton) {
-			at.firstAlike = p.parts[j].firstAlike
-			at.equilibrium = p.parts[j].equilibrium
+		compiled := part{firstAlike: int32(i), static: declared.Static != nil}
+		// Replicas come from the same template, but are identical only if their state machines are equal too.
+		previous, isReplica := latestOf[declared.Template]
+		if isReplica && reflect.DeepEqual(declared.Automaton, p.sys.Parts[previous].Automaton) {
+			compiled.firstAlike = p.parts[previous].firstAlike
+			compiled.equilibrium = p.parts[previous].equilibrium
 		} else {
-			at.equilibrium = newEquilibrium(m.Automaton.States)
+			compiled.equilibrium = newEquilibrium(declared.Automaton.States)
 		}
-		latestOf[m.Template] = int32(i)
-		p.parts = append(p.parts, at)
+		latestOf[declared.Template] = int32(i)
+		p.parts = append(p.parts, compiled)
 	}
 	return nil
 }

@@ -11,8 +11,8 @@ import (
 // group that keeps enough members, and these affect no target. One counter for each group recognizes such events.
 //
 // The slack of a group is the number of further members that may go down while it still works fully. For example, a
-// group that needs 3 of 5 members has a slack of 1 while one member is down. Each module subtracts from one counter
-// while it has a failure.
+// group that needs 3 of 5 members has a slack of 1 while one member is down. Each component is simulated by a state
+// machine, its [module]. While a module has a failure, it subtracts from the one counter that it is assigned to.
 //
 // A change of a member is invisible if the slack is at least 0 both before and after it, and no failure domain is down.
 // The evaluators are not told about an invisible change until the next visible one.
@@ -34,17 +34,19 @@ const (
 // many other members are up.
 const spoilsGroup = 1 << 30
 
-// slackTaken returns the amount that a module in state s subtracts from its counter of slack.
+// slackTaken returns the amount that a module with the rule r subtracts from its counter of slack while it is in
+// state s.
 //
 // A single component subtracts 0 if it is up, 1 if it is down, and spoilsGroup otherwise. A set of components
 // subtracts 1 if any of them has left its initial state, and 0 otherwise. A module without components subtracts 0.
 func (r *rule) slackTaken(s model.Joint) int32 {
-	if r.set == nil {
+	if hasComponents := r.set != nil; !hasComponents {
 		return 0
 	}
-	if len(r.set.Parts) > 1 {
-		for _, state := range s[:len(r.set.Parts)] {
-			if state != 0 {
+	if components := len(r.set.Parts); components > 1 {
+		const initialState = 0
+		for _, state := range s[:components] { // s begins with the state of each component
+			if state != initialState {
 				return 1
 			}
 		}
@@ -66,15 +68,17 @@ func (p *program) newSlack() []int64 {
 	return append([]int64{alwaysVisible: math.MinInt64 / 2, domainSlack: 0}, p.slack...)
 }
 
-// planSlack appends to p.slack the initial slack of each group that satisfies hasSlack. It also sets the slackCounter
-// of the modules of the group's members, and of the failure domains around them. It does nothing if p has buffers or
-// weekly loads, or describes the data of a store.
+// planSlack gives a counter to each group that satisfies hasSlack, and appends its initial value to p.slack. It assigns
+// the group's members to that counter, and the failure domains around them to domainSlack.
+//
+// It does nothing if p has tolerated outages or weekly loads, or describes the data of a store.
 func (p *program) planSlack() {
-	// Tolerated outages (buffers) and weekly loads affect targets without any change of a member.
-	changesWithTime := p.buffers != nil || p.weekModule != model.None
+	// Tolerated outages and weekly loads affect targets without any change of a member.
+	hasToleratedOutages := p.buffers != nil
+	hasWeeklyLoads := p.weekModule != model.None
 	// In a model of a store's data, a member's state does not tell whether it still has its copy of the data.
 	describesData := p.sys.Behaviour != nil
-	if changesWithTime || describesData {
+	if hasToleratedOutages || hasWeeklyLoads || describesData {
 		return
 	}
 	for n := range p.sys.Nodes {
@@ -115,25 +119,28 @@ func (p *program) hasSlack(node *model.Node) bool {
 	return hasOnlyFields(node, "Kind Name Title Children Part K Retry Health Deploys UpAt Pos")
 }
 
-// isPlainMember reports whether part is an independent component that only one node reads. Nothing but its failure
-// domains may take it down, and each of these must have a module or never fail.
+// isPlainMember reports whether part is an independent component that only one node depends on. Nothing but its
+// failure domains may take it down. Neither the part nor these domains may have just a fixed probability of being up.
 func (p *program) isPlainMember(part int) bool {
-	if p.parts[part].inSet || p.moduleOf[part] == model.None {
+	isOwnModule := !p.parts[part].inSet && p.moduleOf[part] != model.None
+	if !isOwnModule {
 		return false
 	}
 	// Exactly one leaf of the graph must represent the part, and no other part may go down with it.
-	at := &p.graph.places[part]
-	if len(at.leaves) != 1 || len(at.inside) > 0 {
+	leaves := p.graph.places[part].leaves
+	takesOthersDown := len(p.graph.places[part].inside) > 0
+	if len(leaves) != 1 || takesOthersDown {
 		return false
 	}
 	// That leaf must have a single parent, and must not be a target itself.
-	if leaf := &p.graph.nodes[at.leaves[0]]; len(leaf.parents) != 1 || len(leaf.targets) > 0 {
+	if leaf := &p.graph.nodes[leaves[0]]; len(leaf.parents) != 1 || len(leaf.targets) > 0 {
 		return false
 	}
 	// Check the part and each failure domain around it.
 	for around := part; around != model.None; around = p.sys.Parts[around].Place {
 		failsWithOthers := len(p.sys.Parts[around].Causes) > 0
-		if failsWithOthers || p.parts[around].static {
+		hasFixedProbability := p.parts[around].static
+		if failsWithOthers || hasFixedProbability {
 			return false
 		}
 	}

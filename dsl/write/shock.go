@@ -48,11 +48,9 @@ func staticWithCommonCauses(s *model.System, part int) *model.Prob {
 
 // modesBeforeShocks returns the declared failure modes of a part.
 //
-// Loading a shock adds a mode to each affected part for each [model.Strike]. Those modes are left out here.
-//
-// Loading a common cause also lowers the rates of the declared modes. With a share of 10%, a mode that fails every year
-// keeps 90% of its rate, and a strike every 10 years takes the rest. The declared modes are then calculated from the
-// strikes.
+// Loading a shock or common cause adds one mode to the part for each of its strikes (see [model.Strike]). A shock
+// changes nothing else, so it is enough to leave out the added modes. A common cause also changes the declared modes,
+// which modesBeforeCommonCause restores.
 func modesBeforeShocks(s *model.System, part int) []model.Mode {
 	p := &s.Parts[part]
 	var declared []model.Mode
@@ -62,17 +60,11 @@ func modesBeforeShocks(s *model.System, part int) []model.Mode {
 		if position < 0 {
 			continue
 		}
-		var unshared []model.Mode // the modes of the strikes at their full rates; used only for a common cause
 		for _, strike := range shock.Strikes {
-			index := strike.Modes[position] // strike.Modes is indexed like shock.Parts
-			added[index] = true
-			m := p.Modes[index]
-			// The strike has the declared rate times Share. Its mean time times Share is thus the declared mean time.
-			m.Every = dist.Exponential{MeanTime: roundTo15Digits(strike.Every.Mean() * shock.Share.P)}
-			unshared = append(unshared, m)
+			added[strike.Modes[position]] = true // strike.Modes is indexed like shock.Parts
 		}
 		if shock.Common {
-			declared = unshared
+			declared = modesBeforeCommonCause(p, shock, position)
 		}
 	}
 	if declared != nil {
@@ -82,6 +74,21 @@ func modesBeforeShocks(s *model.System, part int) []model.Mode {
 		if !added[index] {
 			declared = append(declared, m)
 		}
+	}
+	return declared
+}
+
+// modesBeforeCommonCause returns the declared failure modes of p, which is the part at the given position in
+// cause.Parts.
+//
+// A common cause moves a share of the rate of each declared mode to a strike. With a share of 10%, a mode that fails
+// every year gives a strike every 10 years. So the declared mean time is the mean time of the strike times the share.
+func modesBeforeCommonCause(p *model.Part, cause model.Shock, position int) []model.Mode {
+	var declared []model.Mode
+	for _, strike := range cause.Strikes {
+		m := p.Modes[strike.Modes[position]]
+		m.Every = dist.Exponential{MeanTime: roundTo15Digits(strike.Every.Mean() * cause.Share.P)}
+		declared = append(declared, m)
 	}
 	return declared
 }

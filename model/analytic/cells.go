@@ -30,18 +30,19 @@ func (p *planner) byCells(open []int) (all []*subproblem) {
 	open = p.withBenefit(open, cellsShrinkChains, cellsRequired) // keep the targets that cells can help
 	standbysOfStacks := func(i int) []int { return failover.Standbys(p.sys, p.sys.Targets[i]) }
 	// Targets that depend on the same standbys of stacks are evaluated together.
-	for _, group := range lists.Group(open, func(i int) string { return fmt.Sprint(standbysOfStacks(i)) }) {
-		if standbysOfStacks(group[0]) == nil { // the targets without such standbys go first
-			all = slices.Insert(all, 0, cellSubproblems(p.division, group)...)
+	for _, targets := range lists.Group(open, func(i int) string { return fmt.Sprint(standbysOfStacks(i)) }) {
+		if standbysOfStacks(targets[0]) == nil {
+			// These targets need only the existing division into cells. They go first.
+			all = slices.Insert(all, 0, cellSubproblems(p.division, targets)...)
 			continue
 		}
+		// The other targets need a new division, in which a simpler surrogate replaces each stack.
 		if p.purpose == forPlannedWork {
-			// Each stack would be replaced by a simpler surrogate, which does not show announced maintenance.
-			continue
+			continue // a surrogate does not show announced maintenance
 		}
-		// Replace substitutes surrogates for the stacks, and returns the targets for which that is valid.
-		if division, replaced, err := failover.Replace(p.ctx, p.division, group, p.Limits); err == nil {
-			all = append(all, cellSubproblems(division, replaced)...)
+		// Replace leaves out the targets for which the surrogates are not valid.
+		if division, validTargets, err := failover.Replace(p.ctx, p.division, targets, p.Limits); err == nil {
+			all = append(all, cellSubproblems(division, validTargets)...)
 		}
 	}
 	return all
@@ -94,8 +95,8 @@ const (
 // fewTargets is the largest number of targets for which it is worth solving a larger joint chain for each.
 const fewTargets = 4
 
-// benefitOfCells returns how much n.target gains if its joint Markov chains are split into cells. targetCount is the
-// total number of targets being evaluated.
+// benefitOfCells returns how much deps.target gains if the joint Markov chains of deps.couplings are split into cells.
+// targetCount is the total number of targets being evaluated.
 //
 // Cells are required in any of these cases:
 //   - A joint chain has more than three cells, or more than two if targetCount exceeds fewTargets.
@@ -108,26 +109,29 @@ const fewTargets = 4
 //   - A joint chain has scheduled maintenance, and its only cell does not.
 //
 // Cells change nothing if p.division is nil, or if the target has no joint chain.
-func (p *planner) benefitOfCells(n dependenceSets, targetCount int) cellBenefit {
-	mostCells := maxCells(n.couplings, (*model.Coupled).Divide)
-	if p.division == nil || n.couplings == nil {
+func (p *planner) benefitOfCells(deps dependenceSets, targetCount int) cellBenefit {
+	mostCells := maxCells(deps.couplings, (*model.Coupled).Divide)
+	if p.division == nil || deps.couplings == nil {
 		return cellsChangeNothing
 	}
 	cellLimit := 3
 	if targetCount > fewTargets {
 		cellLimit = 2
 	}
-	if mostCells > cellLimit || n.standbysWithThreshold() != nil {
+	if mostCells > cellLimit || deps.standbysWithThreshold() != nil {
 		return cellsRequired
 	}
-	if slices.ContainsFunc(n.couplings, (*model.Coupled).HasStacks) {
+	if slices.ContainsFunc(deps.couplings, (*model.Coupled).HasStacks) {
 		return cellsShrinkChains
 	}
-	target := p.sys.Targets[n.target]
+
+	// Divide splits only at failure domains. In p.division, shared crews and maintenance no longer hold cells together
+	// either. Find the target's cells there, and compare each joint chain with the cells that would replace it.
+	target := p.sys.Targets[deps.target]
 	dividedCouplings := structure.Couplings(p.division.System, []model.Target{target})
 	_, targetCells := structure.SplitAtDomains(p.division, dividedCouplings)
 	benefit := cellsChangeNothing
-	for _, joint := range n.couplings {
+	for _, joint := range deps.couplings {
 		ownCells := overlappingCells(targetCells, joint)
 		if len(ownCells) > 1 && p.manyJointStates(joint, ownCells, target) {
 			return cellsRequired
@@ -205,8 +209,9 @@ type roughOutage struct {
 }
 
 // outagesOfStack estimates the outages of the node stack, with one entry for each repairable failure mode below it.
-// A failure of a redundant component counts only while another redundant component is down, unless the failure is
-// undetected at first.
+//
+// Most failures count as an outage of the stack. The exception is a redundant component whose failure is detected at
+// once. That failure counts only while another redundant component is down, so its rate is reduced accordingly.
 func outagesOfStack(sys *model.System, stack int) (all []roughOutage) {
 	redundant := map[int]bool{}
 	for _, node := range structure.Below(sys, stack, nil) {
@@ -343,9 +348,11 @@ func (j job) addByJointChain(l *longrun.Solution, t *structure.Target, absent []
 	if err != nil {
 		return err
 	}
-	reports[0].Vague = t.Vague // if the downtime was too imprecise before, it still is
-	// Add the errors that come from approximating shared crews and maintenance.
-	longrun.EstimateFromStart(joint.Targets[0], l.Division.Images, j.At)
+	// Widen the bounds by the errors of the surrogates that replace shared crews and maintenance. If the error of the
+	// steady-state downtime was too large (Vague), EstimateFromStart must know, so that it drops the frequencies.
+	reports[0].Vague = t.Vague
+	surrogates := l.Division.Images
+	longrun.EstimateFromStart(joint.Targets[0], surrogates, j.At)
 	t.Adopt(reports[0], absent...) // copy these measures into t
 	return nil
 }

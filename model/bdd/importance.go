@@ -11,8 +11,9 @@ type row [lanes]Prob
 // are summed over the functions fs. For a single function f, and under weights[k]:
 //
 //   - slopes[k][v] is P(f | v) - P(f | not v), which is the derivative of P(f) with respect to P(v).
-//   - drops[k] is the equivalent for multi-valued variables; see [Manager.Group]. If a group begins at variable g, then
-//     drops[k][g] is P(f | case 0) - P(f | case 1), drops[k][g+1] is P(f | case 0) - P(f | case 2), and so on.
+//   - drops[k] is the equivalent for a choice among several cases, which is encoded by a [Manager.Group] of variables.
+//     A group of n variables has n+1 cases. In case i only its variable i is true, and in the last case none is. If the
+//     group begins at variable g, then drops[k][g+i-1] is P(f | case 0) - P(f | case i), for i from 1 to n.
 //
 // Birnbaum makes two passes over the nodes for every four weights, however many variables there are. If the context is
 // canceled, the manager fails and the remaining results are 0.
@@ -70,7 +71,9 @@ type backwardPass struct {
 	// By node: the derivative of the result with respect to the node's probability. That is the probability of reaching
 	// the node from a root, where a path through an odd number of complemented edges counts as negative.
 	adjoint [][lanes]float64
-	// By node: the part of the adjoint from paths that come from outside the node's group.
+
+	// By node: like adjoint, but only for the paths that enter the node's group of variables at this node. A path can
+	// visit several nodes of one group, and must count only once toward the group's drops.
 	entered [][lanes]float64
 }
 
@@ -89,24 +92,24 @@ func (b *backwardPass) run(roots []Ref, slopes, drops [][]float64) {
 	var cases []Ref
 	// Parents come after their children in a layout, so this loop goes from the top down. Node 0 is the constant.
 	for i := len(b.nodes) - 1; i > 0; i-- {
-		d := &b.nodes[i]
-		x := &b.vars[d.v]
-		lo, hi := d.lo.node(), d.hi.node()
-		sign := signFactor(d.hi)
+		node := &b.nodes[i]
+		x := &b.vars[node.v] // the probabilities that the node's variable is true (P) and false (Q)
+		lo, hi := node.lo.node(), node.hi.node()
+		hiSign := signFactor(node.hi) // only the high edge can be complemented
 		adjNode := &adjoint[i]
 		adjLo, adjHi := &adjoint[lo], &adjoint[hi]
 		// The node's probability is x.Q*P(lo) + x.P*P(hi). So its derivative is P(hi) - P(lo) with respect to the
-		// variable, x.Q with respect to lo, and x.P with respect to hi. Only the high edge can be complemented. The
-		// float64 conversions prevent fused multiply-adds, so that all processors give the same result.
+		// variable, x.Q with respect to lo, and x.P with respect to hi. By the chain rule, each is multiplied by the
+		// node's adjoint. The float64 conversions prevent fused multiply-adds, so that all processors agree.
 		for k, slope := range slopes {
-			pLo, pHi := p[lo][k], p[hi][k].negatedIf(d.hi.sign())
-			slope[d.v] += float64(adjNode[k] * Rise(pLo, pHi))
+			pLo, pHi := p[lo][k], p[hi][k].negatedIf(node.hi.sign())
+			slope[node.v] += float64(adjNode[k] * Rise(pLo, pHi))
 			adjLo[k] += float64(adjNode[k] * x[k].Q)
-			adjHi[k] += float64(sign * adjNode[k] * x[k].P)
+			adjHi[k] += float64(hiSign * adjNode[k] * x[k].P)
 		}
 
-		// Record the edges that leave the group.
-		g := b.groups[d.v]
+		// If a child belongs to another group, the paths to it enter that group at the child.
+		g := b.groups[node.v]
 		if b.groups[b.nodes[lo].v] != g {
 			for k := range lanes {
 				entered[lo][k] += float64(adjNode[k] * x[k].Q)
@@ -114,12 +117,14 @@ func (b *backwardPass) run(roots []Ref, slopes, drops [][]float64) {
 		}
 		if b.groups[b.nodes[hi].v] != g {
 			for k := range lanes {
-				entered[hi][k] += float64(sign * adjNode[k] * x[k].P)
+				entered[hi][k] += float64(hiSign * adjNode[k] * x[k].P)
 			}
 		}
-		isEntry := entered[i] != [lanes]float64{} // some paths enter the group at this node
+
+		// The paths that enter g at this node contribute to the drops of g.
+		isEntry := entered[i] != [lanes]float64{}
 		if g.size > 1 && isEntry {
-			cases = b.cases(refTo(uint32(i)), g, cases)
+			cases = b.cases(refTo(uint32(i)), g, cases) // what is left of the node's function in each case of g
 			b.addDrops(drops, g, cases, &entered[i])
 		}
 	}

@@ -97,20 +97,32 @@ const (
 	manyStates        = 100_000       // above this number of states, iteration is tried first
 )
 
-// times solves the problem for p.start. The expected time in the state with the local number k is x[k] * 2^exponent.
-// relErr estimates the largest relative error. times uses elimination if that is cheap enough, and otherwise iteration.
-// It returns ErrRange if a time overflows, and passes on the errors of the solver.
-func (p *sojourn) times() (x []float64, exponent int, relErr float64, err error) {
-	if p.solver == nil && len(p.states) <= manyStates {
-		f, err := eliminate(p, eliminationBudget)
+// chooseSolver sets p.solver, unless it is set already. It prefers elimination, and chooses iteration if there are too
+// many states or elimination exceeds its budget. It returns any other error of the elimination.
+func (p *sojourn) chooseSolver() error {
+	if p.solver != nil {
+		return nil
+	}
+	if len(p.states) <= manyStates {
+		factors, err := eliminate(p, eliminationBudget)
 		if err == nil {
-			p.solver = f
-		} else if !errors.Is(err, ErrWork) {
-			return nil, 0, 0, err
+			p.solver = factors
+			return nil
+		}
+		if overBudget := errors.Is(err, ErrWork); !overBudget {
+			return err
 		}
 	}
-	if p.solver == nil {
-		p.solver = &multilevel{problem: p}
+	p.solver = &multilevel{problem: p} // the iterative solver
+	return nil
+}
+
+// times solves the problem for p.start. The expected time in the state with the local number k is x[k] * 2^exponent.
+// relErr estimates the largest relative error. times returns ErrRange if a time overflows, and passes on the errors of
+// the solver.
+func (p *sojourn) times() (x []float64, exponent int, relErr float64, err error) {
+	if err := p.chooseSolver(); err != nil {
+		return nil, 0, 0, err
 	}
 	x = slices.Clone(p.start)
 	exponent, err = p.solver.solve(x)
@@ -120,9 +132,11 @@ func (p *sojourn) times() (x []float64, exponent int, relErr float64, err error)
 	if slices.ContainsFunc(x, hasOverflowed) {
 		return nil, 0, 0, ErrRange
 	}
-	// A residual of r acts like a relative change of r in the rates. By O'Cinneide's bound, that changes each result
-	// by a relative amount of at most about 2nr, where n is the number of states.
-	relErr = p.solver.iterationError() + 2*float64(len(x)+1)*p.residual(x, exponent)
+	// Estimate the rounding error. x is the exact solution for slightly different rates, whose relative change is about
+	// the residual. By O'Cinneide's bound, such a change moves each time by a relative amount of at most about
+	// 2 * states * residual.
+	states := float64(len(x) + 1) // everything outside the set counts as one more state
+	relErr = p.solver.iterationError() + 2*states*p.residual(x, exponent)
 	return x, exponent, relErr, nil
 }
 

@@ -24,9 +24,11 @@ func isGroup(n *model.Node) bool { return groupNames[n.Kind] != "" }
 // a node, and links to its children instead.
 func isInline(n *model.Node) bool { return n.Name == "" && n.Kind != model.Leaf && !isGroup(n) }
 
-// edgeToChild continues e, an edge that leads to n, to child i of n. The label of the result says how n uses the child,
-// such as "fallback" or "2 of 3". The relation, which sets the line style, becomes Fallback for a fallback and SomeOf
-// for one of several alternatives. In other cases the result keeps the label or the relation of e.
+// edgeToChild takes e, an edge that leads to n, and returns it restyled as an edge to child i of n.
+//
+// The new label says how n uses the child, such as "fallback" or "2 of 3". If there is nothing to say, the label of e
+// stays. The relation, which sets the line style, becomes Fallback for a fallback and SomeOf for one of several
+// alternatives. Otherwise the relation of e stays.
 func edgeToChild(n *model.Node, i int, e Edge) Edge {
 	const cacheChild, fallbackChild = 0, 1 // the cache of a Cached node, and the second choice of an Else node
 	label := ""
@@ -34,7 +36,7 @@ func edgeToChild(n *model.Node, i int, e Edge) Edge {
 	case n.Kind == model.Else && i == fallbackChild:
 		e.Relation = Fallback
 		label = "fallback"
-		if uncovered := n.Covers.Q; uncovered > 0 {
+		if coversOnlySomeRequests := n.Covers.Q > 0; coversOnlySomeRequests {
 			label = "fallback for " + quantity.ShortShare(n.Covers)
 		}
 	case n.Kind == model.Cached && i == cacheChild:

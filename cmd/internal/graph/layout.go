@@ -110,8 +110,8 @@ func (s *layering) addChain(l link) []int {
 // shape. components lists the vertices by component and then by rank. It sets the final coordinates of all vertices
 // and returns the overall size.
 func (s *layering) placeComponents(components [][][]int, shape proportion) size {
-	// Each component gets a margin on the right and at the bottom. packRows adds boxGap in both directions, so the
-	// components of a row end up 2*nodeGap apart.
+	// The components of a row should be 2*nodeGap apart. packRows leaves only boxGap between frames, so each frame gets
+	// the difference as a margin on its right. It also gets a margin of nodeGap at the bottom.
 	frames := make([]size, len(components))
 	for i, ranks := range components {
 		s.ranks = ranks

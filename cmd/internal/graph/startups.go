@@ -2,11 +2,12 @@ package graph
 
 import "nines/cmd/internal/lists"
 
-// linkStartNeeds adds an edge from box i of the diagram to each start dependency of the given components. It also
-// charges two more causes of downtime to the box: waiting for those dependencies, and cold starts.
+// linkStartNeeds adds an edge from box i of the diagram to each dependency that the given parts need `to start`. The
+// box's share of the downtime then also includes the time that the parts wait for those dependencies, and the time
+// that their cold starts take.
 func (b *builder) linkStartNeeds(i int, parts []int) {
 	var events []event
-	linked := map[int]bool{} // by model node
+	linked := map[int]bool{} // the dependencies that already have an edge, as indexes of System.Nodes
 	for _, part := range parts {
 		p := &b.System.Parts[part]
 		for _, node := range p.StartNeeds {

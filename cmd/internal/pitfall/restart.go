@@ -35,27 +35,27 @@ func (c *misreadingCheck) restartDependencyNote() *model.Diagnostic {
 		if !replicaOK || !dependencyOK {
 			continue
 		}
-		// Calculate the unavailability of the group in three cases: the dependency never fails, it only blocks repairs,
-		// or it takes the group down, as written.
+		// Calculate the unavailability of the group if the dependency never fails, and if it only blocks repairs.
 		neverFails := rates{failure: 0, repair: 1}
-		independent := groupUnavailability(n.K, len(replicas), replicaRates, neverFails)
-		blocked := groupUnavailability(n.K, len(replicas), replicaRates, dependencyRates)
+		ifNeverFails := groupUnavailability(n.K, len(replicas), replicaRates, neverFails)
+		ifBlocksRepairs := groupUnavailability(n.K, len(replicas), replicaRates, dependencyRates)
+		// As written, the group is also down whenever the dependency is, which is failure/(failure+repair) of the time.
 		sumOfRates := dependencyRates.failure + dependencyRates.repair
-		written := independent + (1-independent)*dependencyRates.failure/sumOfRates
+		asWritten := ifNeverFails + (1-ifNeverFails)*dependencyRates.failure/sumOfRates
 		withoutDependency := func(sys *model.System) {
 			for _, part := range replicas {
 				sys.Parts[part].Place = dependency.Place // the dependency's own failure domain, if it has one
 			}
 		}
 		dependencyMatters := c.compareDependents(node, mediumFactor, withoutDependency) != nil
-		if written < largeFactor*blocked || !dependencyMatters {
+		if asWritten < largeFactor*ifBlocksRepairs || !dependencyMatters {
 			continue
 		}
 		name := declaredName(dependency)
 		problem := fmt.Sprintf("`needs %s` takes every `%s` down whenever `%s` is down, not only its repair.",
 			name, declaredName(p), name)
 		effect := fmt.Sprintf("If they need `%s` only to restart, the two cause about %s of downtime per year, not %s.",
-			name, quantity.Duration(blocked*model.Year), quantity.Duration(written*model.Year))
+			name, quantity.Duration(ifBlocksRepairs*model.Year), quantity.Duration(asWritten*model.Year))
 		return &model.Diagnostic{
 			Code:    "N321",
 			Pos:     p.Pos,
@@ -135,25 +135,25 @@ func meanOf(law dist.Law) float64 {
 // groupUnavailability returns the steady-state probability that fewer than k of n replicas are up, if their repairs
 // pause while a dependency is down.
 func groupUnavailability(k, n int, replica, dependency rates) float64 {
-	// Solve the balance equations of a Markov chain, one level at a time. The level is the number of failed replicas.
-	// Each level has two states, one with the dependency up and one with it down. The variables up and down hold their
-	// probabilities, up to a common factor.
-	up := 1.0
-	arriving := 0.0 // the flow from the previous level while the dependency is down
+	// Solve the balance equations of a Markov chain for 0 failed replicas, then for 1, and so on. Each number has two
+	// states: the dependency is up, or it is down. depUp and depDown are the probabilities of these states, up to a
+	// common factor that the division by total removes.
+	depUp := 1.0
+	arriving := 0.0 // the flow into the depDown state from the one with one failed replica fewer
 	total := 0.0
 	unavailable := 0.0
 	for failed := 0; failed <= n; failed++ {
-		failure := float64(n-failed) * replica.failure // the rate at which one more replica fails
+		nextFailure := float64(n-failed) * replica.failure // the rate at which one more replica fails
 		// The probability of a state is the flow into it, divided by the rate of leaving it.
-		down := (up*dependency.failure + arriving) / (dependency.repair + failure)
-		total += up + down
+		depDown := (depUp*dependency.failure + arriving) / (dependency.repair + nextFailure)
+		total += depUp + depDown
 		if n-failed < k {
-			unavailable += up + down
+			unavailable += depUp + depDown
 		}
-		arriving = down * failure
-		// Failures lead to the next level as often as repairs lead back. Repairs need the dependency to be up, so this
-		// balance gives the next level's value of up.
-		up = (up + down) * failure / (float64(failed+1) * replica.repair)
+		arriving = depDown * nextFailure
+		// The chain moves from failed to failed+1 as often as it moves back. Replicas fail in both states, but are
+		// repaired only while the dependency is up. Equating the two flows gives depUp for failed+1.
+		depUp = (depUp + depDown) * nextFailure / (float64(failed+1) * replica.repair)
 	}
 	return unavailable / total
 }

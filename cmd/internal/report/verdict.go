@@ -173,11 +173,13 @@ func (w *verdictWriter) distinctValue(v model.Value) string {
 	text := w.formatValue(x)
 	switch {
 	case x.Method == model.Approximate && x.Bounded:
+		// Show enough digits that the threshold is visibly outside the bounds of the value.
 		if extra := extraDigits(x, bound); extra > 0 {
 			text = quantity.Between(x, extra)
 			w.wroteApproximation = w.wroteApproximation || quantity.FormBetween(x, extra).IsApproximate()
 		}
 	case x.Method == model.Exact && text == valueText(bound):
+		// The value rounds to the threshold. Without more digits, a report could say that 99.9 % misses 99.9 %.
 		if longer, differs := distinctFrom(x, bound); differs {
 			text = longer
 		}
@@ -232,9 +234,11 @@ func valueText(x model.Value) string {
 	return quantity.InProse(x)
 }
 
-// withDigits writes a value with the given number of significant digits. A time is written in the unit of bound.
-// A probability is written as a percentage, unless it is tiny. For a measure near 1, the digits are those of its
-// complement, and a tiny complement q is written as "1 - q".
+// withDigits writes a value with the given number of significant digits. A time is written in the unit that suits
+// bound, the threshold in seconds. A probability is written as a percentage, unless it is tiny.
+//
+// For a measure near 1, such as availability, the leading nines do not count as digits. So 0.99987654 with 4 digits is
+// "99.98765 %". If the distance q from 1 is tiny, the value is written as "1 - q".
 func withDigits(x model.Value, bound float64, digits int) string {
 	m := x.Measure
 	q := x.Complement.Value // 1 - x, if x is a probability

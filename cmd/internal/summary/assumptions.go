@@ -13,10 +13,12 @@ const AssumesSecondProvider = "an independent second provider that is as availab
 // A second replica without a failover time assumes "instant failover".
 func Assumptions(fix model.Improvement) []string {
 	var assumed []string
+	failoverSeconds := fix.Takeover
+	addsSecondReplica := fix.Change == model.OneMore && fix.Parts == 1 // Parts counts the existing replicas
 	switch {
-	case fix.Takeover > 0: // the failover time in seconds
-		assumed = append(assumed, "a "+quantity.ProseDuration(fix.Takeover)+" failover")
-	case fix.Change == model.OneMore && fix.Parts == 1: // a second replica of a single component
+	case failoverSeconds > 0:
+		assumed = append(assumed, "a "+quantity.ProseDuration(failoverSeconds)+" failover")
+	case addsSecondReplica:
 		assumed = append(assumed, "instant failover")
 	}
 	if premise := Premise(fix); premise != "" {

@@ -31,15 +31,21 @@ const (
 	sumTolerance = 1e-9 // a solution is rejected if the sum of its probabilities differs from 1 by more than this
 )
 
-// A Solution gives the state probabilities of a repaired component over time, for any distributions. The component is
-// new at time 0 and is renewed with the density h(t), which solves the renewal equation
+// A Solution gives the state probabilities of a repaired component over time, for any distributions.
 //
-//	h(t) = f(t) + ∫ h(u) f(t-u) du, u from 0 to t,
+// The component is new at time 0, and each repair makes it as good as new. That is a renewal, and the time between two
+// renewals is a cycle. If f is the density of a cycle's length, then the density h of the renewals at time t solves the
+// renewal equation
 //
-// where f is the density of the time between two renewals. The probability of state i is c_i(t) + ∫ h(u) c_i(t-u) du,
-// where c_i(x) is the probability of being in state i at the age x without having been renewed (Cox, Renewal Theory,
-// 1962, ch. 4 and 7). The time range is divided into panels (see mesh), and the equation is solved on one panel after
-// the other by collocation.
+//	h(t) = f(t) + ∫ h(u) f(t-u) du, u from 0 to t.
+//
+// The age of the component is the time since its last renewal. Let c_i(x) be the probability that a cycle is still
+// under way at the age x, and is in state i. The probability of state i at time t is then
+//
+//	c_i(t) + ∫ h(u) c_i(t-u) du, u from 0 to t.
+//
+// See Cox, Renewal Theory, 1962, ch. 4 and 7. To solve the equation, the time range is divided into short intervals
+// called panels (see mesh), and h is approximated by a polynomial on each.
 type Solution struct {
 	*mesh
 	automaton      *model.Automaton
@@ -58,7 +64,8 @@ func Solve(a *model.Automaton, end float64) *Solution {
 	if slices.ContainsFunc(failures, isDiscrete) {
 		return nil
 	}
-	// A cycle is the time to the first failure, plus the time in all other states.
+	// meanCycle only sets the time scale. It is the mean time to failure plus the mean time in every other state. That
+	// is too long if there are several failure modes, because a cycle passes through the states of only one.
 	meanCycle := dist.Race(failures).Mean
 	for _, s := range a.States[1:] {
 		for _, clock := range s.Clocks {
@@ -66,8 +73,10 @@ func Solve(a *model.Automaton, end float64) *Solution {
 		}
 	}
 
-	// Breaks are the times at which a quadrature of a distribution should be split. Kinks are the times at which a
-	// density jumps or bends. Both become panel boundaries.
+	// A polynomial fits only where the function is smooth, so collect two kinds of panel boundaries. Breaks are the
+	// times at which a quadrature of a distribution should be split. Kinks are the times at which a density jumps or
+	// bends. The kinks of successive stages add up. If the time to failure has a kink at 100h and the repair has one at
+	// 2h, then the cycle has a kink at 102h.
 	var breaks []float64
 	kinks := []float64{0}
 	for _, law := range failures {
@@ -81,7 +90,7 @@ func Solve(a *model.Automaton, end float64) *Solution {
 		}
 	}
 	end = min(end, maxCycles*meanCycle)
-	// Kinks recur after each further recovery. Each round doubles the number of cycles whose kinks are known.
+	// The kinks of successive cycles add up too. Adding them in pairs covers 2 cycles, then 4, and then 8.
 	const doublings = 3
 	for range doublings {
 		kinks = withPairSums(kinks, kinks, end)
@@ -114,21 +123,23 @@ func withPairSums(xs, ys []float64, end float64) []float64 {
 }
 
 // tabulateCycle tabulates one cycle of the component, from new until it is renewed. It sets r.stateAtAge to the
-// probability of each state at each age, and r.cycleDensity to the density of the cycle's length. Each failure mode is
-// a sequence of states, and each state adds one convolution.
+// probability of each state at each age, and r.cycleDensity to the density of the cycle's length.
 func (r *Solution) tabulateCycle() {
 	states := r.automaton.States
 	r.stateAtAge = make([]func(float64) float64, len(states))
 	r.stateAtAge[operational] = func(x float64) float64 { return dist.RaceSurvival(r.failures, x) }
 	var renewals []func(float64) float64 // by failure mode: the density of the renewal that ends it
 	for j, clock := range states[operational].Clocks {
-		// entering is the density of the age at which the component enters state.
+		// Follow failure mode j through its states, such as detection and then repair. entering is the density of the
+		// age at which the component enters the current state.
 		state := clock.To
 		entering := func(x float64) float64 { return dist.RaceDensity(r.failures, j, x) }
 		for state != operational && len(states[state].Clocks) > 0 {
 			stage := nextStage(r.automaton, state)
-			stay := stage.Law
+			stay := stage.Law // the distribution of the time in the state
+			// The component is in the state at some age if it entered earlier, and its stay has not ended yet.
 			r.stateAtAge[state] = r.convolution(entering, stay.Survival).at
+			// It enters the next state one stay later. The density of a sum of two times is their convolution.
 			if isDiscrete(stay) {
 				entering = r.tabulate(delayed(entering, stay)).at
 			} else {
@@ -152,22 +163,29 @@ func (r *Solution) tabulateCycle() {
 	})
 }
 
-// solveRenewalEquation computes r.renewalDensity panel by panel. Once the earlier panels are known, the equation at the
-// nodes of a panel is a linear system for the Chebyshev coefficients of that panel.
+// solveRenewalEquation computes r.renewalDensity, the function h, on one panel after the other by collocation.
+//
+// On the current panel, h is a sum of meshNodes Chebyshev polynomials with unknown coefficients. On the earlier panels
+// it is known. Moving the unknowns to the left turns the renewal equation into
+//
+//	h(t) - ∫ h(u) f(t-u) du over this panel up to t = f(t) + ∫ h(u) f(t-u) du over the earlier panels.
+//
+// This is linear in the coefficients. Requiring it at meshNodes times t gives one equation for each coefficient.
 func (r *Solution) solveRenewalEquation() {
 	r.renewalDensity = r.newTable()
 	for p := range r.renewalDensity.panels {
-		equations := mat.NewDense(meshNodes, meshNodes, nil)
-		known := make([]float64, meshNodes) // the right-hand side
+		equations := mat.NewDense(meshNodes, meshNodes, nil) // the left-hand sides, with a column for each coefficient
+		known := make([]float64, meshNodes)                  // the right-hand sides
+		panelStart := r.panelEnds[p]
 		for k := range known {
 			t := r.time(p, chebyshevNode(k))
 			row := equations.RawRowView(k)
-			known[k] = r.cycleDensity.at(t)
-			addChebyshev(row, chebyshevNode(k), 1)
+			known[k] = r.cycleDensity.at(t)        // f(t)
+			addChebyshev(row, chebyshevNode(k), 1) // h(t)
+			// Add the two integrals, one quadrature point u at a time.
 			r.convolve(t, func(u, rest, weight float64) {
 				kernel := weight * r.cycleDensity.at(rest) // weight * f(t-u)
-				// On earlier panels h(u) is known, and goes to the right-hand side. On this panel it is the unknown.
-				if u <= r.panelEnds[p] {
+				if u <= panelStart {
 					known[k] += kernel * r.renewalDensity.at(u)
 				} else {
 					_, place := r.locate(u)
@@ -204,18 +222,20 @@ func (r *Solution) At(t float64, rates bool) (p, intensities []float64) {
 		return r.afterEnd(rates)
 	}
 
-	// Build a quadrature over the age, which is the time since the last renewal.
+	// The last renewal may have been at any time u before t, which gives the age t-u. Collect these ages, and weight
+	// each by the density of a renewal at u.
 	var ages, weights []float64
 	r.convolve(t, func(u, age, weight float64) {
 		ages = append(ages, age)
 		weights = append(weights, weight*r.renewalDensity.at(u))
 	})
-	overAges := func(f func(age float64) float64) float64 {
-		sum := 0.0
+	// overAges turns c, a function of the age, into its value at time t: c(t) + ∫ h(u) c(t-u) du.
+	overAges := func(c func(age float64) float64) float64 {
+		afterRenewal := 0.0
 		for i, age := range ages {
-			sum += weights[i] * f(age)
+			afterRenewal += weights[i] * c(age)
 		}
-		return f(t) + sum // f(t) is the term without a renewal
+		return c(t) + afterRenewal // in the first cycle, the age is t itself
 	}
 	p = make([]float64, len(r.stateAtAge))
 	total := 0.0

@@ -94,33 +94,26 @@ type Solver struct {
 // constant function. allowance is the most work that First may spend.
 //
 // First splits t into a series of single points of failure and independent subsystems, and solves each of them. If the
-// bounds are wide, it then solves all subsystems together. It skips that step if a single point of failure ages. A
-// target with maintenance or inspections is solved by firstByDates instead.
+// bounds are wide, it then solves all subsystems together. It skips that step if a single point of failure ages, which
+// means that its failure rate is not constant. A target with maintenance or inspections is solved by firstByDates
+// instead.
 func (s *Solver) First(t *Target, allowance int) Outage {
-	rest, singles := s.withoutSinglePoints(t)
-	if s.hasDates(rest) {
-		return s.firstByDates(rest, singles, allowance)
+	remainder, points := s.withoutSinglePoints(t)
+	if s.hasDates(remainder) {
+		return s.firstByDates(remainder, points, allowance)
 	}
-	o := s.inSeries(rest.seriesSubsystems(), singles, allowance)
-	if !o.Known || len(singles.aging) > 0 {
+	o := s.inSeries(remainder.seriesSubsystems(), points, allowance)
+	if !o.Known || len(points.aging) > 0 {
 		return o
 	}
-
-	// Narrow wide bounds by the regeneration cycles of all subsystems together. A cycle ends whenever everything is
-	// fully operational again.
-	if len(rest.Processes) > 0 && !s.isNarrow(o) && s.isEnabled("outages") {
-		presentGap := o.Mean.High/o.Mean.Low - 1
-		whole := s.boundByOutageCount(rest, presentGap)
-		if whole != nil && whole.cycles != nil {
-			o.Mean = o.Mean.Intersect(whole.cycles.meanTimeToOutage(singles.rate))
-			o.End = o.End.Intersect(whole.End.And(value.Exponential(singles.rate, s.At)))
-			o.Basis.Note = noteByOutages
-		}
+	if len(remainder.Processes) > 0 && !s.isNarrow(o) && s.isEnabled("outages") {
+		o = s.narrowByOutageCount(o, remainder, points.rate)
 	}
 
 	// If the mean still has no upper bound, try the joint Markov chain of all subsystems.
-	if !math.IsInf(o.Mean.Low, 1) && math.IsInf(o.Mean.High, 1) {
-		_, joint := s.boundByStates(rest, singles.rate, allowance)
+	lacksUpperBound := math.IsInf(o.Mean.High, 1) && !math.IsInf(o.Mean.Low, 1)
+	if lacksUpperBound {
+		_, joint := s.boundByStates(remainder, points.rate, allowance)
 		if joint.Known && joint.Basis.Sound() { // sound bounds rest on no approximation
 			o.Mean = o.Mean.Intersect(joint.Mean)
 			o.Why = joint.Why
@@ -129,22 +122,40 @@ func (s *Solver) First(t *Target, allowance int) Outage {
 	return o
 }
 
+// narrowByOutageCount returns o with narrower bounds, or unchanged if the method does not apply. o describes t in
+// series with single points of failure whose total failure rate is singleRate.
+//
+// The new bounds come from counting the outages of t as a whole, in each of its regeneration cycles. Such a cycle ends
+// whenever all of t is fully operational again.
+func (s *Solver) narrowByOutageCount(o Outage, t *Target, singleRate float64) Outage {
+	gapToBeat := o.Mean.High/o.Mean.Low - 1
+	lifetime := s.boundByOutageCount(t, gapToBeat)
+	if lifetime == nil || lifetime.cycles == nil {
+		return o
+	}
+	// Both the old and the new bounds hold, so keep their intersection.
+	o.Mean = o.Mean.Intersect(lifetime.cycles.meanTimeToOutage(singleRate))
+	reliability := lifetime.End.And(value.Exponential(singleRate, s.At))
+	o.End = o.End.Intersect(reliability)
+	o.Basis.Note = noteByOutages
+	return o
+}
+
 // isEnabled reports whether the named method may be used. Only tests switch methods off.
 func (s *Solver) isEnabled(name string) bool { return !method.Off(s.Context)[name] }
 
-// isNarrow reports whether the bounds of o are so narrow that counting outages is not worth trying. It requires narrow
-// bounds on the mean, and normally also on the probability of an outage. Unless s.Rare is set, it also accepts a
-// reliability that has narrow bounds, or whose lower bound is below 0.5.
+// isNarrow reports whether the bounds of o are so narrow that counting outages is not worth trying. Both the mean time
+// and the outcome of the mission must be known well enough.
 func (s *Solver) isNarrow(o Outage) bool {
 	narrow := func(i value.Interval) bool { return i.High-i.Low <= narrowGap*i.Low }
 	if !o.HasEnd || !narrow(o.Mean) {
 		return false
 	}
-	outage, reliability := o.End.Down, o.End.Up
-	if narrow(outage) {
-		return true
+	outageProbability, reliability := o.End.Down, o.End.Up
+	if s.Rare { // the caller wants the digits of the probability of an outage, however small it is
+		return narrow(outageProbability)
 	}
-	return !s.Rare && (reliability.Low < 0.5 || narrow(reliability))
+	return narrow(outageProbability) || narrow(reliability) || reliability.Low < 0.5
 }
 
 // seriesSubsystems splits t into independent subsystems, all of which must be up for t to be up.
@@ -185,43 +196,43 @@ type singlePoints struct {
 // noSinglePoints is passed as the failure rate of the single points of failure if there are none to include.
 const noSinglePoints = 0
 
-// withoutSinglePoints splits t into its single points of failure and the rest. It splits off two kinds of single point:
-// processes that fail at a constant rate, and parts with known lifetime distributions. Any others stay in rest.
-func (s *Solver) withoutSinglePoints(t *Target) (rest *Target, singles singlePoints) {
-	rest = &Target{Alike: t.Alike, Domain: t.Domain}
+// withoutSinglePoints splits t into its single points of failure and the remainder. It splits off two kinds of single
+// point: processes that fail at a constant rate, and parts with known lifetime distributions. Any others stay in the
+// remainder.
+func (s *Solver) withoutSinglePoints(t *Target) (remainder *Target, points singlePoints) {
+	remainder = &Target{Alike: t.Alike, Domain: t.Domain}
 	isSinglePoint := t.Essential()
 	removed := make([]bool, len(isSinglePoint))
 	for i, p := range t.Processes {
 		// Leaving is the constant failure rate of the process, or 0 if it has none.
 		if c := s.chainOf(p); isSinglePoint[i] && c != nil && c.Leaving() > 0 {
-			singles.rate += c.Leaving()
+			points.rate += c.Leaving()
 			removed[i] = true
 			continue
 		}
 		if part := s.singlePart(p); isSinglePoint[i] && part != nil && part.Failures() != nil {
-			singles.aging = append(singles.aging, part.Failures())
+			points.aging = append(points.aging, part.Failures())
 			removed[i] = true
 			continue
 		}
-		rest.Processes = append(rest.Processes, p)
+		remainder.Processes = append(remainder.Processes, p)
 	}
-	rest.Diagram = t.Without(removed)
-	return rest, singles
+	remainder.Diagram = t.Without(removed)
+	return remainder, points
 }
 
 // singlePart returns p as a process.Single. It returns nil if p is not a single part or has no chain, or if scheduled
 // events can change the part's state while it is up.
 func (s *Solver) singlePart(p process.Process) process.Single {
-	one, _ := p.(process.Single)
+	part, _ := p.(process.Single) // nil for any other process
 	c := s.chainOf(p)
 	if c == nil {
 		return nil
 	}
-	// Dates.Still means that the dates do not affect a part that is up.
-	if c.Dates != nil && !c.Dates.Still {
+	if changesWhileUp := c.Dates != nil && !c.Dates.Still; changesWhileUp {
 		return nil
 	}
-	return one
+	return part
 }
 
 // inSeries bounds the first outage of a series system of independent elements. The elements are the redundant
@@ -229,17 +240,17 @@ func (s *Solver) singlePart(p process.Process) process.Single {
 //
 // The reliability is the product of the reliabilities of the elements, and the mean is its integral over time. The mean
 // is [0, +Inf] if an element has no reliability curve. The result is not Known if a subsystem cannot be solved.
-func (s *Solver) inSeries(subsystems []*Target, singles singlePoints, allowance int) Outage {
-	if len(singles.aging) == 0 && len(subsystems) == 1 && len(s.methodsFor(subsystems[0])) == 1 {
+func (s *Solver) inSeries(subsystems []*Target, points singlePoints, allowance int) Outage {
+	if len(points.aging) == 0 && len(subsystems) == 1 && len(s.methodsFor(subsystems[0])) == 1 {
 		// The only method is the Markov chain, which always applies. It can include the single points of failure.
-		_, o := s.boundByStates(subsystems[0], singles.rate, allowance)
+		_, o := s.boundByStates(subsystems[0], points.rate, allowance)
 		return o
 	}
 	var lives []*Lifetime
-	if singles.rate > 0 {
-		lives = append(lives, s.exponentialLifetime(singles.rate))
+	if points.rate > 0 {
+		lives = append(lives, s.exponentialLifetime(points.rate))
 	}
-	for _, failures := range singles.aging {
+	for _, failures := range points.aging {
 		lives = append(lives, s.agingLifetime(failures))
 	}
 	redundant, why, ok := s.subsystemLifetimes(subsystems, allowance)
@@ -248,8 +259,14 @@ func (s *Solver) inSeries(subsystems []*Target, singles singlePoints, allowance 
 	}
 	lives = append(lives, redundant...)
 
-	// Start from a system that never fails. Why matters only if the mean gets no upper bound.
-	o := Outage{Known: true, Why: model.Aging, HasEnd: true, End: value.Certainly(1, 0), Never: true}
+	// Start from a system that never fails, and put each element in series with it.
+	o := Outage{
+		Known:  true,
+		Never:  true,
+		End:    value.Certainly(1, 0), // certainly up, and never down
+		HasEnd: true,
+		Why:    model.Aging, // used only if the mean gets no upper bound
+	}
 	haveCurves := true
 	for _, l := range lives {
 		o.End = o.End.And(l.End)
@@ -344,7 +361,8 @@ func (s *Solver) transientSolutions(t *Target, times []float64, rates bool) []*p
 			continue
 		}
 		p := t.Processes[i]
-		if s.chainOf(p).Ageing || s.singlePart(p) != nil {
+		replacesTimeToFailure := s.chainOf(p).Ageing
+		if replacesTimeToFailure || s.singlePart(p) != nil {
 			return nil
 		}
 	}

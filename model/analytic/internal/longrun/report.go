@@ -23,7 +23,8 @@ import (
 func (l *Solution) addToReport(t *structure.Target, x *scenarioMeans) {
 	// If no requests seem to fail, either t cannot fail or the share has underflowed. FindBlocks sets t.CanFail, which
 	// distinguishes the two.
-	if failedShare := x.Right.Q; failedShare == 0 {
+	failedShare := x.Right.Q // the share of requests that fail
+	if failedShare == 0 {
 		l.FindBlocks(t)
 	}
 	// phases names the approximated distributions. agingGroups lists the groups in which one of them is a lifetime.
@@ -34,24 +35,28 @@ func (l *Solution) addToReport(t *structure.Target, x *scenarioMeans) {
 		return
 	}
 
-	// Other shares have the same relative error as the unavailability.
-	share := func(p float64) value.Interval {
-		return l.withError(t, p, p*relativeError(x.failedShareError, x.Right.Q))
+	// Each measure gets its bounds in two steps. First, withError adds the error of the calculation. Then t.Truncation
+	// widens the interval for the states that truncated chains omit, or does nothing if it is nil. That second step
+	// needs to know how much of the measure comes from the states that the chains keep.
+	kept := &x.withinTruncation
+	// The shares of wrong answers and of degraded time are given the same relative error as failedShare.
+	withShareError := func(p float64) value.Interval {
+		return l.withError(t, p, p*relativeError(x.failedShareError, failedShare))
 	}
-	// BoundRate and Bound widen an interval for the states that truncated chains leave out. Truncation may be nil.
-	frequency := func(rate, kept float64) value.Interval {
-		return t.Truncation.BoundRate(l.withError(t, rate, x.rateError+x.relativeRateError*rate), kept)
+	boundFrequency := func(rate, keptRate float64) value.Interval {
+		return t.Truncation.BoundRate(l.withError(t, rate, x.rateError+x.relativeRateError*rate), keptRate)
 	}
-	kept := &x.withinTruncation // the sums over only those states that truncated chains keep
+
 	up := l.boundChance(t, x.Up, kept.Up, x.downtimeError)
-	wrong := share(x.Wrong)
+	wrong := withShareError(x.Wrong)
 	omittedStatesMayBeWrong := t.Truncation != nil && t.Wrong != bdd.False && l.MayAnswerWrongly(t.Target)
 	if omittedStatesMayBeWrong {
 		wrong = t.Truncation.Bound(wrong, kept.Wrong)
 	}
-	t.AddShares(l.boundChance(t, x.Right, kept.Right, x.failedShareError), up, wrong)
+	successful := l.boundChance(t, x.Right, kept.Right, x.failedShareError)
+	t.AddShares(successful, up, wrong)
 	if l.Request.Wants(model.Degraded) {
-		t.Add(model.Degraded, t.Truncation.Bound(share(x.Degraded), kept.Degraded), t.Basis)
+		t.Add(model.Degraded, t.Truncation.Bound(withShareError(x.Degraded), kept.Degraded), t.Basis)
 	}
 	switch {
 	case t.Vague: // the error of the downtime is too large
@@ -64,7 +69,7 @@ func (l *Solution) addToReport(t *structure.Target, x *scenarioMeans) {
 		// other, that is a single outage. The submodels do not know the dates, and would count one for each component.
 		t.Omit(model.DependsOnDates, outageMeasuresAnd(model.CompleteOutages)...)
 	default:
-		t.AddOutages(frequency(x.Outages, kept.Outages), frequency(x.Complete, kept.Complete), up)
+		t.AddOutages(boundFrequency(x.Outages, kept.Outages), boundFrequency(x.Complete, kept.Complete), up)
 	}
 	if node := l.standbyOf(t.Target); node != model.None && l.Request.Wants(model.Takeovers) {
 		l.addFailovers(t, node, x)
@@ -85,6 +90,7 @@ func (l *Solution) basisOf(t *structure.Target, phases []string) value.Basis {
 	case t.Truncation != nil:
 		return value.Basis{Note: structure.TruncationNote, Phases: phases}
 	}
+	// Without submodels or truncation, most values have no bounds and do not show this note.
 	const note = "too many scheduled events fall on the same date to follow each combination"
 	return value.Basis{Note: note, Phases: phases}
 }
@@ -92,24 +98,25 @@ func (l *Solution) basisOf(t *structure.Target, phases []string) value.Basis {
 // withError returns the interval from x-err to x+err for a measure of t, cut off at 0. An x of 0 normally gives exactly
 // 0. But an estimate from submodels keeps its error even at 0, provided that t can fail.
 func (l *Solution) withError(t *structure.Target, x, err float64) value.Interval {
-	x = max(0, x) // rounding may leave a frequency below 0
-	mayBePositive := l.Division != nil && t.Right != bdd.True
-	if x == 0 && !mayBePositive {
+	x = max(0, x)                  // rounding may leave a frequency below 0
+	canFail := t.Right != bdd.True // Right is the condition under which a request succeeds
+	keepsErrorAtZero := l.Division != nil && canFail
+	if x == 0 && !keepsErrorAtZero {
 		return value.Interval{}
 	}
 	return value.Interval{Low: max(0, x-err), Best: x, High: x + err}
 }
 
-// boundChance returns bounds on p, a probability for t with its complement. The bounds allow for the absolute error
-// err, and for the states that a truncated chain omits. kept is like p, but counts only the states that the chain
-// keeps.
+// boundChance returns bounds on the probabilities that t is up (p.P) and down (p.Q). The bounds allow for the absolute
+// error err, and for the states that a truncated chain omits. kept is like p, but counts only the states that the chain
+// keeps. If t is never up, err is ignored.
 func (l *Solution) boundChance(t *structure.Target, p, kept bdd.Prob, err float64) value.Chance {
 	up := value.Exactly(p.P)
 	down := value.Exactly(p.Q)
 	if p.P > 0 {
 		down = l.withError(t, p.Q, err)
 		down.High = min(1, down.High)
-		// The bounds on up mirror those on down.
+		// up may be lower by as much as down may be higher, and the other way around.
 		up.Low = max(0, p.P-(down.High-down.Best))
 		up.High = max(p.P, min(1, p.P+down.Best-down.Low))
 	}
@@ -127,11 +134,12 @@ func (l *Solution) addFailovers(t *structure.Target, node int, x *scenarioMeans)
 	}
 	rate := t.Truncation.BoundRate(l.withError(t, failovers, err), failovers)
 	if g.Truncated != model.None {
-		// The chain merges all states with more than MaxFailed failures into one truncated state. Each member that
-		// failed on the way there may still cause a failover.
-		p := g.Block.Pi[g.Truncated]
-		// TruncatedTime is the mean duration of a stay in that state.
-		entryRate := p / (1 - p) / g.Chain.TruncatedTime
+		// The chain merges all states with more than MaxFailed failures into one truncated state. Each time that it
+		// enters this state, the members that failed on the way may still cause up to MaxFailed failovers.
+		timeShare := g.Block.Pi[g.Truncated]
+		meanStay := g.Chain.TruncatedTime
+		// The state is entered timeShare/meanStay times per second. entryRate counts only the seconds outside it.
+		entryRate := timeShare / (1 - timeShare) / meanStay
 		rate.High += entryRate * float64(g.Chain.MaxFailed)
 	}
 	t.Add(model.Takeovers, rate.Times(value.Exactly(model.Year)), t.Basis)

@@ -10,8 +10,9 @@ import (
 
 // A Single is the [Process] of one component, with its exact distributions. Its methods are documented on onePart.
 //
-// Several states of the component's automaton have the same value if the rest of the system cannot tell them apart.
-// A new component is in state 0, which has value 0.
+// The component is a state machine, its automaton. The rest of the system sees only a number for each state, called the
+// value of the process. States that the system cannot tell apart have the same value. A new component is in state 0,
+// which has value 0.
 type Single interface {
 	Process
 	Behaviour() (a *model.Automaton, valueOfState []int)
@@ -60,23 +61,23 @@ func (p *onePart) Returns() float64 {
 	return first
 }
 
-// appendTimePoint appends one more point in time to course, a transient solution. It adds the probability of each
-// value, and the frequency of the moves from value 0 to each value.
+// appendTimePoint appends one point in time to course, a transient solution. It converts the results for the states of
+// the automaton into results for the values of the process, of which there are valueCount.
 //
-// The argument values is the number of values of the process. states[i] is the probability of state i of the automaton,
-// and intensities[m] is the failure intensity of mode m.
-func (p *onePart) appendTimePoint(course *Course, values int, states, intensities []float64) {
-	pi := make([]float64, values)
-	leaving := make([]float64, values)
-	for i, v := range p.valueOfState {
-		pi[v] += states[i]
+// stateProbs[i] is the probability of state i at that time, and intensities[m] is the failure intensity of mode m.
+func (p *onePart) appendTimePoint(course *Course, valueCount int, stateProbs, intensities []float64) {
+	valueProbs := make([]float64, valueCount)
+	for state, v := range p.valueOfState {
+		valueProbs[v] += stateProbs[state]
 	}
-	failures := p.part.Automaton.States[0].Clocks // by mode; To is the state that the failure leads to
-	for mode, rate := range intensities {
-		if v := p.valueOfState[failures[mode].To]; v != 0 {
-			leaving[v] += rate
+	leaving := make([]float64, valueCount)        // by value: the frequency of the moves from value 0 to it
+	failures := p.part.Automaton.States[0].Clocks // by mode
+	for mode, intensity := range intensities {
+		failedState := failures[mode].To
+		if v := p.valueOfState[failedState]; v != 0 {
+			leaving[v] += intensity
 		}
 	}
-	course.Values = append(course.Values, pi)
+	course.Values = append(course.Values, valueProbs)
 	course.Leaving = append(course.Leaving, leaving)
 }

@@ -16,9 +16,11 @@ import (
 // This file handles a component whose failures are found by periodic inspections. Renewal equations (renewal.Inspected)
 // solve such a component exactly, for any distributions.
 //
-// The component is represented as a [Group] with one member, and a Group needs a Markov chain. So it gets a chain with
-// exponential times of the same means. That chain only supplies the states and transitions. The probabilities come from
-// the renewal equations. The period of the chain is the time between two inspections.
+// The component is represented as a [Group] with one member, and a Group needs a Markov chain. So g.Chain describes the
+// component with exponential times of the same means. That chain only supplies the states and transitions. The
+// probabilities come from the renewal equations. The period of the chain is the time between two inspections.
+//
+// A change of state at a fixed time of the period, such as an inspection, is a jump of the chain ([markov.Shift]).
 
 // The states of an inspected component.
 const (
@@ -55,7 +57,8 @@ func (s *Structure) solveInspected(g *Group, opts markov.Options) (err error) {
 	if g.Inspected == nil {
 		return nil
 	}
-	// Build two chains. The first approximates the original distributions by phases. The second has exponential times.
+	// Methods that really solve a chain need one that is close to the original distributions. So before switching g to
+	// exponential times, build a chain that approximates each distribution by a series of exponential phases.
 	if g.phaseTypeChain, err = coupled.Maintain(g.Coupled, opts); err != nil {
 		return err
 	}
@@ -64,15 +67,20 @@ func (s *Structure) solveInspected(g *Group, opts markov.Options) (err error) {
 		return err
 	}
 	g.Steady = g.spreadOverStates(g.Inspected.Mean)
+
 	// Find how often an inspection causes each change of state. That is the probability of the change at one
 	// inspection, divided by the period.
-	inspection := g.Chain.Shifts[0]
-	before, _ := g.InspectedAt(mode.Inspection.First)
-	g.Shifted = inspection.Apply(before, 1/g.Chain.Period, nil)
-	// If a repair ends at the moment of an inspection, it must end first, because it began earlier. So put the ends of
-	// repairs in front, and sort stably.
+	inspection := g.Chain.Shifts[0] // the only jump so far
+	beforeInspection, _ := g.InspectedAt(mode.Inspection.First)
+	g.Shifted = inspection.Apply(beforeInspection, 1/g.Chain.Period, nil)
+
+	// A repair of a fixed length starts at an inspection, so it also ends at a fixed time of the period. Add these ends
+	// as jumps. If one coincides with an inspection, the repair must end first, because it began earlier. So put the
+	// ends in front, and sort stably.
 	g.Chain.Shifts = append(g.repairEndJumps(mode.Inspection.First), g.Chain.Shifts...)
 	slices.SortStableFunc(g.Chain.Shifts, func(a, b markov.Shift) int { return cmp.Compare(a.At, b.At) })
+
+	// If the jumps end every repair and the time to failure is exponential, nothing needs to be approximated by phases.
 	fixed, isFixed := mode.Repair.(dist.Fixed)
 	repairedWithinPeriod := isFixed && fixed.Time <= g.Chain.Period
 	if repairedWithinPeriod && dist.Memoryless(mode.Every) {
@@ -99,21 +107,22 @@ func (g *Group) useFixedRepairChain(opts markov.Options) error {
 // of the first inspection.
 func (g *Group) repairEndJumps(first float64) (ends []markov.Shift) {
 	for _, end := range g.Inspected.Ends() {
+		// The repair ends end.After seconds after an inspection. With daily inspections at 20:00, 6 hours after is
+		// 26:00, which wraps around to 02:00. A whole period after is 20:00 again, and needs no arithmetic.
 		shift := markov.Shift{At: first}
-		// The repair ends end.After seconds after an inspection, at most one period later. Wrap that time into the
-		// period.
 		if end.After < g.Chain.Period {
 			shift.At += end.After
 		}
 		if shift.At > g.Chain.Period {
 			shift.At -= g.Chain.Period
 		}
-		// A state in repair jumps to state 0 with the probability end.Share. All other states stay as they are.
-		for i, share := range g.spreadOverStates(perInspectedState{inspectedInRepair: end.Share}) {
-			row := markov.Row{To: []int32{int32(i)}, Prob: []float64{1 - share}}
-			if share > 0 {
-				row.To = append(row.To, 0)
-				row.Prob = append(row.Prob, share)
+		// A state in repair jumps to the initial state with the probability end.Share. Other states stay as they are.
+		const initialState = 0
+		for state, pEnds := range g.spreadOverStates(perInspectedState{inspectedInRepair: end.Share}) {
+			row := markov.Row{To: []int32{int32(state)}, Prob: []float64{1 - pEnds}}
+			if pEnds > 0 {
+				row.To = append(row.To, initialState)
+				row.Prob = append(row.Prob, pEnds)
 			}
 			shift.Rows = append(shift.Rows, row)
 		}
@@ -151,20 +160,20 @@ func (g *Group) spreadOverStates(byPartState perInspectedState) []float64 {
 // InspectedAt returns the steady-state probability p[i] of each state i of the chain, at time t of the period.
 // g.Inspected must not be nil.
 //
-// Use leaving instead of p to calculate frequencies, because the chain's exponential rates are not the true ones. A
-// failure or repair that leaves state i at the chain's rate r has the true frequency leaving[i] * r.
-func (g *Group) InspectedAt(t float64) (p, leaving []float64) {
+// The chain's exponential rates are not the true ones, so p[i] times a rate is not a true frequency. weights corrects
+// for that. A failure or repair that leaves state i at the chain's rate r has the true frequency weights[i] * r.
+func (g *Group) InspectedAt(t float64) (p, weights []float64) {
 	mode := &g.System.Parts[g.OnlyPart()].Modes[0]
 	sinceInspection := math.Mod(t-mode.Inspection.First+g.Chain.Period, g.Chain.Period)
 	// At the time of an inspection, take the moment just before it.
 	if t > 0 && sinceInspection < process.SameDate {
 		sinceInspection = g.Chain.Period
 	}
-	probs, fails, recovers := g.Inspected.At(sinceInspection)
+	probs, failureFrequency, repairFrequency := g.Inspected.At(sinceInspection)
 	// A rate of the chain is 1/mean, so the weight is the true frequency times the mean.
-	weights := perInspectedState{
-		inspectedUp:       fails * mode.Every.Mean(),
-		inspectedInRepair: recovers * mode.Repair.Mean(),
+	partWeights := perInspectedState{
+		inspectedUp:       failureFrequency * mode.Every.Mean(),
+		inspectedInRepair: repairFrequency * mode.Repair.Mean(),
 	}
-	return g.spreadOverStates(probs), g.spreadOverStates(weights)
+	return g.spreadOverStates(probs), g.spreadOverStates(partWeights)
 }
