@@ -151,21 +151,23 @@ func effectiveHealth(h *model.Health, p *model.Part) model.Health {
 	if h == nil {
 		return model.Health{}
 	}
+	declaresHangs := hasHangs(p)
+	canBeUnresponsive := p.CanHang() // it hangs or fails silently, instead of refusing connections
 	if h.Standby {
 		// The settings of a standby affect only hangs and, with a health check, silent failures.
 		hasHealthCheck := h.Removes()
-		hangsOrFailsSilently := p.CanHang()
-		if hasHangs(p) || (hasHealthCheck && hangsOrFailsSilently) {
+		if declaresHangs || (hasHealthCheck && canBeUnresponsive) {
 			return *h
 		}
 		return model.Health{}
 	}
 	effective := model.Health{Check: h.Check, Eject: h.Eject}
-	if hasHangs(p) {
-		// Only the shorter of the timeout and the deadline affects a hang, so one field holds it for the comparison.
+	if declaresHangs {
+		// A request to a hanging member waits for the timeout or the deadline, whichever is shorter. Two pools agree if
+		// that wait is the same, so record just the wait, as the deadline.
 		effective.Deadline = h.Wait()
 	}
-	if !p.CanHang() {
+	if !canBeUnresponsive {
 		effective.Check.Timeout = 0 // a crashed member refuses a probe at once
 	} else if h.Eject > 0 {
 		effective.Timeout = h.Timeout // an unresponsive member is ejected when a request times out

@@ -2,8 +2,12 @@ package model
 
 import "cmp"
 
-// A Duty describes what one member of a standby is doing in a joint state. It does not say which member that is. If
-// two identical members have equal duties, exchanging them changes only the order of the standby's slots.
+// A Duty describes what one member of a standby is doing in a joint state. A standby has one slot for each member that
+// should be active. A member that is not a spare belongs to a slot: it fills the slot, is being promoted into it, or
+// filled it before.
+//
+// A Duty does not identify the member. If [Duty.Compare] finds the duties of two identical members equal, exchanging
+// the members changes only the order of the slots.
 type Duty struct {
 	Role Role // 0 for a spare
 	Slot int  // the position of the member's slot among the slots of the standby, or None for a spare
@@ -34,16 +38,18 @@ func (c *Coupled) Duties(s Joint, g int, dst []Duty) []Duty {
 	}
 	for position, slot := range c.slotsOf[g] {
 		state := c.slotState(s, slot)
+		member, candidate, former := state[memberWord], state[candidateWord], state[formerWord]
 		duty := Duty{Slot: position, phase: state[phaseWord]}
-		if !holdsCandidate(state) { // without a candidate, this word holds the position in the queue for spares
-			duty.turn = state[candidateWord]
+		isPromoting := holdsCandidate(state)
+		if !isPromoting {
+			duty.turn = candidate // unless the slot is promoting a member, this number is its position in the queue
 		}
-		assignDuty(duties, state[memberWord], Active, duty)
-		if holdsCandidate(state) {
-			assignDuty(duties, state[candidateWord], Candidate, duty)
+		assignDuty(duties, member, Active, duty)
+		if isPromoting {
+			assignDuty(duties, candidate, Candidate, duty)
 		}
 		if !holdsMember(state) {
-			assignDuty(duties, state[formerWord], Former, duty)
+			assignDuty(duties, former, Former, duty)
 		}
 	}
 	return duties

@@ -101,17 +101,18 @@ func (p *Part) describeFailureStep(from, to int) string {
 	return text
 }
 
-// Tell describes what group g does in the transition from old to s as a verb phrase, such as "elects db[2]". It returns
-// "" if the group does nothing. A standby with several active members can do several things at once. The phrases are
-// then joined with commas.
+// Tell describes what a standby or electing quorum does in the transition from the state old to s. g is its index in
+// c.Groups. The result is a verb phrase such as "elects db[2]", or "" if the group does nothing. A standby with several
+// active members can do several things at once. The phrases are then joined with commas.
 func (c *Coupled) Tell(old, s Joint, g int) string {
 	var phrases []string
-	for _, slot := range c.slotsOf[g] { // one for the leader, or one for each active member
+	// A slot is a role that one member fills at a time: the leader of a quorum, or one active member of a standby.
+	for _, slot := range c.slotsOf[g] {
 		before, now := c.slotState(old, slot), c.slotState(s, slot)
-		// A slot that keeps waiting may change its position in a queue, which is not worth reporting.
+		// A vacant slot may move up in the queue for spares, which is not worth reporting.
 		samePhase := before[phaseWord] == now[phaseWord]
-		stillVacant := c.slotNode(slot).Kind == Standby && samePhase && !holdsMember(now) && !holdsCandidate(now)
-		if slices.Equal(before, now) || stillVacant {
+		isVacant := c.slotNode(slot).Kind == Standby && !holdsMember(now) && !holdsCandidate(now)
+		if slices.Equal(before, now) || (isVacant && samePhase) {
 			continue
 		}
 		if c.slotNode(slot).Kind == Quorum {
@@ -163,14 +164,15 @@ func (c *Coupled) describeFailover(old, s Joint, slot int) string {
 	case abandoned:
 		return "fails to promote a spare, and waits for the failed member to recover"
 	}
-	// The slot now promotes a member. Its previous phase says why.
+	// The only phase left is autoFailover: the standby has begun to promote next. The previous phase says why.
 	switch before[phaseWord] {
 	case awaitingMember, vacant:
 		return "promotes " + next
 	case autoFailover, manualFailover:
 		return fmt.Sprintf("finds that %s has failed, and promotes %s", c.memberName(g, before[candidateWord]), next)
 	}
-	if before[phaseWord] == running && c.memberCondition(s, slot, before[memberWord]).Answers() {
+	wasHealthy := before[phaseWord] == running && c.memberCondition(s, slot, before[memberWord]).Answers()
+	if wasHealthy {
 		return fmt.Sprintf("wrongly declares %s failed, stops it and promotes %s", last, next)
 	}
 	return fmt.Sprintf("detects that %s has failed, and promotes %s", last, next)
@@ -212,7 +214,7 @@ func (c *Coupled) TellTurn(old, s Joint, i int) string {
 	if waits {
 		return "waits for " + crew
 	}
-	if c.needsCrew(i, int(s[i])) {
+	if partState := int(s[i]); c.needsCrew(i, partState) {
 		return "starts being repaired by " + crew
 	}
 	return ""

@@ -246,11 +246,11 @@ func (x *process) applyChange(module, to, clock int32) {
 	if m.timed {
 		x.updateTimers(module, from, to, clock)
 	}
-	// Only a failure domain has followers. Each follower has a copy of the domain's clock among its scheduled
-	// transitions.
+	// If the module is a failure domain, each module with components inside it keeps a copy of the domain's state.
+	// Make each of these followers take the same transition in its copy.
 	for _, f := range x.p.modules[module].followers {
 		s := &x.states[x.modules[f.module].state]
-		followerClock := f.part*clocksPerPart + clock
+		followerClock := f.part*clocksPerPart + clock // the follower's number for the same clock
 		x.fire(f.module, x.transitionOf(s.firstScheduled(), s.numScheduled, followerClock))
 	}
 }
@@ -278,13 +278,15 @@ func (x *process) setState(module, to int32) {
 	was := &x.states[m.state]
 	x.numRecovering += int(s.busy - was.busy)
 
+	// The slack of a group is the number of further members that it can lose and still work fully (see slack.go). The
+	// failure domains share one such counter, which is negative while a domain is down.
 	before := x.slack[m.slackCounter]
 	after := before + int64(was.slackTaken-s.slackTaken)
 	x.slack[m.slackCounter] = after
-	// Slack counts how many more members a group can lose and still work fully (see slack.go). A change is invisible to
-	// the targets if the group has enough members before and after it, and no failure domain is down or changes.
-	outOfSlack := (before | after | x.slack[domainSlack]) < 0 // any of the three is negative
-	if outOfSlack || m.slackCounter == domainSlack {
+	// The targets may notice the change if the group lacks members before or after it, if a failure domain is down, or
+	// if the module is itself a failure domain.
+	anyNegative := (before | after | x.slack[domainSlack]) < 0
+	if anyNegative || m.slackCounter == domainSlack {
 		x.targetsMayDiffer = true
 	}
 	m.stateHash = s.key
@@ -349,34 +351,38 @@ func (x *process) drawOutcome(m *moduleState, transitionID int32) int32 {
 	if !x.inBranch {
 		return x.followForks(m, transitionID, x.drawChance)
 	}
-	share := biasedOutcomeShare * x.nextBiasFactor()
-	biased := x.stream.Float64() < share
-	// The biased probabilities are a mixture of the true ones, with the weight trueShare, and even odds.
-	trueShare := x.tables[m.rule].trueShareOfOutcomes(x.transitions[transitionID].clock)
-	ratio := 1.0
+	// Decide whether this draw is biased.
+	biasProb := biasedOutcomeShare * x.nextBiasFactor()
+	useBias := x.stream.Float64() < biasProb
+
+	// The outcome results from a series of yes-or-no events. A biased draw moves the probability of each toward 1/2.
+	// For example, 1% becomes 50% if trueWeight is 0, and 25.5% if trueWeight is 1/2.
+	trueWeight := x.tables[m.rule].weightOfTrueOdds(x.transitions[transitionID].clock)
+	ratio := 1.0 // P(next | biased draw) / P(next | unbiased draw), which occursBiased updates
 	next := x.followForks(m, transitionID, func(p model.Prob) bool {
 		if p.P == 0 || p.Q == 0 { // the outcome is certain; Q is 1 - P
 			return p.Q == 0
 		}
-		even := model.Prob{P: trueShare*p.P + (1-trueShare)/2, Q: trueShare*p.Q + (1-trueShare)/2}
-		return x.stream.occursBiased(p, even, biased, &ratio)
+		biased := model.Prob{P: trueWeight*p.P + (1-trueWeight)/2, Q: trueWeight*p.Q + (1-trueWeight)/2}
+		return x.stream.occursBiased(p, biased, useBias, &ratio)
 	})
-	// ratio is now P(next | biased) / P(next | unbiased). The draw was biased with probability share, so it has made
-	// next more likely by the factor 1 - share + share*ratio.
-	x.branches.likelihoodRatio /= 1 - share + share*ratio
+
+	// On average over both kinds of draw, next has become more likely by this factor.
+	x.branches.likelihoodRatio /= 1 - biasProb + biasProb*ratio
 	return next
 }
 
-// trueShareOfOutcomes returns how much of the true probabilities drawOutcome keeps when it biases the outcomes of
-// clock. The result is either 0, for even odds, or 1/2, for halfway between the true and even odds.
+// weightOfTrueOdds returns the weight of the true probabilities when drawOutcome biases the outcomes of clock. The
+// weight 0 gives even odds, and 1/2 gives odds halfway between the true and even ones.
 //
-// Failovers and elections get even odds. The other clocks of r.set get the milder bias, because a shock draws an
-// outcome for each of many components. A rule without a set always gets even odds.
-func (r *rule) trueShareOfOutcomes(clock int32) float64 {
+// Failovers, elections and modules without a set of components get even odds. All other clocks get the milder bias,
+// because a shock draws an outcome for each of many components.
+func (r *rule) weightOfTrueOdds(clock int32) float64 {
 	if r.set == nil {
 		return 0
 	}
-	if _, group, _ := r.set.Owner(int(clock)); group != model.None { // only failovers and elections belong to a group
+	_, group, _ := r.set.Owner(int(clock))
+	if isFailoverOrElection := group != model.None; isFailoverOrElection {
 		return 0
 	}
 	return 0.5

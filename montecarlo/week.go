@@ -55,11 +55,13 @@ func (x *process) timeOfWeek() float64 { return math.Mod(x.startInWeek+x.origin+
 // startPeriod sets x.period to the period of the week that contains the current moment, and sets a timer for its end.
 func (x *process) startPeriod() {
 	periods := x.p.graph.periods
-	at := math.Mod(x.timeOfWeek()+2*weekTolerance, model.Week) // a little later, in case a timer has fired early
-	x.period = sort.Search(len(periods), func(i int) bool { return periods[i].end > at })
+	// The timer of the previous period may have expired slightly early. Look ahead, so as not to find it again.
+	const lookAhead = 2 * weekTolerance
+	ahead := math.Mod(x.timeOfWeek()+lookAhead, model.Week)
+	x.period = sort.Search(len(periods), func(i int) bool { return periods[i].end > ahead })
+	expiry := x.now + periods[x.period].end - ahead + lookAhead
 	m := &x.modules[x.p.weekModule]
-	// at is 2*weekTolerance ahead of the true time, so add that back to get the true time until the end.
-	m.timers = append(m.timers[:0], timer{expiry: x.now + periods[x.period].end - at + 2*weekTolerance})
+	m.timers = append(m.timers[:0], timer{expiry: expiry})
 }
 
 // A period is an interval of the week in which all loads are constant.
@@ -168,9 +170,9 @@ func timeWithin(h *model.Hours, start, length float64) float64 {
 // outage length, failures count only once their outage has lasted longer than that.
 func (l *ledger) spend(answer *targetAnswer, start, length float64, causes *division) bool {
 	time := timeWithin(l.Hours, start, length)
-	// Skip an interval that is outside the hours, apart from rounding. The limit length/2 keeps a very short interval
-	// that lies within them from being mistaken for rounding.
-	if time <= min(weekTolerance, length/2) {
+	// An interval outside the hours may overlap them by a rounding error. An overlap counts as real if it is longer
+	// than weekTolerance, or if it is more than half of the interval.
+	if isOutsideHours := time <= min(weekTolerance, length/2); isOutsideHours {
 		return false
 	}
 	requests := time
@@ -244,10 +246,17 @@ func (x *process) enterStay(at float64, causes *division) {
 		l := &x.answers.ledgers[i]
 		wasDown := l.spend(x.answers.answerIn(x.row, l.targetIndex), at, x.lastStay, causes)
 		if wasDown && x.lives[l.targetIndex].alive {
-			// The time to failure ends at the first moment of the interval that lies within the target's hours. To find
-			// it, borrow Shift.End: an on-call repair of length 0 would end at exactly that moment.
-			opens := (&model.Shift{Hours: l.Hours, OnCall: true}).End(at, 0)
-			x.endLife(l.targetIndex, x.elapsed-x.lastStay+opens-at)
+			// The time to failure ends at the first moment of the interval that lies within the target's hours.
+			intervalStart := x.elapsed - x.lastStay // in seconds since the start of the run
+			x.endLife(l.targetIndex, intervalStart+firstMomentWithin(l.Hours, at)-at)
 		}
 	}
+}
+
+// firstMomentWithin returns the earliest time from t on that lies within h. A nil h means the whole week.
+func firstMomentWithin(h *model.Hours, t float64) float64 {
+	if h.Open(t) {
+		return t
+	}
+	return h.Next(t)
 }

@@ -53,8 +53,9 @@ func Measured(text []byte, f *history.Fit) (updated []byte, changes []string) {
 	return updated, u.changes
 }
 
-// claimParam looks up name in params, ignoring case. It changes the spelling of the param's name to match, and returns
-// a pointer into params. It returns nil if there is no such param, or if the model already mentions the name.
+// claimParam returns a pointer to the element of params with the given name, ignoring case. It renames that param to
+// the exact name: if name is "Shop-fails", the param "shop-fails" becomes "Shop-fails". It returns nil if there is no
+// such param, or if the model already mentions the name.
 func (u *update) claimParam(params []Param, name string) *Param {
 	i := slices.IndexFunc(params, func(p Param) bool { return strings.EqualFold(p.Name, name) })
 	if i < 0 || u.mentioned[name] {
@@ -104,16 +105,16 @@ func suppressUnusedWarnings(text []byte, replaced []string) []byte {
 func (u *update) applyMeasured(b *block, fails, repair *Param, clause string) (replaced string) {
 	declared := fails.text() + repair.text()
 	instance := b.name + "-instance"
-	m := u.instancesOf(b)
-	// A reserved name shows that the import generated the component.
-	runsOneGenerated := u.isSingleInstance(m) && reservedName.MatchString(u.sourceOf(m.Part))
+	members := u.instancesOf(b)
+	// In `pod x 1`, members.Part is pod. An import names the components that it generates with reserved names.
+	runsOneGenerated := u.isSingleInstance(members) && reservedName.MatchString(u.sourceOf(members.Part))
 	if runsOneGenerated && !u.mentioned[instance] {
-		replaced = u.sourceOf(m.Part)
+		replaced = u.sourceOf(members.Part)
 		comment := marker{tag: tagMeasured}.suffixComment("incidents of all causes")
 		declared += fmt.Sprintf("component %s { %s }  %s\n", instance, clause, comment)
 		u.report("%s now fails every %s for %s, based on its incidents. This replaces the defaults of %s.",
 			b.name, fails.valueWithRange(), repair.valueWithRange(), replaced)
-		u.replace(m.Part, instance)
+		u.replace(members.Part, instance)
 		u.removedClauses = true
 	} else {
 		u.appendClauses(b, clause+"  "+marker{tag: tagMeasured}.suffixComment("outages of the whole service")+"\n")

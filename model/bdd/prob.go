@@ -24,8 +24,9 @@ func (p Prob) negatedIf(s Ref) Prob {
 // Weights calculates the probabilities of functions, given the probabilities of independent variables. It caches
 // results between calls. It stays valid when the manager creates, frees or reorders nodes.
 //
-// Each change of the probabilities starts a new "round". A cached result records its round, and is still valid if
-// no probability at or below its top variable has changed since.
+// Each change of the probabilities starts a new "round", and each cached result records its round. The probability of a
+// node depends only on the node's own variable and the variables below it. So a cached result is stale only if one of
+// those has changed in a later round.
 type Weights struct {
 	m          *Manager
 	epoch      uint     // the manager's count of garbage collections when the cached results were calculated
@@ -69,8 +70,8 @@ func (m *Manager) Weigh(vars []Prob) *Weights {
 // have changed, or -1 if none has. Change keeps the results for the nodes below last. If last is in a group (see
 // [Manager.Group]), it keeps only the results below the whole group.
 //
-// This also applies to the results that [Weights.Sum] has cached. So a gain function that was passed to Sum must still
-// return the same values for those nodes.
+// The functions that [Weights.Sum] returns keep their cached results for the same nodes. For those nodes, the callback
+// that was passed to Sum must return the same values as before the change.
 func (w *Weights) Change(vars []Prob, last int) {
 	for v, p := range vars {
 		valid := p.P >= 0 && p.Q >= 0 && math.Abs(p.P+p.Q-1) <= sumTolerance // false for NaN
@@ -136,7 +137,7 @@ func (w *Weights) prob(f Ref) Prob {
 		return Prob{P: 0, Q: 1}.negatedIf(f) // True is False with the complement bit set
 	}
 	p := w.nodeProbs.at(f.node())
-	if p.round != w.round {
+	if p.round != w.round { // the cached value has not been checked since the last change
 		d := &w.m.nodes[f.node()]
 		if stale := p.round < w.changedIn[d.v]; stale {
 			// Skip a branch that cannot be taken.

@@ -2,7 +2,9 @@ package elimination
 
 import "math/bits"
 
-// This file does the arithmetic of a [step]. See [operand] for how the tables are indexed.
+// This file does the arithmetic of a [step], which multiplies two tables, its operands. A table has one entry for each
+// assignment of 0 and 1 to its variables. The result is calculated in blocks of consecutive entries. Within a block,
+// only the first blockWidth variables change. See [operand] for how an entry of the result finds its two factors.
 
 // noTable is the table number of a missing operand, which acts as the constant 1.
 const noTable = -1
@@ -24,9 +26,9 @@ func (o *operand) values(tables [][]float64) []float64 {
 // indexes at which that variable is 0.
 func (o *operand) blockStart(block int) uint32 {
 	index := uint32(0)
-	// Each bit of block is the value of a variable that is constant within the block. Add up the strides of the
-	// variables that are 1.
-	for ; block != 0; block &= block - 1 {
+	// Each bit of block is the value of a variable that is constant within the block. A variable that is 1 moves the
+	// index by its stride.
+	for ; block != 0; block &= block - 1 { // visits each set bit
 		index += o.stride[blockWidth+bits.TrailingZeros(uint(block))]
 	}
 	return index
@@ -38,31 +40,32 @@ func (s *step) blockSize() int { return len(s.a.offsets) }
 // result returns the table that the step produces: the product of its operands, summed over both values of the
 // eliminated variable if there is one. tables holds the input tables and the results of earlier steps.
 func (s *step) result(tables [][]float64) []float64 {
-	left, right := s.a.values(tables), s.b.values(tables)
+	tableA, tableB := s.a.values(tables), s.b.values(tables)
 	result := make([]float64, 1<<s.width)
 	size := s.blockSize()
 	for block := range len(result) / size {
-		a, b := left[s.a.blockStart(block):], right[s.b.blockStart(block):]
-		c := result[block*size:][:size]
+		a, b := tableA[s.a.blockStart(block):], tableB[s.b.blockStart(block):]
+		out := result[block*size:][:size]
 		if !s.eliminates {
-			for i := range c {
-				c[i] = a[s.a.offsets[i]] * b[s.b.offsets[i]]
+			for i := range out {
+				out[i] = a[s.a.offsets[i]] * b[s.b.offsets[i]]
 			}
 			continue
 		}
-		a1, b1 := a[s.a.eliminatedStride:], b[s.b.eliminatedStride:] // where the eliminated variable is 1
-		for i := range c {
+		// The eliminated variable is 0 in the entries of a and b, and 1 in the same entries of a1 and b1.
+		a1, b1 := a[s.a.eliminatedStride:], b[s.b.eliminatedStride:]
+		for i := range out {
 			inA, inB := s.a.offsets[i], s.b.offsets[i]
 			// The conversions prevent fused multiply-adds, so that all processors give the same result.
-			c[i] = float64(a[inA]*b[inB]) + float64(a1[inA]*b1[inB])
+			out[i] = float64(a[inA]*b[inB]) + float64(a1[inA]*b1[inB])
 		}
 	}
 	return result
 }
 
-// backpropagate applies the chain rule to one step. Given the derivatives with respect to the step's result, it adds to
-// the derivatives with respect to its operands. tables and slopes hold the values and derivatives of all tables. It
-// skips an operand whose entry in slopes is nil.
+// backpropagate applies the chain rule to one step. The slope of a table entry is the derivative of the final result
+// with respect to that entry. Given the slopes of the step's result, backpropagate adds to the slopes of both operands.
+// tables and slopes are indexed by table number. An operand is skipped if its element of slopes is nil.
 func (s *step) backpropagate(resultSlopes []float64, tables, slopes [][]float64) {
 	s.addSlopes(&s.a, &s.b, resultSlopes, tables, slopes)
 	s.addSlopes(&s.b, &s.a, resultSlopes, tables, slopes)

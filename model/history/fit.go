@@ -184,11 +184,11 @@ func (f *Fit) fitDeploys(incidents []Incident) error {
 			measured.length += outage.length()
 			measured.lost += outage.lost
 		}
-		// f.Undo is the mean length of these outages, whatever share of the requests failed. A repairTimes averages
-		// the lost time, so give it the full length in that field.
-		unweighted := outage
-		unweighted.lost = outage.length()
-		rollbacks.add(unweighted)
+		// A repairTimes averages the lost time, but f.Undo is the mean length. The two are equal for an outage in which
+		// all requests fail.
+		asTotalOutage := outage
+		asTotalOutage.lost = outage.length()
+		rollbacks.add(asTotalOutage)
 	}
 	if f.BadDeploys > f.Deploys {
 		return fmt.Errorf("%w (%d bad, %d in total)", ErrTooFewDeploys, f.BadDeploys, f.Deploys)
@@ -198,8 +198,9 @@ func (f *Fit) fitDeploys(incidents []Incident) error {
 	}
 	f.Bad = estimateShare(float64(f.BadDeploys), float64(f.Deploys))
 	if measured.length > 0 {
-		// Each bad deploy counts as one trial, and lost/length is the mean share of requests that failed.
-		f.Harm = estimateShare(measured.count*measured.lost/measured.length, measured.count)
+		// Each bad deploy is one trial. If 4 deploys failed 30% of the requests on average, that counts as 1.2 in 4.
+		failed := measured.count * measured.lost / measured.length
+		f.Harm = estimateShare(failed, measured.count)
 	}
 	if means := rollbacks.posteriorMeans(); means != nil { // the distribution of the mean; nil without data
 		f.Undo, _ = rollbacks.estimateMean(means)
@@ -242,14 +243,16 @@ func (f *Fit) fitComponent(name string, units int, outages []outage, o *Options)
 		}
 	}
 
-	// The posterior of the failure rate is gamma(shape, exposure). The comment on History.Fit explains the cases.
+	// The posterior of the failure rate is gamma(shape, exposure). Think of it as shape failures in exposure seconds of
+	// uptime. Both numbers are the sum of what the prior contributes and what was observed.
 	endsPeriod := func(x outage) bool { return x.end.Equal(f.To) }
+	stoppedAtFailure := o.To.IsZero() && slices.ContainsFunc(outages, endsPeriod)
 	var priorShape, priorExposure float64
 	switch {
 	case known:
 		priorShape, priorExposure = prior.gamma()
-	case o.To.IsZero() && slices.ContainsFunc(outages, endsPeriod):
-		priorShape = 0 // the observation stopped at a failure of this component
+	case stoppedAtFailure:
+		priorShape = 0 // the case gamma(n, T) in the comment on History.Fit
 	default:
 		priorShape = jeffreysShape
 	}

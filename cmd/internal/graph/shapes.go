@@ -75,7 +75,8 @@ func (g *Graph) layerIn(measure Measure, shape proportion, width, height float64
 	if err != nil {
 		return nil, err
 	}
-	shape.aspect = height / width // placeLayers applies the shape before it turns the layout
+	// A left-to-right layout is made from top to bottom and then transposed, so ask for the transposed aspect ratio.
+	shape.aspect = height / width
 	across, err := g.placeLayers(measure, leftToRight, shape)
 	if err == nil && across.Scale(width, height) > minGain*best.Scale(width, height) {
 		best = across
@@ -105,8 +106,9 @@ func (g *Graph) spread(l *Layout, width, height float64) {
 		if l.Reversed[i] {
 			from, to = to, from
 		}
-		for k := 0; k < len(path); k += 2 { // a path has two points in each rank
-			// Both points move together. At the two ends of the path, they move with their node.
+		// Each pair of points is where the edge enters and leaves one rank (a row or column of nodes). A pair moves as
+		// a whole. The first and the last pair move with their nodes.
+		for k := 0; k < len(path); k += 2 {
 			by := shift((path[k].X+path[k+1].X)/2, (path[k].Y+path[k+1].Y)/2)
 			switch k {
 			case 0:

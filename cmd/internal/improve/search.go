@@ -174,26 +174,26 @@ func (s *search) findCheapest() (best set, found, proven bool) {
 		}
 	}
 	greedySet := s.greedy()
-	withAll := s.unavailability(s.allChanges())
+	downWithAll := s.unavailability(s.allChanges())
 	if !s.reaches(greedySet) {
-		// greedy has also tried all changes together, without success. If that set could be evaluated, the goal is
-		// proven to be out of reach.
-		if evaluated := !math.IsInf(withAll, 1); evaluated {
-			return s.resolveConflicts(s.allChanges()), false, true
+		// greedy fails only if all changes together also miss the goal, or cannot be evaluated.
+		if isUnknown := math.IsInf(downWithAll, 1); isUnknown {
+			return s.resolveConflicts(greedySet), false, false
 		}
-		return s.resolveConflicts(greedySet), false, false
+		return s.resolveConflicts(s.allChanges()), false, true // the goal is proven to be out of reach
 	}
 	improved := s.exchange(greedySet)
 	s.recordIfBest(s.resolveConflicts(improved))
 
-	// The exact search assumes that no change does harm. The greedy set reaches the goal, so if the set of all changes
-	// misses it, that assumption fails.
-	someDoHarm := withAll > s.goal
-	s.heuristic = s.maxChanges > 0 || someDoHarm
-	if !s.heuristic {
+	// Try the exact search, unless the size of the set is limited or some change does harm. Harm shows when the greedy
+	// set reaches the goal but all changes together do not.
+	someDoHarm := downWithAll > s.goal
+	skipExact := s.maxChanges > 0 || someDoHarm
+	if !skipExact {
 		s.branch(noChanges, order, exactShare)
+		proven = !s.exhausted
 	}
-	proven = !s.heuristic && !s.exhausted
+	// Without a proof, spend the rest of the budget on the heuristic search.
 	if !proven {
 		s.heuristic = true
 		s.exhausted = false
@@ -259,16 +259,17 @@ func (s *search) greedy() set {
 
 // bestAddition returns the candidate that is worth the most when added to chosen.
 //
-// saves holds the last known saving of each change, and worth must calculate its result from saves. bestAddition
-// updates the entries of saves for the candidates that it evaluates.
+// saves[i] is the last known saving of change i. bestAddition updates it for each candidate that it evaluates. worth(i)
+// ranks the candidates, and must read the current saves[i]. For example, it may return saves[i] divided by the price.
 func (s *search) bestAddition(chosen, candidates set, saves []float64, worth func(i int) float64) int {
 	byWorth := func(a, b int) int { return cmp.Compare(worth(a), worth(b)) }
 	remaining := candidates.minus(chosen).members()
 	upToDate := noChanges // the candidates whose saving on top of chosen is known
-	// This is the lazy greedy algorithm. It treats an outdated saving as an upper bound, and evaluates only the leader.
+	// This is the lazy greedy algorithm. It assumes that savings only shrink as chosen grows. So it updates the saving
+	// of just the best candidate. If a candidate is still the best after its update, no other can beat it.
 	for {
 		best := slices.MaxFunc(remaining, byWorth)
-		if upToDate.has(best) { // The other savings are upper bounds, so no other change can beat it.
+		if upToDate.has(best) {
 			return best
 		}
 		saves[best] = s.unavailability(chosen) - s.unavailability(chosen.with(best))
@@ -400,7 +401,8 @@ func (s *search) isHopeless(chosen set, price float64, rest []int) bool {
 	// If chosen misses the goal even with all of rest, it also misses it with a part of rest. That rule fails if a
 	// change does harm, so trust it only if the set of all changes reaches the goal.
 	down := s.unavailability(withRest)
-	restMisses := down > s.goal && !math.IsInf(down, 1)
+	isKnown := !math.IsInf(down, 1)
+	restMisses := isKnown && down > s.goal
 	return restMisses && s.reaches(s.allChanges())
 }
 

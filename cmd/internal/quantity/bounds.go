@@ -109,8 +109,9 @@ func (s scale) formatBetween(low, high float64, extraDigits int) formatted {
 
 	// Look for the most decimal places at which both bounds round to the same number. For 12.31 and 12.34, that is one
 	// place. The search goes from finest down to coarsest.
-	finest := placesFor(high, s.maxDigits+extraDigits)           // shows all allowed digits of high
-	coarsest := minDigits - 1 - int(math.Floor(math.Log10(low))) // shows minDigits of low
+	finest := placesFor(high, s.maxDigits+extraDigits) // shows all allowed digits of high
+	lowExponent := int(math.Floor(math.Log10(low)))    // -2 for 0.012
+	coarsest := minDigits - 1 - lowExponent            // shows minDigits of low: 3 places for 0.012
 	if high < exponentThreshold {
 		// Without an exponent all digits before the point appear, so never round to tens.
 		finest = max(finest, 0)
@@ -233,16 +234,18 @@ func roundOutward(x float64, places int, dir direction) float64 {
 // betweenShares formats a probability that lies between low and high, with up to extraDigits beyond the usual number.
 // For a bound near 1, it counts the digits of the complement Q = 1 - P.
 func betweenShares(low, high model.Prob, extraDigits int) formatted {
+	lowIsZero := low.P <= 0
+	highIsOne := high.Q <= 0
 	switch {
-	case low.P <= 0 && high.Q <= 0:
+	case lowIsZero && highIsOne:
 		return approximateRange("0 %", "100 %") // nothing is known
-	case low.Q <= 0.5: // both bounds are at least 50 %
+	case low.Q <= 0.5: // low is at least 50 %, and so is high
 		return complementScale.formatBetween(high.Q, low.Q, extraDigits)
-	case high.Q > 0.1: // both bounds are below 90 %
+	case high.Q > 0.1: // high is below 90 %, and so is low
 		return shareScale.formatBetween(low.P, high.P, extraDigits)
-	case low.P <= 0: // the lower bound is 0 %, so only the upper bound says anything
+	case lowIsZero:
 		return upperBound(complementScale.formatBound(high.Q, minDigits, roundDown)) // rounding Q down rounds P up
-	case high.Q <= 0: // the upper bound is 100 %, so only the lower bound says anything
+	case highIsOne:
 		return lowerBound(shareScale.formatBound(low.P, minDigits, roundDown))
 	}
 	// The bounds are far apart, and only the upper bound is near 1.

@@ -175,9 +175,10 @@ func (v targetView) effectText(fix model.Improvement, share float64) string {
 	if !isSimulated(fix) {
 		return v.downText(share * v.Down)
 	}
-	// fix.Saved and its bounds are in seconds per full year, and are negative for a harmful change. Scale all three to
-	// the amount to show, which is positive and covers only the service hours.
-	secondsShown := share * v.Down * v.Target.Year()
+	// fix.Saved and its bounds are in seconds per full year, and are negative for a harmful change. The amount to show
+	// is positive, and covers only the service hours. Find the factor between the two, and apply it to the bounds too.
+	serviceSecondsPerYear := v.Target.Year()
+	secondsShown := share * v.Down * serviceSecondsPerYear
 	scale := secondsShown / fix.Saved
 	low, high := fix.SavedLow*scale, fix.SavedHigh*scale
 	return quantity.InProse(model.Value{
@@ -263,10 +264,11 @@ func adviceAssumptions(list []model.Improvement, flagHint string) []string {
 	var instant bool
 	var others []string
 	for _, i := range list {
-		failover = max(failover, i.Takeover) // Takeover is the failover time that the fix assumes
-		// A second replica of a single component may assume that the failover takes no time.
-		addsSecondReplica := i.Change == model.OneMore && i.Parts == 1
-		if addsSecondReplica && i.Takeover == 0 {
+		fixFailover := i.Takeover // in seconds
+		failover = max(failover, fixFailover)
+		// A fix that turns one component into two active replicas has no failover time.
+		replicasBefore := i.Parts
+		if i.Change == model.OneMore && replicasBefore == 1 && fixFailover == 0 {
 			instant = true
 		}
 		if text := summary.Premise(i); text != "" && !slices.Contains(others, text) { // any other assumption
@@ -343,15 +345,17 @@ func equallyGood(a, b model.Improvement) bool {
 // gainText formats the nines of availability after a change, or "never down". If the amounts are probabilities, it
 // instead formats the factor by which the change makes a failure less likely.
 func (v targetView) gainText(i model.Improvement) string {
+	ninesGained := i.Nines
+	ninesAfter := -math.Log10(i.Unavailability)
 	switch {
-	case math.IsInf(i.Nines, 1):
+	case math.IsInf(ninesGained, 1):
 		return "never down"
 	case v.inProbabilities():
-		return v.numberText(math.Pow(10, i.Nines)) // i.Nines is the number of nines gained
+		return v.numberText(math.Pow(10, ninesGained))
 	case v.isRough() || isSimulated(i):
-		return quantity.Approx(fmt.Sprintf("%.1f", -math.Log10(i.Unavailability)))
+		return quantity.Approx(fmt.Sprintf("%.1f", ninesAfter))
 	}
-	return quantity.Nines(-math.Log10(i.Unavailability))
+	return quantity.Nines(ninesAfter)
 }
 
 // actionText returns the first fix in alike as an instruction. The other fixes have the same effect, and their

@@ -100,7 +100,8 @@ func (d *Diff) serviceHeadlines(width int) ([]string, trend) {
 	} else if len(main) == 1 && main[0].How == howUnchanged {
 		lines = append(lines, chart.Clean(main[0].Name)+": no change")
 	}
-	if otherTrend > mainTrend { // neutral < better < worse
+	// Trends are ordered neutral < better < worse, so this covers both cases in which a second service is described.
+	if otherTrend > mainTrend {
 		lines = append(lines, d.changeText(otherChange, otherTrend, width)...)
 	}
 	return lines, max(mainTrend, otherTrend)

@@ -2,9 +2,9 @@ package compose
 
 import "nines/model"
 
-// findSwarm warns if the files look like a stack for Docker Swarm, because they have an overlay network or rules that
-// place replicas on nodes. For an overlay network, r.swarmSetting is set already. Otherwise findSwarm sets it to the
-// first placement rule.
+// findSwarm warns if the files look like a stack for Docker Swarm. The evidence is r.swarmSetting, a setting that only
+// Swarm uses. If no overlay network has been recorded there, findSwarm sets it to the first rule that places replicas
+// on nodes, if there is one.
 func (r *decoder) findSwarm() {
 	for _, s := range r.services {
 		if rules := s.valuesAt("deploy", "placement"); rules != nil && r.swarmSetting == nil {

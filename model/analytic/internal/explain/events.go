@@ -35,10 +35,10 @@ type events struct {
 	choices      []bdd.Choice       // by block: the value 0, then the first value of each of its events
 	list         []basicEvent       // the events of all blocks, in the order of choices
 
-	// failedShare keeps these between calls, to avoid recalculating the whole diagram.
+	// These fields are a cache for the method failedShare. They let it recalculate only a part of the diagram.
 	allWorkingVars []bdd.Prob   // by variable: its probability if nothing has failed and no message is lost
-	givenWeights   *bdd.Weights // the probabilities given the events of the latest call
-	lastChangedVar int          // the first variable of the last block that the latest call changed
+	givenWeights   *bdd.Weights // evaluates the diagram, given the events of the previous call
+	lastChangedVar int          // the first variable of the deepest block that had an event in that call
 }
 
 // A basicEvent is a set of values of one block that all have the same effect on the top event. For most components it
@@ -56,20 +56,21 @@ type basicEvent struct {
 // effect form none, and neither does a failover that cannot happen.
 func (f *failureAnalysis) eventsOf(m *staticModel, top, success bdd.Ref, blocks []*structure.Block) *events {
 	e := &events{staticModel: m, analysis: f, topEvent: top, success: success, possible: bdd.True, blocks: blocks}
-	// firstAlike holds, by block and value, the lowest value that has the same effect on the top event. For example,
-	// {0, 1, 1, 0} means that the values 1 and 2 form one event, and that value 3 is as harmless as no failure.
-	firstAlike := m.M.Alike(top)
+	alikeByBlock := m.M.Alike(top)
 	for _, b := range blocks {
-		// b.First, the first variable of the block, identifies it in the diagram.
-		choice := bdd.Choice{Group: b.First, Values: []int{0}}
-		for value, first := range firstAlike[b.First] {
-			// Skip a value that has the same effect as no failure, or as an earlier value.
-			if first == 0 || first != value {
+		id := b.First // the diagram identifies a block by its first variable
+		choice := bdd.Choice{Group: id, Values: []int{0}}
+		// lowestAlike[v] is the lowest value that has the same effect on the top event as v. For example, {0, 1, 1, 0}
+		// means that the values 1 and 2 form one event, and that value 3 is as harmless as no failure.
+		lowestAlike := alikeByBlock[id]
+		for value, lowest := range lowestAlike {
+			startsEvent := value != 0 && lowest == value
+			if !startsEvent {
 				continue
 			}
 			event := basicEvent{Event: m.subject(b), block: b}
-			for other := range b.Pi {
-				if firstAlike[b.First][other] == value {
+			for other := range b.Pi { // Pi has one element for each value
+				if lowestAlike[other] == value {
 					event.values = append(event.values, other)
 				}
 			}
@@ -103,16 +104,18 @@ func (e *events) pi(b *structure.Block) []float64 { return e.analysis.average.Pi
 func eventIdentifier(b *structure.Block, values []int) string {
 	from, to := values[0], values[len(values)-1]
 	last := len(b.Pi) - 1
+	coversAllFailures := len(values) == last // every value but 0
+	countsDeploys := b.Deploys != model.None // the value is the number of live bad deploys
 	switch {
 	case b.Population != nil:
 		return fmt.Sprintf("(%d or more down)", b.Population.FailuresFor(from))
-	case len(values) == last: // every value but 0
+	case coversAllFailures:
 		return ""
-	case b.Deploys != model.None && to == last:
+	case countsDeploys && to == last:
 		return fmt.Sprintf("(%d or more live)", from)
-	case b.Deploys != model.None && from == to:
+	case countsDeploys && from == to:
 		return fmt.Sprintf("(%d live)", from)
-	case b.Deploys != model.None:
+	case countsDeploys:
 		return fmt.Sprintf("(%d to %d live)", from, to)
 	}
 	var alternatives []string
@@ -134,16 +137,18 @@ func eventIdentifier(b *structure.Block, values []int) string {
 func eventDescription(b *structure.Block, values []int) string {
 	from, to := values[0], values[len(values)-1]
 	last := len(b.Pi) - 1
+	coversAllFailures := len(values) == last
+	countsDeploys := b.Deploys != model.None
 	switch {
 	case b.Population != nil:
 		return fmt.Sprintf("%d or more down", b.Population.FailuresFor(from))
-	case len(values) == last:
+	case coversAllFailures:
 		return ""
-	case b.Deploys != model.None && to == last:
+	case countsDeploys && to == last:
 		return fmt.Sprintf("%d or more at once", from)
-	case b.Deploys != model.None && from == to:
+	case countsDeploys && from == to:
 		return fmt.Sprintf("exactly %d at once", from)
-	case b.Deploys != model.None:
+	case countsDeploys:
 		return fmt.Sprintf("%d to %d at once", from, to)
 	}
 	var alternatives []string

@@ -15,11 +15,12 @@ import (
 //
 //	N (1 - q) <= P(an outage) <= N
 //
-// Here q bounds the expected number of further outages after an outage. The lower bound follows from Bonferroni's
-// inequality for the random number n of outages: P(n > 0) >= E(n) - E(n (n-1)/2).
+// Here q bounds the expected number of further outages after any one outage. The lower bound is Bonferroni's
+// inequality: the probability is at least N minus the expected number of pairs of outages, and that number is at
+// most N q.
 //
-// If lifetimes are exponential, the system regenerates whenever everything is fully operational. Bounds for longer
-// times follow from these regeneration cycles.
+// If all failure rates are constant, the system is as good as new whenever all parts are fully operational. These
+// moments divide time into independent regeneration cycles, which give bounds for longer times.
 
 // noteByOutages is the note on results whose bounds come from this method.
 const noteByOutages = "the solver derived bounds from the expected number of outages"
@@ -39,24 +40,28 @@ func (s *Solver) hasNonMarkovProcess(t *Target) bool {
 }
 
 // lifetimeByOutages bounds the lifetime of t by its expected number of outages. The bounds are wide if failures often
-// overlap. It returns nil if the method does not apply.
+// overlap. The lifetime is nil if the method does not apply. The reason is always notApplicable, the zero Reason.
 func (s *Solver) lifetimeByOutages(t *Target, _ int) (*Lifetime, value.Reason) {
 	anyGap := math.Inf(1)
 	return s.boundByOutageCount(t, anyGap), notApplicable
 }
 
-// partProfiles holds bounds on the failures and repairs of the parts of a subsystem during the mission.
+// partProfiles holds bounds on the failures and repairs of the parts of a subsystem during the mission. Each part is
+// one process of the Target. The "value" of a part is the number of its condition: 0 if it works, and another number
+// for each way of being failed.
 type partProfiles struct {
-	parts      []renewal.Profile // by process; Hazards holds the highest failure rate into each value
-	recoveries [][]renewal.Move  // by process: all moves out of its failed states
+	parts      []renewal.Profile // by part; Hazards holds the highest failure rate into each value
+	recoveries [][]renewal.Move  // by part: all moves out of its failed states
 
 	ratesAreConstant bool    // all failure rates are constant, and there are no inspections
-	failureRate      float64 // the sum of the highest failure rates
-	residual         float64 // the sum of the mean residual repair times
-	ownResidual      float64 // the sum of each part's failure rate times its own mean residual repair time
-	load             float64 // the sum of each part's failure rate times its mean repair time
-	variance         float64 // the sum of each part's failure rate times the second moment of its repair time
 	operational      float64 // the share of time in which all parts are fully operational
+
+	// These are sums over the parts. The comments give the term for one part.
+	failureRate float64 // its highest failure rate
+	residual    float64 // its residual repair time: the mean time that is left of a repair that is under way
+	ownResidual float64 // failure rate × residual repair time
+	load        float64 // failure rate × mean repair time
+	variance    float64 // failure rate × second moment of the repair time
 }
 
 // profileParts returns bounds on the failure rates and repair times of each process of t, with their totals. It returns
@@ -106,7 +111,8 @@ func (s *Solver) profileParts(t *Target) *partProfiles {
 // overlappingFailures returns a bound on the expected number of further failures during one recovery. The recovery
 // begins at an outage, and ends when the parts that were failed at that moment are back.
 func (p *partProfiles) overlappingFailures() float64 {
-	// Each part's repair overlaps with the failures of all parts but itself.
+	// While part i finishes its repair, the other parts fail (failureRate - rate[i]) × residual[i] times on average.
+	// This is the sum of those terms over all i.
 	return p.failureRate*p.residual - p.ownResidual
 }
 
@@ -136,6 +142,7 @@ func (p *partProfiles) worstDistribution(i int) []float64 {
 // describes just the end of the mission.
 func (s *Solver) boundByOutageCount(t *Target, maxGap float64) *Lifetime {
 	parts := s.profileParts(t)
+	// The relative gap between the bounds is about q, and the overlapping failures are one term of q.
 	if parts == nil || parts.overlappingFailures() > maxGap {
 		return nil
 	}
@@ -147,18 +154,19 @@ func (s *Solver) boundByOutageCount(t *Target, maxGap float64) *Lifetime {
 	if !countKnown && !parts.ratesAreConstant {
 		return nil
 	}
-	// laterRate bounds how often later outages begin. It counts the failures that take t down, and all failures that
-	// occur while t is down already.
+	// Find q of the formula at the top of the file. A further outage needs a further failure, either during the
+	// recovery from the first outage or later. laterRate bounds the rate of the later outages. It counts the failures
+	// that take t down, and all failures that occur while t is down already.
 	outageRate := t.Losses(parts.worstDistribution, parts.hazards)
 	unavailability := t.Prob(parts.worstDistribution).Q
 	laterRate := outageRate + parts.failureRate*unavailability
-	further := min(1, parts.overlappingFailures()+laterRate*s.At) // q in the formula at the top of the file
+	q := min(1, parts.overlappingFailures()+laterRate*s.At) // s.At is the length of the mission
 
 	// down bounds the probability of an outage. Bracket takes the lower bound, the best estimate and the upper bound.
 	down := value.Bracket(0, 0, 1)
 	if countKnown {
-		low := max(expected.peakUnavailability, expected.count*(1-further))
-		down = value.Bracket(low, expected.count*(1-further/2), min(1, expected.count))
+		low := max(expected.peakUnavailability, expected.count*(1-q))
+		down = value.Bracket(low, expected.count*(1-q/2), min(1, expected.count))
 	}
 	if !parts.ratesAreConstant {
 		return &Lifetime{Basis: value.Basis{Note: noteByOutages}, End: value.Chance{Up: down.Complement(), Down: down}}
@@ -178,46 +186,50 @@ func (s *Solver) lifetimeByCycles(t *Target, parts *partProfiles, down value.Int
 		residual = parts.residual / (1 - parts.load)
 		overlapping = parts.overlappingFailures() / (1 - parts.load)
 	}
-	// high and low bound the rate of cycles with an outage. The rate is measured on a clock that runs only while all
-	// parts are fully operational. The upper bound assumes that no cycle has a second outage.
-	high := t.steadyOutageRate() / parts.operational
-	low := high * max(0, 1-overlapping)
+	// Bound the rate of cycles with an outage, per second in which all parts are fully operational. highRate counts
+	// each outage as a cycle. That is too many if a cycle has a second outage, which takes an overlapping failure.
+	highRate := t.steadyOutageRate() / parts.operational
+	lowRate := highRate * max(0, 1-overlapping)
 	cycles := &regenerationCycles{
-		rate:        value.Bracket(low, (low+high)/2, high),
+		rate:        value.Bracket(lowRate, (lowRate+highRate)/2, highRate),
 		operational: parts.operational,
 		residual:    residual,
 	}
 	reliability := func(at float64) value.Interval {
-		upper := parts.reliabilityUpperBound(low, at)
-		return value.Bracket(math.Exp(-high*at), math.Exp(-cycles.rate.Best*at), upper)
+		lower := math.Exp(-highRate * at) // as if the parts were fully operational all the time
+		upper := parts.reliabilityUpperBound(lowRate, at)
+		return value.Bracket(lower, math.Exp(-cycles.rate.Best*at), upper)
 	}
+
+	// The reliability at the end of the mission gives a second pair of bounds on down. Keep the tighter of each.
 	up := reliability(s.At)
 	downLow := max(down.Low, up.Complement().Low)
-	downHigh := min(down.High, -math.Expm1(-high*s.At))
+	downHigh := min(down.High, -math.Expm1(-highRate*s.At)) // 1 - up.Low, without losing digits
 	down = value.Bracket(downLow, down.Best, downHigh)
 	return &Lifetime{
 		End:     value.Chance{Up: down.Complement().Intersect(up), Down: down},
 		Curve:   curveOf(reliability),
-		Scale:   1 / high,
+		Scale:   1 / highRate,
 		Fastest: parts.failureRate,
 		Basis:   value.Basis{Note: noteByOutages},
 		cycles:  cycles,
 	}
 }
 
-// reliabilityUpperBound bounds the reliability at the time at, in seconds, from above. cycleRate is a lower bound on
-// the rate of cycles with an outage, per second of being fully operational.
-//
-// The time spent fully operational is the elapsed time minus the time in repair. By Cantelli's inequality, the time in
-// repair exceeds its mean by x with a probability of at most variance/(variance+x²). Every x gives a bound, so the best
-// of several is used.
+// reliabilityUpperBound returns an upper bound on the probability of no outage in the first at seconds. cycleRate is a
+// lower bound on the rate of cycles with an outage, per second of being fully operational.
 func (p *partProfiles) reliabilityUpperBound(cycleRate, at float64) float64 {
+	// The total time in repair has the mean load × at, and this variance.
 	variance := p.variance * at
 	bound := 1.0
-	for x := math.Sqrt(variance); x < at && p.variance > 0; x *= 1.5 {
-		repairsTakeLonger := variance / (variance + x*x)
-		operationalTime := max(0, at-p.load*at-x)
-		bound = min(bound, repairsTakeLonger+math.Exp(-cycleRate*operationalTime))
+	// Every margin gives a valid bound, so try several and keep the lowest.
+	for margin := math.Sqrt(variance); margin < at && p.variance > 0; margin *= 1.5 {
+		// Either the time in repair exceeds its mean by the margin. Cantelli's inequality bounds that probability.
+		exceedsMargin := variance / (variance + margin*margin)
+		// Or the parts are fully operational for at least this long, and no cycle in that time may have an outage.
+		operationalTime := max(0, at-p.load*at-margin)
+		noOutage := math.Exp(-cycleRate * operationalTime)
+		bound = min(bound, exceedsMargin+noOutage)
 	}
 	return bound
 }
@@ -250,17 +262,21 @@ type regenerationCycles struct {
 }
 
 // meanTimeToOutage bounds the mean time to the first outage, in seconds. The subsystem is in series with single points
-// of failure, whose total failure rate is singleRate. The mean is 1/(singleRate + the rate of cycles with an outage).
+// of failure, whose total failure rate is singleRate. The mean is about 1/(singleRate + the rate of cycles with an
+// outage).
 func (c *regenerationCycles) meanTimeToOutage(singleRate float64) value.Interval {
 	shortest := 1 / (singleRate + c.rate.High)
 	longest := math.Inf(1)
-	// low and high are rates over all time, not only over the time in which everything is fully operational.
-	if low := c.rate.Low * c.operational; low > 0 {
-		// A cycle with an outage counts only if no single point of failure fails before that cycle ends.
-		longest = 1 / (singleRate + low*max(0, 1-singleRate*c.residual))
+	// c.rate is per second of being fully operational. lowRate and highRate are per second of elapsed time.
+	if lowRate := c.rate.Low * c.operational; lowRate > 0 {
+		// Count a cycle with an outage only if the single points of failure survive from the outage to its end.
+		singlesSurvive := max(0, 1-singleRate*c.residual)
+		longest = 1 / (singleRate + lowRate*singlesSurvive)
 		if singleRate == 0 {
-			high := c.rate.High * c.operational
-			shortest = max(shortest, (1-high*c.residual)/high)
+			// On average, the first cycle with an outage ends after at least 1/highRate, and the outage begins at most
+			// c.residual before that end. The mean is therefore at least 1/highRate - c.residual.
+			highRate := c.rate.High * c.operational
+			shortest = max(shortest, (1-highRate*c.residual)/highRate)
 		}
 	}
 	return value.Bracket(shortest, (shortest+longest)/2, longest)
@@ -275,33 +291,34 @@ type outageCount struct {
 // expectedOutages counts the outages of t during the mission. known is false if the transient solutions are not
 // available.
 func (s *Solver) expectedOutages(t *Target) (expected outageCount, known bool) {
-	// Collect the kinks, the times at which the solution is not smooth. They start with the dates of maintenance and
-	// inspections. AllDates returns nil if following these dates would take too long.
+	// The integration below must know the kinks, the times at which the outage frequency is not smooth. The dates of
+	// maintenance and inspections are kinks, and each process may add more.
 	kinks := process.AllDates(s.Context, t.Processes, s.At)
+	datesTooCostly := kinks == nil
 	fastest := 0.0
 	for _, p := range t.Processes {
 		more, kinksKnown := p.Kinks(s.At)
-		if kinks == nil || !kinksKnown {
+		if datesTooCostly || !kinksKnown {
 			return outageCount{}, false
 		}
 		fastest += s.chainOf(p).Fastest
 		kinks = append(kinks, more...)
 	}
-	// Integrate the outage frequency over the mission. The schedule holds the times and weights of a quadrature. A
-	// course is the transient solution of one process at those times, with its failure frequencies in Leaving.
-	schedule := renewal.NewSchedule(s.At, fastest, renewal.OscillatingRatio, kinks)
-	courses := s.transientSolutions(t, schedule.Times, withFrequencies)
-	if courses == nil {
+	// Integrate the outage frequency over the mission.
+	quadrature := renewal.NewSchedule(s.At, fastest, renewal.OscillatingRatio, kinks)
+	solutions := s.transientSolutions(t, quadrature.Times, withFrequencies) // by process
+	if solutions == nil {
 		return outageCount{}, false
 	}
-	for k, weight := range schedule.Weights {
-		values := func(i int) []float64 { return courses[i].Values[k] }
-		failures := func(i int) []float64 { return courses[i].Leaving[k] }
+	for k, weight := range quadrature.Weights {
+		// These give the distribution of process i, and the frequencies of its failures, at quadrature.Times[k].
+		values := func(i int) []float64 { return solutions[i].Values[k] }
+		failures := func(i int) []float64 { return solutions[i].Leaving[k] }
 		unavailability := t.Prob(values).Q
 		expected.peakUnavailability = max(expected.peakUnavailability, unavailability)
 		if weight > 0 {
-			// The weights sum to 1, and Losses is the frequency of outages at this time.
-			expected.count += weight * s.At * t.Losses(values, failures)
+			outageFrequency := t.Losses(values, failures)
+			expected.count += weight * s.At * outageFrequency // the weights sum to 1
 		}
 	}
 	return expected, true

@@ -28,6 +28,13 @@ import (
 //
 //	C(t)	is the share of time spent in outages older than t, and
 //	-C'(t)	is how often per second an outage reaches the age t.
+//
+// The subsystem is a Boolean function of independent random variables, its blocks (see [structure.Block]). To find
+// C(t), this file calculates the joint distribution of each block's value now and after t.
+//
+// The exception to independence is a cell, a group of components that shares failure domains with other groups. Cells
+// are treated as independent once two things are fixed: the scenario, which is the recent history of the shared
+// domains, and the states of those domains after t. C(t) is the weighted sum over all such cases.
 
 // A jointMatrix is the joint distribution of the value of a [structure.Block] now (row) and at a later time (column).
 type jointMatrix = [][]float64
@@ -36,10 +43,8 @@ type jointMatrix = [][]float64
 // Boolean function in the decision diagram of l, the subsystem's steady-state solution. Probabilities much smaller than
 // scale are neglected.
 //
-// Groups of components that share failure domains are called cells. The calculation treats cells as independent once
-// the history of the domains (the scenario) and their later states are given. That is only approximate if a domain
-// changes between the two times, because the moment of the change is the same for all cells. rough[k] is the part of
-// down[k] that comes from such cases.
+// rough[k] is the part of down[k] in which a shared failure domain changes between the two times. That part is only
+// approximate: the domain changes at the same moment for all cells, so the cells are not quite independent.
 //
 // The error is markov.ErrWork if there are too many combinations of states.
 func twoTimeFunction(
@@ -58,14 +63,16 @@ func twoTimeFunction(
 		return nil, nil, err
 	}
 
+	// TwoTimes gives the probability that its first function is true now and its second is false later.
 	everyBlockChanges := func(*structure.Block) bool { return true }
+	bothDown := l.NewTwoTimes(f.Not(), f, everyBlockChanges, nil)
 	c := &twoTimeCalculation{
 		solution:  l,
 		blocks:    blocks,
 		scenarios: scenarios,
 		least:     least,
 		groups:    groups,
-		bothDown:  l.NewTwoTimes(f.Not(), f, everyBlockChanges, nil),
+		bothDown:  bothDown,
 		singles:   singleJointProbs(l.Sys, blocks, times),
 		pairsLeft: structure.MostPairs * len(times),
 	}
@@ -99,6 +106,7 @@ type twoTimeCalculation struct {
 // at returns down[k] and rough[k] for twoTimeFunction. t is times[k].
 func (c *twoTimeCalculation) at(k int, t float64) (down, rough float64) {
 	l := c.solution
+	// Set the blocks whose joint distribution is the same in all scenarios.
 	for _, b := range c.blocks {
 		if b.Group == nil {
 			c.bothDown.Set(b, c.singles[b][k])
@@ -110,25 +118,27 @@ func (c *twoTimeCalculation) at(k int, t float64) (down, rough float64) {
 	for d, part := range l.Domains {
 		changes[d] = markovJointProbs(renewal.LongRun(&l.Sys.Parts[part].Automaton), t)
 	}
+	// Add one term for each scenario and each combination of later states of the shared domains.
+	minWeight := c.least / 100
 	for i, s := range c.scenarios {
-		addCase := func(later []int, weight float64) {
+		now := s.Domains
+		eachLaterDomainState(changes, now, nil, s.Weight, minWeight, func(later []int, weight float64) {
 			if !c.setDomainsAndCells(i, k, later) {
 				return
 			}
 			p := weight * c.bothDown.Probability(&c.pairsLeft)
 			down += p
-			if !slices.Equal(later, s.Domains[:len(later)]) { // a domain has changed
+			if domainChanges := !slices.Equal(later, now[:len(later)]); domainChanges {
 				rough += p
 			}
-		}
-		eachLaterDomainState(changes, s.Domains, nil, s.Weight, c.least/100, addCase)
+		})
 	}
 	return down, rough
 }
 
-// setDomainsAndCells gives c.bothDown the jointMatrix of each shared domain and each cell. The domains are in the
-// states of c.scenarios[scenario] now, and in the states later at the time with the index time. It returns false if
-// the chain of a cell has left out these later states.
+// setDomainsAndCells gives c.bothDown the jointMatrix of each shared domain and each cell, for one term of the sum.
+// scenario is an index of c.scenarios, and time is an index of the times. later[d] is the state of domain d at that
+// time. The result is false if a cell has no jointMatrix for those states, because they are too unlikely.
 func (c *twoTimeCalculation) setDomainsAndCells(scenario, time int, later []int) bool {
 	now := c.scenarios[scenario].Domains
 	for _, b := range c.blocks {
@@ -215,43 +225,48 @@ type matrixByDomainState map[string]jointMatrix
 const noSharedDomain = ""
 
 // groupJointProbs returns the joint distributions of the value of g now and later, indexed by scenario and then by
-// time. It follows only the states whose steady-state probability exceeds the threshold least.
+// time. It leaves out the states of g whose steady-state probability is at most least.
 func groupJointProbs(ctx context.Context, g *structure.Group, scenarios []longrun.Scenario, times []float64,
 	least float64) ([][]matrixByDomainState, error) {
+	// Cut the Markov chain of g down to its likely states.
 	var kept []int
 	for i, p := range g.Steady {
 		if p > least {
 			kept = append(kept, i)
 		}
 	}
-	classes, classOf := classifyStates(g, kept)
 	opts := markov.Options{Context: ctx}
 	chain, err := g.Chain.Only(kept, func(_, to int) bool { return g.Steady[to] > least }, opts)
 	if err != nil {
 		return nil, err
 	}
-	count := max(len(classes), 1) // there is no class if no state is kept
-	// later[k][i*count+j] is the probability of being in class j after times[k], starting from the state kept[i].
-	later, err := chain.ClassProbs(classOf, count, times, opts)
+
+	// Solve the chain from each kept state. Only the class of the later state matters (see stateClass).
+	// classProbs[k][i*numClasses+j] is the probability of being in class j after times[k], starting from kept[i].
+	classes, classOf := classifyStates(g, kept)
+	numClasses := max(len(classes), 1) // there is no class if no state is kept
+	classProbs, err := chain.ClassProbs(classOf, numClasses, times, opts)
 	if err != nil {
 		return nil, err
 	}
 
+	// For each scenario, weight these solutions by the probabilities of their starting states.
+	numValues := len(g.Visible)
+	valueOf := g.Values // by state of the chain
 	all := make([][]matrixByDomainState, len(scenarios))
 	for n, s := range scenarios {
-		now := lists.Pick(s.StatesOf(g), kept)
-		// g.Values gives the value of the block in each state, and g.Visible has one element for each value.
-		weights := make([]float64, len(g.Visible)) // by value: its probability in the scenario
-		for i, p := range now {
-			weights[g.Values[kept[i]]] += p
+		startProbs := lists.Pick(s.StatesOf(g), kept)
+		valueProbs := make([]float64, numValues)
+		for i, p := range startProbs {
+			valueProbs[valueOf[kept[i]]] += p
 		}
 		for k := range times {
-			joint := zeroRows(len(weights), count) // by value now, and class later
-			for i, p := range now {
-				v := g.Values[kept[i]]
-				valueMatters := weights[v]*s.Weight > 1e-3*least
+			joint := zeroRows(numValues, numClasses) // by value now, and class later
+			for i, p := range startProbs {
+				v := valueOf[kept[i]]
+				valueMatters := valueProbs[v]*s.Weight > 1e-3*least
 				if p > 0 && valueMatters {
-					row := later[k][i*count : (i+1)*count]
+					row := classProbs[k][i*numClasses : (i+1)*numClasses]
 					floats.AddScaled(joint[v], p, row)
 				}
 			}
@@ -379,12 +394,16 @@ func residualRateFactor(s *model.State, t float64) float64 {
 		return 1
 	}
 	mean := dist.Race(laws).Mean // the mean time until the first of the transitions occurs
-	// spent/mean is the probability that the residual time is at most t. The result is the solution of
-	// exp(-factor*t/mean) = 1 - spent/mean.
+
+	// By renewal theory, a component that is found in s leaves it within t seconds with the probability
+	// (the integral of the survival function from 0 to t) / mean.
 	survival := func(x float64) float64 { return dist.RaceSurvival(laws, x) }
-	spent, _ := dist.Integrate(survival, 0, t, dist.Breaks(laws[0]))
-	const minSurvival = 1e-15 // keeps the logarithm finite
-	return -math.Log(max(1-spent/mean, minSurvival)) * mean / t
+	integral, _ := dist.Integrate(survival, 0, t, dist.Breaks(laws[0]))
+	const minStayProb = 1e-15 // keeps the logarithm finite
+	stayProb := max(1-integral/mean, minStayProb)
+
+	// A Markov chain stays in s with the probability exp(-factor*t/mean). Set that to stayProb and solve for factor.
+	return -math.Log(stayProb) * mean / t
 }
 
 // markovJointProbs returns the joint distribution of the value of p now and t seconds later, treating p as a stationary

@@ -10,8 +10,9 @@ import (
 // needs all its children, so its function is a conjunction (an AND). It is stored as a list of its operands, called
 // factors.
 //
-// In a deep chain of services, the diagram of each service is as large as all diagrams below it together, and most
-// factors are reached by many paths. So a diagram is built only on demand, with each factor once.
+// Building a diagram for every node would be wasteful. Suppose that service a needs b, b needs c, and so on. The
+// diagram of a then contains as much as all the others together. Also, many services need the same database, so the
+// same factor arrives by many paths. The lists therefore hold each factor once, and a diagram is built only on demand.
 type conjunctions struct {
 	m              *bdd.Manager
 	factors        map[int][]factor       // by node, in the order of the variables, from the bottom up
@@ -22,14 +23,14 @@ type conjunctions struct {
 	fallbacks map[factor]fallback // the factors of the form "a, or else b"; see addFallback
 }
 
-// newConjunctions returns an empty store for the functions of nodes, which it builds in m. The callback other supplies
-// the function of any node that is not added as a conjunction.
-func newConjunctions(m *bdd.Manager, other func(node int) bdd.Ref) *conjunctions {
+// newConjunctions returns an empty store for the functions of nodes, which it builds in m. nonConjunction supplies the
+// function of any node that is not added as a conjunction.
+func newConjunctions(m *bdd.Manager, nonConjunction func(node int) bdd.Ref) *conjunctions {
 	return &conjunctions{
 		m:              m,
 		factors:        map[int][]factor{},
 		built:          map[int]bdd.Ref{},
-		nonConjunction: other,
+		nonConjunction: nonConjunction,
 		seen:           map[factor]bool{},
 		fallbacks:      map[factor]fallback{},
 	}

@@ -12,6 +12,8 @@ import (
 // "a else b". Both forms give the same small diagram in the end, but the first can be expensive to build. The factors
 // of a conjunction are combined from the bottom of the diagram up, so db comes last. Until then, each fallback that
 // contains db can double the size of the intermediate diagram.
+//
+// A factor is one operand of an AND, such as db above. See [conjunctions].
 
 // minFallbacks is the number of fallbacks that a conjunction must have to be worth simplifying. Fewer cannot enlarge
 // the intermediate diagram much.
@@ -29,17 +31,18 @@ type fallback struct {
 func (c *conjunctions) addFallback(node, first, second int, covered bdd.Ref) {
 	sides := fallback{first: c.factorsOf(first), second: c.factorsOf(second), covered: covered}
 	seenBefore := len(c.seen)
-	own := c.factorsOf(node) // adds the function of node to c.seen
-	// Record the fallback only if it is a new factor. Its sides then consist of older factors and cannot contain the
-	// fallback itself. Otherwise simplify could assume the very factor that it is simplifying.
+	whole := c.factorsOf(node) // the function of node as a single factor, which is added to c.seen
+	// A fallback can equal a factor on one of its own sides: "a else (a and b)" is just a. Removing the needed factor a
+	// from its sides would make it true, and the need for a would be lost. A new factor cannot occur in its own sides,
+	// so record only new ones.
 	if isNew := len(c.seen) > seenBefore; isNew {
-		c.fallbacks[own[0]] = sides
+		c.fallbacks[whole[0]] = sides
 	}
 }
 
-// withSimplerFallbacks takes the sorted factors of a conjunction, and returns sorted factors with the same conjunction.
-// It simplifies each fallback among them by assuming that all the given factors are true. It returns its argument
-// unchanged if that has fewer than minFallbacks fallbacks.
+// withSimplerFallbacks returns factors whose AND is the same as the AND of needed. Both lists are sorted. In the
+// result, the sides of the fallbacks no longer repeat the factors in needed. If needed has fewer than minFallbacks
+// fallbacks, it is returned unchanged.
 func (c *conjunctions) withSimplerFallbacks(needed []factor) []factor {
 	count := 0
 	for _, f := range needed {
