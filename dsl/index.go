@@ -16,6 +16,7 @@ type Index struct {
 	open       func(from, name string) (File, error)
 	files      map[string]*namespace  // by file name
 	leadingUse map[string]syntax.Span // by file name: the `use` in the main file through which the file is reached
+	directUses map[syntax.Span]string // by the quoted path of each `use` in the main file: the name of that file
 	names      map[*symbol]*Name
 	mentions   map[string][]mention // by file name, sorted by position
 }
@@ -48,6 +49,7 @@ func (src *Source) Index(open func(from, name string) (File, error)) *Index {
 		open:       open,
 		files:      map[string]*namespace{},
 		leadingUse: map[string]syntax.Span{},
+		directUses: map[syntax.Span]string{},
 		names:      map[*symbol]*Name{},
 		mentions:   map[string][]mention{},
 	}
@@ -136,6 +138,7 @@ func (x *Index) addUsedFile(sym *symbol, use *syntax.Use) {
 	via, indirect := x.leadingUse[from.name]
 	if !indirect {
 		via = use.File.Span
+		x.directUses[via] = used.name
 	}
 	if x.files[used.name] == nil {
 		x.leadingUse[used.name] = via
@@ -267,11 +270,10 @@ func (x *Index) Text(file string) string {
 func (x *Index) Used(file string) model.Pos { return x.leadingUse[file].ModelPos() }
 
 // Opened returns the file that is read because of the `use` at a position in the main file. The position must be on the
-// quoted path, and the result is "" for any other position. If the used file uses further files, the result may be any
-// one of them.
+// quoted path, and the result is "" for any other position.
 func (x *Index) Opened(file string, line, column int) string {
-	for name, at := range x.leadingUse {
-		at := at.ModelPos()
+	for path, name := range x.directUses {
+		at := path.ModelPos()
 		if at.File == file && at.Line == line && at.Column <= column && column <= at.EndColumn {
 			return name
 		}

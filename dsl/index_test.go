@@ -104,3 +104,15 @@ func TestIndex(t *testing.T) {
 		}
 	}
 }
+
+// TestOpened checks that each `use` leads to the file that it names, and not to a file that this file uses.
+func TestOpened(t *testing.T) {
+	texts := map[string]string{"a.nines": `use "b.nines" as b`, "b.nines": "param n = 1"}
+	open := func(_, name string) (File, error) { return File{Name: name, Text: []byte(texts[name])}, nil }
+	x := Parse("main.nines", []byte("use \"a.nines\" as a\nuse \"b.nines\" as b\n")).Index(open)
+	for line, want := range map[int]string{1: "a.nines", 2: "b.nines", 3: ""} {
+		if got := x.Opened("main.nines", line, 7); got != want {
+			t.Errorf("line %d opens %q, want %q", line, got, want)
+		}
+	}
+}
