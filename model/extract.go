@@ -206,8 +206,8 @@ func (x *extraction) copyCouplings() {
 		}
 	}
 	for _, m := range x.original.Maintenances {
-		// m.Takes lists the parts under maintenance. For each of them, m.Slots has an auxiliary part that represents
-		// the work. A subsystem has either all of these auxiliary parts or none.
+		// Takes lists the parts under maintenance. Each of them has a work part in Slots, which represents the work on
+		// it. A subsystem has either all work parts of m or none, so it is enough to check the first.
 		if x.parts.omits(m.firstWorkPart()) {
 			continue
 		}
@@ -241,22 +241,22 @@ func (s *System) Divide(targets []Target, size int) []*System {
 		}
 	}
 	var systems []*System
-	r := newRelevance(s, nil) // collects the parts and nodes that can affect the targets added to it
+	needed := newRelevance(s, nil) // collects the parts and nodes that can affect the targets added to it
 	for len(targets) > 0 {
-		r.add(targets[0])
-		n := 1 // the number of targets in this batch
-		for n < len(targets) && len(r.partList)+len(r.nodeList) < size {
-			r.add(targets[n])
-			n++
+		needed.add(targets[0]) // a batch has at least one target
+		batchLen := 1
+		for batchLen < len(targets) && len(needed.partList)+len(needed.nodeList) < size {
+			needed.add(targets[batchLen])
+			batchLen++
 		}
 		for _, part := range domains {
-			r.addPart(part)
+			needed.addPart(part)
 		}
-		slices.Sort(r.partList)
-		slices.Sort(r.nodeList)
-		systems = append(systems, s.Extract(r.partList, r.nodeList, targets[:n]))
-		r.reset()
-		targets = targets[n:]
+		slices.Sort(needed.partList)
+		slices.Sort(needed.nodeList)
+		systems = append(systems, s.Extract(needed.partList, needed.nodeList, targets[:batchLen]))
+		needed.reset()
+		targets = targets[batchLen:]
 	}
 	return systems
 }

@@ -21,17 +21,18 @@ import (
 
 const (
 	// minDepartures is how often each member must lose the active role within a warm-up. A pair then fails over eight
-	// times, which leaves about exp(-16) of the initial bias.
+	// times. In the time of n failovers, the influence of its first active member shrinks to about exp(-2n), which is
+	// exp(-16) here.
 	minDepartures = 4
 
 	// cheapWarmUp is how many times longer a warm-up may become and still count as cheap.
 	cheapWarmUp = 8
 
-	// maxSpread caps the factor by which a result depends on the active member. That factor can be infinite, for
-	// example if one member causes outages and another causes none.
+	// The spread of a result is the factor by which it changes when another member is active. The spread is infinite
+	// if one member causes outages and another causes none, so maxSpread caps it.
 	maxSpread = 1e6
 
-	// minSpread is the smallest such factor that is worth a note.
+	// minSpread is the smallest spread that is worth a note.
 	minSpread = 1.001
 )
 
@@ -84,24 +85,27 @@ func (p *program) beginPlanning(ctx context.Context) *process {
 	return x
 }
 
-// tryOtherMembers tries out failures with other active members than those at the start. It adds the harm that it finds
-// to p.impacts, and records in p.slowStarts how much the outage rates depend on the active members. Call it after
-// planFailovers, with the same horizon. Rare-event simulation of the steady state does not need this call.
+// tryOtherMembers tries out failures while other members are active than at the start. It adds the harm that they do,
+// such as downtime, to p.impacts. It also records in p.slowStarts how much the outage rates depend on the active
+// members.
+//
+// Call it after planFailovers, with the same horizon. Rare-event simulation of the steady state does not need this
+// call.
 func (p *program) tryOtherMembers(ctx context.Context, horizon float64) {
 	x := p.beginPlanning(ctx)
 	defer func() { x.planning = false }()
-	// Two mechanisms choose the active members: placement plans (placements.go) and strata (leaders.go). A set may
-	// have both.
 	atStart := p.outageRates(slices.Concat(p.impacts...))
-	numCovered := 0 // the number of sets that have both
+	// The other choices of active members are listed in placement plans (placements.go) and in strata (leaders.go).
+	// A set may appear in both. So try the plans first, and try the strata only if one of their sets has no plan.
+	stratifiedSets := p.branching.strata.sets
+	stratifiedWithPlan := 0
 	for _, plan := range p.placements {
 		p.addImpactsOfPlacements(x, plan, p.horizon(horizon), atStart)
-		if slices.Contains(p.branching.strata.sets, plan.set) {
-			numCovered++
+		if slices.Contains(stratifiedSets, plan.set) {
+			stratifiedWithPlan++
 		}
 	}
-	// If a stratified set has no placement plan, the loop above has not covered its harm.
-	if numCovered < len(p.branching.strata.sets) {
+	if stratifiedWithPlan < len(stratifiedSets) {
 		p.addImpactsOfStrata(x, atStart)
 	}
 }
@@ -167,11 +171,12 @@ func (p *program) unevenStandbys(set int) []standby {
 	return found
 }
 
-// pilotRun simulates a set until every member of standbys has lost the active role minDepartures times, but for at most
-// limit seconds. Members that cannot be active in the steady state do not count.
+// pilotRun measures how long a warm-up the standbys of a set need. It simulates the set for at most limit seconds. A
+// standby is finished once each of its members has lost the active role minDepartures times. Members that cannot be
+// active in the steady state do not count.
 //
-// slow lists the standbys that did not reach this goal. The other standbys had all reached it after needed seconds.
-func (x *process) pilotRun(set int, standbys []standby, limit float64) (needed float64, slow []standby) {
+// It returns the standbys that did not finish as slow. A warm-up of warmUpTime seconds is enough for all the others.
+func (x *process) pilotRun(set int, standbys []standby, limit float64) (warmUpTime float64, slow []standby) {
 	const seed, study = 0, 1
 	x.stream.start(seed, study, uint64(set)) // one run for each set, so that the result does not depend on other sets
 	x.reset()
@@ -200,7 +205,7 @@ func (x *process) pilotRun(set int, standbys []standby, limit float64) (needed f
 			}
 			count.recordFailover(holders)
 			if len(count.missing) == 0 {
-				needed = elapsed
+				warmUpTime = elapsed
 				unfinished = slices.Delete(unfinished, i, i+1)
 			}
 		}
@@ -208,7 +213,7 @@ func (x *process) pilotRun(set int, standbys []standby, limit float64) (needed f
 	for _, count := range unfinished {
 		slow = append(slow, count.standby)
 	}
-	return needed, slow
+	return warmUpTime, slow
 }
 
 // A departureCount tracks how often the members of a standby lose the active role in a pilot run.
@@ -250,12 +255,12 @@ func (p *program) lengthenWarmUp(set int, time float64) {
 	}
 }
 
-// widenFor widens the confidence intervals so that they hold whichever members of the standbys in slow are active. The
-// steady state is a mixture of these cases, so it lies between their extremes. widenFor tries the cases in x, and
-// stores the widening factor of each target in p.widening.
+// widenFor widens the confidence intervals for the standbys in slow, which fail over too rarely to be simulated. It
+// stores the widening factor of each target in p.widening, and uses x to try out failures.
 //
-// For one standby, the factor is the largest ratio between the harm with another active member and the harm with the
-// first. The factors of several standbys multiply, up to maxSpread.
+// Suppose that a target has three times as much downtime with the spare active as with the primary. The runs may see
+// only the primary. The steady state is a mixture of the two cases, so a factor of 3 covers it. In general, the factor
+// for a standby comes from worstHarmRatios. The factors of several standbys multiply, up to maxSpread.
 func (p *program) widenFor(x *process, slow []standby) {
 	if len(slow) == 0 {
 		return

@@ -6,34 +6,38 @@ import (
 	"nines/model"
 )
 
-// This file stratifies rare-event simulation by the active members of standbys.
+// This file stratifies rare-event simulation by the active members of standbys. Rare-event simulation forces a failure
+// in an idle system, follows it until the system has recovered, and then undoes it. Such a detour is a branch (see
+// branches.go).
 //
-// That is needed if the members of a standby differ. One member may hardly ever be active, and yet cause half of the
-// outages. Or the active member may change too rarely for any warm-up. Waiting for failovers to occur by themselves
-// would miss both effects. So each choice of active members becomes a stratum, and every run forces failures in every
-// stratum. The same branches also estimate the failover rates between the strata.
+// Suppose that a database has a good primary and a weak spare. The spare may hardly ever be active, and yet cause half
+// of the outages. Or failovers may be so rare that no warm-up sees one. A run that waits for failovers would miss both
+// effects. So "the primary is active" and "the spare is active" each become a stratum, and every run simulates
+// branches in every stratum. Some branches fail over, and so end in another stratum. They give the rates between the
+// strata.
 //
-// The results of the strata are then weighted by their steady-state probabilities. By the Markov chain tree theorem,
-// these are proportional to a sum over spanning trees (Leighton and Rivest, IEEE Transactions on Information Theory 32,
-// 1986; see treeWeights). The estimate of that sum is unbiased, because a tree uses at most one rate from each stratum,
-// and the strata are simulated independently.
+// The run then weights each stratum by its steady-state probability. By the Markov chain tree theorem, that is
+// proportional to a sum over spanning trees (Leighton and Rivest, IEEE Transactions on Information Theory 32, 1986;
+// see treeWeights). The estimate of that sum is unbiased, because a tree uses at most one rate from each stratum, and
+// the strata are simulated independently.
 
-// strata lists the choices of active members in some sets of interacting components. For each choice, or stratum, it
-// holds the state of these sets while no recovery is under way.
+// strata describes the strata of a program. They cover the standbys in some sets of interacting components. Each set
+// is simulated by one or more state machines, called modules. A stratum gives each of these modules a state in which
+// no recovery is under way.
 type strata struct {
 	sets    []int           // indexes of program.sets
 	modules []int32         // all modules of these sets
-	states  [][]model.Joint // by stratum and module
-	flows   [][]float64     // the rates from one stratum to another, per second, as estimated during planning
+	states  [][]model.Joint // states[i][k] is the state of modules[k] in stratum i
+	flows   [][]float64     // flows[i][j] is the rate from stratum i to j, per second, as estimated during planning
 }
 
 const (
 	maxStrata     = 8
-	maxStrataSets = 4       // the most sets that are tried
-	strataEvents  = 1 << 18 // the most events for trying one stratum
+	maxStrataSets = 4       // the most sets that chooseStrata tries
+	strataEvents  = 1 << 18 // the most events that tryStrata simulates in one stratum
 
-	// minHandovers is the least number of trial branches that must end in another stratum. With fewer, most runs would
-	// estimate the rates as 0.
+	// A handover is a branch that ends in another stratum. minHandovers is the fewest handovers that the trial
+	// of a stratum must find. With fewer, most runs would estimate the rates as 0.
 	minHandovers = 8
 )
 
@@ -41,9 +45,11 @@ const (
 // whose members differ, and no timer in its initial state. chooseStrata tries up to maxStrataSets candidates, and keeps
 // each one that adds usable strata. The result is empty if it keeps none, or if p does not suit stratified branches.
 func (p *program) chooseStrata(x *process) (chosen strata) {
-	// Skip a program that only estimates failover rates, and one whose branches are so long that few fit into a trial.
+	// Each failure during a recovery makes a branch longer. Enough branches must fit into the trial of a stratum.
 	const minTrialBranches = 16
-	if p.ratesOnly || !p.branchesApply() || p.failuresPerRecovery() > strataEvents/minTrialBranches {
+	branchesTooLong := p.failuresPerRecovery() > strataEvents/minTrialBranches
+	onlyEstimatesFailoverRates := p.ratesOnly
+	if onlyEstimatesFailoverRates || !p.branchesApply() || branchesTooLong {
 		return chosen
 	}
 	tried := 0
@@ -70,17 +76,22 @@ func (p *program) chooseStrata(x *process) (chosen strata) {
 // A member that is more than a single part always counts as different.
 func (p *program) isMixedStandby(node int) bool {
 	n := &p.sys.Nodes[node]
-	return n.Kind == model.Standby && slices.ContainsFunc(n.Children, func(child int) bool {
-		first := &p.sys.Nodes[n.Children[0]]
-		member := &p.sys.Nodes[child]
-		// A member that is more than a single part is assumed to differ.
+	if n.Kind != model.Standby {
+		return false
+	}
+	// firstAlike is the index of the first part that behaves identically.
+	alike := func(a, b int) bool { return a == b || p.parts[a].firstAlike == p.parts[b].firstAlike }
+	for _, child := range n.Children {
+		first, member := &p.sys.Nodes[n.Children[0]], &p.sys.Nodes[child]
 		if first.Kind != model.Leaf || member.Kind != model.Leaf {
 			return true
 		}
-		// firstAlike is the index of the first part that behaves identically.
-		alike := func(a, b int) bool { return a == b || p.parts[a].firstAlike == p.parts[b].firstAlike }
-		return !slices.EqualFunc(p.sys.WithEnclosing(first.Part), p.sys.WithEnclosing(member.Part), alike)
-	})
+		// Compare the two parts, and then the failure domains around them, one by one.
+		if !slices.EqualFunc(p.sys.WithEnclosing(first.Part), p.sys.WithEnclosing(member.Part), alike) {
+			return true
+		}
+	}
+	return false
 }
 
 // tryStrata fills s.states and s.flows by simulating branches from each stratum that it finds. It reports whether the
@@ -96,8 +107,8 @@ func (x *process) tryStrata(s *strata) bool {
 	x.reset()
 	b.strata = s
 	b.discovers = true
-	x.currentStratum() // adds the initial state
-	seldom := 0        // the number of strata that too few branches leave
+	x.currentStratum() // adds the initial state as stratum 0
+	rarelyLeft := 0    // the number of strata with fewer than minHandovers handovers
 	// s.states grows during the loop, as branches discover new strata.
 	for i := 0; i < len(s.states); i++ {
 		x.reset()
@@ -105,24 +116,27 @@ func (x *process) tryStrata(s *strata) bool {
 		if !x.suitsStratum(s.modules) {
 			return false
 		}
-		row := x.currentRow() // identifies how well the targets serve requests in the idle state
-		end := x.events + strataEvents
-		n := 0
-		const offset = 0.5 // not random, since a trial need not be unbiased
-		for ; n < 2*plan.branchesPerRun && x.events < end; n++ {
-			x.nthBranch(row, n, offset, offset)
+		idleRow := x.currentRow() // identifies how well the targets serve requests in this stratum
+		eventLimit := x.events + strataEvents
+		numBranches := 0
+		for numBranches < 2*plan.branchesPerRun && x.events < eventLimit {
+			// A run draws these offsets at random. A trial need not be unbiased.
+			const failureOffset, forcingOffset = 0.5, 0.5
+			x.nthBranch(idleRow, numBranches, failureOffset, forcingOffset)
+			numBranches++
 		}
 		x.discardRecorded()
-		if b.handovers < minHandovers { // too few branches have ended in another stratum
-			seldom++
+		if b.handovers < minHandovers {
+			rarelyLeft++
 		}
-		if len(s.states) > maxStrata || seldom > 1 {
+		if len(s.states) > maxStrata || rarelyLeft > 1 {
 			return false
 		}
+		// b.flows holds the weighted number of handovers to each stratum. Divide it by the idle time to get rates.
+		idleTime := float64(numBranches) * plan.interval
 		flows := slices.Clone(b.flows[:])
 		for to := range flows {
-			// Each of the n branches represents plan.interval seconds, so this converts weighted counts to rates.
-			flows[to] /= float64(n) * plan.interval
+			flows[to] /= idleTime
 		}
 		s.flows = append(s.flows, flows)
 	}
@@ -157,9 +171,10 @@ func (x *process) enterStratum(s *strata, i int) {
 	x.branches.handovers = 0
 }
 
-// currentStratum returns the index of the stratum that matches the current state of x. If none matches during planning,
-// it adds a stratum, unless there are already more than maxStrata. In all other cases without a match, it returns the
-// stratum in which the current branch began.
+// currentStratum returns the index of the stratum that matches the current state of x.
+//
+// If no stratum matches, it normally returns the stratum in which the current branch began. During planning, it adds
+// the current state as a new stratum instead, unless there are already more than maxStrata.
 func (x *process) currentStratum() int {
 	b := &x.branches
 	isInState := func(module int32, s model.Joint) bool {
@@ -213,7 +228,9 @@ func (x *process) runStrata() {
 			flows[i][to] /= plan.idleTime()
 		}
 	}
-	plannedTotal := sum(treeWeights(plan.strata.flows)) // a constant that brings the total weight near 1
+	// Scale the weights so that they add up to about 1. The scale must be a constant, so it comes from planning.
+	// Dividing by the total of this run's own weights would bias them.
+	plannedTotal := sum(treeWeights(plan.strata.flows))
 	for i, weight := range treeWeights(flows) {
 		for t := range x.sums {
 			x.sums[t].add(&sums[i][t], weight/plannedTotal)
@@ -225,8 +242,11 @@ func (x *process) runStrata() {
 // minFlow is added to every rate, per second, because the elimination cannot handle a state that is never left.
 const minFlow = 1e-35
 
-// treeWeights returns numbers that are proportional to the steady-state probabilities of the Markov chain with the
-// given rates. Each is the sum, over the spanning trees that lead to its state, of the product of the tree's rates.
+// treeWeights returns a weight for each state of the Markov chain with the given rates. The weights are proportional
+// to the steady-state probabilities.
+//
+// Take a spanning tree whose edges all lead toward state i, and multiply the rates of its edges. The weight of state i
+// is the sum of these products over all such trees. With two states, the weights are rates[1][0] and rates[0][1].
 func treeWeights(rates [][]float64) []float64 {
 	chain := make([][]float64, len(rates))
 	for i := range chain {
@@ -234,22 +254,24 @@ func treeWeights(rates [][]float64) []float64 {
 			chain[i] = append(chain[i], rate+minFlow)
 		}
 	}
+	// Listing the trees is not necessary. stationary returns the right proportions, but gives state 0 the weight 1. So
+	// multiply all weights by the true weight of state 0.
 	weights := stationary(chain)
-	// stationary gives state 0 the weight 1. Rescale, so that state 0 gets its sum over spanning trees instead. That
-	// sum is the product of the pivots of the elimination. stationary has overwritten chain, and the pivot of state k
-	// is now the sum of chain[k][:k].
-	pivots := 1.0
+	// That weight is a determinant (the matrix tree theorem), so it is the product of the pivots of the elimination in
+	// stationary. The elimination has overwritten chain, and has left the pivot of state k as the sum of chain[k][:k].
+	weightOfState0 := 1.0
 	for k := 1; k < len(chain); k++ {
-		pivots *= sum(chain[k][:k])
+		weightOfState0 *= sum(chain[k][:k])
 	}
 	for i := range weights {
-		weights[i] *= pivots
+		weights[i] *= weightOfState0
 	}
 	return weights
 }
 
-// addImpactsOfStrata tries out failures in each stratum except the first, and adds their impacts to p.impacts. Each
-// impact is weighted by the steady-state probability of its stratum.
+// addImpactsOfStrata tries out failures in each stratum except the first, and adds their impacts to p.impacts. An
+// [impact] is the harm that a sequence of failures does, such as downtime. Each impact is weighted by the steady-state
+// probability of its stratum.
 //
 // It also appends to p.slowStarts a record of how much the outage rates differ between the strata. atStart holds each
 // target's outage rate in the first stratum.
@@ -263,10 +285,12 @@ func (p *program) addImpactsOfStrata(x *process, atStart []float64) {
 		share := normalize(treeWeights(s.flows))[i]
 		impacts := p.tryInitiators(x)
 		start.compare(atStart, p.outageRates(impacts))
+		leaveRate := sum(s.flows[i])
 		for _, impact := range impacts {
 			impact.harm *= share
-			// A rare impact is limited by its own rate, and a frequent one by the rate of visits to the stratum.
-			impact.rate = share * min(impact.rate, sum(s.flows[i]))
+			// A frequent impact comes in bursts, one for each visit to the stratum. Count a burst only once. The
+			// visits have the rate share * leaveRate.
+			impact.rate = share * min(impact.rate, leaveRate)
 			p.addImpact(impact)
 		}
 	}

@@ -7,12 +7,16 @@ import (
 	"nines/model"
 )
 
-// This file simulates the events of some or all modules in order, without any bias. Plain runs do that for all modules,
-// and a warm-up does it for one set of interacting components. Rare-event simulation does it for the idle path, the
-// history from which its branches begin (see branches.go).
+// This file simulates events in order, without any bias. The events belong to modules, which are the independent state
+// machines of a system (see [module]). A plain run simulates all modules, and a warm-up simulates the modules of one
+// set of interacting components.
+//
+// Rare-event simulation uses this file for its idle path. That is the history of the system while no recovery is under
+// way. At regular moments of the path, it forces a failure, follows the consequences, and undoes them. Such a detour
+// is a branch (see branches.go).
 
-// A pool merges the failures of some modules into one Poisson stream, using their initial failure rates. If a module's
-// rate has since fallen, say to a third, only a third of its draws are accepted (thinning).
+// A pool merges the failures of some modules into one Poisson stream, so that drawing the next failure does not need a
+// search. It knows only the failure rates of the modules' initial states. drawFailure corrects for later changes.
 type pool struct {
 	modules []int32
 	pick    alias   // draws an index of modules
@@ -41,8 +45,9 @@ func (x *process) step(p *pool, maxTime float64) bool {
 	if x.tableBytes >= x.tableLimit {
 		x.resetTables()
 	}
-	// The time to the next exponential event is a random multiple of its mean. If x.usesMeanStays is set, each state
-	// lasts for exactly its mean, and x.stayLeft is the share of that time which remains.
+	// stay is the time until the next exponential event. It is a multiple of its mean, which is 1 / the total rate.
+	// Normally that multiple is random. With x.usesMeanStays it is 1, except that a run may begin partway through a
+	// state. x.stayLeft is then the share of that first stay which remains.
 	recoveryRate, failureRate := x.totalRates(p)
 	multiple := x.stayLeft
 	x.stayLeft = 1
@@ -51,7 +56,7 @@ func (x *process) step(p *pool, maxTime float64) bool {
 	}
 	stay := multiple / (failureRate + recoveryRate)
 	x.lastStay = stay
-	if len(x.timedModules) > 0 {
+	if len(x.timedModules) > 0 { // a timer or a wear-out failure may end the state sooner
 		x.lastStay = min(stay, x.nextExpiry-x.now, max(0, x.nextWear()-x.now))
 	}
 	switch {
@@ -96,14 +101,14 @@ const cancellationLimit = 1e-3
 func (x *process) totalRates(p *pool) (recovery, failure float64) {
 	failure = p.rate
 	x.excessRate = 0
-	// A perturbed module is recovering or has a changed failure rate. rateDeficit is the initial failure rate minus the
-	// current one.
+	// Start from the initial rates, and correct them for the few modules that are recovering or have a changed failure
+	// rate. x.perturbed lists those modules. rateDeficit is a module's initial failure rate minus its current rate.
 	for i := range x.perturbed {
-		a := &x.perturbed[i]
-		recovery += a.recoveryRate
-		failure -= a.rateDeficit
-		if a.rateDeficit < 0 {
-			x.excessRate -= a.rateDeficit
+		m := &x.perturbed[i]
+		recovery += m.recoveryRate
+		failure -= m.rateDeficit
+		if failsFaster := m.rateDeficit < 0; failsFaster {
+			x.excessRate -= m.rateDeficit
 		}
 	}
 	if failure <= cancellationLimit*p.rate {
@@ -141,6 +146,11 @@ func (x *process) resume(modules []int32) {
 // drawFailure draws the next failure in p in proportion to the current rates, and returns its module and transition.
 // rate is the total failure rate from the latest call of totalRates, which must have been for p.
 func (x *process) drawFailure(p *pool, rate float64) (module, transitionID int32) {
+	// The pool draws a module by its initial rate. Two corrections turn that into a draw by the current rates:
+	//
+	//   - If a module's rate has fallen, say to a third, only a third of its draws are accepted (thinning).
+	//   - If a module's rate has risen, the pool lacks the excess. x.excessRate is the total excess of all modules. It
+	//     gets its own share of the draws.
 	const minAcceptance = 1.0 / 16
 	for accepted := false; !accepted; {
 		switch {
@@ -148,13 +158,11 @@ func (x *process) drawFailure(p *pool, rate float64) (module, transitionID int32
 			rateOf := func(i int) float64 { return x.states[x.modules[p.modules[i]].state].failureRate }
 			module = p.modules[drawBy(len(p.modules), x.stream.Float64()*rate, rateOf)]
 			accepted = true
-		case x.excessRate > 0 && x.stream.Float64()*(p.rate+x.excessRate) < x.excessRate:
-			// Some modules fail faster than they did initially. The pool does not cover that excess, so this draw has
-			// chosen the excess in proportion to its rate.
+		case x.excessRate > 0 && x.stream.Float64()*(p.rate+x.excessRate) < x.excessRate: // draw from the excess
 			excessOf := func(i int) float64 { return -x.perturbed[i].rateDeficit }
 			module = x.perturbed[drawBy(len(x.perturbed), x.stream.Float64()*x.excessRate, excessOf)].module
 			accepted = true
-		default: // draw by the initial rates, and reject in proportion to how far the module's rate has fallen
+		default: // draw from the pool, and accept with the probability current rate / initial rate
 			module = p.modules[p.pick.draw(&x.stream)]
 			s := &x.states[x.modules[module].state]
 			rejected := s.rateDeficit > 0 && x.stream.Float64()*(s.failureRate+s.rateDeficit) >= s.failureRate
@@ -230,8 +238,9 @@ func (p *program) findPathModules(x *process) (onPath []bool, timerRate float64)
 	onPath = make([]bool, len(p.modules))
 	for i := range p.modules {
 		m := &p.modules[i]
-		if m.set == model.None || slices.Contains(p.branching.strata.sets, int(m.set)) {
-			continue // its age affects no other module, or the strata account for its state
+		isIndependent := m.set == model.None // its age affects no other module
+		if isIndependent || slices.Contains(p.branching.strata.sets, int(m.set)) {
+			continue // the strata already account for the state of their sets
 		}
 		// The module remembers something if a timer runs while it is idle, or if it has a group with active members.
 		r := p.rules[m.rule]
@@ -250,7 +259,8 @@ func (p *program) findPathModules(x *process) (onPath []bool, timerRate float64)
 			}
 		}
 	}
-	// A shared failure domain is on the path if a module with components inside it is.
+	// The followers of a shared failure domain are the modules with components inside it. The domain is on the path if
+	// one of its followers is.
 	for i := range p.modules {
 		for _, f := range p.modules[i].followers {
 			onPath[i] = onPath[i] || onPath[f.module]
@@ -290,8 +300,10 @@ func (p *program) buildPools(x *process, onPath []bool) {
 // chooseBranchesPerRun returns the number of branches in a run.
 func (p *program) chooseBranchesPerRun() int {
 	b := &p.branching
-	// p.effort is a budget of simulated events. Limit the branches so that it covers firstRuns runs.
-	affordable := max(minBranches, p.effort/firstRuns/b.eventsPerBranch/p.eventCost)
+	// p.effort is a budget of simulated events. It must cover firstRuns runs. In a large system, each event costs
+	// p.eventCost times as much.
+	effortPerRun := p.effort / firstRuns
+	affordable := max(minBranches, effortPerRun/b.eventsPerBranch/p.eventCost)
 	// Use more branches than usual if that is needed to try each first failure, or to justify a long warm-up.
 	const warmUpEventsPerBranch = 4
 	wanted := max(usualBranches, float64(len(p.initiators)), b.warmUpEvents/warmUpEventsPerBranch)
@@ -360,33 +372,38 @@ const biasedStaticsShare = 0.25
 // biasedStatics is the argument of drawStaticStates that asks for this bias.
 const biasedStatics = true
 
-// drawStaticStates draws each static part as up or down, and returns the likelihood ratio of the draw. If weighted is
-// set, biasedStaticsShare of the calls are biased so that about one part is down. Otherwise the ratio is 1.
-func (x *process) drawStaticStates(weighted bool) float64 {
+// drawStaticStates draws each static part as up or down. It returns the likelihood ratio of the draw, by which the
+// results of the run must be multiplied.
+//
+// If mayBias is set, it biases a share of the draws (biasedStaticsShare) so that about one part is down. Otherwise it
+// draws with the true probabilities, and returns 1.
+func (x *process) drawStaticStates(mayBias bool) float64 {
 	if len(x.p.staticParts) == 0 {
 		return 1
 	}
-	share := 0.0
-	if weighted {
-		share = biasedStaticsShare
+	biasedShare := 0.0
+	if mayBias {
+		biasedShare = biasedStaticsShare
 	}
-	biased := x.stream.Float64() < share
-	least := 1 / float64(1+len(x.p.staticParts)) // the least probability of being down in a biased run
-	ratio := 1.0
+	useBias := x.stream.Float64() < biasedShare
+	// The bias raises each part's probability of being down to at least minDown. It skips parts that are never down.
+	minDown := 1 / float64(1+len(x.p.staticParts))
+	biasedOverTrue := 1.0 // the probability of this draw with the bias, divided by its true probability
 	for _, i := range x.p.staticParts {
-		up := *x.p.sys.Parts[i].Static
+		up := *x.p.sys.Parts[i].Static // P is the probability of being up, and Q of being down
 		biasedUp := up
-		if weighted && 0 < up.Q && up.Q < least {
-			biasedUp = model.Prob{P: 1 - least, Q: least} // P is the probability of being up, and Q of being down
+		if mayBias && 0 < up.Q && up.Q < minDown {
+			biasedUp = model.Prob{P: 1 - minDown, Q: minDown}
 		}
 		condition := model.Up
-		if isUp := x.stream.occursBiased(up, biasedUp, biased, &ratio); !isUp {
+		if isUp := x.stream.occursBiased(up, biasedUp, useBias, &biasedOverTrue); !isUp {
 			condition = model.Down
 		}
 		x.setStaticPart(i, condition)
 	}
-	// ratio is the probability of the draw with the bias over its true probability. Runs are a mixture of both kinds.
-	return 1 / (1 - share + share*ratio)
+	// The draws come from a mixture of the true and the biased distribution. So the likelihood ratio is
+	// true / ((1 - biasedShare) * true + biasedShare * biased), whichever of the two was used this time.
+	return 1 / (1 - biasedShare + biasedShare*biasedOverTrue)
 }
 
 // setStaticPart sets the condition of a static part in all evaluators, and updates x.stateHash.
@@ -445,11 +462,12 @@ func (x *process) runWarmUp(set int) {
 // the next set warms up alone.
 func (x *process) parkSet(set int) {
 	modules := x.p.branching.setPools[set].modules
+	// rebase makes the present moment x.origin, and ordinary timers count from there. Wear-out timers count from the
+	// start of the run, which is about to move to the present moment too. So they must be shifted here.
 	x.rebase()
 	for _, module := range modules {
 		m := &x.modules[module]
 		for k := range m.timers {
-			// Only wear-out timers count from the start of the run, so rebase has not shifted them.
 			if t := &m.timers[k]; t.isWearOut {
 				t.since -= x.origin
 				t.expiry -= x.origin
@@ -496,7 +514,9 @@ func (x *process) startAged(module int32) {
 	if len(m.timers) == 0 {
 		return
 	}
-	aged := int32(model.None) // the part for which age was last drawn
+	// A component has one timer for each failure mode, and they all share its age. So draw an age only when the loop
+	// reaches another component.
+	previousPart := int32(model.None)
 	age := 0.0
 	for i := range m.timers {
 		t := &m.timers[i]
@@ -508,8 +528,8 @@ func (x *process) startAged(module int32) {
 		if healthyAge == nil {                // the component's age does not matter
 			continue
 		}
-		if part != aged { // the failure modes of a component share its age
-			aged = part
+		if part != previousPart {
+			previousPart = part
 			age = healthyAge.draw(&x.stream)
 		}
 		t.age = age
@@ -559,9 +579,11 @@ func (x *process) startTimersAtRandomDate(module int32) {
 	at := x.stream.Float64() * period
 	joint, untilNextDate := set.StartAt(at)
 	if x.p.weekly {
-		// Skip a random number of whole periods, which decides the time of the week, and then go to the moment at.
+		// The calendar's period need not be whole weeks. The same moment of the calendar then falls on a different
+		// time of the week in each period. So let a random number of periods pass before the run starts.
 		const maxPeriods = 1 << 20
-		x.startInWeek = math.Mod(float64(x.stream.rng.IntN(maxPeriods))*period, model.Week) + at
+		periodsPassed := float64(x.stream.rng.IntN(maxPeriods))
+		x.startInWeek = math.Mod(periodsPassed*period, model.Week) + at
 	}
 	x.goTo(module, x.stateID(m.rule, joint))
 	x.startTimers(module)

@@ -245,8 +245,8 @@ func (m *merge) updateRuns(s *syntax.Service, was, now *cloudEntry) {
 	}
 }
 
-// removeNeeds removes the dependencies that are gone from the files. Each round removes one from each service, so that
-// the edits cannot overlap.
+// removeNeeds removes the dependencies that are gone from the files. Two removals in the same service could edit the
+// same text. So round 0 removes the first such dependency of each service, round 1 removes the second, and so on.
 func (m *merge) removeNeeds() {
 	for round := 0; ; round++ {
 		current := m.topLevel()
@@ -378,7 +378,8 @@ func (m *merge) addDeclarations() {
 func (m *merge) insertMissing() {
 	current := m.topLevel()
 	uses := m.wordCounts()
-	// Insert after the first statement, or before the record if there is none. The loop moves this offset along.
+	// A missing declaration goes after the declaration that precedes it in a first import. at is the offset for that.
+	// It starts after the model's first statement, or before the record if the model has no statements.
 	at := m.recordOffset()
 	if len(m.file.Statements) > 0 {
 		at = m.offsetAfter(m.file.Statements[0])
@@ -519,22 +520,24 @@ func (m *merge) updateNotes() {
 		}
 	}
 	removed := m.apply()
-	top := 0 // the offset after the comment lines that begin the model
+	// New notes about addresses and left-out resources go at the end of the model, before the record. Other notes go
+	// after the header, which consists of the comment lines that begin the model.
+	headerEnd := 0
 	for _, c := range m.file.Comments {
-		if continuesHeader := c.Pos.Offset == top; continuesHeader {
-			top = m.nextLineStart(top)
+		if continuesHeader := c.Pos.Offset == headerEnd; continuesHeader {
+			headerEnd = m.nextLineStart(headerEnd)
 		}
 	}
-	bottom := m.recordOffset()
+	recordStart := m.recordOffset()
 	for _, c := range m.fresh.notes() {
 		isNew := !slices.Contains(m.lastRecord.notes, checksum([]byte(c.Text)))
 		if !isNew || isSuppression(c) { // do not suppress a warning that a change causes
 			continue
 		}
 		if tag := leadingMarker(c.Text).tag; tag == tagAddress || tag == tagLeftOut {
-			m.insert(bottom, c.Text+"\n")
+			m.insert(recordStart, c.Text+"\n")
 		} else {
-			m.insert(min(top, bottom), c.Text+"\n")
+			m.insert(min(headerEnd, recordStart), c.Text+"\n")
 		}
 	}
 	added := m.apply()

@@ -51,8 +51,9 @@ func New(t *topology.Topology) []byte {
 		text.WriteString(d.declaration(s))
 	}
 	text.WriteString(leftOutComment(t))
-	noEarlierRecord := &record{}
-	fmt.Fprintf(&text, "\n%s%s\n", d.scheduleComments(), noEarlierRecord.text(d))
+	schedules := d.scheduleComments()
+	importRecord := new(record).text(d) // a new model has no earlier record to build on
+	fmt.Fprintf(&text, "\n%s%s\n", schedules, importRecord)
 	return suppressWarnings(format([]byte(d.header() + text.String())))
 }
 
@@ -342,8 +343,8 @@ func (d *drafter) declaration(s *topology.Service) string {
 	if isQuorum := s.Agreement == topology.Majority && size > 2; !isQuorum {
 		return serviceText(s, name, d.runsClause(s, members)+failures+d.dependencyClauses(s)+noDeploys)
 	}
-	// A quorum can stand alone if it has a caller and no other clauses. Otherwise it needs a service around it, to get
-	// a result or to hold the clauses.
+	// A bare `quorum` is enough if another service calls it and it has no other clauses. Otherwise wrap it in a
+	// `service`. Only a service can hold those clauses, and a quorum without a caller would appear in no result.
 	if d.called[s.Name] && d.dependencyClauses(s) == "" && failures == "" {
 		return fmt.Sprintf("quorum %s { %s }%s\n", name, members, trailingComment(s.Title, s.Remark))
 	}

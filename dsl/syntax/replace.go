@@ -126,7 +126,12 @@ func walkDependencies(n Node, f func(ref *Ref, copied *Members)) {
 // it returns nil.
 func replicasOf(ref *Ref, parent Node) *Members {
 	m, ok := parent.(*Members)
-	if ok && m.Part == ref && (m.Size != nil || m.Place != nil || m.Spread != nil) {
+	if !ok || m.Part != ref {
+		return nil
+	}
+	hasCount := m.Size != nil                       // "x 3"
+	hasDomains := m.Place != nil || m.Spread != nil // "in zone"
+	if hasCount || hasDomains {
 		return m
 	}
 	return nil

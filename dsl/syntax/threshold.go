@@ -95,12 +95,12 @@ func (r *reader) rejectOverBeforeBound(name *Name) *Error {
 // can only mean a minimum outage length, the error has an edit with the valid wording. Without a phrase, it reads
 // nothing and returns nil.
 //
-// If parsing m has failed, the parser may already have consumed the word "counting" that begins the phrase. The search
-// for the phrase then starts over at comparisonStart.
-func (r *reader) rejectOverAfterBound(m *Measure, comparisonStart lexer.Checkpoint, failed bool) *Error {
+// parseFailed says that parsing m has failed. The parser may then have consumed the word "counting" that begins the
+// phrase. So the search for the phrase goes back to comparisonStart, the position where m begins.
+func (r *reader) rejectOverAfterBound(m *Measure, comparisonStart lexer.Checkpoint, parseFailed bool) *Error {
 	here := r.MakeCheckpoint()
 	var phrase *overPhrase
-	if failed {
+	if parseFailed {
 		r.LoadCheckpoint(comparisonStart)
 		phrase = r.countingPhraseOnLine()
 	} else {

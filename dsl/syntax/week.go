@@ -260,10 +260,11 @@ func (r *reader) timeRange(startDay int) (clockRange, error) {
 	}
 	from, to := opens.seconds, closes.seconds
 
-	// An end that is not after the start usually means overnight, as in "22-6". But "9-5" and "24-7" do not.
+	// A range that seems to end before it begins usually runs overnight, as "22-6" does. But the author of "9-5" means
+	// 5pm, and the author of "24-7" means all week. Both ranges end on a bare hour, and start by noon or at 24:00.
 	const noon, midnight = secondsPerDay / 2, secondsPerDay
-	looksLikeDaytime := endsOnBareHour && (from <= noon || from == midnight)
-	if to <= from && looksLikeDaytime {
+	likelyMistake := endsOnBareHour && (from <= noon || from == midnight)
+	if to <= from && likelyMistake {
 		e := errorAt(r.span(start), codeUnexpected,
 			"These hours end before they begin, because times use the 24-hour clock.")
 		e.Help = "Write nine to five as `9:00-17:00`, or a night as `22:00-6:00`. For 24/7, leave the hours out."
@@ -313,10 +314,9 @@ func (h *Hours) read(r *reader) error {
 	start := r.Peek().Pos
 	var texts []string
 	var spans []model.Span
-	// In "fri, sat, sun 10:00-16:00", the items "fri" and "sat" have no times. Only when an item with both days and
-	// times follows do they look like a mistake.
-	var untimed string   // the first of the current run of items without times
-	var wholeDays string // see Hours.WholeDays
+	// In "fri, sat, sun 10:00-16:00", the times apply only to Sunday. That is probably a mistake, so wholeDays becomes
+	// "fri". But "fri, sat" alone is fine, so "fri" waits in firstWithoutTimes until an item with times follows.
+	var wholeDays, firstWithoutTimes string
 	for {
 		item, err := r.scheduleItem()
 		if err != nil {
@@ -324,11 +324,11 @@ func (h *Hours) read(r *reader) error {
 		}
 		if item.hasTimes {
 			if item.hasDays {
-				wholeDays = cmp.Or(wholeDays, untimed)
+				wholeDays = cmp.Or(wholeDays, firstWithoutTimes)
 			}
-			untimed = ""
+			firstWithoutTimes = ""
 		} else {
-			untimed = cmp.Or(untimed, item.text)
+			firstWithoutTimes = cmp.Or(firstWithoutTimes, item.text)
 		}
 		spans = append(spans, item.spans...)
 		texts = append(texts, item.text)

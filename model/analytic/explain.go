@@ -59,7 +59,8 @@ func Explain(
 	ctx context.Context, sys *model.System, opts ExplainOptions,
 ) ([]model.Explanation, []model.Diagnostic, error) {
 	list, notes, err := opts.job(ctx).explanations(sys, opts.Targets, opts.settings())
-	// The solver finds no fixes inside a dependency with `tolerates`. Take them from the outlines, and rate them here.
+	// The solver finds no fixes inside a dependency with `tolerates`. [Outline] finds them from the structure of the
+	// system alone, but does not calculate their effect. RateFixes does that.
 	tolerated := completeFromOutlines(ctx, sys, list, opts)
 	j := opts.job(ctx)
 	rating := explain.Options{Limits: j.Limits, Text: opts.Text, Evaluate: evaluateOne}
@@ -82,18 +83,20 @@ func Explain(
 func completeFromOutlines(
 	ctx context.Context, sys *model.System, list []model.Explanation, opts ExplainOptions,
 ) (tolerated [][]model.Improvement) {
-	// Change opts into the options of the outlines. They need fixes only if some dependency tolerates short outages.
+	// The outlines need fixes only if some dependency tolerates short outages.
 	tolerates := slices.ContainsFunc(sys.Nodes, func(n model.Node) bool { return n.Kind == model.Tolerant })
-	opts.Advise = opts.Advise && opts.Text != nil && tolerates
-	opts.Targets = nil
+	needFixes := opts.Advise && opts.Text != nil && tolerates
+	var incomplete []string // the names of the targets that need an outline
 	for i := range list {
-		if opts.Advise || explain.HasModuleEvents(&list[i]) {
-			opts.Targets = append(opts.Targets, list[i].Target.Name)
+		if needFixes || explain.HasModuleEvents(&list[i]) { // a module event represents a whole Markov chain
+			incomplete = append(incomplete, list[i].Target.Name)
 		}
 	}
-	if opts.Targets == nil {
+	if incomplete == nil {
 		return nil
 	}
+	opts.Advise = needFixes
+	opts.Targets = incomplete
 	outlines, err := Outline(ctx, sys, opts)
 	if err != nil {
 		return nil
@@ -205,22 +208,23 @@ func (j job) explain(
 	}
 	j.targetsSharingWork = len(targets)
 	all := make([]model.Explanation, len(targets))
-	explainDiagram := func(p *subproblem, l *longrun.Solution, reports []*result.Report) error {
-		absent := result.Notes(l.Sys, reports) // diagnostics for the absent measures
-		found, more, err := explain.Targets(l, opts)
+	// The solver evaluates the targets in groups, called subproblems. It calls explainSubproblem for each group.
+	explainSubproblem := func(p *subproblem, solution *longrun.Solution, reports []*result.Report) error {
+		absentMeasureNotes := result.Notes(solution.Sys, reports)
+		explanations, explanationNotes, err := explain.Targets(solution, opts)
 		if err != nil {
 			return err
 		}
-		for k, x := range found {
-			all[p.index[k]] = x
+		for k, x := range explanations {
+			all[p.index[k]] = x // p.index[k] is the position in targets of the group's k-th target
 		}
-		notes = append(notes, absent...)
-		notes = append(notes, more...)
+		notes = append(notes, absentMeasureNotes...)
+		notes = append(notes, explanationNotes...)
 		return nil
 	}
 	// Leave out announced maintenance, unless the requirement is about planned downtime.
 	relevant := explain.ForRequirement(sys, opts.Asked)
-	failed, err := j.eachDiagram(relevant, targets, explainDiagram)
+	failed, err := j.eachDiagram(relevant, targets, explainSubproblem)
 	if err != nil {
 		return nil, nil, err
 	}

@@ -52,8 +52,9 @@ func (s *subproblem) split(some []model.Target) (these, others *subproblem) {
 
 // dependenceSets holds the sets of interacting components that decide whether one target is up.
 //
-// Soft dependencies only decide whether the target is degraded. They are left out if they would couple sets that are
-// otherwise independent. An example is a hard and a soft dependency on two databases in the same zones.
+// Soft dependencies only decide whether the target is degraded, but they can make its sets larger. For example, a
+// target has a hard dependency on database a and a soft dependency on database b, in the same zones. With b, the two
+// databases form one large set. In such a case, the sets are taken from the system without soft dependencies.
 type dependenceSets struct {
 	sys       *model.System    // the whole system, or the system without soft dependencies
 	target    int              // index into sys.Targets
@@ -150,10 +151,12 @@ func (s *subproblem) addSets(sets [][]int, maintained []int, shocks [][]int) {
 		s.maintainedSet = maintained
 	}
 	for _, parts := range sets {
-		index := len(s.setSize) // if s already has the set, this index stays unused
+		// Every set gets a new index. If s already has the set, its components keep their old index, and nothing
+		// refers to the new entry of s.setSize.
+		newIndex := len(s.setSize)
 		for _, p := range parts {
 			if s.setOfPart[p] == model.None {
-				s.setOfPart[p] = index
+				s.setOfPart[p] = newIndex
 			}
 			for _, k := range shocks[p] {
 				s.setOfShock[k] = s.setOfPart[p]
@@ -171,8 +174,8 @@ func (s *subproblem) admits(sets [][]int, maintained []int, shocks [][]int) bool
 		return false // the maintenance calendar would couple the two sets
 	}
 	for _, parts := range sets {
-		// Every component must be in the same set of s as the first one, or all must be in none. With equal sizes, the
-		// two sets are then equal.
+		// If set is model.None, parts must be entirely new to s. Otherwise parts must equal that set: it must have the
+		// same size, and all its components must be in that set. The loop below checks the components in both cases.
 		set := s.setOfPart[parts[0]]
 		if set != model.None && s.setSize[set] != len(parts) {
 			return false

@@ -308,9 +308,9 @@ func (g *graph) eliminate(v int) {
 			clearBit(neighbors, w) // w is not its own neighbor
 			clearBit(neighbors, v)
 			g.updateDegree(w)
-			// w has lost its edge to v. So unless its degree has fallen, it has a new edge, which can change the
-			// fill-in of its neighbors.
-			if g.degree[w] >= before {
+			// Losing the edge to v lowers the degree of w by one. If the degree has not fallen, w has also gained an
+			// edge. A new edge can change the fill-in of the neighbors of w.
+			if gainedEdge := g.degree[w] >= before; gainedEdge {
 				g.forgetFill(neighbors)
 			}
 		}

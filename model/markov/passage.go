@@ -24,9 +24,9 @@ type Passage struct {
 // Passage calculates the time until the chain first enters target. The chain starts with the distribution initial, or
 // in state 0 if that is nil.
 //
-// Each result has a small relative error, however long the time or small the probability is. The error of the variance
-// can be larger by a factor of up to n, the number of states. That is because the squared coefficient of variation of a
-// passage time is at least 1/n (Aldous and Shepp 1987).
+// Each result has a small relative error, however long the time or small the probability is. The variance is a
+// difference, E(T²) - E(T)², so cancellation can magnify its error by a factor of about n, the number of states. It
+// cannot be worse, because the variance of a passage time T is at least E(T)²/n (Aldous and Shepp 1987).
 //
 // Passage returns an error if initial is not a distribution, or if a result is outside the range of floating point. Any
 // other error wraps ErrWork or the error of the context.
@@ -79,9 +79,10 @@ func (p *sojourn) passage(initial []float64, target Set) (*Passage, error) {
 		return r, nil
 	}
 
-	// The variance needs E(T²), where T is the passage time. Start a second passage, in which each state's initial
-	// probability is its share of the time of the first passage. The mean of that passage is the mean residual time,
-	// E(T²) / (2 E(T)).
+	// The variance needs E(T²), where T is the passage time. Pick a random moment during many such passages.
+	// The time that then remains has the mean E(T²) / (2 E(T)), the mean residual time of renewal theory. At that
+	// moment, the chain is in state k with the probability time[k] / E(T). So a second passage that starts from this
+	// distribution gives the mean residual time.
 	for k, v := range time {
 		p.start[k] = v / r.Mean
 	}

@@ -23,12 +23,14 @@ func (g *Graph) Brief(lines int) *Graph {
 // chain of callers from the top of the graph down to each of them.
 func (g *Graph) Worst(n int) *Graph {
 	parents, order := g.breadthFirst()
+	showsFailures := g.Failed // the graph shows which nodes are down after some parts have failed
 	slices.SortStableFunc(order, func(i, j int) int {
 		a, b := &g.Nodes[i], &g.Nodes[j]
-		if g.Failed && a.State != b.State {
+		if showsFailures && a.State != b.State {
 			return cmp.Compare(b.State, a.State) // Down first, then Degraded, then Up
 		}
-		return cmp.Or(cmp.Compare(b.Share, a.Share), cmp.Compare(b.unavailability, a.unavailability))
+		byShareOfDowntime := cmp.Compare(b.Share, a.Share)
+		return cmp.Or(byShareOfDowntime, cmp.Compare(b.unavailability, a.unavailability))
 	})
 	kept := map[int]bool{}
 	for _, i := range order {

@@ -19,8 +19,9 @@ import (
 // jointCutSets returns a table of the likeliest cut sets that have two or more events. Similar sets share a row. If no
 // set is worth a row, the table has only a caption with the number of sets.
 //
-// The table is empty if the service is never or always down. If there are no such sets, it is also empty, unless the
-// model is a fault tree, the user asked for cut sets, or the size of the sets was limited.
+// The table is empty if the service is never or always down. It is normally also empty if there are no such sets. But
+// the caption still counts the cut sets if the user asked for them, their size was limited, or the model is a fault
+// tree.
 func (v targetView) jointCutSets() table {
 	c := &v.Cuts
 	switch {
@@ -32,11 +33,13 @@ func (v targetView) jointCutSets() table {
 	if listed := v.listedCutGroups(); len(listed) > 0 {
 		return v.cutGroupTable(listed)
 	}
+	limitedBySize := c.Order > 0 // only sets of up to Order events were counted
+	hasJointSets := v.jointCutSetCount().Sign() > 0
 	var caption string
-	switch limitedBySize := c.Order > 0; {
+	switch {
 	case v.wantsCutSets() || limitedBySize || v.FaultTree:
 		caption = v.cutSetCount()
-	case v.jointCutSetCount().Sign() > 0:
+	case hasJointSets:
 		caption = v.combinationsText()
 	default:
 		return table{}
@@ -98,10 +101,11 @@ func (v targetView) listedCutGroups() []cutGroup {
 		if negligible && !v.wantsCutSets() {
 			continue
 		}
-		// The sets that are missing from joint are at most as likely as its last one. So if this group has the same
-		// probability as the last set, some missing sets may belong to it.
+		// joint is sorted by probability, so a truncation can cut through only the groups that are as unlikely as its
+		// last set. The probabilities are compared as rounded text, as in groupCuts.
 		last := joint[len(joint)-1]
-		k.mayHaveMore = truncated && quantity.Number(k.probability) == quantity.Number(last.Probability)
+		tiesWithLast := quantity.Number(k.probability) == quantity.Number(last.Probability)
+		k.mayHaveMore = truncated && tiesWithLast
 		listed = append(listed, k)
 	}
 	return listed
@@ -186,15 +190,17 @@ func (v targetView) approximationNotes() (lines []string) {
 	if math.IsNaN(v.Down) || v.endsDownForGood() {
 		return nil
 	}
-	hasSingleCutSet := c.Coherent && c.Order == 0 && isOne(c.Count)
+	countedAllSizes := c.Order == 0
+	hasSingleCutSet := c.Coherent && countedAllSizes && isOne(c.Count)
 	if hasSingleCutSet { // the approximations are then exact
 		return nil
 	}
 	digits := func(p float64) string { return v.markIfRough(quantity.Significant(p, 4)) }
-	if v.wantsCutSets() && !math.IsNaN(c.Sum) {
-		text := "Their probabilities add up to " + digits(c.Sum) + " (the rare-event approximation)."
-		if !math.IsNaN(c.Bound) {
-			text += " The min-cut upper bound is " + digits(c.Bound) + "."
+	rareEventSum, minCutBound := c.Sum, c.Bound // the two approximations; NaN if unknown
+	if v.wantsCutSets() && !math.IsNaN(rareEventSum) {
+		text := "Their probabilities add up to " + digits(rareEventSum) + " (the rare-event approximation)."
+		if !math.IsNaN(minCutBound) {
+			text += " The min-cut upper bound is " + digits(minCutBound) + "."
 		}
 		if slices.ContainsFunc(c.Listed, isPartial) || slices.ContainsFunc(c.Joint, isPartial) {
 			text += " The actual share of requests that fail is " + digits(v.Down) + "."

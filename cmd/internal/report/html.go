@@ -236,12 +236,13 @@ func (v *pageData) figures(list []chart.Picture) []block {
 	for _, p := range list {
 		width, height := p.Size()
 		element, shades := chart.Inline(p, width, height)
-		f := &figureBlock{Wide: raw(element), Width: int(width), Scrolls: true}
-		if r, ok := p.(chart.Responsive); ok { // the picture has a second layout for phones
+		f := &figureBlock{Wide: raw(element), Width: int(width)}
+		r, hasPhoneLayout := p.(chart.Responsive)
+		f.Scrolls = !hasPhoneLayout || f.Width > maxPictureWidth
+		if hasPhoneLayout {
 			width, height := r.Narrow()
 			element, more := chart.Inline(p, width, height)
 			f.Narrow = raw(element)
-			f.Scrolls = f.Width > maxPictureWidth
 			shades = append(shades, more...)
 		}
 		for _, s := range shades {

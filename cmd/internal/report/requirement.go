@@ -163,13 +163,13 @@ func (r *requirement) setThreshold(v *model.Verdict) {
 	if q.AtLeast {
 		r.Operator = ">="
 	}
-	bound := q.Bound.P // P is the threshold itself, in the unit of the measure
-	limitsShareOfWindows := q.Confidence.P > 0
+	bound := q.Bound.P                // in the unit of the measure; not always a probability
+	shareOfWindows := &q.Confidence.P // the 95% in "with 95%", or 0
 	switch {
-	case limitsShareOfWindows:
+	case *shareOfWindows > 0:
 		r.Window = q.Window
 		r.Limit = &bound
-		r.Bound = &q.Confidence.P
+		r.Bound = shareOfWindows
 		r.Unit = noUnit // a share has no unit
 	case q.Measure.Unit() == secondsPerYearUnit: // a downtime, which the model gives per Window
 		bound *= model.Year / q.Window
@@ -243,18 +243,20 @@ func (r *requirement) allowedDowntime(year float64) (seconds float64, isSLO bool
 	return summary.AllowedDowntime(model.Measure(r.Measure), atLeast, *r.Bound, year)
 }
 
-// shownValue returns the value that is printed beside the requirement. If the result is given in words, such as "stays
-// up" or "at least 99 % of months", it returns a placeholder that is marked as exact. The boolean is false only if the
-// requirement is undecided and has no value.
+// shownValue returns the value that is printed beside the requirement. The boolean is false only if the requirement is
+// undecided and has no value.
+//
+// Some answers are in words, such as "stays up" or "at least 99 % of months". For these, shownValue returns a
+// placeholder whose method is model.Exact. The placeholder is never printed. The header of the output uses only its
+// method, and so treats the answer as exact.
 func (r *requirement) shownValue() (summary.Shown, bool) {
 	m := r.measure()
-	// The answer is in words if there is no value, the measure is unknown, or a share of windows has only bounds.
-	onlyBounds := m == model.Met && r.Method == model.Approximate
-	if r.Value == nil || !knownMeasure(m) || onlyBounds {
-		// This placeholder is not printed. It only tells the header that the answer is exact.
-		exact := model.Value{Measure: model.Unavailability, Method: model.Exact}
+	shareHasOnlyBounds := m == model.Met && r.Method == model.Approximate // Met is a share of windows
+	isInWords := r.Value == nil || !knownMeasure(m) || shareHasOnlyBounds
+	if isInWords {
+		placeholder := model.Value{Measure: model.Unavailability, Method: model.Exact}
 		hasAnswer := r.Status != model.Undecided || r.Value != nil
-		return summary.Shown{Service: r.Name, Value: exact}, hasAnswer
+		return summary.Shown{Service: r.Name, Value: placeholder}, hasAnswer
 	}
 	v := value{
 		Value:          *r.Value,

@@ -164,8 +164,9 @@ func (s *Sweep) document(int) *document {
 		// The usual legend gives the number of runs, but that differs from point to point.
 		legend = intervalLegend(shown[i].Confidence)
 	}
-	// Explain a missing value only if the sweep was asked for its measure.
-	notes := all.notesAbout(shown, func(_ string, m model.Measure) bool { return slices.Contains(s.Measures, m) })
+	// A missing value gets a note only if the user requested its measure.
+	isRequested := func(_ string, m model.Measure) bool { return slices.Contains(s.Measures, m) }
+	notes := all.notesAbout(shown, isRequested)
 	return &document{
 		title:  s.Model,
 		file:   s.File,

@@ -41,7 +41,8 @@ const dnsRecords = `aws_route53_record aws_service_discovery_service azurerm_dns
 func (im *importer) readHostNames() {
 	im.hosts = map[string][]*tfconfig.Resource{}
 	for _, r := range im.ofTypes(dnsRecords) {
-		if len(im.reach(im.forwards, r)) > 0 {
+		destinations := im.reach(im.forwards, r) // the modeled resources that a request to r arrives at
+		if len(destinations) > 0 {
 			im.addHost(recordName(r), r)
 		}
 	}

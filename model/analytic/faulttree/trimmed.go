@@ -76,15 +76,17 @@ func (b *trimmer) atLeast(k int, args []functionBounds) functionBounds {
 	if falseCount := len(args) - k + 1; falseCount < k {
 		return b.atLeast(falseCount, negations(args)).Not()
 	}
-	row := make([]functionBounds, k+1) // row[j]: at least j of the arguments so far
-	row[0] = functionBounds{low: bdd.True, high: bdd.True}
-	for i, f := range args {
-		// j goes downward, so that row[j-1] does not include f yet.
+	// reached[j] is the function "at least j of the arguments so far are true". It starts as false, except for j = 0.
+	reached := make([]functionBounds, k+1)
+	reached[0] = functionBounds{low: bdd.True, high: bdd.True}
+	for i, arg := range args {
+		// With one more argument, j is reached if it was reached before, or if j-1 was reached and arg is true.
+		// j goes downward, so that reached[j-1] does not include arg yet.
 		for j := min(i+1, k); j > 0 && b.err() == nil; j-- {
-			row[j] = b.orAnd(row[j], row[j-1], f)
+			reached[j] = b.orAnd(reached[j], reached[j-1], arg)
 		}
 	}
-	return row[k]
+	return reached[k]
 }
 
 // orAnd returns the trimmed bounds of the function "x or (y and z)". Below and Above approximate a function from below

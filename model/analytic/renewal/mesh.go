@@ -63,8 +63,10 @@ func panels(end, ratio, widest float64, breaks []float64) []float64 {
 		if b > end || b <= from*distinct || b < shortestPanel*end {
 			continue
 		}
+		// Subdivide [from, b]. Stop when the next boundary would be almost at b, or beyond it.
+		isFirstPanel := from == 0
 		next := min(from*ratio, from+widest)
-		for from > 0 && next*distinct < b && len(ends) <= maxPanels {
+		for !isFirstPanel && next*distinct < b && len(ends) <= maxPanels {
 			ends = append(ends, next)
 			next = min(next*ratio, next+widest)
 		}
@@ -166,11 +168,13 @@ func (tab *table) at(t float64) float64 {
 // Points in the first half of the range are measured from 0, and those in the second half from t. So a small u and a
 // small t-u both keep their precision.
 func (m *mesh) convolve(t float64, visit func(u, rest, weight float64)) {
-	ends := []float64{t / 2}
-	for _, end := range m.panelEnds {
-		if end < t {
-			// Fold each boundary into [0, t/2], so that both f(u) and g(t-u) are smooth between any two ends.
-			ends = append(ends, min(end, t-end))
+	// The quadrature needs pieces on which the integrand is smooth. A panel boundary e can be a kink of f(u) at u = e,
+	// and a kink of g(t-u) at u = t-e. These two points are mirror images about t/2. So cut only [0, t/2] into pieces,
+	// and use each piece for both halves of the range.
+	ends := []float64{t / 2} // the ends of the pieces
+	for _, boundary := range m.panelEnds {
+		if boundary < t {
+			ends = append(ends, min(boundary, t-boundary))
 		}
 	}
 	slices.Sort(ends)

@@ -84,8 +84,10 @@ func (r *Reader) Read(file string, text []byte) []*Node {
 }
 
 // countInput adds the bytes and separators of text to the totals of r, and reports whether the totals are within the
-// limits. This check bounds the parser's memory before parsing begins, because the parser creates at most three values
-// of 200 bytes for each separator.
+// limits.
+//
+// Counting separators bounds the parser's memory before parsing begins. The parser creates at most three values for
+// each separator, and a value takes about 200 bytes.
 func (r *Reader) countInput(text []byte) bool {
 	r.bytes += len(text)
 	for _, c := range text {

@@ -29,17 +29,22 @@ func (b unavailabilityBounds) relativeGap() float64 {
 // trivialBounds are the bounds 0 and 1, which hold for every target.
 var trivialBounds = unavailabilityBounds{low: bdd.Prob{P: 0, Q: 1}, high: bdd.Prob{P: 1, Q: 0}}
 
-// needWork reports whether any of the bounds in known are still too wide. Bounds are narrow enough if their relative
-// gap is at most goal, or if they decide the requirements in q. The bounds 0 and 1 never count as deciding.
+// needWork reports whether the bounds of any target in known are still too wide. Bounds are narrow enough if their
+// relative gap is at most goal, or if they decide the requirements in q. The bounds 0 and 1 never count as deciding.
 func needWork(known []unavailabilityBounds, goal float64, q result.Request) bool {
-	return slices.ContainsFunc(known, func(b unavailabilityBounds) bool {
-		r := b.result(model.Target{})
-		trivial := b.low.P == 0 && b.high.P == 1
-		if b.relativeGap() > goal {
-			return trivial || !q.IsDecidedBy(&r, model.Availability, model.Unavailability, model.Nines)
+	decideRequirements := func(b unavailabilityBounds) bool {
+		if b.low.P == 0 && b.high.P == 1 {
+			return false
 		}
-		return false
-	})
+		r := b.result(model.Target{}) // IsDecidedBy does not need to know the target
+		return q.IsDecidedBy(&r, model.Availability, model.Unavailability, model.Nines)
+	}
+	for _, b := range known {
+		if b.relativeGap() > goal && !decideRequirements(b) {
+			return true
+		}
+	}
+	return false
 }
 
 // Bounds returns lower and upper bounds on the unavailability of each target, or ErrBounds if the targets are not
@@ -76,7 +81,8 @@ func Bounds(
 	_, hasDeadline := ctx.Deadline()
 	lastErr := bdd.ErrNodes
 	triedCases := false
-	for size := min(firstSize, max(1, maxNodes/minFunctions)); hasDeadline || size <= lastSize; size *= sizeGrowth {
+	startSize := min(firstSize, max(1, maxNodes/minFunctions))
+	for size := startSize; hasDeadline || size <= lastSize; size *= sizeGrowth {
 		if !needWork(known, goal, q) {
 			break
 		}
@@ -129,10 +135,12 @@ func (t faultTree) narrowByCases(ctx context.Context, inputs []bdd.Prob, known [
 	}
 	// t is a copy, so the caller keeps the original tree, which suits trimmed diagrams better.
 	t.simplify()
+	// An enclosure holds the bounds of one target. Each call of its method Improve solves one more case.
 	var enclosures []*faulttree.Enclosure
 	for _, i := range wide {
-		e := t.Enclose(t.targetUp[i].Not(), inputs, maxEntries)
-		e.Narrow(known[i].low.P, known[i].high.P)
+		targetDown := t.targetUp[i].Not()
+		e := t.Enclose(targetDown, inputs, maxEntries)
+		e.Narrow(known[i].low.P, known[i].high.P) // start from the known bounds
 		enclosures = append(enclosures, e)
 	}
 	_, hasDeadline := ctx.Deadline()

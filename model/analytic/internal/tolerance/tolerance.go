@@ -84,7 +84,9 @@ func Rewrite(ctx context.Context, whole *model.System, targets []model.Target, l
 	}
 	for _, t := range w.Targets {
 		var overlapping []*equivalentPart // those that share a cause of failure with the rest of t
-		t.Weekly = !t.Timeless() || w.dependsOnWeek(t.Target)
+		// t.Over is 0 by now, so t is timeless unless it has service hours or a weekly traffic pattern.
+		hasOwnSchedule := !t.Timeless()
+		t.Weekly = hasOwnSchedule || w.dependsOnWeek(t.Target)
 		t.equivalents, overlapping, t.Refused = w.equivalentsOf(t.Target)
 		if overlapping != nil {
 			t.Refused = w.boundOverlaps(t, overlapping, evaluate)
@@ -137,10 +139,12 @@ func (w *Rewriting) replaceBelow(node int, seen []bool) {
 	for _, child := range slices.Concat(n.Children, n.Uses, n.Caches()) {
 		w.replaceBelow(child, seen)
 	}
-	if n.HasTail() {
+	switch {
+	case n.HasTail(): // `recovers in`: requests keep failing for a while after the child has recovered
 		w.replaceTail(node)
-	} else if n.Kind == model.Tolerant {
-		w.replace(node, model.Target{Name: w.original.NameOf(node), Node: n.Children[0]}, n.Tolerates)
+	case n.Kind == model.Tolerant: // `tolerates`: short outages of the child are hidden
+		child := model.Target{Name: w.original.NameOf(node), Node: n.Children[0]}
+		w.replace(node, child, n.Tolerates)
 	}
 }
 
