@@ -160,9 +160,11 @@ func (b *builder) canFailUndetected(leaf int) bool {
 	return false
 }
 
-// nominalDemand is an artificial request rate for a pool whose capacities are percentages. The pool would work with any
-// value, since only the ratio of capacity to demand matters. But a member may also be in another group with a real
-// demand, where its percentage must not limit it. So the value is huge. It is a power of two to avoid rounding errors.
+// nominalDemand is an artificial request rate for a pool whose capacities are percentages. A member with `capacity 60%`
+// gets a capacity of 0.6 * nominalDemand requests per second.
+//
+// The rate is huge because the member may also be in another group, which has a real demand. Its capacity must not be
+// a limit there. The rate is a power of two, so that multiplying by it is exact.
 const nominalDemand = 0x1p100
 
 // addNominalLoad expresses the percentage capacity of a pool's members in requests per second. It gives the pool an

@@ -29,7 +29,7 @@ func (b *builder) errorsOf(node int) (share model.Prob) {
 	if n.Kind == model.Leaf && b.sys.Parts[n.Part].Kind != model.ServiceItself {
 		return b.errorRates[b.sys.Parts[n.Part].Template]
 	}
-	// Only groups of components, and the ends of a network path (Connected), are left to handle.
+	// A Connected node has components as its children too, so their `errors` must be checked like those of a group.
 	if !b.isComponentGroup(node) && n.Kind != model.Connected {
 		return share
 	}
@@ -182,11 +182,14 @@ func (p *errorPropagator) redirectDependencies(node int) {
 			inner, isSplit := p.innerOf[child]
 			switch {
 			case n.Kind == model.Called:
+				// The model already has a call here. Let that call lose the requests, so that its retries apply.
 				n.Call.Errors = p.shares[child]
 				if isSplit {
-					list[i] = inner // bypass the service's own call, so that the errors count only once
+					list[i] = inner // bypass the call that splitService added, so that the errors count only once
 				}
-			case !isSplit: // a split service already contains its call
+			case isSplit:
+				// The call that splitService added inside child already loses the requests.
+			default:
 				list[i] = p.callTo(child, p.shares[child])
 				p.traffic.moveDemand(edge{service: node, callee: child}, edge{service: node, callee: list[i]})
 			}

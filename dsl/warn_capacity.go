@@ -112,7 +112,9 @@ func (b *builder) warnOverload() {
 		}
 	}
 	overloads := b.findOverloads(busiest)
-	work := 0 // the number of nodes visited so far
+	// Report the worst overload, remove all overloads by the same requests, and repeat. In a huge model, give up after
+	// visiting maxGroupWork nodes.
+	work := 0
 	for len(overloads) > 0 && work < maxGroupWork {
 		worst := overloads[0]
 		sameRequests, visited := b.sameRequestsAs(worst.node, callers)
@@ -175,7 +177,8 @@ func (b *builder) findOverloads(busiest *model.System) []overload {
 		}
 		// The demand depends on how many requests the caches and primaries in front of the node answer.
 		demand := n.Load(func(cache int) model.Shares {
-			shares, _ := up.Shares(cache) // the engines report a cycle that does not settle
+			// Shares fails on a dependency cycle that does not settle. Leave it to the engines to report that.
+			shares, _ := up.Shares(cache)
 			return shares
 		})
 		allUp := func(int) model.Condition { return model.Up }

@@ -86,16 +86,19 @@ func (d *Detector) Heard(n *Network) float64 {
 // setFalsePositives fills in the rate and duration of the detector's false positives in q. It leaves them 0 if false
 // positives are impossible or too rare to represent, or if no heartbeat ever arrives in time.
 //
-// Consider the moment x seconds after a heartbeat has timed out. Let u(x) be the probability that neither that
-// heartbeat nor a later one has arrived. It has a factor p(j, x) for the heartbeat that was sent j periods later:
+// The detector suspects a healthy component when a heartbeat has timed out and no later one has arrived either. Let
+// u(x) be the probability that this is so x seconds after the timeout; logNoneArrived returns its logarithm. Heartbeats
+// are lost or delayed independently, so u(x) has a factor p(j, x) for the heartbeat that was sent j periods later:
 //
 //	p(j, x) = loss + (1 - loss) P(delay > timeout + x - j period)
 //	u(x) = p(0, x) p(1, x) ... p(k, x)    k = ceil(timeout / period)
 //
-// Let heard be the result of Detector.Heard. Then
+// There is one timeout in each period. It begins a false positive if the previous heartbeat has arrived by then, which
+// has the probability heard (see Detector.Heard), but no newer one has, which has the probability u(0). So
 //
 //	rate = heard u(0) / period
-//	mean duration = (the integral of u over one period) / (heard u(0))
+//	share of time = (the integral of u over one period) / period
+//	mean duration = share of time / rate
 func (h heartbeats) setFalsePositives(q *Quality) {
 	d := Detector{Heartbeat: h.period, Timeout: h.timeout}
 	heard := d.Heard(h.Network)

@@ -50,7 +50,7 @@ const (
 
 // The values of the word entryRole.
 const (
-	roleFree      = iota // the member belongs to no slot
+	roleFree      = iota // the member belongs to no slot; if its state is memberUp as well, the entry is unused
 	roleDetecting        // the member was active and is down, and the standby has not reacted yet
 	rolePending          // the same, but the slot is in the queue for a spare; the member resumes if it recovers first
 	roleSwitching        // the member is being promoted automatically
@@ -208,13 +208,19 @@ func (c *countedStandby) isFailure(s model.Joint, clock int) bool {
 	return block == activeBlock || block == firstFreeBlock+memberUp
 }
 
-// continues reports whether a clock that runs in both s and next, and has not fired, keeps its timer.
+// continues reports whether a clock keeps its timer in the step from s to next. The clock must run in both states, and
+// must not be the one that has fired.
 func (c *countedStandby) continues(s, next model.Joint, clock int) bool {
-	if e := clock - firstSlotClock; e >= 0 {
+	if clock >= firstSlotClock { // a slot's timer runs until its role changes
+		e := clock - firstSlotClock
 		return c.entry(s, e)[entryRole] == c.entry(next, e)[entryRole]
 	}
 	e := c.entryOf(clock)
-	return e < 0 || c.entry(s, e)[entryState] == c.entry(next, e)[entryState]
+	if e < 0 { // the clock is shared by counted members
+		return true
+	}
+	// A member's timer runs until its state changes.
+	return c.entry(s, e)[entryState] == c.entry(next, e)[entryState]
 }
 
 // completesFailover reports whether a promotion succeeded when clock fired between s and next.
@@ -223,9 +229,10 @@ func (c *countedStandby) completesFailover(s, next model.Joint, clock int) bool 
 	if e < 0 {
 		return false
 	}
-	// A slot's clock ends a detection or a promotion. The member is down during a detection. So if it is healthy, a
-	// promotion has ended, and has succeeded unless a manual promotion follows.
-	return c.entry(s, e)[entryState] == memberUp && c.entry(next, e)[entryRole] != roleManual
+	// A slot's clock ends either a detection or a promotion. During a detection, the member of the entry is down.
+	promotedHealthyMember := c.entry(s, e)[entryState] == memberUp
+	needsManualPromotion := c.entry(next, e)[entryRole] == roleManual // the automatic promotion has failed
+	return promotedHealthyMember && !needsManualPromotion
 }
 
 // next returns the state that follows s when clock fires. It calls occurs to decide whether a promotion works. s is not
@@ -292,11 +299,11 @@ func (c *countedStandby) moveMember(s model.Joint, clock int) model.Joint {
 	if w[entryState] != memberUp {
 		return s
 	}
-	// The member has recovered.
+	// The member has recovered. Its entry becomes unused, unless the member is being promoted.
 	switch w[entryRole] {
-	case roleFree:
+	case roleFree: // it becomes a healthy spare
 		s[memberUp]++
-	case roleDetecting, rolePending: // the member is active again
+	case roleDetecting, rolePending: // it still has its slot, so it is active again
 		c.leaveQueue(s, w)
 		w[entryRole] = roleFree
 	}

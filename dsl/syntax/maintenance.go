@@ -133,7 +133,9 @@ func (r *reader) maintenanceOption(m *Maintenance) (found bool, err error) {
 	// A statement reads a repeated option, so that checkOptions can report it. A clause ends before a repeated option.
 	readsRepeats := inBraces
 	t := *r.Peek()
-	// In a statement, "2 at" or a function can only begin a batch size, as in "min(a, b) at a time".
+	// A batch size says how many components are taken out together, as in "2 at a time". r.atBatchSize recognizes a
+	// single token before "at a". Inside braces, "2 at" or a function such as "min(a, b)" is already enough, because no
+	// other option begins that way.
 	mayBeBatchSize := (isBareNumber(t) && r.peekAt(1).Value == "at") || isFunction(t.Value)
 	switch {
 	case isAnyOf(t, "anyway", "announced", "rolling"):

@@ -84,10 +84,10 @@ func Next(src string) (next Continuation) {
 		next.Names = expectedNames(src, last)
 	}
 
-	// Where a name is accepted, most keywords parse as names too. So a keyword is tested together with the text that
-	// must follow it, as in "any of a" or "series(". Testing "series(" proves nothing if "zzz(" parses as well.
 	acceptsAnyCall := acceptsName && canFollow(src, anyName+"(")
 	for _, word := range Words() {
+		// Where a name is accepted, most keywords parse as names too. So all cases but the first test the keyword
+		// together with the text that must follow it, as in "any of a" or "series(".
 		var valid bool
 		switch {
 		case !acceptsName:
@@ -95,7 +95,9 @@ func Next(src string) (next Continuation) {
 			valid = canFollow(src, word) && canFollow(src, word+" 1h")
 		case word == "all" || word == "any":
 			valid = next.Names == "part" && canFollow(src, word+" of a")
-		case !acceptsAnyCall:
+		case acceptsAnyCall:
+			// Even "zzz(" parses here, so testing "series(" would prove nothing. Do not offer the word.
+		default:
 			// Offer a word such as "series" or "weibull" if "(" can follow it. Offer a numeric function only where a
 			// value is expected.
 			valueExpected := next.Names == "param"

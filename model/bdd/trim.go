@@ -16,8 +16,8 @@ func (w *Weights) Below(f Ref, maxSize int) Ref {
 	w.dropStaleCache()
 	t := trimming{Manager: w.m, worth: make(map[Ref]float64, len(nodes)), done: map[Ref]Ref{}}
 	w.descend(f, nodes, func(g Ref, reach flow) {
-		// The probability of reaching g, by any path, times the probability that g is true.
-		t.worth[g] = (reach.enter + reach.within) * w.prob(g).P
+		reached := reach.enter + reach.within // the probability that a random path from the root passes through g
+		t.worth[g] = reached * w.prob(g).P    // the probability that f would lose if g were replaced with False
 	})
 	if excess := len(t.worth) - maxSize; excess > 0 {
 		// Cut off the subfunctions that are worth least, so that no more than maxSize remain.

@@ -56,7 +56,9 @@ func formatOneMinus(q model.Value) string {
 // wideNearOne writes a probability whose complement has a wide interval. The upper bound is never rounded to 100 %. If
 // it is within Tiny of 1, only the lower bound is written, after ">".
 func wideNearOne(v model.Value) string {
-	q := v.Not() // 1 - v, whose upper bound gives the lower bound of v
+	// complementScale takes q and writes 1 - q. So the lower bound of v comes from q.High, rounded up, and the upper
+	// bound from q.Low, rounded down.
+	q := v.Not()
 	lower := complementScale.formatBound(min(q.High, 1), minDigits, roundUp)
 	if q.High > 0.5 && v.Low > 0 { // the lower bound is below 50 %, so round the bound itself and not its complement
 		lower = shareScale.formatBound(v.Low, minDigits, roundDown)

@@ -193,16 +193,18 @@ func (c *Chain) countOutcomes(s model.Joint, hits []model.Hit) int {
 // firingEffort returns how many steps of the work limit are charged for firing one clock (timer) of c. The cost grows
 // with the number of components, and with the number of active members of the largest standby.
 func (c *Chain) firingEffort() int {
-	// Finding the role of a member takes a search through the active members of its standby. partEffort already pays
-	// for searching usualActive of them. That number was measured on standbys with 16 and 128 active members.
-	const usualActive = 8
-	active := 0
+	// Finding the role of a member takes a search through the active members of its standby. The basic effort covers a
+	// search through paidActive members, so a standby with 32 active members costs four times as much. The constant
+	// was measured on standbys with 16 and 128 active members.
+	const paidActive = 8
+	mostActive := 0
 	for _, node := range c.Groups {
 		if n := &c.System.Nodes[node]; n.Kind == model.Standby {
-			active = max(active, n.K)
+			mostActive = max(mostActive, n.K)
 		}
 	}
-	return (clockEffort + partEffort*len(c.Parts)) * max(1, active/usualActive)
+	basicEffort := clockEffort + partEffort*len(c.Parts)
+	return basicEffort * max(1, mostActive/paidActive)
 }
 
 // Within sets the context for later calculations on the chain.
@@ -242,8 +244,9 @@ func (c *Chain) emitState(s model.Joint, rate float64, emit func(string, float64
 	}
 }
 
-// hasTooManyFailures reports whether s has more simultaneous failures than the chain keeps states for. The limit is
-// c.failureCap or c.MaxFailed. The result is false if neither is set.
+// hasTooManyFailures reports whether the chain omits s because it has too many simultaneous failures. A chain can be
+// limited in two ways. With c.failureCap it drops the transitions to such states, and with c.MaxFailed it redirects
+// them to the truncated state. A chain with neither limit omits no state.
 func (c *Chain) hasTooManyFailures(s model.Joint) bool {
 	limit := cmp.Or(c.failureCap, c.MaxFailed) // a chain has at most one of the two
 	return limit > 0 && c.Failed(s) > limit
@@ -318,21 +321,24 @@ func (c *Chain) endPhase(s model.Joint, running []model.Running, clock model.Run
 	if c.phases.firstPhaseOnly {         // a simplified chain in which every clock has a single phase
 		continues = 0
 	}
-	together := c.synchronousClocks(s, clock) // the clocks that change phase at the same moments, including this one
-	if together[0] != clock.Clock {
-		return // the first of the synchronous clocks makes the transitions for all of them
+	// Maintenance that begins on two replicas at once must also end on both at once, so their clocks are synchronous:
+	// they change phase in a single transition. For any other clock, the list holds only the clock itself.
+	synchronous := c.synchronousClocks(s, clock)
+	if synchronous[0] != clock.Clock {
+		return // the call for the first clock in the list has the transitions of them all
 	}
 	if continues > 0 {
 		next := slices.Clone(s)
-		for _, clock := range together {
+		for _, clock := range synchronous {
 			next[c.phaseIndex(clock)]++
 		}
 		visit(next, rate*continues)
 	}
-	if len(together) > 1 { // only clocks of scheduled maintenance are synchronous
-		c.endPlannedWork(s, together, rate*(1-continues), visit)
+	firingRate := rate * (1 - continues)
+	if len(synchronous) > 1 {
+		c.endPlannedWork(s, synchronous, firingRate, visit)
 	} else if continues < 1 {
-		c.fireClock(s, running, clock.Clock, rate*(1-continues), visit)
+		c.fireClock(s, running, clock.Clock, firingRate, visit)
 	}
 }
 
@@ -359,6 +365,11 @@ func (c *Chain) Takeovers(p []float64, g int) float64 {
 // fireClock fires clock in state s and calls visit for each resulting state, with weight times the probability of that
 // state. running lists the clocks that run in s.
 func (c *Chain) fireClock(s model.Joint, running []model.Running, clock int, weight float64, visit stateVisitor) {
+	// The event has three steps. Each step calls the next once for each of its outcomes, with the probability p so far.
+	//
+	//  1. c.Fire or c.Strike applies the event itself.
+	//  2. loseData decides which copies of data a failure destroys.
+	//  3. finish updates the other clocks and passes the state on to visit.
 	outcomes := 0
 	finish := func(p float64, next model.Joint) {
 		outcomes++
@@ -371,7 +382,6 @@ func (c *Chain) fireClock(s model.Joint, running []model.Running, clock int, wei
 		c.resetPhases(s, next, running, clock)
 		c.skipInstantStates(next, weight*p, visit)
 	}
-	// A failure may destroy copies of data at random. loseData calls finish once for each possible result.
 	loseData := func(p float64, next model.Joint) {
 		if hits := c.Risks(s, next); len(hits) > 0 {
 			c.Lose(next, c.lumpShockOutcomes(next, hits), func(q float64, lost model.Joint) { finish(p*q, lost) })

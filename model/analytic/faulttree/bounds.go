@@ -44,9 +44,9 @@ type subcase struct {
 	probability float64 // the probability that the fixed inputs have their values
 	low, high   float64 // bounds on the probability of the root
 
-	// If this case was split off from a larger one, it may have inherited the bounds floor and ceiling. They hold no
-	// matter which values the boundedInputs have, so they stay valid when more of those inputs are fixed. In contrast,
-	// low and high hold only for this case, and may be tighter.
+	// A case can inherit bounds from the split that created it; see boundSubcases. The probability of the root lies
+	// between floor and ceiling for all values of the boundedInputs. So if the case is later split on one of these
+	// inputs, both halves get the same floor and ceiling for free. boundedInputs is empty if nothing was inherited.
 	boundedInputs  []int
 	floor, ceiling float64
 }
@@ -94,8 +94,8 @@ func (e *Enclosure) Improve(ctx context.Context) bool {
 	whole := slices.MaxFunc(e.openCases, func(a, b *subcase) int { return cmp.Compare(a.gap(), b.gap()) })
 	split := &caseSplit{enclosure: e, likely: whole, fixed: slices.Clone(whole.boundedInputs)}
 
-	// The inputs that made one case cheap usually do so for the next, so split on them first. Use the inputs from the
-	// split that created whole, or else all inputs that earlier calls found costly.
+	// The inputs that made one case cheap usually do so for the next, so split on them first. If whole has inherited
+	// bounds, take the inputs of the split that created it. Otherwise take all inputs that were split on so far.
 	promising := whole.boundedInputs
 	if len(promising) == 0 {
 		promising = e.splitInputs
@@ -148,12 +148,13 @@ func (s *caseSplit) on(input int) {
 	}
 }
 
-// boundSubcases narrows the bounds of the cases in splitOff. These cases came from splitting whole on the inputs in
-// fixed.
+// boundSubcases narrows the bounds of the cases in splitOff, which came from splitting whole on the inputs in fixed.
 //
-// floor is the probability of the root when all those inputs have their likely values. boundSubcases uses it as the
-// lower bound, and solves the case with all unlikely values for the upper bound. That is valid only if an unlikely
-// value can never make the root less likely. Otherwise boundSubcases does nothing.
+// Suppose that these inputs are failures of components, and that a failure can only make the root more likely. Every
+// case then lies between the best case, in which none of the components fails, and the worst case, in which all do.
+// floor is the probability of the root in the best case. boundSubcases solves the worst case to get the ceiling.
+//
+// It does nothing if the unlikely value of some input may make the root less likely.
 func (e *Enclosure) boundSubcases(
 	ctx context.Context, whole *subcase, splitOff []*subcase, fixed []int, floor float64,
 ) {
@@ -169,15 +170,16 @@ func (e *Enclosure) boundSubcases(
 			return
 		}
 	}
+	// fixed begins with whole.boundedInputs. If it has no other inputs, the ceiling of whole is still valid.
 	ceiling := whole.ceiling
-	if len(fixed) > len(whole.boundedInputs) { // the inherited ceiling does not cover the new inputs
+	if hasNewInputs := len(fixed) > len(whole.boundedInputs); hasNewInputs {
 		worst := whole
 		for _, input := range fixed {
 			if polarity[input] != occursNowhere {
 				worst = e.given(worst, input, e.likelyValue(input).Not())
 			}
 		}
-		ceiling = 1
+		ceiling = 1 // in case the worst case cannot be solved
 		if found, err := e.solve(ctx, worst); err == nil && !found.tooCostly {
 			ceiling = found.p + found.rounding
 		}
@@ -332,22 +334,23 @@ func (c *subcase) bounds(inputs []bdd.Prob) (low, high float64) {
 	leastLikelyFirst := func(a, b Literal) int { return cmp.Or(cmp.Compare(atMost[a], atMost[b]), cmp.Compare(a, b)) }
 	for _, i := range c.below(c.root) {
 		g := &c.gates[i]
-		holds, fails := &atMost[literalOf(i)], &atMost[literalOf(i).Not()]
+		isTrue, isFalse := literalOf(i), literalOf(i).Not()
 		switch g.op {
 		case opInput:
-			*holds, *fails = inputs[g.basicEvent].P, inputs[g.basicEvent].Q
+			atMost[isTrue] = inputs[g.basicEvent].P
+			atMost[isFalse] = inputs[g.basicEvent].Q
 			support[i].SetBit(&support[i], g.basicEvent, 1)
 		case opAnd:
-			*holds = 1
-			var used, common big.Int // used: the inputs below the arguments in the product
-			for _, a := range slices.SortedFunc(slices.Values(g.args), leastLikelyFirst) {
-				ofArgument := &support[a.gate()]
-				*fails = min(*fails+atMost[a.Not()], 1)
-				support[i].Or(&support[i], ofArgument)
-				independent := common.And(&used, ofArgument).Sign() == 0 // it shares no input with the product
-				if independent {
-					*holds *= atMost[a]
-					used.Or(&used, ofArgument)
+			atMost[isTrue] = 1
+			var inProduct, shared big.Int // inProduct: the inputs below the arguments that were multiplied so far
+			for _, arg := range slices.SortedFunc(slices.Values(g.args), leastLikelyFirst) {
+				argSupport := &support[arg.gate()]
+				atMost[isFalse] = min(atMost[isFalse]+atMost[arg.Not()], 1)
+				support[i].Or(&support[i], argSupport)
+				shared.And(&inProduct, argSupport)
+				if independent := shared.Sign() == 0; independent {
+					atMost[isTrue] *= atMost[arg]
+					inProduct.Or(&inProduct, argSupport)
 				}
 			}
 		}

@@ -17,10 +17,10 @@ const (
 	firstRoundNodes = 1 << 17 // the limit of the first round, in which all orders are tried
 	roundGrowth     = 4       // the factor by which the limit rises from one round to the next
 
-	// These two constants decide when to try variable elimination instead of a diagram. For a tree with e edges,
-	// planning an elimination takes about as long as building e²/edgePairsPerNode diagram nodes, as measured on the
-	// Aralia benchmark. So elimination is tried after that many nodes. Planning is much faster for an easy tree, so the
-	// wait is capped at maxNodesBeforeElimination nodes.
+	// These two constants give the patience that callers pass to race: the number of nodes to build before trying
+	// variable elimination instead. The patience should take about as long as planning the elimination does. On the
+	// Aralia benchmark, that is e²/edgePairsPerNode nodes for a tree with e edges. Planning is much faster for an easy
+	// tree, so the patience is at most maxNodesBeforeElimination.
 	edgePairsPerNode          = 5
 	maxNodesBeforeElimination = 1 << 21
 )
@@ -47,6 +47,7 @@ func (m *modularTree) newAttempt(ctx context.Context, order []int, maxNodes int)
 		// the raised limit.
 		const refuse = 0
 		moreNodes := func() (newLimit int) {
+			// A finished diagram may still grow when it is used, but there is no longer a coroutine to suspend.
 			if a.finished || a.limit == maxNodes {
 				return refuse
 			}
@@ -123,10 +124,10 @@ func (m *modularTree) race(
 		a.limit = limit
 		a.resume()
 		a.gatesBuilt = a.diagram.gatesBuilt
-		if a.finished && !errors.Is(a.err, bdd.ErrNodes) {
-			return a.diagram, a.err
-		}
 		if a.finished {
+			if outOfNodes := errors.Is(a.err, bdd.ErrNodes); !outOfNodes {
+				return a.diagram, a.err // a has won, or ctx has ended
+			}
 			err = a.err
 			a.diagram = nil // free its memory
 		}

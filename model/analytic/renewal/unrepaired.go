@@ -10,8 +10,8 @@ import (
 // Unrepaired returns the state probabilities at time t of the component a if it is never repaired. Its failure modes
 // race, and the component stays in the mode that occurs first. The failure may be detected later.
 //
-// seen gives each state a label. States with the same label look alike to the caller. If a failure looks the same
-// before and after its detection, the undetected state gets the probability of both states.
+// seen gives each state a label, and the caller does not distinguish states with the same label. Unrepaired uses that
+// to save work. If "failed" and "failed and detected" have the same label, it adds both probabilities under "failed".
 func Unrepaired(a *model.Automaton, t float64, seen []int) []float64 {
 	p := make([]float64, len(a.States))
 	race := a.States[operational].Laws()
@@ -33,8 +33,10 @@ func Unrepaired(a *model.Automaton, t float64, seen []int) []float64 {
 	return p
 }
 
-// meanSinceFailure returns the mean of f(t - T), where T is the time of failure. race holds the distribution of the
-// time to each failure mode. An outcome counts as 0 unless mode j occurs first, and by time t.
+// meanSinceFailure returns the integral of f(t - s) over the failure times s from 0 to t, weighted by the probability
+// that mode j is the first to occur and does so at s. race holds the distribution of the time to each failure mode.
+// For example, let f(u) be the probability that a detection takes longer than u. The result is then the probability
+// that at time t the component has failed in mode j and is still undetected.
 //
 // f must be smooth between the break points of law (see [dist.Breaks]).
 func meanSinceFailure(race []dist.Law, j int, t float64, law dist.Law, f func(float64) float64) float64 {

@@ -541,21 +541,24 @@ func repairedAndUp(lambda, mu, s float64) float64 {
 // inRepair returns the probability that a component is in repair just after the given number of periodic
 // tests. The other parameters are those of periodicTest.
 //
-// From one test to the next, this probability r becomes (1-r) f + r (1-g). Here f is the probability of
-// failing in between, and g is the probability of being repaired and still up. The solution is a
-// geometric series in 1-f-g.
+// Let r be this probability after one test. A component that was working is in repair after the next test if it fails
+// in between. A component that was in repair is so again, unless it recovers: it is repaired and stays up. So
+//
+//	next r = (1-r) fails + r (1-recovers)
+//
+// Each test thus multiplies the distance from r to its limit, fails/(fails+recovers), by 1-fails-recovers.
 func inRepair(lambda, mu, tau, theta, tests float64) float64 {
 	first := -math.Expm1(-lambda * theta) // r after the first test: the probability of failing before it
-	f := -math.Expm1(-lambda * tau)
-	g := repairedAndUp(lambda, mu, tau)
-	if f+g == 0 {
+	fails := -math.Expm1(-lambda * tau)
+	recovers := repairedAndUp(lambda, mu, tau)
+	if fails+recovers == 0 {
 		return first
 	}
-	// With each further test, r moves from first toward its limit f/(f+g). decayed is the weight left on first.
-	decayed := math.Pow(1-f-g, tests-1)
-	converged := 1 - decayed
-	if f+g < 1 {
-		converged = -math.Expm1((tests - 1) * math.Log1p(-f-g)) // the same value, without cancellation
+	// The result is a weighted mean of first and the limit.
+	firstWeight := math.Pow(1-fails-recovers, tests-1)
+	limitWeight := 1 - firstWeight
+	if fails+recovers < 1 {
+		limitWeight = -math.Expm1((tests - 1) * math.Log1p(-fails-recovers)) // the same value, without cancellation
 	}
-	return first*decayed + f*converged/(f+g)
+	return first*firstWeight + fails*limitWeight/(fails+recovers)
 }

@@ -62,14 +62,17 @@ func (c chain) eliminate() []float64 {
 			q[i][e.to] += e.rate
 		}
 	}
-	// Remove the states from the last to the second. A transition into k is redirected to the states that k leads to.
+	// Remove the states from the last to the second. Each path i -> k -> j through the removed state k becomes a direct
+	// transition from i to j.
 	for k := len(c) - 1; k > 0; k-- {
 		out := sum(q[k][:k]) // the rate from k to the states that remain
-		for _, row := range q[:k] {
-			row[k] /= out
-			if row[k] > 0 {
+		for i := range k {
+			// The chain enters k from i at the rate q[i][k], and then stays for a mean time of 1/out.
+			timeInK := q[i][k] / out // for each unit of time in i
+			q[i][k] = timeInK        // the rate is no longer needed, so keep the time in its place
+			if timeInK > 0 {
 				for j, rate := range q[k][:k] {
-					row[j] += row[k] * rate
+					q[i][j] += timeInK * rate
 				}
 			}
 		}
@@ -141,26 +144,28 @@ func (c chain) transient(t float64) (point, interval []float64) {
 
 // transientFrom is like transient, but the chain begins in state i with probability start[i]. Missing entries are 0.
 func (c chain) transientFrom(start []float64, t float64) (point, interval []float64) {
+	// Uniformization lets the chain take steps at the same rate in every state. A step follows an edge with the
+	// probability e.rate/stepRate, and otherwise stays where it is. The number of steps until t is a Poisson variable.
 	out := c.exitRates()
-	fastest := 1 / t // the rate of steps; starting from 1/t gives at least one step on average
+	stepRate := 1 / t // at least one step on average
 	for _, rate := range out {
-		fastest = max(fastest, rate)
+		stepRate = max(stepRate, rate)
 	}
-	steps := fastest * t // the mean number of steps
-	poisson, more := poissonWeights(steps)
+	meanSteps := stepRate * t
+	exactly, more := poissonWeights(meanSteps) // the probabilities of exactly k steps, and of more than k
 	point = make([]float64, len(c))
 	interval = make([]float64, len(c))
 	now := make([]float64, len(c)) // the distribution after k steps
 	next := make([]float64, len(c))
 	copy(now, start)
-	for k := range poisson {
+	for k := range exactly {
 		for i, p := range now {
-			point[i] += p * poisson[k]
-			// The mean time that the chain spends between step k and the next one, up to t, is t*more[k]/steps.
-			interval[i] += p * more[k] / steps
-			// In one step, an edge carries its rate times perRate. The rest of the probability stays in state i.
-			perRate := p / fastest
-			next[i] += perRate * (fastest - out[i])
+			point[i] += p * exactly[k]
+			// On average, the share more[k]/meanSteps of the time until t lies between steps k and k+1.
+			interval[i] += p * more[k] / meanSteps
+			// Take one step from state i.
+			perRate := p / stepRate
+			next[i] += perRate * (stepRate - out[i])
 			for _, e := range c[i] {
 				next[e.to] += perRate * e.rate
 			}

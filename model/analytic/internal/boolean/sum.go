@@ -129,9 +129,9 @@ func addLongRun(
 	return true
 }
 
-// addBudget adds the causes of downtime to t. Like package budget, it computes each component's Shapley value. That is
-// an integral of the component's importance, taken while all failure probabilities are scaled from 0 to their actual
-// values. It reports false if ctx ends. If the values do not add up to the unavailability, the causes are left absent.
+// addBudget adds the causes of downtime to t. Like package budget, it divides the unavailability among the components
+// by their Shapley values. If these do not add up to the unavailability, the causes are left absent. addBudget reports
+// false if ctx ends.
 func addBudget(ctx context.Context, sys *model.System, t *structure.Target, sum *faulttree.Elimination) bool {
 	tally := budget.NewTally(sys, t.Target)
 	for _, points := range budget.Points { // use more quadrature points until the shares add up
@@ -157,6 +157,10 @@ func addBudget(ctx context.Context, sys *model.System, t *structure.Target, sum 
 
 // shapleyValues returns the Shapley value of each block in t.Affecting, and their total. It integrates with the given
 // number of quadrature points.
+//
+// Imagine multiplying all failure probabilities by a factor that grows from 0 to 1. The unavailability grows with it,
+// and the Shapley value of a block is the part of that growth that is due to the block. That is its failure probability
+// times the integral of its Birnbaum importance over the factor.
 func shapleyValues(
 	ctx context.Context, t *structure.Target, sum *faulttree.Elimination, points int,
 ) (shares []float64, total float64, err error) {

@@ -13,8 +13,9 @@ import (
 // group. The new component becomes a spare or a further member. The caller must pass the fix to loadOneMore, which
 // fills in its remaining fields.
 //
-// ok is false if the parts of c are not ordinary components. If the source of the model is available, ok is also false
-// if the parts are in series, or if the fix needs no edits that have not been proposed before.
+// ok is false if c holds other parts than ordinary components, such as failure domains. If the model has a source
+// (p.text), oneMore also finds the edits that make the fix. ok is then false if the components are in series, or if
+// there are no edits that have not been proposed before.
 func (p *proposer) oneMore(c *candidate) (fix model.Improvement, ok bool) {
 	part := &p.sys.Parts[c.parts[0]]
 	if part.Kind != model.Component {
@@ -36,7 +37,8 @@ func (p *proposer) oneMore(c *candidate) (fix model.Improvement, ok bool) {
 // the failover time and the failure domain of the new component in fix.
 func (p *proposer) loadOneMore(c *candidate, fix *model.Improvement) *model.System {
 	changed := p.loadEdited(fix.Edits)
-	// If the model has no source, there are no edits to load. Add the replica directly, to each copy of the group.
+	// If the model has no source, there are no edits to load, so change the system directly. A group that is declared
+	// inside `region[2]` has one copy in each region, and each copy gets a new replica.
 	if p.text == nil && len(c.partsByCopy) <= maxCandidates {
 		changed = p.sys
 		for k := 0; k < len(c.partsByCopy) && changed != nil; k++ {
@@ -100,25 +102,25 @@ func (f *failureAnalysis) blocksAndTheirDomains(c *candidate) []*structure.Block
 //
 // ok is false if the components of c form no such group, if the model has no source, or if the fix has no new edits.
 func (p *proposer) twoMoreVoters(c *candidate) (fix model.Improvement, ok bool) {
-	members := c.partsByCopy[0]
-	needsMajority := func(n model.Node) bool {
-		// Quorums and votes qualify, and so does any other declared group that needs a majority. K is the number of
-		// members that must work.
-		isGroup := n.Kind == model.Quorum || n.Kind == model.Vote || p.sys.Parts[members[0]].Group != ""
-		isMajority := len(n.Children) == len(members) && n.K == majorityOf(len(members))
-		if !isGroup || !isMajority {
-			return false
-		}
-		hasFirstMember := childrenAmong(p.sys, &n, members[:1]) != nil
-		return hasFirstMember
-	}
-	if p.text == nil || len(c.parts) < 2 || !slices.ContainsFunc(p.sys.Nodes, needsMajority) {
+	if p.text == nil || len(c.parts) < 2 || !isMajorityGroup(p.sys, c.partsByCopy[0]) {
 		return fix, false
 	}
 	edits := p.newEdits(model.TwoMore, c.sourcePositions(p.sys, model.TwoMore))
 	fix = c.newImprovement(p.sys, model.TwoMore)
 	fix.Edits = edits
 	return fix, edits != nil
+}
+
+// isMajorityGroup reports whether members form a group that works while a majority of them does. That may be a quorum,
+// a vote, or any other declared group, such as a pool that needs 2 of its 3 members.
+func isMajorityGroup(sys *model.System, members []int) bool {
+	inDeclaredGroup := sys.Parts[members[0]].Group != ""
+	return slices.ContainsFunc(sys.Nodes, func(n model.Node) bool {
+		isGroup := n.Kind == model.Quorum || n.Kind == model.Vote || inDeclaredGroup
+		needsMajority := len(n.Children) == len(members) && n.K == majorityOf(len(members))
+		// The first member is enough to tell their group from another of the same size.
+		return isGroup && needsMajority && childrenAmong(sys, &n, members[:1]) != nil
+	})
 }
 
 // isOddQuorum reports whether members are an odd number of components that form a majority quorum.

@@ -16,11 +16,13 @@ import (
 // approximates each lifetime by exponential phases. The phases match the mean and variance, but not the left tail. So
 // the chain cannot tell how rarely a second component fails soon after the first.
 //
-// The bounds come from Little's law instead. The share of time in which a repair is under way is at most the rate of
-// all failures times the duration of a recovery. For the rest of the time, the groups are fully operational. If that
-// share exceeds coupled.MostLoad, boundByRepairShare omits all measures.
+// The bounds come from Little's law instead. If a group has 10 failures a year and each takes an hour to repair, it is
+// under repair for at most 10 hours a year. For the rest of the time it is fully operational, and the results are easy
+// to calculate. During repairs, the bounds assume the best and the worst.
+//
+// If the share of time under repair exceeds coupled.MostLoad, boundByRepairShare omits all measures.
 func (l *Solution) boundByRepairShare(t *structure.Target, aging []*structure.Group) {
-	repairing := 0.0 // the bound on that share
+	repairing := 0.0 // an upper bound on the share of time under repair
 	// Also count the share of time in the states that a truncated chain leaves out.
 	if t.Truncation != nil {
 		repairing = t.Truncation.Share
@@ -42,11 +44,12 @@ func (l *Solution) boundByRepairShare(t *structure.Target, aging []*structure.Gr
 	}
 	// These probabilities hold while the aging groups never fail and all other components are in their steady state.
 	operational := l.Weigh(structure.Override(groups, structure.Perfect, structure.LongRun))
-	// worst bounds the probability of an event. While the groups are fully operational, the event has the probability
-	// p. During repairs, its probability is anywhere from 0 to 1. The upper bound serves as the best estimate.
-	worst := func(p float64) value.Interval {
-		least := (1 - repairing) * p
-		return value.Bracket(least, 1, min(least+repairing, 1)) // Bracket clamps the estimate 1 to the upper bound
+	// pessimistic bounds the probability of a bad event, given its probability p while the groups are fully
+	// operational. During repairs the event may never or always occur. The estimate is the upper bound.
+	pessimistic := func(p float64) value.Interval {
+		low := (1 - repairing) * p
+		high := min(low+repairing, 1)
+		return value.Interval{Low: low, Best: high, High: high}
 	}
 	// bounds returns intervals for the probabilities that the Boolean function f is true (Up) and false (Down).
 	bounds := func(f bdd.Ref) value.Chance {
@@ -54,9 +57,9 @@ func (l *Solution) boundByRepairShare(t *structure.Target, aging []*structure.Gr
 		if f == bdd.True || f == bdd.False {
 			return value.Certainly(p.P, p.Q)
 		}
-		up := worst(p.P)
-		up.Best = up.Low // for Up, the lower bound is the worse one
-		return value.Chance{Up: up, Down: worst(p.Q)}
+		up := pessimistic(p.P)
+		up.Best = up.Low // being up is a good event, so here the lower bound is the pessimistic one
+		return value.Chance{Up: up, Down: pessimistic(p.Q)}
 	}
 	t.Basis = value.Basis{
 		Note: "components that age also interact, so the solver only bounded the effect of their repairs",
@@ -67,14 +70,15 @@ func (l *Solution) boundByRepairShare(t *structure.Target, aging []*structure.Gr
 	t.AddShares(succeeded, up, wrong)
 	if l.Request.Wants(model.Degraded) {
 		// Diff is the probability that t is up but not fully operational.
-		t.Add(model.Degraded, worst(operational.Diff(t.Up, t.Full)), t.Basis)
+		t.Add(model.Degraded, pessimistic(operational.Diff(t.Up, t.Full)), t.Basis)
 	}
 	t.Down = 0 // the unavailability to divide among causes; a bound cannot be divided
 	t.Omit(model.Aging, outageMeasuresAnd(model.CompleteOutages)...)
 }
 
-// impairedShareBound bounds the share of time in which group g is not fully operational. That is the share of time
-// under repair. If g can be impaired without any repair under way, the only bound is 1.
+// impairedShareBound returns an upper bound on the share of time in which group g is not fully operational. Normally
+// that is the bound on its time under repair. But if g has a state that is impaired although nothing has failed, the
+// repairs say nothing about the time in that state, and the result is 1.
 func impairedShareBound(g *structure.Group) float64 {
 	share := g.Chain.RepairShare()
 	for i, v := range g.Values {

@@ -39,7 +39,9 @@ func (l *Solution) addSurrogateErrors(t *structure.Target, x *scenarioMeans) boo
 	if t.Up != t.Right { // being up is not the same as serving a request
 		ofTime = l.surrogateErrors(t.Up, timeDown)
 	}
-	x.downtimeError = x.failedShareError + (minRelativeError+ofTime.share)*timeDown
+	// So far, x.failedShareError holds the error from merging and omitting scenarios, which applies to both shares.
+	scenarioError := x.failedShareError
+	x.downtimeError = scenarioError + (minRelativeError+ofTime.share)*timeDown
 	x.failedShareError += (minRelativeError + ofRequests.share) * failedShare
 	x.relativeRateError = minRelativeRateError + ofTime.rate
 	t.Vague = ofTime.share > maxRelativeError
@@ -55,38 +57,33 @@ type relativeErrors struct {
 // surrogateErrors returns the relative errors that surrogates add to the results for f. The argument down is the
 // probability that f is false. Both errors are 0 if f is never false.
 //
-// A surrogate counts if f depends on any of its cells. It adds its own error, and an error for outages in which several
-// of its cells are down at once. For the probability, its own error applies only to the fraction that its cells cause.
-// Failures during maintenance add a further error to the probability.
+// The errors are rules of thumb, which METHODS.md lists. Each surrogate adds its own error, and an error for the
+// outages in which several of its cells are down at once. Failures during maintenance add a further error.
 func (l *Solution) surrogateErrors(f bdd.Ref, down float64) relativeErrors {
-	whole := l.Weights.Prob(f).Q // the probability that f is false if the cells are independent
-	if whole == 0 || down == 0 {
+	downIfIndependent := l.Weights.Prob(f).Q // like down, but as if the cells were independent
+	if downIfIndependent == 0 || down == 0 {
 		return relativeErrors{}
 	}
-	var share, rate float64
+	var errs relativeErrors
 	blocks := l.Support(f)
-	for _, image := range l.Division.Images {
-		cellOf, count := numberCells(&image, blocks)
-		if count == 0 {
+	for _, surrogate := range l.Division.Images {
+		cellOf, count := numberCells(&surrogate, blocks)
+		if count == 0 { // f depends on none of its cells
 			continue
 		}
 		c := surrogateCells{solution: l, f: f, cellOf: cellOf, count: count}
 		c.withoutCells = c.probabilityFalse(allCells, structure.LongRun)
-		excess, shortfall := c.interaction(structure.LongRun, whole)
-		together := image.Together * max(excess, shortfall) / whole // the error from joint outages of cells
-		// The error is larger while the cells wait for the same repairer.
-		if image.Queued > 0 && count > 1 {
-			downWhileWaiting := c.probabilityFalse(noCells, l.untilRepaired)
-			queuedExcess, _ := c.interaction(l.untilRepaired, downWhileWaiting)
-			together = max(image.Together*shortfall/whole, image.Queued*queuedExcess/down)
-		}
-		causedByTheseCells := math.Abs(whole - c.withoutCells)
-		share += image.Error*causedByTheseCells/whole + together
-		rate += image.RateError + together
+		jointError := c.jointOutageError(&surrogate, downIfIndependent, down)
+		// The surrogate's own error applies only to the downtime that its cells cause.
+		causedByCells := math.Abs(downIfIndependent - c.withoutCells)
+		errs.share += surrogate.Error*causedByCells/downIfIndependent + jointError
+		errs.rate += surrogate.RateError + jointError
 	}
-	withoutMaintenanceFailures := l.weightsWithoutFailuresInMaintenance().Prob(f).Q
-	dueToMaintenanceFailures := min(1, math.Abs(whole-withoutMaintenanceFailures)/min(whole, down))
-	return relativeErrors{share: share + overlapError*dueToMaintenanceFailures, rate: rate}
+	// Likewise, overlapError applies only to the downtime that failures during maintenance cause.
+	downWithoutOverlaps := l.weightsWithoutFailuresInMaintenance().Prob(f).Q
+	causedByOverlaps := math.Abs(downIfIndependent - downWithoutOverlaps)
+	errs.share += overlapError * min(1, causedByOverlaps/min(downIfIndependent, down))
+	return errs
 }
 
 // surrogateCells measures how the cells that share one surrogate affect the function f.
@@ -118,30 +115,51 @@ func (c *surrogateCells) probabilityFalse(perfect func(cell int) bool, pi func(*
 	}).Prob(c.f).Q
 }
 
-// interaction estimates how far the joint effect of the cells differs from the sum of their single effects. Each block
-// b in the cells has the distribution pi(b). The argument all is the probability that c.f is then false.
+// jointOutageError returns the relative error that comes from outages in which several of the cells are down at once.
+// The surrogate makes the cells fail independently, so it misjudges how often that happens. The last two arguments are
+// as in surrogateErrors.
+func (c *surrogateCells) jointOutageError(surrogate *cells.Image, downIfIndependent, down float64) float64 {
+	// These factors are the relative errors of the probability of a joint outage. queuedFactor is for cells that back
+	// each other up and wait for the same crew. It is 0 if the surrogate is for maintenance.
+	factor, queuedFactor := surrogate.Together, surrogate.Queued
+
+	excess, shortfall := c.interaction(structure.LongRun, downIfIndependent)
+	if sharesCrew := queuedFactor > 0 && c.count > 1; !sharesCrew {
+		return factor * max(excess, shortfall) / downIfIndependent
+	}
+	// A cell can be down because the crew is busy with its backup. So calculate the excess again, and count only the
+	// time in which the cells wait for a repair.
+	untilRepaired := c.solution.untilRepaired
+	queuedExcess, _ := c.interaction(untilRepaired, c.probabilityFalse(noCells, untilRepaired))
+	return max(factor*shortfall/downIfIndependent, queuedFactor*queuedExcess/down)
+}
+
+// interaction estimates how much more (excess) or less (shortfall) downtime the cells cause together than the sum of
+// what each causes alone. Each block b in the cells has the distribution pi(b), and down is the resulting probability
+// that c.f is false.
 //
-// excess comes from outages that need two cells to be down. shortfall comes from outages that merely overlap.
-//
-// Trying every pair of cells would take too long. So interaction splits the cells in two halves, once for each bit of
-// their numbers. About half of these splits separate a given pair.
-func (c *surrogateCells) interaction(pi func(*structure.Block) []float64, all float64) (excess, shortfall float64) {
+// For example, take two cells that are each down 1 % of the time. If they back each other up, neither causes downtime
+// alone, so the excess is 0.01 %. If both are needed, they cause 1.99 % rather than 2 %, so the shortfall is 0.01 %.
+func (c *surrogateCells) interaction(pi func(*structure.Block) []float64, down float64) (excess, shortfall float64) {
+	// Trying every pair of cells would take too long. Instead, split the cells into two halves, once for each bit of
+	// their numbers. A split sees only the pairs that have one cell in each half. That is about half of all pairs, so
+	// its result is doubled, unless there is only one pair.
+	toAllPairs := min(2, float64(c.count-1))
 	for bit := range bits.Len(uint(c.count - 1)) {
 		inFirstHalf := func(cell int) bool { return cell&(1<<bit) == 0 }
 		inSecondHalf := func(cell int) bool { return !inFirstHalf(cell) }
 		withoutFirst := c.probabilityFalse(inFirstHalf, pi)
 		withoutSecond := c.probabilityFalse(inSecondHalf, pi)
-		// By inclusion and exclusion, the sum is the effect that needs cells from both halves. It is doubled for the
-		// pairs that this split does not separate, unless there are only two cells.
-		both := min(2, float64(c.count-1)) * (all - withoutFirst - withoutSecond + c.withoutCells)
-		excess = max(excess, both)
-		shortfall = max(shortfall, -both)
+		// This is the downtime that both halves cause together, minus the downtime that each half causes alone.
+		betweenHalves := down - withoutFirst - withoutSecond + c.withoutCells
+		excess = max(excess, toAllPairs*betweenHalves)
+		shortfall = max(shortfall, -(toAllPairs * betweenHalves))
 	}
 	return excess, shortfall
 }
 
-// probabilitiesUntilRepaired returns the distribution of the values of b if it were down only while it waits for a
-// repair by a crew. States in which only a failover or a failure domain takes it down count as up.
+// probabilitiesUntilRepaired returns the steady-state distribution of the values of b, counting only the downtime that
+// lasts until a crew has repaired a component. Downtime due to a failover or a failure domain counts as time up.
 func (l *Solution) probabilitiesUntilRepaired(b *structure.Block) []float64 {
 	g := b.Group
 	if g == nil {
@@ -209,36 +227,36 @@ func numberCells(image *cells.Image, blocks []*structure.Block) (cellOf map[*str
 // A surrogate for maintenance ignores the schedule and starts the work at random times. The point availability is then
 // always omitted. The other measures are accurate only if they span many rounds of maintenance.
 func EstimateFromStart(t *structure.Target, images []cells.Image, at float64) {
-	var share, rate float64 // the relative errors of probabilities and of frequencies
-	var period float64      // the longest time between two maintenance rounds
-	for _, image := range images {
-		if _, count := numberCells(&image, t.Affecting); count > 0 {
-			fromInitialState := image.Memory / at
-			share = share + image.Error + fromInitialState
-			rate += image.RateError
-			period = max(period, image.Period)
+	var shareError, rateError float64 // the relative errors of probabilities and of frequencies
+	var period float64                // the longest time between two maintenance rounds
+	for _, surrogate := range images {
+		if _, count := numberCells(&surrogate, t.Affecting); count > 0 {
+			startupError := surrogate.Memory / at // fades as the horizon grows
+			shareError = shareError + surrogate.Error + startupError
+			rateError += surrogate.RateError
+			period = max(period, surrogate.Period)
 		}
 	}
-	if share == 0 { // no surrogate adds an error
+	if shareError == 0 { // no surrogate adds an error
 		return
 	}
-	// Maintenance at random times is off by up to one round, which is the share period/at of the horizon.
-	share = share + minRelativeError + period/at
-	rate += minRelativeRateError
-	mttf, known := t.Find(model.MTTF)
-	if known {
-		rate += period / mttf.Value
+	// Maintenance at random times is off by up to one round. That is the share period/at of the horizon, and the share
+	// period/MTTF of the time to failure.
+	shareError = shareError + minRelativeError + period/at
+	rateError += minRelativeRateError
+	mttf, hasMTTF := t.Find(model.MTTF)
+	if hasMTTF {
+		rateError += period / mttf.Value
 	}
-	// Frequencies are unusable if the downtime is too uncertain, or if maintenance is approximated and the MTTF is
-	// unknown.
-	if t.Vague || (!known && period > 0) {
-		rate = math.Inf(1)
+	// Frequencies are unusable if the downtime is too uncertain (Vague), or if period/MTTF is needed but unknown.
+	if t.Vague || (!hasMTTF && period > 0) {
+		rateError = math.Inf(1)
 	}
 	errs := map[model.Measure]float64{
-		model.MTTF:                 rate,
-		model.Reliability:          rate + period/at,
-		model.IntervalAvailability: share,
-		model.PointAvailability:    share,
+		model.MTTF:                 rateError,
+		model.Reliability:          rateError + period/at,
+		model.IntervalAvailability: shareError,
+		model.PointAvailability:    shareError,
 	}
 	why := model.TooManyStates
 	if period > 0 {

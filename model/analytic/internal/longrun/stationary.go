@@ -14,14 +14,14 @@ import (
 func (l *Solution) stationary(open []*structure.Target) ([]*Situation, error) {
 	situation := &Situation{Targets: open, Scenarios: []Scenario{{Weight: 1}}}
 	l.averageOverScenarios(situation, nil)
-	// If the system is split into independent modules, they have a diagram of their own. Take the availability and the
-	// frequency of complete outages from that diagram instead.
+	// A system with many fallbacks keeps the functions "a request succeeds" in a second decision diagram, l.Modules.
+	// The availability and the frequency of complete outages must then come from that diagram.
 	if l.Modules != nil {
-		// rights[i] is the steady-state probability that a request to open[i] succeeds.
-		rights := l.RightProbs(open, [][]bdd.Prob{l.Average})[0]
-		for i, rate := range l.CompleteOutages(open) {
-			situation.means[i].Right = rights[i]
-			situation.means[i].Complete = rate
+		cases := [][]bdd.Prob{l.Average}         // a single case, with the steady-state probability of each variable
+		succeeds := l.RightProbs(open, cases)[0] // by target: the probability that a request succeeds
+		for i, outageRate := range l.CompleteOutages(open) {
+			situation.means[i].Right = succeeds[i]
+			situation.means[i].Complete = outageRate
 		}
 	}
 	return []*Situation{situation}, nil

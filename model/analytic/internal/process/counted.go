@@ -19,8 +19,9 @@ type Counted struct {
 	markovian                                   // holds the steady state, and builds the Markov chain on first use
 }
 
-// A Threshold is a k-out-of-n condition, where k is Least and n is Of. Of may be less than the size of the set. For
-// example, if a zone outage takes down 2 of 6 members, the threshold for that situation has Of = 4.
+// A Threshold is the condition that at least Least out of Of members work. Of is less than the size of the set if the
+// condition applies while a failure domain is down. For example, a pool needs 3 of its 6 members, and a zone outage
+// takes down 2 of them. During that outage, the pool must meet Threshold{Of: 4, Least: 3}.
 type Threshold struct{ Of, Least int }
 
 // NewCounted returns the process of n components that each behave like member, counted against thresholds. longRun is
@@ -61,6 +62,8 @@ func (p *Counted) buildChain(ctx context.Context) (*Chain, error) {
 		Fastest:  single.Fastest * float64(p.members),
 	}
 	n := p.members
+	// A headcount does not tell which members work, so it cannot decide a threshold on a subset of them. The first
+	// threshold is the one with the fewest members.
 	countsSubset := p.thresholds[0].Of < n
 	fitsHeadcount := single.Len() <= maxMemberStates
 	if countsSubset || !fitsHeadcount || tooManyHeadcounts(n, single.Len()) {
@@ -136,8 +139,9 @@ func (h headcount) membersIn(state, n int) int {
 	return n
 }
 
-// changes returns the moves that the value of the whole set can make, given the moves of a single member. A member's
-// failure can raise any value by one, and its recovery can lower any value by one. The result may have duplicates.
+// changes lists the ways in which the number of missed thresholds can change, given the moves of a single member. If a
+// member can fail, the list has 0 to 1, 1 to 2, and so on. If a member can recover, it has the reverse moves. The list
+// may have duplicates.
 func (p *Counted) changes(single []renewal.Move) (all []renewal.Move) {
 	for _, m := range single {
 		for v := range p.thresholds {

@@ -7,8 +7,8 @@ import (
 	"nines/model/bdd"
 )
 
-// poolAnswer returns the [answer] of the pool at node, which sends each request to a random member. The Boolean
-// function right[i] is true when member i works.
+// poolAnswer returns the outcome of a request to the pool at node, as an [answer]: the Boolean functions "it succeeds"
+// and "it gets a wrong result". The pool sends each request to a random member. right[i] is true when member i works.
 //
 // The pool needs at least K members that answer. Even then, some requests can fail because the pool is overloaded, or
 // because a member gives wrong results or has failed undetected. poolAnswer adds the states with overload to
@@ -23,16 +23,18 @@ func (s *Structure) poolAnswer(node int, right []bdd.Ref) (a answer) {
 	if n.Loads == nil && !slices.ContainsFunc(n.Children, failsRequests) {
 		return answer{ok: s.M.AtLeast(max(n.K, 1), right)}
 	}
+	// The load on the pool may depend on the state of the system, for example on whether a cache in front of it is up.
+	// Find the answer for each possible load, and use it in the states that have this load (load.when).
 	loads := s.loadCases(n)
 	draw := s.independentDraws()
 	if s.SameDraws { // a request must draw the same random number in every state
 		draw = s.commonDraw(n, loads)
 	}
-	for _, c := range loads {
-		a = s.ifThenElse(c.when, s.countPoolMembers(n, c, draw), a)
+	for _, load := range loads {
+		a = s.ifThenElse(load.when, s.countPoolMembers(n, load, draw), a)
 		if n.Loads != nil {
-			sheds := s.whenPool(n, c, func(_ model.Shares, shed bool) bool { return shed })
-			s.Shedding[node] = s.M.Or(s.Shedding[node], s.M.And(c.when, sheds))
+			sheds := s.whenPool(n, load, func(_ model.Shares, shed bool) bool { return shed })
+			s.Shedding[node] = s.M.Or(s.Shedding[node], s.M.And(load.when, sheds))
 		}
 	}
 	return a
@@ -79,10 +81,11 @@ func (s *Structure) commonDraw(n *model.Node, loads []loadCase) poolOutcome {
 // possibleShares lists the shares of requests that pool n can serve under load, while enough of its members answer.
 // The list may have duplicates.
 func (s *Structure) possibleShares(n *model.Node, load loadCase) (all []model.Shares) {
-	s.countPoolMembers(n, load, func(shares model.Shares, _ bool) answer {
+	record := func(shares model.Shares, _ bool) answer {
 		all = append(all, shares)
 		return answer{}
-	})
+	}
+	s.countPoolMembers(n, load, record) // calls record for every count of members; the answer is not needed
 	return all
 }
 
@@ -93,9 +96,10 @@ func (s *Structure) whenPool(n *model.Node, load loadCase, condition func(model.
 	return s.countPoolMembers(n, load, okIfMet).ok
 }
 
-// countPoolMembers returns the answer of pool n under load. It goes through all the ways to count the members by
-// condition, such as two up and one down. For a count with enough answering members, it calls outcome with the shares
-// that the pool then serves, and uses that answer in the states with that count. All other counts give no answer.
+// countPoolMembers returns the answer of pool n under load. The answer depends only on how many members are in each
+// condition, such as two up and one down, and on their total capacity. For each such count, countPoolMembers calculates
+// the shares of requests that the pool serves, and calls outcome to turn them into an answer. If too few members
+// answer, it does not call outcome, and the request gets no answer.
 func (s *Structure) countPoolMembers(n *model.Node, load loadCase, outcome poolOutcome) answer {
 	p := &poolCounter{s: s, pool: n, load: load, outcome: outcome, known: map[memberCount]answer{}}
 	return p.answerAfter(memberCount{})
@@ -116,7 +120,8 @@ type poolCounter struct {
 	known   map[memberCount]answer // the results of answerAfter
 }
 
-// answerAfter returns the pool's answer as a function of the remaining members, given the count of the earlier members.
+// answerAfter returns the pool's answer, given that its first members have the count c. For example, if c is "one up
+// and one down", the result is a function of the states of the third and later members.
 func (p *poolCounter) answerAfter(c memberCount) answer {
 	a, known := p.known[c]
 	if known {
@@ -152,7 +157,9 @@ func (p *poolCounter) answerOfAll(c memberCount) answer {
 func (p *poolCounter) branchOnNextMember(c memberCount) (a answer) {
 	s := p.s
 	part := s.Sys.Nodes[p.pool.Children[c.Members()]].Part
-	// Each branch overrides the earlier ones.
+	// The loop builds this expression from the inside out, where each result is answerAfter with the member counted:
+	//
+	//	if the member is up ... else if it is wrong ... else if it is lost ... else it is down
 	branches := [...]struct {
 		condition model.Condition
 		when      bdd.Ref

@@ -57,16 +57,17 @@ func (s *Structure) findUp(key upKey) bdd.Ref {
 // FindFull computes the states in which each node is full, that is, up and not degraded, and stores them for NewTarget.
 // On a dependency cycle that is the greatest fixed point.
 func (s *Structure) FindFull() error {
-	// The result for a node is stored in one of two ways. A series or service can be added to s.full as a list of
-	// conditions, whose AND is built on demand. Every other result goes into this slice, where s.full looks it up.
+	// Other code asks s.full for the result of a node. By default, s.full looks it up in the slice full. But a node
+	// that only needs all of some conditions can be registered with s.full.add, which puts off building their AND
+	// until it is asked for.
 	full := slices.Repeat([]bdd.Ref{bdd.True}, len(s.Sys.Nodes))
 	s.full = newConjunctions(s.M, func(node int) bdd.Ref { return full[node] })
 	// The nodes of s.faultTree are either up or down, and are never degraded.
 	for _, node := range s.faultTree.nodes {
 		full[node] = s.OK(node)
 	}
-	// lowestUpAt is the smallest `up at` threshold strictly between 0 and 1, or 0 if no node has such a threshold.
-	// Without these thresholds and without lost calls, a node that is up serves all requests.
+	// A service can be up although some of its requests fail, if it has an `up at` threshold below 1 or if calls can be
+	// lost. Without these features, being full is a plain AND of conditions on the service and on its dependencies.
 	upMeansAll := s.lowestUpAt == 0 && len(s.Lossy) == 0
 	// Visit the strongly connected components of the dependency graph, children first.
 	for c, nodes := range s.nodeGraph.Components {
@@ -84,7 +85,8 @@ func (s *Structure) FindFull() error {
 			s.full.add(node, own, dependencies)
 			continue
 		}
-		// Apply the rule once, or on a cycle until nothing changes.
+		// Outside a cycle, one pass is enough. On a cycle, all nodes start as full in every state, and each pass
+		// removes states until nothing changes.
 		for {
 			changed := false
 			for _, node := range nodes {

@@ -51,7 +51,8 @@ func (w *Rewriting) Worst() (sys *model.System, uncertain []*Target) {
 //   - the causes of downtime, if only long outages count or if t has a dependency with `recovers in`
 func (t *Target) AddErrors(r *result.Report, worst model.Result) {
 	r.Values = t.widenedValues(r, worst)
-	if t.HasTail() {
+	if dependsOnRecovery := t.HasTail(); dependsOnRecovery {
+		// With `recovers in`, an equivalent part merges each outage with the recovery after it, and hides its cause.
 		r.Budget = nil // the causes of downtime
 	}
 	countsOnlyLongOutages := r.Target.Over > 0
@@ -139,11 +140,15 @@ func (t *Target) totalOutages() (totals outageTotals) {
 func (totals outageTotals) transientError(v model.Value) float64 {
 	const safetyFactor = 2
 	horizon := cmp.Or(v.At, v.Value) // v.At is 0 for the MTTF, so use the MTTF itself
+	// This is the error in the expected number of outages until the horizon.
 	outageCountError := safetyFactor * (totals.earlyOutages + totals.clusteringError*horizon)
 	switch v.Measure {
 	case model.MTTF, model.Reliability:
+		// The reliability is about exp(-count), so an absolute error of the count is a relative error of the
+		// reliability. The same holds for the MTTF, because the count until the MTTF is about 1.
 		return outageCountError * v.Value
 	case model.Failures:
+		// This is the count itself. It gets a further relative error, in proportion to the share of time in outages.
 		return outageCountError + safetyFactor*v.Value*totals.share
 	}
 	// For an availability, the early downtime is spread over the time horizon.
