@@ -53,8 +53,9 @@ func (b *builder) requirementTargets(r *syntax.Require) []int {
 	if r.Subject == nil {
 		return b.implicitTargets(r)
 	}
+	// find reports an undeclared name. Looking it up as a systemKind makes the help text suitable for a requirement.
 	head := r.Subject.Path[0]
-	if b.find(head.Text, head.Span, systemKind) == nil { // systemKind only selects the help text
+	if b.find(head.Text, head.Span, systemKind) == nil {
 		return nil
 	}
 	subject := b.resolve(r.Subject)
@@ -353,15 +354,18 @@ func (b *builder) readNumberBound(q *model.Requirement, bound syntax.Quantity, w
 
 // readDowntimeBound is readBound for a limit on downtime. what names the measure in messages.
 func (b *builder) readDowntimeBound(q *model.Requirement, bound syntax.Quantity, what string) {
-	// A duration per period evaluates to a plain number, the share of time that may be down.
 	got := b.eval(bound)
 	if got.invalid() {
 		return
 	}
-	if _, literal := bound.(*syntax.Number); literal && got.dim == durationDim { // `4h` means `4h/y`
+	// A duration per period, such as `20m/mo`, evaluates to a plain number: the share of time that may be down. The
+	// user may not write that number as a literal.
+	_, isLiteral := bound.(*syntax.Number)
+	isDurationPerPeriod := !isLiteral && got.dim == numberDim
+	if isLiteral && got.dim == durationDim { // `4h` means `4h/y`
 		bound = &syntax.Per{Span: bound.Extent(), X: bound, Unit: &syntax.Name{Text: "y"}}
 		got = b.eval(bound)
-	} else if literal || got.dim != numberDim {
+	} else if !isDurationPerPeriod {
 		b.report("E031", bound.Extent(),
 			"%s must be a duration per year, month, week or day, but this is %s.", what, got.describe()).
 			help("Write a limit such as `4h/y` or `20m/mo`.")
@@ -492,7 +496,8 @@ func (b *builder) survivalParts(s *syntax.Survives) []int {
 			help("Name the component or domain that fails, or write `survives any component`.")
 		return nil
 	}
-	// The name of an array must follow `any`. Templates, the components that exist only as replicas, are exempt.
+	// The name of an array needs `any`. The exception is a template: a component that only serves to create replicas,
+	// such as pod in `pod x 3`.
 	if r.isMultiple && !s.Any && !r.symbol.isTemplate() {
 		b.report("E023", s.What.Span,
 			"`%s` is an array of %d, so `survives` must say how many of them fail.", name, r.count()).

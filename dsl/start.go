@@ -40,7 +40,7 @@ func (b *builder) canFailToStart(node int) bool {
 // A member of a standby starts at each failover. `any of (grid, generator)` and `grid else generator` are treated as
 // standbys too, if the generator can fail to start and the grid is always running. Any other part starts only once.
 func (b *builder) applyStartFailures() {
-	waits := map[int]bool{} // the parts that start at a failover
+	startsAtFailover := map[int]bool{} // by part
 	for node := range b.sys.Nodes {
 		n := &b.sys.Nodes[node]
 		if !slices.ContainsFunc(n.Children, b.canFailToStart) {
@@ -61,14 +61,14 @@ func (b *builder) applyStartFailures() {
 				continue
 			}
 			part := b.sys.Nodes[child].Part
-			waits[part] = true
+			startsAtFailover[part] = true
 			if !hasRunningMember {
 				inheritStartRepair(&b.sys.Parts[part])
 			}
 		}
 	}
 	for part := range b.sys.Parts {
-		if b.sys.Parts[part].Start() != model.None && !waits[part] {
+		if hasStartMode := b.sys.Parts[part].Start() != model.None; hasStartMode && !startsAtFailover[part] {
 			b.startOnce(part)
 		}
 	}

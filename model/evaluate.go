@@ -24,10 +24,13 @@ type Snapshot struct {
 	// varies.
 	Active [][]int
 
-	// Lasted holds, by Tolerant node, a share of the requests that the node's child has recently failed.
+	// Lasted holds the recent history of each Tolerant node, as a share of the requests that its child has failed.
 	//
-	// For a node with Tolerates, it is the smallest share at any moment within that time, not counting lost calls. For
-	// a node with Recovers, it is the largest share. A node without an entry neither hides nor prolongs any failure.
+	// For a node with Tolerates, it is the smallest share during the last Tolerates seconds, not counting lost calls.
+	// For a node with Recovers, it is the largest share during the last Recovers seconds. For example, if the child
+	// has gone from failing 10% to 50% in that time, the entry is 0.1 with Tolerates and 0.5 with Recovers.
+	//
+	// A node without an entry neither hides nor prolongs any failure.
 	Lasted map[int]float64
 }
 
@@ -118,7 +121,7 @@ func (e *Evaluation) withoutCallFailures() *Evaluation {
 	for _, call := range randomCalls[1:] {
 		e.lossless.fixedCoins[call] = coinYes
 	}
-	e.lossless.fullyWorking = map[int]bool{}
+	e.lossless.fullyWorking = map[int]bool{} // Full needs this cache, and withCoin leaves it nil
 	return e.lossless
 }
 

@@ -11,7 +11,7 @@ import (
 //
 //   - P words with the state of each part's automaton. State 0 means that the part is up.
 //   - P words with each part's position in the queue of its repair crew. 1 is first, and 0 means not in the queue.
-//   - slotWords words for each slot of a group; see slot.go.
+//   - slotWords words for each slot. A standby has a slot for each active member, and a quorum has one for its leader.
 //   - If Coupled.Risky is set, P words that say which failures have destroyed each part's copy of the data.
 //   - If there is scheduled maintenance, the words that maintenanceIndex describes.
 //   - If there are start dependencies, P words that say whether each part waits for one.
@@ -190,9 +190,10 @@ func (c *Coupled) AppendPartClocks(dst []Running, s Joint, i int) []Running {
 	isUp := s[i] == upState
 	for k, clock := range c.state(s, i).Clocks {
 		number := i*clocksPerPart + k
-		round := c.randomRoundOf(i, clock.To)
-		if isUp && round != nil { // the clock begins maintenance at random times
-			if c.mayTakeOut(s, i, round) {
+		// The clock may begin maintenance that happens at random times. It then runs only while that is allowed.
+		maintenance := c.randomRoundOf(i, clock.To)
+		if isUp && maintenance != nil {
+			if c.mayTakeOut(s, i, maintenance) {
 				dst = append(dst, Running{Clock: number, Law: clock.Law, Speed: 1})
 			}
 			continue
@@ -426,8 +427,8 @@ func (c *Coupled) firePart(s Joint, clock int) Joint {
 		c.reactToChange(s, next) // standbys and quorums begin their failovers and elections
 		maintenanceEnds := to == upState && c.randomRoundOf(i, int(s[i])) != nil
 		if maintenanceEnds {
-			c.reinstateFirst(next, i)
-			c.endReducedService(s, next)
+			c.reinstateFirst(next, i)    // after the last member's turn, the first member becomes active again
+			c.endReducedService(s, next) // a change of the active member ends any period of reduced service
 		}
 	}
 	c.advanceRounds(next) // scheduled maintenance may have been waiting for this change

@@ -21,7 +21,7 @@ type stack struct {
 	upAt        float64    // the share of requests that must succeed for the node to be up; see Target.UpAt
 	parts       []int      // for each part of the subsystem, its index in Coupled.Parts; None if it is always up
 	groups      []int      // for each node of the subsystem, its index in Coupled.Groups; None if it has none
-	timedGroups []int      // the elements of groups that are not None
+	timedGroups []int      // its standbys and electing quorums, that is, the elements of groups that are not None
 	sharesCache sync.Map   // caches the results of stackShares
 }
 
@@ -177,8 +177,8 @@ func (c *Coupled) conditionOfMember(s Joint, member member) Condition {
 	}
 	works := c.stackShares(s, member.stack).isAcceptable(member.upAt)
 	seemsToWork := works
-	if detected := c.apparentState(s, member.stack); detected != nil {
-		seemsToWork = c.stackShares(detected, member.stack).isAcceptable(member.upAt)
+	if apparent := c.apparentState(s, member.stack); apparent != nil {
+		seemsToWork = c.stackShares(apparent, member.stack).isAcceptable(member.upAt)
 	}
 	switch {
 	case !seemsToWork:
@@ -276,8 +276,8 @@ func (s *System) Stacked(node int) bool {
 // HasStacks reports whether c has a standby with a member that is a whole service (a stack), and not a single part.
 func (c *Coupled) HasStacks() bool { return slices.ContainsFunc(c.Groups, c.System.Stacked) }
 
-// StandbyOf returns the node of the standby that a target consists of, or None. It looks through calls and series that
-// have a single child. It also looks through the series that limits a standby's service after a failover.
+// StandbyOf returns the node of the standby that a target consists of, or None. The standby may be wrapped in calls, in
+// series with a single child, or in the series that models its reduced service (see [System.ReducedShare]).
 func (s *System) StandbyOf(t Target) int {
 	node := t.Node
 	for range s.Nodes { // bounded, in case the wrappers form a cycle

@@ -17,12 +17,23 @@ import (
 // At evenly spaced moments of the path, the run forces a failure, simulates the busy period that follows, and then
 // undoes it. Such a detour is a branch. Its weight is proportional to the rate of the forced failure.
 //
-// A branch repeats these steps (forced transitions: Lewis and Böhm, Nuclear Engineering and Design 77, 1984):
+// A branch begins with its forced failure, and then repeats these steps (forced transitions: Lewis and Böhm, Nuclear
+// Engineering and Design 77, 1984):
 //
 //  1. Simulate recoveries until the system is idle, as if nothing else could fail. This stretch is a segment. Count
 //     each state with its mean holding time, and calculate the probability of another failure in that state.
 //  2. Decide at random whether to end the branch (Russian roulette: Kahn 1956).
 //  3. Go back to one state of the segment, chosen in proportion to that probability, and force another failure there.
+//
+// For example, a branch fails one of three replicas and simulates its repair. It then goes back to a moment during that
+// repair, fails a second replica, and simulates both repairs.
+
+// A forcing is the number of failures that a branch must have before Russian roulette may end it. Each branch uses one
+// of several forcings. For example, some branches may end after their first failure, while others always get three.
+type forcing struct {
+	failures int
+	share    float64 // the share of the branches that use it
+}
 
 // branches holds the state of the current branch, and the totals of all branches of a run.
 type branches struct {
@@ -32,7 +43,7 @@ type branches struct {
 	longDraws       int            // the number of recovery times in this branch that were biased toward their tail
 	forcing         int            // this branch's [forcing], as an index of branching.forcings
 	survival        []float64      // by forcing: the probability that a branch with it survives the roulette this far
-	balanceWeight   float64        // 1 over the weighted mean of survival
+	balanceWeight   float64        // the factor on the weight that makes up for the roulette; see survivesRoulette
 	parts           []int32        // scratch: the parts that are failed
 	partners        partnerSet     // scratch: the parts that back up the failed parts
 	candidates      []candidate    // scratch
@@ -43,14 +54,15 @@ type branches struct {
 	afterFailure    []float64      // by target: the weighted seconds that branches have spent after it first went down
 	firstFailures   []float64      // by target: the total weight of the branches in which it goes down
 
-	// A failover can leave other standby members active when a branch ends. These fields count such branches. A stratum
-	// (leaders.go) and a placement (placements.go) each say which members are active.
+	// A branch may end with a different primary than it began with. Such a branch is a handover, and the following
+	// fields count the handovers. Each choice of active standby members has a number. The choice is called a stratum
+	// in leaders.go and a placement in placements.go.
 	strata     *strata        // nil if there are none
 	placements *placementPlan // if not nil, the branches estimate the rates between its placements instead
 	discovers  bool           // new strata or placements are added as they are met
 	from       int            // the stratum or placement in which the branches begin
-	flows      flowWeights    // of the branches that end in another stratum or placement
-	handovers  int            // the number of these branches
+	flows      flowWeights    // the weights of the handovers
+	handovers  int            // the number of handovers
 
 	// survivals is like flows, but has an entry for each target. That entry counts only the branches in which the
 	// target stayed up. survivals is nil if it is not wanted.
@@ -74,7 +86,7 @@ type moment struct {
 	now         float64 // the time at which the state began
 	rate        float64 // the total rate of all exponential events in the state
 	eventChance float64 // the probability that such an event occurs before the next timer expires
-	bias        float64 // the factor on the moment's probability in the biased draw
+	bias        float64 // its weight in the biased reservoir, divided by its weight in the natural one
 	focused     bool    // the branch is steered toward data loss, so short harmless failures are not forced
 }
 
@@ -110,14 +122,14 @@ func (x *process) runBranchesFrom(stratum int) {
 	}
 	x.warmUp(plan.sets, mustEndIdle) // simulate each set of interacting components until it is in its steady state
 	x.enterStratum(&plan.strata, stratum)
-	x.suspend(plan.strata.modules) // their rates count only within branches
+	x.suspend(plan.strata.modules) // these modules stand still on the idle path, and each branch resumes them
 	x.mergeTimers()
 	clear(b.afterFailure)
 	clear(b.firstFailures)
 	start, idle := x.followIdlePath()
 
 	sums := x.sums
-	first := x.answers.causes.mark() // where this run's charges to causes of downtime begin
+	firstCause := x.answers.causes.mark() // this run's records of the causes of downtime begin here
 	x.answers.flushInto(sums)
 	for t := range sums {
 		sums[t][idleSeconds] = idle
@@ -131,7 +143,7 @@ func (x *process) runBranchesFrom(stratum int) {
 		}
 	}
 	weigh(sums, weight)
-	x.answers.causes.weighSince(first, weight)
+	x.answers.causes.weighSince(firstCause, weight)
 }
 
 // followIdlePath simulates the idle path of one run, and begins the run's branches at evenly spaced moments. An event
@@ -156,8 +168,10 @@ func (x *process) followIdlePath() (start int32, idle float64) {
 		row := x.currentRow()
 
 		_, failureRate := x.totalRates(&plan.path)
-		wait := pathWait{failure: 1 / failureRate} // the mean time is enough unless the failure races against timers
-		if len(x.timedModules) > 0 && failureRate > 0 {
+		// Without timers, the next event is certain to be a failure, so its mean time will do. With timers, the time
+		// must be drawn to see which comes first.
+		wait := pathWait{failure: 1 / failureRate}
+		if hasTimers := len(x.timedModules) > 0; hasTimers && failureRate > 0 {
 			wait.failure *= x.stream.rng.ExpFloat64()
 		}
 		wait.expiry = x.nextExpiry - x.now
@@ -226,7 +240,8 @@ func (x *process) idleUntilEvent(row int32, schedule *branchSchedule, wait *path
 // is the total rate of the path's failures. If the event cannot be forced, firePathEvent first simulates a branch that
 // begins with it.
 //
-// It reports whether it fired an event. It fires none if it draws a wear-out failure from the exponential failures.
+// It reports whether it fired an event. It may fire none, because failureRate includes the wear-out failures. Those are
+// fired by their timers, so a draw that picks one is discarded.
 func (x *process) firePathEvent(row int32, wait *pathWait, failureRate float64) bool {
 	const naturalWeight = 1 // of an event that is not forced
 	plan := &x.p.branching
@@ -245,7 +260,7 @@ func (x *process) firePathEvent(row int32, wait *pathWait, failureRate float64) 
 		if x.transitions[transitionID].isWearOut { // a wear-out failure is fired by its timer instead
 			return false
 		}
-		if !x.p.isInitiator(module, x.transitions[transitionID].clock) {
+		if canBeForced := x.p.isInitiator(module, x.transitions[transitionID].clock); !canBeForced {
 			x.branchAt(row, naturalWeight, x.drawForcing(), func() { x.fire(module, transitionID) })
 		}
 		x.fire(module, transitionID)
@@ -287,11 +302,11 @@ const forcingStep = 0.5698402909980532
 // failureOffset and forcingOffset are the uniform random offsets of these two choices.
 func (x *process) nthBranch(row int32, n int, failureOffset, forcingOffset float64) {
 	plan := &x.p.branching
-	slot := n
-	// slot selects the first failure. If the path changes over time, shuffle the slots, so that each failure is equally
-	// likely at any point of it. Otherwise keep them in order. Repeats of the same failure are then adjacent, which
-	// saves evaluations.
-	if len(plan.path.modules) > 0 {
+	// The branches go through the possible first failures in order. Repeats of the same failure are then adjacent,
+	// which saves evaluations. But if the idle state changes during the run, some failures would meet only the early
+	// states, and others only the late ones. So the order is then shuffled.
+	slot := n // the branch's position in that order
+	if idleStateChanges := len(plan.path.modules) > 0; idleStateChanges {
 		slot *= shuffleStride
 	}
 	x.beginNthBranch(row, n, slot, failureOffset, forcingOffset, plan.interval)
@@ -307,16 +322,16 @@ func (x *process) beginNthBranch(row int32, n, slot int, failureOffset, forcingO
 	_, forcingQuantile := math.Modf(forcingOffset + float64(n)*forcingStep) // the fractional part
 	failureQuantile := (float64(slot%plan.branchesPerRun) + failureOffset) / float64(plan.branchesPerRun)
 	i := plan.firstFailure.at(failureQuantile)
-	o := &x.p.initiators[i]
-	m := &x.modules[o.module]
-	transitionID := x.failureByClock(m.rule, m.state, x.clockByRole(o))
+	failure := &x.p.initiators[i]
+	m := &x.modules[failure.module]
+	transitionID := x.failureByClock(m.rule, m.state, x.clockByRole(failure))
 	if transitionID == noTransition {
 		return
 	}
-	if rate := x.rateNow(o.module, transitionID); rate > 0 {
+	if rate := x.rateNow(failure.module, transitionID); rate > 0 {
 		// The weight is the expected number of these failures in gap seconds, divided by the probability of the draw.
 		weight := gap * rate / plan.firstFailure.share[i]
-		x.branchAt(row, weight, plan.forcingAt(forcingQuantile), func() { x.fire(o.module, transitionID) })
+		x.branchAt(row, weight, plan.forcingAt(forcingQuantile), func() { x.fire(failure.module, transitionID) })
 	}
 }
 
@@ -430,11 +445,11 @@ func (x *process) followBranch(row int32, weight float64) {
 		for i := range b.firstOutages { // add the segment's time after each first outage
 			b.afterFailure[b.firstOutages[i].target] += b.segmentTime - b.firstOutages[i].spent
 		}
-		total := natural.total // the weighted probability of one more failure in the segment
-		if !(total > 0) || x.stopped {
+		// natural.total is the probability of one more failure in the segment, times the absolute weight.
+		if canFailAgain := natural.total > 0; !canFailAgain || x.stopped {
 			return
 		}
-		chance := total / math.Abs(weight) // of one more failure
+		chance := natural.total / math.Abs(weight) // the probability of one more failure
 		if !b.survivesRoulette(x.p.branching.forcings, failures, chance, &x.stream) {
 			return
 		}
@@ -474,18 +489,21 @@ func (x *process) pickMoment(natural, biased *reservoir, bias float64) (at *mome
 	if !(biased.total > 0) {
 		return at, natural.total
 	}
-	share := biasedMomentShare
+	biasedShare := biasedMomentShare
 	if x.p.lossFocus != nil {
-		share = lossMomentShare
+		biasedShare = lossMomentShare
 	}
-	share *= bias * x.nextBiasFactor()
-	if x.stream.Float64() < share {
+	biasedShare *= bias * x.nextBiasFactor()
+	if x.stream.Float64() < biasedShare {
 		at = &biased.moment
 	}
-	// A moment with the weight p in natural has the weight p·at.bias in biased. So it is picked with the probability
-	// p·density, and its new weight is p/(p·density).
-	density := (1-share)/natural.total + share*at.bias/biased.total
-	return at, 1 / density
+	// Let p be the moment's weight in natural. Its weight in biased is then p·at.bias. Either reservoir could have
+	// supplied the moment, so it is picked with the probability
+	//
+	//	(1-biasedShare)·p/natural.total + biasedShare·p·at.bias/biased.total
+	//
+	// The new weight is p divided by that probability, and p cancels.
+	return at, 1 / ((1-biasedShare)/natural.total + biasedShare*at.bias/biased.total)
 }
 
 // followSegment simulates recoveries until the system is idle, as if nothing else could fail, and records the time and
@@ -499,18 +517,18 @@ func (x *process) pickMoment(natural, biased *reservoir, bias float64) (at *mome
 //     two failures, or are steered toward data loss.
 func (x *process) followSegment(row int32, weight float64, natural, biased *reservoir) float64 {
 	b := &x.branches
-	maxForced := x.p.branching.maxForced()
 	b.segmentTime = 0
 	b.likelihoodRatio = 1
 	noFailure := 1.0 // the probability that nothing else has failed in this segment
 	row = x.recordPassage(row, weight*b.balanceWeight)
 	for x.isBusy() && x.mayContinue() {
-		// freeRate is the rate of the events that occur naturally, and forcedRate that of the failures that are forced.
+		// Split the exponential events into two kinds. Free events, normally the recoveries, happen in this segment.
+		// Forced events, normally all failures, do not. One of them may begin the next segment.
 		recoveryRate, forcedRate := x.totalRates(&x.p.branching.all)
 		freeRate := recoveryRate
 		toExpiry := x.nextExpiry - x.now
-		// When the branch is steered toward data loss, short harmless (background) failures occur naturally. That
-		// requires that the state can end without a forced failure.
+		// A branch that is focused on data loss does not force short harmless failures. These background failures
+		// become free events. The focus applies only if a recovery or a timer can end the state.
 		focused := x.p.lossFocus != nil && (freeRate > 0 || !math.IsInf(toExpiry, 1))
 		var loss lossState
 		if focused {
@@ -526,26 +544,11 @@ func (x *process) followSegment(row int32, weight float64, natural, biased *rese
 		x.spend(row, stateWeight*meanStay)
 		b.segmentTime += stateWeight * meanStay
 
-		// The weighted probability that the next failure occurs in this state.
-		p := math.Abs(weight) * noFailure * eventChance * forcedRate / rate
-		if p > 0 {
-			at := moment{
-				undos:       len(x.undos),
-				now:         x.now,
-				rate:        rate,
-				eventChance: eventChance,
-				bias:        1 / p, // cancels p, so that the biased draw ignores how likely the moment is
-				focused:     focused,
-			}
-			if x.p.lossFocus != nil {
-				at.bias = loss.momentBias(maxForced)
-				biased.offer(&at, p*at.bias, &x.stream)
-			} else if maxForced > 2 {
-				failed := min(x.countRelevantFailures(), maxForced+1)
-				at.bias *= math.Pow(biasPerFailure, float64(failed))
-				biased.offer(&at, p*at.bias, &x.stream)
-			}
-			natural.offer(&at, p, &x.stream)
+		// The probability that the next forced failure occurs in this state, times the absolute weight.
+		failureWeight := math.Abs(weight) * noFailure * eventChance * forcedRate / rate
+		if failureWeight > 0 {
+			at := moment{undos: len(x.undos), now: x.now, rate: rate, eventChance: eventChance, focused: focused}
+			x.offerFailureMoment(&at, failureWeight, &loss, natural, biased)
 		}
 
 		// Go on to the next event that is not a forced failure.
@@ -575,6 +578,24 @@ func (x *process) followSegment(row int32, weight float64, natural, biased *rese
 		x.countHandover(weight * noFailure * b.balanceWeight)
 	}
 	return weight
+}
+
+// offerFailureMoment offers a moment to the two reservoirs of followSegment, and sets at.bias. weight is the moment's
+// weight in natural. loss is used only if branches are steered toward data loss.
+func (x *process) offerFailureMoment(at *moment, weight float64, loss *lossState, natural, biased *reservoir) {
+	maxForced := x.p.branching.maxForced()
+	at.bias = 1 / weight
+	switch {
+	case x.p.lossFocus != nil: // prefer the moments in which many copies of the data are destroyed
+		at.bias = loss.momentBias(maxForced)
+		biased.offer(at, weight*at.bias, &x.stream)
+	case maxForced > 2:
+		// The factor 1/weight cancels weight, so the weight in biased depends only on the number of failures.
+		failures := min(x.countRelevantFailures(), maxForced+1)
+		at.bias *= math.Pow(biasPerFailure, float64(failures))
+		biased.offer(at, weight*at.bias, &x.stream)
+	}
+	natural.offer(at, weight, &x.stream)
 }
 
 // holdingTime returns the mean seconds for which a state lasts, and the probability that an exponential event ends it.
@@ -655,14 +676,6 @@ func (x *process) nextBiasFactor() float64 {
 // freeDraws is the number of fully biased draws in a branch, for each failure of the largest forcing.
 const freeDraws = 5
 
-// A forcing is a number of failures that a branch is forced to have before Russian roulette may end it. Each branch
-// uses one of several forcings. Its weight is divided by the probability of surviving the roulette, averaged over all
-// forcings (balance heuristic: Veach and Guibas, SIGGRAPH 1995).
-type forcing struct {
-	failures int
-	share    float64 // the share of the branches that use it
-}
-
 // forcingAt returns an index of b.forcings. If u is uniform in [0, 1), each forcing is picked with its share as the
 // probability.
 func (b *branching) forcingAt(u float64) int {
@@ -679,27 +692,29 @@ func (b *branching) maxForced() int { return b.forcings[len(b.forcings)-1].failu
 const minSurvival = 0.25
 
 // survivesRoulette decides by Russian roulette whether a branch that has had the given number of failures gets another
-// one. chance is the true probability of another failure. It updates b.balanceWeight to keep the estimate unbiased.
+// one. chance is the true probability of another failure. It updates b.survival and b.balanceWeight.
 //
-// The branch always survives until it has the failures of its forcing. For the n-th failure beyond those, it survives
-// with the probability chance, but at least minSurvival/n².
+// The branch always survives until it has the failures of its forcing. To get its n-th extra failure, it must survive a
+// draw. It does so with the probability chance, but at least minSurvival/n².
 func (b *branches) survivesRoulette(forcings []forcing, failures int, chance float64, s *stream) bool {
-	mean := 0.0
-	own := 1.0 // the probability of surviving under this branch's forcing
+	// The surviving branches must make up for those that end, or the estimate would be biased. A branch with any of the
+	// forcings could have come this far. So divide the weight by the probability of surviving until now, averaged over
+	// all forcings (balance heuristic: Veach and Guibas, SIGGRAPH 1995).
+	meanSurvival := 0.0
+	ownSurvives := 1.0 // the probability of surviving this draw with the branch's own forcing
 	for i := range forcings {
 		survives := 1.0
-		beyondForced := float64(failures - forcings[i].failures + 1) // n in the formula above
-		if beyondForced > 0 {
-			survives = min(1, max(minSurvival/(beyondForced*beyondForced), chance))
+		if n := float64(failures - forcings[i].failures + 1); n > 0 { // the next failure is the n-th extra one
+			survives = min(1, max(minSurvival/(n*n), chance))
 		}
 		b.survival[i] *= survives
-		mean += forcings[i].share * b.survival[i]
+		meanSurvival += forcings[i].share * b.survival[i]
 		if i == b.forcing {
-			own = survives
+			ownSurvives = survives
 		}
 	}
-	b.balanceWeight = 1 / mean
-	return own == 1 || s.Float64() < own
+	b.balanceWeight = 1 / meanSurvival
+	return ownSurvives == 1 || s.Float64() < ownSurvives
 }
 
 // biasPerFailure sets how strongly the biased draw prefers moments with many failed components. Each relevant failure
@@ -774,17 +789,19 @@ func (x *process) fireRecovery(u float64) {
 		x.fire(module, x.drawTransition(s.firstRecovery, s.numRecoveries))
 		return
 	}
-	even := evenRaceShare * x.nextBiasFactor() // the share of the draws that ignore the rates
+	// Most draws pick a transition by its rate. The rest pick uniformly, so that the rare transitions occur too.
+	uniformShare := evenRaceShare * x.nextBiasFactor()
 	transitionID := s.firstRecovery
-	if x.stream.Float64() < even {
+	if x.stream.Float64() < uniformShare {
 		transitionID += int32(x.stream.rng.IntN(int(s.numRecoveries)))
 	} else {
 		transitionID = x.drawTransition(transitionID, s.numRecoveries)
 	}
-	// The mixture picks this transition with the probability (1-even)·rate/recoveryRate + even/numRecoveries. relative
-	// is that probability divided by the true one, rate/recoveryRate.
-	relative := 1 - even + even*s.recoveryRate/float64(s.numRecoveries)/x.transitions[transitionID].rate
-	x.branches.likelihoodRatio /= relative
+	// The true probability of the transition is p = rate/recoveryRate. It was drawn with the probability
+	// (1-uniformShare)·p + uniformShare/numRecoveries, which is oversampling times p.
+	rate := x.transitions[transitionID].rate
+	oversampling := 1 - uniformShare + uniformShare*s.recoveryRate/float64(s.numRecoveries)/rate
+	x.branches.likelihoodRatio /= oversampling
 	x.fire(module, transitionID)
 }
 

@@ -109,13 +109,13 @@ func promotesAnyMember(node *model.Node) bool {
 	return hasNoOtherOptions && (!promotionCanFail || w.Else != nil)
 }
 
-// mattersOnlyToStandby reports whether no node, reported service or other part depends on part. The standby that part
-// is a member of does not count, because the graph has no edges from the members of a standby.
+// mattersOnlyToStandby reports whether no node, target or other part depends on part, apart from its standby.
 func (p *program) mattersOnlyToStandby(part int) bool {
 	at := &p.graph.places[part]
-	if len(at.inside) > 0 { // other parts go down with it
+	if takesDownOthers := len(at.inside) > 0; takesDownOthers {
 		return false
 	}
+	// The graph does not list a standby among the parents of its members, so any parent is another node.
 	for _, leaf := range at.leaves {
 		if n := &p.graph.nodes[leaf]; len(n.parents) > 0 || len(n.targets) > 0 {
 			return false
@@ -191,15 +191,15 @@ func (c *countedStandby) warmUpTime() float64 {
 	return total
 }
 
-// entriesPerEvent is the number of entries in the state of a [countedStandby] that take as long to process as one event
-// of a small system. It is a rough value from BenchmarkCountedStandby.
+// entriesPerEvent converts the size of a [countedStandby]'s state to a cost. Processing this many entries takes about
+// as long as one event of a small system, according to BenchmarkCountedStandby.
 const entriesPerEvent = 0.5
 
 // extraCost estimates how much longer an event of the standby takes than an event of a small system. The unit is the
 // time of such a small event. member is the steady state of one member.
 //
-// The cost is proportional to the mean number of entries in the standby's state, because states with several entries
-// seldom recur and must be built anew.
+// The standby's state has an entry for each failed member that it must follow individually. States with several entries
+// seldom recur and must be built anew. So the cost is proportional to the mean number of entries.
 func (c *countedStandby) extraCost(member *equilibrium) float64 {
 	entries := float64(len(c.members)) * member.recovery / member.cycle // the mean number of failed members
 	if c.countsFailed {

@@ -19,7 +19,7 @@ type question struct {
 	verdict model.Verdict // the best verdict so far
 	at      float64       // for a measure over a given time, such as reliability: that time in seconds
 	study   *study        // the study that estimates the measure; nil if none can
-	fresh   *study        // a rare-event study (see freshstart.go), which may reach a verdict sooner; may be nil
+	fresh   *study        // a second study, which forces rare failures in a new system (freshstart.go); may be nil
 	source  *study        // the study that gave the verdict, which is study or fresh
 	target  int           // the index of the target in the study's program
 	limit   int           // for a requirement on windows: its index in the study's limits
@@ -103,8 +103,10 @@ func studyFor(r *model.Requirement, target scope, steadyState kind, regenerative
 	measure := r.Measure.Basis() // the measure that r.Measure is derived from
 	switch {
 	case isAboutWindows(r):
-		// A static part has only a probability of being up, so its downtime in a window is undefined.
-		hasNoStaticParts := target.hasMTTF || target.longRunOnly
+		// A static part has only a probability of being up, so its downtime in a window is undefined. A target without
+		// static parts has an MTTF, unless it counts only long outages.
+		countsOnlyLongOutages := target.longRunOnly
+		hasNoStaticParts := target.hasMTTF || countsOnlyLongOutages
 		return windows, hasNoStaticParts
 	case measure.TakesTime(), measure.OfData() && measure != model.MTTDL:
 		return mission, target.hasTimeMeasures() // runs from time 0 to the measure's time
@@ -136,8 +138,10 @@ func (s *simulation) planQuestions(p *program, processes []*process) error {
 		r := q.verdict.Requirement
 		target := slices.Index(p.targets, r.Target)
 		measure := r.Measure.Basis()
-		// A target can appear in several programs, because data loss and planned downtime are each compiled separately.
-		fitsProgram := measure.OfData() == p.isStoreData && (measure == model.Planned) == p.measuresPlannedDowntime()
+		// A target can have three programs: one for data loss, one for planned downtime, and one for all other
+		// measures. Skip the question unless p is the program for its measure.
+		asksDataLoss, asksPlanned := measure.OfData(), measure == model.Planned
+		fitsProgram := asksDataLoss == p.isStoreData && asksPlanned == p.measuresPlannedDowntime()
 		if target < 0 || !fitsProgram {
 			continue
 		}
@@ -219,8 +223,8 @@ func (q *question) judgeByFresh(sys *model.System, confidence float64) bool {
 	return q.isOpen()
 }
 
-// offer makes v, which comes from the given study, the verdict of q. But if v is undecided and another study gave the
-// present verdict, v replaces that verdict only if v has a narrower confidence interval.
+// offer proposes v, which the study from has found, as the verdict of q. A study can always replace its own verdict.
+// To replace the verdict of another study, v must be decided or have a narrower confidence interval.
 func (q *question) offer(v model.Verdict, from *study) {
 	width := func(v model.Verdict) float64 {
 		if v.Value == nil || !v.Value.Bounded {
@@ -228,8 +232,9 @@ func (q *question) offer(v model.Verdict, from *study) {
 		}
 		return v.Value.High - v.Value.Low
 	}
-	replacesOtherStudy := q.source != nil && q.source != from
-	if !replacesOtherStudy || v.Status != model.Undecided || width(v) < width(q.verdict) {
+	isFirstOrOwn := q.source == nil || q.source == from
+	isDecided := v.Status != model.Undecided
+	if isFirstOrOwn || isDecided || width(v) < width(q.verdict) {
 		q.verdict = v
 		q.source = from
 	}

@@ -105,16 +105,20 @@ type sample struct {
 // statistic is not 0, or fewer if a few runs dominate the sum.
 func (s sample) effectiveRuns(stat int) int {
 	n := s.nonzero[stat]
-	// Weighted runs can be dominated by a few at any sample size. Plain runs are checked only if there are enough.
+	// Branches have unequal weights, so a few runs can dominate a sample of any size. Plain runs have equal weights,
+	// and are checked only from fewRuns on.
 	mayBeDominated := (s.kind == steadyBranches && n > 0) || n >= fewRuns
 	if !mayBeDominated {
 		return n
 	}
-	// Compare the runs with a sample of exponential variables. byVariance is the size of such a sample that varies as
-	// much as the runs. byPeak is the size at which its largest value makes up the same share of the sum.
+	// Exponential variables are the standard for a well-behaved sample. Find the number of them that would look like
+	// the values x of the runs, in two ways:
+	//
+	//   - byVariance uses (Σx)²/Σx², which is about half the number of exponential variables.
+	//   - byPeak uses the share of Σx that comes from the largest x.
 	mean := s.mean[stat]
 	meanSquare := mean*mean + s.comoments[stat][stat]/s.runs
-	byVariance := 2 * s.runs * mean * mean / meanSquare // 2(Σx)²/Σx²
+	byVariance := 2 * s.runs * mean * mean / meanSquare
 	byPeak := exponentialSampleSize(s.peak[stat] / (s.runs * mean))
 	return min(n, max(1, int(byVariance)), max(1, int(byPeak)))
 }
@@ -160,9 +164,11 @@ func (s sample) odds(stat int) estimate {
 		restShare := s.unseenShare() // a bound on 1-p
 		return atLeast((1 - restShare) / restShare)
 	}
+	// The odds are the time that stat counts, divided by the rest of the time. hits counts the runs that show
+	// the rarer of the two.
 	hits := min(s.effectiveRuns(stat), s.belowLength[stat])
 	e := s.ratio(unitVector(stat), lengthMinus(stat), hits, varianceOfTimes)
-	// One or two branches say nothing about the weights of others.
+	// One or two branches say nothing about the weights of others. So also allow for what the runs may have missed.
 	if s.kind == steadyBranches && s.effectiveRuns(stat) <= 2 {
 		e.high = max(e.high, oddsOfShare(s.unseenShare()))
 	}
@@ -184,14 +190,15 @@ func (s sample) failedOdds() estimate {
 // times the run's length. transitLossAtEnd is the same for calls that are lost in transit.
 func (s sample) failedAtEnd() estimate {
 	e := s.probability(unservedAtEnd)
-	// An outage is partial if only some requests fail. A run that ends in one counts in both nonzero and belowLength.
-	// Any other run counts in exactly one of them.
+	// That estimate is right only if each run ends with all requests failing or none. Otherwise some run ends in a
+	// partial outage. Only such a run is counted both in nonzero and in belowLength.
 	somePartial := s.nonzero[unservedAtEnd]+s.belowLength[unservedAtEnd] != int(s.runs)
 	if somePartial {
 		e = s.odds(unservedAtEnd).mapIncreasing(shareOfOdds)
-		// Allow for rare outages that are larger than any that a run has ended in.
-		beyondPeak := max(0, 1-s.peak[unservedAtEnd]/s.mean[simulatedTime]) // how much larger the failing share can be
-		e.high = min(1, e.high+zeroCountBound(s.runs, s.confidence)*beyondPeak)
+		// Allow for a rare outage that no run has shown. If the worst run ended with 30% of the requests failing, such
+		// an outage could fail the other 70% too.
+		worstShare := s.peak[unservedAtEnd] / s.mean[simulatedTime]
+		e.high = min(1, e.high+zeroCountBound(s.runs, s.confidence)*max(0, 1-worstShare))
 	}
 	if s.nonzero[transitLossAtEnd] > 0 {
 		e = e.plus(s.odds(transitLossAtEnd).mapIncreasing(shareOfOdds))
@@ -235,21 +242,25 @@ func (s sample) ratio(a, b vector, hits int, minVariance float64) estimate {
 		return atMost(math.Inf(1))
 	}
 	value := meanA / meanB
-	var logGradient vector // by the delta method, log(a/b) has the variance of this combination
+	// The interval is based on the variance of log(a/b). By the delta method, that is the variance of
+	// a/meanA - b/meanB.
+	var logGradient vector
 	for i := range logGradient {
 		logGradient[i] = a[i]/meanA - b[i]/meanB
 	}
 	variance := s.variance(&logGradient)
-	if s.kind == steadyBranches { // counts are then sums of weights, and vary like times
-		minVariance = varianceOfTimes
-		wider := 1 + s.skewness(&a, &b)
-		variance *= wider * wider
+	if s.kind == steadyBranches {
+		minVariance = varianceOfTimes // each event has a random weight, so even a count varies like a total duration
+		skewFactor := 1 + s.skewness(&a, &b)
+		variance *= skewFactor * skewFactor
 	}
+	// The interval runs from value/f to value·f.
 	f := intervalFactor(s.moments, variance, hits, minVariance, s.confidence)
 	f = max(f, 1+s.minHalfWidth) * max(1, s.widening)
-	// Events that all runs may have missed would change the ratio by this factor.
-	missed := (meanA + a.dot(&s.unobserved)) / (meanB + b.dot(&s.unobserved)) / value
-	return estimate{value: value, low: value / f * min(1, missed), high: value * f * max(1, missed)}
+	// All runs may have missed some very rare events. Adding them would multiply the ratio by shift, so stretch the
+	// interval in that direction.
+	shift := (meanA + a.dot(&s.unobserved)) / (meanB + b.dot(&s.unobserved)) / value
+	return estimate{value: value, low: value / f * min(1, shift), high: value * f * max(1, shift)}
 }
 
 // skewness returns the fraction by which the interval of the ratio a/b must be widened because the statistics in a and
@@ -273,19 +284,21 @@ func (s sample) skewness(a, b *vector) float64 {
 // unseenShare returns the upper confidence bound on the share of time spent in a condition that no run has shown, such
 // as an outage.
 func (s sample) unseenShare() float64 {
-	// The condition cannot occur during idle time. Let x be the rest of the time in a run. Each run counts as
-	// E(x)²/E(x²) Bernoulli trials, which is one trial if x is constant.
-	meanBusy := s.mean[simulatedTime] - s.idleSeconds // E(x)
+	// The condition can occur only in busy time, which is the time of a run that is not known to be idle.
+	meanBusy := s.mean[simulatedTime] - s.idleSeconds
 	if meanBusy <= 0 {
 		return 0
 	}
+	// Each run is one trial that could have shown the condition. If the busy time x varies, the long runs make up most
+	// of it, and a run counts as only E(x)²/E(x²) trials.
 	trials := s.runs
 	if s.runs > 1 {
 		runLength := unitVector(simulatedTime)
-		variance := s.variance(&runLength) * s.runs // of x
-		trials /= 1 + variance/(meanBusy*meanBusy)  // the divisor is E(x²)/E(x)²
+		busyVariance := s.variance(&runLength) * s.runs
+		trials /= 1 + busyVariance/(meanBusy*meanBusy) // the divisor is E(x²)/E(x)²
 	}
-	return meanBusy / s.mean[simulatedTime] * zeroCountBound(trials, s.confidence)
+	busyShare := meanBusy / s.mean[simulatedTime]
+	return busyShare * zeroCountBound(trials, s.confidence)
 }
 
 // meanLife estimates the mean time from the start of a new system to its first outage, in seconds. It is 0 if the
@@ -359,28 +372,31 @@ func lengthMinus(stat int) (c vector) {
 const fewRuns = 30
 
 // intervalFactor returns f such that the confidence interval of a positive estimate x is from x/f to x·f. variance is
-// s², the variance of log x. m summarizes all runs, and hits is the effective number of runs that x comes from.
-// minVariance is varianceOfCounts or varianceOfTimes.
+// the observed variance of log x. m summarizes all runs, and hits is the effective number of runs that x comes from.
 //
-// Normally f is exp(t s), where t is the quantile of Student's t for hits runs, counting at least fewRuns of them.
-//
-// With fewer than fewRuns hits, the observed events may be similar by chance, so s² may be too small. It is then raised
-// to about minVariance/hits, and f is at least the quantile of the F distribution F(4/s², 4/s²). The logarithm of that
-// distribution has the variance s². For n exponential outages, this gives the exact F(2n, 2n) interval (Trivedi and
-// Bobbio, Reliability and Availability Engineering, 2017, section 10.2).
+// With fewer than fewRuns hits, the variance is taken to be at least about minVariance/hits. minVariance is
+// varianceOfCounts or varianceOfTimes.
 func intervalFactor(m *moments, variance float64, hits int, minVariance, confidence float64) float64 {
 	if math.IsInf(variance, 1) {
 		return variance
 	}
+	// Start with Student's t interval for log x. Its degrees of freedom come from the hits. They are counted as at
+	// least fewRuns, because fewer hits are handled below.
 	p := 0.5 + confidence/2
-	varianceRuns := min(m.runs, float64(max(hits, fewRuns))) // the number of runs that the variance comes from
-	f := math.Exp(studentQuantile(varianceRuns-1, p) * math.Sqrt(variance))
-	if hits < fewRuns && !math.IsInf(f, 1) {
-		floor := minVariance * (1 - float64(hits)/m.runs) / float64(hits) // 0 if every run is a hit
-		// Below 1e-8, F is nearly normal and its quantile does not converge.
-		if s := max(variance, floor); s > 1e-8 {
-			f = max(f, distuv.F{D1: 4 / s, D2: 4 / s}.Quantile(p))
-		}
+	degrees := min(m.runs, float64(max(hits, fewRuns))) - 1
+	f := math.Exp(studentQuantile(degrees, p) * math.Sqrt(variance))
+	if hits >= fewRuns || math.IsInf(f, 1) {
+		return f
+	}
+
+	// A few events may be similar by chance, so the observed variance may be too small.
+	floor := minVariance * (1 - float64(hits)/m.runs) / float64(hits) // 0 if every run is a hit
+	v := max(variance, floor)
+	// Use the distribution F(4/v, 4/v), whose logarithm has the variance v. For n exponential outages, this gives the
+	// exact F(2n, 2n) interval (Trivedi and Bobbio, Reliability and Availability Engineering, 2017, section 10.2).
+	const nearlyNormal = 1e-8 // for a smaller v, F is nearly normal and its quantile does not converge
+	if v > nearlyNormal {
+		f = max(f, distuv.F{D1: 4 / v, D2: 4 / v}.Quantile(p))
 	}
 	return f
 }

@@ -22,7 +22,7 @@ import (
 type equilibrium struct {
 	share         []float64 // by state: its probability
 	ages          []*ageLaw // by state; nil where the age does not matter
-	cycle         float64   // the mean time from new until new again or absorbed, in seconds
+	cycle         float64   // the mean seconds from new until new again, or until absorbed if absorbs is set
 	recovery      float64   // the part of cycle in which it is not fully operational
 	movesPerCycle float64   // the mean number of transitions in a cycle
 	absorbs       bool      // it is eventually absorbed, for example because it is never repaired
@@ -48,8 +48,8 @@ func newEquilibrium(states []model.State) *equilibrium {
 			e.recovery += timeIn[i]
 		}
 	}
-	total := sum(absorbedIn)
-	if canBeAbsorbed := total > 0; !canBeAbsorbed {
+	absorbChance := sum(absorbedIn) // the probability of being absorbed before it returns to state 0
+	if canBeAbsorbed := absorbChance > 0; !canBeAbsorbed {
 		e.share = normalize(timeIn)
 		return e
 	}
@@ -57,9 +57,10 @@ func newEquilibrium(states []model.State) *equilibrium {
 	// probabilities of being absorbed in them.
 	e.share = normalize(absorbedIn)
 	e.absorbs = true
-	e.cycle /= total
-	e.recovery /= total
-	e.movesPerCycle /= total
+	// The sums so far are for one visit to state 0. There are 1/absorbChance such visits on average until absorption.
+	e.cycle /= absorbChance
+	e.recovery /= absorbChance
+	e.movesPerCycle /= absorbChance
 	return e
 }
 
@@ -136,6 +137,7 @@ func newAgeLaw(laws []dist.Law) *ageLaw {
 		return nil
 	}
 	a := &ageLaw{laws: laws}
+	// Build the staircase. Its steps meet at the knots, and each step is as high as S at its left end.
 	knots := []float64{0}
 	for _, l := range a.laws {
 		knots = append(knots, survivalKnots(l)...)
@@ -143,7 +145,7 @@ func newAgeLaw(laws []dist.Law) *ageLaw {
 	slices.Sort(knots)
 	area := 0.0
 	for i, x := range slices.Compact(knots) {
-		if i > 0 {
+		if i > 0 { // the previous step ends at x
 			area += a.tops[i-1] * (x - a.steps[i-1])
 			a.areas = append(a.areas, area)
 		}
@@ -202,8 +204,8 @@ const (
 type warmUp struct {
 	time    float64 // the planned time, in seconds
 	events  float64 // the expected number of events in it
-	longest float64 // the longest time that the allowed effort permits
-	cut     bool    // time is shorter than the components need to forget their ages
+	longest float64 // the limit on time that keeps the number of events affordable
+	cut     bool    // the limit has made time shorter than the components need
 }
 
 // planWarmUps fills p.warmUps with the length of each set's warm-up. Normally that is warmCycles times the set's
@@ -290,8 +292,8 @@ func (p *program) longestBadDeploy() float64 {
 	return longest
 }
 
-// shiftRelaxationTime estimates the seconds in which the repairs that wait for working hours forget the start of a run.
-// It is the longest mean time of such a repair, plus the sum of those that may queue behind each other.
+// shiftRelaxationTime estimates the seconds until the repairs that wait for working hours reach their steady state.
+// It adds two times: that of the slowest such repair, and that of doing all repairs that may queue one after the other.
 func (p *program) shiftRelaxationTime() float64 {
 	var slowest, queue float64
 	for i := range p.parts {
@@ -329,28 +331,12 @@ func (p *program) relaxationTime(set *model.Coupled) float64 {
 		}
 	}
 	for i, part := range set.Parts {
-		r := p.parts[part].equilibrium
-		cycle := r.cycle
-		own := &p.sys.Parts[part]
-		failsOnlyToStart := own.Start() != model.None && len(own.Modes) == 1 // Start is the mode "fails to start"
-		if failsOnlyToStart {
-			cycle = r.recovery
+		steady := p.parts[part].equilibrium
+		if !steady.absorbs {
+			queue += steady.recovery
 		}
-		if r.absorbs {
-			cycle *= absorptionFactor
-		} else {
-			queue += r.recovery
-		}
-		// A role is the part's membership in one of the set's standbys or quorums.
-		for _, role := range set.Ties[i].Roles {
-			// Cold and warm spares age mostly while they are active. They take turns, so their cycles add up.
-			n := &p.sys.Nodes[set.Groups[role.Group]]
-			agesSlowlyAsSpare := n.Kind == model.Standby && n.Waiting.Rate < 1
-			if agesSlowlyAsSpare {
-				cycle *= float64(len(n.Children))
-			}
-		}
-		isMemoryless := !r.absorbs && !inGroup[part] && !anyHasMemory(p.statesOf(part)[0].Laws()...)
+		cycle := p.adjustedCycle(set, i)
+		isMemoryless := !steady.absorbs && !inGroup[part] && !anyHasMemory(p.statesOf(part)[0].Laws()...)
 		if isMemoryless {
 			slowestMemoryless = max(slowestMemoryless, cycle)
 		} else {
@@ -361,10 +347,33 @@ func (p *program) relaxationTime(set *model.Coupled) float64 {
 	return max(slowest, min(slowestMemoryless, idleRecoveries*queue)) + queue
 }
 
+// adjustedCycle returns the seconds that relaxationTime allows for one cycle of set.Parts[i]. For most components, that
+// is the mean time from one repair to the next.
+func (p *program) adjustedCycle(set *model.Coupled, i int) float64 {
+	part := &p.sys.Parts[set.Parts[i]]
+	steady := p.parts[set.Parts[i]].equilibrium
+	cycle := steady.cycle
+	canFailToStart := part.Start() != model.None
+	if failsOnlyToStart := canFailToStart && len(part.Modes) == 1; failsOnlyToStart {
+		cycle = steady.recovery
+	}
+	if steady.absorbs {
+		cycle *= absorptionFactor
+	}
+	// Cold and warm spares age mostly while they are active. The members take turns, so their cycles add up.
+	for _, membership := range set.Ties[i].Roles {
+		group := &p.sys.Nodes[set.Groups[membership.Group]]
+		if isColdOrWarm := group.Kind == model.Standby && group.Waiting.Rate < 1; isColdOrWarm {
+			cycle *= float64(len(group.Children))
+		}
+	}
+	return cycle
+}
+
 // mixingTime estimates the time, in seconds, in which the system forgets that it started new. It covers the state that
 // remains while no recovery is under way: ages, active members and calendars.
 func (p *program) mixingTime() float64 {
-	// No other sets have such state.
+	// Only the sets on the idle path and the stratified sets keep any state while no recovery is under way.
 	return p.mixingTimeOf(slices.Concat(p.branching.sets, p.branching.strata.sets))
 }
 

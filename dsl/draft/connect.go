@@ -146,35 +146,37 @@ func (u *update) handleRemoved() {
 	if u.topology.Platform == topology.Unknown {
 		return // a call that is missing from traces may still exist
 	}
-	now := map[string]map[string]bool{} // the current callees of each service
+	calleesNow := map[string]map[string]bool{} // by caller
 	for _, s := range u.topology.Services {
-		calls := map[string]bool{}
+		callees := map[string]bool{}
 		for _, c := range s.Calls {
-			calls[u.nameOf(c.To)] = true
+			callees[u.nameOf(c.To)] = true
 		}
-		now[u.nameOf(s.Name)] = calls
+		calleesNow[u.nameOf(s.Name)] = callees
 	}
-	for _, was := range u.record.order {
-		b := u.find(was.name)
+	for _, recorded := range u.record.order { // the services as the last import saw them
+		caller := recorded.name
+		b := u.find(caller)
 		if b == nil {
 			continue
 		}
-		if now[was.name] == nil {
+		if calleesNow[caller] == nil {
 			u.report("%s is no longer in %s. Delete it from the model if it is gone for good.",
-				was.name, u.topology.Source())
+				caller, u.topology.Source())
 			continue
 		}
-		for _, to := range was.calls {
-			stillCalled := now[was.name][to] || u.otherCalls[callPair{caller: was.name, callee: to}]
-			inModel := b.words[to]
+		for _, callee := range recorded.calls {
+			inOtherImport := u.otherCalls[callPair{caller: caller, callee: callee}]
+			stillCalled := calleesNow[caller][callee] || inOtherImport
+			inModel := b.words[callee] // the caller's declaration mentions the callee
 			if stillCalled || !inModel {
 				continue
 			}
-			if removed := u.removeCall(b, to); removed {
-				u.report("Removed `needs %s` from %s.", to, was.name)
+			if removed := u.removeCall(b, callee); removed {
+				u.report("Removed `needs %s` from %s.", callee, caller)
 			} else {
 				u.report("%s no longer calls %s, but the model still has this dependency. Remove it by hand.",
-					was.name, to)
+					caller, callee)
 			}
 		}
 	}

@@ -61,10 +61,11 @@ func (d *drafter) instanceBaseName(s *topology.Service) string {
 	if s.Alone { // nothing moves it to another node
 		name += "-not-moved"
 	}
-	if c := scheduleOf(s); c.neverEvicted {
+	// These settings say when Kubernetes moves the pod off a failed node.
+	if eviction := scheduleOf(s); eviction.neverEvicted {
 		name += "-not-evicted"
-	} else if c.movedAfter > 0 {
-		name += "-moved-after-" + seconds(c.movedAfter)
+	} else if eviction.movedAfter > 0 {
+		name += "-moved-after-" + seconds(eviction.movedAfter)
 	}
 	if plusStartDelay(s) != "" {
 		name += "-ready-after-" + seconds(s.Readiness.InitialDelay)
@@ -90,14 +91,15 @@ func (d *drafter) hangClause(s *topology.Service, plusDelay string) (clause, suf
 	if s.StaysDown && d.topology.Platform == topology.Kubernetes {
 		restart = d.param("noticed") // a probe stops the container, but nothing starts it again
 	}
+	livenessSeconds, readinessSeconds := s.Detect, s.Unready // the time each probe needs to detect a hang; 0 if none
 	switch {
-	case s.Detect > 0: // it has a liveness probe
-		if s.Detect > slowProbe {
+	case livenessSeconds > 0:
+		if livenessSeconds > slowProbe {
 			suffix = "-slowly-probed"
 		}
 		clause = fmt.Sprintf("fails silent every %s detect %s repair %s  # hangs until the liveness probe restarts it",
 			d.param("hang"), d.livenessDetection(s), restart+plusDelay)
-	case s.Unready > 0: // it has only a readiness probe, which becomes the health check of the service
+	case readinessSeconds > 0: // the readiness probe becomes the health check of the service
 		suffix = "-without-liveness"
 		clause = fmt.Sprintf("hangs every %s for %s  # without a liveness probe, only a person restarts it",
 			d.param("hang"), d.param("noticed"))

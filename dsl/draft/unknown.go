@@ -189,7 +189,7 @@ func listWithUnnamed(items []string, unnamed int) string {
 func (u *update) isConnected(name string) bool {
 	for _, blocks := range u.blocks {
 		for _, b := range blocks {
-			if b.words[name] && u.hasCallInvolving(b, name) {
+			if u.hasCallInvolving(b, name) {
 				return true
 			}
 		}
@@ -197,11 +197,12 @@ func (u *update) isConnected(name string) bool {
 	return false
 }
 
-// hasCallInvolving reports whether b is a service with a dependency. b must mention the given name. If b is itself the
-// service with that name, the dependencies on its own infrastructure do not count.
+// hasCallInvolving reports whether b is a service that mentions name and has a dependency. If b is itself the service
+// with that name, the dependencies on its own infrastructure do not count.
 func (u *update) hasCallInvolving(b *block, name string) bool {
 	s, isService := b.statement.(*syntax.Service)
-	if !isService {
+	mentionsName := b.words[name]
+	if !isService || !mentionsName {
 		return false
 	}
 	if syntax.Has[*syntax.Uses](s.Clauses) {

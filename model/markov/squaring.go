@@ -76,17 +76,18 @@ func (p *squaring) add(prob, time blas64.General) {
 	n := prob.Rows
 	dt := p.span(len(p.prob))
 	for i := range n {
-		row := prob.Data[i*n : (i+1)*n]
-		flushTiny(row)
-		// If the state is seldom left, correct only the diagonal, so that the small entries keep their digits.
-		if others := sum(row[:i]) + sum(row[i+1:]); others < 0.5 {
-			row[i] = 1 - others
+		probRow := prob.Data[i*n : (i+1)*n]
+		flushTiny(probRow)
+		// If the chain most likely stays in state i, correct only the probability of staying. The small entries then
+		// keep their digits. Otherwise scale the whole row.
+		if leaves := sum(probRow[:i]) + sum(probRow[i+1:]); leaves < 0.5 {
+			probRow[i] = 1 - leaves
 		} else {
-			scale(row, 1/(row[i]+others))
+			scale(probRow, 1/(probRow[i]+leaves))
 		}
-		row = time.Data[i*n : (i+1)*n]
-		flushTiny(row)
-		scale(row, dt/sum(row))
+		timeRow := time.Data[i*n : (i+1)*n]
+		flushTiny(timeRow)
+		scale(timeRow, dt/sum(timeRow))
 	}
 	p.prob = append(p.prob, prob)
 	p.time = append(p.time, time)
@@ -130,9 +131,11 @@ func (p *squaring) advance(m *Moment, dt float64) (relErr float64, err error) {
 	if err := p.extendTo(dt); err != nil {
 		return 0, err
 	}
-	// A probability exp(-x) is off by about x rounding errors. Here x is at most the expected number of jumps.
+	// Some probabilities decay like exp(-x), where x is at most the expected number of jumps. One rounding error in x
+	// changes exp(-x) by about x rounding errors.
 	const underflowExponent = 700 // exp(-x) underflows for a larger x
-	relErr = min(p.base.jumpRate*dt, underflowExponent) * roundoff
+	expectedJumps := p.base.jumpRate * dt
+	relErr = min(expectedJumps, underflowExponent) * roundoff
 	for k := len(p.prob) - 1; k >= 0; k-- {
 		span := p.span(k)
 		if dt < span {

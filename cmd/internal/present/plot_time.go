@@ -147,8 +147,8 @@ func leastAvailable(ctx context.Context, sys *model.System, opts analytic.Option
 	if err != nil {
 		return nil, err
 	}
-	// risk is the sort key. It is the unavailability, which is 1 for a target that is never repaired. Such a target
-	// also gets its chance of failing during the mission added, to break the tie.
+	// The targets are sorted by risk, which is normally the unavailability. But all unrepaired targets have the
+	// unavailability 1. To break that tie, their risk also includes the chance of failing during the mission.
 	risk := map[string]float64{}
 	var unrepaired []string
 	for _, r := range found.Results {

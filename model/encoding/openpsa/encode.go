@@ -79,20 +79,20 @@ func (e *encoder) addGates() {
 	children := func(node int) []int { return s.Nodes[node].Children }
 	order := postorder(roots, children, e.refuseCycle)
 
-	parents := map[int]int{} // the number of nodes and targets that use each node
+	users := map[int]int{} // by node: the number of nodes and targets that use it
 	for _, node := range roots {
-		parents[node]++
+		users[node]++
 	}
 	for _, node := range order {
 		for _, child := range s.Nodes[node].Children {
-			parents[child]++
+			users[child]++
 		}
 	}
-	// A node that only one target uses takes the name of that target.
-	top := map[int]string{}
+	// If a target is the only user of its node, one gate serves both, and takes the name of the target.
+	targetNames := map[int]string{} // by node
 	for i, node := range roots {
-		if parents[node] == 1 {
-			top[node] = e.targets[i]
+		if users[node] == 1 {
+			targetNames[node] = e.targets[i]
 		}
 	}
 	for _, node := range order {
@@ -101,12 +101,13 @@ func (e *encoder) addGates() {
 			e.failureOfNode[node] = e.partFailure(n.Part)
 			continue
 		}
-		name, isTop := top[node]
-		if !isTop {
+		name, hasTargetName := targetNames[node]
+		if !hasTargetName {
 			name = e.names.unique(identifier(n.Name))
 		}
 		e.failureOfNode[node] = e.define(name, label(n.Title, n.Name, name), e.nodeFailure(n, name))
 	}
+	// Every other target gets a gate that only refers to the failure of its node.
 	for i, t := range s.Targets {
 		f := e.failureOfNode[t.Node]
 		name := e.targets[i]
@@ -291,9 +292,11 @@ func (e *encoder) checkGroup(n *model.Node) {
 }
 
 // mixFailure returns the formula for the failure of n, a node that sends each request to one of its branches at
-// random. branches holds their failures. A request takes the first branch with the probability of its share, and
-// otherwise chooses among the remaining branches in the same way. Each choice is a basic event named after name.
+// random. branches holds their failures. It adds basic events and gates, whose names start with name.
 func (e *encoder) mixFailure(n *model.Node, name string, branches []formula) formula {
+	// Basic events are independent, so the choice becomes a series of yes-or-no events. With the shares 50%, 30% and
+	// 20%, a request takes the first branch with the probability 50/100. Otherwise it takes the second with the
+	// probability 30/50, and otherwise the third. The loop builds this nested formula from the last branch outward.
 	last := len(branches) - 1
 	f := branches[last]
 	remaining := n.Shares[last].P // the total share of branches[i:]

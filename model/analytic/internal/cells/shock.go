@@ -6,8 +6,8 @@ import (
 	"nines/model/dist"
 )
 
-// manyOutcomes limits the number of outcomes of a shock whose parts stay together in one cell. An outcome is the set of
-// parts that one strike fails. For example, a shock on eight different parts has 256 outcomes.
+// manyOutcomes is the number of outcomes above which the parts that a shock strikes are too many for one cell. An
+// outcome is the set of parts that fail in one strike. For example, a shock on eight different parts has 256 outcomes.
 const manyOutcomes = 256
 
 // sharedShocks returns the indexes of the shocks that several cells should share, because a single cell for all the

@@ -14,7 +14,8 @@ import (
 // This file lists the recent histories of the failure domains, and calculates the state of each [Cell] after each
 // history. Similar histories are merged to keep their number small. The package comment describes the method.
 //
-// A parameter named "at" is a joint state of the domains: at[d] is the state of domain d.
+// A parameter named "at" is a joint state of the domains: at[d] is the state of domain d. Identical cells have the same
+// [Kind], and share one distribution.
 
 // minHistoryProbability limits the work on rare joint states of the domains. If a state is less likely than this, the
 // events that led to it are ignored.
@@ -23,7 +24,7 @@ const minHistoryProbability = 1e-7
 // A Detail says how finely the histories of the domains are distinguished. The history matters because it decides
 // where the primary of each database is, and so which databases fail over when a zone fails.
 type Detail struct {
-	eventsWithoutAge int     // how many older events a history records without the time since they happened
+	eventsWithoutAge int     // the number of older events that a history records only by their order, not their time
 	mergeTolerance   float64 // the largest mergeError at which two histories are merged
 }
 
@@ -102,7 +103,7 @@ func (e *Environment) afterMove(before domainState, domain int, m Move, timedEve
 // A history is one way in which the domains reached their present states.
 type history struct {
 	weight float64     // its probability, given those states
-	cells  [][]float64 // by kind of cell: its state distribution, given the present states of the domains around it
+	cells  [][]float64 // by kind of cell: its distribution over the states that match those of the domains
 }
 
 // eachHistory calls visit for each history that has the given number of events and leaves the domains in the state at.
@@ -112,15 +113,16 @@ type history struct {
 // If no event is to be followed, or the joint state is very unlikely, eachHistory visits a single history with each
 // cell in its steady state. The cells of a history are valid only until visit returns.
 func (e *Environment) eachHistory(at []int, events int, visit func(history)) {
-	// total is the rate at which events occur going back in time, so the time since the last one is exponential.
-	arrivals, total := e.lastEvents(at)
-	if events == 0 || total == 0 || e.probabilityOf(at) < minHistoryProbability {
+	// Work backward: a history is a last event, the age of that event, and a shorter history before it.
+	lastEvents, totalRate := e.lastEvents(at)
+	if events == 0 || totalRate == 0 || e.probabilityOf(at) < minHistoryProbability {
 		visit(history{weight: 1, cells: e.steadyDistributions(at)})
 		return
 	}
-	// ages and weights are a quadrature over the time since the last event. The cells need a transition matrix for that
-	// time: either one averaged over all ages (means), or one for each age (byAge).
-	ages, weights := ageQuadrature(total, e.firstChange)
+	// The age of the last event is exponential with totalRate. ages and weights are a quadrature for that distribution.
+	// Transition matrices carry the cells from the event to the present. There is either one for each age (byAge), or
+	// one that is averaged over all ages (means).
+	ages, weights := ageQuadrature(totalRate, e.firstChange)
 	var means []blas64.General   // by kind of cell
 	var byAge [][]blas64.General // by age, and then by kind of cell
 	ignoreAge := events <= e.eventsWithoutAge
@@ -130,14 +132,14 @@ func (e *Environment) eachHistory(at []int, events int, visit func(history)) {
 		byAge = e.matricesIn(at, ages)
 	}
 	scratch := e.newDistributions(at) // visit must copy what it keeps
-	for _, a := range arrivals {
-		for _, older := range e.mergedHistories(a.stateBefore, events-1) {
+	for _, last := range lastEvents {
+		for _, older := range e.mergedHistories(last.stateBefore, events-1) {
 			if e.ctx.Err() != nil {
 				return
 			}
-			start := e.afterEvent(older.cells, a.domain, a.stateBefore, at)
-			// The probability that a was the last event, times that of the history before it.
-			prob := a.rate / total * older.weight
+			start := e.afterEvent(older.cells, last.domain, last.stateBefore, at)
+			// The probability that this event was the last, times that of the history before it.
+			prob := last.rate / totalRate * older.weight
 			// For an older event, average over the time since it happened.
 			if ignoreAge {
 				effort.Spend(e.ctx, e.work) // count the step against the work budget
@@ -249,12 +251,14 @@ func (e *Environment) mergedHistories(at []int, events int) []history {
 // the distributions just before the move. before and now are the states of all domains before and after it.
 func (e *Environment) afterEvent(cells [][]float64, domain int, before, now []int) [][]float64 {
 	d := e.domains[domain]
-	// A shock is represented as a domain with a single state.
-	isShock := len(d.Pi) == 1
+	// A shock is stored as a domain with a single state. Its only move is a strike, which leads back to that state.
+	numStates := len(d.Pi)
+	isShock := numStates == 1
 	after := make([][]float64, len(cells))
 	for i, c := range e.kinds {
 		if isShock {
-			after[i] = c.afterStrike(cells[i], c.surroundingsIn(now), domain, d.Moves[0].Rate)
+			strikeRate := d.Moves[0].Rate
+			after[i] = c.afterStrike(cells[i], c.surroundingsIn(now), domain, strikeRate)
 		} else {
 			after[i] = c.afterJump(cells[i], c.surroundingsIn(before), c.surroundingsIn(now))
 		}
@@ -324,9 +328,11 @@ func nearestOf[T any](all []T, errorOf func(*T) float64) (nearest *T, least floa
 }
 
 // mergeError bounds the error of replacing two scenarios of weights a and b by their weighted mean. distance is the
-// total variation distance between their distributions, summed over all cells. Every probability is linear in the
-// distribution of each cell, so only second-order terms are lost.
+// total variation distance between their distributions, summed over all cells.
 func mergeError(a, b, distance float64) float64 {
+	// The first scenario moves by distance·b/(a+b), and the second by distance·a/(a+b). Every probability is linear in
+	// the distribution of each cell, so the first-order changes cancel. The squares of the two moves remain. Weighted
+	// by a and b, they add up to distance²·ab/(a+b).
 	return a * b / (a + b) * min(1, distance*distance)
 }
 

@@ -12,8 +12,9 @@ import (
 	"nines/model/analytic/internal/structure"
 )
 
-// An [equivalentPart] is treated as independent of the rest of the system. That is wrong if, for example, the tolerated
-// dependency and its caller are in the same zone. This file finds such overlaps and bounds the resulting error.
+// A dependency with `tolerates` is solved by itself, and then replaced by an [equivalentPart] that fails independently
+// of the rest of the system. That independence is wrong if, for example, the dependency and its caller are in the same
+// zone. An outage of the zone is then counted twice. This file finds such overlaps and bounds the resulting error.
 
 // A failureSource is one thing that can make a subsystem fail: a part, a shock or the bad deploys of a service.
 type failureSource struct {
@@ -100,7 +101,7 @@ func (w *Rewriting) equivalentsOf(t model.Target) (all, overlapping []*equivalen
 		}
 		maps.Copy(sources, x.failureSources)
 	}
-	// The bounds of boundOverlaps do not cover the recovery tails of the shared parts.
+	// A tail is the time that `recovers in` adds to each outage. The bounds of boundOverlaps do not cover that time.
 	if i := slices.IndexFunc(all, isTail); i >= 0 && overlapping != nil {
 		return nil, nil, structure.Refusef(
 			"`recovers in` is used on %s, and the dependencies of %s share components or failure domains",
@@ -119,17 +120,14 @@ func errOverlap(x *equivalentPart, t model.Target) error {
 // boundOverlaps bounds the downtime that is counted twice because the parts in overlapping are treated as independent
 // of the rest of t. It stores the bound for each part in the part's overlap field. It calls evaluate to solve variants
 // of the system. It returns an error if the method does not apply to t, or if evaluate gives no bounds.
-//
-// Let A mean that the replaced subsystem is down, and B that the rest of t is down, both with nothing tolerated. The
-// bound is P(A and B) = P(A) + P(B) - P(A or B). The same formula bounds the frequency.
 func (w *Rewriting) boundOverlaps(t *Target, overlapping []*equivalentPart, evaluate Evaluator) (err error) {
 	const maxOverlapping = 8 // each costs two evaluations
 	refusal := errOverlap(overlapping[0], t.Target)
 	if t.UpAt > 0 || len(overlapping) > maxOverlapping || t.Weekly || !w.inSeries(t) {
 		return refusal
 	}
-	// down bounds the outages of node if nothing is tolerated. perfectNode is a node that is assumed never to fail, or
-	// model.None. The first error is kept in err.
+	// down returns bounds on the outages of node if nothing is tolerated. perfectNode is a node that is assumed never
+	// to fail, or model.None. The first error is kept in err.
 	down := func(node, perfectNode int) (low, high outside.Spell) {
 		r, evalErr := evaluate(w.withoutTolerance(t.Name, node, perfectNode))
 		low, high, known := downBounds(r)
@@ -138,15 +136,21 @@ func (w *Rewriting) boundOverlaps(t *Target, overlapping []*equivalentPart, eval
 		}
 		return low, high
 	}
-	either, _ := down(t.Node, model.None) // a lower bound on P(A or B)
+	// Downtime is counted twice while both the dependency that x replaces and the rest of t are down. They are in
+	// series, so t is down while either is. For the share of time and for the frequency alike,
+	//
+	//	bothDown = dependencyDown + restDown - eitherDown
+	//
+	// To get an upper bound, add the upper bounds and subtract the lower bound.
+	eitherDown, _ := down(t.Node, model.None)
 	for _, x := range overlapping {
-		_, own := down(x.node, model.None) // an upper bound on P(A)
-		_, rest := down(t.Node, x.node)    // an upper bound on P(B)
-		both := sum(own, rest).Minus(either)
-		all := x.outages.total()
-		// The overlap cannot exceed all outages of x. both.Rate is per year, and the other rates are per second.
-		x.overlap.Share = max(x.overlap.Share, min(both.Share, all.Share))
-		x.overlap.Rate = max(x.overlap.Rate, min(both.Rate/model.Year, all.Rate))
+		_, dependencyDown := down(x.node, model.None)
+		_, restDown := down(t.Node, x.node)
+		bothDown := sum(dependencyDown, restDown).Minus(eitherDown)
+		limit := x.outages.total() // the overlap cannot exceed all outages of x
+		// bothDown.Rate is per year, and the other rates are per second.
+		x.overlap.Share = max(x.overlap.Share, min(bothDown.Share, limit.Share))
+		x.overlap.Rate = max(x.overlap.Rate, min(bothDown.Rate/model.Year, limit.Rate))
 		x.settlingTime = math.Inf(1) // the time to reach the steady state is unknown
 	}
 	return err
