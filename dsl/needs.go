@@ -84,8 +84,8 @@ func (b *builder) namesOneMember(ref *syntax.Ref) bool {
 // with `tolerates` or `recovers in`.
 func (b *builder) buildNeed(sym *symbol, need *syntax.Need) int {
 	node := b.buildChild(need.X)
-	switched := need.Switch != nil || need.Detect != nil // the dependency has a failover
-	if switched {
+	hasFailover := need.Switch != nil || need.Detect != nil
+	if hasFailover {
 		node = b.buildFailover(node, need.X, need.Detect, need.Switch, need.Hits)
 	}
 	if need.Via != nil && need.Tolerates != nil {
@@ -100,7 +100,7 @@ func (b *builder) buildNeed(sym *symbol, need *syntax.Need) int {
 		node = b.withTolerance(node, need.Tolerates)
 		node = b.withRecovery(node, need.Recovers)
 		// With a failover, buildFailover has already applied `hits`.
-		if need.Hits != nil && !switched && !b.reportIfHitsIsDuration(need) {
+		if need.Hits != nil && !hasFailover && !b.reportIfHitsIsDuration(need) {
 			node = b.buildPartialNeed(node, need.Hits)
 		}
 	}
@@ -176,8 +176,9 @@ func (b *builder) buildFailover(node int, x syntax.Expr, detect, switchTime synt
 		return node
 	}
 
-	// Model each member as a standby with a spare that never fails. These standbys add only the delay. They are in
-	// series with node, which still decides whether enough members are left.
+	// The requests for each member take a route. A route is a standby that fails over from the member to a spare that
+	// never fails, so it is down only during the delay. The routes are in series with node, which still decides whether
+	// enough members are left.
 	alwaysUp := b.addAlwaysUp(x)
 	var routes []int // by member: the node for its requests
 	for _, member := range members {
@@ -185,7 +186,8 @@ func (b *builder) buildFailover(node int, x syntax.Expr, detect, switchTime synt
 	}
 	unaffected := 1 - share.P*float64(len(members)) // the share of requests that no member affects
 
-	// If the shares add up to more than 100%, they overlap. Each member then affects its share independently.
+	// With three members and `hits 50%`, the shares add up to more than 100%, so they must overlap. A request then
+	// depends on each route independently, with the probability share.
 	if hits != nil && unaffected < -shareTolerance {
 		series := []int{node}
 		for _, route := range routes {

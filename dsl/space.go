@@ -76,8 +76,9 @@ func (s *namespace) follow(path []syntax.Segment) []*symbol {
 	return found
 }
 
-// lookupPath follows a dotted path through the declarations, and returns the last one that it reaches. rest is the path
-// from that declaration on. For `region.web.pod`, sym is the service web and rest is `web.pod`.
+// lookupPath follows a dotted path through the declarations, and returns the last one that it reaches as sym. rest is
+// the end of the path, beginning with the name of sym. For example, the path `region.web.pod` leads to the service web.
+// pod is not a declaration but the name of its replicas, so sym is web and rest is `web.pod`.
 //
 // sym is nil if the first name is not declared, or if a domain on the path does not contain the next name.
 func (s *namespace) lookupPath(path []syntax.Segment) (sym *symbol, rest []syntax.Segment) {
@@ -134,7 +135,8 @@ type scopedStatement struct {
 // allSymbols yields every symbol in file order. During each iteration, names are looked up in the symbol's namespace.
 func (b *builder) allSymbols() iter.Seq[*symbol] {
 	return func(yield func(*symbol) bool) {
-		defer b.enterNamespace(b.here)() // restore the current namespace afterward
+		restoreNamespace := b.enterNamespace(b.here)
+		defer restoreNamespace()
 		for _, sym := range b.symbols {
 			b.here = sym.space
 			if !yield(sym) {
@@ -173,8 +175,8 @@ func (s *scope) enterNamespace(in *namespace) func() {
 	return func() { s.here = was }
 }
 
-// copiedName returns "shop" if s is the domain that the builder generates to hold the copies in `shop x 2`, where shop
-// is a service or group. It returns "" if s is not such a domain.
+// copiedName returns the name of the service or group whose copies s holds, or "" if s holds none. For `shop x 2`, the
+// builder generates a domain to hold the two copies, and copiedName of that domain is "shop".
 func (s *symbol) copiedName() string {
 	if c, ok := s.decl.(*syntax.Component); ok {
 		return c.Copies

@@ -10,8 +10,8 @@ import (
 
 // This file translates the health check settings (Health) of a part into failure modes, so that the solver and the
 // simulator need to know nothing about health checks. A failed part is Lost while its group still sends it requests,
-// and Down once the group has removed it. Health.respond gives these two times for one fault. The code averages them
-// over the duration of the fault and the phases of the check.
+// and Down once the group has removed it. Health.respond calculates these two times for one fault. They depend on how
+// long the fault lasts and on when the probes happen to arrive, so this file averages them by numerical integration.
 //
 // Each declared mode becomes up to two modes, whose rates are split by probability:
 //
@@ -65,7 +65,8 @@ func (c *HealthCache) Apply(p *Part, crewed bool, triggered []int) error {
 	if !slices.ContainsFunc(declared, h.affects) {
 		return nil
 	}
-	var modes, extra []Mode // the extra modes go at the end, so that they do not shift the indexes of the others
+	keepIndexes := len(triggered) > 0 // shocks refer to modes by index
+	var modes, extra []Mode           // the extra modes go at the end, so that they do not shift the others
 	for i, m := range declared {
 		translated, err := h.translate(m, crewed, slices.Contains(triggered, i), c)
 		if err != nil {
@@ -74,8 +75,8 @@ func (c *HealthCache) Apply(p *Part, crewed bool, triggered []int) error {
 		if len(translated) > 0 {
 			modes = append(modes, translated[0])
 			extra = append(extra, translated[1:]...)
-		} else if len(triggered) > 0 {
-			// The mode does no harm. But shocks refer to modes by index, so keep a placeholder that never happens.
+		} else if keepIndexes {
+			// The mode never affects a request. Fill its index with a mode that never happens.
 			m.Every = dist.Exponential{MeanTime: practicallyNever}
 			modes = append(modes, m)
 		}
@@ -120,8 +121,8 @@ func (h *Health) translate(m Mode, crewed, triggered bool, cache *HealthCache) (
 	case m.Shift != nil || (crewed && m.NeedsRepairer()): // the repair waits for working hours or for a crew
 		return []Mode{h.repairedAfterDetection(m)}, nil
 	case triggered && m.Kind == FailHang && (h.Standby || h.Wait() > 0):
-		// A mode that a shock triggers cannot be split in two. So a brief, harmless hang would still pass through Lost
-		// and Down for zero seconds, which would start a failover or count as an outage.
+		// A mode that a shock triggers cannot be split, so it would include the brief hangs that do no harm. These
+		// would pass through Lost and Down for zero seconds, which would start a failover or count as an outage.
 		return nil, ErrSharedHang
 	}
 
@@ -156,25 +157,27 @@ func (h *Health) courses(m Mode, triggered bool) []faultCourse {
 	if m.Kind == FailHang {
 		duration = m.Detect // Detect holds the length of a hang; see NewHang
 	}
-	// lost and down collect the two times of the detected faults. brief collects the lost time of the other faults.
-	var lost, down, brief histogram
+	// Detected faults have a time in Lost and a time in Down. Undetected faults only have a time in Lost.
+	var lost, down, undetected histogram
 	h.integrate(m, duration, func(weight, lostTime, downTime float64) {
-		// A mode that a shock triggers cannot be split in two, because its parts share the same events. So all its
+		// The rate of a shock is shared with other parts, so a mode that it triggers cannot be split in two. All its
 		// faults count as detected, even if they are Down for no time.
 		if downTime > 0 || triggered {
 			lost.add(weight, lostTime)
 			down.add(weight, downTime)
 		} else if lostTime > 0 {
-			brief.add(weight, lostTime)
+			undetected.add(weight, lostTime)
 		}
 	})
+	// The method law turns a histogram into a distribution. Its argument is a distribution whose shape it may reuse.
 	var courses []faultCourse
 	if lost.weight > negligibleShare {
 		detection := h.detection(faultOf(m))
 		courses = append(courses, faultCourse{share: lost.weight, lost: lost.law(detection), down: down.law(duration)})
 	}
-	if brief.weight > negligibleShare {
-		courses = append(courses, faultCourse{share: brief.weight, lost: brief.law(duration), down: dist.Fixed{}})
+	if undetected.weight > negligibleShare {
+		course := faultCourse{share: undetected.weight, lost: undetected.law(duration), down: dist.Fixed{}}
+		courses = append(courses, course)
 	}
 	return courses
 }
@@ -183,11 +186,13 @@ func (h *Health) courses(m Mode, triggered bool) []faultCourse {
 // Down for the time down.
 func withTimes(m Mode, lost, down dist.Law) Mode {
 	m.Repair = down
-	if lost.Mean() == 0 && !m.Kind.Hidden() { // the group notices a crash at once
+	beginsDown := !m.Kind.Hidden() // as a crash does
+	if lost.Mean() == 0 && beginsDown {
 		return m
 	}
 	m.Detect = lost
-	// Only two kinds of mode begin in the state Lost. FailSilent occupies a repairer, and FailHang does not.
+	// The mode must now begin in Lost, which only FailHang and FailSilent do. Of these two, only FailSilent occupies a
+	// repairer.
 	recoversByItself := m.Kind.Info().Returns
 	instantRepair := down != nil && down.Mean() == 0
 	if recoversByItself || instantRepair {
@@ -204,20 +209,21 @@ func (h *Health) repairedAfterDetection(m Mode) Mode {
 	f := faultOf(m)
 	detection := h.detection(f)
 	readmission := h.readmission()
-	trialTime := 0.0
+	trialTime := 0.0 // the extra time in Lost that accounts for failed trial requests
 	if h.Eject > 0 && m.Repair != nil {
-		// An ejected member gets a trial request once per period, and the repair ends at a random moment between two
-		// trials. Each trial during the repair fails, which counts as extra time in the state Lost.
+		// An ejected member gets one trial request per period. During the repair, Repair.Mean()/period trials fail on
+		// average, and each counts as h.trialCost() seconds in Lost.
 		period := h.trialPeriod(f)
-		readmission = dist.Uniform{High: period}
 		trialTime = h.trialCost() * m.Repair.Mean() / period
+		// The repair ends at a random moment of a period, and the next trial readmits the member.
+		readmission = dist.Uniform{High: period}
 	}
-	// The part is lost until the group or its own detection notices the failure, whichever comes first.
+	// The part is Lost until the group's detection or the failure's own detection, whichever comes first.
 	var lost histogram
-	phases := newQuadrature(detection)
+	groupDetection := newQuadrature(detection)
 	for _, own := range ownDetections(m, detection) {
-		for _, noticed := range phases.nodes(own.at) {
-			lost.add(own.weight*noticed.weight, min(own.at, noticed.at)+trialTime)
+		for _, group := range groupDetection.nodes(own.at) {
+			lost.add(own.weight*group.weight, min(own.at, group.at)+trialTime)
 		}
 	}
 	translated := withTimes(m, lost.law(detection), m.Repair)
@@ -247,73 +253,84 @@ func (h *Health) integrate(m Mode, duration dist.Law, visit func(weight, lost, d
 	if detection == nil { // the group never notices the fault
 		detection = dist.Fixed{Time: math.MaxFloat64}
 	}
-	phases := newQuadrature(detection)
+	groupDetection := newQuadrature(detection)
 	lengths := newQuadrature(duration)
-	readmissions := twoNodes(h.readmission())
-	uncutPhases := phases.nodes()
-	ownTimes := ownDetections(m, detection)
-	// Integrate over four times, from the outside in: the failure's own detection, the length of the fault, the
-	// group's detection, and the readmission. Each quadrature is cut where the result of respond jumps or bends.
-	for _, own := range ownTimes {
-		offset := 0.0 // the part of a fault's length that duration excludes
-		phaseNodes := uncutPhases
+	readmissionNodes := twoNodes(h.readmission())
+	uncutGroupNodes := groupDetection.nodes()
+	ownNodes := ownDetections(m, detection)
+
+	// The results of h.respond depend on four random times, and there is one loop for each:
+	//
+	//	own          from the failure until it is detected without the group; infinite unless it is silent
+	//	length       a value of duration
+	//	group        from the failure until the group detects it
+	//	readmission  from the recovery until the group takes the member back
+	//
+	// Each loop runs over quadrature nodes, which are weighted points of the distribution. Nodes are accurate only for
+	// a smooth function. So the distribution is first cut at the times where the results jump or bend.
+	for _, own := range ownNodes {
+		lengthStart := 0.0 // from the failure until length begins to count
+		groupNodes := uncutGroupNodes
 		if f.Silent {
 			f.Noticed = own.at
-			offset = own.at
-			phaseNodes = phases.nodes(own.at) // the result bends where the failure's own detection comes first
+			lengthStart = own.at
+			groupNodes = groupDetection.nodes(own.at) // after own.at, the group's detection no longer matters
 		}
 
 		var lengthNodes []quadratureNode
 		switch {
-		case h.Eject > 0: // the result jumps at each trial request after the ejection
-			ejection := min(detection.Mean(), own.at) + h.harmlessTail(f) - offset
-			lengthNodes = lengths.periodicNodes(ejection, h.trialPeriod(f), resolvedTrials(len(ownTimes)))
-		case f.Silent: // the fault lasts beyond its detection, so the result has no jump
+		case h.Eject > 0: // the results jump at the ejection, and at each trial request after it
+			// A fault leads to an ejection if its length exceeds shortestEjected.
+			shortestEjected := min(detection.Mean(), own.at) + h.harmlessTail(f) - lengthStart
+			lengthNodes = lengths.periodicNodes(shortestEjected, h.trialPeriod(f), trialsPerIntegral(len(ownNodes)))
+		case f.Silent: // the fault always lasts beyond its detection, so the results have no jump
 			lengthNodes = lengths.nodes()
 		default:
-			lengthNodes = lengths.nodes(detectionCuts(phases, h.harmlessTail(f))...)
+			lengthNodes = lengths.nodes(lengthCuts(groupDetection, h.harmlessTail(f))...)
 		}
 
 		for _, length := range lengthNodes {
-			f.Duration = offset + length.at
-			noticings := phaseNodes // the times at which the group notices the fault
-			harmful := f.Duration - h.harmlessTail(f)
-			if !f.Silent && phases.surrounds(harmful) { // the phase of the check decides whether the fault is detected
-				noticings = phases.nodes(harmful)
+			f.Duration = lengthStart + length.at
+			// The group removes the member only if it detects a crash or hang while requests still fail. If that
+			// depends on when the probes arrive, cut the group's detection time at the moment when the harm ends.
+			harmEnds := f.Duration - h.harmlessTail(f)
+			groupNodesForLength := groupNodes
+			if !f.Silent && groupDetection.surrounds(harmEnds) {
+				groupNodesForLength = groupDetection.nodes(harmEnds)
 			}
-			for _, noticed := range noticings {
-				for _, readmission := range readmissions {
-					lost, down := h.respond(f, noticed.at, readmission.at)
-					visit(own.weight*length.weight*noticed.weight*readmission.weight, lost, down)
+			for _, group := range groupNodesForLength {
+				for _, readmission := range readmissionNodes {
+					lost, down := h.respond(f, group.at, readmission.at)
+					visit(own.weight*length.weight*group.weight*readmission.weight, lost, down)
 				}
 			}
 		}
 	}
 }
 
-// resolvedTrials divides the budget resolvedPeriods among the given number of integrals, to bound their total work. It
-// returns how many trial requests after an ejection each integral may count one by one.
-func resolvedTrials(integrals int) int {
-	const minTrials = 16
-	return max(resolvedPeriods/integrals, minTrials)
+// trialsPerIntegral returns how many trial requests after an ejection an integral over the length of a fault counts one
+// by one. For longer faults, the integral uses the mean number of trials. With a result of n, the relative error of
+// that is about 1/(12n²).
+//
+// To bound the total work, the given number of integrals share a fixed number of trials.
+func trialsPerIntegral(integrals int) int {
+	const totalTrials, minTrials = 1000, 16
+	return max(totalTrials/integrals, minTrials)
 }
 
-// resolvedPeriods is the number of trials after an ejection that integrate counts one by one. For longer faults it uses
-// the mean number of trials. The relative error of that is about 1 / (12 * resolvedPeriods^2).
-const resolvedPeriods = 1000
-
-// detectionCuts returns the fault durations at which to cut the quadrature over the duration. phases is the quadrature
-// of the detection time. harmlessTail is the time at the end of a fault in which requests no longer fail.
-//
-// There is a cut wherever the chance of detection jumps or bends. The durations that are too short to be detected get
-// evenly spaced cuts, to capture the shape of their distribution.
-func detectionCuts(phases quadrature, harmlessTail float64) []float64 {
-	const pieces = 8
+// lengthCuts returns the lengths of a fault at which to cut their distribution for a quadrature. detection describes
+// the group's detection time. harmlessTail is the time at the end of a fault in which requests no longer fail.
+func lengthCuts(detection quadrature, harmlessTail float64) []float64 {
+	// A fault is detected if it lasts longer than harmlessTail plus the detection time. So the chance of detection can
+	// jump or bend at each edge of the detection time.
 	var cuts []float64
-	for _, edge := range phases.edges {
+	for _, edge := range detection.edges {
 		cuts = append(cuts, harmlessTail+edge)
 	}
-	pieceLength := phases.edges[0] / pieces // edges[0] is the shortest detection time
+	// Some faults are too short ever to be detected. Evenly spaced cuts capture the shape of their distribution.
+	const pieces = 8
+	shortestDetection := detection.edges[0]
+	pieceLength := shortestDetection / pieces
 	for i := range pieces {
 		cuts = append(cuts, harmlessTail+pieceLength*float64(i))
 	}

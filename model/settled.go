@@ -34,14 +34,15 @@ func (s *System) Settled() *System {
 			rule.kind = Standby
 		}
 
+		// Each earlier standby that shares a spare with this one gets that spare first.
 		isOurSpare := func(member int) bool { return isShared(member) && slices.Contains(standby.Children, member) }
 		for _, earlierNode := range standbys[:i] {
 			earlier := &s.Nodes[earlierNode]
-			if slices.ContainsFunc(earlier.Children, isOurSpare) {
+			if sharesSpare := slices.ContainsFunc(earlier.Children, isOurSpare); sharesSpare {
 				rule = settled.afterSparesTakenBy(earlier, rule, isShared)
 			}
 		}
-		if rule.need > standby.activeCount() { // it competes for spares
+		if losesSpares := rule.need > standby.activeCount(); losesSpares {
 			rule = settled.orOwnMembers(standby, rule, isShared)
 		}
 		if standby.Waiting.Needs != nil { // the failover has dependencies
@@ -72,9 +73,13 @@ type gateRule struct {
 
 // afterSparesTakenBy refines the rule of a standby to allow for the shared spares that an earlier standby gets first.
 //
-// For example, suppose that the earlier standby needs 2 active members. It takes up to 2 spares, so the rule needs 2
-// more children to be up. The rule also gets two new children, "at least 1" and "at least 2" of the earlier standby's
-// unshared members. Each of these gates that is up represents a spare that the earlier standby does not take.
+// For example, suppose that the standby needs 1 active member, and the earlier standby needs 2. If u of the earlier
+// standby's unshared members are up, it takes 2 - min(u, 2) spares. So the standby works if
+//
+//	(its members that are up) + min(u, 2) >= 1 + 2
+//
+// The need of the rule therefore grows by 2. The rule also gets two new children, the gates "u >= 1" and "u >= 2",
+// because exactly min(u, 2) of these are up.
 func (s *System) afterSparesTakenBy(earlier *Node, rule gateRule, isShared func(member int) bool) gateRule {
 	unshared := slices.DeleteFunc(slices.Clone(earlier.Children), isShared)
 	rule.need += earlier.activeCount()
@@ -85,6 +90,9 @@ func (s *System) afterSparesTakenBy(earlier *Node, rule gateRule, isShared func(
 }
 
 // orOwnMembers refines the rule of a standby so that it also works if enough of its unshared members are up.
+//
+// This corrects the result of afterSparesTakenBy, which subtracts all the spares that an earlier standby wants, even
+// if fewer are up. The earlier standby cannot take unshared members in their place.
 func (s *System) orOwnMembers(standby *Node, rule gateRule, isShared func(member int) bool) gateRule {
 	unshared := slices.DeleteFunc(slices.Clone(standby.Children), isShared)
 	if len(unshared) < standby.activeCount() {

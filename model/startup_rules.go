@@ -133,22 +133,25 @@ func (c *Coupled) reactToChange(old, s Joint) {
 		c.reactGroups(old, s)
 		return
 	}
-	c.markReturningAsWaiting(old, s, None) // every part that comes back waits at first
+	// Let every part that comes back wait at first, and then start those that can start.
+	c.markReturningAsWaiting(old, s, None)
 	c.finishColdStarts(old, s)
 	c.startWaitingParts(s)
+	// A group reacts to the parts that have started. It may then answer again, which can let more parts start.
 	c.reactGroups(old, s)
-	for c.startWaitingParts(s) { // a group that answers again may have made a start dependency available
+	for c.startWaitingParts(s) {
 		c.reactGroups(old, s)
 	}
 	c.updateColdStarts(s)
 }
 
 // markReturningAsWaiting marks a part as waiting in s if it has start dependencies and comes back between old and s.
-// startWaitingParts then decides which parts can start. A part that has just started must not wait again, so
-// markReturningAsWaiting skips the part started, which may be None.
-func (c *Coupled) markReturningAsWaiting(old, s Joint, started int) {
+// startWaitingParts then decides which parts can start.
+//
+// justStarted is a part that the caller has already started, or None. That part does not wait again.
+func (c *Coupled) markReturningAsWaiting(old, s Joint, justStarted int) {
 	for _, i := range c.startups.mayWait {
-		comesBack := i != started && c.Condition(old, i) == Down && c.Condition(s, i).Answers()
+		comesBack := i != justStarted && c.Condition(old, i) == Down && c.Condition(s, i).Answers()
 		// A spare that failed to start also comes back when it is reset for another try. A reset is not a start.
 		if comesBack && !c.failedToStart(old, i) {
 			c.setWaits(s, i, true)
@@ -211,14 +214,20 @@ func (c *Coupled) finishColdStarts(old, s Joint) {
 		for _, i := range c.blockedInstances(s, timer) {
 			if c.Waits(s, i) {
 				c.startPart(s, i)
-				continue
+			} else {
+				c.finishPausedRestart(s, i)
 			}
-			before := slices.Clone(s)
-			afterRestart := c.state(s, i).Clocks[0].To // the only clock of the state is the restart
-			c.movePart(s, i, afterRestart)
-			c.markReturningAsWaiting(before, s, i)
 		}
 	}
+}
+
+// finishPausedRestart completes the restart of part i in state s, although a start dependency is unavailable. Other
+// parts that come back as a result wait for their own start dependencies.
+func (c *Coupled) finishPausedRestart(s Joint, i int) {
+	before := slices.Clone(s)
+	afterRestart := c.state(s, i).Clocks[0].To // the restart is the only transition out of this state
+	c.movePart(s, i, afterRestart)
+	c.markReturningAsWaiting(before, s, i)
 }
 
 // updateColdStarts runs the timer of each cold start in s while its service is unavailable and has a blocked instance.

@@ -13,6 +13,9 @@ import (
 // cause most of the downtime.
 
 // An initiator is a failure that can occur while the system is idle, that is, while no recovery is under way.
+//
+// The simulator divides the system into state machines, called modules. Each possible event of a module has a number,
+// called its clock.
 type initiator struct {
 	module         int32    // the state machine in which it occurs
 	clock          int32    // identifies the failure within that module
@@ -37,12 +40,12 @@ func (p *program) listInitiators(x *process) {
 	for i := range x.modules {
 		m := &x.modules[i]
 		p.firstInitiator = append(p.firstInitiator, int32(len(p.initiators)))
-		joint := x.details[m.initial].joint
-		r := p.rules[m.rule]
-		// This includes paused clocks, since they may run while another member is active.
-		for _, c := range r.running(joint, nil) {
+		initialState := x.details[m.initial].joint
+		r := p.rules[m.rule] // the states and transitions of m
+		// The list also has the clocks that are paused. They may run while another member of a standby is active.
+		for _, c := range r.running(initialState, nil) {
 			// Skip recoveries, calendar dates, and the failures of shared domains, which have modules of their own.
-			if !r.isFailure(joint, c.Clock) || r.isCalendarClock(c.Clock) || r.isSharedClock(c.Clock) {
+			if !r.isFailure(initialState, c.Clock) || r.isCalendarClock(c.Clock) || r.isSharedClock(c.Clock) {
 				continue
 			}
 			o := initiator{module: int32(i), clock: int32(c.Clock), rate: 1 / c.Law.Mean()}
@@ -141,16 +144,17 @@ func (o *initiatorSampler) at(u float64) int {
 func (p *program) chooseInitiators(x *process) {
 	p.impacts = make([][]impact, len(p.sys.Targets))
 	p.listInitiators(x)
-	singles := p.singleImpacts(x) // by initiator: its share of the harm, such as downtime, that single failures do
-	kinds := map[int32]float64{}  // the total relevance of each kind that can be forced
+	harmShares := p.singleImpacts(x)     // by initiator: its share of the harm that single failures do
+	kindRelevance := map[int32]float64{} // by kind: the total relevance of its initiators that can be forced
 	for _, o := range p.initiators {
 		p.failureRate += o.rate
 		p.longestMeanRecovery = max(p.longestMeanRecovery, o.meanRecovery)
 		if o.canBeForced() {
-			kinds[o.kind] += p.relevance(&o)
+			kindRelevance[o.kind] += p.relevance(&o)
 		}
 	}
-	if len(kinds) == 0 {
+	kinds := len(kindRelevance)
+	if kinds == 0 {
 		return
 	}
 
@@ -161,8 +165,8 @@ func (p *program) chooseInitiators(x *process) {
 	for i, o := range p.initiators {
 		if o.canBeForced() {
 			// Every kind gets the same total, which is divided among its initiators by relevance.
-			byKind := p.relevance(&o) / kinds[o.kind] / float64(len(kinds))
-			byImpact[i] = (byKind + singles[i]) / 2
+			byKind := p.relevance(&o) / kindRelevance[o.kind] / float64(kinds)
+			byImpact[i] = (byKind + harmShares[i]) / 2
 			byRate[i] = o.rate
 			byDowntime[i] = o.rate * o.meanRecovery
 		}
@@ -188,8 +192,11 @@ func (p *program) chooseInitiators(x *process) {
 func (p *program) estimateCosts(first []float64) {
 	p.branching.eventsPerBranch = minBranchEvents
 	for i, o := range p.initiators {
-		// During the recovery, other components fail and are repaired, which takes two events each.
+		// During the recovery, about meanRecovery*failureRate other failures occur. Each adds two events, the failure
+		// and its repair.
 		p.branching.eventsPerBranch += 2 * first[i] * o.meanRecovery * p.failureRate
+
+		// An event costs time to evaluate the nodes above it. In a complex module, it also costs time in the module.
 		p.eventCost += first[i] * o.evaluations / evaluationsPerEvent
 		if r := p.rules[p.modules[o.module].rule]; r.set != nil {
 			p.eventCost += first[i] * newStateCost(r.set)

@@ -13,30 +13,34 @@ import (
 // A choice of active members is called a placement, and a new system is in placement 0. Imagine that every outage
 // restarts the system in placement 0. The mean time between outages is then the MTTF.
 //
-// A study of restarts estimates that time. It forces failures in each placement, and measures the rate of outages and
-// the rates of failovers without an outage. treeWeights turns these rates into unbiased weights of the placements.
+// A study of restarts is a set of simulation runs that estimates this time. In each placement, it forces failures and
+// follows each of them until the system has recovered. Such an excursion is a branch (see branches.go). The branches
+// give the rate of outages and the rates of failovers, and these rates determine the share of time in each placement.
 
-// restartFlows returns the rates from each placement to each other one, as estimated during planning.
+// restartFlows returns the rates per second at which the system moves from each placement to each other one, as
+// estimated during planning.
 //
-// The placements come from one of two sources: the strata by which branches are sampled (leaders.go), or a single
-// placementPlan. In the second case, restartFlows also returns that plan. It returns nil if there is no source, or more
-// than one.
+// A program can list its placements in two ways: as [strata], or in a [placementPlan] for each set of standbys. A study
+// of restarts needs a single list, so restartFlows returns nil if p has no list or several. If the list is a plan,
+// restartFlows also returns that plan.
 func (p *program) restartFlows() ([][]float64, *placementPlan) {
 	plans := p.placementPlans(steadyBranches)
 	strata := &p.branching.strata
+	hasStrata := strata.states != nil
 	switch {
-	case len(plans) == 0 && strata.states != nil:
+	case hasStrata && len(plans) == 0:
 		return strata.flows, nil
-	case len(plans) == 1 && strata.states == nil:
+	case !hasStrata && len(plans) == 1:
 		return plans[0].flows, plans[0]
 	}
 	return nil, nil
 }
 
-// needsRestarts reports whether the time to failure of target needs a study of restarts. It does if the target may fail
-// while its active members still depend on how the system started. To be precise, the expected number of outages in
-// that period must exceed negligibleStartError. If planning found no outage to judge by, the study is assumed to be
-// needed.
+// needsRestarts reports whether the MTTF of target needs a study of restarts.
+//
+// A new system needs some time before its active members no longer depend on how it started. The study is needed if the
+// expected number of outages in that time exceeds negligibleStartError. It is also needed if planning found no outage,
+// because the outage rate is then unknown.
 //
 // It returns false if restartFlows returns nil, if the system has static parts, or if target has no time to failure.
 func (p *program) needsRestarts(target int) bool {
@@ -52,13 +56,12 @@ func (p *program) needsRestarts(target int) bool {
 	})
 }
 
-// planRestarts adds the necessary studies of restarts to s. It considers each steady-state study of branches that may
-// have to give the time to failure. It adds one study of restarts for it if needsRestarts is true for any of its
-// targets.
+// planRestarts adds a study of restarts to s wherever one is needed. Each belongs to a study of the steady state that
+// uses branches, and is added if needsRestarts is true for any target of that study.
 func (s *simulation) planRestarts() {
 	for _, steady := range slices.Clone(s.studies) {
-		// steady.lives simulates a new system until its first outage. The branches are the fallback in case that takes
-		// too long.
+		// The MTTF normally comes from the study steady.lives, which simulates a new system until its first outage.
+		// If that takes too long, the branches have to give the MTTF.
 		mayGiveMTTF := steady.kind == steadyBranches && steady.lives != nil
 		if !mayGiveMTTF {
 			continue
@@ -72,59 +75,73 @@ func (s *simulation) planRestarts() {
 	}
 }
 
-// runRestarts simulates branches from each placement of the active members, and weights them as in a process that
-// returns to the first placement after every outage. It leaves the weighted total in x.sums.
+// runRestarts simulates one run of a study of restarts, and leaves its statistics in x.sums. It simulates each
+// placement separately. It then weights each placement by the share of time that the system would spend there if every
+// outage led back to placement 0.
 func (x *process) runRestarts() {
+	idleTime := x.p.branching.idleTime() // the seconds that the branches from one placement cover
+	plannedFlows, plan := x.p.restartFlows()
+	results := x.runEachPlacement(len(plannedFlows), plan)
+
+	// The placements form a Markov chain. treeWeights gives unbiased weights that are proportional to its steady-state
+	// probabilities. Dividing them by the constant plannedTotal brings their sum near 1.
+	plannedTotal := sum(treeWeights(plannedFlows))
+	flows := make([][]float64, len(results)) // flows[from][to] is the rate from one placement to another
+	for t := range x.sums {                  // each target has its own outages, and so its own chain
+		for from, result := range results {
+			// A branch without an outage leads to the placement in which it ends. An outage leads to placement 0.
+			flows[from] = result.survivals[t][:]
+			if from > 0 {
+				flows[from][0] += result.sums[t][firstOutageCount]
+			}
+			// Convert these weighted counts to rates. A count may be below 0, since a branch's weight can be negative.
+			for to, count := range flows[from] {
+				flows[from][to] = max(0, count) / idleTime
+			}
+		}
+		for placement, weight := range treeWeights(flows) {
+			x.sums[t].add(&results[placement].sums[t], weight/plannedTotal)
+		}
+	}
+}
+
+// A placementResult holds the results of the branches that begin in one placement.
+type placementResult struct {
+	sums []vector // by target: the statistics
+
+	// survivals[t][k] is the total weight of the branches that end in placement k without an outage of target t.
+	survivals []flowWeights
+}
+
+// runEachPlacement simulates branches from each of the n placements of plan, and returns the results by placement. If
+// plan is nil, the placements are the strata of the program. It leaves x.sums cleared.
+func (x *process) runEachPlacement(n int, plan *placementPlan) []placementResult {
 	b := &x.branches
-	idleTime := x.p.branching.idleTime()
-	planned, plan := x.p.restartFlows()
-	b.discovers = false
+	b.discovers = false // do not add placements beyond the n known ones
 	if plan == nil {
 		b.strata = &x.p.branching.strata
 	} else {
-		// The plan was made with a smaller program, and its field aloneStandbys numbers the standbys as nodes of that
-		// program. These branches run in the whole program, so use a copy that has the whole program's numbers.
+		// Branches find the standbys through aloneStandbys, which refers to the smaller program that the plan was
+		// made with. These branches run in the whole program, so give them a copy that refers to the whole program.
 		inWhole := *plan
 		inWhole.aloneStandbys = plan.standbys
 		b.placements = &inWhole
 	}
-	sums := make([][]vector, len(planned))
-	// survivals[from][t][to] is the weight of the branches that lead from one placement to another without an outage
-	// of target t.
-	survivals := make([][]flowWeights, len(planned))
-	for from := range planned {
+	results := make([]placementResult, n)
+	for from := range results {
 		if plan != nil {
 			x.startMembers = plan.assignments(x.startMembers[:0], plan.standbys, from)
 		}
-		survivals[from] = make([]flowWeights, len(x.sums))
-		b.survivals = survivals[from]
+		b.survivals = make([]flowWeights, len(x.sums))
+		results[from].survivals = b.survivals // the branches fill it in
 		x.runBranchesFrom(from)
-		sums[from] = slices.Clone(x.sums)
+		results[from].sums = slices.Clone(x.sums)
 		clear(x.sums)
 	}
 	b.placements = nil
 	b.survivals = nil
 	x.startMembers = x.startMembers[:0]
-
-	// The results of treeWeights are only proportional to the steady-state probabilities. Dividing them by
-	// plannedTotal brings their sum near 1.
-	plannedTotal := sum(treeWeights(planned))
-	flows := make([][]float64, len(planned))
-	for t := range x.sums {
-		for from := range flows {
-			flows[from] = survivals[from][t][:]
-			if from > 0 { // an outage leads back to placement 0
-				flows[from][0] += sums[from][t][firstOutageCount]
-			}
-			for to, flow := range flows[from] {
-				// Convert weights to rates. Branches can have negative weights, so a sum may be below 0.
-				flows[from][to] = max(0, flow) / idleTime
-			}
-		}
-		for from, weight := range treeWeights(flows) {
-			x.sums[t].add(&sums[from][t], weight/plannedTotal)
-		}
-	}
+	return results
 }
 
 // restartPrecision returns the relative half-width of the confidence interval of target t's time to failure. s must be
@@ -133,27 +150,32 @@ func (s *study) restartPrecision(t int, confidence float64) float64 {
 	if !s.steadyState.estimatesMTTF(t) || !s.program.needsRestarts(t) {
 		return 0
 	}
-	found := s.sample(t, confidence)
-	return found.precision(firstOutageCount, found.rate(firstOutageCount, timeToOutage))
+	observed := s.sample(t, confidence)
+	outageRate := observed.rate(firstOutageCount, timeToOutage) // the inverse of the MTTF
+	return observed.precision(firstOutageCount, outageRate)
 }
 
-// addTimeToFailure adds to f, as measure m, the time to failure that the study of branches s gives for target t. It
-// uses the restarts if they apply and have found enough outages, and the steady state's time between outages otherwise.
+// addTimeToFailure adds the MTTF of target t to f, as the measure m. s is a study of the steady state that uses
+// branches. The value comes from s.restarts if t needs that study and the study has found enough outages. Otherwise it
+// is the steady state's time between outages.
 func (f *finding) addTimeToFailure(s *study, t int, m model.Measure, confidence float64) {
 	if s.restarts == nil || s.restarts.runs <= 1 || !s.program.needsRestarts(t) {
 		f.addFailureInterval(s.sample(t, confidence), m, s.program, t)
 		return
 	}
-	found := s.restarts.sample(t, confidence)
-	e := found.rate(firstOutageCount, timeToOutage).mapDecreasing(inverse)
-	if e.side != twoSided || found.effectiveRuns(firstOutageCount) < minFreshRuns { // too few outages
+	observed := s.restarts.sample(t, confidence)
+	outageRate := observed.rate(firstOutageCount, timeToOutage)
+	mttf := outageRate.mapDecreasing(inverse)
+	isOnlyBound := mttf.side != twoSided
+	if isOnlyBound || observed.effectiveRuns(firstOutageCount) < minFreshRuns { // too few outages
 		f.addFailureInterval(s.sample(t, confidence), m, s.program, t)
 		return
 	}
-	// The restarts account for the first active members, but not for the initial ages and calendars. Widen the interval
-	// by the time for which those matter (the mixing time), relative to the result.
-	widening := 1 + s.program.mixingTimeOf(s.program.branching.sets)/e.value
-	e.low /= widening
-	e.high *= widening
-	f.add(m, e, found)
+	// A new system also has new components and is at the start of its calendars, which the restarts ignore. The system
+	// forgets those differences within the mixing time, so widen the interval by that time, relative to the MTTF.
+	mixingTime := s.program.mixingTimeOf(s.program.branching.sets)
+	widening := 1 + mixingTime/mttf.value
+	mttf.low /= widening
+	mttf.high *= widening
+	f.add(m, mttf, observed)
 }

@@ -33,23 +33,23 @@ func (u *update) joinCloud(t *topology.Topology) (joined *topology.Topology, res
 	}
 	// Ignore names that appear only in comments. The generated comments also name things that the model lacks.
 	u.mentioned = wordsOf(u.code)
-	names := map[string]string{} // by the name of a service or host in t: the name that calls to it must use
+	newNames := map[string]string{} // for each service or host in t that is renamed: the name that calls to it must use
 	var services []topology.Service
 	for _, s := range t.Services {
 		name := nameFor(s.Name)
-		isResource := record.byName[name] != nil && u.find(name) != nil
+		hasResourceName := record.byName[name] != nil && u.find(name) != nil // from Terraform, and still declared
 		// Match an external service to a resource by its host name. If that fails, match it by its name.
-		match := u.resourceAt(s.Host)
-		if match == "" && s.External && isResource && canBeNeeded(u.find(name).keyword) {
-			match = name
+		resource := u.resourceAt(s.Host)
+		if resource == "" && s.External && hasResourceName && canBeNeeded(u.find(name).keyword) {
+			resource = name
 		}
-		if s.External && match != "" {
-			names[s.Name] = match
-			resources = append(resources, match)
-			continue
+		if s.External && resource != "" {
+			newNames[s.Name] = resource
+			resources = append(resources, resource)
+			continue // the resource replaces the service
 		}
-		if isResource && t.Platform == topology.Kubernetes {
-			names[s.Name] = s.Name + "-pods"
+		if hasResourceName && t.Platform == topology.Kubernetes {
+			newNames[s.Name] = s.Name + "-pods"
 			s.Name += "-pods"
 		}
 		services = append(services, s)
@@ -57,15 +57,15 @@ func (u *update) joinCloud(t *topology.Topology) (joined *topology.Topology, res
 	// A call can also go straight to a host for which t has no service.
 	for _, s := range t.Services {
 		for _, c := range s.Calls {
-			if match := u.resourceAt(c.To); match != "" && t.Find(c.To) == nil {
-				names[c.To] = match
-				resources = append(resources, match)
+			if resource := u.resourceAt(c.To); resource != "" && t.Find(c.To) == nil {
+				newNames[c.To] = resource
+				resources = append(resources, resource)
 			}
 		}
 	}
-	rest := *t
-	rest.Services = services
-	return renameCallees(&rest, names), resources
+	modified := *t
+	modified.Services = services
+	return renameCallees(&modified, newNames), resources
 }
 
 // resourceAt returns the name of the cloud resource that has the given host name, or "" if there is none. In the
@@ -120,18 +120,20 @@ func (u *update) placeInCloud() *cloudPlace {
 func (u *update) addPodDefaults(added []*topology.Service) {
 	deploys := ""
 	deployed := func(s *topology.Service) bool { return hasDeploys(*s) }
-	if !u.record.exists() && u.topLevel()[deploysName] == nil && slices.ContainsFunc(added, deployed) {
+	isFirstImport := !u.record.exists()
+	if isFirstImport && u.topLevel()[deploysName] == nil && slices.ContainsFunc(added, deployed) {
 		deploys = "\n" + defaultDeploys(u.param)
 	}
-	inserted := deploys
+	// Find the params that the new source refers to, and that are not declared yet.
+	newSource := deploys
 	for _, e := range u.edits {
-		inserted += e.text + "\n"
+		newSource += e.text + "\n"
 	}
-	used := wordsOf(withoutComments(inserted))
-	text := ""
-	for _, a := range u.params {
-		if used[a.name] && u.declared[a.name] == "" {
-			text += a.text()
+	referenced := wordsOf(withoutComments(newSource))
+	params := ""
+	for _, p := range u.params {
+		if referenced[p.name] && u.declared[p.name] == "" {
+			params += p.text()
 		}
 	}
 	// Insert after the last param, or else after the first statement.
@@ -139,8 +141,8 @@ func (u *update) addPodDefaults(added []*topology.Service) {
 	for _, p := range syntax.OfType[*syntax.Param](u.file.Statements) {
 		at = u.offsetAfter(p)
 	}
-	if text+deploys != "" {
-		u.insert(at, "\n"+strings.TrimSuffix(text+deploys, "\n")+lineBreakIfCodeFollows(u, at))
+	if params+deploys != "" {
+		u.insert(at, "\n"+strings.TrimSuffix(params+deploys, "\n")+lineBreakIfCodeFollows(u, at))
 	}
 }
 

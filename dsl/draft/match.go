@@ -12,7 +12,7 @@ import (
 // in which these callees are renamed to the names that the model uses, and a list of the new names.
 //
 // Only callees of the form "service" or "service.namespace" are connected. A host with more dots is external.
-func (u *update) joinOtherFiles(t *topology.Topology) (all *topology.Topology, others []string) {
+func (u *update) joinOtherFiles(t *topology.Topology) (joined *topology.Topology, newNames []string) {
 	names := map[string]string{} // the model's name for each callee to rename
 	namesHere := namesOf(t.Services)
 	for _, s := range t.Services {
@@ -25,11 +25,11 @@ func (u *update) joinOtherFiles(t *topology.Topology) (all *topology.Topology, o
 			stillDeclared := u.find(name) != nil
 			if inOtherFiles && !inTheseFiles && !isExternal && stillDeclared {
 				names[c.To] = name
-				others = append(others, name)
+				newNames = append(newNames, name)
 			}
 		}
 	}
-	return renameCallees(t, names), others
+	return renameCallees(t, names), newNames
 }
 
 // renameCallees returns a copy of t with renamed callees. The argument names maps old names to new ones. A renamed call

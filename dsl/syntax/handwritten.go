@@ -103,6 +103,7 @@ func requirement(lex *lexer.PeekingLexer) (Statement, error) {
 func (r *reader) survivalRequirement(q *Require) (err error) {
 	start := r.MakeCheckpoint()
 	q.Survives, err = r.survives()
+	// The tree does not record words such as "loss". If there are any, the formatter must keep the user's text.
 	for word := range strings.FieldsSeq(r.typedSince(start)) {
 		if survivesPhrasing[word] {
 			q.printAsTyped()

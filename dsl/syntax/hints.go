@@ -18,7 +18,7 @@ func (s errorSite) advice() (string, Edit) {
 	if help, edit := s.notationAdvice(); help != "" {
 		return help, edit
 	}
-	if help, edit := s.ideaAdvice(); help != "" {
+	if help, edit := s.ideaAdvice(); help != "" { // a sensible word that is not valid in this clause
 		return help, edit
 	}
 	if help := s.punctuationHint(); help != "" {
@@ -42,7 +42,7 @@ func (s errorSite) notationAdvice() (string, Edit) {
 		return removeSpace(previous, t)
 	case isBareNumber(t) && isTimeUnit(next.Value):
 		return removeSpace(t, next)
-	case isDurationToken(t) && unitRank(t) < unitRank(previous): // a duration after one with a larger unit: "1h 30m"
+	case isDurationToken(t) && isDurationToken(previous) && unitRank(t) < unitRank(previous): // "1h 30m"
 		return s.splitDurationAdvice()
 	case previous.Type == nameToken && isJoinedSize(t.Value):
 		spaced := "x " + t.Value[1:]

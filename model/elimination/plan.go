@@ -23,16 +23,17 @@ type step struct {
 
 // An operand is one of the two tables of a step. It maps each entry of the step's result to an entry of that table.
 //
-// The stride of a variable is the amount by which the table's index grows when the variable changes from 0 to 1. So
-// the index for an entry of the result is the sum of the strides of the variables that are 1 in that entry. For
-// example, a table over y and z has the strides {0, 1, 2} in a result over x, y and z. The entry with x = z = 1 and
-// y = 0 then uses the index 0 + 2.
+// Every variable is 0 or 1, and is one bit of the index into a table. The value of that bit is the variable's stride.
+// For example, a table over y and z has the index y + 2z, so y has the stride 1 and z has the stride 2. If the result
+// is over x, y and z, then stride is {0, 1, 2}. The entry (x, y, z) of the result uses the entry 0x + 1y + 2z of the
+// table.
 //
-// The result is processed in blocks of consecutive entries. Within a block, only its first blockWidth variables change.
+// To avoid adding up strides for every entry, a step processes its result in blocks of consecutive entries. Within a
+// block, only the first blockWidth variables change, and offsets holds their part of the index.
 type operand struct {
 	table            int      // the number of the table, or noTable if the operand is just the number 1
 	stride           []uint32 // by variable of the result: its stride in this table, or 0 if the table lacks it
-	offsets          []uint32 // by position in a block: the sum of the strides of the first blockWidth variables
+	offsets          []uint32 // by position in a block: the index into this table, relative to that for position 0
 	eliminatedStride uint32   // the stride of the variable that is eliminated
 }
 
@@ -53,8 +54,9 @@ func NewPlan(scopes [][]int, o Order) *Plan {
 	for i, v := range o.Vars {
 		position[v] = i
 	}
-	// A table waits in the bucket of the first of its variables to be eliminated. The last bucket is for the tables
-	// that have no variable to eliminate.
+	// This is bucket elimination. buckets[i] collects the tables to multiply before o.Vars[i] is summed out. A table
+	// goes into the bucket of its variable that comes first in the order. One extra bucket at the end collects the
+	// tables that have no variable to eliminate.
 	buckets := make([][]scopedTable, len(o.Vars)+1)
 	put := func(t scopedTable) {
 		first := len(o.Vars)
@@ -72,7 +74,8 @@ func NewPlan(scopes [][]int, o Order) *Plan {
 		if len(buckets[i]) == 0 {
 			continue
 		}
-		// The last multiplication in the bucket also eliminates v.
+		// Multiply the tables in the bucket, and sum out v in the last multiplication. The result no longer has v, so
+		// it goes into a later bucket.
 		tables := p.multiplyDownTo(2, buckets[i])
 		sortBySize(tables)
 		a := tables[0]

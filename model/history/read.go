@@ -175,7 +175,8 @@ var lengthColumns = []string{"end", "duration", "seconds", "minutes", "hours"}
 // one component, and chooseColumns stores its name in r.soleComponent. That name is Reading.Component if it is set.
 // Otherwise chooseColumns uses the file name without its extensions, or "app" as a last resort, and adds a note.
 func (r *reader) chooseColumns(file string, text []byte) []table.Column {
-	// Try this first. Otherwise a title with words such as "from" and "to" could pass for the header.
+	// Look for a header with a component column first. The other headers need fewer columns, so a title line with
+	// words such as "from" and "to" could pass for one of them.
 	if hasHeader(text, columns) {
 		return columns
 	}
@@ -331,8 +332,11 @@ func (r *reader) register(components []string, at model.Pos) bool {
 // joinWrappedNames repairs the component cells in which one name is wrapped over several lines. It changes cells in
 // place, and returns it.
 //
-// The cell "payment\ngateway" is one name if some one-line cell of the table has "payment gateway". Otherwise it is a
-// list if one-line cells have both "payment" and "gateway". If neither is so, joinWrappedNames reports an error.
+// The cell "payment\ngateway" could be one name or two. The cells of the table that have only one line decide:
+//
+//   - If one of them has "payment gateway", the cell is that name.
+//   - Otherwise, if they have both "payment" and "gateway", the cell is a list of these two names.
+//   - Otherwise joinWrappedNames reports an error.
 func (r *reader) joinWrappedNames(cells []string, at model.Pos) []string {
 	for i, cell := range cells {
 		lines := strings.FieldsFunc(cell, func(c rune) bool { return c == '\n' })
@@ -478,13 +482,15 @@ func (r *reader) addDuration(cells *table.Row) cell {
 // number and neither decides.
 func (r *reader) detectDecimalMark() {
 	marks := r.surveyDecimalMarks()
-	undecided := marks.sawPoint == marks.sawComma // the numbers show neither mark, or both
 	switch {
+	case marks.sawPoint && !marks.sawComma:
+		// Keep the default, which is a point.
 	case marks.sawComma && !marks.sawPoint:
 		r.decimalMark = ','
-	case undecided && r.options.Decimal == Comma:
+	// In the remaining cases, the numbers show neither mark or both.
+	case r.options.Decimal == Comma:
 		r.decimalMark = ','
-	case undecided && marks.firstAmbiguous.text != "" && r.options.Decimal == "":
+	case r.options.Decimal == "" && marks.firstAmbiguous.text != "":
 		example := marks.firstAmbiguous.text
 		help := fmt.Sprintf("Add `--decimal point` if it means %g, or `--decimal comma` if it means %g.",
 			parseNumber(example, '.'), parseNumber(example, ','))

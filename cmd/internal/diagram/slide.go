@@ -33,8 +33,9 @@ func (d *drawing) Fits(width, height vg.Length) bool {
 // block diagram keeps all of its nodes, because it would be wrong without them. zoom is the factor by which the caller
 // will magnify the picture.
 func (d *drawing) Arrange(width, height, zoom vg.Length) chart.Picture {
-	// Above maxReadableZoom, accept a smaller scale, so that the smallest text keeps the same size in pixels.
-	readable := readableScale * float64(min(1, maxReadableZoom/zoom)) // the smallest acceptable scale
+	// readable is the smallest acceptable scale. The size of text in pixels is proportional to scale times zoom. Above
+	// maxReadableZoom, the scale may shrink as the zoom grows, so that the smallest text keeps its size.
+	readable := readableScale * float64(min(1, maxReadableZoom/zoom))
 	s := layoutSearch{full: d, width: width, height: height, best: d}
 	if s.try(d.Graph, readable) {
 		return s.best

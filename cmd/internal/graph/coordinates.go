@@ -105,8 +105,10 @@ func linkWeight(a, b *vertex) float64 {
 // isotonic returns the positions x that minimize the weighted squared distance to the targets, subject to
 // x[k] >= x[k-1] + gaps[k].
 //
-// After the gaps are subtracted, this is isotonic regression. It is solved by pooling adjacent violators (Barlow,
-// Bartholomew, Bremner and Brunk 1972).
+// Subtract from each position its offset, the sum of the gaps up to it. The constraint then only says that the
+// positions must not decrease, so the problem is isotonic regression. The algorithm is "pool adjacent violators"
+// (Barlow, Bartholomew, Bremner and Brunk 1972). Whenever two neighbors want to be in the wrong order, it merges them
+// into a pool, and puts the pool at their weighted mean.
 func isotonic(targets, weights, gaps []float64) []float64 {
 	var pools []pool
 	offset := make([]float64, len(targets)) // the sum of the gaps up to each item

@@ -16,16 +16,19 @@ import (
 //
 //   - The solver has only wide bounds for the effect of the changes.
 //   - The requirement is on the share of good windows, such as an SLO that must be met in 95 % of all months.
+//
+// The search has two stages. It first rates each change with a short simulation (rate). For the changes that seem to
+// meet the requirement, a longer simulation then decides whether they really do (decide).
 
 // Limits on the simulations for one requirement.
 const (
-	maxRated      = 12        // changes that are simulated on their own
-	maxAdded      = 4         // changes that are simulated on top of the best ones so far
-	maxDecided    = 4         // sets of changes that get a longer simulation to confirm them
+	maxRated      = 12        // changes that are rated on their own
+	maxAdded      = 4         // changes that are rated on top of the best ones so far
+	maxDecided    = 4         // calls of decide
 	maxTogether   = 3         // changes in a fix
-	ratingUntil   = 0.01      // half-width at which a simulation may stop early
-	ratingEvents  = 300_000   // about a tenth of a second
-	confirmEvents = 1_000_000 // events in that longer simulation
+	ratingUntil   = 0.01      // the half-width at which a simulation by rate may stop early
+	ratingEvents  = 300_000   // events in a simulation by rate, which take about a tenth of a second
+	confirmEvents = 1_000_000 // events in a simulation by decide
 )
 
 // An attempt is a set of changes with its simulated effect.
@@ -74,21 +77,24 @@ func RemedyWindows(
 		s.adopt(before, *t)
 		return
 	}
-	first := attempts[0]
-	if t := s.extendUntilMet(first, attempts); t != nil {
+	best := attempts[0]
+	if t := s.extendUntilMet(best, attempts); t != nil {
 		s.adopt(before, *t)
 		return
 	}
-	if len(first.changes) == 1 {
-		s.recommendPartial(first.changes[0], &first.required)
+
+	// No attempt is confirmed to meet the requirement, so settle for the best one.
+	if len(best.changes) == 1 {
+		s.recommendPartial(best.changes[0], &best.required)
 		return
 	}
-	// The best attempt has two changes. The only such pair in windowCandidates is faster detection with faster repair.
-	// Either change alone may save no window, so report both. setPlan stores them in v.Together.
-	s.setPlan(before, first)
-	if v.Together != nil && s.judge(first.required) != model.Fail {
-		// The plan may be enough after all, so do not show a value that would seem to meet the requirement.
-		lastStep := &v.Together.Steps[len(first.changes)-1]
+	// The best attempt has two changes, so it is faster detection together with faster repair. Either change alone may
+	// save no window, so report both.
+	s.setPlan(before, best)
+	mayMeet := s.judge(best.required) != model.Fail
+	if v.Together != nil && mayMeet {
+		// The plan is not reported as enough, so hide a value that would seem to meet the requirement.
+		lastStep := &v.Together.Steps[len(best.changes)-1]
 		lastStep.Value = nil
 	}
 }
@@ -414,15 +420,15 @@ func (s *remedySearch) firstThatMeets(attempts []attempt) *attempt {
 // simulations tends to look better than it is. meets may replace t.required with the second result.
 func (s *remedySearch) meets(t *attempt) bool {
 	// Marking the estimate as exact makes judge ignore its confidence interval.
-	guess := t.required
-	guess.Method = model.Exact
-	if s.judge(guess) != model.Pass {
+	estimate := t.required
+	estimate.Method = model.Exact
+	if s.judge(estimate) != model.Pass {
 		return false
 	}
-	value, met := s.decide(t.changes)
-	// Keep the simulated value that supports the verdict. That is the second one if the first does not clearly pass.
-	if met && value != nil && s.judge(t.required) != model.Pass {
-		t.required = *value
+	secondValue, met := s.decide(t.changes)
+	// The user will see t.required, so it should support the verdict. Replace it if it does not clearly pass.
+	if met && secondValue != nil && s.judge(t.required) != model.Pass {
+		t.required = *secondValue
 	}
 	return met
 }

@@ -23,8 +23,9 @@ const (
 func (o *overview) serviceTables() []table {
 	listed := *o.Report
 	listed.Results = o.listedResults()
-	leftOut := "" // a remark about the services that get no row
-	if o.terminal && len(o.Headline) == 1 {
+	leftOut := ""                                // a remark about the services that get no row
+	summaryHasOneService := len(o.Headline) == 1 // Headline lists the services that the summary is about
+	if o.terminal && summaryHasOneService {
 		if len(listed.availabilityTable().rows) < 2 {
 			return nil // a table with a single service would only repeat the summary
 		}
@@ -91,7 +92,9 @@ func (o *overview) columnGroups(listed *Report) [][]column {
 	summaryShowsMTTF := o.terminal && len(o.Headline) <= 1
 	var groups [][]column
 	switch {
-	case fits(together) || !fits(steady):
+	case fits(together):
+		groups = [][]column{together}
+	case !fits(steady): // moving the MTTF out would not make the table fit
 		groups = [][]column{together}
 	case summaryShowsMTTF: // so it needs no table of its own
 		groups = [][]column{steady}

@@ -59,7 +59,8 @@ func nearlyEqual(a, b float64) bool { return math.Abs(a-b) <= 1e-7*b }
 // the downtime is, so the result may be "53 %", "53 ± 2 %", "≈ 53 %" or "45 – 60 %". The extremes are written as
 // "none", "under 1 %" and "over 99 %".
 func usedShare(form quantity.Form, used, low, high float64) string {
-	const widest = 5 // percentage points between the bounds, up to which one approximate number is enough
+	// One approximate number is enough if the bounds are at most maxWidth percentage points apart.
+	const maxWidth = 5
 	switch {
 	case high == 0:
 		return "none"
@@ -69,10 +70,10 @@ func usedShare(form quantity.Form, used, low, high float64) string {
 		return "over 99 %"
 	case form == quantity.Plain:
 		return fmt.Sprintf("%.0f %%", used)
-	case form == quantity.Simulated && low > 0 && high-low <= 2*widest: // "±" shows only half of the width
+	case form == quantity.Simulated && low > 0 && high-low <= 2*maxWidth: // with "±", each side may have that width
 		margin := math.Ceil(max(high-used, used-low))
 		return fmt.Sprintf("%.0f %s %.0f %%", used, quantity.SimulatedSign, margin)
-	case form != quantity.Simulated && high-low <= widest:
+	case form != quantity.Simulated && high-low <= maxWidth:
 		return quantity.Approx(fmt.Sprintf("%.0f %%", used))
 	}
 	return fmt.Sprintf("%.0f – %.0f %%", math.Floor(low), math.Ceil(high))

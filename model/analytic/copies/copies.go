@@ -53,32 +53,34 @@ func Find(sys *model.System, targets []model.Target) []Copy {
 		return found
 	}
 	index := newCouplings(sys)
-	original := map[string]int{} // by name without indexes: the target to compare with
+	originals := map[string]int{} // by name without indexes: the target that later targets are compared with
+	// Comparing region[1].shop with region[2].shop pairs up their dependencies. The comparison of region[1].api with
+	// region[2].api builds on those pairs, so there is one pairing for each two failure domains.
 	type domainPair struct{ ofOriginal, ofCopy string }
-	pairings := map[domainPair]*pairing{} // all targets of the same two failure domains share one pairing
+	pairings := map[domainPair]*pairing{}
 	for i, t := range targets {
 		unindexed := model.Unindexed(t.Name)
-		earlier, known := original[unindexed]
+		original, hasOriginal := originals[unindexed]
 		hasIndex := unindexed != t.Name
-		if !known || !hasIndex || involvesStore(sys, t) {
-			original[unindexed] = i
+		if !hasOriginal || !hasIndex || involvesStore(sys, t) {
+			originals[unindexed] = i
 			continue
 		}
-		domains := domainPair{ofOriginal: domainPrefix(targets[earlier].Name), ofCopy: domainPrefix(t.Name)}
+		domains := domainPair{ofOriginal: domainPrefix(targets[original].Name), ofCopy: domainPrefix(t.Name)}
 		p := pairings[domains]
 		if p == nil {
 			p = &pairing{couplings: index, nodes: newBijection(), parts: newBijection(), names: map[string]string{}}
 			pairings[domains] = p
 		}
-		if !sameOptions(targets[earlier], t) {
+		if !sameOptions(targets[original], t) {
 			continue
 		}
 		// After one mismatch, the pairing of these two domains cannot be trusted for any other target.
-		if p.mismatch || !p.matchNodes(targets[earlier].Node, t.Node) {
+		if p.mismatch || !p.matchNodes(targets[original].Node, t.Node) {
 			p.mismatch = true
 			continue
 		}
-		found[i] = Copy{Of: earlier, names: p.names}
+		found[i] = Copy{Of: original, names: p.names}
 	}
 	return found
 }
@@ -191,7 +193,7 @@ func (p *pairing) matchParts(a, b int) bool { return p.match(p.parts, a, b, p.sa
 // dependencies in the same order. It pairs those dependencies as it goes, and records the names in p.names. Two
 // distinct nodes always differ if they have a network, call options or a load.
 func (p *pairing) sameNodes(a, b int) bool {
-	m, n := p.sys.Nodes[a], p.sys.Nodes[b] // m is a copy, so changing it below does not affect the system
+	m, n := p.sys.Nodes[a], p.sys.Nodes[b] // by value, so that changing m below does not affect the system
 	p.names[m.Name] = n.Name
 	// Children are the hard dependencies or members, and Uses the soft dependencies.
 	if !slices.EqualFunc(m.Children, n.Children, p.matchNodes) || !slices.EqualFunc(m.Uses, n.Uses, p.matchNodes) {
@@ -265,7 +267,7 @@ func (p *pairing) sameParts(a, b int) bool {
 		return true
 	}
 
-	// Compare the remaining fields. Those that were matched above or may differ are first made equal in the copy m.
+	// Compare the remaining fields. Those that were matched above or may differ are first made equal.
 	if shareStates(&m.Automaton, &n.Automaton) {
 		m.Automaton = n.Automaton
 		m.Modes = n.Modes

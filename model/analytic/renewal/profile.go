@@ -30,8 +30,8 @@ func NewProfile(a *model.Automaton, age float64) (p Profile, ok bool) {
 	if len(failures) == 0 {
 		return p, true
 	}
-	// first.Win[j] is the probability that mode j occurs first, and first.Mean is the mean time to failure.
-	first := dist.Race(states[operational].Laws())
+	firstFailure := dist.Race(states[operational].Laws())
+	meanTimeToFailure := firstFailure.Mean
 	p.Constant = !slices.ContainsFunc(failures, func(c model.Clock) bool { return !dist.Memoryless(c.Law) })
 	for j, c := range failures {
 		p.Hazards[c.To] = maxHazard(c.Law, age)
@@ -49,11 +49,12 @@ func NewProfile(a *model.Automaton, age float64) (p Profile, ok bool) {
 			variance += l.Variance()
 			residual += maxResidualLife(l, p.Constant, age)
 		}
-		p.RepairTime += first.Win[j] * mean
-		p.Square += first.Win[j] * (variance + mean*mean)
+		share := firstFailure.Win[j] // the probability that this mode occurs before the others
+		p.RepairTime += share * mean
+		p.Square += share * (variance + mean*mean)
 		p.Residual = max(p.Residual, residual)
 	}
-	p.Operational = first.Mean / (first.Mean + p.RepairTime)
+	p.Operational = meanTimeToFailure / (meanTimeToFailure + p.RepairTime)
 	p.Residual /= p.Operational
 	return p, !math.IsInf(p.Residual, 1) && !math.IsInf(p.Square, 1)
 }
@@ -67,10 +68,10 @@ func maxHazard(l dist.Law, age float64) float64 {
 	if isDiscrete(l) {
 		return math.Inf(1)
 	}
-	start := min(l.Quantile(0), age)
+	start := min(l.Quantile(0), age) // no failure occurs before this age
 	highest := max(l.Hazard(start), l.Hazard(age))
+	// Go from age back toward start. Each step shrinks the offset from start by 3 %, so the samples are densest there.
 	leastOffset := 1e-9 * min(age, l.Mean())
-	// Sample the ages from the top down, in steps of 3 %.
 	for offset := age - start; offset > leastOffset; offset *= 0.97 {
 		highest = max(highest, l.Hazard(start+offset))
 	}
@@ -90,14 +91,14 @@ func maxResidualLife(l dist.Law, constantRate bool, age float64) float64 {
 	case constantRate:
 		return max(mean, (l.Variance()/mean+mean)/2)
 	}
-	most := mean
-	// Sample the ages at which the survival probability is p.
-	for _, p := range [...]float64{0.9, 0.5, 0.1, 1e-2, 1e-3, 1e-4, 1e-6, 1e-9} {
-		if from := min(l.SurvivalQuantile(p), age); l.Survival(from) > 0 {
-			// The mean residual life is ∫ S(t) dt / S(from), with t from that age on. S is the survival function.
-			rest, _ := dist.Integrate(l.Survival, from, math.Inf(1), dist.Breaks(l))
-			most = max(most, rest/l.Survival(from))
+	largest := mean
+	// Sample the elapsed times that 90 %, 50 %, 10 % and so on of the stages exceed.
+	for _, survival := range [...]float64{0.9, 0.5, 0.1, 1e-2, 1e-3, 1e-4, 1e-6, 1e-9} {
+		if elapsed := min(l.SurvivalQuantile(survival), age); l.Survival(elapsed) > 0 {
+			// The mean residual life is the area under the survival function S after elapsed, divided by S(elapsed).
+			area, _ := dist.Integrate(l.Survival, elapsed, math.Inf(1), dist.Breaks(l))
+			largest = max(largest, area/l.Survival(elapsed))
 		}
 	}
-	return most
+	return largest
 }

@@ -12,11 +12,12 @@ import (
 	"nines/model/dist"
 )
 
-// This file splits a repair crew that several cells share. Each cell gets a surrogate, which is its own copy of the
-// crew. Dummy parts, called virtual customers, keep that copy as busy as the other cells would.
+// This file splits a repair crew that several submodels (cells) share. Each cell gets its own copy of the crew. Dummy
+// parts, called virtual customers, keep that copy as busy as the other cells would. This approximation is called a
+// surrogate, and an [Image] records its estimated errors.
 
 const (
-	maxVirtualCustomers    = 3    // beyond the number of repairers
+	maxVirtualCustomers    = 3    // a copy of a crew has at most this many more virtual customers than repairers
 	loadPerVirtualCustomer = 0.03 // load per repairer that one virtual customer can represent
 	negligibleWaitProb     = 1e-3 // if other cells make a cell wait less often than this, it gets the crew to itself
 	maxCrewLoad            = 0.6  // utilization of a crew above which its surrogate is too inaccurate
@@ -26,7 +27,7 @@ const (
 const (
 	crewImageError       = 2e-2 // relative error of the surrogate for a fully loaded crew
 	sharedRepairerFactor = 5    // how much more likely cells are to be down together if they wait for the same repairer
-	maxStretchedParts    = 3    // limits the number of parts of a cell that count toward Image.Queued
+	maxStretchedParts    = 3    // the highest exponent in queuedCellsError
 )
 
 // addCrewImages adds sys.Crews[k] to d. If possible, it gives each cell its own copy of the crew, with virtual
@@ -48,24 +49,22 @@ func (d *Division) addCrewImages(sys *model.System, k int, cell model.DisjointSe
 		return
 	}
 
-	// If parts are likely to fail during the longest repair, that repair keeps many cells down at the same time. The
-	// squared term of the error accounts for that.
+	// The error grows with the utilization of the crew. The second term matters if parts are likely to fail during the
+	// longest repair, because that repair then keeps many cells down at the same time.
 	repairs := repairTimes(sys, queue)
-	longest := slices.Max(append(repairs, 0))
-	surrogate.Error = crewImageError*load/float64(crew.Size) + math.Pow(longest*highestRate(sys, queue), 2)
-	for _, parts := range surrogate.Cells {
-		// A part with the shortest repair may have to wait for the longest one, which stretches its downtime. That
-		// increases the error for outages in which several cells wait for the same repairer.
-		stretch := slices.Max(repairs) / slices.Min(repairs)
-		stretchedParts := float64(min(len(parts), maxStretchedParts))
-		surrogate.Queued = max(surrogate.Queued, sharedRepairerFactor*math.Pow(stretch, stretchedParts))
+	longestRepair := slices.Max(append(repairs, 0))
+	failuresDuringRepair := longestRepair * highestRate(sys, queue)
+	surrogate.Error = crewImageError*load/float64(crew.Size) + math.Pow(failuresDuringRepair, 2)
+	surrogate.Queued = queuedCellsError(surrogate.Cells, repairs)
 
+	for _, parts := range surrogate.Cells {
 		ownCrew := crew
 		ownCrew.Parts = slices.Clone(parts)
 		ownLoad, ownResidual := repairLoad(sys, parts, speed)
 		otherLoad := load - ownLoad
 		waitProb := waitProbability(crew.Size, len(parts), otherLoad)
 		if waitProb <= negligibleWaitProb {
+			// Ignore the other cells, and count the waits that they would cause as an error.
 			surrogate.Error = max(surrogate.Error, waitProb)
 		} else if otherLoad > 0 && residual > ownResidual { // otherwise the other cells' work is lost in rounding
 			d.addVirtualCustomers(&ownCrew, len(queue)-len(parts), otherLoad, residual-ownResidual)
@@ -76,10 +75,27 @@ func (d *Division) addCrewImages(sys *model.System, k int, cell model.DisjointSe
 	d.Images = append(d.Images, surrogate)
 }
 
-// waitProbability returns the probability that a cell with ownParts parts has fewer free repairers than parts, so that
-// it may have to wait. It assumes that the other cells occupy a Poisson number of repairers, with the mean otherLoad.
+// queuedCellsError returns the value of Image.Queued for cells that share a crew. That is the relative error of outages
+// in which several cells wait for the same repairer. cells lists the parts of each cell, and repairs lists the mean
+// times of the crew's repairs.
+func queuedCellsError(cells [][]int, repairs []float64) float64 {
+	// A repair of 1 hour may have to wait for a repair of 10 hours, which stretches its downtime about tenfold.
+	stretch := slices.Max(repairs) / slices.Min(repairs)
+	worst := 0.0
+	for _, parts := range cells {
+		stretchedParts := float64(min(len(parts), maxStretchedParts))
+		worst = max(worst, sharedRepairerFactor*math.Pow(stretch, stretchedParts))
+	}
+	return worst
+}
+
+// waitProbability returns the probability that the other cells leave fewer than ownParts repairers free, so that a cell
+// with ownParts parts may have to wait. It assumes that the number of repairers that the other cells occupy has a
+// Poisson distribution with the mean otherLoad.
 func waitProbability(repairers, ownParts int, otherLoad float64) float64 {
-	surplus := max(repairers-ownParts, -1) // -1 if the cell may have to wait even when it has the crew to itself
+	// With 5 repairers and 2 own parts, the other cells must occupy more than 3. With fewer repairers than own parts,
+	// surplus is -1 and the probability is 1.
+	surplus := max(repairers-ownParts, -1)
 	return distuv.Poisson{Lambda: otherLoad}.Survival(float64(surplus))
 }
 
@@ -100,6 +116,8 @@ func (d *Division) addVirtualCustomers(crew *model.Crew, otherParts int, load, r
 // residual work, as repairLoad defines them. By the Pollaczek-Khinchine formula, they cause the same mean wait as
 // the real parts with that load and residual work.
 func virtualCustomerMode(n int, load, residual float64) model.Mode {
+	// Suppose that the customers together fail at the rate r, and have exponential repairs with the mean m. Then
+	// load = r*m and residual = r*m². So m = residual/load, and r = load/m. Each customer gets the rate r/n.
 	repair := residual / load
 	return model.Mode{
 		Every:  dist.Exponential{MeanTime: float64(n) * repair / load},
@@ -133,22 +151,23 @@ func failOnDemand(sys *model.System, queue []int) bool {
 }
 
 // repairLoad returns the load and the residual work that parts bring to their crew. The load is the mean number of
-// repairers that they keep busy. The residual work is the mean time that their repairs in progress still take, in
-// seconds. speed is the result of meanAgingSpeeds.
-func repairLoad(sys *model.System, parts []int, speed map[int]float64) (busy, residual float64) {
+// repairers that they keep busy. The residual work is the mean time, in seconds, that their repairs in progress still
+// need at a random moment. It is summed over the parts, and a part that is up counts as 0. speed is the result of
+// meanAgingSpeeds.
+func repairLoad(sys *model.System, parts []int, speed map[int]float64) (load, residual float64) {
 	for _, p := range parts {
 		for i := range sys.Parts[p].Modes {
 			if m := &sys.Parts[p].Modes[i]; m.NeedsRepairer() {
-				mean := m.Repair.Mean()
+				meanRepair := m.Repair.Mean()
 				meanUp := m.Every.Mean() / cmp.Or(speed[p], 1)
-				rate := 1 / (meanUp + mean) // one failure per cycle of up time and repair
-				busy += rate * mean
+				rate := 1 / (meanUp + meanRepair) // one failure per cycle of up time and repair
+				load += rate * meanRepair
 				// The mean residual work is the rate times half the second moment of the repair time.
-				residual += rate * (m.Repair.Variance() + mean*mean) / 2
+				residual += rate * (m.Repair.Variance() + meanRepair*meanRepair) / 2
 			}
 		}
 	}
-	return busy, residual
+	return load, residual
 }
 
 // meanAgingSpeeds returns, for each part that is a member of a standby, its mean failure rate as a fraction of its rate

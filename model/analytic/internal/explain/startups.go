@@ -22,7 +22,7 @@ func withStartParts(sys *model.System, parts []int) []int {
 	seen := map[int]bool{}          // the start dependencies, by node
 	for k := 0; k < len(all); k++ { // all is also the queue, and grows during the loop
 		p := &sys.Parts[all[k]]
-		if p.Kind == model.ColdStart {
+		if p.Kind == model.ColdStart { // a timer, whose StartNeeds only names the service that it starts
 			continue
 		}
 		all = append(all, p.ColdStarts...)
@@ -46,9 +46,10 @@ func (l *candidateList) addSharedStartParts(shared []int) {
 			continue
 		}
 		if canDelayStarts := l.sys.WaitingEventsBehind([]int{part}) != nil; canDelayStarts {
+			// A candidate needs a block of the decision diagram, so make a placeholder for this part.
 			placeholder := &structure.Block{Part: part, Deploys: model.None}
 			c := l.addPart(placeholder, part, 0) // addWaits gives it a weight
-			// The placeholder is not in the decision diagram, so a change must be solved from scratch.
+			// The diagram does not contain the placeholder, so it cannot show the effect of a change to the part.
 			c.needsNewDiagram = true
 		}
 	}

@@ -39,22 +39,22 @@ func (r *Reporter) AddDataLoss(report *result.Report, target model.Target, perio
 	data.solver.Work = r.solver.Work // the two reporters share one work budget
 	t := s.NewTarget(sys.Targets[0])
 	s.FindBlocks(t) // lists the components that t depends on
-	o := Outage{Why: model.CannotLoseData}
+	firstLoss := Outage{Why: model.CannotLoseData}
 	dataIsIntact := t.Up
 	someStateLosesData := dataIsIntact != bdd.True
 	statesAreLeftOut := t.Truncation != nil // one of the missing states might lose data
 	if someStateLosesData || statesAreLeftOut {
-		o = data.outage(t, dataIsIntact)
+		firstLoss = data.outage(t, dataIsIntact)
 	}
 	r.solver.Work = data.solver.Work
-	if !o.Known {
-		report.Omit(o.Why, DataMeasures...)
+	if !firstLoss.Known {
+		report.Omit(firstLoss.Why, DataMeasures...)
 		return s.M.Err()
 	}
-	o.addTo(report, model.MTTDL, model.Durability, period)
-	if o.HasEnd {
-		lostWithinPeriod := o.End.Down
-		report.Add(model.DataLoss, lostWithinPeriod, o.Basis)
+	firstLoss.addTo(report, model.MTTDL, model.Durability, period)
+	// End holds the probabilities that data is intact (Up) and lost (Down) at the end of the period.
+	if firstLoss.HasEnd {
+		report.Add(model.DataLoss, firstLoss.End.Down, firstLoss.Basis)
 		// report.Add has no argument for the period, so set it afterward.
 		for i := range report.Values {
 			if report.Values[i].Measure == model.DataLoss {

@@ -144,8 +144,11 @@ type Scenario struct {
 	Weight    float64                              // its steady-state probability
 	Processes map[*structure.Block]renewal.Process // the behavior of each block that depends on the scenario
 	States    map[*structure.Group][]float64       // the state distribution of the Markov chain of each such block
-	Leaving   map[*structure.Group][]float64       // by state: its weight in frequencies; see Group.InspectedAt
 	Domains   []int                                // the states of the shared domains
+
+	// Leaving replaces States in calculating how often an inspected component fails or recovers, because the rates of
+	// its Markov chain are not the true ones. See [structure.Group.InspectedAt].
+	Leaving map[*structure.Group][]float64
 }
 
 // Process returns how block b behaves in the scenario: the probabilities of its values, and the frequencies of the
@@ -212,7 +215,8 @@ func (l *Solution) scenarioWeights(situation *Situation) (w *bdd.Weights, set fu
 		return l.Weights, func(*Scenario) {}
 	}
 	w = l.M.Weigh(l.Average)
-	// Only the variables up to the last block that depends on the scenario need new weights.
+	// w caches a probability for each node of the diagram. The nodes below the last of situation.Blocks are the same in
+	// all scenarios, so Change can keep their probabilities. A block's position is First, its first variable.
 	last := slices.MaxFunc(situation.Blocks, func(a, b *structure.Block) int { return a.First - b.First })
 	return w, func(s *Scenario) { w.Change(l.VarsIn(s), last.First) }
 }
@@ -274,24 +278,25 @@ type Sums struct {
 // requests are multiplied by requestWeight before they are added, and all other measures by timeWeight.
 func (x *Sums) Add(m *bdd.Manager, t *structure.Target, within bdd.Ref, w *bdd.Weights, exits func(bdd.Ref) float64,
 	requestWeight, timeWeight float64) {
-	in := func(f bdd.Ref) bdd.Ref {
+	restrict := func(f bdd.Ref) bdd.Ref {
 		if within == bdd.True {
 			return f
 		}
 		return m.And(f, within)
 	}
-	x.Right.P += requestWeight * w.Prob(in(t.Right)).P
-	x.Right.Q += requestWeight * w.Prob(in(t.Right.Not())).P
-	x.Up.P += timeWeight * w.Prob(in(t.Up)).P
-	x.Up.Q += timeWeight * w.Prob(in(t.Up.Not())).P
-	x.Wrong += requestWeight * w.Prob(in(t.Wrong)).P
+	succeeds := t.Right
+	x.Right.P += requestWeight * w.Prob(restrict(succeeds)).P
+	x.Right.Q += requestWeight * w.Prob(restrict(succeeds.Not())).P
+	x.Up.P += timeWeight * w.Prob(restrict(t.Up)).P
+	x.Up.Q += timeWeight * w.Prob(restrict(t.Up.Not())).P
+	x.Wrong += requestWeight * w.Prob(restrict(t.Wrong)).P
 	// Full is true while t is up and not degraded.
-	if t.Full != t.Up {
-		x.Degraded += timeWeight * w.Diff(in(t.Up), t.Full) // the probability of Up and not Full
+	if canDegrade := t.Full != t.Up; canDegrade {
+		x.Degraded += timeWeight * w.Diff(restrict(t.Up), t.Full) // the probability of Up and not Full
 	}
 	if t.Counted { // the frequency of outages is wanted
-		x.Outages += timeWeight * exits(in(t.Up))
-		x.Complete += timeWeight * exits(in(t.Serving)) // Serving is true while some requests succeed
+		x.Outages += timeWeight * exits(restrict(t.Up))
+		x.Complete += timeWeight * exits(restrict(t.Serving)) // Serving is true while some requests succeed
 	}
 }
 
@@ -315,9 +320,11 @@ type scenarioMeans struct {
 func (l *Solution) averageOverScenarios(situation *Situation, newVisitor func(*bdd.Weights) func(*Scenario)) {
 	situation.means = make([]scenarioMeans, len(situation.Targets))
 	countsOutages := situation.countsOutages()
-	var moves structure.Moves
 	w, scenarios := l.Walk(situation)
-	exits := l.ExitRates(w, &moves) // reads moves at each call, so it follows the updates below
+	// exits gives the frequency with which a function turns false in the current scenario. It reads w and moves at
+	// each call, and the loop below updates both.
+	var moves structure.Moves // how often each block changes its value
+	exits := l.ExitRates(w, &moves)
 	visit := func(*Scenario) {}
 	if newVisitor != nil {
 		visit = newVisitor(w)

@@ -17,11 +17,12 @@ func (s *Structure) newProcess(b *Block) process.Process {
 	switch {
 	case b.Group != nil:
 		return s.groupProcess(b.Group)
-	case b.Deploys != model.None:
+	case b.Deploys != model.None: // b counts the bad deploys of a service
 		return process.NewDeploys(&s.Sys.Deploys[b.Deploys], b.Process)
-	case b.Population != nil:
+	case b.Population != nil: // b counts the working members of a set of identical components
 		member := s.ProcessOf(b.Member()).(*process.Part)
-		return process.NewCounted(member, len(b.Parts()), b.Population.Thresholds, b.Process, b.FromMember)
+		steadyState := b.Process
+		return process.NewCounted(member, len(b.Parts()), b.Population.Thresholds, steadyState, b.FromMember)
 	}
 	return s.processKinds.NewPart(s.Sys, b.Part, b.ValueOf, b.Process)
 }
@@ -50,21 +51,24 @@ func Curves(byTime [][]bdd.Prob, times int) [][]model.Prob {
 // groupProcess creates the stochastic process of dependence group g. A single inspected component and a standby of
 // ageing spares get specialized processes. Any other group follows its Markov chain.
 func (s *Structure) groupProcess(g *Group) process.Process {
-	// An inspected component has a second chain with phase-type distributions, whose states are numbered differently.
-	valueOfState := func(state int) int {
+	// The process uses g.phaseTypeChain if g has one, which only an inspected component does. That chain numbers its
+	// states differently from g.Chain, so g.Values does not apply to it.
+	chain := cmp.Or(g.phaseTypeChain, g.Chain)
+	valueOfState := func(state int) int { // the value of g's block in a state of chain
 		if g.phaseTypeChain == nil {
 			return g.Values[state]
 		}
 		v, _ := g.ValueIn(g.phaseTypeChain.State(state))
 		return v
 	}
-	p := process.NewGroup(cmp.Or(g.phaseTypeChain, g.Chain), valueOfState, g.Block.Process)
+	p := process.NewGroup(chain, valueOfState, g.Block.Process)
 	// A single component with inspections at fixed dates.
 	if part := g.OnlyPart(); g.Block.IsDated() && part != model.None {
 		// valueOf maps each state of the component's automaton to a value of the block.
 		valueOf := make([]int, len(g.System.Parts[part].Automaton.States))
-		for i, v := range g.Values {
-			valueOf[g.Chain.State(i)[g.Local(part)]] = v
+		for chainState, v := range g.Values {
+			automatonState := g.Chain.State(chainState)[g.Local(part)]
+			valueOf[automatonState] = v
 		}
 		return process.NewInspected(p, &s.Sys.Parts[part], valueOf, g.Inspected)
 	}
@@ -79,11 +83,12 @@ func (s *Structure) groupProcess(g *Group) process.Process {
 func (g *Group) agingSpares() (lives [][]dist.Law, speed float64) {
 	// ages is true if the chain approximates a time to failure that is not exponential.
 	_, ages := g.Chain.Approximated()
-	// g must have a single standby or quorum. The rest of the system may depend on its outcome, but not on its members.
-	oneGroup := len(g.Groups) == 1 && len(g.SeenGroups) == 1 && len(g.SeenParts) == 0
+	hasOneGroup := len(g.Groups) == 1 // a standby or a quorum
+	// The rest of the system must depend on the outcome of that group, but not on its members.
+	onlyOutcomeMatters := len(g.SeenGroups) == 1 && len(g.SeenParts) == 0
 	describesDataLoss := g.System.Behaviour != nil
 	otherCouplings := len(g.Crews)+len(g.Shocks)+len(g.Maintenances) > 0 || describesDataLoss
-	if !ages || !oneGroup || otherCouplings {
+	if !ages || !hasOneGroup || !onlyOutcomeMatters || otherCouplings {
 		return nil, 0
 	}
 	n := &g.System.Nodes[g.Groups[0]]
@@ -134,9 +139,13 @@ func isPlainSpare(p *model.Part) bool {
 // SinglePart returns the index of the component that b represents, if b is a single component, with or without
 // inspections. Otherwise it returns model.None.
 func (b *Block) SinglePart() int {
-	// An inspection happens at a fixed date like maintenance, but never takes a working component out of service.
-	onlyInspections := b.IsDated() && !slices.ContainsFunc(b.Group.Chain.Shifts, process.LeavesInitialState)
-	if onlyInspections {
+	if !b.IsDated() { // it has neither scheduled maintenance nor inspections
+		return b.Part
+	}
+	// Shifts are the changes of state on the dates of the schedule. Maintenance takes a working component out of
+	// service, which is the initial state of the chain. An inspection never does.
+	hasMaintenance := slices.ContainsFunc(b.Group.Chain.Shifts, process.LeavesInitialState)
+	if !hasMaintenance {
 		return b.Group.OnlyPart()
 	}
 	return b.Part
