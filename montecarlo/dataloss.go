@@ -22,9 +22,10 @@ const (
 	background                     // harmless and short; never forced
 )
 
-// A lossFocus steers branches towards the loss of a store's data.
+// A lossFocus steers branches towards the loss of a store's data. A branch is a sequence of forced failures. It begins
+// with an [initiator], which is a failure that can occur while no recovery is under way.
 type lossFocus struct {
-	roles      []map[int32]failureRole // by rule and clock
+	roles      []map[int32]failureRole // by the [rule] of a module, and then by the clock that identifies a failure
 	holds      []bool                  // by part: it holds a copy, or is a failure domain around a copy
 	preference []float64               // by initiator: its probability in a draw that prefers destructive failures
 	forcedRate float64                 // the total rate of the initiators that are not background failures
@@ -99,25 +100,29 @@ func (p *program) focusOnLoss(x *process) {
 // It returns false, without completing f, if no destructive failure keeps a component down for any time.
 func (f *lossFocus) assignRoles(x *process) bool {
 	p := x.p
-	var rate, meanFailed float64 // of the destructive failures
+	// Find the destructive failures. Their mean recovery time, weighted by rate, is downtimeRate/destructiveRate.
+	var destructiveRate, downtimeRate float64
 	for _, o := range p.initiators {
 		if o.canBeForced() && f.destroys(x, o) {
 			f.roles[p.modules[o.module].rule][o.clock] = destructive
-			rate += o.rate
-			meanFailed += o.rate * o.meanRecovery // by Little's law
+			destructiveRate += o.rate
+			downtimeRate += o.rate * o.meanRecovery
 		}
 	}
-	if !(meanFailed > 0) {
+	if !(downtimeRate > 0) {
 		return false
 	}
+	longestBackgroundRecovery := maxBackgroundRecovery * downtimeRate / destructiveRate
+
+	// Find the background failures among the others. The rest keep the zero role, which is forced.
 	for _, o := range p.initiators {
 		m := &x.modules[o.module]
 		transitionID := x.failureByClock(m.rule, m.initial, o.clock)
+		occursWhenNew := transitionID != noTransition
+		hasConstantRate := occursWhenNew && !x.transitions[transitionID].isWearOut
+		isShort := o.meanRecovery <= longestBackgroundRecovery
 		roles := f.roles[p.modules[o.module].rule]
-		// meanFailed/rate is the mean recovery time of the destructive failures.
-		isShort := o.meanRecovery <= maxBackgroundRecovery*meanFailed/rate
-		mayBeBackground := isShort && transitionID != noTransition && !x.transitions[transitionID].isWearOut
-		if roles[o.clock] == forced && mayBeBackground { // a failure that has no role yet reads as forced
+		if roles[o.clock] == forced && hasConstantRate && isShort {
 			roles[o.clock] = background
 		}
 		if roles[o.clock] != background {
@@ -153,10 +158,11 @@ func (f *lossFocus) countDestroyed(p *program, r *rule, joint model.Joint) int {
 			continue
 		}
 		modes := p.sys.Parts[part].Modes
-		mode := p.statesOf(part)[joint[i]].Mode
-		// The data is lost if the failure mode always loses it, or if this failure has lost it by chance (Gone).
-		certain := mode != model.None && modes[mode].Loses.P > 0 && modes[mode].Loses.Q == 0
-		if certain || r.set.Gone(joint, i) != 0 {
+		mode := p.statesOf(part)[joint[i]].Mode // the failure mode that the part is in, if any
+		// Loses.P is the probability that a failure in this mode destroys the data, and Loses.Q that it does not.
+		alwaysDestroys := mode != model.None && modes[mode].Loses.P > 0 && modes[mode].Loses.Q == 0
+		destroyedByChance := r.set.Gone(joint, i) != 0
+		if alwaysDestroys || destroyedByChance {
 			count++
 		}
 	}
@@ -172,21 +178,22 @@ func (f *lossFocus) choosePreference(p *program) {
 		clock int32 // within the part
 	}
 	kindOf := func(o *initiator) kindOfFailure { return kindOfFailure{kind: o.kind, clock: o.clock % clocksPerPart} }
-	kinds := map[kindOfFailure]float64{} // the number of destructive initiators of each kind
-	byTime := make([]float64, len(p.initiators))
-	var chosen []int
+	countOfKind := map[kindOfFailure]float64{}
+	downtime := make([]float64, len(p.initiators))
+	var destructiveOnes []int
 	for i, o := range p.initiators {
 		if f.roles[p.modules[o.module].rule][o.clock] == destructive {
-			chosen = append(chosen, i)
-			kinds[kindOf(&p.initiators[i])]++
-			byTime[i] = o.rate * o.meanRecovery
+			destructiveOnes = append(destructiveOnes, i)
+			countOfKind[kindOf(&p.initiators[i])]++
+			downtime[i] = o.rate * o.meanRecovery
 		}
 	}
-	byTime = normalize(byTime)
+	downtimeShare := normalize(downtime)
 	f.preference = make([]float64, len(p.initiators))
-	for _, i := range chosen {
-		even := 1 / kinds[kindOf(&p.initiators[i])] / float64(len(kinds))
-		f.preference[i] = (2*byTime[i] + even) / 3
+	for _, i := range destructiveOnes {
+		// With 10 disks and 1 rack, there are two kinds. Each disk has an even share of 1/20, and the rack has 1/2.
+		evenShare := 1 / countOfKind[kindOf(&p.initiators[i])] / float64(len(countOfKind))
+		f.preference[i] = (2*downtimeShare[i] + evenShare) / 3
 	}
 }
 
@@ -290,19 +297,22 @@ func (x *process) failTowardsLoss(bias float64) float64 {
 			preferences += c.preference
 		}
 	}
-	preferred := lossFailureShare * bias * x.nextBiasFactor() // the share of the draws that go by preference
-	// density returns the probability of drawing candidate i, from a mixture of the rates and the preferences.
-	density := func(i int) float64 {
+	// Some draws pick a candidate in proportion to its preference, and the others in proportion to its rate.
+	preferredShare := lossFailureShare * bias * x.nextBiasFactor()
+	drawProbability := func(i int) float64 {
 		c := &b.candidates[i]
 		if preferences == 0 {
 			return c.rate / rates
 		}
-		return (1-preferred)*c.rate/rates + preferred*c.preference/preferences
+		return (1-preferredShare)*c.rate/rates + preferredShare*c.preference/preferences
 	}
-	i := drawBy(len(b.candidates), x.stream.Float64(), density)
+	i := drawBy(len(b.candidates), x.stream.Float64(), drawProbability)
 	c := b.candidates[i]
-	// The true probability of the failure over the probability of drawing it, times a further ratio for wear-out.
-	return c.rate / rates / density(i) * x.fireForced(c.module, c.transitionID, preferred)
+	trueProbability := c.rate / rates
+	ratioOfChoice := trueProbability / drawProbability(i)
+	// Firing the failure may take further biased draws, for wear-out or for the copies that it destroys.
+	ratioOfFiring := x.fireForced(c.module, c.transitionID, preferredShare)
+	return ratioOfChoice * ratioOfFiring
 }
 
 // lossLevels are the probabilities with which the biased draws let a failure destroy each copy that is at risk.
@@ -315,7 +325,9 @@ var lossLevels = [...]float64{0.4, 0.9}
 // with a true risk of 0.01 is destroyed with probability 0.4. drawLosses corrects the branch's likelihood ratio for
 // this bias.
 func (x *process) drawLosses(set *model.Coupled, s model.Joint, clock int) model.Joint {
-	levelShare := lossFailureShare * x.nextBiasFactor() / float64(len(lossLevels)) // of the draws, for each level
+	// Choose how to draw. Each level is chosen with the probability levelShare. Otherwise the draw is unbiased.
+	levelShare := lossFailureShare * x.nextBiasFactor() / float64(len(lossLevels))
+	unbiasedShare := 1 - levelShare*float64(len(lossLevels))
 	draw := lossDraw{stream: &x.stream}
 	if i := int(x.stream.Float64() / levelShare); i < len(lossLevels) {
 		draw.level = lossLevels[i]
@@ -324,9 +336,11 @@ func (x *process) drawLosses(set *model.Coupled, s model.Joint, clock int) model
 		draw.ratios[i] = 1
 	}
 	next := set.Draw(s, clock, func(p model.Prob) bool { return draw.occurs(p) })
-	// Divide by the probability of the outcome under the mixture, relative to its true probability.
-	unbiasedShare := 1 - levelShare*float64(len(lossLevels))
-	x.branches.likelihoodRatio /= unbiasedShare + levelShare*sum(draw.ratios[:])
+
+	// Any of the choices could have led to next. Level i makes next draw.ratios[i] times as likely as it truly is, and
+	// the unbiased draw has the ratio 1. The total bias is the mean of these ratios, weighted by their shares.
+	bias := unbiasedShare + levelShare*sum(draw.ratios[:])
+	x.branches.likelihoodRatio /= bias
 	return next
 }
 

@@ -45,8 +45,10 @@ type status struct {
 	fullChildren  int32            // the number of its hard and soft dependencies that are full
 	tally         model.Tally      // for a group: the number of its members in each condition
 
-	function coinFunction // its outcome as a function of the coins, the random variables of a request (see coins.go)
-	epoch    int          // the coinFunctions.epoch for which function is valid, or noFunction
+	// A coin is a random choice that is made for each request, such as whether a fallback covers it (see coins.go).
+	// All functions of the coins are discarded from time to time, and that starts a new epoch.
+	function coinFunction // the outcome of a request to the node, as a function of the coins
+	epoch    int          // the epoch in which function is valid, or noFunction
 }
 
 // noFunction is the epoch of a node that has no stored function of the coins. Real epochs start at 1.
@@ -243,8 +245,9 @@ func (ev *evaluator) update(n int32) {
 	oldEpoch := s.epoch
 	s.epoch = noFunction
 	v := ev.value(n)
-	// Equal shares can come from different coins, and may then combine differently in the parents. So the parents must
-	// also be evaluated if only the node's function of the coins has changed.
+	// set notifies the parents if the shares have changed, but that is not always enough. Suppose that n fails half of
+	// the requests before and after, but now it fails a different half. A parent that also needs a sibling of n may
+	// then lose more or fewer requests, depending on which requests the sibling fails. So compare the functions too.
 	hadFunction := oldEpoch != noFunction
 	sameShares := hadFunction && v.outcome == mixed && v == s.value
 	if sameShares {
@@ -361,6 +364,7 @@ func (ev *evaluator) iterateCycle(nodes []int) bool {
 		ev.set(int32(n), certain(model.OK), assumeFull)
 		ev.cycleTodo = append(ev.cycleTodo, int32(n))
 	}
+	// isMonotone reads the values of the children, so it must come after all nodes of the cycle are reset.
 	for _, n := range nodes {
 		if !ev.isMonotone(&ev.g.nodes[n]) {
 			return false

@@ -26,33 +26,36 @@ const maxForcedFailures = 12
 // first failure is forced.
 func (p *program) chooseForcings() {
 	const domainAndComponent = 2
-	var sizes []int
+	var numbers []int // the useful numbers of failures
 	for n := range p.graph.nodes {
-		if size := childrenToFail(p.graph.nodes[n].def); 1 < size && size <= maxForcedFailures {
-			sizes = append(sizes, domainAndComponent, size)
+		if toFail := childrenToFail(p.graph.nodes[n].def); 1 < toFail && toFail <= maxForcedFailures {
+			numbers = append(numbers, domainAndComponent, toFail)
 		}
 	}
+	// Nested redundancy can take more failures than any single node. For example, a fallback from one quorum of three
+	// to another takes four.
 	order := p.failureOrders()
 	for _, t := range p.sys.Targets {
-		// A target needs a number of its own only if it takes more failures than any single node.
-		if sizes != nil && order[t.Node] > slices.Max(sizes) {
-			sizes = append(sizes, order[t.Node])
+		if toFail := order[t.Node]; numbers != nil && toFail > slices.Max(numbers) {
+			numbers = append(numbers, toFail)
 		}
 	}
-	// A crew of one needs no entry. Enough branches reach two failures without being forced to.
+	// A repair has to wait when there is one more failure than the crew has repairers. A crew of one needs no entry,
+	// because enough branches reach two failures without being forced to.
 	for _, crew := range p.sys.Crews {
-		if 1 < crew.Size && crew.Size < min(len(crew.Parts), maxForcedFailures) { // repairs can queue
-			sizes = append(sizes, domainAndComponent, crew.Size+1)
+		if 1 < crew.Size && crew.Size < min(len(crew.Parts), maxForcedFailures) {
+			numbers = append(numbers, domainAndComponent, crew.Size+1)
 		}
 	}
-	sizes = distinct(p.withStartFailures(sizes))
-	unforced := forcing{failures: 1, share: 1} // only the first failure
-	if len(sizes) > 0 {
-		unforced.share = 0.5
+	numbers = distinct(p.withStartFailures(numbers))
+
+	onlyFirst := forcing{failures: 1, share: 1}
+	if len(numbers) > 0 {
+		onlyFirst.share = 0.5
 	}
-	p.branching.forcings = []forcing{unforced}
-	for _, size := range sizes {
-		p.branching.forcings = append(p.branching.forcings, forcing{failures: size, share: 0.5 / float64(len(sizes))})
+	p.branching.forcings = []forcing{onlyFirst}
+	for _, n := range numbers {
+		p.branching.forcings = append(p.branching.forcings, forcing{failures: n, share: 0.5 / float64(len(numbers))})
 	}
 }
 
@@ -92,12 +95,15 @@ func (p *program) failureOrders() []int {
 	return order
 }
 
-// forceOnlyFailovers lowers the numbers of failures that branches are forced to have. It is for a program that only
-// estimates how often its targets, which are standbys, fail over. A failover needs only one member to go down. Branches
-// that go on until all members are down cost the most, and add almost nothing to these rates.
+// forceOnlyFailovers limits the forced failures of each branch to the number that can cause a failover. It is for a
+// program whose targets are standbys, and that estimates only how often they fail over.
+//
+// A standby fails over as soon as one member is down. Branches that go on until all members are down cost the most, and
+// add almost nothing to the estimate.
 func (p *program) forceOnlyFailovers() {
+	// Find a number of failures that is enough to take down any one member, and any node other than the standbys.
 	order := p.failureOrders()
-	enough := 2 // the most failures that it takes to bring down one member, but at least 2
+	enough := 2
 	for n := range p.graph.nodes {
 		node := p.graph.nodes[n].def
 		isTarget := slices.ContainsFunc(p.sys.Targets, func(t model.Target) bool { return t.Node == n })
@@ -110,8 +116,8 @@ func (p *program) forceOnlyFailovers() {
 		}
 	}
 	b := &p.branching
-	// maxForced reads the last forcing, and other sampling biases depend on it. Keep its result unchanged by appending
-	// a forcing that no branch uses.
+	// Other sampling biases depend on b.maxForced, which reads the last forcing. They must not change, so the list ends
+	// with a forcing that has the old maximum and that no branch uses.
 	unused := forcing{failures: b.maxForced(), share: 0}
 	for i := range b.forcings {
 		b.forcings[i].failures = min(b.forcings[i].failures, enough)
@@ -119,8 +125,9 @@ func (p *program) forceOnlyFailovers() {
 	b.forcings = append(b.forcings, unused)
 }
 
-// maxPartners limits the partners of one kind, such as the replicas in a large pool. Above the limit, that kind gives
-// no partners at all. Its members are then so numerous that a failure drawn by rate hits them often enough.
+// maxPartners limits how many partners of one kind a component has. Parts are of one kind if they come from the same
+// template, like the replicas in a pool. Above the limit, none of them counts as a partner. They are then so numerous
+// that a failure drawn by rate hits them often enough.
 const maxPartners = 256
 
 // findPartners fills p.partners. The partners of a component are the components that back it up, and the failure
@@ -135,7 +142,7 @@ func (p *program) findPartners() {
 			p.addPartnersBelow(node)
 		}
 	}
-	for part := range p.parts { // maintenance has the partners of the components that it takes out
+	for part := range p.parts { // whatever can take a part down gets the partners of that part
 		for _, cause := range p.sys.Parts[part].Causes {
 			p.partners[cause] = append(p.partners[cause], p.partners[part]...)
 		}

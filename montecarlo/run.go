@@ -11,11 +11,11 @@ import (
 //   - a new system until a fixed time (a mission), or until its first failure
 //   - a story, which is a run whose events are listed for the user
 
-// A life tracks the time to the first failure of a target in a run.
+// A life tracks the time from the start of a run to the first outage of a target.
 type life struct {
-	mortal bool    // the target has a time to failure
-	alive  bool    // it has been up since the start of the run
-	time   float64 // the length of the life in seconds, once it has ended or the run is over
+	mortal bool    // the run measures this time for the target
+	alive  bool    // the target is mortal, and has been up since the start of the run
+	time   float64 // in seconds; set at the first outage, or else at the end of the run
 }
 
 // A runStart says in which state a plain run begins.
@@ -44,7 +44,9 @@ func (x *process) beginRun(start runStart) {
 	}
 	x.mergeTimers()
 	x.pendingFailovers = x.pendingFailovers[:0]
+	// x.row selects the entry of x.answers.rows that says how well each target serves requests in the current state.
 	x.row = x.currentRow()
+	// A target that counts only certain hours or only long outages keeps its statistics in a ledger.
 	for i := range x.answers.ledgers {
 		l := &x.answers.ledgers[i]
 		l.begin(x.answers.answerIn(x.row, l.targetIndex))
@@ -70,7 +72,8 @@ func (x *process) drawSteadyState() {
 			x.startStationary(int32(i))
 		}
 	}
-	// The run begins partway through its first state. This matters only if x.usesMeanStays is set.
+	// The run begins partway through its first state, so only a random share of the stay in that state is left. This
+	// matters only if x.usesMeanStays is set. Otherwise the stay is exponential, and has no memory.
 	x.stayLeft = x.stream.positiveUniform()
 }
 
@@ -111,8 +114,9 @@ func (x *process) runLeadIn() {
 // The module must be a single component that interacts with no other.
 func (x *process) startStationary(module int32) {
 	m := &x.modules[module]
-	start := x.p.parts[x.p.modules[module].part].equilibrium
-	state := drawBy(len(start.share), x.stream.Float64(), func(i int) float64 { return start.share[i] })
+	steady := x.p.parts[x.p.modules[module].part].equilibrium
+	probabilityOf := func(state int) float64 { return steady.share[state] }
+	state := drawBy(len(steady.share), x.stream.Float64(), probabilityOf)
 	if state > 0 { // the module is in state 0 already
 		// The joint state of a single component begins with the component's own state.
 		joint := x.tables[m.rule].start()
@@ -122,8 +126,8 @@ func (x *process) startStationary(module int32) {
 	if !m.timed {
 		return
 	}
-	age := 0.0
-	if law := start.ages[state]; law != nil {
+	age := 0.0 // how long the component has been in this state
+	if law := steady.ages[state]; law != nil {
 		age = law.draw(&x.stream)
 	}
 	for _, s := range x.details[m.state].timers {
@@ -151,27 +155,32 @@ func (x *process) goTo(module, state int32) {
 // statistics of the run. It returns false if no event occurred within that time, or if the context has ended.
 func (x *process) advance(maxTime float64) bool {
 	x.rebaseIfDue()
+
+	// The step leaves the current state. Before that, note the time and what is to blame for the failed requests.
 	began := x.startInWeek + x.origin + x.now // counted from the start of the week in which the run began
 	var causes *division
-	if x.answers.causes != nil {
-		// A division says which causes are to blame for the failed requests of a state.
-		causes = x.divisionOf(x.row) // before the step leaves the state
+	if wantsCauses := x.answers.causes != nil; wantsCauses {
+		causes = x.divisionOf(x.row)
 	}
-	more := x.step(&x.p.branching.all, maxTime)
+	eventOccurred := x.step(&x.p.branching.all, maxTime)
+
+	// Record the stay in the old state. x.row still describes that state, until observe updates it.
 	x.elapsed += x.lastStay
 	x.answers.spend(x.row, x.lastStay)
-	if x.answers.ledgers != nil {
-		x.enterStay(math.Mod(began, model.Week), causes)
+	if x.answers.ledgers != nil { // some targets count only certain hours or only long outages
+		timeOfWeek := math.Mod(began, model.Week)
+		x.enterStay(timeOfWeek, causes)
 	} else if causes != nil {
 		x.answers.causes.visited.spend(causes, x.lastStay)
 	}
 	if x.log != nil {
 		x.log.addTime(x.lastStay)
 	}
-	if more {
+
+	if eventOccurred {
 		x.observe()
 	}
-	return more && !x.stopped
+	return eventOccurred && !x.stopped
 }
 
 // observe records the failovers, outages and first failures that the latest event of a plain run has caused. It also
@@ -230,19 +239,22 @@ func (x *process) runMemoryless(end float64) {
 		if x.tableBytes >= x.tableLimit {
 			x.resetTables()
 		}
+
+		// Find how long the system stays in this state. The stay is normally exponential. With x.usesMeanStays it is
+		// exactly the mean, or the share x.stayLeft of the mean if the run began partway through the state.
 		recoveryRate, failureRate := x.totalRates(all)
-		multiple := x.stayLeft // the time in this state, as a multiple of its mean; see step
+		multipleOfMean := x.stayLeft
 		x.stayLeft = 1
 		if !x.usesMeanStays {
-			multiple = x.stream.rng.ExpFloat64()
+			multipleOfMean = x.stream.rng.ExpFloat64()
 		}
-		stay := multiple / (failureRate + recoveryRate)
-		// The next event comes after the end. The negated comparison also covers NaN.
-		if !(stay <= end-x.elapsed) {
+		stay := multipleOfMean / (failureRate + recoveryRate)
+		if endsInTime := stay <= end-x.elapsed; !endsInTime { // endsInTime is false for NaN too
 			x.spend(x.row, end-x.elapsed)
 			x.elapsed = end
 			return
 		}
+		// This is x.spend(x.row, stay), written out.
 		a.spend(x.row, stay)
 		if a.causes != nil {
 			x.chargeTime(x.row, stay)
@@ -250,7 +262,7 @@ func (x *process) runMemoryless(end float64) {
 		x.elapsed += stay
 
 		var module, transition int32
-		// Choose between a recovery and a failure by their rates. Only a perturbed module can recover.
+		// Choose between a recovery and a failure by their rates. x.perturbed includes every module that can recover.
 		if u := x.stream.Float64() * (failureRate + recoveryRate); u < recoveryRate {
 			module = x.perturbed[0].module
 			if len(x.perturbed) > 1 {
@@ -261,10 +273,11 @@ func (x *process) runMemoryless(end float64) {
 		} else {
 			module, transition = x.drawFailure(all, failureRate)
 		}
-		to := x.transitions[transition].to // negative if the next state is random or not yet known
-		// An expanded state has its transitions listed already.
+
+		// Fire the transition. In the common case, that takes only a change of state. The next state must be certain
+		// and known (to >= 0), and its own transitions must be listed already (expanded).
+		to := x.transitions[transition].to
 		if to >= 0 && x.modules[module].hasNoSideEffects && x.states[to].expanded {
-			// This is all that fire would do.
 			x.events++
 			x.setState(module, to)
 		} else {
@@ -273,11 +286,11 @@ func (x *process) runMemoryless(end float64) {
 		if !x.targetsMayDiffer { // the event cannot have affected a target
 			continue
 		}
-		// If the cache shows that this state has the same row as the previous one, and no failover has happened, there
-		// is nothing to record.
+		// There is nothing to record if the targets serve requests as well as before, and no failover has happened.
+		// The cache may know the row of the new state. It stores row+1, so that 0 marks an empty entry.
 		cached := a.cacheEntry(x.stateHash)
-		sameRow := cached.key == x.stateHash && cached.rowPlusOne == x.row+1
-		if !sameRow || len(x.pendingFailovers) > 0 {
+		targetsUnchanged := cached.key == x.stateHash && cached.rowPlusOne == x.row+1
+		if !targetsUnchanged || len(x.pendingFailovers) > 0 {
 			x.observe()
 		}
 		x.targetsMayDiffer = false

@@ -20,14 +20,12 @@ type stage struct {
 	next    int // the index of the next batch to add to the sums
 }
 
-// A stage has at least usualBatches batches, if it has that many runs. With many targets it has fewer, down to
-// minBatches, because each batch has sums for every target. A batch has at most maxBatchRuns runs and about
-// maxBatchEvents events, so that it takes about a second.
+// Limits on how a stage is divided into batches; see beginStage.
 const (
-	minBatches     = 16
-	usualBatches   = 256
-	maxBatchRuns   = 1 << 12
-	maxBatchEvents = 1 << 21
+	minBatches     = 16      // in a stage with many targets
+	usualBatches   = 256     // in a stage with one target
+	maxBatchRuns   = 1 << 12 // in one batch
+	maxBatchEvents = 1 << 21 // expected in one batch, so that it takes about a second
 )
 
 // inStage reports whether the study has begun a stage and not finished it.
@@ -35,10 +33,14 @@ func (s *study) inStage() bool { return s.stage.next < s.stage.batches }
 
 // beginStage makes a new stage with the given number of runs the current stage, and divides it into batches.
 func (s *study) beginStage(runs int) {
-	batchRuns := min(maxBatchRuns, max(1, int(maxBatchEvents/s.expectedEffort())))
+	// Each batch has sums for every target, so more targets get fewer batches.
 	numTargets := len(s.totals)
-	fewestBatches := (runs + batchRuns - 1) / batchRuns // runs/batchRuns, rounded up
-	batches := max(usualBatches/numTargets, minBatches, fewestBatches)
+	batches := max(usualBatches/numTargets, minBatches)
+
+	// Use more batches if they would otherwise be too long.
+	mostRunsPerBatch := min(maxBatchRuns, max(1, int(maxBatchEvents/s.expectedEffort())))
+	batches = max(batches, (runs+mostRunsPerBatch-1)/mostRunsPerBatch) // the quotient is rounded up
+
 	s.stage = stage{
 		first:   s.runs,
 		runs:    runs,
@@ -182,6 +184,7 @@ func (s *study) runBatch(ctx context.Context, worker int, c *batch, seed uint64)
 	for run := s.stage.firstRunOf(c.index); run < s.stage.firstRunOf(c.index+1) && !x.stopped; run++ {
 		x.stream.start(seed, s.number, uint64(run))
 		if s.causes != nil {
+			// Dividing the downtime among its causes may take random numbers too. They get a seed of their own.
 			x.causes.divider.beginRun(mix(seed) + mix(uint64(run)))
 		}
 		if s.runEvents > 0 {

@@ -83,14 +83,14 @@ type narrator struct {
 	program *program
 }
 
-// worstRun simulates t.Runs runs, and returns the number of the first one in which the most requests fail.
+// worstRun simulates t.Runs runs, and returns the number of the run with the most downtime. In a tie, the first wins.
 func (t *narrator) worstRun(ctx context.Context) (int, error) {
 	if t.Runs == 1 {
 		return 0, nil
 	}
 	var next atomic.Int64
 	var workers sync.WaitGroup
-	lost := make([]float64, t.Runs)
+	downtimes := make([]float64, t.Runs)
 	faults := make([]error, t.Workers)
 	for w := range t.Workers {
 		workers.Go(func() {
@@ -102,13 +102,13 @@ func (t *narrator) worstRun(ctx context.Context) (int, error) {
 				if run >= t.Runs {
 					break
 				}
-				lost[run] = t.run(x, run)
+				downtimes[run] = t.run(x, run)
 				faults[w] = x.err()
 			}
 		})
 	}
 	workers.Wait()
-	worst := slices.Index(lost, slices.Max(lost))
+	worst := slices.Index(downtimes, slices.Max(downtimes))
 	return worst, cmp.Or(errors.Join(faults...), ctx.Err())
 }
 
@@ -188,9 +188,10 @@ func (log *eventLog) narrate(subject int, recovered bool, what string) {
 // addEffect attaches e to a line of the current moment. It prefers the first line about subject, and otherwise takes
 // the last line. It does nothing if the current moment has no lines.
 func (log *eventLog) addEffect(subject int32, e effect) {
-	// The lines from log.stamped on belong to the current moment.
-	for i := log.stamped; i < len(log.lines); i++ {
-		if l := &log.lines[i]; l.subject == subject || i == len(log.lines)-1 {
+	current := log.lines[log.stamped:] // the lines of earlier moments have been stamped with their time
+	for i := range current {
+		isLast := i == len(current)-1
+		if l := &current[i]; l.subject == subject || isLast {
 			l.effects = append(l.effects, e)
 			return
 		}

@@ -22,6 +22,8 @@ func (w *writer) targetStatements() []syntax.Statement {
 		definesNode := hasDefiner && definer == i
 		definesService := definesNode && n.Kind == model.Service
 		store := w.system.StoreOf(t) // nil unless t is a store
+		// A `system` statement can refer to a service, but cannot define one.
+		fitsSystemStatement := t.Kind == "system" && !definesService
 		switch {
 		case t.Hours != nil || t.Traffic != nil:
 			w.reportUnwritable(t.Pos, "the service hours of %s cannot be written yet", t.Name)
@@ -31,7 +33,7 @@ func (w *writer) targetStatements() []syntax.Statement {
 			list = append(list, w.storeStatement(store, n, l.name))
 		case t.Kind == "service" && definesService:
 			list = append(list, w.serviceStatement(t.Node))
-		case t.Kind != "system" || definesService: // a `system` statement cannot define a service
+		case !fitsSystemStatement:
 			w.reportUnwritable(t.Pos, "%s %s cannot be written yet", t.Kind, t.Name)
 		case definesNode:
 			list = append(list, &syntax.System{

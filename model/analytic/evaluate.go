@@ -109,10 +109,11 @@ func evaluateOne(
 // evaluate returns one report for each of targets. sys must be timeless (see [model.System.Timeless]). If several
 // targets differ only in their names, evaluate computes the first and reuses its report.
 func (j job) evaluate(sys *model.System, targets []model.Target) ([]*result.Report, error) {
-	alike := copies.Find(sys, targets) // alike[i].Of is the first target that is identical to target i
+	alike := copies.Find(sys, targets)
+	originalOf := func(i int) int { return alike[i].Of } // the target that target i is a copy of, or else i
 	var originals []int
 	for i := range targets {
-		if alike[i].Of == i {
+		if originalOf(i) == i {
 			originals = append(originals, i)
 		}
 	}
@@ -126,9 +127,9 @@ func (j job) evaluate(sys *model.System, targets []model.Target) ([]*result.Repo
 		reports[i] = found[k]
 	}
 	for i, t := range targets {
-		if alike[i].Of != i {
-			// alike[i].Name is a function that translates the names in the original to those in the copy.
-			reports[i] = reports[alike[i].Of].Renamed(alike[i].Name)
+		if original := originalOf(i); original != i {
+			nameInCopy := alike[i].Name // translates a name in the original
+			reports[i] = reports[original].Renamed(nameInCopy)
 			reports[i].Target = t
 		}
 	}
@@ -179,24 +180,24 @@ func (j job) inOneDiagram(
 	mayEliminate := !j.purpose.needsDiagram() && !plan.ByModules
 	maxNodes := cmp.Or(plan.Nodes, j.MaxNodes)
 	var reports []*result.Report
-	plan.Limits = j.Limits
-	// If the diagram is hard to build, Build calls this function to try variable elimination. If that succeeds, Build
-	// stops with ErrReplaced.
-	plan.Instead = func() bool {
+	// eliminate tries to set reports by variable elimination, which needs no diagram. It reports whether it succeeded.
+	// As a last resort, it accepts reports that lack some of the wanted measures.
+	eliminate := func(lastResort bool) bool {
 		if mayEliminate {
-			const acceptIncomplete = false
-			reports = boolean.Sum(j.ctx, sys, targets, j.Request, maxNodes, acceptIncomplete)
+			reports = boolean.Sum(j.ctx, sys, targets, j.Request, maxNodes, lastResort)
 		}
 		return reports != nil
 	}
+	plan.Limits = j.Limits
+	// Build calls plan.Instead if the diagram is hard to build. If the result is true, Build stops with ErrReplaced.
+	plan.Instead = func() bool { return eliminate(false) }
 	s, err := structure.Build(j.ctx, sys, targets, plan)
 	if errors.Is(err, structure.ErrReplaced) {
 		return nil, reports, nil
 	}
-	if errors.Is(err, bdd.ErrNodes) && len(targets) == 1 && mayEliminate {
-		const acceptIncomplete = true // as a last resort, accept a report that lacks some of the wanted measures
-		reports = boolean.Sum(j.ctx, sys, targets, j.Request, maxNodes, acceptIncomplete)
-		if reports != nil {
+	if errors.Is(err, bdd.ErrNodes) && len(targets) == 1 { // even a diagram for this target alone is too large
+		const lastResort = true
+		if eliminate(lastResort) {
 			return nil, reports, nil
 		}
 	}
@@ -269,15 +270,18 @@ func (j job) addTransient(l *longrun.Solution) error {
 		}
 	}
 	attime.AddAvailability(l.Structure, overTime, j.At)
+	wantsDataLoss := !j.LongRun && j.Wants(firstoutage.DataMeasures...)
 	for _, t := range l.Targets {
-		if !j.LongRun && j.Wants(firstoutage.DataMeasures...) {
+		if wantsDataLoss {
 			if err := firstOutage.AddDataLoss(t.Report, t.Target, j.DataPeriod); err != nil {
 				return err
 			}
 		}
-		if l.Division != nil {
-			// The submodels use surrogates for shared crews and maintenance. Estimate the error that this causes.
-			longrun.EstimateFromStart(t, l.Division.Images, j.At)
+		if hasSubmodels := l.Division != nil; hasSubmodels {
+			// The submodels use surrogates for shared crews and maintenance. Widen the bounds of the transient measures
+			// by the error that this causes.
+			surrogates := l.Division.Images
+			longrun.EstimateFromStart(t, surrogates, j.At)
 		}
 	}
 	return nil
@@ -290,7 +294,11 @@ func (j job) hasTransientSolution(l *longrun.Solution, t *structure.Target) bool
 	if !j.Wants(result.FromStart...) { // FromStart lists the transient measures
 		return false
 	}
-	if j.LongRun && l.Division != nil { // only the steady state is wanted of a system that is split into submodels
+	// The caller may prefer the steady state alone. A target that is never repaired still gets the transient measures,
+	// unless the system is split into submodels.
+	prefersSteadyState := j.LongRun
+	hasSubmodels := l.Division != nil
+	if prefersSteadyState && hasSubmodels {
 		return false
 	}
 	if slices.ContainsFunc(t.Affecting, (*structure.Block).IsCell) { // a block for a submodel has only a steady state
@@ -300,7 +308,7 @@ func (j job) hasTransientSolution(l *longrun.Solution, t *structure.Target) bool
 	if !t.HasDynamics(result.FromStart) { // the target does not change over time
 		return false
 	}
-	if j.LongRun && t.IsRepaired() {
+	if prefersSteadyState && t.IsRepaired() {
 		return false
 	}
 	for _, b := range t.Affecting {
@@ -360,7 +368,9 @@ func (j job) addPlanned(sys *model.System, reports []*result.Report) error {
 	}
 	// The error is ignored here, because addMeasure has already marked the measure as absent.
 	j.inner(forPlannedWork, model.Unavailability).addMeasure(sys, affected, model.Planned, add)
-	if affected == nil || errors.Is(effort.Err(j.ctx), effort.ErrSpent) {
+	nothingToEvaluate := affected == nil
+	reachedWorkLimit := errors.Is(effort.Err(j.ctx), effort.ErrSpent)
+	if nothingToEvaluate || reachedWorkLimit {
 		return nil // the other measures are still valid
 	}
 	return j.ctx.Err()

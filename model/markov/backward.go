@@ -22,12 +22,13 @@ func (c *Chain) ClassProbs(class []int, classes int, times []float64, opts Optio
 	if err != nil {
 		return nil, err
 	}
-	// The work is that of one forward calculation for each class, so scale the size of the problem accordingly.
+	// newStepper chooses the cheaper solver for one forward calculation. This calculation costs as much as one of those
+	// for each class, so multiply the time and the number of steps by the number of classes.
 	s, err := c.newStepper(last*float64(classes), len(times)*classes, opts)
 	if err != nil {
 		return nil, err
 	}
-	squares, u := solversOf(s)
+	squares, uniformization := solversOf(s)
 	// At time 0, each state is in its own class with probability 1.
 	probs := blas64.General{Rows: c.Len(), Cols: classes, Stride: classes, Data: make([]float64, c.Len()*classes)}
 	for i, j := range class {
@@ -38,13 +39,13 @@ func (c *Chain) ClassProbs(class []int, classes int, times []float64, opts Optio
 	for _, t := range times {
 		dt := t - at
 		at = t
-		// The squared matrices cover most of dt, and uniformization covers the rest.
+		// Matrix squaring, if it is used, covers most of dt and returns the rest. Uniformization covers that rest.
 		if squares != nil {
 			if probs, dt, err = squares.stepBack(probs, dt); err != nil {
 				return nil, err
 			}
 		}
-		if err := c.uniformizeBack(u, probs, dt); err != nil {
+		if err := c.uniformizeBack(uniformization, probs, dt); err != nil {
 			return nil, err
 		}
 		all = append(all, slices.Clone(probs.Data))

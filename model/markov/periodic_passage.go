@@ -29,8 +29,9 @@ func (c *Chain) PeriodicPassage(
 	n := c.Len()
 	absorbing := c.absorbing(target, endRate)
 	absorbing.addAbsorbingState() // state n, where the extra transitions lead
-	// The shifts and the requested times divide a period into stages. s solves the chain within one stage.
-	s, maxPeriods, err := absorbing.periodStepper(period, len(shifts)+1+len(times), opts)
+	// The shifts and the requested times cut a period into intervals. s solves the chain within one interval.
+	maxIntervals := len(shifts) + 1 + len(times)
+	s, maxPeriods, err := absorbing.periodStepper(period, maxIntervals, opts)
 	if err != nil {
 		return nil, err
 	}
@@ -66,18 +67,21 @@ func (c *Chain) PeriodicPassage(
 		if err := f.wholePeriod(&m); err != nil {
 			return nil, err
 		}
-		in, out := f.target.Split(m.Prob) // the sums inside and outside the target
-		_, timeOutside := f.target.Split(m.Time)
-		same := f.conditionOnSurvival(m.Prob, out, before)
+		// These three values are for this period, given that the chain was outside the target at its start.
+		in, out := f.target.Split(m.Prob)        // the probabilities of entering the target and of staying outside
+		_, timeOutside := f.target.Split(m.Time) // the expected time outside the target
+
+		repeats := f.conditionOnSurvival(m.Prob, out, before) // the next period starts as this one did
 		r.Mean += progress.survived * timeOutside
 		progress.addPeriod(period, in, out)
-		if progress.survived > 0 && !same {
+		maySurvive := progress.survived > 0
+		if maySurvive && !repeats {
 			continue
 		}
 
-		// Either the target has certainly been entered, or all later periods are like this one. In the second case, the
-		// number of further periods is geometric, with the mean 1/in.
-		if progress.survived > 0 {
+		// Either the target has certainly been entered, or all later periods are like this one.
+		if maySurvive {
+			// Each later period enters the target with the probability in, so on average 1/in more periods follow.
 			r.Mean += progress.survived * timeOutside / in // +Inf if in is 0
 		}
 		if err := f.extrapolate(progress, m.Prob, in, out, times); err != nil {

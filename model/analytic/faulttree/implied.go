@@ -6,12 +6,14 @@ import "slices"
 const maxImpliedLiterals = 1000
 
 // implied returns for each gate of the fault tree the sorted literals that can be assumed true inside that gate. A
-// literal is the output of a gate or its negation. For example, in "a and (b or (a and c))" the inner a may be replaced
-// by true. If a is false, the inner gates make no difference.
+// literal is the output of a gate or its negation.
 //
-// A literal can be assumed if every path from the gate up to a root passes through an AND gate that has the literal as
-// one of its other arguments. This rule extends Niemela, "On simplification of large fault trees", Reliability
-// Engineering and System Safety 44, 1994, to gates of any kind.
+// For example, take "a and (b or (a and c))". If a is false, the whole formula is false, whatever the inner gates say.
+// So the inner gates can assume that a is true, and the formula becomes "a and (b or c)".
+//
+// In general, a gate may be reached from the roots along several paths. It can assume a literal if each of these paths
+// enters one argument of an AND gate, and the literal is another argument of that AND gate. This rule extends Niemela,
+// "On simplification of large fault trees", Reliability Engineering and System Safety 44, 1994, to gates of any kind.
 //
 // It is safe to make all these replacements at once. A literal is never implied inside its own gate or the gates below
 // it, so no replacement removes the occurrence that justifies another.
@@ -31,7 +33,7 @@ func (t *Tree) implied(roots []Literal) [][]Literal {
 		shared := g.sharedConjuncts(parents)
 		for _, a := range g.args {
 			below := a.gate()
-			if len(t.gates[below].args) == 0 {
+			if len(t.gates[below].args) == 0 { // a leaf has nothing inside it to replace
 				continue
 			}
 			onThisPath := impliedInArgument(a, implied[i], shared)

@@ -155,8 +155,9 @@ func (d *decoder) addWorkload(o object, template *yaml.Node, overrides map[int]i
 	}
 }
 
-// chooseMain sets w.main and w.software. It prefers the container named preferred, if there is one. Otherwise it takes
-// the first container that is neither a sidecar nor a tool such as a metrics exporter.
+// chooseMain sets w.main and w.software. It takes the container named preferred, or else the first container. If that
+// is a tool such as a metrics exporter, it moves on to the next container, as long as there is one. It skips sidecars,
+// unless the pod has only one container.
 func (w *workload) chooseMain(preferred string) {
 	containers := w.podSpec.Get("containers").Items()
 	for _, c := range containers {

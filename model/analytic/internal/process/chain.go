@@ -79,8 +79,7 @@ func impairedComponents(chain *coupled.Chain, i int) int {
 	return count
 }
 
-// summarize sets three fields from the transitions of c: Changes to the distinct changes of value, Fastest to the
-// highest exit rate of any state, and Repaired to true if any transition lowers the number of failed components.
+// summarize sets c.Changes, c.Fastest and c.Repaired from the transitions of c. Values and Levels must be set already.
 func (c *Chain) summarize() {
 	c.Changes = c.Moves(func(int, int) bool { return true })
 	c.Fastest = Fastest(c.Chain)
@@ -184,17 +183,18 @@ func (c *Chain) Moves(include func(from, to int) bool) []renewal.Move {
 	return moves.Keys
 }
 
-// Leaving returns the constant rate, per second, at which the process leaves value 0. It returns 0 if c has no
-// markov.Chain, or if the rate may change over time.
+// Leaving returns the constant rate, per second, at which the process leaves value 0, the value of its initial state.
+// It returns 0 if c has no markov.Chain, or if the rate may change over time.
 func (c *Chain) Leaving() float64 {
+	const initial = 0
 	leavesAtDates := c.Dates != nil && !c.Dates.Still
 	if c.Chain == nil || leavesAtDates {
 		return 0
 	}
-	for j := range c.From(0) {
-		if c.Values[j] == c.Values[0] { // a transition within value 0 can change the rate
-			return 0
+	for next := range c.From(initial) {
+		if c.Values[next] == c.Values[initial] {
+			return 0 // the process may move on to next, and leave the value from there at another rate
 		}
 	}
-	return c.ExitRate(0)
+	return c.ExitRate(initial)
 }

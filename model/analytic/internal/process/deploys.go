@@ -126,11 +126,14 @@ func (p *Deploys) buildChain(ctx context.Context) (*Chain, error) {
 	}
 	// After(t) is a lower bound on the probability that no bad deploy is live at time t, whatever the state at time 0.
 	c.repairs.After = func(t float64) float64 {
-		// Split t between the two stages in proportion to their means. A deploy that is still live has overrun at least
-		// one of the two pieces, and each overrun has the probability exp(-t/(detect+rollback)).
+		// Take a deploy that is live at time 0, and let D and R be the mean times to detect and to roll back. Allow
+		// t*D/(D+R) for its detection and t*R/(D+R) for its rollback. Each stage is exponential, so it exceeds its
+		// allowance with the probability exp(-t/(D+R)). The deploy is still live at t only if one of the two does.
 		stillLive := 2 * math.Exp(-t/(stages.detect+stages.rollback))
+		// At most stages.most deploys are live at time 0, and they end independently.
 		oldOnesEnded := math.Pow(max(0, 1-stillLive), float64(stages.most))
-		noNewOneIsLive := math.Exp(-d.MeanLive()) // its steady-state probability, which is a lower bound
+		// The number of newer deploys that are live at t is Poisson. Its mean is at most the steady-state mean.
+		noNewOneIsLive := math.Exp(-d.MeanLive())
 		return noNewOneIsLive * oldOnesEnded
 	}
 	c.summarize()
@@ -185,24 +188,23 @@ func Poisson(mean float64, values int) []float64 {
 	return append(pi, mathext.GammaIncReg(float64(values-1), mean))
 }
 
-// PoissonTail merges all numbers n >= from of live bad deploys into one case. The number n is Poisson with the given
-// mean. Each live bad deploy fails a request with probability hits, and a request succeeds with probability spared
-// when n = from.
+// PoissonTail merges all cases n >= from into one, where n is the number of live bad deploys. That number is Poisson
+// with the given mean. Each live bad deploy fails a request with the probability hits. The argument spared is
+// P(a request succeeds | n = from). The results are:
 //
-// It returns two results:
-//
-//	tail = P(n >= from) / P(n = from)
-//	rest = P(the request succeeds | n >= from)
-func PoissonTail(mean float64, from int, spared, hits model.Prob) (tail float64, rest model.Prob) {
-	weight := 1.0 // P(n) / P(from)
-	for n := from; weight > negligibleShare*tail; n++ {
-		tail += weight
-		rest.P += weight * spared.P
-		rest.Q += weight * spared.Q
+//	relativeTail = P(n >= from) / P(n = from)
+//	sparedInTail = P(a request succeeds | n >= from)
+func PoissonTail(mean float64, from int, spared, hits model.Prob) (relativeTail float64, sparedInTail model.Prob) {
+	var succeeds, fails float64 // the weighted sums of spared and of its complement
+	weight := 1.0               // P(n) / P(from)
+	for n := from; weight > negligibleShare*relativeTail; n++ {
+		relativeTail += weight
+		succeeds += weight * spared.P
+		fails += weight * spared.Q
 		weight *= mean / float64(n+1)
 		spared = SpareOneMore(spared, hits)
 	}
-	return tail, model.Prob{P: rest.P / tail, Q: rest.Q / tail}
+	return relativeTail, model.Prob{P: succeeds / relativeTail, Q: fails / relativeTail}
 }
 
 // SpareOneMore returns the probability that no bad deploy hits a request after one more is added. spared is the

@@ -31,7 +31,7 @@ func (s *Structure) composeFunctions(diagram *faulttree.Diagram) error {
 		if s.M.Err() != nil {
 			break
 		}
-		if s.EnoughNodes > 0 && s.M.Nodes() > s.EnoughNodes {
+		if hasEnoughNodes := s.EnoughNodes > 0 && s.M.Nodes() > s.EnoughNodes; hasEnoughNodes {
 			if dropped := s.dropTargetsFrom(c); dropped {
 				break
 			}
@@ -49,9 +49,10 @@ func (s *Structure) composeFunctions(diagram *faulttree.Diagram) error {
 				return err
 			}
 		case s.isConjunction(node) && !slices.ContainsFunc(n.Children, s.canBeWrong):
-			// A request succeeds if the node admits it and all children succeed. A node admits a request unless its
-			// own bad deploy or overload fails it. Record only these operands: s.OK builds their AND on demand.
-			s.success.add(node, []bdd.Ref{s.Admitted[node]}, n.Children)
+			// A request succeeds if all children succeed, and no bad deploy or overload of the node itself fails it.
+			// Record only the operands of this AND. s.OK builds the function when it is needed.
+			noOwnFailure := s.Admitted[node]
+			s.success.add(node, []bdd.Ref{noOwnFailure}, n.Children)
 			if isTarget[node] {
 				s.OK(node) // build the function now, so that it counts toward s.EnoughNodes
 			}
@@ -71,8 +72,7 @@ func (s *Structure) composeFunctions(diagram *faulttree.Diagram) error {
 // composeFaultTree sets the answers of the nodes of s.faultTree, and frees the intermediate functions. If the argument
 // diagram is not nil, it already holds their functions.
 func (s *Structure) composeFaultTree(diagram *faulttree.Diagram) {
-	// Keep and Protect save the functions that are still needed from Collect, which frees all others.
-	s.M.Keep()
+	s.M.Keep() // the functions built so far must survive the Collect below
 	var functions []bdd.Ref
 	if diagram != nil {
 		functions = diagram.Compose(s.M, s.inputFunction)
@@ -80,7 +80,7 @@ func (s *Structure) composeFaultTree(diagram *faulttree.Diagram) {
 		functions, _ = s.faultTree.Functions(s.M, s.faultTree.roots, s.inputFunction)
 	}
 	s.M.Protect(functions...)
-	s.M.Collect()
+	s.M.Collect() // free the intermediate functions
 	for i, node := range s.faultTree.nodes {
 		s.answers[node].ok = functions[i]
 	}
@@ -141,7 +141,7 @@ func (s *Structure) fixedPoint(
 	nodes []int, outside func(int) answer, canBeWrong func(int) bool, store func(int, answer),
 ) error {
 	current := map[int]answer{} // has an entry for each service on the cycle
-	monotone := true
+	monotone := true            // the cycle has no negations and no wrong answers
 	for _, node := range nodes {
 		n := &s.Sys.Nodes[node]
 		if n.Kind == model.Service {
@@ -149,12 +149,12 @@ func (s *Structure) fixedPoint(
 		}
 		monotone = monotone && n.Kind != model.Not && !slices.ContainsFunc(n.Children, canBeWrong)
 	}
-	// Without negations and wrong answers, the rules are monotone, and any order leads to the same fixed point. A
-	// service may then use answers from the same round, which takes far fewer rounds.
 	round := &cycleRound{s: s, component: s.nodeGraph.Component[nodes[0]], services: current, outside: outside}
 	for range s.nodeGraph.Rounds() {
+		// In a monotone cycle, every order of evaluation leads to the same fixed point. Each service then sees the
+		// newest answers in current, which takes far fewer rounds. Otherwise it must see those of the previous round.
 		if !monotone {
-			round.services = maps.Clone(current) // read only the answers of the previous round
+			round.services = maps.Clone(current)
 		}
 		changed := false
 		for _, node := range nodes {

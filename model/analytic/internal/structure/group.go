@@ -60,29 +60,32 @@ type Group struct {
 // inspection dates normally go into separate sets. The exception is a few components with many dates, for which one
 // joint chain is faster.
 func Couplings(sys *model.System, targets []model.Target) []*model.Coupled {
-	// One chain for all is faster with more than manyDates dates and at most fewParts components.
-	const manyDates, fewParts = 50, 4
-	apart := model.CouplingsGivenTime(sys, targets)
+	separate := model.CouplingsGivenTime(sys, targets) // shared inspection dates do not join these sets
+
+	// Look at the sets that have a schedule of maintenance or inspections.
 	var maintenances []model.Maintenance
-	calendars, parts := 0, 0
-	for _, c := range apart {
+	scheduledSets, scheduledParts := 0, 0
+	for _, c := range separate {
 		if slices.ContainsFunc(c.Parts, func(part int) bool { return isInspectedNonMarkov(&sys.Parts[part]) }) {
-			return apart // no joint chain would be exact
+			return separate // no joint chain would be exact
 		}
 		if len(c.Maintenances) > 0 {
-			calendars++
-			// Each maintenance adds a part that only represents the work, and does not count.
-			parts += len(c.Parts) - len(c.Maintenances)
+			scheduledSets++
+			// c.Parts has an extra entry for each maintenance. Count only the real components.
+			scheduledParts += len(c.Parts) - len(c.Maintenances)
 			maintenances = append(maintenances, lists.Pick(sys.Maintenances, c.Maintenances)...)
 		}
 	}
-	if calendars > 1 && parts <= fewParts {
-		// Dues lists the dates in one period of the joint calendar.
-		if calendar, _ := model.NewCalendar(maintenances); len(calendar.Dues) > manyDates {
+
+	// Join these sets if they have few components and many dates.
+	const fewParts, manyDates = 4, 50
+	if scheduledSets > 1 && scheduledParts <= fewParts {
+		calendar, _ := model.NewCalendar(maintenances)
+		if datesPerPeriod := len(calendar.Dues); datesPerPeriod > manyDates {
 			return model.Couplings(sys, targets)
 		}
 	}
-	return apart
+	return separate
 }
 
 // SplitAtDomains splits each of couplings into cells, which are submodels that share only failure domains or shocks
@@ -169,11 +172,12 @@ func (s *Structure) markObserved(part int) {
 		}
 	}
 	if g != nil {
-		i, seen := slices.BinarySearch(g.SeenParts, g.Local(part))
-		if seen {
+		local := g.Local(part) // its index in g.Parts
+		i, alreadyMarked := slices.BinarySearch(g.SeenParts, local)
+		if alreadyMarked {
 			return
 		}
-		g.SeenParts = slices.Insert(g.SeenParts, i, g.Local(part))
+		g.SeenParts = slices.Insert(g.SeenParts, i, local)
 	} else if slices.Contains(s.Domains, part) {
 		s.observedDomains[part] = true
 	}
@@ -182,9 +186,10 @@ func (s *Structure) markObserved(part int) {
 	}
 }
 
-// outerDomain returns the innermost failure domain around a component that does not belong to the component's
-// dependence group, or model.None. If hasMixedSurroundings is true, it returns the domain directly around the component
-// (its Place), even if that belongs to the group.
+// outerDomain returns the innermost failure domain around part that its dependence group does not account for, or
+// model.None. For example, if a database and its host are in the same group, the result is the zone of the host.
+//
+// If part has mixed surroundings, outerDomain skips no domain, and returns the one directly around part.
 func (s *Structure) outerDomain(part int) int {
 	domain := s.Sys.Parts[part].Place
 	if s.hasMixedSurroundings(part) {
@@ -197,20 +202,24 @@ func (s *Structure) outerDomain(part int) int {
 	return domain
 }
 
-// hasMixedSurroundings reports whether part is in several failure domains that are not nested, or has one of its
-// Part.Causes outside its dependence group. The group's chain and one outer domain may then not be enough to tell the
-// condition of part.
+// hasMixedSurroundings reports whether the chain of part's dependence group and one outer domain may not be enough to
+// tell the condition of part. It returns false if part is in no group. Otherwise there are two such cases:
 //
-// The same test applies to the domains around part that belong to its group. The result is false if it has no group.
+//   - part is in two failure domains that are not nested, such as a rack and a power feed.
+//   - A component outside the group can take part down.
+//
+// Both cases also count if they apply to a domain around part that is in the same group.
 func (s *Structure) hasMixedSurroundings(part int) bool {
 	g := s.groupOf[part]
 	if g == nil {
 		return false
 	}
+	// Go outward from part through its failure domains, as long as they are in g.
 	for at := part; at != model.None && s.groupOf[at] == g; at = s.Sys.Parts[at].Place {
-		for _, cause := range s.Sys.Parts[at].Causes {
-			// A cause that is a domain is a further domain around the component.
-			if s.Sys.Parts[cause].Kind == model.Domain || s.groupOf[cause] != g {
+		for _, cause := range s.Sys.Parts[at].Causes { // the parts other than its Place that can take it down
+			isSecondDomain := s.Sys.Parts[cause].Kind == model.Domain
+			isOutsideGroup := s.groupOf[cause] != g
+			if isSecondDomain || isOutsideGroup {
 				return true
 			}
 		}
@@ -230,10 +239,11 @@ func (s *Structure) GroupOf(node int) (*Group, int) {
 func (g *Group) observedState(state model.Joint) string {
 	var b strings.Builder
 	for _, k := range g.SeenGroups {
-		// In a standby whose members may answer only some requests, it matters which members are active.
-		if g.System.Selects(g.Groups[k]) {
-			// Agreement tells whether the standby has a split brain.
-			fmt.Fprint(&b, g.Active(state, k), g.Agreement(state, k))
+		// If the members of a standby may answer only some requests, it matters which of them are active.
+		activeMembersMatter := g.System.Selects(g.Groups[k])
+		if activeMembersMatter {
+			splitBrainOutcome := g.Agreement(state, k) // a wrong answer during a split brain, and otherwise OK
+			fmt.Fprint(&b, g.Active(state, k), splitBrainOutcome)
 		} else {
 			// The outcome is a success, a wrong answer or no answer.
 			b.WriteByte(byte(g.Outcome(state, k)))
@@ -306,7 +316,7 @@ func (g *Group) Restricted(p []float64, v int) []float64 {
 // A transition contributes to the moves only if counts(from, to) is true. If counts is nil, all do. Transitions to and
 // from the truncated state are left out, because their effect is not known.
 func (g *Group) Processes(counts func(from, to int) bool) func(p []float64) renewal.Process {
-	var flows Flows[renewal.Move]
+	var flows Flows[renewal.Move] // the transitions of the chain, grouped by the move that they make
 	for t := range g.Chain.All() {
 		from, to := g.Values[t.From], g.Values[t.To]
 		if from == to || from == g.Truncated || to == g.Truncated {
@@ -317,7 +327,8 @@ func (g *Group) Processes(counts func(from, to int) bool) func(p []float64) rene
 		}
 	}
 	return func(p []float64) renewal.Process {
-		return renewal.Process{Pi: g.ByValue(p), Moves: Rated(flows.Under(p))}
+		frequencies := flows.Under(p) // by move: the sum of p[from] * rate over its transitions
+		return renewal.Process{Pi: g.ByValue(p), Moves: Rated(frequencies)}
 	}
 }
 

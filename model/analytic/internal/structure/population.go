@@ -54,20 +54,22 @@ func (b *Block) FromMember(member []float64) []float64 {
 // of the other members has the distribution member.
 func (p *Population) ValuesGiven(known, working int, member []float64) []float64 {
 	values := make([]float64, len(p.Thresholds)+1)
-	harder := bdd.Prob{Q: 1} // the probability that the previous threshold is met
+	// Value v means that threshold v is met and the previous, harder one is missed. Meeting the harder threshold
+	// implies meeting the easier one, so the probability of value v is both met-harderMet and harderMissed-missed.
+	harderMet, harderMissed := 0.0, 1.0 // for value 0, imagine a harder threshold that is never met
 	for v, t := range p.Thresholds {
-		// Of the t.Of-known remaining members, at least t.Least-working must be up.
-		below, at, above := binomial(t.Of-known, chanceOfUp(member), t.Least-working)
-		met := bdd.Prob{P: at + above, Q: below}
-		// Value v means that this threshold is met and the previous, harder one is not.
-		if met.P+harder.P <= met.Q+harder.Q { // subtract the smaller pair, which loses fewer digits
-			values[v] = max(0, met.P-harder.P)
+		// The threshold asks for t.Least of t.Of members.
+		unknown, stillNeeded := t.Of-known, t.Least-working
+		below, at, above := binomial(unknown, chanceOfUp(member), stillNeeded)
+		met, missed := at+above, below
+		if met+harderMet <= missed+harderMissed { // subtract the smaller pair, which loses fewer digits
+			values[v] = max(0, met-harderMet)
 		} else {
-			values[v] = max(0, harder.Q-met.Q)
+			values[v] = max(0, harderMissed-missed)
 		}
-		harder = met
+		harderMet, harderMissed = met, missed
 	}
-	values[len(p.Thresholds)] = harder.Q
+	values[len(p.Thresholds)] = harderMissed // even the easiest threshold is missed
 	return values
 }
 
@@ -95,20 +97,20 @@ func (p *Population) criticalProbs(member []float64) []float64 {
 // first result is for a change from true to false, and the second for the reverse. w holds the probabilities of all
 // variables. The last argument is the distribution of the values of each member.
 func (s *Structure) Swings(w *bdd.Weights, f bdd.Ref, b *Block, member []float64) (loses, gains float64) {
-	pivotal := b.Population.criticalProbs(member)
-	var given []bdd.Ref
-	// Add up the effects over the nodes x at which a path through f first tests b. Each node counts with x.Reach, the
-	// probability of getting there.
-	w.Entries(f, func(x bdd.Entry) {
-		if s.BlockOf[x.Group] != b {
+	critical := b.Population.criticalProbs(member)
+	var cases []bdd.Ref
+	// Paths through the diagram of f arrive at the variables of b at several entries. Add up the effects at all of
+	// them, each weighted by entry.Reach, the probability of getting there.
+	w.Entries(f, func(entry bdd.Entry) {
+		if firstVariable := entry.Group; s.BlockOf[firstVariable] != b {
 			return
 		}
-		// given[v] is x.Func with b fixed at value v. w.Diff(f, g) is the probability that f holds and g does not.
-		// The failure of a member that is critical for threshold v moves b from value v to v+1.
-		given = s.Cases(x.Func, b, given)
-		for v, p := range pivotal {
-			loses += x.Reach * p * w.Diff(given[v], given[v+1])
-			gains += x.Reach * p * w.Diff(given[v+1], given[v])
+		cases = s.Cases(entry.Func, b, cases) // by value of b: what remains of f if b has that value
+		for v, pCritical := range critical {
+			// If the member is critical for threshold v, its failure moves b from value v to v+1.
+			before, after := cases[v], cases[v+1]
+			loses += entry.Reach * pCritical * w.Diff(before, after) // Diff(f, g) is P(f and not g)
+			gains += entry.Reach * pCritical * w.Diff(after, before)
 		}
 	})
 	return loses, gains
@@ -177,9 +179,10 @@ func (s *Structure) addPopulationVariables(p *Population) {
 		member := section.Parts[0] // all members of a section have the same domain and causes
 		p.Sections[i].Spared = s.addDomainVariables(member, s.Sys.Parts[member].Place)
 	}
-	b := &Block{Part: model.None, Deploys: model.None, Population: p, Process: renewal.Process{Pi: p.One.Pi}}
-	if len(p.One.Pi) > 1 { // otherwise the members never fail
-		b.Pi = b.FromMember(p.One.Pi)
+	ofMember := p.One.Pi // the steady-state distribution of the values of one member
+	b := &Block{Part: model.None, Deploys: model.None, Population: p, Process: renewal.Process{Pi: ofMember}}
+	if membersCanFail := len(ofMember) > 1; membersCanFail {
+		b.Pi = b.FromMember(ofMember)
 		b.Moves = p.thresholdCrossings()
 	}
 	p.block = b
