@@ -89,13 +89,12 @@ func (v *evaluator) eval(q syntax.Quantity) quantity {
 // evalName returns the value of a param. If the name is not declared, it may be a period, such as `month` (a duration)
 // or `monthly` (a rate). It reports any other name.
 func (v *evaluator) evalName(q *syntax.Name) quantity {
-	unit, isRate := syntax.Period(q.Text)
-	if unit != "" && v.isUndeclared(q.Text) {
-		// Period returns either a bare unit, which needs a number before it, or a whole duration such as "3mo".
-		if _, isBareUnit := units[unit]; isBareUnit {
-			unit = "1" + unit
+	length, isRate := syntax.Period(q.Text) // a bare unit such as "y", or a whole duration such as "3mo"
+	if length != "" && v.isUndeclared(q.Text) {
+		if _, isBareUnit := units[length]; isBareUnit {
+			length = "1" + length
 		}
-		period, _ := parseNumber(unit)
+		period, _ := parseNumber(length)
 		if isRate {
 			return period.reciprocal()
 		}

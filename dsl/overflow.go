@@ -68,9 +68,11 @@ func (b *builder) resolveOverflows() {
 	}
 }
 
-// removeOverflows removes the overflow fronts whose primary satisfies matches from the loads of a node. The node then
-// also gets the requests that those primaries answer. removeOverflows reports whether this can change a result. It
-// cannot if each member of the node can serve the full load.
+// removeOverflows removes an overflow front from the loads of a node if matches is true for the front's primary. The
+// node then also gets the requests that this primary answers.
+//
+// It reports whether the extra requests can change a result. They can if a front was removed and the total demand
+// exceeds the capacity of one member of the node.
 func (b *builder) removeOverflows(node int, matches func(primary int) bool) bool {
 	loads := b.sys.Nodes[node].Loads
 	removed := false
@@ -91,9 +93,11 @@ func (b *builder) removeOverflows(node int, matches func(primary int) bool) bool
 // A standby must track everything that its members depend on. If they depend on a fallback, the standby must also track
 // the primary, because the primary determines the load on that fallback.
 func (b *builder) removeUntrackableOverflows(loaded []int) {
+	// The standbys track their members and everything that these depend on. They also track the caches and primaries
+	// that determine the loads on those nodes.
 	roots := b.standbyInputs()
-	isDependency := b.sys.Below(roots...)           // by node: it is a root, or a hard or soft dependency of one
-	tracked := reachable(roots, b.sys.Dependencies) // those nodes, and the nodes that only determine their loads
+	isDependency := b.sys.Below(roots...)           // by node; follows only hard and soft dependencies
+	tracked := reachable(roots, b.sys.Dependencies) // also follows caches and primaries
 	for _, node := range loaded {
 		n := &b.sys.Nodes[node]
 		// untrackable reports whether tracking primary would add a node that a standby cannot handle.
@@ -193,10 +197,11 @@ func (b *builder) joinPrimaries(pair primaryPair, joined map[primaryPair]int) in
 //   - the primary of a fallback that covers all requests, because the fallback serves the rejected ones
 //   - a waiting member of a standby, because it gets no requests yet
 func (b *builder) harmlessOverloads() []bool {
-	var harmlessRoots []int // the nodes whose rejected requests are served elsewhere, or that get no requests
+	var harmlessRoots []int // the primaries and waiting members described above
 	var sources []int       // the services at which requests start
 
-	passesOn := make([][]int, len(b.sys.Nodes)) // by node: the dependencies whose rejections it passes on
+	// If a dependency in passesOn[node] rejects a request, node passes the rejection on to its caller.
+	passesOn := make([][]int, len(b.sys.Nodes))
 	for node := range b.sys.Nodes {
 		n := &b.sys.Nodes[node]
 		switch {
@@ -218,7 +223,7 @@ func (b *builder) harmlessOverloads() []bool {
 			sources = append(sources, node)
 		}
 	}
-	// A node below a harmless root still loses requests if a source also reaches it by another route.
+	// An overload is harmless below a harmless root, unless the node is exposed: its rejections reach a source.
 	exposed := reachable(sources, func(node int) []int { return passesOn[node] })
 	harmless := b.sys.Below(harmlessRoots...)
 	for node := range exposed {

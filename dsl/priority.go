@@ -77,16 +77,17 @@ func (b *builder) priorityOf(service int) model.Priority {
 type priorityMix [model.HighPriority + 1]float64
 
 // mixOf returns the share of each priority in loads, weighted by the mean demand over the week. It counts only the
-// requests that miss the caches. If caches serve all requests of some priority, it counts all requests instead, so
-// that this priority stays in the mix.
+// requests that miss the caches. That would drop a priority from the mix if its requests never miss. In that case
+// mixOf ignores the caches and counts all requests.
 func mixOf(loads []model.Load) priorityMix {
 	var declared, missed priorityMix // requests per second, before and after the caches
 	for _, l := range loads {
 		rate := l.Demand * l.Hours.Share()
 		declared[l.Priority] += rate
-		for _, f := range l.Fronts {
-			if !f.Overflow { // a cache, not a primary
-				rate *= f.Hit.Q // the miss rate
+		for _, front := range l.Fronts { // the caches and primaries that a request tries first
+			if isCache := !front.Overflow; isCache {
+				missRate := front.Hit.Q
+				rate *= missRate
 			}
 		}
 		missed[l.Priority] += rate
@@ -121,7 +122,7 @@ func (m priorityMix) equals(other priorityMix) bool {
 	return slices.EqualFunc(m[:], other[:], func(a, b float64) bool { return math.Abs(a-b) <= shareTolerance })
 }
 
-// A viewKey identifies the node that represents the requests to node that have some mix of priorities.
+// A viewKey identifies a view by its original node and its mix of priorities.
 type viewKey struct {
 	node int
 	mix  priorityMix
@@ -161,7 +162,7 @@ func (b *builder) applyPriorities() {
 	p := &prioritizer{builder: b, views: map[viewKey]int{}}
 	p.findAffected(contested)
 	for _, node := range slices.Sorted(maps.Keys(p.affected)) {
-		if len(p.mixAt(node).levels()) != 1 { // a node with requests of just one priority needs no views
+		if needsViews := len(p.mixAt(node).levels()) != 1; needsViews {
 			p.separateState(node)
 		}
 	}
@@ -260,6 +261,8 @@ func (p *prioritizer) mixAt(node int) priorityMix {
 // other nodes unchanged.
 func (p *prioritizer) separateState(node int) {
 	n := p.sys.Nodes[node]
+	hasFailovers := p.sys.Timed(node) // it is a standby, or a quorum that elects a leader
+	hasCapacity := n.Loads != nil
 	switch {
 	case n.Kind == model.Service && n.Deploys != model.None && len(p.mixAt(node).levels()) > 0:
 		// The deploys move to a new service without dependencies, which the node then needs.
@@ -272,7 +275,7 @@ func (p *prioritizer) separateState(node int) {
 		p.sys.Deploys[n.Deploys].Service = child
 		p.sys.Nodes[node].Deploys = model.None
 		p.sys.Nodes[node].Children = append(slices.Clone(n.Children), child)
-	case p.sys.Timed(node) && n.Loads != nil: // a group with both failovers and a capacity
+	case hasFailovers && hasCapacity:
 		// The standby or quorum moves to a new child. The node becomes a service that keeps only the capacity.
 		group := n
 		group.Loads = nil
@@ -300,20 +303,20 @@ func (p *prioritizer) appendNode(n model.Node) int {
 // for the priority of the load.
 func (p *prioritizer) redirectedCopy(node int, mix priorityMix) model.Node {
 	n := p.originals[node]
-	all := dependenciesOf(&n)
-	for i, child := range all {
+	dependencies := dependenciesOf(&n) // the hard ones, then the soft ones
+	for i, child := range dependencies {
 		childMix := mix
 		if p.traffic.hasOwnDemand[dependencyAt{node: node, position: i}] { // node itself is the source of these requests
 			childMix = onlyPriority(p.priorityOf(node))
 		}
-		all[i] = p.viewOf(child, childMix)
+		dependencies[i] = p.viewOf(child, childMix)
 	}
-	hard := len(n.Children)
+	hard, soft := dependencies[:len(n.Children)], dependencies[len(n.Children):]
 	if n.Children != nil {
-		n.Children = slices.Clip(all[:hard]) // so that an append cannot overwrite the soft dependencies
+		n.Children = slices.Clip(hard) // so that an append cannot overwrite the soft dependencies
 	}
 	if n.Uses != nil {
-		n.Uses = all[hard:]
+		n.Uses = soft
 	}
 	n.Loads = slices.Clone(n.Loads)
 	for i := range n.Loads {

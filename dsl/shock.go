@@ -255,14 +255,14 @@ func (b *builder) commonShares() (map[int]model.Prob, bool) {
 	common := map[int]model.Prob{}
 	for _, s := range b.shocks {
 		for _, part := range s.parts {
-			share, known := common[part]
+			share, seenBefore := common[part]
 			switch {
-			case !known && !s.isCommonCause:
-				share = model.Prob{Q: 1} // 0%, because a shock replaces none of the part's own failures
-			case !known:
-				share = s.commonShare
-			case s.isCommonCause: // the shares of several common causes add up
+			case s.isCommonCause && seenBefore: // the shares of several common causes add up
 				share = model.Prob{P: share.P + s.commonShare.P, Q: share.Q - s.commonShare.P}
+			case s.isCommonCause:
+				share = s.commonShare
+			case !seenBefore:
+				share = model.Prob{Q: 1} // 0%, because a shock replaces none of the part's own failures
 			}
 			if share.P > 1 {
 				b.report("E083", s.at.Extent(),
@@ -294,11 +294,12 @@ func keepIndependentFailures(p *model.Part, share model.Prob) {
 	}
 }
 
-// addStaticCommonCause applies the common cause s to parts that have only an availability, which is up. It adds a new
+// addStaticCommonCause applies the common cause s to parts that have an availability but no repair time. It adds a new
 // part that takes them all down. The new part gets the common share of their unavailability.
-func (b *builder) addStaticCommonCause(s shock, up model.Prob) {
-	// The unavailability of the new part is share * up.Q, and its availability is the rest.
-	joint := model.NewStaticPart(s.name, model.Prob{P: up.P + s.commonShare.Q*up.Q, Q: s.commonShare.P * up.Q})
+func (b *builder) addStaticCommonCause(s shock, availability model.Prob) {
+	up, down := availability.P, availability.Q
+	common, independent := s.commonShare.P, s.commonShare.Q
+	joint := model.NewStaticPart(s.name, model.Prob{P: up + independent*down, Q: common * down})
 	joint.Kind = model.CommonCause
 	joint.Pos = b.pos(s.at.Extent())
 	cause := b.addParts(&joint, 1, s.at)

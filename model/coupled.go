@@ -96,8 +96,8 @@ func (c *Coupled) Local(part int) int {
 //   - all parts with scheduled maintenance or inspections;
 //   - the parts that share a maintenance at random times.
 //
-// Groups and shocks count only as far as they are relevant to the targets. So two groups that share only a failure
-// domain do not interact if the targets depend on just one of them.
+// A group or a shock couples only parts that can affect the targets. For example, two standbys in one zone are normally
+// in one set. If the targets depend on just one of them, the other is left out.
 func Couplings(s *System, targets []Target) []*Coupled {
 	return couplings(s, targets, inspectionsTogether)
 }
@@ -177,7 +177,7 @@ func (t partTies) tie(parts []int) {
 
 // tieMaintenance ties the parts that interact through the maintenance that is relevant in r.
 func (t partTies) tieMaintenance(r *relevance, inspections inspectionRule) {
-	var scheduled []int // all scheduled maintenance is in one set, because its rounds wait for each other
+	var scheduled []int // all in one set, because one scheduled maintenance may have to wait for another
 	for i := range r.Maintenances {
 		if !r.isRelevantWork(i) {
 			continue

@@ -39,7 +39,7 @@ func (c *Coupled) LastingMembers(g int) []int {
 		return nil
 	}
 	var lasting []int
-	anySlot := c.slotsOf[g][0]
+	anySlot := c.slotsOf[g][0] // startChance uses the slot only to find the standby
 	for m, member := range c.members[g] {
 		startsOnDemand := c.startChance(anySlot, uint16(m)) != nil
 		if !c.isSharedSpare(member) && !startsOnDemand {

@@ -133,8 +133,8 @@ func (c *Coupled) StruckBy(i int) []int {
 	return by
 }
 
-// Rivals lists the sets of parts that share a repair crew and that one shock can fail at the same moment. Each set
-// holds at least two local indexes, in the order in which the crew repairs the parts.
+// Rivals lists the sets of parts that can start to wait for the same repair crew at the same moment, because one shock
+// fails them together. Each set holds at least two local indexes, in the order in which the crew repairs the parts.
 func (c *Coupled) Rivals() [][]int {
 	var sets [][]int
 	for k := range c.strikes {
@@ -296,28 +296,30 @@ func (c *Coupled) drawEndOfPhase(s Joint, slot int, happens func(Prob) bool) Joi
 		chance float64
 		next   Joint
 	}
-	var chosen outcome // the first outcome, kept apart from the others so that a single outcome needs no slice
+	var first outcome // kept apart from the others, so that a single outcome needs no slice
 	var others []outcome
 	c.endPhase(slices.Clone(s), slot, func(chance float64, next Joint) {
-		if chosen.next == nil {
-			chosen = outcome{chance: chance, next: next}
+		if first.next == nil {
+			first = outcome{chance: chance, next: next}
 		} else {
 			others = append(others, outcome{chance: chance, next: next})
 		}
 	})
-	// Choose between the current outcome and all later ones together. If the later ones win, move on to the next.
-	for i, other := range others {
-		laterChance := 0.0 // the total probability of the outcomes after chosen
+	// happens decides only between two alternatives. So for the outcomes A, B and C, first decide between A and
+	// "B or C". If A loses, decide between B and C.
+	current := first
+	for i, following := range others {
+		laterChance := 0.0 // the total probability of the outcomes after current
 		for _, later := range others[i:] {
 			laterChance += later.chance
 		}
-		total := chosen.chance + laterChance
-		if happens(Prob{P: chosen.chance / total, Q: laterChance / total}) {
+		total := current.chance + laterChance
+		if happens(Prob{P: current.chance / total, Q: laterChance / total}) {
 			break
 		}
-		chosen = other
+		current = following
 	}
-	return chosen.next
+	return current.next
 }
 
 // Without returns a copy of the shock without the parts for which out is true.

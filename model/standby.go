@@ -10,7 +10,8 @@ import (
 // finds that the member in a slot has failed, or wrongly believes so, it promotes a waiting member into that slot.
 // Slots compete for the waiting members, even across standbys that share a spare.
 //
-// slot.go describes the state of a slot, and [Coupled] explains the parameter names.
+// The state of a slot is four numbers, called words. They hold its phase, its active member, the candidate that it is
+// promoting, and its former member. See slot.go for the details, and [Coupled] for the parameter names.
 
 // These are the phases of a standby's slot. The first must have the same value as hasLeader, the normal phase of a
 // quorum.
@@ -84,9 +85,11 @@ func (c *Coupled) beginFailoverFrom(s Joint, slot, offset int) {
 	state := c.slotState(s, slot)
 	g := c.slots[slot].group
 	mayResume := c.failedMemberResumes(g)
+
+	// former is the member whose failure started the failover. If the slot has no member, an earlier call recorded it.
 	former := state[formerWord]
 	if holdsMember(state) {
-		// Remembering the failed member multiplies the number of states, so do it only if it is needed.
+		// Remembering the former member multiplies the number of states, so do it only if it is needed.
 		formerMatters := c.slotNode(slot).activeCount() == 1 && (mayResume || c.countsFailovers[g])
 		former = noMember
 		if formerMatters {
@@ -114,7 +117,8 @@ func (c *Coupled) beginFailoverFrom(s Joint, slot, offset int) {
 	}
 	state[phaseWord] = vacant
 	state[formerWord] = former
-	if mayResume { // the next search starts after the member that failed
+	if mayResume {
+		// A vacant slot has no member. Its memberWord only says after which member the next search starts.
 		state[memberWord] = former
 	}
 }
@@ -180,10 +184,12 @@ func (c *Coupled) tryNextCandidate(s Joint, slot int) {
 // failBackIfWanted begins a planned switch of the slot to a preferred member, if one is eligible. There are three
 // reasons to switch:
 //
-//   - The standby fails back (Waiting.Returns), and the active member is not the one that filled the slot at time 0.
-//   - The active member is a shared spare, which another standby may need.
-//   - The active member was started on demand. This is less urgent, because the member can keep running. So the slot
-//     switches to a shared spare only if that spare filled the slot at time 0.
+//   - The standby fails back (Waiting.Returns). The slot then prefers its original member, which filled it at time 0.
+//   - The active member is a shared spare, which another standby may need. The slot prefers any unshared member.
+//   - The active member was started on demand. The slot prefers any unshared member, or its original member even if
+//     that is shared. This rule overrides the other two.
+//
+// Under the last two rules, a member that starts on demand is never preferred.
 func (c *Coupled) failBackIfWanted(s Joint, slot int) {
 	state := c.slotState(s, slot)
 	members := c.slotMembers(slot)
@@ -291,12 +297,12 @@ func (c *Coupled) failoverNeedsAreUp(s Joint, slot int) bool {
 // isEligible reports whether the slot may promote member m: the member must not be down as far as the standby knows,
 // and no other slot may have it.
 //
-// If promotions take no time, there is one more condition. The member must not be silently down for a reason that a
-// promotion leaves undetected, such as a failure of its domain. Otherwise the slot would retry that member forever
-// without any time passing.
+// The standby does not know of undetected failures, so a member that has one is normally eligible.
 func (c *Coupled) isEligible(s Joint, slot int, m uint16) bool {
 	condition := c.memberCondition(s, slot, m)
-	if condition == Lost {
+	if condition == Lost { // the member has an undetected failure
+		// Trying to promote the member usually reveals the failure, but not if it is a failure of its domain, for
+		// example. If promotions also take no time, the slot would retry the member forever at the same moment.
 		revealsNothing := len(c.hiddenFailures(s, slot, m)) == 0
 		if revealsNothing && c.slotNode(slot).Waiting.Switch.Mean() == 0 {
 			return false
@@ -545,7 +551,9 @@ func (c *Coupled) Takeover(s, next Joint, clock int) int {
 	replaced := false
 	switch before[phaseWord] {
 	case autoFailover, manualFailover:
-		replaced = holdsMember(now) && (c.slotNode(slot).K > 1 || now[memberWord] != before[formerWord])
+		hasSeveralActive := c.slotNode(slot).K > 1
+		isDifferentMember := now[memberWord] != before[formerWord]
+		replaced = holdsMember(now) && (hasSeveralActive || isDifferentMember)
 	case splitBrain:
 		replaced = now[phaseWord] == running && now[memberWord] != before[memberWord]
 	}

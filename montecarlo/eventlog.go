@@ -130,24 +130,26 @@ func (j *eventLog) begin() {
 // other parts that change follow.
 func (j *eventLog) note(x *process, module, from, to, clock int32) {
 	m := &j.p.modules[module]
-	r := j.p.rules[m.rule]
+	r := j.p.rules[m.rule]                                    // the states and transitions of the module
 	before, now := x.details[from].joint, x.details[to].joint // each holds the state of every part of the module
-	if r.counted != nil {
+	if r.counted != nil {                                     // the module is a standby whose members are only counted
 		j.noteCounted(x, r.counted, before, now, int(clock))
 		return
 	}
-	if r.set == nil { // the bad deploys of a service
+	if r.set == nil { // the module has no parts, so it is the bad deploys of a service
 		j.add(j.p.deploysSubject(int(m.deploys)), int32(r.countLiveDeploys(before)), int32(r.countLiveDeploys(now)))
 		return
 	}
+	// addPart records the change of the i-th part of the module.
 	addPart := func(i int) {
 		part := r.set.Parts[i]
-		if m.part != model.None { // identical components share a rule, so the rule's set may name another component
+		if isSingleComponent := m.part != model.None; isSingleComponent {
+			// Identical components share one rule, so r.set may name another component.
 			part = int(m.part)
 		}
 		j.add(part, int32(before[i]), int32(now[i]))
 	}
-	// Record the owner of the clock first, and then the other parts that change.
+	// The clock belongs to a part (the owner), to a standby or quorum, or to a shock. Record that subject first.
 	owner, group, shock := r.set.Owner(int(clock))
 	switch {
 	case group != model.None:
@@ -283,15 +285,18 @@ func (j *eventLog) add(subject int, from, to int32) {
 		j.narrate(subject, continuesEpisode, "goes out")
 	case to == from:
 		j.narrate(subject, continuesEpisode, "is detected")
-	default:
-		noneLeft := to == 0
-		j.narrate(subject, noneLeft, "is rolled back")
+	case to > 0:
+		j.narrate(subject, continuesEpisode, "is rolled back")
+	default: // no bad deploy is left
+		j.narrate(subject, endsEpisode, "is rolled back")
 	}
 }
 
-// cause returns the subject that has just made target worse, or better if worse is false. It considers only the current
-// changes that the target depends on. It picks the first failure if worse is set, and the first other change if not. If
-// there is no such change, it picks the first change of any kind, or returns model.None.
+// cause returns the subject that has just made target worse, or better if worse is false. It looks only at the current
+// changes of subjects that the target depends on, and returns model.None if there are none.
+//
+// A target gets worse by the first change that is a failure. It gets better by the first change that is not a failure,
+// such as a repair or a failover. If no change is of the right kind, the first one is the cause.
 func (j *eventLog) cause(target int32, worse bool) int32 {
 	found := int32(model.None)
 	for i := range j.changes {

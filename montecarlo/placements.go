@@ -13,7 +13,8 @@ import (
 // Normally the warm-up makes this choice, but some standbys fail over too rarely for that. A run then draws its
 // placement from the steady-state distribution, which follows from the failover rates between the placements (see
 // treeWeights). Each run estimates these rates anew, so that their sampling error is part of the confidence interval.
-// To do so, it forces failures in a smaller model that contains only the standbys.
+// To do so, it simulates branches in a smaller model that contains only the standbys. A branch forces a failure and
+// follows the system until it has recovered. If another member is active by then, the branch is a handover.
 
 // An assignment names the active members of a standby.
 type assignment struct {
@@ -21,12 +22,12 @@ type assignment struct {
 	holders []int // the active members, one for each active position of the standby
 }
 
-// A placementPlan holds what is needed to draw the placements of one set.
+// A placementPlan holds what is needed to draw the placements of the standbys in one set of interacting components.
 type placementPlan struct {
 	set           int // an index of program.sets
 	standbys      []standby
 	placements    [][][]int   // by placement and standby: the active members
-	flows         [][]float64 // per second, from one placement to another, as estimated during planning
+	flows         [][]float64 // flows[i][j] is the failover rate per second from placement i to j, found in planning
 	alone         *program    // simulates only the standbys and what they depend on, to estimate the flows
 	aloneStandbys []standby   // the same standbys, located in that program
 }
@@ -106,31 +107,32 @@ func (p *program) compileAlone(ctx context.Context, standbys []standby) (*progra
 	return compile(ctx, piece)
 }
 
-// discover extends plan.placements and fills plan.flows, by simulating branches from each placement. Its argument is a
-// process of the program plan.alone. discover stops early if there are more than maxStrata placements.
+// discover simulates branches from each known placement, and appends the new placements that they reach to
+// plan.placements. It stores the rates between the placements in plan.flows. It stops early if there are more than
+// maxStrata placements. alone must be a process of the program plan.alone.
 //
-// It reports whether a single run sees enough failovers to estimate the rates. There must be at least two placements,
-// and at most one of them may have fewer than minHandovers failovers per run.
+// discover reports whether a single run sees enough handovers to estimate the rates. There must be at least two
+// placements, and at most one of them may have fewer than minHandovers handovers per run.
 func (plan *placementPlan) discover(alone *process) bool {
 	plan.flows = nil
-	alone.branches.discovers = true
+	alone.branches.discovers = true // lets currentPlacement append to plan.placements during the loop
 	defer func() { alone.branches.discovers = false }()
-	seldom := 0 // the number of placements that too few branches leave
+	rarelyLeft := 0 // the number of placements with too few handovers
 	for from := 0; from < len(plan.placements) && len(plan.placements) <= maxStrata; from++ {
-		mean := make([]float64, maxStrata+1)
-		handovers := 0 // the number of branches that end in another placement
+		meanFlows := make([]float64, maxStrata+1)
+		handovers := 0
 		for range planningRuns {
 			for to, flow := range plan.flowsFrom(alone, from) {
-				mean[to] += flow / planningRuns
+				meanFlows[to] += flow / planningRuns
 			}
 			handovers += alone.branches.handovers
 		}
-		plan.flows = append(plan.flows, mean)
+		plan.flows = append(plan.flows, meanFlows)
 		if handovers < planningRuns*minHandovers {
-			seldom++
+			rarelyLeft++
 		}
 	}
-	return len(plan.placements) > 1 && seldom <= 1
+	return len(plan.placements) > 1 && rarelyLeft <= 1
 }
 
 // ageDecides reports whether the active member of a standby in plan depends on the age of a component. Constant rates
@@ -140,8 +142,12 @@ func (p *program) ageDecides(plan *placementPlan) bool {
 	for k, s := range plan.standbys {
 		set := p.setOf(s)
 		for i, part := range set.Parts {
-			ageForgotten := cyclesToForgetAge*p.parts[part].cycle <= p.warmUps[plan.set].time
-			if ageForgotten || !anyHasMemory(p.statesOf(part)[0].Laws()...) {
+			lifetime := p.parts[part].cycle // the mean time from new until new again
+			if ageForgotten := cyclesToForgetAge*lifetime <= p.warmUps[plan.set].time; ageForgotten {
+				continue
+			}
+			timesToFailure := p.statesOf(part)[0].Laws() // state 0 is fully operational
+			if wearsOut := anyHasMemory(timesToFailure...); !wearsOut {
 				continue
 			}
 			for _, placement := range plan.placements {
@@ -169,8 +175,9 @@ func (p *program) wearOutStops(s standby, holders []int, local int) bool {
 	return false
 }
 
-// addImpactsOfPlacements tries out failures in each placement except the first, and adds their impacts to p.impacts.
-// Each impact is weighted by the steady-state probability of its placement. horizon is the length of a plain run.
+// addImpactsOfPlacements finds the harm that each failure does (its [impact]) in each placement except the first. It
+// weights the impacts by the steady-state probability of their placement, and adds them to p.impacts. horizon is the
+// length of a plain run.
 //
 // It also appends to p.slowStarts a record of how much the outage rates differ between the placements. atStart holds
 // each target's outage rate in the first placement.
@@ -178,13 +185,13 @@ func (p *program) addImpactsOfPlacements(x *process, plan *placementPlan, horizo
 	share := normalize(treeWeights(plan.flows)) // the steady-state probabilities
 	start := p.newSlowStart(plan.flows)
 	for i := 1; i < len(plan.placements); i++ {
-		// A visit ends with a failover, or with the end of the run.
-		visits := sum(plan.flows[i]) + 1/horizon // per second spent in the placement
+		// A run leaves the placement by a failover, or by ending. An impact counts at most once for each stay.
+		leavingRate := sum(plan.flows[i]) + 1/horizon
 		impacts := p.impactsWith(x, plan.assignments(nil, plan.standbys, i))
 		start.compare(atStart, p.outageRates(impacts))
 		for _, found := range impacts {
 			found.harm *= share[i]
-			found.rate = share[i] * min(found.rate, visits)
+			found.rate = share[i] * min(found.rate, leavingRate)
 			p.addImpact(found)
 		}
 	}
@@ -305,12 +312,14 @@ func (p *program) placementCost(k kind) (count int, events float64) {
 		b := &plan.alone.branching
 		events += float64(len(plan.placements)) * (b.warmUpEvents + b.eventsPerBranch*float64(b.branchesPerRun))
 	}
-	warm := p.warmUpEvents
+	warmUpEvents := p.warmUpEvents
 	if k == steadyBranches {
-		warm = p.branching.warmUpEvents
+		warmUpEvents = p.branching.warmUpEvents
 	}
-	// Each placement needs a warm-up of its own, so use only one if several are too expensive.
-	if len(plans) == 0 || placementsPerRun*warm*p.eventCost > p.effort/warmRuns {
+	// Each placement needs a warm-up of its own. The effort must be enough for the warm-ups of warmRuns runs.
+	costPerRun := placementsPerRun * warmUpEvents * p.eventCost
+	budgetPerRun := p.effort / warmRuns
+	if len(plans) == 0 || costPerRun > budgetPerRun {
 		return 1, events
 	}
 	return placementsPerRun, events
@@ -374,9 +383,10 @@ func (x *process) newPlacementSampler(plan *placementPlan, evenShare float64) pl
 	return s
 }
 
-// nth returns the nth of count placements, and its weight divided by the probability of drawing it. It uses systematic
-// sampling: the quantiles of the draws are evenly spaced from s.offset on, and wrap around at 1.
-func (s *placementSampler) nth(n, count int) (placement int, weight float64) {
+// nth returns the nth of count placements. It also returns the ratio of that placement's weight to the probability of
+// drawing it. The draws are evenly spaced (systematic sampling). For example, with the offset 0.6, four draws use the
+// quantiles 0.6, 0.85, 0.1 and 0.35.
+func (s *placementSampler) nth(n, count int) (placement int, ratio float64) {
 	u := s.offset + float64(n)/float64(count)
 	if u >= 1 {
 		u--

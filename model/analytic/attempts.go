@@ -60,37 +60,42 @@ func (s *solver) solve(p *subproblem) error {
 		tryModules = tryModules && !hasSubmodels && hasManyFallbacks(p.sys, p.targets[0])
 		return s.solveLarge(p, tryModules)
 	}
-	return s.solveAfter(s.attempt(p, allTogether), p, tryModules)
+	whole := s.attempt(p, allTogether) // step 1
+	if errors.Is(whole.err, bdd.ErrNodes) {
+		return s.solveLarge(p, tryModules)
+	}
+	return s.finish(p, whole, tryModules)
 }
 
-// solveLarge is like solve, but skips step 1 as if that diagram had been too large. It takes step 2 only if tryModules
-// is set.
+// solveLarge is like solve, but begins with step 2. If tryModules is false, it begins with step 3.
 func (s *solver) solveLarge(p *subproblem, tryModules bool) error {
-	return s.solveAfter(outcome{err: bdd.ErrNodes}, p, tryModules)
-}
-
-// solveAfter takes steps 2 to 4 of solve as far as they are needed after last, the outcome of step 1 for p. It takes
-// step 2 only if tryModules is set.
-func (s *solver) solveAfter(last outcome, p *subproblem, tryModules bool) error {
 	single := len(p.targets) == 1
-	if tryModules && errors.Is(last.err, bdd.ErrNodes) {
-		last = s.attempt(p, byModules)
-	}
-	dependent := errors.Is(last.err, structure.ErrDependent) // the modules have turned out not to be independent
-	if dependent {
-		tryModules = false
-	}
-	if dependent || errors.Is(last.err, bdd.ErrNodes) {
-		if single {
-			last = s.attempt(p, singleTarget)
-		} else if !tryModules { // while modules remain an option, split the targets in half instead
-			last = s.attempt(p, targetsThatFit)
+	if tryModules { // step 2
+		modular := s.attempt(p, byModules)
+		switch {
+		case errors.Is(modular.err, structure.ErrDependent):
+			tryModules = false // the modules are not independent, so do not try them again
+		case single && errors.Is(modular.err, bdd.ErrNodes):
+			// A single target cannot be split, so step 3 is its last chance.
+		default:
+			// If the diagram was too large, modules may still suit half of the targets. So skip step 3.
+			return s.finish(p, modular, tryModules)
 		}
 	}
+	plan := targetsThatFit // step 3
+	if single {
+		plan = singleTarget
+	}
+	return s.finish(p, s.attempt(p, plan), tryModules)
+}
 
+// finish completes the evaluation of p after its last attempt. If that attempt reached a limit with several targets,
+// finish takes step 4 of solve. Otherwise it records the outcome, and evaluates the targets that did not fit. It
+// returns only errors that are not limits.
+func (s *solver) finish(p *subproblem, last outcome, tryModules bool) error {
 	reachedLimit := structure.IsLimit(last.err)
 	// The outcome is final on success, when time has run out, or when a single target is too large.
-	final := last.err == nil || s.ctx.Err() != nil || (reachedLimit && single)
+	final := last.err == nil || s.ctx.Err() != nil || (reachedLimit && len(p.targets) == 1)
 	if final {
 		s.record(last.answered, last.err)
 		return s.solveRest(last, tryModules)
@@ -107,12 +112,12 @@ func (s *solver) solveRest(last outcome, tryModules bool) error {
 	if rest == nil || len(rest.targets) == 0 {
 		return nil
 	}
-	overThirdAnswered := len(rest.targets) < 2*len(last.answered.targets)
-	if overThirdAnswered || len(rest.targets) == 1 {
-		return s.solveLarge(rest, tryModules)
+	// If at least twice as many targets are left as did fit, one variable order is unlikely to suit them all.
+	mostAreLeft := len(rest.targets) >= 2*len(last.answered.targets)
+	if mostAreLeft && len(rest.targets) > 1 {
+		return s.solveHalves(rest, tryModules)
 	}
-	// Most targets are left, so one variable order is unlikely to suit them all.
-	return s.solveHalves(rest, tryModules)
+	return s.solveLarge(rest, tryModules)
 }
 
 // solveHalves evaluates the first and the second half of the targets of p separately. It evaluates both even if the

@@ -42,9 +42,9 @@ func (e *evaluation) quickFixes(ctx context.Context) (fixes []Fix, pending bool)
 	}
 	x := &explained[0]
 	fixes = e.bestFixes(x)
-	hasUnratedFixes := x.Open != nil                            // the solver could not calculate their effect
-	hasRoomForSkipped := x.Untried > 0 && len(fixes) < maxFixes // Untried is what the skipped fixes might save
-	return fixes, hasUnratedFixes || hasRoomForSkipped
+	hasUnratedFixes := x.Open != nil // the solver could not calculate their effect
+	skippedMayHelp := x.Untried > 0  // the solver skipped fixes that might save some downtime
+	return fixes, hasUnratedFixes || (skippedMayHelp && len(fixes) < maxFixes)
 }
 
 // allFixes is like quickFixes, but with higher limits. It also rates the fixes whose effect the solver cannot

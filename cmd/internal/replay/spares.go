@@ -24,9 +24,9 @@ type evidence struct {
 
 // evidenceOf returns the evidence from a fault of part in one of the given failure modes.
 //
-// The fault proves that the part was active if a spare cannot have it. That requires that none of the modes strikes a
-// spare, and that no shock or common cause can strike the part alone. Otherwise the fault suggests that the part was
-// active if one of the modes is rarer in a spare.
+// The fault proves that the part was active if none of the modes can occur in a spare. For example, a cold spare does
+// not crash. There is no proof if a shock or common cause can strike the part alone, because those also hit spares.
+// Short of a proof, the fault suggests that the part was active if one of the modes is rarer in a spare.
 //
 // The fault says nothing if the part is in no standby, if it is in a quorum, or if a mode is not spontaneous.
 func evidenceOf(sys *model.System, part int, modes []model.Mode) evidence {

@@ -11,12 +11,19 @@ import (
 // variables gives the probability of a conjunction (an AND gate) of a fault tree. This is an alternative to factorize,
 // which has a variable for the value of every gate.
 //
-// The method rests on P(false) = 1 - P(true). Each conjunction below the root has a binary variable, its selector,
-// that picks one of the two terms on the right. The tables of the conjunction contribute 1 if the selector is 0, and
-// P(true) if it is 1. The parent gate then weights these two terms:
+// The method rests on P(false) = 1 - P(true). For example, let g be "b and c", and let the root be "a and not g":
 //
-//	the conjunction must be true:   0·1 + 1·P(true)
-//	the conjunction must be false:  1·1 - 1·P(true)
+//	P(root) = P(a) · (1 - P(b)P(c))
+//
+// The difference in parentheses can be written as a sum over a binary variable, which is called the selector of g.
+// Two tables depend on it:
+//
+//	selector of g        0    1
+//	the table of g       1    P(b)P(c)
+//	the root's weights   1    -1
+//
+// If the root needed g to be true instead, its weights would be 0 and 1. Every conjunction below the root has a
+// selector like this. The conjunction contributes 1 if the selector is 0, and P(true) if it is 1.
 //
 // A gate with several parents also has a variable for its value, so that all parents see the same value.
 //
@@ -119,23 +126,31 @@ func (t *Tree) newProducts(root int, inputs []bdd.Prob) *products {
 	return p
 }
 
-// termWeights holds the weights that a table gives to the two terms of a sum over a binary variable.
+// termWeights holds the weights that a gate gives to the values 0 and 1 of an argument's variable.
 type termWeights struct{ atZero, atOne float64 }
 
-// The weights that tieArguments uses.
+// The weights for the selector of a conjunction. Its value 0 contributes 1, and its value 1 contributes P(true).
 var (
-	onlyZero     = termWeights{atZero: 1}
-	onlyOne      = termWeights{atOne: 1}
-	zeroMinusOne = termWeights{atZero: 1, atOne: -1}
-	zeroPlusOne  = termWeights{atZero: 1, atOne: 1}
+	conjunctionTrue    = termWeights{atOne: 1}             // P(true)
+	conjunctionFalse   = termWeights{atZero: 1, atOne: -1} // 1 - P(true)
+	conjunctionIgnored = termWeights{atZero: 1}            // 1
 )
 
-// tieArguments adds the tables to p that tie the arguments of the conjunction i to its selector. The root has no
-// selector, and counts as always selected. parents and selector hold the number of parents and the selector variable
-// of each gate. inputs holds the probability of each input.
+// The weights for a value variable. Its value 0 contributes P(false), and its value 1 contributes P(true).
+var (
+	valueTrue    = termWeights{atOne: 1}
+	valueFalse   = termWeights{atZero: 1}
+	valueIgnored = termWeights{atZero: 1, atOne: 1}
+)
+
+// tieArguments adds the tables of the conjunction i to p. If the conjunction is selected (its selector is 1), the
+// tables require all its arguments to hold. Otherwise they ignore the arguments, and so contribute 1. The root has no
+// selector, and counts as always selected.
+//
+// parents and selector hold the number of parents and the selector variable of each gate. inputs holds the probability
+// of each input.
 func (t *Tree) tieArguments(p *products, i int, isRoot bool, parents, selector []int, inputs []bdd.Prob) {
-	// tie adds a table that weights v, the variable of an argument. The table has one pair of weights for when gate i
-	// is selected (its selector is 1), and another for when it is not.
+	// tie adds a table with the weights for v, the variable of an argument.
 	tie := func(v int, selected, unselected termWeights) {
 		if isRoot {
 			p.add([]float64{selected.atZero, selected.atOne}, v)
@@ -146,8 +161,6 @@ func (t *Tree) tieArguments(p *products, i int, isRoot bool, parents, selector [
 	// An argument is private if gate i is its only parent. Private inputs need no variables, so their probabilities
 	// are just multiplied.
 	privateInputsHold := 1.0
-	// If gate i is unselected, each argument must contribute 1. For a private conjunction, that is the term in which
-	// its own selector is 0. For a shared argument, it is the sum over both of its values.
 	for _, a := range t.gates[i].args {
 		b := a.gate()
 		private := parents[b] == 1 // a private argument has no value variable
@@ -156,14 +169,14 @@ func (t *Tree) tieArguments(p *products, i int, isRoot bool, parents, selector [
 			privateInputsHold *= inputs[t.gates[b].basicEvent].Q
 		case private && t.gates[b].op == opInput:
 			privateInputsHold *= inputs[t.gates[b].basicEvent].P
-		case private && a.negated(): // a conjunction that must be false
-			tie(selector[b], zeroMinusOne, onlyZero)
-		case private: // a conjunction that must be true
-			tie(selector[b], onlyOne, onlyZero)
-		case a.negated(): // a shared argument, whose value must be 0
-			tie(p.valueVariable[b], onlyZero, zeroPlusOne)
-		default: // a shared argument, whose value must be 1
-			tie(p.valueVariable[b], onlyOne, zeroPlusOne)
+		case private && a.negated():
+			tie(selector[b], conjunctionFalse, conjunctionIgnored)
+		case private:
+			tie(selector[b], conjunctionTrue, conjunctionIgnored)
+		case a.negated():
+			tie(p.valueVariable[b], valueFalse, valueIgnored)
+		default:
+			tie(p.valueVariable[b], valueTrue, valueIgnored)
 		}
 	}
 	rounding := float32(len(t.gates[i].args)) * 0x1p-52 // one rounding error for each factor of privateInputsHold

@@ -32,10 +32,10 @@ func Order(net *model.Network) []int {
 // frontier. greedyOrder returns a nil order as soon as cost reaches limit.
 func greedyOrder(neighbors [][]int, start int, limit float64) (order []int, cost float64) {
 	visited := make([]bool, len(neighbors))
-	found := make([]bool, len(neighbors))    // by node: it is visited or a candidate
-	unvisited := make([]int, len(neighbors)) // by node: the number of its neighbors that are not yet visited
+	found := make([]bool, len(neighbors))   // by node: it is visited or a candidate
+	waitsFor := make([]int, len(neighbors)) // by node: the number of its neighbors that are not yet visited
 	for v := range neighbors {
-		unvisited[v] = len(neighbors[v])
+		waitsFor[v] = len(neighbors[v])
 	}
 	var candidates []int // the unvisited neighbors of visited nodes, in the order found
 	width := 0
@@ -45,12 +45,12 @@ func greedyOrder(neighbors [][]int, start int, limit float64) (order []int, cost
 		order = append(order, v)
 		width++
 		for _, w := range neighbors[v] {
-			unvisited[w]--
+			waitsFor[w]--
 			if !found[w] {
 				found[w] = true
 				candidates = append(candidates, w)
 			}
-			if visited[w] && unvisited[w] == 0 && w != v { // w waited only for v, and leaves the frontier
+			if visited[w] && waitsFor[w] == 0 && w != v { // w waited only for v, and leaves the frontier
 				width--
 			}
 		}
@@ -59,7 +59,7 @@ func greedyOrder(neighbors [][]int, start int, limit float64) (order []int, cost
 			return nil, cost
 		}
 		// Node v itself leaves the frontier at once if it has no unvisited neighbors.
-		if unvisited[v] == 0 {
+		if waitsFor[v] == 0 {
 			width--
 		}
 		if len(candidates) == 0 { // go on with the next connected component, if any
@@ -70,17 +70,17 @@ func greedyOrder(neighbors [][]int, start int, limit float64) (order []int, cost
 			continue
 		}
 
-		best := leastGrowing(candidates, neighbors, visited, unvisited)
+		best := leastGrowing(candidates, neighbors, visited, waitsFor)
 		v = candidates[best]
 		candidates = slices.Delete(candidates, best, best+1)
 	}
 }
 
 // leastGrowing returns the index in candidates of the first node with the smallest frontierGrowth.
-func leastGrowing(candidates []int, neighbors [][]int, visited []bool, unvisited []int) (best int) {
+func leastGrowing(candidates []int, neighbors [][]int, visited []bool, waitsFor []int) (best int) {
 	leastGrowth := math.MaxInt
 	for i, candidate := range candidates {
-		if growth := frontierGrowth(candidate, neighbors, visited, unvisited); growth < leastGrowth {
+		if growth := frontierGrowth(candidate, neighbors, visited, waitsFor); growth < leastGrowth {
 			best = i
 			leastGrowth = growth
 		}
@@ -88,15 +88,15 @@ func leastGrowing(candidates []int, neighbors [][]int, visited []bool, unvisited
 	return best
 }
 
-// frontierGrowth returns by how many nodes the frontier would grow if v were visited next. unvisited holds, by node,
+// frontierGrowth returns by how many nodes the frontier would grow if v were visited next. waitsFor holds, by node,
 // the number of its neighbors that are not yet visited.
-func frontierGrowth(v int, neighbors [][]int, visited []bool, unvisited []int) int {
+func frontierGrowth(v int, neighbors [][]int, visited []bool, waitsFor []int) int {
 	growth := 0
-	if unvisited[v] > 0 { // v stays in the frontier
+	if waitsFor[v] > 0 { // v stays in the frontier
 		growth++
 	}
 	for _, w := range neighbors[v] {
-		if visited[w] && unvisited[w] == 1 { // w waits only for v, and leaves
+		if visited[w] && waitsFor[w] == 1 { // w waits only for v, and leaves
 			growth--
 		}
 	}

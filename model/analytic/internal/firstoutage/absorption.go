@@ -93,9 +93,10 @@ func (p *productChain) absorbedAtEnd() (a absorption, ok bool) {
 	if p.space.Len() > tinyChain {
 		a, approximated = p.asymptotic()
 	}
-	// value.OneNumber is the largest relative error with which a result still counts as exact.
+	// Even where isAccurateTo does not check a.down, its relative error must be small enough to count as exact.
 	downIsInexact := a.absError > value.OneNumber*a.down
-	if approximated && a.isAccurateTo(asymptoticError, p.failureIsRare) && !downIsInexact {
+	practicallyExact := a.isAccurateTo(asymptoticError, p.failureIsRare) && !downIsInexact
+	if approximated && practicallyExact {
 		return a, true
 	}
 	if !p.canAffordTransient() {
@@ -116,9 +117,6 @@ func (p *productChain) canAffordTransient() bool {
 }
 
 // survival bounds the probability of no outage until the mission ends, and reports whether it found bounds.
-//
-// A path that ends in stateRegenerated counts as starting again, provided that there is only one fully operational
-// state. A path that ends in stateTruncated may go down at once, or never.
 func (p *productChain) survival() (value.Chance, bool) {
 	a, ok := p.absorbedAtEnd()
 	if !ok {
@@ -133,30 +131,44 @@ func (p *productChain) survival() (value.Chance, bool) {
 		return value.Chance{Up: value.Exactly(a.up), Down: down}, true
 	}
 
-	// The single points of failure alone give a lower bound on the probability of an outage.
-	downLow := max(a.down*(1-a.relError)-a.absError, -math.Expm1(-p.singlePointRate*p.missionEnd))
-	// At worst, every path that exceeds the limit on failures ends in an outage.
-	downHigh := min((a.down+unresolved)*(1+a.relError)+a.absError, 1)
-	if states, ok := p.regenerationStates(); ok && len(states) == 1 {
-		// Regenerated paths start again. Dividing by 1-a.regenerated sums the geometric series of these attempts.
-		perAttempt := (a.down+a.truncated)*(1+a.relError) + a.absError
-		downHigh = min(downHigh, perAttempt/(1-a.regenerated))
-	}
-	// An outage is so unlikely that the reliability is best derived from it.
+	downLow, downHigh := p.outageBounds(a)
 	if downHigh < rareProbability {
+		// An outage is very unlikely, so 1-down is more precise than a.up, which is a sum over many states.
 		down := value.Bracket(downLow, a.down, downHigh)
-		up := value.Bracket(1-down.High, 1-down.Best, 1-down.Low) // avoids the rounding error of the sum a.up
+		up := value.Bracket(1-down.High, 1-down.Best, 1-down.Low)
 		return value.Chance{Up: up, Down: down}, true
 	}
+
 	// At worst, no unresolved path is still up. At best, all are, unless a single point of failure has failed.
 	upLow := max(a.up*(1-value.Rounding)-a.absError, 1-downHigh-value.Rounding, 0)
 	singlePointsSurvive := math.Exp(-p.singlePointRate * p.missionEnd)
 	upHigh := min(a.up*(1+value.Rounding)+unresolved+a.absError, singlePointsSurvive)
-	// a.up is too low, because it counts unresolved paths as failures. The best estimate removes their share from the
-	// failure rate. The reliability is about exp(-rate*t), so multiplying the rate by k raises it to the power k.
-	upBest := math.Pow(a.up, 1-p.absorbed.unresolved())
-	up := value.Bracket(upLow, upBest, upHigh)
+
+	// a.up is about exp(-rate*t), where rate counts all absorptions. But only outageShare of them are outages. So the
+	// best estimate is exp(-outageShare*rate*t), which is a.up to the power outageShare.
+	outageShare := 1 - p.absorbed.unresolved()
+	up := value.Bracket(upLow, math.Pow(a.up, outageShare), upHigh)
 	return value.Chance{Up: up, Down: value.Bracket(downLow, 1-up.Best, downHigh)}, true
+}
+
+// outageBounds bounds the probability of an outage during the mission. a is the absorption at the end of the mission.
+// The bounds allow for the errors of a, and for the unknown fate of the unresolved paths.
+func (p *productChain) outageBounds(a absorption) (low, high float64) {
+	// At best, no unresolved path goes down. An outage is still at least as likely as the failure of a single point.
+	singlePointFails := -math.Expm1(-p.singlePointRate * p.missionEnd)
+	low = max(a.down*(1-a.relError)-a.absError, singlePointFails)
+
+	// At worst, every unresolved path goes down.
+	high = min((a.down+a.unresolved())*(1+a.relError)+a.absError, 1)
+
+	// If there is only one fully operational state, a regenerated path is back at the start and makes another attempt.
+	// Only the truncated paths must then count as down. The attempts form a geometric series with the ratio
+	// a.regenerated.
+	if states, ok := p.regenerationStates(); ok && len(states) == 1 {
+		perAttempt := (a.down+a.truncated)*(1+a.relError) + a.absError
+		high = min(high, perAttempt/(1-a.regenerated))
+	}
+	return low, high
 }
 
 // asymptotic approximates the absorption at the end of the mission by the chain's slowest exponential decay, and
@@ -187,41 +199,43 @@ func (p *productChain) asymptotic() (absorption, bool) {
 		return absorption{up: min(up, 1), down: max(1-up, 0), absError: absError + epsilon}, true
 	}
 
-	// The chain forgets its start at the rate of the second decay, or at least at the rate of the slowest repair of an
-	// independent component.
-	forgetting := d.Next
+	// The error comes from the other decays. The chain is up at time 0, so their weights add up to 1 - w. They fade at
+	// the rate of the second slowest decay, and at least at the rate of the slowest repair of an independent component.
+	otherWeights := math.Abs(math.Expm1(logUp + d.Rate*p.missionEnd)) // |w - 1|
+	fadingRate := d.Next
 	if p.repairs != nil {
-		forgetting = max(forgetting, 1/p.longestRepair())
+		fadingRate = max(fadingRate, 1/p.longestRepair())
 	}
-	// absorbed is the probability of any absorption by the end of the mission.
-	absorbed := -math.Expm1(logUp)
-	otherDecays := math.Abs(math.Expm1(logUp + d.Rate*p.missionEnd)) // their total weight, |w - 1|
+	absorbedByEnd := -math.Expm1(logUp)
 	a := absorption{
 		up:       math.Exp(logUp),
-		down:     absorbed,
-		absError: otherDecaysMargin * otherDecays * math.Exp(-forgetting*p.missionEnd),
+		down:     absorbedByEnd,
+		absError: otherDecaysMargin * otherWeights * math.Exp(-fadingRate*p.missionEnd),
 	}
-	eventual := p.absorbed // the probabilities after an infinite time
+
+	// Divide absorbedByEnd among the three absorbing states.
+	eventual := p.absorbed // their probabilities after an infinite time
 	mostAreAbsorbed := d.Rate*p.missionEnd > 1
 	switch {
 	case eventual.unresolved() == 0:
 		// Every absorption is an outage, so a is complete.
 	case mostAreAbsorbed && !p.failureIsRare:
 		// Assume that every path that ever exceeds the limit on failures has done so by now.
-		a.down = max(0, absorbed-eventual.unresolved())
-		a.truncated = min(absorbed, eventual.unresolved())
+		a.down = max(0, absorbedByEnd-eventual.unresolved())
+		a.truncated = min(absorbedByEnd, eventual.unresolved())
 	default:
-		// later says where the chain ends if it is still up after the mission.
+		// A path that is still up after the mission is in the quasi-stationary distribution. later says where such a
+		// path ends. Subtract these late absorptions from the eventual ones. For down, that gives
+		//
+		//	eventual.down - later.down*(1-absorbedByEnd)
 		later, err := p.passage.absorbedFrom(quasiStationary)
 		if err != nil {
 			return absorption{}, false
 		}
-		// Take each probability after an infinite time, and subtract the absorptions that come after the mission.
-		// For down, that is eventual.down - later.down*(1-absorbed).
-		a.down = later.down*absorbed + eventual.down - later.down
-		a.truncated = max(0, later.truncated*absorbed+eventual.truncated-later.truncated)
-		a.regenerated = max(0, later.regenerated*absorbed+eventual.regenerated-later.regenerated)
-		a.relError = differenceError / absorbed
+		a.down = later.down*absorbedByEnd + eventual.down - later.down
+		a.truncated = max(0, later.truncated*absorbedByEnd+eventual.truncated-later.truncated)
+		a.regenerated = max(0, later.regenerated*absorbedByEnd+eventual.regenerated-later.regenerated)
+		a.relError = differenceError / absorbedByEnd
 	}
 	return a, a.down > 0
 }
@@ -229,31 +243,33 @@ func (p *productChain) asymptotic() (absorption, bool) {
 // rareLogWeight returns the logarithm of the weight w of the slowest decay. It is for a chain in which outages are so
 // rare that 1 - w would be lost in rounding. The arguments are the rate r of that decay and the quasi-stationary
 // distribution. It returns false if the result would not be accurate.
-//
-// Let v be the eigenvector of the decay, scaled so that its mean over the quasi-stationary distribution is 1. Let T be
-// the time until the chain is back in its initial state. For a chain that starts in state i,
-//
-//	v(i) = w E(exp(r T); not absorbed before T)
-//
-// Averaging over the quasi-stationary distribution and expanding the exponential gives
-//
-//	1/w = 1 - P(absorbed before T) + r E(T) + r² E(T²)/2 + ...
-//
-// Every term after the first is small and keeps its relative accuracy.
-func (p *productChain) rareLogWeight(rate float64, settled []float64) (float64, bool) {
+func (p *productChain) rareLogWeight(rate float64, quasiStationary []float64) (float64, bool) {
+	// Compare two ways to start the chain. For a large t, the probability of being up at time t is
+	//
+	//	w exp(-r t)  from the initial state
+	//	exp(-r t)    from the quasi-stationary distribution
+	//
+	// Start from that distribution, and let T be the time until the chain is back in its initial state. Unless it was
+	// absorbed first, it is then up at time t with the probability w exp(-r (t-T)). The mean of this must equal
+	// exp(-r t), so
+	//
+	//	1/w = E(exp(r T); not absorbed before T)
+	//	    ≈ 1 - P(absorbed before T) + r E(T) + r² E(T²)/2
+	//
+	// Each term after the 1 is calculated by itself, so it keeps its relative accuracy however small it is.
 	stop := slices.Clone(p.absorbing)
 	stop[initialState] = true
-	passage, err := p.space.Passage(settled, stop, p.opts)
-	if err != nil || passage.Miss != 0 {
+	back, err := p.space.Passage(quasiStationary, stop, p.opts)
+	if err != nil || back.Miss != 0 { // Miss is the probability of never stopping
 		return 0, false
 	}
-	absorbed, _ := p.absorbing.Split(passage.Hit) // the probability of an absorption before T
+	absorbedFirst, _ := p.absorbing.Split(back.Hit)                      // P(absorbed before T)
+	linear := rate * back.Mean                                           // r E(T)
+	quadratic := rate * rate * (back.Variance + back.Mean*back.Mean) / 2 // r² E(T²)/2
 
-	first := rate * passage.Mean                                               // r E(T)
-	second := rate * rate * (passage.Variance + passage.Mean*passage.Mean) / 2 // r² E(T²)/2
-	// The series can end after these terms if T is short compared with the mission.
-	isAccurate := math.Sqrt(second) <= rate*p.missionEnd
-	return -math.Log1p(first + second - absorbed), isAccurate
+	// These terms are enough if T is short compared with the mission. The square root is r times a typical T.
+	isAccurate := math.Sqrt(quadratic) <= rate*p.missionEnd
+	return -math.Log1p(linear + quadratic - absorbedFirst), isAccurate
 }
 
 // longestRepair returns the longest mean time, in seconds, that any component takes to become operational if nothing

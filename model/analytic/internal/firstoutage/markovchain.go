@@ -24,7 +24,7 @@ func (s *Solver) lifetimeByStates(t *Target, allowance int) (*Lifetime, value.Re
 	switch {
 	case !o.Known:
 		return nil, o.Why
-	case !o.HasEnd:
+	case !o.HasEnd: // the reliability at the end of the mission is unknown
 		return nil, model.TooManyStates
 	}
 	return &Lifetime{
@@ -44,21 +44,25 @@ func (p *productChain) reliabilityCurve() curve {
 	decay, decayErr := p.passage.decay()
 	return func(times []float64) []value.Interval {
 		all := make([]value.Interval, len(times))
-		late := len(times) // the slowest decay is accurate from this index on
-		for late > 0 && decayErr == nil {
-			up, absError := decay.Survival(times[late-1])
+
+		// Use the slowest decay from the last time backward, for as long as it is accurate. A path that exceeded the
+		// limit on simultaneous failures is unresolved. The upper bounds assume that such paths are still up.
+		remaining := len(times) // times[:remaining] have no result yet
+		for remaining > 0 && decayErr == nil {
+			up, absError := decay.Survival(times[remaining-1])
 			if absError > asymptoticError*up {
 				break
 			}
-			late--
-			// Paths that exceeded the limit on simultaneous failures (unresolved) may still be up.
-			all[late] = value.Bracket(up, up, min(1, up+p.absorbed.unresolved()))
+			remaining--
+			all[remaining] = value.Bracket(up, up, min(1, up+p.absorbed.unresolved()))
 		}
-		if late == 0 {
+		if remaining == 0 {
 			return all
 		}
+
+		// Use a transient solution for the earlier times.
 		k := 0
-		err := process.Transient(p.space.Chain, nil, times[:late], p.opts, func(m markov.Moment) {
+		err := process.Transient(p.space.Chain, nil, times[:remaining], p.opts, func(m markov.Moment) {
 			a := absorbedIn(p.space, m.Prob)
 			all[k] = value.Bracket(a.up, a.up, a.up+a.unresolved())
 			k++
@@ -119,8 +123,8 @@ func (p *productChain) boundByRisingLimits() Outage {
 			statesWithOneFailure = p.space.Len()
 		}
 		cost := p.workSpent - before
-		// Estimate the cost of the next step. If m states have one failure, then about (m choose n) states have n
-		// failures. (m choose n+1) is about m/(n+1) times (m choose n).
+		// The cost grows with the number of states. There are about statesWithOneFailure ways to add a failure to a
+		// state. That counts each new state limit+1 times, because any of its failures can be the added one.
 		nextCost := cost * statesWithOneFailure / (limit + 1)
 		complete := p.absorbed.unresolved() == 0                     // no state was left out
 		goodEnough := p.isWithinTolerance(o) && nextCost > cheapStep // a cheap step is always worth taking
@@ -146,10 +150,11 @@ func (p *productChain) boundByRisingLimits() Outage {
 // meanTolerance, and the reliability the absolute reliabilityTolerance. If p.failureIsRare is set, the probability of
 // an outage must meet meanTolerance too.
 func (p *productChain) isWithinTolerance(o Outage) bool {
-	mean, up, down := o.Mean, o.End.Up, o.End.Down
-	return mean.High-mean.Low <= meanTolerance*mean.Low &&
-		up.High-up.Low <= reliabilityTolerance &&
-		(!p.failureIsRare || down.High-down.Low <= meanTolerance*down.Low)
+	mean, reliability, outage := o.Mean, o.End.Up, o.End.Down
+	meanIsNarrow := mean.High-mean.Low <= meanTolerance*mean.Low
+	reliabilityIsNarrow := reliability.High-reliability.Low <= reliabilityTolerance
+	outageIsNarrow := outage.High-outage.Low <= meanTolerance*outage.Low
+	return meanIsNarrow && reliabilityIsNarrow && (outageIsNarrow || !p.failureIsRare)
 }
 
 // boundWithin bounds the first outage using only the states with at most limit simultaneous failures. The result is not
@@ -164,14 +169,14 @@ func (p *productChain) boundWithin(limit int) Outage {
 	}
 	o := Outage{
 		Known: true,
-		Why:   model.TooManyStates,
+		Why:   model.TooManyStates,                         // applies only if Mean gets no upper bound
 		Basis: value.Basis{Note: structure.TruncationNote}, // shown only if the bounds differ
 		Never: p.absorbed.mayNeverEnd,
 		Mean:  value.Exactly(p.absorbed.mean),
 	}
 	if p.absorbed.unresolved() > 0 && !math.IsInf(p.absorbed.mean, 1) {
 		o.Mean = p.truncatedMean()
-		// The single points of failure alone limit the mean from above.
+		// The outage comes no later than the first failure of a single point of failure.
 		o.Mean = value.Bracket(o.Mean.Low, o.Mean.Best, min(o.Mean.High, 1/p.singlePointRate))
 	}
 	o.End, o.HasEnd = p.survival()
@@ -182,11 +187,12 @@ func (p *productChain) boundWithin(limit int) Outage {
 // failures.
 //
 // Such a path later either goes down or reaches a regeneration state, in which every component is fully operational.
-// From there it behaves like a new path. The mean time until then is at most p.regenerationTime. If no such bound can
-// be found, the upper bound of the result is +Inf.
+// On average that takes at most p.regenerationTime. From a regeneration state, the path makes a new attempt to reach an
+// outage. If p.regenerationTime cannot be found, the upper bound of the result is +Inf.
 func (p *productChain) truncatedMean() value.Interval {
-	first := p.absorbed // the paths from the initial state
-	// The best estimate assumes that a path starts anew whenever it exceeds the limit.
+	first := p.absorbed // how the first attempt ends, and how long it takes
+	// The best estimate assumes that a path starts anew at once whenever it exceeds the limit. It then makes
+	// 1/first.down attempts on average.
 	mean := value.Bracket(first.mean, first.mean/first.down, math.Inf(1))
 	states, ok := p.regenerationStates()
 	if !ok {
@@ -198,44 +204,47 @@ func (p *productChain) truncatedMean() value.Interval {
 	if !(p.regenerationTime < math.Inf(1)) { // infinite or NaN
 		return mean
 	}
-	// least and most bound the mean time to an outage from any regeneration state.
-	least := math.Inf(1)
-	most := 0.0
+	// Bound the mean time from any regeneration state to an outage. That time is the mean length of one attempt,
+	// divided by the probability that the attempt ends in an outage.
+	shortest := math.Inf(1)
+	longest := 0.0
 	for _, state := range states {
-		fromState := first
+		attempt := first
 		if state != initialState {
 			start := make([]float64, p.space.Len())
 			start[state] = 1
 			var err error
-			fromState, err = p.passage.absorbedFrom(start)
+			attempt, err = p.passage.absorbedFrom(start)
 			if err != nil {
 				return mean
 			}
 		}
-		// Each mean is the length of one attempt, divided by the probability that it ends in an outage. For the lower
-		// bound, a truncated path goes down at once. For the upper bound, it regenerates and tries again.
-		least = min(least, fromState.mean/(fromState.down+fromState.truncated))
-		most = max(most, (fromState.mean+fromState.unresolved()*p.regenerationTime)/fromState.down)
+		// At worst, a truncated path goes down at once.
+		shortest = min(shortest, attempt.mean/(attempt.down+attempt.truncated))
+		// At best, every unresolved path stays up for p.regenerationTime, and then makes another attempt.
+		longest = max(longest, (attempt.mean+attempt.unresolved()*p.regenerationTime)/attempt.down)
 	}
-	low := first.mean + first.regenerated*least
-	high := first.mean + first.unresolved()*(p.regenerationTime+most)
+
+	// Add the time that may follow the first attempt, under the same two assumptions.
+	low := first.mean + first.regenerated*shortest
+	high := first.mean + first.unresolved()*(p.regenerationTime+longest)
 	return value.Bracket(low, mean.Best, high)
 }
 
 // boundRegenerationTime returns a bound on the mean time, in seconds, until all components are fully operational at
 // once, from any state.
-//
-// The components are independent. So the probability that all are operational after a time t is at least the product q
-// of their separate probabilities, and the mean time is at most t/q. The best of several values of t is used.
 func (p *productChain) boundRegenerationTime() float64 {
+	// Look at the system every t seconds. Whatever its state was before, all components are then operational with at
+	// least the probability allOperational. So it takes at most 1/allOperational looks on average. Every t gives a
+	// valid bound, so try several and keep the lowest.
 	longest := p.longestRepair()
 	bound := math.Inf(1)
 	for _, t := range [...]float64{4 * longest, 8 * longest, 16 * longest, 32 * longest} {
-		q := 1.0
+		allOperational := 1.0
 		for _, r := range p.repairs {
-			q *= r.After(t)
+			allOperational *= r.After(t) // the components are independent
 		}
-		bound = min(bound, t/q)
+		bound = min(bound, t/allOperational)
 	}
 	return bound
 }

@@ -14,8 +14,8 @@ import (
 // staysDown reports whether t stays down once it is down. That is so if nothing in t is repaired during the mission,
 // and no other transition brings t up again.
 func (s *Solver) staysDown(t *Target) bool {
-	// Preserved can only check whether moves take t down. A move brings t up exactly if its reverse takes t down, so
-	// check the reversed moves.
+	// A move (a transition) brings t up exactly if the reverse move takes t down. So reverse all moves, and let
+	// t.Preserved check that none of them takes t down.
 	reversed := make([][]renewal.Move, len(t.Processes))
 	for i, p := range t.Processes {
 		c := s.chainOf(p)
@@ -23,8 +23,8 @@ func (s *Solver) staysDown(t *Target) bool {
 			return false
 		}
 		moves := c.Changes
-		if s.isDated(p) {
-			// The chain may have repairs, but none begins during the mission. Leave them out.
+		if s.isDated(p) { // p has scheduled maintenance or inspections
+			// None of its repairs begins during the mission, so leave out the moves that lower the number of failures.
 			failures := c.Levels // by state
 			moves = c.Moves(func(from, to int) bool { return failures[from] <= failures[to] })
 		}
@@ -59,11 +59,13 @@ func (s *Solver) lifetimeUnrepaired(t *Target, _ int) (*Lifetime, value.Reason) 
 	}
 	l.Scale = 1 / l.Fastest // a rough estimate of the lifetime
 
-	end := s.pointAvailability(t, []float64{s.At}, &l.Basis)
-	if end == nil {
+	missionEnd := s.At
+	atEnd := s.pointAvailability(t, []float64{missionEnd}, &l.Basis)
+	if atEnd == nil {
 		return nil, notApplicable
 	}
-	l.End = value.Certainly(end[0].P, end[0].Q) // P is the probability of being up, and Q of being down
+	up, down := atEnd[0].P, atEnd[0].Q
+	l.End = value.Certainly(up, down)
 	// With inspections or maintenance, repairs may begin after the mission. Availability then no longer equals
 	// reliability, so there is no curve.
 	if !s.hasDates(t) {

@@ -29,32 +29,38 @@ func (s *Structure) addDeployVariables(node int) {
 	}
 	lowest := s.lowestRelevantShare(node)
 	d := &s.Sys.Deploys[n.Deploys]
-	pi, spared, err := liveDeployDistribution(d, lowest)
+	pi, spared, err := liveDeployDistribution(d, lowest) // both are indexed by the number of live bad deploys
 	if err != nil {
 		s.err = fmt.Errorf("service %s: %w", n.Name, err)
 		return
 	}
 	b := &Block{Part: model.None, Deploys: n.Deploys, Process: renewal.Process{Pi: pi}}
-	// In the steady state, the count steps down from live+1 to live as often as it steps up from live to live+1.
+	// The value of the block is the number of live bad deploys. Each new bad deploy raises it from live to live+1.
+	// In the steady state, it steps back down just as often.
 	for live, p := range pi[:len(pi)-1] {
+		frequency := d.Rate * p
 		b.Moves = append(b.Moves,
-			renewal.Move{From: live, To: live + 1, Rate: d.Rate * p},
-			renewal.Move{From: live + 1, To: live, Rate: d.Rate * p},
+			renewal.Move{From: live, To: live + 1, Rate: frequency},
+			renewal.Move{From: live + 1, To: live, Rate: frequency},
 		)
 	}
 	s.addBlock(b)
-	levels := make([]servedShare, len(spared))
-	// The value of the block is the number of live bad deploys. Each number lets a different share of requests succeed.
-	for live := range levels {
-		levels[live] = servedShare{
+
+	// The requests that the live bad deploys spare succeed. The others get no answer.
+	served := make([]servedShare, len(spared))
+	for live := range served {
+		served[live] = servedShare{
 			shares: model.Shares{OK: spared[live].P, None: spared[live].Q},
 			when:   s.When(b, func(v int) bool { return v == live }),
 		}
 	}
-	s.badDeploy[node] = levels[0].when.Not()
-	s.Admitted[node] = s.withinCapacity(node, levels)
-	// With only two values (none live, some live), record the coin that decides whether a request is hit.
-	if len(levels) == 2 {
+	noneLive := served[0].when
+	s.badDeploy[node] = noneLive.Not()
+	s.Admitted[node] = s.withinCapacity(node, served)
+
+	// If the block only tells "none live" from "some live", a per-request random variable (a coin) decides whether
+	// the request is hit. Find it among the variables that s.Admitted[node] depends on.
+	if len(served) == 2 {
 		for _, v := range s.M.Support(s.Admitted[node]) {
 			if s.isCoin(v) {
 				b.Coin = v
@@ -78,7 +84,8 @@ func (s *Structure) lowestRelevantShare(node int) float64 {
 		}
 	}
 	if lowest == 0 && s.causesOverflow(node) {
-		// A fallback may cope with one bad deploy but not with two. Any result above 0 has them counted.
+		// The requests that this service fails go to a fallback. The fallback may have the capacity for one bad deploy
+		// but not for two, so their number matters. Any result above 0 makes the caller count them.
 		return 1
 	}
 	return lowest
@@ -110,27 +117,31 @@ func liveDeployDistribution(d *model.Deploys, lowest float64) (pi []float64, spa
 		negligibleShare = 1e-17  // less than the precision of a float64
 		smallestWeight  = 1e-300 // a smaller one is about to underflow
 	)
-	weight := 1.0 // mean^n/n! for the next number n
-	notHit := model.Prob{P: 1}
-	negligible := 0.0 // no weight is negligible until notHit has fallen below lowest
+	// Fill pi with the Poisson weights mean^n/n! for n = 0, 1, 2, ... They rise until n reaches the mean, and then
+	// fall. The loop ends once they have fallen to cutoff.
+	weight := 1.0
+	notHit := model.Prob{P: 1} // the probability that n bad deploys all spare a request
+	cutoff := 0.0              // set at the first n for which notHit is below lowest
 	for len(pi) < process.MostLive {
-		upToMean := float64(len(pi)) <= mean
-		significant := weight > negligible && weight >= smallestWeight
-		if !upToMean && !significant {
+		rising := float64(len(pi)) <= mean
+		significant := weight > cutoff && weight >= smallestWeight
+		if !rising && !significant {
 			break
 		}
-		if negligible == 0 && notHit.P < lowest-model.UpTolerance {
-			negligible = negligibleShare * weight
+		if cutoff == 0 && notHit.P < lowest-model.UpTolerance {
+			cutoff = negligibleShare * weight
 		}
 		pi = append(pi, weight)
 		spared = append(spared, notHit)
 		weight *= mean / float64(len(pi))
 		notHit = process.SpareOneMore(notHit, hits)
 	}
-	// The last value gets all larger numbers. tail is their total weight relative to the first of them.
-	tail, rest := process.PoissonTail(mean, len(pi), notHit, hits)
-	pi = append(pi, weight*tail)
-	return process.Scaled(pi, 1/process.Sum(pi)), append(spared, rest), nil
+
+	// Add one entry for all the remaining numbers. Together they weigh tailFactor times as much as the first of them.
+	tailFactor, sparedInTail := process.PoissonTail(mean, len(pi), notHit, hits)
+	pi = append(pi, weight*tailFactor)
+	spared = append(spared, sparedInTail)
+	return process.Scaled(pi, 1/process.Sum(pi)), spared, nil
 }
 
 // SparedBySome returns the probability that no bad deploy hits a request, given that at least one is live. The number
@@ -139,7 +150,13 @@ func SparedBySome(mean float64, hits model.Prob) model.Prob {
 	if hits.P == 0 {
 		return model.Prob{P: 1}
 	}
-	// With N live deploys, P is the mean of hits.Q^N over N >= 1, and Q is 1 - P. Expm1 keeps small values precise.
+	// Split the live bad deploys into those that hit the request and those that miss it. Their numbers are independent
+	// and Poisson, with the means mean*hits.P and mean*hits.Q. So, with P(some live) = 1 - exp(-mean),
+	//
+	//	P = P(none hits) P(some miss) / P(some live)
+	//	Q = P(some hit) / P(some live)
+	//
+	// Expm1 keeps small values precise. Its minus signs cancel.
 	return model.Prob{
 		P: math.Exp(-mean*hits.P) * math.Expm1(-mean*hits.Q) / math.Expm1(-mean),
 		Q: math.Expm1(-mean*hits.P) / math.Expm1(-mean),

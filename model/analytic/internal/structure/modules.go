@@ -46,7 +46,7 @@ func (s *Structure) composeModules(limits bdd.Options) error {
 	for _, t := range slices.Backward(s.Roots) {
 		s.successByModules(t.Node)
 	}
-	// Share finds the variables that several modules depend on.
+	// Find the variables that several modules depend on. Each of them doubles the number of cases to evaluate.
 	if fewShared := s.Modules.Share(); !fewShared {
 		return ErrDependent
 	}
@@ -75,15 +75,21 @@ func (s *Structure) combineModules(node int, own bdd.Ref) bdd.Ref {
 }
 
 // findModules returns, by node, the function in s.M of the node's own module. For a leaf or a group of components, the
-// module is the whole success function. For any other node, it is what the node needs besides its children.
-// findModules also makes s.OK(node) return the states in which node serves all requests.
+// module is the whole success function. For any other node, it is what the node needs besides its children. Take a
+// service that needs its own pods and a shared database. Its module is "no bad deploy or overload fails the request,
+// and the pods answer". The database is another module.
+//
+// As a side effect, findModules makes s.OK(node) return the states in which node serves all requests.
 //
 // It returns ErrDependent if the system has a dependency cycle, wrong answers, or a node that modules cannot express,
 // such as a standby or a cache.
 func (s *Structure) findModules() ([]bdd.Ref, error) {
-	chance := s.Weigh(LongRun).Chance(s.coinVars())
-	// forAllRequests returns the states in which f holds for every request: it cannot be false.
-	forAllRequests := func(f bdd.Ref) bdd.Ref { return chance.Possible(f.Not()).Not() }
+	perRequest := s.Weigh(LongRun).Chance(s.coinVars()) // averages over the variables that are drawn for each request
+	// forAllRequests returns the states in which f holds for every request.
+	forAllRequests := func(f bdd.Ref) bdd.Ref {
+		canBeFalse := perRequest.Possible(f.Not())
+		return canBeFalse.Not()
+	}
 	// Each module starts as the condition that the node itself does not fail the request by a bad deploy or overload.
 	own := slices.Clone(s.Admitted)
 	users := s.countUsers()
@@ -99,25 +105,19 @@ func (s *Structure) findModules() ([]bdd.Ref, error) {
 		case n.Kind == model.Series || n.Kind == model.Service:
 			// s.success.add records s.OK(node) as the AND of the given functions and those of the children.
 			s.success.add(node, []bdd.Ref{forAllRequests(own[node])}, n.Children)
-			// A leaf or group that nothing else depends on joins the module of this node.
-			for _, child := range n.Children {
-				kind := s.Sys.Nodes[child].Kind
-				isLeafOrGroup := kind == model.Leaf || kind.IsGroup()
-				if isLeafOrGroup && users[child] == 1 {
-					own[node] = s.M.And(own[node], own[child])
-					own[child] = bdd.True
-				}
-			}
+			s.mergePrivateChildren(node, own, users)
 		case n.Kind == model.AtLeast:
 			s.answers[node].ok = s.M.And(forAllRequests(own[node]), s.M.AtLeast(n.K, functionsOf(n.Children, s.OK)))
 		case n.Kind == model.Else && own[node] == bdd.True:
 			own[node] = s.coinOf(node) // the fallback covers the request
-			first := s.OK(n.Children[0])
-			s.answers[node].ok = s.M.Or(first, s.M.And(forAllRequests(own[node]), s.OK(n.Children[1])))
-			// The second side may add no state in which all requests are served. Then record the node as an AND of
-			// the first side alone, so that its parents can drop operands that they already have.
-			if s.answers[node].ok == first {
-				s.success.add(node, nil, n.Children[:1])
+			primary, fallback := n.Children[0], n.Children[1]
+			primaryOK := s.OK(primary)
+			s.answers[node].ok = s.M.Or(primaryOK, s.M.And(forAllRequests(own[node]), s.OK(fallback)))
+			// A fallback that covers only some requests adds no state in which all requests are served. Whenever the
+			// node equals its primary like this, record it as an AND of the primary alone. A parent that needs both
+			// the node and the primary then lists their operands only once.
+			if s.answers[node].ok == primaryOK {
+				s.success.add(node, nil, []int{primary})
 			}
 		case n.Kind == model.Leaf, n.Kind.IsGroup() && n.Kind != model.Standby:
 			// A leaf, or a group of components such as a pool or quorum, is one module.
@@ -132,6 +132,19 @@ func (s *Structure) findModules() ([]bdd.Ref, error) {
 		}
 	}
 	return own, s.M.Err()
+}
+
+// mergePrivateChildren merges into the module of node each child that is a leaf or group and has no other user. The
+// module of such a child becomes bdd.True. own holds the module of each node, and users comes from countUsers.
+func (s *Structure) mergePrivateChildren(node int, own []bdd.Ref, users []int) {
+	for _, child := range s.Sys.Nodes[node].Children {
+		kind := s.Sys.Nodes[child].Kind
+		isLeafOrGroup := kind == model.Leaf || kind.IsGroup()
+		if isLeafOrGroup && users[child] == 1 {
+			own[node] = s.M.And(own[node], own[child])
+			own[child] = bdd.True
+		}
+	}
 }
 
 // countUsers returns, by node, how often the node is a target or a child of a reached node.
@@ -166,9 +179,9 @@ func (s *Structure) modulesIndependent() bool {
 		// The repair is the move from value 1 (down) to value 0 (up).
 		repairs[b] = []renewal.Move{{From: 1, To: 0}}
 	}
-	for _, f := range s.Modules.Modules {
-		// Preserved is false if a repair can stop the module from serving any request.
-		if !s.Preserved(s.Chance.Possible(f), repairs) {
+	for _, module := range s.Modules.Modules {
+		servesAny := s.Chance.Possible(module) // the states in which the module serves at least some requests
+		if !s.Preserved(servesAny, repairs) {  // a repair can make servesAny false
 			return false
 		}
 	}
@@ -238,13 +251,15 @@ func (s *Structure) CompleteOutages(targets []*Target) []float64 {
 	for k, f := range s.Modules.Modules {
 		serving.Modules[k] = s.Chance.Possible(f)
 	}
-	// The slopes are the Birnbaum importances in the steady state.
-	slopes := serving.Slopes(successes, [][]bdd.Prob{s.Average})
-	moduleFailures := make([][]float64, len(slopes.Vars)) // by state of the shared domains, then by module
-	for c, vars := range slopes.Vars {
-		exitRate := s.ExitRates(s.M.Weigh(vars), &moves)
-		for _, f := range serving.Modules {
-			moduleFailures[c] = append(moduleFailures[c], exitRate(f))
+	// The modules are independent only once the states of the shared domains are fixed. So there is one case for each
+	// combination of these states. Find how often each module fails in each case.
+	steadyState := [][]bdd.Prob{s.Average}
+	importances := serving.Slopes(successes, steadyState)
+	moduleFailures := make([][]float64, len(importances.Vars)) // by case and module
+	for c, probsInCase := range importances.Vars {
+		failureFrequency := s.ExitRates(s.M.Weigh(probsInCase), &moves)
+		for _, module := range serving.Modules {
+			moduleFailures[c] = append(moduleFailures[c], failureFrequency(module))
 		}
 	}
 
@@ -252,14 +267,13 @@ func (s *Structure) CompleteOutages(targets []*Target) []float64 {
 		if !t.Counted {
 			continue
 		}
-		// ofShared[0] belongs to s.Average, the only assignment of probabilities.
-		ofModules, ofShared := slopes.Of(i, successes[i])
-		for k, slope := range ofShared[0] {
-			rates[i] += domainFailures[k] * slope
+		ofModules, ofDomains := importances.Of(i, successes[i])
+		for domain, importance := range ofDomains[0] { // steadyState has only one element
+			rates[i] += domainFailures[domain] * importance
 		}
-		for c, byModule := range ofModules {
-			for k, slope := range byModule {
-				rates[i] += moduleFailures[c][k] * slope
+		for c, inCase := range ofModules { // these importances already include the probability of the case
+			for module, importance := range inCase {
+				rates[i] += moduleFailures[c][module] * importance
 			}
 		}
 	}

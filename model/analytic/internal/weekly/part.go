@@ -91,11 +91,13 @@ func (p *partRepairedInShifts) advance(from []float64, t, length float64, onlyRe
 // startWeek sets p.distribution to the steady-state distribution at the start of a week. The slice changes lists the
 // times at which hours begin or end, from 0 to the end of the week.
 func (p *partRepairedInShifts) startWeek(ctx context.Context, changes []float64) error {
+	// week[i][j] is the probability that a week that begins in state i ends in state j.
 	week := p.transitions(0, changes[1], withFailures)
 	for k := 1; k < len(changes)-1; k++ {
 		week.Mul(week, p.transitions(changes[k], changes[k+1]-changes[k], withFailures))
 	}
-	// A continuous-time chain whose rates are the weekly transition probabilities has the same steady state.
+	// The steady state π satisfies π·week = π, or π·(week - I) = 0. So it is also the steady state of a continuous-time
+	// chain with the generator week - I, which package markov can solve.
 	opts := markov.Options{Context: ctx}
 	space, err := markov.Explore(0, func(i int, emit func(int, float64)) {
 		for j, x := range week.RawRowView(i) {
