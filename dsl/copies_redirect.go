@@ -99,8 +99,8 @@ func (p *copier) redirect(l *level, ref *syntax.Ref) []*syntax.Ref {
 		return []*syntax.Ref{ref}
 	}
 
-	// In `web.pod`, the last segment is not a declaration, but names instances of the service web. The path then leads
-	// to d even without that segment. Redirect the service, and keep the last segment.
+	// A reference such as `web.pod` names the instances of the service web. pod is not a declaration inside web, so
+	// follow stops at web. Redirect `web`, and append `.pod` to each result.
 	var list []*syntax.Ref
 	last := len(ref.Path) - 1
 	owner := &syntax.Ref{Span: ref.Span, Path: ref.Path[:last]}
@@ -112,8 +112,8 @@ func (p *copier) redirect(l *level, ref *syntax.Ref) []*syntax.Ref {
 		return list
 	}
 
-	// Keep ref if nothing was copied. A single path may lead to the original or to a copy, and its length tells which.
-	// The path of a copy includes the generated domain, so it is longer than any way to write the original.
+	// d.paths lists every place where d now exists: the original, if it remains, and all copies. Keep ref if there is
+	// no copy. A copy lies inside a generated domain, so its path is longer than the path of l and ref put together.
 	writtenLength := len(l.path) + len(ref.Path)
 	onlyOriginal := len(d.paths) == 1 && len(d.paths[0]) <= writtenLength
 	if len(d.paths) == 0 || onlyOriginal {

@@ -96,6 +96,7 @@ func (b *builder) checkStartedPart(part int) bool {
 	}
 	for i := range b.sys.Stores {
 		store := &b.sys.Stores[i]
+		// The part holds data if it is one of the store's parts, or is a failure domain around one.
 		holdsData := slices.ContainsFunc(store.Parts, func(holder int) bool { return b.inDomain(holder, part) })
 		if holdsData && b.sys.Loses(store) {
 			b.reportAt("E096", at,

@@ -43,8 +43,7 @@ func (c *Coupled) lossBit(holder, part int) uint16 {
 // Risks also changes next. If a part has recovered, Risks clears the record of the losses that its failure caused.
 func (c *Coupled) Risks(s, next Joint) []Hit {
 	var hits []Hit
-	// s[i] is the state of part i. holders are the parts whose data it can destroy.
-	for i, holders := range c.copiesAtRisk {
+	for i, holders := range c.copiesAtRisk { // a failure of part i can destroy the data on these holders
 		wasUp := s[i] == upState
 		isUp := next[i] == upState
 		switch {

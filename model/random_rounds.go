@@ -36,11 +36,12 @@ func (c *Coupled) mayTakeOut(s Joint, i int, round *Round) bool {
 	return out < round.Together
 }
 
-// reinstateFirst updates s after random maintenance on part i has ended. It makes the first member of the part's group
-// active again, if that member is up and free. It does nothing unless isMaintainedInTurn and endsRound are both true.
+// reinstateFirst updates s after random maintenance on part i has ended.
 //
-// This imitates scheduled maintenance, which takes the members out in order. Each member hands over to the next, and
-// the last hands over to the first.
+// Scheduled maintenance takes the members of a group out in order. Each member hands over to the next, and the last
+// hands over to the first. So the first member is active after each pass. reinstateFirst imitates that: if the work on
+// part i counts as the end of a pass (see endsRound), it makes the first member of the part's group active again. That
+// member must be up and free, and the group must satisfy isMaintainedInTurn.
 func (c *Coupled) reinstateFirst(s Joint, i int) {
 	const firstMember = 0
 	for _, r := range c.Ties[i].Roles {
@@ -60,10 +61,9 @@ func (c *Coupled) reinstateFirst(s Joint, i int) {
 
 // endsRound reports whether random maintenance on the group member r counts as the end of a pass through all members.
 //
-// Random maintenance has no such passes, so the work on certain members takes the place of their ends. Usually these
-// are the first two members. Take weekly maintenance as an example. At a random moment, the last scheduled pass ended
-// half a week ago on average. With random maintenance, work on one of the first two members happens twice a week. So
-// the last such work also ended half a week ago on average.
+// Random maintenance has no real passes. The work on the first two members usually takes their place, because that
+// gives the same mean time since the end of the last pass. For example, with weekly passes that time is half a week.
+// Random work on one member ended a whole week ago on average, but work on either of two members half a week ago.
 //
 // The exception is a quorum whose first member shares its failure domain with other members. Then the work on any
 // member in that domain counts. A Markov chain may lump these members together, and then cannot tell which of them was

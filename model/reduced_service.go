@@ -131,8 +131,8 @@ func (c *Coupled) indexReducedService() {
 			c.reducedTimers = map[int]int{}
 		}
 		c.reducedTimers[g] = timer
-		c.isTriggered[timer][onlyMode] = true // beginReducedService starts the timer, and not a clock
-		// The groups must react after every step of a failover, because that is when the timer is stopped.
+		c.isTriggered[timer][onlyMode] = true // only beginReducedService takes the timer down
+		// endReducedService must run after every step of a failover. reactToSlot skips it unless this flag is set.
 		c.changesCascade = true
 	}
 }
@@ -151,9 +151,11 @@ func (c *Coupled) endReducedService(old, s Joint) {
 	for g, timer := range c.reducedTimers {
 		slot := c.slotsOf[g][0] // a slot is the role of one active member, and this standby has only one
 		before, now := c.slotState(old, slot), c.slotState(s, slot)
-		beingReplaced := !holdsMember(now) || now[phaseWord] == splitBrain
-		replaced := old[timer] != upState && now[memberWord] != before[memberWord]
-		if beingReplaced || replaced {
+		slotIsVacant := !holdsMember(now)
+		beingReplaced := slotIsVacant || now[phaseWord] == splitBrain
+		wasReduced := old[timer] != upState // false if the period began only with this change of member
+		memberChanged := now[memberWord] != before[memberWord]
+		if beingReplaced || (wasReduced && memberChanged) {
 			s[timer] = upState
 		}
 	}

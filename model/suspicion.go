@@ -38,12 +38,12 @@ func (c *Coupled) newSuspicions(n *Node) []suspicion {
 // result is the zero suspicion.
 func (s *System) combineFalsePositives(detectors []string, switchTime float64) suspicion {
 	rate := 0.0
-	timeShare := 0.0 // the sum of rate times duration
+	weightedDurations := 0.0 // the sum of the detectors' mean durations, each weighted by its rate
 	for _, d := range s.Detectors {
 		if slices.Contains(detectors, d.Name) {
 			// Rate is in false positives per second, and Lasting is their mean duration.
 			rate += d.Quality.Rate
-			timeShare += d.Quality.Rate * d.Quality.Lasting
+			weightedDurations += d.Quality.Rate * d.Quality.Lasting
 		}
 	}
 	if rate == 0 {
@@ -51,7 +51,7 @@ func (s *System) combineFalsePositives(detectors []string, switchTime float64) s
 	}
 	return suspicion{
 		interval:           dist.Exponential{MeanTime: 1 / rate},
-		splitBrainDuration: dist.Exponential{MeanTime: timeShare/rate + switchTime},
+		splitBrainDuration: dist.Exponential{MeanTime: weightedDurations/rate + switchTime},
 	}
 }
 

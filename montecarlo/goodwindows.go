@@ -25,7 +25,7 @@ func GoodWindows(ctx context.Context, sys *model.System, q *model.Requirement, o
 	if _, err := check(sys, &opts); err != nil {
 		return model.Result{}, err
 	}
-	// Plan as Decide would for q. That sets asked.study, the set of runs that simulates q's windows.
+	// Plan for q as Decide does. That gives the question a study: the runs that simulate its windows.
 	asked := &question{verdict: model.Verdict{Requirement: q, Status: model.Undecided}}
 	s := &simulation{Options: opts, system: sys, started: time.Now(), questions: []*question{asked}}
 	if err := s.plan(ctx, s.subsystemsFor([]int{q.Target})); err != nil {
@@ -46,7 +46,7 @@ func GoodWindows(ctx context.Context, sys *model.System, q *model.Requirement, o
 		return found.Result, nil
 	}
 	sample := study.sample(asked.target, s.Confidence)
-	// asked.limit is the index of q's downtime limit among the limits that the study counts.
+	// A study can count the windows within several downtime limits. asked.limit is the index of q's limit.
 	met := study.records[asked.target].shareWithin(asked.limit, s.Confidence)
 	// The sample estimates the odds p/(1-p) that a request fails. Convert them to the share p.
 	down := sample.failedOdds().mapIncreasing(shareOfOdds)

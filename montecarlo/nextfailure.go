@@ -6,10 +6,10 @@ import (
 	"nines/model"
 )
 
-// In rare-event simulation, a branch begins with one forced failure (see branches.go). This file chooses and fires the
-// further failures that are forced before the system has recovered.
+// Rare-event simulation forces a failure and simulates the recovery from it. Such a detour is called a branch (see
+// branches.go). This file chooses and fires the further failures that a branch forces before the system has recovered.
 
-// hazard returns the current rate, per second, of the wear-out failure with the given clock in a module. The rate
+// hazard returns the current rate, per second, of the wear-out failure with the given clock in a [module]. The rate
 // depends on the age of the component. The result is 0 if the clock is not running as a wear-out failure.
 //
 // A branch does not know the age of an independent component that has not failed yet. For such a component, the rate is
@@ -37,9 +37,10 @@ const (
 	fullBiasByPartner = 0.6 // among the parts that back up the failed components, called their partners
 )
 
-// countRelevantFailures returns the number of current failures that may contribute to an outage. It looks at the
-// modules that are recovering or have a changed failure rate. Most of them count as one failure. But if a module is a
-// set of interacting components with failed members, it counts once for each failed member that has a partner.
+// countRelevantFailures returns the number of current failures that may contribute to an outage.
+//
+// It looks at x.perturbed, the modules that are recovering or have a changed failure rate. A module with several parts,
+// some of which have failed, counts once for each failed part that has a partner. Any other module counts once.
 func (x *process) countRelevantFailures() (n int) {
 	for _, a := range x.perturbed {
 		parts := x.details[x.modules[a.module].state].failedParts
@@ -79,16 +80,17 @@ func (x *process) failNext(bias float64) float64 {
 	case u < mixture.byRate+mixture.byPartner:
 		module, transitionID = x.drawPartnerFailure()
 	default:
-		o := &p.initiators[p.byImpact.at(x.stream.Float64())]
-		module = o.module
-		transitionID = x.failureByClock(x.modules[module].rule, x.modules[module].state, o.clock)
+		initiator := &p.initiators[p.byImpact.at(x.stream.Float64())]
+		module = initiator.module
+		transitionID = x.failureByClock(x.modules[module].rule, x.modules[module].state, initiator.clock)
 	}
 	if transitionID == noTransition { // the component has failed already
 		return 0
 	}
 	trueChance := x.transitions[transitionID].rate / rate
 	drawnChance := x.chanceInMixture(mixture, module, transitionID, rate)
-	return trueChance / drawnChance * x.fireForced(module, transitionID, bias)
+	firingRatio := x.fireForced(module, transitionID, bias)
+	return trueChance / drawnChance * firingRatio
 }
 
 // appendAllFailedParts appends to dst the parts that have failed in the current state of any module.
@@ -139,12 +141,14 @@ func (x *process) drawPartnerFailure() (module, transitionID int32) {
 func (x *process) chanceInMixture(m failureMixture, module, transitionID int32, totalRate float64) float64 {
 	partners := &x.branches.partners
 	failure := x.transitions[transitionID]
+	// Each of the three distributions may draw this failure, so add up their chances.
 	chance := m.byRate * failure.rate / totalRate
 	part := x.partOf(module, failure.clock)
 	if part != model.None && m.byPartner > 0 && partners.has(part) {
+		// drawPartnerFailure first draws the part, and then one of its failures in proportion to downShare.
 		first, count := x.failuresOf(module, part)
-		ofPart := m.byPartner * partners.share(x.p, part)
-		chance += ofPart * x.downShare(module, transitionID, 1) / x.downShare(module, first, count)
+		chanceOfPart := m.byPartner * partners.share(x.p, part)
+		chance += chanceOfPart * x.downShare(module, transitionID, 1) / x.downShare(module, first, count)
 	}
 	if i := x.p.initiatorOf(module, failure.clock); i != noInitiator {
 		chance += m.byImpact * x.p.byImpact.share[i]
@@ -159,43 +163,47 @@ const (
 	youngFailures = 0.5  // the probability that a young component fails when it is drawn, at full bias
 )
 
-// fireForced fires the failure x.transitions[transitionID] of a module, and returns a further likelihood ratio. The
-// caller must have drawn the failure at its mean rate. bias is as for failNext.
+// fireForced fires the failure x.transitions[transitionID] of a module. The caller must have drawn the failure at its
+// mean rate, and must multiply the likelihood ratio of that draw by the result. bias is as for failNext.
 //
 // A wear-out failure is fired only with a probability that depends on its current hazard. If it is not fired, the state
 // stays the same and the ratio may be negative.
 func (x *process) fireForced(module, transitionID int32, bias float64) float64 {
 	b := &x.branches
 	weight := 1.0
-	if w := x.transitions[transitionID]; w.isWearOut {
+	if failure := x.transitions[transitionID]; failure.isWearOut {
 		// The failure was drawn at its mean rate, but its true rate is relativeHazard times that. To correct for this,
 		// split the draw into two outcomes. Firing the failure has the weight relativeHazard. Doing nothing has the
 		// weight 1-relativeHazard, which may be negative. Choose an outcome in proportion to the absolute weights, and
 		// return its weight divided by the probability of choosing it.
-		relativeHazard := x.hazard(module, w.clock) / w.rate
-		fails := relativeHazard / (relativeHazard + math.Abs(1-relativeHazard)) // the probability of firing it
+		//
+		// For example, at twice the mean rate the weights are 2 and -1. The failure is fired two times in three, with
+		// the result 3. Otherwise the result is -3.
+		relativeHazard := x.hazard(module, failure.clock) / failure.rate
+		fireChance := relativeHazard / (relativeHazard + math.Abs(1-relativeHazard))
 		if 0 < relativeHazard && relativeHazard < youngHazard {
-			fails = max(fails, youngFailures*bias)
+			fireChance = max(fireChance, youngFailures*bias)
 		}
-		if x.stream.Float64() >= fails {
-			return (1 - relativeHazard) / (1 - fails)
+		if x.stream.Float64() >= fireChance {
+			return (1 - relativeHazard) / (1 - fireChance)
 		}
-		weight = relativeHazard / fails
+		weight = relativeHazard / fireChance
 	}
+	// Firing may make biased draws of its own, such as a recovery time. Collect their ratios in b.likelihoodRatio.
 	b.likelihoodRatio = 1
 	x.fire(module, transitionID)
 	x.expireDueTimers()
 	return weight * b.likelihoodRatio
 }
 
-// partOf returns the index in the system of the part that a module's clock belongs to, or model.None if it belongs to
-// no part. For a counted standby, whose members are anonymous, it always returns the same representative member.
+// partOf returns the part that a module's clock belongs to, as an index of System.Parts. It returns model.None if the
+// clock belongs to no part. A [countedStandby] does not tell its members apart, so it always gives the same member.
 func (x *process) partOf(module, clock int32) int32 {
 	m := &x.p.modules[module]
 	if m.part != model.None {
 		return m.part
 	}
-	if m.deploys != model.None {
+	if m.deploys != model.None { // the module simulates bad deploys
 		return model.None
 	}
 	if c := x.p.rules[m.rule].counted; c != nil {
@@ -212,7 +220,7 @@ func (x *process) partOf(module, clock int32) int32 {
 func (x *process) failuresOf(module, part int32) (first, count int32) {
 	m := &x.p.modules[module]
 	first, all := x.failuresNow(module)
-	if m.part != model.None || x.p.rules[m.rule].counted != nil {
+	if m.part != model.None || x.p.rules[m.rule].counted != nil { // partOf gives the same part for all clocks
 		return first, all
 	}
 	// The clocks of the part are numbered from low to low+clocksPerPart-1, and the failures are sorted by clock.
@@ -228,8 +236,8 @@ func (x *process) failuresOf(module, part int32) (first, count int32) {
 }
 
 // downShare estimates the share of time for which the failures x.transitions[first:first+count] keep a module failed.
-// That is the sum of each rate times its mean recovery time, which is known only for initiators. A millisecond is added
-// to every recovery time, so the result is positive.
+// That is the sum of each rate times its mean recovery time. The recovery time is known only for an [initiator], and is
+// taken as 0 for other failures. A millisecond is added to every recovery time, so the result is positive.
 func (x *process) downShare(module, first, count int32) float64 {
 	const minRecovery = 1e-3 // seconds
 	total := 0.0

@@ -9,7 +9,7 @@ import (
 	"nines/model/dist"
 )
 
-// This file lists the transitions of the states in the tables (jointstates.go).
+// This file lists the transitions out of each state of a [module], and stores them in the tables of jointstates.go.
 //
 // In a large set of components, a simulation meets most states only a few times, and nearly all their transitions are
 // the failures of healthy components. Two shortcuts make such states cheap:
@@ -17,15 +17,17 @@ import (
 //   - A healthy component usually has the same failures in every state, so they are copied from a prepared list.
 //   - Most states end with a recovery, so a state stores its failures only when one of them is first needed.
 
-// A transition is the firing of a clock in a state. The failures of a state form one alias table, and its other
-// exponential transitions form another.
+// A transition is one way to leave a state: one of the state's clocks fires, such as a failure or a repair.
+//
+// To draw a transition quickly by its rate, a list of transitions also serves as an alias table (see makeAlias). The
+// failures of a state form one such list, and its other exponential transitions form another.
 type transition struct {
 	aliasChance uint64 // aliasChance and alias form a [column] of the alias table
 	rate        float64
 	alias       int32
 	clock       int32
-	to          int32 // the index of the next state, or notCalculated, or a reference to a fork if that state is random
-	isWearOut   bool  // it is a wear-out failure, which a plain run fires by its timer and not by its rate
+	to          int32 // the index of the next state, or one of the special values below
+	isWearOut   bool  // a plain run fires this failure by its timer, and rate is only its mean rate
 }
 
 // transitionBytes is the size of a transition.
@@ -104,10 +106,12 @@ func (x *process) draftState(t *jointTable, joint model.Joint) *draft {
 	return d
 }
 
-// addClocks sorts clocks into the lists of d. They are running clocks of joint, a state of the table t. addClocks sets
-// d.busy if one of them is a step of a recovery. For an independent component, clocks must be all clocks of the state.
+// addClocks adds a transition for each of clocks to the appropriate lists of d. The clocks must be running in joint, a
+// state of the table t. addClocks sets d.busy if one of them is a step of a recovery.
+//
+// If t is the table of an independent component, clocks must hold all clocks of the state, in order.
 func (x *process) addClocks(d *draft, t *jointTable, joint model.Joint, clocks []model.Running) {
-	healthySingle := t.isIndependentComponent() && joint[0] == 0 // state 0 is fully operational
+	isHealthyIndependent := t.isIndependentComponent() && joint[0] == 0 // state 0 is fully operational
 	for k := range clocks {
 		c := &clocks[k]
 		pending := transition{clock: int32(c.Clock), to: notCalculated}
@@ -133,16 +137,18 @@ func (x *process) addClocks(d *draft, t *jointTable, joint model.Joint, clocks [
 			if !timer.isWearOut {
 				d.scheduled = append(d.scheduled, pending)
 			}
-			// Branches can force only the failures that have a rate. So a timer is also listed in d.failures if it is
-			// a wear-out failure, or any failure of a healthy independent component.
-			pending.isWearOut = timer.isWearOut || healthySingle
-			if !pending.isWearOut {
+			// Rare-event simulation can force only the failures in d.failures. So list two kinds of timers there too:
+			// wear-out failures, and all failures of a healthy independent component.
+			listAsFailure := timer.isWearOut || isHealthyIndependent
+			if !listAsFailure {
 				continue
 			}
-			if healthySingle {
-				// Its failure modes compete. The mean rate of mode k is the chance that it comes first, divided by the
-				// mean time to any failure.
-				pending.rate = t.failureRace.Win[k] / t.failureRace.Mean
+			pending.isWearOut = true // keeps a plain run from firing it by its rate as well as by its timer
+			if isHealthyIndependent {
+				// The component's failure modes compete, and only the earliest one occurs.
+				chanceToComeFirst := t.failureRace.Win[k]
+				meanTimeToAnyFailure := t.failureRace.Mean
+				pending.rate = chanceToComeFirst / meanTimeToAnyFailure
 			}
 		}
 		if !(pending.rate > 0) { // the clock is paused
@@ -180,13 +186,14 @@ func (x *process) expand(r, i int32) {
 	if d.busy {
 		s.busy = 1
 	}
-	s.slackTaken = t.slackTaken(joint)
+	s.slackTaken = t.slackTaken(joint) // how much of its group's redundancy the module uses up in this state
 	s.failureRate = totalRate(d.failures)
 	s.recoveryRate = totalRate(d.recoveries)
 	isRare := func(recovery transition) bool { return recovery.rate < rareWinChance*s.recoveryRate }
 	s.hasRareRecovery = slices.ContainsFunc(d.recoveries, isRare)
+	// Record how much lower the failure rate is than in the initial state, unless the difference is only rounding.
 	initialRate := x.states[t.initial].failureRate
-	if deficit := initialRate - s.failureRate; math.Abs(deficit) > 1e-12*initialRate { // more than rounding
+	if deficit := initialRate - s.failureRate; math.Abs(deficit) > 1e-12*initialRate {
 		s.rateDeficit = deficit
 	}
 

@@ -293,9 +293,9 @@ func (u *update) addServices(added []*topology.Service) {
 	}
 }
 
-// withWritableCalls returns a copy of the new service s. The service will be declared at the top level, from where it
-// cannot refer to every declared service. The copy lacks the calls to such services, and each of them is reported.
-// Calls to unknown hosts stay, and become comments.
+// withWritableCalls returns a copy of the new service s without the calls that cannot be written in the model, and
+// reports each of those calls. A new service is declared at the top level, and some services cannot be referred to from
+// there. Calls to unknown hosts stay, and become comments.
 func (u *update) withWritableCalls(s *topology.Service) *topology.Service {
 	var topLevel *block // a nil domain means the top level
 	writable := u.writableCalls(u.nameOf(s.Name), topLevel, u.declaredCalls(s))

@@ -13,9 +13,14 @@ import (
 	"nines/model/internal/fields"
 )
 
-// methods lists the ways to evaluate components that interact in time, in the order in which they are tried. Each
-// method takes the open (still unanswered) targets that it applies to, and groups them into subproblems. A target goes
-// on to the next method if its Markov chains are too large.
+// methods lists the ways to evaluate components that interact in time, such as a database and its standby:
+//
+//   - "joint" solves one Markov chain for each set of interacting components.
+//   - "cells" decomposes such a set into smaller submodels, called cells.
+//   - "truncated" leaves out the states with many simultaneous failures.
+//
+// The methods are tried in this order. A target is open until a method has answered it. Each method takes the open
+// targets that it applies to, and groups them into subproblems. A target stays open if its chains are too large.
 var methods = []struct {
 	name        string
 	subproblems func(p *planner, open []int) []*subproblem

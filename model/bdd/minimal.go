@@ -177,7 +177,8 @@ func (c *converter) minimal(f Ref, maxSize int) Family {
 			continue
 		}
 		element := c.firstElement[choice] + uint32(k-1) // the element that represents the choice's Values[k]
-		// A set that needs the element must not contain a solution that does without it.
+		// A completion is a set that makes f true together with the element. Drop the completions that contain one of
+		// the normal solutions, because they make f true without the element.
 		completions := c.Without(c.minimal(cofactors[k], remainingSize), normal)
 		// Add the element to each of the completions, and add the resulting sets to r.
 		r = c.makeNode(element, r, completions)
@@ -206,9 +207,10 @@ func (c *converter) paths(f Ref) Family {
 	for _, g := range cofactors[1:] {
 		inEveryCase = c.m.and(inEveryCase, g)
 	}
-	// A path set does without this group if it keeps f true in every case of the group. The other path sets contain
-	// the group, and are minimal only if they include no set of the first kind.
+	// A path set without this choice must guarantee f in every case of the choice.
 	without := c.paths(inEveryCase)
+	// A path set with this choice must guarantee f only in the normal case. It is not minimal if it contains a path set
+	// without the choice.
 	with := c.Without(c.paths(cofactors[0]), without)
 	return c.record(f, unbounded, c.makeNode(uint32(choice), without, with))
 }

@@ -38,7 +38,7 @@ func (s *Families) Sum(f Family, weight []float64) float64 {
 // AnyOf returns 1 - ∏(1 - P) over the sets in f, where P is the product of the weights of a set's elements. For minimal
 // cut sets, this is the min-cut upper bound.
 //
-// It uses the series -log ∏(1 - P) = Σ_k Σ(P^k)/k, with one pass over the nodes for each k. It returns false if the
+// AnyOf does not list the sets, but sums a series with one pass over the nodes for each term. It returns false if the
 // series has not converged to 1e-14 after 400 terms, which happens if a set has a probability above about 0.9.
 func (s *Families) AnyOf(f Family, weight []float64) (float64, bool) {
 	const maxTerms = 400
@@ -50,12 +50,15 @@ func (s *Families) AnyOf(f Family, weight []float64) (float64, bool) {
 	if largest >= 1 {
 		return 1, true
 	}
+	// For one set, -log(1 - P) = P + P²/2 + P³/3 + ... Adding this up over all sets gives -log ∏(1 - P). The k-th term
+	// needs the sum of P^k over the sets, which Sum calculates if each weight is raised to the k-th power.
 	powers := slices.Clone(weight) // the k-th power of each weight
 	total := 0.0
 	for k := 1; k <= maxTerms; k++ {
 		term := s.Sum(f, powers) / float64(k)
 		total += term
-		rest := term * largest / (1 - largest) // a geometric series that bounds the remaining terms
+		// Each term is at most largest times the one before, so a geometric series bounds the rest.
+		rest := term * largest / (1 - largest)
 		if rest <= tolerance*total {
 			return -math.Expm1(-total), true // 1 - exp(-total)
 		}

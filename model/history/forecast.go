@@ -24,22 +24,22 @@ const RareFailures = 3
 //
 // Each range is value × exp(±1.645 √V), where V is the variance of the logarithm:
 //
-//	V = k + drift                                               for the time between failures
-//	V = min(tailFactor × c² × k, maxRepairVariance) + drift     for the repair time
-//	V = the sum of these two                                    for the downtime
+//	V = k + drift                                                for the time between failures
+//	V = min(tailFactor × cv² × k, maxRepairVariance) + drift     for the repair time
+//	V = the sum of these two                                     for the downtime
 //
-// Here k = 1/n + 1/max(c.PerYear, RareFailures) is the sampling noise of the past and of the next year. c² is the
-// squared coefficient of variation of the repair times, or 1 if there is only one repair.
+// Here k = 1/n + 1/max(c.PerYear, RareFailures) is the sampling noise of the past and of the next year. cv is the
+// coefficient of variation of the repair times, or 1 if there is only one repair.
 func (c *Component) forecast(n float64, repairs repairSummary, widen bool) {
 	// Units is the number of identical instances that c represents.
 	c.PerYear = float64(c.Units) * model.Year / (c.Every.Value + c.Repair.Value)
 	k := 1/n + 1/max(c.PerYear, RareFailures)
-	variation := 1.0 // c²
+	cvSquared := 1.0
 	if repairs.count > 1 {
-		variation = repairs.relativeVariance * float64(repairs.count) // relativeVariance is c² / count
+		cvSquared = repairs.relativeVariance * float64(repairs.count) // relativeVariance is cv² / count
 	}
 	failsVariance := k + drift
-	repairVariance := min(tailFactor*variation*k, maxRepairVariance) + drift
+	repairVariance := min(tailFactor*cvSquared*k, maxRepairVariance) + drift
 
 	// ratio is downtime divided by uptime.
 	ratio := logNormalRange(c.Repair.Value/c.Every.Value, failsVariance+repairVariance)

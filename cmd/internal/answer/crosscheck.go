@@ -143,8 +143,8 @@ func contradicts(simulated, r *model.Result) bool {
 func plausibleRange(s model.Value) (low, high float64) {
 	low = s.Value - noiseFactor*(s.Value-s.Low)
 	high = s.Value + noiseFactor*(s.High-s.Value)
-	// If the simulation saw no event, one bound equals the value, and the lines above have not moved it. Scale that
-	// bound itself.
+	// If the simulation saw no event, it knows only a bound, such as "the MTTF is above 100 days". The value equals
+	// that bound, so the lines above have not moved it. Widen it by a factor instead, here to 25 days.
 	if s.Value == s.Low {
 		low = s.Low / (2 * noiseFactor)
 	}

@@ -181,9 +181,10 @@ func (c *Chain) OutageRate() float64 {
 
 // repairLoad returns the seconds of repair and failover work that failures cause per second.
 //
-// It calls frequency for an upper bound on how often a component fails or a shock occurs. race holds the distribution
-// of the time to each kind of failure, and the earliest failure wins. mayReset is true if other events may restart
-// these times.
+// The function frequency must return an upper bound on how often per second a component fails or a shock occurs. It is
+// fastestPhaseRate for a bound that holds in every state, or maxFailureFrequency for a bound on the long-run average.
+// Its argument race has the distribution of the time to each kind of failure, of which only the earliest occurs. Its
+// argument mayReset is true if other events may restart these times.
 func (c *Chain) repairLoad(frequency func(race []dist.Law, mayReset bool) float64) float64 {
 	load := 0.0
 	for i, p := range c.Parts {
@@ -304,13 +305,8 @@ func fastestPhaseRate(race []dist.Law, _ bool) float64 {
 // maxFailureFrequency returns an upper bound on how often per second the first of the competing clocks in race fires,
 // if all of them restart each time.
 //
-// If mayReset is set, the clocks may also be reset before any of them fires. Let S(t) be the probability that no clock
-// has fired by age t. If the clocks are always reset at age c, the frequency is
-//
-//	(1 - S(c)) / (integral of S from 0 to c)
-//
-// (age replacement: Barlow, Proschan, Mathematical Theory of Reliability, 1965, ch. 4). The result is the maximum over
-// all c. It is infinite if the failure rate grows without bound toward age 0.
+// If mayReset is set, other events may also reset the clocks before any of them fires. The result is then the frequency
+// for the worst age at which to reset them. It is infinite if the failure rate grows without bound toward age 0.
 func maxFailureFrequency(race []dist.Law, mayReset bool) float64 {
 	if len(race) == 0 {
 		return 0
@@ -320,7 +316,10 @@ func maxFailureFrequency(race []dist.Law, mayReset bool) float64 {
 		return 1 / mean
 	}
 
-	// Try a geometric sequence of ages c. To stay on the safe side, round the numerator up and the integral down.
+	// Let S(t) be the probability that no clock has fired by age t. Suppose that the clocks are always reset at age c.
+	// A cycle then ends in a failure with the probability 1 - S(c), and its mean length is the integral of S from 0
+	// to c. The frequency of failures is the quotient of the two (age replacement: Barlow, Proschan, Mathematical
+	// Theory of Reliability, 1965, ch. 4). Search a geometric sequence of ages c for the highest frequency.
 	const (
 		first     = 1e-6 // the first age that is tried, relative to the mean
 		ratio     = 1.02 // the ratio of each age to the one before
@@ -329,14 +328,16 @@ func maxFailureFrequency(race []dist.Law, mayReset bool) float64 {
 	)
 	survival := func(age float64) float64 { return dist.RaceSurvival(race, age) }
 	age := first * mean
-	integral := age * survival(age)
-	most := (1 - survival(age)) / integral // the highest frequency so far
-	if atHalf := (1 - survival(age/2)) / (age / 2); atHalf > most*(1+tolerance) {
+	integral := age * survival(age) // a lower bound on the integral of S up to age
+	highest := (1 - survival(age)) / integral
+	if atHalfAge := (1 - survival(age/2)) / (age / 2); atHalfAge > highest*(1+tolerance) {
 		return math.Inf(1) // the frequency still rises toward age 0 (infant mortality), so assume that it has no bound
 	}
 	for ; survival(age) > unreached; age *= ratio {
-		most = max(most, (1-survival(age*ratio))/integral)
-		integral += age * (ratio - 1) * survival(age*ratio)
+		// To cover every c from age to nextAge, divide the largest failure probability by the smallest integral.
+		nextAge := age * ratio
+		highest = max(highest, (1-survival(nextAge))/integral)
+		integral += age * (ratio - 1) * survival(nextAge)
 	}
-	return max(most, 1/mean)
+	return max(highest, 1/mean) // 1/mean is the frequency without any reset
 }

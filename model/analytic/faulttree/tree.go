@@ -129,22 +129,23 @@ func (t *Tree) simplifyOr(l Literal, holds map[Literal]bool) Literal {
 	if !l.negated() || g.op != opAnd {
 		return l
 	}
-	// l is the negation of a conjunction. Collect the arguments of that conjunction whose values are unknown.
-	var open []Literal
+	// A disjunction "x or y" is stored as "not (not x and not y)". So each of g.args negates one alternative of l.
+	var unknown []Literal
 	for _, a := range g.args {
+		alternative := a.Not()
 		switch {
-		case holds[a.Not()]:
+		case holds[alternative]:
 			return trueLiteral
 		case !holds[a]:
-			open = append(open, a)
+			unknown = append(unknown, a)
 		}
 	}
-	// Keep l if none of the arguments is known, or if two or more are unknown.
-	if len(open) == len(g.args) || len(open) > 1 {
+	nothingKnown := len(unknown) == len(g.args)
+	if nothingKnown || len(unknown) > 1 {
 		return l
 	}
-	// The known arguments are all true. If one argument is unknown, l is its negation. If none is, l is false.
-	return t.And(open...).Not()
+	// All known alternatives are false. So l equals its one unknown alternative, or is false if there is none.
+	return t.And(unknown...).Not()
 }
 
 // AtLeast returns the literal for "at least k of args are true". It removes constant arguments first. The result is a

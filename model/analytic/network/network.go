@@ -32,7 +32,7 @@ const (
 
 // A Step is one step of a sweep through a network.
 type Step struct {
-	Part int // the component whose state the step branches on; model.None for leaveNode
+	Part int // the node, member or link that the step branches on, in System.Parts; model.None for leaveNode
 	kind stepKind
 
 	// at is the position in the frontier of the node that the step is about. For visitLink, that is the newest node,
@@ -46,25 +46,26 @@ type Step struct {
 // node and the links to earlier nodes, and leaves every node whose links have all been visited.
 func Steps(sys *model.System, n *model.Node, order []int) []Step {
 	net := &sys.Networks[n.Over.Network]
-	place := make([]int, len(order)) // by node: its position in order
+	turn := make([]int, len(order)) // by node: its index in order
 	for i, v := range order {
-		place[v] = i
+		turn[v] = i
 	}
-	last := slices.Clone(place)               // by node: the position of its last neighbor, or its own if that is later
+	// A node leaves the frontier in its own turn or in that of its last neighbor, whichever comes later.
+	leavingTurn := slices.Clone(turn)
 	links := make([][]model.Link, len(order)) // by node: its links to earlier nodes
 	for _, l := range net.Links {
-		if place[l.From] < place[l.To] {
+		if turn[l.From] < turn[l.To] {
 			// Orient each link from its later end to its earlier end.
 			l.From, l.To = l.To, l.From
 		}
 		links[l.From] = append(links[l.From], l)
-		last[l.To] = max(last[l.To], place[l.From])
+		leavingTurn[l.To] = max(leavingTurn[l.To], turn[l.From])
 	}
 	var all []Step
 	var frontier []int
 	for i, v := range order {
 		at := len(frontier)
-		// Nodes and links of the network are leaves of the system, and Part is the component behind a leaf.
+		// Each network node and link is a leaf in sys.Nodes. The step needs the part of that leaf.
 		all = append(all, Step{kind: enterNode, Part: sys.Nodes[net.Nodes[v]].Part})
 		frontier = append(frontier, v)
 		for k, child := range n.Children {
@@ -78,8 +79,8 @@ func Steps(sys *model.System, n *model.Node, order []int) []Step {
 		}
 		var staying []int
 		for _, w := range frontier {
-			if last[w] == i {
-				// The earlier nodes that leave are gone by then, so the position of w is the number that have stayed.
+			if leavingTurn[w] == i {
+				// Earlier steps have removed the other leaving nodes before w, so only the staying nodes precede it.
 				all = append(all, Step{kind: leaveNode, at: len(staying), Part: model.None})
 			} else {
 				staying = append(staying, w)
@@ -103,8 +104,8 @@ type sweep struct {
 	steps         []Step
 	membersLeft   []int               // by step: the members still to come
 	membersNeeded int                 // members that one connected component must have
-	needsAll      bool                // all members are needed, so it matters only whether a component has any
-	mostCounted   int                 // the members of a connected component are counted only up to this number
+	needsAll      bool                // all members are needed, so the sweep records only which components have any
+	mostCounted   int                 // the cap on component.members: 1 if needsAll is set, and otherwise membersNeeded
 	mayBeWrong    bool                // some member can answer wrongly
 	memo          []map[string]Answer // by step and frontier.key: the results of answer
 	states        int                 // the number of entries in memo
@@ -188,26 +189,28 @@ func Joined(
 // and returns noAnswer for them.
 func (s *sweep) answer(i int, f frontier) Answer {
 	// Stop as soon as the remaining steps cannot change the answer.
-	possible := s.membersLeft[i] // the most members that one connected component can still get
-	occupied := 0                // the number of connected components with members
-	var last component           // the last of those
+	mostPossible := s.membersLeft[i] // the most members that one connected component can still get
+	occupied := 0                    // the number of connected components with members
+	var lastOccupied component
 	for _, c := range f.components {
 		hasEnough := !s.needsAll && c.members >= s.membersNeeded
 		mayTurnWrong := s.mayBeWrong && !c.wrong // a later member could still make its answer wrong
 		if hasEnough && !mayTurnWrong {
 			return answerOf(c)
 		}
-		possible += c.members
+		mostPossible += c.members
 		if c.members > 0 {
 			occupied++
-			last = c
+			lastOccupied = c
 		}
 	}
+	// If all members are needed, step and leave give up as soon as one is lost. So the occupied components hold every
+	// member so far, and there is no need to count them.
 	allConnected := s.membersLeft[i] == 0 && occupied == 1
 	if s.needsAll && allConnected {
-		return answerOf(last)
+		return answerOf(lastOccupied)
 	}
-	tooFew := !s.needsAll && possible < s.membersNeeded
+	tooFew := !s.needsAll && mostPossible < s.membersNeeded
 	if tooFew || s.err != nil || s.m.Err() != nil {
 		return noAnswer
 	}

@@ -111,12 +111,14 @@ func (r *decoder) isRedundantTrigger(trigger, dependent *event) bool {
 		return false
 	}
 	top := r.events[r.top.text]
-	seen := r.impliedEvents(trigger)
-	r.steps += len(seen)
-	if seen[top] {
+	implied := r.impliedEvents(trigger)
+	r.steps += len(implied)
+	if implied[top] {
 		return true
 	}
-	// Search upward from dependent for the top event, without passing through the implied events in seen.
+	// Search upward from dependent for the top event. The implied events count as seen, so that no path leads
+	// through them.
+	seen := implied
 	queue := []*event{dependent}
 	for i := 0; i < len(queue); i++ {
 		r.steps++

@@ -229,16 +229,16 @@ func (f *failureAnalysis) useEndOfMission() {
 	}
 }
 
-// useScenarios sets f.scenarios to the scenarios of situation. It also adds to f.blocks each shared failure domain that
-// contains one of the target's submodels.
+// useScenarios sets f.scenarios to the scenarios of situation. It also adds a shared failure domain to f.blocks if one
+// of f.blocks is a cell in that domain. A cell is a submodel that shares failure domains or shocks with others.
 func (f *failureAnalysis) useScenarios(situation *longrun.Situation) {
 	f.scenarios = nil
 	for i, weights := range f.WeightsOf(situation) {
 		f.scenarios = append(f.scenarios, weightedScenario{Scenario: &situation.Scenarios[i], Weights: weights})
 	}
 	for _, domain := range situation.Blocks {
+		// Group.Around lists the shared domains around a cell, as indexes into f.Domains.
 		domainIndex := slices.Index(f.Domains, domain.Part)
-		// isInside reports whether b is a submodel (a cell) in this domain.
 		isInside := func(b *structure.Block) bool { return b.IsCell() && slices.Contains(b.Group.Around, domainIndex) }
 		if !slices.Contains(f.blocks, domain) && slices.ContainsFunc(f.blocks, isInside) {
 			f.blocks = append(slices.Clip(f.blocks), domain)
@@ -286,7 +286,9 @@ func (f *failureAnalysis) explain(domains *structure.Structure, static *staticMo
 	if static.chains != nil { // components interact, so the static model has different blocks than f
 		blocks = static.Support(noRequestFails)
 	}
-	events := f.eventsOf(static, noRequestFails.Not(), static.OK(t.Target.Node), blocks)
+	topEvent := noRequestFails.Not()
+	requestSucceeds := static.OK(t.Target.Node)
+	events := f.eventsOf(static, topEvent, requestSucceeds, blocks)
 	outages, _ := t.Find(model.Outages)
 	x.Singles = events.singlePointsOfFailure(x.Importance, outages.Value)
 	x.Cuts = events.cuts(opts)

@@ -22,13 +22,15 @@ func (p *proposer) withTailFixes(fixes []model.Improvement, t model.Target) []mo
 	// Handle all callers that recover from the same dependency together.
 	for _, nodes := range lists.Group(tails, p.sys.RecoveryEvent) {
 		recovery := p.sys.RecoveryEvent(nodes[0])
-		inside := lists.Set(causesInside(p.sys, nodes[0])) // the causes of the dependency's outages
+		outageCauses := lists.Set(causesInside(p.sys, nodes[0])) // the causes of the dependency's outages
+		causesOutage := func(e model.Event) bool { return outageCauses[e] }
 		for i := range fixes {
 			fix := &fixes[i]
-			// These changes add a replica, soften a dependency, halve the bad deploys, or spread replicas over domains.
-			avoidsOutages := fix.Change.Adds() || fix.Change.Softens() ||
+			// Four changes make outages rarer: adding a replica, softening a dependency, halving the bad deploys, and
+			// spreading replicas over failure domains.
+			makesOutagesRarer := fix.Change.Adds() || fix.Change.Softens() ||
 				fix.Change == model.HalfBad || fix.Change == model.SpreadOut
-			if avoidsOutages && slices.ContainsFunc(fix.Affects, func(e model.Event) bool { return inside[e] }) {
+			if makesOutagesRarer && slices.ContainsFunc(fix.Affects, causesOutage) {
 				fix.Affects = append(slices.Clip(fix.Affects), recovery)
 			}
 		}

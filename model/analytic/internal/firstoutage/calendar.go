@@ -34,51 +34,58 @@ const (
 // the single points of failure in singles, in series with rest.
 //
 // It solves the joint chain of rest if that chain is small enough and no single point ages. Otherwise it solves
-// each independent subsystem separately, and divides the work allowance among them.
+// each independent subsystem separately, and divides the work allowance among them. In that case the mean time to the
+// outage may remain unknown.
 func (s *Solver) firstByDates(rest *Target, singles singlePoints, allowance int) Outage {
-	factors := rest.seriesSubsystems()
-	missionEnd := s.At
-	o := Outage{
-		Known:  true,
-		Why:    model.DependsOnDates, // the reason to give if Mean stays unknown
-		HasEnd: true,
-		End:    value.Exponential(singles.rate, missionEnd), // the reliability at the end of the mission
-		Mean:   unknownMean(),
-	}
+	subsystems := rest.seriesSubsystems()
+	mean := unknownMean()
 	if len(singles.aging) == 0 && s.isEnabled("dates") {
 		joint := s.passageByDates(rest, singles.rate)
 		// Solving the subsystems separately can help only if there are several, or if aging ruled out the joint chain.
-		separateMayHelp := len(factors) != 1 || joint.Why == model.Aging
+		separateMayHelp := len(subsystems) != 1 || joint.Why == model.Aging
 		if joint.Known || !separateMayHelp {
 			return joint
 		}
-		o.Mean = s.meanByDates(factors, singles.rate)
+		mean = s.meanByDates(subsystems, singles.rate)
 	}
+
+	// The single points and the subsystems are independent and in series. So multiply their reliabilities at the end
+	// of the mission, which a Lifetime holds in End.
+	missionEnd := s.At
+	reliability := value.Exponential(singles.rate, missionEnd)
 	for _, failures := range singles.aging {
-		o.End = o.End.And(s.agingLifetime(failures).End)
+		reliability = reliability.And(s.agingLifetime(failures).End)
 	}
-	for _, f := range factors {
-		l, why := s.lifetimeOf(f, allowance/len(factors))
-		if l == nil {
+	var basis value.Basis
+	for _, subsystem := range subsystems {
+		lifetime, why := s.lifetimeOf(subsystem, allowance/len(subsystems))
+		if lifetime == nil {
 			return Outage{Why: why}
 		}
-		o.End = o.End.And(l.End)
-		o.Basis = o.Basis.And(l.Basis)
+		reliability = reliability.And(lifetime.End)
+		basis = basis.And(lifetime.Basis)
 	}
-	return o
+	return Outage{
+		Known:  true,
+		Why:    model.DependsOnDates, // the reason to give if mean is unknown
+		Basis:  basis,
+		Mean:   mean,
+		End:    reliability,
+		HasEnd: true,
+	}
 }
 
-// meanByDates returns the mean time to the first outage, in seconds, of a series system. Its elements are the
-// independent subsystems in factors, and a component that fails at the given constant rate. It returns [0, +Inf] if a
+// meanByDates returns the mean time to the first outage, in seconds, of a series system. The system consists of the
+// given independent subsystems, and a component that fails at the given constant rate. It returns [0, +Inf] if a
 // subsystem has no exact chain, or if the transients do not die out within maxPeriods common periods.
 //
 // The mean is the integral of the product of the reliabilities. Once the transients have died out, the product falls by
 // the same ratio in each common period, so the remaining integral is a geometric series.
-func (s *Solver) meanByDates(factors []*Target, rate float64) value.Interval {
+func (s *Solver) meanByDates(subsystems []*Target, rate float64) value.Interval {
 	var chains []*datedChain
 	var maintenances []model.Maintenance
-	for _, f := range factors {
-		c, _ := s.chainByDates(f)
+	for _, subsystem := range subsystems {
+		c, _ := s.chainByDates(subsystem)
 		// Give up if there is no chain, or if it approximates a distribution by exponential phases.
 		if c == nil || len(c.phases) > 0 {
 			return unknownMean()
@@ -102,12 +109,13 @@ func (s *Solver) meanByDates(factors []*Target, rate float64) value.Interval {
 		}
 	}
 
+	// Start with the reliability of the component, and multiply by that of each subsystem.
 	reliability := make([]float64, len(times))
 	for k, t := range times {
 		reliability[k] = math.Exp(-rate * t)
 	}
 	for _, c := range chains {
-		k := 0
+		k := 0 // Follow calls the function once for each of times, in order
 		err := c.Follow(nil, c.period, c.shifts, times, c.opts, func(m markov.Moment) {
 			_, up := c.down.Split(m.Prob)
 			reliability[k] *= up
@@ -141,7 +149,8 @@ func integralWithGeometricTail(reliability, weights []float64, period float64) v
 		if k > 0 {
 			ratio = last / previous
 		}
-		// The relative error of the geometric tail follows from how much the ratio still changes.
+		// The tail is the integral over all later periods. Take the latest change of ratio as the error of ratio. An
+		// error d changes the factor 1/(1-ratio) of the geometric series by the fraction d/(1-ratio).
 		tailError := (math.Abs(ratio-previousRatio) + value.Rounding) / (1 - ratio)
 		hasTwoRatios := k > 1
 		// Bounds that are closer than value.OneNumber count as exact. Stay well below that.
@@ -196,7 +205,8 @@ func (s *Solver) chainByDates(t *Target) (*datedChain, value.Reason) {
 	if err != nil {
 		return nil, model.DependsOnDates
 	}
-	// Exploring a state moves each process once, and sorts the processes after each move.
+	// Limit the number of states instead of the work. Exploring a state moves each of n processes once, and sorts the
+	// processes after each move, so it costs about n².
 	stateCost := float64(len(t.Processes) * len(t.Processes))
 	const explorationWork = process.MostDated / 10 // a tenth of the limit on all work
 	p.opts.MaxStates = int(min(maxDatedStates, explorationWork/stateCost+1))

@@ -22,10 +22,11 @@ type TwoTimes struct {
 
 	joint [][][]float64 // by the first variable of a block: its joint distribution
 
-	// Set makes the stored probabilities of some pairs out of date. A pair p is up to date if
-	// p.round >= validSince[p.rank].
-	round          int   // counts the calls of Probability
-	validSince     []int // by rank
+	// Each call of Probability is a round, and each pair records the round in which it was last calculated. A pair
+	// depends only on blocks of its own rank or higher. So setting a block of rank 3 makes the pairs of ranks 1 to 3
+	// out of date, and the other pairs stay valid.
+	round          int   // the current round
+	validSince     []int // by rank: a pair that was calculated in an earlier round is out of date
 	highestRankSet int   // the highest rank of any block that was passed to Set since the last call of Probability
 }
 
@@ -35,9 +36,9 @@ type pairKey struct{ now, then bdd.Ref }
 // A functionPair holds what remains of the two functions once the values of some leading blocks are fixed.
 type functionPair struct {
 	block         *Block          // the first block that either depends on; nil if the probability is constant
-	rank          int             // of that block's first variable in use
-	ifNow, ifThen []bdd.Ref       // the rest of each function, by the value of block
-	next          []*functionPair // by the value now and, if block changes, the value later; nil until it is needed
+	rank          int             // the rank of the first variable that either depends on
+	ifNow, ifThen []bdd.Ref       // by the value of block: what remains of each of the two functions
+	next          []*functionPair // caches the results of successor
 	probability   float64
 	round         int // the round in which probability was calculated
 }
@@ -85,7 +86,7 @@ func (t *TwoTimes) Set(b *Block, joint [][]float64) {
 // this result and all later ones are invalid.
 func (t *TwoTimes) Probability(left *int) float64 {
 	t.round++
-	// A pair depends only on blocks of its own rank or higher, so the pairs beyond highestRankSet stay valid.
+	// The pairs up to highestRankSet may depend on a changed distribution, so they must be calculated again.
 	for rank := range t.highestRankSet + 1 {
 		t.validSince[rank] = t.round
 	}
@@ -95,25 +96,25 @@ func (t *TwoTimes) Probability(left *int) float64 {
 
 // pairOf returns the pair of two functions, and creates it if it is new. It returns &t.never if the first cannot be
 // true while the second is false, and &t.always if that is certain.
-func (t *TwoTimes) pairOf(now, then bdd.Ref) *functionPair {
-	if now == bdd.False || then == bdd.True {
+func (t *TwoTimes) pairOf(now, later bdd.Ref) *functionPair {
+	if now == bdd.False || later == bdd.True {
 		return &t.never
 	}
-	key := pairKey{now: now, then: then}
+	key := pairKey{now: now, then: later}
 	if p, known := t.pairs[key]; known {
 		return p
 	}
-	top := t.earlier(t.s.M.Top(now), t.s.M.Top(then)) // the variable to branch on
+	top := t.earlier(t.s.M.Top(now), t.s.M.Top(later)) // the variable to branch on
 	bothConstant := top < 0
 	if bothConstant {
 		return &t.always
 	}
-	// Equal functions stay equal if none of their remaining blocks can change.
-	if now == then && t.rank[top] > t.lastChanging {
+	// A function cannot turn from true to false if none of its blocks can change.
+	if now == later && t.rank[top] > t.lastChanging {
 		return &t.never
 	}
 	b := t.s.BlockOf[top]
-	p := &functionPair{block: b, rank: t.rank[top], ifNow: t.s.Cases(now, b, nil), ifThen: t.s.Cases(then, b, nil)}
+	p := &functionPair{block: b, rank: t.rank[top], ifNow: t.s.Cases(now, b, nil), ifThen: t.s.Cases(later, b, nil)}
 	combinations := len(p.ifNow)
 	if t.changes(b) {
 		combinations *= len(p.ifThen)
@@ -141,21 +142,23 @@ func (t *TwoTimes) earlier(a, b int) int {
 // reuses the result stored in p if that is still valid, and otherwise decrements *left and calculates it.
 func (t *TwoTimes) probabilityOf(p *functionPair, left *int) float64 {
 	isConstant := p.block == nil
-	if isConstant || p.round >= t.validSince[p.rank] || *left <= 0 {
+	isUpToDate := p.round >= t.validSince[p.rank]
+	if isConstant || isUpToDate || *left <= 0 {
 		return p.probability
 	}
 	*left--
 	sum := 0.0
 	if joint := t.joint[p.block.First]; joint == nil { // the block keeps its value
 		for value, q := range t.pi(p.block) {
-			sum += q * t.probabilityOf(t.successor(p, value, value, value), left)
+			slot := value
+			sum += q * t.probabilityOf(t.successor(p, slot, value, value), left)
 		}
 	} else {
-		for now, row := range joint {
-			for then, q := range row {
+		for valueNow, row := range joint {
+			for valueLater, q := range row {
 				if q > 0 {
-					slot := now*len(row) + then
-					sum += q * t.probabilityOf(t.successor(p, slot, now, then), left)
+					slot := valueNow*len(row) + valueLater
+					sum += q * t.probabilityOf(t.successor(p, slot, valueNow, valueLater), left)
 				}
 			}
 		}
@@ -165,10 +168,11 @@ func (t *TwoTimes) probabilityOf(p *functionPair, left *int) float64 {
 	return sum
 }
 
-// successor returns what remains of p if its block has the given values now and later. It caches that in p.next[slot].
-func (t *TwoTimes) successor(p *functionPair, slot, valueNow, valueThen int) *functionPair {
+// successor returns what remains of p if its block has the given values now and later. It caches the result in
+// p.next[slot], so each combination of values needs a slot of its own.
+func (t *TwoTimes) successor(p *functionPair, slot, valueNow, valueLater int) *functionPair {
 	if p.next[slot] == nil {
-		p.next[slot] = t.pairOf(p.ifNow[valueNow], p.ifThen[valueThen])
+		p.next[slot] = t.pairOf(p.ifNow[valueNow], p.ifThen[valueLater])
 	}
 	return p.next[slot]
 }
