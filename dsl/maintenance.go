@@ -50,9 +50,10 @@ func (b *builder) checkPlannedRequirements() {
 	}
 }
 
-// applyExcludedMaintenance marks all maintenance as announced if a requirement ends with `excluding maintenance`.
-// Announced maintenance counts only as planned downtime, so this would also weaken a requirement without that ending.
-// In that case, it reports an error.
+// applyExcludedMaintenance marks all maintenance as announced if a requirement says `excluding maintenance`.
+//
+// Announced maintenance counts only as planned downtime, so the marking affects every requirement. If it would hide a
+// maintenance from a requirement that does not exclude maintenance, applyExcludedMaintenance reports an error instead.
 func (b *builder) applyExcludedMaintenance() {
 	var excluding *syntax.Require // the first requirement that excludes maintenance
 	var counting *syntax.Require  // the first requirement that does not
@@ -380,19 +381,21 @@ func (b *builder) instancesOf(sym *symbol, how takeoutMode) (parts []int, copies
 	return slices.Compact(parts), copiesMadeBy(sym)
 }
 
-// copiesMadeBy returns the copies of services and groups that the declaration of sym creates.
-//
-// `web x 2` in the service shop puts the copies into a generated domain named "shop.web". Inside that domain, the
-// copied service or group is the symbol whose full name ends with an index, such as "shop.web[1]".
+// copiesMadeBy returns the copies of services and groups that the declaration of sym creates. For example, if the
+// service shop has `web x 2`, the result is "shop.web[1]" and "shop.web[2]".
 func copiesMadeBy(sym *symbol) []*symbol {
 	var copies []*symbol
-	for _, domain := range sym.space.symbols {
+	// The copies are in generated domains with names such as "shop.web", which are declared next to sym.
+	siblings := sym.space.symbols
+	for _, domain := range siblings {
 		if !strings.HasPrefix(domain.name.Text, sym.name.Text+".") {
 			continue
 		}
-		for _, contents := range domain.contents {
-			for _, s := range contents.symbols {
-				if s.node != model.None && strings.HasSuffix(s.fullName, "]") {
+		// The domain has one namespace for each copy. In it, only the copy itself has a name that ends with an index.
+		for _, namespace := range domain.contents {
+			for _, s := range namespace.symbols {
+				isServiceOrGroup := s.node != model.None
+				if isServiceOrGroup && strings.HasSuffix(s.fullName, "]") {
 					copies = append(copies, s)
 				}
 			}
@@ -412,20 +415,21 @@ func (b *builder) takenOut(ref *syntax.Ref, how takeoutMode) []int {
 	if b.errorCount > errorsBefore || r == nil || r.namesParts() {
 		return b.partsOf(ref)
 	}
-	kind := r.symbol.kind
-	// A system or `let` has no instances. The instances of a group are its members, which partsOf finds.
-	hasNoInstances := kind == systemKind || kind == letKind
-	takesGroupMembers := kind != serviceKind && how == takeInstances
-	symbols := r.all
+	// A system or `let` only names an expression, and has no instances.
+	isExpression := func(sym *symbol) bool { return sym.kind == systemKind || sym.kind == letKind }
+	takesGroupMembers := r.symbol.kind != serviceKind && how == takeInstances
+	isStandbyOfServices := takesGroupMembers && b.stackedMembers(r.symbol) != nil
+	symbols := r.all // every copy of the service or group
 	switch {
-	case takesGroupMembers && b.stackedMembers(r.symbol) != nil:
-		symbols = b.withStackedMembers(r.all) // as if the maintenance listed the services of the standby
-	case hasNoInstances || takesGroupMembers:
-		return b.partsOf(ref)
+	case isStandbyOfServices:
+		// Proceed as if the maintenance had listed these services instead of the standby.
+		symbols = b.withStackedMembers(r.all)
+	case takesGroupMembers || isExpression(r.symbol):
+		return b.partsOf(ref) // for a group, it finds the members
 	}
 	var taken []int
 	for _, sym := range symbols {
-		if sym.kind == systemKind || sym.kind == letKind {
+		if isExpression(sym) {
 			b.reportNoParts(ref, r.symbol, sym)
 			return nil
 		}
@@ -481,24 +485,27 @@ func (b *builder) firstRound(s *syntax.Maintenance, every float64) float64 {
 		return 0
 	}
 	weekday, onWeekday := b.weekdayOf(s.Every)
-	if s.On == nil {
-		// A weekday alone, as in `every sat`, sets the start only if `from` does not, and if the time matters to the
-		// model. In a Timeless model, nothing depends on the time of the week.
+	if s.On == nil { // s names no date, apart from a possible weekday in `every`
+		// That weekday sets the start only if `from` does not, and only if the time matters to the model. In a
+		// Timeless model, nothing depends on the time of the week.
 		if !onWeekday || s.From != nil || b.sys.Timeless() {
 			return 0
 		}
 	}
+	onlyTimeOfDay := s.On != nil && s.On.Daily // s.On is `23:00`, and not `sat 23:00`
+
 	start := 0.0         // seconds from the start of the week
 	repeat := model.Week // the time after which the named day and time come again
 	switch {
-	case onWeekday && (s.On == nil || s.On.Daily): // `every sat`, perhaps with a time of day
+	case onWeekday && (s.On == nil || onlyTimeOfDay): // `every sat` gives the day
 		start = float64(weekday) * model.Week / 7
-	case s.On.Daily: // a time of day alone
+	case onlyTimeOfDay: // any day will do
 		repeat /= 7
 	}
 	if s.On != nil {
+		offset := s.On.Since             // from midnight if onlyTimeOfDay, and otherwise from the start of the week
 		weeksLater := max(s.On.Nth-1, 0) // Nth is 2 for the second such weekday of a month, and 0 if not given
-		start += s.On.Since + float64(weeksLater)*model.Week
+		start += offset + float64(weeksLater)*model.Week
 		b.checkWindowTime(s, every, repeat)
 	}
 	start = math.Mod(start, every)

@@ -70,12 +70,14 @@ func (x Surroundings) Apply(own Condition) Condition {
 // anyInPartOrDomains reports whether test is true for part i, or for any failure domain in c that contains the part.
 // Both i and the argument of test are indexes of c.Parts. The result is false if i is None.
 func (c *Coupled) anyInPartOrDomains(i int, test func(i int) bool) bool {
-	// Go outward along the Places. c.Ties[i].Place is the local index of the domain of part i.
-	for ; i != None; i = c.Ties[i].Place {
+	// A Coupled numbers its own parts. Its Ties use these local indexes, but Part.Causes holds indexes of System.Parts.
+	for ; i != None; i = c.Ties[i].Place { // go outward, from the part to its Place
 		if test(i) {
 			return true
 		}
-		for _, cause := range c.System.Parts[c.Parts[i]].Causes {
+		// Any further domains of the part are among its Causes.
+		part := &c.System.Parts[c.Parts[i]]
+		for _, cause := range part.Causes {
 			if c.System.Parts[cause].Kind == Domain && c.anyInPartOrDomains(c.Local(cause), test) {
 				return true
 			}

@@ -68,57 +68,60 @@ type MemberFault struct {
 // stalls reports whether requests and probes wait for the member, instead of being refused at once.
 func (f MemberFault) stalls() bool { return f.Hang || f.Silent }
 
-// Respond returns what a fault looks like to the callers of a group with the settings h. For the first lost seconds,
-// the failed member still receives requests. For the next down seconds, it is removed from the group. Either result can
-// be 0. Respond draws the timing of the probes and other random delays from r.
+// Respond returns what the fault f looks like to the callers of a group with the settings h. The fault has two phases.
+// In the first, the member is lost: it has failed, but still receives requests. In the second, the member is down: the
+// group has removed it. The results are the lengths of these phases in seconds, and either can be 0.
+//
+// Respond draws the timing of the probes and other random delays from r.
 func (h *Health) Respond(f MemberFault, r *rand.Rand) (lost, down float64) {
 	if h == nil {
 		h = &Health{}
 	}
 	detection := h.detection(f)
-	noticed := math.Inf(1)
+	noticedAt := math.Inf(1)
 	if detection != nil {
-		noticed = detection.Sample(r)
+		noticedAt = detection.Sample(r)
 	}
-	return h.respond(f, noticed, h.readmission().Sample(r))
+	return h.respond(f, noticedAt, h.readmission().Sample(r))
 }
 
-// respond is like Respond, but the random delays are given, in seconds. noticed is the time from the failure until the
-// group would remove the member. readmission is the time from the recovery until a health check takes the member back.
-func (h *Health) respond(f MemberFault, noticed, readmission float64) (lost, down float64) {
-	// harmful is the time for which requests fail. For a hang it is less than the duration, because the last requests
-	// can wait until the member recovers.
-	harmful := f.Duration - h.harmlessTail(f)
+// respond is like Respond, but the random delays are given, in seconds. noticedAt is the time from the failure until
+// the group would remove the member. readmission is the time from the recovery until a health check takes it back.
+func (h *Health) respond(f MemberFault, noticedAt, readmission float64) (lost, down float64) {
+	// Times are measured from the failure. A hang stops failing requests shortly before it ends, because the last
+	// requests can wait until the member recovers.
+	failsUntil := f.Duration - h.harmlessTail(f)
 	if f.Silent {
-		noticed = min(noticed, f.Noticed)
+		noticedAt = min(noticedAt, f.Noticed)
 	}
-	back := f.Duration + readmission // when the member receives requests again
-	trialTime := 0.0                 // the requests lost in failed trials, as an equivalent time of undetected failure
+	returnsAt := f.Duration + readmission // when the member receives requests again
+	lostInTrials := 0.0                   // see trials
 	if h.Eject > 0 {
-		back, trialTime = h.trials(f, noticed, harmful)
+		returnsAt, lostInTrials = h.trials(f, noticedAt, failsUntil)
 	}
 	switch {
 	case f.Removed > 0: // the member was still removed, so no request reaches it
-		return 0, max(f.Removed, back)
-	case noticed < harmful: // the group removes the member; failed trials count as lost time instead of down time
-		return noticed + trialTime, back - noticed - trialTime
+		return 0, max(f.Removed, returnsAt)
+	case noticedAt < failsUntil:
+		// The member is down from noticedAt to returnsAt, except that failed trials count as lost time.
+		return noticedAt + lostInTrials, returnsAt - noticedAt - lostInTrials
 	}
-	return max(0, harmful), 0 // the fault ends before the group notices it
+	return max(0, failsUntil), 0 // the fault ends before the group notices it
 }
 
-// trials calculates when a member that is ejected for the fault f returns to its group. The member gets one trial
-// request each period, and returns at the first trial that succeeds. The group ejects it at the time noticed, and
-// trials fail until the time harmful.
+// trials calculates when a member returns to its group after being ejected for the fault f. The group ejects the member
+// at noticedAt, and then sends it one trial request each period. Trials before failsUntil fail, and the member returns
+// with the next one, at returnsAt. These three times are in seconds since the failure.
 //
-// back is the time at which the member returns. Like the arguments, it is in seconds since the failure. trialTime is
-// the length of an undetected failure that would lose as many requests as the failed trials.
-func (h *Health) trials(f MemberFault, noticed, harmful float64) (back, trialTime float64) {
+// lostInTrials expresses the failed trials in seconds. An undetected failure of that length would lose equally many
+// requests.
+func (h *Health) trials(f MemberFault, noticedAt, failsUntil float64) (returnsAt, lostInTrials float64) {
 	period := h.trialPeriod(f)
-	firstTrial := noticed + period
+	firstTrial := noticedAt + period
 	if f.Removed > 0 { // the trials after an earlier fault simply continue
 		firstTrial = f.Removed
 	}
-	failedTrials := max(0, math.Ceil((harmful-firstTrial)/period))
+	failedTrials := max(0, math.Ceil((failsUntil-firstTrial)/period))
 	return firstTrial + failedTrials*period, failedTrials * h.trialCost()
 }
 

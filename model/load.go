@@ -140,8 +140,8 @@ func (e *Evaluation) sharesAfterShedding(node int) Shares {
 	if n.Loads == nil {
 		return s
 	}
-	// e may have fixed the random choices of a single request, such as a cache hit. The load is an average over all
-	// requests, so use e.base, in which no choice is fixed.
+	// The load depends on the share of all requests that each front answers. But e may describe a single request whose
+	// random choices are fixed, such as a request that hits the cache. So ask e.base, which fixes no choice.
 	frontShares := func(front int) Shares { return e.base.nodeValue(front).Shares }
 	capacity := e.structure.System.Carries(n, e.effectiveCondition)
 	if n.CapacityVaries() && e.active != nil { // e.active holds the active members of each standby, if they are known

@@ -11,7 +11,8 @@ import (
 // adds each state when it first reaches it. A state is called joint because it can describe several interacting
 // components together, such as a database and its standby.
 
-// A jointTable indexes the states of one [rule] that a process has reached so far.
+// A jointTable indexes the states that a process has reached so far under one [rule]. A rule defines the state machine
+// of a [module], such as a web server. Identical independent components share one rule, and so one table.
 type jointTable struct {
 	*rule
 	index   stateIndex
@@ -21,9 +22,13 @@ type jointTable struct {
 
 // A jointState is a state of a module, with everything that is needed to draw its next event.
 //
-// Its transitions are in three ranges of process.transitions, each sorted by clock: the failures, the recoveries, and
-// the scheduled transitions. The last two ranges are adjacent. Here a recovery is any exponential transition other than
-// a failure, such as a repair or a detection. See transitions.go.
+// The transitions of the state are stored in three ranges of process.transitions:
+//
+//   - The failures.
+//   - The recoveries, which are all other exponential transitions, such as repairs and detections.
+//   - The scheduled transitions, which directly follow the recoveries.
+//
+// Each range is sorted by clock, the number that identifies a transition within its module. See transitions.go.
 type jointState struct {
 	recoveryRate    float64 // the total rate of the recoveries
 	failureRate     float64 // the total rate of the failures, counting wear-out failures at their mean rate
@@ -201,26 +206,32 @@ func (x *process) successor(m *moduleState, transitionID int32) int32 {
 	move := &x.transitions[transitionID]
 	if move.to == notCalculated { // the transition has not been taken before
 		next, chances := t.probe(joint, int(move.clock))
-		isUncertain := func(p model.Prob) bool { return p.P > 0 && p.Q > 0 }
+		isUncertain := func(p model.Prob) bool { return p.P > 0 && p.Q > 0 } // Q is 1 - P
 		if !slices.ContainsFunc(chances, isUncertain) {
 			move.to = x.stateID(m.rule, next)
 			return move.to
 		}
-		move.to = x.addFork(chances[0]) // begin a decision tree that caches the outcomes; see outcomes.go
+		// The next state is random. The possible outcomes are cached in a decision tree, which has one fork for each
+		// random step. Add its root. See outcomes.go.
+		move.to = x.addFork(chances[0])
 	}
-	// When the simulation is steered toward data loss, a failure that may destroy data is drawn with its own bias.
-	if f := x.p.lossFocus; f != nil && x.inBranch && f.roles[m.rule][move.clock] == destructive {
+	// To estimate a rare loss of data, a branch of the simulation can be steered toward that loss. A failure that may
+	// destroy a copy of the data is then drawn with its own bias.
+	steeredToLoss := x.p.lossFocus != nil && x.inBranch
+	if steeredToLoss && x.p.lossFocus.roles[m.rule][move.clock] == destructive {
 		return x.stateID(m.rule, x.drawLosses(t.set, joint, int(move.clock)))
 	}
 	return x.drawOutcome(m, transitionID)
 }
 
-// probe returns the state that follows s when clock fires. The transition may involve random steps, such as a failover.
-// probe lets every step succeed that can. chances holds the probability of success of each step, in order.
+// probe tries out the transition that clock fires in the state s, without drawing random numbers. A transition may
+// have random steps, such as a failover that works 90% of the time. probe takes each step to succeed unless its
+// probability is 0. It returns the resulting state, and the probability of success of each step, in order.
 func (r *rule) probe(s model.Joint, clock int) (next model.Joint, chances []model.Prob) {
-	next = r.next(s, clock, func(p model.Prob) bool {
+	stepSucceeds := func(p model.Prob) bool {
 		chances = append(chances, p)
 		return p.P > 0
-	})
+	}
+	next = r.next(s, clock, stepSucceeds)
 	return next, chances
 }

@@ -62,12 +62,14 @@ func (d *quantileSketch) share(count int64) float64 { return float64(count) / fl
 func (d *quantileSketch) effectiveTrials(cumulative *bin, factor float64) float64 {
 	p := d.share(cumulative.count)
 	all := float64(d.count)
-	trials := all // if there is no variance between runs
-	// between is the sum over the runs of (C - pN)², where a run has N values and C of them are at most x.
-	between := float64(cumulative.square) - 2*p*float64(cumulative.cross) + p*p*float64(d.squares)
-	if between > sumTolerance*float64(d.squares) {
-		// between/all² estimates the variance of p. Equate it with the binomial variance p(1-p)/trials.
-		trials = p * (1 - p) * all * all / between
+	// Suppose that a run has N values, and C of them are at most x. If all runs were alike, C would equal pN in each.
+	// scatter is the sum of (C - pN)² over the runs, with the square multiplied out.
+	sumCC, sumCN, sumNN := float64(cumulative.square), float64(cumulative.cross), float64(d.squares)
+	scatter := sumCC - 2*p*sumCN + p*p*sumNN
+	trials := all // if the scatter is only a rounding error
+	if scatter > sumTolerance*sumNN {
+		// scatter/all² estimates the variance of p. Equate it with the binomial variance p(1-p)/trials.
+		trials = p * (1 - p) * all * all / scatter
 	}
 	return max(1, trials*factor)
 }
@@ -95,8 +97,8 @@ func kaplanMeier(ended, cut *quantileSketch) curve {
 	alive := 1.0     // the estimated probability of surviving the bins so far
 	greenwood := 0.0 // the sum in Greenwood's formula
 	censored := cut.sorted()
-	// Lives that were censored before a bin are no longer at risk in it.
 	for i, b := range ended.sorted() {
+		// Lives that were censored before this bin are no longer at risk.
 		for len(censored) > 0 && censored[0].low < b.low {
 			atRisk -= float64(censored[0].count)
 			censored = censored[1:]
@@ -177,8 +179,10 @@ func (c curve) valueAt(p, maxValue float64) float64 {
 	if s.count <= 1 {
 		return s.low
 	}
-	// The values of a step are taken to be evenly spaced. rank is the position of the quantile among them, from 0.
-	rank := math.Ceil((p-s.before)/(s.share-s.before)*float64(s.count)*(1-roundingMargin)) - 1
+	// The values of a step are taken to be evenly spaced from low to high. Find the first of them that reaches the
+	// share p. Its rank is 0 for low, and count-1 for high.
+	fractionOfStep := (p - s.before) / (s.share - s.before)
+	rank := math.Ceil(fractionOfStep*float64(s.count)*(1-roundingMargin)) - 1
 	return s.low + (s.high-s.low)*min(max(rank, 0)/float64(s.count-1), 1)
 }
 
@@ -188,12 +192,16 @@ func (c curve) lowerBound(p, tail, value float64) float64 {
 	if len(c) == 0 {
 		return 0
 	}
-	// Find the first step that could be the quantile. A step is ruled out if it has implausibly few values at or below
-	// it, given that each value would fall there with the probability p.
+	// Find the first step that could be the quantile. If a step were the p-quantile, each trial would fall at or below
+	// it with the probability p. The step is ruled out if implausibly few trials have done so. For example, a step with
+	// only 30 of 100 trials at or below it cannot be the median.
 	low := c.search(func(s *step) bool {
-		k := s.share * s.trials
-		// The regularized incomplete beta function gives the binomial tail: this is P(at most k successes).
-		return s.share >= 1 || 1-mathext.RegIncBeta(k+1, s.trials-k, p) >= tail
+		if s.share >= 1 {
+			return true
+		}
+		k := s.share * s.trials                               // the trials at or below s
+		atMostK := 1 - mathext.RegIncBeta(k+1, s.trials-k, p) // the binomial probability of at most k successes
+		return atMostK >= tail
 	})
 	if low == len(c) { // the quantile lies above all observed values
 		return c[low-1].high
@@ -261,11 +269,12 @@ func (c curve) upperBetween(i int, p, tail float64) float64 {
 // probability chance. Each step must hold a single value. Without interpolation, intervals from few values would be too
 // wide (Nyblom, Statistics and Probability Letters 14, 1992).
 func interpolate(a, b *step, p, chance float64) float64 {
+	// Step a lies below the quantile with a higher probability than chance, and step b with a lower one.
+	excessOfA := a.probBelow(p) - chance
+	shortfallOfB := chance - b.probBelow(p)
+	// Nyblom's formula turns these two differences into a share of the distance from a to b.
 	k := a.share * a.trials // the rank of a
-	above := a.probBelow(p) - chance
-	below := chance - b.probBelow(p)
-	// Nyblom's formula gives the share of the distance from step a to step b.
-	share := 1 / (1 + k*(1-p)*below/((a.trials-k)*p*above))
+	share := 1 / (1 + k*(1-p)*shortfallOfB/((a.trials-k)*p*excessOfA))
 	return a.high + min(max(share, 0), 1)*(b.low-a.high)
 }
 
@@ -282,8 +291,9 @@ func (c curve) search(holds func(*step) bool) int {
 // Sketches can be merged in any order with the same result.
 //
 // Values are added one run at a time. Runs are independent, but the values within a run need not be. So the sketch also
-// tracks how much the runs differ. Suppose that a run has N values, and C of them are at most x. Adding up the bins as
-// far as x gives the sums of C, C² and C·N over all runs, and so the mean and the variance of C/N.
+// tracks how much the runs differ. For a given x, let N be the number of values in a run, and C the number of them that
+// are at most x. The mean and the variance of C/N follow from the sums of C, C² and C·N over all runs. To get these
+// three sums, add up the fields count, square and cross of the bins as far as x.
 type quantileSketch struct {
 	runs    int64          // including runs without any value
 	count   int64          // the number of values

@@ -71,16 +71,22 @@ const (
 // A divider divides failed requests among their causes, for one [process]. To find the worth of a coalition, it
 // switches those faults on in a private evaluator. All faults are off again before the next division.
 type divider struct {
-	table     *causeTable
-	ev        *evaluator
-	through   map[int32]model.Prob            // by node of a call that fails at random: its chance of success
-	healthy   []float64                       // by target: the share that fails only because calls fail at random
-	divisions map[uint64]*division            // the exact divisions, by a hash of the state
-	sampled   map[uint64]*division            // the divisions from random orders, by the same hash; kept for one run
-	seed      uint64                          // the seed of the present run
-	drew      bool                            // the latest division used random orders
+	table *causeTable
+	ev    *evaluator
+
+	// A lossy call fails at random, even while the service that it calls is up.
+	through map[int32]model.Prob // by node of a lossy call: the probability that the call gets through
+	healthy []float64            // by target: the share of requests that lossy calls fail while nothing else is wrong
+
+	// Divisions are cached by a hash of the state.
+	divisions map[uint64]*division // the exact divisions
+	sampled   map[uint64]*division // the divisions that were estimated from random orders; kept for one run
+	seed      uint64               // the seed of the present run, which selects these orders
+	drew      bool                 // the latest division drew random orders, and so belongs in sampled
+
+	// These are the caches of setPortions.
 	reliances map[relianceKey]*model.Reliance // how a target depends on the components of a module
-	blamed    map[blameKey][]portion          // the results of portionsOf for sets of interacting components
+	blamed    map[blameKey][]portion          // its results
 }
 
 // A relianceKey identifies a target and a module.
@@ -110,10 +116,11 @@ func newCauseLog(p *program) *causeLog {
 		reliances: map[relianceKey]*model.Reliance{},
 		blamed:    map[blameKey][]portion{},
 	}
-	// All lossy calls are still switched on here. They are switched off below.
+	// The copy of the graph starts with all components up and all lossy calls switched on. Measure that state first.
 	for t := range d.healthy {
 		d.healthy[t] = d.failing(int32(t))
 	}
+	// Then switch the lossy calls off, because a division starts from the empty coalition.
 	for _, call := range d.table.lossy {
 		d.through[call] = own.nodes[call].getsThrough
 		d.setCall(call, outOfCoalition)
@@ -141,23 +148,25 @@ func (d *divider) beginRun(seed uint64) {
 // Divisions are cached by state. A division that comes from random orders is kept only for the current run.
 func (x *process) divisionOf(row int32) *division {
 	d := x.answers.causes.divider
-	failing := false
-	callsOnly := true // random call failures explain all failed requests
+	anyFailing := false
+	callsOnly := true // lossy calls explain all failed requests
 	targets := x.answers.rows[row].targets
 	for i := range targets {
 		a := &targets[i]
-		lost := a.failingWithLostCalls()
-		if lost > 0 && d.table.needs[a.target] != nil { // needs has only the targets whose causes are wanted
-			failing = true
-			asWhenHealthy := a.rates[unservedTime] == 0 && math.Abs(lost-d.healthy[a.target]) <= sumTolerance*lost
-			callsOnly = callsOnly && asWhenHealthy
+		failingShare := a.failingWithLostCalls()
+		if failingShare > 0 && d.table.needs[a.target] != nil { // needs has only the targets whose causes are wanted
+			anyFailing = true
+			hasOtherFailures := a.rates[unservedTime] != 0
+			asWhenHealthy := math.Abs(failingShare-d.healthy[a.target]) <= sumTolerance*failingShare
+			callsOnly = callsOnly && !hasOtherFailures && asWhenHealthy
 		}
 	}
-	if !failing {
+	if !anyFailing {
 		return nil
 	}
-	// If calls fail at random, some requests fail in every state. In most states no other requests fail, and all those
-	// states can share one division.
+	// With lossy calls, some requests fail in every state. In most states no other requests fail, and all those states
+	// can share one division. This shortcut is used only for a single target, and only if the failures depend neither
+	// on buffers nor on the time of the week.
 	shared := callsOnly && !x.timeDependent && len(d.table.targets) == 1
 	key := callsOnlyKey
 	if !shared {
@@ -216,8 +225,10 @@ func hashJoint(module int32, state model.Joint) uint64 {
 // these charges for all targets whose causes are wanted. If callsOnly is set, it disregards failed components.
 func (d *divider) divide(x *process, callsOnly bool) []charge {
 	d.ev.setPeriod(x.period)
+	// A [buffer] that hides short outages is not a fault, so it keeps its present state in all coalitions. The buffer
+	// of a recovery tail is a player, and is switched by d.set.
 	for i := range x.p.buffers {
-		if b := &x.p.buffers[i]; !b.tail { // a tail is a player
+		if b := &x.p.buffers[i]; !b.tail {
 			d.ev.setPassedShare(b.node, x.bufferedShare(b))
 		}
 	}
@@ -499,10 +510,10 @@ func (d *divider) setCall(call int32, lossy bool) {
 // failing returns the share of the requests to a target that fail in the evaluator's state.
 func (d *divider) failing(t int32) float64 {
 	d.ev.propagate()
-	d.ev.changedTargets = d.ev.changedTargets[:0]
-	v := &d.ev.nodes[d.ev.g.structure.System.Targets[t].Node].value
-	// These are the shares of requests with a wrong answer and with no answer.
-	return v.Wrong + v.None
+	d.ev.changedTargets = d.ev.changedTargets[:0] // propagate appends to this list, which the divider does not need
+	node := d.ev.g.structure.System.Targets[t].Node
+	shares := &d.ev.nodes[node].value
+	return shares.Wrong + shares.None // a wrong answer, or no answer
 }
 
 // chargeDemand returns the causes, with their shares, of the requests to target t that fail although nothing has a
@@ -520,6 +531,7 @@ func (d *divider) chargeDemand(sys *model.System, t int32) []charge {
 		if isCopy || !d.table.needs[t].Nodes[n] || !d.ev.overloaded(n) {
 			continue
 		}
+		// Find the share of requests that get no answer because of the overload alone, if all would otherwise succeed.
 		dropped := d.ev.shed(n, model.Always(model.OK)).None
 		cause := d.table.number(sys.DemandEvent(int(n)), model.None)
 		charges = addCharge(charges, account{target: t, cause: cause}, dropped)

@@ -94,8 +94,9 @@ func countPrefix(m *Members) string {
 	return ""
 }
 
-// parenthesizeElse returns x in parentheses if it is an Else, so that it can be an operand of "else" or
-// "or". It returns any other expression unchanged, and also an Else that continues a chain.
+// parenthesizeElse returns x in parentheses if it is an Else, so that it can be an operand of "else" or "or". It
+// returns any other expression unchanged. An Else that is part of a longer chain, such as the "b else c" of
+// "a else b else c", gets no parentheses either.
 func parenthesizeElse(x Expr) Expr {
 	if e, ok := x.(*Else); ok && !e.Chained {
 		return &ParenExpr{Span: x.Extent(), X: x}
@@ -233,8 +234,8 @@ func (f *flatPrinter) arg(a *Arg) {
 	f.node(a.Value)
 }
 
-// members prints a group in the notation that it was written in. Lists in parentheses are handled by the
-// caller.
+// members prints a group in the notation that it was written in. It does not handle the notation "2 of (a, b, c)",
+// which f.node prints as a list in parentheses.
 func (f *flatPrinter) members(m *Members) {
 	switch m.Form {
 	case Or:

@@ -95,8 +95,10 @@ func (l Triangular) quantile(p, q float64) float64 {
 	if p*width <= rise { // t is at or before the mode, where CDF is rise/width
 		return l.Low + math.Sqrt(p*width)*math.Sqrt(rise)
 	}
-	// The solution is High - fall*s, with s = sqrt(q*width/fall). That subtraction can cancel. So use
-	// Mode + fall*(1 - s²)/(1 + s), where fall*(1 - s²) equals p*width - rise.
+	// After the mode, q = (High-t)²/(width*fall). With s = sqrt(q*width/fall), this gives t = Mode + fall*(1-s).
+	// But 1-s loses digits near the mode, so use
+	//
+	//	fall*(1-s) = fall*(1-s²)/(1+s) = (p*width - rise)/(1+s).
 	s := math.Sqrt(q * (width / fall))
 	return min(l.High, l.Mode+(p*width-rise)/(1+s))
 }

@@ -78,9 +78,11 @@ func (c *Chain) Periodic(period float64, shifts []Shift, opts Options) (*Periodi
 			scale(r.Prob, 1/period)
 			return r, nil
 		}
-		// The change shrinks by about the same ratio in each period. Give up if it would still be too large even after
-		// twice the remaining periods.
-		projected := change * math.Pow(change/lastChange, 2*float64(maxPeriods-n))
+		// The change shrinks by about the same ratio in each period. Project it over twice as many periods as remain,
+		// and give up if it would still be too large then.
+		ratio := change / lastChange
+		remaining := float64(maxPeriods - n)
+		projected := change * math.Pow(ratio, 2*remaining)
 		canExtrapolate := n > 1 && change > minTrendChange // the first two periods show no trend either
 		if canExtrapolate && projected > periodTolerance+r.Error {
 			break
@@ -201,13 +203,14 @@ func (s *Shift) applyUnrecorded(p []float64) { s.Apply(p, 0, nil) }
 // If weight is positive, Apply appends each change of state to passed, and returns the extended slice. The Rate of a
 // change is its probability times weight. Otherwise Apply returns passed unchanged.
 func (s *Shift) Apply(p []float64, weight float64, passed []Passed) []Passed {
-	// First take the probability out of every state that moves, and then add it to the destinations.
+	// Empty every state that has a Row.
 	before := slices.Clone(p)
 	for i, row := range s.Rows {
 		if len(row.To) > 0 && before[i] > 0 {
 			p[i] -= before[i]
 		}
 	}
+	// Distribute the former probability of each such state over the destinations in its Row.
 	for i, row := range s.Rows {
 		for k, j := range row.To {
 			if flow := before[i] * row.Prob[k]; flow > 0 {

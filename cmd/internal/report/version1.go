@@ -47,10 +47,11 @@ func (r *Report) upgrade() {
 }
 
 // upgrade converts measures from version 1 in place. The old availability becomes model.TimeUp, and `served` becomes
-// the availability. upgrade reports whether the two differ, and assumes that they do if `served` is missing.
+// the new availability. upgrade reports whether the two values differ. It returns true if `served` is missing, and
+// false if there is no old availability.
 //
-// If they differ, the measures that follow from the old availability, such as the downtime, are no longer valid. They
-// are removed, or recalculated from `served` where possible.
+// If the values differ, the measures that follow from the old availability, such as the downtime, are no longer valid.
+// They are removed, or recalculated from `served` where possible.
 func (m Measures) upgrade() (differs bool) {
 	for name, v := range m {
 		if name.NearOne() || name == version1Served { // probabilities that are usually near 1

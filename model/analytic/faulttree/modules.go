@@ -36,22 +36,26 @@ func (t *Tree) modularise(roots []Literal, inputs int) *modularTree {
 	for _, r := range roots {
 		isModule[r.gate()] = false
 	}
-	// rebuild copies the gates from the bottom up. args holds the copies of the arguments of g.
-	m.roots = rebuild(t, roots, func(i int, g *gate, args []Literal) Literal {
-		// An argument of a conjunction is private if nothing else uses it or anything below it.
+	// An argument is private if it has only one parent, and nothing else uses any gate below it.
+	isPrivate := func(arg Literal) bool {
+		i := arg.gate()
+		return parents[i] == 1 && (isModule[i] || t.gates[i].op == opInput)
+	}
+	// Copy the gates into m from the bottom up. For the gate g with index i, copies holds its copied arguments.
+	m.roots = rebuild(t, roots, func(i int, g *gate, copies []Literal) Literal {
+		// Only a conjunction can be split. In any other gate, all arguments count as shared.
 		var private, shared []Literal
-		for k, a := range g.args {
-			b := a.gate()
-			selfContained := isModule[b] || t.gates[b].op == opInput
-			if g.op == opAnd && parents[b] == 1 && selfContained {
-				private = append(private, args[k])
+		for k, arg := range g.args {
+			if g.op == opAnd && isPrivate(arg) {
+				private = append(private, copies[k])
 			} else {
-				shared = append(shared, args[k])
+				shared = append(shared, copies[k])
 			}
 		}
 		// Gather the private arguments in a module, unless there is only one or they make up the whole gate.
 		if len(private) > 1 && len(shared) > 0 {
-			private = []Literal{m.addModule(m.add(gate{op: opAnd, args: private}))}
+			conjunction := m.add(gate{op: opAnd, args: private})
+			private = []Literal{m.addModule(conjunction)}
 		}
 		l := m.add(gate{op: g.op, k: g.k, basicEvent: g.basicEvent, args: append(private, shared...)})
 		if isModule[i] {
@@ -64,14 +68,14 @@ func (t *Tree) modularise(roots []Literal, inputs int) *modularTree {
 
 // isModule reports for each gate whether it is a module. A gate without arguments never is.
 func (t *Tree) isModule(roots []Literal) []bool {
-	// Time a depth-first walk. If it visits a descendant of a gate before it enters the gate or after it has left,
-	// then something else uses that descendant, and the gate is not a module.
+	// Walk the tree depth first, and number the steps. A gate is a module if all visits to its descendants happen
+	// between entering and leaving the gate. An earlier or later visit means that another gate uses a descendant too.
 	walk := &timedWalk{tree: t, times: make([]visitTimes, len(t.gates))}
 	for _, r := range roots {
 		walk.visit(r.gate())
 	}
 
-	// By gate: the first and the last visit to any descendant.
+	// Find the earliest and the latest visit to any descendant of each gate. Arguments precede their gate in t.gates.
 	earliest := make([]int, len(t.gates))
 	latest := make([]int, len(t.gates))
 	found := make([]bool, len(t.gates))

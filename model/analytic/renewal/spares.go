@@ -15,9 +15,10 @@ import (
 //
 //	T(i) = T(i-1) + max(0, X(i) - v T(i-1)),  T(1) = X(1).
 //
-// With g the density of T(i-1) and F the CDF of X(i),
+// Suppose that member i takes over at the time u = T(i-1). By the time t, it has waited for u and worked for t-u, so
+// its age is vu + (t-u). With g the density of T(i-1) and F the CDF of X(i),
 //
-//	P(T(i) <= t) = ∫ g(u) F(vt + (1-v)(t-u)) du,  u from 0 to t.
+//	P(T(i) <= t) = ∫ g(u) F(vu + (t-u)) du,  u from 0 to t.
 //
 // For cold spares this is a convolution (Barlow, Proschan, Mathematical Theory of Reliability, 1965, ch. 6). The
 // relative error is 1e-10. All times are in seconds.
@@ -96,17 +97,21 @@ func (s *lifetime) tabulate(f func(t float64) float64) func(t float64) float64 {
 	if len(s.kinks) > 0 {
 		return s.interpolate(f).at
 	}
-	tab := s.interpolate(func(t float64) float64 { return math.Log(max(f(t), math.SmallestNonzeroFloat64)) })
+	logF := s.interpolate(func(t float64) float64 { return math.Log(max(f(t), math.SmallestNonzeroFloat64)) })
 
-	// The first panel is useless, because the logarithm diverges at 0. Replace it by the power of time that matches
-	// f at both ends of the second panel. Nextafter is needed because a boundary belongs to the panel before it.
-	from, to := math.Nextafter(tab.panelEnds[1], s.end()), tab.panelEnds[2]
-	power := (tab.at(to) - tab.at(from)) / math.Log(to/from)
+	// No polynomial fits the first panel, because log f diverges at 0. There, use the power law
+	//
+	//	f(t) = f(from) * (t/from)^power
+	//
+	// that passes through both ends of the second panel, from and to. A boundary belongs to the panel before it, so
+	// from lies just after the boundary.
+	from, to := math.Nextafter(logF.panelEnds[1], s.end()), logF.panelEnds[2]
+	power := (logF.at(to) - logF.at(from)) / math.Log(to/from)
 	return func(t float64) float64 {
 		if t < from {
-			return math.Exp(tab.at(from) + power*math.Log(t/from))
+			return math.Exp(logF.at(from) + power*math.Log(t/from))
 		}
-		return math.Exp(tab.at(t))
+		return math.Exp(logF.at(t))
 	}
 }
 
@@ -129,7 +134,7 @@ func (s *lifetime) interpolate(g func(t float64) float64) *table {
 		oldBreaks := len(breaks)
 		for p, coefficients := range tab.panels {
 			practicallyZero := isLog && !(panelMean(coefficients) > minLogProbability) // also true for NaN
-			// The first panel is never halved.
+			// The first panel is never halved. It ends no later than tableFirstTime * end.
 			if p == 0 || practicallyZero {
 				continue
 			}
@@ -243,16 +248,17 @@ func (s *lifetime) withSpare(spare *lifetime, speed float64) *lifetime {
 		survival: func(t float64) float64 { return s.survival(t) + s.convolve(spare, speed, t, spare.survival) },
 		kinks:    s.kinks,
 	}
-	// Apply the formula for T(i) in the comment on Spares to the quantiles.
-	for i, x := range spare.timeScales {
-		next.timeScales = append(next.timeScales, s.timeScales[i]+max(0, x-speed*s.timeScales[i]))
+	// Estimate each quantile of next as if s and the spare both failed at their own value of that quantile.
+	for i, life := range spare.timeScales {
+		takeover := s.timeScales[i]
+		next.timeScales = append(next.timeScales, takeover+max(0, life-speed*takeover))
 	}
-	// A spare that is active from time 0 reaches its kink x at time x. A cold spare that becomes active at a kink t of
-	// s reaches it at x+t. These times are used for every speed.
-	for _, x := range spare.kinks {
-		next.kinks = append(next.kinks, x)
-		for _, t := range s.kinks {
-			next.kinks = append(next.kinks, x+t)
+	// next has the kinks of s, and also a kink whenever the spare reaches the age of one of its own kinks. The spare
+	// may have taken over at time 0 or at a kink of s. The sums below hold for a cold spare, but are used at any speed.
+	for _, age := range spare.kinks {
+		next.kinks = append(next.kinks, age)
+		for _, takeover := range s.kinks {
+			next.kinks = append(next.kinks, age+takeover)
 		}
 	}
 	return next
@@ -278,29 +284,32 @@ func (s *lifetime) precompute() {
 	}
 }
 
-// convolve integrates s.density(u) f(age) over u from 0 to t. The spare waits until time u and is active afterward, so
-// its age at time t is speed*u + (t-u).
-//
-// The integrand may be singular at u = 0 and at u = t. To keep precision near both, convolve integrates the first half
-// of the range over u, and the second half over the remaining time t-u.
+// convolve integrates s.density(u) * f(age) over u from 0 to t. The spare waits until the time u, and is then active
+// for t-u. Its age at the time t is therefore speed*u + (t-u).
 func (s *lifetime) convolve(spare *lifetime, speed, t float64, f func(age float64) float64) float64 {
-	// early holds the values of u at which the integrand changes its shape. late holds the same points as t-u.
-	var early, late []float64
+	// With active = t-u, the age equals speed*t + (1-speed)*active.
+	integrand := func(u, active float64) float64 { return s.density(u) * f(speed*t+(1-speed)*active) }
+
+	// Collect the points at which the integrand changes its shape, both as values of u and as values of active.
+	var uBreaks, activeBreaks []float64
 	for _, u := range slices.Concat(s.timeScales, s.kinks) {
-		early = append(early, u)
-		late = append(late, t-u)
+		uBreaks = append(uBreaks, u)
+		activeBreaks = append(activeBreaks, t-u)
 	}
-	if speed < 1 {
+	if speed < 1 { // the age of a hot spare does not depend on u
 		for _, age := range slices.Concat(spare.timeScales, spare.kinks) {
-			// rest is the time t-u for which the spare must have been active to reach this age at t.
-			rest := (age - speed*t) / (1 - speed)
-			early = append(early, t-rest)
-			late = append(late, rest)
+			active := (age - speed*t) / (1 - speed) // solves the formula for the age above
+			uBreaks = append(uBreaks, t-active)
+			activeBreaks = append(activeBreaks, active)
 		}
 	}
-	integrand := func(u, rest float64) float64 { return s.density(u) * f(speed*t+(1-speed)*rest) }
-	before, _ := dist.Integrate(func(u float64) float64 { return integrand(u, t-u) }, 0, t/2, early)
-	after, _ := dist.Integrate(func(rest float64) float64 { return integrand(t-rest, rest) }, 0, t/2, late)
+
+	// The integrand may be singular at u = 0 and at u = t. To keep precision near both, integrate the first half of the
+	// range over u, and the second half over active.
+	byU := func(u float64) float64 { return integrand(u, t-u) }
+	byActive := func(active float64) float64 { return integrand(t-active, active) }
+	before, _ := dist.Integrate(byU, 0, t/2, uBreaks)
+	after, _ := dist.Integrate(byActive, 0, t/2, activeBreaks)
 	return before + after
 }
 

@@ -148,7 +148,9 @@ func (d *decoder) resolveCustomResource(name, namespace string) []*pool {
 	if len(resources) == 0 {
 		return nil
 	}
-	withinLimit := d.chargeWork(resources[0].Pos(), len(resources)/comparisonsPerStep)
+	// The search below compares name with every resource. Count these comparisons against the work limit.
+	steps := len(resources) / comparisonsPerStep
+	withinLimit := d.chargeWork(resources[0].Pos(), steps)
 	if !withinLimit {
 		return nil
 	}

@@ -42,11 +42,14 @@ func Failures(ctx context.Context, sys *model.System, target model.Target, at fl
 	if err != nil {
 		return v, false
 	}
-	// The blocks that decide whether the target is up, without those that never change.
+	// Keep the blocks that decide whether the target is up, except for those that never change.
 	blocks := slices.DeleteFunc(root.Deciding, (*structure.Block).IsStatic)
-	laterMoves := map[*structure.Block][]renewal.Move{} // the moves of each block after its first failure
-	// fastest is the highest rate of change, per second, that the quadrature must resolve. Its first subinterval ends
-	// at 1/fastest. With this initial value, that is no later than a millionth of the period.
+
+	// A move is a transition between two values of a block. A first failure is a move out of the value 0, in which the
+	// block is fully operational. laterMoves holds all other moves, such as repairs and second failures.
+	laterMoves := map[*structure.Block][]renewal.Move{}
+	// The quadrature must resolve the fastest rate of change, per second, and its first subinterval ends at 1/fastest.
+	// The initial value keeps that subinterval within a millionth of the period.
 	fastest := 1e6 / at
 	var kinks []float64 // the times at which the solution of some block is not smooth
 	for _, b := range blocks {
@@ -55,14 +58,15 @@ func Failures(ctx context.Context, sys *model.System, target model.Target, at fl
 		if c == nil || c.Chain == nil || b.Population != nil {
 			return v, false
 		}
-		more, _ := diagram.ProcessOf(b).Kinks(at)
-		isFirstFailure := func(m renewal.Move) bool { return m.From == 0 } // value 0 is fully operational
+		blockKinks, _ := diagram.ProcessOf(b).Kinks(at)
+		isFirstFailure := func(m renewal.Move) bool { return m.From == 0 }
 		laterMoves[b] = slices.DeleteFunc(slices.Clone(c.Changes), isFirstFailure)
 		fastest = max(fastest, c.Fastest)
-		kinks = append(kinks, more...)
+		kinks = append(kinks, blockKinks...)
 	}
-	// The integral counts only first failures. Give up unless the target stays up through all later moves.
-	if !diagram.Preserved(root.Up, laterMoves) {
+	// The integral counts only first failures, so it would miss an outage that begins with a later move.
+	laterMovesAreHarmless := diagram.Preserved(root.Up, laterMoves)
+	if !laterMovesAreHarmless {
 		return v, false
 	}
 

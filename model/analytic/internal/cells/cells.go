@@ -120,26 +120,25 @@ func (d *Division) partitionIntoCells(targets []model.Target,
 	}
 
 	// Redundant parts that share maintenance or a crew must stay in one cell too.
-	var rounds, queues [][]int // the parts of each maintenance, and of each crew
+	var maintainedParts, repairedParts [][]int // the parts of each maintenance, and of each crew
 	for i := range sys.Maintenances {
 		if m := &sys.Maintenances[i]; getsSurrogate(m) {
-			// Takes lists the parts that the maintenance takes out of service.
-			rounds = append(rounds, m.Takes)
+			maintainedParts = append(maintainedParts, m.Takes)
 		}
 	}
-	for k := range sys.Crews {
-		queues = append(queues, sys.Queue(k))
+	for crew := range sys.Crews {
+		repairedParts = append(repairedParts, sys.Queue(crew))
 	}
 	for node := range sys.Nodes {
 		if !IsRedundant(&sys.Nodes[node]) {
 			continue
 		}
 		below := lists.Set(sys.Inside(node))
-		for _, round := range rounds {
-			joinCells(sys, cell, partsIn(round, below))
+		for _, parts := range maintainedParts {
+			joinCells(sys, cell, partsIn(parts, below))
 		}
-		for _, queue := range queues {
-			redundant := partsIn(queue, below)
+		for _, parts := range repairedParts {
+			redundant := partsIn(parts, below)
 			if fitsInOneCell(sys, node, redundant) {
 				joinCells(sys, cell, redundant)
 			}
@@ -152,7 +151,8 @@ func (d *Division) partitionIntoCells(targets []model.Target,
 // have at most maxStandbysInCell standbys. That limit does not apply if node is an electing quorum.
 func fitsInOneCell(sys *model.System, node int, parts []int) bool {
 	electsLeader := sys.Timed(node)
-	return len(parts) <= maxStandbysInCell || electsLeader || countStandbys(sys, parts) <= maxStandbysInCell
+	fewParts := len(parts) <= maxStandbysInCell // accepted without counting their standbys
+	return fewParts || electsLeader || countStandbys(sys, parts) <= maxStandbysInCell
 }
 
 // joinCells puts parts in one cell. It skips failure domains and the parts that only represent maintenance work.

@@ -43,9 +43,11 @@ func (f *failureAnalysis) conditionOverScenarios(down bdd.Ref) {
 	for i := range f.scenarios {
 		f.addScenario(&f.scenarios[i], down, valueProbability)
 	}
-	// Complete Bayes' rule: P(down | v) = P(down and v) / P(v).
+	// If the distribution of a block varies between the scenarios, f.downGivenValue now holds P(down and v). Divide it
+	// by P(v) to get P(down | v). The results for the other blocks are already complete.
+	varyingBlocks := f.scenarios[0].Processes
 	for _, b := range f.blocks {
-		if _, varies := f.scenarios[0].Processes[b]; !varies {
+		if _, varies := varyingBlocks[b]; !varies {
 			continue
 		}
 		given := f.downGivenValue[b.First]
@@ -56,7 +58,8 @@ func (f *failureAnalysis) conditionOverScenarios(down bdd.Ref) {
 	}
 }
 
-// addScenario adds the scenario s to the sums of conditionOverScenarios. It also sets s.downGivenValue.
+// addScenario adds the terms for the scenario s to f.downGivenValue, f.slopes and valueProbability; see
+// conditionOverScenarios. It also sets s.downGivenValue to P(down | v) within s.
 func (f *failureAnalysis) addScenario(s *weightedScenario, down bdd.Ref,
 	valueProbability map[*structure.Block][]float64) {
 	var slopes [][]float64
@@ -124,24 +127,31 @@ func (f *failureAnalysis) importanceOfMembers(b *structure.Block, total float64)
 	p := b.Population
 	member := f.average.Pi(b.Member()) // the distribution of one member's values
 	succeeds := f.target.Right
-	// weightsGiven returns the probabilities of the diagram, given that one chosen member works (1) or has failed (0).
+	// Pick any one member. Its state changes the distribution of b, and leaves all other blocks as they are.
+	// weightsGiven returns the probabilities of all blocks, given whether that member works (1) or has failed (0).
 	weightsGiven := func(working int) *bdd.Weights {
-		const chosen = 1
-		values := func(*structure.Block) []float64 { return p.ValuesGiven(chosen, working, member) }
-		return f.Weigh(structure.Override([]*structure.Block{b}, values, f.average.Pi))
+		const picked = 1
+		distributionOfB := func(*structure.Block) []float64 { return p.ValuesGiven(picked, working, member) }
+		distributionOf := structure.Override([]*structure.Block{b}, distributionOfB, f.average.Pi)
+		return f.Weigh(distributionOf)
 	}
 	ifWorking := weightsGiven(1)
 	ifFailed := weightsGiven(0)
-	for _, s := range p.Sections {
-		// The member matters only while nothing else takes its section down. s.Spared is true in those states.
+	for _, s := range p.Sections { // a section holds the members that have equal measures
+		// A section is spared while no failure domain or other component takes it down. Only then does the state of
+		// the member matter. In all other states, the target is down with the same probability either way.
 		downWhileSpared := f.M.And(succeeds.Not(), s.Spared)
 		downAnyway := f.weights.Prob(f.M.And(succeeds.Not(), s.Spared.Not())).P
 		// loses is the probability that the member's failure makes a request fail. gains is the probability that it
 		// makes a request succeed.
 		loses, gains := f.Swings(f.weights, f.M.And(succeeds, s.Spared), b, member)
-		// down and slopes are indexed by the member's value. All failed values have the same effect.
-		down := slices.Repeat([]float64{downAnyway + ifFailed.Prob(downWhileSpared).P}, len(member))
-		down[0] = downAnyway + ifWorking.Prob(downWhileSpared).P
+		downIfFailed := downAnyway + ifFailed.Prob(downWhileSpared).P
+		downIfWorking := downAnyway + ifWorking.Prob(downWhileSpared).P
+
+		// down and slopes are indexed by the member's value. Value 0 means that it works, and all other values have
+		// the same effect.
+		down := slices.Repeat([]float64{downIfFailed}, len(member))
+		down[0] = downIfWorking
 		slopes := slices.Repeat([]float64{loses - gains}, len(member))
 		slopes[0] = 0
 		measures := f.importanceOf(p.One, down, slopes, f.frequencyOfMember(b, s), total)
@@ -185,9 +195,12 @@ func (f *failureAnalysis) importanceOf(b *structure.Block, given, slopes []float
 		}
 		list = append(list, f.measuresOf(e, effect, frequency, total))
 	}
+	// A group without failovers may have just one component to report. The group is then named after that component,
+	// which is also its first subevent. Do not list it twice.
 	withoutFailovers := b.Group != nil && len(b.Group.Groups) == 0 // Groups lists standbys and electing quorums
-	if withoutFailovers && len(list) > 1 && list[1].Name == list[0].Name {
-		return list[1:] // the block is a single component, which would be listed twice
+	listedTwice := len(list) > 1 && list[1].Name == list[0].Name
+	if withoutFailovers && listedTwice {
+		return list[1:]
 	}
 	return list
 }
@@ -432,7 +445,8 @@ func groupEvents(g *structure.Group, states []float64, shared []int) []subevent 
 func addGroupState(g *structure.Group, state model.Joint, probability float64, value int,
 	ofParts [][]subevent, others []subevent) {
 	failovers, shocks := others[:len(g.Groups)], others[len(g.Groups):]
-	holdsPartDown := make([]bool, len(shocks))
+	holdsPartDown := make([]bool, len(shocks)) // by shock: some part is still down because of it
+	// Here, part is an index of g.Parts. state[part] is the state of that part's automaton.
 	for part, list := range ofParts {
 		isUp := state[part] == 0
 		if isUp || list == nil {
@@ -461,18 +475,23 @@ func addGroupState(g *structure.Group, state model.Joint, probability float64, v
 	}
 }
 
-// averageIdenticalParts gives the subevents of identical parts of g their mean probabilities, because the lumped chain
-// does not tell such parts apart. ofParts holds the subevents of each part.
+// averageIdenticalParts averages the probabilities of each subevent over the identical parts of g. ofParts holds the
+// subevents of each part.
+//
+// The Markov chain of g is lumped. For example, "db1 is down" and "db2 is down" are a single state, so only the average
+// over the two parts is meaningful.
 func averageIdenticalParts(g *structure.Group, ofParts [][]subevent) {
 	longest := slices.MaxFunc(ofParts, func(a, b []subevent) int { return len(a) - len(b) })
 	for v := range g.Visible { // each value of the block
 		for k := range longest {
-			g.AverageLumped(func(part int) *float64 {
+			// AverageLumped reads and overwrites one number for each part, through the pointer that this returns.
+			probabilityOf := func(part int) *float64 {
 				if k < len(ofParts[part]) {
 					return &ofParts[part][k].jointProbs[v]
 				}
-				return new(float64) // this part has no k-th subevent
-			})
+				return new(float64) // this part has no k-th subevent, so the result is discarded
+			}
+			g.AverageLumped(probabilityOf)
 		}
 	}
 }

@@ -14,33 +14,39 @@ import (
 
 // meanOverStaticParts returns the time to the first outage of t, averaged over the states of its static parts.
 //
-// A static part has only a failure probability, and is either up or down for the whole mission. The reliability of t is
-// therefore a weighted mean over the combinations of these states. The mean time to the outage is found only if all
-// combinations leave the same structure function. The result is not Known if they leave too many different functions,
-// or if one of the functions cannot be solved.
+// A static part has only a failure probability, and is either up or down for the whole mission. Fixing the states of
+// the static parts leaves a simpler structure function. For example, "pump or backup" with a static backup becomes
+// either "pump" or "always up". The reliability of t is the weighted mean of the reliabilities of these functions.
+//
+// The mean time to the outage is found only if there is just one such function. The result is not Known if there are
+// too many functions, or if one of them cannot be solved.
 func (r *Reporter) meanOverStaticParts(t *structure.Target) Outage {
-	functions, ok := r.conditionOnStaticParts(t)
+	conditioned, ok := r.conditionOnStaticParts(t)
 	if !ok {
 		return Outage{Why: model.TooManyStates}
 	}
-	// Each function is solved like a target of its own, and gets its own share of the work budget.
-	r.solver.Waiting += len(functions.Keys) - 1
-	// The loop sums only mean.End, the reliability at the end of the mission. The mean time stays unknown.
+	functions, probabilities := conditioned.Keys, conditioned.Totals
+	// The solver divides its work budget among the targets that are waiting. Each function counts as one target, and
+	// together they replace t.
+	r.solver.Waiting += len(functions) - 1
+
+	// The mean time stays unknown. Why gives the reason: the static parts have no repair time.
 	mean := Outage{Known: true, Why: model.SomeNoRepairTime, HasEnd: true, Mean: unknownMean()}
-	for k, up := range functions.Keys {
+	for k, up := range functions {
 		o, done := r.outageByFunction[up]
 		if !done {
 			o = r.outage(t, up)
 			r.outageByFunction[up] = o
 		}
-		if len(functions.Keys) == 1 || !o.Known {
+		if len(functions) == 1 || !o.Known {
 			return o
 		}
-		weight := value.Exactly(functions.Totals[k]) // the probability of this function
+		// End.Up is the reliability at the end of the mission, and End.Down is its complement.
+		weight := value.Exactly(probabilities[k])
 		mean.End.Up = mean.End.Up.Plus(o.End.Up.Times(weight))
 		mean.End.Down = mean.End.Down.Plus(o.End.Down.Times(weight))
 		mean.HasEnd = mean.HasEnd && o.HasEnd
-		mean.Basis = mean.Basis.And(o.Basis)
+		mean.Basis = mean.Basis.And(o.Basis) // collects the approximations that were used
 	}
 	return mean
 }

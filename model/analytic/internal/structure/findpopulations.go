@@ -18,14 +18,18 @@ import (
 // may depend only on how many of them work. One variable for that count then replaces 200 variables in the decision
 // diagram. A gate is a node that combines its children, such as a pool or a series.
 
-// Size limits for populations. A gate with a small diagram gets no population, because a variable for each member has
-// two advantages. The members appear in cut sets, and the time to failure can be computed even if they are in several
-// failure domains.
+// A gate gets no population if its diagram is small even with a variable for each member. Separate variables have two
+// advantages. The members appear in cut sets, and the time to failure can be computed even if the members are in
+// several failure domains.
 const (
-	smallGateNodes       = 5_000     // nodes in the diagram of a gate with a variable for each member
-	smallSpreadGateNodes = 50_000    // the same limit if the members are in more than one [Section]
-	maxThresholds        = 5_000     // conditions "at least j of m members work" in one population
-	maxSectionCounts     = 1_000_000 // the number of sections times the number of results of sparedCounts
+	smallGateNodes       = 5_000  // the most nodes of a small diagram
+	smallSpreadGateNodes = 50_000 // the same limit if the members are in more than one [Section]
+)
+
+// No population is made if it would exceed one of these limits.
+const (
+	maxThresholds    = 5_000     // conditions "at least j of m members work" in one population
+	maxSectionCounts = 1_000_000 // the number of sections times the number of results of sparedCounts
 )
 
 // findPopulations finds the populations and records the gates that count them in s.countingGates. It clears s.Reached
@@ -137,6 +141,8 @@ func (s *Structure) gatesCountingParts() (setOf []int, sets gateSets) {
 	for _, t := range s.Roots {
 		u.singleOut(t.Node)
 	}
+	// The load on a node depends on the caches in front of it, and on the primaries whose fallback it is. The children
+	// of these nodes are singled out below.
 	isCache := map[int]bool{}
 	for node := range s.Sys.Nodes {
 		for _, cache := range s.Sys.Nodes[node].Caches() {
@@ -251,10 +257,10 @@ func (s *Structure) makePopulation(parts, nodes []int, member []bool) bool {
 	if len(p.Sections) > 1 && s.isSmallGate(size, smallSpreadGateNodes) {
 		return false
 	}
-	p.One = NewBlock(s.Sys, parts[0], s.observableConditions[parts[0]])
-	// A member can fail if its block has a value other than "up".
+	p.One = NewBlock(s.Sys, parts[0], s.observableConditions[parts[0]]) // describes a single member
+	// Pi has one probability for "up", and one for each way of having failed.
 	canFail := len(p.One.Pi) > 1
-	if s.EveryMember && canFail { // the plan wants a variable for each such member
+	if s.EveryMember && canFail { // the caller wants a variable for every member that can fail
 		return false
 	}
 	if !s.onlyUpOrDown(p) {
@@ -343,12 +349,15 @@ func (p *Population) findThresholds(gates []*countingGate) bool {
 			}
 		}
 	}
-	// Check that each threshold implies the next. It does if it needs at least as many members out of at most as many.
-	// For example, 3 of 4 implies 2 of 5.
-	hardestFirst := func(a, b process.Threshold) int { return cmp.Or(a.Of-b.Of, b.Least-a.Least) }
+	// One threshold implies another if it needs at least as many members out of at most as many. For example, 3 of 4
+	// implies 2 of 5. So sort by the number of members, and then check that the number needed never rises.
+	fewestMembersFirst := func(a, b process.Threshold) int { return a.Of - b.Of }
 	mostNeededFirst := func(a, b process.Threshold) int { return b.Least - a.Least }
-	p.Thresholds = slices.SortedFunc(maps.Keys(tested), hardestFirst)
-	return len(tested) > 0 && slices.IsSortedFunc(p.Thresholds, mostNeededFirst)
+	p.Thresholds = slices.SortedFunc(maps.Keys(tested), func(a, b process.Threshold) int {
+		return cmp.Or(fewestMembersFirst(a, b), mostNeededFirst(a, b))
+	})
+	eachImpliesNext := slices.IsSortedFunc(p.Thresholds, mostNeededFirst)
+	return len(tested) > 0 && eachImpliesNext
 }
 
 // sparedCounts returns the numbers of members that the failure domains may leave up, in ascending order. Each section

@@ -38,15 +38,17 @@ func answersOf(indexes []int, of func(int) answer) []answer {
 // The result includes the requests that fail because of the node's own bad deploys or overload.
 func (s *Structure) applyGate(node int, of func(child int) answer) answer {
 	n := &s.Sys.Nodes[node]
+	admitted := s.Admitted[node] // the request is not failed by a bad deploy or overload of the node itself
 	// If some children form a Population, they have no answers of their own. Only their number is known.
 	if counting := s.countingGates[node]; counting != nil {
 		enough := func(others []bdd.Ref) bdd.Ref { return s.enoughChildrenUp(counting, others) }
-		return s.onlyIf(s.Admitted[node], s.quorumAnswer(answersOf(counting.otherChildren, of), enough))
+		return s.onlyIf(admitted, s.quorumAnswer(answersOf(counting.otherChildren, of), enough))
 	}
 	children := answersOf(n.Children, of)
 	// The answer of a group of components, such as a pool or quorum, was stored when its variables were created.
 	// The switch leaves such an answer unchanged.
 	a := s.answers[node]
+	// Several gates use coins. A coin is a Boolean variable that is drawn for each request, such as "is a cache hit".
 	switch n.Kind {
 	case model.Leaf:
 		a = answer{ok: s.works(n.Part), wrong: s.partConditions[n.Part].wrong}
@@ -82,7 +84,7 @@ func (s *Structure) applyGate(node int, of func(child int) answer) answer {
 			a = s.settledStandbyAnswer(n, children)
 		}
 	}
-	return s.onlyIf(s.Admitted[node], a)
+	return s.onlyIf(admitted, a)
 }
 
 // BooleanGate adds the gate of n over children to tree and returns its literal. It is the counterpart of applyGate for
@@ -152,10 +154,11 @@ func (s *Structure) memberGroupAnswer(node int) answer {
 	case model.Pool:
 		return s.poolAnswer(node, right)
 	case model.Quorum:
-		unlessStale := func(part int) answer {
+		// A member with stale data counts as working, but not as up. A quorum needs members that are up.
+		memberAnswer := func(part int) answer {
 			return answer{ok: s.partConditions[part].up, wrong: s.partConditions[part].wrong}
 		}
-		return s.atLeast(n.K, answersOf(parts, unlessStale))
+		return s.atLeast(n.K, answersOf(parts, memberAnswer))
 	case model.Vote:
 		ok := s.M.AtLeast(n.K, right)
 		return answer{ok: ok, wrong: s.M.And(s.M.AtLeast(n.K, wrong), ok.Not())}
@@ -170,17 +173,20 @@ func (s *Structure) memberGroupAnswer(node int) answer {
 // member i. A request needs all active members. The answer is wrong during a split brain, in which the old and the new
 // member both answer.
 func (s *Structure) activeMembersAnswer(node int, children []answer) (a answer) {
-	group, standby := s.GroupOf(node) // the Markov chain of group tracks which members are active
-	var done [][]int                  // the sets of active members handled so far
+	// The standby belongs to a group of interacting components, whose Markov chain tracks which members are active.
+	group, standby := s.GroupOf(node)
+	// Add one case to a for each set of members that can be active. Visible holds a representative of every state that
+	// the diagram can tell apart, and several of these may have the same active members.
+	var handled [][]int
 	for _, state := range group.Visible {
 		active := group.Active(state, standby)
-		same := func(other []int) bool { return slices.Equal(other, active) }
-		if active == nil || slices.ContainsFunc(done, same) {
+		equalsActive := func(members []int) bool { return slices.Equal(members, active) }
+		if active == nil || slices.ContainsFunc(handled, equalsActive) {
 			continue
 		}
-		whenActive := s.whenState(group, func(j model.Joint) bool { return same(group.Active(j, standby)) })
+		whenActive := s.whenState(group, func(j model.Joint) bool { return equalsActive(group.Active(j, standby)) })
 		a = s.ifThenElse(whenActive, s.inSeries(lists.Pick(children, active)), a)
-		done = append(done, active)
+		handled = append(handled, active)
 	}
 	splitBrain := s.whenState(group, func(j model.Joint) bool { return group.Doubled(j, standby) })
 	return s.ifThenElse(splitBrain, answer{wrong: bdd.True}, a)
@@ -196,7 +202,7 @@ func (s *Structure) settledStandbyAnswer(n *model.Node, children []answer) answe
 	// chance.Possible(f) gives the states in which it holds for some.
 	chance := s.Weigh(LongRun).Chance(s.coinVars())
 	healthy := make([]bdd.Ref, len(children))
-	ok := bdd.True
+	allHealthySucceed := bdd.True
 	for i, a := range children {
 		// With `up at`, a member must serve that share of the requests. Otherwise any answer at all keeps it active.
 		if upAt := s.Sys.Nodes[n.Children[i]].UpAt; upAt > 0 {
@@ -204,9 +210,10 @@ func (s *Structure) settledStandbyAnswer(n *model.Node, children []answer) answe
 		} else {
 			healthy[i] = chance.Possible(s.answered(a))
 		}
-		ok = s.M.And(ok, s.M.Or(healthy[i].Not(), a.ok))
+		succeedsIfHealthy := s.M.Or(healthy[i].Not(), a.ok)
+		allHealthySucceed = s.M.And(allHealthySucceed, succeedsIfHealthy)
 	}
-	return answer{ok: s.M.And(s.M.AtLeast(n.K, healthy), ok)}
+	return answer{ok: s.M.And(s.M.AtLeast(n.K, healthy), allHealthySucceed)}
 }
 
 // inSeries combines the given answers for a gate that needs every child. A request succeeds if it succeeds at every

@@ -10,18 +10,21 @@ import (
 // In `primary else fallback`, the requests that the primary does not answer overflow to the fallback and add to its
 // load. This file calculates the share of requests that overflow in each system state.
 
-// overflowCases partitions the system states by the share of requests that overflow from a primary. first is the node
-// of that primary, and its variables must exist. In the returned cases, the field load holds the share, not a rate.
+// overflowCases groups the system states by the share of requests that overflow from the node primary. For example, the
+// share is 1 in the states in which the primary is down. Each returned case holds the share, and not a rate, in its
+// field load. The variables of primary must already exist in the decision diagram.
 //
 // It sets s.err if there are more than maxLoadCases different shares, and returns no cases if s.err is already set.
-func (s *Structure) overflowCases(first int) (all []loadCase) {
+func (s *Structure) overflowCases(primary int) (all []loadCase) {
 	if s.err != nil {
 		return nil
 	}
 	early := earlyAnswers{Structure: s, known: map[int]answer{}}
-	unanswered := s.answered(early.of(first)).Not()
-	// Each level is a set of states with the same probability P that a request gets no answer.
-	levels, found := s.M.Levels(unanswered, s.Coins, maxLoadCases)
+	unanswered := s.answered(early.of(primary)).Not()
+	// Whether a request is answered depends on the state, and also on per-request random variables such as a cache hit.
+	// Levels averages over these variables. Each level holds the states in which the average has the same value P.
+	requestVariables := s.Coins
+	levels, found := s.M.Levels(unanswered, requestVariables, maxLoadCases)
 	if !found {
 		s.fail(cmp.Or(s.M.Err(), error(errManyLoads)))
 	}
@@ -31,8 +34,9 @@ func (s *Structure) overflowCases(first int) (all []loadCase) {
 	return all
 }
 
-// earlyAnswers composes the answers of nodes while variables are still being created. The per-request variables of a
-// fallback depend on the answer of its primary, so that answer cannot wait for composeFunctions.
+// earlyAnswers calculates the answers of nodes while the variables of the decision diagram are still being created.
+// Normally composeFunctions calculates all answers afterward. But the answer of a primary is needed earlier, because it
+// determines the per-request variables of the fallback.
 type earlyAnswers struct {
 	*Structure
 	known map[int]answer
@@ -46,8 +50,10 @@ func (e earlyAnswers) of(node int) answer {
 	}
 	c := e.nodeGraph.Component[node] // its strongly connected component in the dependency graph
 	switch {
-	case e.answeredByChainAlone(node): // a Markov chain gives its answer, so its members may have no variables
-		e.known[node] = e.applyGate(node, func(int) answer { return answer{} })
+	case e.answeredByChainAlone(node):
+		// The answer comes from a Markov chain. The children are not needed, and may not even have variables.
+		skipChild := func(int) answer { return answer{} }
+		e.known[node] = e.applyGate(node, skipChild)
 	case e.nodeGraph.Cyclic(c):
 		// A child on the cycle has no answer yet, so it counts as never wrong.
 		canBeWrong := func(child int) bool {
@@ -71,7 +77,8 @@ func (s *Structure) causesOverflow(node int) bool {
 		if !s.Reached[i] || !n.TakesOverflow() {
 			continue
 		}
-		for _, front := range n.Caches() { // Caches also lists the primaries of fallbacks
+		fronts := n.Caches() // the caches and primaries that a request tries before it reaches n
+		for _, front := range fronts {
 			if slices.Contains(Below(s.Sys, front, nil), node) {
 				return true
 			}

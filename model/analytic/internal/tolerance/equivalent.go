@@ -51,7 +51,8 @@ const (
 	partialOutages
 )
 
-// An outageSplit describes the outages of a subsystem by two independent spells.
+// An outageSplit divides the outages of a subsystem into two kinds, which are taken to be independent. Each kind is
+// given by its share of the time and its rate; see [outside.Spell].
 type outageSplit struct {
 	complete outside.Spell // all requests fail
 	partial  outside.Spell // only some requests fail; zero if all outages are complete
@@ -87,7 +88,8 @@ func (w *Rewriting) replace(node int, t model.Target, tolerated float64) {
 		return
 	}
 	if t.Over > 0 {
-		// Long outages count in full, so give each its first seconds back.
+		// An outage that is longer than t.Over counts in full, but left lacks the tolerated time at its start. Add that
+		// time back to all fields of left, once for each outage.
 		for _, spell := range []*outside.Spell{&left.Any, &left.Complete, &left.Lost, &left.Error} {
 			spell.Share += tolerated * spell.Rate
 		}
@@ -97,8 +99,9 @@ func (w *Rewriting) replace(node int, t model.Target, tolerated float64) {
 	x.underestimate = left.Error
 	children := []int{w.addPart(x, t.Name, recoveryOf(s, completeOutages, tolerated))}
 	if partial := x.outages.partial; partial.Share > 0 {
-		// One mean share cannot describe partial outages that never end. Nor is it enough if only long outages count
-		// and the target has an `up at` threshold or sheds load.
+		// The second part makes a constant share of the requests fail. That average is not good enough for partial
+		// outages that never end. It is not good enough either if only long outages count, and the target has an
+		// `up at` threshold or sheds load.
 		neverEnds := partial.Rate <= 0
 		exactShareMatters := t.Over > 0 && (t.UpAt > 0 || s.Sheds())
 		if neverEnds || exactShareMatters {
@@ -155,10 +158,12 @@ func (w *Rewriting) solveSubsystem(x *equivalentPart, t model.Target,
 	}
 	x.failureSources = w.failureSources(t.Node, inner...)
 	w.ignorePartsNeededAnyway(x, s)
+	// The settling time is the tolerated time, plus the mean outage lengths and inner settling times added below.
 	x.settlingTime = tolerated
-	for _, b := range s.Blocks {
-		// Pi[0] is the probability that nothing in the block has failed.
-		x.clusteringError += 1 - b.Pi[0]
+	for _, b := range s.Blocks { // the independent pieces of s, such as a component or a standby
+		// The clustering error is estimated as the mean number of blocks that have a failure.
+		failureProbability := 1 - b.Pi[0]
+		x.clusteringError += failureProbability
 		// The time to reach the steady state is unknown for interacting parts and for a part that ages.
 		ages := b.Part != model.None && s.Sys.Parts[b.Part].Ages()
 		if b.Group != nil || ages {
@@ -166,16 +171,18 @@ func (w *Rewriting) solveSubsystem(x *equivalentPart, t model.Target,
 		}
 	}
 
-	const steps = 16 // of the integrals for the error
-	// all[k] is what is left of the outages after k/steps of the tolerated time.
-	all, err := s.After(floats.Span(make([]float64, steps+1), 0, tolerated))
+	// Find what is left of the outages at equal steps from 0 to the tolerated time. Only the first and the last result
+	// are used here, but After needs the steps between them to integrate left.Error.
+	const steps = 16
+	remainders, err := s.After(floats.Span(make([]float64, steps+1), 0, tolerated))
 	if err != nil {
 		return nil, left, err
 	}
-	atStart, left := all[0], all[steps]
-	for _, spell := range []outside.Spell{atStart.Any, left.Any} {
-		if spell.Share > 0 {
-			x.settlingTime += spell.Share / spell.Rate // the mean length of an outage
+	atStart, left := remainders[0], remainders[steps]
+	for _, outages := range []outside.Spell{atStart.Any, left.Any} { // Any covers complete and partial outages
+		if outages.Share > 0 {
+			meanLength := outages.Share / outages.Rate
+			x.settlingTime += meanLength
 		}
 	}
 	for _, y := range inner {
@@ -274,32 +281,37 @@ func needsAll(n *model.Node) bool {
 	return n.Kind == model.Series || n.Kind == model.Service || n.Kind == model.Called
 }
 
-// splitCompleteAndPartial splits the outages r into independent spells of complete and of partial outages. It also
-// returns the share of requests that fail in a partial outage.
+// splitCompleteAndPartial splits the outages r into complete and partial outages that are independent of each other. It
+// also returns the share of requests that fail in a partial outage.
 func splitCompleteAndPartial(r outside.Remainder) (split outageSplit, failingShare float64) {
 	const rounding = 1e-9
-	partial := r.Any.Share - r.Complete.Share
-	if partial <= rounding*r.Any.Share {
+	onlyPartial := r.Any.Share - r.Complete.Share // the share of the time in which some requests fail, but not all
+	if onlyPartial <= rounding*r.Any.Share {
 		return outageSplit{complete: r.Any}, 1
 	}
-	// The two spells are independent, so they can overlap. A complete outage hides a partial one, so r shows partial
-	// outages only during the share notComplete of the time. Dividing by that share restores the hidden ones.
+	// Independent outages can overlap. A complete outage then hides the partial one, and the overlap counts as a single
+	// outage in r.Any. So solve these two equations for partialShare and partialRate:
+	//
+	//	onlyPartial = partialShare*notComplete
+	//	r.Any.Rate  = partialRate*notComplete + r.Complete.Rate*(1-partialShare)
 	notComplete := 1 - r.Complete.Share
-	partialShare := partial / notComplete
+	partialShare := onlyPartial / notComplete
+	partialRate := (r.Any.Rate - r.Complete.Rate*(1-partialShare)) / notComplete
 	split.complete = r.Complete
-	split.partial = outside.Spell{
-		Share: partialShare,
-		// A complete outage counts in r.Any.Rate only if no partial outage is already under way.
-		Rate: (r.Any.Rate - r.Complete.Rate*(1-partialShare)) / notComplete,
-	}
-	// r.Lost weights each outage by the share of requests that fail in it.
-	failingShare = min(1, max(0, (r.Lost.Share-r.Complete.Share)/partial))
+	split.partial = outside.Spell{Share: partialShare, Rate: partialRate}
+
+	// r.Lost weights each outage by the share of requests that fail in it, which is 1 for a complete outage.
+	lostInPartial := r.Lost.Share - r.Complete.Share
+	failingShare = min(1, max(0, lostInPartial/onlyPartial))
 	return split, failingShare
 }
 
-// recoveryOf returns a function that describes how one kind of outage of s ends if nothing new fails. For each time t,
-// the function returns a process with the states up and down. The process is down while an outage of s has lasted
-// longer than tolerated+t seconds.
+// recoveryOf returns the [outside.Recovery] of the part that has the given kind of outages of s. A subsystem around s
+// needs it to calculate the lengths of its own outages.
+//
+// The recovery describes the part t seconds after a random moment, if nothing new fails. At that time, the part still
+// has the outages that are left of s after tolerated+t seconds. They give the probability that the part is down, and
+// how often per second it comes back up.
 func recoveryOf(s *outside.Subsystem, kind outageKind, tolerated float64) outside.Recovery {
 	const up, down = 0, 1 // the states of the process
 	return func(times []float64) (all []renewal.Process, err error) {
@@ -334,7 +346,8 @@ func (x *equivalentPart) setFailures(sys *model.System, errorFactor float64) {
 		s := outages.of(outageKind(kind))
 		if min(s.Share, s.Rate) > tooSmall {
 			p := &sys.Parts[part]
-			structure.SetModes(p, s.Mode(1-s.Share, p.Pos))
+			availability := 1 - s.Share
+			structure.SetModes(p, s.Mode(availability, p.Pos))
 		}
 	}
 }
