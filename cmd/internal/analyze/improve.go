@@ -144,8 +144,8 @@ func (a *Analyzer) checkKeep(keep []string) error {
 	known := a.keepableNames()
 	for _, name := range keep {
 		unindexed := model.Unindexed(name)
-		covers := func(element string) bool { return element == name || improve.Keeps(unindexed, element) }
-		if slices.ContainsFunc(known, covers) {
+		isCovered := func(knownName string) bool { return knownName == name || improve.Keeps(unindexed, knownName) }
+		if slices.ContainsFunc(known, isCovered) {
 			continue
 		}
 		known = slices.DeleteFunc(known, func(other string) bool { return other == "" })
@@ -240,13 +240,16 @@ func (a *Analyzer) windowNotes(ctx context.Context, improved *Improved, includeU
 		i := slices.IndexFunc(improved.Plans, func(plan model.Plan) bool { return plan.Target.Name == t.Name })
 		hasPlan := i >= 0
 		hasChanges := hasPlan && len(improved.Plans[i].Steps) > 0
-		switch {
-		case hasChanges:
-			if changed := improved.text.Load(improved.Plans[i].Edits()); changed != nil {
-				notes = append(notes, improve.WindowNotes(ctx, changed, t.Name, hasChanges)...)
-			}
-		case hasPlan || (includeUnplanned && a.isSelected(t.Name)):
-			notes = append(notes, improve.WindowNotes(ctx, a.System, t.Name, hasChanges)...)
+		wantsNotes := hasPlan || (includeUnplanned && a.isSelected(t.Name))
+		if !wantsNotes {
+			continue
+		}
+		sys := a.System // the model with the plan for t applied
+		if hasChanges {
+			sys = improved.text.Load(improved.Plans[i].Edits())
+		}
+		if sys != nil {
+			notes = append(notes, improve.WindowNotes(ctx, sys, t.Name, hasChanges)...)
 		}
 	}
 	return notes

@@ -143,7 +143,8 @@ func (a *Analyzer) AddUncertainty(ctx context.Context, e *Explained) []model.Dia
 	var notes []model.Diagnostic
 	solver := a.Solver(names)
 	if uncertainty.Quick(a.System) { // Sampling takes about a second at most.
-		e.Results = resultsOf(e.Explanations) // These share their values with the explanations.
+		// The copied results share their Values with the explanations, so addRanges updates both.
+		e.Results = resultsOf(e.Explanations)
 		notes = a.addRanges(ctx, e.Results, solver)
 	} else {
 		notes = rangesLeftOut(a.System, "Run `nines eval --ranges` to calculate it.")

@@ -110,6 +110,7 @@ func Outlines(
 	ctx context.Context, sys *model.System, opts analytic.ExplainOptions, results []model.Result,
 ) ([]model.Explanation, error) {
 	opts.Work = cmp.Or(opts.Work, Work(sys))
+	// Try the solver on all targets except those whose known result had to be simulated.
 	var solvable []string
 	names := targetNames(sys, opts.Targets)
 	for _, name := range names {
@@ -189,18 +190,20 @@ func isSimulated(r *model.Result) bool {
 //
 //   - x lacks the downtime or its causes.
 //   - x has only wide bounds for the downtime.
-//   - wantsFixes is set and fixes must be simulated, but the downtime has an unknown error. A simulated fix cannot be
-//     compared with such a value.
+//   - The downtime of x has an unknown error, so a simulated fix cannot be compared with it. This matters only if
+//     wantsFixes is set and some fixes must be simulated.
 //
 // It reports false unless x is about the steady state of a target that is always repaired.
 func needsSimulation(sys *model.System, x *model.Explanation, wantsFixes bool) bool {
-	if x.At > 0 || !isRepaired(sys, x.Target) { // At is the length of the mission, or 0 for the steady state
+	isMission := x.At > 0
+	if isMission || !isRepaired(sys, x.Target) {
 		return false
 	}
 	down, _ := x.Find(model.Unavailability)
-	// Fixes must be simulated if the solver could not evaluate some of them (x.Open), or found too few that help.
-	mustSimulateFixes := wantsFixes && (x.Open != nil || countHelpful(x) < wantedFixes)
-	if mustSimulateFixes && Unranged(down) {
+	hasUnevaluatedFixes := x.Open != nil
+	mustSimulateFixes := wantsFixes && (hasUnevaluatedFixes || countHelpful(x) < wantedFixes)
+	hasUnknownError := Unranged(down)
+	if mustSimulateFixes && hasUnknownError {
 		return true
 	}
 	hasWideBounds := down.Bounded && isTooImprecise(down)
@@ -259,8 +262,8 @@ func addSimulated(ctx context.Context, sys *model.System, list []model.Explanati
 			// The savings of the fixes referred to the old downtime, so start again with unevaluated fixes.
 			x.Improvements = nil
 			x.Softenings = nil
-			x.Open = outline.Open
-			x.Untried = 0
+			x.Open = outline.Open // the fixes that remain to be evaluated, which is now all of them
+			x.Untried = 0         // the most that the skipped fixes could save
 		case x.Budget == nil: // x has no causes of downtime
 			takeCauses(&x.Result, simulated)
 		}
@@ -277,8 +280,8 @@ func preferCalculated(
 	variesOverWeek := len(sys.Changes()) > 1
 	opts.Targets = nil
 	for _, name := range names {
-		// A timeless target counts outages of any length, and weights all times of the week equally.
-		if variesOverWeek || !explanationOf(list, name).Target.Timeless() {
+		hasTimeRules := !explanationOf(list, name).Target.Timeless() // service hours, traffic or a minimum outage
+		if variesOverWeek || hasTimeRules {
 			opts.Targets = append(opts.Targets, name)
 		}
 	}

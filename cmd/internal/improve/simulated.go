@@ -42,8 +42,8 @@ const unchangedStream = 1
 // A prospect is a change that the greedy search may still add.
 type prospect struct {
 	model.Improvement
-	weight float64 // 1, or less if the change saved less than its causes suggested
-	guess  float64 // the unavailability that it is likely to save in this round
+	weight float64 // scales guess; it starts at 1, and shrinks after each trial that saves less than expected
+	guess  float64 // how much the change is likely to lower the unavailability in this round
 }
 
 // A greedySearch holds the state of a search by simulation.
@@ -75,8 +75,8 @@ func (p *planner) simulatedPlan() (*model.Plan, error) {
 	if before.Value == 1 { // before is an unavailability, so the target is always down
 		return nil, fmt.Errorf("%s: %w", p.target.Name, ErrUnrepaired)
 	}
-	// Allowed is the highest acceptable unavailability. Next means that the user has not chosen one.
-	if p.opts.Next {
+	// Without a goal from the user, choose the allowed unavailability from the current one.
+	if hasNoGoal := p.opts.Next; hasNoGoal {
 		p.opts.Allowed = p.defaultGoal(before.Most())
 	}
 	plan := &model.Plan{Target: p.target, Before: before, After: before, Allowed: p.opts.Allowed}
@@ -168,8 +168,9 @@ func (s *greedySearch) confirmedSoftenings(softenings []model.Improvement) []mod
 // guess, the largest first.
 func (s *greedySearch) rankProspects() {
 	for _, c := range s.prospects {
+		// Start from all of the remaining unavailability, and keep only the share whose causes the change affects. A
+		// scenario does not list the causes that it affects, so it could remove any downtime.
 		c.guess = c.weight * s.plan.After.Value
-		// Affects lists the causes that a change acts on. It is nil for a scenario, which could remove any downtime.
 		if c.Affects != nil && s.causes != nil {
 			c.guess *= c.LikelySaving(s.causes)
 		}
@@ -195,7 +196,9 @@ func (s *greedySearch) bestProspect() *prospect {
 		}
 		after, known := s.try(c)
 		saved := now.Value - after.Value
-		margin := math.Hypot(now.Value-now.Low, after.High-after.Value) // the margin of error of saved
+		// The saving is overestimated if the true value of now is lower, or that of after is higher. Combine these two
+		// errors as if they were independent.
+		margin := math.Hypot(now.Value-now.Low, after.High-after.Value)
 		if !known || saved <= margin {
 			c.weight *= failedDiscount
 			continue

@@ -77,9 +77,11 @@ func (c *misreadingCheck) deployHoursNote() *model.Diagnostic {
 			continue
 		}
 		deploys := c.unadjustedDeploys(t)
-		// Counting all deploys multiplies their rate by 1/share. Skip t if that factor is too small for a note.
+		// If the service hours are a quarter of the week, counting all deploys multiplies their rate by 4. With long
+		// service hours, that factor is too small for a note.
 		share := t.Hours.Share() // the fraction of the week that is service hours
-		if deploys == nil || share > 1/mediumFactor {
+		hasLongHours := share > 1/mediumFactor
+		if deploys == nil || hasLongHours {
 			continue
 		}
 		// Raise the rates so that all deploys fall in the service hours.

@@ -50,8 +50,8 @@ func Independence(sys *model.System, results []model.Result) []model.Diagnostic 
 // durability exceeds nine nines, they are the parts that can lose data.
 func assumedIndependent(sys *model.System, r *model.Result) []*model.Part {
 	down, _ := r.Find(model.Unavailability)
-	// Believable is an unavailability of one billionth, which is nine nines.
-	if onlyDurability := down.Value >= summary.Believable; onlyDurability {
+	const nineNines = summary.Believable // as an unavailability
+	if onlyDurability := down.Value >= nineNines; onlyDurability {
 		return partsThatLoseData(sys, r.Target)
 	}
 	var parts []*model.Part

@@ -25,14 +25,16 @@ func (c *misreadingCheck) sharedWindowNote() *model.Diagnostic {
 		if m.Inspects || m.Announced || !takesSeveralAtOnce {
 			continue
 		}
-		// The work on each component is modeled as an extra part in m.Slots, whose repair time is the duration.
-		duration := c.System.Parts[m.Slots[0]].Modes[0].Repair
+		// The work on each component is modeled as an extra part with one failure mode. The repair time of that mode
+		// is the duration of the work.
+		workParts := m.Slots
+		duration := c.System.Parts[workParts[0]].Modes[0].Repair
 		if !isExponential(duration) {
 			continue
 		}
 		useFixedDuration := func(sys *model.System) {
-			for _, slot := range m.Slots {
-				editModes(&sys.Parts[slot], func(mode *model.Mode) { mode.Repair = asFixed(mode.Repair) })
+			for _, part := range workParts {
+				editModes(&sys.Parts[part], func(mode *model.Mode) { mode.Repair = asFixed(mode.Repair) })
 			}
 		}
 		for _, t := range c.topTargetsAffectedBy(m.Takes) {
@@ -73,8 +75,9 @@ func (c *misreadingCheck) untimedMaintenanceNote() *model.Diagnostic {
 			if t.Hours == nil || startsInHours(m, t.Hours) || !c.affects(m.Takes, t) {
 				continue
 			}
-			opening := t.Hours.Next(0) // when the hours first begin, in seconds since Monday at 00:00
-			if opening > m.Every {     // m.First must not exceed m.Every
+			// Move the first round to the start of the hours. A model allows that only within the first interval.
+			opening := t.Hours.Next(0) // in seconds since Monday at 00:00
+			if opening > m.Every {
 				continue
 			}
 			downtimes := c.compare(t, smallFactor, maySimulate, func(sys *model.System) {

@@ -34,8 +34,9 @@ func (c *misreadingCheck) fixedTimesNote() *model.Diagnostic {
 			continue
 		}
 		written, known := c.unavailabilityAsWritten(t.Target)
-		// Skip the comparison unless the estimated effect is at least half the unavailability.
-		if !known || effect.size < written.Value/largeFactor {
+		// To halve or double, the unavailability must change by at least half of its value.
+		neededChange := written.Value / largeFactor
+		if !known || effect.size < neededChange {
 			continue
 		}
 		// Fixed times are hard for the solver, so large services are not worth a try.
@@ -125,12 +126,13 @@ func (c *misreadingCheck) largestShapeEffect(t topTarget) shapeEffect {
 		}
 		effects = append(effects, shockEffect(s))
 	}
-	largest := largestOf(effects)
-	largest.size = 0
+	total := 0.0
 	for _, e := range effects {
-		largest.size += e.size
+		total += e.size
 	}
-	return largest
+	combined := largestOf(effects) // names the duration for the note
+	combined.size = total
+	return combined
 }
 
 // largestOf returns the first effect with the largest size, or the zero effect if no size is above 0.
@@ -164,9 +166,9 @@ func shockEffect(s model.Shock) shapeEffect {
 	hitsBoth := s.Each.P * s.Each.P // Each.P is the probability that the shock hits one given component
 	timeBetweenShocks := s.Strikes[0].Every.Mean()
 	added := hitsBoth * s.Repair.Mean() / timeBetweenShocks
+	// fixedTimesNote looks for a size of at least half the unavailability, because a decrease of that size halves the
+	// downtime. An increase must be twice as large to double the downtime, so report only half of it.
 	return shapeEffect{
-		// fixedTimesNote requires a size of half the downtime, because removing that much halves the downtime.
-		// To double the downtime, an increase must be twice as large. So an increase counts only half.
 		size:    added / largeFactor,
 		keyword: "repair",
 		mean:    s.Repair.Mean(),
@@ -226,7 +228,9 @@ func outageSourcesAt(sys *model.System, node int) []outageSource {
 		}
 		return sources
 	case n.Kind == model.Standby:
-		rate := 0.0 // of failovers: the failure rate of an average member
+		// A failover happens when the active member fails. Estimate that rate as the total failure rate of all parts
+		// that can affect the standby, divided by the number of members.
+		rate := 0.0
 		for _, part := range sys.Around(node) {
 			r, _ := ratesOf(&sys.Parts[part])
 			rate += r.failure / float64(len(n.Children))
@@ -249,9 +253,12 @@ func outageSourcesAt(sys *model.System, node int) []outageSource {
 func outageSourcesOf(p *model.Part) []outageSource {
 	var sources []outageSource
 	for _, m := range p.DeclaredModes() {
-		if m.Kind == model.FailHang && m.Repair.Mean() == 0 { // Detect is the length of the hang.
+		// A hang that ends by itself needs no repair. Its length, which follows the keyword `for`, is in m.Detect.
+		endsByItself := m.Kind == model.FailHang && m.Repair.Mean() == 0
+		isFailureToStart := m.Starts != nil
+		if endsByItself {
 			sources = append(sources, outageSource{keyword: "for", duration: m.Detect, rate: 1 / m.Every.Mean()})
-		} else if m.Starts == nil {
+		} else if !isFailureToStart {
 			sources = append(sources, outageSource{
 				keyword:  "repair",
 				duration: m.Repair,
@@ -290,11 +297,11 @@ func (c *misreadingCheck) fixedWindowNote() *model.Diagnostic {
 	q := c.System.Requirements[i]
 	t := c.System.Targets[q.Target]
 	// The shape matters for outages that are about as long as the error budget of a window.
-	budget := q.Bound.P // seconds
-	largest := largestOf(thresholdEffects(c.System, t.Node, budget, wholeOutage))
-	const leastEffect = 0.01 // of the error budget
-	// Multiplying by the window length turns the change in unavailability into seconds per window.
-	if largest.size*q.Window <= leastEffect*budget {
+	errorBudget := q.Bound.P // in this kind of requirement, P is the allowed downtime in seconds
+	largest := largestOf(thresholdEffects(c.System, t.Node, errorBudget, wholeOutage))
+	secondsPerWindow := largest.size * q.Window // the estimated change in downtime
+	const leastEffect = 0.01                    // of the error budget
+	if secondsPerWindow <= leastEffect*errorBudget {
 		return nil
 	}
 	sys := editableCopy(c.System, t)

@@ -46,9 +46,10 @@ func (c *misreadingCheck) workingDaysNoteFor(part int, m model.Mode) *model.Diag
 	if len(tops) == 0 {
 		return nil
 	}
+	// With `repair 2d` and an eight-hour working day, written is 48 hours, days is 2, and meant is 16 hours.
 	written := m.Repair.Mean()
 	days := written / day
-	meant := math.Round(days*workingDay/60) * 60 // that many working days, in seconds, rounded to whole minutes
+	meant := math.Round(days*workingDay/60) * 60 // rounded to whole minutes
 	note := &model.Diagnostic{
 		Code: "N335",
 		Pos:  m.Pos,

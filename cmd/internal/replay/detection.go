@@ -14,8 +14,9 @@ import (
 //
 // In the model, such a fault lasts for its detection time plus its repair time. The log gives the length of the fault,
 // and that length constrains the detection time. For example, if a repair takes seconds, a fault of an hour was
-// undetected for nearly an hour. So a detector draws from the conditional distribution, given the length. An
-// unconditional draw, cut off at the end of the fault, would lose up to half of the undetected time.
+// undetected for nearly an hour. So a detector draws from the conditional distribution, given the length. Ignoring the
+// length, and cutting the drawn time off at the end of the fault, would underestimate the undetected time by up to
+// half.
 type detector struct {
 	detect    dist.Law
 	repair    dist.Law // nil if the length of a fault also includes other times, such as a wait for a repairer
@@ -89,7 +90,8 @@ func (d *detector) cells(length float64) []detectionCell {
 	var cells []detectionCell
 	start, total := 0.0, 0.0
 	for _, end := range d.cellEnds(length) {
-		// The weight is the product of the two mean densities, times the width of the cell.
+		// The two mean densities are detected/width and repaired/width, where width is end - start. The weight of the
+		// cell is their product times the width.
 		detected := probabilityBetween(d.detect, start, end)
 		repaired := probabilityBetween(d.repair, length-end, length-start)
 		weight := detected * repaired / (end - start)

@@ -201,15 +201,16 @@ type outageSpan struct{ start, end, downtime float64 }
 type meter struct {
 	*exposure
 	clipped []montecarlo.Span // the parts of the spans that lie in observed time
-	faulty  []montecarlo.Span // those of clipped in which faults fail requests
+	faulty  []montecarlo.Span // the clipped spans in which some requests fail because of a fault
 	pieces  []montecarlo.Span // the spans cut at the boundaries of the samples
 }
 
 // measure returns the downtime, the outages and the profile of some spans, which must be in order. Only the observed
 // time counts.
 //
-// An outage is a time in which the share of requests that faults fail (Span.ByFaults) exceeds m.threshold. Outages at
-// most m.slack seconds apart are joined.
+// A request can fail because of a fault, or at random while everything is up. Span.Failing is the share of both kinds,
+// and Span.ByFaults is the share of the first kind. An outage is a time in which ByFaults exceeds m.threshold. Outages
+// at most m.slack seconds apart are joined.
 //
 // The downtime normally covers all failed requests, with two exceptions:
 //   - If m.minOutage is set, only the requests that fail during long outages count.
@@ -240,31 +241,32 @@ func (m *meter) measure(spans []montecarlo.Span) *measurement {
 	return result
 }
 
-// aboveThreshold returns the spans that belong to outages, because faults fail more than m.threshold of their requests.
-// It may overwrite spans.
+// aboveThreshold returns the spans that belong to outages, which are those whose ByFaults exceeds m.threshold. It may
+// overwrite spans.
 //
-// A time series shows only the mean error rate of each sample. To match that, aboveThreshold averages the spans within
-// each sample, and keeps or drops them together.
+// A time series shows only the mean error rate of each sample, so aboveThreshold then judges whole samples. For
+// example, if all requests fail for 6 seconds of a 60-second sample, the mean is 10 %. With a threshold of 20 %, that
+// span is dropped.
 func (m *meter) aboveThreshold(spans []montecarlo.Span) []montecarlo.Span {
 	limit := m.threshold + model.UpTolerance
 	if !m.isTimeSeries || m.threshold == 0 {
 		return slices.DeleteFunc(spans, func(s montecarlo.Span) bool { return s.ByFaults <= limit })
 	}
+	// Cut the spans into pieces that each lie within one sample, and go through them sample by sample.
 	m.pieces = m.windows.clip(m.pieces[:0], spans)
-	// Filter the pieces in place: kept never grows beyond the pieces that have been read.
-	kept := m.pieces[:0]
+	kept := m.pieces[:0] // filters in place
 	index := 0
 	for rest := m.pieces; len(rest) > 0; {
 		index = m.windows.advance(index, rest[0].Start)
-		w := &m.windows[index] // the window that contains rest[0]
-		n := 0                 // the number of pieces in w
-		failed := 0.0          // the integral of their failed share
-		for ; n < len(rest) && rest[n].Start < w.end; n++ {
-			failed += rest[n].ByFaults * (rest[n].End - rest[n].Start)
+		sample := &m.windows[index]
+		n := 0               // rest[:n] are the pieces in the sample
+		failedSeconds := 0.0 // a second in which half of the requests fail counts as 0.5
+		for ; n < len(rest) && rest[n].Start < sample.end; n++ {
+			failedSeconds += rest[n].ByFaults * (rest[n].End - rest[n].Start)
 		}
-		if failed > limit*(w.end-w.start) {
-			for _, s := range rest[:n] {
-				kept = joinSpan(kept, s)
+		if failedSeconds > limit*(sample.end-sample.start) {
+			for _, piece := range rest[:n] {
+				kept = joinSpan(kept, piece)
 			}
 		}
 		rest = rest[n:]

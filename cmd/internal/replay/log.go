@@ -121,13 +121,13 @@ func (l *faultLog) divideRows(o Options) (faults, outages []history.Incident) {
 		if s == nil { // the name is ambiguous, which subjectOf has reported
 			continue
 		}
+		namesTarget := l.isTarget(s.members)
 		switch {
-		case !l.isTarget(s.members):
+		case !namesTarget:
 			faults = append(faults, row)
-		// In the remaining cases, the row names the target.
 		case !outagesElsewhere:
 			outages = append(outages, row)
-		case row.Mode != "":
+		case row.Mode != "": // a fault of the target itself
 			faults = append(faults, row)
 		default:
 			skipped = append(skipped, row)
@@ -255,9 +255,8 @@ func (l *faultLog) noteOpenRows(rows []history.Incident) {
 	l.Report(model.Note, "N283", first.Pos(), "If the incident is over, fill in when it ended.", "%s", summary)
 }
 
-// addFaults fills l.rows with the rows that begin before the end of the period, sorted by start. It fills l.inPeriod
-// with those that reach into the period, and merges the overlapping ones of each subject. Rows that name a whole array
-// stay separate, because they can be faults of different replicas.
+// addFaults fills l.rows with the rows that begin before the end of the period, sorted by start. It then fills
+// l.inPeriod from them, with mergeRows.
 func (l *faultLog) addFaults(rows []history.Incident) {
 	for _, row := range rows {
 		s := l.subjects[row.Component]
@@ -276,7 +275,8 @@ func (l *faultLog) addFaults(rows []history.Incident) {
 	l.mergeRows()
 }
 
-// mergeRows fills l.inPeriod from the sorted l.rows, as addFaults describes.
+// mergeRows fills l.inPeriod with the faults in l.rows that reach into the period. Overlapping faults of one subject
+// become one fault. Rows that name a whole array stay separate, because they can be faults of different replicas.
 func (l *faultLog) mergeRows() {
 	latest := map[*subject]int{} // the index in l.inPeriod of each subject's latest fault
 	for _, f := range l.rows {
@@ -372,6 +372,7 @@ func (l *faultLog) noteOmissions() {
 
 // hardSubmodel returns sys reduced to what target needs through hard dependencies.
 func hardSubmodel(sys *model.System, target model.Target) *model.System {
-	// Hard leaves out the soft dependencies. Divide splits a model by targets, so one target gives one submodel.
-	return sys.Hard().Divide([]model.Target{target}, 0)[0]
+	// Divide returns one submodel for each batch of targets. A single target makes one batch, whatever the batch size.
+	const anyBatchSize = 0
+	return sys.Hard().Divide([]model.Target{target}, anyBatchSize)[0]
 }

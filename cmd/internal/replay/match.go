@@ -102,7 +102,8 @@ func (m *matcher) meanDowntime(start, end, slack float64) float64 {
 // certainOutages returns the outages that occur in at least 95 % (1 - rareShare) of the simulated runs, with their
 // mean start, end and downtime.
 func (m *matcher) certainOutages() []outageSpan {
-	// Widen each outage by half the slack at both ends, so that outages near each other overlap.
+	// Each common time marks one certain outage. To find these times, every outage is widened by half the slack at
+	// both ends, so that outages near each other overlap. The start and end then come from the runs' actual outages.
 	margin := m.exposure.slack / 2
 	var outages []outageSpan
 	var starts, ends []float64 // of one outage, in each run that has it
@@ -151,14 +152,15 @@ func (m *matcher) commonTimes(margin float64) []outageSpan {
 }
 
 // coveredAtLeast returns the periods in which needed or more intervals overlap. starts and ends are the bounds of the
-// intervals, each list sorted on its own.
+// intervals. Each list is sorted on its own, so starts[i] and ends[i] may belong to different intervals.
 func coveredAtLeast(needed int, starts, ends []float64) []outageSpan {
-	// The number of open intervals at a time is the number of starts before it, minus the number of ends before it.
-	// After starts[i+needed-1] and before ends[i], at least i+needed have started and at most i have ended. So at
-	// least needed intervals are open then.
+	// The number of overlapping intervals is the number that have started minus the number that have ended. So if
+	// needed is 3, enough of them overlap from the 3rd start to the 1st end, from the 4th start to the 2nd end, and so
+	// on. Skip the empty ones among these periods, and join those that touch.
 	var common []outageSpan
-	for i := 0; i+needed <= len(starts); i++ {
-		start, end := starts[i+needed-1], ends[i]
+	for ended := 0; ended+needed <= len(starts); ended++ {
+		started := ended + needed
+		start, end := starts[started-1], ends[ended]
 		if start >= end {
 			continue
 		}
@@ -213,19 +215,17 @@ func (m *matcher) toOutages(outages []outageSpan) []Outage {
 // subjectsWithLeader returns the subjects that can affect a standby or quorum. The effect of their faults depends on
 // which member of that group was the leader at the time.
 func (l *faultLog) subjectsWithLeader() map[*subject]bool {
-	inGroup := map[int]bool{} // by part
-	// Couplings returns the sets of interacting parts. Their Groups are the standbys and quorums among them, and Around
-	// lists the parts that can affect such a group.
-	for _, set := range model.Couplings(l.sys.Hard(), []model.Target{l.target}) {
-		for _, node := range set.Groups {
-			for _, part := range l.sys.Around(node) {
-				inGroup[part] = true
+	affectsGroup := map[int]bool{} // by part
+	for _, interacting := range model.Couplings(l.sys.Hard(), []model.Target{l.target}) {
+		for _, standbyOrQuorum := range interacting.Groups {
+			for _, part := range l.sys.Around(standbyOrQuorum) {
+				affectsGroup[part] = true
 			}
 		}
 	}
 	subjects := map[*subject]bool{}
 	for _, s := range l.subjects {
-		subjects[s] = slices.ContainsFunc(s.members, func(m member) bool { return inGroup[m.part] })
+		subjects[s] = slices.ContainsFunc(s.members, func(m member) bool { return affectsGroup[m.part] })
 	}
 	return subjects
 }
@@ -235,16 +235,17 @@ func (l *faultLog) subjectsWithLeader() map[*subject]bool {
 // period.
 func (m *matcher) noteBackgroundErrors() {
 	const backgroundShare = 0.01 // an assumption about what nobody would call an outage
-	length := 0.0
+	backgroundTime := 0.0        // the seconds in which some requests failed, but fewer than backgroundShare
 	for _, o := range m.log.observedFailures {
 		if o.Failing < backgroundShare {
-			length += o.End - o.Start
+			backgroundTime += o.End - o.Start
 		}
 	}
 	const oftenShare = 0.05 // of the period
-	if m.exposure.isTimeSeries && m.exposure.threshold == 0 && length > oftenShare*m.log.length {
+	if m.exposure.isTimeSeries && m.exposure.threshold == 0 && backgroundTime > oftenShare*m.log.length {
+		percent := min(100, 100*backgroundTime/m.log.length)
 		m.log.Report(model.Note, "N282", model.Pos{}, "Set a threshold above them, such as `--threshold 1%`.",
 			"Background errors count as outages, because the threshold is 0. "+
-				"For %.0f%% of the period, some requests failed, but fewer than 1%%.", min(100, 100*length/m.log.length))
+				"For %.0f%% of the period, some requests failed, but fewer than 1%%.", percent)
 	}
 }

@@ -132,11 +132,13 @@ func drawFailure(all []scriptedFailure, random *rand.Rand) *scriptedFailure {
 	return &all[len(all)-1]
 }
 
-// respond draws the response to a fault of the given duration. It returns how long the fault is undetected, and how
-// long the part is then out of service. If the part is still out of service after its previous fault, removed is the
-// time until it would have returned.
-func (f *scriptedFailure) respond(duration, removed float64, random *rand.Rand) (undetected, down float64) {
-	fault := model.MemberFault{Duration: duration, Removed: removed}
+// respond draws what happens to a part that has a fault of the given duration. The part first keeps receiving requests
+// for undetected seconds, and is then out of service for down seconds.
+//
+// stillRemoved is 0 if the part is in service when the fault begins. If an earlier fault still keeps it out of
+// service, stillRemoved is the time until it would have returned.
+func (f *scriptedFailure) respond(duration, stillRemoved float64, random *rand.Rand) (undetected, down float64) {
+	fault := model.MemberFault{Duration: duration, Removed: stillRemoved}
 	switch {
 	case f.declared.Kind == model.FailHang:
 		fault.Hang = true

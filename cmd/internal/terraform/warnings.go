@@ -96,7 +96,8 @@ func (im *importer) reportAssumptions(problems *model.Problems, cloud *topology.
 	}
 	hasCode := slices.ContainsFunc(im.nodes, (*node).runsCode)
 	for _, n := range im.nodes {
-		// A bucket or a queue is often not meant for requests, but a database usually is.
+		// Mention a database that nothing calls, because requests usually need a database. A bucket or a queue often
+		// has another purpose, so it gets no mention.
 		isHostedDatabase := n.kind.role == hosted && n.kind.noun == "db"
 		if hasCode && isHostedDatabase && !n.isInModel() {
 			claims.add("no request needs "+n.resource.Block()+", as no service has its address", n.resource)
@@ -195,8 +196,9 @@ func listOf(items []string, separator, lastSeparator string) string {
 var supportWords = strings.Fields(`acm alarm cloudwatch ecr factory iam irsa kms label labels naming pair policy
 	role security tags`)
 
-// unreadModules returns the Terraform modules whose source is not available. It skips those whose source address has
-// one of supportWords, such as "iam" or "tags", unless they have a node or may run code.
+// unreadModules returns the Terraform modules whose source is not available, and that requests may depend on. It
+// leaves out support modules, whose source address has one of supportWords, such as "iam". A support module still
+// counts if it has a node or may run code.
 func (im *importer) unreadModules() []*tfconfig.Resource {
 	var list []*tfconfig.Resource
 	for _, r := range im.resources[tfconfig.UnreadModule] {

@@ -18,7 +18,8 @@ import (
 type libraryFunction struct {
 	function.Function
 	// keepsTokens means that the function only rearranges text, as join does. It can therefore run on partly unknown
-	// strings, and passes their tokens (see token.go) on to its result. Other functions need known arguments.
+	// strings, and passes their tokens on to its result. Other functions need known arguments. A token is a character
+	// that represents an unknown value, or marks the resource that a known value comes from (see token.go).
 	keepsTokens bool
 	// multiplies means that the size of the result may be the product of the sizes of the arguments.
 	multiplies bool
@@ -99,7 +100,8 @@ func (c *Config) callLibrary(f libraryFunction, args []any) any {
 	}
 	result := fromCty(value)
 	if text, ok := result.(string); ok && !f.keepsTokens {
-		result = text + c.tokensIn(args) // put back the origin tokens, which toCty has removed
+		// The function got its arguments without tokens. Append them, so that the result still shows its origin.
+		result = text + c.tokensIn(args)
 	}
 	c.spendOnSize(result)
 	return result
@@ -160,8 +162,8 @@ func (c *Config) spendOnSize(value any) {
 	c.tokensIn(value) // visits every part of the value, and spends steps on each
 }
 
-// toCty converts a value for go-cty, and returns false if it has no equivalent there. It removes origin tokens from
-// strings unless keepTokens is true.
+// toCty converts a value for go-cty, and returns false if it has no equivalent there. Unless keepTokens is true, it
+// removes from strings the tokens that mark which resource they come from.
 func (c *Config) toCty(value any, keepTokens bool) (cty.Value, bool) {
 	if !c.Spend(1) {
 		return cty.NilVal, false

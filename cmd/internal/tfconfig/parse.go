@@ -254,8 +254,9 @@ func (c *Config) checkNesting(name string, text []byte, lex lexer) bool {
 		return true
 	}
 	tokens, _ := lex(text, name, hcl.InitialPos)
-	brackets := 0
-	operators := 0 // since the last comma or equals sign; each may add a level, as in !!!x or a ? b : c ? d : e
+	// Expressions nest in two ways: inside brackets, and through chains of operators, as in !!!x or a ? b : c ? d : e.
+	brackets := 0  // the brackets that are open
+	operators := 0 // the operators since the last comma or equals sign, which ends a chain
 	for _, t := range tokens {
 		switch t.Type {
 		case hclsyntax.TokenOBrace, hclsyntax.TokenOBrack, hclsyntax.TokenOParen,

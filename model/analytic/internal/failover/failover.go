@@ -101,7 +101,7 @@ func Replace(ctx context.Context, d *cells.Division, targets []int,
 		TakeoverErrors: map[int]float64{},
 	}
 	standbys := Standbys(d.System, d.Targets[targets[0]])
-	inStack := map[int]bool{}
+	inStack := map[int]bool{} // the parts of the replaced stacks, except those in commonToStacks
 	for _, node := range standbys {
 		f := &failover{
 			ctx:           ctx,
@@ -109,7 +109,7 @@ func Replace(ctx context.Context, d *cells.Division, targets []int,
 			node:          &d.Nodes[node],
 			before:        withoutStandbys(d, node),
 			after:         next,
-			errorEstimate: cells.Image{Cells: [][]int{nil}}, // one submodel, which will list the added parts
+			errorEstimate: cells.Image{Cells: [][]int{nil}}, // addEquivalentPart fills the one list in Cells
 		}
 		if err := f.replace(node); err != nil {
 			return nil, nil, err
@@ -121,9 +121,11 @@ func Replace(ctx context.Context, d *cells.Division, targets []int,
 			inStack[p] = true
 		}
 	}
+	// If a target still depends on a part of a stack once the standbys are gone, it uses that part directly.
 	rest := withoutStandbys(d, standbys...)
-	usesStackDirectly := func(i int) bool {
-		return slices.ContainsFunc(rest.Relevant(d.Targets[i:i+1]), func(p int) bool { return inStack[p] })
+	usesStackDirectly := func(target int) bool {
+		dependencies := rest.Relevant(d.Targets[target : target+1])
+		return slices.ContainsFunc(dependencies, func(part int) bool { return inStack[part] })
 	}
 	return next, slices.DeleteFunc(targets, usesStackDirectly), nil
 }
@@ -142,9 +144,11 @@ func UntilTakeover(s *structure.Structure, t *structure.Target) *model.System {
 		if instant {
 			return nil
 		}
-		// These are Boolean functions in the decision diagram s.M. Whenever t is up, the standby must be able to serve.
+		// standbyCanServe is the set of states in which a request to the standby can succeed. If t is up in any other
+		// state, it might survive a failover.
 		standbyCanServe := s.Chance.Possible(s.OK(node))
-		if s.M.Implies(t.Up, standbyCanServe) != bdd.True {
+		needsStandby := s.M.Implies(t.Up, standbyCanServe) == bdd.True
+		if !needsStandby {
 			return nil
 		}
 		// Reduce the standby to a series of only its first stack.
@@ -190,11 +194,15 @@ func (f *failover) refuse(why string) error {
 }
 
 // A stack describes the outages of one member of the standby, without the failures that all members have in common.
+// An [outside.Spell] gives the rate of one kind of outage, and the share of time that those outages take up.
+//
+// For example, suppose that the standby detects an outage after 30 seconds. An outage of 100 seconds then adds 70
+// seconds to afterDetection, and an outage of 10 seconds adds nothing.
 type stack struct {
-	*outside.Outages                 // its complete outages, any outages, and the share of requests lost
+	*outside.Outages                 // all of its outages, whether the standby detects them or not
 	afterDetection   outside.Spell   // what is left of its outages once the standby has detected them
 	shortAndLong     []outside.Spell // afterDetection, divided into short and long outages
-	undetectedShare  float64         // the share of time down from failures that the standby cannot see
+	undetectedShare  float64         // the share of time down from hidden failures and bad deploys
 }
 
 // replace solves the stacks of the standby, which has the index node, and puts their equivalent in its place in
@@ -276,8 +284,8 @@ func (f *failover) sumLosses(stacks []stack) stackLosses {
 	sum := stackLosses{allDown: 1}
 	for i, active := range f.activeShares(stacks) {
 		s := stacks[i]
-		beforeDetection := s.Complete.Minus(s.afterDetection)
-		partial := s.Any.Minus(s.Complete)
+		beforeDetection := s.Complete.Minus(s.afterDetection) // in a complete outage, all requests fail
+		partial := s.Any.Minus(s.Complete)                    // in a partial outage, only some fail
 		// x.Plus(weight, y) is x + weight*y.
 		sum.undetected = sum.undetected.Plus(active, beforeDetection)
 		sum.partial = sum.partial.Plus(active, partial)
@@ -311,17 +319,19 @@ func (f *failover) addSmallStandby(stacks []stack) int {
 // (see sharesMatter).
 func (f *failover) addSeries(smallStandby int, losses stackLosses, tie tie) (model.Node, error) {
 	name, pos := f.node.Name, f.node.Pos
-	// Joint outages that end without a failover (tie.wait) get their own part below. Do not count their frequency
-	// twice.
-	undetected := losses.undetected.Minus(outside.Spell{Rate: tie.wait.Rate})
+	// When all stacks are down at once and the active one recovers first, the outage ends without a failover. These
+	// joint outages get their own part below, so subtract their rate here to count each outage only once.
+	jointOutages := tie.wait
+	undetected := losses.undetected.Minus(outside.Spell{Rate: jointOutages.Rate})
 	untilDetected := f.addEquivalentPart(name+model.DetectionSuffix, pos, undetected)
 	series := model.NewNode(model.Series, smallStandby, untilDetected)
 	series.Name = name
 	series.Title = f.node.Title
 	series.UpAt = f.node.UpAt
 	series.Pos = pos
-	if tie.wait.Share > 0 {
-		series.Children = append(series.Children, f.addEquivalentPart(name+": all stacks down at once", pos, tie.wait))
+	if jointOutages.Share > 0 {
+		allDown := f.addEquivalentPart(name+": all stacks down at once", pos, jointOutages)
+		series.Children = append(series.Children, allDown)
 	}
 	// Partial outages get a part only if they are more than a rounding error.
 	if losses.partial.Share > 1e-9*(losses.undetected.Share+losses.allDown) {
@@ -346,7 +356,8 @@ func (f *failover) addPartialOutages(losses stackLosses) int {
 	partlyDown := f.addEquivalentPart(name+": partly down", pos, losses.partial)
 	neverDown := f.addEquivalentPart(name, pos)
 	fallback := model.NewNode(model.Else, partlyDown, neverDown)
-	// This solves lost = undetected.Share + failingShare*partial.Share.
+	// Without a failover, requests are lost in two ways. All of them fail until a complete outage is detected, and
+	// failingShare of them fail during a partial outage. So lost = undetected.Share + failingShare*partial.Share.
 	failingShare := (losses.lost - losses.undetected.Share) / losses.partial.Share
 	fallback.Covers = model.ProbOf(min(1, max(0, 1-failingShare)))
 	return structure.AddNode(f.after.System, fallback)
@@ -357,12 +368,14 @@ func (f *failover) addPartialOutages(losses stackLosses) int {
 // the terms.
 func (f *failover) estimateError(stacks []stack, losses stackLosses, tie tie) {
 	e := &f.errorEstimate
-	// A stack's term is the error of the quadrature, plus the error of its own solution, plus its share of time down.
 	for _, s := range stacks {
-		e.Error = max(e.Error, quadratureError+s.Error+s.Any.Share)
+		solutionError, unavailability := s.Error, s.Any.Share
+		e.Error = max(e.Error, quadratureError+solutionError+unavailability)
 	}
-	// The unavailability of the standby is the sum of failed requests, time spent in failovers, and joint outages.
-	down := losses.lost + losses.failoverRate*f.node.Waiting.Switch.Mean() + losses.allDown + tie.wait.Share
+	// Some of the other errors are absolute. Dividing them by down, the unavailability of the standby, makes them
+	// relative.
+	inFailover := losses.failoverRate * f.node.Waiting.Switch.Mean()
+	down := losses.lost + inFailover + losses.allDown + tie.wait.Share
 	if down > 0 {
 		correlationError := (f.sharedSurrogateError*losses.allDown + tie.shareError) / down
 		e.Error += correlationError + tie.activeTimeError + f.hiddenFailureError(stacks, down)
@@ -371,11 +384,15 @@ func (f *failover) estimateError(stacks []stack, losses stackLosses, tie tie) {
 	e.Memory = initialStateMemory(stacks[0], losses)
 }
 
-// initialStateMemory estimates how many seconds the system takes to reach the steady state. It starts with the first
-// stack up and active. The result is the mean length of an outage of that stack, plus the mean time between failovers.
-// The second term counts only to the extent that the first stack loses more or fewer requests than the average.
+// initialStateMemory estimates how many seconds the system takes to reach the steady state, if it starts with the
+// first stack up and active.
 func initialStateMemory(first stack, losses stackLosses) float64 {
+	// The effect of starting with the stack up lasts about as long as one of its outages.
 	memory := first.Any.Share / max(first.Any.Rate, math.SmallestNonzeroFloat64)
+
+	// The effect of starting with it active lasts until a failover, which comes after 1/failoverRate seconds on
+	// average. There is such an effect only if the stacks differ. For example, if the first stack loses 10 % more
+	// requests than the average active stack, a tenth of that time counts.
 	if losses.lost > 0 && losses.failoverRate > 0 {
 		lostByFirst := first.Lost - first.afterDetection.Share
 		relativeDifference := math.Abs(lostByFirst/losses.lost - 1)
@@ -417,8 +434,8 @@ func (f *failover) actualAndDetectable() (actual, detectable cells.Division) {
 // quadratureError is the relative error of the quadrature over the time until an outage is detected.
 const quadratureError = 3e-3
 
-// hiddenFailureError returns the relative error of neglecting two effects: a failover reveals hidden failures early,
-// and it can fail because of them. down is the unavailability of the standby.
+// hiddenFailureError returns the relative error that comes from ignoring how failovers and hidden failures affect each
+// other. down is the unavailability of the standby.
 func (f *failover) hiddenFailureError(stacks []stack, down float64) float64 {
 	var detected outside.Spell // the detected outages of all stacks
 	hiddenShare := 0.0         // the largest share of time in which a stack is down undetected
@@ -434,9 +451,13 @@ func (f *failover) hiddenFailureError(stacks []stack, down float64) float64 {
 			}
 		}
 	}
-	// The first term is for failures that a failover reveals early. The second is for failovers to a stack that is
-	// down undetected.
-	return detected.Rate*longest + detected.Share*hiddenShare/down
+	// A failover can reveal a hidden failure early. The chance of that is about the number of failovers that happen
+	// while the failure is hidden.
+	revealedEarly := detected.Rate * longest
+	// A failover can also go to a stack with a hidden failure. That adds downtime while one stack is known to be down
+	// and the other is down undetected.
+	addedDowntime := detected.Share * hiddenShare
+	return revealedEarly + addedDowntime/down
 }
 
 // sharesMatter reports whether the results of sys depend on the size of each partial outage. If they do not, losing
@@ -543,13 +564,13 @@ func (f *failover) solveStack(ctx context.Context, node int, actual, detectable 
 // So the outer standby would wrongly seem to detect it.
 func (f *failover) hasHiddenFailureInGroup() bool {
 	isHidden := func(m model.Mode) bool { return m.Kind.Hidden() }
-	hides := func(p int) bool {
+	canFailUndetected := func(p int) bool {
 		return f.ownOfStacks.parts[p] && slices.ContainsFunc(f.before.Parts[p].Modes, isHidden)
 	}
 	for _, stack := range f.node.Children {
 		for _, node := range structure.Below(f.before.System, stack, nil) {
-			// Timed is true for a standby or an electing quorum. Around lists the parts that can affect it.
-			if f.before.Timed(node) && slices.ContainsFunc(f.before.Around(node), hides) {
+			isStandbyOrQuorum := f.before.Timed(node)
+			if isStandbyOrQuorum && slices.ContainsFunc(f.before.Around(node), canFailUndetected) {
 				return true
 			}
 		}
@@ -587,23 +608,24 @@ func withoutHiddenFailures(sys *model.System, parts map[int]bool) *model.System 
 // first stack is active whenever it can be. Otherwise the stacks take turns, and each stays active until an outage of
 // it is detected.
 func (f *failover) activeShares(stacks []stack) []float64 {
-	shares := make([]float64, len(stacks))
+	activeTimes := make([]float64, len(stacks)) // only their ratios matter
 	first := stacks[0].afterDetection
 	switch {
 	case first.Rate == 0: // No failover ever happens.
-		shares[0] = 1
+		activeTimes[0] = 1
 	case f.node.Waiting.Returns:
-		shares[0] = 1
+		// For each second on the first stack, there are first.Rate failovers to the second stack.
+		activeTimes[0] = 1
 		if first.Rate > 0 {
-			shares[1] = first.Rate * f.timeOnSecondStack(first)
+			activeTimes[1] = first.Rate * f.timeOnSecondStack(first)
 		}
 	default:
 		for i, s := range stacks {
 			// A stack stays active for the mean time between its detected outages.
-			shares[i] = 1 / max(s.afterDetection.Rate, 1e-100) // the floor avoids division by zero
+			activeTimes[i] = 1 / max(s.afterDetection.Rate, 1e-100) // the floor avoids division by zero
 		}
 	}
-	return process.Scaled(shares, 1/process.Sum(shares))
+	return process.Scaled(activeTimes, 1/process.Sum(activeTimes))
 }
 
 // timeOnSecondStack returns how long the second stack stays active on average, in a standby that fails back. That is
