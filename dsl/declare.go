@@ -149,7 +149,9 @@ func (b *builder) declare(s *namespace, kind kind, name *syntax.Name, decl synta
 	s.symbols = append(s.symbols, sym)
 	if i, taken := s.names[name.Text]; taken {
 		first := s.symbols[i]
-		first.ambiguous = first.ambiguous || first.kind != kind // the name is declared as two kinds of thing
+		if first.kind != kind { // such as a param and a service; a reference to the name could mean either
+			first.ambiguous = true
+		}
 		b.report("E020", name.Span, "The name `%s` is declared twice.", name.Text).
 			related(b.pos(first.name.Span), fmt.Sprintf("first declared here, as a %s", first.kind)).
 			help("Rename or delete one of the two declarations.")
@@ -191,7 +193,7 @@ func (b *builder) declareInner(sym *symbol, given []assignment) {
 		statements = b.desugar(source.file)
 		size = d.Size
 		if b.shareUsedFile(sym, source, given) {
-			return
+			return // an earlier `use` has already declared the contents
 		}
 		given = append(useAssignments(sym, d), given...)
 	}

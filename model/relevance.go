@@ -67,8 +67,8 @@ func (r *relevance) indexGroup(node int) {
 	}
 	for _, child := range r.Nodes[node].Children {
 		for _, part := range r.partsBelow([]int{child}) {
-			// A member is a single component or a whole service. The standby affects the parts of a service only by
-			// revealing their hidden failures.
+			// A group affects a member that is a single component, for example by making it active. If the member is
+			// a whole service, the group affects its parts in only one way: it reveals their hidden failures.
 			isComponent := r.Nodes[child].Kind == Leaf
 			if isComponent || r.Parts[part].hasHiddenMode() {
 				r.groupsOf[part] = append(r.groupsOf[part], node)

@@ -28,7 +28,8 @@ func (s *System) Chains() []Chain {
 	for node := range s.Nodes {
 		c.worst[node] = Chain{Call: None, Service: None, Before: None, Expected: 1, Most: 1}
 	}
-	// The caller of a call is its parent node.
+	// propagate does not follow the edges of a dependency cycle, so a call in a cycle would never learn its caller.
+	// Start each call with its parent node as the caller.
 	for node := range s.Nodes {
 		for _, child := range s.Nodes[node].Children {
 			if s.Nodes[child].Kind == Called {
@@ -69,16 +70,17 @@ func (c *callChains) propagate(node int) {
 			chain.Retrying++
 		}
 		c.worst[node] = chain
-		// The call records all its tries. The callee gets only those that arrive.
+		// The stored chain counts every try. Pass on to the callee only the tries that arrive.
 		chain.Expected *= c.arrivalChance(n.Call).P
 	}
 	for _, child := range c.Dependencies(node) {
 		if sameCycle := c.structure.Component[child] == c.structure.Component[node]; sameCycle {
 			continue
 		}
-		hasNoChain := c.worst[child].Service == None
-		isCall := c.Nodes[child].Kind == Called // a call always takes the chain of its caller
-		if hasNoChain || isCall || chain.Most > c.worst[child].Most {
+		hasNoChain := c.worst[child].Service == None // no service has passed a chain to it yet
+		isCall := c.Nodes[child].Kind == Called      // a call always takes the chain of its caller
+		hasMoreTries := chain.Most > c.worst[child].Most
+		if hasNoChain || isCall || hasMoreTries {
 			c.worst[child] = chain
 		}
 	}
@@ -93,8 +95,8 @@ func (c *callChains) list() []Chain {
 	at := map[int]int{} // from the node of a call to its index in list
 	at[None] = None     // a chain without a previous call stays without one
 	for node := range c.Nodes {
-		hasOwnChain := c.Nodes[node].Kind == Called && c.worst[node].Call == node
-		if !hasOwnChain {
+		chainEndsHere := c.Nodes[node].Kind == Called && c.worst[node].Call == node
+		if !chainEndsHere {
 			continue
 		}
 		// The copies of a call for each priority come after the original, and share its entry.

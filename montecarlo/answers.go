@@ -11,8 +11,8 @@ import (
 // again and again, so it evaluates the dependency graph only for a state whose hash is not in the cache.
 //
 // The result for a state is a row (an [answerRow]), and states with the same result share a row. A run only adds up
-// the time in each row and counts the transitions between rows. At the end of the run, flushInto converts these sums
-// to statistics for each target. If draws are biased, the times and counts are weighted by the likelihood ratio.
+// the time in each row and counts the passages from one row to another. At the end of the run, flushInto converts these
+// sums to statistics for each target. If draws are biased, the times and counts are weighted by the likelihood ratio.
 
 // answers caches the rows of the states that a [process] has met, and accumulates the time spent in each row.
 type answers struct {
@@ -257,23 +257,25 @@ func (x *process) syncStructure() {
 			spec := &x.p.modules[module]
 			joint := x.details[m.state].joint // the module's current state
 			r := x.tables[m.rule].rule
+			// Tell the evaluator about the module. There are four kinds of module.
+			isCountedStandby := r.counted != nil // a large standby, whose state only counts its members
+			isDeploys := r.set == nil            // the bad deploys of a service
+			isSingleComponent := spec.part != model.None
 			switch {
-			case r.counted != nil: // a large standby, whose state only counts its members
+			case isCountedStandby:
 				ev.setGroup(r.counted.node, r.counted.outcome(joint))
-			case r.set == nil: // the bad deploys of a service
+			case isDeploys:
 				ev.setLiveDeploys(int(spec.deploys), r.countLiveDeploys(joint))
-			case spec.part != model.None:
-				// A single component. Identical components share a rule, so only spec says which one this is.
+			case isSingleComponent:
+				// Identical components share r, so only spec says which component this is.
 				ev.setPart(int(spec.part), r.soleCondition(joint))
-			case i == unannouncedEvaluator:
-				// Interacting components. This evaluator must see their groups, such as standbys, as they would be
-				// without announced maintenance.
-				withoutMaintenance := r.set.PutBack(joint)
+			default: // interacting components, with their groups, such as standbys
+				groupState := joint
+				if i == unannouncedEvaluator { // it sees the groups as they would be without announced maintenance
+					groupState = r.set.PutBack(joint)
+				}
 				ev.publishParts(r.set, joint)
-				ev.publishGroups(r.set, withoutMaintenance)
-			default: // interacting components
-				ev.publishParts(r.set, joint)
-				ev.publishGroups(r.set, joint)
+				ev.publishGroups(r.set, groupState)
 			}
 		}
 	}

@@ -11,6 +11,9 @@ import (
 
 // This file runs a system whose failures and recoveries follow a script. Everything that reacts to them follows the
 // same rules as in any other run: failovers, elections, start dependencies and tolerated outages.
+//
+// The simulator divides the system into state machines (see [module]), and numbers the possible transitions of each,
+// which it calls clocks. A replay causes a failure or a recovery by firing its clock at the time in the script.
 
 // A Step is one line of a script. A part fails or recovers, or a bad deploy begins or is rolled back.
 type Step struct {
@@ -113,8 +116,9 @@ func (r *Replayer) Run(ctx context.Context, steps []Step, week, length float64, 
 		if len(steps) > 0 {
 			until = min(until, steps[0].Time)
 		}
-		if !x.step(&r.all, until-x.now) {
-			x.now = until // without the rounding error of the addition
+		// Advance to the next event, such as the end of a failover, or else to the next step of the script.
+		if hadEvent := x.step(&r.all, until-x.now); !hadEvent {
+			x.now = until // x.step has added until-x.now to x.now, which may have left a rounding error
 		}
 		span.End = min(x.now, length)
 		spans = appendSpan(spans, span)
@@ -233,20 +237,18 @@ func (r *Replayer) movePart(step Step) bool {
 	x := r.x
 	module := x.p.moduleOf[step.Part]
 	m := &x.modules[module]
-	// local is the part's position in the set of its module. A module for a single component has only position 0.
-	local := 0
-	if x.p.modules[module].part == model.None {
+	local := 0 // the index of the part among the components of its module
+	if isSingleComponent := x.p.modules[module].part != model.None; !isSingleComponent {
 		local = x.tables[m.rule].set.Local(step.Part)
 	}
 	states := x.p.statesOf(step.Part)
 	current := func() *model.State { return &states[x.details[m.state].joint[local]] }
 
-	// The first clock of a failed state is its next step: the detection of a hidden failure, or else the recovery. A
-	// hidden failure has a second clock, which ends it without a detection. The up state has one clock for each mode.
+	// The meaning of a part's clocks depends on its current state.
 	firstClock := local * clocksPerPart
-	nextStepClock := firstClock
-	endUndetectedClock := firstClock + 1
-	failureClock := firstClock + step.Mode
+	failureClock := firstClock + step.Mode // while it is up: begins the failure
+	nextStepClock := firstClock            // after a failure: detects a hidden failure, or else recovers
+	endUndetectedClock := firstClock + 1   // during a hidden failure: ends it without a detection
 
 	if step.Condition == model.Up {
 		state := current()
@@ -278,8 +280,8 @@ func (r *Replayer) movePart(step Step) bool {
 	return true
 }
 
-// makeActive makes a part an active member of its standby, without a failover. local is the part's position in the set
-// of the module. This corrects a run whose random failovers went differently from those of the real system.
+// makeActive makes a part an active member of its standby, without a failover. local is the index of the part among the
+// components of the module. This corrects a run whose random failovers went differently from those of the real system.
 func (r *Replayer) makeActive(module int32, local int) {
 	x := r.x
 	m := &x.modules[module]
@@ -303,6 +305,7 @@ func (r *Replayer) fireClock(module int32, clock int) {
 	x := r.x
 	m := &x.modules[module]
 	s := &x.states[m.state]
+	// Look for the clock among the failures of the current state, and then among its recoveries.
 	transitionID := x.failureByClock(m.rule, m.state, int32(clock))
 	if transitionID == noTransition {
 		transitionID = x.transitionOf(s.firstRecovery, s.numRecoveries, int32(clock))
@@ -311,7 +314,7 @@ func (r *Replayer) fireClock(module int32, clock int) {
 		x.fire(module, transitionID)
 		return
 	}
-	// A paused clock has no transition in the tables, so ask the rule for the next state.
+	// The clock is paused, so it is in neither list. Calculate the next state directly.
 	next := x.tables[m.rule].next(x.details[m.state].joint, clock, x.drawChance)
 	x.applyChange(module, x.stateID(m.rule, next), int32(clock))
 }

@@ -127,8 +127,8 @@ func (r *reader) atKeyword() bool {
 	return nextIsOperand && !isStatement(next.Value) && r.firstOnLine() && next.Pos.Line == r.Peek().Pos.Line
 }
 
-// canFollowKeyword reports whether t, the token after the next one, is a word that could be the operand of a keyword.
-// It is false for two kinds of word, because they usually follow a name:
+// canFollowKeyword reports whether t is a word that could be the operand of a keyword. The possible keyword is
+// r.Peek(), and t is the token after it. Two kinds of word do not count, because they usually follow a name:
 //
 //   - an operator, such as "else", "of" or "and"
 //   - the start of a clause on a later line, such as a line "slo 99%" after the name in "needs link"
@@ -281,8 +281,13 @@ func (r *reader) atFailureLabel() bool {
 	}
 	// A rate without "at" can follow too, as in "fails preemption 5%/d".
 	beforeRate := next.Type == numberToken && isAnyOf(r.peekAt(2), "/", "per", "times", "FIT")
-	mayMeanAt := len(word) <= 3 || word == "rate" // so short a word could be a misspelled "at"
-	return beforeRate && IsName(word) && !mayMeanAt && nearestWord(word, failsOptions) == ""
+	if !beforeRate || !IsName(word) {
+		return false
+	}
+	// The word may still be a mistake, as in "fails att 2/y" or "fails evrey 2/y".
+	mayMeanAt := len(word) <= 3 || word == "rate"
+	resemblesOption := nearestWord(word, failsOptions) != ""
+	return !mayMeanAt && !resemblesOption
 }
 
 // isMode reports whether word is the name of a failure mode, such as "silent".

@@ -75,12 +75,12 @@ func (w *writer) checkFeatures() {
 			w.reportUnwritable(n.Pos, "the error rate of %s cannot be written yet", s.NameOf(i))
 		}
 	}
-	// A part goes down with each part in its Causes. A cause can be written if it comes from a statement such as
-	// `common cause` or `maintenance`. It cannot be written if it is a declared component or domain.
 	isDeclared := func(part int) bool { return !isImplicit(s.Parts[part].Kind) }
 	for i := range s.Parts {
 		p := &s.Parts[i]
-		if slices.ContainsFunc(p.Causes, isDeclared) {
+		// p.Causes lists other parts that take p down. The writer can express those that a statement such as
+		// `common cause` or `maintenance` creates, but not a declared component or domain.
+		if failsWithDeclaredPart := slices.ContainsFunc(p.Causes, isDeclared); failsWithDeclaredPart {
 			w.reportUnwritable(p.Pos, "the additional failure causes of %s cannot be written yet", p.Name)
 		}
 		if p.Kind == model.ReducedService {

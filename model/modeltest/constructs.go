@@ -192,8 +192,9 @@ func (w *writer) shock() {
 		w.formatTime(every), w.list([]string{other, c}), w.percent(0.1, 100), w.repair(every))
 }
 
-// aging declares two components whose time to failure or repair time is not exponential. The first one joins the
-// system Line. It offers two operands: the first component, and either "1 of" or "2 of" the pair.
+// aging declares two components whose time to failure or repair time is not exponential. It adds the first one to the
+// series system that every random model has (see [Line]). It offers two operands: the first component, and either
+// "1 of" or "2 of" the pair.
 func (w *writer) aging() {
 	every := w.between(year, 1e6*year)
 	mean := w.formatTime(every)

@@ -75,7 +75,8 @@ func (e *evaluation) outcome(q *model.Requirement, v model.Verdict) string {
 	target := e.sys.Targets[q.Target]
 	value := *v.Value
 	if value.Method == model.Simulated {
-		// Deciding the requirement may have marked the bounds as a mere error estimate. Show the value as simulated.
+		// To be cautious, a verdict may treat a confidence interval as a mere error estimate, and set Estimated.
+		// Undo that, so that the page shows the value like any other simulated value.
 		value.Estimated = false
 	}
 	e.requirementValues = append(e.requirementValues, summary.Shown{Service: target.Name, Value: value})
@@ -100,11 +101,11 @@ func (e *evaluation) errorBudget(q *model.Requirement) string {
 	if r == nil || isAboutWindows {
 		return ""
 	}
-	bound := q.Bound.P // the threshold, in the unit of the measure
+	threshold := q.Bound.P // in the unit of the measure, such as seconds for a downtime
 	if q.Measure == model.Downtime {
-		bound *= model.Year / q.Window // from seconds per window to seconds per year
+		threshold *= model.Year / q.Window // from seconds per window to seconds per year
 	}
-	allowed, isSLO := summary.AllowedDowntime(q.Measure, q.AtLeast, bound, target.Year())
+	allowed, isSLO := summary.AllowedDowntime(q.Measure, q.AtLeast, threshold, target.Year())
 	downtime, known := r.Find(model.Downtime)
 	if !isSLO || !known {
 		return ""

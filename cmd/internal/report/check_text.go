@@ -42,11 +42,13 @@ func (c *Check) headerParts() (words []string, legend string) {
 		return c.inputPhrases(), ""
 	}
 	approximate := slices.ContainsFunc(c.Requirements, func(r requirement) bool { return r.Approximate })
-	words, legend = c.heading(values, approximate)
+	words, generalLegend := c.heading(values, approximate)
+	showsSimulated := generalLegend != ""
 	s := c.Simulation
-	if s == nil || legend == "" {
+	if s == nil || !showsSimulated {
 		return words, ""
 	}
+	// A check has a legend of its own, which gives the confidence of the verdicts.
 	meaning := "a confidence interval"
 	if c.mixesMethods() || approximate {
 		meaning = fmt.Sprintf("simulated (%s, seed %d)", plural(s.Runs, "1 run", "%d runs"), s.Seed)

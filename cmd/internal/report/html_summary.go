@@ -111,11 +111,10 @@ func (v *pageData) summarizeService(s *firstScreen, service *summary.Service, op
 
 	x := v.explanationOf(service.Target.Name)
 	total, _ := service.Find(model.Downtime)
-	// If nothing is repaired, x explains the failures within a mission: x.At seconds that start with everything up.
-	// Otherwise it explains the steady state. Causes and fixes for the steady state do not fit a reliability result.
+	// x explains either the steady state or, if nothing is repaired, the failures during a mission of x.At seconds.
 	explainsMission := x != nil && x.At > 0
 	if measure == model.Reliability && !explainsMission {
-		return
+		return // the causes and fixes of steady-state downtime do not explain a reliability
 	}
 	// Use the first source of causes that is available. Budget lists the causes of downtime, and Spread holds the
 	// results of a simulation.
@@ -173,16 +172,19 @@ func (v *pageData) causesPanel(heading string, causes []model.Cost, total *model
 func (v *pageData) triggersPanel(causes []model.Cause) *htmlTable {
 	t := &htmlTable{Head: []cell{{Text: "Most frequent causes of outages"}, {}, {Text: "Outages", Class: "right"}}}
 	for _, c := range causes[:min(len(causes), maxScreenCauses)] {
-		if c.Begins.Value < 0.001 { // Begins is the share of the outages that c starts
+		outageShare := c.Begins.Value // the share of the outages that c starts
+		if outageShare < 0.001 {
 			break
 		}
-		cost := model.Cost{Name: c.Name, Cause: c.Kind, Share: c.Begins.Value}
+		// causeTitle takes a row of the table of downtime, so present c as such a row.
+		cost := model.Cost{Name: c.Name, Cause: c.Kind, Share: outageShare}
 		cause := summary.Cause{Cost: cost, Entries: []model.Cost{cost}}
-		share := quantity.Approx(quantity.Significant(100*c.Begins.Value, 2) + " %")
-		if c.Begins.Value > 0.995 { // two digits would round it up to 100
+		share := quantity.Approx(quantity.Significant(100*outageShare, 2) + " %")
+		if outageShare > 0.995 { // two digits would round it up to 100
 			share = quantity.Approx("100 %")
 		}
-		bar := barCell(c.Begins.Value / causes[0].Begins.Value)
+		largestShare := causes[0].Begins.Value
+		bar := barCell(outageShare / largestShare)
 		t.Rows = append(t.Rows, []cell{{Text: v.causeTitle(cause)}, bar, {Text: share, Class: "right"}})
 	}
 	return t
@@ -205,8 +207,9 @@ func (v *pageData) fixesPanel(s *firstScreen, x *model.Explanation, total model.
 	t := &htmlTable{Note: strings.Join(adviceAssumptions(v.Fixes.List, noFlagHint), " ")}
 	amountHead := "Cuts the risk by"
 	for _, fix := range v.Fixes.List {
-		// fix.Saved is in seconds per year, and x.Down is the probability of being down without the fix.
-		share := fix.Saved / model.Year / x.Down
+		savedProbability := fix.Saved / model.Year // fix.Saved is in seconds per year
+		downProbability := x.Down                  // without the fix
+		share := savedProbability / downProbability
 		amount := summary.Percent(share)
 		if isSteadyState := x.At == 0; isSteadyState {
 			var isDowntime bool

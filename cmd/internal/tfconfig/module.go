@@ -16,7 +16,7 @@ type module struct {
 	folder   *folder
 	caller   *instance // nil for the root module
 	callPath string    // the names of the calls that lead to it, such as "app.db"
-	remote   bool      // its code is not the user's own: it was downloaded, or comes from standIns
+	remote   bool      // its code is not the user's own: it was downloaded, or is built into nines (see standIns)
 
 	values map[string]*memoized // variables, locals, outputs, resources and module calls, by address
 }
@@ -78,8 +78,8 @@ func (m *module) lookUp(address string) any {
 
 // output returns the value of the named output of m, or a failure if m does not declare it.
 //
-// The modules in standIns need not declare their outputs. For them, an undeclared output is an unknown value that
-// refers to the module's first resource, or nil if there are no resources.
+// A stand-in, which is a built-in replacement for a registry module, need not declare its outputs. Its undeclared
+// output is an unknown value that refers to the module's first resource, or nil if there are no resources.
 func (m *module) output(name string) any {
 	isDeclared := m.folder.byAddress["output."+name] != nil
 	if isDeclared || !m.folder.isStandIn {
@@ -196,14 +196,18 @@ func (c *Config) countEntries(count any) (entries []entry, unknown any) {
 // further entries, unknown is the value that they depend on, and otherwise nil. A collection that is entirely unknown
 // gets a single entry, whose key and value are unknown.
 func (c *Config) forEachEntries(collection any) (entries []entry, unknown any) {
-	if items, isList := itemsOf(collection); isList {
+	items, isList := itemsOf(collection)
+	_, isObject := collection.(object)
+	switch {
+	case isList:
 		collection = c.toSet(items)
-	} else if _, isObject := collection.(object); !isObject && collection != nil {
-		// The whole collection is unknown. An item of the type moreItems stands for any number of items.
+	case !isObject && collection != nil:
+		// The whole collection is unknown. Replace it with a list that holds only a placeholder for unknown items.
 		collection = []any{moreItems(c.unknown(collection))}
 	}
+	// Separate the placeholders from the known entries.
 	for _, e := range entriesOf(collection) {
-		if isMore(e.value) {
+		if isPlaceholder := isMore(e.value); isPlaceholder {
 			unknown = c.unknown(unknown, e.value)
 		} else {
 			entries = append(entries, e)

@@ -66,31 +66,30 @@ func Quick(s *model.System) bool {
 	return states <= maxStates
 }
 
-// estimateStates estimates the number of states of a set of interacting components. The members of a failover group are
-// tracked individually, and the group also has a state for each choice of its active member. Other identical components
-// are lumped, which means that only the number of them in each state matters.
+// estimateStates estimates the number of states of a set of interacting components. The components of a failover group
+// are tracked individually. Other replicas are lumped: a state records only how many of them are up, down and so on.
 func estimateStates(c *model.Coupled) float64 {
 	states := 1.0
 	inGroup := map[int]bool{}
 	for _, group := range c.Groups {
-		members := c.System.Inside(group) // the components that the group's members and its failover depend on
-		states *= float64(len(members))
-		for _, p := range members {
+		components := c.System.Inside(group)
+		states *= float64(len(components)) // a state also records the active member; assume it can be any component
+		for _, p := range components {
 			inGroup[p] = true
 		}
 	}
 	replicas := map[string]float64{} // counted so far, by the name of the declaration
 	for _, p := range c.Parts {
 		part := &c.System.Parts[p]
-		earlier := 0.0 // the number of earlier identical components that this one is lumped with
+		n := 0.0 // the number of earlier replicas that part is lumped with
 		if !inGroup[p] && part.Kind != model.Domain {
-			earlier = replicas[part.Template]
+			n = replicas[part.Template]
 			replicas[part.Template]++
 		}
-		// n identical components with k states each have (n+k-1 choose n) lumped states. One more multiplies that by
+		// n replicas with k states each have (n+k-1 choose n) lumped states. One more replica multiplies that by
 		// (n+k)/(n+1). For example, three replicas with 2 states each have 2/1 * 3/2 * 4/3 = 4 lumped states.
-		ownStates := float64(len(part.Automaton.States))
-		states *= (earlier + ownStates) / (earlier + 1)
+		k := float64(len(part.Automaton.States))
+		states *= (n + k) / (n + 1)
 	}
 	return states
 }

@@ -70,12 +70,14 @@ func (c *Chain) explore(events []calendarEvent, opts markov.Options) error {
 	if !ok || cache.explored.Effort(key) > effort.Left(c.ctx) {
 		return c.exploreAnew(events, opts)
 	}
-	outer := c.ctx
-	found, err := cache.explored.Get(outer, key, func(ctx context.Context) (exploration, error) {
-		c.ctx = ctx // the cache measures the work through this context
+	original := c.ctx
+	found, err := cache.explored.Get(original, key, func(metered context.Context) (exploration, error) {
+		// The chain is not cached yet. Explore it under the metered context, which counts the work for the cache.
+		c.ctx = metered
 		err := c.exploreAnew(events, opts)
-		c.ctx = outer
-		return c.cacheEntry(err, ctx.Err() != nil)
+		c.ctx = original
+		interrupted := metered.Err() != nil
+		return c.cacheEntry(err, interrupted)
 	})
 	c.Space = found.space
 	c.exceededCap = found.exceededCap
@@ -103,20 +105,19 @@ func (c *Chain) cacheEntry(err error, interrupted bool) (exploration, error) {
 // key returns a key for everything that determines the states and transitions of c. It does not depend on the names of
 // the components or on the rest of the system. ok is false if c cannot be separated from the rest of the system.
 func (c *Chain) key(opts markov.Options) (key memo.Key, ok bool) {
-	// Describe the chain by a subsystem of only its own components and nodes, so identical groups get equal keys.
-	// c.Groups lists the nodes of its standbys and electing quorums.
+	// The key describes a subsystem that has only the components and nodes of c. Extract renumbers these from 0, so
+	// two identical databases get equal keys wherever they are in the model.
 	nodes := nodesWithin(c.Coupled)
-	groups := make([]int, len(c.Groups)) // as indexes into nodes
+	groups := make([]int, len(c.Groups)) // the standbys and electing quorums of c, as indexes into nodes
 	for g, node := range c.Groups {
 		groups[g], ok = slices.BinarySearch(nodes, node)
-		if !ok {
+		if !ok { // the group also depends on a component outside c
 			return key, false
 		}
 	}
 	own := c.System.Extract(c.Parts, nodes, nil)
-	// Give up if the extracted subsystem does not have as many crews and shocks as the chain.
 	if len(own.Crews) != len(c.Crews) || len(own.Shocks) != len(c.Shocks) {
-		return key, false
+		return key, false // the subsystem has other crews or shocks than c, so it does not describe c
 	}
 	ignored := func(owner reflect.Type, field string) bool {
 		// Latencies (Answers) are looked up by name, so names matter if there are any.

@@ -94,12 +94,14 @@ func (d directory) serviceAtClusterHost(host, clientNamespace string) string {
 	name, namespace := labels[len(labels)-2], labels[len(labels)-1]
 	namespaces, known := d[name]
 	isUnambiguous := known && len(namespaces) < 2
+	// A host with two labels, such as "stripe.com", may be on the internet and only share its name with a service.
+	looksInternal := hasSvcSuffix || namespace == clientNamespace
 	switch {
-	case d[name+"."+namespace] != nil: // as some service meshes name their services
+	case d[name+"."+namespace] != nil: // some service meshes report "cart.shop" as the name of the service
 		return name + "." + namespace
-	case namespaces[namespace]:
+	case namespaces[namespace]: // "cart" is known in the namespace "shop"
 		return identity(name, namespace)
-	case isUnambiguous && (hasSvcSuffix || namespace == clientNamespace): // otherwise it may be an internet host
+	case isUnambiguous && looksInternal: // it is not known in "shop", but there is only one "cart"
 		return name
 	}
 	return ""
@@ -122,9 +124,10 @@ func (r *decoder) resolveNames(at model.Pos) {
 	dropped := 0.0
 	for _, c := range calls {
 		mayBeServiceAddress := !c.serverTraced && !c.toStore
-		// The client "user" is a placeholder for callers without traces. If its server were marked as traced, "user"
-		// would later be taken for a real service.
-		if mayBeServiceAddress && c.client != untracedUser {
+		// Service graphs call a client without traces "user". Keep its server unresolved. Resolving marks the server
+		// as traced, and a "user" that calls a traced server is later taken for a real service with that name.
+		fromUntracedUser := c.client == untracedUser
+		if mayBeServiceAddress && !fromUntracedUser {
 			if service := services.serviceAt(c.server, c.client); service != "" {
 				c.server = service
 				c.serverTraced = true

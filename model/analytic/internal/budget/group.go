@@ -27,33 +27,34 @@ type stateCauses struct {
 // last result for g is cached, and is reused if the next target depends on the same members of g.
 func (d *Divider) stateCausesOf(g *structure.Group, needs *model.Needs) *stateCauses {
 	reliance := needs.RelianceOn(g.Coupled)
-	// A member counts as needed directly if its own condition is visible outside the group.
-	for i := range reliance.Direct {
-		reliance.Direct[i] = slices.Contains(g.SeenParts, i) || slices.Contains(g.SeenDomains, i)
+	// A failed member of a standby is not to blame if the standby covers for it, unless the target also needs that
+	// member directly. Assume a direct need for each part whose own condition matters outside the group.
+	for part := range reliance.Direct {
+		mattersOutside := slices.Contains(g.SeenParts, part) || slices.Contains(g.SeenDomains, part)
+		reliance.Direct[part] = mattersOutside
 	}
 	cached := d.causesByGroup[g]
 	if cached != nil && sameReliance(cached.reliance, reliance) {
 		return cached
 	}
-	b := &stateCauses{reliance: reliance, culprits: d.culpritsOfParts(g), causes: make([][]int, len(g.Values))}
-	numbers := map[model.Culprit]int{}
-	for number, culprit := range b.culprits {
-		numbers[culprit] = number
+	blame := &stateCauses{reliance: reliance, culprits: d.culpritsOfParts(g), causes: make([][]int, len(g.Values))}
+	indexOf := map[model.Culprit]int{} // into blame.culprits
+	for i, culprit := range blame.culprits {
+		indexOf[culprit] = i
 	}
-	for i := range b.causes {
-		// Blame lists the causes of downtime in state i. A cause that has no number yet gets the next one.
-		for _, culprit := range g.Blame(g.Chain.State(i), reliance) {
-			number, known := numbers[culprit]
+	for state := range blame.causes {
+		for _, culprit := range g.Blame(g.Chain.State(state), reliance) {
+			i, known := indexOf[culprit]
 			if !known {
-				number = len(b.culprits)
-				numbers[culprit] = number
-				b.culprits = append(b.culprits, culprit)
+				i = len(blame.culprits)
+				indexOf[culprit] = i
+				blame.culprits = append(blame.culprits, culprit)
 			}
-			b.causes[i] = append(b.causes[i], number)
+			blame.causes[state] = append(blame.causes[state], i)
 		}
 	}
-	d.causesByGroup[g] = b
-	return b
+	d.causesByGroup[g] = blame
+	return blame
 }
 
 // culpritsOfParts returns the causes that every group has: the failure of each part of g, and then the detection time
@@ -76,33 +77,37 @@ func sameReliance(a, b *model.Reliance) bool {
 
 // addGroup divides the cost of g among its causes and adds them to tally. A cost is an amount of unavailability.
 //
-// In the decision diagram, g is a single variable. States of its Markov chain that look the same from outside have the
-// same value of that variable. costs holds the cost of each value, and states holds the probability of each state.
-// needs says what the target depends on.
+// The rest of the system sees g as one variable with a few values, such as "up" and "down". Each value covers several
+// states of the group's Markov chain, such as "failing over" and "both members failed". costs holds the cost of each
+// value, and stateProbs holds the probability of each state. needs says what the target depends on.
 //
 // The cost of a value is divided among its states in proportion to their probabilities. The cost of a state is divided
 // equally among its causes. Interchangeable parts get equal amounts.
-func (d *Divider) addGroup(tally *Tally, g *structure.Group, costs, states []float64, needs *model.Needs) {
+func (d *Divider) addGroup(tally *Tally, g *structure.Group, costs, stateProbs []float64, needs *model.Needs) {
 	blame := d.stateCausesOf(g, needs)
 	costByCause := make([]float64, len(blame.culprits))
-	byValue := make([][]float64, len(costs)) // by value and cause: the probability that is blamed on the cause
-	for v := range byValue {
-		byValue[v] = make([]float64, len(costByCause))
+
+	// Divide the probability of each state among its causes. causeProbs[v][cause] sums the states of value v.
+	causeProbs := make([][]float64, len(costs))
+	for v := range causeProbs {
+		causeProbs[v] = make([]float64, len(costByCause))
 	}
 	for state, v := range g.Values {
 		for _, cause := range blame.causes[state] {
-			byValue[v][cause] += states[state] / float64(len(blame.causes[state]))
+			causeProbs[v][cause] += stateProbs[state] / float64(len(blame.causes[state]))
 		}
 	}
-	for v, valueProb := range g.ByValue(states) {
+
+	// A cause that has 30% of the probability of a value gets 30% of its cost.
+	for v, valueProb := range g.ByValue(stateProbs) {
 		if math.IsInf(1/valueProb, 1) { // the value is too unlikely to divide by its probability
 			continue
 		}
 		// Interchangeable parts share their blame equally, both for their failures and for their detection times.
-		failures, detections := byValue[v][:len(g.Parts)], byValue[v][len(g.Parts):]
+		failures, detections := causeProbs[v][:len(g.Parts)], causeProbs[v][len(g.Parts):]
 		g.AverageLumped(func(part int) *float64 { return &failures[part] })
 		g.AverageLumped(func(part int) *float64 { return &detections[part] })
-		for cause, causeProb := range byValue[v] {
+		for cause, causeProb := range causeProbs[v] {
 			costByCause[cause] += causeProb / valueProb * costs[v]
 		}
 	}

@@ -25,7 +25,7 @@ type candidate struct {
 	partsByCopy     [][]int            // the members of each copy of a redundancy group; see splitByGroup
 	blocks          []*structure.Block // the variables of the decision diagram (BDD) that it belongs to
 	needsNewDiagram bool               // a change needs a new BDD, not just new probabilities for blocks
-	weight          float64            // its rank: the sum of its criticalities, including those of domains
+	weight          float64            // estimates how much downtime it causes; the heaviest candidate comes first
 	domains         map[int]bool       // the failure domains that count toward weight
 }
 
@@ -186,8 +186,9 @@ func (s causeShares) sum(events []model.Event) float64 {
 func candidatesBelow(sys *model.System, t model.Target, shares causeShares) []*candidate {
 	list := &candidateList{sys: sys, outsideDiagram: true}
 	needed := map[int]bool{}
-	// Hard leaves out the soft dependencies.
-	for _, part := range withStartParts(sys, partsAndDomains(sys.Hard(), t.Node)) {
+	withoutSoftDependencies := sys.Hard()
+	neededToRun := partsAndDomains(withoutSoftDependencies, t.Node)
+	for _, part := range withStartParts(sys, neededToRun) {
 		needed[part] = true
 		if sys.Parts[part].Kind != model.PlannedWork {
 			b := &structure.Block{Part: part, Deploys: model.None}
@@ -208,10 +209,10 @@ func candidatesBelow(sys *model.System, t model.Target, shares causeShares) []*c
 		}
 	}
 	for k, m := range sys.Maintenances {
-		// Takes lists the components that the maintenance takes out of service.
-		if !m.Inspects && slices.ContainsFunc(m.Takes, func(part int) bool { return needed[part] }) {
-			// The Slots of a maintenance are the parts that represent its work.
-			share := shares.sum(partEvents(sys, m.Slots))
+		takesOutNeeded := !m.Inspects && slices.ContainsFunc(m.Takes, func(part int) bool { return needed[part] })
+		if takesOutNeeded {
+			workParts := m.Slots // each is down during the work on one component
+			share := shares.sum(partEvents(sys, workParts))
 			c := list.add(noPart, structure.WorkEvent(m.Name, m.Pos), m.Name, m.Pos, share)
 			c.maintenances = append(c.maintenances, k)
 		}
@@ -318,12 +319,13 @@ func (f *failureAnalysis) candidates(importance []model.Importance) []*candidate
 			list.add(b, e, e.Name, e.Pos, criticality[e.String()])
 		}
 		for _, part := range b.Parts() {
-			shared := slices.Contains(f.Domains, part) // a failure domain that several submodels share
-			// A shared domain appears in the block of each submodel, and in a block of its own. Count only the latter.
-			hasOwnBlock := shared && b.Group != nil
+			// A failure domain that submodels share appears in the group of each submodel, and in a block of its own.
+			// Skip its copies in the groups, so that it counts only once.
+			shared := slices.Contains(f.Domains, part)
+			isCopyInGroup := shared && b.Group != nil
 			// The solver appends its own parts to those of the user's model, which is Division.Given.
 			addedBySolver := f.Division != nil && part >= len(f.Division.Given.Parts)
-			if addedBySolver || hasOwnBlock || f.Sys.Parts[part].Kind == model.PlannedWork {
+			if addedBySolver || isCopyInGroup || f.Sys.Parts[part].Kind == model.PlannedWork {
 				continue
 			}
 			c := list.addPart(b, part, criticality[structure.PartEvent(f.Sys, part).String()])
@@ -462,12 +464,14 @@ func deploysAllow(d *model.Deploys, how model.Change) bool {
 // always do. Singly applies if m takes out several components at a time. Careful applies if m does not wait for other
 // components to be up, and has others to wait for. No other fix applies.
 func maintenanceAllows(m *model.Maintenance, how model.Change) bool {
+	outAtOnce := m.Together
 	switch how {
 	case model.Singly:
-		return m.Together > 1 // it takes out several components at a time
+		return outAtOnce > 1
 	case model.Careful:
-		// It does not wait for other components to be up, and there are others to wait for.
-		return m.Anyway && len(m.Takes) > m.Together
+		waitsForOthers := !m.Anyway
+		hasOthers := len(m.Takes) > outAtOnce
+		return !waitsForOthers && hasOthers
 	}
 	return how == model.HalfRepair || how == model.HalfOften
 }

@@ -151,23 +151,24 @@ func (e *events) describeCuts(sets [][]int) []model.Cut {
 // failedShare returns the share of the requests that fail when exactly the events in set have happened and no message
 // is lost.
 func (e *events) failedShare(set ...basicEvent) float64 {
-	// On the first call, set up e.allWorkingVars, the probabilities of the Boolean variables while nothing has failed
-	// and no message is lost. e.givenWeights evaluates the diagram with such probabilities.
+	// The result is the probability that a request fails, with the variables of the decision diagram set to match the
+	// events. Start from the state in which everything works, which the first call calculates.
 	if e.givenWeights == nil {
 		const lossFactor = 0 // multiplies the probability of each lost message
 		e.allWorkingVars = e.Vars(e.CoinsLosing(lossFactor), structure.Perfect)
 		e.givenWeights = e.M.Weigh(e.allWorkingVars)
 	}
 	vars := slices.Clone(e.allWorkingVars)
-	last := 0
-	// Overwrite the variables of each failed block. They begin at the index First.
+	deepestChanged := 0
 	for _, x := range set {
-		copy(vars[x.block.First:], structure.Encode(e.valuesGiven(x)))
-		last = max(last, x.block.First)
+		firstVariable := x.block.First // the variables of a block are consecutive
+		copy(vars[firstVariable:], structure.Encode(e.valuesGiven(x)))
+		deepestChanged = max(deepestChanged, firstVariable)
 	}
-	// Recalculate the diagram only down to the last variable that this call or the previous call has changed.
-	e.givenWeights.Change(vars, max(last, e.lastChangedVar))
-	e.lastChangedVar = last
+	// e.givenWeights still holds the results of the previous call. They stay valid for the part of the diagram that is
+	// below the changes of both calls.
+	e.givenWeights.Change(vars, max(deepestChanged, e.lastChangedVar))
+	e.lastChangedVar = deepestChanged
 	return min(e.givenWeights.Prob(e.success).Q, 1) // rounding may push the probability above 1
 }
 
@@ -228,13 +229,16 @@ func (e *events) singlePointsWithoutRates() []model.Single { return e.singlePoin
 // singleCuts returns the cut sets of one event. It leaves out the events that represent several failures among
 // identical components.
 func (e *events) singleCuts(sets *bdd.Families) bdd.Family {
+	// choices[i].Values lists the values of block i that a cut set may contain. In a block that counts identical
+	// components, one value can mean "two replicas are down". Hide such values by replacing them with noFailure.
+	const noFailure = 0
 	choices := slices.Clone(e.choices)
 	for i, b := range e.blocks {
 		choices[i].Values = slices.Clone(choices[i].Values)
 		for k, v := range choices[i].Values {
-			needsSeveralFailures := v > 0 && b.Population != nil && b.Population.FailuresFor(v) > 1
+			needsSeveralFailures := v > noFailure && b.Population != nil && b.Population.FailuresFor(v) > 1
 			if needsSeveralFailures {
-				choices[i].Values[k] = 0 // 0 means no failure, so this hides the event
+				choices[i].Values[k] = noFailure
 			}
 		}
 	}
@@ -262,6 +266,7 @@ func (e *events) addPaths(c *model.Cuts, opts Options) {
 		for _, i := range set {
 			b := e.blocks[i]
 			working = append(working, basicEvent{block: b, values: []int{0}})
+			// The blocks of a path work, but the result names each by its failure event, with that event's probability.
 			failure := e.subject(b)
 			failure.Probability = structure.Failed(e.pi(b))
 			path.Parts = append(path.Parts, failure)

@@ -10,7 +10,8 @@ import (
 )
 
 // This file calculates how often each [structure.Block] takes the target down. A block is an independent random
-// variable, such as the condition of one component or the state of a group of interacting components.
+// variable, such as the condition of one component or the state of a group of interacting components. An outage begins
+// when one block moves to another value, such as from up to down, while the other blocks cannot make up for it.
 
 // An outageFrequency holds how often per second a block takes the target down, by cause (Barlow and Proschan, 1975).
 // The key anyCause holds the total.
@@ -67,35 +68,37 @@ func (f *failureAnalysis) frequencies() (byBlock map[*structure.Block]outageFreq
 	return byBlock, total
 }
 
-// addOutagesWithinScenarios adds to byBlock the outages per second that begin while the scenario stays the same. The
-// result is the weighted mean over f.scenarios (see [failureAnalysis]). It leaves out populations.
+// addOutagesWithinScenarios adds to byBlock the outages per second that begin within a scenario, such as the time
+// between two maintenance windows. It takes the weighted mean over f.scenarios. It leaves out populations.
 func (f *failureAnalysis) addOutagesWithinScenarios(byBlock map[*structure.Block]outageFrequency) {
-	moves := map[*structure.Block]ratesByCause{} // the entries of groups are replaced in each scenario
-	// flows holds the transition rates of each group's Markov chain. Flows.Under multiplies them by the probabilities
-	// of the states, which gives frequencies.
-	flows := map[*structure.Block]*structure.Flows[causedMove]{}
+	// A single component moves equally often in every scenario. The moves of a group depend on the probabilities of
+	// its states, so keep only its transition rates for now.
+	moves := map[*structure.Block]ratesByCause{}
+	groupRates := map[*structure.Block]*structure.Flows[causedMove]{}
 	for _, b := range f.blocks {
 		if b.Group != nil {
-			flows[b] = flowsOf(b.Group)
+			groupRates[b] = flowsOf(b.Group)
 		} else if b.Population == nil {
 			moves[b] = f.movesOf(b)
 		}
 	}
 	for _, s := range f.scenarios {
-		jumps := map[*structure.Block]ratesByCause{} // transitions on fixed dates, such as the start of maintenance
-		for b, flow := range flows {
-			if leaving := s.Leaving[b.Group]; leaving != nil {
-				// The scenario is a time in the group's maintenance calendar, and leaving holds the probability of each
-				// state at that time. (An inspected component has other weights; see Group.InspectedAt.)
-				moves[b] = flow.Under(leaving)
+		movesOnDates := map[*structure.Block]ratesByCause{} // such as the start of maintenance
+		for b, rates := range groupRates {
+			// The frequency of a move is its rate times the probability of the state that it leaves.
+			g := b.Group
+			if stateProbs := s.Leaving[g]; stateProbs != nil {
+				// s is a time in the maintenance calendar of g, and addOutagesOnDates counts the moves on dates.
+				// For an inspected component, stateProbs holds adjusted weights; see Group.InspectedAt.
+				moves[b] = rates.Under(stateProbs)
 			} else {
-				// The group is in its steady state, so its jumps count here too.
-				moves[b] = flow.Under(b.Group.Steady)
-				jumps[b] = jumpsOf(b.Group, b.Group.Shifted)
+				// The scenarios do not follow the calendar of g, so average over it, including the moves on dates.
+				moves[b] = rates.Under(g.Steady)
+				movesOnDates[b] = jumpsOf(g, g.Shifted)
 			}
 		}
 		f.addOutages(byBlock, s.Weights, s.Weight, moves)
-		f.addOutages(byBlock, s.Weights, s.Weight, jumps)
+		f.addOutages(byBlock, s.Weights, s.Weight, movesOnDates)
 	}
 }
 
@@ -122,16 +125,18 @@ func (f *failureAnalysis) addOutages(byBlock map[*structure.Block]outageFrequenc
 	if len(moves) == 0 {
 		return
 	}
-	// Visit each node x at which a path through the decision diagram enters a block. The probability of reaching that
-	// node is x.Reach.
-	w.Entries(f.target.Up, func(x bdd.Entry) {
-		firstVariable := x.Group
+	// The target's decision diagram tests one block after another. A block can have several entry nodes, depending on
+	// the values of the blocks above it. A move of the block takes the target down if the blocks above lead to an
+	// entry, and the blocks below keep the target up before the move but not after it.
+	w.Entries(f.target.Up, func(entry bdd.Entry) {
+		firstVariable := entry.Group
 		b := f.BlockOf[firstVariable]
-		given := f.Cases(x.Func, b, nil) // given[v] is the diagram below x if b has the value v
+		reachProbability := entry.Reach
+		upGiven := f.Cases(entry.Func, b, nil) // by value of b: whether the target is up, given the blocks below
 		for i, m := range moves[b].Keys {
 			frequency := moves[b].Totals[i]
-			takesDown := w.Diff(given[m.from], given[m.to]) // the probability of being up before and down after
-			byBlock[b].add(m.cause, weight*x.Reach*frequency*takesDown)
+			takesDown := w.Diff(upGiven[m.from], upGiven[m.to]) // the probability of being up before and down after
+			byBlock[b].add(m.cause, weight*reachProbability*frequency*takesDown)
 		}
 	})
 }
@@ -158,21 +163,21 @@ func (f outageFrequency) averageLumped(g *structure.Group) {
 // frequencyOfMember returns the outage frequency due to one member of b, a population of identical components. The
 // member is in the section s, which holds the members in one failure domain.
 func (f *failureAnalysis) frequencyOfMember(b *structure.Block, s structure.Section) outageFrequency {
-	// The member matters only while nothing else takes its section down. s.Spared is true in those states.
+	// The member matters only while its section is spared, that is, not down because of its domain or another part.
 	upAndSpared := f.M.And(f.target.Up, s.Spared)
 	memberPi := f.average.Pi(b.Member()) // the probability of each value of one member
-	// A failure of the member takes the target down with the probability loses. If the target is not monotone in the
-	// member, a recovery can take it down too. That has the probability gains.
-	loses, gains := f.Swings(f.weights, upAndSpared, b, memberPi)
+	// Find the probabilities that a failure and a recovery of the member take the target down. The second is 0 unless
+	// a failure can help the target, as it can under a `not`.
+	downByFailure, downByRecovery := f.Swings(f.weights, upAndSpared, b, memberPi)
 	frequency := outageFrequency{}
 	moves := f.movesOf(b.Member())
+	const working = 0 // the value of a member that has not failed
 	for i, m := range moves.Keys {
-		// Value 0 means that the member works, so a move from 0 is a failure and a move to 0 is a recovery.
 		switch {
-		case m.from == 0:
-			frequency.add(m.cause, moves.Totals[i]*loses)
-		case m.to == 0:
-			frequency.add(m.cause, moves.Totals[i]*gains)
+		case m.from == working:
+			frequency.add(m.cause, moves.Totals[i]*downByFailure)
+		case m.to == working:
+			frequency.add(m.cause, moves.Totals[i]*downByRecovery)
 		}
 	}
 	return frequency

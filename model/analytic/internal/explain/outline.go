@@ -31,9 +31,10 @@ const waitingShare = 0.25
 func Outline(ctx context.Context, whole *model.System, targets []model.Target, at float64,
 	opts Options) ([]model.Explanation, error) {
 	o := &outliner{ctx: ctx, opts: opts, missionTime: at, original: ForRequirement(whole, opts.Asked)}
-	// Timeless removes all dependence on the length of outages and the time of the week. Hard removes soft
-	// dependencies.
-	o.independent, o.added = independentSystem(structure.Timeless(o.original).Hard())
+	// The system itself cannot be solved. Use a version whose components fail independently, which has the same cut
+	// sets. First remove the soft dependencies, and all dependence on the length of outages and the time of the week.
+	simplified := structure.Timeless(o.original).Hard()
+	o.independent, o.added = independentSystem(simplified)
 	outlines, err := o.inOneDiagram(targets)
 	if !structure.IsLimit(err) {
 		return outlines, err
@@ -62,7 +63,7 @@ type outliner struct {
 	opts        Options
 	missionTime float64            // the length of the mission in seconds
 	original    *model.System      // the system as it is
-	independent *model.System      // see independentSystem
+	independent *model.System      // a version of it whose components fail independently; see independentSystem
 	added       map[int]*addedPart // the components that represent failovers and shocks in the independent system
 }
 
@@ -167,27 +168,30 @@ func (o *outliner) withoutDiagram(t model.Target) model.Explanation {
 	return x
 }
 
-// withoutTolerated hides the failures that are always so short that t tolerates them. The argument affected is the
-// Boolean function that is true when some requests fail. The result is the same function with those components and
-// failovers fixed as working.
+// withoutTolerated hides the failures that are always so short that t tolerates them, such as a failover of 30 seconds
+// behind `tolerates 1m`. The argument affected is the Boolean function that is true when some requests fail. The result
+// is the same function with those components and failovers fixed as working.
 func (o *outliner) withoutTolerated(t model.Target, f *failureAnalysis, affected bdd.Ref) bdd.Ref {
 	if o.original.Timeless() { // nothing depends on the length of an outage
 		return affected
 	}
 	times := toleratedTimes(o.original, t)
-	working := map[int]bool{} // the first variable of a block is true if nothing in the block has failed
+	working := map[int]bool{} // the variables to fix as true
 	for _, b := range f.blocks {
-		var tolerated, longest float64
-		switch added := o.added[b.Part]; {
-		case added == nil && b.Part != model.None: // a component of the model
+		added := o.added[b.Part]
+		isComponent := added == nil && b.Part != model.None
+		isFailover := added != nil && added.shock == nil
+		var tolerated, longest float64 // the outage of b that t tolerates, and the longest that can occur, in seconds
+		switch {
+		case isComponent:
 			tolerated = times.ofPart[b.Part]
 			longest = longestOutage(o.original, b.Part)
-		case added != nil && added.shock == nil: // the failovers of a group
+		case isFailover:
 			tolerated = times.ofNode[added.node]
 			longest = longestFailover(o.original, added.node)
 		}
 		if tolerated > 0 && longest <= tolerated {
-			working[b.First] = true
+			working[b.First] = true // the first variable of a block means that nothing in it has failed
 		}
 	}
 	return f.M.Restrict(affected, working)

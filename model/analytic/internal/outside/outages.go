@@ -67,8 +67,8 @@ func OutagesOf(ctx context.Context, d *cells.Division, node int, limits structur
 		return nil, fmt.Errorf("%w: %s", markov.ErrSize, root.Name)
 	}
 	complete, _ := t.Find(model.CompleteOutages)
-	down := l.Unless(l.Situations[0], t.Up, t.Serving) // P(not Up) and P(not Serving)
-	inAnyOutage, inCompleteOutage := down[0], down[1]
+	probFalse := l.Unless(l.Situations[0], t.Up, t.Serving) // for each of the two functions
+	inAnyOutage, inCompleteOutage := probFalse[0], probFalse[1]
 	o := &Outages{
 		Lost:     lost.Value,
 		Any:      Spell{Share: inAnyOutage, Rate: outages.Value / model.Year},
@@ -150,12 +150,19 @@ func (o *Outages) shareOfOutagesOlderThan(span float64, times ...float64) (older
 		return older, rough, err
 	}
 	down := o.Complete.Share
-	scale := min(down, o.Complete.Rate*span) // much smaller probabilities are neglected
-	older, rough, err = twoTimeFunction(o.solution, o.solution.Targets[0].Serving, times, scale)
-	// So far, older holds the two-time function C. C also counts the cases in which the two times fall in unrelated
-	// outages: C = older + (down-older)*down. Solve that equation for older.
+	// An outage that ends within span seconds lasts at most span, so such outages take at most Rate*span of the time.
+	// Probabilities far below that are neglected.
+	scale := min(down, o.Complete.Rate*span)
+	downTwice, rough, err := twoTimeFunction(o.solution, o.solution.Targets[0].Serving, times, scale)
+	// downTwice is the probability of being down at two moments that are times[k] apart. Either one outage covers both
+	// moments, or the first outage has ended and the subsystem happens to be down again:
+	//
+	//	downTwice = older + (down-older)*down
+	//
+	// Solve this for older, in place.
+	older = downTwice
 	for k := range older {
-		older[k] = max(0, older[k]-down*down) / (1 - down)
+		older[k] = max(0, downTwice[k]-down*down) / (1 - down)
 	}
 	return older, rough, err
 }
@@ -165,22 +172,24 @@ func (o *Outages) shareOfOutagesOlderThan(span float64, times ...float64) (older
 //
 // A blackout lasts for the repair of the domain and then for a recovery. Both times are taken to be exponential.
 func (o *Outages) addBlackouts(times, older, rough []float64) {
-	// Scale the other outages so that the frequencies of both kinds add up to the total.
+	// Scale the other outages so that they and the blackouts together have the frequency of all outages.
 	others := o.withoutBlackouts.Complete
-	scale := max(0, o.Complete.Rate-o.blackout.Rate) / others.Rate
+	othersFactor := max(0, o.Complete.Rate-o.blackout.Rate) / others.Rate
 
-	// The recovery accounts for the downtime that neither the other outages nor the repairs explain.
+	// repair and recovery are the mean lengths in seconds of the two stages of a blackout. The recovery is not known
+	// directly, so it gets the downtime that neither the other outages nor the repairs explain.
 	repair := o.blackout.Share / o.blackout.Rate
-	unexplained := max(0, o.Complete.Share-scale*others.Share-o.blackout.Share)
+	unexplained := max(0, o.Complete.Share-othersFactor*others.Share-o.blackout.Share)
 	recovery := unexplained/o.blackout.Rate + 1e-9*repair // the small term keeps the mean positive
 	for k, t := range times {
-		// left is the mean time that remains of a blackout after t: the integral, from t on, of the survival function
-		// of a sum of two exponential times. The formula needs recovery != repair.
-		left := (repair*repair*math.Exp(-t/repair) - recovery*recovery*math.Exp(-t/recovery)) / (repair - recovery)
-		older[k] = scale*older[k] + o.blackout.Rate*left
-		// The effect of the assumed shape is the difference from a single exponential time with the same mean.
-		leftIfExponential := (repair + recovery) * math.Exp(-t/(repair+recovery))
-		rough[k] = scale*rough[k] + o.blackout.Rate*math.Abs(leftIfExponential-left)
+		// excess is E[max(0, T-t)], the mean time by which a blackout of length T outlasts t. This formula is for a sum
+		// of two exponential times, and needs recovery != repair.
+		excess := (repair*repair*math.Exp(-t/repair) - recovery*recovery*math.Exp(-t/recovery)) / (repair - recovery)
+		older[k] = othersFactor*older[k] + o.blackout.Rate*excess
+		// The distribution of T is only assumed. To see how much that matters, compare with a single exponential time
+		// that has the same mean, and count the difference as approximate.
+		excessIfExponential := (repair + recovery) * math.Exp(-t/(repair+recovery))
+		rough[k] = othersFactor*rough[k] + o.blackout.Rate*math.Abs(excessIfExponential-excess)
 	}
 }
 
@@ -218,16 +227,19 @@ func (o *Outages) Outlasting(law dist.Law) (Spell, error) {
 	if left.Rate <= 0 || left.Share <= 0 {
 		return Spell{}, nil
 	}
-	// Estimate the error from the approximate portion. Use the first sample time that reaches the mean delay.
+	// Add the error of the approximate portion, rough, at the first sample time that reaches the mean delay. That error
+	// is a share of time. Divide it by the sample time to get a rate, and compare it with the rate of the result.
 	k, _ := slices.BinarySearch(times[:len(times)-1], law.Mean())
-	o.Error += roughError * rough[k] / times[k] / left.Rate
+	rateError := roughError * rough[k] / times[k]
+	o.Error += rateError / left.Rate
 	return left, nil
 }
 
 // remainingAfterDelay returns what remains of outages after a delay drawn from law. share is the share of time spent in
 // all outages, and older[k] is the share spent in outages older than times[k].
 func remainingAfterDelay(share float64, law dist.Law, times, older []float64) Spell {
-	// Integrate in small steps. Assume that older falls exponentially between two consecutive times.
+	// Integrate over the age of an outage in small steps. Assume that older falls exponentially between two
+	// consecutive times.
 	const steps = 9
 	left := Spell{Share: share}
 	for k := range len(times) - 1 {
@@ -236,12 +248,16 @@ func remainingAfterDelay(share float64, law dist.Law, times, older []float64) Sp
 		age := times[k]
 		olderThanAge := older[k]
 		for i := 0; i < steps && olderThanAge > 0; i++ {
-			// inStep is the share of time spent in outages whose age is in this step.
+			// inStep is the share of time spent in outages whose age is between age and age+step.
 			inStep := olderThanAge - olderThanAge*decayPerStep
-			// That time does not count if the delay is still running.
-			left.Share -= inStep * law.Survival(age+step/2)
-			// inStep/step is how often an outage reaches this age. It outlasts a delay that ends in this step.
-			left.Rate += inStep / step * (law.Survival(age) - law.Survival(age+step))
+			// That time is hidden if the delay is still running.
+			stillDelayed := law.Survival(age + step/2)
+			left.Share -= inStep * stillDelayed
+			// Each outage that reaches this age spends about step seconds in it, which gives the rate of such outages.
+			// One of them becomes visible if its delay ends now.
+			reachRate := inStep / step
+			delayEnds := law.Survival(age) - law.Survival(age+step)
+			left.Rate += reachRate * delayEnds
 			age += step
 			olderThanAge *= decayPerStep
 		}
@@ -249,15 +265,16 @@ func remainingAfterDelay(share float64, law dist.Law, times, older []float64) Sp
 	return left
 }
 
-// ShortAndLong splits outages into a short and a long kind, each with exponential durations. It splits the outages in
-// left, which must be what remains of o's outages after a delay. The argument after is that delay in seconds.
+// ShortAndLong splits the outages in left into a short and a long kind, each with exponential durations. left must be
+// what remains of o's outages once the first `after` seconds of each are hidden; see [Outages.Outlasting].
 //
-// The long kind is fitted to the two-time function at three and six times the mean duration. If no split fits,
-// ShortAndLong returns a slice with only left. It returns nil if left has no outages.
+// If no split fits, ShortAndLong returns a slice with only left. It returns nil if left has no outages.
 func (o *Outages) ShortAndLong(left Spell, after float64) ([]Spell, error) {
 	if left.Share == 0 || left.Rate == 0 {
 		return nil, nil
 	}
+	// Assume that only long outages outlast three mean durations. Fit them to the share of outages that are older than
+	// three and six mean durations.
 	step := 3 * left.Share / left.Rate
 	older, _, err := o.shareOfOutagesOlderThan(step, after, after+step, after+2*step)
 	if err != nil {
@@ -267,8 +284,11 @@ func (o *Outages) ShortAndLong(left Spell, after float64) ([]Spell, error) {
 	if positiveAndFalling := 0 < second && second < first; !positiveAndFalling {
 		return []Spell{left}, nil // no exponential fits
 	}
-	// Extend the exponential through first and second back to the start, and scale it to left.
-	share := first * first / second * left.Share / atStart
+	// The share of the long outages shrinks by the factor first/second in each step. Go back one step from first to
+	// find their share at the start. Then scale it, because atStart only approximates left.Share.
+	longAtStart := first * first / second
+	share := longAtStart * left.Share / atStart
+	// The rate is the share divided by the mean duration, which is step / log(first/second).
 	long := Spell{Share: share, Rate: share * math.Log(first/second) / step}
 	short := left.Minus(long)
 	const negligible = 1e-3
