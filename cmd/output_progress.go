@@ -215,10 +215,10 @@ func (r stoppingRule) secondsLeft(now analyze.SimulationProgress) float64 {
 	if r.time > 0 {
 		left = (r.time - now.Elapsed).Seconds()
 	}
-	if now.Done > now.Before {
-		// now.Done is the finished share of the runs, and now.Before is the share that came from a checkpoint. Assume
-		// that the remaining runs go as fast as the runs of this process.
-		doneHere, remaining := now.Done-now.Before, 1-now.Done
+	// The runs that came from a checkpoint took none of the elapsed time, so they do not count toward the speed.
+	done, fromCheckpoint := now.Done, now.Before // as shares of all runs
+	if done > fromCheckpoint {
+		doneHere, remaining := done-fromCheckpoint, 1-done
 		extrapolated := time.Duration(float64(now.Elapsed) * remaining / doneHere)
 		left = min(left, extrapolated.Seconds())
 	}

@@ -60,9 +60,13 @@ func hasRepairTime(c syntax.Clause) bool {
 // failover time takeover, unless takeover is bothActive. The result is nil if the component is unused or is a node of
 // a network.
 //
-// A component that appears only in lists such as `any of db, cache` becomes the array db[2]. Otherwise the pair
-// replaces each use, either directly or under a new name. Crews and shocks that name the component then apply to both
-// replicas.
+// The edits take the first of these forms that fits:
+//
+//   - If db appears only in lists such as `any of db, cache`, its declaration becomes the array db[2].
+//   - If db is used once and needs no failover, that use becomes `any of db x 2`.
+//   - Otherwise a new statement declares db-pair, and each use of db becomes db-pair.
+//
+// Crews and shocks that name the component then apply to both replicas.
 func (t *Text) pairEdits(c *syntax.Component, takeover string) []model.Edit {
 	name, _ := t.index().At(c.Pos.Filename, c.Name.Pos.Line, c.Name.Pos.Column)
 	if name == nil {
@@ -78,6 +82,7 @@ func (t *Text) pairEdits(c *syntax.Component, takeover string) []model.Edit {
 		return append(insert(c.Name.EndPos, "[2]"), t.replaceByArray(c.Place)...)
 	}
 
+	// A component that only the failovers of a standby need does not get a failover of its own.
 	if everyUse(uses, func(u use) bool { return u.forFailoverOnly }) {
 		takeover = bothActive
 	}

@@ -128,8 +128,9 @@ func unitSize(name string) *big.Rat {
 	return syntax.Units[i].Worth()
 }
 
-// badShareSource returns the quantities to edit in order to change a share of bad deploys. Normally that is just the
-// given quantity. If the quantity names a param that has no other purpose, it returns the param's value and range.
+// badShareSource returns the quantities to edit in order to change bad, the share of a service's deploys that are bad.
+// Normally that is bad itself. But bad may name a param that is used only for such shares. The result is then the value
+// in the param's declaration, and the bounds of its range if it has one.
 func (t *Text) badShareSource(bad syntax.Quantity) []syntax.Quantity {
 	ref, ok := bad.(*syntax.Name)
 	if !ok {
@@ -194,16 +195,17 @@ func (t *Text) halfAsOften(m *syntax.Maintenance) []model.Edit {
 		return insert(at.Pos, "every 2w ")
 	}
 	// The parser turns a rate such as `3/y` into the period 1 / (3/y). The "1 /" is not in the source, so the quotient
-	// has the same span as its divisor Y.
-	inverse, isBinary := m.Every.(*syntax.Binary)
-	writtenAsRate := isBinary && inverse.Y.Extent() == at
+	// has the same span as its divisor. That tells a rate from a division that the user wrote.
+	quotient, isBinary := m.Every.(*syntax.Binary)
+	writtenAsRate := isBinary && quotient.Y.Extent() == at
 	if !writtenAsRate {
 		return t.scaleEdits(double, m.Every)
 	}
-	period := "2 / (" + t.sourceOf(inverse) + ")" // the source text is the rate, so this gives `2 / (3/y)`
+	rate := quotient.Y
+	period := "2 / (" + t.sourceOf(rate) + ")" // `3/y` becomes `every 2 / (3/y)`
 	// A rate of one per unit has a simpler form: `1/w` becomes `every 2w`.
-	if rate, ok := inverse.Y.(*syntax.Per); ok && rate.Count == "" && t.sourceOf(rate.X) == "1" {
-		period = "2" + rate.Unit.Text
+	if per, ok := rate.(*syntax.Per); ok && per.Count == "" && t.sourceOf(per.X) == "1" {
+		period = "2" + per.Unit.Text
 	}
 	return []model.Edit{{At: at.ModelPos(), Text: "every " + period}}
 }

@@ -255,8 +255,8 @@ func (a *Analyzer) summarizeExplained(ctx context.Context, e *Explained, all boo
 		if x.Down > allowed {
 			e.MissesSLO = true
 		}
-		// Only a simulation finds Spread, the distribution of the yearly downtime.
-		if simulated := x.Spread != nil; !simulated {
+		simulated := x.Spread != nil // only a simulation finds this distribution of the yearly downtime
+		if !simulated {
 			solved = append(solved, x.Target.Name)
 		}
 	}
@@ -331,9 +331,9 @@ func copyMeasures(to, from *model.Result, measures []model.Measure) {
 			continue
 		}
 		reason := absence.Reason
-		// Limit means that the solver gave up on the whole result. Here only m is missing, so use a reason that applies
-		// to single measures.
-		if absence.Limit {
+		// A reason such as a timeout says that the whole result is missing. In the destination only m is missing,
+		// so use a reason that applies to a single measure.
+		if wholeResultMissing := absence.Limit; wholeResultMissing {
 			reason = model.TooManyStates
 		}
 		// Clip makes append copy the slice, which other copies of the result may share.

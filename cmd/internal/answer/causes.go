@@ -40,7 +40,8 @@ func targetsForCauses(sys *model.System, names []string) []string {
 func lacksCauses(sys *model.System, r *model.Result) bool {
 	down, known := r.Find(model.Unavailability)
 	hasDowntime := known && down.Value > 0
-	return r.Budget == nil && hasDowntime && isRepaired(sys, r.Target)
+	hasCauses := r.Budget != nil
+	return hasDowntime && !hasCauses && isRepaired(sys, r.Target)
 }
 
 // isRepaired reports whether everything that a target depends on has a repair time, so that it has a yearly downtime.
@@ -82,22 +83,24 @@ func (a *Answer) completeCauses(ctx context.Context, sys *model.System, opts mon
 // reports false and leaves r alone if there are no causes, if the downtime of r is unknown, or if the two downtimes
 // differ by more than a factor of 2.
 func takeCauses(r, simulated *model.Result) bool {
+	causes := simulated.Budget
 	down, known := r.Find(model.Unavailability)
-	if simulated.Budget == nil || !known {
+	if causes == nil || !known {
 		return false
 	}
 	const maxRatio = 2 // between the two downtimes, in either direction
-	seen, _ := simulated.Find(model.Unavailability)
-	if seen.Value*maxRatio < down.Value || seen.Value > maxRatio*down.Value {
+	simulatedDown, _ := simulated.Find(model.Unavailability)
+	if simulatedDown.Value*maxRatio < down.Value || simulatedDown.Value > maxRatio*down.Value {
 		return false // The simulation must have missed a main cause.
 	}
-	r.Budget = slices.Clone(simulated.Budget)
+	r.Budget = slices.Clone(causes)
 	for i := range r.Budget {
-		c := &r.Budget[i]
-		// Convert the cause's share to seconds per year, and widen its interval to include the new value.
-		c.Down = c.Share * down.Value * r.Target.Year()
-		c.Low = min(c.Low, c.Down)
-		c.High = max(c.High, c.Down)
+		// Give each cause its share of the downtime of r, in seconds per year. Widen its confidence interval to include
+		// that value.
+		cause := &r.Budget[i]
+		cause.Down = cause.Share * down.Value * r.Target.Year()
+		cause.Low = min(cause.Low, cause.Down)
+		cause.High = max(cause.High, cause.Down)
 	}
 	r.Absent = withoutCauses(r.Absent)
 	return true

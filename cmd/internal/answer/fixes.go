@@ -48,9 +48,10 @@ func CompleteFixes(
 		x.Open = nil // No fix prevents that.
 		return
 	}
-	// The solver may have missed helpful fixes in two ways. It may have stopped before it tried them all.
-	stoppedEarly := x.Untried > 0 && countHelpful(x) < enoughFixes
-	// Or, if its result is approximate, it may have dropped the fixes that it could not evaluate.
+	// If too few fixes help, the solver may have missed some. It may have stopped before it tried them all.
+	hasUntriedFixes := x.Untried > 0 // Untried is the share of the downtime that they could save.
+	stoppedEarly := hasUntriedFixes && countHelpful(x) < enoughFixes
+	// A solver with an approximate result may also have dropped the fixes that it could not evaluate.
 	mayHaveDropped := x.Open == nil && !isExact(&x.Result) && countHelpful(x) < wantedFixes
 	if stoppedEarly || mayHaveDropped {
 		x.Open = append(x.Open, untriedFixes(ctx, sys, x, opts)...)
@@ -116,32 +117,36 @@ type rater struct {
 // the downtime that a skipped fix is likely to save.
 func (r *rater) rateOpenFixes() {
 	x := r.explained
+	causes := x.Budget // the causes of downtime
 	candidates := slices.Clone(x.Open)
-	model.RankByCauses(candidates, x.Budget) // Budget holds the causes of downtime
+	model.RankByCauses(candidates, causes)
 	x.Open = nil
-	fixesLeft, softeningsLeft := r.effort.Fixes, maxSoftenings // how many more may be rated
-	var unclear []model.Improvement                            // fixes whose saving is within the simulation's noise
+
+	// Rating is slow, so only a few fixes are rated. Fixes that soften a dependency have a quota of their own.
+	fixQuota, softeningQuota := r.effort.Fixes, maxSoftenings
+	var unclear []model.Improvement // fixes whose saving is within the simulation's noise
 	for i, fix := range candidates {
 		if r.opts.FixProgress != nil {
 			r.opts.FixProgress(x.Target.Name, i, len(candidates))
 		}
-		likely := fix.LikelySaving(x.Budget)
+		likelySaving := fix.LikelySaving(causes) // as a share of the downtime
 		softens := fix.Change.Softens()
-		quota := &fixesLeft
+		quota := &fixQuota
 		if softens {
-			quota = &softeningsLeft
+			quota = &softeningQuota
 		}
-		if !isPromising(x, fix, likely) || *quota == 0 || r.ctx.Err() != nil {
+		skip := !isPromising(x, fix, likelySaving) || *quota == 0 || r.ctx.Err() != nil
+		if skip {
 			if !softens {
-				x.Untried = max(x.Untried, likely)
+				x.Untried = max(x.Untried, likelySaving)
 			}
 			continue
 		}
 		*quota--
 		rated := r.rate(&fix)
 		switch {
-		case !rated && r.ctx.Err() != nil:
-			x.Untried = max(x.Untried, likely)
+		case !rated && r.ctx.Err() != nil: // The rating was interrupted, so the fix counts as untried.
+			x.Untried = max(x.Untried, likelySaving)
 		case !rated:
 			x.Open = append(x.Open, fix)
 		case fix.WithinNoise():
@@ -169,28 +174,25 @@ func (r *rater) addUnclear(unclear []model.Improvement) {
 	}
 }
 
-// isPromising reports whether a fix is worth rating. likely is the share of the downtime that it is likely to save.
-// The first of these rules that applies decides:
-//
-//   - If x has no causes of downtime, every fix is promising.
-//   - A fix that softens a dependency must save at least 2 %.
-//   - If fewer than two fixes of x help, every fix is promising.
-//   - If two help, the fix must save at least 2 %.
-//   - Otherwise it must save more than the third improvement of x.
-func isPromising(x *model.Explanation, fix model.Improvement, likely float64) bool {
-	switch found := countHelpful(x); {
-	case x.Budget == nil: // the likely saving is unknown
+// isPromising reports whether a fix is worth rating. likelySaving is the share of the downtime that the fix is likely
+// to save. The more helpful fixes x has already, the larger that share must be.
+func isPromising(x *model.Explanation, fix model.Improvement, likelySaving float64) bool {
+	hasCauses := x.Budget != nil
+	switch helpful := countHelpful(x); {
+	case !hasCauses: // Without the causes of downtime, the likely saving is unknown.
 		return true
 	case fix.Change.Softens():
-		return likely >= leastLikelySaving
-	case found < wantedFixes:
+		return likelySaving >= leastLikelySaving
+	case helpful < wantedFixes:
 		return true
-	case found < enoughFixes:
-		return likely >= leastLikelySaving
+	case helpful < enoughFixes:
+		return likelySaving >= leastLikelySaving
 	}
-	// Enough fixes help already. This one must beat the last of them.
-	lastSaving := x.Improvements[enoughFixes-1].Saved / model.Year // as an unavailability
-	return likely > lastSaving/x.Down
+	// Enough fixes help already, so this fix must be likely to displace one of the best. x.Improvements is sorted with
+	// the best first.
+	rival := x.Improvements[enoughFixes-1]
+	rivalSaving := rival.Saved / model.Year / x.Down // as a share of the downtime
+	return likelySaving > rivalSaving
 }
 
 // rate applies the edits of a fix to the model, and sets the effect of the fix from the solver or else from a
@@ -282,16 +284,25 @@ func (r *rater) simulate(fix *model.Improvement, changed *model.System, events i
 	}
 	r.setEffect(fix, after.Value)
 	fix.Simulated = &after
-	// The saving is the difference of two uncertain values. If their margins of error are a and b, the margin of the
-	// difference is sqrt(a² + b²) (Zou and Donner, Statistics in Medicine 27, 2008). The two simulations may share a
-	// seed, but that can only make the true error smaller.
-	low, high := r.before.Value, r.before.Value
-	if r.before.Bounded {
-		low, high = r.before.Low, r.before.High
-	}
-	fix.SavedLow = fix.Saved - math.Hypot(r.before.Value-low, after.High-after.Value)*model.Year
-	fix.SavedHigh = fix.Saved + math.Hypot(high-r.before.Value, after.Value-after.Low)*model.Year
+	r.setSavingBounds(fix, after)
 	return true
+}
+
+// setSavingBounds sets the confidence interval around fix.Saved. after is the simulated unavailability with the fix.
+//
+// The saving is the difference of two uncertain values, r.before and after. If their margins of error are a and b, the
+// margin of the difference is sqrt(a² + b²) (Zou and Donner, Statistics in Medicine 27, 2008). The two simulations may
+// share a seed, but that can only make the true error smaller.
+func (r *rater) setSavingBounds(fix *model.Improvement, after model.Value) {
+	before := r.before
+	if !before.Bounded {
+		before.Low, before.High = before.Value, before.Value
+	}
+	// The saving is smallest if before is low and after is high, and largest in the opposite case.
+	marginBelow := math.Hypot(before.Value-before.Low, after.High-after.Value)
+	marginAbove := math.Hypot(before.High-before.Value, after.Value-after.Low)
+	fix.SavedLow = fix.Saved - marginBelow*model.Year
+	fix.SavedHigh = fix.Saved + marginAbove*model.Year
 }
 
 // refine repeats the simulation of a fix with more precision, and updates its saving. If it can, it simulates the
@@ -322,8 +333,10 @@ func (r *rater) compare(fix *model.Improvement, changed *model.System) bool {
 	}
 	d := changes[0].Difference // the unavailability with the fix minus that without it
 	after := r.before.Value + d.Value
-	noNarrower := (d.High-d.Low)*model.Year >= fix.SavedHigh-fix.SavedLow
-	if noNarrower || after <= 0 { // Keep the earlier result. An unavailability of 0 or less is not credible.
+	// Keep the earlier result if its confidence interval is at least as narrow, or if the new result is not credible.
+	oldWidth := fix.SavedHigh - fix.SavedLow
+	newWidth := (d.High - d.Low) * model.Year
+	if oldWidth <= newWidth || after <= 0 {
 		return true
 	}
 	r.setEffect(fix, after)

@@ -156,8 +156,8 @@ func newPlanner(ctx context.Context, sys *model.System, target string, opts Opti
 	p.ctx, p.stop = context.WithCancelCause(ctx)
 	index := slices.IndexFunc(sys.Targets, func(t model.Target) bool { return t.Name == target })
 	p.target = sys.Targets[index]
-	// A target that counts only long outages has no prices. Prices apply to the whole model, so take them from the
-	// first target.
+	// Money holds the prices of the whole model, and each target normally has a pointer to it. A target that ignores
+	// short outages has none, so it borrows the pointer of the first target.
 	p.target.Money = cmp.Or(p.target.Money, sys.Targets[0].Money)
 	p.requirements = &requirementCheck{
 		sys:       sys,
@@ -257,10 +257,10 @@ func (p *planner) plan() (*model.Plan, error) {
 	if before.Value == 1 { // before is an unavailability, so the target is always down
 		return nil, fmt.Errorf("%s: %w", p.target.Name, ErrUnrepaired)
 	}
-	// Savings are measured with the solver, so their baseline must come from the solver too. Take it now, because a
-	// simulation may replace the value below.
-	baseline := before.Most()
-	if answer.Unranged(before) { // an approximation of unknown error
+	// The solver will calculate the saving of each change, so the baseline for the savings must be the solver's too.
+	baseline := before.Most() // the upper bound, if there is one
+	// If the solver's value is an approximation of unknown error, the plan reports a simulated value instead.
+	if errorIsUnknown := answer.Unranged(before); errorIsUnknown {
 		if before, err = p.simulate(p.sys); err != nil {
 			return nil, err
 		}
@@ -346,19 +346,21 @@ func (p *planner) hasSimulated() bool { return p.simulatedEvents > 0 }
 //
 // If the goal can be reached only by breaking a requirement, it returns the changes that do so, and Reached is false.
 func (p *planner) choose(plan *model.Plan) (best set) {
-	best, plan.Reached, plan.Proven = p.search.findCheapest()
+	// A set is acceptable if it surely reaches the goal and breaks no requirement. Checking that is slow, so search
+	// without the check first, and check only the result.
 	acceptable := func(chosen set) bool { return p.surelyReaches(chosen) && p.keepsRequirements(chosen) }
-	// The first search accepts every set, because the check is slow. If its result fails the check, search again and
-	// check each set that seems to reach the goal.
+	best, plan.Reached, plan.Proven = p.search.findCheapest()
 	if plan.Reached && !acceptable(best) {
-		first := best
+		// Search again, and this time check every set that seems to reach the goal.
+		rejected := best
 		p.search.acceptable = acceptable
 		best, plan.Reached, plan.Proven = p.search.findCheapest()
 		if !plan.Reached {
-			best = p.fallBack(plan, first)
+			best = p.fallBack(plan, rejected)
 		}
 	}
-	// An approximation of unknown error may also be too pessimistic, so simulate a set that seems to miss the goal.
+	// If best misses the goal only according to an approximation of unknown error, it may reach the goal after all.
+	// acceptable finds out by simulation.
 	if isOutOfReach(plan) && !p.limitsChanges() && p.outcomeWith(best).unconfirmed {
 		plan.Reached = acceptable(best)
 	}
@@ -389,8 +391,9 @@ func (p *planner) isConclusive(plan *model.Plan) bool {
 		// An untried change could give a better plan, unless all of them together save next to nothing.
 		return p.untriedSaving < negligible*plan.Before.Most()
 	}
-	// The goal is provably out of reach if all candidates miss it even with the untried savings.
-	return p.unavailability(p.allChanges())-p.untriedSaving > plan.Allowed
+	// The goal is out of reach for certain if all candidates and all untried changes together still miss it.
+	bestCase := p.unavailability(p.allChanges()) - p.untriedSaving
+	return bestCase > plan.Allowed
 }
 
 // solverOptions returns the options with which the solver calculates the steady-state unavailability of the target.
@@ -547,10 +550,11 @@ func (p *planner) keepsRequirements(chosen set) bool {
 // which a simulation shows no saving.
 func (p *planner) addSteps(plan *model.Plan, chosen set) (done set) {
 	outOfReach := isOutOfReach(plan)
-	saves := slices.Clone(p.maxSavings) // the last known saving of each candidate, which bestAddition updates
-	lastSaving := func(i int) float64 { return saves[i] }
+	// bestAddition keeps savings up to date as done grows. A step is worth its saving, whatever its price.
+	savings := slices.Clone(p.maxSavings)
+	worth := func(i int) float64 { return savings[i] }
 	for done != chosen {
-		next := p.bestAddition(done, chosen, saves, lastSaving)
+		next := p.bestAddition(done, chosen, savings, worth)
 		if outOfReach && !p.isNoticeablyBetter(chosen, done) { // The remaining changes together save next to nothing.
 			break
 		}
@@ -590,18 +594,22 @@ func (p *planner) isNoticeablyBetter(a, b set) bool {
 	return p.unavailability(a) < p.outcomeWith(b).unavailability*(1-negligible)
 }
 
-// indispensable reports whether the goal is out of reach without candidate i, even with all other changes, tried or
-// not.
+// indispensable reports whether the goal cannot be reached without candidate i. That is so if all other candidates
+// together miss the goal by more than the untried changes could save. It reports false if that cannot be shown.
 func (p *planner) indispensable(i int) bool {
-	// Skip the evaluation if the untried changes might make up for the most that leaving out i can lose.
+	// Try to avoid an evaluation. Leaving out i loses at most its own saving, times an allowance for changes that save
+	// more together than apart. If the untried changes could still close the gap to the goal, i is not indispensable.
 	maxLoss := synergy * p.maxSavings[i]
 	worstWithout := p.unavailability(p.allChanges()) + maxLoss
-	if worstWithout-p.untriedSaving <= p.goal && p.untriedSaving > 0 {
+	untriedMayCloseGap := p.untriedSaving > 0 && worstWithout-p.untriedSaving <= p.goal
+	if untriedMayCloseGap {
 		return false
 	}
-	withOthers := p.unavailability(p.allChanges().without(i))
-	known := !math.IsInf(withOthers, 1)
-	return known && withOthers-p.untriedSaving > p.goal
+	without := p.unavailability(p.allChanges().without(i))
+	if math.IsInf(without, 1) { // the evaluation failed
+		return false
+	}
+	return without-p.untriedSaving > p.goal
 }
 
 // remainingCauses returns the causes of the target's downtime in the changed model, or nil if the solver fails.

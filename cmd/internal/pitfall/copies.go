@@ -26,8 +26,9 @@ func (c *ambiguityCheck) findCopiesNote(node int, diagnostics []model.Diagnostic
 			return nil
 		}
 	}
-	// The compiler wraps each copy in a failure domain with the copy's name. The right note is the one whose position
-	// contains the declaration of the first copy's domain.
+	// The note is at the expression that creates the copies, such as `shop x 2`, but the group does not link to it. The
+	// compiler wraps each copy in a failure domain that has the copy's name and a position inside that expression. So
+	// look for the note whose position contains the domain of the first copy.
 	for i := range diagnostics {
 		d := &diagnostics[i]
 		if d.Code != dsl.Copies || c.extended[d] {
@@ -149,8 +150,9 @@ func (c *misreadingCheck) addSharedDomains() {
 			continue
 		}
 		for _, t := range c.topTargets { // the services and systems that nothing depends on
+			// Solve the model as written and with the array shared.
 			downtimes := c.compare(t.Target, smallFactor, solverOnly, array.share)
-			if downtimes == nil {
+			if downtimes == nil { // no clear difference
 				continue
 			}
 			name := declaredName(array.first)

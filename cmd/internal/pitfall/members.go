@@ -30,18 +30,20 @@ func (c *misreadingCheck) equalSharesNote() *model.Diagnostic {
 		if !isGroup || !needsAll || hasCapacity {
 			continue
 		}
-		name := model.Unindexed(sys.NameOf(n.Children[0]))
-		isOther := func(child int) bool { return model.Unindexed(sys.NameOf(child)) != name }
-		isWarning := func(d model.Diagnostic) bool { return d.Code == noRedundancyCode && d.Pos == n.Pos }
-		// All members must be replicas with one name, and the group must have the warning.
-		if slices.ContainsFunc(n.Children, isOther) || !slices.ContainsFunc(c.Diagnostics, isWarning) {
+		fullName := model.Unindexed(sys.NameOf(n.Children[0])) // such as "shop.web"
+		hasOtherName := func(child int) bool { return model.Unindexed(sys.NameOf(child)) != fullName }
+		if slices.ContainsFunc(n.Children, hasOtherName) { // the members are not replicas of each other
+			continue
+		}
+		warnsOfGroup := func(d model.Diagnostic) bool { return d.Code == noRedundancyCode && d.Pos == n.Pos }
+		if !slices.ContainsFunc(c.Diagnostics, warnsOfGroup) {
 			continue
 		}
 		downtimes := c.compareDependents(node, smallFactor, func(sys *model.System) { splitEqually(&sys.Nodes[node]) })
 		if downtimes == nil {
 			continue
 		}
-		name = name[strings.LastIndexByte(name, '.')+1:] // without the services or domains around it
+		name := fullName[strings.LastIndexByte(fullName, '.')+1:] // such as "web"
 		var help string
 		if replicasOf(sys, n) != nil { // the members are single components
 			help = fmt.Sprintf("For equal shares, give `%s` a `capacity` of %.4g%%, and write `runs 1 of %s x %d`.",
@@ -187,14 +189,15 @@ func (c *misreadingCheck) manualFailoverNote() *model.Diagnostic {
 			continue
 		}
 		failsBack := n.Waiting.Returns
-		// Else is the time for a manual failover, after the automatic one has failed.
-		hasManualFailover := n.Waiting.Else != nil
-		if !failsBack || !hasManualFailover || sys.Stacked(node) { // Stacked: some member is a whole service
+		manualFailover := n.Waiting.Else // how long it takes after the automatic failover has failed; may be nil
+		hasServiceAsMember := sys.Stacked(node)
+		if !failsBack || manualFailover == nil || hasServiceAsMember {
 			continue
 		}
+		// In each of its failure modes, the primary must be repaired sooner, on average, than the manual failover ends.
 		primary := &sys.Parts[sys.Nodes[n.Children[0]].Part]
-		manual := n.Waiting.Else.Mean()
-		outlastsFailover := func(m model.Mode) bool { return m.Repair == nil || m.Repair.Mean() >= manual }
+		manualTime := manualFailover.Mean()
+		outlastsFailover := func(m model.Mode) bool { return m.Repair == nil || m.Repair.Mean() >= manualTime }
 		if len(primary.Modes) == 0 || slices.ContainsFunc(primary.Modes, outlastsFailover) {
 			continue
 		}
@@ -263,7 +266,7 @@ func (c *misreadingCheck) sameClusterNote() *model.Diagnostic {
 			downtimes = c.compareSharedMembers(first, node)
 		}
 		if downtimes == nil {
-			// The component is probably a general-purpose one. Further clusters are likely to be the same, so stop.
+			// Sharing makes little difference for this pair. That is probably so for any further pairs too, so stop.
 			return nil
 		}
 		name := declaredName(&sys.Parts[replicas[0]])

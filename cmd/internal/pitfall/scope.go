@@ -30,36 +30,36 @@ func (c *misreadingCheck) toleranceScopeNote() *model.Diagnostic {
 		if sys.Nodes[service].Kind != model.Service {
 			continue
 		}
-		for _, tolerant := range sys.Nodes[service].Children {
-			n := sys.Nodes[tolerant]
+		for _, child := range sys.Nodes[service].Children {
 			// `tolerates` puts a Tolerant node between a service and its dependency. A recovery tail uses the same kind
 			// of node, but prolongs outages instead of hiding them.
-			if n.Kind != model.Tolerant || n.HasTail() {
+			tolerant := sys.Nodes[child]
+			if tolerant.Kind != model.Tolerant || tolerant.HasTail() {
 				continue
 			}
-			match := toleratedList.FindStringSubmatch(c.lineAt(n.Pos))
+			match := toleratedList.FindStringSubmatch(c.lineAt(tolerant.Pos))
 			if match == nil {
 				continue
 			}
-			earlierList, last := match[1], match[2]
-			if last != sys.NameOf(n.Children[0]) {
+			earlierList, last := match[1], match[2] // "a, " and "b" in the example
+			if last != sys.NameOf(tolerant.Children[0]) {
 				continue
 			}
 			earlier := strings.Fields(strings.ReplaceAll(earlierList, ",", " "))
 			downtimes := c.compareDependents(service, mediumFactor, func(sys *model.System) {
-				tolerateToo(sys, service, n, earlier)
+				tolerateToo(sys, service, tolerant, earlier)
 			})
 			if downtimes == nil {
 				continue
 			}
 			return &model.Diagnostic{
 				Code: "N338",
-				Pos:  n.Pos,
+				Pos:  tolerant.Pos,
 				Summary: fmt.Sprintf("`tolerates` applies only to `%s`, the last dependency in the list. "+
 					"If it applies to all of them, %s.", last, downtimes),
 				Help: fmt.Sprintf("For all of them, write `needs (%s and %s) tolerates %s`. "+
 					"Otherwise give `%s` a `needs` of its own.",
-					strings.Join(earlier, " and "), last, durationLiteral(n.Tolerates), last),
+					strings.Join(earlier, " and "), last, durationLiteral(tolerant.Tolerates), last),
 			}
 		}
 	}
@@ -125,14 +125,18 @@ func (c *misreadingCheck) firstMaintenanceNote() *model.Diagnostic {
 	for _, r := range c.Results {
 		mttf, hasMTTF := r.Find(model.MTTF)
 		outages, hasOutages := r.Find(model.Outages) // per year
-		// Compare mttf with half of the mean time between outages, Year/outages. Multiply, because outages may be 0.
-		isLongMTTF := mttf.Value*outages.Value > model.Year/largeFactor
-		if !hasMTTF || !hasOutages || isLongMTTF {
+		if !hasMTTF || !hasOutages {
+			continue
+		}
+		// The MTTF is suspiciously short if it is at most the mean time between outages divided by largeFactor. That
+		// mean time is Year/outages, but outages may be 0, so both sides are multiplied by outages.
+		if mttf.Value*outages.Value > model.Year/largeFactor {
 			continue
 		}
 		for _, m := range c.System.Maintenances {
-			comesEarly := m.First < m.Every // the first round is due before a whole interval has passed
-			isNearMTTF := mttf.Value <= m.First*smallFactor && mttf.Value >= m.First/mediumFactor
+			firstStart, interval := m.First, m.Every
+			comesEarly := firstStart < interval
+			isNearMTTF := firstStart/mediumFactor <= mttf.Value && mttf.Value <= firstStart*smallFactor
 			isOutage := !m.Inspects && !m.Announced
 			causesEarlyFailure := isOutage && comesEarly && isNearMTTF && c.affects(m.Takes, r.Target)
 			if !causesEarlyFailure {

@@ -14,10 +14,10 @@ type script struct {
 	*scriptedSystem
 	leadTime float64 // the seconds by which a run begins before the period
 
-	// A component has one [site] for each kind of logged fault, such as a crash and a hang. Its faults are merged
-	// whatever their kind, so places gives all sites of one component or service the same number.
-	places        map[*site]int
-	latestEpisode []int // for each number in places, the index in episodes of its latest fault, or model.None
+	// A component has one [site] for each kind of logged fault, such as a crash and a hang. Overlapping faults of the
+	// component must be merged even if their sites differ. So each component or service has a number, its place.
+	places        map[*site]int // the place of each site
+	latestEpisode []int         // by place: the index in episodes of the latest fault, or model.None
 	episodes      []episode
 	steps         []montecarlo.Step
 }
@@ -142,17 +142,20 @@ func (c *script) drawResponse(i int, random *rand.Rand) {
 		e.returnsAt = e.end
 		return
 	}
-	if removal := c.ongoingRemoval(e); removal != model.None {
-		earlier := &c.episodes[removal]
-		stillRemoved := earlier.returnsAt - e.start
-		undetected, down := e.failure.respond(e.end-e.start, stillRemoved, random)
-		earlier.returnsAt = max(earlier.returnsAt, e.start+undetected+down)
-		e.prolongs = removal
+	duration := e.end - e.start
+	if earlierIndex := c.ongoingRemoval(e); earlierIndex != model.None {
+		// An earlier episode still has the part out of service. Extend that episode to cover this fault.
+		earlier := &c.episodes[earlierIndex]
+		untilReturn := earlier.returnsAt - e.start
+		undetectedFor, removedFor := e.failure.respond(duration, untilReturn, random)
+		earlier.returnsAt = max(earlier.returnsAt, e.start+undetectedFor+removedFor)
+		e.prolongs = earlierIndex
 		return
 	}
-	undetected, down := e.failure.respond(e.end-e.start, 0, random) // 0: the part is in service
-	e.removedAt = e.start + undetected
-	e.returnsAt = e.removedAt + down
+	const untilReturn = 0 // the part is in service
+	undetectedFor, removedFor := e.failure.respond(duration, untilReturn, random)
+	e.removedAt = e.start + undetectedFor
+	e.returnsAt = e.removedAt + removedFor
 }
 
 // ongoingRemoval returns the index of the earlier episode that keeps the part of e out of service when e starts.
@@ -179,8 +182,9 @@ func (c *script) addSteps(e *episode) {
 	if e.returnsAt <= e.start || !affectsTarget {
 		return
 	}
-	// The log can show that the part was the active member of its standby. Active passes that on to the simulator.
-	step := montecarlo.Step{Part: e.site.part, Deploys: e.site.deploys, Active: e.site.evidence.provesActive}
+	step := montecarlo.Step{Part: e.site.part, Deploys: e.site.deploys}
+	// Some faults can strike only the active member of a standby. Tell the simulator that the part was active then.
+	step.Active = e.site.evidence.provesActive
 	if e.failure != nil {
 		step.Mode = e.failure.detectedMode
 	}
@@ -189,8 +193,8 @@ func (c *script) addSteps(e *episode) {
 		c.addStep(step, e.start, model.Lost)
 		step.Active = false // a spare may have become active by the time of the detection
 	}
-	// A part can need other components in order to restart. The simulator applies that only after a Down step, so add
-	// the step even if it lasts no time.
+	// A part with a start dependency cannot return until that dependency is up. The simulator applies this rule only
+	// after a Down step, so such a part gets the step even if it lasts no time.
 	mustRestart := e.failure != nil && e.failure.waitsToRestart
 	if e.returnsAt > e.removedAt || mustRestart {
 		c.addStep(step, e.removedAt, model.Down)

@@ -30,8 +30,8 @@ type scriptedSystem struct {
 	forcesRestart map[int]bool // see partsThatForceRestarts
 }
 
-// A site is one place in which a fault can happen: a part, such as a component, or the deploys of a service.
-// If both part and deploys are model.None, the site cannot affect the target.
+// A site is one place in which a logged fault can happen. It is either a part, such as one replica of a component, or a
+// service that can have bad deploys. If both part and deploys are model.None, the site cannot affect the target.
 type site struct {
 	name     string            // of the part or service
 	part     int               // an index of Parts in scriptedSystem.sys, or model.None
@@ -173,15 +173,15 @@ func standbyMembers(sys *model.System) map[int]bool {
 // a failure to start.
 func isSpontaneous(m model.Mode) bool { return m.Every.Mean() < never.MeanTime }
 
-// scriptedAutomaton returns the automaton for some modes. Unlike a usual one, it lets a scripted failure end before it
-// is detected, as montecarlo.Replayer requires.
+// scriptedAutomaton returns the state machine of a part with the given failure modes. Unlike [model.NewAutomaton], it
+// lets an undetected failure end without ever being detected, as montecarlo.Replayer requires.
 func scriptedAutomaton(modes []model.Mode) model.Automaton {
+	const healthy = 0                                // the index of the state in which the part works
+	recovery := model.Clock{Law: never, To: healthy} // a transition that only the script can trigger
 	a := model.NewAutomaton(modes)
 	for i := range a.States {
 		if state := &a.States[i]; state.Condition.Hidden() {
-			const healthy = 0 // the index of the state in which the part works
-			// A clock is a transition to another state.
-			state.Clocks = append(state.Clocks, model.Clock{Law: never, To: healthy})
+			state.Clocks = append(state.Clocks, recovery)
 		}
 	}
 	return a
@@ -197,19 +197,21 @@ func (s *scriptedSystem) newSite(m member, f fault) *site {
 		health = s.log.sys.Parts[m.part].HealthSettings()
 	}
 	modes := matchingModes(declared, f.Mode)
-	if modes == nil { // the member does not declare the logged mode
-		if s.log.isMaintenance(f.Mode) {
+	if modes == nil {
+		// The member declares no such failure mode. The row may still be about maintenance or a bad deploy.
+		switch {
+		case s.log.isMaintenance(f.Mode):
 			return s.maintenanceSite(s.partFor(m, f))
-		}
-		if !isDeploy(f.Mode) {
+		case !isDeploy(f.Mode):
 			s.log.reportUnknownMode(f, declared)
 			return &site{}
-		}
-		if f.isComplete() && slices.ContainsFunc(m.nodes, s.hasDeploys) {
+		case f.isComplete() && slices.ContainsFunc(m.nodes, s.hasDeploys):
 			return &site{name: m.name, isDeploy: true}
+		default:
+			// The row is a bad deploy, but it gives its own share of failed requests, or the model has no bad deploys
+			// for this member. Replay the deploy as a crash.
+			modes = []model.Mode{{Kind: model.FailStop, Every: never}}
 		}
-		// The log gives the share of failed requests, or the model has no deploys here. Replay the deploy as a crash.
-		modes = []model.Mode{{Kind: model.FailStop, Every: never}}
 	}
 	part := s.partFor(m, f)
 	result := &site{name: s.sys.Parts[part].Name, evidence: evidenceOf(s.log.sys, part, modes)}
@@ -231,14 +233,14 @@ func (s *scriptedSystem) hasDeploys(node int) bool {
 // addScriptedFailure lets the replay trigger a declared failure mode of a part. It adds two modes to the part: one for
 // a failure that is detected at once, and one for a failure that is hidden at first. The result refers to both.
 func (s *scriptedSystem) addScriptedFailure(part int, declared model.Mode, health *model.Health) scriptedFailure {
-	// Each mode has a repair, so that a start dependency delays only the return of the part. Resync is the time to
-	// catch up after a restart, and Loses is the probability of losing data.
+	// The script decides when the failure ends, but the modes still need a Repair. With it, a part that has a start
+	// dependency fails on time, and only its return waits for that dependency.
 	detected := model.Mode{
 		Kind:   model.FailStop,
 		Every:  never,
 		Repair: never,
-		Resync: declared.Resync,
-		Loses:  model.ProbOf(0),
+		Resync: declared.Resync, // the time to catch up after a restart
+		Loses:  model.ProbOf(0), // no data is lost
 	}
 	hidden := detected
 	hidden.Kind = model.FailSilent
@@ -251,13 +253,15 @@ func (s *scriptedSystem) addScriptedFailure(part int, declared model.Mode, healt
 	firstNew := len(p.Modes)
 	p.Modes = append(p.Modes, detected, hidden)
 	repairsPart := func(c model.Crew) bool { return slices.Contains(c.Parts, part) }
+	hasCrew := slices.ContainsFunc(s.log.sys.Crews, repairsPart)
+	endsByItself := declared.Kind == model.FailHang // so no restart is needed
 	return scriptedFailure{
-		detector:       newDetector(declared, slices.ContainsFunc(s.log.sys.Crews, repairsPart)),
+		detector:       newDetector(declared, hasCrew),
 		declared:       declared,
 		health:         health,
 		detectedMode:   firstNew,
 		hiddenMode:     firstNew + 1,
-		waitsToRestart: s.forcesRestart[part] && declared.Kind != model.FailHang,
+		waitsToRestart: s.forcesRestart[part] && !endsByItself,
 	}
 }
 
@@ -275,9 +279,11 @@ func (s *scriptedSystem) maintenanceSite(part int) *site {
 	return &site{name: name, failures: []scriptedFailure{{declared: model.Mode{Every: never}}}}
 }
 
-// partFor returns the part that is down during the fault f of a member. For a complete failure of a part, that is the
-// part itself. If the member has no part, or if only some of its requests fail, partFor gives it an extra part as a
-// hard dependency.
+// partFor returns the part that the replay takes down for the fault f of the member m. If m is a part and fails
+// completely, that is m itself.
+//
+// Otherwise partFor adds an extra part to s.sys, as a hard dependency of m. For example, if 30 % of the requests to api
+// fail, api gets the part "api (0.3)". While that part is down, it fails 30 % of the requests.
 //
 // Some parts, such as the members of a group, can only be up or down. If the log has a partial failure of such a part,
 // partFor reports a warning and returns the part itself.

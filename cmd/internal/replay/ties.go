@@ -91,12 +91,13 @@ func (t *ties) addAround(f *footprint, part int) {
 // sharedRate returns how many times per second the model lets a shared failure domain take down both subjects.
 // a and b may be the same array of replicas.
 //
-// independent is false if the model connects the subjects in another way:
+// otherwiseIndependent reports whether the subjects fail independently apart from that rate. It is false, and the rate
+// is 0, in these cases:
 //   - They share a shock or a common cause.
 //   - One is a spare for the other, and fails less often until the failover.
 //   - They have a dependency in common, or one contains the other.
 //   - They share a failure domain that has a fixed availability instead of a rate.
-func (t *ties) sharedRate(a, b *subject) (rate float64, independent bool) {
+func (t *ties) sharedRate(a, b *subject) (rate float64, otherwiseIndependent bool) {
 	first, second := t.footprintOf(a), t.footprintOf(b)
 	if t.shareShock(first, second) || t.shareIdleStandby(first, second) {
 		return 0, false

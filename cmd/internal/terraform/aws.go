@@ -96,8 +96,9 @@ func aws() *provider {
 			"data.aws_ecs_task_definition":                         {settings: "task_definition"},
 			"data.cloudinit_config data.template_cloudinit_config": {settings: "part.content"},
 		},
-		// Requests flow from the resource in the argument `from` to the resource in the argument `to`. Either one
-		// defaults to the resource itself. So the first entry says that a load balancer forwards to its listener.
+		// Each link says that requests flow from one resource to another. from and to name the arguments that refer to
+		// those resources. If one is omitted, that end is the resource itself. So the first link leads from the load
+		// balancer in a listener's load_balancer_arn to the listener.
 		forwards: []link{
 			{types: "aws_lb_listener aws_alb_listener", from: "load_balancer_arn"},
 			{types: "aws_lb_listener aws_alb_listener", to: "default_action.target_group_arn default_action.forward"},
@@ -137,6 +138,7 @@ func aws() *provider {
 			{types: "data.aws_secretsmanager_secret_version", to: "secret_id"},
 			{types: "data.aws_secretsmanager_secret data.aws_ssm_parameter", to: "name arn"},
 		},
+		// These links follow permissions: from a program to its role, to the role's policies, and to their resources.
 		grants: []link{
 			{types: "aws_lambda_function", to: "role"},
 			{types: "aws_ecs_service", to: "task_definition"},
@@ -150,6 +152,7 @@ func aws() *provider {
 			{types: "aws_iam_policy", to: "policy"},
 			{types: "data.aws_iam_policy_document", to: "statement.resources source_policy_documents"},
 		},
+		// These links lead from a consumer to the source of its work, such as from a function to its queue.
 		consumers: []link{
 			{types: "aws_lambda_event_source_mapping", from: "function_name", to: "event_source_arn"},
 			{types: "aws_sns_topic_subscription", from: "endpoint", to: "topic_arn"},
@@ -307,11 +310,13 @@ func readDatabaseCluster(n *node) {
 	if mode, _ := n.resource.Get("engine_mode").Text(); len(instances) == 0 && mode != "serverless" {
 		n.simplify("%s has one instance, although the files declare none")
 	}
-	// Doubts are the unknown values that decide whether a resource exists. An instance that has more of them than its
-	// cluster must have an unknown count or for_each.
-	isCountUnknown := len(instances) > 0 && len(instances[0].Doubts) > len(n.resource.Doubts)
-	if isCountUnknown {
-		n.assume(instances[0].Doubts, "the number of instances of %s is "+fmt.Sprint(len(instances)))
+	if len(instances) == 0 {
+		return
+	}
+	// Doubts lists the unknown values that decide whether a resource exists. If an instance has more doubts than its
+	// cluster, the extra ones must be in its count or for_each. The number of instances is then a guess.
+	if doubts := instances[0].Doubts; len(doubts) > len(n.resource.Doubts) {
+		n.assume(doubts, "the number of instances of %s is "+fmt.Sprint(len(instances))) // %s becomes the name of n
 	}
 }
 

@@ -49,14 +49,16 @@ func (im *importer) originGroups(o origin) [][]*tfconfig.Resource {
 // originGroupKey returns a key for the group of the origin r, or nil if r is in no group. Origins with the same key
 // can replace each other.
 func originGroupKey(o origin, r *tfconfig.Resource) any {
-	if o.groupPath != "" { // Any origin other than a DNS record refers to a resource that represents its group.
-		if owners := referenced(r, o.groupPath); len(owners) > 0 {
-			return owners[0]
+	// Most origins refer to a resource that represents their group, in the argument at o.groupPath. DNS records have no
+	// such resource.
+	if isDNSRecord := o.groupPath == ""; !isDNSRecord {
+		if groups := referenced(r, o.groupPath); len(groups) > 0 {
+			return groups[0]
 		}
 		return nil
 	}
-	// DNS records with a routing policy are alternatives if they have the same name and type.
-	if isSet(r, "set_identifier") {
+	// DNS records are alternatives if they have a routing policy, and the same name and type.
+	if hasRoutingPolicy := isSet(r, "set_identifier"); hasRoutingPolicy {
 		return recordName(r) + " " + r.Get("type").Spell(placeholder)
 	}
 	return nil
@@ -181,11 +183,13 @@ func (im *importer) connectGateways() {
 	}
 }
 
-// connectGateway makes the services and routers behind g depend on g. A target such as a bucket cannot have
-// dependencies. Instead, one router represents the site, and depends on both g and all such targets.
+// connectGateway makes the services and routers behind the gateway g depend on g.
+//
+// Other targets cannot have dependencies. An example is a bucket with a website behind a CDN. For such targets,
+// connectGateway uses one router to represent the whole site. That router depends on g and on all of those targets.
 func (im *importer) connectGateway(g *node) {
 	targets := im.pastGateways([]*node{g})
-	var site *node
+	var site *node // the router that represents the site; it is added below if it is needed and does not exist yet
 	for _, target := range targets {
 		if target.resource == g.resource { // g already has a router, for one of its origin groups
 			site = target

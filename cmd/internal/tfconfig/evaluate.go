@@ -104,7 +104,7 @@ func (s scope) dynamicBlocks(b *block) []any {
 		for _, content := range b.blocks { // the block named `content`, which is the template
 			inner := s.with(iterator, object{"key": c.orUnknown(e.key), "value": c.orUnknown(e.value)})
 			var generated any = inner.evaluateBody(content)
-			if isMore(e.value) {
+			if isMore(e.value) { // e represents an unknown number of entries, so the number of blocks is unknown too
 				generated = moreItems(c.unknown(e.value, generated))
 			}
 			if !c.Spend(1) {
@@ -435,7 +435,7 @@ func (s scope) forExpression(e *hclsyntax.ForExpr) any {
 		switch {
 		case isFailure(value) || c.Err != nil:
 			return value
-		case isMore(item.value):
+		case isMore(item.value): // item represents an unknown number of entries, so their results cannot be listed
 			uncertain = append(uncertain, item.value, value)
 		case buildsList:
 			list = append(list, value)

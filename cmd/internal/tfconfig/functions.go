@@ -46,6 +46,7 @@ func (s scope) call(e *hclsyntax.FunctionCallExpr) any {
 	if len(args) == 0 {
 		return withoutArguments(e.Name)
 	}
+	// Count a long list toward the work limit of the evaluation. An item costs as much as a byte of text.
 	if items, ok := itemsOf(args[0]); ok && !c.Spend(len(items)/bytesPerStep) {
 		return unknownValue
 	}
@@ -148,7 +149,8 @@ func (s scope) builtIn(name string, args []any) (any, bool) {
 	case "fileexists":
 		content := c.fileContent(first)
 		exists := !isFailure(content)
-		return exists, !isUnknownText(content)
+		known := !isUnknownText(content)
+		return exists, known
 	case "templatefile":
 		return s.renderTemplate(c.fileContent(first), second), true
 	case "templatestring":
@@ -191,8 +193,8 @@ func testTexts(test func(a, b string) bool, a, b any) bool {
 	return test(textA, textB)
 }
 
-// merge implements Terraform's merge: it joins objects, and later fields win. Unknown arguments leave a placeholder
-// under moreKey, which shows that the result may have further fields.
+// merge implements Terraform's merge: it joins objects, and later fields win. An unknown argument may add fields that
+// cannot be listed. To show that, the result then has a [moreItems] placeholder under moreKey.
 func (c *Config) merge(args []any) object {
 	merged := object{}
 	for _, arg := range args {
@@ -201,11 +203,11 @@ func (c *Config) merge(args []any) object {
 			fields = object{moreKey: arg}
 		}
 		c.Spend(len(fields))
-		// Copy may overwrite the placeholder of earlier unknown arguments, so save it and combine it with the new one.
-		earlierUnknowns := merged[moreKey]
+		// An object has room for only one placeholder, and Copy may overwrite it. Combine the old one with the new one.
+		oldPlaceholder := merged[moreKey]
 		maps.Copy(merged, fields)
-		if merged[moreKey] != nil {
-			merged[moreKey] = moreItems(c.unknown(earlierUnknowns, merged[moreKey]))
+		if newPlaceholder := merged[moreKey]; newPlaceholder != nil {
+			merged[moreKey] = moreItems(c.unknown(oldPlaceholder, newPlaceholder))
 		}
 	}
 	return merged

@@ -443,23 +443,25 @@ func hasSameName(values, expressions any) bool {
 	return ok && fields["name"] == name
 }
 
-// withTokens marks a planned value with what its expression refers to. tokens holds an unknown token for each such
-// reference. If the value is missing, the result is tokens. Otherwise the result is the value with an origin token for
-// each reference to a resource.
+// withTokens returns a planned value, marked with the names that its expression refers to. unknowns has the unknown
+// tokens of those names. For example, take the expression aws_db_instance.db.address:
+//
+//   - If the plan does not know the address yet, value is nil. The result is the unknown token of the address.
+//   - If the plan knows the address, the result is that string followed by an origin token for the database.
 //
 // A string that already has a token is left alone. That token is more precise: it identifies one instance, whereas a
-// reference can cover all instances of a block.
-func (p *planReader) withTokens(value any, tokens string) any {
-	origins := "" // the same tokens as origins, for the resources among them
-	for _, token := range tokens {
+// reference can cover all instances of a block. Lists and objects are changed in place.
+func (p *planReader) withTokens(value any, unknowns string) any {
+	origins := "" // an origin token for each of the unknowns that refers to a resource
+	for _, token := range unknowns {
 		if ref := p.refOf(token); ref.Resource != nil {
 			origins += p.originToken(ref)
 		}
 	}
 	switch v := value.(type) {
 	case nil:
-		if tokens != "" {
-			return tokens
+		if unknowns != "" {
+			return unknowns
 		}
 	case string:
 		// JSON text has many values, and the plan does not say which of them use the names.
@@ -469,8 +471,8 @@ func (p *planReader) withTokens(value any, tokens string) any {
 		}
 	case []any:
 		// The plan does not say which item uses the names. Choose the first missing item, or else the first item.
-		if i := slices.Index(v, nil); i >= 0 && tokens != "" {
-			v[i] = tokens
+		if i := slices.Index(v, nil); i >= 0 && unknowns != "" {
+			v[i] = unknowns
 		} else if text, ok := firstOf(v).(string); ok && !strings.ContainsFunc(text, isToken) {
 			v[0] = text + origins
 		}
@@ -490,19 +492,22 @@ func firstOf(items []any) any {
 	return items[0]
 }
 
-// resolveAll resolves the names in an expression of the module m, and returns their tokens as one string. It caches the
-// results of resolve. step identifies the instance that the expression belongs to. It matters only if the expression
-// uses count.index or each.
-func (p *planReader) resolveAll(m *planModule, names []string, step Step) string {
-	usesKey := func(name string) bool { return name == "count.index" || strings.HasPrefix(name, "each.") }
-	if !slices.ContainsFunc(names, usesKey) {
-		step = Step{} // the result is the same for all instances, so they share an entry of the cache
+// resolveAll calls resolve for each name in an expression of the module m, and returns the distinct tokens as one
+// string. It caches the result for each name.
+//
+// instance is the instance of the resource or module that the expression belongs to. The plan does not keep the index
+// in aws_subnet.inner[count.index], but lists count.index as another name. If the instance is web[1], resolveAll then
+// assumes that the expression means inner[1]. It treats each.key and each.value in the same way.
+func (p *planReader) resolveAll(m *planModule, names []string, instance Step) string {
+	variesByInstance := func(name string) bool { return name == "count.index" || strings.HasPrefix(name, "each.") }
+	if !slices.ContainsFunc(names, variesByInstance) {
+		instance = Step{} // the result is the same for all instances, so they share an entry of the cache
 	}
 	var tokens []any
 	for _, name := range names {
-		key := planName{module: m, name: name, step: step}
+		key := planName{module: m, name: name, step: instance}
 		if _, done := p.resolved[key]; !done && p.Spend(1) {
-			p.resolved[key] = "" // ends a cycle
+			p.resolved[key] = "" // stops the recursion if the name leads back to itself
 			p.resolved[key] = p.resolve(key)
 		}
 		tokens = append(tokens, p.resolved[key])
@@ -553,13 +558,18 @@ func (p *planReader) resolve(n planName) string {
 	return tokens
 }
 
-// selectInstances picks one instance of a block by its index or key, as in web[0] or app["eu"]. It takes the index or
-// key from the first of steps that matches an instance. If no step matches, it returns all instances.
-func selectInstances[T any](instances []T, pathOf func(T) []Step, steps ...Step) []T {
-	for _, step := range steps {
+// selectInstances returns the instances of a resource or module that a reference can mean. pathOf returns the path of
+// an instance.
+//
+// written is the step in the reference. If it has the index or key of an instance, as in web[0] or app["eu"], the
+// result is that instance. Otherwise selectInstances tries the index or key of referrer, the instance that contains the
+// reference. If neither matches, it returns all instances.
+func selectInstances[T any](instances []T, pathOf func(T) []Step, written, referrer Step) []T {
+	for _, wanted := range []Step{written, referrer} {
 		for _, instance := range instances {
 			path := pathOf(instance)
-			if last := path[len(path)-1]; step.Repeated && last.Key == step.Key && last.Index == step.Index {
+			last := path[len(path)-1]
+			if wanted.Repeated && last.Key == wanted.Key && last.Index == wanted.Index {
 				return []T{instance}
 			}
 		}

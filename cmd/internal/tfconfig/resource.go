@@ -96,8 +96,10 @@ var identifiers = strings.Fields(`broker_name bucket cluster_id cluster_identifi
 	family function_name identifier name private_ip replication_group_id secret_id`)
 
 // attribute returns the value of an expression such as aws_s3_bucket.logs.bucket. That is normally the configured
-// value. If the attribute is one of identifiers, the value ends in an origin token that refers to r. If the attribute
-// is not configured, only the cloud knows it, and the result is an unknown token. See token.go.
+// value. If the attribute is not configured, only the cloud knows it, and the result is an unknown value.
+//
+// A value that names r, such as the name of a bucket, gets a marker at its end that refers back to r. That marker is
+// an origin token (see token.go).
 func (r *Resource) attribute(name string) any {
 	c := r.config
 	if value := r.builtInAttribute(name); value != nil {

@@ -148,29 +148,35 @@ func (d *decider) judgeKnown(ctx context.Context) (unsolved []*model.Verdict) {
 	known := d.checkedKnown(ctx)
 	for i := range d.Verdicts {
 		v := &d.Verdicts[i]
-		q := v.Requirement
-		r := known[d.targetOf(v)]
-		if r == nil || q.Survives != nil { // a `survives` requirement needs its own search, not a value
+		result := known[d.targetOf(v)]
+		if result == nil || v.Requirement.Survives != nil { // `survives` needs its own search, not a value
 			unsolved = append(unsolved, v)
 			continue
 		}
-		value, hasValue := r.Find(q.Measure)
-		if hasValue && d.isForOtherPeriod(value, q) {
-			*v = q.Judge(&model.Result{Target: r.Target}) // an empty result leaves the requirement undecided
-			// A simulated value means that the solver failed. It would fail for the required period too.
-			if value.Method != model.Simulated {
-				unsolved = append(unsolved, v)
-			}
-			continue
-		}
-		*v = q.Judge(r)
-		// If the result records why it lacks the value, another run of the solver would not help.
-		neverCalculated := !hasValue && r.AbsenceOf(q.Measure) == nil
-		if v.Status == model.Undecided && v.Value == nil && neverCalculated {
+		if needsSolver := d.judgeByResult(v, result); needsSolver {
 			unsolved = append(unsolved, v)
 		}
 	}
 	return unsolved
+}
+
+// judgeByResult updates v from a known result for its target. It reports whether v is still undecided and a run of the
+// solver could help.
+func (d *decider) judgeByResult(v *model.Verdict, result *model.Result) (needsSolver bool) {
+	q := v.Requirement
+	value, hasValue := result.Find(q.Measure)
+	if hasValue && d.isForOtherPeriod(value, q) {
+		*v = q.Judge(&model.Result{Target: result.Target}) // a result without values leaves the requirement undecided
+		// If the value had to be simulated, the solver has failed. It would fail for the required period too.
+		return value.Method != model.Simulated
+	}
+	*v = q.Judge(result)
+	if v.Status != model.Undecided || v.Value != nil {
+		return false
+	}
+	// If a calculation of the measure was tried and failed, the result has the reason. Another try would fail too.
+	neverTried := !hasValue && result.AbsenceOf(q.Measure) == nil
+	return neverTried
 }
 
 // isForOtherPeriod reports whether value was calculated for another length of time than q asks for, such as the 5y of
@@ -183,17 +189,19 @@ func (d *decider) isForOtherPeriod(value model.Value, q *model.Requirement) bool
 	return q.Measure.OfData() && value.At != q.At // For data loss, an At of 0 always means one year.
 }
 
-// checkedKnown returns copies of the results in Options.Known, by target name. It skips targets whose values no
-// requirement needs. It cross-checks the copies, and removes the bounds that a verdict must not rely on.
+// checkedKnown returns copies of the results in Options.Known, by target name. It omits a target unless a requirement
+// needs one of its values. The copies have been cross-checked, so a verdict may rely on the bounds that remain in them.
 func (d *decider) checkedKnown(ctx context.Context) map[string]*model.Result {
-	measures := map[string][]model.Measure{} // what is required of each target
+	measures := map[string][]model.Measure{} // by target name: the measures that have a requirement
 	for i := range d.Verdicts {
 		if v := &d.Verdicts[i]; v.Requirement.Survives == nil {
 			measures[d.targetOf(v)] = append(measures[d.targetOf(v)], v.Requirement.Measure)
 		}
 	}
+	// Copy the results, because the cross-check changes their values. Also collect the required measures and the
+	// period (At) that they were calculated for, which the cross-check will simulate.
 	var results []model.Result
-	var required analytic.Options // the measures and the period to cross-check
+	var required analytic.Options
 	for _, r := range d.opts.Known {
 		if measures[r.Target.Name] == nil {
 			continue
@@ -386,13 +394,14 @@ func (d *decider) simulate(ctx context.Context) error {
 		return d.leaveUndecided(err, open...)
 	}
 	d.Simulation = simulation
+	// Merge each simulated verdict into the verdict from the earlier steps.
 	for i, found := range simulated {
 		v := open[i]
-		solverSaidNothing := v.Value == nil && v.Reason == ""
+		isBlank := v.Value == nil && v.Reason == ""
 		switch {
-		case found.Value != nil || solverSaidNothing:
+		case found.Value != nil || isBlank:
 			*v = found
-		case v.Value != nil: // Keep the solver's value.
+		case v.Value != nil: // The simulation has no value. Keep the earlier value, and say why it stays undecided.
 			v.Reason = found.Reason
 		case found.Reason != "": // Neither has a value, so give both reasons.
 			v.Reason += ", and " + found.Reason

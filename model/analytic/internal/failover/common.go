@@ -9,8 +9,13 @@ import (
 	"nines/model/bdd"
 )
 
-// This file separates what all stacks of a standby have in common from what is their own. For example, two regions may
-// both need one DNS service. No failover helps when DNS is down, so DNS can be put in series with the standby.
+// The members of a standby can be stacks: whole services with their dependencies, such as regions. This file separates
+// what all stacks have in common from what is their own. For example, two regions may both need one DNS service. No
+// failover helps when DNS is down, so DNS can be put in series with the standby.
+//
+// Not everything that stacks share can be separated like this. If both regions run in the same three zones, the failure
+// of a zone may take down both, one or neither. The zones then count as own parts of each stack, and the stacks are
+// called tied, because they fail together more often than by chance.
 
 // A subset is a set of parts and nodes of a system, by index.
 type subset struct{ parts, nodes map[int]bool }
@@ -35,12 +40,11 @@ func (s subset) makePerfect(sys *model.System) {
 	sys.Shocks = shocks
 }
 
-// findCommon sorts the parts and nodes of the stacks into two sets. Those that all stacks have go to f.commonToStacks,
-// and the rest go to f.ownOfStacks.
+// findCommon fills f.commonToStacks with the parts and nodes that can be put in series with the standby, and
+// f.ownOfStacks with the rest of the stacks. It sets f.tied if the stacks share anything else, such as zones or a
+// shock. It also adds to f.sharedSurrogateError.
 //
-// It sets f.tied if the stacks share something that cannot be put in series with the standby: zones, a shock, or parts
-// that the stacks depend on in different ways. It returns an error if a shock hits both a stack and a part outside the
-// stacks, or if checkCommonParts fails.
+// It returns an error if a shock hits both a stack and a part outside the stacks, or if checkCommonParts fails.
 func (f *failover) findCommon() error {
 	f.ownOfStacks = newSubset()
 	f.commonToStacks = newSubset()
@@ -68,6 +72,7 @@ func (f *failover) findCommon() error {
 	}
 	f.addSharedSurrogateErrors(stacksOfPart)
 
+	// For now, a part is common if every stack depends on it. checkCommonParts may revise that.
 	var toCheck []int
 	for _, p := range slices.Sorted(maps.Keys(stacksOfPart)) {
 		sharers := len(stacksOfPart[p])
@@ -107,9 +112,9 @@ func (f *failover) checkShocks(stacksOfPart map[int][]int) error {
 	return nil
 }
 
-// addSharedSurrogateErrors adds to f.sharedSurrogateError the error of each surrogate that reaches beyond a single
-// stack. A surrogate approximates something that submodels share, such as a repair crew (see cells.Image).
-// stacksOfPart lists the stacks that depend on each part.
+// addSharedSurrogateErrors accounts for the repair crews and maintenance that a stack shares with anything outside it.
+// The solver approximates each of them by an independent surrogate in each submodel (see [cells.Image]). The errors of
+// those surrogates are added to f.sharedSurrogateError. stacksOfPart lists the stacks that depend on each part.
 func (f *failover) addSharedSurrogateErrors(stacksOfPart map[int][]int) {
 	for _, surrogate := range f.before.Images {
 		partsOfSubmodels := slices.Concat(surrogate.Cells...)
@@ -143,77 +148,85 @@ func isMaintained(p *model.Part) bool {
 	return slices.ContainsFunc(p.Modes, func(m model.Mode) bool { return m.Round != nil })
 }
 
-// checkCommonParts checks that the common parts can be put in series with the standby. The argument lists the common
-// parts and the parts that have scheduled maintenance.
+// checkCommonParts checks that the parts in f.commonToStacks can be put in series with the standby. If they cannot, it
+// sets f.tied. If the stacks are tied, for any reason, it moves the unsuitable parts to f.ownOfStacks. parts must list
+// the common parts and the parts that have scheduled maintenance.
 //
-// It sets f.tied if the stacks depend on the common parts in different ways. It also sets f.tied if a common failure
-// domain contains a stack's own parts, but does not take down every stack.
-//
-// If the stacks are tied, a part stays common only if it takes down each stack by itself and causes no failover inside
-// a stack. The other parts move to f.ownOfStacks.
-//
-// It returns an error if maintenance takes down a whole stack but is not common to all stacks. Another stack would
-// become active in time, so the maintenance cannot be treated as a failure.
+// It returns an error if maintenance of a stack's own part takes down the whole stack. Another stack would become
+// active in time, so the maintenance cannot be treated as a failure.
 func (f *failover) checkCommonParts(parts []int) error {
 	// Build a decision diagram in which only these parts can fail, and all failovers are over.
 	s, err := structure.BuildSettled(f.ctx, f.before.System, parts, f.stackTargets(), f.limits)
 	if err != nil {
 		return err
 	}
-	stacksDown := f.compareStacks(s) // may set f.tied
-	downsAllStacks := func(p int) bool { return stacksDown[p] >= len(f.node.Children) }
+	// Common parts can tie the stacks in three ways. First, the stacks may react differently to their failures.
+	stacksDownedBy := f.compareStacks(s)
+	downsAllStacks := func(p int) bool { return stacksDownedBy[p] >= len(f.node.Children) }
+
+	// Second, a common failure domain may cause a failover inside a stack.
 	f.tieByInnerFailovers()
-	holdsOwnParts := f.domainsOfOwnParts()
+
+	// Third, a common failure domain may contain own parts without taking down every stack. An example is a zone that
+	// has one of the three replicas of each stack.
+	containsOwnParts := f.domainsOfOwnParts()
 	for p := range f.commonToStacks.parts {
-		if holdsOwnParts[p] && !downsAllStacks(p) {
+		if containsOwnParts[p] && !downsAllStacks(p) {
 			f.tied = true
 		}
 	}
 
 	for _, p := range parts {
+		// With tied stacks, a part can stay common only if its failure alone takes down all stacks. f.neverCommon rules
+		// out the parts that a shared shock hits, and the domains that cause a failover inside a stack.
 		canStayCommon := downsAllStacks(p) && !slices.Contains(f.neverCommon, p)
 		if f.tied && !canStayCommon {
 			delete(f.commonToStacks.parts, p)
 			f.ownOfStacks.parts[p] = true
 		}
-		if f.ownOfStacks.parts[p] && stacksDown[p] > 0 && isMaintained(&f.before.Parts[p]) {
+		downsSomeStack := stacksDownedBy[p] > 0
+		if f.ownOfStacks.parts[p] && downsSomeStack && isMaintained(&f.before.Parts[p]) {
 			return f.refuse("maintenance on " + f.before.Parts[p].Name + " takes down a whole member")
 		}
 	}
 	return nil
 }
 
-// compareStacks sets f.tied if the stacks react differently to failures of the common parts while their own parts are
-// up. For each part that can fail in s, it returns the number of stacks that this part alone takes down.
-func (f *failover) compareStacks(s *structure.Structure) (stacksDown map[int]int) {
-	// Each part that can fail has a block b in the diagram. b.First is the variable that is true while the part is up.
+// compareStacks examines how the stacks react to failures of the parts in the decision diagram s. It returns, for each
+// part, the number of stacks that are down if only that part fails.
+//
+// It also sets f.tied if some failures of common parts affect one stack differently from another.
+func (f *failover) compareStacks(s *structure.Structure) (stacksDownedBy map[int]int) {
+	// Each part that can fail has a block of variables in the diagram. The first variable is true while the part is up.
 	ownPartsUp := map[int]bool{} // by variable
-	for _, b := range s.Blocks {
-		if f.ownOfStacks.parts[b.Part] {
-			ownPartsUp[b.First] = true
+	for _, block := range s.Blocks {
+		if f.ownOfStacks.parts[block.Part] {
+			ownPartsUp[block.First] = true
 		}
 	}
-	// successFunction returns the Boolean function "a request to the stack succeeds", with all own parts up.
-	successFunction := func(stack int) bdd.Ref { return s.M.Restrict(s.OK(stack), ownPartsUp) }
+	// reaction returns the Boolean function "a request to the stack succeeds" with all own parts up, so that only the
+	// common parts can fail. Equal functions have the same Ref.
+	reaction := func(stack int) bdd.Ref { return s.M.Restrict(s.OK(stack), ownPartsUp) }
 
-	const downCase = 1 // Case 0 of a block is up.
 	firstStack := f.node.Children[0]
-	stacksDown = map[int]int{}
-	allUp := s.Weigh(structure.Perfect) // the probabilities if no part fails
+	stacksDownedBy = map[int]int{}
+	allUp := s.Weigh(structure.Perfect) // computes probabilities on the assumption that no part fails
 	for _, stack := range f.node.Children {
-		if !f.tied && successFunction(stack) != successFunction(firstStack) {
+		if !f.tied && reaction(stack) != reaction(firstStack) {
 			f.tied = true
 		}
-		worksGiven, _ := allUp.Given(s.OK(stack))
-		for _, b := range s.Blocks {
-			// The probability that the stack works in each case of b, or nil if the stack does not depend on b.
-			works := worksGiven[b.First]
-			if works != nil && works[downCase] == 0 {
-				stacksDown[b.Part]++
+		// Find the probability that a request to the stack succeeds, given that one part is up or down and all others
+		// are up.
+		successGiven, _ := allUp.Given(s.OK(stack))
+		for _, block := range s.Blocks {
+			const partDown = 1                   // 0 is up
+			success := successGiven[block.First] // nil if the stack does not depend on the part
+			if success != nil && success[partDown] == 0 {
+				stacksDownedBy[block.Part]++
 			}
 		}
 	}
-	return stacksDown
+	return stacksDownedBy
 }
 
 // tieByInnerFailovers looks for common failure domains that contain a standby or quorum of a stack. A failure of such a
@@ -221,8 +234,8 @@ func (f *failover) compareStacks(s *structure.Structure) (stacksDown map[int]int
 // domains, it sets f.tied and adds them to f.neverCommon.
 func (f *failover) tieByInnerFailovers() {
 	for node := range f.ownOfStacks.nodes {
-		// Timed is true for a standby or an electing quorum.
-		if !f.before.Timed(node) {
+		canFailOver := f.before.Timed(node) // a standby, or a quorum that elects a leader
+		if !canFailOver {
 			continue
 		}
 		// Around lists the parts that can affect the group, including their failure domains.
