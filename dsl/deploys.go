@@ -101,11 +101,13 @@ func (b *builder) addDroppingService(name string, rate, duration float64, share 
 // droppedShare returns the share of requests that a pool loses, after retries, while it still sends requests to the
 // given number of members that are shutting down.
 func droppedShare(pool *model.Node, leaving int) model.Prob {
-	// Evaluate the pool as if it needed only one member. The leaving members count as Lost, which means that they have
-	// failed but still get requests.
-	anyMember := model.Node{Kind: model.Pool, K: 1, Retry: pool.Retry}
-	s := anyMember.Group(model.Tally{Up: len(pool.Children) - leaving, Lost: leaving})
-	return model.Prob{P: s.None, Q: s.OK} // the shares of requests that get no response, and that succeed
+	// The leaving members count as Lost, which means that they have failed but still get requests.
+	members := model.Tally{Up: len(pool.Children) - leaving, Lost: leaving}
+	// Only the misdirected requests matter here, so evaluate a pool with the same retries that needs just one member.
+	poolOfAny := model.Node{Kind: model.Pool, K: 1, Retry: pool.Retry}
+	requests := poolOfAny.Group(members)
+	unanswered, successful := requests.None, requests.OK
+	return model.Prob{P: unanswered, Q: successful}
 }
 
 // deployDrops adds nodes for the `drops` option of a `deploys` clause, and returns them. The option says how long a
@@ -185,7 +187,8 @@ func (b *builder) addMaintenanceDrops(m *model.Maintenance, s *syntax.Maintenanc
 		}
 		found = true
 		batchSize := min(taken, m.Together)
-		if remaining := len(n.Children) - batchSize; remaining < n.K { // the pool is down during the work anyway
+		remaining, needed := len(n.Children)-batchSize, n.K
+		if remaining < needed { // the pool is down during the work anyway
 			continue
 		}
 		dropped := droppedShare(&n, batchSize)

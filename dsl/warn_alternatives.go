@@ -101,16 +101,20 @@ func combinedFailurePoints(n *model.Node, points [][]int) []int {
 // such a domain by design.
 func (b *builder) leafFailurePoints(part int) []int {
 	var points []int
-	aroundDomain := false // the current part encloses another domain
+	// Go outward from the part, through the failure domains around it.
+	cameFromDomain := false
 	for ; part != model.None; part = b.sys.Parts[part].Place {
 		p := &b.sys.Parts[part]
 		isDomain := p.Kind == model.Domain
+		isOuterDomain := isDomain && cameFromDomain
 		canFail := len(p.Modes) > 0 || p.Static != nil // Static is a plain availability
-		sharedByDesign := canFail && isDomain && aroundDomain && !b.byName[p.Template].isArray
-		if canFail && !sharedByDesign {
-			points = append(points, part)
+		if canFail {
+			sharedByDesign := isOuterDomain && !b.byName[p.Template].isArray
+			if !sharedByDesign {
+				points = append(points, part)
+			}
 		}
-		aroundDomain = isDomain
+		cameFromDomain = isDomain
 	}
 	slices.Sort(points)
 	return points
@@ -141,14 +145,17 @@ func (f *factorFinder) factorsOf(node int) []int {
 		f.work += 1 + len(n.Children)
 		needsAll := n.Kind == model.AtLeast && n.K == len(n.Children)
 		isSeries := n.Kind == model.Series || n.Kind == model.Service || needsAll
-		someOf := n.Kind == model.AtLeast && !needsAll
+		needsSome := n.Kind == model.AtLeast && !needsAll
 		fullFallback := n.Kind == model.Else && n.Covers.P == 1 // it covers all requests
+		isRedundant := needsSome || fullFallback
+		hasDeploysOrLoad := n.Deploys != model.None || n.Loads != nil
 		switch {
-		case someOf || fullFallback: // a redundant structure
+		case isRedundant:
 			list = append(list, f.numberOf(node))
-		case n.Deploys != model.None || n.Loads != nil: // deploys or an overload can fail even a series
+		case hasDeploysOrLoad: // the node can fail while all its children are up, so it is a factor itself
 			list = append(list, node)
-		case !isSeries && !f.neverFails(node):
+		case isSeries: // only its children are factors
+		case !f.neverFails(node):
 			list = append(list, node)
 		}
 		for _, child := range n.Children {

@@ -36,12 +36,13 @@ func (n *Node) activeCount() int { return max(n.K, 1) }
 // index in s.Nodes of the node that represents the component.
 func (s *System) leafCapacity(leaf int) float64 { return s.Parts[s.Nodes[leaf].Part].Carries() }
 
-// settleCapacity adds a capacity limit to s.Nodes[node], where s is the copy that [System.Settled] is building. standby
-// is the same node in the original system. standby.CapacityVaries must be true.
+// settleCapacity makes s.Nodes[node] fail the requests that exceed the capacity of its active members. s is the copy
+// that [System.Settled] is building, in which a k-of-n gate has replaced each standby. standby is the same node in the
+// original system, and standby.CapacityVaries must be true.
 func (s *System) settleCapacity(node int, standby *Node) {
 	withinCapacity := s.appendSmallestCapacity(standby)
 
-	// Move the old rule to a new node, and make the node need both that rule and the limit.
+	// Move the k-of-n gate to a new node. In its place, put a series of that gate and the capacity limit.
 	s.Nodes[node].Loads = nil
 	enoughMembers := s.appendNode(s.Nodes[node])
 	gate := &s.Nodes[node]

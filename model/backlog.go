@@ -28,13 +28,15 @@ type roundLength struct {
 	extra float64 // the time that a rare event can add, such as unusually slow work or a long wait for a repair
 }
 
-// MaySkipRounds reports whether some maintenance skips a noticeable share of its rounds (about 0.1% or more), because
-// a round is still waiting when the next one is due. A single maintenance that only waits for repairs does not count.
-// It is true if the maintenances have no common period, or need more time than there is.
+// MaySkipRounds reports whether some maintenance skips a noticeable share of its rounds (about 0.1% or more). A round
+// is skipped if it comes due while the previous round is still waiting. Waits for repairs count only if the system has
+// several maintenances.
+//
+// MaySkipRounds also returns true if the maintenances have no common period, or need more time than there is.
 func (s *System) MaySkipRounds() bool {
 	const noticeable = 1e-3
 	work := s.nonInspections()
-	countRepairs := len(work) > 1 // waits for repairs count only if there are several maintenances
+	countRepairs := len(work) > 1
 	for _, rounds := range s.backlogs(work, noticeable, countRepairs) {
 		if slices.ContainsFunc(rounds, func(r queuedRound) bool { return r.skips }) {
 			return true
@@ -109,7 +111,9 @@ func endlessBacklog(work []int) backlog {
 // playCalendar steps through the due times of a calendar, and groups the rounds that may wait for each other. The
 // calendar refers to maintenances by their positions in jobs. Their usual lengths must fit into one period.
 func playCalendar(calendar Calendar, jobs []maintenanceJob) []backlog {
-	const periods = 2 // the second period starts with the same backlog as all later ones
+	// The first period starts with nothing waiting. The second may inherit rounds from the first, and all later
+	// periods start like the second.
+	const periods = 2
 	var found []backlog
 	usualEnd := 0.0  // when the rounds so far end if each takes its usual length
 	latestEnd := 0.0 // when they end if one of them also takes its extra time
@@ -149,10 +153,10 @@ func (s *System) roundLength(m *Maintenance, rare float64) roundLength {
 	batchSize := min(max(m.Together, 1), partCount) // how many parts are out of service at once
 	batches := math.Ceil(float64(partCount) / float64(batchSize))
 
-	// The usual length is the mean plus a margin of some standard deviations. The deviation of a sum grows with the
-	// square root of the number of terms. The logarithm allows for the slowest part of a batch.
-	deviations := math.Sqrt(batches) + math.Log(float64(batchSize))
-	usual := batches*duration.Mean() + deviations*math.Sqrt(duration.Variance())
+	// The usual length is the mean plus a margin, which is measured in standard deviations of one part's duration.
+	forSumOfBatches := math.Sqrt(batches)          // the deviation of a sum of n terms grows like √n
+	forSlowestPart := math.Log(float64(batchSize)) // a batch takes as long as its slowest part
+	usual := batches*duration.Mean() + (forSumOfBatches+forSlowestPart)*math.Sqrt(duration.Variance())
 
 	// Any one of the parts can be slow, so each gets an equal share of the probability rare.
 	slowDuration := duration.SurvivalQuantile(rare / float64(partCount)) // exceeded with that probability
@@ -177,23 +181,25 @@ func (s *System) awaitedParts(m *Maintenance) []int {
 	return slices.Compact(parts)
 }
 
-// withRepairs returns the length of a maintenance round plus the time that the round waits while any of the given parts
-// is down. The argument rare is roughly the probability that the result is exceeded. The result is infinite if a part
-// is never repaired or has start dependencies. slowdowns is the result of estimateCrewSlowdowns.
+// withRepairs adds to the length of a round the time that it waits while any of the given parts is down. The round
+// takes longer than the result with a probability of about rare. The result is infinite if a part is never repaired or
+// has start dependencies. slowdowns is the result of estimateCrewSlowdowns.
 func (s *System) withRepairs(length roundLength, parts []int, slowdowns crewSlowdowns, rare float64) roundLength {
-	down, longestMean, bounded := s.repairLoad(parts, slowdowns)
+	meanPartsDown, longestMeanOutage, bounded := s.repairLoad(parts, slowdowns)
 	if !bounded {
 		return roundLength{usual: math.Inf(1)}
 	}
-	// A round meets a failure that begins during the round, or up to one repair time before it.
-	longest := s.longestRepairWait(parts, slowdowns, length.usual+longestMean, rare)
-	// The number of parts that are down is roughly Poisson, so all are up for the share exp(-down) of the time. The
-	// round advances only then, which stretches both the work and a long wait.
-	stretch := math.Exp(down)
-	initialWait := (stretch - 1) * longestMean // the mean wait for the parts that are down when the round begins
+	// A failure delays the round if it begins during the round, or so shortly before that the part is still down.
+	exposure := length.usual + longestMeanOutage
+	rareWait := s.longestRepairWait(parts, slowdowns, exposure, rare)
+
+	// The round advances only while all parts are up. The number of parts that are down has roughly a Poisson
+	// distribution, so that is the share exp(-meanPartsDown) of the time. Every duration stretches by the inverse.
+	stretch := math.Exp(meanPartsDown)
+	initialWait := (stretch - 1) * longestMeanOutage // the mean wait for the parts that are down when the round begins
 	return roundLength{
 		usual: length.usual*stretch + initialWait,
-		extra: (length.extra + longest) * stretch,
+		extra: (length.extra + rareWait) * stretch,
 	}
 }
 
@@ -221,7 +227,7 @@ func (s *System) repairLoad(parts []int, slowdowns crewSlowdowns) (down, longest
 }
 
 // longestRepairWait returns the longest time that a round may wait for one repair of the given parts. It ignores waits
-// whose probability is below rare. The round meets the failures that begin within a period of exposure seconds.
+// whose probability is below rare. exposure is the length in seconds of the period in which a failure delays the round.
 func (s *System) longestRepairWait(parts []int, slowdowns crewSlowdowns, exposure, rare float64) float64 {
 	longest := 0.0
 	for n, p := range parts {
@@ -235,14 +241,14 @@ func (s *System) longestRepairWait(parts []int, slowdowns crewSlowdowns, exposur
 			if m.Repair == nil {
 				continue
 			}
-			// The chance that a round meets this failure is at most the mean number of such failures during the
+			// The chance that this failure delays the round is at most the mean number of such failures during the
 			// exposure. Estimate that number as if all the parts had this failure mode.
-			meetChance := float64(len(parts)) * exposure / m.Every.Mean()
-			if meetChance > rare {
+			delayChance := float64(len(parts)) * exposure / m.Every.Mean()
+			if delayChance > rare {
 				waitForCrew := (slowdowns.at(p) - 1) * m.Repair.Mean()
-				// A long wait needs both this failure and a slow repair. Find the repair time at which the two together
-				// have the probability rare.
-				slowRepair := m.Repair.SurvivalQuantile(rare / meetChance)
+				// A long wait needs both this failure and a slow repair. For example, if rare is 1e-5 and the failure
+				// delays one round in 100, take the time that one repair in 1,000 exceeds.
+				slowRepair := m.Repair.SurvivalQuantile(rare / delayChance)
 				longest = max(longest, m.Shift.maxElapsed(waitForCrew+slowRepair))
 			}
 		}

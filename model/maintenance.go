@@ -256,10 +256,12 @@ func (c *Coupled) PutBack(out Joint) Joint {
 	return s
 }
 
-// refillSlot gives a standby an active member, or a quorum a leader, if that slot was vacant only because of
-// maintenance. It changes s directly, without a failover or an election. out is the state with the maintenance, and s
-// is the same state with the maintenance undone.
-func (c *Coupled) refillSlot(out, s Joint, slot int) {
+// refillSlot gives the slot a member if it was vacant only because of maintenance. A slot is the role of the leader of
+// a quorum, or of one active member of a standby.
+//
+// during is the state with the maintenance, and s is the same state with the maintenance undone. refillSlot changes s
+// directly, without a failover or an election.
+func (c *Coupled) refillSlot(during, s Joint, slot int) {
 	state := c.slotState(s, slot)
 	if c.slotNode(slot).Kind == Quorum {
 		voters, _ := c.voters(s, slot) // the members that are up to date and can reach each other; K are needed
@@ -274,12 +276,13 @@ func (c *Coupled) refillSlot(out, s Joint, slot int) {
 		return
 	}
 	for m := range uint16(len(c.slotMembers(slot))) {
-		// The member must answer, and no other slot may have it.
-		if !c.memberCondition(s, slot, m).Answers() || c.isTaken(s, slot, m) {
+		isAvailable := c.memberCondition(s, slot, m).Answers() && !c.isTaken(s, slot, m) // no other slot has it
+		if !isAvailable {
 			continue
 		}
-		blockedByMaintenance := !c.memberCondition(out, slot, m).Answers() || !c.failoverNeedsAreUp(out, slot)
-		if blockedByMaintenance {
+		// The member can take over now. If it could not during the maintenance, the maintenance caused the vacancy.
+		couldTakeOver := c.memberCondition(during, slot, m).Answers() && c.failoverNeedsAreUp(during, slot)
+		if !couldTakeOver {
 			setHolder(state, running, m)
 			return
 		}
@@ -329,7 +332,8 @@ func (c *Coupled) revealFailure(s Joint, i int) {
 }
 
 // awaitedInspection returns the inspection that will detect the hidden failure that part i (a local index) has in s. It
-// returns nil if the part has no hidden failure, or if that failure is detected in another way.
+// returns nil if the part has no hidden failure, or if that failure is detected in another way. It also returns nil if
+// the part is down only because it waits for a start dependency.
 func (c *Coupled) awaitedInspection(s Joint, i int) *Inspection {
 	if state := c.state(s, i); state.Condition.Hidden() && !c.Waits(s, i) {
 		return c.behaviour[c.Parts[i]].Modes[state.Mode].Inspection
@@ -419,13 +423,17 @@ func (c *Coupled) isKnownDown(s Joint, i int) bool {
 	if c.ownCondition(s, i) == Down {
 		return true
 	}
-	if at := c.Ties[i].Place; at != None && c.isKnownDown(s, at) { // Place is its failure domain
+	if domain := c.Ties[i].Place; domain != None && c.isKnownDown(s, domain) {
 		return true
 	}
-	return slices.ContainsFunc(c.behaviour[c.Parts[i]].Causes, func(cause int) bool {
-		at := c.Local(cause)
-		return at != None && c.System.Parts[cause].Kind != PlannedWork && c.isKnownDown(s, at)
-	})
+	// The causes are the other parts that take part i down. They are given as indexes of the whole system.
+	for _, cause := range c.behaviour[c.Parts[i]].Causes {
+		local := c.Local(cause) // None if the cause is not in c
+		if local != None && c.System.Parts[cause].Kind != PlannedWork && c.isKnownDown(s, local) {
+			return true
+		}
+	}
+	return false
 }
 
 // takeOut begins maintenance by moving a part (a local index) to state to in s. If that removes an active member or a

@@ -151,18 +151,18 @@ func (s *System) negationInCycle() int {
 	return None
 }
 
-// validateLosses returns an error if a copy of data is exposed to more than 16 random losses. A loss is random if a
-// failure destroys the data only some of the time. The part that holds the copy can cause such a loss, and so can each
-// failure domain around that part.
+// validateLosses returns an error if more than 16 parts can destroy one copy of data by chance. "By chance" means that
+// a failure of the part destroys the data only some of the time. The parts that count are the holder of the copy and
+// the failure domains around it.
 func (s *System) validateLosses() error {
 	const bits = 16 // the state of the system records the losses of a copy in one 16-bit word
-	// An uncertain probability is neither 0 nor 1.
-	byChance := func(m Mode) bool { return m.Loses.uncertain() }
+
+	losesByChance := func(m Mode) bool { return m.Loses.uncertain() } // the probability is neither 0 nor 1
 	for _, store := range s.Stores {
 		for _, holder := range store.Parts {
 			risks := 0
 			for _, p := range s.WithEnclosing(holder) { // the holder itself, and the failure domains around it
-				if slices.ContainsFunc(s.Parts[p].Modes, byChance) {
+				if slices.ContainsFunc(s.Parts[p].Modes, losesByChance) {
 					risks++
 				}
 			}
@@ -182,10 +182,12 @@ func inRange(n int, list ...int) bool {
 
 // validateReferences returns the first error in the references from a part to other parts and to nodes. The rules are:
 //
-//   - Place is None or a failure domain, and no domain around the part contains itself.
+//   - Place, the failure domain that the part is in, is None or really a domain. No domain around the part contains
+//     itself.
 //   - Owner is None or a service.
 //   - The elements of StartNeeds, ColdStarts and Causes exist.
-//   - Among the Causes, only a failure domain may have a Place or Causes of its own.
+//   - Causes are the other parts that take this part down. Only a cause that is a failure domain may have a Place or
+//     Causes of its own.
 func (s *System) validateReferences(part int) error {
 	p := &s.Parts[part]
 	depth := 0

@@ -9,11 +9,12 @@ import (
 
 // A timer is a pending transition of a [module] whose time is not exponentially distributed. All times are in seconds.
 //
-// Normally expiry counts from process.origin, as process.now does. That origin moves forward during a long run (see
-// rebase). The modules with such timers are listed in process.modulesWithTimers.
+// There are two kinds of timers:
 //
-// A wear-out failure, whose rate depends on age, is different. Its expiry counts from the start of the run, and it
-// waits in process.wearQueue.
+//   - A wear-out failure is a failure whose rate depends on the component's age. Its expiry counts from the start of
+//     the run. The process finds the next one in process.wearQueue.
+//   - Any other timer, such as a repair, counts its expiry from process.origin, as process.now does. That origin moves
+//     forward during a long run (see rebase). The process finds the next one through process.modulesWithTimers.
 type timer struct {
 	clock     int32   // the number of the transition within its module
 	isWearOut bool    // it is a wear-out failure
@@ -30,31 +31,33 @@ type timer struct {
 // start with a newly drawn time.
 func (x *process) updateTimers(module, from, to, fired int32) {
 	m := &x.modules[module]
-	timers := x.details[to].timers
-	if len(m.timers) == 0 && len(timers) == 0 {
+	wanted := x.details[to].timers // describes the timers that the new state has
+	if len(m.timers) == 0 && len(wanted) == 0 {
 		return
 	}
-	// The module and the scratch list exchange their arrays, which saves copying the old timers.
-	before := m.timers
-	m.timers = slices.Grow(x.oldTimers[:0], len(timers))[:len(timers)]
-	x.oldTimers = before
+	// Build the new timers in the spare array x.oldTimers. The array of the old timers becomes the spare one for the
+	// next call, so nothing has to be copied.
+	old := m.timers
+	m.timers = slices.Grow(x.oldTimers[:0], len(wanted))[:len(wanted)]
+	x.oldTimers = old
 	rule := x.tables[m.rule].rule
-	next := 0 // both lists are sorted by clock
-	for i := range timers {
-		s := &timers[i]
-		for next < len(before) && before[next].clock < s.clock {
-			next++
+	k := 0 // an index of old
+	for i := range wanted {
+		want := &wanted[i]
+		// Look for an old timer with the same clock. Both lists are sorted by clock.
+		for k < len(old) && old[k].clock < want.clock {
+			k++
 		}
 		t := &m.timers[i]
-		wasRunning := next < len(before) && before[next].clock == s.clock && s.clock != fired
-		// continues reports whether the clock keeps its progress across this change of state.
-		if wasRunning && rule.continues(x.details[from].joint, x.details[to].joint, int(s.clock)) {
-			*t = before[next]
+		wasRunning := k < len(old) && old[k].clock == want.clock && want.clock != fired
+		keepsProgress := wasRunning && rule.continues(x.details[from].joint, x.details[to].joint, int(want.clock))
+		if keepsProgress {
+			*t = old[k]
 		} else {
-			x.startTimer(t, s)
+			x.startTimer(t, want)
 		}
-		if t.speed != s.speed {
-			x.setSpeed(t, s.speed, s.shift)
+		if t.speed != want.speed {
+			x.setSpeed(t, want.speed, want.shift)
 		}
 	}
 	x.listTimers(module)
@@ -66,8 +69,9 @@ func (x *process) updateTimers(module, from, to, fired int32) {
 
 // startTimer sets t to a paused timer for s, with a newly drawn time.
 //
-// In a branch of rare-event simulation, it biases a heavy-tailed recovery time toward long times. It also leaves the
-// time of a wear-out failure infinite there, because the branch forces such failures itself.
+// Two cases differ while rare-event simulation is following a recovery (x.inBranch). A recovery time with a heavy tail
+// is drawn with a bias toward long times. A wear-out failure gets an infinite time, because it then occurs only if
+// the simulation forces it.
 func (x *process) startTimer(t *timer, s *stateTimer) {
 	*t = timer{
 		clock:     s.clock,
@@ -76,7 +80,7 @@ func (x *process) startTimer(t *timer, s *stateTimer) {
 		remaining: math.Inf(1),
 		since:     x.origin + x.now,
 	}
-	if x.inBranch && s.tail != nil {
+	if hasHeavyTail := s.tail != nil; x.inBranch && hasHeavyTail {
 		t.remaining = x.drawLong(s)
 		return
 	}
@@ -108,10 +112,11 @@ func (x *process) setSpeed(t *timer, speed float64, shift *model.Shift) {
 	case shift == nil:
 		t.expiry = now + t.remaining/speed
 	default:
+		// Working hours repeat every week, so calculate the end of the repair as a time of the week.
 		const minWork = weekTolerance / 1000 // a microsecond
-		requested := x.timeOfWeek()
-		finished := shift.End(requested, max(t.remaining/speed, minWork))
-		t.expiry = now + finished - requested
+		startInWeek := x.timeOfWeek()
+		endInWeek := shift.End(startInWeek, max(t.remaining/speed, minWork))
+		t.expiry = now + endInWeek - startInWeek
 	}
 }
 
@@ -119,8 +124,8 @@ func (x *process) setSpeed(t *timer, speed float64, shift *model.Shift) {
 // like t.expiry. shift is as in setSpeed.
 func (x *process) workLeft(t *timer, now float64, shift *model.Shift) float64 {
 	if shift == nil || shift.OnCall {
-		// An on-call repair waits for the working hours to begin, and then runs without a pause. The time until the
-		// expiry may include that wait, which min leaves out.
+		// The work never pauses once it has begun, so it fills the time until the expiry. But an on-call repair may
+		// still be waiting for the working hours to begin. Then all of t.remaining is left, and that is less.
 		return min(t.remaining, (t.expiry-now)*t.speed)
 	}
 	// Only the working hours until the expiry count. Until(end) is the working time from 0 to end.
@@ -240,8 +245,9 @@ func (x *process) expireDueTimers() {
 func (x *process) wearOut() {
 	module := x.wearQueue[0].module
 	m := &x.modules[module]
-	first, count := x.failureRange(m.rule, m.state)
-	if m.ages && count == 1 { // its only failure mode is wear-out, so there is no need to look for the timer
+	first, count := x.failureRange(m.rule, m.state) // the failure transitions of the module's state
+	onlyWearsOut := m.ages
+	if onlyWearsOut && count == 1 { // only one transition is possible, so there is no need to look for the timer
 		x.fireQuickly(module, first)
 		return
 	}

@@ -156,23 +156,23 @@ func (r *record) updatedServices(d *drafter) []recordedService {
 	var all []recordedService
 	for i := range d.topology.Services {
 		s := &d.topology.Services[i]
-		now := recordedService{name: d.nameOf(s.Name), instances: max(s.Instances, 1), spread: s.Spread}
+		updated := recordedService{name: d.nameOf(s.Name), instances: max(s.Instances, 1), spread: s.Spread}
 		for _, c := range d.declaredCalls(s) {
-			now.calls = append(now.calls, d.nameOf(c.To))
+			updated.calls = append(updated.calls, d.nameOf(c.To))
 		}
-		if was := r.services[now.name]; was != nil && fromTraces {
-			now.calls = append(now.calls, was.calls...)
+		if old := r.services[updated.name]; old != nil && fromTraces {
+			updated.calls = append(updated.calls, old.calls...)
 		}
-		all = append(all, now)
+		all = append(all, updated)
 	}
 	if fromTraces {
-		now := map[string]bool{}
+		imported := map[string]bool{}
 		for _, s := range all {
-			now[s.name] = true
+			imported[s.name] = true
 		}
-		for _, was := range r.order {
-			if !now[was.name] {
-				all = append(all, *was)
+		for _, old := range r.order {
+			if !imported[old.name] {
+				all = append(all, *old)
 			}
 		}
 	}
@@ -239,7 +239,9 @@ func (u *update) readAllRecords(t *topology.Topology) {
 			fromTraces := kind == topology.Unknown
 			ofTheseFiles := kind == t.Platform && (fromTraces || r.matches(names, sameTitle))
 			u.mergeRecord(r, kind, t.Platform, ofTheseFiles)
-			if ofTheseFiles { // a merge in version control may leave several such records; the update replaces them all
+			if ofTheseFiles {
+				// A merge in version control may leave several records of these files. Collect the lines of all of
+				// them, so that the update replaces them all.
 				r.comments = append(u.record.comments, r.comments...)
 				u.record = r
 			}
@@ -252,19 +254,21 @@ func (u *update) readAllRecords(t *topology.Topology) {
 // u.otherCalls. recordKind is the kind of files that r describes, and importedKind is the kind being imported.
 func (u *update) mergeRecord(r *record, recordKind, importedKind topology.Platform, ofTheseFiles bool) {
 	for name, s := range r.services {
-		was := u.recorded[name]
-		if was == nil {
-			was = &recordedService{name: name}
-			u.recorded[name] = was
+		merged := u.recorded[name]
+		if merged == nil {
+			merged = &recordedService{name: name}
+			u.recorded[name] = merged
 		}
-		// Ignore the instance count in the record of other manifests, which may run the service at another size.
-		// A record of files without counts, such as traces, is used only while the count is still unset.
-		fillsGap := !recordKind.Counts() && was.instances == 0
-		if ofTheseFiles || fillsGap {
-			was.instances = s.instances
-			was.spread = s.spread
+		// Take the number of instances from the record of these files. Other Kubernetes or Compose files may run the
+		// service at another size, so ignore their number. Traces and catalogs do not state a number, so their record
+		// is only a fallback.
+		statesInstances := recordKind.Counts()
+		isFallback := !statesInstances && merged.instances == 0
+		if ofTheseFiles || isFallback {
+			merged.instances = s.instances
+			merged.spread = s.spread
 		}
-		was.calls = append(was.calls, s.calls...)
+		merged.calls = append(merged.calls, s.calls...)
 		if ofTheseFiles {
 			continue
 		}

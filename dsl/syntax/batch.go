@@ -104,6 +104,7 @@ func (b *batcher) addSpace(t lexer.Token) {
 // noteFeatures updates b.mayHaveRange and b.copied for t, the token that was just scanned. It also calls
 // checkOneNotation. It must be called before t is added to b.window.
 func (b *batcher) noteFeatures(t lexer.Token) {
+	// t is not in the window yet, so the window's two newest tokens are the ones before t.
 	beforePrevious, previous := b.window.next, b.window.newest
 	b.checkOneNotation(previous.Token, t)
 	// A range is written "(1h to 4h)" or "1h..4h".
@@ -157,9 +158,11 @@ func declaresName(keyword string) bool {
 // allowsStatement reports whether every open bracket is the body of a domain or service.
 func (b *batcher) allowsStatement() bool { return b.depth == b.statementBodies }
 
-// endsBefore reports whether the batch should end before w, which is b.window.current. It also updates the record of
-// the current statement and its open brackets. If the statement exceeds a size limit at w, endsBefore reports an error,
-// starts to drop tokens, and returns true.
+// endsBefore advances the batcher over w, which is b.window.current. It keeps track of the current statement and its
+// open brackets. It reports whether the batch should end before w, which is so in two cases:
+//
+//   - w starts a top-level statement, and the batch is full.
+//   - The statement exceeds a size limit at w. endsBefore then also reports an error, and starts to drop tokens.
 func (b *batcher) endsBefore(w indexedToken) bool {
 	if b.startsNewStatement() {
 		if b.dropping {

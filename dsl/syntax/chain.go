@@ -53,10 +53,11 @@ func (r *reader) elseChain() (Expr, error) {
 	if err != nil || !r.atElse() {
 		return primary, err
 	}
-	// A fallback with "covers" ends a group of fallbacks. That whole group is then the primary for the next one. For
-	// example, "a else b covers 80% else c" is read as "(a else b covers 80%) else c".
-	var tree *Else       // everything up to the end of the last group
-	var chain []fallback // the fallbacks since then
+	// Collect fallbacks up to one with "covers", or up to the last one. Together with the primary they form a group,
+	// which becomes the primary for the remaining fallbacks. For example, "a else b covers 80% else c" is read as
+	// "(a else b covers 80%) else c".
+	var group *Else        // the latest group, which contains all earlier ones
+	var pending []fallback // the fallbacks that are not in a group yet
 	for n := 0; r.atElse(); n++ {
 		word := *r.Next()
 		if n == maxDepth {
@@ -71,20 +72,20 @@ func (r *reader) elseChain() (Expr, error) {
 		if word.Value != "else" {
 			next.word = word.Value
 		}
-		chain = append(chain, next)
+		pending = append(pending, next)
 		closesGroup := next.covers != nil || !r.atElse()
 		if !closesGroup {
 			continue
 		}
-		tree = r.nest(primary, chain)
-		tree.Chained = r.atElse() // if the chain goes on, this group is printed without parentheses
-		primary = tree
-		chain = nil
+		group = r.nest(primary, pending)
+		group.Chained = r.atElse() // if the chain goes on, this group is printed without parentheses
+		primary = group
+		pending = nil
 	}
 	if r.is("or") {
-		return nil, r.mixedChainError(tree)
+		return nil, r.mixedChainError(group)
 	}
-	return tree, nil
+	return group, nil
 }
 
 // nest returns the tree for primary and its fallbacks, which have just been read. It groups them from the right, so

@@ -22,10 +22,12 @@ func (p *parser) misplacedStatement(t, bracket lexer.Token) *Error {
 	if len(rest) < 3 || !startsStatement(rest[0], rest[1], rest[2]) { // it takes three tokens to recognize a statement
 		return nil
 	}
-	// rest ends with a closing brace. If t is not indented, that brace may not belong to this body. It may close an
-	// enclosing domain, or be a stray brace after further statements.
+	// rest ends with a closing brace. If t is indented, assume that this brace closes the body around t. If it is not,
+	// the user may have forgotten a brace before t. That is likely if the brace could close an enclosing domain
+	// instead, or if further statements come before it.
 	indented := t.Pos.Line == keyword.Pos.Line || t.Pos.Column > keyword.Pos.Column
-	if !indented && (p.domainDepth > 0 || holdsStatement(rest[1:])) {
+	braceWasForgotten := !indented && (p.domainDepth > 0 || holdsStatement(rest[1:]))
+	if braceWasForgotten {
 		return nil
 	}
 	closer := rest[len(rest)-1]

@@ -17,8 +17,8 @@ import (
 //
 // Range: any mean and sd.
 //
-// The relative error of z is 2^-52. CDF and Survival have z² times that error, which is 1e-12 at a probability
-// of 1e-300. The quantiles have a relative error of 1e-13.
+// Accuracy: the relative error of CDF and Survival grows in the tails. It is z² times 2^-52, the rounding error of z.
+// At a probability of 1e-300, that makes 1e-12. The quantiles have a relative error of 1e-13.
 type Normal struct{ Centre, Deviation float64 }
 
 var normal = &Family{
@@ -51,8 +51,9 @@ func (l Normal) CDF(t float64) float64 {
 	if belowZero < belowT*0.75 { // the subtraction loses hardly any digits
 		return (belowT - belowZero) / l.positiveMass()
 	}
-	// The subtraction would cancel, so integrate the density from 0 to t instead. At u standard deviations above 0,
-	// the density is φ(u-a) = φ(a) exp(u(a - u/2)).
+	// The subtraction would cancel, so integrate the density from 0 to t instead. Let u be the time in standard
+	// deviations, and a the mean in the same unit. The density is φ(u-a) = φ(a) exp(u(a - u/2)). The constant φ(a)
+	// stays outside the integral.
 	a := l.Centre / l.Deviation
 	relativeDensity := func(u float64) float64 { return math.Exp(u * (a - u/2)) }
 	end := max(t, 0) / l.Deviation
@@ -97,13 +98,13 @@ func (l Normal) SurvivalQuantile(q float64) float64 { return l.quantile(1-probOr
 // quantile returns the t with CDF(t) = p, where q is 1 - p. It uses the quantile of the standard normal distribution,
 // unless t is so near 0 that this would lose digits.
 func (l Normal) quantile(p, q float64) float64 {
-	// Before the truncation, the probability above t is q*positiveMass. The probability below t is
-	// negativeMass + p*positiveMass.
+	// Find the z-score of t from the probability above t. Before the truncation, that is q*positiveMass.
 	z := -normalQuantile(min(1, q*l.positiveMass()))
-	if z < 0 { // q is too large to keep the digits of a small p, so calculate z from p instead
+	if z < 0 {
+		// The probability below t is the smaller of the two, so it gives a more accurate z.
 		z = normalQuantile(l.negativeMass() + p*l.positiveMass())
 	}
-	// The sum is accurate unless it is much smaller than Centre or Deviation.
+	// Convert z to a time. That loses digits if the time is much smaller than Centre or Deviation.
 	if t := l.Centre + l.Deviation*z; t > max(l.Centre, l.Deviation)/4 {
 		return t
 	}

@@ -30,12 +30,10 @@ type eliminator struct {
 	work         int            // the number of rates touched so far
 	result       factorization  // the result so far
 
-	// Scratch space for removing one state, the pivot.
-	//
-	// pivotPosition[j] is pos+1 if state j is at position pos in the pivot's row, and 0 if it is not in that row.
-	// seenIn[pos] is set to i+1 when redirect finds that state i already has a transition to that state j.
-	pivotPosition []int32
-	seenIn        []int32
+	// Scratch space for removing one state, the pivot. It lets redirect merge the pivot's row into another row without
+	// searching. Both slices store their numbers plus 1, so that 0 means none.
+	pivotPosition []int32 // by state: its position in the pivot's row
+	seenIn        []int32 // by position in the pivot's row: the last row in which redirect found that successor too
 }
 
 // A sparseVector is a row or column of a sparse matrix, in no particular order.
@@ -163,7 +161,7 @@ func (e *eliminator) finishDense(ctx context.Context) error {
 // eliminate removes state k from the chain, and redirects the transitions into it to its successors. It returns the
 // step that it appends to e.result, or a stuckError if the total rate out of k underflows.
 func (e *eliminator) eliminate(k int32) (*pivotStep, error) {
-	// Convert the rates out of k to probabilities.
+	// Convert the rates out of k to probabilities, in place. From here on, out.rate holds probabilities.
 	out := e.row[k]
 	total := e.exit[k] + sum(out.rate)
 	if !(total > 0) { // also true for NaN
@@ -175,9 +173,9 @@ func (e *eliminator) eliminate(k int32) (*pivotStep, error) {
 	}
 	e.row[k] = sparseVector{}
 	e.removed[k] = true
-	// Index the successors of k by their position in out. The 1 is added so that 0 can mean "not a successor".
-	for place, j := range out.states {
-		e.pivotPosition[j] = int32(place) + 1
+	// Record the position of each successor of k, for redirect.
+	for position, j := range out.states {
+		e.pivotPosition[j] = int32(position) + 1
 		e.inDegree[j]--
 	}
 	e.seenIn = append(e.seenIn[:0], make([]int32, len(out.states))...) // all zeros, reusing the memory
@@ -215,22 +213,22 @@ func (e *eliminator) redirect(i int32, rate float64, out sparseVector, exit floa
 	// The float64 conversions prevent fused multiply-add, so that every processor gives the same result.
 	e.exit[i] += float64(rate * exit)
 
-	// Raise the rates to the successors that i already leads to.
+	// Raise the rates to the successors that i already leads to, and mark these successors as seen in row i.
 	row := &e.row[i]
 	for t, j := range row.states {
-		if place := e.pivotPosition[j]; place > 0 {
-			row.rate[t] += float64(rate * out.rate[place-1])
-			e.seenIn[place-1] = i + 1
+		if position := e.pivotPosition[j] - 1; position >= 0 { // j is also a successor of the pivot
+			row.rate[t] += float64(rate * out.rate[position])
+			e.seenIn[position] = i + 1
 		}
 	}
 
 	// Add transitions to the other successors. Skip i itself, because a self-loop has no effect.
-	for place, j := range out.states {
-		alreadyInRow := e.seenIn[place] == i+1
+	for position, j := range out.states {
+		alreadyInRow := e.seenIn[position] == i+1
 		if alreadyInRow || j == i {
 			continue
 		}
-		row.add(j, rate*out.rate[place])
+		row.add(j, rate*out.rate[position])
 		e.predecessors[j] = append(e.predecessors[j], i)
 		e.inDegree[j]++
 		e.rateCount++
@@ -313,7 +311,9 @@ func (f *factorization) solve(x []float64) (exponent int, err error) {
 	return f.substituteBack(x), nil
 }
 
-// substituteForward passes the start probability x[i] of each state on to its successors, in the order of elimination.
+// substituteForward applies the elimination to the start distribution x. Once a state is removed, starting in it means
+// starting in one of its successors. So each state, in the order of elimination, adds its probability to theirs.
+// Afterward x[i] is the probability of starting in i, in the chain that remained just before i was removed.
 func (f *factorization) substituteForward(x []float64) {
 	for i := range f.steps {
 		s := &f.steps[i]
@@ -333,8 +333,11 @@ func (f *factorization) substituteForward(x []float64) {
 	}
 }
 
-// substituteBack turns the result of substituteForward into the expected time in each state, divided by 2^exponent. It
-// takes the states in reverse order of elimination. The time in a state is its inflow divided by its total rate.
+// substituteBack turns the result of substituteForward into the expected time in each state, divided by 2^exponent.
+//
+// The time in a state is its inflow divided by the total rate out of it. The inflow is its start probability plus,
+// for each state that was removed later, the time in that state times the rate from there. So the times can be
+// calculated in reverse order of elimination.
 func (f *factorization) substituteBack(x []float64) (exponent int) {
 	times := scaledVector{x: x}
 	d := f.dense

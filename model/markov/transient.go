@@ -126,13 +126,15 @@ func (c *Chain) newStepper(horizon float64, numSteps int, opts Options) (stepper
 	steps := float64(numSteps)
 	meanJumps := u.jumpRate * horizon
 
-	// Estimate the multiplications of uniformization. The number of jumps in a step has a Poisson distribution. Each
-	// step goes beyond the mean number, until the Poisson probabilities underflow.
+	// Estimate the multiplications of uniformization. It multiplies a vector by the matrix once for each jump that the
+	// chain may make in a step. The number of jumps has a Poisson distribution, whose standard deviation is the square
+	// root of its mean. Each step covers the mean number of jumps, and then the tail until its probabilities underflow.
 	const (
 		tailDeviations = 37  // they underflow this many standard deviations above the mean
 		minTailJumps   = 100 // an allowance for small means
 	)
-	tailJumps := minTailJumps + tailDeviations*math.Sqrt(meanJumps/(steps+1))
+	deviationPerStep := math.Sqrt(meanJumps / (steps + 1))
+	tailJumps := minTailJumps + tailDeviations*deviationPerStep
 	workPerJump := float64(len(c.to)) + 3*n // one for each transition, and three for each state
 	jumpWork := (meanJumps + steps*tailJumps) * workPerJump
 

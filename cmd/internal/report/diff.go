@@ -292,10 +292,10 @@ func exceedsTolerance(x, y float64) bool {
 }
 
 // MayHaveMoved reports whether wide bounds could hide a change of the measure m between the old values (was) and the
-// new ones (is). That requires a value in both versions, wide bounds in at least one, and some sign of a change.
+// new ones (is). It is false unless both versions have a value, and at least one of the values has wide bounds.
 //
-// Any difference in the values or their bounds is such a sign. For a steady-state measure, it is also enough that the
-// model's statements differ, which the caller indicates with edited.
+// In that case it is true if the values or their bounds differ at all. For a steady-state measure, it is also true if
+// edited is set, which means that the statements of the model differ.
 func MayHaveMoved(was, is Measures, m model.Measure, edited bool) bool {
 	a, knownBefore := was.Find(m)
 	b, knownAfter := is.Find(m)
@@ -352,33 +352,35 @@ func (d *Diff) addRequirements(before, after []requirement) {
 	}
 }
 
-// addUnmatchedCuts records the cut sets that x has and other lacks, with how as the kind of change.
+// addUnmatchedCuts records the cut sets that one version of a service has and the other version lacks, with how as the
+// kind of change.
 //
-// If other lists only its likeliest cut sets, it may have an unlikely set without listing it. A cut set is then
-// recorded only if it is a single point of failure, or is likelier than the last set that other lists.
-func (d *Diff) addUnmatchedCuts(x, other *model.Explanation, how string) {
-	known := map[string]bool{}
-	for _, c := range other.Cuts.Listed {
-		known[cutKey(c)] = true
+// The other version may list only its likeliest cut sets. A set that is missing from such a list may just be too
+// unlikely for it. So that set is recorded only if it is likelier than the last one in the list, or is a single point
+// of failure.
+func (d *Diff) addUnmatchedCuts(version, other *model.Explanation, how string) {
+	otherList := other.Cuts.Listed
+	inOther := map[string]bool{}
+	for _, c := range otherList {
+		inOther[cutKey(c)] = true
 	}
 	for _, s := range other.Singles { // the single points of failure, which are never truncated
-		known[s.String()] = true
+		inOther[s.String()] = true
 	}
-	listed := other.Cuts.Listed
-	// Count is nil if there were too many cut sets to count.
-	truncated := other.Cuts.Count == nil || other.Cuts.Count.Cmp(big.NewInt(int64(len(listed)))) != 0
-	hasCutoff := truncated && len(listed) > 0
+	total := other.Cuts.Count // nil if there were too many cut sets to count
+	truncated := total == nil || total.Cmp(big.NewInt(int64(len(otherList)))) != 0
+	hasCutoff := truncated && len(otherList) > 0
 	// wouldBeListed reports whether other would list the cut set c if it had that set.
 	wouldBeListed := func(c model.Cut) bool {
 		if !hasCutoff || len(c.Events) == 1 {
 			return true
 		}
-		leastLikely := listed[len(listed)-1]
+		leastLikely := otherList[len(otherList)-1]
 		return c.Probability > leastLikely.Probability
 	}
-	for _, c := range x.Cuts.Listed {
-		if !known[cutKey(c)] && wouldBeListed(c) {
-			d.Cuts = append(d.Cuts, newCutChange(x.Target.Name, how, c))
+	for _, c := range version.Cuts.Listed {
+		if !inOther[cutKey(c)] && wouldBeListed(c) {
+			d.Cuts = append(d.Cuts, newCutChange(version.Target.Name, how, c))
 		}
 	}
 }

@@ -12,15 +12,18 @@ import (
 	"nines/model/dist"
 )
 
-// An Inspected solves a component whose failures are only found by periodic inspections, for any distributions. Every
-// repair begins at an inspection, so the starts of repairs are renewal points. Let R be the repair time, X the life
-// after it and T the inspection interval. The next repair begins at the first inspection after R + X.
+// An Inspected solves a component whose failures are only found by periodic inspections, for any distributions.
 //
-// Let h be the density of R + X, and C the mean number of intervals from one repair to the next. At the time s after an
-// inspection, with sums over n = 0, 1, ...:
+// The component goes through independent cycles. A cycle begins at an inspection, with a repair that takes the time R.
+// The component then works for the time X, its life, and fails. The failure stays hidden until the next inspection,
+// where the next cycle begins.
+//
+// Let T be the inspection interval, h the density of R + X, and C the mean number of intervals in a cycle. In the
+// steady state, a cycle begins at any given inspection with the probability 1/C. Now consider the time s after an
+// inspection. A cycle that began n inspections earlier has the age nT + s. Summing over n = 0, 1, ... gives
 //
 //	failure density      1/C Σ h(nT + s)
-//	P(hidden failure)    1/C ∫ Σ h(nT + v) dv, v from 0 to s
+//	P(hidden failure)    the integral of the failure density from 0 to s
 //	P(in repair)         1/C Σ P(R > nT + s)
 //
 // See the renewal-reward theorem in Ross, Stochastic Processes, 1996, ch. 3.
@@ -34,7 +37,7 @@ type Inspected struct {
 	cycleDensity       func(t float64) float64 // h
 	cycleCDF           func(t float64) float64 // P(R + X <= t)
 	failureDensity     *table                  // Σ h(nT + s), for s within one interval
-	failedSince        func(s float64) float64 // the integral of failureDensity
+	failedSince        func(s float64) float64 // the integral of failureDensity from 0 to s
 	sumRules           sync.Map                // *discreteGaussRule, by the number of terms
 }
 
@@ -63,7 +66,8 @@ func NewInspected(life, repair dist.Law, every float64) *Inspected {
 		return nil
 	}
 	r := &Inspected{life: life, repair: repair, interval: every}
-	// A mesh has its panel boundaries at the breaks.
+	// Functions are tabulated on a mesh, which divides the time into panels. They must be smooth within each panel,
+	// so the panels end at the breaks. The first mesh covers the range of R + X.
 	breaks := breaksOfSum(life, repair)
 	longestCycle := life.SurvivalQuantile(negligibleTail) + repair.SurvivalQuantile(negligibleTail)
 	anyWidth := math.Inf(1)
@@ -88,8 +92,10 @@ func NewInspected(life, repair dist.Law, every float64) *Inspected {
 	r.failureDensity = period.tabulate(func(s float64) float64 { return r.sumOverDates(r.cycleDensity, s) })
 	r.failedSince = period.integral(r.failureDensity.at)
 
-	// The mean times in the three states, divided by their sum, are their probabilities.
+	// A failure at the time S after an inspection stays hidden for T - S. The mean of that is the integral of
+	// P(S <= s) over the interval, and P(S <= s) is failedSince(s).
 	meanHidden := period.integral(r.failedSince)(every)
+	// The mean times in the three states, divided by their sum, are their probabilities.
 	r.Mean = [3]float64{whileUp: life.Mean(), whileHidden: meanHidden, whileInRepair: repair.Mean()}
 	cycle := r.Mean[whileUp] + r.Mean[whileHidden] + r.Mean[whileInRepair]
 	r.repairsPerInterval = every / cycle
@@ -137,9 +143,9 @@ func breaksOfDensity(l dist.Law) []float64 {
 
 // FromStart returns the transient solution for a component that is new at time 0 and is first inspected at time first.
 //
-// The returned function gives the probabilities p of up, hidden failure and repair just before t. If rate is set, it
-// also gives the failure intensity.
-func (r *Inspected) FromStart(first float64) func(t float64, rate bool) (p [3]float64, fails float64) {
+// The returned function gives the probabilities p of up, hidden failure and repair just before t. If withRate is set,
+// it also gives the expected number of failures per second at t.
+func (r *Inspected) FromStart(first float64) func(t float64, withRate bool) (p [3]float64, failureRate float64) {
 	solution := &inspectedFromStart{Inspected: r, first: first}
 	return solution.at
 }
@@ -147,17 +153,21 @@ func (r *Inspected) FromStart(first float64) func(t float64, rate bool) (p [3]fl
 // An inspectedFromStart is the transient solution of an Inspected.
 //
 // Let d(k) be the time of inspection k, and u(k) the probability that a repair begins then. R is the repair time and X
-// the life. For times a < b between the same two inspections, with sums over the earlier inspections:
+// the life. The first failure happens at the time X. Every later failure follows a repair, and so happens at
+// d(k) + R + X for some k. For times a < b between the same two inspections, summing over the earlier inspections gives
 //
 //	P(failure within (a, b])   P(a < X <= b) + Σ u(k) P(a < d(k) + R + X <= b)
 //	P(in repair at b)          Σ u(k) P(d(k) + R > b)
+//
+// An inspection begins a repair if there was a failure since the previous inspection. So the first formula also gives
+// each u(k) from the earlier ones.
 type inspectedFromStart struct {
 	*Inspected
 	first float64 // d(0), the time of the first inspection
 
 	// These are indexed by inspection, and grow on demand.
 	repairBegins   []float64 // u(k)
-	refailedBefore []float64 // the expected number of failures up to d(k), not counting the first failure
+	refailedBefore []float64 // the result of laterFailures for the time d(k)
 }
 
 // date returns d(k), the time of inspection k.
@@ -168,9 +178,9 @@ func (r *inspectedFromStart) since(k int, t float64) float64 {
 	return t - r.first - float64(k)*r.interval
 }
 
-// refailed returns the expected number of failures up to t, not counting the first failure. n is the number of
+// laterFailures returns the expected number of failures up to t, not counting the first failure. n is the number of
 // inspections before t. The result is the sum of u(k) P(d(k) + R + X <= t) over k < n.
-func (r *inspectedFromStart) refailed(t float64, n int) float64 {
+func (r *inspectedFromStart) laterFailures(t float64, n int) float64 {
 	end := r.cycleMesh.end()
 	total := 0.0
 	for k, u := range r.repairBegins[:n] {
@@ -185,12 +195,14 @@ func (r *inspectedFromStart) hidden(t float64, n int) float64 {
 	if n == 0 {
 		return r.life.CDF(t)
 	}
+	// The failure is either the component's first or a later one.
 	last := r.date(n - 1)
 	firstFailure := r.life.CDF(t) - r.life.CDF(last)
 	if r.life.Survival(last) < 0.5 { // subtracting the smaller pair loses fewer digits
 		firstFailure = r.life.Survival(last) - r.life.Survival(t)
 	}
-	return max(0, firstFailure+r.refailed(t, n)-r.refailedBefore[n-1])
+	laterUpToNow, laterUpToLast := r.laterFailures(t, n), r.refailedBefore[n-1]
+	return max(0, firstFailure+laterUpToNow-laterUpToLast)
 }
 
 // extend fills in r.repairBegins and r.refailedBefore for the first n inspections.
@@ -198,14 +210,14 @@ func (r *inspectedFromStart) extend(n int) {
 	for k := len(r.repairBegins); k < n; k++ {
 		date := r.date(k)
 		u := r.hidden(date, k)
-		r.refailedBefore = append(r.refailedBefore, r.refailed(date, k))
+		r.refailedBefore = append(r.refailedBefore, r.laterFailures(date, k))
 		r.repairBegins = append(r.repairBegins, u)
 	}
 }
 
-// at returns the probabilities p of up, hidden failure and repair just before t. If rate is set, the second result is
-// the failure intensity.
-func (r *inspectedFromStart) at(t float64, rate bool) (p [3]float64, fails float64) {
+// at returns the probabilities p of up, hidden failure and repair just before t. If withRate is set, it also returns
+// the expected number of failures per second at t.
+func (r *inspectedFromStart) at(t float64, withRate bool) (p [3]float64, failureRate float64) {
 	const negligible = 1e-20
 	// Subtracting justBefore keeps rounding from counting an inspection at t itself.
 	inspections := max(0, int(math.Ceil((t-r.first)/r.interval-justBefore))) // strictly before t
@@ -220,16 +232,16 @@ func (r *inspectedFromStart) at(t float64, rate bool) (p [3]float64, fails float
 		}
 	}
 	p[whileUp] = max(0, 1-p[whileHidden]-p[whileInRepair])
-	if rate {
+	if withRate {
 		end := r.cycleMesh.end()
-		fails = r.life.Density(t)
+		failureRate = r.life.Density(t) // of the first failure
 		for k, u := range r.repairBegins[:inspections] {
 			if age := r.since(k, t); age < end {
-				fails += u * r.cycleDensity(age)
+				failureRate += u * r.cycleDensity(age)
 			}
 		}
 	}
-	return p, fails
+	return p, failureRate
 }
 
 // At returns the steady-state probabilities of up, hidden failure and repair just before the time s after an
@@ -281,23 +293,24 @@ func (r *Inspected) Ends() []End {
 }
 
 // sumOverDates returns the sum of f(first + nT) for n = 0, 1, ..., where T is the inspection interval, up to the end of
-// r.cycleMesh. f must be smooth on the panels of that mesh. A panel with many terms is summed by quadrature.
+// r.cycleMesh. f must be smooth on the panels of that mesh.
 func (r *Inspected) sumOverDates(f func(float64) float64, first float64) float64 {
 	sum := 0.0
-	n := 0 // the number of terms before the current panel
+	n := 0 // the first term that is not in the sum yet
 	for _, end := range r.cycleMesh.panelEnds[1:] {
-		// next is the number of terms up to the end of this panel.
-		next := max(n, int(math.Floor((end-first)/r.interval))+1)
-		if next-n <= meshPoints {
-			for ; n < next; n++ {
+		// The terms from n to limit-1 fall in this panel.
+		limit := max(n, int(math.Floor((end-first)/r.interval))+1)
+		if limit-n <= meshPoints {
+			for ; n < limit; n++ {
 				sum += f(first + float64(n)*r.interval)
 			}
 			continue
 		}
-		for _, x := range r.sumRule(next - n) {
+		// The panel has many terms. Since f is smooth there, a weighted sum of only meshPoints values can replace them.
+		for _, x := range r.sumRule(limit - n) {
 			sum += x.weight * f(first+(float64(n)+x.at)*r.interval)
 		}
-		n = next
+		n = limit
 	}
 	return sum
 }

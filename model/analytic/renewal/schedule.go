@@ -33,21 +33,22 @@ const (
 // The rule is Gauss-Legendre quadrature in time up to 1/fastest, and in the logarithm of time from there. A panel's end
 // time divided by its start time is at most ratio. With SmoothRatio any such exponential is integrated to within 2e-13.
 func NewSchedule(end, fastest, ratio float64, breaks []float64) Schedule {
-	x, w := Gauss([]float64{0, 1}, panelPoints)
+	x, w := Gauss([]float64{0, 1}, panelPoints) // the points and weights of the rule on [0, 1]
 	if fastest > 0 {
 		// The first panel ends at 1/fastest, unless that is too short for a mesh to resolve.
 		breaks = append(breaks, max(1/fastest, shortestPanel*end))
 	}
 	m := newMesh(panels(end, ratio, math.Inf(1), breaks))
 	s := Schedule{panelEnds: m.panelEnds}
-	for p, span := range m.logRatios {
+	for p, logRatio := range m.logRatios { // logRatio is log(to/from) for the panel p = [from, to]
 		for i := range x {
+			// Map x[i] to a time t in the panel. The weight is w[i] times dt/dx, divided by end to give a mean.
 			t := m.time(p, x[i])
 			var weight float64
-			if p == 0 { // the first panel is linear in time
+			if p == 0 { // t = to * x
 				weight = m.panelEnds[1] / end * w[i]
-			} else { // the others are logarithmic, so dt = t * span * dx
-				weight = t / end * span * w[i]
+			} else { // t = from * exp(logRatio * x)
+				weight = t / end * logRatio * w[i]
 			}
 			s.Times = append(s.Times, t)
 			s.Weights = append(s.Weights, weight)
@@ -102,18 +103,24 @@ func (s *Schedule) refinements(functions [][]model.Prob) []float64 {
 		first := p * panelPoints
 		tooCoarse := false
 		for k, f := range functions {
-			var size, highestCoefficient, secondCoefficient float64 // size is the largest value on the panel
+			// Expand f in Legendre polynomials on this panel. If the panel is fine enough, the last coefficients are
+			// tiny. Take the larger of the last two, because symmetry can make one of them 0.
+			var peak, highestCoefficient, secondCoefficient float64 // peak is the largest value of f on the panel
 			for i, y := range f[first : first+panelPoints] {
-				size = max(size, y.Q)
+				peak = max(peak, y.Q)
 				highestCoefficient += w[i] * highest[i] * y.Q
 				secondCoefficient += w[i] * second[i] * y.Q
 			}
-			// Either coefficient alone could vanish because the function is symmetric on the panel.
 			last := max(math.Abs(highestCoefficient), math.Abs(secondCoefficient))
-			// The Legendre coefficients of a smooth function decay geometrically, and the quadrature is exact up to
-			// about twice the degree of last. So the error on this panel is about last²/size. Its effect on the mean is
-			// (to-from)/end times that. The test avoids dividing, because size may be 0.
-			if last*last*(to-from) > meanTolerance*size*means[k]*end {
+
+			// The coefficients of a smooth function decay geometrically. Up to the last one, they have shrunk by the
+			// factor last/peak. The quadrature is exact up to about twice that degree, where they have shrunk by the
+			// same factor again. So its error is about last²/peak, and the panel is too coarse if
+			//
+			//	last²/peak * (to-from)/end > meanTolerance * mean
+			//
+			// The test is multiplied out, because peak may be 0.
+			if last*last*(to-from) > meanTolerance*peak*means[k]*end {
 				tooCoarse = true
 			}
 		}

@@ -302,7 +302,8 @@ func (r *decoder) placeInDomains() {
 	outermostFirst := func(a, b *event) int {
 		return cmp.Or(
 			cmp.Compare(dependents[b], dependents[a]),
-			// On a tie, prefer a trigger that the tree also uses directly. Its state is built, which is the largest.
+			// On a tie, a trigger that the tree also uses directly goes first, because it cannot be nested (see
+			// below). Only such a trigger has the state built, which is the largest buildState.
 			cmp.Compare(b.state, a.state),
 			cmp.Compare(a.at.Line, b.at.Line),
 			cmp.Compare(a.at.Column, b.at.Column),

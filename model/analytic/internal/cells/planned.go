@@ -9,9 +9,10 @@ import (
 	"nines/model/dist"
 )
 
-// Scheduled maintenance runs in rounds, one in each period (Maintenance.Every). A round takes out its parts one after
-// the other, each for one turn, and so links the cells that hold these parts. This file replaces that schedule by a
-// surrogate, independent work at random times in each cell, and estimates the resulting error.
+// The solver divides a system into cells, which are submodels that it solves separately. Scheduled maintenance gets in
+// the way: each round takes out one part after another, and so links the cells of all these parts. This file replaces
+// the rounds by a surrogate, in which each cell does its work independently and at random times. It also estimates the
+// resulting error.
 
 // These relative errors of a surrogate for maintenance were fitted to the designs of TestCells, not derived.
 const (
@@ -36,14 +37,19 @@ func (d *Division) addPlannedWorkImages(sys *model.System, m *model.Maintenance,
 		}
 		return cell.Find(p)
 	}
-	// Together is the relative error of outages in which several cells are down at once.
-	surrogate := Image{Period: m.Every, Together: 1, Cells: lists.Group(taken, cellOf)}
-	// A slot is a part that represents the work, and its repair time is the duration of a turn.
-	duration := sys.Parts[m.Slots[0]].Modes[0].Repair
+	surrogate := Image{
+		Period:   m.Every,
+		Cells:    lists.Group(taken, cellOf),
+		Together: 1, // outages of several cells at once have a relative error of 100%
+	}
+	// The work on one part is called its turn. An auxiliary part stores the duration of a turn as its repair time.
+	workPart := &sys.Parts[m.Slots[0]]
+	duration := workPart.Modes[0].Repair
 	for _, parts := range surrogate.Cells {
 		d.addRandomWork(m, parts, duration)
-		// The estimated error is a quarter of the share of the period that the cell's turns take.
-		surrogate.Error = max(surrogate.Error, float64(len(parts))*duration.Mean()/m.Every/4)
+		// Estimate the error as a quarter of the share of the period in which the cell is busy with its turns.
+		busyShare := float64(len(parts)) * duration.Mean() / m.Every
+		surrogate.Error = max(surrogate.Error, busyShare/4)
 	}
 	d.addErrorsOfRandomTimes(&surrogate, sys, m)
 	d.Images = append(d.Images, surrogate)
@@ -54,15 +60,17 @@ func (d *Division) addPlannedWorkImages(sys *model.System, m *model.Maintenance,
 func (d *Division) addRandomWork(m *model.Maintenance, parts []int, duration dist.Law) {
 	// A Round marks a failure mode as maintenance, and holds the settings of that maintenance.
 	round := &model.Round{Together: m.Together, Anyway: m.Anyway, Announced: m.Announced}
-	waiting := len(parts) // turns in which a part is out or has to wait
+	work := model.Mode{Name: m.Name, Repair: duration, Round: round, Pos: m.Pos}
+
+	// The work must come once per period. But the time until the next work does not run during the part's own turn, or
+	// while the part waits for the others in its cell. So shorten that time by these turns, but by at most half. For
+	// example, daily work of 1h on each of three parts gives a mean time of 21h.
+	pausedTurns := len(parts)
 	if d.Parts[parts[0]].Kind == model.Domain {
 		// The solver follows only the few domains that matter to a target, so count only a domain's own turn.
-		waiting = 1
+		pausedTurns = 1
 	}
-	work := model.Mode{Name: m.Name, Repair: duration, Round: round, Pos: m.Pos}
-	// The work must come once per period, but its clock stops while the part is out or waiting. So subtract those
-	// turns from the mean time until the next work. Subtract at most half the period.
-	work.Every = dist.Exponential{MeanTime: max(m.Every-float64(waiting)*duration.Mean(), m.Every/2)}
+	work.Every = dist.Exponential{MeanTime: max(m.Every-float64(pausedTurns)*duration.Mean(), m.Every/2)}
 	for _, part := range parts {
 		p := &d.Parts[part]
 		p.Modes = append(slices.Clone(p.Modes), work)
@@ -74,35 +82,44 @@ func (d *Division) addRandomWork(m *model.Maintenance, parts []int, duration dis
 // regular rounds. It adds them to surrogate.Error, and sets surrogate.RateError.
 func (d *Division) addErrorsOfRandomTimes(surrogate *Image, sys *model.System, m *model.Maintenance) {
 	taken := takenParts(m)
-	// Two standbys need at least four parts.
-	hasSeveralStandbys := func(parts []int) bool { return len(parts) > 3 && countStandbys(sys, parts) > 1 }
+
+	// A real round makes the first member the leader in every standby, so the leaders of several standbys are
+	// correlated. The surrogate misses that.
+	hasSeveralStandbys := func(parts []int) bool {
+		return len(parts) > 3 && countStandbys(sys, parts) > 1 // two standbys need at least four parts
+	}
 	if slices.ContainsFunc(surrogate.Cells, hasSeveralStandbys) {
-		// A real round makes the first member the leader in all of these groups, so their leaders are correlated.
-		leaderChanges := min(maxLeaderChanges, m.Every*highestRate(sys, taken))
+		leaderChanges := min(maxLeaderChanges, m.Every*highestRate(sys, taken)) // in one period
 		surrogate.Error += sharedLeaderError * leaderChanges
 	}
 
-	// The surrogate misses two effects of a real round. A real round reveals hidden failures. It also waits for all of
-	// its parts, not only for those of one cell.
+	// A real round reveals hidden failures, and the surrogate does not.
 	modes := modesOf(sys, taken)
-	longestHidden := 0.0
+	longestHidden := 0.0 // the longest mean time until a failure is detected
 	for _, mode := range modes {
 		if mode.Kind.Hidden() && mode.Inspection == nil {
 			longestHidden = max(longestHidden, mode.Detect.Mean())
 		}
 	}
-	surrogate.Error += hiddenFailureError*longestHidden/m.Every + skippedRoundShare(modes, m)
+	hiddenError := hiddenFailureError * longestHidden / m.Every
+	// A real round waits for the repairs in all cells, and may wait so long that the next round is skipped.
+	skipError := skippedRoundShare(modes, m)
+	surrogate.Error += hiddenError + skipError
 
-	// The member that is active after a round decides what the next domain failure does.
-	// Real rounds are evenly spaced, but those of the surrogate are not.
+	// The errors so far apply to both probabilities (Error) and frequencies (RateError).
+	surrogate.RateError = surrogate.Error
+
+	// A round changes which member of a standby is active, and that decides whether the next domain failure causes a
+	// failover. So it matters that real rounds are evenly spaced and random ones are not.
 	eventRate := d.failoverEventRate(sys)
-	surrogate.RateError = surrogate.Error + domainEventRateError*eventRate*m.Every
-	// With Anyway, a round goes on even while another part is down.
-	if m.Anyway && len(taken) > 1 {
-		// A repair that lasts through several turns is one outage, but several if the turns are at random times.
+	surrogate.Error += domainEventError * eventRate * m.Every
+	surrogate.RateError += domainEventRateError * eventRate * m.Every
+
+	// Suppose that the round goes on during a long repair. Consecutive turns then cause one outage, but turns at
+	// random times cause several.
+	if ignoresRepairs := m.Anyway; ignoresRepairs && len(taken) > 1 {
 		surrogate.RateError += anywayRateError
 	}
-	surrogate.Error += domainEventError * eventRate * m.Every
 }
 
 // takenParts returns the indexes of the parts that m takes out, without the entries that are model.None.
@@ -187,7 +204,9 @@ func canRandomizeMaintenance(sys *model.System) bool {
 	if len(sys.Maintenances) == 0 {
 		return true
 	}
-	schedules := make([]string, len(sys.Parts)) // by part: the indexes of the maintenances that take it out
+	// schedules[p] lists the indexes of the maintenances that take out part p. It is a string such as "0 2 ", so that
+	// it can be a map key.
+	schedules := make([]string, len(sys.Parts))
 	for k := range sys.Maintenances {
 		m := &sys.Maintenances[k]
 		if m.Inspects {

@@ -5,17 +5,19 @@
 // common random environment (Çinlar and Özekici, Reliability of complex devices in random environments, Probability in
 // the Engineering and Informational Sciences 1, 1987).
 //
-// Let s be the joint state of all domains, and π(s) its probability. An event is a transition of one domain. Looking
-// back in time from s, event c occurs at the rate ν(c), and Λ is the sum of these rates. Any function f of the cells
-// has the mean
+// The method looks back from the present. Let s be the present joint state of all domains, and π(s) its probability.
+// An event is a transition of one domain, such as the failure of a zone. In reversed time, the event c that leads to s
+// has the rate ν(c), and Λ is the sum of these rates. So ν(c) exp(-Λa) is the probability density that the last event
+// was c and happened a seconds ago. Averaging over s, c and a gives the mean of any function f of the cells:
 //
-//	Σ π(s) Σ ν(c) ∫ exp(-Λa) f(cells at the age a after c) da
+//	Σ π(s) Σ ν(c) ∫ exp(-Λa) f(cells a seconds after c) da
 //
-// The same formula, applied to the event before c, gives the state of the cells before c. Each term of the sum is a
-// Scenario. Within a scenario, the cells are treated as independent. That is exact if f is linear in one cell.
+// The state of the cells after c depends on their state before c. That follows in the same way from the event before
+// c, and so on. A Scenario is one such history, for example "zone a failed a minute ago". Within a scenario, the cells
+// are treated as independent. That is exact if f is linear in one cell.
 //
 // A scenario records the times of only the latest events. For older events, it records only which domains changed.
-// The error is estimated by comparing the results with one and with two timed events.
+// To estimate the resulting error, the results are calculated with the time of one event and with the times of two.
 //
 // Package longrun describes each Domain and Cell, prepares each distinct cell with NewKind, builds an Environment, and
 // averages the target's measures over Environment.Scenarios.
@@ -50,8 +52,11 @@ type Cell struct {
 	Steady []float64     // by state of the chain: its steady-state probability
 	Around []int         // the indexes of those domains
 	States [][]int       // by state of the chain: the state of each of those domains
-	Value  []int         // by state of the chain: the value that the rest of the system sees; 0 is the initial value
-	Values int           // the number of different values
+
+	// The rest of the system does not see the state of the chain, but only a value such as "the database is up".
+	// These values are numbered from 0, which is the initial value.
+	Value  []int // by state of the chain: the number of its value
+	Values int   // how many different values there are
 
 	// Struck[i][d] is the number of parts that the shock with domain index d has taken down in state i of the chain.
 	// Struck is nil if the environment has no shocks.
@@ -104,22 +109,23 @@ func New(ctx context.Context, domains []Domain, kinds []*Kind, counts []int, det
 		meanMatrices: map[string][]blas64.General{},
 		ctx:          ctx,
 	}
-	fastest := 0.0
-	count := 0
+	fastestRate := 0.0 // the highest rate at which any one cell changes its state
+	numCells := 0
 	for i, kind := range kinds {
-		fastest = max(fastest, kind.maxRate)
-		count += counts[i]
+		fastestRate = max(fastestRate, kind.maxRate)
+		numCells += counts[i]
 		e.valueBuffers = append(e.valueBuffers, make([]float64, kind.Values))
-		// Advancing a cell in time multiplies a vector by a square matrix. There is one matrix for each joint state of
-		// the cell's domains. Estimate the work from the size of the first.
-		size := len(kind.statesIn[0])
-		e.work += size * size / 2
+		// Advancing a cell in time multiplies a vector by a square matrix. The matrix has a row for each state that
+		// the cell can have while its domains stay as they are. Take the size from the first joint state of the
+		// domains.
+		rows := len(kind.statesIn[0])
+		e.work += rows * rows / 2
 	}
 	if e.work < negligibleWork {
 		e.Detail = Fine
 	}
-	// The fastest rate of all cells together is at most fastest*count. Take twice the mean time at that rate.
-	e.firstChange = 2 / (fastest * float64(count))
+	// All cells together change at a rate of at most fastestRate*numCells. Take twice the mean time at that rate.
+	e.firstChange = 2 / (fastestRate * float64(numCells))
 	return e
 }
 
@@ -154,11 +160,12 @@ func (e *Environment) domainStates() []domainState {
 	return slices.DeleteFunc(all, func(p domainState) bool { return !e.isCovered(p.states) })
 }
 
-// isCovered reports whether the chain of every cell includes the given joint state of the domains. That can be false
-// because a truncated chain has no states in which many domains are down at once.
-func (e *Environment) isCovered(domains []int) bool {
+// isCovered reports whether the chain of every cell includes the joint state at, where at[d] is the state of domain d.
+// That can be false because a truncated chain has no states in which many domains are down at once.
+func (e *Environment) isCovered(at []int) bool {
 	for _, kind := range e.kinds {
-		if len(kind.statesIn[kind.surroundingsIn(domains)]) == 0 {
+		matchingStates := kind.statesIn[kind.surroundingsIn(at)] // the states of the chain that agree with at
+		if len(matchingStates) == 0 {
 			return false
 		}
 	}

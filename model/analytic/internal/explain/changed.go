@@ -23,9 +23,9 @@ func (c *candidate) applyTo(given *model.System, how model.Change) *model.System
 	sys.Maintenances = slices.Clone(sys.Maintenances)
 
 	times := &timeShortener{toZero: how == model.Perfect}
-	for _, b := range c.blocks { // the variables of the decision diagram that c belongs to
-		if b.Deploys != model.None {
-			changeDeploys(&sys.Deploys[b.Deploys], how)
+	for _, b := range c.blocks { // if c represents bad deploys, its blocks refer to them
+		if index := b.Deploys; index != model.None {
+			changeDeploys(&sys.Deploys[index], how)
 		}
 	}
 	for _, node := range c.standbys {
@@ -232,8 +232,8 @@ func withOneMore(given *model.System, parts []int) *model.System {
 	leaf := addReplica(sys, parts)
 	for i, n := range given.Nodes {
 		n.Children = slices.Clone(n.Children)
-		uses := childrenAmong(given, &n, parts)
-		if uses != nil && !attachReplica(sys, &n, uses, len(parts), leaf) {
+		positions := childrenAmong(given, &n, parts)
+		if positions != nil && !attachReplica(sys, &n, positions, len(parts), leaf) {
 			return nil
 		}
 		sys.Nodes[i] = n
@@ -241,19 +241,21 @@ func withOneMore(given *model.System, parts []int) *model.System {
 	return sys
 }
 
-// attachReplica makes the node n depend on a new replica as well as on the existing ones. leaf is the node of the new
-// replica, and existing is the number of replicas without it. uses holds their positions in n.Children.
+// attachReplica makes the node n use a new replica, whose node is leaf. There are already numReplicas replicas, and
+// positions says where they are in n.Children.
 //
-// attachReplica may add nodes to sys. It returns false if n cannot take the replica.
-func attachReplica(sys *model.System, n *model.Node, uses []int, existing, leaf int) bool {
-	if n.Over != nil { // a group over a network
+// If n is a redundancy group of all the replicas, the new one joins it. If there is only one replica so far, n uses
+// "that replica or the new one" in its place, which adds nodes to sys. In any other case, and for a group whose members
+// talk over a network, attachReplica returns false.
+func attachReplica(sys *model.System, n *model.Node, positions []int, numReplicas, leaf int) bool {
+	if usesNetwork := n.Over != nil; usesNetwork {
 		return false
 	}
 	members := len(n.Children)
-	hasOnlyReplicas := len(uses) == members && members > 1
+	hasOnlyReplicas := len(positions) == members && members > 1
 	isRedundancyGroup := n.Kind.IsGroup() || (n.Kind == model.AtLeast && hasOnlyReplicas)
 	if isRedundancyGroup {
-		if len(uses) < existing { // the group has only some of the replicas
+		if len(positions) < numReplicas { // the group has only some of the replicas
 			return false
 		}
 		n.Children = append(n.Children, leaf)
@@ -264,11 +266,10 @@ func attachReplica(sys *model.System, n *model.Node, uses []int, existing, leaf 
 		}
 		return true
 	}
-	if existing > 1 { // several replicas outside a group
+	if numReplicas > 1 { // several replicas outside a group
 		return false
 	}
-	// Replace each use of the part by "the part or its replica".
-	for _, k := range uses {
+	for _, k := range positions {
 		pair := model.NewNode(model.AtLeast, n.Children[k], leaf)
 		pair.K = 1
 		n.Children[k] = structure.AddNode(sys, pair)
@@ -282,8 +283,9 @@ func majorityOf(members int) int { return members/2 + 1 }
 // addReplica adds a replica to sys, and returns its leaf node. It copies the last element of parts, with the same
 // shocks, crew and maintenance.
 //
-// The replica goes into the next failure domain of the same array, such as zone[2] after zone[1]. It stays in the same
-// domain if it is declared inside that domain, or if there are several parts and all are in one domain.
+// The replica goes into the next failure domain of the same array, such as zone[2] after zone[1]. It stays in the
+// domain of the copied part in two cases: that part is declared inside its domain, or the existing replicas are several
+// and all share that domain.
 func addReplica(sys *model.System, parts []int) int {
 	last := parts[len(parts)-1]
 	p := sys.Parts[last]

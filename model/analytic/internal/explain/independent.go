@@ -16,9 +16,9 @@ const maxRoughProbability = 0.5
 // independentSystem returns a version of the given system whose components fail and recover independently, so that no
 // joint Markov chain is needed. It has the same cut sets as the original, but only roughly the same probabilities.
 //
-// Nobody waits for a repair crew, and scheduled maintenance happens at random times. Each failover, election and shock
-// becomes an added component, as in a staticModel. The map describes these components by their indexes. Existing
-// components and nodes keep their indexes.
+// Nobody waits for a repair crew, and scheduled maintenance happens at random times. One component is added for the
+// failovers of each standby, for the elections of each quorum, and for each shock. The returned map describes the added
+// components, by their indexes. Existing components and nodes keep their indexes.
 //
 // The given system must not depend on the length of outages or on the time of the week.
 func independentSystem(given *model.System) (*model.System, map[int]*addedPart) {
@@ -28,10 +28,10 @@ func independentSystem(given *model.System) (*model.System, map[int]*addedPart) 
 	sys.Maintenances = nil
 	for _, m := range given.Maintenances {
 		if m.Inspects {
-			// Each slot is an auxiliary part that is down during the work on one component. An inspection takes no
-			// component out of service, so its slots must never fail.
-			for _, slot := range m.Slots {
-				structure.SetModes(&sys.Parts[slot]) // with no modes
+			// Auxiliary parts represent the work on each component, and would now fail at random. An inspection
+			// takes no component out of service, so remove their failure modes.
+			for _, workPart := range m.Slots {
+				structure.SetModes(&sys.Parts[workPart])
 			}
 		}
 	}
@@ -83,19 +83,19 @@ func (r *independentRewriter) addShock(shock *model.Shock) {
 	}
 }
 
-// randomizeReducedService handles a standby that serves only some requests for a while after each failover. The new
-// system has no real failovers, so this period instead begins at random, as often as the standby would fail over. It
-// does nothing if the standby at node has no such period.
+// randomizeReducedService makes the reduced service of the standby at node begin at random times, as often as the
+// standby would fail over. Reduced service is the period after a failover in which only some requests succeed. The new
+// system has no real failovers that could start it. The call does nothing if the standby has no such period.
 func (r *independentRewriter) randomizeReducedService(node int) {
-	timer := r.given.ReducedTimer(node) // a part that is down during the reduced service
-	if timer == model.None || r.given.Parts[timer].Modes == nil {
+	part := r.given.ReducedTimer(node) // this auxiliary part is down during the reduced service
+	if part == model.None || r.given.Parts[part].Modes == nil {
 		return
 	}
-	mode := r.given.Parts[timer].Modes[0]
+	mode := r.given.Parts[part].Modes[0]
 	if rate := roughFailoverRate(r.given, node); rate > 0 {
 		mode.Every = dist.Exponential{MeanTime: 1 / rate}
 	}
-	structure.SetModes(&r.sys.Parts[timer], mode)
+	structure.SetModes(&r.sys.Parts[part], mode)
 }
 
 // addFailovers puts the standby or electing quorum at node in series with a component that represents its failovers.
@@ -119,7 +119,8 @@ func (r *independentRewriter) addFailovers(node int) {
 // roughShockProbability estimates the share of the time in which a shock holds all of its components down. That is the
 // rate of the shock, times the probability that it hits them all, times the time until the first is repaired.
 func roughShockProbability(sys *model.System, shock *model.Shock) float64 {
-	probability := 0.0
+	// Add up rate times duration over the strikes, which are the separate streams of events that make up the shock.
+	shareOfTime := 0.0
 	for _, strike := range shock.Strikes {
 		// Take the duration from the first component struck. Without repair, it stays down for the whole mission.
 		first := &sys.Parts[shock.Parts[0]]
@@ -128,12 +129,12 @@ func roughShockProbability(sys *model.System, shock *model.Shock) float64 {
 		if mode.Repair != nil {
 			duration = meanOf(mode.Detect) + mode.Repair.Mean()
 		}
-		probability += duration / strike.Every.Mean()
+		shareOfTime += duration / strike.Every.Mean()
 	}
-	// The shock hits each component with the probability Each.P, so it hits all of them with Each.P^size. They are
-	// repaired in parallel, so the first one is back after about 1/size of the mean repair time.
-	size := float64(len(shock.Parts))
-	return probability * math.Pow(shock.Each.P, size) / size
+	n := float64(len(shock.Parts))
+	hitsAll := math.Pow(shock.Each.P, n) // it hits each component independently
+	// The n components are repaired in parallel, so the first one is back after about 1/n of the duration.
+	return shareOfTime * hitsAll / n
 }
 
 // roughFailoverProbability estimates the share of the time in which the standby or electing quorum at node is waiting
@@ -311,8 +312,9 @@ type tolerances struct {
 
 // toleratedTimes returns the tolerances of t. A model allows short outages with the option `tolerates`.
 //
-// Along a path of hard dependencies, the `tolerates` times add up and the recovery times are subtracted. The path with
-// the shortest time decides.
+// Along a path of hard dependencies, the `tolerates` times add up. For example, if t tolerates 30s of a service that
+// tolerates 10s of its database, then t tolerates 40s of the database. If the service needs 5s to recover after an
+// outage (Node.Recovers), only 35s remain. If several paths lead to a dependency, the shortest time counts.
 func toleratedTimes(sys *model.System, t model.Target) tolerances {
 	times := tolerances{ofPart: map[int]float64{}, ofNode: map[int]float64{}}
 	times.lower(sys, t.Node, 0)

@@ -44,19 +44,21 @@ func (s *Structure) NewTarget(root model.Target) *Target {
 	return t
 }
 
-// FindBlocks sets t.Deciding to the blocks that decide whether t is up. It passes the blocks that affect the success
-// of a request to [Target.DependOn].
+// FindBlocks finds the blocks (see [Block]) that t depends on. It sets t.Deciding to those that decide whether t is up.
+// It passes those that affect the success of a request to [Target.DependOn].
 //
 // It is separate from NewTarget because it is slow for thousands of targets, and not all measures need it.
 func (s *Structure) FindBlocks(t *Target) {
-	functions := []bdd.Ref{t.Right}
-	if s.Modules != nil {
-		// Each module is an independent subsystem (see modules.go). Use those that the success of a request depends
-		// on.
-		functions = lists.Pick(s.Modules.Modules, s.Modules.Support(s.successByModules(t.Target.Node)))
+	success := []bdd.Ref{t.Right}
+	if diagram := s.Modules; diagram != nil {
+		// The success of a request is a function of modules, which are independent subsystems (see modules.go). Each
+		// module is in turn a function of blocks.
+		usedModules := diagram.Support(s.successByModules(t.Target.Node))
+		success = lists.Pick(diagram.Modules, usedModules)
 	}
+	// Support lists the blocks that occur in the given Boolean functions.
 	t.Deciding = s.Support(t.Up)
-	t.DependOn(s.Support(functions...))
+	t.DependOn(s.Support(success...))
 }
 
 // DependOn sets t.Affecting to blocks. It sets t.CanFail if any block has an uncertain value. It sets t.Drawn if any
@@ -72,7 +74,8 @@ func (t *Target) DependOn(blocks []*Block) {
 func (s *Structure) CountOutages(t *Target) {
 	t.Counted = true
 	if s.Modules == nil {
-		t.Serving = s.Chance.Possible(s.Delivered(t.Target.Node))
+		requestSucceeds := s.Delivered(t.Target.Node)
+		t.Serving = s.Chance.Possible(requestSucceeds) // the states in which that has a probability above 0
 	}
 }
 
@@ -110,12 +113,12 @@ func (s *Structure) MayAnswerWrongly(t model.Target) bool {
 	return slices.ContainsFunc(relevant, func(p int) bool { return answersWrongly(&s.Sys.Parts[p]) })
 }
 
-// Phases returns the names of the distributions that are approximated by phase-type distributions in the groups that t
-// depends on.
+// Phases reports where the Markov chains of t only approximate a distribution, by a phase-type distribution. It returns
+// the names of these distributions.
 //
-// If a time to failure is among them, the results are unusable (see package longrun). In that case ageing lists every
-// group of t that has an approximation. Otherwise ageing is nil.
-func (s *Structure) Phases(t *Target) (laws []string, ageing []*Group) {
+// Approximating a time to failure makes the results unusable (see package longrun). If that has happened, Phases also
+// returns every [Group] of t whose chain has any approximation. Otherwise groups is nil.
+func (s *Structure) Phases(t *Target) (distributions []string, groups []*Group) {
 	if !s.hasGroups() {
 		return nil, nil
 	}
@@ -125,16 +128,16 @@ func (s *Structure) Phases(t *Target) (laws []string, ageing []*Group) {
 		if b.Group == nil || b.IsCertain() {
 			continue
 		}
-		if names, ages := b.Group.Chain.Approximated(); len(names) > 0 {
-			laws = append(laws, names...)
+		if names, hasLifetime := b.Group.Chain.Approximated(); len(names) > 0 {
+			distributions = append(distributions, names...)
 			approximated = append(approximated, b.Group)
-			approximatesLifetime = approximatesLifetime || ages
+			approximatesLifetime = approximatesLifetime || hasLifetime
 		}
 	}
 	if approximatesLifetime {
-		return laws, approximated
+		return distributions, approximated
 	}
-	return laws, nil
+	return distributions, nil
 }
 
 // Neglected returns a note for the report if the solver ignores a possible delay of maintenance, and "" otherwise.
