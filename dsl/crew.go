@@ -101,11 +101,12 @@ func (b *builder) applyCrewTimes(c *syntax.Crew, parts []int) {
 	}
 }
 
-// limitCrewToFailures rewrites the clauses of a component in which only some failures name a crew, as in
-// `repair 3h by ops`. In the result, the other failures do not wait for that crew.
+// limitCrewToFailures handles a component with several failures, of which only some name a crew, as in
+// `repair 3h by ops`. It returns clauses in which the other failures do not wait for that crew.
 //
-// A crew repairs every failure of its component except restarts, so the other failures are turned into restarts. It is
-// an error if one of them has a mode or an option that a restart cannot have.
+// In the model, a crew is assigned to a whole component, and every failure except a restart waits for it. So the way to
+// exempt a failure is to rewrite it as `fails restart`. It is an error if that failure has a mode or an option that a
+// restart cannot have.
 func (b *builder) limitCrewToFailures(clauses []syntax.Clause) []syntax.Clause {
 	isBy := func(c syntax.Clause) bool { // a `by CREW` after one failure
 		by, ok := c.(*syntax.RepairedBy)

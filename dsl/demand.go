@@ -130,8 +130,8 @@ func (t *traffic) addLoads(node int, loads []model.Load) {
 	t.inflow[node] = have
 }
 
-// scaledLoads returns a copy of loads in which each Demand is multiplied by share, and fronts are appended to each
-// list of Fronts.
+// scaledLoads returns a copy of loads in which each Demand is multiplied by share. It also appends fronts to each load.
+// A [model.Front] is a node that the requests try first, such as a cache.
 func scaledLoads(loads []model.Load, share float64, fronts ...model.Front) []model.Load {
 	loads = slices.Clone(loads)
 	for i := range loads {
@@ -155,14 +155,14 @@ func (b *builder) propagateDemand() {
 	flow := b.applyDeclaredDemand()
 	st := model.NewStructure(flow)
 
-	// st.Components lists the strongly connected components (SCCs) of the graph, with dependencies first. An SCC is
-	// limited if one of its nodes has a capacity, or depends on a node that has a capacity.
-	limited := make([]bool, len(st.Components))
-	isLimited := func(node int) bool { return limited[st.Component[node]] }
+	// st.Components lists the strongly connected components (SCCs) of the graph, with dependencies first. Mark the SCCs
+	// from which requests can reach a node with a capacity, inside the SCC or further down.
+	sccReachesCapacity := make([]bool, len(st.Components))
+	reachesCapacity := func(node int) bool { return sccReachesCapacity[st.Component[node]] }
 	for c, nodes := range st.Components {
 		for _, node := range nodes {
-			if b.capacityOf(node) > 0 || slices.ContainsFunc(flow.Nodes[node].Children, isLimited) {
-				limited[c] = true
+			if b.capacityOf(node) > 0 || slices.ContainsFunc(flow.Nodes[node].Children, reachesCapacity) {
+				sccReachesCapacity[c] = true
 				break
 			}
 		}
@@ -172,7 +172,7 @@ func (b *builder) propagateDemand() {
 	for c, nodes := range slices.Backward(st.Components) {
 		loaded := slices.ContainsFunc(nodes, func(node int) bool { return t.inflow[node] != nil })
 		// A cycle is an error only if requests reach it and its load matters to some capacity.
-		if loaded && limited[c] && st.Cyclic(c) {
+		if loaded && sccReachesCapacity[c] && st.Cyclic(c) {
 			path := cycleThrough(st, slices.Min(nodes))
 			b.reportAt("E086", b.sys.Nodes[path[0]].Pos,
 				"The load cannot be calculated, because requests flow in a cycle: %s.", b.cycleText(path)).
@@ -181,7 +181,7 @@ func (b *builder) propagateDemand() {
 			return
 		}
 		for _, node := range nodes {
-			b.passOnLoads(node, &flow.Nodes[node], isLimited)
+			b.passOnLoads(node, &flow.Nodes[node], reachesCapacity)
 		}
 	}
 	b.assignLoads()
@@ -190,8 +190,8 @@ func (b *builder) propagateDemand() {
 }
 
 // passOnLoads adds the loads that reach node to the inflow of its children. n is the copy of node in the result of
-// applyDeclaredDemand. isLimited reports whether a node has a capacity, or depends on a node that has one.
-func (b *builder) passOnLoads(node int, n *model.Node, isLimited func(node int) bool) {
+// applyDeclaredDemand. reachesCapacity reports whether a node has a capacity, or depends on a node that has one.
+func (b *builder) passOnLoads(node int, n *model.Node, reachesCapacity func(node int) bool) {
 	if n.Kind == model.Connected { // a condition on a network, which sends no requests
 		return
 	}
@@ -210,7 +210,7 @@ func (b *builder) passOnLoads(node int, n *model.Node, isLimited func(node int) 
 		case isOrigin:
 			// The origin gets the whole load, with a front that says how much of it the cache intercepts.
 			t.addLoads(child, scaledLoads(loads, 1, model.Front{Cache: n.Children[0], Hit: n.Hit}))
-		case isFallback && isLimited(child):
+		case isFallback && reachesCapacity(child):
 			t.addLoads(child, b.overflowLoads(node, loads)) // the requests that the primary does not serve
 		default:
 			t.addLoads(child, loads)
@@ -221,21 +221,21 @@ func (b *builder) passOnLoads(node int, n *model.Node, isLimited func(node int) 
 // applyDeclaredDemand adds each declared `demand` to the inflow of the dependency that it goes to. A `demand` on a
 // dependency takes precedence over the `demand` of its service.
 //
-// It returns a copy of the system with only the edges that still need a load from the caller. So the copy lacks the
-// edges with a declared demand. It also lacks the edges from a group of components to its members, because the group
-// carries the load as a whole.
-func (b *builder) applyDeclaredDemand() *model.System {
+// It returns flow, a copy of the system with the edges along which loads must still be passed on. Two kinds of edges
+// are left out:
+//
+//   - an edge with a declared demand, whose load has just been added
+//   - an edge from a group of components to a member, because the group carries the load as a whole
+func (b *builder) applyDeclaredDemand() (flow *model.System) {
 	t := &b.traffic
-	// Keep the children of every node, except for groups that consist only of components.
-	flow := hardDependencies(b.sys, func(n *model.Node) bool {
-		return !n.Kind.IsGroup() || b.hasCompositeChild(n)
-	})
+	passesLoadToChildren := func(n *model.Node) bool { return !n.Kind.IsGroup() || b.hasCompositeChild(n) }
+	flow = hardDependencies(b.sys, passesLoadToChildren)
 	for service := range b.sys.Nodes {
 		n := &b.sys.Nodes[service]
 		if n.Kind != model.Service {
 			continue
 		}
-		flow.Nodes[service].Children = nil
+		flow.Nodes[service].Children = nil // the loop puts back the dependencies that have no declared demand
 		for i, child := range dependenciesOf(n) {
 			rate := t.takeDemand(edge{service: service, callee: child})
 			if rate > 0 || t.demand[service] > 0 {
@@ -295,9 +295,9 @@ func (b *builder) assignLoads() {
 	b.referToWrappers(pools)
 }
 
-// referToWrappers replaces references to a leaf by references to the pool of one that wraps it. The map pools gives
-// that pool for each wrapped leaf. It changes dependencies and the fronts of loads, but not the members of a group of
-// components.
+// referToWrappers makes the system refer to pools[leaf] instead of leaf. pools[leaf] is the pool that assignLoads has
+// wrapped around that leaf. Dependencies and the fronts of loads are changed. The members of a group of components stay
+// as they are, and so does any member of a standby that canBeWrapped rejects.
 func (b *builder) referToWrappers(pools map[int]int) {
 	for i := range b.sys.Nodes {
 		n := &b.sys.Nodes[i]
@@ -326,8 +326,9 @@ func (b *builder) referToWrappers(pools map[int]int) {
 	}
 }
 
-// canBeWrapped reports whether a standby still behaves the same if its member leaf is wrapped in a pool of one. It
-// returns false if the component may fail to start, or if several standbys share it.
+// canBeWrapped reports whether a standby still behaves the same if a member is replaced by a pool that holds only that
+// member. leaf is the member's node. It returns false if the component may fail to start, or if several standbys share
+// it.
 func (b *builder) canBeWrapped(leaf int) bool {
 	part := &b.sys.Parts[b.sys.Nodes[leaf].Part]
 	standbys := 0

@@ -15,10 +15,10 @@ type Level struct {
 // levelTolerance is the relative difference up to which two probabilities differ only by rounding.
 const levelTolerance = 1e-14
 
-// Levels partitions the states by the probability of f, in ascending order of that probability.
+// Levels treats some variables of f as random draws, and the others as the state. In each state, f is then true with
+// some probability. Levels groups the states by that probability, and returns the groups in ascending order.
 //
-// Some variables are drawn at random, and the others form the state. drawn[v] is the probability of v if v is drawn at
-// random, and zero if v is a state variable.
+// drawn[v] is the probability that v is true if v is drawn at random. It is zero if v is a state variable.
 //
 // For example, let f be "a and b", where a is a state variable and b is drawn with the probability 0.9. Then f has two
 // levels: 0 in the states where a is false, and 0.9 in the states where a is true.

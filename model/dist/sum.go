@@ -25,25 +25,25 @@ func SumAt(laws []Law, t float64) (cdf, survival float64, err error) {
 		return 0, 0, errors.New("the lists of measured times have too many different values to combine")
 	}
 
-	// Find a lower bound for each tail. The sum is at most t if each of the n terms is at most t/n. It is above t if
-	// any term is.
-	lower := convolution{lowerBound: 1}
-	upper := convolution{upperTail: true}
+	// Each of the two probabilities needs a lower bound, to tell which contributions are negligible. The sum is at most
+	// t if each of the n terms is at most t/n. It is above t if any term is.
+	atMost := convolution{lowerBound: 1}
+	above := convolution{upperTail: true}
 	for _, l := range terms {
-		lower.lowerBound *= l.CDF(t / float64(len(terms)))
-		upper.lowerBound = max(upper.lowerBound, l.Survival(t))
+		atMost.lowerBound *= l.CDF(t / float64(len(terms)))
+		above.lowerBound = max(above.lowerBound, l.Survival(t))
 	}
 	// Calculate the smaller probability directly, and the larger one as its complement.
-	survival = upper.tailAt(terms, t)
+	survival = above.tailAt(terms, t)
 	if survival < 0.5 {
 		cdf = 1 - survival
 	} else {
-		cdf = lower.tailAt(terms, t)
+		cdf = atMost.tailAt(terms, t)
 		if cdf < 0.5 {
 			survival = 1 - cdf
 		}
 	}
-	if lower.inaccurate || upper.inaccurate {
+	if atMost.inaccurate || above.inaccurate {
 		return 0, 0, errors.New("the sum of these distributions cannot be calculated accurately")
 	}
 	return cdf, survival, nil
@@ -205,16 +205,17 @@ func (c *convolution) integrateOverDensity(first Law, rest []Law, t float64) flo
 // the integrand may bend. The integrand is the density of first at x, times a tail of the sum of rest at t - x.
 func convolutionBreaks(first Law, rest []Law, t float64) []float64 {
 	breaks := Breaks(first)
-	// The tail may bend where t - x is a break point of a term, either alone or added to a kink of an earlier term. A
-	// kink is a time at which a density jumps or bends.
-	kinks := []float64{0}
+	// The tail of rest may bend at a break point b of any term, which is at x = t - b. A kink (a jump or bend in the
+	// density) of an earlier term shifts these points. For example, a term that is uniform from 10s to 20s has kinks at
+	// both ends, so the sum may also bend at b + 10s and b + 20s.
+	shifts := []float64{0}
 	for _, l := range rest {
 		for _, b := range Breaks(l) {
-			for _, kink := range kinks {
-				breaks = append(breaks, t-b-kink)
+			for _, shift := range shifts {
+				breaks = append(breaks, t-b-shift)
 			}
 		}
-		kinks = append(kinks, Kinks(l)...)
+		shifts = append(shifts, Kinks(l)...)
 	}
 	return breaks
 }

@@ -174,7 +174,8 @@ func (r *seriesReader) seriesOfCounts() *Series {
 		}
 		previous, sample := &s.Samples[i-1], &s.Samples[i]
 		previous.End = sample.Start
-		// Make the sample as long as the previous one. The next row, if there is one, overwrites this end.
+		// Give the sample the length of the previous one, sample.Start - previous.Start. If another row follows, the
+		// next iteration overwrites this end.
 		sample.End = 2*sample.Start - previous.Start
 		if w.time.Equal(r.counts[i-1].time) {
 			r.invalid(r.cellPos(w, timeColumn), "Add up the rows for each time, or give the times in UTC.",
@@ -348,7 +349,9 @@ func (r *seriesReader) quickParsers() []timeParser {
 		return []timeParser{plainSeconds}
 	}
 	var parsers []timeParser
-	const minDateDigits = 5 // a spreadsheet's day number
+	// A number with five or more digits could be a date, such as the day number 45000 in a spreadsheet. If the first
+	// time is shorter than that, the times may be plain seconds.
+	const minDateDigits = 5
 	if firstTime := r.counts[0].texts[timeColumn]; len(firstTime) < minDateDigits {
 		parsers = append(parsers, plainSeconds)
 	}

@@ -36,13 +36,15 @@ func (c *Chain) Steady(initial []float64, opts Options) (*Stationary, error) {
 		}
 	}
 	r := &Stationary{Prob: make([]float64, c.Len())}
-	// p finds the time spent in each state of a set. It is reused for the transient states and for each class.
+	// A sojourn calculates the time spent in each state of a set, until the chain leaves the set. This one is reused
+	// for the transient states and for each class.
 	p := newSojourn(opts.withDefaults().Context, c, nil)
 	shares := []float64{1} // the probability of ending up in each class
 	if len(classes) > 1 {
 		slices.Sort(transient)
 		p.setStates(transient)
-		_, hit, relErr, err := p.untilExit(initial) // hit is the probability of first entering a class at each state
+		// entry[i] is the probability that i is the first recurrent state that the chain reaches.
+		_, entry, relErr, err := p.untilExit(initial)
 		if err != nil {
 			return nil, err
 		}
@@ -50,7 +52,7 @@ func (c *Chain) Steady(initial []float64, opts Options) (*Stationary, error) {
 		shares = make([]float64, len(classes))
 		for n, class := range classes {
 			for _, i := range class {
-				shares[n] += hit[i]
+				shares[n] += entry[i]
 			}
 		}
 	}
@@ -62,11 +64,12 @@ func (c *Chain) Steady(initial []float64, opts Options) (*Stationary, error) {
 	return r, nil
 }
 
-// solveClassWithRetries calls solveClass, and tries again with another reference state if the elimination gets stuck.
-// It may reorder class, because the reference state is class[0].
+// solveClassWithRetries is like solveClass, but tries other reference states if class[0] turns out to be a poor choice.
+// It may reorder class.
 //
-// The elimination gets stuck in a state from which the chain practically never returns to the reference state. The
-// stuck state is then far more likely than the reference state, so it becomes the next reference state.
+// solveClass solves its equations by eliminating one state after another. It returns a stuckError if it meets a state
+// from which the chain practically never returns to the reference state. The stuck state is far more likely than the
+// reference state, so the next attempt uses it as the reference.
 func (r *Stationary) solveClassWithRetries(p *sojourn, class []int32, share float64) error {
 	const maxRetries = 4
 	err := r.solveClass(p, class, share)

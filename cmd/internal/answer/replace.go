@@ -58,6 +58,7 @@ func isLongRunAverage(m model.Measure) bool {
 // leadOf returns the measure from which m is derived, or m itself if there is none. For example, the nines are derived
 // from the unavailability. To stay consistent, both values must come from the solver, or both from the simulator.
 func leadOf(m model.Measure) model.Measure {
+	// m.Basis() does not cover these measures, because the solver and the simulator report them directly.
 	switch m {
 	case model.Availability, model.Nines:
 		return model.Unavailability
@@ -268,22 +269,29 @@ func simulationIsNarrower(simulated, r *model.Result, m model.Measure) bool {
 //
 // For the measures that are still absent, it takes the simulator's reasons in place of the solver's.
 func takeBetterValues(r, simulated *model.Result) {
-	settled := replaceUnranged(r, simulated)
-	// Drop the values that the simulation improves on, and then fill all gaps with simulated values.
+	alreadyReplaced := replaceUnranged(r, simulated)
+
+	// Drop the values that the simulation improves on. A value is judged by its lead, so that related values such as
+	// the availability and the nines are dropped together.
 	var kept []model.Value
 	for _, v := range r.Values {
-		lead, _ := r.Find(leadOf(v.Measure)) // the value that v is derived from
-		improved := isTooImprecise(lead) && simulationIsNarrower(simulated, r, lead.Measure)
-		if v.Method == model.Exact || slices.Contains(settled, v.Measure) || !improved {
+		isFinal := v.Method == model.Exact || slices.Contains(alreadyReplaced, v.Measure)
+		lead, _ := r.Find(leadOf(v.Measure))
+		simulationIsBetter := isTooImprecise(lead) && simulationIsNarrower(simulated, r, lead.Measure)
+		if isFinal || !simulationIsBetter {
 			kept = append(kept, v)
 		}
 	}
 	r.Values = kept
+
+	// Fill all gaps with simulated values.
 	for _, s := range simulated.Values {
 		if _, known := r.Find(s.Measure); !known {
 			r.Values = append(r.Values, s)
 		}
 	}
+
+	// Take the simulator's reasons for the measures that are still absent.
 	r.Absent = nil
 	for _, absent := range simulated.Absent {
 		absent.Measures = slices.DeleteFunc(slices.Clone(absent.Measures), func(m model.Measure) bool {
@@ -300,7 +308,7 @@ func takeBetterValues(r, simulated *model.Result) {
 // replaceUnranged replaces the approximations of unknown error in r by simulated values, and returns their measures.
 // If the simulation is imprecise and agrees with an approximation, the approximation is still the better guess. It then
 // keeps its value, and takes only its range from the simulation.
-func replaceUnranged(r, simulated *model.Result) (settled []model.Measure) {
+func replaceUnranged(r, simulated *model.Result) (replaced []model.Measure) {
 	values := slices.Clone(r.Values)
 	for i, v := range r.Values {
 		s, known := simulated.Find(v.Measure)
@@ -309,7 +317,7 @@ func replaceUnranged(r, simulated *model.Result) (settled []model.Measure) {
 			continue
 		}
 		values[i] = s
-		settled = append(settled, v.Measure)
+		replaced = append(replaced, v.Measure)
 		// Decide by the measure that v is derived from, so that related values are all treated alike.
 		lead, _ := r.Find(leadOf(v.Measure))
 		if interval, _ := simulated.Find(lead.Measure); agreesButIsImprecise(interval, lead) {
@@ -317,7 +325,7 @@ func replaceUnranged(r, simulated *model.Result) (settled []model.Measure) {
 		}
 	}
 	r.Values = values
-	return settled
+	return replaced
 }
 
 // withRangeOf returns the approximation v as an estimate whose range covers both v and the interval of the simulated
@@ -341,12 +349,15 @@ func agreesButIsImprecise(s, v model.Value) bool {
 	if s.Measure.NearOne() && v.Value > 0.5 {
 		s, v = s.Not(), v.Not()
 	}
+	// Measure the width of the interval by the ratio High/Low. An interval of ±h has a ratio of about 1 + 2h.
+	const (
+		impreciseRatio = 1 + 2*(2*defaultUntil) // ±4 %, twice the default goal
+		veryWideRatio  = 1 + 2*wideHalfWidth    // ±10 %
+	)
+	imprecise := s.High > impreciseRatio*s.Low
 	low, high := s.Low, s.High
-	// An interval of ±h has a ratio High/Low of about 1 + 2h. For example, ±10 % gives about 1.2.
-	isVeryWide := s.High > (1+2*wideHalfWidth)*s.Low // wider than ±10 %
-	imprecise := s.High > (1+4*defaultUntil)*s.Low   // wider than ±4 %
-	if isVeryWide {
-		// The interval rests on few failures, so widen it further.
+	if s.High > veryWideRatio*s.Low {
+		// A very wide interval rests on few failures and is itself unreliable, so widen it further.
 		low, high = plausibleRange(s)
 	}
 	agrees := low <= v.Value && v.Value <= high

@@ -26,8 +26,8 @@ func (b *builder) assignCauses(box *Node, events ...event) {
 	box.events = append(box.events, events...)
 }
 
-// replaceCauses sets the causes of downtime of box to events, which must include its current causes. Use it to add
-// causes to a box. Calling assignCauses with only the new causes would not add their share to the current share.
+// replaceCauses adds causes of downtime to a box that already has some. events must list both the old and the new
+// causes, because the share of the box is recalculated from all of them together.
 func (b *builder) replaceCauses(box *Node, events []event) {
 	box.events = nil
 	b.assignCauses(box, events...)

@@ -44,18 +44,21 @@ func (p *planner) selectCandidates(before float64) error {
 		return err
 	}
 	slices.SortStableFunc(list, func(a, b candidate) int { return largerFirst(a.savingAlone, b.savingAlone) })
-	// Start with twice as many as the search takes, because the ranking below can differ.
-	together, rivals := p.splitCompatible(p.keepFirst(list, 2*maxCandidates))
+	// Keep twice as many changes as the search takes, because measureAsLast may still change their ranking.
+	list = p.keepFirst(list, 2*maxCandidates)
+	// The compatible changes can all be made together. A rival edits the same text as one of them.
+	compatible, rivals := p.splitCompatible(list)
+	withAll := p.outcomeOf(editsOf(compatible)).unavailability // +Inf if it is unknown
 
-	withAll := p.outcomeOf(editsOf(together)).unavailability // +Inf if it is unknown
-	// Judge savings against the unavailability that the plan will end at. That is the goal, or withAll if the goal is
-	// out of reach.
-	finalDown := min(before, max(withAll, p.opts.Allowed))
-	minSaving := negligible * finalDown
-	p.measureAsLast(together, withAll, minSaving)
+	// A saving is negligible if it is tiny compared with the unavailability that remains after the plan. The plan stops
+	// at the goal, or at withAll if the goal is out of reach.
+	goal := p.opts.Allowed
+	remaining := min(before, max(withAll, goal))
+	minSaving := negligible * remaining
+	p.measureAsLast(compatible, withAll, minSaving)
 
 	var useful []candidate
-	for _, c := range slices.Concat(together, rivals) {
+	for _, c := range slices.Concat(compatible, rivals) {
 		if c.maxSaving >= minSaving {
 			useful = append(useful, c)
 		}
@@ -103,8 +106,10 @@ func (p *planner) negligibleAsLast(all []candidate, withAll, minSaving float64) 
 	const minBatch, maxBatch = 3, 8
 	var minor []int // indexes into all
 	for i, c := range all {
-		// A harmful addition could hide the saving of another one in its batch.
-		if c.Change.Adds() && c.savingAlone >= 0 && c.savingAlone < minSaving {
+		savesLittle := c.savingAlone < minSaving
+		// A change that adds downtime could cancel out the saving of another change in its batch.
+		harmless := c.savingAlone >= 0
+		if c.Change.Adds() && savesLittle && harmless {
 			minor = append(minor, i)
 		}
 	}
@@ -179,8 +184,9 @@ func (p *planner) explainOptions() analytic.ExplainOptions {
 // solverFixes asks the solver to suggest fixes. The solver spends no work on a fix for which wanted returns false.
 // before is the unavailability without changes.
 //
-// rated reports whether the caller can rely on the savings of the fixes. It is false if the model had to be simplified,
-// if the solver hit a limit, or if components age. In that case solverFixes appends the outlinedFixes.
+// rated reports whether the Saved field of the fixes is reliable. It is false if the model had to be simplified, if the
+// solver hit a limit, or if components age. In that case solverFixes also includes the fixes from outlinedFixes, which
+// follow from the structure of the model alone.
 //
 // solverFixes also sets p.untriedSaving, and adds the softenings that save at least minSofteningShare to p.softenings.
 func (p *planner) solverFixes(
@@ -242,14 +248,16 @@ func (p *planner) propose(before float64) ([]candidate, error) {
 		if !usable(fix) || p.isForbidden(fix) {
 			continue
 		}
+		// Use the solver's saving if it is known and reliable. Otherwise evaluate the changed model.
 		needsEvaluation := !rated || math.IsNaN(fix.Saved)
-		// Once half of the budget is spent, skip fixes that would probably need a simulation, as earlier ones did. A
-		// skipped fix could save all of the downtime.
-		if needsEvaluation && p.hasSimulated() && p.budgetUsed() > 0.5 {
-			p.untriedSaving += before
+		// If earlier evaluations needed a simulation, this one probably will too. That is too expensive once half of
+		// the budget is spent.
+		tooExpensive := needsEvaluation && p.hasSimulated() && p.budgetUsed() > 0.5
+		if tooExpensive {
+			p.untriedSaving += before // the skipped fix might have saved all of the downtime
 			continue
 		}
-		saves := fix.Saved / model.Year
+		saves := fix.Saved / model.Year // Saved is in seconds per year
 		if needsEvaluation {
 			saves = before - p.outcomeOf(fix.Edits).unavailability
 		}
@@ -257,7 +265,7 @@ func (p *planner) propose(before float64) ([]candidate, error) {
 		isSameScenario := func(c candidate) bool {
 			return c.Change == model.Adopt && p.equivalent(c.Edits, fix.Edits, c.savingAlone, saves)
 		}
-		if math.IsInf(saves, 0) {
+		if math.IsInf(saves, 0) { // the changed model could not be evaluated
 			p.recordUnrated(fix, before)
 		} else if !slices.ContainsFunc(list, isSameScenario) {
 			list = append(list, candidate{Improvement: fix, savingAlone: saves, maxSaving: saves})

@@ -8,10 +8,12 @@ import (
 	"nines/model/internal/effort"
 )
 
-// A clock that is not exponential is represented by a series of exponential phases. Most states of a large chain
-// differ only in the phases that their clocks have reached. The rules of the model ignore phases, so the same clocks
-// run in all such states, and have the same outcomes. This file caches those outcomes, which is much faster than
-// applying the rules in every state.
+// This file speeds up the search for the transitions of a chain.
+//
+// A clock times one event, such as the end of a repair. A clock that is not exponential is represented by a series of
+// exponential phases, and the state records which phase it has reached. If three repairs with four phases each are
+// under way, 64 states differ only in their phases. The rules of the model ignore phases, so in all 64 states the same
+// clocks run and have the same outcomes. The chain applies the rules once, and keeps the outcomes in a template.
 
 // A template holds the running clocks and their outcomes for all states that differ only in their phases.
 type template struct {
@@ -41,8 +43,8 @@ type firing struct {
 	effort  int     // the cost of finding the outcomes, which is charged again each time they are reused
 }
 
-// An outcome is a state that a firing leads to. In place of each clock's phase, the state holds a flag: 1 if the clock
-// keeps its phase, and 0 if the phase is reset.
+// An outcome is a state that a firing leads to. It serves all states of a template, so it cannot hold actual phases.
+// In place of each phase it holds a flag: 1 if that clock keeps its phase, and 0 if the clock goes back to phase 0.
 type outcome struct {
 	state model.Joint
 	prob  float64
@@ -61,9 +63,10 @@ type templateCache struct {
 // newTemplateCache returns an empty cache of templates for c, or nil if c cannot use them.
 //
 // The result is nil for a chain without phases, which would use each template only once. It is also nil if failures
-// destroy data by chance, because the lumping of their outcomes depends on the phases.
+// destroy data by chance. The outcomes of such a failure depend on the phases, as those of a shock do; see hasAged.
 func (c *Chain) newTemplateCache() *templateCache {
-	if !c.HasPhases() || c.Risky {
+	losesDataByChance := c.Risky
+	if !c.HasPhases() || losesDataByChance {
 		return nil
 	}
 	return &templateCache{byName: map[string]*template{}}
@@ -145,8 +148,11 @@ func (cache *templateCache) scratchCopy(s model.Joint) model.Joint {
 	return cache.scratch
 }
 
-// hasAged reports whether any component in hits has a clock that is past its first phase in s. The recorded outcomes of
-// a shock do not apply then, because they lump the components regardless of their phases.
+// hasAged reports whether any component in hits has a clock that is past its first phase in s.
+//
+// The recorded outcomes of a shock do not apply to such a state. They treat identical components as interchangeable,
+// and say only how many of them are struck. But if one component is further along than another, it matters which of
+// the two is struck.
 func (c *Chain) hasAged(s model.Joint, hits []model.Hit) bool {
 	for _, h := range hits {
 		for _, phase := range c.phasesOf(s, h.Part) {
@@ -182,7 +188,8 @@ func (c *Chain) replayFiring(t *template, e *event, s model.Joint, rate float64,
 // clocks that run in s.
 func (c *Chain) recordFiring(s model.Joint, running []model.Running, clock int) *firing {
 	const bytesPerOutcome = 48 // besides the words of its state
-	// Firing leaves a phase alone or sets it to 0. Start with 1 everywhere to see which.
+	// Firing either keeps a phase or resets it to 0. So fire the clock in a copy of s in which every phase is 1. The
+	// resulting states then hold the flags that an outcome needs: 1 for a kept phase, and 0 for a reset one.
 	marked := c.templates.scratchCopy(s)
 	for word := c.phases.firstWord(); word < len(marked); word++ {
 		marked[word] = 1

@@ -79,7 +79,8 @@ func LongRun(a *model.Automaton) Process {
 			if c.To > i {
 				visits[c.To] += visits[i] * race.Win[j]
 			}
-			// Leave out the visits to i that take no time. They were counted as moves that bypass i.
+			// Count only the visits to i that last. For a visit that takes no time, appendMoves has already added a
+			// move from the previous state straight to the next one.
 			moves = appendMoves(moves, a, i, c.To, visits[i]*lasting*race.Win[j])
 		}
 	}
@@ -92,9 +93,11 @@ func LongRun(a *model.Automaton) Process {
 	return Process{Pi: scaled(stays, 1/cycle), Moves: moves}
 }
 
-// appendMoves appends the moves that result from one transition of the automaton, which occurs with the given rate. If
-// the stay in the destination state can take zero time, that share of the rate passes through to the following states.
-// No move is appended for a rate of 0, or from a state to itself.
+// appendMoves appends the moves that result from one transition of the automaton, which occurs with the given rate.
+//
+// A move never ends in a visit that takes no time. For example, if a silent failure is detected after 0s, the move
+// leads from the operational state straight to the repair. If only some of the visits take no time, the rate is split
+// between several moves. No move is appended for a rate of 0, or from a state to itself.
 func appendMoves(moves []Move, a *model.Automaton, from, to int, rate float64) []Move {
 	for {
 		fleeting, lasting := sojournChances(a, to)

@@ -281,8 +281,9 @@ func (r *decoder) addCall(s, to *service, call topology.Call) {
 // weakenRoutes marks the routes of a gateway as doubtful if it has three or more, because each request takes only one
 // of them. A gateway is a known proxy, and its routes are the calls that its own configuration files show.
 //
-// A caller's setting can show which route it uses: CART_URL=http://gateway names the route to cart. A
-// named route is left unchanged. If a gateway has a named route, its unnamed routes also become optional.
+// The name of a caller's setting can show that a route is in use. For example, CART_URL=http://gateway names the route
+// to cart. Such a named route is left unchanged. If any route of a gateway is named, the unnamed routes become optional
+// as well as doubtful.
 func (r *decoder) weakenRoutes() {
 	const minRoutes = 3
 	for _, gateway := range r.services {

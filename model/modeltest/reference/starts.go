@@ -64,8 +64,9 @@ func (in *Interpreter) settleStarts(s *state) (started bool) {
 	return started
 }
 
-// holdStarts keeps recovered parts from starting on their own. It sets s.mustStart for a part that is down, and makes
-// the part wait once it has recovered. It affects only parts with start dependencies.
+// holdStarts keeps parts with start dependencies from starting on their own. While such a part is down, holdStarts sets
+// its mustStart flag. Once the part has recovered, holdStarts sets its waits flag. The part then waits until startOne
+// or a cold start clears both flags.
 func (in *Interpreter) holdStarts(s *state) {
 	// A domain that waits keeps its members down, so go from the outermost parts inward. The depth of a part is the
 	// number of domains around it, which is less than the number of parts.
@@ -75,7 +76,8 @@ func (in *Interpreter) holdStarts(s *state) {
 				continue
 			}
 			condition := in.sys.Effective(in.conditions(s), nil)[i] // including the effect of its domains
-			if s.mustStart[i] && condition.Answers() {
+			hasRecovered := s.mustStart[i] && condition.Answers()   // it has been down, and could now respond again
+			if hasRecovered {
 				s.parts[i].waits = true
 			} else {
 				s.mustStart[i] = condition == model.Down
@@ -98,9 +100,10 @@ func (in *Interpreter) startOne(s *state) bool {
 
 // onlyBlocked reports whether a start dependency blocks part i in s, and none of its failure domains keeps it down.
 func (in *Interpreter) onlyBlocked(s *state, i int) bool {
-	own := in.conditions(s)
-	own[i] = model.Up // so that only its domains can affect the result
-	return in.blocked(s, i) && in.sys.Effective(own, nil)[i] == model.Up
+	// Pretend that the part itself is up. Its effective condition then shows only the effect of its domains.
+	conditions := in.conditions(s)
+	conditions[i] = model.Up
+	return in.blocked(s, i) && in.sys.Effective(conditions, nil)[i] == model.Up
 }
 
 // emitColdStartEnd emits the transition from s in which the cold start with the given timer ends. The transition starts
@@ -121,11 +124,12 @@ func (in *Interpreter) emitColdStartEnd(s state, timer int, to emit) {
 			next.parts[i].waits = false
 		case mean(p.Modes[now.mode].Resync) > 0: // the paused restart ends, and a resync follows
 			next.parts[i].condition = model.Stale
-		default:
+		default: // the paused restart ends, and the part is up
 			next.parts[i] = part{}
 		}
 	}
 	if next != s {
-		to(next, 1/in.sys.Parts[timer].Modes[0].Repair.Mean())
+		duration := in.sys.Parts[timer].Modes[0].Repair // the duration of the cold start
+		to(next, 1/duration.Mean())
 	}
 }

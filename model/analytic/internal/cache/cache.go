@@ -154,12 +154,12 @@ func digest(chain *coupled.Chain, numbers []float64) markov.Digest {
 	// once, and afterward identify it by the index of the first shift that has it.
 	firstShift := map[*markov.Row]int{}
 	for k, shift := range chain.Shifts {
-		rows := &shift.Rows[0]
-		if _, known := firstShift[rows]; !known {
-			firstShift[rows] = k
+		matrix := &shift.Rows[0] // the address of the first row identifies the matrix
+		if _, known := firstShift[matrix]; !known {
+			firstShift[matrix] = k
 			key = fmt.Append(key, shift.Rows)
 		}
-		key = fmt.Append(key, shift.At, firstShift[rows], ";")
+		key = fmt.Append(key, shift.At, firstShift[matrix], ";")
 	}
 	for _, x := range numbers {
 		key = binary.LittleEndian.AppendUint64(key, math.Float64bits(x))

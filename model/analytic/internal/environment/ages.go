@@ -14,9 +14,12 @@ const (
 // ageQuadrature returns the nodes and weights of a quadrature for E[f(T)], where T is the time since the last event.
 // This age T is exponentially distributed with the given rate. The times are in seconds, and the weights add up to 1.
 //
-// The quadrature divides time into intervals, called panels. The first panel ends no later than firstPanelLimit, and
-// within four mean ages. All panels end at powers of 4. So the caller can get the transition matrices of one panel from
-// those of the previous panel by squaring, and can reuse them for other rates.
+// The quadrature divides time into intervals, called panels, that end at consecutive powers of 4: for example 0 to 16,
+// 16 to 64, and 64 to 256 seconds. The first panel ends no later than firstPanelLimit, and within four mean ages.
+//
+// From the third panel on, each returned time is 4 times the matching time in the previous panel. So the caller can get
+// its transition matrix by squaring an earlier matrix twice. Different rates also share most of their times, so the
+// caller can reuse the matrices.
 func ageQuadrature(rate, firstPanelLimit float64) (times, weights []float64) {
 	var x, w [panelPoints]float64 // the Gauss-Legendre nodes and weights on [0, 1]
 	quad.Legendre{}.FixedLocations(x[:], w[:], 0, 1)

@@ -76,48 +76,55 @@ type replicaSet struct {
 	mostInOneDomain int       // the most replicas in one domain
 }
 
-// replicaSets returns the groups of replicas that could be placed in other failure domains. It considers the hard
-// dependencies of t. A group qualifies if all of these hold:
-//   - It has a spare member.
-//   - Its members are components from one declaration.
-//   - The members are placed in an array of two or more domains, but are not declared inside one of those domains.
+// replicaSets returns the groups of replicas among the hard dependencies of t that could be placed in other failure
+// domains; see replicaSetOf.
 func replicaSets(sys *model.System, t model.Target) []replicaSet {
 	var sets []replicaSet
 	for _, node := range hardDependencies(sys, t) {
-		n := &sys.Nodes[node]
-		redundant := n.Kind.IsGroup() || n.Kind == model.AtLeast
-		hasSpare := len(n.Children) > max(n.K, 1) // K is the number of members that must be up
-		if !redundant || !hasSpare || sys.Nodes[n.Children[0]].Kind != model.Leaf {
-			continue
-		}
-		first := &sys.Parts[sys.Nodes[n.Children[0]].Part]
-		// Skip replicas that are in no failure domain (Place), or that cannot be moved out of theirs.
-		if first.Place == model.None || declaredIn(first, &sys.Parts[first.Place]) {
-			continue
-		}
-		set := replicaSet{
-			name:    model.Unindexed(cmp.Or(n.Name, first.Group, first.Name)),
-			pos:     first.Pos,
-			size:    len(n.Children),
-			needed:  max(n.K, 1),
-			domains: arrayAround(sys, first.Place),
-		}
-		replicasIn := map[int]int{}
-		alike := 0 // the children that come from the same declaration as the first
-		for _, child := range n.Children {
-			if member := &sys.Nodes[child]; member.Kind == model.Leaf && sys.Parts[member.Part].Pos == first.Pos {
-				place := sys.Parts[member.Part].Place
-				replicasIn[place]++
-				set.mostInOneDomain = max(set.mostInOneDomain, replicasIn[place])
-				alike++
-			}
-		}
-		set.usedDomains = len(replicasIn)
-		if alike == set.size && len(set.domains) > 1 {
+		if set, ok := replicaSetOf(sys, &sys.Nodes[node]); ok {
 			sets = append(sets, set)
 		}
 	}
 	return sets
+}
+
+// replicaSetOf describes the children of n as a replicaSet. ok is true only if all of these hold:
+//   - n is a redundant group with a spare member.
+//   - Its members are components from one declaration.
+//   - The members are placed in an array of two or more domains, but are not declared inside one of those domains.
+func replicaSetOf(sys *model.System, n *model.Node) (set replicaSet, ok bool) {
+	redundant := n.Kind.IsGroup() || n.Kind == model.AtLeast
+	needed := max(n.K, 1) // the number of members that must be up
+	hasSpare := len(n.Children) > needed
+	if !redundant || !hasSpare || sys.Nodes[n.Children[0]].Kind != model.Leaf {
+		return replicaSet{}, false
+	}
+	first := &sys.Parts[sys.Nodes[n.Children[0]].Part]
+	domain := first.Place
+	movable := domain != model.None && !declaredIn(first, &sys.Parts[domain])
+	if !movable {
+		return replicaSet{}, false
+	}
+	set = replicaSet{
+		name:    model.Unindexed(cmp.Or(n.Name, first.Group, first.Name)),
+		pos:     first.Pos,
+		size:    len(n.Children),
+		needed:  needed,
+		domains: arrayAround(sys, domain),
+	}
+	replicasIn := map[int]int{} // by domain
+	for _, child := range n.Children {
+		member := &sys.Nodes[child]
+		sameDeclaration := member.Kind == model.Leaf && sys.Parts[member.Part].Pos == first.Pos
+		if !sameDeclaration {
+			return replicaSet{}, false
+		}
+		place := sys.Parts[member.Part].Place
+		replicasIn[place]++
+		set.mostInOneDomain = max(set.mostInOneDomain, replicasIn[place])
+	}
+	set.usedDomains = len(replicasIn)
+	return set, len(set.domains) > 1
 }
 
 // arrayAround returns the members of the array that a failure domain belongs to, or only the domain itself.
@@ -137,21 +144,14 @@ func arrayAround(sys *model.System, domain int) []int {
 //
 // It assumes that the replicas are spread evenly over their domains. It returns false if they are in no domain.
 func (c *candidate) gainsAgainstDomains(sys *model.System, how model.Change) bool {
-	members := c.partsByCopy[0] // the replicas of one copy of the group
+	members := c.partsByCopy[0] // the model may have several copies of the group; look at the first
 	place := sys.Parts[members[0]].Place
 	if place == model.None {
 		return false
 	}
 	domains := len(arrayAround(sys, place))
 	size := len(members)
-	needed := 1
-	// Find the node that has all members as children, to learn how many of them it needs.
-	for i := range sys.Nodes {
-		if n := &sys.Nodes[i]; size > 1 && len(childrenAmong(sys, n, members)) == size {
-			needed = max(n.K, 1)
-			break
-		}
-	}
+	needed := neededAmong(sys, members)
 	// survives reports whether the needed number of replicas is left after the fullest domain is lost. size is the
 	// number of replicas, which are spread evenly.
 	survives := func(size, needed int) bool { return size-mostPerDomain(size, domains) >= needed }
@@ -159,6 +159,20 @@ func (c *candidate) gainsAgainstDomains(sys *model.System, how model.Change) boo
 		return !survives(size, needed) && survives(size+2, needed+1)
 	}
 	return !survives(size, needed) && survives(size+1, needed)
+}
+
+// neededAmong returns how many of the replicas in members must be up. The first node that has them all as children
+// decides. The result is 1 for a single replica, or if there is no such node.
+func neededAmong(sys *model.System, members []int) int {
+	if len(members) <= 1 {
+		return 1
+	}
+	for i := range sys.Nodes {
+		if n := &sys.Nodes[i]; len(childrenAmong(sys, n, members)) == len(members) {
+			return max(n.K, 1)
+		}
+	}
+	return 1
 }
 
 // mostPerDomain returns the number of replicas in the fullest domain if they are spread evenly over the domains.

@@ -14,22 +14,24 @@ import (
 // requests would succeed if the parts under such maintenance were in service. The structure must have been built with
 // Plan.SameDraws, so that a request draws the same random numbers in both cases.
 //
-// The calculation borrows the formula for outage frequencies. It pretends that maintenance is a transition from "in
-// service" to the actual state, with the probability of that state as its rate. The "frequency" with which these
-// transitions make a request fail is then the wanted share.
+// The calculation borrows the formula for outage frequencies. That formula adds up the rates of all moves (transitions)
+// that turn a successful request into a failed one. Here it gets probabilities in place of rates, so it returns a
+// probability too. For example, a database that is under maintenance 0.1 % of the time gets a move from up to down with
+// the "rate" 0.001.
 func (l *Solution) LostToAnnouncedWork(t *structure.Target) (share float64) {
 	var moves structure.Moves
 	w, scenarios := l.Walk(l.SituationOf(t))
-	frequencyOfFailing := l.ExitRates(w, &moves) // reads moves, which the loop sets for each scenario
+	lostShare := l.ExitRates(w, &moves) // reads moves, which the loop sets for each scenario
 	for s := range scenarios {
 		moves = l.MovesOf(func(b *structure.Block) []renewal.Move { return l.plannedWorkMoves(b, s) })
-		share += s.Weight * frequencyOfFailing(t.Right) // Right is true when a request succeeds
+		share += s.Weight * lostShare(t.Right) // Right is true when a request succeeds
 	}
 	return share
 }
 
-// plannedWorkMoves returns the effect of announced maintenance on block b, as moves. Each move leads from the value
-// that b would have without maintenance to its actual value. Its rate is the probability of that case in scenario s.
+// plannedWorkMoves returns the effect of announced maintenance on b, as moves. A [structure.Block] is a random variable
+// such as the condition of a component, whose values include up and down. Each move leads from the value that b would
+// have without maintenance to its actual value. The rate of the move is the probability of that case in scenario s.
 func (l *Solution) plannedWorkMoves(b *structure.Block, s *Scenario) []renewal.Move {
 	isWork := func(e model.Event) bool { return e.Cause == model.PlannedWork.Cause() }
 	var chances value.Sums[renewal.Move]

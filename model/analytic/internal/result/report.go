@@ -138,13 +138,14 @@ func setBounds(v *model.Value, x value.Interval, basis value.Basis) {
 	v.Low, v.High = x.Low, x.High
 }
 
-// Bounds count as wide if their distance exceeds wideRelativeGap times the upper bound. The error from simplifying the
-// model is then small in comparison.
+// wideRelativeGap is the value of (High - Low) / High above which bounds count as wide.
 const wideRelativeGap = 0.1
 
 // markApproximate returns v marked as approximate if basis shows that it was computed for a simplified model, and v
-// unchanged otherwise. The bounds of v hold only for the simplified model, so they are dropped. Wide bounds (see
-// wideRelativeGap) are kept, with a note about the simplification.
+// unchanged otherwise.
+//
+// The bounds of v hold only for the simplified model, so they are normally dropped. Wide bounds are kept, with a note,
+// because the error from simplifying the model is small compared with their width.
 func markApproximate(v model.Value, basis value.Basis) model.Value {
 	note := basis.Leaves       // describes an effect that the calculation neglects, if any
 	if len(basis.Phases) > 0 { // these distributions were approximated by exponential stages
@@ -220,8 +221,8 @@ func (r *Report) AddOutages(rate, complete value.Interval, up value.Chance) {
 	}
 }
 
-// whyInfinite returns the reason for omitting a measure such as 1/x, which has no upper bound because x.Low is 0.
-// ifZero is the reason to give if x really is 0.
+// whyInfinite returns the reason for omitting a measure that becomes infinite as x approaches 0. For example, the MTBF
+// is 1/x, where x is the outage rate. The lower bound of x must be 0. ifZero is the reason to give if x is exactly 0.
 func (r *Report) whyInfinite(x value.Interval, ifZero value.Reason) value.Reason {
 	switch {
 	case x.High > 0: // x may be positive, but its bounds are too wide

@@ -28,7 +28,8 @@ func (s *Structure) truncationOf(root model.Target) *Truncation {
 	if !s.hasGroups() || !slices.ContainsFunc(s.Blocks, (*Block).isTruncated) {
 		return nil
 	}
-	// Take the dependencies from the system. The diagram would miss a group that affects root only in omitted states.
+	// Find the blocks that can affect root. Take the dependencies from the system, because the decision diagram would
+	// miss a group that affects root only in omitted states.
 	relevant := s.Sys.Relevant([]model.Target{root})
 	isRelevant := func(part int) bool {
 		_, found := slices.BinarySearch(relevant, part)
@@ -36,7 +37,7 @@ func (s *Structure) truncationOf(root model.Target) *Truncation {
 	}
 	var blocks []*Block
 	for _, b := range s.Blocks {
-		countsDeploys := b.Deploys != model.None
+		countsDeploys := b.Deploys != model.None // relevant lists only parts, so keep every block of bad deploys
 		if countsDeploys || slices.ContainsFunc(b.Parts(), isRelevant) {
 			blocks = append(blocks, b)
 		}
@@ -54,13 +55,19 @@ func (s *Structure) truncationOf(root model.Target) *Truncation {
 			continue
 		}
 		g := b.Group
-		// g.Truncated is the value of the block that represents the omitted states.
-		share := b.Pi[g.Truncated]
-		t.Followed = s.M.And(t.Followed, s.When(b, func(v int) bool { return v != g.Truncated }))
-		// TruncatedTime is the mean duration of a stay in the omitted states. State 0 is fully operational.
-		t.Entered += share / g.Chain.TruncatedTime / g.Steady[0]
+		omitted := g.Truncated // the value of the block that represents the omitted states
+		t.Followed = s.M.And(t.Followed, s.When(b, func(v int) bool { return v != omitted }))
+
+		// The group spends the fraction share of its time in the omitted states, and stays for meanStay seconds each
+		// time. So it enters them share/meanStay times per second.
+		share, meanStay := b.Pi[omitted], g.Chain.TruncatedTime
+		operationalShare := g.Steady[0]
+		t.Entered += share / meanStay / operationalShare
+
 		// An outage may begin on entering the omitted states, or by any of the group's transitions while in them.
-		t.missedOutageRate += share/(1-share)/g.Chain.TruncatedTime + share*g.Chain.OutageRate()
+		entryRate := share / (1 - share) / meanStay // per second spent in the kept states
+		t.missedOutageRate += entryRate + share*g.Chain.OutageRate()
+
 		// The groups are independent, so this is the probability that at least one exceeds its limit.
 		t.Share += share * (1 - t.Share)
 	}
@@ -80,13 +87,18 @@ func (t *Truncation) Bound(x value.Interval, inKept float64) value.Interval {
 	return value.Bracket(max(0, inKept-errorBelow), x.Best, min(1, inKept+t.Share+errorAbove))
 }
 
-// BoundRate is like Bound for a frequency x. The truncated chain underestimates the time in the kept states by at most
-// the fraction t.Share.
+// BoundRate is like Bound, but x is a frequency, such as the number of outages per second.
 func (t *Truncation) BoundRate(x value.Interval, inKept float64) value.Interval {
 	if t == nil {
 		return x
 	}
-	return value.Bracket(max(0, inKept-(x.Best-x.Low)), x.Best, x.High/(1-t.Share)+t.missedOutageRate)
+	// At best, nothing happens in the omitted states.
+	errorBelow := x.Best - x.Low
+	low := max(0, inKept-errorBelow)
+	// At worst, everything that can begin an outage there does so. Also, the truncated chain may underestimate the time
+	// in the kept states by the fraction t.Share, so x.High is scaled up.
+	high := x.High/(1-t.Share) + t.missedOutageRate
+	return value.Bracket(low, x.Best, high)
 }
 
 // BoundAt returns bounds on x, a probability at a given time after the start. x.P is the probability and x.Q is its
