@@ -168,7 +168,8 @@ func (c *condition) judge(before, after report.Measures, edited bool) judgment {
 	oldValue, oldKnown := before.Find(c.measure)
 	newValue, newKnown := after.Find(c.measure)
 	if !oldKnown || !newKnown {
-		// The solver may have omitted the measure because it found only bounds. An edit could then change it unseen.
+		// A solver that finds only bounds on the unavailability may omit other measures. If the model was edited,
+		// such a measure may have changed without showing in the results.
 		if edited && (onlyBounded(before) || onlyBounded(after)) {
 			return maybeViolated
 		}
@@ -179,11 +180,14 @@ func (c *condition) judge(before, after report.Measures, edited bool) judgment {
 	leastChange, mostChange := c.change(oldValue, newValue)
 	surelyTooLarge := leastChange > mostAllowed
 	maybeTooLarge := mostChange > leastAllowed
-	moved := report.Moved(before, after, c.measure) // by more than the error of the values
+	// moved is false if the values differ only by rounding, or if their bounds overlap. Wide bounds can overlap
+	// despite a real change, so mayHaveMoved allows for that.
+	moved := report.Moved(before, after, c.measure)
+	mayHaveMoved := moved || report.MayHaveMoved(before, after, c.measure, edited)
 	switch {
 	case surelyTooLarge && moved:
 		return violated
-	case maybeTooLarge && (moved || report.MayHaveMoved(before, after, c.measure, edited)):
+	case maybeTooLarge && mayHaveMoved:
 		return maybeViolated
 	}
 	return notViolated

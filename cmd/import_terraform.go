@@ -146,7 +146,7 @@ func readRootModule(
 	if !hasFile(source.FS, source.Root, tfconfig.IsConfigFile) || hasFile(source.FS, source.Root, isTerragrunt) {
 		return nil, nil, noRootModule(source, folder)
 	}
-	inputs, options, err := f.readVariables(files)
+	inputs, varFlags, err := f.readVariables(files)
 	if err != nil {
 		return nil, nil, err
 	}
@@ -154,12 +154,12 @@ func readRootModule(
 	for _, file := range config.VarFiles {
 		origins = append(origins, filepath.Base(file))
 	}
-	return config, append(origins, options...), nil
+	return config, append(origins, varFlags...), nil
 }
 
-// readVariables returns one input for each --var and --var-file, in order. It also returns each --var without its
+// readVariables returns one input for each --var and --var-file, in order. varFlags lists each --var without its
 // value, as in "--var stage". It returns an error if a file cannot be read or a --var has no value.
-func (f *terraformFlags) readVariables(files *load.Files) (inputs []tfconfig.Input, options []string, err error) {
+func (f *terraformFlags) readVariables(files *load.Files) (inputs []tfconfig.Input, varFlags []string, err error) {
 	for _, v := range f.variables {
 		if v.isFile {
 			text, err := files.Read(v.text)
@@ -174,9 +174,9 @@ func (f *terraformFlags) readVariables(files *load.Files) (inputs []tfconfig.Inp
 			return nil, nil, usageError("Write it as in `--var stage=prod`.", "--var needs a name and a value.")
 		}
 		inputs = append(inputs, tfconfig.Input{Variable: name, Text: []byte(value)})
-		options = append(options, "--var "+name)
+		varFlags = append(varFlags, "--var "+name)
 	}
-	return inputs, options, nil
+	return inputs, varFlags, nil
 }
 
 // repositoryOf takes the folder of a root module. It returns top, the folder whose files the module may read, and

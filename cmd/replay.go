@@ -249,8 +249,9 @@ func (p *program) readObservedFile(
 	if ok {
 		return notes, nil
 	}
-	// The file is invalid. Find out whether the only reason is that it has dates instead of seconds.
-	if likeFaults.Dates != reading.Dates {
+	// The file is invalid. If it was read as seconds only because of the faults, it may be valid with dates. That
+	// mismatch gets its own message.
+	if forcedSeconds := likeFaults.Dates != reading.Dates; forcedSeconds {
 		if _, hasDates := f.readObservations(text, reading); hasDates {
 			return nil, usageError("Give the times of both files in the same way.",
 				"The files cannot be compared: %s has plain seconds, but %s has dates.", faultsFile, f.observed)

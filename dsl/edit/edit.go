@@ -40,7 +40,8 @@ type Text struct {
 	hardDependencies []dependency // the hard dependencies of all services; nil until dependencies is called
 	names            *dsl.Index   // nil until index is called
 
-	// The system that was last loaded only to check some edits. Load is usually asked for the same edits next.
+	// Text.duplicate checks its edits by loading them, and keeps the result here. Load is usually asked for the same
+	// edits next.
 	checkedEdits  []model.Edit
 	checkedSystem *model.System
 }
@@ -65,7 +66,7 @@ func New(name string, src []byte, opts dsl.Options) *Text {
 
 // Load loads the model with some edits applied. It returns nil if the edited model has errors.
 func (t *Text) Load(edits []model.Edit) *model.System {
-	// Reuse the system that duplicate loaded to check these edits.
+	// Text.duplicate may have loaded these edits already.
 	if sys := t.checkedSystem; sys != nil && slices.Equal(edits, t.checkedEdits) {
 		t.checkedSystem = nil // The caller may change the system, so it must not be returned twice.
 		return sys

@@ -17,17 +17,17 @@ type causeKey struct{ name, cause string }
 // keyOf returns the key of a cause of downtime. Replicas such as db[1] and db[2] have the same key.
 func keyOf(e model.Event) causeKey { return causeKey{name: model.Unindexed(e.Name), cause: e.Cause} }
 
-// introducedBy compares two versions of a model, and returns a function that reports whether a fix addresses something
-// that has changed for the named service or system. Examples of a change are a new hard dependency, or a different
-// component, group or schedule. The result is nil if nothing has changed, or if the target itself is new.
+// introducedBy finds the causes of downtime of the named target that are new or different in after, such as a new hard
+// dependency or a slower failover. It returns a filter that accepts only the fixes for those causes. The filter is nil
+// if there are no such causes, or if before does not have the target.
 func introducedBy(before, after *model.System, target string) func(model.Improvement) bool {
 	was := fingerprintCauses(before, target)
 	if was == nil {
 		return nil
 	}
 	introduced := map[causeKey]bool{}
-	for key, description := range fingerprintCauses(after, target) {
-		if was[key] != description {
+	for key, fingerprint := range fingerprintCauses(after, target) {
+		if was[key] != fingerprint {
 			introduced[key] = true
 		}
 	}
@@ -67,7 +67,8 @@ func fingerprintCauses(sys *model.System, target string) map[causeKey]string {
 		}
 	}
 	for _, m := range sys.Maintenances {
-		work := &sys.Parts[m.Slots[0]] // the extra part that is down while a component is being worked on
+		// Slots has one extra part per maintained component, which is down during the work. Use the first.
+		work := &sys.Parts[m.Slots[0]]
 		prints.add(m.Name, model.PlannedWork.Cause(),
 			m.Every,             // the interval
 			m.Together,          // how many components are out of service at a time

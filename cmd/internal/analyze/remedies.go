@@ -35,8 +35,10 @@ func SolverText(text *edit.Text) analytic.Text {
 }
 
 // addRemedies adds a fix to each of the first maxAdvised missed requirements. The fix is the most helpful single change
-// or, if that is not enough, a short plan. If opts.Before holds a previous version of the model, fixes for what has
-// changed since then come first.
+// or, if that is not enough, a short plan.
+//
+// If opts.Before holds a previous version of the model, addRemedies prefers regression fixes. These address something
+// that differs from that version. For example, a regression fix may make a new hard dependency soft.
 func (a *Analyzer) addRemedies(ctx context.Context, verdicts []model.Verdict, opts DecideOptions) {
 	var missed []*model.Verdict
 	for i := range verdicts {
@@ -61,22 +63,23 @@ func (a *Analyzer) addRemedies(ctx context.Context, verdicts []model.Verdict, op
 		return
 	}
 
-	// First try the fixes for what has changed since the previous version.
-	forChange := a.remediesForChange(ctx, missed, text, advice, opts)
-	var others []*model.Verdict
+	// A regression fix that meets its requirement alone ends the search for that requirement.
+	withRegressionFix := a.regressionFixes(ctx, missed, text, advice, opts)
+	var unfixed []*model.Verdict
 	for _, v := range missed {
-		if withFix := forChange[v]; withFix != nil && withFix.Enough { // The fix meets the requirement alone.
+		if withFix := withRegressionFix[v]; withFix != nil && withFix.Enough {
 			*v = *withFix
 		} else {
-			others = append(others, v)
+			unfixed = append(unfixed, v)
 		}
 	}
-	// For the other requirements, search all fixes. If a fix for what has changed helps at all, it still goes first.
-	a.advise(ctx, others, text, advice, opts.Confidence)
-	a.addPlans(ctx, others, text)
-	for _, v := range others {
-		if withFix := forChange[v]; withFix != nil {
-			startWith(v, withFix, introducedBy(opts.Before, a.System, a.targetOf(v)))
+	// For the other requirements, search all fixes. A regression fix that helps at all is still suggested first.
+	a.advise(ctx, unfixed, text, advice, opts.Confidence)
+	a.addPlans(ctx, unfixed, text)
+	for _, v := range unfixed {
+		if withFix := withRegressionFix[v]; withFix != nil {
+			isRegressionFix := introducedBy(opts.Before, a.System, a.targetOf(v))
+			startWith(v, withFix, isRegressionFix)
 		}
 	}
 }
@@ -108,9 +111,9 @@ func (a *Analyzer) advise(
 	a.addSimulatedRemedies(ctx, missed, text, confidence)
 }
 
-// remediesForChange looks for fixes only among what has changed since opts.Before. One such fix is to make a new hard
-// dependency soft. The result maps each missed verdict that such a fix helps to a copy of the verdict with that fix.
-func (a *Analyzer) remediesForChange(ctx context.Context, missed []*model.Verdict, text *edit.Text,
+// regressionFixes searches only the fixes that address a difference from opts.Before. If it finds such a fix for a
+// missed verdict, the result maps that verdict to a copy with the fix as its Remedy. It does not modify the verdicts.
+func (a *Analyzer) regressionFixes(ctx context.Context, missed []*model.Verdict, text *edit.Text,
 	advice analytic.ExplainOptions, opts DecideOptions) map[*model.Verdict]*model.Verdict {
 	if opts.Before == nil {
 		return nil
@@ -139,18 +142,17 @@ func (a *Analyzer) remediesForChange(ctx context.Context, missed []*model.Verdic
 	return advised
 }
 
-// startWith rearranges the advice in v so that it first addresses what has changed since the previous version of the
-// model. fixesChange reports whether a fix addresses that. withFix is a copy of v that has such a fix as its Remedy,
-// although the fix alone does not meet the requirement.
+// startWith makes the advice in v start with a regression fix (see addRemedies). withFix is a copy of v whose Remedy
+// is a regression fix that helps, but does not meet the requirement alone.
 //
-// If the plan v.Together contains such a fix, startWith moves that step to the front. Otherwise it overwrites v with
-// withFix.
-func startWith(v, withFix *model.Verdict, fixesChange func(model.Improvement) bool) {
+// If v has a plan with a regression fix among its steps, startWith moves that step to the front and takes only the
+// Remedy from withFix. Otherwise it overwrites v with withFix, which drops any plan.
+func startWith(v, withFix *model.Verdict, isRegressionFix func(model.Improvement) bool) {
 	var steps []model.Step
-	if v.Together != nil {
-		steps = v.Together.Steps
+	if plan := v.Together; plan != nil {
+		steps = plan.Steps
 	}
-	k := slices.IndexFunc(steps, func(s model.Step) bool { return fixesChange(s.Improvement) })
+	k := slices.IndexFunc(steps, func(s model.Step) bool { return isRegressionFix(s.Improvement) })
 	if k < 0 {
 		*v = *withFix
 		return

@@ -66,7 +66,11 @@ func lacksMTTF(r *model.Result) bool {
 	if v, known := r.Find(model.MTTF); known {
 		return v.Method == model.Approximate && v.Bounded && v.High-v.Low > widestMTTF*v.Value
 	}
-	a := r.AbsenceOf(model.MTTF)
-	// Open means that a simulation may find it. Limit means that the solver has no value at all for the target.
-	return a != nil && a.Open && !a.Limit
+	absence := r.AbsenceOf(model.MTTF)
+	if absence == nil {
+		return false
+	}
+	simulationMayFindIt := absence.Open
+	solverFoundOthers := !absence.Limit // Limit means that the solver stopped before it had any value
+	return simulationMayFindIt && solverFoundOthers
 }

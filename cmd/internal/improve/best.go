@@ -19,19 +19,20 @@ import (
 func Best(x *model.Explanation, limit int) []model.Improvement {
 	var best []model.Improvement
 	unavailability := x.Down
-	// left is the unavailability that the fixes so far have not removed, plus a small tolerance.
-	left := unavailability * (1 + negligible)
+	// remaining is the unavailability that the fixes in best have not removed. It starts slightly too high, so that a
+	// fix that removes all downtime still fits.
+	remaining := unavailability * (1 + negligible)
 	for _, fix := range x.Improvements {
 		saved := fix.Saved / model.Year // from seconds per year to unavailability
 		significant := saved > 0 && saved >= negligible*unavailability && !fix.WithinNoise()
-		// The change Perfect only shows what a component that never fails would save. It is not a real fix.
-		useful := fix.Change != model.Perfect && significant && saved <= left
+		hypothetical := fix.Change == model.Perfect // shows only what a component that never fails would save
+		useful := !hypothetical && significant && saved <= remaining
 		conflicts := slices.ContainsFunc(best, func(other model.Improvement) bool {
 			return other.Subject.Name == fix.Subject.Name || overlap(other.Edits, fix.Edits)
 		})
 		if useful && !conflicts && len(best) < limit {
 			best = append(best, fix)
-			left -= saved
+			remaining -= saved
 		}
 	}
 	return best
@@ -59,18 +60,19 @@ func Together(
 	if changed == nil {
 		return nil, nil
 	}
-	down, _ := x.Find(model.Unavailability)
-	steadyState := x.At == 0 // Otherwise x.At is the length of the mission.
-	if down.Method == model.Simulated && steadyState {
+	missionLength := x.At // 0 for a service that is repaired
+	steadyState := missionLength == 0
+	unavailability, _ := x.Find(model.Unavailability)
+	if unavailability.Method == model.Simulated && steadyState {
 		return simulatedAvailability(ctx, changed, x.Target.Name)
 	}
 	measure := model.Availability
-	if x.At > 0 {
+	if missionLength > 0 {
 		measure = model.Reliability
 	}
 	opts.Targets = []string{x.Target.Name}
 	opts.Measures = []model.Measure{measure}
-	opts.At = x.At
+	opts.At = missionLength
 	opts.LongRun = steadyState
 	opts.Work = answer.Work(changed) // the usual limit on the solver's steps
 	results, _, err := answer.Calculate(ctx, changed, opts)

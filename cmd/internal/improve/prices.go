@@ -8,51 +8,57 @@ import (
 	"nines/model"
 )
 
-// setPrices fills p.prices with a weight for each candidate change. The search minimizes the total weight of a plan.
+// setPrices fills p.prices with the price of each candidate change. The search minimizes the total price of a plan.
+// These prices only rank the plans, and are not amounts of money.
 //
-// If the model has no prices, or the options ask for few changes, every weight is 1. Otherwise the weights favor the
-// plan with the fewest unpriced changes. Among such plans, the lowest monthly cost wins, and then the fewest changes.
+// If the model declares no costs, or the options ask for few changes, every price is 1. Otherwise setPrices also sets
+// p.costs and p.surcharge, and chooses the prices so that plans rank by:
+//
+//  1. the number of changes whose cost is unknown
+//  2. the monthly cost
+//  3. the number of changes
 func (p *planner) setPrices() {
 	p.prices = slices.Repeat([]float64{1}, len(p.changes))
-	modelHasPrices := p.target.Money != nil && p.target.Money.Priced
+	declaresCosts := p.target.Money != nil && p.target.Money.Priced
 	wantsFewChanges := p.opts.Fewest || p.limitsChanges()
-	if !modelHasPrices || wantsFewChanges {
+	if !declaresCosts || wantsFewChanges {
 		return
 	}
 	p.costs = make([]float64, len(p.changes))
 	for i, change := range p.changes {
 		p.costs[i] = p.monthlyCost(change)
 	}
-	total := 1.0 // more than all priced changes cost together
+	total := 1.0 // more than all known costs together
 	for _, i := range p.pricedChanges().members() {
 		total += max(p.costs[i], 0)
 	}
 	// These weights are multiples of total.
 	const (
-		unpricedWeight = 1e3  // large, so that one unpriced change outweighs all money
-		countWeight    = 1e-7 // small, so that the number of changes only breaks ties
+		unknownCostWeight = 1e3  // large, so that one unknown cost outweighs all known costs
+		countWeight       = 1e-7 // small, so that the number of changes only breaks ties
 	)
 	for i, cost := range p.costs {
 		if math.IsNaN(cost) {
-			cost = unpricedWeight * total
+			cost = unknownCostWeight * total
 		}
 		p.prices[i] = max(cost, 0) + countWeight*total
 	}
-	// Changes can cost more together than apart. For example, a second region also doubles an added database.
+	// Changes can cost more together than apart. For example, a second region also doubles an added database. The
+	// surcharge is the cost of the chosen changes together, minus the known cost of each one alone.
 	p.surcharge = func(chosen set) float64 {
-		extra := p.outcomeWith(chosen).cost
-		chosenWithPrice := chosen & p.pricedChanges()
-		for _, i := range chosenWithPrice.members() {
-			extra -= p.costs[i]
+		surcharge := p.outcomeWith(chosen).cost
+		withKnownCost := chosen & p.pricedChanges()
+		for _, i := range withKnownCost.members() {
+			surcharge -= p.costs[i]
 		}
-		if extra < 1e-9*total { // a discount or a rounding error
+		if surcharge < 1e-9*total { // a discount or a rounding error
 			return 0
 		}
-		return extra
+		return surcharge
 	}
 }
 
-// pricedChanges returns the bit set of the candidates that have a price.
+// pricedChanges returns the set of the candidates whose cost is known.
 func (p *planner) pricedChanges() (chosen set) {
 	for i, cost := range p.costs {
 		if !math.IsNaN(cost) {
@@ -74,17 +80,18 @@ func (p *planner) extraCost(changed *model.System) float64 {
 	return math.Round(extra*precision) / precision
 }
 
-// monthlyCost returns the added cost per month of one change, or NaN if the change has no price. If the model's cost
-// stays the same, the change normally has no price: for example, it may take only engineering effort. The exception is
-// a change that adds components with a declared price. That change is free.
+// monthlyCost returns the added cost per month of one change, or NaN if that cost is unknown.
+//
+// A change that leaves the model's cost the same is not necessarily free. For example, a faster rollback takes
+// engineering effort. Such a change costs 0 only if it adds components and all of them have a declared cost.
 func (p *planner) monthlyCost(change model.Improvement) float64 {
 	extra := p.outcomeOf(change.Edits).cost
-	// Money.Unknown lists the declarations that have no price.
-	unpriced := slices.ContainsFunc(p.target.Money.Unknown, func(name string) bool {
-		return p.declaredBy(change.Subject.Name, name)
+	declarationsWithoutCost := p.target.Money.Unknown
+	someCostIsMissing := slices.ContainsFunc(declarationsWithoutCost, func(declaration string) bool {
+		return p.declaredBy(change.Subject.Name, declaration)
 	})
-	addsPricedComponents := change.Change.Adds() && !unpriced
-	if extra != 0 || addsPricedComponents {
+	addsOnlyKnownCosts := change.Change.Adds() && !someCostIsMissing
+	if extra != 0 || addsOnlyKnownCosts {
 		return extra
 	}
 	return math.NaN()

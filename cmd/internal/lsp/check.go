@@ -209,19 +209,20 @@ func evaluate(ctx context.Context, sys *model.System) *evaluation {
 // The downtime that a component causes is counted under the component's name, under the name of its declaration, and
 // under the name of the group or service that created it. A service is not listed as a cause of its own downtime.
 func sharesByDeclaration(sys *model.System, results []model.Result) map[string][]downtimeShare {
-	declarations := map[string][]string{} // by part name
+	declarations := map[string][]string{} // by component: the other names that its downtime is counted under
 	for _, p := range sys.Parts {
-		declarations[p.Name] = []string{model.Unindexed(p.Template), model.Unindexed(p.Group)}
+		declaredAs, createdBy := p.Template, p.Group
+		declarations[p.Name] = []string{model.Unindexed(declaredAs), model.Unindexed(createdBy)}
 	}
 	all := map[string][]downtimeShare{}
 	for _, r := range results {
 		shares := map[string]float64{}
-		for _, c := range r.Budget {
-			// Subject is the name of the component behind the cause. Count the cause once for each distinct name.
-			names := append([]string{model.Unindexed(c.Subject())}, declarations[c.Subject()]...)
+		for _, cause := range r.Budget {
+			component := cause.Subject()
+			names := append([]string{model.Unindexed(component)}, declarations[component]...)
 			slices.Sort(names)
-			for _, name := range slices.Compact(names) {
-				shares[name] += c.Share
+			for _, name := range slices.Compact(names) { // count the cause once for each distinct name
+				shares[name] += cause.Share
 			}
 		}
 		delete(shares, model.Unindexed(r.Target.Name))

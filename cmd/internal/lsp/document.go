@@ -36,10 +36,11 @@ type document struct {
 func newDocument(uri string, version int, text string, open opener, previous *document) *document {
 	d := &document{uri: uri, path: pathOf(uri), version: version, text: text, open: open}
 	if previous != nil {
+		// Link only to the newest version that has an index, so that older versions can be freed.
 		if last := previous.lastIndexed(); last.indexed.Load() {
 			d.previous = last
 		}
-		previous.previous = nil // let older versions be freed
+		previous.previous = nil
 	}
 	d.lines = sync.OnceValue(func() []string { return strings.Split(text, "\n") })
 	d.source = sync.OnceValue(func() *dsl.Source { return dsl.Parse(d.path, []byte(text)) })

@@ -315,6 +315,7 @@ func (s *server) recheck() {
 	for _, path := range slices.Sorted(maps.Keys(s.documents)) {
 		d := s.documents[path]
 		if slices.Contains(s.waiting, path) || d.hasImports() {
+			// Replace d by a copy that reads its imports from texts. applyCheck then drops any late results for d.
 			s.documents[path] = newDocument(d.uri, d.version, d.text, s.openerFor(texts), d)
 			if e := s.evaluations[path]; e != nil {
 				e.stale = true

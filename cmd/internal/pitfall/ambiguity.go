@@ -71,7 +71,8 @@ func Ambiguities(
 		if note := c.findCopiesNote(node, diagnostics); note != nil {
 			c.addSharedDowntime(node, note)
 		}
-		if c.asWritten != nil { // One of the checks has evaluated this group.
+		// Count the group only if a check has evaluated it, which leaves its downtime in c.asWritten.
+		if c.asWritten != nil {
 			evaluated++
 			c.asWritten = nil
 		}
@@ -215,10 +216,10 @@ func (c *ambiguityCheck) describeSharers(group *model.Node, component string) (s
 	return joinWithAnd(members), help
 }
 
-// sharedParts returns the components whose failure alone takes down too many members of a redundant group. It considers
-// only components for which isIndependentSingle is true.
+// sharedParts returns the components that are part of more members than the redundant group n can lose. An example is
+// one database that both members of a standby use. It considers only components for which isIndependentSingle is true.
 //
-// It returns nil if all components of the group qualify, because warning W136 already reports that.
+// It returns nil if every component in the group is shared in this way, because warning W136 already reports that.
 // It also returns nil once more than maxPartsChecked components have been examined.
 func (c *ambiguityCheck) sharedParts(n *model.Node) []int {
 	isRedundancyGroup := n.Kind == model.Standby || n.Kind == model.AtLeast || n.Kind == model.Pool

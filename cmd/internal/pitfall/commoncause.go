@@ -51,9 +51,11 @@ func (c *misreadingCheck) compareFixedRepairs(cause model.Shock, repair float64)
 	for _, strike := range cause.Strikes {
 		rate += 1 / strike.Every.Mean() // Every is the time between failures of this kind
 	}
-	// With fixed repair times, all n components are down for the time `repair` after each common failure. With
-	// exponential ones, the first is back after repair/n. The difference is the unavailability that fixed times add.
-	added := rate * repair * (1 - 1/float64(len(cause.Parts)))
+	// Estimate how much unavailability fixed times would add, to avoid evaluations that cannot give a note. With fixed
+	// times, a common failure keeps all n components down for the whole repair time. With exponential times, the first
+	// component is back after repair/n on average. So each common failure lasts repair * (1 - 1/n) longer.
+	n := float64(len(cause.Parts))
+	added := rate * repair * (1 - 1/n)
 	fixRepairs := func(sys *model.System) {
 		for _, part := range cause.Parts {
 			editModes(&sys.Parts[part], func(m *model.Mode) { m.Repair = asFixed(m.Repair) })
@@ -61,7 +63,8 @@ func (c *misreadingCheck) compareFixedRepairs(cause model.Shock, repair float64)
 	}
 	for _, t := range c.topTargetsAffectedBy(cause.Parts) {
 		written, known := c.unavailabilityAsWritten(t)
-		if !known || added < (mediumFactor-1)*written.Value { // too little to raise the downtime by that factor
+		addsTooLittle := added < (mediumFactor-1)*written.Value // written + added stays below mediumFactor * written
+		if !known || addsTooLittle {
 			continue
 		}
 		if downtimes := c.compare(t, mediumFactor, maySimulate, fixRepairs); downtimes != nil {

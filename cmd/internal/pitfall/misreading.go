@@ -23,8 +23,9 @@ const (
 	comparisonEvents  = 100_000    // events of one simulation
 )
 
-// A check writes a note only if two downtimes differ by at least one of these factors. The more likely its pattern is
-// to be an error, the smaller the factor that it uses.
+// Each check compares the downtime as written with the downtime that the author may have intended. It writes a note
+// only if they differ by one of these factors. A check for a likely error uses a small factor. A check for something
+// that is often intended uses a large one.
 const (
 	smallFactor  = 1.15
 	mediumFactor = 1.5

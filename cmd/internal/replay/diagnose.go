@@ -40,6 +40,13 @@ const (
 	significance = 0.01 // the significance level, before the Bonferroni correction for the number of candidates
 )
 
+// isSignificant reports whether a pattern is too unlikely to be an accident. chance is the probability of such an
+// accident for one candidate. The more candidates are tested, the more accidents occur, so isSignificant multiplies
+// chance by their number. This is the Bonferroni correction.
+func isSignificant(chance float64, candidates int) bool {
+	return chance*float64(candidates) < significance
+}
+
 // diagnose returns the diagnoses for the log and the outages that the model does not explain: first hidden
 // dependencies, then common causes, then outages that overlap no logged fault.
 func (m *matcher) diagnose(unexplained []Outage) []Diagnosis {
@@ -106,11 +113,12 @@ func (m *matcher) hiddenDependencies(unexplained []Outage) []Diagnosis {
 		count, expected := m.overlaps(s.faults, outages)
 		n := len(s.faults)
 		overlapsTooRarely := count < leastCount || float64(count) < leastHarmful*float64(n)
-		if overlapsTooRarely || reported[model.Unindexed(s.name)] {
+		reportedAsPool := reported[model.Unindexed(s.name)]
+		if overlapsTooRarely || reportedAsPool {
 			continue
 		}
-		chance := binomialTail(count, n, min(1, expected/float64(n)))
-		if chance*float64(len(candidates)) >= significance { // with the Bonferroni correction
+		chancePerFault := min(1, expected/float64(n)) // that a fault at a random time overlaps an outage
+		if !isSignificant(binomialTail(count, n, chancePerFault), len(candidates)) {
 			continue
 		}
 		reported[s.name] = true
@@ -152,17 +160,19 @@ func binomialTail(k, n int, p float64) float64 {
 // many would be if the faults had happened at random times.
 func (m *matcher) overlaps(faults []fault, outages []outageSpan) (count int, expected float64) {
 	slack := m.exposure.slack
-	nearTime := 0.0 // the time in which a fault of no length would be near an outage
+	// A fault overlaps an outage if it starts between o.start - slack - faultLength and o.end + slack. The total
+	// length of these windows, as a share of the observed time, is the chance of an overlap at a random time.
+	paddedOutageTime := 0.0 // the total length of the windows, without faultLength
 	for _, o := range outages {
-		nearTime += o.end - o.start + 2*slack
+		paddedOutageTime += o.end - o.start + 2*slack
 	}
 	for _, f := range faults {
 		if len(outagesNear(outages, f.Start, f.End, slack)) > 0 {
 			count++
 		}
-		// A fault that lasts an hour can also start up to an hour earlier and still be near an outage.
-		nearStarts := nearTime + float64(len(outages))*(f.End-f.Start)
-		expected += min(1, nearStarts/m.exposure.observedTime.total())
+		faultLength := f.End - f.Start
+		windowTime := paddedOutageTime + float64(len(outages))*faultLength
+		expected += min(1, windowTime/m.exposure.observedTime.total())
 	}
 	return count, expected
 }
@@ -170,9 +180,9 @@ func (m *matcher) overlaps(faults []fault, outages []outageSpan) (count int, exp
 // A coincidence counts how often two suspects, or two replicas of one suspect, failed together. Two faults happen
 // together if they begin at most [Options.Slack] seconds apart.
 type coincidence struct {
-	first, second int // indexes of the suspects
-	count         int
-	expected      float64
+	first, second int     // indexes of the suspects; equal for two replicas of one suspect
+	count         int     // how often they failed together
+	expected      float64 // how often they would do so by chance
 }
 
 // commonCauses finds components that fail together more often than the model predicts. A pair must fail together at
@@ -188,14 +198,14 @@ func (m *matcher) commonCauses() []Diagnosis {
 	ties := newTies(m.log) // the ways in which the model already connects subjects
 	frequent, candidates := m.frequentPairs(all)
 
-	// Test the frequent pairs again, now allowing for shared failure domains and for the number of candidates.
-	// sets joins the suspects of each significant pair, so that connected pairs get one diagnosis.
-	sets := model.NewDisjointSets(len(all))
+	// frequentPairs assumed independent failures, and made no Bonferroni correction. Test its pairs more strictly.
+	sets := model.NewDisjointSets(len(all)) // joins overlapping pairs, so that they get one diagnosis
 	var significant []coincidence
 	for _, c := range frequent {
-		rate, independent := ties.sharedRate(all[c.first].subject, all[c.second].subject)
-		c.expected += rate * m.log.length
-		if independent && c.chance()*float64(candidates) < significance { // with the Bonferroni correction
+		// Two suspects in the same zone are expected to fail together whenever that zone fails.
+		domainFailureRate, otherwiseIndependent := ties.sharedRate(all[c.first].subject, all[c.second].subject)
+		c.expected += domainFailureRate * m.log.length
+		if otherwiseIndependent && isSignificant(c.chance(), candidates) {
 			significant = append(significant, c)
 			sets.Join(c.first, c.second)
 		}
@@ -217,17 +227,18 @@ func (m *matcher) frequentPairs(all []suspect) (frequent []coincidence, candidat
 		for j := i; j < len(all); j++ {
 			b := all[j]
 			c := coincidence{first: i, second: j}
-			if i != j {
+			var faultPairs float64 // the number of ways to pick two faults that could have happened together
+			switch hasReplicas := len(a.members) > 1; {
+			case i != j:
 				c.count = countPairs(a.faults, b.faults, m.exposure.slack)
-				faultPairs := float64(len(a.faults) * len(b.faults))
-				c.expected = faultPairs * chancePerPair
-			} else if hasReplicas := len(a.members) > 1; hasReplicas {
+				faultPairs = float64(len(a.faults) * len(b.faults))
+			case hasReplicas: // pair the replicas of a with each other
 				c.count = countBursts(a.faults, m.exposure.slack)
-				faultPairs := float64(len(a.faults)*(len(a.faults)-1)) / 2
-				c.expected = faultPairs * chancePerPair
-			} else {
+				faultPairs = float64(len(a.faults)*(len(a.faults)-1)) / 2
+			default: // a single component cannot fail together with itself
 				continue
 			}
+			c.expected = faultPairs * chancePerPair
 			candidates++
 			if c.count >= leastCount && c.chance() < significance {
 				frequent = append(frequent, c)
@@ -303,9 +314,11 @@ func (m *matcher) commonCause(all []suspect, pairs []coincidence) Diagnosis {
 	}
 	d.Text = fmt.Sprintf("%s failed within %s of each other %s. The model expects that %s times.",
 		who, quantity.ProseDuration(m.exposure.slack), times, quantity.Significant(most.expected, 1))
-	// Each coincidence accounts for two of the pair's faults.
-	share := 2 * float64(most.count) / float64(len(all[most.first].faults)+len(all[most.second].faults))
-	d.Help = m.log.commonCauseAdvice(group, share, m.log.length/float64(most.count))
+	// Each time that the pair failed together accounts for two of its faults.
+	faultsOfPair := len(all[most.first].faults) + len(all[most.second].faults)
+	shareTogether := 2 * float64(most.count) / float64(faultsOfPair)
+	meanTimeBetween := m.log.length / float64(most.count)
+	d.Help = m.log.commonCauseAdvice(group, shareTogether, meanTimeBetween)
 	return d
 }
 

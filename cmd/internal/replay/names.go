@@ -12,7 +12,8 @@ import (
 	"nines/model"
 )
 
-// A subject is what a name in the log refers to: a part, a service or group, or any one of some identical replicas.
+// A subject is what a name in the log refers to. Usually that is one member of the model, such as pod[2]. A name such
+// as pod matches several identical replicas, and means any one of them.
 type subject struct {
 	name    string
 	members []member // several for replicas; none if the model has no such name

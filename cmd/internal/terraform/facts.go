@@ -194,7 +194,7 @@ func (z *zoneSet) follow(ref tfconfig.Ref, depth int) {
 // zoneLetter returns the last letter of the name of a zone whose region is unknown, as in "${var.region}a". It returns
 // "" for any other value.
 func zoneLetter(zone tfconfig.Value) string {
-	// Spell writes the text with placeholder in place of each unknown part, so the text must begin with such a part.
+	// Spell replaces each unknown part by placeholder, so "${var.region}a" becomes placeholder + "a".
 	rest, found := strings.CutPrefix(zone.Spell(placeholder), placeholder)
 	letter := strings.TrimPrefix(rest, "-")
 	if !found || len(letter) != 1 {

@@ -38,8 +38,9 @@ func referenced(r *tfconfig.Resource, paths string) []*tfconfig.Resource {
 	return list
 }
 
-// addLink adds to g the edges that l describes. For each resource of l.types, they run from the resources in its
-// arguments l.from to the resources in its arguments l.to.
+// addLink adds to g the edges that l describes. It visits each resource r of l.types. The edges start at the resources
+// that r refers to in its arguments l.from, and end at those that it refers to in l.to. An empty l.from or l.to means
+// r itself. addLink adds no more edges once the import has exceeded its work limit.
 func (im *importer) addLink(g graph, l link) {
 	for _, r := range im.ofTypes(l.types) {
 		targets := referenced(r, l.to)
@@ -95,8 +96,9 @@ func (n *node) referring(types, path string) []*tfconfig.Resource {
 	}
 	isSameType := func(r *tfconfig.Resource) bool { return r.Type == n.resource.Type }
 	for _, r := range n.ofTypes(types) {
+		argument := r.Get(path).Spell(placeholder)              // with a placeholder for each unknown part
+		endsInName := strings.HasSuffix("/"+argument, "/"+name) // also true if argument is just the name
 		// A resource that refers to another resource of n's type belongs to that one, even if the name matches.
-		endsInName := strings.HasSuffix("/"+r.Get(path).Spell(placeholder), "/"+name)
 		if endsInName && !slices.ContainsFunc(referenced(r, path), isSameType) {
 			list = append(list, r)
 		}
@@ -107,7 +109,8 @@ func (n *node) referring(types, path string) []*tfconfig.Resource {
 // referringTo returns the resources of the given types whose argument at path refers to r. The first call for a
 // combination of types and path builds an index, which later calls reuse.
 func (im *importer) referringTo(r *tfconfig.Resource, types, path string) []*tfconfig.Resource {
-	l := link{types: types, from: path} // without `to`, the link leads from r back to each resource that refers to it
+	// The index is a graph that leads from each resource back to the resources that refer to it.
+	l := link{types: types, from: path}
 	if im.referrers[l] == nil {
 		im.referrers[l] = graph{}
 		im.addLink(im.referrers[l], l)

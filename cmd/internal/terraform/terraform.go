@@ -130,8 +130,9 @@ func (im *importer) groupOf(r *tfconfig.Resource, k kind) any {
 	}
 	for _, source := range im.forwardedFrom[r] {
 		if source.Type == "aws_lb_target_group" || source.Type == "aws_alb_target_group" || source.Type == "aws_elb" {
-			instance := source.Path[len(source.Path)-1] // has the index or key, which Block omits
-			return "behind " + source.Block() + instance.String()
+			// Block omits the index or key, so add it to tell apart the instances of one block.
+			lastStep := source.Path[len(source.Path)-1]
+			return "behind " + source.Block() + lastStep.String()
 		}
 	}
 	if step := r.Path[len(r.Path)-1]; step.Repeated && step.Key == "" { // repeated by count, not by for_each
@@ -182,8 +183,8 @@ func regionOf(r *tfconfig.Resource) string {
 	places = append(places, providerRegion)
 	for _, place := range places {
 		region, known := place.Text()
-		if isGoogle && isGoogleZone(region) {
-			region = region[:len(region)-len("-a")]
+		if isGoogle && isGoogleZone(region) { // The zone "us-east1-b" is in the region "us-east1".
+			region = region[:len(region)-len("-b")]
 		}
 		// Google's locations such as "EU" and "global" are not regions.
 		isRegion := !isGoogle || strings.Contains(region, "-")
@@ -191,6 +192,7 @@ func regionOf(r *tfconfig.Resource) string {
 			return strings.ToLower(strings.ReplaceAll(region, " ", ""))
 		}
 	}
+	// No place has a known region. Name the region after a variable if that is the only one missing from a place.
 	for _, place := range []tfconfig.Value{r.Get("region"), r.Get("location"), r.ProviderRegion()} {
 		if variables := variablesIn(place.Unknowns()); len(variables) == 1 {
 			return regionByVariable + variables[0]

@@ -147,8 +147,8 @@ func (t *tokenCollector) addText(text string) {
 	}
 }
 
-// unknown returns the unknown result of an operation on values. The result contains their tokens, which record what
-// it depends on.
+// unknown returns the unknown result of an operation on values. The result starts with unknownValue, so it is unknown
+// even if the values are all known. The tokens of the values follow, to record what the result depends on.
 func (c *Config) unknown(values ...any) string {
 	return c.tokensIn(unknownValue, values)
 }

@@ -9,11 +9,13 @@ import (
 	"nines/model/analytic/internal/structure"
 )
 
-// A tie corrects the results of a standby whose members can fail together, such as two regions with a common cause.
-// All members are then down at once more often than if they were independent.
+// This file handles a standby whose members, called stacks, can fail together. An example is two regions with a common
+// cause. Joint outages, in which all stacks are down at once, are then more frequent than for independent stacks.
+
+// A tie is the correction for stacks that fail together, and the errors that the correction leaves.
 type tie struct {
-	// wait describes the time in which all stacks are down. Its Share is the added share of time. Its Rate counts only
-	// the outages that end without a failover, per second.
+	// wait is what the excess of joint outages adds to the standby's outages. wait.Share is the added share of time.
+	// wait.Rate counts only the added outages that end without a failover, because the failovers count the others.
 	wait outside.Spell
 
 	shareError      float64 // absolute error of the standby's unavailability
@@ -25,23 +27,28 @@ type tie struct {
 // would vanish whenever their calculated share of time is close to zero.
 const minWait = 1e-3
 
-// correctForTie returns the correction for stacks that fail together, or the zero tie if f.tied is false. The stacks
-// must be alike, or there must be only two and neither may have partial outages. Otherwise it returns an error.
+// correctForTie returns the correction for stacks that fail together, or the zero tie if f.tied is false.
 //
-// A joint outage is one in which all stacks are down. If the active stack recovers first, no failover happens, so
-// correctForTie lowers the rate of detected outages in each element of stacks. It assumes that each stack is equally
-// likely to recover first. The error estimates in the result allow for the active stack being always or never first.
+// It also modifies stacks. A joint outage ends without a failover if the active stack recovers first. correctForTie
+// removes those outages from the detected outages of each stack, so that they cause no failover.
+//
+// It returns an error if the joint outages cannot be solved, or if the stacks differ (see areAlike). As an exception,
+// two stacks may differ if neither can be partly down.
 func (f *failover) correctForTie(stacks []stack) (tie, error) {
 	if !f.tied {
 		return tie{}, nil
 	}
 	alike := areAlike(stacks)
 	// Among stacks that differ, a common failure also affects which stack is active and how many requests it serves.
-	canBePartlyDown := slices.ContainsFunc(stacks, func(s stack) bool { return !isNear(s.Any.Share, s.Complete.Share) })
+	canBePartlyDown := slices.ContainsFunc(stacks, func(s stack) bool {
+		someRequestsFail, allRequestsFail := s.Any.Share, s.Complete.Share
+		return !isNear(someRequestsFail, allRequestsFail)
+	})
 	if !alike && (len(stacks) > 2 || canBePartlyDown) {
 		return tie{}, f.refuse("its members differ and can fail together")
 	}
 
+	// Split the time in joint outages into the time until the standby detects them, and the time after that.
 	joint, err := f.jointOutages()
 	if err != nil {
 		return tie{}, err
@@ -55,28 +62,39 @@ func (f *failover) correctForTie(stacks []stack) (tie, error) {
 	// The standby that addSmallStandby builds treats the stacks as independent, so it already has the joint outages
 	// that happen by chance. Add only the excess.
 	excess := afterDetection.Minus(jointOutagesByChance(stacks))
-	if excess.Rate == 0 { // no outages to remove, so only the error remains
+	if excess.Rate == 0 {
+		// Joint outages are no more frequent than by chance. Correct nothing, and count their time as an error.
 		return tie{shareError: shareUntilDetected + excess.Share}, nil
 	}
+
+	// Assume that each of the n stacks is equally likely to recover first. The active stack is then first in 1/n of
+	// the joint outages, and those end without a failover. The true fraction lies between 0 and 1, so the assumption
+	// is off by at most 1 - 1/n.
 	n := float64(len(stacks))
-	withoutFailover := excess.Rate / n // The active stack comes up first in one of n joint outages.
+	withoutFailover := excess.Rate / n
 	t := tie{
 		wait:      outside.Spell{Share: max(excess.Share, withoutFailover*minWait), Rate: withoutFailover},
-		rateError: excess.Rate * (1 - 1/n), // the gap to the extreme in which the active stack is always first
+		rateError: excess.Rate * (1 - 1/n),
 	}
-	// Without failback, each stack stays active for 1/Rate on average. An error in the rates matters most for the stack
-	// with the lower rate.
 	failsBack := f.node.Waiting.Returns
-	if !alike && !failsBack { // There are exactly two stacks.
-		t.activeTimeError = t.rateError / min(stacks[0].afterDetection.Rate, stacks[1].afterDetection.Rate)
+	if !alike && !failsBack {
+		// Each of the two stacks stays active until its next detected outage, which takes 1/Rate on average. That time
+		// has the relative error rateError/Rate, which is largest for the lower rate.
+		lowerRate := min(stacks[0].afterDetection.Rate, stacks[1].afterDetection.Rate)
+		t.activeTimeError = t.rateError / lowerRate
 	}
 	for i := range stacks {
 		stacks[i].removeDetectedOutages(withoutFailover)
 	}
-	// Stacks that fail at the same moment need one detection time. A stack that fails after the others needs another.
-	// Take half of the time until detection as the error.
+
+	// The error of the unavailability has three sources. First, the joint outages have a relative error of their own.
+	jointError := joint.Error * afterDetection.Share
+	// Second, each miscounted failover adds or omits the time to switch over.
+	switchError := t.rateError * f.node.Waiting.Switch.Mean()
+	// Third, stacks that fail at the same moment are detected together, but a stack that fails later needs a detection
+	// of its own. Take half of the time until detection as the error.
 	detectionError := shareUntilDetected / 2
-	t.shareError = joint.Error*afterDetection.Share + t.rateError*f.node.Waiting.Switch.Mean() + detectionError
+	t.shareError = jointError + switchError + detectionError
 	return t, nil
 }
 
