@@ -154,7 +154,8 @@ func integralWithGeometricTail(reliability, weights []float64, period float64) v
 		tailError := (math.Abs(ratio-previousRatio) + value.Rounding) / (1 - ratio)
 		hasTwoRatios := k > 1
 		// Bounds that are closer than value.OneNumber count as exact. Stay well below that.
-		if hasTwoRatios && tailError < value.OneNumber/4 {
+		falls := ratio < 1 // Rounding can make a curve that is almost flat seem to rise.
+		if hasTwoRatios && falls && tailError < value.OneNumber/4 {
 			tail := last * ratio / (1 - ratio)
 			return value.Bracket(mean+tail*(1-tailError), mean+tail, mean+tail*(1+tailError))
 		}

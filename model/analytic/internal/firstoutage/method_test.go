@@ -26,3 +26,14 @@ func TestMeanOfHalfKnown(t *testing.T) {
 		t.Errorf("got %v, want what nobody knows", got)
 	}
 }
+
+// TestTailOfRisingCurve checks that a flat reliability curve, which rounding makes rise, gives no finite mean.
+func TestTailOfRisingCurve(t *testing.T) {
+	reliability := make([]float64, maxPeriods)
+	for k := range reliability {
+		reliability[k] = 1 + float64(k)*0x1p-52
+	}
+	if mean := integralWithGeometricTail(reliability, []float64{1}, 1); mean != unknownMean() {
+		t.Errorf("got the mean %+v, want it to be unknown", mean)
+	}
+}
