@@ -64,18 +64,21 @@ func CompleteFixes(
 	r.rateOpenFixes()
 }
 
-// countHelpful counts the fixes in x.Improvements that save at least 1 % of the downtime and are not within the noise
+// helpfulFixes returns the fixes in x.Improvements that save at least 1 % of the downtime and are not within the noise
 // of a simulation. It skips the change Perfect, which only shows what a component that never fails would save.
-func countHelpful(x *model.Explanation) int {
-	count := 0
+func helpfulFixes(x *model.Explanation) []model.Improvement {
+	var helpful []model.Improvement
 	for _, fix := range x.Improvements {
 		// Saved is in seconds of downtime per year.
 		if fix.Change != model.Perfect && fix.Saved >= leastSaving*x.Down*model.Year && !fix.WithinNoise() {
-			count++
+			helpful = append(helpful, fix)
 		}
 	}
-	return count
+	return helpful
 }
+
+// countHelpful returns the number of helpfulFixes.
+func countHelpful(x *model.Explanation) int { return len(helpfulFixes(x)) }
 
 // untriedFixes returns the unrated fixes that the structure of sys suggests and that x does not list yet. It returns
 // nil if the solver fails.
@@ -188,9 +191,9 @@ func isPromising(x *model.Explanation, fix model.Improvement, likelySaving float
 	case helpful < enoughFixes:
 		return likelySaving >= leastLikelySaving
 	}
-	// Enough fixes help already, so this fix must be likely to displace one of the best. x.Improvements is sorted with
-	// the best first.
-	rival := x.Improvements[enoughFixes-1]
+	// Enough fixes help already, so this fix must be likely to displace one of the best. They are sorted with the
+	// best first.
+	rival := helpfulFixes(x)[enoughFixes-1]
 	rivalSaving := rival.Saved / model.Year / x.Down // as a share of the downtime
 	return likelySaving > rivalSaving
 }
