@@ -30,22 +30,8 @@ type exploration struct {
 func NewCache() *Cache {
 	c := new(Cache)
 	c.explored.Most = 64 << 20 // bytes
-	c.explored.Size = exploration.bytes
+	c.explored.Size = func(x exploration) int { return memo.BytesOfChain(x.space) }
 	return c
-}
-
-// bytes estimates the memory that x takes in a cache.
-func (x exploration) bytes() int {
-	const perEntry, perState, perTransition = 200, 24, 12
-	total := perEntry
-	if x.space == nil {
-		return total
-	}
-	for i, name := range x.space.States {
-		to, _ := x.space.Row(i)
-		total += perState + len(name) + perTransition*len(to)
-	}
-	return total
 }
 
 // cacheKey is the context key of a Cache.

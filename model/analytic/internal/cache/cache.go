@@ -35,12 +35,20 @@ type Cache struct {
 	Summaries  memo.Memo[memo.Key, any]                  // small results of types that other packages define
 	Spare      atomic.Pointer[bdd.Manager]               // an idle binary decision diagram, which can be reused
 
+	Explorations memo.Memo[memo.Key, Exploration] // the Markov chains for the time to the first outage
+
 	periodicSolutions     memo.Memo[markov.Digest, periodicSolution]
 	distributionsInPeriod memo.Memo[markov.Digest, [][]float64]
 	inspectedParts        memo.Memo[string, *renewal.Inspected]
 }
 
-// New returns an empty cache that keeps up to 80 MB of probabilities, and about 64 MB of chains.
+// An Exploration is the outcome of listing the states of a Markov chain within a limit on work.
+type Exploration struct {
+	Space *markov.Space[string] // nil if the limit was exceeded; it must not be changed
+	Work  int                   // in the units of that limit
+}
+
+// New returns an empty cache that keeps up to 80 MB of probabilities, and about 96 MB of chains.
 func New() *Cache {
 	const maxNumbers = 2 << 20 // the most float64 values in each of the five memos of probabilities
 	c := &Cache{Chains: coupled.NewCache()}
@@ -56,6 +64,8 @@ func New() *Cache {
 	c.periodicSolutions.Size = func(p periodicSolution) int { return 1 + 2*len(p.Prob) + 2*len(p.Shifts) }
 	c.Decays.Most = maxNumbers
 	c.Decays.Size = func(d *markov.Decay) int { return len(d.Settled) }
+	c.Explorations.Most = 32 << 20 // bytes
+	c.Explorations.Size = func(x Exploration) int { return memo.BytesOfChain(x.Space) }
 
 	// The other memos are limited by their number of entries.
 	c.Scenarios.Most = 64

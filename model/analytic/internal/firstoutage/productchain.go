@@ -7,6 +7,7 @@ import (
 	"nines/model/analytic/coupled"
 	"nines/model/analytic/internal/cache"
 	"nines/model/analytic/internal/lists"
+	"nines/model/analytic/internal/memo"
 	"nines/model/analytic/internal/process"
 	"nines/model/analytic/mdd"
 	"nines/model/analytic/renewal"
@@ -31,6 +32,7 @@ type productChain struct {
 	failureLimit    int          // the most simultaneous failures that are followed, or 0 for no limit
 	opts            markov.Options
 	cache           *cache.Cache
+	chainKey        memo.Key // identifies the chain in the cache; zero until explorationKey needs it
 
 	// Lumping merges symmetric states. For example, it does not matter which of three identical pools has a failed
 	// member. Each pool is then called a unit, and the three units form a class; see [coupled.Class]. A unit can be a
@@ -218,12 +220,9 @@ func (p *productChain) stateName() string {
 // states. It stores the results in p. It returns markov.ErrWork if the allowed work is exceeded.
 func (p *productChain) explore(limit int) error {
 	p.failureLimit = limit
-	space, err := markov.Explore(p.resetToInitialState(), p.transitions, p.opts)
+	space, err := p.exploreStates()
 	if err != nil {
 		return err
-	}
-	if p.workSpent > p.workAllowed {
-		return markov.ErrWork
 	}
 	passage := newCachedPassage(p.opts.Context, p.cache, space)
 	absorbed, err := passage.absorbedFrom(nil)
