@@ -30,8 +30,9 @@ func (s *server) format(d *document, _ *requestParams) (any, error) {
 		wholeLines := span{Start: position{Line: samePrefix}, End: position{Line: len(was) - sameSuffix}}
 		return []edit{{Range: wholeLines, NewText: changed.String()}}, nil
 	}
-	// The change extends to the end of the file. If it only appends lines, start at the last line that exists.
-	first := min(samePrefix, len(was)-1)
+	// The change extends to the end of the file. If it only appends or removes lines, start at the last line that both
+	// versions have.
+	first := min(samePrefix, len(was)-1, len(now)-1)
 	// The lines of a model.Pos count from 1.
 	rest := spanOf(was, model.Pos{Line: first + 1, Column: 1, EndLine: len(was), EndColumn: math.MaxInt})
 	return []edit{{Range: rest, NewText: strings.Join(now[first:], "\n")}}, nil

@@ -225,6 +225,15 @@ func TestEditor(t *testing.T) {
 	}
 }
 
+// TestFormatTrailingLines checks that formatting removes the blank lines at the end of a document.
+func TestFormatTrailingLines(t *testing.T) {
+	result, err := new(server).format(newDocument("a", 1, "param a = 1\n\n\n", nil, nil), nil)
+	want := edit{Range: span{Start: position{Line: 1}, End: position{Line: 3}}}
+	if edits, _ := result.([]edit); err != nil || len(edits) != 1 || edits[0] != want {
+		t.Errorf("got %+v and the error %v, want %+v", result, err, want)
+	}
+}
+
 // TestUnchanged checks that positions on unchanged lines map to the previous version until the new one is indexed.
 func TestUnchanged(t *testing.T) {
 	const oldText = "component a { never fails }\n\nservice s { needs a }\nservice t { needs a }\n"
