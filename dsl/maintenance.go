@@ -418,12 +418,12 @@ func (b *builder) takenOut(ref *syntax.Ref, how takeoutMode) []int {
 	// A system or `let` only names an expression, and has no instances.
 	isExpression := func(sym *symbol) bool { return sym.kind == systemKind || sym.kind == letKind }
 	takesGroupMembers := r.symbol.kind != serviceKind && how == takeInstances
-	isStandbyOfServices := takesGroupMembers && b.stackedMembers(r.symbol) != nil
+	isStandbyOfServices := takesGroupMembers && r.symbol.stacks != nil
 	symbols := r.all // every copy of the service or group
 	switch {
 	case isStandbyOfServices:
 		// Proceed as if the maintenance had listed these services instead of the standby.
-		symbols = b.withStackedMembers(r.all)
+		symbols = b.withStackedMembers(r.all, ref)
 	case takesGroupMembers || isExpression(r.symbol):
 		return b.partsOf(ref) // for a group, it finds the members
 	}

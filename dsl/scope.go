@@ -82,6 +82,7 @@ type symbol struct {
 	node        int            // model.None for other kinds
 	outerNode   int            // for a group with clauses such as `fails`: the service node around it; else model.None
 	members     []int          // the parts of a group or service
+	stacks      []int          // for a standby: the nodes of its members that are not components, as declared
 	replicaSets []replicaSet   // the replicas that it creates
 	operations  map[string]int // for a store: the nodes of "read" and "write"
 	hitRate     model.Prob     // for a cache

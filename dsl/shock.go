@@ -46,7 +46,7 @@ func (b *builder) partsOf(ref *syntax.Ref) []int {
 		return b.listParts(r, ref)
 	}
 	var parts []int
-	for _, sym := range b.withStackedMembers(r.all) {
+	for _, sym := range b.withStackedMembers(r.all, ref) {
 		if len(sym.members) == 0 {
 			b.reportNoParts(ref, r.symbol, sym)
 			return nil

@@ -92,8 +92,10 @@ service a { fails every 90d repair 1h }
 service b { runs pod x 2  fails every 90d repair 1h }
 service c { runs pod x 3 }
 standby inner { b, c }
+component flaky { fails every 30d repair 10m  errors 0.1%% }
+pool lossy { flaky x 2 }
 standby outer { %s }
-system s = series(outer, a, inner, d)
+system s = series(outer, a, inner, d, lossy)
 %s`
 	statements := []string{
 		"shock every 20d hits %s each 50%% repair 5h",
@@ -118,7 +120,13 @@ system s = series(outer, a, inner, d)
 		}
 		return fmt.Sprint(parts)
 	}
-	for members, list := range map[string]string{"a, b": "a, b", "d, a": "d, a", "a, inner": "a, b, c"} {
+	listByMembers := map[string]string{
+		"a, b":     "a, b",
+		"d, a":     "d, a",
+		"a, inner": "a, b, c",
+		"a, lossy": "a, lossy",
+	}
+	for members, list := range listByMembers {
 		for _, statement := range statements {
 			got := listed(members, statement, "outer")
 			want := listed(members, statement, list)

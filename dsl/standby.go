@@ -19,7 +19,11 @@ func (b *builder) buildStandby(sym *symbol, s *syntax.Standby) model.Node {
 	n := model.NewNode(model.Standby, slices.Clone(b.memberNodes(s.Members))...)
 	b.recordUnlimitedGroup(s.Members.Span, memberExpressions(s.Members))
 	for position, child := range n.Children {
-		if child == model.None || b.sys.Nodes[child].Kind != model.Leaf {
+		if child == model.None {
+			continue
+		}
+		if b.sys.Nodes[child].Kind != model.Leaf {
+			sym.stacks = append(sym.stacks, child) // Later passes may wrap the children of n in other nodes.
 			continue
 		}
 		part := b.sys.Nodes[child].Part
@@ -52,45 +56,48 @@ func (b *builder) buildStandby(sym *symbol, s *syntax.Standby) model.Node {
 // withStackedMembers returns symbols with each standby replaced by its stacked members, which are the members that are
 // whole services, systems or groups. For example, a standby of the services east and west becomes east and west.
 // Nested standbys are replaced in the same way. A standby that also has components as members stays in the list too.
-func (b *builder) withStackedMembers(symbols []*symbol) []*symbol {
+//
+// ref is the reference that names symbols. The result is nil after an error, such as a member that has no name.
+func (b *builder) withStackedMembers(symbols []*symbol, ref *syntax.Ref) []*symbol {
 	var list []*symbol
 	pending := slices.Clone(symbols)
-	seen := map[*symbol]bool{} // the members so far; standbys can form a dependency cycle, which is reported later
+	seen := map[*symbol]bool{} // the members so far; standbys can form a dependency cycle
 	for len(pending) > 0 {
 		sym := pending[0]
 		pending = pending[1:]
-		stacked := b.stackedMembers(sym)
 		hasComponents := len(sym.members) > 0
-		if stacked == nil || hasComponents {
+		if sym.stacks == nil || hasComponents {
 			list = append(list, sym)
 		}
-		for _, member := range stacked {
+		for _, stack := range sym.stacks {
+			member := b.symbolOfNode(stack)
+			if member == nil {
+				b.report("E022", ref.Span,
+					"Standby `%s` has a member that is an expression, but components are needed here.", sym.fullName).
+					related(b.declaredAt(sym)).
+					help("List the components, domains or groups by name.")
+				return nil
+			}
 			if !seen[member] {
 				seen[member] = true
 				pending = append(pending, member)
 			}
 		}
 	}
+	if list == nil { // The standbys contain only each other. checkCycles reports that.
+		b.failWithoutMessage()
+	}
 	return list
 }
 
-// stackedMembers returns the services, systems and groups that are members of the standby sym. It returns nil if sym
-// is not a standby, or if all its members are components.
-func (b *builder) stackedMembers(sym *symbol) []*symbol {
-	if sym.kind != standbyKind || sym.node == model.None {
-		return nil
-	}
-	var stacked []*symbol
-	for _, child := range b.sys.Nodes[sym.node].Children {
-		if child == model.None || b.sys.Nodes[child].Kind == model.Leaf {
-			continue
-		}
-		declaresChild := func(other *symbol) bool { return other.servingNode() == child }
-		if i := slices.IndexFunc(b.symbols, declaresChild); i >= 0 {
-			stacked = append(stacked, b.symbols[i])
+// symbolOfNode returns the service, system or group that is represented by node, or nil if there is none.
+func (b *builder) symbolOfNode(node int) *symbol {
+	for _, sym := range b.symbols {
+		if sym.node == node || sym.outerNode == node {
+			return sym
 		}
 	}
-	return stacked
+	return nil
 }
 
 // activeCount returns how many members of the standby n are active at once. Its K is 0 unless the model has `k of`.
