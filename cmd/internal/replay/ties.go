@@ -50,7 +50,7 @@ type footprint struct {
 	around map[int]bool // the failure domains and other causes that take down a part in own
 }
 
-// newTies returns the ties for the model of l.
+// newTies returns a helper that finds the causes of failure that two subjects of the fault log l share in its model.
 func newTies(l *faultLog) *ties { return &ties{sys: l.sys, footprints: map[*subject]*footprint{}} }
 
 // footprintOf returns the parts that can make s fail. It caches the result.
