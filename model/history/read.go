@@ -260,7 +260,7 @@ func (r *reader) readRow(cells *table.Row) {
 		return
 	}
 
-	r.addRow(cells, components, start, end)
+	r.addRow(cells, components, at, start, end)
 }
 
 // startAndEnd returns the texts of a row's start and end. If the start is only a time of day, it takes the date from
@@ -275,14 +275,15 @@ func startAndEnd(cells *table.Row) (start, end string) {
 	return start, end
 }
 
-// addRow adds a row to r.rows, and collects its dates and numbers. start and end are the results of startAndEnd. It
-// adds nothing if start is empty, and then reports an error if there is an end.
-func (r *reader) addRow(cells *table.Row, components []string, start, end string) {
+// addRow adds a row to r.rows, and collects its dates and numbers. componentAt is the position of the components,
+// and start and end are the results of startAndEnd. It adds nothing if start is empty, and then reports an error if
+// there is an end.
+func (r *reader) addRow(cells *table.Row, components []string, componentAt model.Pos, start, end string) {
 	w := row{
 		components:  components,
 		cause:       norm.NFKC.String(cells.Cell("cause")),
 		mode:        cell{text: norm.NFKC.String(cells.Cell("mode")), at: cells.At("mode")},
-		componentAt: cells.At("component"),
+		componentAt: componentAt,
 		at:          cells.At("start"),
 	}
 	if start == "" {
