@@ -3,10 +3,10 @@ package summary
 import (
 	"cmp"
 	"slices"
-	"strings"
 
 	"nines/cmd/internal/lists"
 	"nines/cmd/internal/quantity"
+	"nines/cmd/internal/shell"
 	"nines/model"
 )
 
@@ -157,7 +157,7 @@ func valueNote(values []Shown) model.Diagnostic {
 	switch note.Code {
 	case model.BoundsCode:
 		note.Summary = subject + verb + " known only within bounds: " + cause + ". The true value is inside the bounds."
-		note.Help = "For another estimate, run `nines simulate --system " + shellQuote(services[0]) + "`."
+		note.Help = "For another estimate, run `nines simulate --system " + shell.Quote(services[0]) + "`."
 	case model.EstimateCode:
 		note.Summary = subject + estimatePhrase + " that could be somewhat too high or too low: " + cause + "."
 	case model.SimplifiedCode:
@@ -183,14 +183,6 @@ func marksOf(values []Shown) string {
 		return quantity.ApproxSign + ", < or >"
 	}
 	return quantity.ApproxSign
-}
-
-// shellQuote returns a name as one word for a shell. It adds single quotes if the name contains a space or "[".
-func shellQuote(name string) string {
-	if strings.ContainsAny(name, " [") {
-		return "'" + name + "'"
-	}
-	return name
 }
 
 // Ranked drops duplicate notes and sorts the others by how much they matter. The first note of each code comes before
