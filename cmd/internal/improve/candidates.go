@@ -115,11 +115,13 @@ func (p *planner) negligibleAsLast(all []candidate, withAll, minSaving float64) 
 	}
 	ruledOut := make([]bool, len(all))
 	for batch := range slices.Chunk(minor, maxBatch) {
-		// Simulated results are too noisy to show that a saving is this small.
 		if len(batch) < minBatch || p.hasSimulated() {
 			break
 		}
 		saves := p.outcomeOf(editsWithout(all, batch...)).unavailability - withAll
+		if p.hasSimulated() { // Simulated results are too noisy to show that a saving is this small.
+			break
+		}
 		for _, i := range batch {
 			ruledOut[i] = math.Abs(saves) < minSaving // false for NaN and infinity, which mean unknown
 		}
