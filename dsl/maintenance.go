@@ -418,17 +418,28 @@ func (b *builder) takenOut(ref *syntax.Ref, how takeoutMode) []int {
 	// A system or `let` only names an expression, and has no instances.
 	isExpression := func(sym *symbol) bool { return sym.kind == systemKind || sym.kind == letKind }
 	takesGroupMembers := r.symbol.kind != serviceKind && how == takeInstances
-	isStandbyOfServices := takesGroupMembers && r.symbol.stacks != nil
-	symbols := r.all // every copy of the service or group
+	isStandbyOfServices := takesGroupMembers && r.symbol.stackedMembers != nil
+	var entries []listEntry
 	switch {
 	case isStandbyOfServices:
 		// Proceed as if the maintenance had listed these services instead of the standby.
-		symbols = b.withStackedMembers(r.all, ref)
+		entries = b.listEntries(r.all, ref)
 	case takesGroupMembers || isExpression(r.symbol):
 		return b.partsOf(ref) // for a group, it finds the members
+	default:
+		for _, sym := range r.all { // every copy of the service or group
+			entries = append(entries, listEntry{whole: sym})
+		}
 	}
 	var taken []int
-	for _, sym := range symbols {
+	for _, entry := range entries {
+		sym := entry.whole
+		if sym == nil {
+			if isInstance := b.sys.Parts[entry.part].Kind != model.ServiceItself; isInstance {
+				taken = append(taken, entry.part)
+			}
+			continue
+		}
 		if isExpression(sym) {
 			b.reportNoParts(ref, r.symbol, sym)
 			return nil

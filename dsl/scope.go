@@ -79,14 +79,14 @@ type symbol struct {
 	extraPlaces    []*place        // its other dependencies in `needs`, whose failures also take it down
 
 	// For groups, services, systems and `let` expressions.
-	node        int            // model.None for other kinds
-	outerNode   int            // for a group with clauses such as `fails`: the service node around it; else model.None
-	members     []int          // the parts of a group or service
-	stacks      []int          // for a standby: the nodes of its members that are not components, as declared
-	replicaSets []replicaSet   // the replicas that it creates
-	operations  map[string]int // for a store: the nodes of "read" and "write"
-	hitRate     model.Prob     // for a cache
-	origin      int            // for a cache: the node that it is in front of (`before`), or model.None
+	node           int            // model.None for other kinds
+	outerNode      int            // for a group with clauses such as `fails`: the service node around it; else model.None
+	members        []int          // the parts of a group or service
+	stackedMembers []int          // for a standby with a member that is not a component: the nodes of all members, as declared
+	replicaSets    []replicaSet   // the replicas that it creates
+	operations     map[string]int // for a store: the nodes of "read" and "write"
+	hitRate        model.Prob     // for a cache
+	origin         int            // for a cache: the node that it is in front of (`before`), or model.None
 }
 
 // A usage records how the model refers to a declaration. The symbols of all its copies share one usage.

@@ -46,7 +46,13 @@ func (b *builder) partsOf(ref *syntax.Ref) []int {
 		return b.listParts(r, ref)
 	}
 	var parts []int
-	for _, sym := range b.withStackedMembers(r.all, ref) {
+	for _, entry := range b.listEntries(r.all, ref) {
+		sym := entry.whole
+		if sym == nil {
+			b.countListItems(1, ref)
+			parts = append(parts, entry.part)
+			continue
+		}
 		if len(sym.members) == 0 {
 			b.reportNoParts(ref, r.symbol, sym)
 			return nil

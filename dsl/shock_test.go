@@ -123,6 +123,8 @@ system s = series(outer, a, inner, d, lossy)
 	listByMembers := map[string]string{
 		"a, b":     "a, b",
 		"d, a":     "d, a",
+		"a, d":     "a, d",
+		"inner, a": "b, c, a",
 		"a, inner": "a, b, c",
 		"a, lossy": "a, lossy",
 	}

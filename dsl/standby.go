@@ -23,7 +23,7 @@ func (b *builder) buildStandby(sym *symbol, s *syntax.Standby) model.Node {
 			continue
 		}
 		if b.sys.Nodes[child].Kind != model.Leaf {
-			sym.stacks = append(sym.stacks, child) // Later passes may wrap the children of n in other nodes.
+			sym.stackedMembers = slices.Clone(n.Children) // Later passes may wrap the children of n in other nodes.
 			continue
 		}
 		part := b.sys.Nodes[child].Part
@@ -53,41 +53,73 @@ func (b *builder) buildStandby(sym *symbol, s *syntax.Standby) model.Node {
 	return n
 }
 
-// withStackedMembers returns symbols with each standby replaced by its stacked members, which are the members that are
-// whole services, systems or groups. For example, a standby of the services east and west becomes east and west.
-// Nested standbys are replaced in the same way. A standby that also has components as members stays in the list too.
+// A listEntry is one element of a list of components, such as the list after `hits` in a shock. It is either a whole
+// service, system or group, or a single component.
+type listEntry struct {
+	whole *symbol // nil for a single component
+	part  int     // the single component
+}
+
+// listEntries returns symbols as the entries of a list of components. A standby of services is replaced by its members,
+// in their declared order, and so is such a standby among those members. For example, a standby of the services east and
+// west becomes east and west.
 //
 // ref is the reference that names symbols. The result is nil after an error, such as a member that has no name.
-func (b *builder) withStackedMembers(symbols []*symbol, ref *syntax.Ref) []*symbol {
-	var list []*symbol
-	pending := slices.Clone(symbols)
-	seen := map[*symbol]bool{} // the members so far; standbys can form a dependency cycle
-	for len(pending) > 0 {
-		sym := pending[0]
-		pending = pending[1:]
-		hasComponents := len(sym.members) > 0
-		if sym.stacks == nil || hasComponents {
-			list = append(list, sym)
-		}
-		for _, stack := range sym.stacks {
-			member := b.symbolOfNode(stack)
-			if member == nil {
-				b.report("E022", ref.Span,
-					"Standby `%s` has a member that is an expression, but components are needed here.", sym.fullName).
-					related(b.declaredAt(sym)).
-					help("List the components, domains or groups by name.")
-				return nil
-			}
-			if !seen[member] {
-				seen[member] = true
-				pending = append(pending, member)
-			}
+func (b *builder) listEntries(symbols []*symbol, ref *syntax.Ref) []listEntry {
+	var entries []listEntry
+	seen := map[*symbol]bool{} // Standbys can share members, or form a dependency cycle.
+	for _, sym := range symbols {
+		var ok bool
+		if entries, ok = b.appendEntries(entries, sym, ref, seen); !ok {
+			return nil
 		}
 	}
-	if list == nil { // The standbys contain only each other. checkCycles reports that.
+	if entries == nil { // The standbys contain only each other. checkCycles reports that.
 		b.failWithoutMessage()
 	}
-	return list
+	return entries
+}
+
+// appendEntries appends the entries for sym, unless sym is in seen; see listEntries. It adds each symbol that it visits
+// to seen. It returns false after reporting an error at ref.
+func (b *builder) appendEntries(
+	entries []listEntry, sym *symbol, ref *syntax.Ref, seen map[*symbol]bool,
+) ([]listEntry, bool) {
+	if seen[sym] {
+		return entries, true
+	}
+	seen[sym] = true
+	if sym.stackedMembers == nil {
+		return append(entries, listEntry{whole: sym}), true
+	}
+	for _, node := range sym.stackedMembers {
+		if node == model.None { // an invalid member, which has been reported
+			continue
+		}
+		if n := &b.sys.Nodes[node]; n.Kind == model.Leaf {
+			entries = append(entries, listEntry{part: n.Part})
+			continue
+		}
+		member := b.symbolOfNode(node)
+		if member == nil {
+			b.report("E022", ref.Span,
+				"Standby `%s` has a member that is an expression, but components are needed here.", sym.fullName).
+				related(b.declaredAt(sym)).
+				help("List the components, domains or groups by name.")
+			return nil, false
+		}
+		var ok bool
+		if entries, ok = b.appendEntries(entries, member, ref, seen); !ok {
+			return nil, false
+		}
+	}
+	// A standby with a `fails` clause has one more component, which represents these failures.
+	for _, part := range sym.members {
+		if b.sys.Parts[part].Kind == model.ServiceItself {
+			entries = append(entries, listEntry{part: part})
+		}
+	}
+	return entries, true
 }
 
 // symbolOfNode returns the service, system or group that is represented by node, or nil if there is none.
