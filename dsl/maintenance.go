@@ -408,6 +408,8 @@ func copiesMadeBy(sym *symbol) []*symbol {
 //
 // For a service or group, these are its instances (see instancesOf). If it has none, the result is a single part that
 // represents all of it, and takenOut may add that part to the system. For a component or domain, it is partsOf(ref).
+//
+// In the mode takeInstances, a standby of services is replaced by its members first.
 func (b *builder) takenOut(ref *syntax.Ref, how takeoutMode) []int {
 	errorsBefore := b.errorCount
 	r := b.resolve(ref)

@@ -5,9 +5,9 @@ import (
 	"strings"
 )
 
-// Each method in this file adds one language feature to a random model. A method "offers" what it has declared, so that
-// w.operand can pick it for a later expression. The prefix of a name tells its kind, such as "c" for a component, "g"
-// for a group, "a" for a service and "z" for a failure domain.
+// Each method in this file adds one language feature to a random model. A method "offers" the names that it declares, so
+// that w.operand can pick them for a later expression. The prefix of a name shows its kind, such as "c" for a component,
+// "g" for a group, "a" for a service and "z" for a failure domain.
 
 // nestedDomains declares a region with two zones, and three components in those zones. It offers a random one of the
 // components, and a random "k of" them, as operands for later expressions.

@@ -63,7 +63,7 @@ type templateCache struct {
 // newTemplateCache returns an empty cache of templates for c, or nil if c cannot use them.
 //
 // The result is nil for a chain without phases, which would use each template only once. It is also nil if failures
-// destroy data by chance. The outcomes of such a failure depend on the phases, as those of a shock do; see hasAged.
+// destroy data by chance. Like a shock, such a failure has outcomes that depend on the phases; see hasAged.
 func (c *Chain) newTemplateCache() *templateCache {
 	losesDataByChance := c.Risky
 	if !c.HasPhases() || losesDataByChance {

@@ -224,7 +224,7 @@ func dependsOnlyOnCount(n *model.Node) bool {
 }
 
 // makePopulation makes a population of the identical components in parts. nodes holds the node indexes of the gates
-// that count these components. makePopulation adds each gate to s.countingGates. member[p] tells whether component p is
+// that count these components. makePopulation adds each gate to s.countingGates. member[p] is true if component p is
 // in this population or an earlier one.
 //
 // It returns false and makes nothing if a count cannot describe the members, or if the gates are too small to gain from
