@@ -100,5 +100,6 @@ func (p *program) analysisOptions(f *modelFlags) analyze.Options {
 	}
 }
 
-// dslOptions returns the options for compiling a model as it is written.
+// dslOptions returns the options for compiling a model as it is written, without a scenario or overridden params. They
+// set only the context of the command, and how to open the files that the model uses.
 func (p *program) dslOptions() dsl.Options { return p.files.DSLOptions(p.ctx, load.Variant{}) }

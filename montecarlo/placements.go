@@ -383,9 +383,9 @@ func (x *process) newPlacementSampler(plan *placementPlan, evenShare float64) pl
 	return s
 }
 
-// nth returns the nth of count placements. It also returns the ratio of that placement's weight to the probability of
-// drawing it. The draws are evenly spaced (systematic sampling). For example, with the offset 0.6, four draws use the
-// quantiles 0.6, 0.85, 0.1 and 0.35.
+// nth makes the nth of count draws of a placement, which is a choice of the standbys' active members. It returns the
+// index of that placement, and the ratio of its weight to the probability of drawing it. The draws are evenly spaced
+// (systematic sampling). For example, with the offset 0.6, four draws use the quantiles 0.6, 0.85, 0.1 and 0.35.
 func (s *placementSampler) nth(n, count int) (placement int, ratio float64) {
 	u := s.offset + float64(n)/float64(count)
 	if u >= 1 {

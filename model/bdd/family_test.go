@@ -305,7 +305,8 @@ func (r *multiValued) elements(state int) uint {
 	return set
 }
 
-// solutions returns the sets of elements of all states in which the function is true.
+// solutions returns one bit set for each state in which the function is true. The set has a bit for each group of
+// variables that is not at its normal value, 0.
 func (r *multiValued) solutions() sets {
 	all := sets{}
 	for state, holds := range r.holds {

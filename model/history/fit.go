@@ -287,7 +287,8 @@ const jeffreysShape = 0.5
 
 // countOutage subtracts from c.Up the part of the outage that lies inside the period. It counts the outage in
 // c.Failures if it began in the period, and in c.Outside if it began earlier. If o.From is not given, the period starts
-// with the first incident, and the outage of that incident counts in neither.
+// with the first incident, and the outage of that incident counts in neither. A failure that a deploy caused also
+// counts in c.ByDeploys.
 func (f *Fit) countOutage(c *Component, x outage, o *Options) {
 	start := x.start()
 	c.Up -= earliest(x.end, f.To).Sub(latest(start, f.From)).Seconds()

@@ -66,7 +66,7 @@ func writeComplement(q float64, digits int) string {
 }
 
 // Between formats a value that is known to lie between v.Low and v.High, using the digits on which the bounds agree.
-// It may show up to extraDigits more digits than usual.
+// It may show up to extraDigits more digits than usual. If too few digits agree, it writes a range or a single bound.
 func Between(v model.Value, extraDigits int) string { return between(v, extraDigits, inTables).text }
 
 // FormBetween returns the form of the text that Between(v, extraDigits) writes, such as a plain number, a rounded

@@ -210,11 +210,13 @@ func NewSpares(lives [][]dist.Law, speed float64) *Spares {
 	return r
 }
 
-// memberLifetimes returns the lifetimes of the members of a standby, given the arguments of NewSpares.
+// memberLifetimes returns the lifetimes of the members of a standby. lives has one entry for each member, with one
+// distribution for each of its failure modes. speed is how fast a waiting member ages, relative to the active one. The
+// members are cold if speed is 0.
 //
-// If a cold member is certain to work for a fixed time, that time only postpones the failure of the standby. It is
-// added to delay, and is not part of the member's lifetime. A cold member whose whole life is fixed is left out. ok is
-// false if any other member has no distribution or a discrete one.
+// If a cold member with one failure mode is certain to work for a fixed time, that time only postpones the failure of
+// the standby. It is added to delay, and is not part of the member's lifetime. Such a member is left out if its whole
+// life is fixed. ok is false if any other member has no distribution or a discrete one.
 func memberLifetimes(lives [][]dist.Law, speed float64) (members []*lifetime, delay float64, ok bool) {
 	for _, laws := range lives {
 		if speed == 0 && len(laws) == 1 {
