@@ -105,7 +105,8 @@ func (p *program) publishAll(list []output, r report.Output) error {
 }
 
 // write writes a text to a file, or to standard output for "-". A file that was read keeps its line endings. A file
-// that was compressed when it was read cannot be written.
+// that was compressed when it was read cannot be written. After an interruption, the text may be incomplete, so it does
+// not replace the content of a file.
 func (p *program) write(file string, text []byte) (err error) {
 	p.endProgressLine()
 	p.writing.Lock() // makes a timeout wait until the write is complete
@@ -115,6 +116,8 @@ func (p *program) write(file string, text []byte) (err error) {
 		_, err = p.stdout.Write(text)
 	case p.files.Gzipped[file]:
 		return usageError("Unpack it first with `gunzip "+file+"`.", "Cannot update %s because it is compressed.", file)
+	case p.interrupted() && hasContent(file):
+		return p.writeBeside(file, text)
 	default:
 		err = replaceFile(file, textfile.WithEnds(text, p.files.LineEndings[file]))
 	}

@@ -1,6 +1,7 @@
 package cmd
 
 import (
+	"context"
 	"errors"
 	"fmt"
 	"math/rand/v2"
@@ -52,4 +53,27 @@ func removeStaleTempFiles(dir string) {
 			os.Remove(file)
 		}
 	}
+}
+
+// interrupted reports whether Ctrl-C or SIGTERM has stopped the command.
+func (p *program) interrupted() bool { return errors.Is(p.ctx.Err(), context.Canceled) }
+
+// hasContent reports whether file is a regular file that is not empty.
+func hasContent(file string) bool {
+	info, err := os.Stat(file)
+	return err == nil && info.Mode().IsRegular() && info.Size() > 0
+}
+
+// writeBeside saves the text of an interrupted command as FILE.partial instead of file, and returns the error that ends
+// the command. It saves nothing if the command was editing one of its inputs.
+func (p *program) writeBeside(file string, text []byte) error {
+	e := &exitError{code: exitInterrupted, err: sentence("Interrupted, so %s was not replaced.", file)}
+	if _, isInput := p.files.Texts[file]; isInput {
+		return e
+	}
+	beside, err := reserveFile(file, "partial")
+	if err == nil && replaceFile(beside, text) == nil {
+		e.hint = "The results so far are in " + beside + "."
+	}
+	return e
 }
