@@ -38,7 +38,7 @@ the runs. The part files contain the model, so you do not need it here.`,
 // merge runs `nines merge`. It combines the part files of a simulation and writes the result. The model and the flags
 // come from the part files. It returns an error if shards are missing or do not belong together.
 //
-// If another version of nines wrote any of the files, merge tells the user and runs the whole simulation again.
+// If another build of nines wrote any of the files, merge tells the user and runs the whole simulation again.
 func (p *program) merge(files []string, out *outputFlags) error {
 	parts, err := readParts(files)
 	if err != nil {
@@ -80,7 +80,7 @@ func restoreFlags(recorded map[string][]string) (*simulateFlags, error) {
 	return f, nil
 }
 
-// combine returns the result of the simulation whose shards are in parts. If another version of nines wrote any part,
+// combine returns the result of the simulation whose shards are in parts. If another build of nines wrote any part,
 // it tells the user and runs the whole simulation again.
 func (s *simulation) combine(parts []*record) (*analyze.Simulated, error) {
 	opts := s.options(s.analyzer.System)
@@ -88,7 +88,7 @@ func (s *simulation) combine(parts []*record) (*analyze.Simulated, error) {
 	for _, part := range parts {
 		if part.otherVersion {
 			fmt.Fprintf(s.stderr, "The part files are from another version of nines (%s), "+
-				"so the whole simulation runs again.\nTo avoid that, merge them with the version that wrote them.\n",
+				"so the whole simulation runs again.\nTo avoid that, write and merge them all with the same binary.\n",
 				chart.Clean(part.Version)) // Clean replaces control characters
 			return s.analyzer.Simulate(s.ctx, opts)
 		}

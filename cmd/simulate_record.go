@@ -18,7 +18,7 @@ import (
 // A record is the saved state of a simulation. It is either a checkpoint or a part file, which holds one shard. It has
 // everything that the result depends on, including the source of the model, so it can be used on any machine.
 type record struct {
-	Version string              `json:"nines"`
+	Version string              `json:"nines"`  // the build that wrote it; see buildName
 	Files   []string            `json:"files"`  // the paths of the model, as the user gave them
 	Texts   map[string][]byte   `json:"texts"`  // the content of each file that was read, by path
 	Flags   map[string][]string `json:"flags"`  // the values of recordedFlags, by name
@@ -26,7 +26,7 @@ type record struct {
 	Shards  int                 `json:"shards"` // the total number of shards; 0 in a checkpoint
 
 	state        []byte // the simulator's encoded state
-	otherVersion bool   // another version of nines wrote it, so its state cannot be used
+	otherVersion bool   // another build of nines wrote it, so its state cannot be used
 }
 
 // isCheckpoint reports whether r is a checkpoint rather than a part file.
@@ -37,10 +37,10 @@ var recordedFlags = []string{
 	"set", "scenario", "system", "mission", "at", "horizon", "method", "window", "runs", "until", "confidence", "seed",
 }
 
-// record returns what a checkpoint or part file stores about the simulation: the version of nines, the paths and texts
+// record returns what a checkpoint or part file stores about the simulation: the build of nines, the paths and texts
 // of the model, and the values of the flags that the result depends on. The caller adds the simulator's state.
 func (s *simulation) record() *record {
-	r := &record{Version: version(), Files: s.analyzer.Paths, Texts: s.files.Texts, Flags: map[string][]string{}}
+	r := &record{Version: buildName(), Files: s.analyzer.Paths, Texts: s.files.Texts, Flags: map[string][]string{}}
 	for _, name := range recordedFlags {
 		r.Flags[name] = flagValues(s.flags, name)
 	}
@@ -139,7 +139,7 @@ func decodeRecord(text []byte, format int) (r *record, ok bool) {
 			return nil, false
 		}
 	}
-	r.otherVersion = format < recordFormat || r.Version != version()
+	r.otherVersion = format < recordFormat || r.Version != buildName()
 	return r, true
 }
 

@@ -98,6 +98,7 @@ func environmentInt(name string) (int, error) {
 // writeShard runs one shard of a simulation and saves its state in a part file, which `nines merge` later combines with
 // those of the other shards. It prints the name of that file. Without -o, the name is like shop.3-of-10.part.
 func (s *simulation) writeShard() error {
+	r := s.record() // the model and the flags, which merge needs
 	opts := s.options(s.analyzer.System)
 	// The empty stoppingRule means that there is no precision goal or time limit to show progress toward.
 	opts.Progress = s.simulationProgress(s.progressMode.value, stoppingRule{})
@@ -111,7 +112,6 @@ func (s *simulation) writeShard() error {
 		stem := strings.TrimSuffix(base, filepath.Ext(base))
 		file = fmt.Sprintf("%s.%d-of-%d.part", stem, s.shard.index, s.shard.count)
 	}
-	r := s.record() // the model and the flags, which merge needs
 	r.Shard = s.shard.index
 	r.Shards = s.shard.count
 	r.state = state

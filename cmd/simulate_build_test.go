@@ -1,0 +1,77 @@
+package cmd
+
+import (
+	"io"
+	"os"
+	"strings"
+	"testing"
+)
+
+func writeTestFile(t *testing.T, name, text string) {
+	t.Helper()
+	if err := os.WriteFile(name, []byte(text), 0o666); err != nil {
+		t.Fatal(err)
+	}
+}
+
+// TestNameOfBuild checks that two different executables have the same name only if they are the same release.
+func TestNameOfBuild(t *testing.T) {
+	t.Chdir(t.TempDir())
+	writeTestFile(t, "one", "one")
+	writeTestFile(t, "copy", "one")
+	writeTestFile(t, "other", "other")
+	for version, isRelease := range map[string]bool{
+		"v1.2.0":                               true,
+		"v1.2.0-rc.1":                          true,
+		"v1.2.0+dirty":                         false,
+		"v1.2.1-0.20260102030405-0123456789ab": false,
+		"(devel)":                              false,
+	} {
+		name := nameOfBuild(version, "one")
+		if copied := nameOfBuild(version, "copy"); copied != name {
+			t.Errorf("the same executable is called %q and %q", name, copied)
+		}
+		if other := nameOfBuild(version, "other"); (other == name) != isRelease {
+			t.Errorf("two executables are called %q and %q", name, other)
+		}
+	}
+	if first, second := nameOfBuild("(devel)", "none"), nameOfBuild("(devel)", "none"); first == second {
+		t.Errorf("two unreadable executables are both called %q", first)
+	}
+}
+
+// TestOtherDevelopmentBuild changes the build in a part file and a checkpoint. Their states must not be used.
+func TestOtherDevelopmentBuild(t *testing.T) {
+	t.Chdir(t.TempDir())
+	writeTestFile(t, "s.nines", "component a { fails every 30d repair 1h }\nsystem s = a\n")
+	run := func(command string) (stderr string) {
+		var messages strings.Builder
+		if code := Run(strings.Fields(command), strings.NewReader(""), io.Discard, &messages); code != exitOK {
+			t.Fatalf("%s: exit code %d\n%s", command, code, &messages)
+		}
+		return messages.String()
+	}
+	run("simulate s.nines --runs 20 --shard 1/2 -o 1.part")
+	run("simulate s.nines --runs 20 --shard 2/2 -o 2.part")
+	run("simulate s.nines --runs 20 --checkpoint saved")
+	for file, command := range map[string]string{
+		"2.part": "merge 1.part 2.part",
+		"saved":  "simulate s.nines --runs 20 --resume saved",
+	} {
+		if messages := run(command); messages != "" {
+			t.Errorf("%s, with the same build: %s", command, messages)
+		}
+		for _, build := range []string{version(), nameOfBuild(version(), "s.nines")} {
+			r, err := readRecord(file)
+			if err != nil {
+				t.Fatal(err)
+			}
+			r.Version = build
+			r.state = []byte("of no use to this build")
+			writeTestFile(t, file, string(r.bytes()))
+			if messages := run(command); !strings.Contains(messages, "another version of nines") {
+				t.Errorf("%s, with the build %q: %s", command, build, messages)
+			}
+		}
+	}
+}
