@@ -11,7 +11,7 @@ before:
     - sh -c "go run ./cmd/nines completion fish >dist-files/nines.fish"
     - sh -c "go run ./cmd/nines manual >dist-files/nines.1"
     - sh -c "sed 's,^releases=.*,releases=${NINES_RELEASES:-{{ .Env.ADDRESS }}/releases},' .github/install.sh >dist-files/install.sh"
-    - cp -r cmd/internal/lsp/editors/vscode dist-files/vscode
+    - cp -r cmd/internal/editor/lsp/editors/vscode dist-files/vscode
     - sh -c "cd dist-files/vscode && npm version --no-git-tag-version --allow-same-version {{ .Major }}.{{ .Minor }}.{{ .Patch }} && npm install && npm run vsix"
 builds:
   - main: ./cmd/nines

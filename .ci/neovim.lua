@@ -1,6 +1,6 @@
 -- A session in neovim with its plugin, and with `nines` on the path:
 --
---	nvim --headless --clean --cmd 'set runtimepath^=cmd/internal/lsp/editors/vim' -S .ci/neovim.lua
+--	nvim --headless --clean --cmd 'set runtimepath^=cmd/internal/editor/lsp/editors/vim' -S .ci/neovim.lua
 
 local function finish(problem)
   io.stdout:write(problem and ('neovim: ' .. problem .. '\n') or 'neovim: diagnostics, quick fix, hover, completion, definition, rename, format\n')

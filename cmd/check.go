@@ -9,10 +9,10 @@ import (
 	"github.com/spf13/cobra"
 
 	"nines/cmd/internal/analyze"
-	"nines/cmd/internal/failure"
-	"nines/cmd/internal/load"
-	"nines/cmd/internal/present"
-	"nines/cmd/internal/report"
+	"nines/cmd/internal/input/load"
+	"nines/cmd/internal/output/present"
+	"nines/cmd/internal/output/report"
+	"nines/cmd/internal/words/failure"
 	"nines/dsl"
 	"nines/model"
 )

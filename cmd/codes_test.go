@@ -25,10 +25,10 @@ var raisedTwice = []string{
 
 // recognizedOnly lists, by package, the codes that it names in a constant only to rank or filter the notes of others.
 var recognizedOnly = map[string][]string{
-	"cmd/internal/pitfall": {"W119"},
-	"cmd/internal/report":  {"N211"},
-	"cmd/internal/summary": {"N232"},
-	"dsl/draft":            {"E161", "E163"},
+	"cmd/internal/analyze/pitfall": {"W119"},
+	"cmd/internal/output/report":   {"N211"},
+	"cmd/internal/words/summary":   {"N232"},
+	"dsl/draft":                    {"E161", "E163"},
 }
 
 // TestCodes checks that every code in the source is explained, and that every explained code is raised. Only one

@@ -8,7 +8,7 @@ import (
 	"github.com/spf13/cobra"
 	"github.com/spf13/pflag"
 
-	"nines/cmd/internal/load"
+	"nines/cmd/internal/input/load"
 	"nines/dsl"
 )
 

@@ -6,8 +6,8 @@ import (
 	"slices"
 	"strings"
 
-	"nines/cmd/internal/failure"
-	"nines/cmd/internal/report"
+	"nines/cmd/internal/output/report"
+	"nines/cmd/internal/words/failure"
 	"nines/dsl"
 	"nines/model"
 )

@@ -10,7 +10,7 @@ import (
 
 	"github.com/spf13/cobra"
 
-	"nines/cmd/internal/load"
+	"nines/cmd/internal/input/load"
 	"nines/model"
 	"nines/model/encoding/openpsa"
 )

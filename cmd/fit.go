@@ -10,7 +10,7 @@ import (
 
 	"github.com/spf13/cobra"
 
-	"nines/cmd/internal/failure"
+	"nines/cmd/internal/words/failure"
 	"nines/dsl"
 	"nines/dsl/draft"
 	"nines/dsl/syntax"

@@ -7,7 +7,7 @@ import (
 
 	"github.com/spf13/cobra"
 
-	"nines/cmd/internal/load"
+	"nines/cmd/internal/input/load"
 )
 
 // exactArguments returns a validator that accepts exactly count arguments. See arguments for what and hint.

@@ -10,9 +10,9 @@ import (
 
 	"github.com/spf13/cobra"
 
-	"nines/cmd/internal/chart"
-	"nines/cmd/internal/lists"
-	"nines/cmd/internal/load"
+	"nines/cmd/internal/input/load"
+	"nines/cmd/internal/output/chart"
+	"nines/cmd/internal/words/lists"
 )
 
 // A command that is given no model uses the only model file in the current folder. This file adds that behavior by

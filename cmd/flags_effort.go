@@ -6,7 +6,7 @@ import (
 	"github.com/spf13/cobra"
 
 	"nines/cmd/internal/analyze"
-	"nines/cmd/internal/present"
+	"nines/cmd/internal/output/present"
 	"nines/model"
 )
 

@@ -8,8 +8,8 @@ import (
 
 	"github.com/spf13/cobra"
 
-	"nines/cmd/internal/failure"
-	"nines/cmd/internal/load"
+	"nines/cmd/internal/input/load"
+	"nines/cmd/internal/words/failure"
 )
 
 // foreignFormats holds the formats that import or export accepts, by name.

@@ -5,7 +5,7 @@ import (
 	"github.com/spf13/pflag"
 
 	"nines/cmd/internal/analyze"
-	"nines/cmd/internal/load"
+	"nines/cmd/internal/input/load"
 	"nines/dsl"
 	"nines/model"
 )

@@ -11,8 +11,8 @@ import (
 	"github.com/spf13/cobra"
 	"github.com/spf13/pflag"
 
-	"nines/cmd/internal/failure"
-	"nines/cmd/internal/lists"
+	"nines/cmd/internal/words/failure"
+	"nines/cmd/internal/words/lists"
 	"nines/dsl"
 	"nines/model"
 )

@@ -8,7 +8,7 @@ import (
 	"github.com/rogpeppe/go-internal/diff"
 	"github.com/spf13/cobra"
 
-	"nines/cmd/internal/load"
+	"nines/cmd/internal/input/load"
 	"nines/dsl"
 	"nines/model"
 )

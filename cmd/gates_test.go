@@ -6,7 +6,7 @@ import (
 	"slices"
 	"testing"
 
-	"nines/cmd/internal/graph"
+	"nines/cmd/internal/output/graph"
 	"nines/dsl"
 	"nines/dsl/write"
 	"nines/model"

@@ -5,8 +5,8 @@ import (
 
 	"github.com/spf13/cobra"
 
-	"nines/cmd/internal/diagram"
-	"nines/cmd/internal/present"
+	"nines/cmd/internal/output/diagram"
+	"nines/cmd/internal/output/present"
 )
 
 // graphFlags holds the flags of `nines graph`.

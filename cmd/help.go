@@ -8,7 +8,7 @@ import (
 
 	"github.com/spf13/cobra"
 
-	"nines/cmd/internal/report"
+	"nines/cmd/internal/output/report"
 )
 
 // helpCommand replaces cobra's help command with one that fails for an unknown command.

@@ -9,7 +9,7 @@ import (
 
 	"github.com/spf13/cobra"
 
-	"nines/cmd/internal/load"
+	"nines/cmd/internal/input/load"
 	"nines/dsl"
 	"nines/dsl/draft"
 	"nines/dsl/write"

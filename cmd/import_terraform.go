@@ -12,9 +12,9 @@ import (
 
 	"github.com/spf13/cobra"
 
-	"nines/cmd/internal/load"
-	"nines/cmd/internal/terraform"
-	"nines/cmd/internal/tfconfig"
+	"nines/cmd/internal/input/load"
+	"nines/cmd/internal/input/terraform"
+	"nines/cmd/internal/input/tfconfig"
 	"nines/dsl/draft"
 	"nines/model"
 )

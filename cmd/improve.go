@@ -9,8 +9,8 @@ import (
 	"github.com/spf13/cobra"
 
 	"nines/cmd/internal/analyze"
-	"nines/cmd/internal/present"
-	"nines/cmd/internal/report"
+	"nines/cmd/internal/output/present"
+	"nines/cmd/internal/output/report"
 	"nines/dsl/edit"
 	"nines/model"
 )

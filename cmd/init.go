@@ -7,8 +7,8 @@ import (
 
 	"github.com/spf13/cobra"
 
-	"nines/cmd/internal/failure"
-	"nines/cmd/internal/shell"
+	"nines/cmd/internal/words/failure"
+	"nines/cmd/internal/words/summary"
 )
 
 //go:embed starter.nines
@@ -54,7 +54,7 @@ func (p *program) writeStarter(file string) error {
 	if err := p.write(file, starter); err != nil {
 		return err
 	}
-	_, err = fmt.Fprintf(p.stdout, initNextSteps, file, shell.QuoteFile(file))
+	_, err = fmt.Fprintf(p.stdout, initNextSteps, file, summary.ShellFile(file))
 	return err
 }
 

@@ -9,8 +9,8 @@ import (
 
 	"github.com/spf13/cobra"
 
-	"nines/cmd/internal/lists"
-	"nines/cmd/internal/report"
+	"nines/cmd/internal/output/report"
+	"nines/cmd/internal/words/lists"
 	"nines/dsl/draft"
 	"nines/model/figures"
 )

@@ -6,8 +6,8 @@ import (
 
 	"github.com/spf13/cobra"
 
-	"nines/cmd/internal/load"
-	"nines/cmd/internal/lsp"
+	"nines/cmd/internal/editor/lsp"
+	"nines/cmd/internal/input/load"
 	"nines/dsl"
 )
 

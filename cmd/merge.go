@@ -8,9 +8,9 @@ import (
 	"github.com/spf13/cobra"
 
 	"nines/cmd/internal/analyze"
-	"nines/cmd/internal/chart"
-	"nines/cmd/internal/lists"
-	"nines/cmd/internal/report"
+	"nines/cmd/internal/output/chart"
+	"nines/cmd/internal/output/report"
+	"nines/cmd/internal/words/lists"
 )
 
 // mergeCommand defines `nines merge`.

@@ -5,7 +5,7 @@ import (
 
 	"github.com/spf13/cobra"
 
-	"nines/cmd/internal/report"
+	"nines/cmd/internal/output/report"
 	"nines/dsl"
 	"nines/model"
 )

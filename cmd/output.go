@@ -11,8 +11,8 @@ import (
 
 	"github.com/spf13/cobra"
 
-	"nines/cmd/internal/failure"
-	"nines/cmd/internal/report"
+	"nines/cmd/internal/output/report"
+	"nines/cmd/internal/words/failure"
 	"nines/model"
 	"nines/model/encoding/textfile"
 )

@@ -15,8 +15,8 @@ import (
 
 	"github.com/spf13/cobra"
 
-	"nines/cmd/internal/chart"
-	"nines/cmd/internal/failure"
+	"nines/cmd/internal/output/chart"
+	"nines/cmd/internal/words/failure"
 )
 
 // pictureFlags say how and where a picture is written.

@@ -12,7 +12,7 @@ import (
 	"github.com/charmbracelet/x/ansi"
 
 	"nines/cmd/internal/analyze"
-	"nines/cmd/internal/quantity"
+	"nines/cmd/internal/words/quantity"
 )
 
 // progressDelay is how long work runs before its progress is shown.

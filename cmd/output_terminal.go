@@ -6,7 +6,7 @@ import (
 
 	"golang.org/x/term"
 
-	"nines/cmd/internal/report"
+	"nines/cmd/internal/output/report"
 )
 
 // style returns the width and the colors for text that is written to w.

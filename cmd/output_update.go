@@ -6,7 +6,7 @@ import (
 	"fmt"
 	"strings"
 
-	"nines/cmd/internal/load"
+	"nines/cmd/internal/input/load"
 	"nines/dsl"
 	"nines/model"
 )

@@ -8,9 +8,9 @@ import (
 
 	"github.com/spf13/cobra"
 
-	"nines/cmd/internal/load"
-	"nines/cmd/internal/present"
-	"nines/cmd/internal/report"
+	"nines/cmd/internal/input/load"
+	"nines/cmd/internal/output/present"
+	"nines/cmd/internal/output/report"
 )
 
 // plotFlags holds the flags of `nines plot`.

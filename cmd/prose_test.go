@@ -9,7 +9,7 @@ import (
 	"strings"
 	"testing"
 
-	"nines/cmd/internal/quantity"
+	"nines/cmd/internal/words/quantity"
 )
 
 // proseFields are the fields that hold text for people. Behavior must not depend on their wording.
@@ -33,7 +33,7 @@ func TestProseIsNotParsed(t *testing.T) {
 		ast.Inspect(parsed, func(n ast.Node) bool {
 			switch n := n.(type) {
 			case *ast.BasicLit:
-				if strings.Contains(n.Value, quantity.ApproxSign) && file != "cmd/internal/quantity/form.go" {
+				if strings.Contains(n.Value, quantity.ApproxSign) && file != "cmd/internal/words/quantity/form.go" {
 					t.Errorf("%s: use quantity.ApproxSign", positions.Position(n.Pos()))
 				}
 			case *ast.CallExpr:

@@ -7,7 +7,7 @@ import (
 	"strings"
 	"testing"
 
-	"nines/cmd/internal/quantity"
+	"nines/cmd/internal/words/quantity"
 	"nines/model"
 )
 

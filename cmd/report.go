@@ -8,8 +8,8 @@ import (
 	"github.com/spf13/cobra"
 	"github.com/spf13/pflag"
 
-	"nines/cmd/internal/present"
-	"nines/cmd/internal/shell"
+	"nines/cmd/internal/output/present"
+	"nines/cmd/internal/words/summary"
 )
 
 // reportFlags holds the flags of `nines report`.
@@ -83,7 +83,7 @@ func (p *program) writeReport(files []string, f *reportFlags) error {
 func (f *reportFlags) commandLine(files []string) string {
 	words := []string{"nines", "report"}
 	for _, file := range files {
-		words = append(words, shell.QuoteFile(file))
+		words = append(words, summary.ShellFile(file))
 	}
 	words = append(words, f.flagWords("scenario", "set", "system", "at", "mission")...)
 	if f.simulate {
@@ -99,7 +99,7 @@ func (f *reportFlags) flagWords(names ...string) []string {
 	var words []string
 	for _, name := range names {
 		for _, value := range flagValues(f.flags, name) {
-			words = append(words, "--"+name, shell.Quote(value))
+			words = append(words, "--"+name, summary.ShellWord(value))
 		}
 	}
 	return words

@@ -20,7 +20,7 @@ import (
 
 	"github.com/spf13/cobra"
 
-	"nines/cmd/internal/load"
+	"nines/cmd/internal/input/load"
 )
 
 // A program holds the state of one run of nines.

@@ -7,9 +7,9 @@ import (
 	"strings"
 
 	"nines/cmd/internal/analyze"
-	"nines/cmd/internal/failure"
-	"nines/cmd/internal/load"
-	"nines/cmd/internal/report"
+	"nines/cmd/internal/input/load"
+	"nines/cmd/internal/output/report"
+	"nines/cmd/internal/words/failure"
 	"nines/model"
 )
 

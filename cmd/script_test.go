@@ -109,7 +109,7 @@ func schema(ts *testscript.TestScript, neg bool, args []string) {
 	ts.Check(meetsSchema([]byte(ts.ReadFile(args[0]))))
 }
 
-//go:embed internal/report/schema.json
+//go:embed internal/output/report/schema.json
 var schemaText []byte
 
 //go:embed testdata/sarif.json

@@ -11,11 +11,11 @@ import (
 	"github.com/spf13/pflag"
 
 	"nines/cmd/internal/analyze"
-	"nines/cmd/internal/chart"
-	"nines/cmd/internal/failure"
-	"nines/cmd/internal/lists"
-	"nines/cmd/internal/present"
-	"nines/cmd/internal/report"
+	"nines/cmd/internal/output/chart"
+	"nines/cmd/internal/output/present"
+	"nines/cmd/internal/output/report"
+	"nines/cmd/internal/words/failure"
+	"nines/cmd/internal/words/lists"
 	"nines/model"
 )
 

@@ -12,7 +12,7 @@ import (
 	"strconv"
 	"strings"
 
-	"nines/cmd/internal/load"
+	"nines/cmd/internal/input/load"
 )
 
 // A record is the saved state of a simulation. It is either a checkpoint or a part file, which holds one shard. It has

@@ -6,9 +6,9 @@ import (
 	"github.com/spf13/cobra"
 
 	"nines/cmd/internal/analyze"
-	"nines/cmd/internal/lists"
-	"nines/cmd/internal/present"
-	"nines/cmd/internal/report"
+	"nines/cmd/internal/output/present"
+	"nines/cmd/internal/output/report"
+	"nines/cmd/internal/words/lists"
 	"nines/model"
 )
 

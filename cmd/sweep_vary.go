@@ -7,7 +7,7 @@ import (
 	"strconv"
 	"strings"
 
-	"nines/cmd/internal/present"
+	"nines/cmd/internal/output/present"
 	"nines/dsl"
 )
 

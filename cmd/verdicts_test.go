@@ -10,7 +10,7 @@ import (
 	"testing"
 
 	"nines/cmd"
-	"nines/cmd/internal/live"
+	"nines/cmd/internal/editor/live"
 	"nines/model"
 	"nines/model/modeltest"
 )

@@ -11,10 +11,10 @@ import (
 
 	"github.com/spf13/cobra"
 
-	"nines/cmd/internal/live"
-	"nines/cmd/internal/load"
-	"nines/cmd/internal/pitfall"
-	"nines/cmd/internal/watch"
+	"nines/cmd/internal/analyze/pitfall"
+	"nines/cmd/internal/editor/live"
+	"nines/cmd/internal/editor/watch"
+	"nines/cmd/internal/input/load"
 	"nines/dsl"
 	"nines/dsl/draft"
 	"nines/model"

@@ -5,7 +5,7 @@ import (
 	"path/filepath"
 	"testing"
 
-	"nines/cmd/internal/live"
+	"nines/cmd/internal/editor/live"
 )
 
 // TestFollowed checks that a watched file is read with LF line endings whether it has CRLF or LF, and that saving

@@ -30,7 +30,7 @@ import (
 	"sync"
 
 	"nines/cmd/internal/analyze"
-	"nines/cmd/internal/load"
+	"nines/cmd/internal/input/load"
 	"nines/model"
 )
 

@@ -4,8 +4,8 @@ import (
 	"context"
 	"errors"
 
-	"nines/cmd/internal/answer"
-	"nines/cmd/internal/failure"
+	"nines/cmd/internal/analyze/answer"
+	"nines/cmd/internal/words/failure"
 	"nines/model"
 )
 

@@ -17,7 +17,7 @@ import (
 	"slices"
 	"strings"
 
-	"nines/cmd/internal/watch"
+	"nines/cmd/internal/editor/watch"
 )
 
 // maxEngineSize is the limit on the compressed engine, in bytes. It catches an accidental import of a large package,
@@ -48,7 +48,7 @@ func writePage(dir string) error {
 	}
 	megabytes := float64(len(engine)) / 1e6
 	if len(engine) > maxEngineSize {
-		return fmt.Errorf("the engine is too large at %.2f MB: check what cmd/internal/live imports", megabytes)
+		return fmt.Errorf("the engine is too large at %.2f MB: check what cmd/internal/editor/live imports", megabytes)
 	}
 	files, err := standaloneFiles(engine, support)
 	if err != nil {

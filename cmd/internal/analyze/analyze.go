@@ -11,11 +11,11 @@ import (
 	"fmt"
 	"slices"
 
-	"nines/cmd/internal/answer"
-	"nines/cmd/internal/failure"
-	"nines/cmd/internal/lists"
-	"nines/cmd/internal/load"
-	"nines/cmd/internal/summary"
+	"nines/cmd/internal/analyze/answer"
+	"nines/cmd/internal/input/load"
+	"nines/cmd/internal/words/failure"
+	"nines/cmd/internal/words/lists"
+	"nines/cmd/internal/words/summary"
 	"nines/model"
 	"nines/model/analytic"
 )

@@ -7,11 +7,11 @@ import (
 	"slices"
 	"time"
 
-	"nines/cmd/internal/failure"
-	"nines/cmd/internal/load"
-	"nines/cmd/internal/pitfall"
-	"nines/cmd/internal/uncertainty"
-	"nines/cmd/internal/verdict"
+	"nines/cmd/internal/analyze/pitfall"
+	"nines/cmd/internal/analyze/uncertainty"
+	"nines/cmd/internal/analyze/verdict"
+	"nines/cmd/internal/input/load"
+	"nines/cmd/internal/words/failure"
 	"nines/model"
 	"nines/montecarlo"
 )

@@ -4,8 +4,8 @@ import (
 	"context"
 	"slices"
 
-	"nines/cmd/internal/answer"
-	"nines/cmd/internal/uncertainty"
+	"nines/cmd/internal/analyze/answer"
+	"nines/cmd/internal/analyze/uncertainty"
 	"nines/model"
 	"nines/model/analytic"
 	"nines/montecarlo"

@@ -4,9 +4,9 @@ import (
 	"context"
 	"slices"
 
-	"nines/cmd/internal/answer"
-	"nines/cmd/internal/improve"
-	"nines/cmd/internal/pitfall"
+	"nines/cmd/internal/analyze/answer"
+	"nines/cmd/internal/analyze/improve"
+	"nines/cmd/internal/analyze/pitfall"
 	"nines/model"
 	"nines/model/analytic"
 )

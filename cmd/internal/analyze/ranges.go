@@ -10,10 +10,10 @@ import (
 	"slices"
 	"strings"
 
-	"nines/cmd/internal/failure"
-	"nines/cmd/internal/lists"
-	"nines/cmd/internal/quantity"
-	"nines/cmd/internal/uncertainty"
+	"nines/cmd/internal/analyze/uncertainty"
+	"nines/cmd/internal/words/failure"
+	"nines/cmd/internal/words/lists"
+	"nines/cmd/internal/words/quantity"
 	"nines/model"
 	"nines/model/analytic"
 )

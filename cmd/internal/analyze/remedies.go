@@ -6,9 +6,9 @@ import (
 	"math"
 	"slices"
 
-	"nines/cmd/internal/answer"
-	"nines/cmd/internal/improve"
-	"nines/cmd/internal/lists"
+	"nines/cmd/internal/analyze/answer"
+	"nines/cmd/internal/analyze/improve"
+	"nines/cmd/internal/words/lists"
 	"nines/dsl/edit"
 	"nines/model"
 	"nines/model/analytic"

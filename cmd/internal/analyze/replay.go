@@ -4,7 +4,7 @@ import (
 	"context"
 	"slices"
 
-	"nines/cmd/internal/replay"
+	"nines/cmd/internal/analyze/replay"
 	"nines/model"
 )
 

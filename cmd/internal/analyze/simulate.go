@@ -4,7 +4,7 @@ import (
 	"context"
 	"errors"
 
-	"nines/cmd/internal/failure"
+	"nines/cmd/internal/words/failure"
 	"nines/model"
 	"nines/montecarlo"
 )

@@ -3,8 +3,8 @@ package analyze
 import (
 	"context"
 
-	"nines/cmd/internal/agreement"
-	"nines/cmd/internal/quantity"
+	"nines/cmd/internal/words/quantity"
+	"nines/cmd/internal/words/summary"
 	"nines/model"
 	"nines/montecarlo"
 )
@@ -89,7 +89,7 @@ func (a *Analyzer) verifyOnce(
 }
 
 // compareResults pairs each finite calculated value with the simulated value of the same target and measure, and
-// records whether they agree. It skips values that have no such partner, and pairs that agreement.Comparable rejects.
+// records whether they agree. It skips values that have no such partner, and pairs that summary.Comparable rejects.
 func compareResults(calculated, simulated []model.Result) []Comparison {
 	var comparisons []Comparison
 	for _, s := range simulated {
@@ -99,12 +99,12 @@ func compareResults(calculated, simulated []model.Result) []Comparison {
 		}
 		for _, value := range r.Values {
 			other, found := s.Find(value.Measure)
-			if found && quantity.Finite(value.Value) && agreement.Comparable(value, other) {
+			if found && quantity.Finite(value.Value) && summary.Comparable(value, other) {
 				comparisons = append(comparisons, Comparison{
 					Target:     s.Target.Name,
 					Calculated: value,
 					Simulated:  other,
-					Agrees:     agreement.Agree(value, other),
+					Agrees:     summary.Agree(value, other),
 				})
 			}
 		}

@@ -5,7 +5,7 @@ import (
 	"strings"
 	"testing"
 
-	"nines/cmd/internal/load"
+	"nines/cmd/internal/input/load"
 	"nines/model"
 	"nines/model/analytic"
 )

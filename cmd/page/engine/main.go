@@ -11,7 +11,7 @@ import (
 	"runtime/debug"
 	"syscall/js"
 
-	"nines/cmd/internal/live"
+	"nines/cmd/internal/editor/live"
 	"nines/dsl"
 )
 

@@ -1,0 +1,76 @@
+package answer
+
+import (
+	"cmp"
+	"context"
+	"slices"
+
+	"nines/cmd/internal/words/quantity"
+	"nines/model"
+	"nines/montecarlo"
+)
+
+// Limits of the simulation of a time to failure.
+const (
+	widestMTTF = 0.1       // simulate if the solver's bounds are further apart than this share of the value
+	mttfUntil  = 0.01      // relative half-width of the confidence interval at which the simulation stops
+	mttfEvents = 3_000_000 // about a second
+)
+
+// TimeToFailure simulates the MTTF of the named services and systems. It simulates only those whose MTTF in results is
+// missing or has wide bounds, and it returns the values that improve on results, by name. It returns no values if ctx
+// ends first. It does not change results.
+func TimeToFailure(
+	ctx context.Context, sys *model.System, results []model.Result, names []string, seed uint64,
+) (map[string]model.Value, error) {
+	calculated := map[string]*model.Result{}
+	opts := montecarlo.Options{
+		Measures: []model.Measure{model.MTTF},
+		Until:    mttfUntil,
+		Events:   mttfEvents,
+		Seed:     cmp.Or(seed, Seed),
+	}
+	for i := range results {
+		if r := &results[i]; slices.Contains(names, r.Target.Name) && lacksMTTF(r) {
+			calculated[r.Target.Name] = r
+			opts.Targets = append(opts.Targets, r.Target.Name)
+		}
+	}
+	if opts.Targets == nil || ctx.Err() != nil {
+		return nil, nil
+	}
+	found, err := montecarlo.Simulate(ctx, sys, opts)
+	// Partial means that ctx ended the simulation early.
+	if err != nil || found.Partial {
+		return nil, err
+	}
+	values := map[string]model.Value{}
+	for _, r := range found.Results {
+		v, known := r.Find(model.MTTF)
+		if !known || !v.Bounded || !quantity.Finite(v.Value) {
+			continue
+		}
+		solved, wasSolved := calculated[r.Target.Name].Find(model.MTTF)
+		isNarrower := v.High-v.Low < solved.High-solved.Low
+		if !wasSolved || isNarrower {
+			values[r.Target.Name] = v
+		}
+	}
+	return values, nil
+}
+
+// lacksMTTF reports whether the MTTF of r is worth simulating. That is so in two cases:
+//   - The MTTF is approximate, and its bounds are more than 10 % of the value apart.
+//   - The solver found other values but no MTTF, and a simulation may find one.
+func lacksMTTF(r *model.Result) bool {
+	if v, known := r.Find(model.MTTF); known {
+		return v.Method == model.Approximate && v.Bounded && v.High-v.Low > widestMTTF*v.Value
+	}
+	absence := r.AbsenceOf(model.MTTF)
+	if absence == nil {
+		return false
+	}
+	simulationMayFindIt := absence.Open
+	solverFoundOthers := !absence.Limit // Limit means that the solver stopped before it had any value
+	return simulationMayFindIt && solverFoundOthers
+}

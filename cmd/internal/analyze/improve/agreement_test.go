@@ -1,0 +1,58 @@
+package improve
+
+import (
+	"os"
+	"path/filepath"
+	"testing"
+
+	"nines/cmd/internal/analyze/verdict"
+	"nines/dsl"
+	"nines/model"
+	"nines/model/modeltest"
+	"nines/montecarlo"
+)
+
+// TestAgreesWithCheck checks that the search gives each requirement the verdict of check, and that a quick search gives
+// that verdict or none. With LONG=1 it also tries every example.
+func TestAgreesWithCheck(t *testing.T) {
+	models := map[string][]byte{"close calls": []byte(`component pod { fails every 20d repair 20m }
+component db { fails every 1y repair 2h }
+service shop { runs 1 of pod x 2  needs db }
+require shop.availability >= 99.97%
+require shop.availability >= 99.98%
+require shop.reliability(7d) >= 90%
+require shop.availability >= 99.86% in 30d with 90%
+require shop.availability >= 99.86% in 30d with 99%
+require shop survives any 2 of pod`)}
+	if modeltest.Long() {
+		examples, _ := filepath.Glob("../../../../examples/*.nines")
+		for _, file := range examples {
+			models[file], _ = os.ReadFile(file)
+		}
+	}
+	for name, text := range models {
+		sys, diagnostics := dsl.Load(name, text, dsl.Options{})
+		if sys == nil {
+			t.Fatal(diagnostics)
+		}
+		requirements := verdict.Select(sys, nil)
+		if len(requirements) == 0 || name == "close calls" && len(requirements) != 6 {
+			t.Fatalf("%s has %d requirements: %v", name, len(requirements), diagnostics)
+		}
+		opts := verdict.Options{Simulation: montecarlo.Options{Seed: 1}}
+		check, err := verdict.Decide(t.Context(), sys, requirements, opts)
+		if err != nil {
+			t.Fatal(err)
+		}
+		for _, quick := range []bool{false, true} {
+			c := &requirementCheck{sys: sys, quick: quick}
+			for i, got := range c.decide(t.Context(), sys, requirements...) {
+				want := check.Verdicts[i].Status
+				if got != want && !(quick && got == model.Undecided) {
+					t.Errorf("%s: %s: got %s with quick = %v, but check says %s",
+						name, requirements[i].Text, got, quick, want)
+				}
+			}
+		}
+	}
+}

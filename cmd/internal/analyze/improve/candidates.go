@@ -1,0 +1,570 @@
+package improve
+
+import (
+	"cmp"
+	"fmt"
+	"math"
+	"slices"
+	"strings"
+
+	"nines/cmd/internal/analyze/answer"
+	"nines/cmd/internal/words/lists"
+	"nines/model"
+	"nines/model/analytic"
+)
+
+// This file collects the candidates for a plan, which are the changes that the search may combine.
+//
+// Not every possible change becomes a candidate. The planner adds up in p.untriedSaving how much unavailability the
+// omitted changes could remove at most. That sum later decides whether the plan counts as proven.
+
+const (
+	maxCandidates  = 24   // changes that the search combines
+	maxConflicting = 4    // candidates that are kept although they conflict with better ones
+	negligible     = 1e-3 // a saving below this share of the downtime is ignored
+
+	// minSofteningShare is the share of the downtime that a softening must save to be worth mentioning. A softening
+	// makes a dependency optional, or tolerates its short outages.
+	minSofteningShare = 0.1
+)
+
+// A candidate is a change with its saving, which is the unavailability that it removes.
+type candidate struct {
+	model.Improvement
+	savingAlone float64 // the saving if no other change is made
+	maxSaving   float64 // savingAlone, or more if measureAsLast finds that it saves more on top of the other changes
+}
+
+// selectCandidates picks the changes that save the most, at most maxCandidates by default, and sets up the search among
+// them. It ranks the changes by maxSaving, and drops those with a negligible saving. before is the unavailability
+// without changes.
+func (p *planner) selectCandidates(before float64) error {
+	list, err := p.propose(before)
+	if err != nil {
+		return err
+	}
+	slices.SortStableFunc(list, func(a, b candidate) int { return largerFirst(a.savingAlone, b.savingAlone) })
+	// Keep twice as many changes as the search takes, because measureAsLast may still change their ranking.
+	list = p.keepFirst(list, 2*maxCandidates)
+	// The compatible changes can all be made together. A rival edits the same text as one of them.
+	compatible, rivals := p.splitCompatible(list)
+	withAll := p.outcomeOf(editsOf(compatible)).unavailability // +Inf if it is unknown
+
+	// A saving is negligible if it is tiny compared with the unavailability that remains after the plan. The plan stops
+	// at the goal, or at withAll if the goal is out of reach.
+	goal := p.opts.Allowed
+	remaining := min(before, max(withAll, goal))
+	minSaving := negligible * remaining
+	p.measureAsLast(compatible, withAll, minSaving)
+
+	var useful []candidate
+	for _, c := range slices.Concat(compatible, rivals) {
+		if c.maxSaving >= minSaving {
+			useful = append(useful, c)
+		}
+	}
+	slices.SortStableFunc(useful, func(a, b candidate) int { return largerFirst(a.maxSaving, b.maxSaving) })
+	limit := cmp.Or(p.opts.candidates, maxCandidates)
+	p.setUpSearch(p.keepFirst(useful, limit))
+	return nil
+}
+
+// measureAsLast measures what a candidate saves once all the other candidates are applied, and raises its maxSaving if
+// that is more. For example, take a web server and a database in the same zone. A second web server in another zone
+// saves little until the database has a replica there too.
+//
+// withAll is the unavailability with all the candidates, which must not conflict.
+//
+// Each measurement costs an evaluation, so it measures only some candidates:
+//
+//   - those that put something into a failure domain, and
+//   - those that add a component, during the first quarter of the budget.
+//
+// It skips the candidates that negligibleAsLast rules out.
+func (p *planner) measureAsLast(all []candidate, withAll, minSaving float64) {
+	ruledOut := p.negligibleAsLast(all, withAll, minSaving)
+	for i := range all {
+		c := &all[i]
+		namesDomain := c.Where != ""
+		worthMeasuring := namesDomain || (c.Change.Adds() && p.budgetUsed() < 0.25)
+		if !worthMeasuring || ruledOut[i] {
+			continue
+		}
+		savesAsLast := p.outcomeOf(editsWithout(all, i)).unavailability - withAll
+		if savesAsLast > c.maxSaving && !math.IsInf(savesAsLast, 0) { // An infinite saving means that it is unknown.
+			c.maxSaving = savesAsLast
+		}
+	}
+}
+
+// negligibleAsLast is a shortcut for measureAsLast. Element i of its result is true if all[i] is known to save less
+// than minSaving even when all the other candidates are applied. withAll is the unavailability with all the candidates.
+//
+// It considers only the changes that add a component and save little alone. A large model can have dozens of them, one
+// for each service, so it measures them in batches. If a whole batch saves less than minSaving, so does each member.
+func (p *planner) negligibleAsLast(all []candidate, withAll, minSaving float64) []bool {
+	const minBatch, maxBatch = 3, 8
+	var minor []int // indexes into all
+	for i, c := range all {
+		savesLittle := c.savingAlone < minSaving
+		// A change that adds downtime could cancel out the saving of another change in its batch.
+		harmless := c.savingAlone >= 0
+		if c.Change.Adds() && savesLittle && harmless {
+			minor = append(minor, i)
+		}
+	}
+	ruledOut := make([]bool, len(all))
+	for batch := range slices.Chunk(minor, maxBatch) {
+		if len(batch) < minBatch || p.hasSimulated() {
+			break
+		}
+		saves := p.outcomeOf(editsWithout(all, batch...)).unavailability - withAll
+		if p.hasSimulated() { // Simulated results are too noisy to show that a saving is this small.
+			break
+		}
+		for _, i := range batch {
+			ruledOut[i] = math.Abs(saves) < minSaving // false for NaN and infinity, which mean unknown
+		}
+	}
+	return ruledOut
+}
+
+// largerFirst compares two savings for a descending sort. It uses single precision, so that rounding errors do not
+// change the order.
+func largerFirst(a, b float64) int { return cmp.Compare(float32(b), float32(a)) }
+
+// setUpSearch resets p.search to look for the cheapest set of the changes in list that reaches the goal. It records
+// each change with its largest saving, its price, and the other changes whose edits overlap its own.
+func (p *planner) setUpSearch(list []candidate) {
+	p.search = search{
+		goal:        p.opts.Allowed,
+		maxChanges:  p.opts.Most,
+		acceptable:  func(set) bool { return true },
+		budgetSpent: p.budgetUsed,
+		conflicts:   make([]set, len(list)),
+		evaluateSet: func(chosen set) float64 { return p.outcomeWith(chosen).unavailability },
+	}
+	p.changes = nil
+	for _, c := range list {
+		p.changes = append(p.changes, c.Improvement)
+		p.maxSavings = append(p.maxSavings, c.maxSaving)
+	}
+	for i := range list {
+		for j := range list {
+			if overlap(list[i].Edits, list[j].Edits) && i != j {
+				p.conflicts[i] = p.conflicts[i].with(j)
+			}
+		}
+	}
+	p.setPrices()
+}
+
+// keepFirst returns the first n candidates. It adds the savings of the others to p.untriedSaving, the most
+// unavailability that changes outside the search could save.
+func (p *planner) keepFirst(list []candidate, n int) []candidate {
+	n = min(n, len(list))
+	for _, c := range list[n:] {
+		p.untriedSaving += max(c.maxSaving, 0)
+	}
+	return list[:n]
+}
+
+// explainOptions returns the options with which the solver suggests fixes for the target, with twice the usual work
+// limit. Unless the search is quick, they also ask for fixes that soften dependencies.
+func (p *planner) explainOptions() analytic.ExplainOptions {
+	opts := analytic.ExplainOptions{
+		Options: p.solverOptions(),
+		Order:   1, // Larger cut sets are not needed.
+		Advise:  true,
+		Soften:  !p.opts.Quick,
+		Text:    p.opts.Text,
+	}
+	opts.Work = 2 * answer.Work(p.sys) // twice the steps of an evaluation, because the fixes are rated too
+	return opts
+}
+
+// solverFixes asks the solver to suggest fixes. The solver spends no work on a fix for which wanted returns false.
+// before is the unavailability without changes.
+//
+// rated reports whether the Saved field of the fixes is reliable. It is false if the model had to be simplified, if the
+// solver hit a limit, or if components age. In that case solverFixes also includes the fixes from outlinedFixes, which
+// follow from the structure of the model alone.
+//
+// solverFixes also sets p.untriedSaving, and adds the softenings that save at least minSofteningShare to p.softenings.
+func (p *planner) solverFixes(
+	before float64, wanted func(model.Improvement) bool,
+) (fixes []model.Improvement, rated bool, err error) {
+	opts := p.explainOptions()
+	opts.Only = wanted
+	if p.opts.Quick {
+		opts.Work = p.budget.steps
+	}
+	simplified := p.explainableSystem()
+	found, _, err := analytic.Explain(p.ctx, simplified, opts)
+	hitLimit := answer.IsLimit(err)
+	if err != nil && !hitLimit {
+		return nil, false, err
+	}
+	var explanation model.Explanation
+	if !hitLimit {
+		explanation = found[0]
+	}
+	untriedShare := explanation.Untried // the share of the downtime that unknown fixes could save
+	rated = simplified == p.sys
+	// If components age, the solver has no downtime (NaN) and no fixes.
+	if hitLimit || math.IsNaN(explanation.Down) {
+		untriedShare = 1
+		rated = false
+	}
+	fixes = slices.Concat(explanation.Open, explanation.Improvements) // those of unknown and of known effect
+	if !rated {
+		fixes = p.withOutlinedFixes(fixes)
+	}
+	for _, fix := range explanation.Softenings {
+		if fix.Saved >= minSofteningShare*before*model.Year { // Saved is in seconds per year
+			p.softenings = append(p.softenings, fix)
+		}
+	}
+	p.untriedSaving = untriedShare * before
+	return fixes, rated, nil
+}
+
+// propose returns the possible changes with their savings. before is the unavailability without changes. The changes
+// come from two sources:
+//
+//   - The allowed softenings, the model's scenarios and the changes to all services at once (bulkChanges) are included
+//     if they save something.
+//   - A fix from the solver is included unless a bulk change or a scenario already makes it.
+//
+// Changes that Options.Keep forbids are left out. Changes that cannot be evaluated go to p.unratedChanges instead.
+func (p *planner) propose(before float64) ([]candidate, error) {
+	bulk := p.bulkChanges()
+	// A plan has no use for a fix without edits, such as a component that never fails, or for a part of a bulk change.
+	usable := func(fix model.Improvement) bool { return fix.Edits != nil && !isPartOfAny(fix, bulk) }
+	fixes, rated, err := p.solverFixes(before, usable)
+	if err != nil {
+		return nil, err
+	}
+	list := p.helpfulChanges(slices.Concat(p.opts.Soften, p.opts.Text.Scenarios(), bulk), before)
+	for _, fix := range fixes {
+		if !usable(fix) || p.isForbidden(fix) {
+			continue
+		}
+		// Use the solver's saving if it is known and reliable. Otherwise evaluate the changed model.
+		needsEvaluation := !rated || math.IsNaN(fix.Saved)
+		// If earlier evaluations needed a simulation, this one probably will too. That is too expensive once half of
+		// the budget is spent.
+		tooExpensive := needsEvaluation && p.hasSimulated() && p.budgetUsed() > 0.5
+		if tooExpensive {
+			p.untriedSaving += before // the skipped fix might have saved all of the downtime
+			continue
+		}
+		saves := fix.Saved / model.Year // Saved is in seconds per year
+		if needsEvaluation {
+			saves = before - p.outcomeOf(fix.Edits).unavailability
+		}
+		// Skip a fix that one of the model's scenarios already makes. Adopt is the change that switches to a scenario.
+		isSameScenario := func(c candidate) bool {
+			return c.Change == model.Adopt && p.equivalent(c.Edits, fix.Edits, c.savingAlone, saves)
+		}
+		if math.IsInf(saves, 0) { // the changed model could not be evaluated
+			p.recordUnrated(fix, before)
+		} else if !slices.ContainsFunc(list, isSameScenario) {
+			list = append(list, candidate{Improvement: fix, savingAlone: saves, maxSaving: saves})
+		}
+	}
+	return list, nil
+}
+
+// isPartOfAny reports whether one of the changes includes the first edit of fix.
+func isPartOfAny(fix model.Improvement, changes []model.Improvement) bool {
+	return slices.ContainsFunc(changes, func(change model.Improvement) bool {
+		return slices.Contains(change.Edits, fix.Edits[0])
+	})
+}
+
+// helpfulChanges evaluates each change alone, and returns those that lower the unavailability below before. It skips
+// the changes that Options.Keep forbids. Changes that cannot be evaluated go to p.unratedChanges.
+func (p *planner) helpfulChanges(changes []model.Improvement, before float64) []candidate {
+	var list []candidate
+	for _, change := range changes {
+		if p.isForbidden(change) {
+			continue
+		}
+		saves := before - p.outcomeOf(change.Edits).unavailability
+		if saves > 0 {
+			list = append(list, candidate{Improvement: change, savingAlone: saves, maxSaving: saves})
+		} else if math.IsInf(saves, 0) { // the changed model could not be evaluated
+			p.recordUnrated(change, before)
+		}
+	}
+	return list
+}
+
+// recordUnrated records a change whose effect is unknown, provided that it gives a valid model. before is the
+// unavailability without changes. The change might remove all of it, so before is added to p.untriedSaving.
+func (p *planner) recordUnrated(change model.Improvement, before float64) {
+	if p.ctx.Err() == nil && p.opts.Text.Load(change.Edits) != nil {
+		p.unratedChanges = append(p.unratedChanges, change)
+		p.untriedSaving += before
+	}
+}
+
+// hasEdits reports whether one of the changes consists of exactly these edits.
+func hasEdits(changes []model.Improvement, edits []model.Edit) bool {
+	return slices.ContainsFunc(changes, func(change model.Improvement) bool { return slices.Equal(change.Edits, edits) })
+}
+
+// outlinedFixes returns the fixes that follow from the structure of the model, without their effect and with the most
+// promising first. Unless the search is quick, they include fixes that soften dependencies. It returns nil after an
+// error.
+func (p *planner) outlinedFixes() []model.Improvement {
+	outlines, err := analytic.Outline(p.ctx, p.sys, p.explainOptions())
+	if err != nil {
+		return nil
+	}
+	return outlines[0].Open
+}
+
+// withOutlinedFixes appends the outlinedFixes to list until it has maxCandidates elements. It skips duplicates, and
+// fixes that soften a dependency.
+func (p *planner) withOutlinedFixes(list []model.Improvement) []model.Improvement {
+	for _, fix := range p.outlinedFixes() {
+		if !hasEdits(list, fix.Edits) && !fix.Change.Softens() && len(list) < maxCandidates {
+			list = append(list, fix)
+		}
+	}
+	return list
+}
+
+// softenableNames returns the names of the dependencies that the given fixes would soften, by making them optional or
+// tolerating their outages. It leaves out the dependencies that Options.Soften already allows the plan to soften.
+func (p *planner) softenableNames(fixes []model.Improvement) []string {
+	var names []string
+	for _, fix := range fixes {
+		name := fix.Subject.Name
+		allowed := slices.ContainsFunc(p.opts.Soften, func(other model.Improvement) bool {
+			return other.Subject.Pos == fix.Subject.Pos
+		})
+		if !allowed && !slices.Contains(names, name) {
+			names = append(names, name)
+		}
+	}
+	return names
+}
+
+// equivalent reports whether the edits a and b save the same unavailability and give models with the same components.
+func (p *planner) equivalent(a, b []model.Edit, savesA, savesB float64) bool {
+	if math.Abs(savesA-savesB) > 1e-9*savesA { // more than a rounding error
+		return false
+	}
+	withA := p.opts.Text.Load(a)
+	withB := p.opts.Text.Load(b)
+	sameName := func(x, y model.Part) bool { return x.Name == y.Name }
+	return withA != nil && withB != nil && slices.EqualFunc(withA.Parts, withB.Parts, sameName)
+}
+
+// explainableSystem returns the system without tolerated outages, minimum outage lengths, opening hours and weekly
+// traffic. The solver cannot attribute downtime to components in a model that has these. If there are none, it returns
+// p.sys.
+func (p *planner) explainableSystem() *model.System {
+	tolerant := func(n model.Node) bool { return n.Kind == model.Tolerant }
+	// Over is the length that an outage must exceed to count.
+	plainTarget := p.target.Over == 0 && p.target.Hours == nil && p.target.Traffic == nil
+	if plainTarget && !slices.ContainsFunc(p.sys.Nodes, tolerant) {
+		return p.sys
+	}
+	sys := *p.sys
+	sys.Nodes = slices.Clone(sys.Nodes)
+	for i := range sys.Nodes {
+		if n := &sys.Nodes[i]; tolerant(*n) {
+			n.Kind = model.Series // with one child, this passes on every failure
+			n.Tolerates = 0
+			n.Recovers = 0
+		}
+	}
+	sys.Targets = slices.Clone(sys.Targets)
+	for i := range sys.Targets {
+		t := &sys.Targets[i]
+		t.Over = 0
+		t.Hours = nil
+		t.Traffic = nil
+	}
+	return &sys
+}
+
+// isKept reports whether Options.Keep, the list of what a plan must not change, covers the named component, service or
+// scenario.
+func (p *planner) isKept(name string) bool {
+	return slices.ContainsFunc(p.opts.Keep, func(keep string) bool { return Keeps(keep, name) })
+}
+
+// Keeps reports whether keep, a value of --keep, covers the component called name. It does if it names the component
+// itself, or the service, failure domain or file that contains it.
+func Keeps(keep, name string) bool {
+	// The added dots make keep match only whole segments of a dotted name: "db" covers "eu.db.disk", but not "eu.dbx".
+	covers := func(name string) bool { return strings.Contains("."+name+".", "."+keep+".") }
+	return covers(name) || covers(model.Unindexed(name))
+}
+
+// isForbidden reports whether a fix changes something that Options.Keep covers. Softening a dependency does not change
+// the dependency itself.
+func (p *planner) isForbidden(fix model.Improvement) bool {
+	return !fix.Change.Softens() && (p.isKept(fix.Subject.Name) || p.changesKept(fix.Edits))
+}
+
+// changesKept reports whether edits change the number, the unavailability or the failure domains of components that are
+// to be kept. If there is anything to keep, edits that give an invalid model count as such a change.
+func (p *planner) changesKept(edits []model.Edit) bool {
+	if p.opts.Keep == nil {
+		return false
+	}
+	changed := p.opts.Text.Load(edits)
+	return changed == nil || !slices.Equal(p.keptStates(p.sys), p.keptStates(changed))
+}
+
+// A keptState holds the properties of a component that must stay the same if Options.Keep covers it.
+type keptState struct {
+	unavailability float64
+	domain         string // the name of its failure domain, or "" if it has none
+}
+
+// keptStates returns the state of each component of sys that Options.Keep covers.
+func (p *planner) keptStates(sys *model.System) []keptState {
+	var states []keptState
+	for i := range sys.Parts {
+		part := &sys.Parts[i]
+		if !p.isKept(part.Name) {
+			continue
+		}
+		state := keptState{unavailability: analytic.Down(part)}
+		if part.Place != model.None { // Place is the failure domain that the part is in
+			state.domain = sys.Parts[part.Place].Name
+		}
+		states = append(states, state)
+	}
+	return states
+}
+
+// bulkChanges returns up to two changes that apply to all services at once: halving their recovery times, and halving
+// their share of bad deploys. Each is returned only if it has more than maxCandidates edits, too many to try one by
+// one. Services that Options.Keep covers are left alone, and so are the recovery times of third-party services.
+func (p *planner) bulkChanges() []model.Improvement {
+	var modes, deploys []model.Pos // source positions of the services' own failure modes and of their deploys
+	services := map[string]bool{}
+	for _, i := range p.sys.Relevant([]model.Target{p.target}) {
+		part := &p.sys.Parts[i]
+		// Consider only the parts that represent a service's own failures ("itself"). Skip third-party services
+		// (Bought), which only their provider can repair, and services that are to be kept.
+		if part.Kind.Cause() != "itself" || part.Bought || p.isKept(part.Name) {
+			continue
+		}
+		services[part.Name] = true
+		for _, m := range part.Modes {
+			modes = append(modes, m.Pos)
+		}
+	}
+	for _, d := range p.sys.Deploys {
+		if !p.isKept(p.sys.Nodes[d.Service].Name) {
+			deploys = append(deploys, d.Pos)
+		}
+	}
+	halfRecovery := p.bulkChange(model.HalfRepair, "itself", len(services), modes)
+	halfBadDeploys := p.bulkChange(model.HalfBad, "deploys", len(deploys), deploys)
+	var list []model.Improvement
+	for _, change := range []model.Improvement{halfRecovery, halfBadDeploys} {
+		if len(change.Edits) > maxCandidates {
+			list = append(list, change)
+		}
+	}
+	return list
+}
+
+// bulkChange returns a single change that makes the same kind of edit at all the given places in the source. cause is
+// the cause of downtime that it reduces, and services is the number of services that it affects.
+func (p *planner) bulkChange(kind model.Change, cause string, services int, places []model.Pos) model.Improvement {
+	return model.Improvement{
+		Subject: model.Event{Name: fmt.Sprintf("%d services", services), Cause: cause},
+		Parts:   1, // the Subject already gives the number
+		Change:  kind,
+		Edits:   p.opts.Text.Edits(kind, lists.Unique(places)),
+	}
+}
+
+// splitCompatible divides candidates into a set that can be applied together, and their rivals. It goes through list in
+// order. A candidate joins the set unless its edits overlap those of a member. Otherwise it becomes a rival, if it
+// saves something.
+//
+// It keeps at most maxConflicting rivals, and drops members that would make the model invalid. It adds what the dropped
+// candidates could save to p.untriedSaving.
+func (p *planner) splitCompatible(list []candidate) (together, rivals []candidate) {
+	for _, c := range list {
+		conflicts := slices.ContainsFunc(together, func(other candidate) bool { return overlap(other.Edits, c.Edits) })
+		if !conflicts {
+			together = append(together, c)
+		} else if c.savingAlone > 0 {
+			rivals = append(rivals, c)
+		}
+	}
+	rivals = p.keepFirst(rivals, maxConflicting)
+	if p.opts.Text.Load(editsOf(together)) != nil {
+		return together, rivals
+	}
+	// The edits together give an invalid model, so add them one at a time and drop those that cause an error.
+	var fit []candidate
+	for _, c := range together {
+		if p.opts.Text.Load(editsOf(append(fit, c))) != nil {
+			fit = append(fit, c)
+		} else {
+			p.untriedSaving += max(c.maxSaving, 0)
+		}
+	}
+	return fit, rivals
+}
+
+// editsOf returns the edits of all the candidates, without duplicates.
+func editsOf(list []candidate) []model.Edit {
+	var edits [][]model.Edit
+	for _, c := range list {
+		edits = append(edits, c.Edits)
+	}
+	return mergeEdits(edits)
+}
+
+// editsWithout returns the edits of the candidates in list, except for those with the given indexes.
+func editsWithout(list []candidate, indexes ...int) []model.Edit {
+	var others []candidate
+	for i, c := range list {
+		if !slices.Contains(indexes, i) {
+			others = append(others, c)
+		}
+	}
+	return editsOf(others)
+}
+
+// overlap reports whether an edit in a conflicts with an edit in b.
+func overlap(a, b []model.Edit) bool {
+	for _, x := range a {
+		for _, y := range b {
+			if editsConflict(x, y) {
+				return true
+			}
+		}
+	}
+	return false
+}
+
+// editsConflict reports whether two different edits start at the same position or replace overlapping text. Two edits
+// that both insert whole lines never conflict.
+func editsConflict(x, y model.Edit) bool {
+	insertsLine := func(e model.Edit) bool { return strings.HasSuffix(strings.TrimRight(e.Text, " "), "\n") }
+	if x == y || x.At.File != y.At.File || (insertsLine(x) && insertsLine(y)) {
+		return false
+	}
+	startsBeforeEnd := func(a, b model.Edit) bool {
+		// Compare the start of a with the end of b, first by line and then by column.
+		return cmp.Or(a.At.Line-b.At.EndLine, a.At.Column-b.At.EndColumn) < 0
+	}
+	sameStart := x.At.Line == y.At.Line && x.At.Column == y.At.Column
+	return sameStart || (startsBeforeEnd(x, y) && startsBeforeEnd(y, x))
+}

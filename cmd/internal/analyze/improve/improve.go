@@ -1,0 +1,626 @@
+// Package improve finds the fewest or cheapest changes to a model that bring a service or system to an availability
+// goal. Each change is a few edits of the model's source. To evaluate a combination of changes, the package applies all
+// of their edits, loads the edited source and solves the resulting model.
+//
+// [Find] returns a [model.Plan] in three steps:
+//
+//  1. The planner collects candidate changes from the solver's advice and from the model's scenarios, and keeps those
+//     that save the most downtime (candidates.go). It gives each candidate a price (prices.go).
+//  2. A search finds the cheapest set of candidates that reaches the goal (search.go). A set must not break a
+//     requirement that the model meets (requirements.go). If its result is an approximation of unknown error, a
+//     simulation must confirm it (confirm.go).
+//  3. The planner lists the chosen changes as steps, the largest saving first.
+//
+// If the solver cannot evaluate the service, a greedy search by simulation replaces these steps (simulated.go).
+//
+// [Best] and [Together] summarize the fixes of an explanation. [RemedyWindows] and [RemedyOpen] use simulation to find
+// a fix for a missed requirement.
+package improve
+
+import (
+	"cmp"
+	"context"
+	"errors"
+	"fmt"
+	"math"
+	"slices"
+
+	"nines/cmd/internal/analyze/answer"
+	"nines/cmd/internal/words/lists"
+	"nines/model"
+	"nines/model/analytic"
+	"nines/montecarlo"
+)
+
+// A Text is the source of a model, which can be edited and loaded again.
+type Text interface {
+	analytic.Text
+	// Scenarios returns the scenarios of the model as changes to its params.
+	Scenarios() []model.Improvement
+}
+
+// Options describe the goal of a search and its limits.
+type Options struct {
+	// Options configures the solver. Targets, Measures and Work are ignored.
+	analytic.Options
+
+	Text    Text                // the source of the model
+	Allowed float64             // the goal: the highest acceptable unavailability
+	Next    bool                // ignore Allowed, and aim for the missed requirement, or else for the next nine
+	Keep    []string            // names of the components, services and scenarios to leave alone
+	Soften  []model.Improvement // the only allowed changes that make a dependency optional or tolerate its outages
+	Fewest  bool                // minimize the number of changes even if prices are known
+	Most    int                 // the most changes in a plan, which implies Fewest; 0 means no limit
+	Quick   bool                // take about a second of work, or fail with ErrLong
+
+	// Simulate allows simulating a change for which the solver has no result. A result with wide bounds is always
+	// replaced by a simulation.
+	Simulate bool
+
+	// Tried, if not nil, is called with the number of combinations tried so far, and the share of the budget that is
+	// spent.
+	Tried func(sets int, used float64)
+
+	candidates int // limit on the number of candidates, for tests; 0 means maxCandidates
+}
+
+// A budget limits the work of a search for a plan.
+type budget struct {
+	sets  int   // sets of changes that may be evaluated
+	steps int64 // solver steps, each of about a nanosecond
+}
+
+// The budgets without and with Options.Quick.
+var (
+	thoroughBudget = budget{sets: 4000, steps: 6e9}
+	quickBudget    = budget{sets: 300, steps: 1.5e9}
+)
+
+// Estimates and limits of the work for one set of changes.
+const (
+	stepsPerPart  = 60_000  // steps to load and evaluate one component, beyond those that the solver counts
+	stepsPerEvent = 300     // steps to simulate one event
+	eventsPerSet  = 400_000 // the most events to simulate for one set
+
+	// setWorkDivisor divides the work limit of an ordinary evaluation (answer.Work) to give the limit for one set. If
+	// that is too little for the unchanged model, each set gets the undivided limit.
+	setWorkDivisor = 4
+)
+
+var (
+	// ErrUnknown means that the target has no steady-state unavailability to compare changes by.
+	ErrUnknown = errors.New("the long-run availability is unknown")
+	// ErrUnrepaired wraps ErrUnknown for a target that ends up down for good.
+	ErrUnrepaired = fmt.Errorf("it is never repaired, so %w", ErrUnknown)
+	// errLoose wraps ErrUnknown for a result whose bounds are too wide to compare changes by.
+	errLoose = fmt.Errorf("the solver has only wide bounds, so %w", ErrUnknown)
+	// ErrLong means that a Quick search ran out of its budget.
+	ErrLong = errors.New("trying the changes takes too long")
+)
+
+// An outcome is the result of evaluating the model with some edits.
+type outcome struct {
+	unavailability float64 // upper bound on the unavailability; +Inf if it is unknown
+	cost           float64 // added cost per month
+
+	// unconfirmed means that unavailability is an approximation of unknown error. It may guide the search, but it
+	// proves nothing.
+	unconfirmed bool
+}
+
+// A planner evaluates sets of changes for one target, and caches the outcomes.
+type planner struct {
+	ctx          context.Context
+	stop         context.CancelCauseFunc // cancels ctx
+	sys          *model.System           // the model without changes
+	target       model.Target
+	opts         Options
+	requirements *requirementCheck
+
+	// The limits on the work, and the work that is done.
+	budget          budget
+	stepsPerSet     int64        // limit on the solver's steps for each set
+	solverSteps     func() int64 // returns the solver's steps so far
+	simulatedEvents int64        // the number of events simulated so far
+
+	// Cached results.
+	outcomes  map[string]outcome   // keyed by the sorted edits
+	confirmed map[set]confirmation // simulated results, by the set of changes made
+
+	// The candidates, and the search among them.
+	changes []model.Improvement // a set refers to these by index
+	costs   []float64           // monthly cost of each candidate, NaN if it has no price; nil if prices are not used
+	search
+
+	// The changes that the search leaves out.
+	untriedSaving  float64             // the most unavailability that they could save
+	unratedChanges []model.Improvement // changes whose saving is unknown
+	softenings     []model.Improvement // changes that would save much, but that the options do not allow
+}
+
+// newPlanner returns a planner for the named service or system, which must exist in sys. The caller must call the
+// planner's stop function.
+func newPlanner(ctx context.Context, sys *model.System, target string, opts Options) *planner {
+	p := &planner{
+		sys:         sys,
+		opts:        opts,
+		budget:      thoroughBudget,
+		stepsPerSet: answer.Work(sys) / setWorkDivisor,
+		outcomes:    map[string]outcome{},
+		confirmed:   map[set]confirmation{},
+	}
+	if opts.Quick {
+		p.budget = quickBudget
+	}
+	ctx, p.solverSteps = analytic.Metered(ctx) // counts the solver's steps under ctx
+	p.ctx, p.stop = context.WithCancelCause(ctx)
+	index := slices.IndexFunc(sys.Targets, func(t model.Target) bool { return t.Name == target })
+	p.target = sys.Targets[index]
+	// Money holds the prices of the whole model, and each target normally has a pointer to it. A target that ignores
+	// short outages has none, so it borrows the pointer of the first target.
+	p.target.Money = cmp.Or(p.target.Money, sys.Targets[0].Money)
+	p.requirements = &requirementCheck{
+		sys:       sys,
+		opts:      opts.Options,
+		quick:     opts.Quick,
+		metBefore: map[int]bool{},
+		keepsAll:  map[set]bool{},
+	}
+	return p
+}
+
+// Allowed returns the highest average unavailability that meets the requirement q. It returns +Inf if q does not put
+// an upper limit on the average unavailability.
+func Allowed(sys *model.System, q *model.Requirement) float64 {
+	higherIsBetter := q.Measure == model.Availability || q.Measure == model.Nines
+	onWindows := q.Confidence.P > 0             // It asks for a share of good windows, as in "with 95%".
+	asksForWorse := q.AtLeast != higherIsBetter // For example, it sets a maximum for the availability.
+	if q.Survives != nil || onWindows || asksForWorse {
+		return math.Inf(1)
+	}
+	// Bound.P is the threshold in the unit of the measure. For a probability, Bound.Q is 1 minus the threshold.
+	switch q.Measure {
+	case model.Availability:
+		return q.Bound.Q
+	case model.Unavailability:
+		return q.Bound.P
+	case model.Nines:
+		return math.Pow(10, -q.Bound.P)
+	case model.Downtime:
+		// Divide the allowed seconds by the seconds of service hours in the window.
+		return q.Bound.P / q.Window / sys.Targets[q.Target].Hours.Share()
+	}
+	return math.Inf(1)
+}
+
+// defaultGoal returns the unavailability to aim for, given the current unavailability down. That is the required
+// unavailability if the target misses it, and otherwise the next nine.
+func (p *planner) defaultGoal(down float64) float64 {
+	allowed := Required(p.sys, p.target.Name)
+	if allowed < down {
+		return allowed
+	}
+	return nextNine(down)
+}
+
+// Required returns the highest unavailability that meets all requirements of the named target, or +Inf if none of them
+// limits it.
+func Required(sys *model.System, target string) float64 {
+	allowed := math.Inf(1)
+	for i := range sys.Requirements {
+		if q := &sys.Requirements[i]; sys.Targets[q.Target].Name == target {
+			allowed = min(allowed, Allowed(sys, q))
+		}
+	}
+	return allowed
+}
+
+// nextNine returns the next power of ten below the unavailability down, such as 0.0001 for 0.00053.
+func nextNine(down float64) float64 {
+	const rounding = 1e-9 // keeps exactly 0.001 from counting as fewer than three nines
+	wholeNines := math.Floor(rounding - math.Log10(down))
+	return 1 / math.Pow(10, wholeNines+1)
+}
+
+// Find looks for the fewest changes, or the cheapest if the model has prices, that bring a target's unavailability down
+// to what is allowed without breaking a requirement that is met. A goal that is out of reach is not an error: the plan
+// then has Reached false. If the solver cannot evaluate the target, the plan comes from a greedy search by simulation.
+// Only that search returns a partial plan when ctx ends.
+func Find(ctx context.Context, sys *model.System, target string, opts Options) (*model.Plan, error) {
+	p := newPlanner(ctx, sys, target, opts)
+	defer p.stop(nil)
+	plan, err := p.plan()
+	switch {
+	case err == nil && plan.Partial:
+		return plan, nil
+	case ctx.Err() != nil:
+		return nil, ctx.Err()
+	case p.ctx.Err() != nil:
+		return nil, context.Cause(p.ctx) // The planner has stopped itself, for example with ErrLong.
+	}
+	return plan, err
+}
+
+// plan evaluates the unchanged model, chooses changes that reach the goal, and returns them as steps with their
+// effect. The plan has no steps if the goal is met already, or cannot be met within Options.Most changes.
+//
+// If the solver has no usable result, the plan comes from a search by simulation. The error is ErrUnrepaired for a
+// target that ends up down for good. The result is incomplete if p.ctx has ended, which the caller must check.
+func (p *planner) plan() (*model.Plan, error) {
+	before, err := p.calculateUnchanged()
+	if errors.Is(err, ErrUnknown) {
+		return p.simulatedPlan()
+	}
+	if err != nil {
+		return nil, err
+	}
+	if before.Value == 1 { // before is an unavailability, so the target is always down
+		return nil, fmt.Errorf("%s: %w", p.target.Name, ErrUnrepaired)
+	}
+	// The solver will calculate the saving of each change, so the baseline for the savings must be the solver's too.
+	baseline := before.Most() // the upper bound, if there is one
+	// If the solver's value is an approximation of unknown error, the plan reports a simulated value instead.
+	if errorIsUnknown := answer.Unranged(before); errorIsUnknown {
+		if before, err = p.simulate(p.sys); err != nil {
+			return nil, err
+		}
+		p.confirmed[noChanges] = confirmation{value: before}
+	}
+	if p.opts.Next {
+		p.opts.Allowed = p.defaultGoal(before.Most())
+	}
+	plan := &model.Plan{Target: p.target, Before: before, After: before, Allowed: p.opts.Allowed, Proven: true}
+	plan.Reached = before.Most() <= plan.Allowed
+	if plan.Reached {
+		return plan, nil
+	}
+	if err := p.selectCandidates(baseline); err != nil {
+		return nil, err
+	}
+	plan.Open = p.unratedChanges
+	plan.Softenable = p.softenableNames(p.softenings) // dependencies that the user could allow the plan to soften
+	best := p.choose(plan)
+	// A plan with a limit on its changes is of no use unless it reaches the goal, so it gets no steps.
+	missesWithinLimit := !plan.Reached && p.limitsChanges()
+	if p.ctx.Err() != nil || missesWithinLimit {
+		return plan, nil
+	}
+	best = p.addSteps(plan, best)
+	if err := p.describeResult(plan, best); err != nil {
+		return nil, err
+	}
+	return plan, nil
+}
+
+// calculateUnchanged returns the solver's unavailability for the model without changes, as calculate does. If the
+// solver has no result or only bounds, it raises p.stepsPerSet for all later sets, and tries again. A quick search does
+// not try again.
+func (p *planner) calculateUnchanged() (model.Value, error) {
+	down, err := p.calculate(p.sys)
+	needsMoreWork := errors.Is(err, ErrUnknown) || down.Bounded
+	if p.opts.Quick || !needsMoreWork {
+		return down, err
+	}
+	p.stepsPerSet *= setWorkDivisor
+	return p.calculate(p.sys)
+}
+
+// describeResult records in plan the unavailability with the chosen changes and, if prices are used, their cost. If the
+// goal is out of reach, it also records the causes of the remaining downtime.
+func (p *planner) describeResult(plan *model.Plan, chosen set) error {
+	changed := p.load(chosen)
+	if changed == nil {
+		return context.Cause(p.ctx) // load has canceled p.ctx with the reason
+	}
+	var err error
+	if p.outcomeWith(chosen).unconfirmed {
+		plan.After, err = p.confirm(chosen)
+	} else {
+		plan.After, err = p.evaluate(changed)
+	}
+	if err != nil {
+		return err
+	}
+	if p.costs != nil {
+		plan.Priced = true
+		plan.Cost = p.outcomeWith(chosen).cost
+		plan.Bought = p.unavailability(p.pricedChanges()) // the unavailability with every change that has a price
+	}
+	if isOutOfReach(plan) {
+		plan.Left = p.remainingCauses(changed)
+	}
+	return nil
+}
+
+// isOutOfReach reports whether a plan misses its goal, and not merely because reaching it would break a requirement.
+func isOutOfReach(plan *model.Plan) bool { return !plan.Reached && plan.Breaks == nil }
+
+// limitsChanges reports whether the options limit the number of changes in a plan.
+func (p *planner) limitsChanges() bool { return p.opts.Most > 0 }
+
+// hasSimulated reports whether any evaluation of a set of changes has needed a simulation so far.
+func (p *planner) hasSimulated() bool { return p.simulatedEvents > 0 }
+
+// choose searches for the changes to report, and sets plan.Reached, plan.Proven and plan.Breaks. It returns the
+// cheapest changes that reach the goal. If the goal is out of reach, it returns all changes, minus those that conflict.
+//
+// If the goal can be reached only by breaking a requirement, it returns the changes that do so, and Reached is false.
+func (p *planner) choose(plan *model.Plan) (best set) {
+	// A set is acceptable if it surely reaches the goal and breaks no requirement. Checking that is slow, so search
+	// without the check first, and check only the result.
+	acceptable := func(chosen set) bool { return p.surelyReaches(chosen) && p.keepsRequirements(chosen) }
+	best, plan.Reached, plan.Proven = p.search.findCheapest()
+	if plan.Reached && !acceptable(best) {
+		// Search again, and this time check every set that seems to reach the goal.
+		rejected := best
+		p.search.acceptable = acceptable
+		best, plan.Reached, plan.Proven = p.search.findCheapest()
+		if !plan.Reached {
+			best = p.fallBack(plan, rejected)
+		}
+	}
+	// If best misses the goal only according to an approximation of unknown error, it may reach the goal after all.
+	// acceptable finds out by simulation.
+	if isOutOfReach(plan) && !p.limitsChanges() && p.outcomeWith(best).unconfirmed {
+		plan.Reached = acceptable(best)
+	}
+	plan.Proven = plan.Proven && p.isConclusive(plan)
+	return best
+}
+
+// fallBack returns the changes to report when no acceptable set reaches the goal. rejected is the set that the first
+// search found. If it reaches the goal but breaks requirements, fallBack returns it and lists them in plan.Breaks.
+// Otherwise fallBack returns all changes, minus those that conflict.
+func (p *planner) fallBack(plan *model.Plan, rejected set) set {
+	if !p.surelyReaches(rejected) {
+		return p.resolveConflicts(p.allChanges())
+	}
+	if changed := p.load(rejected); changed != nil {
+		plan.Breaks = p.requirements.broken(p.ctx, changed)
+	}
+	return rejected
+}
+
+// isConclusive reports whether the search would have had the same result with the changes that it did not try. It
+// reports false if anything was simulated, because simulated results prove nothing.
+func (p *planner) isConclusive(plan *model.Plan) bool {
+	if p.hasSimulated() {
+		return false
+	}
+	if !isOutOfReach(plan) {
+		// An untried change could give a better plan, unless all of them together save next to nothing.
+		return p.untriedSaving < negligible*plan.Before.Most()
+	}
+	// The goal is out of reach for certain if all candidates and all untried changes together still miss it.
+	bestCase := p.unavailability(p.allChanges()) - p.untriedSaving
+	return bestCase > plan.Allowed
+}
+
+// solverOptions returns the options with which the solver calculates the steady-state unavailability of the target.
+func (p *planner) solverOptions() analytic.Options {
+	opts := p.opts.Options
+	opts.Targets = []string{p.target.Name}
+	opts.Measures = []model.Measure{model.Unavailability}
+	opts.LongRun = true
+	opts.Work = p.stepsPerSet
+	return opts
+}
+
+// evaluate returns the unavailability of the target in sys. It uses the solver, and falls back on a short simulation
+// if the solver has only wide bounds, or if it has no result and Options.Simulate is set.
+func (p *planner) evaluate(sys *model.System) (model.Value, error) {
+	u, err := p.calculate(sys)
+	needsSimulation := errors.Is(err, errLoose) || (errors.Is(err, ErrUnknown) && p.opts.Simulate)
+	if !needsSimulation {
+		return u, err
+	}
+	return p.simulate(sys)
+}
+
+// simulate estimates the unavailability of the target in sys by a short simulation. It returns ErrUnknown if the
+// estimate has no confidence interval.
+func (p *planner) simulate(sys *model.System) (model.Value, error) {
+	found, err := montecarlo.Simulate(p.ctx, sys, p.simulationOptions(eventsPerSet, answer.Seed))
+	if err != nil {
+		return model.Value{}, err
+	}
+	p.simulatedEvents += found.Events
+	if u, known := found.Results[0].Find(model.Unavailability); known && u.Bounded {
+		return u, nil
+	}
+	return model.Value{}, fmt.Errorf("%s: %w", p.target.Name, ErrUnknown)
+}
+
+// calculate returns the solver's unavailability of the target in sys. It returns ErrUnknown if the solver has no
+// result, and errLoose if it has only wide bounds that do not show that the goal is reached.
+func (p *planner) calculate(sys *model.System) (model.Value, error) {
+	results, _, err := answer.Calculate(p.ctx, sys, p.solverOptions())
+	if err != nil && !answer.IsLimit(err) {
+		return model.Value{}, err
+	}
+	if err != nil { // The solver hit a limit.
+		return model.Value{}, fmt.Errorf("%s: %w", p.target.Name, ErrUnknown)
+	}
+	down, known := results[0].Find(model.Unavailability)
+	if !known {
+		return model.Value{}, fmt.Errorf("%s: %w", p.target.Name, ErrUnknown)
+	}
+	if down.Loose() && down.High > p.opts.Allowed { // wide bounds are enough if the upper one meets the goal
+		return model.Value{}, fmt.Errorf("%s: %w", p.target.Name, errLoose)
+	}
+	return down, nil
+}
+
+// mergeEdits joins lists of edits into one list without duplicates.
+func mergeEdits(all [][]model.Edit) []model.Edit { return lists.Unique(slices.Concat(all...)) }
+
+// edits returns the edits to the model's source text that make the chosen changes of p.changes, without duplicates.
+func (p *planner) edits(chosen set) []model.Edit {
+	var edits [][]model.Edit
+	for _, i := range chosen.members() {
+		edits = append(edits, p.changes[i].Edits)
+	}
+	return mergeEdits(edits)
+}
+
+// load returns the model with a set of changes that has been evaluated before. Loading can fail only if the context of
+// the source has ended since then. In that case load stops the planner and returns nil.
+func (p *planner) load(chosen set) *model.System {
+	sys := p.opts.Text.Load(p.edits(chosen))
+	if sys == nil {
+		p.stop(errors.New("the changed model could not be read again"))
+	}
+	return sys
+}
+
+// compareEdits orders edits by their position, and then by their text.
+func compareEdits(a, b model.Edit) int {
+	return cmp.Or(
+		cmp.Compare(a.At.File, b.At.File),
+		a.At.Line-b.At.Line,
+		a.At.Column-b.At.Column,
+		cmp.Compare(a.Text, b.Text),
+	)
+}
+
+// outcomeWith is like outcomeOf, for the edits that make the chosen changes.
+func (p *planner) outcomeWith(chosen set) outcome { return p.outcomeOf(p.edits(chosen)) }
+
+// outcomeOf returns the unavailability and added cost of the model with some edits, and caches them. The unavailability
+// is an upper bound. It is +Inf if the edited model is invalid or cannot be evaluated, or if the planner has stopped.
+//
+// outcomeOf also reports progress to Options.Tried. If a quick search is out of budget, it stops it with ErrLong.
+func (p *planner) outcomeOf(edits []model.Edit) outcome {
+	edits = slices.SortedFunc(slices.Values(edits), compareEdits)
+	key := fmt.Sprint(edits)
+	if cached, known := p.outcomes[key]; known {
+		return cached
+	}
+	// The search respects the budget, but choosing candidates and ordering steps do not check it. Stop a quick plan
+	// here once it has evaluated the maximum number of sets, or has spent twice its budget.
+	if p.opts.Quick && (len(p.outcomes) >= p.budget.sets || p.budgetUsed() > 2) {
+		p.stop(ErrLong)
+	}
+	result := outcome{unavailability: math.Inf(1)}
+	if p.ctx.Err() != nil {
+		return result
+	}
+	if sys := p.opts.Text.Load(edits); sys != nil {
+		if v, err := p.evaluate(sys); err == nil {
+			result = outcome{unavailability: v.Most(), cost: p.extraCost(sys), unconfirmed: answer.Unranged(v)}
+		}
+	}
+	p.outcomes[key] = result
+	if p.opts.Tried != nil {
+		p.opts.Tried(len(p.outcomes), p.budgetUsed())
+	}
+	return result
+}
+
+// budgetUsed returns the share of the budget that is spent, or +Inf if the planner has stopped. The budget limits both
+// the number of sets and the number of steps, and the result is for whichever is closer to its limit.
+func (p *planner) budgetUsed() float64 {
+	if p.ctx.Err() != nil {
+		return math.Inf(1)
+	}
+	evaluated := len(p.outcomes)
+	solvingSteps := p.solverSteps()
+	simulatingSteps := stepsPerEvent * p.simulatedEvents
+	loadingSteps := stepsPerPart * int64(evaluated*len(p.sys.Parts))
+	shareOfSteps := float64(solvingSteps+simulatingSteps+loadingSteps) / float64(p.budget.steps)
+
+	const reservedSets = 3 * maxCandidates // addSteps needs these to put the chosen changes in order
+	shareOfSets := float64(evaluated) / float64(p.budget.sets-reservedSets)
+	return max(shareOfSets, shareOfSteps)
+}
+
+// keepsRequirements reports whether a set of changes breaks no requirement that the unchanged model meets.
+func (p *planner) keepsRequirements(chosen set) bool {
+	kept, known := p.requirements.keepsAll[chosen]
+	if !known {
+		changed := p.load(chosen)
+		kept = changed != nil && p.requirements.broken(p.ctx, changed) == nil
+		p.requirements.keepsAll[chosen] = kept
+	}
+	return kept
+}
+
+// addSteps appends the chosen changes to plan.Steps, always taking the largest saving next, and returns the set that it
+// added. If the goal is out of reach, it stops when the remaining changes save next to nothing, and skips a change for
+// which a simulation shows no saving.
+func (p *planner) addSteps(plan *model.Plan, chosen set) (done set) {
+	outOfReach := isOutOfReach(plan)
+	// bestAddition keeps savings up to date as done grows. A step is worth its saving, whatever its price.
+	savings := slices.Clone(p.maxSavings)
+	worth := func(i int) float64 { return savings[i] }
+	for done != chosen {
+		next := p.bestAddition(done, chosen, savings, worth)
+		if outOfReach && !p.isNoticeablyBetter(chosen, done) { // The remaining changes together save next to nothing.
+			break
+		}
+		before := p.confirmedOutcome(done)
+		after := p.confirmedOutcome(done.with(next))
+		lostInNoise := p.hasSimulated() && after.unavailability >= before.unavailability
+		if outOfReach && lostInNoise {
+			chosen = chosen.without(next)
+			continue
+		}
+		step := p.newStep(next, before, after)
+		// Only a search without a limit on the changes and without simulations can show that a step is indispensable.
+		canProveNeed := plan.Reached && !p.limitsChanges() && !p.hasSimulated()
+		step.Needed = canProveNeed && p.indispensable(next)
+		plan.Steps = append(plan.Steps, step)
+		done = done.with(next)
+	}
+	return done
+}
+
+// newStep returns the step that makes candidate i, given the outcomes before and after it. Its Cost is NaN if the
+// candidate has no price.
+func (p *planner) newStep(i int, before, after outcome) model.Step {
+	step := model.Step{Improvement: p.changes[i], Cost: math.NaN()}
+	step.Unavailability = after.unavailability
+	step.Saved = (before.unavailability - after.unavailability) * p.target.Year()
+	step.Nines = math.Log10(before.unavailability / after.unavailability)
+	if p.costs != nil && !math.IsNaN(p.costs[i]) {
+		step.Cost = after.cost - before.cost
+	}
+	return step
+}
+
+// isNoticeablyBetter reports whether the set of changes a gives a lower unavailability than the set b, by more than
+// 0.1 % (negligible).
+func (p *planner) isNoticeablyBetter(a, b set) bool {
+	return p.unavailability(a) < p.outcomeWith(b).unavailability*(1-negligible)
+}
+
+// indispensable reports whether the goal cannot be reached without candidate i. That is so if all other candidates
+// together miss the goal by more than the untried changes could save. It reports false if that cannot be shown.
+func (p *planner) indispensable(i int) bool {
+	// Try to avoid an evaluation. Leaving out i loses at most its own saving, times an allowance for changes that save
+	// more together than apart. If the untried changes could still close the gap to the goal, i is not indispensable.
+	maxLoss := synergy * p.maxSavings[i]
+	worstWithout := p.unavailability(p.allChanges()) + maxLoss
+	untriedMayCloseGap := p.untriedSaving > 0 && worstWithout-p.untriedSaving <= p.goal
+	if untriedMayCloseGap {
+		return false
+	}
+	without := p.unavailability(p.allChanges().without(i))
+	if math.IsInf(without, 1) { // the evaluation failed
+		return false
+	}
+	return without-p.untriedSaving > p.goal
+}
+
+// remainingCauses returns the causes of the target's downtime in the changed model, or nil if the solver fails.
+func (p *planner) remainingCauses(changed *model.System) []model.Cost {
+	opts := p.solverOptions()
+	opts.Budget = true // asks for the causes of downtime
+	opts.Measures = nil
+	opts.Work = 2 * p.stepsPerSet
+	results, _, err := answer.Calculate(p.ctx, changed, opts)
+	if err != nil {
+		return nil
+	}
+	return results[0].Budget
+}

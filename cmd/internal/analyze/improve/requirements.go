@@ -1,0 +1,86 @@
+package improve
+
+import (
+	"context"
+	"slices"
+	"strings"
+
+	"nines/cmd/internal/analyze/answer"
+	"nines/cmd/internal/analyze/verdict"
+	"nines/model"
+	"nines/model/analytic"
+	"nines/montecarlo"
+)
+
+// quickEvents is the number of events that can be simulated in about a tenth of a second.
+const quickEvents = 300_000
+
+// A requirementCheck finds out whether changes to a model break any of its requirements.
+type requirementCheck struct {
+	sys       *model.System // the model without changes
+	opts      analytic.Options
+	quick     bool         // simulate only quickEvents
+	metBefore map[int]bool // caches whether sys meets each requirement, by the requirement's index
+	keepsAll  map[set]bool // whether a set of changes breaks no requirement
+}
+
+// broken returns the requirements that the original system meets and the changed system misses. Each is returned as
+// its source text, without the leading "require". Undecided requirements do not count.
+func (c *requirementCheck) broken(ctx context.Context, changed *model.System) []string {
+	var requirements []*model.Requirement
+	for i := range changed.Requirements {
+		requirements = append(requirements, &changed.Requirements[i])
+	}
+	var broken []string
+	for i, status := range c.decide(ctx, changed, requirements...) {
+		if status != model.Fail {
+			continue
+		}
+		if c.wasMet(ctx, i) { // A requirement has the same index in both systems.
+			broken = append(broken, strings.TrimPrefix(requirements[i].Text, "require "))
+		}
+	}
+	return broken
+}
+
+// wasMet reports whether the model without changes meets its requirement with the index i. It caches the result.
+func (c *requirementCheck) wasMet(ctx context.Context, i int) bool {
+	met, known := c.metBefore[i]
+	if !known {
+		statuses := c.decide(ctx, c.sys, &c.sys.Requirements[i])
+		met = statuses[0] == model.Pass
+		c.metBefore[i] = met
+	}
+	return met
+}
+
+// decide returns the status of each given requirement of sys. It works like `nines check`, but with limited effort.
+// After an error, all requirements are undecided.
+func (c *requirementCheck) decide(
+	ctx context.Context, sys *model.System, requirements ...*model.Requirement,
+) []model.Status {
+	opts := verdict.Options{
+		Effort:      verdict.Limited,
+		Solver:      c.opts,
+		Simulation:  montecarlo.Options{Seed: answer.Seed},
+		RoughValues: true, // stop refining a value as soon as it decides its requirement
+	}
+	if c.quick {
+		opts.Simulation.Events = quickEvents
+	}
+	statuses := slices.Repeat([]model.Status{model.Undecided}, len(requirements))
+	if decision, err := verdict.Decide(ctx, sys, requirements, opts); err == nil {
+		for i, v := range decision.Verdicts {
+			statuses[i] = v.Status
+		}
+	}
+	return statuses
+}
+
+// decideBySimulation decides requirements as `nines check` does, but without trying the solver first. The options in
+// simulation limit the effort.
+func decideBySimulation(ctx context.Context, sys *model.System, requirements []*model.Requirement,
+	simulation montecarlo.Options) (*verdict.Decision, error) {
+	opts := verdict.Options{Effort: verdict.Limited, SimulateAll: true, Simulation: simulation}
+	return verdict.Decide(ctx, sys, requirements, opts)
+}

@@ -1,0 +1,293 @@
+package improve
+
+import (
+	"cmp"
+	"fmt"
+	"math"
+	"slices"
+
+	"nines/cmd/internal/analyze/answer"
+	"nines/model"
+	"nines/montecarlo"
+)
+
+// This file plans for a target that the solver cannot evaluate. The search is greedy. In each round it guesses from the
+// simulated causes of downtime which changes are promising, simulates these, and keeps the best. It then simulates the
+// plan so far again with another seed, because the best of several noisy results tends to look better than it is.
+//
+// To be safe, the search judges an unavailability by the upper bound of its confidence interval, [model.Value.Most].
+
+// A simulationBudget limits a greedy search.
+type simulationBudget struct {
+	trials int   // simulations that compare changes
+	events int64 // the most events that each trial may simulate
+}
+
+// The budgets without and with Options.Quick.
+var (
+	thoroughSimulation = simulationBudget{trials: 48, events: eventsPerSet}
+	quickSimulation    = simulationBudget{trials: 12, events: eventsPerSet / 2}
+)
+
+const (
+	trialsPerRound   = 5    // a round ends after this many trials if one of the changes helps
+	softeningTrials  = 3    // the most changes that confirmedSoftenings simulates
+	confirmingFactor = 3    // the simulation of a step may take this many times the events of a trial
+	failedDiscount   = 0.25 // multiplies the likely saving of a change for each trial in which it did not help
+)
+
+// unchangedStream selects the random numbers for the unchanged model. Step k of a plan uses unchangedStream + k.
+const unchangedStream = 1
+
+// A prospect is a change that the greedy search may still add.
+type prospect struct {
+	model.Improvement
+	weight float64 // scales guess; it starts at 1, and shrinks after each trial that saves less than expected
+	guess  float64 // how much the change is likely to lower the unavailability in this round
+}
+
+// A greedySearch holds the state of a search by simulation.
+type greedySearch struct {
+	*planner
+	limit     simulationBudget
+	trials    int // done so far
+	prospects []*prospect
+	plan      *model.Plan
+	changed   *model.System // the model with the steps of plan
+	causes    []model.Cost  // of the downtime of changed
+}
+
+// simulatedPlan returns a plan whose numbers are all simulated. It keeps adding the change that saves most until the
+// upper confidence bound meets the goal, no change clearly helps, or the trials or Options.Most run out. It ignores
+// prices. A plan that breaks a requirement does not count as reaching the goal.
+//
+// If the context ends after the first simulation, it returns the steps found so far. It returns ErrUnknown if the first
+// simulation gives no confidence interval, and ErrUnrepaired if the target ends up down for good.
+func (p *planner) simulatedPlan() (*model.Plan, error) {
+	s := &greedySearch{planner: p, limit: thoroughSimulation, changed: p.sys}
+	if p.opts.Quick {
+		s.limit = quickSimulation
+	}
+	before, causes, err := s.measure(p.sys, unchangedStream)
+	if err != nil {
+		return nil, err
+	}
+	if before.Value == 1 { // before is an unavailability, so the target is always down
+		return nil, fmt.Errorf("%s: %w", p.target.Name, ErrUnrepaired)
+	}
+	// Without a goal from the user, choose the allowed unavailability from the current one.
+	if hasNoGoal := p.opts.Next; hasNoGoal {
+		p.opts.Allowed = p.defaultGoal(before.Most())
+	}
+	plan := &model.Plan{Target: p.target, Before: before, After: before, Allowed: p.opts.Allowed}
+	if before.Most() <= plan.Allowed {
+		plan.Reached = true
+		plan.Proven = true // no plan can be shorter than the empty one
+		return plan, nil
+	}
+	s.plan = plan
+	s.causes = causes
+	s.findProspects()
+	s.addStepsUntilGoal()
+
+	if plan.After.Most() > plan.Allowed {
+		plan.Left = s.causes // of the remaining downtime
+	} else {
+		// The goal counts as reached only if the steps break no requirement that the original model meets.
+		plan.Breaks = p.requirements.broken(p.ctx, s.changed)
+		plan.Reached = plan.Breaks == nil && p.ctx.Err() == nil
+	}
+	plan.Partial = p.ctx.Err() != nil
+	return plan, nil
+}
+
+// addStepsUntilGoal adds the best change to s.plan until the upper confidence bound of its unavailability meets the
+// goal. It stops earlier if no change clearly helps, or if the plan has as many steps as the options allow.
+func (s *greedySearch) addStepsUntilGoal() {
+	maxSteps := s.opts.Most // 0 means no limit
+	for s.plan.After.Most() > s.plan.Allowed {
+		if maxSteps != 0 && len(s.plan.Steps) >= maxSteps {
+			return
+		}
+		best := s.bestProspect()
+		if best == nil {
+			return
+		}
+		s.addStep(best)
+	}
+}
+
+// findProspects fills s.prospects with the changes that the search may use. It skips duplicates and the changes that
+// Options.Keep forbids.
+//
+// A softening is a change that makes a dependency optional, or that tolerates its short outages. It alters the product,
+// so it is a prospect only if Options.Soften allows it. If any other softening saves at least minSofteningShare of the
+// downtime, findProspects mentions it in s.plan.Softenable.
+func (s *greedySearch) findProspects() {
+	var softenings []model.Improvement
+	// The candidates are the allowed softenings, the model's own scenarios, and the fixes that its structure suggests.
+	for _, fix := range slices.Concat(s.opts.Soften, s.opts.Text.Scenarios(), s.outlinedFixes()) {
+		allowed := hasEdits(s.opts.Soften, fix.Edits)
+		listed := slices.ContainsFunc(s.prospects, func(other *prospect) bool {
+			return slices.Equal(other.Edits, fix.Edits)
+		})
+		if listed || s.isForbidden(fix) {
+			continue
+		}
+		switch {
+		case allowed || !fix.Change.Softens():
+			s.prospects = append(s.prospects, &prospect{Improvement: fix, weight: 1})
+		case fix.LikelySaving(s.causes) >= minSofteningShare: // not allowed, but perhaps worth mentioning
+			softenings = append(softenings, fix)
+		}
+	}
+	s.plan.Softenable = s.softenableNames(s.confirmedSoftenings(softenings))
+}
+
+// confirmedSoftenings simulates the most promising softenings, one at a time, on the unchanged model. It returns those
+// that clearly save minSofteningShare of the downtime. A dependency's share of the downtime does not prove such a
+// saving, because the service may still need the same components through another dependency.
+func (s *greedySearch) confirmedSoftenings(softenings []model.Improvement) []model.Improvement {
+	model.RankByCauses(softenings, s.causes)
+	var confirmed []model.Improvement
+	for _, fix := range softenings[:min(len(softenings), softeningTrials)] {
+		after, known := s.try(&prospect{Improvement: fix})
+		if !known {
+			continue
+		}
+		clearlyLower := after.High < s.plan.Before.Low // The confidence intervals do not overlap.
+		savesEnough := after.Value <= (1-minSofteningShare)*s.plan.Before.Value
+		if clearlyLower && savesEnough {
+			confirmed = append(confirmed, fix)
+		}
+	}
+	return confirmed
+}
+
+// rankProspects guesses how much each prospect would save on top of the plan so far, and sorts s.prospects by that
+// guess, the largest first.
+func (s *greedySearch) rankProspects() {
+	for _, c := range s.prospects {
+		// Start from all of the remaining unavailability, and keep only the share whose causes the change affects. A
+		// scenario does not list the causes that it affects, so it could remove any downtime.
+		c.guess = c.weight * s.plan.After.Value
+		if c.Affects != nil && s.causes != nil {
+			c.guess *= c.LikelySaving(s.causes)
+		}
+	}
+	slices.SortStableFunc(s.prospects, func(a, b *prospect) int { return cmp.Compare(b.guess, a.guess) })
+}
+
+// bestProspect simulates the most promising changes on top of the plan so far, and returns the one that saves most. It
+// returns nil if none clearly helps before the budget is spent. A change clearly helps if its saving exceeds the margin
+// of error. bestProspect also lowers the weight of each change that saves less than expected.
+func (s *greedySearch) bestProspect() *prospect {
+	s.rankProspects()
+	now := s.plan.After           // the unavailability with the steps so far
+	noise := now.High - now.Value // the margin of error; a trial cannot detect a saving far below it
+	var best *prospect
+	mostSaved := 0.0
+	for tried, c := range s.prospects {
+		// Once some change helps, stop after a full round, or when no remaining change is likely to beat it.
+		foundEnough := best != nil && (tried >= trialsPerRound || c.guess < mostSaved)
+		undetectable := c.guess < noise/2
+		if foundEnough || undetectable || s.trials == s.limit.trials || s.ctx.Err() != nil {
+			break
+		}
+		after, known := s.try(c)
+		saved := now.Value - after.Value
+		// The saving is overestimated if the true value of now is lower, or that of after is higher. Combine these two
+		// errors as if they were independent.
+		margin := math.Hypot(now.Value-now.Low, after.High-after.Value)
+		if !known || saved <= margin {
+			c.weight *= failedDiscount
+			continue
+		}
+		c.weight *= min(1, saved/c.guess) // lower the next guess if this one was too high
+		if saved > mostSaved {
+			best = c
+			mostSaved = saved
+		}
+	}
+	return best
+}
+
+// try returns the simulated unavailability with the steps of the plan and one more change. known is false if the
+// changed model is invalid, or if the simulation fails or gives no confidence interval.
+func (s *greedySearch) try(c *prospect) (after model.Value, known bool) {
+	changed := s.loadWith(c)
+	if changed == nil {
+		return after, false
+	}
+	s.trials++
+	found, err := montecarlo.Simulate(s.ctx, changed, s.simulationOptions(s.limit.events, answer.Seed))
+	if s.opts.Tried != nil {
+		s.opts.Tried(s.trials, float64(s.trials)/float64(s.limit.trials))
+	}
+	if err != nil || found.Partial {
+		return after, false
+	}
+	after, known = found.Results[0].Find(model.Unavailability)
+	return after, known && after.Bounded // Bounded means that it has a confidence interval
+}
+
+// addStep removes c from s.prospects, and simulates the plan so far plus c with fresh random numbers. If c lowers the
+// upper bound on the unavailability, addStep appends c to the plan and drops the prospects whose edits conflict with c.
+func (s *greedySearch) addStep(c *prospect) {
+	s.prospects = slices.DeleteFunc(s.prospects, func(other *prospect) bool { return other == c })
+	changed := s.loadWith(c)
+	if changed == nil {
+		return
+	}
+	before := s.plan.After
+	stepNumber := len(s.plan.Steps) + 1
+	after, causes, err := s.measure(changed, uint64(unchangedStream+stepNumber))
+	if err != nil || after.Most() >= before.Most() {
+		return
+	}
+	step := model.Step{Improvement: c.Improvement, Cost: math.NaN()} // NaN means that it has no price
+	step.Simulated = &after
+	step.Unavailability = after.Most()
+	step.Saved = (before.Most() - after.Most()) * s.target.Year() // seconds of downtime per year
+	step.Nines = math.Log10(before.Most() / after.Most())         // nines gained
+	s.plan.Steps = append(s.plan.Steps, step)
+	s.plan.After = after
+	s.changed = changed
+	s.causes = causes
+	s.prospects = slices.DeleteFunc(s.prospects, func(other *prospect) bool { return overlap(other.Edits, c.Edits) })
+}
+
+// loadWith returns the model with the steps of the plan and the change c, or nil if that model is not valid.
+func (s *greedySearch) loadWith(c *prospect) *model.System {
+	return s.opts.Text.Load(mergeEdits([][]model.Edit{s.plan.Edits(), c.Edits}))
+}
+
+// measure simulates the unavailability of the target in sys and its causes. It runs longer than a trial, because the
+// plan reports the result. It returns ErrUnknown if the estimate has no confidence interval.
+//
+// stream is added to the seed. It must be above 0, so that the random numbers differ from those of the trials.
+func (s *greedySearch) measure(sys *model.System, stream uint64) (model.Value, []model.Cost, error) {
+	opts := s.simulationOptions(confirmingFactor*s.limit.events, answer.Seed+stream)
+	opts.Causes = opts.Targets // also divide the downtime among its causes, which the result lists in Budget
+	found, err := montecarlo.Simulate(s.ctx, sys, opts)
+	if err := cmp.Or(err, s.ctx.Err()); err != nil {
+		return model.Value{}, nil, err
+	}
+	down, known := found.Results[0].Find(model.Unavailability)
+	if !known || !down.Bounded {
+		return model.Value{}, nil, fmt.Errorf("%s: %w", s.target.Name, ErrUnknown)
+	}
+	return down, found.Results[0].Budget, nil
+}
+
+// simulationOptions returns the options for simulating the unavailability of the planner's target with the given seed.
+// The simulation stops at a precision of 1 %, or after the given number of events.
+func (p *planner) simulationOptions(events int64, seed uint64) montecarlo.Options {
+	return montecarlo.Options{
+		Targets:  []string{p.target.Name},
+		Measures: []model.Measure{model.Unavailability},
+		Until:    0.01, // stop once the confidence interval is within 1 % of the estimate
+		Events:   events,
+		Seed:     seed,
+	}
+}

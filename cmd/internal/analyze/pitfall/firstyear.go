@@ -1,0 +1,160 @@
+package pitfall
+
+import (
+	"context"
+	"fmt"
+
+	"nines/cmd/internal/analyze/answer"
+	"nines/cmd/internal/words/quantity"
+	"nines/model"
+	"nines/model/analytic"
+	"nines/montecarlo"
+)
+
+const (
+	firstYearRatio    = 1.5       // the smallest ratio between first year and steady state that gets a note
+	firstYearEvents   = 2_000_000 // the most events that are simulated
+	maxFirstYearNotes = 3
+)
+
+// FirstYear returns notes on the results whose first year is clearly better or worse than the steady state. That
+// happens when components age, because all of them start new. The two downtimes must differ by a factor of at least
+// firstYearRatio. If FirstYear has to simulate, it uses seed.
+//
+// It returns at most maxFirstYearNotes notes, and none if the mission is shorter than a year.
+func FirstYear(ctx context.Context, sys *model.System, results []model.Result, seed uint64) []model.Diagnostic {
+	if sys.Mission < model.Year {
+		return nil
+	}
+	aging := agingResults(sys, results)
+	firstYear := firstYearUnavailability(ctx, sys, aging, seed)
+	var notes []model.Diagnostic
+	for _, r := range aging {
+		first, known := firstYear[r.Target.Name]
+		if !known || len(notes) == maxFirstYearNotes {
+			continue
+		}
+		steady, _ := r.Find(model.Unavailability)
+		if note := firstYearNote(r.Target, first, steady); note != nil {
+			notes = append(notes, *note)
+		}
+	}
+	return notes
+}
+
+// agingResults returns the results that depend on aging components. It keeps only those whose steady-state
+// unavailability is above zero and has a small, known error. It leaves out results that count only long outages.
+func agingResults(sys *model.System, results []model.Result) []model.Result {
+	var targets []model.Target
+	for _, r := range results {
+		targets = append(targets, r.Target)
+	}
+	ages := sys.Ageing(targets) // by name: the target depends on an aging component
+	var aging []model.Result
+	for _, r := range results {
+		steady, known := r.Find(model.Unavailability)
+		// Loose means that the bounds are far apart, and Unranged that the error is unknown.
+		usable := known && steady.Value > 0 && !quantity.Loose(steady) && !answer.Unranged(steady)
+		countsAllOutages := r.Target.Over == 0
+		if usable && countsAllOutages && ages[r.Target.Name] {
+			aging = append(aging, r)
+		}
+	}
+	return aging
+}
+
+// firstYearUnavailability returns the average unavailability in the first year, by the name of the target. It takes the
+// value from results, or else from the solver, or else from a simulation. A target is missing if all of these fail.
+func firstYearUnavailability(
+	ctx context.Context, sys *model.System, results []model.Result, seed uint64,
+) map[string]model.Value {
+	values := map[string]model.Value{}
+	measures := []model.Measure{model.IntervalAvailability}
+	addFirstYearValues(values, results)
+	missing := targetsWithout(values, results)
+	if missing != nil {
+		solved, _, _ := analytic.Evaluate(ctx, sys, analytic.Options{
+			At:       model.Year,
+			Targets:  missing,
+			Measures: measures,
+			Work:     answer.Work(sys) / 4, // a quarter of the solver's usual limit
+		})
+		addFirstYearValues(values, solved)
+		missing = targetsWithout(values, results)
+	}
+	if missing != nil {
+		simulated, err := montecarlo.Simulate(ctx, sys, montecarlo.Options{
+			At:       model.Year,
+			Targets:  missing,
+			Measures: measures,
+			Until:    0.02, // stop once the confidence interval is within 2 % of the estimate
+			Events:   firstYearEvents,
+			Seed:     seed,
+		})
+		if err == nil {
+			addFirstYearValues(values, simulated.Results)
+		}
+	}
+	return values
+}
+
+// addFirstYearValues stores in values the first-year unavailability of each result that has one with a known error.
+func addFirstYearValues(values map[string]model.Value, results []model.Result) {
+	for _, r := range results {
+		v, known := r.Find(model.IntervalAvailability)
+		errorIsKnown := (v.Bounded || v.Method == model.Exact) && !answer.Unranged(v)
+		if known && v.At == model.Year && errorIsKnown { // At is the length of the interval
+			values[r.Target.Name] = v.Not() // from availability to unavailability
+		}
+	}
+}
+
+// targetsWithout returns the names of the targets of results that have no entry in values.
+func targetsWithout(values map[string]model.Value, results []model.Result) (missing []string) {
+	for _, r := range results {
+		if _, known := values[r.Target.Name]; !known {
+			missing = append(missing, r.Target.Name)
+		}
+	}
+	return missing
+}
+
+// firstYearNote returns a note if the unavailabilities of the first year and of the steady state are certainly a
+// factor of 1.5 (firstYearRatio) apart, and otherwise nil.
+func firstYearNote(target model.Target, first, steady model.Value) *model.Diagnostic {
+	low, high := boundsOf(first)
+	steadyLow, steadyHigh := boundsOf(steady)
+	worse := low >= firstYearRatio*steadyHigh
+	better := firstYearRatio*high <= steadyLow
+	if !worse && !better {
+		return nil
+	}
+	year := target.Year() // the seconds per year that fall within its service hours
+	amount := quantity.ProseDuration(first.Value * year)
+	loose := first.Bounded && high > quantity.LooseRatio*low // the bounds are too far apart to quote the value
+	switch {
+	case loose && worse:
+		amount = "at least " + quantity.ProseDuration(low*year)
+	case loose:
+		amount = "at most " + quantity.ProseDuration(high*year)
+	case first.Method != model.Exact:
+		amount = "about " + amount
+	}
+	return &model.Diagnostic{
+		Severity: model.Note,
+		Code:     "N227",
+		Pos:      target.Pos,
+		Summary: fmt.Sprintf("The first year of %s has %s of downtime, against %s per year on long-run average: "+
+			"its components age, and all of them start new.",
+			target.Name, amount, quantity.ProseDuration(steady.Value*year)),
+		Help: "To set an SLO for the first year, write `require " + target.Name + ".interval_availability(1y) >= 99.9%`.",
+	}
+}
+
+// boundsOf returns the bounds of v, or its value twice if it has none.
+func boundsOf(v model.Value) (low, high float64) {
+	if v.Bounded {
+		return v.Low, v.High
+	}
+	return v.Value, v.Value
+}

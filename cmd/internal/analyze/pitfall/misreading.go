@@ -1,0 +1,354 @@
+package pitfall
+
+import (
+	"context"
+	"fmt"
+	"slices"
+	"strings"
+
+	"nines/cmd/internal/words/quantity"
+	"nines/model"
+	"nines/model/analytic"
+	"nines/montecarlo"
+)
+
+// Limits on the work of Misreadings. They count work, not time, so that every machine prints the same notes.
+const (
+	maxComparisons    = 6          // changed models that are evaluated
+	maxTopTargets     = 8          // services and systems that are considered
+	maxComparedParts  = 2_000      // larger models are not checked
+	maxFixedParts     = 40         // larger services are not evaluated with fixed times
+	maxSimulatedParts = 16         // larger services are not simulated
+	comparisonWork    = 10_000_000 // solver steps of one evaluation
+	comparisonEvents  = 100_000    // events of one simulation
+)
+
+// Each check compares the downtime as written with the downtime that the author may have intended. It writes a note
+// only if they differ by one of these factors. A check for a likely error uses a small factor. A check for something
+// that is often intended uses a large one.
+const (
+	smallFactor  = 1.15
+	mediumFactor = 1.5
+	largeFactor  = 2
+)
+
+// An effort says how hard a check tries to find the downtime of a changed model.
+type effort int
+
+// These are the efforts.
+const (
+	solverOnly  effort = iota
+	maySimulate        // use a short simulation if the solver has no precise value
+)
+
+// A Subject is a model to check, with what is already known about it.
+type Subject struct {
+	System      *model.System
+	Texts       map[string][]byte  // the source of each file by its name
+	Diagnostics []model.Diagnostic // from loading the model
+	Results     []model.Result     // results that need not be calculated again; may be nil
+	Seed        uint64
+}
+
+// Misreadings looks for statements that probably do not mean what their author intended. Where the intended model has a
+// different result, it returns a note with both results. It skips models with more than maxComparedParts parts.
+//
+// Misreadings may also append to the dsl.Copies notes in subject.Diagnostics, in place. The compiler writes such a note
+// for `shop x 2`, to list the dependencies that are duplicated along with the service.
+//
+// Each check first looks for a pattern in the model, so most models are not evaluated at all.
+func Misreadings(ctx context.Context, subject Subject) []model.Diagnostic {
+	sys := subject.System
+	if len(sys.Parts) > maxComparedParts {
+		return nil
+	}
+	c := &misreadingCheck{
+		Subject:      subject,
+		ctx:          ctx,
+		cache:        new(analytic.Cache),
+		writtenCache: map[string]model.Value{},
+	}
+	needed := sys.Needed() // by node: something depends on it
+	for _, t := range sys.Targets {
+		if !needed[t.Node] && len(c.topTargets) < maxTopTargets {
+			c.topTargets = append(c.topTargets, topTarget{Target: t, dependsOn: sys.Below(t.Node)})
+		}
+	}
+	checks := []func() *model.Diagnostic{
+		c.restartDependencyNote,
+		c.equalSharesNote,
+		c.crewHoursNote,
+		c.deployHoursNote,
+		c.byzantineNote,
+		c.idleFailureNote,
+		c.renewalNote,
+		c.sharedWindowNote,
+		c.untimedMaintenanceNote,
+		c.commonRepairNote,
+		c.workingDaysNote,
+		c.missionHoursNote,
+		c.manualFailoverNote,
+		c.toleranceScopeNote,
+		c.partialOutagesNote,
+		c.firstMaintenanceNote,
+		c.sameClusterNote,
+		c.dataPeriodNote,
+		c.fixedTimesNote,
+		c.fixedWindowNote,
+	}
+	var notes []model.Diagnostic
+	for _, check := range checks {
+		if note := check(); note != nil {
+			note.Severity = model.Note
+			notes = append(notes, *note)
+		}
+	}
+	c.addSharedDomains()
+	return notes
+}
+
+// A misreadingCheck holds the state of one call of Misreadings. Each of its checks returns at most one note.
+type misreadingCheck struct {
+	Subject
+	ctx          context.Context
+	cache        *analytic.Cache
+	topTargets   []topTarget
+	writtenCache map[string]model.Value // the unavailability as written, by target; the zero Value if it is unknown
+	comparisons  int                    // counts toward maxComparisons
+}
+
+// A topTarget is a service or system that nothing else depends on. A difference matters if it shows in one of these.
+type topTarget struct {
+	model.Target
+	dependsOn []bool // by node: the target depends on it
+}
+
+// A comparison holds the unavailability of a target as written, and in a changed model.
+type comparison struct {
+	target           model.Target
+	changedTarget    model.Target // it may have other service hours
+	written, changed model.Value
+}
+
+// String returns a clause such as "the downtime of `shop` is 5 m 00 s per year, not 1 h 00 m".
+func (c *comparison) String() string {
+	return fmt.Sprintf("the downtime of `%s` is %s per year, not %s",
+		c.target.Name, downtimeText(c.changed, c.changedTarget), downtimeText(c.written, c.target))
+}
+
+// downtimeText formats an unavailability of t as its yearly downtime.
+func downtimeText(unavailability model.Value, t model.Target) string {
+	seconds := unavailability.Value * t.Year()
+	if unavailability.Method == model.Exact {
+		return quantity.Duration(seconds)
+	}
+	return quantity.RoughDuration(seconds)
+}
+
+// differByFactor reports whether two values are at least ratio apart, and their bounds do not overlap.
+func differByFactor(a, b model.Value, ratio float64) bool {
+	smaller, larger := a, b
+	if a.Value > b.Value {
+		smaller, larger = b, a
+	}
+	_, smallerHigh := boundsOf(smaller)
+	largerLow, _ := boundsOf(larger)
+	return larger.Value >= ratio*smaller.Value && largerLow > smallerHigh
+}
+
+// compareDependents calls compare for each top-level service or system that depends on node, and returns the first
+// result that is not nil. It returns nil if there is none. It never simulates.
+func (c *misreadingCheck) compareDependents(node int, ratio float64, change func(*model.System)) *comparison {
+	for _, t := range c.topTargets {
+		if !t.dependsOn[node] {
+			continue
+		}
+		if found := c.compare(t.Target, ratio, solverOnly, change); found != nil {
+			return found
+		}
+	}
+	return nil
+}
+
+// compare is like evaluateChange, but it returns only a clear difference. The result is also nil if the two values
+// differ by less than the factor ratio, or if their bounds overlap.
+func (c *misreadingCheck) compare(t model.Target, ratio float64, how effort, change func(*model.System)) *comparison {
+	found := c.evaluateChange(t, how, change)
+	if found == nil || !differByFactor(found.written, found.changed, ratio) {
+		return nil
+	}
+	return found
+}
+
+// evaluateChange applies change to a copy of the system, and returns the unavailability of t before and after. It
+// returns nil unless both values are quick to find. After maxComparisons calls, it always returns nil.
+func (c *misreadingCheck) evaluateChange(t model.Target, how effort, change func(*model.System)) *comparison {
+	if c.comparisons == maxComparisons {
+		return nil
+	}
+	c.comparisons++
+	written, known := c.unavailabilityAsWritten(t)
+	if !known {
+		return nil
+	}
+	sys := editableCopy(c.System, t)
+	change(sys)
+	changed, known := c.solve(sys)
+	if !known && how == maySimulate {
+		changed, known = c.simulate(sys)
+	}
+	if !known {
+		return nil
+	}
+	return &comparison{target: t, changedTarget: sys.Targets[0], written: written, changed: changed}
+}
+
+// unavailabilityAsWritten returns the unavailability of t in the unchanged model, and whether it is precise enough to
+// compare. It takes the value from c.Results if it is there. Otherwise it runs the solver once and caches the value.
+func (c *misreadingCheck) unavailabilityAsWritten(t model.Target) (model.Value, bool) {
+	for i := range c.Results {
+		v, found := c.Results[i].Find(model.Unavailability)
+		if found && c.Results[i].Target.Name == t.Name {
+			return v, isPrecise(v)
+		}
+	}
+	v, tried := c.writtenCache[t.Name]
+	if !tried {
+		v, _ = c.solve(editableCopy(c.System, t))
+		c.writtenCache[t.Name] = v
+	}
+	return v, isPrecise(v)
+}
+
+// isPrecise reports whether v is exact, or has bounds that are at most 30 % of its value apart.
+func isPrecise(v model.Value) bool {
+	const widest = 0.3 // the distance between the bounds, relative to the value
+	return v.Method == model.Exact || (v.Bounded && v.High-v.Low <= widest*v.Value)
+}
+
+// solve returns the steady-state unavailability of the only target of sys. It reports whether the solver, with little
+// work, found a value that satisfies isPrecise.
+func (c *misreadingCheck) solve(sys *model.System) (model.Value, bool) {
+	return c.solveFor(sys, model.Unavailability)
+}
+
+// solveFor returns a steady-state measure of the only target of sys. It reports whether the solver, with little work,
+// found a value that is precise enough to compare (see isPrecise).
+func (c *misreadingCheck) solveFor(sys *model.System, measure model.Measure) (model.Value, bool) {
+	results, _, err := analytic.Evaluate(c.ctx, sys, analytic.Options{
+		MaxNodes:  maxNodes,
+		MaxStates: maxStates,
+		Work:      comparisonWork,
+		LongRun:   true,
+		Cache:     c.cache,
+		Measures:  []model.Measure{measure},
+	})
+	if err != nil || len(results) == 0 {
+		return model.Value{}, false
+	}
+	v, _ := results[0].Find(measure)
+	return v, isPrecise(v)
+}
+
+// simulate estimates the unavailability of the only target of sys with a short simulation. It reports whether it found
+// a value that is precise enough to compare (see isPrecise).
+func (c *misreadingCheck) simulate(sys *model.System) (model.Value, bool) {
+	result := c.shortSimulation(sys)
+	if result == nil {
+		return model.Value{}, false
+	}
+	v, _ := result.Find(model.Unavailability)
+	return v, isPrecise(v)
+}
+
+// shortSimulation simulates the unavailability of the only target of sys. For each length in windows, in seconds, the
+// result also has the distribution of the downtime in a period of that length. It returns nil if the target depends on
+// more than maxSimulatedParts parts, or after an error or an interrupt.
+func (c *misreadingCheck) shortSimulation(sys *model.System, windows ...float64) *model.Result {
+	if len(sys.Relevant(sys.Targets)) > maxSimulatedParts { // Relevant lists the parts that can affect the target
+		return nil
+	}
+	report, err := montecarlo.Simulate(c.ctx, sys, montecarlo.Options{
+		Measures: []model.Measure{model.Unavailability},
+		Windows:  windows,
+		Events:   comparisonEvents,
+		Seed:     c.Seed,
+	})
+	if err != nil || report.Partial || len(report.Results) == 0 {
+		return nil
+	}
+	return &report.Results[0]
+}
+
+// editableCopy returns a copy of sys with the single target t and no requirements. The caller may assign to the
+// elements of Parts, Nodes, Deploys and Shocks. The slices and pointers inside those elements are shared with sys.
+func editableCopy(sys *model.System, t model.Target) *model.System {
+	edited := *sys
+	edited.Parts = slices.Clone(sys.Parts)
+	edited.Nodes = slices.Clone(sys.Nodes)
+	edited.Deploys = slices.Clone(sys.Deploys)
+	edited.Shocks = slices.Clone(sys.Shocks)
+	edited.Targets = []model.Target{t}
+	edited.Requirements = nil
+	return &edited
+}
+
+// editModes calls edit on a copy of each failure mode of p, and rebuilds the state machine that is derived from them.
+func editModes(p *model.Part, edit func(*model.Mode)) {
+	if len(p.Modes) == 0 {
+		return
+	}
+	p.Modes = slices.Clone(p.Modes)
+	for i := range p.Modes {
+		edit(&p.Modes[i])
+	}
+	p.Automaton = model.NewAutomaton(p.Modes)
+}
+
+// lineAt returns the source line on which at starts, without its comment. It returns "" if the line is unknown.
+func (c *misreadingCheck) lineAt(at model.Pos) string { return c.line(at.File, at.Line) }
+
+// line returns a line of a model file without its comment, or "" if it is unknown. Lines count from 1.
+func (c *misreadingCheck) line(file string, number int) string {
+	lines := strings.SplitN(string(c.Texts[file]), "\n", number+1)
+	if number < 1 || number > len(lines) {
+		return ""
+	}
+	return withoutComment(lines[number-1])
+}
+
+// withoutComment returns a line of a model up to its comment.
+func withoutComment(line string) string {
+	code, _, _ := strings.Cut(line, "#")
+	return code
+}
+
+// wordsAfter returns the words that follow a position on its last line, up to any comment. It returns nil if the line
+// is unknown or ends there.
+func (c *misreadingCheck) wordsAfter(at model.Pos) []string {
+	line := []rune(c.line(at.File, at.EndLine)) // columns count runes, from 1
+	if at.EndColumn < 1 || at.EndColumn > len(line) {
+		return nil
+	}
+	return strings.Fields(string(line[at.EndColumn-1:]))
+}
+
+// replicasOf returns the children of n as indexes of sys.Parts. It returns nil unless the children are two or more
+// replicas of the same component.
+func replicasOf(sys *model.System, n *model.Node) []int {
+	if len(n.Children) < 2 {
+		return nil
+	}
+	var parts []int
+	for _, child := range n.Children {
+		member := &sys.Nodes[child]
+		if member.Kind != model.Leaf {
+			return nil
+		}
+		parts = append(parts, member.Part)
+		if sys.Parts[member.Part].Template != sys.Parts[parts[0]].Template { // Template is the declared name
+			return nil
+		}
+	}
+	return parts
+}

@@ -1,0 +1,61 @@
+package pitfall
+
+import (
+	"fmt"
+	"slices"
+	"strings"
+
+	"nines/cmd/internal/words/quantity"
+	"nines/model"
+	"nines/model/analytic"
+)
+
+// dataPeriodNote returns a note for a requirement on durability or data loss in a model with a long mission. With
+// `mission 10y`, for example, reliability refers to ten years, but these two measures still refer to one. It returns
+// nil if any requirement on data loss or durability names its period, as in durability(10y).
+func (c *misreadingCheck) dataPeriodNote() *model.Diagnostic {
+	sys := c.System
+	namesPeriod := func(q model.Requirement) bool {
+		return q.Measure.OfData() && strings.Contains(q.Text, string(q.Measure)+"(")
+	}
+	const longMission = mediumFactor * model.Year // a year and a half
+	if sys.Mission < longMission || slices.ContainsFunc(sys.Requirements, namesPeriod) {
+		return nil
+	}
+	i := slices.IndexFunc(sys.Requirements, func(q model.Requirement) bool {
+		return q.Measure == model.Durability || q.Measure == model.DataLoss
+	})
+	if i < 0 {
+		return nil
+	}
+	q := &sys.Requirements[i]
+	t := sys.Targets[q.Target]
+	summary := fmt.Sprintf("`%s` refers to one year, not to the mission of %s.", q.Measure, quantity.Period(sys.Mission))
+	if loss, known := c.lossDuringMission(t); known {
+		summary += fmt.Sprintf(" The chance that `%s` loses data during the mission is %s.",
+			t.Name, quantity.Number(loss.Value))
+	}
+	return &model.Diagnostic{
+		Code:    "N329",
+		Pos:     q.Pos,
+		Summary: summary,
+		Help: fmt.Sprintf("For the whole mission, write `%s.%s(%s)`.",
+			t.Name, q.Measure, durationLiteral(sys.Mission)),
+	}
+}
+
+// lossDuringMission returns the chance that t loses data during the whole mission. It reports whether the solver
+// quickly found a precise value.
+func (c *misreadingCheck) lossDuringMission(t model.Target) (model.Value, bool) {
+	results, _, err := analytic.Evaluate(c.ctx, editableCopy(c.System, t), analytic.Options{
+		DataPeriod: c.System.Mission,
+		MaxNodes:   maxNodes,
+		Work:       20 * comparisonWork, // a time to failure takes more work than a steady state
+		Measures:   []model.Measure{model.DataLoss},
+	})
+	if err != nil || len(results) == 0 {
+		return model.Value{}, false
+	}
+	loss, _ := results[0].Find(model.DataLoss)
+	return loss, isPrecise(loss)
+}

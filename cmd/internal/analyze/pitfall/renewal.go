@@ -1,0 +1,106 @@
+package pitfall
+
+import (
+	"fmt"
+	"math"
+	"slices"
+
+	"nines/cmd/internal/words/quantity"
+	"nines/model"
+	"nines/model/dist"
+)
+
+// renewalNote returns a note if the author may expect maintenance to renew a component that wears out. In nines,
+// maintenance does not reset the age of a component.
+//
+// It returns nil unless the component has at least 15 % more downtime than it would have with renewal. It checks only
+// the first component of each maintenance, and skips inspections.
+func (c *misreadingCheck) renewalNote() *model.Diagnostic {
+	sys := c.System
+	for _, m := range sys.Maintenances {
+		hasComponent := len(m.Takes) > 0 && m.Takes[0] != model.None
+		if m.Inspects || !hasComponent {
+			continue
+		}
+		p := &sys.Parts[m.Takes[0]]
+		interval := m.Every // the time between maintenances
+		i := slices.IndexFunc(p.Modes, func(mode model.Mode) bool { return wearsOut(mode, interval) })
+		// A slot is an artificial part that represents the maintenance of p. Its repair time is the length of the work.
+		slot := &sys.Parts[m.Slots[0]]
+		if i < 0 || len(slot.Modes) == 0 {
+			continue
+		}
+		life := p.Modes[i].Every
+		repair := meanOf(p.Modes[i].Detect) + p.Modes[i].Repair.Mean()
+		work := meanOf(slot.Modes[0].Repair)
+		// Compare the unavailability without and with renewal.
+		fromFailures := repair / (life.Mean() + repair)
+		asWritten := fromFailures + (1-fromFailures)*work/interval // failures plus maintenance
+		renewed := ageReplacement(life, interval, repair, work)
+		if asWritten < smallFactor*renewed { // less than 15 % worse
+			continue
+		}
+		return &model.Diagnostic{
+			Code: "N327",
+			Pos:  m.Pos,
+			Summary: fmt.Sprintf("Maintenance does not make `%s` new, so it keeps wearing out. If it is replaced at "+
+				"that age, wear and maintenance take it down for about %s per year, not %s.",
+				declaredName(p), quantity.Duration(renewed*model.Year), quantity.Duration(asWritten*model.Year)),
+			Help: fmt.Sprintf("To replace it, remove the maintenance and add `fails every fixed(%s) repair %s` to `%s`.",
+				durationLiteral(interval), durationLiteral(work), declaredName(p)),
+		}
+	}
+	return nil
+}
+
+// wearsOut reports whether a failure mode becomes more likely with age. interval is the time between maintenances.
+// Fixed and exponential lifetimes, permanent failures and failures to start do not count as wear.
+func wearsOut(mode model.Mode, interval float64) bool {
+	life := mode.Every // the distribution of the time to failure
+	_, isFixed := life.(dist.Fixed)
+	if isFixed || mode.Repair == nil || mode.Starts != nil || dist.Memoryless(life) {
+		return false
+	}
+	rateWhenYoung := life.Hazard(interval / 2) // halfway to the first maintenance
+	rateWhenOld := life.Hazard(life.Mean())
+	return rateWhenOld > rateWhenYoung
+}
+
+// ageReplacement returns the unavailability of a component that is renewed when it fails or reaches an age, whichever
+// comes first. repair and work are the mean downtimes of the two cases. By the renewal reward theorem, the result is
+// the mean downtime of a cycle divided by its mean length.
+func ageReplacement(life dist.Law, age, repair, work float64) float64 {
+	// The mean time up in a cycle is the integral of the survival function up to age. Calculate it with the midpoint
+	// rule, and stop early at the age that only one in a billion components reaches.
+	const steps = 1000
+	step := min(age, life.SurvivalQuantile(1e-9)) / steps
+	up := 0.0
+	for i := range steps {
+		up += step * life.Survival((float64(i)+0.5)*step)
+	}
+	down := life.CDF(age)*repair + life.Survival(age)*work // it either fails before that age, or reaches it
+	return down / (up + down)
+}
+
+// durationLiteral writes a duration in seconds in the model language, in the largest unit that gives a whole number,
+// such as "90m". If no unit does, it writes a fraction of seconds.
+func durationLiteral(seconds float64) string {
+	units := []struct {
+		name   string
+		length float64
+	}{
+		{name: "y", length: model.Year},
+		{name: "d", length: day},
+		{name: "h", length: 3600},
+		{name: "m", length: 60},
+		{name: "s", length: 1},
+		{name: "ms", length: 1e-3},
+	}
+	for _, unit := range units {
+		count := math.Round(seconds / unit.length)
+		if quantity.Same(count*unit.length, seconds) {
+			return fmt.Sprintf("%.0f%s", count, unit.name)
+		}
+	}
+	return fmt.Sprintf("%gs", seconds)
+}

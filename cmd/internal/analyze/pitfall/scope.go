@@ -1,0 +1,156 @@
+package pitfall
+
+import (
+	"fmt"
+	"regexp"
+	"slices"
+	"strings"
+
+	"nines/cmd/internal/words/quantity"
+	"nines/model"
+)
+
+// This file finds clauses and measures that cover more, or less, than their author probably expects.
+
+// toleratedList matches a `needs` clause with a list of plain names, of which only the last has `tolerates`. It
+// captures the earlier names and the last one.
+var toleratedList = regexp.MustCompile(`\bneeds +(` + namesWithCommas + `)(` + plainName + `) +tolerates\b`)
+
+// These are the parts of toleratedList.
+const (
+	plainName       = `[\w.-]+`                     // a name without indexes, such as "eu.db"
+	namesWithCommas = `(?:` + plainName + ` *, *)+` // such as "a, b, "
+)
+
+// toleranceScopeNote returns a note for `needs a, b tolerates 2h`, in which the tolerance applies only to b. It returns
+// nil unless tolerating the outages of the whole list changes the downtime by a factor of 1.5.
+func (c *misreadingCheck) toleranceScopeNote() *model.Diagnostic {
+	sys := c.System
+	for service := range sys.Nodes {
+		if sys.Nodes[service].Kind != model.Service {
+			continue
+		}
+		for _, child := range sys.Nodes[service].Children {
+			// `tolerates` puts a Tolerant node between a service and its dependency. A recovery tail uses the same kind
+			// of node, but prolongs outages instead of hiding them.
+			tolerant := sys.Nodes[child]
+			if tolerant.Kind != model.Tolerant || tolerant.HasTail() {
+				continue
+			}
+			match := toleratedList.FindStringSubmatch(c.lineAt(tolerant.Pos))
+			if match == nil {
+				continue
+			}
+			earlierList, last := match[1], match[2] // "a, " and "b" in the example
+			if last != sys.NameOf(tolerant.Children[0]) {
+				continue
+			}
+			earlier := strings.Fields(strings.ReplaceAll(earlierList, ",", " "))
+			downtimes := c.compareDependents(service, mediumFactor, func(sys *model.System) {
+				tolerateToo(sys, service, tolerant, earlier)
+			})
+			if downtimes == nil {
+				continue
+			}
+			return &model.Diagnostic{
+				Code: "N338",
+				Pos:  tolerant.Pos,
+				Summary: fmt.Sprintf("`tolerates` applies only to `%s`, the last dependency in the list. "+
+					"If it applies to all of them, %s.", last, downtimes),
+				Help: fmt.Sprintf("For all of them, write `needs (%s and %s) tolerates %s`. "+
+					"Otherwise give `%s` a `needs` of its own.",
+					strings.Join(earlier, " and "), last, durationLiteral(tolerant.Tolerates), last),
+			}
+		}
+	}
+	return nil
+}
+
+// tolerateToo makes a service tolerate outages of the named dependencies. It wraps each in a copy of the node tolerant.
+// sys must come from editableCopy.
+func tolerateToo(sys *model.System, service int, tolerant model.Node, names []string) {
+	children := slices.Clone(sys.Nodes[service].Children)
+	for i, child := range children {
+		if slices.Contains(names, sys.NameOf(child)) {
+			tolerant.Children = []int{child}
+			children[i] = len(sys.Nodes)
+			sys.Nodes = append(sys.Nodes, tolerant)
+		}
+	}
+	sys.Nodes[service].Children = children
+}
+
+// partialOutagesNote returns a note for a limit on the number of outages that is missed only because partial outages
+// count. The note suggests `up at 50%`, with which a service is up as long as half of its requests succeed.
+//
+// It returns nil unless the suggestion meets the limit and lowers the number of outages by a factor of 1.5. It also
+// returns nil if the model has `up at` anywhere.
+func (c *misreadingCheck) partialOutagesNote() *model.Diagnostic {
+	const upAt = 0.5
+	for _, q := range c.System.Requirements {
+		t := c.System.Targets[q.Target]
+		isUpperLimit := q.Measure == model.Outages && !q.AtLeast
+		if !isUpperLimit || c.mentions("up at") {
+			continue
+		}
+		limit := q.Bound.P // outages per year
+		written, known := c.solveFor(editableCopy(c.System, t), model.Outages)
+		if !known || written.Value <= limit {
+			continue
+		}
+		sys := editableCopy(c.System, t)
+		sys.Targets[0].UpAt = upAt
+		sys.Nodes[t.Node].UpAt = upAt
+		changed, known := c.solveFor(sys, model.Outages)
+		if !known || changed.Value > limit || !differByFactor(written, changed, mediumFactor) {
+			continue
+		}
+		return &model.Diagnostic{
+			Code: "N339",
+			Pos:  q.Pos,
+			Summary: fmt.Sprintf("An outage counts even if only a few requests fail. If most requests must fail, `%s` "+
+				"has about %.2g outages per year, not %.2g.", t.Name, changed.Value, written.Value),
+			Help: "To count only those outages, add `up at 50%` to the service.",
+		}
+	}
+	return nil
+}
+
+// firstMaintenanceNote returns a note for a service whose time to failure is short only because its first maintenance
+// comes early. The time to failure counts from Monday at 00:00, so a maintenance on Tuesday ends it after a day.
+//
+// The time to failure must be at most half the mean time between outages. The maintenance must affect the service, be
+// unannounced, and begin at about the time to failure. Only the services in c.Results are checked.
+func (c *misreadingCheck) firstMaintenanceNote() *model.Diagnostic {
+	for _, r := range c.Results {
+		mttf, hasMTTF := r.Find(model.MTTF)
+		outages, hasOutages := r.Find(model.Outages) // per year
+		if !hasMTTF || !hasOutages {
+			continue
+		}
+		// The MTTF is suspiciously short if it is at most the mean time between outages divided by largeFactor. That
+		// mean time is Year/outages, but outages may be 0, so both sides are multiplied by outages.
+		if mttf.Value*outages.Value > model.Year/largeFactor {
+			continue
+		}
+		for _, m := range c.System.Maintenances {
+			firstStart, interval := m.First, m.Every
+			comesEarly := firstStart < interval
+			isNearMTTF := firstStart/mediumFactor <= mttf.Value && mttf.Value <= firstStart*smallFactor
+			isOutage := !m.Inspects && !m.Announced
+			causesEarlyFailure := isOutage && comesEarly && isNearMTTF && c.affects(m.Takes, r.Target)
+			if !causesEarlyFailure {
+				continue
+			}
+			return &model.Diagnostic{
+				Code: "N340",
+				Pos:  m.Pos,
+				Summary: fmt.Sprintf("The time to failure of `%s` counts from Monday at 00:00, so it mostly ends at the "+
+					"first maintenance. In the long run, there is an outage every %s.",
+					r.Target.Name, quantity.RoughDuration(model.Year/outages.Value)),
+				Help: "If scheduled maintenance should not count as a failure, add `announced` to it.",
+			}
+		}
+	}
+	return nil
+}

@@ -1,0 +1,423 @@
+// Package verdict decides whether a model meets its requirements. Every command and the watch page get their verdicts
+// from Decide, so they cannot contradict each other.
+//
+// Most requirements compare a value with a threshold. A `survives` requirement instead says that a service must stay
+// up through certain failures, and only the solver can decide it.
+//
+// Decide tries these steps in turn, each on the requirements that are still undecided:
+//
+//  1. It compares the requirement with a result that the caller has calculated already.
+//  2. It runs the solver with a limit on its work.
+//  3. It simulates until the confidence interval is clear of the threshold.
+//  4. It runs the solver again without the limit.
+//
+// Some approximate values come with an error estimate, not with guaranteed bounds. Such a value decides a requirement
+// only if a short simulation does not contradict it.
+//
+// Less effort leaves out the later steps. That can leave a requirement undecided, but it never lowers the standard of
+// evidence for a verdict.
+package verdict
+
+import (
+	"cmp"
+	"context"
+	"errors"
+	"slices"
+
+	"nines/cmd/internal/analyze/answer"
+	"nines/cmd/internal/words/failure"
+	"nines/cmd/internal/words/lists"
+	"nines/model"
+	"nines/model/analytic"
+	"nines/model/markov"
+	"nines/montecarlo"
+)
+
+// DefaultConfidence is the confidence level of a simulated verdict, unless the caller chooses another.
+const DefaultConfidence = 0.99
+
+// An Effort says how many of the steps Decide may take.
+type Effort int
+
+const (
+	Full       Effort = iota // all steps
+	Limited                  // all steps but the last, so the work is always limited
+	Quick                    // no simulation, except the short one that cross-checks estimates
+	SolverOnly               // no simulation at all, so estimates decide nothing
+)
+
+// Options control Decide. The zero value gives the verdicts of `nines check`, apart from the seed.
+type Options struct {
+	Effort Effort
+
+	// Known holds results that the caller has calculated already. Decide does not change them.
+	Known []model.Result
+
+	// Solver has the limits and the cache of the solver. Its other fields are ignored. Solver.Work limits the number of
+	// calculation steps. If it is 0, the function answer.Work chooses the limit.
+	Solver analytic.Options
+
+	// Simulation has the Confidence, Seed, Workers, Time and Events of the simulation.
+	Simulation montecarlo.Options
+
+	// Simulating, if not nil, is called when the simulation of step 3 begins. It returns a progress callback.
+	Simulating func() func(montecarlo.Progress)
+
+	SimulateAll bool   // use the solver only for `survives` requirements
+	RoughValues bool   // stop narrowing the bounds of a value as soon as they decide its requirement
+	Timeout     string // the context's time limit as the user wrote it, to quote in undecided verdicts
+}
+
+// A Decision holds verdicts and the evidence for them.
+type Decision struct {
+	Verdicts   []model.Verdict    // in the order of the requirements
+	Results    []model.Result     // what the solver calculated
+	Simulation *montecarlo.Report // nil if step 3 did not run
+}
+
+// Select returns the requirements on the named services and systems, in the order of their lines. Without names it
+// returns all requirements.
+func Select(sys *model.System, targets []string) []*model.Requirement {
+	selected := map[string]bool{}
+	for _, name := range targets {
+		selected[name] = true
+	}
+	var requirements []*model.Requirement
+	for i := range sys.Requirements {
+		q := &sys.Requirements[i]
+		if len(targets) == 0 || selected[sys.Targets[q.Target].Name] {
+			requirements = append(requirements, q)
+		}
+	}
+	slices.SortStableFunc(requirements, func(a, b *model.Requirement) int { return a.Pos.Line - b.Pos.Line })
+	return requirements
+}
+
+// Decide returns a verdict on each of the requirements of sys. If a limit is reached or ctx ends, the remaining
+// requirements are undecided, and their verdicts give the reason.
+//
+// The only error is model.ErrUnsettled, which means that a dependency cycle of the model has no stable state. The
+// Decision is nil if the solver found that out before any simulation.
+func Decide(
+	ctx context.Context, sys *model.System, requirements []*model.Requirement, opts Options,
+) (*Decision, error) {
+	opts.Simulation.Confidence = cmp.Or(opts.Simulation.Confidence, DefaultConfidence)
+	d := &decider{sys: sys, opts: opts}
+	for _, q := range requirements {
+		canSimulate := q.Survives == nil
+		d.Verdicts = append(d.Verdicts, model.Verdict{Requirement: q, Status: model.Undecided, Open: canSimulate})
+	}
+	unsolved := d.judgeKnown(ctx)
+	outOfWork, err := d.solve(ctx, unsolved, cmp.Or(opts.Solver.Work, answer.Work(sys)))
+	if err != nil {
+		return nil, err
+	}
+	if opts.Effort == Full || opts.Effort == Limited {
+		err = d.simulate(ctx)
+	}
+	if err != nil || opts.Effort != Full {
+		return &d.Decision, err
+	}
+	// Retry only the verdicts for which the solver hit its work limit and that the simulation left undecided.
+	outOfWork = slices.DeleteFunc(outOfWork, func(v *model.Verdict) bool { return v.Status != model.Undecided })
+	if len(outOfWork) > 0 && ctx.Err() == nil {
+		const unlimitedWork = 0
+		_, err = d.solve(ctx, outOfWork, unlimitedWork)
+	}
+	return &d.Decision, err
+}
+
+// A decider holds the state of one call of Decide.
+type decider struct {
+	Decision
+	sys  *model.System
+	opts Options
+}
+
+// targetOf returns the name of the service or system that a verdict is about.
+func (d *decider) targetOf(v *model.Verdict) string {
+	return d.sys.Targets[v.Requirement.Target].Name
+}
+
+// judgeKnown updates d.Verdicts from Options.Known. It returns the verdicts that still need the solver, for one of
+// these reasons:
+//   - The requirement is a `survives` requirement.
+//   - Its target or measure has not been calculated yet.
+//   - The solver calculated the known value for another period.
+func (d *decider) judgeKnown(ctx context.Context) (unsolved []*model.Verdict) {
+	known := d.checkedKnown(ctx)
+	for i := range d.Verdicts {
+		v := &d.Verdicts[i]
+		result := known[d.targetOf(v)]
+		if result == nil || v.Requirement.Survives != nil { // `survives` needs its own search, not a value
+			unsolved = append(unsolved, v)
+			continue
+		}
+		if needsSolver := d.judgeByResult(v, result); needsSolver {
+			unsolved = append(unsolved, v)
+		}
+	}
+	return unsolved
+}
+
+// judgeByResult updates v from a known result for its target. It reports whether v is still undecided and a run of the
+// solver could help.
+func (d *decider) judgeByResult(v *model.Verdict, result *model.Result) (needsSolver bool) {
+	q := v.Requirement
+	value, hasValue := result.Find(q.Measure)
+	if hasValue && d.isForOtherPeriod(value, q) {
+		*v = q.Judge(&model.Result{Target: result.Target}) // a result without values leaves the requirement undecided
+		// If the value had to be simulated, the solver has failed. It would fail for the required period too.
+		return value.Method != model.Simulated
+	}
+	*v = q.Judge(result)
+	if v.Status != model.Undecided || v.Value != nil {
+		return false
+	}
+	// If a calculation of the measure was tried and failed, the result has the reason. Another try would fail too.
+	neverTried := !hasValue && result.AbsenceOf(q.Measure) == nil
+	return neverTried
+}
+
+// isForOtherPeriod reports whether value was calculated for another length of time than q asks for, such as the 5y of
+// `durability(5y)`. It is false for a measure that does not depend on a length of time.
+func (d *decider) isForOtherPeriod(value model.Value, q *model.Requirement) bool {
+	// At is the length of the period. A requirement without one uses the model's mission time.
+	if q.Measure.TakesTime() && value.At != cmp.Or(q.At, d.sys.Mission) {
+		return true
+	}
+	return q.Measure.OfData() && value.At != q.At // For data loss, an At of 0 always means one year.
+}
+
+// checkedKnown returns copies of the results in Options.Known, by target name. It omits a target unless a requirement
+// needs one of its values. The copies have been cross-checked, so a verdict may rely on the bounds that remain in them.
+func (d *decider) checkedKnown(ctx context.Context) map[string]*model.Result {
+	measures := map[string][]model.Measure{} // by target name: the measures that have a requirement
+	for i := range d.Verdicts {
+		if v := &d.Verdicts[i]; v.Requirement.Survives == nil {
+			measures[d.targetOf(v)] = append(measures[d.targetOf(v)], v.Requirement.Measure)
+		}
+	}
+	// Copy the results, because the cross-check changes their values. Also collect the required measures and the
+	// period (At) that they were calculated for, which the cross-check will simulate.
+	var results []model.Result
+	var required analytic.Options
+	for _, r := range d.opts.Known {
+		if measures[r.Target.Name] == nil {
+			continue
+		}
+		r.Values = slices.Clone(r.Values)
+		results = append(results, r)
+		for _, m := range measures[r.Target.Name] {
+			required.Measures = append(required.Measures, m)
+			if v, known := r.Find(m); known && m.TakesTime() {
+				required.At = v.At
+			}
+		}
+	}
+	if err := d.crossCheck(ctx, results, required); err != nil {
+		removeUncheckedBounds(results)
+	}
+	known := map[string]*model.Result{}
+	for _, r := range results {
+		// A known simulated value may have a lower confidence level, so it must clear the threshold by a wider margin.
+		known[r.Target.Name] = answer.WithWideIntervals(r)
+	}
+	return known
+}
+
+// removeUncheckedBounds removes the bounds that a verdict must not rely on without a cross-check: estimated ranges, and
+// bounds that hold only for a simplified model.
+func removeUncheckedBounds(results []model.Result) {
+	for _, r := range results {
+		for i := range r.Values {
+			if v := &r.Values[i]; v.Simplified || v.Estimated {
+				v.Bounded = false
+				v.Estimated = false
+				v.Low, v.High = 0, 0
+				v.Complement = model.Estimate{Value: v.Complement.Value}
+			}
+		}
+	}
+}
+
+// solve decides requirements with the solver, in half of the remaining time. Requirements about the same period are
+// solved together, in at most work steps (0 means no limit). It returns the verdicts for which the steps ran out.
+func (d *decider) solve(ctx context.Context, verdicts []*model.Verdict, work int64) ([]*model.Verdict, error) {
+	solverCtx, cancel := answer.HalfTime(ctx)
+	defer cancel()
+	var measured, outOfWork []*model.Verdict // measured are the verdicts that compare a value with a threshold
+	for _, v := range verdicts {
+		switch {
+		case v.Requirement.Survives != nil:
+			if err := d.solveSurvival(solverCtx, v); err != nil {
+				return nil, err
+			}
+		case !d.opts.SimulateAll:
+			measured = append(measured, v)
+		}
+	}
+	periodOf := func(v *model.Verdict) float64 { return v.Requirement.At }
+	for _, group := range lists.Group(measured, periodOf) {
+		opts := d.solverOptions(group)
+		opts.Work = work
+		results, _, err := answer.Calculate(solverCtx, d.sys, opts)
+		if err == nil {
+			err = d.crossCheck(ctx, results, opts)
+		}
+		if err == nil {
+			outOfWork = append(outOfWork, d.judge(group, results)...)
+			continue
+		}
+		if errors.Is(err, markov.ErrWork) { // the steps ran out
+			outOfWork = append(outOfWork, group...)
+		}
+		if err := d.leaveUndecided(err, group...); err != nil {
+			return nil, err
+		}
+	}
+	return outOfWork, nil
+}
+
+// solveSurvival runs the solver on a `survives` requirement and stores the verdict in v. If the solver fails, v stays
+// undecided and gets the reason. The only error that is returned is model.ErrUnsettled.
+func (d *decider) solveSurvival(ctx context.Context, v *model.Verdict) error {
+	found, err := analytic.Survives(ctx, d.sys, v.Requirement, d.solverOptions(nil))
+	if err != nil {
+		return d.leaveUndecided(err, v)
+	}
+	*v = found
+	return nil
+}
+
+// solverOptions returns solver options with the limits of d. They ask for only the targets and measures that verdicts
+// need. The requirements of verdicts must all be about the same length of time.
+func (d *decider) solverOptions(verdicts []*model.Verdict) analytic.Options {
+	opts := analytic.Options{
+		MaxNodes:  d.opts.Solver.MaxNodes,
+		MaxStates: d.opts.Solver.MaxStates,
+		Work:      d.opts.Solver.Work,
+		Cache:     d.opts.Solver.Cache,
+		Measures:  []model.Measure{}, // nil would mean all
+	}
+	for _, v := range verdicts {
+		q := v.Requirement
+		opts.At = q.At
+		opts.DataPeriod = cmp.Or(opts.DataPeriod, q.DataPeriod()) // the 5y of `durability(5y)`; the first one counts
+		opts.Targets = append(opts.Targets, d.targetOf(v))
+		opts.Measures = append(opts.Measures, q.Measure)
+		if d.opts.RoughValues {
+			opts.Deciding = append(opts.Deciding, q) // the solver may stop once its bounds decide q
+		}
+	}
+	opts.Targets = lists.Unique(opts.Targets)
+	opts.Measures = lists.Unique(opts.Measures)
+	return opts
+}
+
+// crossCheck removes from results the bounds that a verdict must not rely on. It tests them with a short simulation,
+// unless the effort is SolverOnly. solved gives the period of the results and the required measures.
+func (d *decider) crossCheck(ctx context.Context, results []model.Result, solved analytic.Options) error {
+	if d.opts.Effort == SolverOnly {
+		removeUncheckedBounds(results)
+		return nil
+	}
+	return answer.CrossCheck(ctx, d.sys, results, montecarlo.Options{
+		At:       solved.At,
+		Measures: solved.Measures,
+		Seed:     d.opts.Simulation.Seed,
+		Workers:  d.opts.Simulation.Workers,
+	})
+}
+
+// judge updates verdicts from the solver's results, and records the results. It returns the verdicts on the targets
+// that have no result because of a limit.
+func (d *decider) judge(verdicts []*model.Verdict, results []model.Result) (outOfWork []*model.Verdict) {
+	unanswered := answer.Unanswered(results)
+	for i := range results {
+		r := &results[i]
+		for _, v := range verdicts {
+			if d.targetOf(v) != r.Target.Name {
+				continue
+			}
+			if slices.Contains(unanswered, r.Target.Name) {
+				outOfWork = append(outOfWork, v)
+			}
+			// An undecided verdict from the solver must not replace a simulated value from an earlier step.
+			found := v.Requirement.Judge(r)
+			if found.Status != model.Undecided || v.Value == nil {
+				*v = found
+			}
+		}
+		d.record(r)
+	}
+	return outOfWork
+}
+
+// record adds r to d.Results. If the target of r already has a result there, record adds only the missing measures.
+func (d *decider) record(r *model.Result) {
+	i := slices.IndexFunc(d.Results, func(old model.Result) bool { return old.Target.Name == r.Target.Name })
+	if i < 0 {
+		d.Results = append(d.Results, *r)
+		return
+	}
+	old := &d.Results[i]
+	for _, v := range r.Values {
+		if _, known := old.Find(v.Measure); !known {
+			old.Values = append(old.Values, v)
+		}
+	}
+}
+
+// simulate runs one simulation for all undecided requirements that a simulation can decide, and updates their verdicts.
+// It does nothing if there are no such requirements or ctx has ended.
+//
+// If the simulation fails, simulate records the reason in the verdicts. It returns no error except model.ErrUnsettled.
+func (d *decider) simulate(ctx context.Context) error {
+	var open []*model.Verdict
+	var requirements []*model.Requirement
+	for i := range d.Verdicts {
+		if v := &d.Verdicts[i]; v.Open && v.Requirement.Survives == nil { // Open: a simulation may decide it
+			open = append(open, v)
+			requirements = append(requirements, v.Requirement)
+		}
+	}
+	if open == nil || ctx.Err() != nil {
+		return nil
+	}
+	opts := d.opts.Simulation
+	if d.opts.Simulating != nil {
+		opts.Progress = d.opts.Simulating()
+	}
+	simulated, simulation, err := montecarlo.Decide(ctx, d.sys, requirements, opts)
+	if err != nil {
+		return d.leaveUndecided(err, open...)
+	}
+	d.Simulation = simulation
+	// Merge each simulated verdict into the verdict from the earlier steps.
+	for i, found := range simulated {
+		v := open[i]
+		isBlank := v.Value == nil && v.Reason == ""
+		switch {
+		case found.Value != nil || isBlank:
+			*v = found
+		case v.Value != nil: // The simulation has no value. Keep the earlier value, and say why it stays undecided.
+			v.Reason = found.Reason
+		case found.Reason != "": // Neither has a value, so give both reasons.
+			v.Reason += ", and " + found.Reason
+		}
+	}
+	return nil
+}
+
+// leaveUndecided records an error of the solver or the simulator as the reason why requirements are undecided. If the
+// error means that the model is invalid, it returns the error instead.
+func (d *decider) leaveUndecided(err error, verdicts ...*model.Verdict) error {
+	if errors.Is(err, model.ErrUnsettled) {
+		return err
+	}
+	for _, v := range verdicts {
+		v.Reason = failure.Reason(err, d.opts.Timeout)
+	}
+	return nil
+}

@@ -1,0 +1,144 @@
+package live
+
+import (
+	"context"
+	"strings"
+
+	"nines/cmd/internal/analyze/answer"
+	"nines/cmd/internal/output/graph"
+	"nines/model"
+	"nines/model/analytic"
+)
+
+// A Graph is the dependency diagram on the page of `nines watch`. It is already laid out, so the page only draws it.
+type Graph struct {
+	Of     string  `json:"of"` // the service whose downtime determines the colors
+	Width  float64 `json:"width"`
+	Height float64 `json:"height"`
+	Nodes  []Node  `json:"nodes"`
+	Edges  []Edge  `json:"edges"`
+}
+
+// A Node is a box with its texts.
+type Node struct {
+	graph.Box
+	Name   string   `json:"name"`
+	Lines  []string `json:"lines"`
+	Kind   string   `json:"kind"`
+	Share  float64  `json:"share"`  // of the downtime
+	Single bool     `json:"single"` // it is a single point of failure
+}
+
+// An Edge is a line from a service to one of its dependencies.
+type Edge struct {
+	Points   []graph.Point `json:"points"`
+	Relation string        `json:"relation"`
+	Reversed bool          `json:"reversed"`
+}
+
+// The names of the kinds of boxes and lines, as the page's style sheet knows them.
+var (
+	kinds = [...]string{
+		graph.System:   "system",
+		graph.Service:  "service",
+		graph.Part:     "part",
+		graph.Group:    "group",
+		graph.Domain:   "domain",
+		graph.Junction: "junction",
+	}
+	relations = [...]string{
+		graph.Needs:    "needs",
+		graph.SomeOf:   "needs",
+		graph.Fallback: "fallback",
+		graph.Uses:     "uses",
+		graph.Starts:   "uses", // a start dependency is drawn like a soft one, but has a label
+	}
+)
+
+// maxGraphNodes is the size above which a diagram is too crowded to read.
+const maxGraphNodes = 150
+
+// layOut returns the dependency diagram, colored for the shown service. It returns nil if the diagram has more than
+// maxGraphNodes nodes, or cannot be built.
+func (e *evaluation) layOut(ctx context.Context) *Graph {
+	options := e.options
+	options.Targets = []string{e.shown.Target.Name}
+	// The colors show the causes of downtime.
+	const cutSetSize = 1 // the diagram marks only single points of failure
+	explainOptions := analytic.ExplainOptions{Options: options, Order: cutSetSize}
+	explained, err := answer.Outlines(ctx, e.sys, explainOptions, e.results)
+	if err != nil || len(explained) == 0 { // the causes are unknown, so show only the result
+		explained = []model.Explanation{{Result: *e.shown}}
+	}
+	// Label each component with its own steady-state unavailability, unless the explanation is about a mission.
+	missionTime := explained[0].At
+	steadyState := missionTime == 0
+	ownUnavailability := func(part int) (down float64, applies bool) {
+		return analytic.Down(&e.sys.Parts[part]), steadyState
+	}
+	g, err := graph.Depends(&graph.Subject{
+		System:       e.sys,
+		Targets:      e.sys.Targets,
+		Results:      e.results,
+		Explanations: explained,
+		Own:          ownUnavailability,
+	})
+	if err != nil || len(g.Nodes) > maxGraphNodes {
+		return nil
+	}
+	layout, err := g.Place(textWidth)
+	if err != nil {
+		return nil
+	}
+	return newGraph(e.shown.Target.Name, g, layout)
+}
+
+// newGraph converts a graph and its layout for the page. Its colors show the causes of downtime of the given service.
+// Edges without a path are left out.
+func newGraph(service string, g *graph.Graph, layout *graph.Layout) *Graph {
+	out := &Graph{Of: service, Width: layout.Width, Height: layout.Height}
+	for i, n := range g.Nodes {
+		out.Nodes = append(out.Nodes, Node{
+			Box:    layout.Nodes[i],
+			Name:   n.Name,
+			Lines:  append([]string{}, n.Lines...), // never null in JSON
+			Kind:   kinds[n.Kind],
+			Share:  n.Share,
+			Single: n.Single,
+		})
+	}
+	for i, edge := range g.Edges {
+		if layout.Edges[i] != nil {
+			out.Edges = append(out.Edges, Edge{
+				Points:   layout.Edges[i],
+				Relation: relations[edge.Relation],
+				Reversed: layout.Reversed[i],
+			})
+		}
+	}
+	return out
+}
+
+// textWidth estimates the width of a text in Helvetica, erring on the wide side. Measuring it would need a font, which
+// is larger than everything else that the page loads.
+func textWidth(text string, size float64, bold bool) float64 {
+	ems := 0.0 // the width in multiples of the font size
+	for _, r := range text {
+		switch {
+		case strings.ContainsRune("ijl.,:;'|!", r):
+			ems += 0.3
+		case strings.ContainsRune(" ftr()[]-·I/", r):
+			ems += 0.36
+		case strings.ContainsRune("mwMW%@", r):
+			ems += 0.9
+		case r >= 'A' && r <= 'Z':
+			ems += 0.72
+		default:
+			ems += 0.56
+		}
+	}
+	if bold {
+		ems *= 1.06
+	}
+	return size * ems
+}

@@ -1,0 +1,249 @@
+// Package live calculates what the page of `nines watch` shows while a user edits a model: errors and warnings, the
+// summary of one service, the requirements, possible fixes, and the numbers that have a slider.
+//
+// The package is also compiled to WebAssembly for the page that runs without a server, so it uses no fonts or files.
+package live
+
+import (
+	"context"
+	"errors"
+	"slices"
+
+	"nines/cmd/internal/analyze/answer"
+	"nines/cmd/internal/words/summary"
+	"nines/dsl"
+	"nines/model"
+	"nines/model/analytic"
+)
+
+// A Request is the model in the editor and the service that the user wants to see.
+type Request struct {
+	File    string
+	Text    []byte
+	Service string                                    // if the model has no such service, its main service is shown
+	Open    func(from, name string) (dsl.File, error) // reads an included file; see dsl.Options.Open
+
+	// MoreNotes may return further notes about the results. It can be nil.
+	MoreNotes func(*model.System, []model.Result) []model.Diagnostic
+}
+
+// An Answer is what the page shows for one version of the model. If the model has errors, only Diagnostics and Params
+// are set.
+type Answer struct {
+	Diagnostics  []Diagnostic  `json:"diagnostics"` // errors and warnings
+	Services     []Service     `json:"services"`
+	Summary      *Summary      `json:"summary"`
+	Verdicts     string        `json:"verdicts"` // "1 of 2 missed"
+	Requirements []Requirement `json:"requirements"`
+	Fixes        []Fix         `json:"fixes"`
+	Params       []Param       `json:"params"`
+	Graph        *Graph        `json:"graph,omitempty"`
+}
+
+// A Place is a range of the model's text. Lines and columns count from 1, and columns count characters. It is zero for
+// a position in another file.
+type Place struct {
+	Line      int `json:"line"`
+	Column    int `json:"column"`
+	EndLine   int `json:"end_line"`
+	EndColumn int `json:"end_column"`
+}
+
+// A Diagnostic is an error, a warning or a note.
+type Diagnostic struct {
+	Place
+	Severity string `json:"severity"` // "error", "warning" or "note"
+	Code     string `json:"code"`
+	Text     string `json:"text"`
+	Help     string `json:"help"`
+	Edit     *Edit  `json:"edit,omitempty"` // fixes the problem
+}
+
+// An Edit replaces a range of the model's text.
+type Edit struct {
+	Place
+	Text string `json:"text"`
+}
+
+// A Service is an entry in the menu of services and systems.
+type Service struct {
+	Name  string `json:"name"`
+	Label string `json:"label"` // "shop (Browse and buy)"
+}
+
+// Limits that keep the page responsive. The commands allow more.
+const (
+	maxNodes      = 1_000_000   // nodes of a decision diagram
+	maxStates     = 20_000      // states of a Markov chain
+	maxSolverWork = 500_000_000 // steps of the solver
+	maxEvents     = 500_000     // simulated events, where the solver has no result
+)
+
+// An evaluation is the work on one Request.
+type evaluation struct {
+	Request
+	sys               *model.System
+	options           analytic.Options
+	results           []model.Result
+	shown             *model.Result      // the element of results that the summary is about
+	notes             []model.Diagnostic // from loading and solving the model
+	requirementValues []summary.Shown    // the values that appear beside the requirements
+}
+
+// Of evaluates a model quickly enough to follow each keystroke. If more work may give a better summary, such as a time
+// to failure that must be simulated, the summary is marked as pending and Complete finishes it.
+func Of(ctx context.Context, request Request) Answer {
+	return respond(ctx, request, func(e *evaluation, a *Answer) {
+		timesAreFinal := e.solveTimeToFailure(ctx)
+		downtime, _ := e.shown.Find(model.Downtime)
+		var mayFindMoreFixes bool
+		a.Fixes, mayFindMoreFixes = e.quickFixes(ctx)
+		pending := !timesAreFinal || downtime.Method != model.Exact || mayFindMoreFixes
+		a.Requirements, a.Verdicts = e.requirements(ctx)
+		a.Summary = e.summarize(pending)
+		a.Graph = e.layOut(ctx)
+		rankParams(a.Params, e.File, e.shown.Budget) // Budget lists the causes of downtime
+	})
+}
+
+// Complete returns the page's full answer for the model in request: the summary, the verdicts and the fixes, but no
+// graph. Unlike the quick answer of Of, it evaluates the shown service as `nines eval` does, which can take seconds.
+func Complete(ctx context.Context, request Request) Answer {
+	return respond(ctx, request, func(e *evaluation, a *Answer) {
+		e.solveFully(ctx)
+		a.Requirements, a.Verdicts = e.requirements(ctx)
+		e.simulateTimeToFailure(ctx)
+		const nothingPending = false
+		a.Summary = e.summarize(nothingPending)
+		a.Fixes = e.allFixes(ctx)
+	})
+}
+
+// respond loads and solves a model, and returns an answer with its params, services, errors and warnings. If there is a
+// service to show, respond calls fill to complete the answer. Notes are not part of Answer.Diagnostics; fill finds them
+// in evaluation.notes. A failed evaluation or a panic becomes an error on the page.
+func respond(ctx context.Context, request Request, fill func(*evaluation, *Answer)) (a Answer) {
+	source := dsl.Parse(request.File, request.Text)
+	a = Answer{
+		Diagnostics:  []Diagnostic{},
+		Services:     []Service{},
+		Requirements: []Requirement{},
+		Fixes:        []Fix{},
+		Params:       findParams(source, request.Text),
+	}
+	var fault error
+	defer func() {
+		if fault != nil {
+			a.addError("nines hit an internal error: "+fault.Error()+".",
+				"Please report this as a bug in nines, with the model.")
+		}
+	}()
+	defer model.Catch(&fault) // stores a panic in fault, before the function above runs
+
+	e := &evaluation{Request: request}
+	diagnostics, err := e.evaluate(ctx, source)
+	for _, d := range diagnostics {
+		if d.Severity == model.Note {
+			e.notes = append(e.notes, d)
+		} else {
+			a.Diagnostics = append(a.Diagnostics, newDiagnostic(e.File, d))
+		}
+	}
+	if err != nil {
+		a.reportFailure(err)
+		return a
+	}
+	for _, r := range e.results {
+		service := summary.Service{Result: r}
+		a.Services = append(a.Services, Service{Name: r.Target.Name, Label: service.Label()})
+	}
+	if e.shown != nil {
+		fill(e, &a)
+	}
+	return a
+}
+
+// evaluate loads the model, calculates the long-run averages of all its services, and picks the one to show: the
+// requested service, or else the model's main one. If the model has errors, it returns them as diagnostics and leaves
+// e.shown nil.
+func (e *evaluation) evaluate(ctx context.Context, source *dsl.Source) ([]model.Diagnostic, error) {
+	var diagnostics []model.Diagnostic
+	e.sys, diagnostics = source.Load(dsl.Options{Context: ctx, Open: e.Open})
+	if e.sys == nil {
+		return diagnostics, ctx.Err()
+	}
+	e.options = analytic.Options{
+		MaxNodes:  maxNodes,
+		MaxStates: maxStates,
+		Work:      maxSolverWork,
+		Cache:     new(analytic.Cache),
+		LongRun:   true, // only the steady-state measures
+		Budget:    true, // also the causes of downtime
+	}
+	found, err := answer.Evaluate(ctx, e.sys, answer.Options{Options: e.options, Events: maxEvents})
+	if err != nil {
+		return diagnostics, err
+	}
+	e.results = found.Results
+	e.shown = e.resultOf(e.Service)
+	if e.shown == nil {
+		e.shown = e.resultOf(summary.First(e.sys, nil)) // the model's main service
+	}
+	return append(diagnostics, found.Notes...), nil
+}
+
+// resultOf returns the result for a service, or nil if there is none.
+func (e *evaluation) resultOf(name string) *model.Result {
+	i := slices.IndexFunc(e.results, func(r model.Result) bool { return r.Target.Name == name })
+	if i < 0 {
+		return nil
+	}
+	return &e.results[i]
+}
+
+// reportFailure adds an error to a that explains why a valid model could not be evaluated: a timeout, a dependency
+// cycle without a stable state, or err itself. It adds nothing if the request was canceled.
+func (a *Answer) reportFailure(err error) {
+	const useCommand = "Run `nines eval` in a terminal, which has higher limits."
+	switch {
+	case errors.Is(err, context.Canceled): // the page no longer waits for the answer
+	case errors.Is(err, context.DeadlineExceeded):
+		a.addError("This model takes too long to evaluate after every edit.", useCommand)
+	case errors.Is(err, model.ErrUnsettled): // a dependency cycle has no stable state
+		a.addError("The model cannot be evaluated: "+err.Error()+".",
+			"Break the cycle, or remove the rule that lets a service in it do better when a dependency fails.")
+	default:
+		a.addError("The model cannot be evaluated on this page: "+err.Error()+".", useCommand)
+	}
+}
+
+// addError adds an error that has no position in the model.
+func (a *Answer) addError(text, help string) {
+	a.Diagnostics = append(a.Diagnostics, Diagnostic{Severity: model.Error.String(), Text: text, Help: help})
+}
+
+// newDiagnostic converts a diagnostic for the page. If it is about another file, its text starts with its position.
+func newDiagnostic(file string, d model.Diagnostic) Diagnostic {
+	shown := Diagnostic{
+		Place:    placeOf(file, d.Pos),
+		Severity: d.Severity.String(),
+		Code:     d.Code,
+		Text:     d.Summary,
+		Help:     d.Help,
+	}
+	if d.Pos.File != "" && d.Pos.File != file {
+		shown.Text = d.Pos.String() + ": " + d.Summary
+	}
+	if at := placeOf(file, d.Edit.At); at.Line > 0 { // d suggests an edit in this file
+		shown.Edit = &Edit{Place: at, Text: d.Edit.Text}
+	}
+	return shown
+}
+
+// placeOf converts a position for the page. It returns the zero Place if the position is not in file.
+func placeOf(file string, p model.Pos) Place {
+	if p.File != file {
+		return Place{}
+	}
+	return Place{Line: p.Line, Column: p.Column, EndLine: p.EndLine, EndColumn: p.EndColumn}
+}

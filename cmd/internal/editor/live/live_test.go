@@ -1,0 +1,363 @@
+package live
+
+import (
+	"context"
+	"io/fs"
+	"os"
+	"slices"
+	"strings"
+	"testing"
+
+	"nines/cmd/internal/words/quantity"
+	"nines/cmd/internal/words/summary"
+	"nines/dsl"
+	"nines/model"
+)
+
+// request returns a request for a model that can use no other files.
+func request(text string) Request {
+	noFiles := func(string, string) (dsl.File, error) { return dsl.File{}, fs.ErrNotExist }
+	return Request{File: "shop.nines", Text: []byte(text), Open: noFiles}
+}
+
+// answerTo returns the quick answer for a model.
+func answerTo(text string) Answer { return Of(context.Background(), request(text)) }
+
+// example returns the text of a model in the examples folder.
+func example(t testing.TB, name string) string {
+	text, err := os.ReadFile("../../../../examples/" + name + ".nines")
+	if err != nil {
+		t.Fatal(err)
+	}
+	return string(text)
+}
+
+// lineOf returns the text of the summary line with a label.
+func lineOf(s *Summary, label string) string {
+	for _, line := range s.Lines {
+		if line.Label == label {
+			return strings.Join(line.Text, " ")
+		}
+	}
+	return ""
+}
+
+// headline returns the first line of a summary as the page shows it.
+func headline(s *Summary) string { return s.Subject + ": " + s.Answer }
+
+// hasNote reports whether a summary has a note with the given code.
+func hasNote(s *Summary, code string) bool {
+	return slices.ContainsFunc(s.Notes, func(d Diagnostic) bool { return d.Code == code })
+}
+
+// TestAnswer compares the quick answer for a small model with expected texts: the summary lines, the causes of
+// downtime, the best fix, and the status, outcome and line of each of three requirements.
+func TestAnswer(t *testing.T) {
+	a := answerTo(`component web[2] { fails every 30d repair 1h }
+component db "Base"  { fails every 120d repair 25m }
+service shop { needs db, any of web }
+service admin { needs shop }
+require shop.availability >= 99.99%
+require shop survives any web
+require shop.downtime <= 10m/w
+`)
+	if len(a.Diagnostics) > 0 || len(a.Services) != 2 || len(a.Requirements) != 3 || len(a.Fixes) == 0 {
+		t.Fatalf("%+v", a)
+	}
+	s := a.Summary
+	for _, test := range []struct{ got, want string }{
+		{headline(s), "shop: 99.9853 % available, 3.83 nines"},
+		{lineOf(s, "Time to failure"), "118 d 16 h on average (MTTF)"},
+		{lineOf(s, "Downtime"), "1 h 17 m per year"},
+		{s.Legend, "Exact for these inputs."},
+		{s.Causes[0].Name, "db (Base)"},
+		{s.Causes[1].Name, "web x 2"},
+		{a.Fixes[0].Text, "add a second db"},
+		{a.Fixes[0].Saves, "1 h 14 m"},
+		{a.Fixes[0].Assumes, "a 30 s failover"},
+		{a.Verdicts, "1 of 3 missed"},
+	} {
+		if test.got != test.want {
+			t.Errorf("got %q, want %q", test.got, test.want)
+		}
+	}
+	if s.Pending {
+		t.Error("the summary of a small model is pending")
+	}
+	for i, want := range []Requirement{
+		{Status: model.Fail, Outcome: "24 m 29 s per year over the error budget"},
+		{Status: model.Pass, Outcome: "stays up"},
+		{Status: model.Pass, Outcome: "uses 15 % of the error budget"},
+	} {
+		if got := a.Requirements[i]; got.Status != want.Status || got.Outcome != want.Outcome || got.Line != 5+i {
+			t.Errorf("got %+v, want %+v", got, want)
+		}
+	}
+}
+
+// The page opens on the service that has a requirement. The fixes and the diagram follow the service that is shown.
+func TestShownService(t *testing.T) {
+	r := request(`component pod { fails every 20d repair 30s }
+component db  { fails every 120d repair 25m }
+service control { runs 2 of pod x 3 }
+service web     { runs 2 of pod x 3 needs db }
+require web.availability >= 99.9%`)
+	for _, test := range []struct{ chosen, shown, fixed string }{
+		{"", "web", "db"},
+		{"control", "control", "pod"},
+		{"deleted", "web", "db"},
+	} {
+		r.Service = test.chosen
+		a := Of(t.Context(), r)
+		if a.Summary.Service != test.shown || a.Graph.Of != test.shown || !strings.Contains(a.Fixes[0].Text, test.fixed) {
+			t.Errorf("%q: the page shows %s, with the fixes %+v", test.chosen, a.Summary.Service, a.Fixes)
+		}
+	}
+}
+
+// A time to failure that needs a simulation is left out of the quick answer, and Complete adds it.
+func TestSimulatedTimeToFailure(t *testing.T) {
+	r := request(example(t, "office"))
+	r.Service = "teller"
+	quick := Of(t.Context(), r).Summary
+	if !quick.Pending || lineOf(quick, "Time to failure") != "calculating…" || hasNote(quick, "N220") {
+		t.Errorf("quick: %+v", quick)
+	}
+	s := Complete(t.Context(), r).Summary
+	if s.Pending || !strings.Contains(lineOf(s, "Time to failure"), "±") || hasNote(s, "N220") ||
+		!strings.Contains(s.Legend, "± is a 95 % confidence interval") {
+		t.Errorf("complete: %+v", s)
+	}
+}
+
+// The complete summary has the values of `nines eval`, even where the limits of the quick answer give only bounds.
+func TestComplete(t *testing.T) {
+	s := Complete(t.Context(), request(example(t, "webshop"))).Summary
+	if lineOf(s, "Time to failure") != "29 d 12 h on average (MTTF)" || s.Legend != "Exact for these inputs." {
+		t.Errorf("%+v", s)
+	}
+}
+
+// TestUnboundedTimeToFailure checks that the quick summary of the service trackerless in the peer-to-peer example is
+// marked as pending, or not final. The low limits of the quick answer must not make its time to failure look infinite.
+func TestUnboundedTimeToFailure(t *testing.T) {
+	r := request(example(t, "peer-to-peer"))
+	r.Service = "trackerless"
+	if s := Of(t.Context(), r).Summary; !s.Pending {
+		t.Errorf("%+v", s)
+	}
+}
+
+// TestTimeToFailureLine checks on three examples that timeToFailureLine returns the summary line with the label "Time
+// to failure". For a store, it must not return the line with the time to data loss.
+func TestTimeToFailureLine(t *testing.T) {
+	for _, name := range []string{"erasure-coding", "nonrepairable", "webshop"} {
+		e := &evaluation{Request: request(example(t, name))}
+		if _, err := e.evaluate(t.Context(), dsl.Parse(e.File, e.Text)); err != nil {
+			t.Fatal(err)
+		}
+		e.solveTimeToFailure(t.Context())
+		s := summary.Of([]summary.Service{summary.Describe(e.sys, *e.shown)}, summary.Options{})
+		if got := s.Lines[timeToFailureLine(s)].Label; got != "Time to failure" {
+			t.Errorf("%s: got the line %q", name, got)
+		}
+	}
+}
+
+// TestNotes checks that a summary explains a missing value and includes the notes of Request.MoreNotes.
+func TestNotes(t *testing.T) {
+	r := request("component cdn { availability 99.9% }\nservice app { needs cdn }")
+	r.MoreNotes = func(*model.System, []model.Result) []model.Diagnostic {
+		return []model.Diagnostic{
+			{Severity: model.Note, Code: summary.MissingCallsCode},
+			{Severity: model.Note, Code: summary.IndependenceCode}, // no caveat, because app has only three nines
+		}
+	}
+	s := Of(t.Context(), r).Summary
+	if s.Pending || lineOf(s, "Time to failure") != "unknown (see N201)" || !hasNote(s, "N201") ||
+		s.Caveat != "May be optimistic: see N232." {
+		t.Errorf("%+v", s)
+	}
+}
+
+// A plan leads to the SLO, and then to the next nine. Its edits give a model with the downtime that it announces.
+func TestPlan(t *testing.T) {
+	planFor := func(text string) Plan {
+		r := request(text)
+		r.Service = "s"
+		return PlanOf(t.Context(), r)
+	}
+	const text = `currency EUR
+component db { fails every 60d repair 1h costs 400/mo }
+service s { needs db  fails every 1y repair 2h }
+require s.availability >= 99.98%
+`
+	p := planFor(text)
+	if p.Title != "Plan to reach 99.98 %" || len(p.Steps) != 2 || p.Steps[0].Price != "400 EUR more per month" ||
+		p.Steps[1].Price != "engineering work" || p.Steps[1].Leaves > p.Allowed {
+		t.Fatalf("%+v", p)
+	}
+	var edits []model.Edit
+	for _, e := range p.Edits {
+		at := model.Pos{Line: e.Line, Column: e.Column, EndLine: e.EndLine, EndColumn: e.EndColumn}
+		edits = append(edits, model.Edit{At: at, Text: e.Text})
+	}
+	changed := string(dsl.Apply([]byte(text), edits))
+	a := answerTo(changed)
+	outcome := strings.ReplaceAll(p.Outcome, "\u00a0", " ")
+	if !strings.Contains(outcome, "falls to "+lineOf(a.Summary, "Downtime")) || a.Requirements[0].Status != model.Pass {
+		t.Errorf("%s\n%+v", p.Outcome, a.Summary)
+	}
+	if p := planFor(changed); p.Title != "Plan to reach 99.99 %" {
+		t.Errorf("%+v", p)
+	}
+	for _, text := range []string{"service s {", "service other { }", "service s { never fails }", "service s { fails every 1y }"} {
+		if p := planFor(text); p.Title != "" {
+			t.Errorf("%s: %+v", text, p)
+		}
+	}
+}
+
+// TestExtremes checks the summaries of components that are never repaired, nearly always down, or never down.
+func TestExtremes(t *testing.T) {
+	for _, test := range []struct{ component, label, want string }{
+		{"fails every 1y", "Time to failure", "1 y on average (MTTF)"},
+		{"availability 0.01%", "Downtime", "364 d 23 h per year"},
+		{"availability 100%", "Downtime", "0 s per year"},
+		{"fails every 30d repair 1h", "Downtime", "12 h 09 m per year"},
+	} {
+		a := answerTo("component a { " + test.component + " }\nservice s { needs a }")
+		if got := lineOf(a.Summary, test.label); got != test.want {
+			t.Errorf("%s: got %q, want %q", test.component, got, test.want)
+		}
+		if test.component == "availability 100%" && len(a.Fixes)+len(a.Summary.Causes) > 0 {
+			t.Errorf("a service that is never down has fixes or causes: %+v", a)
+		}
+	}
+}
+
+// For a value with bounds the page shows the digits on which they agree, and explains the marks.
+func TestBounds(t *testing.T) {
+	sys, _ := dsl.Load("m", []byte("service s { fails every 1y repair 1h }"), dsl.Options{})
+	for _, test := range []struct {
+		low, high                  float64
+		headline, downtime, legend string
+	}{
+		{6.15e-6, 6.15000001e-6, "s: 99.999385 % available, 5.21 nines", "3 m 14 s per year", "Exact for these inputs."},
+		{6.155e-6, 6.175e-6, "s: ≈ 99.99938 % available, 5.21 nines", "≈ 3.2 min per year", "≈ marks an approximate value."},
+		{0, 1.5e-19, "> 18.82 nines", "< 4.8e-12 s per year", "only one bound is known."},
+	} {
+		v := model.Value{Measure: model.Unavailability, Value: test.high, Low: test.low, High: test.high, Bounded: true, Method: model.Approximate}
+		up := v.Not()
+		up.Measure, up.Value, up.Low, up.High = model.Availability, 1-v.Value, 1-v.High, 1-v.Low
+		up.Complement = model.Estimate{Value: v.Value, Low: v.Low, High: v.High}
+		r := model.Result{Target: sys.Targets[0], Values: []model.Value{up, v, quantity.InNines(up)}}
+		r.Conclude()
+		s := (&evaluation{sys: sys, shown: &r}).summarize(false)
+		if !strings.HasSuffix(headline(s), test.headline) || lineOf(s, "Downtime") != test.downtime || !strings.HasSuffix(s.Legend, test.legend) {
+			t.Errorf("%+v", s)
+		}
+	}
+}
+
+// A model with an error has no results, and the error has its line.
+func TestNoAnswer(t *testing.T) {
+	for _, test := range []struct {
+		text, mentions string
+		line           int
+	}{
+		{"component db { fails every 120d repair 25m }\nservice shop { needs bd }", "`bd`", 2},
+		{"use \"other.nines\" as other", "file does not exist", 1},
+		{"", "", 0},
+	} {
+		a := answerTo(test.text)
+		if a.Summary != nil {
+			t.Errorf("%q has results: %+v", test.text, a.Summary)
+		}
+		if test.line == 0 {
+			continue
+		}
+		if len(a.Diagnostics) == 0 || !strings.Contains(a.Diagnostics[0].Text, test.mentions) || a.Diagnostics[0].Line != test.line {
+			t.Errorf("%q: %+v", test.text, a.Diagnostics)
+		}
+	}
+}
+
+// TestParams checks which numbers get a slider, with their names and positions.
+func TestParams(t *testing.T) {
+	text := `param ünd = 20m (10m to 1h)  # 5 of them
+param sum = 2 * ünd
+component db "Base 3" { fails every 120d repair 25m }  # 7
+component é[2] { availability 99.9% repair ünd }
+service s { runs 1 of db x 2 needs é[1]  deploys 5/w bad 2% detect 1m rollback 1m hits 1% }
+require s.availability >= 99%`
+	want := []Param{
+		{Place: Place{1, 13, 1, 16}, Name: "ünd", Value: "20m", Range: "10m to 1h", Declared: true},
+		{Place: Place{3, 37, 3, 41}, Name: "db: fails every", Value: "120d", Keyword: "fails"},
+		{Place: Place{3, 49, 3, 52}, Name: "db: repair", Value: "25m", Keyword: "repair"},
+		{Place: Place{4, 31, 4, 36}, Name: "é: availability", Value: "99.9%", Keyword: "availability"},
+		{Place: Place{5, 18, 5, 19}, Name: "s: runs", Value: "1", Keyword: "runs"},
+		{Place: Place{5, 28, 5, 29}, Name: "s: number of db", Value: "2", Keyword: "x"},
+	}
+	got := findParams(dsl.Parse("", []byte(text)), []byte(text))
+	if len(got) < len(want) {
+		t.Fatalf("got %d params, want %d", len(got), len(want))
+	}
+	for i := range want {
+		got[i].statement = model.Pos{}
+		if got[i] != want[i] {
+			t.Fatalf("%d: got %+v, want %+v", i, got, want[i])
+		}
+	}
+}
+
+// BenchmarkAnswer times the quick answer for the webshop example.
+func BenchmarkAnswer(b *testing.B) {
+	text := example(b, "webshop")
+	for b.Loop() {
+		answerTo(text)
+	}
+}
+
+// TestSimulated checks the quick answer for a model with too many states for the solver. The summary must show a
+// confidence interval and a note that it is simulated, and the interval must overlap the result of a long simulation.
+func TestSimulated(t *testing.T) {
+	r := request(`domain zone[3] { fails every 3y repair 2h }
+component pg { fails every 120d repair 25m }
+component broker { fails every 90d repair 45m }
+standby db { pg x 2 in zone detect 30s switch 1m }
+standby sessions { pg x 2 in zone detect 10s switch 5s }
+quorum log { broker x 3 in zone elect 5s }
+maintenance power { takes zone every 1w for 8m }
+system orders = series(db, log, sessions)`)
+	if s := Of(t.Context(), r).Summary; !strings.Contains(headline(s), "±") || !hasNote(s, summary.SimulatedCode) {
+		t.Fatalf("%+v", s)
+	}
+	e := &evaluation{Request: r}
+	if _, err := e.evaluate(t.Context(), dsl.Parse(r.File, r.Text)); err != nil {
+		t.Fatal(err)
+	}
+	const low, high = 1.42e-5, 1.44e-5
+	if u, _ := e.shown.Find(model.Unavailability); u.High < low || u.Low > high {
+		t.Errorf("the unavailability is %g to %g, but a long simulation gives 1.433e-5", u.Low, u.High)
+	}
+}
+
+// TestSimulatedDesign checks that a model which the solver cannot answer gets causes at once and fixes after a pause.
+func TestSimulatedDesign(t *testing.T) {
+	const text = `component node { fails every weibull(shape 2, mean 20d) repair lognormal(median 4h, p99 20h) }
+component queue { fails every 30d repair lognormal(median 1h, p99 5h) }
+crew ops x 1 { repairs node, queue }
+service shop {
+  runs 2 of node x 3
+  needs queue tolerates 10m
+}`
+	quick := answerTo(text)
+	if !quick.Summary.Pending || len(quick.Summary.Causes) < 2 {
+		t.Errorf("got the quick summary %+v, want a pending one with causes", quick.Summary)
+	}
+	complete := Complete(context.Background(), request(text))
+	if !hasNote(complete.Summary, summary.SimulatedCode) || len(complete.Summary.Causes) < 2 || len(complete.Fixes) < 2 {
+		t.Errorf("got the summary %+v with the fixes %+v", complete.Summary, complete.Fixes)
+	}
+}

@@ -1,0 +1,132 @@
+package live
+
+import (
+	"context"
+	"fmt"
+	"math"
+	"slices"
+	"strings"
+
+	"nines/cmd/internal/analyze/improve"
+	"nines/cmd/internal/words/quantity"
+	"nines/dsl"
+	"nines/dsl/edit"
+	"nines/model"
+	"nines/model/analytic"
+)
+
+// A Plan lists the changes that together make a service meet its SLO. If the service already meets its SLO, the goal is
+// the next nine. A Plan takes longer to compute than an Answer, so the page asks for it separately. A Plan without a
+// Title is not shown.
+type Plan struct {
+	Title   string  `json:"title"` // "Plan to reach 99.99 %"
+	Outcome string  `json:"outcome"`
+	Allowed float64 `json:"allowed"` // the error budget, as a share of the current downtime
+	Steps   []Step  `json:"steps"`
+	Edits   []Edit  `json:"edits"` // of all steps
+}
+
+// A Step is one change of a Plan.
+type Step struct {
+	Fix
+	Price    string  `json:"price"`    // "420 EUR more per month"; "" if the model has no prices
+	Required bool    `json:"required"` // no mix of the other changes reaches the goal
+	Leaves   float64 `json:"leaves"`   // the downtime that this step leaves behind, as a share of the current downtime
+}
+
+// PlanOf returns the plan for request.Service. The plan is empty if the model has errors or no such service, or if a
+// quick search finds no steps.
+func PlanOf(ctx context.Context, request Request) (shown Plan) {
+	shown.Steps = []Step{}
+	var fault error
+	defer model.Catch(&fault) // ignore a panic: the plan is optional, so the page just leaves it out
+	opts := dsl.Options{Context: ctx, Open: request.Open}
+	sys, _ := dsl.Load(request.File, request.Text, opts)
+	if sys == nil || !slices.ContainsFunc(sys.Targets, func(t model.Target) bool { return t.Name == request.Service }) {
+		return shown
+	}
+	p, err := improve.Find(ctx, sys, request.Service, improve.Options{
+		Options: analytic.Options{MaxNodes: maxNodes, MaxStates: maxStates, Cache: new(analytic.Cache)},
+		Text:    edit.New(request.File, request.Text, opts),
+		Next:    true, // aim for the missed SLO, or else for the next nine
+		Quick:   true,
+	})
+	if err != nil || len(p.Steps) == 0 {
+		return shown
+	}
+	return newPlan(request.File, p)
+}
+
+// newPlan converts a plan for the page. file is the name of the model that is being edited.
+func newPlan(file string, p *model.Plan) Plan {
+	// p.Allowed is the highest unavailability that meets the goal, and p.Before is the current unavailability.
+	goal := model.ProbOf(p.Allowed).Not()
+	shown := Plan{
+		Title:   "Plan to reach " + quantity.ShortShare(goal),
+		Outcome: planOutcome(p),
+		Allowed: p.Allowed / p.Before.Value,
+		Edits:   editsIn(file, p.Edits()),
+	}
+	for _, s := range p.Steps {
+		step := Step{
+			Fix:      newFix(file, s.Improvement, p.Before),
+			Required: s.Needed,
+			Leaves:   s.Unavailability / p.Before.Value,
+		}
+		if p.Priced {
+			step.Price = priceText(p, s)
+		}
+		shown.Steps = append(shown.Steps, step)
+	}
+	return shown
+}
+
+// priceText returns the price of a step for the page: its monthly cost or, if it has none, the reason.
+func priceText(p *model.Plan, s model.Step) string {
+	switch {
+	case !math.IsNaN(s.Cost): // NaN means that the change has no price
+		return monthlyCostText(p, s.Cost)
+	case s.Change.Adds(): // it adds components, which would cost something
+		return "price unknown"
+	}
+	return "engineering work"
+}
+
+// planOutcome describes the result of a plan in words: the yearly downtime, the error budget, and any change in monthly
+// cost. If the plan breaks requirements, the text names the first. Otherwise, it warns if the plan misses its goal.
+func planOutcome(p *model.Plan) string {
+	changes := fmt.Sprintf("these %d changes", len(p.Steps))
+	if len(p.Steps) == 1 {
+		changes = "this change"
+	}
+	year := p.Target.Year()
+	downtime := derivedTime(p.After.Value*year, p.After) // marked as approximate if p.After is
+	errorBudget := quantity.ProseDuration(p.Allowed * year)
+	text := fmt.Sprintf("With %s, downtime falls to %s per year. The error budget is %s.",
+		changes, withNoBreakSpaces(downtime), withNoBreakSpaces(errorBudget))
+	if p.Priced && p.Cost != 0 {
+		text += " The system then costs " + monthlyCostText(p, p.Cost) + " to run."
+	}
+	switch {
+	case p.Breaks != nil: // the requirements that are met now, but not after the plan
+		return text + " However, `" + p.Breaks[0] + "` is then missed."
+	case !p.Reached:
+		return "None of the plans tried reaches this goal. " + text
+	}
+	return text
+}
+
+// withNoBreakSpaces keeps a value such as "45 m 21 s" on one line.
+func withNoBreakSpaces(value string) string { return strings.ReplaceAll(value, " ", "\u00a0") }
+
+// monthlyCostText writes a change in cost, as in "420 EUR more per month".
+func monthlyCostText(p *model.Plan, cost float64) string {
+	amount := quantity.Money(math.Abs(cost))
+	if currency := p.Target.Money.Currency; currency != "" {
+		amount += " " + currency
+	}
+	if cost < 0 {
+		return amount + " less per month"
+	}
+	return amount + " more per month"
+}

@@ -1,0 +1,152 @@
+package live
+
+import (
+	"context"
+	"fmt"
+	"strings"
+
+	"nines/cmd/internal/analyze/verdict"
+	"nines/cmd/internal/words/quantity"
+	"nines/cmd/internal/words/summary"
+	"nines/model"
+)
+
+// A Requirement is a requirement of the model with its verdict.
+type Requirement struct {
+	Place
+	Text    string       `json:"text"` // "shop.availability >= 99.9%"
+	Status  model.Status `json:"status"`
+	Outcome string       `json:"outcome"` // "uses 53 % of the error budget"
+}
+
+// requirements decides all requirements of the model with little effort. count sums up the verdicts, as in
+// "1 of 2 missed".
+func (e *evaluation) requirements(ctx context.Context) (list []Requirement, count string) {
+	list = []Requirement{}
+	verdicts := e.decide(ctx)
+	for _, v := range verdicts {
+		q := v.Requirement
+		list = append(list, Requirement{
+			Place:   placeOf(e.File, q.Pos),
+			Text:    strings.TrimPrefix(q.Text, "require "),
+			Status:  v.Status,
+			Outcome: e.outcome(q, v),
+		})
+	}
+	return list, countVerdicts(verdicts)
+}
+
+// decide returns the verdict on each requirement. The solver runs again only for requirements that e.results do not
+// cover. After an error, all requirements are undecided.
+func (e *evaluation) decide(ctx context.Context) []model.Verdict {
+	var requirements []*model.Requirement
+	for i := range e.sys.Requirements {
+		requirements = append(requirements, &e.sys.Requirements[i])
+	}
+	decision, err := verdict.Decide(ctx, e.sys, requirements, verdict.Options{
+		Effort: verdict.Quick,
+		Known:  e.results,
+		Solver: e.options,
+	})
+	if err == nil {
+		return decision.Verdicts
+	}
+	var verdicts []model.Verdict
+	for _, q := range requirements {
+		verdicts = append(verdicts, model.Verdict{Requirement: q, Status: model.Undecided, Reason: err.Error()})
+	}
+	return verdicts
+}
+
+// outcome says in a few words how a requirement came out, such as "stays up" or "uses 53 % of the error budget".
+// If a finite value decided the requirement, outcome also adds that value to e.requirementValues, so that the page's
+// legend can explain its marks.
+func (e *evaluation) outcome(q *model.Requirement, v model.Verdict) string {
+	switch {
+	case v.Status == model.Undecided && v.Open: // Open means that a simulation may decide it.
+		return "needs simulation (run `nines check`)"
+	case v.Status == model.Undecided:
+		return "undecided: " + v.Reason
+	case q.Survives != nil: // a `survives` requirement, which has no numeric value
+		return survivalOutcome(v)
+	case v.Value == nil || !quantity.Finite(v.Value.Value): // such as an infinite time to failure
+		return "never goes down"
+	}
+	target := e.sys.Targets[q.Target]
+	value := *v.Value
+	if value.Method == model.Simulated {
+		// To be cautious, a verdict may treat a confidence interval as a mere error estimate, and set Estimated.
+		// Undo that, so that the page shows the value like any other simulated value.
+		value.Estimated = false
+	}
+	e.requirementValues = append(e.requirementValues, summary.Shown{Service: target.Name, Value: value})
+	if budget := e.errorBudget(q); budget != "" {
+		return budget
+	}
+	switch {
+	case value.Measure == model.Met: // the share of time windows that meet the threshold
+		return "met in " + quantity.InProse(value) + " of the windows"
+	case value.Measure.Unit() == "s/y": // seconds per year
+		return quantity.InProse(value) + " per year"
+	}
+	return quantity.InProse(value)
+}
+
+// errorBudget compares the downtime with what a requirement allows. It returns "" unless the requirement limits the
+// average availability or downtime, and the downtime is known.
+func (e *evaluation) errorBudget(q *model.Requirement) string {
+	target := e.sys.Targets[q.Target]
+	r := e.resultOf(target.Name)
+	isAboutWindows := q.Confidence.P > 0 // as in `in 30d with 95%`
+	if r == nil || isAboutWindows {
+		return ""
+	}
+	threshold := q.Bound.P // in the unit of the measure, such as seconds for a downtime
+	if q.Measure == model.Downtime {
+		threshold *= model.Year / q.Window // from seconds per window to seconds per year
+	}
+	allowed, isSLO := summary.AllowedDowntime(q.Measure, q.AtLeast, threshold, target.Year())
+	downtime, known := r.Find(model.Downtime)
+	if !isSLO || !known {
+		return ""
+	}
+	return summary.ErrorBudget(downtime, allowed)
+}
+
+// survivalOutcome describes the verdict on a `survives` requirement: "stays up" if it is met, and otherwise
+// "goes down", with the first set of components whose loss takes the service down, if one is known.
+func survivalOutcome(v model.Verdict) string {
+	switch {
+	case v.Status == model.Pass:
+		return "stays up"
+	case len(v.Broken) > 0 && len(v.Broken[0]) > 0: // Broken lists sets of components whose loss takes it down
+		return "goes down without " + model.JoinNames(v.Broken[0])
+	}
+	return "goes down"
+}
+
+// countVerdicts sums up verdicts as "1 of 3 missed" or, if none is missed, as "2 of 3 met". It appends the numbers of
+// requirements that need a simulation and that are otherwise undecided, unless they are 0.
+func countVerdicts(verdicts []model.Verdict) string {
+	counts := map[model.Status]int{}
+	open := 0 // undecided requirements that a simulation may decide
+	for _, v := range verdicts {
+		counts[v.Status]++
+		if v.Status == model.Undecided && v.Open {
+			open++
+		}
+	}
+	text := fmt.Sprintf("%d of %d met", counts[model.Pass], len(verdicts))
+	if missed := counts[model.Fail]; missed > 0 {
+		text = fmt.Sprintf("%d of %d missed", missed, len(verdicts))
+	}
+	if open == 1 {
+		text += ", 1 needs simulation"
+	} else if open > 1 {
+		text += fmt.Sprintf(", %d need simulation", open)
+	}
+	if undecided := counts[model.Undecided] - open; undecided > 0 {
+		text += fmt.Sprintf(", %d undecided", undecided)
+	}
+	return text
+}

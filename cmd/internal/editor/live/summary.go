@@ -1,0 +1,208 @@
+package live
+
+import (
+	"fmt"
+	"slices"
+	"strings"
+
+	"nines/cmd/internal/words/quantity"
+	"nines/cmd/internal/words/summary"
+	"nines/model"
+)
+
+// A Summary has the results for one service, in the words of `nines eval`.
+type Summary struct {
+	Service string       `json:"service"`
+	Subject string       `json:"subject"` // "shop (Browse and buy)"
+	Answer  string       `json:"answer"`  // "99.9470 % available, 3.28 nines"
+	Caveat  string       `json:"caveat"`  // "May be optimistic: see N217."
+	Lines   []Line       `json:"lines"`
+	Legend  string       `json:"legend"` // says how exact the values are, and what their marks mean
+	Causes  []Cause      `json:"causes"`
+	Notes   []Diagnostic `json:"notes"`   // the most important first
+	Pending bool         `json:"pending"` // Complete may have more to say
+}
+
+// A Line is one fact below the headline.
+type Line struct {
+	Label       string   `json:"label"` // "Time to failure"
+	Text        []string `json:"text"`  // phrases; a line should break only between them
+	Definitions []string `json:"definitions,omitempty"`
+	Pending     bool     `json:"pending,omitempty"` // Text is a placeholder
+}
+
+// A Cause is one row in the list of the causes of downtime.
+type Cause struct {
+	Name     string  `json:"name"`     // "api (bad deploys)"
+	Downtime string  `json:"downtime"` // per year; "" if it is known too roughly
+	Percent  string  `json:"percent"`
+	Share    float64 `json:"share"`
+}
+
+// summarize returns the summary of e.shown, the service that the page of `nines watch` shows. pending says that a
+// slower evaluation will follow. In that case, a time to failure that may still be found is shown as "calculating…".
+func (e *evaluation) summarize(pending bool) *Summary {
+	service := summary.Describe(e.sys, *e.shown)
+	text := summary.Of([]summary.Service{service}, summary.Options{Timed: e.hasMission()})
+	s := &Summary{
+		Service: service.Target.Name,
+		Subject: text.Subject,
+		Answer:  text.Answer,
+		Causes:  []Cause{},
+		Notes:   []Diagnostic{},
+		Pending: pending,
+	}
+	for _, line := range text.Lines {
+		s.Lines = append(s.Lines, Line{Label: line.Label, Text: line.Text, Definitions: line.Definitions})
+	}
+
+	// Each of these measures gets a note that explains why it is missing, if the result lacks it. The causes of
+	// downtime are always included, because the page always has a place for them.
+	toExplain := []model.Measure{model.CausesOfDowntime}
+	for _, v := range text.Missing {
+		if pending && v.Measure == model.MTTF && mayBeSimulated(e.shown, v.Measure) {
+			line := &s.Lines[timeToFailureLine(text)]
+			line.Text = []string{"calculating…"}
+			line.Pending = true
+			continue
+		}
+		toExplain = append(toExplain, v.Measure)
+	}
+	if text.Measure == model.Availability { // the measure in the headline
+		s.Causes = causeRows(e.shown)
+	}
+
+	values := slices.Concat(text.Shown, e.requirementValues)
+	s.Legend = legend(values)
+	notes := e.notesAbout(values, toExplain)
+	for _, note := range notes {
+		s.Notes = append(s.Notes, newDiagnostic(e.File, note))
+	}
+	if codes := text.Caveats(notes); len(codes) > 0 { // the codes of the notes that make the result look too good
+		s.Caveat = "May be optimistic: see " + strings.Join(codes, ", ") + "."
+	}
+	return s
+}
+
+// mayBeSimulated reports whether a simulation may still find a measure that r lacks. That is so if the solver gave no
+// reason for the missing value, or left the question open.
+func mayBeSimulated(r *model.Result, m model.Measure) bool {
+	reason := r.AbsenceOf(m)
+	return reason == nil || reason.Open
+}
+
+// timeToFailureLine returns the index of the time to failure in s.Lines, which must have one. The index is 1 in a
+// summary about durability, where the time to data loss comes first, and otherwise 0.
+func timeToFailureLine(s summary.Summary) int {
+	if s.Measure == model.Durability { // the time to data loss comes first
+		return 1
+	}
+	return 0
+}
+
+// causeRows returns the main causes of a service's downtime, followed by a row for all others if there are any. The
+// list is empty if the downtime is zero or unknown.
+func causeRows(r *model.Result) []Cause {
+	list := []Cause{}
+	total, _ := r.Find(model.Downtime)
+	if !(total.Value > 0) { // unlike <= 0, this also holds for NaN
+		return list
+	}
+	add := func(name string, c summary.Cause) {
+		downtime, percent := c.Amounts(total)
+		list = append(list, Cause{Name: name, Downtime: downtime, Percent: percent, Share: c.Share})
+	}
+	rows, rest := summary.MainCauses(r.Budget, summary.MaxCauses) // Budget lists all causes of downtime
+	for _, c := range rows {
+		add(c.TitledLabel(), c)
+	}
+	if len(rest.Entries) > 0 {
+		add("other", rest)
+	}
+	return list
+}
+
+// legend says how exact some values are. It begins with "Exact for these inputs" if any value is exact, and then
+// explains the marks for approximate, simulated and bounded values, each only if it appears.
+func legend(values []summary.Shown) string {
+	var hasExact, hasApproximate, hasBound, hasSimulated bool
+	var confidence float64 // of the simulated values
+	for _, v := range values {
+		switch form := quantity.FormOf(v.Value); {
+		case form == quantity.Plain:
+			hasExact = true
+		case form.IsApproximate():
+			hasApproximate = true
+		case form.IsBound():
+			hasBound = true
+		case form == quantity.Simulated:
+			hasSimulated = true
+			confidence = v.Confidence
+		}
+	}
+
+	var sentences []string
+	if hasExact && (hasApproximate || hasSimulated || hasBound) {
+		sentences = append(sentences, "Exact for these inputs, except where marked.")
+	} else if hasExact {
+		sentences = append(sentences, "Exact for these inputs.")
+	}
+	if hasApproximate {
+		sentences = append(sentences, quantity.ApproxSign+" marks an approximate value.")
+	}
+	if hasSimulated {
+		sentences = append(sentences,
+			fmt.Sprintf("%s is a %.0f %% confidence interval (simulated).", quantity.SimulatedSign, 100*confidence))
+	}
+	if hasBound {
+		sentences = append(sentences, "< and > mark a value of which only one bound is known.")
+	}
+	return strings.Join(sentences, " ")
+}
+
+// generalNotes returns those notes from loading and solving the model that apply to a summary with the given values.
+func (e *evaluation) generalNotes(values []summary.Shown) []model.Diagnostic {
+	var notes []model.Diagnostic
+	showsSimulated := slices.ContainsFunc(values, func(v summary.Shown) bool { return v.Method == model.Simulated })
+	for _, note := range e.notes {
+		if model.IsAbsenceCode(note.Code) {
+			continue // It covers the missing values of all services. notesAbout adds one for the shown service alone.
+		}
+		if note.Code == summary.SimulatedCode {
+			if !showsSimulated {
+				continue
+			}
+			note.Help = "For narrower intervals, run `nines eval` in a terminal."
+		}
+		notes = append(notes, note)
+	}
+	return notes
+}
+
+// notesAbout returns the notes for the summary, the most important first. They are:
+//
+//   - the notes from loading and solving the model, and those from e.MoreNotes
+//   - notes that explain the values that are shown and the measures that are missing
+//   - a note that the page ignores the ranges of uncertain params, if the model has any
+func (e *evaluation) notesAbout(values []summary.Shown, missing []model.Measure) []model.Diagnostic {
+	notes := e.generalNotes(values)
+	shown := []model.Result{*e.shown}
+	if e.MoreNotes != nil {
+		notes = append(notes, e.MoreNotes(e.sys, shown)...)
+	}
+	if summary.UncertainParams(e.sys) > 0 {
+		notes = append(notes, model.Diagnostic{
+			Severity: model.Note,
+			Code:     "N224",
+			Summary: "The likely range of the result is not shown: " +
+				"some params have ranges, and this page does not sample them.",
+			Help: "Run `nines eval --ranges` to calculate it.",
+		})
+	}
+	isMissing := func(_ string, m model.Measure) bool { return slices.Contains(missing, m) }
+	notes = summary.Ranked(slices.Concat(notes, summary.AbsenceNotes(shown, isMissing), summary.ValueNotes(values)))
+	for i := range notes {
+		notes[i] = summary.WithHint(notes[i])
+	}
+	return notes
+}

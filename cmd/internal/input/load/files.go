@@ -1,0 +1,257 @@
+// Package load reads input files and compiles them into models.
+//
+// Files reads each file once, from the disk, from standard input or from a git revision. It unpacks and decodes the
+// file, and keeps the text so that diagnostics can quote it. Files.Open chooses a Format by the extension or content
+// and returns a Model. The package writes no files and prints nothing.
+package load
+
+import (
+	"bufio"
+	"bytes"
+	"compress/gzip"
+	"errors"
+	"fmt"
+	"io"
+	"io/fs"
+	"os"
+	"path/filepath"
+	"regexp"
+	"slices"
+	"strings"
+
+	"nines/cmd/internal/words/failure"
+	"nines/cmd/internal/words/lists"
+	"nines/dsl"
+	"nines/model"
+	"nines/model/encoding/textfile"
+	"nines/model/encoding/topology"
+)
+
+const (
+	Extension = ".nines" // of model files
+	Stdin     = "-"      // the file name that means standard input
+)
+
+// MaxFileSize is the size in bytes of the largest file that is read into memory.
+const MaxFileSize = 64 << 20
+
+// Files is the set of files that one operation has read. Several goroutines may use it at once only if every file that
+// they need has been read and parsed before.
+type Files struct {
+	Texts       map[string][]byte // the decoded text of each file, in UTF-8 and with \n as the line ending
+	LineEndings map[string]string // the original line ending of each file, if it is not \n
+	Gzipped     map[string]bool   // whether a file was compressed
+
+	stdin          io.Reader
+	parsed         map[string]*dsl.Source
+	importNotes    map[string][]model.Diagnostic // by file: notes about facts that `nines import` could not find
+	revisions      map[string]string             // the git revision of each file that is named REVISION:FILE
+	allowedFolders map[string]string             // for each included model, the folder that it may include from
+}
+
+// NewFiles returns an empty set of files, which reads the input files of one operation and caches their texts. The
+// file named "-" is read from stdin. If stdin is nil, that name has no special meaning.
+func NewFiles(stdin io.Reader) *Files {
+	return &Files{
+		Texts:          map[string][]byte{},
+		LineEndings:    map[string]string{},
+		Gzipped:        map[string]bool{},
+		stdin:          stdin,
+		parsed:         map[string]*dsl.Source{},
+		importNotes:    map[string][]model.Diagnostic{},
+		revisions:      map[string]string{},
+		allowedFolders: map[string]string{},
+	}
+}
+
+// Read returns the decoded text of a file. Only the first call for a file reads it. That call returns an error if the
+// file cannot be read, is larger than MaxFileSize, or has an unresolved merge conflict.
+func (f *Files) Read(file string) ([]byte, error) {
+	if text, known := f.Texts[file]; known {
+		return text, nil
+	}
+	in, closeFile, err := f.openUnzipped(file)
+	defer closeFile()
+	if err != nil {
+		return nil, Unreadable(file, err)
+	}
+	data, err := readLimited(file, in)
+	if err != nil {
+		return nil, err
+	}
+	return f.Add(file, data)
+}
+
+// ReadTable is like Read for a CSV file, which a spreadsheet may have saved in a Windows encoding.
+func (f *Files) ReadTable(file string) ([]byte, error) {
+	text, err := f.Read(file)
+	if err != nil {
+		return nil, err
+	}
+	text = textfile.FromWindows(text)
+	f.Texts[file] = text
+	return text, nil
+}
+
+// Stream opens a file of any length for an importer. It returns a JSON file of more than 8 MiB as a stream. It reads
+// any other file whole, up to MaxFileSize, and records it as Add does. The caller must call closeFile, even after an
+// error.
+func (f *Files) Stream(file string) (opened topology.File, closeFile func(), err error) {
+	const longFile = 8 << 20 // bytes
+	in, closeFile, err := f.openUnzipped(file)
+	if err != nil {
+		return opened, closeFile, Unreadable(file, err)
+	}
+	head, err := io.ReadAll(io.LimitReader(in, longFile+1))
+	if err != nil {
+		return opened, closeFile, Unreadable(file, err)
+	}
+	opened.Name = file
+	// Skip a byte order mark and white space.
+	content := bytes.TrimLeft(bytes.TrimPrefix(head, []byte("\ufeff")), " \t\r\n")
+	isJSON := bytes.HasPrefix(content, []byte("[")) || bytes.HasPrefix(content, []byte("{"))
+	if len(head) > longFile && isJSON {
+		opened.Stream = io.MultiReader(bytes.NewReader(content), in)
+		return opened, closeFile, nil
+	}
+	data, err := readLimited(file, io.MultiReader(bytes.NewReader(head), in))
+	if err == nil {
+		opened.Data, err = f.Add(file, data)
+	}
+	return opened, closeFile, err
+}
+
+// gzipMagic is the start of every gzip file.
+const gzipMagic = "\x1f\x8b\x08"
+
+// openUnzipped opens a file or standard input, and decompresses it if it is gzipped. closeFile is never nil.
+func (f *Files) openUnzipped(file string) (in io.Reader, closeFile func(), err error) {
+	in = f.stdin
+	closeFile = func() {}
+	if isStdin := file == Stdin && f.stdin != nil; !isStdin {
+		opened, err := os.Open(file)
+		if err != nil {
+			return nil, closeFile, err
+		}
+		in = opened
+		closeFile = func() { opened.Close() }
+	}
+	buffered := bufio.NewReader(in)
+	if start, _ := buffered.Peek(len(gzipMagic)); string(start) != gzipMagic {
+		return buffered, closeFile, nil
+	}
+	f.Gzipped[file] = true
+	in, err = gzip.NewReader(buffered)
+	return in, closeFile, err
+}
+
+// conflictMarkers matches the three lines that git leaves in a file after a merge conflict, with any text between them.
+var conflictMarkers = regexp.MustCompile(`(?ms)^<<<<<<< .*^=======$.*^>>>>>>> `)
+
+// Add decodes data as the content of a file, records it, and returns the text. A text with an unresolved merge conflict
+// is an error, but it is recorded too.
+func (f *Files) Add(file string, data []byte) ([]byte, error) {
+	text, lineEnding := textfile.Read(data)
+	if ExtensionOf(file) == Extension {
+		text = textfile.Dashes(text) // replaces typographic dashes
+	}
+	f.Texts[file] = text
+	f.LineEndings[file] = lineEnding
+	if i := bytes.Index(text, []byte("<<<<<<< ")); i >= 0 && conflictMarkers.Match(text) {
+		line := bytes.Count(text[:i], []byte("\n")) + 1
+		return nil, failure.Invalid("Keep the version you want, and delete the <<<<<<<, ======= and >>>>>>> lines.",
+			"%s has an unresolved merge conflict on line %d.", file, line)
+	}
+	return text, nil
+}
+
+// readLimited reads all of in, unless it is larger than MaxFileSize. file is its name for errors.
+func readLimited(file string, in io.Reader) ([]byte, error) {
+	data, err := io.ReadAll(io.LimitReader(in, MaxFileSize+1))
+	switch {
+	case err != nil:
+		return nil, Unreadable(file, err)
+	case len(data) > MaxFileSize:
+		return nil, failure.Invalid("", "%s is too large to read. The limit is %d MiB.", file, MaxFileSize>>20)
+	}
+	return data, nil
+}
+
+// Unreadable returns the error for a file that cannot be read. If the file does not exist, the hint suggests a model
+// with a similar name in the same folder. If there is none, the hint for a .nines file suggests `nines init`.
+func Unreadable(file string, err error) error {
+	err = failure.WithoutPath(err)
+	hint := ""
+	if errors.Is(err, fs.ErrNotExist) {
+		if ExtensionOf(file) == Extension {
+			hint = fmt.Sprintf("Check the path, or create the model with `nines init %s`.", file)
+		}
+		// If a model has a similar name, the suggestion of that name replaces the hint.
+		hint = failure.NearestOr(hint, filepath.Clean(file), modelsIn(filepath.Dir(file)))
+	}
+	return failure.Invalid(hint, "Cannot read %s: %w.", file, err)
+}
+
+// modelsIn returns the paths of the files in a folder that Open can read, judging by their extensions.
+func modelsIn(folder string) []string {
+	var files []string
+	for _, extension := range Extensions() {
+		found, _ := filepath.Glob(filepath.Join(folder, "*"+extension))
+		files = append(files, found...)
+	}
+	return files
+}
+
+// Find expands glob patterns and folders into a list of files without duplicates. From a folder and its subfolders it
+// takes the files with one of the extensions, sorted by name. It skips hidden subfolders. It returns an error if a
+// pattern matches nothing, or if a folder cannot be read.
+func Find(patterns []string, extensions ...string) ([]string, error) {
+	var files []string
+	for _, pattern := range patterns {
+		if pattern == Stdin {
+			files = append(files, pattern)
+			continue
+		}
+		roots, _ := filepath.Glob(pattern)
+		if roots == nil { // Treat the pattern as a plain name. If no such file exists, filesBelow reports that.
+			roots = []string{pattern}
+		}
+		for _, root := range roots {
+			found, err := filesBelow(root, extensions)
+			if err != nil {
+				return nil, err
+			}
+			files = append(files, found...)
+		}
+	}
+	return lists.UniqueBy(files, filepath.Clean), nil
+}
+
+// filesBelow returns root if it is a file, and otherwise the files below it that have one of the extensions. It skips
+// hidden subfolders and special files such as pipes, and stops with an error at a path that it cannot read.
+func filesBelow(root string, extensions []string) ([]string, error) {
+	var files []string
+	err := filepath.WalkDir(root, func(name string, entry fs.DirEntry, err error) error {
+		if err != nil {
+			return Unreadable(name, err)
+		}
+		if entry.IsDir() {
+			if name != root && strings.HasPrefix(entry.Name(), ".") {
+				return fs.SkipDir
+			}
+			return nil
+		}
+		hasExtension := slices.Contains(extensions, strings.ToLower(filepath.Ext(name)))
+		if name == root || (hasExtension && !isSpecialFile(name)) {
+			files = append(files, name)
+		}
+		return nil
+	})
+	return files, err
+}
+
+// isSpecialFile reports whether a file exists and is not regular. Reading such a file, a pipe for example, may block.
+func isSpecialFile(name string) bool {
+	info, err := os.Stat(name)
+	return err == nil && !info.Mode().IsRegular()
+}

@@ -1,0 +1,199 @@
+package terraform
+
+import (
+	"strings"
+
+	"nines/cmd/internal/input/tfconfig"
+)
+
+// azureZones is the number of zones in a region of Azure that has any.
+const azureZones = 3
+
+// azure returns the tables that tell the importer how to model each Terraform resource type of Microsoft Azure, and
+// which arguments link resources. A string in them may list several resource types or argument paths, separated by
+// spaces. See types.go for the meaning of each column.
+func azure() *provider {
+	const appSettings = "app_settings connection_string storage_account"
+	return &provider{
+		kinds: map[string]kind{
+			"azurerm_linux_web_app azurerm_windows_web_app azurerm_app_service": {
+				role: workload, noun: "app", instance: "worker", settings: appSettings,
+				hostTemplates: "{name}.azurewebsites.net", read: readWebApp,
+			},
+			"azurerm_container_app": {
+				role: workload, noun: "app", instance: "task", settings: "template.container.env secret",
+				read: readContainerApp,
+			},
+			"azurerm_linux_virtual_machine_scale_set azurerm_windows_virtual_machine_scale_set": {
+				role: workload, noun: "app", instance: "vm", settings: "custom_data user_data", read: readScaleSet,
+			},
+			"azurerm_linux_function_app azurerm_windows_function_app azurerm_function_app": {
+				role: function, title: "Azure Functions", noun: "function", figure: "azure.functions",
+				settings: appSettings, hostTemplates: "{name}.azurewebsites.net",
+			},
+			"azurerm_kubernetes_cluster": {role: cluster, title: "AKS", noun: "aks", read: readAKS},
+
+			"azurerm_postgresql_flexible_server": {
+				role: store, title: "PostgreSQL", noun: "db", figure: "azure.postgres.failover",
+				hostTemplates: "{name}.postgres.database.azure.com", read: readFlexibleServer,
+			},
+			"azurerm_mysql_flexible_server": {
+				role: store, title: "MySQL", noun: "db", figure: "azure.mysql.failover",
+				hostTemplates: "{name}.mysql.database.azure.com", read: readFlexibleServer,
+			},
+			"azurerm_redis_cache": {
+				role: store, title: "Redis", noun: "redis", figure: "azure.redis.failover",
+				hostTemplates: "{name}.redis.cache.windows.net", read: readAzureRedis,
+			},
+
+			"azurerm_mssql_database": {
+				role: hosted, title: "SQL Database", noun: "db", figure: "azure.sql",
+				read: figureIf("zone_redundant", "azure.sql.zone"),
+			},
+			"azurerm_cosmosdb_account": {
+				role: hosted, title: "Cosmos DB", noun: "db", figure: "azure.cosmos",
+				hostTemplates: "{name}.documents.azure.com {name}.*.cosmos.azure.com",
+				read:          figureIf("multiple_write_locations_enabled", "azure.cosmos.multi-write"),
+			},
+			"azurerm_key_vault": {
+				role: hosted, title: "Key Vault", noun: "vault", figure: "azure.key-vault",
+				hostTemplates: "{name}.vault.azure.net",
+			},
+			"azurerm_servicebus_namespace": {
+				role: hosted, title: "Service Bus", noun: "bus", figure: "azure.service-bus",
+				hostTemplates: "{name}.servicebus.windows.net",
+			},
+			"azurerm_storage_account": {
+				role: hosted, title: "Azure Storage", noun: "storage", figure: "azure.storage",
+				hostTemplates: "{name}.*.core.windows.net",
+			},
+
+			"azurerm_cdn_frontdoor_profile": {role: gateway, title: "Front Door", noun: "edge", figure: "azure.front-door"},
+			"azurerm_application_gateway": {
+				role: gateway, title: "Application Gateway", noun: "gateway", figure: "azure.application-gateway",
+			},
+
+			"azurerm_key_vault_secret": {settings: "value"},
+		},
+		// A link without `from` or `to` has the resource itself at that end. For example, the link for
+		// azurerm_mssql_database leads from the server in server_id to the database.
+		forwards: []link{
+			{types: "azurerm_application_gateway", to: "backend_address_pool"},
+			{types: "azurerm_cdn_frontdoor_endpoint", to: "cdn_frontdoor_profile_id"},
+			{
+				types: `azurerm_cosmosdb_mongo_collection azurerm_cosmosdb_mongo_database azurerm_cosmosdb_sql_container
+					azurerm_cosmosdb_sql_database azurerm_cosmosdb_table`,
+				to: "account_name",
+			},
+			{types: "azurerm_mssql_database", from: "server_id"},
+			{types: "azurerm_postgresql_flexible_server_database", to: "server_id"},
+			{
+				types: "azurerm_servicebus_queue azurerm_servicebus_topic azurerm_servicebus_namespace_authorization_rule",
+				to:    "namespace_id",
+			},
+			{types: "azurerm_storage_container azurerm_storage_share", to: "storage_account_id storage_account_name"},
+			{types: "azurerm_dns_cname_record azurerm_private_dns_cname_record", to: "record"},
+		},
+		origins: []origin{{
+			types: "azurerm_cdn_frontdoor_origin", groupPath: "cdn_frontdoor_origin_group_id",
+			gatewayPath: "cdn_frontdoor_profile_id", targetPath: "host_name", rankPath: "priority",
+		}},
+		secretTypes: "azurerm_key_vault_secret",
+		helperTypes: "azurerm_monitor_autoscale_setting azurerm_kubernetes_cluster_node_pool",
+		unsupportedTypes: `azurerm_container_group azurerm_function_app_flex_consumption azurerm_linux_virtual_machine
+			azurerm_orchestrated_virtual_machine_scale_set azurerm_spring_cloud_app azurerm_windows_virtual_machine`,
+	}
+}
+
+// setAzureSize sets the number of instances of n. If r has an autoscale setting, it uses that setting's minimum.
+// Otherwise it uses the argument of r at path.
+func (n *node) setAzureSize(r *tfconfig.Resource, path string) {
+	autoscalers := n.referringTo(r, "azurerm_monitor_autoscale_setting", "target_resource_id")
+	n.setScaledSize(r, path, autoscalers, "profile.capacity.minimum")
+}
+
+// readWebApp sets the size, the zones and the detection time of an App Service app. The app runs on all workers of its
+// service plan. If the configuration does not manage that plan, readWebApp assumes one instance.
+func readWebApp(n *node) {
+	r := n.resource
+	plans := referenced(r, "service_plan_id app_service_plan_id")
+	if len(plans) == 0 || strings.HasPrefix(plans[0].Type, "data.") {
+		n.assume(r.Get("service_plan_id").Unknowns(), "%s runs one instance")
+		return
+	}
+	plan := plans[0]
+	if plan.Type == "azurerm_app_service_plan" {
+		n.setAzureSize(plan, "sku.capacity")
+	} else {
+		n.setAzureSize(plan, "worker_count")
+	}
+	if n.isTrue(plan, "zone_balancing_enabled") || n.isTrue(plan, "zone_redundant") {
+		n.Zones = azureZones
+	}
+	if isSet(r, "site_config.health_check_path") {
+		// App Service checks once a minute, so the minutes until eviction are also the number of failed checks.
+		const intervalSeconds, defaultMinutes = 60, 10
+		checks := n.numberOr(r, "site_config.health_check_eviction_time_in_min", defaultMinutes)
+		n.setDetection(intervalSeconds, checks)
+	}
+}
+
+// readContainerApp sets the size of an app of Container Apps from its minimum of replicas, its region and zones from
+// its environment, and its detection time from its liveness probe.
+func readContainerApp(n *node) {
+	r := n.resource
+	n.setSize(r, "template.min_replicas")
+	for _, environment := range referenced(r, "container_app_environment_id") {
+		n.Region = regionOf(environment)
+		if n.isTrue(environment, "zone_redundancy_enabled") {
+			n.Zones = azureZones
+		}
+	}
+	if probe := "template.container.liveness_probe"; isSet(r, probe) {
+		// By default, the probe runs every 10 seconds and must fail 3 times.
+		n.setDetection(n.numberOr(r, probe+".interval_seconds", 10), n.numberOr(r, probe+".failure_count_threshold", 3))
+	}
+}
+
+// readScaleSet sets the number of machines of a scale set, and its zones if it lists any.
+func readScaleSet(n *node) {
+	n.setAzureSize(n.resource, "instances")
+	if isSet(n.resource, "zones") {
+		n.setZones(n.members, "zones")
+	}
+}
+
+// readAKS reads the zones of an AKS cluster. Its workloads run in the added node pools if it has any.
+func readAKS(n *node) {
+	pools := n.referring("azurerm_kubernetes_cluster_node_pool", "kubernetes_cluster_id")
+	if len(pools) == 0 {
+		pools = n.members
+	}
+	const paths = "zones availability_zones default_node_pool.zones default_node_pool.availability_zones"
+	z := zonesOf(pools, paths)
+	listsZones := len(z.names) > 0 || z.unknown != nil
+	if listsZones { // a cluster that lists no zones stays in one zone
+		n.setZones(pools, paths)
+	}
+}
+
+// readFlexibleServer gives a flexible server of PostgreSQL or MySQL a standby if it has high availability. The mode
+// decides whether the standby is in the same zone or in another. A read replica is left out.
+func readFlexibleServer(n *node) {
+	if mode, _ := n.resource.Get("create_mode").Text(); mode == "Replica" {
+		n.leftOut = readReplica
+	}
+	switch n.textOr(n.resource, "high_availability.mode", "") {
+	case "ZoneRedundant":
+		n.setStandby(2 /* instances */, 2 /* zones */)
+	case "SameZone":
+		n.setStandby(2 /* instances */, 1 /* zone */)
+	}
+}
+
+// readAzureRedis gives a cache of Azure Cache for Redis a standby, unless its tier is Basic.
+func readAzureRedis(n *node) {
+	if n.textOr(n.resource, "sku_name", "Basic") != "Basic" {
+		n.setStandby(2 /* instances */, len(zonesOf(n.members, "zones").names))
+	}
+}

@@ -1,0 +1,527 @@
+package terraform
+
+import (
+	"slices"
+	"strings"
+
+	"nines/cmd/internal/input/tfconfig"
+	"nines/model/encoding/topology"
+)
+
+// This file finds the dependencies of a service, mostly by searching its settings for addresses. A setting is a value
+// that the program gets, such as an environment variable or a startup script.
+
+// A call is a dependency on another node, or on an outside host.
+type call struct {
+	topology.Call
+	callee *node // nil for an outside host, whose name is in To
+}
+
+// noDoubt is the value of Call.Doubt for a dependency that certainly exists.
+const noDoubt = ""
+
+// callsPerStep is the cost of searching a list of calls: this many calls count as one step of the import's work limit.
+const callsPerStep = 10
+
+// addCall records that n needs callee, and marks callee as called. doubt says why the call may not exist, or is
+// noDoubt. A certain call replaces a doubtful one. A call to n itself is ignored.
+func (n *node) addCall(callee *node, doubt string) {
+	if callee == n || !n.config.Spend(len(n.calls)/callsPerStep) {
+		return
+	}
+	callee.called = true
+	i := slices.IndexFunc(n.calls, func(c call) bool { return c.callee == callee })
+	if i < 0 {
+		n.calls = append(n.calls, call{Call: topology.Call{Doubt: doubt}, callee: callee})
+	} else if doubt == noDoubt {
+		n.calls[i].Doubt = noDoubt
+	}
+}
+
+// findCalls finds the dependencies of all services in their settings, their sources of events and their permissions.
+func (im *importer) findCalls() {
+	eventSources := im.eventSources()
+	for _, n := range slices.Clone(im.nodes) { // a scan can add nodes
+		if !n.runsCode() || n.leftOut != "" {
+			continue
+		}
+		s := &scan{node: n, visited: map[*tfconfig.Resource]bool{}}
+		for _, r := range n.members {
+			s.readResource(r, noName)
+		}
+		queues := im.reach(im.forwards, eventSources[n.resource]...) // the nodes from which n takes its work
+		for _, queue := range queues {
+			n.addCall(queue, noDoubt)
+		}
+		permitted := im.reach(im.grants, im.grants[n.resource]...) // the nodes that the roles and policies of n name
+		for _, callee := range permitted {
+			if callee.kind.role == hosted || callee.kind.role == store {
+				n.addCall(callee, "only a permission suggests this dependency")
+			}
+		}
+	}
+	// A service without dependencies is plausible behind another service, but rarely at the top of a system. Warn
+	// about it there.
+	for _, n := range im.nodes {
+		isTopService := n.runsCode() && !n.called
+		if isTopService && !n.hasUnresolved && n.callsOnlyGateways() {
+			n.simplify("%s calls nothing, as its settings show no address")
+		}
+	}
+}
+
+// eventSources returns the queues, topics and streams from which each resource takes its work.
+func (im *importer) eventSources() graph {
+	sources := im.graphOf(func(p *provider) []link { return p.consumers })
+	// Events for an alias or a URL of a Lambda function are consumed by the function itself.
+	for _, alias := range im.ofTypes("aws_lambda_alias aws_lambda_function_url") {
+		for _, lambda := range im.reach(im.forwards, alias) {
+			sources[lambda.resource] = append(sources[lambda.resource], sources[alias]...)
+		}
+	}
+	return sources
+}
+
+// callsOnlyGateways reports whether n has no dependencies other than gateways, such as its load balancer.
+func (n *node) callsOnlyGateways() bool {
+	for _, c := range n.calls {
+		if c.callee == nil || c.callee.kind.role != gateway {
+			return false
+		}
+	}
+	return true
+}
+
+// A scan searches the settings of one service for addresses, and adds them to the service as dependencies.
+//
+// Most of its methods report whether a setting was resolved. DB_HOST is resolved if the scan finds out what it points
+// to. DB_PASSWORD is always resolved, because it is not an address.
+type scan struct {
+	*node
+	// visited holds the result of readResource for each resource that has been read.
+	visited  map[*tfconfig.Resource]bool
+	inScript bool // the setting that is being read is a startup script
+}
+
+// noName is the name of a setting that has none, such as a startup script or the whole environment of a container.
+const noName = ""
+
+// scriptPaths lists the settings that are startup scripts.
+var scriptPaths = strings.Fields("custom_data metadata_startup_script part.content user_data user_data_base64")
+
+// readResource adds the dependencies in the settings of r, and reports whether any setting was resolved. name is the
+// setting that refers to r, or noName. Each resource is read only once.
+func (s *scan) readResource(r *tfconfig.Resource, name string) bool {
+	if resolved, done := s.visited[r]; done {
+		return resolved
+	}
+	s.visited[r] = false // ends a cycle
+	resolved := false
+	for path := range strings.FieldsSeq(kindOf(r.Type).settings) {
+		values := []tfconfig.Value{r.Get(path)}
+		if path == "container_definitions" {
+			values = s.containerSettings(r.Get(path))
+		}
+		wasInScript := s.inScript
+		s.inScript = wasInScript || slices.Contains(scriptPaths, path)
+		for _, value := range values {
+			resolved = s.readValue(name, value) || resolved
+		}
+		s.inScript = wasInScript
+	}
+	s.visited[r] = resolved
+	return resolved
+}
+
+// containerSettings returns the environment, the secrets and the command of each container that an ECS task needs. For
+// a definition that is unknown, it returns the definition itself and records an assumption.
+func (s *scan) containerSettings(definitions tfconfig.Value) []tfconfig.Value {
+	var settings []tfconfig.Value
+	for _, container := range containersOf(definitions) {
+		if !container.IsObject() {
+			s.assume(container.Unknowns(), "%s has no further dependencies in its container definitions")
+			settings = append(settings, container)
+			continue
+		}
+		settings = append(settings, container.Get("environment"), container.Get("secrets"), container.Get("command"))
+	}
+	return settings
+}
+
+// readValue adds the dependencies in value, and reports whether any setting was resolved. value is one setting with
+// the given name, or a collection of settings.
+func (s *scan) readValue(name string, value tfconfig.Value) bool {
+	resolved := false
+	for _, item := range value.Decoded().Items() {
+		if item.IsObject() {
+			resolved = s.readObject(item) || resolved
+		} else {
+			resolved = s.readText(name, item) || resolved
+		}
+	}
+	return resolved
+}
+
+// readObject adds the dependencies in an object, and reports whether any setting was resolved. The object is either one
+// setting, as in { name = "DB_HOST", value = ... }, or a map of settings.
+func (s *scan) readObject(object tfconfig.Value) bool {
+	name, hasName := object.Get("name").Text()
+	isOneSetting := hasName && hasValueField(object)
+	resolved := false
+	if !isOneSetting {
+		for key, field := range object.Fields() {
+			resolved = s.readSetting(key, field) || resolved
+		}
+		return resolved
+	}
+	for key, field := range object.Fields() {
+		if key != "name" && key != "type" {
+			resolved = s.readValue(name, field) || resolved
+		}
+	}
+	if !resolved {
+		s.reportUnresolved(name, object)
+	}
+	return resolved
+}
+
+// hasValueField reports whether an object has one of the fields that give the value of a named setting.
+func hasValueField(setting tfconfig.Value) bool {
+	for _, field := range []string{"value", "valueFrom", "value_from", "value_source"} {
+		if setting.Get(field).IsSet() {
+			return true
+		}
+	}
+	return false
+}
+
+// readSetting adds the dependencies in the named setting, and reports whether the setting was resolved. If the setting
+// has a value that cannot be resolved, readSetting calls reportUnresolved.
+func (s *scan) readSetting(name string, value tfconfig.Value) bool {
+	resolved := s.readValue(name, value)
+	if !resolved && value.IsSet() {
+		s.reportUnresolved(name, value)
+	}
+	return resolved
+}
+
+// reportUnresolved handles a setting whose destination is unknown. If the setting is named like an address, as DB_HOST
+// is, it records the assumption that the setting adds no dependency to the scanned service. Otherwise it does nothing.
+func (s *scan) reportUnresolved(name string, value tfconfig.Value) {
+	// A plain word counts as a certain address only if the name of its setting says so.
+	address, ok := probeAddress(name, "any-host")
+	namedLikeAddress := ok && address.Certain && isForRequests(address)
+	if namedLikeAddress && !isNotAddress(name) {
+		s.ignoreSetting(name, value.Unknowns())
+	}
+}
+
+// isForRequests reports whether a program uses the address to serve requests, and not for telemetry, for example.
+func isForRequests(a topology.Address) bool { return a.For == topology.Ask }
+
+// probeAddress classifies a setting by its name alone. It pretends that the setting has dummyValue as its value, and
+// returns the first address that topology.Addresses finds in it. It reports false if there is none.
+func probeAddress(name, dummyValue string) (topology.Address, bool) {
+	addresses := topology.Addresses(name, dummyValue)
+	if len(addresses) == 0 {
+		return topology.Address{}, false
+	}
+	return addresses[0], true
+}
+
+// ignoreSetting records the assumption that the named setting, which holds an address, adds no dependency to the
+// scanned service. causes are the unknown values that would decide that.
+func (s *scan) ignoreSetting(name string, causes []tfconfig.Ref) {
+	s.hasUnresolved = true
+	escapedName := strings.ReplaceAll(name, "%", "%%") // assume takes a format string, with %s for the service
+	s.assume(causes, "the setting "+escapedName+" adds no dependency to %s")
+}
+
+// These words classify the name of a setting or of an attribute.
+var (
+	// credentialWords end the name of a value that is about a dependency, but is not its address.
+	credentialWords = strings.Fields("pass passwd password port pwd region user username")
+	// notForRequestsWords mark a value that no request needs.
+	notForRequestsWords = strings.Fields(`appinsights applicationinsights backup backups dlq kms log logs
+		role security`)
+	// addressWords end the name of an attribute that is the address of its resource.
+	addressWords = strings.Fields("address endpoint endpoints fqdn host hostname uri url")
+)
+
+// isNotAddress reports whether the name of a setting shows that its value is not the address of a hard dependency.
+func isNotAddress(name string) bool {
+	words := topology.Words(name)
+	if len(words) > 0 && slices.Contains(credentialWords, words[len(words)-1]) {
+		return true
+	}
+	address, ok := probeAddress(name, "http://any-host")
+	return !ok || !isForRequests(address) || containsAny(words, notForRequestsWords)
+}
+
+// containsAny reports whether at least one of the words is among the wanted words.
+func containsAny(words, wanted []string) bool {
+	return slices.ContainsFunc(words, func(word string) bool { return slices.Contains(wanted, word) })
+}
+
+// readText adds dependencies on the resources and hosts that a text refers to. value is the text, and name is the name
+// of its setting. It reports whether the setting was resolved.
+func (s *scan) readText(name string, value tfconfig.Value) bool {
+	if isNotAddress(name) {
+		return true
+	}
+	text := value.Spell(placeholder) // the text, with a fixed word in place of each unknown part
+	refs := value.Refs()
+	// A text without references counts as resolved, unless it names something that must be looked up.
+	needsLookup := strings.HasPrefix(text, "arn:") || strings.HasPrefix(text, "@Microsoft.KeyVault")
+	resolved := len(refs) == 0 && !needsLookup
+	// First follow the references to resources, except those to credentials and the like.
+	for _, ref := range refs {
+		if mayBeAddress(ref) {
+			resolved = s.follow(name, ref, map[*tfconfig.Resource]bool{}) || resolved
+		}
+	}
+	// Then look for a resource whose name the text repeats.
+	if store := s.storeNamed(name, value); store != nil {
+		s.addCall(store, noDoubt)
+	}
+	if secret := s.secretNamed(name, value); secret != nil {
+		resolved = s.follow(name, tfconfig.Ref{Resource: secret}, map[*tfconfig.Resource]bool{}) || resolved
+	}
+	// A whole collection of settings may be unknown, such as an environment that comes from a variable without a value.
+	// Record the assumption that such a collection adds no dependency.
+	isUnknownCollection := name == noName && len(refs) > 0 && value.Spell("") == "" // no part of its text is known
+	// A Terraform plan also shows a value as unknown if the user did not set it, and the provider will choose it.
+	// That needs no assumption.
+	isProvidersChoice := len(refs) == 1 && refs[0].Resource != nil && refs[0].Attribute == ""
+	if !resolved && isUnknownCollection && !isProvidersChoice {
+		s.hasUnresolved = true
+		s.assume(value.Unknowns(), "the unknown settings of %s add no dependency")
+	}
+	// Finally, look for host names in the text.
+	const bytesPerStep = 4
+	if !s.config.Spend(len(text) / bytesPerStep) {
+		return false
+	}
+	return s.readHosts(name, text, len(refs) > 0, resolved)
+}
+
+// mayBeAddress reports whether ref is an attribute of a resource that could be the address of a hard dependency.
+func mayBeAddress(ref tfconfig.Ref) bool {
+	isCredential := strings.Contains(ref.Attribute, "master_user_secret")
+	return ref.Resource != nil && !isNotAddress(ref.Attribute) && !isCredential
+}
+
+// readHosts adds dependencies on the hosts in text, which is the value of the named setting. hasRefs says whether the
+// text contains references to other resources. resolved says whether the caller has already resolved the setting. The
+// result is true if resolved is true or a host was recognized.
+func (s *scan) readHosts(name, text string, hasRefs, resolved bool) bool {
+	isScript := strings.Contains(strings.TrimSpace(text), "\n") || name == noName
+	for _, a := range topology.Addresses(name, text) {
+		if !isForRequests(a) {
+			continue
+		}
+		if resources := s.resolveHost(a.Host); resources != nil {
+			s.callNodes(name, s.reach(s.forwards, resources...))
+			resolved = true
+			continue
+		}
+		// The files do not declare the host, so it counts only if it is fully known and certainly an address.
+		if strings.Contains(a.Host, placeholder) || !a.Certain {
+			continue
+		}
+		if isScript && topology.Managed(a.Host) == "" { // in a script, only the hosts of cloud services count
+			continue
+		}
+		// In `host = aws_db_instance.main.identifier`, the text looks like a host but is the name of a resource. So
+		// a text with references names an outside host only if the references led nowhere and the host has a domain.
+		hasDomain := strings.Contains(a.Host, ".")
+		mayNameResource := hasRefs && (resolved || !hasDomain)
+		if !mayNameResource {
+			s.callHost(name, a)
+		}
+		resolved = true
+	}
+	return resolved
+}
+
+// follow adds dependencies on the resources that ref leads to, and reports whether it found anything known. ref is a
+// Terraform reference in the named setting. If a dependency has no node yet, such as a database that is managed
+// elsewhere, follow creates one. seen holds the resources that have already been followed.
+func (s *scan) follow(name string, ref tfconfig.Ref, seen map[*tfconfig.Resource]bool) bool {
+	r := ref.Resource
+	if seen[r] || !s.config.Spend(1) {
+		return false
+	}
+	seen[r] = true
+	switch {
+	case s.nodeOf[r] != nil: // r can appear in the model
+		s.callNodes(name, []*node{s.nodeOf[r]})
+		return true
+	case kindOf(r.Type).settings != "": // r carries further settings, as a secret does
+		return s.readResource(r, name)
+	case s.forwards[r] != nil: // r passes requests on, as a DNS record does
+		resolved := false
+		for _, next := range s.forwards[r] {
+			resolved = s.follow(name, tfconfig.Ref{Resource: next}, seen) || resolved
+		}
+		return resolved
+	}
+	callee := s.addForDataSource(r)
+	if callee == nil {
+		callee = s.addForUnknownType(name, ref)
+	}
+	if callee == nil {
+		return false
+	}
+	s.addCall(callee, noDoubt)
+	return true
+}
+
+// addForDataSource adds and returns a node for r, if r is the data source of a hosted product or a database that is
+// managed elsewhere. Otherwise it returns nil.
+func (im *importer) addForDataSource(r *tfconfig.Resource) *node {
+	k := kindOf(strings.TrimPrefix(r.Type, "data."))
+	if k.role != hosted && k.role != store {
+		return nil
+	}
+	if k.role == store { // its redundancy is unknown, so model it by an SLA, like a hosted product
+		k = kind{role: hosted, title: k.title, noun: k.noun}
+	}
+	n := im.newNode(r, k)
+	if k.figure == "" { // the catalog has no SLA for it
+		n.simplify("%s has a typical SLA, because it is managed elsewhere")
+	}
+	return n
+}
+
+// addForUnknownType adds and returns a node for a resource whose type nines does not know. The named setting refers to
+// the resource with ref. It returns nil unless ref looks like the address of a dependency, such as an endpoint or URL.
+func (im *importer) addForUnknownType(name string, ref tfconfig.Ref) *node {
+	r := ref.Resource
+	words := topology.Words(ref.Attribute)
+	isAddress := len(words) > 0 && slices.Contains(addressWords, words[len(words)-1])
+	canBeCalled := !strings.HasPrefix(r.Type, "data.") && !slices.Contains(neverCalled, r.Type)
+	if !isAddress || !canBeCalled || isOwnAddress(name) {
+		return nil
+	}
+	n := im.newNode(r, kind{role: hosted, title: r.Type, noun: "external"})
+	if r.Type == tfconfig.UnreadModule {
+		n.Title = ""
+		n.simplify("%s has a typical SLA, because its module was not read")
+	} else {
+		n.simplify("%s has a typical SLA, because nines does not know the type " + r.Type)
+	}
+	return n
+}
+
+// neverCalled lists the types of resources that have an address, but that no request needs.
+var neverCalled = strings.Fields("aws_ecr_repository aws_prometheus_workspace azurerm_container_registry")
+
+// isOwnAddress reports whether the name of a setting suggests that it holds the address of the program itself.
+func isOwnAddress(name string) bool {
+	// A URL is normally a certain address. It loses that mark if the name of its setting suggests the program's own
+	// address, or telemetry.
+	address, ok := probeAddress(name, "http://any-host")
+	return ok && !address.Certain
+}
+
+// callNodes adds dependencies on the nodes whose address is in the named setting. It replaces a gateway with the
+// services behind it.
+//
+// An address can lead to several services, as a shared load balancer does. The calls are then marked as doubtful, and
+// the name of the setting can select among the services. For example, CART_URL selects only the service "cart".
+//
+// callNodes adds nothing if the address is the scanned service's own URL.
+func (s *scan) callNodes(name string, nodes []*node) {
+	targets := s.pastGateways(nodes)
+	doubt := noDoubt
+	var selected []*node
+	if len(targets) > 1 {
+		doubt = "the address in " + name + " leads to several services"
+		selected = s.namedAfter(name, targets)
+	}
+	if len(selected) > 0 {
+		targets = selected
+	} else if isOwnURL := slices.Contains(targets, s.node); isOwnURL {
+		return
+	}
+	for _, target := range targets {
+		if s.inScript && target.kind.noun == "bucket" { // most scripts only download their program from it
+			s.addCall(target, "only a startup script suggests this dependency")
+			continue
+		}
+		isOwnRouter := target.routesTo(s.node) // the caller does not need the router in front of it
+		if target.kind.role == cluster || isOwnRouter {
+			continue
+		}
+		// The name of the setting may suggest the service's own address. Ignore that hint if the address leads to data.
+		isData := target.kind.role == store || target.kind.role == hosted
+		if isData || !isOwnAddress(name) {
+			s.addCall(target, doubt)
+		}
+	}
+}
+
+// namedAfter returns the targets whose names share a word with the name of a setting, except the scanned service.
+func (s *scan) namedAfter(name string, targets []*node) []*node {
+	words := topology.Words(name)
+	var named []*node
+	for _, target := range targets {
+		if target != s.node && containsAny(topology.Words(target.shortName()), words) {
+			named = append(named, target)
+		}
+	}
+	return named
+}
+
+// routesTo reports whether n is a router in front of another node.
+func (n *node) routesTo(other *node) bool {
+	return slices.ContainsFunc(n.routes, func(r route) bool { return slices.Contains(r.targets, other) })
+}
+
+// callHost adds a dependency on a host that the Terraform files do not declare. If the host is a data store, it gets a
+// node with a typical SLA. A host name without a dot only gets a warning. The warning does not print that name, because
+// it could be a secret that only looks like a host.
+func (s *scan) callHost(name string, a topology.Address) {
+	if !strings.Contains(a.Host, ".") {
+		s.ignoreSetting(name, []tfconfig.Ref{{Name: "its host"}}) // the warning says "its host is unknown"
+		return
+	}
+	if software := a.Software(); software != "" {
+		s.addCall(s.addOutsideStore(a.Host, software), noDoubt)
+		return
+	}
+	if slices.ContainsFunc(s.calls, func(c call) bool { return c.To == a.Host }) {
+		return
+	}
+	if !s.config.Spend(len(s.calls) / callsPerStep) { // the work of the search above
+		return
+	}
+	c := topology.Call{To: a.Host, Source: name}
+	if s.hasSingleNAT() {
+		c.Doubt = "the only NAT gateway is in one zone, so calls to the outside fail with that zone"
+	}
+	s.calls = append(s.calls, call{Call: c})
+}
+
+// addOutsideStore adds and returns a node for a data store that the files only give the host name of. Later uses of the
+// host resolve to that node.
+func (im *importer) addOutsideStore(host, software string) *node {
+	name, _, _ := strings.Cut(host, ".")
+	r := im.config.Outside(name)
+	n := im.newNode(r, kind{role: hosted, title: software, noun: "external"})
+	n.Remark = host + " is not in the Terraform files"
+	im.hosts[host] = n.members
+	return n
+}
+
+// hasSingleNAT reports whether the region of n has exactly one NAT gateway.
+func (n *node) hasSingleNAT() bool {
+	count := 0
+	for _, r := range n.ofTypes("aws_nat_gateway") {
+		if n.config.Spend(1) && regionOf(r) == n.Region {
+			count++
+		}
+	}
+	return count == 1
+}

@@ -1,0 +1,68 @@
+package terraform
+
+import (
+	"slices"
+
+	"nines/cmd/internal/input/tfconfig"
+)
+
+// addOriginGroups models the origin groups of CloudFront. Such a group tries its second origin if the first fails.
+// Each group becomes a router between the distribution and those origins.
+func (im *importer) addOriginGroups() {
+	for _, r := range im.ofTypes("aws_cloudfront_distribution") {
+		for _, group := range r.Get("origin_group").Items() {
+			if routes, origins := im.routesOfGroup(r, group); len(routes) >= 2 {
+				im.addGroupRouter(r, routes, origins)
+			}
+		}
+	}
+}
+
+// addGroupRouter adds a router with the given routes, and makes the distribution forward to it instead of the origins.
+func (im *importer) addGroupRouter(distribution *tfconfig.Resource, routes []route, origins []*tfconfig.Resource) {
+	n := im.newRouterBehind(im.nodeOf[distribution])
+	n.setRoutes(routes)
+	// The graph im.forwards connects resources, not nodes, so make up a resource for the router.
+	standIn := im.config.Outside("origin group")
+	im.nodeOf[standIn] = n
+	isInGroup := func(origin *tfconfig.Resource) bool { return slices.Contains(origins, origin) }
+	otherOrigins := slices.DeleteFunc(im.forwards[distribution], isInGroup)
+	im.forwards[distribution] = append(otherOrigins, standIn)
+}
+
+// routesOfGroup returns a route for each member of an origin group that leads to something in the files. It also
+// returns the resources that those members refer to.
+func (im *importer) routesOfGroup(
+	distribution *tfconfig.Resource, group tfconfig.Value,
+) (routes []route, origins []*tfconfig.Resource) {
+	for rank, originID := range group.Get("member.origin_id").Items() {
+		resources := im.originResources(distribution, originID)
+		// Follow the requests to this origin through any gateways, to the nodes that finally serve them.
+		if targets := im.servingNodes(resources); len(targets) > 0 {
+			routes = append(routes, route{rank: rank, targets: targets})
+			origins = append(origins, resources...)
+		}
+	}
+	return routes, origins
+}
+
+// originResources finds the origin with the given ID in a distribution. It returns the resources that the origin's
+// domain_name refers to.
+func (im *importer) originResources(distribution *tfconfig.Resource, id tfconfig.Value) []*tfconfig.Resource {
+	var resources []*tfconfig.Resource
+	for _, origin := range distribution.Get("origin").Items() {
+		// Spend counts the comparison against the work limit of the import.
+		if im.config.Spend(1) && isSameText(origin.Get("origin_id"), id) {
+			for _, ref := range origin.Get("domain_name").Refs() {
+				resources = append(resources, ref.Resource)
+			}
+		}
+	}
+	return resources
+}
+
+// isSameText reports whether two texts have the same known parts and the same unknown parts, so that they are equal
+// whatever the unknown parts turn out to be.
+func isSameText(a, b tfconfig.Value) bool {
+	return a.Spell(placeholder) == b.Spell(placeholder) && slices.Equal(a.Unknowns(), b.Unknowns())
+}

@@ -1,0 +1,384 @@
+// Package diagram draws a graph as a picture, or writes it as DOT or Mermaid text.
+//
+// Package graph decides what a diagram contains and where each node goes. [New] wraps that graph in a [chart.Picture],
+// which package chart writes as SVG, PNG or PDF. [DOT] and [Mermaid] leave the layout to other tools.
+package diagram
+
+import (
+	"image/color"
+	"math"
+	"slices"
+
+	"gonum.org/v1/plot/vg"
+	"gonum.org/v1/plot/vg/draw"
+
+	"nines/cmd/internal/output/chart"
+	"nines/cmd/internal/output/graph"
+)
+
+// detailFont returns the font for edge labels and for the lines below a node's name.
+func detailFont(c color.Color) chart.Font { return chart.Font{Size: graph.LineSize, Color: c} }
+
+// measure returns the width of text in the font of the charts. It is a graph.Measure.
+func measure(text string, size float64, bold bool) float64 {
+	return float64(chart.Font{Size: vg.Length(size), Bold: bold}.Width(text))
+}
+
+// New lays out g and returns it as a picture with a caption. It returns an error if the graph is too large.
+func New(g *graph.Graph, caption chart.Caption) (chart.Picture, error) {
+	layout, err := g.Place(measure)
+	if err != nil {
+		return nil, err
+	}
+	return &drawing{Caption: caption.WithNote(g.Note), Graph: g, layout: layout, children: g.Inside()}, nil
+}
+
+// A drawing is a graph with its layout and caption. It implements chart.Picture.
+type drawing struct {
+	chart.Caption
+	*graph.Graph
+	layout       *graph.Layout
+	children     [][]int // for each node, the nodes that are drawn inside it
+	fillsPicture bool    // the graph is magnified to fill a requested size
+}
+
+// Size returns the size of the layout with its caption. A very large layout is scaled down, so that image viewers can
+// show it.
+func (d *drawing) Size() (width, height vg.Length) {
+	const (
+		minWidth = 560
+		maxSide  = 3500.0
+	)
+	scale := vg.Length(min(1, maxSide/d.layout.Width, maxSide/d.layout.Height))
+	width = max(minWidth, scale*vg.Length(d.layout.Width)+2*chart.Margin)
+	return width, scale*vg.Length(d.layout.Height) + d.frameHeight(width)
+}
+
+// frameHeight returns the height that the caption, the legend and the margins take up in a picture of the given width.
+func (d *drawing) frameHeight(width vg.Length) vg.Length {
+	return d.FrameHeight(width, d.legend(chart.ThemeOf("light"))) // the height is the same in every theme
+}
+
+// legend returns an entry for each color, outline and line style that the graph uses.
+func (d *drawing) legend(t *chart.Theme) []chart.Key {
+	var keys []chart.Key
+	if d.Heat { // the color of a node shows its share of the downtime
+		keys = append(keys,
+			chart.Key{Name: "causes 5 % of " + d.Caused(), Color: heatColor(t, 0.05), Block: true},
+			chart.Key{Name: "30 %", Color: heatColor(t, 0.3), Block: true},
+			chart.Key{Name: "100 %", Color: heatColor(t, 1), Block: true})
+	}
+	// Single points of failure are marked only if the graph shows no failed components.
+	if !d.Failed && slices.ContainsFunc(d.Nodes, func(n graph.Node) bool { return n.Single }) {
+		keys = append(keys, chart.Key{Name: "single point of failure", Color: t.Alarm, Ring: true})
+	}
+	if d.hasNodeIn(graph.Down) {
+		keys = append(keys, chart.Key{Name: "down", Color: t.Alarm, Block: true})
+	}
+	if d.hasNodeIn(graph.Degraded) {
+		keys = append(keys, chart.Key{Name: "up but degraded", Color: t.Alarm, Ring: true})
+	}
+	return append(keys, d.edgeKeys(t)...)
+}
+
+// hasNodeIn reports whether any node is in the given state.
+func (d *drawing) hasNodeIn(state graph.State) bool {
+	return slices.ContainsFunc(d.Nodes, func(n graph.Node) bool { return n.State == state })
+}
+
+// edgeKeys returns a legend entry for each line style that the graph uses and that needs explaining.
+func (d *drawing) edgeKeys(t *chart.Theme) []chart.Key {
+	var keys []chart.Key
+	isBlockDiagram := d.Sideways
+	for i, style := range edgeStyles {
+		relation := graph.Relation(i)
+		// In a block diagram, only the fallback needs explaining.
+		needsKey := style.legend != "" && (!isBlockDiagram || relation == graph.Fallback)
+		if needsKey && slices.ContainsFunc(d.Edges, func(e graph.Edge) bool { return e.Relation == relation }) {
+			keys = append(keys, chart.Key{Name: style.legend, Color: t.Muted, Dashes: style.dashes})
+		}
+	}
+	return keys
+}
+
+// edgeStyles holds the edge style for each graph.Relation.
+var edgeStyles = [...]struct {
+	legend       string // "" if the edge's label explains it
+	dashes       []vg.Length
+	dot, mermaid string // the line style in DOT, and the arrow in Mermaid
+}{
+	graph.Needs:    {legend: "hard dependency", dot: "solid", mermaid: "-->"},
+	graph.SomeOf:   {dot: "solid", mermaid: "-->"},
+	graph.Fallback: {legend: "fallback", dashes: []vg.Length{7, 3, 1.5, 3}, dot: "dashed", mermaid: "-.->"},
+	graph.Uses:     {legend: "soft dependency", dashes: []vg.Length{2, 3}, dot: "dotted", mermaid: "-.->"},
+	graph.Starts:   {legend: "start dependency", dashes: []vg.Length{6, 4}, dot: "dashed", mermaid: "-.->"},
+}
+
+// Draw draws the caption and the graph on c, scaling the graph to fit. It returns false if the graph is empty or there
+// is no room for it.
+func (d *drawing) Draw(c draw.Canvas, t *chart.Theme) bool {
+	if d.isPhoneCanvas(c) {
+		d = d.forPhone()
+	}
+	c, _ = d.Frame(c, t, d.legend(t))
+	if c.Max.X <= c.Min.X || c.Max.Y <= c.Min.Y || d.layout.Width == 0 {
+		return false
+	}
+	width, height := float64(c.Size().X), float64(c.Size().Y)
+	scale := min(d.layout.Scale(width, height), 1)
+	top := c.Max.Y
+	if d.fillsPicture {
+		scale = min(d.layout.Scale(width, height), maxScale)
+		top -= vg.Length(height-scale*d.layout.Height) / 2 // centers the graph vertically
+	}
+	left := c.Min.X + vg.Length(width-scale*d.layout.Width)/2 // centers the graph horizontally
+	c.Push()
+	c.Translate(vg.Point{X: left, Y: top})
+	d.drawGraph(chart.Zoom(c, vg.Length(scale)), t)
+	c.Pop()
+	return true
+}
+
+// isPhoneCanvas reports whether c has the size that Narrow returns, or is taller. A size that the user requested never
+// counts as a phone.
+func (d *drawing) isPhoneCanvas(c draw.Canvas) bool {
+	if d.fillsPicture || c.Size().X != phoneWidth {
+		return false
+	}
+	_, height := d.Narrow()
+	return c.Size().Y >= height
+}
+
+// drawGraph draws the edges, their labels and the nodes. The top left corner of the layout is at the origin of c.
+func (d *drawing) drawGraph(c draw.Canvas, t *chart.Theme) {
+	for i := range d.Edges {
+		d.drawEdge(c, t, i)
+	}
+	var taken []vg.Rectangle // the areas that nodes and labels occupy
+	for _, box := range d.layout.Nodes {
+		taken = append(taken, rectangle(box))
+	}
+	for i := range d.Edges {
+		if d.showsLabel(i) {
+			area := d.drawLabel(c, t, i, taken)
+			taken = append(taken, area)
+		}
+	}
+	for i := range d.Nodes {
+		d.drawNode(c, t, i)
+	}
+}
+
+// heatColor returns the color for a share of the downtime. It uses a square-root scale, so that small shares are
+// visible.
+func heatColor(t *chart.Theme, share float64) color.Color { return t.Heat(math.Sqrt(share)) }
+
+// cornerRadius holds the corner radius of the box for each kind of node.
+var cornerRadius = [...]vg.Length{
+	graph.System:   14,
+	graph.Service:  8,
+	graph.Part:     2,
+	graph.Group:    2,
+	graph.Domain:   2,
+	graph.Junction: 3,
+}
+
+// nodeColors returns the colors of the background, border and text of node i. A node that is down is filled with the
+// alarm color. In a heat map, a node that causes downtime is filled according to its share. A degraded node or a
+// marked single point of failure gets a border in the alarm color.
+func (d *drawing) nodeColors(t *chart.Theme, i int) (fill, border, text color.Color) {
+	n := &d.Nodes[i]
+	if n.State == graph.Down {
+		if d.Nested { // a border in the background color sets a box apart from its container, which may be down too
+			return t.Alarm, t.Paper, t.Paper
+		}
+		return t.Alarm, t.Alarm, t.Paper
+	}
+	fill = t.Panel
+	if d.Heat && n.Share > 0 {
+		fill = heatColor(t, n.Share)
+	} else if d.children[i] != nil && n.Share == 0 { // a container that causes no downtime
+		fill = t.Paper
+	}
+	border = t.Muted
+	if d.Alarming(n) {
+		border = t.Alarm
+	}
+	return fill, border, t.Ink
+}
+
+// drawNode draws the box of node i, in the shape for its kind, with its name and details centered in it. An unnamed
+// junction is only a dot.
+func (d *drawing) drawNode(c draw.Canvas, t *chart.Theme, i int) {
+	n := &d.Nodes[i]
+	radius := cornerRadius[n.Kind]
+	r := rectangle(d.layout.Nodes[i])
+	if isDot(n) {
+		chart.Box(c, r, radius, t.Muted)
+		return
+	}
+	fill, border, text := d.nodeColors(t, i)
+	chart.Box(c, r, radius, fill)
+	style := draw.LineStyle{Color: border, Width: 1}
+	if border == t.Alarm || n.Kind == graph.System {
+		style.Width = 2
+	}
+	if n.Kind == graph.Domain {
+		style.Dashes = []vg.Length{4, 3}
+	}
+	c.SetLineStyle(style)
+	c.Stroke(chart.Outline(r, radius))
+	if n.Kind == graph.Group { // a group has a double border
+		inset := vg.Point{X: 3, Y: 3}
+		c.SetLineStyle(draw.LineStyle{Color: border, Width: 0.8})
+		c.Stroke(chart.Outline(vg.Rectangle{Min: r.Min.Add(inset), Max: r.Max.Sub(inset)}, 1))
+	}
+	writeNodeText(c, n, r, text)
+}
+
+// isDot reports whether n is an unnamed junction, which is only a dot where branches split or join.
+func isDot(n *graph.Node) bool { return n.Kind == graph.Junction && n.Name == "" }
+
+// writeNodeText writes the name of n at the top of its box and the details below it, all centered horizontally.
+func writeNodeText(c draw.Canvas, n *graph.Node, box vg.Rectangle, ink color.Color) {
+	// The extent of a line of text above and below its baseline, as multiples of its font size.
+	const nameAscent, nameDescent, detailDescent = 0.85, 0.25, 0.1
+
+	center := (box.Min.X + box.Max.X) / 2
+	room := box.Max.X - box.Min.X - graph.PadX
+	nameFont := chart.Font{Size: graph.NameSize, Bold: true, Color: ink}
+	nameBaseline := box.Max.Y - graph.PadY - graph.NameSize*nameAscent
+	nameFont.Write(c, vg.Point{X: center, Y: nameBaseline}, chart.Centered, nameFont.Fit(chart.Clean(n.Name), room))
+
+	font := detailFont(ink)
+	lineBottom := nameBaseline - graph.NameSize*nameDescent
+	for _, line := range n.Lines {
+		lineBottom -= graph.LineSize * graph.Lead
+		at := vg.Point{X: center, Y: lineBottom + graph.LineSize*detailDescent}
+		font.Write(c, at, chart.Centered, font.Fit(chart.Clean(line), room))
+	}
+}
+
+// rectangle returns the area of a node on the canvas.
+func rectangle(b graph.Box) vg.Rectangle {
+	return vg.Rectangle{
+		Min: onCanvas(graph.Point{X: b.X, Y: b.Y + b.Height}),
+		Max: onCanvas(graph.Point{X: b.X + b.Width, Y: b.Y}),
+	}
+}
+
+// onCanvas converts a point of the layout, where y increases downward, to the canvas, where y increases upward.
+func onCanvas(p graph.Point) vg.Point { return vg.Point{X: vg.Length(p.X), Y: vg.Length(-p.Y)} }
+
+// drawEdge draws edge i with an arrowhead at the dependency, in the alarm color if the dependency is down. Edges of a
+// block diagram have no arrowheads. It does nothing if the layout has no path for the edge.
+func (d *drawing) drawEdge(c draw.Canvas, t *chart.Theme, i int) {
+	e := d.Edges[i]
+	path := d.layout.Edges[i]
+	if path == nil {
+		return
+	}
+	ink := t.Muted
+	if d.Nodes[e.To].State == graph.Down {
+		ink = t.Alarm
+	}
+	c.SetLineStyle(draw.LineStyle{Color: ink, Width: 1.2, Dashes: edgeStyles[e.Relation].dashes})
+	c.Stroke(d.curveThrough(path))
+	if !d.Sideways { // not a block diagram
+		c.FillPolygon(ink, d.arrowhead(i))
+	}
+}
+
+// curveThrough returns a line on the canvas through the points of path. Points that are neither level nor straight
+// above each other are joined by an S-curve, which starts and ends in the direction of the layout.
+func (d *drawing) curveThrough(path []graph.Point) vg.Path {
+	var line vg.Path
+	line.Move(onCanvas(path[0]))
+	for i := range len(path) - 1 {
+		a, b := onCanvas(path[i]), onCanvas(path[i+1])
+		switch {
+		case a.X == b.X || a.Y == b.Y:
+			line.Line(b)
+		case d.layout.Across: // from left to right
+			middle := (a.X + b.X) / 2
+			line.CubeTo(vg.Point{X: middle, Y: a.Y}, vg.Point{X: middle, Y: b.Y}, b)
+		default:
+			middle := (a.Y + b.Y) / 2
+			line.CubeTo(vg.Point{X: a.X, Y: middle}, vg.Point{X: b.X, Y: middle}, b)
+		}
+	}
+	return line
+}
+
+// arrowhead returns the triangle at which edge i meets its dependency. It points down, or to the right if the layout
+// runs across. It points the other way if the edge closes a cycle, because the path then starts at the dependency.
+func (d *drawing) arrowhead(i int) []vg.Point {
+	const length, halfWidth = 7, 3.5
+	path := d.layout.Edges[i]
+	tip := onCanvas(path[len(path)-1])
+	toBase := vg.Length(length)
+	if d.layout.Reversed[i] {
+		tip = onCanvas(path[0])
+		toBase = -toBase
+	}
+	if d.layout.Across {
+		baseX := tip.X - toBase
+		return []vg.Point{tip, {X: baseX, Y: tip.Y - halfWidth}, {X: baseX, Y: tip.Y + halfWidth}}
+	}
+	baseY := tip.Y + toBase
+	return []vg.Point{tip, {X: tip.X - halfWidth, Y: baseY}, {X: tip.X + halfWidth, Y: baseY}}
+}
+
+// showsLabel reports whether edge i is drawn with a label. Start dependencies get none. They often form cycles, whose
+// labels would overlap, and the legend explains them.
+func (d *drawing) showsLabel(i int) bool {
+	const minPoints = 4 // an edge that is drawn has two points at each of its nodes
+	e := d.Edges[i]
+	return e.Label != "" && e.Relation != graph.Starts && len(d.layout.Edges[i]) >= minPoints
+}
+
+// drawLabel writes the label of edge i on the edge, avoiding the areas in taken. It returns the label's area.
+func (d *drawing) drawLabel(c draw.Canvas, t *chart.Theme, i int, taken []vg.Rectangle) vg.Rectangle {
+	const padding, radius = 3, 2 // of the background behind the text
+	text := d.Edges[i].Label
+	font := detailFont(t.Ink)
+	area := d.findLabelArea(d.layout.Edges[i], font.Width(text)+2*padding, taken)
+	chart.Box(c, area, radius, t.Paper)
+	at := vg.Point{X: (area.Min.X + area.Max.X) / 2, Y: area.Min.Y + graph.LineSize*0.35}
+	font.Write(c, at, chart.Centered, text)
+	return area
+}
+
+// findLabelArea finds a free place for a label on a path, as near to its end as possible. If there is none, it returns
+// the middle of the last curve.
+func (d *drawing) findLabelArea(path []graph.Point, width vg.Length, taken []vg.Rectangle) vg.Rectangle {
+	// Segment k runs from path[k] to path[k+1]. The first and the last one only lead into the nodes, so skip them.
+	lastCurve := len(path) - 3
+	for k := lastCurve; k >= 1; k-- {
+		for _, share := range []float64{0.5, 0.7, 0.3, 0.78, 0.22} { // from the middle outward
+			area := d.labelAreaBetween(path[k], path[k+1], share, width)
+			if !slices.ContainsFunc(taken, func(other vg.Rectangle) bool { return overlap(area, other) }) {
+				return area
+			}
+		}
+	}
+	return d.labelAreaBetween(path[lastCurve], path[lastCurve+1], 0.5, width)
+}
+
+// labelAreaBetween returns the area of a label that is centered on the S-curve from a to b, at a share of the way.
+func (d *drawing) labelAreaBetween(a, b graph.Point, share float64, width vg.Length) vg.Rectangle {
+	// In the direction of the layout, the curve advances evenly. Sideways, it roughly follows the smoothstep function.
+	smoothstep := share * share * (3 - 2*share)
+	shareX, shareY := smoothstep, share
+	if d.layout.Across {
+		shareX, shareY = share, smoothstep
+	}
+	center := onCanvas(graph.Point{X: a.X + shareX*(b.X-a.X), Y: a.Y + shareY*(b.Y-a.Y)})
+	half := vg.Point{X: width / 2, Y: graph.LineSize * 0.7}
+	return vg.Rectangle{Min: center.Sub(half), Max: center.Add(half)}
+}
+
+// overlap reports whether two rectangles share more than a border.
+func overlap(a, b vg.Rectangle) bool {
+	return a.Min.X < b.Max.X && b.Min.X < a.Max.X && a.Min.Y < b.Max.Y && b.Min.Y < a.Max.Y
+}

@@ -1,0 +1,343 @@
+package graph
+
+import (
+	"fmt"
+	"math"
+	"slices"
+	"strings"
+
+	"nines/cmd/internal/words/quantity"
+	"nines/model"
+)
+
+// A builder turns a Subject, which is a model with its results, into a Graph. All kinds of diagram (views) share it.
+//
+// Its methods deal with two kinds of node. A model node is an index into System.Nodes, and a graph node is an index
+// into graph.Nodes. A part is an index into System.Parts.
+type builder struct {
+	*Subject
+	graph    *Graph
+	nodeByID map[string]int // graph nodes by ID
+	edges    map[Edge]bool  // the edges of the graph
+
+	allUp        *model.Evaluation // with nothing down
+	withFailures *model.Evaluation // with the failed parts down, once detection, promotions and elections are over
+	conditions   []model.Condition // of each part, including the effects of failed domains
+
+	results      map[int][]int       // by model node, indexes into Results
+	arrays       map[arrayKey][]int  // the parts in each array
+	alike        [][]int             // for each part, the members of its array that have the same dependents
+	crews        map[int]*model.Crew // by part, its first repair crew
+	shares       map[event][]float64 // each cause's share of the downtime, by index into Explanations
+	singlePoints map[event]bool      // single points of failure
+}
+
+// An arrayKey identifies an array of parts, such as web[1] and web[2], whose names differ only in their index.
+type arrayKey struct {
+	name string // without the index
+	kind model.PartKind
+}
+
+// An event identifies a cause of downtime by what failed, such as "pg", and the kind of cause, such as "component".
+type event struct{ name, cause string }
+
+// eventOf converts an event of the model to a cause of downtime.
+func eventOf(e model.Event) event { return event{name: e.Name, cause: e.Cause} }
+
+// isAboutMission reports whether x explains the failures by the end of a mission, instead of the steady-state downtime.
+func isAboutMission(x model.Explanation) bool { return x.At > 0 }
+
+// newBuilder returns a builder for the architecture graph of the model in s. The graph starts empty. It evaluates
+// s.System twice: with everything up, and with the parts in s.Down failed. It returns an error if those failures leave
+// a dependency cycle without a stable state.
+func newBuilder(s *Subject) (*builder, error) {
+	b := &builder{
+		Subject:  s,
+		graph:    &Graph{Failed: len(s.Down) > 0},
+		nodeByID: map[string]int{},
+		edges:    map[Edge]bool{},
+	}
+	b.buildIndexes()
+	hasCauses := slices.ContainsFunc(s.Explanations, func(x model.Explanation) bool { return len(x.Budget) > 0 })
+	b.graph.Heat = hasCauses && !b.graph.Failed
+	b.graph.AtMissionEnd = slices.ContainsFunc(s.Explanations, isAboutMission)
+	if err := b.evaluateFailures(); err != nil {
+		return nil, err
+	}
+	return b, nil
+}
+
+// evaluateFailures sets b.allUp, b.withFailures and b.conditions. It returns an error if the failures in b.Down
+// leave a dependency cycle without a stable state.
+func (b *builder) evaluateFailures() error {
+	noFailures := make([]model.Condition, len(b.System.Parts))
+	failures := make([]model.Condition, len(b.System.Parts)) // without the effects of failed domains
+	for _, p := range b.Down {
+		failures[p] = model.Down
+	}
+	b.conditions = b.System.Effective(failures, nil)
+	structure := model.NewStructure(b.System.Settled()) // as it is once detection, failovers and elections are over
+	noBadDeploys := make([]int, len(b.System.Deploys))
+	b.allUp = structure.Evaluate(model.Snapshot{Conditions: noFailures, Live: noBadDeploys})
+	b.withFailures = structure.Evaluate(model.Snapshot{Conditions: failures, Live: noBadDeploys})
+	// Shares fails for a dependency cycle that has no stable state. Find that out now, so that no view has to.
+	for i := range b.System.Nodes {
+		if _, err := b.withFailures.Shares(i); err != nil {
+			return err
+		}
+	}
+	return nil
+}
+
+// buildIndexes fills the builder's lookup tables. Without them, building a graph would take quadratic time.
+func (b *builder) buildIndexes() {
+	b.indexResults()
+	b.indexArrays()
+	b.findAlike()
+	b.indexCrews()
+	b.indexCauses()
+}
+
+// indexResults fills b.results.
+func (b *builder) indexResults() {
+	b.results = map[int][]int{}
+	for k := range b.Results {
+		// A model node has a copy for each priority of requests. The results of all copies belong to the original.
+		node := b.System.Original(b.Results[k].Target.Node)
+		b.results[node] = append(b.results[node], k)
+	}
+}
+
+// indexArrays fills b.arrays.
+func (b *builder) indexArrays() {
+	b.arrays = map[arrayKey][]int{}
+	for i := range b.System.Parts {
+		p := &b.System.Parts[i]
+		key := arrayKey{name: model.Array(p.Name), kind: p.Kind}
+		b.arrays[key] = append(b.arrays[key], i)
+	}
+}
+
+// indexCrews fills b.crews.
+func (b *builder) indexCrews() {
+	b.crews = map[int]*model.Crew{}
+	for k := range b.System.Crews {
+		for _, part := range b.System.Crews[k].Parts {
+			if b.crews[part] == nil {
+				b.crews[part] = &b.System.Crews[k]
+			}
+		}
+	}
+}
+
+// indexCauses fills b.shares and b.singlePoints.
+func (b *builder) indexCauses() {
+	b.shares = map[event][]float64{}
+	b.singlePoints = map[event]bool{}
+	for i := range b.Explanations {
+		for _, c := range b.Explanations[i].Budget { // the causes of downtime
+			e := event{name: c.Name, cause: c.Cause}
+			if b.shares[e] == nil {
+				b.shares[e] = make([]float64, len(b.Explanations))
+			}
+			b.shares[e][i] += c.Share
+		}
+		for _, s := range b.Explanations[i].Singles {
+			b.singlePoints[event{name: s.Name, cause: s.Cause}] = true
+		}
+	}
+}
+
+// findOrAddNode returns the index of the graph node with the given ID. If there is none, it adds one of the given kind
+// that is named after the ID, and sets created.
+func (b *builder) findOrAddNode(id string, kind Kind) (index int, created bool) {
+	if i, ok := b.nodeByID[id]; ok {
+		return i, false
+	}
+	i := len(b.graph.Nodes)
+	b.nodeByID[id] = i
+	b.graph.Nodes = append(b.graph.Nodes, Node{ID: id, Name: id, Kind: kind, Parent: noParent})
+	return i, true
+}
+
+// partNames returns the name of each of the parts.
+func (b *builder) partNames(parts []int) []string {
+	var names []string
+	for _, p := range parts {
+		names = append(names, b.System.Parts[p].Name)
+	}
+	return names
+}
+
+// partsOf returns the index of the part that each leaf node refers to.
+func (b *builder) partsOf(leaves []int) []int {
+	var parts []int
+	for _, leaf := range leaves {
+		parts = append(parts, b.System.Nodes[leaf].Part)
+	}
+	return parts
+}
+
+// countUp returns how many of the parts with the given indexes are up when the parts in b.Down have failed. A part in
+// a failed failure domain is not up.
+func (b *builder) countUp(parts []int) int {
+	up := 0
+	for _, p := range parts {
+		if b.conditions[p] == model.Up {
+			up++
+		}
+	}
+	return up
+}
+
+// stateOf returns the state of a node, given whether it works at all (up) and whether it is at full strength (full).
+func stateOf(up, full bool) State {
+	switch {
+	case !up:
+		return Down
+	case !full:
+		return Degraded
+	}
+	return Up
+}
+
+// describeResult sets the state of graph node i from a model node. If the model node is a service or system with
+// results, describeResult also adds lines with its availability and yearly downtime.
+func (b *builder) describeResult(i, node int) {
+	box := &b.graph.Nodes[i]
+	for _, k := range b.results[node] {
+		b.addResultLines(box, &b.Results[k])
+	}
+	box.State = b.stateAfterFailures(node)
+}
+
+// addResultLines adds lines with the availability and yearly downtime in r to box, and sets box.unavailability. For a
+// system without repair, it only adds a line with the availability at the end of the mission.
+func (b *builder) addResultLines(box *Node, r *model.Result) {
+	for _, x := range b.Explanations {
+		if isAboutMission(x) && x.Target.Name == r.Target.Name {
+			unavailabilityAtEnd := x.Down
+			box.Lines = append(box.Lines, availabilityText(unavailabilityAtEnd))
+			return
+		}
+	}
+	u, known := r.Find(model.Unavailability)
+	if !known {
+		return
+	}
+	box.unavailability = u.Value
+	availability := availabilityText(u.Value)
+	downtime := quantity.ProseDuration(u.Value*r.Target.Year()) + " downtime per year"
+	if u.Method != model.Exact {
+		availability = quantity.Approx(availability)
+		downtime = quantity.Approx(downtime)
+	}
+	box.Lines = append(box.Lines, availability, downtime)
+}
+
+// stateAfterFailures returns the state of a model node when the parts in b.Down have failed. It is down if no request
+// succeeds. It is degraded if fewer succeed than usual, or if it is not at full strength, as with a fallback in use.
+func (b *builder) stateAfterFailures(node int) State {
+	// newBuilder has checked for errors. OK is the share of requests that succeed.
+	now, _ := b.withFailures.Shares(node)
+	usual, _ := b.allUp.Shares(node) // below 100 % if some requests always fail
+	fullStrength, _ := b.withFailures.Full(node)
+	return stateOf(now.OK > 0, fullStrength && now.OK >= usual.OK)
+}
+
+// describeParts fills in a box that represents identical parts. It sets their state, their share of the downtime, and
+// a line with the availability of a single part. The box is down if no part is up, and degraded if only some are.
+//
+// The availability is left out if it is unknown or varies over the week, and for a failure domain that never fails.
+func (b *builder) describeParts(box *Node, parts []int) {
+	first := &b.System.Parts[parts[0]]
+	// A part fails either by its failure modes or with a fixed probability (Static).
+	neverFails := first.Kind == model.Domain && len(first.Modes) == 0 && first.Static == nil
+	variesOverWeek := first.Weekly()
+	if ownUnavailability, known := b.Own(parts[0]); known && !neverFails && !variesOverWeek {
+		box.Lines = append(box.Lines, availabilityText(ownUnavailability))
+	}
+	up := b.countUp(parts)
+	box.State = stateOf(up > 0, up == len(parts))
+	var events []event
+	for _, part := range parts {
+		p := &b.System.Parts[part]
+		events = append(events, withDetection(p.Name, p.Kind.Cause())...)
+	}
+	b.assignCauses(box, events...)
+}
+
+// describeMembers returns a text such as "vm × 3" if the parts all have the same declared name (Template).
+// Otherwise it lists their names.
+func (b *builder) describeMembers(parts []int) string {
+	templates := map[string]bool{}
+	for _, p := range parts {
+		templates[b.System.Parts[p].Template] = true
+	}
+	if len(templates) == 1 {
+		return membersText(b.System.Parts[parts[0]].Template, len(parts))
+	}
+	return strings.Join(b.partNames(parts), ", ")
+}
+
+// maintenanceLines returns lines of text that name a part's repair crew and the scheduled maintenance that takes it out
+// of service.
+func (b *builder) maintenanceLines(part int) []string {
+	var lines []string
+	if c := b.crews[part]; c != nil {
+		lines = append(lines, fmt.Sprintf("repair crew: %s × %d", c.Name, c.Size))
+	}
+	for _, m := range b.System.Maintenances {
+		// An inspection takes nothing out of service. Takes lists the parts that the maintenance works on.
+		if !m.Inspects && slices.Contains(m.Takes, part) {
+			lines = append(lines, "maintenance: "+m.Name)
+		}
+	}
+	return lines
+}
+
+// downText returns a suffix such as ", 2 down" that counts the failed leaf nodes, or "" if all are up.
+func (b *builder) downText(leaves []int) string {
+	if down := len(leaves) - b.countUp(b.partsOf(leaves)); down > 0 {
+		return fmt.Sprintf(", %d down", down)
+	}
+	return ""
+}
+
+// availabilityText formats the availability for unavailability u, as a percentage and a number of nines.
+func availabilityText(u float64) string {
+	text := quantity.ShortShare(model.ProbOf(u).Not()) // 1 - u, without losing the digits of a tiny u
+	if u > 0 && u < 1 {
+		text += " · " + quantity.Nines(-math.Log10(u)) + " nines"
+	}
+	return text
+}
+
+// membersText describes n identical components, such as "vm × 3".
+func membersText(name string, n int) string { return fmt.Sprintf("%s × %d", name, n) }
+
+// neededText returns a suffix such as ", 2 needed" for k out of n members. It is empty if k is 0 or all are needed.
+func neededText(k, n int) string {
+	if k == 0 || k >= n {
+		return ""
+	}
+	return fmt.Sprintf(", %d needed", k)
+}
+
+// failureEvents returns two causes of downtime for each of the parts: its failures as a component, and the time that
+// they go undetected.
+func (b *builder) failureEvents(parts []int) []event {
+	var events []event
+	for _, part := range parts {
+		events = append(events, withDetection(b.System.Parts[part].Name, "component")...)
+	}
+	return events
+}
+
+// failoverEvents returns the causes of downtime that belong to a group's failovers, including the time to detection.
+func failoverEvents(group string) []event { return withDetection(group, "takeover") }
+
+// withDetection returns a cause of downtime followed by the separate cause for the time that it goes undetected.
+func withDetection(name, cause string) []event {
+	return []event{{name: name, cause: cause}, {name: name + model.DetectionSuffix, cause: cause}}
+}

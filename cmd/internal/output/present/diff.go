@@ -1,0 +1,123 @@
+package present
+
+import (
+	"context"
+	"slices"
+	"strings"
+
+	"github.com/rogpeppe/go-internal/diff"
+
+	"nines/cmd/internal/analyze"
+	"nines/cmd/internal/output/report"
+	"nines/dsl"
+	"nines/model"
+)
+
+// Diff compares two versions of a model: their statements, their results, and the likely range of each change in
+// downtime. It also returns the reports on the old version (was) and the new one (is). before is nil if the model is
+// new, and every statement then counts as added.
+func Diff(ctx context.Context, before, after *analyze.Version) (d *report.Diff, was, is *report.Side) {
+	is = newSide(after)
+	declarations := after.Files.Declarations(after.Paths[0])
+	if before == nil {
+		was = &report.Side{}
+		was.System = &model.System{}
+		return report.NewDiff(was, is, changedStatements(nil, declarations)), was, is
+	}
+
+	was = newSide(before)
+	d = report.NewDiff(was, is, changedStatements(before.Files.Declarations(before.Paths[0]), declarations))
+	// Add the likely range of each change in downtime, given the uncertainty of the params.
+	for _, change := range analyze.ChangeRanges(ctx, before, after) {
+		d.AddRange(change.Target, change.Range)
+	}
+	if len(d.Changes) > 0 {
+		// Add the simulated differences. They exist only if the versions differ in nothing but their numbers.
+		for _, difference := range analyze.Differences(ctx, before, after) {
+			d.AddDifference(difference.Target, difference.Change)
+		}
+	}
+	return d, was, is
+}
+
+// newSide returns the report on one version of a model.
+func newSide(v *analyze.Version) *report.Side {
+	s := &report.Side{Explanations: v.Explanations}
+	s.Report = newReport("diff", v.Model)
+	s.Diagnostics = v.Diagnostics
+	setDecision(&s.Check, v.Decision)
+	s.SetResults(v.Results)
+	if !s.FaultTree {
+		s.SetHeadline(v.Targets) // chooses the main services, which the summary describes
+		s.SetSimulatedMTTF(v.SimulatedMTTF, v.Seed)
+	}
+	return s
+}
+
+// changedStatements lists the statements that were added or changed, in their new order, followed by those that were
+// removed. Each has its differing lines. Statements are paired by statementKey, so moving one is not a change.
+func changedStatements(before, after []dsl.Declaration) []report.Change {
+	var changes []report.Change
+	unmatched := map[string][]dsl.Declaration{} // the old statements that no new one has been paired with
+	for _, d := range before {
+		key := statementKey(d)
+		unmatched[key] = append(unmatched[key], d)
+	}
+	for _, d := range after {
+		key := statementKey(d)
+		if len(unmatched[key]) == 0 {
+			changes = append(changes, newChange(d, "added", changedLines(noText, d.Text)))
+			continue
+		}
+		old := unmatched[key][0]
+		unmatched[key] = unmatched[key][1:]
+		if old.Text != d.Text {
+			changes = append(changes, newChange(d, "changed", changedLines(old.Text, d.Text)))
+		}
+	}
+	for _, d := range before {
+		if key := statementKey(d); len(unmatched[key]) > 0 {
+			unmatched[key] = unmatched[key][1:]
+			changes = append(changes, newChange(d, "removed", changedLines(d.Text, noText)))
+		}
+	}
+	return changes
+}
+
+// noText is the text of a statement in a version that does not have it.
+const noText = ""
+
+// newChange describes a change to statement d. how is "added", "changed" or "removed".
+func newChange(d dsl.Declaration, how string, lines []string) report.Change {
+	return report.Change{Kind: d.Kind, Name: d.Name, How: how, Lines: lines}
+}
+
+// statementKey identifies a statement across versions: by its kind and name, or by its text if it has no name. The
+// statements `model` and `mission` occur only once, so their kind is enough.
+func statementKey(d dsl.Declaration) string {
+	if d.Name != "" || d.Kind == "model" || d.Kind == "mission" {
+		return d.Kind + " " + d.Name
+	}
+	return d.Text
+}
+
+// changedLines lists the lines that differ between two texts, with "+ " or "- " in front.
+func changedLines(before, after string) []string {
+	asFile := func(text string) []byte {
+		if text == noText {
+			return nil
+		}
+		return []byte(text + "\n")
+	}
+	const headerLines = 3 // "diff old new", "--- old" and "+++ new"
+	unified := diff.Diff("old", asFile(before), "new", asFile(after))
+	lines := strings.Split(string(unified), "\n")
+	var changed []string
+	for _, line := range lines[min(headerLines, len(lines)):] {
+		if strings.HasPrefix(line, "+") || strings.HasPrefix(line, "-") {
+			sign, text := line[:1], line[1:]
+			changed = append(changed, sign+" "+text)
+		}
+	}
+	return slices.Clip(changed)
+}

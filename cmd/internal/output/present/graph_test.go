@@ -1,0 +1,42 @@
+package present
+
+import (
+	"math"
+	"regexp"
+	"strconv"
+	"testing"
+
+	"nines/cmd/internal/analyze"
+	"nines/cmd/internal/input/load"
+)
+
+// TestGraphShares checks that every view accounts for all of the downtime: the shares of the nodes, and the share that
+// the caption says is not drawn.
+func TestGraphShares(t *testing.T) {
+	for _, name := range []string{"webshop", "multi-tier", "imported/shop", "money"} {
+		file := "../../../../examples/" + name + ".nines"
+		m, err := load.NewFiles(nil).Open(t.Context(), []string{file}, load.Variant{})
+		if err != nil {
+			t.Fatal(err)
+		}
+		a := &analyze.Analyzer{Model: m}
+		a.Targets = []string{m.System.Targets[len(m.System.Targets)-1].Name}
+		for _, view := range []string{DependsView, BlocksView, DomainsView} {
+			g, _, err := Graph(t.Context(), a, GraphOptions{View: view})
+			if err != nil {
+				t.Fatal(err)
+			}
+			sum := 0.0
+			for _, n := range g.Nodes {
+				sum += n.Share
+			}
+			if hidden := regexp.MustCompile(`([\d.]+) % of downtime\)`).FindStringSubmatch(g.Note); hidden != nil {
+				share, _ := strconv.ParseFloat(hidden[1], 64)
+				sum += share / 100
+			}
+			if math.Abs(sum-1) > 2e-3 {
+				t.Errorf("%s, %s: %g of the downtime is accounted for: %s", file, view, sum, g.Note)
+			}
+		}
+	}
+}

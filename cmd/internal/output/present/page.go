@@ -1,0 +1,491 @@
+package present
+
+import (
+	"cmp"
+	"context"
+	"errors"
+	"fmt"
+	"slices"
+	"strings"
+
+	"nines/cmd/internal/analyze"
+	"nines/cmd/internal/analyze/answer"
+	"nines/cmd/internal/analyze/improve"
+	"nines/cmd/internal/analyze/pitfall"
+	"nines/cmd/internal/output/diagram"
+	"nines/cmd/internal/output/graph"
+	"nines/cmd/internal/output/report"
+	"nines/cmd/internal/words/failure"
+	"nines/cmd/internal/words/lists"
+	"nines/cmd/internal/words/quantity"
+	"nines/cmd/internal/words/summary"
+	"nines/model"
+	"nines/model/analytic"
+	"nines/montecarlo"
+)
+
+// PageOptions control Page.
+type PageOptions struct {
+	Simulate bool    // add simulated distributions of downtime and outage length
+	Runs     int     // the least number of runs of that simulation
+	Window   float64 // the length in seconds of the windows in which it counts downtime
+}
+
+// Limits on the content of the HTML report.
+const (
+	maxExplained       = 8         // services whose causes of downtime are listed
+	maxPlans           = 2         // services that get a plan: a list of changes that reach an availability goal
+	maxGraphNodes      = 2000      // nodes of an architecture diagram
+	maxOverviewTargets = 60        // services in the chart that compares all services and scenarios
+	maxSourceShown     = 256 << 10 // bytes of a model whose text is included
+)
+
+// Page calculates the content of the HTML report: results, verdicts, causes of downtime, fixes, plans, diagrams, charts
+// and the model's source.
+//
+// If ctx is canceled after the verdicts are known, Page returns an incomplete page together with the error. After any
+// other error the page is nil.
+func Page(ctx context.Context, a *analyze.Analyzer, opts PageOptions) (*report.Page, error) {
+	b := &pageBuilder{Analyzer: a, opts: opts, page: &report.Page{}}
+	steps := []struct {
+		activity string
+		do       func(context.Context) error
+	}{
+		{"evaluating", b.addResults},
+		{"checking requirements", b.addVerdicts},
+		{"looking for causes", b.addCauses},
+		{"ranking fixes", b.addFixes},
+		{"looking for a plan", b.addPlans},
+		{"drawing the architecture", b.addGraphs},
+		{"comparing services and scenarios", b.addOverview},
+		{"calculating the risk over time", b.addTimeCharts},
+		{"simulating", b.addSimulation},
+	}
+	var interrupted error
+	for i, step := range steps {
+		a.Progress().Begin(fmt.Sprintf("step %d of %d, %s", i+1, len(steps), step.activity))
+		err := step.do(ctx)
+		// The page is worth showing after an interrupt only if addCauses has begun.
+		hasContent := b.page.Explained != nil
+		if errors.Is(err, context.Canceled) && hasContent {
+			b.noteOmission("This report is incomplete, because nines was interrupted while %s.", step.activity)
+			interrupted = err
+			break
+		}
+		if err != nil {
+			return nil, err
+		}
+	}
+	b.page.Answer.Diagnostics = slices.Concat(a.Diagnostics, b.page.Answer.Diagnostics)
+	b.addSource()
+	b.addDeclarations()
+	return b.page, interrupted
+}
+
+// A pageBuilder gathers the content of the HTML report.
+type pageBuilder struct {
+	*analyze.Analyzer
+	opts    PageOptions
+	page    *report.Page
+	results []model.Result // the results behind page.Answer, the most interesting first
+}
+
+// newReport returns a report of the `report` command on the page's model. It has no results yet.
+func (b *pageBuilder) newReport() report.Report { return newSelectedReport("report", b.Analyzer) }
+
+// noteOmission adds a note on what the page leaves out.
+func (b *pageBuilder) noteOmission(format string, args ...any) {
+	b.page.Omitted = append(b.page.Omitted, fmt.Sprintf(format, args...))
+}
+
+// omitIfUnknown adds a note to the page and returns nil if err only means that a result is too large or unavailable.
+// It returns any other error unchanged. consequence begins the note, and is a sentence without its period.
+func (b *pageBuilder) omitIfUnknown(err error, consequence string) error {
+	if answer.IsLimit(err) || errors.Is(err, graph.ErrLarge) || failure.IsNoResult(err) {
+		b.noteOmission("%s: %s.", consequence, strings.TrimSuffix(failure.Reason(err, b.Timeout), "."))
+		return nil
+	}
+	return err
+}
+
+// The ranks of services in a report, the most interesting first.
+const (
+	firstService      = iota // the main service of the summary at the top of the report
+	headlineService          // another service in that summary
+	requiredService          // it has a requirement
+	otherService             // a system, or a service that no other depends on
+	dependencyService        // it is explained only on request
+)
+
+// interestRanks returns the rank of each service and system by its name, from firstService to dependencyService.
+func (b *pageBuilder) interestRanks() map[string]int {
+	// Each assignment below overrides the less interesting ranks before it.
+	ranks := map[string]int{}
+	needed := b.System.Needed() // by node: something depends on it
+	for _, t := range b.System.Targets {
+		ranks[t.Name] = otherService
+		if t.Kind == "service" && needed[t.Node] {
+			ranks[t.Name] = dependencyService
+		}
+	}
+	for _, q := range b.System.Requirements {
+		ranks[b.System.Targets[q.Target].Name] = requiredService
+	}
+	for _, name := range summary.Choose(b.System, b.Targets) {
+		ranks[name] = headlineService
+	}
+	ranks[summary.First(b.System, b.Targets)] = firstService
+	return ranks
+}
+
+// addResults evaluates every service, and puts the results on the page with the most interesting first. Unless the
+// model is a fault tree, it also adds the note on independent failures, chooses the headline services, and simulates
+// times to failure.
+func (b *pageBuilder) addResults(ctx context.Context) error {
+	e, err := b.Measures(ctx, analyze.EvaluateOptions{})
+	if err != nil {
+		return err
+	}
+	b.results = e.Results
+	ranks := b.interestRanks()
+	slices.SortStableFunc(b.results, func(x, y model.Result) int {
+		return cmp.Compare(ranks[x.Target.Name], ranks[y.Target.Name])
+	})
+	r := b.newReport()
+	b.page.Answer = &r
+	r.SetResults(b.results)
+	r.Diagnostics = e.Notes
+	setSimulation(&r, e.Simulation)
+	if r.FaultTree {
+		return nil
+	}
+	r.Diagnostics = append(r.Diagnostics, pitfall.Independence(b.System, b.results)...)
+	r.SetHeadline(b.Targets)
+	simulated, err := b.SimulateMTTF(ctx, b.results)
+	r.SetSimulatedMTTF(simulated, b.Seed)
+	return err
+}
+
+// addVerdicts decides the requirements, as check does.
+func (b *pageBuilder) addVerdicts(ctx context.Context) error {
+	decision, err := b.Decide(ctx, analyze.DecideOptions{})
+	if err != nil {
+		return err
+	}
+	check := report.Check{Report: b.newReport()}
+	if decision.Invalid != nil { // the solver found that the model cannot be evaluated
+		check.Wrong = true // marks the model as having errors
+		check.Diagnostics = append(check.Diagnostics, *decision.Invalid)
+	}
+	setDecision(&check, decision)
+	b.page.Required = report.NewChecks([]report.Check{check}, nil)
+	return nil
+}
+
+// addCauses adds the causes of downtime of the first maxExplained services, with the likely range of each result given
+// the uncertain params. It skips services that are only dependencies. The page gets a note if some services are left
+// out, or if the causes cannot be calculated within the limits.
+func (b *pageBuilder) addCauses(ctx context.Context) error {
+	ranks := b.interestRanks()
+	var names []string
+	for _, r := range b.results {
+		if ranks[r.Target.Name] != dependencyService && len(names) < maxExplained {
+			names = append(names, r.Target.Name)
+		}
+	}
+	if len(names) < len(b.results) {
+		b.noteOmission("The causes are listed for %d of the %d services. "+
+			"To see those of another one, add `--system NAME`.",
+			len(names), len(b.results))
+	}
+	r := &report.Explained{Report: b.newReport(), Rows: analyze.DefaultCuts} // Rows limits the list of cut sets
+	r.Each = true                                                            // list causes of the same kind one by one
+	r.Complete = true                                                        // show every table, as with --all
+	b.page.Explained = r
+	e, err := withTargets(b.Analyzer, names).Causes(ctx, analyze.ExplainOptions{Cuts: analyze.DefaultCuts})
+	if err != nil {
+		return b.omitIfUnknown(err, "The causes of downtime are missing")
+	}
+	slices.SortStableFunc(e.Explanations, func(x, y model.Explanation) int {
+		return cmp.Compare(ranks[x.Target.Name], ranks[y.Target.Name])
+	})
+	b.page.Answer.Diagnostics = append(b.page.Answer.Diagnostics, b.AddUncertainty(ctx, e)...)
+	setExplanations(r, e)
+	b.page.CopyRanges() // from the explanations to the main results
+	return nil
+}
+
+// explainedNames returns the names of the services whose causes of downtime are on the page. They are in the page's
+// order, with the most interesting first.
+func (b *pageBuilder) explainedNames() []string {
+	var names []string
+	for _, x := range b.page.Explained.Explanations {
+		names = append(names, x.Target.Name)
+	}
+	return names
+}
+
+// addFixes picks the best fixes for the service in the report's summary, and calculates their combined effect. The
+// summary must have exactly one service, and its causes must be on the page. Otherwise addFixes does nothing, as it
+// does for a fault tree.
+func (b *pageBuilder) addFixes(ctx context.Context) error {
+	headline := b.Headline()
+	explanations := b.page.Explained.Explanations
+	if b.page.Answer.FaultTree || len(headline) != 1 || len(explanations) == 0 {
+		return nil
+	}
+	x := &explanations[0]
+	if x.Target.Name != headline[0] {
+		return nil
+	}
+	fixes := &b.page.Fixes
+	fixes.List = improve.Best(x, report.MaxFixes)
+	var err error
+	editable := analyze.SolverText(b.Editable(ctx)) // the model's text, to which the solver applies the fixes
+	fixes.Together, err = improve.Together(ctx, x, fixes.List, editable, b.Solver(nil))
+	return err
+}
+
+// addPlans adds a plan to the page for each of the first maxPlans explained services. A plan lists the changes with
+// which the service reaches its missed SLO, or else the next nine. addPlans does nothing unless the model is in the
+// nines language. If a search takes too long, the page gets a note instead of that plan.
+func (b *pageBuilder) addPlans(ctx context.Context) error {
+	text := b.Editable(ctx)
+	if text == nil {
+		return nil
+	}
+	b.page.Improved = &report.Improved{Report: b.newReport()}
+	names := b.explainedNames()
+	for _, name := range names[:min(len(names), maxPlans)] {
+		plan, err := improve.Find(ctx, b.System, name, improve.Options{
+			Options: b.Solver(nil),
+			Text:    text,
+			Next:    true, // aim for the missed SLO, or else for the next nine
+			Quick:   true,
+		})
+		switch {
+		case err == nil:
+			b.page.Improved.Plans = append(b.page.Improved.Plans, *plan)
+		case errors.Is(err, improve.ErrLong) || answer.IsLimit(err):
+			b.noteOmission("There is no plan for %s, because the search would take too long. "+
+				"Run `nines improve` to get one.", name)
+		case errors.Is(err, improve.ErrUnknown):
+			// A service whose downtime is unknown gets neither a plan nor a note.
+		default:
+			return err
+		}
+	}
+	return nil
+}
+
+// addSimulation simulates the services whose causes are on the page, and stores the report in b.page.Simulated. The
+// report has their distributions, such as the downtime per window. It does nothing unless b.opts.Simulate is set.
+func (b *pageBuilder) addSimulation(ctx context.Context) error {
+	if !b.opts.Simulate || b.explainedNames() == nil {
+		return nil
+	}
+	found, err := montecarlo.Simulate(ctx, b.System, montecarlo.Options{
+		Runs:       b.opts.Runs,
+		Seed:       b.Seed,
+		Confidence: plotConfidence,
+		At:         b.At,
+		Windows:    lists.Unique([]float64{b.opts.Window, model.Year}),
+		Targets:    b.explainedNames(),
+	})
+	if err != nil {
+		return err
+	}
+	if found.Partial { // the simulation was interrupted
+		return ctx.Err()
+	}
+	r := b.newReport()
+	r.SetResults(found.Results)
+	setSimulation(&r, b.DescribeSimulation(ctx, found, plotConfidence))
+	b.page.Simulated = &r
+	return nil
+}
+
+// addSource adds the text of the model, unless it is in several files. If the text is too large, the page gets a note
+// instead.
+func (b *pageBuilder) addSource() {
+	if len(b.Paths) > 1 {
+		return
+	}
+	text := b.Text()
+	if len(text) > maxSourceShown {
+		b.noteOmission("The model source is not included, because it is too large (%d KiB).", len(text)/1024)
+		return
+	}
+	b.page.Source = text
+}
+
+// addDeclarations adds the statements of the model, with the availability of each component and failure domain by
+// itself. It does nothing for a fault tree.
+func (b *pageBuilder) addDeclarations() {
+	if b.page.Answer.FaultTree {
+		return
+	}
+	firstReplica := map[string]*model.Part{} // by the name of the declared component
+	for i := range b.System.Parts {
+		if p := &b.System.Parts[i]; firstReplica[p.Template] == nil {
+			firstReplica[p.Template] = p
+		}
+	}
+	for _, d := range b.Files.Declarations(b.Paths[0]) {
+		// Said is the text of the statement's comments.
+		declared := report.Declared{Kind: d.Kind, Name: d.Name, Text: d.Text, Said: d.Said, Pos: d.Pos}
+		p := firstReplica[d.Name]
+		isPart := (d.Kind == "component" || d.Kind == "domain") && p != nil
+		if isPart && hasOwnAvailability(p) {
+			unavailability := model.ProbOf(analytic.Down(p))
+			declared.Alone = quantity.Share(unavailability.Not())
+		}
+		b.page.Declared = append(b.page.Declared, declared)
+	}
+}
+
+// hasOwnAvailability reports whether one number describes the availability of p by itself. That is so if the model
+// gives it directly. It is also so if p always recovers, and its repairs do not depend on the time of the week.
+func hasOwnAvailability(p *model.Part) bool {
+	if p.Static != nil {
+		return true
+	}
+	return p.Automaton.Repairable() && !p.Weekly()
+}
+
+// addGraphs draws the dependencies, and the failure domains if there are any.
+func (b *pageBuilder) addGraphs(ctx context.Context) error {
+	views := []string{DependsView}
+	if slices.ContainsFunc(b.System.Parts, func(p model.Part) bool { return p.Kind == model.Domain }) {
+		views = append(views, DomainsView)
+	}
+	headline := b.Headline() // The colors show its causes of downtime.
+	var explanations []model.Explanation
+	for _, x := range b.page.Explained.Explanations {
+		if slices.Contains(headline, x.Target.Name) {
+			explanations = append(explanations, x)
+		}
+	}
+	for _, view := range views {
+		err := b.addGraph(ctx, GraphOptions{View: view, explanations: explanations, results: b.results})
+		if err := b.omitIfUnknown(err, "An architecture diagram is missing"); err != nil {
+			return err
+		}
+	}
+	return nil
+}
+
+// addGraph adds a diagram of one view of the architecture to the page. If it would have more than maxGraphNodes nodes,
+// the page gets a note instead.
+func (b *pageBuilder) addGraph(ctx context.Context, opts GraphOptions) error {
+	g, caption, err := Graph(ctx, b.Analyzer, opts)
+	if err != nil {
+		return err
+	}
+	if len(g.Nodes) > maxGraphNodes {
+		b.noteOmission("An architecture diagram is missing, because it would have %d nodes. "+
+			"Run `nines graph` to draw it.", len(g.Nodes))
+		return nil
+	}
+	picture, err := diagram.New(g, caption)
+	if err != nil {
+		return err
+	}
+	b.page.Graphs = append(b.page.Graphs, picture)
+	return nil
+}
+
+// newPlot prepares a chart of the named services. variants are the models or scenarios that it compares.
+func (b *pageBuilder) newPlot(targets []string, variants ...report.Variant) *plot {
+	opts := PlotOptions{Options: b.Options, Runs: DefaultRuns, steps: coarseSteps}
+	opts.Targets = targets
+	return &plot{PlotOptions: opts, variants: variants, firstModel: b.Model}
+}
+
+// addOverview charts the availability of all services. Unless a scenario is applied, it compares all scenarios. There
+// is no chart for a fault tree, for a system that is never repaired, for more than maxOverviewTargets services, or if
+// the chart would have only one value.
+func (b *pageBuilder) addOverview(ctx context.Context) error {
+	results := b.page.Answer.Results
+	if b.page.Answer.FaultTree || isAboutMission(b.page.Explained.Explanations) || len(results) > maxOverviewTargets {
+		return nil
+	}
+	// A variant is one version of the model in the chart. The first is the model as loaded, whose results are known.
+	variants := []report.Variant{newVariant(cmp.Or(b.Variant.Scenario, "as written"), b.newReport())}
+	variants[0].Results = results
+	if b.Variant.Scenario == "" {
+		scenarios, err := b.scenarioVariants(ctx)
+		if err != nil {
+			return err
+		}
+		variants = append(variants, scenarios...)
+	}
+	if len(variants) == 1 && len(results) < 2 {
+		return nil
+	}
+	picture, err := b.newPlot(b.Targets, variants...).drawNines(ctx)
+	if err != nil {
+		return b.omitIfUnknown(err, "The chart of all services is missing")
+	}
+	b.page.Overview = append(b.page.Overview, picture)
+	return nil
+}
+
+// scenarioVariants compiles each scenario of the model, and returns them as variants without results. A scenario in
+// which the model has errors is left out, and the page gets a note on it.
+func (b *pageBuilder) scenarioVariants(ctx context.Context) ([]report.Variant, error) {
+	var variants []report.Variant
+	for _, name := range b.Scenarios() {
+		settings := b.Variant // keeps the params that the user has set
+		settings.Scenario = name
+		m, err := b.Files.Open(ctx, b.Paths, settings)
+		if err != nil {
+			return nil, err
+		}
+		if m.System == nil {
+			b.noteOmission("The chart of all services leaves out the scenario %q, "+
+				"because the model has errors in it.", name)
+			continue
+		}
+		variants = append(variants, newVariant(name, newReport("report", m)))
+	}
+	return variants, nil
+}
+
+// addTimeCharts adds two charts over time: reliability and point availability. A chart that cannot be calculated within
+// the limits is replaced by a note.
+//
+// Each point of a curve costs an evaluation. So the charts show only services that are in the summary, have their
+// causes on the page, and need no simulation.
+func (b *pageBuilder) addTimeCharts(ctx context.Context) error {
+	headline := b.Headline()
+	for _, m := range []model.Measure{model.Reliability, model.PointAvailability} {
+		var targets []string
+		for _, name := range b.explainedNames() {
+			if slices.Contains(headline, name) && b.isSolved(name, m) {
+				targets = append(targets, name)
+			}
+		}
+		if targets == nil {
+			continue
+		}
+		unnamed := newVariant("", b.newReport()) // the only variant needs no name in the legend
+		picture, err := b.newPlot(targets, unnamed).drawOverTime(ctx, m)
+		if err == nil {
+			b.page.TimeCharts = append(b.page.TimeCharts, picture)
+			continue
+		}
+		if err := b.omitIfUnknown(err, "The chart of the "+m.Called()+" over time is missing"); err != nil {
+			return err
+		}
+	}
+	return nil
+}
+
+// isSolved reports whether the named service has a value for m that is neither simulated nor estimated.
+func (b *pageBuilder) isSolved(name string, m model.Measure) bool {
+	return slices.ContainsFunc(b.results, func(r model.Result) bool {
+		v, known := r.Find(m)
+		return r.Target.Name == name && known && v.Method != model.Simulated && !v.Estimated
+	})
+}

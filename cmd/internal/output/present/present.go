@@ -1,0 +1,144 @@
+// Package present turns the results of package analyze into the reports and pictures that the commands write.
+//
+// Most functions only copy typed results into the structs of package report. Charts, diagrams, sweeps and the HTML
+// report need many evaluations of their own, which are also here. The package writes no files and prints nothing.
+package present
+
+import (
+	"slices"
+
+	"nines/cmd/internal/analyze"
+	"nines/cmd/internal/input/load"
+	"nines/cmd/internal/output/report"
+	"nines/model"
+)
+
+// newReport returns a report on a model, without results. command is the name of the command that makes it.
+func newReport(command string, m *load.Model) report.Report {
+	return newReportOn(command, m, m.System)
+}
+
+// newReportOn returns a report on sys, without results. The file name, scenario and params that were set come from m.
+// command is the name of the command that makes the report.
+func newReportOn(command string, m *load.Model, sys *model.System) report.Report {
+	r := report.New(command, report.NewInput(m.Name(), m.Variant.Scenario, m.Variant.Set, sys), sys)
+	r.FaultTree = m.Format().FaultTree
+	return r
+}
+
+// newSelectedReport is like newReport for a.Model, but also records whether the user has asked for particular services
+// or periods.
+func newSelectedReport(command string, a *analyze.Analyzer) report.Report {
+	r := newReport(command, a.Model)
+	r.Selected = len(a.Targets) > 0
+	r.Timed = a.Timed()
+	return r
+}
+
+// newSimulation converts the description of a simulation for a report.
+func newSimulation(s *analyze.Simulation) *report.Simulation {
+	return &report.Simulation{
+		Seed:       s.Seed,
+		Runs:       s.Runs,
+		Events:     s.Events,
+		Confidence: s.Confidence,
+		Partial:    s.Partial,
+		Unfinished: s.Unfinished,
+	}
+}
+
+// setSimulation records in r the simulation behind its results. s may be nil.
+func setSimulation(r *report.Report, s *analyze.Simulation) {
+	if s != nil {
+		r.SetSimulation(newSimulation(s))
+	}
+}
+
+// Evaluation returns the report of the `eval` command, with the results and diagnostics of e. For a summary, it adds
+// the main services, their simulated times to failure, and the verdicts on the requirements. If v is not nil, the
+// report compares the solver's results with the simulation in v.
+func Evaluation(a *analyze.Analyzer, e *analyze.Evaluation, v *analyze.Verification) *report.Report {
+	r := newSelectedReport("eval", a)
+	r.SetResults(e.Results)
+	r.Diagnostics = slices.Concat(e.Diagnostics, e.Notes)
+	setSimulation(&r, e.Simulation)
+	if e.Summarized { // the output is a summary of the main services
+		r.SetHeadline(a.Targets)
+		r.SetSimulatedMTTF(e.SimulatedMTTF, a.Seed)
+		r.SetRequirements(e.Verdicts)
+	}
+	if v != nil {
+		simulation := newSimulation(v.Simulation)
+		simulation.Error = analyze.FalseAlarm // the chance of a reported disagreement when all values are right
+		r.Verify(v.Results, simulation)
+	}
+	return &r
+}
+
+// Simulated returns the report of the `simulate` and `merge` commands.
+func Simulated(a *analyze.Analyzer, s *analyze.Simulated) *report.Report {
+	r := newSelectedReport("simulate", a)
+	r.SetResults(s.Results)
+	r.Diagnostics = slices.Concat(a.Diagnostics, s.Notes)
+	if !r.FaultTree {
+		r.SetHeadline(a.Targets)
+	}
+	setSimulation(&r, s.Simulation)
+	r.Simulation.Methods = s.Methods
+	return &r
+}
+
+// Check returns the report of the `check` command on one model, with its diagnostics, results and verdicts. If the
+// model could not be loaded, the report is on an empty system.
+func Check(m *load.Model, c *analyze.Check) report.Check {
+	sys := m.System
+	// Invalid is set if the model loaded but the solver cannot evaluate it. Other errors come from loading the
+	// model, so there may be no system.
+	if c.HasErrors && c.Invalid == nil {
+		sys = &model.System{}
+	}
+	// Wrong means that the model has errors. Sure means that the ranges of the params decided the verdicts (--sure).
+	r := report.Check{Report: newReportOn("check", m, sys), Wrong: c.HasErrors, Sure: c.BySure}
+	r.Diagnostics = c.Diagnostics
+	setDecision(&r, &c.Decision)
+	return r
+}
+
+// setDecision copies to r the verdicts of d, the results and the simulation behind them, and whether d is partial.
+func setDecision(r *report.Check, d *analyze.Decision) {
+	r.Partial = d.Partial
+	setSimulation(&r.Report, d.Simulation)
+	r.SetResults(d.Results)
+	r.SetVerdicts(d.Verdicts)
+}
+
+// Explained returns the report of the `explain` command.
+func Explained(a *analyze.Analyzer, e *analyze.Explained) *report.Explained {
+	r := &report.Explained{Report: newReport("explain", a.Model)}
+	r.Selected = len(a.Targets) > 0
+	isSummary := e.Chosen != nil
+	r.Timed = isSummary && a.Timed() // only a summary changes when the user asks about a period
+	r.Diagnostics = slices.Concat(a.Diagnostics, e.Notes)
+	setExplanations(r, e)
+	return r
+}
+
+// setExplanations records in r the explanations of e and their results.
+func setExplanations(r *report.Explained, e *analyze.Explained) {
+	r.Explanations = e.Explanations
+	r.Helpers = e.Helpers // services that are only dependencies, and so are not explained
+	r.Verdicts = e.Verdicts
+	r.Chosen = e.Chosen // services that the summary is about
+	r.MissesSLO = e.MissesSLO
+	setSimulation(&r.Report, e.Simulation)
+	r.SetResults(e.Results)
+	r.SetSimulatedMTTF(e.SimulatedMTTF, analyze.ExplainSeed)
+}
+
+// Improved returns the report of the `improve` command.
+func Improved(a *analyze.Analyzer, improved *analyze.Improved) *report.Improved {
+	r := &report.Improved{Report: newReport("improve", a.Model), Plans: improved.Plans}
+	r.Selected = len(a.Targets) > 0
+	r.Diagnostics = slices.Concat(a.Diagnostics, improved.Notes)
+	return r
+}

@@ -1,0 +1,195 @@
+package present
+
+import (
+	"context"
+	"fmt"
+	"maps"
+	"math"
+	"regexp"
+	"slices"
+	"strconv"
+	"strings"
+
+	"nines/cmd/internal/analyze"
+	"nines/cmd/internal/analyze/answer"
+	"nines/cmd/internal/input/load"
+	"nines/cmd/internal/output/chart"
+	"nines/cmd/internal/output/report"
+	"nines/cmd/internal/words/failure"
+	"nines/dsl"
+	"nines/model"
+)
+
+// A SweptParam is a param and the values that it takes in turn.
+type SweptParam struct {
+	Name   string
+	Values []string // written as in a model file
+	Log    bool     // the values are evenly spaced on a logarithmic scale
+}
+
+// NewSweep returns a sweep without results. The sweep has one point for each combination of the params' values.
+// NewSweep returns an error if the model does not declare one of the params.
+func NewSweep(m *load.Model, params []SweptParam, measures []model.Measure) (*report.Sweep, error) {
+	r := newReport("sweep", m)
+	s := &report.Sweep{
+		Header:      r.Header,
+		Input:       r.Input,
+		Diagnostics: m.Diagnostics,
+		System:      m.System,
+		Measures:    measures,
+	}
+	var declared []string
+	for _, p := range m.System.Params {
+		declared = append(declared, p.Name)
+	}
+	for _, p := range params {
+		if declared == nil {
+			hint := fmt.Sprintf("Declare one, such as `param %s = 4`, and use it in the model.", p.Name)
+			return nil, failure.Invalid(hint, "There is nothing to vary, because the model has no params.")
+		}
+		if !slices.Contains(declared, p.Name) {
+			hint := failure.DidYouMean(p.Name, declared)
+			return nil, failure.Invalid(hint, "The model has no param named `%s`.", p.Name)
+		}
+		s.Varied = append(s.Varied, report.Varied{
+			Name:    p.Name,
+			Written: p.Values,
+			Values:  make([]float64, len(p.Values)),
+		})
+	}
+	return s, nil
+}
+
+// EvaluateSweep adds the results to a sweep that NewSweep has made for the same params. It returns an error if some
+// values make the model invalid, or if a measure is unknown at every point.
+//
+// The numbers must match `nines eval` exactly, so EvaluateSweep solves the same targets as that command, even if it
+// shows fewer. The targets share one decision diagram, and a different selection could change the last digits.
+func EvaluateSweep(ctx context.Context, a *analyze.Analyzer, s *report.Sweep, params []SweptParam) error {
+	solver := a.Solver(a.Targets)
+	solver.At = a.At
+	solver.Measures = s.Measures
+	systems := make([]*model.System, s.Size()) // one for each point
+	answers := make([]*answer.Answer, s.Size())
+	err := a.Parallel(ctx, s.Size(), func(ctx context.Context, i int) (err error) {
+		systems[i], err = compilePoint(ctx, a.Model, params, s.Choice(i))
+		if err != nil {
+			return err
+		}
+		answers[i], err = answer.Evaluate(ctx, systems[i], answer.Options{Options: solver})
+		return err
+	})
+	if err != nil {
+		return err
+	}
+
+	shown := analyze.MainTargets(a.System, a.Targets)
+	for i, sys := range systems {
+		var results []model.Result
+		for _, r := range answers[i].Results {
+			if slices.Contains(shown, r.Target.Name) {
+				results = append(results, r)
+			}
+		}
+		s.Add(sys, results)
+	}
+	for k := range s.Varied {
+		setAxis(&s.Varied[k], params[k].Log)
+	}
+	for _, m := range s.Measures {
+		if !slices.ContainsFunc(s.Points, func(p report.Point) bool { return hasMeasure(p.Results, m) }) {
+			err := failure.NoValues("`%s` could not be calculated for any of the values.", m)
+			err.Diagnostics = answers[0].Notes
+			return err
+		}
+	}
+	return nil
+}
+
+// compilePoint compiles the model for one point of a sweep. choice has the index of the value of each param.
+func compilePoint(ctx context.Context, m *load.Model, params []SweptParam, choice []int) (*model.System, error) {
+	variant := m.Variant
+	variant.Set = map[string]string{}
+	maps.Copy(variant.Set, m.Variant.Set)
+	var assignments []string
+	for k, p := range params {
+		value := p.Values[choice[k]]
+		variant.Set[p.Name] = value
+		assignments = append(assignments, p.Name+" = "+value)
+	}
+	sys, diagnostics := m.Recompile(ctx, variant)
+	if sys != nil {
+		return sys, nil
+	}
+	if err := ctx.Err(); err != nil {
+		return nil, err
+	}
+	err := failure.Invalid("Change `--vary` to leave that value out.",
+		"The model is not valid with %s.", strings.Join(assignments, " and "))
+	err.Diagnostics = slices.DeleteFunc(diagnostics, func(d model.Diagnostic) bool { return d.Severity != model.Error })
+	return nil, err
+}
+
+// hasMeasure reports whether any of the results has a value for m.
+func hasMeasure(results []report.Result, m model.Measure) bool {
+	for _, r := range results {
+		if _, known := r.Measures[m]; known {
+			return true
+		}
+	}
+	return false
+}
+
+// setAxis sets v.Axis, the chart axis of a param, and v.Places, the positions of its values on that axis. Durations get
+// a time axis. Values with another common unit get an axis in that unit, and all other values an axis without a unit.
+// If log is set, the axis is logarithmic.
+func setAxis(v *report.Varied, log bool) {
+	v.Axis = chart.Axis{Label: v.Name, Log: log}
+	v.Places = v.Values
+	isNotDuration := func(text string) bool {
+		_, err := dsl.Duration(text)
+		return err != nil
+	}
+	if !slices.ContainsFunc(v.Written, isNotDuration) { // all values are durations
+		v.Axis.Of = chart.Time
+		return
+	}
+	numbers, unit := ParseSameUnit(v.Written...)
+	if numbers == nil {
+		return
+	}
+	v.Places = numbers
+	hasFraction := func(x float64) bool { return x != math.Trunc(x) }
+	v.Axis.Whole = !slices.ContainsFunc(numbers, hasFraction)
+	unit = strings.TrimSpace(unit)
+	if unit != "" {
+		v.Axis.Label += " (" + unit + ")"
+	}
+}
+
+// NumberAndUnit matches a number with an optional unit, such as "1.5e3 ms". The first group is the number. The second
+// is the rest of the text, including any space before the unit.
+var NumberAndUnit = regexp.MustCompile(`^` +
+	`([0-9.]+(?:[eE][+-]?[0-9]+)?)` + // digits and an optional exponent
+	`(\s*[^0-9.].*)?$`) // anything that does not continue the number
+
+// ParseSameUnit returns the numbers in texts and their unit. It returns nil unless all are numbers with the same unit.
+func ParseSameUnit(texts ...string) (numbers []float64, unit string) {
+	for i, text := range texts {
+		match := NumberAndUnit.FindStringSubmatch(text)
+		if match == nil {
+			return nil, ""
+		}
+		digits, suffix := match[1], match[2]
+		if i > 0 && suffix != unit {
+			return nil, ""
+		}
+		number, err := strconv.ParseFloat(digits, 64)
+		if err != nil {
+			return nil, ""
+		}
+		numbers = append(numbers, number)
+		unit = suffix
+	}
+	return numbers, unit
+}

@@ -1,0 +1,373 @@
+package report
+
+import (
+	"fmt"
+	"math"
+	"slices"
+	"strings"
+
+	"nines/cmd/internal/output/chart"
+	"nines/cmd/internal/words/lists"
+	"nines/cmd/internal/words/quantity"
+	"nines/cmd/internal/words/summary"
+	"nines/model"
+)
+
+// This file writes the tables of fixes for a service. A fix is a [model.Improvement]: a change to the model, with the
+// downtime that it saves.
+
+// Limits on the tables of fixes.
+const (
+	maxSameChange = 2    // the most components that a row names after "same for"
+	minUntried    = 0.01 // fixes that were not calculated are mentioned if they could save this share of the downtime
+
+	maxSoftenings    = 4    // rows of fixes that soften a dependency, by making it optional or tolerating its outages
+	minSofteningGain = 0.05 // the share of the downtime that such a fix must save to be listed
+)
+
+// fixesTable returns the table of the fixes that save at least minGain of the downtime, with at most maxFixRows rows
+// unless --all is given. Fixes with the same effect share a row. Sentences below the table mention assumptions, and
+// the fixes that are harmful, within the noise of a simulation, or not calculated. If there is no fix to list, the
+// table has only sentences.
+func (v targetView) fixesTable() table {
+	fixes := v.classifyFixes()
+	if len(fixes.helpful) == 0 {
+		reason := withoutEmpty(v.noFixesReason())
+		return textBlock(append(reason, v.fixFootnotes(fixes)...)...)
+	}
+
+	t := table{align: "lrrrr", head: []string{"FIX", "SAVES/YEAR", "SHARE", "NINES AFTER", "IF PERFECT"}}
+	if v.inProbabilities() { // a fault tree or a mission, which has no downtime per year
+		t.head = []string{"FIX", "SAVES", "SHARE", "TIMES SAFER", "IF PERFECT"}
+	}
+	for _, alike := range fixes.helpful {
+		fix := alike[0]
+		share := v.savedShare(fix)
+		t.rows = append(t.rows, []string{
+			v.actionText(alike), v.effectText(fix, share), v.effectShare(fix, share), v.gainText(fix), v.ifPerfect(fix),
+		})
+	}
+	t.footnotes = v.fixFootnotes(fixes)
+	if v.Untried >= minUntried { // Untried is the largest share that the skipped fixes could save
+		t.footnotes = append(t.footnotes, "Some other fixes were not tried, to keep the answer quick.")
+	}
+	if _, losesData := v.Find(model.DataLoss); losesData {
+		t.footnotes = append(t.footnotes, "These numbers are about availability, not durability.")
+	}
+	if v.FaultTree {
+		return t.withInlineCaption("Effect of each event")
+	}
+	return t.withInlineCaption("Best fixes, each on its own")
+}
+
+// classifiedFixes holds the fixes of a service that are worth mentioning, by their effect on the downtime.
+type classifiedFixes struct {
+	helpful [][]model.Improvement // one group for each row of the table; the fixes in a group have the same effect
+	harmful []string              // phrases that name a fix and the downtime that it adds
+	unclear []model.Improvement   // the simulation cannot tell whether these help
+}
+
+// classifyFixes sorts the fixes of the service by their effect. It drops those that change the downtime by less than
+// the share minGain. Without --all, it keeps only the first maxFixRows groups of helpful fixes.
+func (v targetView) classifyFixes() classifiedFixes {
+	var fixes classifiedFixes
+	for _, alike := range v.groupImprovements() {
+		fix := alike[0]
+		share := v.savedShare(fix)
+		hasRoom := len(fixes.helpful) < maxFixRows || v.Complete // Complete is set by --all
+		switch {
+		case fix.WithinNoise():
+			fixes.unclear = append(fixes.unclear, alike...)
+		case share < -minGain && fix.Change != model.Perfect: // Perfect, "never fails", is only hypothetical
+			fixes.harmful = append(fixes.harmful, v.actionText(alike)+v.harmText(fix, -share))
+		case share >= minGain && hasRoom:
+			fixes.helpful = append(fixes.helpful, alike)
+		}
+	}
+	return fixes
+}
+
+// fixFootnotes returns the sentences that explain the rows of the helpful fixes, and that name the fixes whose effect
+// is unclear, harmful or unknown.
+func (v targetView) fixFootnotes(fixes classifiedFixes) []string {
+	var listed []model.Improvement // the fix whose numbers each row shows
+	for _, alike := range fixes.helpful {
+		listed = append(listed, alike[0])
+	}
+	lines := adviceAssumptions(listed, noFlagHint)
+	// Explain the marks on simulated savings, unless the total downtime is simulated too.
+	if slices.ContainsFunc(listed, isSimulated) && quantity.FormOf(v.totalDowntime()) != quantity.Simulated {
+		lines = append(lines, "A saving with ± or a range was simulated, because the solver has no precise value.")
+	}
+	if fixes.unclear != nil {
+		lines = append(lines, v.noiseText(fixes.unclear))
+	}
+	if slices.ContainsFunc(listed, func(i model.Improvement) bool { return v.ifPerfect(i) != "" }) {
+		lines = append(lines, "IF PERFECT is what the component would save if it never failed.")
+	}
+	for _, action := range lists.Few(fixes.harmful, maxNames) {
+		lines = append(lines, "Not recommended: "+action+".")
+	}
+	if len(v.Open) > 0 && !v.FaultTree { // Open has the fixes whose effect is unknown
+		lines = append(lines, leftOutText(v.Open))
+	}
+	return lines
+}
+
+// softenings lists what the service would save by depending less on its costliest dependencies. These fixes have their
+// own table, because they change what the product does. A fix is listed if it clearly saves at least minSofteningGain
+// of the downtime, up to maxSoftenings rows without --all. The table is empty if no fix qualifies.
+func (v targetView) softenings() table {
+	t := table{align: "lrrr", head: []string{"FIX", "SAVES/YEAR", "SHARE", "NINES AFTER"}}
+	var assumed []string
+	for _, fix := range v.Softenings {
+		share := v.savedShare(fix)
+		full := len(t.rows) == maxSoftenings && !v.Complete
+		if share < minSofteningGain || fix.WithinNoise() || full {
+			continue
+		}
+		t.rows = append(t.rows, []string{
+			chart.Clean(fix.String()), v.effectText(fix, share), v.effectShare(fix, share), v.gainText(fix),
+		})
+		if fix.Change == model.Optional {
+			assumed = append(assumed, "requests can succeed without an optional dependency")
+		} else {
+			hidden := quantity.ProseDuration(fix.Tolerates)
+			assumed = append(assumed, "a queue or cache hides the first "+hidden+" of each outage")
+		}
+	}
+	if t.rows == nil {
+		return table{}
+	}
+	t.footnotes = []string{"Assumes that " + strings.Join(lists.Unique(assumed), ", and that ") + "."}
+	return t.withInlineCaption("If your product allows it")
+}
+
+// isSimulated reports whether the effect of a fix comes from a simulation.
+func isSimulated(i model.Improvement) bool { return i.Simulated != nil }
+
+// noiseText returns a sentence that names fixes whose simulated effect is indistinguishable from none.
+func (v targetView) noiseText(fixes []model.Improvement) string {
+	var names []string
+	most := 0.0
+	for _, fix := range fixes {
+		names = append(names, chart.Clean(fix.String()))
+		most = max(most, fix.SavedHigh)
+	}
+	limit := quantity.ProseDuration(most * v.Target.Year() / model.Year) // scaled to the service hours
+	return "Within the noise of the simulation (a saving of at most " + limit + " per year, and perhaps none): " +
+		strings.Join(lists.Few(names, maxNames), "; ") + "."
+}
+
+// leftOutText returns a sentence that names the given changes, whose effect is unknown.
+func leftOutText(open []model.Improvement) string {
+	var changes []string
+	for _, fix := range open {
+		changes = append(changes, chart.Clean(fix.String()))
+	}
+	names := strings.Join(lists.Few(changes, maxNames), "; ")
+	return "Left out, because their effect could not be calculated: " + names + "."
+}
+
+// effectText formats the amount of downtime that a change saves or adds. share is that amount as a positive share of
+// the unavailability, v.Down. A simulated amount includes its confidence interval.
+func (v targetView) effectText(fix model.Improvement, share float64) string {
+	if !isSimulated(fix) {
+		return v.downText(share * v.Down)
+	}
+	// fix.Saved and its bounds are in seconds per full year, and are negative for a harmful change. The amount to show
+	// is positive, and covers only the service hours. Find the factor between the two, and apply it to the bounds too.
+	serviceSecondsPerYear := v.Target.Year()
+	secondsShown := share * v.Down * serviceSecondsPerYear
+	scale := secondsShown / fix.Saved
+	low, high := fix.SavedLow*scale, fix.SavedHigh*scale
+	return quantity.InProse(model.Value{
+		Measure: model.Downtime,
+		Method:  model.Simulated,
+		Value:   fix.Saved * scale,
+		Bounded: true,
+		Low:     min(low, high), // a negative scale swaps the bounds
+		High:    max(low, high),
+	})
+}
+
+// effectShare formats the share of the downtime that a change saves, as a percentage.
+// For a simulated change, the percentage is whole, marked as approximate, and at most 99.
+func (v targetView) effectShare(i model.Improvement, share float64) string {
+	if isSimulated(i) {
+		return quantity.Approx(fmt.Sprintf("%.0f %%", min(100*share, 99))) // some downtime always remains
+	}
+	return v.shareText(share)
+}
+
+// noFixesReason returns the text that explains an empty list of fixes, such as that none clearly helps or that the
+// search was stopped. It is "" if the service is never down, for a fault tree, and if some fixes could not be
+// calculated, which another sentence reports.
+func (v targetView) noFixesReason() string {
+	switch {
+	case v.Down == 0 || v.FaultTree || len(v.Open) > 0:
+		return ""
+	case slices.ContainsFunc(v.Improvements, model.Improvement.WithinNoise):
+		return "No fix clearly helps."
+	case math.IsNaN(v.Down): // the probability of being down is unknown
+		return "Fixes were not calculated, because some failure rates change with age."
+	case v.endsDownForGood():
+		return "Fixes were not calculated. For components that interact, as in a standby, nines compares only long-run " +
+			"downtime, and without repair this model ends up down for good."
+	case v.Stopped: // by an interrupt or the time limit
+		return "The search for fixes was stopped before it found one."
+	case v.Untried >= minUntried:
+		return "Fixes were not calculated for all causes, because the model is large."
+	}
+	text := "No fix was found. nines tries more replicas, fallbacks, retries, and faster detection and repair."
+	if failsWithDomain := slices.ContainsFunc(v.Losses, func(l model.Loss) bool { return !l.Up }); failsWithDomain {
+		text += " It spreads replicas over an array of failure domains, but does not move single components."
+	}
+	return text
+}
+
+// harmText returns a clause such as ", which adds 5 min of downtime per year" for a change that adds the given share of
+// the downtime.
+func (v targetView) harmText(i model.Improvement, share float64) string {
+	amount := v.effectText(i, share)
+	switch {
+	case amount == "":
+		return ", which adds downtime"
+	case v.inProbabilities():
+		return ", which adds " + amount + " to the probability of failure"
+	}
+	return ", which adds " + amount + " of downtime per year"
+}
+
+// ifPerfect formats the downtime that would be saved if the component of a fix never failed. It returns "" without
+// --all, for a fault tree, and if that saving was not calculated.
+func (v targetView) ifPerfect(i model.Improvement) string {
+	if !v.Complete || v.FaultTree { // in a fault tree, every fix already means "never fails"
+		return ""
+	}
+	for _, other := range v.Improvements {
+		if other.Change == model.Perfect && other.Subject == i.Subject { // Subject is the component
+			return v.downText(other.Saved / model.Year) // from seconds per year to an unavailability
+		}
+	}
+	return ""
+}
+
+// noFlagHint is the flagHint of adviceAssumptions for a command that has no flag to set the failover time.
+const noFlagHint = ""
+
+// adviceAssumptions returns a list with one sentence that says what the results of some fixes assume, or nil if they
+// assume nothing. The sentence names the longest failover time, any instant failover, and each other assumption once.
+// flagHint follows the failover time, as in "Assumes a 30 s failover (--takeover)."
+func adviceAssumptions(list []model.Improvement, flagHint string) []string {
+	var failover float64
+	var instant bool
+	var others []string
+	for _, i := range list {
+		fixFailover := i.Takeover // in seconds
+		failover = max(failover, fixFailover)
+		// A fix that turns one component into two active replicas has no failover time.
+		replicasBefore := i.Parts
+		if i.Change == model.OneMore && replicasBefore == 1 && fixFailover == 0 {
+			instant = true
+		}
+		if text := summary.Premise(i); text != "" && !slices.Contains(others, text) { // any other assumption
+			others = append(others, text)
+		}
+	}
+	var assumed []string
+	if failover > 0 {
+		text := "a " + quantity.ProseDuration(failover) + " failover" + flagHint
+		if instant {
+			text += " or an instant one within an existing group"
+		}
+		assumed = append(assumed, text)
+	} else if instant {
+		assumed = append(assumed, "instant failover")
+	}
+	assumed = append(assumed, others...)
+	if assumed == nil {
+		return nil
+	}
+	return []string{"Assumes " + strings.Join(assumed, ", and ") + "."}
+}
+
+// savedShare returns the share of the unavailability that a fix saves. It is negative for a harmful fix.
+// fix.Saved is in seconds per year, and v.Down is the unavailability.
+func (v targetView) savedShare(fix model.Improvement) float64 { return fix.Saved / model.Year / v.Down }
+
+// groupImprovements returns the improvements to list. Consecutive ones of the same kind and effect form a group.
+func (v targetView) groupImprovements() [][]model.Improvement {
+	var groups [][]model.Improvement
+	for _, i := range v.Improvements {
+		if !v.isListed(i) {
+			continue
+		}
+		last := len(groups) - 1
+		if last >= 0 && equallyGood(groups[last][0], i) {
+			groups[last] = append(groups[last], i)
+		} else {
+			groups = append(groups, []model.Improvement{i})
+		}
+	}
+	return groups
+}
+
+// isListed reports whether an improvement belongs in the list of fixes. The change Perfect is hypothetical: it means
+// that a component never fails. A fault tree lists only that change. Other models list it only for a cause that no
+// real fix helps, and never for a failure domain.
+func (v targetView) isListed(i model.Improvement) bool {
+	isRealFix := i.Change != model.Perfect
+	if v.FaultTree {
+		return !isRealFix
+	}
+	if isRealFix {
+		return true
+	}
+	isFailureDomain := i.Subject.Cause == model.Domain.Cause()
+	hasRealFix := slices.ContainsFunc(v.Improvements, func(other model.Improvement) bool {
+		return other.Subject == i.Subject && other.Change != model.Perfect && v.savedShare(other) >= minGain
+	})
+	return !isFailureDomain && !hasRealFix
+}
+
+// equallyGood reports whether two improvements are the same change with the same effect, to about three digits. It is
+// false if either effect was simulated.
+func equallyGood(a, b model.Improvement) bool {
+	const tolerance = 1e-3
+	near := func(x, y float64) bool { return math.Abs(x-y) <= tolerance*math.Abs(x) }
+	sameDomain, sameFailoverTime := a.Where == b.Where, a.Takeover == b.Takeover
+	sameChange := a.Change == b.Change && a.Parts == b.Parts && sameDomain && sameFailoverTime
+	sameEffect := near(a.Saved, b.Saved) && near(a.Unavailability, b.Unavailability)
+	return !isSimulated(a) && !isSimulated(b) && sameChange && a.Subject.Cause == b.Subject.Cause && sameEffect
+}
+
+// gainText formats the nines of availability after a change, or "never down". If the amounts are probabilities, it
+// instead formats the factor by which the change makes a failure less likely.
+func (v targetView) gainText(i model.Improvement) string {
+	ninesGained := i.Nines
+	ninesAfter := -math.Log10(i.Unavailability)
+	switch {
+	case math.IsInf(ninesGained, 1):
+		return "never down"
+	case v.inProbabilities():
+		return v.numberText(math.Pow(10, ninesGained))
+	case v.isRough() || isSimulated(i):
+		return quantity.Approx(fmt.Sprintf("%.1f", ninesAfter))
+	}
+	return quantity.Nines(ninesAfter)
+}
+
+// actionText returns the first fix in alike as an instruction. The other fixes have the same effect, and their
+// components follow, as in " (same for db, cache)".
+func (v targetView) actionText(alike []model.Improvement) string {
+	text := chart.Clean(alike[0].String())
+	var others []string
+	for _, fix := range alike[1:] {
+		others = append(others, chart.Clean(fix.Name()))
+	}
+	if len(others) > 0 {
+		text += " (same for " + lists.Join(others, maxSameChange) + ")"
+	}
+	return text
+}

@@ -1,0 +1,138 @@
+package report
+
+import (
+	"fmt"
+
+	"nines/cmd/internal/output/chart"
+	"nines/cmd/internal/words/quantity"
+	"nines/cmd/internal/words/summary"
+	"nines/model"
+)
+
+// Limits on the tables of causes of downtime in a text report.
+const (
+	maxCauses    = summary.MaxCauses
+	minShare     = 0.001 // share of the downtime below which an amount is left out
+	maxDetailed  = 3     // if there are more results than this, only some are shown in full
+	maxNameWidth = 32    // columns for the name of a cause
+)
+
+// causeLabel returns the name and the kind of a cause, as in "shop (bad deploys)", safe to print. It cuts the name to
+// maxNameWidth columns.
+func causeLabel(c summary.Cause) string {
+	name := chart.Clean(c.Name())
+	if textWidth(name) <= maxNameWidth {
+		return chart.Clean(c.Label())
+	}
+	if c.Kind() == "" {
+		return shortened(name, maxNameWidth)
+	}
+	return shortened(name, maxNameWidth) + " (" + c.Kind() + ")"
+}
+
+// shortened cuts text to at most width columns, and marks the cut.
+func shortened(text string, width int) string {
+	if textWidth(text) <= width {
+		return text
+	}
+	kept, mark := truncate([]rune(text), width-1)
+	return string(kept) + mark
+}
+
+// causeTables returns a table of the causes of downtime for each result that has at least two causes. It skips results
+// that are not shown in full (see isShownInFull), and leftOut reports whether it skipped any table. There are
+// no tables if some component is never repaired.
+func (r *Report) causeTables() (all []table, leftOut bool) {
+	if r.Unrepaired {
+		return nil, false
+	}
+	for i := range r.Results {
+		res := &r.Results[i]
+		// Unless r.Each is set, causes of the same kind share a row. rest is the sum of the causes that get no row.
+		rows, rest := summary.Causes(res.causes(), r.Each)
+		if len(rows) < 2 { // nothing to compare
+			continue
+		}
+		if r.isShownInFull(res) {
+			all = append(all, r.causeTable(res, rows, rest))
+		} else {
+			leftOut = true
+		}
+	}
+	return all, leftOut
+}
+
+// causeTable returns the table of the causes of downtime of one result. Each row has the downtime per year (in a fault
+// tree, the probability), the share and a bar. For a service, it also says whether the cause is its own or inherited.
+// rest sums up the causes that have no row, and becomes a footnote.
+func (r *Report) causeTable(res *Result, rows []summary.Cause, rest summary.Cause) table {
+	total, _ := res.Measures.Find(model.Downtime)
+	topic := "causes of downtime"
+	amountHead := "DOWN/YEAR"
+	if r.FaultTree {
+		topic = "causes of the unavailability"
+		amountHead = "PROBABILITY"
+	} else if res.Measures.text(model.Downtime) != "" { // the total downtime is known
+		topic = fmt.Sprintf("causes of the %s of downtime per year", quantity.InProse(total))
+	}
+	t := table{
+		caption:        []string{res.label() + ":", topic},
+		head:           []string{"CAUSE", amountHead, "SHARE", "ORIGIN"},
+		align:          "lrrl", // left or right, for each column
+		hideHeadInText: true,
+	}
+	for _, c := range rows {
+		amount, share := r.causeAmounts(c, total)
+		share = padLeft(share, len("100.0 %")) // the same width in all tables
+		origin := ""
+		if res.Kind == "service" {
+			origin = originOf(c)
+		}
+		t.rows = append(t.rows, []string{causeLabel(c), amount, share, origin})
+		t.bars = append(t.bars, c.Share/rows[0].Share) // relative to the largest cause
+	}
+	if len(rest.Entries) > 0 {
+		amount, share := r.causeAmounts(rest, total)
+		text := share
+		if amount != "" {
+			text = amount + ", " + share
+		}
+		t.footnotes = []string{fmt.Sprintf("%d more: %s", len(rest.Entries), text)}
+	}
+	return t.dropEmptyColumns()
+}
+
+// causeAmounts formats the downtime per year of a cause, and its share of total. In a fault tree, the amount is a
+// probability instead.
+func (r *Report) causeAmounts(c summary.Cause, total model.Value) (amount, share string) {
+	if r.FaultTree {
+		return quantity.Number(c.Down / model.Year), summary.Percent(c.Share) // c.Down is in seconds per year
+	}
+	return c.Amounts(total)
+}
+
+// originOf returns "own" for a cause that belongs to the service itself, and "inherited" for one in a dependency.
+func originOf(c summary.Cause) string {
+	if c.Own {
+		return "own"
+	}
+	return "inherited"
+}
+
+// isShownInFull reports whether a result is shown in full. A system always is. A service is shown in full in these
+// cases:
+//   - The user selected the report's services by name (r.Selected).
+//   - The report has at most maxDetailed results.
+//   - The summary at the top of the report is about this service alone.
+func (r *Report) isShownInFull(res *Result) bool {
+	return res.Kind == "system" || r.Selected || len(r.Results) <= maxDetailed || r.isOnlyHeadline(res.Name)
+}
+
+// nameWithTitle returns the name of a service followed by its title in parentheses, if it has one. The result is safe
+// to print.
+func nameWithTitle(t model.Target) string {
+	if t.Title == "" {
+		return chart.Clean(t.Name)
+	}
+	return chart.Clean(t.Name + " (" + t.Title + ")")
+}

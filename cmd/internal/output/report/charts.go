@@ -1,0 +1,648 @@
+package report
+
+import (
+	"cmp"
+	"fmt"
+	"math"
+	"slices"
+	"strings"
+
+	"nines/cmd/internal/output/chart"
+	"nines/cmd/internal/words/lists"
+	"nines/cmd/internal/words/quantity"
+	"nines/cmd/internal/words/summary"
+	"nines/model"
+)
+
+// A Variant is one of the models that a chart compares: a file, or one of its scenarios.
+type Variant struct {
+	Name string
+	*Explained
+}
+
+// firstView returns a view of the first service that the variant's report explains. There must be one.
+func (v Variant) firstView() targetView {
+	return targetView{Explained: v.Explained, Explanation: &v.Explanations[0]}
+}
+
+// variantNames returns the name of each variant, for a legend.
+func variantNames(list []Variant) []string {
+	var names []string
+	for _, v := range list {
+		names = append(names, v.Name)
+	}
+	return names
+}
+
+// sourceNote returns the last line of a chart. It names the variants' model files and the method of calculation.
+func sourceNote(list []Variant, method string) string {
+	if len(list) == 1 {
+		return list[0].chartSource(method)
+	}
+	var files []string
+	for _, v := range list {
+		files = append(files, v.File)
+	}
+	return strings.Join(append(lists.Unique(files), method), " · ")
+}
+
+// chartSource returns the last line of a chart of one model: its title, file, scenario and params, and then method.
+func (in Input) chartSource(method string) string {
+	phrases := slices.Concat([]string{chart.Clean(in.Model)}, in.inputPhrases(), []string{method})
+	return strings.Join(withoutEmpty(phrases...), " · ")
+}
+
+// chartPeriod writes a round length of time, such as a mission, for a caption. Below an hour, it uses "min".
+func chartPeriod(seconds float64) string {
+	if seconds < 3600 {
+		return quantity.ProseDuration(seconds)
+	}
+	return quantity.Period(seconds)
+}
+
+// chartTitle returns "shop: topic" for a chart of one service, and "Topic" if service is "".
+func chartTitle(service, topic string) string {
+	if service == "" {
+		return strings.ToUpper(topic[:1]) + topic[1:]
+	}
+	return service + ": " + topic
+}
+
+// methodOf returns a phrase for the least exact method among some values: simulated if any value is, else approximate
+// if any value is, and otherwise "exact for these inputs".
+func methodOf(values []model.Value) string {
+	var approximate, bounded bool
+	for _, v := range values {
+		switch v.Method {
+		case model.Simulated:
+			return fmt.Sprintf("simulated, with %g %% confidence intervals", 100*v.Confidence)
+		case model.Approximate:
+			approximate = true
+			bounded = bounded || v.Bounded
+		}
+	}
+	switch {
+	case bounded:
+		return "approximate, with lower and upper bounds"
+	case approximate:
+		return "approximate"
+	}
+	return "exact for these inputs"
+}
+
+// longRunSource returns the last line of a chart of steady-state results. It names the model files of the variants,
+// and says whether their unavailabilities are exact, approximate or simulated.
+func longRunSource(list []Variant) string {
+	var values []model.Value
+	for _, v := range list {
+		for i := range v.Results {
+			if value, ok := v.Results[i].Measures.Find(model.Unavailability); ok {
+				values = append(values, value)
+			}
+		}
+	}
+	return sourceNote(list, methodOf(values))
+}
+
+// NinesChart returns a dot plot of the availability of every system and service, with one dot for each variant.
+// Each row also marks the strictest requirement of the first variant. If the summary is about one service, that service
+// comes first. Copies of a service with the same results share a row.
+func NinesChart(list []Variant) *chart.Dots {
+	// An axis of chart.Down takes unavailabilities, and labels them as availabilities.
+	g := &chart.Dots{X: chart.Axis{Of: chart.Down, PerYear: true}, Groups: variantNames(list), More: omittedServices}
+	g.Head = cmp.Or(list[0].Model, "Availability")
+	g.Below = "Steady-state (long-run average) availability. The top axis shows downtime per year."
+	g.Source = longRunSource(list)
+	if len(list) == 1 {
+		g.Columns = []string{"available", "down/year"}
+	}
+	g.Rows = availabilityRows(list)
+
+	// Move the headline service, which is the only row with Keep set, to the top.
+	if i := slices.IndexFunc(g.Rows, func(r chart.DotRow) bool { return r.Keep }); i > 0 {
+		first := g.Rows[i]
+		g.Rows = slices.Insert(slices.Delete(g.Rows, i, i+1), 0, first)
+	}
+	// Merge rows such as region[1].shop and region[2].shop if they have the same dots and the same requirement.
+	nameAndContent := func(r *chart.DotRow) (name *string, content string) {
+		return &r.Name, fmt.Sprintf("%.9g %g", r.Dots, r.Required)
+	}
+	g.Rows = mergeCopies(g.Rows, nameAndContent)
+	return g
+}
+
+// availabilityRows returns a row for each service and system of any variant, with a dot for its unavailability in each
+// variant. If the summary is about a single service, its row has Keep set, so that the chart never omits it.
+func availabilityRows(list []Variant) []chart.DotRow {
+	headline := summary.Choose(list[0].System, nil) // the services that the summary is about if none is selected
+	allowed := allowedUnavailability(list[0].System)
+	noValue := chart.Dot{Value: math.NaN()}
+	var rows []chart.DotRow
+	rowOf := map[string]int{}
+	for variant, v := range list {
+		for i := range v.Results {
+			r := &v.Results[i]
+			if _, seen := rowOf[r.Name]; !seen {
+				rowOf[r.Name] = len(rows)
+				rows = append(rows, chart.DotRow{
+					Name:     r.Name,
+					Required: allowed[r.Name],
+					Keep:     len(headline) == 1 && r.Name == headline[0],
+					Dots:     slices.Repeat([]chart.Dot{noValue}, len(list)),
+					Texts:    make([]string, len(list)),
+				})
+			}
+			unavailability, known := r.Measures.Find(model.Unavailability)
+			if !known {
+				continue
+			}
+			availability := model.ProbOf(unavailability.Value).Not()
+			row := &rows[rowOf[r.Name]]
+			row.Dots[variant] = dotOf(unavailability)
+			row.Texts[variant] = quantity.Share(availability)
+			if len(list) == 1 { // a single variant gets a second column
+				downtime := unavailability.Value * model.Year
+				if d, ok := r.Measures.Find(model.Downtime); ok { // it differs for a service with service hours
+					downtime = d.Value
+				}
+				row.Texts = append(row.Texts, quantity.ProseDuration(downtime))
+			}
+		}
+	}
+	return rows
+}
+
+// omittedServices returns a note that counts the rows for which an availability chart has no room. The note gives
+// their worst availability, unless none of them is ever down.
+func omittedServices(rows []chart.DotRow) string {
+	worst := 0.0 // the highest unavailability
+	for _, r := range rows {
+		worst = max(worst, r.Worst())
+	}
+	note := "Not shown: " + countMore(len(rows), "service", "services")
+	if worst == 0 {
+		return note + "."
+	}
+	return note + ", at " + quantity.AtLeast(model.ProbOf(worst).Not()) + " or better."
+}
+
+// countMore writes "1 more service" or "3 more services".
+func countMore(n int, singular, plural string) string {
+	if n == 1 {
+		return "1 more " + singular
+	}
+	return fmt.Sprintf("%d more %s", n, plural)
+}
+
+// notShown returns a function that writes the note for n omitted rows of a bar chart, as in "Not shown: 3 more
+// causes."
+func notShown(singular, plural string) func(int) string {
+	return func(n int) string { return "Not shown: " + countMore(n, singular, plural) + "." }
+}
+
+// CostChart returns a bar chart of each variant's monthly running cost, cost of downtime and total cost. Each variant
+// must have exactly one result.
+func CostChart(list []Variant) *chart.Bars {
+	r := &list[0].Results[0]
+	g := &chart.Bars{More: notShown("scenario", "scenarios")}
+	g.Head = r.label() + ": monthly cost"
+	g.Below = "Expected cost per month."
+	if currency := list[0].currency(); currency != "" {
+		g.Below = "Expected cost in " + currency + " per month."
+	}
+	g.Source = longRunSource(list)
+	var measures []model.Measure
+	for _, m := range []model.Measure{model.RunningCost, model.DowntimeCost, model.TotalCost} {
+		if _, known := r.Measures.Find(m); known {
+			measures = append(measures, m)
+			g.Groups = append(g.Groups, chartWords[m].name)
+		}
+	}
+	lowest := math.Inf(1)
+	for _, v := range list {
+		if total := totalCost(v.Results[0].Measures); total < lowest { // false if the cost is unknown (NaN)
+			lowest = total
+		}
+	}
+	for _, v := range list {
+		row := chart.Row{Name: v.Name}
+		for _, m := range measures {
+			value, _ := v.Results[0].Measures.Find(m)
+			bar := chart.Bar{Length: value.Value, Text: v.Results[0].Measures.text(m)}
+			if m == model.TotalCost && value.Value == lowest && len(list) > 1 {
+				bar.Text += " (lowest)"
+				row.Keep = true // never omit the cheapest variant
+			}
+			row.Bars = append(row.Bars, bar)
+		}
+		g.Rows = append(g.Rows, row)
+	}
+	return g
+}
+
+// allowedUnavailability returns, by target name, the highest average unavailability that meets all of the target's
+// requirements. Targets without such a requirement are left out.
+func allowedUnavailability(sys *model.System) map[string]float64 {
+	allowed := map[string]float64{}
+	for _, q := range sys.Requirements {
+		down := unavailabilityLimit(&q)
+		name := sys.Targets[q.Target].Name
+		strictest, seen := allowed[name]
+		isStricter := !seen || down < strictest
+		if down > 0 && isStricter {
+			allowed[name] = down
+		}
+	}
+	return allowed
+}
+
+// unavailabilityLimit converts the threshold of a requirement to an average unavailability. It returns 0 if the
+// requirement is about something else.
+func unavailabilityLimit(q *model.Requirement) float64 {
+	aboutWindows := q.Confidence.P > 0 // as in "with 95%": it applies to a share of months, not to the average
+	if aboutWindows || q.Survives != nil {
+		return 0
+	}
+	// Bound has the type of a probability, but holds a threshold in any unit. Q is valid only if that is a probability.
+	threshold, oneMinusThreshold := q.Bound.P, q.Bound.Q
+	switch q.Measure {
+	case model.Availability:
+		return oneMinusThreshold
+	case model.Unavailability:
+		return threshold
+	case model.Downtime:
+		return threshold / cmp.Or(q.Window, model.Year) // the threshold is in seconds per Window
+	case model.Nines:
+		return math.Pow(10, -threshold)
+	}
+	return 0
+}
+
+// dotOf converts a value to a dot of a chart, with its interval if that can be shown.
+func dotOf(v model.Value) chart.Dot {
+	d := chart.Dot{Value: v.Value}
+	if quantity.Bounded(v) {
+		d.Low, d.High = v.Low, v.High
+	}
+	return d
+}
+
+// RangesChart shows how the uncertainty of the inputs affects the availability of a service: first for all params with
+// a range together, then for each one alone.
+func RangesChart(v *Variant, r *model.Result) *chart.Dots {
+	g := &chart.Dots{
+		X:       chart.Axis{Of: chart.Down, PerYear: true},
+		Groups:  []string{v.Name},
+		Columns: []string{"downtime per year"},
+		Sorted:  true,
+		More:    func(rows []chart.DotRow) string { return notShown("param", "params")(len(rows)) },
+	}
+	u, _ := r.Find(model.Unavailability)
+	g.Head = nameWithTitle(r.Target) + ": effect of uncertain inputs"
+	g.Below = "Likely range of availability (90 % interval), for all params together and for each one alone."
+	g.Source = v.chartSource("the combined range is estimated by sampling")
+	if u.Range != nil {
+		g.Rows = append(g.Rows, rangeRow("all params together", u.Value, u.Range.Low, u.Range.High))
+	}
+	// Sensitivity holds the unavailability with each param at both ends of its range.
+	for _, s := range r.Sensitivity { // the largest effect comes first
+		g.Rows = append(g.Rows, rangeRow(s.Param.Declared+" = "+s.Param.Text, u.Value, s.Low, s.High))
+	}
+	return g
+}
+
+// rangeRow returns a row with a dot at the typical unavailability, and an interval between two other unavailabilities,
+// which may come in either order.
+func rangeRow(name string, typical, oneEnd, otherEnd float64) chart.DotRow {
+	low, high := min(oneEnd, otherEnd), max(oneEnd, otherEnd)
+	return chart.DotRow{
+		Name:  name,
+		Dots:  []chart.Dot{{Value: typical, Low: low, High: high}},
+		Texts: []string{quantity.ProseDuration(low*model.Year) + " to " + quantity.ProseDuration(high*model.Year)},
+	}
+}
+
+// The legend of the charts of causes and importance. A row with Alarm set is highlighted as a single point of failure.
+const (
+	singleLegend   = "single point of failure"
+	combinedLegend = "only in combination with other failures"
+)
+
+// BudgetChart returns a bar chart of the causes of downtime of the first explained service of every variant. Single
+// points of failure are highlighted, and minor causes share a last row, "other".
+func BudgetChart(list []Variant) *chart.Bars {
+	b := &chart.Bars{
+		Caption: budgetCaption(list),
+		Groups:  variantNames(list),
+		Alarm:   singleLegend,
+		Calm:    combinedLegend,
+		More:    notShown("cause", "causes"),
+	}
+	rows := barIndex{Bars: b, index: map[barRowKey]int{}}
+	// Causes that are too small or too many to list share a last row. Its Count is the largest number of such causes in
+	// any variant.
+	other := chart.Row{Name: "other", Rest: true, Bars: make([]chart.Bar, len(list))}
+	withPercent := len(list) == 1
+	for variant, v := range list {
+		service := v.firstView()
+		causes, rest := summary.Causes(service.Budget, false /* limit the rows */)
+		repeats := map[string]int{} // replicas with different shares have the same label, but need separate rows
+		for _, c := range causes {
+			name := c.TitledLabel()
+			row := rows.row(barRowKey{name: name, repeat: repeats[name]})
+			repeats[name]++
+			row.Bars[variant] = service.causeBar(c.Share, withPercent)
+			row.Alarm = service.allSinglePoints(c.Entries)
+		}
+		if len(rest.Entries) > 0 {
+			other.Bars[variant] = service.causeBar(rest.Share, withPercent)
+			other.Count = max(other.Count, len(rest.Entries))
+		}
+	}
+	if other.Count > 0 {
+		b.Rows = append(b.Rows, other)
+	}
+	return b
+}
+
+// causeBar returns the bar for a cause that has the given share of v.Down, the probability that the service is down.
+// Its label gives the amount, followed by the share if withPercent is set.
+func (v targetView) causeBar(share float64, withPercent bool) chart.Bar {
+	text := v.chartAmount(share * v.Down)
+	percent := summary.Percent(share)
+	isSimulated := len(v.Budget) > 0 && v.Budget[0].Simulated()
+	if isSimulated { // further digits would be noise
+		text = quantity.RoughDuration(share * v.Down * v.Target.Year())
+		percent = v.shareText(share)
+	}
+	if withPercent {
+		text += " (" + percent + ")"
+	}
+	return chart.Bar{Length: share * v.Down, Text: text}
+}
+
+// allSinglePoints reports whether every one of the causes is a single point of failure.
+func (v targetView) allSinglePoints(causes []model.Cost) bool {
+	for _, c := range causes {
+		if !v.isSinglePoint(c.Subject(), c.Cause) {
+			return false
+		}
+	}
+	return true
+}
+
+// chartAmount formats a probability of being down as downtime per year. For a fault tree or a mission, it formats the
+// probability itself. It returns "" for NaN.
+func (v targetView) chartAmount(p float64) string {
+	isMission := v.At > 0
+	switch {
+	case math.IsNaN(p):
+		return ""
+	case v.FaultTree || isMission:
+		return quantity.Share(model.ProbOf(p))
+	}
+	return quantity.ProseDuration(p * v.Target.Year())
+}
+
+// budgetCaption returns the caption of a chart of causes. A model without yearly downtime has probabilities instead.
+func budgetCaption(list []Variant) chart.Caption {
+	first := list[0].firstView()
+	k := chart.Caption{Head: nameWithTitle(first.Target) + ": causes of failure", Source: longRunSource(list)}
+	var measure string
+	mission := first.At // in seconds; it is set only if nothing is repaired
+	switch {
+	case mission > 0 && hasPartialFailures(first.Explanation):
+		measure = "Probability that a request fails after " + chartPeriod(mission)
+	case mission > 0:
+		measure = "Probability of failure within " + chartPeriod(mission)
+	case first.FaultTree:
+		measure = "Probability of failure"
+	default:
+		k.Head = nameWithTitle(first.Target) + ": causes of downtime"
+		measure = "Expected downtime per year"
+	}
+	k.Below = measure + ", by cause."
+	if total := first.chartAmount(first.Down); total != "" && len(list) == 1 {
+		k.Below += " The total is " + total + "."
+	}
+	return k
+}
+
+// A barIndex is a bar chart under construction, whose rows can be looked up by name.
+type barIndex struct {
+	*chart.Bars
+	index map[barRowKey]int // the index of each row in Rows
+}
+
+// A barRowKey identifies a row of a bar chart.
+type barRowKey struct {
+	name   string
+	repeat int // the number of earlier rows with the same name
+}
+
+// row returns the row of the bar chart with the given key, and appends one with empty bars if there is none yet.
+func (r barIndex) row(key barRowKey) *chart.Row {
+	i, seen := r.index[key]
+	if !seen {
+		i = len(r.Rows)
+		r.index[key] = i
+		r.Rows = append(r.Rows, chart.Row{Name: key.name, Bars: make([]chart.Bar, len(r.Groups))})
+	}
+	return &r.Rows[i]
+}
+
+// maxBars is the number of components in a chart of importance.
+const maxBars = 15
+
+// importanceSubtitles explain the importance measures, by their names in --importance.
+var importanceSubtitles = map[string]string{
+	"birnbaum":    "Birnbaum importance: how much the probability of being down rises when the component fails.",
+	"criticality": "Criticality: the share of downtime during which repairing this component alone would help.",
+	"fv":          "Fussell-Vesely importance: the share of downtime that would go away if the component never failed.",
+	"raw":         "Risk achievement worth: the factor by which downtime rises while the component is failed.",
+	"rrw":         "Risk reduction worth: the factor by which downtime would fall if the component never failed.",
+	"dif":         "Diagnostic importance: the probability that the component has failed, given that the system is down.",
+	"outages":     "The share of outages that start with a failure of the component.",
+}
+
+// ImportanceChart ranks the components of the first explained service of every variant by an importance measure.
+// Values that are infinite, unknown or not positive are left out. It shows at most maxBars components.
+func ImportanceChart(list []Variant, measure string) *chart.Bars {
+	b := &chart.Bars{
+		Groups: variantNames(list),
+		Alarm:  singleLegend,
+		Calm:   combinedLegend,
+		More:   notShown("component", "components"),
+	}
+	b.Head = nameWithTitle(list[0].Explanations[0].Target) + ": most important components"
+	b.Below = importanceSubtitles[measure]
+	b.Source = longRunSource(list)
+	rows := barIndex{Bars: b, index: map[barRowKey]int{}}
+	for variant, v := range list {
+		service := v.firstView()
+		for _, event := range service.Importance {
+			worth := importanceOf(measure).valueIn(&event)
+			isFailureMode := event.Mode // the entry is for one failure mode, not for the whole component
+			if isFailureMode || !quantity.Finite(worth) || worth <= 0 {
+				continue
+			}
+			row := rows.row(barRowKey{name: event.Label()})
+			row.Bars[variant] = chart.Bar{Length: worth, Text: quantity.Number(worth)}
+			row.Alarm = row.Alarm || service.isSinglePoint(event.Name, event.Cause)
+		}
+	}
+	// Sort the longest bars first, and drop the rows at the end that are too many or too short.
+	slices.SortStableFunc(b.Rows, func(r, s chart.Row) int { return cmp.Compare(s.Longest(), r.Longest()) })
+	shown := min(len(b.Rows), maxBars)
+	for shown > 1 && b.Rows[shown-1].Longest() < minBarShare*b.Rows[0].Longest() {
+		shown--
+	}
+	b.Omitted = len(b.Rows) - shown
+	b.Rows = b.Rows[:shown]
+	return b
+}
+
+// minBarShare is the length of the shortest bar that is worth drawing, relative to the longest.
+const minBarShare = 0.001
+
+// A Course holds the values of a measure over time. They are sorted by their time, At.
+type Course struct {
+	Variant int // index into the list of variants
+	Target  model.Target
+	Values  []model.Value
+}
+
+// survivalSubtitle explains a curve of reliability.
+const survivalSubtitle = "Probability of no outage from the start until each point in time."
+
+// CourseChart returns a chart of reliability over time if m is Reliability, and otherwise of availability over time.
+// It has a line for each course, and there must be at least one course. With one variant, each line is named after its
+// service. Otherwise each line is named after its variant. If some variant has several services, the names have the
+// form "variant: service".
+func CourseChart(list []Variant, m model.Measure, courses []Course) *chart.Curves {
+	g := &chart.Curves{X: chart.Axis{Label: "time since start", Of: chart.Time}, Y: chart.Axis{Of: chart.Complement}}
+	service := nameWithTitle(courses[0].Target) // for the title; "" if the chart has several services
+	var values []model.Value
+	for _, c := range courses {
+		if c.Target.Name != courses[0].Target.Name {
+			service = ""
+		}
+		l := chart.Line{Name: c.Target.Name}
+		if len(list) > 1 {
+			l.Name = list[c.Variant].Name
+			if len(courses) != len(list) { // some variant has several services
+				l.Name += ": " + c.Target.Name
+			}
+		}
+		for _, v := range c.Values {
+			// The axis takes 1 - v and labels it as v, which keeps the precision near 100 %.
+			l.Points = append(l.Points, pointAt(v.Not()))
+		}
+		g.Lines = append(g.Lines, l)
+		values = append(values, c.Values...)
+	}
+	how := methodOf(values)
+	if list[0].Simulation != nil {
+		how = simulationNote(list[0])
+	}
+	g.Source = sourceNote(list, how)
+	if m == model.Reliability {
+		g.Head = chartTitle(service, "reliability over time")
+		g.Below = survivalSubtitle
+	} else {
+		g.Head = chartTitle(service, "availability over time")
+		g.Below = "Share of requests that succeed at each point in time, starting with everything up."
+	}
+	return g
+}
+
+// pointAt converts a value to a point of a curve over time, with its interval if that can be shown.
+func pointAt(v model.Value) chart.Point {
+	d := dotOf(v)
+	return chart.Point{X: v.At, Y: d.Value, Low: d.Low, High: d.High}
+}
+
+// LifetimeChart shows the distribution of the time to failure of one service. c must hold the service's reliability at
+// equal steps from time 0. The chart has the reliability curve, and a histogram with one bin for every three steps. It
+// marks the median if the curve falls to 50 %. It marks mttf if that is finite and positive.
+func LifetimeChart(v Variant, c Course, mttf model.Value) *chart.Distribution {
+	const stepsPerBin = 3
+	g := newLifetimeChart(v, nameWithTitle(c.Target), methodOf(c.Values))
+	for i, value := range c.Values {
+		g.Above = append(g.Above, pointAt(value))
+		if i > 0 && i%stepsPerBin == 0 {
+			before := c.Values[i-stepsPerBin]
+			// Complement is 1 minus the reliability, so its rise is the probability of failing within the bin.
+			share := math.Max(value.Complement.Value-before.Complement.Value, 0)
+			g.Bins = append(g.Bins, chart.Bin{From: before.At, To: value.At, Share: share})
+		}
+	}
+	// The median is where the reliability crosses 50 %, by linear interpolation.
+	for i := range c.Values[1:] {
+		before, after := c.Values[i], c.Values[i+1]
+		if before.Value > 0.5 && after.Value <= 0.5 {
+			at := before.At + (after.At-before.At)*(before.Value-0.5)/(before.Value-after.Value)
+			g.Marks = append(g.Marks, chart.Mark{Name: "median: " + quantity.ProseDuration(at), At: at})
+		}
+	}
+	if quantity.Finite(mttf.Value) && mttf.Value > 0 {
+		name := "mean (MTTF): " + quantity.ProseDuration(mttf.Value)
+		g.Marks = append(g.Marks, chart.Mark{Name: name, At: mttf.Value})
+	}
+	return g
+}
+
+// newLifetimeChart returns an empty chart of the time to failure of the named service. Its last line names the model
+// of v, followed by method, which says how the values were found.
+func newLifetimeChart(v Variant, name string, method string) *chart.Distribution {
+	return &chart.Distribution{
+		Caption: chart.Caption{
+			Head:   name + ": time to failure",
+			Below:  survivalSubtitle,
+			Source: v.chartSource(method),
+		},
+		X:       chart.Axis{Label: "time since start", Of: chart.Time},
+		BinNote: "Probability that the first outage begins in each period",
+	}
+}
+
+// GraphCaption returns the caption of an architecture diagram. It names the failed components in down if there are any.
+// Otherwise it explains the colors, which come from the explanations in list.
+func GraphCaption(r *Report, list []model.Explanation, down []string) chart.Caption {
+	variants := []Variant{{Explained: &Explained{Report: *r}}}
+	k := chart.Caption{Head: cmp.Or(chart.Clean(r.Model), chart.Clean(r.File)), Source: longRunSource(variants)}
+	if len(down) > 0 {
+		k.Below = "Impact of a failure of " + chart.Clean(strings.Join(down, ", ")) + "."
+	} else if len(list) > 0 {
+		k.Below = graphColorsText(list)
+	}
+	return k
+}
+
+// graphColorsText says what the colors of an architecture diagram mean, given at least one explanation. It returns ""
+// if the diagram has no colors, because the causes of downtime (Budget) are unknown.
+func graphColorsText(list []model.Explanation) string {
+	x := &list[0]
+	if mission := x.At; mission > 0 { // At is set only if nothing is repaired
+		measure := "Probability of being up"
+		if hasPartialFailures(x) {
+			measure = "Probability that a request succeeds"
+		}
+		return measure + " at the end of the " + chartPeriod(mission) + " mission. Colors show the causes of failure."
+	}
+	if len(x.Budget) == 0 {
+		return ""
+	}
+	if len(list) == 1 {
+		downtime, _ := x.Find(model.Downtime)
+		return fmt.Sprintf("Colors show the causes of downtime of %s (%s per year).",
+			x.Target.Name, quantity.ProseDuration(downtime.Value))
+	}
+	const maxListed = 3
+	var names []string
+	for i := range list {
+		names = append(names, list[i].Target.Name)
+	}
+	names = lists.Few(names, maxListed) // a long list ends in a count, such as "3 more"
+	return "Colors show each node's largest share of the downtime of " + joinOr(names) + "."
+}

@@ -1,0 +1,240 @@
+package report
+
+import (
+	"fmt"
+	"math"
+	"slices"
+	"strings"
+
+	"nines/cmd/internal/output/chart"
+	"nines/cmd/internal/words/quantity"
+	"nines/cmd/internal/words/summary"
+	"nines/model"
+)
+
+// shownValues returns the values that appear beside the requirements.
+func (c *Check) shownValues() []summary.Shown {
+	var values []summary.Shown
+	for i := range c.Requirements {
+		if v, shown := c.Requirements[i].shownValue(); shown {
+			values = append(values, v)
+		}
+	}
+	return values
+}
+
+// mixesMethods reports whether some of the values are simulated and others are calculated.
+func (c *Check) mixesMethods() bool {
+	var simulated, calculated bool
+	for _, v := range c.shownValues() {
+		simulated = simulated || v.Method == model.Simulated
+		calculated = calculated || v.Method != model.Simulated
+	}
+	return simulated && calculated
+}
+
+// headerParts returns the phrases of the header, which name the input and say how exact the values are. It also returns
+// a legend if some values are simulated. If the model has errors or no value is shown, the phrases only name the
+// input.
+func (c *Check) headerParts() (words []string, legend string) {
+	values := c.shownValues()
+	if hasErrors := c.Wrong; hasErrors || len(values) == 0 {
+		return c.inputPhrases(), ""
+	}
+	approximate := slices.ContainsFunc(c.Requirements, func(r requirement) bool { return r.Approximate })
+	words, generalLegend := c.heading(values, approximate)
+	showsSimulated := generalLegend != ""
+	s := c.Simulation
+	if s == nil || !showsSimulated {
+		return words, ""
+	}
+	// A check has a legend of its own, which gives the confidence of the verdicts.
+	meaning := "a confidence interval"
+	if c.mixesMethods() || approximate {
+		meaning = fmt.Sprintf("simulated (%s, seed %d)", plural(s.Runs, "1 run", "%d runs"), s.Seed)
+	}
+	level := confidenceText(s.Confidence)
+	return words, fmt.Sprintf("%s is %s; verdicts have %s confidence", quantity.SimulatedSign, meaning, level)
+}
+
+// headerPhrases returns the header of the check's output, as phrases to join with " · ". They name the input, say how
+// exact the values are, and explain the mark of any simulated values.
+func (c *Check) headerPhrases() []string {
+	words, legend := c.headerParts()
+	if legend != "" {
+		words = append(words, legend)
+	}
+	return words
+}
+
+// methods returns the part of the header that says how the requirements were decided, or nil if there is none.
+func (c *Check) methods() []string {
+	skipped := len(c.inputPhrases()) // the header starts with these
+	if how := c.headerPhrases()[skipped:]; len(how) > 0 {
+		return how
+	}
+	return nil
+}
+
+// caveat returns a warning that says why the check of a model is incomplete, or "" if it is complete.
+func (c *Check) caveat() string {
+	switch {
+	case c.Wrong:
+		return "Not checked: the model has errors."
+	case c.Partial:
+		return "PARTIAL: interrupted"
+	}
+	return ""
+}
+
+// verdictNotes returns the notes to print below the verdicts, most important first. They are the diagnostics of
+// severity Note, and explanations of how the shown values were approximated. There is no explanation for a value with
+// guaranteed bounds, or for the probability of meeting a requirement.
+func (c *Check) verdictNotes() []model.Diagnostic {
+	var notes []model.Diagnostic
+	for _, d := range c.Diagnostics {
+		if d.Severity == model.Note {
+			notes = append(notes, d)
+		}
+	}
+	var assumed []summary.Shown
+	for i := range c.Requirements {
+		r := &c.Requirements[i]
+		v, shown := r.shownValue()
+		// NoteCode identifies the note on how the value was approximated. BoundsCode marks guaranteed bounds.
+		restsOnAssumption := r.NoteCode != "" && r.NoteCode != model.BoundsCode
+		if shown && restsOnAssumption && v.Measure != model.Met {
+			assumed = append(assumed, v)
+		}
+	}
+	notes = summary.Ranked(append(notes, summary.ValueNotes(assumed)...))
+	for i := range notes {
+		notes[i] = summary.WithHint(notes[i])
+	}
+	return notes
+}
+
+// assumptions returns a sentence that states what the suggested fixes for missed requirements assume, or "".
+func (c *Check) assumptions() string {
+	var list []*requirement
+	for i := range c.Requirements {
+		list = append(list, &c.Requirements[i])
+	}
+	return fixAssumptions(list...)
+}
+
+// simulatedLabel marks a simulated value in a table that also has calculated values. The "±" is not enough of a mark,
+// because a value with an asymmetric interval is printed without it.
+const simulatedLabel = " (simulated)"
+
+// rows is like rowsWithin, but keeps each fix on one line.
+func (c *Check) rows(statuses ...model.Status) []requirementRow {
+	return c.rowsWithin(math.MaxInt, statuses...)
+}
+
+// rowsWithin returns a table row for each requirement that has one of the statuses, or for all if none is given.
+// Copies of a service with the same outcome share a row. A simulated value among calculated ones is labeled. If a fix
+// is wider than width columns, its result goes on a second line.
+func (c *Check) rowsWithin(width int, statuses ...model.Status) []requirementRow {
+	var list []requirementRow
+	mixed := c.mixesMethods()
+	for i := range c.Requirements {
+		q := &c.Requirements[i]
+		if statuses != nil && !slices.Contains(statuses, q.Status) {
+			continue
+		}
+		value := chart.Clean(q.Measured)
+		if mixed && q.Method == model.Simulated {
+			value += simulatedLabel
+		}
+		details := q.cleanDetails()
+		if q.Fix != nil && len(details) > 0 {
+			// The last detail is the fix on a single line. Replace it with lines that fit the width.
+			details = append(details[:len(details)-1], q.Fix.lines(noScope, width)...)
+		}
+		list = append(list, requirementRow{
+			Mark:   statusSymbol(q.Status),
+			Text:   q.displayText(),
+			Answer: append([]string{value}, details...),
+			Status: string(q.Status),
+			Line:   q.Line,
+		})
+	}
+	return mergeCopyRequirements(list)
+}
+
+// text returns the result for a terminal. Each model gets a header, its requirements with their details, the
+// assumptions of the fixes, and the notes. The last line counts the verdicts of all models.
+func (c *Checks) text(style Style) string {
+	var b strings.Builder
+	for i := range c.Reports {
+		m := &c.Reports[i]
+		if i > 0 {
+			b.WriteString("\n")
+		}
+		words, legend := m.headerParts()
+		if !m.Wrong && len(m.Requirements) == 0 {
+			words = append(words, "no requirements")
+		}
+		style.heading(&b, m.Model, words, m.caveat())
+		legendBlock(legend).blockText(&b, style)
+		if len(m.Requirements) > 0 {
+			b.WriteString("\n")
+			const detailIndent = "     "
+			style.requirements(&b, " ", detailIndent, m.rowsWithin(style.width-len(detailIndent)))
+		}
+		if text := m.assumptions(); text != "" {
+			b.WriteString("\n")
+			style.paragraph(&b, " ", text, style.dim)
+		}
+		notesBlock(m.verdictNotes()).blockText(&b, style)
+	}
+	// Suggest a requirement if the models are valid but have none.
+	t := c.tally()
+	if len(c.Reports) > 0 && t.invalidModels == 0 && t.requirements() == 0 {
+		nextBlock("add a requirement, such as `require NAME.availability >= 99.9%`.").blockText(&b, style)
+	}
+	b.WriteString("\n")
+	style.paragraph(&b, "", c.summary(), style.symbolColor(statusSymbol(c.status())))
+	return b.String()
+}
+
+// markdown returns a comment for a pull request: the count of the verdicts, a table for each model, and then the
+// errors and warnings. Missed and undecided requirements come first. If more than 8 rows are met, they are collapsed.
+func (c *Checks) markdown() string {
+	const maxMet = 8 // met requirements that are shown without collapsing
+	var b strings.Builder
+	fmt.Fprintf(&b, "### %s %s\n", emoji.Replace(statusSymbol(c.status())), escape(c.summary()))
+	for i := range c.Reports {
+		m := &c.Reports[i]
+		b.WriteString("\n")
+		if m.Model != "" {
+			fmt.Fprintf(&b, "**%s** · ", escape(m.Model))
+		}
+		fmt.Fprintf(&b, "%s\n", escape(strings.Join(m.headerPhrases(), " · ")))
+		if caveat := m.caveat(); caveat != "" {
+			fmt.Fprintf(&b, "\n**%s**\n", escape(caveat))
+		}
+		unmet := m.rows(model.Fail, model.Undecided)
+		met := m.rows(model.Pass)
+		if len(met) <= maxMet {
+			markdownRequirements(&b, append(unmet, met...))
+		} else {
+			markdownRequirements(&b, unmet)
+			fmt.Fprintf(&b, "\n<details><summary>%d requirements met</summary>\n", len(met))
+			markdownRequirements(&b, met)
+			b.WriteString("\n</details>\n")
+		}
+		if text := m.assumptions(); text != "" {
+			fmt.Fprintf(&b, "\n%s\n", escape(text))
+		}
+		notesBlock(m.verdictNotes()).blockMarkdown(&b)
+	}
+	if list := c.diagnostics(model.Warning); len(list) > 0 {
+		b.WriteString("\n")
+		for _, d := range list {
+			fmt.Fprintf(&b, "- %s %s %s: %s\n", d.Severity, d.Code, escape(d.Pos.String()), escape(sentenceOf(d)))
+		}
+	}
+	return b.String()
+}

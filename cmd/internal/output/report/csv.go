@@ -1,0 +1,141 @@
+package report
+
+import (
+	"encoding/csv"
+	"strconv"
+	"strings"
+
+	"nines/cmd/internal/output/chart"
+	"nines/cmd/internal/words/quantity"
+	"nines/model"
+)
+
+// csv returns the report as CSV, with one row for each measure of each target (a service or system). Simulated
+// distributions get more rows. Values are in base units, such as seconds, and unknown cells are empty.
+func (r *Report) csv() string {
+	rows := [][]string{{
+		"name", "kind", "measure", "value", "unit", "method", "low", "high", "confidence", "at",
+		"complement", "complement_low", "complement_high", "bound",
+	}}
+	for _, res := range r.Results {
+		// One row for each measure that has a finite value. Only simulated values have a confidence level.
+		for _, v := range res.Measures.where(value.finite).values() {
+			confidenceCell := numberIf(v.Confidence, v.Confidence != 0)
+			rows = append(rows, res.csvRow(v, confidenceCell))
+		}
+		if res.Spread != nil { // the simulated distributions
+			rows = append(rows, r.spreadRows(&res)...)
+		}
+	}
+	return csvText(rows)
+}
+
+// csvRow returns the CSV cells for one value of the target. The extra cells are inserted after the bounds.
+func (t target) csvRow(v model.Value, extra ...string) []string {
+	hasComplement := v.Measure.NearOne() // for a probability near 1, the useful digits are in 1 minus the value
+	row := []string{t.Name, t.Kind, string(v.Measure), number(v.Value), v.Measure.Unit(), string(v.Method)}
+	row = append(row, numberIf(v.Low, v.Bounded), numberIf(v.High, v.Bounded))
+	row = append(row, extra...)
+	return append(row,
+		numberIf(v.At, v.Measure.TakesTime()),
+		numberIf(v.Complement.Value, hasComplement),
+		numberIf(v.Complement.Low, hasComplement && v.Bounded),
+		numberIf(v.Complement.High, hasComplement && v.Bounded),
+		string(quantity.SideOf(v))) // set if the value is only an upper or a lower bound
+}
+
+// csvText encodes rows as CSV, modifying them in place. It puts an apostrophe before any text that a spreadsheet would
+// treat as a formula.
+func csvText(rows [][]string) string {
+	for _, row := range rows {
+		for i, text := range row {
+			_, err := strconv.ParseFloat(text, 64)
+			isNumber := err == nil
+			if !isNumber && text != "" && strings.ContainsRune("=+-@", rune(text[0])) {
+				text = "'" + text
+			}
+			row[i] = chart.Clean(text)
+		}
+	}
+	var b strings.Builder
+	csv.NewWriter(&b).WriteAll(rows)
+	return b.String()
+}
+
+// number formats x with the fewest digits that represent it exactly.
+func number(x float64) string { return strconv.FormatFloat(x, 'g', -1, 64) }
+
+// finiteNumber formats x with the fewest digits that represent it exactly. It returns "" if x is infinite or NaN.
+func finiteNumber(x float64) string {
+	if !quantity.Finite(x) {
+		return ""
+	}
+	return number(x)
+}
+
+// numberIf returns finiteNumber(x) if applies is true, and otherwise "".
+func numberIf(x float64, applies bool) string {
+	if !applies {
+		return ""
+	}
+	return finiteNumber(x)
+}
+
+// spreadRows returns the CSV rows for the simulated distributions of a result. The rows give:
+//   - the mean and percentiles of the downtime and of the number of outages per window, such as 30 days
+//   - the share of windows within each error budget
+//   - the mean and percentiles of the outage length and of the time to failure
+//   - the share of outages that each cause begins and ends
+//
+// In rows about windows, the "at" column holds the length of the window.
+func (r *Report) spreadRows(res *Result) [][]string {
+	const (
+		seconds  = "s"
+		unitless = "1" // a count or a share
+		noWindow = ""
+	)
+	out := estimateRows{target: res.target, simulation: r.Simulation}
+	for _, w := range res.Spread.Windows {
+		window := number(w.Length)
+		out.addStatistics("window_downtime", seconds, window, &w.Downtime)
+		out.addStatistics("window_outages", unitless, window, &w.Outages)
+		for _, l := range w.Limits { // Kept is the share of windows within the error budget
+			out.add("window_within "+quantity.Number(l.Downtime)+" s", unitless, window, l.Kept)
+		}
+	}
+	if res.Spread.Outage != nil {
+		out.addStatistics("outage", seconds, noWindow, res.Spread.Outage)
+	}
+	if res.Spread.FirstFailure != nil {
+		out.addStatistics("first_failure", seconds, noWindow, res.Spread.FirstFailure)
+	}
+	for _, c := range res.Spread.Causes {
+		out.add("outages_begun_by "+c.Name, unitless, noWindow, c.Begins)
+		out.add("outages_ended_by "+c.Name, unitless, noWindow, c.Ends)
+	}
+	return out.rows
+}
+
+// estimateRows collects CSV rows with the simulated estimates for one target.
+type estimateRows struct {
+	target     target
+	simulation *Simulation
+	rows       [][]string
+}
+
+// add appends the row for one estimate. measure, unit and at fill the columns with those names.
+func (r *estimateRows) add(measure, unit, at string, simulated estimate) {
+	e := simulated.toModel()
+	r.rows = append(r.rows, []string{
+		r.target.Name, r.target.Kind, measure, finiteNumber(e.Value), unit, string(model.Simulated),
+		finiteNumber(e.Low), finiteNumber(e.High), number(r.simulation.Confidence), at,
+		"", "", "", "", // no complement and no bound
+	})
+}
+
+// addStatistics appends a row for the mean and for each percentile of s, with measures such as "outage_p90".
+func (r *estimateRows) addStatistics(prefix, unit, at string, s *spread) {
+	for i, e := range s.statistics() {
+		r.add(prefix+"_"+statisticNames[i], unit, at, *e)
+	}
+}

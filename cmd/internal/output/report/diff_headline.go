@@ -1,0 +1,295 @@
+package report
+
+import (
+	"fmt"
+	"math"
+	"slices"
+	"strings"
+
+	"nines/cmd/internal/output/chart"
+	"nines/cmd/internal/words/quantity"
+	"nines/model"
+)
+
+// A trend says whether a change is for the better or for the worse. When trends are combined, the largest one counts.
+type trend int
+
+const (
+	neutral trend = iota
+	better
+	worse
+)
+
+// headline returns the first lines of a diff between two versions of a model. They describe the changes in the main
+// service, in the cost and in the requirements. A service's line is split in two if it is wider than width.
+//
+// overall is worse if any service or requirement in these lines gets worse. Otherwise it is better if any improves.
+func (d *Diff) headline(width int) (lines []string, overall trend) {
+	lines, overall = d.serviceHeadlines(width)
+	if cost := d.costChange(); cost != "" {
+		lines = append(lines, cost)
+	}
+	v := d.verdictChanges()
+	if n := len(v.missed); n > 0 {
+		lines = append(lines, plural(n,
+			"1 requirement was met and is now missed", "%d requirements were met and are now missed"))
+		overall = worse
+	}
+	if n := len(v.undecided); n > 0 {
+		lines = append(lines, plural(n,
+			"1 requirement was met and is now undecided", "%d requirements were met and are now undecided"))
+		overall = worse
+	}
+	if n := len(v.addedUnmet); n > 0 {
+		lines = append(lines, plural(n, "1 new requirement is not met", "%d new requirements are not met"))
+		overall = worse
+	}
+	if n := len(v.met); n > 0 {
+		lines = append(lines, plural(n, "1 more requirement is now met", "%d more requirements are now met"))
+		overall = max(overall, better) // worse takes precedence
+	}
+	return lines, overall
+}
+
+// headlineMeasure returns the measure that the headline compares. That is the unavailability for a fault tree, the
+// durability or reliability if d.HeadlineMeasure names one of them, and otherwise the availability.
+func (d *Diff) headlineMeasure() model.Measure {
+	switch m := model.Measure(d.HeadlineMeasure); {
+	case d.New.FaultTree:
+		return model.Unavailability
+	case m == model.Durability || m == model.Reliability:
+		return m
+	}
+	return model.Availability
+}
+
+// inHeadline reports whether the named service is one of the main services, which the summary describes. A result that
+// was saved by an earlier version of nines does not list them, so all its services count.
+func (d *Diff) inHeadline(name string) bool {
+	return d.Headline == nil || slices.Contains(d.Headline, name)
+}
+
+// serviceHeadlines returns the lines of a diff's headline that describe services, and the direction of the change. The
+// first is about the main service. A second service is described in two cases:
+//
+//   - It gets worse, and the main service does not.
+//   - It gets better, and the main service does not change.
+//
+// The direction is worse if either service gets worse. For a new model, or if nothing changes noticeably, the result
+// is one line that says so.
+func (d *Diff) serviceHeadlines(width int) ([]string, trend) {
+	var main, others []*resultChange
+	for i := range d.Results {
+		if c := &d.Results[i]; d.inHeadline(c.Name) {
+			main = append(main, c)
+		} else if c.ViewOf == "" { // not just a view of another service, such as the reads of a store
+			others = append(others, c)
+		}
+	}
+	if d.Old.File == "" { // there is no earlier version
+		return []string{d.newModelText(main)}, neutral
+	}
+	mainChange, mainTrend := d.largestChange(main)
+	otherChange, otherTrend := d.largestChange(others)
+	if mainChange == nil && otherChange == nil {
+		return []string{d.noChangeText()}, neutral
+	}
+	var lines []string
+	if mainChange != nil {
+		lines = append(lines, d.changeText(mainChange, mainTrend, width)...)
+	} else if len(main) == 1 && main[0].How == howUnchanged {
+		lines = append(lines, chart.Clean(main[0].Name)+": no change")
+	}
+	// Trends are ordered neutral < better < worse, so this covers both cases in which a second service is described.
+	if otherTrend > mainTrend {
+		lines = append(lines, d.changeText(otherChange, otherTrend, width)...)
+	}
+	return lines, max(mainTrend, otherTrend)
+}
+
+// newModelText returns the headline for a model that has no earlier version. It includes the availability if main has
+// exactly one service.
+func (d *Diff) newModelText(main []*resultChange) string {
+	if len(main) != 1 || d.headlineMeasure() != model.Availability {
+		return "New model"
+	}
+	availability := main[0].After.text(model.Availability)
+	if availability == "" {
+		return "New model"
+	}
+	return fmt.Sprintf("New model: %s is %s available", chart.Clean(main[0].Name), availability)
+}
+
+// worsening returns how much worse a service gets: the added seconds of downtime per year, or the added probability of
+// failure if the headline is about durability or reliability. It is negative for a gain, and 0 if the change is unknown
+// or too small to show.
+func (d *Diff) worsening(c *resultChange) float64 {
+	if c.How != howChanged {
+		return 0
+	}
+	if m := d.headlineMeasure(); m == model.Durability || m == model.Reliability {
+		return c.addedRisk(m)
+	}
+	if c.Downtime == nil || !c.isNotable() {
+		return 0
+	}
+	return *c.Downtime // the new downtime minus the old
+}
+
+// addedRisk returns the rise in the probability of failure, 1 - m, where m is durability or reliability. It returns 0
+// if the change is unknown, within the error of the values, or too small to show.
+func (c *resultChange) addedRisk(m model.Measure) float64 {
+	was, knownBefore := c.Before.Find(m)
+	is, knownAfter := c.After.Find(m)
+	if !knownBefore || !knownAfter {
+		return 0
+	}
+	withinError := !Moved(c.Before, c.After, m)
+	looksTheSame := c.Before.text(m) == c.After.text(m)
+	if withinError || looksTheSame {
+		return 0
+	}
+	return is.Complement.Value - was.Complement.Value
+}
+
+// largestChange returns the service with the largest loss or, if none gets worse, the largest gain. Among nearly equal
+// changes it prefers the first. It returns nil if nothing changes noticeably.
+func (d *Diff) largestChange(list []*resultChange) (*resultChange, trend) {
+	if c := firstOfLargest(list, d.worsening); c != nil {
+		return c, worse
+	}
+	gain := func(c *resultChange) float64 { return -d.worsening(c) }
+	if c := firstOfLargest(list, gain); c != nil {
+		return c, better
+	}
+	return nil, neutral
+}
+
+// firstOfLargest returns the first change whose size is within 1 % of the largest, or nil if no size is positive.
+func firstOfLargest(list []*resultChange, size func(*resultChange) float64) *resultChange {
+	const nearlyEqual = 0.99
+	largest := 0.0
+	for _, c := range list {
+		largest = max(largest, size(c))
+	}
+	for _, c := range list {
+		if largest > 0 && size(c) >= nearlyEqual*largest {
+			return c
+		}
+	}
+	return nil
+}
+
+// isNotable reports whether the change of the downtime is large enough to show in three significant digits. An unknown
+// change counts as notable.
+func (c *resultChange) isNotable() bool {
+	if c.Before == nil || c.After == nil || c.Downtime == nil {
+		return true
+	}
+	was := c.Before[model.Unavailability].Value
+	is := c.After[model.Unavailability].Value
+	return math.Abs(was-is) >= 0.0005*max(was, is) // half of 0.1 %, the finest step of three digits
+}
+
+// changeText describes the change of one service in the headline measure, as in "shop: 5 min more downtime per year
+// (old → new)". t gives the direction. The two values move to a second line if the text is wider than width.
+func (d *Diff) changeText(c *resultChange, t trend, width int) []string {
+	pick := func(ifWorse, ifBetter string) string {
+		if t == worse {
+			return ifWorse
+		}
+		return ifBetter
+	}
+	m := d.headlineMeasure()
+	var change string
+	switch m {
+	case model.Unavailability:
+		change = pick("more", "less") + " likely to fail"
+	case model.Durability:
+		change = pick("lower", "higher") + " durability"
+	case model.Reliability:
+		change = pick("less", "more") + " likely to survive the mission"
+	default:
+		amount := quantity.InProse(c.changeSize(model.Downtime, *c.Downtime))
+		change = amount + pick(" more", " less") + " downtime per year"
+	}
+	values := fmt.Sprintf("(%s → %s)", cellText(c.Before, m), cellText(c.After, m))
+	return fillLines([]string{chart.Clean(c.Name) + ": " + change, values}, " ", width)
+}
+
+// noChangeText returns the headline of a diff in which no service has a change of known and noticeable size. The text
+// distinguishes a change of unknown size, a slight change, added or removed services, a change in other measures only,
+// results that are too imprecise to compare, and no change at all. The first of these that applies is reported.
+func (d *Diff) noChangeText() string {
+	m := d.headlineMeasure()
+	seen := map[string]bool{} // the kinds of change that occur
+	hasUnknownChange := false // a service changes, but its change in downtime is unknown
+	hasSlightChange := false  // m changes, but by too little to show
+	for i := range d.Results {
+		c := &d.Results[i]
+		seen[c.How] = true
+		if c.Before == nil || c.After == nil || c.How == howUnchanged {
+			continue
+		}
+		moved := Moved(c.Before, c.After, m)
+		if c.Downtime != nil {
+			hasSlightChange = hasSlightChange || moved
+			continue
+		}
+		// The change of downtime is unknown, but the values may still show that m changes.
+		was := c.Before.text(m)
+		is := c.After.text(m)
+		if was != "" && is != "" && moved {
+			return fmt.Sprintf("%s: %s changes (%s → %s)", chart.Clean(c.Name), m, was, is)
+		}
+		hasUnknownChange = true
+	}
+	switch {
+	case hasUnknownChange:
+		return fmt.Sprintf("The effect on %s is unknown: the results are missing or too imprecise", m)
+	case hasSlightChange:
+		return fmt.Sprintf("Almost no change in %s", m)
+	case seen[howAdded] || seen[howRemoved]:
+		return fmt.Sprintf("Services were added or removed, with no change in %s for the others", m)
+	case seen[howChanged]:
+		return fmt.Sprintf("No change in %s", m)
+	case seen[howUnknown]:
+		return "No change was found, but some results are too imprecise to rule one out"
+	}
+	return "No results change"
+}
+
+// costChange says how the monthly running cost changes, and when a higher cost pays off. It is "" if the cost stays
+// the same.
+func (d *Diff) costChange() string {
+	var extra float64 // added cost per month
+	var saved float64 // seconds of downtime per year, for the service that gains the most
+	for i := range d.Results {
+		c := &d.Results[i]
+		before, wasPriced := c.Before.Find(model.RunningCost)
+		after, isPriced := c.After.Find(model.RunningCost)
+		if !wasPriced || !isPriced {
+			continue
+		}
+		extra = after.Value - before.Value // the running cost is that of the whole model, so it is not added up
+		if c.Downtime != nil {
+			saved = max(saved, -*c.Downtime)
+		}
+	}
+	money := func(x float64) string {
+		return strings.TrimSpace(quantity.Money(x) + " " + chart.Clean(d.New.Currency))
+	}
+	switch {
+	case quantity.Money(math.Abs(extra)) == quantity.Money(0): // the change rounds to 0
+		return ""
+	case extra < 0:
+		return "Costs " + money(-extra) + " less per month"
+	case saved > 0:
+		extraPerYear := extra * model.Year / model.Month
+		hoursSaved := saved / 3600
+		breakEven := threeDigits(extraPerYear / hoursSaved)
+		return fmt.Sprintf("Costs %s more per month, which pays off if downtime costs over %s per hour",
+			money(extra), money(breakEven))
+	}
+	return "Costs " + money(extra) + " more per month"
+}

@@ -1,0 +1,320 @@
+package report
+
+import (
+	"cmp"
+	"fmt"
+	"math"
+	"slices"
+	"strings"
+
+	"nines/cmd/internal/output/chart"
+	"nines/cmd/internal/words/quantity"
+	"nines/cmd/internal/words/summary"
+	"nines/model"
+)
+
+// distributions holds the simulated distributions of a service or system: how its downtime and outages vary.
+type distributions struct {
+	Windows      []windows `json:"windows"`
+	Outage       *spread   `json:"outage,omitempty"`        // the length of an outage, in seconds; absent if no outage was observed
+	FirstFailure *spread   `json:"first_failure,omitempty"` // the time to the first outage when every component starts as new, in seconds; absent if there is none
+	Causes       []cause   `json:"causes"`                  // the share of outages that each cause starts and ends, sorted with the cause that starts the most first
+}
+
+// windows describes the downtime and the outages in time windows of one length, such as 30 days.
+type windows struct {
+	Length   float64 `json:"length" schema:"positive"` // the length of each window, in seconds; a window starts at a random moment in the steady state
+	Downtime spread  `json:"downtime"`                 // the downtime in one window, in seconds
+	Outages  spread  `json:"outages"`                  // the number of outages that start in one window
+	Limits   []limit `json:"limits"`
+}
+
+// A limit is an error budget: the downtime that a window may have.
+type limit struct {
+	Availability float64  `json:"availability,omitempty" schema:"probability"` // the common SLO that this error budget comes from, such as 0.999; absent if it comes from a requirement
+	Requirement  string   `json:"requirement,omitempty"`                       // the requirement that this error budget comes from, as written in the model; absent for a common SLO
+	Downtime     float64  `json:"downtime" schema:"amount"`                    // the error budget: the most downtime allowed in one window, in seconds
+	Kept         estimate `json:"kept"`                                        // the share of windows that stay within the error budget
+	Exhausted    estimate `json:"exhausted"`                                   // the share of windows that exceed the error budget
+}
+
+// A cause holds the shares of all outages that one kind of event begins and ends.
+type cause struct {
+	Name   string   `json:"name"`
+	Cause  string   `json:"cause" schema:"cause"`
+	Begins estimate `json:"begins"`
+	Ends   estimate `json:"ends"`
+}
+
+// A spread is the mean and the quantiles of one distribution.
+type spread struct {
+	Count int      `json:"count" schema:"count"`
+	Cut   int      `json:"cut,omitempty" schema:"number"` // for a time to failure, the number of observations that ended before a failure (censored); absent if 0
+	Mean  estimate `json:"mean"`
+	P50   estimate `json:"p50"`
+	P90   estimate `json:"p90"`
+	P95   estimate `json:"p95"`
+	P99   estimate `json:"p99"`
+
+	curve []model.Quantile // more quantiles, for charts
+}
+
+// statisticNames holds the names of the estimates that statistics returns, in the same order.
+var statisticNames = []string{"mean", "p50", "p90", "p95", "p99"}
+
+// statistics returns pointers to the mean and to the 50th, 90th, 95th and 99th percentiles of s, in that order.
+func (s *spread) statistics() []*estimate {
+	return []*estimate{&s.Mean, &s.P50, &s.P90, &s.P95, &s.P99}
+}
+
+// An estimate is a simulated number with its confidence interval. It is the JSON form of a model.Estimate.
+type estimate struct {
+	Value *float64 `json:"value,omitempty" schema:"amount"` // the simulated estimate; absent if it is unknown
+	Low   float64  `json:"low" schema:"amount"`             // the lower bound of the confidence interval
+	High  *float64 `json:"high,omitempty" schema:"amount"`  // the upper bound of the confidence interval; absent if it is unknown
+}
+
+// toModel converts e back to a model.Estimate. An unknown value or upper bound becomes +Inf.
+func (e estimate) toModel() model.Estimate {
+	return model.Estimate{Value: orElse(e.Value, math.Inf(1)), Low: e.Low, High: orElse(e.High, math.Inf(1))}
+}
+
+// newEstimate converts e to its JSON form, leaving out infinite numbers.
+func newEstimate(e model.Estimate) estimate {
+	return estimate{Value: ifFinite(e.Value), Low: e.Low, High: ifFinite(e.High)}
+}
+
+// newSpread converts the mean and quantiles of a distribution to their JSON form. It returns nil for nil.
+func newSpread(s *model.Spread) *spread {
+	if s == nil {
+		return nil
+	}
+	out := &spread{Count: s.Count, Cut: s.Cut, Mean: newEstimate(s.Mean), curve: s.Curve}
+	percentiles := out.statistics()[1:] // P50 to P99, in the order of s.Quantiles
+	for i, q := range s.Quantiles {
+		*percentiles[i] = newEstimate(q.Estimate)
+	}
+	return out
+}
+
+// newLimit converts an error budget, with the shares of windows that meet and miss it, to its JSON form.
+func newLimit(l model.Limit) limit {
+	out := limit{
+		Availability: l.Availability,
+		Downtime:     l.Downtime,
+		Kept:         newEstimate(l.Met),
+		Exhausted:    newEstimate(l.Missed),
+	}
+	if l.Requirement != nil {
+		out.Requirement = l.Requirement.Text
+	}
+	return out
+}
+
+// newDistributions converts the simulated distributions of a target to their JSON form. It returns nil for nil.
+func newDistributions(d *model.Distributions) *distributions {
+	if d == nil {
+		return nil
+	}
+	out := &distributions{
+		Windows:      []windows{},
+		Outage:       newSpread(d.Outage),
+		FirstFailure: newSpread(d.FirstFailure),
+		Causes:       []cause{},
+	}
+	for _, w := range d.Windows {
+		limits := []limit{}
+		for _, l := range w.Limits {
+			limits = append(limits, newLimit(l))
+		}
+		out.Windows = append(out.Windows, windows{
+			Length:   w.Length,
+			Downtime: *newSpread(&w.Downtime),
+			Outages:  *newSpread(&w.Outages),
+			Limits:   limits,
+		})
+	}
+	for _, c := range d.Causes {
+		out.Causes = append(out.Causes, cause{
+			Name:   c.Name,
+			Cause:  c.Kind,
+			Begins: newEstimate(c.Begins),
+			Ends:   newEstimate(c.Ends),
+		})
+	}
+	return out
+}
+
+// distributionTables returns the distribution tables for the results that are shown in full (see isShownInFull).
+// leftOut reports whether other results have distributions too.
+func (r *Report) distributionTables() (all []table, leftOut bool) {
+	return r.distributionTablesOf(r.isShownInFull)
+}
+
+// distributionTablesOf returns the distribution tables for each result that wanted accepts: its means and percentiles,
+// its error budgets for each window length, and the causes that start and end its outages. leftOut reports whether
+// other results have distributions too.
+func (r *Report) distributionTablesOf(wanted func(*Result) bool) (all []table, leftOut bool) {
+	for i := range r.Results {
+		res := &r.Results[i]
+		if res.Spread == nil {
+			continue
+		}
+		if !wanted(res) {
+			leftOut = true
+			continue
+		}
+		name := res.label() + ": "
+		all = append(all, statisticsTable(name+"averages and percentiles", res.Spread))
+		for _, w := range res.Spread.Windows {
+			all = append(all, errorBudgetTable(name+"risk to the error budget over "+windowLength(w.Length), w.Limits))
+		}
+		if t := beginsAndEnds(name+"share of outages that each cause starts and ends", res.Spread); t.rows != nil {
+			all = append(all, t)
+		}
+	}
+	return all, leftOut
+}
+
+// errorBudgetTable returns a table with a row for each error budget, and the shares of windows that meet and miss it.
+func errorBudgetTable(caption string, limits []limit) table {
+	t := table{caption: []string{caption}, head: []string{"SLO", "ERROR BUDGET", "WINDOWS MET", "WINDOWS MISSED"}}
+	for _, l := range limits {
+		slo := quantity.ShortShare(model.ProbOf(l.Availability))
+		if text := l.Requirement; text != "" {
+			slo = text
+			if operator := strings.IndexAny(text, "<>"); operator >= 0 {
+				slo = text[operator:] // "shop.availability >= 99.9%" becomes ">= 99.9%"
+			}
+		}
+		t.rows = append(t.rows, []string{
+			chart.Clean(slo), quantity.Duration(l.Downtime), shareEstimate(l.Kept), shareEstimate(l.Exhausted),
+		})
+	}
+	return t
+}
+
+// beginsAndEnds lists the causes that begin and end outages, the most frequent first. It lists at most maxCauses and
+// counts the others.
+func beginsAndEnds(caption string, d *distributions) table {
+	t := table{caption: []string{caption}, head: []string{"CAUSE", "STARTS", "ENDS"}}
+	for k, c := range byFrequency(d.Causes) {
+		if k == maxCauses {
+			t.rows = append(t.rows, []string{fmt.Sprintf("%d more", len(d.Causes)-k)})
+			break
+		}
+		label := causeLabel(summary.Cause{Cost: model.Cost{Name: c.Name, Cause: c.Cause}})
+		t.rows = append(t.rows, []string{label, shareOfOutages(c.Begins), shareOfOutages(c.Ends)})
+	}
+	return t
+}
+
+// byFrequency returns the causes sorted by the share of the outages that each starts or ends, whichever is larger.
+// The larger share counts because some causes, such as a failover, start no outage but can end most of them.
+func byFrequency(causes []cause) []cause {
+	frequency := func(c cause) float64 { return max(seenShare(c.Begins), seenShare(c.Ends)) }
+	return slices.SortedStableFunc(slices.Values(causes), func(a, b cause) int {
+		return cmp.Compare(frequency(b), frequency(a))
+	})
+}
+
+// seenShare returns the value of p, an estimated share of the outages. It returns 0 if the simulation saw no such
+// outage. In that case p has the lower bound 0, and its value is only an upper bound.
+func seenShare(p estimate) float64 {
+	if e := p.toModel(); e.Low > 0 {
+		return e.Value
+	}
+	return 0
+}
+
+// shareOfOutages writes the share of the outages that a cause starts or ends, or "none seen".
+func shareOfOutages(p estimate) string {
+	if seenShare(p) == 0 {
+		return "none seen"
+	}
+	return shareEstimate(p)
+}
+
+// statisticsTable returns a table with a column for each distribution, and rows for the mean and the percentiles.
+func statisticsTable(caption string, d *distributions) table {
+	t := table{caption: []string{caption}, head: []string{""}}
+	for _, name := range statisticNames {
+		t.rows = append(t.rows, []string{name})
+	}
+	for _, w := range d.Windows {
+		t.addStatisticsColumn("DOWN IN "+windowLength(w.Length), &w.Downtime, timeEstimate)
+	}
+	for _, w := range d.Windows {
+		t.addStatisticsColumn("OUTAGES IN "+windowLength(w.Length), &w.Outages, countEstimate)
+	}
+	if d.Outage != nil {
+		t.addStatisticsColumn("OUTAGE LENGTH", d.Outage, timeEstimate)
+	}
+	if d.FirstFailure != nil {
+		t.addStatisticsColumn("TIME TO FAILURE", d.FirstFailure, timeEstimate)
+	}
+	return t
+}
+
+// addStatisticsColumn appends a column with the mean and the percentiles of s. t must have a row for each of them.
+func (t *table) addStatisticsColumn(head string, s *spread, format func(model.Estimate) string) {
+	t.head = append(t.head, head)
+	for i, e := range s.statistics() {
+		t.rows[i] = append(t.rows[i], format(e.toModel()))
+	}
+}
+
+// windowLength formats the length of a window, such as "30 d" or "1 mo".
+func windowLength(seconds float64) string {
+	if quantity.Same(seconds, model.Year/12) {
+		return "1 mo"
+	}
+	return quantity.Period(seconds)
+}
+
+// timeEstimate formats a simulated time in seconds with a unit, and with its confidence interval where it needs one
+// (see withoutInterval).
+func timeEstimate(e model.Estimate) string {
+	if text, ok := withoutInterval(e, quantity.Duration); ok {
+		return text
+	}
+	name, unit := quantity.TimeUnit(e.Value) // the name of a suitable unit, and its length in seconds
+	if e.Value == 0 {
+		name, unit = quantity.TimeUnit(e.High)
+	}
+	return quantity.Interval(e.Value/unit, e.Low/unit, e.High/unit) + " " + name
+}
+
+// countEstimate formats a simulated count, with its confidence interval where it needs one (see withoutInterval).
+func countEstimate(e model.Estimate) string {
+	if text, ok := withoutInterval(e, quantity.Short); ok {
+		return text
+	}
+	if e.Low == math.Trunc(e.Low) && e.High == math.Trunc(e.High) { // both bounds are whole numbers
+		return fmt.Sprintf("%.0f – %.0f", e.Low, e.High)
+	}
+	return quantity.Interval(e.Value, e.Low, e.High)
+}
+
+// withoutInterval formats an estimate that needs only one number, because its interval is negligible or only one bound
+// is informative. The text is "" if nothing is known. It returns false if the estimate needs its full interval.
+func withoutInterval(e model.Estimate, write func(float64) string) (string, bool) {
+	switch {
+	case math.IsInf(e.High, 1) && e.Low > 0:
+		return "> " + write(e.Low), true
+	case math.IsInf(e.High, 1):
+		return "", true
+	case e.High-e.Low <= 1e-6*e.Value: // the interval is negligible
+		return write(e.Value), true
+	case e.Value == e.High && e.Low == 0: // the value is only an upper bound
+		return "< " + write(e.High), true
+	}
+	return "", false
+}
+
+// shareEstimate formats a simulated probability, which is usually near 0, with its confidence interval.
+func shareEstimate(p estimate) string {
+	e := p.toModel()
+	share := model.Value{Value: e.Value, Method: model.Simulated, Bounded: true, Low: e.Low, High: e.High}
+	return quantity.Low(share) // the format for probabilities near 0
+}

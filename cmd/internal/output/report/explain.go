@@ -1,0 +1,488 @@
+package report
+
+import (
+	"cmp"
+	"fmt"
+	"math"
+	"slices"
+	"strconv"
+	"strings"
+
+	"nines/cmd/internal/output/chart"
+	"nines/cmd/internal/words/quantity"
+	"nines/cmd/internal/words/summary"
+	"nines/model"
+)
+
+// An Explained is the output of the `explain` command. It shows why each service goes down, and which fixes would help.
+type Explained struct {
+	Report
+	Explanations []model.Explanation
+	Chosen       []string        // the services that the text explains without --all; nil means all of them
+	Helpers      []string        // services that are not explained, because they are only dependencies of others
+	Verdicts     []model.Verdict // on the `survives` requirements, which name failures that a service must survive
+	Columns      []string        // the importance measures to show
+	Rows         int             // the most rows in a list of cut sets
+	CutsAsked    bool            // the user asked for cut sets, so those that hardly matter are listed too
+	Stopped      bool            // an interrupt or the time limit ended the work, so fixes may be missing
+	MissesSLO    bool            // a chosen service misses its required availability
+}
+
+// Limits on the lists in a text.
+const (
+	maxFixRows  = 8     // rows in the table of fixes
+	minGain     = 0.001 // share of the downtime that a fix must save to be listed
+	minCutShare = 1e-5  // share of the probability of failure that a cut set must have to be listed
+	maxNames    = 5     // names in one sentence or cell
+)
+
+// document lays out the text of the report, which is the same for every width. The text explains each shown service.
+// If two services have the same results, the second only refers to the first. The text ends with the tables of calls,
+// detectors and `survives` requirements, the notes, and a suggested next command.
+func (r *Explained) document(int) *document {
+	shown, hidden := r.splitByShown()
+	shown = shown.withCopiesMerged() // identical instances of a service appear once
+	var blocks []table
+	var values, missing []summary.Shown // the values that the text shows, and those that it reports as unknown
+	approximate := false                // the header must mention approximations
+	explainedAs := map[string]string{}  // the first service with each fingerprint
+	for i := range shown.Explanations {
+		v := targetView{Explained: shown, Explanation: &shown.Explanations[i]}
+		noRenaming := func(name string) string { return name }
+		key := fingerprint(v.Explanation, noRenaming) // equal for services with the same results, causes and fixes
+		if first, repeated := explainedAs[key]; repeated {
+			blocks = append(blocks, table{caption: []string{nameWithTitle(v.Target) + ":", "same results as " + first}})
+			continue
+		}
+		explainedAs[key] = chart.Clean(v.Target.Name)
+		s := v.describe()
+		values = append(values, s.Shown...)
+		missing = append(missing, s.Missing...)
+		// Sampled is set if the summary has a range that was estimated by sampling the uncertain params.
+		approximate = approximate || s.Sampled || v.marksApproximations()
+		blocks = append(blocks, v.blocks()...)
+	}
+	blocks = append(blocks, r.calls(), r.detectors(), r.requirements(), r.notShown(hidden))
+	notes := shown.explanationNotes(hidden, values, missing)
+	blocks = append(blocks, r.limitedNotes(notes), nextBlock(shown.nextStep()))
+
+	header, legend := r.heading(values, approximate)
+	blocks = slices.Insert(blocks, 0, legendBlock(legend))
+	d := &document{title: r.Model, file: r.File, header: header, blocks: blocks}
+	if r.Stopped {
+		d.caveat = "PARTIAL: stopped early"
+	}
+	return d
+}
+
+// marksApproximations reports whether the header must mention that amounts marked with "≈" are approximate. An amount
+// gets that mark if it comes from an approximate total downtime or from a simulated fix. The result is always false if
+// the total downtime is simulated.
+func (v targetView) marksApproximations() bool {
+	if quantity.FormOf(v.totalDowntime()) == quantity.Simulated {
+		return false
+	}
+	roughAmounts := v.hasDerivedValues() && v.isRough()
+	return roughAmounts || slices.ContainsFunc(v.Improvements, isSimulated)
+}
+
+// limitedNotes returns a block with at most maxNotes notes, or with all of them if --all is given.
+func (r *Report) limitedNotes(notes []model.Diagnostic) table {
+	if r.Complete {
+		return notesBlock(notes)
+	}
+	return shortNotesBlock(notes)
+}
+
+// splitByShown returns r with only the explanations that the text shows, and the services that it leaves out.
+// It shows the services in r.Chosen, or all of them if that is nil or --all is given.
+func (r *Explained) splitByShown() (shown *Explained, hidden []model.Target) {
+	chosen := *r
+	chosen.Explanations = nil
+	for _, x := range r.Explanations {
+		if r.Complete || r.Chosen == nil || slices.Contains(r.Chosen, x.Target.Name) {
+			chosen.Explanations = append(chosen.Explanations, x)
+		} else {
+			hidden = append(hidden, x.Target)
+		}
+	}
+	return &chosen, hidden
+}
+
+// notShown returns a line that names the hidden services and r.Helpers, which have no explanation in the text. The
+// table is empty if there are none.
+func (r *Explained) notShown(hidden []model.Target) table {
+	var names []string
+	for _, t := range hidden {
+		names = append(names, t.Name)
+	}
+	names = append(names, r.Helpers...)
+	if len(names) == 0 {
+		return table{}
+	}
+	text := "Not shown: " + chart.Clean(model.JoinNames(names)) + ". Add --system NAME to explain one."
+	return textBlock(text)
+}
+
+// infiniteRRWCode is the code of the note about an infinite risk reduction worth.
+const infiniteRRWCode = "N211"
+
+// explanationNotes returns the notes for the text. values lists the values that the text shows, and missing lists the
+// values that it reports as unknown. Most notes about the hidden services are dropped; see isRelevant.
+func (r *Explained) explanationNotes(hidden []model.Target, values, missing []summary.Shown) []model.Diagnostic {
+	report := r.Report
+	report.Diagnostics = nil
+	for _, d := range r.Diagnostics {
+		if r.isRelevant(d, hidden) {
+			report.Diagnostics = append(report.Diagnostics, d)
+		}
+	}
+	absenceNeedsNote := func(service string, m model.Measure) bool {
+		if m == model.CausesOfDowntime {
+			return slices.ContainsFunc(r.Explanations, func(x model.Explanation) bool {
+				causesUnknown := x.Budget == nil
+				return x.Target.Name == service && causesUnknown
+			})
+		}
+		return containsMeasure(missing, service, m)
+	}
+	notes := report.notesAbout(values, absenceNeedsNote)
+	for i := range notes {
+		if notes[i].Code == model.Unattributed.Code() {
+			notes[i].Help = "" // the help would suggest nines explain, which is the command that is running
+		}
+	}
+	return notes
+}
+
+// containsMeasure reports whether list has an entry for the measure m of the given service.
+func containsMeasure(list []summary.Shown, service string, m model.Measure) bool {
+	return slices.ContainsFunc(list, func(v summary.Shown) bool { return v.Service == service && v.Measure == m })
+}
+
+// isRelevant reports whether the diagnostic d belongs in the text, which omits the hidden services. It rejects:
+//   - notes about a hidden service only, except for the note on independent failures;
+//   - notes on simulation or on an infinite risk reduction worth, if the text shows no such values;
+//   - some notes on why a measure has no value, which notesAbout adds where they are needed.
+func (r *Explained) isRelevant(d model.Diagnostic, hidden []model.Target) bool {
+	switch d.Code {
+	case model.NoRecurrence.Code(), model.ComplexDeploys.Code(), model.MayNeverFail.Code():
+		// These say why a measure has no value. notesAbout adds them again if the summary lacks such a value.
+		return false
+	case summary.SimulatedCode: // it matters only if a shown service was simulated
+		return slices.ContainsFunc(r.Explanations, func(x model.Explanation) bool { return x.Spread != nil })
+	case summary.IndependenceCode: // a result rests on independent failures; keep this even for a hidden service
+		return true
+	case infiniteRRWCode:
+		if !slices.Contains(r.Columns, "rrw") {
+			return false
+		}
+	}
+	// A note belongs to the service at whose declaration it points.
+	aboutHidden := slices.ContainsFunc(hidden, func(t model.Target) bool { return t.Pos == d.Pos })
+	aboutShown := slices.ContainsFunc(r.Explanations, func(x model.Explanation) bool { return x.Target.Pos == d.Pos })
+	return aboutShown || !aboutHidden
+}
+
+// nextStep suggests the command to run next. It suggests `nines improve` if a service has a fix that can be written
+// into the model, and either misses an SLO or has fewer than nine nines. Otherwise it suggests --importance, if that
+// applies and was not given. The last choice is `nines eval --all`.
+func (r *Explained) nextStep() string {
+	for i := range r.Explanations {
+		v := targetView{Explained: r, Explanation: &r.Explanations[i]}
+		if suggestion := v.improveSuggestion(); suggestion != "" {
+			return suggestion
+		}
+	}
+	// Importance measures are worth suggesting if some service has them and is neither always up nor always down.
+	ranked := slices.ContainsFunc(r.Explanations, func(x model.Explanation) bool {
+		return x.Down > 0 && x.Down < 1 && x.Importance != nil
+	})
+	if ranked && len(r.Columns) == 0 {
+		return "--importance criticality ranks every component."
+	}
+	return "nines eval --all shows every result for this model."
+}
+
+// improveSuggestion returns a sentence that suggests `nines improve` for the service, or "" if that would not help.
+func (v targetView) improveSuggestion() string {
+	// nines improve needs a yearly downtime to reduce, and a fix that it can write into the model.
+	hasYearlyDowntime := !v.inProbabilities() && v.Down > 0 && v.Down < 1
+	editable := slices.ContainsFunc(v.Improvements, func(i model.Improvement) bool { return i.Edits != nil })
+	if !hasYearlyDowntime || !editable {
+		return ""
+	}
+	command := "nines improve"
+	purpose := " combines fixes to reach a target."
+	// Name the service if the user did, or if there are several and no missed SLO points to one of them.
+	ambiguous := len(v.Explanations) > 1 && !v.MissesSLO
+	if v.Selected || ambiguous {
+		command += " --system " + summary.ShellWord(chart.Clean(v.Target.Name))
+		purpose = " combines fixes."
+	}
+	switch {
+	case v.MissesSLO:
+		return command + " finds the changes that meet the SLO."
+	case v.Down > nineNines:
+		return command + " --to " + nextNine(v.Down) + purpose
+	}
+	return ""
+}
+
+// nineNines is the unavailability of nine nines. Below it, no further nine is suggested.
+const nineNines = 1e-9
+
+// nextNine returns the availability with the next whole number of nines, such as "99.99%" if down is 0.0005.
+func nextNine(down float64) string {
+	const roundingMargin = 1e-9 // keeps a rounding error from turning 3 nines into 2.999...
+	current := -math.Log10(down)
+	nines := int(math.Floor(current+roundingMargin)) + 1
+	switch nines {
+	case 1:
+		return "90%"
+	case 2:
+		return "99%"
+	}
+	return "99." + strings.Repeat("9", nines-2) + "%"
+}
+
+// requirements lists the verdicts on the `survives` requirements, in the order of the file.
+func (r *Explained) requirements() table {
+	t := table{align: "lll"}
+	byLine := func(a, b model.Verdict) int { return cmp.Compare(a.Requirement.Pos.Line, b.Requirement.Pos.Line) }
+	for _, v := range slices.SortedStableFunc(slices.Values(r.Verdicts), byLine) {
+		text := requirementText(v.Requirement.Text, r.System.Targets[v.Requirement.Target].Name)
+		answer := "undecided"
+		switch v.Status {
+		case model.Pass:
+			answer = "met"
+		case model.Fail:
+			answer = survivalFailure(v)
+		}
+		t.rows = append(t.rows, []string{statusSymbol(v.Status) + " " + text, answer, r.placeText(v.Requirement.Pos)})
+	}
+	t.rows = mergeCopyRows(t.rows)
+	return t.withCaption("Requirements")
+}
+
+// placeText returns the line of a position, with the name of the file if that is not the model itself. It returns ""
+// for a position without a line.
+func (r *Report) placeText(pos model.Pos) string {
+	switch {
+	case pos.Line == 0:
+		return ""
+	case pos.File != r.File && !r.FaultTree:
+		return chart.Clean(fmt.Sprintf("%s:%d", pos.File, pos.Line))
+	}
+	return linePrefix + strconv.Itoa(pos.Line)
+}
+
+// A targetView is the explanation of one service, together with the report that contains it.
+type targetView struct {
+	*Explained
+	*model.Explanation
+}
+
+// tablesWith returns all tables that explain a service, in the order of the output, from its summary to its fixes and
+// importance measures. The caller supplies the tables of causes and of cut sets. Empty tables are left out.
+func (v targetView) tablesWith(causes, cutSets table) []table {
+	list := []table{
+		v.summary(), causes, v.outageCauses(), v.sensitivity(), cutSets, v.paths(), v.domainLossTable(), v.overloads(),
+		v.fixesTable(), v.softenings(), v.importance(), v.importanceLegend(),
+	}
+	return slices.DeleteFunc(list, func(t table) bool { return t.caption == nil && t.footnotes == nil })
+}
+
+// blocks returns the tables that explain the service on the command line. If all cut sets are too rare to list, one
+// line below the causes replaces their table.
+func (v targetView) blocks() []table {
+	causes := v.causes()
+	causes.bars = nil // there is no room beside its columns
+	cutSets := v.jointCutSets()
+	// If no cut set is worth a row, the caption says how many there are. Turn it into a footnote of the causes.
+	if onlyCaption := cutSets.rows == nil && cutSets.caption != nil; onlyCaption {
+		text := strings.Join(cutSets.caption, " ")
+		if len(v.Cuts.Joint) > 0 && !v.CutsAsked {
+			text += " (--cuts 20 lists some)"
+		}
+		causes.footnotes = slices.Concat(causes.footnotes, []string{text + "."}, cutSets.footnotes)
+		cutSets = table{}
+	}
+	return v.tablesWith(causes, cutSets)
+}
+
+// summary returns the headline of the service and the lines below it.
+func (v targetView) summary() table { return summaryBlock(v.describe(), v.Diagnostics) }
+
+// describe returns the summary that `nines eval` gives of the service, with some more lines. In three cases it returns
+// only a single line:
+//   - The model is a fault tree.
+//   - The service is never down.
+//   - The explanation is for the end of a mission, and the summary's headline is a measure other than reliability.
+func (v targetView) describe() summary.Summary {
+	service := summary.Service{Result: v.Result}
+	options := summary.Options{Timed: v.Timed}
+	if len(v.System.Nodes) > 0 { // Describe needs the dependency graph
+		service = summary.Describe(v.System, v.Result)
+		options.UncertainParams = summary.UncertainParams(v.System)
+	}
+	probability := v.probabilityText(v.Down) // "" if it is unknown
+	oneLine := func(answer string) summary.Summary {
+		// The total is not printed. It only tells the header how exact the answer is.
+		shown := []summary.Shown{{Service: v.Target.Name, Value: v.totalDowntime()}}
+		return summary.Summary{Subject: service.Label(), Answer: answer, Shown: shown}
+	}
+	neverDown := v.Down == 0 && v.Spread == nil && !v.isRough() // calculated exactly, not simulated
+	switch {
+	case v.FaultTree && probability != "":
+		return oneLine(probability + " probability of failure")
+	case neverDown:
+		return oneLine("never down, because nothing in the model can cause an outage")
+	}
+	s := summary.Of([]summary.Service{service}, options)
+	if mission := v.At; mission > 0 && probability != "" {
+		chance := probability + " chance of being down"
+		if hasPartialFailures(v.Explanation) {
+			chance = probability + " chance that a request fails"
+		}
+		if s.Measure != model.Reliability {
+			return oneLine(chance + " after " + quantity.Period(mission))
+		}
+		s.Lines = append(s.Lines, summary.Line{Label: "After " + quantity.Period(mission), Text: []string{chance}})
+	}
+	if v.Complete { // set by --all
+		v.addCompleteOutages(&s)
+	}
+	return s
+}
+
+// addCompleteOutages adds a line to s with the number of times per year that all requests fail, if that differs
+// noticeably from the number of all outages.
+func (v targetView) addCompleteOutages(s *summary.Summary) {
+	outages, _ := v.Find(model.Outages)
+	complete, known := v.Find(model.CompleteOutages)
+	if known && math.Abs(complete.Value-outages.Value) > minShare*outages.Value {
+		s.Lines = append(s.Lines, summary.Line{
+			Label:       "Complete outages",
+			Text:        []string{quantity.InProse(complete) + " per year"},
+			Definitions: []string{"(all requests fail, which can happen repeatedly in one outage)"},
+		})
+		s.Shown = append(s.Shown, summary.Shown{Service: v.Target.Name, Value: complete})
+	}
+}
+
+// inProbabilities reports whether amounts are probabilities instead of times per year. That is the case in a fault
+// tree, and at the end of a mission.
+func (v targetView) inProbabilities() bool { return v.FaultTree || v.isAtMissionEnd() }
+
+// isAtMissionEnd reports whether the explanation is for the end of a mission without repairs, and not for the steady
+// state. v.At is then the length of the mission.
+func (v targetView) isAtMissionEnd() bool { return v.At > 0 }
+
+// endsDownForGood reports whether the service is permanently down in the steady state, because some components are
+// never repaired. The amounts in the explanation are then meaningless. It is false for a service that is down even
+// before anything fails (see alwaysDown).
+func (v targetView) endsDownForGood() bool {
+	steadyStateWithoutRepair := v.Unrepaired && !v.inProbabilities()
+	certainlyDown := v.Down >= 1-model.UpTolerance // the tolerance allows for rounding errors
+	return steadyStateWithoutRepair && certainlyDown && !v.alwaysDown()
+}
+
+// totalDowntime returns the yearly downtime of the service. If it is approximate, so are all amounts derived from it.
+// The result is an exact zero if the downtime is unknown, or if the explanation is for the end of a mission.
+func (v targetView) totalDowntime() model.Value {
+	if down, known := v.Find(model.Downtime); known && !v.isAtMissionEnd() {
+		return down
+	}
+	return model.Value{Measure: model.Downtime, Method: model.Exact}
+}
+
+// isRough reports whether the service's yearly downtime is approximate or simulated, so that the amounts derived from
+// it are too.
+func (v targetView) isRough() bool { return quantity.FormOf(v.totalDowntime()) != quantity.Plain }
+
+// hasDerivedValues reports whether the explanation has amounts that are derived from the total downtime. It does if it
+// has a calculated probability of being down, or a list of causes.
+func (v targetView) hasDerivedValues() bool {
+	calculated := !math.IsNaN(v.Down) && v.Spread == nil // Spread is set by a simulation
+	return calculated || v.Budget != nil
+}
+
+// markIfRough puts "≈" before text, a formatted amount, if the service's yearly downtime is approximate or simulated.
+// Otherwise, or if text is "", it returns text unchanged.
+func (v targetView) markIfRough(text string) string {
+	if text == "" || !v.isRough() {
+		return text
+	}
+	return quantity.Approx(text)
+}
+
+// numberText formats a number that is derived from the total downtime. If the total is approximate, the number is
+// marked as such and has two significant digits.
+func (v targetView) numberText(x float64) string {
+	if v.isRough() {
+		return quantity.Approx(quantity.Significant(x, 2))
+	}
+	return quantity.Number(x)
+}
+
+// probabilityText formats a probability, marked as approximate if the total downtime is. It returns "" for NaN.
+func (v targetView) probabilityText(p float64) string {
+	return v.markIfRough(shareIfKnown(model.ProbOf(p)))
+}
+
+// shareIfKnown writes a probability, or returns "" if it is unknown.
+func shareIfKnown(p model.Prob) string {
+	if math.IsNaN(p.P) {
+		return ""
+	}
+	return quantity.Share(p)
+}
+
+// downText formats p, a probability of being down, as a time per year. For a fault tree or a mission, it formats p as
+// a probability. It returns "" if p is unknown, if the service ends up permanently down, or if the total downtime is
+// known too imprecisely (see [summary.Cause.Amounts]).
+func (v targetView) downText(p float64) string {
+	switch {
+	case v.endsDownForGood():
+		return ""
+	case v.inProbabilities() || math.IsNaN(p):
+		return v.probabilityText(p)
+	}
+	// Borrow the formatting of a cause of downtime. Amounts returns its time and its share.
+	text, _ := summary.Cause{Cost: model.Cost{Down: p * v.Target.Year()}}.Amounts(v.totalDowntime())
+	return text
+}
+
+// shareText formats a share of the downtime as a percentage, in the same way as the share of a cause. The precision
+// depends on how exact the total downtime is.
+func (v targetView) shareText(share float64) string {
+	// Down is only a placeholder, because the time that Amounts returns is not used.
+	_, text := summary.Cause{Cost: model.Cost{Share: share, Down: 1}}.Amounts(v.totalDowntime())
+	return text
+}
+
+// downHead returns the heading for a column of downtimes: "PROBABILITY" for a fault tree or a mission, and otherwise
+// "DOWN/YEAR".
+func (v targetView) downHead() string {
+	if v.inProbabilities() {
+		return "PROBABILITY"
+	}
+	return "DOWN/YEAR"
+}
+
+// withInlineCaption returns t as a block whose caption shares a line with its headings. A table without rows becomes
+// empty.
+func (t table) withInlineCaption(caption string) table {
+	t.kind = inlineKind
+	return t.withCaption(caption)
+}
+
+// eventLabels returns the names of events for people, safe to print.
+func eventLabels(events []model.Event) []string {
+	var labels []string
+	for _, e := range events {
+		labels = append(labels, chart.Clean(e.Label()))
+	}
+	return labels
+}

@@ -1,0 +1,430 @@
+package report
+
+import (
+	"fmt"
+	"slices"
+	"strings"
+
+	"nines/cmd/internal/output/chart"
+	"nines/cmd/internal/words/lists"
+	"nines/cmd/internal/words/quantity"
+	"nines/cmd/internal/words/summary"
+	"nines/model"
+)
+
+// This file builds the tables that explain why a service is down: its causes of downtime, its single points of failure,
+// the effect of losing a failure domain, and its overloads.
+
+const (
+	singleMark   = "●" // in front of a single point of failure
+	intervalHead = "95 % INTERVAL"
+	impactLegend = "IMPACT is the share of requests that fail."
+)
+
+// moduleCause is the kind of cause for a whole set of interacting components that was not analyzed one by one.
+const moduleCause = "module"
+
+// causes lists the causes of the downtime and marks the single points of failure. If the downtime cannot be divided
+// among causes, it lists only the single points of failure.
+func (v targetView) causes() table {
+	var t table
+	if len(v.Budget) > 0 && !v.endsDownForGood() { // Budget lists the causes of downtime
+		t = v.dividedCauses()
+	} else {
+		t = v.singlePointTable()
+	}
+	if remark := v.singlePointsRemark(); remark != "" {
+		t.footnotes = append(t.footnotes, remark)
+	}
+	return t
+}
+
+// dividedCauses returns a table of the largest causes with their downtime, share, outages per year and line in the
+// model. The other causes share a last row. It marks the single points of failure, and names those without a row below
+// the table. With --all, it adds confidence intervals and whether a cause is the service's own.
+func (v targetView) dividedCauses() table {
+	t := table{
+		align: "lrrrrrll",
+		head:  []string{"CAUSE", v.downHead(), intervalHead, "SHARE", "OUTAGES/YEAR", "IMPACT", "ORIGIN", ""},
+	}
+	// rest adds up the causes that are too small or too many to list. Each row can also add up several causes.
+	rows, rest := summary.Causes(v.Budget, v.Each)
+	unmarked := "" // aligns the labels without a mark with those that have one
+	if len(v.Singles) > 0 {
+		unmarked = "  "
+	}
+	anySingle := false
+	// The IMPACT column is filled only if some single point of failure makes fewer than all requests fail.
+	anyPartial := slices.ContainsFunc(rows, func(c summary.Cause) bool {
+		failing, single := v.failsAlone(c)
+		return single && partialShare(failing) != ""
+	})
+	largest := max(rows[0].Share, rest.Share) // the share of the longest bar
+	for _, c := range rows {
+		mark := unmarked
+		var impact, origin string
+		if failing, single := v.failsAlone(c); single {
+			mark = singleMark + " "
+			anySingle = true
+			if anyPartial {
+				impact = impactText(failing)
+			}
+		}
+		if v.Complete && v.Target.Kind == "service" { // Complete is set by --all
+			origin = originOf(c)
+		}
+		interval := ""
+		if v.Complete {
+			interval = c.Interval()
+		}
+		t.rows = append(t.rows, []string{
+			mark + causeLabel(c),
+			v.downText(c.Share * v.Down),
+			interval,
+			v.shareText(c.Share),
+			v.outagesOf(c),
+			impact,
+			origin,
+			v.placeOf(c),
+		})
+		t.bars = append(t.bars, c.Share/largest)
+	}
+	if n := len(rest.Entries); n > 0 {
+		label := unmarked + plural(n, "1 other", "%d others")
+		down := v.downText(rest.Share * v.Down)
+		t.rows = append(t.rows, []string{label, down, "", v.shareText(rest.Share), "", "", "", ""})
+		t.bars = append(t.bars, rest.Share/largest)
+	}
+	t.footnotes = causeFootnotes(anySingle, anyPartial, v.unlistedSinglePoints(rows))
+	if v.inProbabilities() {
+		return t.withInlineCaption("Causes of failure")
+	}
+	return t.withInlineCaption("Causes of downtime")
+}
+
+// causeFootnotes returns the lines below a table of causes. anySingle says that some row is marked as a single point of
+// failure, and anyPartial that the IMPACT column is filled. unlisted names the single points of failure without a row.
+func causeFootnotes(anySingle, anyPartial bool, unlisted []string) []string {
+	var lines []string
+	unlistedLead := "Single points of failure that are not listed: "
+	if anySingle {
+		legend := singleMark + " is a single point of failure."
+		if anyPartial {
+			legend += " " + impactLegend
+		}
+		lines = append(lines, legend)
+		unlistedLead = "Other single points of failure: "
+	}
+	if len(unlisted) > 0 {
+		lines = append(lines, unlistedLead+model.JoinNames(unlisted)+".")
+	}
+	return lines
+}
+
+// outagesOf writes how many outages per year a cause starts. It is "" if the cause only prolongs outages, or if the
+// number of outages is unknown.
+func (v targetView) outagesOf(c summary.Cause) string {
+	share := 0.0 // of all outages
+	for _, entry := range c.Entries {
+		// Look for the component as a whole, and skip the entries for its single failure modes.
+		i := slices.IndexFunc(v.Importance, func(event model.Importance) bool {
+			isFailureMode := event.Mode
+			return event.Name == v.starterOf(entry) && event.Cause == entry.Cause && !isFailureMode
+		})
+		if i < 0 {
+			continue
+		}
+		if shareStarted := v.Importance[i].Outages; shareStarted > 0 {
+			share += shareStarted
+		}
+	}
+	rate, known := v.Find(model.Outages)
+	switch {
+	case share == 0 || !known:
+		return ""
+	case quantity.FormOf(rate) != quantity.Plain: // the rate is not exact
+		return quantity.Approx(quantity.Significant(rate.Value*share, 2))
+	}
+	return v.numberText(rate.Value * share)
+}
+
+// starterOf returns the name of the entry in v.Importance that counts the outages that a cause starts. That is usually
+// the name of the cause itself.
+//
+// The exception is the detection time of a component, such as "db: not noticed". If v.Importance has no entry
+// for it, and "db" itself is not among the causes of downtime, starterOf returns "db".
+func (v targetView) starterOf(cause model.Cost) string {
+	component := cause.Subject() // "db" for both "db" and "db: not noticed"
+	componentIsCause := slices.ContainsFunc(v.Budget, func(c model.Cost) bool {
+		return c.Name == component && c.Cause == cause.Cause
+	})
+	hasOwnEntry := slices.ContainsFunc(v.Importance, func(i model.Importance) bool { return i.Name == cause.Name })
+	if componentIsCause || hasOwnEntry {
+		return cause.Name
+	}
+	return component
+}
+
+// placeOf returns the line that declares a cause, or "" if the causes that c sums up are on different lines.
+func (v targetView) placeOf(c summary.Cause) string {
+	if slices.ContainsFunc(c.Entries, func(entry model.Cost) bool { return entry.Pos.Line != c.Pos.Line }) {
+		return ""
+	}
+	return v.placeText(c.Pos)
+}
+
+// unlistedSinglePoints returns the labels of the service's single points of failure that none of the given rows of
+// causes covers.
+func (v targetView) unlistedSinglePoints(rows []summary.Cause) []string {
+	type causeKey struct{ name, kind string }
+	listed := map[causeKey]bool{}
+	for _, c := range rows {
+		for _, entry := range c.Entries {
+			listed[causeKey{name: entry.Subject(), kind: entry.Cause}] = true
+		}
+	}
+	var events []model.Event
+	for _, s := range v.Singles {
+		if s.Cause == moduleCause { // singlePointsRemark reports these
+			continue
+		}
+		name := strings.TrimSuffix(s.Name, model.DetectionSuffix) // an undetected failure counts for its component
+		if !listed[causeKey{name: name, kind: s.Cause}] {
+			events = append(events, s.Event)
+		}
+	}
+	return lists.Unique(eventLabels(events))
+}
+
+// singlePointTable lists the single points of failure, each with the downtime that it would cause on its own.
+// A long list is cut to summary.MaxCauses rows; see shortensList.
+func (v targetView) singlePointTable() table {
+	t := table{align: "lrrl", head: []string{"CAUSE", v.downHead(), "IMPACT", ""}}
+	listed := v.Singles
+	if v.shortensList(len(listed)) {
+		listed = listed[:summary.MaxCauses]
+		t.footnotes = append(t.footnotes, fmt.Sprintf("and %d more", len(v.Singles)-len(listed)))
+	}
+	anyPartial := slices.ContainsFunc(listed, func(s model.Single) bool { return partialShare(s.Failing) != "" })
+	for _, s := range listed {
+		impact := ""
+		if anyPartial {
+			impact = impactText(s.Failing)
+		}
+		label := singleMark + " " + chart.Clean(s.Label())
+		t.rows = append(t.rows, []string{label, v.downText(s.Probability * s.Failing), impact, v.placeText(s.Pos)})
+	}
+	if anyPartial {
+		t.footnotes = append(t.footnotes, impactLegend)
+	}
+	return t.withInlineCaption("Single points of failure")
+}
+
+// shortensList reports whether a list of n causes is cut to summary.MaxCauses rows. It is never cut with --all, or if
+// the user asked to see each cause. One extra row is allowed, because "and 1 more" would take the same room.
+func (v targetView) shortensList(n int) bool {
+	return !v.Complete && !v.Each && n > summary.MaxCauses+1
+}
+
+// singlePointsRemark returns a remark on the single points of failure, or "" if none is needed. The remark says that
+// requests fail with everything up, that there is no single point of failure, or that some could not be calculated.
+// There is no remark if the service is never down, or if it was simulated and has too many cut sets to count.
+func (v targetView) singlePointsRemark() string {
+	simulated := v.Spread != nil
+	cutSetsUnknown := simulated && v.Cuts.Count == nil
+	switch {
+	case v.Down == 0 || cutSetsUnknown:
+		return ""
+	case v.alwaysDown():
+		return "Some requests fail even when every component is up."
+	case len(v.Singles) == 0:
+		return "There is no single point of failure."
+	}
+	for _, s := range v.Singles {
+		if s.Cause == moduleCause {
+			return "The single points of failure among " + chart.Clean(s.Name) +
+				" were not calculated: these components have too many combinations of states."
+		}
+	}
+	return ""
+}
+
+// hasPartialFailures reports whether some cut set makes only a share of the requests fail.
+func hasPartialFailures(x *model.Explanation) bool {
+	return slices.ContainsFunc(x.Cuts.Listed, isPartial)
+}
+
+// isPartial reports whether a cut set makes only some of the requests fail. UpTolerance allows for rounding errors.
+func isPartial(c model.Cut) bool { return c.Failing < 1-model.UpTolerance }
+
+// partialShare writes the share of the requests that fail, or returns "" if all of them do.
+func partialShare(failing float64) string {
+	if failing >= 1-model.UpTolerance {
+		return ""
+	}
+	return quantity.ShortShare(model.ProbOf(failing))
+}
+
+// impactText formats the share of the requests that fail as a percentage with three digits. A share below 0.01 % is a
+// plain number, and a share just below 1 is "> 99.9 %".
+func impactText(failing float64) string {
+	const smallest = 1e-4 // ShortShare would write smaller shares with many digits
+	switch {
+	case failing >= 1-model.UpTolerance:
+		return "100 %"
+	case failing < smallest:
+		return quantity.Significant(failing, 2)
+	case failing > 0.9995: // three digits would round it up to 100 %
+		return "> 99.9 %"
+	}
+	return fmt.Sprintf("%.3g %%", 100*failing)
+}
+
+// alwaysDown reports whether requests fail although nothing has failed, as when they need a path that has no link.
+func (v targetView) alwaysDown() bool {
+	// The only cut set is then the empty set.
+	return len(v.Cuts.Listed) == 1 && len(v.Cuts.Listed[0].Events) == 0
+}
+
+// singlePointImpact looks up the event with the given name and kind of cause among the single points of failure. It
+// returns the share of requests that fail in its worst failure mode, and whether it was found.
+func (v targetView) singlePointImpact(name, cause string) (share float64, single bool) {
+	for _, s := range v.Singles {
+		if strings.TrimSuffix(s.Name, model.DetectionSuffix) == name && s.Cause == cause {
+			share = max(share, s.Failing)
+			single = true
+		}
+	}
+	return share, single
+}
+
+// isSinglePoint reports whether the event with the given name and kind of cause is a single point of failure.
+func (v targetView) isSinglePoint(name, cause string) bool {
+	_, single := v.singlePointImpact(name, cause)
+	return single
+}
+
+// failsAlone reports whether each of the causes that c sums up is a single point of failure. If so, share is the
+// largest share of requests that one of them makes fail. Otherwise it is 0.
+func (v targetView) failsAlone(c summary.Cause) (share float64, single bool) {
+	for _, entry := range c.Entries {
+		failing, single := v.singlePointImpact(entry.Subject(), entry.Cause)
+		if !single {
+			return 0, false
+		}
+		share = max(share, failing)
+	}
+	return share, true
+}
+
+// outageCauses lists the causes that started and ended the outages of a simulated service. If the causes of its
+// downtime are known, this list is shown only with --all. It is empty for a service that was not simulated.
+func (v targetView) outageCauses() table {
+	simulated := v.Spread != nil
+	downtimeDivided := v.Budget != nil
+	if !simulated || (downtimeDivided && !v.Complete) {
+		return table{}
+	}
+	t := table{align: "lrr", head: []string{"CAUSE", "STARTS", "ENDS"}}
+	causes := byFrequency(newDistributions(v.Spread).Causes)
+	if v.shortensList(len(causes)) {
+		t.footnotes = append(t.footnotes, fmt.Sprintf("and %d more (--all lists them)", len(causes)-summary.MaxCauses))
+		causes = causes[:summary.MaxCauses]
+	}
+	for _, c := range causes {
+		label := chart.Clean(model.Event{Name: c.Name, Cause: c.Cause}.Label())
+		t.rows = append(t.rows, []string{label, shareOfOutages(c.Begins), shareOfOutages(c.Ends)})
+	}
+	t.footnotes = append(t.footnotes, "STARTS is the share of outages that begin with this failure. "+
+		"ENDS is the share that end with its recovery, or with the end of this failover.")
+	return t.withInlineCaption("Causes of outages")
+}
+
+// domainLossTable says what happens while each failure domain is down. Consecutive members of an array share a row if
+// their outcome is the same.
+func (v targetView) domainLossTable() table {
+	t := table{align: "ll"}
+	var first model.Loss // of the current row
+	for _, l := range v.Losses {
+		name := chart.Clean(l.Domain.Name)
+		if len(t.rows) > 0 && sameOutcome(first, l) {
+			lastRow := t.rows[len(t.rows)-1]
+			lastRow[0] = chart.Clean(first.Domain.Name) + " to " + name // as in "zone[1] to zone[3]"
+			continue
+		}
+		first = l
+		t.rows = append(t.rows, []string{name, chart.Clean(v.lossOutcome(l))})
+	}
+	return t.withCaption("If one failure domain goes down")
+}
+
+// sameOutcome reports whether two failure domains are members of one array, and their outages have the same effect.
+func sameOutcome(a, b model.Loss) bool {
+	return model.Array(a.Domain.Name) == model.Array(b.Domain.Name) && a.Up == b.Up &&
+		quantity.Same(a.Answered, b.Answered) && slices.Equal(culprits(a), culprits(b))
+}
+
+// culprits returns the components that explain why a service goes down when a failure domain does. These are the single
+// points of failure in the domain (Alone) or, if it has none, all dependencies in it (Inside). It returns nil if the
+// service stays up.
+func culprits(l model.Loss) []string {
+	switch {
+	case l.Up:
+		return nil
+	case len(l.Alone) > 0:
+		return l.Alone
+	}
+	return l.Inside
+}
+
+// lossOutcome says whether the service stays up while one failure domain is down, and gives the share of requests that
+// fail if only some do. If the service is down, it also names the culprits in that domain.
+func (v targetView) lossOutcome(l model.Loss) string {
+	name := v.Target.Name
+	// Answered is the share of requests that succeed.
+	failing := impactText(1-l.Answered) + " of requests fail"
+	switch {
+	case l.Up && l.Answered < 1-model.UpTolerance:
+		return name + " stays up, but " + failing
+	case l.Up:
+		return name + " stays up"
+	}
+	text := name + " is DOWN"
+	if l.Answered > 0 {
+		text += ": " + failing
+	}
+	inside := culprits(l)
+	if len(inside) == 0 {
+		return text
+	}
+	verb := "are"
+	if len(inside) == 1 {
+		verb = "is"
+	}
+	return fmt.Sprintf("%s (%s %s in this %s)", text, model.JoinNames(inside), verb, domainNoun(l.Domain.Name))
+}
+
+// domainNoun returns the word for the failure domain with the given name. That is the name of its array, such as "zone"
+// for region[1].zone[2], or "domain" if it is not in an array.
+func domainNoun(name string) string {
+	array := model.Array(name) // the name without its last index
+	if array == name {
+		return "domain"
+	}
+	return array[strings.LastIndexByte(array, '.')+1:]
+}
+
+// overloads returns the table "Over capacity". Each row names something that can be overloaded, the share of time that
+// it is, and the failures that are each enough to overload it.
+func (v targetView) overloads() table {
+	t := table{align: "lrl", head: []string{"OVERLOADED", "SHARE OF TIME", "ONE FAILURE IS ENOUGH"}}
+	for _, o := range v.Overloads {
+		enoughAlone := eventLabels(o.Alone)
+		// Merge labels such as web[1] and web[2] into web[1..2].
+		wholeLabelIsName := func(label *string) (name *string, rest string) { return label, "" }
+		labels := mergeCopies(enoughAlone, wholeLabelIsName)
+		alone := lists.Join(labels, maxNames)
+		t.rows = append(t.rows, []string{chart.Clean(o.Name), v.probabilityText(o.Probability), alone})
+	}
+	return t.withInlineCaption("Over capacity")
+}

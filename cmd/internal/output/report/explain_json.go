@@ -1,0 +1,357 @@
+package report
+
+import (
+	"math"
+	"math/big"
+	"slices"
+
+	"nines/cmd/internal/words/summary"
+	"nines/model"
+)
+
+// The JSON of explain has the fields of a report, followed by the lists below. Unknown and infinite values are absent.
+type (
+	jsonExplanation struct {
+		Report
+		SinglePoints []singlePoint    `json:"single_points"`        // single points of failure, the likeliest first
+		Cuts         []cut            `json:"cuts"`                 // minimal cut sets, the likeliest first
+		Paths        []path           `json:"paths,omitempty"`      // minimal path sets, the likeliest first
+		Importance   []jsonImportance `json:"importance"`           // importance measures, the most critical component first
+		Domains      []domain         `json:"domains"`              // the effect of losing each failure domain while everything else is up
+		Improvements []improvement    `json:"improvements"`         // possible fixes, the best first
+		Softenings   []improvement    `json:"softenings,omitempty"` // fixes that soften a dependency and so change what the product does, the best first
+		Overloads    []overload       `json:"overloads,omitempty"`  // services and components that can receive more requests than they can handle
+		Calls        []call           `json:"calls,omitempty"`      // calls that can fail at random, and their retries
+		Detectors    []detector       `json:"detectors,omitempty"`  // the speed and accuracy of each failure detector
+		Requirements []requirement    `json:"requirements"`
+	}
+	cutSets struct {
+		Count       *big.Int `json:"count,omitempty"`                            // the exact number of minimal cut sets, which can be huge; absent if there are too many to count
+		Order       int      `json:"order,omitempty" schema:"number"`            // the largest number of events in a counted cut set; absent if cut sets of all sizes are counted
+		Coherent    bool     `json:"coherent"`                                   // false if the service can be up because something has failed, as with a NOT gate; the sets then leave out the components that must be working
+		Sum         *float64 `json:"sum,omitempty" schema:"amount"`              // the sum of the probabilities of the sets, the rare-event approximation
+		Bound       *float64 `json:"bound,omitempty" schema:"probability"`       // the min-cut upper bound: 1 minus the product of (1 - p) over the cut sets, where p is a set's probability; absent if it is invalid or unknown
+		Primes      *big.Int `json:"prime_implicants,omitempty"`                 // the number of prime implicants, if the structure is not coherent
+		Paths       *big.Int `json:"path_sets,omitempty"`                        // number of minimal path sets
+		Probability *float64 `json:"probability,omitempty" schema:"probability"` // the exact probability of being down
+		At          float64  `json:"at,omitempty" schema:"positive"`             // the time in seconds to which probabilities refer if nothing is repaired; absent for the steady state
+	}
+	singlePoint struct {
+		Name        string   `json:"name"` // the service or system
+		Event       string   `json:"event"`
+		Title       string   `json:"title,omitempty"`
+		Cause       string   `json:"cause" schema:"cause"`
+		Probability *float64 `json:"probability,omitempty" schema:"probability"`
+		Failing     float64  `json:"failing" schema:"probability"`       // the share of requests that fail when this event is the only failure
+		Downtime    *float64 `json:"downtime,omitempty" schema:"amount"` // the downtime from this event, in seconds per year; absent for a fault tree or a mission, or if it is unknown
+		Outages     *float64 `json:"outages,omitempty" schema:"amount"`  // the number of outages per year that this event starts; absent if the model has no failure rates
+		File        string   `json:"file,omitempty"`
+		Line        int      `json:"line,omitempty" schema:"number"`
+		Column      int      `json:"column,omitempty" schema:"number"`
+	}
+	cut struct {
+		Name        string   `json:"name"` // the service or system
+		Events      []string `json:"events"`
+		Probability *float64 `json:"probability,omitempty" schema:"probability"`
+		Failing     float64  `json:"failing" schema:"probability"`       // the share of requests that fail when these events are the only failures
+		Downtime    *float64 `json:"downtime,omitempty" schema:"amount"` // the downtime from this cut set, in seconds per year; absent for a fault tree or a mission, or if it is unknown
+	}
+	path struct {
+		Name        string   `json:"name"` // the service or system
+		Parts       []string `json:"parts"`
+		Probability *float64 `json:"probability,omitempty" schema:"probability"` // the probability that none of the components in parts fails
+		Complement  *float64 `json:"complement,omitempty" schema:"probability"`  // the probability that at least one of the components in parts fails
+	}
+	jsonImportance struct {
+		Name          string   `json:"name"` // the service or system
+		Event         string   `json:"event"`
+		Cause         string   `json:"cause" schema:"cause"`
+		Mode          bool     `json:"mode"` // the event is one failure mode of a component, not all of its failures
+		Probability   *float64 `json:"probability,omitempty" schema:"probability"`
+		Birnbaum      *float64 `json:"birnbaum,omitempty"` // Birnbaum importance: P(down given the event) - P(down without it); negative if the failure helps
+		Criticality   *float64 `json:"criticality,omitempty"`
+		FussellVesely *float64 `json:"fussell_vesely,omitempty"`
+		RAW           *float64 `json:"raw,omitempty" schema:"amount"` // risk achievement worth
+		RRW           *float64 `json:"rrw,omitempty" schema:"amount"` // risk reduction worth; absent if nothing but this event can take the service down
+		DIF           *float64 `json:"dif,omitempty" schema:"amount"` // diagnostic importance factor
+		Outages       *float64 `json:"outage_share,omitempty"`        // the share of outages that this event starts
+	}
+	domain struct {
+		Name     string   `json:"name"` // the service or system
+		Domain   string   `json:"domain"`
+		Up       bool     `json:"up"`
+		Answered float64  `json:"answered" schema:"probability"` // the share of requests that succeed while the failure domain is down
+		Served   float64  `json:"served" schema:"probability"`   // the same as answered, under the name that it had in format version 1
+		Inside   []string `json:"inside"`                        // components in the domain that the service depends on
+		Alone    []string `json:"alone"`                         // the components listed in inside that are single points of failure
+	}
+	overload struct {
+		Name        string   `json:"name"`       // the service or system
+		Overloaded  string   `json:"overloaded"` // the group, service or component
+		Probability *float64 `json:"probability,omitempty" schema:"probability"`
+		Alone       []string `json:"alone"` // events that cause the overload on their own
+	}
+	improvement struct {
+		Name           string       `json:"name"`                  // the service or system
+		Subject        string       `json:"subject"`               // the first of the components that are changed
+		Parts          int          `json:"parts" schema:"number"` // the number of identical components that are changed together
+		Change         model.Change `json:"change" schema:"change"`
+		Where          string       `json:"where,omitempty"`                     // if change is one_more, the failure domain of the new replica; if change is spread, the array of failure domains to spread over
+		Unavailability float64      `json:"unavailability" schema:"probability"` // the unavailability after the change
+		Saved          *float64     `json:"saved,omitempty"`                     // the downtime saved, in seconds per year; negative if the change adds downtime; absent for a fault tree or a mission
+		Nines          *float64     `json:"nines,omitempty"`                     // nines gained; absent if nothing can cause an outage any more
+		Edits          []edit       `json:"edits,omitempty"`                     // the edits of the model that make the change
+		Simulated      bool         `json:"simulated,omitempty"`                 // the effect is a simulated estimate, because the solver has no precise one
+
+		SavedLow    *float64 `json:"saved_low,omitempty"`    // the lower bound of the 95 % confidence interval of saved, in seconds per year; absent unless saved is simulated
+		SavedHigh   *float64 `json:"saved_high,omitempty"`   // the upper bound of the 95 % confidence interval of saved, in seconds per year; absent unless saved is simulated
+		WithinNoise bool     `json:"within_noise,omitempty"` // true if the confidence interval of the saving contains 0
+
+		Assumes []string `json:"assumes,omitempty"` // the assumptions behind the predicted effect, in words
+	}
+	call struct {
+		Chain     string  `json:"chain"`                               // the chain of services from the first caller to the callee; if there are several chains, the one whose retries cause the most attempts
+		Retries   int     `json:"retries" schema:"count"`              // the number of retries of the last call in the chain
+		Lost      float64 `json:"lost" schema:"probability"`           // the probability that the last call in the chain still fails after all its retries
+		Tries     float64 `json:"tries" schema:"amount"`               // the expected number of attempts of the last call per request to the first service, while everything is up
+		Timeout   float64 `json:"timeout,omitempty"`                   // the timeout of each attempt, in seconds; absent if there is none
+		Late      float64 `json:"late,omitempty" schema:"probability"` // share of the responses that come after the timeout
+		MostTries int     `json:"most_tries" schema:"number"`          // the number of attempts of the last call per request to the first service, while the last callee is down
+		File      string  `json:"file,omitempty"`
+		Line      int     `json:"line,omitempty" schema:"number"`
+	}
+	detector struct {
+		Name              string   `json:"name"`
+		Network           string   `json:"network"`
+		Timing            string   `json:"timing" schema:"timing"`
+		Detection         *float64 `json:"detection,omitempty" schema:"amount"`          // the mean time from a failure to its detection, in seconds
+		Latest            *float64 `json:"latest,omitempty" schema:"amount"`             // the longest time from a failure to its detection, in seconds; absent if there is no upper limit
+		MistakeRate       float64  `json:"mistake_rate" schema:"amount"`                 // false positives per second
+		MistakeRecurrence float64  `json:"mistake_recurrence,omitempty" schema:"amount"` // the mean time between false positives, in seconds; absent if there are none
+		MistakeDuration   float64  `json:"mistake_duration,omitempty" schema:"amount"`   // the mean duration of a false positive, in seconds; absent if there are none
+		Inaccuracy        float64  `json:"inaccuracy" schema:"probability"`              // the share of time during which the detector reports a false positive (1 - query accuracy)
+		File              string   `json:"file,omitempty"`
+		Line              int      `json:"line,omitempty" schema:"number"`
+	}
+)
+
+// json returns the report and all its explanations as JSON.
+func (r *Explained) json() string {
+	out := jsonExplanation{
+		Report:       r.Report,
+		SinglePoints: []singlePoint{},
+		Cuts:         []cut{},
+		Importance:   []jsonImportance{},
+		Domains:      []domain{},
+		Improvements: []improvement{},
+		Calls:        callsJSON(r.System),
+		Detectors:    detectorsJSON(r.System),
+		Requirements: newRequirements(r.Verdicts, r.System),
+	}
+	// Results and Explanations have the same order. The clone keeps r unchanged.
+	out.Results = slices.Clone(r.Results)
+	for i := range r.Explanations {
+		v := targetView{Explained: r, Explanation: &r.Explanations[i]}
+		out.Results[i].CutSets = &cutSets{
+			Count:       v.Cuts.Count,
+			Order:       v.Cuts.Order,
+			Coherent:    v.Cuts.Coherent,
+			Sum:         ifFinite(v.Cuts.Sum),
+			Bound:       ifFinite(v.Cuts.Bound),
+			Primes:      v.Cuts.Primes,
+			Paths:       v.Cuts.Paths,
+			Probability: ifFinite(v.Down),
+			At:          v.At,
+		}
+		out.add(v)
+	}
+	return toJSON(out)
+}
+
+// add appends the explanation of the service v to the lists in out: its single points of failure, cut sets, path sets,
+// importance measures, effects of losing a failure domain, overloads and fixes.
+func (out *jsonExplanation) add(v targetView) {
+	name := v.Target.Name
+	for _, s := range v.Singles {
+		out.SinglePoints = append(out.SinglePoints, singlePoint{
+			Name:        name,
+			Event:       s.String(),
+			Title:       s.Title,
+			Cause:       s.Cause,
+			Probability: ifFinite(s.Probability),
+			Failing:     s.Failing,
+			Downtime:    v.secondsPerYear(s.Probability * s.Failing),
+			Outages:     ifFinite(s.Outages),
+			File:        s.Pos.File,
+			Line:        s.Pos.Line,
+			Column:      s.Pos.Column,
+		})
+	}
+	for _, c := range v.Cuts.Listed {
+		out.Cuts = append(out.Cuts, cut{
+			Name:        name,
+			Events:      eventNames(c.Events),
+			Probability: ifFinite(c.Probability),
+			Failing:     c.Failing,
+			Downtime:    v.secondsPerYear(c.Probability * c.Failing),
+		})
+	}
+	for _, p := range v.Cuts.Works { // the minimal path sets
+		out.Paths = append(out.Paths, path{
+			Name:        name,
+			Parts:       eventNames(p.Parts),
+			Probability: ifFinite(p.Probability.P),
+			Complement:  ifFinite(p.Probability.Q),
+		})
+	}
+	for _, i := range v.Importance {
+		out.Importance = append(out.Importance, v.importanceJSON(i))
+	}
+	for _, l := range v.Losses { // the effect of losing each failure domain
+		answered := math.Min(l.Answered, 1) // the share of requests that succeed, which rounding may push above 1
+		out.Domains = append(out.Domains, domain{
+			Name:     name,
+			Domain:   l.Domain.Name,
+			Up:       l.Up,
+			Answered: answered,
+			Served:   answered,
+			Inside:   nonNil(l.Inside),
+			Alone:    nonNil(l.Alone),
+		})
+	}
+	for _, o := range v.Overloads {
+		out.Overloads = append(out.Overloads, overload{
+			Name:        name,
+			Overloaded:  o.Name,
+			Probability: ifFinite(o.Probability),
+			Alone:       eventNames(o.Alone),
+		})
+	}
+	for _, fix := range v.Improvements {
+		out.Improvements = append(out.Improvements, v.improvementJSON(fix))
+	}
+	for _, fix := range v.Softenings {
+		out.Softenings = append(out.Softenings, v.improvementJSON(fix))
+	}
+}
+
+// secondsPerYear converts a probability of being down to seconds of downtime per year. It returns nil if the
+// probability is unknown, or if the explanation is of a fault tree or a mission, which have no yearly downtime.
+func (v targetView) secondsPerYear(p float64) *float64 {
+	if v.inProbabilities() {
+		return nil
+	}
+	return ifFinite(p * v.Target.Year())
+}
+
+// importanceJSON converts the importance measures of an event to their JSON form. If the user chose some measures, it
+// leaves out the others.
+func (v targetView) importanceJSON(i model.Importance) jsonImportance {
+	ifWanted := func(measure string, x float64) *float64 {
+		if len(v.Columns) > 0 && !slices.Contains(v.Columns, measure) {
+			return nil
+		}
+		return ifFinite(x)
+	}
+	return jsonImportance{
+		Name:          v.Target.Name,
+		Event:         i.String(),
+		Cause:         i.Cause,
+		Mode:          i.Mode,
+		Probability:   ifFinite(i.Probability),
+		Birnbaum:      ifWanted("birnbaum", i.Birnbaum),
+		Criticality:   ifWanted("criticality", i.Criticality),
+		FussellVesely: ifWanted("fv", i.FussellVesely),
+		RAW:           ifWanted("raw", i.RAW),
+		RRW:           ifWanted("rrw", i.RRW),
+		DIF:           ifWanted("dif", i.DIF),
+		Outages:       ifWanted("outages", i.Outages),
+	}
+}
+
+// callsJSON returns the JSON form of the calls in sys that can fail at random.
+func callsJSON(sys *model.System) []call {
+	var calls []call
+	chains := sys.Chains() // for each call, the sequence of callers whose retries multiply it the most
+	for i, chain := range chains {
+		node := &sys.Nodes[chain.Call]
+		failsAfterRetries := sys.Through(node.Call).Q
+		calls = append(calls, call{
+			Chain:     sys.Route(chains, i),
+			Retries:   node.Call.Retry,
+			Lost:      failsAfterRetries,
+			Tries:     chain.Expected,
+			Timeout:   node.Call.Timeout,
+			Late:      node.Call.Late.P,
+			MostTries: chain.Most,
+			File:      node.Pos.File,
+			Line:      node.Pos.Line,
+		})
+	}
+	return calls
+}
+
+// detectorsJSON returns the JSON form of the failure detectors in sys.
+func detectorsJSON(sys *model.System) []detector {
+	var detectors []detector
+	for i := range sys.Detectors {
+		d := &sys.Detectors[i]
+		quality := &d.Quality
+		network := &sys.Networks[d.Network]
+		longestDetection := quality.Detection.SurvivalQuantile(0)
+		entry := detector{
+			Name:        d.Name,
+			Network:     network.Name,
+			Timing:      network.Timing.String(),
+			Detection:   ifFinite(quality.Detection.Mean()),
+			Latest:      ifFinite(longestDetection),
+			MistakeRate: quality.Rate,
+			Inaccuracy:  quality.Wrong,
+			File:        d.Pos.File,
+			Line:        d.Pos.Line,
+		}
+		if quality.Rate > 0 {
+			entry.MistakeRecurrence = 1 / quality.Rate
+			entry.MistakeDuration = quality.Lasting
+		}
+		detectors = append(detectors, entry)
+	}
+	return detectors
+}
+
+// eventNames returns the names of events as they appear in JSON. It never returns nil. For text output, see
+// eventLabels.
+func eventNames(events []model.Event) []string {
+	names := []string{}
+	for _, e := range events {
+		names = append(names, e.String())
+	}
+	return names
+}
+
+// improvementJSON converts a fix of the service to its JSON form. For a fault tree or a mission, which have no yearly
+// downtime, it leaves out the saved time.
+func (v targetView) improvementJSON(fix model.Improvement) improvement {
+	out := improvement{
+		Name:           v.Target.Name,
+		Subject:        fix.Subject.String(),
+		Parts:          fix.Parts,
+		Change:         fix.Change,
+		Where:          fix.Where,
+		Unavailability: fix.Unavailability,
+		Nines:          ifFinite(fix.Nines),
+		Edits:          newEdits(fix.Edits),
+		Simulated:      isSimulated(fix),
+		WithinNoise:    fix.WithinNoise(),
+		Assumes:        summary.Assumptions(fix),
+	}
+	if v.inProbabilities() {
+		return out
+	}
+	out.Saved = ifFinite(fix.Saved)
+	if isSimulated(fix) {
+		out.SavedLow = ifFinite(fix.SavedLow)
+		out.SavedHigh = ifFinite(fix.SavedHigh)
+	}
+	return out
+}

@@ -1,0 +1,66 @@
+package report
+
+import (
+	"strconv"
+
+	"nines/cmd/internal/output/chart"
+	"nines/cmd/internal/words/quantity"
+	"nines/model"
+)
+
+// calls lists each call that can fail at random, with the number of tries that its retries cause.
+func (r *Explained) calls() table {
+	t := table{align: "lrrrr", head: []string{"CALL", "FAILED", "TRIES", "MAX TRIES", "TIMED OUT"}}
+	// Retries multiply along a chain of callers. For each call, Chains returns the chain that causes the most tries.
+	chains := r.System.Chains()
+	anyTimeout := false
+	for i, c := range chains {
+		call := r.System.Nodes[c.Call].Call
+		late := ""
+		if call.Timeout > 0 {
+			late = quantity.Share(call.Late)
+			anyTimeout = true
+		}
+		failed := r.System.Through(call).Q // the probability that the call still fails after its retries
+		tries := strconv.FormatFloat(c.Expected, 'g', 5, 64)
+		maxTries := strconv.Itoa(c.Most)
+		t.rows = append(t.rows, []string{
+			chart.Clean(r.System.Route(chains, i)),
+			quantity.Share(model.ProbOf(failed)),
+			tries,
+			maxTries,
+			late,
+		})
+	}
+	legend := "FAILED is the share of calls that fail after all retries. TRIES is the average number of tries per " +
+		"request to the first service, and MAX TRIES the number while the last one is down."
+	if anyTimeout {
+		legend += " TIMED OUT is the share of responses that come too late."
+	}
+	t.footnotes = []string{legend}
+	return t.withInlineCaption("Calls and retries")
+}
+
+// detectors lists how fast and how accurate each failure detector is.
+func (r *Explained) detectors() table {
+	t := table{
+		align: "lrrrrr",
+		head:  []string{"DETECTOR", "DETECTS IN", "AT MOST", "FALSE POSITIVE", "LASTS", "ACCURACY"},
+	}
+	for i := range r.System.Detectors {
+		d := &r.System.Detectors[i]
+		q := &d.Quality
+		mean := quantity.ProseDuration(q.Detection.Mean())
+		longest := quantity.ProseDuration(q.Detection.SurvivalQuantile(0)) // the time that no detection exceeds
+		howOften := "never"
+		var lasts, accuracy string
+		if falsePositiveRate := q.Rate; falsePositiveRate > 0 {
+			howOften = "every " + quantity.Duration(1/falsePositiveRate)
+			lasts = quantity.ProseDuration(q.Lasting)
+			accuracy = quantity.Share(model.Prob{P: 1 - q.Wrong, Q: q.Wrong}) // q.Wrong is a share of the time
+			t.footnotes = []string{"A false positive is when a healthy component is declared dead."}
+		}
+		t.rows = append(t.rows, []string{chart.Clean(d.Name), mean, longest, howOften, lasts, accuracy})
+	}
+	return t.withInlineCaption("Detectors")
+}

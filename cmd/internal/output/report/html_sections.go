@@ -1,0 +1,295 @@
+package report
+
+import (
+	"slices"
+	"strings"
+
+	"nines/cmd/internal/output/chart"
+	"nines/cmd/internal/words/quantity"
+	"nines/cmd/internal/words/summary"
+	"nines/model"
+)
+
+// This file builds the sections of the HTML report from the results in a [Page].
+
+// pageWidth is the width in characters for which the tables of results are laid out. Columns that do not fit go into a
+// further table.
+const pageWidth = 100
+
+// requirements lists the verdicts: first the missed requirements, then the undecided ones, then those that are met.
+func (v *pageData) requirements() []block {
+	check := &v.Required.Reports[0]
+	rows := slices.Concat(check.rows(model.Fail), check.rows(model.Undecided), check.rows(model.Pass))
+	if len(rows) == 0 {
+		return nil
+	}
+	return []block{{Requirements: rows}}
+}
+
+// perService calls blocksOf for each explained service, and joins the results. The first service that has blocks is
+// shown open, and each later one is collapsed. Each gets its name as a heading, unless the page title already names it.
+func (v *pageData) perService(blocksOf func(targetView) []block) []block {
+	var all []block
+	for i := range v.explained.Explanations {
+		x := &v.explained.Explanations[i]
+		blocks := blocksOf(targetView{Explained: v.explained, Explanation: x})
+		namedInTitle := i == 0 && (len(v.explained.Explanations) == 1 || v.Answer.isOnlyHeadline(x.Target.Name))
+		switch {
+		case len(blocks) == 0:
+			continue
+		case namedInTitle:
+			all = blocks
+		case len(all) == 0: // the first service with blocks stays open
+			all = append([]block{{Head: nameWithTitle(x.Target)}}, blocks...)
+		default:
+			all = append(all, folded(nameWithTitle(x.Target), blocks)...)
+		}
+	}
+	return all
+}
+
+// causesTitle returns "Causes of failure" for a fault tree or a mission, and otherwise "Causes of downtime".
+func (v *pageData) causesTitle() string {
+	list := v.explained.Explanations
+	isMission := len(list) > 0 && list[0].At > 0
+	if v.Answer.FaultTree || isMission {
+		return "Causes of failure"
+	}
+	return "Causes of downtime"
+}
+
+// causes returns the blocks that explain why a service goes down: its causes of downtime, its single points of failure,
+// and the failures that it does not survive.
+func (v *pageData) causes(t targetView) []block {
+	// The values of an explanation lack the time to failure. To match the top of the page, summarize a copy of the
+	// explanation that has the values from eval instead.
+	complete := *t.Explanation
+	if r := v.Answer.ResultOf(t.Target.Name); r != nil && len(r.Measures) > 0 {
+		result := r.toModel()
+		complete.Values = result.Values
+		complete.Absent = result.Absent
+	}
+	blocks := tableBlocks(targetView{Explained: t.Explained, Explanation: &complete}.summary())
+	blocks = append(blocks, block{Text: withoutEmpty(countSinglePoints(t))})
+	causes := t.causes()
+	if len(t.Budget) > 0 { // the downtime is divided among causes
+		causes.caption = nil // it would repeat the title of the section
+	}
+	return append(blocks, tableBlocks(causes, t.outageCauses(), t.domainLossTable(), t.overloads())...)
+}
+
+// countSinglePoints says how many single points of failure a service has, and how much of its downtime they cause. It
+// returns "" if they cause none, or if that is unknown.
+func countSinglePoints(t targetView) string {
+	share := 0.0
+	for _, c := range t.Budget { // the causes of downtime
+		if t.isSinglePoint(c.Subject(), c.Cause) {
+			share += c.Share
+		}
+	}
+	if share == 0 {
+		return ""
+	}
+	// A remark points out a special case, such as an incomplete list. A count would then mislead.
+	if t.singlePointsRemark() != "" {
+		return ""
+	}
+	whole := "downtime"
+	if t.inProbabilities() {
+		whole = "failures"
+	}
+	subject := plural(len(t.Singles), "1 single point of failure causes", "%d single points of failure cause")
+	return subject + " " + t.shareText(share) + " of the " + whole + "."
+}
+
+// planOf returns the plan for a service, or nil if there is none with any steps.
+func (v *pageData) planOf(name string) *model.Plan {
+	if v.Improved == nil {
+		return nil
+	}
+	for i := range v.Improved.Plans {
+		if p := &v.Improved.Plans[i]; p.Target.Name == name && len(p.Steps) > 0 {
+			return p
+		}
+	}
+	return nil
+}
+
+// planTitle returns the title of the plan section for the first explained service: "Possible fixes" if it has no plan,
+// "Plan to reach the SLO" if it misses its SLO, and otherwise "Plan to reach the next nine". It is "" if no service is
+// explained.
+func (v *pageData) planTitle() string {
+	if len(v.explained.Explanations) == 0 {
+		return ""
+	}
+	name := v.explained.Explanations[0].Target.Name
+	switch slo := v.sloOf(name); {
+	case v.planOf(name) == nil:
+		return "Possible fixes"
+	case slo != nil && slo.Status == model.Fail:
+		return "Plan to reach the SLO"
+	}
+	return "Plan to reach the next nine"
+}
+
+// plan shows the changes with which a service reaches its goal, followed by the effect of each possible fix on its own.
+func (v *pageData) plan(t targetView) []block {
+	var blocks []block
+	if p := v.planOf(t.Target.Name); p != nil {
+		blocks = tableBlocks(v.Improved.summary(p), v.Improved.steps(p))
+		blocks = append(blocks, v.figures([]chart.Picture{v.Improved.Chart(p)})...)
+	}
+	return append(blocks, tableBlocks(t.fixesTable(), t.softenings())...) // softenings relax a dependency
+}
+
+// servicesTitle returns the title of the section with all results: "All results" for a fault tree, and otherwise
+// "All services".
+func (v *pageData) servicesTitle() string {
+	if v.Answer.FaultTree {
+		return "All results"
+	}
+	return "All services"
+}
+
+// distributions shows how the downtime, the outages and the time to failure of a service vary, if they were simulated.
+func (v *pageData) distributions(t targetView) []block {
+	if v.Simulated == nil {
+		return nil
+	}
+	r := v.Simulated.ResultOf(t.Target.Name)
+	if r == nil || r.Spread == nil { // Spread holds the simulated distributions
+		return nil
+	}
+	// Make a report with only this service. Marking it as selected shows the service in detail.
+	single := *v.Simulated
+	single.Selected = true
+	single.Results = []Result{*r}
+	variant := Variant{Explained: &Explained{Report: single}}
+	var charts []*chart.Distribution
+	if len(r.Spread.Windows) > 0 {
+		charts = append(charts, DowntimeChart(variant, r))
+	}
+	if r.Spread.Outage != nil {
+		charts = append(charts, OutageChart(variant, r))
+	}
+	if r.Spread.FirstFailure != nil {
+		charts = append(charts, SimulatedLifetimeChart(variant, r))
+	}
+	var blocks []block
+	for _, g := range charts {
+		if len(g.Above) > 1 { // the curve has at least two points
+			blocks = append(blocks, v.figures([]chart.Picture{g})...)
+		}
+	}
+	tables, _ := single.distributionTables()
+	return append(blocks, tableBlocks(tables...)...)
+}
+
+// appendix returns up to three collapsed blocks: the minimal cut sets of the services that were not simulated, how the
+// results were calculated, and the source of the model.
+func (v *pageData) appendix() []block {
+	var cutSets []block
+	for i := range v.explained.Explanations {
+		t := targetView{Explained: v.explained, Explanation: &v.explained.Explanations[i]}
+		if t.Spread != nil { // the service was simulated
+			continue
+		}
+		if blocks := tableBlocks(t.jointCutSets()); len(blocks) > 0 {
+			cutSets = append(cutSets, block{Head: nameWithTitle(t.Target)})
+			cutSets = append(cutSets, blocks...)
+		}
+	}
+	if len(cutSets) > 0 {
+		const definition = "A minimal cut set is a combination of failures that makes requests fail, " +
+			"and from which none can be left out."
+		cutSets = slices.Insert(cutSets, 0, block{Text: []string{definition}})
+	}
+	var source []block
+	if len(v.source) > 0 {
+		source = []block{{Source: v.source}}
+	}
+	return slices.Concat(
+		folded("Minimal cut sets", cutSets),
+		folded("How the results were calculated", v.solverDetails()),
+		folded("Model source ("+plural(len(v.source), "1 line", "%d lines")+")", source),
+	)
+}
+
+// solverDetails gives the method behind each value of the explained services, and the notes about the solver.
+func (v *pageData) solverDetails() []block {
+	text := []string{"Results: " + strings.Join(v.Answer.headerPhrases(), " · ")}
+	if methods := v.Required.Reports[0].methods(); len(methods) > 0 {
+		text = append(text, "Requirements: "+strings.Join(methods, " · "))
+	}
+	t := table{head: []string{"MEASURE", "VALUE", "METHOD", "ASSUMPTION"}, align: "lrll"}
+	for i := range v.explained.Explanations {
+		r := v.resultOf(&v.explained.Explanations[i])
+		t.rows = append(t.rows, []string{r.label()}) // a row with one cell is a subheading
+		measures := r.shownMeasures()
+		for _, value := range measures.values() {
+			shown := measures.text(value.Measure)
+			if shown == "" {
+				continue
+			}
+			name := value.Measure.Called()
+			if value.Measure.TakesTime() {
+				name += " (" + quantity.Period(value.At) + ")"
+			}
+			t.rows = append(t.rows, []string{name, shown, string(value.Method), chart.Clean(value.Note)})
+		}
+	}
+	_, notes := v.notes()
+	return append([]block{{Text: text, Notes: notes}}, tableBlocks(t)...)
+}
+
+// omittedCode is the code of a note about something that the page leaves out.
+const omittedCode = "N237"
+
+// notes returns the warnings and notes of the page in two lists. The first is about the model and about what the page
+// leaves out. The second is about the solver: why values are approximate or missing.
+func (v *pageData) notes() (onModel, onSolver []pageNote) {
+	for _, d := range v.Answer.Diagnostics {
+		if d.Severity < model.Note { // an error or a warning
+			onModel = append(onModel, v.linkedNote(d))
+		}
+	}
+	everyMeasure := func(model.Measure) bool { return true }
+	for _, d := range v.Answer.notesOn(everyMeasure) {
+		if isAboutSolver(d.Code) {
+			onSolver = append(onSolver, v.linkedNote(d))
+		} else {
+			onModel = append(onModel, v.linkedNote(d))
+		}
+	}
+	for _, text := range v.Omitted {
+		omitted := model.Diagnostic{Severity: model.Note, Code: omittedCode, Summary: text}
+		onModel = append(onModel, v.linkedNote(omitted))
+	}
+	return onModel, onSolver
+}
+
+// isAboutSolver reports whether the note with the given code says why the solver left a value approximate or missing.
+// It is false if the model is to blame: repair times are missing, or a service has no result at all.
+func isAboutSolver(code string) bool {
+	switch code {
+	case model.BoundsCode, model.EstimateCode, model.SimplifiedCode, summary.SimulatedCode:
+		return true
+	case model.NoRepairTime.Code(), model.NoAnswerCode:
+		return false
+	}
+	return model.IsAbsenceCode(code)
+}
+
+// linkedNote converts a diagnostic to a note. The note links to its line if that is in the model file itself.
+func (v *pageData) linkedNote(d model.Diagnostic) pageNote {
+	note := newPageNote(d)
+	if d.Pos.File == v.Answer.File {
+		note.Line = d.Pos.Line
+	}
+	return note
+}
+
+// newPageNote converts a diagnostic to a note without a link.
+func newPageNote(d model.Diagnostic) pageNote {
+	return pageNote{Severity: d.Severity.String(), Code: d.Code, Text: sentenceOf(d)}
+}

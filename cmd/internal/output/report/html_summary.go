@@ -1,0 +1,483 @@
+package report
+
+import (
+	"cmp"
+	"fmt"
+	"math"
+	"slices"
+	"strings"
+
+	"nines/cmd/internal/output/chart"
+	"nines/cmd/internal/words/quantity"
+	"nines/cmd/internal/words/summary"
+	"nines/model"
+)
+
+// A firstScreen is the summary at the top of the page. It is for readers who do not know the model, so it uses titles
+// instead of names, and has no line numbers, commands, cut sets or exponents.
+type firstScreen struct {
+	Tiles    []tile
+	Warnings []string       // why the result may be optimistic
+	Facts    []summary.Line // such as the likely range and the cost
+	Panels   []block        // side by side: the causes and the fixes, or the chart of a comparison
+	Footnote string
+
+	shown       []summary.Shown // the values that appear, which determine the footnote
+	approximate bool            // something other than the shown values is approximate
+}
+
+// A tile shows one key number.
+type tile struct {
+	summary.KeyNumber
+	Status model.Status // of the requirements; "" for other numbers
+}
+
+// Limits on the rows of the first screen.
+const (
+	maxScreenCauses   = 5
+	maxScreenServices = 8
+)
+
+const predictionNotice = "This is a prediction from estimated failure rates, not measured uptime."
+
+// firstScreen returns the summary at the top of the page. It covers a fault tree, a single service or a comparison of
+// several services. Every summary also gets a tile for any requirements, the warnings that the result may be
+// optimistic, and a footnote that explains marks such as "≈".
+func (v *pageData) firstScreen() firstScreen {
+	var s firstScreen
+	services := v.Answer.headlineServices() // the services that the summary is about
+	opts := summary.Options{Timed: v.Answer.Timed || v.Answer.Mission, UncertainParams: v.Answer.UncertainParams}
+	notice := predictionNotice
+	switch {
+	case v.Answer.FaultTree:
+		v.summarizeFaultTree(&s)
+		notice = "This is a prediction from the probabilities of the basic events, not a measurement."
+	case len(services) == 1:
+		v.summarizeService(&s, &services[0], opts)
+	case len(services) > 1:
+		v.summarizeComparison(&s, services, opts)
+	}
+	if t, required := v.requirementsTile(services); required {
+		s.Tiles = append(s.Tiles, t)
+	}
+	for _, d := range v.Answer.Diagnostics {
+		// summary.Optimistic selects the notes which say that a result may be too good.
+		if len(summary.Optimistic([]model.Diagnostic{d})) > 0 {
+			s.Warnings = append(s.Warnings, chart.Clean(d.Summary))
+		}
+	}
+	s.Footnote = strings.Join(append([]string{notice}, s.explainMarks()...), " ")
+	return s
+}
+
+// explainMarks returns a sentence for each kind of mark, such as "≈" or "±", that appears on the first screen.
+func (s *firstScreen) explainMarks() []string {
+	approximate := s.approximate
+	bounded := false
+	level := 0.0 // the confidence level of the simulated values; 0 if there are none
+	for _, v := range s.shown {
+		form := quantity.FormOf(v.Value)
+		approximate = approximate || form.IsApproximate()
+		bounded = bounded || form.IsBound()
+		if form == quantity.Simulated {
+			level = v.Confidence
+		}
+	}
+	var sentences []string
+	if level > 0 {
+		const format = "Simulated values show their %s confidence interval, with %s or as a range."
+		sentences = append(sentences, fmt.Sprintf(format, confidenceText(level), quantity.SimulatedSign))
+	}
+	if approximate {
+		sentences = append(sentences, "Values marked "+quantity.ApproxSign+" are approximate.")
+	}
+	if bounded {
+		sentences = append(sentences, "For values marked < or >, only a limit is known.")
+	}
+	return sentences
+}
+
+// summarizeService fills the first screen for a single service. It adds a tile for each key number, the facts, and
+// panels with the largest causes and the best fixes, where those are known.
+func (v *pageData) summarizeService(s *firstScreen, service *summary.Service, opts summary.Options) {
+	measure := summary.Measure(*service)
+	numbers := summary.KeyNumbersOf(service, measure, opts)
+	for _, n := range numbers.Numbers {
+		s.Tiles = append(s.Tiles, tile{KeyNumber: n})
+	}
+	s.Facts = numbers.Lines
+	s.shown = numbers.Shown
+	s.approximate = numbers.Sampled // the likely range from the uncertain params appears, and is approximate
+
+	x := v.explanationOf(service.Target.Name)
+	total, _ := service.Find(model.Downtime)
+	// x explains either the steady state or, if nothing is repaired, the failures during a mission of x.At seconds.
+	explainsMission := x != nil && x.At > 0
+	if measure == model.Reliability && !explainsMission {
+		return // the causes and fixes of steady-state downtime do not explain a reliability
+	}
+	// Use the first source of causes that is available. Budget lists the causes of downtime, and Spread holds the
+	// results of a simulation.
+	var causes *htmlTable
+	switch {
+	case explainsMission:
+		causes = v.causesPanel("Most likely causes of failure", x.Budget, nil /* no yearly downtime */)
+	case total.Value > 0 && len(service.Budget) > 0:
+		causes = v.causesPanel("Largest causes of downtime", service.Budget, &total)
+	case total.Value > 0 && x != nil && len(x.Budget) > 0: // only the explanation has the causes
+		causes = v.causesPanel("Largest causes of downtime", x.Budget, &total)
+	case x != nil && x.Spread != nil && len(x.Spread.Causes) > 0:
+		causes = v.triggersPanel(x.Spread.Causes)
+		s.approximate = true
+	}
+	if causes != nil {
+		s.Panels = append(s.Panels, block{Table: causes})
+		// If the total is simulated, the panel marks the amounts of the causes as approximate.
+		s.approximate = s.approximate || quantity.FormOf(total) == quantity.Simulated
+	}
+	if x != nil && len(v.Fixes.List) > 0 {
+		s.Panels = append(s.Panels, v.fixesPanel(s, x, total))
+	}
+}
+
+// causesPanel returns a table of the largest causes by their titles, or nil if there are no causes. total is the yearly
+// downtime that they add up to, or nil if they are shares of a probability.
+func (v *pageData) causesPanel(heading string, causes []model.Cost, total *model.Value) *htmlTable {
+	if len(causes) == 0 {
+		return nil
+	}
+	rows, _ := summary.Causes(causes, false /* limit the rows */) // the largest first; similar causes may share a row
+	rows = rows[:min(len(rows), maxScreenCauses)]
+	t := &htmlTable{}
+	amountHead := "Share"
+	for _, c := range rows {
+		amount := summary.Percent(c.Share)
+		if total != nil {
+			var isDowntime bool
+			amount, isDowntime = downtimeOrShare(c, *total)
+			if isDowntime {
+				amountHead = "Per year"
+			}
+		}
+		bar := barCell(c.Share / rows[0].Share)
+		t.Rows = append(t.Rows, []cell{{Text: v.causeTitle(c)}, bar, {Text: amount, Class: "right"}})
+	}
+	t.Head = []cell{{Text: heading}, {}, {Text: amountHead, Class: "right"}} // the bars have no heading
+	return t
+}
+
+// triggersPanel returns a table of the failures that start the most outages. It replaces the causes of downtime if a
+// simulation could not divide the downtime among them. causes must have the most frequent first. The table has at most
+// maxScreenCauses rows, and ends before a cause that starts less than 0.1 % of the outages.
+func (v *pageData) triggersPanel(causes []model.Cause) *htmlTable {
+	t := &htmlTable{Head: []cell{{Text: "Most frequent causes of outages"}, {}, {Text: "Outages", Class: "right"}}}
+	for _, c := range causes[:min(len(causes), maxScreenCauses)] {
+		outageShare := c.Begins.Value // the share of the outages that c starts
+		if outageShare < 0.001 {
+			break
+		}
+		// causeTitle takes a row of the table of downtime, so present c as such a row.
+		cost := model.Cost{Name: c.Name, Cause: c.Kind, Share: outageShare}
+		cause := summary.Cause{Cost: cost, Entries: []model.Cost{cost}}
+		share := quantity.Approx(quantity.Significant(100*outageShare, 2) + " %")
+		if outageShare > 0.995 { // two digits would round it up to 100
+			share = quantity.Approx("100 %")
+		}
+		largestShare := causes[0].Begins.Value
+		bar := barCell(outageShare / largestShare)
+		t.Rows = append(t.Rows, []cell{{Text: v.causeTitle(cause)}, bar, {Text: share, Class: "right"}})
+	}
+	return t
+}
+
+// downtimeOrShare formats the downtime of a cause as a time per year, and returns true. If the total downtime is too
+// short or too uncertain for that, it returns the cause's share and false.
+func downtimeOrShare(c summary.Cause, total model.Value) (text string, isDowntime bool) {
+	const shortestTotal = 1 // in seconds per year; below it, a listed cause could be under a millisecond
+	downtime, share := c.Amounts(total)
+	if downtime == "" || total.Value < shortestTotal {
+		return share, false
+	}
+	return downtime, true
+}
+
+// fixesPanel lists the best fixes for the service that x explains. total is its yearly downtime. If the result with all
+// fixes applied is known, the panel ends with that availability or reliability, and the value is added to s.shown.
+func (v *pageData) fixesPanel(s *firstScreen, x *model.Explanation, total model.Value) block {
+	t := &htmlTable{Note: strings.Join(adviceAssumptions(v.Fixes.List, noFlagHint), " ")}
+	amountHead := "Cuts the risk by"
+	for _, fix := range v.Fixes.List {
+		savedProbability := fix.Saved / model.Year // fix.Saved is in seconds per year
+		downProbability := x.Down                  // without the fix
+		share := savedProbability / downProbability
+		amount := summary.Percent(share)
+		if isSteadyState := x.At == 0; isSteadyState {
+			var isDowntime bool
+			saved := summary.Cause{Cost: model.Cost{Share: share, Down: share * total.Value}} // formatted like a cause
+			amount, isDowntime = downtimeOrShare(saved, total)
+			amountHead = "Cuts downtime by"
+			if isDowntime {
+				amountHead = "Saves per year"
+			}
+		}
+		t.Rows = append(t.Rows, []cell{{Text: v.fixTitle(fix)}, {Text: amount, Class: "right"}})
+	}
+	t.Head = []cell{{Text: "Best fixes"}, {Text: amountHead, Class: "right"}}
+	if together := v.Fixes.Together; together != nil {
+		s.shown = append(s.shown, summary.Shown{Service: x.Target.Name, Value: *together})
+		t.Conclusion = combinedEffectText(len(v.Fixes.List), *together)
+	}
+	return block{Table: t}
+}
+
+// combinedEffectText returns a sentence with the availability or reliability that some fixes reach together. count is
+// their number, from 1 to MaxFixes.
+func combinedEffectText(count int, result model.Value) string {
+	subjects := [...]string{1: "This fix reaches", 2: "Both together reach", 3: "All three together reach"}
+	if result.Measure == model.Reliability {
+		return fmt.Sprintf("%s a %s chance of survival.", subjects[count], summary.Plainly(result))
+	}
+	return fmt.Sprintf("%s %s availability.", subjects[count], summary.Plainly(result))
+}
+
+// summarizeComparison fills the first screen for several services: the best and the worst, and a bar chart of nines.
+func (v *pageData) summarizeComparison(s *firstScreen, services []summary.Service, opts summary.Options) {
+	measure := summary.Measure(services...)
+	all := make([]summary.KeyNumbers, len(services))
+	for i := range services {
+		all[i] = summary.KeyNumbersOf(&services[i], measure, opts)
+	}
+	if best, worst, found := bestAndWorst(all); found {
+		if best == worst {
+			s.addMainTile(all[best], "")
+		} else {
+			s.addMainTile(all[best], "Highest: "+displayName(services[best].Target))
+			s.addMainTile(all[worst], "Lowest: "+displayName(services[worst].Target))
+		}
+	}
+
+	listed := min(len(services), maxScreenServices)
+	t := comparisonChart(services[:listed], all[:listed], measure)
+	if more := len(services) - listed; more > 0 {
+		t.After = []string{plural(more, "1 more is", "%d more are") + " listed under All services."}
+	}
+	s.Panels = []block{{Table: t}}
+	s.Facts = sharedFacts(all)
+	for _, k := range all[:listed] {
+		s.shown = append(s.shown, k.Shown...)
+		s.approximate = s.approximate || k.Sampled
+	}
+}
+
+// bestAndWorst returns the indexes of the first services with the most and the fewest nines. found is false if no
+// service has a result.
+func bestAndWorst(all []summary.KeyNumbers) (best, worst int, found bool) {
+	for i, k := range all {
+		if math.IsNaN(k.Nines) {
+			continue
+		}
+		if !found || k.Nines > all[best].Nines {
+			best = i
+		}
+		if !found || k.Nines < all[worst].Nines {
+			worst = i
+		}
+		found = true
+	}
+	return best, worst, found
+}
+
+// addMainTile adds a tile with the first of a service's key numbers, which is its headline measure. detail is the small
+// print below the number, and may be "".
+func (s *firstScreen) addMainTile(k summary.KeyNumbers, detail string) {
+	number := k.Numbers[0]
+	number.Detail = detail
+	s.shown = append(s.shown, k.Shown...)
+	s.Tiles = append(s.Tiles, tile{KeyNumber: number})
+}
+
+// comparisonChart returns a table with a bar for the nines of each service, followed by its other key numbers.
+// all[i] belongs to services[i]. Columns for the likely range and the cost of downtime follow if any service has them.
+func comparisonChart(services []summary.Service, all []summary.KeyNumbers, measure model.Measure) *htmlTable {
+	barHead := "Nines"
+	firstColumn := 0                 // the index of the first key number that gets a column
+	if measure == model.Durability { // its first key number is the nines, which the bars already show
+		barHead = "Nines of durability"
+		firstColumn = 1
+	}
+	t := &htmlTable{Class: "chart", Head: []cell{{Text: "Comparison"}, {Text: barHead}}}
+	longest := 0.0 // the most nines that are finite
+	for _, k := range all {
+		if quantity.Finite(k.Nines) {
+			longest = max(longest, k.Nines)
+		}
+	}
+	for i, k := range all {
+		bar := barCell(k.Nines / cmp.Or(longest, 1)) // cmp.Or avoids a division by 0
+		// Label the bar with the nines. They are the detail of the first key number or, for durability, its value.
+		bar.Text = k.Numbers[0].Detail
+		if measure == model.Durability {
+			bar.Text = k.Numbers[0].Value
+		}
+		t.Rows = append(t.Rows, []cell{{Text: displayName(services[i].Target)}, bar})
+	}
+	for column := firstColumn; column < len(all[0].Numbers); column++ {
+		t.addColumn(all[0].Numbers[column].Label, func(row int) string { return all[row].Numbers[column].Value })
+	}
+	t.addColumn("likely range of downtime", func(row int) string {
+		if !all[row].Sampled { // the service has no likely range
+			return ""
+		}
+		return likelyDowntime(&services[row])
+	})
+	t.addColumn("lost to downtime per month", func(row int) string { return downtimeCost(&services[row]) })
+	return t
+}
+
+// addColumn appends a right-aligned column with the text for each row, unless all those texts are empty.
+func (t *htmlTable) addColumn(label string, textOf func(row int) string) {
+	texts := make([]string, len(t.Rows))
+	for i := range texts {
+		texts[i] = textOf(i)
+	}
+	if strings.Join(texts, "") == "" {
+		return
+	}
+	t.Head = append(t.Head, cell{Text: upperFirst(label), Class: "right"})
+	for i, text := range texts {
+		t.Rows[i] = append(t.Rows[i], cell{Text: text, Head: label, Class: "right"})
+	}
+}
+
+// likelyDowntime formats the likely range of the yearly downtime of a service, which must have such a range.
+func likelyDowntime(service *summary.Service) string {
+	down, _ := service.Find(model.Downtime)
+	format := func(seconds float64) string {
+		return summary.Plainly(model.Value{Measure: model.Downtime, Value: seconds, Method: model.Exact})
+	}
+	return quantity.Approx(format(down.Range.Low) + " to " + format(down.Range.High))
+}
+
+// downtimeCost formats the monthly cost of a service's downtime with its currency, or returns "" if it is unknown.
+func downtimeCost(service *summary.Service) string {
+	lost, known := service.Find(model.DowntimeCost)
+	if !known {
+		return ""
+	}
+	return strings.TrimSpace(summary.Plainly(lost) + " " + chart.Clean(service.Currency))
+}
+
+// sharedFacts returns the lines that all compared services have in common, such as the running cost of the model.
+func sharedFacts(all []summary.KeyNumbers) []summary.Line {
+	var shared []summary.Line
+	for _, line := range all[0].Lines {
+		if allHaveLine(all[1:], line) {
+			shared = append(shared, line)
+		}
+	}
+	return shared
+}
+
+// allHaveLine reports whether every element of all has a line with the same label and text as line.
+func allHaveLine(all []summary.KeyNumbers, line summary.Line) bool {
+	same := func(other summary.Line) bool { return other.Label == line.Label && slices.Equal(other.Text, line.Text) }
+	for _, k := range all {
+		if !slices.ContainsFunc(k.Lines, same) {
+			return false
+		}
+	}
+	return true
+}
+
+// summarizeFaultTree fills the first screen with the probability of each top event. A probability may need an exponent.
+// If there is only one top event, it also lists the causes.
+func (v *pageData) summarizeFaultTree(s *firstScreen) {
+	list := v.Explained.Explanations
+	for i := range list {
+		probability, known := v.resultOf(&list[i]).Measures.Find(model.Unavailability)
+		if !known {
+			continue
+		}
+		s.shown = append(s.shown, summary.Shown{Service: list[i].Target.Name, Value: probability})
+		number := summary.KeyNumber{
+			Value:  quantity.Shown(probability),
+			Label:  "probability",
+			Detail: displayName(list[i].Target),
+		}
+		s.Tiles = append(s.Tiles, tile{KeyNumber: number})
+	}
+	if len(list) != 1 {
+		return
+	}
+	if causes := v.causesPanel("Most likely causes", list[0].Budget, nil /* no yearly downtime */); causes != nil {
+		s.Panels = []block{{Table: causes}}
+	}
+}
+
+// requirementsTile returns a tile that counts the missed requirements or, if there are none, those that are met. It
+// returns false if the model has no requirements. The tile's detail counts the undecided requirements, and gives the
+// verdict on the SLO if services has exactly one element.
+func (v *pageData) requirementsTile(services []summary.Service) (tile, bool) {
+	list := v.Required.Reports[0].Requirements
+	count := map[model.Status]int{}
+	for _, q := range list {
+		count[q.Status]++
+	}
+	t := tile{Status: model.Pass}
+	// Choose the plural by the total, as in "1 of 3 requirements missed".
+	if missed := count[model.Fail]; missed > 0 {
+		t.Status = model.Fail
+		t.Value = fmt.Sprintf("%d of %d", missed, len(list))
+		t.Label = plural(len(list), "requirement missed", "requirements missed")
+	} else {
+		t.Value = fmt.Sprintf("%d of %d", count[model.Pass], len(list))
+		t.Label = plural(len(list), "requirement met", "requirements met")
+	}
+	var details []string
+	if undecided := count[model.Undecided]; undecided > 0 {
+		details = append(details, fmt.Sprintf("%d undecided", undecided))
+		if t.Status == model.Pass {
+			t.Status = model.Undecided
+		}
+	}
+	if len(services) == 1 {
+		if q := v.sloOf(services[0].Target.Name); q != nil {
+			details = append(details, describeSLO(q))
+		}
+	}
+	t.Value = statusSymbol(t.Status) + " " + t.Value
+	t.Detail = strings.Join(details, ", ")
+	return t, len(list) > 0
+}
+
+// sloOf returns the strictest requirement on the average availability or downtime of a service, or nil if it has none.
+func (v *pageData) sloOf(name string) *requirement {
+	var strictest *requirement
+	least := math.Inf(1) // the downtime per year that strictest allows
+	list := v.Required.Reports[0].Requirements
+	for i := range list {
+		q := &list[i]
+		if q.Name != name || !q.limitsAverage() {
+			continue
+		}
+		allowed, isSLO := q.allowedDowntime(model.Year)
+		if isSLO && allowed < least {
+			strictest = q
+			least = allowed
+		}
+	}
+	return strictest
+}
+
+// describeSLO writes an SLO and its verdict, as in "SLO of 99.9 % met".
+func describeSLO(q *requirement) string {
+	allowed, _ := q.allowedDowntime(model.Year)
+	goal := quantity.ShortShare(model.ProbOf(allowed / model.Year).Not()) // the allowed downtime as an availability
+	switch {
+	case model.Measure(q.Measure) == model.Downtime:
+		goal = quantity.ProseDuration(allowed) + " per year"
+	case allowed > 0 && allowed/model.Year < quantity.Tiny: // too close to 100 % to write as a percentage
+		goal = quantity.Short(-math.Log10(allowed/model.Year)) + " nines"
+	}
+	return "SLO of " + goal + " " + statusWord(q.Status)
+}

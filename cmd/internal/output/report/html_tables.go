@@ -1,0 +1,172 @@
+package report
+
+import (
+	"math"
+	"strconv"
+	"strings"
+
+	"nines/cmd/internal/output/chart"
+	"nines/cmd/internal/words/summary"
+)
+
+// An htmlTable is a table on the HTML page. The first cell of each row is the name of the row.
+type htmlTable struct {
+	Caption string
+
+	// Class is the CSS class. With "stacks", a phone shows the cells of each row one below the other. With "chart", the
+	// bars get most of the width.
+	Class string
+
+	Head       []cell
+	Rows       [][]cell
+	Conclusion string   // a sentence below the table
+	Note       string   // a remark in small print below that
+	After      []string // footnotes
+}
+
+// A cell is one cell of an htmlTable.
+type cell struct {
+	Text  string
+	Head  string  // the heading of its column
+	Class string  // the CSS class: "right", "code", "bar", or "group" for a subheading
+	Bar   float64 // the length of its bar, in percent of the longest
+	Line  int     // the line of the model that it links to, or 0
+}
+
+// barCell returns a cell with a bar whose length is the given share of the longest bar. The share is clamped to the
+// range from 0 to 1, and NaN counts as 0.
+func barCell(share float64) cell {
+	if share <= 0 || math.IsNaN(share) {
+		share = 0
+	}
+	return cell{Class: "bar", Bar: math.Round(1000*min(share, 1)) / 10} // a percentage with one decimal
+}
+
+// tableBlocks converts blocks of the text output to blocks of the HTML page. It leaves out empty ones, and the
+// suggestion of what to run next.
+func tableBlocks(tables ...table) []block {
+	var blocks []block
+	for _, t := range tables {
+		if t.kind == nextKind { // the reader of a page is not at a command line
+			continue
+		}
+		caption := strings.Join(t.caption, " ")
+		switch {
+		case t.kind == listKind: // labeled lines, such as those of a summary
+			facts := block{Text: withoutEmpty(caption), Facts: factsOfRows(t.rows)}
+			blocks = append(blocks, facts, block{Text: t.footnotes})
+		case t.kind == notesKind:
+			var notes []pageNote
+			for _, d := range t.notes {
+				notes = append(notes, newPageNote(d))
+			}
+			blocks = append(blocks, block{Notes: notes})
+		case t.kind == verdictsKind:
+			blocks = append(blocks, block{Head: caption, Requirements: t.verdicts})
+		case len(t.rows) > 0:
+			blocks = append(blocks, block{Table: newHTMLTable(t)})
+		case caption != "" || len(t.footnotes) > 0:
+			blocks = append(blocks, block{Text: withoutEmpty(append([]string{caption}, t.footnotes...)...)})
+		}
+	}
+	return blocks
+}
+
+// withoutEmpty returns the texts that are not "".
+func withoutEmpty(texts ...string) []string {
+	var kept []string
+	for _, text := range texts {
+		if text != "" {
+			kept = append(kept, text)
+		}
+	}
+	return kept
+}
+
+// factsOfRows converts the rows of a list in the text output to facts, which are labeled texts on the HTML page. A row
+// without a label becomes the definition of the fact above it.
+func factsOfRows(rows [][]string) []fact {
+	var facts []fact
+	for _, row := range rows {
+		label, text := row[0], strings.Join(row[1:], " ")
+		if label == "" && len(facts) > 0 {
+			above := &facts[len(facts)-1]
+			above.Definition = strings.TrimSpace(above.Definition + " " + text)
+		} else {
+			facts = append(facts, fact{Label: label, Text: text})
+		}
+	}
+	return facts
+}
+
+// newFact converts a line of a summary to a fact for the page.
+func newFact(line summary.Line) fact {
+	return fact{
+		Label:      line.Label,
+		Text:       chart.Clean(strings.Join(line.Text, " ")),
+		Definition: chart.Clean(strings.Join(line.Definitions, " ")),
+	}
+}
+
+// newHTMLTable converts a table of the text output to a table for the page.
+// Bars become a last column, a row with a single cell becomes a subheading, and a cell such as "line 12" becomes a
+// link.
+func newHTMLTable(t table) *htmlTable {
+	columns := len(t.alignment())
+	out := &htmlTable{Caption: strings.Join(t.caption, " "), After: withoutEmpty(t.footnotes...)}
+	if columns > 2 { // too wide for a phone, so stack the cells of each row there
+		out.Class = "stacks"
+	}
+	if strings.Join(t.head, "") != "" {
+		out.Head = t.htmlCells(t.head)
+		if t.bars != nil {
+			out.Head = append(out.Head, cell{})
+		}
+	}
+	for i, row := range t.rows {
+		list := t.htmlCells(row)
+		if isSubheading := len(row) == 1 && columns > 1; isSubheading {
+			list[0].Class = "group"
+		}
+		if t.bars != nil {
+			list = append(list, barCell(t.bars[i]))
+		}
+		out.Rows = append(out.Rows, list)
+	}
+	return out
+}
+
+// htmlCells converts a row of t, or its headings, to cells for the page.
+func (t table) htmlCells(row []string) []cell {
+	align := t.alignment() // a letter for each column: l (left), r (right) or c (code)
+	cells := make([]cell, len(row))
+	for i, text := range row {
+		c := &cells[i]
+		c.Text = strings.ReplaceAll(text, "● ", "●\u00a0") // a no-break space keeps the mark beside its name
+		c.Line = lineOfPlace(text)
+		switch align[i] {
+		case 'r':
+			c.Class = "right"
+		case 'c':
+			c.Class = "code"
+		}
+		if i < len(t.head) {
+			c.Head = t.head[i]
+		}
+	}
+	return cells
+}
+
+// linePrefix starts a cell that refers to a line of the model file.
+const linePrefix = "line "
+
+// lineOfPlace returns the number in a cell such as "line 12", which Report.placeText writes. It returns 0 for any other
+// text. The page has to parse the cell, because a table of the text output holds only strings.
+func lineOfPlace(text string) int {
+	number, isPlace := strings.CutPrefix(text, linePrefix)
+	if !isPlace {
+		return 0
+	}
+	line, _ := strconv.Atoi(number)
+	return line
+}

@@ -1,0 +1,110 @@
+package report
+
+import (
+	"cmp"
+	"math"
+	"strings"
+
+	"nines/cmd/internal/output/chart"
+	"nines/model"
+)
+
+// An importance is one importance measure: a way to rank components by their effect on the downtime.
+type importance struct {
+	name    string // the value for --importance
+	meaning string // follows the name below the table
+	valueIn func(*model.Importance) float64
+}
+
+// importances lists all the measures.
+var importances = []importance{{
+	name:    "birnbaum",
+	meaning: "how much more likely an outage is while the component is down.",
+	valueIn: func(i *model.Importance) float64 { return i.Birnbaum },
+}, {
+	name:    "criticality",
+	meaning: "the chance that repairing the component ends an outage.",
+	valueIn: func(i *model.Importance) float64 { return i.Criticality },
+}, {
+	name:    "fv",
+	meaning: "the share of the downtime saved if it never failed (Fussell-Vesely).",
+	valueIn: func(i *model.Importance) float64 { return i.FussellVesely },
+}, {
+	name:    "raw",
+	meaning: "the factor by which the risk rises while it is down (risk achievement worth).",
+	valueIn: func(i *model.Importance) float64 { return i.RAW },
+}, {
+	name:    "rrw",
+	meaning: "the factor by which the risk falls if it never fails (risk reduction worth).",
+	valueIn: func(i *model.Importance) float64 { return i.RRW },
+}, {
+	name:    "dif",
+	meaning: "the chance that it is down during an outage (diagnostic importance).",
+	valueIn: func(i *model.Importance) float64 { return i.DIF },
+}, {
+	name:    "outages",
+	meaning: "the share of outages that start with its failure.",
+	valueIn: func(i *model.Importance) float64 { return i.Outages },
+}}
+
+// ImportanceMeasures returns the names that --importance accepts.
+func ImportanceMeasures() []string {
+	var names []string
+	for _, m := range importances {
+		names = append(names, m.name)
+	}
+	return names
+}
+
+// importanceOf returns the importance measure with the given name, or nil if there is none.
+func importanceOf(name string) *importance {
+	for i := range importances {
+		if importances[i].name == name {
+			return &importances[i]
+		}
+	}
+	return nil
+}
+
+// importance returns a table of the importance measures that the user asked for, such as Birnbaum importance. It has a
+// row for each component and its failure modes. It is empty if the user asked for no measure.
+func (v targetView) importance() table {
+	measureNames := v.Columns
+	if len(measureNames) == 0 {
+		return table{}
+	}
+	t := table{head: []string{"COMPONENT"}} // without an alignment, so that a wide table is split
+	for _, name := range measureNames {
+		t.head = append(t.head, strings.ToUpper(name))
+	}
+	for _, i := range v.Importance {
+		row := []string{chart.Clean(i.Label())}
+		if i.Mode { // a failure mode is indented below its component
+			row[0] = "  " + chart.Clean(cmp.Or(i.Detail, i.How)) // the description of the mode, or else its identifier
+		}
+		for _, name := range measureNames {
+			switch x := importanceOf(name).valueIn(&i); {
+			case math.IsInf(x, 1):
+				row = append(row, "∞")
+			case math.IsNaN(x):
+				row = append(row, "")
+			default:
+				row = append(row, v.numberText(x))
+			}
+		}
+		t.rows = append(t.rows, row)
+	}
+	return t.withCaption("Importance of each component")
+}
+
+// importanceLegend returns a block with one line for each importance measure that the user asked for, which says what
+// the measure means. The block is empty if the service has no importance values.
+func (v targetView) importanceLegend() table {
+	var t table
+	if len(v.Importance) > 0 {
+		for _, name := range v.Columns {
+			t.footnotes = append(t.footnotes, strings.ToUpper(name)+": "+importanceOf(name).meaning)
+		}
+	}
+	return t
+}

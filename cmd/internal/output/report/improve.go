@@ -1,0 +1,597 @@
+package report
+
+import (
+	"cmp"
+	"fmt"
+	"math"
+	"slices"
+	"strings"
+
+	"nines/cmd/internal/output/chart"
+	"nines/cmd/internal/words/quantity"
+	"nines/cmd/internal/words/summary"
+	"nines/model"
+)
+
+// This file writes the output of `nines improve`. For each service it shows a [model.Plan], the list of changes that
+// take the service to an availability goal.
+
+// An Improved is the output of the command `nines improve`.
+type Improved struct {
+	Report
+	Plans   []model.Plan
+	Written string // the file to which the changed model was written; "" for none
+}
+
+// requiredMark is in front of a change without which the target cannot be reached.
+const requiredMark = "*"
+
+// document returns a summary and a table of steps for each plan, followed by the notes and a suggested next command.
+func (r *Improved) document(int) *document {
+	var blocks []table
+	for i := range r.Plans {
+		blocks = append(blocks, r.planBlocks(&r.Plans[i])...)
+	}
+	if r.Written != "" {
+		blocks = append(blocks, textBlock(r.savedText()))
+	}
+	methods := methodsOfPlans(r.Plans)
+	blocks = append(blocks, r.limitedNotes(r.planNotes(methods)), nextBlock(r.nextStep()))
+	header := append(r.inputPhrases(), methods.exactness())
+	return &document{title: r.Model, file: r.File, header: header, blocks: blocks}
+}
+
+// planBlocks returns the summary of a plan, the table of its steps, and a separate block with that table's footnotes.
+func (r *Improved) planBlocks(p *model.Plan) []table {
+	headline := r.summary(p)
+	if len(summary.Optimistic(r.Diagnostics)) > 0 {
+		headline.caption = append(headline.caption, "(may be optimistic: see the notes)")
+	}
+	steps := r.steps(p)
+	legend := textBlock(steps.footnotes...)
+	steps.footnotes = nil
+	return []table{headline, steps, legend}
+}
+
+// planMethods says how the results of several plans were obtained.
+type planMethods struct {
+	anyExact    bool
+	approximate []summary.Shown // the unavailability before and after each approximate plan
+	simulated   []string        // the services whose plans were simulated
+}
+
+// methodsOfPlans sorts plans into exact, approximate and simulated ones.
+func methodsOfPlans(plans []model.Plan) planMethods {
+	var m planMethods
+	for i := range plans {
+		switch p := &plans[i]; {
+		case !isRoughPlan(p):
+			m.anyExact = true
+		case p.Method() == model.Simulated:
+			m.simulated = append(m.simulated, p.Target.Name)
+		default:
+			m.approximate = append(m.approximate,
+				summary.Shown{Service: p.Target.Name, Value: p.Before},
+				summary.Shown{Service: p.Target.Name, Value: p.After})
+		}
+	}
+	return m
+}
+
+// exactness returns the phrase of the header that says how exact the plans are.
+func (m planMethods) exactness() string {
+	const exact = "exact for these inputs"
+	switch {
+	case len(m.approximate) == 0 && len(m.simulated) == 0:
+		return exact
+	case m.anyExact:
+		return exact + ", except where marked " + quantity.ApproxSign
+	case len(m.approximate) == 0:
+		return "simulated"
+	}
+	return "approximate"
+}
+
+// planNotes returns the notes of the report, those on the approximate plans, and one that names the simulated plans.
+func (r *Improved) planNotes(m planMethods) []model.Diagnostic {
+	ignoreMissingValues := func(string, model.Measure) bool { return false }
+	notes := r.notesAbout(m.approximate, ignoreMissingValues)
+	if m.simulated == nil {
+		return notes
+	}
+	return append(notes, model.Diagnostic{
+		Severity: model.Note,
+		Code:     summary.SimulatedCode,
+		Summary: "The plan for " + model.JoinNames(m.simulated) + " may miss small savings: " +
+			"the solver has no reliable result for it, so the downtimes come from short simulations.",
+		Help: r.confirmationHelp(),
+	})
+}
+
+// savedText says where the changed model was written, and which values from the command line it contains.
+func (r *Improved) savedText() string {
+	text := "Saved the model with these changes as " + chart.Clean(r.Written) + "."
+	var flags []string
+	if r.Scenario != "" {
+		flags = append(flags, "--scenario")
+	}
+	if len(r.Set) > 0 {
+		flags = append(flags, "--set")
+	}
+	if flags != nil {
+		text += " It includes the values from " + model.JoinNames(flags) + "."
+	}
+	return text
+}
+
+// nextStep suggests what the user can do next. The first plan that is unfinished or misses its goal decides the
+// suggestion. If all plans reach their goals, it suggests a command or flag that builds on them.
+func (r *Improved) nextStep() string {
+	changing := 0 // plans that have steps
+	for _, p := range r.Plans {
+		if p.Partial {
+			return "run the command again with more time, to finish the search."
+		}
+		if !p.Reached {
+			return "lower the target with --to, or add your own change as a `scenario`."
+		}
+		if len(p.Steps) > 0 {
+			changing++
+		}
+	}
+	switch {
+	case r.Written != "":
+		return "nines eval " + chart.Clean(r.Written) + " shows the results for the changed model."
+	case changing > 1:
+		return "--system NAME --write FILE saves the model with one of these plans."
+	case changing == 1:
+		return "--write FILE saves the model with these changes."
+	case len(r.Plans) > 0: // the goals are met without changes, so suggest a higher one if that makes sense
+		if unavailability := r.Plans[0].Before.Most(); unavailability > nineNines {
+			return "--to " + nextNine(unavailability) + " finds the changes for a higher target."
+		}
+	}
+	return "nines explain shows the causes of downtime."
+}
+
+// confirmationHelp says how to confirm a simulated plan. It is "" if no model was written and no plan reaches its goal
+// with changes.
+func (r *Improved) confirmationHelp() string {
+	hasChanges := func(p model.Plan) bool { return p.Reached && len(p.Steps) > 0 }
+	switch {
+	case r.Written != "":
+		return "Confirm it with `nines simulate " + chart.Clean(r.Written) + "`."
+	case slices.ContainsFunc(r.Plans, hasChanges):
+		return "Save the plan with `--write FILE`, and confirm it with `nines simulate FILE`."
+	}
+	return ""
+}
+
+// isRoughPlan reports whether the numbers of a plan are approximate or simulated.
+func isRoughPlan(p *model.Plan) bool {
+	return quantity.FormOf(p.Before) != quantity.Plain || quantity.FormOf(p.After) != quantity.Plain
+}
+
+// yearlyDowntime writes the downtime per year that an unavailability means for the service of a plan.
+func yearlyDowntime(p *model.Plan, down float64) string {
+	// Target.Year is the number of seconds in a year that fall within the service hours.
+	return planDuration(p, down*p.Target.Year())
+}
+
+// planDuration formats a time that is derived from a plan. It marks the time as approximate if the plan's results are.
+func planDuration(p *model.Plan, seconds float64) string {
+	if isRoughPlan(p) && seconds > 0 {
+		name, unit := quantity.TimeUnit(seconds)
+		if isMinutes := unit == 60; isMinutes {
+			name = "min" // as in prose, instead of "m"
+		}
+		return quantity.Approx(quantity.Number(seconds/unit) + " " + name) // three digits, to compare with the budget
+	}
+	return quantity.ProseDuration(seconds)
+}
+
+// planAvailability formats the availability for the unavailability down. It marks it as approximate if the plan's
+// results are.
+func planAvailability(p *model.Plan, down float64) string {
+	text := quantity.Share(model.ProbOf(down).Not())
+	if isRoughPlan(p) {
+		return quantity.Approx(text)
+	}
+	return text
+}
+
+// goalText writes the availability that a plan is meant to reach, which is 1 minus the allowed unavailability.
+func goalText(p *model.Plan) string { return quantity.ShortShare(model.ProbOf(p.Allowed).Not()) }
+
+// errorBudgetText writes the downtime per year that the goal of a plan allows.
+func errorBudgetText(p *model.Plan) string {
+	return quantity.ProseDuration(p.Allowed * p.Target.Year())
+}
+
+// summary returns the headline of a plan, and the sentences below it. They compare the downtime before and after the
+// changes with the error budget. Where it applies, they also give the prices, the requirements that would break, the
+// limits of the search, the remaining causes, and a hint about --soften.
+func (r *Improved) summary(p *model.Plan) table {
+	sentences := []string{downtimeAgainstBudget(p)}
+	if isRoughPlan(p) && (p.Before.Bounded || p.After.Bounded) {
+		sentences = append(sentences, "To be safe, each downtime is the upper end of its estimate.")
+	}
+	sentences = append(sentences, r.searchRemarks(p)...)
+	if p.Partial {
+		sentences = append(sentences, "The search was stopped early, so these are only the changes found so far.")
+	}
+	if len(p.Open) > 0 { // changes whose effect is unknown
+		sentences = append(sentences, leftOutText(p.Open))
+	}
+	if causes := remainingCauses(p); causes != "" {
+		sentences = append(sentences, causes)
+	}
+	if hint := softenHint(p); hint != "" && r.Command == "improve" { // the hint names a flag of that command
+		sentences = append(sentences, hint)
+	}
+	return table{caption: []string{nameWithTitle(p.Target) + ":", r.outcome(p)}, footnotes: sentences}
+}
+
+// downtimeAgainstBudget returns a sentence that compares the yearly downtime before and after the steps of a plan with
+// the error budget.
+func downtimeAgainstBudget(p *model.Plan) string {
+	before := yearlyDowntime(p, p.Before.Most())
+	after := yearlyDowntime(p, p.After.Most())
+	budget := errorBudgetText(p)
+	switch {
+	case len(p.Steps) == 0:
+		return fmt.Sprintf("Downtime is %s per year; the budget is %s.", before, budget)
+	case p.Reached:
+		return fmt.Sprintf("Downtime falls from %s to %s per year; the budget is %s.", before, after, budget)
+	}
+	const format = "With the changes below, downtime would fall from %s to %s per year; the budget is %s."
+	return fmt.Sprintf(format, before, after, budget)
+}
+
+// searchRemarks returns the sentences, if any, that qualify the result of the search. For a plan that reaches its goal,
+// they give its prices or say that a better plan may exist. For any other plan, they say what stood in the way.
+func (r *Improved) searchRemarks(p *model.Plan) []string {
+	if p.Reached {
+		switch {
+		case len(p.Steps) > 0 && p.Priced:
+			return r.prices(p)
+		case len(p.Steps) > 1 && !p.Proven:
+			return []string{"The search was not exhaustive, so fewer changes may be enough."}
+		}
+		return nil
+	}
+	switch {
+	case p.Breaks != nil:
+		return []string{"The changes below would break " + chart.Clean(model.JoinNames(p.Breaks)) + "."}
+	case !p.Proven:
+		return []string{"Some changes were not calculated, or only roughly, so a plan may still exist."}
+	}
+	return nil
+}
+
+// softenHint says which dependencies a plan could soften if the user allowed it. To soften a dependency is to make it
+// optional, or to tolerate its short outages. The hint is "" if that would not help or if no change is needed.
+func softenHint(p *model.Plan) string {
+	alreadyMet := p.Reached && len(p.Steps) == 0
+	if len(p.Softenable) == 0 || alreadyMet {
+		return ""
+	}
+	first := summary.ShellWord(chart.Clean(p.Softenable[0]))
+	names := chart.Clean(model.JoinNames(p.Softenable))
+	return "Depending less on " + names + " would help. If your product allows it, add " +
+		"--soften " + first + " to make it optional, or --soften " + first + "=15m for a queue or cache."
+}
+
+// outcome returns a phrase that says whether the goal of a plan can be reached, as in "reaching 99.9 % takes 2
+// changes". It includes any change in monthly cost. It calls a goal out of reach only if the search was exhaustive.
+func (r *Improved) outcome(p *model.Plan) string {
+	goal := goalText(p)
+	switch {
+	case p.Reached && len(p.Steps) == 0:
+		return "already meets " + goal
+	case p.Reached:
+		return "reaching " + goal + " takes " + r.effortText(p)
+	case p.Breaks != nil:
+		return "no plan was found that reaches " + goal + " without breaking a requirement"
+	case !p.Proven:
+		return "no plan was found that reaches " + goal
+	case len(p.Steps) == 0:
+		return "none of the changes tried brings it closer to " + goal
+	}
+	return goal + " is out of reach with the changes tried"
+}
+
+// effortText says what the steps of a plan take, as in "2 changes and 300 USD more per month" or "at least 3 changes".
+func (r *Improved) effortText(p *model.Plan) string {
+	changes := plural(len(p.Steps), "1 change", "%d changes")
+	fewestPossible := p.Proven && !p.Priced // an exhaustive search minimized the number of changes
+	switch {
+	case p.Priced && p.Cost > 0:
+		return changes + " and " + r.money(p.Cost) + " more per month"
+	case p.Priced && p.Cost < 0:
+		return changes + " and saves " + r.money(-p.Cost) + " per month"
+	case fewestPossible && len(p.Steps) > 1:
+		return "at least " + changes
+	}
+	return changes
+}
+
+// prices returns the sentences about the cost of a plan that reaches its goal. The first gives the monthly running
+// cost before and after. Others follow if only some of the changes have a price, and if a cheaper plan may exist.
+func (r *Improved) prices(p *model.Plan) (sentences []string) {
+	now := p.Target.Money.Running * model.Month // Running is per second
+	if p.Cost == 0 {
+		sentences = append(sentences, "The known running cost stays at "+r.money(now)+" per month.")
+	} else {
+		change := quantity.Money(now) + " to " + r.money(now+p.Cost)
+		sentences = append(sentences, "The running cost goes from "+change+" per month.")
+	}
+	unpriced := 0
+	for _, s := range p.Steps {
+		if math.IsNaN(s.Cost) { // the step has no price
+			unpriced++
+		}
+	}
+	if unpriced > 0 && unpriced < len(p.Steps) {
+		count := plural(unpriced, "1 of the changes has no price.", "%d of the changes have no price.")
+		best := planAvailability(p, p.Bought) // Bought is the unavailability with all the changes that have a price
+		sentences = append(sentences, count+" Using only changes that have a price reaches "+best+" at best.")
+	}
+	if !p.Proven {
+		sentences = append(sentences, "The search was not exhaustive, so a cheaper plan may exist.")
+	}
+	return sentences
+}
+
+// money writes an amount in the currency of the model.
+func (r *Improved) money(x float64) string {
+	return strings.TrimSpace(quantity.Money(x) + " " + r.currency())
+}
+
+// currency returns the currency of the model's prices, or "" if it has none.
+func (r *Report) currency() string {
+	if r.System == nil || len(r.System.Targets) == 0 {
+		return ""
+	}
+	if money := r.System.Targets[0].Money; money != nil {
+		return money.Currency
+	}
+	return ""
+}
+
+// remainingCauses returns a sentence with the three largest causes of the downtime that a plan leaves, and their
+// downtime per year. It is "" if they are unknown.
+func remainingCauses(p *model.Plan) string {
+	const maxListed = 3
+	rows, _ := summary.Causes(p.Left, false /* listAll */) // p.Left holds the causes of the remaining downtime
+	var causes []string
+	for _, c := range rows[:min(len(rows), maxListed)] {
+		causes = append(causes, yearlyDowntime(p, c.Share*p.After.Most())+" from "+causeLabel(c))
+	}
+	if causes == nil {
+		return ""
+	}
+	return "Largest remaining causes: " + strings.Join(causes, ", ") + "."
+}
+
+// steps lists the changes of a plan, each with what it saves on top of those above it. It is empty if there are none.
+// A row also has the remaining downtime, the price if the plan uses prices, and a mark if the goal needs that change.
+// Footnotes explain the marks and the assumptions.
+func (r *Improved) steps(p *model.Plan) table {
+	if len(p.Steps) == 0 {
+		return table{}
+	}
+	downtimeHead := "DOWNTIME AFTER"
+	if p.Priced {
+		downtimeHead = "AFTER" // to make room for the prices
+	}
+	costHead := cmp.Or(r.currency(), "COST") + "/MONTH"
+	t := table{align: "lrrrrl", head: []string{"", "SAVES/YEAR", downtimeHead, costHead, "BREAK-EVEN", ""}}
+	anyBreakEven := false
+	for _, s := range p.Steps {
+		mark := "  "
+		if s.Needed {
+			mark = requiredMark + " "
+		}
+		cost, breakEven := stepPrice(p, &s)
+		anyBreakEven = anyBreakEven || breakEven != ""
+		t.rows = append(t.rows, []string{
+			mark + chart.Clean(s.String()),
+			planDuration(p, s.Saved),
+			yearlyDowntime(p, s.Unavailability),
+			cost,
+			breakEven,
+			r.placeText(s.Subject.Pos),
+		})
+	}
+	t.footnotes = r.stepFootnotes(p, anyBreakEven)
+	return t.dropEmptyColumns()
+}
+
+// stepFootnotes returns the lines below the steps of a plan. anyBreakEven says that some step has a BREAK-EVEN price.
+func (r *Improved) stepFootnotes(p *model.Plan, anyBreakEven bool) []string {
+	var lines []string
+	if slices.ContainsFunc(p.Steps, func(s model.Step) bool { return s.Needed }) {
+		legend := requiredMark + " Required: without it, no mix of the other changes tried reaches " + goalText(p) + "."
+		lines = append(lines, legend)
+	}
+	if anyBreakEven {
+		lines = append(lines, "A change pays off if an hour of downtime costs you more than its BREAK-EVEN.")
+	}
+	// For a long plan, also say how far its first half gets.
+	if p.Reached && len(p.Steps) > 4 {
+		half := len(p.Steps) / 2
+		reached := planAvailability(p, p.Steps[half-1].Unavailability)
+		lines = append(lines, fmt.Sprintf("The first %d changes alone reach %s.", half, reached))
+	}
+	var changes []model.Improvement
+	for _, s := range p.Steps {
+		changes = append(changes, s.Improvement)
+	}
+	if r.Command != "improve" { // other commands show plans too, but only improve suggests flags
+		return append(lines, adviceAssumptions(changes, noFlagHint)...)
+	}
+	sentences := adviceAssumptions(changes, " (--takeover)") // names the flag that sets the failover time
+	sentences = append(sentences, "--keep NAME excludes a component that you cannot change.")
+	return append(lines, strings.Join(sentences, " "))
+}
+
+// stepPrice writes the monthly cost of a step, and the cost of an hour of downtime above which the step pays off.
+// A step without a price costs "unknown" if it adds components, and otherwise "effort".
+// breakEven is set only for a step that saves downtime and has a price of 0 or more.
+// Both results are "" if the plan does not use prices.
+func stepPrice(p *model.Plan, s *model.Step) (cost, breakEven string) {
+	hasPrice := !math.IsNaN(s.Cost)
+	switch {
+	case !p.Priced:
+		return "", ""
+	case !hasPrice && s.Change.Adds():
+		return "unknown", ""
+	case !hasPrice:
+		return "effort", ""
+	case s.Cost < 0:
+		return "-" + quantity.Money(-s.Cost), ""
+	}
+	if s.Saved > 0 {
+		breakEven = quantity.Money(threeDigits(s.PaysFrom())) + "/h"
+		if isRoughPlan(p) {
+			breakEven = quantity.Approx(breakEven)
+		}
+	}
+	return "+" + quantity.Money(s.Cost), breakEven
+}
+
+// Chart shows how the downtime falls with each step of a plan.
+func (r *Improved) Chart(p *model.Plan) *chart.Fall {
+	g := &chart.Fall{
+		From: chart.Bar{Length: p.Before.Most(), Text: yearlyDowntime(p, p.Before.Most())},
+		To:   chart.Bar{Length: p.After.Most(), Text: yearlyDowntime(p, p.After.Most())},
+		Goal: chart.Bar{Length: p.Allowed, Text: goalText(p) + " allows " + errorBudgetText(p)},
+	}
+	g.Head = nameWithTitle(p.Target) + ": " + r.outcome(p)
+	g.Below = "Downtime per year. Each change is applied on top of the ones above it."
+	g.Source = r.chartSource(methodOf([]model.Value{p.Before, p.After}))
+	for _, s := range p.Steps {
+		text := planDuration(p, s.Saved)
+		if p.Priced {
+			text += r.priceLabel(p, &s)
+		}
+		drop := chart.Drop{Name: chart.Clean(s.String()), Text: text, To: s.Unavailability, Needed: s.Needed}
+		g.Steps = append(g.Steps, drop)
+	}
+	return g
+}
+
+// priceLabel returns the text that follows the saving of a step in the chart of a plan that uses prices. A step without
+// a price has an unknown price if it adds components, and otherwise costs engineering effort.
+func (r *Improved) priceLabel(p *model.Plan, s *model.Step) string {
+	switch {
+	case !math.IsNaN(s.Cost):
+		cost, _ := stepPrice(p, s)
+		return " · " + strings.TrimSpace(cost+" "+r.currency()) + "/mo"
+	case s.Change.Adds():
+		return " · price unknown"
+	}
+	return " · engineering effort"
+}
+
+// threeDigits rounds x, which must not be negative, to three significant digits.
+func threeDigits(x float64) float64 {
+	if x == 0 {
+		return 0
+	}
+	unit := math.Pow(10, math.Floor(math.Log10(x))-2) // the place value of the third digit
+	return math.Round(x/unit) * unit
+}
+
+// The JSON of improve has the fields of a report, followed by the plans.
+type (
+	jsonImproved struct {
+		Report
+		Plans []plan `json:"plans"`
+	}
+	plan struct {
+		Name           string       `json:"name"`                                // the name of the service or system
+		To             float64      `json:"to" schema:"probability"`             // the availability to reach
+		Allowed        float64      `json:"allowed" schema:"probability"`        // the unavailability that the target allows
+		Before         float64      `json:"before" schema:"probability"`         // the unavailability without changes
+		Unavailability float64      `json:"unavailability" schema:"probability"` // the unavailability after all changes
+		Method         model.Method `json:"method" schema:"method"`              // how before and unavailability were obtained
+		Reached        bool         `json:"reached"`
+		Proven         bool         `json:"proven"`         // the search was exhaustive among the changes that nines tries
+		Cost           *float64     `json:"cost,omitempty"` // added cost per month of all changes; absent if prices are not used
+		Changes        []step       `json:"changes"`
+		Softenable     []string     `json:"softenable,omitempty"` // dependencies for which --soften would save much downtime
+		Partial        bool         `json:"partial,omitempty"`    // the search was interrupted
+		InTheWay       []left       `json:"in_the_way,omitempty"` // the causes of the remaining downtime, if the target is not reached
+	}
+	step struct {
+		Change         model.Change `json:"change" schema:"change"`
+		Text           string       `json:"text"`
+		Subject        string       `json:"subject"`
+		Where          string       `json:"where,omitempty"`
+		Needed         bool         `json:"needed"`                              // true if no combination of the other changes tried reaches the target without this change
+		Saved          float64      `json:"saved"`                               // the downtime that this change saves on top of the changes before it, in seconds per year
+		Unavailability float64      `json:"unavailability" schema:"probability"` // the unavailability after this change and all changes before it
+		Cost           *float64     `json:"cost,omitempty"`                      // added cost per month; absent if the change has no price
+		PaysFrom       *float64     `json:"pays_from,omitempty"`                 // the cost of an hour of downtime above which the change pays off
+		Edits          []edit       `json:"edits"`
+		Assumes        []string     `json:"assumes,omitempty"` // the assumptions behind the predicted effect, in words
+	}
+	left struct {
+		Name     string  `json:"name"`
+		Cause    string  `json:"cause" schema:"cause"`
+		Downtime float64 `json:"downtime" schema:"amount"` // the downtime that remains from this cause, in seconds per year
+	}
+)
+
+// newSteps converts the steps of a plan to their JSON form. The result is never nil.
+func newSteps(p *model.Plan) []step {
+	steps := []step{}
+	for _, s := range p.Steps {
+		steps = append(steps, step{
+			Change:         s.Change,
+			Text:           s.String(),
+			Subject:        s.Subject.Name,
+			Where:          s.Where,
+			Needed:         s.Needed,
+			Saved:          s.Saved,
+			Unavailability: s.Unavailability,
+			Cost:           ifFinite(s.Cost),
+			PaysFrom:       ifFinite(s.PaysFrom()),
+			Edits:          newEdits(s.Edits),
+			Assumes:        summary.Assumptions(s.Improvement),
+		})
+	}
+	return steps
+}
+
+// json returns the report and its plans as JSON.
+func (r *Improved) json() string {
+	out := jsonImproved{Report: r.Report, Plans: []plan{}}
+	for _, p := range r.Plans {
+		entry := plan{
+			Name:           p.Target.Name,
+			To:             1 - p.Allowed,
+			Allowed:        p.Allowed,
+			Before:         p.Before.Value,
+			Unavailability: p.After.Value,
+			Method:         p.Method(),
+			Reached:        p.Reached,
+			Proven:         p.Proven,
+			Changes:        newSteps(&p),
+			Softenable:     p.Softenable,
+			Partial:        p.Partial,
+		}
+		if p.Priced {
+			entry.Cost = &p.Cost
+		}
+		for _, c := range p.Left { // the causes of the remaining downtime
+			if !math.IsNaN(c.Down) {
+				entry.InTheWay = append(entry.InTheWay, left{Name: c.Name, Cause: c.Cause, Downtime: c.Down})
+			}
+		}
+		out.Plans = append(out.Plans, entry)
+	}
+	return toJSON(out)
+}

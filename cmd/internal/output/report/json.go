@@ -1,0 +1,165 @@
+package report
+
+import (
+	"bytes"
+	"cmp"
+	"encoding/json"
+	"errors"
+	"strings"
+
+	"nines/cmd/internal/words/quantity"
+	"nines/cmd/internal/words/summary"
+	"nines/model"
+)
+
+// A member is a name and a value in a JSON object.
+type member struct {
+	name  string
+	value any
+}
+
+// object encodes a JSON object whose members keep their order. The error is always nil, and is there so that a
+// MarshalJSON method can return the result directly.
+func object(members []member) ([]byte, error) {
+	var texts []string
+	for _, m := range members {
+		texts = append(texts, toJSON(m.name)+":"+toJSON(m.value))
+	}
+	return []byte("{" + strings.Join(texts, ",") + "}"), nil
+}
+
+// toJSON returns v as indented JSON, without escaping <, > and &. It panics if v cannot be encoded.
+func toJSON(v any) string {
+	var b strings.Builder
+	e := json.NewEncoder(&b)
+	e.SetEscapeHTML(false)
+	e.SetIndent("", "  ")
+	if err := e.Encode(v); err != nil {
+		panic(err)
+	}
+	return b.String()
+}
+
+// params is a list of params that JSON represents as an object from names to values.
+type params []model.Param
+
+// MarshalJSON writes the params with finite values, in order.
+func (p params) MarshalJSON() ([]byte, error) {
+	var members []member
+	for _, param := range p {
+		if quantity.Finite(param.Value) {
+			members = append(members, member{name: param.Name, value: param.Value})
+		}
+	}
+	return object(members)
+}
+
+// UnmarshalJSON reads an object from names to numbers, keeping the order of its members. It returns an error for any
+// other JSON.
+func (p *params) UnmarshalJSON(text []byte) error {
+	d := json.NewDecoder(bytes.NewReader(text))
+	if t, err := d.Token(); err != nil || t != json.Delim('{') {
+		return cmp.Or(err, errors.New("expected an object"))
+	}
+	*p = nil
+	for d.More() {
+		name, err := d.Token()
+		if err != nil {
+			return err
+		}
+		param := model.Param{Name: name.(string)} // the key of a JSON object is always a string
+		if err := d.Decode(&param.Value); err != nil {
+			return err
+		}
+		*p = append(*p, param)
+	}
+	return nil
+}
+
+// diagnostics is a list that is encoded as a JSON array of [diagnostic] objects.
+type diagnostics []model.Diagnostic
+
+// A diagnostic is the JSON form of a model.Diagnostic. It leaves out the related position and the suggested edit.
+type diagnostic struct {
+	Severity string `json:"severity" schema:"severity"`
+	Code     string `json:"code" schema:"code"`
+	Summary  string `json:"summary"`
+	position
+	Help string `json:"help,omitempty"`
+}
+
+// newDiagnostic converts d to its JSON form, with the command-line hint for its code.
+func newDiagnostic(d model.Diagnostic) diagnostic {
+	d = summary.WithHint(d)
+	return diagnostic{
+		Severity: d.Severity.String(),
+		Code:     d.Code,
+		Summary:  d.Summary,
+		position: position(d.Pos),
+		Help:     d.Help,
+	}
+}
+
+// MarshalJSON writes the diagnostics as an array, even if the list is nil.
+func (list diagnostics) MarshalJSON() ([]byte, error) {
+	out := make([]diagnostic, len(list))
+	for i, d := range list {
+		out[i] = newDiagnostic(d)
+	}
+	return []byte(toJSON(out)), nil
+}
+
+// UnmarshalJSON reads an array of diagnostics, and returns an error for any other JSON. It treats an unknown severity
+// as a note.
+func (list *diagnostics) UnmarshalJSON(text []byte) error {
+	var written []diagnostic
+	if err := json.Unmarshal(text, &written); err != nil {
+		return errors.New("its diagnostics are damaged")
+	}
+	*list = nil
+	for _, d := range written {
+		severity := model.Note
+		switch d.Severity {
+		case "error":
+			severity = model.Error
+		case "warning":
+			severity = model.Warning
+		}
+		*list = append(*list, model.Diagnostic{
+			Severity: severity,
+			Code:     d.Code,
+			Summary:  d.Summary,
+			Help:     d.Help,
+			Pos:      model.Pos(d.position),
+		})
+	}
+	return nil
+}
+
+// A position is the JSON form of a model.Pos.
+type position struct {
+	File      string `json:"file,omitempty"`
+	Line      int    `json:"line,omitempty" schema:"number"`
+	Column    int    `json:"column,omitempty" schema:"number"`
+	EndLine   int    `json:"end_line,omitempty" schema:"number"`
+	EndColumn int    `json:"end_column,omitempty" schema:"number"`
+}
+
+// nonNil returns a copy of list that is never nil, so that JSON shows [] instead of null.
+func nonNil[T any](list []T) []T { return append([]T{}, list...) }
+
+// ifFinite returns a pointer to x, or nil if x is infinite or NaN.
+func ifFinite(x float64) *float64 {
+	if !quantity.Finite(x) {
+		return nil
+	}
+	return &x
+}
+
+// orElse returns *x, or other if x is nil.
+func orElse(x *float64, other float64) float64 {
+	if x == nil {
+		return other
+	}
+	return *x
+}

@@ -1,0 +1,127 @@
+package report
+
+import (
+	"encoding/xml"
+	"slices"
+	"strings"
+
+	"nines/cmd/internal/output/chart"
+	"nines/model"
+)
+
+// The elements of JUnit XML, as in version 10 of the schema of the Jenkins xUnit plugin. Each model is a suite, and
+// each requirement is a test case. A missed requirement is a failure, and an undecided one is an error. Times and dates
+// are left out, so the same result always gives the same bytes.
+type (
+	junitSuites struct {
+		XMLName  xml.Name     `xml:"testsuites"`
+		Name     string       `xml:"name,attr"`
+		Tests    int          `xml:"tests,attr"`
+		Failures int          `xml:"failures,attr"`
+		Errors   int          `xml:"errors,attr"`
+		Suites   []junitSuite `xml:"testsuite"`
+	}
+	junitSuite struct {
+		Name     string      `xml:"name,attr"`
+		Tests    int         `xml:"tests,attr"`
+		Failures int         `xml:"failures,attr"`
+		Errors   int         `xml:"errors,attr"`
+		Skipped  int         `xml:"skipped,attr"`
+		File     string      `xml:"file,attr,omitempty"`
+		Cases    []junitCase `xml:"testcase"`
+		Out      string      `xml:"system-out,omitempty"`
+		Err      string      `xml:"system-err,omitempty"`
+	}
+	junitCase struct {
+		Name    string        `xml:"name,attr"`
+		Class   string        `xml:"classname,attr"`
+		Failure *junitProblem `xml:"failure"`
+		Error   *junitProblem `xml:"error"`
+		Out     string        `xml:"system-out,omitempty"`
+	}
+	junitProblem struct {
+		Message string `xml:"message,attr"`
+		Type    string `xml:"type,attr"`
+		Text    string `xml:",cdata"`
+	}
+)
+
+// junit returns the result of the check as a JUnit XML document.
+func (c *Checks) junit() string {
+	all := junitSuites{Name: "nines"}
+	for i := range c.Reports {
+		s := c.Reports[i].junit()
+		all.Tests += s.Tests
+		all.Failures += s.Failures
+		all.Errors += s.Errors
+		all.Suites = append(all.Suites, s)
+	}
+	text, err := xml.MarshalIndent(all, "", "  ")
+	if err != nil {
+		panic(err) // these types can always be encoded
+	}
+	return xml.Header + string(text) + "\n"
+}
+
+// junit returns the test suite for one model. It has a test case for each requirement, and one for each error in the
+// model. With --strict, each warning is a failed test case. Otherwise the warnings go to the suite's system-err.
+func (c *Check) junit() junitSuite {
+	s := junitSuite{Name: strings.Join(c.inputPhrases(), ", "), Out: strings.Join(c.headerPhrases(), " · ")}
+	if c.File != "-" { // "-" is the standard input
+		s.File = chart.Clean(c.File)
+	}
+	for i := range c.Requirements {
+		s.add(c.Requirements[i].junit(s.Name))
+	}
+	var warnings []string
+	for _, d := range c.Diagnostics {
+		p := &junitProblem{Message: chart.Clean(d.Summary), Type: d.Code, Text: chart.Clean(d.Summary)}
+		if d.Help != "" {
+			p.Text += "\n" + chart.Clean(d.Help)
+		}
+		p.Text += "\n" + chart.Clean(d.Pos.String())
+		switch {
+		case d.Severity == model.Error:
+			s.add(junitCase{Name: chart.Clean(d.Summary), Class: s.Name, Error: p})
+		case d.Severity == model.Warning && c.Strict:
+			s.add(junitCase{Name: d.Code + " " + chart.Clean(d.Summary), Class: s.Name, Failure: p})
+		case d.Severity == model.Warning:
+			warnings = append(warnings, chart.Clean(d.Pos.String())+": "+d.Code+" "+chart.Clean(d.Summary))
+		}
+	}
+	s.Err = strings.Join(warnings, "\n")
+	return s
+}
+
+// junit returns the test case for a requirement in the given suite.
+// A missed requirement is a failure, and an undecided one is an error. A met one passes, with its value as the output.
+func (r *requirement) junit(suite string) junitCase {
+	test := junitCase{Name: r.displayText(), Class: suite}
+	// The text has the statement, the measured value with its details, and the position in the model.
+	lines := slices.Concat([]string{chart.Clean(r.Text)}, r.valueAndDetails())
+	lines = append(lines, chart.Clean(model.Pos(r.position).String()))
+	problem := &junitProblem{Message: r.message(), Text: strings.Join(lines, "\n")}
+	switch r.Status {
+	case model.Fail:
+		problem.Type = "requirement"
+		test.Failure = problem
+	case model.Undecided:
+		problem.Type = "undecided"
+		test.Error = problem
+	default:
+		test.Out = chart.Clean(r.Measured)
+	}
+	return test
+}
+
+// add appends a test case to the suite and updates its counts.
+func (s *junitSuite) add(c junitCase) {
+	s.Cases = append(s.Cases, c)
+	s.Tests++
+	if c.Failure != nil {
+		s.Failures++
+	}
+	if c.Error != nil {
+		s.Errors++
+	}
+}

@@ -1,0 +1,69 @@
+package report
+
+import (
+	"slices"
+
+	"nines/cmd/internal/words/summary"
+	"nines/model"
+)
+
+// maxNotes is the number of notes that an output shows without --all.
+const maxNotes = 3
+
+// notesAbout returns the notes for an output that shows the given values, most important first. They are:
+//   - a note for each measure of a service that has no value, if absenceNeedsNote returns true for it
+//   - the notes on how the shown values were calculated
+//   - all other notes among the diagnostics, but no warnings or errors
+func (r *Report) notesAbout(
+	shown []summary.Shown, absenceNeedsNote func(service string, m model.Measure) bool,
+) []model.Diagnostic {
+	var results []model.Result
+	for _, res := range r.Results {
+		results = append(results, res.toModel())
+	}
+	notes := slices.Concat(r.generalNotes(), summary.AbsenceNotes(results, absenceNeedsNote), summary.ValueNotes(shown))
+	if r.FaultTree { // its basic events normally have only a probability, so missing repair times need no note
+		notes = slices.DeleteFunc(notes, func(d model.Diagnostic) bool { return d.Code == model.NoRepairTime.Code() })
+	}
+	var ranked []model.Diagnostic
+	for _, d := range summary.Ranked(notes) {
+		ranked = append(ranked, summary.WithHint(d))
+	}
+	return ranked
+}
+
+// generalNotes returns the notes among the diagnostics, except those that say why a measure has no value. The
+// diagnostics have such a note for every missing measure, even for those that an output does not show.
+func (r *Report) generalNotes() []model.Diagnostic {
+	isAbsenceCode := map[string]bool{}
+	for _, res := range r.Results {
+		for _, a := range res.Absent {
+			isAbsenceCode[a.Reason.Code()] = true
+		}
+	}
+	var notes []model.Diagnostic
+	for _, d := range r.Diagnostics {
+		if d.Severity == model.Note && !isAbsenceCode[d.Code] {
+			notes = append(notes, d)
+		}
+	}
+	return notes
+}
+
+// notesOn returns the notes for an output that has the same measures for every result. isShown reports whether the
+// output has a measure. If the causes of downtime are missing, they always get a note.
+func (r *Report) notesOn(isShown func(model.Measure) bool) []model.Diagnostic {
+	var values []summary.Shown
+	for i := range r.Results {
+		res := &r.Results[i]
+		measures := res.shownMeasures()
+		for _, v := range measures.values() {
+			// Skip a share of wrong or degraded responses that is 0 except for a numerical error.
+			if isShown(v.Measure) && !isNegligibleShare(v, measures) {
+				values = append(values, summary.Shown{Service: res.Name, Value: v})
+			}
+		}
+	}
+	absenceNeedsNote := func(_ string, m model.Measure) bool { return m == model.CausesOfDowntime || isShown(m) }
+	return r.notesAbout(values, absenceNeedsNote)
+}

@@ -1,0 +1,359 @@
+package report
+
+import (
+	"fmt"
+	"slices"
+	"strings"
+
+	"nines/cmd/internal/output/chart"
+	"nines/cmd/internal/words/quantity"
+	"nines/cmd/internal/words/summary"
+	"nines/model"
+)
+
+// A headlineService is a service that the summary is about, with the facts that are needed to word its results.
+type headlineService struct {
+	Name         string   `json:"name"`
+	UpAt         float64  `json:"up_at,omitempty" schema:"probability"` // the share of requests that must succeed for the service to count as up
+	ServiceHours bool     `json:"service_hours,omitempty"`              // true if only the time within the service hours counts
+	RandomErrors bool     `json:"random_errors,omitempty"`              // some requests fail even when every component is up
+	Repaired     bool     `json:"repaired,omitempty"`                   // true if the service depends on a component that is repaired
+	Unrepaired   []string `json:"unrepaired,omitempty"`                 // the service's components that are never repaired
+	NoRepairTime []string `json:"no_repair_time,omitempty"`             // the service's components that have an availability but no repair time
+	Currency     string   `json:"currency,omitempty"`
+}
+
+// SetHeadline records which results the summary is about: those that are selected by name, or else those that
+// summary.Choose picks. Call it after SetResults. A report without a headline is written as complete tables.
+func (r *Report) SetHeadline(selected []string) {
+	chosen := summary.Choose(r.System, selected)
+	r.Headline = nil
+	for _, t := range r.System.Targets { // the systems, services and stores
+		res := r.ResultOf(t.Name)
+		if res == nil {
+			continue
+		}
+		// Some targets show only one aspect of another target, such as its long outages or the reads of a store.
+		// Record which target that is.
+		onlyLongOutages := t.Over > 0 // t counts only the outages that last longer than t.Over seconds
+		if onlyLongOutages || t.Kind == "store" {
+			res.ViewOf = summary.ViewOf(r.System, t)
+		}
+		if !slices.Contains(chosen, t.Name) {
+			continue
+		}
+		f := summary.FactsOf(r.System, t)
+		r.Headline = append(r.Headline, headlineService{
+			Name:         t.Name,
+			UpAt:         f.UpAt,
+			ServiceHours: f.ServiceHours,
+			RandomErrors: f.RandomErrors,
+			Repaired:     f.Repaired,
+			Unrepaired:   f.Unrepaired,
+			NoRepairTime: f.NoRepairTime,
+			Currency:     f.Currency,
+		})
+	}
+	r.Mission = r.System.Mission != model.Year // a year is the default
+	r.UncertainParams = summary.UncertainParams(r.System)
+}
+
+// headlineServices returns the services that the summary is about.
+func (r *Report) headlineServices() []summary.Service {
+	var services []summary.Service
+	for _, h := range r.Headline {
+		facts := summary.Facts{
+			UpAt:         h.UpAt,
+			ServiceHours: h.ServiceHours,
+			RandomErrors: h.RandomErrors,
+			Repaired:     h.Repaired,
+			Unrepaired:   h.Unrepaired,
+			NoRepairTime: h.NoRepairTime,
+			Currency:     h.Currency,
+		}
+		services = append(services, summary.Service{Result: r.ResultOf(h.Name).toModel(), Facts: facts})
+	}
+	return services
+}
+
+// inHeadline reports whether the summary is about the named service, alone or in a comparison.
+func (r *Report) inHeadline(name string) bool {
+	return slices.ContainsFunc(r.Headline, func(h headlineService) bool { return h.Name == name })
+}
+
+// isOnlyHeadline reports whether the summary is about the named service and no other.
+func (r *Report) isOnlyHeadline(name string) bool { return len(r.Headline) == 1 && r.inHeadline(name) }
+
+// An overview is the default output of eval and simulate while it is being put together. Its blocks are the summary,
+// the requirements, the causes of downtime, the table of services, the notes and the next step.
+type overview struct {
+	*Report
+	width       int
+	terminal    bool // rows and columns may be left out of the table of services
+	services    []summary.Service
+	summary     summary.Summary
+	shownValues []summary.Shown // all the values that appear
+}
+
+// overview returns the default output of a report that has a headline: the summary, the requirements, the causes of
+// downtime, the tables of services, any verification and distributions, at most maxNotes notes, and a next command.
+// If terminal is set, the tables of services may be shortened.
+func (r *Report) overview(width int, terminal bool) *document {
+	o := &overview{Report: r, width: width, terminal: terminal, services: r.headlineServices()}
+	opts := summary.Options{Timed: r.Timed || r.Mission, UncertainParams: r.UncertainParams}
+	o.summary = summary.Of(o.services, opts)
+	o.shownValues = o.summary.Shown
+
+	blocks := []table{summaryBlock(o.summary, r.Diagnostics), o.requirements()}
+	blocks = append(blocks, o.causes()...)
+	blocks = append(blocks, o.serviceTables()...)
+	blocks = append(blocks, r.verificationBlocks()...)
+	blocks = append(blocks, o.distributions()...)
+	blocks = append(blocks, shortNotesBlock(o.notes()), nextBlock(o.nextStep()))
+
+	// o.summary.Sampled is true if the summary shows a likely range, which is approximate.
+	header, legend := r.heading(o.shownValues, o.summary.Sampled)
+	blocks = slices.Insert(blocks, 0, legendBlock(legend))
+	return &document{title: r.Model, file: r.File, header: header, caveat: r.caveat(), blocks: blocks}
+}
+
+// summaryBlock returns the block for a summary. Its headline warns if one of the diagnostics says that the result may
+// be too good.
+func summaryBlock(s summary.Summary, diagnostics []model.Diagnostic) table {
+	t := table{kind: listKind, caption: []string{chart.Clean(s.Headline())}}
+	if codes := s.Caveats(diagnostics); len(codes) > 0 {
+		t.caption = append(t.caption, "(may be optimistic: see "+strings.Join(codes, ", ")+")")
+	}
+	for _, line := range s.Lines {
+		row := []string{line.Label}
+		for _, phrase := range line.Text {
+			row = append(row, chart.Clean(phrase))
+		}
+		t.rows = append(t.rows, row)
+		for _, definition := range line.Definitions {
+			t.rows = append(t.rows, []string{"", chart.Clean(definition)})
+		}
+	}
+	return t
+}
+
+// maxMissed is the number of missed requirements that the overview lists.
+const maxMissed = 5
+
+// requirements returns the block about requirements, which is empty if there are none. Its caption counts the
+// verdicts. Its rows show up to maxMissed missed requirements, and the SLO of the headline service.
+func (o *overview) requirements() table {
+	if len(o.Requirements) == 0 {
+		return table{}
+	}
+	var missed, slo []requirementRow
+	for i := range o.Requirements {
+		q := &o.Requirements[i]
+		row := requirementRow{Mark: statusSymbol(q.Status), Text: q.displayText(), Line: q.Line}
+		_, isSLO := o.errorBudget(q)
+		switch {
+		case q.Status == model.Fail:
+			row.Answer = []string{o.showOutcome(q)}
+			missed = append(missed, row)
+		case isSLO && o.isOnlyHeadline(q.Name) && slo == nil: // list only the first SLO
+			row.Answer = []string{o.showOutcome(q)}
+			slo = append(slo, row)
+		}
+	}
+	missed = mergeCopyRequirements(missed) // merges the equal rows of replicas
+	t := table{kind: verdictsKind, caption: []string{"Requirements:", countVerdicts(o.Requirements)}}
+	if more := len(missed) - maxMissed; more > 0 {
+		t.footnotes = []string{fmt.Sprintf("and %d more missed", more)}
+		missed = missed[:maxMissed]
+	}
+	t.verdicts = append(missed, slo...)
+	return t
+}
+
+// countVerdicts returns a phrase such as "1 of 5 missed, 2 undecided". If any requirement is not met, it adds a remark
+// that points to nines check.
+func countVerdicts(list []requirement) string {
+	var met, missed, open, undecided int
+	for _, q := range list {
+		switch {
+		case q.Status == model.Pass:
+			met++
+		case q.Status == model.Fail:
+			missed++
+		case q.Open: // a simulation may decide it
+			open++
+		default:
+			undecided++
+		}
+	}
+	text := fmt.Sprintf("%d of %d met", met, len(list))
+	if missed > 0 {
+		text = fmt.Sprintf("%d of %d missed", missed, len(list))
+	}
+	if open > 0 {
+		text += plural(open, ", 1 needs simulation", ", %d need simulation")
+	}
+	if undecided > 0 {
+		text += fmt.Sprintf(", %d undecided", undecided)
+	}
+	switch {
+	case missed > 0:
+		text += " (nines check exits with 1)"
+	case open+undecided > 0:
+		text += " (run nines check)"
+	}
+	return text
+}
+
+// errorBudget returns the downtime in seconds per year that a requirement allows. isSLO reports whether the requirement
+// limits the average availability or downtime.
+func (o *overview) errorBudget(q *requirement) (allowed float64, isSLO bool) {
+	if !q.limitsAverage() {
+		return 0, false
+	}
+	// If only service hours count, the year is shorter. Its length is the yearly downtime over the unavailability.
+	year := model.Year
+	if res := o.ResultOf(q.Name); res != nil && res.Measures[model.Unavailability].Value > 0 {
+		year = res.Measures[model.Downtime].Value / res.Measures[model.Unavailability].Value
+	}
+	return q.allowedDowntime(year)
+}
+
+// showOutcome returns a short description of a requirement's result, such as how much of the error budget is used. It
+// adds the value that it mentions to o.shownValues.
+func (o *overview) showOutcome(q *requirement) string {
+	res := o.ResultOf(q.Name)
+	if q.Status == model.Undecided {
+		return "too close to tell, or not calculated"
+	}
+	if res == nil {
+		return chart.Clean(q.Measured)
+	}
+	// At is the time that a measure such as reliability(30d) refers to. Only a value for the same time is shown.
+	if v, known := res.Measures.Find(model.Measure(q.Measure)); known && v.At == q.At {
+		o.shownValues = append(o.shownValues, summary.Shown{Service: q.Name, Value: v})
+	}
+	allowed, isSLO := o.errorBudget(q)
+	if !isSLO {
+		return chart.Clean(q.Measured)
+	}
+	if available, known := res.Measures[model.Availability]; known && available.Value == 0 {
+		return "0 % available on long-run average"
+	}
+	if down, known := res.Measures.Find(model.Downtime); known {
+		if text := summary.ErrorBudget(down, allowed); text != "" {
+			return text
+		}
+	}
+	return chart.Clean(q.Measured)
+}
+
+// These limit the causes of downtime that are shown when several services are compared.
+const (
+	maxCompared       = 3 // with more services than this, no causes are shown
+	maxComparedCauses = 3 // the most causes for each service
+)
+
+// causes lists the causes of downtime of the headline service, or the main ones of each of a few compared services. It
+// returns nil if more than maxCompared services are compared, or if the headline is not about availability.
+func (o *overview) causes() []table {
+	if len(o.services) > maxCompared || o.summary.Measure != model.Availability {
+		return nil
+	}
+	var tables []table
+	for i := range o.services {
+		s := &o.services[i]
+		caption := "Causes of downtime"
+		limit := summary.MaxCauses
+		if len(o.services) > 1 {
+			caption = "Causes for " + shortened(chart.Clean(s.Target.Name), maxNameWidth)
+			limit = maxComparedCauses
+		}
+		// s.Budget lists the causes of downtime. Those that get no row are added up in rest.
+		rows, rest := summary.MainCauses(s.Budget, limit)
+		if o.Each { // the user wants causes of the same kind listed one by one
+			rows, rest = summary.Causes(s.Budget, o.Each)
+		}
+		if down, _ := s.Find(model.Downtime); len(rows) > 0 && down.Value > 0 {
+			tables = append(tables, causesBlock(caption, rows, rest, down))
+		}
+	}
+	return tables
+}
+
+// causesBlock returns a table with a bar for each cause of downtime in rows, and an "other" row for rest. total is the
+// downtime that they add up to.
+func causesBlock(caption string, rows []summary.Cause, rest summary.Cause, total model.Value) table {
+	const widestLabel = 44
+	t := table{
+		kind:    inlineKind,
+		caption: []string{caption},
+		head:    []string{"CAUSE", "DOWN/YEAR", "SHARE"},
+		align:   "lrr",
+	}
+	largest := max(rows[0].Share, rest.Share) // the share of the longest bar
+	addRow := func(label string, c summary.Cause) {
+		downtime, share := c.Amounts(total)
+		t.rows = append(t.rows, []string{label, downtime, share})
+		t.bars = append(t.bars, c.Share/largest)
+	}
+	for _, c := range rows {
+		label := chart.Clean(c.TitledLabel())
+		if textWidth(label) > widestLabel {
+			label = causeLabel(c) // without the title
+		}
+		addRow(label, c)
+	}
+	if len(rest.Entries) > 0 {
+		addRow("other", rest)
+	}
+	return t.dropEmptyColumns()
+}
+
+// distributions returns the tables that `nines simulate --window` prints for the headline services. If more than
+// maxCompared services are compared, it returns the tables only if the user selected the services by name.
+func (o *overview) distributions() []table {
+	tables, _ := o.distributionTablesOf(func(res *Result) bool {
+		return o.inHeadline(res.Name) && (o.Selected || len(o.Headline) <= maxCompared)
+	})
+	return tables
+}
+
+// notes returns the notes on the values that the overview shows, and on those that its summary reports as missing. For
+// a sole headline service, it also explains missing causes of downtime.
+func (o *overview) notes() []model.Diagnostic {
+	absenceNeedsNote := func(service string, m model.Measure) bool {
+		if m == model.CausesOfDowntime && o.isOnlyHeadline(service) {
+			return true
+		}
+		return containsMeasure(o.summary.Missing, service, m)
+	}
+	return o.notesAbout(o.shownValues, absenceNeedsNote)
+}
+
+// nextStep suggests the command to run next: nines improve if an SLO is missed, --system NAME in a comparison, or
+// --window after a simulation that lacks distributions or causes. For a service that is never down it suggests only
+// --all. In any other case it suggests nines explain.
+func (o *overview) nextStep() string {
+	const showAll = "; --all shows every table."
+	missesSLO := slices.ContainsFunc(o.Requirements, func(q requirement) bool {
+		_, isSLO := o.errorBudget(&q)
+		return isSLO && q.Status == model.Fail
+	})
+	down, _ := o.services[0].Find(model.Downtime)
+	hasDistributions := o.ResultOf(o.Headline[0].Name).Spread != nil
+	simulatedWithoutCauses := quantity.FormOf(down) == quantity.Simulated && o.services[0].Budget == nil
+	switch {
+	case missesSLO && o.summary.Measure != model.Reliability:
+		return "nines improve finds changes that meet the SLO" + showAll
+	case len(o.Headline) > 1:
+		return "--system NAME shows one in detail" + showAll
+	case o.Command == "simulate" && !hasDistributions && o.summary.Measure == model.Availability:
+		return "--window 30d shows the risk to an error budget" + showAll
+	case o.Command == "eval" && simulatedWithoutCauses:
+		return "nines simulate --window 30d shows what starts the outages."
+	case quantity.FormOf(down) == quantity.Plain && down.Value == 0: // never down, so there is nothing to fix
+		return "--all shows every table."
+	}
+	return "nines explain ranks possible fixes" + showAll
+}

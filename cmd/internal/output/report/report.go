@@ -1,0 +1,235 @@
+// Package report holds the results of the commands, and writes them in every output format.
+//
+// Each command fills in an [Output], such as a [Report], [Checks], [Diff] or [Sweep], and passes it to [Render]. An
+// Output is a struct with JSON tags. All formats are written from that struct, so a result that [Read] loads from JSON
+// gives the same output again. For text and Markdown, most outputs first build a document, which is a list of tables
+// and other blocks. formats.go lists the formats. The package also builds charts and the HTML [Page], and prints
+// diagnostics with their source lines.
+//
+// schema.json is generated from the structs. The comment beside a JSON field becomes its description there, and the tag
+// `schema` gives its range.
+//
+// Text output follows these rules:
+//   - An unmarked number is exact. "≈" marks an approximation, and "±" or a range marks an interval.
+//   - An exact availability has enough digits to show three significant digits of the unavailability.
+//   - An estimate is rounded to the second significant digit of its margin of error, as in 5.03 ± 0.19.
+//   - An unknown value is left out, and a note says why.
+//   - No control character from a model file reaches the terminal.
+package report
+
+import (
+	"fmt"
+	"slices"
+	"strings"
+
+	"nines/cmd/internal/output/chart"
+	"nines/cmd/internal/words/quantity"
+	"nines/model"
+)
+
+// FormatVersion is the version of the JSON output. A new minor version only adds fields. In version 1, availability was
+// the share of time in which at least some requests succeeded.
+const FormatVersion = "2.2"
+
+// A Report holds the measures of the systems and services of one model. It is the output of eval and simulate, and the
+// first part of that of check, explain and improve.
+type Report struct {
+	Header
+	Input
+	Selected    bool        `json:"selected,omitempty"`   // true if you selected the services or systems by name
+	Timed       bool        `json:"timed,omitempty"`      // true if you asked for results at a specific time
+	FaultTree   bool        `json:"fault_tree,omitempty"` // the model is a fault tree
+	Unrepaired  bool        `json:"unrepaired,omitempty"` // true if some component is never repaired, so results for the mission time are more useful than steady-state results
+	Seed        *uint64     `json:"seed"`                 // the random seed; null if no random numbers were used
+	Simulation  *Simulation `json:"simulation,omitempty"`
+	Params      params      `json:"params"` // the value of each param in base units (such as seconds), in the order of the model file
+	Results     []Result    `json:"results"`
+	Diagnostics diagnostics `json:"diagnostics"`
+
+	Headline        []headlineService `json:"headline,omitempty"`                         // the services or systems that the summary is about; if there are several, the summary compares them
+	Mission         bool              `json:"mission,omitempty"`                          // the model sets a mission time
+	UncertainParams int               `json:"uncertain_params,omitempty" schema:"number"` // number of params that have a range
+	Requirements    []requirement     `json:"requirements,omitempty"`                     // the verdicts on the requirements that eval can report without further simulation
+
+	System   *model.System `json:"-"` // nil in a report that was read from JSON
+	Each     bool          `json:"-"` // list causes of the same kind one by one
+	Complete bool          `json:"-"` // --all: write every table and note instead of the summary
+
+	beforeVerification *Simulation // Simulation as it was before Verify replaced it
+}
+
+// New returns a report for a command that ran on sys. It has no results yet.
+// It sets Unrepaired if some component that can fail is never repaired.
+func New(command string, in Input, sys *model.System) Report {
+	// A static component has a fixed probability of being down, so it needs no repair.
+	neverRepaired := func(p model.Part) bool { return p.Static == nil && !p.Automaton.Repairable() }
+	return Report{
+		Header:     newHeader(command),
+		Input:      in,
+		Unrepaired: slices.ContainsFunc(sys.Parts, neverRepaired),
+		Params:     sys.Params,
+		Results:    []Result{},
+		System:     sys,
+	}
+}
+
+// SetResults stores a copy of an engine's results. Later changes to them do not affect the report.
+func (r *Report) SetResults(results []model.Result) { r.Results = newResults(results) }
+
+// SetSimulation records how the results were simulated.
+func (r *Report) SetSimulation(s *Simulation) {
+	r.Simulation = s
+	r.Seed = &s.Seed
+}
+
+// SetSimulatedMTTF adds times to failure that were simulated for the summary. values is keyed by the name of a result.
+func (r *Report) SetSimulatedMTTF(values map[string]model.Value, seed uint64) {
+	for name, v := range values {
+		r.ResultOf(name).SimulatedMTTF = &simulatedValue{value: newValue(v), Seed: seed}
+	}
+}
+
+// SetRequirements adds the verdicts that the summary counts.
+func (r *Report) SetRequirements(verdicts []model.Verdict) {
+	r.Requirements = newRequirements(verdicts, r.System)
+}
+
+// ShowAll makes a report that was read from JSON show every table and note.
+func (r *Report) ShowAll() { r.Complete = true }
+
+// ResultOf returns the result for the service or system with the given name, or nil if there is none.
+func (r *Report) ResultOf(target string) *Result {
+	for i := range r.Results {
+		if r.Results[i].Name == target {
+			return &r.Results[i]
+		}
+	}
+	return nil
+}
+
+// An Input identifies the model file that was read, along with the scenario and params that were applied to it.
+type Input struct {
+	File     string    `json:"file"`  // the path as given on the command line, or - for standard input; in a diff, it includes any git revision as a prefix and is empty if the file did not exist
+	Model    string    `json:"model"` // title of the model
+	Scenario string    `json:"scenario,omitempty"`
+	Set      []setting `json:"set,omitempty"` // params that were given on the command line
+}
+
+// A setting is one --set flag.
+type setting struct {
+	Name  string `json:"name"`
+	Value string `json:"value"` // the value as written on the command line
+}
+
+// NewInput describes a system that was read from a file. set holds the overridden params by name. The result lists
+// them in the order of the file.
+func NewInput(file, scenario string, set map[string]string, sys *model.System) Input {
+	in := Input{File: file, Model: sys.Title, Scenario: scenario}
+	for _, p := range sys.Params {
+		// A name without indexes, such as region.pods, sets the param in every copy.
+		for _, name := range []string{p.Name, model.Unindexed(p.Name)} {
+			text, isSet := set[name]
+			s := setting{Name: name, Value: text}
+			if isSet && !slices.Contains(in.Set, s) {
+				in.Set = append(in.Set, s)
+			}
+		}
+	}
+	return in
+}
+
+// inputPhrases returns the phrases for a header line: the file name, the scenario, and each param that was set.
+func (in Input) inputPhrases() []string {
+	words := []string{fileName(in.File)}
+	if in.Scenario != "" {
+		words = append(words, "scenario "+chart.Clean(in.Scenario))
+	}
+	for _, s := range in.Set {
+		words = append(words, chart.Clean(s.Name+" = "+s.Value))
+	}
+	return words
+}
+
+// text returns the report in the text format. A terminal gets a shorter table of services than a file or a pipe.
+func (r *Report) text(style Style) string { return r.layout(style.width-1, style.Terminal).text(style) }
+
+// document lays out the report for the given width in columns, without shortening its tables as for a terminal.
+func (r *Report) document(width int) *document { return r.layout(width, false /* not a terminal */) }
+
+// layout returns the report as a document for the given width. The document is the short overview, unless --all was
+// given or the report has no headline service to summarize.
+func (r *Report) layout(width int, terminal bool) *document {
+	if r.Complete || len(r.Headline) == 0 {
+		return r.completeDocument(width)
+	}
+	return r.overview(width, terminal)
+}
+
+// completeDocument returns a document with every table and note of the report, as shown by --all.
+func (r *Report) completeDocument(width int) *document {
+	header, legend := r.heading(r.tabulatedValues(), false /* nothing else is approximate */)
+	blocks := []table{legendBlock(legend)}
+	blocks = append(blocks, r.resultTables(width)...)
+	blocks = append(blocks, r.rangeSummary())
+	blocks = append(blocks, r.verificationBlocks()...)
+	o := &overview{Report: r} // the requirements look the same as in the short output
+	blocks = append(blocks, o.requirements())
+	spreads, moreSpreads := r.distributionTables()
+	blocks = append(blocks, spreads...)
+	if moreSpreads {
+		blocks = append(blocks, textBlock("--system NAME shows the distributions for one service."))
+	}
+	budgets, moreBudgets := r.causeTables()
+	blocks = append(blocks, budgets...)
+	if moreBudgets {
+		blocks = append(blocks, textBlock("--system NAME shows the causes of downtime for one service."))
+	}
+	if s := r.resultSimulation(); s != nil && len(s.Methods) > 0 {
+		text := fmt.Sprintf("Simulated %s events. Method: %s.",
+			quantity.Number(float64(s.Events)), strings.Join(s.Methods, " and "))
+		blocks = append(blocks, textBlock(chart.Clean(text)))
+	}
+	// Explain every missing measure. For a fault tree, only the unavailability and the nines are expected.
+	isExpected := func(_ string, m model.Measure) bool {
+		return !r.FaultTree || m == model.Unavailability || m == model.Nines
+	}
+	notes := r.notesAbout(r.tabulatedValues(), isExpected)
+	blocks = append(blocks, notesBlock(notes))
+	return &document{title: r.Model, file: r.File, header: header, caveat: r.caveat(), blocks: blocks}
+}
+
+// A Simulation describes the runs behind simulated results, or behind a verification.
+type Simulation struct {
+	Seed       uint64   `json:"-"`
+	Runs       int      `json:"runs" schema:"count"`
+	Events     int64    `json:"events" schema:"count"`
+	Confidence float64  `json:"confidence" schema:"probability"`
+	Unfinished string   `json:"unfinished,omitempty"`                 // the reason why the simulation stopped early, such as a timeout; absent if it finished
+	Partial    bool     `json:"partial,omitempty"`                    // true if the simulation was interrupted
+	Methods    []string `json:"methods,omitempty"`                    // the methods used to simulate the steady state: plain, excursions or both
+	Error      float64  `json:"error,omitempty" schema:"probability"` // the probability that at least one confidence interval misses the true value; present only with eval --verify
+}
+
+// verification returns the simulation that eval --verify ran, or nil if there was none.
+func (r *Report) verification() *Simulation {
+	if r.Simulation == nil || r.Simulation.Error == 0 { // only a verification sets Error
+		return nil
+	}
+	return r.Simulation
+}
+
+// resultSimulation returns the simulation that produced the results, or nil if they all come from the solver.
+func (r *Report) resultSimulation() *Simulation {
+	if r.verification() != nil {
+		return r.beforeVerification
+	}
+	return r.Simulation
+}
+
+// fileName returns a model file's name for display, with "standard input" for "-".
+func fileName(file string) string {
+	if file == "-" {
+		return "standard input"
+	}
+	return chart.Clean(file)
+}

@@ -1,0 +1,363 @@
+package report
+
+import (
+	"cmp"
+	"math"
+	"math/big"
+	"slices"
+	"strings"
+	"unicode"
+	"unicode/utf8"
+
+	"nines/cmd/internal/output/chart"
+	"nines/cmd/internal/words/summary"
+	"nines/model"
+)
+
+// A requirement is the JSON form of the verdict on one `require` statement. Value and Bound have the same unit.
+//
+// A requirement may limit the downtime in a share of all windows, such as 95 % of months. Value and Bound are then
+// shares of windows, and Limit is the downtime that a window may have.
+//
+// A `survives` requirement has no threshold. It says that a service must stay up through certain failures.
+type requirement struct {
+	Text string `json:"text"`
+	Name string `json:"name"` // the name of the service or system that the requirement applies to
+	position
+	Status     model.Status `json:"status" schema:"status"`
+	Measured   string       `json:"measured"`                     // the predicted value, in words
+	Details    []string     `json:"details,omitempty"`            // sentences that say by how much the requirement is missed and what would help, or why it is undecided
+	Measure    string       `json:"measure,omitempty"`            // the measure that the requirement limits, such as availability; absent for a `survives` requirement
+	At         float64      `json:"at,omitempty" schema:"amount"` // the time that the measure refers to, in seconds; absent if the measure takes no time
+	Operator   string       `json:"operator,omitempty" schema:">= <="`
+	Bound      *float64     `json:"bound,omitempty" schema:"amount"` // the threshold, in the same unit as value; absent for a `survives` requirement
+	Unit       string       `json:"unit,omitempty" schema:"unit"`
+	Window     float64      `json:"window,omitempty" schema:"amount"`          // for a downtime requirement, the length of the window that it specifies, in seconds
+	Limit      *float64     `json:"limit,omitempty" schema:"amount"`           // the downtime allowed in one window, in seconds; present only if the requirement applies to a share of windows, in which case value and bound are shares of windows
+	Value      *float64     `json:"value,omitempty" schema:"amount"`           // the predicted value that is compared with bound; absent if it is unknown or infinite
+	Complement *float64     `json:"complement,omitempty" schema:"probability"` // 1 - value, calculated directly to keep its precision; present for measures that are usually near 1, such as availability
+	Missing    *float64     `json:"missing,omitempty" schema:"probability"`    // the same as complement, under the name that it had in format version 1
+	Low        *float64     `json:"low,omitempty"`
+	High       *float64     `json:"high,omitempty"`
+	Method     model.Method `json:"method,omitempty" schema:"method"`
+	Confidence float64      `json:"confidence,omitempty" schema:"probability"` // the confidence level of low and high; it is higher than the verdict's because the simulation is checked repeatedly
+	Runs       int          `json:"runs,omitempty" schema:"number"`
+	Note       string       `json:"note,omitempty"`             // what was assumed or approximated, in words
+	Reason     string       `json:"reason,omitempty"`           // why the requirement is undecided
+	Open       bool         `json:"needs_simulation,omitempty"` // true if the requirement is undecided and a simulation may decide it
+	Broken     [][]string   `json:"broken,omitempty"`           // for a `survives` requirement, examples of sets of components whose failure takes the service down
+	Ways       *big.Int     `json:"ways,omitempty"`             // for a `survives` requirement, the total number of sets that break it; absent if they were not counted
+	Remedy     *remedy      `json:"remedy,omitempty"`
+	Together   []step       `json:"together,omitempty"`                    // up to three changes that together meet the requirement; present only if remedy alone is not enough
+	Cases      *float64     `json:"cases,omitempty" schema:"probability"`  // the probability that the requirement is met, given the uncertainty of the params; absent unless requested
+	Wanted     float64      `json:"wanted,omitempty" schema:"probability"` // the probability that cases must reach for the requirement to be met; present only with --sure
+
+	Amount         string   `json:"amount,omitempty"`                               // the part of the text in measured that gives the number
+	Approximate    bool     `json:"approximate,omitempty"`                          // some number in measured, details or fix is marked as approximate
+	ComplementLow  *float64 `json:"complement_low,omitempty" schema:"probability"`  // 1 - high
+	ComplementHigh *float64 `json:"complement_high,omitempty" schema:"probability"` // 1 - low
+	NoteCode       string   `json:"note_code,omitempty" schema:"code"`              // the code of the note: N228 for bounds, N229 for an error estimate, N230 for a simplified model
+	Fix            *fix     `json:"fix,omitempty"`                                  // the advice that nines prints for a missed requirement, based on remedy or together
+	Help           string   `json:"help,omitempty"`                                 // what to do about an undecided requirement
+}
+
+// A remedy is the single change that helps most to meet a missed requirement.
+type remedy struct {
+	Action         string       `json:"action"`  // what to change first, in words
+	Subject        string       `json:"subject"` // the first component that is changed
+	Parts          int          `json:"parts" schema:"number"`
+	Change         model.Change `json:"change" schema:"change"`
+	Where          string       `json:"where,omitempty"`
+	Unavailability *float64     `json:"unavailability,omitempty" schema:"probability"` // the unavailability after the change; may be absent for a `survives` requirement
+	Value          *float64     `json:"value,omitempty" schema:"amount"`               // the value of the required measure after the change; absent if it follows from the unavailability
+	Enough         bool         `json:"enough"`                                        // the change meets the requirement
+	Edits          []edit       `json:"edits,omitempty"`                               // the edits to the model that make the change
+}
+
+// An edit replaces a range of a file with a text. The end of the range is exclusive.
+type edit struct {
+	File      string `json:"file"`
+	Line      int    `json:"line" schema:"number"`
+	Column    int    `json:"column" schema:"number"`
+	EndLine   int    `json:"end_line" schema:"number"`
+	EndColumn int    `json:"end_column" schema:"number"`
+	Text      string `json:"text"`
+}
+
+// newEdits converts edits to their JSON form. It returns nil if there are none.
+func newEdits(edits []model.Edit) []edit {
+	var out []edit
+	for _, e := range edits {
+		out = append(out, edit{
+			File:      e.At.File,
+			Line:      e.At.Line,
+			Column:    e.At.Column,
+			EndLine:   e.At.EndLine,
+			EndColumn: e.At.EndColumn,
+			Text:      e.Text,
+		})
+	}
+	return out
+}
+
+// newRequirements converts each verdict to its JSON form. It never returns nil, so that JSON shows an empty list.
+func newRequirements(verdicts []model.Verdict, sys *model.System) []requirement {
+	out := make([]requirement, len(verdicts))
+	for i, v := range verdicts {
+		out[i] = newRequirement(&v, sys)
+	}
+	return out
+}
+
+// newRequirement converts a verdict to its JSON form. That includes the sentences that describe the measured value, the
+// shortfall and the fix.
+func newRequirement(v *model.Verdict, sys *model.System) requirement {
+	q := v.Requirement
+	w := &verdictWriter{Verdict: v, target: &sys.Targets[q.Target]}
+	r := requirement{
+		Text:     q.Text,
+		Name:     w.target.Name,
+		position: position(q.Pos),
+		Status:   v.Status,
+		Details:  w.details(),
+		Reason:   v.Reason,
+		Open:     v.Open && v.Status == model.Undecided,
+		Broken:   v.Broken,
+		Ways:     v.Ways,
+		Cases:    v.Cases,
+		Wanted:   v.Wanted,
+		Fix:      w.fix(),
+	}
+	r.Measured, r.Amount = w.measured()
+	// This must come after the calls of w.details, w.fix and w.measured, which can all set the flag.
+	r.Approximate = w.wroteApproximation
+	if r.Fix != nil {
+		r.Details = append(r.Details, r.Fix.String())
+	}
+	if q.Survives == nil { // a `survives` requirement has no threshold
+		r.setThreshold(v)
+	} else if v.Status != model.Undecided {
+		r.Method = model.Exact
+	}
+	if v.Value != nil {
+		r.setValue(v.Value)
+	}
+	if v.Remedy != nil {
+		r.Remedy = newRemedy(v)
+	}
+	if v.Together != nil && v.Together.Reached { // a plan of several changes that meets the requirement
+		r.Together = newSteps(v.Together)
+	}
+	return r
+}
+
+// setThreshold fills in the measure, operator and bound of a verdict's requirement. It converts a bound on downtime to
+// seconds per year. For a requirement such as "at most 1 hour down in 95% of months", Bound is 0.95 and Limit is the
+// hour.
+func (r *requirement) setThreshold(v *model.Verdict) {
+	q := v.Requirement
+	r.Measure = string(q.Measure)
+	r.At = q.At
+	r.Unit = q.Measure.Unit()
+	r.Operator = "<="
+	if q.AtLeast {
+		r.Operator = ">="
+	}
+	bound := q.Bound.P                // in the unit of the measure; not always a probability
+	shareOfWindows := &q.Confidence.P // the 95% in "with 95%", or 0
+	switch {
+	case *shareOfWindows > 0:
+		r.Window = q.Window
+		r.Limit = &bound
+		r.Bound = shareOfWindows
+		r.Unit = noUnit // a share has no unit
+	case q.Measure.Unit() == secondsPerYearUnit: // a downtime, which the model gives per Window
+		bound *= model.Year / q.Window
+		r.Window = q.Window
+		r.Bound = &bound
+	default:
+		r.Bound = &bound
+	}
+}
+
+// setValue fills in the measured value x with its method and bounds. It panics if x is NaN.
+func (r *requirement) setValue(x *model.Value) {
+	if math.IsNaN(x.Value) {
+		panic("the value of a verdict is not a number")
+	}
+	r.Value = ifFinite(x.Value)
+	r.Method = x.Method
+	r.Confidence = x.Confidence
+	r.Runs = x.Runs
+	r.Note = x.Note
+	r.NoteCode = x.NoteCode()
+	r.At = cmp.Or(r.At, x.At)
+	if x.Bounded {
+		r.Low, r.High = ifFinite(x.Low), ifFinite(x.High)
+	}
+	if x.Measure.NearOne() { // for a probability near 1, the useful digits are in 1 minus the value
+		r.Complement = &x.Complement.Value
+		r.Missing = r.Complement
+		if x.Bounded {
+			r.ComplementLow, r.ComplementHigh = ifFinite(x.Complement.Low), ifFinite(x.Complement.High)
+		}
+	}
+}
+
+// newRemedy converts the remedy of a verdict, which must have one, to its JSON form.
+func newRemedy(v *model.Verdict) *remedy {
+	change := v.Remedy
+	out := &remedy{
+		Action:         chart.Clean(change.String()),
+		Subject:        change.Subject.String(),
+		Parts:          change.Parts,
+		Change:         change.Change,
+		Where:          change.Where,
+		Unavailability: ifFinite(change.Unavailability),
+		Enough:         v.Enough,
+		Edits:          newEdits(change.Edits),
+	}
+	if change.Value != nil {
+		out.Value = ifFinite(change.Value.Value)
+	}
+	return out
+}
+
+// measure returns the measure that the requirement limits, such as availability. For a limit on the downtime in a
+// window, it returns the measure model.Met, which is the share of the windows that stay within the limit.
+func (r *requirement) measure() model.Measure {
+	if r.Limit != nil {
+		return model.Met
+	}
+	return model.Measure(r.Measure)
+}
+
+// limitsAverage reports whether the requirement has a threshold for an average. It is false for a `survives`
+// requirement, and for a limit on the downtime in single windows, such as months.
+func (r *requirement) limitsAverage() bool { return r.Bound != nil && r.Limit == nil }
+
+// allowedDowntime converts the threshold, which must be set, to seconds of downtime in a year of the given length.
+// isSLO is false if the requirement is not a limit on availability or downtime.
+func (r *requirement) allowedDowntime(year float64) (seconds float64, isSLO bool) {
+	atLeast := r.Operator == ">="
+	return summary.AllowedDowntime(model.Measure(r.Measure), atLeast, *r.Bound, year)
+}
+
+// shownValue returns the value that is printed beside the requirement. The boolean is false only if the requirement is
+// undecided and has no value.
+//
+// Some answers are in words, such as "stays up" or "at least 99 % of months". For these, shownValue returns a
+// placeholder whose method is model.Exact. The placeholder is never printed. The header of the output uses only its
+// method, and so treats the answer as exact.
+func (r *requirement) shownValue() (summary.Shown, bool) {
+	m := r.measure()
+	shareHasOnlyBounds := m == model.Met && r.Method == model.Approximate // Met is a share of windows
+	isInWords := r.Value == nil || !knownMeasure(m) || shareHasOnlyBounds
+	if isInWords {
+		placeholder := model.Value{Measure: model.Unavailability, Method: model.Exact}
+		hasAnswer := r.Status != model.Undecided || r.Value != nil
+		return summary.Shown{Service: r.Name, Value: placeholder}, hasAnswer
+	}
+	v := value{
+		Value:          *r.Value,
+		Complement:     r.Complement,
+		Method:         r.Method,
+		At:             r.At,
+		Low:            r.Low,
+		High:           r.High,
+		ComplementLow:  r.ComplementLow,
+		ComplementHigh: r.ComplementHigh,
+		Confidence:     r.Confidence,
+		Runs:           r.Runs,
+		Note:           r.Note,
+		NoteCode:       r.NoteCode,
+	}
+	// A saved result may have the complement without its bounds. Derive them from the bounds of the value.
+	if r.Complement != nil && r.ComplementLow == nil && r.Low != nil && r.High != nil {
+		v.ComplementLow = ifFinite(1 - *r.High)
+		v.ComplementHigh = ifFinite(1 - *r.Low)
+	}
+	return summary.Shown{Service: r.Name, Value: v.toModel(m)}, true
+}
+
+// knownMeasure reports whether this version of nines knows m. A saved result may come from a newer version.
+func knownMeasure(m model.Measure) bool {
+	return m == model.Met || slices.Contains(model.Measures(), m)
+}
+
+// displayText returns the requirement for display, without the keyword `require` and with the target's full name.
+func (r *requirement) displayText() string { return requirementText(r.Text, r.Name) }
+
+// requirementText returns the text of a requirement without the keyword `require`, and with the target's full name as
+// its subject. The subject as written is not the full name in a copy of a service or in an imported file.
+func requirementText(text, target string) string {
+	text = strings.TrimPrefix(text, "require ")
+	target, _, _ = strings.Cut(target, " over ") // drop a suffix such as " over 5m", which the text has already
+	if subject := writtenSubject(text); subject != "" {
+		text = target + text[len(subject):]
+	}
+	return chart.Clean(text)
+}
+
+// writtenSubject returns the name of the service with which the text of a requirement starts, or "" if there is none.
+// For example, it returns "shop" for both "shop survives 1 of zone" and "shop.reliability(30d) >= 99%".
+func writtenSubject(text string) string {
+	if subject, _, survives := strings.Cut(text, " survives "); survives {
+		return subject
+	}
+	firstWord, _, _ := strings.Cut(text, " ")
+	subjectAndMeasure, _, _ := strings.Cut(firstWord, "(")
+	dot := strings.LastIndexByte(subjectAndMeasure, '.')
+	if dot < 0 {
+		return ""
+	}
+	return subjectAndMeasure[:dot]
+}
+
+// valueAndDetails returns the lines to print beside the requirement: its measured value, and then its details. The
+// lines are safe to display.
+func (r *requirement) valueAndDetails() []string {
+	return append([]string{chart.Clean(r.Measured)}, r.cleanDetails()...)
+}
+
+// cleanDetails returns a copy of r.Details, such as the shortfall and the fix, that is safe to display.
+func (r *requirement) cleanDetails() []string {
+	var lines []string
+	for _, detail := range r.Details {
+		lines = append(lines, chart.Clean(detail))
+	}
+	return lines
+}
+
+// message joins the measured value, the details and the assumptions of the fix into sentences on one line, for formats
+// that have a single message.
+func (r *requirement) message() string {
+	lines := r.valueAndDetails()
+	if assumptions := fixAssumptions(r); assumptions != "" {
+		lines = append(lines, assumptions)
+	}
+	// Capitalize every sentence but the first, which may follow a colon.
+	for i := 1; i < len(lines); i++ {
+		first, size := utf8.DecodeRuneInString(lines[i])
+		lines[i] = string(unicode.ToUpper(first)) + lines[i][size:]
+	}
+	for i := range lines {
+		lines[i] = strings.TrimSuffix(lines[i], ".") + "."
+	}
+	return strings.Join(lines, " ")
+}
+
+// sentence returns the requirement with its verdict and its message, as in "shop.mttf >= 1y is missed: ...". It names
+// the scenario after the verdict, unless that is "".
+func (r *requirement) sentence(scenario string) string {
+	text := r.displayText() + " is " + statusWord(r.Status)
+	if scenario != "" {
+		text += " in scenario " + chart.Clean(scenario)
+	}
+	return text + ": " + r.message()
+}
+
+// statusWord returns "met", "missed" or "undecided".
+func statusWord(s model.Status) string {
+	return map[model.Status]string{model.Pass: "met", model.Fail: "missed", model.Undecided: "undecided"}[s]
+}

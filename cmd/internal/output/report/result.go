@@ -1,0 +1,320 @@
+package report
+
+import (
+	"maps"
+	"math"
+
+	"nines/cmd/internal/words/quantity"
+	"nines/model"
+)
+
+// A Result holds everything that was calculated for one system or service.
+type Result struct {
+	target
+	Measures    Measures       `json:"measures"`
+	Budget      []cost         `json:"budget,omitempty"` // the causes of downtime, the largest first; they are approximate unless the unavailability is exact
+	CutSets     *cutSets       `json:"cut_sets,omitempty"`
+	Spread      *distributions `json:"distributions,omitempty"` // the simulated distributions of downtime, outages and time to failure; absent if they were not simulated
+	Verified    []verified     `json:"verified,omitempty"`      // the same measures from a simulation, as a cross-check; present only with eval --verify
+	Sensitivity []sensitivity  `json:"sensitivity,omitempty"`   // the downtime at both ends of the range of each uncertain param, the largest effect first
+
+	ViewOf        string          `json:"view_of,omitempty"`        // if this result describes the reads, writes or long outages of another result, the name of that result
+	Absent        []absence       `json:"absent,omitempty"`         // the reasons why some measures have no value
+	SimulatedMTTF *simulatedValue `json:"simulated_mttf,omitempty"` // the simulated time to failure; eval adds it if the solver has no value or only wide bounds
+}
+
+// An absence says why some measures have no value.
+type absence struct {
+	Code     string          `json:"code" schema:"code"` // the code of the note that explains the missing values
+	Reason   model.Reason    `json:"reason"`
+	Measures []model.Measure `json:"measures,omitempty"` // the measures that have no value; absent if a solver limit was reached and no measure has one
+	Subjects []string        `json:"subjects,omitempty"` // what the reason refers to, such as the components without a repair time
+}
+
+// newAbsence converts a to its JSON form.
+func newAbsence(a model.Absence) absence {
+	out := absence{Code: a.Reason.Code(), Reason: a.Reason, Subjects: a.Subjects}
+	if hitSolverLimit := a.Limit; !hitSolverLimit { // at a limit all measures are absent, so the JSON lists none
+		out.Measures = a.Measures
+	}
+	return out
+}
+
+// A simulatedValue is a value from a separate simulation, with that simulation's seed.
+type simulatedValue struct {
+	value
+	Seed uint64 `json:"seed"`
+}
+
+// shownMeasures returns the measures to display. A simulated time to failure replaces the calculated one.
+func (r *Result) shownMeasures() Measures {
+	if r.SimulatedMTTF == nil {
+		return r.Measures
+	}
+	measures := Measures{}
+	maps.Copy(measures, r.Measures)
+	measures[model.MTTF] = r.SimulatedMTTF.value
+	return measures
+}
+
+// toModel returns the shown measures, the absences and the causes of r in the form that package summary takes.
+func (r *Result) toModel() model.Result {
+	measures := r.shownMeasures()
+	out := model.Result{
+		Target: model.Target{Name: r.Name, Title: r.Title, Kind: r.Kind},
+		Values: measures.values(),
+		Budget: r.causes(),
+	}
+	for _, a := range r.Absent {
+		if a.Reason.Code() == "" { // a reason from a newer version
+			continue
+		}
+		// Leave out the measures that have a value after all, such as a simulated time to failure.
+		var lacking []model.Measure
+		for _, m := range a.Measures {
+			if _, known := measures[m]; !known {
+				lacking = append(lacking, m)
+			}
+		}
+		absent := a.Reason.Absence(lacking, a.Subjects...)
+		// The JSON lists no measures if a solver limit was reached, because all of them are absent.
+		if absent.Limit {
+			absent.Measures = model.Measures()
+		}
+		out.Absent = append(out.Absent, absent)
+	}
+	return out
+}
+
+// causes returns the causes of the downtime of r.
+func (r *Result) causes() []model.Cost {
+	var costs []model.Cost
+	for _, c := range r.Budget {
+		costs = append(costs, model.Cost{
+			Name:  c.Name,
+			Title: c.Title,
+			Cause: c.Cause,
+			Own:   c.Own,
+			Share: c.Share,
+			Down:  orElse(c.Downtime, math.NaN()), // NaN if the share is about a mission, not about a year
+			Low:   orElse(c.Low, 0),
+			High:  orElse(c.High, 0),
+		})
+	}
+	return costs
+}
+
+// newCost converts a cause of downtime for JSON.
+func newCost(c model.Cost) cost {
+	out := cost{Name: c.Name, Title: c.Title, Cause: c.Cause, Own: c.Own, Share: c.Share, Downtime: ifFinite(c.Down)}
+	if c.Simulated() {
+		out.Low = ifFinite(c.Low)
+		out.High = ifFinite(c.High)
+	}
+	return out
+}
+
+// A target identifies the system or service that a result is for.
+type target struct {
+	Name  string `json:"name"`
+	Title string `json:"title,omitempty"`
+	Kind  string `json:"kind" schema:"kind"`
+}
+
+// label returns the target's name for display, followed by its title if it has one.
+func (t target) label() string { return nameWithTitle(model.Target{Name: t.Name, Title: t.Title}) }
+
+// A cost is one cause of downtime with its share of the total.
+type cost struct {
+	Name     string   `json:"name"`
+	Title    string   `json:"title,omitempty"`
+	Cause    string   `json:"cause" schema:"cause"`
+	Own      bool     `json:"own"`                // true if the cause belongs to this service or system itself, false if it comes from a dependency
+	Share    float64  `json:"share"`              // the share of the unavailability that is due to this cause
+	Downtime *float64 `json:"downtime,omitempty"` // the downtime from this cause, in seconds per year; absent if share refers to the probability of being down at the end of a mission
+
+	Low  *float64 `json:"low,omitempty"`  // the lower bound of the confidence interval of downtime, in seconds per year; absent unless the cause was simulated
+	High *float64 `json:"high,omitempty"` // the upper bound of that confidence interval, in seconds per year; absent unless the cause was simulated
+}
+
+// A sensitivity is the downtime in seconds per year when one param is at the low and at the high end of its range.
+type sensitivity struct {
+	Param string  `json:"param"`
+	Low   float64 `json:"low" schema:"amount"`
+	High  float64 `json:"high" schema:"amount"`
+}
+
+// newResult converts an engine's result to its JSON form.
+func newResult(r model.Result) Result {
+	out := Result{
+		target:   target{Name: r.Target.Name, Title: r.Target.Title, Kind: r.Target.Kind},
+		Measures: newMeasures(r.Values),
+		Spread:   newDistributions(r.Spread),
+	}
+	for _, c := range r.Budget {
+		out.Budget = append(out.Budget, newCost(c))
+	}
+	for _, a := range r.Absent {
+		out.Absent = append(out.Absent, newAbsence(a))
+	}
+	for _, s := range r.Sensitivity {
+		// Convert the unavailabilities to seconds of downtime per year.
+		yearly := sensitivity{Param: s.Param.Name, Low: s.Low * model.Year, High: s.High * model.Year}
+		out.Sensitivity = append(out.Sensitivity, yearly)
+	}
+	return out
+}
+
+// newResults applies newResult to each result. It never returns nil, so that JSON shows an empty list.
+func newResults(results []model.Result) []Result {
+	out := make([]Result, len(results))
+	for i, r := range results {
+		out[i] = newResult(r)
+	}
+	return out
+}
+
+// Measures holds the values of a target. Infinite values are left out of the JSON.
+type Measures map[model.Measure]value
+
+// newMeasures converts values to their JSON form and indexes them by measure.
+func newMeasures(values []model.Value) Measures {
+	m := make(Measures, len(values))
+	for _, v := range values {
+		m[v.Measure] = newValue(v)
+	}
+	return m
+}
+
+// Find returns the value of a measure, and whether there is one.
+func (m Measures) Find(measure model.Measure) (model.Value, bool) {
+	v, known := m[measure]
+	return v.toModel(measure), known
+}
+
+// text formats the value of a measure with its interval or mark. It returns "" if the value is unknown or infinite.
+func (m Measures) text(measure model.Measure) string {
+	if v, known := m[measure]; known && v.finite() {
+		return quantity.Shown(v.toModel(measure))
+	}
+	return ""
+}
+
+// values lists the values in the order of model.Measures.
+func (m Measures) values() []model.Value {
+	list := make([]model.Value, 0, len(m))
+	for _, measure := range model.Measures() {
+		if v, known := m[measure]; known {
+			list = append(list, v.toModel(measure))
+		}
+	}
+	return list
+}
+
+// where returns the values for which keep is true.
+func (m Measures) where(keep func(value) bool) Measures {
+	kept := Measures{}
+	for measure, v := range m {
+		if keep(v) {
+			kept[measure] = v
+		}
+	}
+	return kept
+}
+
+// MarshalJSON writes the finite values as an object, in the order of model.Measures.
+func (m Measures) MarshalJSON() ([]byte, error) {
+	var members []member
+	for _, v := range m.where(value.finite).values() {
+		members = append(members, member{name: string(v.Measure), value: m[v.Measure]})
+	}
+	return object(members)
+}
+
+// A value is the JSON form of a model.Value. Its measure is its key in Measures.
+type value struct {
+	Value          float64        `json:"value" schema:"amount"`
+	Complement     *float64       `json:"complement,omitempty" schema:"probability"` // 1 - value, calculated directly to keep its precision; present for measures that are usually near 1, such as availability
+	Unit           string         `json:"unit" schema:"unit"`
+	Method         model.Method   `json:"method" schema:"method"`
+	At             float64        `json:"at,omitempty" schema:"positive"` // the time that the measure refers to, in seconds, such as the 30 days of reliability(30d); absent if the measure takes no time
+	Low            *float64       `json:"low,omitempty"`
+	High           *float64       `json:"high,omitempty"`
+	Bound          quantity.Side  `json:"bound,omitempty" schema:"upper lower"`           // present if value is only an upper or lower bound on the true value, not an estimate of it
+	ComplementLow  *float64       `json:"complement_low,omitempty" schema:"probability"`  // 1 - high
+	ComplementHigh *float64       `json:"complement_high,omitempty" schema:"probability"` // 1 - low
+	Confidence     float64        `json:"confidence,omitempty" schema:"probability"`
+	Runs           int            `json:"runs,omitempty" schema:"number"`
+	Note           string         `json:"note,omitempty"`                    // what was assumed or approximated, in words
+	NoteCode       string         `json:"note_code,omitempty" schema:"code"` // the code of the note: N228 for bounds, N229 for an error estimate, N230 for a simplified model
+	Range          *quantileRange `json:"range,omitempty"`
+}
+
+// A quantileRange is the 90 % interval of a value, given the uncertainty of the params.
+type quantileRange struct {
+	P5  float64 `json:"p5" schema:"amount"`
+	P95 float64 `json:"p95" schema:"amount"`
+}
+
+// newValue converts v to its JSON form. Infinite bounds are left out.
+func newValue(v model.Value) value {
+	out := value{
+		Value:      v.Value,
+		Unit:       v.Measure.Unit(),
+		Method:     v.Method,
+		At:         v.At,
+		Confidence: v.Confidence,
+		Runs:       v.Runs,
+		Note:       v.Note,
+		NoteCode:   v.NoteCode(),
+		Bound:      quantity.SideOf(v),
+	}
+	if v.Bounded {
+		out.Low, out.High = ifFinite(v.Low), ifFinite(v.High)
+	}
+	if v.Range != nil {
+		out.Range = &quantileRange{P5: v.Range.Low, P95: v.Range.High}
+	}
+	if v.Measure.NearOne() { // a probability such as availability, whose complement has the useful digits
+		out.Complement = &v.Complement.Value
+		if v.Bounded {
+			out.ComplementLow, out.ComplementHigh = &v.Complement.Low, &v.Complement.High
+		}
+	}
+	return out
+}
+
+// finite reports whether the value is neither infinite nor NaN.
+func (v value) finite() bool { return quantity.Finite(v.Value) }
+
+// toModel converts v back to a model.Value of measure m. It is the inverse of newValue.
+func (v value) toModel(m model.Measure) model.Value {
+	out := model.Value{
+		Measure:    m,
+		Value:      v.Value,
+		Method:     v.Method,
+		At:         v.At,
+		Confidence: v.Confidence,
+		Runs:       v.Runs,
+		Note:       v.Note,
+		Complement: model.Estimate{
+			Value: orElse(v.Complement, 0),
+			Low:   orElse(v.ComplementLow, 0),
+			High:  orElse(v.ComplementHigh, 0),
+		},
+	}
+	// The note code says whether the bounds are guaranteed or only estimated. Results from before version 2.2 have no
+	// note code, so all their approximate values count as estimated.
+	approximateWithoutCode := v.NoteCode == "" && v.Method == model.Approximate
+	out.Estimated = v.NoteCode == model.EstimateCode || approximateWithoutCode
+	out.Simplified = v.NoteCode == model.SimplifiedCode
+	if v.Range != nil {
+		out.Range = &model.Range{Low: v.Range.P5, High: v.Range.P95}
+	}
+	if v.Low != nil || v.High != nil {
+		out.Bounded = true
+		out.Low = orElse(v.Low, math.Inf(-1))
+		out.High = orElse(v.High, math.Inf(1))
+	}
+	return out
+}

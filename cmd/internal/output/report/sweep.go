@@ -1,0 +1,243 @@
+package report
+
+import (
+	"cmp"
+	"math"
+	"slices"
+	"strings"
+
+	"nines/cmd/internal/output/chart"
+	"nines/cmd/internal/words/quantity"
+	"nines/cmd/internal/words/summary"
+	"nines/model"
+)
+
+// A Sweep is the output of the command `nines sweep`: measures at each combination of the values of one or two params.
+type Sweep struct {
+	Header
+	Input
+	Measures    []model.Measure `json:"measures" schema:"measure"` // the measures that you requested
+	Varied      []Varied        `json:"varied"`
+	Points      []Point         `json:"points"` // the results for each combination of values; the last param in varied changes fastest
+	Diagnostics diagnostics     `json:"diagnostics"`
+
+	System *model.System `json:"-"` // as written; nil in a sweep that was read from JSON
+}
+
+// A Varied is a param of a sweep, with its values.
+type Varied struct {
+	Name    string    `json:"name"`
+	Values  []float64 `json:"values"`  // the values of the param in base units (such as seconds)
+	Written []string  `json:"written"` // the same values as text, as they were written
+
+	Axis   chart.Axis `json:"-"`
+	Places []float64  `json:"-"` // the position of each value on Axis
+}
+
+// A Point holds the results for one combination of values.
+type Point struct {
+	Params  params   `json:"params"` // the values of the varied params at this point, in base units (such as seconds)
+	Results []Result `json:"results"`
+}
+
+// Size returns the number of points of the complete sweep, which is the number of combinations of the varied values.
+func (s *Sweep) Size() int {
+	n := 1
+	for _, v := range s.Varied {
+		n *= len(v.Written)
+	}
+	return n
+}
+
+// Choice returns, for each varied param, the index of its value at the point with the given index.
+func (s *Sweep) Choice(point int) []int {
+	at := make([]int, len(s.Varied))
+	// The index of a point is a mixed-radix number with one digit for each param. The last digit changes fastest.
+	for k, v := range slices.Backward(s.Varied) {
+		at[k] = point % len(v.Written)
+		point /= len(v.Written)
+	}
+	return at
+}
+
+// Add appends the next point of the sweep. sys is the model with that point's param values, and results are its
+// results. Add also copies the values of the varied params, in base units, from sys into s.Varied.
+func (s *Sweep) Add(sys *model.System, results []model.Result) {
+	point := Point{Results: newResults(results)}
+	for param, valueIndex := range s.Choice(len(s.Points)) {
+		varied := &s.Varied[param]
+		i := slices.IndexFunc(sys.Params, func(p model.Param) bool { return p.Name == varied.Name })
+		varied.Values[valueIndex] = sys.Params[i].Value
+		point.Params = append(point.Params, sys.Params[i])
+	}
+	s.Points = append(s.Points, point)
+}
+
+// json returns the sweep as JSON with only the requested measures. The unavailability is included with the
+// availability.
+func (s *Sweep) json() string {
+	requested := slices.Clone(s.Measures)
+	if slices.Contains(requested, model.Availability) {
+		requested = append(requested, model.Unavailability)
+	}
+	out := *s
+	out.Points = nil
+	for _, p := range s.Points {
+		results := []Result{}
+		for _, r := range p.Results {
+			kept := Measures{}
+			for _, m := range requested {
+				if v, ok := r.Measures[m]; ok {
+					kept[m] = v
+				}
+			}
+			results = append(results, Result{target: r.target, Measures: kept})
+		}
+		out.Points = append(out.Points, Point{Params: p.Params, Results: results})
+	}
+	return toJSON(out)
+}
+
+// pooled returns one report with the results of all points.
+func (s *Sweep) pooled() *Report {
+	r := &Report{Input: s.Input, Diagnostics: s.Diagnostics, System: s.System}
+	for _, p := range s.Points {
+		r.Results = append(r.Results, p.Results...)
+	}
+	return r
+}
+
+// table returns the results of the sweep. Each point has one row per service, with the values of the params and the
+// requested measures. The rows with the lowest total cost are marked.
+func (s *Sweep) table() table {
+	var t table
+	for _, v := range s.Varied {
+		t.head = append(t.head, chart.Clean(v.Name))
+	}
+	severalTargets := len(s.Points[0].Results) > 1
+	if severalTargets {
+		t.head = append(t.head, "SERVICE")
+	}
+	short := map[model.Measure]string{model.Downtime: "DOWN/YEAR", model.Outages: "OUTAGES/YEAR"}
+	for _, m := range s.Measures {
+		// A measure without a short heading uses its name in capitals, with spaces for underscores.
+		t.head = append(t.head, cmp.Or(short[m], strings.ToUpper(strings.ReplaceAll(string(m), "_", " "))))
+	}
+	lowest := s.lowestCosts()
+	if len(lowest) > 0 {
+		t.head = append(t.head, "") // the column for the "← lowest" mark
+	}
+	for i, p := range s.Points {
+		for _, r := range p.Results {
+			var row []string
+			for param, valueIndex := range s.Choice(i) {
+				row = append(row, chart.Clean(s.Varied[param].Written[valueIndex]))
+			}
+			if severalTargets {
+				row = append(row, r.Name)
+			}
+			for _, m := range s.Measures {
+				row = append(row, r.Measures.text(m))
+			}
+			if len(lowest) > 0 && totalCost(r.Measures) == lowest[r.Name] {
+				row = append(row, "← lowest")
+			}
+			t.rows = append(t.rows, row)
+		}
+	}
+	return t
+}
+
+// document returns the sweep's table with its header and notes.
+func (s *Sweep) document(int) *document {
+	all := s.pooled()
+	var shown []summary.Shown
+	for _, r := range all.Results {
+		for _, v := range s.requestedValues(r) {
+			shown = append(shown, summary.Shown{Service: r.Name, Value: v})
+		}
+	}
+	const hasOtherApproximations = false
+	header, legend := all.heading(shown, hasOtherApproximations)
+	simulated := func(v summary.Shown) bool { return quantity.FormOf(v.Value) == quantity.Simulated }
+	if i := slices.IndexFunc(shown, simulated); i >= 0 {
+		// The usual legend gives the number of runs, but that differs from point to point.
+		legend = intervalLegend(shown[i].Confidence)
+	}
+	// A missing value gets a note only if the user requested its measure.
+	isRequested := func(_ string, m model.Measure) bool { return slices.Contains(s.Measures, m) }
+	notes := all.notesAbout(shown, isRequested)
+	return &document{
+		title:  s.Model,
+		file:   s.File,
+		header: header,
+		blocks: []table{legendBlock(legend), s.table(), notesBlock(notes)},
+	}
+}
+
+// totalCost returns the total cost per month in m, or NaN if it is unknown.
+func totalCost(m Measures) float64 {
+	if v, known := m[model.TotalCost]; known {
+		return v.Value
+	}
+	return math.NaN()
+}
+
+// lowestCosts returns the lowest total cost over all points, by target name. The map is empty unless the sweep shows
+// the total cost for several points.
+func (s *Sweep) lowestCosts() map[string]float64 {
+	lowest := map[string]float64{}
+	if !slices.Contains(s.Measures, model.TotalCost) || len(s.Points) < 2 {
+		return lowest
+	}
+	for _, r := range s.pooled().Results {
+		total := totalCost(r.Measures)
+		if math.IsNaN(total) {
+			continue
+		}
+		if best, known := lowest[r.Name]; !known || total < best {
+			lowest[r.Name] = total
+		}
+	}
+	return lowest
+}
+
+// csv returns the sweep as CSV, with one row for each point, target and measure. Values are in base units.
+func (s *Sweep) csv() string {
+	head := append(s.paramNames(),
+		"name", "kind", "measure", "value", "unit", "method", "low", "high", "at",
+		"complement", "complement_low", "complement_high", "bound")
+	rows := [][]string{head}
+	for i, p := range s.Points {
+		var values []string
+		for param, valueIndex := range s.Choice(i) {
+			values = append(values, number(s.Varied[param].Values[valueIndex]))
+		}
+		for _, r := range p.Results {
+			for _, v := range s.requestedValues(r) {
+				rows = append(rows, slices.Concat(values, r.csvRow(v)))
+			}
+		}
+	}
+	return csvText(rows)
+}
+
+// paramNames returns the names of the varied params.
+func (s *Sweep) paramNames() []string {
+	var names []string
+	for _, v := range s.Varied {
+		names = append(names, v.Name)
+	}
+	return names
+}
+
+// requestedValues returns the finite values in r of the measures that the sweep was asked for.
+func (s *Sweep) requestedValues(r Result) []model.Value {
+	var list []model.Value
+	for _, m := range s.Measures {
+		if v, ok := r.Measures.Find(m); ok && quantity.Finite(v.Value) {
+			list = append(list, v)
+		}
+	}
+	return list
+}

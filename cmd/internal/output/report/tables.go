@@ -1,0 +1,283 @@
+package report
+
+import (
+	"cmp"
+	"math"
+	"slices"
+	"strings"
+
+	"nines/cmd/internal/output/chart"
+	"nines/cmd/internal/words/quantity"
+	"nines/cmd/internal/words/summary"
+	"nines/model"
+)
+
+// A document is the content of an output, ready to be written as text or Markdown.
+type document struct {
+	title, file string   // of the model
+	header      []string // phrases of the header, which name the input and the method
+	caveat      string   // a warning that the result is incomplete, or ""
+	blocks      []table
+}
+
+// A table is one block of a document: a caption, rows with optional bars, and footnotes. Any of these may be missing.
+// See blockKind for the blocks that are laid out differently.
+type table struct {
+	kind           blockKind
+	caption        []string   // phrases between which lines may break
+	head           []string   // column headings, or nil
+	hideHeadInText bool       // the text format omits the column headings
+	align          string     // a letter for each column: l (left), r (right) or c (code); for "", see alignment
+	rows           [][]string // a row with a single cell is a subheading
+	bars           []float64  // the relative length of the bar beside each row, or nil
+	footnotes      []string   // lines of text below the rows
+
+	remark       string // a line among the rows that spans all columns
+	remarkBefore int    // the index of the row that it precedes
+
+	verdicts []requirementRow   // the content if kind is verdictsKind
+	notes    []model.Diagnostic // the content if kind is notesKind
+}
+
+// withCaption returns the table with a caption and without its empty columns. A table without rows becomes empty.
+func (t table) withCaption(caption ...string) table {
+	if len(t.rows) == 0 {
+		return table{}
+	}
+	t.caption = caption
+	return t.dropEmptyColumns()
+}
+
+// dropEmptyColumns returns the table without the columns whose cells are all empty. It modifies the rows in place.
+func (t table) dropEmptyColumns() table {
+	for c := len(t.align) - 1; c >= 0; c-- {
+		if slices.ContainsFunc(t.rows, func(row []string) bool { return row[c] != "" }) {
+			continue
+		}
+		t.align = t.align[:c] + t.align[c+1:]
+		if t.head != nil {
+			t.head = slices.Delete(t.head, c, c+1)
+		}
+		for i := range t.rows {
+			t.rows[i] = slices.Delete(t.rows[i], c, c+1)
+		}
+	}
+	return t
+}
+
+// alignment returns the alignment letter of every column. By default, the first is left-aligned and the others are
+// right-aligned.
+func (t table) alignment() string {
+	return cmp.Or(t.align, "l"+strings.Repeat("r", max(len(t.head), 1)-1))
+}
+
+// A column is a measure and its heading in a table of results. The method model.Measure.Column says which table a
+// measure belongs to, and what its heading is.
+type column struct {
+	head    string
+	measure model.Measure
+}
+
+// columnOf returns the table column for a measure.
+func columnOf(m model.Measure) column {
+	_, head := m.Column()
+	return column{head: head, measure: m}
+}
+
+// columnsOf returns a column for each measure that belongs in the table wanted, in the order of model.Measures.
+func columnsOf(wanted model.Table) []column {
+	var columns []column
+	for _, m := range model.Measures() {
+		if table, _ := m.Column(); table == wanted {
+			columns = append(columns, columnOf(m))
+		}
+	}
+	return columns
+}
+
+// columnGroups returns the columns of each table that --all shows. If some component is never repaired, the tables
+// about a mission (model.FromNew and model.Data) come before those about the steady state.
+func (r *Report) columnGroups() [][]column {
+	if r.FaultTree { // a fault tree gets a single table
+		return [][]column{{
+			{head: "UNAVAILABILITY", measure: model.Unavailability},
+			{head: "NINES", measure: model.Nines},
+		}}
+	}
+	order := []model.Table{model.LongRun, model.Requests, model.FromNew, model.Data, model.Costs}
+	if r.Unrepaired {
+		order = []model.Table{model.FromNew, model.Data, model.LongRun, model.Requests, model.Costs}
+	}
+	var groups [][]column
+	for _, t := range order {
+		groups = append(groups, columnsOf(t))
+	}
+	return groups
+}
+
+// valuesIn returns the values that a table with the given columns shows.
+func (r *Report) valuesIn(columns []column) []summary.Shown {
+	var shown []summary.Shown
+	for i := range r.Results {
+		measures := r.Results[i].shownMeasures()
+		for _, c := range columns {
+			v, known := measures.Find(c.measure)
+			if known && quantity.Finite(v.Value) && !isNegligibleShare(v, measures) {
+				shown = append(shown, summary.Shown{Service: r.Results[i].Name, Value: v})
+			}
+		}
+	}
+	return shown
+}
+
+// resultTables returns the tables of all measures, without empty columns. It merges adjacent tables as long as they fit
+// into a line of width characters.
+func (r *Report) resultTables(width int) []table {
+	if len(r.Results) == 0 {
+		return nil
+	}
+	// If some component is never repaired, the tables about a mission come first. The steady-state tables after them
+	// get a caption, and the first of them starts a new table.
+	steadyStateLast := r.Unrepaired && !r.FaultTree
+	const firstSteadyState = 2 // in that order, the index of model.LongRun in the result of columnGroups
+	var tables []table
+	var previous []column // the columns of the last table
+	for i, group := range r.columnGroups() {
+		columns := r.informativeColumns(group)
+		if len(columns) == 0 {
+			continue
+		}
+		needsCaption := steadyStateLast && i >= firstSteadyState
+		startsSteadyState := steadyStateLast && i == firstSteadyState
+		if previous != nil && !startsSteadyState {
+			merged := slices.Concat(previous, columns)
+			if lineWidth(r.resultTable(merged).widths()) <= width {
+				tables = tables[:len(tables)-1] // the merged table replaces the last one
+				columns = merged
+			}
+		}
+		t := r.resultTable(columns)
+		if needsCaption {
+			t.caption = []string{"in the steady state (the long-run average)"}
+		}
+		tables = append(tables, t)
+		previous = columns
+	}
+	return tables
+}
+
+// cell formats the column's measure, or returns "" if it has no value in measures. Data loss is shown as nines of
+// durability, and a negligible share as "0 %".
+func (c column) cell(measures Measures) string {
+	v, known := measures.Find(c.measure)
+	switch {
+	case !known:
+		return ""
+	case isNegligibleShare(v, measures):
+		return "0 %"
+	case c.measure != model.DataLoss:
+		return measures.text(c.measure)
+	case v.Value == 0 && !v.Bounded:
+		return "" // data is never lost, which would be infinitely many nines
+	}
+	durability := v.Not()
+	return quantity.Shown(quantity.InNines(durability))
+}
+
+// informativeColumns returns the columns in which at least one result of r has a value that does not just repeat
+// another measure. The heading of a measure at a given time includes that time.
+func (r *Report) informativeColumns(columns []column) []column {
+	var kept []column
+	for _, c := range columns {
+		i := slices.IndexFunc(r.Results, func(res Result) bool { return r.informative(res.shownMeasures(), c.measure) })
+		if i < 0 {
+			continue
+		}
+		if c.measure.TakesTime() {
+			v, _ := r.Results[i].Measures.Find(c.measure)
+			c.head += " " + quantity.Period(v.At)
+		}
+		kept = append(kept, c)
+	}
+	return kept
+}
+
+// informative reports whether measure m is worth a column. It must have a value in res, and that value must not just
+// repeat the availability or the reliability. A share of wrong or degraded answers must not be zero.
+//
+// The availability at a time, or over a period, often equals the steady-state availability. That does not count as a
+// repetition if the user asked about a time (r.Timed).
+func (r *Report) informative(res Measures, m model.Measure) bool {
+	if res.text(m) == "" {
+		return false
+	}
+	v, _ := res.Find(m)
+	switch m {
+	case model.TimeUp:
+		return differsVisibly(v, res, model.Availability)
+	case model.PointAvailability:
+		return differsVisibly(v, res, model.Reliability) && (r.Timed || differsVisibly(v, res, model.Availability))
+	case model.IntervalAvailability:
+		return r.Timed || differsVisibly(v, res, model.Availability)
+	case model.WrongShare, model.Degraded:
+		return !isNegligibleShare(v, res) && (v.Value != 0 || quantity.Bounded(v))
+	}
+	return true
+}
+
+// isNegligibleShare reports whether v is a share of wrong or degraded responses that can be shown as 0. Its lower bound
+// must be 0, and its upper bound must be at most a millionth of the unavailability in res.
+func isNegligibleShare(v model.Value, res Measures) bool {
+	const maxError = 1e-6 // relative to the unavailability
+	if v.Measure != model.WrongShare && v.Measure != model.Degraded {
+		return false
+	}
+	down, _ := res.Find(model.Unavailability)
+	return quantity.Bounded(v) && v.Low == 0 && v.High <= maxError*down.Value
+}
+
+// differsVisibly reports whether the probability v differs visibly from measure m in res. It is true if m has no value.
+// If both values have intervals, they differ if the intervals do not overlap. Otherwise they differ if their
+// complements are more than 0.1 % apart. For example, 99.9 % and 99.91 % differ, because 0.1 % and 0.09 % do.
+func differsVisibly(v model.Value, res Measures, m model.Measure) bool {
+	w, ok := res.Find(m)
+	if !ok {
+		return true
+	}
+	v, w = v.Not(), w.Not() // near 1, the complements have the useful digits
+	if quantity.Bounded(v) && quantity.Bounded(w) {
+		return v.Low > w.High || w.Low > v.High
+	}
+	return math.Abs(v.Value-w.Value) > 0.001*max(v.Value, w.Value)
+}
+
+// resultTable returns a table with the given columns and a row for each result that has a value in them. The first
+// heading is the kind of the first result, such as SERVICE. A subheading marks each change of kind.
+func (r *Report) resultTable(columns []column) (t table) {
+	previousKind := ""
+	for i := range r.Results {
+		res := &r.Results[i]
+		measures := res.shownMeasures()
+		row := []string{chart.Clean(res.Name)}
+		for _, c := range columns {
+			row = append(row, c.cell(measures))
+		}
+		if strings.Join(row[1:], "") == "" { // the result has no value in any column
+			continue
+		}
+		if kind := strings.ToUpper(res.Kind); kind != previousKind {
+			previousKind = kind
+			if t.head == nil {
+				t.head = []string{kind}
+			} else {
+				t.rows = append(t.rows, []string{kind})
+			}
+		}
+		t.rows = append(t.rows, row)
+	}
+	t.rows = mergeCopyRows(t.rows) // merges the equal rows of replicas, such as web[1] and web[2]
+	for _, c := range columns {
+		t.head = append(t.head, c.head)
+	}
+	return t
+}

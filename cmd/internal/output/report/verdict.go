@@ -1,0 +1,264 @@
+package report
+
+import (
+	"math"
+	"math/big"
+	"strings"
+
+	"nines/cmd/internal/words/quantity"
+	"nines/model"
+)
+
+// The units that model.Measure.Unit returns.
+const (
+	noUnit             = "1" // a probability, a share or a number of nines
+	secondsUnit        = "s"
+	secondsPerYearUnit = "s/y" // downtime
+	eventsPerYearUnit  = "1/y"
+	outagesUnit        = "outages"
+	moneyPerMonthUnit  = "money/mo"
+)
+
+// A verdictWriter puts the values of one verdict into words.
+type verdictWriter struct {
+	*model.Verdict
+	target             *model.Target
+	wroteApproximation bool // at least one value written so far is marked as approximate
+}
+
+// measured describes the value that the requirement was compared with, as in "43 min per month". amount is the number
+// within that text. If the verdict has no such value, the text describes the outcome instead, and amount is "".
+func (w *verdictWriter) measured() (text, amount string) {
+	q := w.Requirement
+	switch {
+	case len(w.Broken) > 0: // the sets of failures that break a `survives` requirement
+		return survivalFailure(*w.Verdict), ""
+	case w.Status == model.Undecided && w.Value == nil:
+		return "unknown", ""
+	case w.Value == nil && q.Survives != nil: // a `survives` requirement that is met
+		return "stays up", ""
+	case w.Value == nil:
+		return "never down", ""
+	}
+	return w.describe(*w.Value)
+}
+
+// describe formats a value of the required measure in the unit of the requirement, as in "43 min per month". It also
+// returns the number within that text. An exact availability of 1 is "never down" and an infinite value is "infinite",
+// both with an amount of "".
+func (w *verdictWriter) describe(v model.Value) (text, amount string) {
+	q := w.Requirement
+	switch {
+	case v.Measure == model.Availability && v.Complement.Value == 0 && v.Method == model.Exact:
+		return "never down", ""
+	case math.IsInf(v.Value, 1):
+		return "infinite", ""
+	case v.Measure == model.Met && v.Method == model.Approximate:
+		amount = w.windowBounds(v)
+	case v.Measure.Unit() == moneyPerMonthUnit:
+		amount = w.withCurrency(w.formatValue(v))
+	default:
+		amount = w.distinctValue(v)
+	}
+	return withUnit(amount, v.Measure, q.Window), amount
+}
+
+// withUnit adds the words that say what an amount of measure m is, as in "3 nines", "5 min per month" or "met in 95 %
+// of months". window is the period of a limit on downtime, in seconds. Times and probabilities need no further words.
+func withUnit(amount string, m model.Measure, window float64) string {
+	switch {
+	case m == model.Met:
+		return "met in " + amount + " of " + windowsName(window)
+	case m == model.Nines:
+		return amount + " nines"
+	case m.Unit() == secondsPerYearUnit:
+		return amount + " " + perWindow(window)
+	case m.Unit() == eventsPerYearUnit:
+		return amount + " per year"
+	case m.Unit() == moneyPerMonthUnit:
+		return amount + " per month"
+	}
+	return amount
+}
+
+// withCurrency appends the target's currency, if it has one, to a formatted amount of money.
+func (w *verdictWriter) withCurrency(amount string) string {
+	if w.target.Money == nil {
+		return amount
+	}
+	return strings.TrimSpace(amount + " " + w.target.Money.Currency)
+}
+
+// formatValue formats a value for a sentence, and sets w.wroteApproximation if the text is marked as approximate.
+func (w *verdictWriter) formatValue(v model.Value) string {
+	w.wroteApproximation = w.wroteApproximation || quantity.FormOf(v).IsApproximate()
+	return valueText(v)
+}
+
+// windowName returns "year", "month", "week" or "day" for a period of that length, and otherwise "".
+func windowName(window float64) string {
+	periods := map[string]float64{"year": model.Year, "month": model.Year / 12, "week": 7 * 86400, "day": 86400}
+	for name, seconds := range periods {
+		if quantity.Same(window, seconds) {
+			return name
+		}
+	}
+	return ""
+}
+
+// windowsName returns the plural for periods of some length, such as "months" or "30 d windows".
+func windowsName(window float64) string {
+	if name := windowName(window); name != "" {
+		return name + "s"
+	}
+	return quantity.Period(window) + " windows"
+}
+
+// perWindow returns the words that follow a downtime, such as "per year" or "per 30 d".
+func perWindow(window float64) string {
+	if name := windowName(window); name != "" {
+		return "per " + name
+	}
+	return "per " + quantity.Period(window)
+}
+
+// windowBounds writes a share of windows of which only bounds are known. If one bound decides the verdict, it writes
+// only that bound.
+func (w *verdictWriter) windowBounds(v model.Value) string {
+	// A Prob holds a probability P and its complement Q. The lower bound of P goes with the upper bound of Q.
+	low := quantity.AtLeast(model.Prob{P: v.Low, Q: v.Complement.High})
+	high := quantity.AtMost(model.Prob{P: v.High, Q: v.Complement.Low})
+	switch w.Status {
+	case model.Pass:
+		return "at least " + low
+	case model.Fail:
+		return "at most " + high
+	}
+	return low + " to " + high
+}
+
+// inUnitOfBound converts a downtime per year to the period that the requirement uses. Other values stay as they are.
+func (w *verdictWriter) inUnitOfBound(v model.Value) model.Value {
+	if v.Measure.Unit() == secondsPerYearUnit {
+		scale := w.Requirement.Window / model.Year
+		v.Value *= scale
+		v.Low *= scale
+		v.High *= scale
+	}
+	return v
+}
+
+// threshold returns the bound of the requirement as a value of measure m. For model.Met, the share of time windows that
+// meet a downtime limit, the bound is the 95% of `with 95%`.
+func (w *verdictWriter) threshold(m model.Measure) model.Value {
+	if m == model.Met {
+		return model.Share(model.Met, w.Requirement.Confidence)
+	}
+	return model.Share(m, w.Requirement.Bound) // Share also accepts a bound that is not a probability
+}
+
+// distinctValue writes a value, in nines if the requirement is written in nines. A value that would look equal to the
+// threshold, but is not, gets as many digits as it takes to show the difference.
+func (w *verdictWriter) distinctValue(v model.Value) string {
+	x := w.inUnitOfBound(v)
+	bound := w.threshold(v.Measure)
+	unit := ""
+	// Only a probability such as availability can be written in nines. Exactly 1 would be infinitely many nines.
+	hasFiniteNines := x.Measure.NearOne() && x.Complement.Value > 0
+	if hasFiniteNines && strings.HasSuffix(w.Requirement.Text, " nines") {
+		x = quantity.InNines(x)
+		bound = quantity.InNines(bound)
+		unit = " nines"
+	}
+	text := w.formatValue(x)
+	switch {
+	case x.Method == model.Approximate && x.Bounded:
+		// Show enough digits that the threshold is visibly outside the bounds of the value.
+		if extra := extraDigits(x, bound); extra > 0 {
+			text = quantity.Between(x, extra)
+			w.wroteApproximation = w.wroteApproximation || quantity.FormBetween(x, extra).IsApproximate()
+		}
+	case x.Method == model.Exact && text == valueText(bound):
+		// The value rounds to the threshold. Without more digits, a report could say that 99.9 % misses 99.9 %.
+		if longer, differs := distinctFrom(x, bound); differs {
+			text = longer
+		}
+	}
+	return text + unit
+}
+
+// distinctFrom writes the exact value x with the fewest digits, beyond the usual three, at which it looks different
+// from the threshold. differs is false if the two look the same at any number of digits below maxVerdictDigits.
+func distinctFrom(x, threshold model.Value) (text string, differs bool) {
+	for digits := 4; digits < maxVerdictDigits; digits++ {
+		text := withDigits(x, threshold.Value, digits)
+		if text != withDigits(threshold, threshold.Value, digits) {
+			return text, true
+		}
+	}
+	return "", false
+}
+
+// maxVerdictDigits limits the digits that set a value apart from its threshold. Beyond it, rounding errors show.
+const maxVerdictDigits = 13
+
+// extraDigits returns how many more digits than usual x needs, so that a reader can see that the threshold is outside
+// its bounds. It returns 0 if the usual digits are enough, or if more digits do not help.
+func extraDigits(x, threshold model.Value) int {
+	// quantity.Between writes the digits on which the bounds of a value agree. Widen the bounds to include the
+	// threshold. If that changes the text, the reader can see that the threshold is outside them.
+	widened := widenedTo(x, threshold)
+	for extra := range maxVerdictDigits {
+		if quantity.Between(x, extra) != quantity.Between(widened, extra) {
+			return extra
+		}
+	}
+	return 0
+}
+
+// widenedTo widens the bounds of x to include another value.
+func widenedTo(x, other model.Value) model.Value {
+	x.Low = min(x.Low, other.Value)
+	x.High = max(x.High, other.Value)
+	x.Complement.Low = min(x.Complement.Low, other.Complement.Value)
+	x.Complement.High = max(x.Complement.High, other.Complement.Value)
+	return x
+}
+
+// valueText formats x for a sentence, as quantity.InProse does. The exception is an exact or simulated unavailability,
+// which it writes as a percentage unless it is tiny.
+func valueText(x model.Value) string {
+	if x.Measure == model.Unavailability && x.Method != model.Approximate {
+		return quantity.Low(x)
+	}
+	return quantity.InProse(x)
+}
+
+// withDigits writes a value with the given number of significant digits. A time is written in the unit that suits
+// bound, the threshold in seconds. A probability is written as a percentage, unless it is tiny.
+//
+// For a measure near 1, such as availability, the leading nines do not count as digits. So 0.99987654 with 4 digits is
+// "99.98765 %". If the distance q from 1 is tiny, the value is written as "1 - q".
+func withDigits(x model.Value, bound float64, digits int) string {
+	m := x.Measure
+	q := x.Complement.Value // 1 - x, if x is a probability
+	switch {
+	case m.NearOne() && q < quantity.Tiny:
+		return "1 - " + quantity.Significant(q, digits)
+	case m.NearOne() && q < 0.5:
+		// Calculate the percentage 100 - 100q with 200 bits, because a float64 would lose the last digits of q.
+		p := new(big.Float).SetPrec(200).Sub(big.NewFloat(100), big.NewFloat(100*q))
+		return p.Text('f', quantity.Decimals(100*q, digits)) + " %"
+	case m.Unit() == secondsUnit || m.Unit() == secondsPerYearUnit:
+		name, unit := quantity.TimeUnit(bound) // unit is the length of the named unit in seconds
+		return quantity.Significant(x.Value/unit, digits) + " " + name
+	case m.Unit() == noUnit && m != model.Nines && x.Value >= quantity.Small: // a probability that is not tiny
+		return quantity.Significant(100*x.Value, digits) + " %"
+	}
+	return quantity.Significant(x.Value, digits)
+}
+
+// isAvailabilityForm reports whether m is availability, unavailability or nines.
+func isAvailabilityForm(m model.Measure) bool {
+	return m == model.Availability || m == model.Unavailability || m == model.Nines
+}

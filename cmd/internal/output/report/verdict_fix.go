@@ -1,0 +1,207 @@
+package report
+
+import (
+	"math"
+	"slices"
+	"strings"
+
+	"nines/cmd/internal/output/chart"
+	"nines/cmd/internal/words/lists"
+	"nines/cmd/internal/words/quantity"
+	"nines/cmd/internal/words/summary"
+	"nines/model"
+)
+
+// A fix is the advice for a missed requirement: one change, or a few that belong together.
+type fix struct {
+	Action          string  `json:"action"`
+	Result          string  `json:"result,omitempty"`                   // the value of the required measure after the change, in words; absent if it cannot be predicted
+	Enough          bool    `json:"enough"`                             // the change is known to meet the requirement
+	Failover        float64 `json:"failover,omitempty" schema:"amount"` // the failover time assumed for an added standby, in seconds
+	InstantFailover bool    `json:"instant_failover,omitempty"`         // true if the fix assumes that failover to an added replica causes no outage
+	Fallback        bool    `json:"fallback,omitempty"`                 // an added fallback is assumed to be as available as the original
+
+	Assumes []string `json:"assumes,omitempty"` // the assumptions behind result other than the failover time, in words
+}
+
+// fix returns the advice for a missed requirement, with its assumptions and the value after the change. It returns nil
+// if the requirement is not missed or has no remedy.
+//
+// The advice is normally w.Remedy, the best single change. If that is not enough to meet the requirement, the verdict
+// may have a plan of several changes in w.Together, which is used instead.
+func (w *verdictWriter) fix() *fix {
+	if w.Remedy == nil || w.Status != model.Fail {
+		return nil
+	}
+	f := &fix{Enough: w.Enough, Result: w.resultAfterFix()}
+	changes := []model.Improvement{*w.Remedy}
+	if plan := w.Together; plan != nil {
+		f.Enough = f.Enough || plan.Reached
+		changes = nil
+		for _, step := range plan.Steps {
+			changes = append(changes, step.Improvement)
+		}
+	}
+	// With --sure, the requirement must be met with a given probability over the ranges of the params. The advice
+	// considers only their typical values, so it can predict nothing.
+	hasSureFlag := w.Wanted > 0
+	if hasSureFlag {
+		f.Enough = false
+		f.Result = ""
+	}
+	var actions []string
+	for _, change := range changes {
+		actions = append(actions, chart.Clean(change.String()))
+		f.addAssumptions(change, w.Requirement.Measure)
+	}
+	f.Action = strings.Join(actions, ", and ")
+	return f
+}
+
+// addAssumptions records in f what the predicted effect of a change on the measure m assumes.
+func (f *fix) addAssumptions(change model.Improvement, m model.Measure) {
+	failoverTime := change.Takeover
+	f.Failover = max(f.Failover, failoverTime)
+	f.Fallback = f.Fallback || change.Change == model.Fallback
+	if premise := chart.Clean(summary.Premise(change)); premise != "" && !slices.Contains(f.Assumes, premise) {
+		f.Assumes = append(f.Assumes, premise)
+	}
+	// Even a short failover is an outage, so a spare lowers the number of outages only if the failover is instant.
+	replicasBefore := change.Parts
+	addsSecondReplica := change.Change == model.OneMore && replicasBefore == 1
+	addsSpare := change.Change == model.Fallback || addsSecondReplica
+	if addsSpare && failoverTime == 0 && model.CountsOutages(m) {
+		f.InstantFailover = true
+	}
+}
+
+// resultAfterFix formats the value that the required measure has after the plan or, without a plan, after the remedy.
+// It returns "" if that value cannot be predicted.
+func (w *verdictWriter) resultAfterFix() string {
+	// A change may come with a prediction of the required measure, such as the MTTF. Without such a prediction, the
+	// measure is derived from the unavailability after the change.
+	if plan := w.Together; plan != nil {
+		lastChange := plan.Steps[len(plan.Steps)-1].Improvement
+		if predicted := lastChange.Value; predicted != nil {
+			text, _ := w.describe(*predicted)
+			return text
+		}
+		unavailability := plan.After // after all steps
+		return w.resultOf(unavailability.Value, quantity.FormOf(unavailability))
+	}
+	current := w.Value // the required measure without any change
+	isAboutNumber := w.Requirement.Survives == nil && current != nil
+	if !isAboutNumber {
+		return ""
+	}
+	if predicted := w.Remedy.Value; predicted != nil {
+		text, _ := w.describe(*predicted)
+		return text
+	}
+	return w.resultOf(w.Remedy.Unavailability, quantity.FormOf(*current))
+}
+
+// resultOf converts an unavailability to the measure of the requirement and formats it. It returns "" if the measure
+// does not follow from the unavailability, or if that is NaN. The result is marked as approximate unless form is
+// quantity.Plain.
+func (w *verdictWriter) resultOf(unavailability float64, form quantity.Form) string {
+	q := w.Requirement
+	// A requirement with a confidence, as in "with 95%", is about single time windows, not about the average.
+	if math.IsNaN(unavailability) || q.Confidence.P > 0 {
+		return ""
+	}
+	v := model.Value{Measure: q.Measure}
+	switch q.Measure {
+	case model.Availability:
+		v = model.Share(q.Measure, model.ProbOf(unavailability).Not()) // 1 - unavailability
+	case model.Unavailability:
+		v.Value = unavailability
+	case model.Nines:
+		v.Value = -math.Log10(unavailability)
+	case model.Downtime:
+		v.Value = unavailability * w.target.Year()
+	default:
+		return ""
+	}
+	v.Method = model.Exact
+	if form != quantity.Plain {
+		v.Method = model.Approximate
+	}
+	text, _ := w.describe(v)
+	return text
+}
+
+// label returns "fix" for a change that is known to be enough, and otherwise "try first".
+func (f *fix) label() string {
+	if f.Enough {
+		return "fix"
+	}
+	return "try first"
+}
+
+// condition returns ", with instant failover" if the fix depends on that, and otherwise "".
+func (f *fix) condition() string {
+	if f.InstantFailover {
+		return ", with instant failover"
+	}
+	return ""
+}
+
+// outcome returns an arrow and the result after the fix, with a remark if the fix is not enough. It returns "" if the
+// result is unknown.
+func (f *fix) outcome() string {
+	switch {
+	case f.Result == "":
+		return ""
+	case f.Enough:
+		return "→ " + f.Result
+	}
+	return "→ " + f.Result + " (not enough alone)"
+}
+
+// noScope is the scope of a sentence that need not say which requirements or services it is for.
+const noScope = ""
+
+// lines writes the fix as one line, or as two if it is wider than width, so that the result stays in one piece. scope
+// follows the label, as " for both" does in "fix for both".
+func (f *fix) lines(scope string, width int) []string {
+	change := chart.Clean(f.label() + scope + ": " + f.Action + f.condition())
+	if f.Result == "" {
+		return []string{change}
+	}
+	return fillLines([]string{change, chart.Clean(f.outcome())}, " ", width)
+}
+
+// String returns the label, action and result of the fix on one line.
+func (f *fix) String() string { return f.lines(noScope, math.MaxInt)[0] }
+
+// fixAssumptions returns a sentence with the assumptions behind the fixes of some requirements: the longest failover
+// time and each distinct premise. Only fixes with a predicted result count. It returns "" if there is nothing to list.
+func fixAssumptions(list ...*requirement) string {
+	var failover float64
+	var instant bool // some fix assumes instant failover, and says so itself
+	var premises []string
+	for _, r := range list {
+		if r.Fix != nil && r.Fix.Result != "" {
+			failover = max(failover, r.Fix.Failover)
+			instant = instant || r.Fix.InstantFailover
+			if r.Fix.Fallback { // results saved by earlier versions have no Assumes
+				premises = append(premises, summary.AssumesSecondProvider)
+			}
+			premises = append(premises, r.Fix.Assumes...)
+		}
+	}
+	var assumed []string
+	if failover > 0 {
+		text := "a " + quantity.ProseDuration(failover) + " failover"
+		if instant {
+			text += " unless stated"
+		}
+		assumed = append(assumed, text)
+	}
+	assumed = append(assumed, lists.Unique(premises)...)
+	if assumed == nil {
+		return ""
+	}
+	return "Fixes assume " + strings.Join(assumed, ", and ") + "."
+}

@@ -1,0 +1,47 @@
+package report
+
+import (
+	"slices"
+	"strings"
+
+	"nines/cmd/internal/words/quantity"
+)
+
+// wrap breaks text at spaces into lines of at most width columns. It keeps a number with its unit. It also keeps text
+// in backticks together, because the user may want to paste it. Both are broken only if they do not fit on a line.
+func wrap(text string, width int) []string {
+	var phrases []string
+	for words := strings.Fields(text); len(words) > 0; {
+		// Count the words of the next phrase. A phrase of more than width words cannot fit on a line anyway.
+		n := 1
+		for n < len(words) && n <= width && belongTogether(words, n) {
+			n++
+		}
+		phrases = append(phrases, strings.Join(words[:n], " "))
+		words = words[n:]
+	}
+	return fillPhrases(phrases, width)
+}
+
+// belongTogether reports whether words[n] should stay on the line of the words before it. It keeps together text in
+// backticks, and quantities such as "5 %", "≈ 3", "3 ± 1" and "4 h 25 m".
+func belongTogether(words []string, n int) bool {
+	before := words[n-1]
+	insideCode := strings.Count(strings.Join(words[:n], ""), "`")%2 == 1 // a backtick is still open
+	// "≈" stays with the word after it, and "±" with the words on both sides.
+	afterMark := before == quantity.ApproxSign || before == quantity.SimulatedSign
+	besideMark := afterMark || words[n] == quantity.SimulatedSign
+	unitOfNumber := endsInDigit(before) && isUnit(words[n])
+	nextIsUnit := n+1 < len(words) && isUnit(words[n+1])
+	continuesDuration := isUnit(before) && endsInDigit(words[n]) && nextIsUnit // the "25" in "4 h 25 m"
+	return insideCode || besideMark || unitOfNumber || continuesDuration
+}
+
+// units lists the words that stay on the line of the number before them.
+var units = []string{"%", "y", "d", "h", "min", "m", "s", "ms", "µs", "ns"}
+
+// isUnit reports whether word is a unit of time or "%", ignoring punctuation after it.
+func isUnit(word string) bool { return slices.Contains(units, strings.TrimRight(word, ".,:;)")) }
+
+// endsInDigit reports whether the last character of word, which must not be empty, is a digit.
+func endsInDigit(word string) bool { return strings.ContainsAny(word[len(word)-1:], "0123456789") }

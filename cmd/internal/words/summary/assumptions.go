@@ -1,0 +1,50 @@
+package summary
+
+import (
+	"nines/cmd/internal/words/quantity"
+	"nines/model"
+)
+
+// AssumesSecondProvider is the Premise of a fallback for a third-party component.
+const AssumesSecondProvider = "an independent second provider that is as available as the first"
+
+// Assumptions returns the assumptions behind the predicted effect of a fix, such as "a 30 s failover". Each phrase is
+// worded to follow the word "assumes". The failover time comes first and the Premise second, and either may be absent.
+// A second replica without a failover time assumes "instant failover".
+func Assumptions(fix model.Improvement) []string {
+	var assumed []string
+	failoverSeconds := fix.Takeover
+	addsSecondReplica := fix.Change == model.OneMore && fix.Parts == 1 // Parts counts the existing replicas
+	switch {
+	case failoverSeconds > 0:
+		assumed = append(assumed, "a "+quantity.ProseDuration(failoverSeconds)+" failover")
+	case addsSecondReplica:
+		assumed = append(assumed, "instant failover")
+	}
+	if premise := Premise(fix); premise != "" {
+		assumed = append(assumed, premise)
+	}
+	return assumed
+}
+
+// Premise returns what a fix assumes apart from its failover time. Five kinds of fix have a premise: a fallback, a
+// retry on another replica, a new failure domain, making a dependency optional, and tolerating its short outages.
+// Premise returns "" for other fixes.
+func Premise(fix model.Improvement) string {
+	switch fix.Change {
+	case model.Fallback:
+		return AssumesSecondProvider
+	case model.Retry:
+		if fix.Subject.Cause == model.Component.Cause() { // a retry on another member of a pool
+			return "that a request can safely be sent twice"
+		}
+	case model.AddDomain:
+		return "a new failure domain that fails independently of the others"
+	case model.Optional: // a hard dependency becomes a soft one
+		return "that requests can succeed without " + fix.Name()
+	case model.Tolerate: // short outages of a dependency no longer matter
+		hidden := quantity.ProseDuration(fix.Tolerates)
+		return "that a queue or cache hides the first " + hidden + " of each outage of " + fix.Name()
+	}
+	return ""
+}

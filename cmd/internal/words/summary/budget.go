@@ -1,0 +1,80 @@
+package summary
+
+import (
+	"fmt"
+	"math"
+
+	"nines/cmd/internal/words/quantity"
+	"nines/model"
+)
+
+// AllowedDowntime returns the error budget of a requirement in seconds per year. The requirement is m >= bound if
+// atLeast is set, and m <= bound otherwise. year is the number of seconds that count in a year. The result ok is false
+// if the requirement does not limit the average downtime.
+func AllowedDowntime(m model.Measure, atLeast bool, bound, year float64) (seconds float64, ok bool) {
+	switch {
+	case m == model.Availability && atLeast:
+		return (1 - bound) * year, true
+	case m == model.Nines && atLeast:
+		return math.Pow(10, -bound) * year, true
+	case m == model.Unavailability && !atLeast:
+		return bound * year, true
+	case m == model.Downtime && !atLeast:
+		return bound, true
+	}
+	return 0, false
+}
+
+// ErrorBudget says how the downtime of a service compares with the error budget of a requirement, as in "uses 53 % of
+// the error budget" or "33 m 18 s per year over the error budget". allowed is the budget in seconds per year. The
+// result shows the uncertainty of the downtime, as with "≈" or "±". It is "" if the downtime is not finite, the budget
+// is not positive, or the downtime does not clearly lie on one side of the budget.
+func ErrorBudget(downtime model.Value, allowed float64) string {
+	low, high := downtime.Value, downtime.Value
+	if downtime.Bounded {
+		low, high = downtime.Low, downtime.High
+	}
+	form := quantity.FormOf(downtime)
+	switch {
+	case form == quantity.Missing || !(allowed > 0): // the negation also catches NaN
+		return ""
+	case low > allowed && !nearlyEqual(low, allowed):
+		excess := downtime
+		excess.Value -= allowed
+		excess.Low = low - allowed
+		excess.High = high - allowed
+		return quantity.InProse(excess) + " per year over the error budget"
+	case high > allowed && !nearlyEqual(high, allowed): // the budget lies between the bounds
+		return ""
+	}
+	percentOfBudget := func(seconds float64) float64 { return 100 * seconds / allowed }
+	used := usedShare(form, percentOfBudget(downtime.Value), percentOfBudget(low), percentOfBudget(high))
+	return "uses " + used + " of the error budget"
+}
+
+// nearlyEqual reports whether a equals b, allowing for the rounding error in a budget calculated as 1 - availability.
+func nearlyEqual(a, b float64) bool { return math.Abs(a-b) <= 1e-7*b }
+
+// usedShare formats the percentage of an error budget that is used. low and high are its bounds. form says how exact
+// the downtime is, so the result may be "53 %", "53 ± 2 %", "≈ 53 %" or "45 – 60 %". The extremes are written as
+// "none", "under 1 %" and "over 99 %".
+func usedShare(form quantity.Form, used, low, high float64) string {
+	// One approximate number is enough if the bounds are at most maxWidth percentage points apart.
+	const maxWidth = 5
+	switch {
+	case high == 0:
+		return "none"
+	case high < 1:
+		return "under 1 %"
+	case form == quantity.Plain && used > 99.5 && !nearlyEqual(used, 100): // it would be rounded to "100 %"
+		return "over 99 %"
+	case form == quantity.Plain:
+		return fmt.Sprintf("%.0f %%", used)
+	case form == quantity.Simulated && low > 0 && high-low <= 2*maxWidth: // with "±", each side may have that width
+		margin := math.Ceil(max(high-used, used-low))
+		return fmt.Sprintf("%.0f %s %.0f %%", used, quantity.SimulatedSign, margin)
+	case form != quantity.Simulated && high-low <= maxWidth:
+		return quantity.Approx(fmt.Sprintf("%.0f %%", used))
+	}
+	return fmt.Sprintf("%.0f – %.0f %%", math.Floor(low), math.Ceil(high))
+}

@@ -1,0 +1,390 @@
+package summary
+
+import (
+	"cmp"
+	"fmt"
+	"math"
+	"slices"
+	"strings"
+
+	"nines/cmd/internal/words/lists"
+	"nines/cmd/internal/words/quantity"
+	"nines/model"
+)
+
+// Limits on a list of causes.
+const (
+	MaxCauses  = 8     // rows, not counting the row that adds up the remaining causes
+	minShare   = 0.001 // share of the downtime below which a cause is not listed
+	smallShare = 0.01  // two or more causes below this share are added up
+	minGrouped = 3     // the fewest causes of one kind that may share a row
+)
+
+// A Cause is one row in a list of the causes of downtime. A row can hold a single cause ("pg"), replicas with equal
+// shares ("web x 3"), or all causes of one kind ("8 services (bad deploys)").
+type Cause struct {
+	model.Cost              // a copy of Entries[0], but with the total share and downtime of the row
+	Entries    []model.Cost // the individual causes; empty only in the zero Cause
+
+	isSubset bool // other replicas of the same component have their own row
+}
+
+// countedNouns has the kinds of cause that may share a row, each with the noun that the row counts.
+var countedNouns = map[string]string{
+	"itself":    "services", // failures that are declared on a service, not on a component
+	"deploys":   "services",
+	"takeover":  "groups",
+	"start":     "components",
+	"link":      "links",
+	"partition": "nodes",
+}
+
+// Causes returns the rows for the causes of a service's downtime, the largest first. Causes that are below minShare or
+// do not fit are added up in rest. If even their sum is below minShare, rest is the zero Cause.
+//
+// Unless listAll is set, Causes shortens a list of more than MaxCauses+1 rows. It first combines the causes of each
+// kind into one row. If the list is still too long, it keeps the largest MaxCauses rows.
+func Causes(causes []model.Cost, listAll bool) (rows []Cause, rest Cause) {
+	groups := newGrouping(causes)
+	rows = groups.rows(groups.replicaRow)
+	// One row over the limit is allowed, because a row for the rest would take its place anyway.
+	tooMany := func(rows []Cause) bool { return !listAll && countAbove(rows, minShare) > MaxCauses+1 }
+	if tooMany(rows) {
+		if byKind := groups.rows(groups.kindRow); countAbove(byKind, minShare) > 1 { // one row would say too little
+			rows = byKind
+		}
+	}
+	listed := countAbove(rows, minShare)
+	if tooMany(rows) {
+		listed = MaxCauses
+	}
+	rest = Sum(rows[listed:])
+	if rest.Share < minShare {
+		rest = Cause{}
+	}
+	return rows[:listed], rest
+}
+
+// MainCauses is like [Causes], but returns a shorter list for a summary. It moves the rows below 1 % into rest, unless
+// rest would then hold only one cause. It returns at most limit rows, or limit+1 if that leaves rest empty.
+func MainCauses(causes []model.Cost, limit int) (rows []Cause, rest Cause) {
+	rows, rest = Causes(causes, false /* limit the rows */)
+	listed := len(rows)
+	// Move the small rows into the rest, unless the rest would then hold a single cause.
+	large := countAbove(rows, smallShare)
+	small := listed - large
+	if small+len(rest.Entries) >= 2 {
+		listed = large
+	}
+	// One extra row is allowed if it saves the row for the rest.
+	maxRows := limit
+	if len(rest.Entries) == 0 {
+		maxRows++
+	}
+	if listed > maxRows {
+		listed = limit
+	}
+	return rows[:listed], Sum(append(slices.Clone(rows[listed:]), rest))
+}
+
+// countAbove returns how many rows cause at least the given share of the downtime. The rows must be sorted, the
+// largest first. The first row always counts.
+func countAbove(rows []Cause, share float64) int {
+	small := slices.IndexFunc(rows, func(c Cause) bool { return c.Share < share })
+	if small < 0 {
+		return len(rows)
+	}
+	return max(small, 1)
+}
+
+// A rowKey says which row a cause of downtime belongs to. Causes with the same key share a row.
+type rowKey struct {
+	own   bool   // the cause belongs to the service itself, not to a dependency
+	kind  string // such as "deploys"
+	name  string // see GroupName; "" in a row for a whole kind
+	share string // separates replicas whose shares differ; "" in a row that ignores the shares
+}
+
+// kindKey returns the key that c has in common with all causes of its kind.
+func kindKey(c model.Cost) rowKey { return rowKey{own: c.Own, kind: c.Cause} }
+
+// nameKey returns the key that c has in common with its replicas.
+func nameKey(c model.Cost) rowKey {
+	return rowKey{own: c.Own, kind: c.Cause, name: GroupName(c.Name, c.Cause)}
+}
+
+// A grouping divides the causes of a service's downtime into rows. The service's own causes never share a row with the
+// causes of its dependencies.
+type grouping struct {
+	causes   []model.Cost
+	perKind  map[rowKey]int          // the number of causes, by kindKey
+	replicas map[rowKey][]model.Cost // by nameKey
+}
+
+// newGrouping returns a grouping of the given causes.
+func newGrouping(causes []model.Cost) *grouping {
+	g := &grouping{causes: causes, perKind: map[rowKey]int{}, replicas: map[rowKey][]model.Cost{}}
+	for _, c := range causes {
+		g.perKind[kindKey(c)]++
+		g.replicas[nameKey(c)] = append(g.replicas[nameKey(c)], c)
+	}
+	return g
+}
+
+// replicaRow returns a key that c has in common with those of its replicas that have an equal share of the downtime.
+// For a scheduled maintenance, the key is the same on all components, whatever their shares.
+func (g *grouping) replicaRow(c model.Cost) rowKey {
+	key := nameKey(c)
+	if c.Cause == "maintenance" {
+		return key
+	}
+	if c.Simulated() {
+		// Simulated shares are never equal, so the first replica with a similar share identifies the row.
+		key.share = firstAlike(c, g.replicas[key]).Name
+	} else {
+		key.share = quantity.Number(c.Share) // shares count as equal if they print the same
+	}
+	return key
+}
+
+// kindRow is like replicaRow, but gives one row to each kind in countedNouns that has at least minGrouped causes.
+func (g *grouping) kindRow(c model.Cost) rowKey {
+	if countedNouns[c.Cause] != "" && g.perKind[kindKey(c)] >= minGrouped {
+		return kindKey(c)
+	}
+	return g.replicaRow(c)
+}
+
+// rows adds up the causes that rowOf puts into the same row. The rows are sorted by share, the largest first.
+func (g *grouping) rows(rowOf func(model.Cost) rowKey) []Cause {
+	var rows []Cause
+	for _, entries := range lists.Group(g.causes, rowOf) {
+		rows = append(rows, causeOf(entries))
+	}
+	markSubsets(rows)
+	// Round the shares, so that rounding errors do not reorder equal rows.
+	rounded := func(c Cause) float64 { return math.Round(1e9 * c.Share) }
+	slices.SortStableFunc(rows, func(a, b Cause) int { return cmp.Compare(rounded(b), rounded(a)) })
+	return rows
+}
+
+// markSubsets marks the rows of causes that hold only some of the replicas of a component, by setting isSubset.
+func markSubsets(rows []Cause) {
+	type key struct{ kind, name string }
+	keyOf := func(c Cause) key { return key{kind: c.Cause, name: GroupName(c.Cost.Name, c.Cause)} }
+	rowCount := map[key]int{}
+	for _, row := range rows {
+		rowCount[keyOf(row)]++
+	}
+	for i, row := range rows {
+		rows[i].isSubset = rowCount[keyOf(row)] > 1
+	}
+}
+
+// firstAlike returns the first of the replicas whose simulated downtime cannot be distinguished from the downtime of c.
+// That may be c itself. The replicas must be sorted by their downtime, the largest first.
+func firstAlike(c model.Cost, replicas []model.Cost) model.Cost {
+	// Two downtimes count as alike if their confidence intervals overlap. But even equal replicas have disjoint 95 %
+	// intervals now and then. So first double the distance of each bound from the estimate, which is Down.
+	//
+	// The replicas before c have more downtime than c, so only their lower bounds need to be compared.
+	doubledHigh := 2*c.High - c.Down
+	for _, other := range replicas {
+		if doubledLow := 2*other.Low - other.Down; doubledLow <= doubledHigh {
+			return other
+		}
+	}
+	return c
+}
+
+// Sum returns one row that adds up all the causes of downtime in some rows, or the zero Cause if they have none.
+func Sum(rows []Cause) Cause {
+	var entries []model.Cost
+	for _, row := range rows {
+		entries = append(entries, row.Entries...)
+	}
+	if entries == nil {
+		return Cause{}
+	}
+	return causeOf(entries)
+}
+
+// causeOf returns one row that adds up the shares, downtimes and bounds of entries, which are causes of downtime. Its
+// other fields come from the first entry, which must exist.
+func causeOf(entries []model.Cost) Cause {
+	row := Cause{Cost: entries[0], Entries: entries}
+	for _, c := range entries[1:] {
+		row.Share += c.Share
+		row.Down += c.Down
+		row.Low += c.Low
+		row.High += c.High
+	}
+	return row
+}
+
+// GroupName returns the name under which a cause of the given kind is grouped. For example, "web[2]" gives "web", and
+// the maintenance "patching of db" gives "patching". A link keeps its full name.
+func GroupName(name, kind string) string {
+	switch kind {
+	case "link":
+		return name
+	case "maintenance":
+		return model.MaintenanceOfSlot(name)
+	}
+	return model.Unindexed(name)
+}
+
+// Name returns what the row is about. A single cause or a maintenance gives its name, as in "pg". Several causes of
+// one kind, such as bad deploys, give their number, as in "8 services". All replicas of a component give "web x 3",
+// and only some of them give a name such as "web[2..3]".
+func (c Cause) Name() string {
+	count := len(c.Entries)
+	switch {
+	case count > 1 && countedNouns[c.Cause] != "":
+		return fmt.Sprintf("%d %s", count, countedNouns[c.Cause])
+	case c.Cause == "maintenance":
+		return GroupName(c.Cost.Name, c.Cause)
+	case count > 1 && c.isSubset:
+		return subsetName(c.Entries)
+	case count > 1:
+		return fmt.Sprintf("%s x %d", commonName(c.Entries), count)
+	}
+	return nameOf(c.Cost)
+}
+
+// subsetName names some of the replicas of a component. It writes consecutive replicas as a range, as in "web[2..3]",
+// up to three others as a list, as in "web[1,4]", and any other set as a count, as in "5 of web".
+func subsetName(entries []model.Cost) string {
+	const mostListed = 3
+	var names []string
+	for _, c := range entries {
+		names = append(names, nameOf(c))
+	}
+	indexCount := func(name string) int { return strings.Count(name, "[") }
+	sameShape := len(lists.UniqueBy(names, indexCount)) == 1
+	// JointName writes a range such as web[2..3]. It returns "" if the indexes have gaps.
+	if sameShape && model.JointName(names) != "" {
+		return model.JointName(names)
+	}
+	array := commonName(entries)
+	var indexes []string
+	for _, name := range names {
+		// model.Array removes the last index of a name, so this accepts web[4], but not web[4][1].
+		afterBracket, hasPrefix := strings.CutPrefix(name, array+"[")
+		if hasPrefix && model.Array(name) == array {
+			indexes = append(indexes, strings.TrimSuffix(afterBracket, "]"))
+		}
+	}
+	if len(indexes) == len(names) && len(names) <= mostListed {
+		return array + "[" + strings.Join(indexes, ",") + "]"
+	}
+	return fmt.Sprintf("%d of %s", len(names), array)
+}
+
+// commonName returns the name of the array that holds all entries, such as "region[1].web". If they are in different
+// arrays, it returns that name without any indexes, such as "region.web".
+func commonName(entries []model.Cost) string {
+	name := model.Array(nameOf(entries[0]))
+	for _, c := range entries {
+		if model.Array(nameOf(c)) != name {
+			return model.Unindexed(name)
+		}
+	}
+	return name
+}
+
+// Kind returns the kind of the cause in words, as in "bad deploys". It is "" for a component or a failure domain.
+func (c Cause) Kind() string {
+	// The words for a kind can depend on the name of the cause, such as the dependency that a component waits for. If
+	// the row combines different causes of one kind, leave out the name to get the general words.
+	name := c.Cost.Name
+	if len(c.Entries) > 1 && countedNouns[c.Cause] != "" && !c.waitsForOneDependency() {
+		name = ""
+	}
+	return kindOf(model.Cost{Name: name, Cause: c.Cause})
+}
+
+// waitsForOneDependency reports whether all entries of the row are components that wait for the same dependency
+// before they can start.
+func (c Cause) waitsForOneDependency() bool {
+	differs := func(entry model.Cost) bool { return kindOf(entry) != kindOf(c.Cost) }
+	return c.Cause == "start" && !slices.ContainsFunc(c.Entries, differs)
+}
+
+// kindOf returns the kind of a cause in words, without its name.
+func kindOf(c model.Cost) string {
+	_, kind := model.Event{Name: c.Name, Cause: c.Cause}.NameAndKind()
+	return kind
+}
+
+// nameOf returns the name of a cause without its kind.
+func nameOf(c model.Cost) string {
+	name, _ := model.Event{Name: c.Name, Cause: c.Cause}.NameAndKind()
+	return name
+}
+
+// Label returns the name followed by the kind, as in "api (bad deploys)".
+func (c Cause) Label() string {
+	if c.Cause == "maintenance" && c.Name() == "maintenance" { // the model gives it no name
+		return c.Kind()
+	}
+	return withDetail(c.Name(), c.Kind())
+}
+
+// TitledLabel is like Label, but a cause without a kind is followed by its title, as in "lb (Load balancer)".
+func (c Cause) TitledLabel() string {
+	if c.Kind() != "" {
+		return c.Label()
+	}
+	return withDetail(c.Name(), c.Title)
+}
+
+// withDetail returns name followed by detail in parentheses. It returns only name if detail is empty or equals name,
+// ignoring case.
+func withDetail(name, detail string) string {
+	if detail == "" || strings.EqualFold(detail, name) {
+		return name
+	}
+	return name + " (" + detail + ")"
+}
+
+// Amounts formats the yearly downtime of a cause and its share of total, which is the downtime of the service. Both are
+// marked as approximate unless total is correct to the digits printed. The downtime is "" if total is not finite, has
+// only one bound, or has bounds that are far apart.
+func (c Cause) Amounts(total model.Value) (downtime, share string) {
+	const widest = 1.25 // ratio between the bounds of the total
+	form := quantity.FormOf(total)
+	if form == quantity.Plain { // correct to the digits printed
+		return quantity.ProseDuration(c.Down), Percent(c.Share)
+	}
+	share = Percent(c.Share)
+	if c.Share >= 0.095 { // from 10 % on, after rounding, drop the decimal
+		share = fmt.Sprintf("%.0f %%", 100*c.Share)
+	}
+	if c.Share >= minShare/2 { // a smaller share is already written as "< 0.1 %"
+		share = quantity.Approx(share)
+	}
+	farApart := total.Bounded && total.High > widest*total.Low
+	if form == quantity.Missing || form.IsBound() || farApart {
+		return "", share
+	}
+	return quantity.RoughDuration(c.Down), share
+}
+
+// Interval returns the confidence interval of the yearly downtime of a simulated cause, as in "12 min – 14 min". It is
+// "" for other causes, and if a bound is negative or not finite. The interval of several entries is the sum of their
+// intervals, which errs on the wide side.
+func (c Cause) Interval() string {
+	if !c.Simulated() || !quantity.Finite(c.Low) || !quantity.Finite(c.High) || c.Low < 0 {
+		return ""
+	}
+	return quantity.Duration(c.Low) + " – " + quantity.Duration(c.High)
+}
+
+// Percent writes a share of a whole with one decimal, or "< 0.1 %" if a positive share would round to 0.
+func Percent(share float64) string {
+	if share > 0 && share < minShare/2 {
+		return "< 0.1 %"
+	}
+	return fmt.Sprintf("%.1f %%", 100*share)
+}

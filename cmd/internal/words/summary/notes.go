@@ -1,0 +1,227 @@
+package summary
+
+import (
+	"cmp"
+	"slices"
+
+	"nines/cmd/internal/words/lists"
+	"nines/cmd/internal/words/quantity"
+	"nines/model"
+)
+
+// Codes of notes that get special treatment.
+const (
+	IndependenceCode = "N217" // a result with very many nines relies on failures being independent
+	MissingCallsCode = "N232" // an imported model lacks some dependencies
+	SimulatedCode    = "N226" // results were simulated because the solver has none
+)
+
+const (
+	simulateHint = "Estimate it with `nines simulate`."
+	verifyHint   = "To cross-check by simulation, run `nines eval --verify`."
+)
+
+// hints maps the code of a note to advice on which command or flag to try. The solver and the simulator write the
+// notes, but cannot give this advice because they do not know the command line.
+var hints = map[string]string{
+	"N204": simulateHint, // bad deploys are too complex for results over time
+	"N209": simulateHint, // there are too many states for the time to failure
+	"N215": simulateHint, // components age
+	"N219": simulateHint, // only long-run averages were calculated
+	"N220": simulateHint, // a measure depends on too many dates, or on the time of the week
+
+	"N207": "Run `nines explain` to see which failures matter.",   // the downtime cannot be divided among causes
+	"N216": "Check the model for extremely large or small times.", // rounding errors prevent a result
+
+	// The simulation has too little data for a reliable value.
+	"N221": "Allow more time with `--time` or `--timeout`.",
+	"N222": "Simulate more runs, for example with `nines simulate --runs 100000`.",
+	"N223": "Simulate for longer, for example with `nines simulate --time 1m`.",
+
+	model.NoAnswerCode:   "Estimate it with `nines simulate`, or raise `--timeout`, `--max-nodes` or `--max-states`.",
+	model.EstimateCode:   verifyHint,
+	model.SimplifiedCode: verifyHint,
+}
+
+// WithHint returns d with its Help set to the command-line advice for its code, such as to run `nines simulate`. It
+// returns d unchanged if d already has a Help, or if there is no advice for the code.
+func WithHint(d model.Diagnostic) model.Diagnostic {
+	d.Help = cmp.Or(d.Help, hints[d.Code])
+	return d
+}
+
+// Optimistic returns the distinct codes of the notes which say that a result may be too good. Such a result relies on
+// independent failures (IndependenceCode), or its imported model lacks dependencies (MissingCallsCode).
+func Optimistic(diagnostics []model.Diagnostic) []string {
+	var codes []string
+	for _, d := range diagnostics {
+		if d.Code == IndependenceCode || d.Code == MissingCallsCode {
+			codes = append(codes, d.Code)
+		}
+	}
+	return lists.Unique(codes)
+}
+
+// Caveats returns the distinct codes of the notes which say that a result may be too good, as Optimistic does. It
+// leaves out the note on independent failures unless a service of s has more than nine nines.
+func (s *Summary) Caveats(diagnostics []model.Diagnostic) []string {
+	codes := Optimistic(diagnostics)
+	if s.manyNines {
+		return codes
+	}
+	return slices.DeleteFunc(codes, func(code string) bool { return code == IndependenceCode })
+}
+
+// Believable corresponds to nine nines. If the unavailability or the yearly chance of data loss is smaller than this,
+// a note warns that the result relies on failures being independent.
+const Believable = 1e-9
+
+// ExceedsNineNines reports whether the unavailability or the chance of data loss of r is above zero, but too small to
+// be believable.
+func ExceedsNineNines(r *model.Result) bool {
+	for _, m := range []model.Measure{model.Unavailability, model.DataLoss} {
+		if v, _ := r.Find(m); v.Value > 0 && v.Value < Believable {
+			return true
+		}
+	}
+	return false
+}
+
+// AbsenceNotes explains the measures that results lack, but only those for which wanted returns true. A result that has
+// no values at all is always explained.
+func AbsenceNotes(results []model.Result, wanted func(service string, m model.Measure) bool) []model.Diagnostic {
+	var lacking []model.Result
+	for _, r := range results {
+		filtered := model.Result{Target: r.Target}
+		for _, a := range r.Absent {
+			var measures []model.Measure
+			for _, m := range a.Measures {
+				if wanted(r.Target.Name, m) {
+					measures = append(measures, m)
+				}
+			}
+			a.Measures = measures
+			hasNoValuesAtAll := a.Limit
+			if hasNoValuesAtAll || len(a.Measures) > 0 {
+				filtered.Absent = append(filtered.Absent, a)
+			}
+		}
+		lacking = append(lacking, filtered)
+	}
+	return model.AbsenceDiagnostics(lacking)
+}
+
+// ValueNotes explains the approximations and assumptions behind the values that are shown. Values with the same
+// explanation share a note. A value that is correct to the digits printed needs none.
+func ValueNotes(shown []Shown) []model.Diagnostic {
+	var explained []Shown
+	for _, v := range shown {
+		// The form Plain means that the error of the approximation does not affect the printed digits.
+		digitsAreCorrect := v.Method == model.Approximate && quantity.FormOf(v.Value) == quantity.Plain
+		if v.NoteCode() != "" && !digitsAreCorrect {
+			explained = append(explained, v)
+		}
+	}
+	type explanation struct{ code, note string }
+	explanationOf := func(v Shown) explanation { return explanation{code: v.NoteCode(), note: v.Note} }
+	var notes []model.Diagnostic
+	for _, same := range lists.Group(explained, explanationOf) {
+		notes = append(notes, valueNote(same))
+	}
+	return notes
+}
+
+// valueNote returns one note for values that have the same code and the same explanation. An example is "The
+// availability of shop is known only within bounds: ...". The code decides the wording. values must not be empty.
+func valueNote(values []Shown) model.Diagnostic {
+	var services []string
+	var measures []model.Measure
+	for _, v := range values {
+		services = append(services, v.Service)
+		measures = append(measures, v.Measure)
+	}
+	services = lists.Unique(services)
+	measures = lists.Unique(measures)
+	// Name the measures if there are few, or if the values are exact and so have no mark to refer to.
+	subject := "The values marked " + marksOf(values) + " for " + model.JoinNames(services)
+	if len(measures) <= 2 || values[0].Method == model.Exact {
+		subject = "The " + measureNames(measures) + " of " + model.JoinNames(services)
+	}
+	verb, estimatePhrase := " is", " is an estimate"
+	if len(measures) > 1 {
+		verb, estimatePhrase = " are", " are estimates"
+	}
+	cause := values[0].Note
+	note := model.Diagnostic{Severity: model.Note, Code: values[0].NoteCode()}
+	switch note.Code {
+	case model.BoundsCode:
+		note.Summary = subject + verb + " known only within bounds: " + cause + ". The true value is inside the bounds."
+		note.Help = "For another estimate, run `nines simulate --system " + ShellWord(services[0]) + "`."
+	case model.EstimateCode:
+		note.Summary = subject + estimatePhrase + " that could be somewhat too high or too low: " + cause + "."
+	case model.SimplifiedCode:
+		note.Summary = subject + verb + " approximate, with an unknown error: " + cause + "."
+	default:
+		note.Summary = subject + " may be misleading: " + cause + "."
+	}
+	return note
+}
+
+// measureNames lists measures by the names that sentences use for them.
+func measureNames(measures []model.Measure) string {
+	var names []string
+	for _, m := range measures {
+		names = append(names, m.Called())
+	}
+	return model.JoinNames(names)
+}
+
+// marksOf returns the marks that approximate values carry in the output: "≈", and also "<" and ">" if any is a bound.
+func marksOf(values []Shown) string {
+	if slices.ContainsFunc(values, func(v Shown) bool { return quantity.FormOf(v.Value).IsBound() }) {
+		return quantity.ApproxSign + ", < or >"
+	}
+	return quantity.ApproxSign
+}
+
+// Ranked drops duplicate notes and sorts the others by how much they matter. The first note of each code comes before
+// all notes that repeat a code. Within these two groups, notes which say that a result may be wrong come first, then
+// those about missing values, then those about approximations.
+func Ranked(notes []model.Diagnostic) []model.Diagnostic {
+	var firsts, repeats []model.Diagnostic
+	seen := map[string]bool{}
+	for _, note := range lists.Unique(notes) {
+		if seen[note.Code] {
+			repeats = append(repeats, note)
+		} else {
+			firsts = append(firsts, note)
+		}
+		seen[note.Code] = true
+	}
+	byRank := func(a, b model.Diagnostic) int { return cmp.Compare(rankOf(a.Code), rankOf(b.Code)) }
+	slices.SortStableFunc(firsts, byRank)
+	slices.SortStableFunc(repeats, byRank)
+	return append(firsts, repeats...)
+}
+
+// The ranks of notes. Those of a lower rank are listed first.
+const (
+	wrongResultRank = iota // the result may be too good, or is missing altogether
+	otherRank
+	missingValueRank
+	approximationRank
+)
+
+// rankOf returns the rank of the notes with a code.
+func rankOf(code string) int {
+	switch code {
+	case MissingCallsCode, IndependenceCode, model.NoAnswerCode:
+		return wrongResultRank
+	case model.BoundsCode, model.EstimateCode, model.SimplifiedCode, SimulatedCode:
+		return approximationRank
+	}
+	if model.IsAbsenceCode(code) {
+		return missingValueRank
+	}
+	return otherRank
+}

@@ -1,0 +1,138 @@
+package summary
+
+import (
+	"cmp"
+
+	"nines/cmd/internal/words/lists"
+	"nines/cmd/internal/words/quantity"
+	"nines/model"
+)
+
+// A Service is the result for a service, system or store, with the facts that are needed to explain it.
+type Service struct {
+	model.Result
+	Facts
+}
+
+// Facts are the properties of a model that change how the result of one service is put into words.
+type Facts struct {
+	UpAt         float64  // the share of requests that must succeed for the service to count as up; 0 means all
+	ServiceHours bool     // only the time within its `hours` counts
+	RandomErrors bool     // some of its requests fail at random, even when every component is up
+	Repaired     bool     // it depends on a component that is repaired
+	Unrepaired   []string // the components that it depends on and that are never repaired
+	NoRepairTime []string // the components that it depends on and that have an availability but no repair time
+	Currency     string
+}
+
+// Describe returns a Service that joins the result r with the facts about its target in sys.
+func Describe(sys *model.System, r model.Result) Service {
+	return Service{Result: r, Facts: FactsOf(sys, r.Target)}
+}
+
+// FactsOf returns the Facts about the target t of sys. It takes time in proportion to the size of the model.
+func FactsOf(sys *model.System, t model.Target) Facts {
+	f := Facts{UpAt: t.UpAt, ServiceHours: t.Hours != nil}
+	if t.Money != nil {
+		f.Currency = t.Money.Currency
+	}
+	// Below marks the nodes that t depends on. A node with a Call can fail single requests, as by a timeout.
+	for node, isBelow := range sys.Below(t.Node) {
+		if isBelow && sys.Nodes[node].Call != nil {
+			f.RandomErrors = true
+		}
+	}
+	// Relevant lists the parts, such as components and failure domains, that can affect t.
+	for _, i := range sys.Relevant([]model.Target{t}) {
+		p := &sys.Parts[i]
+		if len(p.Modes) == 0 { // without failure modes, there is nothing to repair
+			continue
+		}
+		if p.Automaton.Repairable() { // the state machine of the part's failures and repairs
+			f.Repaired = true
+		} else {
+			// Use the declared name (Template) without indexes, so that all replicas are listed once.
+			f.Unrepaired = append(f.Unrepaired, model.Unindexed(cmp.Or(p.Template, p.Name)))
+		}
+	}
+	f.Unrepaired = lists.Unique(f.Unrepaired)
+	f.NoRepairTime = sys.WithoutRepairTime(t)
+	return f
+}
+
+// UncertainParams returns the number of params of sys that have a range.
+func UncertainParams(sys *model.System) int {
+	declared := map[string]bool{}
+	for _, p := range sys.Params {
+		if p.Declared != "" { // the name under which a param with a range was declared
+			declared[p.Declared] = true
+		}
+	}
+	return len(declared)
+}
+
+// failsPermanently reports whether the steady state says nothing about the service, because its failures are final.
+// That requires a component that is never repaired. If others are repaired, the availability must also be 0 or unknown.
+func (s *Service) failsPermanently() bool {
+	if len(s.Unrepaired) == 0 {
+		return false
+	}
+	available, _ := s.finiteValue(model.Availability)
+	return !s.Repaired || available.Value == 0
+}
+
+// isNeverDown reports whether the unavailability of the service is known to be exactly 0.
+func (s *Service) isNeverDown() bool {
+	down, known := s.finiteValue(model.Unavailability)
+	return known && down.Value == 0 && down.Method == model.Exact
+}
+
+// Label returns the name of the service with its title, as in "shop (Browse and buy)".
+func (s *Service) Label() string {
+	if s.Target.Title == "" {
+		return s.Target.Name
+	}
+	return s.Target.Name + " (" + s.Target.Title + ")"
+}
+
+// finiteValue returns the value of a measure, and whether it is known and finite.
+func (s *Service) finiteValue(m model.Measure) (model.Value, bool) {
+	v, known := s.Find(m)
+	return v, known && quantity.Finite(v.Value)
+}
+
+// Measure returns the measure that gets the headline. It is Reliability (the chance of surviving the mission) if every
+// service fails permanently and has a value for it. Otherwise it is Durability if every service can lose data and none
+// is a system. In all other cases, including an empty list, it is Availability.
+func Measure(services ...Service) model.Measure {
+	switch {
+	case allServices(services, (*Service).isAboutSurvival):
+		return model.Reliability
+	case allServices(services, (*Service).isAboutDurability):
+		return model.Durability
+	}
+	return model.Availability
+}
+
+// allServices reports whether there is at least one service, and has returns true for all of them.
+func allServices(services []Service, has func(*Service) bool) bool {
+	for i := range services {
+		if !has(&services[i]) {
+			return false
+		}
+	}
+	return len(services) > 0
+}
+
+// isAboutSurvival reports whether the service fails permanently, and its chance of surviving the mission is known.
+func (s *Service) isAboutSurvival() bool {
+	_, hasReliability := s.finiteValue(model.Reliability)
+	return s.failsPermanently() && hasReliability
+}
+
+// isAboutDurability reports whether the service can lose data, and is not a system.
+func (s *Service) isAboutDurability() bool {
+	loss, known := s.finiteValue(model.DataLoss)
+	canLoseData := known && (loss.Value > 0 || loss.High > 0)
+	return canLoseData && s.Target.Kind != "system"
+}
