@@ -26,7 +26,8 @@ func (b *builder) readLatency(sym *symbol) {
 
 // A timedCall is a `calls` clause with a timeout, and its node.
 type timedCall struct {
-	node int
+	node   int
+	callee int // the node that it calls, before later passes wrap that node
 	*syntax.Calls
 }
 
@@ -91,8 +92,8 @@ func (b *builder) buildCall(sym *symbol, c *syntax.Calls) int {
 	if c.Retry != nil {
 		n.Call.Retry = b.evalWholeNumber(c.Retry, "`retry`", 0, maxParts)
 	}
-	rate := b.readDemand(c.Demand)
-	if c.Over != nil { // `over` names the network that the call crosses
+	b.readDemand(c.Demand) // to report its errors together with the others
+	if c.Over != nil {     // `over` names the network that the call crosses
 		if _, net := b.findNetwork(c.Over); net != nil {
 			n.Call.Network = net.index
 		}
@@ -107,7 +108,7 @@ func (b *builder) buildCall(sym *symbol, c *syntax.Calls) int {
 	} else {
 		node = b.addCall(n, c)
 	}
-	b.traffic.recordDemand(edge{service: sym.node, callee: node}, rate)
+	b.recordDemand(edge{service: sym.node, callee: node}, c.Demand)
 	return node
 }
 
@@ -126,7 +127,7 @@ func (b *builder) callEachMember(list int, settings model.Call, c *syntax.Calls)
 func (b *builder) addCall(n model.Node, c *syntax.Calls) int {
 	node := b.addNode(n, c)
 	if c.Timeout != nil {
-		b.timedCalls = append(b.timedCalls, timedCall{node: node, Calls: c})
+		b.timedCalls = append(b.timedCalls, timedCall{node: node, callee: n.Children[0], Calls: c})
 	} else if c.Over == nil {
 		b.bareCalls = append(b.bareCalls, node)
 	}

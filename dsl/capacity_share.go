@@ -221,6 +221,12 @@ func (b *builder) capacityShareOf(x syntax.Expr) *capacityShare {
 	return b.readCapacityShare(sym.name.Text, sym.clauses())
 }
 
+// isPercentage reports whether q is a literal such as `60%`.
+func isPercentage(q syntax.Quantity) bool {
+	n, literal := q.(*syntax.Number)
+	return literal && strings.HasSuffix(n.Text, "%")
+}
+
 // readCapacityShare returns the percentage capacity among the clauses of the named component or service, and records it
 // in b.capacityShares. It returns nil if there is none.
 func (b *builder) readCapacityShare(name string, clauses []syntax.Clause) *capacityShare {
@@ -228,8 +234,8 @@ func (b *builder) readCapacityShare(name string, clauses []syntax.Clause) *capac
 	if len(given) == 0 {
 		return nil
 	}
-	n, literal := given[0].Rate.(*syntax.Number)
-	if !literal || !strings.HasSuffix(n.Text, "%") {
+	n := given[0].Rate
+	if !isPercentage(n) {
 		return nil
 	}
 	// The copies of a declaration have the same name and clause, and share one record.

@@ -479,6 +479,7 @@ func (p *copier) copyDomain(user *definition, m *syntax.Members, original *defin
 		// is in the zone of its own copy.
 		if c, ok := statement.(*syntax.Component); ok && c.Place != nil && m.Place != nil {
 			if original.level.follow(c.Place) == target {
+				p.markUsed(c.Place)
 				c.Place = nil
 			}
 		}

@@ -138,6 +138,7 @@ func (p *copier) refIntoCopyDomain(ref *syntax.Ref) *syntax.Ref {
 	if !p.copyDomains[domain.Text] {
 		return nil
 	}
+	p.markUsed(ref)
 	if len(rest) == 0 { // a bare `shop.web` means the service web inside that domain
 		rest = []syntax.Segment{{Span: copied.Span, Text: copied.Text}}
 	}

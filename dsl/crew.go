@@ -67,7 +67,7 @@ func (b *builder) applyCrewTimes(c *syntax.Crew, parts []int) {
 		return
 	}
 	var shift *model.Shift
-	if c.Shift != nil && hoursOf(c.Shift.Hours) != nil {
+	if c.Shift != nil && b.readHours(c.Shift.Hours) != nil {
 		b.warnWholeDays(c.Shift.Hours)
 		shift = &model.Shift{Hours: hoursOf(c.Shift.Hours), OnCall: c.Shift.Word == "oncall"}
 	}

@@ -145,6 +145,7 @@ func (b *builder) declare(s *namespace, kind kind, name *syntax.Name, decl synta
 	if use, ok := decl.(*syntax.Use); ok && use.Size != nil {
 		kind = domainKind // `use` with a size makes several copies of a file, and each copy is a failure domain
 	}
+	b.markUsed(name)
 	sym := &symbol{kind: kind, name: name, decl: decl, usage: &usage{}}
 	s.symbols = append(s.symbols, sym)
 	if i, taken := s.names[name.Text]; taken {

@@ -17,18 +17,31 @@ type edge struct{ service, callee int }
 // A dependencyAt identifies a dependency of a node by its position among the hard and then the soft dependencies.
 type dependencyAt struct{ node, position int }
 
+// An edgeDemand is the `demand` option of one dependency. It is zero if the dependency has none.
+type edgeDemand struct {
+	rate   float64
+	option syntax.Quantity
+}
+
+// A demandDestination is a dependency that gets the requests of a `demand`.
+type demandDestination struct {
+	edge
+	option syntax.Quantity // the `demand` of the dependency; nil for the `demand` of the service
+}
+
 // traffic holds the demands and capacities of a model, in requests per second.
 type traffic struct {
 	demand         map[int]float64        // by service node
-	edgeDemands    map[edge][]float64     // a `demand`, or 0, for each time that the service lists the callee
+	edgeDemands    map[edge][]edgeDemand  // one for each time that the service lists the callee
+	destinations   []demandDestination    // where the requests of each `demand` go first
 	capacity       map[int]float64        // by service node
 	weekly         map[int]*model.Traffic // by service node, if its demand varies over the week
 	passesFullLoad map[int]bool           // the Mix nodes that pass their whole load to every branch
 	inflow         [][]model.Load         // by node: the loads that reach it
 	firstDemand    syntax.Node            // the first `demand` that was read; nil if the model has none
 
-	priorities   map[string]declaredPriority // by full name of a service
-	hasOwnDemand map[dependencyAt]bool       // the load on the dependency comes from a `demand`, not from callers
+	priorities   map[string]model.Priority // by full name of a service
+	hasOwnDemand map[dependencyAt]bool     // the load on the dependency comes from a `demand`, not from callers
 }
 
 // readCapacity returns the `capacity` among the clauses of s in requests per second, or 0 if there is none. A
@@ -69,7 +82,7 @@ func (b *builder) readDemand(q syntax.Quantity) float64 {
 func (b *builder) readServiceDemand(service int, d *syntax.Demand) {
 	b.traffic.demand[service] = b.readDemand(d.Rate)
 	// d.Rate applies within these hours of the week, and d.Else outside them.
-	if hours := hoursOf(d.Hours); hours != nil {
+	if hours := b.readHours(d.Hours); hours != nil {
 		b.traffic.weekly[service] = &model.Traffic{
 			Hours:   hours,
 			Within:  b.traffic.demand[service],
@@ -91,19 +104,20 @@ func (b *builder) ownLoads(service int) []model.Load {
 	return []model.Load{{Demand: b.traffic.demand[service], Priority: priority}}
 }
 
-// recordDemand records one more listing of the dependency e. rate is its `demand`, or 0 if it has none.
-func (t *traffic) recordDemand(e edge, rate float64) {
-	t.edgeDemands[e] = append(t.edgeDemands[e], rate)
+// recordDemand records one more listing of the dependency e. option is its `demand`, or nil if it has none.
+func (b *builder) recordDemand(e edge, option syntax.Quantity) {
+	t := &b.traffic
+	t.edgeDemands[e] = append(t.edgeDemands[e], edgeDemand{rate: b.readDemand(option), option: option})
 }
 
-// takeDemand removes and returns the first rate that recordDemand has recorded for e, or 0 if there is none.
-func (t *traffic) takeDemand(e edge) float64 {
-	rates := t.edgeDemands[e]
-	if len(rates) == 0 {
-		return 0
+// takeDemand removes and returns the first demand that recordDemand has recorded for e, if there is one.
+func (t *traffic) takeDemand(e edge) edgeDemand {
+	demands := t.edgeDemands[e]
+	if len(demands) == 0 {
+		return edgeDemand{}
 	}
-	t.edgeDemands[e] = rates[1:]
-	return rates[0]
+	t.edgeDemands[e] = demands[1:]
+	return demands[0]
 }
 
 // moveDemand transfers the demands recorded for the edge from, if any, to the edge to.
@@ -143,16 +157,16 @@ func scaledLoads(loads []model.Load, share float64, fronts ...model.Front) []mod
 
 // propagateDemand calculates the load on every node that has a capacity. Each request to a service causes one request
 // to each of its dependencies, and each request to an expression causes one to each of its branches. A mix, a cache and
-// a fallback pass on only some of their requests. It reports an error if requests flow in a cycle. It warns about a
-// `capacity` or `demand` that has no effect.
+// a fallback pass on only some of their requests. It reports an error if requests flow in a cycle.
 func (b *builder) propagateDemand() {
 	t := &b.traffic
 	if t.firstDemand == nil {
-		b.warnUnusedCapacity()
+		b.checkCapacityEffects()
 		return
 	}
 	t.inflow = make([][]model.Load, len(b.sys.Nodes))
 	flow := b.applyDeclaredDemand()
+	b.checkDemandEffects(flow)
 	st := model.NewStructure(flow)
 
 	// st.Components lists the strongly connected components (SCCs) of the graph, with dependencies first. Mark the SCCs
@@ -186,7 +200,7 @@ func (b *builder) propagateDemand() {
 	}
 	b.assignLoads()
 	b.resolveOverflows()
-	b.warnUnusedCapacity()
+	b.checkCapacityEffects()
 }
 
 // passOnLoads adds the loads that reach node to the inflow of its children. n is the copy of node in the result of
@@ -237,8 +251,11 @@ func (b *builder) applyDeclaredDemand() (flow *model.System) {
 		}
 		flow.Nodes[service].Children = nil // the loop puts back the dependencies that have no declared demand
 		for i, child := range dependenciesOf(n) {
-			rate := t.takeDemand(edge{service: service, callee: child})
+			e := edge{service: service, callee: child}
+			declared := t.takeDemand(e)
+			rate := declared.rate
 			if rate > 0 || t.demand[service] > 0 {
+				t.destinations = append(t.destinations, demandDestination{edge: e, option: declared.option})
 				t.hasOwnDemand[dependencyAt{node: service, position: i}] = true
 			}
 			switch {

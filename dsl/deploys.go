@@ -129,6 +129,7 @@ func (b *builder) deployDrops(sym *symbol, pools []int, d *syntax.Deploys) (node
 		if len(n.Children) == 0 {
 			continue
 		}
+		b.droppingPools[pool] = true
 		if share := droppedShare(&n, 1); share.P > 0 { // one member at a time
 			restartRate := deployRate * float64(len(n.Children)) // each deploy restarts every member once
 			nodes = append(nodes, b.addDroppingService(sym.fullName, restartRate, time, share, d.Drops))
@@ -186,6 +187,7 @@ func (b *builder) addMaintenanceDrops(m *model.Maintenance, s *syntax.Maintenanc
 			continue
 		}
 		found = true
+		b.droppingPools[pool] = true
 		batchSize := min(taken, m.Together)
 		remaining, needed := len(n.Children)-batchSize, n.K
 		if remaining < needed { // the pool is down during the work anyway

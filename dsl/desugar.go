@@ -317,6 +317,8 @@ func (b *builder) clausesWithInherited(
 			help("Remove `like` from one of the services in the cycle.")
 		return s.Clauses
 	}
+	b.markUsed(s.Like)
+	b.markUsed(parent.Name)
 	var inherited []syntax.Clause
 	for _, c := range b.clausesWithInherited(parent, services, append(heirs, s)) {
 		overridden := slices.ContainsFunc(s.Clauses, func(own syntax.Clause) bool { return overridesClause(own, c) })

@@ -97,6 +97,7 @@ type diagnosticKey struct {
 type diagnostic struct {
 	model.Diagnostic
 	firstOnly bool // if several diagnostics with the same code have this set, only the first is kept
+	alias     ignoreAlias
 }
 
 // newReporter returns a reporter, which collects the diagnostics of a model file and the files that it uses. It

@@ -47,6 +47,9 @@ func (v *evaluator) evalNumber(n *syntax.Number) quantity {
 
 // eval returns the exact value of an expression of any dimension. After an error, the result is invalid.
 func (v *evaluator) eval(q syntax.Quantity) quantity {
+	if len(v.paramStack) == 0 { // an inline range is evaluated as a param even if nothing reads it
+		v.markUsed(q)
+	}
 	var result quantity
 	switch q := q.(type) {
 	case *syntax.Number:
@@ -350,6 +353,7 @@ func (v *evaluator) evalWholeNumber(q syntax.Count, what string, least, most int
 	readsBefore := v.uncertainReads
 	if name, ok := q.(*syntax.Name); ok && v.isUndeclared(name.Text) {
 		if i := slices.Index(numerals, name.Text); i >= 0 {
+			v.markUsed(name)
 			return i + 1
 		}
 	}

@@ -277,6 +277,7 @@ func (b *builder) buildFallback(x *syntax.Else) int {
 	if !isImplicitCache {
 		return b.buildChild(x.Y)
 	}
+	b.markUsed(ref)
 	b.report("N309", ref.Span,
 		"`cache` is not declared, so it is assumed never to fail and always to cover %s of requests.",
 		syntax.Written(x.Covers)).

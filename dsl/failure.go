@@ -45,6 +45,7 @@ func (b *builder) readFailures(s subject, clauses []syntax.Clause) *model.Part {
 				modes = []model.Mode{mode}
 			}
 		case *syntax.NeverFails: // a failure clause without a failure mode
+			b.markUsed(c)
 		default:
 			continue
 		}
@@ -314,6 +315,7 @@ func (b *builder) readDetection(t syntax.Time) (law dist.Law, by string) {
 	if name, is := t.(*syntax.Name); is {
 		if sym := b.here.lookup(name.Text); sym != nil && sym.kind == detectorKind {
 			sym.used = true
+			b.markUsed(name)
 			i, known := b.detectors[sym]
 			if !known { // the declaration of the detector has an error
 				b.failWithoutMessage()

@@ -140,6 +140,7 @@ func (b *builder) requiredMembers(m *syntax.Members, n int) int {
 	name, isName := m.K.(*syntax.Name)
 	// A declared name, such as a param called quorum, takes precedence over these words.
 	if isName && (name.Text == "quorum" || name.Text == "majority") && b.here.lookup(name.Text) == nil {
+		b.markUsed(name)
 		k = majority(n)
 	} else {
 		k = b.evalWholeNumber(m.K, "The number before `of`", 1, maxParts)

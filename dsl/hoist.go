@@ -67,6 +67,7 @@ func (b *builder) assignToCrews(list []syntax.Statement, assignments []crewParts
 			return ok && crew.Name.Text == name
 		})
 		if i >= 0 {
+			b.markUsed(a.crew)
 			clone := *list[i].(*syntax.Crew)
 			clone.Repairs = append(slices.Clip(clone.Repairs), a.parts...)
 			list[i] = &clone
@@ -179,6 +180,12 @@ func (b *builder) hoistCommonCause(c *syntax.CommonCause, ref *syntax.Ref, decl 
 		among := b.instanceRefs(ref, decl, c.Among)
 		if among == nil { // no instance of the service matches, so keep the list as written
 			among = c.Among
+		}
+		for _, named := range c.Among {
+			isNamed := func(instance *syntax.Ref) bool { return lastName(instance) == lastName(named) }
+			if slices.ContainsFunc(among, isNamed) {
+				b.markUsed(named)
+			}
 		}
 		groups = [][]*syntax.Ref{among}
 	}

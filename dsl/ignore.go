@@ -9,6 +9,7 @@ import (
 	"sync"
 
 	"nines/dsl/syntax"
+	"nines/model"
 )
 
 // directivePattern matches a comment that starts with `nines:`. Its submatch is the warning code after `ignore`, if
@@ -25,12 +26,23 @@ type ignoreComment struct {
 	used                bool // it has suppressed a warning
 }
 
+// An ignoreAlias is a second code that suppresses a warning, and the position at which a comment with that code may be.
+// It keeps the comments of existing models valid when a more general warning replaces that code.
+type ignoreAlias struct {
+	code string
+	at   model.Pos
+}
+
 // applyIgnoreComments runs applyIgnoreCommentsIn on every file, in the order in which the files were read.
 func (r *reporter) applyIgnoreComments() {
-	byReadOrder := func(a, b *includedFile) int { return cmp.Compare(a.readOrder, b.readOrder) }
-	for _, file := range slices.SortedFunc(maps.Values(r.files), byReadOrder) {
+	for _, file := range r.filesInReadOrder() {
 		r.applyIgnoreCommentsIn(file.Source)
 	}
+}
+
+func (r *reporter) filesInReadOrder() []*includedFile {
+	byReadOrder := func(a, b *includedFile) int { return cmp.Compare(a.readOrder, b.readOrder) }
+	return slices.SortedFunc(maps.Values(r.files), byReadOrder)
 }
 
 // applyIgnoreCommentsIn removes the warnings in src that comments such as `# nines: ignore W103` suppress. If the
@@ -43,15 +55,20 @@ func (r *reporter) applyIgnoreCommentsIn(src *Source) {
 			byLine[line] = append(byLine[line], c)
 		}
 	}
-	r.diagnostics = slices.DeleteFunc(r.diagnostics, func(d *diagnostic) bool {
-		ignored := false
-		for _, c := range byLine[d.Pos.Line] {
-			if c.code == d.Code && d.Pos.File == src.name {
+	suppresses := func(code string, at model.Pos) bool {
+		found := false
+		for _, c := range byLine[at.Line] {
+			if c.code == code && at.File == src.name {
 				c.used = true
-				ignored = true
+				found = true
 			}
 		}
-		return ignored
+		return found
+	}
+	r.diagnostics = slices.DeleteFunc(r.diagnostics, func(d *diagnostic) bool {
+		byCode := suppresses(d.Code, d.Pos)
+		byAlias := suppresses(d.alias.code, d.alias.at) || suppresses(d.alias.code, d.Pos)
+		return byCode || byAlias
 	})
 	if r.hasErrors() {
 		return

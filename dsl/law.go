@@ -122,6 +122,7 @@ const maxCountArgument = 1000
 // several forms, each with a different set of parameters. The labels of the arguments select the form. It returns nil
 // after an error.
 func (v *evaluator) evalDistribution(l *syntax.Law) dist.Law {
+	v.markUsed(l)
 	family := dist.Lookup(l.Name.Text)
 	var labels []string
 	for _, a := range l.Args {

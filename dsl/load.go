@@ -16,6 +16,7 @@
 //  8. Apply health checks, ejection and timeouts to the failures of the members of groups (health.go).
 //  9. Check for cycles, and warn about likely mistakes (cycle.go, warn.go).
 //  10. Copy the nodes whose results depend on the priority of a request (priority.go).
+//  11. Warn about every setting that has no effect (settings.go, effects.go).
 //
 // Loading does not stop at the first error. Each statement is checked separately, a name whose declaration is invalid
 // still counts as declared, and all diagnostics are returned in one list. An invalid value is reported once and left
@@ -147,6 +148,7 @@ type builder struct {
 	unlimitedGroups []unlimitedGroup            // the groups in which the percentage capacity of a member has no effect
 	limitedPools    []limitedGroup              // the pools whose members have a percentage capacity
 	errorRates      map[string]model.Prob       // by full name of a component or service
+	droppingPools   map[int]bool                // the pools whose members drop requests during deploys or maintenance
 	timedCalls      []timedCall
 	bareCalls       []int // nodes of calls with neither a network nor a timeout
 
@@ -161,7 +163,12 @@ func newBuilder(src *Source, opts Options) *builder {
 	root := &namespace{source: src}
 	return &builder{
 		evaluator: &evaluator{
-			scope:     &scope{reporter: newReporter(src), here: root, maybeUnparsed: map[string]bool{}},
+			scope: &scope{
+				reporter:      newReporter(src),
+				settingLedger: newSettingLedger(),
+				here:          root,
+				maybeUnparsed: map[string]bool{},
+			},
 			literals:  map[string]quantity{},
 			openFile:  opts.Open,
 			samples:   map[samplesKey]dist.Law{},
@@ -181,16 +188,17 @@ func newBuilder(src *Source, opts Options) *builder {
 		serviceHours:    map[int]*model.Hours{},
 		traffic: traffic{
 			demand:         map[int]float64{},
-			edgeDemands:    map[edge][]float64{},
+			edgeDemands:    map[edge][]edgeDemand{},
 			capacity:       map[int]float64{},
 			passesFullLoad: map[int]bool{},
 			weekly:         map[int]*model.Traffic{},
 
-			priorities:   map[string]declaredPriority{},
+			priorities:   map[string]model.Priority{},
 			hasOwnDemand: map[dependencyAt]bool{},
 		},
 		cachedNeeds:    map[int]cachedNeed{},
 		capacityShares: map[string][]*capacityShare{},
+		droppingPools:  map[int]bool{},
 		errorRates:     map[string]model.Prob{},
 	}
 }
@@ -244,7 +252,9 @@ func (src *Source) Load(opts Options) (*model.System, []model.Diagnostic) {
 		ifValid(b.checkReducedService),
 		ifValid(b.checkStartups),
 		ifValid(b.addWarnings),
+		ifValid(b.checkEffects),
 		ifValid(b.applyPriorities),
+		ifValid(b.warnUnusedSettings),
 	}
 	for _, pass := range passes {
 		pass()

@@ -126,6 +126,9 @@ func (b *builder) readMaintenance(sym *symbol, s *syntax.Maintenance) {
 	// With Anyway set, the work goes ahead even while another part in m.Takes is down.
 	m.Anyway = mode == takeWhole || hasKeyword(s, "anyway")
 	m.Announced = hasKeyword(s, "announced")
+	for _, keyword := range s.Manner {
+		b.markUsed(keyword)
+	}
 	if b.errorCount > errorsBefore || len(m.Takes) == 0 {
 		return
 	}
@@ -192,6 +195,7 @@ func (b *builder) batchSize(s *syntax.Maintenance, total int) int {
 	case s.Together == nil:
 		return 1
 	case s.Together.Count == nil: // all at once
+		b.markUsed(s.Together)
 		return total
 	}
 	return b.evalWholeNumber(s.Together.Count, "`at a time`", 1, maxParts)
@@ -516,6 +520,7 @@ func (b *builder) firstRound(s *syntax.Maintenance, every float64) float64 {
 		repeat /= 7
 	}
 	if s.On != nil {
+		b.markUsed(s.On)
 		offset := s.On.Since             // from midnight if onlyTimeOfDay, and otherwise from the start of the week
 		weeksLater := max(s.On.Nth-1, 0) // Nth is 2 for the second such weekday of a month, and 0 if not given
 		start += offset + float64(weeksLater)*model.Week

@@ -143,6 +143,7 @@ func (b *builder) readCurrency() string {
 			b.report("E031", c.Code.Span, "`%s` is not a currency code.", c.Code.Text).
 				help("Use three capital letters, such as `currency EUR`.")
 		default:
+			b.markUsed(c.Code)
 			first = c
 		}
 	}

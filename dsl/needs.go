@@ -107,7 +107,7 @@ func (b *builder) buildNeed(sym *symbol, need *syntax.Need) int {
 	if need.Via != nil {
 		node = b.buildCachedNeed(node, need)
 	}
-	b.traffic.recordDemand(edge{service: sym.node, callee: node}, b.readDemand(need.Demand))
+	b.recordDemand(edge{service: sym.node, callee: node}, need.Demand)
 	return node
 }
 

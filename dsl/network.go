@@ -59,6 +59,7 @@ func (b *builder) readNetworks() {
 			}
 		}
 		if timing != nil {
+			b.markUsed(timing)
 			timings := map[string]model.Timing{"synchronous": model.Synchronous, "partial": model.Partial}
 			n.Timing = timings[timing.Model] // any other word gives the zero value, model.Asynchronous
 			if timing.Bound != nil {

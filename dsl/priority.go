@@ -23,12 +23,6 @@ var priorityByName = map[string]model.Priority{
 	"high":   model.HighPriority,
 }
 
-// A declaredPriority is the `priority` clause of a service.
-type declaredPriority struct {
-	level model.Priority
-	at    syntax.Span
-}
-
 // readPriority records the `priority` of the service sym, whose dependencies and demand must have been read. It reports
 // a priority in a service that declares no demand.
 func (b *builder) readPriority(sym *symbol) {
@@ -42,7 +36,7 @@ func (b *builder) readPriority(sym *symbol) {
 			help("Add its request rate, such as `demand 300 rps`, or move `priority` to the callers that have one.")
 		return
 	}
-	b.traffic.priorities[sym.fullName] = declaredPriority{level: priorityByName[c.Level], at: c.Span}
+	b.traffic.priorities[sym.fullName] = priorityByName[c.Level]
 }
 
 // declaresDemand reports whether c gives the request rate of a service or of one of its dependencies.
@@ -68,7 +62,7 @@ func (b *builder) priorityOf(service int) model.Priority {
 		return model.AnyPriority
 	}
 	if p, declared := b.traffic.priorities[b.sys.Nodes[service].Name]; declared {
-		return p.level
+		return p
 	}
 	return model.NormalPriority
 }
@@ -136,8 +130,8 @@ type prioritizer struct {
 	views     map[viewKey]int // the nodes that have been added
 }
 
-// applyPriorities creates the views, so that each caller gets the availability for its own priority. It warns if the
-// model has priorities but no contested capacity. It reports the first contested capacity that is not supported.
+// applyPriorities creates the views, so that each caller gets the availability for its own priority. It reports the
+// first contested capacity that is not supported.
 func (b *builder) applyPriorities() {
 	if len(b.traffic.priorities) == 0 {
 		return
@@ -148,15 +142,8 @@ func (b *builder) applyPriorities() {
 			contested = append(contested, node)
 		}
 	}
-	if contested == nil {
-		for _, name := range slices.Sorted(maps.Keys(b.traffic.priorities)) {
-			b.report("W171", b.traffic.priorities[name].at,
-				"`priority` has no effect on the results: no `capacity` gets requests of different priorities.").
-				help("Give a shared dependency a `capacity`, and give its callers different priorities.")
-		}
-		return
-	}
-	if !b.checkContested(contested) {
+	b.checkPriorityEffects(contested)
+	if contested == nil || !b.checkContested(contested) {
 		return
 	}
 	p := &prioritizer{builder: b, views: map[viewKey]int{}}

@@ -452,6 +452,7 @@ func (b *builder) applyWindow(q *model.Requirement, m *syntax.Measure) {
 // (Parts), and says how many of them fail at once (Count). It reports a requirement that is ambiguous or asks for more
 // failures than there are parts. It warns about an `except` that has no effect.
 func (b *builder) readSurvival(s *syntax.Survives) *model.Survival {
+	b.markUsed(s)
 	errorsBefore := b.errorCount
 	parts := b.survivalParts(s)
 	if s.Except != nil {

@@ -137,6 +137,7 @@ func (s *symbol) asDependency(name string) string {
 // A scope holds all symbols of a model, and tracks the namespace in which names are currently looked up.
 type scope struct {
 	*reporter
+	settingLedger
 	here             *namespace      // where names are looked up
 	symbols          []*symbol       // in file order, one copy of a domain after the other
 	maybeUnparsed    map[string]bool // names whose declarations may have syntax errors
@@ -212,6 +213,7 @@ const maxSpellingSearches = 100
 // an undeclared name at the given position, unless a syntax error may hide the declaration. The wanted kind only
 // selects the help text; the caller must check the kind of the result.
 func (s *scope) find(name string, at syntax.Span, wanted kind) *symbol {
+	s.markUsed(at)
 	sym := s.here.lookup(name)
 	isAmbiguous := sym != nil && sym.ambiguous
 	mayBeHidden := sym == nil && s.maybeUnparsed[name]

@@ -44,7 +44,7 @@ func (b *builder) buildService(sym *symbol, s *syntax.Service) model.Node {
 		b.readServiceDemand(sym.node, d)
 	}
 	if open, ok := clauses.single["hours"].(*syntax.Open); ok {
-		b.serviceHours[sym.node] = hoursOf(open.Hours)
+		b.serviceHours[sym.node] = b.readHours(open.Hours)
 	}
 	b.readPriority(sym)
 	b.readErrors(sym)
@@ -94,6 +94,7 @@ func (b *builder) classifyClauses(s *syntax.Service) serviceClauses {
 			} else if clauses.noDeploys != nil {
 				b.reportRepeatedSetting(s, "deploys", clauses.noDeploys, c).help(deploysHelp)
 			} else {
+				b.markUsed(c)
 				clauses.noDeploys = c
 			}
 		}
@@ -142,6 +143,7 @@ func (b *builder) addDependencies(sym *symbol, s *syntax.Service, n *model.Node)
 				}
 				node := b.buildNeed(sym, need)
 				if need.Optional != nil {
+					b.markUsed(need.Optional)
 					n.Uses = append(n.Uses, node)
 				} else {
 					n.Children = append(n.Children, node)
@@ -152,6 +154,9 @@ func (b *builder) addDependencies(sym *symbol, s *syntax.Service, n *model.Node)
 				if need.ToStart != nil {
 					b.report("E095", need.Span, "A soft dependency cannot be needed `to start`.").
 						help("Write `needs %s to start`.", syntax.Written(need.X))
+				}
+				if need.Optional != nil { // it repeats what `uses` says
+					b.markUsed(need.Optional)
 				}
 				n.Uses = append(n.Uses, b.buildNeed(sym, need))
 			}

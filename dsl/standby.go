@@ -152,7 +152,11 @@ func (b *builder) readStandbySettings(s *syntax.Standby, n *model.Node) {
 	w.Fenced = s.Fenced != nil   // a replaced member stops at once
 	w.Returns = s.Returns != nil // it fails back to the first member
 	n.Waiting = w
+	if s.Returns != nil {
+		b.markUsed(s.Returns)
+	}
 	if s.Waiting != nil {
+		b.markUsed(s.Waiting)
 		switch s.Waiting.Mode {
 		case "hot": // the default
 		case "cold":

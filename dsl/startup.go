@@ -44,6 +44,7 @@ func (b *builder) addStartNeeds(sym *symbol, needs *syntax.Needs) {
 		if need.ToStart == nil || !b.checkStartNeedForm(items, k) {
 			continue
 		}
+		b.markUsed(need.ToStart)
 		node := b.buildChild(need.X)
 		parts := startedParts(sym)
 		if sym.kind == serviceKind && parts == nil && b.errorCount == 0 {

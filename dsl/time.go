@@ -120,11 +120,19 @@ func hoursOf(h *syntax.Hours) *model.Hours {
 	return &h.Week
 }
 
+// readHours is like hoursOf, and marks h as used.
+func (b *builder) readHours(h *syntax.Hours) *model.Hours {
+	if h != nil {
+		b.markUsed(h)
+	}
+	return hoursOf(h)
+}
+
 // readShift returns the hours in which a failure is repaired, or nil if repairs happen at any time. It reports an error
 // if the failure has such hours but no repair time.
 func (b *builder) readShift(f *syntax.Fails) *model.Shift {
 	switch {
-	case f.Shift == nil || hoursOf(f.Shift.Hours) == nil:
+	case f.Shift == nil || b.readHours(f.Shift.Hours) == nil:
 		return nil
 	case f.Repair == nil:
 		b.report("E043", f.Shift.Span,

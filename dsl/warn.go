@@ -3,7 +3,6 @@ package dsl
 import (
 	"slices"
 
-	"nines/dsl/syntax"
 	"nines/model"
 	"nines/model/dist"
 )
@@ -37,7 +36,6 @@ func (b *builder) addWarnings() {
 	b.warnSameAlternatives()
 	b.warnFixedTimes()
 	b.warnOverload()
-	b.warnNoTimeout()
 	b.warnRetryStorms()
 }
 
@@ -93,39 +91,6 @@ func (b *builder) warnRetryStorms() {
 				"Retries multiply along %s: one request can cause up to %d attempts, which risks a retry storm.",
 				b.sys.Route(chains, i), attempts).
 				help("Keep `retry` on only one call in this chain.")
-		}
-	}
-}
-
-// warnNoTimeout warns about each `answers in` that has no effect because no caller has a timeout. A timeout on a call
-// to a pool or standby also counts for its members.
-func (b *builder) warnNoTimeout() {
-	timed := map[int]bool{} // the nodes that are called with a timeout
-	for _, c := range b.timedCalls {
-		callee := b.sys.Nodes[c.node].Children[0]
-		timed[callee] = true
-		n := &b.sys.Nodes[callee]
-		// A pool or standby has the latency of its members, so the timeout applies to them too.
-		if b.sys.AnswersIn(callee) != nil && (n.Kind == model.Pool || n.Kind == model.Standby) {
-			for _, child := range n.Children {
-				timed[child] = true
-			}
-		}
-	}
-	hasTimeout := map[string]bool{} // by the name of the declaration, which for a component is Part.Template
-	for node := range timed {
-		if n := &b.sys.Nodes[node]; n.Kind == model.Leaf {
-			hasTimeout[b.sys.Parts[n.Part].Template] = true
-		} else {
-			hasTimeout[n.Name] = true
-		}
-	}
-	for sym := range b.allSymbols() {
-		if latencies := syntax.OfType[*syntax.AnswersIn](sym.clauses()); latencies != nil && !hasTimeout[sym.fullName] {
-			b.report("W139", latencies[0].Span,
-				"The latency of `%s` (`answers in`) has no effect on the results: no caller has a timeout.",
-				sym.name.Text).
-				help("Call it with a timeout, such as `calls %s timeout 500ms retry 1`.", sym.name.Text)
 		}
 	}
 }

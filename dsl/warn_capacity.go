@@ -10,54 +10,6 @@ import (
 	"nines/model"
 )
 
-// warnUnusedCapacity warns about each `capacity` that no demand reaches. It also warns about `demand` in a model
-// without any capacity, unless the model has a demand that varies over the week or a group that ejects members.
-func (b *builder) warnUnusedCapacity() {
-	loaded := map[string]bool{} // the full names of the declarations that some demand reaches
-	needed := b.sys.Needed()
-	for i := range b.sys.Nodes {
-		n := &b.sys.Nodes[i]
-		isOrphan := n.Name == "" && !needed[i] // an unnamed node that nothing depends on
-		if n.Loads == nil || isOrphan {
-			continue
-		}
-		loaded[n.Name] = true
-		for _, child := range n.Children {
-			if leaf := &b.sys.Nodes[child]; leaf.Kind == model.Leaf {
-				loaded[b.sys.Parts[leaf.Part].Template] = true
-			}
-		}
-	}
-	hasCapacity := false
-	for sym := range b.allSymbols() {
-		var where string
-		switch {
-		case sym.prototype != nil && sym.prototype.Capacity > 0:
-			where = "a service that depends on it"
-		case sym.kind == serviceKind && b.traffic.capacity[sym.node] > 0:
-			where = "this service"
-		default:
-			continue
-		}
-		hasCapacity = true
-		if !loaded[sym.fullName] {
-			b.report("W128", sym.name.Span,
-				"The `capacity` of %s `%s` has no effect on the results: no `demand` reaches it.",
-				sym.kind, sym.name.Text).
-				help("Add the request rate to %s, such as `demand 300 rps`.", where)
-		}
-	}
-	// A demand that varies over the week has an effect even without a capacity, because it weights the results.
-	// A demand also matters if a group ejects failed members, because it sets how soon a request finds such a member.
-	ejects := slices.ContainsFunc(b.sys.Nodes, func(n model.Node) bool { return n.Health != nil && n.Health.Eject > 0 })
-	demandMatters := hasCapacity || ejects || len(b.traffic.weekly) > 0
-	if b.traffic.firstDemand != nil && !demandMatters {
-		b.report("W129", b.traffic.firstDemand.Extent(),
-			"`demand` has no effect on the results: no component or service has a `capacity`.").
-			help("Add a limit to the components that serve these requests, such as `capacity 100 rps`.")
-	}
-}
-
 // capacityName returns the name by which warnings refer to n, a node that receives demand. An unnamed pool is named
 // after the service or group of its first member. If that member has neither, the pool gets the member's name.
 func (b *builder) capacityName(n *model.Node) string {

@@ -6,31 +6,16 @@ import (
 	"nines/dsl/syntax"
 )
 
-// warnWording warns about valid wording that does not mean what it seems to say. It looks for an `else` that a standby
-// ignores, and for an `and` that seems to combine two items but only separates them.
+// warnWording warns about valid wording that does not mean what it seems to say. It looks for an `and` that seems to
+// combine two items but only separates them.
 func (b *builder) warnWording() {
 	for _, s := range b.statements {
-		if standby, ok := s.Statement.(*syntax.Standby); ok {
-			b.warnIgnoredElse(standby)
-		}
 		if service, ok := s.Statement.(*syntax.Service); ok {
 			for _, needs := range syntax.OfType[*syntax.Needs](service.Clauses) {
 				b.warnAndAmongChoices(needs.Items)
 			}
 		}
 		syntax.Structures(s.Statement, b.warnAndInAlternatives)
-	}
-}
-
-// warnIgnoredElse warns about a standby with clauses such as `fails 2% else 30m`. With `fails`, the time of the manual
-// failover comes from `repair`, so the `else` is ignored.
-func (b *builder) warnIgnoredElse(s *syntax.Standby) {
-	for _, c := range s.Clauses {
-		if c.Share != nil && s.Else != nil { // Share is the probability in `fails 2%`
-			b.report("W170", s.Else.Extent(),
-				"`else %s` is ignored: it belongs to `succeeds`, not to `fails`.", syntax.Written(s.Else)).
-				help("Write `fails %s repair %s`.", syntax.Written(c.Share), syntax.Written(s.Else))
-		}
 	}
 }
 

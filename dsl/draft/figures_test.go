@@ -29,7 +29,11 @@ func TestFigures(t *testing.T) {
 		all := declared.FindAllStringSubmatch(string(text), -1)
 		switch last := all[len(all)-1]; last[1] {
 		case "component":
-			text = append(text, "system tried = series("+last[2]+")\n"...)
+			if strings.Contains(string(text), "loses data") {
+				text = append(text, "store tried { "+last[2]+" x 3 read 2 write 2 }\n"...)
+			} else {
+				text = append(text, "system tried = series("+last[2]+")\n"...)
+			}
 		case "domain":
 			text = append(text, "component part in "+last[2]+" { availability 99.9% repair 1h }\n"...)
 			text = append(text, "system tried = series(part)\n"...)
@@ -46,7 +50,7 @@ func TestFigures(t *testing.T) {
 			continue
 		}
 		results, _, err := analytic.Evaluate(context.Background(), sys, analytic.Options{})
-		if err != nil || len(results) != 1 || len(results[0].Values) == 0 || !(results[0].Values[0].Value > 0) {
+		if err != nil || len(results) == 0 || len(results[0].Values) == 0 || !(results[0].Values[0].Value > 0) {
 			t.Errorf("%s: %v, %v", f.Key, results, err)
 		}
 	}

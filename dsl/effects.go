@@ -1,0 +1,308 @@
+package dsl
+
+import (
+	"fmt"
+	"slices"
+
+	"nines/dsl/syntax"
+	"nines/model"
+)
+
+// This file finds the settings that have entered the model, but lack the counterpart that would give them an effect.
+// See settings.go. The rules look at the structure of the model and not at its numbers, so that a warning does not come
+// and go with the value of a param.
+
+// checkEffects calls usedIf for the settings whose effect depends on the rest of the finished system.
+func (b *builder) checkEffects() {
+	b.checkUnneededFailures()
+	b.checkDataLossEffects()
+	b.checkRunningEffects()
+	b.checkPoolEffects()
+	b.checkStandbyEffects()
+	b.checkLatencyEffects()
+	b.checkNetworkEffects()
+}
+
+// anyIn reports whether some item of list is in set.
+func anyIn(set map[int]bool, list []int) bool {
+	return slices.ContainsFunc(list, func(item int) bool { return set[item] })
+}
+
+// checkUnneededFailures examines the components and domains that the model mentions, but that no result depends on. An
+// unused declaration is the likely cause of that, so a model that has one is not examined.
+func (b *builder) checkUnneededFailures() {
+	if len(b.sys.Targets) == 0 || slices.ContainsFunc(b.diagnostics, (*diagnostic).reportsUnusedDeclaration) {
+		return
+	}
+	relevant := map[int]bool{} // by part
+	for _, part := range b.sys.Relevant(b.sys.Targets) {
+		relevant[part] = true
+	}
+	for sym, c := range declaredAs[*syntax.Component](b) {
+		needed := anyIn(relevant, startedParts(sym))
+		var why reason
+		if !needed {
+			name := sym.name.Text
+			why.cause = fmt.Sprintf("no service or system depends on `%s`", name)
+			why.help = fmt.Sprintf("Add `needs %s` to a service, or remove this failure.", sym.asDependency(name))
+		}
+		for _, clause := range c.Clauses {
+			switch clause.(type) {
+			case *syntax.Fails, *syntax.Availability:
+				b.usedIf(needed, clause, why)
+			}
+		}
+	}
+}
+
+// checkDataLossEffects examines each `loses data`, which acts only on the members of a store.
+func (b *builder) checkDataLossEffects() {
+	holdsData := map[int]bool{} // by part
+	for _, store := range b.sys.Stores {
+		for _, member := range store.Parts {
+			for _, part := range b.sys.WithEnclosing(member) {
+				holdsData[part] = true
+			}
+		}
+	}
+	for sym, c := range declaredAs[*syntax.Component](b) {
+		for _, f := range syntax.OfType[*syntax.Fails](c.Clauses) {
+			if f.Loses == nil {
+				continue
+			}
+			name := sym.name.Text
+			members := name + " x 3"
+			if sym.kind == domainKind {
+				members = "disk x 3 in " + name
+			} else if sym.isArray {
+				members = name
+			}
+			b.markUsed(f.Loses)
+			b.usedIf(anyIn(holdsData, startedParts(sym)), f.Loses, reason{
+				cause: fmt.Sprintf("no `store` keeps its data in `%s`", name),
+				help: fmt.Sprintf("To calculate durability, declare a store, such as `store data { %s read 1 write 1 }`. "+
+					"The time to copy the data back belongs in `repair`.", members),
+			})
+		}
+	}
+}
+
+// checkRunningEffects examines each `while running`, which acts only on a component that can be idle.
+func (b *builder) checkRunningEffects() {
+	canBeIdle := map[int]bool{} // by part
+	for node := range b.sys.Nodes {
+		if !b.sys.Timed(node) { // it is neither a standby nor a quorum with a leader
+			continue
+		}
+		for _, child := range b.sys.Nodes[node].Children {
+			if leaf := &b.sys.Nodes[child]; leaf.Kind == model.Leaf {
+				canBeIdle[leaf.Part] = true
+			}
+		}
+	}
+	for sym, c := range declaredAs[*syntax.Component](b) {
+		for _, f := range syntax.OfType[*syntax.Fails](c.Clauses) {
+			if f.Running == nil {
+				continue
+			}
+			b.markUsed(f.Running)
+			b.usedIf(anyIn(canBeIdle, startedParts(sym)), f.Running, reason{
+				cause: fmt.Sprintf("`%s` is always running, because it is not a member of a `standby`", sym.name.Text),
+				help:  fmt.Sprintf("If it is a spare, declare `standby NAME { PRIMARY, %s }`.", sym.name.Text),
+			})
+		}
+	}
+}
+
+// checkPoolEffects examines the retries and timeouts of each `pool` and each `runs` clause.
+func (b *builder) checkPoolEffects() {
+	poolsAt := map[model.Pos][]int{}
+	for node := range b.sys.Nodes {
+		if n := &b.sys.Nodes[node]; n.Kind == model.Pool && (n.Retry > 0 || n.Health != nil) {
+			poolsAt[n.Pos] = append(poolsAt[n.Pos], node)
+		}
+	}
+	check := func(at syntax.Span, retry syntax.Count, options syntax.Balancing) {
+		for _, pool := range poolsAt[b.pos(at)] {
+			b.checkRetryEffect(pool, retry)
+			b.checkTimeoutEffects(pool, options)
+		}
+		delete(poolsAt, b.pos(at)) // the pools of all copies are done
+	}
+	for _, sym := range b.symbols {
+		if p, ok := sym.decl.(*syntax.Pool); ok {
+			check(p.Name.Span, p.Retry, p.Balancing())
+		}
+		for _, r := range syntax.OfType[*syntax.Runs](sym.clauses()) {
+			check(r.Span, r.Retry, r.Balancing())
+		}
+	}
+}
+
+// checkRetryEffect examines the `retry` of a pool, which may be nil. It acts only if a request can reach a member that
+// fails it.
+func (b *builder) checkRetryEffect(pool int, retry syntax.Count) {
+	if retry == nil {
+		return
+	}
+	n := &b.sys.Nodes[pool]
+	failsRequests := func(part int) bool {
+		p := &b.sys.Parts[part]
+		sym := b.byName[p.Template]
+		return p.CanHang() || (sym != nil && syntax.Has[*syntax.Errors](sym.clauses()))
+	}
+	hasEffect := n.Retry == 0 || n.Health != nil || b.droppingPools[pool] ||
+		slices.ContainsFunc(n.Children, b.canFailUndetected) || slices.ContainsFunc(b.sys.Around(pool), failsRequests)
+	b.usedIf(hasEffect, retry, reason{
+		cause: "a failed member is removed at once, so no request ever reaches one",
+		help:  "If the load balancer needs time to notice a failure, add `health check every 10s fall 3`.",
+	})
+}
+
+// checkTimeoutEffects examines the `timeout` and `deadline` of a pool, which act only if a member can keep a request
+// waiting. A health check counts as one setting, so its own timeout is not examined.
+func (b *builder) checkTimeoutEffects(pool int, options syntax.Balancing) {
+	if options.Timeout == nil && options.Deadline == nil {
+		return
+	}
+	var hangs, isSilent, hasLatency bool
+	for _, part := range b.sys.Around(pool) {
+		p := &b.sys.Parts[part]
+		hangs = hangs || hasHangs(p)
+		isSilent = isSilent || p.CanHang()
+		hasLatency = hasLatency || b.sys.Answers[p.Template] != nil
+	}
+	// A silent failure outlasts every timeout. The timeout still delays an ejection, or uses up the deadline.
+	delaysEjection := isSilent && options.Eject != nil
+	limitsRetries := isSilent && options.Deadline != nil
+	why := reason{
+		cause: "no member hangs or has a latency, so no request succeeds by waiting",
+		help:  "If a member can hang, add that to its component, such as `hangs every 30d for 5m`.",
+	}
+	if options.Timeout != nil {
+		b.usedIf(hangs || hasLatency || delaysEjection || limitsRetries, options.Timeout, why)
+	}
+	if options.Deadline != nil {
+		b.usedIf(hangs || hasLatency || limitsRetries, options.Deadline, why)
+	}
+}
+
+// checkStandbyEffects examines the options of each standby.
+func (b *builder) checkStandbyEffects() {
+	for sym, s := range declaredAs[*syntax.Standby](b) {
+		if s.Fenced != nil {
+			b.markUsed(s.Fenced)
+			b.usedIf(hasDetector(&b.sys.Nodes[sym.node]), s.Fenced, reason{
+				cause: "only a `detector` can replace a member that is still running, and this standby has none",
+				help:  "To model false positives, declare a `detector` and write its name after `detect`.",
+			})
+		}
+		if s.Else != nil {
+			b.checkManualFailoverEffect(s)
+		}
+	}
+}
+
+// checkManualFailoverEffect examines the `else` of a standby, which acts only after `succeeds`.
+func (b *builder) checkManualFailoverEffect(s *syntax.Standby) {
+	time := syntax.Written(s.Else)
+	for _, c := range s.Clauses {
+		if c.Share != nil { // the probability in `fails 2%`
+			b.usedIf(false, s.Else, reason{
+				cause: "it belongs to `succeeds`, not to `fails`",
+				help:  fmt.Sprintf("Write `fails %s repair %s`.", syntax.Written(c.Share), time),
+				alias: ignoreAlias{code: "W170", at: b.pos(s.Else.Extent())},
+			})
+			return
+		}
+	}
+	b.usedIf(s.Succeeds != nil, s.Else, reason{
+		cause: "the automatic failover always succeeds",
+		help:  fmt.Sprintf("Say how often it succeeds, such as `succeeds 98%% else %s`.", time),
+	})
+}
+
+// checkLatencyEffects examines each `answers in`, which acts only if a caller has a timeout.
+func (b *builder) checkLatencyEffects() {
+	hasTimeout := map[string]bool{} // by the name of the declaration, which for a component is Part.Template
+	var add func(node int)
+	add = func(node int) {
+		switch n := &b.sys.Nodes[node]; {
+		case n.Kind == model.Leaf:
+			hasTimeout[b.sys.Parts[n.Part].Template] = true
+		case n.Kind == model.Pool || n.Kind == model.Standby: // it has the latency of its members
+			if b.sys.AnswersIn(node) != nil {
+				for _, member := range n.Children {
+					add(member)
+				}
+			}
+		default:
+			hasTimeout[n.Name] = true
+		}
+	}
+	for _, c := range b.timedCalls {
+		add(c.callee)
+	}
+	for _, sym := range b.symbols {
+		for _, c := range syntax.OfType[*syntax.AnswersIn](sym.clauses()) {
+			b.usedIf(hasTimeout[sym.fullName], c, reason{
+				cause: fmt.Sprintf("no caller of `%s` has a timeout", sym.name.Text),
+				help:  fmt.Sprintf("Call it with a timeout, such as `calls %s timeout 500ms retry 1`.", sym.name.Text),
+				alias: ignoreAlias{code: "W139", at: b.pos(c.Span)},
+			})
+		}
+	}
+}
+
+// A networkUse says what depends on a network.
+type networkUse struct {
+	calls, timedCalls, detectors bool
+	paths                        bool // a quorum or an expression such as `a reaches b` needs its links
+}
+
+// checkNetworkEffects examines the clauses of each network, which act only on some kinds of users.
+func (b *builder) checkNetworkEffects() {
+	uses := make([]networkUse, len(b.sys.Networks))
+	for i := range b.sys.Nodes {
+		n := &b.sys.Nodes[i]
+		if n.Over != nil {
+			uses[n.Over.Network].paths = true
+		}
+		if n.Call != nil && n.Call.Network != model.None {
+			use := &uses[n.Call.Network]
+			use.calls = true
+			use.timedCalls = use.timedCalls || n.Call.Timeout > 0
+		}
+	}
+	for _, d := range b.sys.Detectors {
+		uses[d.Network].detectors = true
+	}
+	for sym, s := range declaredAs[*syntax.Network](b) {
+		use := uses[b.networks[sym].index]
+		name := sym.name.Text
+		for _, c := range s.Clauses {
+			switch c.(type) {
+			case *syntax.Delay:
+				b.usedIf(use.timedCalls || use.detectors, c, reason{
+					cause: fmt.Sprintf("no call with a timeout and no detector uses `%s`", name),
+					help:  fmt.Sprintf("Add a timeout to a call, such as `calls db timeout 500ms over %s`.", name),
+				})
+			case *syntax.Loss:
+				b.usedIf(use.calls || use.detectors, c, reason{
+					cause: fmt.Sprintf("no call and no detector uses `%s`", name),
+					help:  fmt.Sprintf("Send requests over it, such as `calls db over %s`.", name),
+				})
+			case *syntax.Timing:
+				b.usedIf(use.detectors, c, reason{
+					cause: fmt.Sprintf("no detector uses `%s`", name),
+					help:  fmt.Sprintf("Declare a `detector` with `over %s`, or remove `timing`.", name),
+				})
+			case *syntax.Link, *syntax.Partition:
+				b.usedIf(use.paths, c, reason{
+					cause: fmt.Sprintf("nothing needs a path through `%s`, and calls and detectors do not use links", name),
+					help:  fmt.Sprintf("Add the path to a service, such as `needs a reaches b over %s`.", name),
+				})
+			}
+		}
+	}
+}

@@ -1,0 +1,110 @@
+package dsl
+
+import (
+	"fmt"
+	"slices"
+
+	"nines/dsl/syntax"
+	"nines/model"
+)
+
+// This file finds each `capacity`, `demand` and `priority` that has no effect. See settings.go.
+
+// checkCapacityEffects examines each `capacity` that is a request rate. It acts only if some demand reaches it. The
+// loads must have been assigned.
+func (b *builder) checkCapacityEffects() {
+	loaded := map[string]bool{} // the full names of the declarations that some demand reaches
+	needed := b.sys.Needed()
+	for i := range b.sys.Nodes {
+		n := &b.sys.Nodes[i]
+		isOrphan := n.Name == "" && !needed[i] // an unnamed node that nothing depends on
+		if n.Loads == nil || isOrphan {
+			continue
+		}
+		loaded[n.Name] = true
+		if n.Kind == model.Service { // its own capacity says nothing about its dependencies
+			continue
+		}
+		for _, child := range n.Children {
+			if leaf := &b.sys.Nodes[child]; leaf.Kind == model.Leaf {
+				loaded[b.sys.Parts[leaf.Part].Template] = true
+			}
+		}
+	}
+	for _, sym := range b.symbols {
+		given := syntax.OfType[*syntax.Capacity](sym.clauses())
+		if given == nil || isPercentage(given[0].Rate) {
+			continue
+		}
+		where := "a service that depends on it"
+		if sym.kind == serviceKind {
+			where = "this service"
+		}
+		b.usedIf(loaded[sym.fullName], given[0], reason{
+			cause: fmt.Sprintf("no `demand` reaches `%s`", sym.name.Text),
+			help:  fmt.Sprintf("Add the request rate to %s, such as `demand 300 rps`.", where),
+			alias: ignoreAlias{code: "W128", at: b.pos(sym.name.Span)},
+		})
+	}
+}
+
+// checkDemandEffects examines each `demand`. It acts if its requests reach a capacity, or a pool that ejects a member
+// when a request fails. A demand that varies over the week always acts, because it weights the results. flow is the
+// result of applyDeclaredDemand.
+func (b *builder) checkDemandEffects(flow *model.System) {
+	t := &b.traffic
+	callers := make([][]int, len(flow.Nodes))
+	var sensitive []int
+	for node := range flow.Nodes {
+		for _, child := range flow.Nodes[node].Children {
+			callers[child] = append(callers[child], node)
+		}
+		n := &b.sys.Nodes[node]
+		ejects := n.Health != nil && n.Health.Eject > 0
+		// The demand of a service replaces the requests from its callers.
+		if t.demand[node] == 0 && (ejects || b.capacityOf(node) > 0) {
+			sensitive = append(sensitive, node)
+		}
+	}
+	feelsLoad := reachable(sensitive, func(node int) []int { return callers[node] })
+	why := reason{
+		cause: "these requests reach no `capacity`",
+		help: "Add a limit to the components that serve them, such as `capacity 100 rps`. " +
+			"Requests stop at a service that declares its own `demand`.",
+		alias: ignoreAlias{code: "W129", at: b.pos(t.firstDemand.Extent())},
+	}
+	acts := map[string]bool{} // by the full name of a service: its `demand` clause has an effect
+	for _, d := range t.destinations {
+		if d.option != nil {
+			b.usedIf(feelsLoad[d.callee], d.option, why)
+		} else if feelsLoad[d.callee] {
+			acts[b.sys.Nodes[d.service].Name] = true
+		}
+	}
+	for service := range t.demand {
+		if t.capacity[service] > 0 {
+			acts[b.sys.Nodes[service].Name] = true
+		}
+	}
+	for _, sym := range b.symbols {
+		for _, c := range syntax.OfType[*syntax.Demand](sym.clauses()) {
+			b.usedIf(acts[sym.fullName] || t.weekly[sym.node] != nil, c, why)
+		}
+	}
+}
+
+// checkPriorityEffects examines each `priority`. It acts only if the service depends on one of the contested nodes,
+// which have a capacity and get requests of several priorities.
+func (b *builder) checkPriorityEffects(contested []int) {
+	for _, sym := range b.symbols {
+		for _, c := range syntax.OfType[*syntax.Priority](sym.clauses()) {
+			below := b.sys.Below(sym.node)
+			b.markUsed(c)
+			b.usedIf(slices.ContainsFunc(contested, func(node int) bool { return below[node] }), c, reason{
+				cause: "these requests share no `capacity` with requests of another priority",
+				help:  "Give a shared dependency a `capacity`, and give its callers different priorities.",
+				alias: ignoreAlias{code: "W171", at: b.pos(c.Span)},
+			})
+		}
+	}
+}

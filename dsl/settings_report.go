@@ -1,0 +1,109 @@
+package dsl
+
+import (
+	"fmt"
+	"strings"
+	"unicode/utf8"
+
+	"nines/dsl/syntax"
+)
+
+// maxRepeats is how often the same warning about a setting is shown. If a model repeats the setting more often, it gets
+// only one warning.
+const maxRepeats = 3
+
+// reportUnusedSettings adds the warnings for the given settings, which have no effect.
+func (b *builder) reportUnusedSettings(unused []placedNode) {
+	type warning struct {
+		at      syntax.Span
+		summary string
+		reason
+	}
+	var warnings []warning
+	count := map[string]int{} // by summary
+	for _, setting := range unused {
+		why, known := b.reasons[b.pos(setting.node.Extent())]
+		if !known {
+			why = whyUnread(setting)
+		}
+		at := b.withKeyword(setting)
+		summary := fmt.Sprintf("`%s` has no effect on the results: %s.", b.excerpt(at), why.cause)
+		warnings = append(warnings, warning{at: at, summary: summary, reason: why})
+		count[summary]++
+	}
+	shown := map[string]bool{}
+	for _, w := range warnings {
+		summary := w.summary
+		if n := count[w.summary]; n > maxRepeats && w.alias.code == "" { // an alias may be silenced at each place
+			if shown[w.summary] {
+				continue
+			}
+			shown[w.summary] = true
+			summary += fmt.Sprintf(" The same is true in %d other places.", n-1)
+		}
+		b.report("W141", w.at, "%s", summary).help("%s", w.help).alias = w.alias
+	}
+}
+
+// whyUnread returns the most likely reason why the compiler has not read a setting.
+func whyUnread(setting placedNode) reason {
+	if s, ok := setting.node.(syntax.Statement); ok {
+		if _, name := syntax.Declares(s); name != nil {
+			return reason{
+				cause: "no service or system uses it",
+				help:  fmt.Sprintf("Use `%s` in the model, or delete it.", name.Text),
+			}
+		}
+	}
+	switch parent := setting.parent.(type) {
+	case nil:
+		switch setting.node.(type) {
+		case *syntax.Deploys, *syntax.UpAt:
+			return reason{cause: "no service in this file uses this default", help: "Remove it."}
+		}
+	case *syntax.Service:
+		if isTemplateService(parent) {
+			return reason{
+				cause: fmt.Sprintf("no service inherits it from `%s`", parent.Name.Text),
+				help:  "Remove it from the template.",
+			}
+		}
+	case *syntax.Runs:
+		if setting.node == parent.Hits {
+			return reason{
+				cause: "in `runs`, it is the share of requests that fail during a failover, but there is no failover time",
+				help:  "Add one, such as `switch 30s`. If only some requests use these members, write `needs` with `hits`.",
+			}
+		}
+	}
+	return reason{cause: "it does not apply in this place", help: "Remove it."}
+}
+
+// withKeyword returns the span of an unused setting. For a value, that includes the words before it on the same line,
+// such as the `hits` of `hits 30%`.
+func (b *builder) withKeyword(unused placedNode) syntax.Span {
+	span := unused.node.Extent()
+	file := b.files[span.Pos.Filename]
+	_, isValue := unused.node.(syntax.Quantity)
+	if !isValue || file == nil || unused.after > span.Pos.Offset {
+		return span
+	}
+	words := string(file.text[unused.after:span.Pos.Offset])
+	words = words[strings.LastIndexAny(words, "\n{}()[],\"")+1:]
+	words = strings.TrimLeft(words, " \t")
+	span.Pos.Offset -= len(words)
+	span.Pos.Column -= utf8.RuneCountInString(words)
+	return span
+}
+
+// excerpt returns the start of the source text in span, without any body in braces.
+func (b *builder) excerpt(span syntax.Span) string {
+	const most = 60 // bytes
+	text, _, _ := strings.Cut(b.sourceOf(span), " {")
+	if len(text) > most {
+		if end := strings.LastIndex(text[:most], " "); end > 0 {
+			return text[:end] + " ..."
+		}
+	}
+	return text
+}
