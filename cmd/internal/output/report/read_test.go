@@ -85,7 +85,7 @@ func TestReadRefuses(t *testing.T) {
 			t.Errorf("%s: got %v, want %q", test.text, err, test.want)
 		}
 	}
-	r, err := Read([]byte(strings.Replace(eval, "2.2", "2.99", 1)+`"results":[],"more":1}`), nil)
+	r, err := Read([]byte(strings.Replace(eval, FormatVersion, "2.99", 1)+`"results":[],"more":1}`), nil)
 	if err != nil || Write(io.Discard, r, "text", NewStyle(80, false)) != nil {
 		t.Errorf("what a later version adds is an error: %v", err)
 	}
