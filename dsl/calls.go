@@ -49,6 +49,11 @@ func (b *builder) computeTimeouts(ctx context.Context) {
 					"or give the network a `delay`.")
 			continue
 		}
+		if callee := n.Children[0]; len(laws) == 1 && b.waitsForLatency(callee) {
+			n.Call.Late = b.lateShare(callee, n.Call.Timeout)
+			b.coversPoolTimeout[c.node] = true
+			continue
+		}
 		key := timeoutKey(n.Call.Timeout, laws)
 		tooLate, ok := known[key]
 		if !ok {
@@ -103,7 +108,7 @@ func (b *builder) buildCall(sym *symbol, c *syntax.Calls) int {
 	}
 	var node int
 	if b.isFanOut(c, callee) {
-		b.callEachMember(callee, *n.Call, c)
+		b.callEachMember(b.groupIn(callee), *n.Call, c)
 		node = callee
 	} else {
 		node = b.addCall(n, c)

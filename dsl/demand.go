@@ -235,14 +235,17 @@ func (b *builder) passOnLoads(node int, n *model.Node, reachesCapacity func(node
 // applyDeclaredDemand adds each declared `demand` to the inflow of the dependency that it goes to. A `demand` on a
 // dependency takes precedence over the `demand` of its service.
 //
-// It returns flow, a copy of the system with the edges along which loads must still be passed on. Two kinds of edges
-// are left out:
+// It returns flow, a copy of the system with the edges along which loads must still be passed on. These edges are
+// left out:
 //
 //   - an edge with a declared demand, whose load has just been added
 //   - an edge from a group of components to a member, because the group carries the load as a whole
+//   - an edge from a failover route to its member, which gets its load from its group
 func (b *builder) applyDeclaredDemand() (flow *model.System) {
 	t := &b.traffic
-	passesLoadToChildren := func(n *model.Node) bool { return !n.Kind.IsGroup() || b.hasCompositeChild(n) }
+	passesLoadToChildren := func(n *model.Node) bool {
+		return (!n.Kind.IsGroup() || b.hasCompositeChild(n)) && !isFailoverRoute(n)
+	}
 	flow = hardDependencies(b.sys, passesLoadToChildren)
 	for service := range b.sys.Nodes {
 		n := &b.sys.Nodes[service]

@@ -243,6 +243,11 @@ func (b *builder) checkLatencyEffects() {
 	for _, c := range b.timedCalls {
 		add(c.callee)
 	}
+	for node := range b.sys.Nodes {
+		if b.waitsForLatency(node) {
+			add(node)
+		}
+	}
 	for _, sym := range b.symbols {
 		for _, c := range syntax.OfType[*syntax.AnswersIn](sym.clauses()) {
 			b.usedIf(hasTimeout[sym.fullName], c, reason{

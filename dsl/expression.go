@@ -224,6 +224,11 @@ func (b *builder) buildKOfN(x *syntax.Members) model.Node {
 	if n.Kind == model.AtLeast && n.K < size { // a group that needs all members never works with reduced capacity
 		b.recordUnlimitedGroup(x.Span, memberExpressions(x))
 	}
+	if b.errorCount == errorsBefore && b.namedAlone(x) != nil { // x counts the members of a declared group
+		if outage := b.groupOutage(b.resolve(x.Part).symbol, x); outage != model.None {
+			return model.NewNode(model.Series, b.addNode(n, x), outage)
+		}
+	}
 	return n
 }
 

@@ -164,6 +164,17 @@ func (b *builder) requiredMembers(m *syntax.Members, n int) int {
 	return 0
 }
 
+// neededMembers is like requiredMembers, but also accepts `all of`. Without a count, one member is enough.
+func (b *builder) neededMembers(m *syntax.Members, n int) int {
+	switch {
+	case m.K != nil:
+		return b.requiredMembers(m, n)
+	case m.Word == "all":
+		return n
+	}
+	return 1
+}
+
 // requiredVotes is like requiredMembers, but also reports an error and returns 0 if k is not a majority of n.
 func (b *builder) requiredVotes(m *syntax.Members, n int) int {
 	k := b.requiredMembers(m, n)
@@ -201,34 +212,35 @@ func (b *builder) buildGroup(sym *symbol, kind model.NodeKind, m *syntax.Members
 	switch {
 	case kind == model.Vote && m.K != nil:
 		n.K = b.requiredVotes(m, size)
-	case m.K != nil:
-		n.K = b.requiredMembers(m, size)
-	case m.Word == "all":
-		n.K = size
-	case kind == model.Pool:
-		n.K = 1
+	case m.K != nil || m.Word == "all" || kind == model.Pool:
+		n.K = b.neededMembers(m, size)
 	default:
 		n.K = majority(size)
 	}
 	return n
 }
 
-// buildPool returns the node of a load-balanced pool, or of the instances of a service. Retry may be nil. It warns if
-// there are more retries than other members.
+// buildPool returns the node of a load-balanced pool, or of the instances of a service. Retry may be nil.
 func (b *builder) buildPool(sym *symbol, m *syntax.Members, retry syntax.Count, options syntax.Balancing) model.Node {
-	errorsBefore := b.errorCount
 	n := b.buildGroup(sym, model.Pool, m)
 	if retry != nil {
-		n.Retry = b.evalWholeNumber(retry, "`retry`", 0, maxParts)
-		if size := len(n.Children); b.errorCount == errorsBefore && n.Retry >= size {
-			b.report("W112", retry.Extent(),
-				"`retry %d` is more than this group can use: "+
-					"each retry goes to another member, and there are only %d in total.", n.Retry, size).
-				help("Write `retry %d`.", size-1)
-		}
+		n.Retry = b.readRetry(retry, n)
 	}
 	n.Health = b.readBalancing(options, retry != nil)
 	return n
+}
+
+// readRetry evaluates the `retry` of a group. It warns if there are more retries than other members.
+func (b *builder) readRetry(retry syntax.Count, group model.Node) int {
+	count := b.evalWholeNumber(retry, "`retry`", 0, maxParts)
+	isValid := group.K > 0 || group.Kind == model.Series
+	if size := len(group.Children); isValid && count >= size {
+		b.report("W112", retry.Extent(),
+			"`retry %d` is more than this group can use: "+
+				"each retry goes to another member, and there are only %d in total.", count, size).
+			help("Write `retry %d`.", size-1)
+	}
+	return count
 }
 
 // buildQuorum returns the node of a quorum, and warns if the quorum is not a majority.
@@ -407,4 +419,39 @@ func (b *builder) addGroupFailures(sym *symbol) {
 		whole := &b.sys.Nodes[sym.outerNode]
 		whole.Children = append(whole.Children, leaf)
 	}
+}
+
+// groupOutage returns the leaf for the failures and maintenance that take down the whole group sym. It returns
+// model.None if the group has no such clauses.
+func (b *builder) groupOutage(sym *symbol, at syntax.Node) int {
+	clauses := groupClauses(sym.decl)
+	if !syntax.Has[*syntax.Fails](clauses) && !syntax.Has[*syntax.Maintenance](clauses) {
+		return model.None
+	}
+	b.buildSymbol(sym)
+	if b.sys.Nodes[sym.node].Kind == model.Missing {
+		return model.None
+	}
+	return b.leaf(b.wholePart(sym, at), at)
+}
+
+// groupIn returns the group inside node, if node only adds the outages of that group as a whole. Otherwise it returns
+// node itself, which may be model.None. It builds the node first if it is declared later.
+func (b *builder) groupIn(node int) int {
+	if node == model.None {
+		return node
+	}
+	if sym := b.symbolOfNode(node); sym != nil {
+		b.buildSymbol(sym)
+		return sym.node
+	}
+	n := &b.sys.Nodes[node]
+	if n.Kind != model.Series || len(n.Children) != 2 || n.Children[1] == model.None {
+		return node
+	}
+	outage := &b.sys.Nodes[n.Children[1]]
+	if outage.Kind == model.Leaf && b.sys.Parts[outage.Part].Kind == model.ServiceItself {
+		return n.Children[0]
+	}
+	return node
 }

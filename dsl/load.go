@@ -15,8 +15,9 @@
 //  7. Read requirements, shocks, crews, maintenance and costs.
 //  8. Apply health checks, ejection and timeouts to the failures of the members of groups (health.go).
 //  9. Check for cycles, and warn about likely mistakes (cycle.go, warn.go).
-//  10. Copy the nodes whose results depend on the priority of a request (priority.go).
-//  11. Warn about every setting that has no effect (settings.go, effects.go).
+//  10. Route the requests of services that run other services (balance.go).
+//  11. Copy the nodes whose results depend on the priority of a request (priority.go).
+//  12. Warn about every setting that has no effect (settings.go, effects.go).
 //
 // Loading does not stop at the first error. Each statement is checked separately, a name whose declaration is invalid
 // still counts as declared, and all diagnostics are returned in one list. An invalid value is reported once and left
@@ -148,9 +149,15 @@ type builder struct {
 	unlimitedGroups []unlimitedGroup            // the groups in which the percentage capacity of a member has no effect
 	limitedPools    []limitedGroup              // the pools whose members have a percentage capacity
 	errorRates      map[string]model.Prob       // by full name of a component or service
-	droppingPools   map[int]bool                // the pools whose members drop requests during deploys or maintenance
+	droppingPools   map[int]bool                // the pools that drop requests during deploys, maintenance or failovers
 	timedCalls      []timedCall
 	bareCalls       []int // nodes of calls with neither a network nor a timeout
+
+	// Load balancing.
+	instancePools     map[edge]bool // from each service to the pools that it runs
+	coversPoolTimeout map[int]bool  // the calls whose share of late answers includes the timeout of the called pool
+	balancedGroups    []*balancedGroup
+	poolFailovers     []poolFailover
 
 	// Size limits.
 	innerStatements int  // the number of statements in all copies of domains and files
@@ -200,6 +207,9 @@ func newBuilder(src *Source, opts Options) *builder {
 		capacityShares: map[string][]*capacityShare{},
 		droppingPools:  map[int]bool{},
 		errorRates:     map[string]model.Prob{},
+
+		instancePools:     map[edge]bool{},
+		coversPoolTimeout: map[int]bool{},
 	}
 }
 
@@ -253,6 +263,8 @@ func (src *Source) Load(opts Options) (*model.System, []model.Diagnostic) {
 		ifValid(b.checkStartups),
 		ifValid(b.addWarnings),
 		ifValid(b.checkEffects),
+		ifValid(b.countMisroutedOnce),
+		ifValid(b.balanceServices),
 		ifValid(b.applyPriorities),
 		ifValid(b.warnUnusedSettings),
 	}

@@ -1,12 +1,8 @@
 package dsl
 
 import (
-	"cmp"
-	"math/big"
-
 	"nines/dsl/syntax"
 	"nines/model"
-	"nines/model/dist"
 )
 
 // groupNeeds regroups the items of a `needs` or `uses` clause that has a list without parentheses. The parser reads
@@ -62,21 +58,22 @@ func mergeBareList(items []*syntax.Need) (merged *syntax.Need, length int) {
 // It returns false if ref cannot be resolved, or if it leads through an array of domains without an index.
 func (b *builder) namesOneMember(ref *syntax.Ref) bool {
 	sym := b.here.lookupExact(ref.Path)
-	if sym == nil {
+	if sym == nil || b.passesThroughArray(ref) {
 		return false
-	}
-	// A path such as `region.db` names several databases if region, or a domain inside it, is an array.
-	startsWithUnindexedDomain := len(ref.Path) > 1 && ref.Path[0].Index == nil
-	if startsWithUnindexedDomain {
-		// Walk outward through the domains around sym, up to the current scope.
-		for s := sym.space; s.owner != nil && s != b.here; s = s.parent {
-			if s.owner.isArray {
-				return false
-			}
-		}
 	}
 	wholeArray := sym.isArray && !endsWithIndex(ref)
 	return !wholeArray && groupMembers(sym.decl) == nil
+}
+
+// passesThroughArray reports whether the path of ref leads through an array of domains without an index. For example,
+// `region.db` then names one database in each region.
+func (b *builder) passesThroughArray(ref *syntax.Ref) bool {
+	for i, sym := range b.here.follow(ref.Path) {
+		if i < len(ref.Path)-1 && sym.isArray && ref.Path[i].Index == nil {
+			return true
+		}
+	}
+	return false
 }
 
 // buildNeed returns the node for one item in a `needs` or `uses` clause of the service sym. It applies the item's
@@ -86,7 +83,8 @@ func (b *builder) buildNeed(sym *symbol, need *syntax.Need) int {
 	node := b.buildChild(need.X)
 	hasFailover := need.Switch != nil || need.Detect != nil
 	if hasFailover {
-		node = b.buildFailover(node, need.X, need.Detect, need.Switch, need.Hits)
+		options := failoverOptions{detect: need.Detect, switchTime: need.Switch, hits: need.Hits}
+		node = b.buildFailover(node, need.X, options)
 	}
 	if need.Via != nil && need.Tolerates != nil {
 		b.report("E093", need.Tolerates.Extent(), "One dependency cannot have both `via` and `tolerates`.").
@@ -142,119 +140,4 @@ func (b *builder) buildPartialNeed(node int, hits syntax.Quantity) int {
 	mix := b.addNode(n, hits)
 	b.traffic.passesFullLoad[mix] = true // the demand on node is not reduced to its share
 	return mix
-}
-
-// buildFailover returns a node for a dependency with a failover delay, as in `needs 1 of (a, b) failover 2m`. The
-// argument node is the group of active members, and x is that group as written.
-//
-// When a member fails, its requests fail until it recovers, or until detect and then switchTime have passed. One member
-// affects the share hits of all requests. If hits is nil, buildFailover assumes equal shares and reports a note.
-//
-// If node is not a redundant group, buildFailover reports an error and returns model.None. It returns node itself if
-// the delay is zero or an option is invalid.
-func (b *builder) buildFailover(node int, x syntax.Expr, detect, switchTime syntax.Time, hits syntax.Quantity) int {
-	if !b.isRedundantGroup(node) {
-		b.reportNothingToFailOverTo(x, cmp.Or(switchTime, detect))
-		return model.None
-	}
-	errorsBefore := b.errorCount
-	delay := b.meanFailoverDelay(detect, switchTime)
-	members := b.sys.Nodes[node].Children
-	equalShare := quantity{value: big.NewRat(1, int64(max(len(members), 1)))}
-	share, _ := equalShare.probability()
-	if hits != nil {
-		share = b.evalProbability(hits, "`hits`")
-	} else if b.errorCount == errorsBefore {
-		b.report("N301", x.Extent(),
-			"When one of the %d members of `%s` fails, %.3g%% of requests fail for up to %s, "+
-				"until the failover is done. This assumes that the members share the traffic equally.",
-			len(members), b.sourceOf(x), 100*share.P, secondsText(delay)).
-			help("If a failure affects a different share of requests, add it after the failover time, " +
-				"such as `hits 50%%`.")
-	}
-	if b.errorCount > errorsBefore || delay == 0 {
-		return node
-	}
-
-	// The requests for each member take a route. A route is a standby that fails over from the member to a spare that
-	// never fails, so it is down only during the delay. The routes are in series with node, which still decides whether
-	// enough members are left.
-	alwaysUp := b.addAlwaysUp(x)
-	var routes []int // by member: the node for its requests
-	for _, member := range members {
-		routes = append(routes, b.addFailoverRoute(member, alwaysUp, delay, x))
-	}
-	unaffected := 1 - share.P*float64(len(members)) // the share of requests that no member affects
-
-	// With three members and `hits 50%`, the shares add up to more than 100%, so they must overlap. A request then
-	// depends on each route independently, with the probability share.
-	if hits != nil && unaffected < -shareTolerance {
-		series := []int{node}
-		for _, route := range routes {
-			n := model.NewNode(model.Mix, route, alwaysUp)
-			n.Shares = []model.Prob{share, share.Not()}
-			series = append(series, b.addNode(n, x))
-		}
-		return b.addNode(model.NewNode(model.Series, series...), x)
-	}
-
-	// Otherwise each request takes one route, or none.
-	mix := model.NewNode(model.Mix)
-	for _, route := range routes {
-		mix.Children = append(mix.Children, route)
-		mix.Shares = append(mix.Shares, share)
-	}
-	if hits != nil && unaffected > shareTolerance {
-		mix.Children = append(mix.Children, alwaysUp)
-		mix.Shares = append(mix.Shares, model.Prob{P: unaffected, Q: 1 - unaffected})
-	}
-	return b.addNode(model.NewNode(model.Series, node, b.addNode(mix, x)), x)
-}
-
-// isRedundantGroup reports whether node, which may be model.None, is a pool or a k-of-n node.
-func (b *builder) isRedundantGroup(node int) bool {
-	if node == model.None {
-		return false
-	}
-	kind := b.sys.Nodes[node].Kind
-	return kind == model.AtLeast || kind == model.Pool
-}
-
-// reportNothingToFailOverTo reports that the dependency x has the given failover delay, but is not a redundant group.
-func (b *builder) reportNothingToFailOverTo(x syntax.Expr, delay syntax.Time) {
-	d := b.report("E056", x.Extent(),
-		"There is nothing to fail over to: a failover or detection time needs a group of redundant members.").
-		help("List the alternatives, such as `needs 1 of (a, b) failover 2m`.")
-	if fallback, ok := x.(*syntax.Else); ok {
-		d.help("A fallback with `else` takes over at once. For a delay, declare `standby pair { %s, %s switch %s }` "+
-			"and depend on that.", syntax.Written(fallback.X), syntax.Written(fallback.Y), syntax.Written(delay))
-	}
-}
-
-// meanFailoverDelay returns the sum of the means of both times, in seconds. A nil or invalid time counts as 0.
-func (b *builder) meanFailoverDelay(detect, switchTime syntax.Time) float64 {
-	delay := 0.0
-	for _, t := range []syntax.Time{detect, switchTime} {
-		if law := b.evalTime(t, "`switch`", zeroAllowed); law != nil {
-			delay += law.Mean()
-		}
-	}
-	return delay
-}
-
-// addFailoverRoute adds a standby node for the requests that go to member, and returns it. The standby fails over to
-// spare delay seconds after member fails. The expression x is the group as written.
-func (b *builder) addFailoverRoute(member, spare int, delay float64, x syntax.Expr) int {
-	// A standby takes control of a component that is its direct child. This standby should only watch the component,
-	// so put a series between them.
-	if b.sys.Nodes[member].Kind == model.Leaf {
-		member = b.addNode(model.NewNode(model.Series, member), x)
-		b.healthProbes[member] = true // the wrapper only reports the component's health
-	}
-	route := model.NewNode(model.Standby, member, spare)
-	route.Waiting = instantFailover()
-	route.Waiting.Detect = dist.Fixed{Time: delay}
-	route.Waiting.Returns = true // it fails back as soon as the member is up again
-	route.Name = model.RoutingPrefix + b.sys.NameOf(member)
-	return b.addNode(route, x)
 }

@@ -12,6 +12,7 @@ import (
 
 // This file implements `errors`, the share of requests that fail at random while a component or service is up. The
 // engines model such errors with a call: a model.Called node that loses a share of the requests to its only child.
+// The late answers of a pool with a timeout are passed on in the same way.
 
 // readErrors records the `errors` rate of a component or service in b.errorRates, if it is above zero.
 func (b *builder) readErrors(sym *symbol) {
@@ -86,28 +87,30 @@ func probEither(a, b model.Prob) model.Prob {
 // An errorPropagator holds the state of propagateErrors.
 type errorPropagator struct {
 	*builder
-	firstAdded int          // nodes from this index on were added by propagateErrors
-	shares     []model.Prob // by node before firstAdded: its error rate
-	calls      map[int]int  // by node: the call that all its plain dependents share
-	innerOf    map[int]int  // by service that was split: its inner node, which has no errors
+	firstAdded int           // nodes from this index on were added by propagateErrors
+	losses     []model.Call  // by node before firstAdded; see lossOf
+	calls      map[int]int   // by node: the call that all its plain dependents share
+	innerOf    map[int]int   // by service that was split: its inner node, which has no errors
+	absorbed   map[edge]bool // from an inner node to each pool whose errors count as those of the service
 }
 
 // propagateErrors applies the error rates to the nodes. It wraps each dependency on a node with errors in a call that
 // loses that share of the requests. If the dependency is already a call, that call takes the error rate instead, so
 // that its retries apply to the errors.
 func (b *builder) propagateErrors() {
-	if len(b.errorRates) == 0 {
+	if len(b.errorRates) == 0 && len(b.sys.Answers) == 0 {
 		return
 	}
 	p := &errorPropagator{
 		builder:    b,
 		firstAdded: len(b.sys.Nodes),
-		shares:     make([]model.Prob, len(b.sys.Nodes)),
+		losses:     make([]model.Call, len(b.sys.Nodes)),
 		calls:      map[int]int{},
 		innerOf:    map[int]int{},
+		absorbed:   map[edge]bool{},
 	}
 	for node := range p.firstAdded {
-		p.shares[node] = b.errorsOf(node)
+		p.losses[node] = b.lossOf(node)
 	}
 	for sym := range b.allSymbols() {
 		if sym.kind == serviceKind {
@@ -119,17 +122,17 @@ func (b *builder) propagateErrors() {
 	}
 	// The results of a standby must include its errors, so report the call to the standby instead of the node itself.
 	for i := range b.sys.Targets {
-		if t := &b.sys.Targets[i]; b.sys.Nodes[t.Node].Kind == model.Standby && p.shares[t.Node].P > 0 {
-			t.Node = p.callTo(t.Node, p.shares[t.Node])
+		if t := &b.sys.Targets[i]; b.sys.Nodes[t.Node].Kind == model.Standby && losesRequests(p.losses[t.Node]) {
+			t.Node = p.callTo(t.Node, p.losses[t.Node])
 		}
 	}
 }
 
-// callTo returns the call that loses the given share of the requests to node. It adds the call on first use.
-func (p *errorPropagator) callTo(node int, share model.Prob) int {
+// callTo returns the call to node that has the given loss. It adds the call on first use.
+func (p *errorPropagator) callTo(node int, loss model.Call) int {
 	if _, made := p.calls[node]; !made {
 		n := model.NewNode(model.Called, node)
-		n.Call = &model.Call{Network: model.None, Errors: share}
+		n.Call = &loss
 		n.Pos = p.sys.Nodes[node].Pos
 		p.calls[node] = p.addBeside(n, node)
 	}
@@ -145,23 +148,28 @@ func (p *errorPropagator) splitService(sym *symbol) {
 	retried := slices.ContainsFunc(p.sys.Nodes, func(n model.Node) bool {
 		return n.Kind == model.Called && n.Call.Retry > 0 && n.Children[0] == sym.node
 	})
-	share := p.errorRates[sym.fullName]
-	if share.P == 0 && !retried {
+	loss := model.Call{Network: model.None, Errors: p.errorRates[sym.fullName]}
+	if !losesRequests(loss) && !retried {
 		return
 	}
+	var pools []int
 	for _, child := range p.sys.Nodes[sym.node].Children {
-		if c := &p.sys.Nodes[child]; c.Kind == model.Pool && c.Name == "" { // the instances of a `runs` clause
-			share = probEither(share, p.shares[child])
-			p.shares[child] = model.Prob{}
+		if p.instancePools[edge{service: sym.node, callee: child}] && !slices.Contains(pools, child) {
+			addLoss(&loss, p.losses[child])
+			pools = append(pools, child)
 		}
 	}
-	if share.P > 0 {
-		inner := p.moveToNewNode(sym.node)
-		call := p.callTo(inner, share)
-		p.innerOf[sym.node] = inner
-		p.shares[sym.node] = share
-		p.sys.Nodes[sym.node].Children = []int{call}
+	if !losesRequests(loss) {
+		return
 	}
+	inner := p.moveToNewNode(sym.node)
+	for _, pool := range pools {
+		p.absorbed[edge{service: inner, callee: pool}] = true
+	}
+	call := p.callTo(inner, loss)
+	p.innerOf[sym.node] = inner
+	p.losses[sym.node] = loss
+	p.sys.Nodes[sym.node].Children = []int{call}
 }
 
 // redirectDependencies makes the requests from node to each dependency with errors go through a call that loses them.
@@ -176,21 +184,25 @@ func (p *errorPropagator) redirectDependencies(node int) {
 	}
 	for _, list := range dependencyLists(&n) {
 		for i, child := range list {
-			if child >= p.firstAdded || p.shares[child].P == 0 {
+			if child >= p.firstAdded || !losesRequests(p.losses[child]) || p.absorbed[edge{service: node, callee: child}] {
 				continue
 			}
+			loss := p.losses[child]
 			inner, isSplit := p.innerOf[child]
 			switch {
 			case n.Kind == model.Called:
 				// The model already has a call here. Let that call lose the requests, so that its retries apply.
-				n.Call.Errors = p.shares[child]
+				if p.coversPoolTimeout[node] {
+					loss.Late = model.Prob{}
+				}
+				addLoss(n.Call, loss)
 				if isSplit {
 					list[i] = inner // bypass the call that splitService added, so that the errors count only once
 				}
 			case isSplit:
 				// The call that splitService added inside child already loses the requests.
 			default:
-				list[i] = p.callTo(child, p.shares[child])
+				list[i] = p.callTo(child, loss)
 				p.traffic.moveDemand(edge{service: node, callee: child}, edge{service: node, callee: list[i]})
 			}
 		}
@@ -199,12 +211,12 @@ func (p *errorPropagator) redirectDependencies(node int) {
 
 // checkCalls reports each `calls` that is pointless because it has no timeout, no network and no errors to retry.
 func (b *builder) checkCalls() {
-	if len(b.errorRates) > 0 && b.hasErrors() { // propagateErrors may not have run
+	if (len(b.errorRates) > 0 || len(b.sys.Answers) > 0) && b.hasErrors() { // propagateErrors may not have run
 		return
 	}
 	// bareCalls are the calls with neither a network nor a timeout.
 	for _, node := range b.bareCalls {
-		if n := &b.sys.Nodes[node]; n.Call.Errors.P == 0 {
+		if n := &b.sys.Nodes[node]; !losesRequests(*n.Call) {
 			b.reportAt("E056", n.Pos,
 				"`calls` has no `timeout` and no network (`over`), so it has no lost or late requests to model.").
 				help("Write `needs` for a plain dependency, or add a timeout such as `timeout 500ms`.")

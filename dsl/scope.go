@@ -81,6 +81,7 @@ type symbol struct {
 	// For groups, services, systems and `let` expressions.
 	node           int            // model.None for other kinds
 	outerNode      int            // for a group with clauses such as `fails`: the service node around it; else model.None
+	built          bool           // buildSymbol has started to build its node
 	members        []int          // the parts of a group or service
 	stackedMembers []int          // for a standby with a member that is not a component: the nodes of all members, as declared
 	replicaSets    []replicaSet   // the replicas that it creates

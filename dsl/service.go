@@ -1,8 +1,6 @@
 package dsl
 
 import (
-	"slices"
-
 	"nines/dsl/syntax"
 	"nines/model"
 )
@@ -190,72 +188,6 @@ func (b *builder) addServiceDeploys(sym *symbol, clauses serviceClauses, pools [
 		n.Children = append(n.Children, b.deployDrops(sym, pools, d)...)
 		n.Children = append(n.Children, b.deployDowntime(sym, d)...)
 	}
-}
-
-// buildRuns builds a `runs` clause of the service sym. It returns the node that the service depends on, and the pool
-// of instances inside that node. If the clause names services or groups instead of components, it works like `needs`,
-// and pool is model.None.
-func (b *builder) buildRuns(sym *symbol, r *syntax.Runs) (node, pool int) {
-	members := r.Members
-	b.checkRunsBalancing(r)
-	if b.hasNonComponent(members) {
-		members = withDefaultCount(members)
-		pool = model.None
-		node = b.buildRunsOfServices(members, r)
-	} else {
-		pool = b.addNode(b.buildPool(sym, members, r.Retry, r.Balancing()), r)
-		node = b.applyCapacityShare(pool, r)
-	}
-	if node != model.None && hasFailoverTime(r) {
-		node = b.buildFailover(node, members, r.Detect, r.Switch, r.Hits)
-	}
-	return b.withTolerance(node, r.Tolerates), pool
-}
-
-// withDefaultCount returns m if it says how many members must be up, and otherwise a copy of m with `any of`.
-func withDefaultCount(m *syntax.Members) *syntax.Members {
-	if hasCount(m) {
-		return m
-	}
-	anyOf := *m
-	anyOf.Word = "any"
-	return &anyOf
-}
-
-// buildRunsOfServices returns the node for a `runs` clause r that names services or groups. m is the member list of r,
-// and must say how many members are needed. If r names a single service or group, as in `runs web`, the result is the
-// node of that dependency. Otherwise it is a new `k of` node.
-func (b *builder) buildRunsOfServices(m *syntax.Members, r *syntax.Runs) int {
-	isPlainName := m.List == nil && !b.createsReplicas[r.Members]
-	if isPlainName && b.namesOneMember(m.Part) {
-		return b.singleNode(m.Part)
-	}
-	group := b.addNode(b.buildExpression(m), r)
-	return b.applyCapacityShare(group, r)
-}
-
-// hasNonComponent reports whether the members of a `runs` clause include a service, group or expression.
-func (b *builder) hasNonComponent(m *syntax.Members) bool {
-	if m.List == nil { // a single name, as in `web` or `pod x 3`
-		return b.namesNonComponent(m.Part)
-	}
-	return slices.ContainsFunc(m.List, func(x syntax.Expr) bool {
-		switch x := unparen(x).(type) {
-		case *syntax.Ref:
-			return b.namesNonComponent(x)
-		case *syntax.Members:
-			isGroup := hasCount(x) // as in `2 of pod x 3`
-			return isGroup || b.hasNonComponent(x)
-		}
-		return true // an expression, such as `a or b`
-	})
-}
-
-// namesNonComponent reports whether ref names something that has a node of its own, such as a service or group.
-// Components and domains have none.
-func (b *builder) namesNonComponent(ref *syntax.Ref) bool {
-	sym := b.here.lookupExact(ref.Path)
-	return sym != nil && sym.node != model.None
 }
 
 // readUpAt evaluates an `up at` threshold: the share of requests that must succeed for a service to count as up. It

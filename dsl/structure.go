@@ -16,19 +16,7 @@ import (
 // for the target to be up. A system without `up at` gets the default of its file.
 func (b *builder) buildNodes() {
 	for sym := range b.allSymbols() {
-		if sym.node == model.None { // a component, param or other symbol without a node
-			continue
-		}
-		errorsBefore := b.errorCount
-		n := b.buildDeclaration(sym)
-		n.Name = sym.fullName
-		n.Pos = b.pos(sym.name.Span)
-		if b.errorCount == errorsBefore {
-			b.sys.Nodes[sym.node] = n
-		}
-		if sym.outerNode != model.None { // a group with clauses of its own, such as `fails`
-			b.addGroupFailures(sym)
-		}
+		b.buildSymbol(sym)
 	}
 	b.checkCapacityShares()
 	b.addDomainNeeds()
@@ -48,6 +36,26 @@ func (b *builder) buildNodes() {
 		}
 	}
 	b.resolveCachedNeeds()
+}
+
+// buildSymbol builds the node of sym, if it has one that is not built yet. A declaration that has to look inside
+// another one calls it first, so that the order of the declarations does not matter.
+func (b *builder) buildSymbol(sym *symbol) {
+	if sym.node == model.None || sym.built {
+		return
+	}
+	sym.built = true
+	defer b.enterNamespace(sym.space)()
+	errorsBefore := b.errorCount
+	n := b.buildDeclaration(sym)
+	n.Name = sym.fullName
+	n.Pos = b.pos(sym.name.Span)
+	if b.errorCount == errorsBefore {
+		b.sys.Nodes[sym.node] = n
+	}
+	if sym.outerNode != model.None { // a group with clauses of its own, such as `fails`
+		b.addGroupFailures(sym)
+	}
 }
 
 // buildDeclaration returns the node for the declaration of a group, service, system or `let`. The caller sets its name

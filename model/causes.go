@@ -1,6 +1,9 @@
 package model
 
-import "cmp"
+import (
+	"cmp"
+	"strings"
+)
 
 // This file names the causes of downtime. The solver and the simulator share it, so they report the same causes.
 
@@ -123,6 +126,11 @@ func (s *System) OwnerOfLoss(loss Event, t Target) int {
 func (c *Coupled) FailsOver(s Joint, g int) bool {
 	if c.Doubled(s, g) { // a split brain
 		return true
+	}
+	// The spare of a route never fails, but the route cannot leave a member whose failure is undetected.
+	isRoute := strings.HasPrefix(c.groupNode(g).Name, RoutingPrefix)
+	if isRoute && c.conditionOfMember(s, c.members[g][0]) == Lost {
+		return false
 	}
 	return c.CouldAnswer(s, g) && c.Outcome(s, g) == NoAnswer
 }

@@ -15,6 +15,8 @@ const (
 // An overloaded database may serve all high-priority requests and only half of the others. But a node has just one
 // outcome distribution ([Shares]). So every node between a caller and a capacity limit is copied for each priority that
 // passes through it. The copies have the name of the original and share its components.
+//
+// A view with AnyPriority can also add details of load balancing to its original. Diagrams show the original.
 type View struct {
 	Of int // the original node, or None in a subsystem that lacks it
 

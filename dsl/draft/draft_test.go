@@ -11,7 +11,6 @@ import (
 
 	"nines/dsl"
 	"nines/dsl/draft"
-	"nines/model"
 	"nines/model/encoding/topology"
 	"nines/model/modeltest"
 )
@@ -100,12 +99,10 @@ func BenchmarkNew(b *testing.B) {
 	}
 }
 
-// checkLoads fails the test if the model text has any diagnostics. The exception is the note that services in the same
-// zones have different probes, which describes the input.
+// checkLoads fails the test if the model text has any diagnostics.
 func checkLoads(t *testing.T, text []byte) {
 	t.Helper()
-	_, diagnostics := dsl.Load("m", text, dsl.Options{})
-	if slices.ContainsFunc(diagnostics, func(d model.Diagnostic) bool { return d.Code != "N342" }) {
+	if _, diagnostics := dsl.Load("m", text, dsl.Options{}); len(diagnostics) > 0 {
 		t.Fatalf("%v\n%s", diagnostics, text)
 	}
 }

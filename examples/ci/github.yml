@@ -14,4 +14,3 @@ jobs:
       - uses: ./.nines/.github/action
         with:
           files: shop.nines
-          fail-if: requirement worsens

@@ -18,6 +18,4 @@ jobs:
         with:
           files: shop.nines # created once with: nines import terraform infra -o shop.nines
           import: terraform infra --update shop.nines
-          fail-if: |
-            requirement worsens
-            single point appears
+          fail-if: single point appears

@@ -1,0 +1,235 @@
+package dsl
+
+import (
+	"slices"
+
+	"nines/dsl/syntax"
+	"nines/model"
+)
+
+// This file puts a load balancer in front of services, as in `runs cell x 3`.
+//
+// A k-of-n gate serves a request if any k members would serve it. That is right for a load balancer only while each
+// member is either up or known to be down. A member can also fail some of its requests, or fail without being noticed.
+// The gate would then retry each request on all members for free. The engines have pools only for components, so
+// balanceServices builds the rule of a pool from other gates.
+
+// A balancedGroup is a `runs` clause whose members are not all components.
+type balancedGroup struct {
+	clause   *syntax.Runs
+	counting int // the k-of-n or series node over the members
+	node     int // the node that the service depends on; it differs from counting if a capacity is a percentage
+	retry    int
+}
+
+// balanceServices rewrites each balanced group that has a member with unnoticed failures. All failure modes, errors and
+// loads must be final.
+func (b *builder) balanceServices() {
+	if b.balancedGroups == nil {
+		return
+	}
+	l := &loadBalancer{
+		sys:       b.sys,
+		graph:     model.NewStructure(b.sys.Hard()),
+		hidesSome: b.nodesWithUnnoticedFailures(),
+		outlines:  map[outlineKey]int{},
+	}
+	// Outlines are made from the groups as they were, so replace the groups only at the end.
+	replacements := map[int]model.Node{}
+	for _, g := range b.balancedGroups {
+		needsRouting := l.hidesSome[g.counting] && len(b.sys.Nodes[g.counting].Children) > 1
+		if needsRouting {
+			replacements[g.node] = l.balanced(g)
+		}
+		if g.retry > 0 {
+			b.usedIf(needsRouting, g.clause.Retry, reason{
+				cause: "a failed member is removed at once, so no request ever reaches one",
+				help:  "If it takes time to move the traffic away, add that time, such as `switch 1m`.",
+			})
+		}
+	}
+	for node, n := range replacements {
+		b.sys.Nodes[node] = n
+	}
+}
+
+// nodesWithUnnoticedFailures returns the nodes that can fail requests while they are not known to be down. Overload
+// does not count, because the members of a balanced group do not divide their load.
+func (b *builder) nodesWithUnnoticedFailures() map[int]bool {
+	var sources []int
+	callers := make([][]int, len(b.sys.Nodes))
+	for node := range b.sys.Nodes {
+		n := &b.sys.Nodes[node]
+		for _, child := range n.Children {
+			callers[child] = append(callers[child], node)
+		}
+		isPartialFallback := n.Kind == model.Else && n.Covers.Q > 0
+		failsByChance := n.Kind == model.Called || n.Kind == model.Mix || n.Kind == model.Cached || isPartialFallback
+		if failsByChance || n.Deploys != model.None || (n.Kind == model.Leaf && b.canFailUndetected(node)) {
+			sources = append(sources, node)
+		}
+	}
+	return reachable(sources, func(node int) []int { return callers[node] })
+}
+
+// A loadBalancer holds the state of balanceServices.
+type loadBalancer struct {
+	sys       *model.System
+	graph     *model.Structure
+	hidesSome map[int]bool // see nodesWithUnnoticedFailures
+	outlines  map[outlineKey]int
+	pos       model.Pos // the position for new nodes
+}
+
+// An outlineKind says which failures the outline of a node shows.
+type outlineKind int
+
+const (
+	allOutages   outlineKind = iota // the node can answer no request
+	knownOutages                    // the same, but without failures that are not yet detected
+)
+
+type outlineKey struct {
+	node int
+	kind outlineKind
+}
+
+// balanced returns the node that replaces g.node. A request succeeds if enough members answer, and if its route leads
+// to a member that serves it.
+func (l *loadBalancer) balanced(g *balancedGroup) model.Node {
+	plain := l.sys.Nodes[g.node]
+	counting := l.sys.Nodes[g.counting]
+	l.pos = plain.Pos
+	n := model.NewNode(model.Series, l.addRoutes(counting.Children, g.retry))
+	n.Pos = plain.Pos
+	n.View = &model.View{Of: l.add(plain)} // diagrams show the group as it was written
+	if counting.Kind == model.Series || counting.K > 1 {
+		n.Children = append(n.Children, l.outline(g.counting, allOutages))
+	}
+	if g.node != g.counting {
+		// Without retries, the requests that a member loses unnoticed take no capacity from the other members.
+		kind := knownOutages
+		if g.retry > 0 {
+			kind = allOutages
+		}
+		plain.Children = l.outlineEach(plain.Children, kind)
+		n.Children = append(n.Children, l.add(plain))
+	}
+	return n
+}
+
+// addRoutes adds a node that sends an equal share of the requests to each member. A request moves on to the next member
+// in the list if its member is known to be down, or if it has failed and has a retry left.
+func (l *loadBalancer) addRoutes(members []int, retry int) int {
+	size := len(members)
+	isDown := make([]int, size)
+	for i, member := range members {
+		isDown[i] = l.add(model.NewNode(model.Not, l.outline(member, knownOutages)))
+	}
+	// routes[i] is the outcome of a request that starts at position i. The list of members is laid out twice, so that
+	// a request can pass all members from each start. Each round of the loop allows one more retry.
+	var routes []int
+	for range min(retry, size-1) + 1 {
+		fewerRetries := routes
+		routes = make([]int, 2*size-1)
+		last := len(routes) - 1
+		routes[last] = members[last%size]
+		for i := last - 1; i >= 0; i-- {
+			skipped := l.add(model.NewNode(model.Series, isDown[i%size], routes[i+1]))
+			routes[i] = l.add(kOfN(1, []int{members[i%size], skipped}))
+			if fewerRetries != nil {
+				retried := model.NewNode(model.Else, routes[i], fewerRetries[i+1])
+				retried.Covers = model.Prob{P: 1}
+				routes[i] = l.add(retried)
+			}
+		}
+	}
+	mix := model.NewNode(model.Mix, routes[:size]...)
+	share := model.Prob{P: 1 / float64(size), Q: float64(size-1) / float64(size)}
+	mix.Shares = slices.Repeat([]model.Prob{share}, size)
+	return l.add(mix)
+}
+
+// outline returns a node that is down exactly while node has an outage of the given kind. Unlike node, it loses no
+// requests to random errors, bad deploys or partial outages.
+func (l *loadBalancer) outline(node int, kind outlineKind) int {
+	if !l.hidesSome[node] {
+		return node
+	}
+	key := outlineKey{node: node, kind: kind}
+	if made, ok := l.outlines[key]; ok {
+		return made
+	}
+	n := l.sys.Nodes[node]
+	isComponentGroup := n.Kind.IsGroup() && n.Kind != model.Pool && !l.sys.Stacked(node)
+	isIndivisible := n.Kind == model.Leaf || n.Kind == model.Connected || isComponentGroup
+	if n.Kind == model.Not || (isIndivisible && (kind == allOutages || n.Loads != nil)) {
+		return node
+	}
+	made := l.add(model.Node{}) // a placeholder, in case of a dependency cycle
+	l.outlines[key] = made
+	var gate model.Node
+	switch {
+	case isIndivisible:
+		gate = kOfN(1, []int{node, l.add(model.NewNode(model.Not, l.addNotLost(node)))})
+	case n.Kind == model.Series, n.Kind == model.Called:
+		gate = model.NewNode(model.Series, l.outlineEach(n.Children, kind)...)
+	case n.Kind == model.Service:
+		l.separateCapacity(node)
+		gate = model.NewNode(model.Series, l.outlineEach(l.sys.Nodes[node].Children, kind)...)
+		if l.graph.Cyclic(l.graph.Component[node]) { // only services can form a cycle
+			gate.Kind = model.Service
+			gate.Name = n.Name
+		}
+	case n.Kind == model.Tolerant:
+		gate = n
+		gate.Children = l.outlineEach(n.Children, kind)
+	default: // K is 0 for a mix, a fallback and a cache, which answer some requests while any child does
+		gate = kOfN(max(n.K, 1), l.outlineEach(n.Children, kind))
+	}
+	gate.Pos = l.pos
+	l.sys.Nodes[made] = gate
+	return made
+}
+
+// outlineEach returns the outline of each node.
+func (l *loadBalancer) outlineEach(nodes []int, kind outlineKind) []int {
+	outlines := make([]int, len(nodes))
+	for i, node := range nodes {
+		outlines[i] = l.outline(node, kind)
+	}
+	return outlines
+}
+
+// addNotLost adds a node that is down only while node has an undetected failure. It is a standby, which leaves its
+// active member at once after every other failure.
+func (l *loadBalancer) addNotLost(node int) int {
+	watched := l.add(model.NewNode(model.Series, node))
+	alwaysUp := l.add(model.NewNode(model.Series))
+	return l.add(failoverRoute(l.sys.NameOf(node), watched, alwaysUp, 0))
+}
+
+// separateCapacity moves the capacity of a service, if it has one, into a new dependency. The outline of the service
+// then shares that dependency, so a request that the service sheds moves on to the next member.
+func (l *loadBalancer) separateCapacity(service int) {
+	n := l.sys.Nodes[service]
+	if n.Loads == nil {
+		return
+	}
+	limit := model.NewNode(model.Service)
+	limit.Name = n.Name
+	limit.Loads = n.Loads
+	limit.Capacity = n.Capacity
+	limit.View = &model.View{Of: service}
+	n.Children = append(slices.Clone(n.Children), l.add(limit))
+	n.Loads = nil
+	n.Capacity = 0
+	l.sys.Nodes[service] = n
+}
+
+// add adds n to the system, and returns its index.
+func (l *loadBalancer) add(n model.Node) int {
+	n.Pos = l.pos
+	l.sys.Nodes = append(l.sys.Nodes, n)
+	return len(l.sys.Nodes) - 1
+}

@@ -1,0 +1,202 @@
+package dsl
+
+import (
+	"cmp"
+	"math/big"
+	"slices"
+	"strings"
+
+	"nines/dsl/syntax"
+	"nines/model"
+	"nines/model/dist"
+)
+
+// This file builds active-active failovers, as in `needs 1 of (a, b) switch 2m`.
+
+// failoverOptions holds the options of a dependency or `runs` clause that has a failover time.
+type failoverOptions struct {
+	detect, switchTime syntax.Time
+	hits               syntax.Quantity
+	retry              int // for members that are not in a pool, which has its own number of retries
+}
+
+// A poolFailover is a failover between the members of a pool.
+type poolFailover struct {
+	node int // the series that buildFailover returned; its first child is the pool, or leads to it
+	pool int
+}
+
+// buildFailover returns a node for a dependency with a failover delay, as in `needs 1 of (a, b) failover 2m`. The
+// argument node is the group of active members, and x is that group as written.
+//
+// When a member fails, its requests fail until it recovers, or until the detection and switch times have passed. One
+// member affects the share `hits` of all requests. Without `hits`, buildFailover assumes equal shares and adds a note.
+//
+// If node is not a redundant group, buildFailover reports an error and returns model.None. It returns node itself if
+// the delay is zero or an option is invalid.
+func (b *builder) buildFailover(node int, x syntax.Expr, options failoverOptions) int {
+	errorsBefore := b.errorCount
+	group := b.groupIn(node)
+	if !b.isRedundantGroup(group) {
+		if b.errorCount == errorsBefore {
+			b.reportNothingToFailOverTo(x, cmp.Or(options.switchTime, options.detect))
+		}
+		return model.None
+	}
+	hits := options.hits
+	delay := b.meanFailoverDelay(options.detect, options.switchTime)
+	members := b.sys.Nodes[group].Children
+	equalShare := quantity{value: big.NewRat(1, int64(max(len(members), 1)))}
+	share, _ := equalShare.probability()
+	if hits != nil {
+		share = b.evalProbability(hits, "`hits`")
+	} else if b.errorCount == errorsBefore {
+		b.report("N301", x.Extent(),
+			"When one of the %d members of `%s` fails, %.3g%% of requests fail for up to %s, "+
+				"until the failover is done. This assumes that the members share the traffic equally.",
+			len(members), b.sourceOf(x), 100*share.P, secondsText(delay)).
+			help("If a failure affects a different share of requests, add it after the failover time, " +
+				"such as `hits 50%%`.")
+	}
+	if b.errorCount > errorsBefore || delay == 0 {
+		return node
+	}
+
+	// The requests for each member take a route. A route is a standby that fails over from the member to a spare that
+	// never fails, so it is down only during the delay. The routes are in series with node, which still decides whether
+	// enough members are left.
+	alwaysUp := b.addAlwaysUp(x)
+	var routes []int // by member: the node for its requests
+	for _, member := range members {
+		routes = append(routes, b.addFailoverRoute(member, alwaysUp, delay, x))
+	}
+	routes = b.withRetries(routes, max(options.retry, b.sys.Nodes[group].Retry), x)
+	series := b.addNode(model.NewNode(model.Series, node), x)
+	add := func(n model.Node) {
+		child := b.addNode(n, x)
+		b.sys.Nodes[series].Children = append(b.sys.Nodes[series].Children, child)
+	}
+	if b.sys.Nodes[group].Kind == model.Pool {
+		b.poolFailovers = append(b.poolFailovers, poolFailover{node: series, pool: group})
+		b.droppingPools[group] = true
+	}
+	unaffected := 1 - share.P*float64(len(members)) // the share of requests that no member affects
+
+	// With three members and `hits 50%`, the shares add up to more than 100%, so they must overlap. A request then
+	// depends on each route independently, with the probability share.
+	if hits != nil && unaffected < -shareTolerance {
+		for _, route := range routes {
+			n := model.NewNode(model.Mix, route, alwaysUp)
+			n.Shares = []model.Prob{share, share.Not()}
+			add(n)
+		}
+		return series
+	}
+
+	// Otherwise each request takes one route, or none.
+	mix := model.NewNode(model.Mix)
+	for _, route := range routes {
+		mix.Children = append(mix.Children, route)
+		mix.Shares = append(mix.Shares, share)
+	}
+	if hits != nil && unaffected > shareTolerance {
+		mix.Children = append(mix.Children, alwaysUp)
+		mix.Shares = append(mix.Shares, model.Prob{P: unaffected, Q: 1 - unaffected})
+	}
+	add(mix)
+	return series
+}
+
+// withRetries returns the routes for requests that are retried. Each retry takes the route of the next member.
+func (b *builder) withRetries(routes []int, retry int, at syntax.Node) []int {
+	tries := min(retry+1, len(routes))
+	if tries == 1 || !b.countListItems(tries*len(routes), at) {
+		return routes
+	}
+	twice := slices.Concat(routes, routes)
+	retried := make([]int, len(routes))
+	for i := range routes {
+		retried[i] = b.addNode(kOfN(1, slices.Clone(twice[i:i+tries])), at)
+	}
+	return retried
+}
+
+// countMisroutedOnce corrects the failovers of pools whose members can fail without being detected. Both the pool and
+// the routes would fail the requests that go to such a member, so the failover gets a copy of the pool that tries all
+// members. The errors and dropped requests of the pool must have been calculated from its real number of retries.
+func (b *builder) countMisroutedOnce() {
+	for _, f := range b.poolFailovers {
+		members := b.sys.Nodes[f.pool].Children
+		if !slices.ContainsFunc(members, b.canFailUndetected) {
+			continue
+		}
+		// Other dependencies may share the pool, and the nodes that earlier passes have wrapped around it.
+		parent := f.node
+		for b.sys.Nodes[parent].Kind != model.Pool {
+			child := b.sys.Nodes[parent].Children[0]
+			clone := b.sys.Nodes[child]
+			clone.Children = slices.Clone(clone.Children)
+			clone.View = &model.View{Of: child}
+			b.sys.Nodes = append(b.sys.Nodes, clone)
+			b.sys.Nodes[parent].Children[0] = len(b.sys.Nodes) - 1
+			parent = len(b.sys.Nodes) - 1
+		}
+		b.sys.Nodes[parent].Retry = len(members) - 1
+	}
+}
+
+// isRedundantGroup reports whether node, which may be model.None, is a pool or a k-of-n node.
+func (b *builder) isRedundantGroup(node int) bool {
+	if node == model.None {
+		return false
+	}
+	kind := b.sys.Nodes[node].Kind
+	return kind == model.AtLeast || kind == model.Pool
+}
+
+// reportNothingToFailOverTo reports that the dependency x has the given failover delay, but is not a redundant group.
+func (b *builder) reportNothingToFailOverTo(x syntax.Expr, delay syntax.Time) {
+	d := b.report("E056", x.Extent(),
+		"There is nothing to fail over to: a failover or detection time needs a group of redundant members.").
+		help("List the alternatives, such as `needs 1 of (a, b) failover 2m`.")
+	if fallback, ok := x.(*syntax.Else); ok {
+		d.help("A fallback with `else` takes over at once. For a delay, declare `standby pair { %s, %s switch %s }` "+
+			"and depend on that.", syntax.Written(fallback.X), syntax.Written(fallback.Y), syntax.Written(delay))
+	}
+}
+
+// meanFailoverDelay returns the sum of the means of both times, in seconds. A nil or invalid time counts as 0.
+func (b *builder) meanFailoverDelay(detect, switchTime syntax.Time) float64 {
+	delay := 0.0
+	for _, t := range []syntax.Time{detect, switchTime} {
+		if law := b.evalTime(t, "`switch`", zeroAllowed); law != nil {
+			delay += law.Mean()
+		}
+	}
+	return delay
+}
+
+// addFailoverRoute adds a standby node for the requests that go to member, and returns it. The standby fails over to
+// spare delay seconds after member fails. The expression x is the group as written.
+func (b *builder) addFailoverRoute(member, spare int, delay float64, x syntax.Expr) int {
+	// A standby takes control of a component that is its direct child. This standby should only watch the component,
+	// so put a series between them.
+	if b.sys.Nodes[member].Kind == model.Leaf {
+		member = b.addNode(model.NewNode(model.Series, member), x)
+		b.healthProbes[member] = true // the wrapper only reports the component's health
+	}
+	return b.addNode(failoverRoute(b.sys.NameOf(member), member, spare, delay), x)
+}
+
+// failoverRoute returns a standby that fails over from the named member to spare after delay seconds.
+func failoverRoute(name string, member, spare int, delay float64) model.Node {
+	route := model.NewNode(model.Standby, member, spare)
+	route.Waiting = instantFailover()
+	route.Waiting.Detect = dist.Fixed{Time: delay}
+	route.Waiting.Returns = true // it fails back as soon as the member is up again
+	route.Name = model.RoutingPrefix + name
+	return route
+}
+
+// isFailoverRoute reports whether n was made by failoverRoute.
+func isFailoverRoute(n *model.Node) bool { return strings.HasPrefix(n.Name, model.RoutingPrefix) }

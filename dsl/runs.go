@@ -1,0 +1,133 @@
+package dsl
+
+import (
+	"slices"
+
+	"nines/dsl/syntax"
+	"nines/model"
+)
+
+// This file builds the `runs` clause, which gives a service its instances. The clause has three forms:
+//
+//	runs pod x 3    an unnamed pool, which is built like a declared one
+//	runs web        one group or service, which keeps its own rule
+//	runs cell x 3   several services behind a load balancer; see balance.go
+
+// buildRuns builds a `runs` clause of the service sym. It returns the node that the service depends on, and the pool
+// of components inside that node. The result pool is model.None if there is no such pool.
+func (b *builder) buildRuns(sym *symbol, r *syntax.Runs) (node, pool int) {
+	b.checkRunsBalancing(r)
+	pool = model.None
+	var services *balancedGroup
+	switch named := b.namedAlone(r.Members); {
+	case named != nil:
+		node, pool = b.buildRunsOfName(sym, named, r)
+	case b.hasNonComponent(r.Members):
+		services = b.buildRunsOfServices(r)
+		node = services.node
+	default:
+		pool = b.addNode(b.buildPool(sym, r.Members, r.Retry, r.Balancing()), r)
+		node = b.applyCapacityShare(pool, r)
+	}
+	group := node
+	if node != model.None && hasFailoverTime(r) {
+		delay := failoverOptions{detect: r.Detect, switchTime: r.Switch, hits: r.Hits}
+		if services != nil {
+			delay.retry = services.retry
+		}
+		node = b.buildFailover(node, r.Members, delay)
+	}
+	if services != nil && node == group { // a failover routes the requests by itself
+		b.balancedGroups = append(b.balancedGroups, services)
+	}
+	if pool != model.None {
+		b.instancePools[edge{service: sym.node, callee: pool}] = true
+	}
+	return b.withTolerance(node, r.Tolerates), pool
+}
+
+// namedAlone returns the symbol of the one group, service or system that m names. It returns nil for any other members.
+func (b *builder) namedAlone(m *syntax.Members) *symbol {
+	if m.List != nil || b.createsReplicas[m] || !b.namesNonComponent(m.Part) || b.passesThroughArray(m.Part) {
+		return nil
+	}
+	return b.here.lookupExact(m.Part.Path)
+}
+
+// buildRunsOfName is buildRuns for a clause that names only the group, service or system named. The members of a group
+// of components become the instances of the service sym.
+func (b *builder) buildRunsOfName(sym, named *symbol, r *syntax.Runs) (node, pool int) {
+	m := r.Members
+	node = b.singleNode(m.Part)
+	if members, _ := syntax.Group(named.decl); members == nil || node == model.None {
+		return node, model.None
+	}
+	named = b.resolve(m.Part).symbol // in an array of domains, the path selects one of several symbols
+	b.buildSymbol(named)
+	if named.stackedMembers == nil {
+		sym.members = append(sym.members, named.members...)
+	}
+	group := b.sys.Nodes[named.node]
+	switch {
+	case group.Kind == model.Pool && (hasCount(m) || r.Retry != nil):
+		// The clause overrides settings of the pool, so the service gets its own pool of the same members.
+		group.Name = ""
+		group.Children = slices.Clone(group.Children)
+		if hasCount(m) {
+			group.K = b.neededMembers(m, len(group.Children))
+		}
+		if r.Retry != nil {
+			group.Retry = b.readRetry(r.Retry, group)
+		}
+		pool = b.addNode(group, r)
+		if outage := b.groupOutage(named, m); outage != model.None {
+			return b.addNode(model.NewNode(model.Series, pool, outage), r), pool
+		}
+		return pool, pool
+	case group.Kind == model.Pool:
+		return node, named.node
+	case hasCount(m) && groupMembers(named.decl) != nil:
+		return b.buildChild(m), model.None
+	}
+	return node, model.None
+}
+
+// buildRunsOfServices builds a `runs` clause with several members, of which some are not components.
+func (b *builder) buildRunsOfServices(r *syntax.Runs) *balancedGroup {
+	m := r.Members
+	if !hasCount(m) {
+		anyOf := *m
+		anyOf.Word = "any"
+		m = &anyOf
+	}
+	g := &balancedGroup{clause: r, counting: b.addNode(b.buildExpression(m), r)}
+	if r.Retry != nil {
+		g.retry = b.readRetry(r.Retry, b.sys.Nodes[g.counting])
+	}
+	g.node = b.applyCapacityShare(g.counting, r)
+	return g
+}
+
+// hasNonComponent reports whether the members of a `runs` clause include a service, group or expression.
+func (b *builder) hasNonComponent(m *syntax.Members) bool {
+	if m.List == nil { // a single name, as in `web` or `pod x 3`
+		return b.namesNonComponent(m.Part)
+	}
+	return slices.ContainsFunc(m.List, func(x syntax.Expr) bool {
+		switch x := unparen(x).(type) {
+		case *syntax.Ref:
+			return b.namesNonComponent(x)
+		case *syntax.Members:
+			isGroup := hasCount(x) // as in `2 of pod x 3`
+			return isGroup || b.hasNonComponent(x)
+		}
+		return true // an expression, such as `a or b`
+	})
+}
+
+// namesNonComponent reports whether ref names something that has a node of its own, such as a service or group.
+// Components and domains have none.
+func (b *builder) namesNonComponent(ref *syntax.Ref) bool {
+	sym := b.here.lookupExact(ref.Path)
+	return sym != nil && sym.node != model.None
+}
