@@ -1,6 +1,7 @@
 package cmd
 
 import (
+	"slices"
 	"strings"
 
 	"github.com/spf13/cobra"
@@ -37,14 +38,17 @@ diff exits with 0 unless a --fail-if condition is true. The conditions are:
 
   requirement breaks    a requirement was met and no longer is
   requirement fails     the same, or a new requirement is not met
+  requirement worsens   a requirement was not met and is now missed by more
   single point appears  a single point of failure is new, or makes more
                         requests fail than before
   MEASURE drops|rises|worsens [AMOUNT]
                         a measure changes by more than AMOUNT, which is a
                         downtime (10m/y) or a share of the old value (5%)
 
-It exits with 1 if a condition is true, and with 3 if the results are too
-imprecise to tell.`,
+The requirements of OLD still count if NEW loosens or removes them.
+
+diff exits with 1 if a condition is true. It exits with 3 if the results are
+too imprecise to tell, or if a service with a requirement is gone or renamed.`,
 		Example: `  nines diff old.nines new.nines
   nines diff --against main shop.nines
   nines diff --against main shop.nines --fail-if 'requirement breaks'
@@ -89,9 +93,13 @@ func (p *program) diff(files []string, f *diffFlags) error {
 		return err
 	}
 
-	d, oldSide, newSide := present.Diff(p.ctx, before, after) // the comparison, and the report on each version
-	failed, unclear := f.failIf.check(d, &oldSide.Report, &newSide.Report)
-	d.Failed = failed
+	d, err := present.Diff(p.ctx, before, after)
+	if err != nil {
+		return err
+	}
+	outcome := f.failIf.check(&comparison{Diff: d, before: before, after: after})
+	d.Failed = outcome.failed
+	d.Undecided = slices.Concat(outcome.unmatched, outcome.unclear)
 	d.Complete = f.all
 	for _, condition := range f.failIf {
 		d.Conditions = append(d.Conditions, condition.text)
@@ -100,13 +108,19 @@ func (p *program) diff(files []string, f *diffFlags) error {
 		return err
 	}
 	switch {
-	case oldSide.Partial || newSide.Partial: // the user interrupted the evaluation
+	case p.interrupted():
 		return &exitError{code: exitInterrupted, err: errInterrupted}
-	case len(failed) > 0:
+	case len(outcome.failed) > 0:
 		return &exitError{code: exitUnmet}
-	case len(unclear) > 0:
-		const hint = "Write the limit as a `require` in the model, and use `--fail-if 'requirement breaks'`."
-		return undecided(hint, "The results are too imprecise to decide --fail-if: %s.", strings.Join(unclear, ", "))
+	case len(outcome.unmatched) > 0:
+		return undecided("If you renamed or removed it on purpose, review the results by hand.",
+			"Cannot decide --fail-if, because a service or component is no longer in the model: %s.",
+			strings.Join(outcome.unmatched, ", "))
+	case len(f.failIf) > 0 && p.ctx.Err() != nil: // The timeout may have cut any result short.
+		return p.ctx.Err()
+	case len(outcome.unclear) > 0:
+		return undecided(outcome.hint, "The results are too imprecise to decide --fail-if: %s.",
+			strings.Join(outcome.unclear, ", "))
 	}
 	return nil
 }
@@ -137,7 +151,17 @@ func (p *program) evaluateVersions(files []string, f *diffFlags) (before, after 
 // evaluateVersion loads and evaluates one version of the model. before is the version that precedes it, or nil. If the
 // model is invalid, evaluateVersion shows why and returns the error that ends the command.
 func (p *program) evaluateVersion(file string, f *diffFlags, before *analyze.Version) (*analyze.Version, error) {
-	a, err := p.load([]string{file}, &f.modelFlags)
+	m, err := p.files.Open(p.ctx, []string{file}, f.variant())
+	if err != nil {
+		return nil, err
+	}
+	diagnostics, hasErrors := analyze.CheckDiagnostics(m) // an invalid requirement is an error, as in check
+	p.showDiagnostics(diagnostics, model.Warning)
+	if hasErrors {
+		return nil, &exitError{code: exitInvalid}
+	}
+	a := &analyze.Analyzer{Model: m, Options: p.analysisOptions(&f.modelFlags)}
+	a.Targets, err = m.Select(f.systems) // each version may have its own number of copies
 	if err != nil {
 		return nil, err
 	}

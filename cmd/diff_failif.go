@@ -6,8 +6,10 @@ import (
 	"slices"
 	"strings"
 
+	"nines/cmd/internal/analyze"
 	"nines/cmd/internal/output/report"
 	"nines/cmd/internal/words/failure"
+	"nines/cmd/internal/words/lists"
 	"nines/dsl"
 	"nines/model"
 )
@@ -29,6 +31,7 @@ type condition struct {
 const (
 	requirementBreaks  = "requirement breaks"
 	requirementFails   = "requirement fails"
+	requirementWorsens = "requirement worsens"
 	singlePointAppears = "single point appears"
 )
 
@@ -54,8 +57,12 @@ func (c *conditions) Set(s string) error {
 func parseCondition(s string) (condition, error) {
 	words := strings.Fields(s)
 	c := condition{text: strings.Join(words, " ")}
-	if slices.Contains([]string{requirementBreaks, requirementFails, singlePointAppears}, c.text) {
+	if slices.Contains([]string{requirementBreaks, requirementFails, requirementWorsens, singlePointAppears}, c.text) {
 		return c, nil
+	}
+	if len(words) > 0 && words[0] == "requirement" {
+		return c, usageError("Write 'requirement breaks', 'requirement fails' or 'requirement worsens'.",
+			"There is no condition `%s`.", c.text)
 	}
 	if len(words) < 2 || len(words) > 3 {
 		return c, usageError(conditionHint, "A condition names an event, or a measure and a direction.")
@@ -107,47 +114,104 @@ const (
 	amountHint = "Write the amount like `5%` or `10m/y`."
 )
 
-// check tests the conditions against two reports and their difference d. failed lists the conditions that are true, and
-// is never nil. unclear lists the conditions that the results are too imprecise to decide. Each entry has the form
-// "condition (names)", with the names of the affected services, requirements or single points of failure.
-func (c conditions) check(d *report.Diff, before, after *report.Report) (failed, unclear []string) {
-	failed = []string{}
+// A comparison holds two versions of a model and their difference. before is nil if the model is new.
+type comparison struct {
+	*report.Diff
+	before, after *analyze.Version
+}
+
+// A gateOutcome sorts the conditions that are not false. Each entry has the form "condition (names)", with the names of
+// the affected services, requirements or single points of failure.
+type gateOutcome struct {
+	failed    []string // true; never nil
+	unmatched []string // undecided, because something in the old version has no counterpart in the new one
+	unclear   []string // undecided, because the results are too imprecise
+	hint      string   // how to decide one of the unclear conditions
+}
+
+// check tests the conditions against a comparison.
+func (c conditions) check(d *comparison) gateOutcome {
+	outcome := gateOutcome{failed: []string{}}
 	for _, condition := range c {
 		var certain, possible []string
+		unmatched := d.Unmatched()
+		hint := "Allow more simulation, for example with `--time 2m`."
 		switch condition.text {
 		case requirementBreaks:
-			certain = d.Broken(false /* only requirements that were met before */)
+			certain, possible = d.Broken(false /* only requirements that were met before */)
 		case requirementFails:
-			certain = d.Broken(true /* also new requirements that are not met */)
+			certain, possible = d.Broken(true /* also new requirements that are not met */)
+		case requirementWorsens:
+			certain, possible = d.Worsened()
 		case singlePointAppears:
 			certain = d.NewSingles() // single points of failure that are new or worse
+			possible = d.unoutlined()
+			unmatched = append(unmatched, d.lostHeadline()...)
+			hint = "Require that the service `survives any component`, and use `--fail-if 'requirement breaks'`."
 		default: // The condition is about a measure.
-			edited := len(d.Changes) > 0
-			certain, possible = condition.violations(before, after, edited)
+			certain, possible = condition.violations(d)
+			unmatched = append(unmatched, d.lostHeadline()...)
+			hint = "Write the limit as a `require` in the model, and use `--fail-if 'requirement breaks'`."
 		}
-		if len(certain) > 0 {
-			failed = append(failed, fmt.Sprintf("%s (%s)", condition.text, strings.Join(certain, ", ")))
-		} else if len(possible) > 0 {
-			unclear = append(unclear, fmt.Sprintf("%s (%s)", condition.text, strings.Join(possible, ", ")))
+		describe := func(names []string) string {
+			return fmt.Sprintf("%s (%s)", condition.text, strings.Join(lists.Unique(names), ", "))
+		}
+		switch {
+		case len(certain) > 0:
+			outcome.failed = append(outcome.failed, describe(certain))
+		case len(unmatched) > 0:
+			outcome.unmatched = append(outcome.unmatched, describe(unmatched))
+		case len(possible) > 0:
+			outcome.unclear = append(outcome.unclear, describe(possible))
+			outcome.hint = hint
 		}
 	}
-	return failed, unclear
+	return outcome
+}
+
+// lostHeadline lists the headline services of the old version that the new version lacks.
+func (d *comparison) lostHeadline() []string {
+	if d.before == nil {
+		return nil
+	}
+	return slices.DeleteFunc(d.before.Headline(), func(name string) bool {
+		return analyze.Counterparts(name, d.after.System.Targets) != nil
+	})
+}
+
+// unoutlined lists the services of an edited model whose single points of failure could not be compared.
+func (d *comparison) unoutlined() []string {
+	if d.before == nil || len(d.Changes) == 0 {
+		return nil
+	}
+	hasCuts := func(v *analyze.Version, name string) bool {
+		return slices.ContainsFunc(v.Explanations, func(x model.Explanation) bool { return x.Target.Name == name })
+	}
+	var names []string
+	for _, old := range d.before.Outlined {
+		for _, name := range analyze.Counterparts(old, d.after.System.Targets) {
+			if !hasCuts(d.before, name) || !hasCuts(d.after, name) {
+				names = append(names, name)
+			}
+		}
+	}
+	return names
 }
 
 // violations returns the services whose measure certainly changes more than allowed, and the services for which the
-// results are too imprecise to tell. It skips services that are not in both reports. The flag edited says whether any
-// statement of the model has changed.
-func (c *condition) violations(before, after *report.Report, edited bool) (certain, possible []string) {
-	for _, result := range after.Results {
-		old := before.ResultOf(result.Name)
-		if old == nil {
-			continue
-		}
-		switch c.judge(old.Measures, result.Measures, edited) {
-		case violated:
-			certain = append(certain, result.Name)
-		case maybeViolated:
-			possible = append(possible, result.Name)
+// results are too imprecise to tell. It skips services that are not in both versions.
+func (c *condition) violations(d *comparison) (certain, possible []string) {
+	if d.before == nil {
+		return nil, nil
+	}
+	for _, old := range d.before.Results {
+		for _, name := range analyze.Counterparts(old.Target.Name, d.after.System.Targets) {
+			switch c.judge(d, old.Target.Name, name) {
+			case violated:
+				certain = append(certain, name)
+			case maybeViolated:
+				possible = append(possible, name)
+			}
 		}
 	}
 	return certain, possible
@@ -162,28 +226,39 @@ const (
 	violated
 )
 
-// judge compares the measure of c in the old and the new results of one service. The flag edited says whether any
-// statement of the model has changed.
-func (c *condition) judge(before, after report.Measures, edited bool) judgment {
-	oldValue, oldKnown := before.Find(c.measure)
-	newValue, newKnown := after.Find(c.measure)
-	if !oldKnown || !newKnown {
-		// A solver that finds only bounds on the unavailability may omit other measures. If the model was edited,
-		// such a measure may have changed without showing in the results.
-		if edited && (onlyBounded(before) || onlyBounded(after)) {
+// judge compares the measure of c for one service, given its names in the old and the new version.
+func (c *condition) judge(d *comparison, oldName, newName string) judgment {
+	edited := len(d.Changes) > 0
+	before, wasOpen := d.before.ValueOf(oldName, c.measure)
+	after, isOpen := d.after.ValueOf(newName, c.measure)
+	switch {
+	case before == nil && after == nil:
+		// A missing measure may have changed without showing in the results. Only a headline service gets a simulation
+		// to fill such gaps, so the others count only if not even their unavailability is precise.
+		isHidden := (wasOpen || isOpen) && slices.Contains(d.Headline, newName)
+		if edited && (isHidden || onlyBounded(d.before, oldName) || onlyBounded(d.after, newName)) {
 			return maybeViolated
 		}
 		return notViolated
+	case before == nil || after == nil:
+		return maybeViolated
+	case math.IsInf(before.Value, 1) || math.IsInf(after.Value, 1): // such as the MTTF of a service that cannot fail
+		if before.Value != after.Value && c.watchesDecrease() == (after.Value < before.Value) {
+			return violated
+		}
+		return notViolated
+	case before.At != after.At: // The mission time has changed, so the values are for different periods.
+		return maybeViolated
 	}
 	// The values may be known only within bounds, so the allowed change and the actual change are both ranges.
-	leastAllowed, mostAllowed := c.allowedChange(oldValue)
-	leastChange, mostChange := c.change(oldValue, newValue)
+	leastAllowed, mostAllowed := c.allowedChange(*before)
+	leastChange, mostChange := c.change(*before, *after)
 	surelyTooLarge := leastChange > mostAllowed
 	maybeTooLarge := mostChange > leastAllowed
 	// moved is false if the values differ only by rounding, or if their bounds overlap. Wide bounds can overlap
 	// despite a real change, so mayHaveMoved allows for that.
-	moved := report.Moved(before, after, c.measure)
-	mayHaveMoved := moved || report.MayHaveMoved(before, after, c.measure, edited)
+	moved := report.ValueMoved(*before, *after)
+	mayHaveMoved := moved || report.ValueMayHaveMoved(*before, *after, edited)
 	switch {
 	case surelyTooLarge && moved:
 		return violated
@@ -191,6 +266,11 @@ func (c *condition) judge(before, after report.Measures, edited bool) judgment {
 		return maybeViolated
 	}
 	return notViolated
+}
+
+// watchesDecrease reports whether c is about a drop of its measure, rather than a rise.
+func (c *condition) watchesDecrease() bool {
+	return c.direction == drops || (c.direction == worsens && c.measure.MoreIsBetter())
 }
 
 // allowedChange returns how much c lets the measure change from old, in the unit of the measure. The result is a range,
@@ -212,10 +292,7 @@ func (c *condition) allowedChange(old model.Value) (least, most float64) {
 // the direction that c names, such as "drops" or "worsens". A probability near 1 is compared by its complement, which
 // loses fewer digits to rounding.
 func (c *condition) change(before, after model.Value) (least, most float64) {
-	watchesDecrease := c.direction == drops
-	if c.direction == worsens {
-		watchesDecrease = c.measure.MoreIsBetter()
-	}
+	watchesDecrease := c.watchesDecrease()
 	if c.measure.NearOne() && before.Value > 0.5 {
 		before = before.Not() // 1 - before
 		after = after.Not()
@@ -232,7 +309,7 @@ func (c *condition) change(before, after model.Value) (least, most float64) {
 
 // onlyBounded reports whether the unavailability is unknown or only bounded. Then a missing measure may exist, but
 // could not be found.
-func onlyBounded(r report.Measures) bool {
-	v, known := r.Find(model.Unavailability)
-	return !known || v.Bounded
+func onlyBounded(version *analyze.Version, name string) bool {
+	v, _ := version.ValueOf(name, model.Unavailability)
+	return v == nil || v.Bounded
 }

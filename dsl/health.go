@@ -16,7 +16,7 @@ import (
 //  1. While a group is built, its settings are stored in Node.Health.
 //  2. attachHealth gives each member the settings of its groups, and reports groups that disagree.
 //  3. applyHealth rewrites the failure modes of the members to include the effect of the settings. The demand, shocks
-//     and crews must be known by then.
+//     and crews must be known by then. health_indirect.go does the same for the failure domains of the members.
 //
 // See [model.Health] for what the settings mean.
 
@@ -276,6 +276,7 @@ func (b *builder) applyHealth() {
 		}
 		latest[key] = rewrittenPart{part: p, crewed: crewed[i], triggered: triggered[i]}
 	}
+	b.applyIndirectHealth(crewed, triggered)
 	b.limitRetries()
 	b.noteHealthLimits(crewed)
 }

@@ -1,9 +1,7 @@
 package dsl
 
 import (
-	"maps"
 	"math"
-	"slices"
 
 	"nines/model"
 )
@@ -24,7 +22,6 @@ func (b *builder) noteHealthLimits(crewed map[int]bool) {
 			b.noteUnnoticedHangs(node)
 			continue
 		}
-		b.noteDomainFailures(n)
 		for _, part := range b.memberComponents(n) { // the components in the pool
 			if direct[part] {
 				b.noteSharedView(n, &b.sys.Parts[part])
@@ -84,40 +81,6 @@ func (b *builder) noteSharedView(n *model.Node, p *model.Part) {
 		help("If that difference matters, declare separate components for the other use.")
 }
 
-// noteDomainFailures adds a note for each crash of a failure domain that contains members of the pool n. The model
-// removes those members at once, although the pool's settings would take some time to notice the crash.
-//
-// A domain that contains all members gets no note, because its failure leaves nothing to send requests to.
-func (b *builder) noteDomainFailures(n *model.Node) {
-	// delay is the mean time that the pool needs to notice a crash: until the next request, or until a check fails.
-	delay := n.Health.Gap
-	if n.Health.Check.Every > 0 {
-		delay = n.Health.Check.CrashDetection().Mean()
-	}
-	if delay == 0 {
-		return
-	}
-	membersIn := map[int]int{} // by domain
-	for _, part := range b.memberComponents(n) {
-		for _, domain := range b.sys.Enclosing(part) {
-			membersIn[domain]++
-		}
-	}
-	for _, domain := range slices.Sorted(maps.Keys(membersIn)) {
-		d := &b.sys.Parts[domain]
-		for _, m := range d.Modes {
-			isCrash := m.Kind == model.FailStop && m.Round == nil // a mode with a Round is maintenance
-			if isCrash && membersIn[domain] < len(n.Children) {
-				b.reportAt("N342", m.Pos,
-					"Pools remove the members in `%s` as soon as it fails. "+
-						"Their health checks and ejection apply only to a member's own failures.", d.Template).
-					help("To count the requests that fail meanwhile, add `detect %s` to this failure.",
-						secondsText(roundedDown(delay)))
-			}
-		}
-	}
-}
-
 // noteUncountedTrials adds a note for each failure of p whose repair waits for a person or never happens. Meanwhile
 // the pool n has ejected p and keeps sending it trial requests. The model does not count those requests. crewed says
 // whether p has a repair crew.
@@ -137,8 +100,8 @@ func (b *builder) noteUncountedTrials(n *model.Node, p *model.Part, crewed bool)
 	}
 }
 
-// noteUnnoticedHangs adds a note for each hang that stops a member of a standby but triggers no failover. A standby
-// notices only the hangs of its own members. It misses, for example, a hang of the failure domain around a member.
+// noteUnnoticedHangs adds a note for each hang that stops a member of a standby but triggers no failover. That is
+// the case if another group, which does not notice hangs, keeps sending requests to the hung part.
 func (b *builder) noteUnnoticedHangs(standby int) {
 	n := &b.sys.Nodes[standby]
 	for _, part := range b.sys.Around(standby) {
@@ -150,9 +113,9 @@ func (b *builder) noteUnnoticedHangs(standby int) {
 		for _, m := range p.DeclaredModes() {
 			if m.Kind == model.FailHang {
 				b.reportAt("N345", m.Pos,
-					"This hang never triggers a failover of `%s`, which notices only the hangs of components that are its "+
-						"own members.", n.Name).
-					help("If the hang does trigger one, write it with a detection time, " +
+					"This hang never triggers a failover of `%s`, because another group keeps sending requests to `%s`.",
+					n.Name, p.Template).
+					help("Give that group a `health check`, or write the hang with a detection time, " +
 						"such as `fails silent every 30d detect 30s repair 5m`.")
 			}
 		}

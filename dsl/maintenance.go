@@ -135,7 +135,7 @@ func (b *builder) readMaintenance(sym *symbol, s *syntax.Maintenance) {
 	first := &b.sys.Parts[m.Takes[0]]
 	takesWholeService := len(m.Takes) == 1 && first.Kind == model.ServiceItself
 	wantsInstances := mode == takeRolling || hasBatchSize(s)
-	if takesWholeService && wantsInstances {
+	if takesWholeService && wantsInstances && !b.hasErrors() {
 		b.report("N315", s.Span,
 			"The maintenance takes down all of `%s` at once: it has no instances to take out one at a time.",
 			first.Name).
@@ -352,37 +352,13 @@ func (b *builder) takeoutModeOf(s *syntax.Maintenance) takeoutMode {
 	if len(all) < 2 {
 		return takeRolling
 	}
-	if parts, copies := b.instancesOf(all[0], takeRolling); len(parts)+len(copies) > 1 {
+	if len(b.turnsOf(all[0], takeRolling)) > 1 {
 		b.report("N315", s.Together.Span,
 			"The maintenance takes down whole copies of `%s`: "+
 				"`at a time` counts its %d copies, not their instances.", all[0].name.Text, len(all)).
 			help("To take out one instance at a time, write `rolling` instead.")
 	}
 	return takeWhole
-}
-
-// instancesOf returns the instances of the service or group sym that a maintenance takes out:
-//
-//   - For takeWhole, there are none.
-//   - For takeInstances, parts holds the members of sym.
-//   - For takeRolling, parts also holds all other replicas that sym creates with `x n`, and copies holds the services
-//     and groups that sym copies.
-func (b *builder) instancesOf(sym *symbol, how takeoutMode) (parts []int, copies []*symbol) {
-	if how == takeWhole {
-		return nil, nil
-	}
-	// Leave out the part that represents the service's own failures.
-	parts = slices.DeleteFunc(slices.Clone(sym.members), func(part int) bool {
-		return b.sys.Parts[part].Kind == model.ServiceItself
-	})
-	if how == takeInstances {
-		return parts, nil
-	}
-	for _, made := range sym.replicaSets {
-		parts = made.appendTo(parts)
-	}
-	slices.Sort(parts)
-	return slices.Compact(parts), copiesMadeBy(sym)
 }
 
 // copiesMadeBy returns the copies of services and groups that the declaration of sym creates. For example, if the
@@ -410,8 +386,8 @@ func copiesMadeBy(sym *symbol) []*symbol {
 
 // takenOut returns the parts that a maintenance in the mode how takes out for ref.
 //
-// For a service or group, these are its instances (see instancesOf). If it has none, the result is a single part that
-// represents all of it, and takenOut may add that part to the system. For a component or domain, it is partsOf(ref).
+// For a service or group, these are its instances (see turnsOf). A service that is taken out whole is represented by
+// a single part, which takenOut may add to the system. For a component or domain, the result is partsOf(ref).
 //
 // In the mode takeInstances, a standby of services is replaced by its members first.
 func (b *builder) takenOut(ref *syntax.Ref, how takeoutMode) []int {
@@ -450,13 +426,12 @@ func (b *builder) takenOut(ref *syntax.Ref, how takeoutMode) []int {
 			b.reportNoParts(ref, r.symbol, sym)
 			return nil
 		}
-		parts, copies := b.instancesOf(sym, how)
-		if len(parts)+len(copies) == 0 { // it has no instances, so take it out as a whole
-			copies = []*symbol{sym}
-		}
-		taken = append(taken, parts...)
-		for _, whole := range copies {
-			taken = append(taken, b.wholePart(whole, ref))
+		for _, turn := range b.turnsOf(sym, how) {
+			if turn.whole == nil {
+				taken = append(taken, turn.part)
+			} else {
+				taken = append(taken, b.wholePart(turn.whole, ref))
+			}
 		}
 	}
 	return taken

@@ -53,12 +53,16 @@ func (b *builder) partsOf(ref *syntax.Ref) []int {
 			parts = append(parts, entry.part)
 			continue
 		}
-		if len(sym.members) == 0 {
+		members := sym.members
+		if sym.kind == serviceKind {
+			_, members = b.runBy(sym)
+		}
+		if len(members) == 0 {
 			b.reportNoParts(ref, r.symbol, sym)
 			return nil
 		}
-		b.countListItems(len(sym.members), ref) // count the list toward the limit on the size of the model
-		parts = append(parts, sym.members...)
+		b.countListItems(len(members), ref) // count the list toward the limit on the size of the model
+		parts = append(parts, members...)
 	}
 	return parts
 }

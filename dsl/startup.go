@@ -46,7 +46,7 @@ func (b *builder) addStartNeeds(sym *symbol, needs *syntax.Needs) {
 		}
 		b.markUsed(need.ToStart)
 		node := b.buildChild(need.X)
-		parts := startedParts(sym)
+		parts := b.waitingParts(sym)
 		if sym.kind == serviceKind && parts == nil && b.errorCount == 0 {
 			b.report("E095", need.Span,
 				"`%s` has nothing to start: it runs no instances and has no failures of its own.", sym.name.Text).
@@ -80,12 +80,18 @@ func (b *builder) checkStartNeedForm(items []*syntax.Need, k int) bool {
 	return true
 }
 
-// startedParts returns the parts that a start dependency in the declaration of sym applies to. For a component, these
-// are its parts and replicas. For a service, they are its instances and the part for its own failures.
-func startedParts(sym *symbol) []int {
-	if sym.kind == serviceKind {
-		return sym.members
+// waitingParts returns the parts that a start dependency in the declaration of sym applies to. For a service, these are
+// the instances of everything that it runs, and the parts for the own failures of these services.
+func (b *builder) waitingParts(sym *symbol) []int {
+	if sym.kind != serviceKind {
+		return startedParts(sym)
 	}
+	_, parts := b.runBy(sym)
+	return parts
+}
+
+// startedParts returns the parts and replicas of the component sym.
+func startedParts(sym *symbol) []int {
 	parts := sym.parts.appendTo(nil)
 	for _, replicas := range sym.replicas {
 		parts = replicas.appendTo(parts)
@@ -110,8 +116,9 @@ func (b *builder) attachStartNeed(parts []int, node int, at syntax.Node) {
 
 // addColdStart applies the `cold start` clause of the service sym. structure is the graph of hard dependencies.
 //
-// If a hard dependency of the service is in a cycle with it, addColdStart makes it a start dependency too. It then
-// adds the timer for the cold start, and attaches the timer to each instance that has start dependencies.
+// If a hard dependency of the service, or of a service that it runs, is in a cycle with it, addColdStart makes it a
+// start dependency too. It then adds the timer for the cold start, and attaches the timer to each instance that has
+// start dependencies.
 //
 // It reports an error if the service has no instances, or nothing to wait for.
 func (b *builder) addColdStart(sym *symbol, cold *syntax.ColdStart, structure *model.Structure) {
@@ -120,20 +127,31 @@ func (b *builder) addColdStart(sym *symbol, cold *syntax.ColdStart, structure *m
 		return
 	}
 	name := sym.name.Text
-	if sym.members == nil {
+	started, parts := b.runBy(sym)
+	if parts == nil {
 		b.report("E095", cold.Span,
 			"`%s` has nothing to start: it runs no instances and has no failures of its own.", name).
 			help("Move `cold start` to a service on the cycle that has `runs` or `fails`.")
 		return
 	}
 	cycleOf := structure.Component // by node: its strongly connected component
-	for _, child := range b.sys.Nodes[sym.node].Children {
-		if cycleOf[child] == cycleOf[sym.node] {
-			b.attachStartNeed(sym.members, child, cold)
+	for _, service := range started {
+		if service.kind != serviceKind {
+			continue
+		}
+		runs := len(syntax.OfType[*syntax.Runs](service.clauses())) // the nodes of these clauses come first
+		for i, child := range b.sys.Nodes[service.node].Children {
+			switch {
+			case cycleOf[child] != cycleOf[sym.node]:
+			case i < runs: // what it runs does not wait for itself
+				b.attachStartNeed(service.members, child, cold)
+			default:
+				b.attachStartNeed(b.waitingParts(service), child, cold)
+			}
 		}
 	}
 	canWait := func(part int) bool { return b.sys.Parts[part].StartNeeds != nil }
-	if !slices.ContainsFunc(sym.members, canWait) {
+	if !slices.ContainsFunc(parts, canWait) {
 		b.report("E095", cold.Span,
 			"`cold start` has no effect: `%s` has no start dependency and is not in a dependency cycle.", name).
 			help("Add what it waits for, as in `needs registry to start`. For a slow restart, lengthen its `repair` time.")
@@ -141,7 +159,7 @@ func (b *builder) addColdStart(sym *symbol, cold *syntax.ColdStart, structure *m
 	}
 	timer := model.NewColdStart("cold start of "+sym.fullName, sym.node, takes, b.pos(cold.Span))
 	added := b.addParts(&timer, 1, cold)
-	for _, part := range sym.members {
+	for _, part := range parts {
 		if p := &b.sys.Parts[part]; added.count > 0 && canWait(part) {
 			p.ColdStarts = append(slices.Clip(p.ColdStarts), added.first)
 		}

@@ -43,9 +43,12 @@ func (b *builder) checkStartups() {
 // It warns if instances of the service have start dependencies and none of those instances is in the domain. They keep
 // running through an outage of the domain, so they never have to wait for a start afterward.
 func (b *builder) warnUnplacedInstances() {
+	if !b.sys.HasStartNeeds() {
+		return
+	}
 	for sym := range declaredAs[*syntax.Service](b) {
 		var waiting []int // its instances that have start dependencies
-		for _, part := range sym.members {
+		for _, part := range b.waitingParts(sym) {
 			if b.sys.Parts[part].StartNeeds != nil {
 				waiting = append(waiting, part)
 			}

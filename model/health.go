@@ -28,7 +28,7 @@ type Health struct {
 	// Standby is set if the group is a standby. A standby has its own detection time for crashes, so these settings
 	// affect only hangs and silent failures.
 	Standby bool
-	Detect  dist.Law // the detection time of a standby without a Check; nil if it does not notice hangs
+	Detect  dist.Law // the time until a standby notices a hang; if it is nil, Check decides
 }
 
 // A HealthCheck is a probe that a load balancer or failover controller sends to each member at a fixed interval.
@@ -132,6 +132,8 @@ func (h *Health) detection(f MemberFault) dist.Law {
 	ejects := h.Eject > 0
 	if f.stalls() {
 		switch {
+		case probes && h.Detect != nil:
+			return h.Detect
 		case probes: // as for a crash, but each failed probe must first time out
 			crash := h.Check.CrashDetection()
 			timeouts := float64(h.Check.Fall) * h.Check.Timeout

@@ -11,6 +11,7 @@ import (
 
 	"nines/dsl"
 	"nines/dsl/draft"
+	"nines/model"
 	"nines/model/encoding/topology"
 	"nines/model/modeltest"
 )
@@ -99,10 +100,12 @@ func BenchmarkNew(b *testing.B) {
 	}
 }
 
-// checkLoads fails the test if the model text has any diagnostics.
+// checkLoads fails the test if the model text has any diagnostics. The exception is the note that services in the same
+// zones have different probes, which describes the input.
 func checkLoads(t *testing.T, text []byte) {
 	t.Helper()
-	if _, diagnostics := dsl.Load("m", text, dsl.Options{}); len(diagnostics) > 0 {
+	_, diagnostics := dsl.Load("m", text, dsl.Options{})
+	if slices.ContainsFunc(diagnostics, func(d model.Diagnostic) bool { return d.Code != "N342" }) {
 		t.Fatalf("%v\n%s", diagnostics, text)
 	}
 }

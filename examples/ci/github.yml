@@ -14,3 +14,4 @@ jobs:
       - uses: ./.nines/.github/action
         with:
           files: shop.nines
+          fail-if: requirement worsens

@@ -1,5 +1,5 @@
 # Checks merge requests. Requirements appear as tests, and missed requirements and warnings as Code Quality findings.
-# The job fails only if the merge request causes a requirement to be missed, not if it was missed before.
+# The job fails only if the merge request causes a requirement to be missed, or to be missed by more than before.
 nines:
   image: golang:1.26
   variables:
@@ -12,7 +12,7 @@ nines:
     - if: $CI_PIPELINE_SOURCE == "merge_request_event"
   script:
     - nines check $MODEL --scenario all --exit-zero -o junit:nines.xml -o gitlab:nines.json
-    - nines diff --against ${CI_MERGE_REQUEST_TARGET_BRANCH_SHA:-$CI_MERGE_REQUEST_DIFF_BASE_SHA} $MODEL --fail-if 'requirement fails'
+    - nines diff --against ${CI_MERGE_REQUEST_TARGET_BRANCH_SHA:-$CI_MERGE_REQUEST_DIFF_BASE_SHA} $MODEL --fail-if 'requirement fails' --fail-if 'requirement worsens'
   artifacts:
     when: always
     reports:

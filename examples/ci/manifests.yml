@@ -17,3 +17,4 @@ jobs:
         with:
           files: shop.nines # created once with: nines import kubernetes deploy/ -o shop.nines
           import: kubernetes deploy/ --update shop.nines
+          fail-if: requirement worsens

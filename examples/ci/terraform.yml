@@ -18,4 +18,6 @@ jobs:
         with:
           files: shop.nines # created once with: nines import terraform infra -o shop.nines
           import: terraform infra --update shop.nines
-          fail-if: single point appears
+          fail-if: |
+            requirement worsens
+            single point appears

@@ -2,10 +2,14 @@ package analyze
 
 import (
 	"context"
+	"reflect"
 	"slices"
 
 	"nines/cmd/internal/analyze/answer"
 	"nines/cmd/internal/analyze/uncertainty"
+	"nines/cmd/internal/analyze/verdict"
+	"nines/cmd/internal/words/lists"
+	"nines/cmd/internal/words/summary"
 	"nines/model"
 	"nines/model/analytic"
 	"nines/montecarlo"
@@ -18,6 +22,9 @@ type Version struct {
 	Results       []model.Result         // all measures of the selected targets
 	SimulatedMTTF map[string]model.Value // by main service; replaces a missing or imprecise MTTF in Results
 	Explanations  []model.Explanation    // the minimal cut sets: combinations of failures that cause an outage
+	Outlined      []string               // the targets whose cut sets were sought; Explanations may lack some
+
+	decideOptions DecideOptions
 }
 
 // maxComparedCuts is the number of minimal cut sets of each target that are compared.
@@ -26,11 +33,13 @@ const maxComparedCuts = 1000
 // EvaluateVersion decides the requirements of one side of a comparison, and finds its measures and cut sets. If the
 // solver finds the model invalid, the version has only its Analyzer and Decision, and the error is nil.
 func (a *Analyzer) EvaluateVersion(ctx context.Context, opts DecideOptions) (*Version, error) {
-	decision, err := a.Decide(ctx, opts)
+	withViews := &Analyzer{Model: a.Model, Options: a.Options}
+	withViews.Targets = addViews(a.System, a.Targets)
+	decision, err := withViews.Decide(ctx, opts)
 	if err != nil {
 		return nil, err
 	}
-	v := &Version{Analyzer: a, Decision: decision}
+	v := &Version{Analyzer: a, Decision: decision, decideOptions: opts}
 	if decision.Invalid != nil {
 		return v, nil
 	}
@@ -44,7 +53,14 @@ func (a *Analyzer) EvaluateVersion(ctx context.Context, opts DecideOptions) (*Ve
 		// An error only leaves the time to failure out. It must not change the outcome of the comparison.
 		v.SimulatedMTTF, _ = a.SimulateMTTF(ctx, v.Results)
 	}
-	cutSets := analytic.ExplainOptions{Options: a.Solver(MainTargets(a.System, a.Targets)), Cuts: maxComparedCuts}
+	v.Outlined = outlinedTargets(a.System, a.Targets)
+	if opts.Before != nil { // A new system must not hide the services that were compared so far.
+		for _, name := range outlinedTargets(opts.Before, a.Targets) {
+			v.Outlined = append(v.Outlined, Counterparts(name, a.System.Targets)...)
+		}
+		v.Outlined = lists.Unique(v.Outlined)
+	}
+	cutSets := analytic.ExplainOptions{Options: a.Solver(v.Outlined), Cuts: maxComparedCuts}
 	cutSets.CutsOnly = true
 	cutSets.LongRun = true               // only the steady state
 	cutSets.Work = answer.Work(a.System) // the usual limit on the solver's steps
@@ -56,18 +72,157 @@ func (a *Analyzer) EvaluateVersion(ctx context.Context, opts DecideOptions) (*Ve
 	return v, nil
 }
 
+// addViews returns the selected names together with those of their views, such as the reads of a store or the long
+// outages of a service. It returns nil, which selects everything, if selected is nil.
+func addViews(sys *model.System, selected []string) []string {
+	names := slices.Clone(selected)
+	for _, t := range sys.Targets {
+		if names != nil && slices.Contains(names, summary.ViewOf(sys, t)) {
+			names = append(names, t.Name)
+		}
+	}
+	return names
+}
+
+// outlinedTargets returns the names of the targets whose cut sets are compared. These are the main targets, and those
+// with a requirement that no main target has as a hard dependency.
+func outlinedTargets(sys *model.System, selected []string) []string {
+	names := slices.Clone(MainTargets(sys, selected))
+	if selected != nil {
+		return names
+	}
+	var nodes []int
+	for _, t := range sys.Targets {
+		if slices.Contains(names, t.Name) {
+			nodes = append(nodes, t.Node)
+		}
+	}
+	covered := sys.Hard().Below(nodes...)
+	for _, q := range sys.Requirements {
+		if t := sys.Targets[q.Target]; !covered[t.Node] && t.Over == 0 {
+			names = append(names, t.Name)
+		}
+	}
+	return lists.Unique(names)
+}
+
+// ValueOf returns the most precise value of a measure for the named target, which may be +Inf. If there is none, open
+// reports whether the value exists but could not be calculated.
+func (v *Version) ValueOf(target string, m model.Measure) (value *model.Value, open bool) {
+	if simulated, found := v.SimulatedMTTF[target]; found && m == model.MTTF {
+		return &simulated, false
+	}
+	r := resultOf(v.Results, target)
+	if r == nil {
+		return nil, true
+	}
+	if found, known := r.Find(m); known {
+		return &found, false
+	}
+	// A requirement knows which missing measures are infinite.
+	q := model.Requirement{Measure: m, Window: model.Year}
+	if infinite := q.Judge(r).Value; infinite != nil {
+		return infinite, false
+	}
+	absence := r.AbsenceOf(m)
+	return nil, absence != nil && (absence.Open || absence.Reason == model.NoOutageSeen)
+}
+
+// A VersionComparison holds what can be known only from both versions of a model.
+type VersionComparison struct {
+	Requirements []RequirementChange
+	WithRemoved  *model.System // the system that the verdicts on removed requirements refer to
+	Differences  []Difference  // nil unless the versions differ in nothing but their numbers
+	Ranges       []ChangeRange
+}
+
+// Compare matches the requirements of two versions, and judges the new version by those that it has removed. edited
+// says whether any statement has changed. before is nil if the model is new.
+func Compare(ctx context.Context, before, after *Version, edited bool) (*VersionComparison, error) {
+	c := &VersionComparison{}
+	if before == nil {
+		c.Requirements, c.WithRemoved = matchRequirements(&Version{Decision: &Decision{}}, after)
+		return c, nil
+	}
+	c.Requirements, c.WithRemoved = matchRequirements(before, after)
+	if err := c.judgeRemoved(ctx, after); err != nil {
+		return nil, err
+	}
+	c.Ranges = changeRanges(ctx, before, after)
+	if edited {
+		c.Differences = differences(ctx, before, after)
+	}
+	sideOf := func(v *model.Verdict, sys *model.System, results []model.Result) side {
+		return side{verdict: v, target: &sys.Targets[v.Requirement.Target], results: results}
+	}
+	for i := range c.Requirements {
+		change := &c.Requirements[i]
+		if change.Before == model.None || (change.After == model.None && change.IfKept == nil) {
+			continue
+		}
+		was := sideOf(&before.Decision.Verdicts[change.Before], before.System, before.Results)
+		var is side
+		if change.IfKept != nil {
+			is = sideOf(change.IfKept, c.WithRemoved, after.Results)
+		} else {
+			is = sideOf(&after.Decision.Verdicts[change.After], after.System, after.Results)
+		}
+		if was.verdict.Status != model.Pass && is.verdict.Status != model.Pass {
+			worse, known := worsens(was, is, c.Differences)
+			change.Worse = worse
+			change.MaybeWorse = !known && (edited || !reflect.DeepEqual(was.verdict.Value, is.verdict.Value))
+		}
+	}
+	return c, nil
+}
+
+// judgeRemoved decides the requirements of c.WithRemoved with the same effort as those of the new version, and records
+// the verdicts in c.Requirements. It does not look for fixes, because the model file lacks these requirements.
+func (c *VersionComparison) judgeRemoved(ctx context.Context, after *Version) error {
+	var changes []*RequirementChange
+	var requirements []*model.Requirement
+	for i := range c.Requirements {
+		if change := &c.Requirements[i]; change.kept != nil {
+			changes = append(changes, change)
+			requirements = append(requirements, &c.WithRemoved.Requirements[len(requirements)])
+		}
+	}
+	if requirements == nil {
+		return nil
+	}
+	opts := after.decideOptions
+	found, err := verdict.Decide(ctx, c.WithRemoved, requirements, verdict.Options{
+		Solver: after.Solver(nil /* all targets */),
+		Simulation: montecarlo.Options{
+			Time:       opts.Time,
+			Confidence: opts.Confidence,
+			Seed:       after.Seed,
+			Workers:    after.Workers,
+		},
+		SimulateAll: opts.SimulateAll,
+		Timeout:     after.Timeout,
+	})
+	if err != nil {
+		return err
+	}
+	for i, change := range changes {
+		change.IfKept = &found.Verdicts[i]
+	}
+	return nil
+}
+
 // A ChangeRange is the likely range of the change in a target's downtime, in seconds per year.
 type ChangeRange struct {
 	Target string
 	Range  *model.Range
 }
 
-// ChangeRanges evaluates both versions for the same samples of the uncertain params. For each target, it returns the
+// changeRanges evaluates both versions for the same samples of the uncertain params. For each target, it returns the
 // likely range of the change in downtime, which holds the middle 90 % of the samples.
 //
 // It leaves out a target that is new, or whose downtime is unknown or has only wide bounds in some sample. It returns
 // nil if no param has a range, or if sampling is slow or fails.
-func ChangeRanges(ctx context.Context, before, after *Version) []ChangeRange {
+func changeRanges(ctx context.Context, before, after *Version) []ChangeRange {
 	params := uncertainty.Params(before.System, after.System)
 	if params == nil || !uncertainty.Quick(before.System) || !uncertainty.Quick(after.System) {
 		return nil
@@ -120,13 +275,13 @@ type Difference struct {
 	Change model.Estimate
 }
 
-// differenceEvents is the number of events that Differences simulates for all targets together.
+// differenceEvents is the number of events that differences simulates for all targets together.
 const differenceEvents = 4_000_000
 
-// Differences estimates the change of each target that is simulated in both versions. Both simulations use the same
+// differences estimates the change of each target that is simulated in both versions. Both simulations use the same
 // random numbers, so that most of their noise cancels out. That works only if the versions have the same structure and
 // differ only in numeric values. Otherwise the result is nil. A target whose simulation fails is left out.
-func Differences(ctx context.Context, before, after *Version) []Difference {
+func differences(ctx context.Context, before, after *Version) []Difference {
 	var names []string
 	for i := range after.Results {
 		r := &after.Results[i]
@@ -134,7 +289,7 @@ func Differences(ctx context.Context, before, after *Version) []Difference {
 			names = append(names, r.Target.Name)
 		}
 	}
-	var differences []Difference
+	var found []Difference
 	for _, name := range names {
 		changes, err := montecarlo.Compare(ctx, before.System, after.System, montecarlo.Options{
 			Targets:    []string{name},
@@ -144,10 +299,10 @@ func Differences(ctx context.Context, before, after *Version) []Difference {
 			Events:     int64(differenceEvents / len(names)),
 		})
 		if err == nil {
-			differences = append(differences, Difference{Target: name, Change: changes[0].Difference})
+			found = append(found, Difference{Target: name, Change: changes[0].Difference})
 		}
 	}
-	return differences
+	return found
 }
 
 // isSimulated reports whether r has a simulated unavailability. r may be nil.

@@ -3,6 +3,7 @@ package load
 import (
 	"bytes"
 	"cmp"
+	"os"
 	"os/exec"
 	"path/filepath"
 	"strings"
@@ -11,14 +12,18 @@ import (
 )
 
 // ReadRevision adds a file to f as it is in a git revision, and returns its name in f, such as "main:shop.nines". Any
-// files that the model uses will be read from the same revision. The name is "" if the revision exists but does not
-// have the file.
+// files that the model uses will be read from the same revision. If git finds that the file has been renamed since
+// then, ReadRevision reads it under its old name. The name is "" if the revision exists but does not have the file.
 func (f *Files) ReadRevision(revision, file string) (name string, err error) {
 	data, err := gitShow(revision, file)
-	if err != nil {
-		if gitLacks(revision, file) {
+	if err != nil && gitLacks(revision, file) {
+		file = gitFormerName(revision, file)
+		if file == "" {
 			return "", nil
 		}
+		data, err = gitShow(revision, file)
+	}
+	if err != nil {
 		return "", err
 	}
 	name = revision + ":" + file
@@ -31,9 +36,14 @@ func (f *Files) ReadRevision(revision, file string) (name string, err error) {
 
 // gitShow returns the content of a file in a git revision.
 func gitShow(revision, file string) ([]byte, error) {
+	dir, path := filepath.Dir(file), filepath.Base(file)
+	for !isDir(dir) && dir != filepath.Dir(dir) { // the folder may have been moved since the revision
+		path = filepath.Base(dir) + "/" + path
+		dir = filepath.Dir(dir)
+	}
 	// "./" makes the path relative to git.Dir. --end-of-options keeps git from reading the revision as an option.
-	git := exec.Command("git", "show", "--end-of-options", revision+":./"+filepath.Base(file))
-	git.Dir = filepath.Dir(file)
+	git := exec.Command("git", "show", "--end-of-options", revision+":./"+path)
+	git.Dir = dir
 	var stderr bytes.Buffer
 	git.Stderr = &stderr
 	data, err := git.Output()
@@ -54,4 +64,33 @@ func gitLacks(revision, file string) bool {
 	git.Dir = filepath.Dir(file)
 	names, err := git.Output()
 	return err == nil && len(names) == 0
+}
+
+// gitFormerName returns the path that a file had in a revision before it was renamed, or "" if git finds no renaming.
+func gitFormerName(revision, file string) string {
+	dir := filepath.Dir(file)
+	output := func(args ...string) string {
+		git := exec.Command("git", args...)
+		git.Dir = dir
+		text, _ := git.Output() // after an error, there is no renaming to find
+		return string(text)
+	}
+	folder := strings.TrimSuffix(output("rev-parse", "--show-prefix"), "\n") // dir, from the top of the repository
+	// Each renaming has three fields: its status, the old path and the new path.
+	fields := strings.Split(output("diff", "--no-relative", "--find-renames", "--diff-filter=R", "--name-status", "-z",
+		"--end-of-options", revision, "--"), "\x00")
+	for i := 0; i+2 < len(fields); i += 3 {
+		if fields[i+2] != folder+filepath.Base(file) {
+			continue
+		}
+		if former, err := filepath.Rel(filepath.Clean(folder), fields[i+1]); err == nil {
+			return filepath.Join(dir, former)
+		}
+	}
+	return ""
+}
+
+func isDir(path string) bool {
+	info, err := os.Stat(path)
+	return err == nil && info.IsDir()
 }

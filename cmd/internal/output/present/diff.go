@@ -13,31 +13,39 @@ import (
 	"nines/model"
 )
 
-// Diff compares two versions of a model: their statements, their results, and the likely range of each change in
-// downtime. It also returns the reports on the old version (was) and the new one (is). before is nil if the model is
-// new, and every statement then counts as added.
-func Diff(ctx context.Context, before, after *analyze.Version) (d *report.Diff, was, is *report.Side) {
-	is = newSide(after)
-	declarations := after.Files.Declarations(after.Paths[0])
-	if before == nil {
-		was = &report.Side{}
-		was.System = &model.System{}
-		return report.NewDiff(was, is, changedStatements(nil, declarations)), was, is
+// Diff compares two versions of a model: their statements, their results, their requirements, and the likely range of
+// each change in downtime. before is nil if the model is new, and every statement then counts as added.
+func Diff(ctx context.Context, before, after *analyze.Version) (*report.Diff, error) {
+	is := newSide(after)
+	was := &report.Side{}
+	was.System = &model.System{}
+	var oldDeclarations []dsl.Declaration
+	if before != nil {
+		was = newSide(before)
+		oldDeclarations = before.Files.Declarations(before.Paths[0])
 	}
-
-	was = newSide(before)
-	d = report.NewDiff(was, is, changedStatements(before.Files.Declarations(before.Paths[0]), declarations))
-	// Add the likely range of each change in downtime, given the uncertainty of the params.
-	for _, change := range analyze.ChangeRanges(ctx, before, after) {
+	d := report.NewDiff(was, is, changedStatements(oldDeclarations, after.Files.Declarations(after.Paths[0])))
+	c, err := analyze.Compare(ctx, before, after, len(d.Changes) > 0)
+	if err != nil {
+		return nil, err
+	}
+	for _, change := range c.Requirements {
+		d.AddRequirement(was, is, report.RequirementMatch{
+			Before:     change.Before,
+			After:      change.After,
+			IfKept:     change.IfKept,
+			KeptIn:     c.WithRemoved,
+			Worse:      change.Worse,
+			MaybeWorse: change.MaybeWorse,
+		})
+	}
+	for _, change := range c.Ranges {
 		d.AddRange(change.Target, change.Range)
 	}
-	if len(d.Changes) > 0 {
-		// Add the simulated differences. They exist only if the versions differ in nothing but their numbers.
-		for _, difference := range analyze.Differences(ctx, before, after) {
-			d.AddDifference(difference.Target, difference.Change)
-		}
+	for _, difference := range c.Differences {
+		d.AddDifference(difference.Target, difference.Change)
 	}
-	return d, was, is
+	return d, nil
 }
 
 // newSide returns the report on one version of a model.

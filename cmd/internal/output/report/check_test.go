@@ -366,6 +366,15 @@ func compared() *Diff {
 		{"service", "web", "changed", []string{"-   needs db", "+   needs db, ```" + strings.Repeat(" and more", 20)}},
 		{"param", "pods", "added", []string{"+ param pods = 2"}}, {"require", "", "removed", []string{"- require a\x1b[31m"}},
 	})
+	// The old version lacks the first requirement, and the new one has only the first five.
+	d.AddRequirement(before, after, RequirementMatch{Before: model.None, After: 0})
+	for i := range before.Requirements {
+		match := RequirementMatch{Before: i, After: i + 1}
+		if match.After >= len(after.Requirements) {
+			match.After = model.None
+		}
+		d.AddRequirement(before, after, match)
+	}
 	d.Failed = []string{"availability drops (web)"}
 	return d
 }

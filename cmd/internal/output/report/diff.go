@@ -41,6 +41,7 @@ type Diff struct {
 	Headline        []string `json:"headline,omitempty"`         // the names of the services or systems that the summary is about
 	HeadlineMeasure string   `json:"headline_measure,omitempty"` // availability, durability or reliability
 	Conditions      []string `json:"conditions,omitempty"`       // all conditions of --fail-if
+	Undecided       []string `json:"undecided,omitempty"`        // the --fail-if conditions that could not be decided, each with the services or requirements in doubt
 
 	Complete bool `json:"-"` // --all: show every service, measure and cut set
 }
@@ -80,6 +81,8 @@ type (
 		How    string       `json:"change" schema:"added removed breaks repaired unchanged"`
 		Before *requirement `json:"before,omitempty"`
 		After  *requirement `json:"after,omitempty"`
+		IfKept *requirement `json:"if_kept,omitempty"`                         // for a removed requirement, the verdict that the new version would get; absent if that version lacks the service or the components
+		Margin string       `json:"margin,omitempty" schema:"worsens unknown"` // for a requirement that neither version meets: worsens if the new version is further from it, unknown if the results are too imprecise to tell, and otherwise absent
 	}
 	cutChange struct {
 		Name        string   `json:"name"`                                              // the name of the service or system
@@ -148,8 +151,8 @@ func (d *Diff) AddDifference(target string, change model.Estimate) {
 }
 
 // NewDiff compares two versions of a model. changes lists the statements that differ between them. The result has the
-// services of the new version in their order, and then those that were removed. Requirements are matched by their
-// text. The headline services, which the summary is about, come from the new version.
+// services of the new version in their order, and then those that were removed. AddRequirement adds the
+// requirements. The headline services, which the summary is about, come from the new version.
 func NewDiff(before, after *Side, changes []Change) *Diff {
 	side := func(s *Side) diffSide {
 		return diffSide{Input: s.Input, Currency: s.currency(), FaultTree: s.FaultTree}
@@ -171,7 +174,6 @@ func NewDiff(before, after *Side, changes []Change) *Diff {
 		d.HeadlineMeasure = string(summary.Measure(after.headlineServices()...))
 	}
 	d.addResults(before, after)
-	d.addRequirements(before.Requirements, after.Requirements)
 	d.addCuts(before.Explanations, after.Explanations)
 	return d
 }
@@ -262,10 +264,12 @@ func Moved(was, is Measures, m model.Measure) bool {
 	if !knownBefore || !knownAfter {
 		return knownBefore != knownAfter
 	}
-	if valuesDiffer(a, b) {
-		return true
-	}
-	return m.NearOne() && valuesDiffer(a.Not(), b.Not()) // Not gives the complement of a value
+	return ValueMoved(a, b)
+}
+
+// ValueMoved is like Moved, for an old value a and a new value b of the same measure.
+func ValueMoved(a, b model.Value) bool {
+	return valuesDiffer(a, b) || (a.Measure.NearOne() && valuesDiffer(a.Not(), b.Not()))
 }
 
 // valuesDiffer reports whether the ranges of two values are disjoint or, if neither has bounds, whether the values
@@ -299,9 +303,12 @@ func exceedsTolerance(x, y float64) bool {
 func MayHaveMoved(was, is Measures, m model.Measure, edited bool) bool {
 	a, knownBefore := was.Find(m)
 	b, knownAfter := is.Find(m)
-	if !knownBefore || !knownAfter {
-		return false
-	}
+	return knownBefore && knownAfter && ValueMayHaveMoved(a, b, edited)
+}
+
+// ValueMayHaveMoved is like MayHaveMoved, for an old value a and a new value b of the same measure.
+func ValueMayHaveMoved(a, b model.Value, edited bool) bool {
+	m := a.Measure
 	if m.NearOne() {
 		a, b = a.Not(), b.Not()
 	}
@@ -317,40 +324,6 @@ func MayHaveMoved(was, is Measures, m model.Measure, edited bool) bool {
 
 // wideBounds reports whether the bounds of v are more than 10 % apart, too far to state a change.
 func wideBounds(v model.Value) bool { return quantity.Bounded(v) && v.High-v.Low > 0.1*v.High }
-
-// addRequirements pairs the requirements of both versions by their text, and records how each verdict changes. Removed
-// requirements come last. A requirement "breaks" if it was met and is now missed or undecided, and is "repaired" in
-// the opposite case.
-func (d *Diff) addRequirements(before, after []requirement) {
-	old := map[string]*requirement{} // by their text
-	var gone []*requirement          // the old requirements that have not been found in the new version so far
-	for i := range before {
-		was := &before[i]
-		if old[was.displayText()] == nil { // a repeated requirement counts once
-			old[was.displayText()] = was
-			gone = append(gone, was)
-		}
-	}
-	for i := range after {
-		is := &after[i]
-		c := requirementChange{Text: is.Text, Name: is.Name, How: howAdded, After: is}
-		if was := old[is.displayText()]; was != nil {
-			c.Before = was
-			c.How = howUnchanged
-			if was.Status == model.Pass && is.Status != model.Pass {
-				c.How = howBreaks
-			} else if was.Status != model.Pass && is.Status == model.Pass {
-				c.How = howRepaired
-			}
-			gone = slices.DeleteFunc(gone, func(r *requirement) bool { return r == was })
-		}
-		d.Requirements = append(d.Requirements, c)
-	}
-	for _, was := range gone {
-		c := requirementChange{Text: was.Text, Name: was.Name, How: howRemoved, Before: was}
-		d.Requirements = append(d.Requirements, c)
-	}
-}
 
 // addUnmatchedCuts records the cut sets that one version of a service has and the other version lacks, with how as the
 // kind of change.
@@ -380,6 +353,14 @@ func (d *Diff) addUnmatchedCuts(version, other *model.Explanation, how string) {
 	}
 	for _, c := range version.Cuts.Listed {
 		if !inOther[cutKey(c)] && wouldBeListed(c) {
+			d.Cuts = append(d.Cuts, newCutChange(version.Target.Name, how, c))
+			inOther[cutKey(c)] = true
+		}
+	}
+	// The list of this version may be too short for a single point of failure that is very unlikely.
+	for _, s := range version.Singles {
+		if !inOther[s.String()] {
+			c := model.Cut{Events: []model.Event{s.Event}, Probability: s.Probability, Failing: s.Failing}
 			d.Cuts = append(d.Cuts, newCutChange(version.Target.Name, how, c))
 		}
 	}
@@ -427,19 +408,6 @@ func cutKey(c model.Cut) string {
 	names := eventNames(c.Events)
 	slices.Sort(names)
 	return strings.Join(names, "\x00")
-}
-
-// Broken lists the requirements that were met and no longer are. If added is true, it also lists new requirements that
-// are not met.
-func (d *Diff) Broken(added bool) []string {
-	var broken []string
-	for _, c := range d.Requirements {
-		newAndUnmet := c.How == howAdded && c.After.Status != model.Pass
-		if c.How == howBreaks || (added && newAndUnmet) {
-			broken = append(broken, requirementText(c.Text, c.Name))
-		}
-	}
-	return broken
 }
 
 // NewSingles lists the single points of failure that are new, or that make more requests fail than before.

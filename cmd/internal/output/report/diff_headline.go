@@ -40,6 +40,12 @@ func (d *Diff) headline(width int) (lines []string, overall trend) {
 			"1 requirement was met and is now undecided", "%d requirements were met and are now undecided"))
 		overall = worse
 	}
+	if n := len(v.missedByMore); n > 0 {
+		lines = append(lines, plural(n,
+			"1 requirement was not met and is now missed by more",
+			"%d requirements were not met and are now missed by more"))
+		overall = worse
+	}
 	if n := len(v.addedUnmet); n > 0 {
 		lines = append(lines, plural(n, "1 new requirement is not met", "%d new requirements are not met"))
 		overall = worse

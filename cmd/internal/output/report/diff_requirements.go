@@ -1,6 +1,7 @@
 package report
 
 import (
+	"cmp"
 	"fmt"
 	"slices"
 	"strings"
@@ -10,58 +11,157 @@ import (
 	"nines/model"
 )
 
+// A RequirementMatch says which requirements of two versions of a model have the same meaning.
+type RequirementMatch struct {
+	Before, After int            // indexes of the requirements of each side; model.None if a side lacks it
+	IfKept        *model.Verdict // the new version's verdict on a removed requirement; nil if it cannot be judged
+	KeptIn        *model.System  // the system that IfKept refers to
+	Worse         bool           // neither version meets it, and the new one misses it by more
+	MaybeWorse    bool           // neither version meets it, and the results are too imprecise to compare
+}
+
+// AddRequirement records how the verdict on a requirement changes. It "breaks" if it was met and is now missed or
+// undecided, and is "repaired" in the opposite case.
+func (d *Diff) AddRequirement(before, after *Side, m RequirementMatch) {
+	var c requirementChange
+	if m.Before != model.None {
+		c.Before = &before.Requirements[m.Before]
+	}
+	if m.After != model.None {
+		c.After = &after.Requirements[m.After]
+	}
+	if m.IfKept != nil {
+		kept := after.Check
+		kept.System = m.KeptIn
+		kept.SetVerdicts([]model.Verdict{*m.IfKept})
+		c.IfKept = &kept.Requirements[0]
+	}
+	shown := cmp.Or(c.now(), c.Before)
+	c.Text = shown.Text
+	c.Name = shown.Name
+	switch {
+	case c.Before == nil:
+		c.How = howAdded
+	case c.After == nil:
+		c.How = howRemoved
+	case c.breaks():
+		c.How = howBreaks
+	case c.Before.Status != model.Pass && c.After.Status == model.Pass:
+		c.How = howRepaired
+	default:
+		c.How = howUnchanged
+	}
+	if m.Worse {
+		c.Margin = howWorsens
+	} else if m.MaybeWorse {
+		c.Margin = howUnknown
+	}
+	d.Requirements = append(d.Requirements, c)
+}
+
+// now returns the new version's verdict on the requirement, even if that version has removed it. It is nil if the new
+// version cannot be judged.
+func (c requirementChange) now() *requirement { return cmp.Or(c.After, c.IfKept) }
+
+// breaks reports whether the old version meets the requirement, and the new one is judged and does not.
+func (c requirementChange) breaks() bool {
+	return c.Before != nil && c.Before.Status == model.Pass && c.now() != nil && c.now().Status != model.Pass
+}
+
+// missedByMore reports whether the new version is certain to miss the requirement, and by more than the old one.
+func (c requirementChange) missedByMore() bool {
+	return c.Margin == howWorsens && c.now() != nil && c.now().Status == model.Fail
+}
+
+// Broken lists the requirements that were met and no longer are, whether or not the new version still states them. If
+// added is true, it also lists new requirements that are not met. possible lists those that were undecided, and so may
+// have been met, and that may have become worse.
+func (d *Diff) Broken(added bool) (certain, possible []string) {
+	for _, c := range d.Requirements {
+		newAndUnmet := c.How == howAdded && c.After.Status != model.Pass
+		if c.breaks() || (added && newAndUnmet) {
+			certain = append(certain, requirementText(c.Text, c.Name))
+		} else if c.Margin != "" && c.Before.Status == model.Undecided {
+			possible = append(possible, requirementText(c.Text, c.Name))
+		}
+	}
+	return certain, possible
+}
+
+// Worsened lists the requirements that were not met and are now missed by more, and those for which the results are
+// too imprecise to tell.
+func (d *Diff) Worsened() (certain, possible []string) {
+	for _, c := range d.Requirements {
+		if c.missedByMore() {
+			certain = append(certain, requirementText(c.Text, c.Name))
+		} else if c.Margin != "" {
+			possible = append(possible, requirementText(c.Text, c.Name))
+		}
+	}
+	return certain, possible
+}
+
+// Unmatched lists the old requirements by which the new version cannot be judged, because it lacks their service or
+// their components.
+func (d *Diff) Unmatched() []string {
+	var unmatched []string
+	for _, c := range d.Requirements {
+		if c.now() == nil {
+			unmatched = append(unmatched, requirementText(c.Text, c.Name))
+		}
+	}
+	return unmatched
+}
+
 // verdictChanges holds the requirements of a diff, classified by how their verdicts change between two versions of a
 // model. A verdict says whether a requirement is met, missed or undecided.
 type verdictChanges struct {
 	missed, undecided    []requirementChange // were met before
-	met                  []requirementChange // were not met before
+	met, missedByMore    []requirementChange // were not met before
 	addedUnmet, addedMet []requirementChange
-	removed              []requirementChange
+	removed              []requirementChange // unless they are now missed, undecided or missed by more
 	stillUnmet, stillMet []requirementChange
 }
 
-// verdictChanges sorts the requirements of the diff into lists by how their verdicts change: removed, added (met or
-// not), now missed, now undecided, now met, still met, and still not met.
+// verdictChanges sorts the requirements of the diff into lists by how their verdicts change.
 func (d *Diff) verdictChanges() verdictChanges {
 	var v verdictChanges
 	for _, c := range d.Requirements {
 		metNow := c.After != nil && c.After.Status == model.Pass
-		switch c.How {
-		case howRemoved:
+		switch {
+		case c.breaks() && c.now().Status == model.Fail:
+			v.missed = append(v.missed, c)
+		case c.breaks():
+			v.undecided = append(v.undecided, c)
+		case c.missedByMore():
+			v.missedByMore = append(v.missedByMore, c)
+		case c.How == howRemoved:
+			c.IfKept = nil // so that its row shows only the old verdict
 			v.removed = append(v.removed, c)
-		case howAdded:
-			if metNow {
-				v.addedMet = append(v.addedMet, c)
-			} else {
-				v.addedUnmet = append(v.addedUnmet, c)
-			}
-		case howBreaks:
-			if c.After.Status == model.Fail {
-				v.missed = append(v.missed, c)
-			} else {
-				v.undecided = append(v.undecided, c)
-			}
-		case howRepaired:
+		case c.How == howAdded && metNow:
+			v.addedMet = append(v.addedMet, c)
+		case c.How == howAdded:
+			v.addedUnmet = append(v.addedUnmet, c)
+		case c.How == howRepaired:
 			v.met = append(v.met, c)
+		case metNow:
+			v.stillMet = append(v.stillMet, c)
 		default:
-			if metNow {
-				v.stillMet = append(v.stillMet, c)
-			} else {
-				v.stillUnmet = append(v.stillUnmet, c)
-			}
+			v.stillUnmet = append(v.stillUnmet, c)
 		}
 	}
 	return v
 }
 
-// requirementBlocks returns a block each for the requirements that are now missed, now undecided, new, now met and
-// removed. With --all, it adds blocks for the requirements with an unchanged verdict. Without --all, it only says how
-// many are still not met. width is the number of columns available for a suggested fix.
+// requirementBlocks returns a block for each way in which verdicts change. With --all, it adds blocks for the
+// requirements with an unchanged verdict. Without --all, it only says how many are still not met. width is the number
+// of columns available for a suggested fix.
 func (d *Diff) requirementBlocks(width int) []table {
 	v := d.verdictChanges()
 	blocks := []table{
 		verdictBlock("Requirements now missed", v.missed, width),
 		verdictBlock("Requirements now undecided", v.undecided, width),
+		verdictBlock("Requirements now missed by more", v.missedByMore, width),
 		verdictBlock("New requirements", slices.Concat(v.addedUnmet, v.addedMet), width),
 		verdictBlock("Requirements now met", v.met, width),
 		verdictBlock("Removed requirements", v.removed, width),
@@ -89,8 +189,8 @@ func verdictBlock(caption string, changes []requirementChange, width int) table 
 	var listed []*requirement
 	for _, c := range changes {
 		t.verdicts = append(t.verdicts, c.row())
-		if c.After != nil {
-			listed = append(listed, c.After)
+		if c.now() != nil {
+			listed = append(listed, c.now())
 		}
 	}
 	t.verdicts = mergeCopyRequirements(t.verdicts) // copies of a service with the same outcome share a row
@@ -107,17 +207,18 @@ func verdictBlock(caption string, changes []requirementChange, width int) table 
 // verdict and value. An undecided requirement also gets the details that say why.
 func (c requirementChange) row() requirementRow {
 	row := requirementRow{Text: requirementText(c.Text, c.Name)}
-	was, is := c.Before, c.After
+	was, is := c.Before, c.now()
 	if is == nil {
 		row.Mark = "-"
 		row.Answer = []string{"was " + statusWord(was.Status) + ": " + chart.Clean(was.Measured)}
 		return row
 	}
+	sameUnit := was != nil && was.measure() == is.measure() && was.Window == is.Window
 	var text string
 	switch {
 	case was == nil || was.Measured == is.Measured:
 		text = is.Measured
-	case was.Amount != "" && is.Amount != "": // write the unit only once, after both numbers
+	case was.Amount != "" && is.Amount != "" && sameUnit: // write the unit only once, after both numbers
 		text = withUnit(was.Amount+" → "+is.Amount, is.measure(), is.Window)
 	default:
 		text = was.Measured + " → " + is.Measured
@@ -128,6 +229,9 @@ func (c requirementChange) row() requirementRow {
 	}
 	row.Mark = statusSymbol(is.Status)
 	row.Answer = []string{chart.Clean(text)}
+	if c.After == nil {
+		row.Answer = append(row.Answer, "as the old version required")
+	}
 	// Results that an earlier version of nines saved have a Remedy instead of a Fix. Their advice is in the details.
 	adviceInDetails := is.Fix == nil && is.Remedy != nil
 	if is.Status == model.Undecided || adviceInDetails {

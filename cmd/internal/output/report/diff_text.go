@@ -68,8 +68,8 @@ func (d *Diff) noteBlock() table {
 	return notesBlock([]model.Diagnostic{note})
 }
 
-// nextStep suggests --fail-if when a requirement is newly missed, or is new and not met. It returns an empty block if
-// there is no such requirement, or if --fail-if was already given.
+// nextStep suggests --fail-if when a requirement is newly missed, missed by more, or new and not met. It returns an
+// empty block if there is no such requirement, or if --fail-if was already given.
 func (d *Diff) nextStep() table {
 	v := d.verdictChanges()
 	switch {
@@ -79,6 +79,8 @@ func (d *Diff) nextStep() table {
 		return nextBlock("add --fail-if 'requirement fails' to make this fail in CI.")
 	case len(v.missed) > 0:
 		return nextBlock("add --fail-if 'requirement breaks' to make this fail in CI.")
+	case len(v.missedByMore) > 0:
+		return nextBlock("add --fail-if 'requirement worsens' to make this fail in CI.")
 	}
 	return table{}
 }
@@ -133,6 +135,9 @@ func (d *Diff) markdown() string {
 	fmt.Fprintf(&b, "\n%s\n", escape(d.versionsLine()))
 	for _, condition := range d.Failed {
 		fmt.Fprintf(&b, "\n**%s**\n", escape(failedText(condition)))
+	}
+	for _, condition := range d.Undecided {
+		fmt.Fprintf(&b, "\n**%s**\n", escape("Cannot decide --fail-if: "+chart.Clean(condition)))
 	}
 	e := d.effects()
 	blocks := append(d.effectBlocks(e, math.MaxInt), d.singlePointsBlock())

@@ -248,7 +248,7 @@ func (d *Diff) validate() error {
 	}
 	for _, c := range d.Requirements {
 		sides := validateSides(c.Text, c.How, c.Before != nil, c.After != nil)
-		if err := cmp.Or(sides, c.Before.validate(), c.After.validate()); err != nil {
+		if err := cmp.Or(sides, c.Before.validate(), c.After.validate(), c.IfKept.validate()); err != nil {
 			return err
 		}
 	}

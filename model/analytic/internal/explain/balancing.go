@@ -19,6 +19,7 @@ const maxPools = 4
 type balancedPool struct {
 	node      *model.Node // the first copy
 	members   []int       // the parts in all copies
+	watched   []int       // the members, and the failure domains around them whose failures can be undetected
 	lostShare float64     // a rough share of the requests that go to members with undetected failures
 }
 
@@ -44,7 +45,7 @@ func (p *proposer) balancingFixes(t model.Target) []model.Improvement {
 				Parts:   1,
 				Change:  how,
 				Edits:   p.newEdits(how, []model.Pos{n.Pos}),
-				Affects: partEvents(p.sys, pool.members),
+				Affects: partEvents(p.sys, pool.watched),
 			}
 			if fix.Edits != nil {
 				fixes = append(fixes, fix)
@@ -68,8 +69,9 @@ func balancedPools(sys *model.System, t model.Target) []*balancedPool {
 		for _, child := range n.Children {
 			members = append(members, sys.Nodes[child].Part)
 		}
+		watched := withHiddenDomains(sys, members)
 		hangs := func(part int) bool { return slices.ContainsFunc(sys.Parts[part].Modes, isHang) }
-		if n.Health == nil && !slices.ContainsFunc(members, hangs) {
+		if n.Health == nil && !slices.ContainsFunc(watched, hangs) {
 			continue
 		}
 		pool := byPosition[n.Pos]
@@ -79,17 +81,37 @@ func balancedPools(sys *model.System, t model.Target) []*balancedPool {
 			pools = append(pools, pool)
 		}
 		pool.members = append(pool.members, members...)
+		pool.watched = append(pool.watched, watched...)
 		// The first member represents all of them.
-		pool.lostShare += lostRequestShare(&sys.Parts[members[0]], min(n.Retry, len(members)-1))
+		pool.lostShare += lostRequestShare(sys, members[0], min(n.Retry, len(members)-1))
 	}
 	slices.SortStableFunc(pools, func(a, b *balancedPool) int { return result.Descending(a.lostShare, b.lostShare) })
 	return pools
 }
 
+// withHiddenDomains returns members, followed by the failure domains around them that can fail undetected.
+func withHiddenDomains(sys *model.System, members []int) []int {
+	parts := slices.Clone(members)
+	seen := map[int]bool{}
+	isHidden := func(m model.Mode) bool { return m.Kind.Hidden() }
+	for _, member := range members {
+		for _, domain := range sys.Enclosing(member) {
+			if !seen[domain] && slices.ContainsFunc(sys.Parts[domain].Modes, isHidden) {
+				parts = append(parts, domain)
+			}
+			seen[domain] = true
+		}
+	}
+	return parts
+}
+
 // lostRequestShare returns the probability that the first try of a request and all its retries go to members with
 // undetected failures. Each member of the pool is taken to fail like the given one, and independently.
-func lostRequestShare(member *model.Part, retries int) float64 {
-	undetected := undetectedProbability(member)
+func lostRequestShare(sys *model.System, member, retries int) float64 {
+	undetected := 0.0
+	for _, part := range withHiddenDomains(sys, []int{member}) {
+		undetected += undetectedProbability(&sys.Parts[part])
+	}
 	share := undetected
 	for range retries {
 		share *= undetected

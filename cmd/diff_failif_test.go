@@ -1,0 +1,157 @@
+package cmd_test
+
+import (
+	"fmt"
+	"os"
+	"strings"
+	"testing"
+)
+
+// The databases of the tests. A service that needs one of them has the availability in the comment.
+const (
+	goodDB = "component db { fails every 30d repair 10m }\n" // 99.977 %
+	badDB  = "component db { fails every 3d repair 10m }\n"  // 99.769 %
+
+	plainShop = "service shop { needs db }\n"
+	shopSLO   = plainShop + "slo shop 99.9%\n"
+	twoPods   = "component pod { fails every 30d repair 10m }\n"
+
+	breaks  = "requirement breaks"
+	fails   = "requirement fails"
+	worsens = "requirement worsens"
+	single  = "single point appears"
+)
+
+// A gateTest is a change to a model, with the exit code of diff for a condition.
+type gateTest struct {
+	name      string
+	long      bool // it runs only with LONG=1
+	old, new  string
+	condition string
+	flags     string
+	code      int
+	want      string // a part of the output
+}
+
+var gateTests = []gateTest{
+	// A regression, together with an edit that hides it.
+	{name: "moved", old: goodDB + shopSLO, new: badDB + "service shop { needs db slo 99.9% }", condition: breaks, code: 1},
+	{name: "renamed", old: goodDB + shopSLO, new: badDB + "service store1 { needs db }\nslo store1 99.9%",
+		condition: breaks, code: 3, want: "no longer in the model"},
+	{name: "mistyped", old: goodDB + shopSLO, new: badDB + plainShop + "slo shpo 99.9%", condition: breaks, code: 2},
+	{name: "mistyped before", old: goodDB + plainShop + "slo shpo 99.9%", new: badDB + shopSLO, condition: breaks, code: 2},
+	{name: "respelled", old: goodDB + shopSLO, new: badDB + plainShop + "require shop.nines >= 3",
+		condition: breaks, code: 1, want: "(shop.nines >= 3)"},
+	{name: "deleted", old: goodDB + shopSLO, new: badDB + plainShop,
+		condition: breaks, code: 1, want: "as the old version required"},
+	{name: "loosened", old: goodDB + shopSLO, new: badDB + plainShop + "slo shop 99%", condition: fails, code: 1},
+	{name: "reversed", old: goodDB + shopSLO, new: badDB + plainShop + "require shop.availability <= 99.9%",
+		condition: fails, code: 1},
+	{name: "on another service", old: goodDB + shopSLO,
+		new: badDB + plainShop + twoPods + "service web { needs pod }\nslo web 99.9%", condition: fails, code: 1},
+	{name: "param", old: goodDB + plainShop + "param goal = 99.9%\nrequire shop.availability >= goal",
+		new: badDB + plainShop + "param goal = 99%\nrequire shop.availability >= goal", condition: fails, code: 1},
+	{name: "scenario",
+		old:       "param t = 30d\ncomponent db { fails every t repair 10m }\nscenario peak { t = 20d }\n" + shopSLO,
+		new:       "param t = 30d\ncomponent db { fails every t repair 10m }\nscenario peak { t = 3d }\n" + plainShop,
+		condition: fails, flags: "--scenario peak", code: 1},
+	{name: "scenario deleted",
+		old: "param t = 30d\ncomponent db { fails every t repair 10m }\nscenario peak { t = 20d }\n" + shopSLO,
+		new: badDB + shopSLO, condition: fails, flags: "--scenario peak", code: 2},
+	{name: "window", old: goodDB + plainShop + "require shop.downtime <= 43m in 30d with 80%",
+		new: badDB + plainShop + "require shop.downtime <= 43m in 1d with 80%", condition: fails, code: 1},
+	{name: "share of windows", old: goodDB + plainShop + "require shop.downtime <= 43m in 30d with 80%",
+		new: badDB + plainShop + "require shop.downtime <= 43m in 30d with 1%", condition: fails, code: 1},
+	{name: "short outages ignored", old: goodDB + shopSLO,
+		new: badDB + plainShop + "require shop.availability >= 99.9% counting outages over 1h", condition: fails, code: 1},
+	{name: "long outages deleted", old: goodDB + plainShop + "require shop.downtime <= 4h/y counting outages over 5m",
+		new: badDB + plainShop, condition: fails, flags: "--system shop", code: 1},
+	{name: "mission", old: goodDB + plainShop + "mission 3d\nrequire shop.reliability >= 90%",
+		new: badDB + plainShop + "mission 1h\nrequire shop.reliability >= 90%", condition: fails, code: 1},
+	{name: "hours", long: true, old: goodDB + plainShop + "require shop.downtime <= 8h/y",
+		new:       badDB + "service shop { needs db hours mon-fri 09:00-17:00 }\nrequire shop.downtime <= 8h/y",
+		condition: fails, code: 1},
+	{name: "up at", old: goodDB + twoPods + "service shop { needs db else pod }\nrequire shop.outages <= 1/y",
+		new:       goodDB + twoPods + "service shop { needs db else pod covers 60% up at 50% }\nrequire shop.outages <= 1/y",
+		condition: fails, code: 1},
+	{name: "new exception", old: twoPods + "service shop { runs pod x 2 }\nrequire shop survives any component",
+		new:       goodDB + twoPods + "service shop { runs pod x 2 needs db }\nrequire shop survives any component except db",
+		condition: fails, code: 1},
+	{name: "fewer failures", old: twoPods + "service shop { runs pod x 3 }\nrequire shop survives any 2 of pod",
+		new: twoPods + "service shop { runs pod x 2 }\nrequire shop survives any pod", condition: fails, code: 1},
+	{name: "component renamed", old: twoPods + "service shop { runs pod x 2 }\nrequire shop survives any pod",
+		new: goodDB + plainShop, condition: fails, code: 3},
+	{name: "service deleted", old: goodDB + shopSLO, new: badDB + "service web { needs db }",
+		condition: "availability drops", code: 3},
+	{name: "headline renamed", old: goodDB + plainShop, new: badDB + "service web { needs db }",
+		condition: "availability drops", code: 3},
+	{name: "never failed", old: "component db { never fails }\n" + plainShop, new: goodDB + plainShop,
+		condition: "mttf drops 10%", code: 1},
+	{name: "repair time removed", old: goodDB + plainShop, new: "component db { availability 99% }\n" + plainShop,
+		condition: "outages rises 10%", code: 3},
+	{name: "measure for another mission", old: goodDB + plainShop + "mission 3d", new: badDB + plainShop + "mission 1h",
+		condition: "reliability drops 1%", code: 3},
+	{name: "new system", old: twoPods + "service shop { runs pod x 2 }",
+		new: goodDB + twoPods + "service shop { runs pod x 2 needs db }\nsystem site = shop", condition: single, code: 1},
+	{name: "outside the system", old: goodDB + twoPods + "system site = db\nservice job { runs pod x 2 slo 99% }",
+		new:       goodDB + twoPods + "system site = db\nservice job { runs pod x 2 needs db slo 99% }",
+		condition: single, code: 1},
+
+	// A requirement that was already missed.
+	{name: "missed by more", old: goodDB + plainShop + "slo shop 99.99%", new: badDB + plainShop + "slo shop 99.99%",
+		condition: worsens, code: 1, want: "now missed by more"},
+	{name: "does not break", old: goodDB + plainShop + "slo shop 99.99%", new: badDB + plainShop + "slo shop 99.99%",
+		condition: fails},
+	{name: "missed by less", old: badDB + plainShop + "slo shop 99.99%",
+		new: goodDB + plainShop + "require shop.downtime <= 52.56m/y", condition: worsens},
+	{name: "missed and deleted", old: goodDB + plainShop + "require shop.mttf >= 1y", new: badDB + plainShop,
+		condition: worsens, code: 1},
+	{name: "missed and respelled", old: badDB + plainShop + "require shop.nines >= 3",
+		new: badDB + plainShop + "require shop.downtime <= 43.2m/30d", condition: worsens},
+	{name: "every window missed", long: true, old: goodDB + plainShop + "require shop.downtime <= 1m in 1y with 95%",
+		new: badDB + plainShop + "require shop.downtime <= 1m in 1y with 95%", condition: worsens, code: 1},
+	{name: "more single points", old: goodDB + plainShop + "require shop survives any component",
+		new:       goodDB + twoPods + "service shop { needs db, pod }\nrequire shop survives any component",
+		condition: worsens, code: 1},
+
+	// Harmless changes.
+	{name: "only respelled", old: badDB + shopSLO, new: badDB + "service shop { needs db require unavailability <= 0.1% }",
+		condition: fails},
+	{name: "only loosened", old: goodDB + shopSLO, new: goodDB + plainShop + "slo shop 99%", condition: fails},
+	{name: "only deleted", old: badDB + shopSLO, new: badDB + plainShop, condition: worsens},
+	{name: "more replicas", old: twoPods + "service shop { runs 2 of pod x 2 }\nrequire shop survives pod",
+		new: twoPods + "service shop { runs 2 of pod x 3 }\nrequire shop survives pod", condition: fails},
+	{name: "fewer copies", old: goodDB + "service shop { needs db slo 99.9% }\nsystem site = any of shop x 3",
+		new: goodDB + "service shop { needs db slo 99.9% }\nsystem site = any of shop x 2", condition: fails},
+	{name: "helper removed", old: goodDB + "service data { needs db }\nservice shop { needs data }\nslo shop 99.9%",
+		new: goodDB + shopSLO, condition: "availability drops"},
+}
+
+// TestGate checks that a regression cannot pass --fail-if by way of another edit, and that harmless edits pass.
+func TestGate(t *testing.T) {
+	t.Chdir(t.TempDir())
+	for _, test := range gateTests {
+		t.Run(test.name, func(t *testing.T) {
+			if test.long && os.Getenv("LONG") == "" {
+				t.Skip("needs LONG=1")
+			}
+			for file, text := range map[string]string{"old.nines": test.old, "new.nines": test.new} {
+				if err := os.WriteFile(file, fmt.Appendln(nil, text), 0o666); err != nil {
+					t.Fatal(err)
+				}
+			}
+			args := []string{"diff", "old.nines", "new.nines", "--fail-if", test.condition, "-o", "json:saved.json"}
+			code, stdout, stderr := run(append(args, strings.Fields(test.flags)...)...)
+			words := strings.Join(strings.Fields(stdout+stderr), " ")
+			if code != test.code || !strings.Contains(words, test.want) {
+				t.Fatalf("exit code %d, want %d and %q\n%s%s", code, test.code, test.want, stdout, stderr)
+			}
+			if code == 2 {
+				return
+			}
+			if _, rendered, stderr := run("render", "saved.json"); rendered != stdout {
+				t.Errorf("the saved result looks different:\n%s%s%s", stdout, rendered, stderr)
+			}
+		})
+	}
+}

@@ -1,0 +1,274 @@
+package dsl
+
+import (
+	"errors"
+	"maps"
+	"math"
+	"reflect"
+	"slices"
+
+	"nines/model"
+	"nines/model/dist"
+)
+
+// A probe fails whenever the member does not answer, whatever the cause. This file applies the Health settings of a
+// group to the causes that are not its members: the failure domains around a member, and the parts inside a member of a
+// standby of services.
+//
+// As for a member, the settings rewrite the failure modes of the part. A part has one state, so all groups see the same
+// detection time. If their settings differ, commonHealth chooses one, and a note says so.
+
+// A watcher is a group, or any other user, that a failure of some part reaches.
+type watcher struct {
+	node   int
+	health *model.Health // how it reacts to the failure; nil if it has no settings
+
+	// reroutes is set if the group can work without the part. Only then does the time of detection matter to it.
+	reroutes bool
+}
+
+// A watchGraph leads from a part to the nodes that its failure reaches.
+type watchGraph struct {
+	*model.Structure
+	users [][]int // by node: the nodes that have it as a hard or soft dependency
+}
+
+// applyIndirectHealth rewrites the failure modes of the parts that groups notice through their members. crewed and
+// triggered are the results of partsWithCrew and modesTriggeredByShocks.
+func (b *builder) applyIndirectHealth(crewed map[int]bool, triggered map[int][]int) {
+	parts := b.indirectlyWatched()
+	if parts == nil {
+		return
+	}
+	graph := watchGraph{Structure: model.NewStructure(b.sys), users: make([][]int, len(b.sys.Nodes))}
+	for node := range b.sys.Nodes {
+		for _, child := range dependenciesOf(&b.sys.Nodes[node]) {
+			graph.users[child] = append(graph.users[child], node)
+		}
+	}
+	for _, part := range parts {
+		p := &b.sys.Parts[part]
+		watchers := graph.watchersOf(part)
+		health := commonHealth(watchers, p)
+		b.noteDifferentDetection(p, watchers, health)
+		if health == nil {
+			continue
+		}
+		if obstacle, help := b.rewriteModes(p, health, crewed[part], triggered[part]); obstacle != "" {
+			b.reportAt("N342", failurePos(p),
+				"Health checks and timeouts are not applied to the failures of `%s`, because %s.", p.Template, obstacle).
+				help("%s", help)
+		}
+	}
+}
+
+// indirectlyWatched lists the parts that have no Health settings yet, and whose failures the settings of some group may
+// change.
+func (b *builder) indirectlyWatched() []int {
+	poolsRemove := false
+	watchesServices := false
+	for node := range b.sys.Nodes {
+		if h := b.sys.Nodes[node].Health; h != nil {
+			poolsRemove = poolsRemove || (h.Removes() && !h.Standby)
+			watchesServices = watchesServices || b.sys.Stacked(node)
+		}
+	}
+	var parts []int
+	for part := range b.sys.Parts {
+		p := &b.sys.Parts[part]
+		if p.Health != nil {
+			continue
+		}
+		isDomain := p.Kind == model.Domain
+		canFail := len(p.Modes) > 0 || lacksRepairTime(p)
+		if (isDomain && poolsRemove && canFail) || ((isDomain || watchesServices) && p.CanHang()) {
+			parts = append(parts, part)
+		}
+	}
+	return parts
+}
+
+// watchersOf returns the direct users of a part and of the parts inside it. If one of them goes down with the part, the
+// standbys of services further up are watchers too.
+func (g watchGraph) watchersOf(part int) []watcher {
+	stopped := map[int]int{} // by node: how many of its dependencies are leaves that go down with the part
+	for inner := range reachable([]int{part}, func(p int) []int { return g.Inside[p] }) {
+		for _, leaf := range g.Places[inner] {
+			for _, user := range g.users[leaf] {
+				stopped[user]++
+			}
+		}
+	}
+	var watchers []watcher
+	var failing []int // the users that pass the failure on
+	for _, node := range slices.Sorted(maps.Keys(stopped)) {
+		n := &g.System.Nodes[node]
+		reactsToDetection := n.Kind == model.Pool || g.System.Timed(node)
+		reroutes := reactsToDetection && len(n.Children)-stopped[node] >= max(n.K, 1)
+		watchers = append(watchers, watcher{node: node, health: n.Health, reroutes: reroutes})
+		if !reroutes {
+			failing = append(failing, node)
+		}
+	}
+	standbys := map[int]bool{}
+	reachable(failing, func(node int) (next []int) {
+		for _, user := range g.users[node] {
+			if g.System.Nodes[user].Kind == model.Standby {
+				standbys[user] = true
+			} else if slices.Contains(g.System.Nodes[user].Children, node) {
+				next = append(next, user)
+			}
+		}
+		return next
+	})
+	for _, node := range slices.Sorted(maps.Keys(standbys)) {
+		watchers = append(watchers, watcher{node: node, health: healthInService(g.System.Nodes[node].Health), reroutes: true})
+	}
+	return watchers
+}
+
+// healthInService converts the settings of a standby, which may be nil, to those for a part inside a member that is a
+// service. The standby waits for its detection time once that service is known to be down. So a hang stays undetected
+// only for the extra time that it takes the probes to time out.
+func healthInService(h *model.Health) *model.Health {
+	if h == nil {
+		return nil
+	}
+	timeouts := float64(h.Check.Fall) * h.Check.Timeout
+	return &model.Health{Standby: true, Check: h.Check, Detect: dist.Fixed{Time: timeouts}}
+}
+
+// commonHealth returns the settings to apply to p, or nil to leave its failures as they were declared.
+//
+// If all watchers agree, the result is their settings. Otherwise it describes only the detection, so that a fault keeps
+// its length for the other users. It is the slowest detection among the watchers that reroute. Crashes stay as they
+// were declared if one of these watchers notices them at once.
+func commonHealth(watchers []watcher, p *model.Part) *model.Health {
+	var slowest *watcher
+	agree := true
+	keepsCrashes := false
+	for i := range watchers {
+		w := &watchers[i]
+		agree = agree && sameEffect(w.health, watchers[0].health, p)
+		if !w.reroutes {
+			continue
+		}
+		keepsCrashes = keepsCrashes || crashDelay(w.health) == 0
+		if slowest == nil || detectionDelay(w.health, p) > detectionDelay(slowest.health, p) {
+			slowest = w
+		}
+	}
+	var common model.Health
+	switch {
+	case agree && len(watchers) > 0 && watchers[0].health != nil:
+		common = *watchers[0].health
+	case slowest != nil && slowest.health != nil:
+		common = *slowest.health
+		common.Standby = keepsCrashes // the settings of a standby leave crashes alone
+		common.Check.Rise = 0
+		common.Deadline = 0
+		if common.Eject == 0 {
+			common.Timeout = 0
+		}
+	}
+	if reflect.DeepEqual(effectiveHealth(&common, p), model.Health{}) {
+		return nil
+	}
+	return &common
+}
+
+// sameEffect reports whether two groups with the given settings, which may be nil, see the failures of p alike.
+func sameEffect(a, b *model.Health, p *model.Part) bool {
+	return crashDelay(a) == crashDelay(b) && reflect.DeepEqual(effectiveHealth(a, p), effectiveHealth(b, p))
+}
+
+// crashDelay returns the mean number of seconds for which a crash stays undetected with the settings h. h may be nil.
+func crashDelay(h *model.Health) float64 {
+	switch {
+	case h == nil || h.Standby:
+		return 0
+	case h.Check.Every > 0:
+		return h.Check.CrashDetection().Mean()
+	}
+	return h.Gap
+}
+
+// detectionDelay returns the mean number of seconds that the settings h, which may be nil, need to notice the failure of
+// p that is hardest to notice. It returns +Inf if they never do.
+func detectionDelay(h *model.Health, p *model.Part) float64 {
+	switch {
+	case !p.CanHang():
+		return crashDelay(h)
+	case h == nil:
+		return math.Inf(1)
+	case h.Detect != nil && (h.Removes() || hasHangs(p)):
+		return h.Detect.Mean()
+	case h.Check.Every > 0:
+		return h.Check.CrashDetection().Mean() + float64(h.Check.Fall)*h.Check.Timeout
+	case h.Eject > 0:
+		return h.Gap + h.Timeout
+	}
+	return math.Inf(1)
+}
+
+// noteDifferentDetection adds a note if a group that reroutes does not get its own detection time for the failures of
+// p. applied is the result of commonHealth.
+func (b *builder) noteDifferentDetection(p *model.Part, watchers []watcher, applied *model.Health) {
+	hasCrashes := slices.ContainsFunc(p.Modes, func(m model.Mode) bool { return m.Kind.Info().First == model.Down })
+	differs := func(w watcher) bool {
+		crashDiffers := hasCrashes && crashDelay(w.health) != crashDelay(applied)
+		return w.reroutes && (crashDiffers || detectionDelay(w.health, p) != detectionDelay(applied, p))
+	}
+	if !slices.ContainsFunc(watchers, differs) {
+		return
+	}
+	used := "the slowest of their detection times for all of them"
+	if applied == nil {
+		used = "none of their health checks for it"
+	} else if hasCrashes && applied.Standby {
+		used = "the slowest of their detection times for hangs, and no delay for crashes"
+	}
+	b.reportAt("N342", failurePos(p),
+		"The groups that depend on `%s` detect its failures differently. nines uses %s.", p.Template, used).
+		help("If the groups have the same health check in your system, write it in each of them.")
+}
+
+// rewriteModes applies the settings h to the failure modes of p. If that is not possible, it leaves p unchanged and
+// returns the reason, as the end of a sentence, and a help text.
+func (b *builder) rewriteModes(p *model.Part, h *model.Health, crewed bool, triggered []int) (obstacle, help string) {
+	const ownDetection = "Give the failure its own detection time, such as `detect 30s`."
+	switch {
+	case lacksRepairTime(p):
+		return "it has an availability but no repair time", "Give it a typical outage length, such as `repair 1h`."
+	case p.StartNeeds != nil:
+		return "it has a start dependency", ownDetection
+	case h.Eject > 0 && h.Timeout == 0 && p.CanHang():
+		return "it can hang, and `eject for` has no `timeout`",
+			"Add the time that the load balancer waits for a response, such as `timeout 60s`."
+	}
+	p.Health = h
+	err := b.root.source.health.Apply(p, crewed, triggered)
+	if errors.Is(err, model.ErrRateVaries) {
+		// A mode that a shock triggers is not split by rate, so that treatment works for any time to failure.
+		all := make([]int, len(p.Modes))
+		for i := range all {
+			all[i] = i
+		}
+		if b.root.source.health.Apply(p, crewed, all) == nil {
+			return "", ""
+		}
+	}
+	if modeErr, failed := errors.AsType[*model.ModeError](err); failed {
+		p.Health = nil
+		return "one of them is not supported: " + modeErr.Reason.Error(), ownDetection
+	}
+	return "", ""
+}
+
+// failurePos returns the position of the first failure that p was declared with.
+func failurePos(p *model.Part) model.Pos {
+	if modes := p.DeclaredModes(); len(modes) > 0 {
+		return modes[0].Pos
+	}
+	return p.Pos
+}
