@@ -36,7 +36,8 @@ type traffic struct {
 	destinations   []demandDestination    // where the requests of each `demand` go first
 	capacity       map[int]float64        // by service node
 	weekly         map[int]*model.Traffic // by service node, if its demand varies over the week
-	passesFullLoad map[int]bool           // the Mix nodes that pass their whole load to every branch
+	passesFullLoad map[int]bool           // the Mix nodes for `hits` whose load is a declared `demand`
+	balanced       map[int]bool           // the k-of-n nodes that send each request to only one child
 	inflow         [][]model.Load         // by node: the loads that reach it
 	firstDemand    syntax.Node            // the first `demand` that was read; nil if the model has none
 
@@ -132,9 +133,7 @@ func (t *traffic) moveDemand(from, to edge) {
 func (t *traffic) addLoads(node int, loads []model.Load) {
 	have := t.inflow[node]
 	for _, l := range loads {
-		i := slices.IndexFunc(have, func(h model.Load) bool {
-			return h.Priority == l.Priority && slices.Equal(h.Fronts, l.Fronts) && reflect.DeepEqual(h.Hours, l.Hours)
-		})
+		i := slices.IndexFunc(have, func(h model.Load) bool { return sameRequests(h, l) })
 		if i < 0 {
 			have = append(have, l)
 		} else {
@@ -142,6 +141,11 @@ func (t *traffic) addLoads(node int, loads []model.Load) {
 		}
 	}
 	t.inflow[node] = have
+}
+
+// sameRequests reports whether two loads differ only in their demand.
+func sameRequests(a, b model.Load) bool {
+	return a.Priority == b.Priority && slices.Equal(a.Fronts, b.Fronts) && reflect.DeepEqual(a.Hours, b.Hours)
 }
 
 // scaledLoads returns a copy of loads in which each Demand is multiplied by share. It also appends fronts to each load.
@@ -156,8 +160,8 @@ func scaledLoads(loads []model.Load, share float64, fronts ...model.Front) []mod
 }
 
 // propagateDemand calculates the load on every node that has a capacity. Each request to a service causes one request
-// to each of its dependencies, and each request to an expression causes one to each of its branches. A mix, a cache and
-// a fallback pass on only some of their requests. It reports an error if requests flow in a cycle.
+// to each of its dependencies, and each request to an expression causes one to each of its branches. A mix, `hits`, a
+// cache and a fallback pass on only some of their requests. It reports an error if requests flow in a cycle.
 func (b *builder) propagateDemand() {
 	t := &b.traffic
 	if t.firstDemand == nil {
@@ -195,7 +199,7 @@ func (b *builder) propagateDemand() {
 			return
 		}
 		for _, node := range nodes {
-			b.passOnLoads(node, &flow.Nodes[node], reachesCapacity)
+			b.passOnLoads(node, st, reachesCapacity)
 		}
 	}
 	b.assignLoads()
@@ -203,11 +207,15 @@ func (b *builder) propagateDemand() {
 	b.checkCapacityEffects()
 }
 
-// passOnLoads adds the loads that reach node to the inflow of its children. n is the copy of node in the result of
+// passOnLoads adds the loads that reach node to the inflow of its children. flow is the structure of the result of
 // applyDeclaredDemand. reachesCapacity reports whether a node has a capacity, or depends on a node that has one.
-func (b *builder) passOnLoads(node int, n *model.Node, reachesCapacity func(node int) bool) {
+func (b *builder) passOnLoads(node int, flow *model.Structure, reachesCapacity func(node int) bool) {
+	n := &flow.System.Nodes[node]
 	if n.Kind == model.Connected { // a condition on a network, which sends no requests
 		return
+	}
+	if count := b.membersPerRequest(node); count > 0 {
+		b.removeRepeatedLoads(node, count, flow, reachesCapacity)
 	}
 	t := &b.traffic
 	loads := t.inflow[node]

@@ -46,6 +46,7 @@ func (b *builder) buildFailover(node int, x syntax.Expr, options failoverOptions
 	hits := options.hits
 	delay := b.meanFailoverDelay(options.detect, options.switchTime)
 	members := b.sys.Nodes[group].Children
+	b.traffic.balanced[group] = true
 	equalShare := quantity{value: big.NewRat(1, int64(max(len(members), 1)))}
 	share, _ := equalShare.probability()
 	if hits != nil {

@@ -198,6 +198,7 @@ func newBuilder(src *Source, opts Options) *builder {
 			edgeDemands:    map[edge][]edgeDemand{},
 			capacity:       map[int]float64{},
 			passesFullLoad: map[int]bool{},
+			balanced:       map[int]bool{},
 			weekly:         map[int]*model.Traffic{},
 
 			priorities:   map[string]model.Priority{},

@@ -99,7 +99,7 @@ func (b *builder) buildNeed(sym *symbol, need *syntax.Need) int {
 		node = b.withRecovery(node, need.Recovers)
 		// With a failover, buildFailover has already applied `hits`.
 		if need.Hits != nil && !hasFailover && !b.reportIfHitsIsDuration(need) {
-			node = b.buildPartialNeed(node, need.Hits)
+			node = b.buildPartialNeed(node, need)
 		}
 	}
 	if need.Via != nil {
@@ -130,7 +130,8 @@ func (b *builder) buildCachedNeed(node int, need *syntax.Need) int {
 
 // buildPartialNeed returns a node for a dependency with the option `hits`. With `hits 30%`, 30% of the requests depend
 // on node and the rest do not. It returns node itself if hits is 100% or invalid.
-func (b *builder) buildPartialNeed(node int, hits syntax.Quantity) int {
+func (b *builder) buildPartialNeed(node int, need *syntax.Need) int {
+	hits := need.Hits
 	share := b.evalProbability(hits, "`hits`")
 	if share.Q == 0 { // Q is the complement of the share
 		return node
@@ -138,6 +139,6 @@ func (b *builder) buildPartialNeed(node int, hits syntax.Quantity) int {
 	n := model.NewNode(model.Mix, node, b.addAlwaysUp(hits)) // the other requests always succeed
 	n.Shares = []model.Prob{share, share.Not()}
 	mix := b.addNode(n, hits)
-	b.traffic.passesFullLoad[mix] = true // the demand on node is not reduced to its share
+	b.traffic.passesFullLoad[mix] = need.Demand != nil // a declared demand counts only the requests that reach node
 	return mix
 }

@@ -105,6 +105,12 @@ func (b *builder) buildRunsOfServices(r *syntax.Runs) *balancedGroup {
 		g.retry = b.readRetry(r.Retry, b.sys.Nodes[g.counting])
 	}
 	g.node = b.applyCapacityShare(g.counting, r)
+	b.traffic.balanced[g.counting] = m.Word != "all"
+	if g.node != g.counting && g.node != model.None {
+		for _, portion := range b.sys.Nodes[g.node].Children { // see divideRequests
+			b.traffic.balanced[portion] = true
+		}
+	}
 	return g
 }
 
