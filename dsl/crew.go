@@ -2,6 +2,7 @@ package dsl
 
 import (
 	"cmp"
+	"fmt"
 	"slices"
 
 	"nines/dsl/syntax"
@@ -72,6 +73,7 @@ func (b *builder) applyCrewTimes(c *syntax.Crew, parts []int) {
 		shift = &model.Shift{Hours: hoursOf(c.Shift.Hours), OnCall: c.Shift.Word == "oncall"}
 	}
 	travel := b.evalTime(c.Travel, "`travel`", zeroAllowed)
+	b.checkCrewTimeEffects(c, parts)
 	for _, part := range parts {
 		p := &b.sys.Parts[part]
 		if b.isInvalidPart(part) || !needsRepairer(p) {
@@ -98,6 +100,35 @@ func (b *builder) applyCrewTimes(c *syntax.Crew, parts []int) {
 			m.Repair = dist.Exponential{MeanTime: m.Repair.Mean() + travel.Mean()}
 		}
 		p.Automaton = model.NewAutomaton(p.Modes) // rebuild the state machine of the changed failure modes
+	}
+}
+
+// checkCrewTimeEffects examines the hours and the travel time of the crew c, before they are applied to its parts.
+func (b *builder) checkCrewTimeEffects(c *syntax.Crew, parts []int) {
+	var repairs, repairsAtAnyHour bool
+	for _, part := range parts {
+		for _, m := range b.sys.Parts[part].Modes {
+			if m.NeedsRepairer() && m.Repair != nil {
+				repairs = true
+				repairsAtAnyHour = repairsAtAnyHour || m.Shift == nil
+			}
+		}
+	}
+	why := reason{
+		cause: fmt.Sprintf("`%s` has nothing to repair", c.Name.Text),
+		help:  "List a component with a failure such as `fails every 90d repair 1h` after `repairs`.",
+	}
+	if c.Travel != nil {
+		b.usedIf(repairs, c.Travel, why)
+	}
+	if repairs {
+		why = reason{
+			cause: fmt.Sprintf("every failure that `%s` repairs has hours of its own", c.Name.Text),
+			help:  "Remove the hours from the crew or from the failures.",
+		}
+	}
+	if c.Shift != nil {
+		b.usedIf(repairsAtAnyHour, c.Shift, why)
 	}
 }
 

@@ -21,6 +21,7 @@ func (b *builder) checkEffects() {
 	b.checkStandbyEffects()
 	b.checkLatencyEffects()
 	b.checkNetworkEffects()
+	b.checkSoftHitsEffects()
 }
 
 // anyIn reports whether some item of list is in set.
@@ -151,10 +152,10 @@ func (b *builder) checkRetryEffect(pool int, retry syntax.Count) {
 		sym := b.byName[p.Template]
 		return p.CanHang() || (sym != nil && syntax.Has[*syntax.Errors](sym.clauses()))
 	}
-	hasEffect := n.Retry == 0 || n.Health != nil || b.droppingPools[pool] ||
-		slices.ContainsFunc(n.Children, b.canFailUndetected) || slices.ContainsFunc(b.sys.Around(pool), failsRequests)
+	hasEffect := n.Retry == 0 || n.Health.Removes() || b.droppingPools[pool] || b.waitsForLatency(pool) ||
+		slices.ContainsFunc(b.sys.Around(pool), failsRequests)
 	b.usedIf(hasEffect, retry, reason{
-		cause: "a failed member is removed at once, so no request ever reaches one",
+		cause: "a member that does not answer is removed at once, so no request reaches one",
 		help:  "If the load balancer needs time to notice a failure, add `health check every 10s fall 3`.",
 	})
 }

@@ -93,6 +93,33 @@ func (b *builder) checkDemandEffects(flow *model.System) {
 	}
 }
 
+// checkSoftHitsEffects examines the `hits` of each soft dependency. A service is degraded however few of its requests
+// use the dependency, so the share matters only for the load.
+func (b *builder) checkSoftHitsEffects() {
+	check := func(need *syntax.Need) {
+		if need.Hits != nil && need.Detect == nil && need.Switch == nil {
+			b.usedIf(b.traffic.firstDemand != nil, need.Hits, reason{
+				cause: "a service is degraded while a soft dependency is down, however few requests use it",
+				help:  "If these requests fail without the dependency, list it after `needs` and without `optional`.",
+			})
+		}
+	}
+	for _, s := range declaredAs[*syntax.Service](b) {
+		for _, uses := range syntax.OfType[*syntax.Uses](s.Clauses) {
+			for _, need := range uses.Items {
+				check(need)
+			}
+		}
+		for _, needs := range syntax.OfType[*syntax.Needs](s.Clauses) {
+			for _, need := range needs.Items {
+				if need.Optional != nil {
+					check(need)
+				}
+			}
+		}
+	}
+}
+
 // checkPriorityEffects examines each `priority`. It acts only if the service depends on one of the contested nodes,
 // which have a capacity and get requests of several priorities.
 func (b *builder) checkPriorityEffects(contested []int) {

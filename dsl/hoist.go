@@ -181,6 +181,13 @@ func (b *builder) hoistCommonCause(c *syntax.CommonCause, ref *syntax.Ref, decl 
 		if among == nil { // no instance of the service matches, so keep the list as written
 			among = c.Among
 		}
+		if among == nil {
+			b.usedIf(false, c, reason{
+				cause: fmt.Sprintf("`%s` has no replicas of its own, such as `runs pod x 3`", refText(ref)),
+				help:  "Move it into the component or group whose replicas fail together.",
+			})
+			return
+		}
 		for _, named := range c.Among {
 			isNamed := func(instance *syntax.Ref) bool { return lastName(instance) == lastName(named) }
 			if slices.ContainsFunc(among, isNamed) {
@@ -189,6 +196,7 @@ func (b *builder) hoistCommonCause(c *syntax.CommonCause, ref *syntax.Ref, decl 
 		}
 		groups = [][]*syntax.Ref{among}
 	}
+	b.usedIf(true, c, reason{}) // another service may inherit c and have no replicas
 	for _, among := range groups {
 		clone := *c
 		clone.Among = among

@@ -53,7 +53,7 @@ func (b *builder) collectCosts() (money *model.Money, downtimeCosts map[int]floa
 			if costs := b.costsClause(d.Clauses); costs != nil {
 				b.addRunningCost(money, costs.Rate, 1)
 			}
-			for _, c := range syntax.OfType[*syntax.DowntimeCosts](d.Clauses) {
+			if c := lastOfType[*syntax.DowntimeCosts](d.Clauses); c != nil {
 				downtimeCosts[sym.node] = b.readPrice(c.Rate)
 			}
 		case *syntax.System:

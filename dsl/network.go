@@ -45,18 +45,15 @@ func (b *builder) readNetworks() {
 	for sym, s := range declaredAs[*syntax.Network](b) {
 		n := model.Network{Name: sym.fullName, Loss: model.ProbOf(0), Pos: b.pos(sym.name.Span)}
 		errorsBefore := b.errorCount
+		if delay := lastOfType[*syntax.Delay](s.Clauses); delay != nil {
+			n.Delay = b.evalTime(delay.Law, "`delay`", zeroAllowed)
+		}
+		if loss := lastOfType[*syntax.Loss](s.Clauses); loss != nil {
+			n.Loss = b.evalProbability(loss.Share, "`loss`")
+		}
 		var timing *syntax.Timing
-		for _, c := range s.Clauses {
-			switch c := c.(type) {
-			case *syntax.Delay:
-				n.Delay = b.evalTime(c.Law, "`delay`", zeroAllowed)
-			case *syntax.Loss:
-				n.Loss = b.evalProbability(c.Share, "`loss`")
-			case *syntax.Timing:
-				if timing == nil {
-					timing = c
-				}
-			}
+		if given := syntax.OfType[*syntax.Timing](s.Clauses); given != nil {
+			timing = given[0]
 		}
 		if timing != nil {
 			b.markUsed(timing)
@@ -81,6 +78,14 @@ func (b *builder) readNetworks() {
 		b.networks[sym] = &network{timingValid: timingValid, nodes: map[int]int{}, index: len(b.sys.Networks)}
 		b.sys.Networks = append(b.sys.Networks, n)
 	}
+}
+
+// lastOfType returns the last clause of type T, or nil if there is none.
+func lastOfType[T syntax.Clause](clauses []syntax.Clause) (last T) {
+	for _, c := range syntax.OfType[T](clauses) {
+		last = c
+	}
+	return last
 }
 
 // readDetectors adds each valid failure detector to the system, with its detection time and false positives. It reports

@@ -2,6 +2,8 @@ package dsl
 
 import (
 	"fmt"
+	"reflect"
+	"slices"
 	"strings"
 	"unicode/utf8"
 
@@ -55,6 +57,15 @@ func whyUnread(setting placedNode) reason {
 			}
 		}
 	}
+	if _, isLoses := setting.node.(*syntax.Loses); isLoses {
+		return reason{
+			cause: "only components and domains hold data",
+			help:  "Move this failure to a `domain` that contains the members of a `store`.",
+		}
+	}
+	if isRepeatedClause(setting) {
+		return reason{cause: "the same setting is given twice, and only the other one counts", help: "Keep only one of them."}
+	}
 	switch parent := setting.parent.(type) {
 	case nil:
 		switch setting.node.(type) {
@@ -69,6 +80,12 @@ func whyUnread(setting placedNode) reason {
 			}
 		}
 	case *syntax.Runs:
+		if setting.node == parent.Retry {
+			return reason{
+				cause: "in `runs`, a retry goes to another member, and there is none",
+				help:  "To retry a request to the same service, write `calls` with `retry` instead of `runs`.",
+			}
+		}
 		if setting.node == parent.Hits {
 			return reason{
 				cause: "in `runs`, it is the share of requests that fail during a failover, but there is no failover time",
@@ -77,6 +94,17 @@ func whyUnread(setting placedNode) reason {
 		}
 	}
 	return reason{cause: "it does not apply in this place", help: "Remove it."}
+}
+
+// isRepeatedClause reports whether setting is a clause that counts only once, and is given more than once.
+func isRepeatedClause(setting placedNode) bool {
+	switch setting.node.(type) {
+	case *syntax.Capacity, *syntax.DowntimeCosts, *syntax.Delay, *syntax.Loss, *syntax.Timing:
+		return slices.ContainsFunc(settingsIn(setting.parent), func(other syntax.Node) bool {
+			return other != setting.node && reflect.TypeOf(other) == reflect.TypeOf(setting.node)
+		})
+	}
+	return false
 }
 
 // withKeyword returns the span of an unused setting. For a value, that includes the words before it on the same line,

@@ -96,7 +96,7 @@ func (t *Text) pairEdits(c *syntax.Component, takeover string) []model.Edit {
 	}
 
 	pairName := t.unusedPairName(c, name)
-	edits := t.insertLineAbove(c.Pos, pairDeclaration(pairName, replicas, takeover, uses))
+	edits := t.insertLineAbove(c.Pos, pairDeclaration(c, pairName, replicas, takeover, uses))
 	for _, u := range uses {
 		at := u.name.Span.ModelPos()
 		at.EndLine = at.Line
@@ -116,17 +116,31 @@ func (t *Text) unusedPairName(c *syntax.Component, name *dsl.Name) string {
 	return pairName
 }
 
-// pairDeclaration returns the statement that gives a name to two replicas, which are written like `db x 2 in zone`.
-// takeover is their failover time, or bothActive. uses are the places that will refer to the pair.
-func pairDeclaration(name, replicas, takeover string, uses []use) string {
+// pairDeclaration returns the statement that gives a name to two replicas of c, which are written like
+// `db x 2 in zone`. takeover is their failover time, or bothActive. uses are the places that will refer to the pair.
+func pairDeclaration(c *syntax.Component, name, replicas, takeover string, uses []use) string {
 	if takeover != bothActive {
 		return fmt.Sprintf("standby %s { %s hot switch %s }", name, replicas, takeover)
 	}
 	if slices.ContainsFunc(uses, func(u use) bool { return u.hasTimeout }) {
 		// A timeout needs a latency, and only a pool has the latency of its members.
-		return fmt.Sprintf("pool %s { %s retry 1 }", name, replicas)
+		if slices.ContainsFunc(c.Clauses, needsRetry) {
+			replicas += " retry 1"
+		}
+		return fmt.Sprintf("pool %s { %s }", name, replicas)
 	}
 	return fmt.Sprintf("let %s = any of %s", name, replicas)
+}
+
+// needsRetry reports whether c lets a member of a pool get a request and not answer it.
+func needsRetry(c syntax.Clause) bool {
+	switch c := c.(type) {
+	case *syntax.Errors:
+		return true
+	case *syntax.Fails:
+		return c.Mode == syntax.Hang || (c.Detect != nil && c.Mode != "byzantine")
+	}
+	return false
 }
 
 // insertLineAbove returns the edit that inserts a line above the statement that starts at the given position. It keeps
