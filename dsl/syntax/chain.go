@@ -39,7 +39,7 @@ func (r *reader) fallback() (f fallback, err error) {
 // follows, as in "a fallback b".
 func (r *reader) atElse() bool {
 	if !r.is("fallback") {
-		return r.is("else")
+		return r.isKeyword("else")
 	}
 	next := r.peekAt(1)
 	return !r.firstOnLine() && IsName(next.Value) && next.Pos.Line == r.Peek().Pos.Line

@@ -92,7 +92,7 @@ type Availability struct {
 	clauseNode
 	Kind   string   `parser:"@( 'availability' | 'unavailability' )"`
 	Value  Quantity `parser:"@@"`
-	Repair Time     `parser:"( 'repair' @@ )?"`
+	Repair Time
 }
 
 // NeverFails declares that a component is perfectly reliable.
@@ -124,7 +124,7 @@ type Costs struct {
 //	DowntimeCosts = "downtime" "costs" Quantity .
 type DowntimeCosts struct {
 	clauseNode
-	Rate Quantity `parser:"'downtime' 'costs' @@"`
+	Rate Quantity
 }
 
 // Runs gives a service its own instances.
@@ -136,18 +136,18 @@ type DowntimeCosts struct {
 type Runs struct {
 	clauseNode
 	Members *Members `parser:"'runs' @@"`
-	Retry   Count    `parser:"( 'retry' @@"` // how many more replicas a failed request tries
-	Detect  Time     `parser:"| 'detect' @@"`
-	Switch  Time     `parser:"| 'switch' @@"`
-	Hits    Quantity `parser:"| 'hits' @@"` // share of requests that a failed member affects; nil means 1/n of n members
+	Retry   Count    // how many more replicas a failed request tries
+	Detect  Time
+	Switch  Time
+	Hits    Quantity // share of requests that a failed member affects; nil means 1/n of n members
 
-	Check    *HealthCheck `parser:"| @@"`
-	Eject    Quantity     `parser:"| 'eject' 'for' @@"`
-	Timeout  Quantity     `parser:"| 'timeout' @@"` // of one try
-	Deadline Quantity     `parser:"| 'deadline' @@"`
+	Check    *HealthCheck
+	Eject    Quantity
+	Timeout  Quantity // of one try
+	Deadline Quantity
 
 	// Tolerates is the length of the longest outage of the members that the service can ride out.
-	Tolerates Quantity `parser:"| 'tolerates' @@ )*"`
+	Tolerates Quantity
 }
 
 // Deploys describes how often a service is deployed, and the effect of bad deploys.
@@ -191,7 +191,7 @@ type Replicas struct {
 //	Needs = "needs" Need { "," Need } .
 type Needs struct {
 	clauseNode
-	Items []*Need `parser:"'needs' @@ ( ',' @@ )*"`
+	Items []*Need
 }
 
 // Uses lists soft dependencies.
@@ -199,7 +199,7 @@ type Needs struct {
 //	Uses = "uses" Need { "," Need } .
 type Uses struct {
 	clauseNode
-	Items []*Need `parser:"'uses' @@ ( ',' @@ )*"`
+	Items []*Need
 }
 
 // Need is one dependency with its options. In "needs db demand 100 rps", the demand is an option of db. The demand of
@@ -215,16 +215,16 @@ type Uses struct {
 //	       "hits" Quantity | "tolerates" Quantity | "recovers" "in" Quantity | ToStart | "optional" } .
 type Need struct {
 	Span
-	X         Expr      `parser:"@@"`
-	Via       *Name     `parser:"( 'via' @@"` // the cache that requests pass through
-	Demand    Quantity  `parser:"| 'demand' @@"`
-	Detect    Time      `parser:"| 'detect' @@"`
-	Switch    Time      `parser:"| 'switch' @@"` // time to fail over from an active member to the others
-	Hits      Quantity  `parser:"| 'hits' @@"`
-	Tolerates Quantity  `parser:"| 'tolerates' @@"`
-	Recovers  Quantity  `parser:"| 'recovers' 'in' @@"`
-	ToStart   *ToStart  `parser:"| @@"`
-	Optional  *Optional `parser:"| @@ )*"`
+	X         Expr
+	Via       *Name // the cache that requests pass through
+	Demand    Quantity
+	Detect    Time
+	Switch    Time // time to fail over from an active member to the others
+	Hits      Quantity
+	Tolerates Quantity
+	Recovers  Quantity
+	ToStart   *ToStart
+	Optional  *Optional
 }
 
 // Said reports whether the dependency has any option, such as "via" or "tolerates".
@@ -282,12 +282,12 @@ type AnswersIn struct {
 //	        "tolerates" Quantity | "demand" Quantity } .
 type Calls struct {
 	clauseNode
-	X         Expr     `parser:"'calls' @@"`
-	Timeout   Quantity `parser:"( 'timeout' @@"`
-	Retry     Count    `parser:"| 'retry' @@"`
-	Over      *Name    `parser:"| 'over' @@"`
-	Tolerates Quantity `parser:"| 'tolerates' @@"`
-	Demand    Quantity `parser:"| 'demand' @@ )*"`
+	X         Expr `parser:"'calls' @@"`
+	Timeout   Quantity
+	Retry     Count
+	Over      *Name
+	Tolerates Quantity
+	Demand    Quantity
 }
 
 // UpAt is the lowest share of successful requests at which a service counts as up.
@@ -306,9 +306,9 @@ func (*UpAt) statement() {}
 //	Demand = "demand" Quantity [ Hours "else" Quantity ] .
 type Demand struct {
 	clauseNode
-	Rate  Quantity `parser:"'demand' @@"`
-	Hours *Hours   `parser:"( @@"`         // when Rate applies; nil means always
-	Else  Quantity `parser:"'else' @@ )?"` // the rate outside Hours
+	Rate  Quantity
+	Hours *Hours   // when Rate applies; nil means always
+	Else  Quantity // the rate outside Hours
 }
 
 // Priority says how early an overloaded dependency serves the requests of a service.
@@ -324,7 +324,7 @@ type Priority struct {
 //	Nodes = "nodes" Ref { "," Ref } .
 type Nodes struct {
 	clauseNode
-	Items []*Ref `parser:"'nodes' @@ ( ',' @@ )*"`
+	Items []*Ref
 }
 
 // Link joins two nodes of a network.
@@ -370,8 +370,8 @@ type Timing struct {
 //	Partition = "partition" Ref "from" "rest" { "every" Time | "at" Quantity | "repair" Time } .
 type Partition struct {
 	clauseNode
-	Node   *Ref     `parser:"'partition' @@ 'from' 'rest'"`
-	Every  Time     `parser:"( 'every' @@"` // exactly one of Every and At is set
-	At     Quantity `parser:"| 'at' @@"`
-	Repair Time     `parser:"| 'repair' @@ )*"`
+	Node   *Ref `parser:"'partition' @@ 'from' 'rest'"`
+	Every  Time // exactly one of Every and At is set
+	At     Quantity
+	Repair Time
 }

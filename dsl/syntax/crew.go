@@ -41,16 +41,20 @@ func (r *reader) crewDefinition(c *Crew) (err error) {
 	if !r.accept("{") {
 		return nil
 	}
-	for !r.accept("}") {
-		if err := r.crewOption(c); err != nil {
-			return err
-		}
+	if err := r.options(crewOptions, func() (bool, error) { return r.crewOption(c) }); err != nil {
+		return err
+	}
+	if !r.accept("}") {
+		m := r.mismatch(oneOf("}"))
+		m.words = crewOptions
+		return m
 	}
 	return nil
 }
 
-// crewOption reads one option into c. It returns an error if no option comes next, or one that c already has.
-func (r *reader) crewOption(c *Crew) (err error) {
+// crewOption reads one option into c. It reads nothing and returns false if no option comes next. It returns an error
+// for an option that c already has.
+func (r *reader) crewOption(c *Crew) (found bool, err error) {
 	t := *r.Peek()
 	var repeated bool
 	switch {
@@ -77,14 +81,12 @@ func (r *reader) crewOption(c *Crew) (err error) {
 		}
 		c.Travel, err = r.time()
 	default:
-		m := r.mismatch(oneOf("}"))
-		m.words = crewOptions
-		return m
+		return false, nil
 	}
 	if repeated {
 		e := errorAt(spanOf(t), codeRepeated, "The crew already has a value for %s.", quote(t.Value))
 		e.Help = "Remove one of them."
-		return e
+		return false, e
 	}
-	return err
+	return true, err
 }

@@ -36,6 +36,7 @@ func TestDamage(t *testing.T) {
 			if lost := len(whole.Statements) - len(f.Statements); lost > 3 {
 				t.Errorf("%d statements lost after %q for token %d, %q: %v", lost, with, i, token, errs)
 			}
+			checkKept(t, damaged, f, errs)
 			for _, s := range f.Statements {
 				checkSpans(t, s)
 			}

@@ -17,19 +17,22 @@
 // never all in memory. The parser (parse.go) looks up the first word of each statement or clause in the
 // tables of rules.go and calls the rule that it finds there.
 //
-// Most rules are built by the participle library from the struct tags in tree.go and clause.go. The
+// Simple rules are built by the participle library from the struct tags in tree.go and clause.go. The
 // comment on each struct quotes its production in EBNF: [ ] is optional, { } repeats, and | separates
-// alternatives. Expressions and a few irregular clauses are parsed by hand, with the methods of reader
-// (reader.go, expr.go, quantity.go, fails.go, maintenance.go, crew.go and handwritten.go). Each kind of value has one
-// reader, so it is written the same way everywhere: numbers (literal.go and notation.go), frequencies
-// (frequency.go) and calendars (week.go).
+// alternatives. Expressions, lists and irregular clauses are parsed by hand, with the methods of reader
+// (reader.go, expr.go, quantity.go, phrases.go, fails.go, maintenance.go, crew.go and handwritten.go).
+// Each kind of value has one reader, so it is written the same way everywhere: numbers (literal.go and
+// notation.go), frequencies (frequency.go) and calendars (week.go).
 //
 // Keywords are not reserved. The parser decides from the next two or three tokens whether a word is a
 // keyword or a name.
 //
-// When a rule fails, the parser replaces any synonym near the unexpected token with its standard wording
-// and tries again (synonyms.go). If the rule still fails, the parser reports an [Error] (mismatch.go and
-// hints.go), and skips to the next clause or statement (recover.go).
+// The parser reads each statement once. Where a keyword can come next, it first replaces a synonym for that keyword
+// with the standard wording (synonyms.go). If a rule fails, the parser reports an [Error] (mismatch.go and hints.go),
+// and skips to the next clause or statement (recover.go).
+//
+// Every token is kept or reported. After a statement without errors, the parser checks that the tree accounts for each
+// of its tokens, and reports the first one that is left over (account.go).
 //
 // # Printing
 //
@@ -44,4 +47,5 @@
 //
 // The options of a clause, such as "detect" and "repair" after "fails", can be in any order, and each
 // can appear once. The tree has one field for each option. The printer keeps the order of the source.
+// One loop reads all options (grammar.go), and options.go reports those that are repeated or missing.
 package syntax

@@ -20,7 +20,15 @@ type Error struct {
 	Promise  bool     // the error is inside a requirement, and does not affect the rest of the model
 
 	awaited expectationKind // if the source ends too early: what the parser expected next
+
+	// typoAt is set if an option is missing, and the word at this source offset may be that option with a typo.
+	typoAt int
+
+	isParserFault bool // the error reveals a bug in the parser; see accountedFor
 }
+
+// givesWayTo reports whether the later error explains e, so that only the later error needs to be shown.
+func (e Error) givesWayTo(later Error) bool { return e.typoAt > 0 && e.typoAt == later.Pos.Offset }
 
 // Edit replaces a span of the source with a text.
 type Edit struct {

@@ -202,7 +202,7 @@ func (r *reader) expr() (Expr, error) {
 func (r *reader) tolerant(read func() (Expr, error)) (Expr, error) {
 	from := r.Peek().Pos
 	x, err := read()
-	if err != nil || r.openBrackets == 0 || !r.accept("tolerates") {
+	if err != nil || r.openBrackets == 0 || !r.acceptKeyword("tolerates") {
 		return x, err
 	}
 	time, err := r.quantity()
@@ -279,7 +279,8 @@ func (r *reader) choice() (Expr, error) {
 func (r *reader) tolerantPrimary(x Expr) Expr {
 	here := r.MakeCheckpoint()
 	// Leave "a else b tolerates 10m else c" alone. There, the tolerance could apply to b or to "a else b".
-	if r.is("tolerates") && r.tokenBefore(x.Extent().Pos).Value != "else" {
+	atTolerance := r.is("tolerates") || (!r.firstOnLine() && r.valueAt(1) && r.respell("tolerates"))
+	if atTolerance && r.tokenBefore(x.Extent().Pos).Value != "else" {
 		r.Next()
 		if time, err := r.quantity(); err == nil && (r.is("or") || r.atElse()) {
 			return &Tolerant{Span: r.span(x.Extent().Pos), X: x, Time: time}
@@ -317,6 +318,7 @@ func (r *reader) atCount() bool {
 //
 //	Operand = Ref | Reaches | Series | Parallel | Members | Mix | Not | Connected | "(" Expr ")" .
 func (r *reader) operand() (Expr, error) {
+	r.respellAll()
 	t := *r.Peek()
 	switch {
 	case t.Value == "(":
@@ -342,7 +344,7 @@ func (r *reader) referenceOperand() (Expr, error) {
 	switch {
 	case err != nil:
 		return nil, err
-	case r.is("in"): // "pod in zone"
+	case r.isKeyword("in"): // "pod in zone"
 		m := &Members{Part: ref}
 		err := r.placement(m)
 		m.Span = r.span(from)
@@ -350,7 +352,7 @@ func (r *reader) referenceOperand() (Expr, error) {
 	case r.accept("x"): // "pod x 3"
 		m := &Members{Part: ref, Word: "all", Form: Every}
 		m.Size, err = r.count()
-		if err == nil && r.is("in") {
+		if err == nil && r.isKeyword("in") {
 			err = r.placement(m)
 		}
 		m.Span = r.span(from)
@@ -493,6 +495,7 @@ const (
 
 // members reads a k-out-of-n group in any of the notations that the context allows.
 func (r *reader) members(context membersContext) (*Members, error) {
+	r.respellAll()
 	t, next := *r.Peek(), r.peekAt(1)
 	m := &Members{}
 	if context == inGroup && r.atRole() && r.inStandby() { // a member with a role, such as "primary"
@@ -517,11 +520,18 @@ func (r *reader) members(context membersContext) (*Members, error) {
 		err = r.memberItems(m, t, context)
 	}
 	sizeBeforeName := m.Form == Sized || m.Form == Voted // "2 of 3 pod" or "2oo3 pod"
-	if err == nil && sizeBeforeName && r.is("in") {
+	if err == nil && sizeBeforeName && r.isKeyword("in") {
 		err = r.placement(m)
 	}
 	m.Span = r.span(t.Pos)
 	return m, err
+}
+
+// respellAll turns "all pods" into "all of pods", unless "all" is itself a name.
+func (r *reader) respellAll() {
+	if r.is("all") && !r.followsName(1) {
+		r.respell("all")
+	}
 }
 
 // requiredCount reads "2 of", "2 out of" or "at least 2 of", and sets m.K.
@@ -575,7 +585,7 @@ func (r *reader) arrayOrReplicas(m *Members) error {
 	if err := r.sizedRef(m); err != nil {
 		return err
 	}
-	if m.Size != nil && r.is("in") {
+	if m.Size != nil && r.isKeyword("in") {
 		return r.placement(m)
 	}
 	return nil
@@ -586,7 +596,7 @@ func (r *reader) arrayOrReplicas(m *Members) error {
 // the whole group.
 func (r *reader) bareMembers(m *Members, first lexer.Token) error {
 	err := r.sizedRef(m)
-	if err == nil && r.is("in") {
+	if err == nil && r.isKeyword("in") {
 		switch {
 		case m.Size != nil: // "pod x 3 in east, west"
 			err = r.placementOrList(m)
@@ -599,7 +609,7 @@ func (r *reader) bareMembers(m *Members, first lexer.Token) error {
 	}
 	// A comma starts a list. Directly inside braces, so does another member on the next line.
 	inBraces := r.firstInBraces(first)
-	if r.is(",") || (inBraces && r.moreMembers()) {
+	if r.atSeparator() || (inBraces && r.moreMembers()) {
 		return r.bareList(m, inBraces)
 	}
 	return nil
@@ -646,7 +656,7 @@ func (r *reader) survives() (*Survives, error) {
 	if err == nil {
 		err = r.survivedFailure(s)
 	}
-	if err == nil && r.accept("except") {
+	if err == nil && r.acceptOption("except") {
 		s.Except, err = commaSeparated(r, r.ref)
 	}
 	s.Span = r.span(from)

@@ -7,6 +7,8 @@ import (
 
 	"github.com/alecthomas/participle/v2"
 	"github.com/alecthomas/participle/v2/lexer"
+
+	"nines/model"
 )
 
 // These rules parse options of a failure.
@@ -24,14 +26,15 @@ func failsClause(lex *lexer.PeekingLexer) (Clause, error) {
 	var err error
 	if r.accept("fails") {
 		f.Label = r.label()
-		if isMode(r.peekWord()) {
+		r.respell(model.ModeNames()...)
+		if r.atMode(0) {
 			f.Mode = ModeName(r.Next().Value)
 		}
 	} else {
 		err = r.namedFailureRate(f)
 	}
-	for found := true; found && err == nil; {
-		found, err = r.failureOption(f)
+	if err == nil {
+		err = r.options(failsOptions, func() (bool, error) { return r.failureOption(f) })
 	}
 	f.Span = r.span(from)
 	return f, err
@@ -94,6 +97,8 @@ func (r *reader) namedFailureRate(f *Fails) (err error) {
 // error for an invalid value, including a range such as "1h to 4h".
 func (r *reader) failureOption(f *Fails) (found bool, err error) {
 	switch {
+	case r.is("every") && f.Every != nil && f.usesOtherNotation: // as in "fails once a week every 3d"
+		return false, r.alreadyGivenError(f.Every)
 	case r.accept("every"):
 		f.Every, err = r.time()
 	case r.is("at") && f.At != nil && f.usesOtherNotation: // the rate was already given, as in "afr 2%"
@@ -106,8 +111,9 @@ func (r *reader) failureOption(f *Fails) (found bool, err error) {
 		f.At, err = r.quantity()
 	case r.accept("detect"):
 		f.Detect, err = r.detection()
-	case r.accept("repair"):
+	case r.acceptRepair():
 		err = r.repairValue(f)
+	case r.acceptNoRepair(): // no repair is the default
 	case f.Repair == nil && r.atRepairRate():
 		f.printAsTyped()
 		r.Next()
@@ -137,12 +143,26 @@ func (r *reader) failureOption(f *Fails) (found bool, err error) {
 	default: // a frequency without a keyword, such as "twice a year"
 		often, ok := r.frequency()
 		if !ok {
-			return false, nil
+			return r.computedRate(f)
 		}
 		f.printAsTyped()
 		f.Every = often.period
 		f.At = often.rate
 	}
+	return true, err
+}
+
+// computedRate reads a product or quotient that directly follows "fails", as in "fails n/y", into f. It reads nothing
+// and returns false if something else comes next.
+func (r *reader) computedRate(f *Fails) (found bool, err error) {
+	if r.previous().Value != "fails" || r.Peek().EOF() {
+		return false, nil
+	}
+	if _, isRate := matchValue(r.upcoming(maxSynonymTokens)); !isRate {
+		return false, nil
+	}
+	f.printAsTyped()
+	f.At, err = r.quantity()
 	return true, err
 }
 
@@ -203,10 +223,11 @@ func (r *reader) valueAt(n int) bool {
 func deploysClause(lex *lexer.PeekingLexer) (Clause, error) {
 	r := &reader{PeekingLexer: lex}
 	d := &Deploys{}
+	r.respell("deploys") // "deploys every 1w"
 	from := r.Next().Pos
 	err := r.deployRate(d)
-	for found := true; found && err == nil; {
-		found, err = r.deployOption(d)
+	if err == nil {
+		err = r.options(deploysOptions, func() (bool, error) { return r.deployOption(d) })
 	}
 	d.Span = r.span(from)
 	return d, err

@@ -30,10 +30,13 @@ func seeds(f *testing.F) {
 	for part := range strings.SplitSeq(string(broken), "---\n") {
 		f.Add([]byte(part))
 	}
+	for src := range onceLost {
+		f.Add([]byte(src))
+	}
 }
 
-// FuzzParse checks that any source is parsed without a panic, that every node lies inside its parent,
-// and that the tree can be printed.
+// FuzzParse checks that any source is parsed without a panic, that every token is kept or reported, that every node
+// lies inside its parent, and that the tree can be printed.
 func FuzzParse(f *testing.F) {
 	seeds(f)
 	f.Fuzz(func(t *testing.T, src []byte) {
@@ -46,6 +49,7 @@ func FuzzParse(f *testing.F) {
 				t.Errorf("error at %+v: %q", e.Pos, e.Message)
 			}
 		}
+		checkKept(t, string(src), file, errs)
 		for _, s := range file.Statements {
 			checkSpans(t, s)
 		}

@@ -45,7 +45,12 @@ func commonCauseClause(lex *lexer.PeekingLexer) (Clause, error) {
 	if err == nil {
 		c.Share, err = r.quantity()
 	}
-	if err == nil && r.accept("among") {
+	if err == nil && r.acceptOption("among") {
+		if c.Among != nil {
+			e := errorAt(spanOf(r.previous()), codeRepeated, "This common cause already names %s.", quote(brief(c.Among[0])))
+			e.Help = "List all the components after `among`."
+			return c, e
+		}
 		c.Among, err = commaSeparated(r, r.ref)
 	}
 	c.Span = r.span(from)
@@ -79,6 +84,7 @@ func requirement(lex *lexer.PeekingLexer) (Statement, error) {
 	if !r.is("survives") { // inside a service, that word can start the requirement
 		r.Next() // "require", or a word such as "slo"
 	}
+	r.respell(">=")
 	if matchesPattern(*r.Peek(), "number >=") { // a number or ">=" comes next, as in "slo 99.9%"
 		at := Span{Pos: r.Peek().Pos, EndPos: r.Peek().Pos} // an empty span for the implied word "availability"
 		r.accept(">=")
@@ -135,10 +141,20 @@ func (r *reader) measureRequirement(q *Require, from Position) (Statement, error
 		return q, r.shortRequirement(q, from, name)
 	}
 
+	var at Quantity
+	if r.is("(") {
+		if at, err = bracketed(r, ")", r.quantity); err != nil {
+			return q, err
+		}
+	}
+	if !r.isAny(">=", "<=") && !r.respell(">=", "<=") {
+		return q, r.mismatch(oneOf(">=", "<="))
+	}
 	comparisonStart := r.MakeCheckpoint()
 	q.Measure, err = measureRule(r.PeekingLexer) // reads the comparison, such as ">= 99.9%"
 	if m := q.Measure; m != nil {
 		m.Name = name
+		m.At = at
 		m.Pos = name.Pos // the name was read before measureRule ran
 		if err == nil {
 			err = r.requirementSuffixes(q)

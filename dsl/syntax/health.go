@@ -38,12 +38,6 @@ type Balancing struct {
 	Deadline Quantity // how long a request waits in total
 }
 
-// balanced is implemented by the nodes that have the options of a Balancing.
-type balanced interface {
-	Node
-	Balancing() Balancing
-}
-
 // Balancing returns the health check, ejection time, timeout and deadline of the pool.
 func (p *Pool) Balancing() Balancing {
 	return Balancing{Check: p.Check, Eject: p.Eject, Timeout: p.Timeout, Deadline: p.Deadline}
@@ -99,32 +93,11 @@ func (r *reader) healthCheck() (*HealthCheck, error) {
 		return nil, err
 	}
 	given := map[string]lexer.Token{}
-	for r.isAny("every", "fall", "rise") || r.atCheckTimeout(c) {
-		keyword := *r.Next()
-		if before, repeated := given[keyword.Value]; repeated {
-			e := errorAt(spanOf(keyword), codeRepeated, "%s is given twice.", quote(keyword.Value))
-			e.Help = "Remove one of them."
-			e.Other = placeOf(before, "first given here")
-			return nil, e
-		}
-		given[keyword.Value] = keyword
-		var err error
-		switch keyword.Value {
-		case "every":
-			c.Every, err = r.quantity()
-		case "timeout":
-			c.Timeout, err = r.quantity()
-		case "fall":
-			c.Fall, err = r.count()
-		case "rise":
-			c.Rise, err = r.count()
-		}
-		if err != nil {
-			return nil, err
-		}
+	if err := r.options([]string{"every"}, func() (bool, error) { return r.checkOption(c, given) }); err != nil {
+		return nil, err
 	}
 	c.Span = r.span(first.Pos)
-	if comma := *r.Peek(); comma.Value == "," && isAnyOf(r.peekAt(1), "every", "timeout", "fall", "rise") {
+	if comma := *r.Peek(); comma.Value == "," && isAnyOf(r.peekAt(1), "fall", "rise") {
 		e := errorAt(spanOf(comma), codeUnexpected, "The options of a `health check` are not separated by commas.")
 		e.Help = "Remove the commas, as in `runs pod x 3 health check every 10s timeout 1s fall 3`."
 		return nil, e
@@ -136,6 +109,30 @@ func (r *reader) healthCheck() (*HealthCheck, error) {
 		return nil, incompleteCheckError(c, "`fall` to say how many failed checks in a row remove a member")
 	}
 	return c, nil
+}
+
+// checkOption reads one option into c, and adds its keyword to given. It reads nothing and returns false at the end of
+// the health check.
+func (r *reader) checkOption(c *HealthCheck, given map[string]lexer.Token) (found bool, err error) {
+	if !r.isAny("every", "fall", "rise") && !r.atCheckTimeout(c) {
+		return false, nil
+	}
+	keyword := *r.Next()
+	if before, repeated := given[keyword.Value]; repeated {
+		return false, repeatedError(keyword, before)
+	}
+	given[keyword.Value] = keyword
+	switch keyword.Value {
+	case "every":
+		c.Every, err = r.quantity()
+	case "timeout":
+		c.Timeout, err = r.quantity()
+	case "fall":
+		c.Fall, err = r.count()
+	case "rise":
+		c.Rise, err = r.count()
+	}
+	return true, err
 }
 
 // incompleteCheckError returns the error for a health check that lacks an option. missing describes that option.
@@ -183,24 +180,26 @@ func hangsClause(lex *lexer.PeekingLexer) (Clause, error) {
 	r := &reader{PeekingLexer: lex}
 	f := &Fails{Mode: Hang}
 	from := r.Next().Pos
-	var err error
-	for found := true; found && err == nil; {
-		switch t := *r.Peek(); {
-		case r.accept("for"):
-			f.Repair, err = r.time() // Repair holds the length of the hang
-		case isAnyOf(t, "detect", "repair", "resync", "loses", "during", "oncall"),
-			r.is("to") && r.peekAt(1).Value == "start":
-			e := errorAt(spanOf(t), codeUnexpected,
-				"%s does not apply to a hang, which ends by itself.", quote(t.Value))
-			e.Help = "Give only its frequency and length, as in `hangs every 30d for 2m`. " +
-				"For a failure that must be detected and repaired, write `fails silent every 30d detect 1m repair 5m`."
-			err = e
-		default:
-			found, err = r.failureOption(f)
-		}
-	}
+	err := r.options([]string{"every"}, func() (bool, error) { return r.hangOption(f) })
 	f.Span = r.span(from)
 	return f, err
+}
+
+// hangOption reads one option of a hang into f. It reads nothing and returns false at the end of the clause.
+func (r *reader) hangOption(f *Fails) (found bool, err error) {
+	t := *r.Peek()
+	switch {
+	case r.accept("for"):
+		f.Repair, err = r.time() // Repair holds the length of the hang
+		return true, err
+	case isAnyOf(t, "detect", "repair", "resync", "loses", "during", "oncall"),
+		r.is("to") && r.peekAt(1).Value == "start":
+		e := errorAt(spanOf(t), codeUnexpected, "%s does not apply to a hang, which ends by itself.", quote(t.Value))
+		e.Help = "Give only its frequency and length, as in `hangs every 30d for 2m`. " +
+			"For a failure that must be detected and repaired, write `fails silent every 30d detect 1m repair 5m`."
+		return false, e
+	}
+	return r.failureOption(f)
 }
 
 // missingHangOptions returns the keywords that the "hangs" clause f still needs: "every" if it has no frequency, and

@@ -50,7 +50,7 @@ func (r *reader) placementOrList(m *Members) error {
 		return err
 	}
 	places := []*Ref{m.Place}
-	for err == nil && r.is(",") && !r.atReplicas(1) {
+	for err == nil && r.atSeparator() && !r.atReplicas(1) {
 		r.Next()
 		var next *Ref
 		next, err = r.ref()
@@ -73,7 +73,7 @@ func (r *reader) atReplicas(n int) bool {
 	defer r.LoadCheckpoint(here)
 	r.skip(n)
 	_, err := r.ref()
-	return err == nil && (r.is("x") || r.is("in"))
+	return err == nil && (r.is("x") || r.isKeyword("in"))
 }
 
 // member reads one item in a group's list of members: an expression, or replicas such as "pod x 3 in zone".
@@ -84,7 +84,7 @@ func (r *reader) member() (Expr, error) {
 	m := &Members{}
 	from := r.Peek().Pos
 	err := r.sizedRef(m)
-	if err == nil && r.is("in") {
+	if err == nil && r.isKeyword("in") {
 		err = r.placement(m)
 	}
 	m.Span = r.span(from)
@@ -140,10 +140,7 @@ func (r *reader) bareList(m *Members, lines bool) error {
 	m.Spread = nil
 
 	for {
-		// A comma can also come before an option, as in "a, b, failover 10s". The list ends there.
-		beforeOption := continuesClause(r.peekAt(1).Value) && r.peekAt(2).Type == numberToken
-		tookComma := !beforeOption && r.accept(",")
-		hasNext := tookComma || (lines && r.moreMembers())
+		hasNext := r.acceptSeparator() || (lines && r.moreMembers())
 		if !hasNext {
 			return nil
 		}
@@ -223,7 +220,7 @@ func (r *reader) membersWithRoles() (*Members, error) {
 		}
 		m.List = append(m.List, member)
 		m.Span = r.span(from)
-		if r.is(",") && isRole(r.peekAt(1).Value) {
+		if isRole(r.peekAt(1).Value) && r.isKeyword(",") {
 			r.Next()
 		}
 	}

@@ -55,8 +55,7 @@ func oneOf(tokens ...string) expectation {
 // is reports whether token is the only thing expected.
 func (e expectation) is(token string) bool { return len(e.tokens) == 1 && e.tokens[0] == token }
 
-// mismatch is the error for an unexpected token. The parser may still recover from it by trying a synonym.
-// If that fails, reportError turns it into an Error.
+// mismatch is the error for an unexpected token. reportError turns it into an Error.
 type mismatch struct {
 	token   lexer.Token
 	code    string // defaults to codeUnexpected
@@ -332,7 +331,9 @@ func optionKeywords(n Node) []string {
 		return nil
 	}
 	var words []string
-	switch n.(type) {
+	switch n := n.(type) {
+	case hasOptions:
+		words = wordsOf(n.options())
 	case *Fails:
 		words = slices.Concat(model.ModeNames(), failsOptions)
 	case *Deploys:

@@ -15,8 +15,11 @@ func Words() []string {
 	// Start with the parser's own word lists.
 	all := slices.Concat(functions, wordUnits, timings, distributionNames, parameterNames, model.ModeNames())
 	all = slices.Concat(all, failsOptions, deploysOptions, maintenanceOptions, crewOptions)
-	all = append(all, "hours", "during", "oncall", "hangs")
+	all = append(all, "hours", "during", "oncall", "hangs", "cause")
 	all = append(all, healthCheckWords...)
+	for _, n := range nodesWithOptions {
+		all = append(all, wordsOf(n.options())...)
+	}
 	for _, words := range []map[string]bool{clauseStarts, clauseWords, operators, reserved} {
 		all = slices.AppendSeq(all, maps.Keys(words))
 	}
@@ -28,7 +31,8 @@ func Words() []string {
 		all = append(all, tagKeywords(t, seen)...)
 	}
 	slices.Sort(all)
-	return slices.DeleteFunc(slices.Compact(all), func(word string) bool { return word == "" })
+	// "repaired by" is only another spelling of "crew".
+	return slices.DeleteFunc(slices.Compact(all), func(word string) bool { return word == "" || word == "repaired" })
 }
 
 // tagKeywords returns the keywords in the struct tags of t and of all types that its fields lead to. It skips the

@@ -21,6 +21,7 @@ var alternativeOptions = map[string]string{
 	"cold":   "hot",
 	"oncall": "during",
 	"canary": "hits",
+	noRepair: "repair",
 }
 
 // requiredOptions returns the keyword of n and the options that n must have. For a failure or a maintenance, it lists
@@ -92,11 +93,16 @@ var optionMeanings = map[string]string{
 // deployExamples gives a typical value for each required option of "deploys".
 var deployExamples = map[string]string{"bad": "2%", "detect": "5m", "rollback": "5m"}
 
-// checkOptions reports the options of n that are repeated, exclude each other, or are missing. The node
-// n has just been read, from the checkpoint start.
-func (p *parser) checkOptions(n Node, start lexer.Checkpoint) {
+// checkOptions reports the options of n that are repeated, exclude each other, or are missing. The node n has just been
+// read, and tokens must cover all of it.
+func (p *parser) checkOptions(n Node, tokens []lexer.Token) {
 	if s, ok := n.(Statement); ok {
-		p.checkGroupFailures(s)
+		_, clauses := Group(s)
+		for _, c := range clauses {
+			if c.Clause != nil {
+				p.checkOptions(c.Clause, tokensWithin(tokens, c.Span))
+			}
+		}
 	}
 	if m, ok := n.(*Maintenance); ok && m.Name == nil {
 		p.checkMaintenanceClause(m)
@@ -109,18 +115,11 @@ func (p *parser) checkOptions(n Node, start lexer.Checkpoint) {
 		nodes = nodesOf(n.Items)
 	case *Uses:
 		nodes = nodesOf(n.Items)
-	case balanced: // a pool or a "runs" clause
-		// Older models may repeat `retry`. To keep them valid, skip n unless it has a newer option, such as a health
-		// check.
-		if !n.Balancing().Given() {
-			return
-		}
-	case *Standby, *Quorum, *Calls, *Fails, *Partition, *Shock, *Deploys, *Maintenance, *Detector, *Store, *Cache:
+	case hasOptions, *Fails, *Deploys, *Maintenance:
 		// These are checked as a whole.
 	default:
 		return
 	}
-	tokens := p.tokensSince(start)
 	var given map[string]lexer.Token
 	for _, node := range nodes {
 		given, tokens = p.checkRepeated(node, tokens)
@@ -194,6 +193,15 @@ func repeatedError(t, before lexer.Token) *Error {
 	return e
 }
 
+// alreadyGivenError returns the error for the option that comes next, whose value has already been given as earlier.
+func (r *reader) alreadyGivenError(earlier Node) *Error {
+	at := earlier.Extent()
+	e := errorAt(spanOf(*r.Peek()), codeRepeated, "%s repeats an option that is already given.", quote(r.Peek().Value))
+	e.Help = "Remove one of them."
+	e.Other = &Place{Pos: at.Pos, End: at.EndPos, Text: "first given here"}
+	return e
+}
+
 // impliedOption returns "repair" if n is a failure and t is another notation for that option, such as "for" or "mu".
 // Otherwise it returns "".
 func impliedOption(n Node, t lexer.Token) string {
@@ -214,18 +222,8 @@ func (p *parser) checkMaintenanceClause(m *Maintenance) {
 	p.recordError(*e)
 }
 
-// checkGroupFailures reports the failures of a group as a whole that do not say how often they happen.
-func (p *parser) checkGroupFailures(s Statement) {
-	_, clauses := Group(s)
-	for _, c := range clauses {
-		if f, ok := c.Clause.(*Fails); ok && !f.hasFrequency() {
-			p.recordError(*missingError(f, "fails", []string{"every"}))
-		}
-	}
-}
-
 // checkRequired reports an error if n lacks a required option. given holds the options that n has, as returned by
-// checkRepeated. If an unknown word follows n, checkRequired reports nothing, because that word gets its own error.
+// checkRepeated. If the word after n gets an error of its own, that error replaces this one.
 //
 // One mistake gets special help. In "deploys 2/d outage 20s", the user probably meant the option "downtime".
 // checkRequired consumes "outage 20s", and reports the error with that suggestion.
@@ -250,12 +248,13 @@ func (p *parser) checkRequired(n Node, given map[string]lexer.Token) {
 			return
 		}
 	}
-	// If the next token fits nowhere, it may be the missing option with a typo. It gets an error of its own.
+	// The next token may be the missing option with a typo, unless it is a keyword or a brace has ended n.
 	t := p.lex.Peek()
 	atKeyword := t.Type == nameToken && (isStatement(t.Value) || clauseStarts[t.Value])
-	if t.Value == "}" || t.EOF() || atKeyword {
-		p.recordError(*e)
+	if t.Value != "}" && !t.EOF() && !atKeyword && p.lastConsumed().Value != "}" {
+		e.typoAt = t.Pos.Offset
 	}
+	p.recordError(*e)
 }
 
 // completedDeploysHelp returns help that shows the clause d with an example of each missing option added.

@@ -3,6 +3,7 @@ package syntax
 import (
 	"cmp"
 	"fmt"
+	"maps"
 	"slices"
 
 	"github.com/alecthomas/participle/v2/lexer"
@@ -11,12 +12,7 @@ import (
 // maxErrors is the number of errors after which parsing stops.
 const maxErrors = 200
 
-// noSynonym is the value of parser.lastSynonym until a synonym has been replaced. It is below every source offset.
-const noSynonym = -1
-
 // A parser builds the syntax tree of a file, one statement at a time, and collects the syntax errors.
-//
-// The parser accepts synonyms, such as "requires" for "needs", by rewriting their tokens to the standard wording.
 type parser struct {
 	*batcher                           // supplies the tokens in batches of whole statements
 	lex            *lexer.PeekingLexer // the current batch of tokens
@@ -29,7 +25,6 @@ type parser struct {
 	reported       map[int]bool // the source offsets that already have an error
 
 	inRequirement bool // the current statement is a requirement
-	lastSynonym   int  // the source offset of the last synonym that was replaced, or noSynonym
 
 	// A statement that is not allowed inside a body, such as a component in another component, interrupts that body.
 	// interruptedUntil is the end of the last such body. The parser skips the clauses that remain before it.
@@ -64,7 +59,7 @@ func parse(name string, src []byte, useIndent bool) (file *File, errs []Error, u
 
 // newParser returns a parser at the start of src. The name of the file is used only in positions.
 func newParser(name string, src []byte) *parser {
-	p := &parser{reported: map[int]bool{}, lastSynonym: noSynonym}
+	p := &parser{reported: map[int]bool{}}
 	p.batcher = &batcher{scanner: newScanner(name, string(src), p.recordError), batchSize: defaultBatchSize}
 	return p
 }
@@ -87,7 +82,7 @@ func (p *parser) file(readBatch func() []Statement) *File {
 func (p *parser) statementsOfBatch() []Statement {
 	var statements []Statement
 	for !p.lex.Peek().EOF() && !p.stopped {
-		if s := p.statement(); s != nil {
+		if s := p.accountedFor(p.statement); s != nil {
 			statements = append(statements, s)
 		}
 	}
@@ -97,6 +92,10 @@ func (p *parser) statementsOfBatch() []Statement {
 // recordError records an error. It ignores a second error at the same position, which is usually a consequence
 // of the first. After maxErrors errors, it records that there are too many and stops the parser.
 func (p *parser) recordError(e Error) {
+	if last := len(p.errs) - 1; last >= 0 && p.errs[last].givesWayTo(e) && !p.inRequirement && !p.stopped {
+		delete(p.reported, p.errs[last].Pos.Offset)
+		p.errs = p.errs[:last]
+	}
 	if p.stopped || p.reported[e.Pos.Offset] {
 		return
 	}
@@ -143,17 +142,14 @@ func (p *parser) statement() Statement {
 		p.skipToStatement(p.lex.Peek().Pos.Offset + 1) // +1 skips at least the current token
 		return nil
 	}
-	s, err := readWithSynonyms(p, p.start, rule.read)
+	s, err := rule.read(p.lex)
 	if err != nil {
 		errorOffset := p.reportError(err, keyword, s)
 		p.skipToStatement(errorOffset)
 		return nil
 	}
-	// Keep the user's words for the printer if they include a synonym or a notation that the tree does not record.
-	if p.hasSynonymSince(first.Pos) || s.(worded).original().usesOtherNotation || hasUnrecordedNotation(s) {
-		p.storeSourceTokens(s, first.Pos)
-	}
-	p.checkOptions(s, p.start)
+	p.keepWording(s, first)
+	p.checkOptions(s, p.tokensSince(p.start))
 	if err := p.statementBody(s); err != nil {
 		errorOffset := p.reportError(err, keyword, s)
 		p.skipToStatement(errorOffset)
@@ -163,8 +159,21 @@ func (p *parser) statement() Statement {
 	return s
 }
 
-// hasSynonymSince reports whether a synonym has been replaced at or after the given position.
-func (p *parser) hasSynonymSince(from Position) bool { return p.lastSynonym >= from.Offset }
+// keepWording stores the user's words in s, which has just been read, if they include a synonym or a notation that the
+// tree does not record. first is the first token of s, as the user typed it.
+func (p *parser) keepWording(s Statement, first lexer.Token) {
+	hasMode := first.Pos != s.Extent().Pos // "cold standby db { ... }"
+	if hasMode || p.isRespelledSince(p.start) || s.(worded).original().usesOtherNotation || hasUnrecordedNotation(s) {
+		p.storeSourceTokens(s, Span{Pos: first.Pos, EndPos: p.lex.RawPeek().Pos})
+		return
+	}
+	_, clauses := Group(s)
+	for _, c := range clauses {
+		if c.Clause != nil && needsSourceTokens(c.Clause) {
+			p.storeSourceTokens(c.Clause, c.Span)
+		}
+	}
+}
 
 // statementBody reads the clauses or settings of s into it, if s is a kind of statement that has such a body. It
 // records the errors in the body, and returns an error only if a service lacks its body.
@@ -200,6 +209,9 @@ func (p *parser) finishStatement(s Statement, first lexer.Token) {
 		if s.Waiting == nil && first.Value == "cold" { // "cold standby db { ... }"
 			s.Waiting = &Waiting{Span: spanOf(first), Mode: first.Value}
 		}
+		if hasMode := isAnyOf(first, "hot", "cold"); hasMode && s.Waiting != nil && s.Waiting.Mode != first.Value {
+			p.recordError(*repeatedError(lexer.Token{Value: s.Waiting.Mode, Pos: s.Waiting.Pos}, first))
+		}
 	case *Param:
 		// A param stores the estimate and the range of "4h (1h to 12h)" in separate fields.
 		if guess, ok := s.Value.(*Guess); ok && guess.X != nil {
@@ -232,10 +244,10 @@ func (p *parser) normalizeKeyword() {
 	r := reader{PeekingLexer: p.lex}
 	first, second, third := *r.Peek(), r.peekAt(1), r.peekAt(2)
 	if opensBySynonym(first, second, third) {
-		p.replaceNext(statementSynonyms[first.Value])
+		r.Peek().Value = statementSynonyms[first.Value]
 	}
 	if first.Value == "system" && third.Value == "{" { // a system with clauses is a service
-		p.replaceNext("service")
+		r.Peek().Value = "service"
 	}
 	if first.Value == "scenario" && second.Type == nameToken && third.Value == "{" { // a title of one word
 		p.lex.Next()
@@ -246,19 +258,11 @@ func (p *parser) normalizeKeyword() {
 	// The subject is the "shop" in "slo shop 99.9%" or "slo shop.availability >= 99.9%".
 	hasSubject := second.Type == nameToken && (third.Type == numberToken || isAnyOf(third, ".", ">=", ">"))
 	if meansRequirement(first.Value) && (hasSubject || matchesPattern(second, "number >=")) {
-		p.replaceNext("require")
+		r.Peek().Value = "require"
 	} else if isStandbyMode(first, second) {
 		p.lex.Next()
 		p.start = p.lex.MakeCheckpoint()
-		p.lastSynonym = first.Pos.Offset // so that the printer keeps the skipped word
 	}
-}
-
-// replaceNext makes the next token read as keyword, and records that a synonym was replaced there.
-func (p *parser) replaceNext(keyword string) {
-	t := p.lex.Peek()
-	t.Value = keyword
-	p.lastSynonym = t.Pos.Offset
 }
 
 // body reads the body of a statement, from after its opening brace up to and including the closing brace. kind is the
@@ -275,7 +279,6 @@ func (p *parser) body(kind string, opened Position) (clauses []Clause, inside []
 	isDomain := kind == "domain"
 	rules := bodyRules[kind]
 	r := reader{PeekingLexer: p.lex}
-	var lastClause lexer.Checkpoint // where the previous clause starts
 	for {
 		if isDomain && p.skipInterrupted() {
 			continue
@@ -313,13 +316,35 @@ func (p *parser) body(kind string, opened Position) (clauses []Clause, inside []
 			// The body ends without its closing brace.
 			p.reportError(&mismatch{token: t, want: oneOf("}")}, noKeyword, nil)
 			return clauses, inside, p.bodyEnd(t)
-		case !isClause:
-			clauses = p.irregularClause(kind, opened, clauses, lastClause)
-		default:
-			lastClause = p.lex.MakeCheckpoint()
+		case isClause:
 			clauses = p.appendClause(clauses, read, rules)
+		case lacksRepair(clauses) && r.acceptNoRepair():
+			last := clauses[len(clauses)-1]
+			p.storeSourceTokens(last, r.span(last.Extent().Pos))
+		case r.atNeedlessComma():
+			p.lex.Next()
+		case p.respellClause(kind, opened, clauses == nil):
+			// The next round reads the clause in its standard wording.
+		default:
+			p.reportUnknownClause(kind, clauses)
+			p.lex.Next()
+			p.skipToClause(rules)
 		}
 	}
+}
+
+// lacksRepair reports whether the last failure among the clauses has no repair time. The words "no repair" can then
+// also come after other clauses, as in "fails every 5y costs 10/mo no repair".
+func lacksRepair(clauses []Clause) bool {
+	for _, c := range slices.Backward(clauses) {
+		switch c := c.(type) {
+		case *Fails:
+			return c.Repair == nil
+		case *Availability:
+			return c.Repair == nil
+		}
+	}
+	return false
 }
 
 // clauseRule returns the rule for the clause that comes next in a body of the given kind, such as "service". It returns
@@ -375,6 +400,8 @@ func (p *parser) isInsideBody(t lexer.Token, unindented bool) bool {
 // a word that is not reserved, such as "afr" or "replicas". Otherwise it returns nil.
 func (r *reader) clauseWithoutKeyword(kind string) rule[Clause] {
 	switch {
+	case kind == "service" && r.atLeadingShare():
+		return leadingShareClause
 	case kind != "network" && r.atFailureRate():
 		return failsClause
 	case (kind == "component" || kind == "service") && r.isAny("replicas", "instances") && r.valueAt(1):
@@ -424,48 +451,27 @@ func (p *parser) nestedStatement() Statement {
 // dependencyKinds maps the words for the kinds of dependency to their keywords.
 var dependencyKinds = map[string]string{"hard": "needs", "soft": "uses"}
 
-// irregularClause handles a token in a body that is not the keyword of a clause, and returns the updated list of
-// clauses. It does the first of these that works:
-//
-//   - It rewrites a synonym as a keyword, without consuming it. The caller then reads the clause as usual.
-//   - It reads a shorthand such as "10% needs login".
-//   - It reads the previous clause, which starts at lastClause, again with a different end.
-//   - It reports the token and skips to the next clause.
-//
-// kind is the enclosing statement, such as "service", and opened is its position.
-func (p *parser) irregularClause(kind string, opened Position, clauses []Clause, lastClause lexer.Checkpoint) []Clause {
-	t := *p.lex.Peek()
-	rules := bodyRules[kind]
+// respellClause replaces a synonym that comes next with its standard wording, if that starts a clause, and reports
+// whether it did. kind is the enclosing statement, such as "service", and opened is its position. isFirst says that the
+// body has no clause yet.
+func (p *parser) respellClause(kind string, opened Position, isFirst bool) bool {
+	r := reader{PeekingLexer: p.lex}
+	t := r.Peek()
 	if kind == "service" {
 		// By itself, "in zone" means that the whole service fails with the zone.
 		startsLine := opened.Line < t.Pos.Line && p.lastConsumed().Pos.Line < t.Pos.Line
-		if t.Value == "in" && (startsLine || clauses == nil) {
-			p.replaceNext("needs")
-			return clauses
+		if t.Value == "in" && (startsLine || isFirst) {
+			t.Value = "needs"
+			return true
 		}
 		// The kind of a dependency can stand in place of its keyword, as in "soft ads".
-		r := reader{PeekingLexer: p.lex}
 		keyword := dependencyKinds[t.Value]
 		if keyword != "" && r.valueAt(1) && !isAnyOf(r.peekAt(1), "dependency", "dependencies") {
-			p.replaceNext(keyword)
-			return clauses
-		}
-		if t.Type == numberToken && p.leadingShare(&clauses) {
-			return clauses
+			t.Value = keyword
+			return true
 		}
 	}
-	if p.substituteClause(rules) {
-		return clauses
-	}
-	if len(clauses) > 0 {
-		if p.splitOffDemand(lastClause, rules, clauses) || p.extendClause(lastClause, rules, clauses) {
-			return clauses
-		}
-	}
-	p.reportUnknownClause(kind, clauses)
-	p.lex.Next()
-	p.skipToClause(rules)
-	return clauses
+	return r.respell(slices.Collect(maps.Keys(bodyRules[kind]))...)
 }
 
 // linkClauses reads the clauses that follow a link, which have no braces, and adds them to the link.
@@ -484,23 +490,23 @@ func (p *parser) linkClauses(link *Link) {
 	}
 }
 
-// clause reads one clause with the given rule, and checks its options. If the clause cannot be parsed,
-// even with synonyms, it records an error and returns nil.
+// clause reads one clause with the given rule, and checks its options. If the clause cannot be parsed, it records an
+// error and returns nil.
 func (p *parser) clause(read rule[Clause]) Clause {
-	start := p.lex.MakeCheckpoint()
-	from := p.lex.Peek().Pos
-	keyword := p.lex.Peek().Value
-	c, err := readWithSynonyms(p, start, read)
+	r := reader{PeekingLexer: p.lex}
+	start := r.MakeCheckpoint()
+	first := *r.Peek()
+	c, err := read(p.lex)
 	if err != nil {
-		exampleKey := clauseExampleKey(standardKeyword(keyword, c))
+		exampleKey := clauseExampleKey(standardKeyword(first.Value, c))
 		errorOffset := p.reportError(err, exampleKey, c)
 		p.skipToOffset(errorOffset)
 		return nil
 	}
-	if p.hasSynonymSince(from) || needsSourceTokens(c) {
-		p.storeSourceTokens(c, from)
+	if p.isRespelledSince(start) || needsSourceTokens(c) {
+		p.storeSourceTokens(c, r.span(first.Pos))
 	}
-	p.checkOptions(c, start)
+	p.checkOptions(c, p.tokensSince(start))
 	return c
 }
 
@@ -513,60 +519,13 @@ func standardKeyword(typed string, c Clause) string {
 	if _, ok := c.(*Replicas); ok {
 		return "runs"
 	}
+	if _, ok := c.(*Needs); ok {
+		return "needs"
+	}
 	if typed == "require" || meansRequirement(typed) {
 		return "require"
 	}
 	return typed
-}
-
-// substituteClause replaces a synonym at the next token with its standard wording, if the result starts
-// one of the clauses in rules. It reports whether it did.
-func (p *parser) substituteClause(rules map[string]rule[Clause]) bool {
-	here := p.lex.MakeCheckpoint()
-	undo := p.substitute(here, *p.lex.Peek())
-	if undo == nil {
-		return false
-	}
-	if _, ok := rules[p.lex.Peek().Value]; !ok {
-		undo()
-		p.lex.LoadCheckpoint(here)
-		return false
-	}
-	return true
-}
-
-// extendClause handles a synonym for an option, such as the "mttr" in "fails every 30d mttr 1h". It replaces the
-// synonym at the next token, and parses the previous clause again. began marks the start of that clause. If the clause
-// now includes the option, extendClause stores it as the last element of clauses and returns true. Otherwise it changes
-// nothing.
-func (p *parser) extendClause(began lexer.Checkpoint, rules map[string]rule[Clause], clauses []Clause) bool {
-	here := p.lex.MakeCheckpoint()
-	at := *p.lex.Peek()
-	undo := p.substitute(began, at)
-	if undo == nil {
-		return false
-	}
-	from := p.lex.Peek().Pos
-	read := rules[p.lex.Peek().Value]
-	// A clause such as "afr 2%" has no entry of its own in rules.
-	if r := (reader{PeekingLexer: p.lex}); read == nil && r.atFailureRate() {
-		read = rules["fails"]
-	}
-	if read != nil {
-		c, err := read(p.lex)
-		next := p.lex.Peek()
-		passedSynonym := next.Pos.Offset > at.Pos.Offset
-		endsCleanly := next.EOF() || rules[next.Value] != nil // the batch ends, or another clause starts
-		if err == nil && (passedSynonym || endsCleanly) {
-			p.storeSourceTokens(c, from)
-			p.checkOptions(c, began)
-			clauses[len(clauses)-1] = c
-			return true
-		}
-	}
-	undo()
-	p.lex.LoadCheckpoint(here)
-	return false
 }
 
 // settings reads the "name = value" entries in the body of a scenario or "use" statement, up to and

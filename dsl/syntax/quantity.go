@@ -221,13 +221,13 @@ func (r *reader) time() (Time, error) {
 // detection reads the value of a "detect" option: a time, or periodic tests such as "every 1y from 6mo".
 func (r *reader) detection() (Detection, error) {
 	from := r.Peek().Pos
-	if !r.accept("every") {
+	if !r.acceptKeyword("every") {
 		return r.time()
 	}
 	x := &Inspections{}
 	var err error
 	x.Every, err = r.arithmetic("a duration such as `1y`")
-	if err == nil && r.accept("from") {
+	if err == nil && r.acceptOption("from") {
 		x.From, err = r.arithmetic("a duration such as `6mo`")
 	}
 	x.Span = r.span(from)

@@ -10,9 +10,9 @@ import (
 	"nines/model"
 )
 
-// A reader is a recursive descent parser for names, references, expressions of dependencies, and quantities. Most
-// other constructs are parsed by the library participle. A reader is cheap to create, and shares its position with the
-// lexer that it wraps.
+// A reader is a recursive descent parser for names, references, expressions of dependencies, quantities and options.
+// The other constructs are parsed by the library participle. A reader is cheap to create, and shares its position
+// with the lexer that it wraps.
 type reader struct {
 	*lexer.PeekingLexer
 	openBrackets int  // the number of open brackets; inside brackets, no word is a statement or clause keyword
@@ -21,6 +21,9 @@ type reader struct {
 	// inDuration is set while a named argument that needs a unit is being read. A comma after plain digits then groups
 	// the digits, as in "mean 100,000h", and does not end the argument.
 	inDuration bool
+
+	outsideBody bool // a statement that has no clauses is being read, so a word such as "deploys" cannot start one
+	inList      bool // the options of an item in a list are being read, so a comma can lead to the next item
 }
 
 // is reports whether the next token is text.
@@ -68,9 +71,9 @@ func (r *reader) accept(text string) bool {
 	return ok
 }
 
-// expect consumes the next token if it is text, and returns an error otherwise.
+// expect consumes the next token if it is text or a synonym for it, and returns an error otherwise.
 func (r *reader) expect(text string) error {
-	if !r.accept(text) {
+	if !r.acceptKeyword(text) {
 		return r.mismatch(oneOf(text))
 	}
 	return nil
@@ -149,7 +152,7 @@ func commaSeparated[T any](r *reader, item func() (T, error)) ([]T, error) {
 			return items, err
 		}
 		items = append(items, x)
-		if !r.accept(",") {
+		if !r.acceptSeparator() {
 			return items, nil
 		}
 	}
@@ -276,7 +279,7 @@ func (r *reader) atFailureLabel() bool {
 	if nearMode(word) {
 		return false
 	}
-	if next.Value == "every" || next.Value == "at" || isMode(next.Value) {
+	if next.Value == "every" || next.Value == "at" || r.atMode(1) {
 		return true
 	}
 	// A rate without "at" can follow too, as in "fails preemption 5%/d".
@@ -292,6 +295,14 @@ func (r *reader) atFailureLabel() bool {
 
 // isMode reports whether word is the name of a failure mode, such as "silent".
 func isMode(word string) bool { return slices.Contains(model.ModeNames(), word) }
+
+// atMode reports whether, after skipping n tokens, a failure mode comes next. Before a duration, as in
+// "fails weekly restart 5m", the word "restart" is not a mode but a synonym for "repair".
+func (r *reader) atMode(n int) bool {
+	word, value := r.peekAt(n).Value, r.peekAt(n+1)
+	beforeDuration := isDurationToken(value) || (isBareNumber(value) && isUnitWord(r.peekAt(n+2).Value))
+	return isMode(word) && !(word == "restart" && beforeDuration)
+}
 
 // nearMode reports whether word is one typo away from the name of a failure mode.
 func nearMode(word string) bool {
@@ -338,6 +349,8 @@ func (r *reader) serviceClauseFollows() bool {
 		return r.atHours(2)
 	case t.Value == "errors", t.Value == "slo":
 		return r.peekAt(2).Type == numberToken
+	case continuesClause(t.Value): // such as "sla 99%"
+		return r.valueAt(2) && r.peekAt(2).Type == numberToken
 	}
 	return false
 }
@@ -350,7 +363,7 @@ func (r *reader) serviceClauseFollows() bool {
 func (f *GroupClause) Parse(lex *lexer.PeekingLexer) error {
 	r := reader{PeekingLexer: lex}
 	isCrewStatement := r.is("crew") && r.peekAt(2).Value == "x" // "crew ops x 1"
-	if !r.isAny("fails", "common", "maintenance", "crew", "repaired") || isCrewStatement {
+	if !r.isAny(groupClauseKeywords...) || isCrewStatement {
 		return participle.NextMatch
 	}
 	from, next := r.Peek().Pos, r.peekAt(1)
@@ -371,8 +384,8 @@ func (f *GroupClause) Parse(lex *lexer.PeekingLexer) error {
 	r.Next()
 	var err error
 	f.Share, err = r.arithmetic("a percentage such as `5%`")
-	if err == nil && r.accept("repair") {
-		f.Repair, err = r.time()
+	if err == nil {
+		err = f.manualFailover(&r, "repair")
 	}
 	f.Span = r.span(from)
 	return err
@@ -386,11 +399,24 @@ func (f *GroupClause) parseFailedStart(r *reader) (err error) {
 	r.Next() // "start"
 	f.ToStart = true
 	f.Share, err = r.arithmetic("a percentage such as `5%`")
-	if err == nil && (r.accept("else") || r.accept("repair")) {
-		f.Repair, err = r.time()
+	if err == nil {
+		err = f.manualFailover(r, "else", "repair")
 	}
 	f.Span = r.span(from)
 	return err
+}
+
+// manualFailover reads the time of a manual failover into f, if one of the keywords comes next.
+func (f *GroupClause) manualFailover(r *reader, keywords ...string) error {
+	return r.options(keywords, func() (found bool, err error) {
+		if f.Repair != nil || !r.isAny(keywords...) {
+			return false, nil
+		}
+		if found = r.acceptRepair() || r.accept("else"); found {
+			f.Repair, err = r.time()
+		}
+		return found, err
+	})
 }
 
 // Parse reads "2 at a time" or "all at a time" in a maintenance schedule. It implements participle.Parseable.

@@ -55,6 +55,13 @@ func (p *parser) skipToStatement(offset int) {
 			return
 		}
 		pastError := n > 0 && t.Pos.Offset >= offset // n > 0 ensures that at least one token is skipped
+		if p.inRequirement && pastError && p.endsRequirement(line) {
+			return
+		}
+		if p.inRequirement && n > 0 && t.Pos.Line > line && p.endsRequirement(line) && !p.stopped {
+			// The requirement has swallowed the start of another statement, so its error affects the whole model.
+			p.errs[len(p.errs)-1].Promise = false
+		}
 		isStatementKeyword := isStatement(t.Value) && !clauseStarts[t.Value]
 		if pastError && isStatementKeyword {
 			// A keyword that is outside brackets and starts a line begins a statement. If only one of the two holds,
@@ -82,6 +89,20 @@ func (p *parser) skipToStatement(offset int) {
 			}
 		}
 	}
+}
+
+// endsRequirement reports whether the next token may start something other than the invalid requirement that is being
+// skipped. The token before it is on the given line. An error in a requirement does not stop the model from loading, so
+// it must never hide another statement.
+func (p *parser) endsRequirement(line int) bool {
+	r := reader{PeekingLexer: p.lex}
+	t := *r.Peek()
+	startsLine := t.Pos.Line > line && t.Type == nameToken
+	isIndented := t.Pos.Column > p.statementKeyword().Pos.Column
+	if startsLine && (isAnyOf(r.peekAt(1), ":", "=") || (!isIndented && !isOption(t.Value))) {
+		return true
+	}
+	return t.Value == "deploys" || isStandbyMode(t, r.peekAt(1)) || startsStatement(t, r.peekAt(1), r.peekAt(2))
 }
 
 // skipToClause recovers from an error in a body. It skips to the next token that can start a clause or a

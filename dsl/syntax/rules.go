@@ -52,29 +52,28 @@ func init() {
 // statementRules returns the rule for each statement, by keyword. As an example of the patterns, "system" must be
 // followed by a name, and then by either "=" or a quoted string.
 func statementRules() map[string]statementRule {
-	component := ruleFromTags[Statement, Component]()
 	return map[string]statementRule{
 		"model":       {read: ruleFromTags[Statement, Model](), second: "text"},
 		"mission":     {read: ruleFromTags[Statement, Mission](), second: "number"},
 		"currency":    {read: ruleFromTags[Statement, Currency](), second: "code"},
 		"param":       {read: ruleFromTags[Statement, Param](), second: "name", third: "="},
-		"component":   {read: component, second: "name", third: "{ [ x in text ,"},
-		"domain":      {read: component, second: "name", third: "{ [ x in text ,"},
+		"component":   {read: componentHead, second: "name", third: "{ [ x in text ,"},
+		"domain":      {read: componentHead, second: "name", third: "{ [ x in text ,"},
 		"service":     {read: ruleFromTags[Statement, Service](), second: "name", third: "{ text like in"},
-		"pool":        {read: ruleFromTags[Statement, Pool](), second: "name", third: "{"},
-		"quorum":      {read: ruleFromTags[Statement, Quorum](), second: "name", third: "{"},
+		"pool":        {read: withOptions(ruleFromTags[Statement, Pool](), "}"), second: "name", third: "{"},
+		"quorum":      {read: withOptions(ruleFromTags[Statement, Quorum](), "}"), second: "name", third: "{"},
 		"vote":        {read: ruleFromTags[Statement, Vote](), second: "name", third: "{"},
 		"bft":         {read: ruleFromTags[Statement, BFT](), second: "name", third: "{"},
-		"standby":     {read: ruleFromTags[Statement, Standby](), second: "name", third: "{"},
+		"standby":     {read: withOptions(ruleFromTags[Statement, Standby](), "}"), second: "name", third: "{"},
 		"crew":        {read: crewStatement, second: "name", third: "x {"},
 		"maintenance": {read: maintenanceStatement, second: "name", third: "{"},
-		"common":      {read: ruleFromTags[Statement, CommonCause](), second: "cause"},
-		"shock":       {read: ruleFromTags[Statement, Shock](), second: "every at"},
+		"common":      {read: commonCauseStatement, second: "cause"},
+		"shock":       {read: shockStatement, second: "every at"},
 		"network":     {read: ruleFromTags[Statement, Network](), second: "name", third: "{"},
-		"detector":    {read: ruleFromTags[Statement, Detector](), second: "name", third: "{"},
-		"store":       {read: ruleFromTags[Statement, Store](), second: "name", third: "{"},
-		"cache":       {read: ruleFromTags[Statement, Cache](), second: "name", third: "{"},
-		"system":      {read: ruleFromTags[Statement, System](), second: "name", third: "= text"},
+		"detector":    {read: withOptions(ruleFromTags[Statement, Detector](), "}"), second: "name", third: "{"},
+		"store":       {read: withOptions(ruleFromTags[Statement, Store](), "}"), second: "name", third: "{"},
+		"cache":       {read: withOptions(ruleFromTags[Statement, Cache](), "}"), second: "name", third: "{"},
+		"system":      {read: withOptions(ruleFromTags[Statement, System](), ""), second: "name", third: "= text"},
 		"let":         {read: ruleFromTags[Statement, Let](), second: "name", third: "= text"},
 		// ">" and "<" are errors in a requirement, but they still show that the statement is one.
 		"require":  {read: requirement, second: "name", third: ". [ ( >= <= > < survives end"},
@@ -93,7 +92,7 @@ func statementRules() map[string]statementRule {
 // clauseRules returns the initial contents of bodyRules. These are the clauses whose keywords are recognized anywhere,
 // such as "fails". addContextualClauses adds the rest.
 func clauseRules() map[string]map[string]rule[Clause] {
-	availability := ruleFromTags[Clause, Availability]()
+	availability := withOptions(ruleFromTags[Clause, Availability](), "")
 	answersIn := ruleFromTags[Clause, AnswersIn]()
 
 	// Each of link, domain, component and service allows the clauses of the one before it, and adds more.
@@ -112,23 +111,23 @@ func clauseRules() map[string]map[string]rule[Clause] {
 	component["answers"] = answersIn
 
 	service := maps.Clone(component)
-	service["runs"] = ruleFromTags[Clause, Runs]()
+	service["runs"] = withOptions(ruleFromTags[Clause, Runs](), "")
 	service["deploys"] = deploysClause
 	service["no"] = ruleFromTags[Clause, NoDeploys]()
-	service["needs"] = ruleFromTags[Clause, Needs]()
-	service["uses"] = ruleFromTags[Clause, Uses]()
-	service["calls"] = ruleFromTags[Clause, Calls]()
+	service["needs"] = needsClause
+	service["uses"] = usesClause
+	service["calls"] = withOptions(ruleFromTags[Clause, Calls](), "")
 	service["up"] = ruleFromTags[Clause, UpAt]()
-	service["demand"] = ruleFromTags[Clause, Demand]()
-	service["downtime"] = ruleFromTags[Clause, DowntimeCosts]()
+	service["demand"] = demandClause
+	service["downtime"] = downtimeCostsClause
 
 	network := map[string]rule[Clause]{
-		"nodes":     ruleFromTags[Clause, Nodes](),
+		"nodes":     nodesClause,
 		"link":      ruleFromTags[Clause, Link](),
 		"delay":     ruleFromTags[Clause, Delay](),
 		"loss":      ruleFromTags[Clause, Loss](),
 		"timing":    timingClause,
-		"partition": ruleFromTags[Clause, Partition](),
+		"partition": withOptions(ruleFromTags[Clause, Partition](), ""),
 	}
 
 	return map[string]map[string]rule[Clause]{
@@ -167,6 +166,10 @@ var (
 	settingRule  = ruleFromTags[*Setting, Setting]()
 	measureRule  = ruleFromTags[*Measure, Measure]()
 	replicasRule = ruleFromTags[Clause, Replicas]()
+	waitingRule  = ruleFromTags[*Waiting, Waiting]()
+	fencedRule   = ruleFromTags[*Fenced, Fenced]()
+	returnsRule  = ruleFromTags[*Returns, Returns]()
+	toStartRule  = ruleFromTags[*ToStart, ToStart]()
 )
 
 // ruleFromTags returns a rule that parses a T according to its struct tags. The rule returns the new *T converted to N,

@@ -46,77 +46,36 @@ func (p *parser) bareComponent() Statement {
 	return c
 }
 
-// leadingShare reads a clause such as "10% needs login", which means "needs login hits 10%", and appends
-// it to clauses. It reads nothing and returns false unless a percentage and "needs" come next. If the clause is
-// invalid, it records an error, appends nothing and returns true.
-func (p *parser) leadingShare(clauses *[]Clause) bool {
-	r := reader{PeekingLexer: p.lex}
-	share := *p.lex.Peek()
-	if !strings.HasSuffix(share.Value, "%") || r.peekAt(1).Value != "needs" {
-		return false
+// atLeadingShare reports whether a percentage and "needs" come next.
+func (r *reader) atLeadingShare() bool {
+	t := r.Peek()
+	return t.Type == numberToken && strings.HasSuffix(t.Value, "%") && r.peekAt(1).Value == "needs"
+}
+
+// leadingShareClause reads a clause such as "10% needs login", which means "needs login hits 10%", and returns a
+// *Needs. It returns an error if every dependency has a share of its own.
+func leadingShareClause(lex *lexer.PeekingLexer) (Clause, error) {
+	share := *lex.Next()
+	c, err := needsClause(lex)
+	if err != nil {
+		return c, err
 	}
-	p.lex.Next()
-	c := p.clause(bodyRules["service"]["needs"])
-	needs, ok := c.(*Needs)
-	if !ok {
-		return true
-	}
-	// Give the percentage to each dependency that has no "hits" of its own.
+	needs := c.(*Needs)
+	needs.Pos = share.Pos
+	needs.printAsTyped()
+	isUsed := false
 	for _, need := range needs.Items {
 		if need.Hits == nil {
 			need.Hits = &Number{Span: spanOf(share), Text: share.Value}
 			need.Pos = share.Pos
+			isUsed = true
 		}
 	}
-	needs.Pos = share.Pos
-	// The printer must keep this notation. Replace any stored tokens with tokens that include the percentage.
-	needs.sourceTokens = nil
-	p.storeSourceTokens(needs, share.Pos)
-	*clauses = append(*clauses, needs)
-	return true
-}
-
-// splitOffDemand corrects the parse of "needs db demand 900 rps mon-fri ...". The parser first takes "demand 900 rps"
-// for an option of the dependency. Only "mon-fri" shows that "demand" starts a new clause of the service.
-//
-// splitOffDemand parses the last element of clauses again, this time stopping before "demand", and replaces that
-// element. began is the checkpoint at the start of that clause. rules holds the parsers for the clauses of this body,
-// by keyword. If this case does not apply, splitOffDemand changes nothing and returns false.
-func (p *parser) splitOffDemand(began lexer.Checkpoint, rules map[string]rule[Clause], clauses []Clause) bool {
-	r := reader{PeekingLexer: p.lex}
-	// Days or times must come next, and the body must allow a "demand" clause.
-	if !r.atHours(0) || rules["demand"] == nil {
-		return false
+	if !isUsed {
+		e := errorAt(needs.Items[0].Hits.Extent(), codeRepeated, "The share of requests is given twice.")
+		e.Help = "Remove one of them."
+		e.Other = placeOf(share, "first given here")
+		return needs, e
 	}
-	// Find the last "demand" in the previous clause, not counting the keyword of that clause.
-	tokens := p.tokensSince(began)
-	i := len(tokens) - 1
-	for i > 0 && tokens[i].Value != "demand" {
-		i--
-	}
-	if i <= 0 {
-		return false
-	}
-	// tokens shares its memory with the lexer. So writing to *demand changes what the parser reads, and Peek returns
-	// this same pointer when the parser reaches the word.
-	demand := &tokens[i]
-
-	here := p.lex.MakeCheckpoint()
-	p.lex.LoadCheckpoint(began)
-	if read := rules[p.lex.Peek().Value]; read != nil && p.lex.Peek() != demand {
-		// Disguise the word as a closing brace, so that the clause ends there.
-		original := *demand
-		*demand = lexer.Token{Type: punctToken, Value: "}", Pos: original.Pos}
-		c, err := read(p.lex)
-		*demand = original
-		if err == nil && p.lex.Peek() == demand {
-			if p.hasSynonymSince(c.Extent().Pos) { // the printer must keep the synonym
-				p.storeSourceTokens(c, c.Extent().Pos)
-			}
-			clauses[len(clauses)-1] = c
-			return true
-		}
-	}
-	p.lex.LoadCheckpoint(here)
-	return false
+	return needs, nil
 }

@@ -1,11 +1,10 @@
 package syntax
 
 import (
-	"errors"
+	"maps"
 	"slices"
 	"strings"
 
-	"github.com/alecthomas/participle/v2"
 	"github.com/alecthomas/participle/v2/lexer"
 )
 
@@ -15,7 +14,7 @@ type Synonym struct {
 	Typed, Read string
 }
 
-// Synonyms lists the alternative wordings. The parser tries them only where the source does not parse as written.
+// Synonyms lists the alternative wordings. The parser reads them only where the standard keyword can come next.
 var Synonyms = []Synonym{
 	{Typed: "optional", Read: "uses"},
 	{Typed: "requires", Read: "needs"},
@@ -203,140 +202,90 @@ func opensBySynonym(word, name, next lexer.Token) bool {
 	return continuesHead && !isStatement(name.Value) && !isClauseWord(name.Value)
 }
 
-// readWithSynonyms parses a statement or clause with the rule read. The lexer of p must be at the checkpoint start.
-// After an error, it replaces a synonym at the error and parses again, for as long as each attempt gets further. It
-// returns the node and the error of the attempt that got furthest.
-func readWithSynonyms[N Node](p *parser, start lexer.Checkpoint, read rule[N]) (N, error) {
-	const maxSubstitutions = 20
-	node, err := read(p.lex)
-	for n := 0; err != nil && n < maxSubstitutions; n++ {
-		stoppedAt := p.errorToken(err)
-		undo := p.substitute(start, stoppedAt)
-		if undo == nil {
-			break
-		}
-		node, err = read(p.lex)
-		if err != nil && p.errorToken(err).Pos.Offset <= stoppedAt.Pos.Offset {
-			// That did not help. Restore the tokens, and parse them again to restore the node.
-			undo()
-			p.lex.LoadCheckpoint(start)
-			return read(p.lex)
-		}
-	}
-	return node, err
-}
-
-// errorToken returns the token at which an error stopped the parser.
-func (p *parser) errorToken(err error) lexer.Token {
-	if m, ok := errors.AsType[*mismatch](err); ok {
-		return m.token
-	}
-	if unexpected, ok := errors.AsType[*participle.UnexpectedTokenError](err); ok {
-		return unexpected.Unexpected
-	}
-	return *p.lex.Peek()
-}
-
 // maxSynonymTokens is the length of the longest synonym that can be matched, in tokens.
-const maxSynonymTokens = 16
+const maxSynonymTokens = 32
 
-// substitute looks for a synonym that includes the unexpected token, and overwrites it with its standard wording. It
-// also turns a needless comma at the token into a space. After either change, it rewinds the lexer to start, and
-// returns a function that restores the tokens. Otherwise it changes nothing and returns nil.
-func (p *parser) substitute(start lexer.Checkpoint, unexpected lexer.Token) (undo func()) {
-	here := p.lex.MakeCheckpoint()
-	// Collect the tokens from start to a little past the error, because a synonym can extend beyond it.
-	for n := 0; n < maxSynonymTokens && !p.lex.Peek().EOF(); n++ {
-		p.lex.Next()
+// startsSynonym is the set of the words and signs with which a synonym or a qualified keyword can start.
+var startsSynonym = func() map[string]bool {
+	words := wordSet(strings.Join(slices.Collect(maps.Values(qualifiers)), " "))
+	for _, syn := range Synonyms {
+		words[firstWord(syn.Typed)] = true
 	}
-	tokens := p.tokensSince(start) // shares its memory with the lexer
-	p.lex.LoadCheckpoint(start)
+	return words
+}()
 
-	changedAt, original := rewriteAround(tokens, unexpected)
-	if original == nil {
-		p.lex.LoadCheckpoint(here)
-		return nil
+// respell looks for a synonym that comes next and whose standard wording starts with one of the keywords. If there is
+// one, respell overwrites its tokens with that wording and returns true. It consumes nothing.
+//
+// Call it only where one of the keywords can come next, and a name cannot. A synonym is then replaced before any rule
+// has read it, so nothing is ever read twice.
+func (r *reader) respell(keywords ...string) bool {
+	if !startsSynonym[r.Peek().Value] {
+		return false
 	}
-	// Record the source offset of the change, so that the parser later stores the typed words for the printer.
-	previous := p.lastSynonym
-	p.lastSynonym = max(previous, original[0].Pos.Offset)
-	return func() {
-		copy(tokens[changedAt:], original)
-		p.lastSynonym = previous
+	// The word may begin a declaration instead, as in "failover db { ... }" or "recovery: fails every 1y".
+	if opensBySynonym(*r.Peek(), r.peekAt(1), r.peekAt(2)) || isAnyOf(r.peekAt(1), ":", "=") {
+		return false
 	}
-}
-
-// rewriteAround overwrites a needless comma or a synonym at the unexpected token, which is one of tokens. It returns
-// the index of the first token that it changed, and a copy of the tokens that were there. That copy is nil if it found
-// nothing to change.
-func rewriteAround(tokens []lexer.Token, unexpected lexer.Token) (changedAt int, original []lexer.Token) {
-	at, _ := slices.BinarySearchFunc(tokens, unexpected.Pos.Offset, func(t lexer.Token, offset int) int {
-		return t.Pos.Offset - offset
-	})
-	at = skipSpaces(tokens, at)
-	if at == len(tokens) || tokens[at].Pos.Offset != unexpected.Pos.Offset {
-		return 0, nil
+	tokens := r.upcoming(maxSynonymTokens)
+	candidates := qualifiedAt(tokens) // in "planned maintenance", the first word is not the synonym of "announced"
+	if candidates == nil {
+		candidates = Synonyms
 	}
-
-	if i := commaBeforeKeyword(tokens, at); i > 0 {
-		comma := tokens[i]
-		tokens[i] = lexer.Token{Type: spaceToken, Value: " ", Pos: comma.Pos}
-		return i, []lexer.Token{comma}
-	}
-
-	// Try the synonyms that start at the unexpected token, then those that start earlier and reach it.
-	for i := at; i >= 0 && at-i < maxSynonymTokens; i-- {
-		for _, synonym := range slices.Concat(qualifiedAt(tokens[i:]), Synonyms) {
-			length, values := synonym.match(tokens[i:])
-			end := i + length
-			// A synonym with no standard wording, such as "no repair", must not erase the start of the clause.
-			deletesKeyword := synonym.Read == "" && i == 0
-			includesUnexpected := end > at // false if the synonym does not match, because length is then 0
-			if !includesUnexpected || deletesKeyword {
-				continue
-			}
-			typed := slices.Clone(tokens[i:end])
-			if synonym.overwrite(tokens[i:end], values) {
-				return i, typed
-			}
+	for _, syn := range candidates {
+		if !slices.Contains(keywords, firstWord(syn.Read)) {
+			continue
+		}
+		if length, values := syn.match(tokens); length > 0 && syn.overwrite(tokens[:length], values) {
+			return true
 		}
 	}
-	return 0, nil
+	return false
 }
 
-// commaBeforeKeyword looks for a needless comma near tokens[at], the token at which the parser stopped. A comma is
-// needless if the keyword of a clause or option follows it. The function returns the index of the comma, or -1.
-//
-// The parser may have stopped at the comma, at the keyword, or at the word after the keyword.
-func commaBeforeKeyword(tokens []lexer.Token, at int) int {
-	// Guess the indexes of the comma and the keyword, and check the guess at the end.
-	comma, keyword := indexBefore(tokens, at), at
-	if tokens[at].Value == "," {
-		comma, keyword = at, skipSpaces(tokens, at+1)
-	}
-	// In ", maintenance every", the parser reads the keyword "maintenance" as a name, and stops only at "every". The
-	// comma and the keyword are then one token further back.
-	if comma >= 0 && bodiesWith(tokens[comma].Value) != nil { // the word starts a clause in some kind of body
-		comma, keyword = indexBefore(tokens, comma), comma
-	}
-	if comma < 0 || keyword == len(tokens) {
-		return -1
-	}
-	if tokens[comma].Value != "," || !continuesClause(tokens[keyword].Value) {
-		return -1
-	}
-	return comma
+// upcoming returns the next n tokens and the spaces between them. The result shares its memory with the lexer.
+func (r *reader) upcoming(n int) []lexer.Token {
+	here := r.MakeCheckpoint()
+	r.skip(n)
+	tokens := r.Range(here.RawCursor(), r.RawCursor())
+	r.LoadCheckpoint(here)
+	return tokens[skipSpaces(tokens, 0):]
 }
 
-// indexBefore returns the index of the last token before tokens[i] that is not a space. The result is 0 if there are
-// only spaces before it, and -1 if i is 0.
-func indexBefore(tokens []lexer.Token, i int) int {
-	i--
-	for i > 0 && tokens[i].Type == spaceToken {
-		i--
+// isKeyword reports whether the keyword comes next, or a synonym for it, which it respells.
+func (r *reader) isKeyword(keyword string) bool { return r.is(keyword) || r.respell(keyword) }
+
+// acceptKeyword is like isKeyword, but also consumes the keyword.
+func (r *reader) acceptKeyword(keyword string) bool { return r.isKeyword(keyword) && r.accept(keyword) }
+
+// acceptRepair consumes "repair", and reports whether it did. It respells a travel time after the repair time as a
+// sum. It leaves "repair crew 2" alone, which is a clause of its own.
+func (r *reader) acceptRepair() bool {
+	if !r.is("repair") || (r.peekAt(1).Value == "crew" && r.valueAt(2)) {
+		return false
 	}
-	return i
+	for r.respell("repair") {
+		// Each round adds one "travel" or "response".
+	}
+	return r.accept("repair")
 }
+
+// noRepair is the text of the single token that replaces the words "no repair".
+const noRepair = "no repair"
+
+// acceptNoRepair consumes "no repair", and reports whether it did. The two words become one token, so that
+// checkOptions can tell them from the option "repair".
+func (r *reader) acceptNoRepair() bool {
+	if !r.is("no") || r.peekAt(1).Value != "repair" {
+		return false
+	}
+	r.Next().Value = noRepair
+	blank(r.Next())
+	return true
+}
+
+// blank turns a token that has been consumed into a space.
+func blank(t *lexer.Token) { *t = lexer.Token{Type: spaceToken, Value: " ", Pos: t.Pos} }
 
 // continuesClause reports whether a word starts or continues a clause, or is the first word of a synonym.
 func continuesClause(word string) bool {
@@ -478,31 +427,35 @@ func tokenTypeOf(word string) lexer.TokenType {
 	return punctToken
 }
 
-// storeSourceTokens stores in the statement or clause n the tokens that the user typed, so that the printer can keep
-// any synonyms. It does nothing for any other kind of node. The parser's own tokens may have been overwritten, so it
-// scans the source again, from the given position up to the next token.
-func (p *parser) storeSourceTokens(n any, from Position) {
-	node, ok := n.(worded)
-	if !ok {
-		return
-	}
-	end := p.lex.Peek().Pos.Offset
-	// The lexer holds only one batch of tokens. At its end, the next token in the source is p.afterBatch.
-	if p.lex.Peek().EOF() {
-		end = p.afterBatch.Pos.Offset
-	}
-	s := scanner{src: p.src[:end], pos: from, report: ignoreError}
-	words := node.original().sourceTokens // any tokens that were stored earlier
+// isRespelledSince reports whether any token that was consumed since the checkpoint start differs from the source.
+func (p *parser) isRespelledSince(start lexer.Checkpoint) bool {
+	return slices.ContainsFunc(p.tokensSince(start), func(t lexer.Token) bool {
+		rest := p.src[min(t.Pos.Offset, len(p.src)):]
+		if t.Type == spaceToken {
+			return strings.HasPrefix(rest, ",")
+		}
+		if !strings.HasPrefix(rest, t.Value) {
+			return true
+		}
+		_, length := scanToken(rest)
+		return length != len(t.Value) // "detect" is only the start of "detection"
+	})
+}
+
+// storeSourceTokens stores in the statement or clause n the tokens that the user typed within the span at, so that the
+// printer can keep any synonyms. The parser's own tokens may have been overwritten, so it scans the source again.
+func (p *parser) storeSourceTokens(n Node, at Span) {
+	s := scanner{src: p.src[:at.EndPos.Offset], pos: at.Pos, report: ignoreError}
+	var words []lexer.Token
 	for t, _ := s.Next(); !t.EOF(); t, _ = s.Next() {
 		if t.Type != spaceToken && t.Type != commentToken {
 			words = append(words, t)
 		}
 	}
-	// A final brace or comma belongs to what comes next.
-	if last := len(words) - 1; last > 0 && (words[last].Value == "{" || words[last].Value == ",") {
+	if last := len(words) - 1; last > 0 && words[last].Value == "{" { // the printer writes the braces of a body
 		words = words[:last]
 	}
-	node.original().sourceTokens = words
+	n.(worded).original().sourceTokens = words
 }
 
 // Typed returns the first word of a statement as the user wrote it, which can be a synonym such as "zone".

@@ -16,6 +16,9 @@ type Span struct {
 // Extent returns s. Through this method, every struct that embeds a Span implements Node.
 func (s Span) Extent() Span { return s }
 
+// endAt moves the end of s to the given position.
+func (s *Span) endAt(end Position) { s.EndPos = end }
+
 // Node is any part of the tree. Nodes are pointers to structs of this package,
 // with the exception of Segment.
 type Node interface {
@@ -111,7 +114,8 @@ type Name struct {
 //	@x      stores the text that x matches in the field
 //	@@      parses the field according to its type
 //
-// All tags of a struct form one rule, so a parenthesis can open in one tag and close in a later one.
+// All tags of a struct form one rule, so a parenthesis can open in one tag and close in a later one. Options, which can
+// come in any order, have no tags. They are listed in grammar.go.
 
 // String is a string literal in double quotes.
 type String struct {
@@ -171,12 +175,12 @@ type Range struct {
 //	            Maintenance | CommonCause .
 type Component struct {
 	statementNode
-	Kind    string      `parser:"@( 'component' | 'domain' )"`
-	Name    *Name       `parser:"@@"`
-	More    []*Name     `parser:"( ',' @@ )*"` // further names with the same definition
-	Title   *String     `parser:"@@?"`
-	Size    Count       `parser:"( '[' @@ ']' | 'x' @@ )?"` // the length of the array, or nil
-	Place   *Ref        `parser:"( 'in' @@ )? '{'"`
+	Kind    string
+	Name    *Name
+	More    []*Name // further names with the same definition
+	Title   *String
+	Size    Count // the length of the array, or nil
+	Place   *Ref
 	Clauses []Clause    // in order of appearance
 	Inside  []Statement // the statements nested in a domain
 
@@ -228,14 +232,14 @@ type Service struct {
 //	       "timeout" Quantity | "deadline" Quantity | GroupClause } "}" .
 type Pool struct {
 	statementNode
-	Name     *Name          `parser:"'pool' @@ '{'"`
-	Members  *Members       `parser:"@@"`
-	Retry    Count          `parser:"( 'retry' @@"` // how many further members a request tries
-	Check    *HealthCheck   `parser:"| @@"`
-	Eject    Quantity       `parser:"| 'eject' 'for' @@"` // how long a failed member is taken out
-	Timeout  Quantity       `parser:"| 'timeout' @@"`     // of one try
-	Deadline Quantity       `parser:"| 'deadline' @@"`
-	Clauses  []*GroupClause `parser:"| @@ )* '}'"`
+	Name     *Name    `parser:"'pool' @@ '{'"`
+	Members  *Members `parser:"@@"`
+	Retry    Count    // how many further members a request tries
+	Check    *HealthCheck
+	Eject    Quantity // how long a failed member is taken out
+	Timeout  Quantity // of one try
+	Deadline Quantity
+	Clauses  []*GroupClause
 }
 
 // Quorum is a group of which a majority, or k, must be present.
@@ -243,11 +247,11 @@ type Pool struct {
 //	Quorum = "quorum" Name "{" Members { "elect" Time | "over" Name | GroupClause } "}" .
 type Quorum struct {
 	statementNode
-	Name    *Name          `parser:"'quorum' @@ '{'"`
-	Members *Members       `parser:"@@"`
-	Elect   Time           `parser:"( 'elect' @@"` // the time to elect a new leader
-	Over    *Name          `parser:"| 'over' @@"`  // the network between the members
-	Clauses []*GroupClause `parser:"| @@ )* '}'"`
+	Name    *Name    `parser:"'quorum' @@ '{'"`
+	Members *Members `parser:"@@"`
+	Elect   Time     // the time to elect a new leader
+	Over    *Name    // the network between the members
+	Clauses []*GroupClause
 }
 
 // Vote is a group whose responses are compared by a majority vote.
@@ -275,19 +279,19 @@ type BFT struct {
 //	          GroupClause } "}" .
 type Standby struct {
 	statementNode
-	Name     *Name          `parser:"'standby' @@ '{'"`
-	Members  *Members       `parser:"@@"`
-	Waiting  *Waiting       `parser:"( @@"` // nil means hot
-	Detect   Time           `parser:"| 'detect' @@"`
-	Check    *HealthCheck   `parser:"| @@"`
-	Switch   Time           `parser:"| 'switch' @@"`
-	Succeeds Quantity       `parser:"| 'succeeds' @@"` // the probability that a failover works
-	Else     Time           `parser:"| 'else' @@"`     // the time of a manual failover if the automatic one fails
-	Fenced   *Fenced        `parser:"| @@"`
-	Needs    []Expr         `parser:"| 'needs' @@ ( ',' @@ )*"` // what must be up for a failover
-	Returns  *Returns       `parser:"| @@"`
-	Serves   *Serves        `parser:"| @@"`
-	Clauses  []*GroupClause `parser:"| @@ )* '}'"`
+	Name     *Name    `parser:"'standby' @@ '{'"`
+	Members  *Members `parser:"@@"`
+	Waiting  *Waiting // nil means hot
+	Detect   Time
+	Check    *HealthCheck
+	Switch   Time
+	Succeeds Quantity // the probability that a failover works
+	Else     Time     // the time of a manual failover if the automatic one fails
+	Fenced   *Fenced
+	Needs    []Expr // what must be up for a failover
+	Returns  *Returns
+	Serves   *Serves
+	Clauses  []*GroupClause
 }
 
 // Group returns the members of a pool, quorum, standby, vote or bft statement, and the clauses that
@@ -342,8 +346,8 @@ type Returns struct {
 //	Serves = "serves" Quantity "for" Time .
 type Serves struct {
 	Span
-	Share Quantity `parser:"'serves' @@"`
-	For   Time     `parser:"'for' @@"`
+	Share Quantity
+	For   Time
 }
 
 // Waiting gives the failure rate of the idle members of a standby group, relative to an active member.
@@ -418,8 +422,8 @@ type Together struct {
 //	CommonCause = "common" "cause" Quantity "among" Ref { "," Ref } .
 type CommonCause struct {
 	statementNode
-	Share Quantity `parser:"'common' 'cause' @@"`
-	Among []*Ref   `parser:"'among' @@ ( ',' @@ )*"`
+	Share Quantity
+	Among []*Ref
 }
 
 // As a clause, CommonCause applies to the replicas of the enclosing statement.
@@ -430,11 +434,11 @@ func (*CommonCause) clause() {}
 //	Shock = "shock" { "every" Time | "at" Quantity | "hits" Ref { "," Ref } | "each" Quantity | "repair" Time } .
 type Shock struct {
 	statementNode
-	Every  Time     `parser:"'shock' ( 'every' @@"` // the time between two shocks
-	At     Quantity `parser:"| 'at' @@"`            // the rate of shocks, as an alternative to Every
-	Hits   []*Ref   `parser:"| 'hits' @@ ( ',' @@ )*"`
-	Each   Quantity `parser:"| 'each' @@"` // the probability that each component in Hits fails
-	Repair Time     `parser:"| 'repair' @@ )*"`
+	Every  Time     // the time between two shocks
+	At     Quantity // the rate of shocks, as an alternative to Every
+	Hits   []*Ref
+	Each   Quantity // the probability that each component in Hits fails
+	Repair Time
 }
 
 // Network connects domains or components with links.
@@ -452,10 +456,10 @@ type Network struct {
 //	Detector = "detector" Name "{" { "heartbeat" Quantity | "timeout" Quantity | "over" Name } "}" .
 type Detector struct {
 	statementNode
-	Name      *Name    `parser:"'detector' @@ '{'"`
-	Heartbeat Quantity `parser:"( 'heartbeat' @@"`
-	Timeout   Quantity `parser:"| 'timeout' @@"`
-	Over      *Name    `parser:"| 'over' @@ )* '}'"`
+	Name      *Name `parser:"'detector' @@ '{'"`
+	Heartbeat Quantity
+	Timeout   Quantity
+	Over      *Name
 }
 
 // Store holds copies of data, or fragments of an erasure code.
@@ -466,8 +470,8 @@ type Store struct {
 	Name      *Name    `parser:"'store' @@ '{'"`
 	Fragments bool     `parser:"@'fragments'?"`
 	Members   *Members `parser:"@@"`
-	Read      Count    `parser:"( 'read' @@"`         // how many members a read needs
-	Write     Count    `parser:"| 'write' @@ )* '}'"` // how many members a write needs
+	Read      Count    // how many members a read needs
+	Write     Count    // how many members a write needs
 }
 
 // Cache declares a cache in front of a component or service.
@@ -477,8 +481,8 @@ type Cache struct {
 	statementNode
 	Name    *Name    `parser:"'cache' @@ '{'"`
 	Members *Members `parser:"@@"`
-	Hit     Quantity `parser:"( 'hit' @@"`           // the share of requests that the cache answers itself
-	Before  *Ref     `parser:"| 'before' @@ )* '}'"` // the component or service that gets the other requests
+	Hit     Quantity // the share of requests that the cache answers itself
+	Before  *Ref     // the component or service that gets the other requests
 }
 
 // System names a result to report.
@@ -489,8 +493,8 @@ type System struct {
 	Name  *Name    `parser:"'system' @@"`
 	Title *String  `parser:"@@? '='"`
 	Value Expr     `parser:"@@"`
-	UpAt  Quantity `parser:"( 'up' 'at' @@ )?"`          // the share of requests that must succeed for it to be up
-	Costs Quantity `parser:"( 'downtime' 'costs' @@ )?"` // the cost of downtime per unit of time
+	UpAt  Quantity `parser:"( 'up' 'at' @@ )?"` // the share of requests that must succeed for it to be up
+	Costs Quantity // the cost of downtime per unit of time
 }
 
 // Let names an expression that is not reported.
@@ -523,7 +527,7 @@ func (*Require) clause() {}
 type Measure struct {
 	Span
 	Name       *Name
-	At         Quantity `parser:"( '(' @@ ')' )?"` // the time; nil means the mission time
+	At         Quantity // the time; nil means the mission time
 	Op         string   `parser:"@( '>=' | '<=' )"`
 	Bound      Quantity `parser:"@@"`
 	Window     Quantity `parser:"( 'in' @@ )?"`                        // the length of the time window

@@ -15,10 +15,10 @@ var (
 	wordUnits = []string{"nines", "FIT", "rps"}
 	timings   = []string{"asynchronous", "synchronous", "partial"} // the timing models of a network
 
-	// These are the keywords of the clauses that are parsed by hand, which have no struct tags to list them.
-	failsOptions       = strings.Fields("fails every at detect repair resync to start")
-	deploysOptions     = strings.Fields("deploys bad detect rollback drops hits canary downtime")
-	maintenanceOptions = strings.Fields("maintenance takes every from for drops rolling")
+	// These are the keywords of the options that are parsed by hand.
+	failsOptions       = strings.Fields("every at detect repair resync to start")
+	deploysOptions     = strings.Fields("bad detect rollback drops hits canary downtime")
+	maintenanceOptions = strings.Fields("takes every from for drops rolling announced")
 
 	// These are words such as "weibull" and "shape".
 	distributionNames, parameterNames = dist.Words()
