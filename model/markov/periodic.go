@@ -39,6 +39,8 @@ const (
 	maxPeriodWork   = 3e9   // the most multiplications for one period
 	typicalPeriods  = 4     // the number of periods to plan for when choosing the solver and limiting the total work
 	minTrendChange  = 1e-6  // a smaller change between two periods shows no reliable trend
+
+	maxEmbeddedStates = 256 // the largest chain for which a period is followed from every state
 )
 
 // Periodic returns the periodic steady state of a chain that undergoes the given shifts in each period. The shifts must
@@ -46,7 +48,8 @@ const (
 //
 // It follows the chain through one period after another, until the distribution at the start of a period stops
 // changing. That happens as fast as the chain forgets its state. So a few periods are enough if the period is longer
-// than the chain's relaxation time.
+// than the chain's relaxation time. A small chain that forgets slowly, such as one with a rare permanent failure, is
+// solved through the transition matrix of a whole period.
 //
 // The error wraps ErrWork if the periods take too long to become alike. Other errors are as for Steady.
 func (c *Chain) Periodic(period float64, shifts []Shift, opts Options) (*Periodic, error) {
@@ -58,10 +61,66 @@ func (c *Chain) Periodic(period float64, shifts []Shift, opts Options) (*Periodi
 	if err != nil {
 		return nil, err
 	}
-	// The first guess is the steady state without shifts. m.Prob is the current distribution, and m.Time adds up the
-	// time spent in each state.
-	m := Moment{Prob: unshifted.Prob, Time: make([]float64, c.Len())}
-	start := make([]float64, c.Len())
+	// The first guess is the steady state without shifts.
+	r, err := iteratePeriods(s, unshifted.Prob, period, shifts, maxPeriods)
+	if r != nil || err != nil {
+		return r, err
+	}
+	if c.Len() <= min(maxEmbeddedStates, maxPeriods) {
+		embedded, err := c.embeddedSteady(s, period, shifts, opts)
+		if err != nil {
+			return nil, err
+		}
+		r, err = iteratePeriods(s, embedded.Prob, period, shifts, typicalPeriods)
+		if err != nil {
+			return nil, err
+		}
+		if r != nil {
+			r.Error += embedded.Error
+			return r, nil
+		}
+	}
+	return nil, fmt.Errorf("%w: not the same after %d periods", ErrWork, maxPeriods)
+}
+
+// embeddedSteady returns the limiting distribution at the start of a period, for a chain that begins in state 0. It
+// follows one period from each state, which gives the transition matrix P of the embedded discrete-time chain. A
+// continuous-time chain with the generator P - I has the same limit.
+func (c *Chain) embeddedSteady(s stepper, period float64, shifts []Shift, opts Options) (*Stationary, error) {
+	b := newBuilder(opts.withDefaults())
+	entryError := 0.0 // the largest relative error in P
+	for from := range c.Len() {
+		m := Moment{Prob: make([]float64, c.Len()), Time: make([]float64, c.Len())}
+		m.Prob[from] = 1
+		var one Periodic
+		if err := one.followPeriod(s, &m, period, shifts); err != nil {
+			return nil, err
+		}
+		entryError = max(entryError, one.Error)
+		for to, p := range m.Prob {
+			if err := b.add(int32(to), p); err != nil {
+				return nil, err
+			}
+		}
+		if err := b.endRow(); err != nil {
+			return nil, err
+		}
+	}
+	limit, err := b.chain.Steady(nil, opts)
+	if err != nil {
+		return nil, err
+	}
+	// O'Cinneide, Entrywise perturbation theory and error analysis for Markov chains, Numer. Math. 65, 1993.
+	limit.Error += 2 * float64(c.Len()) * entryError
+	return limit, nil
+}
+
+// iteratePeriods follows one period after another from the distribution guess, until one ends as it began. It returns
+// nil if that would take more than maxPeriods.
+func iteratePeriods(s stepper, guess []float64, period float64, shifts []Shift, maxPeriods int) (*Periodic, error) {
+	// m.Prob is the current distribution, and m.Time adds up the time spent in each state.
+	m := Moment{Prob: guess, Time: make([]float64, len(guess))}
+	start := make([]float64, len(guess))
 	lastChange := 0.0
 	for n := range maxPeriods {
 		copy(start, m.Prob)
@@ -89,7 +148,7 @@ func (c *Chain) Periodic(period float64, shifts []Shift, opts Options) (*Periodi
 		}
 		lastChange = change
 	}
-	return nil, fmt.Errorf("%w: not the same after %d periods", ErrWork, maxPeriods)
+	return nil, nil
 }
 
 // comparePeriods compares the distributions at the start and at the end of a period. They count as the same if each
