@@ -334,6 +334,10 @@ type Result struct {
 	Spread *Distributions // nil if they were not requested
 	Absent []Absence      // the measures that have no value, with the reasons
 
+	// MissionDurability is the probability of losing no data during the mission, whose length is in its At. It is nil
+	// if the mission lasts a year, because Values has that durability. The engines do not set it.
+	MissionDurability *Value
+
 	Sensitivity []Sensitivity // to each param with a range, largest first; nil if it was not requested
 }
 

@@ -1,10 +1,13 @@
 package answer
 
 import (
+	"cmp"
 	"context"
 	"slices"
 
+	"nines/cmd/internal/words/summary"
 	"nines/model"
+	"nines/model/analytic"
 	"nines/montecarlo"
 )
 
@@ -13,51 +16,78 @@ import (
 // followUpEvents limits the simulation of the measures that a target still lacks to a few tenths of a second.
 const followUpEvents = 2_000_000
 
-// missingMeasures returns the measures of r that need a follow-up simulation:
+// isAboutPeriod reports whether the reports on sys show the measures of a period by default. They do if the user or the
+// model names a period, or if the steady state says little because some component is never repaired.
+func isAboutPeriod(sys *model.System, at float64) bool {
+	return at > 0 || summary.HasMission(sys) || summary.HasUnrepaired(sys)
+}
+
+// missingMeasures returns the measures of r that need a follow-up simulation. These are the measures of a new system or
+// of its data whose value is absent, has a wide range, or has an unknown error.
 //
-//   - The number of failures, if it is absent and a simulation may find it.
-//   - Every approximation of unknown error (see Unranged), except for long-run averages.
-//   - The MTTF and the reliability, if they are absent or have a wide range. This applies only if the unavailability
-//     is itself an estimate.
-func missingMeasures(r *model.Result) []model.Measure {
-	down, _ := r.Find(model.Unavailability)
-	needsEstimate := func(m model.Measure) bool {
-		isAboutFirstFailure := m == model.MTTF || m == model.Reliability
-		return isAboutFirstFailure && down.Estimated
-	}
+// Unless aboutPeriod is set, most of these measures appear only in the complete tables. To keep such a model quick, a
+// simulated value is then final, and an absent value is simulated only if isWorthFinding says so. A simulated point
+// availability is always final, because no summary shows it.
+func missingMeasures(r *model.Result, aboutPeriod bool) []model.Measure {
 	var all []model.Measure
-	for _, a := range r.Absent {
-		for _, m := range a.Measures {
-			// Open means that a simulation may be able to estimate the absent measures.
-			if a.Open && (m == model.Failures || needsEstimate(m)) {
-				all = append(all, m)
-			}
+	for _, m := range model.Measures() {
+		if isLongRunAverage(m) {
+			continue
 		}
-	}
-	for _, v := range r.Values {
-		wideEstimate := needsEstimate(v.Measure) && v.Method == model.Approximate && isTooImprecise(v)
-		hasUnknownError := Unranged(v) && !isLongRunAverage(v.Measure)
-		if wideEstimate || hasUnknownError {
-			all = append(all, v.Measure)
+		mayRepeat := aboutPeriod && m != model.PointAvailability
+		var missing bool
+		if v, known := r.Find(m); known {
+			missing = Unranged(v) || isTooImprecise(v) && (mayRepeat || v.Method != model.Simulated)
+		} else {
+			missing = isOpen(r, m) && (aboutPeriod && m != model.MTTF || isWorthFinding(r, m))
+		}
+		if missing {
+			all = append(all, m)
 		}
 	}
 	return all
 }
 
-// completeMeasures simulates the measures for which a.Results has no usable value, such as an absent time to failure
-// (see missingMeasures). It stores the values that come out precise enough in a.Results. If opts.Measures is not nil,
-// it simulates only those measures.
+// isWorthFinding reports whether the absent measure m of r is simulated in any model. The number of failures is absent
+// only if it was asked for. An absent MTTF is usually left to TimeToFailure, which simulates for longer.
+func isWorthFinding(r *model.Result, m model.Measure) bool {
+	down, _ := r.Find(model.Unavailability)
+	return m == model.Failures || down.Estimated && (m == model.MTTF || m == model.Reliability)
+}
+
+// completeMeasures simulates the measures for which a.Results has no usable value (see missingMeasures), and keeps the
+// values that are better. If opts.Measures is not nil, it simulates only those measures. Otherwise it also adds the
+// durability over the mission.
 func (a *Answer) completeMeasures(ctx context.Context, sys *model.System, opts montecarlo.Options) error {
+	if err := a.simulateMissing(ctx, sys, opts); err != nil || opts.Measures != nil {
+		return err
+	}
+	if err := SolveMissionDurability(ctx, sys, a.Results, analytic.Options{At: opts.At}); err != nil {
+		return err
+	}
+	found, err := SimulateMissionDurability(ctx, sys, a.Results, opts)
+	a.Simulation = cmp.Or(a.Simulation, found)
+	return err
+}
+
+// simulateMissing runs one simulation for the missing measures of all of a.Results.
+func (a *Answer) simulateMissing(ctx context.Context, sys *model.System, opts montecarlo.Options) error {
+	aboutPeriod := isAboutPeriod(sys, opts.At)
 	wanted := opts.Measures
 	opts.Targets = nil
 	opts.Measures = nil
+	missing := map[string][]model.Measure{}
 	for i := range a.Results {
-		lacking := missingMeasures(&a.Results[i])
+		name := a.Results[i].Target.Name
+		lacking := missingMeasures(&a.Results[i], aboutPeriod)
 		if wanted != nil {
-			lacking = slices.DeleteFunc(lacking, func(m model.Measure) bool { return !slices.Contains(wanted, m) })
+			lacking = slices.DeleteFunc(lacking, func(m model.Measure) bool {
+				return !slices.ContainsFunc(wanted, func(w model.Measure) bool { return leadOf(w) == leadOf(m) })
+			})
 		}
 		if len(lacking) > 0 {
-			opts.Targets = append(opts.Targets, a.Results[i].Target.Name)
+			missing[name] = lacking
+			opts.Targets = append(opts.Targets, name)
 			opts.Measures = append(opts.Measures, lacking...)
 		}
 	}
@@ -70,40 +100,38 @@ func (a *Answer) completeMeasures(ctx context.Context, sys *model.System, opts m
 	}
 	for i := range found.Results {
 		simulated := &found.Results[i]
-		took := takeMissing(resultOf(a.Results, simulated.Target.Name), simulated)
-		if took && a.Simulation == nil { // The answer describes the first simulation that it took anything from.
-			a.Simulation = found
+		name := simulated.Target.Name
+		if takeMissing(resultOf(a.Results, name), simulated, missing[name]) {
+			a.Simulation = cmp.Or(a.Simulation, found) // The answer describes the first simulation that it took from.
 		}
 	}
 	return nil
 }
 
-// takeMissing gives r the simulated value of each measure that it is missing, and reports whether it changed any value.
-// The simulated value must be known to within 20 %, and be more precise than the value that r has. As an exception, a
-// simulated value of any precision may replace an approximation of unknown error.
-func takeMissing(r, simulated *model.Result) bool {
-	lacking := missingMeasures(r)
+// takeMissing gives r the simulated value of each of the lacking measures that is better than its own, and reports
+// whether it changed any value. A simulated value is better if it is narrower, or if r has no value with a known error.
+func takeMissing(r, simulated *model.Result, lacking []model.Measure) bool {
 	replaced := replaceUnranged(r, simulated) // the measures that had an approximation of unknown error
-	took := replaced != nil
+	var better []model.Value
 	for _, m := range lacking {
 		v, known := simulated.Find(m)
+		if !known || slices.Contains(replaced, m) || !simulationIsNarrower(simulated, r, leadOf(m)) {
+			continue
+		}
 		const maxHalfWidth = 2 * wideHalfWidth // 20 % of the value
-		preciseEnough := known && v.Bounded && !isWiderThan(v, maxHalfWidth)
-		if slices.Contains(replaced, m) || !preciseEnough {
-			continue
+		old, _ := r.Find(m)
+		leftToTimeToFailure := m == model.MTTF && old.Method != model.Simulated && isWiderThan(v, maxHalfWidth)
+		if !leftToTimeToFailure {
+			better = append(better, v)
 		}
-		old, had := r.Find(m)
-		oldIsAsPrecise := had && old.Bounded && old.High-old.Low <= v.High-v.Low
-		if oldIsAsPrecise {
-			continue
-		}
-		took = true
-		setMeasure(r, m, v)
+	}
+	for _, v := range better {
+		setMeasure(r, v.Measure, v)
 	}
 	// Drop the reasons for absence that no longer apply to any measure.
 	r.Absent = slices.DeleteFunc(r.Absent, func(a model.Absence) bool { return a.Open && len(a.Measures) == 0 })
 	r.Conclude() // adds the measures that follow from the new values
-	return took
+	return replaced != nil || better != nil
 }
 
 // setMeasure makes v the value of the measure m in r, and removes m from the lists of absent measures.

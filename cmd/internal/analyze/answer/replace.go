@@ -29,13 +29,12 @@ const (
 func doubtAbout(r *model.Result) doubt {
 	down, _ := r.Find(model.Unavailability)
 	outages, _ := r.Find(model.Outages)
-	absent := r.AbsenceOf(model.Outages)
 	impreciseCount := outages.Estimated && isTooImprecise(outages)
-	missingCount := down.Estimated && absent != nil && absent.Open // Open means that a simulation may find it.
+	missingCount := down.Estimated && isOpen(r, model.Outages)
 	switch {
 	case slices.ContainsFunc(r.Absent, func(a model.Absence) bool { return a.Reason == model.Stopped }):
 		return outOfTime
-	case hitLimit(r):
+	case hitLimit(r) || isOpen(r, model.Unavailability):
 		return tooComplex
 	case slices.ContainsFunc(r.Values, func(v model.Value) bool { return Unranged(v) && isLongRunAverage(v.Measure) }):
 		return unknownError
@@ -45,6 +44,12 @@ func doubtAbout(r *model.Result) doubt {
 		return impreciseOutageCount
 	}
 	return noDoubt
+}
+
+// isOpen reports whether r has no value for m, and a simulation may find one.
+func isOpen(r *model.Result, m model.Measure) bool {
+	absence := r.AbsenceOf(m)
+	return absence != nil && absence.Open
 }
 
 // isLongRunAverage reports whether m is a long-run average, such as the availability. It is false for measures of data

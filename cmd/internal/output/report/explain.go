@@ -319,9 +319,10 @@ func (v targetView) summary() table { return summaryBlock(v.describe(), v.Diagno
 //   - The model is a fault tree.
 //   - The service is never down.
 //   - The explanation is for the end of a mission, and the summary's headline is a measure other than reliability.
+//     If the user or the model names that mission, the summary is complete.
 func (v targetView) describe() summary.Summary {
 	service := summary.Service{Result: v.Result}
-	options := summary.Options{Timed: v.Timed}
+	options := summary.Options{Timed: v.Timed || summary.HasMission(v.System)}
 	if len(v.System.Nodes) > 0 { // Describe needs the dependency graph
 		service = summary.Describe(v.System, v.Result)
 		options.UncertainParams = summary.UncertainParams(v.System)
@@ -345,7 +346,7 @@ func (v targetView) describe() summary.Summary {
 		if hasPartialFailures(v.Explanation) {
 			chance = probability + " chance that a request fails"
 		}
-		if s.Measure != model.Reliability {
+		if s.Measure != model.Reliability && !options.Timed {
 			return oneLine(chance + " after " + quantity.Period(mission))
 		}
 		s.Lines = append(s.Lines, summary.Line{Label: "After " + quantity.Period(mission), Text: []string{chance}})

@@ -46,7 +46,7 @@ const predictionNotice = "This is a prediction from estimated failure rates, not
 func (v *pageData) firstScreen() firstScreen {
 	var s firstScreen
 	services := v.Answer.headlineServices() // the services that the summary is about
-	opts := summary.Options{Timed: v.Answer.Timed || v.Answer.Mission, UncertainParams: v.Answer.UncertainParams}
+	opts := summary.Options{Timed: v.Answer.isAboutPeriod(), UncertainParams: v.Answer.UncertainParams}
 	notice := predictionNotice
 	switch {
 	case v.Answer.FaultTree:

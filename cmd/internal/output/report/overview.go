@@ -54,9 +54,12 @@ func (r *Report) SetHeadline(selected []string) {
 			Currency:     f.Currency,
 		})
 	}
-	r.Mission = r.System.Mission != model.Year // a year is the default
+	r.Mission = summary.HasMission(r.System)
 	r.UncertainParams = summary.UncertainParams(r.System)
 }
+
+// isAboutPeriod reports whether the user has asked about a period, or the model has a mission.
+func (r *Report) isAboutPeriod() bool { return r.Timed || r.Mission }
 
 // headlineServices returns the services that the summary is about.
 func (r *Report) headlineServices() []summary.Service {
@@ -100,7 +103,7 @@ type overview struct {
 // If terminal is set, the tables of services may be shortened.
 func (r *Report) overview(width int, terminal bool) *document {
 	o := &overview{Report: r, width: width, terminal: terminal, services: r.headlineServices()}
-	opts := summary.Options{Timed: r.Timed || r.Mission, UncertainParams: r.UncertainParams}
+	opts := summary.Options{Timed: r.isAboutPeriod(), UncertainParams: r.UncertainParams}
 	o.summary = summary.Of(o.services, opts)
 	o.shownValues = o.summary.Shown
 

@@ -21,6 +21,8 @@ type Result struct {
 	ViewOf        string          `json:"view_of,omitempty"`        // if this result describes the reads, writes or long outages of another result, the name of that result
 	Absent        []absence       `json:"absent,omitempty"`         // the reasons why some measures have no value
 	SimulatedMTTF *simulatedValue `json:"simulated_mttf,omitempty"` // the simulated time to failure; eval adds it if the solver has no value or only wide bounds
+
+	MissionDurability *value `json:"mission_durability,omitempty"` // the probability of losing no data during the mission; absent if the mission lasts a year
 }
 
 // An absence says why some measures have no value.
@@ -57,6 +59,16 @@ func (r *Result) shownMeasures() Measures {
 	return measures
 }
 
+// missionMeasures returns the durability and the chance of data loss over the mission, or nil if r has none.
+func (r *Result) missionMeasures() Measures {
+	if r.MissionDurability == nil {
+		return nil
+	}
+	loss := r.MissionDurability.toModel(model.Durability).Not()
+	loss.Measure = model.DataLoss
+	return Measures{model.Durability: *r.MissionDurability, model.DataLoss: newValue(loss)}
+}
+
 // toModel returns the shown measures, the absences and the causes of r in the form that package summary takes.
 func (r *Result) toModel() model.Result {
 	measures := r.shownMeasures()
@@ -64,6 +76,9 @@ func (r *Result) toModel() model.Result {
 		Target: model.Target{Name: r.Name, Title: r.Title, Kind: r.Kind},
 		Values: measures.values(),
 		Budget: r.causes(),
+	}
+	if v, known := r.missionMeasures().Find(model.Durability); known {
+		out.MissionDurability = &v
 	}
 	for _, a := range r.Absent {
 		if a.Reason.Code() == "" { // a reason from a newer version
@@ -150,6 +165,10 @@ func newResult(r model.Result) Result {
 		target:   target{Name: r.Target.Name, Title: r.Target.Title, Kind: r.Target.Kind},
 		Measures: newMeasures(r.Values),
 		Spread:   newDistributions(r.Spread),
+	}
+	if r.MissionDurability != nil {
+		v := newValue(*r.MissionDurability)
+		out.MissionDurability = &v
 	}
 	for _, c := range r.Budget {
 		out.Budget = append(out.Budget, newCost(c))

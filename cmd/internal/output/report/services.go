@@ -73,7 +73,7 @@ func (o *overview) listedResults() []Result {
 
 // columnGroups returns the columns of each table of services. The table with the summary's main measure comes first.
 // The MTTF shares a table with the steady-state measures if there is room, or if that table is too wide even without
-// it.
+// it. The results for a mission get a table of their own.
 func (o *overview) columnGroups(listed *Report) [][]column {
 	// Each group keeps only the columns that have something to show.
 	data := listed.informativeColumns(columnsOf(model.Data)) // the measures of data loss
@@ -100,6 +100,10 @@ func (o *overview) columnGroups(listed *Report) [][]column {
 		groups = [][]column{steady}
 	default:
 		groups = [][]column{steady, mttf}
+	}
+	if o.isAboutPeriod() {
+		mission := []column{columnOf(model.Reliability), columnOf(model.IntervalAvailability), columnOf(model.Failures)}
+		groups = append(groups, listed.informativeColumns(mission))
 	}
 	if o.summary.Measure == model.Durability {
 		return slices.Insert(groups, 0, data)

@@ -74,8 +74,17 @@ func (t table) alignment() string {
 // A column is a measure and its heading in a table of results. The method model.Measure.Column says which table a
 // measure belongs to, and what its heading is.
 type column struct {
-	head    string
-	measure model.Measure
+	head      string
+	measure   model.Measure
+	ofMission bool // it shows data loss over the mission, not over a year
+}
+
+// measuresOf returns the measures of res among which the column finds its value.
+func (c column) measuresOf(res *Result) Measures {
+	if c.ofMission {
+		return res.missionMeasures()
+	}
+	return res.shownMeasures()
 }
 
 // columnOf returns the table column for a measure.
@@ -84,9 +93,16 @@ func columnOf(m model.Measure) column {
 	return column{head: head, measure: m}
 }
 
-// columnsOf returns a column for each measure that belongs in the table wanted, in the order of model.Measures.
+// columnsOf returns a column for each measure that belongs in the table wanted, in the order of model.Measures. The
+// table of data loss starts with the durability over the mission.
 func columnsOf(wanted model.Table) []column {
 	var columns []column
+	if wanted == model.Data {
+		columns = []column{
+			{head: "DURABILITY", measure: model.Durability, ofMission: true},
+			{head: "NINES", measure: model.DataLoss, ofMission: true},
+		}
+	}
 	for _, m := range model.Measures() {
 		if table, _ := m.Column(); table == wanted {
 			columns = append(columns, columnOf(m))
@@ -119,8 +135,8 @@ func (r *Report) columnGroups() [][]column {
 func (r *Report) valuesIn(columns []column) []summary.Shown {
 	var shown []summary.Shown
 	for i := range r.Results {
-		measures := r.Results[i].shownMeasures()
 		for _, c := range columns {
+			measures := c.measuresOf(&r.Results[i])
 			v, known := measures.Find(c.measure)
 			if known && quantity.Finite(v.Value) && !isNegligibleShare(v, measures) {
 				shown = append(shown, summary.Shown{Service: r.Results[i].Name, Value: v})
@@ -189,12 +205,12 @@ func (c column) cell(measures Measures) string {
 func (r *Report) informativeColumns(columns []column) []column {
 	var kept []column
 	for _, c := range columns {
-		i := slices.IndexFunc(r.Results, func(res Result) bool { return r.informative(res.shownMeasures(), c.measure) })
+		i := slices.IndexFunc(r.Results, func(res Result) bool { return r.informative(c.measuresOf(&res), c.measure) })
 		if i < 0 {
 			continue
 		}
-		if c.measure.TakesTime() {
-			v, _ := r.Results[i].Measures.Find(c.measure)
+		if c.measure.TakesTime() || c.ofMission && c.measure == model.Durability {
+			v, _ := c.measuresOf(&r.Results[i]).Find(c.measure)
 			c.head += " " + quantity.Period(v.At)
 		}
 		kept = append(kept, c)
@@ -206,7 +222,8 @@ func (r *Report) informativeColumns(columns []column) []column {
 // repeat the availability or the reliability. A share of wrong or degraded answers must not be zero.
 //
 // The availability at a time, or over a period, often equals the steady-state availability. That does not count as a
-// repetition if the user asked about a time (r.Timed).
+// repetition if the user asked about a time (r.Timed). The average over a period is also shown if the model has a
+// mission.
 func (r *Report) informative(res Measures, m model.Measure) bool {
 	if res.text(m) == "" {
 		return false
@@ -218,7 +235,7 @@ func (r *Report) informative(res Measures, m model.Measure) bool {
 	case model.PointAvailability:
 		return differsVisibly(v, res, model.Reliability) && (r.Timed || differsVisibly(v, res, model.Availability))
 	case model.IntervalAvailability:
-		return r.Timed || differsVisibly(v, res, model.Availability)
+		return r.isAboutPeriod() || differsVisibly(v, res, model.Availability)
 	case model.WrongShare, model.Degraded:
 		return !isNegligibleShare(v, res) && (v.Value != 0 || quantity.Bounded(v))
 	}
@@ -257,10 +274,9 @@ func (r *Report) resultTable(columns []column) (t table) {
 	previousKind := ""
 	for i := range r.Results {
 		res := &r.Results[i]
-		measures := res.shownMeasures()
 		row := []string{chart.Clean(res.Name)}
 		for _, c := range columns {
-			row = append(row, c.cell(measures))
+			row = append(row, c.cell(c.measuresOf(res)))
 		}
 		if strings.Join(row[1:], "") == "" { // the result has no value in any column
 			continue

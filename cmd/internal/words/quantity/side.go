@@ -28,8 +28,8 @@ const (
 	Lower  Side = "lower" // the true value is at least the number
 )
 
-// SideOf reports whether the value of v is really just one bound of a wide interval. That happens when a simulation saw
-// no failure, or when the solver has bounds but no estimate. SideOf returns Upper or Lower for such a value, and
+// SideOf reports whether the value of v is really just one bound of an interval. That happens when a simulation saw no
+// failure, or when the solver has a wide interval but no estimate. SideOf returns Upper or Lower for such a value, and
 // otherwise NoSide.
 //
 // An interval is wide if its width is more than 10 % of its upper bound. For a probability near 1, SideOf tests the
@@ -43,15 +43,16 @@ func SideOf(v model.Value) Side {
 
 // ownSideOf is like SideOf, but always judges the interval of v itself.
 func ownSideOf(v model.Value) Side {
-	// In a narrow interval, either bound is a fair estimate.
+	// In a narrow interval of the solver, either bound is a fair estimate.
 	const narrow = 0.1 // the largest width, relative to the upper bound
 	maxNarrowWidth := narrow * v.High
 	if v.Measure == model.Nines {
 		maxNarrowWidth = narrow / 2.3 // a 10 % change in unavailability is 0.1 / ln(10) nines
 	}
 	isNarrow := Finite(v.High) && v.High-v.Low <= maxNarrowWidth
+	isSimulatedInterval := v.Method == model.Simulated && v.Low < v.High
 	switch {
-	case !v.Bounded || isNarrow:
+	case !v.Bounded || (isNarrow && !isSimulatedInterval):
 		return NoSide
 	case v.Value == v.High:
 		return Upper

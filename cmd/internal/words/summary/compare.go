@@ -37,22 +37,21 @@ func ninesOverMission(s *Service) (model.Value, bool) {
 
 // compare returns the summary of several services, with the lowest and highest value of each measure. [Measure]
 // chooses what the headline is about: surviving the mission, durability or availability. The lines below the headline
-// depend on that choice. With opts.Timed, compare adds the chance of no outage, unless the headline already gives it.
+// depend on that choice. With opts.Timed, compare adds the results for the period that the headline does not give.
 func compare(services []Service, opts Options) Summary {
 	c := &comparison{services: services}
 	c.Subject = fmt.Sprintf("%d %ss", len(services), commonKind(services))
 	c.Measure = Measure(services...)
-	reliability, _ := services[0].finiteValue(model.Reliability)
-	missionTime := reliability.At
 	switch c.Measure {
 	case model.Reliability:
+		reliability, _ := services[0].finiteValue(model.Reliability)
 		chance := c.rangeText(getterOf(model.Reliability))
-		c.Answer = chance + " chance of surviving the " + quantity.Period(missionTime) + " mission"
+		c.Answer = chance + " chance of surviving the " + quantity.Period(reliability.At) + " mission"
 		c.addMeanTimeLine("Time to failure", model.MTTF, "on average (MTTF)")
 		c.addRangeLine("Availability", ninesOverMission, " nines", "over the mission")
 		c.addLine("Downtime", noYearlyDowntime(services...))
 	case model.Durability:
-		c.Answer = c.rangeText(durabilityNines) + " nines of durability"
+		c.Answer = c.durabilityText()
 		c.addMeanTimeLine("Time to data loss", model.MTTDL, "on average")
 		c.addMeanTimeLine("Time to failure", model.MTTF, "on average")
 		c.addRangeLine("Availability", getterOf(model.Nines), " nines")
@@ -61,9 +60,7 @@ func compare(services []Service, opts Options) Summary {
 		c.addMeanTimeLine("Time to failure", model.MTTF, "on average (MTTF)")
 		c.addRangeLine("Downtime", getterOf(model.Downtime), noUnit, "per year")
 	}
-	if opts.Timed && c.Measure != model.Reliability && missionTime > 0 {
-		c.addRangeLine("No outage in "+quantity.Period(missionTime), getterOf(model.Reliability), noUnit, "chance")
-	}
+	c.addMissionResults(opts)
 	return c.Summary
 }
 

@@ -46,13 +46,8 @@ func KeyNumbersOf(service *Service, m model.Measure, opts Options) KeyNumbers {
 		k = b.durabilityNumbers()
 	default:
 		k = b.availabilityNumbers()
-		b.addMissionAvailability() // only if some components are never repaired
 	}
-	// If the user asked about a period, add a line with the chance of no outage in that period. If m is Reliability,
-	// the first key number already shows that chance.
-	if opts.Timed && m != model.Reliability {
-		b.addChanceOfNoOutage()
-	}
+	b.addMissionResults(opts)
 	b.addLikelyRange(opts.UncertainParams)
 	b.addWrongAnswersAndMaintenance()
 	b.addCost()
@@ -77,12 +72,11 @@ func (b *builder) survivalNumbers() KeyNumbers {
 
 // durabilityNumbers returns the Numbers and Nines of a store that can lose data.
 func (b *builder) durabilityNumbers() KeyNumbers {
-	loss, _ := b.service.finiteValue(model.DataLoss)
-	nines := ninesOfDurability(loss)
+	nines, period := b.headlineDurability()
 	return KeyNumbers{
 		Nines: nines.Value,
 		Numbers: []KeyNumber{
-			{Value: b.show(b.service, nines) + " nines", Label: "durability per year"},
+			{Value: b.show(b.service, nines) + " nines", Label: "durability " + period},
 			b.meanTimeNumber(model.MTTDL, "average time to data loss"),
 			b.shareNumber(model.Availability, "available"),
 			b.meanTimeNumber(model.MTTF, "average time to failure"),

@@ -2,6 +2,7 @@ package summary
 
 import (
 	"cmp"
+	"slices"
 
 	"nines/cmd/internal/words/lists"
 	"nines/cmd/internal/words/quantity"
@@ -19,8 +20,8 @@ type Facts struct {
 	UpAt         float64  // the share of requests that must succeed for the service to count as up; 0 means all
 	ServiceHours bool     // only the time within its `hours` counts
 	RandomErrors bool     // some of its requests fail at random, even when every component is up
-	Repaired     bool     // it depends on a component that is repaired
-	Unrepaired   []string // the components that it depends on and that are never repaired
+	Repaired     bool     // it depends on a component that is repaired after some of its failures
+	Unrepaired   []string // the components that it depends on and that can fail permanently
 	NoRepairTime []string // the components that it depends on and that have an availability but no repair time
 	Currency     string
 }
@@ -48,9 +49,12 @@ func FactsOf(sys *model.System, t model.Target) Facts {
 		if len(p.Modes) == 0 { // without failure modes, there is nothing to repair
 			continue
 		}
-		if p.Automaton.Repairable() { // the state machine of the part's failures and repairs
+		// A part with several failure modes may be repaired after some of them, and not after others.
+		repairable := p.Automaton.Repairable()
+		if repairable || p.Automaton.Renews() {
 			f.Repaired = true
-		} else {
+		}
+		if !repairable {
 			// Use the declared name (Template) without indexes, so that all replicas are listed once.
 			f.Unrepaired = append(f.Unrepaired, model.Unindexed(cmp.Or(p.Template, p.Name)))
 		}
@@ -58,6 +62,15 @@ func FactsOf(sys *model.System, t model.Target) Facts {
 	f.Unrepaired = lists.Unique(f.Unrepaired)
 	f.NoRepairTime = sys.WithoutRepairTime(t)
 	return f
+}
+
+// HasMission reports whether sys sets a mission time other than the default of a year.
+func HasMission(sys *model.System) bool { return sys.Mission != model.Year && sys.Mission != 0 }
+
+// HasUnrepaired reports whether some component of sys can fail permanently. A static component has a fixed probability
+// of being down, so it needs no repair.
+func HasUnrepaired(sys *model.System) bool {
+	return slices.ContainsFunc(sys.Parts, func(p model.Part) bool { return p.Static == nil && !p.Automaton.Repairable() })
 }
 
 // UncertainParams returns the number of params of sys that have a range.
@@ -72,13 +85,14 @@ func UncertainParams(sys *model.System) int {
 }
 
 // failsPermanently reports whether the steady state says nothing about the service, because its failures are final.
-// That requires a component that is never repaired. If others are repaired, the availability must also be 0 or unknown.
+// That requires a component that is never repaired. If others are repaired, the availability must also be unknown, or 0
+// as far as it is known.
 func (s *Service) failsPermanently() bool {
 	if len(s.Unrepaired) == 0 {
 		return false
 	}
 	available, _ := s.finiteValue(model.Availability)
-	return !s.Repaired || available.Value == 0
+	return !s.Repaired || available.Value == 0 || available.Bounded && available.Low == 0
 }
 
 // isNeverDown reports whether the unavailability of the service is known to be exactly 0.

@@ -45,7 +45,7 @@ type Line struct {
 
 // Options say which optional lines a summary has.
 type Options struct {
-	Timed           bool // the user asked about a period, so the chance of no outage in it is shown
+	Timed           bool // the user asked about a period, or the model has a mission
 	UncertainParams int  // the number of params that have a range
 }
 
@@ -79,12 +79,9 @@ func describeOne(service *Service, opts Options) Summary {
 		b.addTimeToFailure()
 		b.addDowntime()
 		b.addOutages()
-		b.addMissionAvailability()
 		b.addMissingDurability()
 	}
-	if opts.Timed && b.Measure != model.Reliability {
-		b.addChanceOfNoOutage()
-	}
+	b.addMissionResults(opts)
 	b.addLikelyRange(opts.UncertainParams)
 	b.addWrongAnswersAndMaintenance()
 	b.addCost()
@@ -214,15 +211,6 @@ func noYearlyDowntime(services ...Service) string {
 	return "no yearly value, because nothing is repaired"
 }
 
-// addMissionAvailability adds the availability over the mission for a service that has components without repair. In
-// the steady state, which the other lines describe, all of those components have failed.
-func (b *builder) addMissionAvailability() {
-	if v, known := b.service.finiteValue(model.IntervalAvailability); known && len(b.service.Unrepaired) > 0 {
-		line := b.addLine("First "+quantity.Period(v.At), b.show(b.service, v)+" available")
-		line.Definitions = []string{"(yearly values assume that unrepaired components are dead)"}
-	}
-}
-
 // addMissingDurability adds a line that calls the durability unknown if the solver could not calculate it but a
 // simulation might. It adds nothing if the result has no values at all.
 func (b *builder) addMissingDurability() {
@@ -236,11 +224,11 @@ func (b *builder) addMissingDurability() {
 	}
 }
 
-// describeDurability writes the summary of a store that can lose data. The headline is the nines of durability per
-// year. The lines give the time to data loss, the time to failure and the availability.
+// describeDurability writes the summary of a store that can lose data. The headline is the nines of durability over the
+// mission, or else per year. The lines give the time to data loss, the time to failure and the availability.
 func (b *builder) describeDurability() {
-	loss, _ := b.service.finiteValue(model.DataLoss)
-	b.Answer = b.show(b.service, ninesOfDurability(loss)) + " nines of durability per year"
+	nines, period := b.headlineDurability()
+	b.Answer = b.show(b.service, nines) + " nines of durability " + period
 	b.addMeanTime("Time to data loss", model.MTTDL, "on average (MTTDL)")
 	b.addTimeToFailure()
 	b.addLine("Availability", b.availabilityText())
@@ -416,14 +404,6 @@ func (b *builder) outageDefinitions() []string {
 // decimals, which hides rounding errors.
 func inPercent(share float64) string {
 	return strconv.FormatFloat(math.Round(1e10*share)/1e8, 'f', -1, 64)
-}
-
-// addChanceOfNoOutage adds a line with the chance of no outage in the period that the user asked about, if that chance
-// is known.
-func (b *builder) addChanceOfNoOutage() {
-	if v, known := b.service.finiteValue(model.Reliability); known {
-		b.addLine("No outage in "+quantity.Period(v.At), b.show(b.service, v)+" chance")
-	}
 }
 
 // addLikelyRange adds a line with the 90 % interval of the downtime, given the uncertainty of the params. The argument

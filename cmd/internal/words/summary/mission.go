@@ -1,0 +1,101 @@
+package summary
+
+import (
+	"slices"
+
+	"nines/cmd/internal/words/quantity"
+	"nines/model"
+)
+
+// This file words the results for a mission, which is a period that starts with every component new.
+
+// addMissionResults adds the results for the mission that the headline does not give. The availability appears if
+// opts.Timed is set, or if the steady state is misleading because some components are never repaired. The chance of no
+// outage appears only with opts.Timed.
+func (b *builder) addMissionResults(opts Options) {
+	if b.Measure == model.Reliability {
+		return
+	}
+	if yearly, _ := durabilityNines(b.service); b.Measure == model.Durability && b.service.MissionDurability != nil {
+		b.addLine("First year", b.show(b.service, yearly)+" nines of durability")
+	}
+	misleading := b.Measure == model.Availability && len(b.service.Unrepaired) > 0
+	if v, known := b.service.finiteValue(model.IntervalAvailability); known && (opts.Timed || misleading) {
+		line := b.addLine("First "+quantity.Period(v.At), b.show(b.service, v)+" available")
+		if misleading {
+			line.Definitions = []string{"(yearly values assume that unrepaired components are dead)"}
+		}
+	}
+	if !opts.Timed {
+		return
+	}
+	if v, known := b.service.finiteValue(model.Reliability); known {
+		b.addLine("No outage in "+quantity.Period(v.At), b.show(b.service, v)+" chance")
+	} else if absence := b.service.AbsenceOf(model.Reliability); absence != nil && absence.Open && !absence.Limit {
+		b.addLine("Reliability", b.showUnknown(b.service, model.Reliability))
+	}
+}
+
+// headlineDurability returns the nines of durability for the headline, and the phrase that names their period.
+func (b *builder) headlineDurability() (nines model.Value, period string) {
+	if nines, known := missionDurabilityNines(b.service); known {
+		return nines, overMission(nines.At)
+	}
+	nines, _ = durabilityNines(b.service)
+	if len(b.service.Unrepaired) > 0 {
+		return nines, inFirstYear
+	}
+	return nines, "per year"
+}
+
+// inFirstYear names the period of a yearly durability that falls in later years, as unrepaired components fail.
+const inFirstYear = "in the first year"
+
+func overMission(length float64) string { return "over the " + quantity.Period(length) + " mission" }
+
+// missionDurabilityNines returns the nines of durability of s over the mission, and whether they are known.
+func missionDurabilityNines(s *Service) (model.Value, bool) {
+	if s.MissionDurability == nil {
+		return model.Value{}, false
+	}
+	return ninesOfDurability(s.MissionDurability.Not()), true
+}
+
+// hasMissionDurability reports whether every compared service has a durability over the mission.
+func (c *comparison) hasMissionDurability() bool {
+	return allServices(c.services, func(s *Service) bool { return s.MissionDurability != nil })
+}
+
+// durabilityText writes the range of the nines of durability over the mission, or else over a year.
+func (c *comparison) durabilityText() string {
+	const unit = " nines of durability"
+	switch {
+	case c.hasMissionDurability():
+		return c.rangeText(missionDurabilityNines) + unit + " " + overMission(c.services[0].MissionDurability.At)
+	case slices.ContainsFunc(c.services, func(s Service) bool { return len(s.Unrepaired) > 0 }):
+		return c.rangeText(durabilityNines) + unit + " " + inFirstYear
+	}
+	return c.rangeText(durabilityNines) + unit
+}
+
+// addMissionResults adds the ranges of the results for the mission that the headline does not give.
+func (c *comparison) addMissionResults(opts Options) {
+	if !opts.Timed || c.Measure == model.Reliability {
+		return
+	}
+	if c.Measure == model.Durability && c.hasMissionDurability() {
+		c.addRangeLine("First year", durabilityNines, " nines", "of durability")
+	}
+	c.addPeriodLine("First ", model.IntervalAvailability, "available")
+	c.addPeriodLine("No outage in ", model.Reliability, "chance")
+}
+
+// addPeriodLine adds a line with the range of m, which is a measure over a period. The label ends with that period.
+func (c *comparison) addPeriodLine(label string, m model.Measure, suffix string) {
+	for i := range c.services {
+		if v, known := c.services[i].finiteValue(m); known {
+			c.addRangeLine(label+quantity.Period(v.At), getterOf(m), noUnit, suffix)
+			return
+		}
+	}
+}
