@@ -1,10 +1,6 @@
 package model
 
-import (
-	"slices"
-
-	"nines/model/dist"
-)
+import "slices"
 
 // A Joint is the state of a set of interacting parts, a [Coupled], packed into 16-bit words. Parts appear in the order
 // of Coupled.Parts. With P parts, the words are:
@@ -35,21 +31,6 @@ func (c *Coupled) crewPositions(s Joint) Joint { return s[len(c.Parts):c.firstSl
 
 // notQueued is the position of something that is not in a queue. The head of a queue has the position 1.
 const notQueued = 0
-
-// Running describes a clock that is running in a joint state. A clock is the timer of one event, such as a repair.
-//
-// A clock keeps its number when the state changes. The clocks are numbered in this order:
-//
-//   - the clocks of the parts, with clocksPerPart numbers reserved for each part
-//   - one clock for each slot of a group
-//   - one clock for each strike, which is one stream of events of a shock
-//   - one clock for the calendar of scheduled maintenance
-type Running struct {
-	Clock int      // its number
-	Law   dist.Law // the distribution of its duration
-	Speed float64  // usually 1; less for a warm spare, and 0 while the clock is paused
-	Shift *Shift   // the working hours of a repair; usually nil
-}
 
 // Start returns the state at time 0: everything is up, and the first member of each group is active or leads. If the
 // network cuts off the first member of a quorum, the first voter leads.
@@ -161,9 +142,6 @@ func (c *Coupled) Own(s Joint, i int) Condition {
 	return c.partTables.seenStates[i][s[i]].Condition
 }
 
-// clocksPerPart is the size of the range of clock numbers that is reserved for each part.
-const clocksPerPart = 1 << 16
-
 // Running lists the clocks that are running or paused in s, in a fixed order. It reuses the storage of dst.
 //
 // The list has the clocks of each part's current state, of each slot's current phase, and of the shocks. It has no
@@ -268,93 +246,6 @@ func (c *Coupled) AppendGroupClocks(dst []Running, s Joint) []Running {
 // isSpare reports whether part i belongs to a group, but is not an active member in s.
 func (c *Coupled) isSpare(s Joint, i int) bool { return len(c.Ties[i].Roles) > 0 && !c.isActive(s, i) }
 
-// slotClockNumber returns the number of the clock that ends each phase of the slot, such as a failover or an election.
-func (c *Coupled) slotClockNumber(slot int) int { return c.firstSlotClock() + slot }
-
-// firstSlotClock returns the lowest clock number after those that are reserved for the parts.
-func (c *Coupled) firstSlotClock() int { return len(c.Parts) * clocksPerPart }
-
-// firstStrikeClock returns the lowest clock number after those of the slots.
-func (c *Coupled) firstStrikeClock() int { return c.firstSlotClock() + len(c.slots) }
-
-// standbySlotOfClock returns the slot of a standby that a clock belongs to, or None for any other clock.
-func (c *Coupled) standbySlotOfClock(clock int) int {
-	slot := clock - c.firstSlotClock()
-	if slot < 0 || slot >= len(c.slots) || c.slotNode(slot).Kind != Standby {
-		return None
-	}
-	return slot
-}
-
-// Owner returns the part, group or shock that a clock belongs to, as an index of c.Parts, c.Groups or c.Shocks. The
-// other two results are None. All three are None for the clock of the calendar.
-func (c *Coupled) Owner(clock int) (part, group, shock int) {
-	if clock == c.calendarClockNumber() {
-		return None, None, None
-	}
-	if clock >= c.firstStrikeClock() {
-		return None, None, c.strikes[clock-c.firstStrikeClock()].shock
-	}
-	if clock >= c.firstSlotClock() {
-		return None, c.slots[clock-c.firstSlotClock()].group, None
-	}
-	return clock / clocksPerPart, None, None
-}
-
-// strikeClockNumber returns the number of the clock that triggers c.strikes[k].
-func (c *Coupled) strikeClockNumber(k int) int { return c.firstStrikeClock() + k }
-
-// Cause returns the owner of a clock that is running in s. Results that do not apply are None.
-//
-//   - The clock of a part gives its local index, and the failure mode that the clock begins, continues or ends.
-//   - The clock of a group gives an index of c.Groups.
-//   - The clock of a shock gives len(c.Groups) plus an index of c.Shocks, in the result group.
-func (c *Coupled) Cause(s Joint, clock int) (part, mode, group int) {
-	part, group, shock := c.Owner(clock)
-	switch {
-	case shock != None:
-		return None, None, len(c.Groups) + shock
-	case part == None:
-		return None, None, group
-	}
-	current := c.state(s, part)
-	to := current.Clocks[clock%clocksPerPart].To
-	if to == upState { // the clock ends the current failure
-		return part, current.Mode, None
-	}
-	return part, c.automaton(part).States[to].Mode, None
-}
-
-// Rank returns the position of a clock among the clocks of its part's state, or among the slots of its group. It is 0
-// for a shock or the calendar.
-func (c *Coupled) Rank(clock int) int {
-	switch {
-	case clock < c.firstSlotClock(): // the clock of a part
-		return clock % clocksPerPart
-	case clock < c.firstStrikeClock(): // the clock of a slot
-		return c.slots[clock-c.firstSlotClock()].number
-	}
-	return 0
-}
-
-// Continues reports whether a clock keeps its elapsed time in the transition from s to next. The clock must be running
-// in both states, and must not be the one that fired. It continues if its part stays in the same state, or its slot in
-// the same phase. The clock of a shock always continues. The clock of the calendar continues until the next due time.
-func (c *Coupled) Continues(s, next Joint, clock int) bool {
-	switch {
-	case clock == c.calendarClockNumber():
-		duesPassed := c.plannedWork.firstWord + duesWord // this word counts the due times that have passed
-		return s[duesPassed] == next[duesPassed]
-	case clock >= c.firstStrikeClock():
-		return true
-	}
-	if slot := clock - c.firstSlotClock(); slot >= 0 {
-		return c.slotState(s, slot)[phaseWord] == c.slotState(next, slot)[phaseWord]
-	}
-	i := clock / clocksPerPart
-	return s[i] == next[i]
-}
-
 // waitsForCrew reports whether part i is queued for a repairer in s. Its repair has then not started.
 func (c *Coupled) waitsForCrew(s Joint, i int) bool {
 	position := c.crewPosition(s, i) // the first Size parts in the queue are being repaired
@@ -388,13 +279,15 @@ func (c *Coupled) clockSpeed(s Joint, i int) float64 {
 // The clock of a shock or of a group can have several outcomes. The clock of a part or of the calendar has only one.
 // Fire does not decide which copies of data are destroyed by chance. Use Risks and Lose for that.
 func (c *Coupled) Fire(s Joint, clock int, visit func(p float64, next Joint)) {
-	if clock == c.calendarClockNumber() {
-		next := slices.Clone(s)
-		c.fireCalendar(next)
-		visit(1, next)
-		return
-	}
-	if clock >= c.firstStrikeClock() { // the clock of a shock
+	switch c.ClockKind(clock) {
+	case PartClock:
+		visit(1, c.firePart(s, clock))
+	case GroupClock:
+		c.endPhase(slices.Clone(s), clock-c.firstSlotClock(), func(chance float64, next Joint) {
+			c.reactToSlot(s, next)
+			visit(chance, next)
+		})
+	case ShockClock:
 		// c.Hits lists the parts that the shock may take down. c.Strike wants them in lists of interchangeable parts,
 		// so give each part its own list.
 		var groups [][]Hit
@@ -402,16 +295,13 @@ func (c *Coupled) Fire(s Joint, clock int, visit func(p float64, next Joint)) {
 			groups = append(groups, []Hit{h})
 		}
 		c.Strike(s, groups, visit)
-		return
+	case CalendarClock:
+		next := slices.Clone(s)
+		c.fireCalendar(next)
+		visit(1, next)
+	default:
+		panic(ErrClockKind)
 	}
-	if slot := clock - c.firstSlotClock(); slot >= 0 {
-		c.endPhase(slices.Clone(s), slot, func(chance float64, next Joint) {
-			c.reactToSlot(s, next)
-			visit(chance, next)
-		})
-		return
-	}
-	visit(1, c.firePart(s, clock))
 }
 
 // firePart returns the state that follows s when the clock of a part fires. s is not changed.

@@ -201,10 +201,6 @@ func (c *Coupled) NextDue(s Joint) (clock Running, ok bool) {
 	return Running{Clock: c.calendarClockNumber(), Law: dist.Fixed{Time: nextDue - lastDue}, Speed: 1}, true
 }
 
-// calendarClockNumber returns the number of the clock (event timer) that fires when scheduled maintenance is next due.
-// It follows the numbers of all other clocks.
-func (c *Coupled) calendarClockNumber() int { return c.strikeClockNumber(len(c.strikes)) }
-
 // fireCalendar advances the state s to the next time at which scheduled maintenance is due. It begins or queues the
 // rounds of maintenance that are due then.
 func (c *Coupled) fireCalendar(s Joint) {

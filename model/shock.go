@@ -158,15 +158,13 @@ func (c *Coupled) Rivals() [][]int {
 // Hits lists the parts that a shock may take down when its clock fires in the state s. It lists only parts that are up.
 // The chance of a waiting spare is scaled by the speed at which the spare ages, so a cold spare is never hit.
 //
-// Hits returns nil for the clock of a part, a standby or a quorum. It must not be given the clock of the maintenance
-// calendar.
+// Hits returns nil for any other kind of clock.
 func (c *Coupled) Hits(s Joint, clock int) []Hit {
-	k := clock - c.firstStrikeClock()
-	if k < 0 {
+	if c.ClockKind(clock) != ShockClock {
 		return nil
 	}
 	var list []Hit
-	for _, h := range c.strikes[k].hits {
+	for _, h := range c.strikes[clock-c.firstStrikeClock()].hits {
 		if speed := c.clockSpeed(s, h.Part); speed < 1 {
 			// Scale the probability P by speed, and add what it loses to the complement Q.
 			h.Chance = Prob{P: h.Chance.P * speed, Q: h.Chance.Q + h.Chance.P*(1-speed)}
@@ -274,19 +272,22 @@ func sampleHits(hits []Hit, happens func(Prob) bool) []Hit {
 
 // drawTransition is like Draw, but leaves out the data loss that happens by chance.
 func (c *Coupled) drawTransition(s Joint, clock int, happens func(Prob) bool) (next Joint) {
-	switch {
-	case clock < c.firstSlotClock(): // the clock of a part
+	switch c.ClockKind(clock) {
+	case PartClock:
 		return c.firePart(s, clock)
-	case clock < c.firstStrikeClock(): // the clock of a failover or election
+	case GroupClock:
 		next = c.drawEndOfPhase(s, clock-c.firstSlotClock(), happens)
 		c.reactToSlot(s, next)
 		return next
-	case clock == c.calendarClockNumber():
+	case ShockClock:
+		return c.takeDown(s, sampleHits(c.Hits(s, clock), happens))
+	case CalendarClock:
 		next = slices.Clone(s)
 		c.fireCalendar(next)
 		return next
+	default:
+		panic(ErrClockKind)
 	}
-	return c.takeDown(s, sampleHits(c.Hits(s, clock), happens)) // the clock of a shock
 }
 
 // drawEndOfPhase samples the state that follows s when a phase of a failover or election ends. slot is the index in

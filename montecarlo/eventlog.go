@@ -151,13 +151,18 @@ func (j *eventLog) note(x *process, module, from, to, clock int32) {
 	}
 	// The clock belongs to a part (the owner), to a standby or quorum, or to a shock. Record that subject first.
 	owner, group, shock := r.set.Owner(int(clock))
-	switch {
-	case group != model.None:
+	switch r.set.ClockKind(int(clock)) {
+	case model.PartClock:
+		if !r.isSharedClock(int(clock)) {
+			addPart(owner)
+		}
+	case model.GroupClock:
 		j.addGroupEvent(r.set.Groups[group])
-	case shock != model.None:
+	case model.ShockClock:
 		j.addFailure(j.p.shockSubject(r.set.Shocks[shock]))
-	case owner != model.None && !r.isSharedClock(int(clock)):
-		addPart(owner)
+	case model.CalendarClock: // only the parts that it changes are recorded
+	default:
+		panic(model.ErrClockKind)
 	}
 	for i := range r.set.Parts {
 		if i != owner && before[i] != now[i] {

@@ -73,12 +73,7 @@ func (p *program) listInitiators(x *process) {
 
 // isCalendarClock reports whether clock marks the dates of scheduled maintenance and inspections.
 func (r *rule) isCalendarClock(clock int) bool {
-	if r.set == nil {
-		return false
-	}
-	// The calendar's clock is the only one that belongs to no part, group or shock.
-	part, group, shock := r.set.Owner(clock)
-	return part == model.None && group == model.None && shock == model.None
+	return r.set != nil && r.set.ClockKind(clock) == model.CalendarClock
 }
 
 // noInitiator is the result of initiatorOf for a clock that is not an initiator.

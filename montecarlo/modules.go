@@ -474,14 +474,16 @@ func (r *rule) isFailure(s model.Joint, clock int) bool {
 	if r.set == nil {
 		return clock == newDeployClock
 	}
-	part, group, _ := r.set.Owner(clock)
-	switch {
-	case group != model.None:
+	switch r.set.ClockKind(clock) {
+	case model.PartClock:
+		return s[clock/clocksPerPart] == 0 // state 0 of a part is fully operational
+	case model.GroupClock:
 		return r.set.Mistaken(s, clock) // a false positive
-	case part != model.None:
-		return s[part] == 0 // state 0 of a part is fully operational
+	case model.ShockClock, model.CalendarClock:
+		return true
+	default:
+		panic(model.ErrClockKind)
 	}
-	return true // a shock or a calendar date
 }
 
 // isSharedClock reports whether clock belongs to a shared failure domain. The domain's own module fires such a clock.

@@ -381,11 +381,14 @@ func (r *rule) weightOfTrueOdds(clock int32) float64 {
 	if r.set == nil {
 		return 0
 	}
-	_, group, _ := r.set.Owner(int(clock))
-	if isFailoverOrElection := group != model.None; isFailoverOrElection {
+	switch r.set.ClockKind(int(clock)) {
+	case model.GroupClock:
 		return 0
+	case model.PartClock, model.ShockClock, model.CalendarClock:
+		return 0.5
+	default:
+		panic(model.ErrClockKind)
 	}
-	return 0.5
 }
 
 // mayContinue reports whether the context is still active and the run is within its limit on events. It checks that

@@ -327,7 +327,7 @@ func (c *Chain) sizeOf(s model.Joint) size {
 	// many outcomes. fireClock charges an extra firing for each outcome after the first paidOutcomes.
 	firings := len(c.runningClocks)
 	for _, clock := range c.runningClocks {
-		if _, _, shock := c.Owner(clock.Clock); shock != model.None && dist.Memoryless(clock.Law) {
+		if c.ClockKind(clock.Clock) == model.ShockClock && dist.Memoryless(clock.Law) {
 			outcomes := c.countOutcomes(s, c.Hits(s, clock.Clock))
 			firings += max(0, outcomes-paidOutcomes)
 		}

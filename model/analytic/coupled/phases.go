@@ -268,14 +268,17 @@ func (c *Chain) phaseIndex(clock int) int {
 // ownerOf returns the number of the component, group or shock that owns clock. Components are numbered first, then
 // groups, then shocks.
 func (c *Chain) ownerOf(clock int) int {
-	owner, group, shock := c.Owner(clock)
-	switch {
-	case group != model.None:
-		owner = len(c.Parts) + group
-	case shock != model.None:
-		owner = len(c.Parts) + len(c.Groups) + shock
+	part, group, shock := c.Owner(clock)
+	switch c.ClockKind(clock) {
+	case model.PartClock:
+		return part
+	case model.GroupClock:
+		return len(c.Parts) + group
+	case model.ShockClock:
+		return len(c.Parts) + len(c.Groups) + shock
+	default: // a chain never runs the clock of the calendar
+		panic(model.ErrClockKind)
 	}
-	return owner
 }
 
 // fit returns the phase-type distribution that newPhaseType fits to l, and caches it.
