@@ -29,7 +29,7 @@ import (
 // If s has features that a fault tree cannot express, Encode writes nothing, and returns an
 // *UnsupportedError for each of them, joined. These features include wrong results, pools that send
 // requests to members with undetected failures, stale quorum members, dependency cycles, shocks, shared
-// repair crews, start dependencies, and anything that depends on time.
+// repair crews, start dependencies, maintenance, inspections, and anything else that depends on time.
 func Encode(w io.Writer, s *model.System, down func(*model.Part) float64) error {
 	e := &encoder{
 		system:        s,
@@ -53,6 +53,9 @@ func Encode(w io.Writer, s *model.System, down func(*model.Part) float64) error 
 // repair crews, shocks (events that fail several components at once), and results that depend on time.
 func (e *encoder) checkSystem() {
 	s := e.system
+	if field := s.UnsupportedField("openpsa"); field != "" {
+		e.refuse(model.Pos{}, "the model", "uses "+field+", which the export does not support")
+	}
 	for _, c := range s.Crews {
 		e.refuse(c.Pos, "crew "+c.Name,
 			"makes repairs wait for each other, but the events of a fault tree must be independent")
@@ -362,6 +365,7 @@ func (e *encoder) partFailure(part int) formula {
 		e.refuse(p.Pos, cmp.Or(p.Template, p.Name), // Template is the name that the replicas of a declaration share
 			"waits for a start dependency, but the events of a fault tree must be independent")
 	}
+	e.checkSchedules(p)
 	f := e.ownFailure(p)
 	if p.Place != model.None { // it is in a failure domain
 		name := identifier(p.Name + "-in-" + e.system.Parts[p.Place].Name)
@@ -378,6 +382,20 @@ func (e *encoder) partFailure(part int) formula {
 	}
 	e.failureOfPart[part] = f
 	return f
+}
+
+// checkSchedules records an error if the component p is maintained or inspected on a schedule. A schedule keeps the
+// outages of several components apart or makes them overlap, so they are not independent.
+func (e *encoder) checkSchedules(p *model.Part) {
+	const why = "follows a schedule, but a fault tree has no notion of time"
+	for i := range p.Modes {
+		switch m := &p.Modes[i]; {
+		case p.Kind == model.PlannedWork || m.Round != nil:
+			e.refuse(cmp.Or(m.Pos, p.Pos), "maintenance", why)
+		case m.Inspection != nil:
+			e.refuse(cmp.Or(m.Pos, p.Pos), "the inspection of "+cmp.Or(p.Template, p.Name), why)
+		}
+	}
 }
 
 // ownFailure adds and returns the basic event that the component p has failed by itself. It returns the constant false
