@@ -95,7 +95,7 @@ func (b *builder) readComponent(sym *symbol, c *syntax.Component) *model.Part {
 	self := subject{kind: sym.kind, name: c.Name.Text, at: c.Name.Span, extent: c.Span}
 	hasContents := c.Inside != nil
 	var part *model.Part
-	if hasContents && len(c.Clauses) == 0 { // a domain that only groups declarations
+	if hasContents && len(c.Clauses) == len(syntax.OfType[*syntax.RepairedBy](c.Clauses)) { // a domain that only groups declarations
 		part = newInfalliblePart()
 	} else {
 		part = b.readFailures(self, c.Clauses)

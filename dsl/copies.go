@@ -303,19 +303,17 @@ func (d *definition) refersTo(other *definition, runs runsPolicy) bool {
 	return found
 }
 
-// droppedDefinitions returns the definitions of l that are not part of the model themselves: unused templates, and
-// each definition that is only copied, with its private dependencies. See expand for root.
+// droppedDefinitions returns the definitions of l that are not part of the model themselves: each definition that
+// is only copied, with its private dependencies. See expand for root.
 func (l *level) droppedDefinitions(root *definition) map[*definition]bool {
 	dropped := map[*definition]bool{}
-	for s, name := range syntax.Named(l.statements) {
+	for _, name := range syntax.Named(l.statements) {
 		d := l.names[name.Text]
 		if d.onlyCopied() && d != root {
 			private, _ := splitDependencies(d)
 			for _, def := range private {
 				dropped[def] = true
 			}
-		} else if isTemplateService(s) && len(d.neededBy) == 0 {
-			dropped[d] = true
 		}
 	}
 	return dropped

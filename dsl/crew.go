@@ -18,41 +18,50 @@ func needsRepairer(p *model.Part) bool {
 // readCrews adds the repair crews to the system. It reports an error for a part that is assigned to two crews, and
 // warns about a part that never needs its crew.
 func (b *builder) readCrews() {
+	tasks, unnamed := b.readCrewClauses()
 	crewOf := map[int]*symbol{} // by part
 	for sym, c := range declaredAs[*syntax.Crew](b) {
-		crew := model.Crew{
-			Name: sym.fullName,
-			Size: b.evalWholeNumber(c.Size, "The crew size", 1, maxParts),
-			Pos:  b.pos(c.Name.Span),
-		}
+		size := b.evalWholeNumber(c.Size, "The crew size", 1, maxParts)
+		var listed []crewTask
 		for _, ref := range c.Repairs {
-			parts := b.partsOf(ref)
-			b.warnIfCrewIsUnneeded(parts, ref)
-			for _, part := range parts {
-				if other := crewOf[part]; other == nil {
-					crewOf[part] = sym
-					crew.Parts = append(crew.Parts, part)
-				} else if other != sym {
-					b.report("E059", ref.Span,
-						"`%s` can have only one crew, and `%s` already repairs it.",
-						b.sys.Parts[part].Name, other.name.Text).
-						related(b.declaredAt(other)).
-						help("Remove it from one of the two crews.")
-					break
-				}
-			}
+			listed = append(listed, crewTask{parts: b.partsOf(ref), at: ref})
 		}
+		crew := b.newCrew(sym, size, append(listed, tasks[sym]...), crewOf)
 		b.applyCrewTimes(c, crew.Parts)
 		b.sys.Crews = append(b.sys.Crews, crew)
 	}
+	for _, c := range unnamed {
+		b.sys.Crews = append(b.sys.Crews, b.newCrew(c.sym, c.size, tasks[c.sym], crewOf))
+	}
+}
+
+// newCrew returns the crew sym with the parts of its tasks, and records it in crewOf as the crew of these parts.
+func (b *builder) newCrew(sym *symbol, size int, tasks []crewTask, crewOf map[int]*symbol) model.Crew {
+	crew := model.Crew{Name: sym.fullName, Size: size, Pos: b.pos(sym.name.Span)}
+	for _, task := range tasks {
+		b.warnIfCrewIsUnneeded(task.parts, task.at)
+		for _, part := range task.parts {
+			if other := crewOf[part]; other == nil {
+				crewOf[part] = sym
+				crew.Parts = append(crew.Parts, part)
+			} else if other != sym {
+				b.report("E059", task.at.Extent(),
+					"`%s` can have only one crew, and `%s` already repairs it.", b.sys.Parts[part].Name, other.name.Text).
+					related(b.declaredAt(other)).
+					help("Remove it from one of the two crews.")
+				break
+			}
+		}
+	}
+	return crew
 }
 
 // warnIfCrewIsUnneeded warns about the first of parts that never needs a person to repair it. It skips parts with
-// errors. ref is the item of the crew's list that names the parts.
-func (b *builder) warnIfCrewIsUnneeded(parts []int, ref *syntax.Ref) {
+// errors. at is the text that assigns the parts to the crew.
+func (b *builder) warnIfCrewIsUnneeded(parts []int, at syntax.Node) {
 	for _, part := range parts {
 		if p := &b.sys.Parts[part]; !b.isInvalidPart(part) && !needsRepairer(p) {
-			b.report("W126", ref.Span,
+			b.report("W126", at.Extent(),
 				"The crew has no effect on `%s`: none of its failures needs a person to repair it.", p.Name).
 				help("Remove it from the crew, or give it a failure such as `fails every 90d repair 1h`.")
 			return
@@ -173,8 +182,9 @@ func (b *builder) limitCrewToFailures(clauses []syntax.Clause) []syntax.Clause {
 // separately. It adds the note if the service has such a group as a hard dependency, and a member of the group lacks a
 // crew. A model gets this note at most once.
 func (b *builder) noteGroupWithoutCrew(service *symbol) {
-	clause, ok := b.crewClauses[service.name.Span] // the position of the service's `crew` clause
-	if !ok {
+	clauses := syntax.OfType[*syntax.RepairedBy](service.clauses())
+	isThisNote := func(d *diagnostic) bool { return d.Code == "N317" }
+	if service.kind != serviceKind || clauses == nil || slices.ContainsFunc(b.diagnostics, isThisNote) {
 		return
 	}
 	lacksCrew := func(member int) bool {
@@ -187,13 +197,12 @@ func (b *builder) noteGroupWithoutCrew(service *symbol) {
 	for _, need := range b.sys.Nodes[service.node].Children {
 		n := &b.sys.Nodes[need]
 		if n.Kind.IsGroup() && n.Name != "" && slices.ContainsFunc(n.Children, lacksCrew) {
-			b.report("N317", clause,
+			b.report("N317", clauses[0].Span,
 				"The crew of `%s` does not repair `%s`, so those repairs never wait for it. "+
 					"A service's `crew` does not cover groups that are declared separately.",
 				service.name.Text, n.Name).
 				help("If they share the crew, add the group to the crew's `repairs` list, "+
 					"such as `crew NAME x 1 { repairs %s }`.", n.Name)
-			clear(b.crewClauses) // so that no other service gets the note
 			return
 		}
 	}

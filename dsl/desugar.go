@@ -2,7 +2,6 @@ package dsl
 
 import (
 	"maps"
-	"reflect"
 	"slices"
 	"strings"
 
@@ -22,10 +21,11 @@ func (b *builder) desugar(file *syntax.File) []syntax.Statement {
 	maps.Copy(copied, file.Copied)
 	statements := liftDeclarations(file.Statements)
 	statements = splitNames(statements)
+	statements = b.expandLike(statements, nil)
+	statements = b.dropTemplates(statements)
 	statements = b.applyReplicaCounts(statements, copied) // adds to copied
 	statements, copied = resolvePlurals(statements, copied)
 	statements = splitRuns(statements)
-	statements = b.expandLike(statements)
 	statements = b.hoistClauses(statements)
 	hasCopies := slices.ContainsFunc(statements, func(s syntax.Statement) bool { return mayBeCopied(copied, s) })
 	if !hasCopies {
@@ -151,8 +151,8 @@ func resolvePlural(m *syntax.Members, singulars, sizes map[string]string) *synta
 	return &rewritten
 }
 
-// mayBeCopied reports whether s, or a statement nested in it, is a template or declares a service, group or system
-// whose name is in copied.
+// mayBeCopied reports whether s, or a statement nested in it, declares a service, group or system whose name is in
+// copied.
 func mayBeCopied(copied map[string]bool, s syntax.Statement) bool {
 	_, name := syntax.Declares(s)
 	switch s := s.(type) {
@@ -161,7 +161,7 @@ func mayBeCopied(copied map[string]bool, s syntax.Statement) bool {
 	case *syntax.Param, *syntax.Use, *syntax.Network, *syntax.Detector, *syntax.Crew, *syntax.Maintenance:
 		return false
 	}
-	return name != nil && (copied[name.Text] || isTemplateService(s))
+	return name != nil && copied[name.Text]
 }
 
 // splitRuns returns list with each `runs a, b` split into one clause for each group; see splitMembers. A clause with
@@ -270,77 +270,4 @@ func firstGroup(m *syntax.Members) (group *syntax.Members, length int) {
 func startsWithCount(x syntax.Expr) bool {
 	m, ok := x.(*syntax.Members)
 	return ok && hasCount(m)
-}
-
-// expandLike returns list with the clauses of T copied into each service that is declared `like T`, except for the
-// clauses that the service overrides. It reports unknown names and cycles.
-func (b *builder) expandLike(list []syntax.Statement) []syntax.Statement {
-	services := map[string]*syntax.Service{}
-	for _, s := range syntax.OfType[*syntax.Service](list) {
-		services[s.Name.Text] = s
-	}
-	return mapStatements(list, func(s syntax.Statement) syntax.Statement {
-		service, ok := s.(*syntax.Service)
-		if !ok || service.Like == nil {
-			return s
-		}
-		clone := *service
-		clone.Clauses = b.clausesWithInherited(service, services, nil)
-		clone.Like = nil
-		return &clone
-	})
-}
-
-// clausesWithInherited returns the clauses that s inherits through `like`, followed by its own clauses. If the parent
-// of s is unknown or closes a cycle, it reports an error and s inherits nothing.
-//
-// The map services holds the possible parents by name. To detect cycles, heirs lists the services that the recursion
-// has passed through on its way to s.
-func (b *builder) clausesWithInherited(
-	s *syntax.Service, services map[string]*syntax.Service, heirs []*syntax.Service,
-) []syntax.Clause {
-	if s.Like == nil {
-		return s.Clauses
-	}
-	parentName := refText(s.Like)
-	parent := services[parentName]
-	if parent == nil {
-		d := b.report("E021", s.Like.Span,
-			"`like` refers to `%s`, but no service or template of that name is declared next to `%s`.",
-			parentName, s.Name.Text).
-			help("Declare `%s` in the same file and domain as `%s`.", parentName, s.Name.Text)
-		b.suggestName(d, parentName, slices.Sorted(maps.Keys(services)))
-		return s.Clauses
-	}
-	if parent == s || slices.Contains(heirs, parent) {
-		b.report("E053", s.Like.Span, "`%s` inherits from itself through `like`.", s.Name.Text).
-			help("Remove `like` from one of the services in the cycle.")
-		return s.Clauses
-	}
-	b.markUsed(s.Like)
-	b.markUsed(parent.Name)
-	var inherited []syntax.Clause
-	for _, c := range b.clausesWithInherited(parent, services, append(heirs, s)) {
-		overridden := slices.ContainsFunc(s.Clauses, func(own syntax.Clause) bool { return overridesClause(own, c) })
-		if !overridden {
-			inherited = append(inherited, syntax.CopyMembers(c)) // a copy, so that s gets its own replicas
-		}
-	}
-	return append(inherited, s.Clauses...)
-}
-
-// overridesClause reports whether a clause that a service declares replaces a clause that it inherits through `like`.
-// A clause that a service can have only once, such as `up at` or `demand`, is replaced by one of the same type.
-// `no deploys` replaces `deploys`. All other inherited clauses are kept.
-func overridesClause(declared, inherited syntax.Clause) bool {
-	switch inherited.(type) {
-	// A service can have only one clause of each of these types.
-	case *syntax.UpAt, *syntax.Demand, *syntax.Open, *syntax.Errors, *syntax.Capacity,
-		*syntax.Costs, *syntax.DowntimeCosts, *syntax.AnswersIn, *syntax.Priority:
-		return reflect.TypeOf(declared) == reflect.TypeOf(inherited)
-	case *syntax.Deploys: // a service's own `deploys` adds to the inherited ones, and only `no deploys` removes them
-		_, ok := declared.(*syntax.NoDeploys)
-		return ok
-	}
-	return false
 }

@@ -118,11 +118,6 @@ type builder struct {
 	sharedFiles     map[string]*symbol // by file name: the first `use` that shares the file; see isSharedUse
 	byName          map[string]*symbol // all symbols by full name; set only for the warnings
 
-	// State of hoistClauses.
-	fileStatements []syntax.Statement           // the top-level statements of the current file, before hoisting
-	topComponents  map[string]*syntax.Component // the components among them, by name
-	crewClauses    map[syntax.Span]syntax.Span  // by the span of a service's name: its `crew` clause
-
 	// Parts.
 	replications      []replication            // every `P x n` (n replicas of the component P), in file order
 	createsReplicas   map[*syntax.Members]bool // the member lists that create new parts
@@ -337,6 +332,7 @@ func (b *builder) readStatements() {
 		}
 	}
 	b.here = b.root
+	b.readCommonCauseClauses()
 	b.applyShocks()
 	b.readCrews() // after the shocks, which add failure modes that need repair
 	b.readMaintenances()

@@ -21,7 +21,7 @@ func (b *builder) buildRuns(sym *symbol, r *syntax.Runs) (node, pool int) {
 	var services *balancedGroup
 	switch named := b.namedAlone(r.Members); {
 	case named != nil:
-		node, pool = b.buildRunsOfName(sym, named, r)
+		node, pool = b.buildRunsOfName(named, r)
 	case b.hasNonComponent(r.Members):
 		services = b.buildRunsOfServices(r)
 		node = services.node
@@ -54,9 +54,8 @@ func (b *builder) namedAlone(m *syntax.Members) *symbol {
 	return b.here.lookupExact(m.Part.Path)
 }
 
-// buildRunsOfName is buildRuns for a clause that names only the group, service or system named. The members of a group
-// of components become the instances of the service sym.
-func (b *builder) buildRunsOfName(sym, named *symbol, r *syntax.Runs) (node, pool int) {
+// buildRunsOfName is buildRuns for a clause that names only the group, service or system named.
+func (b *builder) buildRunsOfName(named *symbol, r *syntax.Runs) (node, pool int) {
 	m := r.Members
 	node = b.singleNode(m.Part)
 	if members, _ := syntax.Group(named.decl); members == nil || node == model.None {
@@ -64,9 +63,6 @@ func (b *builder) buildRunsOfName(sym, named *symbol, r *syntax.Runs) (node, poo
 	}
 	named = b.resolve(m.Part).symbol // in an array of domains, the path selects one of several symbols
 	b.buildSymbol(named)
-	if named.stackedMembers == nil {
-		sym.members = append(sym.members, named.members...)
-	}
 	group := b.sys.Nodes[named.node]
 	switch {
 	case group.Kind == model.Pool && (hasCount(m) || r.Retry != nil):

@@ -123,14 +123,22 @@ func listText(refs []*syntax.Ref) string {
 	return strings.Join(names, ", ")
 }
 
-// readCommonCause checks a `common cause` (the beta-factor model) and adds it to b.shocks. It reports an error unless
-// the statement covers at least two identical parts. The parts must have either constant failure rates or a plain
-// availability. A standby member with a plain availability is an error too.
+// readCommonCause reads a `common cause` statement.
 func (b *builder) readCommonCause(c *syntax.CommonCause) {
 	errorsBefore := b.errorCount
 	share := b.evalProbability(c.Share, "`common cause`")
 	parts := b.distinctParts(c.Among)
-	if b.errorCount > errorsBefore || slices.ContainsFunc(parts, b.isInvalidPart) {
+	if b.errorCount == errorsBefore {
+		b.checkCommonCause(c, share, namedParts{name: listText(c.Among), parts: parts})
+	}
+}
+
+// checkCommonCause checks a `common cause` (the beta-factor model) and adds it to b.shocks. It reports an error unless
+// it covers at least two identical parts. The parts must have either constant failure rates or a plain
+// availability. A standby member with a plain availability is an error too.
+func (b *builder) checkCommonCause(c *syntax.CommonCause, share model.Prob, among namedParts) {
+	parts := among.parts
+	if slices.ContainsFunc(parts, b.isInvalidPart) {
 		return
 	}
 	if len(parts) < 2 {
@@ -174,7 +182,7 @@ func (b *builder) readCommonCause(c *syntax.CommonCause) {
 	b.shocks = append(b.shocks, shock{
 		at:            c,
 		isCommonCause: true,
-		name:          listText(c.Among),
+		name:          among.name,
 		parts:         parts,
 		commonShare:   share,
 	})
