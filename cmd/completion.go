@@ -8,6 +8,7 @@ import (
 	"github.com/spf13/cobra"
 	"github.com/spf13/pflag"
 
+	"nines/cmd/internal/input/compiled"
 	"nines/cmd/internal/input/load"
 	"nines/dsl"
 )
@@ -97,9 +98,9 @@ func scenarioNames(files []string) []string {
 // systemNames returns the systems and services of the model in files, or nil if the model cannot be loaded.
 func systemNames(files []string) []string {
 	emptyStdin := strings.NewReader("") // so that the shell never waits for input
-	m, err := load.NewFiles(emptyStdin).Open(context.Background(), files, load.Variant{})
+	m, err := load.NewFiles(emptyStdin).Open(context.Background(), files, compiled.Variant{})
 	if err != nil || m.System == nil {
 		return nil
 	}
-	return load.TargetNames(m.System.Targets)
+	return compiled.TargetNames(m.System.Targets)
 }

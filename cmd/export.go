@@ -10,6 +10,7 @@ import (
 
 	"github.com/spf13/cobra"
 
+	"nines/cmd/internal/analyze"
 	"nines/cmd/internal/input/load"
 	"nines/model"
 	"nines/model/encoding/openpsa"
@@ -65,7 +66,9 @@ func (p *program) export(format *load.Format, files []string, f *modelFlags, out
 		unselected := func(t model.Target) bool { return !slices.Contains(f.systems, t.Name) }
 		sys.Targets = slices.DeleteFunc(sys.Targets, unselected)
 	}
-	return p.encode(output, sys, format.Encode)
+	return p.encode(output, sys, func(w io.Writer, sys *model.System) error {
+		return format.Encode(w, sys, analyze.OwnUnavailability)
+	})
 }
 
 // encode writes a model to a file with the encoder of some format. If encoding fails, it writes no file, shows

@@ -11,6 +11,7 @@ import (
 	"github.com/spf13/cobra"
 
 	"nines/cmd/internal/words/failure"
+	"nines/cmd/internal/words/lists"
 	"nines/dsl"
 	"nines/dsl/draft"
 	"nines/dsl/syntax"
@@ -85,9 +86,9 @@ service that had incidents gets its own params in addition to the shared ones.`,
 		"start from an entry of 'nines known', as `COMPONENT=KEY` (repeatable)")
 	flags.Func("units", "number of instances that a name covers, as `COMPONENT=N` (repeatable)", f.addUnits)
 	flags.Var(&f.dates, "dates",
-		"`FORM` of ambiguous times such as 03/04/2025 or 45000: "+joinAlternatives(f.dates.options))
+		"`FORM` of ambiguous times such as 03/04/2025 or 45000: "+lists.Or(f.dates.options))
 	flags.Var(&f.decimal, "decimal",
-		"decimal `SIGN` in ambiguous numbers such as 2,400: "+joinAlternatives(f.decimal.options))
+		"decimal `SIGN` in ambiguous numbers such as 2,400: "+lists.Or(f.decimal.options))
 	flags.StringVar(&f.update, "update", "", "write the results to the params with the same names in the model `FILE`")
 	c.RunE = func(_ *cobra.Command, args []string) error { return p.fit(args[0], f) }
 	return c
@@ -297,11 +298,11 @@ func (p *program) updateParams(modelFile, output string, params []draft.Param, f
 	}
 	if len(absent) == len(params) {
 		return usageError("Run `nines fit` without --update, and paste its output into the model.",
-			"There is nothing to update: %s has no param named %s.", modelFile, joinAlternatives(absent))
+			"There is nothing to update: %s has no param named %s.", modelFile, lists.Or(absent))
 	}
 	if absent != nil {
 		changes = append(changes,
-			"Some results were not used: the model has no param named "+joinAlternatives(absent)+".")
+			"Some results were not used: the model has no param named "+lists.Or(absent)+".")
 	}
 	if len(changes) > 0 {
 		// Before the changes, say how often the components failed and for how long they were observed.

@@ -30,7 +30,7 @@ type decideFlags struct {
 	limitFlags
 	simulate   bool     // simulate even the requirements that can be calculated
 	confidence share    // the confidence level of simulated verdicts
-	time       duration // the limit on real time for simulating one model
+	time       duration // the limit on real time for one model
 	seed       uint64
 	workers    int // the number of cores to use; 0 for all
 }
@@ -42,7 +42,7 @@ func (f *decideFlags) bind(c *cobra.Command) {
 	flags := c.Flags()
 	flags.BoolVar(&f.simulate, "simulate", false, "simulate even the requirements that can be calculated")
 	flags.Var(&f.confidence, "confidence", "confidence level `P` of simulated verdicts")
-	flags.Var(&f.time, "time", "simulate each model for at most `T` (default: a fixed amount of work, a few seconds)")
+	flags.Var(&f.time, "time", "spend at most `T` on each model (default: a fixed amount of work, a few seconds)")
 	flags.Uint64Var(&f.seed, "seed", 1, "random seed `N` for the simulation")
 	flags.IntVar(&f.workers, "workers", 0, "simulate on `N` cores, which does not change the result (default: all)")
 	f.limitFlags.bind(c)

@@ -5,6 +5,7 @@ import (
 	"github.com/spf13/pflag"
 
 	"nines/cmd/internal/analyze"
+	"nines/cmd/internal/input/compiled"
 	"nines/cmd/internal/input/load"
 	"nines/dsl"
 	"nines/model"
@@ -65,8 +66,8 @@ func (f modelFlags) inScenario(name string) *modelFlags {
 }
 
 // variant returns the changes to the model that --set, --scenario and --mission ask for.
-func (f *modelFlags) variant() load.Variant {
-	return load.Variant{Set: f.set, Scenario: f.scenario, Mission: f.mission.seconds}
+func (f *modelFlags) variant() compiled.Variant {
+	return compiled.Variant{Set: f.set, Scenario: f.scenario, Mission: f.mission.seconds}
 }
 
 // load reads a model from one file, or a fault tree from several, shows its errors and warnings, and returns an
@@ -90,9 +91,10 @@ func (p *program) load(files []string, f *modelFlags) (*analyze.Analyzer, error)
 }
 
 // analysisOptions returns the options for analyzing a model: the services of --system, the period of --at, the
-// progress display and the text of --timeout. The caller adds the limits and the seed.
+// progress display and the text of --timeout. The caller adds the limits, and may replace the seed.
 func (p *program) analysisOptions(f *modelFlags) analyze.Options {
 	return analyze.Options{
+		Seed:     analyze.DefaultSeed,
 		Targets:  f.systems,
 		At:       f.at.seconds,
 		Observer: progressObserver{p},
@@ -102,4 +104,6 @@ func (p *program) analysisOptions(f *modelFlags) analyze.Options {
 
 // dslOptions returns the options for compiling a model as it is written, without a scenario or overridden params. They
 // set only the context of the command, and how to open the files that the model uses.
-func (p *program) dslOptions() dsl.Options { return p.files.DSLOptions(p.ctx, load.Variant{}) }
+func (p *program) dslOptions() dsl.Options {
+	return dsl.Options{Context: p.ctx, Open: p.files.OpenUsed}
+}

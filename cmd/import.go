@@ -9,7 +9,9 @@ import (
 
 	"github.com/spf13/cobra"
 
+	"nines/cmd/internal/input/compiled"
 	"nines/cmd/internal/input/load"
+	"nines/cmd/internal/words/lists"
 	"nines/dsl"
 	"nines/dsl/draft"
 	"nines/dsl/write"
@@ -93,7 +95,7 @@ func (p *program) importFiles(format *load.Format, files []string, f *importFlag
 
 // importFaultTree converts the files of a fault tree to a model, and writes it to the file output. v holds the
 // changes, such as a mission time, with which the tree is compiled.
-func (p *program) importFaultTree(format *load.Format, files []string, output string, v load.Variant) error {
+func (p *program) importFaultTree(format *load.Format, files []string, output string, v compiled.Variant) error {
 	for _, file := range files { // Decode takes the texts from the cache of p.files.
 		if _, err := p.files.Read(file); err != nil {
 			return err
@@ -155,7 +157,7 @@ func missingCallsWarning(services []string) model.Diagnostic {
 		Severity: model.Warning,
 		Code:     "W166",
 		Summary: "The model is probably missing dependencies: the files show no calls to or from " +
-			joinAlternatives(services) + ".",
+			lists.Or(services) + ".",
 		Help: "Add the calls with `needs`, or import them with `nines import traces FILE --update MODEL`.",
 	}
 }
@@ -230,9 +232,9 @@ func filesToImport(format *load.Format, args []string) ([]string, error) {
 func nothingToImport(format *load.Format, folders []string) error {
 	wanted := "files"
 	if format.FolderExtensions != nil {
-		wanted = "files ending in " + joinAlternatives(format.FolderExtensions)
+		wanted = "files ending in " + lists.Or(format.FolderExtensions)
 	} else if format.FolderFiles != nil {
-		wanted = joinAlternatives(format.FolderFiles)
+		wanted = lists.Or(format.FolderFiles)
 	}
 	return usageError("Name the files to import: `nines import "+format.Name+" FILE...`.",
 		"Found no %s in %s.", wanted, strings.Join(folders, ", "))
@@ -268,15 +270,6 @@ func (p *program) readTopology(format *load.Format, files []string) (*topology.T
 	}
 	t, diagnostics := format.Topology(p.files, inputs)
 	return t, diagnostics, nil
-}
-
-// joinAlternatives joins one or more items as "a, b or c".
-func joinAlternatives(items []string) string {
-	last := len(items) - 1
-	if last == 0 {
-		return items[0]
-	}
-	return strings.Join(items[:last], ", ") + " or " + items[last]
 }
 
 // refuseImport shows the diagnostics that say why files cannot be imported. It returns an error without a message that

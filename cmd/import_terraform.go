@@ -15,6 +15,7 @@ import (
 	"nines/cmd/internal/input/load"
 	"nines/cmd/internal/input/terraform"
 	"nines/cmd/internal/input/tfconfig"
+	"nines/cmd/internal/words/lists"
 	"nines/dsl/draft"
 	"nines/model"
 )
@@ -277,7 +278,7 @@ func noRootModule(source tfconfig.Source, folder string) error {
 		const named = mostAlternatives - 1 // The last alternative counts the rest.
 		roots = append(roots[:named], fmt.Sprintf("one of %d others", len(roots)-named))
 	}
-	return usageError(help, "%s is not a root module. Choose %s.", folder, joinAlternatives(roots))
+	return usageError(help, "%s is not a root module. Choose %s.", folder, lists.Or(roots))
 }
 
 // findRootModules searches source.Root and its subfolders for root modules, which are the modules that no other module

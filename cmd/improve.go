@@ -108,7 +108,7 @@ func (p *program) improve(files []string, f *improveFlags) error {
 	if _, err := p.files.Read(files[0]); err != nil { // RequireEditable needs the text to recognize the format
 		return err
 	}
-	if err := analyze.RequireEditable(p.files, files[0]); err != nil {
+	if err := p.files.RequireEditable(files[0]); err != nil {
 		return err
 	}
 	a, err := p.load(files, &f.modelFlags)

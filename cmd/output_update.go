@@ -6,7 +6,7 @@ import (
 	"fmt"
 	"strings"
 
-	"nines/cmd/internal/input/load"
+	"nines/cmd/internal/input/compiled"
 	"nines/dsl"
 	"nines/model"
 )
@@ -62,6 +62,6 @@ func (p *program) writeUpdated(source, destination string, updated []byte, chang
 // validateModel compiles text as the content of file. It reports whether the model and all its requirements are valid.
 func (p *program) validateModel(file string, text []byte) (valid bool, diagnostics []model.Diagnostic) {
 	sys, diagnostics := dsl.Load(file, text, p.dslOptions())
-	hasErrors := load.PromoteErrors(diagnostics) // turns the warnings about invalid requirements into errors
+	hasErrors := compiled.PromoteErrors(diagnostics) // turns the warnings about invalid requirements into errors
 	return sys != nil && !hasErrors, diagnostics
 }

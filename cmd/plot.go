@@ -8,6 +8,7 @@ import (
 
 	"github.com/spf13/cobra"
 
+	"nines/cmd/internal/input/compiled"
 	"nines/cmd/internal/input/load"
 	"nines/cmd/internal/output/present"
 	"nines/cmd/internal/output/report"
@@ -102,7 +103,7 @@ func (p *program) plot(files []string, f *plotFlags) error {
 
 // loadVariants loads every model in every scenario that the flags ask for. The label of each variant names its
 // scenario, its file, or both, whichever is needed to distinguish it from the others.
-func (p *program) loadVariants(files []string, f *variantFlags) (models []*load.Model, labels []string, err error) {
+func (p *program) loadVariants(files []string, f *variantFlags) (models []*compiled.Model, labels []string, err error) {
 	groups := load.GroupByModel(files) // A model is one file, or the several files of a fault tree.
 	for _, paths := range groups {
 		scenarios, err := p.expandScenarios(paths[0], f.scenarios)

@@ -11,6 +11,7 @@ import (
 	"nines/cmd/internal/output/chart"
 	"nines/cmd/internal/output/present"
 	"nines/cmd/internal/output/report"
+	"nines/cmd/internal/words/lists"
 	"nines/cmd/internal/words/quantity"
 	"nines/dsl"
 	"nines/model"
@@ -88,9 +89,9 @@ the observed downtime, or if too much downtime is in mismatched outages.`,
 	flags.IntVar(&f.options.Runs, "runs", analyze.DefaultReplayRuns, "replay the log `N` times")
 	flags.Uint64Var(&f.options.Seed, "seed", 1, "seed `N` for the random numbers")
 	flags.Var(&f.dates, "dates",
-		"`FORM` of ambiguous times such as 03/04/2025 or 45000: "+joinAlternatives(f.dates.options))
+		"`FORM` of ambiguous times such as 03/04/2025 or 45000: "+lists.Or(f.dates.options))
 	flags.Var(&f.decimal, "decimal",
-		"decimal `SIGN` in ambiguous numbers such as 2,400: "+joinAlternatives(f.decimal.options))
+		"decimal `SIGN` in ambiguous numbers such as 2,400: "+lists.Or(f.decimal.options))
 	flags.BoolVar(&f.all, "all", false, "list every outage, including the explained ones")
 	f.chart.format = choice{options: chart.Formats()}
 	flags.StringVar(&f.chart.file, "chart", "", "also draw a timeline in `FILE` (.svg, .png or .pdf)")

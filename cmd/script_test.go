@@ -139,10 +139,10 @@ func meetsSchema(text []byte) error {
 	return compiled.Validate(value)
 }
 
-var ours, sarif = compiled(schemaText), compiled(sarifText)
+var ours, sarif = schemaOf(schemaText), schemaOf(sarifText)
 
-// compiled returns a function that compiles a JSON schema on its first call.
-func compiled(schema []byte) func() (*jsonschema.Schema, error) {
+// schemaOf returns a function that compiles a JSON schema on its first call.
+func schemaOf(schema []byte) func() (*jsonschema.Schema, error) {
 	return sync.OnceValues(func() (*jsonschema.Schema, error) {
 		parsed, err := jsonschema.UnmarshalJSON(bytes.NewReader(schema))
 		if err != nil {

@@ -8,6 +8,7 @@ import (
 	"strings"
 
 	"nines/cmd/internal/output/present"
+	"nines/cmd/internal/words/quantity"
 	"nines/dsl"
 )
 
@@ -183,24 +184,9 @@ func (r rangeEnds) interpolate(fraction float64, log bool) float64 {
 // format writes a value of the range as in a model file, with its unit.
 func (r rangeEnds) format(x float64) string {
 	if r.mixedUnits {
-		return formatDuration(x)
+		return quantity.RoundedLiteral(x, 4)
 	}
 	return strconv.FormatFloat(fourDigits(x), 'g', -1, 64) + r.unit
-}
-
-// formatDuration writes a duration as in a model file, in the largest unit from milliseconds to days that does not
-// exceed it. It rounds a fraction to four significant digits. A duration below 1 ms is written in seconds.
-func formatDuration(seconds float64) string {
-	units := []struct {
-		name    string
-		seconds float64
-	}{{"d", 86400}, {"h", 3600}, {"m", 60}, {"s", 1}, {"ms", 1e-3}}
-	for _, unit := range units {
-		if seconds >= unit.seconds {
-			return fmt.Sprintf("%g%s", fourDigits(seconds/unit.seconds), unit.name)
-		}
-	}
-	return fmt.Sprintf("%gs", seconds)
 }
 
 // fourDigits rounds x to four significant digits, but returns a whole number unchanged.

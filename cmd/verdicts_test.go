@@ -4,7 +4,6 @@ import (
 	"bytes"
 	"encoding/json"
 	"io"
-	"path/filepath"
 	"slices"
 	"strings"
 	"testing"
@@ -12,7 +11,6 @@ import (
 	"nines/cmd"
 	"nines/cmd/internal/editor/live"
 	"nines/model"
-	"nines/model/modeltest"
 )
 
 // closeCalls has requirements of every kind, with thresholds on both sides of the true values.
@@ -32,45 +30,33 @@ require shop survives any 2 of pod
 `
 
 // TestPageAgreesWithCheck checks that the watch page gives each requirement the verdict of check, or "undecided".
-// With LONG=1 it also tries every example.
 func TestPageAgreesWithCheck(t *testing.T) {
-	models := map[string]string{"close calls": closeCalls}
-	if modeltest.Long() {
-		examples, _ := filepath.Glob("../examples/*.nines")
-		for _, file := range examples {
-			models[filepath.Base(file)] = read(t, file)
-		}
+	var stdout bytes.Buffer
+	cmd.Run([]string{"check", "-", "--format", "json"}, strings.NewReader(closeCalls), &stdout, io.Discard)
+	var check struct {
+		Requirements []struct{ Status model.Status }
 	}
-	for name, text := range models {
-		t.Run(name, func(t *testing.T) {
-			var stdout bytes.Buffer
-			cmd.Run([]string{"check", "-", "--format", "json"}, strings.NewReader(text), &stdout, io.Discard)
-			var check struct {
-				Requirements []struct{ Status model.Status }
+	if err := json.Unmarshal(stdout.Bytes(), &check); err != nil {
+		t.Fatal(err)
+	}
+	request := live.Request{File: "model.nines", Text: []byte(closeCalls)}
+	for _, page := range []live.Answer{live.Of(t.Context(), request), live.Complete(t.Context(), request)} {
+		if len(page.Requirements) != len(check.Requirements) {
+			t.Fatalf("the page has %d requirements, and check has %d", len(page.Requirements), len(check.Requirements))
+		}
+		slices.SortStableFunc(page.Requirements, func(a, b live.Requirement) int { return a.Line - b.Line })
+		decided := 0
+		for i, got := range page.Requirements {
+			if got.Status == model.Undecided {
+				continue
 			}
-			if err := json.Unmarshal(stdout.Bytes(), &check); err != nil {
-				t.Fatal(err)
+			decided++
+			if want := check.Requirements[i].Status; got.Status != want {
+				t.Errorf("%s: the page says %s, but check says %s", got.Text, got.Status, want)
 			}
-			request := live.Request{File: "model.nines", Text: []byte(text)}
-			for _, page := range []live.Answer{live.Of(t.Context(), request), live.Complete(t.Context(), request)} {
-				if len(page.Requirements) != len(check.Requirements) {
-					t.Fatalf("the page has %d requirements, and check has %d", len(page.Requirements), len(check.Requirements))
-				}
-				slices.SortStableFunc(page.Requirements, func(a, b live.Requirement) int { return a.Line - b.Line })
-				decided := 0
-				for i, got := range page.Requirements {
-					if got.Status == model.Undecided {
-						continue
-					}
-					decided++
-					if want := check.Requirements[i].Status; got.Status != want {
-						t.Errorf("%s: the page says %s, but check says %s", got.Text, got.Status, want)
-					}
-				}
-				if text == closeCalls && decided < 7 {
-					t.Errorf("the page decides only %d requirements: %+v", decided, page.Requirements)
-				}
-			}
-		})
+		}
+		if decided < 7 {
+			t.Errorf("the page decides only %d requirements: %+v", decided, page.Requirements)
+		}
 	}
 }

@@ -11,13 +11,11 @@ import (
 
 	"github.com/spf13/cobra"
 
-	"nines/cmd/internal/analyze/pitfall"
 	"nines/cmd/internal/editor/live"
 	"nines/cmd/internal/editor/watch"
 	"nines/cmd/internal/input/load"
 	"nines/dsl"
 	"nines/dsl/draft"
-	"nines/model"
 	"nines/model/encoding/textfile"
 )
 
@@ -165,10 +163,5 @@ func (f *watchedModel) request(text []byte) live.Request {
 		defer f.noteUsedFiles(fresh)
 		return fresh.OpenUsed(from, name)
 	}
-	// moreNotes adds two kinds of notes. One lists the gaps that `nines import` left, such as unknown dependencies.
-	// The other says that a very high availability relies on components failing independently.
-	moreNotes := func(sys *model.System, results []model.Result) []model.Diagnostic {
-		return append(draft.Unknown(f.file, text), pitfall.Independence(sys, results)...)
-	}
-	return live.Request{File: f.file, Text: text, Open: open, MoreNotes: moreNotes}
+	return live.Request{File: f.file, Text: text, Open: open, Notes: draft.Unknown(f.file, text)}
 }

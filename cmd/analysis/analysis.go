@@ -30,6 +30,7 @@ import (
 	"sync"
 
 	"nines/cmd/internal/analyze"
+	"nines/cmd/internal/input/compiled"
 	"nines/cmd/internal/input/load"
 	"nines/model"
 )
@@ -44,7 +45,7 @@ type Model struct {
 	Diagnostics []model.Diagnostic
 
 	mutex   sync.Mutex // held during an operation
-	loaded  *load.Model
+	loaded  *compiled.Model
 	options Options
 	targets []string // Options.Services, with a name such as region.shop expanded to region[1].shop and so on
 }
@@ -77,7 +78,7 @@ func open(ctx context.Context, files *load.Files, file string, opts Options) (_ 
 	// Copy these, so that the caller cannot change them later.
 	opts.Keep = slices.Clone(opts.Keep)
 	opts.Soften = maps.Clone(opts.Soften)
-	variant := load.Variant{Set: maps.Clone(opts.Params), Scenario: opts.Scenario, Mission: opts.Mission.Seconds()}
+	variant := compiled.Variant{Set: maps.Clone(opts.Params), Scenario: opts.Scenario, Mission: opts.Mission.Seconds()}
 	loaded, err := files.Open(ctx, []string{file}, variant)
 	if err != nil {
 		return nil, publicError(err)
@@ -120,14 +121,13 @@ func run[T any](ctx context.Context, m *Model, operation func(*analyze.Analyzer)
 // newAnalyzer returns an analyzer with the model's options. Each operation gets a new one with an empty cache, as each
 // command does, so that its result does not depend on earlier operations.
 func (m *Model) newAnalyzer() *analyze.Analyzer {
-	const defaultSeed = 1
 	a := &analyze.Analyzer{Model: m.loaded}
 	a.Limits = analyze.NewLimits() // includes the empty cache
 	a.MaxNodes = m.options.MaxNodes
 	a.MaxStates = m.options.MaxStates
 	a.Targets = m.targets
 	a.At = m.options.Period.Seconds()
-	a.Seed = cmp.Or(m.options.Seed, defaultSeed)
+	a.Seed = cmp.Or(m.options.Seed, analyze.DefaultSeed)
 	if m.options.Progress != nil {
 		a.Observer = &observer{callback: m.options.Progress}
 	}

@@ -27,15 +27,14 @@ type Options struct {
 	// Effort trades time for completeness.
 	Effort Effort
 
-	// Seed is the seed of the random numbers (--seed). 0 means 1, the default of the command. Explain and Improve
-	// always use 1.
+	// Seed is the seed of the random numbers (--seed). 0 means 1, the default of the command.
 	Seed uint64
 
 	// Precision makes Evaluate and Verify simulate until each confidence interval is within this share of its value,
 	// such as 0.01 (--until). By default, they simulate for a fixed amount of work.
 	Precision float64
 
-	// SimulationTime lets Check simulate for this long (--time), instead of for a fixed amount of work.
+	// SimulationTime lets Check work for at most this long (--time), instead of doing a fixed amount of work.
 	SimulationTime time.Duration
 
 	// Sure is a probability, such as 0.9, for models whose params have ranges (--sure). Check then counts a requirement

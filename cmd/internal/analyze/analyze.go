@@ -1,10 +1,9 @@
-// Package analyze calculates everything that nines reports about a loaded model. The commands and the public package
-// analysis both call it, so they give the same results.
+// Package analyze calculates everything that nines reports about a compiled model. Every command, the watch page and
+// the public package analysis get their results from an [Analyzer], so they cannot contradict each other.
 //
-// An Analyzer pairs a model with the options that all operations share. Its main methods are Evaluate, Check, Explain,
-// Improve and Verify. They get values from package answer, verdicts from package verdict, fixes from package improve
-// and notes from package pitfall. They return typed results and print nothing. Package present turns those results
-// into reports.
+// An Analyzer calculates results, causes, verdicts, fixes and plans on demand, and reuses what it has calculated. It
+// gets values and verdicts from package answer, plans from package improve and notes from package pitfall. It returns
+// typed results and prints nothing. Package present turns those results into reports.
 package analyze
 
 import (
@@ -12,49 +11,53 @@ import (
 	"slices"
 
 	"nines/cmd/internal/analyze/answer"
-	"nines/cmd/internal/input/load"
+	"nines/cmd/internal/input/compiled"
 	"nines/cmd/internal/words/failure"
 	"nines/cmd/internal/words/lists"
 	"nines/cmd/internal/words/summary"
 	"nines/model"
-	"nines/model/analytic"
 )
 
-// An Analyzer runs operations on a model that has no errors.
+// An Analyzer is the analysis of a model that has no errors. Its options must not change after its first operation. It
+// is not safe for concurrent use.
 type Analyzer struct {
-	*load.Model
+	*compiled.Model
 	Options
+
+	memory memory
 }
 
 // Options are the settings that all operations share. The zero value works.
 type Options struct {
 	Limits
-	Targets  []string // the services and systems to report, as returned by load.Model.Select; nil means all
+	Targets  []string // the services and systems to report, as returned by compiled.Model.Select; nil means all
 	At       float64  // the period in seconds for reliability and similar measures; 0 means the mission time
 	Seed     uint64   // of the simulations
-	Workers  int      // the number of cores that simulate requirements; 0 means all
+	Workers  int      // the number of cores that simulate; 0 means all
 	Observer Observer // receives the progress; may be nil
 	Timeout  string   // the time limit of the context as the user wrote it, for messages
+
+	// Typing limits the effort, so that the answers can follow each keystroke. A value may then be less precise or
+	// absent, and a requirement undecided.
+	Typing bool
 }
 
-// Limits bound the size of the solver's calculations. A limit of 0 means the solver's default.
-type Limits struct {
-	MaxNodes  int // of a decision diagram
-	MaxStates int // of a Markov chain
+// DefaultSeed is the seed of the simulations unless the user chooses another.
+const DefaultSeed = answer.DefaultSeed
 
-	cache *analytic.Cache // the solver's intermediate results; may be nil
-}
+// Limits are the user's bounds on the size of the solver's calculations.
+type Limits = answer.Limits
 
-// NewLimits returns the solver's default limits, with an empty cache. All copies of the result share that cache, so
-// one operation can reuse the intermediate results of another.
-func NewLimits() Limits {
-	return Limits{cache: new(analytic.Cache)}
-}
+// NewLimits returns the default limits, with an empty cache that all copies of the result share.
+func NewLimits() Limits { return answer.NewLimits() }
 
-// Solver returns solver options that use the limits and the cache of l. The options select the named services and
-// systems, or all of them if targets is nil.
-func (l Limits) Solver(targets []string) analytic.Options {
-	return analytic.Options{Targets: targets, MaxNodes: l.MaxNodes, MaxStates: l.MaxStates, Cache: l.cache}
+// engines returns the engines with the settings of o.
+func (o Options) engines() answer.Engines {
+	engines := answer.Engines{Limits: o.Limits, Seed: o.Seed, Workers: o.Workers}
+	if o.Typing {
+		return engines.WhileTyping()
+	}
+	return engines
 }
 
 // IsLimit reports whether err means that the solver or the simulator stopped at one of its limits.
@@ -88,7 +91,7 @@ func MainTargets(sys *model.System, selected []string) []string {
 	if systems != nil {
 		return systems
 	}
-	return load.TargetNames(sys.Targets)
+	return compiled.TargetNames(sys.Targets)
 }
 
 // OnlyHeadline is like [Analyzer.Headline], for output that can show only one service or system. It returns an error

@@ -7,23 +7,22 @@ import (
 	"slices"
 	"time"
 
+	"nines/cmd/internal/analyze/answer"
 	"nines/cmd/internal/analyze/pitfall"
 	"nines/cmd/internal/analyze/uncertainty"
-	"nines/cmd/internal/analyze/verdict"
-	"nines/cmd/internal/input/load"
+	"nines/cmd/internal/input/compiled"
 	"nines/cmd/internal/words/failure"
 	"nines/model"
-	"nines/montecarlo"
 )
 
 // DecideOptions control how requirements are decided. The zero value works.
 type DecideOptions struct {
 	Quick       bool    // do not simulate requirements or look for fixes; some requirements may stay undecided
+	NoFixes     bool    // do not look for fixes
 	SimulateAll bool    // simulate even the requirements that the solver can decide
 	Confidence  float64 // the confidence level of simulated verdicts; 0 means DefaultConfidence
 
-	// Time limits the simulation. The search for fixes gets the same time again. If Time is 0, both do a fixed amount
-	// of work.
+	// Time limits all of the work, including the search for fixes. If it is 0, each step does a fixed amount of work.
 	Time time.Duration
 
 	// Before is the previous version of the model, or nil. Fixes for what has changed since then are preferred.
@@ -33,7 +32,7 @@ type DecideOptions struct {
 }
 
 // DefaultConfidence is the default confidence level of simulated verdicts.
-const DefaultConfidence = verdict.DefaultConfidence
+const DefaultConfidence = answer.DefaultConfidence
 
 // A Decision holds the verdicts on the requirements of a model, with fixes for those that are missed.
 type Decision struct {
@@ -46,26 +45,39 @@ type Decision struct {
 	Invalid *model.Diagnostic
 }
 
-// Decide decides the requirements on the selected targets. Unless opts.Quick is set, it also looks for fixes for those
-// that are missed. If the solver finds the model invalid, that is reported in Decision.Invalid and is not an error.
+// Decide decides the requirements on the selected targets. It starts from the results that it has calculated
+// already, and looks for fixes for the requirements that are missed.
+//
+// If the solver finds the model invalid, that is reported in Decision.Invalid and is not an error.
 func (a *Analyzer) Decide(ctx context.Context, opts DecideOptions) (*Decision, error) {
+	return a.decide(ctx, answer.Requirements(a.System, a.Targets), opts)
+}
+
+// decide is Decide for the given requirements.
+func (a *Analyzer) decide(ctx context.Context, requirements []*model.Requirement, opts DecideOptions) (*Decision, error) {
 	a.Progress().Begin("checking")
 	opts.Confidence = cmp.Or(opts.Confidence, DefaultConfidence)
-	effort := verdict.Full
-	if opts.Quick {
-		effort = verdict.Quick
-	}
-	found, err := verdict.Decide(ctx, a.System, verdict.Select(a.System, a.Targets), verdict.Options{
-		Effort:     effort,
-		Solver:     a.Solver(nil /* all targets */),
-		Simulation: montecarlo.Options{Time: opts.Time, Confidence: opts.Confidence, Seed: a.Seed, Workers: a.Workers},
+	ctx, cancel, timeout := a.withinTime(ctx, opts.Time)
+	defer cancel()
+	how := answer.DecideOptions{
+		Confidence:  opts.Confidence,
+		SimulateAll: opts.SimulateAll,
+		RoughValues: opts.roughValues,
+		Timeout:     timeout,
 		Simulating: func() func(SimulationProgress) {
 			return a.Progress().BeginSimulation(noPrecisionGoal, opts.Time)
 		},
-		SimulateAll: opts.SimulateAll,
-		RoughValues: opts.roughValues,
-		Timeout:     a.Timeout,
-	})
+	}
+	if opts.Quick || a.Typing {
+		how.Effort = answer.Quick
+	}
+	if !opts.SimulateAll {
+		how.Known = a.knownResults()
+	}
+	if end, _ := ctx.Deadline(); opts.Time > 0 {
+		how.Until = end.Add(-time.Until(end) / 5) // leaves a fifth of the time for the fixes
+	}
+	found, err := a.engines().Decide(ctx, a.System, requirements, how)
 	if found == nil { // The model has a dependency cycle without a stable state, which err describes.
 		return &Decision{Invalid: &model.Diagnostic{
 			Summary: "The model cannot be evaluated: " + err.Error() + ".",
@@ -80,11 +92,27 @@ func (a *Analyzer) Decide(ctx context.Context, opts DecideOptions) (*Decision, e
 	if found.Simulation != nil {
 		d.Simulation = a.DescribeSimulation(ctx, found.Simulation, opts.Confidence)
 	}
-	if !opts.Quick {
+	if !opts.Quick && !opts.NoFixes {
 		a.addRemedies(ctx, d.Verdicts, opts)
 	}
 	d.Partial = errors.Is(ctx.Err(), context.Canceled)
 	return d, nil
+}
+
+// withinTime returns a context that ends after limit, unless limit is 0 or ctx ends earlier. timeout is the limit that
+// applies, for messages.
+func (a *Analyzer) withinTime(
+	ctx context.Context, limit time.Duration,
+) (_ context.Context, _ context.CancelFunc, timeout string) {
+	if limit == 0 {
+		return ctx, func() {}, a.Timeout
+	}
+	timeout = limit.String()
+	if end, timed := ctx.Deadline(); timed && time.Until(end) < limit {
+		timeout = a.Timeout
+	}
+	ctx, cancel := context.WithTimeout(ctx, limit)
+	return ctx, cancel, timeout
 }
 
 // CheckOptions control Check. The zero value works.
@@ -106,9 +134,9 @@ type Check struct {
 
 // CheckDiagnostics returns the diagnostics of a model, and whether they include an error that prevents a check. Unlike
 // other operations, a check treats an invalid requirement as an error. m.System may be nil.
-func CheckDiagnostics(m *load.Model) (diagnostics []model.Diagnostic, hasErrors bool) {
+func CheckDiagnostics(m *compiled.Model) (diagnostics []model.Diagnostic, hasErrors bool) {
 	diagnostics = slices.Clone(m.Diagnostics)
-	hasErrors = load.PromoteErrors(diagnostics) || m.System == nil
+	hasErrors = compiled.PromoteErrors(diagnostics) || m.System == nil
 	return diagnostics, hasErrors
 }
 
@@ -126,6 +154,8 @@ func (a *Analyzer) Check(ctx context.Context, opts CheckOptions) (*Check, error)
 		return c, nil
 	}
 	opts.roughValues = true
+	rest, cancel, _ := a.withinTime(ctx, opts.Time) // for the steps after the verdicts
+	defer cancel()
 	decision, err := a.Decide(ctx, opts.DecideOptions)
 	if err != nil {
 		return nil, err
@@ -136,13 +166,13 @@ func (a *Analyzer) Check(ctx context.Context, opts CheckOptions) (*Check, error)
 		c.Diagnostics = append(c.Diagnostics, *c.Invalid)
 	}
 	// Add notes on statements that may not mean what their author intended.
-	notes := pitfall.Ambiguities(ctx, a.System, a.Files.Texts, c.Diagnostics)
-	if !a.Format().FaultTree {
-		notes = append(notes, a.misreadings(ctx, c.Diagnostics, nil)...)
+	notes := pitfall.Ambiguities(rest, a.System, a.Texts, c.Diagnostics)
+	if !a.FaultTree {
+		notes = append(notes, a.misreadings(rest, c.Diagnostics, nil)...)
 	}
 	// Without Sure, calculate the chances only if sampling the params is quick for this model.
 	if opts.Sure > 0 || uncertainty.Quick(a.System) {
-		notes = append(notes, a.addChances(ctx, c.Verdicts, opts.Sure)...)
+		notes = append(notes, a.addChances(rest, c.Verdicts, opts.Sure)...)
 	} else if slices.ContainsFunc(c.Verdicts, comparesMeasure) {
 		notes = append(notes, rangesLeftOut(a.System, "Add `--sure 90%` to take the ranges into account.")...)
 	}

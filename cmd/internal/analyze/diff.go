@@ -5,14 +5,10 @@ import (
 	"reflect"
 	"slices"
 
-	"nines/cmd/internal/analyze/answer"
 	"nines/cmd/internal/analyze/uncertainty"
-	"nines/cmd/internal/analyze/verdict"
 	"nines/cmd/internal/words/lists"
 	"nines/cmd/internal/words/summary"
 	"nines/model"
-	"nines/model/analytic"
-	"nines/montecarlo"
 )
 
 // A Version holds what a comparison needs to know about one version of a model.
@@ -44,14 +40,14 @@ func (a *Analyzer) EvaluateVersion(ctx context.Context, opts DecideOptions) (*Ve
 		return v, nil
 	}
 	a.Progress().Begin("comparing")
-	found, err := answer.Evaluate(ctx, a.System, answer.Options{Options: a.Solver(a.Targets)})
+	found, err := a.Results(ctx, Question{Targets: a.Targets})
 	if err != nil {
 		return nil, err
 	}
 	v.Results = found.Results
-	if !a.Format().FaultTree {
+	if !a.FaultTree {
 		// An error only leaves the time to failure out. It must not change the outcome of the comparison.
-		v.SimulatedMTTF, _ = a.SimulateMTTF(ctx, v.Results)
+		v.SimulatedMTTF, _ = a.SimulateMTTF(ctx, v.Results, a.Headline())
 	}
 	v.Outlined = outlinedTargets(a.System, a.Targets)
 	if opts.Before != nil { // A new system must not hide the services that were compared so far.
@@ -60,15 +56,11 @@ func (a *Analyzer) EvaluateVersion(ctx context.Context, opts DecideOptions) (*Ve
 		}
 		v.Outlined = lists.Unique(v.Outlined)
 	}
-	cutSets := analytic.ExplainOptions{Options: a.Solver(v.Outlined), Cuts: maxComparedCuts}
-	cutSets.CutsOnly = true
-	cutSets.LongRun = true               // only the steady state
-	cutSets.Work = answer.Work(a.System) // the usual limit on the solver's steps
-	// Find the cut sets without simulating again.
-	v.Explanations, err = answer.Outlines(ctx, a.System, cutSets, v.Results)
+	cutSets, err := a.explanations(ctx, v.Outlined, details{cuts: maxComparedCuts, cutsOnly: true})
 	if err != nil {
 		return nil, err
 	}
+	v.Explanations = cutSets.List
 	return v, nil
 }
 
@@ -190,18 +182,16 @@ func (c *VersionComparison) judgeRemoved(ctx context.Context, after *Version) er
 	if requirements == nil {
 		return nil
 	}
+	m := *after.Model
+	m.System = c.WithRemoved
+	restated := &Analyzer{Model: &m, Options: after.Options}
+	restated.Targets = nil
 	opts := after.decideOptions
-	found, err := verdict.Decide(ctx, c.WithRemoved, requirements, verdict.Options{
-		Solver: after.Solver(nil /* all targets */),
-		Simulation: montecarlo.Options{
-			Time:       opts.Time,
-			Confidence: opts.Confidence,
-			Seed:       after.Seed,
-			Workers:    after.Workers,
-		},
-		SimulateAll: opts.SimulateAll,
-		Timeout:     after.Timeout,
-	})
+	opts.NoFixes = true
+	found, err := restated.decide(ctx, requirements, opts)
+	if err == nil && found.Invalid != nil {
+		err = model.ErrUnsettled
+	}
 	if err != nil {
 		return err
 	}
@@ -228,12 +218,12 @@ func changeRanges(ctx context.Context, before, after *Version) []ChangeRange {
 		return nil
 	}
 	choices := uncertainty.Choices(params) // Each choice is one sample, with a value for every param.
-	solver := after.Solver(after.Targets)
-	oldSamples, err := before.evaluateSamples(ctx, solver, choices)
+	q := Question{Targets: after.Targets}
+	oldSamples, err := before.evaluateSamples(ctx, q, choices)
 	if err != nil {
 		return nil
 	}
-	newSamples, err := after.evaluateSamples(ctx, solver, choices)
+	newSamples, err := after.evaluateSamples(ctx, q, choices)
 	if err != nil {
 		return nil
 	}
@@ -275,9 +265,6 @@ type Difference struct {
 	Change model.Estimate
 }
 
-// differenceEvents is the number of events that differences simulates for all targets together.
-const differenceEvents = 4_000_000
-
 // differences estimates the change of each target that is simulated in both versions. Both simulations use the same
 // random numbers, so that most of their noise cancels out. That works only if the versions have the same structure and
 // differ only in numeric values. Otherwise the result is nil. A target whose simulation fails is left out.
@@ -291,15 +278,9 @@ func differences(ctx context.Context, before, after *Version) []Difference {
 	}
 	var found []Difference
 	for _, name := range names {
-		changes, err := montecarlo.Compare(ctx, before.System, after.System, montecarlo.Options{
-			Targets:    []string{name},
-			Confidence: answer.Confidence,
-			Seed:       answer.Seed,
-			Until:      0.01, // stop at a precision of 1 %
-			Events:     int64(differenceEvents / len(names)),
-		})
+		change, err := after.engines().Difference(ctx, before.System, after.System, name, len(names))
 		if err == nil {
-			found = append(found, Difference{Target: name, Change: changes[0].Difference})
+			found = append(found, Difference{Target: name, Change: change})
 		}
 	}
 	return found

@@ -9,10 +9,7 @@ import (
 	"nines/cmd/internal/analyze/answer"
 	"nines/cmd/internal/analyze/pitfall"
 	"nines/cmd/internal/analyze/uncertainty"
-	"nines/cmd/internal/analyze/verdict"
 	"nines/model"
-	"nines/model/analytic"
-	"nines/montecarlo"
 )
 
 // A Method says which kinds of results an evaluation may give.
@@ -62,17 +59,17 @@ func (a *Analyzer) Evaluate(ctx context.Context, opts EvaluateOptions) (*Evaluat
 	}
 	// Uncertain params give each result a likely range.
 	if opts.Ranges || uncertainty.Quick(a.System) {
-		e.Notes = append(e.Notes, a.addRanges(ctx, e.Results, a.Solver(a.Targets))...)
+		e.Notes = append(e.Notes, a.addRanges(ctx, e.Results, a.Targets)...)
 	} else {
 		e.Notes = append(e.Notes, rangesLeftOut(a.System, "Add `--ranges` to calculate it.")...)
 	}
-	if a.Format().FaultTree {
+	if a.FaultTree {
 		return e, nil
 	}
 	// Add notes on likely modeling errors: very high results that rely on independent failures, statements that can be
 	// misread, and a first year that differs from the steady state.
 	e.Notes = append(e.Notes, pitfall.Independence(a.System, e.Results)...)
-	e.Notes = append(e.Notes, pitfall.Ambiguities(ctx, a.System, a.Files.Texts, e.Diagnostics)...)
+	e.Notes = append(e.Notes, pitfall.Ambiguities(ctx, a.System, a.Texts, e.Diagnostics)...)
 	e.Notes = append(e.Notes, a.misreadings(ctx, e.Diagnostics, e.Results)...)
 	e.Notes = append(e.Notes, pitfall.FirstYear(ctx, a.System, e.Results, a.Seed)...)
 	if opts.NoSummary {
@@ -80,13 +77,18 @@ func (a *Analyzer) Evaluate(ctx context.Context, opts EvaluateOptions) (*Evaluat
 	}
 	e.Summarized = true
 	if opts.Method == Auto {
-		e.SimulatedMTTF, err = a.SimulateMTTF(ctx, e.Results)
+		e.SimulatedMTTF, err = a.SimulateMTTF(ctx, e.Results, a.Headline())
 		if err != nil {
 			return nil, err
 		}
 	}
 	e.Verdicts, err = a.quickVerdicts(ctx, e.Results, opts.Method)
 	return e, err
+}
+
+// IndependenceNotes points out the very high results that rely on components failing independently.
+func IndependenceNotes(sys *model.System, results []model.Result) []model.Diagnostic {
+	return pitfall.Independence(sys, results)
 }
 
 // misreadings returns notes on statements that probably do not mean what their author intended. It may also add
@@ -96,7 +98,7 @@ func (a *Analyzer) misreadings(
 ) []model.Diagnostic {
 	return pitfall.Misreadings(ctx, pitfall.Subject{
 		System:      a.System,
-		Texts:       a.Files.Texts,
+		Texts:       a.Texts,
 		Diagnostics: diagnostics,
 		Results:     results,
 		Seed:        a.Seed,
@@ -107,25 +109,23 @@ func (a *Analyzer) misreadings(
 // notes on pitfalls and no summary. With the method Exact, it removes the inexact values and counts them. With
 // Approximate, it uses only the solver. Otherwise it simulates what the solver leaves open.
 func (a *Analyzer) Measures(ctx context.Context, opts EvaluateOptions) (*Evaluation, error) {
-	solver := a.Solver(a.Targets)
-	solver.At = a.At
-	solver.Budget = true // also find the causes of downtime
-	solver.Progress = a.Progress().Answered
-
+	q := Question{
+		Targets:    a.Targets,
+		At:         a.At,
+		Causes:     true,
+		Until:      opts.Until,
+		Answered:   a.Progress().Answered,
+		Simulating: a.lazySimulationProgress(opts.Until),
+	}
 	found := &answer.Answer{}
 	var err error
 	switch opts.Method {
 	case Exact:
-		found.Results, found.Notes, err = analytic.Evaluate(ctx, a.System, solver)
+		found.Results, found.Notes, err = a.engines().For(answer.Unabridged).Solve(ctx, a.System, q)
 	case Approximate:
-		found.Results, found.Notes, err = answer.Calculate(ctx, a.System, solver)
+		found.Results, found.Notes, err = a.engines().For(answer.Unlimited).Solve(ctx, a.System, q)
 	default:
-		found, err = answer.Evaluate(ctx, a.System, answer.Options{
-			Options:    solver,
-			Until:      opts.Until,
-			Seed:       a.Seed,
-			Simulating: a.lazySimulationProgress(opts.Until),
-		})
+		found, err = a.Results(ctx, q)
 	}
 	if err != nil {
 		return nil, err
@@ -158,10 +158,12 @@ func (a *Analyzer) lazySimulationProgress(until float64) func(SimulationProgress
 	}
 }
 
-// SimulateMTTF simulates the time to failure of each service in a.Headline. It skips a service that already has a
-// precise value in results.
-func (a *Analyzer) SimulateMTTF(ctx context.Context, results []model.Result) (map[string]model.Value, error) {
-	return answer.TimeToFailure(ctx, a.System, results, a.Headline(), a.Seed)
+// SimulateMTTF simulates the time to failure of each named service. It skips a service that already has a precise value
+// in results.
+func (a *Analyzer) SimulateMTTF(
+	ctx context.Context, results []model.Result, names []string,
+) (map[string]model.Value, error) {
+	return a.engines().TimeToFailure(ctx, a.System, results, names)
 }
 
 // removeInexact removes the values that are not exact from results, and returns their number.
@@ -175,29 +177,23 @@ func removeInexact(results []model.Result) (removed int) {
 	return removed
 }
 
-// quickNodes limits the decision diagrams for the verdicts of an evaluation.
-const quickNodes = 1_000_000
-
 // quickVerdicts decides the requirements from the results of an evaluation. The results do not cover every requirement,
-// such as one about another period. For those, the solver runs with a quarter of its usual limit on work.
+// such as one about another period. For those, the solver runs with a low limit on its work.
 //
 // If method is Auto, a short simulation may cross-check the solver's estimates. If it is Exact, a requirement whose
 // value is not exact stays undecided.
 func (a *Analyzer) quickVerdicts(ctx context.Context, results []model.Result, method Method) ([]model.Verdict, error) {
-	opts := verdict.Options{
-		Effort:      verdict.Quick,
+	opts := answer.DecideOptions{
+		Effort:      answer.Quick,
 		Known:       results,
-		Solver:      a.Solver(nil), // nil does not restrict the targets
-		Simulation:  montecarlo.Options{Seed: a.Seed},
 		RoughValues: true, // stop narrowing the bounds of a value as soon as they decide its requirement
 		Timeout:     a.Timeout,
 	}
-	opts.Solver.MaxNodes = cmp.Or(a.MaxNodes, quickNodes)
-	opts.Solver.Work = answer.Work(a.System) / 4
 	if method != Auto {
-		opts.Effort = verdict.SolverOnly
+		opts.Effort = answer.SolverOnly
 	}
-	decision, err := verdict.Decide(ctx, a.System, verdict.Select(a.System, a.Targets), opts)
+	requirements := answer.Requirements(a.System, a.Targets)
+	decision, err := a.engines().For(answer.SummaryVerdicts).Decide(ctx, a.System, requirements, opts)
 	if err != nil {
 		return nil, err
 	}

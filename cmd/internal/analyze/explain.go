@@ -6,9 +6,9 @@ import (
 
 	"nines/cmd/internal/analyze/answer"
 	"nines/cmd/internal/analyze/improve"
-	"nines/cmd/internal/analyze/pitfall"
+	"nines/cmd/internal/words/quantity"
+	"nines/cmd/internal/words/summary"
 	"nines/model"
-	"nines/model/analytic"
 )
 
 // DefaultCuts is the usual number of minimal cut sets to list. A cut set is a combination of failures that causes an
@@ -23,6 +23,8 @@ type ExplainOptions struct {
 	Cuts  int // the number of minimal cut sets to list; with 0 they are only counted
 	Order int // the most failures in a cut set; 0 means no limit
 	Paths int // the number of minimal path sets to list: sets of components that keep the service up
+
+	Targets []string // the services and systems to explain; nil leaves the choice to the Analyzer
 
 	// A report begins with a summary of the main services, which [Analyzer.Headline] returns.
 	NoSummary    bool // leave out the measures that only the summary needs, such as the time to failure
@@ -45,9 +47,6 @@ type Explained struct {
 	MissesSLO     bool                   // a summarized service misses its required availability
 	SimulatedMTTF map[string]model.Value // by the name of the service; these are in Explanations too
 }
-
-// ExplainSeed is the seed of the simulations of Explain, which does not use Options.Seed.
-const ExplainSeed = answer.Seed
 
 // Explain calculates what `nines explain` shows. It finds the causes, cut sets and fixes with Causes, and adds the
 // effect of uncertain params. Unless opts.NoSummary is set, it also adds the values for a summary, such as the time to
@@ -72,29 +71,21 @@ func (a *Analyzer) Explain(ctx context.Context, opts ExplainOptions) (*Explained
 // and systems. It adds no uncertainty and no summary.
 func (a *Analyzer) Causes(ctx context.Context, opts ExplainOptions) (*Explained, error) {
 	names, helpers := a.explainedTargets()
+	if opts.Targets != nil {
+		names = opts.Targets
+		helpers = nil
+	}
 	if headline := a.Headline(); opts.HeadlineOnly && headline != nil {
 		var others []string
 		names, others = splitByHeadline(names, headline)
 		helpers = append(others, helpers...)
 	}
-	solver := a.Solver(names)
-	solver.At = a.At
-	solver.Progress = a.Progress().Answered
-	explanations, notes, simulated, err := answer.Explain(ctx, a.System, analytic.ExplainOptions{
-		Options: solver,
-		Cuts:    opts.Cuts,
-		Joint:   maxAlikeCuts * opts.Cuts, // how many cut sets of two or more failures to find; enough to fill every row
-		Order:   opts.Order,
-		Paths:   opts.Paths,
-		Advise:  true,                        // also find fixes
-		Soften:  true,                        // including fixes that soften a hard dependency
-		Text:    SolverText(a.Editable(ctx)), // the source, so that fixes can be tried as edits
-
-		FixProgress: a.Progress().RatedFixes,
-	})
+	wanted := details{cuts: opts.Cuts, order: opts.Order, paths: opts.Paths, fixes: true, distributions: true}
+	found, err := a.explanations(ctx, names, wanted)
 	if err != nil {
 		return nil, err
 	}
+	explanations := found.List
 	ranks := explanationRanks(a.System)
 	slices.SortStableFunc(explanations, func(x, y model.Explanation) int {
 		return ranks[x.Target.Name] - ranks[y.Target.Name]
@@ -102,27 +93,51 @@ func (a *Analyzer) Causes(ctx context.Context, opts ExplainOptions) (*Explained,
 	e := &Explained{
 		Explanations: explanations,
 		Results:      resultsOf(explanations),
-		Notes:        notes,
+		Notes:        slices.Clone(found.Notes),
 		Helpers:      helpers,
 		Wanted:       len(names),
 	}
-	if simulated != nil {
-		e.Simulation = &Simulation{
-			Seed:       ExplainSeed,
-			Runs:       simulated.Runs,
-			Events:     simulated.Events,
-			Confidence: answer.Confidence,
-		}
+	if found.Simulation != nil {
+		e.Simulation = a.DescribeSimulation(ctx, found.Simulation, answer.Confidence)
 	}
-	if !a.Format().FaultTree {
-		// Point out very high results that rely on components failing independently.
-		e.Notes = append(e.Notes, pitfall.Independence(a.System, e.Results)...)
+	if !a.FaultTree {
+		e.Notes = append(e.Notes, IndependenceNotes(a.System, e.Results)...)
 	}
-	e.Verdicts, err = a.survivalVerdicts(ctx, solver)
+	e.Verdicts, err = a.survivalVerdicts(ctx)
 	if err != nil {
 		return nil, err
 	}
 	return e, nil
+}
+
+// Overview explains the named services and systems as far as a picture needs: their causes of downtime and their single
+// points of failure.
+func (a *Analyzer) Overview(ctx context.Context, names []string) ([]model.Explanation, error) {
+	found, err := a.explanations(ctx, names, details{order: 1})
+	if err != nil {
+		return nil, err
+	}
+	return found.List, nil
+}
+
+// Fixes returns an explanation of one service or system with its rated fixes, but no cut sets of several failures. It
+// returns nil if there is none.
+func (a *Analyzer) Fixes(ctx context.Context, name string) (*model.Explanation, error) {
+	found, err := a.explanations(ctx, []string{name}, details{order: 1, fixes: true})
+	if err != nil || found.List == nil {
+		return nil, err
+	}
+	return &found.List[0], nil
+}
+
+// BestFixes returns up to limit fixes of x that can be made together, and the availability with all of them. For a
+// service that is never repaired, that is the chance of surviving the mission. The value is nil if it is unknown.
+func (a *Analyzer) BestFixes(
+	ctx context.Context, x *model.Explanation, limit int,
+) ([]model.Improvement, *model.Value, error) {
+	fixes := improve.Best(x, limit)
+	together, err := improve.Together(ctx, a.rater(a.Editable(ctx)), x, fixes)
+	return fixes, together, err
 }
 
 // splitByHeadline divides names into those that are in headline and the others. Both keep their order.
@@ -136,14 +151,13 @@ func splitByHeadline(names, headline []string) (inHeadline, others []string) {
 
 // survivalVerdicts decides the `survives` requirements on the selected targets. If ctx ends, it returns the verdicts so
 // far and no error, because the explanations are still worth showing.
-func (a *Analyzer) survivalVerdicts(ctx context.Context, solver analytic.Options) ([]model.Verdict, error) {
+func (a *Analyzer) survivalVerdicts(ctx context.Context) ([]model.Verdict, error) {
 	var verdicts []model.Verdict
-	for i := range a.System.Requirements {
-		q := &a.System.Requirements[i]
-		if q.Survives == nil || !a.isSelected(a.System.Targets[q.Target].Name) {
+	for _, q := range answer.Requirements(a.System, a.Targets) {
+		if q.Survives == nil {
 			continue
 		}
-		v, err := analytic.Survives(ctx, a.System, q, solver)
+		v, err := a.engines().For(answer.Unlimited).Survives(ctx, a.System, q)
 		if err != nil && ctx.Err() != nil {
 			break
 		}
@@ -243,11 +257,13 @@ func explanationRanks(sys *model.System) map[string]int {
 // tree it only sets e.Chosen.
 func (a *Analyzer) summarizeExplained(ctx context.Context, e *Explained, all bool) error {
 	e.Chosen = a.Headline()
-	if a.Format().FaultTree {
+	if a.FaultTree {
 		return nil
 	}
-	var solved []string // the summarized services whose results come from the solver
-	for _, x := range e.Explanations {
+	var summarized []*model.Result
+	var names []string
+	for i := range e.Explanations {
+		x := &e.Explanations[i]
 		if !all && !slices.Contains(e.Chosen, x.Target.Name) {
 			continue
 		}
@@ -255,44 +271,21 @@ func (a *Analyzer) summarizeExplained(ctx context.Context, e *Explained, all boo
 		if x.Down > allowed {
 			e.MissesSLO = true
 		}
-		simulated := x.Spread != nil // only a simulation finds this distribution of the yearly downtime
-		if !simulated {
-			solved = append(solved, x.Target.Name)
+		names = append(names, x.Target.Name)
+		// A simulation finds all measures at once, but may leave those of a mission too imprecise.
+		if !isSimulated(&x.Result) || summary.HasMission(a.System) || a.Timed() {
+			summarized = append(summarized, &x.Result)
 		}
-	}
-	if solved == nil {
-		return nil
-	}
-	return a.addSummaryValues(ctx, e, solved)
-}
-
-// addSummaryValues adds the time to failure and the measures of data loss to the explanations of the named services,
-// and updates e.Results and e.SimulatedMTTF. It spends at most half of the time that ctx has left, and omits the values
-// that are not ready by then.
-func (a *Analyzer) addSummaryValues(ctx context.Context, e *Explained, names []string) error {
-	solver := a.Solver(names)
-	solver.At = a.At
-	solver.Measures = []model.Measure{model.MTTF, model.MTTDL, model.DataLoss}
-	// Measures over a period matter if the system never reaches a steady state, or if the user has named a period.
-	if hasUnrepairedPart(a.System) || a.Timed() {
-		solver.Measures = append(solver.Measures, model.Reliability, model.IntervalAvailability)
 	}
 	half, cancel := answer.HalfTime(ctx)
 	defer cancel()
-	extra, _, err := answer.Calculate(half, a.System, solver)
-	// A limit or a timeout only leaves the values out.
-	if err != nil && !answer.IsLimit(err) && half.Err() == nil {
+	if _, err := a.AddTimes(half, summarized...); err != nil {
 		return err
-	}
-	for i := range e.Explanations {
-		x := &e.Explanations[i]
-		if more := resultOf(extra, x.Target.Name); more != nil {
-			copyMeasures(&x.Result, more, solver.Measures)
-		}
 	}
 	e.Results = resultsOf(e.Explanations)
 
-	e.SimulatedMTTF, err = answer.TimeToFailure(half, a.System, e.Results, names, ExplainSeed)
+	var err error
+	e.SimulatedMTTF, err = a.SimulateMTTF(half, e.Results, names)
 	if err != nil && half.Err() == nil {
 		return err
 	}
@@ -305,10 +298,42 @@ func (a *Analyzer) addSummaryValues(ctx context.Context, e *Explained, names []s
 	return nil
 }
 
-// hasUnrepairedPart reports whether some component of sys can fail for good. Static components, which have only a
-// probability of being up, do not count.
-func hasUnrepairedPart(sys *model.System) bool {
-	return slices.ContainsFunc(sys.Parts, func(p model.Part) bool { return p.Static == nil && !p.Automaton.Repairable() })
+// AddTimes adds to steady-state results the other measures of a summary, such as the time to failure. A limit or a
+// timeout only leaves the values out. final reports whether more effort would change none of them.
+func (a *Analyzer) AddTimes(ctx context.Context, results ...*model.Result) (final bool, err error) {
+	q := Question{At: a.At, Measures: []model.Measure{model.MTTF, model.MTTDL, model.DataLoss, model.Durability}}
+	// Measures over a period matter if the system never reaches a steady state, or if the user has named a period.
+	if summary.HasUnrepaired(a.System) || summary.HasMission(a.System) || a.Timed() {
+		q.Measures = append(q.Measures, model.Reliability, model.IntervalAvailability)
+	}
+	for _, r := range results {
+		q.Targets = append(q.Targets, r.Target.Name)
+	}
+	if q.Targets == nil {
+		return true, nil
+	}
+	found, err := a.engines().Times(ctx, a.System, q)
+	if answer.IsLimit(err) || ctx.Err() != nil {
+		return false, nil
+	}
+	if err != nil {
+		return false, err
+	}
+	final = true
+	for _, r := range results {
+		if more := resultOf(found.Results, r.Target.Name); more != nil {
+			copyMeasures(r, more, q.Measures)
+			r.MissionDurability = more.MissionDurability
+		}
+		for _, m := range q.Measures {
+			v, known := r.Find(m)
+			absence := r.AbsenceOf(m)
+			if known && quantity.FormOf(v) != quantity.Plain || !known && absence != nil && absence.Open {
+				final = false
+			}
+		}
+	}
+	return final, nil
 }
 
 // SetValue adds v to a result, in place of any other value of its measure. Copies of the result are not affected.
@@ -327,7 +352,7 @@ func copyMeasures(to, from *model.Result, measures []model.Measure) {
 		}
 		_, hasValue := to.Find(m)
 		absence := from.AbsenceOf(m)
-		if absence == nil || hasValue || to.AbsenceOf(m) != nil {
+		if absence == nil || hasValue || to.AbsenceOf(m) != nil || !to.Target.Defines(m) {
 			continue
 		}
 		reason := absence.Reason

@@ -9,8 +9,9 @@ import (
 	"path/filepath"
 	"slices"
 
+	"nines/cmd/internal/analyze/answer"
 	"nines/cmd/internal/analyze/improve"
-	"nines/cmd/internal/input/load"
+	"nines/cmd/internal/input/compiled"
 	"nines/cmd/internal/words/failure"
 	"nines/cmd/internal/words/lists"
 	"nines/dsl"
@@ -40,25 +41,16 @@ type Improved struct {
 	Plans []model.Plan
 	Notes []model.Diagnostic
 
-	model *load.Model // the model before any change
-	text  *edit.Text  // its source, to which the edits of a plan apply
-}
-
-// RequireEditable returns an error unless a file that has been read is in a format that Improve can edit.
-func RequireEditable(files *load.Files, file string) error {
-	if files.FormatOf(file) == load.Native {
-		return nil
-	}
-	return failure.Invalid("Run `nines explain "+file+"` to rank single fixes instead.",
-		"`nines improve` edits models in the nines language, but %s is in another format.", file)
+	model *compiled.Model // the model before any change
+	text  *edit.Text      // its source, to which the edits of a plan apply
 }
 
 // Improve calculates what `nines improve` shows: a plan for each goal. It stops after a plan that was interrupted. It
 // returns an error if the model is not in the nines language, if the options do not fit the model, if there is no goal,
 // or if a service with a goal has no steady-state availability.
 func (a *Analyzer) Improve(ctx context.Context, opts ImproveOptions) (*Improved, error) {
-	if err := RequireEditable(a.Files, a.Paths[0]); err != nil {
-		return nil, err
+	if a.Source == nil {
+		return nil, compiled.NotEditable(a.Paths[0])
 	}
 	if err := a.checkKeep(opts.Keep); err != nil {
 		return nil, err
@@ -75,15 +67,12 @@ func (a *Analyzer) Improve(ctx context.Context, opts ImproveOptions) (*Improved,
 	}
 	a.Progress().Begin("looking for changes")
 	for _, g := range goals {
-		plan, err := improve.Find(ctx, a.System, g.name, improve.Options{
-			Options:  a.Solver(nil),
-			Text:     improved.text,
-			Allowed:  g.allowed,
-			Keep:     opts.Keep,
-			Soften:   softenings,
-			Fewest:   opts.Fewest,
-			Simulate: true, // simulate the changes for which the solver has no result
-			Tried:    a.Progress().Tried,
+		plan, err := a.findPlan(ctx, g.name, improved.text, improve.Options{
+			Allowed: g.allowed,
+			Keep:    opts.Keep,
+			Soften:  softenings,
+			Fewest:  opts.Fewest,
+			Tried:   a.Progress().Tried,
 		})
 		switch {
 		case errors.Is(err, improve.ErrUnrepaired):
@@ -105,6 +94,33 @@ func (a *Analyzer) Improve(ctx context.Context, opts ImproveOptions) (*Improved,
 	goalsFromRequirements := opts.Allowed == 0
 	improved.Notes = a.windowNotes(ctx, improved, goalsFromRequirements)
 	return improved, nil
+}
+
+// findPlan searches for a plan whose changes are edits of text, the source of the model.
+func (a *Analyzer) findPlan(ctx context.Context, name string, text *edit.Text, opts improve.Options) (*model.Plan, error) {
+	opts.Rater = a.rater(text)
+	opts.Scenarios = text.Scenarios()
+	return improve.Find(ctx, name, opts)
+}
+
+// ErrLongPlan means that a quick search for a plan would take too long.
+var ErrLongPlan = improve.ErrLong
+
+// NextPlan returns the plan with which a service or system reaches its missed SLO, or else the next nine. If quick is
+// set, the search takes about a second or fails with ErrLongPlan. The plan is nil if the model has no source to edit,
+// or if the downtime is unknown.
+func (a *Analyzer) NextPlan(ctx context.Context, name string, quick bool) (*model.Plan, error) {
+	if a.Source == nil {
+		return nil, nil
+	}
+	plan, err := a.findPlan(ctx, name, a.Editable(ctx), improve.Options{Next: true, Quick: quick})
+	switch {
+	case errors.Is(err, improve.ErrUnknown):
+		return nil, nil
+	case answer.IsLimit(err):
+		return nil, ErrLongPlan
+	}
+	return plan, err
 }
 
 // softeningFixes returns the fix for each of the allowed softenings. It returns an error if one of them names no hard
@@ -215,7 +231,7 @@ func (a *Analyzer) noGoalError(names []string) error {
 	sys := a.System
 	for i := range sys.Requirements {
 		q := &sys.Requirements[i]
-		if a.isSelected(sys.Targets[q.Target].Name) && improve.IsWindowed(q) {
+		if a.isSelected(sys.Targets[q.Target].Name) && answer.IsWindowed(q) {
 			return failure.Invalid("Run `nines check` to get a fix for it.",
 				"There is no target to reach: `nines improve` plans for the average availability, "+
 					"but `%s` asks for a share of good windows.", q.Text)
@@ -249,7 +265,7 @@ func (a *Analyzer) windowNotes(ctx context.Context, improved *Improved, includeU
 			sys = improved.text.Load(improved.Plans[i].Edits())
 		}
 		if sys != nil {
-			notes = append(notes, improve.WindowNotes(ctx, sys, t.Name, hasChanges)...)
+			notes = append(notes, improve.WindowNotes(ctx, a.engines(), sys, t.Name, hasChanges)...)
 		}
 	}
 	return notes
@@ -290,7 +306,7 @@ func (im *Improved) ChangedModel(plan *model.Plan, destination string) ([]byte, 
 			"`--write` saves only one file, but the plan also changes %s.", model.JoinNames(otherFiles))
 	}
 	// The paths in `use` statements are relative, so such a model must stay in its folder.
-	toStdout := destination == load.Stdin // "-" names both standard streams
+	toStdout := destination == "-"
 	inOtherFolder := !toStdout && filepath.Dir(file) != filepath.Dir(destination)
 	if inOtherFolder && len(dsl.Parse(file, source).Uses()) > 0 {
 		beside := filepath.Join(filepath.Dir(file), filepath.Base(destination))

@@ -4,8 +4,8 @@ import (
 	"fmt"
 	"slices"
 
+	"nines/cmd/internal/analyze/answer"
 	"nines/model"
-	"nines/model/analytic"
 )
 
 // This file finds the causes of downtime that an edit of a model has added or changed, so that fixes for those causes
@@ -70,11 +70,11 @@ func fingerprintCauses(sys *model.System, target string) map[causeKey]string {
 		// Slots has one extra part per maintained component, which is down during the work. Use the first.
 		work := &sys.Parts[m.Slots[0]]
 		prints.add(m.Name, model.PlannedWork.Cause(),
-			m.Every,             // the interval
-			m.Together,          // how many components are out of service at a time
-			m.Anyway,            // whether the work goes on while another component is down
-			len(m.Takes),        // the number of components
-			analytic.Down(work)) // changes with the duration of the work
+			m.Every,                        // the interval
+			m.Together,                     // how many components are out of service at a time
+			m.Anyway,                       // whether the work goes on while another component is down
+			len(m.Takes),                   // the number of components
+			answer.OwnUnavailability(work)) // changes with the duration of the work
 	}
 	// For each repair crew, record its size and the number of components that it repairs.
 	for i := range sys.Crews {
@@ -104,7 +104,7 @@ func (f fingerprints) addOwnFailures(sys *model.System, node int) {
 	if part.Kind == model.ServiceItself {
 		name = sys.Nodes[part.Owner].Name // the name of the service
 	}
-	f.add(name, part.Kind.Cause(), analytic.Down(part))
+	f.add(name, part.Kind.Cause(), answer.OwnUnavailability(part))
 }
 
 // addMembers records two things about each component in a group node: the group's rule, such as 2 of 3, and the

@@ -8,12 +8,12 @@ import (
 	"sync/atomic"
 	"time"
 
+	"nines/cmd/internal/analyze/answer"
 	"nines/model"
-	"nines/montecarlo"
 )
 
 // SimulationProgress says how far a simulation has come.
-type SimulationProgress = montecarlo.Progress
+type SimulationProgress = answer.Progress
 
 // Arguments of Observer.BeginSimulation for a simulation without a precision goal or without a time limit.
 const (

@@ -10,12 +10,11 @@ import (
 	"slices"
 	"strings"
 
+	"nines/cmd/internal/analyze/answer"
 	"nines/cmd/internal/analyze/uncertainty"
 	"nines/cmd/internal/words/failure"
-	"nines/cmd/internal/words/lists"
 	"nines/cmd/internal/words/quantity"
 	"nines/model"
-	"nines/model/analytic"
 )
 
 // This file carries the uncertainty of params over to the results. It solves the model for many choices of param
@@ -31,14 +30,14 @@ func (a *Analyzer) HasRanges() bool { return uncertainty.Params(a.System) != nil
 // Ranges returns the steady-state result of one target, with its likely range and its sensitivity to each param. It
 // returns an error if the range or the sensitivities cannot be calculated.
 func (a *Analyzer) Ranges(ctx context.Context, target string) (*model.Result, error) {
-	solver := a.Solver([]string{target})
-	asWritten, err := a.evaluateSamples(ctx, solver, []uncertainty.Choice{nil}) // A nil choice changes no param.
+	names := []string{target}
+	asWritten, err := a.evaluateSamples(ctx, Question{Targets: names}, []uncertainty.Choice{nil}) // A nil choice changes no param.
 	if err != nil {
 		return nil, err
 	}
 	results := asWritten[0]
-	notes := a.addRanges(ctx, results, solver)
-	notes = append(notes, a.addSensitivity(ctx, []*model.Result{&results[0]}, solver)...)
+	notes := a.addRanges(ctx, results, names)
+	notes = append(notes, a.addSensitivity(ctx, []*model.Result{&results[0]}, names)...)
 	if notes != nil {
 		return nil, failure.NoValues("%s", notes[0].Summary)
 	}
@@ -47,12 +46,12 @@ func (a *Analyzer) Ranges(ctx context.Context, target string) (*model.Result, er
 
 // addRanges samples the params that have a range, and adds to each value of results its likely range, in place. It
 // returns a note if that fails for some or all values. It does nothing if no param has a range.
-func (a *Analyzer) addRanges(ctx context.Context, results []model.Result, solver analytic.Options) []model.Diagnostic {
+func (a *Analyzer) addRanges(ctx context.Context, results []model.Result, names []string) []model.Diagnostic {
 	params := uncertainty.Params(a.System)
 	if params == nil {
 		return nil
 	}
-	samples, err := a.evaluateSamples(ctx, solver, uncertainty.Choices(params))
+	samples, err := a.evaluateSamples(ctx, Question{Targets: names}, uncertainty.Choices(params))
 	if err != nil {
 		return rangesUnknown(err)
 	}
@@ -88,9 +87,7 @@ func removeLoose(samples [][]model.Result) (removed bool) {
 // addSensitivity adds to each result how much it depends on each param. That is the unavailability with the param at
 // the low end and at the high end of its range. The param with the largest effect comes first, and params whose effect
 // is zero or unknown are left out. It returns a note if the evaluation fails.
-func (a *Analyzer) addSensitivity(
-	ctx context.Context, results []*model.Result, solver analytic.Options,
-) []model.Diagnostic {
+func (a *Analyzer) addSensitivity(ctx context.Context, results []*model.Result, names []string) []model.Diagnostic {
 	params := uncertainty.Params(a.System)
 	if params == nil {
 		return nil
@@ -99,7 +96,7 @@ func (a *Analyzer) addSensitivity(
 	for _, name := range params {
 		ends = append(ends, uncertainty.Choice{name: uncertainty.Low}, uncertainty.Choice{name: uncertainty.High})
 	}
-	atEnds, err := a.evaluateSamples(ctx, solver, ends)
+	atEnds, err := a.evaluateSamples(ctx, Question{Targets: names}, ends)
 	if err != nil {
 		return rangesUnknown(err)
 	}
@@ -141,15 +138,14 @@ func (a *Analyzer) AddUncertainty(ctx context.Context, e *Explained) []model.Dia
 		results = append(results, &e.Explanations[i].Result)
 	}
 	var notes []model.Diagnostic
-	solver := a.Solver(names)
 	if uncertainty.Quick(a.System) { // Sampling takes about a second at most.
 		// The copied results share their Values with the explanations, so addRanges updates both.
 		e.Results = resultsOf(e.Explanations)
-		notes = a.addRanges(ctx, e.Results, solver)
+		notes = a.addRanges(ctx, e.Results, names)
 	} else {
 		notes = rangesLeftOut(a.System, "Run `nines eval --ranges` to calculate it.")
 	}
-	return append(notes, a.addSensitivity(ctx, results, solver)...)
+	return append(notes, a.addSensitivity(ctx, results, names)...)
 }
 
 // addChances adds to each verdict the chance that its requirement is met, given the ranges of the params. It returns a
@@ -174,14 +170,16 @@ func (a *Analyzer) addChances(ctx context.Context, verdicts []model.Verdict, sur
 			markChanceUnknown(v)
 		}
 		// The solver cannot decide a requirement on a share of all time windows, such as `in 30d with 95%`.
-		isAboutWindows := q.Confidence.P != 0
-		if !isAboutWindows {
+		if !answer.IsWindowed(q) {
 			byPeriod[q.At] = append(byPeriod[q.At], v)
 		}
 	}
 	for _, period := range slices.Sorted(maps.Keys(byPeriod)) {
-		solver := a.solverFor(byPeriod[period], period)
-		samples, err := a.evaluateSamples(ctx, solver, uncertainty.Choices(params))
+		var requirements []*model.Requirement
+		for _, v := range byPeriod[period] {
+			requirements = append(requirements, v.Requirement)
+		}
+		samples, err := a.evaluateSamples(ctx, answer.QuestionFor(a.System, requirements), uncertainty.Choices(params))
 		if err != nil {
 			return rangesUnknown(err)
 		}
@@ -199,21 +197,6 @@ func markChanceUnknown(v *model.Verdict) {
 	v.Reason = "the chance that it is met, given the ranges of the params, could not be calculated"
 	v.Remedy = nil
 	v.Together = nil
-}
-
-// solverFor returns the solver options that calculate the targets and measures of the requirements of verdicts, which
-// are all about the given period.
-func (a *Analyzer) solverFor(verdicts []*model.Verdict, period float64) analytic.Options {
-	solver := a.Solver(nil)
-	solver.At = period
-	for _, v := range verdicts {
-		solver.Targets = append(solver.Targets, a.targetOf(v))
-		solver.Measures = append(solver.Measures, v.Requirement.Measure)
-		// DataPeriod is the separate period for durability and data loss.
-		solver.DataPeriod = max(solver.DataPeriod, v.Requirement.DataPeriod())
-	}
-	solver.Targets = lists.Unique(solver.Targets)
-	return solver
 }
 
 // setChance records in v the share of the samples that meet its requirement. If sure is above 0, v passes if that
@@ -270,35 +253,36 @@ func rangesUnknown(err error) []model.Diagnostic {
 }
 
 // evaluateSamples solves the model once for each choice of param values, and returns the results of each. It calculates
-// solver.Measures or, if that is nil, the steady-state unavailability.
+// q.Measures or, if that is nil, the steady-state unavailability.
 //
 // It returns an error if a choice makes the model invalid. An empty list of choices is an error too, because
 // uncertainty.Choices returns one when too many params have ranges.
 func (a *Analyzer) evaluateSamples(
-	ctx context.Context, solver analytic.Options, choices []uncertainty.Choice,
+	ctx context.Context, q Question, choices []uncertainty.Choice,
 ) ([][]model.Result, error) {
 	if len(choices) == 0 {
 		return nil, errors.New("more than 1,000 params have ranges")
 	}
-	solver.Cache = new(analytic.Cache)
-	if solver.Measures == nil {
-		solver.LongRun = true
-		solver.Measures = []model.Measure{model.Unavailability}
+	engines := a.engines().For(answer.Unabridged)
+	engines.Limits = a.WithNewCache() // The samples would only crowd out the results of the model as written.
+	if q.Measures == nil {
+		q.LongRun = true
+		q.Measures = []model.Measure{model.Unavailability}
 	}
 	samples := make([][]model.Result, len(choices))
 	err := a.Parallel(ctx, len(choices), func(ctx context.Context, i int) error {
 		variant := a.Variant
 		variant.Quantiles = choices[i] // sets each param to a quantile of its distribution
-		sys, diagnostics := a.Recompile(ctx, variant)
+		sample := a.Compile(ctx, variant)
 		if err := ctx.Err(); err != nil {
 			return err
 		}
-		if sys == nil {
+		if sample.System == nil {
 			return fmt.Errorf("some values within the ranges of the params make the model invalid. %s",
-				diagnostics[0].Summary)
+				sample.Diagnostics[0].Summary)
 		}
 		var err error
-		samples[i], _, err = analytic.Evaluate(ctx, sys, solver)
+		samples[i], _, err = engines.Solve(ctx, sample.System, q)
 		return err
 	})
 	return samples, err

@@ -11,8 +11,6 @@ import (
 	"nines/cmd/internal/words/lists"
 	"nines/dsl/edit"
 	"nines/model"
-	"nines/model/analytic"
-	"nines/montecarlo"
 )
 
 // This file suggests fixes for missed requirements, and records them in the verdicts.
@@ -24,15 +22,6 @@ const (
 	maxPlanned   = 2  // requirements that get a plan of several changes
 	maxPlanSteps = 3  // changes in such a plan
 )
-
-// SolverText converts an editable model to the solver's interface. A nil pointer becomes a nil interface, which a plain
-// conversion would not give.
-func SolverText(text *edit.Text) analytic.Text {
-	if text == nil {
-		return nil
-	}
-	return text
-}
 
 // addRemedies adds a fix to each of the first maxAdvised missed requirements. The fix is the most helpful single change
 // or, if that is not enough, a short plan.
@@ -50,16 +39,10 @@ func (a *Analyzer) addRemedies(ctx context.Context, verdicts []model.Verdict, op
 		return
 	}
 	text := a.Editable(ctx)
-	if opts.Time > 0 {
-		timed, cancel := context.WithTimeout(ctx, opts.Time)
-		defer cancel()
-		ctx = timed
-	}
-	advice := analytic.ExplainOptions{Options: a.Solver(nil), Text: SolverText(text)}
-	advice.Work = 2 * answer.Work(a.System) // twice the solver's usual limit on steps
+	advice := answer.ExplainQuestion{Rater: a.rater(text)}
 	// A model that is not in the nines language has no text, so fixes cannot be tried as edits.
 	if text == nil {
-		analytic.Advise(ctx, a.System, missed, advice)
+		a.engines().Advise(ctx, a.System, missed, advice)
 		return
 	}
 
@@ -90,9 +73,9 @@ func (a *Analyzer) targetOf(v *model.Verdict) string {
 }
 
 // advise adds the best single change to each of the missed requirements. confidence is the confidence level for fixes
-// that must be simulated. advice.Text must be text, because advise steers the solver by setting text.Takeover.
+// that must be simulated. advice.Rater must load text, because advise steers the solver by setting text.Takeover.
 func (a *Analyzer) advise(
-	ctx context.Context, missed []*model.Verdict, text *edit.Text, advice analytic.ExplainOptions, confidence float64,
+	ctx context.Context, missed []*model.Verdict, text *edit.Text, advice answer.ExplainQuestion, confidence float64,
 ) {
 	var outageCounts, others []*model.Verdict
 	for _, v := range missed {
@@ -104,17 +87,17 @@ func (a *Analyzer) advise(
 	}
 	// Even a short failover is an outage, so a limit on the number of outages needs active-active redundancy.
 	text.Takeover = "" // no failover time: an added replica is always active
-	analytic.Advise(ctx, a.System, outageCounts, advice)
+	a.engines().Advise(ctx, a.System, outageCounts, advice)
 	text.Takeover = edit.Takeover // the default failover time
-	analytic.Advise(ctx, a.System, others, advice)
+	a.engines().Advise(ctx, a.System, others, advice)
 
-	a.addSimulatedRemedies(ctx, missed, text, confidence)
+	addSimulatedRemedies(ctx, missed, advice.Rater, confidence)
 }
 
 // regressionFixes searches only the fixes that address a difference from opts.Before. If it finds such a fix for a
 // missed verdict, the result maps that verdict to a copy with the fix as its Remedy. It does not modify the verdicts.
 func (a *Analyzer) regressionFixes(ctx context.Context, missed []*model.Verdict, text *edit.Text,
-	advice analytic.ExplainOptions, opts DecideOptions) map[*model.Verdict]*model.Verdict {
+	advice answer.ExplainQuestion, opts DecideOptions) map[*model.Verdict]*model.Verdict {
 	if opts.Before == nil {
 		return nil
 	}
@@ -130,7 +113,7 @@ func (a *Analyzer) regressionFixes(ctx context.Context, missed []*model.Verdict,
 		for _, v := range ofTarget {
 			// Skip requirements on a share of windows, as in `in 30d with 95%`. The search for their fixes ignores
 			// advice.Only.
-			if !improve.IsWindowed(v.Requirement) {
+			if !answer.IsWindowed(v.Requirement) {
 				copied := *v
 				copies = append(copies, &copied)
 				advised[v] = &copied
@@ -167,20 +150,17 @@ func startWith(v, withFix *model.Verdict, isRegressionFix func(model.Improvement
 //
 //   - those that must hold in a share of all time windows, and
 //   - those that have no sufficient fix yet, but have fixes whose effect the solver could not calculate.
-func (a *Analyzer) addSimulatedRemedies(
-	ctx context.Context, missed []*model.Verdict, text *edit.Text, confidence float64,
-) {
-	simulation := montecarlo.Options{Confidence: confidence, Seed: a.Seed, Workers: a.Workers}
+func addSimulatedRemedies(ctx context.Context, missed []*model.Verdict, rater *answer.Rater, confidence float64) {
 	simulated := 0
 	for _, v := range missed {
 		switch {
 		case simulated == maxSimulated:
 			return
-		case improve.IsWindowed(v.Requirement):
-			improve.RemedyWindows(ctx, a.System, v, improve.Options{Options: a.Solver(nil), Text: text}, simulation)
+		case answer.IsWindowed(v.Requirement):
+			improve.RemedyWindows(ctx, rater, v, confidence)
 			simulated++
 		case !v.Enough && v.OpenFixes != nil: // Some fixes have an effect that the solver could not calculate.
-			improve.RemedyOpen(ctx, a.System, v, text, simulation)
+			improve.RemedyOpen(ctx, rater, v, confidence)
 			simulated++
 		}
 	}
@@ -196,13 +176,7 @@ func (a *Analyzer) addPlans(ctx context.Context, missed []*model.Verdict, text *
 			continue
 		}
 		planned++
-		plan, err := improve.Find(ctx, a.System, a.targetOf(v), improve.Options{
-			Options: a.Solver(nil),
-			Text:    text,
-			Allowed: allowed,
-			Most:    maxPlanSteps,
-			Quick:   true,
-		})
+		plan, err := a.findPlan(ctx, a.targetOf(v), text, improve.Options{Allowed: allowed, Most: maxPlanSteps, Quick: true})
 		if err != nil || !plan.Reached || plan.Steps == nil {
 			continue
 		}

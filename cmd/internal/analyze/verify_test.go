@@ -5,6 +5,7 @@ import (
 	"strings"
 	"testing"
 
+	"nines/cmd/internal/input/compiled"
 	"nines/cmd/internal/input/load"
 	"nines/model"
 	"nines/model/analytic"
@@ -15,7 +16,7 @@ import (
 // is outside only the first confidence interval must agree after the second simulation.
 func TestVerify(t *testing.T) {
 	const text = "component a { fails every weibull(shape 2, mean 2y) }\nsystem s = any of a x 2"
-	m, err := load.NewFiles(strings.NewReader(text)).Open(t.Context(), []string{load.Stdin}, load.Variant{})
+	m, err := load.NewFiles(strings.NewReader(text)).Open(t.Context(), []string{load.Stdin}, compiled.Variant{})
 	if err != nil {
 		t.Fatal(err)
 	}

@@ -1,12 +1,3 @@
-// Package answer gives each target (a service or system) the best result that a few seconds allow. In order of
-// preference, that is:
-//   - an exact result,
-//   - an approximation with a narrow range that a short simulation does not contradict, or
-//   - a simulated result.
-//
-// Evaluate does this for the measures of a model, and Explain for the causes of downtime and the fixes. Both ask the
-// solver (package analytic) first, and pass what it leaves open to the simulator (package montecarlo). The solver's
-// work is counted in steps and the simulator's in events, so an answer is the same on every machine.
 package answer
 
 import (
@@ -14,108 +5,78 @@ import (
 	"context"
 	"errors"
 	"slices"
-	"time"
 
 	"nines/cmd/internal/words/summary"
 	"nines/model"
 	"nines/model/analytic"
-	"nines/model/bdd"
-	"nines/model/markov"
-	"nines/montecarlo"
 )
 
-// Limits on the effort of an answer.
-const (
-	baseWork    = 3_000_000_000 // steps of the solver, which take a few seconds
-	workPerPart = 2_000_000     // further steps for each component, so that a large model gets more
-	maxEvents   = 6_000_000     // failures, repairs and other events in a simulation, which take a few seconds
-)
-
-// Goals for the precision of an answer. Both are half-widths of an interval, relative to the value.
-const (
-	wideHalfWidth = 0.1  // if the solver's bounds are wider than this, the target is simulated
-	defaultUntil  = 0.02 // the default for Options.Until
-)
+// wideHalfWidth is a half-width of an interval, relative to the value. If the solver's bounds are wider than this, the
+// target is simulated.
+const wideHalfWidth = 0.1
 
 // minValueForWidth is a floor for the value in a relative half-width. It makes bounds such as 0 to 1e-15 count as
 // narrow.
 const minValueForWidth = 1e-12
 
-// Options are the options of the solver, together with those of the simulation that may follow.
-type Options struct {
-	analytic.Options
-
-	// Until is the wanted half-width of simulated intervals, relative to the value. 0 means 2 %, or as close to that
-	// as a few seconds allow.
-	Until float64
-
-	// Events limits the simulation. 0 means a few seconds' worth, or as many as Until needs if that is set.
-	Events int64
-
-	Seed       uint64
-	Simulating func(montecarlo.Progress) // reports the progress of the simulation; may be nil
-}
-
 // An Answer holds the results of the targets, and notes on how they were obtained.
 type Answer struct {
 	Results    []model.Result
 	Notes      []model.Diagnostic
-	Simulation *montecarlo.Report // nil if nothing was simulated
+	Simulation *Simulation // nil if nothing was simulated
+
+	beyondSolver []string // the targets for which the solver found no downtime, or only a wide range
 }
-
-// Seed is the default seed of the random numbers.
-const Seed = 1
-
-// Confidence is the confidence level of simulated intervals.
-const Confidence = 0.95
 
 // Simulated is the diagnostic code of the note "Results for ... are simulated".
 const Simulated = summary.SimulatedCode
 
-// Work returns the number of steps that the solver may take on sys before the simulator takes over.
-func Work(sys *model.System) int64 { return baseWork + workPerPart*int64(len(sys.Parts)) }
-
 // Evaluate returns the best available result for each target of sys. A limit of the solver is not an error, because
 // the target is then simulated. Other errors of the solver and the simulator are returned.
-func Evaluate(ctx context.Context, sys *model.System, opts Options) (*Answer, error) {
-	opts.Work = cmp.Or(opts.Work, Work(sys))
+func (e Engines) Evaluate(ctx context.Context, sys *model.System, q Question) (*Answer, error) {
 	half, cancel := HalfTime(ctx) // The other half is for the simulator.
 	defer cancel()
 	a := &Answer{}
 	var err error
-	a.Results, _, err = Calculate(half, sys, opts.Options)
+	a.Results, _, err = e.Solve(half, sys, q)
 	switch {
 	case IsLimit(err) && ctx.Err() == nil:
 		// The solver gave up. Start each target with an empty result, for the simulator to fill.
-		a.Results = append(a.Results, emptyResults(sys, opts.Targets, err)...)
+		a.Results = append(a.Results, emptyResults(sys, q.Targets, err)...)
 	case err != nil:
 		return nil, err
 	}
-	simulation := montecarlo.Options{
-		At:       opts.At,
-		Measures: opts.Measures,
-		Until:    cmp.Or(opts.Until, defaultUntil),
-		Events:   opts.Events,
-		Seed:     cmp.Or(opts.Seed, Seed),
-		Progress: opts.Simulating,
+	for i := range a.Results {
+		r := &a.Results[i]
+		if down, known := r.Find(model.Unavailability); !known || down.Bounded && isTooImprecise(down) {
+			a.beyondSolver = append(a.beyondSolver, r.Target.Name)
+		}
 	}
+	simulation := e.simulator(sys, q)
+	simulation.Targets = nil // Each of the steps below selects its own.
+	simulation.Until = cmp.Or(q.Until, simulation.Until)
 	// The main simulation is for the targets whose results are in doubt. Two follow-up simulations may then add missing
 	// measures and missing causes of downtime.
 	followUp := simulation
-	if opts.Until == 0 { // Without a requested precision, limit the events instead. The follow-ups get fewer.
-		simulation.Events = cmp.Or(opts.Events, maxEvents)
-		followUp.Events = cmp.Or(opts.Events, followUpEvents)
+	if q.Until == 0 { // Without a requested precision, limit the events instead. The follow-ups get fewer.
+		simulation.Events = lower(simulation.Events, maxEvents)
+		followUp.Events = lower(followUp.Events, followUpEvents)
 	}
-	wantsCauses := opts.Budget
-	if err := a.simulateDoubtful(ctx, sys, simulation, wantsCauses); err != nil {
+	if err := a.simulateDoubtful(ctx, sys, simulation, q.Causes); err != nil {
 		return nil, err
 	}
-	if !opts.LongRun { // The caller wants more than the steady state, so simulate the measures that are missing.
-		if err := a.completeMeasures(ctx, sys, followUp); err != nil {
+	if !q.LongRun { // The caller wants more than the steady state, so simulate the measures that are missing.
+		if err := a.simulateMissing(ctx, sys, followUp); err != nil {
+			return nil, err
+		}
+		if err := e.solveMissionDurability(ctx, sys, a.Results, q); err != nil {
+			return nil, err
+		}
+		if err := a.simulateMissionDurability(ctx, sys, q, followUp); err != nil {
 			return nil, err
 		}
 	}
-	if wantsCauses {
+	if q.Causes {
 		if err := a.completeCauses(ctx, sys, followUp); err != nil {
 			return nil, err
 		}
@@ -127,6 +88,31 @@ func Evaluate(ctx context.Context, sys *model.System, opts Options) (*Answer, er
 	}
 	a.Notes = append(model.AbsenceDiagnostics(a.Results), a.Notes...)
 	return a, nil
+}
+
+// Times is like Evaluate, for measures that depend on the time since the start, such as the time to failure. These are
+// often far more expensive than the steady state. While a user types, Times only tries the solver briefly.
+func (e Engines) Times(ctx context.Context, sys *model.System, q Question) (*Answer, error) {
+	if !e.typing {
+		return e.Evaluate(ctx, sys, q)
+	}
+	e.ceiling = keystrokeTimes
+	results, _, err := e.For(Unabridged).Solve(ctx, sys, q)
+	if IsLimit(err) {
+		return &Answer{Results: emptyResults(sys, q.Targets, err)}, nil
+	}
+	for i := range results {
+		// A time seems too long to calculate more often with such low limits. Higher limits may still find it.
+		for k, absence := range results[i].Absent {
+			if absence.Reason == model.TooLong {
+				results[i].Absent[k] = model.TooManyStates.Absence(absence.Measures)
+			}
+		}
+	}
+	if err == nil {
+		err = e.solveMissionDurability(ctx, sys, results, q)
+	}
+	return &Answer{Results: results}, err
 }
 
 // emptyResults returns a result without values for each selected target, or for all if selected is nil. Each result
@@ -148,15 +134,6 @@ func limitAbsence(err error) model.Absence {
 		return model.Stopped.Absence(nil, "the time limit was reached")
 	}
 	return model.LimitReached.Absence(nil, err.Error())
-}
-
-// HalfTime returns a context that ends after half of the time that ctx has left. Without a deadline it returns ctx.
-func HalfTime(ctx context.Context) (context.Context, context.CancelFunc) {
-	end, timed := ctx.Deadline()
-	if !timed {
-		return ctx, func() {}
-	}
-	return context.WithTimeout(ctx, time.Until(end)/2)
 }
 
 // hitLimit reports whether the solver reached a limit before it had any value for r.
@@ -191,12 +168,14 @@ func isWiderThan(v model.Value, share float64) bool {
 	return v.High-v.Low > 2*share*max(v.Value, minValueForWidth)
 }
 
-// Calculate returns the solver's results without simulating. If the solver reaches a limit, Calculate falls back on
+// Solve returns the solver's results without simulating. If the solver reaches a limit, most tasks fall back on
 // upper and lower bounds for the affected targets. Not every model allows such bounds. If this one does, half of the
 // time of ctx is reserved for them.
-func Calculate(
-	ctx context.Context, sys *model.System, opts analytic.Options,
-) ([]model.Result, []model.Diagnostic, error) {
+func (e Engines) Solve(ctx context.Context, sys *model.System, q Question) ([]model.Result, []model.Diagnostic, error) {
+	opts := e.solver(sys, q)
+	if limits[e.task].noBounds {
+		return analytic.Evaluate(ctx, sys, opts)
+	}
 	solveCtx := ctx
 	if analytic.HasBounds(sys, opts) {
 		half, cancel := HalfTime(ctx)
@@ -233,10 +212,4 @@ func boundUnanswered(
 		}
 	}
 	return results, slices.DeleteFunc(notes, func(d model.Diagnostic) bool { return d.Code == analytic.NoAnswer })
-}
-
-// IsLimit reports whether err says that the solver or the simulator stopped at a limit on its size, work or time.
-func IsLimit(err error) bool {
-	limits := []error{bdd.ErrNodes, markov.ErrSize, markov.ErrWork, analytic.ErrDeploys, context.DeadlineExceeded}
-	return slices.ContainsFunc(limits, func(limit error) bool { return errors.Is(err, limit) })
 }

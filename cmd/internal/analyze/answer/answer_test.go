@@ -1,14 +1,12 @@
-package answer_test
+package answer
 
 import (
 	"math"
 	"strings"
 	"testing"
 
-	"nines/cmd/internal/analyze/answer"
 	"nines/dsl"
 	"nines/model"
-	"nines/model/analytic"
 	"nines/model/modeltest"
 )
 
@@ -24,11 +22,11 @@ func TestEveryTarget(t *testing.T) {
 		if sys == nil {
 			t.Fatal(list)
 		}
-		exact, err := answer.Evaluate(t.Context(), sys, answer.Options{Events: few, Options: analytic.Options{LongRun: true}})
+		exact, err := Engines{Seed: DefaultSeed, ceiling: limit{events: few}}.Evaluate(t.Context(), sys, Question{LongRun: true})
 		if err != nil {
 			t.Fatal(err)
 		}
-		quick, err := answer.Evaluate(t.Context(), sys, answer.Options{Events: few, Seed: 7, Options: analytic.Options{LongRun: true, Work: 1}})
+		quick, err := Engines{Seed: 7, ceiling: limit{steps: 1, events: few}}.Evaluate(t.Context(), sys, Question{LongRun: true})
 		if err != nil {
 			t.Fatal(err)
 		}
@@ -75,7 +73,7 @@ func TestCompleted(t *testing.T) {
 		if sys == nil {
 			t.Fatal(list)
 		}
-		a, err := answer.Evaluate(t.Context(), sys, answer.Options{})
+		a, err := usual.Evaluate(t.Context(), sys, Question{})
 		if err != nil {
 			t.Fatal(err)
 		}

@@ -7,7 +7,6 @@ import (
 	"nines/cmd/internal/words/quantity"
 	"nines/dsl"
 	"nines/model"
-	"nines/model/analytic"
 	"nines/model/modeltest"
 	"nines/montecarlo"
 )
@@ -22,10 +21,18 @@ func load(t *testing.T, text string) *model.System {
 	return sys
 }
 
+// usual are the engines of a command.
+var usual = Engines{Seed: DefaultSeed}
+
+// limitedTo returns engines that take at most so many steps and events. 0 means the usual limit.
+func limitedTo(steps, events int64) Engines {
+	return Engines{Seed: DefaultSeed, ceiling: limit{steps: steps, events: events}}
+}
+
 // evaluate returns the answer of Evaluate, or fails the test.
-func evaluate(t *testing.T, sys *model.System, opts Options) *Answer {
+func evaluate(t *testing.T, e Engines, sys *model.System, q Question) *Answer {
 	t.Helper()
-	a, err := Evaluate(t.Context(), sys, opts)
+	a, err := e.Evaluate(t.Context(), sys, q)
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -59,7 +66,7 @@ system s = g`, model.Unavailability, 1.4735e-4},
 		"turns in a row": {turnsInARow, model.Outages, 53.0},
 	} {
 		t.Run(name, func(t *testing.T) {
-			r := &evaluate(t, load(t, c.text), Options{Until: 0.05, Options: analytic.Options{Budget: true}}).Results[0]
+			r := &evaluate(t, usual, load(t, c.text), Question{Until: 0.05, Causes: true}).Results[0]
 			v, _ := r.Find(c.measure)
 			if v.Method != model.Simulated || math.Abs(v.Value-c.want) > v.High-v.Low {
 				t.Errorf("got %s, want %g simulated", modeltest.Text(v), c.want)
@@ -83,7 +90,7 @@ system s = g`, model.Unavailability, 1.4735e-4},
 // TestSolverDoesNotCountTurnsInARow solves a model whose weekly maintenance takes several components of a series out
 // of service. The solver must give about 53 outages a year, or no number at all.
 func TestSolverDoesNotCountTurnsInARow(t *testing.T) {
-	results, _, err := Calculate(t.Context(), load(t, turnsInARow), analytic.Options{LongRun: true})
+	results, _, err := usual.For(Unlimited).Solve(t.Context(), load(t, turnsInARow), Question{LongRun: true})
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -105,7 +112,7 @@ func TestToleratedGroups(t *testing.T) {
 		t.Run(name, func(t *testing.T) {
 			sys := load(t, text+"\nservice cooling { needs plant tolerates 15m }")
 			targets := []string{"cooling"}
-			results, _, err := Calculate(t.Context(), sys, analytic.Options{Targets: targets, LongRun: true})
+			results, _, err := usual.For(Unlimited).Solve(t.Context(), sys, Question{Targets: targets, LongRun: true})
 			if err != nil {
 				t.Fatal(err)
 			}
@@ -159,8 +166,8 @@ func TestFreshDesigns(t *testing.T) {
 			t.Run("", func(t *testing.T) {
 				t.Log(design(seed))
 				sys := load(t, design(seed))
-				opts := analytic.Options{Targets: []string{"main"}, LongRun: true, Work: 1e8} // too little work for a joint chain
-				r := &evaluate(t, sys, Options{Options: opts, Events: 3e5}).Results[0]
+				e := limitedTo(1e8, 3e5) // too little work for a joint chain
+				r := &evaluate(t, e, sys, Question{Targets: []string{"main"}, LongRun: true}).Results[0]
 				if v, _ := r.Find(model.Unavailability); v.Estimated {
 					estimates++
 				}
@@ -248,7 +255,7 @@ func TestNoBoundAsValue(t *testing.T) {
 	sys := load(t, `component pump { fails every weibull(shape 3, mean 1y) repair 1d }
 standby g { pump x 2 cold }
 system s = g`)
-	bounds, _, err := Calculate(t.Context(), sys, analytic.Options{LongRun: true})
+	bounds, _, err := usual.For(Unlimited).Solve(t.Context(), sys, Question{LongRun: true})
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -260,7 +267,7 @@ system s = g`)
 	if !modeltest.Long() {
 		return
 	}
-	r := &evaluate(t, sys, Options{}).Results[0]
+	r := &evaluate(t, usual, sys, Question{}).Results[0]
 	for _, v := range r.Values {
 		if quantity.SideOf(v) != quantity.NoSide {
 			t.Errorf("%s is only a bound: %s", v.Measure, modeltest.Text(v))

@@ -35,9 +35,9 @@ func targetsForCauses(sys *model.System, names []string) []string {
 	return chosen
 }
 
-// lacksCauses reports whether r has downtime but no causes for it, and a simulation could find them. The simulation
+// LacksCauses reports whether r has downtime but no causes for it, and a simulation could find them. The simulation
 // needs a repair time for everything that the target depends on.
-func lacksCauses(sys *model.System, r *model.Result) bool {
+func LacksCauses(sys *model.System, r *model.Result) bool {
 	down, known := r.Find(model.Unavailability)
 	hasDowntime := known && down.Value > 0
 	hasCauses := r.Budget != nil
@@ -55,7 +55,7 @@ func isRepaired(sys *model.System, t model.Target) bool {
 func (a *Answer) completeCauses(ctx context.Context, sys *model.System, opts montecarlo.Options) error {
 	var names []string
 	for i := range a.Results {
-		if r := &a.Results[i]; !isSimulated(r) && lacksCauses(sys, r) {
+		if r := &a.Results[i]; !isSimulated(r) && LacksCauses(sys, r) {
 			names = append(names, r.Target.Name)
 		}
 	}

@@ -7,14 +7,10 @@ import (
 
 	"nines/cmd/internal/words/summary"
 	"nines/model"
-	"nines/model/analytic"
 	"nines/montecarlo"
 )
 
 // This file runs a follow-up simulation for the measures that still have no usable value after the main simulation.
-
-// followUpEvents limits the simulation of the measures that a target still lacks to a few tenths of a second.
-const followUpEvents = 2_000_000
 
 // isAboutPeriod reports whether the reports on sys show the measures of a period by default. They do if the user or the
 // model names a period, or if the steady state says little because some component is never repaired.
@@ -55,22 +51,8 @@ func isWorthFinding(r *model.Result, m model.Measure) bool {
 	return m == model.Failures || down.Estimated && (m == model.MTTF || m == model.Reliability)
 }
 
-// completeMeasures simulates the measures for which a.Results has no usable value (see missingMeasures), and keeps the
-// values that are better. If opts.Measures is not nil, it simulates only those measures. Otherwise it also adds the
-// durability over the mission.
-func (a *Answer) completeMeasures(ctx context.Context, sys *model.System, opts montecarlo.Options) error {
-	if err := a.simulateMissing(ctx, sys, opts); err != nil || opts.Measures != nil {
-		return err
-	}
-	if err := SolveMissionDurability(ctx, sys, a.Results, analytic.Options{At: opts.At}); err != nil {
-		return err
-	}
-	found, err := SimulateMissionDurability(ctx, sys, a.Results, opts)
-	a.Simulation = cmp.Or(a.Simulation, found)
-	return err
-}
-
-// simulateMissing runs one simulation for the missing measures of all of a.Results.
+// simulateMissing runs one simulation for the measures for which a.Results has no usable value (see missingMeasures),
+// and keeps the values that are better. If opts.Measures is not nil, it simulates only those measures.
 func (a *Answer) simulateMissing(ctx context.Context, sys *model.System, opts montecarlo.Options) error {
 	aboutPeriod := isAboutPeriod(sys, opts.At)
 	wanted := opts.Measures

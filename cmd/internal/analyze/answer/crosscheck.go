@@ -1,7 +1,6 @@
 package answer
 
 import (
-	"cmp"
 	"context"
 	"slices"
 
@@ -75,7 +74,7 @@ func findContradicted(
 		At:      asked.At,
 		Until:   crossCheckUntil,
 		Events:  crossCheckEvents,
-		Seed:    cmp.Or(asked.Seed, Seed) + crossCheckSeed,
+		Seed:    asked.Seed + crossCheckSeed,
 		Workers: asked.Workers,
 	}
 	if asked.Events > 0 {

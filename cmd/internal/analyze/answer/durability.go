@@ -6,7 +6,6 @@ import (
 	"slices"
 
 	"nines/model"
-	"nines/model/analytic"
 	"nines/montecarlo"
 )
 
@@ -14,9 +13,9 @@ import (
 // stores the wrong way around if one of them is not repaired or wears out.
 
 // lackingMissionDurability returns the results that can lose data and have no precise durability over the period. It
-// returns nil if the period is a year.
-func lackingMissionDurability(results []model.Result, period float64) []*model.Result {
-	if period == model.Year {
+// returns nil if the period is a year, or if q does not ask for the durability.
+func lackingMissionDurability(results []model.Result, q Question, period float64) []*model.Result {
+	if period == model.Year || q.Measures != nil && !slices.Contains(q.Measures, model.Durability) {
 		return nil
 	}
 	var lacking []*model.Result
@@ -31,23 +30,20 @@ func lackingMissionDurability(results []model.Result, period float64) []*model.R
 	return lacking
 }
 
-// SolveMissionDurability sets the MissionDurability of the results that can lose data. The period is opts.At, or else
-// the mission time. A limit of the solver or the end of ctx only leaves the value out.
-func SolveMissionDurability(
-	ctx context.Context, sys *model.System, results []model.Result, opts analytic.Options,
+// solveMissionDurability sets the MissionDurability of the results that can lose data. The period is q.At, or else the
+// mission time. A limit of the solver or the end of ctx only leaves the value out.
+func (e Engines) solveMissionDurability(
+	ctx context.Context, sys *model.System, results []model.Result, q Question,
 ) error {
-	period := cmp.Or(opts.At, sys.Mission, model.Year)
-	opts.Targets = nil
-	for _, r := range lackingMissionDurability(results, period) {
-		opts.Targets = append(opts.Targets, r.Target.Name)
+	period := cmp.Or(q.At, sys.Mission, model.Year)
+	overMission := Question{At: q.At, DataPeriod: period, Measures: []model.Measure{model.Durability, model.DataLoss}}
+	for _, r := range lackingMissionDurability(results, q, period) {
+		overMission.Targets = append(overMission.Targets, r.Target.Name)
 	}
-	if opts.Targets == nil {
+	if overMission.Targets == nil {
 		return nil
 	}
-	opts.DataPeriod = period
-	opts.Measures = []model.Measure{model.Durability, model.DataLoss}
-	opts.Work = cmp.Or(opts.Work, Work(sys))
-	solved, _, err := analytic.Evaluate(ctx, sys, opts)
+	solved, _, err := e.Solve(ctx, sys, overMission)
 	if err != nil && !IsLimit(err) && ctx.Err() == nil {
 		return err
 	}
@@ -59,18 +55,13 @@ func SolveMissionDurability(
 	return nil
 }
 
-// SimulateMissionDurability is like SolveMissionDurability for the results that still lack a precise value. It uses At,
-// Until, Events, Confidence, Seed and Workers of opts. If both limits are 0, it takes a few tenths of a second. It
-// returns the first simulation that gave a value, or nil.
-func SimulateMissionDurability(
-	ctx context.Context, sys *model.System, results []model.Result, opts montecarlo.Options,
-) (*montecarlo.Report, error) {
-	period := cmp.Or(opts.At, sys.Mission, model.Year)
-	lacking := lackingMissionDurability(results, period)
-	if opts.Until == 0 {
-		opts.Events = cmp.Or(opts.Events, followUpEvents)
-	}
-	var first *montecarlo.Report
+// simulateMissionDurability is like solveMissionDurability for the results that still lack a precise value. They share
+// the events of opts.
+func (a *Answer) simulateMissionDurability(
+	ctx context.Context, sys *model.System, q Question, opts montecarlo.Options,
+) error {
+	period := cmp.Or(q.At, sys.Mission, model.Year)
+	lacking := lackingMissionDurability(a.Results, q, period)
 	for _, r := range lacking {
 		// The data view is up as long as the data exists, so its reliability is the durability. Announced maintenance
 		// is no excuse for losing data.
@@ -80,16 +71,15 @@ func SimulateMissionDurability(
 			view.Maintenances[i].Announced = false
 		}
 		found, err := montecarlo.Simulate(ctx, view, montecarlo.Options{
-			At:         period,
-			Measures:   []model.Measure{model.Reliability},
-			Until:      cmp.Or(opts.Until, defaultUntil),
-			Events:     (opts.Events + int64(len(lacking)) - 1) / int64(len(lacking)),
-			Confidence: opts.Confidence,
-			Seed:       opts.Seed,
-			Workers:    opts.Workers,
+			At:       period,
+			Measures: []model.Measure{model.Reliability},
+			Until:    opts.Until,
+			Events:   (opts.Events + int64(len(lacking)) - 1) / int64(len(lacking)),
+			Seed:     opts.Seed,
+			Workers:  opts.Workers,
 		})
 		if err != nil {
-			return nil, err
+			return err
 		}
 		v, known := found.Results[0].Find(model.Reliability)
 		if !known || !v.Bounded {
@@ -99,8 +89,8 @@ func SimulateMissionDurability(
 		if old == nil || Unranged(*old) || v.Complement.High-v.Complement.Low < old.Complement.High-old.Complement.Low {
 			v.Measure = model.Durability
 			r.MissionDurability = &v
-			first = cmp.Or(first, found)
+			a.Simulation = cmp.Or(a.Simulation, found)
 		}
 	}
-	return first, nil
+	return nil
 }

@@ -3,7 +3,6 @@ package answer
 import (
 	"cmp"
 	"context"
-	"fmt"
 	"math"
 	"slices"
 
@@ -12,152 +11,290 @@ import (
 	"nines/montecarlo"
 )
 
-// Effort limits the simulations behind an explanation. Its zero value allows a few seconds.
-type Effort struct {
-	Events       int64 // for the downtime and its causes
-	EventsPerFix int64
-	Fixes        int // the number of fixes that are simulated for each service
+// An ExplainQuestion says which explanations are wanted. A cut set is a set of failures that together take a target
+// down.
+type ExplainQuestion struct {
+	Question
+	Cuts     int  // the number of minimal cut sets to list
+	Joint    int  // the number of cut sets of two or more failures to list
+	Order    int  // the most failures in a cut set; 0 means no limit
+	Paths    int  // the number of minimal path sets to list
+	CutsOnly bool // the causes of downtime and the importance measures are not wanted
+
+	// Distributions asks for the simulated distributions of each target that the solver cannot explain. They show
+	// which failures begin and end its outages.
+	Distributions bool
+
+	Fixes  bool                         // fixes are wanted
+	Soften bool                         // including those that soften a hard dependency
+	Only   func(model.Improvement) bool // selects the wanted fixes; may be nil
+	Rater  *Rater                       // nil if the model has no source to edit
+
+	RatedFixes func(target string, done, all int) // receives the progress of rating the fixes; may be nil
 }
 
-// withDefaults returns a copy of e in which each limit of 0 is replaced by its default.
-func (e Effort) withDefaults() Effort {
-	return Effort{
-		Events:       cmp.Or(e.Events, explainEvents),
-		EventsPerFix: cmp.Or(e.EventsPerFix, eventsPerFix),
-		Fixes:        cmp.Or(e.Fixes, maxSimulatedFixes),
+// Explanations holds the explanations of some targets, and notes on how they were obtained.
+type Explanations struct {
+	List       []model.Explanation
+	Notes      []model.Diagnostic
+	Simulation *Simulation // nil if the solver explained everything
+}
+
+// explainer returns the options with which the solver answers q within the limits of e.
+func (e Engines) explainer(sys *model.System, q ExplainQuestion) analytic.ExplainOptions {
+	if e.typing && q.Fixes {
+		e.ceiling = keystrokeFixes
 	}
+	opts := analytic.ExplainOptions{
+		Options:     e.solver(sys, q.Question),
+		Cuts:        q.Cuts,
+		Joint:       q.Joint,
+		Order:       q.Order,
+		Paths:       q.Paths,
+		CutsOnly:    q.CutsOnly,
+		Advise:      q.Fixes,
+		Soften:      q.Soften,
+		Only:        q.Only,
+		FixProgress: q.RatedFixes,
+	}
+	if q.Rater != nil {
+		opts.Text = q.Rater.Text
+	}
+	return opts
 }
 
-// explainEvents limits the simulation of an explanation, without its fixes, to about a second.
-const explainEvents = 4_000_000
+// SolveExplanations explains targets with the solver alone. It leaves out a target that reaches a limit.
+func (e Engines) SolveExplanations(
+	ctx context.Context, sys *model.System, q ExplainQuestion,
+) ([]model.Explanation, []model.Diagnostic, error) {
+	return analytic.Explain(ctx, sys, e.explainer(sys, q))
+}
 
-// Explain returns the causes of downtime, the cut sets and the fixes of the targets, and notes about them. A cut set
-// is a set of failures that together take a target down.
+// Outline returns what follows from the structure of sys alone: the cut sets of each target, and in Open its possible
+// fixes without their effect.
+func (e Engines) Outline(ctx context.Context, sys *model.System, q ExplainQuestion) ([]model.Explanation, error) {
+	return analytic.Outline(ctx, sys, e.explainer(sys, q))
+}
+
+// Advise adds to each verdict on a missed requirement the best single fix that the solver finds. The fixes that it
+// cannot rate go into the verdict's OpenFixes.
+func (e Engines) Advise(ctx context.Context, sys *model.System, missed []*model.Verdict, q ExplainQuestion) {
+	analytic.Advise(ctx, sys, missed, e.For(Advice).explainer(sys, q))
+}
+
+// Explain returns the causes of downtime, the cut sets and the fixes of the targets. evaluate must return the best
+// available results of the named targets, with their causes of downtime.
 //
-// It asks the solver first. Whatever the solver leaves open comes from other sources: the downtime and its causes are
-// simulated, the cut sets follow from the structure, and the most promising fixes are simulated. The report describes
-// the simulation of the downtime, and is nil if there was none.
+// An explanation takes the evaluated result unless the solver's own is as good, so all commands agree on the downtime
+// and its causes. If the solver cannot explain a target, its cut sets follow from the structure, and its most promising
+// fixes are rated one by one.
 //
 // If ctx ends early, Explain returns what it has found, and fails only if it has found nothing. A limit of the solver
 // is not an error. Other errors of the solver and the simulator are returned.
-func Explain(
-	ctx context.Context, sys *model.System, opts analytic.ExplainOptions,
-) ([]model.Explanation, []model.Diagnostic, *montecarlo.Report, error) {
-	opts.Work = cmp.Or(opts.Work, explainWork(sys))
-	half, cancel := HalfTime(ctx) // leaves the other half of the time for simulation
-	defer cancel()
-	list, notes, err := analytic.Explain(half, sys, opts)
-	failed := err != nil && !IsLimit(err)
-	endedEmpty := ctx.Err() != nil && list == nil
-	if failed || endedEmpty {
-		return nil, nil, nil, cmp.Or(err, ctx.Err())
-	}
-	wantsFixes := opts.Advise && opts.Text != nil // a fix edits Text, the source of the model
-	var unresolved []string                       // the targets that need a simulation
-	for _, name := range targetNames(sys, opts.Targets) {
-		if x := explanationOf(list, name); x == nil || needsSimulation(sys, x, wantsFixes) {
-			unresolved = append(unresolved, name)
+func (e Engines) Explain(
+	ctx context.Context, sys *model.System, q ExplainQuestion, evaluate func(context.Context, []string) (*Answer, error),
+) (*Explanations, error) {
+	// A target without a yearly downtime is explained over its mission, for which the solver needs no evaluation.
+	var names, repaired []string
+	for _, t := range sys.Targets {
+		if q.Targets == nil || slices.Contains(q.Targets, t.Name) {
+			names = append(names, t.Name)
+			if isRepaired(sys, t) {
+				repaired = append(repaired, t.Name)
+			}
 		}
 	}
-	var found *montecarlo.Report
-	if unresolved != nil && ctx.Err() == nil {
-		windows := []float64{model.Year} // asks for the distribution of the downtime per year
-		list, found, err = addSimulated(ctx, sys, list, unresolved, opts, explainEvents, windows)
-		if err != nil {
-			return nil, nil, nil, err
-		}
-		preferCalculated(ctx, sys, list, unresolved, opts.Options)
-		notes = simulationNotes(notes, list, found)
+	evaluated := &Answer{}
+	if err := evaluated.include(ctx, repaired, evaluate); err != nil {
+		return nil, err
 	}
-	for i := range list {
-		CompleteFixes(ctx, sys, &list[i], opts, Effort{})
-	}
-	return list, notes, found, nil
-}
-
-// explainWork returns the number of steps that the solver may spend on explaining sys. If no components interact, the
-// usual limit is doubled. The solver rarely fails on such a model, and can spend the extra steps on evaluating fixes.
-func explainWork(sys *model.System) int64 {
-	if model.Couplings(sys, sys.Targets) == nil {
-		return 2 * Work(sys)
-	}
-	return Work(sys)
-}
-
-// SimulatedExplanation explains one target without trying the solver. Use it for a model that is known to be too
-// complex. The explanation has no time to failure.
-func SimulatedExplanation(
-	ctx context.Context, sys *model.System, target string, opts analytic.ExplainOptions, effort Effort,
-) (model.Explanation, error) {
-	opts.Measures = []model.Measure{model.Unavailability}
-	var (
-		noExplanations []model.Explanation
-		noWindows      []float64
-	)
-	events := effort.withDefaults().Events
-	list, _, err := addSimulated(ctx, sys, noExplanations, []string{target}, opts, events, noWindows)
+	found, err := e.explainSolvable(ctx, sys, q, names, evaluated)
 	if err != nil {
-		return model.Explanation{}, err
-	}
-	CompleteFixes(ctx, sys, &list[0], opts, effort)
-	return list[0], nil
-}
-
-// Outlines explains targets whose results are known already, without any simulation. It tries the solver first. If
-// the solver cannot explain a target, Outlines combines the known result with [analytic.Outline], which lists the cut
-// sets and the possible fixes. If such a target is not in results either, it is left out.
-func Outlines(
-	ctx context.Context, sys *model.System, opts analytic.ExplainOptions, results []model.Result,
-) ([]model.Explanation, error) {
-	opts.Work = cmp.Or(opts.Work, Work(sys))
-	// Try the solver on all targets except those whose known result had to be simulated.
-	var solvable []string
-	names := targetNames(sys, opts.Targets)
-	for _, name := range names {
-		if r := resultOf(results, name); r == nil || !isSimulated(r) {
-			solvable = append(solvable, name)
-		}
-	}
-	var list []model.Explanation
-	if solvable != nil {
-		solver := opts
-		solver.Targets = solvable
-		var err error
-		list, _, err = analytic.Explain(ctx, sys, solver)
-		if err != nil && !IsLimit(err) {
-			return nil, err
-		}
+		return nil, err
 	}
 	var unexplained []string
 	for _, name := range names {
-		if explanationOf(list, name) == nil && resultOf(results, name) != nil {
+		if explanationOf(found.List, name) == nil && !slices.Contains(repaired, name) {
 			unexplained = append(unexplained, name)
 		}
 	}
-	opts.Targets = unexplained
-	if opts.Targets == nil {
-		return list, nil
+	if err := evaluated.include(ctx, unexplained, evaluate); err != nil {
+		return nil, err
 	}
-	outlines, err := analytic.Outline(ctx, sys, opts)
+	if err := e.explainRest(ctx, sys, q, found, evaluated); err != nil {
+		return nil, err
+	}
+	if found.List == nil && ctx.Err() != nil {
+		return nil, ctx.Err()
+	}
+	if !e.typing {
+		for i := range found.List {
+			completeFixes(ctx, &found.List[i], q)
+		}
+	}
+	return found, nil
+}
+
+// include adds to a the results of the named targets, which evaluate must find in half of the remaining time.
+func (a *Answer) include(
+	ctx context.Context, names []string, evaluate func(context.Context, []string) (*Answer, error),
+) error {
+	if names == nil || ctx.Err() != nil {
+		return nil
+	}
+	half, cancel := HalfTime(ctx)
+	defer cancel()
+	more, err := evaluate(half, names)
+	if IsLimit(err) {
+		return nil
+	}
+	if err != nil {
+		return err
+	}
+	a.Results = append(a.Results, more.Results...)
+	a.Notes = append(a.Notes, more.Notes...)
+	a.beyondSolver = append(a.beyondSolver, more.beyondSolver...)
+	a.Simulation = cmp.Or(a.Simulation, more.Simulation)
+	return nil
+}
+
+// explainSolvable runs the solver on those of the named targets that it was able to evaluate.
+func (e Engines) explainSolvable(
+	ctx context.Context, sys *model.System, q ExplainQuestion, names []string, evaluated *Answer,
+) (*Explanations, error) {
+	q.Targets = nil
+	for _, name := range names {
+		r := resultOf(evaluated.Results, name)
+		if r == nil || !isSimulated(r) || !slices.Contains(evaluated.beyondSolver, name) {
+			q.Targets = append(q.Targets, name)
+		}
+	}
+	if q.Targets == nil {
+		return &Explanations{}, nil
+	}
+	// The solver rarely fails if no components interact, so it can spend more steps on the fixes.
+	if e.task == Results && model.Couplings(sys, sys.Targets) == nil {
+		e.task = Advice
+	}
+	half, cancel := HalfTime(ctx) // leaves the other half of the time for simulation
+	defer cancel()
+	list, notes, err := e.SolveExplanations(half, sys, q)
 	if err != nil && !IsLimit(err) {
 		return nil, err
 	}
-	for _, x := range outlines {
-		setResult(&x, *resultOf(results, x.Target.Name))
-		list = append(list, x)
-	}
-	return list, nil
+	return &Explanations{List: list, Notes: notes}, nil
 }
 
-// targetNames returns the names of the selected targets in the order of the model, or of all if selected is nil.
-func targetNames(sys *model.System, selected []string) []string {
-	var names []string
-	for _, t := range sys.Targets {
-		if selected == nil || slices.Contains(selected, t.Name) {
-			names = append(names, t.Name)
+// explainRest completes found from the evaluated results. A target gets its evaluated result if the solver has not
+// explained it, or knows its downtime less well. Otherwise it only gets the causes that it lacks.
+//
+// The solver's fixes stay if the evaluated result confirms the downtime that they refer to. Otherwise they are replaced
+// by the unrated fixes of an outline.
+func (e Engines) explainRest(
+	ctx context.Context, sys *model.System, q ExplainQuestion, found *Explanations, evaluated *Answer,
+) error {
+	q.Targets = nil
+	for i := range evaluated.Results {
+		r := &evaluated.Results[i]
+		switch x := explanationOf(found.List, r.Target.Name); {
+		case x != nil && improvesOn(r, x) && confirms(r, x.Down):
+			setResult(x, r)
+			found.Simulation = evaluated.Simulation
+		case x == nil || improvesOn(r, x):
+			q.Targets = append(q.Targets, r.Target.Name)
+		case x.Budget == nil && x.At == 0 && takeCauses(&x.Result, r):
+			found.Simulation = evaluated.Simulation
 		}
 	}
-	return names
+	if q.Targets == nil {
+		found.updateNotes(nil, evaluated.Notes)
+		return nil
+	}
+	outlines, err := e.Outline(ctx, sys, q)
+	if err != nil && (!IsLimit(err) || found.List == nil && !q.CutsOnly) {
+		return err
+	}
+	for _, outline := range outlines {
+		x := explanationOf(found.List, outline.Target.Name)
+		if x == nil {
+			found.List = append(found.List, outline)
+			x = &found.List[len(found.List)-1]
+		}
+		setResult(x, resultOf(evaluated.Results, outline.Target.Name))
+		x.Improvements = nil
+		x.Softenings = nil
+		x.Open = outline.Open
+		x.Untried = 0
+	}
+	found.Simulation = evaluated.Simulation
+	found.updateNotes(q.Targets, evaluated.Notes)
+	if q.Distributions && ctx.Err() == nil {
+		return e.addDistributions(ctx, sys, q.Targets, found)
+	}
+	return nil
+}
+
+// setResult stores r in x.Result, and its unavailability in x.Down. x.Down is NaN if r has no unavailability.
+func setResult(x *model.Explanation, r *model.Result) {
+	x.Result = *r
+	x.Down = math.NaN()
+	if down, known := r.Find(model.Unavailability); known {
+		x.Down = down.Value
+	}
+}
+
+// confirms reports whether r has a narrow range for the unavailability that allows the value down.
+func confirms(r *model.Result, down float64) bool {
+	v, _ := r.Find(model.Unavailability)
+	low, high := plausibleRange(v)
+	return v.Bounded && !isTooImprecise(v) && low <= down*(1+negligible) && down <= high*(1+negligible)
+}
+
+// improvesOn reports whether the evaluated result r should replace the result in the solver's explanation x. It should
+// if x has no steady-state downtime, or only an imprecise one that r knows better.
+func improvesOn(r *model.Result, x *model.Explanation) bool {
+	if isMission := x.At > 0; isMission {
+		return false
+	}
+	down, _ := x.Find(model.Unavailability)
+	inDoubt := Unranged(down) || isTooImprecise(down) && simulationIsNarrower(r, &x.Result, model.Unavailability)
+	return math.IsNaN(x.Down) || inDoubt
+}
+
+// addDistributions simulates the named targets, and adds the distributions of their outages and of their downtime per
+// year to their explanations.
+func (e Engines) addDistributions(ctx context.Context, sys *model.System, names []string, found *Explanations) error {
+	simulation, err := e.For(distributions).Simulate(ctx, sys, Question{Targets: names, Windows: []float64{model.Year}})
+	if err != nil {
+		return err
+	}
+	for _, r := range simulation.Results {
+		if x := explanationOf(found.List, r.Target.Name); x != nil {
+			x.Spread = r.Spread
+		}
+	}
+	found.Simulation = cmp.Or(found.Simulation, simulation)
+	return nil
+}
+
+// updateNotes removes the solver's notes on what it could not explain, now that the targets in outlined have evaluated
+// results. If any explanation is simulated, it adds those of the evaluation's notes that are about the simulation.
+func (found *Explanations) updateNotes(outlined []string, evaluation []model.Diagnostic) {
+	isOutlinedAt := map[model.Pos]bool{} // by the position of the target
+	anySimulated := false
+	for i := range found.List {
+		x := &found.List[i]
+		isOutlinedAt[x.Target.Pos] = slices.Contains(outlined, x.Target.Name)
+		anySimulated = anySimulated || isSimulated(&x.Result)
+	}
+	found.Notes = slices.DeleteFunc(found.Notes, func(d model.Diagnostic) bool {
+		return d.Code == analytic.NoAnswer && outlined != nil || d.Code == model.Aging.Code() && isOutlinedAt[d.Pos]
+	})
+	for _, d := range evaluation {
+		if anySimulated && (d.Code == montecarlo.CautionCode || d.Code == Simulated) {
+			found.Notes = append(found.Notes, d)
+		}
+	}
 }
 
 // explanationOf returns the explanation of the named target, or nil if the list has none.
@@ -186,181 +323,8 @@ func isSimulated(r *model.Result) bool {
 	return down.Method == model.Simulated
 }
 
-// needsSimulation reports whether a simulation must complete the solver's explanation x. There are three reasons:
-//
-//   - x lacks the downtime or its causes.
-//   - x has only wide bounds for the downtime.
-//   - The downtime of x has an unknown error, so a simulated fix cannot be compared with it. This matters only if
-//     wantsFixes is set and some fixes must be simulated.
-//
-// It reports false unless x is about the steady state of a target that is always repaired.
-func needsSimulation(sys *model.System, x *model.Explanation, wantsFixes bool) bool {
-	isMission := x.At > 0
-	if isMission || !isRepaired(sys, x.Target) {
-		return false
-	}
-	down, _ := x.Find(model.Unavailability)
-	hasUnevaluatedFixes := x.Open != nil
-	mustSimulateFixes := wantsFixes && (hasUnevaluatedFixes || countHelpful(x) < wantedFixes)
-	hasUnknownError := Unranged(down)
-	if mustSimulateFixes && hasUnknownError {
-		return true
-	}
-	hasWideBounds := down.Bounded && isTooImprecise(down)
-	return math.IsNaN(x.Down) || hasWideBounds || lacksCauses(sys, &x.Result)
-}
-
-// setResult stores r in x.Result, and its unavailability in x.Down. x.Down is NaN if r has no unavailability.
-func setResult(x *model.Explanation, r model.Result) {
-	x.Result = r
-	x.Down = math.NaN()
-	if down, known := r.Find(model.Unavailability); known {
-		x.Down = down.Value
-	}
-}
-
-// addSimulated simulates the named targets for at most the given number of events, and adds their explanations to list,
-// which may be nil. It returns the updated list and the simulator's report. windows is passed on to the simulator, as
-// [montecarlo.Options.Windows].
-//
-// An explanation that is already in list keeps its cut sets. If the simulated downtime is more reliable, it replaces
-// the result, and the fixes have to be evaluated again. Otherwise the simulation only supplies missing causes.
-func addSimulated(ctx context.Context, sys *model.System, list []model.Explanation, names []string,
-	opts analytic.ExplainOptions, events int64, windows []float64) ([]model.Explanation, *montecarlo.Report, error) {
-	opts.Targets = names
-	outlines, err := analytic.Outline(ctx, sys, opts)
-	if err != nil {
-		return nil, nil, err
-	}
-	found, err := montecarlo.Simulate(ctx, sys, montecarlo.Options{
-		Targets:  names,
-		Causes:   targetsForCauses(sys, names),
-		Measures: opts.Measures,
-		Until:    defaultUntil,
-		Events:   events,
-		Seed:     Seed,
-		Windows:  windows,
-		At:       opts.At,
-	})
-	if err != nil {
-		return nil, nil, err
-	}
-	for _, outline := range outlines {
-		simulated := resultOf(found.Results, outline.Target.Name)
-		x := explanationOf(list, outline.Target.Name)
-		if x == nil {
-			setResult(&outline, *simulated)
-			list = append(list, outline)
-			continue
-		}
-		if len(simulated.Values) == 0 { // ctx ended before the first run
-			continue
-		}
-		switch {
-		case math.IsNaN(x.Down) || isBetter(simulated, &x.Result):
-			setResult(x, *simulated)
-			// The savings of the fixes referred to the old downtime, so start again with unevaluated fixes.
-			x.Improvements = nil
-			x.Softenings = nil
-			x.Open = outline.Open // the fixes that remain to be evaluated, which is now all of them
-			x.Untried = 0         // the most that the skipped fixes could save
-		case x.Budget == nil: // x has no causes of downtime
-			takeCauses(&x.Result, simulated)
-		}
-	}
-	return list, found, nil
-}
-
-// preferCalculated replaces simulated values and causes in list with exact ones, where the solver finds them. It tries
-// only those of the named targets that depend on the time of the week or count only long outages. The solver cannot
-// give a full explanation of such a target, but it can often calculate its downtime and causes.
-func preferCalculated(
-	ctx context.Context, sys *model.System, list []model.Explanation, names []string, opts analytic.Options,
-) {
-	variesOverWeek := len(sys.Changes()) > 1
-	opts.Targets = nil
-	for _, name := range names {
-		hasTimeRules := !explanationOf(list, name).Target.Timeless() // service hours, traffic or a minimum outage
-		if variesOverWeek || hasTimeRules {
-			opts.Targets = append(opts.Targets, name)
-		}
-	}
-	if opts.Targets == nil {
-		return
-	}
-	half, cancel := HalfTime(ctx)
-	defer cancel()
-	opts.Budget = true  // asks for the causes of downtime
-	opts.LongRun = true // asks only for steady-state measures
-	opts.Work = Work(sys)
-	results, _, err := analytic.Evaluate(half, sys, opts)
-	if err != nil { // The simulated values stay.
-		return
-	}
-	for i := range results {
-		calculated := &results[i]
-		if calculated.Budget == nil || !isExact(calculated) {
-			continue
-		}
-		x := explanationOf(list, calculated.Target.Name)
-		r := x.Result
-		r.Budget = calculated.Budget
-		r.Values = slices.Clone(r.Values)
-		for k, v := range r.Values {
-			if better, known := calculated.Find(v.Measure); known {
-				r.Values[k] = better
-			}
-		}
-		setResult(x, r)
-	}
-}
-
-// isBetter reports whether the simulated downtime should replace the calculated one. It should if the calculated value
-// has an unknown error, or is inexact with wider bounds than the simulation.
-func isBetter(simulated, calculated *model.Result) bool {
-	down, _ := calculated.Find(model.Unavailability)
-	if Unranged(down) {
-		return true
-	}
-	return down.Method != model.Exact && simulationIsNarrower(simulated, calculated, model.Unavailability)
-}
-
 // isExact reports whether the downtime of r is exact.
 func isExact(r *model.Result) bool {
 	down, _ := r.Find(model.Unavailability)
 	return down.Method == model.Exact
-}
-
-// simulationNotes returns the solver's notes without those that the simulation has made obsolete. If any explanation in
-// list is simulated, it adds the warnings from report, and a note that names the simulated targets.
-func simulationNotes(notes []model.Diagnostic, list []model.Explanation, report *montecarlo.Report) []model.Diagnostic {
-	var names []string
-	isSimulatedAt := map[model.Pos]bool{} // by the position of the target
-	for i := range list {
-		if x := &list[i]; isSimulated(&x.Result) {
-			names = append(names, x.Target.Name)
-			isSimulatedAt[x.Target.Pos] = true
-		}
-	}
-	notes = slices.DeleteFunc(notes, func(d model.Diagnostic) bool {
-		saysNoResult := d.Code == analytic.NoAnswer
-		// The solver cannot explain a target with aging components. That no longer matters once it is simulated.
-		obsoleteAgingNote := d.Code == model.Aging.Code() && isSimulatedAt[d.Pos]
-		return saysNoResult || obsoleteAgingNote
-	})
-	if names == nil {
-		return notes
-	}
-	for _, d := range report.Diagnostics {
-		if d.Code == montecarlo.CautionCode {
-			notes = append(notes, d)
-		}
-	}
-	return append(notes, model.Diagnostic{
-		Severity: model.Note,
-		Code:     Simulated,
-		Summary: fmt.Sprintf("The downtime of %s, its causes and the fixes are simulated: %s.",
-			model.JoinNames(names), tooComplex),
-		Help: "`nines explain --all` shows the confidence interval of each cause.",
-	})
 }

@@ -10,8 +10,20 @@ import (
 	"nines/dsl"
 	"nines/dsl/edit"
 	"nines/model"
-	"nines/model/analytic"
+	"nines/montecarlo"
 )
+
+// explain returns the explanations of Explain, or fails the test.
+func explain(ctx context.Context, t *testing.T, e Engines, sys *model.System, q ExplainQuestion) *Explanations {
+	t.Helper()
+	found, err := e.Explain(ctx, sys, q, func(ctx context.Context, names []string) (*Answer, error) {
+		return e.Evaluate(ctx, sys, Question{Targets: names, LongRun: true, Causes: true})
+	})
+	if err != nil {
+		t.Fatal(err)
+	}
+	return found
+}
 
 // TestExplainSimulated explains a pair with one repairer, with so little work for the solver that Explain must
 // simulate and add a note about it. Each member must begin half of the outages. The unavailability must be within 5 %
@@ -23,9 +35,10 @@ system s = any of part x 2`), dsl.Options{})
 	if sys == nil {
 		t.Fatal(list)
 	}
-	explained, notes, found, err := Explain(t.Context(), sys, analytic.ExplainOptions{Options: analytic.Options{Work: 1}})
-	if err != nil || found == nil || len(explained) != 1 || len(notes) != 1 || notes[0].Code != Simulated {
-		t.Fatalf("%+v, %v, %v", explained, notes, err)
+	found := explain(t.Context(), t, limitedTo(1, 0), sys, ExplainQuestion{Distributions: true})
+	explained, notes := found.List, found.Notes
+	if found.Simulation == nil || len(explained) != 1 || len(notes) != 1 || notes[0].Code != Simulated {
+		t.Fatalf("%+v, %v", explained, notes)
 	}
 	const a = 10. / 1000
 	if want := 2 * a * a / (1 + 2*a + 2*a*a); math.Abs(explained[0].Down-want) > 0.05*want {
@@ -38,23 +51,30 @@ system s = any of part x 2`), dsl.Options{})
 	}
 }
 
-// TestRecheckHarm makes up a first simulation which says that a change adds downtime. recheckHarm must replace it with
+// TestRecheckHarm makes up a first simulation which says that a change adds downtime. The rating must replace it with
 // the saving of a change that in fact halves the repair time, and with the loss of a change that doubles it.
 func TestRecheckHarm(t *testing.T) {
-	withRepair := func(hours int) *model.System {
-		return load(t, fmt.Sprintf("component c { fails every 98h repair %dh }\nsystem s = c", hours))
-	}
-	const before = 0.02
-	r := &rater{
-		ctx:       t.Context(),
-		explained: &model.Explanation{Result: model.Result{Target: withRepair(2).Targets[0]}, Down: before},
-		before:    model.Value{Method: model.Exact, Value: before},
-		effort:    Effort{}.withDefaults(),
-	}
+	const text, before = "component c { fails every 98h repair 2h }\nsystem s = c", 0.02
 	for _, hours := range []int{1, 4} {
-		fix := model.Improvement{Saved: -2, SavedLow: -3, SavedHigh: -1}
+		rater := askForFixes(t, usual, text).Rater
+		r := &fixSearch{
+			ctx:          t.Context(),
+			rater:        rater,
+			explained:    &model.Explanation{Result: model.Result{Target: rater.System.Targets[0]}, Down: before},
+			before:       model.Value{Method: model.Exact, Value: before},
+			solverFailed: true,
+		}
+		repairTime := model.Pos{File: "x.nines", Line: 1, Column: 38, EndLine: 1, EndColumn: 40}
+		fix := model.Improvement{Edits: []model.Edit{{At: repairTime, Text: fmt.Sprintf("%dh", hours)}}}
+		if _, err := rater.Simulate(t.Context(), r.change(&fix, fixTrial)); err != nil {
+			t.Fatal(err)
+		}
+		harm := model.Value{Method: model.Simulated, Value: 0.09, Bounded: true, Low: 0.08, High: 0.1}
+		for key := range rater.ratings {
+			rater.ratings[key] = Rating{Value: harm, Down: harm}
+		}
 		want := (before - float64(hours)/float64(98+hours)) * model.Year
-		if !r.recheckHarm(&fix, withRepair(hours)) || math.Abs(fix.Saved/want-1) > 0.05 {
+		if !r.rate(&fix) || math.Abs(fix.Saved/want-1) > 0.05 {
 			t.Errorf("repair %dh: got a saving of %g s a year, want %g", hours, fix.Saved, want)
 		}
 	}
@@ -70,29 +90,38 @@ service s {
   needs lb, dns
 }`
 
-// adviceOptions returns options that ask for the fixes of the model in text, with the given limit on the solver's work.
-func adviceOptions(text string, work int64) analytic.ExplainOptions {
-	return analytic.ExplainOptions{
-		Options: analytic.Options{Work: work},
-		Cuts:    5,
-		Advise:  true,
-		Text:    edit.New("x.nines", []byte(text), dsl.Options{}),
+// askForFixes returns a question about the fixes of the model in text, which the given engines rate.
+func askForFixes(t *testing.T, e Engines, text string) ExplainQuestion {
+	source := edit.New("x.nines", []byte(text), dsl.Options{})
+	return ExplainQuestion{Cuts: 5, Fixes: true, Rater: e.NewRater(load(t, text), source)}
+}
+
+// simulatedExplanation explains the only target of a question from a simulated result, although the solver could find
+// an exact one.
+func simulatedExplanation(t *testing.T, e Engines, q ExplainQuestion) model.Explanation {
+	t.Helper()
+	sys := q.Rater.System
+	found, err := e.Explain(t.Context(), sys, q, func(ctx context.Context, names []string) (*Answer, error) {
+		opts := usual.simulator(sys, Question{Targets: names})
+		opts.Causes = names
+		simulation, err := montecarlo.Simulate(ctx, sys, opts)
+		if err != nil {
+			return nil, err
+		}
+		return &Answer{Results: simulation.Results, Simulation: simulation, beyondSolver: names}, nil
+	})
+	if err != nil {
+		t.Fatal(err)
 	}
+	return found.List[0]
 }
 
 // TestSimulatedExplanationMatchesExact keeps the solver from explaining a model that it could solve. The simulated
 // explanation must have the same single points of failure, and intervals around the exact causes and savings.
 func TestSimulatedExplanationMatchesExact(t *testing.T) {
-	sys := load(t, busyCrew)
-	list, _, _, err := Explain(t.Context(), sys, adviceOptions(busyCrew, 0))
-	if err != nil {
-		t.Fatal(err)
-	}
-	exact := list[0]
-	simulated, err := SimulatedExplanation(t.Context(), sys, "s", adviceOptions(busyCrew, 0), Effort{})
-	if err != nil {
-		t.Fatal(err)
-	}
+	q := askForFixes(t, usual, busyCrew)
+	exact := explain(t.Context(), t, usual, q.Rater.System, q).List[0]
+	simulated := simulatedExplanation(t, usual, askForFixes(t, usual, busyCrew))
 	sameEvent := func(a, b model.Single) bool { return a.String() == b.String() }
 	sameSingles := len(exact.Singles) == 2 && slices.EqualFunc(simulated.Singles, exact.Singles, sameEvent)
 	if !sameSingles || simulated.Cuts.Count.Cmp(exact.Cuts.Count) != 0 {
@@ -111,8 +140,8 @@ func TestSimulatedExplanationMatchesExact(t *testing.T) {
 	}
 	helpful := 0
 	for _, fix := range simulated.Improvements {
-		changed := adviceOptions(busyCrew, 0).Text.Load(fix.Edits)
-		after, _ := evaluate(t, changed, Options{}).Results[0].Find(model.Unavailability)
+		changed := q.Rater.Load(fix.Edits)
+		after, _ := evaluate(t, usual, changed, Question{}).Results[0].Find(model.Unavailability)
 		if want := (exact.Down - after.Value) * model.Year; !contains(fix.Saved, fix.SavedLow, fix.SavedHigh, want) {
 			t.Errorf("%s saves %g to %g s, want %g s", fix, fix.SavedLow, fix.SavedHigh, want)
 		}
@@ -127,7 +156,7 @@ func TestSimulatedExplanationMatchesExact(t *testing.T) {
 
 // interruptingText is a source that cancels a context when it is asked for a second changed model.
 type interruptingText struct {
-	analytic.Text
+	Text
 	loads  int
 	cancel func()
 }
@@ -141,21 +170,15 @@ func (s *interruptingText) Load(edits []model.Edit) *model.System {
 	return s.Text.Load(edits)
 }
 
-// TestInterruptKeepsFixes cancels the context while CompleteFixes rates the second fix. The explanation must keep the
+// TestInterruptKeepsFixes cancels the context while completeFixes rates the second fix. The explanation must keep the
 // first fix and its causes of downtime, and must report an untried share.
 func TestInterruptKeepsFixes(t *testing.T) {
-	sys := load(t, busyCrew)
-	opts := adviceOptions(busyCrew, 0)
-	results := evaluate(t, sys, Options{Options: analytic.Options{Work: 1, Budget: true}}).Results
-	list, err := Outlines(t.Context(), sys, opts, results)
-	if err != nil {
-		t.Fatal(err)
-	}
 	ctx, cancel := context.WithCancel(t.Context())
 	defer cancel()
-	opts.Text = &interruptingText{Text: opts.Text, cancel: cancel}
-	x := &list[0]
-	CompleteFixes(ctx, sys, x, opts, Effort{})
+	q := askForFixes(t, usual, busyCrew)
+	x := simulatedExplanation(t, usual.WhileTyping(), q) // leaves the fixes unrated
+	q.Rater.Text = &interruptingText{Text: q.Rater.Text, cancel: cancel}
+	completeFixes(ctx, &x, q)
 	if rated := len(x.Improvements) + len(x.Softenings); rated != 1 || x.Untried == 0 || x.Budget == nil {
 		t.Errorf("got %d fixes, an untried share of %g and the causes %v", rated, x.Untried, x.Budget)
 	}
@@ -165,7 +188,7 @@ func TestInterruptKeepsFixes(t *testing.T) {
 func TestSimulatedResultKeepsReasons(t *testing.T) {
 	const text = "component a { availability 99% }\ncomponent b { fails every 10d repair 1h }\n" +
 		"crew ops x 1 { repairs b }\nsystem s = series(a, any of b x 2)"
-	r := evaluate(t, load(t, text), Options{Options: analytic.Options{Work: 1}, Events: 100_000}).Results[0]
+	r := evaluate(t, limitedTo(1, 100_000), load(t, text), Question{}).Results[0]
 	if a := r.AbsenceOf(model.MTTF); !isSimulated(&r) || a == nil || a.Reason != model.SomeNoRepairTime {
 		t.Errorf("got the absences %+v, want one for the MTTF, because a has no repair time", r.Absent)
 	}
@@ -175,10 +198,7 @@ func TestSimulatedResultKeepsReasons(t *testing.T) {
 // formula gives. The shock takes the only component down for 2 hours after every 100 hours in which it is up.
 func TestShockRepairFix(t *testing.T) {
 	const text = "component db { fails every 1000y repair 1s }\nshock every 100h hits db each 100% repair 2h\nsystem s = db"
-	x, err := SimulatedExplanation(t.Context(), load(t, text), "s", adviceOptions(text, 0), Effort{})
-	if err != nil {
-		t.Fatal(err)
-	}
+	x := simulatedExplanation(t, usual, askForFixes(t, usual, text))
 	isForShock := func(fix model.Improvement) bool { return fix.String() == "halve the repair time after shocks to db" }
 	i := slices.IndexFunc(x.Improvements, isForShock)
 	want := (2.0/102 - 1.0/101) * model.Year

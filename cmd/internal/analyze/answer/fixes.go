@@ -2,12 +2,9 @@ package answer
 
 import (
 	"context"
-	"math"
 	"slices"
 
 	"nines/model"
-	"nines/model/analytic"
-	"nines/montecarlo"
 )
 
 // This file rates fixes: it finds how much downtime each one saves. It handles the fixes that the solver left unrated,
@@ -15,35 +12,27 @@ import (
 
 // Limits on rating the open fixes.
 const (
-	maxSimulatedFixes = 6       // for each service, not counting softenings
-	maxSoftenings     = 2       // fixes that make a dependency optional or tolerate its short outages
-	eventsPerFix      = 400_000 // about a tenth of a second
-	wantedFixes       = 2       // with fewer helpful fixes, even unpromising ones are tried
-	enoughFixes       = 3       // with this many helpful fixes, only ones that may be better are tried
-	leastSaving       = 0.01    // share of the downtime below which a fix does not count as helping
-	retryEventsFactor = 4       // multiplies the events when a fix is simulated again
-	leastLikelySaving = 0.02    // share of the downtime below which a fix is not promising
-	fixWorkDivisor    = 20      // the solver may spend Work divided by this on one fix
+	maxSimulatedFixes = 6    // for each service, not counting softenings
+	maxSoftenings     = 2    // fixes that make a dependency optional or tolerate its short outages
+	wantedFixes       = 2    // with fewer helpful fixes, even unpromising ones are tried
+	enoughFixes       = 3    // with this many helpful fixes, only ones that may be better are tried
+	leastSaving       = 0.01 // share of the downtime below which a fix does not count as helping
+	leastLikelySaving = 0.02 // share of the downtime below which a fix is not promising
 )
 
-// CompleteFixes rates the most promising fixes in x.Open, and inserts them in order among the rated fixes of x. If too
-// few fixes help, it looks for more in the structure of sys. x must explain a service or system of sys, and opts.Text
-// must be the source of sys.
+// completeFixes rates the most promising fixes in x.Open, and inserts them in order among the rated fixes of x. If too
+// few fixes help, it looks for more in the structure of the model. If ctx ends, x keeps the fixes that were rated so
+// far.
 //
-// It rates a fix with the solver if that is quick, and otherwise with a simulation that effort limits. If ctx ends, x
-// keeps the fixes that were rated so far.
-//
-// It does nothing unless opts.Advise and opts.Text are set, and x has a steady-state downtime above zero.
-func CompleteFixes(
-	ctx context.Context, sys *model.System, x *model.Explanation, opts analytic.ExplainOptions, effort Effort,
-) {
-	wantsFixes := opts.Advise && opts.Text != nil
+// It does nothing unless q asks for fixes and has a Rater, and x has a steady-state downtime above zero.
+func completeFixes(ctx context.Context, x *model.Explanation, q ExplainQuestion) {
+	wantsFixes := q.Fixes && q.Rater != nil
 	isAboutMission := x.At > 0 // At is the length of the mission, or 0 for the steady state.
 	hasDowntime := x.Down > 0  // Down is the unavailability, or NaN if that is unknown.
 	if !wantsFixes || isAboutMission || !hasDowntime {
 		return
 	}
-	endsUpDown := !isRepaired(sys, x.Target) && x.Down >= 1-model.UpTolerance
+	endsUpDown := !isRepaired(q.Rater.System, x.Target) && x.Down >= 1-model.UpTolerance
 	if endsUpDown {
 		x.Open = nil // No fix prevents that.
 		return
@@ -54,12 +43,12 @@ func CompleteFixes(
 	// A solver with an approximate result may also have dropped the fixes that it could not evaluate.
 	mayHaveDropped := x.Open == nil && !isExact(&x.Result) && countHelpful(x) < wantedFixes
 	if stoppedEarly || mayHaveDropped {
-		x.Open = append(x.Open, untriedFixes(ctx, sys, x, opts)...)
+		x.Open = append(x.Open, untriedFixes(ctx, x, q)...)
 	}
 	if x.Open == nil {
 		return
 	}
-	r := &rater{ctx: ctx, sys: sys, explained: x, opts: opts, effort: effort.withDefaults()}
+	r := &fixSearch{ctx: ctx, rater: q.Rater, explained: x, progress: q.RatedFixes}
 	r.before, _ = x.Find(model.Unavailability)
 	r.rateOpenFixes()
 }
@@ -80,17 +69,15 @@ func helpfulFixes(x *model.Explanation) []model.Improvement {
 // countHelpful returns the number of helpfulFixes.
 func countHelpful(x *model.Explanation) int { return len(helpfulFixes(x)) }
 
-// untriedFixes returns the unrated fixes that the structure of sys suggests and that x does not list yet. It returns
+// untriedFixes returns the unrated fixes that the structure suggests and that x does not list yet. It returns
 // nil if the solver fails.
-func untriedFixes(
-	ctx context.Context, sys *model.System, x *model.Explanation, opts analytic.ExplainOptions,
-) []model.Improvement {
-	outlines, err := analytic.Outline(ctx, sys, analytic.ExplainOptions{
-		Options: analytic.Options{Targets: []string{x.Target.Name}, MaxNodes: opts.MaxNodes},
-		Order:   1, // the largest cut set to look for; only the fixes are needed
-		Advise:  true,
-		Soften:  opts.Soften,
-		Text:    opts.Text,
+func untriedFixes(ctx context.Context, x *model.Explanation, q ExplainQuestion) []model.Improvement {
+	outlines, err := q.Rater.Engines.For(Unlimited).Outline(ctx, q.Rater.System, ExplainQuestion{
+		Question: Question{Targets: []string{x.Target.Name}},
+		Order:    1, // the largest cut set to look for; only the fixes are needed
+		Fixes:    true,
+		Soften:   q.Soften,
+		Rater:    q.Rater,
 	})
 	if err != nil { // the explanation is still valid without them
 		return nil
@@ -102,15 +89,14 @@ func untriedFixes(
 	})
 }
 
-// A rater finds the effect of fixes on one target.
-type rater struct {
+// A fixSearch finds the best of the open fixes of one target.
+type fixSearch struct {
 	ctx          context.Context
-	sys          *model.System
+	rater        *Rater
 	explained    *model.Explanation
-	before       model.Value // the unavailability without any fix
-	opts         analytic.ExplainOptions
-	effort       Effort
-	solverFailed bool // the solver could not rate an earlier fix, so it is not asked again
+	before       model.Value                        // the unavailability without any fix
+	progress     func(target string, done, all int) // may be nil
+	solverFailed bool                               // the solver gave up on an earlier fix, so it is not asked again
 }
 
 // rateOpenFixes rates the open fixes of r.explained in the order of their likely saving, and adds them to that
@@ -118,7 +104,7 @@ type rater struct {
 //
 // It skips the fixes that are unpromising or beyond its limits. It raises r.explained.Untried to the largest share of
 // the downtime that a skipped fix is likely to save.
-func (r *rater) rateOpenFixes() {
+func (r *fixSearch) rateOpenFixes() {
 	x := r.explained
 	causes := x.Budget // the causes of downtime
 	candidates := slices.Clone(x.Open)
@@ -126,11 +112,11 @@ func (r *rater) rateOpenFixes() {
 	x.Open = nil
 
 	// Rating is slow, so only a few fixes are rated. Fixes that soften a dependency have a quota of their own.
-	fixQuota, softeningQuota := r.effort.Fixes, maxSoftenings
+	fixQuota, softeningQuota := maxSimulatedFixes, maxSoftenings
 	var unclear []model.Improvement // fixes whose saving is within the simulation's noise
 	for i, fix := range candidates {
-		if r.opts.FixProgress != nil {
-			r.opts.FixProgress(x.Target.Name, i, len(candidates))
+		if r.progress != nil {
+			r.progress(x.Target.Name, i, len(candidates))
 		}
 		likelySaving := fix.LikelySaving(causes) // as a share of the downtime
 		softens := fix.Change.Softens()
@@ -163,7 +149,7 @@ func (r *rater) rateOpenFixes() {
 
 // addUnclear adds the unclear fixes to r.explained. A fix is unclear if its simulated saving is within the noise. As
 // long as too few fixes clearly help, addUnclear first simulates some of them again, more precisely.
-func (r *rater) addUnclear(unclear []model.Improvement) {
+func (r *fixSearch) addUnclear(unclear []model.Improvement) {
 	x := r.explained
 	tries := wantedFixes
 	for _, fix := range unclear {
@@ -198,156 +184,79 @@ func isPromising(x *model.Explanation, fix model.Improvement, likelySaving float
 	return likelySaving > rivalSaving
 }
 
-// rate applies the edits of a fix to the model, and sets the effect of the fix from the solver or else from a
-// simulation. It reports false if the fix has no edits, if the edited model does not load, or if both methods fail.
-func (r *rater) rate(fix *model.Improvement) bool {
-	if fix.Edits == nil {
-		return false
-	}
-	changed := r.opts.Text.Load(fix.Edits)
-	if changed == nil {
-		return false
-	}
-	if r.solve(fix, changed) {
-		return true
-	}
-	return r.simulate(fix, changed, r.effort.EventsPerFix, Seed) && r.recheckHarm(fix, changed)
+// change returns the change that rates a fix with the effort of a task.
+func (r *fixSearch) change(fix *model.Improvement, task Task) Change {
+	return Change{Edits: fix.Edits, Target: r.explained.Target.Name, Task: task}
 }
 
-// recheckHarm simulates a fix again if its first simulation says that it adds downtime, and replaces that result. A
-// short simulation of several fixes now and then finds harm by chance, and the report would advise against the fix.
-// The second simulation is longer and independent of the first. recheckHarm reports false if it gives no result.
-func (r *rater) recheckHarm(fix *model.Improvement, changed *model.System) bool {
-	if fix.SavedHigh >= 0 { // The upper bound of the saving does not show any harm.
-		return true
-	}
-	second := *fix
-	if !r.simulate(&second, changed, retryEventsFactor*r.effort.EventsPerFix, Seed+1) {
-		// Withdraw the unconfirmed result. NaN marks the effect as unknown.
-		fix.Simulated = nil
-		r.setEffect(fix, math.NaN())
-		return false
-	}
-	*fix = second
-	return true
-}
-
-// solve sets the effect of a fix from the solver's result for the changed system. It reports false unless the results
-// before and after the fix are both exact. After an error or a limit of the solver, all later calls report false at
-// once.
-func (r *rater) solve(fix *model.Improvement, changed *model.System) bool {
-	if r.solverFailed || r.before.Method != model.Exact {
-		return false
-	}
-	results, _, err := analytic.Evaluate(r.ctx, changed, analytic.Options{
-		Targets:   []string{r.explained.Target.Name},
-		Measures:  []model.Measure{model.Unavailability},
-		LongRun:   true,
-		Work:      Work(changed) / fixWorkDivisor,
-		MaxNodes:  r.opts.MaxNodes,
-		MaxStates: r.opts.MaxStates,
-		Cache:     r.opts.Cache,
-	})
-	if err != nil || !isExact(&results[0]) {
-		// An inexact result may be due to this fix alone. An error or a limit would recur with the next fix.
-		r.solverFailed = err != nil || hitLimit(&results[0])
-		return false
-	}
-	after, known := results[0].Find(model.Unavailability)
-	if known {
-		r.setEffect(fix, after.Value)
-	}
-	return known
-}
-
-// simulate sets the effect of a fix from a simulation of the changed system with at most the given number of events.
-// It reports false and changes nothing if that gives no useful confidence interval, or if the unavailability before the
-// fix has an unknown error.
-func (r *rater) simulate(fix *model.Improvement, changed *model.System, events int64, seed uint64) bool {
-	if Unranged(r.before) { // the difference would have an unknown error too
-		return false
-	}
-	found, err := montecarlo.Simulate(r.ctx, changed, montecarlo.Options{
-		Targets:  []string{r.explained.Target.Name},
-		Measures: []model.Measure{model.Unavailability},
-		Until:    defaultUntil / 2, // stop at twice the usual precision
-		Events:   events,
-		Seed:     seed,
-	})
-	if err != nil || found.Partial {
-		return false
-	}
-	after, known := found.Results[0].Find(model.Unavailability)
-	if !known || !after.Bounded {
-		return false
-	}
-	sawNoFailure := after.Low == 0
-	if sawNoFailure && after.High >= r.before.Value { // The simulation was too short to show a gain.
-		return false
-	}
-	r.setEffect(fix, after.Value)
-	fix.Simulated = &after
-	r.setSavingBounds(fix, after)
-	return true
-}
-
-// setSavingBounds sets the confidence interval around fix.Saved. after is the simulated unavailability with the fix.
+// rate sets the effect of a fix, and reports whether it is known. The solver's result counts only if the results before
+// and after the fix are both exact, because the difference of two approximations has an unknown error.
 //
-// The saving is the difference of two uncertain values, r.before and after. If their margins of error are a and b, the
-// margin of the difference is sqrt(a² + b²) (Zou and Donner, Statistics in Medicine 27, 2008). The two simulations may
-// share a seed, but that can only make the true error smaller.
-func (r *rater) setSavingBounds(fix *model.Improvement, after model.Value) {
-	before := r.before
-	if !before.Bounded {
-		before.Low, before.High = before.Value, before.Value
+// A short simulation of several fixes now and then finds harm by chance, and the report would advise against the fix.
+// So a longer and independent simulation replaces such a result.
+func (r *fixSearch) rate(fix *model.Improvement) bool {
+	if fix.Edits == nil || Unranged(r.before) {
+		return false
 	}
-	// The saving is smallest if before is low and after is high, and largest in the opposite case.
-	marginBelow := math.Hypot(before.Value-before.Low, after.High-after.Value)
-	marginAbove := math.Hypot(before.High-before.Value, after.Value-after.Low)
-	fix.SavedLow = fix.Saved - marginBelow*model.Year
-	fix.SavedHigh = fix.Saved + marginAbove*model.Year
+	var rating Rating
+	var err error
+	if r.before.Method == model.Exact && !r.solverFailed {
+		isExact := func(v model.Value) bool { return v.Method == model.Exact }
+		rating, err = r.rater.Rate(r.ctx, r.change(fix, fixTrial), isExact)
+		r.solverFailed = rating.solverGaveUp
+	} else {
+		rating, err = r.rater.Simulate(r.ctx, r.change(fix, fixTrial))
+	}
+	if err == nil && rating.Down.Value-r.before.Value > Margin(rating.Down, r.before) && rating.Down.Bounded {
+		again := r.change(fix, fixRetrial)
+		again.Stream = 1
+		rating, err = r.rater.Simulate(r.ctx, again)
+	}
+	return err == nil && r.setEffect(fix, rating.Down)
+}
+
+// setEffect records in fix the unavailability after it and the saving, with a confidence interval if after is
+// simulated. It reports false and changes nothing if the simulation was too short to show a gain.
+func (r *fixSearch) setEffect(fix *model.Improvement, after model.Value) bool {
+	isSimulated := after.Method != model.Exact
+	sawNoFailure := isSimulated && after.Low == 0
+	if sawNoFailure && after.High >= r.before.Value {
+		return false
+	}
+	SetEffect(fix, r.explained.Down, after.Value, model.Year)
+	if isSimulated {
+		fix.Simulated = &after
+		fix.SavedLow = fix.Saved - Margin(r.before, after)*model.Year
+		fix.SavedHigh = fix.Saved + Margin(after, r.before)*model.Year
+	}
+	return true
 }
 
 // refine repeats the simulation of a fix with more precision, and updates its saving. If it can, it simulates the
 // model with and without the fix on the same random numbers. Otherwise it simulates the changed model alone, with more
-// events than before.
-func (r *rater) refine(fix *model.Improvement) {
-	changed := r.opts.Text.Load(fix.Edits)
+// events than before. If that fails too, the earlier result stays.
+func (r *fixSearch) refine(fix *model.Improvement) {
+	changed := r.rater.Load(fix.Edits)
 	if changed == nil {
 		return
 	}
-	if compared := r.compare(fix, changed); !compared {
-		r.simulate(fix, changed, retryEventsFactor*r.effort.EventsPerFix, Seed) // On failure, the earlier result stays.
-	}
-}
-
-// compare estimates the downtime that a fix saves by simulating changed, the model with the fix, side by side with the
-// original. It stores that saving in fix if its confidence interval is narrower than the one that fix has. It reports
-// false only if the two models cannot be simulated side by side.
-func (r *rater) compare(fix *model.Improvement, changed *model.System) bool {
-	changes, err := montecarlo.Compare(r.ctx, r.sys, changed, montecarlo.Options{
-		Targets: []string{r.explained.Target.Name},
-		Until:   defaultUntil / 20, // far tighter than usual, because the effect is small
-		Events:  2 * r.effort.EventsPerFix,
-		Seed:    Seed,
-	})
+	d, err := r.rater.Engines.For(fixPair).difference(r.ctx, r.rater.System, changed, r.explained.Target.Name, 1)
 	if err != nil {
-		return false
+		if rating, err := r.rater.Simulate(r.ctx, r.change(fix, fixRetrial)); err == nil {
+			r.setEffect(fix, rating.Down)
+		}
+		return
 	}
-	d := changes[0].Difference // the unavailability with the fix minus that without it
 	after := r.before.Value + d.Value
 	// Keep the earlier result if its confidence interval is at least as narrow, or if the new result is not credible.
-	oldWidth := fix.SavedHigh - fix.SavedLow
-	newWidth := (d.High - d.Low) * model.Year
-	if oldWidth <= newWidth || after <= 0 {
-		return true
+	if fix.SavedHigh-fix.SavedLow <= (d.High-d.Low)*model.Year || after <= 0 {
+		return
 	}
-	r.setEffect(fix, after)
+	SetEffect(fix, r.explained.Down, after, model.Year)
 	// A saving is a negative difference, so the bounds change places.
 	fix.SavedLow = -d.High * model.Year
 	fix.SavedHigh = -d.Low * model.Year
 	fix.Simulated = movedTo(*fix.Simulated, after)
-	return true
 }
 
 // movedTo returns a copy of v with the given value, and widens its bounds to match. For example, if the value doubles,
@@ -358,13 +267,4 @@ func movedTo(v model.Value, value float64) *model.Value {
 	v.Low = min(v.Low, v.Low*scale)
 	v.High = max(v.High, v.High*scale)
 	return &v
-}
-
-// setEffect records in fix the unavailability with the fix (after), the seconds of downtime that it saves per year,
-// and the nines that it gains.
-func (r *rater) setEffect(fix *model.Improvement, after float64) {
-	down := r.explained.Down
-	fix.Unavailability = after
-	fix.Saved = (down - after) * model.Year
-	fix.Nines = math.Log10(down / after)
 }

@@ -1,32 +1,16 @@
-package answer_test
+package answer
 
 import (
 	"math"
 	"math/rand/v2"
 	"testing"
 
-	"nines/cmd/internal/analyze/answer"
-	"nines/dsl"
 	"nines/model"
-	"nines/model/analytic"
 	"nines/model/modeltest"
 	"nines/montecarlo"
 )
 
 const missionHour = 3600.0
-
-func evaluateMission(t *testing.T, text string, opts answer.Options) (*model.System, []model.Result) {
-	t.Helper()
-	sys, list := dsl.Load("mission.nines", []byte(text), dsl.Options{})
-	if sys == nil {
-		t.Fatal(list)
-	}
-	a, err := answer.Evaluate(t.Context(), sys, opts)
-	if err != nil {
-		t.Fatal(err)
-	}
-	return sys, a.Results
-}
 
 // checkMissionValue fails unless v and its whole range lie within the relative tolerance of want.
 func checkMissionValue(t *testing.T, v model.Value, want, tolerance float64) {
@@ -52,7 +36,7 @@ system trip = valve`
 		model.Reliability:          math.Exp(-rate * 15 * model.Year),
 		model.MTTF:                 1 / rate,
 	}
-	_, solved := evaluateMission(t, text, answer.Options{})
+	solved := evaluate(t, usual, load(t, text), Question{}).Results
 	for m, value := range want {
 		v, _ := solved[0].Find(m)
 		checkMissionValue(t, v, value, 1e-5)
@@ -69,7 +53,7 @@ component c { fails every fixed(140h) repair fixed(40h) }
 component d { fails every fixed(160h) repair fixed(30h) }
 crew ops x 1 { repairs a, b, c, d }
 system line = series(a, b or c, d)`
-	_, results := evaluateMission(t, text, answer.Options{Events: 100_000, Options: analytic.Options{Work: 100_000_000}})
+	results := evaluate(t, limitedTo(100_000_000, 100_000), load(t, text), Question{}).Results
 	v, _ := results[0].Find(model.IntervalAvailability)
 	checkMissionValue(t, v, 140.0/300, 1e-9)
 	if _, known := results[0].Find(model.Availability); !known {
@@ -99,8 +83,8 @@ system s = any of pump`
 			first = repaired + life()
 		}
 	}
-	only := analytic.Options{Measures: []model.Measure{model.Reliability}}
-	_, results := evaluateMission(t, text, answer.Options{Events: 1_000_000, Options: only})
+	only := Question{Measures: []model.Measure{model.Reliability}}
+	results := evaluate(t, limitedTo(0, 1_000_000), load(t, text), only).Results
 	v, _ := results[0].Find(model.Reliability)
 	checkMissionValue(t, v.Not(), failed/runs, 0.15)
 }
@@ -116,8 +100,10 @@ store tended { fragments 6 of swapped x 8 }`
 		"alone":  2.0310e-3, // binomial, with p = 1 - exp(-0.15)
 		"tended": 8.2414e-6, // from the birth-death chain
 	}
-	stores := analytic.Options{Targets: []string{"alone", "tended"}}
-	sys, results := evaluateMission(t, text, answer.Options{Options: stores})
+	stores := Question{Targets: []string{"alone", "tended"}}
+	sys := load(t, text)
+	a := evaluate(t, usual, sys, stores)
+	results := a.Results
 	check := func(tolerance float64) {
 		t.Helper()
 		for i := range results {
@@ -130,7 +116,8 @@ store tended { fragments 6 of swapped x 8 }`
 		}
 	}
 	check(1e-4)
-	if _, err := answer.SimulateMissionDurability(t.Context(), sys, results, montecarlo.Options{}); err != nil {
+	opts := montecarlo.Options{Until: defaultUntil, Events: followUpEvents}
+	if err := a.simulateMissionDurability(t.Context(), sys, stores, opts); err != nil {
 		t.Fatal(err)
 	}
 	check(0.3)

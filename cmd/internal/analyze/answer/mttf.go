@@ -1,45 +1,34 @@
 package answer
 
 import (
-	"cmp"
 	"context"
 	"slices"
 
 	"nines/cmd/internal/words/quantity"
 	"nines/model"
-	"nines/montecarlo"
 )
 
-// Limits of the simulation of a time to failure.
-const (
-	widestMTTF = 0.1       // simulate if the solver's bounds are further apart than this share of the value
-	mttfUntil  = 0.01      // relative half-width of the confidence interval at which the simulation stops
-	mttfEvents = 3_000_000 // about a second
-)
+// widestMTTF is a share of the MTTF. If the solver's bounds are further apart than that, the MTTF is simulated.
+const widestMTTF = 0.1
 
 // TimeToFailure simulates the MTTF of the named services and systems. It simulates only those whose MTTF in results is
 // missing or has wide bounds, and it returns the values that improve on results, by name. It returns no values if ctx
 // ends first. It does not change results.
-func TimeToFailure(
-	ctx context.Context, sys *model.System, results []model.Result, names []string, seed uint64,
+func (e Engines) TimeToFailure(
+	ctx context.Context, sys *model.System, results []model.Result, names []string,
 ) (map[string]model.Value, error) {
 	calculated := map[string]*model.Result{}
-	opts := montecarlo.Options{
-		Measures: []model.Measure{model.MTTF},
-		Until:    mttfUntil,
-		Events:   mttfEvents,
-		Seed:     cmp.Or(seed, Seed),
-	}
+	q := Question{Measures: []model.Measure{model.MTTF}}
 	for i := range results {
 		if r := &results[i]; slices.Contains(names, r.Target.Name) && lacksMTTF(r) {
 			calculated[r.Target.Name] = r
-			opts.Targets = append(opts.Targets, r.Target.Name)
+			q.Targets = append(q.Targets, r.Target.Name)
 		}
 	}
-	if opts.Targets == nil || ctx.Err() != nil {
+	if q.Targets == nil || ctx.Err() != nil {
 		return nil, nil
 	}
-	found, err := montecarlo.Simulate(ctx, sys, opts)
+	found, err := e.For(timeToFailure).Simulate(ctx, sys, q)
 	// Partial means that ctx ended the simulation early.
 	if err != nil || found.Partial {
 		return nil, err

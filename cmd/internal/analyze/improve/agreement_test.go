@@ -5,11 +5,10 @@ import (
 	"path/filepath"
 	"testing"
 
-	"nines/cmd/internal/analyze/verdict"
+	"nines/cmd/internal/analyze/answer"
 	"nines/dsl"
 	"nines/model"
 	"nines/model/modeltest"
-	"nines/montecarlo"
 )
 
 // TestAgreesWithCheck checks that the search gives each requirement the verdict of check, and that a quick search gives
@@ -35,17 +34,16 @@ require shop survives any 2 of pod`)}
 		if sys == nil {
 			t.Fatal(diagnostics)
 		}
-		requirements := verdict.Select(sys, nil)
+		requirements := answer.Requirements(sys, nil)
 		if len(requirements) == 0 || name == "close calls" && len(requirements) != 6 {
 			t.Fatalf("%s has %d requirements: %v", name, len(requirements), diagnostics)
 		}
-		opts := verdict.Options{Simulation: montecarlo.Options{Seed: 1}}
-		check, err := verdict.Decide(t.Context(), sys, requirements, opts)
+		check, err := engines.Decide(t.Context(), sys, requirements, answer.DecideOptions{})
 		if err != nil {
 			t.Fatal(err)
 		}
 		for _, quick := range []bool{false, true} {
-			c := &requirementCheck{sys: sys, quick: quick}
+			c := newPlanner(t.Context(), sys.Targets[0].Name, Options{Rater: engines.NewRater(sys, nil), Quick: quick}).requirements
 			for i, got := range c.decide(t.Context(), sys, requirements...) {
 				want := check.Verdicts[i].Status
 				if got != want && !(quick && got == model.Undecided) {

@@ -2,12 +2,11 @@ package improve
 
 import (
 	"context"
+	"errors"
 	"slices"
 
 	"nines/cmd/internal/analyze/answer"
 	"nines/model"
-	"nines/model/analytic"
-	"nines/montecarlo"
 )
 
 // Best returns up to limit of the fixes in an explanation. It picks those that save the most on their own, concern
@@ -38,70 +37,42 @@ func Best(x *model.Explanation, limit int) []model.Improvement {
 	return best
 }
 
-// Together applies all the fixes to text, the source of the model, and returns the new availability of x.Target. For a
-// service that is never repaired, it returns the chance of surviving the mission instead. If the downtime of x is
-// simulated, so is the result.
+// Together applies all the fixes to the model, and returns the new availability of x.Target. For a service that is
+// never repaired, it returns the chance of surviving the mission instead. If the downtime of x is simulated, so is the
+// result.
 //
 // The result is nil if the fixes cannot be applied, if there is no quick answer, or if there are only wide bounds.
 func Together(
-	ctx context.Context, x *model.Explanation, fixes []model.Improvement, text analytic.Text, opts analytic.Options,
+	ctx context.Context, rater *answer.Rater, x *model.Explanation, fixes []model.Improvement,
 ) (*model.Value, error) {
-	var edits [][]model.Edit
-	for _, fix := range fixes {
-		if fix.Edits == nil {
-			return nil, nil
-		}
-		edits = append(edits, fix.Edits)
-	}
-	if text == nil || edits == nil {
+	hasNoEdits := func(fix model.Improvement) bool { return fix.Edits == nil }
+	if rater == nil || fixes == nil || slices.ContainsFunc(fixes, hasNoEdits) {
 		return nil, nil
 	}
-	changed := text.Load(mergeEdits(edits))
-	if changed == nil {
-		return nil, nil
+	change := answer.Change{
+		Edits:   allEdits(fixes),
+		Target:  x.Target.Name,
+		Task:    answer.Confirmation,
+		Measure: model.Availability,
+		At:      x.At, // the length of the mission, or 0 for a service that is repaired
+		Stream:  1,    // not the random numbers by which the fixes were chosen
 	}
-	missionLength := x.At // 0 for a service that is repaired
-	steadyState := missionLength == 0
-	unavailability, _ := x.Find(model.Unavailability)
-	if unavailability.Method == model.Simulated && steadyState {
-		return simulatedAvailability(ctx, changed, x.Target.Name)
+	if x.At > 0 {
+		change.Measure = model.Reliability
 	}
-	measure := model.Availability
-	if missionLength > 0 {
-		measure = model.Reliability
+	isPrecise := func(v model.Value) bool { return !v.Loose() && !answer.Unranged(v) }
+	var rating answer.Rating
+	var err error
+	if down, _ := x.Find(model.Unavailability); down.Method == model.Simulated {
+		rating, err = rater.Simulate(ctx, change)
+	} else {
+		rating, err = rater.Rate(ctx, change, isPrecise)
 	}
-	opts.Targets = []string{x.Target.Name}
-	opts.Measures = []model.Measure{measure}
-	opts.At = missionLength
-	opts.LongRun = steadyState
-	opts.Work = answer.Work(changed) // the usual limit on the solver's steps
-	results, _, err := answer.Calculate(ctx, changed, opts)
 	switch {
-	case answer.IsLimit(err):
+	case errors.Is(err, answer.ErrUnrated) || answer.IsLimit(err) || err == nil && !isPrecise(rating.Value):
 		return nil, nil
 	case err != nil:
 		return nil, err
 	}
-	if v, known := results[0].Find(measure); known && !v.Loose() { // a loose value has only wide bounds
-		return &v, nil
-	}
-	return nil, nil
-}
-
-// simulatedAvailability returns the availability of a target from a short simulation, or nil if that is too imprecise.
-func simulatedAvailability(ctx context.Context, sys *model.System, target string) (*model.Value, error) {
-	found, err := montecarlo.Simulate(ctx, sys, montecarlo.Options{
-		Targets:  []string{target},
-		Measures: []model.Measure{model.Availability, model.Unavailability},
-		Until:    0.01, // stop at a precision of 1 %
-		Events:   confirmEvents,
-		Seed:     answer.Seed + 1, // not the random numbers by which the fixes were chosen
-	})
-	if err != nil {
-		return nil, err
-	}
-	if v, known := found.Results[0].Find(model.Availability); known && !v.Loose() {
-		return &v, nil
-	}
-	return nil, nil
+	return &rating.Value, nil
 }

@@ -10,7 +10,6 @@ import (
 	"nines/cmd/internal/analyze/answer"
 	"nines/cmd/internal/words/lists"
 	"nines/model"
-	"nines/model/analytic"
 )
 
 // This file collects the candidates for a plan, which are the changes that the search may combine.
@@ -169,18 +168,20 @@ func (p *planner) keepFirst(list []candidate, n int) []candidate {
 	return list[:n]
 }
 
-// explainOptions returns the options with which the solver suggests fixes for the target, with twice the usual work
-// limit. Unless the search is quick, they also ask for fixes that soften dependencies.
-func (p *planner) explainOptions() analytic.ExplainOptions {
-	opts := analytic.ExplainOptions{
-		Options: p.solverOptions(),
-		Order:   1, // Larger cut sets are not needed.
-		Advise:  true,
-		Soften:  !p.opts.Quick,
-		Text:    p.opts.Text,
+// fixQuestion returns the question with which the solver suggests fixes for the target. Unless the search is quick, it
+// also asks for fixes that soften dependencies.
+func (p *planner) fixQuestion() answer.ExplainQuestion {
+	return answer.ExplainQuestion{
+		Question: answer.Question{
+			Targets:  []string{p.target.Name},
+			Measures: []model.Measure{model.Unavailability},
+			LongRun:  true,
+		},
+		Order:  1, // Larger cut sets are not needed.
+		Fixes:  true,
+		Soften: !p.opts.Quick,
+		Rater:  p.opts.Rater,
 	}
-	opts.Work = 2 * answer.Work(p.sys) // twice the steps of an evaluation, because the fixes are rated too
-	return opts
 }
 
 // solverFixes asks the solver to suggest fixes. The solver spends no work on a fix for which wanted returns false.
@@ -194,13 +195,14 @@ func (p *planner) explainOptions() analytic.ExplainOptions {
 func (p *planner) solverFixes(
 	before float64, wanted func(model.Improvement) bool,
 ) (fixes []model.Improvement, rated bool, err error) {
-	opts := p.explainOptions()
-	opts.Only = wanted
+	q := p.fixQuestion()
+	q.Only = wanted
+	task := answer.Advice
 	if p.opts.Quick {
-		opts.Work = p.budget.steps
+		task = answer.QuickAdvice
 	}
 	simplified := p.explainableSystem()
-	found, _, err := analytic.Explain(p.ctx, simplified, opts)
+	found, _, err := p.opts.Rater.Engines.For(task).SolveExplanations(p.ctx, simplified, q)
 	hitLimit := answer.IsLimit(err)
 	if err != nil && !hitLimit {
 		return nil, false, err
@@ -245,7 +247,7 @@ func (p *planner) propose(before float64) ([]candidate, error) {
 	if err != nil {
 		return nil, err
 	}
-	list := p.helpfulChanges(slices.Concat(p.opts.Soften, p.opts.Text.Scenarios(), bulk), before)
+	list := p.helpfulChanges(slices.Concat(p.opts.Soften, p.opts.Scenarios, bulk), before)
 	for _, fix := range fixes {
 		if !usable(fix) || p.isForbidden(fix) {
 			continue
@@ -304,7 +306,7 @@ func (p *planner) helpfulChanges(changes []model.Improvement, before float64) []
 // recordUnrated records a change whose effect is unknown, provided that it gives a valid model. before is the
 // unavailability without changes. The change might remove all of it, so before is added to p.untriedSaving.
 func (p *planner) recordUnrated(change model.Improvement, before float64) {
-	if p.ctx.Err() == nil && p.opts.Text.Load(change.Edits) != nil {
+	if p.ctx.Err() == nil && p.opts.Rater.Load(change.Edits) != nil {
 		p.unratedChanges = append(p.unratedChanges, change)
 		p.untriedSaving += before
 	}
@@ -319,7 +321,7 @@ func hasEdits(changes []model.Improvement, edits []model.Edit) bool {
 // promising first. Unless the search is quick, they include fixes that soften dependencies. It returns nil after an
 // error.
 func (p *planner) outlinedFixes() []model.Improvement {
-	outlines, err := analytic.Outline(p.ctx, p.sys, p.explainOptions())
+	outlines, err := p.opts.Rater.Engines.For(answer.Advice).Outline(p.ctx, p.sys, p.fixQuestion())
 	if err != nil {
 		return nil
 	}
@@ -358,8 +360,8 @@ func (p *planner) equivalent(a, b []model.Edit, savesA, savesB float64) bool {
 	if math.Abs(savesA-savesB) > 1e-9*savesA { // more than a rounding error
 		return false
 	}
-	withA := p.opts.Text.Load(a)
-	withB := p.opts.Text.Load(b)
+	withA := p.opts.Rater.Load(a)
+	withB := p.opts.Rater.Load(b)
 	sameName := func(x, y model.Part) bool { return x.Name == y.Name }
 	return withA != nil && withB != nil && slices.EqualFunc(withA.Parts, withB.Parts, sameName)
 }
@@ -419,7 +421,7 @@ func (p *planner) changesKept(edits []model.Edit) bool {
 	if p.opts.Keep == nil {
 		return false
 	}
-	changed := p.opts.Text.Load(edits)
+	changed := p.opts.Rater.Load(edits)
 	return changed == nil || !slices.Equal(p.keptStates(p.sys), p.keptStates(changed))
 }
 
@@ -437,7 +439,7 @@ func (p *planner) keptStates(sys *model.System) []keptState {
 		if !p.isKept(part.Name) {
 			continue
 		}
-		state := keptState{unavailability: analytic.Down(part)}
+		state := keptState{unavailability: answer.OwnUnavailability(part)}
 		if part.Place != model.None { // Place is the failure domain that the part is in
 			state.domain = sys.Parts[part.Place].Name
 		}
@@ -487,7 +489,7 @@ func (p *planner) bulkChange(kind model.Change, cause string, services int, plac
 		Subject: model.Event{Name: fmt.Sprintf("%d services", services), Cause: cause},
 		Parts:   1, // the Subject already gives the number
 		Change:  kind,
-		Edits:   p.opts.Text.Edits(kind, lists.Unique(places)),
+		Edits:   p.opts.Rater.Text.Edits(kind, lists.Unique(places)),
 	}
 }
 
@@ -507,13 +509,13 @@ func (p *planner) splitCompatible(list []candidate) (together, rivals []candidat
 		}
 	}
 	rivals = p.keepFirst(rivals, maxConflicting)
-	if p.opts.Text.Load(editsOf(together)) != nil {
+	if p.opts.Rater.Load(editsOf(together)) != nil {
 		return together, rivals
 	}
 	// The edits together give an invalid model, so add them one at a time and drop those that cause an error.
 	var fit []candidate
 	for _, c := range together {
-		if p.opts.Text.Load(editsOf(append(fit, c))) != nil {
+		if p.opts.Rater.Load(editsOf(append(fit, c))) != nil {
 			fit = append(fit, c)
 		} else {
 			p.untriedSaving += max(c.maxSaving, 0)

@@ -27,7 +27,7 @@ func TestNegligibleAsLast(t *testing.T) {
 		}
 		source += "service shop { needs " + strings.Join(needs, ", ") + " }\n"
 		text := edit.New(name, []byte(source), dsl.Options{})
-		p := newPlanner(context.Background(), text.Load(nil), "shop", Options{Text: text})
+		p := newPlanner(context.Background(), "shop", optionsFor(text))
 		defer p.stop(nil)
 
 		before := p.outcomeOf(nil).unavailability

@@ -1,9 +1,9 @@
 package improve
 
 import (
-	"context"
 	"math"
 
+	"nines/cmd/internal/analyze/answer"
 	"nines/model"
 )
 
@@ -11,25 +11,12 @@ import (
 // search uses it because it is fast and ranks changes well enough. But it can be off by a factor of three, so every
 // result that a plan reports or relies on is simulated.
 
-// A confirmation is the simulated unavailability with a set of changes.
-type confirmation struct {
-	value model.Value
-	err   error
-}
-
-// confirm simulates the model with the chosen candidate changes, and returns the unavailability of the planner's
-// target service. It caches the result, including an error.
+// confirm returns the simulated unavailability of the planner's target with the chosen changes.
 func (p *planner) confirm(chosen set) (model.Value, error) {
-	c, known := p.confirmed[chosen]
-	if !known {
-		if changed := p.load(chosen); changed == nil {
-			c.err = context.Cause(p.ctx) // load has canceled p.ctx with the reason
-		} else {
-			c.value, c.err = p.simulate(changed)
-		}
-		p.confirmed[chosen] = c
-	}
-	return c.value, c.err
+	edits := p.edits(chosen)
+	rating, err := p.opts.Rater.Simulate(p.ctx, p.change(edits, answer.Trial))
+	p.countEvents(edits, rating)
+	return rating.Down, p.orUnknown(err)
 }
 
 // confirmedOutcome returns an upper bound on the unavailability, and the added monthly cost, of the model with the

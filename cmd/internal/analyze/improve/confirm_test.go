@@ -21,7 +21,7 @@ service s { runs 1 of db x 2 }`)
 	if sys == nil {
 		t.Fatal(mistakes)
 	}
-	plan, err := Find(t.Context(), sys, "s", Options{Text: edit.New(name, source, dsl.Options{}), Allowed: allowed})
+	plan, err := Find(t.Context(), "s", Options{Rater: engines.NewRater(sys, edit.New(name, source, dsl.Options{})), Allowed: allowed})
 	if err != nil {
 		t.Fatal(err)
 	}

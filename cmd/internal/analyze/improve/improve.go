@@ -1,6 +1,5 @@
 // Package improve finds the fewest or cheapest changes to a model that bring a service or system to an availability
-// goal. Each change is a few edits of the model's source. To evaluate a combination of changes, the package applies all
-// of their edits, loads the edited source and solves the resulting model.
+// goal. Each change is a few edits of the model's source. An [answer.Rater] finds the effect of each combination.
 //
 // [Find] returns a [model.Plan] in three steps:
 //
@@ -28,23 +27,13 @@ import (
 	"nines/cmd/internal/analyze/answer"
 	"nines/cmd/internal/words/lists"
 	"nines/model"
-	"nines/model/analytic"
-	"nines/montecarlo"
 )
-
-// A Text is the source of a model, which can be edited and loaded again.
-type Text interface {
-	analytic.Text
-	// Scenarios returns the scenarios of the model as changes to its params.
-	Scenarios() []model.Improvement
-}
 
 // Options describe the goal of a search and its limits.
 type Options struct {
-	// Options configures the solver. Targets, Measures and Work are ignored.
-	analytic.Options
+	Rater     *answer.Rater       // has the model and its source
+	Scenarios []model.Improvement // the scenarios of the model, as changes to its params
 
-	Text    Text                // the source of the model
 	Allowed float64             // the goal: the highest acceptable unavailability
 	Next    bool                // ignore Allowed, and aim for the missed requirement, or else for the next nine
 	Keep    []string            // names of the components, services and scenarios to leave alone
@@ -52,10 +41,6 @@ type Options struct {
 	Fewest  bool                // minimize the number of changes even if prices are known
 	Most    int                 // the most changes in a plan, which implies Fewest; 0 means no limit
 	Quick   bool                // take about a second of work, or fail with ErrLong
-
-	// Simulate allows simulating a change for which the solver has no result. A result with wide bounds is always
-	// replaced by a simulation.
-	Simulate bool
 
 	// Tried, if not nil, is called with the number of combinations tried so far, and the share of the budget that is
 	// spent.
@@ -78,13 +63,8 @@ var (
 
 // Estimates and limits of the work for one set of changes.
 const (
-	stepsPerPart  = 60_000  // steps to load and evaluate one component, beyond those that the solver counts
-	stepsPerEvent = 300     // steps to simulate one event
-	eventsPerSet  = 400_000 // the most events to simulate for one set
-
-	// setWorkDivisor divides the work limit of an ordinary evaluation (answer.Work) to give the limit for one set. If
-	// that is too little for the unchanged model, each set gets the undivided limit.
-	setWorkDivisor = 4
+	stepsPerPart  = 60_000 // steps to load and evaluate one component, beyond those that the solver counts
+	stepsPerEvent = 300    // steps to simulate one event
 )
 
 var (
@@ -92,8 +72,6 @@ var (
 	ErrUnknown = errors.New("the long-run availability is unknown")
 	// ErrUnrepaired wraps ErrUnknown for a target that ends up down for good.
 	ErrUnrepaired = fmt.Errorf("it is never repaired, so %w", ErrUnknown)
-	// errLoose wraps ErrUnknown for a result whose bounds are too wide to compare changes by.
-	errLoose = fmt.Errorf("the solver has only wide bounds, so %w", ErrUnknown)
 	// ErrLong means that a Quick search ran out of its budget.
 	ErrLong = errors.New("trying the changes takes too long")
 )
@@ -119,13 +97,13 @@ type planner struct {
 
 	// The limits on the work, and the work that is done.
 	budget          budget
-	stepsPerSet     int64        // limit on the solver's steps for each set
+	task            answer.Task  // limits the solver's steps for each set
 	solverSteps     func() int64 // returns the solver's steps so far
 	simulatedEvents int64        // the number of events simulated so far
 
 	// Cached results.
-	outcomes  map[string]outcome   // keyed by the sorted edits
-	confirmed map[set]confirmation // simulated results, by the set of changes made
+	outcomes  map[string]outcome // by answer.EditsKey
+	simulated map[string]bool    // the edits whose events are in simulatedEvents, by answer.EditsKey
 
 	// The candidates, and the search among them.
 	changes []model.Improvement // a set refers to these by index
@@ -138,21 +116,22 @@ type planner struct {
 	softenings     []model.Improvement // changes that would save much, but that the options do not allow
 }
 
-// newPlanner returns a planner for the named service or system, which must exist in sys. The caller must call the
+// newPlanner returns a planner for the named service or system, which must exist in the model. The caller must call the
 // planner's stop function.
-func newPlanner(ctx context.Context, sys *model.System, target string, opts Options) *planner {
+func newPlanner(ctx context.Context, target string, opts Options) *planner {
+	sys := opts.Rater.System
 	p := &planner{
-		sys:         sys,
-		opts:        opts,
-		budget:      thoroughBudget,
-		stepsPerSet: answer.Work(sys) / setWorkDivisor,
-		outcomes:    map[string]outcome{},
-		confirmed:   map[set]confirmation{},
+		sys:       sys,
+		opts:      opts,
+		budget:    thoroughBudget,
+		task:      answer.Trial,
+		outcomes:  map[string]outcome{},
+		simulated: map[string]bool{},
 	}
 	if opts.Quick {
 		p.budget = quickBudget
 	}
-	ctx, p.solverSteps = analytic.Metered(ctx) // counts the solver's steps under ctx
+	ctx, p.solverSteps = answer.Metered(ctx) // counts the solver's steps under ctx
 	p.ctx, p.stop = context.WithCancelCause(ctx)
 	index := slices.IndexFunc(sys.Targets, func(t model.Target) bool { return t.Name == target })
 	p.target = sys.Targets[index]
@@ -161,10 +140,12 @@ func newPlanner(ctx context.Context, sys *model.System, target string, opts Opti
 	p.target.Money = cmp.Or(p.target.Money, sys.Targets[0].Money)
 	p.requirements = &requirementCheck{
 		sys:       sys,
-		opts:      opts.Options,
-		quick:     opts.Quick,
+		engines:   opts.Rater.Engines,
 		metBefore: map[int]bool{},
 		keepsAll:  map[set]bool{},
+	}
+	if opts.Quick {
+		p.requirements.engines = p.requirements.engines.For(answer.Trial)
 	}
 	return p
 }
@@ -226,8 +207,8 @@ func nextNine(down float64) float64 {
 // to what is allowed without breaking a requirement that is met. A goal that is out of reach is not an error: the plan
 // then has Reached false. If the solver cannot evaluate the target, the plan comes from a greedy search by simulation.
 // Only that search returns a partial plan when ctx ends.
-func Find(ctx context.Context, sys *model.System, target string, opts Options) (*model.Plan, error) {
-	p := newPlanner(ctx, sys, target, opts)
+func Find(ctx context.Context, target string, opts Options) (*model.Plan, error) {
+	p := newPlanner(ctx, target, opts)
 	defer p.stop(nil)
 	plan, err := p.plan()
 	switch {
@@ -261,10 +242,9 @@ func (p *planner) plan() (*model.Plan, error) {
 	baseline := before.Most() // the upper bound, if there is one
 	// If the solver's value is an approximation of unknown error, the plan reports a simulated value instead.
 	if errorIsUnknown := answer.Unranged(before); errorIsUnknown {
-		if before, err = p.simulate(p.sys); err != nil {
+		if before, err = p.confirm(noChanges); err != nil {
 			return nil, err
 		}
-		p.confirmed[noChanges] = confirmation{value: before}
 	}
 	if p.opts.Next {
 		p.opts.Allowed = p.defaultGoal(before.Most())
@@ -292,31 +272,28 @@ func (p *planner) plan() (*model.Plan, error) {
 	return plan, nil
 }
 
-// calculateUnchanged returns the solver's unavailability for the model without changes, as calculate does. If the
-// solver has no result or only bounds, it raises p.stepsPerSet for all later sets, and tries again. A quick search does
-// not try again.
+// calculateUnchanged returns the solver's unavailability for the model without changes. If the solver has no result or
+// only bounds, it allows more work for all later sets, and tries again. A quick search does not try again. The error
+// is ErrUnknown if the solver has no value by which changes can be compared.
 func (p *planner) calculateUnchanged() (model.Value, error) {
-	down, err := p.calculate(p.sys)
-	needsMoreWork := errors.Is(err, ErrUnknown) || down.Bounded
-	if p.opts.Quick || !needsMoreWork {
-		return down, err
+	rating, err := p.opts.Rater.Solve(p.ctx, p.change(nil, p.task))
+	if !p.opts.Quick && (errors.Is(err, answer.ErrUnrated) || rating.Down.Bounded) {
+		p.task = answer.Confirmation
+		rating, err = p.opts.Rater.Solve(p.ctx, p.change(nil, p.task))
 	}
-	p.stepsPerSet *= setWorkDivisor
-	return p.calculate(p.sys)
+	if err == nil && !p.isUsable(rating.Down) {
+		err = answer.ErrUnrated
+	}
+	return rating.Down, p.orUnknown(err)
 }
 
 // describeResult records in plan the unavailability with the chosen changes and, if prices are used, their cost. If the
 // goal is out of reach, it also records the causes of the remaining downtime.
 func (p *planner) describeResult(plan *model.Plan, chosen set) error {
-	changed := p.load(chosen)
-	if changed == nil {
-		return context.Cause(p.ctx) // load has canceled p.ctx with the reason
-	}
-	var err error
-	if p.outcomeWith(chosen).unconfirmed {
+	rating, err := p.rate(p.edits(chosen))
+	plan.After = rating.Down
+	if err == nil && answer.Unranged(rating.Down) {
 		plan.After, err = p.confirm(chosen)
-	} else {
-		plan.After, err = p.evaluate(changed)
 	}
 	if err != nil {
 		return err
@@ -327,7 +304,10 @@ func (p *planner) describeResult(plan *model.Plan, chosen set) error {
 		plan.Bought = p.unavailability(p.pricedChanges()) // the unavailability with every change that has a price
 	}
 	if isOutOfReach(plan) {
-		plan.Left = p.remainingCauses(changed)
+		change := p.change(p.edits(chosen), answer.Confirmation)
+		change.Causes = true
+		remaining, _ := p.opts.Rater.Solve(p.ctx, change) // If the solver fails, the plan has no causes.
+		plan.Left = remaining.Causes
 	}
 	return nil
 }
@@ -396,59 +376,39 @@ func (p *planner) isConclusive(plan *model.Plan) bool {
 	return bestCase > plan.Allowed
 }
 
-// solverOptions returns the options with which the solver calculates the steady-state unavailability of the target.
-func (p *planner) solverOptions() analytic.Options {
-	opts := p.opts.Options
-	opts.Targets = []string{p.target.Name}
-	opts.Measures = []model.Measure{model.Unavailability}
-	opts.LongRun = true
-	opts.Work = p.stepsPerSet
-	return opts
+// change returns the change that rates some edits by the unavailability of the target, with the effort of a task.
+func (p *planner) change(edits []model.Edit, task answer.Task) answer.Change {
+	return answer.Change{Edits: edits, Target: p.target.Name, Task: task}
 }
 
-// evaluate returns the unavailability of the target in sys. It uses the solver, and falls back on a short simulation
-// if the solver has only wide bounds, or if it has no result and Options.Simulate is set.
-func (p *planner) evaluate(sys *model.System) (model.Value, error) {
-	u, err := p.calculate(sys)
-	needsSimulation := errors.Is(err, errLoose) || (errors.Is(err, ErrUnknown) && p.opts.Simulate)
-	if !needsSimulation {
-		return u, err
-	}
-	return p.simulate(sys)
+// isUsable reports whether the search can work with the solver's unavailability. Wide bounds are enough only if the
+// upper one meets the goal.
+func (p *planner) isUsable(down model.Value) bool {
+	return !down.Loose() || down.High <= p.opts.Allowed
 }
 
-// simulate estimates the unavailability of the target in sys by a short simulation. It returns ErrUnknown if the
-// estimate has no confidence interval.
-func (p *planner) simulate(sys *model.System) (model.Value, error) {
-	found, err := montecarlo.Simulate(p.ctx, sys, p.simulationOptions(eventsPerSet, answer.Seed))
-	if err != nil {
-		return model.Value{}, err
-	}
-	p.simulatedEvents += found.Events
-	if u, known := found.Results[0].Find(model.Unavailability); known && u.Bounded {
-		return u, nil
-	}
-	return model.Value{}, fmt.Errorf("%s: %w", p.target.Name, ErrUnknown)
+// rate returns the rating of some edits, from the solver or else from a short simulation.
+func (p *planner) rate(edits []model.Edit) (answer.Rating, error) {
+	rating, err := p.opts.Rater.Rate(p.ctx, p.change(edits, p.task), p.isUsable)
+	p.countEvents(edits, rating)
+	return rating, p.orUnknown(err)
 }
 
-// calculate returns the solver's unavailability of the target in sys. It returns ErrUnknown if the solver has no
-// result, and errLoose if it has only wide bounds that do not show that the goal is reached.
-func (p *planner) calculate(sys *model.System) (model.Value, error) {
-	results, _, err := answer.Calculate(p.ctx, sys, p.solverOptions())
-	if err != nil && !answer.IsLimit(err) {
-		return model.Value{}, err
+// countEvents charges the simulation behind the rating of some edits to the budget, once. It does not matter whether
+// the rater had the rating already, so the plan does not depend on what was calculated before it.
+func (p *planner) countEvents(edits []model.Edit, rating answer.Rating) {
+	if key := answer.EditsKey(edits); rating.Events > 0 && !p.simulated[key] {
+		p.simulated[key] = true
+		p.simulatedEvents += rating.Events
 	}
-	if err != nil { // The solver hit a limit.
-		return model.Value{}, fmt.Errorf("%s: %w", p.target.Name, ErrUnknown)
+}
+
+// orUnknown returns ErrUnknown for the target if err says that a change could not be rated, and otherwise err.
+func (p *planner) orUnknown(err error) error {
+	if errors.Is(err, answer.ErrUnrated) {
+		return fmt.Errorf("%s: %w", p.target.Name, ErrUnknown)
 	}
-	down, known := results[0].Find(model.Unavailability)
-	if !known {
-		return model.Value{}, fmt.Errorf("%s: %w", p.target.Name, ErrUnknown)
-	}
-	if down.Loose() && down.High > p.opts.Allowed { // wide bounds are enough if the upper one meets the goal
-		return model.Value{}, fmt.Errorf("%s: %w", p.target.Name, errLoose)
-	}
-	return down, nil
+	return err
 }
 
 // mergeEdits joins lists of edits into one list without duplicates.
@@ -466,21 +426,11 @@ func (p *planner) edits(chosen set) []model.Edit {
 // load returns the model with a set of changes that has been evaluated before. Loading can fail only if the context of
 // the source has ended since then. In that case load stops the planner and returns nil.
 func (p *planner) load(chosen set) *model.System {
-	sys := p.opts.Text.Load(p.edits(chosen))
+	sys := p.opts.Rater.Load(p.edits(chosen))
 	if sys == nil {
 		p.stop(errors.New("the changed model could not be read again"))
 	}
 	return sys
-}
-
-// compareEdits orders edits by their position, and then by their text.
-func compareEdits(a, b model.Edit) int {
-	return cmp.Or(
-		cmp.Compare(a.At.File, b.At.File),
-		a.At.Line-b.At.Line,
-		a.At.Column-b.At.Column,
-		cmp.Compare(a.Text, b.Text),
-	)
 }
 
 // outcomeWith is like outcomeOf, for the edits that make the chosen changes.
@@ -491,8 +441,7 @@ func (p *planner) outcomeWith(chosen set) outcome { return p.outcomeOf(p.edits(c
 //
 // outcomeOf also reports progress to Options.Tried. If a quick search is out of budget, it stops it with ErrLong.
 func (p *planner) outcomeOf(edits []model.Edit) outcome {
-	edits = slices.SortedFunc(slices.Values(edits), compareEdits)
-	key := fmt.Sprint(edits)
+	key := answer.EditsKey(edits)
 	if cached, known := p.outcomes[key]; known {
 		return cached
 	}
@@ -505,9 +454,11 @@ func (p *planner) outcomeOf(edits []model.Edit) outcome {
 	if p.ctx.Err() != nil {
 		return result
 	}
-	if sys := p.opts.Text.Load(edits); sys != nil {
-		if v, err := p.evaluate(sys); err == nil {
-			result = outcome{unavailability: v.Most(), cost: p.extraCost(sys), unconfirmed: answer.Unranged(v)}
+	if rating, err := p.rate(edits); err == nil {
+		result = outcome{
+			unavailability: rating.Down.Most(),
+			cost:           p.extraCost(rating.Running),
+			unconfirmed:    answer.Unranged(rating.Down),
 		}
 	}
 	p.outcomes[key] = result
@@ -579,9 +530,7 @@ func (p *planner) addSteps(plan *model.Plan, chosen set) (done set) {
 // candidate has no price.
 func (p *planner) newStep(i int, before, after outcome) model.Step {
 	step := model.Step{Improvement: p.changes[i], Cost: math.NaN()}
-	step.Unavailability = after.unavailability
-	step.Saved = (before.unavailability - after.unavailability) * p.target.Year()
-	step.Nines = math.Log10(before.unavailability / after.unavailability)
+	answer.SetEffect(&step.Improvement, before.unavailability, after.unavailability, p.target.Year())
 	if p.costs != nil && !math.IsNaN(p.costs[i]) {
 		step.Cost = after.cost - before.cost
 	}
@@ -610,17 +559,4 @@ func (p *planner) indispensable(i int) bool {
 		return false
 	}
 	return without-p.untriedSaving > p.goal
-}
-
-// remainingCauses returns the causes of the target's downtime in the changed model, or nil if the solver fails.
-func (p *planner) remainingCauses(changed *model.System) []model.Cost {
-	opts := p.solverOptions()
-	opts.Budget = true // asks for the causes of downtime
-	opts.Measures = nil
-	opts.Work = 2 * p.stepsPerSet
-	results, _, err := answer.Calculate(p.ctx, changed, opts)
-	if err != nil {
-		return nil
-	}
-	return results[0].Budget
 }

@@ -23,6 +23,16 @@ import (
 // name is the file name of the models in these tests.
 const name = "random.nines"
 
+// engines are those of a command.
+var engines = answer.Engines{Seed: answer.DefaultSeed}
+
+// optionsFor returns the options for a search among the changes to text.
+func optionsFor(text *edit.Text) Options {
+	cached := engines
+	cached.Limits = answer.NewLimits()
+	return Options{Rater: cached.NewRater(text.Load(nil), text), Scenarios: text.Scenarios()}
+}
+
 // shop returns a random model that is quick to evaluate and has many possible changes. Some components share a zone,
 // some have fallbacks, and some have no price. Its scenarios exclude each other, or make other changes more expensive.
 func shop(seed uint64) string {
@@ -138,10 +148,11 @@ func (m *testModel) checkOptimal(candidates int, n *counts) {
 		outages = 1.02 * original.outages
 		m.text += fmt.Sprintf("require %s.outages <= %g/y\n", m.target, outages)
 	}
-	sys := m.load(m.text)
 	m.editable = edit.New(name, []byte(m.text), dsl.Options{})
-	opts := Options{Options: analytic.Options{Cache: m.cache, MaxStates: 1000}, Text: m.editable, candidates: candidates}
-	p := newPlanner(m.Context(), sys, m.target, opts)
+	opts := optionsFor(m.editable)
+	opts.Rater.Engines.MaxStates = 1000
+	opts.candidates = candidates
+	p := newPlanner(m.Context(), m.target, opts)
 	if err := p.selectCandidates(original.down); err != nil || len(p.changes) == 0 {
 		return
 	}
@@ -175,7 +186,7 @@ func (m *testModel) checkOptimal(candidates int, n *counts) {
 				}
 				want = min(want, price)
 			}
-			again := newPlanner(m.Context(), sys, m.target, opts)
+			again := newPlanner(m.Context(), m.target, opts)
 			again.outcomes = p.outcomes // share the planner's cache, but not the results of this test
 			plan, err := again.plan()
 			if err != nil {
@@ -216,8 +227,9 @@ component mq in zone[1] { fails every 1y repair 5m }
 service login { fails every 120d repair 30m }
 service shop { fails every 90d repair 30m  deploys 5/w bad 2% detect 10m rollback 10m hits 50%  needs lb, app, db, mq, login }`}
 	m.editable = edit.New(name, []byte(m.text), dsl.Options{})
-	opts := Options{Options: analytic.Options{Cache: m.cache}, Text: m.editable, Allowed: 1e-3}
-	plan, err := Find(t.Context(), m.load(m.text), m.target, opts)
+	opts := optionsFor(m.editable)
+	opts.Allowed = 1e-3
+	plan, err := Find(t.Context(), m.target, opts)
 	if err != nil || !plan.Reached || !plan.Proven || len(plan.Steps) != 3 {
 		t.Errorf("%+v, %v", plan, err)
 	}
@@ -330,7 +342,7 @@ func TestTimeIsUp(t *testing.T) {
 		ctx, cancel := context.WithCancel(t.Context())
 		left := loads
 		text := expiring{Text: edit.New(name, source, dsl.Options{Context: ctx}), left: &left, cancel: cancel}
-		plan, err := Find(ctx, sys, "s", Options{Text: text, Allowed: 1e-4})
+		plan, err := Find(ctx, "s", Options{Rater: engines.NewRater(sys, text), Allowed: 1e-4})
 		cancel()
 		if left > 0 { // Find finished before the cancellation
 			if err != nil || plan.Breaks == nil || !plan.Priced {

@@ -68,15 +68,14 @@ func (p *planner) pricedChanges() (chosen set) {
 	return chosen
 }
 
-// extraCost returns how much more the changed model costs per month than the original, or 0 if the original has no
-// costs.
-func (p *planner) extraCost(changed *model.System) float64 {
+// extraCost returns how much more a changed model costs per month than the original, or 0 if the original has no
+// costs. running is the cost per second of the changed model.
+func (p *planner) extraCost(running float64) float64 {
 	if p.target.Money == nil {
 		return 0
 	}
 	const precision = 1e6 // rounding to six decimals removes floating-point noise
-	// Every target holds the running cost of the whole model, per second.
-	extra := (changed.Targets[0].Money.Running - p.target.Money.Running) * model.Month
+	extra := (running - p.target.Money.Running) * model.Month
 	return math.Round(extra*precision) / precision
 }
 

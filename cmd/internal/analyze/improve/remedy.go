@@ -6,9 +6,8 @@ import (
 	"math"
 	"slices"
 
+	"nines/cmd/internal/analyze/answer"
 	"nines/model"
-	"nines/model/analytic"
-	"nines/montecarlo"
 )
 
 // This file finds a fix for a missed requirement by running a short simulation of each possible change. That is
@@ -22,13 +21,10 @@ import (
 
 // Limits on the simulations for one requirement.
 const (
-	maxRated      = 12        // changes that are rated on their own
-	maxAdded      = 4         // changes that are rated on top of the best ones so far
-	maxDecided    = 4         // calls of decide
-	maxTogether   = 3         // changes in a fix
-	ratingUntil   = 0.01      // the half-width at which a simulation by rate may stop early
-	ratingEvents  = 300_000   // events in a simulation by rate, which take about a tenth of a second
-	confirmEvents = 1_000_000 // events in a simulation by decide
+	maxRated    = 12 // changes that are rated on their own
+	maxAdded    = 4  // changes that are rated on top of the best ones so far
+	maxDecided  = 4  // calls of decide
+	maxTogether = 3  // changes in a fix
 )
 
 // An attempt is a set of changes with its simulated effect.
@@ -41,30 +37,27 @@ type attempt struct {
 // A remedySearch simulates changes for one missed requirement.
 type remedySearch struct {
 	ctx         context.Context
-	sys         *model.System
+	rater       *answer.Rater
 	verdict     *model.Verdict
-	text        Text
-	simulation  montecarlo.Options // only its Confidence, Seed and Workers are used
-	decideCalls int                // simulations by decide so far
+	confidence  float64 // of the simulations
+	decideCalls int     // simulations by decide so far
 }
 
 // RemedyWindows looks for a fix for the missed requirement in v, which must be on the share of good windows. A fix is
 // up to three changes that meet the requirement. If it finds none, it settles for the step that helps the most. It
 // records the first change in v.Remedy, and a fix of several changes in v.Together. v is unchanged if no change clearly
-// helps. Only the Confidence, Seed and Workers of simulation are used.
+// helps. confidence is the confidence level of the simulations.
 //
 // The changes cannot be ranked by the average downtime. Halving many short outages lowers that average, but does not
 // rescue a month that has one long outage.
-func RemedyWindows(
-	ctx context.Context, sys *model.System, v *model.Verdict, opts Options, simulation montecarlo.Options,
-) {
-	s := &remedySearch{ctx: ctx, sys: sys, verdict: v, text: opts.Text, simulation: simulation}
+func RemedyWindows(ctx context.Context, rater *answer.Rater, v *model.Verdict, confidence float64) {
+	s := &remedySearch{ctx: ctx, rater: rater, verdict: v, confidence: confidence}
 	before, known := s.rate(nil) // without any change
 	if !known {
 		return
 	}
 	var attempts []attempt
-	for _, changes := range s.windowCandidates(opts) {
+	for _, changes := range s.windowCandidates() {
 		if t, known := s.rate(changes); known {
 			attempts = append(attempts, t)
 		}
@@ -116,8 +109,8 @@ func (s *remedySearch) extendUntilMet(base attempt, others []attempt) *attempt {
 
 // RemedyOpen simulates v.OpenFixes, the fixes whose effect the solver could not calculate. The best of them replaces
 // v.Remedy if it meets the requirement, or if it is clearly better than the current remedy.
-func RemedyOpen(ctx context.Context, sys *model.System, v *model.Verdict, text Text, simulation montecarlo.Options) {
-	s := &remedySearch{ctx: ctx, sys: sys, verdict: v, text: text, simulation: simulation}
+func RemedyOpen(ctx context.Context, rater *answer.Rater, v *model.Verdict, confidence float64) {
+	s := &remedySearch{ctx: ctx, rater: rater, verdict: v, confidence: confidence}
 	var attempts []attempt
 	var unrated []model.Improvement
 	for _, fix := range v.OpenFixes[:min(len(v.OpenFixes), maxRated)] {
@@ -178,13 +171,14 @@ func (s *remedySearch) recommendPartial(fix model.Improvement, value *model.Valu
 //
 // Faster detection and faster repair of the same component also form a set. An outage may fit into the error budget
 // only if both of its stages are shorter.
-func (s *remedySearch) windowCandidates(opts Options) (sets [][]model.Improvement) {
-	p := newPlanner(s.ctx, s.sys, s.target().Name, opts)
+func (s *remedySearch) windowCandidates() (sets [][]model.Improvement) {
+	p := newPlanner(s.ctx, s.target().Name, Options{Rater: s.rater})
 	defer p.stop(nil)
-	explain := p.explainOptions()
+	explain := p.fixQuestion()
 	explain.Soften = false // no fixes that weaken a hard dependency
 	var all []model.Improvement
-	if found, _, err := analytic.Explain(p.ctx, p.explainableSystem(), explain); err == nil && len(found) > 0 {
+	found, _, err := s.rater.Engines.For(answer.Advice).SolveExplanations(p.ctx, p.explainableSystem(), explain)
+	if err == nil && len(found) > 0 {
 		all = slices.Concat(found[0].Open, found[0].Improvements) // the fixes of unknown and of known effect
 	}
 	// Drop the fixes that cannot be applied to the source, and those that do harm.
@@ -289,13 +283,13 @@ func (s *remedySearch) setEffect(change *model.Improvement, before, after attemp
 	target := s.target()
 	change.Value = &after.required
 	change.Simulated = &after.unavailability
-	change.Unavailability = after.unavailability.Value
-	change.Saved = (before.unavailability.Value - after.unavailability.Value) * target.Year()
-	change.Nines = math.Log10(before.unavailability.Value / after.unavailability.Value)
+	answer.SetEffect(change, before.unavailability.Value, after.unavailability.Value, target.Year())
 }
 
 // target returns the service that the missed requirement is about.
-func (s *remedySearch) target() model.Target { return s.sys.Targets[s.verdict.Requirement.Target] }
+func (s *remedySearch) target() model.Target {
+	return s.rater.System.Targets[s.verdict.Requirement.Target]
+}
 
 // allEdits returns the edits of all the changes, without duplicates.
 func allEdits(changes []model.Improvement) []model.Edit {
@@ -306,72 +300,29 @@ func allEdits(changes []model.Improvement) []model.Edit {
 	return mergeEdits(edits)
 }
 
-// load applies changes to the model's source and compiles it. It returns the new model, and its requirement with the
-// same text and service as the missed one in s.verdict. Both are nil if the new model is invalid or lacks that
-// requirement, or if the context has ended.
-func (s *remedySearch) load(changes []model.Improvement) (*model.System, *model.Requirement) {
-	if s.ctx.Err() != nil {
-		return nil, nil
+// change returns the change that rates some fixes by the missed requirement, with the effort of a task.
+func (s *remedySearch) change(fixes []model.Improvement, task answer.Task) answer.Change {
+	return answer.Change{
+		Edits:       allEdits(fixes),
+		Target:      s.target().Name,
+		Task:        task,
+		Requirement: s.verdict.Requirement,
+		Confidence:  s.confidence,
 	}
-	sys := s.text.Load(allEdits(changes))
-	if sys == nil {
-		return nil, nil
-	}
-	sys.Mission = s.sys.Mission // keep the mission time of the original, which may differ from the source
-	for i := range sys.Requirements {
-		q := &sys.Requirements[i]
-		if q.Text == s.verdict.Requirement.Text && sys.Targets[q.Target].Name == s.target().Name {
-			return sys, q
-		}
-	}
-	return nil, nil
 }
 
 // rate runs a short simulation of the model with some changes. It returns the changes with two estimates: the measure
 // that the missed requirement limits, and the unavailability. known is false if the changed model is invalid, or if
 // the simulation gives no confidence interval.
 func (s *remedySearch) rate(changes []model.Improvement) (t attempt, known bool) {
-	sys, q := s.load(changes)
-	if sys == nil {
-		return attempt{}, false
-	}
-	opts := s.simulation
-	opts.Until = ratingUntil
-	opts.Events = ratingEvents
-	r, err := simulateRequired(s.ctx, sys, q, opts)
-	if err != nil {
-		return attempt{}, false
-	}
-	value := q.Judge(&r).Value
-	if value == nil || !value.Bounded {
-		return attempt{}, false
-	}
-	down, _ := r.Find(model.Unavailability)
-	return attempt{changes: changes, required: *value, unavailability: down}, true
-}
-
-// simulateRequired simulates the measure that q requires, and the unavailability, for the target of q. If q is on a
-// share of good windows, it simulates that share.
-func simulateRequired(
-	ctx context.Context, sys *model.System, q *model.Requirement, opts montecarlo.Options,
-) (model.Result, error) {
-	if IsWindowed(q) { // q is on the share of good windows
-		return montecarlo.GoodWindows(ctx, sys, q, opts)
-	}
-	opts.Targets = []string{sys.Targets[q.Target].Name}
-	opts.Measures = []model.Measure{model.Unavailability, q.Measure}
-	opts.At = q.At // the time that the measure refers to, if any
-	found, err := montecarlo.Simulate(ctx, sys, opts)
-	if err != nil {
-		return model.Result{}, err
-	}
-	return found.Results[0], ctx.Err()
+	rating, err := s.rater.Simulate(s.ctx, s.change(changes, answer.Trial))
+	return attempt{changes: changes, required: rating.Value, unavailability: rating.Down}, err == nil
 }
 
 // higherIsBetter reports whether the requirement asks for a high value: it sets a minimum, or is on a share of good
 // windows.
 func (s *remedySearch) higherIsBetter() bool {
-	return IsWindowed(s.verdict.Requirement) || s.verdict.Requirement.AtLeast
+	return answer.IsWindowed(s.verdict.Requirement) || s.verdict.Requirement.AtLeast
 }
 
 // score converts a value of the required measure to a sort key that is lower for a better value.
@@ -391,11 +342,10 @@ func (s *remedySearch) sortBestFirst(attempts []attempt) {
 
 // clearlyBetter reports whether a is better than b by more than the margin of error of their difference.
 func (s *remedySearch) clearlyBetter(a, b model.Value) bool {
-	// The margin combines the two half-intervals that face each other, as the root of the sum of their squares.
 	if s.higherIsBetter() {
-		return a.Value-b.Value > math.Hypot(a.Value-a.Low, b.High-b.Value)
+		return a.Value-b.Value > answer.Margin(a, b)
 	}
-	return b.Value-a.Value > math.Hypot(a.High-a.Value, b.Value-b.Low)
+	return b.Value-a.Value > answer.Margin(b, a)
 }
 
 // judge returns whether the value v of the required measure meets the requirement, misses it, or leaves it undecided.
@@ -440,16 +390,8 @@ func (s *remedySearch) decide(changes []model.Improvement) (value *model.Value, 
 		return nil, false
 	}
 	s.decideCalls++
-	sys, q := s.load(changes)
-	if sys == nil {
-		return nil, false
-	}
-	opts := s.simulation
-	opts.Seed++ // other random numbers than those by which the changes were chosen
-	opts.Events = confirmEvents
-	decision, err := decideBySimulation(s.ctx, sys, []*model.Requirement{q}, opts)
-	if err != nil {
-		return nil, false
-	}
-	return decision.Verdicts[0].Value, decision.Verdicts[0].Status == model.Pass
+	change := s.change(changes, answer.Confirmation)
+	change.Stream = 1 // other random numbers than those by which the changes were chosen
+	v := s.rater.Confirm(s.ctx, change)
+	return v.Value, v.Status == model.Pass
 }

@@ -26,7 +26,6 @@ require portal.availability >= 99.9% in 30d with 99.9%
 		t.Fatal(problems)
 	}
 	q := &sys.Requirements[0]
-	simulation := montecarlo.Options{Confidence: 0.999, Seed: 1}
 	const incidents, withUpdate = 2 * 30.0 / 365, 10 * 30.0 / 365
 	contains := func(v *model.Value, want float64) bool { return v != nil && v.Low <= want && want <= v.High }
 
@@ -36,7 +35,7 @@ require portal.availability >= 99.9% in 30d with 99.9%
 	}
 
 	v := &model.Verdict{Requirement: q, Status: model.Fail}
-	RemedyWindows(t.Context(), sys, v, Options{Text: edit.New(name, []byte(source), dsl.Options{})}, simulation)
+	RemedyWindows(t.Context(), engines.NewRater(sys, edit.New(name, []byte(source), dsl.Options{})), v, 0.999)
 	if v.Remedy == nil || v.Remedy.String() != "halve the recovery time of portal" || v.Enough || v.Together != nil {
 		t.Fatalf("the advice is %v (enough: %v), want a faster recovery that is not enough", v.Remedy, v.Enough)
 	}

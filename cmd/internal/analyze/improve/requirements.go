@@ -6,20 +6,13 @@ import (
 	"strings"
 
 	"nines/cmd/internal/analyze/answer"
-	"nines/cmd/internal/analyze/verdict"
 	"nines/model"
-	"nines/model/analytic"
-	"nines/montecarlo"
 )
-
-// quickEvents is the number of events that can be simulated in about a tenth of a second.
-const quickEvents = 300_000
 
 // A requirementCheck finds out whether changes to a model break any of its requirements.
 type requirementCheck struct {
 	sys       *model.System // the model without changes
-	opts      analytic.Options
-	quick     bool         // simulate only quickEvents
+	engines   answer.Engines
 	metBefore map[int]bool // caches whether sys meets each requirement, by the requirement's index
 	keepsAll  map[set]bool // whether a set of changes breaks no requirement
 }
@@ -59,28 +52,12 @@ func (c *requirementCheck) wasMet(ctx context.Context, i int) bool {
 func (c *requirementCheck) decide(
 	ctx context.Context, sys *model.System, requirements ...*model.Requirement,
 ) []model.Status {
-	opts := verdict.Options{
-		Effort:      verdict.Limited,
-		Solver:      c.opts,
-		Simulation:  montecarlo.Options{Seed: answer.Seed},
-		RoughValues: true, // stop refining a value as soon as it decides its requirement
-	}
-	if c.quick {
-		opts.Simulation.Events = quickEvents
-	}
+	opts := answer.DecideOptions{Effort: answer.Limited, RoughValues: true}
 	statuses := slices.Repeat([]model.Status{model.Undecided}, len(requirements))
-	if decision, err := verdict.Decide(ctx, sys, requirements, opts); err == nil {
+	if decision, err := c.engines.Decide(ctx, sys, requirements, opts); err == nil {
 		for i, v := range decision.Verdicts {
 			statuses[i] = v.Status
 		}
 	}
 	return statuses
-}
-
-// decideBySimulation decides requirements as `nines check` does, but without trying the solver first. The options in
-// simulation limit the effort.
-func decideBySimulation(ctx context.Context, sys *model.System, requirements []*model.Requirement,
-	simulation montecarlo.Options) (*verdict.Decision, error) {
-	opts := verdict.Options{Effort: verdict.Limited, SimulateAll: true, Simulation: simulation}
-	return verdict.Decide(ctx, sys, requirements, opts)
 }

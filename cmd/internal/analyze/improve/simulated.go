@@ -8,7 +8,6 @@ import (
 
 	"nines/cmd/internal/analyze/answer"
 	"nines/model"
-	"nines/montecarlo"
 )
 
 // This file plans for a target that the solver cannot evaluate. The search is greedy. In each round it guesses from the
@@ -19,21 +18,20 @@ import (
 
 // A simulationBudget limits a greedy search.
 type simulationBudget struct {
-	trials int   // simulations that compare changes
-	events int64 // the most events that each trial may simulate
+	trials      int         // simulations that compare changes
+	trial, step answer.Task // limit each trial, and the simulation of each step of the plan
 }
 
 // The budgets without and with Options.Quick.
 var (
-	thoroughSimulation = simulationBudget{trials: 48, events: eventsPerSet}
-	quickSimulation    = simulationBudget{trials: 12, events: eventsPerSet / 2}
+	thoroughSimulation = simulationBudget{trials: 48, trial: answer.Trial, step: answer.Confirmation}
+	quickSimulation    = simulationBudget{trials: 12, trial: answer.QuickTrial, step: answer.QuickConfirmation}
 )
 
 const (
-	trialsPerRound   = 5    // a round ends after this many trials if one of the changes helps
-	softeningTrials  = 3    // the most changes that confirmedSoftenings simulates
-	confirmingFactor = 3    // the simulation of a step may take this many times the events of a trial
-	failedDiscount   = 0.25 // multiplies the likely saving of a change for each trial in which it did not help
+	trialsPerRound  = 5    // a round ends after this many trials if one of the changes helps
+	softeningTrials = 3    // the most changes that confirmedSoftenings simulates
+	failedDiscount  = 0.25 // multiplies the likely saving of a change for each trial in which it did not help
 )
 
 // unchangedStream selects the random numbers for the unchanged model. Step k of a plan uses unchangedStream + k.
@@ -53,8 +51,7 @@ type greedySearch struct {
 	trials    int // done so far
 	prospects []*prospect
 	plan      *model.Plan
-	changed   *model.System // the model with the steps of plan
-	causes    []model.Cost  // of the downtime of changed
+	causes    []model.Cost // of the downtime with the steps of plan
 }
 
 // simulatedPlan returns a plan whose numbers are all simulated. It keeps adding the change that saves most until the
@@ -64,11 +61,11 @@ type greedySearch struct {
 // If the context ends after the first simulation, it returns the steps found so far. It returns ErrUnknown if the first
 // simulation gives no confidence interval, and ErrUnrepaired if the target ends up down for good.
 func (p *planner) simulatedPlan() (*model.Plan, error) {
-	s := &greedySearch{planner: p, limit: thoroughSimulation, changed: p.sys}
+	s := &greedySearch{planner: p, limit: thoroughSimulation}
 	if p.opts.Quick {
 		s.limit = quickSimulation
 	}
-	before, causes, err := s.measure(p.sys, unchangedStream)
+	before, causes, err := s.measure(nil, unchangedStream)
 	if err != nil {
 		return nil, err
 	}
@@ -92,9 +89,9 @@ func (p *planner) simulatedPlan() (*model.Plan, error) {
 
 	if plan.After.Most() > plan.Allowed {
 		plan.Left = s.causes // of the remaining downtime
-	} else {
+	} else if changed := p.opts.Rater.Load(plan.Edits()); changed != nil {
 		// The goal counts as reached only if the steps break no requirement that the original model meets.
-		plan.Breaks = p.requirements.broken(p.ctx, s.changed)
+		plan.Breaks = p.requirements.broken(p.ctx, changed)
 		plan.Reached = plan.Breaks == nil && p.ctx.Err() == nil
 	}
 	plan.Partial = p.ctx.Err() != nil
@@ -126,7 +123,7 @@ func (s *greedySearch) addStepsUntilGoal() {
 func (s *greedySearch) findProspects() {
 	var softenings []model.Improvement
 	// The candidates are the allowed softenings, the model's own scenarios, and the fixes that its structure suggests.
-	for _, fix := range slices.Concat(s.opts.Soften, s.opts.Text.Scenarios(), s.outlinedFixes()) {
+	for _, fix := range slices.Concat(s.opts.Soften, s.opts.Scenarios, s.outlinedFixes()) {
 		allowed := hasEdits(s.opts.Soften, fix.Edits)
 		listed := slices.ContainsFunc(s.prospects, func(other *prospect) bool {
 			return slices.Equal(other.Edits, fix.Edits)
@@ -196,10 +193,7 @@ func (s *greedySearch) bestProspect() *prospect {
 		}
 		after, known := s.try(c)
 		saved := now.Value - after.Value
-		// The saving is overestimated if the true value of now is lower, or that of after is higher. Combine these two
-		// errors as if they were independent.
-		margin := math.Hypot(now.Value-now.Low, after.High-after.Value)
-		if !known || saved <= margin {
+		if !known || saved <= answer.Margin(now, after) {
 			c.weight *= failedDiscount
 			continue
 		}
@@ -215,79 +209,48 @@ func (s *greedySearch) bestProspect() *prospect {
 // try returns the simulated unavailability with the steps of the plan and one more change. known is false if the
 // changed model is invalid, or if the simulation fails or gives no confidence interval.
 func (s *greedySearch) try(c *prospect) (after model.Value, known bool) {
-	changed := s.loadWith(c)
-	if changed == nil {
-		return after, false
+	rating, err := s.opts.Rater.Simulate(s.ctx, s.change(s.editsWith(c), s.limit.trial))
+	if rating.Events > 0 {
+		s.trials++
 	}
-	s.trials++
-	found, err := montecarlo.Simulate(s.ctx, changed, s.simulationOptions(s.limit.events, answer.Seed))
 	if s.opts.Tried != nil {
 		s.opts.Tried(s.trials, float64(s.trials)/float64(s.limit.trials))
 	}
-	if err != nil || found.Partial {
-		return after, false
-	}
-	after, known = found.Results[0].Find(model.Unavailability)
-	return after, known && after.Bounded // Bounded means that it has a confidence interval
+	return rating.Down, err == nil
 }
 
 // addStep removes c from s.prospects, and simulates the plan so far plus c with fresh random numbers. If c lowers the
 // upper bound on the unavailability, addStep appends c to the plan and drops the prospects whose edits conflict with c.
 func (s *greedySearch) addStep(c *prospect) {
 	s.prospects = slices.DeleteFunc(s.prospects, func(other *prospect) bool { return other == c })
-	changed := s.loadWith(c)
-	if changed == nil {
-		return
-	}
 	before := s.plan.After
 	stepNumber := len(s.plan.Steps) + 1
-	after, causes, err := s.measure(changed, uint64(unchangedStream+stepNumber))
+	after, causes, err := s.measure(s.editsWith(c), uint64(unchangedStream+stepNumber))
 	if err != nil || after.Most() >= before.Most() {
 		return
 	}
 	step := model.Step{Improvement: c.Improvement, Cost: math.NaN()} // NaN means that it has no price
 	step.Simulated = &after
-	step.Unavailability = after.Most()
-	step.Saved = (before.Most() - after.Most()) * s.target.Year() // seconds of downtime per year
-	step.Nines = math.Log10(before.Most() / after.Most())         // nines gained
+	answer.SetEffect(&step.Improvement, before.Most(), after.Most(), s.target.Year())
 	s.plan.Steps = append(s.plan.Steps, step)
 	s.plan.After = after
-	s.changed = changed
 	s.causes = causes
 	s.prospects = slices.DeleteFunc(s.prospects, func(other *prospect) bool { return overlap(other.Edits, c.Edits) })
 }
 
-// loadWith returns the model with the steps of the plan and the change c, or nil if that model is not valid.
-func (s *greedySearch) loadWith(c *prospect) *model.System {
-	return s.opts.Text.Load(mergeEdits([][]model.Edit{s.plan.Edits(), c.Edits}))
+// editsWith returns the edits of the steps of the plan and of the change c.
+func (s *greedySearch) editsWith(c *prospect) []model.Edit {
+	return mergeEdits([][]model.Edit{s.plan.Edits(), c.Edits})
 }
 
-// measure simulates the unavailability of the target in sys and its causes. It runs longer than a trial, because the
-// plan reports the result. It returns ErrUnknown if the estimate has no confidence interval.
+// measure simulates the unavailability of the target with some edits, and its causes. It runs longer than a trial,
+// because the plan reports the result. It returns ErrUnknown if the estimate has no confidence interval.
 //
-// stream is added to the seed. It must be above 0, so that the random numbers differ from those of the trials.
-func (s *greedySearch) measure(sys *model.System, stream uint64) (model.Value, []model.Cost, error) {
-	opts := s.simulationOptions(confirmingFactor*s.limit.events, answer.Seed+stream)
-	opts.Causes = opts.Targets // also divide the downtime among its causes, which the result lists in Budget
-	found, err := montecarlo.Simulate(s.ctx, sys, opts)
-	if err := cmp.Or(err, s.ctx.Err()); err != nil {
-		return model.Value{}, nil, err
-	}
-	down, known := found.Results[0].Find(model.Unavailability)
-	if !known || !down.Bounded {
-		return model.Value{}, nil, fmt.Errorf("%s: %w", s.target.Name, ErrUnknown)
-	}
-	return down, found.Results[0].Budget, nil
-}
-
-// simulationOptions returns the options for simulating the unavailability of the planner's target with the given seed.
-// The simulation stops at a precision of 1 %, or after the given number of events.
-func (p *planner) simulationOptions(events int64, seed uint64) montecarlo.Options {
-	return montecarlo.Options{
-		Targets:  []string{p.target.Name},
-		Measures: []model.Measure{model.Unavailability},
-		Until:    0.01, // stop once the confidence interval is within 1 % of the estimate
-		Events:   events,
-		Seed:     seed,
-	}
+// stream must be above 0, so that the random numbers differ from those of the trials.
+func (s *greedySearch) measure(edits []model.Edit, stream uint64) (model.Value, []model.Cost, error) {
+	change := s.change(edits, s.limit.step)
+	change.Causes = true
+	change.Stream = stream
+	rating, err := s.opts.Rater.Simulate(s.ctx, change)
+	return rating.Down, rating.Causes, s.orUnknown(err)
 }

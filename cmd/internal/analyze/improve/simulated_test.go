@@ -4,6 +4,7 @@ import (
 	"context"
 	"testing"
 
+	"nines/cmd/internal/analyze/answer"
 	"nines/dsl"
 	"nines/dsl/edit"
 	"nines/model"
@@ -22,12 +23,11 @@ func crewedQuorumText() *edit.Text {
 	return edit.New("x.nines", []byte(crewedQuorum), dsl.Options{})
 }
 
-// simulatedSearch returns the plan of a quick greedy search by simulation for the service shop in opts.Text, although
+// simulatedSearch returns the plan of a quick greedy search by simulation for the service shop in text, although
 // the solver could evaluate it. It fails the test on an error.
-func simulatedSearch(ctx context.Context, t *testing.T, opts Options) *model.Plan {
+func simulatedSearch(ctx context.Context, t *testing.T, text answer.Text, allowed float64) *model.Plan {
 	t.Helper()
-	opts.Quick = true
-	p := newPlanner(ctx, opts.Text.Load(nil), "shop", opts)
+	p := newPlanner(ctx, "shop", Options{Rater: engines.NewRater(text.Load(nil), text), Allowed: allowed, Quick: true})
 	defer p.stop(nil)
 	plan, err := p.simulatedPlan()
 	if err != nil {
@@ -39,7 +39,7 @@ func simulatedSearch(ctx context.Context, t *testing.T, opts Options) *model.Pla
 // A simulated plan reaches its goal by the solver's exact result too, and its confidence interval is about right.
 func TestSimulatedPlan(t *testing.T) {
 	const allowed = 0.001
-	plan := simulatedSearch(t.Context(), t, Options{Allowed: allowed, Text: crewedQuorumText()})
+	plan := simulatedSearch(t.Context(), t, crewedQuorumText(), allowed)
 	if !plan.Reached || plan.Proven || len(plan.Steps) < 2 || plan.Method() != model.Simulated {
 		t.Fatalf("got %+v", plan)
 	}
@@ -73,7 +73,7 @@ func (c cancelingText) Load(edits []model.Edit) *model.System {
 func TestInterruptedSimulatedPlan(t *testing.T) {
 	ctx, cancel := context.WithCancel(t.Context())
 	defer cancel()
-	plan := simulatedSearch(ctx, t, Options{Allowed: 1e-9, Text: cancelingText{Text: crewedQuorumText(), cancel: cancel}})
+	plan := simulatedSearch(ctx, t, cancelingText{Text: crewedQuorumText(), cancel: cancel}, 1e-9)
 	if !plan.Partial || plan.Reached || len(plan.Steps) == 0 || plan.After.High >= plan.Before.Low {
 		t.Errorf("got %+v", plan)
 	}

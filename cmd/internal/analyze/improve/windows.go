@@ -7,33 +7,28 @@ import (
 
 	"nines/cmd/internal/analyze/answer"
 	"nines/model"
-	"nines/montecarlo"
 )
 
 // windowsCode is the code of the notes that WindowNotes returns.
 const windowsCode = "N238"
 
-// IsWindowed reports whether q asks that a share of time windows meet a threshold, as in `in 30d with 95%`.
-// A window that meets the threshold is called good.
-func IsWindowed(q *model.Requirement) bool {
-	goodShare := q.Confidence.P // 0 for a requirement on an average
-	return q.Survives == nil && goodShare > 0
-}
-
-// WindowNotes returns a note for each windowed requirement of a service (see IsWindowed). The note warns that plans
+// WindowNotes returns a note for each windowed requirement of a service (see answer.IsWindowed). The note warns that plans
 // ignore the requirement, and says whether a short simulation finds it met. sys is the model with the service's plan
 // applied. Set changed if that plan has any steps.
-func WindowNotes(ctx context.Context, sys *model.System, service string, changed bool) (notes []model.Diagnostic) {
+func WindowNotes(
+	ctx context.Context, engines answer.Engines, sys *model.System, service string, changed bool,
+) (notes []model.Diagnostic) {
 	var list []*model.Requirement
 	for i := range sys.Requirements {
-		if q := &sys.Requirements[i]; IsWindowed(q) && sys.Targets[q.Target].Name == service {
+		if q := &sys.Requirements[i]; answer.IsWindowed(q) && sys.Targets[q.Target].Name == service {
 			list = append(list, q)
 		}
 	}
 	if list == nil {
 		return nil
 	}
-	decision, err := decideBySimulation(ctx, sys, list, montecarlo.Options{Seed: answer.Seed, Events: quickEvents})
+	opts := answer.DecideOptions{Effort: answer.Limited, SimulateAll: true}
+	decision, err := engines.For(answer.Trial).Decide(ctx, sys, list, opts)
 	for k, q := range list {
 		state := "may be missed"
 		if err == nil {

@@ -9,18 +9,16 @@ import (
 	"slices"
 	"strings"
 
+	"nines/cmd/internal/analyze/answer"
 	"nines/cmd/internal/words/lists"
 	"nines/cmd/internal/words/quantity"
 	"nines/model"
-	"nines/model/analytic"
 )
 
 // Limits on the work for ambiguity notes. They count work, not time, so that every machine prints the same notes.
 const (
 	maxGroupsChecked = 8       // groups that are evaluated
 	maxGroupMembers  = 20      // members of a group that is evaluated
-	maxNodes         = 50_000  // decision diagram nodes of one evaluation
-	maxStates        = 1_000   // Markov chain states of one evaluation
 	maxPartsChecked  = 100_000 // components inside the members of all groups
 )
 
@@ -45,7 +43,7 @@ func Ambiguities(
 		ctx:      ctx,
 		sys:      sys,
 		texts:    texts,
-		cache:    new(analytic.Cache),
+		engines:  answer.Engines{Limits: answer.NewLimits()}.For(answer.Comparison),
 		extended: map[*model.Diagnostic]bool{},
 	}
 	checks := []func(node int) *model.Diagnostic{c.hiddenFailureNote, c.sharedPartsNote, c.failbackNote}
@@ -106,10 +104,10 @@ func membersKey(members []int) string { return fmt.Sprint(members) }
 
 // An ambiguityCheck holds the state of one call of Ambiguities.
 type ambiguityCheck struct {
-	ctx   context.Context
-	sys   *model.System
-	texts map[string][]byte
-	cache *analytic.Cache
+	ctx     context.Context
+	sys     *model.System
+	texts   map[string][]byte
+	engines answer.Engines
 
 	asWritten    *float64                   // the downtime of the current group, or nil until it is needed
 	partsChecked int                        // counts toward maxPartsChecked
@@ -194,7 +192,7 @@ func (c *ambiguityCheck) sharedPartsNote(node int) *model.Diagnostic {
 		Code: "N304",
 		Summary: fmt.Sprintf("%s %s, shared by %s. "+
 			"Without those failures, the group's downtime would be %s per year, not %s.",
-			joinWithAnd(components), problem, sharers, quantity.Duration(changed), quantity.Duration(written)),
+			lists.And(components), problem, sharers, quantity.Duration(changed), quantity.Duration(written)),
 		Help: help,
 	}
 }
@@ -213,7 +211,7 @@ func (c *ambiguityCheck) describeSharers(group *model.Node, component string) (s
 	}
 	help = fmt.Sprintf("If each has its own, declare `component %s[%d]` and write `needs %s[1]` in the first, "+
 		"`needs %s[2]` in the second.", component, len(group.Children), component, component)
-	return joinWithAnd(members), help
+	return lists.And(members), help
 }
 
 // sharedParts returns the components that are part of more members than the redundant group n can lose. An example is
@@ -338,13 +336,8 @@ func (c *ambiguityCheck) downtime(sys *model.System, node int) float64 {
 	alone := *sys
 	alone.Targets = []model.Target{{Name: "a reading", Kind: "system", Node: node}}
 	alone.Requirements = nil
-	results, _, err := analytic.Evaluate(c.ctx, &alone, analytic.Options{
-		MaxNodes:  maxNodes,
-		MaxStates: maxStates,
-		LongRun:   true,
-		Cache:     c.cache,
-		Measures:  []model.Measure{model.Unavailability},
-	})
+	q := answer.Question{LongRun: true, Measures: []model.Measure{model.Unavailability}}
+	results, _, err := c.engines.Solve(c.ctx, &alone, q)
 	if err != nil || len(results) == 0 {
 		return unknownDowntime
 	}
@@ -375,12 +368,4 @@ func (c *ambiguityCheck) quotedName(node int) string {
 		return "`" + name + "`"
 	}
 	return "the group"
-}
-
-// joinWithAnd joins names as "a, b and c".
-func joinWithAnd(names []string) string {
-	if last := len(names) - 1; last > 0 {
-		return strings.Join(names[:last], ", ") + " and " + names[last]
-	}
-	return strings.Join(names, "")
 }

@@ -4,6 +4,7 @@ import (
 	"fmt"
 	"slices"
 
+	"nines/cmd/internal/words/quantity"
 	"nines/dsl"
 	"nines/model"
 )
@@ -36,8 +37,8 @@ func (c *misreadingCheck) commonRepairNote() *model.Diagnostic {
 			Code: "N334",
 			Pos:  s.Pos,
 			Summary: fmt.Sprintf("After a `common cause`, each replica has its own random repair time, so the first "+
-				"is back in much less than %s. If they all take that long, %s.", durationLiteral(repair), downtimes),
-			Help: fmt.Sprintf("If the replicas come back together, write `repair fixed(%s)`.", durationLiteral(repair)),
+				"is back in much less than %s. If they all take that long, %s.", quantity.Literal(repair), downtimes),
+			Help: fmt.Sprintf("If the replicas come back together, write `repair fixed(%s)`.", quantity.Literal(repair)),
 		}
 	}
 	return nil

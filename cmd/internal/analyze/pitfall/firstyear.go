@@ -7,13 +7,10 @@ import (
 	"nines/cmd/internal/analyze/answer"
 	"nines/cmd/internal/words/quantity"
 	"nines/model"
-	"nines/model/analytic"
-	"nines/montecarlo"
 )
 
 const (
-	firstYearRatio    = 1.5       // the smallest ratio between first year and steady state that gets a note
-	firstYearEvents   = 2_000_000 // the most events that are simulated
+	firstYearRatio    = 1.5 // the smallest ratio between first year and steady state that gets a note
 	maxFirstYearNotes = 3
 )
 
@@ -69,29 +66,15 @@ func firstYearUnavailability(
 	ctx context.Context, sys *model.System, results []model.Result, seed uint64,
 ) map[string]model.Value {
 	values := map[string]model.Value{}
-	measures := []model.Measure{model.IntervalAvailability}
+	engines := answer.Engines{Seed: seed}.For(answer.FirstYear)
+	q := answer.Question{At: model.Year, Measures: []model.Measure{model.IntervalAvailability}}
 	addFirstYearValues(values, results)
-	missing := targetsWithout(values, results)
-	if missing != nil {
-		solved, _, _ := analytic.Evaluate(ctx, sys, analytic.Options{
-			At:       model.Year,
-			Targets:  missing,
-			Measures: measures,
-			Work:     answer.Work(sys) / 4, // a quarter of the solver's usual limit
-		})
+	if q.Targets = targetsWithout(values, results); q.Targets != nil {
+		solved, _, _ := engines.Solve(ctx, sys, q)
 		addFirstYearValues(values, solved)
-		missing = targetsWithout(values, results)
 	}
-	if missing != nil {
-		simulated, err := montecarlo.Simulate(ctx, sys, montecarlo.Options{
-			At:       model.Year,
-			Targets:  missing,
-			Measures: measures,
-			Until:    0.02, // stop once the confidence interval is within 2 % of the estimate
-			Events:   firstYearEvents,
-			Seed:     seed,
-		})
-		if err == nil {
+	if q.Targets = targetsWithout(values, results); q.Targets != nil {
+		if simulated, err := engines.Simulate(ctx, sys, q); err == nil {
 			addFirstYearValues(values, simulated.Results)
 		}
 	}

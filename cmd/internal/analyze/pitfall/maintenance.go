@@ -7,6 +7,7 @@ import (
 	"slices"
 	"strings"
 
+	"nines/cmd/internal/words/quantity"
 	"nines/model"
 )
 
@@ -42,7 +43,7 @@ func (c *misreadingCheck) sharedWindowNote() *model.Diagnostic {
 			if downtimes == nil {
 				continue
 			}
-			length := durationLiteral(duration.Mean())
+			length := quantity.Literal(duration.Mean())
 			return &model.Diagnostic{
 				Code: "N332",
 				Pos:  m.Pos,

@@ -6,21 +6,18 @@ import (
 	"slices"
 	"strings"
 
+	"nines/cmd/internal/analyze/answer"
 	"nines/cmd/internal/words/quantity"
 	"nines/model"
-	"nines/model/analytic"
-	"nines/montecarlo"
 )
 
 // Limits on the work of Misreadings. They count work, not time, so that every machine prints the same notes.
 const (
-	maxComparisons    = 6          // changed models that are evaluated
-	maxTopTargets     = 8          // services and systems that are considered
-	maxComparedParts  = 2_000      // larger models are not checked
-	maxFixedParts     = 40         // larger services are not evaluated with fixed times
-	maxSimulatedParts = 16         // larger services are not simulated
-	comparisonWork    = 10_000_000 // solver steps of one evaluation
-	comparisonEvents  = 100_000    // events of one simulation
+	maxComparisons    = 6     // changed models that are evaluated
+	maxTopTargets     = 8     // services and systems that are considered
+	maxComparedParts  = 2_000 // larger models are not checked
+	maxFixedParts     = 40    // larger services are not evaluated with fixed times
+	maxSimulatedParts = 16    // larger services are not simulated
 )
 
 // Each check compares the downtime as written with the downtime that the author may have intended. It writes a note
@@ -65,7 +62,7 @@ func Misreadings(ctx context.Context, subject Subject) []model.Diagnostic {
 	c := &misreadingCheck{
 		Subject:      subject,
 		ctx:          ctx,
-		cache:        new(analytic.Cache),
+		engines:      answer.Engines{Limits: answer.NewLimits(), Seed: subject.Seed}.For(answer.Comparison),
 		writtenCache: map[string]model.Value{},
 	}
 	needed := sys.Needed() // by node: something depends on it
@@ -111,7 +108,7 @@ func Misreadings(ctx context.Context, subject Subject) []model.Diagnostic {
 type misreadingCheck struct {
 	Subject
 	ctx          context.Context
-	cache        *analytic.Cache
+	engines      answer.Engines
 	topTargets   []topTarget
 	writtenCache map[string]model.Value // the unavailability as written, by target; the zero Value if it is unknown
 	comparisons  int                    // counts toward maxComparisons
@@ -235,14 +232,7 @@ func (c *misreadingCheck) solve(sys *model.System) (model.Value, bool) {
 // solveFor returns a steady-state measure of the only target of sys. It reports whether the solver, with little work,
 // found a value that is precise enough to compare (see isPrecise).
 func (c *misreadingCheck) solveFor(sys *model.System, measure model.Measure) (model.Value, bool) {
-	results, _, err := analytic.Evaluate(c.ctx, sys, analytic.Options{
-		MaxNodes:  maxNodes,
-		MaxStates: maxStates,
-		Work:      comparisonWork,
-		LongRun:   true,
-		Cache:     c.cache,
-		Measures:  []model.Measure{measure},
-	})
+	results, _, err := c.engines.Solve(c.ctx, sys, answer.Question{LongRun: true, Measures: []model.Measure{measure}})
 	if err != nil || len(results) == 0 {
 		return model.Value{}, false
 	}
@@ -268,12 +258,8 @@ func (c *misreadingCheck) shortSimulation(sys *model.System, windows ...float64)
 	if len(sys.Relevant(sys.Targets)) > maxSimulatedParts { // Relevant lists the parts that can affect the target
 		return nil
 	}
-	report, err := montecarlo.Simulate(c.ctx, sys, montecarlo.Options{
-		Measures: []model.Measure{model.Unavailability},
-		Windows:  windows,
-		Events:   comparisonEvents,
-		Seed:     c.Seed,
-	})
+	q := answer.Question{Measures: []model.Measure{model.Unavailability}, Windows: windows}
+	report, err := c.engines.Simulate(c.ctx, sys, q)
 	if err != nil || report.Partial || len(report.Results) == 0 {
 		return nil
 	}

@@ -5,9 +5,9 @@ import (
 	"slices"
 	"strings"
 
+	"nines/cmd/internal/analyze/answer"
 	"nines/cmd/internal/words/quantity"
 	"nines/model"
-	"nines/model/analytic"
 )
 
 // dataPeriodNote returns a note for a requirement on durability or data loss in a model with a long mission. With
@@ -40,19 +40,15 @@ func (c *misreadingCheck) dataPeriodNote() *model.Diagnostic {
 		Pos:     q.Pos,
 		Summary: summary,
 		Help: fmt.Sprintf("For the whole mission, write `%s.%s(%s)`.",
-			t.Name, q.Measure, durationLiteral(sys.Mission)),
+			t.Name, q.Measure, quantity.Literal(sys.Mission)),
 	}
 }
 
 // lossDuringMission returns the chance that t loses data during the whole mission. It reports whether the solver
 // quickly found a precise value.
 func (c *misreadingCheck) lossDuringMission(t model.Target) (model.Value, bool) {
-	results, _, err := analytic.Evaluate(c.ctx, editableCopy(c.System, t), analytic.Options{
-		DataPeriod: c.System.Mission,
-		MaxNodes:   maxNodes,
-		Work:       20 * comparisonWork, // a time to failure takes more work than a steady state
-		Measures:   []model.Measure{model.DataLoss},
-	})
+	q := answer.Question{DataPeriod: c.System.Mission, Measures: []model.Measure{model.DataLoss}}
+	results, _, err := c.engines.For(answer.MissionComparison).Solve(c.ctx, editableCopy(c.System, t), q)
 	if err != nil || len(results) == 0 {
 		return model.Value{}, false
 	}

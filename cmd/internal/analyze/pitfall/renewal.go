@@ -2,7 +2,6 @@ package pitfall
 
 import (
 	"fmt"
-	"math"
 	"slices"
 
 	"nines/cmd/internal/words/quantity"
@@ -47,7 +46,7 @@ func (c *misreadingCheck) renewalNote() *model.Diagnostic {
 				"that age, wear and maintenance take it down for about %s per year, not %s.",
 				declaredName(p), quantity.Duration(renewed*model.Year), quantity.Duration(asWritten*model.Year)),
 			Help: fmt.Sprintf("To replace it, remove the maintenance and add `fails every fixed(%s) repair %s` to `%s`.",
-				durationLiteral(interval), durationLiteral(work), declaredName(p)),
+				quantity.Literal(interval), quantity.Literal(work), declaredName(p)),
 		}
 	}
 	return nil
@@ -80,27 +79,4 @@ func ageReplacement(life dist.Law, age, repair, work float64) float64 {
 	}
 	down := life.CDF(age)*repair + life.Survival(age)*work // it either fails before that age, or reaches it
 	return down / (up + down)
-}
-
-// durationLiteral writes a duration in seconds in the model language, in the largest unit that gives a whole number,
-// such as "90m". If no unit does, it writes a fraction of seconds.
-func durationLiteral(seconds float64) string {
-	units := []struct {
-		name   string
-		length float64
-	}{
-		{name: "y", length: model.Year},
-		{name: "d", length: day},
-		{name: "h", length: 3600},
-		{name: "m", length: 60},
-		{name: "s", length: 1},
-		{name: "ms", length: 1e-3},
-	}
-	for _, unit := range units {
-		count := math.Round(seconds / unit.length)
-		if quantity.Same(count*unit.length, seconds) {
-			return fmt.Sprintf("%.0f%s", count, unit.name)
-		}
-	}
-	return fmt.Sprintf("%gs", seconds)
 }

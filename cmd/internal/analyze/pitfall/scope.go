@@ -59,7 +59,7 @@ func (c *misreadingCheck) toleranceScopeNote() *model.Diagnostic {
 					"If it applies to all of them, %s.", last, downtimes),
 				Help: fmt.Sprintf("For all of them, write `needs (%s and %s) tolerates %s`. "+
 					"Otherwise give `%s` a `needs` of its own.",
-					strings.Join(earlier, " and "), last, durationLiteral(tolerant.Tolerates), last),
+					strings.Join(earlier, " and "), last, quantity.Literal(tolerant.Tolerates), last),
 			}
 		}
 	}

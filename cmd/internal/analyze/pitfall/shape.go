@@ -7,6 +7,7 @@ import (
 	"slices"
 	"strings"
 
+	"nines/cmd/internal/words/quantity"
 	"nines/model"
 	"nines/model/dist"
 )
@@ -82,12 +83,12 @@ type shapeEffect struct {
 }
 
 // clause returns the duration as the model writes it, such as "repair 1h".
-func (e shapeEffect) clause() string { return e.keyword + " " + durationLiteral(e.mean) }
+func (e shapeEffect) clause() string { return e.keyword + " " + quantity.Literal(e.mean) }
 
 // help returns the help text of a note. It shows how to give the duration a fixed, lognormal or explicitly exponential
 // distribution.
 func (e shapeEffect) help() string {
-	mean := durationLiteral(e.mean)
+	mean := quantity.Literal(e.mean)
 	return fmt.Sprintf("If the times vary little, write them like `%s fixed(%s)`, or use `lognormal(median T, p99 T)`. "+
 		"To keep the default, write `exponential(mean %s)`.", e.keyword, mean, mean)
 }
@@ -202,7 +203,7 @@ func thresholdEffects(sys *model.System, node int, threshold float64, counts cou
 				size:    o.rate * math.Abs(ifExponential-ifFixed),
 				keyword: o.keyword,
 				mean:    o.duration.Mean(),
-				decides: "how many outages last longer than " + durationLiteral(threshold),
+				decides: "how many outages last longer than " + quantity.Literal(threshold),
 			})
 		}
 	}

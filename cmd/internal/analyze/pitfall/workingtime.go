@@ -54,8 +54,8 @@ func (c *misreadingCheck) workingDaysNoteFor(part int, m model.Mode) *model.Diag
 		Code: "N335",
 		Pos:  m.Pos,
 		Summary: fmt.Sprintf("The repair of `%s` advances only in working hours, so %s takes %.2g working days.",
-			declaredName(&c.System.Parts[part]), durationLiteral(written), written/workingDay),
-		Help: fmt.Sprintf("For %.3g working days, write `repair %s`.", days, durationLiteral(meant)),
+			declaredName(&c.System.Parts[part]), quantity.Literal(written), written/workingDay),
+		Help: fmt.Sprintf("For %.3g working days, write `repair %s`.", days, quantity.Literal(meant)),
 	}
 	downtimes := c.evaluateChange(tops[0], maySimulate, func(sys *model.System) { setWorkingRepair(sys, m.Pos, meant) })
 	if downtimes == nil { // the downtime is too hard to calculate
@@ -115,7 +115,7 @@ func (c *misreadingCheck) missionHoursNote() *model.Diagnostic {
 		Code: "N336",
 		Pos:  q.Pos,
 		Summary: fmt.Sprintf("This period of %s starts on Monday at 00:00, not when the `hours` of `%s` begin. "+
-			"Outages count for only %s of it.", durationLiteral(q.At), t.Name, quantity.Duration(t.Hours.Until(q.At))),
+			"Outages count for only %s of it.", quantity.Literal(q.At), t.Name, quantity.Duration(t.Hours.Until(q.At))),
 		Help: "For a job that must run without an outage for the whole period, remove `hours`.",
 	}
 }

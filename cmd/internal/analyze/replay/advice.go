@@ -6,7 +6,6 @@ import (
 	"math"
 	"reflect"
 	"slices"
-	"strconv"
 	"strings"
 
 	"nines/cmd/internal/words/quantity"
@@ -149,13 +148,5 @@ func meanLength(faults []fault) float64 {
 // failsClause returns a clause of the model language such as "fails every 30d repair 1h". every and repair are the
 // mean times to failure and to repair, in seconds.
 func failsClause(every, repair float64) string {
-	return "fails every " + durationLiteral(every) + " repair " + durationLiteral(repair)
-}
-
-// durationLiteral writes a time in the model language with two significant digits, such as 1.5h.
-func durationLiteral(seconds float64) string {
-	unit, length := quantity.TimeUnit(seconds)
-	// Round with the format 'g', but print with 'f', which never uses an exponent: 123 becomes "120", not "1.2e+02".
-	rounded, _ := strconv.ParseFloat(strconv.FormatFloat(seconds/length, 'g', 2, 64), 64)
-	return strconv.FormatFloat(rounded, 'f', -1, 64) + unit
+	return "fails every " + quantity.RoundedLiteral(every, 2) + " repair " + quantity.RoundedLiteral(repair, 2)
 }

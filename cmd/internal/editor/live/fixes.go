@@ -4,13 +4,9 @@ import (
 	"context"
 	"strings"
 
-	"nines/cmd/internal/analyze/answer"
 	"nines/cmd/internal/words/quantity"
 	"nines/cmd/internal/words/summary"
-	"nines/dsl"
-	"nines/dsl/edit"
 	"nines/model"
-	"nines/model/analytic"
 )
 
 // A Fix is a change to the model that reduces downtime.
@@ -24,57 +20,20 @@ type Fix struct {
 // Limits on the list of fixes.
 const (
 	maxFixes    = 4
-	leastSaving = 0.01    // share of the downtime
-	fixStates   = 300     // Markov chain states; low, because the model is solved again for each fix
-	fixEvents   = 300_000 // simulated for each fix
+	leastSaving = 0.01 // share of the downtime
 )
 
-// quickFixes returns the best fixes that the solver finds quickly for e.shown, the service that the page of
-// `nines watch` shows. pending reports whether a longer search could find more. If the downtime is simulated or the
-// solver fails, the list is empty and pending is true.
-func (e *evaluation) quickFixes(ctx context.Context) (fixes []Fix, pending bool) {
-	if downtime, _ := e.shown.Find(model.Downtime); downtime.Method == model.Simulated {
+// fixes returns the best fixes for the service that the page shows. pending reports whether more effort could find
+// more.
+func (e *evaluation) fixes(ctx context.Context) (fixes []Fix, pending bool) {
+	x, err := e.analysis.Fixes(ctx, e.shown.Target.Name)
+	if err != nil || x == nil {
 		return []Fix{}, true
 	}
-	explained, _, err := analytic.Explain(ctx, e.sys, e.fixOptions(ctx))
-	if err != nil || len(explained) == 0 {
-		return []Fix{}, true
-	}
-	x := &explained[0]
 	fixes = e.bestFixes(x)
 	hasUnratedFixes := x.Open != nil // the solver could not calculate their effect
 	skippedMayHelp := x.Untried > 0  // the solver skipped fixes that might save some downtime
 	return fixes, hasUnratedFixes || (skippedMayHelp && len(fixes) < maxFixes)
-}
-
-// allFixes is like quickFixes, but with higher limits. It also rates the fixes whose effect the solver cannot
-// calculate, by simulation if need be.
-func (e *evaluation) allFixes(ctx context.Context) []Fix {
-	options := e.fixOptions(ctx)
-	options.MaxStates = maxStates
-	// Outlines explains a result that is already known, and CompleteFixes then rates the remaining fixes.
-	explained, err := answer.Outlines(ctx, e.sys, options, []model.Result{*e.shown})
-	if err != nil || len(explained) == 0 {
-		return []Fix{}
-	}
-	answer.CompleteFixes(ctx, e.sys, &explained[0], options, answer.Effort{EventsPerFix: fixEvents, Fixes: maxFixes})
-	return e.bestFixes(&explained[0])
-}
-
-// fixOptions returns the options with which the solver looks for fixes of the service that the page shows. They have a
-// low limit on states, and include fixes that make a dependency optional or tolerate its outages.
-func (e *evaluation) fixOptions(ctx context.Context) analytic.ExplainOptions {
-	options := e.options
-	options.Targets = []string{e.shown.Target.Name}
-	options.MaxStates = fixStates
-	text := edit.New(e.File, e.Text, dsl.Options{Context: ctx, Open: e.Open})
-	return analytic.ExplainOptions{
-		Options: options,
-		Order:   1,    // limit the cut sets to single failures
-		Advise:  true, // look for fixes
-		Soften:  true, // include fixes that make a dependency optional or tolerate its outages
-		Text:    text,
-	}
 }
 
 // bestFixes returns the first maxFixes helpful fixes of x, converted for the page. It may append one more fix from

@@ -4,10 +4,9 @@ import (
 	"context"
 	"strings"
 
-	"nines/cmd/internal/analyze/answer"
+	"nines/cmd/internal/analyze"
 	"nines/cmd/internal/output/graph"
 	"nines/model"
-	"nines/model/analytic"
 )
 
 // A Graph is the dependency diagram on the page of `nines watch`. It is already laid out, so the page only draws it.
@@ -61,12 +60,7 @@ const maxGraphNodes = 150
 // layOut returns the dependency diagram, colored for the shown service. It returns nil if the diagram has more than
 // maxGraphNodes nodes, or cannot be built.
 func (e *evaluation) layOut(ctx context.Context) *Graph {
-	options := e.options
-	options.Targets = []string{e.shown.Target.Name}
-	// The colors show the causes of downtime.
-	const cutSetSize = 1 // the diagram marks only single points of failure
-	explainOptions := analytic.ExplainOptions{Options: options, Order: cutSetSize}
-	explained, err := answer.Outlines(ctx, e.sys, explainOptions, e.results)
+	explained, err := e.analysis.Overview(ctx, []string{e.shown.Target.Name})
 	if err != nil || len(explained) == 0 { // the causes are unknown, so show only the result
 		explained = []model.Explanation{{Result: *e.shown}}
 	}
@@ -74,7 +68,7 @@ func (e *evaluation) layOut(ctx context.Context) *Graph {
 	missionTime := explained[0].At
 	steadyState := missionTime == 0
 	ownUnavailability := func(part int) (down float64, applies bool) {
-		return analytic.Down(&e.sys.Parts[part]), steadyState
+		return analyze.OwnUnavailability(&e.sys.Parts[part]), steadyState
 	}
 	g, err := graph.Depends(&graph.Subject{
 		System:       e.sys,

@@ -9,11 +9,12 @@ import (
 	"errors"
 	"slices"
 
-	"nines/cmd/internal/analyze/answer"
+	"nines/cmd/internal/analyze"
+	"nines/cmd/internal/input/compiled"
+	"nines/cmd/internal/words/failure"
 	"nines/cmd/internal/words/summary"
 	"nines/dsl"
 	"nines/model"
-	"nines/model/analytic"
 )
 
 // A Request is the model in the editor and the service that the user wants to see.
@@ -23,8 +24,7 @@ type Request struct {
 	Service string                                    // if the model has no such service, its main service is shown
 	Open    func(from, name string) (dsl.File, error) // reads an included file; see dsl.Options.Open
 
-	// MoreNotes may return further notes about the results. It can be nil.
-	MoreNotes func(*model.System, []model.Result) []model.Diagnostic
+	Notes []model.Diagnostic // further notes to show, such as the gaps that an import left
 }
 
 // An Answer is what the page shows for one version of the model. If the model has errors, only Diagnostics and Params
@@ -71,58 +71,64 @@ type Service struct {
 	Label string `json:"label"` // "shop (Browse and buy)"
 }
 
-// Limits that keep the page responsive. The commands allow more.
-const (
-	maxNodes      = 1_000_000   // nodes of a decision diagram
-	maxStates     = 20_000      // states of a Markov chain
-	maxSolverWork = 500_000_000 // steps of the solver
-	maxEvents     = 500_000     // simulated events, where the solver has no result
-)
-
 // An evaluation is the work on one Request.
 type evaluation struct {
 	Request
+	analysis          *analyze.Analyzer
 	sys               *model.System
-	options           analytic.Options
 	results           []model.Result
 	shown             *model.Result      // the element of results that the summary is about
 	notes             []model.Diagnostic // from loading and solving the model
 	requirementValues []summary.Shown    // the values that appear beside the requirements
 }
 
-// Of evaluates a model quickly enough to follow each keystroke. If more work may give a better summary, such as a time
-// to failure that must be simulated, the summary is marked as pending and Complete finishes it.
+// analysis compiles the model and returns its analysis, which has no System if the model has errors. If typing is set,
+// the analysis is quick enough to follow each keystroke. Otherwise it gives the results of the commands.
+func (r Request) analysis(ctx context.Context, source *dsl.Source, typing bool) *analyze.Analyzer {
+	m := compiled.Model{Paths: []string{r.File}, Texts: map[string][]byte{r.File: r.Text}, Source: source, Open: r.Open}
+	return &analyze.Analyzer{
+		Model:   m.Compile(ctx, compiled.Variant{}),
+		Options: analyze.Options{Limits: analyze.NewLimits(), Seed: analyze.DefaultSeed, Typing: typing},
+	}
+}
+
+// Of evaluates a model quickly enough to follow each keystroke. If more work may give a better answer, such as a
+// verdict that needs a simulation, the summary is marked as pending and Complete finishes it.
 func Of(ctx context.Context, request Request) Answer {
-	return respond(ctx, request, func(e *evaluation, a *Answer) {
-		timesAreFinal := e.solveTimeToFailure(ctx)
+	const typing = true
+	return respond(ctx, request, typing, func(e *evaluation, a *Answer) {
+		timesAreFinal, _ := e.analysis.AddTimes(ctx, e.shown) // After an error, the summary says that they are missing.
 		downtime, _ := e.shown.Find(model.Downtime)
 		var mayFindMoreFixes bool
-		a.Fixes, mayFindMoreFixes = e.quickFixes(ctx)
-		pending := !timesAreFinal || downtime.Method != model.Exact || mayFindMoreFixes
+		a.Fixes, mayFindMoreFixes = e.fixes(ctx)
 		a.Requirements, a.Verdicts = e.requirements(ctx)
-		a.Summary = e.summarize(pending)
+		undecided := slices.ContainsFunc(a.Requirements, func(r Requirement) bool { return r.Status == model.Undecided })
+		a.Summary = e.summarize(!timesAreFinal || downtime.Method != model.Exact || mayFindMoreFixes || undecided)
 		a.Graph = e.layOut(ctx)
 		rankParams(a.Params, e.File, e.shown.Budget) // Budget lists the causes of downtime
 	})
 }
 
-// Complete returns the page's full answer for the model in request: the summary, the verdicts and the fixes, but no
-// graph. Unlike the quick answer of Of, it evaluates the shown service as `nines eval` does, which can take seconds.
+// Complete returns the page's full answer, which can take seconds: the summary of `nines eval`, the verdicts of
+// `nines check` and the fixes of `nines explain`. It has no graph.
 func Complete(ctx context.Context, request Request) Answer {
-	return respond(ctx, request, func(e *evaluation, a *Answer) {
-		e.solveFully(ctx)
+	const typing, pending = false, false
+	return respond(ctx, request, typing, func(e *evaluation, a *Answer) {
 		a.Requirements, a.Verdicts = e.requirements(ctx)
-		e.simulateTimeToFailure(ctx)
-		const nothingPending = false
-		a.Summary = e.summarize(nothingPending)
-		a.Fixes = e.allFixes(ctx)
+		// If the simulation fails, the summary keeps the solver's value or its reason for having none.
+		simulated, _ := e.analysis.SimulateMTTF(ctx, e.results, []string{e.shown.Target.Name})
+		if mttf, found := simulated[e.shown.Target.Name]; found {
+			analyze.SetValue(e.shown, mttf)
+		}
+		a.Summary = e.summarize(pending)
+		a.Fixes, _ = e.fixes(ctx)
 	})
 }
 
 // respond loads and solves a model, and returns an answer with its params, services, errors and warnings. If there is a
 // service to show, respond calls fill to complete the answer. Notes are not part of Answer.Diagnostics; fill finds them
 // in evaluation.notes. A failed evaluation or a panic becomes an error on the page.
-func respond(ctx context.Context, request Request, fill func(*evaluation, *Answer)) (a Answer) {
+func respond(ctx context.Context, request Request, typing bool, fill func(*evaluation, *Answer)) (a Answer) {
 	source := dsl.Parse(request.File, request.Text)
 	a = Answer{
 		Diagnostics:  []Diagnostic{},
@@ -141,7 +147,7 @@ func respond(ctx context.Context, request Request, fill func(*evaluation, *Answe
 	defer model.Catch(&fault) // stores a panic in fault, before the function above runs
 
 	e := &evaluation{Request: request}
-	diagnostics, err := e.evaluate(ctx, source)
+	diagnostics, err := e.evaluate(ctx, source, typing)
 	for _, d := range diagnostics {
 		if d.Severity == model.Note {
 			e.notes = append(e.notes, d)
@@ -163,24 +169,17 @@ func respond(ctx context.Context, request Request, fill func(*evaluation, *Answe
 	return a
 }
 
-// evaluate loads the model, calculates the long-run averages of all its services, and picks the one to show: the
-// requested service, or else the model's main one. If the model has errors, it returns them as diagnostics and leaves
-// e.shown nil.
-func (e *evaluation) evaluate(ctx context.Context, source *dsl.Source) ([]model.Diagnostic, error) {
-	var diagnostics []model.Diagnostic
-	e.sys, diagnostics = source.Load(dsl.Options{Context: ctx, Open: e.Open})
+// evaluate loads the model, calculates the results of all its services, and picks the one to show: the requested
+// service, or else the model's main one. If typing is set, it calculates only the long-run averages. If the model has
+// errors, it returns them as diagnostics and leaves e.shown nil.
+func (e *evaluation) evaluate(ctx context.Context, source *dsl.Source, typing bool) ([]model.Diagnostic, error) {
+	e.analysis = e.Request.analysis(ctx, source, typing)
+	e.sys = e.analysis.System
+	diagnostics := e.analysis.Diagnostics
 	if e.sys == nil {
 		return diagnostics, ctx.Err()
 	}
-	e.options = analytic.Options{
-		MaxNodes:  maxNodes,
-		MaxStates: maxStates,
-		Work:      maxSolverWork,
-		Cache:     new(analytic.Cache),
-		LongRun:   true, // only the steady-state measures
-		Budget:    true, // also the causes of downtime
-	}
-	found, err := answer.Evaluate(ctx, e.sys, answer.Options{Options: e.options, Events: maxEvents})
+	found, err := e.analysis.Results(ctx, analyze.Question{LongRun: typing, Causes: true})
 	if err != nil {
 		return diagnostics, err
 	}
@@ -211,7 +210,7 @@ func (a *Answer) reportFailure(err error) {
 		a.addError("This model takes too long to evaluate after every edit.", useCommand)
 	case errors.Is(err, model.ErrUnsettled): // a dependency cycle has no stable state
 		a.addError("The model cannot be evaluated: "+err.Error()+".",
-			"Break the cycle, or remove the rule that lets a service in it do better when a dependency fails.")
+			failure.UnsettledHint)
 	default:
 		a.addError("The model cannot be evaluated on this page: "+err.Error()+".", useCommand)
 	}

@@ -131,9 +131,10 @@ func TestSimulatedTimeToFailure(t *testing.T) {
 }
 
 // The complete summary has the values of `nines eval`, even where the limits of the quick answer give only bounds.
+// Its only simulated value is behind a verdict of `nines check`.
 func TestComplete(t *testing.T) {
 	s := Complete(t.Context(), request(example(t, "webshop"))).Summary
-	if lineOf(s, "Time to failure") != "29 d 12 h on average (MTTF)" || s.Legend != "Exact for these inputs." {
+	if lineOf(s, "Time to failure") != "29 d 12 h on average (MTTF)" || !strings.Contains(s.Legend, "a 99 % confidence") {
 		t.Errorf("%+v", s)
 	}
 }
@@ -153,10 +154,10 @@ func TestUnboundedTimeToFailure(t *testing.T) {
 func TestTimeToFailureLine(t *testing.T) {
 	for _, name := range []string{"erasure-coding", "nonrepairable", "webshop"} {
 		e := &evaluation{Request: request(example(t, name))}
-		if _, err := e.evaluate(t.Context(), dsl.Parse(e.File, e.Text)); err != nil {
+		if _, err := e.evaluate(t.Context(), dsl.Parse(e.File, e.Text), true); err != nil {
 			t.Fatal(err)
 		}
-		e.solveTimeToFailure(t.Context())
+		e.analysis.AddTimes(t.Context(), e.shown)
 		s := summary.Of([]summary.Service{summary.Describe(e.sys, *e.shown)}, summary.Options{})
 		if got := s.Lines[timeToFailureLine(s)].Label; got != "Time to failure" {
 			t.Errorf("%s: got the line %q", name, got)
@@ -164,14 +165,12 @@ func TestTimeToFailureLine(t *testing.T) {
 	}
 }
 
-// TestNotes checks that a summary explains a missing value and includes the notes of Request.MoreNotes.
+// TestNotes checks that a summary explains a missing value and includes the notes of Request.Notes.
 func TestNotes(t *testing.T) {
 	r := request("component cdn { availability 99.9% }\nservice app { needs cdn }")
-	r.MoreNotes = func(*model.System, []model.Result) []model.Diagnostic {
-		return []model.Diagnostic{
-			{Severity: model.Note, Code: summary.MissingCallsCode},
-			{Severity: model.Note, Code: summary.IndependenceCode}, // no caveat, because app has only three nines
-		}
+	r.Notes = []model.Diagnostic{
+		{Severity: model.Note, Code: summary.MissingCallsCode},
+		{Severity: model.Note, Code: summary.IndependenceCode}, // no caveat, because app has only three nines
 	}
 	s := Of(t.Context(), r).Summary
 	if s.Pending || lineOf(s, "Time to failure") != "unknown (see N201)" || !hasNote(s, "N201") ||
@@ -334,7 +333,7 @@ system orders = series(db, log, sessions)`)
 		t.Fatalf("%+v", s)
 	}
 	e := &evaluation{Request: r}
-	if _, err := e.evaluate(t.Context(), dsl.Parse(r.File, r.Text)); err != nil {
+	if _, err := e.evaluate(t.Context(), dsl.Parse(r.File, r.Text), true); err != nil {
 		t.Fatal(err)
 	}
 	const low, high = 1.42e-5, 1.44e-5

@@ -7,12 +7,10 @@ import (
 	"slices"
 	"strings"
 
-	"nines/cmd/internal/analyze/improve"
+	"nines/cmd/internal/input/compiled"
 	"nines/cmd/internal/words/quantity"
 	"nines/dsl"
-	"nines/dsl/edit"
 	"nines/model"
-	"nines/model/analytic"
 )
 
 // A Plan lists the changes that together make a service meet its SLO. If the service already meets its SLO, the goal is
@@ -34,24 +32,19 @@ type Step struct {
 	Leaves   float64 `json:"leaves"`   // the downtime that this step leaves behind, as a share of the current downtime
 }
 
-// PlanOf returns the plan for request.Service. The plan is empty if the model has errors or no such service, or if a
-// quick search finds no steps.
+// PlanOf returns the plan for request.Service. The plan is empty if the model has errors or no such service, or if the
+// search of `nines improve` finds no steps.
 func PlanOf(ctx context.Context, request Request) (shown Plan) {
 	shown.Steps = []Step{}
 	var fault error
 	defer model.Catch(&fault) // ignore a panic: the plan is optional, so the page just leaves it out
-	opts := dsl.Options{Context: ctx, Open: request.Open}
-	sys, _ := dsl.Load(request.File, request.Text, opts)
-	if sys == nil || !slices.ContainsFunc(sys.Targets, func(t model.Target) bool { return t.Name == request.Service }) {
+	const typing, quick = false, false
+	a := request.analysis(ctx, dsl.Parse(request.File, request.Text), typing)
+	if a.System == nil || !slices.Contains(compiled.TargetNames(a.System.Targets), request.Service) {
 		return shown
 	}
-	p, err := improve.Find(ctx, sys, request.Service, improve.Options{
-		Options: analytic.Options{MaxNodes: maxNodes, MaxStates: maxStates, Cache: new(analytic.Cache)},
-		Text:    edit.New(request.File, request.Text, opts),
-		Next:    true, // aim for the missed SLO, or else for the next nine
-		Quick:   true,
-	})
-	if err != nil || len(p.Steps) == 0 {
+	p, err := a.NextPlan(ctx, request.Service, quick)
+	if err != nil || p == nil || len(p.Steps) == 0 {
 		return shown
 	}
 	return newPlan(request.File, p)

@@ -5,7 +5,7 @@ import (
 	"fmt"
 	"strings"
 
-	"nines/cmd/internal/analyze/verdict"
+	"nines/cmd/internal/analyze"
 	"nines/cmd/internal/words/quantity"
 	"nines/cmd/internal/words/summary"
 	"nines/model"
@@ -19,7 +19,7 @@ type Requirement struct {
 	Outcome string       `json:"outcome"` // "uses 53 % of the error budget"
 }
 
-// requirements decides all requirements of the model with little effort. count sums up the verdicts, as in
+// requirements decides all requirements of the model. count sums up the verdicts, as in
 // "1 of 2 missed".
 func (e *evaluation) requirements(ctx context.Context) (list []Requirement, count string) {
 	list = []Requirement{}
@@ -36,24 +36,16 @@ func (e *evaluation) requirements(ctx context.Context) (list []Requirement, coun
 	return list, countVerdicts(verdicts)
 }
 
-// decide returns the verdict on each requirement. The solver runs again only for requirements that e.results do not
-// cover. After an error, all requirements are undecided.
+// decide returns the verdict on each requirement. If the model cannot be evaluated, all requirements are undecided.
 func (e *evaluation) decide(ctx context.Context) []model.Verdict {
-	var requirements []*model.Requirement
-	for i := range e.sys.Requirements {
-		requirements = append(requirements, &e.sys.Requirements[i])
-	}
-	decision, err := verdict.Decide(ctx, e.sys, requirements, verdict.Options{
-		Effort: verdict.Quick,
-		Known:  e.results,
-		Solver: e.options,
-	})
-	if err == nil {
+	decision, err := e.analysis.Decide(ctx, analyze.DecideOptions{NoFixes: true})
+	if err == nil && decision.Invalid == nil {
 		return decision.Verdicts
 	}
 	var verdicts []model.Verdict
-	for _, q := range requirements {
-		verdicts = append(verdicts, model.Verdict{Requirement: q, Status: model.Undecided, Reason: err.Error()})
+	for i := range e.sys.Requirements {
+		q := &e.sys.Requirements[i]
+		verdicts = append(verdicts, model.Verdict{Requirement: q, Status: model.Undecided, Reason: model.ErrUnsettled.Error()})
 	}
 	return verdicts
 }
@@ -63,8 +55,10 @@ func (e *evaluation) decide(ctx context.Context) []model.Verdict {
 // legend can explain its marks.
 func (e *evaluation) outcome(q *model.Requirement, v model.Verdict) string {
 	switch {
-	case v.Status == model.Undecided && v.Open: // Open means that a simulation may decide it.
-		return "needs simulation (run `nines check`)"
+	case v.Status == model.Undecided && v.Open && e.analysis.Typing: // Open means that a simulation may decide it.
+		return "needs simulation"
+	case v.Status == model.Undecided && v.Reason == "":
+		return "too close to call"
 	case v.Status == model.Undecided:
 		return "undecided: " + v.Reason
 	case q.Survives != nil: // a `survives` requirement, which has no numeric value
@@ -125,27 +119,18 @@ func survivalOutcome(v model.Verdict) string {
 	return "goes down"
 }
 
-// countVerdicts sums up verdicts as "1 of 3 missed" or, if none is missed, as "2 of 3 met". It appends the numbers of
-// requirements that need a simulation and that are otherwise undecided, unless they are 0.
+// countVerdicts sums up verdicts as "1 of 3 missed" or, if none is missed, as "2 of 3 met". It appends the number of
+// undecided requirements, unless that is 0.
 func countVerdicts(verdicts []model.Verdict) string {
 	counts := map[model.Status]int{}
-	open := 0 // undecided requirements that a simulation may decide
 	for _, v := range verdicts {
 		counts[v.Status]++
-		if v.Status == model.Undecided && v.Open {
-			open++
-		}
 	}
 	text := fmt.Sprintf("%d of %d met", counts[model.Pass], len(verdicts))
 	if missed := counts[model.Fail]; missed > 0 {
 		text = fmt.Sprintf("%d of %d missed", missed, len(verdicts))
 	}
-	if open == 1 {
-		text += ", 1 needs simulation"
-	} else if open > 1 {
-		text += fmt.Sprintf(", %d need simulation", open)
-	}
-	if undecided := counts[model.Undecided] - open; undecided > 0 {
+	if undecided := counts[model.Undecided]; undecided > 0 {
 		text += fmt.Sprintf(", %d undecided", undecided)
 	}
 	return text

@@ -2,9 +2,11 @@ package live
 
 import (
 	"fmt"
+	"math"
 	"slices"
 	"strings"
 
+	"nines/cmd/internal/analyze"
 	"nines/cmd/internal/words/quantity"
 	"nines/cmd/internal/words/summary"
 	"nines/model"
@@ -43,7 +45,7 @@ type Cause struct {
 // slower evaluation will follow. In that case, a time to failure that may still be found is shown as "calculating…".
 func (e *evaluation) summarize(pending bool) *Summary {
 	service := summary.Describe(e.sys, *e.shown)
-	text := summary.Of([]summary.Service{service}, summary.Options{Timed: e.hasMission()})
+	text := summary.Of([]summary.Service{service}, summary.Options{Timed: summary.HasMission(e.sys)})
 	s := &Summary{
 		Service: service.Target.Name,
 		Subject: text.Subject,
@@ -126,7 +128,7 @@ func causeRows(r *model.Result) []Cause {
 // explains the marks for approximate, simulated and bounded values, each only if it appears.
 func legend(values []summary.Shown) string {
 	var hasExact, hasApproximate, hasBound, hasSimulated bool
-	var confidence float64 // of the simulated values
+	var percents []float64 // the confidence levels of the simulated values, rounded down
 	for _, v := range values {
 		switch form := quantity.FormOf(v.Value); {
 		case form == quantity.Plain:
@@ -137,7 +139,7 @@ func legend(values []summary.Shown) string {
 			hasBound = true
 		case form == quantity.Simulated:
 			hasSimulated = true
-			confidence = v.Confidence
+			percents = append(percents, math.Floor(100*v.Confidence+1e-9))
 		}
 	}
 
@@ -151,8 +153,11 @@ func legend(values []summary.Shown) string {
 		sentences = append(sentences, quantity.ApproxSign+" marks an approximate value.")
 	}
 	if hasSimulated {
-		sentences = append(sentences,
-			fmt.Sprintf("%s is a %.0f %% confidence interval (simulated).", quantity.SimulatedSign, 100*confidence))
+		interval := fmt.Sprintf("a %.0f %% confidence interval", percents[0])
+		if lowest := slices.Min(percents); lowest < slices.Max(percents) {
+			interval = fmt.Sprintf("an interval with at least %.0f %% confidence", lowest)
+		}
+		sentences = append(sentences, quantity.SimulatedSign+" is "+interval+" (simulated).")
 	}
 	if hasBound {
 		sentences = append(sentences, "< and > mark a value of which only one bound is known.")
@@ -181,15 +186,13 @@ func (e *evaluation) generalNotes(values []summary.Shown) []model.Diagnostic {
 
 // notesAbout returns the notes for the summary, the most important first. They are:
 //
-//   - the notes from loading and solving the model, and those from e.MoreNotes
+//   - the notes from loading and solving the model, and those of the request
 //   - notes that explain the values that are shown and the measures that are missing
 //   - a note that the page ignores the ranges of uncertain params, if the model has any
 func (e *evaluation) notesAbout(values []summary.Shown, missing []model.Measure) []model.Diagnostic {
 	notes := e.generalNotes(values)
 	shown := []model.Result{*e.shown}
-	if e.MoreNotes != nil {
-		notes = append(notes, e.MoreNotes(e.sys, shown)...)
-	}
+	notes = slices.Concat(notes, e.Notes, analyze.IndependenceNotes(e.sys, shown))
 	if summary.UncertainParams(e.sys) > 0 {
 		notes = append(notes, model.Diagnostic{
 			Severity: model.Note,

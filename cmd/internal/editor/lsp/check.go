@@ -10,16 +10,14 @@ import (
 	"sync"
 	"time"
 
+	"nines/cmd/internal/analyze/answer"
 	"nines/dsl"
 	"nines/model"
-	"nines/model/analytic"
 )
 
 // Limits of the background evaluation. A model that exceeds them has no results in the editor.
 const (
 	maxModelBytes = 4 << 20 // bytes
-	maxNodes      = 300_000 // nodes of a decision diagram, about 60 MB
-	maxStates     = 30_000  // states of a Markov chain
 	maxRoots      = 20      // systems or services whose causes of downtime are calculated
 )
 
@@ -175,14 +173,9 @@ func evaluate(ctx context.Context, sys *model.System) *evaluation {
 		}
 	}
 
-	opts := analytic.Options{
-		MaxNodes:  maxNodes,
-		MaxStates: maxStates,
-		LongRun:   true, // only the steady-state measures
-		Measures:  []model.Measure{model.Availability, model.Outages, model.MeanOutage},
-		Cache:     new(analytic.Cache),
-	}
-	results, _, err := analytic.Evaluate(ctx, sys, opts)
+	engines := answer.Engines{Limits: answer.NewLimits()}.For(answer.Hover)
+	q := answer.Question{LongRun: true, Measures: []model.Measure{model.Availability, model.Outages, model.MeanOutage}}
+	results, _, err := engines.Solve(ctx, sys, q)
 	if err != nil {
 		e.failure = failureText(err)
 		return e
@@ -196,9 +189,9 @@ func evaluate(ctx context.Context, sys *model.System) *evaluation {
 	}
 
 	// The causes of downtime cost more, so calculate them only for the top-level targets.
-	opts.Budget = true // asks for the causes of downtime, which each result then lists in Budget
-	opts.Targets = rootTargets(sys)
-	if results, _, err := analytic.Evaluate(ctx, sys, opts); err == nil {
+	q.Causes = true
+	q.Targets = rootTargets(sys)
+	if results, _, err := engines.Solve(ctx, sys, q); err == nil {
 		e.shares = sharesByDeclaration(sys, results)
 	}
 	return e

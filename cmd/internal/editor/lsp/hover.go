@@ -6,10 +6,10 @@ import (
 	"strings"
 	"time"
 
+	"nines/cmd/internal/analyze/answer"
 	"nines/cmd/internal/words/quantity"
 	"nines/dsl"
 	"nines/model"
-	"nines/model/analytic"
 )
 
 // An object is a JSON object.
@@ -177,8 +177,8 @@ func evaluateAlone(part *model.Part) *model.Result {
 	}
 	ctx, stop := context.WithTimeout(context.Background(), 50*time.Millisecond)
 	defer stop()
-	opts := analytic.Options{LongRun: true, Measures: []model.Measure{model.Availability}}
-	results, _, err := analytic.Evaluate(ctx, sys, opts)
+	q := answer.Question{LongRun: true, Measures: []model.Measure{model.Availability}}
+	results, _, err := answer.Engines{}.For(answer.Hover).Solve(ctx, sys, q)
 	if err != nil {
 		return nil
 	}

@@ -26,7 +26,7 @@ import (
 
 const (
 	pollInterval  = 25 * time.Millisecond // between checks of the file
-	answerTimeout = 10 * time.Second      // for one evaluation
+	answerTimeout = 10 * time.Second      // for an answer that follows a keystroke
 	maxText       = 4 << 20               // bytes in a model
 	tokenBytes    = 16                    // random bytes in the secret token
 )
@@ -111,7 +111,9 @@ func (s *Server) ServeHTTP(w http.ResponseWriter, r *http.Request) {
 	}
 	switch r.Method + " " + name {
 	case "POST answer":
-		evaluate(s, w, r, live.Of)
+		ctx, cancel := context.WithTimeout(r.Context(), answerTimeout)
+		defer cancel()
+		evaluate(s, w, r.WithContext(ctx), live.Of)
 	case "POST complete":
 		evaluate(s, w, r, live.Complete)
 	case "POST plan":
@@ -137,7 +139,7 @@ func (s *Server) serveFile(w http.ResponseWriter, r *http.Request, name string) 
 }
 
 // evaluate responds with the result of calculate, as JSON, for the model in the body of r and the query parameter
-// "service". The calculation is limited to answerTimeout. A body above maxText bytes gets the status 413.
+// "service". The calculation ends when the page drops the request. A body above maxText bytes gets the status 413.
 func evaluate[T any](
 	s *Server, w http.ResponseWriter, r *http.Request, calculate func(context.Context, live.Request) T,
 ) {
@@ -147,12 +149,10 @@ func evaluate[T any](
 		http.Error(w, tooLarge, http.StatusRequestEntityTooLarge)
 		return
 	}
-	ctx, cancel := context.WithTimeout(r.Context(), answerTimeout)
-	defer cancel()
 	w.Header().Set("Content-Type", "application/json")
 	request := s.Request(text)
 	request.Service = r.URL.Query().Get("service")
-	json.NewEncoder(w).Encode(calculate(ctx, request))
+	json.NewEncoder(w).Encode(calculate(r.Context(), request))
 }
 
 // save writes the file. The JSON body of r holds the new text, and the text that the page last read. If the file on

@@ -2,7 +2,7 @@
 //
 // Files reads each file once, from the disk, from standard input or from a git revision. It unpacks and decodes the
 // file, and keeps the text so that diagnostics can quote it. Files.Open chooses a Format by the extension or content
-// and returns a Model. The package writes no files and prints nothing.
+// and returns a compiled.Model. The package writes no files and prints nothing.
 package load
 
 import (

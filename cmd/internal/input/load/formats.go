@@ -11,12 +11,12 @@ import (
 	"strings"
 	"unicode/utf8"
 
+	"nines/cmd/internal/input/compiled"
 	"nines/cmd/internal/words/failure"
 	"nines/dsl"
 	"nines/dsl/draft"
 	"nines/dsl/write"
 	"nines/model"
-	"nines/model/analytic"
 	"nines/model/encoding/backstage"
 	"nines/model/encoding/compose"
 	"nines/model/encoding/galileo"
@@ -39,10 +39,11 @@ type Format struct {
 	signature *regexp.Regexp // matches near the start of its files, and never matches a nines model
 
 	// Decode compiles files that have been read. The system is nil if they have errors.
-	Decode func(f *Files, ctx context.Context, paths []string, v Variant) (*model.System, []model.Diagnostic)
+	Decode func(f *Files, ctx context.Context, paths []string, v compiled.Variant) (*model.System, []model.Diagnostic)
 
-	// Encode writes a system in this format. It is nil if that is not supported.
-	Encode func(w io.Writer, sys *model.System) error
+	// Encode writes a system in this format. It is nil if that is not supported. down returns the unavailability of a
+	// component by itself, for a format that has only probabilities.
+	Encode func(w io.Writer, sys *model.System, down func(*model.Part) float64) error
 
 	// A format that describes a deployment has Topology instead of Decode. Its files cannot be evaluated directly.
 	// `nines import` turns them into a draft of a model.
@@ -58,7 +59,7 @@ var Native = &Format{
 	About:     "nines models",
 	extension: Extension,
 	Decode:    (*Files).decodeNative,
-	Encode:    write.System,
+	Encode:    func(w io.Writer, sys *model.System, _ func(*model.Part) float64) error { return write.System(w, sys) },
 }
 
 // Foreign lists the other formats, in the order in which their signatures are tried.
@@ -71,7 +72,7 @@ var Foreign = []*Format{
 		prefix:    "<",
 		signature: regexp.MustCompile(`<opsa-mef`),
 		Decode:    (*Files).decodeOpenPSA,
-		Encode:    func(w io.Writer, sys *model.System) error { return openpsa.Encode(w, sys, analytic.Down) },
+		Encode:    openpsa.Encode,
 	},
 	{
 		Name:      "galileo",
@@ -257,7 +258,7 @@ func GroupByModel(paths []string) [][]string {
 
 // decodeNative compiles the variant v of the model in paths[0], which is in the nines language. Only the first call for
 // a file parses it. If `nines import` wrote the model, the diagnostics include notes on the gaps that it left.
-func (f *Files) decodeNative(ctx context.Context, paths []string, v Variant) (*model.System, []model.Diagnostic) {
+func (f *Files) decodeNative(ctx context.Context, paths []string, v compiled.Variant) (*model.System, []model.Diagnostic) {
 	file := paths[0]
 	source := f.parsed[file]
 	if source == nil {
@@ -266,15 +267,12 @@ func (f *Files) decodeNative(ctx context.Context, paths []string, v Variant) (*m
 		// An import marks its gaps with comments, such as a service whose dependencies it could not find.
 		f.importNotes[file] = draft.Unknown(file, f.Texts[file])
 	}
-	sys, diagnostics := source.Load(f.DSLOptions(ctx, v))
-	if sys != nil && v.Mission > 0 {
-		sys.Mission = v.Mission
-	}
-	return sys, append(diagnostics, f.importNotes[file]...)
+	m := compiled.Model{Source: source, Open: f.OpenUsed}.Compile(ctx, v)
+	return m.System, append(m.Diagnostics, f.importNotes[file]...)
 }
 
 // decodeOpenPSA compiles a fault tree in the Open-PSA format.
-func (f *Files) decodeOpenPSA(_ context.Context, paths []string, v Variant) (*model.System, []model.Diagnostic) {
+func (f *Files) decodeOpenPSA(_ context.Context, paths []string, v compiled.Variant) (*model.System, []model.Diagnostic) {
 	var given []openpsa.File
 	for _, file := range paths {
 		given = append(given, openpsa.File{Name: file, Data: f.Texts[file]})
@@ -294,7 +292,7 @@ func (f *Files) decodeOpenPSA(_ context.Context, paths []string, v Variant) (*mo
 }
 
 // decodeGalileo compiles a dynamic fault tree in the Galileo format. More than one file is an error.
-func (f *Files) decodeGalileo(_ context.Context, paths []string, v Variant) (*model.System, []model.Diagnostic) {
+func (f *Files) decodeGalileo(_ context.Context, paths []string, v compiled.Variant) (*model.System, []model.Diagnostic) {
 	if len(paths) > 1 {
 		return nil, []model.Diagnostic{{
 			Summary: fmt.Sprintf("A Galileo fault tree must be a single file, but you gave %d files.", len(paths)),

@@ -22,9 +22,9 @@ func Diff(ctx context.Context, before, after *analyze.Version) (*report.Diff, er
 	var oldDeclarations []dsl.Declaration
 	if before != nil {
 		was = newSide(before)
-		oldDeclarations = before.Files.Declarations(before.Paths[0])
+		oldDeclarations = before.Declarations()
 	}
-	d := report.NewDiff(was, is, changedStatements(oldDeclarations, after.Files.Declarations(after.Paths[0])))
+	d := report.NewDiff(was, is, changedStatements(oldDeclarations, after.Declarations()))
 	c, err := analyze.Compare(ctx, before, after, len(d.Changes) > 0)
 	if err != nil {
 		return nil, err

@@ -7,13 +7,12 @@ import (
 	"strings"
 
 	"nines/cmd/internal/analyze"
-	"nines/cmd/internal/analyze/answer"
 	"nines/cmd/internal/output/chart"
 	"nines/cmd/internal/output/graph"
 	"nines/cmd/internal/output/report"
 	"nines/cmd/internal/words/failure"
+	"nines/cmd/internal/words/summary"
 	"nines/model"
-	"nines/model/analytic"
 )
 
 // The views of an architecture.
@@ -27,24 +26,21 @@ const (
 type GraphOptions struct {
 	View string
 	Down []string // the components or failure domains whose failure the colors show
-
-	// What the caller has calculated for the model already. Both may be nil.
-	explanations []model.Explanation
-	results      []model.Result
 }
 
 // Graph returns the graph of a view of the architecture, and its caption. The default view is the dependency graph. It
 // evaluates the model to color the nodes. It returns an error if opts.Down has an unknown name. The blocks view shows
 // a single service, so it also fails unless there is exactly one headline service (see [analyze.OnlyHeadline]).
 func Graph(ctx context.Context, a *analyze.Analyzer, opts GraphOptions) (*graph.Graph, chart.Caption, error) {
+	selected := a.Targets
 	if opts.View == BlocksView {
 		name, err := analyze.OnlyHeadline(a.System, a.Targets, "The blocks view")
 		if err != nil {
 			return nil, chart.Caption{}, err
 		}
-		a = withTargets(a, []string{name})
+		selected = []string{name}
 	}
-	subject, omission, err := graphSubject(ctx, a, opts)
+	subject, omission, err := graphSubject(ctx, a, selected, opts)
 	if err != nil {
 		return nil, chart.Caption{}, err
 	}
@@ -66,17 +62,11 @@ func Graph(ctx context.Context, a *analyze.Analyzer, opts GraphOptions) (*graph.
 	return g, caption, err
 }
 
-// withTargets returns a copy of an analyzer with another selection of services and systems.
-func withTargets(a *analyze.Analyzer, targets []string) *analyze.Analyzer {
-	changed := *a
-	changed.Targets = targets
-	return &changed
-}
-
 // graphSubject calculates what a graph shows: the causes of downtime of the headline services, and the availability of
-// the other services. If the causes are too expensive to find, omission is a sentence that says so.
+// the other services. selected names the services to draw, and is nil for all. If the causes are too expensive to find,
+// omission is a sentence that says so.
 func graphSubject(
-	ctx context.Context, a *analyze.Analyzer, opts GraphOptions,
+	ctx context.Context, a *analyze.Analyzer, selected []string, opts GraphOptions,
 ) (s *graph.Subject, omission string, err error) {
 	sys := a.System
 	s = &graph.Subject{System: sys}
@@ -85,22 +75,14 @@ func graphSubject(
 		return nil, "", err
 	}
 	for _, t := range sys.Targets {
-		if a.Targets == nil || slices.Contains(a.Targets, t.Name) {
+		if selected == nil || slices.Contains(selected, t.Name) {
 			s.Targets = append(s.Targets, t)
 		}
 	}
 
-	headline := a.Headline()
-	solver := a.Solver(headline)
-	solver.LongRun = true          // only the steady-state measures
-	solver.Work = answer.Work(sys) // the usual limit on the solver's work
-	if explainsAll(opts.explanations, headline) {
-		s.Explanations = opts.explanations
-	} else {
-		// Order limits the cut sets to single points of failure.
-		s.Explanations, _, _, err = answer.Explain(ctx, sys, analytic.ExplainOptions{Options: solver, Order: 1})
-	}
-	if hitSolverLimit(ctx, err) {
+	headline := summary.Choose(sys, selected)
+	s.Explanations, err = a.Overview(ctx, headline)
+	if analyze.IsLimit(err) && ctx.Err() == nil {
 		omission = "The causes of downtime could not be calculated: " + err.Error() + "."
 	} else if err != nil {
 		return nil, "", err
@@ -114,11 +96,13 @@ func graphSubject(
 		return s, omission, nil
 	}
 
-	others, err := resultsFor(ctx, sys, otherDrawnTargets(s, headline), solver, opts.results)
-	if err != nil {
-		return nil, "", err
+	if names := otherDrawnTargets(s, headline); names != nil {
+		others, err := a.Results(ctx, analyze.Question{Targets: names, LongRun: true})
+		if err != nil {
+			return nil, "", err
+		}
+		s.Results = append(s.Results, others.Results...)
 	}
-	s.Results = append(s.Results, others...)
 	return s, omission, nil
 }
 
@@ -137,35 +121,6 @@ func otherDrawnTargets(s *graph.Subject, headline []string) []string {
 		}
 	}
 	return names
-}
-
-// resultsFor returns the results of the named targets. Those that are in known come first. It evaluates the others with
-// the given solver options.
-func resultsFor(
-	ctx context.Context, sys *model.System, names []string, solver analytic.Options, known []model.Result,
-) ([]model.Result, error) {
-	knownByName := map[string]model.Result{}
-	for _, r := range known {
-		knownByName[r.Target.Name] = r
-	}
-	var results []model.Result
-	var unknown []string
-	for _, name := range names {
-		if r, ok := knownByName[name]; ok {
-			results = append(results, r)
-		} else {
-			unknown = append(unknown, name)
-		}
-	}
-	if unknown == nil {
-		return results, nil
-	}
-	solver.Targets = unknown
-	found, err := answer.Evaluate(ctx, sys, answer.Options{Options: solver})
-	if err != nil {
-		return nil, err
-	}
-	return append(results, found.Results...), nil
 }
 
 // namedParts returns the indexes of the named components and failure domains. The name of an array means all members.
@@ -190,22 +145,11 @@ func namedParts(sys *model.System, names []string) ([]int, error) {
 	return parts, nil
 }
 
-// explainsAll reports whether each of the named targets has an explanation.
-func explainsAll(explanations []model.Explanation, names []string) bool {
-	for _, name := range names {
-		isNamed := func(x model.Explanation) bool { return x.Target.Name == name }
-		if !slices.ContainsFunc(explanations, isNamed) {
-			return false
-		}
-	}
-	return true
-}
-
 // partUnavailability returns a function that gives the probability that a component is down, and whether it is known.
 // That is the steady-state probability, unless the explanations are about the end of a mission.
 func partUnavailability(sys *model.System, explanations []model.Explanation) func(part int) (float64, bool) {
 	if !isAboutMission(explanations) {
-		return func(part int) (float64, bool) { return analytic.Down(&sys.Parts[part]), true }
+		return func(part int) (float64, bool) { return analyze.OwnUnavailability(&sys.Parts[part]), true }
 	}
 	down := map[string]float64{}
 	for _, x := range explanations {

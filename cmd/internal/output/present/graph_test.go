@@ -7,6 +7,7 @@ import (
 	"testing"
 
 	"nines/cmd/internal/analyze"
+	"nines/cmd/internal/input/compiled"
 	"nines/cmd/internal/input/load"
 )
 
@@ -15,7 +16,7 @@ import (
 func TestGraphShares(t *testing.T) {
 	for _, name := range []string{"webshop", "multi-tier", "imported/shop", "money"} {
 		file := "../../../../examples/" + name + ".nines"
-		m, err := load.NewFiles(nil).Open(t.Context(), []string{file}, load.Variant{})
+		m, err := load.NewFiles(nil).Open(t.Context(), []string{file}, compiled.Variant{})
 		if err != nil {
 			t.Fatal(err)
 		}

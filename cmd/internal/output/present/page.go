@@ -9,9 +9,6 @@ import (
 	"strings"
 
 	"nines/cmd/internal/analyze"
-	"nines/cmd/internal/analyze/answer"
-	"nines/cmd/internal/analyze/improve"
-	"nines/cmd/internal/analyze/pitfall"
 	"nines/cmd/internal/output/diagram"
 	"nines/cmd/internal/output/graph"
 	"nines/cmd/internal/output/report"
@@ -20,8 +17,6 @@ import (
 	"nines/cmd/internal/words/quantity"
 	"nines/cmd/internal/words/summary"
 	"nines/model"
-	"nines/model/analytic"
-	"nines/montecarlo"
 )
 
 // PageOptions control Page.
@@ -101,7 +96,7 @@ func (b *pageBuilder) noteOmission(format string, args ...any) {
 // omitIfUnknown adds a note to the page and returns nil if err only means that a result is too large or unavailable.
 // It returns any other error unchanged. consequence begins the note, and is a sentence without its period.
 func (b *pageBuilder) omitIfUnknown(err error, consequence string) error {
-	if answer.IsLimit(err) || errors.Is(err, graph.ErrLarge) || failure.IsNoResult(err) {
+	if analyze.IsLimit(err) || errors.Is(err, graph.ErrLarge) || failure.IsNoResult(err) {
 		b.noteOmission("%s: %s.", consequence, strings.TrimSuffix(failure.Reason(err, b.Timeout), "."))
 		return nil
 	}
@@ -159,9 +154,9 @@ func (b *pageBuilder) addResults(ctx context.Context) error {
 	if r.FaultTree {
 		return nil
 	}
-	r.Diagnostics = append(r.Diagnostics, pitfall.Independence(b.System, b.results)...)
+	r.Diagnostics = append(r.Diagnostics, analyze.IndependenceNotes(b.System, b.results)...)
 	r.SetHeadline(b.Targets)
-	simulated, err := b.SimulateMTTF(ctx, b.results)
+	simulated, err := b.SimulateMTTF(ctx, b.results, b.Headline())
 	r.SetSimulatedMTTF(simulated, b.Seed)
 	return err
 }
@@ -202,7 +197,7 @@ func (b *pageBuilder) addCauses(ctx context.Context) error {
 	r.Each = true                                                            // list causes of the same kind one by one
 	r.Complete = true                                                        // show every table, as with --all
 	b.page.Explained = r
-	e, err := withTargets(b.Analyzer, names).Causes(ctx, analyze.ExplainOptions{Cuts: analyze.DefaultCuts})
+	e, err := b.Causes(ctx, analyze.ExplainOptions{Targets: names, Cuts: analyze.DefaultCuts})
 	if err != nil {
 		return b.omitIfUnknown(err, "The causes of downtime are missing")
 	}
@@ -210,7 +205,7 @@ func (b *pageBuilder) addCauses(ctx context.Context) error {
 		return cmp.Compare(ranks[x.Target.Name], ranks[y.Target.Name])
 	})
 	b.page.Answer.Diagnostics = append(b.page.Answer.Diagnostics, b.AddUncertainty(ctx, e)...)
-	setExplanations(r, e)
+	setExplanations(r, e, b.Seed)
 	b.page.CopyRanges() // from the explanations to the main results
 	return nil
 }
@@ -238,11 +233,8 @@ func (b *pageBuilder) addFixes(ctx context.Context) error {
 	if x.Target.Name != headline[0] {
 		return nil
 	}
-	fixes := &b.page.Fixes
-	fixes.List = improve.Best(x, report.MaxFixes)
 	var err error
-	editable := analyze.SolverText(b.Editable(ctx)) // the model's text, to which the solver applies the fixes
-	fixes.Together, err = improve.Together(ctx, x, fixes.List, editable, b.Solver(nil))
+	b.page.Fixes.List, b.page.Fixes.Together, err = b.BestFixes(ctx, x, report.MaxFixes)
 	return err
 }
 
@@ -250,29 +242,22 @@ func (b *pageBuilder) addFixes(ctx context.Context) error {
 // which the service reaches its missed SLO, or else the next nine. addPlans does nothing unless the model is in the
 // nines language. If a search takes too long, the page gets a note instead of that plan.
 func (b *pageBuilder) addPlans(ctx context.Context) error {
-	text := b.Editable(ctx)
-	if text == nil {
+	if b.Source == nil {
 		return nil
 	}
 	b.page.Improved = &report.Improved{Report: b.newReport()}
 	names := b.explainedNames()
 	for _, name := range names[:min(len(names), maxPlans)] {
-		plan, err := improve.Find(ctx, b.System, name, improve.Options{
-			Options: b.Solver(nil),
-			Text:    text,
-			Next:    true, // aim for the missed SLO, or else for the next nine
-			Quick:   true,
-		})
+		const quick = true
+		plan, err := b.NextPlan(ctx, name, quick)
 		switch {
-		case err == nil:
-			b.page.Improved.Plans = append(b.page.Improved.Plans, *plan)
-		case errors.Is(err, improve.ErrLong) || answer.IsLimit(err):
+		case errors.Is(err, analyze.ErrLongPlan):
 			b.noteOmission("There is no plan for %s, because the search would take too long. "+
 				"Run `nines improve` to get one.", name)
-		case errors.Is(err, improve.ErrUnknown):
-			// A service whose downtime is unknown gets neither a plan nor a note.
-		default:
+		case err != nil:
 			return err
+		case plan != nil:
+			b.page.Improved.Plans = append(b.page.Improved.Plans, *plan)
 		}
 	}
 	return nil
@@ -284,23 +269,14 @@ func (b *pageBuilder) addSimulation(ctx context.Context) error {
 	if !b.opts.Simulate || b.explainedNames() == nil {
 		return nil
 	}
-	found, err := montecarlo.Simulate(ctx, b.System, montecarlo.Options{
-		Runs:       b.opts.Runs,
-		Seed:       b.Seed,
-		Confidence: plotConfidence,
-		At:         b.At,
-		Windows:    lists.Unique([]float64{b.opts.Window, model.Year}),
-		Targets:    b.explainedNames(),
-	})
+	windows := lists.Unique([]float64{b.opts.Window, model.Year})
+	found, err := b.Distributions(ctx, b.explainedNames(), b.opts.Runs, windows...)
 	if err != nil {
 		return err
 	}
-	if found.Partial { // the simulation was interrupted
-		return ctx.Err()
-	}
 	r := b.newReport()
 	r.SetResults(found.Results)
-	setSimulation(&r, b.DescribeSimulation(ctx, found, plotConfidence))
+	setSimulation(&r, found.Simulation)
 	b.page.Simulated = &r
 	return nil
 }
@@ -331,13 +307,13 @@ func (b *pageBuilder) addDeclarations() {
 			firstReplica[p.Template] = p
 		}
 	}
-	for _, d := range b.Files.Declarations(b.Paths[0]) {
+	for _, d := range b.Declarations() {
 		// Said is the text of the statement's comments.
 		declared := report.Declared{Kind: d.Kind, Name: d.Name, Text: d.Text, Said: d.Said, Pos: d.Pos}
 		p := firstReplica[d.Name]
 		isPart := (d.Kind == "component" || d.Kind == "domain") && p != nil
 		if isPart && hasOwnAvailability(p) {
-			unavailability := model.ProbOf(analytic.Down(p))
+			unavailability := model.ProbOf(analyze.OwnUnavailability(p))
 			declared.Alone = quantity.Share(unavailability.Not())
 		}
 		b.page.Declared = append(b.page.Declared, declared)
@@ -359,15 +335,8 @@ func (b *pageBuilder) addGraphs(ctx context.Context) error {
 	if slices.ContainsFunc(b.System.Parts, func(p model.Part) bool { return p.Kind == model.Domain }) {
 		views = append(views, DomainsView)
 	}
-	headline := b.Headline() // The colors show its causes of downtime.
-	var explanations []model.Explanation
-	for _, x := range b.page.Explained.Explanations {
-		if slices.Contains(headline, x.Target.Name) {
-			explanations = append(explanations, x)
-		}
-	}
 	for _, view := range views {
-		err := b.addGraph(ctx, GraphOptions{View: view, explanations: explanations, results: b.results})
+		err := b.addGraph(ctx, GraphOptions{View: view})
 		if err := b.omitIfUnknown(err, "An architecture diagram is missing"); err != nil {
 			return err
 		}
@@ -396,10 +365,10 @@ func (b *pageBuilder) addGraph(ctx context.Context, opts GraphOptions) error {
 }
 
 // newPlot prepares a chart of the named services. variants are the models or scenarios that it compares.
-func (b *pageBuilder) newPlot(targets []string, variants ...report.Variant) *plot {
-	opts := PlotOptions{Options: b.Options, Runs: DefaultRuns, steps: coarseSteps}
+func (b *pageBuilder) newPlot(targets []string, variants ...variant) *plot {
+	opts := PlotOptions{Options: b.Options, Runs: DefaultRuns, coarse: true}
 	opts.Targets = targets
-	return &plot{PlotOptions: opts, variants: variants, firstModel: b.Model}
+	return &plot{PlotOptions: opts, variants: variants}
 }
 
 // addOverview charts the availability of all services. Unless a scenario is applied, it compares all scenarios. There
@@ -411,8 +380,7 @@ func (b *pageBuilder) addOverview(ctx context.Context) error {
 		return nil
 	}
 	// A variant is one version of the model in the chart. The first is the model as loaded, whose results are known.
-	variants := []report.Variant{newVariant(cmp.Or(b.Variant.Scenario, "as written"), b.newReport())}
-	variants[0].Results = results
+	variants := []variant{newVariant(cmp.Or(b.Variant.Scenario, "as written"), b.newReport(), b.Analyzer)}
 	if b.Variant.Scenario == "" {
 		scenarios, err := b.scenarioVariants(ctx)
 		if err != nil {
@@ -433,13 +401,13 @@ func (b *pageBuilder) addOverview(ctx context.Context) error {
 
 // scenarioVariants compiles each scenario of the model, and returns them as variants without results. A scenario in
 // which the model has errors is left out, and the page gets a note on it.
-func (b *pageBuilder) scenarioVariants(ctx context.Context) ([]report.Variant, error) {
-	var variants []report.Variant
+func (b *pageBuilder) scenarioVariants(ctx context.Context) ([]variant, error) {
+	var variants []variant
 	for _, name := range b.Scenarios() {
 		settings := b.Variant // keeps the params that the user has set
 		settings.Scenario = name
-		m, err := b.Files.Open(ctx, b.Paths, settings)
-		if err != nil {
+		m := b.Compile(ctx, settings)
+		if err := ctx.Err(); err != nil {
 			return nil, err
 		}
 		if m.System == nil {
@@ -447,7 +415,7 @@ func (b *pageBuilder) scenarioVariants(ctx context.Context) ([]report.Variant, e
 				"because the model has errors in it.", name)
 			continue
 		}
-		variants = append(variants, newVariant(name, newReport("report", m)))
+		variants = append(variants, newVariant(name, newReport("report", m), &analyze.Analyzer{Model: m, Options: b.Options}))
 	}
 	return variants, nil
 }
@@ -469,7 +437,7 @@ func (b *pageBuilder) addTimeCharts(ctx context.Context) error {
 		if targets == nil {
 			continue
 		}
-		unnamed := newVariant("", b.newReport()) // the only variant needs no name in the legend
+		unnamed := newVariant("", b.newReport(), b.Analyzer) // the only variant needs no name in the legend
 		picture, err := b.newPlot(targets, unnamed).drawOverTime(ctx, m)
 		if err == nil {
 			b.page.TimeCharts = append(b.page.TimeCharts, picture)

@@ -6,14 +6,11 @@ import (
 	"slices"
 
 	"nines/cmd/internal/analyze"
-	"nines/cmd/internal/analyze/answer"
-	"nines/cmd/internal/input/load"
+	"nines/cmd/internal/input/compiled"
 	"nines/cmd/internal/output/chart"
 	"nines/cmd/internal/output/report"
 	"nines/cmd/internal/words/failure"
 	"nines/model"
-	"nines/model/analytic"
-	"nines/montecarlo"
 )
 
 // The kinds of charts that share their drawing code with another kind.
@@ -62,32 +59,46 @@ type PlotOptions struct {
 	Runs       int     // the least number of runs of a simulation
 	Window     float64 // the length in seconds of the windows in which downtime is counted
 
-	steps int // the number of points on a calculated curve; 0 means curveSteps
+	coarse bool // curves need only a few points
 }
 
 // A plot is a chart in the making.
 type plot struct {
 	PlotOptions
-	variants   []report.Variant // the models or scenarios that it compares
-	firstModel *load.Model      // the model of variants[0]
+	variants []variant // the models or scenarios that it compares
+}
+
+// A variant is one of the models or scenarios in a chart: its analysis, and the report that collects what is drawn.
+type variant struct {
+	report.Variant
+	analysis *analyze.Analyzer
+}
+
+// reports returns the report of each variant.
+func (p *plot) reports() []report.Variant {
+	var list []report.Variant
+	for _, v := range p.variants {
+		list = append(list, v.Variant)
+	}
+	return list
 }
 
 // Plot draws a chart that shows one model or compares several. names has the label of each model. opts.Kind selects the
 // chart, and must be the name of one of PlotKinds.
-func Plot(ctx context.Context, models []*load.Model, names []string, opts PlotOptions) (chart.Picture, error) {
-	p := &plot{PlotOptions: opts, firstModel: models[0]}
+func Plot(ctx context.Context, models []*compiled.Model, names []string, opts PlotOptions) (chart.Picture, error) {
+	p := &plot{PlotOptions: opts}
 	for i, m := range models {
 		r := newReport("plot", m)
 		r.Diagnostics = m.Diagnostics
-		p.variants = append(p.variants, newVariant(names[i], r))
+		p.variants = append(p.variants, newVariant(names[i], r, &analyze.Analyzer{Model: m, Options: opts.Options}))
 	}
 	kind := slices.IndexFunc(PlotKinds, func(kind PlotKind) bool { return kind.Name == opts.Kind })
 	return PlotKinds[kind].draw(p, ctx)
 }
 
-// newVariant wraps the report r for comparison with other model files or scenarios, under the given name.
-func newVariant(name string, r report.Report) report.Variant {
-	return report.Variant{Name: name, Explained: &report.Explained{Report: r}}
+// newVariant wraps the report r on the model of a for comparison with other files or scenarios, under the given name.
+func newVariant(name string, r report.Report, a *analyze.Analyzer) variant {
+	return variant{Variant: report.Variant{Name: name, Explained: &report.Explained{Report: r}}, analysis: a}
 }
 
 // onlyTarget returns the main service of sys, for a kind of chart that shows only one. It returns an error unless the
@@ -104,13 +115,13 @@ func (p *plot) cannotCompare(hint string) error {
 // drawNines draws the availability of every target (system or service). It returns an error if no availability is
 // known.
 func (p *plot) drawNines(ctx context.Context) (chart.Picture, error) {
-	err := p.evaluateVariants(ctx, func(report.Variant) ([]string, error) { return p.Targets, nil })
+	err := p.evaluateVariants(ctx, func(variant) ([]string, error) { return p.Targets, nil })
 	if err != nil {
 		return nil, err
 	}
 	for _, v := range p.variants {
 		if hasMeasure(v.Results, model.Unavailability) {
-			return report.NinesChart(p.variants), nil
+			return report.NinesChart(p.reports()), nil
 		}
 	}
 	return nil, failure.NoValues("There is nothing to draw, because no availability could be calculated.")
@@ -119,7 +130,7 @@ func (p *plot) drawNines(ctx context.Context) (chart.Picture, error) {
 // drawCost draws what every variant costs, including the downtime of one target. It returns an error if a variant has
 // no prices.
 func (p *plot) drawCost(ctx context.Context) (chart.Picture, error) {
-	err := p.evaluateVariants(ctx, func(v report.Variant) ([]string, error) {
+	err := p.evaluateVariants(ctx, func(v variant) ([]string, error) {
 		target, err := p.onlyTarget(v.System)
 		if err != nil {
 			return nil, err
@@ -134,24 +145,19 @@ func (p *plot) drawCost(ctx context.Context) (chart.Picture, error) {
 	if err != nil {
 		return nil, err
 	}
-	return report.CostChart(p.variants), nil
+	return report.CostChart(p.reports()), nil
 }
 
-// evaluateVariants calculates steady-state results for each of p.variants that has no results yet. targetsOf chooses
-// the targets to evaluate in a variant.
-func (p *plot) evaluateVariants(ctx context.Context, targetsOf func(report.Variant) ([]string, error)) error {
+// evaluateVariants calculates steady-state results for each of p.variants. targetsOf chooses the
+// targets to evaluate in a variant.
+func (p *plot) evaluateVariants(ctx context.Context, targetsOf func(variant) ([]string, error)) error {
 	return p.Parallel(ctx, len(p.variants), func(ctx context.Context, i int) error {
 		v := p.variants[i]
 		targets, err := targetsOf(v)
 		if err != nil {
 			return err
 		}
-		if len(v.Results) > 0 {
-			return nil
-		}
-		solver := p.Solver(targets)
-		solver.LongRun = true // only the steady-state measures
-		found, err := answer.Evaluate(ctx, v.System, answer.Options{Options: solver})
+		found, err := v.analysis.Results(ctx, analyze.Question{Targets: targets, LongRun: true})
 		if err != nil {
 			return err
 		}
@@ -182,25 +188,22 @@ func (p *plot) drawCauses(ctx context.Context) (chart.Picture, error) {
 		}
 	}
 	if byImportance {
-		return report.ImportanceChart(p.variants, p.Importance), nil
+		return report.ImportanceChart(p.reports(), p.Importance), nil
 	}
-	return report.BudgetChart(p.variants), nil
+	return report.BudgetChart(p.reports()), nil
 }
 
 // explainVariant stores in v the explanation and the result of its only target.
-func (p *plot) explainVariant(ctx context.Context, v report.Variant) error {
+func (p *plot) explainVariant(ctx context.Context, v variant) error {
 	target, err := p.onlyTarget(v.System)
 	if err != nil {
 		return err
 	}
-	opts := analytic.ExplainOptions{Options: p.Solver([]string{target})}
-	opts.LongRun = true                   // only the steady-state measures
-	opts.Work = 2 * answer.Work(v.System) // twice the solver's usual limit
 	// v embeds a pointer to its report, so the caller sees the assignments below.
-	if p.Kind == importanceKind { // Only the solver has importance measures, so a simulation cannot step in.
-		v.Explanations, _, err = analytic.Explain(ctx, v.System, opts)
+	if p.Kind == importanceKind {
+		v.Explanations, err = v.analysis.Importance(ctx, target)
 	} else {
-		v.Explanations, _, _, err = answer.Explain(ctx, v.System, opts)
+		v.Explanations, err = v.analysis.Overview(ctx, []string{target})
 	}
 	if err != nil {
 		return err
@@ -212,7 +215,7 @@ func (p *plot) explainVariant(ctx context.Context, v report.Variant) error {
 // drawRanges draws how the ranges of the params affect the downtime of one target. It returns an error if there are
 // several variants, or if no param has a range.
 func (p *plot) drawRanges(ctx context.Context) (chart.Picture, error) {
-	a := &analyze.Analyzer{Model: p.firstModel, Options: p.Options}
+	a := p.variants[0].analysis
 	target, err := p.onlyTarget(a.System)
 	switch {
 	case err != nil:
@@ -227,7 +230,7 @@ func (p *plot) drawRanges(ctx context.Context) (chart.Picture, error) {
 	if err != nil {
 		return nil, err
 	}
-	return report.RangesChart(&p.variants[0], result), nil
+	return report.RangesChart(&p.variants[0].Variant, result), nil
 }
 
 // drawDistribution simulates one target of every variant, and draws a distribution. Depending on p.Kind, it shows the
@@ -237,52 +240,36 @@ func (p *plot) drawDistribution(ctx context.Context) (chart.Picture, error) {
 	moreRuns := fmt.Sprintf("If the service can fail, simulate longer with `--runs %d`.", 10*p.Runs)
 	var charts []*chart.Distribution
 	for _, v := range p.variants {
-		found, err := p.simulateOnlyTarget(ctx, v.System)
+		target, err := p.onlyTarget(v.System)
 		if err != nil {
 			return nil, err
 		}
-		if found.Partial { // the simulation was interrupted
-			return nil, ctx.Err()
+		found, err := v.analysis.Distributions(ctx, []string{target}, p.Runs, p.Window)
+		if err != nil {
+			return nil, err
 		}
-		setSimulation(&v.Report, p.DescribeSimulation(ctx, found, plotConfidence))
+		setSimulation(&v.Report, found.Simulation)
 		v.SetResults(found.Results)
 		r := &v.Results[0]
 		// Spread holds the simulated distributions. Each is missing if there were too few observations.
 		switch {
 		case p.Kind == downtimeKind && len(r.Spread.Windows) > 0:
-			charts = append(charts, report.DowntimeChart(v, r))
+			charts = append(charts, report.DowntimeChart(v.Variant, r))
 		case p.Kind == outagesKind && r.Spread.Outage != nil:
-			charts = append(charts, report.OutageChart(v, r))
+			charts = append(charts, report.OutageChart(v.Variant, r))
 		case p.Kind == firstOutageKind && r.Spread.FirstFailure != nil:
-			charts = append(charts, report.SimulatedLifetimeChart(v, r))
+			charts = append(charts, report.SimulatedLifetimeChart(v.Variant, r))
 		default:
 			return nil, failure.NoResult(moreRuns,
-				"There is nothing to draw, because too few outages of %s occurred in %d runs.", r.Name, found.Runs)
+				"There is nothing to draw, because too few outages of %s occurred in %d runs.", r.Name, found.Simulation.Runs)
 		}
 	}
 	if len(charts) > 1 {
-		return report.SpreadCurves(p.variants, charts), nil
+		return report.SpreadCurves(p.reports(), charts), nil
 	}
 	if curvePoints := charts[0].Above; len(curvePoints) < 2 {
 		return nil, failure.NoResult(moreRuns,
 			"There is nothing to draw, because the simulation saw almost no downtime.")
 	}
 	return charts[0], nil
-}
-
-// simulateOnlyTarget simulates the main service of sys. It returns an error unless there is exactly one.
-func (p *plot) simulateOnlyTarget(ctx context.Context, sys *model.System) (*montecarlo.Report, error) {
-	target, err := p.onlyTarget(sys)
-	if err != nil {
-		return nil, err
-	}
-	const noPrecisionGoal, noTimeLimit = 0, 0
-	return montecarlo.Simulate(ctx, sys, montecarlo.Options{
-		Runs:       p.Runs,
-		Seed:       p.Seed,
-		Confidence: plotConfidence,
-		Windows:    []float64{p.Window},
-		Targets:    []string{target},
-		Progress:   p.Progress().BeginSimulation(noPrecisionGoal, noTimeLimit),
-	})
 }

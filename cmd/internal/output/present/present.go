@@ -1,28 +1,28 @@
 // Package present turns the results of package analyze into the reports and pictures that the commands write.
 //
 // Most functions only copy typed results into the structs of package report. Charts, diagrams, sweeps and the HTML
-// report need many evaluations of their own, which are also here. The package writes no files and prints nothing.
+// report ask an Analyzer for the results that they show. The package writes no files and prints nothing.
 package present
 
 import (
 	"slices"
 
 	"nines/cmd/internal/analyze"
-	"nines/cmd/internal/input/load"
+	"nines/cmd/internal/input/compiled"
 	"nines/cmd/internal/output/report"
 	"nines/model"
 )
 
 // newReport returns a report on a model, without results. command is the name of the command that makes it.
-func newReport(command string, m *load.Model) report.Report {
+func newReport(command string, m *compiled.Model) report.Report {
 	return newReportOn(command, m, m.System)
 }
 
 // newReportOn returns a report on sys, without results. The file name, scenario and params that were set come from m.
 // command is the name of the command that makes the report.
-func newReportOn(command string, m *load.Model, sys *model.System) report.Report {
+func newReportOn(command string, m *compiled.Model, sys *model.System) report.Report {
 	r := report.New(command, report.NewInput(m.Name(), m.Variant.Scenario, m.Variant.Set, sys), sys)
-	r.FaultTree = m.Format().FaultTree
+	r.FaultTree = m.FaultTree
 	return r
 }
 
@@ -90,7 +90,7 @@ func Simulated(a *analyze.Analyzer, s *analyze.Simulated) *report.Report {
 
 // Check returns the report of the `check` command on one model, with its diagnostics, results and verdicts. If the
 // model could not be loaded, the report is on an empty system.
-func Check(m *load.Model, c *analyze.Check) report.Check {
+func Check(m *compiled.Model, c *analyze.Check) report.Check {
 	sys := m.System
 	// Invalid is set if the model loaded but the solver cannot evaluate it. Other errors come from loading the
 	// model, so there may be no system.
@@ -119,12 +119,12 @@ func Explained(a *analyze.Analyzer, e *analyze.Explained) *report.Explained {
 	isSummary := e.Chosen != nil
 	r.Timed = isSummary && a.Timed() // only a summary changes when the user asks about a period
 	r.Diagnostics = slices.Concat(a.Diagnostics, e.Notes)
-	setExplanations(r, e)
+	setExplanations(r, e, a.Seed)
 	return r
 }
 
-// setExplanations records in r the explanations of e and their results.
-func setExplanations(r *report.Explained, e *analyze.Explained) {
+// setExplanations records in r the explanations of e and their results. seed is that of their simulations.
+func setExplanations(r *report.Explained, e *analyze.Explained, seed uint64) {
 	r.Explanations = e.Explanations
 	r.Helpers = e.Helpers // services that are only dependencies, and so are not explained
 	r.Verdicts = e.Verdicts
@@ -132,7 +132,7 @@ func setExplanations(r *report.Explained, e *analyze.Explained) {
 	r.MissesSLO = e.MissesSLO
 	setSimulation(&r.Report, e.Simulation)
 	r.SetResults(e.Results)
-	r.SetSimulatedMTTF(e.SimulatedMTTF, analyze.ExplainSeed)
+	r.SetSimulatedMTTF(e.SimulatedMTTF, seed)
 }
 
 // Improved returns the report of the `improve` command.

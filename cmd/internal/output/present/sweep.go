@@ -11,8 +11,7 @@ import (
 	"strings"
 
 	"nines/cmd/internal/analyze"
-	"nines/cmd/internal/analyze/answer"
-	"nines/cmd/internal/input/load"
+	"nines/cmd/internal/input/compiled"
 	"nines/cmd/internal/output/chart"
 	"nines/cmd/internal/output/report"
 	"nines/cmd/internal/words/failure"
@@ -29,7 +28,7 @@ type SweptParam struct {
 
 // NewSweep returns a sweep without results. The sweep has one point for each combination of the params' values.
 // NewSweep returns an error if the model does not declare one of the params.
-func NewSweep(m *load.Model, params []SweptParam, measures []model.Measure) (*report.Sweep, error) {
+func NewSweep(m *compiled.Model, params []SweptParam, measures []model.Measure) (*report.Sweep, error) {
 	r := newReport("sweep", m)
 	s := &report.Sweep{
 		Header:      r.Header,
@@ -66,32 +65,32 @@ func NewSweep(m *load.Model, params []SweptParam, measures []model.Measure) (*re
 // The numbers must match `nines eval` exactly, so EvaluateSweep solves the same targets as that command, even if it
 // shows fewer. The targets share one decision diagram, and a different selection could change the last digits.
 func EvaluateSweep(ctx context.Context, a *analyze.Analyzer, s *report.Sweep, params []SweptParam) error {
-	solver := a.Solver(a.Targets)
-	solver.At = a.At
-	solver.Measures = s.Measures
 	systems := make([]*model.System, s.Size()) // one for each point
-	answers := make([]*answer.Answer, s.Size())
-	err := a.Parallel(ctx, s.Size(), func(ctx context.Context, i int) (err error) {
-		systems[i], err = compilePoint(ctx, a.Model, params, s.Choice(i))
+	results := make([][]model.Result, s.Size())
+	notes := make([][]model.Diagnostic, s.Size())
+	err := a.Parallel(ctx, s.Size(), func(ctx context.Context, i int) error {
+		m, err := compilePoint(ctx, a.Model, params, s.Choice(i))
 		if err != nil {
 			return err
 		}
-		answers[i], err = answer.Evaluate(ctx, systems[i], answer.Options{Options: solver})
-		return err
+		point := &analyze.Analyzer{Model: m, Options: a.Options}
+		found, err := point.Results(ctx, analyze.Question{Targets: a.Targets, Measures: s.Measures})
+		if err != nil {
+			return err
+		}
+		systems[i] = m.System
+		results[i] = found.Results
+		notes[i] = found.Notes
+		return nil
 	})
 	if err != nil {
 		return err
 	}
 
 	shown := analyze.MainTargets(a.System, a.Targets)
+	isHidden := func(r model.Result) bool { return !slices.Contains(shown, r.Target.Name) }
 	for i, sys := range systems {
-		var results []model.Result
-		for _, r := range answers[i].Results {
-			if slices.Contains(shown, r.Target.Name) {
-				results = append(results, r)
-			}
-		}
-		s.Add(sys, results)
+		s.Add(sys, slices.DeleteFunc(results[i], isHidden))
 	}
 	for k := range s.Varied {
 		setAxis(&s.Varied[k], params[k].Log)
@@ -99,7 +98,7 @@ func EvaluateSweep(ctx context.Context, a *analyze.Analyzer, s *report.Sweep, pa
 	for _, m := range s.Measures {
 		if !slices.ContainsFunc(s.Points, func(p report.Point) bool { return hasMeasure(p.Results, m) }) {
 			err := failure.NoValues("`%s` could not be calculated for any of the values.", m)
-			err.Diagnostics = answers[0].Notes
+			err.Diagnostics = notes[0]
 			return err
 		}
 	}
@@ -107,7 +106,7 @@ func EvaluateSweep(ctx context.Context, a *analyze.Analyzer, s *report.Sweep, pa
 }
 
 // compilePoint compiles the model for one point of a sweep. choice has the index of the value of each param.
-func compilePoint(ctx context.Context, m *load.Model, params []SweptParam, choice []int) (*model.System, error) {
+func compilePoint(ctx context.Context, m *compiled.Model, params []SweptParam, choice []int) (*compiled.Model, error) {
 	variant := m.Variant
 	variant.Set = map[string]string{}
 	maps.Copy(variant.Set, m.Variant.Set)
@@ -117,16 +116,17 @@ func compilePoint(ctx context.Context, m *load.Model, params []SweptParam, choic
 		variant.Set[p.Name] = value
 		assignments = append(assignments, p.Name+" = "+value)
 	}
-	sys, diagnostics := m.Recompile(ctx, variant)
-	if sys != nil {
-		return sys, nil
+	point := m.Compile(ctx, variant)
+	if point.System != nil {
+		return point, nil
 	}
 	if err := ctx.Err(); err != nil {
 		return nil, err
 	}
 	err := failure.Invalid("Change `--vary` to leave that value out.",
 		"The model is not valid with %s.", strings.Join(assignments, " and "))
-	err.Diagnostics = slices.DeleteFunc(diagnostics, func(d model.Diagnostic) bool { return d.Severity != model.Error })
+	isNoError := func(d model.Diagnostic) bool { return d.Severity != model.Error }
+	err.Diagnostics = slices.DeleteFunc(point.Diagnostics, isNoError)
 	return nil, err
 }
 

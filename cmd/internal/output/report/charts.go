@@ -644,5 +644,5 @@ func graphColorsText(list []model.Explanation) string {
 		names = append(names, list[i].Target.Name)
 	}
 	names = lists.Few(names, maxListed) // a long list ends in a count, such as "3 more"
-	return "Colors show each node's largest share of the downtime of " + joinOr(names) + "."
+	return "Colors show each node's largest share of the downtime of " + lists.Or(names) + "."
 }

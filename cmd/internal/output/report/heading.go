@@ -4,8 +4,8 @@ import (
 	"fmt"
 	"slices"
 	"strconv"
-	"strings"
 
+	"nines/cmd/internal/words/lists"
 	"nines/cmd/internal/words/quantity"
 	"nines/cmd/internal/words/summary"
 )
@@ -57,7 +57,7 @@ func (f valueForms) exactness(hasServices bool) string {
 	const exact = "exact for these inputs"
 	switch marks := f.marks(); {
 	case f.exact && len(marks) > 0:
-		return exact + ", except where marked " + joinOr(marks)
+		return exact + ", except where marked " + lists.Or(marks)
 	case f.approximate:
 		return "approximate"
 	case f.bounded:
@@ -114,15 +114,6 @@ func (r *Report) simulationLegend(simulated []summary.Shown) string {
 	}
 	legend := intervalLegend(first.Confidence)
 	return fmt.Sprintf("%s (simulated, %s, seed %d)", legend, plural(runs, "1 run", "%d runs"), seed)
-}
-
-// joinOr joins one or more words as in "a, b or c".
-func joinOr(words []string) string {
-	last := len(words) - 1
-	if last == 0 {
-		return words[0]
-	}
-	return strings.Join(words[:last], ", ") + " or " + words[last]
 }
 
 // confidenceText formats a confidence level from 0 to 1 as a percentage.

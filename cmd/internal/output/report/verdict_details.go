@@ -242,7 +242,7 @@ func breakingFailures(v model.Verdict) string {
 		return "some components fail"
 	}
 	if single {
-		return joinOr(ways) + " fails" + unlistedCases(v)
+		return lists.Or(ways) + " fails" + unlistedCases(v)
 	}
 	for i, names := range v.Broken {
 		ways[i] += plural(len(names), " fails", " fail")

@@ -1,4 +1,4 @@
-// Package lists has slice helpers that the standard library lacks: removing duplicates, grouping by key, and shortening
+// Package lists has slice helpers that the standard library lacks: removing duplicates, grouping by key, and joining
 // a list of names for a message.
 package lists
 
@@ -63,3 +63,18 @@ func Indexes(n int) []int {
 
 // Join shortens names as [Few] does and joins them with commas, as in "a, b, 3 more".
 func Join(names []string, limit int) string { return strings.Join(Few(names, limit), ", ") }
+
+// And joins words for a sentence, as in "a, b and c".
+func And(words []string) string { return conjoin(words, "and") }
+
+// Or joins words for a sentence, as in "a, b or c".
+func Or(words []string) string { return conjoin(words, "or") }
+
+// conjoin joins words with commas, and with a conjunction before the last one.
+func conjoin(words []string, conjunction string) string {
+	last := len(words) - 1
+	if last < 1 {
+		return strings.Join(words, "")
+	}
+	return strings.Join(words[:last], ", ") + " " + conjunction + " " + words[last]
+}

@@ -47,8 +47,8 @@ const engine = {
   // Each kind of request has its own worker, so that a quick answer never waits for a slow one.
   workers: {},
 
-  // ask evaluates a model. kind is "answer", "complete" or "plan".
-  async ask(kind, text, service) {
+  // ask evaluates a model. kind is "answer", "complete" or "plan". signal, if given, can abort the request.
+  async ask(kind, text, service, signal) {
     const reply = () => new Promise((done, fail) => {
       this.workers[kind].onmessage = event => done(event.data)
       this.workers[kind].onerror = event => fail(new Error(event.message))
@@ -60,6 +60,7 @@ const engine = {
     }
     const message = "This model takes too long to evaluate in a browser. Run `nines eval` in a terminal."
     const stop = setTimeout(() => this.workers[kind].onerror({ message }), timeout)
+    if (signal) signal.onabort = () => this.workers[kind]?.onerror({ message: "The model has changed." })
     try {
       this.workers[kind].postMessage([kind, text, service])
       return JSON.parse(await reply())

@@ -58,21 +58,23 @@ function failure(error) {
 }
 
 // whenIdle returns a function that sends a slow request about the shown model once the user has paused, so that typing
-// and dragging never wait for it. One request runs at a time. done gets the result, or null if the request failed.
+// and dragging never wait for it. One request runs at a time, and is dropped when the model changes. done gets the
+// result, or null if the request failed.
 function whenIdle(kind, done) {
   let wanted = null // the answer that the next request is about
-  let busy = false
+  let running = null // aborts the request that is running
   let timer = 0
   async function send() {
-    if (busy || wanted !== good) return
-    busy = true
+    if (running || wanted !== good) return
+    running = new AbortController()
     const asked = wanted
-    const found = await engine.ask(kind, goodText, asked.summary.service).catch(() => null)
-    busy = false
+    const found = await engine.ask(kind, goodText, asked.summary.service, running.signal).catch(() => null)
+    running = null
     if (asked === good) done(found)
     else if (!timer) send()
   }
   return () => {
+    if (wanted !== good) running?.abort()
     wanted = good
     clearTimeout(timer)
     timer = setTimeout(() => {

@@ -8,9 +8,9 @@ const engine = {
     events.onmessage = event => follow(JSON.parse(event.data))
     events.onerror = () => (document.getElementById("file").textContent = "Disconnected: nines watch has stopped.")
   },
-  // ask evaluates a model. kind is "answer", "complete" or "plan".
-  async ask(kind, text, service) {
-    const response = await this.post(`${kind}?service=${encodeURIComponent(service)}`, text)
+  // ask evaluates a model. kind is "answer", "complete" or "plan". signal, if given, can abort the request.
+  async ask(kind, text, service, signal) {
+    const response = await this.post(`${kind}?service=${encodeURIComponent(service)}`, text, signal)
     return response.json()
   },
   // save writes the file, unless it no longer has the content `before`.
@@ -18,8 +18,8 @@ const engine = {
     await this.post("save", JSON.stringify({ text, before }))
   },
   // post sends a request to the server. It throws an error with a message for the user if that fails.
-  async post(address, body) {
-    const response = await fetch(address, { method: "POST", body }).catch(() => {
+  async post(address, body, signal) {
+    const response = await fetch(address, { method: "POST", body, signal }).catch(() => {
       throw new Error("The page cannot reach nines watch, which may have stopped.")
     })
     if (!response.ok) throw new Error(await response.text())

@@ -1,26 +1,15 @@
-package verdict
+package answer
 
 import (
 	"testing"
 
-	"nines/dsl"
 	"nines/model"
 )
 
-// compile compiles a model, or fails the test.
-func compile(t *testing.T, text string) *model.System {
-	t.Helper()
-	sys, diagnostics := dsl.Load("", []byte(text), dsl.Options{})
-	if sys == nil {
-		t.Fatal(diagnostics)
-	}
-	return sys
-}
-
 // decideOne returns the verdict on the first requirement of sys.
-func decideOne(t *testing.T, sys *model.System, opts Options) model.Verdict {
+func decideOne(t *testing.T, sys *model.System, opts DecideOptions) model.Verdict {
 	t.Helper()
-	decision, err := Decide(t.Context(), sys, Select(sys, nil), opts)
+	decision, err := Engines{}.Decide(t.Context(), sys, Requirements(sys, nil), opts)
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -40,20 +29,20 @@ func TestEffort(t *testing.T) {
 		{requirement: "s survives any 1 of c", want: [4]model.Status{missed, missed, missed, missed}},
 		{requirement: "s.availability >= 99.6% in 30d with 90%", want: [4]model.Status{met, met, undecided, undecided}},
 	} {
-		sys := compile(t, service+"require "+test.requirement)
+		sys := load(t, service+"require "+test.requirement)
 		for effort, want := range test.want {
-			if v := decideOne(t, sys, Options{Effort: Effort(effort)}); v.Status != want {
+			if v := decideOne(t, sys, DecideOptions{Effort: Effort(effort)}); v.Status != want {
 				t.Errorf("%s with effort %d: got %s (%s), want %s", test.requirement, effort, v.Status, v.Reason, want)
 			}
 		}
 	}
 }
 
-// TestKnownValues passes made-up values in Options.Known for a component with 87.6 outages per year and a limit of 80.
+// TestKnownValues passes made-up values in DecideOptions.Known for a component with 87.6 outages per year and a limit of 80.
 // At each level of Effort, the requirement must be missed or undecided, and never met because of a wrong value. Decide
 // must not change the known value.
 func TestKnownValues(t *testing.T) {
-	sys := compile(t, "component c { fails every 99h repair 1h }\nsystem s = c\nrequire s.outages <= 80/y")
+	sys := load(t, "component c { fails every 99h repair 1h }\nsystem s = c\nrequire s.outages <= 80/y")
 	const missed, undecided = model.Fail, model.Undecided
 	for _, test := range []struct {
 		name                  string
@@ -77,7 +66,7 @@ func TestKnownValues(t *testing.T) {
 		}
 		known := []model.Result{{Target: sys.Targets[0], Values: []model.Value{planted}}}
 		for effort, want := range test.want {
-			if got := decideOne(t, sys, Options{Effort: Effort(effort), Known: known}).Status; got != want {
+			if got := decideOne(t, sys, DecideOptions{Effort: Effort(effort), Known: known}).Status; got != want {
 				t.Errorf("%s with effort %d: got %s, want %s", test.name, effort, got, want)
 			}
 		}

@@ -1,4 +1,21 @@
-// Package verdict decides whether a model meets its requirements. Every command and the watch page get their verdicts
+package answer
+
+import (
+	"cmp"
+	"context"
+	"errors"
+	"slices"
+	"time"
+
+	"nines/cmd/internal/words/failure"
+	"nines/cmd/internal/words/lists"
+	"nines/model"
+	"nines/model/analytic"
+	"nines/model/markov"
+	"nines/montecarlo"
+)
+
+// This file decides whether a model meets its requirements. Every command and the watch page get their verdicts
 // from Decide, so they cannot contradict each other.
 //
 // Most requirements compare a value with a threshold. A `survives` requirement instead says that a service must stay
@@ -16,22 +33,6 @@
 //
 // Less effort leaves out the later steps. That can leave a requirement undecided, but it never lowers the standard of
 // evidence for a verdict.
-package verdict
-
-import (
-	"cmp"
-	"context"
-	"errors"
-	"slices"
-
-	"nines/cmd/internal/analyze/answer"
-	"nines/cmd/internal/words/failure"
-	"nines/cmd/internal/words/lists"
-	"nines/model"
-	"nines/model/analytic"
-	"nines/model/markov"
-	"nines/montecarlo"
-)
 
 // DefaultConfidence is the confidence level of a simulated verdict, unless the caller chooses another.
 const DefaultConfidence = 0.99
@@ -46,22 +47,19 @@ const (
 	SolverOnly               // no simulation at all, so estimates decide nothing
 )
 
-// Options control Decide. The zero value gives the verdicts of `nines check`, apart from the seed.
-type Options struct {
-	Effort Effort
+// DecideOptions control Decide. The zero value gives the verdicts of `nines check`.
+type DecideOptions struct {
+	Effort     Effort
+	Confidence float64 // of simulated verdicts; 0 means DefaultConfidence
 
 	// Known holds results that the caller has calculated already. Decide does not change them.
 	Known []model.Result
 
-	// Solver has the limits and the cache of the solver. Its other fields are ignored. Solver.Work limits the number of
-	// calculation steps. If it is 0, the function answer.Work chooses the limit.
-	Solver analytic.Options
-
-	// Simulation has the Confidence, Seed, Workers, Time and Events of the simulation.
-	Simulation montecarlo.Options
+	// Until, if not zero, is the moment at which the simulation stops. It replaces the limit on events.
+	Until time.Time
 
 	// Simulating, if not nil, is called when the simulation of step 3 begins. It returns a progress callback.
-	Simulating func() func(montecarlo.Progress)
+	Simulating func() func(Progress)
 
 	SimulateAll bool   // use the solver only for `survives` requirements
 	RoughValues bool   // stop narrowing the bounds of a value as soon as they decide its requirement
@@ -70,14 +68,14 @@ type Options struct {
 
 // A Decision holds verdicts and the evidence for them.
 type Decision struct {
-	Verdicts   []model.Verdict    // in the order of the requirements
-	Results    []model.Result     // what the solver calculated
-	Simulation *montecarlo.Report // nil if step 3 did not run
+	Verdicts   []model.Verdict // in the order of the requirements
+	Results    []model.Result  // what the solver calculated
+	Simulation *Simulation     // nil if step 3 did not run
 }
 
-// Select returns the requirements on the named services and systems, in the order of their lines. Without names it
+// Requirements returns the requirements on the named services and systems, in the order of their lines. Without names it
 // returns all requirements.
-func Select(sys *model.System, targets []string) []*model.Requirement {
+func Requirements(sys *model.System, targets []string) []*model.Requirement {
 	selected := map[string]bool{}
 	for _, name := range targets {
 		selected[name] = true
@@ -93,22 +91,26 @@ func Select(sys *model.System, targets []string) []*model.Requirement {
 	return requirements
 }
 
+// IsWindowed reports whether q asks that a share of time windows meet a threshold, as in `in 30d with 95%`.
+// A window that meets the threshold is called good.
+func IsWindowed(q *model.Requirement) bool { return q.Survives == nil && q.Confidence.P > 0 }
+
 // Decide returns a verdict on each of the requirements of sys. If a limit is reached or ctx ends, the remaining
 // requirements are undecided, and their verdicts give the reason.
 //
 // The only error is model.ErrUnsettled, which means that a dependency cycle of the model has no stable state. The
 // Decision is nil if the solver found that out before any simulation.
-func Decide(
-	ctx context.Context, sys *model.System, requirements []*model.Requirement, opts Options,
+func (e Engines) Decide(
+	ctx context.Context, sys *model.System, requirements []*model.Requirement, opts DecideOptions,
 ) (*Decision, error) {
-	opts.Simulation.Confidence = cmp.Or(opts.Simulation.Confidence, DefaultConfidence)
-	d := &decider{sys: sys, opts: opts}
+	opts.Confidence = cmp.Or(opts.Confidence, DefaultConfidence)
+	d := &decider{engines: e, sys: sys, opts: opts}
 	for _, q := range requirements {
 		canSimulate := q.Survives == nil
 		d.Verdicts = append(d.Verdicts, model.Verdict{Requirement: q, Status: model.Undecided, Open: canSimulate})
 	}
 	unsolved := d.judgeKnown(ctx)
-	outOfWork, err := d.solve(ctx, unsolved, cmp.Or(opts.Solver.Work, answer.Work(sys)))
+	outOfWork, err := d.solve(ctx, unsolved, e)
 	if err != nil {
 		return nil, err
 	}
@@ -119,10 +121,10 @@ func Decide(
 		return &d.Decision, err
 	}
 	// Retry only the verdicts for which the solver hit its work limit and that the simulation left undecided.
+	outOfWork = append(outOfWork, d.simulatedBefore...)
 	outOfWork = slices.DeleteFunc(outOfWork, func(v *model.Verdict) bool { return v.Status != model.Undecided })
 	if len(outOfWork) > 0 && ctx.Err() == nil {
-		const unlimitedWork = 0
-		_, err = d.solve(ctx, outOfWork, unlimitedWork)
+		_, err = d.solve(ctx, outOfWork, e.For(Unlimited))
 	}
 	return &d.Decision, err
 }
@@ -130,8 +132,11 @@ func Decide(
 // A decider holds the state of one call of Decide.
 type decider struct {
 	Decision
-	sys  *model.System
-	opts Options
+	engines Engines
+	sys     *model.System
+	opts    DecideOptions
+
+	simulatedBefore []*model.Verdict // those whose known result had to be simulated
 }
 
 // targetOf returns the name of the service or system that a verdict is about.
@@ -139,7 +144,7 @@ func (d *decider) targetOf(v *model.Verdict) string {
 	return d.sys.Targets[v.Requirement.Target].Name
 }
 
-// judgeKnown updates d.Verdicts from Options.Known. It returns the verdicts that still need the solver, for one of
+// judgeKnown updates d.Verdicts from DecideOptions.Known. It returns the verdicts that still need the solver, for one of
 // these reasons:
 //   - The requirement is a `survives` requirement.
 //   - Its target or measure has not been calculated yet.
@@ -153,8 +158,10 @@ func (d *decider) judgeKnown(ctx context.Context) (unsolved []*model.Verdict) {
 			unsolved = append(unsolved, v)
 			continue
 		}
-		if needsSolver := d.judgeByResult(v, result); needsSolver {
+		if d.judgeByResult(v, result) {
 			unsolved = append(unsolved, v)
+		} else if isSimulated(result) {
+			d.simulatedBefore = append(d.simulatedBefore, v)
 		}
 	}
 	return unsolved
@@ -189,7 +196,7 @@ func (d *decider) isForOtherPeriod(value model.Value, q *model.Requirement) bool
 	return q.Measure.OfData() && value.At != q.At // For data loss, an At of 0 always means one year.
 }
 
-// checkedKnown returns copies of the results in Options.Known, by target name. It omits a target unless a requirement
+// checkedKnown returns copies of the results in DecideOptions.Known, by target name. It omits a target unless a requirement
 // needs one of its values. The copies have been cross-checked, so a verdict may rely on the bounds that remain in them.
 func (d *decider) checkedKnown(ctx context.Context) map[string]*model.Result {
 	measures := map[string][]model.Measure{} // by target name: the measures that have a requirement
@@ -201,7 +208,7 @@ func (d *decider) checkedKnown(ctx context.Context) map[string]*model.Result {
 	// Copy the results, because the cross-check changes their values. Also collect the required measures and the
 	// period (At) that they were calculated for, which the cross-check will simulate.
 	var results []model.Result
-	var required analytic.Options
+	var required Question
 	for _, r := range d.opts.Known {
 		if measures[r.Target.Name] == nil {
 			continue
@@ -221,7 +228,7 @@ func (d *decider) checkedKnown(ctx context.Context) map[string]*model.Result {
 	known := map[string]*model.Result{}
 	for _, r := range results {
 		// A known simulated value may have a lower confidence level, so it must clear the threshold by a wider margin.
-		known[r.Target.Name] = answer.WithWideIntervals(r)
+		known[r.Target.Name] = WithWideIntervals(r)
 	}
 	return known
 }
@@ -232,19 +239,16 @@ func removeUncheckedBounds(results []model.Result) {
 	for _, r := range results {
 		for i := range r.Values {
 			if v := &r.Values[i]; v.Simplified || v.Estimated {
-				v.Bounded = false
-				v.Estimated = false
-				v.Low, v.High = 0, 0
-				v.Complement = model.Estimate{Value: v.Complement.Value}
+				removeBounds(v)
 			}
 		}
 	}
 }
 
 // solve decides requirements with the solver, in half of the remaining time. Requirements about the same period are
-// solved together, in at most work steps (0 means no limit). It returns the verdicts for which the steps ran out.
-func (d *decider) solve(ctx context.Context, verdicts []*model.Verdict, work int64) ([]*model.Verdict, error) {
-	solverCtx, cancel := answer.HalfTime(ctx)
+// solved together, within the limits of engines. It returns the verdicts for which the steps ran out.
+func (d *decider) solve(ctx context.Context, verdicts []*model.Verdict, engines Engines) ([]*model.Verdict, error) {
+	solverCtx, cancel := HalfTime(ctx)
 	defer cancel()
 	var measured, outOfWork []*model.Verdict // measured are the verdicts that compare a value with a threshold
 	for _, v := range verdicts {
@@ -259,11 +263,10 @@ func (d *decider) solve(ctx context.Context, verdicts []*model.Verdict, work int
 	}
 	periodOf := func(v *model.Verdict) float64 { return v.Requirement.At }
 	for _, group := range lists.Group(measured, periodOf) {
-		opts := d.solverOptions(group)
-		opts.Work = work
-		results, _, err := answer.Calculate(solverCtx, d.sys, opts)
+		q := d.question(group)
+		results, _, err := engines.Solve(solverCtx, d.sys, q)
 		if err == nil {
-			err = d.crossCheck(ctx, results, opts)
+			err = d.crossCheck(ctx, results, q)
 		}
 		if err == nil {
 			outOfWork = append(outOfWork, d.judge(group, results)...)
@@ -282,7 +285,11 @@ func (d *decider) solve(ctx context.Context, verdicts []*model.Verdict, work int
 // solveSurvival runs the solver on a `survives` requirement and stores the verdict in v. If the solver fails, v stays
 // undecided and gets the reason. The only error that is returned is model.ErrUnsettled.
 func (d *decider) solveSurvival(ctx context.Context, v *model.Verdict) error {
-	found, err := analytic.Survives(ctx, d.sys, v.Requirement, d.solverOptions(nil))
+	engines := d.engines
+	if d.opts.Effort == Full { // No simulation can step in, so there is no reason to stop.
+		engines = engines.For(Unlimited)
+	}
+	found, err := engines.Survives(ctx, d.sys, v.Requirement)
 	if err != nil {
 		return d.leaveUndecided(err, v)
 	}
@@ -290,50 +297,58 @@ func (d *decider) solveSurvival(ctx context.Context, v *model.Verdict) error {
 	return nil
 }
 
-// solverOptions returns solver options with the limits of d. They ask for only the targets and measures that verdicts
-// need. The requirements of verdicts must all be about the same length of time.
-func (d *decider) solverOptions(verdicts []*model.Verdict) analytic.Options {
-	opts := analytic.Options{
-		MaxNodes:  d.opts.Solver.MaxNodes,
-		MaxStates: d.opts.Solver.MaxStates,
-		Work:      d.opts.Solver.Work,
-		Cache:     d.opts.Solver.Cache,
-		Measures:  []model.Measure{}, // nil would mean all
-	}
+// Survives decides a `survives` requirement. It returns an error if the solver reaches a limit.
+func (e Engines) Survives(ctx context.Context, sys *model.System, q *model.Requirement) (model.Verdict, error) {
+	return analytic.Survives(ctx, sys, q, e.solver(sys, Question{}))
+}
+
+// question asks for only the targets and measures that verdicts need. Their requirements must all be about the same
+// length of time.
+func (d *decider) question(verdicts []*model.Verdict) Question {
+	var requirements []*model.Requirement
 	for _, v := range verdicts {
-		q := v.Requirement
-		opts.At = q.At
-		opts.DataPeriod = cmp.Or(opts.DataPeriod, q.DataPeriod()) // the 5y of `durability(5y)`; the first one counts
-		opts.Targets = append(opts.Targets, d.targetOf(v))
-		opts.Measures = append(opts.Measures, q.Measure)
-		if d.opts.RoughValues {
-			opts.Deciding = append(opts.Deciding, q) // the solver may stop once its bounds decide q
-		}
+		requirements = append(requirements, v.Requirement)
 	}
-	opts.Targets = lists.Unique(opts.Targets)
-	opts.Measures = lists.Unique(opts.Measures)
-	return opts
+	q := QuestionFor(d.sys, requirements)
+	if d.opts.RoughValues {
+		q.deciding = requirements
+	}
+	return q
+}
+
+// QuestionFor asks for the targets and measures of some requirements, which must all be about the same length of time.
+func QuestionFor(sys *model.System, requirements []*model.Requirement) Question {
+	q := Question{Measures: []model.Measure{}} // nil would mean all
+	for _, r := range requirements {
+		q.At = r.At
+		q.DataPeriod = cmp.Or(q.DataPeriod, r.DataPeriod()) // the 5y of `durability(5y)`
+		q.Targets = append(q.Targets, sys.Targets[r.Target].Name)
+		q.Measures = append(q.Measures, r.Measure)
+	}
+	q.Targets = lists.Unique(q.Targets)
+	q.Measures = lists.Unique(q.Measures)
+	return q
 }
 
 // crossCheck removes from results the bounds that a verdict must not rely on. It tests them with a short simulation,
 // unless the effort is SolverOnly. solved gives the period of the results and the required measures.
-func (d *decider) crossCheck(ctx context.Context, results []model.Result, solved analytic.Options) error {
+func (d *decider) crossCheck(ctx context.Context, results []model.Result, solved Question) error {
 	if d.opts.Effort == SolverOnly {
 		removeUncheckedBounds(results)
 		return nil
 	}
-	return answer.CrossCheck(ctx, d.sys, results, montecarlo.Options{
+	return CrossCheck(ctx, d.sys, results, montecarlo.Options{
 		At:       solved.At,
 		Measures: solved.Measures,
-		Seed:     d.opts.Simulation.Seed,
-		Workers:  d.opts.Simulation.Workers,
+		Seed:     d.engines.Seed,
+		Workers:  d.engines.Workers,
 	})
 }
 
 // judge updates verdicts from the solver's results, and records the results. It returns the verdicts on the targets
 // that have no result because of a limit.
 func (d *decider) judge(verdicts []*model.Verdict, results []model.Result) (outOfWork []*model.Verdict) {
-	unanswered := answer.Unanswered(results)
+	unanswered := Unanswered(results)
 	for i := range results {
 		r := &results[i]
 		for _, v := range verdicts {
@@ -385,7 +400,11 @@ func (d *decider) simulate(ctx context.Context) error {
 	if open == nil || ctx.Err() != nil {
 		return nil
 	}
-	opts := d.opts.Simulation
+	opts := d.engines.simulator(d.sys, Question{})
+	opts.Confidence = d.opts.Confidence
+	if !d.opts.Until.IsZero() {
+		opts.Time = max(time.Until(d.opts.Until), time.Millisecond)
+	}
 	if d.opts.Simulating != nil {
 		opts.Progress = d.opts.Simulating()
 	}

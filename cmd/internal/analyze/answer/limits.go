@@ -1,0 +1,157 @@
+package answer
+
+import (
+	"cmp"
+	"context"
+	"errors"
+	"slices"
+	"time"
+
+	"nines/model"
+	"nines/model/analytic"
+	"nines/model/bdd"
+	"nines/model/markov"
+)
+
+// This file holds the limits on the effort of the engines. The solver's work is counted in steps of about a nanosecond,
+// and the simulator's in events, such as failures and repairs. Three million events take about a second.
+
+// A Task is the purpose of a calculation. It determines how much effort the calculation may take.
+type Task int
+
+const (
+	Results           Task = iota // the results and verdicts that a command reports
+	Unlimited                     // results that the user wants from the solver, however long that takes
+	Unabridged                    // like Unlimited, and without bounds in place of a result that is too large
+	SummaryVerdicts               // the verdicts beside the results of an evaluation
+	Advice                        // the solver's search for fixes
+	QuickAdvice                   // the same for a plan that must take about a second
+	Trial                         // one of many changed models in a search
+	QuickTrial                    // the same in a search that must take about a second
+	Confirmation                  // a changed model whose result is reported
+	QuickConfirmation             // the same in a search that must take about a second
+	Comparison                    // another reading of a statement, for a note
+	MissionComparison             // the same for a measure over the whole mission
+	FirstYear                     // the first year of aging components, for a note
+	Hover                         // the results that an editor shows on hover
+
+	fixTrial      // one of the fixes in an explanation
+	fixRetrial    // the same fix again, if its first simulation was inconclusive
+	fixPair       // the model with and without a fix, on the same random numbers
+	versionPair   // two versions of a model, on the same random numbers
+	distributions // the distributions in an explanation
+	timeToFailure // the time to failure in a summary
+	curve         // one point of a curve over time
+)
+
+// A limit bounds the effort of one calculation. A field that is 0 sets no limit, or leaves the default of the engine.
+type limit struct {
+	share    float64 // the solver's steps, as a multiple of usualWork
+	steps    int64   // the solver's steps, whatever the size of the model
+	nodes    int     // of a decision diagram
+	states   int     // of a Markov chain
+	noBounds bool    // if the solver reaches a limit, do not fall back on upper and lower bounds
+	events   int64   // of a simulation
+	until    float64 // a simulation stops once its intervals have this half-width, relative to the value
+}
+
+// limits has the limit of each task.
+var limits = [...]limit{
+	Results:           {share: 1, until: defaultUntil},
+	Unlimited:         {},
+	Unabridged:        {noBounds: true},
+	SummaryVerdicts:   {share: 0.25, nodes: 1_000_000},
+	Advice:            {share: 2},
+	QuickAdvice:       {steps: 1_500_000_000},
+	Trial:             {share: 0.25, events: 400_000, until: 0.01},
+	QuickTrial:        {share: 0.25, events: 200_000, until: 0.01},
+	Confirmation:      {share: 1, events: 1_200_000, until: 0.01},
+	QuickConfirmation: {share: 1, events: 600_000, until: 0.01},
+	Comparison:        {steps: 10_000_000, nodes: 50_000, states: 1_000, noBounds: true, events: 100_000},
+	MissionComparison: {steps: 200_000_000, nodes: 50_000, noBounds: true},
+	FirstYear:         {share: 0.25, noBounds: true, events: 2_000_000, until: defaultUntil},
+	Hover:             {nodes: 300_000, states: 30_000, noBounds: true},
+
+	fixTrial:      {share: 0.05, noBounds: true, events: 400_000, until: 0.01},
+	fixRetrial:    {events: 1_600_000, until: 0.01},
+	fixPair:       {events: 800_000, until: 0.001}, // far tighter than usual, because the effect is small
+	versionPair:   {events: 4_000_000, until: 0.01},
+	distributions: {events: 1_500_000, until: defaultUntil},
+	timeToFailure: {events: 3_000_000, until: 0.01},
+	curve:         {share: 1, noBounds: true, events: 300_000},
+}
+
+// The ceilings on all tasks while a user types.
+var (
+	keystroke      = limit{steps: 500_000_000, nodes: 1_000_000, states: 20_000, events: 500_000}
+	keystrokeFixes = limit{steps: 500_000_000, nodes: 1_000_000, states: 300} // the model is solved for each fix
+	keystrokeTimes = limit{steps: 20_000_000, nodes: 1_000_000, states: 5_000}
+)
+
+// Limits on the simulations of Evaluate.
+const (
+	maxEvents      = 6_000_000 // of the main simulation
+	followUpEvents = 2_000_000 // of each simulation for what is still missing after that
+	defaultUntil   = 0.02      // the half-width at which they stop earlier
+)
+
+// usualWork returns the number of steps that the solver may take on sys before the simulator takes over. They take a
+// few seconds, and a large model gets more.
+func usualWork(sys *model.System) int64 {
+	const base, perPart = 3_000_000_000, 2_000_000
+	return base + perPart*int64(len(sys.Parts))
+}
+
+// Limits are the user's bounds on the size of the solver's calculations. A limit of 0 leaves the default of each task.
+type Limits struct {
+	MaxNodes  int // of a decision diagram
+	MaxStates int // of a Markov chain
+
+	cache *analytic.Cache // the solver's intermediate results; may be nil
+}
+
+// NewLimits returns the default limits, with an empty cache. All copies of the result share that cache, so one
+// calculation can reuse the intermediate results of another.
+func NewLimits() Limits { return Limits{cache: new(analytic.Cache)} }
+
+// WithNewCache returns the same limits with an empty cache of their own.
+func (l Limits) WithNewCache() Limits {
+	l.cache = new(analytic.Cache)
+	return l
+}
+
+// limit returns the limit of the task of e. It includes the user's limits, and stays below the ceiling of e.
+func (e Engines) limit(sys *model.System) limit {
+	l := limits[e.task]
+	l.steps = lower(cmp.Or(l.steps, int64(l.share*float64(usualWork(sys)))), e.ceiling.steps)
+	l.nodes = lower(cmp.Or(e.MaxNodes, l.nodes), e.ceiling.nodes)
+	l.states = lower(cmp.Or(e.MaxStates, l.states), e.ceiling.states)
+	l.events = lower(l.events, e.ceiling.events)
+	return l
+}
+
+// lower returns the stricter of two limits, where 0 means no limit.
+func lower[T int | int64](a, b T) T {
+	if a == 0 || b == 0 {
+		return max(a, b)
+	}
+	return min(a, b)
+}
+
+// Metered returns a context that counts the solver's steps, and a function that returns their number so far.
+func Metered(ctx context.Context) (context.Context, func() int64) { return analytic.Metered(ctx) }
+
+// HalfTime returns a context that ends after half of the time that ctx has left. Without a deadline it returns ctx.
+func HalfTime(ctx context.Context) (context.Context, context.CancelFunc) {
+	end, timed := ctx.Deadline()
+	if !timed {
+		return ctx, func() {}
+	}
+	return context.WithTimeout(ctx, time.Until(end)/2)
+}
+
+// IsLimit reports whether err says that the solver or the simulator stopped at a limit on its size, work or time.
+func IsLimit(err error) bool {
+	causes := []error{bdd.ErrNodes, markov.ErrSize, markov.ErrWork, analytic.ErrDeploys, context.DeadlineExceeded}
+	return slices.ContainsFunc(causes, func(cause error) bool { return errors.Is(err, cause) })
+}

@@ -1,0 +1,300 @@
+package answer
+
+import (
+	"cmp"
+	"context"
+	"errors"
+	"fmt"
+	"math"
+	"slices"
+
+	"nines/model"
+	"nines/model/analytic"
+	"nines/montecarlo"
+)
+
+// A Text is the source of a model, which can be edited and loaded again.
+type Text = analytic.Text
+
+// A Rater finds the effect of changes to a model. It applies their edits to the source, and evaluates the model that
+// results. Explanations, the fixes of missed requirements and plans all get their numbers from it. It remembers its
+// ratings, so a plan does not pay again for the fixes of an explanation. It is not safe for concurrent use.
+type Rater struct {
+	Engines Engines
+	System  *model.System // the model without changes
+	Text    Text          // its source
+
+	ratings map[ratingKey]Rating
+}
+
+// NewRater returns a rater for sys, whose source is text.
+func (e Engines) NewRater(sys *model.System, text Text) *Rater {
+	return &Rater{Engines: e, System: sys, Text: text, ratings: map[ratingKey]Rating{}}
+}
+
+// WithText returns a rater that shares the ratings of r, but loads the same source through text.
+func (r *Rater) WithText(text Text) *Rater {
+	shared := *r
+	shared.Text = text
+	return &shared
+}
+
+// A Change is a set of edits to rate, together with what the caller wants to know about it.
+type Change struct {
+	Edits  []model.Edit
+	Target string
+	Task   Task // limits the effort
+
+	// The change is rated by the unavailability, unless Measure or Requirement is set.
+	Measure     model.Measure
+	At          float64            // the period of Measure
+	Requirement *model.Requirement // of the unchanged model; only a simulation rates by a requirement
+	Confidence  float64            // of simulated intervals; 0 means 95 %
+	Causes      bool               // the causes of the remaining downtime are wanted too
+
+	// Stream selects other random numbers. The best of many noisy ratings tends to look better than it is, so confirm
+	// it with a stream other than the one by which you chose it.
+	Stream uint64
+}
+
+// A Rating is the result of a changed model.
+type Rating struct {
+	Value   model.Value  // of the measure by which the change is rated
+	Down    model.Value  // the unavailability
+	Causes  []model.Cost // of the downtime, if they were wanted and found
+	Running float64      // the cost per second of running the changed model
+	Events  int64        // the number of simulated events behind the rating
+
+	solverGaveUp bool // the solver reached a limit
+}
+
+// ErrUnrated means that a change gives an invalid model, or that the engines found no value with a known error.
+var ErrUnrated = errors.New("the effect of the change is unknown")
+
+// A ratingKey identifies a rating. An exact rating holds for any effort, so its key has no events and no stream.
+type ratingKey struct {
+	edits       string
+	target      string
+	measure     model.Measure
+	at          float64
+	requirement *model.Requirement
+	confidence  float64
+	causes      bool
+	events      int64
+	stream      uint64
+}
+
+// key returns the key of the exact rating of c.
+func (c Change) key() ratingKey {
+	return ratingKey{
+		edits:       EditsKey(c.Edits),
+		target:      c.Target,
+		measure:     c.Measure,
+		at:          c.At,
+		requirement: c.Requirement,
+		confidence:  c.Confidence,
+		causes:      c.Causes,
+	}
+}
+
+// EditsKey returns a text that is the same for two lists of the same edits, in whatever order.
+func EditsKey(edits []model.Edit) string {
+	return fmt.Sprint(slices.SortedFunc(slices.Values(edits), func(a, b model.Edit) int {
+		return cmp.Or(
+			cmp.Compare(a.At.File, b.At.File),
+			a.At.Line-b.At.Line,
+			a.At.Column-b.At.Column,
+			cmp.Compare(a.Text, b.Text),
+		)
+	}))
+}
+
+// question returns the question that rates c.
+func (c Change) question() Question {
+	q := Question{Targets: []string{c.Target}, Measures: []model.Measure{model.Unavailability}, At: c.At, Causes: c.Causes}
+	if c.Measure != "" {
+		q.Measures = append(q.Measures, c.Measure)
+	}
+	q.LongRun = c.At == 0
+	return q
+}
+
+// Load returns the model with some edits, or nil if that model is not valid.
+func (r *Rater) Load(edits []model.Edit) *model.System {
+	if len(edits) == 0 {
+		return r.System
+	}
+	changed := r.Text.Load(edits)
+	if changed != nil {
+		changed.Mission = r.System.Mission // The user may have overridden the mission time of the source.
+	}
+	return changed
+}
+
+// Rate returns the solver's rating of a change if accepts allows its value, and otherwise a simulated rating.
+func (r *Rater) Rate(ctx context.Context, c Change, accepts func(model.Value) bool) (Rating, error) {
+	solved, err := r.Solve(ctx, c)
+	if err == nil && accepts(solved.Value) {
+		return solved, nil
+	}
+	if err != nil && !errors.Is(err, ErrUnrated) {
+		return solved, err
+	}
+	simulated, err := r.Simulate(ctx, c)
+	simulated.solverGaveUp = solved.solverGaveUp
+	return simulated, err
+}
+
+// Solve rates a change with the solver alone. It returns ErrUnrated if the solver has no value within its limits.
+func (r *Rater) Solve(ctx context.Context, c Change) (Rating, error) {
+	key := c.key()
+	if rating, known := r.ratings[key]; known {
+		return rating, nil
+	}
+	changed := r.Load(c.Edits)
+	if changed == nil {
+		return Rating{}, ErrUnrated
+	}
+	results, _, err := r.Engines.For(c.Task).Solve(ctx, changed, c.question())
+	if err != nil && !IsLimit(err) {
+		return Rating{}, err
+	}
+	if err != nil || len(results) == 0 || hitLimit(&results[0]) {
+		return Rating{solverGaveUp: true}, ErrUnrated
+	}
+	rating, known := newRating(changed, &results[0], c.Measure)
+	if !known {
+		return Rating{}, ErrUnrated
+	}
+	if rating.Value.Method == model.Exact {
+		r.ratings[key] = rating
+	}
+	return rating, nil
+}
+
+// Simulate rates a change with the simulator alone. It returns ErrUnrated if that gives no confidence interval.
+func (r *Rater) Simulate(ctx context.Context, c Change) (Rating, error) {
+	engines := r.Engines.For(c.Task)
+	engines.Seed += c.Stream
+	key := c.key()
+	key.events = engines.limit(r.System).events
+	key.stream = c.Stream + 1 // never the key of an exact rating
+	if rating, known := r.ratings[key]; known {
+		return rating, nil
+	}
+	if err := ctx.Err(); err != nil {
+		return Rating{}, err
+	}
+	changed := r.Load(c.Edits)
+	if changed == nil {
+		return Rating{}, ErrUnrated
+	}
+	var q *model.Requirement
+	if c.Requirement != nil {
+		if q = r.sameRequirement(changed, c.Requirement); q == nil {
+			return Rating{}, ErrUnrated
+		}
+		c.Measure = q.Measure
+		c.At = q.At
+	}
+	opts := engines.simulator(changed, c.question())
+	opts.Confidence = c.Confidence
+	if c.Causes {
+		opts.Causes = opts.Targets
+	}
+	found, err := simulateRequired(ctx, changed, q, opts)
+	if err := cmp.Or(err, ctx.Err()); err != nil {
+		return Rating{}, err
+	}
+	rating, known := newRating(changed, &found.Results[0], c.Measure)
+	if q != nil {
+		value := q.Judge(&found.Results[0]).Value
+		if known = value != nil; known {
+			rating.Value = *value
+		}
+	}
+	rating.Events = found.Events
+	if !known || !rating.Value.Bounded {
+		return rating, ErrUnrated
+	}
+	r.ratings[key] = rating
+	return rating, nil
+}
+
+// simulateRequired runs a simulation. If q is a requirement on a share of good windows, it estimates that share.
+func simulateRequired(
+	ctx context.Context, sys *model.System, q *model.Requirement, opts montecarlo.Options,
+) (*Simulation, error) {
+	if q == nil || !IsWindowed(q) {
+		return montecarlo.Simulate(ctx, sys, opts)
+	}
+	opts.Causes = nil
+	result, err := montecarlo.GoodWindows(ctx, sys, q, opts)
+	return &Simulation{Results: []model.Result{result}}, err
+}
+
+// newRating returns the rating in the result of a changed model, and whether the result has a value for the measure.
+func newRating(changed *model.System, r *model.Result, m model.Measure) (rating Rating, known bool) {
+	rating.Down, _ = r.Find(model.Unavailability)
+	rating.Value, known = r.Find(cmp.Or(m, model.Unavailability))
+	rating.Causes = r.Budget
+	if money := changed.Targets[0].Money; money != nil { // It describes the whole model, so any target will do.
+		rating.Running = money.Running
+	}
+	return rating, known
+}
+
+// Confirm decides by simulation whether the model meets c.Requirement after the change c. The verdict is undecided if
+// the changed model is invalid.
+func (r *Rater) Confirm(ctx context.Context, c Change) model.Verdict {
+	undecided := model.Verdict{Requirement: c.Requirement, Status: model.Undecided}
+	changed := r.Load(c.Edits)
+	if changed == nil {
+		return undecided
+	}
+	q := r.sameRequirement(changed, c.Requirement)
+	if q == nil {
+		return undecided
+	}
+	engines := r.Engines.For(c.Task)
+	engines.Seed += c.Stream
+	opts := DecideOptions{Effort: Limited, SimulateAll: true, Confidence: c.Confidence}
+	decision, err := engines.Decide(ctx, changed, []*model.Requirement{q}, opts)
+	if err != nil {
+		return undecided
+	}
+	return decision.Verdicts[0]
+}
+
+// sameRequirement returns the requirement of a changed model that has the text and the target of q, or nil.
+func (r *Rater) sameRequirement(changed *model.System, q *model.Requirement) *model.Requirement {
+	for i := range changed.Requirements {
+		other := &changed.Requirements[i]
+		if other.Text == q.Text && changed.Targets[other.Target].Name == r.System.Targets[q.Target].Name {
+			return other
+		}
+	}
+	return nil
+}
+
+// SetEffect records in fix that it takes the unavailability from before to after: the new unavailability, the downtime
+// that it saves in a year of the given length in seconds, and the nines that it gains.
+func SetEffect(fix *model.Improvement, before, after, year float64) {
+	fix.Unavailability = after
+	fix.Saved = (before - after) * year
+	fix.Nines = math.Log10(before / after)
+}
+
+// Margin returns the margin of error of the claim that higher exceeds lower. If the half-widths that face each other
+// are a and b, that is sqrt(a² + b²) (Zou and Donner, Statistics in Medicine 27, 2008). Two simulations may share a
+// seed, but that can only make the true error smaller. A value without bounds adds no error.
+func Margin(higher, lower model.Value) float64 {
+	var below, above float64
+	if higher.Bounded {
+		below = higher.Value - higher.Low
+	}
+	if lower.Bounded {
+		above = lower.High - lower.Value
+	}
+	return math.Hypot(below, above)
+}

@@ -1,0 +1,98 @@
+package analyze
+
+import (
+	"cmp"
+	"context"
+	"slices"
+
+	"nines/cmd/internal/analyze/answer"
+	"nines/model"
+)
+
+// This file calculates what only charts and diagrams show.
+
+// A CurveQuestion asks how a measure develops over time, and a Curve is the answer for one target.
+type (
+	CurveQuestion = answer.CurveQuestion
+	Curve         = answer.Curve
+)
+
+// Curves returns a curve for each of q.Targets. They are simulated if the solver has no precise answer.
+func (a *Analyzer) Curves(ctx context.Context, q CurveQuestion) ([]Curve, error) {
+	q.Parallel = a.Parallel
+	return a.engines().Curves(ctx, a.System, q)
+}
+
+// Lifetime returns the solver's curve of the reliability of a target, and its MTTF. The curve ends at end seconds or,
+// if end is 0, when a failure is almost certain. It is nil if only a simulation can find it.
+func (a *Analyzer) Lifetime(ctx context.Context, target string, end float64) (*Curve, model.Value, error) {
+	q := CurveQuestion{Targets: []string{target}, End: end, Parallel: a.Parallel}
+	curve, mttf, err := a.engines().Lifetime(ctx, a.System, q)
+	if answer.SimulationMayHelp(ctx, err) {
+		return nil, mttf, nil
+	}
+	return &curve, mttf, err
+}
+
+// Distributions simulates the named targets for the given number of runs. Their results have the distributions of the
+// length of outages, of the time to failure, and of the downtime in windows of each of the given lengths.
+func (a *Analyzer) Distributions(ctx context.Context, names []string, runs int, windows ...float64) (*Simulated, error) {
+	found, err := a.engines().For(answer.Unlimited).Simulate(ctx, a.System, Question{
+		Targets:    names,
+		At:         a.At,
+		Runs:       runs,
+		Windows:    windows,
+		Simulating: a.Progress().BeginSimulation(noPrecisionGoal, noTimeLimit),
+	})
+	if err != nil {
+		return nil, err
+	}
+	if found.Partial {
+		return nil, ctx.Err()
+	}
+	return &Simulated{Results: found.Results, Simulation: a.DescribeSimulation(ctx, found, answer.Confidence)}, nil
+}
+
+// Importance returns the solver's explanation of a target. Only the solver has importance measures, so a simulation
+// cannot step in.
+func (a *Analyzer) Importance(ctx context.Context, target string) ([]model.Explanation, error) {
+	q := answer.ExplainQuestion{Question: Question{Targets: []string{target}, LongRun: true}}
+	list, _, err := a.engines().For(answer.Advice).SolveExplanations(ctx, a.System, q)
+	return list, err
+}
+
+// LeastAvailable returns the n least available of the named targets, the worst first. It compares their steady state.
+// Targets that are never repaired come first, and are compared by their reliability over the mission.
+func (a *Analyzer) LeastAvailable(ctx context.Context, names []string, n int) ([]string, error) {
+	found, err := a.Results(ctx, Question{Targets: names, LongRun: true})
+	if err != nil {
+		return nil, err
+	}
+	// The targets are sorted by risk, which is normally the unavailability. But all unrepaired targets have the
+	// unavailability 1. To break that tie, their risk also includes the chance of failing during the mission.
+	risk := map[string]float64{}
+	var unrepaired []string
+	for _, r := range found.Results {
+		u, _ := r.Find(model.Unavailability)
+		risk[r.Target.Name] = u.Value
+		if u.Value == 1 { // without repair, it ends up down for good
+			unrepaired = append(unrepaired, r.Target.Name)
+		}
+	}
+	if unrepaired != nil {
+		found, err = a.Results(ctx, Question{Targets: unrepaired, Measures: []model.Measure{model.Reliability}})
+		if err != nil {
+			return nil, err
+		}
+		for _, r := range found.Results {
+			reliability, _ := r.Find(model.Reliability)
+			risk[r.Target.Name] += reliability.Complement.Value // 1 minus the reliability
+		}
+	}
+	names = slices.Clone(names)
+	slices.SortStableFunc(names, func(a, b string) int { return cmp.Compare(risk[b], risk[a]) })
+	return names[:n], nil
+}
+
+// OwnUnavailability returns the share of the time that a component is down because of its own failures alone.
+func OwnUnavailability(part *model.Part) float64 { return answer.OwnUnavailability(part) }

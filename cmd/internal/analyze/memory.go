@@ -1,0 +1,178 @@
+package analyze
+
+import (
+	"context"
+	"slices"
+
+	"nines/cmd/internal/analyze/answer"
+	"nines/dsl/edit"
+	"nines/model"
+)
+
+// This file calculates results and explanations on demand, and remembers them. Verdicts start from the remembered
+// results, and the searches for fixes and plans share their ratings.
+
+// A Question says which results are wanted. Results ignores its field At, and uses Options.At.
+type Question = answer.Question
+
+// A memory holds what an Analyzer has calculated. Work that an ended context cut short is not kept.
+type memory struct {
+	results      []rememberedResults
+	explanations []rememberedExplanations
+	rater        *answer.Rater
+}
+
+// rememberedResults are results together with the question that they answer.
+type rememberedResults struct {
+	question Question
+	answer   *answer.Answer
+}
+
+// rememberedExplanations are explanations together with the details that they have.
+type rememberedExplanations struct {
+	details details
+	found   *answer.Explanations
+}
+
+// details say what an explanation must have besides the causes of downtime and the single points of failure.
+type details struct {
+	cuts, order, paths int // see ExplainOptions
+	fixes              bool
+	distributions      bool
+	cutsOnly           bool // not even the causes are needed
+}
+
+// Results returns the best available results for q. The caller may modify them.
+func (a *Analyzer) Results(ctx context.Context, q Question) (*answer.Answer, error) {
+	q.At = a.At
+	for _, earlier := range a.memory.results {
+		if results := earlier.answering(a.System, q); results != nil {
+			return withResults(earlier.answer, results), nil
+		}
+	}
+	found, err := a.engines().Evaluate(ctx, a.System, q)
+	if err != nil || ctx.Err() != nil {
+		return found, err
+	}
+	a.memory.results = append(a.memory.results, rememberedResults{question: q, answer: found})
+	return withResults(found, copyResults(found.Results, nil)), nil
+}
+
+// withResults returns a copy of an answer that has the given results.
+func withResults(found *answer.Answer, results []model.Result) *answer.Answer {
+	copied := *found
+	copied.Results = results
+	copied.Notes = slices.Clone(found.Notes)
+	return &copied
+}
+
+// answering returns copies of the results that q asks for, or nil if r does not have all of them.
+func (r rememberedResults) answering(sys *model.System, q Question) []model.Result {
+	had := r.question
+	isAsDetailed := (q.LongRun || !had.LongRun) && (had.Causes || !q.Causes) && includes(had.Measures, q.Measures)
+	if !isAsDetailed || had.Until != q.Until || had.DataPeriod != q.DataPeriod || !includes(had.Targets, q.Targets) {
+		return nil
+	}
+	results := copyResults(r.answer.Results, q.Targets)
+	// One simulation finds the causes of only a few targets, so a smaller selection may get more.
+	lacksCauses := func(result model.Result) bool { return answer.LacksCauses(sys, &result) }
+	if q.Causes && len(results) < len(r.answer.Results) && slices.ContainsFunc(results, lacksCauses) {
+		return nil
+	}
+	return results
+}
+
+// includes reports whether the selection outer has every element of inner. A nil selection means everything.
+func includes[T comparable](outer, inner []T) bool {
+	isMissing := func(x T) bool { return !slices.Contains(outer, x) }
+	return outer == nil || inner != nil && !slices.ContainsFunc(inner, isMissing)
+}
+
+// copyResults returns copies of the results of the named targets, or of all results if names is nil.
+func copyResults(results []model.Result, names []string) []model.Result {
+	var copies []model.Result
+	for _, r := range results {
+		if names == nil || slices.Contains(names, r.Target.Name) {
+			r.Values = slices.Clone(r.Values)
+			r.Absent = slices.Clone(r.Absent)
+			copies = append(copies, r)
+		}
+	}
+	return copies
+}
+
+// knownResults returns the remembered results. Where a target has several, the earliest comes last.
+func (a *Analyzer) knownResults() []model.Result {
+	var known []model.Result
+	for _, r := range slices.Backward(a.memory.results) {
+		known = append(known, r.answer.Results...)
+	}
+	return known
+}
+
+// explanations explains the named targets. Their downtime and its causes agree with Results.
+func (a *Analyzer) explanations(ctx context.Context, names []string, d details) (*answer.Explanations, error) {
+	for _, earlier := range a.memory.explanations {
+		needsNoDetails := d == details{order: 1} && !earlier.details.cutsOnly
+		if list := explanationsOf(earlier.found.List, names); list != nil && (earlier.details == d || needsNoDetails) {
+			return &answer.Explanations{List: list, Notes: earlier.found.Notes, Simulation: earlier.found.Simulation}, nil
+		}
+	}
+	q := answer.ExplainQuestion{
+		Question:      Question{Targets: names, At: a.At, LongRun: !d.distributions, Answered: a.Progress().Answered},
+		Cuts:          d.cuts,
+		Order:         d.order,
+		Paths:         d.paths,
+		CutsOnly:      d.cutsOnly,
+		Distributions: d.distributions,
+		Fixes:         d.fixes,
+		Soften:        d.fixes,
+		RatedFixes:    a.Progress().RatedFixes,
+	}
+	if !d.cutsOnly {
+		q.Joint = maxAlikeCuts * d.cuts // enough to fill every row of the list
+	}
+	if d.fixes {
+		q.Rater = a.rater(a.Editable(ctx))
+	}
+	evaluate := func(ctx context.Context, names []string) (*answer.Answer, error) {
+		return a.Results(ctx, Question{
+			Targets:    names,
+			LongRun:    true,
+			Causes:     !d.cutsOnly,
+			Simulating: a.lazySimulationProgress(noPrecisionGoal),
+		})
+	}
+	found, err := a.engines().Explain(ctx, a.System, q, evaluate)
+	if err == nil && ctx.Err() == nil {
+		kept := *found
+		kept.List = slices.Clone(found.List)
+		a.memory.explanations = append(a.memory.explanations, rememberedExplanations{details: d, found: &kept})
+	}
+	return found, err
+}
+
+// explanationsOf returns the explanations of the named targets, or nil unless list has all of them.
+func explanationsOf(list []model.Explanation, names []string) []model.Explanation {
+	var selected []model.Explanation
+	for _, x := range list {
+		if slices.Contains(names, x.Target.Name) {
+			selected = append(selected, x)
+		}
+	}
+	if len(selected) < len(names) {
+		return nil
+	}
+	return selected
+}
+
+// rater returns the rater of changes to the model, which loads them through text. It returns nil if text is nil.
+func (a *Analyzer) rater(text *edit.Text) *answer.Rater {
+	if text == nil {
+		return nil
+	}
+	if a.memory.rater == nil {
+		a.memory.rater = a.engines().NewRater(a.System, text)
+	}
+	return a.memory.rater.WithText(text)
+}
