@@ -1,7 +1,6 @@
 package renewal
 
 import (
-	"cmp"
 	"errors"
 
 	"nines/model"
@@ -62,65 +61,70 @@ type Tail struct {
 	Excess   float64 // the mean of max(0, T - t), in seconds
 }
 
-// maxBreakpoints limits the breakpoints of the quadrature for a sum of durations.
-const maxBreakpoints = 100
-
-// Tails returns P(T > t) and the mean of max(0, T - t) for each t in times, which must increase. T is the sum of one
-// or two independent durations with the distributions in laws. It returns an error if two distributions have too many
-// breakpoints, or if the distribution of their sum cannot be calculated.
+// Tails returns P(T > t) and the mean of max(0, T - t) for each t in times, with t >= 0. T is the sum of
+// independent durations with the distributions in laws. It returns an error if more than two of them are random, or if
+// the distribution of their sum cannot be calculated.
+//
+// For two random durations X and Y, max(0, X + Y - t) is the length of the interval of all s with X > s and Y > t - s.
+// Its mean is therefore
+//
+//	E[max(0, X - t)] + E[max(0, Y - t)] + ∫ P(X > s) P(Y > t - s) ds,   with s from 0 to t.
+//
+// No quadrature is nested in another, so the work is bounded.
 func Tails(laws []dist.Law, times []float64) (tails []Tail, err error) {
-	breaks, end, err := breaksAndEndOfSum(laws)
-	if err != nil {
-		return nil, err
-	}
-	// survival returns P(T > t). The quadrature cannot pass on an error, so survival stores the first one in err.
-	survival := func(t float64) float64 {
-		if len(laws) == 1 {
-			return laws[0].Survival(t)
+	var random []dist.Law
+	fixed := 0.0 // the sum of the other durations
+	for _, l := range laws {
+		if f, isFixed := l.(dist.Fixed); isFixed {
+			fixed += f.Time
+		} else {
+			random = append(random, l)
 		}
-		_, p, failed := dist.SumAt(laws, t)
-		err = cmp.Or(err, failed)
-		return p
 	}
-
-	// The excess at t is the integral of the survival function from t to end. Go through the times backward, so that
-	// each time only adds one more piece to the integral.
+	if len(random) > 2 {
+		return nil, errors.New("a recovery has more than two stages of random length")
+	}
 	tails = make([]Tail, len(times))
-	excess := 0.0
-	integratedFrom := end // excess is the integral from this time to end
-	for k := len(times) - 1; k >= 0 && err == nil; k-- {
-		t := times[k]
-		if len(laws) == 1 && dist.Memoryless(laws[0]) { // an exponential time has a closed form
-			excess = laws[0].Mean() * survival(t)
-		} else if t < integratedFrom {
-			piece, _ := dist.Integrate(survival, t, integratedFrom, breaks)
-			excess += piece
-			integratedFrom = t
+	for k, t := range times {
+		tail := &tails[k]
+		if _, tail.Survival, err = dist.SumAt(laws, t); err != nil {
+			return nil, err
 		}
-		tails[k] = Tail{Survival: survival(t), Excess: excess}
+		tail.Excess = max(0, fixed-t)
+		left := max(0, t-fixed) // the time that the random durations must outlast
+		for _, l := range random {
+			tail.Excess += meanExcess(l, left)
+		}
+		if len(random) == 2 && left > 0 {
+			tail.Excess += convolvedSurvival(random[0], random[1], left)
+		}
 	}
-	return tails, err
+	return tails, nil
 }
 
-// breaksAndEndOfSum prepares to integrate the survival function of a sum of independent durations, which have the
-// distributions in laws. breaks lists the times at which that function may not be smooth. Beyond the time end, the
-// function is negligible. It returns an error if several distributions give more than maxBreakpoints breaks.
-func breaksAndEndOfSum(laws []dist.Law) (breaks []float64, end float64, err error) {
-	const negligibleProbability = 1e-30
-	breaks = []float64{0}
-	for _, l := range laws {
-		// Add each break point of l, and its mean, to each break point so far.
-		var sums []float64
-		for _, x := range append(dist.Breaks(l), l.Mean()) {
-			for _, y := range breaks {
-				sums = append(sums, x+y)
-			}
-		}
-		breaks = append(breaks, sums...)
-		end += l.SurvivalQuantile(negligibleProbability)
-		if len(laws) > 1 && len(breaks) > maxBreakpoints {
-			return nil, 0, errors.New("the recovery times have too many distinct values to be added up")
-		}
+// meanExcess returns the mean of max(0, T - t) for a duration T with the distribution l, and t >= 0.
+func meanExcess(l dist.Law, t float64) float64 {
+	if t == 0 {
+		return l.Mean()
 	}
-	return breaks, end, nil
+	if dist.Memoryless(l) {
+		return l.Mean() * l.Survival(t)
+	}
+	const negligibleProbability = 1e-30
+	end := l.SurvivalQuantile(negligibleProbability)
+	if t >= end {
+		return 0
+	}
+	excess, _ := dist.Integrate(l.Survival, t, end, append(dist.Breaks(l), l.Mean()))
+	return excess
+}
+
+// convolvedSurvival returns the integral of P(X > s) P(Y > t - s) over s from 0 to t.
+func convolvedSurvival(x, y dist.Law, t float64) float64 {
+	breaks := append(dist.Breaks(x), x.Mean(), t-y.Mean())
+	for _, b := range dist.Breaks(y) {
+		breaks = append(breaks, t-b)
+	}
+	integral, _ := dist.Integrate(func(s float64) float64 { return x.Survival(s) * y.Survival(t-s) }, 0, t, breaks)
+	return integral
 }
