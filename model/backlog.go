@@ -16,6 +16,7 @@ const negligibleDelay = 1e-5
 type queuedRound struct {
 	maintenance int     // index of System.Maintenances
 	due         float64 // the time at which it is due, in seconds
+	longestWait float64 // seconds; not used if skips is set
 	skips       bool    // it may still be waiting when its next round is due, which is then skipped
 }
 
@@ -131,6 +132,7 @@ func playCalendar(calendar Calendar, jobs []maintenanceJob) []backlog {
 				*current = append(*current, queuedRound{
 					maintenance: job.maintenance,
 					due:         at,
+					longestWait: max(0, longestWait),
 					skips:       longestWait >= job.every,
 				})
 

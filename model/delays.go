@@ -8,7 +8,59 @@ import (
 // Rounds of scheduled maintenance run one at a time, so one round can delay another. Suppose that a service depends on
 // db but not on batch. The maintenance of db is then relevant to the service, and the maintenance of batch is
 // irrelevant. But a round on batch can still make a round on db start late. Most such delays do not change the
-// steady-state results of the service. This file finds the delays that do.
+// steady-state results of the service. This file finds the delays that do. Every delay changes the measures that start
+// from a new system, such as the time to the first outage.
+
+// A Delay describes how maintenance that is irrelevant to the steady state of a target holds up its own maintenance.
+type Delay struct {
+	Longest float64 // seconds that a round waits at most, apart from negligibly rare cases
+	Every   float64 // the longest period among the maintenances that wait, in seconds
+}
+
+// Delays returns, by name, the targets whose maintenance can be delayed by maintenance that [System.Relevant] leaves
+// out. The measures of such a target that start from a new system need [System.WithAllDelays].
+func (s *System) Delays(targets []Target) map[string]Delay {
+	if len(s.nonInspections()) < 2 {
+		return nil
+	}
+	found := map[string]Delay{}
+	r := newRelevance(s, nil)
+	for _, t := range targets {
+		r.add(t)
+		var delay Delay
+		for _, rounds := range r.allBacklogs {
+			for _, round := range r.delayedRounds(rounds) {
+				delay.Longest = max(delay.Longest, round.longestWait)
+				delay.Every = max(delay.Every, s.Maintenances[round.maintenance].Every)
+				found[t.Name] = delay
+			}
+		}
+		r.reset()
+	}
+	return found
+}
+
+// WithAllDelays returns a copy of s in which maintenance is relevant to a target whenever it can delay the target's own
+// maintenance, even if the steady state stays the same.
+func (s *System) WithAllDelays() *System {
+	all := *s
+	all.allDelays = true
+	return &all
+}
+
+// delayedRounds returns the relevant rounds of a backlog that come after an irrelevant round.
+func (r *relevance) delayedRounds(rounds backlog) []queuedRound {
+	var delayed []queuedRound
+	afterIrrelevant := false
+	for _, round := range rounds {
+		if r.isIrrelevantWork(round.maintenance) {
+			afterIrrelevant = true
+		} else if afterIrrelevant {
+			delayed = append(delayed, round)
+		}
+	}
+	return delayed
+}
 
 // addDelayingWork marks irrelevant maintenance as relevant if it changes the results by delaying a relevant round. It
 // reports whether it found any such delay.
@@ -32,7 +84,7 @@ func (r *relevance) addDelayingWork() bool {
 		for len(rounds) > 0 && r.isIrrelevantWork(rounds[len(rounds)-1].maintenance) {
 			rounds = rounds[:len(rounds)-1]
 		}
-		if d.affectResults(rounds) {
+		if d.affectResults(rounds) || (r.allDelays && r.delayedRounds(rounds) != nil) {
 			for _, round := range rounds {
 				delaying = append(delaying, round.maintenance)
 			}

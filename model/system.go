@@ -32,6 +32,8 @@ type System struct {
 	// condition of a part says only whether its copy of the data exists. Repair crews and failovers still react to
 	// whether the part works, so Behaviour holds the same parts with their real conditions.
 	Behaviour []Part
+
+	allDelays bool // see WithAllDelays
 }
 
 // A Param is a named quantity of the model file, in base units (seconds, or per second).

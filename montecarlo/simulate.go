@@ -188,7 +188,13 @@ func (s *simulation) subsystemsFor(chosen []int) []*subsystem {
 	// unannounced is the system without its announced maintenance, which does not count as downtime.
 	unannounced := s.system.Unannounced()
 	for _, cluster := range clusters(unannounced, chosen) {
-		all = append(all, extract(unannounced, cluster))
+		// Maintenance that only shifts a target's own rounds matters only to the measures of a new system.
+		asksFromNew := func(t int) bool { return s.asks(t, startsFromNew) }
+		if s.wantsAny(startsFromNew) && slices.ContainsFunc(cluster, asksFromNew) {
+			all = append(all, extract(unannounced.WithAllDelays(), cluster))
+		} else {
+			all = append(all, extract(unannounced, cluster))
+		}
 	}
 	if s.wantsAny(model.Measure.OfData) {
 		all = append(all, s.dataSubsystems(chosen)...)
@@ -200,6 +206,9 @@ func (s *simulation) subsystemsFor(chosen []int) []*subsystem {
 	}
 	return all
 }
+
+// startsFromNew reports whether m describes a system from the time when all its components are new.
+func startsFromNew(m model.Measure) bool { return m.Basis() == model.MTTF || m.TakesTime() }
 
 // wantsAny reports whether the options ask for a measure that satisfies matches. The result is always true if
 // Options.Measures is nil, which asks for all measures.

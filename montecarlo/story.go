@@ -57,7 +57,7 @@ func Tell(ctx context.Context, sys *model.System, opts Options) (*model.Story, e
 		return &model.Story{Runs: 1, Length: opts.At}, nil
 	}
 	// Announced maintenance does not count as downtime, so the story leaves it out.
-	piece := extract(sys.Unannounced(), chosen)
+	piece := extract(sys.Unannounced().WithAllDelays(), chosen)
 	piece.followsMembers = true // a story names the members
 	p, err := compile(ctx, piece)
 	if err != nil {

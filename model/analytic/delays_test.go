@@ -8,6 +8,8 @@ import (
 
 	"nines/model"
 	"nines/model/analytic"
+	"nines/model/modeltest"
+	"nines/montecarlo"
 )
 
 // TestSkippedRounds checks a daily restart that waits for weekly patches. They take an exponential time with a mean of
@@ -88,4 +90,46 @@ func TestRandomSystemsWithDelays(t *testing.T) {
 			}
 		}
 	})
+}
+
+// TestFirstOutageAfterDelay checks maintenance that waits two days for unrelated maintenance, so that the first outage
+// comes after nine days and not after seven. The solver must not claim the value without the delay, and the simulator
+// must include the delay.
+func TestFirstOutageAfterDelay(t *testing.T) {
+	const text = `component a { never fails }
+		component b { fails every 1y repair 1h }
+		maintenance m1 { takes b every 1w for %s }
+		maintenance m2 { takes a every 1w for %s }
+		service s { needs a }
+		service o { needs b }`
+	targets := []string{"s"}
+	for _, lengths := range [][]any{{"fixed(2d)", "fixed(1h)"}, {"fixed(2d)", "1h"}} {
+		sys := parse(t, fmt.Sprintf(text, lengths...))
+		solved := evaluateAll(t, sys, analytic.Options{Targets: targets, At: 8 * day})[0]
+		simulated, err := montecarlo.Simulate(t.Context(), sys,
+			montecarlo.Options{Targets: targets, At: 8 * day, Events: 10_000})
+		if err != nil {
+			t.Fatal(err)
+		}
+		for m, want := range map[model.Measure]float64{model.MTTF: 9 * day, model.Reliability: 1} {
+			if v, known := solved.Find(m); known && (v.Method == model.Exact || v.Bounded) {
+				t.Errorf("the solver gives the %s as %s", m, modeltest.Text(v))
+			}
+			if v, _ := simulated.Results[0].Find(m); !near(v.High, want, 1e-9) && !near(v.Value, want, 1e-9) {
+				t.Errorf("the simulator gives the %s as %s, want %g", m, modeltest.Text(v), want)
+			}
+		}
+	}
+}
+
+// TestShortDelay checks that the range of the time to failure allows for a delay that is short compared with it.
+func TestShortDelay(t *testing.T) {
+	sys := parse(t, `component a, b { never fails }
+		maintenance first  { takes b every 1w for 10m }
+		maintenance second { takes a every 1w for 1h }
+		system s = a`)
+	got, _ := evaluateAll(t, sys, analytic.Options{})[0].Find(model.MTTF)
+	if want := 7*day + 10*minute; !got.Estimated || got.Low > want || got.High < want {
+		t.Errorf("got %s, want a range around %g", modeltest.Text(got), want)
+	}
 }

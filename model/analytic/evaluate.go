@@ -156,11 +156,15 @@ func (j job) evaluateEach(whole *model.System, targets []model.Target) ([]*resul
 	if err != nil {
 		return nil, err
 	}
+	delays := sys.Delays(targets)
 	for i, t := range targets {
 		if failed[i] != nil {
 			reports[i] = result.Unanswered(t, failed[i])
 		}
 		reports[i].Target = t
+		if delay, isDelayed := delays[t.Name]; isDelayed {
+			reports[i].AllowFor(delay)
+		}
 	}
 	if err := cmp.Or(j.addDegraded(sys, withoutSoft), j.addPlanned(whole, reports)); err != nil {
 		return nil, err

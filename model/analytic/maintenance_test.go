@@ -194,10 +194,10 @@ func TestOtherRounds(t *testing.T) {
 	const other = "maintenance n { takes b every 1w for 1h }  system u = series(b)"
 	transient := []model.Measure{model.MTTF, model.Reliability, model.PointAvailability, model.IntervalAvailability}
 	for more, wantExact := range map[string]bool{"": true, other: false} {
-		sys := parse(t, text+more)
-		results := evaluateAll(t, sys, analytic.Options{})
+		sys := parse(t, more+"\n"+text)
+		result := evaluate(t, sys, analytic.Options{})["s"]
 		for _, m := range transient {
-			if v, known := results[0].Find(m); !known || (v.Method == model.Exact) != wantExact {
+			if v, known := result.Find(m); !known || (v.Method == model.Exact) != wantExact {
 				t.Errorf("with %q: %s is %s", more, m, v.Method)
 			}
 		}

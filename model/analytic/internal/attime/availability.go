@@ -287,7 +287,7 @@ func (c *transientSolutions) varsAt(k int) []bdd.Prob {
 }
 
 // basis returns the approximations behind the time-dependent results of t: the distributions that were replaced by
-// exponential phases, the maintenance that was ignored, and the note to use for a truncated chain.
+// exponential phases, and the note to use for a truncated chain.
 func (c *transientSolutions) basis(t *structure.Target) value.Basis {
 	phases, _ := c.Phases(t)
 	for _, b := range t.Affecting {
@@ -295,6 +295,5 @@ func (c *transientSolutions) basis(t *structure.Target) value.Basis {
 			phases = append(phases, c.ChainOf(b).Phases...)
 		}
 	}
-	// Leaves describes an effect that the results leave out: other maintenance may delay the maintenance of t.
-	return value.Basis{Note: structure.TruncationNote, Phases: phases, Leaves: c.Neglected(t)}
+	return value.Basis{Note: structure.TruncationNote, Phases: phases}
 }

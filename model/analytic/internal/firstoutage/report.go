@@ -141,15 +141,11 @@ func (o Outage) addTo(r *result.Report, mean, survival model.Measure, missionEnd
 // outage returns the time to the first outage of t, given its structure function up. That function is t.Up, in which
 // the caller may have fixed the states of the components that have only a failure probability.
 //
-// outage widens the bounds if the Markov chain of a group of interacting parts is truncated. It also records in the
-// result's Basis any effect that the calculation neglects.
+// outage widens the bounds if the Markov chain of a group of interacting parts is truncated.
 func (r *Reporter) outage(t *structure.Target, up bdd.Ref) Outage {
 	o := r.solve(t, up)
 	if t.Truncation != nil && o.Known {
 		o.widenForTruncation(t.Truncation, r.solver.At)
-	}
-	if note := r.Neglected(t); note != "" {
-		o.Basis.Leaves = note // the note on what the calculation leaves out
 	}
 	return o
 }

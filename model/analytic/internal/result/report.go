@@ -143,18 +143,20 @@ const wideRelativeGap = 0.1
 
 // markApproximate returns v marked as approximate if basis shows that it was computed for a simplified model, and v
 // unchanged otherwise.
+func markApproximate(v model.Value, basis value.Basis) model.Value {
+	if basis.Sound() {
+		return v
+	}
+	names := model.JoinNames(lists.Unique(basis.Phases))
+	return Simplified(v, "the solver had to simplify the probability distribution of "+names)
+}
+
+// Simplified returns v marked as the value of a simplified model, whose error is unknown. note says what was
+// simplified.
 //
 // The bounds of v hold only for the simplified model, so they are normally dropped. Wide bounds are kept, with a note,
 // because the error from simplifying the model is small compared with their width.
-func markApproximate(v model.Value, basis value.Basis) model.Value {
-	note := basis.Leaves       // describes an effect that the calculation neglects, if any
-	if len(basis.Phases) > 0 { // these distributions were approximated by exponential stages
-		names := model.JoinNames(lists.Unique(basis.Phases))
-		note = "the solver had to simplify the probability distribution of " + names
-	}
-	if note == "" {
-		return v
-	}
+func Simplified(v model.Value, note string) model.Value {
 	c := v.Complement
 	wide := v.High-v.Low > wideRelativeGap*v.High || c.High-c.Low > wideRelativeGap*c.High
 	if v.Bounded && wide {

@@ -140,24 +140,6 @@ func (s *Structure) Phases(t *Target) (distributions []string, groups []*Group) 
 	return distributions, nil
 }
 
-// Neglected returns a note for the report if the solver ignores a possible delay of maintenance, and "" otherwise.
-//
-// Such a delay is possible if t depends on a [Group] with scheduled maintenance, and the system has more maintenance
-// outside that group. Inspections do not count. The delay affects transient results but not steady-state results.
-func (s *Structure) Neglected(t *Target) string {
-	for _, b := range t.Affecting {
-		if b.Group == nil || !HasPlannedWork(b.Group.Coupled) {
-			continue
-		}
-		for k, m := range s.Sys.Maintenances {
-			if !m.Inspects && !slices.Contains(b.Group.Maintenances, k) {
-				return "the solver ignores that maintenance can be delayed by maintenance on other components"
-			}
-		}
-	}
-	return ""
-}
-
 // BuildExact builds the structure and Target of root alone, without any approximation. If full is true, it also finds
 // the states in which root is up and not degraded (Target.Full). Identical components are not merged into a
 // [Population].

@@ -13,21 +13,19 @@ type Basis struct {
 	// The bounds hold only for that approximate model.
 	Phases []string
 
-	Leaves    string // describes any other effect that the calculation neglects
-	Estimated bool   // the bounds are estimates rather than guaranteed; see model.Value
+	Estimated bool // the bounds are estimates rather than guaranteed; see model.Value
 }
 
 // Sound reports whether the bounds of the result hold for the model as written. They do if no distribution is
-// approximated by phases and no effect is neglected.
-func (b Basis) Sound() bool { return len(b.Phases) == 0 && b.Leaves == "" }
+// approximated by phases.
+func (b Basis) Sound() bool { return len(b.Phases) == 0 }
 
 // And returns the basis of a result that is computed from two results with the bases b and other. It has the Phases of
-// both, and is Estimated if either is. Note and Leaves are each taken from b, or from other if empty in b.
+// both, and is Estimated if either is. Note is taken from b, or from other if empty in b.
 func (b Basis) And(other Basis) Basis {
 	return Basis{
 		Note:      cmp.Or(b.Note, other.Note),
 		Phases:    append(slices.Clip(b.Phases), other.Phases...),
-		Leaves:    cmp.Or(b.Leaves, other.Leaves),
 		Estimated: b.Estimated || other.Estimated,
 	}
 }
