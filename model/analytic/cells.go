@@ -99,7 +99,8 @@ const fewTargets = 4
 // targetCount is the total number of targets being evaluated.
 //
 // Cells are required in any of these cases:
-//   - A joint chain has more than three cells, or more than two if targetCount exceeds fewTargets.
+//   - A joint chain has more than three cells, or more than two if targetCount exceeds fewTargets. Replicas with a
+//     start dependency do not count.
 //   - A joint chain would approximate a detection time badly (standbysWithThreshold).
 //   - A joint chain has too many states (manyJointStates).
 //
@@ -110,7 +111,7 @@ const fewTargets = 4
 //
 // Cells change nothing if p.division is nil, or if the target has no joint chain.
 func (p *planner) benefitOfCells(deps dependenceSets, targetCount int) cellBenefit {
-	mostCells := maxCells(deps.couplings, (*model.Coupled).Divide)
+	mostCells := maxCells(deps.couplings, divideWithoutReplicas)
 	if p.division == nil || deps.couplings == nil {
 		return cellsChangeNothing
 	}
@@ -143,6 +144,25 @@ func (p *planner) benefitOfCells(deps dependenceSets, targetCount int) cellBenef
 		}
 	}
 	return benefit
+}
+
+// divideWithoutReplicas is like model.Coupled.Divide, but leaves out the cells that are only replicas with a start
+// dependency. Lumping keeps their joint chain small even if they are many, and cells estimate them poorly.
+func divideWithoutReplicas(c *model.Coupled) (domains []int, cells []*model.Coupled) {
+	domains, cells = c.Divide()
+	return domains, slices.DeleteFunc(cells, func(cell *model.Coupled) bool { return replicaOf(cell) != model.None })
+}
+
+// replicaOf returns the component with a start dependency that cell exists for. It returns model.None if cell has no
+// such component or several, or if it has a standby, a quorum or a crew.
+func replicaOf(cell *model.Coupled) int {
+	waiting := slices.DeleteFunc(slices.Clone(cell.Parts), func(p int) bool {
+		return cell.System.Parts[p].StartNeeds == nil
+	})
+	if len(waiting) != 1 || len(cell.Groups)+len(cell.Crews) > 0 {
+		return model.None
+	}
+	return waiting[0]
 }
 
 // overlappingCells returns the cells that share a component with joint. Failure domains do not count.
@@ -247,7 +267,8 @@ func outagesOfStack(sys *model.System, stack int) (all []roughOutage) {
 // A cellSize identifies the Markov chain of a cell and gives its size. Cells with the same chain have equal cellSizes.
 type cellSize struct {
 	chain  markov.Digest
-	states int // number of states in which all failure domains around the cell are up
+	states int    // number of states in which all failure domains around the cell are up
+	role   string // for a replica: its surroundings and its use, which must be equal for replicas to be lumped
 }
 
 // manyJointStates reports whether the Markov chain of joint would have too many states for target t. It estimates the
@@ -264,7 +285,7 @@ func (p *planner) manyJointStates(joint *model.Coupled, cells []*model.Coupled, 
 	const withSoftDependencies = true
 	references := coupled.References(p.division.System, []int{t.Node}, withSoftDependencies)
 	counts := map[cellSize]int{}
-	states := 1.0
+	states := statesAroundReplicas(cells)
 	for _, cell := range cells {
 		size := p.sizeOf(cell, references)
 		counts[size]++
@@ -278,6 +299,23 @@ func (p *planner) manyJointStates(joint *model.Coupled, cells []*model.Coupled, 
 	return false
 }
 
+// statesAroundReplicas returns the number of joint states of the failure domains and start dependencies of those cells
+// that are single replicas. It is 1 if there are none.
+func statesAroundReplicas(cells []*model.Coupled) float64 {
+	states := 1.0
+	counted := map[int]bool{}
+	for _, cell := range cells {
+		replica := replicaOf(cell)
+		for _, part := range cell.Parts {
+			if replica != model.None && part != replica && !counted[part] {
+				counted[part] = true
+				states *= float64(len(cell.System.Parts[part].Automaton.States))
+			}
+		}
+	}
+	return states
+}
+
 // sizeOf builds the lumped Markov chain of cell and returns its digest and size. A chain that is too large to build
 // quickly is reported as having structure.FewStates states. references comes from coupled.References. The result is
 // cached in p.
@@ -286,6 +324,11 @@ func (p *planner) sizeOf(cell *model.Coupled, references map[int][]string) cellS
 	key := fmt.Sprint(cell.Parts)
 	if size, known := p.sizes[key]; known {
 		return size
+	}
+	if replica := replicaOf(cell); replica != model.None {
+		part := &cell.System.Parts[replica]
+		others := slices.DeleteFunc(slices.Clone(cell.Parts), func(p int) bool { return p == replica })
+		return cellSize{states: len(part.Automaton.States), role: fmt.Sprint(part.Template, others, references[replica])}
 	}
 	size := cellSize{states: structure.FewStates}
 	opts := markov.Options{MaxStates: maxStates, Context: p.Cache.Chains.Attach(p.ctx)}

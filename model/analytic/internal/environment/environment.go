@@ -82,8 +82,10 @@ func (c *Cell) Shock(from, to int) int {
 
 // An Environment is a set of domains with the cells in them. It is not safe for concurrent use.
 type Environment struct {
-	Detail           // how finely the histories of the domains are distinguished
-	work         int // the effort of advancing all kinds of cells once
+	Detail               // how finely the histories of the domains are distinguished
+	Points       int     // the points on each panel of the quadrature over ages; may be changed before the first use
+	work         int     // the effort of advancing all kinds of cells once
+	rare         float64 // the probability of a joint state below which its history is ignored
 	domains      []Domain
 	kinds        []*Kind                     // one Kind for each set of identical cells
 	cellsOfKind  []int                       // the number of cells of each kind
@@ -102,6 +104,8 @@ type Environment struct {
 func New(ctx context.Context, domains []Domain, kinds []*Kind, counts []int, detail Detail) *Environment {
 	e := &Environment{
 		Detail:       detail,
+		Points:       UsualPoints,
+		rare:         minHistoryProbability,
 		domains:      domains,
 		kinds:        kinds,
 		cellsOfKind:  counts,

@@ -18,8 +18,12 @@ import (
 // [Kind], and share one distribution.
 
 // minHistoryProbability limits the work on rare joint states of the domains. If a state is less likely than this, the
-// events that led to it are ignored.
-const minHistoryProbability = 1e-7
+// events that led to it are ignored. The limit is at most rareStateFactor times the error that merging two scenarios
+// may add, because a likelier state may cause much of the downtime.
+const (
+	minHistoryProbability = 1e-7
+	rareStateFactor       = 1e3
+)
 
 // A Detail says how finely the histories of the domains are distinguished. The history matters because it decides
 // where the primary of each database is, and so which databases fail over when a zone fails.
@@ -50,6 +54,10 @@ type Scenario struct {
 // state of the domains and their latest events, such as failures and repairs. For the last timedEvents events, it also
 // records how long ago they happened. Two scenarios are merged if that adds at most tolerance to the error.
 func (e *Environment) Scenarios(timedEvents int, tolerance float64) []Scenario {
+	if rare := min(minHistoryProbability, rareStateFactor*tolerance); rare != e.rare {
+		e.rare = rare
+		clear(e.histories)
+	}
 	allEvents := 0
 	if timedEvents > 0 {
 		allEvents = timedEvents + e.eventsWithoutAge
@@ -115,14 +123,14 @@ type history struct {
 func (e *Environment) eachHistory(at []int, events int, visit func(history)) {
 	// Work backward: a history is a last event, the age of that event, and a shorter history before it.
 	lastEvents, totalRate := e.lastEvents(at)
-	if events == 0 || totalRate == 0 || e.probabilityOf(at) < minHistoryProbability {
+	if events == 0 || totalRate == 0 || e.probabilityOf(at) < e.rare {
 		visit(history{weight: 1, cells: e.steadyDistributions(at)})
 		return
 	}
 	// The age of the last event is exponential with totalRate. ages and weights are a quadrature for that distribution.
 	// Transition matrices carry the cells from the event to the present. There is either one for each age (byAge), or
 	// one that is averaged over all ages (means).
-	ages, weights := ageQuadrature(totalRate, e.firstChange)
+	ages, weights := ageQuadrature(totalRate, e.firstChange, e.Points)
 	var means []blas64.General   // by kind of cell
 	var byAge [][]blas64.General // by age, and then by kind of cell
 	ignoreAge := events <= e.eventsWithoutAge
@@ -196,10 +204,14 @@ func cloneAll(distributions [][]float64) [][]float64 {
 }
 
 // matricesIn returns the transition matrices by age and then by kind of cell. The domains stay in the joint state at.
+// Like meanMatricesIn, it returns nil once the context has ended.
 func (e *Environment) matricesIn(at []int, ages []float64) [][]blas64.General {
 	byAge := make([][]blas64.General, len(ages))
 	for k, age := range ages {
 		for _, c := range e.kinds {
+			if e.ctx.Err() != nil {
+				return nil
+			}
 			byAge[k] = append(byAge[k], c.transitionMatrix(c.surroundingsIn(at), age))
 		}
 	}
@@ -214,6 +226,9 @@ func (e *Environment) meanMatricesIn(at []int, ages, weights []float64) []blas64
 	if e.meanMatrices[key] == nil {
 		means := make([]blas64.General, len(e.kinds))
 		for i, c := range e.kinds {
+			if e.ctx.Err() != nil {
+				return nil
+			}
 			means[i] = c.meanMatrix(c.surroundingsIn(at), ages, weights)
 		}
 		e.meanMatrices[key] = means

@@ -31,6 +31,7 @@ type sharedDomains struct {
 	domainBlocks map[*structure.Block]int // the block of each domain, mapped to its index in domains
 	cacheKey     string                   // identifies all inputs that determine the scenarios
 	detail       environment.Detail       // how finely the histories are distinguished
+	points       int                      // on each panel of the quadrature over the ages of events
 	environment  *environment.Environment // nil until it is needed
 }
 
@@ -101,7 +102,11 @@ func (k *cellKind) roundedCount() int {
 // Cells are of one kind if they have the same chain and values, and are in the same domains and shocks. It then shrinks
 // large cells with dropRareStates, and returns markov.ErrSize if they are still too large.
 func (l *Solution) findSharedDomains() error {
-	s := &sharedDomains{detail: environment.Coarse, domainBlocks: map[*structure.Block]int{}}
+	s := &sharedDomains{
+		detail:       environment.Coarse,
+		points:       environment.UsualPoints,
+		domainBlocks: map[*structure.Block]int{},
+	}
 	l.addDomains(s)
 	l.addStrikes(s)
 	l.addBlocks(s)
@@ -258,7 +263,7 @@ func (l *Solution) ByEvents(events int, tolerance float64) (situation *Situation
 func (l *Solution) situationFromHistories(name string,
 	find func(*environment.Environment) []environment.Scenario) (situation *Situation, mergeError float64) {
 	s := l.sharedDomains
-	key := fmt.Sprint(s.cacheKey, s.detail, name)
+	key := fmt.Sprint(s.cacheKey, s.detail, s.points, " ", name)
 	found, _ := l.Cache.Scenarios.Get(l.Ctx, key, func(context.Context) ([]environment.Scenario, error) {
 		return find(l.environment()), l.Ctx.Err()
 	})
@@ -312,5 +317,6 @@ func (l *Solution) environment() *environment.Environment {
 		counts = append(counts, k.roundedCount())
 	}
 	s.environment = environment.New(l.Ctx, s.domains, kinds, counts, s.detail)
+	s.environment.Points = s.points
 	return s.environment
 }

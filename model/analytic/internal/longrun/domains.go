@@ -68,17 +68,28 @@ func (l *Solution) overDomainEvents(open []*structure.Target) ([]*Situation, err
 		return []*Situation{rough}, nil
 	}
 	// A strong common cause needs finer scenarios. Discard the environment, so that it is built again.
-	if l.hasStrongCommonCause(rough, tolerance) {
+	commonCause := l.commonCauseFactor(rough, tolerance)
+	if !(commonCause <= strongCommonCause) { // also for NaN
 		l.sharedDomains.detail = environment.Fine
 		l.sharedDomains.environment = nil
 		rough = l.solveByEvents(Events-1, tolerance)
+	}
+	accumulates := l.failuresAccumulate()
+	if (accumulates || commonCause > 1+minRelativeError) && l.sharedDomains.cellCount() > fewCells {
+		var err error
+		if rough, err = l.refineAges(rough, tolerance); err != nil {
+			return nil, err
+		}
 	}
 	situation := l.solveByEvents(Events, tolerance)
 	for i, t := range situation.Targets {
 		situation.means[i].addOlderEventsError(&rough.means[i])
 		l.addDroppedStatesError(&situation.means[i], t)
 	}
-	return []*Situation{situation}, nil
+	if accumulates {
+		situation.addAccumulationError(l.solveByEvents(0, tolerance))
+	}
+	return []*Situation{situation}, l.Ctx.Err()
 }
 
 // addOlderEventsError adds the estimated error from ignoring older domain events to x. The estimate is the difference
@@ -109,9 +120,10 @@ func (l *Solution) addDroppedStatesError(x *scenarioMeans, t *structure.Target) 
 
 // RoughWillDo reports whether Request.Rough is accurate enough to compare changes to the target t. A rough solution
 // follows only the latest event of the shared domains. It will do if older events change the unavailability of t by
-// less than the fraction minRelativeError/4. RoughWillDo returns false if there are no shared domains.
+// less than the fraction minRelativeError/4. RoughWillDo returns false if there are no shared domains, or
+// if the usual quadrature was too coarse.
 func (l *Solution) RoughWillDo(t *structure.Target) bool {
-	if l.sharedDomains == nil {
+	if l.sharedDomains == nil || l.sharedDomains.points > environment.UsualPoints {
 		return false
 	}
 	// With shared domains, there is one situation, and it holds all targets.
@@ -119,26 +131,24 @@ func (l *Solution) RoughWillDo(t *structure.Target) bool {
 	return means.olderEventsError < minRelativeError/4*t.Down
 }
 
-// hasStrongCommonCause reports whether the history of the domains raises any target's unavailability by more than the
-// factor strongCommonCause. That happens when one event of a domain affects several cells together.
+// commonCauseFactor returns the largest factor by which the history of the domains raises the unavailability of a
+// target. It is above 1 if one event of a domain affects several cells that back each other up.
 //
 // rough holds the results that follow only the latest event. tolerance is the merge tolerance.
-func (l *Solution) hasStrongCommonCause(rough *Situation, tolerance float64) bool {
+func (l *Solution) commonCauseFactor(rough *Situation, tolerance float64) float64 {
 	functions := make([]bdd.Ref, len(rough.Targets))
 	for i, t := range rough.Targets {
 		functions[i] = t.Right
 	}
 	// With no events distinguished, the cells are independent given the present state of the domains.
 	withoutHistory, _ := l.ByEvents(0, tolerance)
-	unavailabilities := l.Unless(withoutHistory, functions...) // the probability that each function is false
-	for i, ifIndependent := range unavailabilities {
-		withHistory := rough.means[i].Right.Q
-		isWeak := withHistory <= strongCommonCause*ifIndependent // false for NaN
-		if !isWeak {
-			return true
+	factor := 1.0
+	for i, ifIndependent := range l.Unless(withoutHistory, functions...) { // the probability that each is false
+		if withHistory := rough.means[i].Right.Q; withHistory != 0 {
+			factor = max(factor, withHistory/ifIndependent)
 		}
 	}
-	return false
+	return factor
 }
 
 // solveByEvents averages the results of all targets over the recent histories of the shared failure domains. It
@@ -169,7 +179,7 @@ func (l *Solution) solveByEvents(events int, tolerance float64) *Situation {
 	}
 	l.averageOverScenarios(situation, newVisitor)
 	for i := range situation.means {
-		situation.means[i].failedShareError = mergeError + max(0, omittedProbability)
+		situation.means[i].failedShareError = mergeError + max(environment.BeyondAges, omittedProbability)
 	}
 	if wantsFrequency {
 		l.addDownAfterDomainFailures(situation, events)
