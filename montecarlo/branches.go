@@ -818,13 +818,26 @@ func (x *process) drawStay(rate, until float64) float64 {
 	}
 	// These are the true and the biased probability that the timer expires first.
 	natural := math.Exp(-rate * until)
-	biased := max(natural, evenRaceShare/2*x.nextBiasFactor())
+	bias := evenRaceShare * x.nextBiasFactor()
+	biased := max(natural, bias/2)
 	if x.stream.Float64() < biased {
 		x.branches.likelihoodRatio *= natural / biased
 		return until
 	}
 	x.branches.likelihoodRatio *= (1 - natural) / (1 - biased)
-	return -math.Log1p(-x.stream.Float64()*(1-natural)) / rate // an exponential time, given that it is below until
+	stay := -math.Log1p(-x.stream.Float64()*(1-natural)) / rate // an exponential time, given that it is below until
+	if !x.p.hasThresholds {
+		return stay
+	}
+
+	// An outage can also outlast the limit in several stages, such as a long repair and then a failover. So some stays
+	// are uniform up to the timer, and not only short.
+	if x.stream.Float64() < bias {
+		stay = until * x.stream.Float64()
+	}
+	density := rate * math.Exp(-rate*stay) / (1 - natural)
+	x.branches.likelihoodRatio /= 1 - bias + bias/until/density
+	return stay
 }
 
 // Biasing of races between repairs, detections, failovers and timers in a branch.

@@ -34,10 +34,11 @@ type buffer struct {
 }
 
 // addBuffers adds a buffer for each node with `tolerates` or `recovers in`, once for each evaluator. It also makes
-// sure that p.longestMeanRecovery is at least as long as every `recovers in` time.
+// sure that p.longestMeanRecovery is at least as long as every `recovers in` time, and sets p.hasThresholds.
 func (p *program) addBuffers() {
 	for n := range p.sys.Nodes {
 		node := &p.sys.Nodes[n]
+		p.hasThresholds = p.hasThresholds || node.Tolerates > 0 || p.sys.Stacked(n)
 		if node.Kind != model.Tolerant {
 			continue
 		}

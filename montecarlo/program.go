@@ -38,6 +38,8 @@ type program struct {
 	widening   []float64        // by target: the factor that widens its confidence intervals (widenFor); may be nil
 	slowStarts []slowStart      // how outage rates depend on the active members: one for the strata, one for each plan
 
+	hasThresholds bool // the length of an outage decides its effect: it may be tolerated, or end before it is detected
+
 	// Tolerated outages and weekly schedules.
 	buffers      []buffer
 	weekly       bool    // something depends on the time of the week

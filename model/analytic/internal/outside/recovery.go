@@ -95,6 +95,12 @@ func (e effect) equals(other effect) bool {
 	return !differ(e.someFail, other.someFail) && !differ(e.allFail, other.allFail) && !differ(e.lost, other.lost)
 }
 
+// exceeds reports whether e is worse than other in some respect, by more than a rounding error.
+func (e effect) exceeds(other effect) bool {
+	above := func(a, b float64) bool { return a > b && differ(a, b) }
+	return above(e.someFail, other.someFail) || above(e.allFail, other.allFail) || above(e.lost, other.lost)
+}
+
 // differ reports whether the probabilities a and b differ by more than a rounding error.
 func differ(a, b float64) bool {
 	const rounding = 1e-12
@@ -131,7 +137,7 @@ const recovered = 0
 // The recovery must follow only the outage that is under way, or new outages would be mistaken for old ones. A state is
 // harmless if it affects the subsystem like the state without failures. For example, a standby is harmless once it has
 // failed over, although one member is still down. The group counts as recovered as soon as it is harmless. Until then,
-// a further failure can happen only if it leaves the effect unchanged.
+// a further failure can happen only if it cannot begin a new outage.
 type groupRecovery struct {
 	group   *structure.Group
 	effects []effect // by value of the group's block
@@ -143,17 +149,20 @@ func (r *groupRecovery) isHarmlessValue(value int) bool { return r.effects[value
 // isHarmful reports whether the effect of a state of the group's Markov chain differs from the effect of value 0.
 func (r *groupRecovery) isHarmful(state int) bool { return !r.isHarmlessValue(r.group.Values[state]) }
 
-// worsens reports whether the transition between two states is a further failure that changes the effect.
+// worsens reports whether the transition between two states is a further failure that may begin a new outage. It cannot
+// if the subsystem is certainly in an outage already, or if no more requests fail afterward. For example, the end of a
+// failover may start a period of reduced service, which counts as a failure in the chain but continues the outage.
 func (r *groupRecovery) worsens(from, to int) bool {
 	g := r.group
-	if r.effects[g.Values[from]].equals(r.effects[g.Values[to]]) {
+	before, after := r.effects[g.Values[from]], r.effects[g.Values[to]]
+	if isOutage := !differ(before.someFail, 1); isOutage || !after.exceeds(before) {
 		return false
 	}
 	return g.Chain.Failed(g.Chain.State(to)) > g.Chain.Failed(g.Chain.State(from))
 }
 
 // destination redirects a transition of the group's chain for the recovery. A transition that starts or ends in a
-// harmless state leads to recovered. A failure that changes the effect is dropped, so the group stays where it is.
+// harmless state leads to recovered. A failure that may begin an outage is dropped, so the group stays where it is.
 func (r *groupRecovery) destination(from, to int) int {
 	if !r.isHarmful(from) || !r.isHarmful(to) {
 		return recovered
@@ -329,6 +338,9 @@ func (s *Subsystem) recoveryCurves(times []float64) (map[*structure.Block][]rene
 	for _, b := range s.Top.Affecting {
 		automaton := s.sharedAutomaton(b)
 		course := byAutomaton[automaton]
+		if err := s.Ctx.Err(); err != nil {
+			return nil, nil, err
+		}
 		if course == nil {
 			var err error
 			course, err = s.Recovering(b, times)
