@@ -114,6 +114,9 @@ func meanFailureIntensity(diagram *structure.Structure, root *structure.Target, 
 		return math.NaN()
 	}
 	for k, weight := range schedule.Weights {
+		if diagram.Ctx.Err() != nil {
+			return math.NaN()
+		}
 		// stateOf returns the state probabilities and failure frequencies of b at the k-th time.
 		stateOf := func(b *structure.Block) renewal.Process {
 			i := slices.Index(blocks, b)

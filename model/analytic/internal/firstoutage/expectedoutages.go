@@ -75,7 +75,7 @@ func (s *Solver) profileParts(t *Target) *partProfiles {
 	}
 	for i, p := range t.Processes {
 		part := s.singlePart(p)
-		if part == nil {
+		if part == nil || s.Context.Err() != nil {
 			return nil
 		}
 		automaton, values := part.Behaviour() // the part's state machine, and the value of each state

@@ -121,6 +121,9 @@ func (c *twoTimeCalculation) at(k int, t float64) (down, rough float64) {
 	// Add one term for each scenario and each combination of later states of the shared domains.
 	minWeight := c.least / 100
 	for i, s := range c.scenarios {
+		if l.Ctx.Err() != nil {
+			break
+		}
 		now := s.Domains
 		eachLaterDomainState(changes, now, nil, s.Weight, minWeight, func(later []int, weight float64) {
 			if !c.setDomainsAndCells(i, k, later) {

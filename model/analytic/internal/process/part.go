@@ -101,7 +101,7 @@ func (p *Part) Course(ctx context.Context, times []float64, rates bool) (*Course
 		return nil, err
 	}
 	if isApproximate := len(c.Phases) > 0; isApproximate {
-		if course := p.exactCourse(times, rates); course != nil {
+		if course := p.exactCourse(ctx, times, rates); course != nil {
 			return course, nil
 		}
 	}
@@ -109,8 +109,12 @@ func (p *Part) Course(ctx context.Context, times []float64, rates bool) (*Course
 }
 
 // exactCourse is like Course, but uses the component's own distributions instead of its Markov chain. It solves the
-// renewal equation or, if the component is never repaired, uses a closed form. It returns nil if that fails.
-func (p *Part) exactCourse(times []float64, rates bool) *Course {
+// renewal equation or, if the component is never repaired, uses a closed form. It returns nil if that fails, or if ctx
+// ends.
+func (p *Part) exactCourse(ctx context.Context, times []float64, rates bool) *Course {
+	if ctx.Err() != nil {
+		return nil
+	}
 	a := &p.part.Automaton
 	// at returns the state probabilities and the failure intensity of each mode at a given time.
 	at := p.unrepairedAt
@@ -124,7 +128,7 @@ func (p *Part) exactCourse(times []float64, rates bool) *Course {
 	course := &Course{Exact: true}
 	for _, t := range times {
 		states, intensities := at(t, rates)
-		if states == nil {
+		if states == nil || ctx.Err() != nil {
 			return nil
 		}
 		p.appendTimePoint(course, len(p.longRun.Pi), states, intensities)

@@ -46,6 +46,9 @@ func (p *Spares) Course(ctx context.Context, times []float64, rates bool) (*Cour
 	}
 	course := &Course{Exact: true}
 	for _, t := range times {
+		if err := ctx.Err(); err != nil {
+			return nil, err
+		}
 		up, down := s.At(t)
 		course.Values = append(course.Values, []float64{up, down})
 	}

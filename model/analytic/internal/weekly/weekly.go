@@ -313,6 +313,9 @@ func (w *week) addSpan(s *outside.Subsystem, from, length float64) {
 	// The divider attributes the downtime to its causes.
 	divider := budget.NewDivider(s.Structure)
 	for k, t := range schedule.Times {
+		if w.ctx.Err() != nil {
+			return
+		}
 		now := w.scenario(s, from, func(p *partRepairedInShifts) []float64 {
 			return p.advance(p.distribution, from, t, withFailures)
 		})
