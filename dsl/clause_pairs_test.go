@@ -84,7 +84,12 @@ var pairPlaces = []struct {
 	separator       string
 	clauses, starts []string
 }{
-	{model: "component c { %s }\nservice s { needs dns, c }", separator: "  ", clauses: failureClauses, starts: failureStarts},
+	{
+		model:     "component c { %s }\nservice s { needs dns, c }",
+		separator: "  ",
+		clauses:   failureClauses,
+		starts:    failureStarts,
+	},
 	{model: "c: %s\nservice s { needs dns, c }", separator: ", ", clauses: failureClauses, starts: failureStarts},
 	{
 		model:     "service s { needs dns  %s }",

@@ -19,8 +19,8 @@ func (r *reader) atSeparator() bool {
 // acceptSeparator is like atSeparator, but also consumes the separator.
 func (r *reader) acceptSeparator() bool { return r.atSeparator() && r.accept(",") }
 
-// keywordFollows reports whether the word after the separator that comes next is the keyword of an option or a clause, at a
-// place where it could also be a name.
+// keywordFollows reports whether the word after the separator that comes next is the keyword of an option or a clause,
+// at a place where it could also be a name.
 func (r *reader) keywordFollows() bool {
 	word := r.peekAt(1).Value
 	if r.openBrackets > 0 || !continuesClause(word) {
