@@ -1,8 +1,10 @@
 package dsl
 
 import (
+	"cmp"
 	"fmt"
 	"slices"
+	"sync"
 
 	"nines/dsl/syntax"
 	"nines/model"
@@ -15,6 +17,7 @@ import (
 // checkEffects calls usedIf for the settings whose effect depends on the rest of the finished system.
 func (b *builder) checkEffects() {
 	b.checkUnneededFailures()
+	b.checkPermanentSoftFailures()
 	b.checkDataLossEffects()
 	b.checkRunningEffects()
 	b.checkPoolEffects()
@@ -29,16 +32,22 @@ func anyIn(set map[int]bool, list []int) bool {
 	return slices.ContainsFunc(list, func(item int) bool { return set[item] })
 }
 
+// relevantParts returns the set of parts that can affect some result of sys.
+func relevantParts(sys *model.System) map[int]bool {
+	relevant := map[int]bool{}
+	for _, part := range sys.Relevant(sys.Targets) {
+		relevant[part] = true
+	}
+	return relevant
+}
+
 // checkUnneededFailures examines the components and domains that the model mentions, but that no result depends on. An
 // unused declaration is the likely cause of that, so a model that has one is not examined.
 func (b *builder) checkUnneededFailures() {
 	if len(b.sys.Targets) == 0 || slices.ContainsFunc(b.diagnostics, (*diagnostic).reportsUnusedDeclaration) {
 		return
 	}
-	relevant := map[int]bool{} // by part
-	for _, part := range b.sys.Relevant(b.sys.Targets) {
-		relevant[part] = true
-	}
+	relevant := relevantParts(b.sys)
 	for sym, c := range declaredAs[*syntax.Component](b) {
 		needed := anyIn(relevant, startedParts(sym))
 		var why reason
@@ -52,6 +61,31 @@ func (b *builder) checkUnneededFailures() {
 			case *syntax.Fails, *syntax.Availability:
 				b.usedIf(needed, clause, why)
 			}
+		}
+	}
+}
+
+// checkPermanentSoftFailures examines the time to failure of each component that is never repaired. If only soft
+// dependencies lead to the component, it affects only the degraded time. That is a long-run average, which is the same
+// however early the component fails.
+func (b *builder) checkPermanentSoftFailures() {
+	hard := b.sys.Hard()
+	if hard == b.sys { // there are no soft dependencies
+		return
+	}
+	canCauseOutage := sync.OnceValue(func() map[int]bool { return relevantParts(hard) })
+	for sym, c := range declaredAs[*syntax.Component](b) {
+		failures := syntax.OfType[*syntax.Fails](c.Clauses)
+		if len(failures) != 1 || failures[0].Repair != nil {
+			continue
+		}
+		if time := cmp.Or[syntax.Quantity](failures[0].Every, failures[0].At); time != nil {
+			b.usedIf(anyIn(canCauseOutage(), startedParts(sym)), time, reason{
+				cause: fmt.Sprintf("`%s` is a soft dependency that is never repaired, "+
+					"and degraded time is calculated only for the long run", sym.name.Text),
+				help: fmt.Sprintf("Add a `repair` time. For its chance to last through the mission, "+
+					"declare `system NAME = %s`.", sym.asDependency(sym.name.Text)),
+			})
 		}
 	}
 }

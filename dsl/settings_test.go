@@ -38,7 +38,7 @@ var settingGrammar = map[string][]string{
 		"fails every 30d repair 2h <option?>", "fails every 30d repair 2h", "fails every 20d repair 1h",
 		"fails restart every 20d repair 5m <option?>", "fails silent every 40d detect 10m repair 1h <option?>",
 		"hangs every 10d for 5m", "availability 99% repair 1h", "availability 99%", "fails to start 2% repair 1h",
-		"fails byzantine every 50d detect 1h repair 2h",
+		"fails byzantine every 50d detect 1h repair 2h", "fails every 300d",
 	},
 	"option": {"loses data", "loses 30% data", "while running", "resync 20m", "during mon-fri 08:00-18:00"},
 	"component": {
