@@ -9,7 +9,7 @@ import (
 	"nines/model/modeltest"
 )
 
-// otherSpellings lists the spellings of docs/language/spellings.md that are not in syntax.Synonyms, in the same notation.
+// otherSpellings lists spellings of docs/language/spellings.md that are not in syntax.Synonyms, in the same notation.
 var otherSpellings = []syntax.Synonym{
 	{Read: "domain", Typed: "zone"},
 	{Read: "domain", Typed: "region"},
@@ -84,6 +84,7 @@ var rareForms = []string{
 
 // TestEquivalentSpellings replaces one standard form in a random model by an alternative spelling. Where a spelling does
 // not fit, the model must be refused. It must never get another meaning. Each spelling must fit somewhere.
+// Without LONG, it tries every third spelling.
 func TestEquivalentSpellings(t *testing.T) {
 	models := rareForms
 	for seed := range 150 {
@@ -91,6 +92,9 @@ func TestEquivalentSpellings(t *testing.T) {
 	}
 	for i, spelling := range append(otherSpellings, syntax.Synonyms...) {
 		if spelling.Read == "" { // it adds words, and replaces none
+			continue
+		}
+		if !modeltest.Long() && i%3 != 0 {
 			continue
 		}
 		g := newGenerator(spelling.Typed, i)

@@ -3,7 +3,6 @@ package dsl_test
 import (
 	"fmt"
 	"math/rand/v2"
-	"slices"
 	"strings"
 )
 
@@ -233,6 +232,9 @@ func templateOrExpansion(g *generator) (first, second string) {
 		inherited = append(inherited, "no deploys")
 	}
 	template := block("template t", inherited...)
+	if g.IntN(3) == 0 {
+		template = lines(block("template base", inherited...), "template t like base")
+	}
 	return lines(rest, block("service s", clauses...)), lines(rest, template, block("service s like t", own...))
 }
 
@@ -292,7 +294,7 @@ func wrappedInDomain(g *generator) (first, second string) {
 	var outside, inside string
 	for line := range strings.SplitSeq(first, "\n") {
 		keyword, _, _ := strings.Cut(line, " ")
-		if slices.Contains([]string{"deploys", "up", "external", "template"}, keyword) { // only a file can have these
+		if keyword == "deploys" || keyword == "up" { // a default for the whole file
 			outside = lines(outside, line)
 		} else {
 			inside = lines(inside, line)

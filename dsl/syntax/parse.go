@@ -295,6 +295,7 @@ func (p *parser) body(kind string, opened Position) (clauses []Clause, inside []
 		// The first case that applies decides what t starts.
 		inDomain := isDomain && !p.stopped
 		inService := kind == "service" && !p.stopped
+		hasStatementKeyword := isStatement(t.Value) || opensBySynonym(t, r.peekAt(1), r.peekAt(2))
 		endedByIndent := p.useIndent && unindented // the indentation shows that a domain has ended
 		switch {
 		case braceless && (t.EOF() || unindented):
@@ -302,7 +303,7 @@ func (p *parser) body(kind string, opened Position) (clauses []Clause, inside []
 		case t.Value == "}":
 			p.lex.Next()
 			return clauses, inside, p.lex.RawPeek().Pos
-		case inDomain && !isClause && isStatement(t.Value) && !endedByIndent: // a statement nested in the domain
+		case inDomain && !isClause && hasStatementKeyword && !endedByIndent: // a statement nested in the domain
 			if s := p.nestedStatement(); s != nil {
 				inside = append(inside, s)
 			}

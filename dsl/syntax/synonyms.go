@@ -191,11 +191,15 @@ func (r *reader) atSynonym() bool {
 //	zone a x        (unless a is a keyword)
 //	zone a in       (unless a is a keyword)
 //	zone a "title"  (unless a is a keyword)
+//	template a like
 func opensBySynonym(word, name, next lexer.Token) bool {
 	if _, ok := statementSynonyms[word.Value]; !ok || word.Type != nameToken || name.Type != nameToken {
 		return false
 	}
 	if next.Value == "{" || next.Value == "[" {
+		return true
+	}
+	if word.Value == "template" && next.Value == "like" {
 		return true
 	}
 	continuesHead := next.Value == "x" || next.Value == "in" || next.Type == stringToken
