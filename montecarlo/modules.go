@@ -83,9 +83,6 @@ func (r *rule) soleCondition(s model.Joint) model.Condition { return r.set.Own(s
 // addModules divides the system into modules, and fills p.modules, p.rules and p.moduleOf. The sets of interacting
 // components come first, then the independent components, and then the bad deploys that have a positive rate.
 func (p *program) addModules() {
-	if field := p.sys.UnsupportedField("simulator"); field != "" {
-		panic("the simulator does not support " + field + ", which the model uses")
-	}
 	for s := range p.sets {
 		p.addSetModules(s)
 	}

@@ -226,6 +226,9 @@ func (p *program) scope(t *model.Target) scope {
 // addParts fills p.parts. Identical components share one calculation of their steady state. It returns an error for a
 // component whose time to failure can be 0.
 func (p *program) addParts() error {
+	if field := p.sys.UnsupportedField("simulator"); field != "" {
+		return fmt.Errorf("the simulator does not support %s, which the model uses", field)
+	}
 	latestOf := map[string]int32{} // by template: the latest part
 	for i := range p.sys.Parts {
 		declared := &p.sys.Parts[i]

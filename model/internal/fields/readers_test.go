@@ -53,9 +53,8 @@ func TestNewFieldIsRefused(t *testing.T) {
 	fields.WithoutRow(t, "Node.Covers")
 	const parts = "component a { fails every 30d repair 1h }\ncomponent b { fails every 30d repair 1h }\n"
 	for name, read := range map[string]func(*model.System) error{
-		"simulator": func(sys *model.System) (err error) {
-			defer model.Catch(&err)
-			_, err = montecarlo.Simulate(t.Context(), sys, montecarlo.Options{Runs: 1})
+		"simulator": func(sys *model.System) error {
+			_, err := montecarlo.Simulate(t.Context(), sys, montecarlo.Options{Runs: 1})
 			return err
 		},
 		"openpsa": func(sys *model.System) error { return openpsa.Encode(io.Discard, sys, analytic.Down) },
