@@ -152,7 +152,7 @@ func followingMembers(t *testing.T, sys *model.System, opts Options) (*Report, [
 	}
 	s.Resume = make([]byte, 8) // a state without countedMark, which only planning looks at
 	s.studies = nil
-	if err := s.plan(context.Background(), s.subsystemsFor(chosen)); err != nil {
+	if err := s.plan(context.Background(), s.subsystemsFor(t.Context(), chosen)); err != nil {
 		t.Fatal(err)
 	}
 	if err := s.work(context.Background()); err != nil {

@@ -61,7 +61,7 @@ func Decide(ctx context.Context, sys *model.System, list []*model.Requirement,
 		}
 	}
 	slices.Sort(chosen)
-	err := s.plan(ctx, s.subsystemsFor(chosen))
+	err := s.plan(ctx, s.subsystemsFor(ctx, chosen))
 	if err != nil && errors.Is(err, ctx.Err()) { // ctx ended during planning
 		for _, q := range s.questions {
 			q.verdict.Reason = model.NoRunFinished.Because()

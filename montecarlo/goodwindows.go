@@ -28,7 +28,7 @@ func GoodWindows(ctx context.Context, sys *model.System, q *model.Requirement, o
 	// Plan for q as Decide does. That gives the question a study: the runs that simulate its windows.
 	asked := &question{verdict: model.Verdict{Requirement: q, Status: model.Undecided}}
 	s := &simulation{Options: opts, system: sys, started: time.Now(), questions: []*question{asked}}
-	if err := s.plan(ctx, s.subsystemsFor([]int{q.Target})); err != nil {
+	if err := s.plan(ctx, s.subsystemsFor(ctx, []int{q.Target})); err != nil {
 		return model.Result{}, err
 	}
 	found := &finding{Result: model.Result{Target: sys.Targets[q.Target]}}

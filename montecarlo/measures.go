@@ -1,6 +1,7 @@
 package montecarlo
 
 import (
+	"context"
 	"fmt"
 	"math"
 	"slices"
@@ -445,9 +446,12 @@ func (p *program) longestRecovery() float64 {
 // is up as long as the data exists, so its first failure is the loss of the data. See model.System.DataView.
 //
 // If s only decides requirements, dataSubsystems skips the targets that have no requirement on data loss.
-func (s *simulation) dataSubsystems(chosen []int) []*subsystem {
+func (s *simulation) dataSubsystems(ctx context.Context, chosen []int) []*subsystem {
 	var pieces []*subsystem
 	for _, t := range chosen {
+		if ctx.Err() != nil {
+			break
+		}
 		if s.system.StoresOf(s.system.Targets[t]) == nil || !s.asks(t, model.Measure.OfData) {
 			continue
 		}

@@ -178,16 +178,20 @@ func prepare(ctx context.Context, sys *model.System, opts Options) (s *simulatio
 			s.findings[t].Spread = &model.Distributions{}
 		}
 	}
-	return s, chosen, s.plan(ctx, s.subsystemsFor(chosen))
+	return s, chosen, s.plan(ctx, s.subsystemsFor(ctx, chosen))
 }
 
 // subsystemsFor returns the subsystems to simulate for the chosen targets. There is one for each cluster of targets,
-// and further ones for the data of stores and for announced maintenance, if those measures are wanted.
-func (s *simulation) subsystemsFor(chosen []int) []*subsystem {
+// and further ones for the data of stores and for announced maintenance, if those measures are wanted. The list is
+// incomplete if ctx ends.
+func (s *simulation) subsystemsFor(ctx context.Context, chosen []int) []*subsystem {
 	var all []*subsystem
 	// unannounced is the system without its announced maintenance, which does not count as downtime.
 	unannounced := s.system.Unannounced()
 	for _, cluster := range clusters(unannounced, chosen) {
+		if ctx.Err() != nil {
+			return all
+		}
 		// Maintenance that only shifts a target's own rounds matters only to the measures of a new system.
 		asksFromNew := func(t int) bool { return s.asks(t, startsFromNew) }
 		if s.wantsAny(startsFromNew) && slices.ContainsFunc(cluster, asksFromNew) {
@@ -197,7 +201,7 @@ func (s *simulation) subsystemsFor(chosen []int) []*subsystem {
 		}
 	}
 	if s.wantsAny(model.Measure.OfData) {
-		all = append(all, s.dataSubsystems(chosen)...)
+		all = append(all, s.dataSubsystems(ctx, chosen)...)
 	}
 	wantsAnnouncedDowntime := s.wants(model.Planned)
 	hasAnnounced := len(unannounced.Maintenances) < len(s.system.Maintenances)
@@ -325,6 +329,9 @@ type simulation struct {
 // When requirements are decided, planQuestions chooses the studies. Otherwise each subsystem gets a study of the steady
 // state (see planSteadyState), and a study of missions if a measure over a given time is wanted and defined.
 func (s *simulation) plan(ctx context.Context, subsystems []*subsystem) error {
+	if err := ctx.Err(); err != nil {
+		return err
+	}
 	// The subsystems share the effort for first results equally. Together they get at most a third of the budget.
 	firstResultsEffort := min(firstEffort, s.budget()/3)
 	for _, sub := range subsystems {

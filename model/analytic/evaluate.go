@@ -258,6 +258,9 @@ func (j job) addTransient(l *longrun.Solution) error {
 	firstOutage := firstoutage.NewReporter(l.Structure, j.At, j.targetsSharingWork)
 	var overTime []*structure.Target // the targets that get point and interval availability
 	for _, t := range l.Targets {
+		if err := j.ctx.Err(); err != nil {
+			return err
+		}
 		if !j.hasTransientSolution(l, t) {
 			continue
 		}
@@ -276,6 +279,9 @@ func (j job) addTransient(l *longrun.Solution) error {
 	attime.AddAvailability(l.Structure, overTime, j.At)
 	wantsDataLoss := !j.LongRun && j.Wants(firstoutage.DataMeasures...)
 	for _, t := range l.Targets {
+		if err := j.ctx.Err(); err != nil {
+			return err
+		}
 		if wantsDataLoss {
 			if err := firstOutage.AddDataLoss(t.Report, t.Target, j.DataPeriod); err != nil {
 				return err
