@@ -99,14 +99,20 @@ func (b *builder) applyCrewTimes(c *syntax.Crew, parts []int) {
 				continue
 			}
 			_, plainRepair := m.Repair.(dist.Exponential)
+			_, fixedRepair := m.Repair.(dist.Fixed)
 			_, travelIsDistribution := c.Travel.(*syntax.Law)
-			if !plainRepair || travelIsDistribution {
+			if !(plainRepair || fixedRepair) || travelIsDistribution {
 				b.report("E043", c.Travel.Extent(),
 					"The travel time cannot be added to the repair time of `%s`: one of them is a distribution.", p.Name).
 					help("Remove it here, and include it in each repair time.")
 				return
 			}
-			m.Repair = dist.Exponential{MeanTime: m.Repair.Mean() + travel.Mean()}
+			total := m.Repair.Mean() + travel.Mean()
+			if fixedRepair {
+				m.Repair = dist.Fixed{Time: total}
+			} else {
+				m.Repair = dist.Exponential{MeanTime: total}
+			}
 		}
 		p.Automaton = model.NewAutomaton(p.Modes) // rebuild the state machine of the changed failure modes
 	}
