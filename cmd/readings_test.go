@@ -26,6 +26,9 @@ component other  { fails every 60d repair 1h }
 func TestReadings(t *testing.T) {
 	for _, c := range []struct{ code, text, other, help string }{
 		{"N303", "service s { runs 2 of sensor x 3 }", "service s { needs 2 of sensor x 3 }", "`needs 2 of sensor x 3`"},
+		{"N303", "service s { runs sensor x 3 }", "service s { needs 1 of sensor x 3 }", "`needs 1 of sensor x 3`"},
+		{"N303", "service s { runs sensor x 3 retry 1 }", "service s { needs 1 of sensor x 3 }", "`needs 1 of sensor x 3`"},
+		{"N303", "service s { runs any of (sensor, host) }", "service s { needs any of (sensor, host) }", "`needs any of (sensor, host)`"},
 		{"N304", "service a { needs host, san } service b { needs other, san } system s = any of (a, b)",
 			"service a { needs host } service b { needs other } system s = any of (a, b)", "`needs san[1]`"},
 		{"N305", "standby p { stripe, adyen detect 10s switch 5m } system s = p", "standby p { stripe, adyen detect 10s switch 5m returns } system s = p", "`returns`"},

@@ -12,6 +12,7 @@ import (
 	"nines/cmd/internal/analyze/answer"
 	"nines/cmd/internal/words/lists"
 	"nines/cmd/internal/words/quantity"
+	"nines/dsl/syntax"
 	"nines/model"
 )
 
@@ -123,7 +124,8 @@ func (c *ambiguityCheck) hiddenFailureNote(node int) *model.Diagnostic {
 	if n.Kind != model.Pool || needsAll || !slices.ContainsFunc(n.Children, c.isDetectedSlowly) {
 		return nil
 	}
-	members, isRuns := strings.CutPrefix(c.sourceText(n.Pos), "runs ")
+	clause := c.sourceText(n.Pos)
+	members, isRuns := countedMembers(clause)
 	if !isRuns {
 		return nil
 	}
@@ -134,11 +136,30 @@ func (c *ambiguityCheck) hiddenFailureNote(node int) *model.Diagnostic {
 	}
 	return &model.Diagnostic{
 		Code: "N303",
-		Summary: fmt.Sprintf("`runs %s` keeps sending requests to a member that has failed but is not yet detected. "+
+		Summary: fmt.Sprintf("`%s` keeps sending requests to a member that has failed but is not yet detected. "+
 			"If only the number of working members matters, downtime is %s per year, not %s.",
-			members, quantity.Duration(changed), quantity.Duration(written)),
+			clause, quantity.Duration(changed), quantity.Duration(written)),
 		Help: fmt.Sprintf("If the members are not behind a load balancer, write `needs %s` instead.", members),
 	}
+}
+
+// countedMembers returns the members of a `runs` clause as `needs` must list them to require as many. That is without
+// the options of the load balancer, and with a count, because `needs` otherwise requires all members. It reports
+// whether text is a `runs` clause.
+func countedMembers(text string) (members string, isRuns bool) {
+	file, errs := syntax.Parse("", []byte("service s { "+text+" }"))
+	if len(errs) > 0 {
+		return "", false
+	}
+	runs := syntax.OfType[*syntax.Runs](syntax.OfType[*syntax.Service](file.Statements)[0].Clauses)
+	if len(runs) != 1 {
+		return "", false
+	}
+	m := runs[0].Members
+	if m.K == nil && m.Word == "" {
+		return "1 of " + syntax.Written(m), true
+	}
+	return syntax.Written(m), true
 }
 
 // isDetectedSlowly reports whether a node is a component with a failure that takes longer than quickDetection to
