@@ -8,6 +8,7 @@ import (
 	"github.com/spf13/cobra"
 
 	"nines/cmd/internal/analyze"
+	"nines/cmd/internal/analyze/replay"
 	"nines/cmd/internal/output/chart"
 	"nines/cmd/internal/output/present"
 	"nines/cmd/internal/output/report"
@@ -22,14 +23,14 @@ import (
 type replayFlags struct {
 	modelFlags
 	outputFlags
-	options        analyze.ReplayOptions // filled in from the flags, and later from the files that they name
-	observed       string                // the file of observations, or ""
-	from, to       string                // the period to replay, or ""
-	slack          duration              // outages this close in time are merged and matched
-	tolerance      share                 // the allowed error, as a share of the observed downtime
-	dates, decimal choice                // how to read ambiguous dates and numbers
-	chart          pictureFlags          // --chart and the appearance of its timeline
-	all            bool                  // list every outage, including the explained ones
+	options        replay.Options // filled in from the flags, and later from the files that they name
+	observed       string         // the file of observations, or ""
+	from, to       string         // the period to replay, or ""
+	slack          duration       // outages this close in time are merged and matched
+	tolerance      share          // the allowed error, as a share of the observed downtime
+	dates, decimal choice         // how to read ambiguous dates and numbers
+	chart          pictureFlags   // --chart and the appearance of its timeline
+	all            bool           // list every outage, including the explained ones
 }
 
 // maxReplayRuns limits --runs, because the outages of all runs are kept in memory.
@@ -86,7 +87,7 @@ the observed downtime, or if too much downtime is in mismatched outages.`,
 		"merge and match outages that are within `DURATION` (default: the shortest row of the SLI, or 5m)")
 	flags.Var(&f.tolerance, "tolerance",
 		"exit with 1 if the model is off by more than `SHARE` of the observed downtime")
-	flags.IntVar(&f.options.Runs, "runs", analyze.DefaultReplayRuns, "replay the log `N` times")
+	flags.IntVar(&f.options.Runs, "runs", replay.DefaultRuns, "replay the log `N` times")
 	flags.Uint64Var(&f.options.Seed, "seed", 1, "seed `N` for the random numbers")
 	flags.Var(&f.dates, "dates",
 		"`FORM` of ambiguous times such as 03/04/2025 or 45000: "+lists.Or(f.dates.options))
@@ -109,7 +110,7 @@ func (f *replayFlags) addRename(s string) error {
 		return usageError("Write it like `--map 'pg-prod-*=db'`.",
 			"It must be a pattern, `=` and a name from the model.")
 	}
-	rename := analyze.Rename{Pattern: strings.TrimSpace(s[:at]), To: strings.TrimSpace(s[at+1:])}
+	rename := replay.Rename{Pattern: strings.TrimSpace(s[:at]), To: strings.TrimSpace(s[at+1:])}
 	f.options.Renames = append(f.options.Renames, rename)
 	return nil
 }
@@ -170,7 +171,12 @@ func (p *program) replay(modelFile, faultsFile string, f *replayFlags) error {
 		return err
 	}
 	f.options.Slack = f.slack.seconds
-	result, err := a.Replay(p.ctx, f.options)
+	name, err := analyze.OnlyHeadline(a.System, a.Targets, "A replay")
+	if err != nil {
+		return err
+	}
+	target := slices.IndexFunc(a.System.Targets, func(t model.Target) bool { return t.Name == name })
+	result, err := replay.Run(p.ctx, a.System, a.System.Targets[target], f.options)
 	if err != nil {
 		return err
 	}

@@ -7,7 +7,6 @@ import (
 
 	"nines/cmd/internal/analyze/uncertainty"
 	"nines/cmd/internal/words/lists"
-	"nines/cmd/internal/words/summary"
 	"nines/model"
 )
 
@@ -29,9 +28,7 @@ const maxComparedCuts = 1000
 // EvaluateVersion decides the requirements of one side of a comparison, and finds its measures and cut sets. If the
 // solver finds the model invalid, the version has only its Analyzer and Decision, and the error is nil.
 func (a *Analyzer) EvaluateVersion(ctx context.Context, opts DecideOptions) (*Version, error) {
-	withViews := &Analyzer{Model: a.Model, Options: a.Options}
-	withViews.Targets = addViews(a.System, a.Targets)
-	decision, err := withViews.Decide(ctx, opts)
+	decision, err := a.Decide(ctx, opts)
 	if err != nil {
 		return nil, err
 	}
@@ -62,18 +59,6 @@ func (a *Analyzer) EvaluateVersion(ctx context.Context, opts DecideOptions) (*Ve
 	}
 	v.Explanations = cutSets.List
 	return v, nil
-}
-
-// addViews returns the selected names together with those of their views, such as the reads of a store or the long
-// outages of a service. It returns nil, which selects everything, if selected is nil.
-func addViews(sys *model.System, selected []string) []string {
-	names := slices.Clone(selected)
-	for _, t := range sys.Targets {
-		if names != nil && slices.Contains(names, summary.ViewOf(sys, t)) {
-			names = append(names, t.Name)
-		}
-	}
-	return names
 }
 
 // outlinedTargets returns the names of the targets whose cut sets are compared. These are the main targets, and those

@@ -120,10 +120,15 @@ func (a *Analyzer) Measures(ctx context.Context, opts EvaluateOptions) (*Evaluat
 	found := &answer.Answer{}
 	var err error
 	switch opts.Method {
-	case Exact:
-		found.Results, found.Notes, err = a.engines().For(answer.Unabridged).Solve(ctx, a.System, q)
-	case Approximate:
-		found.Results, found.Notes, err = a.engines().For(answer.Unlimited).Solve(ctx, a.System, q)
+	case Exact, Approximate:
+		engines := a.engines().For(answer.Unlimited)
+		if opts.Method == Exact {
+			engines = engines.For(answer.Unabridged)
+		}
+		found.Results, found.Notes, err = engines.Solve(ctx, a.System, q)
+		if err == nil {
+			err = engines.SolveMissionDurability(ctx, a.System, found.Results, q)
+		}
 	default:
 		found, err = a.Results(ctx, q)
 	}
@@ -173,6 +178,10 @@ func removeInexact(results []model.Result) (removed int) {
 		before := len(r.Values)
 		r.Values = slices.DeleteFunc(r.Values, func(v model.Value) bool { return v.Method != model.Exact })
 		removed += before - len(r.Values)
+		if v := r.MissionDurability; v != nil && v.Method != model.Exact {
+			r.MissionDurability = nil
+			removed++
+		}
 	}
 	return removed
 }

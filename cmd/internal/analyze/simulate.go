@@ -4,6 +4,7 @@ import (
 	"context"
 	"errors"
 
+	"nines/cmd/internal/analyze/answer"
 	"nines/cmd/internal/words/failure"
 	"nines/model"
 	"nines/montecarlo"
@@ -60,7 +61,7 @@ func (a *Analyzer) Simulate(ctx context.Context, opts SimulateOptions) (*Simulat
 	if err != nil {
 		return nil, err
 	}
-	return a.newSimulated(ctx, found, opts), nil
+	return a.newSimulated(ctx, found, opts)
 }
 
 // SimulateShard splits a simulation into count jobs, called shards, and runs the one with the given index, counted from
@@ -75,7 +76,7 @@ func (a *Analyzer) MergeShards(ctx context.Context, opts SimulateOptions, states
 	if err != nil {
 		return nil, err
 	}
-	return a.newSimulated(ctx, found, opts), nil
+	return a.newSimulated(ctx, found, opts)
 }
 
 // Story simulates the model opts.Runs times, and returns the timeline of the events in the worst run.
@@ -84,8 +85,17 @@ func (a *Analyzer) Story(ctx context.Context, opts SimulateOptions) (*model.Stor
 	return montecarlo.Tell(ctx, a.System, opts)
 }
 
-// newSimulated converts the report of a simulation that ran in ctx with opts.
-func (a *Analyzer) newSimulated(ctx context.Context, found *montecarlo.Report, opts SimulateOptions) *Simulated {
+// newSimulated converts the report of a simulation that ran in ctx with opts. If the simulation has finished, it also
+// simulates the durability over the mission.
+func (a *Analyzer) newSimulated(
+	ctx context.Context, found *montecarlo.Report, opts SimulateOptions,
+) (*Simulated, error) {
+	if !found.Partial {
+		engines := answer.Engines{Seed: opts.Seed, Workers: opts.Workers}
+		if err := engines.SimulateMissionDurability(ctx, a.System, found.Results, opts.At, opts.Confidence); err != nil {
+			return nil, err
+		}
+	}
 	simulation := a.DescribeSimulation(ctx, found, opts.Confidence)
 	simulation.Seed = opts.Seed // DescribeSimulation used the Analyzer's seed, which may differ
 	// The field Simulation already reports an interruption or a timeout, so Converged does not report it again.
@@ -96,5 +106,5 @@ func (a *Analyzer) newSimulated(ctx context.Context, found *montecarlo.Report, o
 		Simulation: simulation,
 		Methods:    found.Methods,
 		Converged:  converged,
-	}
+	}, nil
 }

@@ -69,7 +69,7 @@ func (e Engines) Evaluate(ctx context.Context, sys *model.System, q Question) (*
 		if err := a.simulateMissing(ctx, sys, followUp); err != nil {
 			return nil, err
 		}
-		if err := e.solveMissionDurability(ctx, sys, a.Results, q); err != nil {
+		if err := e.SolveMissionDurability(ctx, sys, a.Results, q); err != nil {
 			return nil, err
 		}
 		if err := a.simulateMissionDurability(ctx, sys, q, followUp); err != nil {
@@ -110,7 +110,7 @@ func (e Engines) Times(ctx context.Context, sys *model.System, q Question) (*Ans
 		}
 	}
 	if err == nil {
-		err = e.solveMissionDurability(ctx, sys, results, q)
+		err = e.SolveMissionDurability(ctx, sys, results, q)
 	}
 	return &Answer{Results: results}, err
 }

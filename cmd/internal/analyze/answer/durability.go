@@ -30,9 +30,9 @@ func lackingMissionDurability(results []model.Result, q Question, period float64
 	return lacking
 }
 
-// solveMissionDurability sets the MissionDurability of the results that can lose data. The period is q.At, or else the
+// SolveMissionDurability sets the MissionDurability of the results that can lose data. The period is q.At, or else the
 // mission time. A limit of the solver or the end of ctx only leaves the value out.
-func (e Engines) solveMissionDurability(
+func (e Engines) SolveMissionDurability(
 	ctx context.Context, sys *model.System, results []model.Result, q Question,
 ) error {
 	period := cmp.Or(q.At, sys.Mission, model.Year)
@@ -55,7 +55,19 @@ func (e Engines) solveMissionDurability(
 	return nil
 }
 
-// simulateMissionDurability is like solveMissionDurability for the results that still lack a precise value. They share
+// SimulateMissionDurability adds the durability over the period at, or else over the mission, to simulated results.
+// confidence is the confidence level of their intervals.
+func (e Engines) SimulateMissionDurability(
+	ctx context.Context, sys *model.System, results []model.Result, at, confidence float64,
+) error {
+	opts := e.simulator(sys, Question{})
+	opts.Events = followUpEvents
+	opts.Confidence = confidence
+	a := &Answer{Results: results}
+	return a.simulateMissionDurability(ctx, sys, Question{At: at}, opts)
+}
+
+// simulateMissionDurability is like SolveMissionDurability for the results that still lack a precise value. They share
 // the events of opts.
 func (a *Answer) simulateMissionDurability(
 	ctx context.Context, sys *model.System, q Question, opts montecarlo.Options,
@@ -71,12 +83,13 @@ func (a *Answer) simulateMissionDurability(
 			view.Maintenances[i].Announced = false
 		}
 		found, err := montecarlo.Simulate(ctx, view, montecarlo.Options{
-			At:       period,
-			Measures: []model.Measure{model.Reliability},
-			Until:    opts.Until,
-			Events:   (opts.Events + int64(len(lacking)) - 1) / int64(len(lacking)),
-			Seed:     opts.Seed,
-			Workers:  opts.Workers,
+			At:         period,
+			Measures:   []model.Measure{model.Reliability},
+			Until:      opts.Until,
+			Events:     (opts.Events + int64(len(lacking)) - 1) / int64(len(lacking)),
+			Confidence: opts.Confidence,
+			Seed:       opts.Seed,
+			Workers:    opts.Workers,
 		})
 		if err != nil {
 			return err

@@ -9,6 +9,7 @@ import (
 
 	"nines/cmd/internal/words/failure"
 	"nines/cmd/internal/words/lists"
+	"nines/cmd/internal/words/summary"
 	"nines/model"
 	"nines/model/analytic"
 	"nines/model/markov"
@@ -73,7 +74,8 @@ type Decision struct {
 	Simulation *Simulation     // nil if step 3 did not run
 }
 
-// Requirements returns the requirements on the named services and systems, in the order of their lines. Without names it
+// Requirements returns the requirements on the named services and systems, in the order of their lines. That includes
+// the requirements on their views, such as the reads of a store or the long outages of a service. Without names it
 // returns all requirements.
 func Requirements(sys *model.System, targets []string) []*model.Requirement {
 	selected := map[string]bool{}
@@ -83,7 +85,8 @@ func Requirements(sys *model.System, targets []string) []*model.Requirement {
 	var requirements []*model.Requirement
 	for i := range sys.Requirements {
 		q := &sys.Requirements[i]
-		if len(targets) == 0 || selected[sys.Targets[q.Target].Name] {
+		t := sys.Targets[q.Target]
+		if len(targets) == 0 || selected[t.Name] || selected[summary.ViewOf(sys, t)] {
 			requirements = append(requirements, q)
 		}
 	}
