@@ -20,10 +20,11 @@ type balancedGroup struct {
 	counting int // the k-of-n or series node over the members
 	node     int // the node that the service depends on; it differs from counting if a capacity is a percentage
 	retry    int
+	rotation *rotation // nil if every member handles every request
 }
 
-// balanceServices rewrites each balanced group that has a member with unnoticed failures. All failure modes, errors and
-// loads must be final.
+// balanceServices rewrites each balanced group that has a member with unnoticed failures or a capacity. All failure
+// modes, errors and loads must be final.
 func (b *builder) balanceServices() {
 	if b.balancedGroups == nil {
 		return
@@ -31,15 +32,22 @@ func (b *builder) balanceServices() {
 	l := &loadBalancer{
 		sys:       b.sys,
 		graph:     model.NewStructure(b.sys.Hard()),
-		hidesSome: b.nodesWithUnnoticedFailures(),
+		hidesSome: b.nodesAbove(b.failsUnnoticed),
+		sheds:     b.nodesAbove(func(node int) bool { return b.sys.Nodes[node].Loads != nil }),
 		outlines:  map[outlineKey]int{},
 	}
 	// Outlines are made from the groups as they were, so replace the groups only at the end.
 	replacements := map[int]model.Node{}
 	for _, g := range b.balancedGroups {
 		needsRouting := l.hidesSome[g.counting] && len(b.sys.Nodes[g.counting].Children) > 1
-		if needsRouting {
+		if needsRouting || (g.rotation != nil && l.hasOwnCapacity(g)) {
 			replacements[g.node] = l.balanced(g)
+		}
+		if g.rotation != nil {
+			for i, node := range g.rotation.included {
+				outline := l.outline(b.sys.Nodes[g.counting].Children[i], knownOutages)
+				b.sys.Nodes[node].Children = []int{outline}
+			}
 		}
 		if g.retry > 0 {
 			b.usedIf(needsRouting, g.clause.Retry, reason{
@@ -51,21 +59,44 @@ func (b *builder) balanceServices() {
 	for node, n := range replacements {
 		b.sys.Nodes[node] = n
 	}
+	b.removeCircularDivisions()
 }
 
-// nodesWithUnnoticedFailures returns the nodes that can fail requests while they are not known to be down. Overload
-// does not count, because the members of a balanced group do not divide their load.
-func (b *builder) nodesWithUnnoticedFailures() map[int]bool {
+// removeCircularDivisions gives a node the undivided load, with a warning, if the division depends on the node itself.
+func (b *builder) removeCircularDivisions() {
+	if len(b.traffic.shortfalls) == 0 {
+		return
+	}
+	st := model.NewStructure(b.sys)
+	for node := range b.sys.Nodes {
+		inSameCycle := func(front int) bool { return st.Component[front] == st.Component[node] }
+		if n := &b.sys.Nodes[node]; b.hasDividedLoad(node) && b.removeOverflows(node, inSameCycle) {
+			b.reportAt("W140", n.Pos,
+				"Results may be too pessimistic, because nines assumes that `%s` gets all requests, "+
+					"not only the share of its service: that share depends on its own state.", b.capacityName(n)).
+				help("If it is a standby, give all its members the same `capacity`.")
+		}
+	}
+}
+
+// failsUnnoticed reports whether a node itself can fail requests while it is not known to be down. Overload does not
+// count.
+func (b *builder) failsUnnoticed(node int) bool {
+	n := &b.sys.Nodes[node]
+	isPartialFallback := n.Kind == model.Else && n.Covers.Q > 0
+	failsByChance := n.Kind == model.Called || n.Kind == model.Mix || n.Kind == model.Cached || isPartialFallback
+	return failsByChance || n.Deploys != model.None || (n.Kind == model.Leaf && b.canFailUndetected(node))
+}
+
+// nodesAbove returns the nodes for which matches is true, and all nodes that have a hard dependency on one of them.
+func (b *builder) nodesAbove(matches func(node int) bool) map[int]bool {
 	var sources []int
 	callers := make([][]int, len(b.sys.Nodes))
 	for node := range b.sys.Nodes {
-		n := &b.sys.Nodes[node]
-		for _, child := range n.Children {
+		for _, child := range b.sys.Nodes[node].Children {
 			callers[child] = append(callers[child], node)
 		}
-		isPartialFallback := n.Kind == model.Else && n.Covers.Q > 0
-		failsByChance := n.Kind == model.Called || n.Kind == model.Mix || n.Kind == model.Cached || isPartialFallback
-		if failsByChance || n.Deploys != model.None || (n.Kind == model.Leaf && b.canFailUndetected(node)) {
+		if matches(node) {
 			sources = append(sources, node)
 		}
 	}
@@ -76,7 +107,8 @@ func (b *builder) nodesWithUnnoticedFailures() map[int]bool {
 type loadBalancer struct {
 	sys       *model.System
 	graph     *model.Structure
-	hidesSome map[int]bool // see nodesWithUnnoticedFailures
+	hidesSome map[int]bool // the nodes that can fail requests unnoticed; see failsUnnoticed
+	sheds     map[int]bool // the nodes that can lose requests to an overload
 	outlines  map[outlineKey]int
 	pos       model.Pos // the position for new nodes
 }
@@ -87,11 +119,31 @@ type outlineKind int
 const (
 	allOutages   outlineKind = iota // the node can answer no request
 	knownOutages                    // the same, but without failures that are not yet detected
+	rejections                      // the known outages, and the requests that an overload rejects
 )
 
 type outlineKey struct {
 	node int
 	kind outlineKind
+}
+
+// hasOwnCapacity reports whether some members of g depend on a capacity, and others do not depend on the same one.
+func (l *loadBalancer) hasOwnCapacity(g *balancedGroup) bool {
+	members := l.sys.Nodes[g.counting].Children
+	users := map[int]int{} // by node with a capacity
+	for _, member := range members {
+		for node := range reachable([]int{member}, func(node int) []int { return l.sys.Nodes[node].Children }) {
+			if l.sys.Nodes[node].Loads != nil {
+				users[node]++
+			}
+		}
+	}
+	for _, count := range users {
+		if count < len(members) {
+			return true
+		}
+	}
+	return false
 }
 
 // balanced returns the node that replaces g.node. A request succeeds if enough members answer, and if its route leads
@@ -119,7 +171,8 @@ func (l *loadBalancer) balanced(g *balancedGroup) model.Node {
 }
 
 // addRoutes adds a node that sends an equal share of the requests to each member. A request moves on to the next member
-// in the list if its member is known to be down, or if it has failed and has a retry left.
+// in the list if its member is known to be down, or if it has failed and has a retry left. A request that an overload
+// rejects is not retried, because the other members carry the same load.
 func (l *loadBalancer) addRoutes(members []int, retry int) int {
 	size := len(members)
 	isDown := make([]int, size)
@@ -138,7 +191,11 @@ func (l *loadBalancer) addRoutes(members []int, retry int) int {
 			skipped := l.add(model.NewNode(model.Series, isDown[i%size], routes[i+1]))
 			routes[i] = l.add(kOfN(1, []int{members[i%size], skipped}))
 			if fewerRetries != nil {
-				retried := model.NewNode(model.Else, routes[i], fewerRetries[i+1])
+				again := fewerRetries[i+1]
+				if member := members[i%size]; l.sheds[member] {
+					again = l.add(model.NewNode(model.Series, l.outline(member, rejections), again))
+				}
+				retried := model.NewNode(model.Else, routes[i], again)
 				retried.Covers = model.Prob{P: 1}
 				routes[i] = l.add(retried)
 			}
@@ -153,7 +210,7 @@ func (l *loadBalancer) addRoutes(members []int, retry int) int {
 // outline returns a node that is down exactly while node has an outage of the given kind. Unlike node, it loses no
 // requests to random errors, bad deploys or partial outages.
 func (l *loadBalancer) outline(node int, kind outlineKind) int {
-	if !l.hidesSome[node] {
+	if !l.hidesSome[node] && (!l.sheds[node] || kind == rejections) {
 		return node
 	}
 	key := outlineKey{node: node, kind: kind}
@@ -163,6 +220,11 @@ func (l *loadBalancer) outline(node int, kind outlineKind) int {
 	n := l.sys.Nodes[node]
 	isComponentGroup := n.Kind.IsGroup() && n.Kind != model.Pool && !l.sys.Stacked(node)
 	isIndivisible := n.Kind == model.Leaf || n.Kind == model.Connected || isComponentGroup
+	if isIndivisible && n.Loads != nil && !n.CapacityVaries() {
+		group := separateGroup(l.sys, node)
+		l.hidesSome[group] = l.hidesSome[node]
+		return l.outline(node, kind)
+	}
 	if n.Kind == model.Not || (isIndivisible && (kind == allOutages || n.Loads != nil)) {
 		return node
 	}
@@ -175,12 +237,21 @@ func (l *loadBalancer) outline(node int, kind outlineKind) int {
 	case n.Kind == model.Series, n.Kind == model.Called:
 		gate = model.NewNode(model.Series, l.outlineEach(n.Children, kind)...)
 	case n.Kind == model.Service:
-		l.separateCapacity(node)
+		if kind == rejections {
+			l.separateCapacity(node)
+		}
 		gate = model.NewNode(model.Series, l.outlineEach(l.sys.Nodes[node].Children, kind)...)
-		if l.graph.Cyclic(l.graph.Component[node]) { // only services can form a cycle
+		if node < len(l.graph.Component) && l.graph.Cyclic(l.graph.Component[node]) { // only services can form a cycle
 			gate.Kind = model.Service
 			gate.Name = n.Name
 		}
+	case n.Kind == model.Pool && n.Loads != nil && kind == rejections:
+		// The pool has one outcome for both causes. While a member is lost, take that as the cause.
+		noneLost := model.NewNode(model.Series)
+		for _, leaf := range n.Children {
+			noneLost.Children = append(noneLost.Children, l.addNotLost(leaf))
+		}
+		gate = kOfN(1, []int{node, l.add(model.NewNode(model.Not, l.add(noneLost)))})
 	case n.Kind == model.Tolerant:
 		gate = n
 		gate.Children = l.outlineEach(n.Children, kind)
@@ -210,7 +281,7 @@ func (l *loadBalancer) addNotLost(node int) int {
 }
 
 // separateCapacity moves the capacity of a service, if it has one, into a new dependency. The outline of the service
-// then shares that dependency, so a request that the service sheds moves on to the next member.
+// then shares that dependency, so it rejects the same requests as the service.
 func (l *loadBalancer) separateCapacity(service int) {
 	n := l.sys.Nodes[service]
 	if n.Loads == nil {
@@ -221,7 +292,9 @@ func (l *loadBalancer) separateCapacity(service int) {
 	limit.Loads = n.Loads
 	limit.Capacity = n.Capacity
 	limit.View = &model.View{Of: service}
-	n.Children = append(slices.Clone(n.Children), l.add(limit))
+	added := l.add(limit)
+	l.sheds[added] = true
+	n.Children = append(slices.Clone(n.Children), added)
 	n.Loads = nil
 	n.Capacity = 0
 	l.sys.Nodes[service] = n

@@ -1,6 +1,7 @@
 package dsl
 
 import (
+	"math"
 	"reflect"
 	"slices"
 
@@ -37,7 +38,9 @@ type traffic struct {
 	capacity       map[int]float64        // by service node
 	weekly         map[int]*model.Traffic // by service node, if its demand varies over the week
 	passesFullLoad map[int]bool           // the Mix nodes for `hits` whose load is a declared `demand`
-	balanced       map[int]bool           // the k-of-n nodes that send each request to only one child
+	balanced       map[int]bool           // the k-of-n nodes of failovers, which send each request to only one child
+	rotations      map[int]*rotation      // by k-of-n node of a `runs` clause that divides its load among services
+	shortfalls     map[int]bool           // the fronts that pass requests only while a member of a rotation is down
 	inflow         [][]model.Load         // by node: the loads that reach it
 	firstDemand    syntax.Node            // the first `demand` that was read; nil if the model has none
 
@@ -129,14 +132,18 @@ func (t *traffic) moveDemand(from, to edge) {
 	}
 }
 
-// addLoads adds loads to t.inflow[node]. Loads that differ only in their demand are merged into one.
+// addLoads adds loads to t.inflow[node]. Loads that differ only in their demand are merged into one. A negative
+// demand cancels a positive one.
 func (t *traffic) addLoads(node int, loads []model.Load) {
 	have := t.inflow[node]
 	for _, l := range loads {
 		i := slices.IndexFunc(have, func(h model.Load) bool { return sameRequests(h, l) })
-		if i < 0 {
+		switch {
+		case i < 0:
 			have = append(have, l)
-		} else {
+		case math.Abs(have[i].Demand+l.Demand) < shareTolerance*math.Abs(l.Demand):
+			have = slices.Delete(have, i, i+1)
+		default:
 			have[i].Demand += l.Demand
 		}
 	}
@@ -214,11 +221,13 @@ func (b *builder) passOnLoads(node int, flow *model.Structure, reachesCapacity f
 	if n.Kind == model.Connected { // a condition on a network, which sends no requests
 		return
 	}
-	if count := b.membersPerRequest(node); count > 0 {
-		b.removeRepeatedLoads(node, count, flow, reachesCapacity)
-	}
 	t := &b.traffic
 	loads := t.inflow[node]
+	if count := b.membersPerRequest(node); count > 0 {
+		b.removeRepeatedLoads(node, count, flow, reachesCapacity)
+	} else if t.rotations[node] != nil {
+		loads = b.divideLoads(node, flow, reachesCapacity)
+	}
 	for i, child := range n.Children {
 		// The children of a Cached node are the cache and the origin. Those of an Else are the primary and the fallback.
 		isOrigin := n.Kind == model.Cached && i == 1

@@ -3,14 +3,17 @@ package dsl
 import (
 	"cmp"
 	"maps"
+	"reflect"
 	"slices"
 
 	"nines/model"
 )
 
-// A request to a standby of services goes only to its active members, and a request to load-balanced services goes to
-// only one of them. Each member must be able to carry the whole load, so each receives it. But a dependency that the
-// members share sees each request once, however many members could send it.
+// This file passes the load of a group on to members that are services.
+//
+// A `runs` clause divides its load equally among the members that are not known to be down. Each member of a standby or
+// failover must be able to carry the whole load, so each receives it. In both cases, a dependency that the members share
+// sees each request once, however many members could send it.
 
 // membersPerRequest returns how many children of node handle each request. It returns 0 if all of them do.
 func (b *builder) membersPerRequest(node int) int {
@@ -33,42 +36,13 @@ func (b *builder) removeRepeatedLoads(group, count int, flow *model.Structure, r
 	if len(loads) == 0 || flow.Cyclic(flow.Component[group]) {
 		return
 	}
-	members := flow.System.Nodes[group].Children
-	below := make([][]int, len(members)) // by member: the nodes that it sends requests to, callers first
-	senders := map[int]int{}             // by node: how many members send requests to it
-	sharesSome := false
-	for i, member := range members {
-		nodes := reachable([]int{member}, func(node int) []int { return flow.System.Nodes[node].Children })
-		callersFirst := func(x, y int) int { return cmp.Or(flow.Component[y]-flow.Component[x], x-y) }
-		below[i] = slices.SortedFunc(maps.Keys(nodes), callersFirst)
-		for _, node := range below[i] {
-			senders[node]++
-			sharesSome = sharesSome || senders[node] > 1
-		}
-	}
-	if !sharesSome {
-		return
-	}
-
-	// Follow the load of each member by itself, until it reaches a shared node.
-	inflow := t.inflow
-	t.inflow = make([][]model.Load, len(inflow))
+	paths := b.newMemberPaths(group, flow, reachesCapacity)
 	sent := map[int][]model.Load{} // by shared node
-	for i, member := range members {
-		t.addLoads(member, loads)
-		for _, node := range below[i] {
-			if senders[node] > 1 {
-				sent[node] = append(sent[node], t.inflow[node]...)
-			} else {
-				b.passOnLoads(node, flow, reachesCapacity)
-			}
-		}
-		for _, node := range below[i] {
-			t.inflow[node] = nil
+	for member := range paths.below {
+		for node, arriving := range paths.follow(member, loads) {
+			sent[node] = append(sent[node], arriving...)
 		}
 	}
-	t.inflow = inflow
-
 	for node, all := range sent {
 		slices.SortStableFunc(all, func(x, y model.Load) int { return cmp.Compare(y.Demand, x.Demand) })
 		var kept []model.Load
@@ -86,4 +60,146 @@ func (b *builder) removeRepeatedLoads(group, count int, flow *model.Structure, r
 			}
 		}
 	}
+}
+
+// memberPaths holds the nodes that the members of a group send requests to.
+type memberPaths struct {
+	*builder
+	flow            *model.Structure
+	reachesCapacity func(node int) bool
+	members         []int
+	below           [][]int      // by position of a member: the nodes that it sends requests to, callers first
+	shared          map[int]bool // the nodes that several members send requests to
+}
+
+func (b *builder) newMemberPaths(group int, flow *model.Structure, reachesCapacity func(node int) bool) *memberPaths {
+	p := &memberPaths{
+		builder:         b,
+		flow:            flow,
+		reachesCapacity: reachesCapacity,
+		members:         flow.System.Nodes[group].Children,
+		shared:          map[int]bool{},
+	}
+	callersFirst := func(x, y int) int { return cmp.Or(flow.Component[y]-flow.Component[x], x-y) }
+	seen := map[int]bool{}
+	for _, member := range p.members {
+		nodes := reachable([]int{member}, func(node int) []int { return flow.System.Nodes[node].Children })
+		p.below = append(p.below, slices.SortedFunc(maps.Keys(nodes), callersFirst))
+		for node := range nodes {
+			if seen[node] {
+				p.shared[node] = true
+			}
+			seen[node] = true
+		}
+	}
+	return p
+}
+
+// follow returns, by shared node, what would arrive there if only the member at the given position got loads. It
+// follows the requests as far as the first shared node, and leaves the real inflow unchanged.
+func (p *memberPaths) follow(position int, loads []model.Load) map[int][]model.Load {
+	if len(p.shared) == 0 {
+		return nil
+	}
+	t := &p.traffic
+	inflow := t.inflow
+	t.inflow = make([][]model.Load, len(inflow))
+	defer func() { t.inflow = inflow }()
+
+	arriving := map[int][]model.Load{}
+	t.addLoads(p.members[position], loads)
+	for _, node := range p.below[position] {
+		if p.shared[node] {
+			arriving[node] = t.inflow[node]
+		} else {
+			p.passOnLoads(node, p.flow, p.reachesCapacity)
+		}
+	}
+	return arriving
+}
+
+// A rotation holds the nodes that tell which members of a `runs` clause get requests. The loads on the members use them
+// as overflow fronts, which pass requests only while their node is down. The lists are nil if no load needs them.
+type rotation struct {
+	included []int // by member: up unless the member is known to be down; balanceServices gives it its child
+	excluded []int // by member: the opposite
+	atLeast  []int // atLeast[i] is up while at least i+2 members are included
+}
+
+// addRotationNodes fills the lists of r for a group of the given size, unless that has been done.
+func (b *builder) addRotationNodes(r *rotation, size int, at model.Pos) {
+	if r.included != nil {
+		return
+	}
+	add := func(n model.Node) int {
+		n.Pos = at
+		b.sys.Nodes = append(b.sys.Nodes, n)
+		return len(b.sys.Nodes) - 1
+	}
+	for i := range size {
+		r.included = append(r.included, add(model.NewNode(model.Series)))
+		r.excluded = append(r.excluded, add(model.NewNode(model.Not, r.included[i])))
+	}
+	for count := 2; count <= size; count++ {
+		node := add(kOfN(count, slices.Clone(r.included)))
+		r.atLeast = append(r.atLeast, node)
+		b.traffic.shortfalls[node] = true
+	}
+}
+
+// divideLoads returns the loads that each member of the rotation at the node group gets. It also corrects the inflow of
+// the dependencies that they share, because a member that is down sends no requests.
+func (b *builder) divideLoads(group int, flow *model.Structure, reachesCapacity func(node int) bool) []model.Load {
+	t := &b.traffic
+	whole := t.inflow[group]
+	size := len(flow.System.Nodes[group].Children)
+	each := scaledLoads(whole, 1/float64(max(size, 1)))
+	if len(whole) == 0 || size < 2 || !reachesCapacity(group) || flow.Cyclic(flow.Component[group]) {
+		return each
+	}
+	paths := b.newMemberPaths(group, flow, reachesCapacity)
+
+	// If all members send the same requests to a shared node, its load does not depend on which of them are down.
+	constant := paths.follow(0, whole)
+	for member := 1; member < size; member++ {
+		other := paths.follow(member, whole)
+		maps.DeleteFunc(constant, func(node int, loads []model.Load) bool { return !reflect.DeepEqual(loads, other[node]) })
+	}
+	varies := func(node int) bool {
+		if _, isConstant := constant[node]; paths.shared[node] {
+			return !isConstant && reachesCapacity(node)
+		}
+		return b.capacityOf(node) > 0
+	}
+	if !slices.ContainsFunc(slices.Concat(paths.below...), varies) {
+		return each
+	}
+
+	// When the number of members drops below count, the share of each rises from 1/count to 1/(count-1).
+	r := t.rotations[group]
+	b.addRotationNodes(r, size, b.sys.Nodes[group].Pos)
+	for i, node := range r.atLeast {
+		count := float64(i + 2)
+		each = append(each, scaledLoads(whole, 1/(count*(count-1)), model.Front{Cache: node, Overflow: true})...)
+	}
+	for member := range size {
+		for node, loads := range paths.follow(member, each) {
+			t.addLoads(node, scaledLoads(loads, -1))
+		}
+		whileIncluded := scaledLoads(each, 1, model.Front{Cache: r.excluded[member], Overflow: true})
+		for node, loads := range paths.follow(member, whileIncluded) {
+			if _, isConstant := constant[node]; !isConstant {
+				t.addLoads(node, loads)
+			}
+		}
+	}
+	for node, loads := range constant {
+		t.addLoads(node, loads)
+	}
+	return each
+}
+
+// isShortfall reports whether a load arises only while a member of a rotation is down.
+func (t *traffic) isShortfall(load model.Load) bool {
+	return slices.ContainsFunc(load.Fronts, func(f model.Front) bool { return t.shortfalls[f.Cache] })
 }

@@ -310,7 +310,7 @@ func (b *builder) modesTriggeredByShocks() map[int][]int {
 func (b *builder) setRequestGaps() {
 	for node, loads := range b.traffic.inflow {
 		n := &b.sys.Nodes[node]
-		demand := meanDemand(loads)
+		demand := meanDemand(slices.DeleteFunc(slices.Clone(loads), b.traffic.isShortfall))
 		if n.Health == nil || n.Health.Eject == 0 || demand == 0 {
 			continue
 		}

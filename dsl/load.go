@@ -194,6 +194,8 @@ func newBuilder(src *Source, opts Options) *builder {
 			capacity:       map[int]float64{},
 			passesFullLoad: map[int]bool{},
 			balanced:       map[int]bool{},
+			rotations:      map[int]*rotation{},
+			shortfalls:     map[int]bool{},
 			weekly:         map[int]*model.Traffic{},
 
 			priorities:   map[string]model.Priority{},

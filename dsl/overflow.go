@@ -186,6 +186,7 @@ func (b *builder) joinPrimaries(pair primaryPair, joined map[primaryPair]int) in
 		n.Covers = model.ProbOf(1)
 		n.Pos = b.sys.Nodes[pair.first].Pos
 		joined[pair] = len(b.sys.Nodes)
+		b.traffic.shortfalls[joined[pair]] = b.traffic.shortfalls[pair.first] || b.traffic.shortfalls[pair.second]
 		b.sys.Nodes = append(b.sys.Nodes, n)
 	}
 	return joined[pair]

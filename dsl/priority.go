@@ -263,20 +263,28 @@ func (p *prioritizer) separateState(node int) {
 		p.sys.Nodes[node].Deploys = model.None
 		p.sys.Nodes[node].Children = append(slices.Clone(n.Children), child)
 	case hasFailovers && hasCapacity:
-		// The standby or quorum moves to a new child. The node becomes a service that keeps only the capacity.
-		group := n
-		group.Loads = nil
-		group.Capacity = 0
-		child := p.appendNode(group)
-		limit := model.NewNode(model.Service, child)
-		limit.Name = n.Name
-		limit.Pos = n.Pos
-		limit.UpAt = n.UpAt
-		limit.Loads = n.Loads
-		limit.Capacity = n.Capacity
-		limit.View = &model.View{Of: child}
-		p.sys.Nodes[node] = limit
+		separateGroup(p.sys, node)
 	}
+}
+
+// separateGroup moves a standby or quorum with a fixed capacity to a new child, and returns that child. The node becomes
+// a service that keeps only the capacity.
+func separateGroup(sys *model.System, node int) int {
+	n := sys.Nodes[node]
+	group := n
+	group.Loads = nil
+	group.Capacity = 0
+	child := len(sys.Nodes)
+	sys.Nodes = append(sys.Nodes, group)
+	limit := model.NewNode(model.Service, child)
+	limit.Name = n.Name
+	limit.Pos = n.Pos
+	limit.UpAt = n.UpAt
+	limit.Loads = n.Loads
+	limit.Capacity = n.Capacity
+	limit.View = &model.View{Of: child}
+	sys.Nodes[node] = limit
+	return child
 }
 
 // appendNode adds n to the system, and returns its index.

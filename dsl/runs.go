@@ -101,10 +101,14 @@ func (b *builder) buildRunsOfServices(r *syntax.Runs) *balancedGroup {
 		g.retry = b.readRetry(r.Retry, b.sys.Nodes[g.counting])
 	}
 	g.node = b.applyCapacityShare(g.counting, r)
-	b.traffic.balanced[g.counting] = m.Word != "all"
-	if g.node != g.counting && g.node != model.None {
+	if m.Word == "all" || g.node == model.None {
+		return g
+	}
+	g.rotation = &rotation{}
+	b.traffic.rotations[g.counting] = g.rotation
+	if g.node != g.counting {
 		for _, portion := range b.sys.Nodes[g.node].Children { // see divideRequests
-			b.traffic.balanced[portion] = true
+			b.traffic.rotations[portion] = g.rotation
 		}
 	}
 	return g

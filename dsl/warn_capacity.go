@@ -153,6 +153,9 @@ func (b *builder) findOverloads(busiest *model.System) []overload {
 // capacity. It returns "" unless their total capacity covers the demand of overloads[0].
 func (b *builder) sharingHelp(overloads []overload, isRelated func(overload) bool) string {
 	worst := overloads[0]
+	if b.hasDividedLoad(worst.node) {
+		return ""
+	}
 	var components []string
 	var componentCapacity, serviceCapacity float64
 	for _, o := range overloads {
@@ -170,8 +173,7 @@ func (b *builder) sharingHelp(overloads []overload, isRelated func(overload) boo
 	}
 	switch n := &b.sys.Nodes[worst.node]; {
 	case n.Kind == model.Service && serviceCapacity >= worst.demand:
-		return fmt.Sprintf("Each service gets all requests. If they share the load, remove the `demand` and give each "+
-			"`capacity %.4g%%`.", 100*worst.capacity/worst.demand)
+		return "Each service gets all requests. If they share the load, list them in one clause, as in `runs 1 of (a, b)`."
 	case n.Kind != model.Service && len(n.Children) == 1 && componentCapacity >= worst.demand:
 		slices.Sort(components)
 		return fmt.Sprintf("Each component gets all requests. If they share the load, write `runs 1 of (%s)`.",
@@ -193,7 +195,7 @@ func (b *builder) reportOverload(o overload, others []string, sharing string) {
 	}
 	n := &b.sys.Nodes[o.node]
 	requests := "requests"
-	if n.TakesOverflow() {
+	if n.TakesOverflow() && !b.hasDividedLoad(o.node) {
 		requests = "the requests that reach this fallback"
 	}
 	when := "Even with everything up"
@@ -208,4 +210,9 @@ func (b *builder) reportOverload(o overload, others []string, sharing string) {
 		"%s, %.3g%% of %s are rejected: the demand is %.4g rps, but the capacity is only %.4g rps.%s",
 		when, 100*o.rejected, requests, o.demand, o.capacity, also).
 		help("%s", help)
+}
+
+// hasDividedLoad reports whether the load on a node comes from a `runs` clause that divides it among services.
+func (b *builder) hasDividedLoad(node int) bool {
+	return slices.ContainsFunc(b.sys.Nodes[node].Loads, b.traffic.isShortfall)
 }
