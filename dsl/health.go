@@ -20,6 +20,13 @@ import (
 //
 // See [model.Health] for what the settings mean.
 
+// A writtenHealth holds the settings behind a model.Health, for diagnostics. Those that were not written are nil.
+type writtenHealth struct {
+	detection syntax.Node // the health check, `eject for` or `detect`
+	rise      syntax.Quantity
+	wait      syntax.Quantity // the `timeout` or `deadline`, whichever is shorter
+}
+
 // readBalancing returns the settings of a pool or `runs` clause, or nil if it has none. hasRetry says whether it has a
 // `retry`. It reports a health check that is combined with ejection.
 func (b *builder) readBalancing(options syntax.Balancing, hasRetry bool) *model.Health {
@@ -38,6 +45,15 @@ func (b *builder) readBalancing(options syntax.Balancing, hasRetry bool) *model.
 		Deadline: seconds(options.Deadline, "`deadline`"),
 	}
 	check := options.Check
+	written := writtenHealth{detection: options.Eject, wait: options.Deadline}
+	if h.Timeout == h.Wait() {
+		written.wait = options.Timeout
+	}
+	if check != nil {
+		written.detection = check
+		written.rise = check.Rise
+	}
+	b.healthSettings[h] = written
 	if check == nil {
 		return h
 	}
@@ -83,6 +99,7 @@ func (b *builder) readStandbyHealth(s *syntax.Standby, n *model.Node) {
 	if s.Check == nil {
 		if s.Detect != nil {
 			n.Health = &model.Health{Standby: true, Detect: n.Waiting.Detect}
+			b.healthSettings[n.Health] = writtenHealth{detection: s.Detect}
 		}
 		return
 	}
@@ -100,6 +117,7 @@ func (b *builder) readStandbyHealth(s *syntax.Standby, n *model.Node) {
 	check := b.readHealthCheck(s.Check)
 	check.Rise = 0
 	n.Health = &model.Health{Standby: true, Check: check}
+	b.healthSettings[n.Health] = writtenHealth{detection: s.Check}
 	n.Waiting.Detect = check.CrashDetection()
 }
 
@@ -316,6 +334,7 @@ func (b *builder) setRequestGaps() {
 		}
 		h := *n.Health
 		h.Gap = float64(len(n.Children)) / demand
+		b.healthSettings[&h] = b.healthSettings[n.Health]
 		n.Health = &h
 		for _, part := range b.memberComponents(n) {
 			if p := &b.sys.Parts[part]; p.Health.Gap < h.Gap {

@@ -16,7 +16,8 @@ import (
 // standby of services.
 //
 // As for a member, the settings rewrite the failure modes of the part. A part has one state, so all groups see the same
-// detection time. If their settings differ, commonHealth chooses one, and a note says so.
+// detection time. If their settings differ, commonHealth chooses the slowest, and a note points at each setting that
+// is not applied as it was written.
 
 // A watcher is a group, or any other user, that a failure of some part reaches.
 type watcher struct {
@@ -50,7 +51,7 @@ func (b *builder) applyIndirectHealth(crewed map[int]bool, triggered map[int][]i
 		p := &b.sys.Parts[part]
 		watchers := graph.watchersOf(part)
 		health := commonHealth(watchers, p)
-		b.noteDifferentDetection(p, watchers, health)
+		b.noteUnappliedSettings(p, watchers, health)
 		if health == nil {
 			continue
 		}
@@ -141,40 +142,60 @@ func healthInService(h *model.Health) *model.Health {
 // commonHealth returns the settings to apply to p, or nil to leave its failures as they were declared.
 //
 // If all watchers agree, the result is their settings. Otherwise it describes only the detection, so that a fault keeps
-// its length for the other users. It is the slowest detection among the watchers that reroute. Crashes stay as they
-// were declared if one of these watchers notices them at once.
+// its length for the other users. Crashes and hangs each get the slowest detection among the watchers that reroute.
 func commonHealth(watchers []watcher, p *model.Part) *model.Health {
-	var slowest *watcher
+	var forCrashes, forHangs *model.Health // the settings of the slowest watchers
 	agree := true
-	keepsCrashes := false
-	for i := range watchers {
-		w := &watchers[i]
+	first := true
+	for _, w := range watchers {
 		agree = agree && sameEffect(w.health, watchers[0].health, p)
 		if !w.reroutes {
 			continue
 		}
-		keepsCrashes = keepsCrashes || crashDelay(w.health) == 0
-		if slowest == nil || detectionDelay(w.health, p) > detectionDelay(slowest.health, p) {
-			slowest = w
+		if first || detectionDelay(w.health, p) > detectionDelay(forHangs, p) {
+			forHangs = w.health
 		}
+		if crashDelay(w.health) > crashDelay(forCrashes) {
+			forCrashes = w.health
+		}
+		first = false
 	}
 	var common model.Health
 	switch {
 	case agree && len(watchers) > 0 && watchers[0].health != nil:
 		common = *watchers[0].health
-	case slowest != nil && slowest.health != nil:
-		common = *slowest.health
-		common.Standby = keepsCrashes // the settings of a standby leave crashes alone
-		common.Check.Rise = 0
-		common.Deadline = 0
-		if common.Eject == 0 {
-			common.Timeout = 0
+	case hasCrashes(p) && crashDelay(forHangs) < crashDelay(forCrashes):
+		common = onlyDetection(forCrashes)
+		if common.Check.Every == 0 { // only a check can have a separate time for hangs, so use one that is equally fast
+			common = model.Health{Check: model.HealthCheck{Every: 2 * crashDelay(forCrashes), Fall: 1}}
 		}
+		common.Detect = dist.Fixed{Time: min(detectionDelay(forHangs, p), neverDetected)}
+	case forHangs != nil:
+		common = onlyDetection(forHangs)
 	}
 	if reflect.DeepEqual(effectiveHealth(&common, p), model.Health{}) {
 		return nil
 	}
 	return &common
+}
+
+// neverDetected is a detection time in seconds that is longer than any hang.
+const neverDetected = 1e6 * model.Year
+
+// onlyDetection returns h without the settings that change the length of a fault.
+func onlyDetection(h *model.Health) model.Health {
+	reduced := *h
+	reduced.Check.Rise = 0
+	reduced.Deadline = 0
+	if reduced.Eject == 0 {
+		reduced.Timeout = 0
+	}
+	return reduced
+}
+
+// hasCrashes reports whether p has a failure that refuses requests at once.
+func hasCrashes(p *model.Part) bool {
+	return slices.ContainsFunc(p.Modes, func(m model.Mode) bool { return m.Kind.Info().First == model.Down })
 }
 
 // sameEffect reports whether two groups with the given settings, which may be nil, see the failures of p alike.
@@ -211,26 +232,51 @@ func detectionDelay(h *model.Health, p *model.Part) float64 {
 	return math.Inf(1)
 }
 
-// noteDifferentDetection adds a note if a group that reroutes does not get its own detection time for the failures of
-// p. applied is the result of commonHealth.
-func (b *builder) noteDifferentDetection(p *model.Part, watchers []watcher, applied *model.Health) {
-	hasCrashes := slices.ContainsFunc(p.Modes, func(m model.Mode) bool { return m.Kind.Info().First == model.Down })
-	differs := func(w watcher) bool {
-		crashDiffers := hasCrashes && crashDelay(w.health) != crashDelay(applied)
-		return w.reroutes && (crashDiffers || detectionDelay(w.health, p) != detectionDelay(applied, p))
+// noteUnappliedSettings adds a note for each setting of a watcher that does not act on the failures of p as it was
+// written. applied is the result of commonHealth.
+func (b *builder) noteUnappliedSettings(p *model.Part, watchers []watcher, applied *model.Health) {
+	note := func(at model.Pos, format string, args ...any) *diagnostic {
+		return b.reportAt("N342", at, format, args...).related(failurePos(p), "the failure")
 	}
-	if !slices.ContainsFunc(watchers, differs) {
-		return
+	for _, w := range watchers {
+		n := &b.sys.Nodes[w.node]
+		written := b.healthSettings[n.Health]
+		at := n.Pos
+		if written.detection != nil {
+			at = b.pos(written.detection.Extent())
+		}
+		delaysCrashes := hasCrashes(p) && crashDelay(applied) > crashDelay(w.health)
+		hangDelay := detectionDelay(applied, p)
+		delaysHangs := p.CanHang() && min(hangDelay, neverDetected) > detectionDelay(w.health, p)
+		const sameCheck = "If the groups have the same health check in your system, write it in each of them."
+		switch {
+		case !w.reroutes:
+		case delaysHangs && hangDelay >= neverDetected:
+			note(at, "Results are too pessimistic, because this setting does not notice a hang of `%s`: "+
+				"another group that depends on it never notices one.", p.Template).
+				help(sameCheck)
+		case delaysCrashes || delaysHangs:
+			delay := crashDelay(applied) - crashDelay(w.health)
+			if delaysHangs {
+				delay = hangDelay - detectionDelay(w.health, p)
+			}
+			note(at, "Results are too pessimistic, because this group reacts about %s late to a failure of `%s`: "+
+				"all groups get the detection time of the slowest.", secondsText(roundedDown(delay)), p.Template).
+				help(sameCheck)
+		}
+		const ownDomain = "If that matters, give all groups in it the same settings, or give this group its own domain."
+		if written.rise != nil && (applied == nil || applied.Check.Rise == 0) {
+			note(b.pos(written.rise.Extent()),
+				"`rise` does not apply after a failure of `%s`, whose other users see it recover at once.", p.Template).
+				help(ownDomain)
+		}
+		if written.wait != nil && hasHangs(p) && applied.Wait() != w.health.Wait() {
+			note(b.pos(written.wait.Extent()),
+				"Requests do not wait this long for the end of a hang of `%s`, whose other users wait differently.",
+				p.Template).
+				help(ownDomain)
+		}
 	}
-	used := "the slowest of their detection times for all of them"
-	if applied == nil {
-		used = "none of their health checks for it"
-	} else if hasCrashes && applied.Standby {
-		used = "the slowest of their detection times for hangs, and no delay for crashes"
-	}
-	b.reportAt("N342", failurePos(p),
-		"The groups that depend on `%s` detect its failures differently. nines uses %s.", p.Template, used).
-		help("If the groups have the same health check in your system, write it in each of them.")
 }
 
 // rewriteModes applies the settings h to the failure modes of p. If that is not possible, it leaves p unchanged and

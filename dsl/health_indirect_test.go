@@ -44,14 +44,17 @@ func TestCheckSeesDomains(t *testing.T) {
 	for text, want := range map[string]float64{
 		pod + hangs + pool: hung,
 		pod + crash + pool: crashed,
-		pod + hangs + pool + "service other { runs pod x 3 in host" + check + " }":                         hung,
-		pod + hangs + pool + "service other { runs pod x 3 in host health check every 1s fall 1 }":         hung,
-		pod + hangs + pool + "standby db { pod x 2 in host detect 5s }\nsystem other = db":                 hung,
-		pod + crash + pool + "service other { needs 2 of host }":                                           crashed,
-		pod + "domain rack[3] { hangs every 5d for 30m }\ndomain host[3] in rack { never fails }\n" + pool: hung,
-		pod + "domain host[3] { fails silent every 5d detect fixed(20m) repair 10m }\n" + pool:             55 / cycle,
-		pod + "domain host[3] { fails every weibull(shape 2, mean 5d) repair 30m }\n" + pool:               crashed,
-		pod + hangs + "service s { runs pod x 3 in host eject for 10s timeout 40s deadline 1ms }\n":        lostTime(30*inMinutes, 39.9, 40.1) / cycle,
+		pod + hangs + pool + "service other { runs pod x 3 in host" + check + " }":                                                       hung,
+		pod + hangs + pool + "service other { runs pod x 3 in host health check every 1s fall 1 }":                                       hung,
+		pod + hangs + pool + "standby db { pod x 2 in host detect 5s }\nsystem other = db":                                               hung,
+		pod + crash + pool + "standby db { pod x 2 in host detect 5s }\nsystem other = db":                                               crashed,
+		pod + crash + pool + "service other { runs pod x 3 in host }":                                                                    crashed,
+		pod + "domain host[3] { hangs every 50d for 1m  fails every 5d repair 30m }\n" + pool + "service other { runs pod x 3 in host }": crashed + 60/(50*inDays),
+		pod + crash + pool + "service other { needs 2 of host }":                                                                         crashed,
+		pod + "domain rack[3] { hangs every 5d for 30m }\ndomain host[3] in rack { never fails }\n" + pool:                               hung,
+		pod + "domain host[3] { fails silent every 5d detect fixed(20m) repair 10m }\n" + pool:                                           55 / cycle,
+		pod + "domain host[3] { fails every weibull(shape 2, mean 5d) repair 30m }\n" + pool:                                             crashed,
+		pod + hangs + "service s { runs pod x 3 in host eject for 10s timeout 40s deadline 1ms }\n":                                      lostTime(30*inMinutes, 39.9, 40.1) / cycle,
 	} {
 		checkUnavailability(t, text, want, 0.01)
 	}

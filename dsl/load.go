@@ -151,6 +151,7 @@ type builder struct {
 	// Load balancing.
 	instancePools     map[edge]bool // from each service to the pools that it runs
 	coversPoolTimeout map[int]bool  // the calls whose share of late answers includes the timeout of the called pool
+	healthSettings    map[*model.Health]writtenHealth
 	balancedGroups    []*balancedGroup
 	poolFailovers     []poolFailover
 
@@ -184,6 +185,7 @@ func newBuilder(src *Source, opts Options) *builder {
 		failoverGroups:  map[int]*symbol{},
 		networks:        map[*symbol]*network{},
 		detectors:       map[*symbol]int{},
+		healthSettings:  map[*model.Health]writtenHealth{},
 		healthProbes:    map[int]bool{},
 		targetOfNode:    map[int]int{},
 		targetsByKind:   map[targetKey][]int{},
