@@ -100,3 +100,31 @@ service west { runs pod x 2 }
 standby site { east, west  switch 5m  maintenance every 1w for 10m rolling }
 service s { needs site }`, bothFail*5*inMinutes, 0.02)
 }
+
+// TestRollingServicesPause checks that a round of whole services waits while another member is down. A turn then causes
+// an outage only if the other member fails during it.
+func TestRollingServicesPause(t *testing.T) {
+	const (
+		pod     = "component p { fails every 50d repair 2h }\n"
+		rolling = " maintenance every 1d for exponential(mean 1h) rolling }\n"
+		repair  = 120 * inMinutes
+		work    = 60 * inMinutes
+	)
+	// formula leaves out terms of a higher order. down is the probability that one member is down.
+	formula := func(down float64) float64 {
+		lostPerTurn := down * (work - 1/(1/work+1/repair))
+		return down*down + 2*lostPerTurn/inDays
+	}
+	q := repair / (50*inDays + repair)
+	replicas := unavailabilityOf(t, pod+"service s { runs p x 2"+rolling).Value
+	checkUnavailability(t, pod+"service c { runs p x 1 }\nservice s { runs c x 2"+rolling, replicas, 1e-3)
+	const copies = "service e { needs p x 1 }\nservice w { needs p x 1 }\n"
+	for text, want := range map[string]float64{
+		"service c { runs 2 of p x 2 }\nservice s { runs c x 2" + rolling:                                      formula(2 * q),
+		copies + "service s { runs 1 of (e, w)" + rolling:                                                      formula(q),
+		copies + "standby g { e, w" + rolling + "service s { needs g }":                                        formula(q),
+		copies + "service s { runs 1 of (e, w) maintenance every 1d for exponential(mean 1h) rolling anyway }": q*q + 2*q*work/inDays,
+	} {
+		checkUnavailability(t, pod+text, want, 0.02)
+	}
+}

@@ -179,6 +179,7 @@ func (s *System) awaitedParts(m *Maintenance) []int {
 	}
 	isMaintenance := func(p int) bool { return s.Parts[p].Kind == PlannedWork }
 	parts := slices.DeleteFunc(s.withDomainsAndCauses(m.Takes), isMaintenance)
+	parts = append(parts, s.partsOfAwaitedServices(m)...)
 	slices.Sort(parts)
 	return slices.Compact(parts)
 }

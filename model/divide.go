@@ -147,7 +147,8 @@ func (c *Coupled) directTies(ignoredShocks []int) partTies {
 	// All maintenance forms one set: the parts that it works on (Takes), and those that represent the work (Slots).
 	var maintained []int
 	for _, k := range c.Maintenances {
-		maintained = slices.Concat(maintained, c.System.Maintenances[k].Slots, c.System.Maintenances[k].Takes)
+		m := &c.System.Maintenances[k]
+		maintained = slices.Concat(maintained, m.Slots, m.Takes, c.System.partsOfAwaitedServices(m))
 	}
 	ties.tie(c.localIndexes(maintained))
 	for _, parts := range c.System.partsByRandomRound() { // the parts of each maintenance at random times

@@ -132,9 +132,10 @@ func gcd(a, b int64) int64 {
 // A maintenanceIndex describes the maintenances of a Coupled, and where their state is in a Joint.
 type maintenanceIndex struct {
 	Calendar
-	workParts   [][]int // by maintenance: the local indexes of its PlannedWork parts
-	listedParts [][]int // by maintenance: the local indexes of the parts that it works on; None if not in the Coupled
-	firstWord   int     // the position in a Joint that the offsets below start from
+	workParts   [][]int    // by maintenance: the local indexes of its PlannedWork parts
+	listedParts [][]int    // by maintenance: the local indexes of the parts that it works on; None if not in the Coupled
+	services    [][]*stack // like listedParts: the service that the part stands for, or nil
+	firstWord   int        // the position in a Joint that the offsets below start from
 }
 
 // The offsets of the words that hold the state of the maintenances.
@@ -157,9 +158,11 @@ func (c *Coupled) indexMaintenances() {
 			continue
 		}
 		var workParts, takes []int
+		var services []*stack
 		for i, workPart := range m.Slots {
 			workParts = append(workParts, c.Local(workPart))
 			takes = append(takes, c.Local(m.Takes[i]))
+			services = append(services, c.awaitedStack(&m, m.Takes[i]))
 			if !m.Inspects {
 				c.isTriggered[c.Local(workPart)][onlyMode] = true
 			}
@@ -167,6 +170,7 @@ func (c *Coupled) indexMaintenances() {
 		c.Maintenances = append(c.Maintenances, k)
 		c.plannedWork.workParts = append(c.plannedWork.workParts, workParts)
 		c.plannedWork.listedParts = append(c.plannedWork.listedParts, takes)
+		c.plannedWork.services = append(c.plannedWork.services, services)
 		all = append(all, m)
 	}
 	if all != nil {
@@ -405,8 +409,8 @@ func (c *Coupled) pausesForRepair(s Joint, k, next int) bool {
 		return false
 	}
 	listed := c.plannedWork.listedParts[k]
-	for _, i := range listed {
-		if i != listed[next] && c.isKnownDown(s, i) {
+	for position, i := range listed {
+		if position != next && (c.isKnownDown(s, i) || c.isServiceDown(s, c.plannedWork.services[k][position])) {
 			return true
 		}
 	}
@@ -487,7 +491,7 @@ func (c *Coupled) handOver(old, s Joint, slot int) {
 
 // Maintained lists the parts that interact with maintenance k. The list starts with the PlannedWork parts of k. For an
 // inspection, the inspected parts follow. For a maintenance that waits for repairs, the listed parts follow with their
-// domains and causes.
+// domains and causes, and the parts of the listed services.
 func (s *System) Maintained(k int) []int {
 	m := &s.Maintenances[k]
 	parts := slices.Clone(m.Slots)
@@ -497,7 +501,7 @@ func (s *System) Maintained(k int) []int {
 	if !m.waitsForRepairs() {
 		return parts
 	}
-	return append(parts, s.withDomainsAndCauses(m.Takes)...)
+	return slices.Concat(parts, s.withDomainsAndCauses(m.Takes), s.partsOfAwaitedServices(m))
 }
 
 // withDomainsAndCauses lists the given parts with their failure domains and causes, direct or not. A part may appear

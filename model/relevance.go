@@ -113,6 +113,9 @@ func (r *relevance) expand() {
 			for _, other := range r.Maintained(k) { // the parts that interact with the rounds of this maintenance
 				r.addPart(other)
 			}
+			for _, node := range r.AwaitedServices(&r.Maintenances[k]) {
+				r.addNode(node)
+			}
 		}
 	}
 }

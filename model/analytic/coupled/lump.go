@@ -244,7 +244,7 @@ func networkParts(c *model.Coupled) map[int]bool {
 	return parts
 }
 
-// watchedNodes returns the nodes whose availability decides whether a failover or a start happens in c.
+// watchedNodes returns the nodes whose availability decides whether a failover, a start or maintenance happens in c.
 func watchedNodes(c *model.Coupled) []int {
 	var watched []int
 	for _, node := range c.Groups {
@@ -255,6 +255,9 @@ func watchedNodes(c *model.Coupled) []int {
 		if standby := n.Waiting; standby != nil {
 			watched = append(watched, standby.Needs...) // the dependencies of its failover
 		}
+	}
+	for _, k := range c.Maintenances {
+		watched = append(watched, c.System.AwaitedServices(&c.System.Maintenances[k])...)
 	}
 	var startNeeds []int // the nodes that must be available for some component to start
 	for _, part := range c.Parts {

@@ -194,6 +194,7 @@ func skippedRoundShare(modes []model.Mode, m *model.Maintenance) float64 {
 //
 //   - Rounds can wait so long that some are skipped. The surrogate takes place as often as the calendar says.
 //   - A maintained part is known only by a probability.
+//   - A round pauses while a whole service is down. The surrogate watches only parts.
 //   - A round takes out several parts at once. The surrogate would take them out separately.
 //   - Parts that back each other up are on different schedules. Real rounds follow one another, but their surrogates
 //     could overlap and cause an outage.
@@ -211,6 +212,9 @@ func canRandomizeMaintenance(sys *model.System) bool {
 		m := &sys.Maintenances[k]
 		if m.Inspects {
 			continue
+		}
+		if sys.AwaitedServices(m) != nil {
+			return false
 		}
 		taken := takenParts(m)
 		takesSeveralAtOnce := min(m.Together, len(taken)) > 1
