@@ -108,11 +108,11 @@ func TestAbsorbed(t *testing.T) {
 		model.Mode{Kind: model.FailStop, Every: fixed(200 * hour)},
 	)
 	r := simulate(t, b.target("part", part), Options{Runs: 2000, Horizon: day})
-	if v, _ := r.Results[0].Find(model.Unavailability); v.High != 1 || v.Low < 0.99 || v.Value != v.Low {
-		t.Errorf("unavailability: got %+v, want nearly 1", v)
+	if v, _ := r.Results[0].Find(model.Unavailability); v.Method != model.Exact || v.Value != 1 {
+		t.Errorf("unavailability: got %+v, want exactly 1", v)
 	}
-	if v, _ := r.Results[0].Find(model.Outages); v.Low != 0 || v.Value != v.High || v.Note == "" {
-		t.Errorf("outages: got %+v, want an upper bound", v)
+	if v, _ := r.Results[0].Find(model.Outages); v.Method != model.Exact || v.Value != 0 {
+		t.Errorf("outages: got %+v, want exactly 0", v)
 	}
 }
 

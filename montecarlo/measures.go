@@ -56,8 +56,13 @@ func (f *finding) addOrZero(possible bool, m model.Measure, e estimate, s sample
 	if possible {
 		f.add(m, e, s)
 	} else {
-		f.Values = append(f.Values, model.Value{Measure: m, Method: model.Exact})
+		f.addExact(m, 0)
 	}
+}
+
+// addExact adds x to f as the exact value of measure m.
+func (f *finding) addExact(m model.Measure, x float64) {
+	f.Values = append(f.Values, model.Value{Measure: m, Value: x, Method: model.Exact})
 }
 
 // addOutageMeasures adds five measures from the steady-state sample s: the yearly outages, the yearly complete outages,
@@ -263,6 +268,42 @@ func (f *finding) addSteadyState(s *study, t int, found sample) {
 		f.widened = true
 	}
 
+	if p.hasOneFinalState() {
+		f.addFinalShares(found)
+	} else {
+		f.addShares(found, scope)
+	}
+	f.addCauses(s, t, found.confidence)
+	// longRunOnly marks a target that varies over time, although it defines only steady-state measures.
+	variesOverTime := scope.hasTimeMeasures() || scope.longRunOnly
+	if !variesOverTime {
+		f.markAbsent(model.NoRepairTime, model.Outages, model.MTBF, model.MeanOutage, model.MeanUp,
+			model.MTTF, model.Reliability, model.PointAvailability, model.IntervalAvailability)
+		return
+	}
+
+	keepsChanging := !p.comesToRest()
+	if keepsChanging {
+		f.addOutageMeasures(found, scope.hasStatics)
+	} else {
+		f.addNoOutages(scope.hasStatics)
+	}
+	if p.sys.StandbyOf(p.sys.Targets[t]) != model.None {
+		f.addOrZero(keepsChanging, model.Takeovers, found.rate(failoverCount, simulatedTime).times(f.Target.Year()), found)
+	}
+	if scope.hasStatics { // the MTTF has been recorded as absent
+		return
+	}
+	switch {
+	case s.regenerative:
+		f.addFirstFailure(found, model.MTTF)
+	case s.kind == steadyBranches && s.estimatesMTTF(t):
+		f.addTimeToFailure(s, t, model.MTTF, found.confidence)
+	}
+}
+
+// addShares adds the long-run shares of time and requests from found, the steady-state sample of a target.
+func (f *finding) addShares(found sample, scope scope) {
 	// The sample estimates each share p as the odds p/(1-p). shareOfOdds converts them to p, and complementOfOdds to
 	// 1-p.
 	downOdds := found.odds(downTime)
@@ -273,30 +314,8 @@ func (f *finding) addSteadyState(s *study, t int, found sample) {
 	f.add(model.Unavailability, unavailability, found)
 	f.add(model.Nines, nines, found)
 	f.addProbability(model.TimeUp, downOdds.mapDecreasing(complementOfOdds), downOdds.mapIncreasing(shareOfOdds), found)
-	f.addCauses(s, t, found.confidence)
 	f.addOrZero(scope.canBeWrong, model.WrongShare, found.odds(wrongAnswerTime).mapIncreasing(shareOfOdds), found)
 	f.addOrZero(scope.canDegrade, model.Degraded, found.odds(degradedTime).mapIncreasing(shareOfOdds), found)
-	// longRunOnly marks a target that varies over time, although it defines only steady-state measures.
-	variesOverTime := scope.hasTimeMeasures() || scope.longRunOnly
-	if !variesOverTime {
-		f.markAbsent(model.NoRepairTime, model.Outages, model.MTBF, model.MeanOutage, model.MeanUp,
-			model.MTTF, model.Reliability, model.PointAvailability, model.IntervalAvailability)
-		return
-	}
-
-	f.addOutageMeasures(found, scope.hasStatics)
-	if p.sys.StandbyOf(p.sys.Targets[t]) != model.None {
-		f.add(model.Takeovers, found.rate(failoverCount, simulatedTime).times(f.Target.Year()), found)
-	}
-	if scope.hasStatics { // addOutageMeasures has recorded the MTTF as absent
-		return
-	}
-	switch {
-	case s.regenerative:
-		f.addFirstFailure(found, model.MTTF)
-	case s.kind == steadyBranches && s.estimatesMTTF(t):
-		f.addTimeToFailure(s, t, model.MTTF, found.confidence)
-	}
 }
 
 // measures returns the measures that s estimates. They depend on the kind of s, and on whether its program simulates

@@ -460,7 +460,7 @@ func (s *simulation) planFreshBranches() {
 	}
 	for _, missions := range slices.Clone(s.studies) {
 		p := missions.program
-		steady := missions.steadyState // nil unless this is a study of missions
+		steady := missions.steadyState // nil unless this is a study of missions with a steady state
 		if steady == nil || steady.kind != steadyBranches || !p.needsFreshBranches(missions.duration) {
 			continue
 		}
@@ -498,7 +498,8 @@ func (s *simulation) warmedSets(p *program) []int {
 }
 
 // planSteadyState adds the study of the steady state of p and returns it. It also adds a study of lives if the mean
-// time to failure needs one. For the data of a store without branches, it adds and returns only a study of lives.
+// time to failure needs one. For the data of a store without branches, it adds and returns only a study of lives. It
+// returns nil if the steady state is skipped (see skipsSteadyState).
 func (s *simulation) planSteadyState(p *program, processes []*process) (steady *study, err error) {
 	kind, err := s.method(p)
 	if err != nil {
@@ -508,6 +509,12 @@ func (s *simulation) planSteadyState(p *program, processes []*process) (steady *
 		steady = s.addStudy(lifetime, p, processes)
 		steady.lifeEvents = dataLife
 		return steady, nil
+	}
+	if s.skipsSteadyState(p) {
+		if s.wants(model.MTTF) {
+			s.addStudy(lifetime, p, processes)
+		}
+		return nil, nil
 	}
 	steady = s.addStudy(kind, p, processes)
 	s.planCauses(steady)
@@ -519,6 +526,25 @@ func (s *simulation) planSteadyState(p *program, processes []*process) (steady *
 		steady.lives.hasFallback = kind == steadyBranches
 	}
 	return steady, nil
+}
+
+// skipsSteadyState reports whether p gets no study of the steady state, because that would be costly and of no use. It
+// is costly if a part that interacts with others can fail permanently, since each warm-up must last far beyond that
+// failure. It is of no use if only the measures of a new system are wanted, and every target has all of them.
+func (s *simulation) skipsSteadyState(p *program) bool {
+	isLongRun := func(m model.Measure) bool { return !startsFromNew(m) && !m.OfData() }
+	if s.wantsAny(isLongRun) || s.Windows != nil || s.Causes != nil {
+		return false
+	}
+	if slices.ContainsFunc(p.scopes, func(target scope) bool { return !target.hasMTTF }) {
+		return false
+	}
+	for i := range p.parts {
+		if p.parts[i].inSet && !p.sys.Parts[i].Automaton.Repairable() {
+			return true
+		}
+	}
+	return false
 }
 
 // addStudy appends a new study of kind k for program p to s.studies, and returns it. processes has a slot for each

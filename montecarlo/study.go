@@ -359,7 +359,7 @@ func (s *study) precisionOf(t int, confidence float64) float64 {
 		return medianHalfWidth(int64(s.runs), confidence)
 	}
 	worst := 0.0
-	if s.kind.isSteadyState() && !s.program.isStoreData {
+	if s.kind.isSteadyState() && !s.program.isStoreData && !s.program.hasOneFinalState() {
 		// The sample estimates the odds p/(1-p) of being down and of a failed request. Convert them to shares.
 		down := found.odds(downTime).mapIncreasing(shareOfOdds)
 		failed := found.failedOdds().mapIncreasing(shareOfOdds)
