@@ -123,6 +123,9 @@ func (s *settingSearch) visit(piece placedNode) (marked bool) {
 		}
 		end = max(end, child.Extent().EndPos.Offset)
 	}
+	for _, loser := range syntax.Overrides(n) {
+		s.found = append(s.found, placedNode{node: loser, parent: n})
+	}
 	if statement, ok := n.(syntax.Statement); ok {
 		if _, name := syntax.Declares(statement); name != nil && s.marked[keyOf(name)] {
 			marked = true

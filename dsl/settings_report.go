@@ -26,7 +26,7 @@ func (b *builder) reportUnusedSettings(unused []placedNode) {
 	for _, setting := range unused {
 		why, known := b.reasons[b.pos(setting.node.Extent())]
 		if !known {
-			why = whyUnread(setting)
+			why = b.whyUnread(setting)
 		}
 		at := b.withKeyword(setting)
 		summary := fmt.Sprintf("`%s` has no effect on the results: %s.", b.excerpt(at), why.cause)
@@ -48,7 +48,10 @@ func (b *builder) reportUnusedSettings(unused []placedNode) {
 }
 
 // whyUnread returns the most likely reason why the compiler has not read a setting.
-func whyUnread(setting placedNode) reason {
+func (b *builder) whyUnread(setting placedNode) reason {
+	if loser, ok := setting.node.(syntax.Override); ok && loser.By != (syntax.Span{}) {
+		return reason{cause: fmt.Sprintf("`%s` overrides it", b.excerpt(loser.By)), help: "Keep only one of them."}
+	}
 	if s, ok := setting.node.(syntax.Statement); ok {
 		if _, name := syntax.Declares(s); name != nil {
 			return reason{
@@ -78,6 +81,10 @@ func whyUnread(setting placedNode) reason {
 				cause: fmt.Sprintf("no service inherits it from `%s`", parent.Name.Text),
 				help:  "Remove it from the template.",
 			}
+		}
+	case *syntax.Fails:
+		if parent.Every != nil && parent.At != nil && (setting.node == parent.Every || setting.node == parent.At) {
+			return reason{cause: "the failure has both a rate and a mean time to failure", help: "Keep only one of them."}
 		}
 	case *syntax.Runs:
 		if setting.node == parent.Retry {

@@ -57,7 +57,7 @@ func (p *parser) hasErrorWithin(from, to Position) bool {
 type place uint8
 
 const (
-	betweenClauses place = iota // in no statement, or in a body but in none of its entries: only "," and "}"
+	betweenClauses place = iota // in no statement, or in a body but in none of its entries: only separators and "}"
 	inEntry                     // in a statement, clause or setting: keywords and signs
 	inLeaf                      // in a node without children, such as a number or a name: any token
 )
@@ -82,7 +82,7 @@ func (at place) allows(t lexer.Token) bool {
 	case t.Type == spaceToken || at == inLeaf:
 		return true
 	case at == betweenClauses:
-		return isAnyOf(t, ",", "}")
+		return isAnyOf(t, ",", "and", "}")
 	case t.Type == nameToken:
 		return vocabulary()[t.Value] || vocabulary()[strings.ToLower(t.Value)] || meansRequirement(t.Value)
 	}
@@ -133,6 +133,9 @@ func (l ledger) enter(n Node) {
 		}
 	case *Setting:
 		l.mark(n.Span, inEntry)
+	}
+	for _, o := range Overrides(n) { // the compiler warns about these
+		l.mark(o.Span, inLeaf)
 	}
 	if m, ok := n.(*Maintenance); ok && m.Name == nil {
 		l.markMaintenanceLabel(m)

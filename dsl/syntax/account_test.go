@@ -1,6 +1,7 @@
 package syntax
 
 import (
+	"slices"
 	"strings"
 	"testing"
 
@@ -9,7 +10,7 @@ import (
 
 // checkKept checks that every token of src is kept or reported, given the results of parsing it. The parser's own check
 // must have found nothing. If src is valid, two checks that do not use it must pass too: the printer keeps all text,
-// and the tree depends on every number.
+// and the tree depends on every number that is not overridden.
 func checkKept(t *testing.T, src string, file *File, errs []Error) {
 	t.Helper()
 	for _, e := range errs {
@@ -29,7 +30,7 @@ func checkKept(t *testing.T, src string, file *File, errs []Error) {
 	}
 	s := newScanner("", src, ignoreError)
 	for token, _ := s.Next(); !token.EOF(); token, _ = s.Next() {
-		if token.Type != numberToken {
+		if token.Type != numberToken || isOverridden(file, token.Pos.Offset) {
 			continue
 		}
 		at := token.Pos.Offset
@@ -41,8 +42,18 @@ func checkKept(t *testing.T, src string, file *File, errs []Error) {
 	}
 }
 
+// isOverridden reports whether the source offset lies in an option of n or its descendants that has no effect.
+func isOverridden(n Node, offset int) bool {
+	covers := func(o Override) bool { return o.Pos.Offset <= offset && offset < o.EndPos.Offset }
+	inChild := func(child Node) bool { return isOverridden(child, offset) }
+	if file, ok := n.(*File); ok {
+		return slices.ContainsFunc(nodesOf(file.Statements), inChild)
+	}
+	return slices.ContainsFunc(Overrides(n), covers) || slices.ContainsFunc(children(n), inChild)
+}
+
 // tidiedWords are the words that the printer may replace, as it does in "at least 2 out of pod x 3".
-var tidiedWords = wordSet("at least out x fallback in within after")
+var tidiedWords = wordSet("at least out x fallback in within after and")
 
 // lostText returns a word, number, string or comment that occurs less often in printed than in src, or "".
 func lostText(src, printed string) string {
@@ -75,18 +86,18 @@ var onceLost = map[string]string{
 	"deploys 1/w bad 2%\nslo s 99%":                                                 codeMissing,
 	"store s { a x 3 read 1 }\nc = 99%":                                             codeMissing,
 	"standby s { a, b maintenance every 1w }":                                       codeMissing,
-	"pool p { a x 3 fails every 1y repair 1h repair 2h }":                           codeRepeated,
-	"pool p { a x 3 retry 1 retry 2 }":                                              codeRepeated,
-	"service s { runs a x 3 switch 1m failover 2m }":                                codeRepeated,
-	"service s { 30% needs a hits 10% }":                                            codeRepeated,
-	"service s { common cause a 5% among b, c }":                                    codeRepeated,
-	"component c { fails once a 60d every 3d }":                                     codeRepeated,
-	"component c { fails every 1y repair 1h no repair }":                            codeRepeated,
-	"component c { maintenance every 1w for 1h 2 at a time 3 at a time }":           codeRepeated,
-	"maintenance m { takes a monthly every 1w for 1h }":                             codeRepeated,
-	"maintenance m { takes a sun 02:00-04:00 for 1h }":                              codeRepeated,
-	"maintenance m { takes a sun 02:00 for 1h mon 03:00 }":                          codeRepeated,
-	"cold standby s { a, b warm 10% }":                                              codeRepeated,
+	"pool p { a x 3 fails every 1y repair 1h repair 2h }":                           "",
+	"pool p { a x 3 retry 1 retry 2 }":                                              "",
+	"service s { runs a x 3 switch 1m failover 2m }":                                "",
+	"service s { 30% needs a hits 10% }":                                            "",
+	"service s { common cause a 5% among b, c }":                                    "",
+	"component c { fails once a 60d every 3d }":                                     "",
+	"component c { fails every 1y repair 1h no repair }":                            "",
+	"component c { maintenance every 1w for 1h 2 at a time 3 at a time }":           "",
+	"maintenance m { takes a monthly every 1w for 1h }":                             "",
+	"maintenance m { takes a sun 02:00-04:00 for 1h }":                              "",
+	"maintenance m { takes a sun 02:00 for 1h mon 03:00 }":                          "",
+	"cold standby s { a, b warm 10% }":                                              "",
 	"service s { needs a  fails every 1y  slo 99% mttr 1h }":                        codeClause,
 	"service s { needs a  30% needs b failover 1m }":                                "",
 	"service s { needs a, b  slo 99%, uses c }":                                     "",
@@ -98,6 +109,11 @@ var onceLost = map[string]string{
 	"component c { fails weekly restart 5m }":                                       "",
 	"service s { runs a x 2, sla 99% needs b }":                                     "",
 	"service s { needs read for 90%, needs write for 10% }":                         "",
+	"pool p { a x 3 retry 1 retry 2 timeout 1s }":                                   codeRepeated,
+	"maintenance m { takes a every 1w every 2w for 1h }":                            codeRepeated,
+	"component c { availability 99% repair 1h repair 2h }":                          codeRepeated,
+	"network n { nodes a, b,, link a - b fails every 1y repair 1h }":                "",
+	"component c { fails upgrade every 1y repair spread over 1h }":                  "",
 	"hot standby s { a, b }":                                                        "",
 	"scenario large { a = 1, b = 2 }":                                               "",
 	"service s { needs a, errors, crew, changes  hangs every 1d for 1m, cost 5/h }": "",

@@ -129,6 +129,7 @@ func (s shift) copyOf(pointer reflect.Value) reflect.Value {
 		for i := range w.sourceTokens {
 			s.move(&w.sourceTokens[i].Pos)
 		}
+		s.apply(reflect.ValueOf(&w.overrides).Elem())
 	}
 	return clone
 }

@@ -3,9 +3,10 @@ package syntax
 // This file tells the two meanings of a comma apart. In "needs db, dns", it separates the items of a list. In
 // "fails every 30d, repair 1h", it stands before a keyword and is needless.
 
-// atNeedlessComma reports whether a comma comes next, and after it the keyword of an option or a clause.
+// atNeedlessComma reports whether a comma or "and" comes next, and after it the keyword of an option or a clause.
 func (r *reader) atNeedlessComma() bool {
-	if !r.is(",") || !continuesClause(r.peekAt(1).Value) {
+	r.dropSecondComma()
+	if !r.isAny(",", "and") || !continuesClause(r.peekAt(1).Value) {
 		return false
 	}
 	return !r.inList || r.keywordFollows()
@@ -13,7 +14,18 @@ func (r *reader) atNeedlessComma() bool {
 
 // atSeparator reports whether a comma or "and" comes next and leads to another item of a list. It respells "and".
 func (r *reader) atSeparator() bool {
+	r.dropSecondComma()
 	return r.isAny(",", "and") && !r.keywordFollows() && r.isKeyword(",")
+}
+
+// dropSecondComma turns the second of two commas before a keyword into a space. It consumes nothing.
+func (r *reader) dropSecondComma() {
+	if r.is(",") && r.peekAt(1).Value == "," && continuesClause(r.peekAt(2).Value) {
+		here := r.MakeCheckpoint()
+		r.Next()
+		blank(r.Next())
+		r.LoadCheckpoint(here)
+	}
 }
 
 // acceptSeparator is like atSeparator, but also consumes the separator.

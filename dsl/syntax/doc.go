@@ -48,4 +48,5 @@
 // The options of a clause, such as "detect" and "repair" after "fails", can be in any order, and each
 // can appear once. The tree has one field for each option. The printer keeps the order of the source.
 // One loop reads all options (grammar.go), and options.go reports those that are repeated or missing.
+// Where a repeat is allowed, the option that loses is recorded for a warning (overridden.go).
 package syntax

@@ -13,7 +13,7 @@ import (
 
 // These rules parse options of a failure.
 var (
-	losesRule   = ruleFromTags[*Loses, Loses]()
+	losesRule   = secondWord(ruleFromTags[*Loses, Loses](), "data")
 	runningRule = ruleFromTags[*Running, Running]()
 )
 
@@ -34,7 +34,7 @@ func failsClause(lex *lexer.PeekingLexer) (Clause, error) {
 		err = r.namedFailureRate(f)
 	}
 	if err == nil {
-		err = r.options(failsOptions, func() (bool, error) { return r.failureOption(f) })
+		err = r.optionsWithOverrides(f, failsOptions, func() (bool, error) { return r.failureOption(f) })
 	}
 	f.Span = r.span(from)
 	return f, err
@@ -97,8 +97,6 @@ func (r *reader) namedFailureRate(f *Fails) (err error) {
 // error for an invalid value, including a range such as "1h to 4h".
 func (r *reader) failureOption(f *Fails) (found bool, err error) {
 	switch {
-	case r.is("every") && f.Every != nil && f.usesOtherNotation: // as in "fails once a week every 3d"
-		return false, r.alreadyGivenError(f.Every)
 	case r.accept("every"):
 		f.Every, err = r.time()
 	case r.is("at") && f.At != nil && f.usesOtherNotation: // the rate was already given, as in "afr 2%"
@@ -223,6 +221,9 @@ func (r *reader) valueAt(n int) bool {
 func deploysClause(lex *lexer.PeekingLexer) (Clause, error) {
 	r := &reader{PeekingLexer: lex}
 	d := &Deploys{}
+	if r.peekAt(1).Value == "," {
+		r.prepareKeyword(1, "every")
+	}
 	r.respell("deploys") // "deploys every 1w"
 	from := r.Next().Pos
 	err := r.deployRate(d)

@@ -91,7 +91,15 @@ func (r *reader) optionsOf(n hasOptions) error {
 		for _, rule := range rules {
 			keywords = append(keywords, rule.keywords...)
 		}
-		if err := r.options(keywords, func() (bool, error) { return r.optionBy(rules) }); err != nil {
+		_, isStatement := n.(Statement) // after a clause, "no repair" can refer to an earlier clause
+		err := r.optionsWithOverrides(n, keywords, func() (bool, error) {
+			continuesFailure := isAnyOf(r.peekAt(2), "to", "else", "repair") // "fails to start 2% no repair else 1h"
+			if isStatement && !continuesFailure && r.acceptNoRepair() {
+				return true, nil
+			}
+			return r.optionBy(rules)
+		})
+		if err != nil {
 			return err
 		}
 	}

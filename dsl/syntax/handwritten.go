@@ -46,12 +46,12 @@ func commonCauseClause(lex *lexer.PeekingLexer) (Clause, error) {
 		c.Share, err = r.quantity()
 	}
 	if err == nil && r.acceptOption("among") {
-		if c.Among != nil {
-			e := errorAt(spanOf(r.previous()), codeRepeated, "This common cause already names %s.", quote(brief(c.Among[0])))
-			e.Help = "List all the components after `among`."
-			return c, e
-		}
+		keyword := r.previous()
+		named := c.Among
 		c.Among, err = commaSeparated(r, r.ref)
+		if named != nil {
+			c.override(named[0].Span, r.span(keyword.Pos))
+		}
 	}
 	c.Span = r.span(from)
 	return c, err
@@ -151,6 +151,7 @@ func (r *reader) measureRequirement(q *Require, from Position) (Statement, error
 		return q, r.mismatch(oneOf(">=", "<="))
 	}
 	comparisonStart := r.MakeCheckpoint()
+	r.prepareComparison()
 	q.Measure, err = measureRule(r.PeekingLexer) // reads the comparison, such as ">= 99.9%"
 	if m := q.Measure; m != nil {
 		m.Name = name
@@ -213,7 +214,7 @@ func (r *reader) shortRequirement(q *Require, from Position, name *Name) (err er
 	if err == nil && r.peekAt(1).Type == numberToken && r.accept("in") { // "in 30d"
 		m.Window, err = r.quantity()
 	}
-	if err == nil && r.accept("with") {
+	if err == nil && r.acceptOption("with") {
 		m.Confidence, err = r.quantity()
 	}
 	if err == nil {
@@ -270,6 +271,9 @@ func (r *reader) requirementSubject() (*Ref, error) {
 	subject, err := r.ref()
 	if err != nil {
 		return nil, err
+	}
+	if r.is(",") && r.peekAt(1).Value == "survives" {
+		blank(r.Next())
 	}
 	if !r.is("survives") {
 		// The last segment is the measure. Go back, and read only the segments before it.

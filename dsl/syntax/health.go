@@ -180,7 +180,7 @@ func hangsClause(lex *lexer.PeekingLexer) (Clause, error) {
 	r := &reader{PeekingLexer: lex}
 	f := &Fails{Mode: Hang}
 	from := r.Next().Pos
-	err := r.options([]string{"every"}, func() (bool, error) { return r.hangOption(f) })
+	err := r.optionsWithOverrides(f, []string{"every"}, func() (bool, error) { return r.hangOption(f) })
 	f.Span = r.span(from)
 	return f, err
 }

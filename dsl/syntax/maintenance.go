@@ -102,7 +102,7 @@ func (r *reader) maintenanceDefinition(m *Maintenance) (err error) {
 
 // maintenanceOptions reads the schedule of a maintenance into m. The options can be in any order.
 func (r *reader) maintenanceOptions(m *Maintenance) error {
-	return r.options(maintenanceOptions, func() (bool, error) { return r.maintenanceOption(m) })
+	return r.optionsWithOverrides(m, maintenanceOptions, func() (bool, error) { return r.maintenanceOption(m) })
 }
 
 // implyPeriod sets the period of a maintenance that has only a start. A day such as "second sunday" repeats monthly,
@@ -125,6 +125,8 @@ func (m *Maintenance) implyPeriod() {
 // frequency without a keyword gives the period, and any other value without a keyword gives the duration.
 func (r *reader) maintenanceOption(m *Maintenance) (found bool, err error) {
 	inBraces := m.Name != nil // only a statement has a name and braces
+	// A statement reads a repeated option, which replaces the earlier one. A clause ends before a repeated option.
+	readsRepeats := inBraces
 	t := *r.Peek()
 	// A batch size says how many components are taken out together, as in "2 at a time". r.atBatchSize recognizes a
 	// single token before "at a". Inside braces, "2 at" or a function such as "min(a, b)" is already enough, because no
@@ -135,24 +137,19 @@ func (r *reader) maintenanceOption(m *Maintenance) (found bool, err error) {
 		r.Next()
 		m.Manner = append(m.Manner, &Manner{Span: spanOf(t), Word: t.Value})
 	case r.atBatchSize() || (inBraces && mayBeBatchSize): // "2 at a time"
-		if m.Together != nil {
-			return false, r.alreadyGivenError(m.Together)
-		}
 		m.Together = &Together{}
 		err = m.Together.Parse(r.PeekingLexer)
-	case m.Every == nil && !r.atDayOfMonth() && r.accept("every"):
+	case (m.Every == nil || readsRepeats) && !r.atDayOfMonth() && r.accept("every"):
 		// The "every" of a day of the month, as in "every first sunday", is left to the next case.
 		m.Every, err = r.quantity()
-	case m.On == nil && r.atDate():
+	case (m.On == nil || readsRepeats) && r.atDate():
 		err = r.maintenanceWindow(m)
-	case m.Drops == nil && r.accept("drops"):
+	case (m.Drops == nil || readsRepeats) && r.accept("drops"):
 		m.Drops, err = r.quantity()
-	case m.From == nil && r.accept("from"):
+	case (m.From == nil || readsRepeats) && r.accept("from"):
 		m.From, err = r.quantity()
-	case m.For == nil && r.accept("for"):
+	case (m.For == nil || readsRepeats) && r.accept("for"):
 		m.For, err = r.time()
-	case inBraces && r.earlierValue(m) != nil: // a clause just ends before a repeated option
-		return false, r.alreadyGivenError(r.earlierValue(m))
 	case inBraces && m.Takes == nil && r.is("takes"): // the caller reads the list of components
 		return false, nil
 	case m.For == nil && (r.accept("takes") || r.accept("lasts")): // any other "takes" gives the duration
@@ -162,23 +159,6 @@ func (r *reader) maintenanceOption(m *Maintenance) (found bool, err error) {
 		return r.maintenanceValue(m)
 	}
 	return true, err
-}
-
-// earlierValue returns the value that m already has for the option that comes next, or nil.
-func (r *reader) earlierValue(m *Maintenance) Node {
-	switch {
-	case m.On != nil && r.atDate():
-		return m.On
-	case r.is("every"):
-		return m.Every
-	case r.is("drops"):
-		return m.Drops
-	case r.is("from"):
-		return m.From
-	case r.is("for"):
-		return m.For
-	}
-	return nil
 }
 
 // maintenanceValue reads a period or a duration without a keyword into m. It reads nothing and returns false if

@@ -220,6 +220,9 @@ func (r *reader) membersWithRoles() (*Members, error) {
 		}
 		m.List = append(m.List, member)
 		m.Span = r.span(from)
+		if r.is(",") && r.peekAt(1).Value == "and" && isRole(r.peekAt(2).Value) { // "primary a, and backup b"
+			r.Next()
+		}
 		if isRole(r.peekAt(1).Value) && r.isKeyword(",") {
 			r.Next()
 		}

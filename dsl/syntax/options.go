@@ -21,7 +21,6 @@ var alternativeOptions = map[string]string{
 	"cold":   "hot",
 	"oncall": "during",
 	"canary": "hits",
-	noRepair: "repair",
 }
 
 // requiredOptions returns the keyword of n and the options that n must have. For a failure or a maintenance, it lists
@@ -94,13 +93,13 @@ var optionMeanings = map[string]string{
 var deployExamples = map[string]string{"bad": "2%", "detect": "5m", "rollback": "5m"}
 
 // checkOptions reports the options of n that are repeated, exclude each other, or are missing. The node n has just been
-// read, and tokens must cover all of it.
-func (p *parser) checkOptions(n Node, tokens []lexer.Token) {
+// read, and tokens must cover all of it. inGroup says that n is a clause in the body of a group.
+func (p *parser) checkOptions(n Node, tokens []lexer.Token, inGroup bool) {
 	if s, ok := n.(Statement); ok {
 		_, clauses := Group(s)
 		for _, c := range clauses {
 			if c.Clause != nil {
-				p.checkOptions(c.Clause, tokensWithin(tokens, c.Span))
+				p.checkOptions(c.Clause, tokensWithin(tokens, c.Span), true /* inGroup */)
 			}
 		}
 	}
@@ -121,25 +120,36 @@ func (p *parser) checkOptions(n Node, tokens []lexer.Token) {
 		return
 	}
 	var given map[string]lexer.Token
+	mayRepeat := inGroup || allowsRepeats(n)
 	for _, node := range nodes {
-		given, tokens = p.checkRepeated(node, tokens)
+		given, tokens = p.checkRepeated(node, tokens, mayRepeat)
 	}
 	p.checkRequired(n, given) // given covers only the last item of a list, but a list has no required options
 	// checkRepeated compares keywords, so it misses a rate in another notation, as in "afr 2% every 1y".
-	if f, ok := n.(*Fails); ok && f.Every != nil && f.At != nil && f.usesOtherNotation {
+	if f, ok := n.(*Fails); ok && f.Every != nil && f.At != nil && f.usesOtherNotation && !mayRepeat {
 		e := errorAt(f.Every.Extent(), codeRepeated, "This failure has both a rate and a mean time to failure.")
 		e.Help = "Remove one of them."
 		p.recordError(*e)
 	}
 }
 
-// checkRepeated reports the options of n that are repeated or exclude each other. tokens must cover all of n.
+// allowsRepeats reports whether a repeated option of n is only a warning, because models with such repeats must keep
+// loading. That is so for a pool or a "runs" clause without a health check, ejection time, timeout or deadline.
+func allowsRepeats(n Node) bool {
+	balanced, ok := n.(interface{ Balancing() Balancing })
+	return ok && !balanced.Balancing().Given()
+}
+
+// checkRepeated reports the options of n that are repeated or exclude each other, unless mayRepeat is set. tokens must
+// cover all of n.
 //
 // given maps each option of n to its keyword token. Options that exclude each other share a key, so the token "at" is
 // stored under "every". rest holds the tokens after n.
 //
 // The tree keeps only the last of two equal options, so this works on the tokens.
-func (p *parser) checkRepeated(n Node, tokens []lexer.Token) (given map[string]lexer.Token, rest []lexer.Token) {
+func (p *parser) checkRepeated(
+	n Node, tokens []lexer.Token, mayRepeat bool,
+) (given map[string]lexer.Token, rest []lexer.Token) {
 	end := 0
 	for end < len(tokens) && tokens[end].Pos.Offset < n.Extent().EndPos.Offset {
 		end++
@@ -147,7 +157,7 @@ func (p *parser) checkRepeated(n Node, tokens []lexer.Token) (given map[string]l
 	given = map[string]lexer.Token{}
 	for _, t := range keywordTokens(n, tokens[:end]) {
 		option := cmp.Or(alternativeOptions[t.Value], impliedOption(n, t), t.Value)
-		if before, repeated := given[option]; repeated {
+		if before, repeated := given[option]; repeated && !mayRepeat && t.Value != noRepair {
 			p.recordError(*repeatedError(t, before))
 		}
 		given[option] = t
@@ -190,15 +200,6 @@ func repeatedError(t, before lexer.Token) *Error {
 	}
 	e.Help = "Remove one of them."
 	e.Other = placeOf(before, "first given here")
-	return e
-}
-
-// alreadyGivenError returns the error for the option that comes next, whose value has already been given as earlier.
-func (r *reader) alreadyGivenError(earlier Node) *Error {
-	at := earlier.Extent()
-	e := errorAt(spanOf(*r.Peek()), codeRepeated, "%s repeats an option that is already given.", quote(r.Peek().Value))
-	e.Help = "Remove one of them."
-	e.Other = &Place{Pos: at.Pos, End: at.EndPos, Text: "first given here"}
 	return e
 }
 

@@ -149,7 +149,7 @@ func (p *parser) statement() Statement {
 		return nil
 	}
 	p.keepWording(s, first)
-	p.checkOptions(s, p.tokensSince(p.start))
+	p.checkOptions(s, p.tokensSince(p.start), false /* inGroup */)
 	if err := p.statementBody(s); err != nil {
 		errorOffset := p.reportError(err, keyword, s)
 		p.skipToStatement(errorOffset)
@@ -163,7 +163,8 @@ func (p *parser) statement() Statement {
 // tree does not record. first is the first token of s, as the user typed it.
 func (p *parser) keepWording(s Statement, first lexer.Token) {
 	hasMode := first.Pos != s.Extent().Pos // "cold standby db { ... }"
-	if hasMode || p.isRespelledSince(p.start) || s.(worded).original().usesOtherNotation || hasUnrecordedNotation(s) {
+	hasOtherNotation := s.(worded).original().usesOtherNotation || hasUnrecordedNotation(s) || Overrides(s) != nil
+	if hasMode || hasOtherNotation || p.isRespelledSince(p.start) {
 		p.storeSourceTokens(s, Span{Pos: first.Pos, EndPos: p.lex.RawPeek().Pos})
 		return
 	}
@@ -210,7 +211,7 @@ func (p *parser) finishStatement(s Statement, first lexer.Token) {
 			s.Waiting = &Waiting{Span: spanOf(first), Mode: first.Value}
 		}
 		if hasMode := isAnyOf(first, "hot", "cold"); hasMode && s.Waiting != nil && s.Waiting.Mode != first.Value {
-			p.recordError(*repeatedError(lexer.Token{Value: s.Waiting.Mode, Pos: s.Waiting.Pos}, first))
+			s.override(spanOf(first), s.Waiting.Span)
 		}
 	case *Param:
 		// A param stores the estimate and the range of "4h (1h to 12h)" in separate fields.
@@ -319,9 +320,8 @@ func (p *parser) body(kind string, opened Position) (clauses []Clause, inside []
 			return clauses, inside, p.bodyEnd(t)
 		case isClause:
 			clauses = p.appendClause(clauses, read, rules)
-		case lacksRepair(clauses) && r.acceptNoRepair():
-			last := clauses[len(clauses)-1]
-			p.storeSourceTokens(last, r.span(last.Extent().Pos))
+		case kind != "network" && clauses != nil && p.lastConsumed().Value != "}" && r.acceptNoRepair():
+			p.lateNoRepair(t, clauses)
 		case r.atNeedlessComma():
 			p.lex.Next()
 		case p.respellClause(kind, opened, clauses == nil):
@@ -332,20 +332,6 @@ func (p *parser) body(kind string, opened Position) (clauses []Clause, inside []
 			p.skipToClause(rules)
 		}
 	}
-}
-
-// lacksRepair reports whether the last failure among the clauses has no repair time. The words "no repair" can then
-// also come after other clauses, as in "fails every 5y costs 10/mo no repair".
-func lacksRepair(clauses []Clause) bool {
-	for _, c := range slices.Backward(clauses) {
-		switch c := c.(type) {
-		case *Fails:
-			return c.Repair == nil
-		case *Availability:
-			return c.Repair == nil
-		}
-	}
-	return false
 }
 
 // clauseRule returns the rule for the clause that comes next in a body of the given kind, such as "service". It returns
@@ -507,7 +493,7 @@ func (p *parser) clause(read rule[Clause]) Clause {
 	if p.isRespelledSince(start) || needsSourceTokens(c) {
 		p.storeSourceTokens(c, r.span(first.Pos))
 	}
-	p.checkOptions(c, p.tokensSince(start))
+	p.checkOptions(c, p.tokensSince(start), false /* inGroup */)
 	return c
 }
 

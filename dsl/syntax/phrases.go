@@ -16,7 +16,7 @@ func componentHead(lex *lexer.PeekingLexer) (Statement, error) {
 	} else if err == nil && r.accept("x") {
 		c.Size, err = r.count()
 	}
-	if err == nil && r.acceptKeyword("in") {
+	if err == nil && r.acceptOption("in") {
 		c.Place, err = r.ref()
 	}
 	if err == nil {
@@ -54,21 +54,13 @@ func commonCauseStatement(lex *lexer.PeekingLexer) (Statement, error) {
 		c.Share, err = r.quantity()
 	}
 	if err == nil {
-		err = r.expectOption("among")
+		err = r.expect("among")
 	}
 	if err == nil {
 		c.Among, err = r.refs()
 	}
 	c.Span = r.span(from)
 	return c, err
-}
-
-// expectOption is like acceptOption, but returns an error if the keyword does not come next.
-func (r *reader) expectOption(keyword string) error {
-	if !r.acceptOption(keyword) {
-		return r.mismatch(oneOf(keyword))
-	}
-	return nil
 }
 
 // shockStatement reads "shock" with its options, and returns a *Shock.
@@ -86,7 +78,7 @@ func servesOption(lex *lexer.PeekingLexer) (s *Serves, err error) {
 	from := r.Next().Pos
 	s.Share, err = r.quantity()
 	if err == nil {
-		err = r.expectOption("for")
+		err = r.expect("for")
 	}
 	if err == nil {
 		s.For, err = r.time()
@@ -144,7 +136,7 @@ func demandClause(lex *lexer.PeekingLexer) (Clause, error) {
 	if err == nil && r.atHours(0) {
 		c.Hours, err = r.hours()
 		if err == nil {
-			err = r.expectOption("else")
+			err = r.expect("else")
 		}
 		if err == nil {
 			c.Else, err = r.quantity()

@@ -87,7 +87,7 @@ func checkRoundTrip(t *testing.T, src []byte) []byte {
 }
 
 // modulo makes a comparison of trees ignore positions and the original wording.
-var modulo = cmp.Options{cmpopts.IgnoreTypes(Position{}, statementNode{}, clauseNode{})}
+var modulo = cmp.Options{cmpopts.IgnoreTypes(Position{}, statementNode{}, clauseNode{}), cmp.AllowUnexported(Date{})}
 
 // TestWrappedShareFallback checks that "a else 50%" keeps that form if it does not fit on one line.
 func TestWrappedShareFallback(t *testing.T) {

@@ -190,6 +190,9 @@ func (r *reader) optionalRange(q Quantity) (Quantity, error) {
 // time reads a quantity that represents a time, with an optional range of uncertainty. A plain number without a unit
 // is an error. A preposition before a literal is ignored, as in "detect within 5m".
 func (r *reader) time() (Time, error) {
+	if r.is("spread") && r.peekAt(2).Type == numberToken { // "spread over 5m"
+		r.respell("in")
+	}
 	var preposition *lexer.Token
 	if r.atPrepositionAndNumber() { // "within 5m"
 		preposition = r.Next()
@@ -221,7 +224,7 @@ func (r *reader) time() (Time, error) {
 // detection reads the value of a "detect" option: a time, or periodic tests such as "every 1y from 6mo".
 func (r *reader) detection() (Detection, error) {
 	from := r.Peek().Pos
-	if !r.acceptKeyword("every") {
+	if !r.acceptOption("every") {
 		return r.time()
 	}
 	x := &Inspections{}

@@ -71,8 +71,13 @@ func (r *reader) accept(text string) bool {
 	return ok
 }
 
-// expect consumes the next token if it is text or a synonym for it, and returns an error otherwise.
+// expect consumes the next token if it is text or a synonym for it, and returns an error otherwise. A comma can come
+// before a keyword.
 func (r *reader) expect(text string) error {
+	isWord := nameLength(text) > 0
+	if isWord && r.acceptOption(text) {
+		return nil
+	}
 	if !r.acceptKeyword(text) {
 		return r.mismatch(oneOf(text))
 	}
@@ -247,14 +252,14 @@ func (m *ModeName) Parse(lex *lexer.PeekingLexer) error {
 
 // Parse reads the optional label after "fails" or "deploys", such as "preemption" in "fails preemption every 30d". A
 // frequency must follow the label. After "fails", a failure mode may follow instead. Options, failure modes and
-// synonyms are never labels.
+// their synonyms are never labels.
 //
 // If there is no label, Parse reads nothing and returns participle.NextMatch. It implements participle.Parseable.
 func (l *Label) Parse(lex *lexer.PeekingLexer) error {
 	r := reader{PeekingLexer: lex}
 	word, next := r.peekWord(), r.peekAt(1)
 	// A word that already has a meaning here is not a label.
-	if word == "" || clauseWords[word] || isMode(word) || r.atSynonym() {
+	if word == "" || clauseWords[word] || isMode(word) || (r.atSynonym() && !r.atSynonymAsLabel()) {
 		return participle.NextMatch
 	}
 	var isLabel bool
@@ -270,6 +275,14 @@ func (l *Label) Parse(lex *lexer.PeekingLexer) error {
 	t := *lex.Next()
 	*l = Label{Span: spanOf(t), Text: t.Value}
 	return nil
+}
+
+// atSynonymAsLabel reports whether the next word follows "fails" on the same line, and is a synonym for a keyword that
+// means nothing there. An example is the "upgrade" of "fails upgrade every 30d".
+func (r *reader) atSynonymAsLabel() bool {
+	keyword := ReadAs(r.peekWord())
+	isElsewhere := keyword != "" && !clauseWords[keyword] && !isMode(keyword)
+	return isElsewhere && r.previous().Value == "fails" && !r.firstOnLine() && r.peekAt(1).Type == nameToken
 }
 
 // atFailureLabel reports whether the next word, which follows "fails", is a label. It is one if "every", "at", a

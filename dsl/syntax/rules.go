@@ -52,6 +52,9 @@ func init() {
 // statementRules returns the rule for each statement, by keyword. As an example of the patterns, "system" must be
 // followed by a name, and then by either "=" or a quoted string.
 func statementRules() map[string]statementRule {
+	service := prepared(ruleFromTags[Statement, Service](), (*reader).preparePlace)
+	use := prepared(ruleFromTags[Statement, Use](), (*reader).preparePlace)
+	system := withOptions(withUpAt(ruleFromTags[Statement, System]()), "")
 	return map[string]statementRule{
 		"model":       {read: ruleFromTags[Statement, Model](), second: "text"},
 		"mission":     {read: ruleFromTags[Statement, Mission](), second: "number"},
@@ -59,7 +62,7 @@ func statementRules() map[string]statementRule {
 		"param":       {read: ruleFromTags[Statement, Param](), second: "name", third: "="},
 		"component":   {read: componentHead, second: "name", third: "{ [ x in text ,"},
 		"domain":      {read: componentHead, second: "name", third: "{ [ x in text ,"},
-		"service":     {read: ruleFromTags[Statement, Service](), second: "name", third: "{ text like in"},
+		"service":     {read: service, second: "name", third: "{ text like in"},
 		"pool":        {read: withOptions(ruleFromTags[Statement, Pool](), "}"), second: "name", third: "{"},
 		"quorum":      {read: withOptions(ruleFromTags[Statement, Quorum](), "}"), second: "name", third: "{"},
 		"vote":        {read: ruleFromTags[Statement, Vote](), second: "name", third: "{"},
@@ -73,19 +76,19 @@ func statementRules() map[string]statementRule {
 		"detector":    {read: withOptions(ruleFromTags[Statement, Detector](), "}"), second: "name", third: "{"},
 		"store":       {read: withOptions(ruleFromTags[Statement, Store](), "}"), second: "name", third: "{"},
 		"cache":       {read: withOptions(ruleFromTags[Statement, Cache](), "}"), second: "name", third: "{"},
-		"system":      {read: withOptions(ruleFromTags[Statement, System](), ""), second: "name", third: "= text"},
+		"system":      {read: system, second: "name", third: "= text"},
 		"let":         {read: ruleFromTags[Statement, Let](), second: "name", third: "= text"},
 		// ">" and "<" are errors in a requirement, but they still show that the statement is one.
 		"require":  {read: requirement, second: "name", third: ". [ ( >= <= > < survives end"},
 		"scenario": {read: ruleFromTags[Statement, Scenario](), second: "text", third: "{"},
-		"use":      {read: ruleFromTags[Statement, Use](), second: "text", third: "as"},
+		"use":      {read: use, second: "text", third: "as"},
 		"set":      {read: ruleFromTags[Statement, Set](), second: "name", third: ". [ ="},
 		"deploys": {
 			read:   deploysStatement,
 			second: "name number (",                          // the start of the rate
 			third:  "bad detect rollback hits drops + - * /", // an option, or the rest of the rate
 		},
-		"up": {read: ruleFromTags[Statement, UpAt](), second: "at", third: "name number ("},
+		"up": {read: secondWord(ruleFromTags[Statement, UpAt](), "at"), second: "at", third: "name number ("},
 	}
 }
 
@@ -93,14 +96,14 @@ func statementRules() map[string]statementRule {
 // such as "fails". addContextualClauses adds the rest.
 func clauseRules() map[string]map[string]rule[Clause] {
 	availability := withOptions(ruleFromTags[Clause, Availability](), "")
-	answersIn := ruleFromTags[Clause, AnswersIn]()
+	answersIn := secondWord(ruleFromTags[Clause, AnswersIn](), "in")
 
 	// Each of link, domain, component and service allows the clauses of the one before it, and adds more.
 	link := map[string]rule[Clause]{
 		"fails":          failsClause,
 		"availability":   availability,
 		"unavailability": availability,
-		"never":          ruleFromTags[Clause, NeverFails](),
+		"never":          secondWord(ruleFromTags[Clause, NeverFails](), "fails"),
 	}
 
 	domain := maps.Clone(link)
@@ -113,11 +116,11 @@ func clauseRules() map[string]map[string]rule[Clause] {
 	service := maps.Clone(component)
 	service["runs"] = withOptions(ruleFromTags[Clause, Runs](), "")
 	service["deploys"] = deploysClause
-	service["no"] = ruleFromTags[Clause, NoDeploys]()
+	service["no"] = secondWord(ruleFromTags[Clause, NoDeploys](), "deploys")
 	service["needs"] = needsClause
 	service["uses"] = usesClause
 	service["calls"] = withOptions(ruleFromTags[Clause, Calls](), "")
-	service["up"] = ruleFromTags[Clause, UpAt]()
+	service["up"] = secondWord(ruleFromTags[Clause, UpAt](), "at")
 	service["demand"] = demandClause
 	service["downtime"] = downtimeCostsClause
 
@@ -127,7 +130,7 @@ func clauseRules() map[string]map[string]rule[Clause] {
 		"delay":     ruleFromTags[Clause, Delay](),
 		"loss":      ruleFromTags[Clause, Loss](),
 		"timing":    timingClause,
-		"partition": withOptions(ruleFromTags[Clause, Partition](), ""),
+		"partition": withOptions(prepared(ruleFromTags[Clause, Partition](), (*reader).preparePartition), ""),
 	}
 
 	return map[string]map[string]rule[Clause]{
@@ -253,5 +256,5 @@ func needsSourceTokens(c Clause) bool {
 	case *Maintenance, *CommonCause, *RepairedBy: // the tree never records the notation of these
 		return true
 	}
-	return c.(worded).original().usesOtherNotation
+	return c.(worded).original().usesOtherNotation || Overrides(c) != nil
 }

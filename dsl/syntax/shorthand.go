@@ -53,7 +53,7 @@ func (r *reader) atLeadingShare() bool {
 }
 
 // leadingShareClause reads a clause such as "10% needs login", which means "needs login hits 10%", and returns a
-// *Needs. It returns an error if every dependency has a share of its own.
+// *Needs. The share has no effect if every dependency has a share of its own.
 func leadingShareClause(lex *lexer.PeekingLexer) (Clause, error) {
 	share := *lex.Next()
 	c, err := needsClause(lex)
@@ -72,10 +72,7 @@ func leadingShareClause(lex *lexer.PeekingLexer) (Clause, error) {
 		}
 	}
 	if !isUsed {
-		e := errorAt(needs.Items[0].Hits.Extent(), codeRepeated, "The share of requests is given twice.")
-		e.Help = "Remove one of them."
-		e.Other = placeOf(share, "first given here")
-		return needs, e
+		needs.override(spanOf(share), needs.Items[0].Hits.Extent())
 	}
 	return needs, nil
 }

@@ -433,10 +433,11 @@ func tokenTypeOf(word string) lexer.TokenType {
 
 // isRespelledSince reports whether any token that was consumed since the checkpoint start differs from the source.
 func (p *parser) isRespelledSince(start lexer.Checkpoint) bool {
-	return slices.ContainsFunc(p.tokensSince(start), func(t lexer.Token) bool {
+	tokens := p.tokensSince(start)
+	return slices.ContainsFunc(tokens[skipSpaces(tokens, 0):], func(t lexer.Token) bool {
 		rest := p.src[min(t.Pos.Offset, len(p.src)):]
 		if t.Type == spaceToken {
-			return strings.HasPrefix(rest, ",")
+			return strings.HasPrefix(rest, ",") || strings.HasPrefix(rest, "and")
 		}
 		if !strings.HasPrefix(rest, t.Value) {
 			return true

@@ -43,6 +43,8 @@ type wording struct {
 	// usesOtherNotation is set if the other fields of the node do not record how it was written. The parser then fills
 	// sourceTokens.
 	usesOtherNotation bool
+
+	overrides []Override // the options that have no effect; sourceTokens keeps their text
 }
 
 // printAsTyped marks the statement or clause that embeds w as written in a notation that the tree does not record. The
