@@ -159,6 +159,8 @@ func completes(first, second string) bool {
 		return slices.Contains([]string{"cause", "hits", "errors", "covers", "slo", "at"}, lastWord)
 	case "quorum of pod x 3", "majority of pod x 3":
 		return first == "needs" || first == "needs db or"
+	case "sla 99.9%", "pfd 0.1%", "survives any zone": // the two form one requirement
+		return first == "slo"
 	case "cost 100/mo", "costs 100/mo":
 		return first == "downtime"
 	}
