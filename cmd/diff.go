@@ -48,7 +48,8 @@ diff exits with 0 unless a --fail-if condition is true. The conditions are:
 The requirements of OLD still count if NEW loosens or removes them.
 
 diff exits with 1 if a condition is true. It exits with 3 if the results are
-too imprecise to tell, or if a service with a requirement is gone or renamed.`,
+too imprecise to tell, if a service with a requirement is gone or renamed, or if
+a new mission time, "hours" or "up at" changes the meaning of a measure.`,
 		Example: `  nines diff old.nines new.nines
   nines diff --against main shop.nines
   nines diff --against main shop.nines --fail-if 'requirement breaks'
@@ -99,7 +100,7 @@ func (p *program) diff(files []string, f *diffFlags) error {
 	}
 	outcome := f.failIf.check(&comparison{Diff: d, before: before, after: after})
 	d.Failed = outcome.failed
-	d.Undecided = slices.Concat(outcome.unmatched, outcome.unclear)
+	d.Undecided = slices.Concat(outcome.unmatched, outcome.redefined, outcome.unclear)
 	d.Complete = f.all
 	for _, condition := range f.failIf {
 		d.Conditions = append(d.Conditions, condition.text)
@@ -116,6 +117,10 @@ func (p *program) diff(files []string, f *diffFlags) error {
 		return undecided("If you renamed or removed it on purpose, review the results by hand.",
 			"Cannot decide --fail-if, because a service or component is no longer in the model: %s.",
 			strings.Join(outcome.unmatched, ", "))
+	case len(outcome.redefined) > 0:
+		return undecided("If you changed it on purpose, review the results by hand.",
+			"Cannot decide --fail-if, because `mission`, `hours` or `up at` has changed what is measured: %s.",
+			strings.Join(outcome.redefined, ", "))
 	case len(f.failIf) > 0 && p.ctx.Err() != nil: // The timeout may have cut any result short.
 		return p.ctx.Err()
 	case len(outcome.unclear) > 0:

@@ -3,6 +3,7 @@ package cmd
 import (
 	"fmt"
 	"math"
+	"reflect"
 	"slices"
 	"strings"
 
@@ -125,6 +126,7 @@ type comparison struct {
 type gateOutcome struct {
 	failed    []string // true; never nil
 	unmatched []string // undecided, because something in the old version has no counterpart in the new one
+	redefined []string // undecided, because the versions define the measure differently
 	unclear   []string // undecided, because the results are too imprecise
 	hint      string   // how to decide one of the unclear conditions
 }
@@ -133,7 +135,7 @@ type gateOutcome struct {
 func (c conditions) check(d *comparison) gateOutcome {
 	outcome := gateOutcome{failed: []string{}}
 	for _, condition := range c {
-		var certain, possible []string
+		var certain, possible, redefined []string
 		unmatched := d.Unmatched()
 		hint := "Allow more simulation, for example with `--time 2m`."
 		switch condition.text {
@@ -149,7 +151,7 @@ func (c conditions) check(d *comparison) gateOutcome {
 			unmatched = append(unmatched, d.lostHeadline()...)
 			hint = "Require that the service `survives any component`, and use `--fail-if 'requirement breaks'`."
 		default: // The condition is about a measure.
-			certain, possible = condition.violations(d)
+			certain, possible, redefined = condition.violations(d)
 			unmatched = append(unmatched, d.lostHeadline()...)
 			hint = "Write the limit as a `require` in the model, and use `--fail-if 'requirement breaks'`."
 		}
@@ -161,6 +163,8 @@ func (c conditions) check(d *comparison) gateOutcome {
 			outcome.failed = append(outcome.failed, describe(certain))
 		case len(unmatched) > 0:
 			outcome.unmatched = append(outcome.unmatched, describe(unmatched))
+		case len(redefined) > 0:
+			outcome.redefined = append(outcome.redefined, describe(redefined))
 		case len(possible) > 0:
 			outcome.unclear = append(outcome.unclear, describe(possible))
 			outcome.hint = hint
@@ -198,23 +202,48 @@ func (d *comparison) unoutlined() []string {
 	return names
 }
 
-// violations returns the services whose measure certainly changes more than allowed, and the services for which the
-// results are too imprecise to tell. It skips services that are not in both versions.
-func (c *condition) violations(d *comparison) (certain, possible []string) {
+// violations returns the services whose measure certainly changes more than allowed, the services for which the results
+// are too imprecise to tell, and the services whose measure has a new definition that could hide a change. It skips
+// services that are not in both versions.
+func (c *condition) violations(d *comparison) (certain, possible, redefined []string) {
 	if d.before == nil {
-		return nil, nil
+		return nil, nil, nil
 	}
 	for _, old := range d.before.Results {
 		for _, name := range analyze.Counterparts(old.Target.Name, d.after.System.Targets) {
-			switch c.judge(d, old.Target.Name, name) {
-			case violated:
+			switch found := c.judge(d, old.Target.Name, name); {
+			case found == violated:
 				certain = append(certain, name)
-			case maybeViolated:
+			case d.redefines(c.measure, old.Target, name):
+				redefined = append(redefined, name)
+			case found == maybeViolated:
 				possible = append(possible, name)
 			}
 		}
 	}
-	return certain, possible
+	return certain, possible, redefined
+}
+
+// redefines reports whether the measure m of the old service was has another meaning for the named service of the new
+// version, because the mission time, the service hours or the threshold `up at` has changed.
+func (d *comparison) redefines(m model.Measure, was model.Target, name string) bool {
+	before, _ := d.before.ValueOf(was.Name, m)
+	after, _ := d.after.ValueOf(name, m)
+	if before == nil || after == nil {
+		return false
+	}
+	targets := d.after.System.Targets
+	is := targets[slices.IndexFunc(targets, func(t model.Target) bool { return t.Name == name })]
+	newHours := !reflect.DeepEqual(was.Hours, is.Hours)
+	switch m {
+	case model.TimeUp, model.Degraded:
+		return was.UpAt != is.UpAt
+	case model.Downtime, model.Planned, model.CompleteOutages:
+		return newHours
+	case model.Outages, model.MTBF, model.MeanOutage, model.MeanUp, model.MTTF, model.Reliability, model.Failures:
+		return newHours || was.UpAt != is.UpAt || before.At != after.At
+	}
+	return before.At != after.At
 }
 
 // A judgment says whether a measure has changed more than a condition allows.

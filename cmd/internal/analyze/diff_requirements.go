@@ -30,7 +30,9 @@ type RequirementChange struct {
 }
 
 // matchRequirements pairs the requirements of two versions. It lists those of the new version in their order, and then
-// the removed ones. A requirement whose threshold, window or period has changed counts as removed and added.
+// the removed ones. A requirement whose threshold, window or period has changed counts as removed and added. There
+// is one exception, so that a missed requirement does not block the attempt to make it realistic: if it is loosened and
+// still missed, its replacement is not new.
 //
 // withRemoved is the new system with the removed requirements in place of its own.
 func matchRequirements(before, after *Version) (changes []RequirementChange, withRemoved *model.System) {
@@ -60,6 +62,13 @@ func matchRequirements(before, after *Version) (changes []RequirementChange, wit
 				}
 				isStated = true
 				if changes[k].Before == model.None || before.System.Targets[v.Requirement.Target].Name == name {
+					changes[k].Before = i
+				}
+			}
+			for _, k := range stated[name] {
+				now := &after.Decision.Verdicts[k]
+				isStillMissed := !isStated && v.Status == model.Fail && now.Status == model.Fail
+				if isStillMissed && changes[k].Before == model.None && loosens(now.Requirement, after.System, q, &restated) {
 					changes[k].Before = i
 				}
 			}
@@ -201,6 +210,20 @@ func equivalent(a *model.Requirement, x *model.System, b *model.Requirement, y *
 	sameWindows := nearlyEqual(a.Confidence.Q, b.Confidence.Q) && (a.Confidence.P == 0 || a.Window == b.Window)
 	return p.measure == q.measure && p.atLeast == q.atLeast && nearlyEqual(p.bound, q.bound) &&
 		periodOf(a, x) == periodOf(b, y) && sameWindows && (countsRequests || s.UpAt == t.UpAt)
+}
+
+// loosens reports whether a requirement a of the system x limits the same measure as b of y, over the same windows, and
+// is no stricter in its threshold or its share of good windows.
+func loosens(a *model.Requirement, x *model.System, b *model.Requirement, y *model.System) bool {
+	if a.Survives != nil || b.Survives != nil {
+		return false
+	}
+	p, q := thresholdOf(a, &x.Targets[a.Target]), thresholdOf(b, &y.Targets[b.Target])
+	sameWindows := (a.Confidence.P == 0) == (b.Confidence.P == 0) && (a.Confidence.P == 0 || a.Window == b.Window)
+	if p.measure != q.measure || p.atLeast != q.atLeast || !sameWindows || a.Confidence.P > b.Confidence.P {
+		return false
+	}
+	return nearlyEqual(p.bound, q.bound) || (p.bound < q.bound) == p.atLeast
 }
 
 // A threshold is the limit of a requirement, in a form that is the same for all ways to write it.

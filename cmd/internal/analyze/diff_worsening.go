@@ -43,14 +43,13 @@ func worsens(was, is side, differences []Difference) (worse, known bool) {
 			continue
 		}
 		a, b := harmOf(*values[0], was.target), harmOf(*values[1], is.target)
-		if isReversed {
-			a, b = b, a
+		rise := compareBounds(b, a)
+		if rise == 0 && values[0].Measure.NearOne() && values[1].Measure.NearOne() && a.Value > 0.5 {
+			// The harm is the complement of a probability. If that probability is tiny, only it has the digits.
+			rise = compareBounds(boundsOf(*values[0]), boundsOf(*values[1]))
 		}
-		if b.Low > a.High && !nearlyEqual(b.Low, a.High) {
-			return true, true
-		}
-		if b.High < a.Low && !nearlyEqual(b.High, a.Low) {
-			return false, true
+		if rise != 0 {
+			return (rise > 0) != isReversed, true
 		}
 		sameRuns := a == b && values[0].Method == model.Simulated
 		known = known || sameRuns || (isPrecise(a) && isPrecise(b))
@@ -63,6 +62,26 @@ func worsens(was, is side, differences []Difference) (worse, known bool) {
 		}
 	}
 	return false, known
+}
+
+// compareBounds returns 1 if x is certainly larger than y, and -1 if it is certainly smaller. It returns 0 if their
+// bounds overlap, or differ only by rounding errors.
+func compareBounds(x, y model.Estimate) int {
+	switch {
+	case x.Low > y.High && !nearlyEqual(x.Low, y.High):
+		return 1
+	case x.High < y.Low && !nearlyEqual(x.High, y.Low):
+		return -1
+	}
+	return 0
+}
+
+// boundsOf returns v with its bounds. If it has none, they equal the value.
+func boundsOf(v model.Value) model.Estimate {
+	if !v.Bounded {
+		return model.Estimate{Value: v.Value, Low: v.Value, High: v.Value}
+	}
+	return model.Estimate{Value: v.Value, Low: v.Low, High: v.High}
 }
 
 // fullValue returns the value of a measure in s.results. It returns nil if there is none, or if that value counts
@@ -93,12 +112,9 @@ func harmOf(v model.Value, t *model.Target) model.Estimate {
 	case v.Measure.MoreIsBetter():
 		convert = func(x float64) float64 { return -x }
 	}
-	value := convert(v.Value)
-	if !v.Bounded {
-		return model.Estimate{Value: value, Low: value, High: value}
-	}
-	low, high := convert(v.Low), convert(v.High)
-	return model.Estimate{Value: value, Low: min(low, high), High: max(low, high)}
+	x := boundsOf(v)
+	low, high := convert(x.Low), convert(x.High)
+	return model.Estimate{Value: convert(x.Value), Low: min(low, high), High: max(low, high)}
 }
 
 // isPrecise reports whether the bounds of x are at most 10 % apart.
