@@ -227,8 +227,17 @@ func (m Measure) Basis() Measure {
 	return m
 }
 
-// Called returns the name of m in a sentence, such as "time to failure". It panics if Measures does not list m.
-func (m Measure) Called() string { return measures[m.index()].called }
+// Called returns the name of m in a sentence, such as "time to failure". An unknown measure is called by its
+// identifier.
+func (m Measure) Called() string {
+	switch {
+	case m.isListed():
+		return measures[m.index()].called
+	case m == Met:
+		return "share of good windows"
+	}
+	return string(m)
+}
 
 // TakesTime reports whether m has a time as its argument, as in reliability(30d).
 func (m Measure) TakesTime() bool { return m.has(takesTime) }
