@@ -279,12 +279,15 @@ func (a *Analyzer) summarizeExplained(ctx context.Context, e *Explained, all boo
 	}
 	half, cancel := answer.HalfTime(ctx)
 	defer cancel()
-	if _, err := a.AddTimes(half, summarized...); err != nil {
+	_, simulation, err := a.addTimes(half, summarized)
+	if err != nil {
 		return err
 	}
 	e.Results = resultsOf(e.Explanations)
+	if e.Simulation == nil && simulation != nil {
+		e.Simulation = a.DescribeSimulation(half, simulation, answer.Confidence)
+	}
 
-	var err error
 	e.SimulatedMTTF, err = a.SimulateMTTF(half, e.Results, names)
 	if err != nil && half.Err() == nil {
 		return err
@@ -301,6 +304,14 @@ func (a *Analyzer) summarizeExplained(ctx context.Context, e *Explained, all boo
 // AddTimes adds to steady-state results the other measures of a summary, such as the time to failure. A limit or a
 // timeout only leaves the values out. final reports whether more effort would change none of them.
 func (a *Analyzer) AddTimes(ctx context.Context, results ...*model.Result) (final bool, err error) {
+	final, _, err = a.addTimes(ctx, results)
+	return final, err
+}
+
+// addTimes is like AddTimes, and also returns the simulation behind the values, or nil if there was none.
+func (a *Analyzer) addTimes(
+	ctx context.Context, results []*model.Result,
+) (final bool, simulation *answer.Simulation, err error) {
 	q := Question{At: a.At, Measures: []model.Measure{model.MTTF, model.MTTDL, model.DataLoss, model.Durability}}
 	// Measures over a period matter if the system never reaches a steady state, or if the user has named a period.
 	if summary.HasUnrepaired(a.System) || summary.HasMission(a.System) || a.Timed() {
@@ -310,14 +321,14 @@ func (a *Analyzer) AddTimes(ctx context.Context, results ...*model.Result) (fina
 		q.Targets = append(q.Targets, r.Target.Name)
 	}
 	if q.Targets == nil {
-		return true, nil
+		return true, nil, nil
 	}
 	found, err := a.engines().Times(ctx, a.System, q)
 	if answer.IsLimit(err) || ctx.Err() != nil {
-		return false, nil
+		return false, nil, nil
 	}
 	if err != nil {
-		return false, err
+		return false, nil, err
 	}
 	final = true
 	for _, r := range results {
@@ -333,7 +344,7 @@ func (a *Analyzer) AddTimes(ctx context.Context, results ...*model.Result) (fina
 			}
 		}
 	}
-	return final, nil
+	return final, found.Simulation, nil
 }
 
 // SetValue adds v to a result, in place of any other value of its measure. Copies of the result are not affected.

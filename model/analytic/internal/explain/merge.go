@@ -84,16 +84,8 @@ func ToleratedFixes(sys *model.System, x, outline *model.Explanation) []model.Im
 		if slices.ContainsFunc(listed, hasSameEdits) {
 			continue
 		}
-		// The causes of downtime in x name only the dependency as a whole, such as a service, and not the database
-		// inside it. RankByCauses matches them against fix.Affects, so add the service to a fix of the database.
-		isInside := false
-		for _, d := range dependencies {
-			if slices.ContainsFunc(fix.Affects, func(e model.Event) bool { return d.inside[e] }) {
-				fix.Affects = append(slices.Clip(fix.Affects), d.event)
-				isInside = true
-			}
-		}
-		if isInside {
+		isInside := func(d toleratedDependency) bool { return d.contains(fix) }
+		if slices.ContainsFunc(dependencies, isInside) {
 			fixes = append(fixes, fix)
 		}
 	}
@@ -135,6 +127,24 @@ type toleratedDependency struct {
 	inside map[model.Event]bool // the causes of its outages
 }
 
+// contains reports whether fix acts on a cause of the outages of d.
+func (d toleratedDependency) contains(fix model.Improvement) bool {
+	return slices.ContainsFunc(fix.Affects, func(e model.Event) bool { return d.inside[e] })
+}
+
+// addToleratedCauses adds to the Affects of each fix the tolerated dependencies that contain it. The solver's causes of
+// downtime name only such a dependency as a whole, such as a service, and not the database inside it. Without the
+// service in its Affects, a fix of the database would seem to save nothing.
+func addToleratedCauses(sys *model.System, fixes []model.Improvement) {
+	for _, d := range toleratedDependencies(sys) {
+		for i := range fixes {
+			if fix := &fixes[i]; d.contains(*fix) {
+				fix.Affects = append(slices.Clip(fix.Affects), d.event)
+			}
+		}
+	}
+}
+
 // toleratedDependencies returns the dependencies of sys that have the option `tolerates`.
 func toleratedDependencies(sys *model.System) []toleratedDependency {
 	var all []toleratedDependency
@@ -151,6 +161,11 @@ func toleratedDependencies(sys *model.System) []toleratedDependency {
 		}
 		for _, part := range partsAndDomains(sys, node) {
 			d.inside[structure.PartEvent(sys, part)] = true
+			for k := range sys.Crews {
+				if crew := &sys.Crews[k]; slices.Contains(crew.Parts, part) {
+					d.inside[crew.Event()] = true
+				}
+			}
 		}
 		all = append(all, d)
 	}

@@ -380,6 +380,7 @@ func (o *outliner) unevaluatedFixes(t model.Target, causes []model.Cost, f *fail
 		setEffect(&fixes[i], math.NaN(), math.NaN())
 	}
 	model.RankByCauses(fixes, causes)
+	addToleratedCauses(o.original, fixes)
 	return fixes
 }
 
