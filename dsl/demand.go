@@ -256,6 +256,7 @@ func (b *builder) passOnLoads(node int, flow *model.Structure, reachesCapacity f
 // left out:
 //
 //   - an edge with a declared demand, whose load has just been added
+//   - an edge to a dependency that the service has already listed, which gets each request only once
 //   - an edge from a group of components to a member, because the group carries the load as a whole
 //   - an edge from a failover route to its member, which gets its load from its group
 func (b *builder) applyDeclaredDemand() (flow *model.System) {
@@ -270,6 +271,7 @@ func (b *builder) applyDeclaredDemand() (flow *model.System) {
 			continue
 		}
 		flow.Nodes[service].Children = nil // the loop puts back the dependencies that have no declared demand
+		called := map[int]bool{}           // the dependencies that get each request of the service
 		for i, child := range dependenciesOf(n) {
 			e := edge{service: service, callee: child}
 			declared := t.takeDemand(e)
@@ -278,17 +280,31 @@ func (b *builder) applyDeclaredDemand() (flow *model.System) {
 				t.destinations = append(t.destinations, demandDestination{edge: e, option: declared.option})
 				t.hasOwnDemand[dependencyAt{node: service, position: i}] = true
 			}
-			switch {
-			case rate > 0:
+			if rate > 0 {
 				t.addLoads(child, []model.Load{{Demand: rate, Priority: b.priorityOf(service)}})
-			case t.demand[service] > 0:
+				continue
+			}
+			callee := b.withoutTimeOptions(child)
+			if called[callee] {
+				continue
+			}
+			called[callee] = true
+			if t.demand[service] > 0 {
 				t.addLoads(child, b.ownLoads(service))
-			default:
+			} else {
 				flow.Nodes[service].Children = append(flow.Nodes[service].Children, child)
 			}
 		}
 	}
 	return flow
+}
+
+// withoutTimeOptions returns the dependency that node stands for, without its `tolerates` and `recovers in`.
+func (b *builder) withoutTimeOptions(node int) int {
+	for b.sys.Nodes[node].Kind == model.Tolerant {
+		node = b.sys.Nodes[node].Children[0]
+	}
+	return node
 }
 
 // hasCompositeChild reports whether any child of n is more than a single component. All children must be valid nodes.
