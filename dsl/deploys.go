@@ -98,13 +98,13 @@ func (b *builder) addDroppingService(name string, rate, duration float64, share 
 	return node
 }
 
-// droppedShare returns the share of requests that a pool loses, after retries, while it still sends requests to the
-// given number of members that are shutting down.
-func droppedShare(pool *model.Node, leaving int) model.Prob {
+// droppedShare returns the share of requests that a pool of size members loses, after retries, while it still sends
+// requests to the given number of members that are shutting down.
+func droppedShare(size, leaving, retry int) model.Prob {
 	// The leaving members count as Lost, which means that they have failed but still get requests.
-	members := model.Tally{Up: len(pool.Children) - leaving, Lost: leaving}
+	members := model.Tally{Up: size - leaving, Lost: leaving}
 	// Only the misdirected requests matter here, so evaluate a pool with the same retries that needs just one member.
-	poolOfAny := model.Node{Kind: model.Pool, K: 1, Retry: pool.Retry}
+	poolOfAny := model.Node{Kind: model.Pool, K: 1, Retry: retry}
 	requests := poolOfAny.Group(members)
 	unanswered, successful := requests.None, requests.OK
 	return model.Prob{P: unanswered, Q: successful}
@@ -113,9 +113,9 @@ func droppedShare(pool *model.Node, leaving int) model.Prob {
 // deployDrops adds nodes for the `drops` option of a `deploys` clause, and returns them. The option says how long a
 // restarting instance still gets requests and fails them.
 //
-// A deploy restarts the instances in the given pools one at a time. If the service has no pools, a deploy drops all
-// its requests.
-func (b *builder) deployDrops(sym *symbol, pools []int, d *syntax.Deploys) (nodes []int) {
+// A deploy restarts the members behind each load balancer one at a time. If the service has no load balancer, a deploy
+// drops all its requests.
+func (b *builder) deployDrops(sym *symbol, balanced []*balancedReplicas, d *syntax.Deploys) (nodes []int) {
 	if d.Drops == nil {
 		return nil
 	}
@@ -124,18 +124,21 @@ func (b *builder) deployDrops(sym *symbol, pools []int, d *syntax.Deploys) (node
 	if deployRate == 0 || time == 0 {
 		return nil
 	}
-	for _, pool := range pools {
-		n := b.sys.Nodes[pool]
-		if len(n.Children) == 0 {
+	for _, replicas := range balanced {
+		size := len(b.sys.Nodes[replicas.group].Children)
+		if size == 0 {
 			continue
 		}
-		b.droppingPools[pool] = true
-		if share := droppedShare(&n, 1); share.P > 0 { // one member at a time
-			restartRate := deployRate * float64(len(n.Children)) // each deploy restarts every member once
+		b.droppingPools[replicas.group] = true
+		if retry := replicas.clause.Retry; retry != nil {
+			b.usedIf(true, retry, reason{})
+		}
+		if share := droppedShare(size, 1, replicas.retry); share.P > 0 { // one member at a time
+			restartRate := deployRate * float64(size) // each deploy restarts every member once
 			nodes = append(nodes, b.addDroppingService(sym.fullName, restartRate, time, share, d.Drops))
 		}
 	}
-	if len(pools) == 0 {
+	if len(balanced) == 0 {
 		nodes = append(nodes, b.addDroppingService(sym.fullName, deployRate, time, model.Prob{P: 1}, d.Drops))
 	}
 	return nodes
@@ -193,7 +196,7 @@ func (b *builder) addMaintenanceDrops(m *model.Maintenance, s *syntax.Maintenanc
 		if remaining < needed { // the pool is down during the work anyway
 			continue
 		}
-		dropped := droppedShare(&n, batchSize)
+		dropped := droppedShare(len(n.Children), batchSize, n.Retry)
 		if dropped.P == 0 {
 			continue
 		}
@@ -206,7 +209,7 @@ func (b *builder) addMaintenanceDrops(m *model.Maintenance, s *syntax.Maintenanc
 		b.report("E094", s.Drops.Extent(),
 			"`drops` does not apply: this maintenance does not take out individual instances of a service or "+
 				"pool.").
-			help("Add `rolling` to take out one instance at a time, or remove `drops`.")
+			help("Write it in a `rolling` maintenance of a service that runs components, or remove `drops`.")
 	}
 }
 

@@ -13,11 +13,18 @@ import (
 //	runs web        one group or service, which keeps its own rule
 //	runs cell x 3   several services behind a load balancer; see balance.go
 
-// buildRuns builds a `runs` clause of the service sym. It returns the node that the service depends on, and the pool
-// of components inside that node. The result pool is model.None if there is no such pool.
-func (b *builder) buildRuns(sym *symbol, r *syntax.Runs) (node, pool int) {
+// A balancedReplicas holds the members behind the load balancer of a `runs` clause.
+type balancedReplicas struct {
+	group  int // the node whose children are the members: a pool of components, or a gate over services
+	retry  int
+	clause *syntax.Runs
+}
+
+// buildRuns builds a `runs` clause of the service sym. It returns the node that the service depends on, and the members
+// behind the load balancer. The result replicas is nil if the clause has no load balancer.
+func (b *builder) buildRuns(sym *symbol, r *syntax.Runs) (node int, replicas *balancedReplicas) {
 	b.checkRunsBalancing(r)
-	pool = model.None
+	pool := model.None
 	var services *balancedGroup
 	switch named := b.namedAlone(r.Members); {
 	case named != nil:
@@ -25,6 +32,7 @@ func (b *builder) buildRuns(sym *symbol, r *syntax.Runs) (node, pool int) {
 	case b.hasNonComponent(r.Members):
 		services = b.buildRunsOfServices(r)
 		node = services.node
+		replicas = &balancedReplicas{group: services.counting, retry: services.retry, clause: r}
 	default:
 		pool = b.addNode(b.buildPool(sym, r.Members, r.Retry, r.Balancing()), r)
 		node = b.applyCapacityShare(pool, r)
@@ -42,8 +50,9 @@ func (b *builder) buildRuns(sym *symbol, r *syntax.Runs) (node, pool int) {
 	}
 	if pool != model.None {
 		b.instancePools[edge{service: sym.node, callee: pool}] = true
+		replicas = &balancedReplicas{group: pool, retry: b.sys.Nodes[pool].Retry, clause: r}
 	}
-	return b.withTolerance(node, r.Tolerates), pool
+	return b.withTolerance(node, r.Tolerates), replicas
 }
 
 // namedAlone returns the symbol of the one group, service or system that m names. It returns nil for any other members.
@@ -54,7 +63,8 @@ func (b *builder) namedAlone(m *syntax.Members) *symbol {
 	return b.here.lookupExact(m.Part.Path)
 }
 
-// buildRunsOfName is buildRuns for a clause that names only the group, service or system named.
+// buildRunsOfName builds a `runs` clause that names only the group, service or system named. It returns the node that
+// the service depends on, and the pool of components inside that node, or model.None if there is no such pool.
 func (b *builder) buildRunsOfName(named *symbol, r *syntax.Runs) (node, pool int) {
 	m := r.Members
 	node = b.singleNode(m.Part)

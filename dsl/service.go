@@ -20,18 +20,18 @@ func (b *builder) buildService(sym *symbol, s *syntax.Service) model.Node {
 	n := model.NewNode(model.Service)
 	n.Title = s.Title.Value()
 	clauses := b.classifyClauses(s)
-	var pools []int // the nodes of its instance pools
+	var balanced []*balancedReplicas
 	for _, runs := range clauses.runs {
-		node, pool := b.buildRuns(sym, runs)
+		node, replicas := b.buildRuns(sym, runs)
 		n.Children = append(n.Children, node)
-		if pool != model.None {
-			pools = append(pools, pool)
+		if replicas != nil {
+			balanced = append(balanced, replicas)
 		}
 	}
 	self := subject{kind: serviceKind, name: s.Name.Text, at: s.Name.Span, extent: s.Span}
 	b.addOwnFailures(sym, b.readFailures(self, s.Clauses), &n)
 	b.addDependencies(sym, s, &n)
-	b.addServiceDeploys(sym, clauses, pools, &n)
+	b.addServiceDeploys(sym, clauses, balanced, &n)
 
 	if up, ok := clauses.single["up at"].(*syntax.UpAt); ok {
 		n.UpAt = b.readUpAt(up.Share)
@@ -164,9 +164,9 @@ func (b *builder) addDependencies(sym *symbol, s *syntax.Service, n *model.Node)
 	}
 }
 
-// addServiceDeploys adds bad deploys and dropped requests to n, the node of the service sym. The argument pools lists
-// the nodes of its instance pools. A service with neither `deploys` nor `no deploys` gets its file's default, if any.
-func (b *builder) addServiceDeploys(sym *symbol, clauses serviceClauses, pools []int, n *model.Node) {
+// addServiceDeploys adds bad deploys and dropped requests to n, the node of the service sym. A service with neither
+// `deploys` nor `no deploys` gets its file's default, if any.
+func (b *builder) addServiceDeploys(sym *symbol, clauses serviceClauses, balanced []*balancedReplicas, n *model.Node) {
 	streams := clauses.deploys // each `deploys` clause describes one stream of deploys
 	if streams == nil {
 		file := sym.space.file()
@@ -185,7 +185,7 @@ func (b *builder) addServiceDeploys(sym *symbol, clauses serviceClauses, pools [
 	}
 	// Even good deploys can drop requests to replaced instances, or take the whole service down.
 	for _, d := range streams {
-		n.Children = append(n.Children, b.deployDrops(sym, pools, d)...)
+		n.Children = append(n.Children, b.deployDrops(sym, balanced, d)...)
 		n.Children = append(n.Children, b.deployDowntime(sym, d)...)
 	}
 }
