@@ -320,6 +320,7 @@ func (b *builder) readStatements() {
 			if mission == nil {
 				mission = s
 				b.sys.Mission = b.evalPositive(s.Horizon, "`mission`", durationDim)
+				b.sys.MissionStated = true
 			} else {
 				b.report("E020", s.Span, "The file has more than one `mission`.").
 					related(b.pos(mission.Span), "the first one is here").

@@ -33,7 +33,7 @@ func TestUse(t *testing.T) {
 			}
 			return all
 		}),
-		cmpopts.IgnoreFields(model.System{}, "Title", "Mission"),
+		cmpopts.IgnoreFields(model.System{}, "Title", "Mission", "MissionStated"),
 	}
 	for i, file := range files {
 		if i%3 > 0 && os.Getenv("LONG") == "" {

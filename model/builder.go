@@ -238,6 +238,7 @@ func (b *Builder) System() (*System, error) {
 	s.Nodes = slices.Clone(s.Nodes)
 	s.Title = b.Title
 	s.Mission = cmp.Or(b.Mission, Year)
+	s.MissionStated = b.Mission != 0
 	if len(b.errs) > 0 {
 		return nil, errors.Join(b.errs...)
 	}

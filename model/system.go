@@ -28,6 +28,10 @@ type System struct {
 	Targets      []Target // in the order of the model file
 	Requirements []Requirement
 
+	// MissionStated says that the user has set Mission. It tells a mission of one year from the default. A Mission of
+	// any other length counts as stated even without it.
+	MissionStated bool
+
 	// Behaviour is set only in the system that DataView returns for calculating durability. In that system, the
 	// condition of a part says only whether its copy of the data exists. Repair crews and failovers still react to
 	// whether the part works, so Behaviour holds the same parts with their real conditions.

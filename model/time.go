@@ -179,10 +179,10 @@ func (s *System) anyPartAgesAndIsRepaired() bool {
 // A target qualifies in either of two ways:
 //
 //   - It has a requirement on Failures.
-//   - It depends on a part that ages and is repaired, and the system sets a mission time other than a year.
+//   - It depends on a part that ages and is repaired, and the system sets a mission time.
 func (s *System) Counted(targets []Target) map[string]bool {
 	found := map[string]bool{}
-	if s.Mission != Year && s.Mission != 0 {
+	if s.MissionStated || s.Mission != Year && s.Mission != 0 {
 		found = s.Ageing(targets)
 	}
 	for i := range s.Requirements {

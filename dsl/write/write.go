@@ -160,7 +160,7 @@ func (w *writer) statements() []syntax.Statement {
 	if title := oneLine(s.Title); title != "" {
 		list = append(list, &syntax.Model{Title: quoted(title)})
 	}
-	if s.Mission != model.Year { // a year is the default
+	if s.MissionStated || s.Mission != model.Year { // a year is the default
 		list = append(list, &syntax.Mission{Horizon: duration(s.Mission)})
 	}
 	for _, a := range w.arrays {

@@ -16,7 +16,7 @@ import (
 // you have checked every shortcut that calls Unknown, and have made it handle or refuse the field.
 var reviewed = map[string]string{
 	"System": "Title Mission Params Parts Nodes Deploys Crews Shocks Maintenances Answers Networks Detectors Stores " +
-		"Targets Requirements Behaviour allDelays",
+		"Targets Requirements MissionStated Behaviour allDelays",
 	"Param": "Name Value Worth Low High Declared Text",
 
 	"Part": "Name Title Kind Bought Template Group Owner Place Causes Modes Static Automaton Risks Capacity " +

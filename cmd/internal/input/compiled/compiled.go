@@ -42,6 +42,7 @@ func (m Model) Compile(ctx context.Context, v Variant) *Model {
 	m.System, m.Diagnostics = m.Source.Load(m.options(ctx))
 	if m.System != nil && v.Mission > 0 {
 		m.System.Mission = v.Mission
+		m.System.MissionStated = true
 	}
 	return &m
 }
