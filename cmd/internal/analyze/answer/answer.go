@@ -25,7 +25,7 @@ type Answer struct {
 	Notes      []model.Diagnostic
 	Simulation *Simulation // nil if nothing was simulated
 
-	beyondSolver []string // the targets for which the solver found no downtime, or only a wide range
+	beyondSolver []string // the targets for which the solver found no downtime
 }
 
 // Simulated is the diagnostic code of the note "Results for ... are simulated".
@@ -48,7 +48,7 @@ func (e Engines) Evaluate(ctx context.Context, sys *model.System, q Question) (*
 	}
 	for i := range a.Results {
 		r := &a.Results[i]
-		if down, known := r.Find(model.Unavailability); !known || down.Bounded && isTooImprecise(down) {
+		if _, known := r.Find(model.Unavailability); !known {
 			a.beyondSolver = append(a.beyondSolver, r.Target.Name)
 		}
 	}

@@ -229,7 +229,7 @@ func (e Engines) explainRest(
 	found.Simulation = evaluated.Simulation
 	found.updateNotes(q.Targets, evaluated.Notes)
 	if q.Distributions && ctx.Err() == nil {
-		return e.addDistributions(ctx, sys, q.Targets, found)
+		return e.addDistributions(ctx, sys, q.Question, found)
 	}
 	return nil
 }
@@ -261,17 +261,28 @@ func improvesOn(r *model.Result, x *model.Explanation) bool {
 	return math.IsNaN(x.Down) || inDoubt
 }
 
-// addDistributions simulates the named targets, and adds the distributions of their outages and of their downtime per
-// year to their explanations.
-func (e Engines) addDistributions(ctx context.Context, sys *model.System, names []string, found *Explanations) error {
-	simulation, err := e.For(distributions).Simulate(ctx, sys, Question{Targets: names, Windows: []float64{model.Year}})
+// addDistributions simulates the targets of q, and adds the distributions of their outages and of their downtime per
+// year to their explanations. It also adds the simulated value of each measure that an explanation lacks.
+func (e Engines) addDistributions(ctx context.Context, sys *model.System, q Question, found *Explanations) error {
+	q.Windows = []float64{model.Year}
+	simulation, err := e.For(distributions).Simulate(ctx, sys, q)
 	if err != nil {
 		return err
 	}
 	for _, r := range simulation.Results {
-		if x := explanationOf(found.List, r.Target.Name); x != nil {
-			x.Spread = r.Spread
+		x := explanationOf(found.List, r.Target.Name)
+		if x == nil {
+			continue
 		}
+		x.Spread = r.Spread
+		x.Values = slices.Clone(x.Values)
+		x.Absent = slices.Clone(x.Absent)
+		for _, v := range r.Values {
+			if _, known := x.Find(v.Measure); !known {
+				setMeasure(&x.Result, v.Measure, v)
+			}
+		}
+		x.Absent = slices.DeleteFunc(x.Absent, func(a model.Absence) bool { return a.Open && len(a.Measures) == 0 })
 	}
 	found.Simulation = cmp.Or(found.Simulation, simulation)
 	return nil
