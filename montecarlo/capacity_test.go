@@ -173,7 +173,7 @@ func TestOverflow(t *testing.T) {
 		text: limited("b", 50) + "service x { fails every 9d repair 1d  needs y }\n" +
 			"service y { fails every 9d repair 1d  needs x demand 1 rps }\nservice s { demand 100 rps  needs x else b }",
 		want:     enumerate(3, 0.1, func(up []float64) float64 { return left(100, 100*up[0]*up[1]+50*up[2]) / 100 }),
-		warnings: []string{"W104"},
+		warnings: []string{"W104", "W141"}, // the demand of y reaches no capacity
 	}, {
 		name: "wrong answers are final",
 		text: limited("b", 50) + "component a { fails byzantine every 9d detect 1d repair 1d }\n" +

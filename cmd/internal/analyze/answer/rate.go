@@ -127,6 +127,7 @@ func (r *Rater) Load(edits []model.Edit) *model.System {
 	changed := r.Text.Load(edits)
 	if changed != nil {
 		changed.Mission = r.System.Mission // The user may have overridden the mission time of the source.
+		changed.MissionStated = r.System.MissionStated
 	}
 	return changed
 }
