@@ -157,11 +157,14 @@ func (m *callGraph) routes(s *server) (all []route) {
 		return []route{{rate: s.demand}}
 	}
 	for _, user := range m.servers {
+		listed := false // A dependency that is simply listed twice gets each request once.
 		for _, a := range user.dependencies {
 			side := slices.Index(a.of, s)
-			if side < 0 {
+			isPlain := (a.how == "needs" || a.how == "uses") && a.demand == 0
+			if side < 0 || isPlain && listed {
 				continue
 			}
+			listed = listed || isPlain
 			arriving := []route{{rate: a.demand}}
 			if a.demand == 0 {
 				arriving = m.routes(user)
