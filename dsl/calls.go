@@ -50,7 +50,7 @@ func (b *builder) computeTimeouts(ctx context.Context) {
 			continue
 		}
 		if callee := n.Children[0]; len(laws) == 1 && b.waitsForLatency(callee) {
-			n.Call.Late = b.lateShare(callee, n.Call.Timeout)
+			n.Call.Late = model.Prob{Q: 1} // propagateErrors adds the late answers
 			b.coversPoolTimeout[c.node] = true
 			continue
 		}

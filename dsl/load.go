@@ -154,6 +154,7 @@ type builder struct {
 	healthSettings    map[*model.Health]writtenHealth
 	balancedGroups    []*balancedGroup
 	poolFailovers     []poolFailover
+	lossyCalls        map[*model.Call]lossyCall // the calls to which propagateErrors has added losses
 
 	// Size limits.
 	innerStatements int  // the number of statements in all copies of domains and files
@@ -210,6 +211,7 @@ func newBuilder(src *Source, opts Options) *builder {
 
 		instancePools:     map[edge]bool{},
 		coversPoolTimeout: map[int]bool{},
+		lossyCalls:        map[*model.Call]lossyCall{},
 	}
 }
 
@@ -266,6 +268,7 @@ func (src *Source) Load(opts Options) (*model.System, []model.Diagnostic) {
 		ifValid(b.countMisroutedOnce),
 		ifValid(b.balanceServices),
 		ifValid(b.applyPriorities),
+		ifValid(b.limitRetriesToMembers),
 		ifValid(b.warnUnusedSettings),
 	}
 	for _, pass := range passes {

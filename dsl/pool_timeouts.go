@@ -1,8 +1,6 @@
 package dsl
 
 import (
-	"math"
-
 	"nines/model"
 	"nines/model/dist"
 )
@@ -17,12 +15,12 @@ func (b *builder) waitsForLatency(node int) bool {
 }
 
 // lateShare returns the share of requests to a pool that fail because answers come too late. It is a share of the
-// requests that do not get an error in every try. A caller waits for at most patience seconds, which may be infinite.
-// waitsForLatency must be true for the pool.
+// requests that do not get an error in every try. A request has the given number of tries, and its caller waits for at
+// most patience seconds. waitsForLatency must be true for the pool.
 //
 // Each try goes to another member. An error comes at once, and a late answer uses up the timeout. A try ends early if
 // it reaches the deadline.
-func (b *builder) lateShare(pool int, patience float64) model.Prob {
+func (b *builder) lateShare(pool, tries int, patience float64) model.Prob {
 	n := &b.sys.Nodes[pool]
 	latency := []dist.Law{b.sys.AnswersIn(pool)}
 	deadline := patience
@@ -37,7 +35,7 @@ func (b *builder) lateShare(pool int, patience float64) model.Prob {
 
 	served := 0.0
 	pending := []float64{1} // by the number of timeouts so far: the share of requests without an answer
-	for range min(n.Retry+1, len(n.Children)) {
+	for range tries {
 		next := make([]float64, len(pending)+1)
 		for timeouts, share := range pending {
 			wait := min(timeout, deadline-float64(timeouts)*timeout)
@@ -70,19 +68,7 @@ func (b *builder) lateShare(pool int, patience float64) model.Prob {
 	return model.Prob{P: late / (late + served), Q: served / (late + served)}
 }
 
-// lossOf returns how requests to a node fail at random, as the settings of a call without retries.
-func (b *builder) lossOf(node int) model.Call {
-	loss := model.Call{Network: model.None, Errors: b.errorsOf(node)}
-	if b.waitsForLatency(node) {
-		loss.Late = b.lateShare(node, math.Inf(1))
-	}
-	if loss.Late.P > 0 {
-		loss.Timeout = b.sys.Nodes[node].Health.Wait()
-	}
-	return loss
-}
-
-// losesRequests reports whether a result of lossOf fails any requests.
+// losesRequests reports whether a call has errors or late answers.
 func losesRequests(loss model.Call) bool { return loss.Errors.P > 0 || loss.Late.P > 0 }
 
 // addLoss makes call also fail the requests that loss fails.

@@ -1,8 +1,6 @@
 package dsl
 
 import (
-	"cmp"
-	"math"
 	"slices"
 	"strings"
 
@@ -23,8 +21,8 @@ func (b *builder) readErrors(sym *symbol) {
 	}
 }
 
-// errorsOf returns the share of requests to a component, or to a pool or standby of components, that get an error
-// after all retries. It returns the zero Prob for other nodes. It reports groups in which `errors` is not supported.
+// errorsOf returns the share of tries that get an error from a component, or from a member of a pool or standby of
+// components. It returns the zero Prob for other nodes. It reports groups in which `errors` is not supported.
 func (b *builder) errorsOf(node int) (share model.Prob) {
 	n := &b.sys.Nodes[node]
 	if n.Kind == model.Leaf && b.sys.Parts[n.Part].Kind != model.ServiceItself {
@@ -44,10 +42,6 @@ func (b *builder) errorsOf(node int) (share model.Prob) {
 	if mixedRates || (share.P > 0 && !supported) {
 		b.reportUnsupportedErrors(node)
 		return model.Prob{}
-	}
-	// Each try goes to another member, and the request fails only if all tries get an error.
-	if tries := float64(min(n.Retry+1, len(n.Children))); share.P > 0 && tries > 1 {
-		return model.ProbOf(math.Pow(share.P, tries))
 	}
 	return share
 }
@@ -78,8 +72,11 @@ func (b *builder) isComponentGroup(node int) bool {
 
 // probEither returns the probability that at least one of two independent events occurs. The zero Prob counts as 0.
 func probEither(a, b model.Prob) model.Prob {
-	if a.P == 0 || b.P == 0 {
-		return cmp.Or(a, b) // the first that is not the zero Prob
+	switch {
+	case b.P == 0:
+		return a
+	case a.P == 0:
+		return b
 	}
 	return a.Not().And(b.Not()).Not() // 1 - (1-a)(1-b)
 }
@@ -88,7 +85,7 @@ func probEither(a, b model.Prob) model.Prob {
 type errorPropagator struct {
 	*builder
 	firstAdded int           // nodes from this index on were added by propagateErrors
-	losses     []model.Call  // by node before firstAdded; see lossOf
+	losses     []requestLoss // by node before firstAdded
 	calls      map[int]int   // by node: the call that all its plain dependents share
 	innerOf    map[int]int   // by service that was split: its inner node, which has no errors
 	absorbed   map[edge]bool // from an inner node to each pool whose errors count as those of the service
@@ -104,13 +101,13 @@ func (b *builder) propagateErrors() {
 	p := &errorPropagator{
 		builder:    b,
 		firstAdded: len(b.sys.Nodes),
-		losses:     make([]model.Call, len(b.sys.Nodes)),
+		losses:     make([]requestLoss, len(b.sys.Nodes)),
 		calls:      map[int]int{},
 		innerOf:    map[int]int{},
 		absorbed:   map[edge]bool{},
 	}
 	for node := range p.firstAdded {
-		p.losses[node] = b.lossOf(node)
+		p.losses[node] = b.lossOf(node, noPatienceLimit)
 	}
 	for sym := range b.allSymbols() {
 		if sym.kind == serviceKind {
@@ -122,17 +119,18 @@ func (b *builder) propagateErrors() {
 	}
 	// The results of a standby must include its errors, so report the call to the standby instead of the node itself.
 	for i := range b.sys.Targets {
-		if t := &b.sys.Targets[i]; b.sys.Nodes[t.Node].Kind == model.Standby && losesRequests(p.losses[t.Node]) {
+		if t := &b.sys.Targets[i]; b.sys.Nodes[t.Node].Kind == model.Standby && p.losses[t.Node] != nil {
 			t.Node = p.callTo(t.Node, p.losses[t.Node])
 		}
 	}
 }
 
 // callTo returns the call to node that has the given loss. It adds the call on first use.
-func (p *errorPropagator) callTo(node int, loss model.Call) int {
+func (p *errorPropagator) callTo(node int, loss requestLoss) int {
 	if _, made := p.calls[node]; !made {
 		n := model.NewNode(model.Called, node)
-		n.Call = &loss
+		n.Call = &model.Call{Network: model.None}
+		p.addLossTo(n.Call, loss)
 		n.Pos = p.sys.Nodes[node].Pos
 		p.calls[node] = p.addBeside(n, node)
 	}
@@ -148,18 +146,21 @@ func (p *errorPropagator) splitService(sym *symbol) {
 	retried := slices.ContainsFunc(p.sys.Nodes, func(n model.Node) bool {
 		return n.Kind == model.Called && n.Call.Retry > 0 && n.Children[0] == sym.node
 	})
-	loss := model.Call{Network: model.None, Errors: p.errorRates[sym.fullName]}
-	if !losesRequests(loss) && !retried {
+	var loss requestLoss
+	if own := p.errorRates[sym.fullName]; own.P > 0 {
+		loss = requestLoss{{node: sym.node, tries: 1, byTries: []model.Call{{Errors: own}}}}
+	}
+	if loss == nil && !retried {
 		return
 	}
 	var pools []int
 	for _, child := range p.sys.Nodes[sym.node].Children {
 		if p.instancePools[edge{service: sym.node, callee: child}] && !slices.Contains(pools, child) {
-			addLoss(&loss, p.losses[child])
+			loss = append(loss, p.losses[child]...)
 			pools = append(pools, child)
 		}
 	}
-	if !losesRequests(loss) {
+	if loss == nil {
 		return
 	}
 	inner := p.moveToNewNode(sym.node)
@@ -184,18 +185,21 @@ func (p *errorPropagator) redirectDependencies(node int) {
 	}
 	for _, list := range dependencyLists(&n) {
 		for i, child := range list {
-			if child >= p.firstAdded || !losesRequests(p.losses[child]) || p.absorbed[edge{service: node, callee: child}] {
+			if child >= p.firstAdded || p.absorbed[edge{service: node, callee: child}] {
 				continue
 			}
 			loss := p.losses[child]
+			if p.coversPoolTimeout[node] {
+				loss = p.lossOf(child, n.Call.Timeout)
+			}
+			if loss == nil {
+				continue
+			}
 			inner, isSplit := p.innerOf[child]
 			switch {
 			case n.Kind == model.Called:
 				// The model already has a call here. Let that call lose the requests, so that its retries apply.
-				if p.coversPoolTimeout[node] {
-					loss.Late = model.Prob{}
-				}
-				addLoss(n.Call, loss)
+				p.addLossTo(n.Call, loss)
 				if isSplit {
 					list[i] = inner // bypass the call that splitService added, so that the errors count only once
 				}

@@ -103,6 +103,12 @@ type Node struct {
 	// node with Tolerates.
 	Recovers float64
 
+	// Tries, if above 0, makes a Pool node tell whether a request has a retry left for a random error. The request
+	// tries up to Tries different members, and gives up early once Retry+1 tries have gone to members with undetected
+	// failures. Of the requests that can reach K-1 answering members in this way, those succeed that can also reach K.
+	// The node gives no wrong answers. Without undetected failures, it is up while K members answer, like any pool.
+	Tries int
+
 	View *View // set if the node represents another node for the requests of some priorities
 
 	Pos Pos
@@ -166,6 +172,9 @@ func (s *System) validateKind(node int) error {
 		if n.K < 1 || n.K > size {
 			return fmt.Errorf("it requires %d of its %d children, but K must be between 1 and the number of children",
 				n.K, size)
+		}
+		if n.Tries != 0 && (n.Kind != Pool || n.Tries < n.K) {
+			return fmt.Errorf("Tries is %d, but it must be 0, or at least K in a pool", n.Tries)
 		}
 	case Else, Cached:
 		p := n.Covers
@@ -654,20 +663,54 @@ func (n *Node) poolShares(t Tally) Shares {
 	if answering < n.K || answering == 0 {
 		return Shares{None: 1}
 	}
-	// Multiply the probabilities that each try goes to a member with an undetected failure. t.Lost counts these
-	// members.
-	none := 1.0
-	for i := range n.Retry + 1 {
-		none *= float64(t.Lost-i) / float64(answering+t.Lost-i)
-		if none == 0 {
-			break
-		}
+	if n.Tries > 0 {
+		return n.furtherMemberShares(answering, t.Lost)
 	}
+	none := missChance(answering, t.Lost, n.Retry)
 	// Every answering member is equally likely to be the one that is reached.
 	answered := answerChance(answering, t.Lost, n.Retry)
 	right := float64(t.Up+t.Stale) / float64(answering)
 	wrong := float64(t.Wrong) / float64(answering)
 	return Shares{OK: answered * right, Wrong: answered * wrong, None: none}
+}
+
+// furtherMemberShares returns the outcome distribution of a Pool node with Tries, in which at least K members answer.
+// lost is the number of members with undetected failures.
+//
+// A miss is a try that goes to such a member. The number of misses before a request has reached K-1 answering members
+// has a negative hypergeometric distribution. The request then searches the remaining members with the tries it has
+// left.
+func (n *Node) furtherMemberShares(answering, lost int) Shares {
+	reached := n.K - 1
+	var shares Shares // over the numbers of misses so far
+	weight := 1.0     // the probability of this number of misses, relative to that of all smaller numbers
+	for misses := range min(n.Retry, n.Tries-reached, lost) + 1 {
+		outcome := Shares{None: 1}
+		if retry := min(n.Retry, n.Tries-n.K) - misses; retry >= 0 {
+			outcome.OK = answerChance(answering-reached, lost-misses, retry)
+			outcome.None = missChance(answering-reached, lost-misses, retry)
+		}
+		shares = shares.plus(outcome.scaled(weight))
+		total := shares.OK + shares.None
+		shares = Shares{OK: shares.OK / total, None: shares.None / total}
+		orders := float64(misses+reached) / float64(misses+1)
+		anotherMiss := float64(lost-misses) / float64(answering+lost-reached-misses)
+		weight *= orders * anotherMiss / total
+	}
+	return shares
+}
+
+// missChance returns the probability that all retry+1 tries of a request go to members with undetected failures. It is
+// the complement of answerChance.
+func missChance(answering, lost, retry int) float64 {
+	allLost := 1.0
+	for i := range retry + 1 {
+		allLost *= float64(lost-i) / float64(answering+lost-i)
+		if allLost == 0 {
+			break
+		}
+	}
+	return allLost
 }
 
 // answerChance returns the probability that a request reaches an answering member of a pool within retry+1 tries. lost

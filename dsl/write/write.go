@@ -73,6 +73,8 @@ func (w *writer) checkFeatures() {
 			w.reportUnwritable(n.Pos, "the capacity of %s cannot be written yet", s.NameOf(i))
 		} else if n.Call != nil && n.Call.Errors.P > 0 {
 			w.reportUnwritable(n.Pos, "the error rate of %s cannot be written yet", s.NameOf(i))
+		} else if n.Tries > 0 {
+			w.reportUnwritable(n.Pos, "the retries of late answers from %s cannot be written yet", s.NameOf(i))
 		}
 	}
 	isDeclared := func(part int) bool { return !isImplicit(s.Parts[part].Kind) }

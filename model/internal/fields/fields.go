@@ -32,7 +32,7 @@ var reviewed = map[string]string{
 	"Clock":       "Law To Shift Starts Running",
 
 	"Node": "Kind Name Title Children Part K Covers Shares Retry Elect Over Waiting Uses Deploys UpAt Hit Call Loads " +
-		"Health Capacity Tolerates Recovers View Pos",
+		"Health Capacity Tolerates Recovers Tries View Pos",
 	"Over":    "Network At",
 	"Waiting": "Rate Detect Switch Succeeds Else By Fenced Needs Returns Reduced",
 	"Reduced": "Timer",

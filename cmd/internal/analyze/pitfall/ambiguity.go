@@ -121,7 +121,7 @@ type ambiguityCheck struct {
 func (c *ambiguityCheck) hiddenFailureNote(node int) *model.Diagnostic {
 	n := &c.sys.Nodes[node]
 	needsAll := n.K == len(n.Children) // then detection makes no difference
-	if n.Kind != model.Pool || needsAll || !slices.ContainsFunc(n.Children, c.isDetectedSlowly) {
+	if n.Kind != model.Pool || n.Tries > 0 || needsAll || !slices.ContainsFunc(n.Children, c.isDetectedSlowly) {
 		return nil
 	}
 	clause := c.sourceText(n.Pos)

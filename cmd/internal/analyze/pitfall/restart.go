@@ -73,7 +73,7 @@ func redundantReplicas(sys *model.System, n *model.Node) []int {
 	isGroup := n.Kind == model.AtLeast || n.Kind == model.Pool // AtLeast is a k-out-of-n group
 	needsAll := n.K == len(n.Children)                         // K is the number of members that must be up
 	hasCapacity := n.Loads != nil
-	if !isGroup || needsAll || hasCapacity {
+	if !isGroup || needsAll || hasCapacity || n.Tries > 0 {
 		return nil
 	}
 	replicas := replicasOf(sys, n)

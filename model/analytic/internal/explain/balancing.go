@@ -62,7 +62,7 @@ func balancedPools(sys *model.System, t model.Target) []*balancedPool {
 	byPosition := map[model.Pos]*balancedPool{}
 	for _, node := range hardDependencies(sys, t) {
 		n := &sys.Nodes[node]
-		if n.Kind != model.Pool {
+		if n.Kind != model.Pool || n.Tries > 0 {
 			continue
 		}
 		var members []int

@@ -1,0 +1,255 @@
+package dsl
+
+import (
+	"cmp"
+	"math"
+	"slices"
+
+	"nines/model"
+)
+
+// This file makes the retries of random errors and late answers depend on the state of a pool. Each retry goes to
+// another member, so a request has fewer useful tries while members are down.
+//
+// propagateErrors gives a call the loss of a request that can use all its tries. limitRetriesToMembers adds the further
+// losses of requests that reach fewer answering members. These are calls too, because random losses are no outage.
+
+// noPatienceLimit is the patience of a caller without a timeout.
+const noPatienceLimit = math.MaxFloat64
+
+// A requestLoss lists the independent sources of random failures of requests. It is nil if there are none.
+type requestLoss []lossSource
+
+// A lossSource is a component, group or service that fails requests at random.
+type lossSource struct {
+	node    int
+	tries   int          // the number of members that a request may try; 1 unless node is a pool with retries
+	byTries []model.Call // byTries[i] is the loss of a request that reaches i+1 answering members; it is never zero
+}
+
+// A lossyCall holds the ingredients of a call's loss.
+type lossyCall struct {
+	own     model.Call // the call without the losses of its callee
+	sources requestLoss
+}
+
+// lossOf returns how requests to a node fail at random, if the caller waits for at most patience seconds.
+func (b *builder) lossOf(node int, patience float64) requestLoss {
+	n := &b.sys.Nodes[node]
+	source := lossSource{node: node, tries: max(1, min(n.Retry+1, len(n.Children)))}
+	errorRate := b.errorsOf(node)
+	for tries := 1; tries <= source.tries; tries++ {
+		loss := model.Call{Errors: errorRate}
+		if errorRate.P > 0 && tries > 1 {
+			loss.Errors = model.ProbOf(math.Pow(errorRate.P, float64(tries)))
+		}
+		if b.waitsForLatency(node) {
+			loss.Late = b.lateShare(node, tries, patience)
+			loss.Timeout = n.Health.Wait()
+		}
+		if !losesRequests(loss) { // there is no loss, or it is too small for a float64
+			break
+		}
+		source.byTries = append(source.byTries, loss)
+	}
+	if source.byTries == nil {
+		return nil
+	}
+	return requestLoss{source}
+}
+
+// addLossTo makes call also fail the requests that loss fails although they can use all their tries.
+func (b *builder) addLossTo(call *model.Call, loss requestLoss) {
+	b.lossyCalls[call] = lossyCall{own: *call, sources: loss}
+	for _, source := range loss {
+		addLoss(call, source.byTries[len(source.byTries)-1])
+	}
+}
+
+// A retryLimiter holds the state of limitRetriesToMembers.
+type retryLimiter struct {
+	*builder
+	reaches map[reachKey]int // the results of reach
+}
+
+type reachKey struct{ pool, members int }
+
+// A retryCase is one combination of the numbers of answering members that a request reaches in some pools.
+type retryCase struct {
+	members []int      // by loss source
+	call    model.Call // the call with the losses in this case
+	through model.Prob
+}
+
+// maxRetryCases limits the retry cases of one call. Their number is the product of the tries of its pools.
+const maxRetryCases = 4096
+
+// limitRetriesToMembers puts the further losses in series with each call to a pool that may be short of members for its
+// retries. All failure modes and loads must be final.
+func (b *builder) limitRetriesToMembers() {
+	l := &retryLimiter{builder: b, reaches: map[reachKey]int{}}
+	for node := range len(b.sys.Nodes) {
+		n := b.sys.Nodes[node]
+		c := b.lossyCalls[n.Call]
+		if !slices.ContainsFunc(c.sources, func(s lossSource) bool { return l.fewestReached(s) < len(s.byTries) }) {
+			continue
+		}
+		call := l.add(n, n.Pos)
+		series := model.NewNode(model.Series, call)
+		series.Pos = n.Pos
+		series.View = &model.View{Of: call} // diagrams show only the call
+		if c.own.Retry > 0 {
+			series.Children = append(series.Children, l.furtherLosses(call, c)...)
+		} else { // without retries by the caller, each source can be treated alone
+			for _, source := range c.sources {
+				alone := lossyCall{own: model.Call{Network: model.None}, sources: requestLoss{source}}
+				series.Children = append(series.Children, l.furtherLosses(call, alone)...)
+			}
+		}
+		b.sys.Nodes[node] = series
+	}
+}
+
+// fewestReached returns the smallest number of answering members that a request can reach, if it gets any answer.
+func (l *retryLimiter) fewestReached(s lossSource) int {
+	n := &l.sys.Nodes[s.node]
+	if s.tries == 1 || slices.ContainsFunc(n.Children, l.canFailUndetected) {
+		return 1
+	}
+	return min(n.K, len(s.byTries))
+}
+
+// furtherLosses adds a node for each step from one retry case of c to the next worse, and returns these nodes. Each
+// loses the difference between the two cases, except for requests that are in one of the better cases. call is the node
+// of c.
+func (l *retryLimiter) furtherLosses(call int, c lossyCall) []int {
+	cases := l.casesOf(c, l.sys.Nodes[call].Pos)
+	var steps []int
+	var spared [][]int // the members of the better cases, without those that imply another
+	for i := 1; i < len(cases); i++ {
+		better, worse := cases[i-1], cases[i]
+		spared = slices.DeleteFunc(spared, func(members []int) bool { return noneLess(members, better.members) })
+		spared = append(spared, better.members)
+		loss := l.lossBetween(better, worse)
+		if !losesRequests(loss) {
+			continue
+		}
+		escapes := []int{l.addCallLike(call, loss)}
+		for _, members := range spared {
+			all := model.NewNode(model.Series)
+			for k, source := range c.sources {
+				if members[k] > l.fewestReached(source) {
+					all.Children = append(all.Children, l.reach(source, members[k]))
+				}
+			}
+			escapes = append(escapes, l.add(all, l.sys.Nodes[call].Pos))
+		}
+		steps = append(steps, l.add(kOfN(1, escapes), l.sys.Nodes[call].Pos))
+	}
+	return steps
+}
+
+// noneLess reports whether each number in a is at least the corresponding number in b.
+func noneLess(a, b []int) bool {
+	for i := range a {
+		if a[i] < b[i] {
+			return false
+		}
+	}
+	return true
+}
+
+// casesOf returns the retry cases of c, from the best to the worst. It reports an error at pos if there are too many.
+func (l *retryLimiter) casesOf(c lossyCall, pos model.Pos) []retryCase {
+	cases := []retryCase{{call: c.own}}
+	for _, source := range c.sources {
+		var extended []retryCase
+		for members := len(source.byTries); members >= l.fewestReached(source); members-- {
+			for _, known := range cases {
+				known.members = append(slices.Clone(known.members), members)
+				addLoss(&known.call, source.byTries[members-1])
+				known.through = l.sys.Through(&known.call)
+				extended = append(extended, known)
+			}
+		}
+		if len(cases) > 1 && len(extended) > maxRetryCases {
+			l.reportAt("E094", pos,
+				"`retry` is not supported here: the called service runs too many pools that retry random errors.").
+				help("Move some of its `runs` clauses into services of their own.")
+			return nil
+		}
+		cases = extended
+	}
+	slices.SortStableFunc(cases, func(a, b retryCase) int {
+		return cmp.Or(cmp.Compare(a.through.Q, b.through.Q), cmp.Compare(b.through.P, a.through.P))
+	})
+	return cases
+}
+
+// lossBetween returns the call that, in series with the call of better, fails as many requests as the call of worse. It
+// divides the loss between errors and late answers like worse.
+func (l *retryLimiter) lossBetween(better, worse retryCase) model.Call {
+	loss := model.Call{Network: model.None}
+	difference := worse.through.Q - better.through.Q
+	if better.through.Q > 0.5 { // the complements have the more accurate digits
+		difference = better.through.P - worse.through.P
+	}
+	if difference <= 0 {
+		return loss
+	}
+	lost := model.Prob{P: min(1, difference/better.through.P), Q: worse.through.P / better.through.P}
+	_, lateShare := l.sys.Lost(&worse.call)
+	if worse.call.Errors.P == 0 {
+		lateShare = 1
+	}
+	late := lost.P * lateShare
+	if errorShare := lost.P * (1 - lateShare); errorShare > 0 {
+		loss.Errors = model.Prob{P: errorShare, Q: lost.Q + late}
+	}
+	if late > 0 {
+		loss.Late = model.Prob{P: late / (lost.Q + late), Q: lost.Q / (lost.Q + late)}
+		loss.Timeout = worse.call.Timeout
+	}
+	return loss
+}
+
+// addCallLike adds a call with the given loss, which reports attribute to the callee of the node call. Its own callee
+// is a namesake that never fails.
+func (l *retryLimiter) addCallLike(call int, loss model.Call) int {
+	callee := l.sys.Nodes[call].Children[0]
+	namesake := model.NewNode(model.Series)
+	namesake.Name = l.sys.NameOf(callee)
+	namesake.View = &model.View{Of: callee}
+	n := model.NewNode(model.Called, l.add(namesake, l.sys.Nodes[callee].Pos))
+	n.Call = &loss
+	n.View = &model.View{Of: call}
+	return l.add(n, l.sys.Nodes[call].Pos)
+}
+
+// reach returns a node that tells whether a request can reach the given number of answering members of the pool s. It
+// applies to the requests that can reach any. members must be above fewestReached.
+func (l *retryLimiter) reach(s lossSource, members int) int {
+	key := reachKey{pool: s.node, members: members}
+	if made, ok := l.reaches[key]; ok {
+		return made
+	}
+	pool := l.sys.Nodes[s.node]
+	further := model.NewNode(model.Pool, slices.Clone(pool.Children)...)
+	further.K = members
+	further.Retry = pool.Retry // less than tries-1 if hangs use up the deadline
+	further.Tries = s.tries
+	further.View = &model.View{Of: s.node}
+	node := l.add(further, pool.Pos)
+	if members > 2 && slices.ContainsFunc(pool.Children, l.canFailUndetected) {
+		node = l.add(model.NewNode(model.Series, l.reach(s, members-1), node), pool.Pos)
+	}
+	l.reaches[key] = node
+	return node
+}
+
+// add adds n to the system with the given position, and returns its index.
+func (l *retryLimiter) add(n model.Node, pos model.Pos) int {
+	n.Pos = pos
+	l.sys.Nodes = append(l.sys.Nodes, n)
+	return len(l.sys.Nodes) - 1
+}
