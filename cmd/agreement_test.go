@@ -40,6 +40,7 @@ type viewedValue struct {
 type viewedCause struct {
 	Name, Cause string
 	Share       float64
+	Downtime    *float64 // nil if Share refers to the end of a mission
 	Low, High   *float64
 }
 
@@ -108,7 +109,8 @@ func compareResults(t *testing.T, command string, got, want view) (compared int)
 					t.Errorf("%s: the %s of %s is %g to %g, but eval has %g to %g", command, m, r.Name, low, high, wantLow, wantHigh)
 				}
 			}
-			if r.Budget == nil || other.Budget == nil {
+			// If nothing is repaired, explain is about the end of the mission, and eval about the steady state.
+			if r.Budget == nil || other.Budget == nil || r.Budget[0].Downtime == nil && other.Budget[0].Downtime != nil {
 				continue
 			}
 			if !isTopCause(r.Budget[0], other.Budget) && !isTopCause(other.Budget[0], r.Budget) {

@@ -148,5 +148,9 @@ func meanLength(faults []fault) float64 {
 // failsClause returns a clause of the model language such as "fails every 30d repair 1h". every and repair are the
 // mean times to failure and to repair, in seconds.
 func failsClause(every, repair float64) string {
-	return "fails every " + quantity.RoundedLiteral(every, 2) + " repair " + quantity.RoundedLiteral(repair, 2)
+	between := quantity.RoundedLiteral(every, 2)
+	if every >= 0.995*model.Year { // two digits of it are a year or more
+		between = fmt.Sprintf("%gy", math.Round(10*every/model.Year)/10)
+	}
+	return "fails every " + between + " repair " + quantity.RoundedLiteral(repair, 2)
 }
