@@ -174,7 +174,7 @@ func (s *System) validateKind(node int) error {
 				n.K, size)
 		}
 		if n.Tries != 0 && (n.Kind != Pool || n.Tries < n.K) {
-			return fmt.Errorf("Tries is %d, but it must be 0, or at least K in a pool", n.Tries)
+			return fmt.Errorf("the number of tries is %d, but it must be 0, or at least K in a pool", n.Tries)
 		}
 	case Else, Cached:
 		p := n.Covers
