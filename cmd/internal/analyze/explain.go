@@ -6,6 +6,7 @@ import (
 
 	"nines/cmd/internal/analyze/answer"
 	"nines/cmd/internal/analyze/improve"
+	"nines/cmd/internal/analyze/pitfall"
 	"nines/cmd/internal/words/quantity"
 	"nines/cmd/internal/words/summary"
 	"nines/model"
@@ -101,7 +102,7 @@ func (a *Analyzer) Causes(ctx context.Context, opts ExplainOptions) (*Explained,
 		e.Simulation = a.DescribeSimulation(ctx, found.Simulation, answer.Confidence)
 	}
 	if !a.FaultTree {
-		e.Notes = append(e.Notes, IndependenceNotes(a.System, e.Results)...)
+		e.Notes = append(e.Notes, pitfall.Independence(a.System, e.Results)...)
 	}
 	e.Verdicts, err = a.survivalVerdicts(ctx)
 	if err != nil {

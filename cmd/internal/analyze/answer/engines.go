@@ -62,10 +62,10 @@ type Question struct {
 	At         float64         // the period in seconds for reliability and similar measures; 0 means the mission time
 	DataPeriod float64         // the period in seconds for durability and data loss; 0 means a year
 	LongRun    bool            // for repairable systems, only the steady state is wanted
-	Causes     bool            // the causes of downtime are wanted too
+	Causes     bool            // Evaluate and Solve should find the causes of downtime too
 
-	// Until is the wanted half-width of simulated intervals, relative to the value. If it is set, the simulation runs
-	// as long as that takes.
+	// Until is the wanted half-width of simulated intervals, relative to the value. If it is set, Evaluate simulates
+	// for as long as that takes. The other methods take their precision from the task.
 	Until float64
 
 	// Windows lists the lengths in seconds of the periods whose distribution of downtime Simulate should report, and

@@ -158,7 +158,8 @@ func (a *Answer) include(
 	return nil
 }
 
-// explainSolvable runs the solver on those of the named targets that it was able to evaluate.
+// explainSolvable explains the named targets with the solver. It skips a target that was simulated because the
+// solver found no downtime for it.
 func (e Engines) explainSolvable(
 	ctx context.Context, sys *model.System, q ExplainQuestion, names []string, evaluated *Answer,
 ) (*Explanations, error) {
