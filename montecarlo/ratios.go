@@ -42,10 +42,9 @@ func (h *History) estimate(target string, m model.Measure) (e batchEstimate, kno
 		return e, false
 	}
 	var over, under [historyBatches]float64
-	for i := range t.periods {
-		batch := i * historyBatches / len(t.periods)
-		over[batch] += q.over.dot(&t.periods[i])
-		under[batch] += q.under.dot(&t.periods[i])
+	for i := range t.batches {
+		over[i] = q.over.dot(&t.batches[i])
+		under[i] = q.under.dot(&t.batches[i])
 	}
 	allOver, allUnder := sum(over[:]), sum(under[:])
 	for batch := range e.residuals {
@@ -105,7 +104,20 @@ func (h *History) precision(target string) float64 {
 // history has no example of what m measures. It is also false for the measures that follow from the unavailability.
 func (h *History) Value(target string, m model.Measure) (value model.Estimate, known bool) {
 	e, known := h.estimate(target, m)
-	return e.interval(h.opts.Confidence, 0), known
+	value = e.interval(h.opts.Confidence, 0)
+	value.Low = min(value.Low, value.Value/(1+h.leastError()))
+	value.High = max(value.High, value.Value*(1+h.leastError()))
+	return value, known
+}
+
+// leastError returns the least relative half-width of an interval. Evenly drawn episodes can be so alike that their
+// variance hides rare overlaps. So they count as no better than independent draws with a modest spread.
+func (h *History) leastError() float64 {
+	const spread = 0.4 // a coefficient of variation, chosen by the coverage in TestEstimateCoverage
+	if h.injected == 0 {
+		return 0
+	}
+	return math.Sqrt2 * math.Erfinv(h.opts.Confidence) * spread / math.Sqrt(float64(h.injected))
 }
 
 // Ratio returns the result of Value for h divided by the result for before, with a confidence interval. Both must be
@@ -122,6 +134,9 @@ func (h *History) Ratio(before *History, target string, m model.Measure) (ratio 
 	}
 	// In a compound Poisson sum, the relative variance is the share of one event, weighted by size.
 	oneOutage := max(is.variance(), was.variance())
+	if h.injected > 0 { // Even draws have less variance than that.
+		oneOutage = max(oneOutage, varianceOfTimes/float64(h.injected))
+	}
 	unseenOutages := -math.Log1p(-h.opts.Confidence) // three at 95 %
 	return e.interval(h.opts.Confidence, unseenOutages*oneOutage), isKnown && wasKnown
 }

@@ -1,0 +1,77 @@
+package montecarlo
+
+import (
+	"slices"
+
+	"nines/model"
+)
+
+// maxTargetsApart is the most main targets that get independent runs of their own.
+const maxTargetsApart = 3
+
+// mainTargets returns the indexes of the targets whose precision matters most. These are the entries and the targets
+// with a requirement on a long-run average. If there are none, they are the top-level targets, with the systems first.
+func mainTargets(sys *model.System) (main []int) {
+	for t := range sys.Targets {
+		if sys.Targets[t].Entry {
+			main = append(main, t)
+		}
+	}
+	for i := range sys.Requirements {
+		if q := &sys.Requirements[i]; q.Survives == nil && !startsFromNew(q.Measure) && !q.Measure.OfData() {
+			main = append(main, q.Target)
+		}
+	}
+	if main == nil {
+		return topLevelTargets(sys)
+	}
+	return main
+}
+
+// topLevelTargets returns the indexes of the targets that nothing depends on, with the systems first.
+func topLevelTargets(sys *model.System) []int {
+	var systems, others []int
+	needed := sys.Needed()
+	for t, target := range sys.Targets {
+		switch {
+		case needed[target.Node]:
+		case target.Kind == "system":
+			systems = append(systems, t)
+		default:
+			others = append(others, t)
+		}
+	}
+	return append(systems, others...)
+}
+
+// groupsApart divides the chosen targets into groups that are simulated separately. The first main targets each get a
+// group, so that their values do not depend on the selection. Such a group includes the target's other names.
+func groupsApart(sys *model.System, chosen []int) (groups [][]int) {
+	var singles [][]int
+	for t := range sys.Targets {
+		singles = append(singles, []int{t})
+	}
+	aliases := joinAliases(sys, singles)
+	rest := slices.Clone(chosen)
+	taken := 0
+	for _, t := range append(mainTargets(sys), topLevelTargets(sys)...) {
+		i := slices.IndexFunc(aliases, func(group []int) bool { return slices.Contains(group, t) })
+		if i < 0 {
+			continue
+		}
+		isInGroup := func(other int) bool { return slices.Contains(aliases[i], other) }
+		if slices.ContainsFunc(rest, isInGroup) {
+			groups = append(groups, aliases[i])
+			rest = slices.DeleteFunc(rest, isInGroup)
+		}
+		aliases[i] = nil
+		taken++
+		if taken == maxTargetsApart {
+			break
+		}
+	}
+	if len(rest) > 0 {
+		groups = append(groups, rest)
+	}
+	return groups
+}

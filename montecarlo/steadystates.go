@@ -1,0 +1,220 @@
+package montecarlo
+
+import (
+	"context"
+	"errors"
+	"math"
+	"slices"
+	"sync"
+
+	"nines/model"
+)
+
+// This file takes the steady state of many targets from one [History], and finds the targets that it does not suit.
+
+// A steadyState is what a history has found for one target.
+type steadyState struct {
+	finding
+	isPrecise bool // it has reached Options.Until
+	isFinal   bool // its values stand, whatever independent runs find
+	needsRuns bool // independent runs may know the steady state or the time to failure better
+}
+
+// steadyStates has the index of a target as its key.
+type steadyStates map[int]*steadyState
+
+const (
+	// costlyWarmUp is the number of events from which a warm-up takes most of the time of an independent run.
+	costlyWarmUp = 4000
+
+	// suitedError is the relative error up to which the shortest history counts as the best method for a target.
+	suitedError = 0.02
+)
+
+// findSteadyStates simulates a history of opts.Targets, and returns its findings for the wanted ones. It adds its effort
+// to report. The result is nil if no history suits these targets, or if it takes more than half of the time of ctx.
+func findSteadyStates(
+	ctx context.Context, sys *model.System, opts Options, wanted []int, report *Report,
+) (steadyStates, error) {
+	ctx, cancel := shareOfTime(ctx, 2)
+	defer cancel()
+	s := &historySearch{simulation: newSimulation(sys, opts, nil), found: steadyStates{}}
+	err := s.begin(ctx)
+	if err == nil {
+		err = s.settle(ctx, wanted)
+	}
+	if err != nil && !errors.Is(err, ErrHistory) && ctx.Err() == nil {
+		return nil, err
+	}
+	if len(s.found) == 0 {
+		return nil, nil
+	}
+	report.Add(&Report{
+		Runs:      historyBatches,
+		Events:    s.history.events,
+		Methods:   []string{steadyPlain.method()},
+		Converged: true,
+		Partial:   ctx.Err() != nil,
+	})
+	return s.found, nil
+}
+
+// A historySearch holds the state of findSteadyStates.
+type historySearch struct {
+	*simulation
+	history *recorder
+	steady  *study // its runs are the batches of the history
+	found   steadyStates
+}
+
+// begin simulates the history until the main targets are precise. That length does not depend on the wanted targets.
+func (s *historySearch) begin(ctx context.Context) error {
+	h := &History{opts: s.Options, isMain: map[string]bool{}}
+	h.opts.Events = int64(s.budget())
+	main := targetNames(s.system, mainTargets(s.system))
+	for _, name := range main {
+		h.isMain[name] = true
+	}
+	p, err := h.compile(ctx, s.system)
+	if err != nil {
+		return err
+	}
+	patience := 1.0
+	if p.warmUpEvents >= costlyWarmUp && p.staticParts == nil {
+		patience = maxRerunEffort
+	} else if !h.suitsEpisodes(p) {
+		return ErrHistory
+	}
+	s.steady = s.addStudy(steadyPlain, p, nil)
+	s.steady.history = h
+	s.planCauses(s.steady)
+	if s.history, err = h.begin(ctx, p, patience); err != nil {
+		return err
+	}
+	s.history.afterPeriod = func() {
+		s.steady.events = h.events
+		s.reportProgress()
+	}
+	return s.history.growWhile(func() bool { return slices.ContainsFunc(main, s.nearsGoal) })
+}
+
+// nearsGoal reports whether the unavailability of a target misses defaultGoal, and a longer history would come close.
+func (s *historySearch) nearsGoal(target string) bool {
+	v, known := s.history.Value(target, model.Unavailability)
+	relative := (v.High - v.Low) / 2 / v.Value
+	growth := s.growth()
+	return known && growth > 2 && defaultGoal < relative && relative < suitedError*math.Sqrt(growth)
+}
+
+// growth returns the factor by which the history may grow before other methods get their turn.
+func (s *historySearch) growth() float64 {
+	return min(s.history.growth(), firstEffort/s.history.line.effort())
+}
+
+// settle goes on doubling the history. Each wanted target keeps its values from the first length that settles it, so
+// they do not depend on the other wanted targets.
+func (s *historySearch) settle(ctx context.Context, wanted []int) error {
+	p := s.steady.program
+	alone := make([]func() *program, len(p.targets))
+	for t, target := range p.targets {
+		s.steady.abandoned[t] = !slices.Contains(wanted, target)
+		alone[t] = sync.OnceValue(func() *program { return s.programAlone(ctx, target) })
+	}
+	return s.history.growWhile(func() bool {
+		s.history.fill(s.steady)
+		for t, target := range p.targets {
+			if !s.steady.abandoned[t] {
+				s.found[target], s.steady.abandoned[t] = s.examine(t, alone[t])
+			}
+		}
+		return slices.Contains(s.steady.abandoned, false)
+	})
+}
+
+// programAlone returns a program with which to judge independent runs of one target. If there are too many targets to
+// compile each, it is the program of the history.
+func (s *historySearch) programAlone(ctx context.Context, target int) *program {
+	p := &program{subsystem: extract(s.system.Unannounced(), []int{target}), forcesNothing: true}
+	if len(s.steady.totals) > maxSharedTargets || p.build(ctx) != nil {
+		return s.steady.program
+	}
+	p.planSampling()
+	return p
+}
+
+// examine returns what the history knows of its target t, and whether a longer history would be of no use for it.
+func (s *historySearch) examine(t int, alone func() *program) (found *steadyState, isSettled bool) {
+	target := s.system.Targets[s.steady.program.targets[t]]
+	precision := s.history.precision(target.Name)
+	found = &steadyState{isPrecise: precision <= s.Until}
+	found.Target = target
+	found.addStudy(s.steady, t, s.Confidence, s.At)
+	// Only plain runs of a system with nothing but incidents cannot do better.
+	hasRival := func() bool {
+		p := alone()
+		return p.branchesApply() || p.staticParts != nil || p.hasAging || p.eventRate() < s.steady.program.eventRate()/4
+	}
+	found.isFinal = found.isPrecise || precision <= suitedError || !hasRival()
+	found.needsRuns = !found.isFinal || s.failsTooRarely(target.Name, alone)
+	isHopeless := !found.isFinal && precision > max(s.Until, suitedError)*math.Sqrt(s.growth())
+	return found, found.isPrecise || isHopeless || !s.history.canGrow()
+}
+
+// failsTooRarely reports whether the wanted measures of a new system need forced failures, and can get them.
+func (s *historySearch) failsTooRarely(target string, alone func() *program) bool {
+	const (
+		affordableLife = 500 // events; a few thousand lives are needed
+		enoughOutages  = 0.1 // in a mission
+	)
+	wantsLives, wantsMissions := s.wantsFromNew()
+	outages, known := s.history.Value(target, model.Outages)
+	hasLongLives := func(p *program) bool { return p.eventRate() > affordableLife*outages.Value }
+	isRare := wantsMissions && outages.Value*s.At < enoughOutages ||
+		wantsLives && hasLongLives(s.steady.program) && hasLongLives(alone())
+	return (known || !s.history.tracks[target].hasStatics) && isRare && alone().branchesApply()
+}
+
+// fill makes the batches of h the runs of steady, a study of plain runs.
+func (h *History) fill(steady *study) {
+	targets := steady.program.sys.Targets
+	totals := make([]moments, len(targets))
+	clear(steady.causes)
+	for batch := range historyBatches {
+		sums := make([]vector, len(targets))
+		for t := range targets {
+			sums[t] = h.tracks[targets[t].Name].batches[batch]
+			sums[t][allWindows] = 0
+			totals[t].add(&sums[t])
+		}
+		steady.causes.addTotals(h.charges[batch], sums)
+	}
+	steady.batchSums = batchSums{}
+	steady.batchSums.push(block{sums: totals})
+	steady.updateTotals()
+	steady.runs = historyBatches
+	steady.shown = Progress{}
+}
+
+// adopt gives f the steady state that a history has found, unless the runs behind f know the unavailability better.
+func (f *finding) adopt(known *steadyState) {
+	own, hasOwn := f.Find(model.Unavailability)
+	other, _ := known.Find(model.Unavailability)
+	// A narrow interval may also have missed a rare outage. So the history must be precise in relative terms.
+	isBetter := other.Low > 0 && (!own.Bounded || other.High*own.Low < own.High*other.Low)
+	if hasOwn && !known.isFinal && !isBetter {
+		return
+	}
+	isReplaced := func(m model.Measure) bool {
+		_, has := known.Find(m)
+		return has || known.AbsenceOf(m) != nil || m == model.CausesOfDowntime
+	}
+	f.Values = slices.DeleteFunc(f.Values, func(v model.Value) bool { return isReplaced(v.Measure) })
+	f.Values = slices.Concat(known.Values, f.Values)
+	f.Absent = slices.DeleteFunc(f.Absent, func(a model.Absence) bool { return slices.ContainsFunc(a.Measures, isReplaced) })
+	f.Absent = slices.Concat(known.Absent, f.Absent)
+	f.Budget = known.Budget
+	f.Waits = known.Waits
+	f.fewRuns = known.fewRuns
+	f.missedRegular = false
+	f.widened = false
+}
