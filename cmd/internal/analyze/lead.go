@@ -83,3 +83,7 @@ func (a *Analyzer) Advise(ctx context.Context, d *Decision, names []string) {
 	}
 	a.addRemedies(ctx, verdicts, DecideOptions{Advised: names, Confidence: DefaultConfidence})
 }
+
+// Displayed returns the targets whose results the default text output needs, or nil for all. It depends only on the
+// model and on a.Targets.
+func (a *Analyzer) Displayed() []string { return summary.Displayed(a.System, a.Targets) }
