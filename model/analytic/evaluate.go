@@ -196,6 +196,11 @@ func (j job) inOneDiagram(
 	// Build calls plan.Instead if the diagram is hard to build. If the result is true, Build stops with ErrReplaced.
 	plan.Instead = func() bool { return eliminate(false) }
 	s, err := structure.Build(j.ctx, sys, targets, plan)
+	if errors.Is(err, structure.ErrManyLoads) && !j.Exact {
+		plan.SteadyCallers = true
+		plan.Spare = nil
+		s, err = structure.Build(j.ctx, sys, targets, plan)
+	}
 	if errors.Is(err, structure.ErrReplaced) {
 		return nil, reports, nil
 	}
@@ -216,10 +221,15 @@ func (j job) inOneDiagram(
 	if err := checkTruncation(s, l.Targets); err != nil {
 		return nil, nil, err
 	}
+	relief, err := s.Relief(l.Targets)
+	if err != nil {
+		return nil, nil, err
+	}
 	if err := j.addTransient(l); err != nil {
 		return nil, nil, err
 	}
-	for _, t := range l.Targets {
+	for i, t := range l.Targets {
+		t.AllowForRelief(relief[i])
 		// Conclude adds the derived measures, and returns those whose values have become NaN.
 		if lost := t.Conclude(); lost != nil {
 			t.Omit(model.RoundingError, lost...)

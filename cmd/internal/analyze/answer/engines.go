@@ -120,6 +120,7 @@ func (e Engines) solver(sys *model.System, q Question) analytic.Options {
 		MaxStates:   l.states,
 		Work:        l.steps,
 		InexactWork: l.inexact,
+		Exact:       e.task == ExactOnly,
 		Cache:       e.cache,
 	}
 }

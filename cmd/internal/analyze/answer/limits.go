@@ -23,6 +23,7 @@ const (
 	Results           Task = iota // the results and verdicts that a command reports
 	Unlimited                     // results that the user wants from the solver, however long that takes
 	Unabridged                    // like Unlimited, and without bounds in place of a result that is too large
+	ExactOnly                     // like Unabridged, for a user who accepts only exact values
 	SummaryVerdicts               // the verdicts beside the results of an evaluation
 	Advice                        // the solver's search for fixes
 	QuickAdvice                   // the same for a plan that must take about a second
@@ -65,6 +66,7 @@ var limits = [...]limit{
 	Results:           {share: 1, inexact: inexactWork, until: defaultUntil},
 	Unlimited:         {},
 	Unabridged:        {noBounds: true},
+	ExactOnly:         {noBounds: true},
 	SummaryVerdicts:   {share: 0.25, inexact: inexactWork, nodes: 1_000_000},
 	Advice:            {share: 2},
 	QuickAdvice:       {steps: 1_500_000_000},

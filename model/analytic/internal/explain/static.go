@@ -74,7 +74,8 @@ func newStaticModel(l *longrun.Solution) (m *staticModel, err error) {
 	if m.chains == nil {
 		return m, nil
 	}
-	m.Structure, err = structure.Build(s.Ctx, m.rewrite(l), s.Roots, structure.Plan{Limits: s.Limits})
+	plan := structure.Plan{Limits: s.Limits, SteadyCallers: s.SteadyCallers}
+	m.Structure, err = structure.Build(s.Ctx, m.rewrite(l), s.Roots, plan)
 	if err != nil {
 		return nil, err
 	}

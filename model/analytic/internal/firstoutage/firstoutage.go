@@ -86,6 +86,7 @@ type Solver struct {
 	Work    int     // the remaining budget
 	Waiting int     // the number of targets that are still to be solved, and share Work
 
+	exact     bool                 // see structure.Limits.Exact
 	cache     *cache.Cache         // shared with other evaluations
 	lifetimes map[string]*Lifetime // of subsystems, by behaviorKey
 }

@@ -92,7 +92,7 @@ func (s *Solver) boundByStates(t *Target, singleRate float64, allowance int) (*p
 		return nil, Outage{Why: model.TooManyStates}
 	}
 	p.workAllowed = allowance
-	best := p.boundByRisingLimits()
+	best := p.boundByRisingLimits(s.exact)
 	best.Basis.Phases = phases
 	s.Work -= min(p.workSpent, allowance)
 	return p, best
@@ -103,8 +103,8 @@ const minLimitToDouble = 4
 
 // boundByRisingLimits bounds the first outage with higher and higher limits on simultaneous failures, and returns the
 // last bounds that it finds. It stops when no state is left out, the bounds agree, or the next step would exceed
-// p.workAllowed. It sets p.neededWork.
-func (p *productChain) boundByRisingLimits() Outage {
+// p.workAllowed. If exact is set, the bounds must agree so well that they count as one number. It sets p.neededWork.
+func (p *productChain) boundByRisingLimits(exact bool) Outage {
 	var best Outage
 	var statesWithOneFailure, lastCost int
 	limit := 1
@@ -128,6 +128,9 @@ func (p *productChain) boundByRisingLimits() Outage {
 		nextCost := cost * statesWithOneFailure / (limit + 1)
 		complete := p.absorbed.unresolved() == 0                     // no state was left out
 		goodEnough := p.isWithinTolerance(o) && nextCost > cheapStep // a cheap step is always worth taking
+		if exact {
+			goodEnough = goodEnough && o.Mean.IsExact() && o.End.Up.IsExact() && o.End.Down.IsExact()
+		}
 		if complete || goodEnough {
 			p.neededWork = 0
 			return best

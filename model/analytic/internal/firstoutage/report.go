@@ -30,11 +30,15 @@ func NewReporter(s *structure.Structure, missionEnd float64, totalTargets int) *
 	if s.Modules != nil {
 		work *= 2
 	}
+	if s.Exact { // no bounds or simulation can take over, so each target gets the whole budget
+		totalTargets = 1
+	}
 	solver := &Solver{
 		Context:   s.Ctx,
 		At:        missionEnd,
 		Work:      work * len(s.Roots) / totalTargets,
 		Waiting:   len(s.Roots), // the targets that are still to be solved
+		exact:     s.Exact,
 		cache:     s.Cache,
 		lifetimes: map[string]*Lifetime{},
 	}

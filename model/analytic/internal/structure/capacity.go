@@ -37,15 +37,15 @@ const maxLoadCases = 1024
 // of a caller, so every case is expensive. A graph of nine services with up to 1024 cases took 4.5 s.
 const maxAdmittedCases = 48
 
-// errManyLoads means that the load on a node takes too many values.
-const errManyLoads = notApplicable("the load behind a fallback, cache or capacity takes too many different values")
+// ErrManyLoads means that the load on a node takes too many values.
+const ErrManyLoads = notApplicable("the load behind a fallback, cache or capacity takes too many different values")
 
 // loadCases partitions the system states by the load on n. The load varies if requests first try another node, such as
 // a cache (see [model.Front]). Loads of higher priority are summed separately, in priorityLoad. If there are more than
 // maxLoadCases cases, loadCases sets s.err and returns nil.
 func (s *Structure) loadCases(n *model.Node) []loadCase {
 	limit := maxLoadCases
-	if s.isBehindCapacities(n) {
+	if len(s.callersOf(n)) > 2 {
 		limit = maxAdmittedCases
 	}
 	if !slices.ContainsFunc(n.Loads, n.ServesFirst) {
@@ -68,22 +68,11 @@ func (s *Structure) loadCases(n *model.Node) []loadCase {
 			}
 		}
 		if len(all) > maxLoadCases {
-			s.fail(errManyLoads)
+			s.fail(ErrManyLoads)
 			return nil
 		}
 	}
 	return all
-}
-
-// isBehindCapacities reports whether the load on n depends on what several other nodes with a capacity admit.
-func (s *Structure) isBehindCapacities(n *model.Node) bool {
-	count := 0
-	for _, front := range n.Caches() {
-		if f := &s.Sys.Nodes[front]; f.Kind == model.Not && s.Sys.Nodes[f.Children[0]].Loads != nil {
-			count++
-		}
-	}
-	return count > 2
 }
 
 // sumCases partitions the system states by the sum of loads. Only the requests that reach the node count. For example,
@@ -125,7 +114,7 @@ func (s *Structure) combineCases(first, second []loadCase, op func(a, b float64)
 				continue
 			}
 			if len(all) == limit {
-				s.fail(errManyLoads)
+				s.fail(ErrManyLoads)
 				return nil
 			}
 			index[key] = len(all)

@@ -20,6 +20,8 @@ type Limits struct {
 	Cache     *cache.Cache
 
 	InexactWork int64 // the limit on the steps of each calculation whose result cannot be exact; 0 means none
+
+	Exact bool // only exact results are of use
 }
 
 // Inexact returns the context for a calculation whose result cannot be exact.

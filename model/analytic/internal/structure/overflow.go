@@ -45,12 +45,15 @@ func (s *Structure) overflowCases(front model.Front) (all []loadCase) {
 	if front.Overflow {
 		unanswered = s.answered(a).Not()
 	}
+	if caller := s.admitter(front.Cache); s.isSteady[caller] {
+		unanswered = s.whileSteady(caller, unanswered)
+	}
 	// Whether a request is answered depends on the state, and also on per-request random variables such as a cache hit.
 	// Levels averages over these variables. Each level holds the states in which the average has the same value P.
 	requestVariables := s.Coins
 	levels, found := s.M.Levels(unanswered, requestVariables, maxLoadCases)
 	if !found {
-		s.fail(cmp.Or(s.M.Err(), error(errManyLoads)))
+		s.fail(cmp.Or(s.M.Err(), error(ErrManyLoads)))
 	}
 	for _, level := range levels {
 		all = append(all, loadCase{load: front.Passes(model.Shares{None: level.P}), when: level.States})
