@@ -121,6 +121,7 @@ const (
 type comparison struct {
 	*report.Diff
 	before, after *analyze.Version
+	lostByImport  []string // the stores and workloads of the headline that an import no longer finds
 }
 
 // A gateOutcome sorts the conditions that are not false. Each entry has the form "condition (names)", with the names of
@@ -174,6 +175,9 @@ func (c conditions) check(d *comparison) gateOutcome {
 			return fmt.Sprintf("%s (%s)", condition.text, strings.Join(lists.Unique(names), ", "))
 		}
 		switch {
+		case len(d.lostByImport) > 0: // A placeholder may have taken their place, so even a loss is in doubt.
+			outcome.unknown = append(outcome.unknown, describe(d.lostByImport))
+			outcome.missing = "The import no longer finds it. Correct the files or the model, or review the results by hand."
 		case len(certain) > 0:
 			outcome.failed = append(outcome.failed, describe(certain))
 		case len(unmatched) > 0:

@@ -1,0 +1,143 @@
+package draft
+
+import (
+	"bytes"
+	"fmt"
+	"maps"
+	"slices"
+	"strings"
+
+	"nines/dsl/syntax"
+	"nines/model"
+	"nines/model/encoding/topology"
+)
+
+// Compare says what a change to the imported files hides from the results of the headline services. before and after
+// are two versions of a model, and file is the name of the second.
+//
+// notes describe the questions that the change has opened. lost names the data stores and workloads that the headline
+// had, and that the import can no longer find. The results of the versions are then not comparable.
+func Compare(file string, before, after []byte, headline []string) (notes []model.Diagnostic, lost []string) {
+	if !bytes.Contains(after, []byte("["+tagRecord)) {
+		return nil, nil
+	}
+	was, now := newUpdate(before), newUpdate(after)
+	wasOpen := map[string]bool{}
+	for _, q := range was.openQuestions(headline) {
+		wasOpen[q.Text] = true
+	}
+	opened := slices.DeleteFunc(now.openQuestions(headline), func(q *Question) bool { return wasOpen[q.Text] })
+	note := func(line int, summary, help string) {
+		at := model.Pos{File: file, Line: line, Column: min(line, 1)}
+		notes = append(notes, model.Diagnostic{Severity: model.Note, Code: "N232", Pos: at, Summary: summary, Help: help})
+	}
+	lost = slices.Concat(lostWorkloads(was, now, headline), lostDependencies(was, now, headline, opened))
+	slices.Sort(lost)
+	lost = slices.Compact(lost)
+	if len(lost) > 0 {
+		note(0, "The comparison may be wrong: the import no longer finds "+listOf(lost)+" on the path of a request.",
+			"Correct the files, or restore the dependency with `needs`. If this is intended, review the results by hand.")
+	}
+	const mostQuestions = 3
+	for i, q := range opened[:min(len(opened), mostQuestions)] {
+		help := fmt.Sprintf("Correct the model if needed, then delete the comment on line %d.", q.Lines[0])
+		if more := len(opened) - mostQuestions; more > 0 && i == mostQuestions-1 {
+			help += " The other comments have " + pluralize(more, "more new question") + "."
+		}
+		note(q.Lines[0], "The change opens a question. "+q.Text, help)
+	}
+	return notes, lost
+}
+
+// importedCalls maps each name in the records of the model to its callees at the last import.
+func (u *update) importedCalls() map[string][]string {
+	calls := map[string][]string{}
+	for kind := range recordKinds {
+		for _, r := range readRecords(u.file.Comments, kind) {
+			for name, s := range r.services {
+				calls[name] = append(calls[name], s.calls...)
+			}
+		}
+	}
+	for _, e := range u.readCloudRecord().entries {
+		calls[e.name] = append(calls[e.name], namePattern().FindAllString(strings.Join(e.needs, " "), -1)...)
+	}
+	return calls
+}
+
+// lostWorkloads returns the workloads below the headline that the files no longer run, although the model still has
+// their replicas.
+func lostWorkloads(was, now *update, headline []string) (lost []string) {
+	reached := now.below(headline...)
+	imported := now.importedCalls()
+	wasExternal, isExternal := was.withFact("external"), now.withFact("external")
+	for name := range was.importedCalls() {
+		_, isImported := imported[name]
+		isGone := !isImported || isExternal[name] && !wasExternal[name]
+		if isGone && reached[name] && now.instancesOf(now.find(name)) != nil {
+			lost = append(lost, name)
+		}
+	}
+	return lost
+}
+
+// lostDependencies returns the callees that the import has taken away from the headline without a good reason. Either
+// a database goes with the callee and no other takes its place, or the call may be behind one of the opened questions.
+func lostDependencies(was, now *update, headline []string, opened []*Question) (lost []string) {
+	had, has := was.below(headline...), now.below(headline...)
+	mayBeHidden := slices.ContainsFunc(opened, func(q *Question) bool {
+		return slices.Contains([]Topic{AboutData, AboutSetting, AboutUnread, AboutHost}, q.Topic)
+	})
+	isReplaced := now.hasDatabase(has, had)
+	calls := now.importedCalls()
+	for caller, callees := range was.importedCalls() {
+		for _, callee := range without(callees, calls[caller]) {
+			isDropped := had[caller] && had[callee] && !has[callee] && was.find(callee) != nil
+			if isDropped && (mayBeHidden || !isReplaced && was.hasDatabase(was.below(callee), has)) {
+				lost = append(lost, callee)
+			}
+		}
+	}
+	return lost
+}
+
+// hasDatabase reports whether one of the names, apart from the excepted ones, is declared as a database or with a disk.
+func (u *update) hasDatabase(names, except map[string]bool) bool {
+	hasDisk := u.withFact("zonal")
+	backedUp := u.markedNames(tagBackup)
+	return slices.ContainsFunc(slices.Collect(maps.Keys(names)), func(name string) bool {
+		b := u.find(name)
+		if b == nil || except[name] || !canBeNeeded(b.keyword) {
+			return false
+		}
+		s := topology.Service{Name: name, Title: b.title()}
+		return s.IsDatabase() || hasDisk[name] && !s.IsCache() || slices.Contains(backedUp, name)
+	})
+}
+
+// title returns the title of a service or component, or "".
+func (b *block) title() string {
+	var title *syntax.String
+	switch s := b.statement.(type) {
+	case *syntax.Service:
+		title = s.Title
+	case *syntax.Component:
+		title = s.Title
+	}
+	if title == nil {
+		return ""
+	}
+	return title.Value()
+}
+
+// withFact returns the services whose [import-settings] comment has the given fact.
+func (u *update) withFact(fact string) map[string]bool {
+	names := map[string]bool{}
+	for _, c := range u.file.Comments {
+		m := leadingMarker(c.Text)
+		if facts := strings.Split(m.value, "; "); m.tag == tagSettings && slices.Contains(facts[1:], fact) {
+			names[facts[0]] = true
+		}
+	}
+	return names
+}
