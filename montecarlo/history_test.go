@@ -152,7 +152,7 @@ func TestBlipsChangeNothing(t *testing.T) {
 // TestUnseenDifference checks that a ratio allows for a new failure that is too rare to happen in the history.
 func TestUnseenDifference(t *testing.T) {
 	const text = "component a { fails every 10d repair 1h }\nsystem s = series(a)\n"
-	h, err := Record(t.Context(), Load(t, text), nil, Options{Events: 20_000})
+	h, err := Record(t.Context(), Load(t, text), nil, Options{Events: 50_000})
 	if err != nil {
 		t.Fatal(err)
 	}

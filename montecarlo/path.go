@@ -346,12 +346,7 @@ func (x *process) reset() {
 	if x.tableBytes >= x.tableLimit {
 		x.resetTables()
 	}
-	if x.answers.isFull() {
-		// Bring the evaluators up to date before their cached results are dropped.
-		x.syncStructure()
-		x.answers.refresh()
-		x.answers.clearCaches()
-	}
+	x.trimAnswers()
 	x.now = 0
 	x.origin = 0
 	x.startInWeek = 0

@@ -80,7 +80,8 @@ func (s *historySearch) begin(ctx context.Context) error {
 		return err
 	}
 	patience := 1.0
-	if p.warmUpEvents >= costlyWarmUp && p.staticParts == nil {
+	savesWarmUps := p.warmUpEvents >= costlyWarmUp && p.staticParts == nil
+	if savesWarmUps {
 		patience = maxRerunEffort
 	} else if !h.suitsEpisodes(p) {
 		return ErrHistory
@@ -90,6 +91,9 @@ func (s *historySearch) begin(ctx context.Context) error {
 	s.planCauses(s.steady)
 	if s.history, err = h.begin(ctx, p, patience); err != nil {
 		return err
+	}
+	if !savesWarmUps && h.episodes == nil { // Its events have turned out too costly for episodes.
+		return ErrHistory
 	}
 	s.history.afterPeriod = func() {
 		s.steady.events = h.events

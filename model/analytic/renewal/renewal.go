@@ -18,6 +18,7 @@ import (
 	"context"
 	"math"
 	"slices"
+	"sync"
 
 	"gonum.org/v1/gonum/mat"
 
@@ -56,6 +57,8 @@ type Solution struct {
 	stateAtAge     []func(age float64) float64 // by state i: c_i in the equation above
 	cycleDensity   *table                      // f, the density of the time between two renewals
 	renewalDensity *table                      // h, the solution of the renewal equation
+
+	moments sync.Map // the results of At, which services with the same components share
 }
 
 // Solve solves the renewal equation of the component with the given automaton. It covers the times from 0 to end, or
@@ -296,6 +299,23 @@ func addChebyshev(row []float64, place, weight float64) {
 // For a time beyond the solved range, At returns the steady state if the probabilities had reached it by the end of the
 // range, and nil if not.
 func (r *Solution) At(t float64, rates bool) (p, intensities []float64) {
+	type moment struct {
+		t     float64
+		rates bool
+	}
+	key := moment{t: t, rates: rates}
+	known, found := r.moments.Load(key)
+	if !found {
+		p, intensities = r.calculate(t, rates)
+		known = [2][]float64{p, intensities}
+		r.moments.Store(key, known)
+	}
+	both := known.([2][]float64)
+	return slices.Clone(both[0]), slices.Clone(both[1])
+}
+
+// calculate is At without its cache.
+func (r *Solution) calculate(t float64, rates bool) (p, intensities []float64) {
 	if t > r.end() {
 		return r.afterEnd(rates)
 	}

@@ -143,7 +143,7 @@ func (e Engines) Decide(
 	d.judgeByRisks()
 	if d.maySimulate() {
 		d.judgeByHistories(ctx)
-		err = d.simulate(ctx, e, 1-fixedRisk-d.riskTaken)
+		err = d.simulate(ctx, e, 1-2*fixedRisk-d.riskTaken)
 	}
 	if err != nil || opts.Effort != Full {
 		return &d.Decision, err
@@ -493,6 +493,10 @@ func (d *decider) simulate(ctx context.Context, engines Engines, riskShare float
 		v := open[i]
 		isBlank := v.Value == nil && v.Reason == ""
 		switch {
+		case found.Status == model.Undecided && isMorePrecise(v.Value, found.Value):
+			strict := atConfidence(*v.Value, 1-fixedRisk*(1-d.opts.Confidence))
+			found.Value = &strict
+			*v = found
 		case found.Value != nil || isBlank:
 			*v = found
 		case v.Value != nil: // The simulation has no value. Keep the earlier value, and say why it stays undecided.

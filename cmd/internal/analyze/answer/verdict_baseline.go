@@ -6,11 +6,12 @@ import (
 	"slices"
 
 	"nines/model"
+	"nines/montecarlo"
 )
 
 // This file decides requirements from a simulation of a fixed length, such as the one behind the baseline.
 
-// fixedRisk is the share of the risk of a wrong verdict that such a simulation may use.
+// fixedRisk is the share of the risk of a wrong verdict that such a simulation may use. A verdict gets at most two.
 const fixedRisk = 0.1
 
 // judgeSimulated returns the verdict on q from r. A precise simulated value decides if its interval would clear the
@@ -75,6 +76,8 @@ func (d *decider) judgeByBaseline(ctx context.Context) error {
 				*old, r = r, *old // The values of the baseline take precedence.
 			}
 			d.record(&r)
+		} else if isSimulated(&r) {
+			v.Value = verdict.Value
 		}
 	}
 	if found.Simulation != nil {
@@ -83,42 +86,75 @@ func (d *decider) judgeByBaseline(ctx context.Context) error {
 	return nil
 }
 
-// judgeByHistories tries to decide each open requirement on windows from a history. It does the same for a limit on
-// the average downtime that no baseline has left undecided.
+// judgeByHistories tries once to decide each open limit on the downtime from a history of its own.
 func (d *decider) judgeByHistories(ctx context.Context) {
 	if d.triedHistories {
 		return
 	}
 	d.triedHistories = true
+	ctx, cancel := HalfTime(ctx)
+	defer cancel()
 	for i := range d.Verdicts {
 		v := &d.Verdicts[i]
 		q := v.Requirement
-		name := d.targetOf(v)
 		if !v.Open || !limitsResult(q) || leadOf(q.Measure) != model.Unavailability {
 			continue
 		}
-		var goal *model.Requirement
-		if IsWindowed(q) {
-			goal = q
-		} else if d.opts.Effort == Full {
+		if !IsWindowed(q) {
+			d.refineAverage(ctx, v)
 			continue
 		}
-		h := d.engines.For(Trial).record(ctx, d.sys, []string{name}, goal)
-		if h == nil {
+		h := d.engines.For(Trial).record(ctx, d.sys, []string{d.targetOf(v)}, q)
+		met, known := goodWindows(h, d.targetOf(v))
+		if !known {
 			continue
 		}
 		r := model.Result{Target: d.sys.Targets[q.Target]}
-		if met, known := goodWindows(h, name); known {
-			Revise(&r, met)
-		} else if down, known := h.Value(name, model.Unavailability); known && goal == nil && relativeError(down) < wideHalfWidth {
-			Revise(&r, simulatedValue(model.Unavailability, down))
-		}
+		Revise(&r, met)
 		if verdict := d.judgeSimulated(q, r); verdict.Status != model.Undecided {
 			*v = verdict
 			d.countRuns(Simulation{Runs: 1, Events: h.Events()})
 			d.History = max(d.History, h.Length())
 		}
 	}
+}
+
+// refineAverage simulates the average downtime behind v. With the full effort, it does so only if the baseline was too
+// close to the threshold, and aims at a fraction of that distance.
+func (d *decider) refineAverage(ctx context.Context, v *model.Verdict) {
+	q := v.Requirement
+	question := Question{Targets: []string{d.targetOf(v)}, Measures: []model.Measure{model.Unavailability}, LongRun: true}
+	opts := d.engines.For(Trial).simulator(d.sys, question)
+	if d.opts.Effort == Full {
+		down, known := SimulatedUnavailability(d.sys, v)
+		if !known {
+			return
+		}
+		opts = d.engines.For(closeVerdict).simulator(d.sys, question)
+		if allowed, isSLO := q.ErrorBudget(&d.sys.Targets[q.Target]); isSLO {
+			opts.Until = max(opts.Until, math.Abs(allowed/down.Value-1)/4)
+		}
+	}
+	found, err := montecarlo.Estimate(ctx, d.sys, opts)
+	if err != nil { // The next step reports it.
+		return
+	}
+	verdict := d.judgeSimulated(q, found.Results[0])
+	d.countRuns(*found)
+	if verdict.Status != model.Undecided {
+		*v = verdict
+	} else if isMorePrecise(verdict.Value, v.Value) {
+		v.Value = verdict.Value
+	}
+}
+
+// isMorePrecise reports whether a and b are simulated values of one measure, and a has the narrower interval.
+func isMorePrecise(a, b *model.Value) bool {
+	if a == nil || b == nil || a.Method != model.Simulated || b.Method != model.Simulated || a.Measure != b.Measure {
+		return false
+	}
+	errorOf := func(v *model.Value) float64 { return relativeError(estimateOf(*v)) / math.Erfinv(v.Confidence) }
+	return errorOf(a) < errorOf(b)
 }
 
 // SimulatedUnavailability returns the unavailability behind a verdict on sys, and whether it is simulated and precise.
