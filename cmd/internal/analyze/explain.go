@@ -8,6 +8,7 @@ import (
 	"nines/cmd/internal/analyze/answer"
 	"nines/cmd/internal/analyze/improve"
 	"nines/cmd/internal/analyze/pitfall"
+	"nines/cmd/internal/words/lists"
 	"nines/cmd/internal/words/quantity"
 	"nines/cmd/internal/words/summary"
 	"nines/model"
@@ -35,7 +36,7 @@ type ExplainOptions struct {
 
 	// A report begins with a summary of the main services, which [Analyzer.Headline] returns.
 	NoSummary    bool // leave out the measures that only the summary needs, such as the time to failure
-	HeadlineOnly bool // explain only the main services, and list the others in Explained.Helpers
+	HeadlineOnly bool // explain only the selected services or the lead, and list the others in Explained.Helpers
 	SummarizeAll bool // calculate the measures of the summary for all explained services, not only the main ones
 }
 
@@ -60,16 +61,10 @@ type Explained struct {
 // failure.
 func (a *Analyzer) Explain(ctx context.Context, opts ExplainOptions) (*Explained, error) {
 	a.Progress().Begin("explaining")
-	if headline := a.Headline(); opts.HeadlineOnly && !opts.NoSummary && !a.FaultTree && headline != nil {
-		// One evaluation serves both the causes and the summary. They report its errors, if it fails again.
-		half, cancel := answer.HalfTime(ctx)
-		defer cancel()
-		_, _ = a.Results(half, Question{
-			Targets:    headline,
-			Brief:      true,
-			Causes:     true,
-			Simulating: a.lazySimulationProgress(noPrecisionGoal),
-		})
+	chosen := a.Headline()
+	if opts.HeadlineOnly && !a.FaultTree && len(chosen) > 0 {
+		chosen = a.evaluateLead(ctx)
+		opts.Targets = chosen
 	}
 	e, err := a.Causes(ctx, opts)
 	if err != nil {
@@ -82,6 +77,7 @@ func (a *Analyzer) Explain(ctx context.Context, opts ExplainOptions) (*Explained
 	}
 	e.Notes = append(e.Notes, a.AddUncertainty(ctx, e)...)
 	if !opts.NoSummary {
+		e.Chosen = chosen
 		if err := a.summarizeExplained(ctx, e, opts.SummarizeAll); err != nil {
 			return nil, err
 		}
@@ -89,19 +85,42 @@ func (a *Analyzer) Explain(ctx context.Context, opts ExplainOptions) (*Explained
 	return e, nil
 }
 
+// evaluateLead returns the selected services, or else the one that leads. It calculates their results once for both the
+// causes and the summary. Those steps report any error, if the calculation fails again.
+func (a *Analyzer) evaluateLead(ctx context.Context) []string {
+	half, cancel := answer.HalfTime(ctx)
+	defer cancel()
+	q := Question{Targets: a.Targets, Brief: true, Causes: true, Simulating: a.lazySimulationProgress(noPrecisionGoal)}
+	if len(a.Targets) > 0 {
+		_, _ = a.Results(half, q)
+		return a.Targets
+	}
+	first := summary.First(a.System, nil)
+	q.Targets = lists.Unique(append(summary.Contenders(a.System), first))
+	found, err := a.Results(half, q)
+	if err != nil {
+		return []string{first}
+	}
+	lead, _ := a.FindLead(half, found.Results)
+	return []string{cmp.Or(lead, first)}
+}
+
 // Causes is the first step of Explain. It finds the causes of downtime, cut sets and fixes of each service or system to
 // explain. Those with a requirement come first. It also decides the `survives` requirements on the selected services
 // and systems. It adds no uncertainty and no summary.
 func (a *Analyzer) Causes(ctx context.Context, opts ExplainOptions) (*Explained, error) {
 	names, helpers := a.explainedTargets()
-	if opts.Targets != nil {
+	switch {
+	case opts.HeadlineOnly:
+		chosen := opts.Targets
+		if chosen == nil {
+			chosen = a.Headline()
+		}
+		_, helpers = partition(slices.Concat(names, helpers), chosen)
+		names = chosen
+	case opts.Targets != nil:
 		names = opts.Targets
 		helpers = nil
-	}
-	if headline := a.Headline(); opts.HeadlineOnly && headline != nil {
-		var others []string
-		names, others = partition(names, headline)
-		helpers = append(others, helpers...)
 	}
 	wanted := details{cuts: opts.Cuts, order: opts.Order, paths: opts.Paths, fixes: true, distributions: true}
 	wanted.allFixes = opts.AllFixes
@@ -313,13 +332,12 @@ func explanationRanks(sys *model.System) map[string]int {
 	return ranks
 }
 
-// summarizeExplained prepares the summary of a report. It sets e.Chosen and e.MissesSLO, and adds values such as the
+// summarizeExplained prepares the summary of a report. It sets e.MissesSLO, and adds values such as the
 // time to failure to the explanations of the chosen services. If all is set, it adds them to every explanation.
 //
 // It spends at most half of the time that ctx has left, and omits the values that are not ready by then. For a fault
-// tree it only sets e.Chosen.
+// tree it does nothing.
 func (a *Analyzer) summarizeExplained(ctx context.Context, e *Explained, all bool) error {
-	e.Chosen = a.Headline()
 	if a.FaultTree {
 		return nil
 	}

@@ -9,7 +9,7 @@ import (
 	"nines/model"
 )
 
-// Lead returns the service whose SLO a page starts with, or "". It uses the results that a has calculated already. See
+// Lead returns the service that an output starts with. It uses the results that a has calculated already. See
 // [summary.Lead] for the rule.
 func (a *Analyzer) Lead(verdicts []model.Verdict) string {
 	return summary.Lead(a.System, a.Targets, copyResults(a.knownResults(), a.Targets), verdicts)
@@ -18,20 +18,18 @@ func (a *Analyzer) Lead(verdicts []model.Verdict) string {
 // FindLead is like Lead without a selection, for a caller that has no verdicts. It calculates the results that are not in
 // known. An average does not show whether an SLO per window is met, so it decides those SLOs if they matter.
 func (a *Analyzer) FindLead(ctx context.Context, known []model.Result) (string, error) {
-	var missing []string
+	contenders := summary.Contenders(a.System)
+	if contenders == nil {
+		return summary.First(a.System, nil), nil
+	}
+	missing := slices.DeleteFunc(contenders, func(name string) bool { return resultOf(known, name) != nil })
 	var windowed []*model.Requirement
 	for _, q := range answer.Requirements(a.System, nil) {
-		if !a.isAvailabilitySLO(q) {
-			continue
-		}
-		if name := a.System.Targets[q.Target].Name; resultOf(known, name) == nil && !slices.Contains(missing, name) {
-			missing = append(missing, name)
-		}
-		if answer.IsWindowed(q) {
+		if a.isAvailabilitySLO(q) && answer.IsWindowed(q) {
 			windowed = append(windowed, q)
 		}
 	}
-	if missing != nil {
+	if len(missing) > 0 {
 		found, err := a.Results(ctx, Question{Targets: missing, LongRun: true})
 		if err != nil {
 			return "", err

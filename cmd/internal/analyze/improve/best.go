@@ -11,7 +11,7 @@ import (
 	"nines/model"
 )
 
-// Best returns up to limit of the fixes in an explanation, in the order in which a team would try them. It picks those
+// Best returns up to limit of the fixes in an explanation, in the order of summary.CompareFixes. It picks those
 // that save the most on their own, concern different components, and can be applied together. A second vendor gets only
 // the places that no other fix takes.
 //
@@ -36,7 +36,7 @@ func Best(x *model.Explanation, limit int) []model.Improvement {
 			remaining -= saved
 		}
 	}
-	slices.SortStableFunc(best, byRank)
+	slices.SortStableFunc(best, summary.CompareFixes)
 	return best
 }
 

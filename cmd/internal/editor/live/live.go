@@ -5,7 +5,6 @@
 package live
 
 import (
-	"cmp"
 	"context"
 	"errors"
 	"slices"
@@ -189,7 +188,7 @@ func (e *evaluation) evaluate(ctx context.Context, source *dsl.Source, typing bo
 	e.results = found.Results
 	e.shown = e.resultOf(e.Service)
 	if e.shown == nil {
-		e.shown = e.resultOf(cmp.Or(summary.Lead(e.sys, nil, e.results, nil), summary.First(e.sys, nil)))
+		e.shown = e.resultOf(summary.Lead(e.sys, nil, e.results, nil))
 	}
 	return append(diagnostics, found.Notes...), nil
 }

@@ -167,7 +167,7 @@ func TestTimeToFailureLine(t *testing.T) {
 			t.Fatal(err)
 		}
 		e.analysis.AddTimes(t.Context(), e.shown)
-		s := summary.Of([]summary.Service{summary.Describe(e.sys, *e.shown)}, summary.Options{})
+		s := summary.Of(summary.Describe(e.sys, *e.shown), summary.Options{})
 		if got := s.Lines[timeToFailureLine(s)].Label; got != "Time to failure" {
 			t.Errorf("%s: got the line %q", name, got)
 		}

@@ -51,7 +51,9 @@ func riskLines(risks []summary.Risk, service string, v *model.Verdict) []string 
 	for _, risk := range risks {
 		if risk.Target.Name == service && risk.Requirements[0] == v.Requirement.Text {
 			showsWindows := v.Value != nil && v.Value.Measure == model.Met && v.Value.Method == model.Simulated
-			return risk.Lines(quantity.Brief, showsWindows)
+			if text := risk.Brief(); text != "" && !showsWindows {
+				return []string{text}
+			}
 		}
 	}
 	return nil

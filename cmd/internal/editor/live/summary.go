@@ -41,7 +41,7 @@ type Cause struct {
 // slower evaluation will follow. In that case, a time to failure that may still be found is shown as "calculating…".
 func (e *evaluation) summarize(pending bool) *Summary {
 	service := summary.Describe(e.sys, *e.shown)
-	text := summary.Of([]summary.Service{service}, summary.Options{Timed: summary.HasMission(e.sys)})
+	text := summary.Of(service, summary.Options{Timed: summary.HasMission(e.sys)})
 	s := &Summary{
 		Service: service.Target.Name,
 		Subject: text.Subject,

@@ -176,12 +176,7 @@ func graphSubject(
 	for _, x := range s.Explanations {
 		s.Results = append(s.Results, x.Result)
 	}
-	fallback := summary.First(sys, selected)
-	if len(s.Explanations) > report.MaxLines { // Among many services, charts also show the least available.
-		worst := slices.MaxFunc(s.Explanations, func(x, y model.Explanation) int { return cmp.Compare(x.Down, y.Down) })
-		fallback = worst.Target.Name
-	}
-	lead := cmp.Or(summary.Lead(sys, selected, s.Results, nil), fallback)
+	lead := summary.Lead(sys, selected, s.Results, nil)
 	s.Explanations = withLeadFirst(s.Explanations, lead) // the colors refer to the first
 	// Own gives the unavailability of a component from its own failures alone.
 	s.Own = partUnavailability(sys, s.Explanations)

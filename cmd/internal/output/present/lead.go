@@ -8,10 +8,9 @@ import (
 	"nines/model"
 )
 
-// selectOne returns the selection for a picture of a single service. If the user has selected nothing and the model has
-// several headline services, the SLOs decide, as in the report.
+// selectOne returns the selection for a picture of a single service. The default is the service that leads.
 func selectOne(ctx context.Context, a *analyze.Analyzer) ([]string, error) {
-	if len(a.Targets) > 0 || len(a.Headline()) < 2 {
+	if len(a.Targets) > 0 {
 		return a.Targets, nil
 	}
 	lead, err := a.FindLead(ctx, nil)

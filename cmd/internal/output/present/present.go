@@ -65,6 +65,7 @@ func Evaluation(a *analyze.Analyzer, e *analyze.Evaluation, v *analyze.Verificat
 	setSimulation(&r, e.Simulation)
 	if e.Summarized { // the output is a summary of the main services
 		r.SetHeadline(a.Targets)
+		r.SetSummary(a.Targets, e.Results, e.Verdicts)
 		r.SetSimulatedMTTF(e.SimulatedMTTF, a.Seed)
 		r.SetRequirements(e.Verdicts)
 		r.SetRisks(e.Risks, a.Seed)
@@ -102,6 +103,7 @@ func Simulated(a *analyze.Analyzer, s *analyze.Simulated) *report.Report {
 	r.Diagnostics = slices.Concat(a.Diagnostics, s.Notes)
 	if !r.FaultTree {
 		r.SetHeadline(a.Targets)
+		r.SetSummary(a.Targets, s.Results, nil)
 	}
 	setSimulation(&r, s.Simulation)
 	r.Simulation.Methods = s.Methods

@@ -22,7 +22,7 @@ const (
 	minUntried    = 0.01 // fixes that were not calculated are mentioned if they could save this share of the downtime
 )
 
-// fixesTable returns the table of the fixes that are worth reading, in the order in which a team would try them.
+// fixesTable returns the table of the fixes that are worth reading, in the order of summary.CompareFixes.
 // With --all, its length is not limited. Fixes with the same effect share a row. Sentences below the table mention
 // assumptions, and the fixes that are harmful, within the noise of a simulation, or not calculated. If there is no fix
 // to list, the table has only sentences.
@@ -55,11 +55,11 @@ func (v targetView) fixesAndRemarks() (t table, unlisted []string) {
 		t.rows = append(t.rows, []string{
 			v.actionText(alike), v.effectText(fix, share), v.effectShare(fix, share), v.gainText(fix), v.ifPerfect(fix),
 		})
-		savings = append(savings, v.effect(fix, share))
+		savings = append(savings, v.shownEffect(fix, share))
 	}
 	v.unifyTimes(t, 1, savings)
 	t.footnotes = append(v.fixFootnotes(fixes), unfixed...)
-	if v.Untried >= minUntried { // Untried is the largest share that the skipped fixes could save
+	if v.Complete && v.Untried >= minUntried { // Untried is the largest share that the skipped fixes could save
 		unlisted = append(unlisted, "Some other fixes were not tried, to keep the answer quick.")
 	}
 	if _, losesData := v.Find(model.DataLoss); losesData {
@@ -139,7 +139,7 @@ func (v targetView) fixFootnotes(fixes classifiedFixes) []string {
 	lines := append(adviceAssumptions(listed, noFlagHint), stormWarnings(listed)...)
 	// Explain the marks on simulated savings, unless the total downtime is simulated too.
 	hasInterval := func(fix model.Improvement) bool {
-		return quantity.FormOf(v.effect(fix, v.savedShare(fix))) == quantity.Simulated
+		return quantity.FormOf(v.shownEffect(fix, v.savedShare(fix))) == quantity.Simulated
 	}
 	if slices.ContainsFunc(listed, hasInterval) && v.totalDowntime().Method != model.Simulated {
 		lines = append(lines, "A saving with ± or a range was simulated, because the solver has no precise value.")
@@ -153,7 +153,7 @@ func (v targetView) fixFootnotes(fixes classifiedFixes) []string {
 // unlistedFixes returns the sentences that name the fixes whose effect is unclear, harmful or unknown.
 func (v targetView) unlistedFixes(fixes classifiedFixes) []string {
 	var lines []string
-	if fixes.unclear != nil {
+	if fixes.unclear != nil && (v.Complete || fixes.helpful == nil) {
 		lines = append(lines, v.noiseText(fixes.unclear))
 	}
 	for _, action := range lists.Few(fixes.harmful, maxNames) {
@@ -205,7 +205,13 @@ func (v targetView) effectText(fix model.Improvement, share float64) string {
 	if !isSimulated(fix) {
 		return v.downText(share * v.Down)
 	}
-	return quantity.InProse(v.effect(fix, share))
+	return quantity.InProse(v.shownEffect(fix, share))
+}
+
+// shownEffect is like effect, but rounds an inexact amount to what matters beside the total downtime.
+func (v targetView) shownEffect(fix model.Improvement, share float64) model.Value {
+	amount, _ := quantity.AsPartOf(v.effect(fix, share), v.totalDowntime())
+	return amount
 }
 
 // effect returns the yearly downtime behind effectText.
@@ -232,13 +238,10 @@ func (v targetView) effect(fix model.Improvement, share float64) model.Value {
 }
 
 // effectShare formats the share of the downtime that a change saves, as a percentage.
-// For a simulated change, the percentage is at most 99, and is marked as approximate unless it is quiet.
+// For a simulated change, the percentage is at most 99.
 func (v targetView) effectShare(i model.Improvement, share float64) string {
 	if isSimulated(i) {
-		if saved, _ := v.simulatedOutcome(i); quantity.FormOf(saved) == quantity.Quiet && saved.High < 0.99 {
-			return quantity.Shown(saved)
-		}
-		return quantity.Approx(fmt.Sprintf("%.0f %%", min(100*share, 99))) // some downtime always remains
+		return summary.WholePercent(min(share, 0.99)) // some downtime always remains
 	}
 	return v.shareText(share)
 }
@@ -396,33 +399,31 @@ func (v targetView) gainText(i model.Improvement) string {
 	}
 	after := quantity.InNines(v.derived(model.Availability, i.Unavailability))
 	if isSimulated(i) {
-		_, after = v.simulatedOutcome(i)
+		after = v.simulatedNines(i)
 	}
 	if form := quantity.FormOf(after); form != quantity.Plain && form != quantity.Quiet {
-		return quantity.Approx(fmt.Sprintf("%.1f", ninesAfter))
+		text := fmt.Sprintf("%.1f", ninesAfter)
+		if hasUnknownError(after) || max(after.High-ninesAfter, ninesAfter-after.Low) > 0.1 {
+			return quantity.Approx(text)
+		}
+		return text
 	}
 	return quantity.Nines(ninesAfter)
 }
 
-// simulatedOutcome returns the share of the downtime that a simulated fix saves, and the nines that remain. Their
-// bounds allow for the errors of both the saving and the total.
-func (v targetView) simulatedOutcome(fix model.Improvement) (share, nines model.Value) {
+// simulatedNines returns the nines after a simulated fix. Their bounds allow for the errors of both the saving and the
+// total.
+func (v targetView) simulatedNines(fix model.Improvement) model.Value {
 	total := WithBounds(v.totalDowntime())
 	saved := v.effect(fix, math.Abs(v.savedShare(fix)))
-	share = model.Value{Measure: anyShare, Method: model.Approximate, Bounded: true}
-	share.Simplified = hasUnknownError(total) || total.Value == 0 // the total may be unknown
-	nines = share
-	share.Value = saved.Value / total.Value
-	share.Low = saved.Low / total.High
-	share.High = saved.High / total.Low
-
+	nines := model.Value{Measure: model.Nines, Method: model.Approximate, Bounded: true}
+	nines.Simplified = hasUnknownError(total) || total.Value == 0 // the total may be unknown
 	margin := (max(total.High-total.Value, total.Value-total.Low) + max(saved.High-saved.Value, saved.Value-saved.Low)) /
 		v.Target.Year()
-	nines.Measure = model.Nines
 	nines.Value = -math.Log10(fix.Unavailability)
 	nines.Low = -math.Log10(fix.Unavailability + margin)
 	nines.High = -math.Log10(max(fix.Unavailability-margin, 0))
-	return share, nines
+	return nines
 }
 
 // actionText returns the first fix in alike as an instruction. The other fixes have the same effect, and their

@@ -45,18 +45,6 @@ func notesBlock(notes []model.Diagnostic) table {
 	return table{kind: notesKind, notes: notes}
 }
 
-// shortNotesBlock returns a block with the first maxNotes notes and a count of the others. The block is empty if there
-// are no notes.
-func shortNotesBlock(notes []model.Diagnostic) table {
-	more := len(notes) - maxNotes
-	if more <= 0 {
-		return notesBlock(notes)
-	}
-	t := notesBlock(notes[:maxNotes])
-	t.footnotes = []string{plural(more, "1 more note: see --all", "%d more notes: see --all")}
-	return t
-}
-
 // nextBlock returns the last line of an output, which suggests what to run next.
 func nextBlock(text string) table { return table{kind: nextKind, footnotes: []string{"Next: " + text}} }
 

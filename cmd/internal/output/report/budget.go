@@ -134,7 +134,7 @@ func originOf(c summary.Cause) string {
 //   - The report has at most maxDetailed results.
 //   - The summary at the top of the report is about this service alone.
 func (r *Report) isShownInFull(res *Result) bool {
-	return res.Kind == "system" || r.Selected || len(r.Results) <= maxDetailed || r.isOnlyHeadline(res.Name)
+	return res.Kind == "system" || r.Selected || len(r.Results) <= maxDetailed || r.leadsWith(res.Name)
 }
 
 // nameWithTitle returns the name of a service with its title, as in summary.NameAndTitle. The result is safe to print.

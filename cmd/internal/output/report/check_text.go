@@ -190,7 +190,7 @@ func (c *Checks) text(style Style) string {
 			b.WriteString("\n")
 			style.paragraph(&b, " ", text, style.dim)
 		}
-		notesBlock(m.verdictNotes()).blockText(&b, style)
+		notesBlock(m.withPlaces(m.verdictNotes())).blockText(&b, style)
 	}
 	// Suggest a requirement if the models are valid but have none.
 	t := c.tally()
@@ -231,7 +231,7 @@ func (c *Checks) markdown() string {
 		if text := m.assumptions(); text != "" {
 			fmt.Fprintf(&b, "\n%s\n", escape(text))
 		}
-		notesBlock(m.verdictNotes()).blockMarkdown(&b)
+		notesBlock(m.withPlaces(m.verdictNotes())).blockMarkdown(&b)
 	}
 	if list := c.diagnostics(model.Warning); len(list) > 0 {
 		b.WriteString("\n")

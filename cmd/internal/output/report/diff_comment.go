@@ -81,8 +81,7 @@ func titleOrName(c *resultChange) string {
 func (d *Diff) requiredServiceLines(headline []string) []string {
 	lines := slices.Clone(headline[1:])
 	for _, c := range d.rankedResults() {
-		isRequired := slices.ContainsFunc(d.Requirements, func(q requirementChange) bool { return q.Name == c.Name })
-		if _, direction := d.largestChange([]*resultChange{c}); isRequired && direction != neutral {
+		if _, direction := d.largestChange([]*resultChange{c}); d.hasRequirement(c) && direction != neutral {
 			if line := d.changeText(c, titleOrName(c), direction, math.MaxInt)[0]; !slices.Contains(headline, line) {
 				lines = append(lines, line)
 			}

@@ -20,8 +20,8 @@ import (
 
 // Limits on the services that a diff shows without --all.
 const (
-	maxEffectBlocks = 3  // groups of services that get a block with several measures
-	maxEffectRows   = 12 // further services, which get one row each
+	maxEffectBlocks = 2 // groups of services that get a block with several measures
+	maxEffectRows   = 8 // further services, which get one row each
 )
 
 // A sharedEffect is a change of results that one or more services have in common.
@@ -156,14 +156,7 @@ func (d *Diff) rankedResults() []*resultChange {
 		}
 		return float64(float32(math.Abs(*c.Downtime))) // keep 7 digits, so that rounding errors do not change the order
 	}
-	var main, others []*resultChange
-	for i := range d.Results {
-		if c := &d.Results[i]; d.inHeadline(c.Name) {
-			main = append(main, c)
-		} else {
-			others = append(others, c)
-		}
-	}
+	main, others := d.splitByLead()
 	largestFirst := func(a, b *resultChange) int { return cmp.Compare(size(b), size(a)) }
 	slices.SortStableFunc(main, largestFirst)
 	slices.SortStableFunc(others, largestFirst)

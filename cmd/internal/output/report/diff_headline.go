@@ -81,6 +81,46 @@ func (d *Diff) inHeadline(name string) bool {
 	return d.Headline == nil || slices.Contains(d.Headline, name)
 }
 
+// hasRequirement reports whether either version has a requirement on the service of c.
+func (d *Diff) hasRequirement(c *resultChange) bool {
+	return slices.ContainsFunc(d.Requirements, func(q requirementChange) bool { return q.Name == c.Name })
+}
+
+// splitByLead returns the services that may lead the diff, and the others. The former are the headline services that
+// have a requirement, or else any services that have one, or else the headline services.
+func (d *Diff) splitByLead() (main, others []*resultChange) {
+	merit := func(c *resultChange) int {
+		n := 0
+		if c.ViewOf == "" && c.How != howRemoved && d.hasRequirement(c) {
+			n += 2
+		}
+		if d.inHeadline(c.Name) {
+			n++
+		}
+		return n
+	}
+	best := 1
+	for i := range d.Results {
+		best = max(best, merit(&d.Results[i]))
+	}
+	for i := range d.Results {
+		if c := &d.Results[i]; merit(c) == best {
+			main = append(main, c)
+		} else {
+			others = append(others, c)
+		}
+	}
+	return main, others
+}
+
+// isMinor reports whether the change of a service that does not lead stays out of the headline. That applies to a view,
+// such as the reads of a store. It also applies to a simulated change that is barely above the noise, unless the service
+// has a requirement. Among many services, some show such a change by chance.
+func (d *Diff) isMinor(c *resultChange) bool {
+	isNoisy := c.Interval != nil && c.Downtime != nil && c.Interval.High-c.Interval.Low > math.Abs(*c.Downtime)
+	return c.ViewOf != "" || isNoisy && !d.hasRequirement(c) && !d.inHeadline(c.Name)
+}
+
 // serviceHeadlines returns the lines of a diff's headline that describe services, and the direction of the change. The
 // first is about the main service. A second service is described in two cases:
 //
@@ -90,14 +130,8 @@ func (d *Diff) inHeadline(name string) bool {
 // The direction is worse if either service gets worse. For a new model, or if nothing changes noticeably, the result
 // is one line that says so. A large change in planned downtime adds a line. nameOf returns what the lines call a service.
 func (d *Diff) serviceHeadlines(width int, nameOf func(*resultChange) string) ([]string, trend) {
-	var main, others []*resultChange
-	for i := range d.Results {
-		if c := &d.Results[i]; d.inHeadline(c.Name) {
-			main = append(main, c)
-		} else if c.ViewOf == "" { // not just a view of another service, such as the reads of a store
-			others = append(others, c)
-		}
-	}
+	main, others := d.splitByLead()
+	others = slices.DeleteFunc(others, d.isMinor)
 	if d.Old.File == "" { // there is no earlier version
 		return []string{d.newModelText(main)}, neutral
 	}
@@ -110,9 +144,9 @@ func (d *Diff) serviceHeadlines(width int, nameOf func(*resultChange) string) ([
 	var lines []string
 	if mainChange != nil {
 		lines = append(lines, d.changeText(mainChange, nameOf(mainChange), mainTrend, width)...)
-	} else if len(main) == 1 && main[0].How == howUnchanged {
+	} else if len(main) > 0 && main[0].How == howUnchanged {
 		lines = append(lines, chart.Clean(nameOf(main[0]))+": no change")
-	} else if len(main) == 1 && main[0].unmeasured() > 0 {
+	} else if len(main) > 0 && main[0].unmeasured() > 0 {
 		lines = append(lines, chart.Clean(nameOf(main[0]))+": no measurable change "+boundText(main[0].unmeasured()))
 	}
 	// Trends are ordered neutral < better < worse, so this covers both cases in which a second service is described.

@@ -315,15 +315,15 @@ func windowLength(seconds float64) string {
 // (see withoutInterval).
 func timeEstimate(e model.Estimate) string {
 	decimal := func(seconds float64) string { // in the style of the other cells of its column
-		name, unit := quantity.DecimalUnit(seconds)
+		name, unit := quantity.TimeUnit(seconds)
 		return quantity.Short(seconds/unit) + " " + name
 	}
 	if text, ok := withoutInterval(e, decimal); ok {
 		return text
 	}
-	name, unit := quantity.DecimalUnit(e.Value) // the name of a suitable unit, and its length in seconds
+	name, unit := quantity.TimeUnit(e.Value) // the name of a suitable unit, and its length in seconds
 	if e.Value == 0 {
-		name, unit = quantity.DecimalUnit(e.High)
+		name, unit = quantity.TimeUnit(e.High)
 	}
 	return quantity.Interval(e.Value/unit, e.Low/unit, e.High/unit) + " " + name
 }

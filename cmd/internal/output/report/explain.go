@@ -44,7 +44,6 @@ func (r *Explained) document(int) *document {
 	shown = shown.withCopiesMerged() // identical instances of a service appear once
 	var blocks []table
 	var values, missing []summary.Shown // the values that the text shows, and those that it reports as unknown
-	approximate := false                // the header must mention approximations
 	explainedAs := map[string]string{}  // the first service with each fingerprint
 	for i := range shown.Explanations {
 		v := targetView{Explained: shown, Explanation: &shown.Explanations[i]}
@@ -58,8 +57,6 @@ func (r *Explained) document(int) *document {
 		s := v.describe()
 		values = append(values, s.Shown...)
 		missing = append(missing, s.Missing...)
-		// Sampled is set if the summary has a range that was estimated by sampling the uncertain params.
-		approximate = approximate || s.Sampled
 		values = append(values, v.derivedValues()...)
 		blocks = append(blocks, v.blocks()...)
 	}
@@ -67,7 +64,7 @@ func (r *Explained) document(int) *document {
 	notes := shown.explanationNotes(hidden, values, missing)
 	blocks = append(blocks, r.limitedNotes(notes), nextBlock(shown.nextStep()))
 
-	approximate = approximate || slices.Contains(r.System.ApproximatedCalls(), true)
+	approximate := slices.Contains(r.System.ApproximatedCalls(), true)
 	header, legend := r.heading(values, approximate)
 	blocks = slices.Insert(blocks, 0, legendBlock(legend))
 	d := &document{title: r.Model, file: r.File, header: header, blocks: blocks}
@@ -95,13 +92,9 @@ func (v targetView) derivedValues() []summary.Shown {
 		if !isSimulated(fix) {
 			continue
 		}
-		share, nines := v.simulatedOutcome(fix)
-		for _, amount := range []model.Value{v.effect(fix, v.savedShare(fix)), share, nines} {
-			if quantity.FormOf(amount) != quantity.Quiet {
-				amount = model.Value{Measure: amount.Measure, Method: model.Approximate, Value: amount.Value}
-			}
-			values = append(values, summary.Shown{Value: amount, Derived: true})
-		}
+		amount := v.shownEffect(fix, v.savedShare(fix))
+		amount.Confidence = fix.Simulated.Confidence
+		values = append(values, summary.Shown{Value: amount, Derived: true})
 	}
 	return values
 }
@@ -118,14 +111,6 @@ func (v targetView) unifyTimes(t table, column int, downtimes []model.Value) {
 			t.rows[i][column] = text
 		}
 	}
-}
-
-// limitedNotes returns a block with at most maxNotes notes, or with all of them if --all is given.
-func (r *Report) limitedNotes(notes []model.Diagnostic) table {
-	if r.Complete {
-		return notesBlock(notes)
-	}
-	return shortNotesBlock(notes)
 }
 
 // splitByShown returns r with only the explanations that the text shows, and the services that it leaves out.
@@ -328,23 +313,28 @@ func (v targetView) tablesWith(causes, cutSets table) []table {
 	return slices.DeleteFunc(list, func(t table) bool { return t.caption == nil && t.footnotes == nil })
 }
 
-// blocks returns the tables that explain the service on the command line. If all cut sets are too rare to list, one
-// line below the causes replaces their table.
+// blocks returns the tables that explain the service on the command line. If all cut sets are too rare to list, they
+// are counted below the causes on request.
 func (v targetView) blocks() []table {
 	causes := v.causes()
 	causes.bars = nil // there is no room beside its columns
 	cutSets := v.jointCutSets()
 	// If no cut set is worth a row, the caption says how many there are. Turn it into a footnote of the causes.
 	if onlyCaption := cutSets.rows == nil && cutSets.caption != nil; onlyCaption {
-		text := strings.Join(cutSets.caption, " ")
-		if len(v.Cuts.Joint) > 0 && !v.CutsAsked {
-			text += " (--cuts 20 lists some)"
+		if v.wantsCutSets() {
+			text := strings.Join(cutSets.caption, " ")
+			if len(v.Cuts.Joint) > 0 && !v.CutsAsked {
+				text += " (--cuts 20 lists some)"
+			}
+			causes.footnotes = slices.Concat(causes.footnotes, []string{text + "."}, cutSets.footnotes)
 		}
-		causes.footnotes = slices.Concat(causes.footnotes, []string{text + "."}, cutSets.footnotes)
 		cutSets = table{}
 	}
 	return v.tablesWith(causes, cutSets)
 }
+
+// wantsCutSets reports whether the output counts the cut sets, and lists even those without a probability.
+func (r *Explained) wantsCutSets() bool { return r.Complete || r.CutsAsked || r.FaultTree }
 
 // summary returns the headline of the service and the lines below it.
 func (v targetView) summary() table { return summaryBlock(v.describe(), v.Diagnostics) }
@@ -360,7 +350,6 @@ func (v targetView) describe() summary.Summary {
 	options := summary.Options{Timed: v.Timed || summary.HasMission(v.System), Detail: v.detail()}
 	if len(v.System.Nodes) > 0 { // Describe needs the dependency graph
 		service = summary.Describe(v.System, v.Result)
-		options.UncertainParams = summary.UncertainParams(v.System)
 	}
 	probability := v.probabilityText(v.Down) // "" if it is unknown
 	oneLine := func(answer string) summary.Summary {
@@ -375,7 +364,7 @@ func (v targetView) describe() summary.Summary {
 	case neverDown:
 		return oneLine("never down, because nothing in the model can cause an outage")
 	}
-	s := summary.Of([]summary.Service{service}, options)
+	s := summary.Of(service, options)
 	if mission := v.At; mission > 0 && probability != "" {
 		chance := probability + " chance of being down"
 		if hasPartialFailures(v.Explanation) {

@@ -35,6 +35,9 @@ func (r *Report) heading(shown []summary.Shown, approximate bool) (phrases []str
 	if onlySimulated {
 		a.Calculated = false
 	}
+	if r.isSummary() && len(shown) > 0 && shown[0].Method == model.Simulated { // the first value is the answer
+		a.Calculated = false
+	}
 	exactness := a.Phrase()
 	switch {
 	case onlySimulated && a.Within == 0:
@@ -43,8 +46,12 @@ func (r *Report) heading(shown []summary.Shown, approximate bool) (phrases []str
 		exactness = "no results"
 	case exactness == "":
 		exactness = "exact for these inputs"
-	case (a.Within > 0 || a.Unknown) && !a.HasMarks() && r.hasMoreDetail():
-		exactness += " (--all shows the ranges)"
+	}
+	if r.isSummary() {
+		if len(a.Intervals) > 0 {
+			legend = intervalLegend(lowestConfidence(a.Intervals))
+		}
+		return append(r.inputPhrases(), exactness), legend
 	}
 	if !onlySimulated {
 		if len(a.Simulated) == 0 {
@@ -52,9 +59,7 @@ func (r *Report) heading(shown []summary.Shown, approximate bool) (phrases []str
 		}
 		level, runs := r.simulationFacts(a.Simulated[0])
 		if len(a.Intervals) > 0 {
-			// The intervals of verdicts have a higher confidence level than the others.
-			lowest := slices.MinFunc(a.Intervals, func(x, y summary.Shown) int { return cmp.Compare(x.Confidence, y.Confidence) })
-			return append(r.inputPhrases(), exactness), intervalLegend(lowest.Confidence) + " (simulated, " + runs + ")"
+			return append(r.inputPhrases(), exactness), intervalLegend(lowestConfidence(a.Intervals)) + " (simulated, " + runs + ")"
 		}
 		if a.Calculated {
 			return append(r.inputPhrases(), exactness, "partly simulated ("+level+" confidence, "+runs+")"), ""
@@ -71,9 +76,14 @@ func (r *Report) heading(shown []summary.Shown, approximate bool) (phrases []str
 	return append(r.inputPhrases(), exactness, confidenceText(s.Confidence)+" confidence", runs), ""
 }
 
-// hasMoreDetail reports whether --all would show ranges that the report leaves out.
-func (r *Report) hasMoreDetail() bool {
-	return !r.Complete && !r.onPage && slices.Contains([]string{"eval", "simulate", "explain"}, r.Command)
+// isSummary reports whether the output leaves the runs and the seed of a simulation to --all.
+func (r *Report) isSummary() bool {
+	return !r.Complete && !r.onPage && (r.Command == "eval" || r.Command == "explain")
+}
+
+// lowestConfidence returns the lowest confidence level of some intervals. Those of verdicts have a higher level.
+func lowestConfidence(intervals []summary.Shown) float64 {
+	return slices.MinFunc(intervals, func(x, y summary.Shown) int { return cmp.Compare(x.Confidence, y.Confidence) }).Confidence
 }
 
 // intervalLegend returns a sentence such as "± is a 95 % confidence interval" for a confidence level from 0 to 1.
@@ -95,18 +105,14 @@ func (r *Report) simulationFacts(v summary.Shown) (level, runsAndSeed string) {
 	return confidenceText(s.Confidence), s.runsAndSeed()
 }
 
-// runsAndSeed says how much was simulated, as in "100 runs, seed 1". A long history is described by its length.
+// runsAndSeed says how much was simulated, as in "100 runs, seed 1". The number of runs says nothing about a long
+// history, which therefore gets only its seed.
 func (s *Simulation) runsAndSeed() string {
-	amount := plural(s.Runs, "1 run", "%d runs")
+	seed := fmt.Sprintf("seed %d", s.Seed)
 	if s.History > 0 {
-		years := quantity.Significant(s.History/model.Year, 2) + " years"
-		if s.Runs == 1 {
-			amount = years + " of operation"
-		} else {
-			amount += ", one of " + years
-		}
+		return seed
 	}
-	return fmt.Sprintf("%s, seed %d", amount, s.Seed)
+	return plural(s.Runs, "1 run, ", "%d runs, ") + seed
 }
 
 // confidenceText formats a confidence level from 0 to 1 as a percentage.

@@ -46,7 +46,7 @@ const predictionNotice = "This is a prediction from estimated failure rates, not
 func (v *pageData) firstScreen() firstScreen {
 	var s firstScreen
 	services := v.Answer.headlineServices() // the services that the summary is about
-	opts := summary.Options{Timed: v.Answer.isAboutPeriod(), UncertainParams: v.Answer.UncertainParams}
+	opts := summary.Options{Timed: v.Answer.isAboutPeriod()}
 	notice := predictionNotice
 	lead := slices.IndexFunc(services, func(s summary.Service) bool { return s.Target.Name == v.Lead })
 	switch {
@@ -86,7 +86,6 @@ func (v *pageData) summarizeService(s *firstScreen, service *summary.Service, op
 	}
 	s.Facts = numbers.Lines
 	s.shown = numbers.Shown
-	s.approximate = numbers.Sampled // the likely range from the uncertain params appears, and is approximate
 
 	x := v.explanationOf(service.Target.Name)
 	total, _ := service.Find(model.Downtime)

@@ -200,11 +200,7 @@ func yearlyDowntime(p *model.Plan, down float64) string {
 // planDuration formats a time that is derived from a plan. It marks the time as approximate if the plan's results are.
 func planDuration(p *model.Plan, seconds float64) string {
 	if isRoughPlan(p) && seconds > 0 {
-		name, unit := quantity.TimeUnit(seconds)
-		if isMinutes := unit == 60; isMinutes {
-			name = "min" // as in prose, instead of "m"
-		}
-		return markFor(p, quantity.Number(seconds/unit)+" "+name) // three digits, to compare with the budget
+		return markFor(p, quantity.DecimalDuration(seconds, 3)) // three digits, to compare with the budget
 	}
 	return quantity.ProseDuration(seconds)
 }

@@ -37,7 +37,7 @@ func (o *overview) lossTables() []table {
 	var tables []table
 	for i := range o.Results {
 		res := &o.Results[i]
-		if res.Losses == nil {
+		if res.Losses == nil || !o.Complete && o.isUnlisted(res) {
 			continue
 		}
 		t := table{head: []string{chart.Clean(res.Name) + ": data loss", "EVENTS/YEAR", "AVERAGE", "WORST"}}

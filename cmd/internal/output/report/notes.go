@@ -3,6 +3,7 @@ package report
 import (
 	"slices"
 
+	"nines/cmd/internal/words/lists"
 	"nines/cmd/internal/words/summary"
 	"nines/model"
 )
@@ -71,4 +72,39 @@ func (r *Report) notesOn(isShown func(model.Measure) bool) []model.Diagnostic {
 	}
 	absenceNeedsNote := func(_ string, m model.Measure) bool { return m == model.CausesOfDowntime || isShown(m) }
 	return r.notesAbout(values, absenceNeedsNote)
+}
+
+// limitedNotes returns a block with the first note of each of at most maxNotes codes, and a count of the others. With
+// --all, it has every note.
+func (r *Report) limitedNotes(notes []model.Diagnostic) table {
+	notes = r.withPlaces(notes)
+	if r.Complete {
+		return notesBlock(notes)
+	}
+	firsts := lists.UniqueBy(notes, func(d model.Diagnostic) string { return d.Code })
+	t := notesBlock(firsts[:min(len(firsts), maxNotes)])
+	if more := len(notes) - len(t.notes); more > 0 {
+		t.footnotes = []string{plural(more, "1 more note: see --all", "%d more notes: see --all")}
+	}
+	return t
+}
+
+// withPlaces merges the notes that have the same text, and ends each summary with the lines that it is about.
+func (r *Report) withPlaces(notes []model.Diagnostic) []model.Diagnostic {
+	const maxPlaces = 3
+	var merged []model.Diagnostic
+	for _, same := range lists.Group(notes, func(d model.Diagnostic) string { return d.Code + d.Summary + d.Help }) {
+		var places []string
+		for _, d := range same {
+			if place := r.placeText(d.Pos); place != "" {
+				places = append(places, place)
+			}
+		}
+		note := same[0]
+		if places != nil {
+			note.Summary += " (" + lists.Join(lists.Unique(places), maxPlaces) + ")"
+		}
+		merged = append(merged, note)
+	}
+	return merged
 }

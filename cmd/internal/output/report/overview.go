@@ -6,124 +6,75 @@ import (
 	"strings"
 
 	"nines/cmd/internal/output/chart"
+	"nines/cmd/internal/words/lists"
 	"nines/cmd/internal/words/quantity"
 	"nines/cmd/internal/words/summary"
 	"nines/model"
 )
-
-// A headlineService is a service that the summary is about, with the facts that are needed to word its results.
-type headlineService struct {
-	Name         string   `json:"name"`
-	UpAt         float64  `json:"up_at,omitempty" schema:"probability"` // the share of requests that must succeed for the service to count as up
-	ServiceHours bool     `json:"service_hours,omitempty"`              // true if only the time within the service hours counts
-	RandomErrors bool     `json:"random_errors,omitempty"`              // some requests fail even when every component is up
-	Repaired     bool     `json:"repaired,omitempty"`                   // true if the service depends on a component that is repaired
-	Unrepaired   []string `json:"unrepaired,omitempty"`                 // the service's components that are never repaired
-	NoRepairTime []string `json:"no_repair_time,omitempty"`             // the service's components that have an availability but no repair time
-	Currency     string   `json:"currency,omitempty"`
-	OnlyMachines bool     `json:"only_machines,omitempty"` // true if this is the only headline, and counts neither bad deploys nor failures of a whole service
-}
-
-// SetHeadline records which results the summary is about: those that are selected by name, or else those that
-// summary.Choose picks. Call it after SetResults. A report without a headline is written as complete tables.
-func (r *Report) SetHeadline(selected []string) {
-	chosen := summary.Choose(r.System, selected)
-	r.Headline = nil
-	for _, t := range r.System.Targets { // the systems, services and stores
-		res := r.ResultOf(t.Name)
-		if res == nil {
-			continue
-		}
-		// Some targets show only one aspect of another target, such as its long outages or the reads of a store.
-		// Record which target that is.
-		onlyLongOutages := t.Over > 0 // t counts only the outages that last longer than t.Over seconds
-		if onlyLongOutages || t.Kind == "store" {
-			res.ViewOf = summary.ViewOf(r.System, t)
-		}
-		if !slices.Contains(chosen, t.Name) {
-			continue
-		}
-		f := summary.FactsOf(r.System, t)
-		r.Headline = append(r.Headline, headlineService{
-			Name:         t.Name,
-			UpAt:         f.UpAt,
-			ServiceHours: f.ServiceHours,
-			RandomErrors: f.RandomErrors,
-			Repaired:     f.Repaired,
-			Unrepaired:   f.Unrepaired,
-			NoRepairTime: f.NoRepairTime,
-			Currency:     f.Currency,
-			OnlyMachines: len(chosen) == 1 && summary.CountsOnlyMachines(r.System, t),
-		})
-	}
-	r.Mission = summary.HasMission(r.System)
-	r.UncertainParams = summary.UncertainParams(r.System)
-}
-
-// isAboutPeriod reports whether the user has asked about a period, or the model has a mission.
-func (r *Report) isAboutPeriod() bool { return r.Timed || r.Mission }
-
-// headlineServices returns the services that the summary is about.
-func (r *Report) headlineServices() []summary.Service {
-	var services []summary.Service
-	for _, h := range r.Headline {
-		facts := summary.Facts{
-			UpAt:         h.UpAt,
-			ServiceHours: h.ServiceHours,
-			RandomErrors: h.RandomErrors,
-			Repaired:     h.Repaired,
-			Unrepaired:   h.Unrepaired,
-			NoRepairTime: h.NoRepairTime,
-			Currency:     h.Currency,
-		}
-		services = append(services, summary.Service{Result: r.ResultOf(h.Name).toModel(), Facts: facts})
-	}
-	return services
-}
-
-// inHeadline reports whether the summary is about the named service, alone or in a comparison.
-func (r *Report) inHeadline(name string) bool {
-	return slices.ContainsFunc(r.Headline, func(h headlineService) bool { return h.Name == name })
-}
-
-// isOnlyHeadline reports whether the summary is about the named service and no other.
-func (r *Report) isOnlyHeadline(name string) bool { return len(r.Headline) == 1 && r.inHeadline(name) }
 
 // An overview is the default output of eval and simulate while it is being put together. Its blocks are the summary,
 // the requirements, the causes of downtime, the table of services, the notes and the next step.
 type overview struct {
 	*Report
 	width       int
-	terminal    bool // rows and columns may be left out of the table of services
-	services    []summary.Service
-	summary     summary.Summary
+	terminal    bool // the table of services may leave out what only repeats the summary
+	lead        summary.Service
+	measure     model.Measure   // that the output is mainly about; see summary.Measure
+	missing     []summary.Shown // the measures that the output reports as unknown
 	shownValues []summary.Shown // all the values that appear
 }
 
-// overview returns the default output of a report that has a headline: the summary, the requirements, the causes of
-// downtime, the tables of services, any verification and distributions, at most maxNotes notes, and a next command.
-// If terminal is set, the tables of services may be shortened.
+// overview returns the default output of a report that has a headline. It starts with the summary of the service that
+// leads, or with the table of services in a comparison.
 func (r *Report) overview(width int, terminal bool) *document {
-	o := &overview{Report: r, width: width, terminal: terminal, services: r.headlineServices()}
-	opts := summary.Options{Timed: r.isAboutPeriod(), UncertainParams: r.UncertainParams}
-	o.summary = summary.Of(o.services, opts)
-	o.shownValues = o.summary.Shown
-
-	headline := summaryBlock(o.summary, r.Diagnostics)
-	headline.footnotes = o.uncountedIncidents()
-	blocks := []table{headline, o.requirements()}
+	o := &overview{Report: r, width: width, terminal: terminal, lead: r.serviceOf(r.choice().Lead)}
+	var first, services table
+	if r.choice().Compares {
+		first = o.comparison()
+	} else {
+		first = o.leadSummary()
+		services = o.serviceTable()
+	}
+	blocks := []table{first, o.requirements()}
 	blocks = append(blocks, o.lossTables()...)
 	blocks = append(blocks, r.riskBlocks()...)
 	blocks = append(blocks, o.causes()...)
-	blocks = append(blocks, o.serviceTables()...)
+	blocks = append(blocks, services)
 	blocks = append(blocks, r.verificationBlocks()...)
 	blocks = append(blocks, o.distributions()...)
-	blocks = append(blocks, shortNotesBlock(o.notes()), nextBlock(o.nextStep()))
+	blocks = append(blocks, r.limitedNotes(o.notes()), nextBlock(o.nextStep()))
 
-	// o.summary.Sampled is true if the summary shows a likely range, which is approximate.
-	header, legend := r.heading(o.shownValues, o.summary.Sampled)
+	header, legend := r.heading(o.shownValues, false /* nothing else is approximate */)
 	blocks = slices.Insert(blocks, 0, legendBlock(legend))
 	return &document{title: r.Model, file: r.File, header: header, caveat: r.caveat(), blocks: blocks}
+}
+
+// leadSummary returns the first block of an output that starts with one service.
+func (o *overview) leadSummary() table {
+	s := summary.Of(o.lead, summary.Options{Timed: o.isAboutPeriod()})
+	o.measure = s.Measure
+	o.shownValues = s.Shown
+	o.missing = s.Missing
+	t := summaryBlock(s, o.Diagnostics)
+	t.footnotes = o.uncountedIncidents()
+	return t
+}
+
+// comparison returns the first block of an output that compares the headline services.
+func (o *overview) comparison() table {
+	services := o.headlineServices()
+	o.measure = summary.Measure(services...)
+	t := o.serviceTable()
+	var caveats []string
+	for _, service := range services {
+		s := summary.Of(service, summary.Options{Timed: o.isAboutPeriod()})
+		o.missing = append(o.missing, s.Missing...)
+		if caveat := s.Caveat(o.Diagnostics); caveat != "" {
+			caveats = append(caveats, "May be optimistic: "+caveat+".")
+		}
+	}
+	t.footnotes = append(t.footnotes, lists.Unique(caveats)...)
+	return t
 }
 
 // summaryBlock returns the block for a summary. Its headline warns if one of the diagnostics says that the result may
@@ -148,14 +99,14 @@ func summaryBlock(s summary.Summary, diagnostics []model.Diagnostic) table {
 
 // uncountedIncidents returns the line which says that the headline counts only failures of machines, or nil.
 func (o *overview) uncountedIncidents() []string {
-	down, known := o.services[0].Find(model.Unavailability)
-	if !o.Headline[0].OnlyMachines || !known || o.summary.Measure != model.Availability {
+	down, known := o.lead.Find(model.Unavailability)
+	if !o.choice().Lead.OnlyMachines || !known || o.measure != model.Availability {
 		return nil
 	}
 	allowed := 1.0
 	for _, q := range o.Requirements {
 		seconds, isSLO := o.errorBudget(&q)
-		if !isSLO || q.Name != o.Headline[0].Name {
+		if !isSLO || q.Name != o.lead.Target.Name {
 			continue
 		}
 		if q.Status != model.Pass {
@@ -168,7 +119,7 @@ func (o *overview) uncountedIncidents() []string {
 }
 
 // maxRequirements is the number of requirements that the overview lists without --all.
-const maxRequirements = 12
+const maxRequirements = 8
 
 // requirements returns the block about requirements, which is empty if there are none. Its caption counts the
 // verdicts. Its rows show the value of each requirement: first the missed ones, then the SLO of the headline
@@ -181,7 +132,12 @@ func (o *overview) requirements() table {
 	var rows []requirementRow
 	for _, q := range slices.SortedStableFunc(slices.Values(o.Requirements), o.byUrgency) {
 		row := requirementRow{Mark: statusSymbol(q.Status), Text: q.displayText(), Line: q.Line}
-		row.Answer = append([]string{o.showOutcome(&q)}, o.riskLines(&q)...)
+		row.Answer = []string{o.showOutcome(&q)}
+		if o.Complete {
+			row.Answer = append(row.Answer, o.riskLines(&q)...)
+		} else if s := o.sloOf(&q); s != nil && o.showsMissedWindows(&q) {
+			row.Answer[0] = strings.Join(withoutEmpty(row.Answer[0], o.riskOf(s).Brief()), clauseSeparator)
+		}
 		if isObjective := q.Within > 0 || q.Loss != nil; isObjective && q.Status != model.Undecided { // a share can mislead
 			row.Answer = append(row.Answer, q.cleanDetails()...)
 		}
@@ -199,13 +155,20 @@ func (o *overview) requirements() table {
 	return t
 }
 
+// showsMissedWindows reports whether the row of the SLO q says how often a window misses it. Among many SLOs, only
+// those of the lead do.
+func (o *overview) showsMissedWindows(q *requirement) bool {
+	const fewSLOs = 3
+	return !q.showsWindows() && !o.choice().Compares && (len(o.SLOs) <= fewSLOs || o.leadsWith(q.Name))
+}
+
 // byUrgency compares two requirements by their place in the overview.
 func (o *overview) byUrgency(a, b requirement) int {
 	rank := func(q *requirement) int {
 		switch _, isSLO := o.errorBudget(q); {
 		case q.Status == model.Fail:
 			return 0
-		case isSLO && o.isOnlyHeadline(q.Name):
+		case isSLO && o.leadsWith(q.Name):
 			return 1
 		case q.Status == model.Undecided:
 			return 2
@@ -302,19 +265,36 @@ func (o *overview) showOutcome(q *requirement) string {
 	if budget := o.showErrorBudget(q); budget != "" {
 		return budget
 	}
+	if text := q.roundedWindows(); text != "" && !o.Complete {
+		return text
+	}
 	if v, _ := q.shownValue(); q.Value != nil {
 		o.shownValues = append(o.shownValues, v)
 	}
 	return chart.Clean(q.Measured)
 }
 
+// roundedWindows writes a simulated share of windows in whole percent, without its confidence interval. It returns ""
+// for any other value, and if the interval is wide or close to the threshold.
+func (r *requirement) roundedWindows() string {
+	const point = 0.01
+	v, _ := r.shownValue()
+	if !r.showsWindows() || v.Form() != quantity.Simulated || r.Bound == nil || r.Status == model.Undecided {
+		return ""
+	}
+	isClose := v.Low-point < *r.Bound && *r.Bound < v.High+point
+	if isClose || v.High-v.Low > 8*point || v.High > 1-point || v.Low < 0.5 {
+		return ""
+	}
+	return withUnit("about "+summary.WholePercent(v.Value.Value), model.Met, r.Window)
+}
+
 // showErrorBudget compares the downtime of a service with the error budget of the requirement q, and adds the amount
-// to o.shownValues. It returns "" if q has no error budget or is undecided, or if q is met by a service
-// outside the headline.
+// to o.shownValues. It returns "" if q has no error budget or is undecided.
 func (o *overview) showErrorBudget(q *requirement) string {
 	res := o.ResultOf(q.Name)
 	allowed, isSLO := o.errorBudget(q)
-	if res == nil || !isSLO || q.Status == model.Undecided || q.Status == model.Pass && !o.isOnlyHeadline(q.Name) {
+	if res == nil || !isSLO || q.Status == model.Undecided {
 		return ""
 	}
 	if available, known := res.Measures[model.Availability]; known && available.Value == 0 {
@@ -326,32 +306,32 @@ func (o *overview) showErrorBudget(q *requirement) string {
 		return ""
 	}
 	o.shownValues = append(o.shownValues, summary.Shown{Service: q.Name, Value: amount})
-	if o.isOnlyHeadline(q.Name) { // the summary has its value
-		return text
-	}
-	v, _ := q.shownValue()
-	o.shownValues = append(o.shownValues, v)
-	return chart.Clean(q.Measured) + ", " + text
+	return text
 }
 
-// These limit the causes of downtime that are shown when several services are compared.
+// These limit the causes of downtime in the overview.
 const (
-	maxCompared       = 3 // with more services than this, no causes are shown
-	maxComparedCauses = 3 // the most causes for each service
+	maxLeadCauses     = 6
+	maxCompared       = 3 // in a comparison of more services than this, only the lead gets causes
+	maxComparedCauses = 3 // for each service in a comparison
 )
 
-// causes lists the causes of downtime of the headline service, or the main ones of each of a few compared services. It
-// returns nil if more than maxCompared services are compared, or if the headline is not about availability.
+// causes lists the causes of downtime of the lead, or the main ones of each of a few compared services. It returns nil
+// if the output is not about availability.
 func (o *overview) causes() []table {
-	if len(o.services) > maxCompared || o.summary.Measure != model.Availability {
+	if o.measure != model.Availability {
 		return nil
 	}
+	services := []summary.Service{o.lead}
+	if o.choice().Compares && len(o.Headline) <= maxCompared {
+		services = o.headlineServices()
+	}
 	var tables []table
-	for i := range o.services {
-		s := &o.services[i]
+	for i := range services {
+		s := &services[i]
 		caption := "Causes of downtime"
-		limit := summary.MaxCauses
-		if len(o.services) > 1 {
+		limit := maxLeadCauses
+		if o.choice().Compares {
 			caption = "Causes for " + shortened(chart.Clean(s.Target.Name), maxNameWidth)
 			limit = maxComparedCauses
 		}
@@ -390,7 +370,7 @@ func (o *overview) causesBlock(caption string, causes []model.Cost, limit int, i
 		head:    []string{"CAUSE", "DOWN/YEAR", "SHARE"},
 		align:   "lrr",
 	}
-	largest := max(rows[0].Share, rest.Share) // the share of the longest bar
+	largest := rows[0].Share // the share of the longest bar
 	amounts := summary.Tabulate(tabulated, total)
 	o.shownValues = append(o.shownValues, amounts.Shown...)
 	addRow := func(label string, c summary.Cause) {
@@ -406,7 +386,8 @@ func (o *overview) causesBlock(caption string, causes []model.Cost, limit int, i
 		addRow(label, c)
 	}
 	if len(rest.Entries) > 0 {
-		addRow("other", rest)
+		addRow(plural(len(rest.Entries), "1 other", "%d others"), rest)
+		t.bars[len(rows)] = 0 // the sum is outside the ranking
 	}
 	if isPart && len(t.rows) > 1 {
 		last := len(tabulated) - 1
@@ -420,7 +401,7 @@ func (o *overview) causesBlock(caption string, causes []model.Cost, limit int, i
 // maxCompared services are compared, it returns the tables only if the user selected the services by name.
 func (o *overview) distributions() []table {
 	tables, _ := o.distributionTablesOf(func(res *Result) bool {
-		return o.inHeadline(res.Name) && (o.Selected || len(o.Headline) <= maxCompared)
+		return o.leadsWith(res.Name) || o.inHeadline(res.Name) && (o.Selected || len(o.Headline) <= maxCompared)
 	})
 	o.addShown(tables)
 	return tables
@@ -434,13 +415,13 @@ func (o *overview) addShown(tables []table) {
 }
 
 // notes returns the notes on the values that the overview shows, and on those that its summary reports as missing. For
-// a sole headline service, it also explains missing causes of downtime.
+// the lead, it also explains missing causes of downtime.
 func (o *overview) notes() []model.Diagnostic {
 	absenceNeedsNote := func(service string, m model.Measure) bool {
-		if m == model.CausesOfDowntime && o.isOnlyHeadline(service) {
+		if m == model.CausesOfDowntime && o.leadsWith(service) {
 			return true
 		}
-		return containsMeasure(o.summary.Missing, service, m)
+		return containsMeasure(o.missing, service, m)
 	}
 	return o.notesAbout(o.shownValues, absenceNeedsNote)
 }
@@ -454,15 +435,15 @@ func (o *overview) nextStep() string {
 		_, isSLO := o.errorBudget(&q)
 		return isSLO && q.Status == model.Fail
 	})
-	down, _ := o.services[0].Find(model.Downtime)
-	hasDistributions := o.ResultOf(o.Headline[0].Name).Spread != nil
-	simulatedWithoutCauses := down.Method == model.Simulated && o.services[0].Budget == nil
+	down, _ := o.lead.Find(model.Downtime)
+	hasDistributions := o.ResultOf(o.lead.Target.Name).Spread != nil
+	simulatedWithoutCauses := down.Method == model.Simulated && o.lead.Budget == nil
 	switch {
-	case missesSLO && o.summary.Measure != model.Reliability:
+	case missesSLO && o.measure != model.Reliability:
 		return "nines improve finds changes that meet the SLO" + showAll
-	case len(o.Headline) > 1:
+	case o.choice().Compares:
 		return "--system NAME shows one in detail" + showAll
-	case o.Command == "simulate" && !hasDistributions && o.summary.Measure == model.Availability:
+	case o.Command == "simulate" && !hasDistributions && o.measure == model.Availability:
 		return "--window 30d shows the risk to an error budget" + showAll
 	case o.Command == "eval" && simulatedWithoutCauses:
 		return "nines simulate --window 30d shows what starts the outages."

@@ -193,6 +193,9 @@ func (r *Report) validate() error {
 		return errors.New("it has no results")
 	}
 	r.separateObjectives()
+	if r.Summary != nil && r.ResultOf(r.Summary.Lead.Name) == nil {
+		return fmt.Errorf("its summary names %s, which has no result", r.Summary.Lead.Name)
+	}
 	for _, h := range r.Headline {
 		if r.ResultOf(h.Name) == nil {
 			return fmt.Errorf("its headline names %s, which has no result", h.Name)

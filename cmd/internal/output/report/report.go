@@ -29,7 +29,7 @@ import (
 
 // FormatVersion is the version of the JSON output. A new minor version only adds fields. In version 1, availability was
 // the share of time in which at least some requests succeeded.
-const FormatVersion = "2.4"
+const FormatVersion = "2.5"
 
 // A Report holds the measures of the systems and services of one model. It is the output of eval and simulate, and the
 // first part of that of check, explain and improve.
@@ -46,7 +46,8 @@ type Report struct {
 	Results     []Result    `json:"results"`
 	Diagnostics diagnostics `json:"diagnostics"`
 
-	Headline        []headlineService `json:"headline,omitempty"`                         // the services or systems that the summary is about; if there are several, the summary compares them
+	Headline        []headlineService `json:"headline,omitempty"` // the main services or systems
+	Summary         *summaryChoice    `json:"summary,omitempty"`
 	Mission         bool              `json:"mission,omitempty"`                          // the model sets a mission time
 	UncertainParams int               `json:"uncertain_params,omitempty" schema:"number"` // number of params that have a range
 	Requirements    []requirement     `json:"requirements,omitempty"`                     // the verdicts on the requirements that eval can report without further simulation
@@ -204,7 +205,7 @@ func (r *Report) completeDocument(width int) *document {
 		return !r.FaultTree || m == model.Unavailability || m == model.Nines
 	}
 	notes := r.notesAbout(r.tabulatedValues(), isExpected)
-	blocks = append(blocks, notesBlock(notes))
+	blocks = append(blocks, notesBlock(r.withPlaces(notes)))
 	header, legend := r.heading(o.shownValues, false /* nothing else is approximate */)
 	blocks = slices.Insert(blocks, 0, legendBlock(legend))
 	return &document{title: r.Model, file: r.File, header: header, caveat: r.caveat(), blocks: blocks}

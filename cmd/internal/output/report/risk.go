@@ -40,28 +40,43 @@ func (r *Report) SetRisks(risks []summary.Risk, seed uint64) {
 	}
 }
 
-// linesOf returns the lines that describe the missed windows and the pages of s; see summary.Risk.Lines.
-func (r *Report) linesOf(s *slo, showsWindows bool) []string {
+// riskOf returns the missed windows and the pages of s.
+func (r *Report) riskOf(s *slo) *summary.Risk {
 	risk := summary.Risk{Window: s.Window, Obstacle: s.Unknown, Subjects: s.Subjects}
 	if i := slices.IndexFunc(r.objectives, func(res Result) bool { return res.Name == s.Result }); i >= 0 {
 		risk.Values = r.objectives[i].Measures.values()
 	}
-	lines := risk.Lines(r.detail(), showsWindows)
+	return &risk
+}
+
+// linesOf returns the lines that describe the missed windows and the pages of s; see summary.Risk.Lines.
+func (r *Report) linesOf(s *slo, showsWindows bool) []string {
+	lines := r.riskOf(s).Lines(r.detail(), showsWindows)
 	for i := range lines {
 		lines[i] = chart.Clean(lines[i])
 	}
 	return lines
 }
 
-// riskLines returns the lines to show below the requirement q. It returns nil unless q is the first requirement that
-// states an SLO.
-func (r *Report) riskLines(q *requirement) []string {
+// sloOf returns the SLO that q is the first requirement to state, or nil.
+func (r *Report) sloOf(q *requirement) *slo {
 	for i := range r.SLOs {
-		s := &r.SLOs[i]
-		if s.Name == q.Name && slices.Index(s.Requirements, q.Text) == 0 {
-			showsWindows := q.measure() == model.Met && q.Method == model.Simulated
-			return r.linesOf(s, showsWindows)
+		if s := &r.SLOs[i]; s.Name == q.Name && slices.Index(s.Requirements, q.Text) == 0 {
+			return s
 		}
+	}
+	return nil
+}
+
+// showsWindows reports whether the value of the requirement is a simulated share of windows.
+func (r *requirement) showsWindows() bool {
+	return r.measure() == model.Met && r.Method == model.Simulated
+}
+
+// riskLines returns the lines that a complete output shows below the requirement q.
+func (r *Report) riskLines(q *requirement) []string {
+	if s := r.sloOf(q); s != nil {
+		return r.linesOf(s, q.showsWindows())
 	}
 	return nil
 }

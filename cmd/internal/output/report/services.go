@@ -2,73 +2,73 @@ package report
 
 import (
 	"cmp"
-	"fmt"
 	"slices"
 
-	"nines/cmd/internal/output/chart"
+	"nines/cmd/internal/words/lists"
 	"nines/cmd/internal/words/summary"
 	"nines/model"
 )
 
-// On a terminal, a table with more than maxServiceRows rows keeps only the worstServices least available services.
-const (
-	maxServiceRows = 12
-	worstServices  = 8
-)
+// maxServiceRows is the number of services above which the table keeps only the least available top-level services.
+const maxServiceRows = 13
 
-// serviceTables returns the overview's tables of results for all services and stores. It adds the values that it shows
-// to o.shownValues.
-//
-// On a terminal, if the summary is about a single service, serviceTables shortens a long list of services.
-func (o *overview) serviceTables() []table {
-	listed := *o.Report
-	listed.Results = o.listedResults()
-	leftOut := ""                                // a remark about the services that get no row
-	summaryHasOneService := len(o.Headline) == 1 // Headline lists the services that the summary is about
-	if o.terminal && summaryHasOneService {
-		if len(listed.availabilityTable().rows) < 2 {
-			return nil // a table with a single service would only repeat the summary
-		}
-		leftOut = o.keepWorst(&listed)
-	}
-	var tables []table
-	for _, columns := range o.columnGroups(&listed) {
-		t := listed.resultTable(columns)
-		if len(t.rows) == 0 {
-			continue
-		}
+// serviceTable returns the overview's table of services, and adds its values to o.shownValues. A footnote counts the
+// services without a row. A terminal gets no table that would only repeat the summary.
+func (o *overview) serviceTable() table {
+	listed, leftOut := o.listedResults()
+	columns := o.fittingColumns(listed)
+	t := listed.resultTable(columns)
+	t.align = t.alignment() // so that long names wrap, and the table is not split
+	if len(t.rows) == 0 || len(t.rows) == 1 && o.terminal && !o.choice().Compares {
+		t = table{}
+	} else {
 		o.shownValues = append(o.shownValues, listed.valuesIn(columns)...)
-		if leftOut != "" && slices.Contains(columns, columnOf(model.Availability)) {
-			t = t.withRemarkAfterFirstKind(leftOut)
-		}
-		tables = append(tables, t)
 	}
-	isComparison := len(o.Headline) > 1
-	if o.terminal && isComparison && len(tables) > 1 {
-		// If the last table has only the names and one column of values, it has room for the titles.
-		if last := &tables[len(tables)-1]; len(last.head) == 2 {
-			*last = listed.withTitles(*last, o.width)
-		}
+	if leftOut > 0 {
+		t.footnotes = []string{plural(leftOut, "1 more service: see --all", "%d more services: see --all")}
 	}
-	return tables
+	return t
 }
 
-// availabilityTable returns a table with only the name and the availability of each result that has one.
-func (r *Report) availabilityTable() table {
-	return r.resultTable([]column{columnOf(model.Availability)})
+// isUnlisted reports whether res belongs to a service that the overview only counts.
+func (o *overview) isUnlisted(res *Result) bool {
+	return slices.Contains(o.choice().Unlisted, cmp.Or(res.ViewOf, res.Name))
 }
 
-// listedResults returns the results that get a row in the overview's tables of services. Output for a terminal leaves
-// out the reads and writes of all stores, unless the summary is about them.
-func (o *overview) listedResults() []Result {
-	var listed []Result
-	for _, res := range o.withStoresFolded().Results {
-		isStoreView := res.Kind == "store" && res.ViewOf != "" // a partial result of a store, such as its reads
-		if !o.terminal || !isStoreView || o.inHeadline(res.Name) {
-			listed = append(listed, res)
+// listedResults returns a report with the results that get a row, and the number of services that get none. Outside a
+// comparison, the lead comes first, followed by the other services with a requirement.
+func (o *overview) listedResults() (listed *Report, leftOut int) {
+	const lead, required, other = 0, 1, 2
+	rank := func(res Result) int {
+		switch {
+		case model.Unindexed(res.Name) == model.Unindexed(o.lead.Target.Name):
+			return lead
+		case slices.ContainsFunc(o.Requirements, func(q requirement) bool { return q.Name == res.Name }):
+			return required
 		}
+		return other
 	}
-	return listed
+	listed = o.withStoresFolded()
+	leftOut = len(o.choice().Unlisted)
+	listed.Results = slices.DeleteFunc(listed.Results, func(res Result) bool {
+		isMinorView := res.Kind == "store" && res.ViewOf != "" && !o.inHeadline(res.Name) && rank(res) == other
+		return o.isUnlisted(&res) || isMinorView && (o.terminal || leftOut > 0)
+	})
+	byRank := func(a, b Result) int { return rank(a) - rank(b) }
+	copies := lists.Group(listed.Results, func(res Result) string { return model.Unindexed(cmp.Or(res.ViewOf, res.Name)) })
+	if len(copies) > maxServiceRows && !o.Selected {
+		// Compare in single precision, so that rounding errors do not reorder equal services.
+		down := func(res Result) float32 { return float32(res.Measures[model.Unavailability].Value) }
+		slices.SortStableFunc(copies, func(a, b []Result) int {
+			return cmp.Or(byRank(a[0], b[0]), cmp.Compare(down(b[0]), down(a[0])))
+		})
+		listed.Results = slices.Concat(copies[:summary.FewServices]...)
+		leftOut += len(slices.Concat(copies[summary.FewServices:]...))
+	}
+	if !o.choice().Compares {
+		slices.SortStableFunc(listed.Results, byRank)
+	}
+	return listed, leftOut
 }
 
 // withStoresFolded returns a copy of r without the reads and writes of a store whose rows would only repeat the row of
@@ -87,125 +87,42 @@ func (r *Report) withStoresFolded() *Report {
 	return &folded
 }
 
-// columnGroups returns the columns of each table of services. The table with the summary's main measure comes first.
-// The MTTF shares a table with the steady-state measures if there is room, or if that table is too wide even without
-// it. The results for a mission get a table of their own.
-func (o *overview) columnGroups(listed *Report) [][]column {
-	// Each group keeps only the columns that have something to show.
-	data := listed.informativeColumns(columnsOf(model.Data)) // the measures of data loss
-	mttf := listed.informativeColumns([]column{columnOf(model.MTTF)})
-	steady := listed.informativeColumns(columnsOf(model.LongRun))
-	if o.summary.Measure == model.Reliability {
-		// model.FromNew has the measures that start with everything up, such as the chance of surviving a mission.
-		groups := [][]column{listed.informativeColumns(columnsOf(model.FromNew)), data}
-		if !o.terminal {
-			groups = append(groups, steady)
-		}
-		return groups
-	}
-	together := slices.Concat(steady, mttf)
-	fits := func(columns []column) bool { return lineWidth(listed.resultTable(columns).widths()) <= o.width }
-	summaryShowsMTTF := o.terminal && len(o.Headline) <= 1
-	var groups [][]column
-	switch {
-	case fits(together):
-		groups = [][]column{together}
-	case !fits(steady): // moving the MTTF out would not make the table fit
-		groups = [][]column{together}
-	case summaryShowsMTTF: // so it needs no table of its own
-		groups = [][]column{steady}
-	default:
-		groups = [][]column{steady, mttf}
-	}
+// fittingColumns returns the columns of the table of services, starting with those of the main measure. It leaves out
+// the least important columns until the table fits.
+func (o *overview) fittingColumns(listed *Report) []column {
+	steady := append(columnsOf(model.LongRun), columnOf(model.MTTF))
 	if o.isAboutPeriod() {
-		mission := []column{columnOf(model.Reliability), columnOf(model.IntervalAvailability), columnOf(model.Failures)}
-		groups = append(groups, listed.informativeColumns(mission))
+		steady = append(steady, columnOf(model.Reliability), columnOf(model.IntervalAvailability))
 	}
-	if o.summary.Measure == model.Durability {
-		return slices.Insert(groups, 0, data)
-	}
-	return append(groups, data)
-}
-
-// keepWorst removes all but the worstServices least available services from listed, if its table has more than
-// maxServiceRows rows. Systems, stores, the headline service and services without an availability stay. It returns a
-// remark with the number and the availabilities of the removed services, or "" if it removed none.
-func (o *overview) keepWorst(listed *Report) string {
-	rows := 0
-	for _, row := range listed.availabilityTable().rows {
-		if len(row) > 1 { // not a subheading
-			rows++
+	var columns []column
+	var expendable []model.Measure
+	switch data := columnsOf(model.Data); o.measure {
+	case model.Reliability:
+		columns = slices.Concat(columnsOf(model.FromNew), data)
+		expendable = []model.Measure{
+			model.PointAvailability, model.Failures, model.MTTDL, model.DataLoss, model.IntervalAvailability, model.Durability,
+		}
+	case model.Durability:
+		columns = slices.Concat(data, steady)
+		expendable = []model.Measure{
+			model.MeanOutage, model.Outages, model.IntervalAvailability, model.Nines, model.Planned, model.MTTF,
+			model.Downtime, model.Reliability, model.MTTDL, model.Availability,
+		}
+	default:
+		columns = slices.Concat(steady, data)
+		expendable = []model.Measure{
+			model.MeanOutage, model.MTTDL, model.DataLoss, model.Outages, model.IntervalAvailability, model.Nines,
+			model.MTTF, model.Planned, model.Durability, model.Reliability,
 		}
 	}
-	if rows <= maxServiceRows {
-		return ""
-	}
-	var (
-		pinned   []Result // services that must stay
-		services []Result // services that may be removed
-		others   []Result // systems and stores
-	)
-	for _, res := range listed.Results {
-		_, hasAvailability := res.Measures[model.Availability]
-		switch {
-		case res.Kind != "service":
-			others = append(others, res)
-		case hasAvailability && !o.inHeadline(res.Name):
-			services = append(services, res)
-		default:
-			pinned = append(pinned, res)
+	columns = listed.informativeColumns(columns)
+	for _, m := range expendable {
+		widths := listed.resultTable(columns).widths()
+		widths[0] = min(widths[0], maxNameWidth) // a longer name wraps
+		if lineWidth(widths) <= o.width {
+			break
 		}
+		columns = slices.DeleteFunc(columns, func(c column) bool { return c.measure == m })
 	}
-	if len(services) <= worstServices+1 { // a remark in place of a single row would save nothing
-		return ""
-	}
-	// Compare in single precision, so that rounding errors do not reorder equal services.
-	unavailability := func(r Result) float32 { return float32(r.Measures[model.Unavailability].Value) }
-	slices.SortStableFunc(services, func(a, b Result) int { return cmp.Compare(unavailability(b), unavailability(a)) })
-	listed.Results = slices.Concat(pinned, services[:worstServices], others)
-
-	removed := services[worstServices:]
-	lowest := o.showAvailability(removed[0])
-	highest := o.showAvailability(removed[len(removed)-1])
-	if lowest == highest {
-		return fmt.Sprintf("(%d more services, each at %s)", len(removed), lowest)
-	}
-	return fmt.Sprintf("(%d more services, from %s to %s)", len(removed), lowest, highest)
-}
-
-// showAvailability formats the availability of res, and records in o.shownValues that it appears in the output.
-func (o *overview) showAvailability(res Result) string {
-	v, _ := res.Measures.Find(model.Availability)
-	o.shownValues = append(o.shownValues, summary.Shown{Service: res.Name, Value: v})
-	return res.Measures.text(model.Availability)
-}
-
-// withRemarkAfterFirstKind returns the table with a remark before its first subheading, or at the end if it has none.
-func (t table) withRemarkAfterFirstKind(remark string) table {
-	// A row with a single cell is a subheading. It starts the next kind of result, such as the stores.
-	at := slices.IndexFunc(t.rows, func(row []string) bool { return len(row) == 1 })
-	if at < 0 {
-		at = len(t.rows)
-	}
-	t.remark = remark
-	t.remarkBefore = at
-	return t
-}
-
-// withTitles adds a column with the titles of the results to a table, if there are any and they fit.
-func (r *Report) withTitles(t table, width int) table {
-	// The alignment has one letter for each column, and "l" means left.
-	titled := table{head: append(slices.Clone(t.head), "TITLE"), align: t.alignment() + "l"}
-	hasTitles := false
-	for _, row := range t.rows {
-		if res := r.ResultOf(row[0]); res != nil && len(row) > 1 && res.Title != "" {
-			row = append(slices.Clone(row), chart.Clean(res.Title))
-			hasTitles = true
-		}
-		titled.rows = append(titled.rows, row)
-	}
-	if !hasTitles || lineWidth(titled.widths()) > width {
-		return t
-	}
-	return titled
+	return columns
 }

@@ -33,9 +33,6 @@ type table struct {
 	bars           []float64  // the relative length of the bar beside each row, or nil
 	footnotes      []string   // lines of text below the rows
 
-	remark       string // a line among the rows that spans all columns
-	remarkBefore int    // the index of the row that it precedes
-
 	shown []summary.Shown // the simulated values in a table of distributions, for the header
 
 	verdicts []requirementRow   // the content if kind is verdictsKind

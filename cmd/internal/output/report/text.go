@@ -228,13 +228,7 @@ func (t table) text(b *strings.Builder, style Style) {
 		fmt.Fprintf(b, "%s%s\n", indent, style.head.Render(t.rowLines(t.head, widths)[0]))
 	}
 	for i := range t.rows {
-		if t.remark != "" && i == t.remarkBefore {
-			style.paragraph(b, indent, t.remark, style.dim)
-		}
 		t.writeRow(b, style, i, widths, indent, nameColor)
-	}
-	if t.remark != "" && t.remarkBefore == len(t.rows) {
-		style.paragraph(b, indent, t.remark, style.dim)
 	}
 	for _, text := range t.footnotes {
 		style.paragraph(b, indent, text, style.dim)
@@ -288,7 +282,7 @@ func (t table) selectColumns(from, to int) table {
 		n := len(row) // a subheading has fewer cells than the other rows
 		return append([]string{row[0]}, row[min(from, n):min(to, n)]...)
 	}
-	out := table{head: cut(t.head), remark: t.remark, remarkBefore: t.remarkBefore}
+	out := table{head: cut(t.head)}
 	for _, row := range t.rows {
 		out.rows = append(out.rows, cut(row))
 	}
@@ -370,11 +364,17 @@ func (t table) rowLines(row []string, widths []int) []string {
 	return lines
 }
 
+// clauseSeparator joins the clauses of a cell. It is the best place for a line break.
+const clauseSeparator = "; "
+
 // wrapCell breaks a cell that is wider than width into lines. All lines keep the cell's leading spaces, and those after
 // the first are indented further.
 func wrapCell(cell string, width int) []string {
 	if textWidth(cell) <= width {
 		return []string{cell}
+	}
+	if first, second, found := strings.Cut(cell, clauseSeparator); found && max(textWidth(first), textWidth(second)) <= width {
+		return []string{first, second}
 	}
 	indent := strings.TrimSuffix(cell, strings.TrimLeft(cell, " ")) // the leading spaces
 	lines := wrap(cell, width-gap-len(indent))

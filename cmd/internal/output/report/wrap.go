@@ -34,7 +34,8 @@ func belongTogether(words []string, n int) bool {
 	unitOfNumber := endsInDigit(before) && isUnit(words[n])
 	nextIsUnit := n+1 < len(words) && isUnit(words[n+1])
 	continuesDuration := isUnit(before) && endsInDigit(words[n]) && nextIsUnit // the "25" in "4 h 25 m"
-	return insideCode || besideMark || unitOfNumber || continuesDuration
+	isLineNumber := strings.TrimPrefix(before, "(") == "line"
+	return isLineNumber || insideCode || besideMark || unitOfNumber || continuesDuration
 }
 
 // units lists the words that stay on the line of the number before them.

@@ -67,15 +67,14 @@ func writeComplement(q float64, digits int) string {
 
 // Between formats a value that is known to lie between v.Low and v.High, using the digits on which the bounds agree.
 // It may show up to extraDigits more digits than usual. If too few digits agree, it writes a range or a single bound.
-func Between(v model.Value, extraDigits int) string { return between(v, extraDigits, inTables).text }
+func Between(v model.Value, extraDigits int) string { return between(v, extraDigits).text }
 
 // FormBetween returns the form of the text that Between(v, extraDigits) writes, such as a plain number, a rounded
 // number, a range or a single bound.
-func FormBetween(v model.Value, extraDigits int) Form { return between(v, extraDigits, inTables).form }
+func FormBetween(v model.Value, extraDigits int) Form { return between(v, extraDigits).form }
 
-// between implements Between. It picks the format that suits the measure of v. n says whether times are written for a
-// table or for a sentence.
-func between(v model.Value, extraDigits int, n notation) formatted {
+// between implements Between. It picks the format that suits the measure of v.
+func between(v model.Value, extraDigits int) formatted {
 	switch m := v.Measure; {
 	case m.NearOne():
 		// A probability such as an availability. Its lower bound goes with the upper bound of its complement.
@@ -91,7 +90,7 @@ func between(v model.Value, extraDigits int, n notation) formatted {
 	case m.Unit() == probabilityUnit: // a probability that is usually close to 0
 		return betweenShares(model.ProbOf(v.Low), model.ProbOf(v.High), extraDigits)
 	case isTime(m):
-		return n.betweenTimes(v.Low, v.High, extraDigits)
+		return betweenTimes(v.Low, v.High, extraDigits)
 	}
 	return plainScale.formatBetween(v.Low, v.High, extraDigits)
 }
@@ -182,7 +181,7 @@ func (s scale) formatBound(x float64, digits int, dir direction) string {
 	return s.write(x, digitsAt(x, places))
 }
 
-// approximateRange returns the range between two formatted bounds, marked as approximate: "≈ 35.1 – 35.6 m".
+// approximateRange returns the range between two formatted bounds, marked as approximate: "≈ 35.1 – 35.6 min".
 func approximateRange(low, high string) formatted {
 	return formatted{text: Approx(joinBounds(low, high)), form: Range}
 }
@@ -277,12 +276,12 @@ func betweenNines(low, high float64, maxPlaces int) formatted {
 // betweenTimes formats a time that lies between low and high seconds, with up to extraDigits beyond the usual number.
 // If extraDigits is 0 and both bounds give the same text, such as "5 h 02 m", it returns that. Otherwise it writes
 // plain numbers with a unit.
-func (n notation) betweenTimes(low, high float64, extraDigits int) formatted {
-	if text := n.duration(high); extraDigits == 0 && low > 0 && text == n.duration(low) {
+func betweenTimes(low, high float64, extraDigits int) formatted {
+	if text := Duration(high); extraDigits == 0 && low > 0 && text == Duration(low) {
 		return formatted{text: text, form: Plain}
 	}
-	lowName, lowSeconds := n.timeUnit(low)
-	highName, highSeconds := n.timeUnit(high)
+	lowName, lowSeconds := TimeUnit(low)
+	highName, highSeconds := TimeUnit(high)
 	// Bounds that are far apart each get their own unit. Otherwise both use the unit of the upper bound.
 	farApart := low > 0 && high > 2*low && !math.IsInf(high, 1)
 	if farApart && lowName != highName {

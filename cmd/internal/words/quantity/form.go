@@ -20,7 +20,7 @@ const (
 	Plain                  // correct to the digits printed
 	Quiet                  // one number with a small error, which the header of the output states
 	Rounded                // approximate, as in "≈ 13"
-	Range                  // approximate, as in "≈ 35.1 – 35.6 m"
+	Range                  // approximate, as in "≈ 35.1 – 35.6 min"
 	UpperBound             // the solver knows only an upper bound, as in "< 3 h"
 	LowerBound             // the solver knows only a lower bound, as in "> 3 h"
 	Simulated              // with its confidence interval, or with one bound of that interval
@@ -53,57 +53,63 @@ func FormOf(v model.Value) Form { return Brief.FormOf(v) }
 // Shown formats a value for a table, in the unit of its measure.
 func Shown(v model.Value) string { return Brief.Shown(v) }
 
+// InProse is like [Shown], but formats v for a sentence.
+func InProse(v model.Value) string { return Brief.InProse(v) }
+
 // FormOf is like the function [FormOf], for the detail d.
 func (d Detail) FormOf(v model.Value) Form {
 	if !Finite(v.Value) {
 		return Missing
 	}
-	return d.format(v, inTables).form
+	return d.format(v).form
 }
 
 // Shown is like the function [Shown], for the detail d.
-func (d Detail) Shown(v model.Value) string { return d.format(v, inTables).text }
+func (d Detail) Shown(v model.Value) string { return d.format(v).text }
 
 // InProse is like the function [InProse], for the detail d. A sentence has no place for the word "unknown", so a value
 // of the form Unknown keeps its range.
 func (d Detail) InProse(v model.Value) string {
-	if f := d.format(v, inProse); f.form != Unknown {
+	if f := d.format(v); f.form != Unknown {
 		return f.text
 	}
-	return inProse.formatInFull(v).text
+	return formatInFull(v).text
 }
 
 // format writes v with the detail d, and returns the form that it chose.
-func (d Detail) format(v model.Value, n notation) formatted {
-	full := n.formatInFull(v)
+func (d Detail) format(v model.Value) formatted {
+	full := formatInFull(v)
 	switch {
 	case d == Full || full.form == Plain:
 		return full
 	case isQuiet(v):
-		return formatted{text: n.formatNumber(v, intervalOf(v)), form: Quiet}
+		return formatted{text: formatNumber(v, intervalOf(v)), form: Quiet}
 	case isUseless(v):
 		return formatted{text: "unknown", form: Unknown}
+	case full.form == Simulated && v.Simplified && intervalOf(v).relativeError() <= quietError:
+		// The narrow interval would hide the unknown error of the simplified model.
+		return formatted{text: Approx(formatNumber(v, roughInterval(v))), form: Rounded}
 	case full.form == Rounded && !v.Bounded && intervalOf(v).value > 0:
-		return formatted{text: Approx(n.formatNumber(v, roughInterval(v))), form: Rounded}
+		return formatted{text: Approx(formatNumber(v, roughInterval(v))), form: Rounded}
 	}
 	return full
 }
 
 // formatInFull writes v with its confidence interval if it is simulated, and with "≈" or its bounds if it is
-// approximate. The notation n says whether times are written for a table or for a sentence.
-func (n notation) formatInFull(v model.Value) formatted {
+// approximate.
+func formatInFull(v model.Value) formatted {
 	// The bounds of a probability near 1 may round to the same float, while the bounds of its complement still differ.
 	boundsDiffer := v.Bounded && (v.Low < v.High || v.Complement.Low < v.Complement.High)
 	switch {
 	case v.Method == model.Simulated:
-		return formatted{text: n.formatUnmarked(v), form: Simulated}
+		return formatted{text: formatUnmarked(v), form: Simulated}
 	case v.Method != model.Approximate:
-		return formatted{text: n.formatUnmarked(v), form: Plain}
+		return formatted{text: formatUnmarked(v), form: Plain}
 	case boundsDiffer:
 		const noExtraDigits = 0
-		if f := between(v, noExtraDigits, n); f.form != Plain || !v.Simplified {
+		if f := between(v, noExtraDigits); f.form != Plain || !v.Simplified {
 			return f
 		}
 	}
-	return formatted{text: Approx(n.formatUnmarked(v)), form: Rounded}
+	return formatted{text: Approx(formatUnmarked(v)), form: Rounded}
 }

@@ -8,7 +8,6 @@
 package quantity
 
 import (
-	"fmt"
 	"math"
 	"strconv"
 	"strings"
@@ -54,63 +53,6 @@ func Number(x float64) string { return Significant(x, 3) }
 // Nines formats a number of nines with two decimals.
 func Nines(x float64) string { return strconv.FormatFloat(x+0, 'f', 2, 64) } // adding 0 turns -0 into 0
 
-// units lists the units of time from the longest to the shortest.
-var units = [...]struct {
-	name    string
-	seconds float64
-}{
-	{"y", model.Year}, {"d", 86400}, {"h", 3600}, {"m", 60}, {"s", 1}, {"ms", 1e-3}, {"µs", 1e-6}, {"ns", 1e-9},
-}
-
-// Duration formats a time in seconds: "317 y", "5 h 02 m", "12.3 s". Days, hours and minutes are followed by the next
-// smaller unit, unless the remainder is exactly zero.
-func Duration(seconds float64) string {
-	if math.Abs(seconds) < units[len(units)-1].seconds { // shorter than the smallest unit
-		return Number(seconds) + " s"
-	}
-	for i, u := range units[:] {
-		if math.Abs(seconds) < u.seconds {
-			continue
-		}
-		if u.name == "y" || u.seconds <= 1 { // years, seconds and smaller units stand alone
-			return Short(seconds/u.seconds) + " " + u.name
-		}
-		return twoUnitDuration(seconds, i)
-	}
-	panic("unreachable")
-}
-
-// twoUnitDuration formats a time in units[i] and the next smaller unit, as in "5 h 02 m". It rounds to the smaller
-// unit. If that reaches a larger unit, as with 59 m 59.9 s, it formats the rounded time with Duration.
-func twoUnitDuration(seconds float64, i int) string {
-	u, smaller := units[i], units[i+1]
-	steps := math.Round(seconds / smaller.seconds) // the whole time in the smaller unit
-	rounded := steps * smaller.seconds
-	if i > 0 && rounded >= units[i-1].seconds {
-		return Duration(rounded)
-	}
-	stepsPerUnit := u.seconds / smaller.seconds
-	whole := math.Floor(steps / stepsPerUnit)
-	rest := math.Mod(steps, stepsPerUnit)
-	if rest == 0 && Same(seconds, rounded) { // "5 h" is exact, and "5 h 00 m" is rounded
-		return fmt.Sprintf("%.0f %s", whole, u.name)
-	}
-	return fmt.Sprintf("%.0f %s %02.0f %s", whole, u.name, rest, smaller.name)
-}
-
-// Period formats a time in seconds as a user would type it, in the largest unit that gives a whole number: "36 h". If
-// no unit does, or that takes more than five digits of a fraction of a second, it uses Duration.
-func Period(seconds float64) string {
-	for _, u := range units[:] {
-		n := math.Round(seconds / u.seconds)
-		isReadable := u.seconds >= 1 || n < 1e5
-		if n >= 1 && isReadable && Same(seconds, n*u.seconds) {
-			return strconv.FormatFloat(n, 'f', 0, 64) + " " + u.name
-		}
-	}
-	return Duration(seconds)
-}
-
 // Same reports whether a and b are equal to within a relative error of 1e-12.
 func Same(a, b float64) bool { return math.Abs(a-b) <= 1e-12*math.Abs(b) }
 
@@ -120,17 +62,6 @@ func Short(x float64) string {
 		return strconv.FormatFloat(x, 'f', 0, 64)
 	}
 	return Number(x)
-}
-
-// TimeUnit returns the name and the length in seconds of the largest unit that fits into a time. If none fits, as for
-// 0, the unit is the second.
-func TimeUnit(seconds float64) (string, float64) {
-	for _, u := range units[:] {
-		if math.Abs(seconds) >= u.seconds {
-			return u.name, u.seconds
-		}
-	}
-	return "s", 1
 }
 
 // Significant formats x with the given number of significant digits. It uses an exponent below 1e-4 and from 1e5 up.
@@ -230,7 +161,7 @@ func InNines(v model.Value) model.Value {
 
 // Written formats v for a table, in the unit of its measure. Unlike Shown, it never marks the value as approximate,
 // and it writes any interval as a confidence interval.
-func Written(v model.Value) string { return inTables.formatUnmarked(v) }
+func Written(v model.Value) string { return formatUnmarked(v) }
 
 // Results of model.Measure.Unit.
 const (
@@ -242,8 +173,8 @@ const (
 func isTime(m model.Measure) bool { return m.Unit() == "s" || m.Unit() == "s/y" }
 
 // formatUnmarked formats v and any interval in the way that suits its measure: as a probability, nines, money, a time
-// or a plain number. It never adds "≈". The notation n says whether times are written for a table or for a sentence.
-func (n notation) formatUnmarked(v model.Value) string {
+// or a plain number. It never adds "≈".
+func formatUnmarked(v model.Value) string {
 	switch m := v.Measure; {
 	case m.NearOne():
 		return nearOneText(v)
@@ -256,7 +187,7 @@ func (n notation) formatUnmarked(v model.Value) string {
 	case m.Unit() == probabilityUnit: // a probability that is usually close to 0
 		return Low(v)
 	case isTime(m):
-		return n.timeText(v)
+		return timeText(v)
 	}
 	if sign, x := Bound(v); sign != "" {
 		return sign + Significant(x, 2)
@@ -335,17 +266,17 @@ func moneyText(v model.Value) string {
 
 // timeText formats a value in seconds as a duration, with its interval if that is worth showing. If only one bound is
 // informative, it writes that bound after "<" or ">".
-func (n notation) timeText(v model.Value) string {
+func timeText(v model.Value) string {
 	if sign, x := Bound(v); sign != "" {
-		return sign + n.duration(x)
+		return sign + Duration(x)
 	}
 	if !Bounded(v) || Narrow(v) {
-		return n.duration(v.Value)
+		return Duration(v.Value)
 	}
 	if v.Low > 0 && v.High > separateUnitsRatio*v.Low { // so far apart that each bound gets its own unit
-		return n.wideTimes(v.Low, v.High)
+		return wideTimes(v.Low, v.High)
 	}
-	name, unit := n.timeUnit(v.Value)
+	name, unit := TimeUnit(v.Value)
 	return Interval(v.Value/unit, v.Low/unit, v.High/unit) + " " + name
 }
 

@@ -126,11 +126,11 @@ func JointAccuracy(v model.Value, n int) float64 {
 }
 
 // formatNumber writes v as one number with the digits that the interval i supports.
-func (n notation) formatNumber(v model.Value, i interval) string {
+func formatNumber(v model.Value, i interval) string {
 	m := v.Measure
 	if isTime(m) {
-		name, unit := n.unitOfNumber(i.value)
-		return timeIn(i, name, unit)
+		name, unit := TimeUnit(i.value)
+		return Significant(i.in(unit).rounded()) + " " + name
 	}
 	x, digits := i.rounded()
 	switch {
@@ -144,20 +144,6 @@ func (n notation) formatNumber(v model.Value, i interval) string {
 		return writeShare(x, digits)
 	}
 	return Significant(x, digits)
-}
-
-// unitOfNumber is like timeUnit, but always writes minutes as "min", because "14 m" alone reads as meters.
-func (n notation) unitOfNumber(seconds float64) (name string, unit float64) {
-	name, unit = n.timeUnit(seconds)
-	if unit == minute {
-		name = "min"
-	}
-	return name, unit
-}
-
-// timeIn writes an interval in seconds as one number in the named unit, which lasts unit seconds.
-func timeIn(i interval, name string, unit float64) string {
-	return Significant(i.in(unit).rounded()) + " " + name
 }
 
 // around returns the interval in which x has the given relative error.
@@ -193,6 +179,28 @@ func Derived(source model.Value, m model.Measure, x float64) model.Value {
 		return v.Not()
 	}
 	return v
+}
+
+// widestPart is the largest relative error of a part that AsPartOf leaves unmarked.
+const widestPart = 0.25
+
+// AsPartOf returns the inexact time v, such as the downtime of one cause, as it is written beside the time total. A
+// reader compares a part with the whole, so its error counts relative to total. If that error is within the usual
+// accuracy, the result is a quiet value with two digits. Otherwise it is v, and ok is false.
+func AsPartOf(v, total model.Value) (part model.Value, ok bool) {
+	if !Bounded(v) || v.Simplified || total.Simplified || !(v.Value > 0) {
+		return v, false
+	}
+	_, unit := TimeUnit(v.Value)
+	x := unit * roundTo(v.Value/unit, placesFor(v.Value/unit, minDigits))
+	margin := max(x-v.Low, v.High-x)
+	if !(margin <= widestPart*x && margin <= usualAccuracy*total.Value) {
+		return v, false
+	}
+	i := around(x, derivedError)
+	v.Value = x
+	v.Low, v.High = i.low, i.high
+	return v, true
 }
 
 // looksExact reports whether v is written just as if it were exact. A time whose bounds agree in "13.4 h" but not in

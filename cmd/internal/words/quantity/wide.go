@@ -69,10 +69,10 @@ func wideNearOne(v model.Value) string {
 	return joinBounds(lower, complementScale.formatBound(q.Low, minDigits, roundDown))
 }
 
-// wideTimes writes two times in seconds, each in its own unit: "24 m – 18 h".
-func (n notation) wideTimes(low, high float64) string {
+// wideTimes writes two times in seconds, each in its own unit: "24 min – 18 h".
+func wideTimes(low, high float64) string {
 	write := func(seconds float64, dir direction) string {
-		name, unit := n.timeUnit(seconds)
+		name, unit := TimeUnit(seconds)
 		return plainScale.formatBound(seconds/unit, minDigits, dir) + " " + name
 	}
 	return joinBounds(write(low, roundDown), write(high, roundUp))

@@ -7,6 +7,7 @@ import (
 
 	"nines/cmd/internal/words/lists"
 	"nines/cmd/internal/words/quantity"
+	"nines/model"
 )
 
 // An Accuracy says how exact the values of an output are. Every output states it once.
@@ -47,7 +48,7 @@ func AccuracyOf(shown []Shown) Accuracy {
 			a.Unknown = true
 			continue
 		case form == quantity.Plain:
-			a.Exact = true
+			a.Exact = a.Exact || v.Measure != model.RunningCost || len(shown) == 1 // a sum of prices is always exact
 			rounding = max(rounding, percent(v))
 		case form == quantity.Quiet:
 			a.Within = max(a.Within, percent(v))
@@ -101,7 +102,7 @@ func (a Accuracy) Phrase() string {
 		unmarked = fmt.Sprintf("simulated to within %d %%", a.Within)
 	case a.Exact:
 		unmarked = "exact for these inputs"
-	case a.Approximate && (a.Calculated || len(a.Simulated) == 0):
+	case a.Approximate && (a.Calculated || len(a.Intervals) == 0):
 		return "approximate"
 	case a.Bounded:
 		return "bounds only"

@@ -1,6 +1,7 @@
 package summary
 
 import (
+	"fmt"
 	"math"
 	"slices"
 
@@ -8,32 +9,27 @@ import (
 	"nines/model"
 )
 
-// amount returns x, which is the downtime or the share of the cause, as a value of the measure m. A calculated cause is
-// as accurate as total, the downtime of the service, unless it is smaller than the error of total. Its error is then
-// unknown. A simulated cause has its own confidence interval. It is marked as approximate if that interval is wide, so
-// that a small cause does not set the accuracy of the whole output.
-func (c Cause) amount(total model.Value, m model.Measure, x float64) model.Value {
+// amount returns the yearly downtime of the cause. A calculated cause is as accurate as total, the downtime of the
+// service, unless it is smaller than the error of total. Its error is then unknown. A simulated cause has its own
+// confidence interval. It is marked as approximate if that interval is wide; see quantity.AsPartOf.
+func (c Cause) amount(total model.Value) model.Value {
+	rough := model.Value{Measure: model.Downtime, Method: model.Approximate, Value: c.Down}
 	if !c.Simulated() {
-		share := x
-		if m == model.Downtime {
-			share = x / total.Value
+		v := quantity.Derived(total, model.Downtime, c.Down)
+		if v.Bounded && c.Down < (total.High-total.Low)/2 {
+			return rough
 		}
-		v := quantity.Derived(total, m, x)
-		if v.Bounded && share*total.Value < (total.High-total.Low)/2 {
-			return model.Value{Measure: m, Method: model.Approximate, Value: x}
-		}
+		v, _ = quantity.AsPartOf(v, total)
 		return v
 	}
-	own := model.Value{Measure: m, Method: model.Simulated, Bounded: true, Value: c.Down, Low: c.Low, High: c.High}
-	v := scaled(own, x/c.Down)
-	worst := 0.05
-	if quantity.FormOf(total) == quantity.Quiet {
-		worst = max(worst, quantity.Accuracy(total))
+	own := rough
+	own.Method = model.Simulated
+	own.Bounded = true
+	own.Low, own.High = c.Low, c.High
+	if part, ok := quantity.AsPartOf(own, total); ok {
+		return part
 	}
-	if total.Simplified || quantity.FormOf(v) != quantity.Quiet || quantity.Accuracy(v) > worst {
-		return model.Value{Measure: m, Method: model.Approximate, Value: x}
-	}
-	return v
+	return rough
 }
 
 // DerivedFrom returns a value that stands for all amounts that an output derives from total, the downtime of a service.
@@ -52,7 +48,7 @@ func (c Cause) downtime(total model.Value) model.Value {
 	if form == quantity.Missing || form.IsBound() || farApart {
 		return model.Value{Value: math.NaN()}
 	}
-	return c.amount(total, model.Downtime, c.Down)
+	return c.amount(total)
 }
 
 // Amounts formats the yearly downtime of a cause and its share of total, which is the downtime of the service. The
@@ -61,11 +57,21 @@ func (c Cause) Amounts(total model.Value) (downtime, share string) {
 	if v := c.downtime(total); quantity.Finite(v.Value) {
 		downtime = quantity.InProse(v)
 	}
-	v := c.amount(total, model.Degraded /* any share */, c.Share)
-	if v.Method == model.Exact || c.Share < minShare/2 {
+	switch v := c.amount(total); {
+	case v.Method == model.Exact:
 		return downtime, Percent(c.Share)
+	case downtime == "" && !v.Bounded && c.Share >= smallShare: // no downtime beside it has the mark
+		return downtime, quantity.Approx(WholePercent(c.Share))
 	}
-	return downtime, quantity.Shown(v)
+	return downtime, WholePercent(c.Share)
+}
+
+// WholePercent writes an inexact share of a whole without decimals.
+func WholePercent(share float64) string {
+	if share > 0 && share < smallShare {
+		return "< 1 %"
+	}
+	return fmt.Sprintf("%.0f %%", 100*share)
 }
 
 // A CauseTable holds the amounts of some causes as the columns of a table.

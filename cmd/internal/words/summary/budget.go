@@ -26,7 +26,7 @@ func AllowedDowntime(m model.Measure, atLeast bool, bound, year float64) (second
 }
 
 // ErrorBudget says how the downtime of a service compares with the error budget of a requirement, as in "uses 53 % of
-// the error budget" or "33 m 18 s per year over the error budget". allowed is the budget in seconds per year. The
+// budget" or "33 m 18 s a year over budget". allowed is the budget in seconds per year. The
 // text is "" if the downtime is not finite, the budget is not positive, or the downtime does not clearly lie on one side
 // of the budget. amount is the time that the text is about: the excess or the downtime.
 func ErrorBudget(downtime model.Value, allowed float64) (text string, amount model.Value) {
@@ -42,17 +42,23 @@ func ErrorBudget(downtime model.Value, allowed float64) (text string, amount mod
 		excess.Value -= allowed
 		excess.Low = low - allowed
 		excess.High = high - allowed
-		return quantity.InProse(excess) + " per year over the error budget", excess
+		if quantity.FormOf(excess) != quantity.Plain {
+			excess, _ = quantity.AsPartOf(excess, downtime)
+		}
+		return quantity.InProse(excess) + " a year over budget", excess
 	case high > allowed && !nearlyEqual(high, allowed): // the budget lies between the bounds
 		return "", downtime
 	}
 	used := scaled(downtime, 100/allowed)
-	used.Measure = model.Failures // any measure without a unit
 	if quantity.FormOf(downtime) == quantity.Quiet && used.High >= 1 && used.High < 99.5 {
-		return "uses " + quantity.Shown(used) + " % of the error budget", downtime
+		return "uses " + quantity.Significant(used.Value, 2) + " % of budget", downtime
 	}
-	share := usedShare(quantity.Full.FormOf(downtime), used.Value, 100*low/allowed, 100*high/allowed)
-	return "uses " + share + " of the error budget", downtime
+	form := quantity.Full.FormOf(downtime)
+	if downtime.Simplified {
+		form = quantity.Rounded
+	}
+	share := usedShare(form, used.Value, 100*low/allowed, 100*high/allowed)
+	return "uses " + share + " of budget", downtime
 }
 
 // nearlyEqual reports whether a equals b, allowing for the rounding error in a budget calculated as 1 - availability.

@@ -7,15 +7,15 @@ import (
 	"nines/model"
 )
 
-// fewServices is the number of services up to which a summary lists them all. The copies of a service count once.
-const fewServices = 10
+// FewServices is the number of services up to which a summary lists them all. The copies of a service count once.
+const FewServices = 10
 
 // Displayed returns the names of the targets whose results a summary needs, in the order of the file. A selection is
 // returned as it is, and nil means all targets. In a model with many services, a summary needs only the headline
 // services, the top-level ones and those with a requirement.
 func Displayed(sys *model.System, selected []string) []string {
 	whole := filterTargets(sys.Targets, func(t model.Target) bool { return ViewOf(sys, t) == "" })
-	if len(selected) > 0 || len(lists.UniqueBy(namesOf(whole), model.Unindexed)) <= fewServices {
+	if len(selected) > 0 || len(lists.UniqueBy(namesOf(whole), model.Unindexed)) <= FewServices {
 		return selected
 	}
 	names := slices.Concat(Choose(sys, nil), namesOf(topLevel(sys, foreground(sys, whole))))

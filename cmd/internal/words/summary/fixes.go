@@ -18,7 +18,7 @@ const (
 	LeastSoftening = 0.05
 
 	// MaxFixes is the length of the usual list of fixes.
-	MaxFixes = 8
+	MaxFixes = 5
 
 	// keptFixes is the number of fixes with the largest savings that a list has, whatever their kind.
 	keptFixes = 3
@@ -34,41 +34,51 @@ func Helps(x *model.Explanation, fix model.Improvement) bool {
 	return fix.Change != model.Perfect && SavedShare(x, fix) >= LeastSaving && !fix.WithinNoise()
 }
 
-// Shortlist returns the indexes of up to limit fixes, in the order in which a team would try them. The fixes must be
-// sorted by their saving, the largest first. The three best are always on the list. Apart from them, a wish such as
-// half the repair time gets only the places that no thing to do takes, and a second vendor only those that remain. So
-// does a second vendor for a service that was not measured.
+// Shortlist returns the indexes of up to limit fixes, in the order of CompareFixes. The fixes must be sorted by their
+// saving, the largest first. The three best are always on the list. For the other places, a wish such as half the repair
+// time or a second vendor counts with half its saving. A fix for a service that was not measured is the last choice.
 func Shortlist(fixes []model.Improvement, limit int) []int {
-	var preferred, wishes, vendors []int
+	list := make([]int, len(fixes))
+	merits := make([]float64, len(fixes))
 	for i, fix := range fixes {
+		list[i] = i
 		switch {
-		case i < keptFixes && !fix.Subject.StandIn.IsSet():
-			preferred = append(preferred, i)
-		case fix.Change.Kind() == model.VendorChange:
-			vendors = append(vendors, i)
-		case fix.Change.IsWish():
-			wishes = append(wishes, i)
+		case fix.Subject.StandIn.IsSet():
+		case i < keptFixes:
+			merits[i] = math.Inf(1)
+		case fix.Change.IsWish() || fix.Change.Kind() == model.VendorChange:
+			merits[i] = roundedSaving(fix) / 2
 		default:
-			preferred = append(preferred, i)
+			merits[i] = roundedSaving(fix)
 		}
 	}
-	list := slices.Concat(preferred, wishes, vendors)
-	return inOrderOfTrying(fixes, list[:min(len(list), limit)])
+	slices.SortStableFunc(list, func(a, b int) int { return cmp.Compare(merits[b], merits[a]) })
+	return inListOrder(fixes, list[:min(len(list), limit)])
 }
 
-// inOrderOfTrying sorts list, which has indexes of fixes, by the rank of the fixes and then by the index.
-func inOrderOfTrying(fixes []model.Improvement, list []int) []int {
-	slices.SortFunc(list, func(a, b int) int { return cmp.Or(rankOfFix(fixes[a])-rankOfFix(fixes[b]), a-b) })
+// inListOrder sorts list, which has indexes of fixes, by CompareFixes and then by the index.
+func inListOrder(fixes []model.Improvement, list []int) []int {
+	slices.SortFunc(list, func(a, b int) int { return cmp.Or(CompareFixes(fixes[a], fixes[b]), a-b) })
 	return list
 }
 
-// rankOfFix returns the rank of a fix. A replica that takes only one line in the imported files counts as a setting.
-func rankOfFix(fix model.Improvement) int {
-	if fix.Settings() != nil {
-		return model.Canary.Rank()
+// CompareFixes orders fixes by their saving, the largest first. Wishes follow all concrete actions. Last come the fixes
+// for services that were not measured, whose saving rests on a default.
+func CompareFixes(a, b model.Improvement) int {
+	group := func(fix model.Improvement) int {
+		switch {
+		case fix.Subject.StandIn.IsSet():
+			return 2
+		case fix.Change.IsWish():
+			return 1
+		}
+		return 0
 	}
-	return fix.Change.Rank()
+	return cmp.Or(group(a)-group(b), cmp.Compare(roundedSaving(b), roundedSaving(a)))
 }
+
+// roundedSaving returns the saving of a fix in single precision, so that rounding errors do not reorder equal fixes.
+func roundedSaving(fix model.Improvement) float64 { return float64(float32(fix.Saved)) }
 
 // IsWorthReading reports whether a fix with the given effect would appear in the usual advice for x, among the fixes
 // that x has so far. It can appear in the list, as a warning, or as a dependency to soften.

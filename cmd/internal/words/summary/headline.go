@@ -1,8 +1,8 @@
 // Package summary decides what a reader sees first, in the same way for every command and for the page of nines watch.
 //
-//   - [Choose] picks the headline service of a model.
+//   - [Choose] picks the headline services of a model, and [Lead] the one that comes first.
 //   - [Describe] joins a result with the facts about the model that are needed to explain it.
-//   - [Of] turns such services into a [Summary]: a headline and a few labeled lines.
+//   - [Of] turns such a service into a [Summary]: a headline and a few labeled lines.
 //   - [Causes] groups and names the causes of downtime.
 //
 // The package returns plain text, and callers escape it for their output.
@@ -15,8 +15,7 @@ import (
 	"nines/model"
 )
 
-// Choose returns the names of the services or systems that get the headline, in the order of the file. A single name
-// is the headline service. Several names are a comparison, in which none is preferred.
+// Choose returns the names of the services or systems that get the headline, in the order of the file.
 //
 // If selected is not empty, Choose returns the names in it that the model has. Next come the targets that the
 // user has marked as the Entry. Otherwise the candidates are the systems of the model or, if it has none, its services,
@@ -56,20 +55,6 @@ func foreground(sys *model.System, targets []model.Target) []model.Target {
 		return targets
 	}
 	return found
-}
-
-// First returns the name of the service to show where only one can be shown. That is the headline service or, in a
-// comparison, the first member that has a requirement, or else the first member. It is "" if the model has no services.
-func First(sys *model.System, selected []string) string {
-	chosen := Choose(sys, selected)
-	if len(chosen) == 0 {
-		return ""
-	}
-	members := targetsNamed(sys, chosen)
-	if required := withRequirements(sys, members); len(required) > 0 {
-		return required[0].Name
-	}
-	return chosen[0]
 }
 
 // candidates returns the systems of a model or, if it has none, the targets that serve users. If it has none of those

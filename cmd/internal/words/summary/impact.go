@@ -73,9 +73,6 @@ func untilFailover(f *model.Failover) string {
 // roundDuration writes a time with at most two digits, as in "1 h", "1.5 h" or "45 s".
 func roundDuration(seconds float64) string {
 	name, unit := quantity.TimeUnit(seconds)
-	if name == "m" {
-		name = "min"
-	}
 	if x := seconds / unit; x < 10 {
 		return fmt.Sprintf("%.2g %s", x, name)
 	}

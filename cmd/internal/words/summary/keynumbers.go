@@ -49,12 +49,11 @@ func KeyNumbersOf(service *Service, m model.Measure, opts Options) KeyNumbers {
 		k = b.availabilityNumbers()
 	}
 	b.addMissionResults(opts)
-	b.addLikelyRange(opts.UncertainParams)
+	k.Sampled = b.addLikelyRange()
 	b.addWrongAnswersAndMaintenance()
 	b.addCost()
 	k.Lines = b.Lines
 	k.Shown = b.Shown
-	k.Sampled = b.Sampled
 	return k
 }
 

@@ -1,8 +1,6 @@
 package summary
 
 import (
-	"slices"
-
 	"nines/cmd/internal/words/quantity"
 	"nines/model"
 )
@@ -16,8 +14,8 @@ func (b *builder) addMissionResults(opts Options) {
 	if b.Measure == model.Reliability {
 		return
 	}
-	if yearly, _ := durabilityNines(b.service); b.Measure == model.Durability && b.service.MissionDurability != nil {
-		b.addLine("First year", b.show(b.service, yearly)+" nines of durability")
+	if b.Measure == model.Durability && b.service.MissionDurability != nil {
+		b.addLine("First year", b.show(b.service, durabilityNines(b.service))+" nines of durability")
 	}
 	misleading := b.Measure == model.Availability && len(b.service.Unrepaired) > 0
 	if v, known := b.service.finiteValue(model.IntervalAvailability); known && (opts.Timed || misleading) {
@@ -41,7 +39,7 @@ func (b *builder) headlineDurability() (nines model.Value, period string) {
 	if nines, known := missionDurabilityNines(b.service); known {
 		return nines, overMission(nines.At)
 	}
-	nines, _ = durabilityNines(b.service)
+	nines = durabilityNines(b.service)
 	if len(b.service.Unrepaired) > 0 {
 		return nines, inFirstYear
 	}
@@ -61,41 +59,8 @@ func missionDurabilityNines(s *Service) (model.Value, bool) {
 	return ninesOfDurability(s.MissionDurability.Not()), true
 }
 
-// hasMissionDurability reports whether every compared service has a durability over the mission.
-func (c *comparison) hasMissionDurability() bool {
-	return allServices(c.services, func(s *Service) bool { return s.MissionDurability != nil })
-}
-
-// durabilityText writes the range of the nines of durability over the mission, or else over a year.
-func (c *comparison) durabilityText() string {
-	const unit = " nines of durability"
-	switch {
-	case c.hasMissionDurability():
-		return c.rangeText(missionDurabilityNines) + unit + " " + overMission(c.services[0].MissionDurability.At)
-	case slices.ContainsFunc(c.services, func(s Service) bool { return len(s.Unrepaired) > 0 }):
-		return c.rangeText(durabilityNines) + unit + " " + inFirstYear
-	}
-	return c.rangeText(durabilityNines) + unit
-}
-
-// addMissionResults adds the ranges of the results for the mission that the headline does not give.
-func (c *comparison) addMissionResults(opts Options) {
-	if !opts.Timed || c.Measure == model.Reliability {
-		return
-	}
-	if c.Measure == model.Durability && c.hasMissionDurability() {
-		c.addRangeLine("First year", durabilityNines, " nines", "of durability")
-	}
-	c.addPeriodLine("First ", model.IntervalAvailability, "available")
-	c.addPeriodLine("No outage in ", model.Reliability, "chance")
-}
-
-// addPeriodLine adds a line with the range of m, which is a measure over a period. The label ends with that period.
-func (c *comparison) addPeriodLine(label string, m model.Measure, suffix string) {
-	for i := range c.services {
-		if v, known := c.services[i].finiteValue(m); known {
-			c.addRangeLine(label+quantity.Period(v.At), getterOf(m), noUnit, suffix)
-			return
-		}
-	}
+// durabilityNines returns the nines of durability of s over a year.
+func durabilityNines(s *Service) model.Value {
+	loss, _ := s.Find(model.DataLoss)
+	return ninesOfDurability(loss)
 }

@@ -90,8 +90,8 @@ func WorthActingOn(notes []model.Diagnostic, shown []Shown) []model.Diagnostic {
 			return d.Second.Line == 0
 		case "N308": // it restates what a statement means
 			return true
-		case SimulatedCode: // the header says it, and a longer simulation would gain little
-			return len(a.Intervals) == 0 && !a.Unknown
+		case SimulatedCode, model.BoundsCode, model.EstimateCode: // they name a method, and the values show its error
+			return !a.Unknown && !a.Bounded
 		}
 		return false
 	})

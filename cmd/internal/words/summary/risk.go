@@ -5,7 +5,6 @@ import (
 	"math"
 	"slices"
 	"strconv"
-	"strings"
 
 	"nines/cmd/internal/words/lists"
 	"nines/cmd/internal/words/quantity"
@@ -41,7 +40,7 @@ func (r *Risk) Name() string {
 	const digits = 12 // all but the rounding errors
 	name := r.Target.Name + " at " + strconv.FormatFloat(100-100*r.Allowed, 'g', digits, 64) + "%"
 	if r.Window != UsualWindow {
-		name += " in " + strings.ReplaceAll(quantity.Period(r.Window), " ", "")
+		name += " in " + quantity.Literal(r.Window)
 	}
 	return name
 }
@@ -70,6 +69,15 @@ func (r *Risk) Lines(detail quantity.Detail, showsWindows bool) []string {
 	return lines
 }
 
+// Brief returns the phrase that a summary adds to the verdict on the SLO. It is "" if the missed windows are unknown.
+func (r *Risk) Brief() string {
+	result := r.Result()
+	if missed, known := result.Find(model.WindowMiss); known {
+		return MissedWindows(missed, quantity.Brief)
+	}
+	return ""
+}
+
 // pageLines returns the lines about the pages in the result of an SLO.
 func pageLines(result *model.Result, detail quantity.Detail) []string {
 	pages, known := result.Find(model.Pages)
@@ -80,9 +88,6 @@ func pageLines(result *model.Result, detail quantity.Detail) []string {
 	line := roughly(scaled(pages, 1.0/monthsPerYear), detail) + " pages per month"
 	if delay, known := result.Find(model.TimeToPage); known && quantity.Finite(delay.High) {
 		name, unit := quantity.TimeUnit(delay.Value)
-		if isMinutes := unit == 60; isMinutes {
-			name = "min"
-		}
 		line += ", after " + roughly(scaled(delay, 1/unit), detail) + " " + name + " on average"
 	}
 	lines := []string{line}
@@ -104,19 +109,26 @@ func (r *Risk) obstacleText() string {
 	case NeverRepaired:
 		return "do not apply without a repair of " + lists.Join(r.Subjects, listed)
 	case TooFewWindows:
-		return "need `nines simulate --window " + strings.ReplaceAll(quantity.Period(r.Window), " ", "") + "`"
+		return "need `nines simulate --window " + quantity.Literal(r.Window) + "`"
 	}
 	return "could not be simulated"
 }
 
-// MissedWindows describes a value of model.WindowMiss, as in "missed in about 39 % of 30 d windows".
+// MissedWindows describes a value of model.WindowMiss, as in "missed in about 39 % of months".
 func MissedWindows(v model.Value, detail quantity.Detail) string {
 	const nearlyAll = 0.995 // two digits would round this to 100 %
 	share := roughly(scaled(v, 100), detail)
 	if v.High >= nearlyAll && v.Low > 0.5 {
 		share = fmt.Sprintf("over %.0f", math.Floor(100*v.Low))
 	}
-	return "missed in " + share + " % of " + quantity.Period(v.At) + " windows"
+	windows := quantity.Period(v.At) + " windows"
+	switch v.At {
+	case UsualWindow, model.Month:
+		windows = "months"
+	case model.Year:
+		windows = "years"
+	}
+	return "missed in " + share + " % of " + windows
 }
 
 // aboutError is the largest relative error of a number after "about".

@@ -6,14 +6,13 @@ import (
 	"slices"
 	"strconv"
 
-	"nines/cmd/internal/words/lists"
 	"nines/cmd/internal/words/quantity"
 	"nines/model"
 )
 
-// A Summary answers the first questions about a service, or about several that are compared.
+// A Summary answers the first questions about a service.
 type Summary struct {
-	Subject string // "shop (Browse and buy)" or "7 systems"
+	Subject string // "shop (Browse and buy)"
 	Answer  string // "99.9470 % available, 3.28 nines"
 	Lines   []Line
 	Measure model.Measure // the measure that Answer is about; see the function Measure
@@ -22,10 +21,9 @@ type Summary struct {
 	// The caller uses both to decide which marks, such as "≈", and which notes the output needs.
 	Shown   []Shown
 	Missing []Shown
-	Sampled bool // one of the Lines is "Likely range", which is estimated from samples of the params
 
 	detail    quantity.Detail
-	manyNines bool // one of the services has more than nine nines of availability or durability
+	manyNines bool // the service has more than nine nines of availability or durability
 }
 
 // A Shown is a value of a service that appears in some output.
@@ -53,36 +51,19 @@ type Line struct {
 
 // Options say which optional lines a summary has.
 type Options struct {
-	Timed           bool // the user asked about a period, or the model has a mission
-	UncertainParams int  // the number of params that have a range
-	Detail          quantity.Detail
+	Timed  bool // the user asked about a period, or the model has a mission
+	Detail quantity.Detail
 }
 
-// Of returns the summary of one service, or the comparison of several. There must be at least one.
-func Of(services []Service, opts Options) Summary {
-	services = slices.Clone(services)
-	for i := range services {
-		services[i] = services[i].withoutUnknown(opts.Detail)
-	}
-	var s Summary
-	if len(services) > 1 {
-		s = compare(services, opts)
-	} else {
-		s = describeOne(&services[0], opts)
-	}
-	for i := range services {
-		s.manyNines = s.manyNines || ExceedsNineNines(&services[i].Result)
-	}
-	return s
-}
-
-// describeOne returns the summary of one service. The headline and the first lines are about reliability, durability or
+// Of returns the summary of one service. The headline and the first lines are about reliability, durability or
 // availability, whichever [Measure] chooses. Optional lines follow, such as the likely range and the cost.
-func describeOne(service *Service, opts Options) Summary {
-	b := &builder{service: service}
+func Of(service Service, opts Options) Summary {
+	service = service.withoutUnknown(opts.Detail)
+	b := &builder{service: &service}
+	b.manyNines = ExceedsNineNines(&service.Result)
 	b.detail = opts.Detail
 	b.Subject = service.Label()
-	b.Measure = Measure(*service)
+	b.Measure = Measure(service)
 	switch b.Measure {
 	case model.Reliability:
 		b.describeSurvival()
@@ -96,7 +77,7 @@ func describeOne(service *Service, opts Options) Summary {
 		b.addMissingDurability()
 	}
 	b.addMissionResults(opts)
-	b.addLikelyRange(opts.UncertainParams)
+	b.addLikelyRange()
 	b.addWrongAnswersAndMaintenance()
 	b.addCost()
 	return b.Summary
@@ -220,15 +201,10 @@ func (b *builder) describeSurvival() {
 	b.addLine("Downtime", noYearlyDowntime(*b.service))
 }
 
-// noYearlyDowntime says why services with components that are never repaired have no downtime per year.
-func noYearlyDowntime(services ...Service) string {
-	var unrepaired []string
-	for _, s := range services {
-		unrepaired = append(unrepaired, s.Unrepaired...)
-	}
-	if slices.ContainsFunc(services, func(s Service) bool { return s.Repaired }) {
-		names := model.JoinNames(lists.Unique(unrepaired))
-		return "no yearly value: without a `repair` time, a failure of " + names + " is permanent"
+// noYearlyDowntime says why a service with components that are never repaired has no downtime per year.
+func noYearlyDowntime(s Service) string {
+	if s.Repaired {
+		return "no yearly value: without a `repair` time, a failure of " + model.JoinNames(s.Unrepaired) + " is permanent"
 	}
 	return "no yearly value, because nothing is repaired"
 }
@@ -347,8 +323,7 @@ func (b *builder) addDowntime() {
 		b.addLine("Downtime", text)
 		return
 	}
-	line := b.addLine("Downtime", text+",", "weighted by failed requests")
-	line.Definitions = []string{"(an hour with 10 % of requests failing counts as 6 min)"}
+	b.addLine("Downtime", text+",", "weighted by failed requests")
 }
 
 // addOutages adds the line for the frequency and the length of outages. If the frequency is unknown, it records the
@@ -432,30 +407,18 @@ func inPercent(share float64) string {
 	return strconv.FormatFloat(math.Round(1e10*share)/1e8, 'f', -1, 64)
 }
 
-// addLikelyRange adds a line with the 90 % interval of the downtime, given the uncertainty of the params. The argument
-// is the number of uncertain params. It adds nothing if the downtime has no range or the headline is about reliability.
-func (b *builder) addLikelyRange(params int) {
+// addLikelyRange adds a line with the 90 % interval of the downtime, given the uncertainty of the params, and reports
+// whether it did. It adds nothing if the downtime has no range or the headline is about reliability.
+func (b *builder) addLikelyRange() bool {
 	down, known := b.service.finiteValue(model.Downtime)
 	hasRange := known && down.Range != nil && down.Range.Low != down.Range.High
 	if !hasRange || b.Measure == model.Reliability {
-		return
+		return false
 	}
-	var phrases []string
-	if nines, known := b.service.finiteValue(model.Nines); known && nines.Range != nil {
-		span := quantity.Nines(nines.Range.Low) + " to " + quantity.Nines(nines.Range.High)
-		phrases = append(phrases, quantity.Approx(span+" nines,"))
-	}
-	times := quantity.ProseDuration(down.Range.Low) + " to " + quantity.ProseDuration(down.Range.High)
-	phrases = append(phrases, quantity.Approx(times+" of downtime"))
-	source := "the ranges of the params"
-	if params == 1 {
-		source = "the range of 1 param"
-	} else if params > 1 {
-		source = fmt.Sprintf("the ranges of %d params", params)
-	}
-	line := b.addLine("Likely range", phrases...)
-	line.Definitions = []string{"(90 % interval, from " + source + ")"}
-	b.Sampled = true
+	const digits = 2 // the range comes from samples
+	times := quantity.DecimalDuration(down.Range.Low, digits) + " to " + quantity.DecimalDuration(down.Range.High, digits)
+	b.addLine("Likely range", "about "+times+" of downtime,", "given your ranges")
+	return true
 }
 
 // addWrongAnswersAndMaintenance adds a line for the share of wrong answers if it is certainly above 0, and a line for

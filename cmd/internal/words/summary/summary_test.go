@@ -95,7 +95,7 @@ func TestLines(t *testing.T) {
 		if err != nil {
 			t.Fatal(err)
 		}
-		s := summary.Of([]summary.Service{summary.Describe(sys, results[0])}, summary.Options{})
+		s := summary.Of(summary.Describe(sys, results[0]), summary.Options{})
 		got := []string{s.Headline()}
 		for _, line := range s.Lines {
 			got = append(got, line.Label+": "+strings.Join(line.Text, " "))

@@ -32,7 +32,7 @@ func largeCauses(x *model.Explanation) []Cause {
 
 // Reduces reports whether a rated fix counts as a fix for the cause c of x.
 func Reduces(x *model.Explanation, fix model.Improvement, c Cause) bool {
-	if !Helps(x, fix) || !actsOn(x, fix, c) {
+	if !Helps(x, fix) || !actsOn(x, fix, c) && !replicatesCulprit(x, fix, c) {
 		return false
 	}
 	isDomain := func(cost model.Cost) bool { return cost.Cause == model.Domain.Cause() }
@@ -41,6 +41,13 @@ func Reduces(x *model.Explanation, fix model.Improvement, c Cause) bool {
 		return SavedShare(x, fix)-ofGroup >= leastDomainReduction*c.Share
 	}
 	return SavedShare(x, fix) >= leastReduction*c.Share
+}
+
+// replicatesCulprit reports whether c is a failure domain, and fix adds a replica of a single point of failure in it.
+// Other such points may fail only a few requests until they are detected, so only the saving tells whether the fix helps.
+func replicatesCulprit(x *model.Explanation, fix model.Improvement, c Cause) bool {
+	isCulprit := func(e model.Event) bool { return slices.Contains(lossOf(x, c.Cost).Alone, e.Name) }
+	return fix.Change.Adds() && slices.ContainsFunc(fix.Affects, isCulprit)
 }
 
 // actsOn reports whether a fix is aimed at any of the causes in the row c. Its effect need not be known.
@@ -131,7 +138,7 @@ func Listed(x *model.Explanation, rows [][]model.Improvement, limit int) (listed
 			chosen = append(chosen, best)
 		}
 	}
-	for _, i := range inOrderOfTrying(firsts, chosen) {
+	for _, i := range inListOrder(firsts, chosen) {
 		listed = append(listed, rows[i])
 	}
 	return listed

@@ -1,0 +1,136 @@
+package report
+
+import (
+	"slices"
+
+	"nines/cmd/internal/words/summary"
+	"nines/model"
+)
+
+// A headlineService is a service that the summary is about, with the facts that are needed to word its results.
+type headlineService struct {
+	Name         string   `json:"name"`
+	UpAt         float64  `json:"up_at,omitempty" schema:"probability"` // the share of requests that must succeed for the service to count as up
+	ServiceHours bool     `json:"service_hours,omitempty"`              // true if only the time within the service hours counts
+	RandomErrors bool     `json:"random_errors,omitempty"`              // some requests fail even when every component is up
+	Repaired     bool     `json:"repaired,omitempty"`                   // true if the service depends on a component that is repaired
+	Unrepaired   []string `json:"unrepaired,omitempty"`                 // the service's components that are never repaired
+	NoRepairTime []string `json:"no_repair_time,omitempty"`             // the service's components that have an availability but no repair time
+	Currency     string   `json:"currency,omitempty"`
+	OnlyMachines bool     `json:"only_machines,omitempty"` // true if this is the lead or the only headline, and counts neither bad deploys nor failures of a whole service
+}
+
+func newHeadlineService(sys *model.System, t model.Target) headlineService {
+	f := summary.FactsOf(sys, t)
+	return headlineService{
+		Name:         t.Name,
+		UpAt:         f.UpAt,
+		ServiceHours: f.ServiceHours,
+		RandomErrors: f.RandomErrors,
+		Repaired:     f.Repaired,
+		Unrepaired:   f.Unrepaired,
+		NoRepairTime: f.NoRepairTime,
+		Currency:     f.Currency,
+	}
+}
+
+// serviceOf joins the facts in h with the result of that service.
+func (r *Report) serviceOf(h headlineService) summary.Service {
+	facts := summary.Facts{
+		UpAt:         h.UpAt,
+		ServiceHours: h.ServiceHours,
+		RandomErrors: h.RandomErrors,
+		Repaired:     h.Repaired,
+		Unrepaired:   h.Unrepaired,
+		NoRepairTime: h.NoRepairTime,
+		Currency:     h.Currency,
+	}
+	return summary.Service{Result: r.ResultOf(h.Name).toModel(), Facts: facts}
+}
+
+// A summaryChoice says which services the default text output shows.
+type summaryChoice struct {
+	Lead     headlineService `json:"lead"`               // the service whose causes of downtime are shown
+	Compares bool            `json:"compares,omitempty"` // true if the text starts with the table of services, and not with the lead
+	Unlisted []string        `json:"unlisted,omitempty"` // the services that the table only counts
+}
+
+// SetSummary records which service leads, and which get no row in the table. Call it after SetHeadline.
+func (r *Report) SetSummary(selected []string, results []model.Result, verdicts []model.Verdict) {
+	lead := summary.Lead(r.System, selected, results, verdicts)
+	if r.ResultOf(lead) == nil {
+		return
+	}
+	r.Summary = &summaryChoice{Compares: summary.Compares(r.System, selected, verdicts)}
+	displayed := summary.Displayed(r.System, selected)
+	for _, t := range r.System.Targets {
+		if t.Name == lead {
+			r.Summary.Lead = newHeadlineService(r.System, t)
+			r.Summary.Lead.OnlyMachines = summary.CountsOnlyMachines(r.System, t)
+		}
+		isUnlisted := len(selected) == 0 && len(displayed) > 0 && !slices.Contains(displayed, t.Name)
+		if isUnlisted && summary.ViewOf(r.System, t) == "" {
+			r.Summary.Unlisted = append(r.Summary.Unlisted, t.Name)
+		}
+	}
+}
+
+// choice returns r.Summary. A result that was saved before format 2.5 has none, so its headline decides.
+func (r *Report) choice() summaryChoice {
+	switch {
+	case r.Summary != nil:
+		return *r.Summary
+	case len(r.Headline) > 0:
+		return summaryChoice{Lead: r.Headline[0], Compares: len(r.Headline) > 1}
+	}
+	return summaryChoice{}
+}
+
+// SetHeadline records which results the summary is about: those that are selected by name, or else those that
+// summary.Choose picks. Call it after SetResults. A report without a headline is written as complete tables.
+func (r *Report) SetHeadline(selected []string) {
+	chosen := summary.Choose(r.System, selected)
+	r.Headline = nil
+	for _, t := range r.System.Targets { // the systems, services and stores
+		res := r.ResultOf(t.Name)
+		if res == nil {
+			continue
+		}
+		// Some targets show only one aspect of another target, such as its long outages or the reads of a store.
+		// Record which target that is.
+		onlyLongOutages := t.Over > 0 // t counts only the outages that last longer than t.Over seconds
+		if onlyLongOutages || t.Kind == "store" {
+			res.ViewOf = summary.ViewOf(r.System, t)
+		}
+		if slices.Contains(chosen, t.Name) {
+			h := newHeadlineService(r.System, t)
+			h.OnlyMachines = len(chosen) == 1 && summary.CountsOnlyMachines(r.System, t)
+			r.Headline = append(r.Headline, h)
+		}
+	}
+	r.Mission = summary.HasMission(r.System)
+	r.UncertainParams = summary.UncertainParams(r.System)
+}
+
+// isAboutPeriod reports whether the user has asked about a period, or the model has a mission.
+func (r *Report) isAboutPeriod() bool { return r.Timed || r.Mission }
+
+// headlineServices returns the services that the summary is about.
+func (r *Report) headlineServices() []summary.Service {
+	var services []summary.Service
+	for _, h := range r.Headline {
+		services = append(services, r.serviceOf(h))
+	}
+	return services
+}
+
+// inHeadline reports whether the summary is about the named service, alone or in a comparison.
+func (r *Report) inHeadline(name string) bool {
+	return slices.ContainsFunc(r.Headline, func(h headlineService) bool { return h.Name == name })
+}
+
+// leadsWith reports whether the output starts with the summary of the named service.
+func (r *Report) leadsWith(name string) bool {
+	choice := r.choice()
+	return !choice.Compares && choice.Lead.Name == name
+}
