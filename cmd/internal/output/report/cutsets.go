@@ -4,6 +4,7 @@ import (
 	"fmt"
 	"math"
 	"math/big"
+	"path"
 	"slices"
 	"strings"
 
@@ -17,15 +18,12 @@ import (
 // Sets of a single event are single points of failure, and are only counted here.
 
 // jointCutSets returns a table of the likeliest cut sets that have two or more events. Similar sets share a row. If no
-// set is worth a row, the table has only a caption with the number of sets.
-//
-// The table is empty if the service is never or always down. It is normally also empty if there are no such sets. But
-// the caption still counts the cut sets if the user asked for them, their size was limited, or the model is a fault
-// tree.
+// set is worth a row, the table has at most a caption with the number of sets. It is empty if the service is never or
+// always down.
 func (v targetView) jointCutSets() table {
 	c := &v.Cuts
 	switch {
-	case v.Down == 0 || v.alwaysDown():
+	case v.Down == 0 || v.alwaysDown() || c.Count == nil && !v.countsCutSets():
 		return table{}
 	case c.Count == nil:
 		return table{caption: []string{"There are too many combinations of failures (minimal cut sets) to count"}}
@@ -33,19 +31,15 @@ func (v targetView) jointCutSets() table {
 	if listed := v.listedCutGroups(); len(listed) > 0 {
 		return v.cutGroupTable(listed)
 	}
-	limitedBySize := c.Order > 0 // only sets of up to Order events were counted
-	hasJointSets := v.jointCutSetCount().Sign() > 0
-	var caption string
-	switch {
-	case v.wantsCutSets() || limitedBySize || v.FaultTree:
-		caption = v.cutSetCount()
-	case hasJointSets:
-		caption = v.combinationsText()
-	default:
+	if !v.countsCutSets() {
 		return table{}
 	}
-	return table{caption: []string{caption}, footnotes: v.approximationNotes()}
+	return table{caption: []string{v.cutSetCount()}, footnotes: v.approximationNotes()}
 }
+
+// countsCutSets reports whether the output says how many cut sets there are. It does if the user asked for them or
+// limited their size, and for a fault tree.
+func (v targetView) countsCutSets() bool { return v.wantsCutSets() || v.Cuts.Order > 0 || v.FaultTree }
 
 // cutGroupTable returns the table "Combinations of failures", with a row for each of the groups.
 func (v targetView) cutGroupTable(groups []cutGroup) table {
@@ -63,21 +57,10 @@ func (v targetView) cutGroupTable(groups []cutGroup) table {
 		probability, amount := v.cutGroupAmounts(k)
 		t.rows = append(t.rows, []string{k.text(), probability, amount, impact})
 	}
-	t.footnotes = append([]string{v.cutSetCount() + "."}, v.approximationNotes()...)
+	if v.countsCutSets() {
+		t.footnotes = append([]string{v.cutSetCount() + "."}, v.approximationNotes()...)
+	}
 	return t.withInlineCaption("Combinations of failures")
-}
-
-// combinationsText counts the cut sets of several events, as in "3 combinations of failures also make requests fail".
-// The word "also" appears if the service has single points of failure.
-func (v targetView) combinationsText() string {
-	text := countOf(v.jointCutSetCount(), "combination") + " of failures"
-	if len(v.Singles) > 0 {
-		text += " also"
-	}
-	if isOne(v.jointCutSetCount()) {
-		return text + " makes requests fail"
-	}
-	return text + " make requests fail"
 }
 
 // wantsCutSets reports whether the user asked for cut sets, directly or with --all.
@@ -97,8 +80,9 @@ func (v targetView) listedCutGroups() []cutGroup {
 		if len(listed) == v.Rows {
 			break
 		}
-		negligible := v.amountOf(k) < minListed*v.Down // false if the amount is unknown (NaN)
-		if negligible && !v.wantsCutSets() {
+		negligible := v.amountOf(k) < minListed*v.Down                // false if the amount is unknown (NaN)
+		isUnranked := math.IsNaN(v.amountOf(k)) && len(v.Singles) > 0 // the single points of failure say more
+		if (negligible || isUnranked) && !v.wantsCutSets() {
 			continue
 		}
 		// joint is sorted by probability, so a truncation can cut through only the groups that are as unlikely as its

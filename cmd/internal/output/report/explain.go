@@ -321,20 +321,15 @@ func (v targetView) blocks() []table {
 	cutSets := v.jointCutSets()
 	// If no cut set is worth a row, the caption says how many there are. Turn it into a footnote of the causes.
 	if onlyCaption := cutSets.rows == nil && cutSets.caption != nil; onlyCaption {
-		if v.wantsCutSets() {
-			text := strings.Join(cutSets.caption, " ")
-			if len(v.Cuts.Joint) > 0 && !v.CutsAsked {
-				text += " (--cuts 20 lists some)"
-			}
-			causes.footnotes = slices.Concat(causes.footnotes, []string{text + "."}, cutSets.footnotes)
+		text := strings.Join(cutSets.caption, " ")
+		if len(v.Cuts.Joint) > 0 && !v.CutsAsked {
+			text += " (--cuts 20 lists some)"
 		}
+		causes.footnotes = slices.Concat(causes.footnotes, []string{text + "."}, cutSets.footnotes)
 		cutSets = table{}
 	}
 	return v.tablesWith(causes, cutSets)
 }
-
-// wantsCutSets reports whether the output counts the cut sets, and lists even those without a probability.
-func (r *Explained) wantsCutSets() bool { return r.Complete || r.CutsAsked || r.FaultTree }
 
 // summary returns the headline of the service and the lines below it.
 func (v targetView) summary() table { return summaryBlock(v.describe(), v.Diagnostics) }
