@@ -1,9 +1,12 @@
 package dsl
 
 import (
+	"maps"
+	"slices"
 	"strings"
 
 	"nines/dsl/internal/diag"
+	"nines/dsl/internal/walk"
 	"nines/dsl/syntax"
 	"nines/model"
 )
@@ -121,4 +124,34 @@ func takeComments(comments map[int]string, statement model.Pos, previousEnd int)
 		delete(comments, line)
 	}
 	return strings.Join(texts, " ")
+}
+
+// Statements returns the syntax of the named file, which is src or a file that it has loaded with `use`. The caller
+// must not change it. The result is nil for any other file.
+func (src *Source) Statements(file string) []syntax.Statement {
+	if found := src.find(file); found != nil {
+		return found.file.Statements
+	}
+	return nil
+}
+
+// Ignores reports whether a `# nines: ignore` comment suppresses a diagnostic that was found after loading.
+func (src *Source) Ignores(d model.Diagnostic) bool {
+	found := src.find(d.Pos.File)
+	return found != nil && found.diagFile().Ignores(d)
+}
+
+// find returns the source of the named file among src and the files that it uses, or nil.
+func (src *Source) find(file string) *Source {
+	usedBy := func(user *Source) []*Source {
+		user.reading.Lock()
+		defer user.reading.Unlock()
+		return slices.Collect(maps.Values(user.used))
+	}
+	for other := range walk.Reachable([]*Source{src}, usedBy) {
+		if other.name == file {
+			return other
+		}
+	}
+	return nil
 }

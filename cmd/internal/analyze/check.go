@@ -8,7 +8,6 @@ import (
 	"time"
 
 	"nines/cmd/internal/analyze/answer"
-	"nines/cmd/internal/analyze/pitfall"
 	"nines/cmd/internal/analyze/uncertainty"
 	"nines/cmd/internal/input/compiled"
 	"nines/cmd/internal/words/failure"
@@ -186,10 +185,8 @@ func (a *Analyzer) Check(ctx context.Context, opts CheckOptions) (*Check, error)
 		c.Diagnostics = append(c.Diagnostics, *c.Invalid)
 	}
 	// Add notes on statements that may not mean what their author intended.
-	notes := pitfall.Ambiguities(rest, a.System, a.Texts, c.Diagnostics)
-	if !a.FaultTree {
-		notes = append(notes, a.misreadings(rest, c.Diagnostics, nil)...)
-	}
+	notes := a.misreadings(rest, nil)
+	c.Diagnostics = withoutRestated(c.Diagnostics, notes)
 	// Without Sure, calculate the chances only if sampling the params is quick for this model.
 	if opts.Sure > 0 || uncertainty.Quick(a.System) {
 		notes = append(notes, a.addChances(rest, c.Verdicts, opts.Sure)...)

@@ -6,7 +6,6 @@ import (
 
 	"nines/cmd/internal/analyze/answer"
 	"nines/cmd/internal/analyze/pitfall"
-	"nines/dsl"
 	"nines/model"
 )
 
@@ -15,13 +14,7 @@ import (
 
 // NotesOnCopies returns the notes which say that the results of v would differ if copies shared what they depend on.
 func (v *Version) NotesOnCopies(ctx context.Context) []model.Diagnostic {
-	if !slices.ContainsFunc(v.Diagnostics, func(d model.Diagnostic) bool { return d.Code == dsl.Copies }) {
-		return nil
-	}
-	notes := slices.Clone(v.Diagnostics) // The next two calls extend them.
-	pitfall.Ambiguities(ctx, v.System, v.Texts, notes)
-	v.misreadings(ctx, notes, v.Results)
-	return slices.DeleteFunc(notes, func(d model.Diagnostic) bool { return d.Code != dsl.Copies || d.Second.Line == 0 })
+	return v.readingNotes(ctx, v.Results)
 }
 
 // JudgeSharedDomains sets MissedIfShared in the requirements of c, which compares before with after.

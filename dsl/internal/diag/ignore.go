@@ -10,10 +10,10 @@ import (
 	"nines/model"
 )
 
-// directivePattern matches a comment that starts with `nines:`. Its submatch is the warning code after `ignore`, if
-// any.
+// directivePattern matches a comment that starts with `nines:`. Its submatch is the code after `ignore`, if that
+// belongs to a warning or to a note on the meaning of the model.
 var directivePattern = sync.OnceValue(func() *regexp.Regexp {
-	return regexp.MustCompile(`^#\s*nines:\s*(?:ignore\s+(W\d{3})(?:\s|$))?`)
+	return regexp.MustCompile(`^#\s*nines:\s*(?:ignore\s+(W\d{3}|N3\d{2})(?:\s|$))?`)
 })
 
 // An ignoreComment is a comment such as `# nines: ignore W103`, which suppresses a warning.
@@ -67,12 +67,19 @@ func (r *Reporter) applyIgnoreCommentsIn(src *File) {
 		return
 	}
 	for _, c := range comments {
-		if !c.used {
+		if !c.used && c.code[0] == 'W' { // A note may come later, with the results.
 			r.Report("N311", c.comment.Span,
 				"The comment that ignores %s has no effect: line %d does not have that warning.", c.code, c.lastLine).
 				Help("Delete the comment.")
 		}
 	}
+}
+
+// Ignores reports whether a comment in src suppresses d, which is in that file.
+func (src *File) Ignores(d model.Diagnostic) bool {
+	return slices.ContainsFunc(NewReporter(src).readIgnoreComments(src), func(c *ignoreComment) bool {
+		return c.code == d.Code && c.firstLine <= d.Pos.Line && d.Pos.Line <= c.lastLine
+	})
 }
 
 // readIgnoreComments returns the `# nines: ignore` comments of src, and warns about malformed ones. A comment after
@@ -96,7 +103,7 @@ func (r *Reporter) readIgnoreComments(src *File) []*ignoreComment {
 		if code == "" {
 			r.Report("W121", c.Span,
 				"This comment has no effect: `nines:` must be followed by `ignore` and the code of a warning.").
-				Help("Write it as `# nines: ignore W103 REASON`. Errors and notes cannot be ignored.")
+				Help("Write it as `# nines: ignore W103 REASON`. Errors and notes below N300 cannot be ignored.")
 			continue
 		}
 		lastLine := c.Pos.Line

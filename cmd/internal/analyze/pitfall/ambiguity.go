@@ -7,12 +7,10 @@ import (
 	"context"
 	"fmt"
 	"slices"
-	"strings"
 
 	"nines/cmd/internal/analyze/answer"
 	"nines/cmd/internal/words/lists"
 	"nines/cmd/internal/words/quantity"
-	"nines/dsl/syntax"
 	"nines/model"
 )
 
@@ -26,28 +24,10 @@ const (
 // unknownDowntime takes the place of a downtime that the solver cannot calculate quickly and exactly.
 const unknownDowntime = -1
 
-// quickDetection is the longest detection time, in seconds, that is plausible for a pool behind a load balancer. With a
-// longer one the author probably meant k-out-of-n.
-const quickDetection = 3600
-
-// Ambiguities looks for redundancy groups whose author may have meant something other than what the model says: a pool
-// with slow detection, members that share a component, or a standby without failback. If the two meanings give clearly
-// different downtimes, it returns a note with both. It evaluates at most maxGroupsChecked groups. texts holds the
-// source of each file by name.
-//
-// Ambiguities may also modify diagnostics. A note with the code dsl.Copies says that each copy of a service has its own
-// dependencies. Ambiguities can add the downtime that the copies would have if they shared those dependencies.
-func Ambiguities(
-	ctx context.Context, sys *model.System, texts map[string][]byte, diagnostics []model.Diagnostic,
-) []model.Diagnostic {
-	c := &ambiguityCheck{
-		ctx:      ctx,
-		sys:      sys,
-		texts:    texts,
-		engines:  answer.Engines{Limits: answer.NewLimits()}.For(answer.Comparison),
-		extended: map[*model.Diagnostic]bool{},
-	}
-	checks := []func(node int) *model.Diagnostic{c.hiddenFailureNote, c.sharedPartsNote, c.failbackNote}
+// SharedComponents returns a note for each redundant group whose members share a component that causes most of its
+// downtime. It evaluates at most maxGroupsChecked groups.
+func SharedComponents(ctx context.Context, sys *model.System) []model.Diagnostic {
+	c := &ambiguityCheck{ctx: ctx, sys: sys, engines: answer.Engines{Limits: answer.NewLimits()}.For(answer.Comparison)}
 	var notes []model.Diagnostic
 	evaluated := 0
 	hasPartialCapacity := partialCapacityGroups(sys)
@@ -60,15 +40,10 @@ func Ambiguities(
 		if !isSmallGroup || hasPartialCapacity[membersKey(n.Children)] {
 			continue
 		}
-		for _, check := range checks {
-			if note := check(node); note != nil {
-				note.Severity = model.Note
-				note.Pos = n.Pos
-				notes = append(notes, *note)
-			}
-		}
-		if note := c.findCopiesNote(node, diagnostics); note != nil {
-			c.addSharedDowntime(node, note)
+		if note := c.sharedPartsNote(node); note != nil {
+			note.Severity = model.Note
+			note.Pos = n.Pos
+			notes = append(notes, *note)
 		}
 		// Count the group only if a check has evaluated it, which leaves its downtime in c.asWritten.
 		if c.asWritten != nil {
@@ -83,7 +58,7 @@ func Ambiguities(
 // It returns the membersKey of each.
 //
 // The loader turns such a group into several groups with the same members, under one Mix node. The downtime of any one
-// of them says little about the service, so Ambiguities skips them.
+// of them says little about the service, so SharedComponents skips them.
 func partialCapacityGroups(sys *model.System) map[string]bool {
 	divided := map[string]bool{}
 	for i := range sys.Nodes {
@@ -103,83 +78,14 @@ func partialCapacityGroups(sys *model.System) map[string]bool {
 // membersKey converts a list of nodes to a key for a map.
 func membersKey(members []int) string { return fmt.Sprint(members) }
 
-// An ambiguityCheck holds the state of one call of Ambiguities.
+// An ambiguityCheck holds the state of one call of SharedComponents.
 type ambiguityCheck struct {
 	ctx     context.Context
 	sys     *model.System
-	texts   map[string][]byte
 	engines answer.Engines
 
-	asWritten    *float64                   // the downtime of the current group, or nil until it is needed
-	partsChecked int                        // counts toward maxPartsChecked
-	extended     map[*model.Diagnostic]bool // the notes on copies that already have their downtime
-}
-
-// hiddenFailureNote returns a note for a load-balanced pool whose members fail undetected for a long time. Requests to
-// such members fail although enough members work. A k-out-of-n group would not count those failures.
-// It returns nil unless the pool is written with `runs`, and has more than twice the downtime of such a group.
-func (c *ambiguityCheck) hiddenFailureNote(node int) *model.Diagnostic {
-	n := &c.sys.Nodes[node]
-	needsAll := n.K == len(n.Children) // then detection makes no difference
-	if n.Kind != model.Pool || n.Tries > 0 || needsAll || !slices.ContainsFunc(n.Children, c.isDetectedSlowly) {
-		return nil
-	}
-	clause := c.sourceText(n.Pos)
-	members, isRuns := countedMembers(clause)
-	if !isRuns {
-		return nil
-	}
-	// Compare with a k-out-of-n group (AtLeast). Inspections with a common cause take as much work as a whole mission.
-	patient := *c
-	patient.engines = answer.Engines{Limits: answer.NewLimits()}.For(answer.MissionComparison)
-	written, changed, ok := patient.downtimeWith(node, func(sys *model.System) { sys.Nodes[node].Kind = model.AtLeast })
-	c.asWritten = patient.asWritten
-	if !ok || changed >= written/2 {
-		return nil
-	}
-	return &model.Diagnostic{
-		Code: "N303",
-		Summary: fmt.Sprintf("`%s` keeps sending requests to a member that has failed but is not yet detected. "+
-			"If only the number of working members matters, downtime is %s per year, not %s.",
-			clause, quantity.Duration(changed), quantity.Duration(written)),
-		Help: fmt.Sprintf("If the members are not behind a load balancer, write `needs %s` instead.", members),
-	}
-}
-
-// countedMembers returns the members of a `runs` clause as `needs` must list them to require as many. That is without
-// the options of the load balancer, and with a count, because `needs` otherwise requires all members. It reports
-// whether text is a `runs` clause.
-func countedMembers(text string) (members string, isRuns bool) {
-	file, errs := syntax.Parse("", []byte("service s { "+text+" }"))
-	if len(errs) > 0 {
-		return "", false
-	}
-	runs := syntax.OfType[*syntax.Runs](syntax.OfType[*syntax.Service](file.Statements)[0].Clauses)
-	if len(runs) != 1 {
-		return "", false
-	}
-	m := runs[0].Members
-	if m.K == nil && m.Word == "" {
-		return "1 of " + syntax.Written(m), true
-	}
-	return syntax.Written(m), true
-}
-
-// isDetectedSlowly reports whether a node is a component with a failure that takes longer than quickDetection to
-// detect. It is false for a member of a pool with a health check or a timeout, because these imply a load balancer.
-func (c *ambiguityCheck) isDetectedSlowly(node int) bool {
-	n := &c.sys.Nodes[node]
-	if n.Kind != model.Leaf { // not a single component
-		return false
-	}
-	p := &c.sys.Parts[n.Part]
-	// Health holds the health check and timeouts that apply to p. They can also belong to a standby group.
-	if isBehindBalancer := p.Health != nil && !p.Health.Standby; isBehindBalancer {
-		return false
-	}
-	return slices.ContainsFunc(p.Modes, func(m model.Mode) bool {
-		return m.Kind.Hidden() && m.Detect != nil && m.Detect.Mean() > quickDetection
-	})
+	asWritten    *float64 // the downtime of the current group, or nil until it is needed
+	partsChecked int      // counts toward maxPartsChecked
 }
 
 // sharedPartsNote returns a note for a redundant group whose members share components. It returns nil unless those
@@ -318,49 +224,6 @@ func (c *ambiguityCheck) isIndependentSingle(part int) bool {
 	return isSingle && canFail && !slices.ContainsFunc(c.sys.Shocks, hitsPart)
 }
 
-// failbackNote returns a note for a standby group of different members that does not fail back to the first member,
-// which may be the more reliable one. It returns nil unless failback changes the downtime by at least a factor of 1.1.
-func (c *ambiguityCheck) failbackNote(node int) *model.Diagnostic {
-	n := &c.sys.Nodes[node]
-	if n.Kind != model.Standby {
-		return nil
-	}
-	failsBack := n.Waiting.Returns
-	switchesInstantly := n.Waiting.Switch == nil || n.Waiting.Switch.Mean() == 0
-	if failsBack || switchesInstantly || c.hasIdenticalMembers(n) {
-		return nil
-	}
-	written, changed, ok := c.downtimeWith(node, func(sys *model.System) {
-		waiting := *sys.Nodes[node].Waiting // a copy, because the original system shares the pointer
-		waiting.Returns = true
-		sys.Nodes[node].Waiting = &waiting
-	})
-	const leastFactor = 1.1
-	if !ok || max(written, changed) < leastFactor*min(written, changed) {
-		return nil
-	}
-	return &model.Diagnostic{
-		Code: "N305",
-		Summary: fmt.Sprintf("%s does not fail back to %s after a failover. "+
-			"With failback, its downtime would be %s per year, not %s.",
-			c.quotedName(node), c.quotedName(n.Children[0]), quantity.Duration(changed), quantity.Duration(written)),
-		Help: fmt.Sprintf("If it does fail back, add `returns` to %s.", c.quotedName(node)),
-	}
-}
-
-// hasIdenticalMembers reports whether all members of a group are instances of one declaration.
-func (c *ambiguityCheck) hasIdenticalMembers(group *model.Node) bool {
-	declarations := map[string]bool{}
-	for _, child := range group.Children {
-		if member := &c.sys.Nodes[child]; member.Kind == model.Leaf {
-			declarations[c.sys.Parts[member.Part].Template] = true // Template is the declared name of a component
-		} else {
-			declarations[model.Unindexed(member.Name)] = true
-		}
-	}
-	return len(declarations) == 1
-}
-
 // downtimeWith returns the yearly downtime of a node in seconds, as written and after a change to a copy of the system.
 // ok is false if either is unknown, or if the node is never down as written. It caches the first value in c.asWritten.
 func (c *ambiguityCheck) downtimeWith(node int, change func(*model.System)) (written, changed float64, ok bool) {
@@ -396,20 +259,6 @@ func (c *ambiguityCheck) downtime(sys *model.System, node int) float64 {
 		return unknownDowntime
 	}
 	return v.Value * model.Year
-}
-
-// sourceText returns the text at a position, or "" if it is unknown or spans several lines.
-func (c *ambiguityCheck) sourceText(at model.Pos) string {
-	text, known := c.texts[at.File]
-	if !known || at.Line == 0 || at.EndLine != at.Line {
-		return ""
-	}
-	lines := strings.SplitN(string(text), "\n", at.Line+1)
-	// Lines and columns count from 1. The calls of min guard against a position beyond the end of the text.
-	line := []rune(lines[min(at.Line, len(lines))-1])
-	start := min(at.Column-1, len(line))
-	end := min(at.EndColumn-1, len(line))
-	return string(line[start:end])
 }
 
 // quotedName returns the name of a node in backticks, or "the group" if it has none.

@@ -8,7 +8,6 @@ import (
 	"testing"
 
 	"nines/cmd/internal/words/summary"
-	"nines/dsl"
 	"nines/model"
 	"nines/model/analytic"
 )
@@ -19,14 +18,11 @@ type step struct{ code, help, old, text string }
 // messagesOf returns the system of a model, which may be nil, and the messages of the loader and of this package
 // that are shown by default.
 func messagesOf(t *testing.T, text string) (*model.System, []model.Diagnostic) {
-	sys, list := dsl.Load("m.nines", []byte(text), dsl.Options{})
-	if sys == nil {
-		return nil, list
+	m, notes := allNotes(t, text)
+	if m.System == nil {
+		return nil, m.Diagnostics
 	}
-	texts := map[string][]byte{"m.nines": []byte(text)}
-	list = append(list, Ambiguities(t.Context(), sys, texts, list)...)
-	misread := Misreadings(t.Context(), Subject{System: sys, Texts: texts, Diagnostics: list, Seed: 1})
-	return sys, summary.WorthActingOn(append(list, misread...), nil)
+	return m.System, summary.WorthActingOn(slices.Concat(m.Diagnostics, SharedComponents(t.Context(), m.System), notes), nil)
 }
 
 // TestFirstTries follows the messages for models that were written as a new user would, and checks that this leads to

@@ -117,67 +117,6 @@ func (c *misreadingCheck) byzantineNote() *model.Diagnostic {
 	return nil
 }
 
-// idleFailureNote returns a note for a spare that has to start, such as a generator, but that fails as often while it
-// is off as while it runs. It skips spares that already use `while running`. It returns nil unless adding
-// `while running` changes the downtime by at least 15 %.
-func (c *misreadingCheck) idleFailureNote() *model.Diagnostic {
-	sys := c.System
-	for node := range sys.Nodes {
-		n := &sys.Nodes[node]
-		isHotStandby := n.Kind == model.Standby && n.Waiting.Rate == 1 // Spares fail as often as the active member.
-		if !isHotStandby {
-			continue
-		}
-		for _, child := range n.Children[1:] { // the spares
-			if sys.Nodes[child].Kind != model.Leaf {
-				continue
-			}
-			p := &sys.Parts[sys.Nodes[child].Part]
-			canFailToStart := p.Start() != model.None
-			usesWhileRunning := slices.ContainsFunc(p.Modes, func(m model.Mode) bool { return m.Running })
-			if !canFailToStart || usesWhileRunning || !slices.ContainsFunc(p.Modes, failsWhileOff) {
-				continue
-			}
-			downtimes := c.compareDependents(node, smallFactor, func(sys *model.System) {
-				failOnlyWhileRunning(sys, p.Template)
-			})
-			if downtimes == nil {
-				break // try only the first such spare of each standby
-			}
-			return &model.Diagnostic{
-				Code: "N326",
-				Pos:  p.Pos,
-				Summary: fmt.Sprintf("`%s` has to start, but it also fails while it is off. "+
-					"If it fails only while it runs, %s.", declaredName(p), downtimes),
-				Help: "If its time to failure counts running hours, add `while running` to that `fails` clause.",
-			}
-		}
-	}
-	return nil
-}
-
-// failsWhileOff reports whether m is an ordinary failure that can happen while its component is off.
-func failsWhileOff(m model.Mode) bool {
-	isStartFailure := m.Starts != nil
-	isMaintenance := m.Round != nil
-	isFoundByInspection := m.Inspection != nil
-	return !isStartFailure && !m.Running && !isMaintenance && !isFoundByInspection
-}
-
-// failOnlyWhileRunning changes every replica of the component that is declared as template, so that its ordinary
-// failures happen only while it runs. Shocks still hit it at any time.
-func failOnlyWhileRunning(sys *model.System, template string) {
-	for part := range sys.Parts {
-		if sys.Parts[part].Template != template {
-			continue
-		}
-		editModes(&sys.Parts[part], func(m *model.Mode) {
-			isShock := slices.ContainsFunc(sys.Shocks, func(s model.Shock) bool { return s.Pos == m.Pos })
-			m.Running = failsWhileOff(*m) && !isShock
-		})
-	}
-}
-
 // manualFailoverNote returns a note for a standby whose manual failover takes longer than the repair of its primary.
 // The outage then continues although the primary is back. It checks only standbys that fail back and whose members are
 // single components. It returns nil unless waiting for the repair instead changes the downtime by at least 15 %.

@@ -45,13 +45,11 @@ type Subject struct {
 	Diagnostics []model.Diagnostic // from loading the model
 	Results     []model.Result     // results that need not be calculated again; may be nil
 	Seed        uint64
+	Limits      answer.Limits // for Readings, which reuses the intermediate results in their cache
 }
 
 // Misreadings looks for statements that probably do not mean what their author intended. Where the intended model has a
 // different result, it returns a note with both results. It skips models with more than maxComparedParts parts.
-//
-// Misreadings may also append to the dsl.Copies notes in subject.Diagnostics, in place. The compiler writes such a note
-// for `shop x 2`, to list the dependencies that are duplicated along with the service.
 //
 // Each check first looks for a pattern in the model, so most models are not evaluated at all.
 func Misreadings(ctx context.Context, subject Subject) []model.Diagnostic {
@@ -72,24 +70,17 @@ func Misreadings(ctx context.Context, subject Subject) []model.Diagnostic {
 		}
 	}
 	checks := []func() *model.Diagnostic{
-		c.sharedReleaseNote,
 		c.restartDependencyNote,
 		c.equalSharesNote,
 		c.crewHoursNote,
 		c.deployHoursNote,
 		c.byzantineNote,
-		c.idleFailureNote,
 		c.renewalNote,
-		c.sharedWindowNote,
-		c.untimedMaintenanceNote,
 		c.commonRepairNote,
 		c.shockRepairNote,
-		c.nestedArrayNote,
-		c.sharedNeedNote,
 		c.workingDaysNote,
 		c.missionHoursNote,
 		c.manualFailoverNote,
-		c.toleranceScopeNote,
 		c.partialOutagesNote,
 		c.firstMaintenanceNote,
 		c.sameClusterNote,
@@ -104,7 +95,6 @@ func Misreadings(ctx context.Context, subject Subject) []model.Diagnostic {
 			notes = append(notes, *note)
 		}
 	}
-	c.addSharedDomains()
 	return notes
 }
 
@@ -341,4 +331,21 @@ func replicasOf(sys *model.System, n *model.Node) []int {
 		}
 	}
 	return parts
+}
+
+// affects reports whether t depends on any of parts.
+func (c *misreadingCheck) affects(parts []int, t model.Target) bool {
+	isListed := func(part int) bool { return slices.Contains(parts, part) }
+	return slices.ContainsFunc(c.System.Around(t.Node), isListed) // Around lists the parts that can affect t
+}
+
+// topTargetsAffectedBy returns the top-level services and systems that depend on any of parts.
+func (c *misreadingCheck) topTargetsAffectedBy(parts []int) []model.Target {
+	var affected []model.Target
+	for _, t := range c.topTargets {
+		if c.affects(parts, t.Target) {
+			affected = append(affected, t.Target)
+		}
+	}
+	return affected
 }

@@ -3,10 +3,11 @@ package pitfall
 import (
 	"math"
 	"regexp"
-	"slices"
 	"strings"
 	"testing"
 
+	"nines/cmd/internal/analyze/pitfall/reading"
+	"nines/cmd/internal/input/compiled"
 	"nines/cmd/internal/words/quantity"
 	"nines/dsl"
 	"nines/model"
@@ -14,32 +15,32 @@ import (
 	"nines/model/dist"
 )
 
-// misreadings loads a model and runs Misreadings on it. It returns the system, and the summary and help of each note
-// by its code. These include the loader's diagnostics whose summary Misreadings has changed. It fails the test if the
-// model does not load.
+// allNotes loads a model, and returns it with the notes of Readings and Misreadings.
+func allNotes(t *testing.T, text string) (*compiled.Model, []model.Diagnostic) {
+	const name = "m.nines"
+	texts := map[string][]byte{name: []byte(text)}
+	source := compiled.Model{Paths: []string{name}, Texts: texts, Source: dsl.Parse(name, texts[name])}
+	m := source.Compile(t.Context(), compiled.Variant{})
+	if m.System == nil {
+		return m, nil
+	}
+	subject := Subject{System: m.System, Texts: texts, Diagnostics: m.Diagnostics, Seed: 1}
+	notes := Readings(t.Context(), subject, reading.Find(t.Context(), m), nil)
+	return m, append(notes, Misreadings(t.Context(), subject)...)
+}
+
+// misreadings returns the system of a valid model, and the summary and help of each of allNotes by its code.
 func misreadings(t *testing.T, text string) (*model.System, map[string]string) {
 	t.Helper()
-	sys, diagnostics := dsl.Load("m.nines", []byte(text), dsl.Options{})
-	if sys == nil {
-		t.Fatalf("%s: %v", text, diagnostics)
-	}
-	before := slices.Clone(diagnostics)
-	notes := Misreadings(t.Context(), Subject{
-		System:      sys,
-		Texts:       map[string][]byte{"m.nines": []byte(text)},
-		Diagnostics: diagnostics,
-		Seed:        1,
-	})
-	for i, d := range diagnostics {
-		if d.Summary != before[i].Summary {
-			notes = append(notes, d)
-		}
+	m, notes := allNotes(t, text)
+	if m.System == nil {
+		t.Fatalf("%s: %v", text, m.Diagnostics)
 	}
 	byCode := map[string]string{}
 	for _, d := range notes {
 		byCode[d.Code] = d.Summary + " " + d.Help
 	}
-	return sys, byCode
+	return m.System, byCode
 }
 
 // TestOtherMeanings checks that a note gives the downtime that the service s has after you follow its help, and that
@@ -118,8 +119,8 @@ func TestOtherMeanings(t *testing.T) {
 		code: "N338",
 		text: "component a { fails every 30d repair fixed(2h) }\ncomponent b { never fails }\n" +
 			"service s { needs a, b tolerates 1h }",
-		edits: []string{"a, b", "(a and b)"},
-		help:  "`needs (a and b) tolerates 1h`",
+		edits: []string{"a, b", "a tolerates 1h, b"},
+		help:  "`tolerates 1h` after each",
 	}}
 	for _, c := range cases {
 		_, notes := misreadings(t, c.text)

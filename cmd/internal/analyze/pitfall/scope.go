@@ -2,83 +2,12 @@ package pitfall
 
 import (
 	"fmt"
-	"regexp"
-	"slices"
-	"strings"
 
 	"nines/cmd/internal/words/quantity"
 	"nines/model"
 )
 
 // This file finds clauses and measures that cover more, or less, than their author probably expects.
-
-// toleratedList matches a `needs` clause with a list of plain names, of which only the last has `tolerates`. It
-// captures the earlier names and the last one.
-var toleratedList = regexp.MustCompile(`\bneeds +(` + namesWithCommas + `)(` + plainName + `) +tolerates\b`)
-
-// These are the parts of toleratedList.
-const (
-	plainName       = `[\w.-]+`                     // a name without indexes, such as "eu.db"
-	namesWithCommas = `(?:` + plainName + ` *, *)+` // such as "a, b, "
-)
-
-// toleranceScopeNote returns a note for `needs a, b tolerates 2h`, in which the tolerance applies only to b. It returns
-// nil unless tolerating the outages of the whole list changes the downtime by a factor of 1.5.
-func (c *misreadingCheck) toleranceScopeNote() *model.Diagnostic {
-	sys := c.System
-	for service := range sys.Nodes {
-		if sys.Nodes[service].Kind != model.Service {
-			continue
-		}
-		for _, child := range sys.Nodes[service].Children {
-			// `tolerates` puts a Tolerant node between a service and its dependency. A recovery tail uses the same kind
-			// of node, but prolongs outages instead of hiding them.
-			tolerant := sys.Nodes[child]
-			if tolerant.Kind != model.Tolerant || tolerant.HasTail() {
-				continue
-			}
-			match := toleratedList.FindStringSubmatch(c.lineAt(tolerant.Pos))
-			if match == nil {
-				continue
-			}
-			earlierList, last := match[1], match[2] // "a, " and "b" in the example
-			if last != sys.NameOf(tolerant.Children[0]) {
-				continue
-			}
-			earlier := strings.Fields(strings.ReplaceAll(earlierList, ",", " "))
-			downtimes := c.compareDependents(service, mediumFactor, func(sys *model.System) {
-				tolerateToo(sys, service, tolerant, earlier)
-			})
-			if downtimes == nil {
-				continue
-			}
-			return &model.Diagnostic{
-				Code: "N338",
-				Pos:  tolerant.Pos,
-				Summary: fmt.Sprintf("`tolerates` applies only to `%s`, the last dependency in the list. "+
-					"If it applies to all of them, %s.", last, downtimes),
-				Help: fmt.Sprintf("For all of them, write `needs (%s and %s) tolerates %s`. "+
-					"Otherwise give `%s` a `needs` of its own.",
-					strings.Join(earlier, " and "), last, quantity.Literal(tolerant.Tolerates), last),
-			}
-		}
-	}
-	return nil
-}
-
-// tolerateToo makes a service tolerate outages of the named dependencies. It wraps each in a copy of the node tolerant.
-// sys must come from editableCopy.
-func tolerateToo(sys *model.System, service int, tolerant model.Node, names []string) {
-	children := slices.Clone(sys.Nodes[service].Children)
-	for i, child := range children {
-		if slices.Contains(names, sys.NameOf(child)) {
-			tolerant.Children = []int{child}
-			children[i] = len(sys.Nodes)
-			sys.Nodes = append(sys.Nodes, tolerant)
-		}
-	}
-	sys.Nodes[service].Children = children
-}
 
 // partialOutagesNote returns a note for a limit on the number of outages that is missed only because partial outages
 // count. The note suggests `up at 50%`, with which a service is up as long as half of its requests succeed.

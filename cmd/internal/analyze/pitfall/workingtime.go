@@ -119,3 +119,6 @@ func (c *misreadingCheck) missionHoursNote() *model.Diagnostic {
 		Help: "For a job that must run without an outage for the whole period, remove `hours`.",
 	}
 }
+
+// day is the length of a day in seconds.
+const day = 24 * 3600

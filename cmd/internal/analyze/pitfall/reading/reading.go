@@ -1,0 +1,150 @@
+// Package reading finds the statements of a model that have a second plausible meaning. Each reading is a pattern and
+// an edit of the model file that states the other meaning. The package evaluates nothing.
+package reading
+
+import (
+	"cmp"
+	"context"
+	"fmt"
+	"slices"
+	"sync"
+
+	"nines/cmd/internal/input/compiled"
+	"nines/dsl"
+	"nines/dsl/syntax"
+	"nines/model"
+)
+
+// A Reading is another meaning of a statement.
+type Reading struct {
+	// Note says what the statement means now, and which words settle its meaning. It has no results. Its second
+	// position is the start of the edit.
+	Note model.Diagnostic
+
+	If     string               // the other meaning, as in "If the copies share it"
+	System func() *model.System // loads the edited model; the result is nil if that has errors
+	Effect
+
+	edits []model.Edit
+}
+
+// An Effect says which change of the downtime makes a reading worth a note. A changed verdict always does.
+type Effect struct {
+	Factor    float64 // the least ratio of the two downtimes; 0 if the reading is only about verdicts
+	OnlyWorse bool    // less downtime does not count
+}
+
+// A statement that is often meant as written needs a larger effect.
+var (
+	onVerdict   = Effect{}
+	differs     = Effect{Factor: 1.1}
+	worse       = Effect{Factor: 1.1, OnlyWorse: true}
+	differsMuch = Effect{Factor: 1.5}
+	twofold     = Effect{Factor: 2}
+	twiceAsBad  = Effect{Factor: 2, OnlyWorse: true}
+)
+
+// general is the code of the readings that have none of their own.
+const general = dsl.Copies
+
+// table lists the patterns, with the most likely and most harmful first.
+var table = []struct {
+	code   string
+	find   func(*finder)
+	effect Effect
+}{
+	{general, (*finder).softUses, worse},
+	{general, (*finder).groupOfTiers, worse},
+	{general, (*finder).rollingWindow, worse},
+	{general, (*finder).unplacedComponent, onVerdict},
+	{general, (*finder).untestedService, onVerdict},
+	{general, (*finder).innerRecoveryPoint, onVerdict},
+	{general, (*finder).copiedDependency, differs},
+	{general, (*finder).separateReleases, twiceAsBad},
+	{general, (*finder).separateCommonCauses, worse},
+	{general, (*finder).renewedWear, worse},
+	{general, (*finder).wholeUpgrade, differs},
+	{general, (*finder).trailingOption, differs},
+	{general, (*finder).trailingShift, differs},
+	{general, (*finder).trailingPlace, differs},
+	{general, (*finder).fallbackShare, differs},
+	{general, (*finder).freeHandover, worse},
+	{general, (*finder).freeFailback, worse},
+	{general, (*finder).inheritedDeploys, differs},
+	{general, (*finder).replacedDeploys, worse},
+	{general, (*finder).randomWindow, differs},
+	{"N303", (*finder).undetectedInPool, twofold},
+	{"N305", (*finder).noFailback, differs},
+	{"N326", (*finder).idleFailure, differs},
+	{"N332", (*finder).separateReturns, differs},
+	{"N333", (*finder).untimedMaintenance, differs},
+	{"N338", (*finder).trailingTolerance, differsMuch},
+	{"N351", (*finder).nestedArray, twofold},
+	{"N352", (*finder).sharedNeed, twofold},
+}
+
+// Find returns the other readings of a model that has no errors, in the order of the table. It leaves out those that a
+// `# nines: ignore` comment suppresses. A model that is not in the nines language has none.
+func Find(ctx context.Context, m *compiled.Model) []Reading {
+	if m.Source == nil {
+		return nil
+	}
+	f := newFinder(m)
+	text := m.Editable(ctx)
+	// An edit of a used file applies only after the text has opened that file.
+	openFiles := sync.OnceFunc(func() { text.Load(nil) })
+	inUsedFile := func(e model.Edit) bool { return e.At.File != m.Paths[0] }
+	var all []Reading
+	for _, row := range table {
+		f.found = nil
+		row.find(f)
+		for _, r := range f.found {
+			r.Note.Code = row.code
+			r.Effect = row.effect
+			r.System = sync.OnceValue(func() *model.System {
+				if slices.ContainsFunc(r.edits, inUsedFile) {
+					openFiles()
+				}
+				sys := text.Load(r.edits)
+				if sys != nil {
+					sys.Mission = m.System.Mission
+					sys.MissionStated = m.System.MissionStated
+				}
+				return sys
+			})
+			isSame := func(other Reading) bool { return slices.Equal(other.edits, r.edits) }
+			if !m.Source.Ignores(r.Note) && !slices.ContainsFunc(all, isSame) {
+				all = append(all, *r)
+			}
+		}
+	}
+	return all
+}
+
+// add records a reading of the text at n. The caller describes it with means, otherwise and help.
+func (f *finder) add(n syntax.Node, edits ...model.Edit) *Reading {
+	r := &Reading{edits: edits}
+	r.Note = model.Diagnostic{Severity: model.Note, Pos: posOf(n), Second: edits[0].At, Label: "change it here"}
+	f.found = append(f.found, r)
+	return r
+}
+
+func (r *Reading) means(format string, args ...any) *Reading {
+	r.Note.Summary = fmt.Sprintf(format, args...)
+	return r
+}
+
+func (r *Reading) otherwise(format string, args ...any) *Reading {
+	r.If = fmt.Sprintf(format, args...)
+	return r
+}
+
+func (r *Reading) help(format string, args ...any) *Reading {
+	r.Note.Help = fmt.Sprintf(format, args...)
+	return r
+}
+
+// confirm adds the action that confirms the present meaning. It is "" if the language has no words for that.
+func (r *Reading) confirm(action string) {
+	r.Note.Help += " Otherwise " + cmp.Or(action, "add `# nines: ignore "+general+"`") + "."
+}

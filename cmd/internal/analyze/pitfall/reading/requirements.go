@@ -1,0 +1,107 @@
+package reading
+
+import (
+	"slices"
+
+	"nines/dsl/syntax"
+	"nines/model"
+)
+
+// This file finds requirements that test less than they seem to.
+
+// requirements yields each requirement with the statement or clause that states it.
+func (f *finder) requirements(yield func(*syntax.Require, *model.Requirement) bool) {
+	all := syntax.OfType[*syntax.Require](f.statements)
+	for _, r := range clauses[*syntax.Require](f) {
+		all = append(all, r)
+	}
+	for _, r := range all {
+		for i := range f.sys.Requirements {
+			if q := &f.sys.Requirements[i]; contains(r, q.Pos) && !yield(r, q) {
+				return
+			}
+		}
+	}
+}
+
+// unplacedComponent finds a component in no failure domain, which `survives any zone` never takes down. A managed
+// service is expected to span the zones.
+func (f *finder) unplacedComponent() {
+	for r, q := range f.requirements {
+		if q.Survives == nil || !r.Survives.Any || len(q.Survives.Parts) < 2 {
+			continue
+		}
+		domain := &f.sys.Parts[q.Survives.Parts[0]]
+		if domain.Kind != model.Domain {
+			continue
+		}
+		for _, part := range f.sys.Inside(f.sys.Targets[q.Target].Node) {
+			p := &f.sys.Parts[part]
+			name := shortName(p.Template)
+			c := f.componentOf(p)
+			if c == nil || !f.isUnplaced(name) || isExternal(c) || !syntax.Has[*syntax.Fails](c.Clauses) {
+				continue
+			}
+			f.add(c.Name, before(c.Clauses[0], "needs "+domain.Name+" ")).
+				means("`%s` is in no failure domain, so `%s` never takes it down.", name, f.typed(r.Survives)).
+				otherwise("If it is in `%s`", domain.Name).
+				help("To place it, add `in %s` to its declaration.", domain.Name).
+				confirm("declare it as `external " + name + " { ... }`")
+		}
+	}
+}
+
+// isUnplaced reports whether a name declares a component of which no replica is in a failure domain.
+func (f *finder) isUnplaced(name string) bool {
+	isDomain := func(part int) bool { return f.sys.Parts[part].Kind == model.Domain }
+	isPlaced := func(p *model.Part) bool {
+		return p.Kind == model.Domain || p.Place != model.None || slices.ContainsFunc(p.Causes, isDomain)
+	}
+	return f.parts[name] != nil && !slices.ContainsFunc(f.parts[name], isPlaced)
+}
+
+// untestedService finds a dependency that is described like a component, but declared as a service.
+func (f *finder) untestedService() {
+	for r, q := range f.requirements {
+		if q.Survives == nil || r.Survives.Kind != "component" {
+			continue
+		}
+		for _, part := range f.sys.Inside(f.sys.Targets[q.Target].Node) {
+			s, ok := f.declaredAt[f.sys.Parts[part].Pos].(*syntax.Service)
+			if !ok || s.Like != nil || syntax.Has[*syntax.Runs](s.Clauses) || syntax.Has[*syntax.Needs](s.Clauses) {
+				continue
+			}
+			f.add(s.Name, replace(keywordOf(s, s.Name), "component ")).
+				means("`%s` is a service, so `%s` never takes it down.", s.Name.Text, f.typed(r.Survives)).
+				otherwise("If it counts as a component").
+				help("To test it, declare it as `component %s { ... }`.", s.Name.Text).
+				confirm("")
+		}
+	}
+}
+
+// innerRecoveryPoint finds a requirement on the RPO of a standby whose members hold data with an RPO of its own.
+func (f *finder) innerRecoveryPoint() {
+	isAboutRPO := func(r *syntax.Require) bool { return r.Measure != nil && r.Measure.Name.Text == "rpo" }
+	required := map[int]bool{}
+	for r, q := range f.requirements {
+		required[q.Target] = required[q.Target] || isAboutRPO(r)
+	}
+	for r, q := range f.requirements {
+		if !isAboutRPO(r) || r.Subject == nil {
+			continue
+		}
+		outer := f.sys.Targets[q.Target]
+		below := f.sys.Below(outer.Node)
+		for i, t := range f.sys.Targets {
+			if !below[t.Node] || required[i] || (t.Kind != "standby" && t.Kind != "store") {
+				continue
+			}
+			f.add(r, replace(r.Subject, t.Name)).
+				means("The `rpo` of `%s` leaves out the writes that `%s` can lose.", outer.Name, t.Name).
+				otherwise("If they count").
+				help("To check them, add the same requirement for `%s.rpo`.", t.Name).
+				confirm("")
+		}
+	}
+}

@@ -1,0 +1,215 @@
+package reading
+
+import (
+	"fmt"
+	"slices"
+	"strings"
+
+	"nines/cmd/internal/words/lists"
+	"nines/dsl/syntax"
+	"nines/model"
+)
+
+// This file finds things that exist once for each where one for all may be meant, and the reverse.
+
+// copiedDependency finds the dependencies and failure domains that `cell x 2` copies along with cell.
+func (f *finder) copiedDependency() {
+	for _, s := range f.statements {
+		syntax.Dependencies(s, func(ref *syntax.Ref, copies *syntax.Members) {
+			original := f.declaration(ref)
+			if _, isComponent := original.(*syntax.Component); copies == nil || original == nil || isComponent {
+				return
+			}
+			for _, needed := range f.shareable(original, map[syntax.Statement]bool{}) {
+				f.shareAmong(copies, needed)
+			}
+		})
+	}
+}
+
+// shareable returns the direct and indirect dependencies and domains of s. It leaves out replicas and the members of
+// groups, which belong to their owner.
+func (f *finder) shareable(s syntax.Statement, seen map[syntax.Statement]bool) (refs []*syntax.Ref) {
+	if s == nil || seen[s] {
+		return nil
+	}
+	seen[s] = true
+	isMember := map[syntax.Expr]bool{}
+	markMembers := func(x syntax.Expr) {
+		isMember[x] = true
+		if m, ok := x.(*syntax.Members); ok {
+			isMember[m.Part] = true
+		}
+	}
+	if members, _ := syntax.Group(s); members != nil {
+		syntax.Structures(members, markMembers)
+	}
+	for _, runs := range syntax.OfType[*syntax.Runs](clausesOf(s)) {
+		syntax.Structures(runs, markMembers)
+	}
+	syntax.Dependencies(s, func(ref *syntax.Ref, replicas *syntax.Members) {
+		if replicas == nil && !isMember[ref] {
+			refs = append(refs, ref)
+		}
+		refs = append(refs, f.shareable(f.declaration(ref), seen)...)
+	})
+	return refs
+}
+
+// shareAmong adds the reading in which copies share what ref names, if each has its own.
+func (f *finder) shareAmong(copies *syntax.Members, ref *syntax.Ref) {
+	name := lastName(ref)
+	s := f.declaration(ref)
+	if !f.isCopied(s, name, lastName(copies.Part)) {
+		return
+	}
+	var r *Reading
+	switch s := s.(type) {
+	case *syntax.Component:
+		isPlaced := copies.Place != nil || copies.Spread != nil
+		if isPlaced && s.Kind == "domain" { // Copies in different regions cannot share a zone.
+			return
+		}
+		size := ""
+		if s.Size != nil {
+			size = "[" + syntax.Written(s.Size) + "]"
+		}
+		r = f.add(copies, f.redeclare(s, name, "external "+name)).
+			help("To share it, declare it as `external %s%s { ... }`.", name, size)
+	case *syntax.Service:
+		r = f.add(copies, after(s, "\nsystem shared-"+name+" = "+name+"\n")).
+			help("To share it, also refer to it outside the copies, as in `system shared = %s`.", name)
+	default:
+		return
+	}
+	r.means("Each copy of `%s` has its own `%s`.", lastName(copies.Part), name).
+		otherwise("If the copies share it").
+		confirm("")
+}
+
+// isCopied reports whether several copies of original have their own instance of a name that s declares.
+func (f *finder) isCopied(s syntax.Statement, name, original string) bool {
+	owners := map[string]bool{}
+	count := func(fullName string, at model.Pos) {
+		owner := fullName[:max(0, strings.LastIndexByte(fullName, '.'))]
+		if strings.Contains(owner, "."+original) && shortName(fullName) == name && f.declaredAt[at] == s {
+			owners[owner] = true
+		}
+	}
+	for _, p := range f.parts[name] {
+		count(p.Name, p.Pos)
+	}
+	for _, t := range f.sys.Targets {
+		count(t.Name, t.Pos)
+	}
+	return len(owners) > 1
+}
+
+// separateCommonCauses finds a `common cause` in a component whose replicas belong to several services that back each
+// other up.
+func (f *finder) separateCommonCauses() {
+	for s, cause := range clauses[*syntax.CommonCause](f) {
+		name := nameOf(s)
+		var sets []string
+		for _, p := range f.parts[name] {
+			if p.Group != "" {
+				sets = append(sets, p.Group+"."+name)
+			}
+		}
+		if sets = lists.Unique(sets); len(sets) < 2 || !f.spansAlternatives(name) {
+			continue
+		}
+		statement := fmt.Sprintf("common cause %s among %s", syntax.Written(cause.Share), strings.Join(sets, ", "))
+		f.add(cause, replace(cause, ""), after(s, "\n"+statement+"\n")).
+			means("This `common cause` hits the replicas of `%s` in one service or group at a time.", name).
+			otherwise("If it hits all of them").
+			help("For all of them, replace it with the statement `%s`.", statement).
+			confirm("move it into each service")
+	}
+}
+
+// spansAlternatives reports whether two services that back each other up have replicas of a component.
+func (f *finder) spansAlternatives(component string) bool {
+	isReplica := func(part int) bool { return shortName(f.sys.Parts[part].Template) == component }
+	for _, members := range f.alternatives() {
+		users := lists.Filter(members, func(node int) bool { return slices.ContainsFunc(f.sys.Inside(node), isReplica) })
+		if len(users) > 1 {
+			return true
+		}
+	}
+	return false
+}
+
+// alternatives returns the members of each redundant group of services or groups.
+func (f *finder) alternatives() (groups [][]int) {
+	isNamed := func(node int) bool { return f.sys.Nodes[node].Kind != model.Leaf && f.sys.Nodes[node].Name != "" }
+	for i := range f.sys.Nodes {
+		n := &f.sys.Nodes[i]
+		switch n.Kind {
+		case model.AtLeast, model.Pool, model.Standby:
+			if members := lists.Filter(n.Children, isNamed); len(members) > 1 && n.K < len(n.Children) {
+				groups = append(groups, members)
+			}
+		}
+	}
+	return groups
+}
+
+// nestedArray finds `domain zone[2] in region`, where region is an array too. That declares two zones in all. If the
+// zones divide evenly into several for each region, their number is probably meant as a total.
+func (f *finder) nestedArray() {
+	for _, c := range syntax.OfType[*syntax.Component](f.statements) {
+		if c.Kind != "domain" || c.Size == nil || c.Place == nil {
+			continue
+		}
+		name, around := c.Name.Text, lastName(c.Place)
+		zones := f.parts[name]
+		inner, outer := len(zones), len(f.parts[around])
+		if inner < 2 || outer < 2 || zones[0].Place == zones[1].Place || (inner > outer && inner%outer == 0) {
+			continue
+		}
+		f.add(c.Name, replace(c.Size, fmt.Sprint(inner*outer))).
+			means("There are %d of `%s` in all, spread over `%s`.", inner, name, around).
+			otherwise("If each `%s` has %d", around, inner).
+			help("For %d in each `%s`, give their total: `%s[%d]`.", inner, around, name, inner*outer)
+	}
+}
+
+// sharedNeed finds `domain rack[3] { needs tor }`, where tor is a single component that nothing else refers to.
+func (f *finder) sharedNeed() {
+	for s, needs := range clauses[*syntax.Needs](f) {
+		array, ok := s.(*syntax.Component)
+		if !ok || array.Size == nil {
+			continue
+		}
+		size := len(f.parts[array.Name.Text])
+		for _, need := range needs.Items {
+			ref, ok := need.X.(*syntax.Ref)
+			if !ok {
+				continue
+			}
+			name := lastName(ref)
+			c, ok := f.declaration(ref).(*syntax.Component)
+			if !ok || syntax.Typed(c) != "component" || len(f.parts[name]) != 1 || size < 2 || f.references(name) > 1 {
+				continue
+			}
+			f.add(array.Name, f.redeclare(c, name, fmt.Sprintf("component %s[%d]", name, size))).
+				means("All %d of `%s` share one `%s`.", size, array.Name.Text, name).
+				otherwise("If each has its own").
+				help("For one each, declare `%s[%d]`.", name, size).
+				confirm("declare it as `external " + name + " { ... }`")
+		}
+	}
+}
+
+// references counts the dependencies on a name.
+func (f *finder) references(name string) (count int) {
+	for _, s := range f.statements {
+		syntax.Dependencies(s, func(ref *syntax.Ref, _ *syntax.Members) {
+			if lastName(ref) == name {
+				count++
+			}
+		})
+	}
+	return count
+}

@@ -1,0 +1,120 @@
+package reading
+
+import (
+	"fmt"
+	"slices"
+	"strings"
+
+	"nines/cmd/internal/words/lists"
+	"nines/cmd/internal/words/quantity"
+	"nines/dsl/syntax"
+	"nines/model"
+)
+
+// standbys yields each standby statement with the node of its first copy.
+func (f *finder) standbys(yield func(*syntax.Standby, *model.Node) bool) {
+	for _, s := range syntax.OfType[*syntax.Standby](f.statements) {
+		for i := range f.sys.Nodes {
+			if n := &f.sys.Nodes[i]; n.Kind == model.Standby && contains(s, n.Pos) {
+				if !yield(s, n) {
+					return
+				}
+				break
+			}
+		}
+	}
+}
+
+// switchTime returns the mean time in seconds that a standby takes to switch.
+func switchTime(n *model.Node) float64 {
+	if n.Waiting.Switch == nil {
+		return 0
+	}
+	return n.Waiting.Switch.Mean()
+}
+
+// freeHandover finds a standby whose members get maintenance in turn. The switch before each turn causes no downtime.
+func (f *finder) freeHandover() {
+	for s, n := range f.standbys {
+		primary := &f.sys.Nodes[n.Children[0]]
+		if switchTime(n) == 0 || primary.Kind != model.Leaf {
+			continue
+		}
+		if slices.ContainsFunc(syntax.OfType[*syntax.Maintenance](clausesOf(s)), statesNoTurns) {
+			continue // The group has a downtime for maintenance already.
+		}
+		for _, m := range f.sys.Maintenances {
+			if m.Inspects || m.Announced || m.Together > 1 || !slices.Contains(m.Takes, primary.Part) {
+				continue
+			}
+			pause := fmt.Sprintf("maintenance every %s for %s", period(m.Every), quantity.RoundedLiteral(switchTime(n), 3))
+			f.add(s.Name, f.extend(s, pause)).
+				means("`%s` switches to a spare before maintenance, without any downtime.", s.Name.Text).
+				otherwise("If each round costs one `switch` time").
+				help("To count that time, add `%s` to `%s`.", pause, s.Name.Text).
+				confirm("")
+		}
+	}
+}
+
+// freeFailback finds a standby with `returns`. Its failback causes no downtime.
+func (f *finder) freeFailback() {
+	for s, n := range f.standbys {
+		_, isLaw := s.Switch.(*syntax.Law)
+		if s.Returns == nil || s.Switch == nil || switchTime(n) == 0 || isLaw || strings.Contains(f.typed(s.Switch), "*") {
+			continue
+		}
+		doubled := "2 * " + quantity.Literal(switchTime(n))
+		f.add(s.Returns, replace(s.Switch, doubled)).
+			means("`%s` fails back without any downtime.", s.Name.Text).
+			otherwise("If a failback costs the `switch` time too").
+			help("To count that time, write `switch %s`.", doubled).
+			confirm("")
+	}
+}
+
+// noFailback finds a standby of different members that stays on its spare.
+func (f *finder) noFailback() {
+	for s, n := range f.standbys {
+		var names []string
+		for _, child := range n.Children {
+			names = append(names, shortName(f.sys.NameOf(child)))
+		}
+		if n.Waiting.Returns || len(lists.Unique(names)) == 1 {
+			continue
+		}
+		f.add(s.Name, f.extend(s, "returns")).
+			means("`%s` does not fail back to `%s` after a failover.", s.Name.Text, names[0]).
+			otherwise("With failback").
+			help("If it does fail back, add `returns` to `%s`.", s.Name.Text)
+	}
+}
+
+// idleFailure finds a spare that has to start, such as a generator, but fails as often while it is off.
+func (f *finder) idleFailure() {
+	for _, n := range f.standbys {
+		for _, spare := range n.Children[1:] {
+			p := f.partOf(spare)
+			if n.Waiting.Rate != 1 || p == nil || p.Start() == model.None {
+				continue
+			}
+			c := f.componentOf(p)
+			if c == nil || slices.ContainsFunc(p.Modes, func(m model.Mode) bool { return m.Running }) {
+				continue
+			}
+			var edits []model.Edit
+			for _, failure := range syntax.OfType[*syntax.Fails](c.Clauses) {
+				if m, _ := f.modeOf(failure); m != nil && m.Starts == nil && m.Inspection == nil {
+					edits = append(edits, after(failure, " while running"))
+				}
+			}
+			if edits == nil {
+				continue
+			}
+			f.add(c.Name, edits...).
+				means("`%s` has to start, but it also fails while it is off.", shortName(p.Template)).
+				otherwise("If it fails only while it runs").
+				help("If its time to failure counts running hours, add `while running` to that `fails` clause.")
+		}
+	}
+}

@@ -1,0 +1,245 @@
+package pitfall
+
+import (
+	"cmp"
+	"context"
+	"fmt"
+	"slices"
+	"strings"
+
+	"nines/cmd/internal/analyze/answer"
+	"nines/cmd/internal/analyze/pitfall/reading"
+	"nines/cmd/internal/words/lists"
+	"nines/cmd/internal/words/summary"
+	"nines/model"
+)
+
+const (
+	maxReadings     = 12 // that are evaluated
+	maxReadingNotes = 2
+)
+
+// Readings evaluates the other readings of a model, and returns notes on those that matter most. A reading matters if
+// it changes a verdict, or clearly changes the downtime of a headline service or of a service with a requirement.
+// selected names the services that the user has chosen, or is nil.
+func Readings(ctx context.Context, subject Subject, readings []reading.Reading, selected []string) []model.Diagnostic {
+	sys := subject.System
+	if len(readings) == 0 || len(sys.Parts) > maxComparedParts {
+		return nil
+	}
+	c := &readingCheck{
+		ctx:          ctx,
+		engines:      answer.Engines{Limits: subject.Limits, Seed: subject.Seed}.For(answer.Comparison),
+		written:      &version{sys: sys, results: slices.Clone(subject.Results)},
+		requirements: answer.Requirements(sys, selected),
+		targets:      summary.Choose(sys, selected),
+	}
+	for _, q := range c.requirements {
+		c.targets = append(slices.Clip(c.targets), sys.Targets[q.Target].Name)
+	}
+	needed := sys.Needed()
+	for _, t := range sys.Targets {
+		if !needed[t.Node] && selected == nil {
+			c.targets = append(c.targets, t.Name)
+		}
+	}
+	c.targets = lists.UniqueBy(c.targets, model.Unindexed)
+
+	var found []finding
+	for _, r := range readings[:min(len(readings), maxReadings)] {
+		if f := c.evaluate(r); f.rank != irrelevant {
+			found = append(found, f)
+		}
+	}
+	slices.SortStableFunc(found, func(a, b finding) int {
+		return cmp.Or(cmp.Compare(b.rank, a.rank), cmp.Compare(b.ratio, a.ratio))
+	})
+	found = lists.UniqueBy(found, func(f finding) model.Pos { return f.note.Pos })
+	var notes []model.Diagnostic
+	for _, f := range found[:min(len(found), maxReadingNotes)] {
+		notes = append(notes, f.note)
+	}
+	return notes
+}
+
+// A readingCheck holds the state of one call of Readings.
+type readingCheck struct {
+	ctx          context.Context
+	engines      answer.Engines
+	written      *version
+	requirements []*model.Requirement
+	targets      []string // the most prominent first
+}
+
+// A version is one reading of a model, with what has been calculated for it.
+type version struct {
+	sys     *model.System
+	results []model.Result
+	prints  map[string]model.Fingerprint
+}
+
+// A finding is the note on a reading, with its importance.
+type finding struct {
+	note  model.Diagnostic
+	rank  int
+	ratio float64 // of the larger downtime to the smaller
+}
+
+// The ranks of a finding.
+const (
+	irrelevant = iota
+	lessDowntime
+	moreDowntime
+	otherVerdict
+)
+
+// evaluate compares a reading with the model as written.
+func (c *readingCheck) evaluate(r reading.Reading) finding {
+	other := &version{sys: r.System()}
+	if other.sys == nil {
+		return finding{}
+	}
+	f := finding{note: r.Note}
+	var effects []string
+	affected := c.targets
+	if r.Factor > 0 {
+		affected = c.affected(other)
+		if d := c.changedDowntime(other, affected, r.Effect); d != nil {
+			effects = append(effects, d.String())
+			f.rank = lessDowntime
+			if d.changed.Value > d.written.Value {
+				f.rank = moreDowntime
+			}
+			f.ratio = max(d.changed.Value/d.written.Value, d.written.Value/d.changed.Value)
+		}
+	}
+	if verdict := c.changedVerdict(other, affected, r.Effect); verdict != "" {
+		effects = append(effects, verdict)
+		f.rank = otherVerdict
+	}
+	if len(effects) > 1 {
+		effects[0] += ", and " + effects[1]
+	}
+	if len(effects) > 0 {
+		f.note.Summary += fmt.Sprintf(" %s, %s.", r.If, effects[0])
+	}
+	return f
+}
+
+// affected returns the first few targets that behave differently in the other version.
+func (c *readingCheck) affected(other *version) []string {
+	for _, v := range []*version{c.written, other} {
+		if v.prints != nil {
+			continue
+		}
+		some := *v.sys
+		some.Targets = lists.Filter(some.Targets, func(t model.Target) bool { return slices.Contains(c.targets, t.Name) })
+		v.prints = map[string]model.Fingerprint{}
+		for i, print := range some.Fingerprints() {
+			v.prints[some.Targets[i].Name] = print
+		}
+	}
+	names := lists.Filter(c.targets, func(name string) bool {
+		print, exists := other.prints[name]
+		return exists && print != c.written.prints[name]
+	})
+	return names[:min(len(names), maxTopTargets)]
+}
+
+// changedDowntime returns the downtimes of the first target on which the other version has the given effect, or nil.
+func (c *readingCheck) changedDowntime(other *version, targets []string, effect reading.Effect) *comparison {
+	c.calculate(c.written, targets)
+	c.calculate(other, targets)
+	for _, name := range targets {
+		target, written, wasKnown := c.written.unavailability(name)
+		changedTarget, changed, isKnown := other.unavailability(name)
+		if !wasKnown || !isKnown || (effect.OnlyWorse && changed.Value < written.Value) {
+			continue
+		}
+		if differByFactor(written, changed, effect.Factor) {
+			return &comparison{target: target, changedTarget: changedTarget, written: written, changed: changed}
+		}
+	}
+	return nil
+}
+
+// unavailability returns the named target with its unavailability, if that has been calculated.
+func (v *version) unavailability(name string) (model.Target, model.Value, bool) {
+	for i := range v.results {
+		if down, known := v.results[i].Find(model.Unavailability); known && v.results[i].Target.Name == name {
+			return v.results[i].Target, down, true
+		}
+	}
+	return model.Target{}, model.Value{}, false
+}
+
+// calculate adds the missing results of some targets to v. It simulates briefly what the solver cannot find quickly.
+func (c *readingCheck) calculate(v *version, targets []string) {
+	isMissing := func(name string) bool {
+		_, _, known := v.unavailability(name)
+		return !known
+	}
+	q := answer.Question{LongRun: true, Measures: []model.Measure{model.Unavailability}}
+	if q.Targets = lists.Filter(targets, isMissing); len(q.Targets) == 0 {
+		return
+	}
+	solver := c.engines
+	if len(v.sys.Parts) <= maxSimulatedParts { // Inspections with a common cause take as much work as a whole mission.
+		solver = solver.For(answer.MissionComparison)
+	}
+	results, _, _ := solver.Solve(c.ctx, v.sys, q)
+	for _, r := range results {
+		if down, known := r.Find(model.Unavailability); known && isPrecise(down) {
+			v.results = append(v.results, r)
+		}
+	}
+	if q.Targets = lists.Filter(targets, isMissing); len(q.Targets) == 0 {
+		return
+	}
+	if report, err := c.engines.Simulate(c.ctx, v.sys, q); err == nil && !report.Partial {
+		v.results = append(v.results, report.Results...)
+	}
+}
+
+// changedVerdict returns a clause such as "`slo shop 99.9%` is missed" for the first requirement on targets that has
+// the opposite verdict in the other version. It returns "" if there is none.
+func (c *readingCheck) changedVerdict(other *version, targets []string, effect reading.Effect) string {
+	sys := c.written.sys
+	for i := range sys.Requirements {
+		q := &sys.Requirements[i]
+		name := sys.Targets[q.Target].Name
+		isStructural := q.Survives != nil || q.Measure == model.RPO || q.Loss > 0
+		if !slices.Contains(c.requirements, q) || !slices.Contains(targets, name) || (effect.Factor == 0 && !isStructural) {
+			continue
+		}
+		same := i
+		if len(other.sys.Requirements) != len(sys.Requirements) {
+			same = slices.IndexFunc(other.sys.Requirements, func(o model.Requirement) bool {
+				return o.Text == q.Text && other.sys.Targets[o.Target].Name == name
+			})
+		}
+		if same < 0 {
+			continue
+		}
+		switch status := c.status(other, &other.sys.Requirements[same]); {
+		case status == model.Fail && c.status(c.written, q) == model.Pass:
+			return "`" + strings.TrimPrefix(q.Text, "require ") + "` is missed"
+		case status == model.Pass && !effect.OnlyWorse && effect.Factor > 0 && c.status(c.written, q) == model.Fail:
+			return "`" + strings.TrimPrefix(q.Text, "require ") + "` is met"
+		}
+	}
+	return ""
+}
+
+// status decides a requirement from the results of v, or with little work of the solver.
+func (c *readingCheck) status(v *version, q *model.Requirement) model.Status {
+	if q.Within > 0 || answer.IsWindowed(q) { // These need distributions, which take too long.
+		return model.Undecided
+	}
+	opts := answer.DecideOptions{Effort: answer.SolverOnly, Known: v.results, Evaluated: true, RoughValues: true}
+	decision, err := c.engines.Decide(c.ctx, v.sys, []*model.Requirement{q}, opts)
+	if err != nil {
+		return model.Undecided
+	}
+	return decision.Verdicts[0].Status
+}

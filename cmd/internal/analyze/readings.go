@@ -1,0 +1,46 @@
+package analyze
+
+import (
+	"context"
+	"slices"
+
+	"nines/cmd/internal/analyze/pitfall"
+	"nines/cmd/internal/analyze/pitfall/reading"
+	"nines/model"
+)
+
+// misreadings returns notes on statements that may not mean what their author intended. results may be nil.
+func (a *Analyzer) misreadings(ctx context.Context, results []model.Result) []model.Diagnostic {
+	notes := slices.Concat(a.readingNotes(ctx, results), pitfall.SharedComponents(ctx, a.System))
+	if !a.FaultTree {
+		notes = append(notes, pitfall.Misreadings(ctx, a.subject(results))...)
+	}
+	if a.Source == nil {
+		return notes
+	}
+	return slices.DeleteFunc(notes, a.Source.Ignores)
+}
+
+// readingNotes returns the notes on the other readings of the model that matter most. results may be nil.
+func (a *Analyzer) readingNotes(ctx context.Context, results []model.Result) []model.Diagnostic {
+	known := slices.Concat(a.knownResults(), results)
+	return pitfall.Readings(ctx, a.subject(known), reading.Find(ctx, a.Model), a.Targets)
+}
+
+func (a *Analyzer) subject(results []model.Result) pitfall.Subject {
+	return pitfall.Subject{
+		System:      a.System,
+		Texts:       a.Texts,
+		Diagnostics: a.Diagnostics,
+		Results:     results,
+		Seed:        a.Seed,
+		Limits:      a.Limits,
+	}
+}
+
+// withoutRestated removes the compiler's diagnostics that one of notes states again, with its effect on the results.
+func withoutRestated(diagnostics, notes []model.Diagnostic) []model.Diagnostic {
+	return slices.DeleteFunc(diagnostics, func(d model.Diagnostic) bool {
+		return slices.ContainsFunc(notes, func(note model.Diagnostic) bool { return note.Code == d.Code && note.Pos == d.Pos })
+	})
+}

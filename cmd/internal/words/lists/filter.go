@@ -1,0 +1,11 @@
+package lists
+
+// Filter returns a new list of the items for which keep is true.
+func Filter[T any](items []T, keep func(T) bool) (kept []T) {
+	for _, item := range items {
+		if keep(item) {
+			kept = append(kept, item)
+		}
+	}
+	return kept
+}
