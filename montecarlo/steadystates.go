@@ -1,6 +1,7 @@
 package montecarlo
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"math"
@@ -32,22 +33,14 @@ const (
 )
 
 // findSteadyStates simulates a history of opts.Targets, and returns its findings for the wanted ones. It adds its effort
-// to report. The result is nil if no history suits these targets, or if it takes more than half of the time of ctx.
-func findSteadyStates(
-	ctx context.Context, sys *model.System, opts Options, wanted []int, report *Report,
-) (steadyStates, error) {
+// to report. The result is nil if no history suits these targets, or if it takes more than half of the time of ctx. It
+// is also nil for an invalid model, which independent runs then report if it concerns a wanted target.
+func findSteadyStates(ctx context.Context, sys *model.System, opts Options, wanted []int, report *Report) steadyStates {
 	ctx, cancel := shareOfTime(ctx, 2)
 	defer cancel()
 	s := &historySearch{simulation: newSimulation(sys, opts, nil), found: steadyStates{}}
-	err := s.begin(ctx)
-	if err == nil {
-		err = s.settle(ctx, wanted)
-	}
-	if err != nil && !errors.Is(err, ErrHistory) && ctx.Err() == nil {
-		return nil, err
-	}
-	if len(s.found) == 0 {
-		return nil, nil
+	if s.begin(ctx) != nil || errors.Is(s.settle(ctx, wanted), model.ErrUnsettled) {
+		return nil
 	}
 	report.Add(&Report{
 		Runs:      historyBatches,
@@ -56,7 +49,7 @@ func findSteadyStates(
 		Converged: true,
 		Partial:   ctx.Err() != nil,
 	})
-	return s.found, nil
+	return s.found
 }
 
 // A historySearch holds the state of findSteadyStates.
@@ -122,7 +115,12 @@ func (s *historySearch) settle(ctx context.Context, wanted []int) error {
 	alone := make([]func() *program, len(p.targets))
 	for t, target := range p.targets {
 		s.steady.abandoned[t] = !slices.Contains(wanted, target)
-		alone[t] = sync.OnceValue(func() *program { return s.programAlone(ctx, target) })
+		alone[t] = sync.OnceValue(func() *program {
+			if len(p.targets) > maxSharedTargets { // too many to compile each
+				return p
+			}
+			return cmp.Or(programAlone(ctx, s.system, target), p)
+		})
 	}
 	return s.history.growWhile(func() bool {
 		s.history.fill(s.steady)
@@ -133,17 +131,6 @@ func (s *historySearch) settle(ctx context.Context, wanted []int) error {
 		}
 		return slices.Contains(s.steady.abandoned, false)
 	})
-}
-
-// programAlone returns a program with which to judge independent runs of one target. If there are too many targets to
-// compile each, it is the program of the history.
-func (s *historySearch) programAlone(ctx context.Context, target int) *program {
-	p := &program{subsystem: extract(s.system.Unannounced(), []int{target}), forcesNothing: true}
-	if len(s.steady.totals) > maxSharedTargets || p.build(ctx) != nil {
-		return s.steady.program
-	}
-	p.planSampling()
-	return p
 }
 
 // examine returns what the history knows of its target t, and whether a longer history would be of no use for it.
@@ -158,7 +145,8 @@ func (s *historySearch) examine(t int, alone func() *program) (found *steadyStat
 		p := alone()
 		return p.branchesApply() || p.staticParts != nil || p.hasAging || p.eventRate() < s.steady.program.eventRate()/4
 	}
-	found.isFinal = found.isPrecise || precision <= suitedError || !hasRival()
+	isSideTarget := !s.history.isMain[target.Name]
+	found.isFinal = found.isPrecise && isSideTarget || precision <= suitedError || !hasRival()
 	found.needsRuns = !found.isFinal || s.failsTooRarely(target.Name, alone)
 	isHopeless := !found.isFinal && precision > max(s.Until, suitedError)*math.Sqrt(s.growth())
 	return found, found.isPrecise || isHopeless || !s.history.canGrow()
@@ -199,15 +187,21 @@ func (h *History) fill(steady *study) {
 	steady.shown = Progress{}
 }
 
-// adopt gives f the steady state that a history has found, unless the runs behind f know the unavailability better.
-func (f *finding) adopt(known *steadyState) {
-	own, hasOwn := f.Find(model.Unavailability)
-	other, _ := known.Find(model.Unavailability)
-	// A narrow interval may also have missed a rare outage. So the history must be precise in relative terms.
-	isBetter := other.Low > 0 && (!own.Bounded || other.High*own.Low < own.High*other.Low)
-	if hasOwn && !known.isFinal && !isBetter {
-		return
+// downtimeSpread returns the upper bound of the unavailability over its lower bound, or +Inf. Unlike the width of the
+// interval, it does not favor a sample that has missed the outages.
+func (f *finding) downtimeSpread() float64 {
+	v, _ := f.Find(model.Unavailability)
+	switch {
+	case v.Method == model.Exact:
+		return 1
+	case v.Bounded && v.Low > 0:
+		return v.High / v.Low
 	}
+	return math.Inf(1)
+}
+
+// adopt replaces the steady state in f by the one that a history has found.
+func (f *finding) adopt(known *steadyState) {
 	isReplaced := func(m model.Measure) bool {
 		_, has := known.Find(m)
 		return has || known.AbsenceOf(m) != nil || m == model.CausesOfDowntime
