@@ -65,6 +65,8 @@ func designsTable(b bench) {
 		"testdata/designs/store-dr.nines",
 		"testdata/designs/startup.nines",
 		"testdata/designs/saas.nines",
+		"testdata/designs/clinic.nines",
+		"testdata/designs/grocery.nines",
 	} {
 		printDesigns(code(model), model)
 	}
