@@ -19,7 +19,6 @@ import (
 
 // raisedTwice lists the codes that two packages may raise with the same meaning.
 var raisedTwice = []string{
-	"N224", // ranges are not sampled by a command, and by the watch page
 	"N312", // `served` in a model, and in a flag
 }
 

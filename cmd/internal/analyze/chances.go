@@ -64,7 +64,7 @@ func (a *Analyzer) addChances(ctx context.Context, verdicts []model.Verdict, sur
 	}
 	for _, method := range []func(context.Context, []*chance) error{a.interpolateChances, a.solveChances, a.decideChances} {
 		if err := method(ctx, slices.DeleteFunc(slices.Clone(all), (*chance).isSettled)); err != nil {
-			notes = rangesUnknown(err)
+			notes = rangesUnknown(err, "Add `--sure 90%` to take the ranges into account.")
 			break
 		}
 	}
@@ -83,7 +83,7 @@ func (a *Analyzer) questionFor(chances []*chance) Question {
 	return answer.QuestionFor(a.System, requirements)
 }
 
-// interpolateChances estimates the chances of the limits on the mean downtime or cost, unless the solver is quick.
+// interpolateChances estimates the chances of the limits on the mean downtime or cost.
 func (a *Analyzer) interpolateChances(ctx context.Context, chances []*chance) error {
 	chances = slices.DeleteFunc(chances, func(c *chance) bool {
 		q := c.verdict.Requirement
@@ -91,22 +91,27 @@ func (a *Analyzer) interpolateChances(ctx context.Context, chances []*chance) er
 	})
 	for _, group := range lists.Group(chances, (*chance).needsSimulation) {
 		names := a.questionFor(group).Targets
-		samplers := []sampler{{Analyzer: a, names: names}}
+		patient := group[0].sure > 0
+		samplers := []sampler{{Analyzer: a, names: names, patient: patient}}
 		if group[0].needsSimulation() {
 			found, err := a.Results(ctx, Question{Targets: names, LongRun: true})
 			if err != nil {
 				return err
 			}
-			samplers = a.samplers(found.Results)
-		} else if samplers[0].isQuick() {
-			continue
+			samplers = a.samplers(found.Results, patient)
 		}
 		for _, s := range samplers {
-			in, err := s.interpolate(ctx, uncertainty.Params(s.System))
+			v, err := s.survey(ctx, uncertainty.Params(a.System))
 			if err != nil {
 				return err
 			}
-			a.judgeSamples(group, in.Samples)
+			for _, c := range group {
+				name := a.targetOf(c.verdict)
+				table, _ := c.verdict.Requirement.Measure.Column()
+				if in := v.interpolate(name); in != nil {
+					c.judge(in.Samples(v.targets(name, table == model.Costs)), len(v.params))
+				}
+			}
 		}
 	}
 	return nil
@@ -132,25 +137,25 @@ func (a *Analyzer) solveChances(ctx context.Context, chances []*chance) error {
 	}
 	// The solver evaluates one period at a time.
 	for _, group := range lists.Group(limits, func(c *chance) float64 { return c.verdict.Requirement.At }) {
-		samples, err := a.evaluateSamples(ctx, a.questionFor(group), choices)
+		s := sampler{Analyzer: a, patient: group[0].sure > 0}
+		all, err := s.solve(ctx, a.questionFor(group), choices)
 		if err != nil {
 			return err
 		}
-		a.judgeSamples(group, samples)
+		for _, c := range group {
+			c.judge(all.of(a.targetOf(c.verdict)), len(params))
+		}
 	}
 	return nil
 }
 
-// judgeSamples updates chances from the results for all choices of the params.
-func (a *Analyzer) judgeSamples(chances []*chance, samples [][]model.Result) {
-	for _, c := range chances {
-		q := c.verdict.Requirement
-		var statuses []model.Status
-		for _, results := range samples {
-			statuses = append(statuses, q.Judge(uncertainty.Of(a.System.Targets[q.Target], results)).Status)
-		}
-		c.update(uncertainty.Chance(statuses, len(uncertainty.Params(a.System))))
+// judge updates c from the results of its target for all choices of some number of params.
+func (c *chance) judge(results []model.Result, params int) {
+	var statuses []model.Status
+	for i := range results {
+		statuses = append(statuses, c.verdict.Requirement.Judge(&results[i]).Status)
 	}
+	c.update(uncertainty.Chance(statuses, params))
 }
 
 // The numbers of choices that decideChances tries. With several params, it takes 64 to show a chance of 90 %.
@@ -197,13 +202,14 @@ func decideBriefly(e answer.Engines, ctx context.Context, sys *model.System, q *
 }
 
 // sampleStatuses returns the status that decide gives q for each choice of param values. Its errors are those of
-// evaluateSamples.
+// eachSample.
 func (a *Analyzer) sampleStatuses(
 	ctx context.Context, q *model.Requirement, choices []uncertainty.Choice,
 	decide func(answer.Engines, context.Context, *model.System, *model.Requirement) (model.Status, error),
 ) ([]model.Status, error) {
 	statuses := make([]model.Status, len(choices))
-	err := a.eachSample(ctx, choices, func(ctx context.Context, i int, engines answer.Engines, sys *model.System) error {
+	s := sampler{Analyzer: a, patient: true}
+	err := s.eachSample(ctx, choices, func(ctx context.Context, i int, engines answer.Engines, sys *model.System) error {
 		statuses[i] = model.Undecided
 		k := slices.IndexFunc(sys.Requirements, func(other model.Requirement) bool {
 			return other.Pos == q.Pos && sys.Targets[other.Target].Name == a.System.Targets[q.Target].Name

@@ -8,7 +8,6 @@ import (
 	"time"
 
 	"nines/cmd/internal/analyze/answer"
-	"nines/cmd/internal/analyze/uncertainty"
 	"nines/cmd/internal/input/compiled"
 	"nines/cmd/internal/words/failure"
 	"nines/model"
@@ -187,13 +186,8 @@ func (a *Analyzer) Check(ctx context.Context, opts CheckOptions) (*Check, error)
 	// Add notes on statements that may not mean what their author intended.
 	notes := a.misreadings(rest, nil)
 	c.Diagnostics = withoutRestated(c.Diagnostics, notes)
-	// Without Sure, calculate the chances only if sampling the params is quick for this model.
-	if opts.Sure > 0 || uncertainty.Quick(a.System) {
-		notes = append(notes, a.addChances(rest, c.Verdicts, opts.Sure)...)
-		a.release(outputs{verdicts: c.Verdicts}) // the chances may have changed them
-	} else if slices.ContainsFunc(c.Verdicts, comparesMeasure) {
-		notes = append(notes, rangesLeftOut(a.System, "Add `--sure 90%` to take the ranges into account.")...)
-	}
+	notes = append(notes, a.addChances(rest, c.Verdicts, opts.Sure)...)
+	a.release(outputs{verdicts: c.Verdicts}) // the chances may have changed them
 	c.Diagnostics = append(c.Diagnostics, notes...)
 	c.BySure = opts.byChance
 	return c, nil

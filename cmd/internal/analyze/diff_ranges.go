@@ -21,22 +21,25 @@ type ChangeRange struct {
 // nil if no param has a range, or if sampling is slow or fails.
 func changeRanges(ctx context.Context, before, after *Version) (ranges []ChangeRange) {
 	params := uncertainty.Params(before.System, after.System)
-	if params == nil || !uncertainty.Quick(before.System) || !uncertainty.Quick(after.System) {
+	if params == nil {
 		return nil
 	}
 	changed := slices.DeleteFunc(slices.Clone(before.Results), func(r model.Result) bool {
 		return resultOf(after.Results, r.Target.Name) == nil || after.isUnchanged(r.Target.Name)
 	})
-	for _, oldSampler := range before.samplers(changed) {
+	for _, oldSampler := range before.samplers(after.worthRanging(changed), false /* patient */) {
 		newSampler := oldSampler // with the same baseline, and so the same incidents
 		newSampler.Analyzer = after.Analyzer
-		was, oldErr := oldSampler.sampleAll(ctx, params)
-		is, newErr := newSampler.sampleAll(ctx, params)
-		if oldErr != nil || newErr != nil {
+		was, err := oldSampler.survey(ctx, params)
+		if err != nil {
+			return nil
+		}
+		is, err := newSampler.survey(ctx, params)
+		if err != nil {
 			return nil
 		}
 		for _, name := range oldSampler.names {
-			if r := changeRange(was, is, resultOf(changed, name)); r != nil {
+			if r := changeRange(was, is, name); r != nil {
 				if noise, known, _ := after.Effects[name].Change(model.Downtime); known {
 					r = &model.Range{Low: min(r.Low, noise.Low), High: max(r.High, noise.High)}
 				}
@@ -47,37 +50,25 @@ func changeRanges(ctx context.Context, before, after *Version) (ranges []ChangeR
 	return ranges
 }
 
-// sampleAll returns a sample for each choice of the given params. It interpolates them unless s is quick.
-func (s sampler) sampleAll(ctx context.Context, params []string) (*uncertainty.Interpolation, error) {
-	if !s.isQuick() {
-		in, err := s.interpolate(ctx, params)
-		if err != nil || s.baseline != nil || in.Miss <= maxMiss {
-			return in, err
-		}
+// changeRange returns the range of the new downtime of a target minus the old one, or nil if that is unknown.
+func changeRange(was, is *survey, name string) *model.Range {
+	if r := uncertainty.Change(was.interpolate(name), is.interpolate(name)); r != nil {
+		return r
 	}
-	samples, err := s.evaluate(ctx, uncertainty.Choices(params))
-	removeLoose(samples)
-	return &uncertainty.Interpolation{Samples: samples}, err
-}
-
-// maxChangeMiss is the largest error of an interpolation, relative to the range of a change.
-const maxChangeMiss = 0.1
-
-// changeRange returns the range of the new downtime minus the old one, for the target of the old result. It returns nil
-// if a sample lacks that downtime, or if the error of the interpolation could distort the range.
-func changeRange(was, is *uncertainty.Interpolation, old *model.Result) *model.Range {
-	var changes []float64
-	for i := range is.Samples {
-		before, wasKnown := uncertainty.Of(old.Target, was.Samples[i]).Find(model.Downtime)
-		after, isKnown := uncertainty.Of(old.Target, is.Samples[i]).Find(model.Downtime)
-		if !wasKnown || !isKnown {
-			return nil
+	changes := make([]float64, uncertainty.Points)
+	add := func(v *survey, sign float64) bool {
+		all, err := v.evaluateAll()
+		if err != nil {
+			return false
 		}
-		changes = append(changes, after.Value-before.Value)
+		results := all.precise(name)
+		for i := range results {
+			changes[i] += sign * yearlyDowntime(&results[i])
+		}
+		return results != nil
 	}
-	r := uncertainty.RangeOf(changes)
-	if down, _ := old.Find(model.Downtime); max(was.Miss, is.Miss)*down.Value > maxChangeMiss*max(-r.Low, r.High) {
+	if !add(was, -1) || !add(is, 1) {
 		return nil
 	}
-	return r
+	return uncertainty.RangeOf(changes)
 }

@@ -9,8 +9,8 @@ import (
 )
 
 // evidenceNotes says how much of the downtime of the main service of an imported model rests on unchecked inputs. It
-// ranks those inputs by their sensitivity only if the result has a likely range, which has taken far more evaluations.
-func (a *Analyzer) evidenceNotes(ctx context.Context, results []model.Result) []model.Diagnostic {
+// ranks those inputs by their sensitivity only if the result has a likely range.
+func (a *Analyzer) evidenceNotes(ctx context.Context, results []model.Result, ranges foundRanges) []model.Diagnostic {
 	evidence := pitfall.ReadEvidence(a.System, a.Texts, a.Variant.Set)
 	if evidence == nil || a.Source == nil {
 		return nil
@@ -20,13 +20,14 @@ func (a *Analyzer) evidenceNotes(ctx context.Context, results []model.Result) []
 	if i < 0 {
 		return nil
 	}
-	main := results[i]
-	if down, _ := main.Find(model.Unavailability); down.Range != nil {
-		a.addSensitivity(ctx, []*model.Result{&main}) // if that fails, the note ranks the causes instead
+	main := []model.Result{results[i]}
+	params := ranges.rankedParams[names[0]]
+	if k := slices.IndexFunc(params, evidence.IsUnchecked); k >= 0 {
+		a.addSensitivity(ctx, main, params[k:k+1]) // if that fails, the note ranks the causes instead
 	}
 	var confirmed *model.System
 	if edits := evidence.Softened(); edits != nil {
 		confirmed = a.Editable(ctx).Load(edits)
 	}
-	return evidence.Note(&main, confirmed)
+	return evidence.Note(&main[0], confirmed)
 }

@@ -75,7 +75,7 @@ func (a *Analyzer) Explain(ctx context.Context, opts ExplainOptions) (*Explained
 			return nil, err
 		}
 	}
-	e.Notes = append(e.Notes, a.AddUncertainty(ctx, e)...)
+	e.Notes = append(e.Notes, a.AddUncertainty(ctx, e, !opts.HeadlineOnly)...)
 	if !opts.NoSummary {
 		e.Chosen = chosen
 		if err := a.summarizeExplained(ctx, e, opts.SummarizeAll); err != nil {

@@ -3,23 +3,17 @@ package analyze
 import (
 	"cmp"
 	"context"
-	"fmt"
+	"errors"
 	"math"
 	"slices"
-	"strings"
 
 	"nines/cmd/internal/analyze/uncertainty"
 	"nines/cmd/internal/words/failure"
-	"nines/cmd/internal/words/quantity"
 	"nines/model"
 )
 
-// This file carries the uncertainty of params over to the results. It evaluates the model for many choices of param
-// values, and the results for one choice are a sample. The middle 90 % of the samples give the likely range of a
-// result.
-
-// rangesCode is the code of the notes that say why a likely range is missing, or how accurate it is.
-const rangesCode = "N224"
+// This file carries the uncertainty of params over to the results. The middle 90 % of the samples give the likely range
+// of a result.
 
 // HasRanges reports whether any param of the model has a range.
 func (a *Analyzer) HasRanges() bool { return uncertainty.Params(a.System) != nil }
@@ -32,215 +26,177 @@ func (a *Analyzer) Ranges(ctx context.Context, target string) (*model.Result, er
 		return nil, err
 	}
 	r := &found.Results[0]
-	samplers := a.samplers(found.Results)
-	relativeError, notes := setRanges(ctx, samplers, found.Results)
-	notes = append(notes, setSensitivity(ctx, samplers, []*model.Result{r})...)
+	ranges := a.addRanges(ctx, found.Results, rangeOptions{patient: true})
+	notes := append(ranges.missing, a.addSensitivity(ctx, found.Results, uncertainty.Params(a.System))...)
 	if notes != nil {
 		return nil, failure.NoValues("%s", notes[0].Summary)
 	}
 	down, _ := r.Find(model.Unavailability)
 	down.Note = "the combined range is estimated by sampling"
-	if relativeError > 0 {
-		down.Note = "the ranges are estimates, " + accurateTo(relativeError)
+	if ranges.relativeError > 0 {
+		down.Note = "the ranges are estimates, " + accurateTo(ranges.relativeError)
 	}
 	if isSimulated(r) {
-		down.Note = "simulated, " + accurateTo(relativeError)
+		down.Note = "simulated, " + accurateTo(ranges.relativeError)
 	}
 	SetValue(r, down)
 	return r, nil
 }
 
-// accurateTo describes a relative error, rounded up.
-func accurateTo(relativeError float64) string {
-	return fmt.Sprintf("accurate to about %g %%", math.Ceil(100*relativeError))
+// AddRange adds its likely range to r, which is one of the results of a. It returns a note if the range is missing or
+// rough.
+func (a *Analyzer) AddRange(ctx context.Context, r *model.Result) []model.Diagnostic {
+	return a.addRanges(ctx, []model.Result{*r}, rangeOptions{}).notes()
 }
 
-// addRanges adds to each value of results its likely range, in place. It returns notes if that fails for some values,
-// or if the ranges are interpolated. It does nothing if no param has a range.
-func (a *Analyzer) addRanges(ctx context.Context, results []model.Result) []model.Diagnostic {
+type rangeOptions struct {
+	patient     bool // see sampler
+	allMeasures bool // also the measures that do not follow from the downtime, which need all samples
+}
+
+// foundRanges describes the work of addRanges.
+type foundRanges struct {
+	relativeError float64             // the largest of any interpolated range
+	missing       []model.Diagnostic  // says why the first missing range is missing
+	rankedParams  map[string][]string // by target; see survey.rankedParams
+}
+
+// notes returns the notes on ranges that are missing or rough.
+func (f foundRanges) notes() []model.Diagnostic {
+	const roughError = 0.1 // the manual promises this much without a note
+	if f.relativeError <= roughError {
+		return f.missing
+	}
+	return append(f.missing, rangesNote("The likely range is a rough estimate. "+
+		"The downtime at its ends is "+accurateTo(f.relativeError)+".", tryRangeEnds)...)
+}
+
+// addRanges adds likely ranges to the values of results, in place. Copies of a result share those values.
+func (a *Analyzer) addRanges(ctx context.Context, results []model.Result, opts rangeOptions) foundRanges {
+	found := foundRanges{rankedParams: map[string][]string{}}
 	if !a.HasRanges() {
-		return nil
+		return found
 	}
-	relativeError, notes := setRanges(ctx, a.samplers(results), results)
-	if relativeError > 0 {
-		notes = append(notes, model.Diagnostic{
-			Severity: model.Note,
-			Code:     rangesCode,
-			Summary: "The likely range is estimated from a few values of the params. " +
-				"The downtime at its ends is " + accurateTo(relativeError) + ".",
-			Help: "To evaluate one value of a param more precisely, use `--set NAME=VALUE`.",
-		})
-	}
-	return notes
-}
-
-// maxMiss is the largest relative error of an interpolation that replaces the solver. The ends of a range from all
-// samples have a similar error.
-const maxMiss = 0.05
-
-// setRanges sets the likely ranges of results. It returns their largest relative error, which is 0 unless they are
-// interpolated, and a note if some are unknown.
-func setRanges(ctx context.Context, samplers []sampler, results []model.Result) (float64, []model.Diagnostic) {
-	relativeError := 0.0
-	var notes []model.Diagnostic
-	for _, s := range samplers {
-		if !s.isQuick() {
-			in, err := s.interpolate(ctx, uncertainty.Params(s.System))
-			if err != nil {
-				return relativeError, rangesUnknown(err)
-			}
-			if s.baseline != nil || in.Miss <= maxMiss {
-				uncertainty.Spread(results, in.Samples)
-				relativeError = max(relativeError, in.Error)
-				if slices.ContainsFunc(in.Samples[0], lacksDowntime) {
-					notes = rangesTooLoose("the result")
-				}
-				continue
-			}
-		}
-		samples, err := s.evaluate(ctx, uncertainty.Choices(uncertainty.Params(s.System)))
+	for _, s := range a.samplers(results, opts.patient) {
+		v, err := s.survey(ctx, uncertainty.Params(a.System))
 		if err != nil {
-			return relativeError, rangesUnknown(err)
+			found.missing = rangesUnknown(err, waitForRanges)
+			continue
 		}
-		if removeLoose(samples) {
-			notes = rangesTooLoose("the solver")
-		}
-		uncertainty.Spread(results, samples) // sets the Range of each value that all samples have
-	}
-	return relativeError, notes
-}
-
-func lacksDowntime(r model.Result) bool {
-	_, known := r.Find(model.Unavailability)
-	return !known
-}
-
-// rangesTooLoose returns a note that some ranges are unknown, because subject has only wide bounds.
-func rangesTooLoose(subject string) []model.Diagnostic {
-	return []model.Diagnostic{{
-		Severity: model.Note,
-		Code:     rangesCode,
-		Summary: "The likely range of some results is unknown: " +
-			"for some values of the params, " + subject + " has only wide bounds.",
-		Help: "Try the ends of a param's range one at a time, with `--set NAME=VALUE`.",
-	}}
-}
-
-// removeLoose removes all values of each result whose unavailability is known only within wide bounds, because they
-// would distort a range or a sensitivity. It reports whether there were any such results.
-func removeLoose(samples [][]model.Result) (removed bool) {
-	for _, results := range samples {
-		for i := range results {
-			r := &results[i]
-			if unavailability, _ := r.Find(model.Unavailability); quantity.Loose(unavailability) {
-				r.Values = nil
-				removed = true
+		for _, name := range s.names {
+			relativeError, missing := v.setRange(resultOf(results, name), opts.allMeasures)
+			found.relativeError = max(found.relativeError, relativeError)
+			found.rankedParams[name] = v.rankedParams(name)
+			if found.missing == nil {
+				found.missing = missing
 			}
 		}
 	}
-	return removed
+	return found
 }
 
-// addSensitivity adds to each result how much it depends on each param. That is the unavailability with the param at
-// the low end and at the high end of its range. The param with the largest effect comes first, and params whose effect
-// is zero or unknown are left out. It returns a note if the evaluation fails.
-func (a *Analyzer) addSensitivity(ctx context.Context, results []*model.Result) []model.Diagnostic {
-	if !a.HasRanges() {
-		return nil
+// setRange sets the likely ranges of r. It returns their relative error, which is 0 unless they are interpolated, or a
+// note that says why the downtime has no range.
+func (v *survey) setRange(r *model.Result, allMeasures bool) (float64, []model.Diagnostic) {
+	name := r.Target.Name
+	if v.known.precise(name) == nil {
+		return 0, rangeTooLoose(name)
 	}
-	var asWritten []model.Result
-	for _, r := range results {
-		asWritten = append(asWritten, *r)
+	if in := v.interpolate(name); in != nil {
+		estimates := in.Samples(v.targets(name, allMeasures))
+		uncertainty.Spread(r, estimates)
+		hasOthers := len(estimates[0].Values) < len(resultOf(v.known[0], name).Values)
+		if allMeasures && hasOthers && v.baseline == nil {
+			if all, err := v.evaluateAll(); err == nil {
+				uncertainty.Spread(r, all.precise(name))
+			}
+		}
+		return in.Error, nil
 	}
-	return setSensitivity(ctx, a.samplers(asWritten), results)
+	all, err := v.evaluateAll()
+	switch {
+	case errors.Is(err, errSlow):
+		return 0, v.tooSteep(name)
+	case err != nil:
+		return 0, rangesUnknown(err, waitForRanges)
+	case all.precise(name) == nil:
+		return 0, rangeTooLoose(name)
+	}
+	uncertainty.Spread(r, all.of(name))
+	return 0, nil
 }
 
-// setSensitivity is addSensitivity with the samplers of the results, of which there must be at least one.
-func setSensitivity(ctx context.Context, samplers []sampler, results []*model.Result) []model.Diagnostic {
-	sys := samplers[0].System
-	params := uncertainty.Params(sys)
+// worthRanging returns the results that get a likely range by default. In a large model, those are the results that the
+// user has selected, or else those with a requirement or in the headline.
+func (a *Analyzer) worthRanging(results []model.Result) []model.Result {
+	const smallModel = 130 // components and nodes
+	if a.Targets != nil || len(a.System.Parts)+len(a.System.Nodes) <= smallModel {
+		return results
+	}
+	names := slices.Clone(MainTargets(a.System, a.Headline()))
+	for _, q := range a.System.Requirements {
+		names = append(names, a.System.Targets[q.Target].Name)
+	}
+	return slices.DeleteFunc(slices.Clone(results), func(r model.Result) bool { return !slices.Contains(names, r.Target.Name) })
+}
+
+// addSensitivity adds to each result its unavailability at both ends of the range of each of params. Unlike in a
+// survey, the other params keep their best guesses, so that the two values surround the result. The param with the
+// largest effect comes first, and params whose effect is zero or unknown are left out. It returns a note if the
+// evaluation fails.
+func (a *Analyzer) addSensitivity(ctx context.Context, results []model.Result, params []string) []model.Diagnostic {
 	var ends []uncertainty.Choice // for each param, the low end of its range and then the high end
 	for _, name := range params {
 		ends = append(ends, uncertainty.Choice{name: uncertainty.Low}, uncertainty.Choice{name: uncertainty.High})
 	}
-	atEnds := make([][]model.Result, len(ends))
-	for _, s := range samplers {
-		samples, err := s.evaluate(ctx, ends)
+	for _, s := range a.samplers(results, true /* patient */) {
+		atEnds, err := s.evaluate(ctx, ends, false /* withCauses */)
 		if err != nil {
-			return rangesUnknown(err)
+			return rangesUnknown(err, waitForRanges)
 		}
-		for i := range atEnds {
-			atEnds[i] = append(atEnds[i], samples[i]...)
+		for _, name := range s.names {
+			resultOf(results, name).Sensitivity = a.sensitivity(name, params, atEnds)
 		}
-	}
-	removeLoose(atEnds)
-	for _, r := range results {
-		for k, name := range params {
-			atLow, atHigh := atEnds[2*k], atEnds[2*k+1]
-			// uncertainty.Of picks the target's result from a sample.
-			low, lowKnown := uncertainty.Of(r.Target, atLow).Find(model.Unavailability)
-			high, highKnown := uncertainty.Of(r.Target, atHigh).Find(model.Unavailability)
-			if !lowKnown || !highKnown || low.Value == high.Value {
-				continue
-			}
-			// Replicas have their own instances of a param. Report the first one.
-			i := slices.IndexFunc(sys.Params, func(p model.Param) bool { return p.Declared == name })
-			r.Sensitivity = append(r.Sensitivity, model.Sensitivity{
-				Param: sys.Params[i],
-				Low:   low.Value,
-				High:  high.Value,
-			})
-		}
-		slices.SortStableFunc(r.Sensitivity, func(x, y model.Sensitivity) int {
-			return cmp.Compare(math.Abs(y.High-y.Low), math.Abs(x.High-x.Low))
-		})
 	}
 	return nil
 }
 
+// sensitivity returns the result of addSensitivity for one target, given two samples for each param.
+func (a *Analyzer) sensitivity(target string, params []string, atEnds samples) (all []model.Sensitivity) {
+	for k, name := range params {
+		pair := atEnds[2*k : 2*k+2].precise(target)
+		if pair == nil {
+			continue
+		}
+		low, _ := pair[0].Find(model.Unavailability)
+		high, _ := pair[1].Find(model.Unavailability)
+		if low.Value == high.Value {
+			continue
+		}
+		// Replicas have their own instances of a param. Report the first one.
+		i := slices.IndexFunc(a.System.Params, func(p model.Param) bool { return p.Declared == name })
+		all = append(all, model.Sensitivity{Param: a.System.Params[i], Low: low.Value, High: high.Value})
+	}
+	slices.SortStableFunc(all, func(x, y model.Sensitivity) int {
+		return cmp.Compare(math.Abs(y.High-y.Low), math.Abs(x.High-x.Low))
+	})
+	return all
+}
+
 // AddUncertainty adds to the explanations their likely ranges and their sensitivity to each param with a range. It
-// returns notes on what it could not calculate.
-func (a *Analyzer) AddUncertainty(ctx context.Context, e *Explained) []model.Diagnostic {
-	if len(e.Explanations) == 0 {
+// returns notes on what it could not calculate. allMeasures also asks for the ranges that only JSON shows.
+func (a *Analyzer) AddUncertainty(ctx context.Context, e *Explained, allMeasures bool) []model.Diagnostic {
+	if !a.HasRanges() {
 		return nil
 	}
-	var results []*model.Result
-	for i := range e.Explanations {
-		results = append(results, &e.Explanations[i].Result)
+	results := resultsOf(e.Explanations)
+	notes := a.addRanges(ctx, a.worthRanging(results), rangeOptions{allMeasures: allMeasures}).notes()
+	if failed := a.addSensitivity(ctx, results, uncertainty.Params(a.System)); notes == nil {
+		notes = failed
 	}
-	var notes []model.Diagnostic
-	if uncertainty.Quick(a.System) { // Sampling takes about a second at most.
-		// The copied results share their Values with the explanations, so addRanges updates both.
-		e.Results = resultsOf(e.Explanations)
-		notes = a.addRanges(ctx, e.Results)
-	} else {
-		notes = rangesLeftOut(a.System, "Run `nines eval --ranges` to calculate it.")
+	for i := range results {
+		e.Explanations[i].Sensitivity = results[i].Sensitivity
 	}
-	return append(notes, a.addSensitivity(ctx, results)...)
-}
-
-// rangesLeftOut returns a note that the ranges of the params were not propagated, or nil if no param has a range. help
-// becomes the note's advice.
-func rangesLeftOut(sys *model.System, help string) []model.Diagnostic {
-	if uncertainty.Params(sys) == nil {
-		return nil
-	}
-	return []model.Diagnostic{{
-		Severity: model.Note,
-		Code:     rangesCode,
-		Summary: "The likely range of the result is not shown: " +
-			"some params have ranges, and sampling them is slow for this model.",
-		Help: help,
-	}}
-}
-
-// rangesUnknown returns a note that the likely range of the result is unknown, with err as the reason. The note
-// suggests narrowing or removing the ranges of params.
-func rangesUnknown(err error) []model.Diagnostic {
-	return []model.Diagnostic{{
-		Severity: model.Note,
-		Code:     rangesCode,
-		Summary:  "The likely range of the result is unknown: " + strings.TrimSuffix(err.Error(), ".") + ".",
-		Help:     "Narrow or remove some of the ranges in the model.",
-	}}
+	e.Results = results
+	return notes
 }

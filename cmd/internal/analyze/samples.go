@@ -8,23 +8,35 @@ import (
 	"nines/cmd/internal/analyze/answer"
 	"nines/cmd/internal/analyze/uncertainty"
 	"nines/cmd/internal/words/lists"
+	"nines/cmd/internal/words/quantity"
 	"nines/model"
 )
 
 // This file evaluates a model for other values of its uncertain params. The results for one choice of values are a
 // sample.
 
-// A sampler finds the steady-state unavailability of some targets, and the measures that follow from it.
+// A sampler evaluates some targets for choices of the params.
 type sampler struct {
 	*Analyzer
 	names    []string
 	baseline *answer.Baseline // nil if the solver answers
+	patient  bool             // the user has asked for the samples, however long they take
 }
 
+// The work of sampling, in the solver's steps of about a nanosecond.
+const (
+	maxSamplingWork = 6_000_000_000 // of one list of choices, unless the sampler is patient
+	compileWork     = 20_000        // for each component and node; measured on imported models
+	rerunWork       = 130_000_000   // of the 400,000 events of a simulated sample
+)
+
+// errSlow reports that the samples would take more than maxSamplingWork.
+var errSlow = errors.New("sampling the params would take too long")
+
 // samplers returns a sampler for the solved results, and one for the simulated results, as far as there are any.
-func (a *Analyzer) samplers(results []model.Result) (all []sampler) {
+func (a *Analyzer) samplers(results []model.Result, patient bool) (all []sampler) {
 	for _, group := range lists.Group(results, func(r model.Result) bool { return isSimulated(&r) }) {
-		s := sampler{Analyzer: a}
+		s := sampler{Analyzer: a, patient: patient}
 		for _, r := range group {
 			s.names = append(s.names, r.Target.Name)
 		}
@@ -36,82 +48,111 @@ func (a *Analyzer) samplers(results []model.Result) (all []sampler) {
 	return all
 }
 
-// evaluate returns a sample for each choice. Simulated samples have the same incidents as the model as written.
-func (s sampler) evaluate(ctx context.Context, choices []uncertainty.Choice) ([][]model.Result, error) {
-	if s.baseline == nil {
-		return s.evaluateSamples(ctx, Question{Targets: s.names}, choices)
+// samples holds results by choice of the params, and then by target.
+type samples [][]model.Result
+
+// of returns the result of the named target for each choice. A missing result is empty.
+func (all samples) of(name string) []model.Result {
+	results := make([]model.Result, len(all))
+	for i, sample := range all {
+		if r := resultOf(sample, name); r != nil {
+			results[i] = *r
+		}
 	}
-	samples := make([][]model.Result, len(choices))
+	return results
+}
+
+// precise is like of, but returns nil if any unavailability is missing, or has bounds that are wide enough to distort a
+// range.
+func (all samples) precise(name string) []model.Result {
+	results := all.of(name)
+	for i := range results {
+		if down, known := results[i].Find(model.Unavailability); !known || quantity.Loose(down) {
+			return nil
+		}
+	}
+	return results
+}
+
+// evaluate returns the steady state for each choice. Simulated samples have the same incidents as the model as written.
+func (s sampler) evaluate(ctx context.Context, choices []uncertainty.Choice, withCauses bool) (samples, error) {
+	if s.baseline == nil {
+		q := Question{Targets: s.names, Measures: []model.Measure{model.Unavailability}, LongRun: true, Causes: withCauses}
+		return s.solve(ctx, q, choices)
+	}
+	if !s.canAfford(choices, rerunWork) {
+		return nil, errSlow
+	}
+	all := make(samples, len(choices))
 	err := s.eachSample(ctx, choices, func(ctx context.Context, i int, _ answer.Engines, sys *model.System) error {
 		effects, err := s.baseline.Compare(ctx, sys)
 		for _, e := range effects {
-			samples[i] = append(samples[i], e.Result)
+			all[i] = append(all[i], e.Result)
 		}
 		return err
 	})
-	return samples, err
+	return all, err
 }
 
-// interpolate estimates the samples for all choices from a few.
-func (s sampler) interpolate(ctx context.Context, params []string) (*uncertainty.Interpolation, error) {
-	design := uncertainty.NewDesign(params)
-	known, err := s.evaluate(ctx, design.Choices)
-	if err != nil {
-		return nil, err
-	}
-	removeLoose(known)
-	return design.Interpolate(known), nil
-}
-
-// isQuick reports whether s can afford to evaluate every choice. A schedule or a limit on the length of outages
-// multiplies the work of the solver.
-func (s sampler) isQuick() bool {
-	return s.baseline == nil && uncertainty.Quick(s.System) && s.System.Timeless()
-}
-
-// evaluateSamples solves the model once for each choice of param values, and returns the results of each. It calculates
-// q.Measures or, if that is nil, the steady-state unavailability.
-//
-// It returns an error if a choice makes the model invalid. An empty list of choices is an error too, because
-// uncertainty.Choices returns one when too many params have ranges.
-func (a *Analyzer) evaluateSamples(
-	ctx context.Context, q Question, choices []uncertainty.Choice,
-) ([][]model.Result, error) {
-	if q.Measures == nil {
-		q.LongRun = true
-		q.Measures = []model.Measure{model.Unavailability}
-	}
-	samples := make([][]model.Result, len(choices))
-	err := a.eachSample(ctx, choices, func(ctx context.Context, i int, engines answer.Engines, sys *model.System) error {
+// solve returns the solver's answer to q for each choice.
+func (s sampler) solve(ctx context.Context, q Question, choices []uncertainty.Choice) (samples, error) {
+	all := make(samples, len(choices))
+	err := s.eachSample(ctx, choices, func(ctx context.Context, i int, engines answer.Engines, sys *model.System) error {
 		var err error
-		samples[i], _, err = engines.Solve(ctx, sys, q)
+		all[i], _, err = engines.Solve(ctx, sys, q)
 		return err
 	})
-	return samples, err
+	return all, err
+}
+
+// canAfford reports whether s may compile the model for each choice, and spend the given work on each.
+func (s sampler) canAfford(choices []uncertainty.Choice, work int64) bool {
+	work += compileWork * int64(len(s.System.Parts)+len(s.System.Nodes))
+	return s.patient || int64(len(choices))*work <= maxSamplingWork
 }
 
 // eachSample compiles the model for each choice of param values, and calls visit in parallel with the index of the
-// choice, the engines to use and the system.
-func (a *Analyzer) eachSample(
+// choice, the engines to use and the system. It returns errSlow if the first choice predicts too much work.
+//
+// It returns an error if a choice makes the model invalid. An empty list of choices is an error too, because
+// uncertainty.Choices returns one when too many params have ranges.
+func (s sampler) eachSample(
 	ctx context.Context, choices []uncertainty.Choice,
 	visit func(ctx context.Context, i int, engines answer.Engines, sys *model.System) error,
 ) error {
 	if len(choices) == 0 {
 		return errors.New("more than 1,000 params have ranges")
 	}
-	engines := a.engines().For(answer.Unabridged)
-	engines.Limits = a.WithNewCache() // The samples would only crowd out the results of the model as written.
-	return a.Parallel(ctx, len(choices), func(ctx context.Context, i int) error {
-		variant := a.Variant
+	if !s.canAfford(choices, 0) {
+		return errSlow
+	}
+	engines := s.engines()
+	if s.patient {
+		engines = engines.For(answer.Unabridged)
+	}
+	engines.Limits = s.WithNewCache() // The samples would only crowd out the results of the model as written.
+	sample := func(ctx context.Context, i int) error {
+		variant := s.Variant
 		variant.Quantiles = choices[i] // sets each param to a quantile of its distribution
-		sample := a.Compile(ctx, variant)
+		m := s.Compile(ctx, variant)
 		if err := ctx.Err(); err != nil {
 			return err
 		}
-		if sample.System == nil {
+		if m.System == nil {
 			return fmt.Errorf("some values within the ranges of the params make the model invalid. %s",
-				sample.Diagnostics[0].Summary)
+				m.Diagnostics[0].Summary)
 		}
-		return visit(ctx, i, engines, sample.System)
-	})
+		return visit(ctx, i, engines, m.System)
+	}
+	if s.patient || s.baseline != nil {
+		return s.Parallel(ctx, len(choices), sample)
+	}
+	metered, spent := answer.Metered(ctx)
+	if err := sample(metered, 0); err != nil {
+		return err
+	}
+	if !s.canAfford(choices, spent()) {
+		return errSlow
+	}
+	return s.Parallel(ctx, len(choices)-1, func(ctx context.Context, i int) error { return sample(ctx, i+1) })
 }

@@ -171,11 +171,14 @@ func (e *Evidence) inputsAt(positions []model.Pos) inputGroup {
 	return g
 }
 
+// IsUnchecked reports whether the model marks the named param as an input that nobody has checked.
+func (e *Evidence) IsUnchecked(param string) bool { return e.params[param] != checked }
+
 // measureFirst returns the sentence that names the input to measure first. That is the marked param whose range moves
 // the downtime most. Without sensitivities, it is the inputs of the causes with the most downtime.
 func (e *Evidence) measureFirst(r *model.Result, groups []inputGroup) string {
 	for _, s := range r.Sensitivity {
-		if e.params[s.Param.Declared] != checked {
+		if e.IsUnchecked(s.Param.Declared) {
 			year := r.Target.Year()
 			return fmt.Sprintf("Measure `%s` first: its range moves the yearly downtime from %s to %s.", s.Param.Declared,
 				quantity.ProseDuration(min(s.Low, s.High)*year), quantity.ProseDuration(max(s.Low, s.High)*year))

@@ -3,7 +3,7 @@
 // The caller evaluates the model once for each of the Choices, and Spread turns those results into a likely range for
 // each value. The choices are points of a scrambled Halton sequence (A. B. Owen, A randomized Halton algorithm in R,
 // 2017). They cover the space more evenly than random points, and are the same in every run. Each coordinate of a point
-// is the quantile of one param.
+// is the quantile of one param. A Design estimates the downtime for all choices from a few evaluations.
 package uncertainty
 
 import (
@@ -46,55 +46,6 @@ func Params(systems ...*model.System) []string {
 	return slices.Compact(names)
 }
 
-// Quick reports whether a model is small enough to be evaluated for all 1,024 samples of its uncertain params in
-// about a second. That is the case if all of these hold:
-//
-//   - The number of components plus the number of nodes in its dependency graph is at most 130.
-//   - The estimated number of Markov states is at most 130.
-//   - It has no latencies and no scheduled maintenance.
-func Quick(s *model.System) bool {
-	const maxSize, maxStates = 130, 130
-	size := len(s.Parts) + len(s.Nodes)
-	hasLatencies := len(s.Answers) > 0
-	if size > maxSize || hasLatencies || len(s.Maintenances) > 0 {
-		return false
-	}
-	states := 0.0
-	// Each coupling is a set of components that affect each other, so their states must be solved together.
-	for _, c := range model.Couplings(s, s.Targets) {
-		states += estimateStates(c)
-	}
-	return states <= maxStates
-}
-
-// estimateStates estimates the number of states of a set of interacting components. The components of a failover group
-// are tracked individually. Other replicas are lumped: a state records only how many of them are up, down and so on.
-func estimateStates(c *model.Coupled) float64 {
-	states := 1.0
-	inGroup := map[int]bool{}
-	for _, group := range c.Groups {
-		components := c.System.Inside(group)
-		states *= float64(len(components)) // a state also records the active member; assume it can be any component
-		for _, p := range components {
-			inGroup[p] = true
-		}
-	}
-	replicas := map[string]float64{} // counted so far, by the name of the declaration
-	for _, p := range c.Parts {
-		part := &c.System.Parts[p]
-		n := 0.0 // the number of earlier replicas that part is lumped with
-		if !inGroup[p] && part.Kind != model.Domain {
-			n = replicas[part.Template]
-			replicas[part.Template]++
-		}
-		// n replicas with k states each have (n+k-1 choose n) lumped states. One more replica multiplies that by
-		// (n+k)/(n+1). For example, three replicas with 2 states each have 2/1 * 3/2 * 4/3 = 4 lumped states.
-		k := float64(len(part.Automaton.States))
-		states *= (n + k) / (n + 1)
-	}
-	return states
-}
-
 // maxParams is the largest number of dimensions of the Halton sequence.
 const maxParams = 1000
 
@@ -122,39 +73,23 @@ func Choices(params []string) []Choice {
 	return all
 }
 
-// Of returns the first of results whose target (a service or system) has the same name as t, or an empty result if
-// there is none.
-func Of(t model.Target, results []model.Result) *model.Result {
-	if i := slices.IndexFunc(results, func(r model.Result) bool { return r.Target.Name == t.Name }); i >= 0 {
-		return &results[i]
-	}
-	return &model.Result{}
-}
-
-// Spread sets the Range of each value in results to the 5th and 95th percentiles of that value across samples.
-// samples holds the model's results for each setting of the uncertain params that Choices returns. A value that is
-// missing from any sample gets no range.
-func Spread(results []model.Result, samples [][]model.Result) {
-	for i := range results {
-		r := &results[i]
-		sampled := make([][]float64, len(r.Values)) // sampled[k] holds the samples of r.Values[k]
-		for _, sample := range samples {
-			other := Of(r.Target, sample)
-			for k, v := range r.Values {
-				if value, known := other.Find(v.Measure); known {
-					sampled[k] = append(sampled[k], value.Value)
-				}
+// Spread gives each value of r that has no Range yet the 5th and 95th percentiles of that value across samples. These
+// are the results of the same target for each of Choices. A value that is missing from any sample gets no range.
+func Spread(r *model.Result, samples []model.Result) {
+	for k := range r.Values {
+		v := &r.Values[k]
+		var values []float64
+		for i := range samples {
+			if value, known := samples[i].Find(v.Measure); known {
+				values = append(values, value.Value)
 			}
 		}
-		for k, values := range sampled {
-			if len(values) < len(samples) {
-				continue
-			}
-			v := &r.Values[k]
-			v.Range = RangeOf(values)
-			if v.Method == model.Simulated && v.Bounded && !math.IsInf(v.High, 1) { // The inputs add to its own error.
-				v.Range = &model.Range{Low: min(v.Range.Low, v.Low), High: max(v.Range.High, v.High)}
-			}
+		if v.Range != nil || len(values) < Points {
+			continue
+		}
+		v.Range = RangeOf(values)
+		if v.Method == model.Simulated && v.Bounded && !math.IsInf(v.High, 1) { // The inputs add to its own error.
+			v.Range = &model.Range{Low: min(v.Range.Low, v.Low), High: max(v.Range.High, v.High)}
 		}
 	}
 }

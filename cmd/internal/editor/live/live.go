@@ -103,8 +103,8 @@ func Of(ctx context.Context, request Request) Answer {
 		a.Fixes, mayFindMoreFixes = e.fixes(ctx)
 		a.Requirements, a.Verdicts = e.requirements(ctx)
 		undecided := slices.ContainsFunc(a.Requirements, func(r Requirement) bool { return r.Status == model.Undecided })
-		needsSimulation := undecided || e.analysis.HasSLOs()
-		a.Summary = e.summarize(!timesAreFinal || downtime.Method != model.Exact || mayFindMoreFixes || needsSimulation)
+		needsMoreWork := undecided || e.analysis.HasSLOs() || e.analysis.HasRanges()
+		a.Summary = e.summarize(!timesAreFinal || downtime.Method != model.Exact || mayFindMoreFixes || needsMoreWork)
 		a.Graph = e.layOut(ctx)
 		rankParams(a.Params, e.File, e.shown.Budget) // Budget lists the causes of downtime
 	})
@@ -121,6 +121,7 @@ func Complete(ctx context.Context, request Request) Answer {
 		if mttf, found := simulated[e.shown.Target.Name]; found {
 			analyze.SetValue(e.shown, mttf)
 		}
+		e.notes = append(e.notes, e.analysis.AddRange(ctx, e.shown)...)
 		a.Summary = e.summarize(pending)
 		a.Fixes, _ = e.fixes(ctx)
 		a.Graph = e.layOut(ctx)

@@ -145,20 +145,10 @@ func (e *evaluation) generalNotes(values []summary.Shown) []model.Diagnostic {
 //
 //   - the notes from loading and solving the model, and those of the request
 //   - notes that explain the values that are shown and the measures that are missing
-//   - a note that the page ignores the ranges of uncertain params, if the model has any
 func (e *evaluation) notesAbout(values []summary.Shown, missing []model.Measure) []model.Diagnostic {
 	notes := e.generalNotes(values)
 	shown := []model.Result{*e.shown}
 	notes = slices.Concat(notes, e.Notes, analyze.IndependenceNotes(e.sys, shown))
-	if summary.UncertainParams(e.sys) > 0 {
-		notes = append(notes, model.Diagnostic{
-			Severity: model.Note,
-			Code:     "N224",
-			Summary: "The likely range of the result is not shown: " +
-				"some params have ranges, and this page does not sample them.",
-			Help: "Run `nines eval --ranges` to calculate it.",
-		})
-	}
 	isMissing := func(_ string, m model.Measure) bool { return slices.Contains(missing, m) }
 	notes = summary.Ranked(slices.Concat(notes, summary.AbsenceNotes(shown, isMissing), summary.ValueNotes(values)))
 	for i := range notes {

@@ -1,0 +1,96 @@
+package analyze
+
+import (
+	"cmp"
+	"context"
+	"math"
+	"slices"
+	"sync"
+
+	"nines/cmd/internal/analyze/answer"
+	"nines/cmd/internal/analyze/uncertainty"
+	"nines/model"
+)
+
+// A survey holds the results of a sampler for the few choices of a design, and estimates those for all choices.
+type survey struct {
+	sampler
+	params []string
+	design *uncertainty.Design
+	known  samples // for design.Choices
+
+	// These functions go through all of uncertainty.Choices on their first call.
+	evaluateAll func() (samples, error)
+	compileAll  func() (samples, error) // gives only the targets, which have the prices
+}
+
+// survey evaluates the design for the given params.
+func (s sampler) survey(ctx context.Context, params []string) (*survey, error) {
+	v := &survey{sampler: s, params: params, design: uncertainty.NewDesign(params)}
+	v.evaluateAll = sync.OnceValues(func() (samples, error) {
+		return s.evaluate(ctx, uncertainty.Choices(params), false /* withCauses */)
+	})
+	v.compileAll = sync.OnceValues(func() (samples, error) {
+		all := make(samples, uncertainty.Points)
+		keepTargets := func(_ context.Context, i int, _ answer.Engines, sys *model.System) error {
+			for _, t := range sys.Targets {
+				all[i] = append(all[i], model.Result{Target: t})
+			}
+			return nil
+		}
+		return all, s.eachSample(ctx, uncertainty.Choices(params), keepTargets)
+	})
+	var err error
+	v.known, err = s.evaluate(ctx, v.design.Choices, true /* withCauses */)
+	return v, err
+}
+
+// interpolate returns the interpolation for the named target, or nil if there is no good one.
+func (v *survey) interpolate(name string) *uncertainty.Interpolation {
+	known := v.known.precise(name)
+	if known == nil {
+		return nil
+	}
+	return v.design.Interpolate(known)
+}
+
+// targets returns the named target for each of uncertainty.Choices. If its prices have ranges, that takes a compilation
+// for each. The targets then have prices only if withPrices is set and the sampler can afford them.
+func (v *survey) targets(name string, withPrices bool) []model.Target {
+	known := v.known.of(name)
+	t := known[0].Target
+	pricesVary := t.Money != nil && slices.ContainsFunc(known, func(r model.Result) bool {
+		return r.Target.Money == nil || r.Target.Money.Running != t.Money.Running || r.Target.DowntimeCosts != t.DowntimeCosts
+	})
+	if pricesVary {
+		t.Money = nil
+	}
+	targets := slices.Repeat([]model.Target{t}, uncertainty.Points)
+	if !pricesVary || !withPrices {
+		return targets
+	}
+	if all, err := v.compileAll(); err == nil {
+		for i, r := range all.of(name) {
+			targets[i] = r.Target
+		}
+	}
+	return targets
+}
+
+// rankedParams returns the params that affect the downtime of the named target, the largest effect first.
+func (v *survey) rankedParams(name string) []string {
+	known := v.known.of(name)
+	effects := map[string]float64{}
+	for k, param := range v.params {
+		low, high := v.design.Ends(k)
+		effects[param] = math.Abs(yearlyDowntime(&known[high]) - yearlyDowntime(&known[low]))
+	}
+	ranked := slices.DeleteFunc(slices.Clone(v.params), func(param string) bool { return effects[param] == 0 })
+	slices.SortStableFunc(ranked, func(x, y string) int { return cmp.Compare(effects[y], effects[x]) })
+	return ranked
+}
+
+func yearlyDowntime(r *model.Result) float64 {
+	down, _ := r.Find(model.Unavailability)
+	return down.Value * r.Target.Year()
+}
