@@ -2,6 +2,7 @@ package analyze
 
 import (
 	"context"
+	"errors"
 	"slices"
 
 	"nines/cmd/internal/analyze/answer"
@@ -64,7 +65,7 @@ func (a *Analyzer) addChances(ctx context.Context, verdicts []model.Verdict, sur
 	}
 	for _, method := range []func(context.Context, []*chance) error{a.interpolateChances, a.solveChances, a.decideChances} {
 		if err := method(ctx, slices.DeleteFunc(slices.Clone(all), (*chance).isSettled)); err != nil {
-			notes = rangesUnknown(err, "Add `--sure 90%` to take the ranges into account.")
+			notes = chancesUnknown(err)
 			break
 		}
 	}
@@ -139,6 +140,9 @@ func (a *Analyzer) solveChances(ctx context.Context, chances []*chance) error {
 	for _, group := range lists.Group(limits, func(c *chance) float64 { return c.verdict.Requirement.At }) {
 		s := sampler{Analyzer: a, patient: group[0].sure > 0}
 		all, err := s.solve(ctx, a.questionFor(group), choices)
+		if errors.Is(err, errSlow) && s.settleUnaffected(ctx, group) {
+			continue
+		}
 		if err != nil {
 			return err
 		}
@@ -147,6 +151,30 @@ func (a *Analyzer) solveChances(ctx context.Context, chances []*chance) error {
 		}
 	}
 	return nil
+}
+
+// settleUnaffected settles the chances whose requirements have the same value for all choices of a design. It reports
+// whether all of them do.
+func (s sampler) settleUnaffected(ctx context.Context, chances []*chance) bool {
+	params := uncertainty.Params(s.System)
+	known, err := s.solve(ctx, s.questionFor(chances), uncertainty.NewDesign(params).Choices)
+	if err != nil {
+		return false
+	}
+	settled := 0
+	for _, c := range chances {
+		results := known.of(s.targetOf(c.verdict))
+		first := c.verdict.Requirement.Judge(&results[0]).Value
+		differs := func(r model.Result) bool {
+			v := c.verdict.Requirement.Judge(&r).Value
+			return first == nil || v == nil || *v != *first
+		}
+		if !slices.ContainsFunc(results, differs) {
+			c.judge(slices.Repeat(results[:1], uncertainty.Points), len(params))
+			settled++
+		}
+	}
+	return settled == len(chances)
 }
 
 // judge updates c from the results of its target for all choices of some number of params.

@@ -80,7 +80,7 @@ func (a *Analyzer) addRanges(ctx context.Context, results []model.Result, opts r
 	for _, s := range a.samplers(results, opts.patient) {
 		v, err := s.survey(ctx, uncertainty.Params(a.System))
 		if err != nil {
-			found.missing = rangesUnknown(err, waitForRanges)
+			found.missing = rangesUnknown(err)
 			continue
 		}
 		for _, name := range s.names {
@@ -118,7 +118,7 @@ func (v *survey) setRange(r *model.Result, allMeasures bool) (float64, []model.D
 	case errors.Is(err, errSlow):
 		return 0, v.tooSteep(name)
 	case err != nil:
-		return 0, rangesUnknown(err, waitForRanges)
+		return 0, rangesUnknown(err)
 	case all.precise(name) == nil:
 		return 0, rangeTooLoose(name)
 	}
@@ -152,7 +152,7 @@ func (a *Analyzer) addSensitivity(ctx context.Context, results []model.Result, p
 	for _, s := range a.samplers(results, true /* patient */) {
 		atEnds, err := s.evaluate(ctx, ends, false /* withCauses */)
 		if err != nil {
-			return rangesUnknown(err, waitForRanges)
+			return rangesUnknown(err)
 		}
 		for _, name := range s.names {
 			resultOf(results, name).Sensitivity = a.sensitivity(name, params, atEnds)

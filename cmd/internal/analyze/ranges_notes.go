@@ -23,13 +23,22 @@ func rangesNote(summary, help string) []model.Diagnostic {
 	return []model.Diagnostic{{Severity: model.Note, Code: "N224", Summary: summary, Help: help}}
 }
 
-// rangesUnknown returns a note that sampling has failed with err. ifSlow is the advice for errSlow.
-func rangesUnknown(err error, ifSlow string) []model.Diagnostic {
+// rangesUnknown returns a note that sampling has failed with err.
+func rangesUnknown(err error) []model.Diagnostic {
 	if errors.Is(err, errSlow) {
-		return rangesNote("The likely range of the result is not shown: "+err.Error()+".", ifSlow)
+		return rangesNote("The likely range of the result is not shown: "+err.Error()+".", waitForRanges)
 	}
 	return rangesNote("The likely range of the result is unknown: "+strings.TrimSuffix(err.Error(), ".")+".",
 		"Narrow or remove some of the ranges in the model.")
+}
+
+// chancesUnknown is like rangesUnknown, for the chances that requirements are met.
+func chancesUnknown(err error) []model.Diagnostic {
+	if errors.Is(err, errSlow) {
+		return rangesNote("The chance of meeting some requirements is not shown: "+err.Error()+".",
+			"Add `--sure 90%` to take the ranges into account.")
+	}
+	return rangesUnknown(err)
 }
 
 // accurateTo describes a relative error, rounded up.
@@ -67,5 +76,5 @@ func (v *survey) tooSteep(name string) []model.Diagnostic {
 	const listed = 4
 	return rangesNote(fmt.Sprintf("The likely range of %s is not shown, because its downtime changes abruptly "+
 		"within the ranges of the params. It reaches about %s per year with %s.",
-		name, quantity.ProseDuration(yearlyDowntime(&known[worst])), lists.Join(settings, listed)), waitForRanges)
+		name, quantity.Duration(yearlyDowntime(&known[worst])), lists.Join(settings, listed)), waitForRanges)
 }

@@ -5,6 +5,7 @@ import (
 	"strings"
 	"testing"
 
+	"nines/cmd/internal/analyze/uncertainty"
 	"nines/cmd/internal/input/load"
 	"nines/model"
 	"nines/model/modeltest"
@@ -55,6 +56,41 @@ func TestSimulatedRanges(t *testing.T) {
 	for i := range want {
 		if math.Abs(got[i]/want[i]-1) > 0.02 {
 			t.Errorf("value %d is %g, want %g", i, got[i], want[i])
+		}
+	}
+}
+
+// TestRangesOfAllMeasures compares the default ranges with those from all samples. The prices and the degraded time
+// have params of their own, and the second model has a cliff.
+func TestRangesOfAllMeasures(t *testing.T) {
+	for _, text := range []string{
+		`param price = 100/mo (50/mo to 200/mo)
+component db { fails every 30d (10d to 90d) repair 1h (20m to 3h) costs price }
+component ads { fails every 9d (3d to 27d) repair 1h }
+service shop { needs db  optional ads  fails every 20d repair 1h  downtime costs 100/h }`,
+		`param each = 500 rps (350 rps to 700 rps)
+param peak = 900 rps (600 rps to 1400 rps)
+component node { fails every 30d repair 1h capacity each }
+service shop { runs node x 3  demand peak }`,
+	} {
+		a := analyzerOf(t, load.Stdin, text)
+		e, err := a.Evaluate(t.Context(), EvaluateOptions{NoSummary: true})
+		if err != nil {
+			t.Fatal(err)
+		}
+		s := sampler{Analyzer: a, patient: true}
+		all, err := s.evaluate(t.Context(), uncertainty.Choices(uncertainty.Params(a.System)), false)
+		if err != nil {
+			t.Fatal(err)
+		}
+		sampled := all.of("shop")
+		uncertainty.Spread(&sampled[0], sampled)
+		for _, want := range sampled[0].Values {
+			got, _ := resultOf(e.Results, "shop").Find(want.Measure)
+			differs := func(x, y float64) bool { return math.Abs(x-y) > 0.01*y }
+			if got.Range == nil || differs(got.Range.Low, want.Range.Low) || differs(got.Range.High, want.Range.High) {
+				t.Errorf("%s\n%s: got %v, want %v", text, want.Measure, got.Range, want.Range)
+			}
 		}
 	}
 }

@@ -42,6 +42,7 @@ func (a *Analyzer) samplers(results []model.Result, patient bool) (all []sampler
 		}
 		if isSimulated(&group[0]) {
 			s.baseline = a.engines().NewBaseline(a.System, group)
+			s.baseline.Causes = true
 		}
 		all = append(all, s)
 	}
@@ -85,10 +86,8 @@ func (s sampler) evaluate(ctx context.Context, choices []uncertainty.Choice, wit
 	}
 	all := make(samples, len(choices))
 	err := s.eachSample(ctx, choices, func(ctx context.Context, i int, _ answer.Engines, sys *model.System) error {
-		effects, err := s.baseline.Compare(ctx, sys)
-		for _, e := range effects {
-			all[i] = append(all[i], e.Result)
-		}
+		var err error
+		all[i], err = s.baseline.Sample(ctx, sys)
 		return err
 	})
 	return all, err

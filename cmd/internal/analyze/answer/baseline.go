@@ -21,6 +21,8 @@ import (
 //
 // Methods 2 and 3 give a ratio. The value of the other version is the value of the baseline times that ratio.
 type Baseline struct {
+	Causes bool // the histories also find the causes of downtime; set it before the first comparison
+
 	engines Engines
 	sys     *model.System
 	results []model.Result
@@ -146,8 +148,13 @@ func (b *Baseline) Unchanged(changed *model.System) (results []model.Result) {
 // Compare returns the effect of a change on the long-run averages of each target of the baseline that changed still
 // has. It does not use the solver. The errors are those of the simulator and of ctx.
 func (b *Baseline) Compare(ctx context.Context, changed *model.System) ([]Effect, error) {
+	return b.compare(ctx, changed, changed.Targets)
+}
+
+// compare is Compare for some of the targets of changed.
+func (b *Baseline) compare(ctx context.Context, changed *model.System, targets []model.Target) ([]Effect, error) {
 	var blank []model.Result
-	for _, t := range changed.Targets {
+	for _, t := range targets {
 		if resultOf(b.results, t.Name) != nil {
 			blank = append(blank, model.Result{Target: t})
 		}
@@ -239,7 +246,7 @@ func (b *Baseline) record(ctx context.Context) *montecarlo.History {
 	b.mutex.Lock()
 	defer b.mutex.Unlock()
 	if !b.recorded {
-		b.history = b.engines.record(ctx, b.sys, b.paired, b.goal)
+		b.history = b.engines.record(ctx, b.sys, Question{Targets: b.paired, Causes: b.Causes}, b.goal)
 		b.recorded = ctx.Err() == nil
 	}
 	return b.history
@@ -248,12 +255,16 @@ func (b *Baseline) record(ctx context.Context) *montecarlo.History {
 // record returns a history of some targets, or nil if there is none. Every caller has another method to fall back on,
 // which reports any error.
 func (e Engines) record(
-	ctx context.Context, sys *model.System, targets []string, goal *model.Requirement,
+	ctx context.Context, sys *model.System, q Question, goal *model.Requirement,
 ) *montecarlo.History {
-	if targets == nil {
+	if q.Targets == nil {
 		return nil
 	}
-	h, err := montecarlo.Record(ctx, sys, goal, e.simulator(sys, Question{Targets: targets}))
+	opts := e.simulator(sys, q)
+	if q.Causes {
+		opts.Causes = targetsForCauses(sys, q.Targets)
+	}
+	h, err := montecarlo.Record(ctx, sys, goal, opts)
 	if err != nil {
 		return nil
 	}

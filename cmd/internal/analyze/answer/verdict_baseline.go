@@ -104,7 +104,7 @@ func (d *decider) judgeByHistories(ctx context.Context) {
 			d.refineAverage(ctx, v)
 			continue
 		}
-		h := d.engines.For(Trial).record(ctx, d.sys, []string{d.targetOf(v)}, q)
+		h := d.engines.For(Trial).record(ctx, d.sys, Question{Targets: []string{d.targetOf(v)}}, q)
 		met, known := goodWindows(h, d.targetOf(v))
 		if !known {
 			continue

@@ -2,54 +2,110 @@ package uncertainty
 
 import (
 	"math"
+	"strconv"
 	"testing"
 
+	"gonum.org/v1/gonum/floats"
 	"gonum.org/v1/gonum/stat/distuv"
 
 	"nines/model"
 )
 
-// TestInterpolatedRange checks the ends of interpolated ranges against those from all choices. Each param is uncertain
-// by a factor of 3.
+// causes gives the downtime of each cause for the values of the params, each of which is uncertain by a factor of 3.
+type causes func(x []float64) []float64
+
+func (f causes) evaluate(params []string, choices []Choice) (results []model.Result) {
+	for _, choice := range choices {
+		var x []float64
+		for _, name := range params {
+			x = append(x, math.Pow(3, distuv.UnitNormal.Quantile(choice[name])/distuv.UnitNormal.Quantile(High)))
+		}
+		total := floats.Sum(f(x))
+		r := model.Result{Values: []model.Value{model.Share(model.Unavailability, model.ProbOf(1e-20*total))}}
+		for i, down := range f(x) {
+			r.Budget = append(r.Budget, model.Cost{Name: strconv.Itoa(i), Share: down / total})
+		}
+		results = append(results, r)
+	}
+	return results
+}
+
+func rangeIn(samples []model.Result) *model.Range {
+	Spread(&samples[0], samples)
+	return unavailability(&samples[0]).Range
+}
+
+func missOf(got, want *model.Range) float64 {
+	return max(math.Abs(got.Low/want.Low-1), math.Abs(got.High/want.High-1))
+}
+
+// TestInterpolatedRange checks the ends of interpolated ranges against those from all choices.
 func TestInterpolatedRange(t *testing.T) {
+	type list = []float64
+	const rejected = 0
+	step := func(x float64) float64 { return min(1, math.Floor(x/2)) }
 	cases := []struct {
-		name     string
-		params   int
-		down     func(x []float64) float64
-		maxError float64
+		name    string
+		params  int
+		down    causes
+		maxMiss float64
 	}{
-		{name: "one cause of two", params: 1, maxError: 0.01, down: func(x []float64) float64 { return 1 + x[0] }},
-		{name: "an optimum", params: 1, maxError: 0.1, down: func(x []float64) float64 { return x[0] + 2/x[0] }},
-		{name: "a step", params: 1, maxError: 1, down: func(x []float64) float64 { return 2 + min(1, math.Floor(x[0]/2)) }},
-		{name: "sum", params: 3, maxError: 0.01, down: func(x []float64) float64 { return x[0] + 2*x[1] + x[2] }},
-		{name: "product", params: 2, maxError: 0.01, down: func(x []float64) float64 { return x[0] * x[0] / x[1] }},
-		{name: "both", params: 3, maxError: 0.3, down: func(x []float64) float64 { return 1 + x[0]*x[1] + x[2] }},
-		{name: "products", params: 4, maxError: 0.5, down: func(x []float64) float64 { return x[0]*x[1] + x[2]*x[3] }},
+		{name: "one cause of two", params: 1, maxMiss: 0.001, down: func(x list) list { return list{1, x[0]} }},
+		{name: "an optimum", params: 1, maxMiss: 0.001, down: func(x list) list { return list{x[0], 2 / x[0]} }},
+		{name: "a step", params: 1, maxMiss: 0.01, down: func(x list) list { return list{2, step(x[0])} }},
+		{name: "sum", params: 3, maxMiss: 0.001, down: func(x list) list { return list{x[0], 2 * x[1], x[2]} }},
+		{name: "product", params: 2, maxMiss: 0.002, down: func(x list) list { return list{x[0] * x[0] / x[1]} }},
+		{name: "products", params: 4, maxMiss: 0.001, down: func(x list) list { return list{x[0] * x[1], x[2] * x[3]} }},
+		{name: "sum in a cause", params: 3, maxMiss: 0.05, down: func(x list) list { return list{1, x[0] * (x[1] + x[2])} }},
+		{name: "step of two params", params: 2, maxMiss: rejected,
+			down: func(x list) list { return list{1, 50 * step(x[0]/x[1]/2)} }},
+		{name: "step beside a param", params: 2, maxMiss: rejected,
+			down: func(x list) list { return list{x[0], 50 * step(1.5*x[1])} }},
 	}
 	for _, c := range cases {
 		params := []string{"a", "b", "c", "d"}[:c.params]
-		evaluate := func(choices []Choice) (samples [][]model.Result) {
-			for _, choice := range choices {
-				var x []float64
-				for _, name := range params {
-					x = append(x, math.Pow(3, distuv.UnitNormal.Quantile(choice[name])/distuv.UnitNormal.Quantile(High)))
-				}
-				down := model.Share(model.Unavailability, model.ProbOf(1e-20*c.down(x)))
-				samples = append(samples, []model.Result{{Values: []model.Value{down}}})
-			}
-			return samples
-		}
-		rangeIn := func(samples [][]model.Result) *model.Range {
-			Spread(samples[0], samples)
-			return samples[0][0].Values[0].Range
-		}
 		design := NewDesign(params)
-		in := design.Interpolate(evaluate(design.Choices))
-		got, want := rangeIn(in.Samples), rangeIn(evaluate(Choices(params)))
-		miss := max(math.Abs(got.Low/want.Low-1), math.Abs(got.High/want.High-1))
-		t.Logf("%s: off by %.2g, with a stated error of %.2g", c.name, miss, in.Error)
-		if miss > in.Error+1e-9 || in.Error > c.maxError {
-			t.Errorf("%s: got %v, want %v", c.name, got, want)
+		in := design.Interpolate(c.down.evaluate(params, design.Choices))
+		if (in == nil) != (c.maxMiss == rejected) {
+			t.Errorf("%s: rejected is %t", c.name, in == nil)
+		}
+		if in == nil {
+			continue
+		}
+		got, want := rangeIn(in.Samples(make([]model.Target, Points))), rangeIn(c.down.evaluate(params, Choices(params)))
+		if miss := missOf(got, want); miss > c.maxMiss || miss > in.Error {
+			t.Errorf("%s: got %v with the error %g, want %v", c.name, got, in.Error, want)
+		}
+	}
+}
+
+// TestSmallChange doubles a small cause beside a large one that is hard to interpolate.
+func TestSmallChange(t *testing.T) {
+	params := []string{"a", "b", "c"}
+	design := NewDesign(params)
+	version := func(small float64) *Interpolation {
+		down := causes(func(x []float64) []float64 { return []float64{x[0] + x[1], small * x[2]} })
+		return design.Interpolate(down.evaluate(params, design.Choices))
+	}
+	const median = 0.01 * 1e-20 * model.Year
+	got, want := Change(version(0.01), version(0.02)), &model.Range{Low: median / 3, High: median * 3}
+	if got == nil || missOf(got, want) > 0.01 {
+		t.Errorf("got %v, want %v", got, want)
+	}
+}
+
+func TestCornersCoverAllPairs(t *testing.T) {
+	const params = 35
+	all := corners(params)
+	for i := range params {
+		for k := range i {
+			seen := map[[2]float64]bool{}
+			for _, p := range all {
+				seen[[2]float64{p[i], p[k]}] = true
+			}
+			if len(seen) != 4 {
+				t.Errorf("params %d and %d have only %v", i, k, seen)
+			}
 		}
 	}
 }

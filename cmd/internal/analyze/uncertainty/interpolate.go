@@ -72,7 +72,8 @@ func (d *Design) Interpolate(known []model.Result) *Interpolation {
 	in.logError = math.Hypot(noise, max(2*inner, min(worst, usualError)))
 	in.Error = math.Expm1(in.logError)
 	if in.pinEnds() {
-		in.Error = math.Expm1(noise)
+		const spacing = 0.01 // the percentiles lie between two choices
+		in.Error = min(in.Error, math.Expm1(math.Hypot(noise, spacing)))
 		return in
 	}
 	if inner <= math.Log(maxInnerMiss)+noise && worst <= math.Log(maxCornerMiss) {

@@ -1,0 +1,41 @@
+package answer
+
+import (
+	"context"
+
+	"nines/model"
+	"nines/montecarlo"
+)
+
+// Sample returns the results of the targets of b in a version of the model whose params have other values. They need
+// less precision than the differences of Compare, so a history is usually enough. If b.Causes is set, the results from
+// a history have the shares of their causes of downtime.
+func (b *Baseline) Sample(ctx context.Context, changed *model.System) ([]model.Result, error) {
+	h := b.record(ctx)
+	var again *montecarlo.History
+	if h != nil {
+		again = b.rerun(ctx, changed)
+	}
+	var results []model.Result
+	var rest []model.Target
+	for _, t := range changed.Targets {
+		if resultOf(b.results, t.Name) == nil {
+			continue
+		}
+		r := model.Result{Target: t}
+		if again != nil && b.represents(h, t.Name) {
+			r = b.scaled(r, func(m model.Measure) (model.Estimate, bool) { return again.Ratio(h, t.Name, m) }).Result
+			r.Budget = again.Causes(t.Name)
+		}
+		if _, known := r.Find(model.Unavailability); known {
+			results = append(results, r)
+		} else {
+			rest = append(rest, t)
+		}
+	}
+	effects, err := b.compare(ctx, changed, rest)
+	for _, e := range effects {
+		results = append(results, e.Result)
+	}
+	return results, err
+}
