@@ -52,9 +52,6 @@ service s { needs a, b }`},
 			t.Fatal(err)
 		}
 		for _, want := range exact[0].Importance {
-			if want.Cause == "module" {
-				continue
-			}
 			i := slices.IndexFunc(found, func(m model.Importance) bool { return m.String() == want.String() })
 			if i < 0 {
 				t.Errorf("%s: %s is missing", c.name, want)

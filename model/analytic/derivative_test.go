@@ -140,7 +140,6 @@ func addsUp(t *testing.T, x model.Explanation) {
 	}
 	for _, i := range x.Importance {
 		switch {
-		case i.Cause == "module": // its components and other events are listed too
 		case i.Mode:
 			modes[i.Name] += i.Outages
 		default:

@@ -23,13 +23,10 @@ crew ops x 1 { repairs pg }
 system shop = series(db, any of web)`)
 	states := newOracle(t, sys).states()
 	x := explain(t, sys, analytic.ExplainOptions{})["shop"]
-	if len(x.Importance) != 11 {
-		t.Errorf("got %d events, want 11", len(x.Importance))
+	if len(x.Importance) != 10 {
+		t.Errorf("got %d events, want 10", len(x.Importance))
 	}
 	for _, got := range x.Importance {
-		if got.Cause == "module" {
-			continue
-		}
 		want := importanceByDefinition(sys, states, got.String())
 		measures := []float64{
 			got.Probability, got.Birnbaum, got.Criticality, got.FussellVesely, got.RAW, got.RRW, got.DIF, got.Outages,

@@ -85,6 +85,7 @@ func Targets(l *longrun.Solution, opts Options) (all []model.Explanation, notes 
 		}
 		f := newFailureAnalysis(l, t)
 		x := f.explain(static, opts)
+		x.Importance = withoutModules(x.Importance)
 		analyses = append(analyses, f)
 		all = append(all, x)
 		notes = append(notes, notesOn(&x, opts)...)

@@ -125,6 +125,23 @@ func byCriticality(all [][]model.Importance) []model.Importance {
 	return slices.Concat(all...)
 }
 
+// withoutModules removes the entries for whole sets of interacting components from list, and ranks their components
+// among the others. Such a set has the name of one group, but includes failure domains that also take down other
+// components.
+func withoutModules(list []model.Importance) []model.Importance {
+	var all [][]model.Importance
+	for _, i := range list {
+		switch last := len(all) - 1; {
+		case i.Cause == causeModule:
+		case i.Mode:
+			all[last] = append(all[last], i)
+		default:
+			all = append(all, []model.Importance{i})
+		}
+	}
+	return byCriticality(all)
+}
+
 // importanceOfMembers returns the importance measures of each member of b, a population of identical components. See
 // importanceOf. Members have equal measures if they share a failure domain and the same other components take them
 // down. total is the target's number of outages per second, or 0 if that is unknown.

@@ -34,6 +34,7 @@ func Week(x *model.Explanation, w *longrun.Week, opts Options) ([]model.Diagnost
 	if !opts.CutsOnly && x.Down > 0 {
 		x.Importance = weeklyImportance(w, periods)
 		completeSingles(x)
+		x.Importance = withoutModules(x.Importance)
 	}
 	if err := worst.Err(); err != nil {
 		return nil, err
