@@ -233,6 +233,7 @@ func (p *program) checkScenario(paths []string, scenario string, f *checkFlags) 
 			p.showNewDiagnostics(diagnostics, f)
 			return report.Check{}, err
 		}
+		defer p.previewHeadline(a)()
 	}
 	c, err := a.Check(p.ctx, opts)
 	if err != nil {

@@ -37,13 +37,16 @@ func unknownCommand(parent *cobra.Command, name string) *exitError {
 		}
 	}
 	near := similarCommand(name, names)
+	if !parent.HasParent() && (name == "validate" || name == "lint") {
+		near = "check"
+	}
 
 	path := parent.CommandPath()
 	hint := fmt.Sprintf("Run `%s --help` to list the commands.", path)
-	if near != "" {
-		hint = fmt.Sprintf("Did you mean `%s %s`?", path, near)
-	} else if slices.Contains(load.Extensions(), load.ExtensionOf(name)) {
+	if slices.Contains(load.Extensions(), load.ExtensionOf(name)) {
 		hint = fmt.Sprintf("Did you mean `nines eval %s`?", name)
+	} else if near != "" {
+		hint = fmt.Sprintf("Did you mean `%s %s`?", path, near)
 	}
 	return usageError(hint, "Unknown command `%s`.", name)
 }
@@ -75,7 +78,12 @@ func flagFailure(c *cobra.Command, err error) error {
 			name = group
 			written = "-" + group
 		}
-		if near := model.Nearest(name, flagNames(c)); near != "" {
+		switch near := model.Nearest(name, flagNames(c)); {
+		case slices.Contains(formatOf(c).options, name):
+			hint = fmt.Sprintf("Did you mean `--format %s`?", name)
+		case name == "json":
+			hint = formatHint(name, formatOf(c))
+		case near != "":
 			hint = fmt.Sprintf("Did you mean `--%s`?", near)
 		}
 		return usageError(hint, "`%s` has no flag %s.", c.CommandPath(), written)

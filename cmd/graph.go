@@ -78,6 +78,7 @@ func (p *program) graph(files []string, f *graphFlags) error {
 		return err
 	}
 	a.Limits = f.limits
+	p.dropUndrawableTitles(&f.pictureFlags, a.Model)
 	p.showProgress("drawing")
 	g, caption, err := present.Graph(p.ctx, a, present.GraphOptions{View: f.view.value, Down: f.down})
 	if err != nil {

@@ -9,7 +9,6 @@ import (
 
 	"github.com/spf13/cobra"
 
-	"nines/cmd/internal/output/report"
 	"nines/cmd/internal/words/lists"
 	"nines/dsl"
 )
@@ -105,8 +104,7 @@ func help(c *cobra.Command, _ []string) {
 	} else {
 		b.WriteString(commandOverview(c))
 	}
-	const wrapWidth = report.DefaultWidth + 1 // pflag never uses the last column
-	fmt.Fprintf(&b, "\nFlags:\n%s", c.Flags().FlagUsagesWrapped(wrapWidth))
+	b.WriteString(flagHelp(c))
 	if !c.HasParent() {
 		b.WriteString(moreHelp)
 	}

@@ -48,11 +48,12 @@ func (f *outputFlags) bind(c *cobra.Command, formats ...string) {
 
 // bindFile binds --output. The command refuses, before any work, to write over one of its arguments.
 func (f *outputFlags) bindFile(c *cobra.Command) {
-	c.Flags().StringVarP(&f.file, "output", "o", stdio, "write the result to `FILE`")
+	f.file = stdio
+	c.Flags().VarP(&outputFile{file: &f.file}, "output", "o", "write the result to `FILE`")
 	c.PreRunE = func(_ *cobra.Command, args []string) error { return checkOutputFile("output", f.file, args) }
 }
 
-// checkOutputFile returns an error if an output file is one of the input files, or if its folder does not exist. flag
+// checkOutputFile returns an error if an output file is one of the input files, or if it cannot be written. flag
 // is the name of the flag that gave the file.
 func checkOutputFile(flag, file string, inputs []string) error {
 	if file == "" || file == stdio {
@@ -66,6 +67,9 @@ func checkOutputFile(flag, file string, inputs []string) error {
 			"Cannot write %s: the folder %s does not exist.", file, dir)
 	case err == nil && !dirInfo.IsDir():
 		return usageError(noHint, "Cannot write %s: %s is not a folder.", file, dir)
+	}
+	if err := checkWritable(file); err != nil {
+		return usageError("Choose another file with `--"+flag+" FILE`.", "Cannot write %s: %v.", file, failure.WithoutPath(err))
 	}
 	existing, err := os.Stat(file)
 	if err != nil {

@@ -10,27 +10,27 @@ import (
 	"time"
 )
 
+const filePermissions = 0o666 // before the umask
+
 // replaceFile writes a file atomically, through a temporary file beside it. It keeps the permissions of an existing
 // file, and follows a symbolic link. A device or a pipe is written directly.
 func replaceFile(file string, text []byte) (err error) {
-	const permissions = 0o666 // before the umask
 	if target, err := filepath.EvalSymlinks(file); err == nil {
 		file = target
 	}
 	old, err := os.Stat(file)
 	exists := err == nil
 	if exists && !old.Mode().IsRegular() {
-		return os.WriteFile(file, text, permissions)
+		return os.WriteFile(file, text, filePermissions)
 	}
 	removeStaleTempFiles(filepath.Dir(file))
-	tempName := filepath.Join(filepath.Dir(file), fmt.Sprintf(".nines-%016x.tmp", rand.Uint64()))
-	temp, err := os.OpenFile(tempName, os.O_WRONLY|os.O_CREATE|os.O_EXCL, permissions)
+	temp, err := createBeside(file)
 	if err != nil {
 		return err
 	}
 	defer func() {
 		if err != nil {
-			os.Remove(tempName)
+			os.Remove(temp.Name())
 		}
 	}()
 	_, err = temp.Write(text)
@@ -42,12 +42,39 @@ func replaceFile(file string, text []byte) (err error) {
 	if err != nil {
 		return err
 	}
-	return os.Rename(tempName, file)
+	return os.Rename(temp.Name(), file)
+}
+
+// createBeside creates a temporary file in the folder of file.
+func createBeside(file string) (*os.File, error) {
+	name := filepath.Join(filepath.Dir(file), fmt.Sprintf(".nines-%016x.tmp", rand.Uint64()))
+	return os.OpenFile(name, os.O_WRONLY|os.O_CREATE|os.O_EXCL, filePermissions)
+}
+
+// checkWritable returns an error if replaceFile is certain to fail. It does not open a device or a pipe.
+func checkWritable(file string) error {
+	if target, err := filepath.EvalSymlinks(file); err == nil {
+		file = target
+	}
+	switch info, err := os.Stat(file); {
+	case errors.Is(err, os.ErrNotExist):
+	case err != nil:
+		return err
+	case info.IsDir():
+		return errors.New("it is a directory")
+	case !info.Mode().IsRegular():
+		return nil
+	}
+	temp, err := createBeside(file)
+	if err != nil {
+		return err
+	}
+	return errors.Join(temp.Close(), os.Remove(temp.Name()))
 }
 
 // removeStaleTempFiles removes the temporary files that killed processes left in a folder more than an hour ago.
 func removeStaleTempFiles(dir string) {
-	files, _ := filepath.Glob(filepath.Join(dir, ".nines-????????????????.tmp")) // the 16 hex digits of replaceFile
+	files, _ := filepath.Glob(filepath.Join(dir, ".nines-????????????????.tmp")) // the 16 hex digits of createBeside
 	for _, file := range files {
 		if info, err := os.Stat(file); err == nil && time.Since(info.ModTime()) > time.Hour {
 			os.Remove(file)

@@ -15,6 +15,7 @@ import (
 
 	"github.com/spf13/cobra"
 
+	"nines/cmd/internal/input/compiled"
 	"nines/cmd/internal/output/chart"
 	"nines/cmd/internal/words/failure"
 )
@@ -101,14 +102,47 @@ func (f *pictureFlags) setDefaultName(c *cobra.Command, modelFile, content strin
 	f.defaultStem = name + "-" + content
 }
 
+const useSVG = "Write an SVG file, which uses the fonts of its viewer."
+
+// dropUndrawableTitles removes the titles that a picture cannot show from models, and says so. The picture then has the
+// names instead.
+func (p *program) dropUndrawableTitles(f *pictureFlags, models ...*compiled.Model) {
+	example := ""
+	drop := func(title *string) {
+		if !chart.CanDraw(f.format.value, *title) {
+			example = cmp.Or(example, *title)
+			*title = ""
+		}
+	}
+	for _, m := range models {
+		sys := m.System
+		drop(&sys.Title)
+		for i := range sys.Parts {
+			drop(&sys.Parts[i].Title)
+		}
+		for i := range sys.Nodes {
+			drop(&sys.Nodes[i].Title)
+		}
+		for i := range sys.Targets {
+			drop(&sys.Targets[i].Title)
+		}
+	}
+	if example != "" {
+		p.warn(useSVG, "The picture shows names instead of titles such as %q, "+
+			"because the built-in font lacks their characters.", example)
+	}
+}
+
 // draw renders a picture and writes it. It returns an error if the picture is empty or does not fit in --size.
 func (p *program) draw(picture chart.Picture, f *pictureFlags) error {
 	var b bytes.Buffer
+	undrawable := ""
 	err := chart.Write(&b, picture, chart.Options{
-		Format: f.format.value,
-		Theme:  chart.ThemeOf(f.theme.value),
-		Width:  f.size.width,
-		Height: f.size.height,
+		Format:     f.format.value,
+		Theme:      chart.ThemeOf(f.theme.value),
+		Width:      f.size.width,
+		Height:     f.size.height,
+		Undrawable: func(text string) { undrawable = cmp.Or(undrawable, text) },
 	})
 	switch {
 	case errors.Is(err, chart.ErrEmpty) && f.size.width > 0:
@@ -119,6 +153,9 @@ func (p *program) draw(picture chart.Picture, f *pictureFlags) error {
 	case err != nil:
 		return usageError("Draw fewer services or scenarios, for example with `--system NAME`.",
 			"The picture cannot be drawn: %w.", err)
+	}
+	if undrawable != "" {
+		p.warn(useSVG, "The picture cannot show `%s`, because the built-in font lacks some of its characters.", undrawable)
 	}
 	_, terminal := terminalSize(p.stdout)
 	return p.writePicture(b.Bytes(), f, terminal)

@@ -1,12 +1,14 @@
 package cmd
 
 import (
+	"context"
 	"encoding/json"
 	"fmt"
 	"io"
 	"math"
 	"os"
 	"sync"
+	"sync/atomic"
 	"time"
 
 	"github.com/charmbracelet/x/ansi"
@@ -24,7 +26,8 @@ type progress struct {
 	columns int       // the width of the terminal
 	start   time.Time
 
-	activity string // what the command is doing; "" for a line that stays empty
+	activity string                  // what the command is doing; "" for a line that stays empty
+	headline *atomic.Pointer[string] // see program.headline; may be nil
 
 	mutex sync.Mutex // guards the fields below
 	shown bool       // text has been written to the terminal
@@ -49,9 +52,9 @@ func (p *program) endProgressLine() { p.progressLine.Load().end() }
 // If the current line has not ended yet, the new line takes over its start time. A command with many short steps
 // therefore shows its progress too, and its elapsed time keeps counting.
 func (p *program) startProgressLine(activity string) *progress {
-	columns, terminal := terminalSize(p.stderr)
-	line := &progress{columns: columns, start: time.Now(), activity: activity}
-	if terminal && os.Getenv("TERM") != "dumb" {
+	columns, _ := terminalSize(p.stderr)
+	line := &progress{columns: columns, start: time.Now(), activity: activity, headline: &p.headline}
+	if p.showsProgress() {
 		line.w = p.stderr
 	}
 	if current := p.progressLine.Load(); current.isOpen() {
@@ -63,6 +66,31 @@ func (p *program) startProgressLine(activity string) *progress {
 		go line.keepShowing()
 	}
 	return line
+}
+
+func (p *program) showsProgress() bool {
+	_, terminal := terminalSize(p.stderr)
+	return terminal && os.Getenv("TERM") != "dumb"
+}
+
+// previewHeadline puts an early estimate of the headline of a in the progress line, until stop is called. A quick
+// command ends before that work begins. The options of a must be final.
+func (p *program) previewHeadline(a *analyze.Analyzer) (stop func()) {
+	if !p.showsProgress() {
+		return func() {}
+	}
+	ctx, cancel := context.WithCancel(p.ctx)
+	pending := new(string) // keeps a late estimate away from the line of the next model
+	p.headline.Store(pending)
+	timer := time.AfterFunc(progressDelay/4, func() {
+		text := a.Preview(ctx)
+		p.headline.CompareAndSwap(pending, &text)
+	})
+	return func() {
+		timer.Stop()
+		cancel()
+		p.headline.Store(nil)
+	}
 }
 
 // openProgressLine returns the current progress line. If that has ended, it starts one for the given activity, and
@@ -84,8 +112,13 @@ func (line *progress) isOpen() bool {
 	return !line.ended
 }
 
-// showStoppable is like show, and adds how to stop the work if the terminal has room for that.
+// showStoppable is like show, and adds the headline. It also adds how to stop the work if the terminal has room.
 func (line *progress) showStoppable(text string) {
+	if line.headline != nil {
+		if headline := line.headline.Load(); headline != nil && *headline != "" {
+			text = *headline + " · " + text
+		}
+	}
 	if withHint := text + " (Ctrl-C to stop)"; ansi.StringWidth(withHint) < line.columns {
 		text = withHint
 	}

@@ -27,7 +27,7 @@ type plotFlags struct {
 
 // plotCommand defines `nines plot`.
 func (p *program) plotCommand() *cobra.Command {
-	f := &plotFlags{kind: choice{value: present.PlotKinds[0].Name}}
+	f := &plotFlags{}
 	kinds := ""
 	for _, kind := range present.PlotKinds {
 		f.kind.options = append(f.kind.options, kind.Name)
@@ -40,8 +40,9 @@ func (p *program) plotCommand() *cobra.Command {
 
 Choose the chart with --kind:` + kinds + `
 
-The default chart shows all services. The others show the service that
-nines eval summarizes, unless you select another with --system.
+The default is budget for one main service, nines for several services or
+scenarios, and reliability if components are never repaired. Most charts show
+the service that nines eval summarizes, unless you select another with --system.
 
 Curves over time end at --mission, and are simulated if they cannot be
 calculated. The band around a simulated curve is its 95 % confidence interval.
@@ -68,7 +69,7 @@ output if that is a pipe or a file.`,
 	f.limitFlags.bind(c)
 	f.pictureFlags.bind(c)
 	c.RunE = func(c *cobra.Command, files []string) error {
-		f.setDefaultName(c, files[0], f.kind.value) // sets the default file name, such as shop-nines.svg
+		f.setDefaultName(c, files[0], cmp.Or(f.kind.value, "nines")) // sets the default file name, such as shop-nines.svg
 		return p.plot(files, f)
 	}
 	return c
@@ -94,6 +95,7 @@ func (p *program) plot(files []string, f *plotFlags) error {
 	}
 	opts.Limits = f.limits
 	opts.Seed = f.seed
+	p.dropUndrawableTitles(&f.pictureFlags, models...)
 	p.showProgress("calculating the chart")
 	picture, err := present.Plot(p.ctx, models, labels, opts)
 	if err != nil {

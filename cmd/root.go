@@ -44,6 +44,7 @@ type program struct {
 
 	writing      sync.Mutex               // held while a result is written
 	progressLine atomic.Pointer[progress] // the current progress line on the terminal, or nil
+	headline     atomic.Pointer[string]   // an early estimate for the progress line, or nil
 }
 
 // newProgram returns the state of one run of nines, with the given streams and no files read yet. Its context has no
@@ -131,6 +132,7 @@ func (p *program) root() *cobra.Command {
 		Version: version(),
 		PersistentPreRunE: func(c *cobra.Command, _ []string) error {
 			p.startLimits()
+			p.warnAboutOutput(c)
 			return rejectNegativeFlags(c)
 		},
 		SilenceErrors: true,

@@ -138,3 +138,23 @@ func TestStopHint(t *testing.T) {
 		}
 	}
 }
+
+// TestHeadlineInProgress checks that the line starts with the service that misses its SLO, which is up 99 of 100 hours.
+func TestHeadlineInProgress(t *testing.T) {
+	const text = "service api { fails every 99h repair 1h }\nservice web { optional api  fails every 1y repair 1h }\nslo api 99.9%"
+	var out strings.Builder
+	p := newProgram(strings.NewReader(text), &out, &out)
+	a, err := p.load([]string{stdio}, &modelFlags{})
+	if err != nil {
+		t.Fatal(err)
+	}
+	headline := a.Preview(t.Context())
+	p.headline.Store(&headline)
+	line := p.startProgressLine("working")
+	line.w = &out
+	line.start = time.Time{}
+	line.showStoppable("working")
+	if want := "api 99.00 % · working"; !strings.Contains(out.String(), want) {
+		t.Errorf("got %q, want %q", out.String(), want)
+	}
+}

@@ -78,6 +78,8 @@ type Options struct {
 	Format        string // one of Formats
 	Theme         *Theme
 	Width, Height float64 // 0 selects the picture's default size
+
+	Undrawable func(text string) // receives each text with characters that the picture lacks; may be nil
 }
 
 // ErrEmpty is returned by Write for a picture that would show nothing.
@@ -95,6 +97,9 @@ func Write(w io.Writer, p Picture, o Options) error {
 	}
 	chosen := formats[slices.Index(Formats(), o.Format)]
 	out := chosen.newCanvas(width, height, p.Title())
+	if o.Undrawable != nil && o.Format != "svg" {
+		out = glyphChecker{CanvasWriterTo: out, options: o}
+	}
 	c := draw.New(out)
 	// At a requested size, the picture is laid out on a smaller canvas and then magnified.
 	if o.Width > 0 {

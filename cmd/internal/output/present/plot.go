@@ -15,8 +15,11 @@ import (
 	"nines/model"
 )
 
-// The kinds of charts that share their drawing code with another kind.
+// The kinds of charts that the code refers to.
 const (
+	ninesKind       = "nines"
+	reliabilityKind = "reliability"
+	budgetKind      = "budget"
 	firstOutageKind = "first-outage"
 	importanceKind  = "importance"
 	downtimeKind    = "downtime"
@@ -32,13 +35,13 @@ type PlotKind struct {
 	draw func(*plot, context.Context) (chart.Picture, error)
 }
 
-// PlotKinds lists the kinds of charts. The first is the default.
+// PlotKinds lists the kinds of charts.
 var PlotKinds = []PlotKind{
-	{"nines", "availability of every system and service (the default)", (*plot).drawNines},
-	{"reliability", "probability of no outage, over time", (*plot).drawReliability},
+	{ninesKind, "availability of every system and service", (*plot).drawNines},
+	{reliabilityKind, "probability of no outage, over time", (*plot).drawReliability},
 	{"availability", "availability over time, starting with everything up", (*plot).drawAvailability},
 	{firstOutageKind, "distribution of the time to failure", (*plot).drawTimeToFailure},
-	{"budget", "causes of downtime", (*plot).drawCauses},
+	{budgetKind, "causes of downtime", (*plot).drawCauses},
 	{importanceKind, "components ranked by an importance measure", (*plot).drawCauses},
 	{"ranges", "effect of uncertain inputs (params with a range)", (*plot).drawRanges},
 	{costKind, "monthly cost of each scenario, including downtime", (*plot).drawCost},
@@ -55,7 +58,7 @@ const plotConfidence = 0.95
 // PlotOptions control Plot.
 type PlotOptions struct {
 	analyze.Options
-	Kind       string  // the name of one of PlotKinds
+	Kind       string  // the name of one of PlotKinds, or "" for the most useful
 	Importance string  // the measure of an importance chart
 	Simulate   bool    // simulate curves over time even if they can be calculated
 	Mission    float64 // the end of curves over time in seconds, or 0 to end them where they have settled
@@ -86,8 +89,7 @@ func (p *plot) reports() []report.Variant {
 	return list
 }
 
-// Plot draws a chart that shows one model or compares several. names has the label of each model. opts.Kind selects the
-// chart, and must be the name of one of PlotKinds.
+// Plot draws a chart that shows one model or compares several. names has the label of each model.
 func Plot(ctx context.Context, models []*compiled.Model, names []string, opts PlotOptions) (chart.Picture, error) {
 	p := &plot{PlotOptions: opts}
 	for i, m := range models {
@@ -95,13 +97,43 @@ func Plot(ctx context.Context, models []*compiled.Model, names []string, opts Pl
 		r.Diagnostics = m.Diagnostics
 		p.variants = append(p.variants, newVariant(names[i], r, &analyze.Analyzer{Model: m, Options: opts.Options}))
 	}
-	kind := slices.IndexFunc(PlotKinds, func(kind PlotKind) bool { return kind.Name == opts.Kind })
+	if p.Kind != "" {
+		return p.draw(ctx)
+	}
+	p.Kind = p.defaultKind()
+	picture, err := p.draw(ctx)
+	if failure.IsNoResult(err) && p.Kind != ninesKind { // For example, a service that never fails has no causes.
+		p.Kind = ninesKind
+		return p.draw(ctx)
+	}
+	return picture, err
+}
+
+// defaultKind returns the most useful kind of chart for the variants.
+func (p *plot) defaultKind() string {
+	a := p.variants[0].analysis
+	headline := a.Headline()
+	isRepaired := func(t model.Target) bool {
+		return slices.Contains(headline, t.Name) && len(summary.FactsOf(a.System, t).Unrepaired) == 0
+	}
+	switch {
+	case len(headline) > 0 && !slices.ContainsFunc(a.System.Targets, isRepaired):
+		return reliabilityKind
+	case len(headline) == 1 && len(p.variants) == 1:
+		return budgetKind
+	}
+	return ninesKind
+}
+
+// draw selects the services for a chart of p.Kind, and draws it.
+func (p *plot) draw(ctx context.Context) (chart.Picture, error) {
+	kind := slices.IndexFunc(PlotKinds, func(kind PlotKind) bool { return kind.Name == p.Kind })
 	// Three kinds show several services. The cost chart recommends an option, so the user must say for which service.
 	choose := selectOne
-	switch opts.Kind {
-	case "nines", costKind:
+	switch p.Kind {
+	case ninesKind, costKind:
 		choose = nil
-	case "reliability", "availability":
+	case reliabilityKind, "availability":
 		choose = withLead
 		if len(p.variants) > 1 { // The variants already multiply the curves.
 			choose = nil
@@ -146,7 +178,7 @@ func (p *plot) drawNines(ctx context.Context) (chart.Picture, error) {
 	}
 	for _, v := range p.variants {
 		if hasMeasure(v.Results, model.Unavailability) {
-			return report.NinesChart(p.reports()), nil
+			return report.NinesChart(p.reports(), p.Targets), nil
 		}
 	}
 	return nil, failure.NoValues("There is nothing to draw, because no availability could be calculated.")

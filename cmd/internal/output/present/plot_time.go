@@ -66,6 +66,11 @@ func (p *plot) drawOverTime(ctx context.Context, m model.Measure) (chart.Picture
 		p.Mission = end
 		return p.drawOverTime(ctx, m)
 	}
+	if m == model.PointAvailability {
+		if err := p.addLongRun(ctx, curves); err != nil {
+			return nil, err
+		}
+	}
 	picture := report.CourseChart(p.reports(), m, curves)
 	isEarly := func(c report.Course) bool { return fallsEarly(c.Values, end) }
 	picture.X.Log = endsEarly && slices.ContainsFunc(curves, isEarly)
@@ -74,6 +79,25 @@ func (p *plot) drawOverTime(ctx context.Context, m model.Measure) (chart.Picture
 		picture.Caption = picture.WithNote(note)
 	}
 	return picture, nil
+}
+
+// addLongRun gives each curve of a repaired service its steady-state availability. The last point of a curve is no
+// substitute, because it depends on the time of the week and on the noise of a simulation.
+func (p *plot) addLongRun(ctx context.Context, curves []report.Course) error {
+	for i, c := range curves {
+		v := p.variants[c.Variant]
+		if len(summary.FactsOf(v.System, c.Target).Unrepaired) > 0 {
+			continue
+		}
+		found, err := v.analysis.Results(ctx, analyze.Question{Targets: []string{c.Target.Name}, LongRun: true})
+		if err != nil {
+			return err
+		}
+		if up, known := found.Results[0].Find(model.Availability); known {
+			curves[i].LongRun = &up
+		}
+	}
+	return nil
 }
 
 // fallsEarly reports whether a curve falls to 50 % so soon that a linear axis up to end would hide its shape.

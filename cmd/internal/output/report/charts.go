@@ -125,7 +125,8 @@ func (r *Result) chartDowntime() model.Value {
 // NinesChart returns a dot plot of the availability of every system and service, with one dot for each variant.
 // Each row also marks the strictest requirement of the first variant. If the summary is about one service, that service
 // comes first. Copies of a service with the same results share a row.
-func NinesChart(list []Variant) *chart.Dots {
+// Unless the user has selected services, a comparison of variants with SLOs leaves out the inner services without one.
+func NinesChart(list []Variant, selected []string) *chart.Dots {
 	// An axis of chart.Down takes unavailabilities, and labels them as availabilities.
 	g := &chart.Dots{X: chart.Axis{Of: chart.Down, PerYear: true}, Groups: variantNames(list), More: omittedServices}
 	g.Head = cmp.Or(list[0].Model, "Availability")
@@ -135,6 +136,13 @@ func NinesChart(list []Variant) *chart.Dots {
 		g.Columns = []string{"available", "down/year"}
 	}
 	g.Rows = withoutRepeatedViews(list[0].System, availabilityRows(list))
+	hasSLO := slices.ContainsFunc(g.Rows, func(r chart.DotRow) bool { return r.Required > 0 })
+	if all := len(g.Rows); len(list) > 1 && hasSLO && selected == nil {
+		g.Rows = slices.DeleteFunc(g.Rows, func(r chart.DotRow) bool { return r.Minor })
+		if len(g.Rows) < all {
+			g.Caption = g.WithNote("Inner services without an SLO are not shown.")
+		}
+	}
 	g.Finding = ninesFinding(list, g.Rows)
 	for _, v := range list {
 		for _, r := range v.Results {
@@ -192,6 +200,7 @@ func availabilityRows(list []Variant) []chart.DotRow {
 	var rows []chart.DotRow
 	rowOf := map[string]int{}
 	for variant, v := range list {
+		own := summary.Choose(v.System, nil) // another file may have other services
 		for i := range v.Results {
 			r := &v.Results[i]
 			if _, seen := rowOf[r.Name]; !seen {
@@ -200,7 +209,7 @@ func availabilityRows(list []Variant) []chart.DotRow {
 				rows = append(rows, chart.DotRow{
 					Name:     r.Name,
 					Required: slo.allowed,
-					Minor:    !slo.exists() && !slices.Contains(headline, r.Name),
+					Minor:    !slo.exists() && !slices.Contains(own, r.Name),
 					Keep:     len(headline) == 1 && r.Name == headline[0],
 					Dots:     slices.Repeat([]chart.Dot{noValue}, len(list)),
 					Texts:    make([]string, len(list)),
@@ -543,7 +552,11 @@ type Course struct {
 	Variant int // index into the list of variants
 	Target  model.Target
 	Values  []model.Value
+	LongRun *model.Value // the steady-state availability; nil if it is unknown or says nothing
 }
+
+// outcome returns the value that sums up c: its long-run average, or else its last value.
+func (c Course) outcome() model.Value { return *cmp.Or(c.LongRun, &c.Values[len(c.Values)-1]) }
 
 // survivalSubtitle explains a curve of reliability.
 const survivalSubtitle = "Probability of no outage from the start until each point in time."

@@ -227,8 +227,9 @@ func curveText(v model.Value) string {
 	return quantity.InProse(v)
 }
 
-// availabilityFinding gives the last value of a curve of the availability, or its worst dip if it recovers from that.
-func availabilityFinding(subject string, values []model.Value, slo chartSLO) string {
+// availabilityFinding gives the outcome of a curve of the availability, or its worst dip if it recovers from that.
+func availabilityFinding(subject string, c Course, slo chartSLO) string {
+	values := c.Values
 	const dipRatio = 1.5 // between the confidence bounds, so that noise does not count as a dip
 	const similarDepth = 0.8
 	worst := slices.MaxFunc(values, func(a, b model.Value) int {
@@ -246,8 +247,11 @@ func availabilityFinding(subject string, values []model.Value, slo chartSLO) str
 		_, high := extentOf(dotOf(v.Not()))
 		return v.At > firstDip && dipRatio*high < depth
 	})
-	v := values[len(values)-1]
+	v := c.outcome()
 	text := fmt.Sprintf("After %s, %s is %s available", curveTime(v.At), subject, curveText(v))
+	if c.LongRun != nil {
+		text = fmt.Sprintf("In the long run, %s is %s available", subject, curveText(v))
+	}
 	if recovers {
 		v = worst
 		text = fmt.Sprintf("The availability of %s dips to %s", subject, curveText(v))
@@ -270,8 +274,7 @@ func availabilityFinding(subject string, values []model.Value, slo chartSLO) str
 // otherwise describes the worst line. lines has the name and the SLO of each course.
 func courseFinding(m model.Measure, courses []Course, lines []lineSLO) string {
 	worst := slices.MaxFunc(lists.Indexes(len(courses)), func(i, j int) int {
-		a, b := courses[i].Values, courses[j].Values
-		return cmp.Compare(a[len(a)-1].Complement.Value, b[len(b)-1].Complement.Value)
+		return cmp.Compare(courses[i].outcome().Complement.Value, courses[j].outcome().Complement.Value)
 	})
 	subject := func(i int) string {
 		if lines[i].line == courses[i].Target.Name {
@@ -283,13 +286,13 @@ func courseFinding(m model.Measure, courses []Course, lines []lineSLO) string {
 		// A line that ends below its SLO matters more than a lower line that does not.
 		mostUsed := 1.0 // of the error budget
 		for i, c := range courses {
-			down := c.Values[len(c.Values)-1].Complement.Value
+			down := c.outcome().Complement.Value
 			if lines[i].exists() && down/lines[i].allowed > mostUsed {
 				worst = i
 				mostUsed = down / lines[i].allowed
 			}
 		}
-		return availabilityFinding(subject(worst), courses[worst].Values, lines[worst].chartSLO)
+		return availabilityFinding(subject(worst), courses[worst], lines[worst].chartSLO)
 	}
 	var medians []reading
 	for i, c := range courses {

@@ -469,21 +469,23 @@ function put(value) {
 // ---- Sliders
 
 // steps returns the positions of a slider: round numbers from a tenth of value to ten times value. For a percentage
-// above 50, it is the distance to 100 % that varies in this way.
+// above 50, it is the distance to 100 % that varies in this way. 100 % itself is at the right end, and 0 at the left.
 function steps(value) {
   const [, digits, unit] = /^([\d.]+)(.*)$/.exec(value)
   const x = Number(digits)
-  const nearlyAll = unit === "%" && x > 50
+  const nearlyAll = unit === "%" && x > 50 && x < 100
   if (!(x < 1e15)) return [value] // too large for a slider
   const middle = nearlyAll ? Number((100 - x).toPrecision(12)) : x
   const isCount = unit === "" && Number.isInteger(x) && x <= 1000
   if (isCount) return Array.from({ length: Math.max(10, 2 * x) }, (_, i) => String(i + 1))
   const round = [1, 1.2, 1.5, 2, 2.5, 3, 4, 5, 6, 8]
   const all = new Set([middle])
-  for (let e = Math.floor(Math.log10(middle || 1)) - 1; e <= Math.log10(middle || 1) + 1; e++)
+  if (unit === "%" && x === 100) for (const step of [90, 95, 99, 99.9]) all.add(step)
+  const center = middle || 1
+  for (let e = Math.floor(Math.log10(center)) - 1; e <= Math.log10(center) + 1; e++)
     for (const r of round) {
       const step = Number((r * 10 ** e).toPrecision(12))
-      if (step >= middle / 10.01 && step <= middle * 10.01 && (unit !== "%" || step <= 100)) all.add(step)
+      if (step >= center / 10.01 && step <= center * 10.01 && (unit !== "%" || step <= 100 || x > 100)) all.add(step)
     }
   const list = [...all].sort((a, b) => (nearlyAll ? b - a : a - b))
   return list.map(s => (nearlyAll ? Number((100 - s).toPrecision(12)) : s) + unit)
@@ -506,7 +508,7 @@ function showParams() {
       type: "range",
       min: 0,
       max: all.length - 1,
-      value: all.indexOf(p.value),
+      value: all.findIndex(step => parseFloat(step) === parseFloat(p.value)),
       ariaLabel: p.name,
       ariaValueText: p.value,
     })
