@@ -26,6 +26,9 @@ const (
 	usualError    = 0.05
 )
 
+// leastError allows for the spacing of the choices around the ends of a range.
+const leastError = 0.009
+
 // verdictMargin widens an error of 95 % confidence to one of more than 99 %.
 const verdictMargin = 1.5
 
@@ -70,10 +73,9 @@ func (d *Design) Interpolate(known []model.Result) *Interpolation {
 	inner, worst := slices.Max(misses[:innerChecks]), slices.Max(misses)
 	// A step is missed by about half of its height.
 	in.logError = math.Hypot(noise, max(2*inner, min(worst, usualError)))
-	in.Error = math.Expm1(in.logError)
+	in.Error = math.Expm1(max(in.logError, leastError))
 	if in.pinEnds() {
-		const spacing = 0.01 // the percentiles lie between two choices
-		in.Error = min(in.Error, math.Expm1(math.Hypot(noise, spacing)))
+		in.Error = math.Expm1(max(noise, leastError))
 		return in
 	}
 	if inner <= math.Log(maxInnerMiss)+noise && worst <= math.Log(maxCornerMiss) {
