@@ -79,12 +79,14 @@ func Targets(l *longrun.Solution, opts Options) (all []model.Explanation, notes 
 		}
 	}
 	var analyses []*failureAnalysis
+	var withModules [][]model.Importance // a fix of a failover can affect its whole module
 	for _, t := range l.Targets {
 		if opts.CutsOnly { // the solver may have skipped this slow step, since only some measures need it
 			l.FindBlocks(t)
 		}
 		f := newFailureAnalysis(l, t)
 		x := f.explain(static, opts)
+		withModules = append(withModules, x.Importance)
 		x.Importance = withoutModules(x.Importance)
 		analyses = append(analyses, f)
 		all = append(all, x)
@@ -98,7 +100,7 @@ func Targets(l *longrun.Solution, opts Options) (all []model.Explanation, notes 
 	for i, f := range analyses {
 		// Down is NaN if the probabilities could not be calculated.
 		if opts.Advise && !math.IsNaN(all[i].Down) {
-			f.addFixes(&all[i], f.Sys, f.candidates(all[i].Importance), opts)
+			f.addFixes(&all[i], f.Sys, f.candidates(withModules[i]), opts)
 		}
 	}
 	return all, notes, nil
