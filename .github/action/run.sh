@@ -1,5 +1,5 @@
 #!/usr/bin/env bash
-# Checks the models in $FILES. For a pull request, it checks only the models that change, and reports the effect in the job summary
+# Checks the models in $FILES. For a pull request, it compares each with its base, and reports those that change in the job summary
 # and in one comment. Later runs find that comment by its marker and update it.
 set -uo pipefail
 here=$(cd "$(dirname "$0")" && pwd)
@@ -47,13 +47,27 @@ is_merge() {
 	[ "$GITHUB_EVENT_NAME" = pull_request ] && [ "$(git rev-parse HEAD)" = "$GITHUB_SHA" ]
 }
 
-# changed lists the models in $FILES that have changed, or that use a file that has changed or is gone.
-changed() {
-	local all more
-	all=$(git diff --name-only --no-renames before -- '*[!/].nines' && git ls-files --others --exclude-standard -- '*[!/].nines')
-	[ -n "$all" ] || return
-	while more=$(sed 's,.*/,,; s/$/"/' <<<"$all" | git grep -lF --untracked -f - -- '*[!/].nines' | grep -vxF -e "$all"); do all+=$'\n'$more; done
-	git ls-files --cached --others --exclude-standard -- "${files[@]}" | grep -xF -e "$all"
+# listed prints the models in $FILES. Only nines knows which other files a model reads, so all of them are compared.
+listed() {
+	git ls-files --cached --others --exclude-standard -- "${files[@]}" | grep '[^/]\.nines$'
+}
+
+# edited succeeds if the file $1 itself is new or has changed.
+edited() {
+	[ -n "$(git --literal-pathspecs diff --name-only before -- "$1" && git --literal-pathspecs ls-files --others -- "$1")" ]
+}
+
+# differs succeeds if the JSON output of nines diff in the file $1 shows any change.
+differs() {
+	grep -E '^      "change": ' "$1" | grep -v '"unchanged"' >/dev/null
+}
+
+# check_old runs nines check with the given arguments on the files as they were before the pull request.
+check_old() {
+	if [ ! -d "$work/old" ]; then
+		GIT_INDEX_FILE=$work/index git read-tree before && GIT_INDEX_FILE=$work/index git checkout-index -a --prefix="$work/old/" || exit
+	fi
+	(cd "$work/old" && nines check "$@" >"$work/old.txt" 2>/dev/null)
 }
 
 # deleted lists the models in $FILES that are gone. A model that is only renamed within $FILES is not among them.
@@ -61,9 +75,10 @@ deleted() {
 	git diff --name-only --find-renames --diff-filter=D before -- "${files[@]}" | grep '[^/]\.nines$'
 }
 
-# had_requirements succeeds if the model $1 had a requirement before the pull request. It needs the old files in $work/old.
+# had_requirements succeeds if the model $1 had a requirement before the pull request.
 had_requirements() {
-	(cd "$work/old" && nines check "./$1" --format json 2>/dev/null || true) | grep '"status":' >/dev/null
+	check_old "./$1" --format json
+	grep -q '"status":' "$work/old.txt"
 }
 
 # comment updates the existing comment. If there is none, it creates one, but only if a model has changed.
@@ -116,32 +131,37 @@ git ls-files --error-unmatch --with-tree=before --cached --others --exclude-stan
 conditions=(--fail-if 'requirement fails')
 while IFS= read -r condition; do [ -z "$condition" ] || conditions+=(--fail-if "$condition"); done <<<"$FAIL_IF"
 nines diff "${conditions[@]}" --help >/dev/null || exit # a mistyped condition
-models=()
-while IFS= read -r model; do models+=("$model"); done < <(changed)
+models=() # those that change
 code=0
+while IFS= read -r model <&3; do
+	rm -f "$work/change.md"
+	nines diff --against before "$model" "${conditions[@]}" -o "markdown:$work/change.md" -o "json:$work/change.json" >"$work/change.txt" 2>"$work/why"
+	status=$?
+	if [ -f "$work/change.md" ]; then
+		[ $status -ne 0 ] || edited "$model" || differs "$work/change.json" || continue
+		cat "$work/change.txt"
+		failures "$work/change.json" | while IFS= read -r failed; do echo "::error file=$model::Failed on --fail-if: $failed"; done
+		{ cat "$work/change.md" && echo; } >>"$work/changes.md"
+	else # one of the two versions has errors
+		nines check "$model" >/dev/null 2>&1
+		status=$?
+		if [ $status -eq 2 ] && ! edited "$model"; then
+			check_old "./$model"
+			[ $? -ne 2 ] || continue # the pull request is not to blame
+		fi
+		printf '### %s cannot be compared with its previous version\n\n```\n%s\n```\n\n' "$model" "$(head -5 "$work/why")" >>"$work/changes.md"
+	fi
+	cat "$work/why" >&2
+	models+=("$model")
+	[ $code -ne 0 ] || code=$status
+done 3< <(listed)
 gone=$(deleted)
 if [ ${#models[@]} -eq 0 ]; then
 	[ -n "$gone" ] || echo "This pull request does not change any model." | tee "$work/changes.md"
 else
 	nines check "${models[@]}" --exit-zero --format github -o "markdown:$work/checks.md" || code=$?
 fi
-for model in ${models[@]+"${models[@]}"}; do
-	nines diff --against before "$model" "${conditions[@]}" -o "markdown:$work/change.md" -o "json:$work/change.json" 2>"$work/why"
-	status=$?
-	cat "$work/why" >&2
-	if [ -f "$work/change.md" ]; then
-		failures "$work/change.json" | while IFS= read -r failed; do echo "::error file=$model::Failed on --fail-if: $failed"; done
-		{ cat "$work/change.md" && echo; } >>"$work/changes.md"
-		rm "$work/change.md"
-	else # one of the two versions has errors
-		printf '### %s cannot be compared with its previous version\n\n```\n%s\n```\n\n' "$model" "$(head -5 "$work/why")" >>"$work/changes.md"
-		nines check "$model" >/dev/null 2>&1
-		status=$?
-	fi
-	[ $code -ne 0 ] || code=$status
-done
 if [ -n "$gone" ]; then
-	GIT_INDEX_FILE=$work/index git read-tree before && GIT_INDEX_FILE=$work/index git checkout-index -a --prefix="$work/old/" || exit
 	while IFS= read -r model; do
 		printf '### %s is deleted\n\n' "$model" >>"$work/changes.md"
 		had_requirements "$model" || continue

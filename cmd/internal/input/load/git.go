@@ -41,6 +41,9 @@ func gitShow(revision, file string) ([]byte, error) {
 		path = filepath.Base(dir) + "/" + path
 		dir = filepath.Dir(dir)
 	}
+	if data, found := gitBlob(dir, revision+":./"+path); found {
+		return data, nil
+	}
 	// "./" makes the path relative to git.Dir. --end-of-options keeps git from reading the revision as an option.
 	git := exec.Command("git", "show", "--end-of-options", revision+":./"+path)
 	git.Dir = dir
@@ -56,6 +59,17 @@ func gitShow(revision, file string) ([]byte, error) {
 			"Cannot read %s from git revision %s: %s.", file, revision, strings.TrimSuffix(reason, "."))
 	}
 	return data, nil
+}
+
+// gitBlob returns the content of the file that git knows as object in the folder dir. Unlike `git show`, it follows the
+// symbolic links within the repository, but does not say why a file is missing.
+func gitBlob(dir, object string) (data []byte, found bool) {
+	git := exec.Command("git", "cat-file", "--batch=%(objecttype)", "--follow-symlinks")
+	git.Dir = dir
+	git.Stdin = strings.NewReader(object + "\n")
+	output, err := git.Output()
+	data, isFile := bytes.CutPrefix(output, []byte("blob\n"))
+	return bytes.TrimSuffix(data, []byte("\n")), err == nil && isFile && !strings.Contains(object, "\n")
 }
 
 // gitLacks reports whether a revision exists and does not have the file.
