@@ -232,9 +232,9 @@ var gateTests = []gateTest{
 
 	// Failure domains that are copied with a service.
 	{name: "one copied zone", old: withCells("zone", "slo saas 99.99%"), new: withCells("zone[1]", "slo saas 99.99%"),
-		condition: fails, code: 3, want: "with `external`"},
+		condition: fails, code: 3, want: "`external"},
 	{name: "one copied zone, and requirement deleted", old: withCells("zone", survivesZone), new: withCells("zone[1]", ""),
-		condition: breaks, code: 3, want: "with `external`"},
+		condition: breaks, code: 3, want: "`external"},
 	{name: "one copied zone is enough", old: withCells("zone", "slo saas 99%"), new: withCells("zone[1]", "slo saas 99%"),
 		condition: fails, want: "note[N302]"},
 	{name: "relied on copied zones before", old: withCells("zone[1]", survivesZone),

@@ -35,26 +35,10 @@ func (m *Model) Explain(ctx context.Context) (*Explanations, error) {
 		if err != nil {
 			return nil, err
 		}
-		for i := range found.Explanations {
-			scaleToServiceHours(&found.Explanations[i])
-		}
 		return &Explanations{
 			Services:    found.Explanations,
 			Diagnostics: slices.Concat(a.Diagnostics, found.Notes),
 			Simulation:  newSimulation(found.Simulation),
 		}, nil
 	})
-}
-
-// scaleToServiceHours scales the downtime that each fix in x saves to the service's hours of operation, as the command
-// does. The solver reports the savings for a whole calendar year, even for a service that runs only in office hours.
-func scaleToServiceHours(x *model.Explanation) {
-	share := x.Target.Year() / model.Year // Target.Year is the service's time of operation in one year
-	for _, fixes := range [][]model.Improvement{x.Improvements, x.Softenings} {
-		for i := range fixes {
-			fixes[i].Saved *= share
-			fixes[i].SavedLow *= share
-			fixes[i].SavedHigh *= share
-		}
-	}
 }

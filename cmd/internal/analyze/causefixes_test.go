@@ -93,9 +93,9 @@ func TestLargeCausesGetFixes(t *testing.T) {
 			before, _ := x.Find(model.Unavailability)
 			after, _ := r.Find(model.Unavailability)
 			// Twice the half-width of a 95 % interval is about four standard errors.
-			tolerance := 1e-3*x.Down + (fix.SavedHigh-fix.SavedLow)/model.Year + widthOf(before) + widthOf(after)
-			if saved := x.Down - after.Value; math.Abs(saved-fix.Saved/model.Year) > tolerance {
-				t.Errorf("%s\n%q promises to save %g, but saves %g", text, fix, fix.Saved/model.Year, saved)
+			tolerance := 1e-3*x.Down + (fix.SavedHigh-fix.SavedLow)/x.Target.Year() + widthOf(before) + widthOf(after)
+			if saved := x.Down - after.Value; math.Abs(saved-fix.Saved/x.Target.Year()) > tolerance {
+				t.Errorf("%s\n%q promises to save %g, but saves %g", text, fix, fix.Saved/x.Target.Year(), saved)
 			}
 		}
 		unfixed := summary.UnfixedCauses(a.System, x, listed, false)

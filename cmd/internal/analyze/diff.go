@@ -8,6 +8,7 @@ import (
 	"slices"
 
 	"nines/cmd/internal/analyze/answer"
+	"nines/cmd/internal/judge"
 	"nines/cmd/internal/words/lists"
 	"nines/model"
 )
@@ -15,11 +16,8 @@ import (
 // A Version holds what a comparison needs to know about one version of a model.
 type Version struct {
 	*Analyzer
-	Decision      *Decision              // if Decision.Invalid is set, the fields below are empty
-	Results       []model.Result         // all measures of the selected targets
-	SimulatedMTTF map[string]model.Value // by main service; replaces a missing or imprecise MTTF in Results
-	Explanations  []model.Explanation    // the minimal cut sets: combinations of failures that cause an outage
-	Outlined      []string               // the targets whose cut sets Compare has sought; Explanations may lack some
+	Decision *Decision // if Decision.Invalid is set, the fields below are empty
+	Found    judge.Version
 
 	// Effects has, by name, the targets that are the same as in the earlier version, or are simulated in either.
 	Effects map[string]*Effect
@@ -56,7 +54,7 @@ func (a *Analyzer) EvaluateVersion(ctx context.Context, opts DecideOptions, befo
 	if err != nil {
 		return nil, err
 	}
-	v.Results = found.Results
+	v.Found = judge.Version{System: a.System, Headline: a.Headline(), Verdicts: v.Decision.Verdicts, Results: found.Results}
 	if !a.FaultTree {
 		v.simulateMTTF(ctx, before)
 	}
@@ -65,23 +63,23 @@ func (a *Analyzer) EvaluateVersion(ctx context.Context, opts DecideOptions, befo
 
 // outlineChanged finds the cut sets of the targets that may differ between two versions.
 func outlineChanged(ctx context.Context, before, after *Version) error {
-	before.Outlined = outlinedTargets(before.System, before.Targets)
-	after.Outlined = outlinedTargets(after.System, after.Targets)
-	for _, name := range before.Outlined { // A new system must not hide the services that were compared so far.
-		after.Outlined = append(after.Outlined, Counterparts(name, after.System.Targets)...)
+	before.Found.Outlined = outlinedTargets(before.System, before.Targets)
+	after.Found.Outlined = outlinedTargets(after.System, after.Targets)
+	for _, name := range before.Found.Outlined { // A new system must not hide the services that were compared so far.
+		after.Found.Outlined = append(after.Found.Outlined, judge.Counterparts(name, after.System.Targets)...)
 	}
 	for _, v := range []*Version{before, after} {
-		v.Outlined = slices.DeleteFunc(lists.Unique(v.Outlined), after.isUnchanged)
-		if len(v.Outlined) == 0 {
+		v.Found.Outlined = slices.DeleteFunc(lists.Unique(v.Found.Outlined), after.isUnchanged)
+		if len(v.Found.Outlined) == 0 {
 			continue
 		}
-		cutSets, err := v.explanations(ctx, v.Outlined, details{cuts: maxComparedCuts, cutsOnly: true})
+		cutSets, err := v.explanations(ctx, v.Found.Outlined, details{cuts: maxComparedCuts, cutsOnly: true})
 		if err != nil {
 			return err
 		}
 		// A search that reached a limit must not look like one that found no single point of failure.
 		gaveUp := func(x model.Explanation) bool { return x.Cuts.Count == nil && len(x.Singles) == 0 }
-		v.Explanations = slices.DeleteFunc(slices.Clone(cutSets.List), gaveUp)
+		v.Found.Explanations = slices.DeleteFunc(slices.Clone(cutSets.List), gaveUp)
 	}
 	return nil
 }
@@ -116,21 +114,21 @@ func (v *Version) decideChanged(ctx context.Context, before *Version) (err error
 	return nil
 }
 
-// simulateMTTF sets v.SimulatedMTTF. An error only leaves values out, because it must not change the comparison.
+// simulateMTTF sets v.Found.SimulatedMTTF. An error only leaves values out, because it must not change the comparison.
 func (v *Version) simulateMTTF(ctx context.Context, before *Version) {
-	v.SimulatedMTTF = map[string]model.Value{}
+	v.Found.SimulatedMTTF = map[string]model.Value{}
 	changed := slices.DeleteFunc(v.Headline(), v.isUnchanged)
 	for name, e := range v.Effects {
-		if old, known := before.SimulatedMTTF[name]; known && e.Unchanged {
-			v.SimulatedMTTF[name] = old
+		if old, known := before.Found.SimulatedMTTF[name]; known && e.Unchanged {
+			v.Found.SimulatedMTTF[name] = old
 		}
 	}
-	simulated, _ := v.SimulateMTTF(ctx, v.Results, changed)
-	maps.Copy(v.SimulatedMTTF, simulated)
+	simulated, _ := v.SimulateMTTF(ctx, v.Found.Results, changed)
+	maps.Copy(v.Found.SimulatedMTTF, simulated)
 }
 
-// AddFixes looks for fixes of the missed requirements whose index in the verdicts satisfies isShown.
-func (v *Version) AddFixes(ctx context.Context, isShown func(int) bool) {
+// addFixes looks for fixes of the missed requirements whose index in the verdicts satisfies isShown.
+func (v *Version) addFixes(ctx context.Context, isShown func(int) bool) {
 	var shown []*model.Verdict
 	for i := range v.Decision.Verdicts {
 		if isShown(i) {
@@ -164,103 +162,128 @@ func outlinedTargets(sys *model.System, selected []string) []string {
 	return lists.Unique(names)
 }
 
-// ValueOf returns the most precise value of a measure for the named target, which may be +Inf. If there is none, open
-// reports whether the value exists but could not be calculated.
-func (v *Version) ValueOf(target string, m model.Measure) (value *model.Value, open bool) {
-	if simulated, found := v.SimulatedMTTF[target]; found && m == model.MTTF {
-		return &simulated, false
-	}
-	r := resultOf(v.Results, target)
-	if r == nil {
-		return nil, true
-	}
-	if found, known := r.Find(m); known {
-		return &found, false
-	}
-	// A requirement knows which missing measures are infinite.
-	q := model.Requirement{Measure: m, Window: model.Year}
-	if infinite := q.Judge(r).Value; infinite != nil {
-		return infinite, false
-	}
-	absence := r.AbsenceOf(m)
-	return nil, absence != nil && (absence.Open || absence.Reason == model.NoOutageSeen)
-}
-
-// EndsDown reports whether the named target is never up in the long run, as when it is not repaired. Its long-run
-// averages then do not depend on how soon it fails.
-func (v *Version) EndsDown(target string) bool {
-	for _, m := range []model.Measure{model.Availability, model.TimeUp} {
-		if value, _ := v.ValueOf(target, m); value != nil && value.Value == 0 {
-			return true
-		}
-	}
-	return false
-}
-
 // A VersionComparison holds what can be known only from both versions of a model.
 type VersionComparison struct {
-	Requirements []RequirementChange
-	WithRemoved  *model.System      // the system that the verdicts on removed requirements refer to
-	Problems     []model.Diagnostic // why some old requirements do not compile with the new version
-	Ranges       []ChangeRange
+	judge.Changes
+	Problems []model.Diagnostic // why some old requirements do not compile with the new version
+	Notes    []model.Diagnostic // on statements of the new version whose second reading would change the results
+	Ranges   []ChangeRange
 }
 
-// Compare matches the requirements of two versions, and judges the new version by those that it has removed. edited
-// says whether any statement has changed. before is nil if the model is new.
-func Compare(ctx context.Context, before, after *Version, edited bool) (*VersionComparison, error) {
+// CompareOptions control Compare. The zero value works.
+type CompareOptions struct {
+	AllFixes bool // also find fixes for the requirements that the change has not made worse
+	OldFixes bool // find fixes for the old version
+	Readings bool // find the requirements that a second reading of the new version would miss
+}
+
+// Compare finds the differences between two versions, and adds fixes to their verdicts. before is nil if the model is
+// new.
+func Compare(ctx context.Context, before, after *Version, opts CompareOptions) (*VersionComparison, error) {
 	c := &VersionComparison{}
+	c.After = &after.Found
 	if before == nil {
-		c.Requirements = matchRequirements(&Version{Decision: &Decision{}}, after, nil)
-		return c, nil
+		c.Before = &judge.Version{System: &model.System{}}
+		c.Requirements = judge.MatchRequirements(c.Before, c.After, nil)
+	} else {
+		c.Before = &before.Found
+		if err := c.compare(ctx, before, after, opts); err != nil {
+			return nil, err
+		}
+		before.addFixes(ctx, func(int) bool { return opts.OldFixes })
 	}
-	if !before.LacksInputsOf(model.Planned) || !after.LacksInputsOf(model.Planned) {
+	after.addFixes(ctx, func(i int) bool {
+		was, _ := c.Verdicts(c.Requirements[i])
+		return opts.AllFixes || was == nil || was.Status == model.Pass || c.Requirements[i].Worse
+	})
+	if c.Edited || before == nil {
+		c.Notes = after.readingNotes(ctx, c.After.Results)
+	}
+	return c, nil
+}
+
+// compare fills in c for a model that is not new. It also judges the new version by the requirements that it has removed.
+func (c *VersionComparison) compare(ctx context.Context, before, after *Version, opts CompareOptions) error {
+	if !c.Before.LacksInputsOf(model.Planned) || !c.After.LacksInputsOf(model.Planned) {
 		before.addZeroPlanned()
 		after.addZeroPlanned()
 	}
+	c.addEffects(before, after)
 	// Both versions have compiled in time, and a timeout must not make the old requirements look inapplicable.
 	restated := &Analyzer{Model: after.WithRequirementsOf(context.WithoutCancel(ctx), before.Model), Options: after.Options}
 	restated.Targets = nil
 	c.WithRemoved = restated.System
 	c.Problems = restated.Diagnostics
-	c.Requirements = matchRequirements(before, after, restated.System)
+	c.Requirements = judge.MatchRequirements(c.Before, c.After, restated.System)
 	if err := c.judgeRemoved(ctx, restated, after.decideOptions); err != nil {
-		return nil, err
+		return err
 	}
 	if err := outlineChanged(ctx, before, after); err != nil {
-		return nil, err
+		return err
 	}
+	c.Cuts = judge.CompareCuts(c.Before, c.After)
 	c.Ranges = changeRanges(ctx, before, after)
 	for i := range c.Requirements {
 		change := &c.Requirements[i]
-		if change.Before == model.None || (change.After == model.None && change.IfKept == nil) {
+		was, is := c.Verdicts(*change)
+		if was == nil || is == nil || was.Status == model.Pass || is.Status == model.Pass {
 			continue
 		}
-		was := newSide(&before.Decision.Verdicts[change.Before], before.Analyzer, before)
-		var is side
+		judgedBy := after.Analyzer
 		if change.IfKept != nil {
-			is = newSide(change.IfKept, restated, after)
-		} else {
-			is = newSide(&after.Decision.Verdicts[change.After], after.Analyzer, after)
+			judgedBy = restated
 		}
-		if was.verdict.Status != model.Pass && is.verdict.Status != model.Pass {
-			worse, known := worsens(ctx, was, is)
-			change.Worse = worse
-			mayDiffer := edited || !reflect.DeepEqual(was.verdict.Value, is.verdict.Value)
-			change.MaybeWorse = !known && mayDiffer && !change.isLoosened
+		trend := trendOfMiss(ctx, newSide(was, before.Analyzer, before), newSide(is, judgedBy, after))
+		change.Worse = trend == judge.Worse
+		mayDiffer := c.Edited || !reflect.DeepEqual(was.Value, is.Value)
+		change.MaybeWorse = trend == judge.Unclear && mayDiffer && !change.Loosened
+	}
+	if opts.Readings && c.Edited {
+		c.judgeReadings(ctx, before, after)
+	}
+	return nil
+}
+
+// addEffects records what the edit does to each target, and whether the new version describes less of it.
+func (c *VersionComparison) addEffects(before, after *Version) {
+	was, is := newStatements(before.Model), newStatements(after.Model)
+	c.Edited = !sameTexts(was.all, is.all)
+	c.Effects = map[string]judge.Effect{}
+	idle := is.newlyIdle(was)
+	for _, p := range c.Pairs() {
+		name := p.After.Name
+		e := judge.Effect{Unchanged: after.isUnchanged(name), Paired: map[model.Measure]*judge.Difference{}}
+		for _, m := range model.Measures() {
+			e.Paired[m] = after.Effects[name].Change(m)
+		}
+		// The compiler may have dropped the difference between two approximated targets.
+		e.Untouched = e.Unchanged && (!p.After.Approximated || sameTexts(was.behind(p.Before), is.behind(p.After)))
+		c.Effects[name] = e
+		if e.Unchanged {
+			continue
+		}
+		c.Edited = true
+		if o, found := c.UncheckedLoad(p); found {
+			c.Omissions = append(c.Omissions, o)
+			continue
+		}
+		for _, clause := range idle {
+			if slices.Contains(is.behind(p.After), clause.statement) {
+				c.Omissions = append(c.Omissions, judge.IdleClause(name, clause.text))
+			}
 		}
 	}
-	return c, nil
 }
 
 // addZeroPlanned gives the results a planned downtime of 0 if the model has no announced maintenance. The engines leave
 // that measure out then.
 func (v *Version) addZeroPlanned() {
-	if !v.LacksInputsOf(model.Planned) {
+	if !v.Found.LacksInputsOf(model.Planned) {
 		return
 	}
-	v.Results = slices.Clone(v.Results)
-	for i := range v.Results {
-		r := &v.Results[i]
+	v.Found.Results = slices.Clone(v.Found.Results)
+	for i := range v.Found.Results {
+		r := &v.Found.Results[i]
 		if _, known := r.Find(model.Planned); !known && r.Target.Defines(model.Planned) {
 			r.Values = append(slices.Clip(r.Values), model.Value{Measure: model.Planned, Method: model.Exact})
 		}
@@ -270,12 +293,12 @@ func (v *Version) addZeroPlanned() {
 // judgeRemoved decides the removed requirements with the same effort as those of the new version, and records
 // the verdicts in c.Requirements. It does not look for fixes, because the model file lacks these requirements.
 func (c *VersionComparison) judgeRemoved(ctx context.Context, restated *Analyzer, opts DecideOptions) error {
-	var changes []*RequirementChange
+	var changes []*judge.RequirementChange
 	var requirements []*model.Requirement
 	for i := range c.Requirements {
-		if change := &c.Requirements[i]; change.kept != nil {
+		if change := &c.Requirements[i]; change.Kept != nil {
 			changes = append(changes, change)
-			requirements = append(requirements, change.kept)
+			requirements = append(requirements, change.Kept)
 		}
 	}
 	if requirements == nil {

@@ -24,8 +24,8 @@ func changeRanges(ctx context.Context, before, after *Version) (ranges []ChangeR
 	if params == nil {
 		return nil
 	}
-	changed := slices.DeleteFunc(slices.Clone(before.Results), func(r model.Result) bool {
-		return resultOf(after.Results, r.Target.Name) == nil || after.isUnchanged(r.Target.Name)
+	changed := slices.DeleteFunc(slices.Clone(before.Found.Results), func(r model.Result) bool {
+		return resultOf(after.Found.Results, r.Target.Name) == nil || after.isUnchanged(r.Target.Name)
 	})
 	for _, oldSampler := range before.samplers(after.worthRanging(changed), false /* patient */) {
 		newSampler := oldSampler // with the same baseline, and so the same incidents
@@ -40,7 +40,7 @@ func changeRanges(ctx context.Context, before, after *Version) (ranges []ChangeR
 		}
 		for _, name := range oldSampler.names {
 			if r := changeRange(was, is, name); r != nil {
-				if noise, known, _ := after.Effects[name].Change(model.Downtime); known {
+				if noise := after.Effects[name].Change(model.Downtime); noise != nil {
 					r = &model.Range{Low: min(r.Low, noise.Low), High: max(r.High, noise.High)}
 				}
 				ranges = append(ranges, ChangeRange{Target: name, Range: r})

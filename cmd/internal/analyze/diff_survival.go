@@ -5,35 +5,44 @@ import (
 	"slices"
 
 	"nines/cmd/internal/analyze/answer"
+	"nines/cmd/internal/judge"
 	"nines/model"
 )
 
 // This file compares two versions of a model that both miss a `survives` requirement. A breaking set is a set of
 // components or domains whose failure takes the service down.
 
-// survivesLess reports whether fewer failures break the requirement than before, or whether its breaking sets are more
-// numerous, are likelier, or make more requests fail. It ignores the time limit of a drill.
-func survivesLess(ctx context.Context, was, is side) (worse, known bool) {
+// compareSurvival compares the breaking sets of two versions. It ignores the time limit of a drill, and does not tell
+// judge.Better from judge.Same.
+func compareSurvival(ctx context.Context, was, is side) judge.Trend {
 	a, knownBefore := was.breakingSets(ctx)
 	b, knownAfter := is.breakingSets(ctx)
 	switch {
 	case !knownBefore || !knownAfter:
-		return false, false
-	case a.all.Status == model.Pass || b.all.Status == model.Pass:
-		return b.all.Status == model.Fail, true
+		return judge.Unclear
+	case survivesLess(a, b):
+		return judge.Worse
 	}
-	exceeds := func(x, y float64) bool { return x > y && !nearlyEqual(x, y) }
+	return judge.Same
+}
+
+// survivesLess reports whether fewer failures break the requirement in b than in a, or whether its breaking sets are
+// more numerous, are likelier, or make more requests fail.
+func survivesLess(a, b breakingSets) bool {
+	if a.all.Status == model.Pass || b.all.Status == model.Pass {
+		return b.all.Status == model.Fail
+	}
 	smallestBefore, smallest := len(a.all.Broken[0]), len(b.all.Broken[0])
 	switch {
 	case smallest != smallestBefore:
-		return smallest < smallestBefore, true
-	case b.singles > a.singles, exceeds(b.singlesRisk, a.singlesRisk), exceeds(a.all.Answered, b.all.Answered):
-		return true, true
+		return smallest < smallestBefore
+	case b.singles > a.singles, judge.Above(b.singlesRisk, a.singlesRisk), judge.Above(a.all.Answered, b.all.Answered):
+		return true
 	case b.singles < a.singles:
-		return false, true
+		return false
 	}
-	isLikelier := a.isComplete && b.isComplete && exceeds(b.othersRisk, a.othersRisk)
-	return isLikelier || b.all.Ways.Cmp(a.all.Ways) > 0, true
+	isLikelier := a.isComplete && b.isComplete && judge.Above(b.othersRisk, a.othersRisk)
+	return isLikelier || b.all.Ways.Cmp(a.all.Ways) > 0
 }
 
 // breakingSets describes the minimal breaking sets of a requirement.

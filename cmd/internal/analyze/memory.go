@@ -5,6 +5,7 @@ import (
 	"slices"
 
 	"nines/cmd/internal/analyze/answer"
+	"nines/cmd/internal/judge"
 	"nines/cmd/internal/words/summary"
 	"nines/dsl/edit"
 	"nines/model"
@@ -95,7 +96,7 @@ func (a *Analyzer) shareDowntimes(verdicts []model.Verdict, effects map[string]*
 			if !known || !isSimulated(r) {
 				continue
 			}
-			if old, _ := r.Find(model.Unavailability); !nearlyEqual(old.Value, down.Value) {
+			if old, _ := r.Find(model.Unavailability); !judge.NearlyEqual(old.Value, down.Value) {
 				answer.Revise(r, down)
 			}
 		}

@@ -5,6 +5,7 @@ import (
 	"slices"
 
 	"nines/cmd/internal/analyze/answer"
+	"nines/cmd/internal/judge"
 	"nines/cmd/internal/words/lists"
 	"nines/cmd/internal/words/summary"
 	"nines/model"
@@ -180,43 +181,21 @@ func changeOfDowntime(before, after model.Result, effect *Effect) *model.Value {
 	if !wasKnown || !isKnown {
 		return nil
 	}
-	change := &model.Value{Measure: model.Downtime, Method: model.Exact}
-	if effect != nil && effect.Unchanged {
-		return change
-	}
-	change.Value = is.Value - was.Value
-	if was.Method == model.Exact && is.Method == model.Exact {
-		if nearlyEqual(is.Value, was.Value) {
-			change.Value = 0
-		}
+	c := judge.Compare(was, is, effect.Change(model.Downtime))
+	change := &model.Value{Measure: model.Downtime, Method: model.Exact, Value: c.Value}
+	if effect != nil && effect.Unchanged || was.Method == model.Exact && is.Method == model.Exact {
 		return change
 	}
 	change.Method = model.Approximate
-	if answer.Unranged(was) || answer.Unranged(is) || was.Simplified || is.Simplified {
-		// The whole error is unknown. But if its known part can explain the change, the sign is unknown too.
-		low := change.Value - answer.Margin(is, was)
-		high := change.Value + answer.Margin(was, is)
-		if low < 0 && high > 0 {
-			change.Bounded = true
-			change.Low, change.High = low, high
-		}
-		return change
+	// If a part of the error is unknown, the bounds matter only if they leave the sign open.
+	isUnknown := answer.Unranged(was) || answer.Unranged(is) || was.Simplified || is.Simplified
+	if !isUnknown || c.Low < 0 && c.High > 0 {
+		change.Bounded = true
+		change.Low, change.High = c.Low, c.High
 	}
-	change.Bounded = true
-	if was.Method != model.Simulated && is.Method != model.Simulated { // The errors of the solver may add up.
-		var exact model.Value
-		change.Low = change.Value - answer.Margin(is, exact) - answer.Margin(exact, was)
-		change.High = change.Value + answer.Margin(exact, is) + answer.Margin(was, exact)
-		return change
-	}
-	change.Method = model.Simulated
-	change.Confidence = answer.Confidence
-	change.Low = change.Value - answer.Margin(is, was)
-	change.High = change.Value + answer.Margin(was, is)
-	paired, known, _ := effect.Change(model.Downtime)
-	if known && effect.Paired != nil && before.Target.Year() == after.Target.Year() {
-		change.Value = paired.Value
-		change.Low, change.High = paired.Low, paired.High
+	if !isUnknown && (was.Method == model.Simulated || is.Method == model.Simulated) {
+		change.Method = model.Simulated
+		change.Confidence = answer.Confidence
 	}
 	return change
 }

@@ -2,10 +2,10 @@ package analyze
 
 import (
 	"context"
-	"reflect"
 	"slices"
 
 	"nines/cmd/internal/analyze/answer"
+	"nines/cmd/internal/judge"
 	"nines/model"
 )
 
@@ -106,34 +106,10 @@ func (v *Version) inheritedVerdict(before *Version, q *model.Requirement) *model
 	}
 	for _, old := range before.Decision.Verdicts {
 		isSimulated := old.Value != nil && old.Value.Method == model.Simulated
-		if isSimulated && before.targetOf(&old) == target.Name && asksTheSame(old.Requirement, before.System, q, v.System) {
+		if isSimulated && before.targetOf(&old) == target.Name && judge.AsksTheSame(old.Requirement, before.System, q, v.System) {
 			old.Requirement = q
 			return &old
 		}
 	}
 	return nil
-}
-
-// asksTheSame reports whether the requirements a of x and b of y are equal, given that their targets are unchanged.
-func asksTheSame(a *model.Requirement, x *model.System, b *model.Requirement, y *model.System) bool {
-	moved := *a
-	moved.Pos = b.Pos
-	moved.Text = b.Text
-	moved.Target = b.Target
-	moved.Survives = b.Survives
-	if !reflect.DeepEqual(&moved, b) || (a.Survives == nil) != (b.Survives == nil) {
-		return false
-	}
-	return a.Survives == nil || a.Survives.Count == b.Survives.Count && drillPrint(a, x) == drillPrint(b, y)
-}
-
-// drillPrint returns a fingerprint of the target of q that also says which parts q takes down. It marks them with an
-// impossible probability.
-func drillPrint(q *model.Requirement, sys *model.System) model.Fingerprint {
-	marked := *sys
-	marked.Parts = slices.Clone(sys.Parts)
-	for _, part := range q.Survives.Parts {
-		marked.Parts[part].Static = &model.Prob{P: -1}
-	}
-	return marked.Fingerprint(sys.Targets[q.Target])
 }

@@ -7,6 +7,7 @@ import (
 	"slices"
 	"sync"
 
+	"nines/cmd/internal/judge"
 	"nines/model"
 	"nines/montecarlo"
 )
@@ -47,36 +48,40 @@ type Effect struct {
 
 	history *montecarlo.History // behind Paired; may be nil
 	events  int64
+
+	hasOtherHours bool // the downtime of the two versions refers to different service hours
 }
 
-// Change returns the new value of m minus the old one, if e has an estimate of that. precise says that
-// its error is small beside those values. e may be nil.
-func (e *Effect) Change(m model.Measure) (change model.Estimate, known, precise bool) {
-	if e == nil || isMoney(m) {
-		return change, false, false
+// Change returns the new value of m minus the old one, or nil if e has no estimate of that. e may be nil.
+func (e *Effect) Change(m model.Measure) *judge.Difference {
+	if e == nil || judge.IsMoney(m) || m == model.Downtime && e.hasOtherHours {
+		return nil
 	}
 	if e.Unchanged {
-		return change, true, true
+		return &judge.Difference{Precise: true}
 	}
-	change, known = e.Paired[m]
+	change, known := e.Paired[m]
 	after, _ := e.Result.Find(m)
 	if leadOf(m) == model.Unavailability {
 		change, known = e.Difference, !math.IsInf(e.Difference.High-e.Difference.Low, 1)
 		after, _ = e.Result.Find(model.Unavailability)
 	}
-	precise = change.High-change.Low <= 2*wideHalfWidth*estimateOf(after).Value
+	if !known {
+		return nil
+	}
+	precise := change.High-change.Low <= 2*wideHalfWidth*estimateOf(after).Value
 	convert := func(f func(float64) float64) model.Estimate {
 		return model.Estimate{Value: f(change.Value), Low: f(change.Low), High: f(change.High)}
 	}
 	switch before := after.Value - change.Value; m {
 	case model.Availability:
-		change = Negated(change)
+		change = judge.Negated(change)
 	case model.Downtime:
 		change = convert(func(x float64) float64 { return x * e.Result.Target.Year() })
 	case model.Nines:
-		change = Negated(convert(func(x float64) float64 { return math.Log10(max(0, 1+x/before)) }))
+		change = judge.Negated(convert(func(x float64) float64 { return math.Log10(max(0, 1+x/before)) }))
 	}
-	return change, known, precise
+	return &judge.Difference{Estimate: change, Precise: precise}
 }
 
 const (
@@ -107,10 +112,6 @@ func canBeScaled(v model.Value) bool {
 	return !Unranged(v) && relativeError(estimateOf(v)) <= maxPairedError
 }
 
-func isMoney(m model.Measure) bool {
-	return m == model.RunningCost || m == model.DowntimeCost || m == model.TotalCost
-}
-
 // fingerprints returns, by name, the fingerprints of the targets of sys that are among results.
 func fingerprints(sys *model.System, results []model.Result) map[string]model.Fingerprint {
 	some := *sys
@@ -137,7 +138,7 @@ func (b *Baseline) Unchanged(changed *model.System) (results []model.Result) {
 		r.Budget = nil
 		r.Waits = nil
 		r.Values = slices.DeleteFunc(slices.Clone(r.Values), func(v model.Value) bool {
-			return isMoney(v.Measure)
+			return judge.IsMoney(v.Measure)
 		})
 		r.Conclude()
 		results = append(results, r)
@@ -202,6 +203,9 @@ func (b *Baseline) Anchor(ctx context.Context, changed *model.System, own []mode
 		if e.Paired == nil || !b.isPrecise(e) {
 			e.keepBetter(b.forced(ctx, changed, r, len(own)))
 		}
+	}
+	for i, r := range own {
+		effects[i].hasOtherHours = resultOf(b.results, r.Target.Name).Target.Year() != r.Target.Year()
 	}
 	return effects
 }
@@ -330,7 +334,7 @@ func (b *Baseline) scaled(own model.Result, ratioOf func(model.Measure) (model.E
 		}
 		e.Paired[m] = pairedDifference(estimateOf(before), ratio)
 		if m.NearOne() {
-			e.Paired[m] = Negated(e.Paired[m])
+			e.Paired[m] = judge.Negated(e.Paired[m])
 		}
 		if !hasOwn || old.Method == model.Simulated {
 			after := simulatedValue(m, product(estimateOf(before), ratio))

@@ -62,9 +62,13 @@ func (e Engines) explainer(sys *model.System, q ExplainQuestion) analytic.Explai
 		Advise:      q.Fixes,
 		Soften:      q.Soften,
 		Only:        q.Only,
-		Useful:      q.Useful,
 		Workers:     e.workers(),
 		FixProgress: q.RatedFixes,
+	}
+	if q.Useful != nil {
+		opts.Useful = func(x *model.Explanation, fix model.Improvement) bool {
+			return q.Useful(withServiceHours(x), inServiceHours(fix, &x.Target))
+		}
 	}
 	if q.Rater != nil {
 		opts.Text = ratersText{Text: q.Rater.Text, rater: q.Rater}
@@ -79,7 +83,33 @@ func (e Engines) SolveExplanations(
 	if !maySolve(ctx) {
 		return nil, nil, markov.ErrWork
 	}
-	return analytic.Explain(ctx, sys, e.explainer(sys, q))
+	list, notes, err := analytic.Explain(ctx, sys, e.explainer(sys, q))
+	for i := range list {
+		list[i] = *withServiceHours(&list[i])
+	}
+	return list, notes, err
+}
+
+// inServiceHours returns a fix from the solver, whose saving is for a calendar year, with the saving in the service hours
+// of t. All other code uses that unit.
+func inServiceHours(fix model.Improvement, t *model.Target) model.Improvement {
+	fix.Saved *= t.Hours.Share()
+	return fix
+}
+
+// withServiceHours applies inServiceHours to the rated fixes of x, which it does not modify.
+func withServiceHours(x *model.Explanation) *model.Explanation {
+	if x.Target.Hours == nil {
+		return x
+	}
+	converted := *x
+	for _, fixes := range []*[]model.Improvement{&converted.Improvements, &converted.Softenings} {
+		*fixes = slices.Clone(*fixes)
+		for i, fix := range *fixes {
+			(*fixes)[i] = inServiceHours(fix, &x.Target)
+		}
+	}
+	return &converted
 }
 
 // Outline returns what follows from the structure of sys alone: the cut sets of each target, and in Open its possible
@@ -91,8 +121,14 @@ func (e Engines) Outline(ctx context.Context, sys *model.System, q ExplainQuesti
 // Advise adds to each verdict on a missed requirement the best single fix that the solver finds. The fixes that it
 // cannot rate go into the verdict's OpenFixes.
 func (e Engines) Advise(ctx context.Context, sys *model.System, missed []*model.Verdict, q ExplainQuestion) {
-	if maySolve(ctx) {
-		analytic.Advise(ctx, sys, missed, e.For(Advice).explainer(sys, q))
+	if !maySolve(ctx) {
+		return
+	}
+	analytic.Advise(ctx, sys, missed, e.For(Advice).explainer(sys, q))
+	for _, v := range missed {
+		if v.Remedy != nil {
+			v.Remedy = new(inServiceHours(*v.Remedy, &sys.Targets[v.Requirement.Target]))
+		}
 	}
 }
 

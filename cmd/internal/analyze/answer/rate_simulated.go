@@ -6,6 +6,7 @@ import (
 	"slices"
 	"sync"
 
+	"nines/cmd/internal/judge"
 	"nines/model"
 	"nines/montecarlo"
 )
@@ -213,7 +214,7 @@ func simulateRequired(
 // Saving returns how much lower the unavailability is in after than in before, which rate the same target.
 func Saving(before, after Rating) model.Estimate {
 	if after.effect != nil && before.effect != nil && before.effect.Unchanged {
-		return Negated(after.effect.Difference)
+		return judge.Negated(after.effect.Difference)
 	}
 	return gain(before, after, before.Down, after.Down)
 }
@@ -229,7 +230,7 @@ func gain(before, after Rating, was, is model.Value) model.Estimate {
 	if before.effect != nil && after.effect != nil && before.effect.history != nil && after.effect.history != nil {
 		ratio, known := after.effect.history.Ratio(before.effect.history, after.effect.Result.Target.Name, is.Measure)
 		if known && canBeScaled(was) {
-			return Negated(pairedDifference(estimateOf(was), ratio))
+			return judge.Negated(pairedDifference(estimateOf(was), ratio))
 		}
 	}
 	if is.Measure.NearOne() {
@@ -274,12 +275,10 @@ func (r *Rater) Confirm(ctx context.Context, c Change) model.Verdict {
 // sameRequirement returns the requirement of a changed model that has the text and the target of q, or nil. q need not
 // be stated in the model, unless it refers to components.
 func (r *Rater) sameRequirement(changed *model.System, q *model.Requirement) *model.Requirement {
-	name := r.System.Targets[q.Target].Name
-	for i := range changed.Requirements {
-		if other := &changed.Requirements[i]; other.Text == q.Text && changed.Targets[other.Target].Name == name {
-			return other
-		}
+	if stated := judge.SameRequirement(q, r.System, changed); stated != nil {
+		return stated
 	}
+	name := r.System.Targets[q.Target].Name
 	restated := *q
 	restated.Target = slices.IndexFunc(changed.Targets, func(t model.Target) bool { return t.Name == name })
 	if restated.Target < 0 || !limitsResult(q) {

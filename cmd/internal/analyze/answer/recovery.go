@@ -6,6 +6,7 @@ import (
 	"math"
 	"slices"
 
+	"nines/cmd/internal/judge"
 	"nines/cmd/internal/words/lists"
 	"nines/cmd/internal/words/quantity"
 	"nines/cmd/internal/words/summary"
@@ -251,7 +252,7 @@ func shareInTime(all, long model.Value) model.Value {
 	late.Measure = model.Recovered
 	late.Value = min(1, long.Value/all.Value)
 	if late.Method != model.Exact {
-		a, l := boundsOfRate(all), boundsOfRate(long)
+		a, l := judge.Bounds(all), judge.Bounds(long)
 		late.Bounded = (all.Bounded || all.Method == model.Exact) && (long.Bounded || long.Method == model.Exact)
 		late.Estimated = all.Estimated || long.Estimated
 		late.Simplified = all.Simplified || long.Simplified
@@ -266,14 +267,6 @@ func shareInTime(all, long model.Value) model.Value {
 	}
 	late.Complement = model.Estimate{Value: 1 - late.Value, Low: 1 - late.High, High: 1 - late.Low}
 	return late.Not()
-}
-
-// boundsOfRate returns a rate with its bounds. A rate without bounds is its own bounds.
-func boundsOfRate(v model.Value) model.Estimate {
-	if !v.Bounded {
-		return model.Estimate{Value: v.Value, Low: v.Value, High: v.Value}
-	}
-	return model.Estimate{Value: v.Value, Low: v.Low, High: v.High}
 }
 
 // causeOfLongOutages returns a remark that names the main cause of the downtime in the long outages of sys, a system

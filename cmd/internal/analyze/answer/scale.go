@@ -4,6 +4,7 @@ import (
 	"math"
 	"slices"
 
+	"nines/cmd/internal/judge"
 	"nines/model"
 )
 
@@ -14,10 +15,7 @@ func estimateOf(v model.Value) model.Estimate {
 	if v.Measure.NearOne() {
 		v = v.Not()
 	}
-	if !v.Bounded {
-		return model.Estimate{Value: v.Value, Low: v.Value, High: v.Value}
-	}
-	return model.Estimate{Value: v.Value, Low: v.Low, High: v.High}
+	return judge.Bounds(v)
 }
 
 // simulatedValue is the inverse of estimateOf, for a simulated value of m.
@@ -65,7 +63,7 @@ func pairedDifference(before, ratio model.Estimate) model.Estimate {
 	case ratio.Low > 1:
 		return product(before, model.Estimate{Value: ratio.Value - 1, Low: ratio.Low - 1, High: ratio.High - 1})
 	case ratio.High < 1:
-		return Negated(product(before, model.Estimate{Value: 1 - ratio.Value, Low: 1 - ratio.High, High: 1 - ratio.Low}))
+		return judge.Negated(product(before, model.Estimate{Value: 1 - ratio.Value, Low: 1 - ratio.High, High: 1 - ratio.Low}))
 	}
 	return model.Estimate{
 		Value: before.Value * (ratio.Value - 1),
@@ -78,11 +76,6 @@ func pairedDifference(before, ratio model.Estimate) model.Estimate {
 func independentDifference(before, after model.Value) model.Estimate {
 	value := after.Value - before.Value
 	return model.Estimate{Value: value, Low: value - Margin(after, before), High: value + Margin(before, after)}
-}
-
-// Negated returns the estimate of -e.
-func Negated(e model.Estimate) model.Estimate {
-	return model.Estimate{Value: -e.Value, Low: -e.High, High: -e.Low}
 }
 
 // Revise gives r the value v, and updates the values and the causes of downtime that follow from it. Copies of r are

@@ -26,7 +26,7 @@ func Best(x *model.Explanation, limit int) []model.Improvement {
 	fixes := slices.Clone(x.Improvements)
 	slices.SortStableFunc(fixes, vendorsLast)
 	for _, fix := range fixes {
-		saved := fix.Saved / model.Year // from seconds per year to unavailability
+		saved := fix.Saved / x.Target.Year() // from seconds per year to unavailability
 		useful := summary.Helps(x, fix) && saved <= remaining
 		conflicts := slices.ContainsFunc(best, func(other model.Improvement) bool {
 			return other.Subject.Name == fix.Subject.Name || overlap(other.Edits, fix.Edits)

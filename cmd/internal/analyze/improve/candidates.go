@@ -274,7 +274,7 @@ func (p *planner) solverFixes(
 	var reused []model.Improvement
 	p.skipped = nil
 	q.Useful = func(x *model.Explanation, fix model.Improvement) bool {
-		mostSaved := fix.Saved / model.Year
+		mostSaved := fix.Saved / x.Target.Year()
 		switch {
 		case fix.Change == model.Perfect || mostSaved < 0 || fix.Edits != nil && !wanted(fix):
 			return false
@@ -323,7 +323,7 @@ func (p *planner) solverFixes(
 		fixes = p.withOutlinedFixes(fixes)
 	}
 	for _, fix := range explanation.Softenings {
-		if fix.Saved >= minSofteningShare*before*model.Year { // Saved is in seconds per year
+		if fix.Saved >= minSofteningShare*before*explanation.Target.Year() { // Saved is in seconds per year
 			p.softenings = append(p.softenings, fix)
 		}
 	}
@@ -370,7 +370,7 @@ func (p *planner) propose(before, least float64) ([]candidate, error) {
 			p.untriedSaving += before // the skipped fix might have saved all of the downtime
 			continue
 		}
-		saves := fix.Saved / model.Year // Saved is in seconds per year
+		saves := fix.Saved / p.target.Year() // Saved is in seconds per year
 		if needsEvaluation {
 			if k+1 < len(fixes) && isUnrated(fixes[k+1]) && k%2 == 0 {
 				p.evaluateEdits([][]model.Edit{fix.Edits, fixes[k+1].Edits})

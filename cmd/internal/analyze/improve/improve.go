@@ -26,6 +26,7 @@ import (
 	"slices"
 
 	"nines/cmd/internal/analyze/answer"
+	"nines/cmd/internal/judge"
 	"nines/cmd/internal/words/lists"
 	"nines/cmd/internal/words/summary"
 	"nines/model"
@@ -165,25 +166,12 @@ func newPlanner(ctx context.Context, target string, opts Options) *planner {
 // Allowed returns the highest average unavailability that meets the requirement q. It returns +Inf if q does not put
 // an upper limit on the average unavailability.
 func Allowed(sys *model.System, q *model.Requirement) float64 {
-	higherIsBetter := q.Measure == model.Availability || q.Measure == model.Nines
-	onWindows := q.Confidence.P > 0             // It asks for a share of good windows, as in "with 95%".
-	asksForWorse := q.AtLeast != higherIsBetter // For example, it sets a maximum for the availability.
-	if q.Survives != nil || onWindows || asksForWorse {
+	limitsDowntime := judge.CanonicalMeasure(q.Measure) == model.Unavailability && q.AtLeast == q.Measure.MoreIsBetter()
+	if !limitsDowntime || answer.IsWindowed(q) {
 		return math.Inf(1)
 	}
-	// Bound.P is the threshold in the unit of the measure. For a probability, Bound.Q is 1 minus the threshold.
-	switch q.Measure {
-	case model.Availability:
-		return q.Bound.Q
-	case model.Unavailability:
-		return q.Bound.P
-	case model.Nines:
-		return math.Pow(10, -q.Bound.P)
-	case model.Downtime:
-		// Divide the allowed seconds by the seconds of service hours in the window.
-		return q.Bound.P / q.Window / sys.Targets[q.Target].Hours.Share()
-	}
-	return math.Inf(1)
+	budget, _ := q.ErrorBudget(&sys.Targets[q.Target])
+	return budget
 }
 
 // defaultGoal returns the unavailability to aim for, given the current unavailability down. That is the required

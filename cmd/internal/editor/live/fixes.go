@@ -47,7 +47,6 @@ func (e *evaluation) bestFixes(x *model.Explanation) []Fix {
 	names := summary.NamesIn(e.sys)
 	for _, i := range summary.Shortlist(helpful, maxFixes) {
 		fix := helpful[i]
-		fix.Saved *= x.Target.Year() / model.Year // scale from the whole year to the service hours
 		list = append(list, newFix(e.File, names.Fix(fix), downtime))
 	}
 	return list

@@ -40,12 +40,7 @@ func (m *Model) WithNamesOf(ctx context.Context, later *Model) *Model {
 	if edits == nil {
 		return m
 	}
-	file := m.Paths[0]
-	edited := *m
-	edited.Texts = maps.Clone(m.Texts)
-	edited.Texts[file] = m.Editable(ctx).Apply(edits)[file]
-	edited.Source = dsl.Parse(file, edited.Text())
-	renamed := edited.Compile(ctx, m.Variant)
+	renamed := m.WithEdits(ctx, edits)
 	if renamed.System == nil || len(renamed.System.Requirements) != len(m.System.Requirements) ||
 		!slices.Equal(renamed.System.Fingerprints(), m.System.Fingerprints()) {
 		return m
@@ -92,4 +87,25 @@ func shapes(names []*dsl.Name) (list []string) {
 		list = append(list, strings.Join(strings.Fields(blanked), " "))
 	}
 	return list
+}
+
+// WithEdits returns the model that results from some edits of the files of m, which must have a Source.
+func (m *Model) WithEdits(ctx context.Context, edits []model.Edit) *Model {
+	text := m.Editable(ctx)
+	text.Load(nil) // opens the used files
+	changed := text.Apply(edits)
+	edited := *m
+	edited.Texts = maps.Clone(m.Texts)
+	maps.Copy(edited.Texts, changed)
+	edited.Source = dsl.Parse(m.Paths[0], edited.Text())
+	if m.Open != nil {
+		edited.Open = func(from, name string) (dsl.File, error) {
+			file, err := m.Open(from, name)
+			if text, isChanged := changed[file.Name]; isChanged {
+				file.Text = text
+			}
+			return file, err
+		}
+	}
+	return edited.Compile(ctx, m.Variant)
 }

@@ -1,84 +1,60 @@
 package present
 
 import (
-	"context"
 	"slices"
 	"strings"
 
 	"github.com/rogpeppe/go-internal/diff"
 
 	"nines/cmd/internal/analyze"
+	"nines/cmd/internal/analyze/gate"
+	"nines/cmd/internal/output/chart"
 	"nines/cmd/internal/output/report"
 	"nines/dsl"
 	"nines/model"
 )
 
-// DiffOptions say what a comparison needs besides the two versions.
-type DiffOptions struct {
-	Written  []dsl.Declaration // the statements of the old version, before it took the names of the new one
-	AllFixes bool              // show the fixes of requirements that the change has not made worse
-	OldFixes bool              // show the fixes of the old version
-
-	SharedDomains bool // find the requirements for report.Diff.MissedIfShared
-}
-
-// Diff compares two versions of a model: their statements, their results, their requirements, and the likely range of
-// each change in downtime. before is nil if the model is new, and every statement then counts as added.
-func Diff(ctx context.Context, before, after *analyze.Version, opts DiffOptions) (*report.Diff, error) {
-	changes := changedStatements(opts.Written, after.Declarations())
-	c, err := analyze.Compare(ctx, before, after, len(changes) > 0)
-	if err != nil {
-		return nil, err
-	}
-	if opts.SharedDomains && before != nil && len(changes) > 0 {
-		c.JudgeSharedDomains(ctx, before, after)
-	}
-	after.AddFixes(ctx, func(i int) bool {
-		change := c.Requirements[i]
-		isNew := change.Before == model.None
-		return opts.AllFixes || isNew || change.Worse || before.Decision.Verdicts[change.Before].Status == model.Pass
-	})
-	is := newSide(after)
-	was := &report.Side{}
-	was.System = &model.System{}
+// Diff returns the report on c, the comparison of two versions of a model. written holds the statements of the old
+// version, before it took the names of the new one. before is nil if the model is new.
+func Diff(before, after *analyze.Version, c *analyze.VersionComparison, written []dsl.Declaration) *report.Diff {
+	was := &report.Check{}
+	was.System = c.Before.System
 	if before != nil {
-		before.AddFixes(ctx, func(int) bool { return opts.OldFixes })
 		was = newSide(before)
 	}
-	d := report.NewDiff(was, is, changes)
-	d.Problems = c.Problems
-	d.Diagnostics = after.NotesOnCopies(ctx)
-	for name, effect := range after.Effects {
-		d.AddDifference(name, effect.Difference)
-	}
-	for _, change := range c.Requirements {
-		d.AddRequirement(was, is, report.RequirementMatch{
-			Before:     change.Before,
-			After:      change.After,
-			IfKept:     change.IfKept,
-			KeptIn:     c.WithRemoved,
-			Worse:      change.Worse,
-			MaybeWorse: change.MaybeWorse,
-
-			MissedIfShared: change.MissedIfShared,
-		})
-	}
+	d := report.NewDiff(was, newSide(after), changedStatements(written, after.Declarations()), &c.Changes)
+	d.Diagnostics = c.Notes
 	for _, change := range c.Ranges {
 		d.AddRange(change.Target, change.Range)
 	}
-	return d, nil
+	return d
+}
+
+// AddFindings adds the outcomes of the conditions of --fail-if to d.
+func AddFindings(d *report.Diff, findings []gate.Finding) {
+	for _, f := range findings {
+		d.Conditions = append(d.Conditions, f.Text)
+		switch text := chart.Clean(f.String()); {
+		case f.Status() == model.Fail:
+			d.Failed = append(d.Failed, text)
+		case f.Status() == model.Undecided:
+			d.Undecided = append(d.Undecided, text)
+		case f.Reason == gate.Unchecked:
+			d.Unchecked = append(d.Unchecked, text)
+		}
+	}
 }
 
 // newSide returns the report on one version of a model.
-func newSide(v *analyze.Version) *report.Side {
-	s := &report.Side{Explanations: v.Explanations}
+func newSide(v *analyze.Version) *report.Check {
+	s := &report.Check{}
 	s.Report = newReport("diff", v.Model)
 	s.Diagnostics = v.Diagnostics
-	setDecision(&s.Check, v.Decision)
-	s.SetResults(v.Results)
+	setDecision(s, v.Decision)
+	s.SetResults(v.Found.Results)
 	if !s.FaultTree {
 		s.SetHeadline(v.Targets) // chooses the main services, which the summary describes
-		s.SetSimulatedMTTF(v.SimulatedMTTF, v.Seed)
+		s.SetSimulatedMTTF(v.Found.SimulatedMTTF, v.Seed)
 	}
 	return s
 }

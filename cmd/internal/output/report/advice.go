@@ -6,6 +6,7 @@ import (
 	"slices"
 	"strings"
 
+	"nines/cmd/internal/judge"
 	"nines/cmd/internal/output/chart"
 	"nines/cmd/internal/words/lists"
 	"nines/cmd/internal/words/quantity"
@@ -174,7 +175,7 @@ func (v targetView) noiseText(fixes []model.Improvement) string {
 	for _, fix := range fixes {
 		most = max(most, fix.SavedHigh)
 	}
-	limit := quantity.ProseDuration(most * v.Target.Year() / model.Year) // scaled to the service hours
+	limit := quantity.ProseDuration(most)
 	return "Within the noise of the simulation (a saving of at most " + limit + " per year, and perhaps none): " +
 		v.fewActions(fixes) + "."
 }
@@ -219,11 +220,7 @@ func (v targetView) effect(fix model.Improvement, share float64) model.Value {
 	if !isSimulated(fix) {
 		return v.derived(model.Downtime, share*v.Down*v.Target.Year())
 	}
-	// fix.Saved and its bounds are in seconds per full year, and are negative for a harmful change. The amount to show
-	// is positive, and covers only the service hours. Find the factor between the two, and apply it to the bounds too.
-	serviceSecondsPerYear := v.Target.Year()
-	secondsShown := share * v.Down * serviceSecondsPerYear
-	scale := secondsShown / fix.Saved
+	scale := math.Copysign(1, share*fix.Saved) // the amount to show is positive even for a harmful change
 	low, high := fix.SavedLow*scale, fix.SavedHigh*scale
 	return model.Value{
 		Measure: model.Downtime,
@@ -289,7 +286,7 @@ func (v targetView) ifPerfect(i model.Improvement) string {
 	}
 	for _, other := range v.Improvements {
 		if other.Change == model.Perfect && other.Subject == i.Subject { // Subject is the component
-			return v.downText(other.Saved / model.Year) // from seconds per year to an unavailability
+			return v.downText(other.Saved / v.Target.Year()) // from seconds per year to an unavailability
 		}
 	}
 	return ""
@@ -414,10 +411,10 @@ func (v targetView) gainText(i model.Improvement) string {
 // simulatedNines returns the nines after a simulated fix. Their bounds allow for the errors of both the saving and the
 // total.
 func (v targetView) simulatedNines(fix model.Improvement) model.Value {
-	total := WithBounds(v.totalDowntime())
+	total := judge.Bounds(v.totalDowntime())
 	saved := v.effect(fix, math.Abs(v.savedShare(fix)))
 	nines := model.Value{Measure: model.Nines, Method: model.Approximate, Bounded: true}
-	nines.Simplified = hasUnknownError(total) || total.Value == 0 // the total may be unknown
+	nines.Simplified = hasUnknownError(v.totalDowntime()) || total.Value == 0 // the total may be unknown
 	margin := (max(total.High-total.Value, total.Value-total.Low) + max(saved.High-saved.Value, saved.Value-saved.Low)) /
 		v.Target.Year()
 	nines.Value = -math.Log10(fix.Unavailability)

@@ -9,6 +9,7 @@ import (
 	"strings"
 	"testing"
 
+	"nines/cmd/internal/judge"
 	"nines/cmd/internal/words/quantity"
 	"nines/model"
 )
@@ -63,7 +64,7 @@ func TestSameDigitsEverywhere(t *testing.T) {
 			"eval":    Render(&report, "text", wide),
 			"explain": Render(explained, "text", wide),
 			"check":   NewChecks([]Check{side(r)}, nil).text(wide),
-			"diff":    NewDiff(&Side{Check: side(before)}, &Side{Check: side(r)}, nil).text(wide),
+			"diff":    NewDiff(new(side(before)), new(side(r)), nil, &judge.Changes{}).text(wide),
 		}
 		unescape := strings.NewReplacer("&lt;", "<", `\>`, ">")
 		for name, o := range map[string]Output{"eval": &report, "explain": explained} {

@@ -10,6 +10,7 @@ import (
 	"strings"
 	"testing"
 
+	"nines/cmd/internal/judge"
 	"nines/model"
 )
 
@@ -316,14 +317,14 @@ func TestGitHub(t *testing.T) {
 
 // compared returns a diff with every kind of change.
 func compared() *Diff {
-	before := &Side{Check: judged(false, func(v []model.Verdict) []model.Verdict {
+	before := &judged(false, func(v []model.Verdict) []model.Verdict {
 		v[2].Status = model.Pass
 		return v[1:]
-	})[0]}
-	after := &Side{Check: judged(false, func(v []model.Verdict) []model.Verdict {
+	})[0]
+	after := &judged(false, func(v []model.Verdict) []model.Verdict {
 		v[1].Status = model.Fail
 		return v[:5]
-	})[0]}
+	})[0]
 	result := func(name string, u, mttf float64) model.Result {
 		return model.Result{
 			Target: model.Target{Name: name, Kind: "service"},
@@ -360,21 +361,23 @@ func compared() *Diff {
 			{Result: result("web", 1e-4, 1e6), Cuts: model.Cuts{Count: big.NewInt(int64(len(cuts))), Listed: cuts}},
 		}
 	}
-	before.Explanations = explanation(cut(1e-4, "lb"), cut(1e-8, "a", "b"))
-	after.Explanations = explanation(cut(1e-4, "lb"), cut(1e-5, "a\x1b[31m"), cut(1e-9, "b", "c"))
-	d := NewDiff(before, after, []Change{
-		{"service", "web", "changed", []string{"-   needs db", "+   needs db, ```" + strings.Repeat(" and more", 20)}},
-		{"param", "pods", "added", []string{"+ param pods = 2"}}, {"require", "", "removed", []string{"- require a\x1b[31m"}},
-	})
+	c := &judge.Changes{Before: &judge.Version{System: before.System}, After: &judge.Version{System: after.System}, Edited: true}
+	c.Before.Explanations = explanation(cut(1e-4, "lb"), cut(1e-8, "a", "b"))
+	c.After.Explanations = explanation(cut(1e-4, "lb"), cut(1e-5, "a\x1b[31m"), cut(1e-9, "b", "c"))
+	c.Cuts = judge.CompareCuts(c.Before, c.After)
 	// The old version lacks the first requirement, and the new one has only the first five.
-	d.AddRequirement(before, after, RequirementMatch{Before: model.None, After: 0})
+	c.Requirements = []judge.RequirementChange{{Before: model.None, After: 0}}
 	for i := range before.Requirements {
-		match := RequirementMatch{Before: i, After: i + 1}
+		match := judge.RequirementChange{Before: i, After: i + 1}
 		if match.After >= len(after.Requirements) {
 			match.After = model.None
 		}
-		d.AddRequirement(before, after, match)
+		c.Requirements = append(c.Requirements, match)
 	}
+	d := NewDiff(before, after, []Change{
+		{"service", "web", "changed", []string{"-   needs db", "+   needs db, ```" + strings.Repeat(" and more", 20)}},
+		{"param", "pods", "added", []string{"+ param pods = 2"}}, {"require", "", "removed", []string{"- require a\x1b[31m"}},
+	}, c)
 	d.Failed = []string{"availability drops (web)"}
 	return d
 }

@@ -2,21 +2,12 @@ package report
 
 import (
 	"math"
-	"math/big"
 	"slices"
-	"strings"
 
-	"nines/cmd/internal/output/chart"
-	"nines/cmd/internal/words/quantity"
+	"nines/cmd/internal/judge"
 	"nines/cmd/internal/words/summary"
 	"nines/model"
 )
-
-// A Side is one version of a model in a diff.
-type Side struct {
-	Check
-	Explanations []model.Explanation // for the services whose cut sets are compared
-}
 
 // A Change is a statement that is not the same in both versions.
 type Change struct {
@@ -46,13 +37,9 @@ type Diff struct {
 
 	Diagnostics diagnostics `json:"diagnostics,omitempty"` // notes on the new version whose other reading would change the results
 
-	// MissedIfShared lists the requirements that the change would break if the copies of a service shared their failure
-	// domains.
-	MissedIfShared []string `json:"-"`
+	Omitted []string `json:"omitted,omitempty"` // the reasons why a service may look better only because the new version describes less
 
 	Complete bool `json:"-"` // --all: show every service, measure and cut set
-
-	Problems []model.Diagnostic `json:"-"` // why some old requirements do not compile with the new version
 
 	// shifts has, by service, the change in the yearly downtime from each single point of failure; see singlePointShifts.
 	shifts map[string]map[string]float64
@@ -104,7 +91,7 @@ type (
 		Probability *float64 `json:"probability,omitempty" schema:"probability"`
 		Failing     float64  `json:"failing" schema:"probability"` // the share of requests that fail when these events are the only failures
 		Before      *float64 `json:"failing_before,omitempty" schema:"probability"`
-		Like        string   `json:"like,omitempty"` // if a single point of failure appears only because there is a further replica or copy, an old one of the same kind and no smaller impact
+		Like        string   `json:"like,omitempty"` // if a single point of failure appears only as a further replica of an old one or in its place, that old one, which had no smaller impact
 	}
 )
 
@@ -122,10 +109,10 @@ const (
 	howRepaired = "repaired" // it was not met, and now is
 
 	// Cut sets.
-	howAppears  = "appears"
-	howVanishes = "vanishes"
-	howWorsens  = "worsens"  // it makes a larger share of the requests fail than before
-	howImproves = "improves" // it makes a smaller share of the requests fail than before
+	howAppears  = judge.Appears
+	howVanishes = judge.Vanishes
+	howWorsens  = judge.Worsens
+	howImproves = judge.Improves
 )
 
 // ShowAll makes a diff that was read from JSON show every service, measure and cut set.
@@ -137,36 +124,6 @@ func (d *Diff) AddRange(target string, r *model.Range) {
 	for i := range d.Results {
 		if c := &d.Results[i]; c.Name == target && c.Downtime != nil && *c.Downtime != 0 {
 			c.Range = &changeRange{P5: r.Low, P95: r.High}
-		}
-	}
-}
-
-// AddDifference sets the change of a target's unavailability, which may be more precise than the two values suggest.
-// The zero estimate says that the target is certain to be unchanged. Any other interval that contains 0 leaves the
-// change of downtime unknown.
-func (d *Diff) AddDifference(target string, change model.Estimate) {
-	i := slices.IndexFunc(d.Results, func(c resultChange) bool { return c.Name == target })
-	if i < 0 || !quantity.Finite(change.High-change.Low) {
-		return
-	}
-	c := &d.Results[i]
-	if change == (model.Estimate{}) {
-		c.compare(c.Before, c.After, false /* edited */)
-		if c.Before[model.Unavailability].Method == model.Exact {
-			return
-		}
-	}
-	down := change.Value * model.Year
-	c.Interval = &changeInterval{Low: change.Low * model.Year, High: change.High * model.Year}
-	c.Downtime = &down
-	switch {
-	case change.Low > 0 || change.High < 0:
-		c.How = howChanged
-	case change.Low < change.High:
-		c.Downtime = nil
-		c.Nines = nil
-		if c.How == howUnchanged {
-			c.How = howUnknown
 		}
 	}
 }
@@ -188,11 +145,11 @@ func (c *resultChange) clearChange() float64 {
 	return *c.Downtime
 }
 
-// NewDiff compares two versions of a model. changes lists the statements that differ between them. The result has the
-// services of the new version in their order, and then those that were removed. AddRequirement adds the
-// requirements. The headline services, which the summary is about, come from the new version.
-func NewDiff(before, after *Side, changes []Change) *Diff {
-	side := func(s *Side) diffSide {
+// NewDiff reports on two versions of a model. changes lists the statements that differ between them. The result has the
+// services of the new version in their order, and then those that were removed. The headline services, which the
+// summary is about, come from the new version.
+func NewDiff(before, after *Check, changes []Change, judged *judge.Changes) *Diff {
+	side := func(s *Check) diffSide {
 		return diffSide{Input: s.Input, Currency: s.currency(), FaultTree: s.FaultTree}
 	}
 	d := &Diff{
@@ -212,9 +169,16 @@ func NewDiff(before, after *Side, changes []Change) *Diff {
 	if d.Headline != nil {
 		d.HeadlineMeasure = string(summary.Measure(after.headlineServices()...))
 	}
-	d.addResults(before, after)
-	d.addCuts(before.Explanations, after.Explanations)
-	d.markFurtherReplicas(before)
+	d.addResults(before, after, judged)
+	d.addCuts(judged)
+	for _, r := range judged.Requirements {
+		d.addRequirement(before, after, r, judged.WithRemoved)
+	}
+	for _, o := range judged.Omissions {
+		if !slices.Contains(d.Omitted, o.Reason) {
+			d.Omitted = append(d.Omitted, o.Reason)
+		}
+	}
 	return d
 }
 
@@ -222,7 +186,7 @@ func NewDiff(before, after *Side, changes []Change) *Diff {
 func (d *Diff) modelEdited() bool { return len(d.Changes) > 0 }
 
 // addResults records the change of each service of the new version, and then the services that were removed.
-func (d *Diff) addResults(before, after *Side) {
+func (d *Diff) addResults(before, after *Check, judged *judge.Changes) {
 	for _, is := range after.Results {
 		c := resultChange{
 			target:    is.target,
@@ -234,7 +198,9 @@ func (d *Diff) addResults(before, after *Side) {
 		if was := before.ResultOf(is.Name); was != nil {
 			c.MTTFBefore = was.SimulatedMTTF
 			c.Before = was.Measures.where(value.finite)
-			c.compare(was.Measures, is.Measures, d.modelEdited())
+			effect := judged.Effects[is.Name]
+			c.compare(was.Measures, is.Measures, judged.Edited && !effect.Unchanged)
+			c.setDowntime(effect)
 		}
 		d.Results = append(d.Results, c)
 	}
@@ -250,30 +216,24 @@ func (d *Diff) addResults(before, after *Side) {
 	}
 }
 
-// addCuts records the cut sets that appear, vanish or change, for each service that is explained in both versions.
-func (d *Diff) addCuts(before, after []model.Explanation) {
-	for i := range before {
-		for k := range after {
-			was, is := &before[i], &after[k]
-			if was.Target.Name == is.Target.Name {
-				d.addUnmatchedCuts(is, was, howAppears)
-				d.addUnmatchedCuts(was, is, howVanishes)
-				d.addChangedCuts(was, is)
-				d.shifts[is.Target.Name] = singlePointShifts(was, is)
-			}
+// addCuts records the cut sets that appear, vanish or change.
+func (d *Diff) addCuts(judged *judge.Changes) {
+	for _, c := range judged.Cuts {
+		d.Cuts = append(d.Cuts, newCutChange(c))
+		if _, known := d.shifts[c.Target]; !known {
+			d.shifts[c.Target] = singlePointShifts(judged.Before.Explanation(c.Target), judged.After.Explanation(c.Target))
 		}
 	}
 }
 
-// compare sets c.How, c.Downtime and c.Nines from the old and new measures of a service. edited says whether the
+// compare sets c.How from the old and new measures of a service. edited says whether the
 // model's statements differ.
 //
 // c.How is "changed" if any measure changes by more than its error. Otherwise it is "unknown" if missing values or
-// wide bounds could hide a change, and else "unchanged". c.Downtime and c.Nines stay nil unless both unavailabilities
-// are known precisely enough.
+// wide bounds could hide a change, and else "unchanged".
 func (c *resultChange) compare(was, is Measures, edited bool) {
-	before, knownBefore := was.Find(model.Unavailability)
-	after, knownAfter := is.Find(model.Unavailability)
+	_, knownBefore := was.Find(model.Unavailability)
+	_, knownAfter := is.Find(model.Unavailability)
 	c.How = howUnchanged
 	if !knownBefore && !knownAfter && edited {
 		c.How = howUnknown
@@ -287,15 +247,49 @@ func (c *resultChange) compare(was, is Measures, edited bool) {
 			c.How = howUnknown
 		}
 	}
-	if knownBefore && knownAfter && !wideBounds(before) && !wideBounds(after) {
-		down := (after.Value - before.Value) * model.Year
-		c.Downtime = &down
-		c.Nines = ifFinite(math.Log10(before.Value) - math.Log10(after.Value)) // nines are -log10(unavailability)
+}
+
+// setDowntime records the change of the downtime and of the nines, if it is known precisely enough. A simulated
+// change that cannot be told from zero gets only its interval.
+func (c *resultChange) setDowntime(effect judge.Effect) {
+	before, knownBefore := c.Before.Find(model.Downtime)
+	after, knownAfter := c.After.Find(model.Downtime)
+	if !knownBefore || !knownAfter {
+		return
+	}
+	paired := effect.Paired[model.Downtime]
+	change := judge.Compare(before, after, paired)
+	if paired != nil && !(effect.Unchanged && before.Method == model.Exact) {
+		c.Interval = &changeInterval{Low: change.Low, High: change.High}
+	}
+	switch {
+	case paired == nil && !change.Precise:
+		return
+	case change.Trend.Moved():
+		c.How = howChanged
+	case paired != nil && change.Low < change.High:
+		if c.How == howUnchanged {
+			c.How = howUnknown
+		}
+		return
+	}
+	c.Downtime = &change.Value
+	if judge.Compare(before, after, nil).Precise {
+		c.Nines = ifFinite(math.Log10(c.Before[model.Unavailability].Value) - math.Log10(c.After[model.Unavailability].Value))
 	}
 }
 
-// sameTolerance is the relative difference up to which two values count as equal.
-const sameTolerance = 1e-9
+// yearOf returns the seconds of a year that count for the named service.
+func (d *Diff) yearOf(name string) float64 {
+	for _, c := range d.Results {
+		if c.Name == name && c.After[model.Downtime].Value > 0 {
+			return countedYear(c.After)
+		} else if c.Name == name {
+			return countedYear(c.Before)
+		}
+	}
+	return model.Year
+}
 
 // Moved reports whether the measure m has changed by more than its error between the old values (was) and the new ones
 // (is), or is known in only one of them. For a probability near 1, a change of the complement counts too.
@@ -305,116 +299,29 @@ func Moved(was, is Measures, m model.Measure) bool {
 	if !knownBefore || !knownAfter {
 		return knownBefore != knownAfter
 	}
-	return ValueMoved(a, b)
-}
-
-// ValueMoved is like Moved, for an old value a and a new value b of the same measure.
-func ValueMoved(a, b model.Value) bool {
-	return valuesDiffer(a, b) || (a.Measure.NearOne() && valuesDiffer(a.Not(), b.Not()))
-}
-
-// valuesDiffer reports whether the ranges of two values are disjoint or, if neither has bounds, whether the values
-// differ.
-func valuesDiffer(a, b model.Value) bool {
-	if quantity.Bounded(a) || quantity.Bounded(b) {
-		a, b = WithBounds(a), WithBounds(b)
-		return a.Low > b.High || b.Low > a.High
-	}
-	return exceedsTolerance(a.Value, b.Value)
-}
-
-// WithBounds returns v with Low and High set. If v has no bounds, both are its value.
-func WithBounds(v model.Value) model.Value {
-	if !quantity.Bounded(v) {
-		v.Low, v.High = v.Value, v.Value
-	}
-	return v
-}
-
-// exceedsTolerance reports whether the relative difference of x and y exceeds sameTolerance.
-func exceedsTolerance(x, y float64) bool {
-	return math.Abs(x-y) > sameTolerance*max(math.Abs(x), math.Abs(y))
+	return judge.Compare(a, b, nil).Trend.Moved()
 }
 
 // MayHaveMoved reports whether wide bounds could hide a change of the measure m between the old values (was) and the
-// new ones (is). It is false unless both versions have a value, and at least one of the values has wide bounds.
-//
-// In that case it is true if the values or their bounds differ at all. For a steady-state measure, it is also true if
-// edited is set, which means that the statements of the model differ.
+// new ones (is).
 func MayHaveMoved(was, is Measures, m model.Measure, edited bool) bool {
 	a, knownBefore := was.Find(m)
 	b, knownAfter := is.Find(m)
-	return knownBefore && knownAfter && ValueMayHaveMoved(a, b, edited)
+	return knownBefore && knownAfter && judge.Compare(a, b, nil).MayHide(m, edited)
 }
 
-// ValueMayHaveMoved is like MayHaveMoved, for an old value a and a new value b of the same measure.
-func ValueMayHaveMoved(a, b model.Value, edited bool) bool {
-	m := a.Measure
-	if m.NearOne() {
-		a, b = a.Not(), b.Not()
-	}
-	a, b = WithBounds(a), WithBounds(b)
-	if !wideBounds(a) && !wideBounds(b) {
-		return false
-	}
-	steadyState := !m.TakesTime() && m != model.MTTF // TakesTime is true for a measure such as reliability(30d)
-	anyDiffers := exceedsTolerance(a.Low, b.Low) || exceedsTolerance(a.Value, b.Value) ||
-		exceedsTolerance(a.High, b.High)
-	return anyDiffers || (edited && steadyState)
-}
-
-// wideBounds reports whether the bounds of v are more than 10 % apart, too far to state a change.
-func wideBounds(v model.Value) bool { return quantity.Bounded(v) && v.High-v.Low > 0.1*v.High }
-
-// addUnmatchedCuts records the cut sets that one version of a service has and the other version lacks, with how as the
-// kind of change.
-//
-// The other version may list only its likeliest cut sets. A set that is missing from such a list may just be too
-// unlikely for it. So that set is recorded only if it is likelier than the last one in the list, or is a single point
-// of failure.
-func (d *Diff) addUnmatchedCuts(version, other *model.Explanation, how string) {
-	otherList := other.Cuts.Listed
-	inOther := map[string]bool{}
-	for _, c := range otherList {
-		inOther[cutKey(c)] = true
-	}
-	for _, s := range other.Singles { // the single points of failure, which are never truncated
-		inOther[s.String()] = true
-	}
-	total := other.Cuts.Count // nil if there were too many cut sets to count
-	truncated := total == nil || total.Cmp(big.NewInt(int64(len(otherList)))) != 0
-	hasCutoff := truncated && len(otherList) > 0
-	// wouldBeListed reports whether other would list the cut set c if it had that set.
-	wouldBeListed := func(c model.Cut) bool {
-		if !hasCutoff || len(c.Events) == 1 {
-			return true
-		}
-		leastLikely := otherList[len(otherList)-1]
-		return c.Probability > leastLikely.Probability
-	}
-	for _, c := range version.Cuts.Listed {
-		if !inOther[cutKey(c)] && wouldBeListed(c) {
-			d.Cuts = append(d.Cuts, newCutChange(version.Target.Name, how, c))
-			inOther[cutKey(c)] = true
-		}
-	}
-	// The list of this version may be too short for a single point of failure that is very unlikely.
-	for _, s := range version.Singles {
-		if !inOther[s.String()] {
-			c := model.Cut{Events: []model.Event{s.Event}, Probability: s.Probability, Failing: s.Failing}
-			d.Cuts = append(d.Cuts, newCutChange(version.Target.Name, how, c))
-		}
-	}
-}
-
-// newCutChange converts a cut set of the named service to its JSON form, with how as the kind of change.
-func newCutChange(service, how string, c model.Cut) cutChange {
+// newCutChange converts a changed cut set to its JSON form.
+func newCutChange(c judge.CutChange) cutChange {
 	change := cutChange{
-		Name:        service,
-		How:         how,
+		Name:        c.Target,
+		How:         c.How,
+		Like:        c.Like,
 		Events:      eventNames(c.Events),
 		Probability: ifFinite(c.Probability),
 		Failing:     c.Failing,
+	}
+	if c.How == howWorsens || c.How == howImproves {
+		change.Before = &c.Before
 	}
 	var labels []string
 	for _, e := range c.Events {
@@ -424,48 +331,4 @@ func newCutChange(service, how string, c model.Cut) cutChange {
 		change.Labels = labels
 	}
 	return change
-}
-
-// addChangedCuts records the cut sets that both versions have, but that make a different share of the requests fail.
-// It ignores a difference below minFailingChange.
-func (d *Diff) addChangedCuts(was, is *model.Explanation) {
-	before := map[string]float64{}
-	for _, c := range was.Cuts.Listed {
-		before[cutKey(c)] = c.Failing
-	}
-	for _, c := range is.Cuts.Listed {
-		failing, known := before[cutKey(c)]
-		if !known || math.Abs(c.Failing-failing) < minFailingChange {
-			continue
-		}
-		how := howWorsens
-		if c.Failing < failing {
-			how = howImproves
-		}
-		change := newCutChange(is.Target.Name, how, c)
-		change.Before = &failing
-		d.Cuts = append(d.Cuts, change)
-	}
-}
-
-// minFailingChange is the smallest change in the share of failing requests that is reported for a cut set. Smaller
-// changes are noise: for example, the share for bad deploys shifts a little whenever the number of deploys changes.
-const minFailingChange = 0.01
-
-// cutKey returns a map key that identifies a cut set regardless of the order of its events.
-func cutKey(c model.Cut) string {
-	names := eventNames(c.Events)
-	slices.Sort(names)
-	return strings.Join(names, "\x00")
-}
-
-// NewSingles lists the single points of failure that are new, or that make more requests fail than before.
-func (d *Diff) NewSingles() []string {
-	var singles []string
-	for _, c := range d.Cuts {
-		if c.isForTheWorse() && len(c.Events) == 1 {
-			singles = append(singles, chart.Clean(c.Events[0]+" of "+c.Name))
-		}
-	}
-	return singles
 }

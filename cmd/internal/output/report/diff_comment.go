@@ -28,11 +28,15 @@ func (d *Diff) markdown() string {
 	decided.undecided = nil // They show no direction.
 	_, verdictTrend := decided.headlines()
 	overall = max(overall, verdictTrend)
+	if len(d.Omitted) > 0 && overall == better {
+		overall = neutral
+	}
 	icon := map[trend]string{neutral: "➖", better: "📈", worse: "📉"}[overall]
 	fmt.Fprintf(&b, "### %s %s\n", icon, escape(lines[0]))
 
 	verdicts.missedByMore = nil // their rows say it
 	alerts, _ := verdicts.headlines()
+	alerts = append(d.omissionHeadlines(), alerts...)
 	for _, condition := range d.Failed {
 		const maxWidth = 200 // a condition can name hundreds of requirements
 		alerts = append(alerts, shortened(failedText(condition), maxWidth))

@@ -6,6 +6,7 @@ import (
 	"slices"
 	"strings"
 
+	"nines/cmd/internal/judge"
 	"nines/cmd/internal/output/chart"
 	"nines/cmd/internal/words/lists"
 	"nines/cmd/internal/words/quantity"
@@ -21,7 +22,7 @@ const maxCutChanges = 6
 
 // isForTheWorse reports whether the cut set is of a new kind, or makes more requests fail than before.
 func (c cutChange) isForTheWorse() bool {
-	return c.How == howAppears && c.Like == "" || c.How == howWorsens
+	return judge.CutChange{How: c.How, Like: c.Like}.IsForTheWorse()
 }
 
 // labels returns the events of the cut set in words for people.
@@ -110,16 +111,20 @@ func (d *Diff) singlePointText(c cutChange, scope string) string {
 	case inBothVersions:
 		return fmt.Sprintf("Single point of failure%s: %s (affects %s of requests)", scope, event, c.failingChange())
 	case c.Like != "":
-		return fmt.Sprintf("Single point of failure%s: %s (like the other replicas, affects %s of requests)",
-			scope, event, quantity.ShortShare(model.ProbOf(c.Failing)))
+		relation := "not a new dependency"
+		if model.Unindexed(c.Like) == model.Unindexed(c.Events[0]) {
+			relation = "like the other replicas"
+		}
+		return fmt.Sprintf("Single point of failure%s: %s (%s, affects %s of requests)",
+			scope, event, relation, quantity.ShortShare(model.ProbOf(c.Failing)))
 	case c.How != howAppears:
 		return fmt.Sprintf("No longer a single point of failure%s: %s", scope, event)
 	}
 	var facts []string
 	if c.Probability != nil && d.headlineMeasure() == model.Availability {
-		facts = append(facts, "unavailable for "+quantity.ProseDuration(*c.Probability*model.Year)+" per year")
+		facts = append(facts, "unavailable for "+quantity.ProseDuration(*c.Probability*d.yearOf(c.Name))+" per year")
 	}
-	if c.Failing < 1-minFailingChange { // noticeably fewer than all requests fail
+	if c.Failing < 1-judge.MinFailingChange { // noticeably fewer than all requests fail
 		facts = append(facts, "affects "+quantity.ShortShare(model.ProbOf(c.Failing))+" of requests")
 	}
 	if facts != nil {
@@ -189,7 +194,7 @@ func (d *Diff) combinationRow(c cutChange) []string {
 	if c.Probability != nil {
 		probability = quantity.Significant(*c.Probability, 2)
 		if d.headlineMeasure() == model.Availability {
-			downtime = quantity.Duration(*c.Probability * c.Failing * model.Year)
+			downtime = quantity.Duration(*c.Probability * c.Failing * d.yearOf(c.Name))
 		}
 	}
 	return []string{chart.Clean(c.Name), cutChangeWords[c.How], failures, probability, downtime}

@@ -8,6 +8,7 @@ import (
 	"slices"
 	"strings"
 
+	"nines/cmd/internal/judge"
 	"nines/cmd/internal/output/chart"
 	"nines/cmd/internal/words/lists"
 	"nines/cmd/internal/words/quantity"
@@ -311,8 +312,8 @@ func (c *resultChange) changeSize(m model.Measure, change float64) model.Value {
 		low = c.Interval.Low
 		high = c.Interval.High
 	case quantity.Bounded(was) || quantity.Bounded(is):
-		low = WithBounds(is).Low - WithBounds(was).High
-		high = WithBounds(is).High - WithBounds(was).Low
+		difference := judge.Compare(was, is, nil)
+		low, high = difference.Low, difference.High
 	case was.Method == model.Approximate || is.Method == model.Approximate:
 		size.Method = model.Approximate
 		return size

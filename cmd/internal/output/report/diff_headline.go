@@ -7,6 +7,7 @@ import (
 	"strings"
 
 	"nines/cmd/internal/output/chart"
+	"nines/cmd/internal/words/lists"
 	"nines/cmd/internal/words/quantity"
 	"nines/model"
 )
@@ -31,7 +32,15 @@ func (d *Diff) headline(width int) (lines []string, overall trend) {
 	}
 	lossLines, lossTrend := d.lossHeadlines()
 	verdictLines, verdictTrend := d.verdictChanges().headlines()
-	return slices.Concat(lines, lossLines, verdictLines), max(overall, lossTrend, verdictTrend)
+	return slices.Concat(d.omissionHeadlines(), lines, lossLines, verdictLines), max(overall, lossTrend, verdictTrend)
+}
+
+// omissionHeadlines warns if the new version may look better only because it describes less.
+func (d *Diff) omissionHeadlines() []string {
+	if len(d.Omitted) == 0 {
+		return nil
+	}
+	return []string{"The new results may be too good: " + chart.Clean(lists.And(lists.Few(d.Omitted, 2)))}
 }
 
 // headlines returns a line for each way in which verdicts change, and the direction of the change.
@@ -235,9 +244,9 @@ func (c *resultChange) isNotable() bool {
 	if c.Before == nil || c.After == nil || c.Downtime == nil {
 		return true
 	}
-	was := c.Before[model.Unavailability].Value
-	is := c.After[model.Unavailability].Value
-	return math.Abs(*c.Downtime)/model.Year >= 0.0005*max(was, is) // half of 0.1 %, the finest step of three digits
+	was := c.Before[model.Downtime].Value
+	is := c.After[model.Downtime].Value
+	return math.Abs(*c.Downtime) >= 0.0005*max(was, is) // half of 0.1 %, the finest step of three digits
 }
 
 // changeText describes the change of one service in the headline measure, as in "shop: 5 min more downtime per year

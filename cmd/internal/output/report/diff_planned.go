@@ -4,6 +4,7 @@ import (
 	"fmt"
 	"math"
 
+	"nines/cmd/internal/judge"
 	"nines/cmd/internal/output/chart"
 	"nines/model"
 )
@@ -33,7 +34,7 @@ func (d *Diff) plannedHeadline(width int, nameOf func(*resultChange) string, lis
 func (c *resultChange) largePlannedChange() float64 {
 	was, knownBefore := c.Before.Find(model.Planned)
 	is, knownAfter := c.After.Find(model.Planned)
-	if !knownBefore || !knownAfter || !ValueMoved(was, is) {
+	if !knownBefore || !knownAfter || !judge.Compare(was, is, nil).Trend.Moved() {
 		return 0
 	}
 	change := is.Value - was.Value

@@ -7,6 +7,7 @@ import (
 	"slices"
 	"strings"
 
+	"nines/cmd/internal/judge"
 	"nines/cmd/internal/words/lists"
 	"nines/cmd/internal/words/quantity"
 	"nines/model"
@@ -115,10 +116,10 @@ func (d *Diff) singlePointEffect() string {
 	largest, seconds := largestShift(d.shifts[service.Name], isWorse)
 	effect := ""
 	for _, c := range d.changedSinglePoints() {
-		if c.Name != service.Name || len(c.Events) == 0 || c.isForTheWorse() != isWorse {
+		if c.Name != service.Name || len(c.Events) == 0 || c.Like != "" || c.isForTheWorse() != isWorse {
 			continue
 		}
-		if math.Abs(d.shifts[service.Name][c.Events[0]]) < seconds*(1-sameTolerance) {
+		if math.Abs(d.shifts[service.Name][c.Events[0]]) < seconds*(1-judge.Rounding) {
 			effect = shiftText(largest, seconds, isWorse)
 			continue
 		}
@@ -140,10 +141,10 @@ func (d *Diff) singlePointEffect() string {
 func singlePointShifts(was, is *model.Explanation) map[string]float64 {
 	shifts := map[string]float64{}
 	for _, s := range is.Singles {
-		shifts[s.String()] += s.Probability * s.Failing * model.Year
+		shifts[s.String()] += s.Probability * s.Failing * is.Target.Year()
 	}
 	for _, s := range was.Singles {
-		shifts[s.String()] -= s.Probability * s.Failing * model.Year
+		shifts[s.String()] -= s.Probability * s.Failing * was.Target.Year()
 	}
 	if slices.ContainsFunc(slices.Collect(maps.Values(shifts)), math.IsNaN) {
 		return nil

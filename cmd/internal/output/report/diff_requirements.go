@@ -6,25 +6,15 @@ import (
 	"slices"
 	"strings"
 
+	"nines/cmd/internal/judge"
 	"nines/cmd/internal/output/chart"
 	"nines/cmd/internal/words/lists"
 	"nines/model"
 )
 
-// A RequirementMatch says which requirements of two versions of a model have the same meaning.
-type RequirementMatch struct {
-	Before, After int            // indexes of the requirements of each side; model.None if a side lacks it
-	IfKept        *model.Verdict // the new version's verdict on a removed requirement; nil if it cannot be judged
-	KeptIn        *model.System  // the system that IfKept refers to
-	Worse         bool           // neither version meets it, and the new one misses it by more
-	MaybeWorse    bool           // neither version meets it, and the results are too imprecise to compare
-
-	MissedIfShared bool // see Diff.MissedIfShared
-}
-
-// AddRequirement records how the verdict on a requirement changes. It "breaks" if it was met and is now missed or
+// addRequirement records how the verdict on a requirement changes. It "breaks" if it was met and is now missed or
 // undecided, and is "repaired" in the opposite case.
-func (d *Diff) AddRequirement(before, after *Side, m RequirementMatch) {
+func (d *Diff) addRequirement(before, after *Check, m judge.RequirementChange, withRemoved *model.System) {
 	var c requirementChange
 	if m.Before != model.None {
 		c.Before = &before.Requirements[m.Before]
@@ -33,8 +23,8 @@ func (d *Diff) AddRequirement(before, after *Side, m RequirementMatch) {
 		c.After = &after.Requirements[m.After]
 	}
 	if m.IfKept != nil {
-		kept := after.Check
-		kept.System = m.KeptIn
+		kept := *after
+		kept.System = withRemoved
 		kept.SetVerdicts([]model.Verdict{*m.IfKept})
 		c.IfKept = &kept.Requirements[0]
 	}
@@ -58,9 +48,6 @@ func (d *Diff) AddRequirement(before, after *Side, m RequirementMatch) {
 	} else if m.MaybeWorse {
 		c.Margin = howUnknown
 	}
-	if m.MissedIfShared {
-		d.MissedIfShared = append(d.MissedIfShared, requirementText(c.Text, c.Name))
-	}
 	d.Requirements = append(d.Requirements, c)
 }
 
@@ -70,7 +57,7 @@ func (c requirementChange) now() *requirement { return cmp.Or(c.After, c.IfKept)
 
 // breaks reports whether the old version meets the requirement, and the new one is judged and does not.
 func (c requirementChange) breaks() bool {
-	return c.Before != nil && c.Before.Status == model.Pass && c.now() != nil && c.now().Status != model.Pass
+	return c.Before != nil && c.now() != nil && judge.Breaks(c.Before.Status, c.now().Status)
 }
 
 // hasNewResult reports whether the requirement has another verdict in the new version, or is missed by more.
@@ -81,58 +68,6 @@ func (c requirementChange) hasNewResult() bool {
 // missedByMore reports whether the new version is certain to miss the requirement, and by more than the old one.
 func (c requirementChange) missedByMore() bool {
 	return c.Margin == howWorsens && c.now() != nil && c.now().Status == model.Fail
-}
-
-// Broken lists the requirements that were met and no longer are, whether or not the new version still states them. If
-// added is true, it also lists new requirements that are not met. possible lists those that were undecided, and so may
-// have been met, and that may have become worse.
-func (d *Diff) Broken(added bool) (certain, possible []string) {
-	for _, c := range d.Requirements {
-		newAndUnmet := c.How == howAdded && c.After.Status != model.Pass
-		if c.breaks() || (added && newAndUnmet) {
-			certain = append(certain, requirementText(c.Text, c.Name))
-		} else if c.Margin != "" && c.Before.Status == model.Undecided {
-			possible = append(possible, requirementText(c.Text, c.Name))
-		}
-	}
-	return certain, possible
-}
-
-// Worsened lists the requirements that were not met and are now missed by more, and those for which the results are
-// too imprecise to tell.
-func (d *Diff) Worsened() (certain, possible []string) {
-	for _, c := range d.Requirements {
-		if c.missedByMore() {
-			certain = append(certain, requirementText(c.Text, c.Name))
-		} else if c.Margin != "" {
-			possible = append(possible, requirementText(c.Text, c.Name))
-		}
-	}
-	return certain, possible
-}
-
-// RequirementsOn lists the requirements of either version that apply to the named services. It leaves out those on the
-// measures for which skip returns true.
-func (d *Diff) RequirementsOn(names []string, skip func(model.Measure) bool) []string {
-	var texts []string
-	for _, c := range d.Requirements {
-		if slices.Contains(names, c.Name) && !skip(cmp.Or(c.now(), c.Before).measure()) {
-			texts = append(texts, requirementText(c.Text, c.Name))
-		}
-	}
-	return texts
-}
-
-// Unmatched lists the old requirements by which the new version cannot be judged, because it lacks a service, component
-// or setting that they need.
-func (d *Diff) Unmatched() []string {
-	var unmatched []string
-	for _, c := range d.Requirements {
-		if c.now() == nil {
-			unmatched = append(unmatched, requirementText(c.Text, c.Name))
-		}
-	}
-	return unmatched
 }
 
 // verdictChanges holds the requirements of a diff, classified by how their verdicts change between two versions of a

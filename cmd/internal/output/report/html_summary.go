@@ -197,9 +197,7 @@ func (v *pageData) fixesPanel(s *firstScreen, x *model.Explanation, total model.
 	t := &htmlTable{Note: strings.Join(adviceAssumptions(v.Fixes.List, noFlagHint), " ")}
 	var savings []summary.Cause // formatted like causes
 	for _, fix := range v.Fixes.List {
-		savedProbability := fix.Saved / model.Year // fix.Saved is in seconds per year
-		downProbability := x.Down                  // without the fix
-		share := savedProbability / downProbability
+		share := summary.SavedShare(x, fix)
 		saved := model.Cost{Share: share, Down: share * total.Value}
 		if isSimulated(fix) {
 			saved.Low = fix.SavedLow * saved.Down / fix.Saved

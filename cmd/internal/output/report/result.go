@@ -225,7 +225,7 @@ func newResult(r model.Result) Result {
 	}
 	for _, s := range r.Sensitivity {
 		// Convert the unavailabilities to seconds of downtime per year.
-		yearly := sensitivity{Param: s.Param.Name, Low: s.Low * model.Year, High: s.High * model.Year}
+		yearly := sensitivity{Param: s.Param.Name, Low: s.Low * r.Target.Year(), High: s.High * r.Target.Year()}
 		out.Sensitivity = append(out.Sensitivity, yearly)
 	}
 	return out

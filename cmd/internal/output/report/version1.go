@@ -5,6 +5,7 @@ import (
 	"slices"
 	"strings"
 
+	"nines/cmd/internal/judge"
 	"nines/model"
 )
 
@@ -92,7 +93,7 @@ func (m Measures) upgrade() (differs bool) {
 func definitionsAgree(timeUp, served float64) bool {
 	const rounding = 1e-15
 	timeDown := 1 - timeUp
-	return math.Abs(served-timeUp) <= sameTolerance*timeDown+rounding
+	return math.Abs(served-timeUp) <= judge.Rounding*timeDown+rounding
 }
 
 // setAvailability stores an availability, which must have its complement, along with the unavailability, downtime and

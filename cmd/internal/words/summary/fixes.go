@@ -26,7 +26,7 @@ const (
 
 // SavedShare returns the share of the downtime of x that a fix saves. It is negative for a harmful fix.
 func SavedShare(x *model.Explanation, fix model.Improvement) float64 {
-	return fix.Saved / model.Year / x.Down
+	return fix.Saved / x.Target.Year() / x.Down
 }
 
 // Helps reports whether somebody can make a fix, and whether it clearly saves at least LeastSaving of the downtime.

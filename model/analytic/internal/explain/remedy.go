@@ -84,7 +84,7 @@ func remedyAvailability(v *model.Verdict, x *model.Explanation) {
 	v.OpenFixes = x.Open
 	if best := bestRemedy(v.Requirement, x); best != nil {
 		v.Remedy = best
-		v.Enough = meetsRequirement(v.Requirement, best.Unavailability)
+		v.Enough = meetsRequirement(v.Requirement, x.Target, best.Unavailability)
 	}
 }
 
@@ -108,14 +108,14 @@ func isBetterRemedy(q *model.Requirement, x *model.Explanation, fix, rival *mode
 		return false
 	}
 	kind := fix.Change.Kind()
-	enough := meetsRequirement(q, fix.Unavailability)
+	enough := meetsRequirement(q, x.Target, fix.Unavailability)
 	if !enough && (kind == model.ProductChange || fix.Saved < minPartialShare*x.Down*model.Year) {
 		return false
 	}
 	if rival == nil {
 		return true
 	}
-	if order := compareKinds(fix, enough, rival, meetsRequirement(q, rival.Unavailability)); order != 0 {
+	if order := compareKinds(fix, enough, rival, meetsRequirement(q, x.Target, rival.Unavailability)); order != 0 {
 		return order < 0
 	}
 	if kind == model.ProductChange { // A buffer changes the product less than an optional dependency does.
@@ -142,9 +142,9 @@ func compareKinds(a *model.Improvement, aIsEnough bool, b *model.Improvement, bI
 
 // meetsRequirement reports whether a service with the given unavailability meets q, a requirement on its availability
 // or downtime.
-func meetsRequirement(q *model.Requirement, unavailability float64) bool {
+func meetsRequirement(q *model.Requirement, t model.Target, unavailability float64) bool {
 	down := model.ProbOf(unavailability)
-	changed := model.Result{Values: []model.Value{
+	changed := model.Result{Target: t, Values: []model.Value{
 		model.Share(model.Availability, down.Not()),
 		model.Share(model.Unavailability, down),
 	}}

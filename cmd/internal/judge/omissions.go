@@ -1,4 +1,4 @@
-package analyze
+package judge
 
 import (
 	"maps"
@@ -7,27 +7,39 @@ import (
 	"nines/model"
 )
 
-// DroppedCapacityChecks returns the targets of v that may look better only because the model no longer compares a
-// `demand` with a `capacity`, as the version before did. help says what to add for one of them.
-func (v *Version) DroppedCapacityChecks(before *Version) (names []string, help string) {
-	if !slices.ContainsFunc(before.System.Nodes, func(n model.Node) bool { return n.Loads != nil }) {
-		return nil, ""
+// An Omission says that a target may look better only because the new version of a model describes less.
+type Omission struct {
+	Target string
+	Doubt
+	OfLoad bool // it concerns only the load, and so not the safety of data
+}
+
+// Affects reports whether o puts the measure m in doubt. m is "" for the failures that a target survives.
+func (o Omission) Affects(m model.Measure) bool {
+	return m != model.RunningCost && (!o.OfLoad || m == "" || DependsOnRequests(m))
+}
+
+// IdleClause returns the omission for a clause that had an effect on the named target, and no longer has.
+func IdleClause(target, clause string) Omission {
+	return Omission{Target: target, Doubt: Doubt{
+		Reason: "`" + clause + "` no longer has an effect",
+		Help:   "Restore the setting that `" + clause + "` needs. If you removed that on purpose, remove this clause too.",
+	}}
+}
+
+// UncheckedLoad returns the omission if the new version no longer compares a `demand` of the target with a `capacity`.
+// Such an edit need not leave a clause without effect, because the demand may still reach other components.
+func (c *Changes) UncheckedLoad(p Pair) (_ Omission, found bool) {
+	unchecked := noLongerChecked(capacityChecks(c.Before.System, *p.Before), capacityChecks(c.After.System, *p.After))
+	if unchecked == nil {
+		return Omission{}, false
 	}
-	for _, old := range before.System.Targets {
-		for _, name := range Counterparts(old.Name, v.System.Targets) {
-			if v.isUnchanged(name) {
-				continue
-			}
-			was := capacityChecks(before.System, old)
-			is := capacityChecks(v.System, v.targetNamed(name))
-			if unchecked := noLongerChecked(was, is); unchecked != nil {
-				names = append(names, name)
-				help = "Give " + model.JoinNames(unchecked) + " a `capacity` and a `demand` that reaches it, " +
-					"as the old version did. If you removed that on purpose, review the results by hand."
-			}
-		}
-	}
-	return names, help
+	names := model.JoinNames(unchecked)
+	return Omission{Target: p.After.Name, OfLoad: true, Doubt: Doubt{
+		Reason: "the load on " + names + " is no longer checked",
+		Help: "Give " + names + " a `capacity` and a `demand` that reaches it, " +
+			"as the old version did. If you removed that on purpose, review the results by hand.",
+	}}, true
 }
 
 // capacityChecks maps the components and services that t depends on to whether a demand is compared with their

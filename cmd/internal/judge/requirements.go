@@ -1,8 +1,7 @@
-package analyze
+package judge
 
 import (
 	"cmp"
-	"math"
 	"reflect"
 	"slices"
 
@@ -16,39 +15,38 @@ type RequirementChange struct {
 	Before int // an index of the old version's verdicts, or model.None if the requirement is new
 	After  int // an index of the new version's verdicts, or model.None if the requirement was removed
 
-	// IfKept is the verdict that the new version would get on a removed requirement. It is nil if the requirement
-	// does not compile with the new version, for example because its service is gone.
+	// Kept is a removed requirement, compiled with the new version, and IfKept is the verdict on it. They are nil if
+	// it does not compile, for example because its service is gone.
+	Kept   *model.Requirement
 	IfKept *model.Verdict
+
+	Loosened bool // After demands less than Before, which is also listed as removed
 
 	// For a requirement that neither version meets.
 	Worse      bool // the new version misses it by more
 	MaybeWorse bool // the results are too imprecise to tell
 
-	// MissedIfShared means that both versions meet the requirement, but only the old one would if the copies of a
-	// service shared their failure domains. Only VersionComparison.JudgeSharedDomains sets it.
-	MissedIfShared bool
-
-	kept       *model.Requirement // the requirement of IfKept
-	isLoosened bool               // After demands less than Before, which is also listed as removed
+	// Misread is set if both versions meet the requirement, but the new one has a second reading that misses it.
+	Misread *Doubt
 }
 
-// matchRequirements pairs the requirements of two versions. It lists those of the new version in their order, and then
+// MatchRequirements pairs the requirements of two versions. It lists those of the new version in their order, and then
 // the removed ones. A requirement whose threshold, window or period has changed counts as removed and added. There
 // is one exception, so that a missed requirement does not block the attempt to make it realistic: if it is loosened and
 // still not met, its replacement is not new.
 //
 // restated is the new system, compiled with the old requirements.
-func matchRequirements(before, after *Version, restated *model.System) (changes []RequirementChange) {
-	for i := range after.Decision.Verdicts {
+func MatchRequirements(before, after *Version, restated *model.System) (changes []RequirementChange) {
+	for i := range after.Verdicts {
 		changes = append(changes, RequirementChange{Before: model.None, After: i})
 	}
 	stated := map[string][]int{} // by target name: indexes of the new version's verdicts
-	for i, v := range after.Decision.Verdicts {
+	for i, v := range after.Verdicts {
 		name := after.System.Targets[v.Requirement.Target].Name
 		stated[name] = append(stated[name], i)
 	}
 	var removed []RequirementChange
-	for i, v := range before.Decision.Verdicts {
+	for i, v := range before.Verdicts {
 		carried := restatementsOf(v.Requirement, before.System, restated)
 		if carried == nil {
 			removed = append(removed, RequirementChange{Before: i, After: model.None})
@@ -57,28 +55,28 @@ func matchRequirements(before, after *Version, restated *model.System) (changes 
 			name := restated.Targets[q.Target].Name
 			isStated := false
 			for _, k := range stated[name] {
-				if !equivalent(q, restated, after.Decision.Verdicts[k].Requirement, after.System) {
+				if !equivalent(q, restated, after.Verdicts[k].Requirement, after.System) {
 					continue
 				}
 				isStated = true
 				if changes[k].Before == model.None || before.System.Targets[v.Requirement.Target].Name == name {
 					changes[k].Before = i
-					changes[k].isLoosened = false
+					changes[k].Loosened = false
 				}
 			}
 			for _, k := range stated[name] {
-				now := &after.Decision.Verdicts[k]
+				now := &after.Verdicts[k]
 				isStillMissed := !isStated && v.Status != model.Pass && now.Status != model.Pass
 				if isStillMissed && changes[k].Before == model.None && loosens(now.Requirement, after.System, q, restated) {
 					changes[k].Before = i
-					changes[k].isLoosened = true
+					changes[k].Loosened = true
 				}
 			}
 			isRepeated := slices.ContainsFunc(removed, func(c RequirementChange) bool {
-				return c.kept != nil && c.kept.Target == q.Target && equivalent(q, restated, c.kept, restated)
+				return c.Kept != nil && c.Kept.Target == q.Target && equivalent(q, restated, c.Kept, restated)
 			})
 			if !isStated && !isRepeated {
-				removed = append(removed, RequirementChange{Before: i, After: model.None, kept: q})
+				removed = append(removed, RequirementChange{Before: i, After: model.None, Kept: q})
 			}
 		}
 	}
@@ -141,9 +139,9 @@ func periodOf(q *model.Requirement, sys *model.System) float64 {
 	return q.At
 }
 
-// countSameMaintenance reports whether two compilations of one model count the same maintenance as downtime. They can
+// CountSameMaintenance reports whether two compilations of one model count the same maintenance as downtime. They can
 // differ, because a requirement with `excluding maintenance` announces all maintenance.
-func countSameMaintenance(x, y *model.System) bool {
+func CountSameMaintenance(x, y *model.System) bool {
 	return slices.EqualFunc(x.Maintenances, y.Maintenances, func(a, b model.Maintenance) bool {
 		return a.Announced == b.Announced
 	})
@@ -153,19 +151,19 @@ func countSameMaintenance(x, y *model.System) bool {
 // must have the same parts.
 func equivalent(a *model.Requirement, x *model.System, b *model.Requirement, y *model.System) bool {
 	s, t := &x.Targets[a.Target], &y.Targets[b.Target]
-	if !reflect.DeepEqual(s.Hours, t.Hours) || !sameFailures(a, b) || !nearlyEqual(a.Within, b.Within) {
+	if !reflect.DeepEqual(s.Hours, t.Hours) || !sameFailures(a, b) || !NearlyEqual(a.Within, b.Within) {
 		return false
 	}
-	if a.Survives == nil && !countSameMaintenance(x, y) {
+	if a.Survives == nil && !CountSameMaintenance(x, y) {
 		return false
 	}
-	if a.IsAboutLoss() && (!nearlyEqual(a.Loss, b.Loss) || a.Window != b.Window) {
+	if a.IsAboutLoss() && (!NearlyEqual(a.Loss, b.Loss) || a.Window != b.Window) {
 		return false
 	}
 	p, q := thresholdOf(a, s), thresholdOf(b, t)
 	countsRequests := p.measure == model.Unavailability && s.Over == 0 // so `up at` does not matter
-	sameWindows := nearlyEqual(a.Confidence.Q, b.Confidence.Q) && (a.Confidence.P == 0 || a.Window == b.Window)
-	return p.measure == q.measure && p.atLeast == q.atLeast && nearlyEqual(p.bound, q.bound) &&
+	sameWindows := NearlyEqual(a.Confidence.Q, b.Confidence.Q) && (a.Confidence.P == 0 || a.Window == b.Window)
+	return p.measure == q.measure && p.atLeast == q.atLeast && NearlyEqual(p.bound, q.bound) &&
 		periodOf(a, x) == periodOf(b, y) && sameWindows && (countsRequests || s.UpAt == t.UpAt)
 }
 
@@ -201,7 +199,7 @@ func loosens(a *model.Requirement, x *model.System, b *model.Requirement, y *mod
 	if p.measure != q.measure || p.atLeast != q.atLeast || !sameWindows || a.Confidence.P > b.Confidence.P {
 		return false
 	}
-	return nearlyEqual(p.bound, q.bound) || (p.bound < q.bound) == p.atLeast
+	return NearlyEqual(p.bound, q.bound) || (p.bound < q.bound) == p.atLeast
 }
 
 // A threshold is the limit of a requirement, in a form that is the same for all ways to write it.
@@ -214,24 +212,52 @@ type threshold struct {
 // thresholdOf returns the limit of q on the target t. It turns a limit on availability, nines or average downtime into
 // one on unavailability, and a limit on durability into one on data loss.
 func thresholdOf(q *model.Requirement, t *model.Target) threshold {
-	switch {
-	case q.Measure == model.Availability:
-		return threshold{measure: model.Unavailability, atLeast: !q.AtLeast, bound: q.Bound.Q}
-	case q.Measure == model.Nines:
-		return threshold{measure: model.Unavailability, atLeast: !q.AtLeast, bound: math.Pow(10, -q.Bound.P)}
-	case q.Measure == model.Durability:
-		return threshold{measure: model.DataLoss, atLeast: !q.AtLeast, bound: q.Bound.Q}
-	case q.Measure == model.Downtime && q.Confidence.P == 0 && t.Hours == nil:
-		return threshold{measure: model.Unavailability, atLeast: q.AtLeast, bound: q.Bound.P / q.Window}
-	case q.Measure == model.Downtime:
+	limit := *q
+	limit.AtLeast = q.Measure.MoreIsBetter()
+	switch m := CanonicalMeasure(q.Measure); {
+	case q.Measure == model.Downtime && (q.Confidence.P > 0 || t.Hours != nil):
 		return threshold{measure: model.Downtime, atLeast: q.AtLeast, bound: q.Bound.P / q.Window}
+	case m == model.Unavailability:
+		budget, _ := limit.ErrorBudget(t)
+		return threshold{measure: m, atLeast: q.AtLeast != limit.AtLeast, bound: budget}
 	case q.Measure.NearOne(): // the complement has the useful digits
-		return threshold{measure: q.Measure, atLeast: !q.AtLeast, bound: q.Bound.Q}
+		return threshold{measure: m, atLeast: !q.AtLeast, bound: q.Bound.Q}
 	}
 	return threshold{measure: q.Measure, atLeast: q.AtLeast, bound: q.Bound.P}
 }
 
-// nearlyEqual reports whether two numbers differ only by rounding errors.
-func nearlyEqual(x, y float64) bool {
-	return x == y || math.Abs(x-y) <= 1e-9*min(math.Abs(x), math.Abs(y))
+// AsksTheSame reports whether the requirements a of x and b of y are equal, given that their targets are unchanged.
+func AsksTheSame(a *model.Requirement, x *model.System, b *model.Requirement, y *model.System) bool {
+	moved := *a
+	moved.Pos = b.Pos
+	moved.Text = b.Text
+	moved.Target = b.Target
+	moved.Survives = b.Survives
+	if !reflect.DeepEqual(&moved, b) || (a.Survives == nil) != (b.Survives == nil) {
+		return false
+	}
+	return a.Survives == nil || a.Survives.Count == b.Survives.Count && drillPrint(a, x) == drillPrint(b, y)
+}
+
+// drillPrint returns a fingerprint of the target of q that also says which parts q takes down. It marks them with an
+// impossible probability.
+func drillPrint(q *model.Requirement, sys *model.System) model.Fingerprint {
+	marked := *sys
+	marked.Parts = slices.Clone(sys.Parts)
+	for _, part := range q.Survives.Parts {
+		marked.Parts[part].Static = &model.Prob{P: -1}
+	}
+	return marked.Fingerprint(sys.Targets[q.Target])
+}
+
+// SameRequirement returns the requirement of edited that has the text and the target of q, a requirement of sys. It
+// returns nil if there is none.
+func SameRequirement(q *model.Requirement, sys, edited *model.System) *model.Requirement {
+	for i := range edited.Requirements {
+		other := &edited.Requirements[i]
+		if other.Text == q.Text && edited.Targets[other.Target].Name == sys.Targets[q.Target].Name {
+			return other
+		}
+	}
+	return nil
 }

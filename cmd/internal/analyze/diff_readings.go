@@ -1,0 +1,71 @@
+package analyze
+
+import (
+	"context"
+	"slices"
+	"sync"
+
+	"nines/cmd/internal/analyze/answer"
+	"nines/cmd/internal/analyze/pitfall/reading"
+	"nines/cmd/internal/judge"
+	"nines/model"
+)
+
+// This file keeps a change from looking harmless only because nines reads a statement in one of two plausible ways.
+
+// judgeReadings sets Misread in the requirements of c, unless the old version relied on the same reading.
+func (c *VersionComparison) judgeReadings(ctx context.Context, before, after *Version) {
+	var met []*judge.RequirementChange
+	for i, change := range c.Requirements {
+		was, is := c.Verdicts(change)
+		_, target := c.Subject(change)
+		if was != nil && is != nil && was.Status == model.Pass && is.Status == model.Pass && !after.isUnchanged(target) {
+			met = append(met, &c.Requirements[i])
+		}
+	}
+	if met == nil {
+		return
+	}
+	oldReadings := sync.OnceValue(func() []reading.Reading { return reading.Find(ctx, before.Model) })
+	for _, r := range reading.Find(ctx, after.Model) {
+		if r.System() == nil {
+			continue
+		}
+		withRemoved := sync.OnceValue(func() *model.System {
+			return r.Model(context.WithoutCancel(ctx), after.Model).WithRequirementsOf(ctx, before.Model).System
+		})
+		for _, change := range met {
+			was, is := c.Verdicts(*change)
+			written, reread := after.System, r.System()
+			if change.IfKept != nil {
+				written, reread = c.WithRemoved, withRemoved()
+			}
+			missedBefore := func(old reading.Reading) bool {
+				isSame := old.Note.Summary == r.Note.Summary || old.If == r.If
+				return isSame && before.misses(ctx, old.System(), before.System, was.Requirement)
+			}
+			if change.Misread == nil && after.misses(ctx, reread, written, is.Requirement) &&
+				!slices.ContainsFunc(oldReadings(), missedBefore) {
+				change.Misread = &judge.Doubt{Help: r.Note.Summary + " " + r.If + ", the requirement is missed. " + r.Note.Help}
+			}
+		}
+	}
+}
+
+// misses reports whether a short calculation shows that reread, a second reading of the system written, misses the
+// requirement q of that system. reread may be nil.
+func (v *Version) misses(ctx context.Context, reread, written *model.System, q *model.Requirement) bool {
+	if reread == nil {
+		return false
+	}
+	same := judge.SameRequirement(q, written, reread)
+	if i := slices.Index(answer.Requirements(written, nil), q); i >= 0 && len(reread.Requirements) == len(written.Requirements) {
+		same = &reread.Requirements[i] // The reading may have edited its text.
+	}
+	if same == nil {
+		return false
+	}
+	opts := answer.DecideOptions{Effort: answer.Limited, RoughValues: true}
+	found, err := v.engines().For(answer.Trial).Decide(ctx, reread, []*model.Requirement{same}, opts)
+	return err == nil && found.Verdicts[0].Status == model.Fail
+}

@@ -1,0 +1,130 @@
+package analyze
+
+import (
+	"cmp"
+	"maps"
+	"regexp"
+	"slices"
+	"strings"
+
+	"nines/cmd/internal/input/compiled"
+	"nines/dsl"
+	"nines/model"
+)
+
+// This file finds the edits of a model that its compiled system does not show.
+
+// statements holds the top-level statements of one version of a model.
+type statements struct {
+	*compiled.Model
+	all   []*dsl.Declaration
+	named map[string][]*dsl.Declaration // by their names, without the prefix of a used file
+}
+
+func newStatements(m *compiled.Model) statements {
+	s := statements{Model: m, named: map[string][]*dsl.Declaration{}}
+	for _, d := range m.Declarations() {
+		name := d.Name[strings.LastIndex(d.Name, ".")+1:]
+		s.all = append(s.all, &d)
+		s.named[name] = append(s.named[name], &d)
+	}
+	return s
+}
+
+// sameTexts reports whether two lists have the same statements, in any order.
+func sameTexts(a, b []*dsl.Declaration) bool {
+	count := func(list []*dsl.Declaration) map[string]int {
+		texts := map[string]int{}
+		for _, d := range list {
+			texts[d.Text]++
+		}
+		return texts
+	}
+	return maps.Equal(count(a), count(b))
+}
+
+// around returns the statement that contains a position, or nil.
+func (s statements) around(p model.Pos) *dsl.Declaration {
+	for _, d := range slices.Backward(s.all) {
+		if d.Pos.File == p.File && cmp.Or(p.Line-d.Pos.Line, p.Column-d.Pos.Column) >= 0 {
+			return d
+		}
+	}
+	return nil
+}
+
+// token matches a quoted text, a name or a keyword.
+var token = regexp.MustCompile(`"[^"]*"|[\pL\pN_]+(?:-[\pL\pN_]+)*`)
+
+// behind returns the statements that declare t and its components, and those that they refer to.
+func (s statements) behind(t *model.Target) []*dsl.Declaration {
+	var list []*dsl.Declaration
+	seen := map[*dsl.Declaration]bool{nil: true}
+	add := func(found ...*dsl.Declaration) {
+		for _, d := range found {
+			if !seen[d] {
+				seen[d] = true
+				list = append(list, d)
+			}
+		}
+	}
+	add(s.around(s.System.Nodes[t.Node].Pos))
+	for _, part := range s.System.Relevant([]model.Target{*t}) {
+		add(s.around(s.System.Parts[part].Pos))
+	}
+	if s.Variant.Scenario != "" {
+		add(s.named[s.Variant.Scenario]...)
+	}
+	for i := 0; i < len(list); i++ {
+		for _, name := range token.FindAllString(list[i].Text, -1) {
+			add(s.named[name]...)
+		}
+	}
+	return list
+}
+
+// An idleClause is a clause that has no effect on the results.
+type idleClause struct {
+	statement     *dsl.Declaration
+	keyword, text string
+}
+
+// idleClauseCode is the code of the compiler's warning about an idleClause.
+const idleClauseCode = "W141"
+
+func (s statements) idle() (clauses []idleClause) {
+	for _, d := range s.Diagnostics {
+		if d.Code != idleClauseCode {
+			continue
+		}
+		lines := strings.Split(string(s.Texts[d.Pos.File]), "\n")
+		statement := s.around(d.Pos)
+		if statement == nil || d.Pos.Line > len(lines) {
+			continue
+		}
+		line := []rune(lines[d.Pos.Line-1])
+		if d.Pos.EndLine == d.Pos.Line {
+			line = line[:min(len(line), d.Pos.EndColumn-1)]
+		}
+		text := strings.TrimSpace(string(line[min(len(line), d.Pos.Column-1):]))
+		clauses = append(clauses, idleClause{statement: statement, keyword: token.FindString(text), text: text})
+	}
+	return clauses
+}
+
+// newlyIdle returns the clauses of s that have no effect, although they had one in an earlier version.
+func (s statements) newlyIdle(before statements) []idleClause {
+	known := before.idle()
+	// A removed requirement on latency is still judged, so the response times keep their effect.
+	limitsLatency := slices.ContainsFunc(before.System.Requirements, func(q model.Requirement) bool { return q.Latency != nil })
+	return slices.DeleteFunc(s.idle(), func(c idleClause) bool {
+		existed := slices.ContainsFunc(before.all, func(d *dsl.Declaration) bool {
+			return d.Name == c.statement.Name && slices.Contains(token.FindAllString(d.Text, -1), c.keyword)
+		})
+		wasIdle := slices.ContainsFunc(known, func(old idleClause) bool {
+			isUnused := old.keyword == old.statement.Kind
+			return old.statement.Name == c.statement.Name && (old.keyword == c.keyword || isUnused)
+		})
+		return !existed || wasIdle || c.keyword == "answers" && limitsLatency
+	})
+}

@@ -1,0 +1,190 @@
+// Package gate decides the conditions on which a change of a model is rejected. It reads only [judge.Changes].
+package gate
+
+import (
+	"cmp"
+	"strings"
+
+	"nines/cmd/internal/judge"
+	"nines/cmd/internal/words/lists"
+	"nines/cmd/internal/words/summary"
+	"nines/model"
+)
+
+// A Condition is either an event, such as "requirement breaks", or a change of a measure, such as "availability drops
+// 5%".
+type Condition struct {
+	Text        string        // as written, with single spaces
+	Measure     model.Measure // the measure that changes; "" for an event
+	Direction   string        // Drops, Rises or Worsens
+	MaxDowntime float64       // the allowed change in seconds per year; 0 unless the amount is like 10m/y
+	MaxRelative float64       // the allowed change as a share of the old value; 0 unless the amount is like 5%
+}
+
+// The events that a condition may name.
+const (
+	RequirementBreaks  = "requirement breaks"
+	RequirementFails   = "requirement fails"
+	RequirementWorsens = "requirement worsens"
+	SinglePointAppears = "single point appears"
+)
+
+// The directions in which a measure may change.
+const (
+	Drops   = "drops"
+	Rises   = "rises"
+	Worsens = "worsens" // drops if more is better, as for availability, and otherwise rises
+)
+
+// WatchesVerdicts reports whether c is true if a requirement was met and no longer is.
+func (c Condition) WatchesVerdicts() bool {
+	return c.Text == RequirementBreaks || c.Text == RequirementFails
+}
+
+// A Reason says why a condition rejects a change, passes it, or is undecided. Of two reasons, the later one counts.
+type Reason int
+
+const (
+	False      Reason = iota
+	Unchecked         // neither version has the measure
+	Imprecise         // the results are too imprecise to tell
+	Unknown           // the model lacks an input
+	Unrepaired        // a service that is never repaired fails sooner, which the measure does not show
+	Redefined         // the versions define the measure differently
+	Unmatched         // something in the old version has no counterpart in the new one
+	True
+)
+
+// A Finding is the outcome of one condition.
+type Finding struct {
+	Condition
+	Reason Reason
+	Names  []string // the services, requirements or single points of failure to which the reason applies
+	Help   string   // for Unknown, what to add to the model
+}
+
+// Status returns model.Fail if the condition rejects the change.
+func (f Finding) Status() model.Status {
+	switch f.Reason {
+	case False, Unchecked:
+		return model.Pass
+	case True:
+		return model.Fail
+	}
+	return model.Undecided
+}
+
+// String returns the condition, followed by the names in parentheses.
+func (f Finding) String() string {
+	if f.Names == nil {
+		return f.Text
+	}
+	return f.Text + " (" + strings.Join(lists.Unique(f.Names), ", ") + ")"
+}
+
+// add records that a reason applies to name.
+func (f *Finding) add(why Reason, name string) {
+	if why > f.Reason {
+		f.Reason = why
+		f.Names = nil
+	}
+	if why == f.Reason && why != False {
+		f.Names = append(f.Names, name)
+	}
+}
+
+func (f *Finding) addUnknown(name, help string) {
+	f.add(Unknown, name)
+	f.Help = cmp.Or(f.Help, help)
+}
+
+// Check decides a condition. lost names the stores and workloads that an import no longer finds.
+func (c Condition) Check(changes *judge.Changes, lost []string) Finding {
+	f := Finding{Condition: c}
+	if len(lost) > 0 { // A placeholder may have taken their place, so even a loss is in doubt.
+		for _, name := range lost {
+			f.addUnknown(name, "The import no longer finds it. Correct the files or the model, or review the results by hand.")
+		}
+		return f
+	}
+	for _, r := range changes.Requirements {
+		f.checkRequirement(changes, r)
+	}
+	switch {
+	case c.Text == SinglePointAppears:
+		f.checkSinglePoints(changes)
+	case c.Measure != "":
+		f.checkMeasure(changes)
+	default:
+		return f
+	}
+	for _, name := range changes.Before.Headline {
+		if judge.Counterparts(name, changes.After.System.Targets) == nil {
+			f.add(Unmatched, name)
+		}
+	}
+	if c.Measure != "" && changes.Lacks(c.Measure) {
+		f.Reason = max(f.Reason, Unchecked)
+		return f
+	}
+	for _, o := range changes.Omissions {
+		if o.Affects(c.Measure) {
+			f.addUnknown(o.Target, o.Help)
+		}
+	}
+	return f
+}
+
+// checkRequirement records what the change of one requirement means for the condition.
+func (f *Finding) checkRequirement(changes *judge.Changes, r judge.RequirementChange) {
+	was, is := changes.Verdicts(r)
+	q, target := changes.Subject(r)
+	name := summary.RequirementText(q.Text, target)
+	mayBeWorse := r.Worse || r.MaybeWorse
+	switch {
+	case is == nil:
+		f.add(Unmatched, name)
+	case !f.WatchesVerdicts() && f.Text != RequirementWorsens:
+		return
+	case was == nil:
+		if f.Text == RequirementFails && is.Status != model.Pass {
+			f.add(True, name)
+		}
+	case changes.InOtherCurrency(q.Measure):
+		f.add(Redefined, name)
+	case f.Text == RequirementWorsens:
+		if r.Worse && is.Status == model.Fail {
+			f.add(True, name)
+		} else if mayBeWorse {
+			f.add(Imprecise, name)
+		}
+	case judge.Breaks(was.Status, is.Status):
+		f.add(True, name)
+	case mayBeWorse && was.Status == model.Undecided: // It may have been met.
+		f.add(Imprecise, name)
+	case r.Misread != nil:
+		f.addUnknown(name, r.Misread.Help)
+	}
+	for _, o := range changes.Omissions {
+		if o.Target == target && o.Affects(q.Measure) {
+			f.addUnknown(name, o.Help)
+		}
+	}
+}
+
+// checkSinglePoints records the single points of failure that are new or worse, and the services for which they could
+// not be compared.
+func (f *Finding) checkSinglePoints(changes *judge.Changes) {
+	for _, c := range changes.Cuts {
+		if c.IsForTheWorse() && len(c.Events) == 1 {
+			f.add(True, c.Events[0].String()+" of "+c.Target)
+		}
+	}
+	for _, old := range changes.Before.Outlined {
+		for _, name := range judge.Counterparts(old, changes.After.System.Targets) {
+			if changes.Before.Explanation(name) == nil || changes.After.Explanation(name) == nil {
+				f.add(Imprecise, name)
+			}
+		}
+	}
+}

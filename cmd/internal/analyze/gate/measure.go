@@ -1,0 +1,90 @@
+package gate
+
+import (
+	"math"
+	"slices"
+
+	"nines/cmd/internal/judge"
+	"nines/model"
+)
+
+// checkMeasure decides a condition on a measure for each service that is in both versions.
+func (f *Finding) checkMeasure(changes *judge.Changes) {
+	failsSooner := Condition{Measure: model.MTTF, Direction: Drops}
+	assumesRepair := judge.AssumesRepair(f.Measure) && f.watchesDecrease() == f.Measure.MoreIsBetter()
+	for _, p := range changes.Pairs() {
+		name := p.After.Name
+		f.add(f.compare(changes, p), name)
+		if changes.Redefines(p, f.Measure) {
+			f.add(Redefined, name)
+		}
+		if assumesRepair && changes.After.EndsDown(name) && failsSooner.compare(changes, p) != False {
+			f.add(Unrepaired, name)
+		}
+		if help := changes.HiddenChange(p, f.Measure); help != "" {
+			f.addUnknown(name, help)
+		}
+	}
+}
+
+// compare says whether the measure of one service has changed by more than c allows: True, False or Imprecise.
+func (c Condition) compare(changes *judge.Changes, p judge.Pair) Reason {
+	m := c.Measure
+	before, wasOpen := changes.Before.ValueOf(p.Before.Name, m)
+	after, isOpen := changes.After.ValueOf(p.After.Name, m)
+	switch {
+	case p.Unchanged && !judge.IsMoney(m), changes.Before.LacksInputsOf(m) && changes.After.LacksInputsOf(m):
+		return False
+	case before == nil && after == nil:
+		// A missing measure may have changed without showing in the results. Only a headline service gets a simulation
+		// to fill such gaps, so the others count only if not even their unavailability is precise.
+		isHidden := (wasOpen || isOpen) && slices.Contains(changes.After.Headline, p.After.Name)
+		if changes.Edited && (isHidden || onlyBounded(changes.Before, p.Before) || onlyBounded(changes.After, p.After)) {
+			return Imprecise
+		}
+		return False
+	case before == nil || after == nil || before.At != after.At || changes.InOtherCurrency(m):
+		return Imprecise
+	}
+	change := judge.Compare(*before, *after, p.Paired[m])
+	watched := change.Estimate
+	if c.watchesDecrease() {
+		watched = judge.Negated(watched)
+	}
+	leastAllowed, mostAllowed := c.allowedChange(*before, p.Before)
+	// Even a small error must not hide a change beyond an amount that the user has named.
+	isSimulated := before.Method == model.Simulated || after.Method == model.Simulated
+	isNoisy := isSimulated && changes.Edited && (p.Paired[m] != nil || c.MaxDowntime > 0)
+	mayExceedAmount := leastAllowed > 0 && (isNoisy || watched.Value > leastAllowed)
+	switch {
+	case watched.Low > mostAllowed || math.IsInf(watched.Low, 1):
+		return True
+	case watched.High > leastAllowed && (change.Trend.Moved() || change.MayHide(m, changes.Edited) || mayExceedAmount):
+		return Imprecise
+	}
+	return False
+}
+
+// watchesDecrease reports whether c is about a drop of its measure, rather than a rise.
+func (c Condition) watchesDecrease() bool {
+	return c.Direction == Drops || c.Direction == Worsens && c.Measure.MoreIsBetter()
+}
+
+// allowedChange returns how much c lets the measure of t change from old, in the unit of the measure. The result is a
+// range, because old may be known only within bounds.
+func (c Condition) allowedChange(old model.Value, t *model.Target) (least, most float64) {
+	switch bounds := judge.Bounds(old); {
+	case c.MaxRelative > 0:
+		return c.MaxRelative * bounds.Low, c.MaxRelative * bounds.High
+	case c.Measure == model.Downtime || c.Measure == model.Planned:
+		return c.MaxDowntime, c.MaxDowntime
+	}
+	return c.MaxDowntime / t.Year(), c.MaxDowntime / t.Year()
+}
+
+// onlyBounded reports whether the unavailability of t is unknown or only bounded. Then a missing measure may exist, but
+// could not be found.
+func onlyBounded(version *judge.Version, t *model.Target) bool {
+	v, _ := version.ValueOf(t.Name, model.Unavailability)
+	return v == nil || v.Bounded
+}

@@ -1,0 +1,164 @@
+package judge
+
+import (
+	"cmp"
+	"reflect"
+	"slices"
+
+	"nines/model"
+)
+
+// Changes holds the differences between two versions of a model.
+type Changes struct {
+	Before, After *Version // Before has an empty system if the model is new
+	Edited        bool     // a statement or a file of data differs
+
+	Effects      map[string]Effect // by the name of a target of both versions
+	Requirements []RequirementChange
+	WithRemoved  *model.System // the system that the verdicts on removed requirements refer to
+	Cuts         []CutChange
+	Omissions    []Omission
+}
+
+// An Effect holds what is known about the change of one target, besides its two results.
+type Effect struct {
+	Unchanged bool                          // both versions compile to the same system for it
+	Untouched bool                          // it is Unchanged, and no approximation can have dropped an edit
+	Paired    map[model.Measure]*Difference // see Compare
+}
+
+// A Pair is a target of the old version with its counterpart in the new one.
+type Pair struct {
+	Before, After *model.Target
+	Effect
+}
+
+// Pairs returns the targets that have a result in both versions.
+func (c *Changes) Pairs() []Pair {
+	var pairs []Pair
+	for i := range c.Before.Results {
+		was := &c.Before.Results[i].Target
+		for _, name := range Counterparts(was.Name, c.After.System.Targets) {
+			r := c.After.Result(name)
+			if r == nil {
+				continue
+			}
+			p := Pair{Before: was, After: &r.Target}
+			if name == was.Name {
+				p.Effect = c.Effects[name]
+			}
+			pairs = append(pairs, p)
+		}
+	}
+	return pairs
+}
+
+// Verdicts returns the verdicts of both versions on a requirement. The new version is judged by a removed requirement
+// too. was is nil if the requirement is new, and is is nil if the new version cannot be judged.
+func (c *Changes) Verdicts(r RequirementChange) (was, is *model.Verdict) {
+	if r.Before != model.None {
+		was = &c.Before.Verdicts[r.Before]
+	}
+	if r.After != model.None {
+		return was, &c.After.Verdicts[r.After]
+	}
+	return was, r.IfKept
+}
+
+// Subject returns the latest form of a requirement, and the name of its target.
+func (c *Changes) Subject(r RequirementChange) (*model.Requirement, string) {
+	was, is := c.Verdicts(r)
+	sys := c.Before.System
+	if r.After != model.None {
+		sys = c.After.System
+	} else if is != nil {
+		sys = c.WithRemoved
+	}
+	q := cmp.Or(is, was).Requirement
+	return q, sys.Targets[q.Target].Name
+}
+
+// Breaks reports whether a requirement was met, and is now missed or undecided.
+func Breaks(was, is model.Status) bool { return was == model.Pass && is != model.Pass }
+
+// Redefines reports whether the measure m has another meaning in the new version, because the mission time, the
+// service hours, the threshold `up at` or the currency has changed.
+func (c *Changes) Redefines(p Pair, m model.Measure) bool {
+	before, _ := c.Before.ValueOf(p.Before.Name, m)
+	after, _ := c.After.ValueOf(p.After.Name, m)
+	if before == nil || after == nil {
+		return false
+	}
+	newHours := !reflect.DeepEqual(p.Before.Hours, p.After.Hours)
+	newThreshold := p.Before.UpAt != p.After.UpAt
+	switch m {
+	case model.TimeUp, model.Degraded:
+		return newThreshold
+	case model.Downtime, model.Planned, model.CompleteOutages:
+		return newHours
+	case model.Outages, model.MTBF, model.MeanOutage, model.MeanUp, model.MTTF, model.Reliability, model.Failures:
+		return newHours || newThreshold || before.At != after.At
+	}
+	return before.At != after.At || c.InOtherCurrency(m)
+}
+
+// InOtherCurrency reports whether m is an amount of money, and the versions name different currencies.
+func (c *Changes) InOtherCurrency(m model.Measure) bool {
+	was, is := currencyOf(c.Before.System), currencyOf(c.After.System)
+	return IsMoney(m) && was != is && was != "" && is != ""
+}
+
+func currencyOf(sys *model.System) string {
+	for _, t := range sys.Targets {
+		if t.Money != nil {
+			return t.Money.Currency
+		}
+	}
+	return ""
+}
+
+// IsMoney reports whether m is a cost.
+func IsMoney(m model.Measure) bool {
+	return m == model.RunningCost || m == model.DowntimeCost || m == model.TotalCost
+}
+
+// HiddenChange says what to add to the model if its absence could hide a change of the measure m, and otherwise
+// returns "". A doubt that both versions share hides nothing, unless more is now at stake.
+func (c *Changes) HiddenChange(p Pair, m model.Measure) (help string) {
+	if !c.Edited || p.Untouched && !IsMoney(m) {
+		return ""
+	}
+	old := c.Before.doubts(p.Before.Name, m)
+	for _, d := range c.After.doubts(p.After.Name, m) {
+		i := slices.IndexFunc(old, func(other Doubt) bool { return other.kind == d.kind })
+		if d.TooGood && (i < 0 || d.exceeds(old[i]) || d.showsInDowntime && c.mayHaveMoreDowntime(p)) {
+			return d.Help
+		}
+	}
+	hasGrown := len(c.After.System.Parts) > len(c.Before.System.Parts)
+	switch {
+	case countsPrices(m) && hasGrown && c.Lacks(model.RunningCost):
+		return "Give each component a price, such as `costs 40/mo` or `costs 0/mo`."
+	case c.After.lacksOptionalMeasure(m) && !p.Unchanged:
+		return "Add a requirement on `" + string(m) + "`, so that nines calculates it."
+	}
+	return ""
+}
+
+// doubts returns the doubts about the measure m of the named target.
+func (v *Version) doubts(name string, m model.Measure) []Doubt {
+	value, _ := v.ValueOf(name, m)
+	return Doubts(v.System, Limit(v.System, name, m), value)
+}
+
+// mayHaveMoreDowntime reports whether the unavailability of a target has risen or is unknown.
+func (c *Changes) mayHaveMoreDowntime(p Pair) bool {
+	was, _ := c.Before.ValueOf(p.Before.Name, model.Unavailability)
+	is, _ := c.After.ValueOf(p.After.Name, model.Unavailability)
+	return was == nil || is == nil || Above(is.Value, was.Value)
+}
+
+// Lacks reports whether neither version has the measure m, such as the cost of a model without prices.
+func (c *Changes) Lacks(m model.Measure) bool {
+	return !c.Before.HasMeasure(m) && !c.After.HasMeasure(m)
+}

@@ -1,0 +1,206 @@
+package judge
+
+import (
+	"math"
+	"slices"
+
+	"nines/model"
+)
+
+// This file lists what a model may not know. The engines cannot allow for that, because they calculate the model that
+// they are given. Verdicts, conditions on measures, fixes and plans all ask this list.
+
+// A Doubt is a reason why a value could be wrong.
+type Doubt struct {
+	Reason string // a clause
+	Help   string // a sentence that says what to add to the model
+
+	TooGood bool // the true value may be worse, so a requirement that is met may be missed
+	TooBad  bool // the true value may be better, and by enough to meet the requirement
+	Voids   bool // the value is too misleading to show
+
+	// These fields compare the doubts of two versions.
+	kind            int      // an index of doubtKinds
+	names           []string // the components that lack an input
+	stake           float64  // grows with the possible error; +Inf if any edit could add to it
+	showsInDowntime bool     // a larger error comes with more downtime
+}
+
+// exceeds reports whether d could hide more than old, a doubt of the same kind in an earlier version.
+func (d Doubt) exceeds(old Doubt) bool {
+	isNew := func(name string) bool { return !slices.Contains(old.names, name) }
+	return slices.ContainsFunc(d.names, isNew) || Above(d.stake, old.stake) || math.IsInf(d.stake, 1)
+}
+
+// A claim is a value that is compared with a requirement.
+type claim struct {
+	sys    *model.System
+	target *model.Target
+	*model.Requirement
+	value *model.Value // may be nil
+}
+
+// doubtKinds has a function for each kind of doubt, which returns nil if that kind does not apply.
+var doubtKinds = []func(claim) *Doubt{
+	uncountedOutages, uncountedRecoveries, missingPrices, unknownError, uncopiedWrites, tolerableOutages,
+}
+
+// Doubts returns what could make value wrong, which is the value for the requirement q of sys. value may be nil.
+func Doubts(sys *model.System, q *model.Requirement, value *model.Value) (doubts []Doubt) {
+	for kind, find := range doubtKinds {
+		if d := find(claim{sys: sys, target: &sys.Targets[q.Target], Requirement: q, value: value}); d != nil {
+			d.kind = kind
+			doubts = append(doubts, *d)
+		}
+	}
+	return doubts
+}
+
+// Limit returns a requirement without a threshold, which asks for a good value of the measure m of the named target.
+func Limit(sys *model.System, name string, m model.Measure) *model.Requirement {
+	target := slices.IndexFunc(sys.Targets, func(t model.Target) bool { return t.Name == name })
+	return &model.Requirement{Target: target, Measure: m, AtLeast: m.MoreIsBetter(), Window: model.Year}
+}
+
+func uncountedOutages(c claim) *Doubt {
+	counts := []model.Measure{
+		model.Outages, model.CompleteOutages, model.Failures, model.Reliability,
+		model.MTTF, model.MTBF, model.MeanUp, model.MeanOutage,
+	}
+	if !c.isShareOfOutages() && !slices.Contains(counts, c.Measure) {
+		return nil
+	}
+	d := missingRepairTimes(c.sys, c.target.Node)
+	if d != nil {
+		d.TooBad = c.isShareOfOutages()
+	}
+	return d
+}
+
+// uncountedRecoveries applies to an average, which depends on the number of outages only if each adds a recovery time.
+func uncountedRecoveries(c claim) *Doubt {
+	if c.Survives != nil || c.IsAboutLoss() || !DependsOnRequests(c.Measure) {
+		return nil
+	}
+	var recovering []int
+	seconds := 0.0
+	for _, node := range c.sys.HardBelow(c.target.Node) {
+		if time := c.sys.Nodes[node].Recovers; time > 0 {
+			recovering = append(recovering, node)
+			seconds += time
+		}
+	}
+	d := missingRepairTimes(c.sys, recovering...)
+	if d != nil {
+		d.stake = seconds
+	}
+	return d
+}
+
+// missingRepairTimes returns the doubt about the components below some nodes that have only an availability, or nil.
+func missingRepairTimes(sys *model.System, nodes ...int) *Doubt {
+	names := sys.UncountedOutages(nodes...)
+	if names == nil {
+		return nil
+	}
+	return &Doubt{
+		Reason:          model.NoRepairTime.Because(names...),
+		Help:            "Give " + model.JoinNames(names) + " a typical outage length, such as `repair 1h`.",
+		TooGood:         true,
+		Voids:           true,
+		names:           names,
+		showsInDowntime: true,
+	}
+}
+
+// isShareOfOutages reports whether the requirement has the form `recovers within`.
+func (c claim) isShareOfOutages() bool { return c.Measure == model.Recovered && c.Survives == nil }
+
+func missingPrices(c claim) *Doubt {
+	money := c.target.Money
+	if c.AtLeast || !countsPrices(c.Measure) || money == nil || len(money.Unknown) == 0 {
+		return nil
+	}
+	names := model.JoinNames(money.Unknown)
+	return &Doubt{
+		Reason:  "the model gives no price for " + names,
+		Help:    "Give " + names + " a price, such as `costs 40/mo` or `costs 0/mo`.",
+		TooGood: true,
+		names:   money.Unknown,
+		stake:   float64(len(c.sys.Parts)),
+	}
+}
+
+func countsPrices(m model.Measure) bool { return m == model.RunningCost || m == model.TotalCost }
+
+// DependsOnRequests reports whether timeouts and overload can change the measure m.
+func DependsOnRequests(m model.Measure) bool {
+	return m != "" && m != model.RunningCost && m != model.RPO && !m.OfData()
+}
+
+// unknownError applies if the compiler has approximated the target, and the bounds of the value do not allow for that.
+func unknownError(c claim) *Doubt {
+	t := c.target
+	couldHideMiss := true
+	switch {
+	case !t.Approximated || c.value != nil && !c.value.Simplified || c.Survives == nil && !DependsOnRequests(c.Measure):
+		return nil
+	case t.Pessimistic: // further short outages make the typical outage look better
+		couldHideMiss = c.isShareOfOutages() || c.Measure == model.MeanOutage
+	case c.Survives != nil:
+		couldHideMiss = c.Within > 0 && t.Approximation != model.TimeoutShares
+	}
+	if !couldHideMiss {
+		return nil
+	}
+	return approximationOf(t, ", with an unknown error")
+}
+
+// approximationOf returns the doubt about an approximated target. consequence ends its reason.
+func approximationOf(t *model.Target, consequence string) *Doubt {
+	return &Doubt{
+		Reason:  t.Approximation.Note() + consequence,
+		Help:    "Follow the advice of " + t.Approximation.Diagnostic() + " to avoid the approximation.",
+		TooGood: true,
+		stake:   math.Inf(1),
+	}
+}
+
+func uncopiedWrites(c claim) *Doubt {
+	if !c.IsAboutLoss() || !mayLoseUncopiedWrites(c.sys, c.Requirement) {
+		return nil
+	}
+	return &Doubt{
+		Reason: "with `write 1`, an acknowledged write is lost if its node is destroyed before it is copied, " +
+			"and the model does not say how long the copying takes",
+		Help:    "Use `write 2`, or model the replicas as a `standby` with a `lag`.",
+		TooGood: true,
+		Voids:   true,
+	}
+}
+
+// mayLoseUncopiedWrites reports whether q limits the RPO of a store that acknowledges a write when one of its copies has
+// it. Such a loss is no older than the last backup, so a limit that allows for that age is safe.
+func mayLoseUncopiedWrites(sys *model.System, q *model.Requirement) bool {
+	p := sys.ProtectionOf(sys.Targets[q.Target].Name)
+	limit := q.Bound.P
+	if q.Measure == model.WindowsMet {
+		limit = q.Loss
+	}
+	if p == nil || p.Standby != model.None || len(p.Holders) < 2 || limit >= p.Backup {
+		return false
+	}
+	i := slices.IndexFunc(sys.Targets, func(t model.Target) bool { return t.Name == p.Name+".write" })
+	if i < 0 {
+		return p.Serving == 1
+	}
+	var needsOne func(node int) bool // the group may be in series with its restore
+	needsOne = func(node int) bool {
+		n := &sys.Nodes[node]
+		if n.Kind.IsGroup() || n.Kind == model.AtLeast {
+			return n.K == 1
+		}
+		return slices.ContainsFunc(n.Children, needsOne)
+	}
+	return needsOne(sys.Targets[i].Node)
+}

@@ -1,0 +1,125 @@
+package judge
+
+import (
+	"cmp"
+	"regexp"
+	"slices"
+	"strings"
+
+	"nines/model"
+)
+
+// This file decides whether a single point of failure is new. Its name does not tell, because a second replica, a
+// standby or a title changes the names of the events.
+
+// A point is a single point of failure in terms of the declarations of its model.
+type point struct {
+	cause    string
+	name     string   // of its component, domain, group or service
+	declared string   // the name in the declaration of that
+	group    string   // the service or group that a replica belongs to; "" for any other point
+	members  []string // the declared names of the components and domains that its group consists of
+	isPause  bool     // it ends when a failure is detected or a spare has taken over
+	isUnique bool     // the other version has no component or domain with this name
+	isEased  bool     // it is of the old version, and now makes fewer requests fail or none
+}
+
+// isPart reports whether p is a failure of a component or a failure domain.
+func (p point) isPart() bool {
+	return p.cause == model.Component.Cause() || p.cause == model.Domain.Cause()
+}
+
+// continues reports whether the new point p only repeats the old one, or takes its place.
+func (p point) continues(old point) bool {
+	isSameName := model.Unindexed(p.name) == model.Unindexed(old.name)
+	isSameDeclaration := isSameName || p.declared == old.declared && old.isEased // as when a service gets copies
+	switch {
+	case old.isPause && !p.isPause:
+		return false
+	case p.isPart() && p.cause != old.cause:
+		return false
+	case p.isPart():
+		isFurtherReplica := p.isUnique && isSameName
+		hasMoved := isSameDeclaration && old.isEased && (p.isUnique || p.group == old.group)
+		isRenamedReplica := p.group != "" && p.group == old.group && p.isUnique && old.isUnique
+		return p.name == old.name || isFurtherReplica || hasMoved || isRenamedReplica
+	case isSameDeclaration:
+		return p.cause == old.cause || p.isPause || old.isPart() || old.cause == model.ServiceItself.Cause()
+	}
+	return old.isEased && (model.Unindexed(p.name) == old.group || slices.Contains(p.members, old.declared))
+}
+
+// A succession relates the single points of failure of two versions of a model.
+type succession struct{ before, after catalog }
+
+func newSuccession(before, after *model.System) succession {
+	return succession{before: newCatalog(before), after: newCatalog(after)}
+}
+
+// predecessor returns the single point of was that c, a single point of is, continues without making more requests
+// fail. It returns "" if c is new.
+func (s succession) predecessor(c model.Cut, was, is *model.Explanation) (name string) {
+	p := s.after.pointOf(c.Events[0], s.before)
+	failing := failingByKey(knownCuts(is))
+	for _, cut := range knownCuts(was) {
+		if len(cut.Events) != 1 || c.Failing >= cut.Failing+MinFailingChange {
+			continue
+		}
+		old := s.before.pointOf(cut.Events[0], s.after)
+		old.isEased = failing[cutKey(cut)] < cut.Failing*(1-MinFailingChange)
+		if p.continues(old) && old.declared == p.declared {
+			return cutKey(cut)
+		} else if p.continues(old) {
+			name = cmp.Or(name, cutKey(cut))
+		}
+	}
+	return name
+}
+
+// A catalog finds the parts and nodes of a system by their names.
+type catalog struct {
+	sys   *model.System
+	parts map[string]*model.Part
+	nodes map[string]int
+}
+
+func newCatalog(sys *model.System) catalog {
+	c := catalog{sys: sys, parts: map[string]*model.Part{}, nodes: map[string]int{}}
+	for i := range sys.Parts {
+		c.parts[sys.Parts[i].Name] = &sys.Parts[i]
+	}
+	for i := range sys.Nodes {
+		if sys.Nodes[i].Kind != model.Service {
+			c.nodes[sys.Nodes[i].Name] = i
+		}
+	}
+	return c
+}
+
+// pointOf describes an event of c. other is the other version of the model.
+func (c catalog) pointOf(e model.Event, other catalog) point {
+	name, _ := e.NameAndKind()
+	name, _, _ = strings.Cut(name, model.ModeSeparator)
+	p := point{cause: e.Cause, name: name, declared: declaredName(name)}
+	if part := c.parts[name]; part != nil && p.isPart() {
+		p.group = model.Unindexed(part.Group)
+		p.isUnique = other.parts[name] == nil
+		p.isPause = e.How != ""
+		return p
+	}
+	p.isPause = slices.Contains([]string{"takeover", "restore", model.ReducedService.Cause()}, e.Cause)
+	if node, found := c.nodes[e.Name]; found {
+		for _, member := range c.sys.Inside(node) {
+			for _, part := range c.sys.WithEnclosing(member) {
+				p.members = append(p.members, declaredName(c.sys.Parts[part].Name))
+			}
+		}
+	}
+	return p
+}
+
+// qualifiers matches the owners before a name, as in "shop[1].web.".
+var qualifiers = regexp.MustCompile(`\S+\.`)
+
+// declaredName returns "pod" for shop[1].pod[2].
+func declaredName(name string) string { return qualifiers.ReplaceAllString(model.Unindexed(name), "") }
