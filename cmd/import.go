@@ -156,7 +156,7 @@ func (p *program) importTopology(format *load.Format, args []string, f *importFl
 	if err := checkTopologyFiles(files, f.output.file, f.update); err != nil {
 		return err
 	}
-	t, diagnostics, err := p.readTopology(format, files)
+	t, diagnostics, err := p.readAroundUnreadable(format, files, args)
 	if err != nil {
 		return err
 	}

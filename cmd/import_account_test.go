@@ -98,10 +98,10 @@ func TestAnsweredQuestionsStayClosed(t *testing.T) {
     scale: 1
     ports: ["80:80"]
     depends_on: [jobs]
-    environment: {PAY_URL: "https://api.pay.example", LEDGER_URL: , SESSIONS: "redis://sessions"}
+    environment: {PAY_URL: "https://api.pay.example", KAFKA_URL: , SESSIONS: "redis://sessions"}
   jobs: {image: rabbitmq}
   sessions: {image: redis}
-  lonely: {image: lonely}
+  lonely: {image: nats}
 `
 	open := func(text []byte) []*draft.Question {
 		sys, diagnostics := dsl.Load("", text, dsl.Options{})

@@ -68,6 +68,8 @@ func (d *drafter) patches() []advice.Patch {
 func (d *drafter) patch(s *topology.Service, setting *topology.Setting, change model.Change, folder string) advice.Patch {
 	changed := *setting.Service
 	changed.Name = s.Name
+	changed.Needed = s.Needed
+	changed.Readiness = s.Readiness
 	changed.Calls = s.Calls // an update may have renamed the callees
 	file := ""
 	if hasFile(setting) {

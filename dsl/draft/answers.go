@@ -12,25 +12,22 @@ import (
 // exampleAvailability is the value in a line that the user is asked to adjust.
 const exampleAvailability = "99.95%"
 
-// outsideComponent returns the declaration of a dependency that the imported files do not define.
-func outsideComponent(name, availability string) string {
-	return fmt.Sprintf("component %s { availability %s repair 1h }", name, availability)
+// declarePlaceholder returns the step that declares a dependency which the imported files do not define.
+func declarePlaceholder(name string) Step {
+	a := assumptionNamed("managed")
+	return Step{Action: "Declare it outside the services", Lines: []string{
+		fmt.Sprintf("param %s = %s (%s)  # %s", name+uptimeSuffix, a.value, a.bounds, marker{tag: tagSLA}),
+		fmt.Sprintf("component %s { availability %s repair 1h }", name, name+uptimeSuffix),
+	}}
 }
 
 // answerByAdding sets the steps and the trial of a question whose answer adds a dependency. A new dependency is a
-// placeholder, unless it holds the data of the service.
+// placeholder.
 func (u *update) answerByAdding(q *Question) {
 	name := q.dependency
-	declare := Step{Action: "Declare it outside the services"}
-	switch {
-	case u.blocks[name] != nil:
-	case q.Topic == AboutData:
-		declare.Action += ", with your own number"
-		declare.Lines = []string{outsideComponent(name, exampleAvailability)}
-	default:
-		a := assumptionNamed("managed")
-		param := fmt.Sprintf("param %s = %s (%s)  # %s", name+uptimeSuffix, a.value, a.bounds, marker{tag: tagSLA})
-		declare.Lines = []string{param, outsideComponent(name, name+uptimeSuffix)}
+	var declare Step
+	if u.blocks[name] == nil {
+		declare = declarePlaceholder(name)
 	}
 	action := "If requests need it, add this inside " + strings.Join(q.callers, ", ")
 	q.Steps = []Step{{Action: action, Lines: []string{"needs " + name}}}

@@ -37,7 +37,7 @@ const usualZones = 3
 // NewCloud returns the text of a formatted model for a system that was read from Terraform.
 // The model ends with a comment that lists what was generated (a cloudRecord), for use by UpdateCloud.
 func NewCloud(c *topology.Cloud) []byte {
-	text := cloudText(c)
+	text := cloudText(cloudWithUnknownDatabase(c, &cloudRecord{}))
 	record := recordOf(newUpdate(text))
 	return format(fmt.Appendf(text, "\n%s\n", record.text()))
 }

@@ -19,6 +19,7 @@ type cloudPlace struct {
 	region       string // the domain of the cluster's region
 	zones        string // the array of the region's zones
 	zoneSelector string // the text to write after zones if the cluster uses only some of them, or ""
+	hasOneZone   bool   // all nodes of the cluster are in the first zone
 }
 
 // joinCloud connects the services of t to the resources of a model from Terraform. It returns a modified copy of t, and
@@ -109,7 +110,8 @@ func (u *update) placeInCloud() *cloudPlace {
 		isZones := d.Kind == "domain" && d.Size != nil && d.Place != nil && record.byName[d.Name.Text] != nil
 		if isZones && (region == "" || u.sourceOf(d.Place) == region) {
 			place := &cloudPlace{region: u.sourceOf(d.Place), zones: d.Name.Text}
-			if u.find(clusterZones) != nil {
+			if b := u.find(clusterZones); b != nil {
+				place.hasOneZone = strings.HasSuffix(u.codeOf(b.statement), "= 1")
 				place.zoneSelector = " x " + clusterZones
 			}
 			return place
@@ -125,7 +127,7 @@ func (u *update) placeInCloud() *cloudPlace {
 func (u *update) addPodDefaults(added []*topology.Service) {
 	deploys := ""
 	deployed := func(s *topology.Service) bool { return hasDeploys(*s) }
-	isFirstImport := !u.record.exists()
+	isFirstImport := u.cloud != nil && !u.record.exists()
 	if isFirstImport && u.topLevel()[deploysName] == nil && slices.ContainsFunc(added, deployed) {
 		deploys = "\n" + defaultDeploys(u.param)
 	}
@@ -142,7 +144,7 @@ func (u *update) addPodDefaults(added []*topology.Service) {
 		}
 	}
 	// Insert after the last param, or else after the first statement.
-	at := u.offsetAfter(u.file.Statements[0]) // a model with a cloudPlace has statements
+	at := u.offsetAfter(u.file.Statements[0]) // a model that gets params has statements
 	for _, p := range syntax.OfType[*syntax.Param](u.file.Statements) {
 		at = u.offsetAfter(p)
 	}
@@ -161,12 +163,14 @@ func withoutComments(text string) []byte {
 	return code
 }
 
-// assumedNote returns a diagnostic that quotes the first three [assumed] comments of a model from Terraform, and
-// counts the rest. It returns nil if no such comment is left.
-func (u *update) assumedNote() *model.Diagnostic {
+// assumedNote returns a diagnostic that quotes the first three [assumed] comments, and counts the rest. It skips
+// those about services that are not reached. It returns nil if no such comment is left.
+func (u *update) assumedNote(reached map[string]bool) *model.Diagnostic {
 	var comments []*syntax.Comment
 	for _, c := range u.notes() {
-		if leadingMarker(c.Text).tag == tagAssumed {
+		_, rest, _ := strings.Cut(c.Text, aboutPrefix)
+		name, _, _ := strings.Cut(rest, "]")
+		if leadingMarker(c.Text).tag == tagAssumed && (reached[name] || !u.hasResult(name)) {
 			comments = append(comments, c)
 		}
 	}

@@ -37,8 +37,11 @@ func UpdateCloud(text []byte, c *topology.Cloud) (updated []byte, changes []stri
 	if chosen := m.markedServices(tagEntry); cloud.Headline == "" && chosen != nil {
 		cloud.Headline = chosen[0]
 	}
-	m.fresh = newUpdate(cloudText(&cloud))
 	m.lastRecord = m.readCloudRecord()
+	if hasQuestions := m.hasNote(tagPublic); hasQuestions || m.lastRecord.byName[unknownDatabase] != nil {
+		cloud = *cloudWithUnknownDatabase(&cloud, m.lastRecord)
+	}
+	m.fresh = newUpdate(cloudText(&cloud))
 	m.newRecord = recordOf(m.fresh)
 	if m.lastRecord.comments == nil {
 		return nil, nil, ErrNotFromTerraform

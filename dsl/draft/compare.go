@@ -70,7 +70,7 @@ func (u *update) importedCalls() map[string][]string {
 func lostWorkloads(was, now *update, headline []string) (lost []string) {
 	reached := now.below(headline...)
 	imported := now.importedCalls()
-	wasExternal, isExternal := was.withFact("external"), now.withFact("external")
+	wasExternal, isExternal := was.withFact(factExternal), now.withFact(factExternal)
 	for name := range was.importedCalls() {
 		_, isImported := imported[name]
 		isGone := !isImported || isExternal[name] && !wasExternal[name]
@@ -88,7 +88,9 @@ func lostDependencies(was, now *update, headline []string, opened []*Question) (
 	mayBeHidden := slices.ContainsFunc(opened, func(q *Question) bool {
 		return slices.Contains([]Topic{AboutData, AboutSetting, AboutUnread, AboutHost}, q.Topic)
 	})
-	isReplaced := now.hasDatabase(has, had)
+	known := maps.Clone(has)
+	delete(known, unknownDatabase)
+	isReplaced := now.hasDatabase(known, had)
 	calls := now.importedCalls()
 	for caller, callees := range was.importedCalls() {
 		for _, callee := range without(callees, calls[caller]) {
@@ -103,7 +105,7 @@ func lostDependencies(was, now *update, headline []string, opened []*Question) (
 
 // hasDatabase reports whether one of the names, apart from the excepted ones, is declared as a database or with a disk.
 func (u *update) hasDatabase(names, except map[string]bool) bool {
-	hasDisk := u.withFact("zonal")
+	hasDisk := u.withFact(factZonal)
 	backedUp := u.markedNames(tagBackup)
 	return slices.ContainsFunc(slices.Collect(maps.Keys(names)), func(name string) bool {
 		b := u.find(name)

@@ -38,6 +38,9 @@ func New(t *topology.Topology) []byte { return suppressWarnings(newModel(t)) }
 
 // newModel is like New, but suppresses no warnings.
 func newModel(t *topology.Topology) []byte {
+	empty := &update{record: &record{}}
+	t = empty.reading(t)
+	t = empty.withUnknownDatabase(t, newDrafter(t).outline())
 	d := newDrafter(t)
 	d.canAddParams = true
 	var services []*topology.Service
@@ -193,17 +196,18 @@ func leftOutComment(t *topology.Topology) string {
 // A drafter generates the model text for a topology. Generating a service also collects the params, domains and
 // components that it uses, which the caller must then declare.
 type drafter struct {
-	topology      *topology.Topology
-	services      map[string]*topology.Service // by name in the files
-	names         map[string]string            // by name in the files: the name in the model
-	called        map[string]bool              // the services that others call
-	slowLiveness  float64                      // the longest detection time among slow liveness probes; see slowProbe
-	fastLiveness  float64                      // the longest detection time among the other liveness probes
-	hasReadiness  bool                         // some service has a readiness probe
-	withoutChecks bool                         // readiness probes must not become health checks
-	declared      map[string]string            // by name in the model: its keyword
-	cloud         *cloudPlace                  // where pods run in a model from Terraform; nil in any other model
-	canAddParams  bool                         // params can be added to the model
+	topology     *topology.Topology
+	services     map[string]*topology.Service // by name in the files
+	names        map[string]string            // by name in the files: the name in the model
+	called       map[string]bool              // the services that others call
+	slowLiveness float64                      // the longest detection time among slow liveness probes; see slowProbe
+	fastLiveness float64                      // the longest detection time among the other liveness probes
+	hasChecks    bool                         // some service has a health check
+	earlierRules bool                         // see update.hasEarlierRules
+	hadZones     bool                         // the model declared zones before this update
+	declared     map[string]string            // by name in the model: its keyword
+	cloud        *cloudPlace                  // where pods run in a model from Terraform; nil in any other model
+	canAddParams bool                         // params can be added to the model
 
 	// Declarations that the generated services need.
 	params          []assumption
@@ -229,8 +233,7 @@ func newDrafter(t *topology.Topology) *drafter {
 	for i := range t.Services {
 		s := &t.Services[i]
 		d.services[s.Name] = s
-		// Detect and Unready are the seconds that the liveness and the readiness probe take to notice a hang.
-		d.hasReadiness = d.hasReadiness || s.Unready > 0
+		d.hasChecks = d.hasChecks || healthCheck(s) != ""
 		if s.Detect > slowProbe {
 			d.slowLiveness = max(d.slowLiveness, s.Detect)
 		} else {
@@ -249,7 +252,9 @@ func newDrafter(t *topology.Topology) *drafter {
 // returns name if the model already declares that param, and otherwise the default value itself.
 func (d *drafter) param(name string) string {
 	a := assumptionNamed(name)
-	if d.canAddParams {
+	// Only its param marks a placeholder as not measured, so a draft always gets that one.
+	isMarker := name == "managed" && d.declared[name] == "" && d.declared["crash"] == "param"
+	if d.canAddParams || isMarker {
 		if !slices.Contains(d.params, a) {
 			d.params = append(d.params, a)
 		}
@@ -375,7 +380,8 @@ func (d *drafter) declaration(s *topology.Service) string {
 	}
 	// A bare `quorum` is enough if another service calls it and it has no other clauses. Otherwise wrap it in a
 	// `service`. Only a service can hold those clauses, and a quorum without a caller would appear in no result.
-	if d.called[s.Name] && d.dependencyClauses(s) == "" && failures == "" {
+	mayGainFailures := d.topology.Platform == topology.Kubernetes // in an update that removes its spread
+	if d.called[s.Name] && !mayGainFailures && d.dependencyClauses(s) == "" && failures == "" {
 		return fmt.Sprintf("quorum %s { %s }%s\n", name, members, trailingComment(s.Title, s.Remark))
 	}
 	quorumName := name + "-members"
@@ -385,7 +391,7 @@ func (d *drafter) declaration(s *topology.Service) string {
 
 // runsClause returns the `runs` line of s, for members such as "pod x 3 in zone".
 func (d *drafter) runsClause(s *topology.Service, members string) string {
-	checked := members + d.healthCheck(s)
+	checked := members + healthCheck(s)
 	switch {
 	case s.Agreement == topology.Majority && s.Instances == 2:
 		return fmt.Sprintf("runs 2 of %s  # a majority of 2 needs both replicas\n", checked)

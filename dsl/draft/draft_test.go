@@ -144,7 +144,7 @@ func TestMarkup(t *testing.T) {
 }
 
 // TestInstances imports Kubernetes services with different replica counts, placements and probes. The new model must
-// contain the expected clauses for replicas, health checks and node failures.
+// contain the expected clauses for replicas, hangs and node failures.
 func TestInstances(t *testing.T) {
 	text := string(draft.New(&topology.Topology{Platform: topology.Kubernetes, Services: []topology.Service{
 		{Name: "search", Title: "Elasticsearch", Instances: 2, Agreement: topology.Majority},
@@ -154,12 +154,12 @@ func TestInstances(t *testing.T) {
 	}}))
 	for _, want := range []string{
 		"runs 2 of pod-without-probe x 2 ",
-		"runs pod-without-liveness x 3 health check every 10s timeout 1s fall 1\n",
-		"runs pod x 3 health check every 60s timeout 1s fall 1\n",
+		"runs pod-without-liveness-unready-10s x 3\n",
+		"runs pod-probed-90s-unready-60s x 3\n",
 		"fails every node / together repair moved ",
-		"{ runs stateful-pod-without-probe x 3 }  # each replica is on a different node\n",
+		"# each replica is on a different node\n  fails every 3y / together repair replaced ",
 		"repair replaced ",
-		" for noticed ", "detect fixed(90s) repair 20s ", "detect noticed repair 20s ",
+		"detect 10s repair max(noticed - 10s, 0s) + 20s ", "detect 60s repair 30s + 20s ", "detect noticed repair 20s ",
 	} {
 		if !strings.Contains(text, want) {
 			t.Errorf("no %q in\n%s", want, text)
@@ -203,12 +203,12 @@ var userEdits = []func(r *rand.Rand, text string) string{
 }
 
 // userWords returns the words of a model that an update must keep, in order. It leaves out the records, the comments
-// about missing calls and open questions, and the replica counts.
+// about missing calls and open questions, and the replica counts with the placement that follows from them.
 func userWords(text string) []string {
 	text, _, _ = strings.Cut(text, recordStart)
 	text, _, _ = strings.Cut(text, "# What the ") // the record of earlier releases, which an update rewrites
 	text = regexp.MustCompile(`# \[(unknown-calls|not-modeled|import-settings|question|public)\b.*`).ReplaceAllString(text, "")
-	text = regexp.MustCompile(`\d+ of|x \d+`).ReplaceAllString(text, "")
+	text = regexp.MustCompile(`\d+ of|x \d+( in zone\[1\])?|# nines: ignore W103 One.*`).ReplaceAllString(text, "")
 	return regexp.MustCompile(`[^\s,{}]+`).FindAllString(text, -1)
 }
 

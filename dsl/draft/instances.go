@@ -11,8 +11,8 @@ import (
 // This file writes the model text for the instances of a service, such as its pods. The names that it passes to
 // d.param, such as "crash" and "noticed", are listed with their meanings in assumption.go.
 
-// slowProbe is the detection time, in seconds, above which a liveness probe counts as slow. Services with slow probes
-// get a separate component, so that they do not make all others look worse.
+// slowProbe is the detection time, in seconds, above which a liveness probe counts as slow. See
+// livenessDetection.
 const slowProbe = 120
 
 // instanceNames gives the name of a generic instance on each platform.
@@ -87,19 +87,37 @@ func (d *drafter) crashClause(s *topology.Service, plusDelay string) string {
 // suffix that describes these probes in the name of the component. The argument plusDelay is "" or text to add to the
 // restart time, such as " + 60s" for the initial delay of a readiness probe.
 func (d *drafter) hangClause(s *topology.Service, plusDelay string) (clause, suffix string) {
-	restart := "20s"
+	restart := seconds(restartTime)
 	if s.StaysDown && d.topology.Platform == topology.Kubernetes {
 		restart = d.param("noticed") // a probe stops the container, but nothing starts it again
 	}
 	livenessSeconds, readinessSeconds := s.Detect, s.Unready // the time each probe needs to detect a hang; 0 if none
+	if livenessSeconds > 0 && livenessSeconds != usualLiveness {
+		suffix = "-probed-" + seconds(livenessSeconds)
+	}
+	unready := seconds(readinessSeconds)
+	isRemovedEarly := readinessSeconds > 0 && healthCheck(s) == ""
 	switch {
+	case isRemovedEarly && livenessSeconds == 0:
+		suffix = "-without-liveness-unready-" + unready
+		clause = fmt.Sprintf("fails silent every %s detect %s repair max(%s - %s, 0s) + %s  "+
+			"# hangs until a person notices, but gets no requests once it is unready",
+			d.param("hang"), unready, d.param("noticed"), unready, restart+plusDelay)
+	case isRemovedEarly && readinessSeconds < livenessSeconds:
+		suffix += "-unready-" + unready
+		clause = fmt.Sprintf("fails silent every %s detect %s repair %s + %s  "+
+			"# hangs until the liveness probe restarts it, but gets no requests once it is unready",
+			d.param("hang"), unready, seconds(livenessSeconds-readinessSeconds), restart+plusDelay)
 	case livenessSeconds > 0:
-		if livenessSeconds > slowProbe {
-			suffix = "-slowly-probed"
+		if d.earlierRules {
+			suffix = ""
+			if livenessSeconds > slowProbe {
+				suffix = "-slowly-probed"
+			}
 		}
 		clause = fmt.Sprintf("fails silent every %s detect %s repair %s  # hangs until the liveness probe restarts it",
 			d.param("hang"), d.livenessDetection(s), restart+plusDelay)
-	case readinessSeconds > 0: // the readiness probe becomes the health check of the service
+	case readinessSeconds > 0: // the readiness probe is the health check of the service
 		suffix = "-without-liveness"
 		clause = fmt.Sprintf("hangs every %s for %s  # without a liveness probe, only a person restarts it",
 			d.param("hang"), d.param("noticed"))
@@ -135,43 +153,45 @@ func spansZones(s topology.Service) bool {
 	return s.Spread == topology.OverZones && s.Instances > 1
 }
 
-// zonePlacement returns the text that places the instances of s in availability zones, and declares those zones:
-//
-//   - " in zone[1]" or the like, if s is pinned to one zone
-//   - " in zone", if s is spread over zones
-//   - " in zone", if s has disks that are tied to a zone, and some service is pinned or spread
-//
-// Otherwise it returns "". In a model from Terraform, the last two cases use the zones that the model already has.
+// zonePlacement returns the text that places the instances of s in availability zones, and declares those zones. It is
+// "" for pods that can move to any zone. Disks are all in the first zone, unless a rule spreads them.
 func (d *drafter) zonePlacement(s *topology.Service) string {
 	if s.Zone != "" {
 		return " in " + d.pinnedZone(s.Zone)
 	}
-	hasZones := func(other topology.Service) bool { return spansZones(other) || other.Zone != "" }
-	tiedToZone := s.Zonal && slices.ContainsFunc(d.topology.Services, hasZones)
-	if !spansZones(*s) && !tiedToZone {
+	isSpread := spansZones(*s)
+	isTied := s.Zonal || d.cloud != nil && d.cloud.hasOneZone
+	if d.earlierRules { // disks have zones only if the model had some
+		isSpread = isSpread || s.Zonal && d.hadZones
+		isTied = false
+	}
+	switch {
+	case !isSpread && !isTied:
 		return ""
-	}
-	if d.cloud != nil {
+	case d.cloud != nil && isSpread:
 		return " in " + d.cloud.zones + d.cloud.zoneSelector
+	case d.cloud != nil:
+		return " in " + d.cloud.zones + "[1]"
+	case isSpread:
+		return " in " + d.zoneDomain("zone", zoneCount)
 	}
-	return " in " + d.zoneDomain("zone", zoneCount)
+	return " in " + d.zoneDomain("zone", zoneCount) + "[1]"
 }
 
 // requiredInstances returns how many instances of s must be up for the service to work: a majority if s needs one, and
-// otherwise the number from its disruption budget. It returns 1 if there is no budget, or if the budget asks for more
-// instances than s has.
+// otherwise s.Needed. It returns 1 if that is unknown, or more than s has.
 func requiredInstances(s *topology.Service) int {
 	switch {
 	case s.Agreement == topology.Majority:
 		return s.Instances/2 + 1
-	case s.Needed <= s.Instances: // Needed comes from a disruption budget, and is 0 if there is none
+	case s.Needed <= s.Instances:
 		return max(s.Needed, 1)
 	}
 	return 1
 }
 
 // commonFailures returns the `fails` lines for events that take down all instances of s at once: a failover of the
-// primary, the failure of a node that the replicas share, and a deploy that stops all replicas.
+// primary, the failure of a node or zone that the replicas share, and a deploy that stops all replicas.
 // The shared node counts only in Kubernetes, for a service that has a spare replica and no rule to spread its
 // replicas. The result is "" if none of these events applies.
 func (d *drafter) commonFailures(s *topology.Service) string {
@@ -191,6 +211,11 @@ func (d *drafter) commonFailures(s *topology.Service) string {
 		text += fmt.Sprintf("fails every %s / %s repair %s  %s\n",
 			d.param("node"), d.param("together"), d.rescheduleTime(s)+plusStartDelay(s),
 			imported.suffixComment("no spread rule, so the replicas may share a node"))
+	}
+	isInNoZone := d.topology.Platform == topology.Kubernetes && !s.Zonal && s.Zone == ""
+	if isInNoZone && s.Spread == topology.OverHosts && hasSpare && !d.earlierRules {
+		text += fmt.Sprintf("fails every 3y / %s repair %s  %s\n", d.param("together"), d.rescheduleTime(s)+plusStartDelay(s),
+			imported.suffixComment("no spread rule for zones, so the replicas may share one"))
 	}
 	if s.Recreated && hasDeploys(*s) {
 		text += d.deployOutage(plusStartDelay(s))

@@ -27,7 +27,7 @@ func TestRewordedComments(t *testing.T) {
 	if next, changes := draft.Update([]byte(reworded), top); string(next) != reworded || changes != nil {
 		t.Errorf("%q\n%s", changes, next)
 	}
-	top.Services[1].Spread = topology.OverHosts
+	top.Services[1].Spread = topology.OverZones
 	if next, _ := draft.Update([]byte(reworded), top); strings.Contains(string(next), "together") {
 		t.Errorf("the shared node is still there:\n%s", next)
 	}

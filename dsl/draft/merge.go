@@ -17,7 +17,6 @@ import (
 
 // reconstruct sets u.before and u.after, which generate the model of the files at the last import and now.
 func (u *update) reconstruct() {
-	u.settings = u.readSettings()
 	previous := *u.topology
 	previous.Services = nil
 	for _, s := range u.topology.Services {
@@ -59,7 +58,8 @@ func (u *update) preview(t *topology.Topology) *drafter {
 	d.declared = maps.Clone(u.declared)
 	d.cloud = u.cloud
 	d.canAddParams = u.canAddParams
-	d.withoutChecks = u.withoutChecks
+	d.earlierRules = u.earlierRules
+	d.hadZones = u.hadZones
 	d.shared = map[string]string{}
 	for i := range t.Services {
 		d.declaration(&t.Services[i])
@@ -174,12 +174,12 @@ func (u *update) mergeHealthCheck(runs *syntax.Runs, before, s *topology.Service
 	from, to := runs.Members.EndPos.Offset, runs.EndPos.Offset
 	v := mergedValue{
 		label:   "readiness probe",
-		was:     strings.TrimSpace(u.before.healthCheck(before)),
-		now:     strings.TrimSpace(u.after.healthCheck(s)),
+		was:     strings.TrimSpace(healthCheck(before)),
+		now:     strings.TrimSpace(healthCheck(s)),
 		inModel: singleSpaced(string(u.code[from:to])),
 	}
-	if !u.withoutChecks && u.merge(s, v) {
-		u.edits = append(u.edits, edit{from: from, to: to, text: u.healthCheck(s)})
+	if u.merge(s, v) {
+		u.edits = append(u.edits, edit{from: from, to: to, text: healthCheck(s)})
 	}
 }
 

@@ -27,7 +27,7 @@ var settingChanges = map[string]func(s *topology.Service){
 	"primary":         func(s *topology.Service) { s.Agreement = topology.Primary },
 	"slow start": func(s *topology.Service) {
 		s.Unready = 30
-		s.Readiness = topology.Probe{Period: 10, Timeout: 1, Failures: 3, Successes: 1, InitialDelay: 60}
+		s.Readiness = topology.Probe{Period: 10, Timeout: 1, Failures: 3, Successes: 1, InitialDelay: 90}
 	},
 }
 
@@ -90,10 +90,10 @@ func TestUpdateReportsKeptValues(t *testing.T) {
 	for _, test := range []struct{ pattern, edit, change, kept, says string }{
 		{"runs 2 of", "runs 3 of", "no budget", "runs 3 of", "is `1` in the files, but `3` in the model"},
 		{"pod x 3", "pod x 2", "no spare", "2 of pod x 2", "is `3` in the files, but `2` in the model"},
-		{"detect 30s", "detect 45s", "slower liveness", "detect 45s", "detect 60s repair 20s` in the files"},
+		{"detect 30s", "detect 45s", "slower liveness", "detect 45s", "`pod-probed-60s` in the files"},
 		{"every crash", "every 9d", "stateful", "of pod x 3", "`stateful-pod` in the files, but `pod` in the model"},
 		{"together repair moved", "together repair 1h", "toleration", "together repair 1h", "repair 90s` in the files"},
-		{savedSettings, "", "no budget", "runs 2 of", "is `1` in the files, but `2` in the model"},
+		{savedSettings, "", "no spare", "runs 2 of", "is `3` in the files, but `2` in the model"},
 		{savedSettings, "", "slower liveness", "detect 30s", "is `60s` in the files, but `30s` in the model"},
 	} {
 		edited := regexp.MustCompile(test.pattern).ReplaceAll(draft.New(withSetting("nothing")), []byte(test.edit))

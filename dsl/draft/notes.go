@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"fmt"
 	"maps"
+	"regexp"
 	"slices"
 	"strings"
 
@@ -35,6 +36,7 @@ type outline struct {
 	members   []member
 	headline  string // the service that the user has chosen, or ""
 	questions []topology.Question
+	hosts     []topology.Question // the settings with hosts that the files do not define, as unread items
 	ignored   []topology.Ignored
 	nameOf    func(inFiles string) string
 }
@@ -42,6 +44,7 @@ type outline struct {
 // A member is a service, data store or product, with the names that the model uses.
 type member struct {
 	name          string
+	remark        string
 	callees       []string
 	namesakes     []string // the replicated stores among the callees that only a similar name suggests
 	isPublic      bool     // users can call it
@@ -66,12 +69,17 @@ func (d *drafter) outline() *outline {
 	for i := range t.Services {
 		s := &t.Services[i]
 		serves := !s.External && !s.IsStore() && !isController[s.Name]
-		m := member{name: d.nameOf(s.Name), isPublic: serves && s.Entry != ""}
+		m := member{name: d.nameOf(s.Name), remark: s.Remark, isPublic: serves && s.Entry != ""}
 		if !t.Monitored { // measurements already include the effect of every dependency
 			m.isApplication = serves
-			m.isDatabase = s.IsDatabase()
+			m.isDatabase = s.IsDatabase() && s.Name != unknownDatabase
 			m.isCache = s.IsCache()
 			m.isPlaceholder = s.External
+		}
+		for _, c := range s.Calls {
+			if d.services[c.To] == nil {
+				o.hosts = append(o.hosts, topology.Question{Kind: topology.UnreadItem, Service: s.Name, Subject: c.Source})
+			}
 		}
 		for _, c := range d.declaredCalls(s) {
 			m.callees = append(m.callees, d.nameOf(c.To))
@@ -92,6 +100,7 @@ func (d *cloudDrafter) outline() *outline {
 	for _, p := range d.Parts {
 		m := member{
 			name:          d.names[p.Name],
+			remark:        p.Remark,
 			isApplication: p.Kind == topology.Workload || p.Kind == topology.Function || p.Kind == topology.Router,
 			isDatabase:    p.Database,
 			isCache:       p.Cache,
@@ -117,10 +126,9 @@ func (d *cloudDrafter) outline() *outline {
 	return o
 }
 
-// structureNotes returns the [public] note, and the questions that follow from the members and their calls.
-func (o *outline) structureNotes() []string {
-	var public, databases []string
-	callers := map[string][]string{}
+// index returns the services that users can call, the databases, and the callers of each name.
+func (o *outline) index() (public, databases []string, callers map[string][]string) {
+	callers = map[string][]string{}
 	for _, m := range o.members {
 		if m.isPublic {
 			public = append(public, m.name)
@@ -132,6 +140,26 @@ func (o *outline) structureNotes() []string {
 			callers[callee] = append(callers[callee], m.name)
 		}
 	}
+	return public, databases, callers
+}
+
+// withoutData returns the applications that may get the headline, and that reach no database.
+func (o *outline) withoutData() (names []string) {
+	public, databases, callers := o.index()
+	hasData := reachable(databases, func(name string) []string { return callers[name] })
+	for _, m := range o.members {
+		isChosen := o.headline != "" && (m.name == o.headline || m.name == o.nameOf(o.headline))
+		mayBeHeadline := m.isPublic || isChosen || (public == nil && callers[m.name] == nil)
+		if mayBeHeadline && m.isApplication && !hasData[m.name] {
+			names = append(names, m.name)
+		}
+	}
+	return names
+}
+
+// structureNotes returns the [public] note, and the questions that follow from the members and their calls.
+func (o *outline) structureNotes() []string {
+	public, databases, callers := o.index()
 	slices.Sort(public)
 	text := "Users can call these services. An `[entry: NAME]` comment chooses the headline."
 	if public == nil {
@@ -155,12 +183,18 @@ func (o *outline) structureNotes() []string {
 		}
 	}
 	reachesOtherFiles := reachable(slices.Collect(maps.Keys(inOtherFiles)), callersOf)
+	withoutData := o.withoutData()
+	placeholder := slices.IndexFunc(o.members, func(m member) bool { return m.name == unknownDatabase })
+	hasPlaceholder := reachable([]string{unknownDatabase}, callersOf)
 	for _, m := range o.members {
 		isCalled := callers[m.name] != nil
-		isChosen := o.headline != "" && (m.name == o.headline || m.name == o.nameOf(o.headline))
-		mayBeHeadline := m.isPublic || isChosen || (public == nil && !isCalled)
-		if mayBeHeadline && m.isApplication && !hasData[m.name] {
-			text := "Where does " + m.name + " keep its data? It reaches no database."
+		if slices.Contains(withoutData, m.name) {
+			text := "Where does " + m.name + " keep its data? "
+			if placeholder >= 0 && hasPlaceholder[m.name] {
+				text += unknownDatabase + " is " + o.members[placeholder].remark + "."
+			} else {
+				text += "It reaches no database."
+			}
 			notes = append(notes, questionNote(AboutData, text, m.name, databases...))
 			above := reachable([]string{m.name}, callersOf)
 			others := slices.DeleteFunc(slices.Clone(backends), func(name string) bool { return above[name] })
@@ -177,7 +211,7 @@ func (o *outline) structureNotes() []string {
 			text := "Do requests succeed while " + m.name + " is down? It may be only a cache."
 			notes = append(notes, questionNote(AboutCache, text, m.name))
 		}
-		if m.isPlaceholder && isCalled {
+		if m.isPlaceholder && isCalled && m.name != unknownDatabase {
 			text := "How available is " + m.name + "? It is a placeholder with a typical value."
 			notes = append(notes, questionNote(AboutAvailability, text, m.name))
 		}
@@ -244,11 +278,17 @@ func (o *outline) noteFor(q topology.Question) string {
 	return note + answerPrefix + oneLine(q.Answer)
 }
 
-// ignoredNotes returns the notes that list all ignored items, by service and reason.
+// credentialName matches the name of a setting that holds a password or a key.
+var credentialName = regexp.MustCompile(`(?i)(pass(word|wd)?|pwd|secret|token|key([_-]?(id|base))?)s?$`)
+
+// ignoredNotes returns the notes that list the ignored items, by service and reason. Credentials are not listed.
 func (o *outline) ignoredNotes() []string {
 	var groups []topology.Ignored // without their names
 	names := map[topology.Ignored][]string{}
 	for _, item := range o.ignored {
+		if credentialName.MatchString(item.Name) {
+			continue
+		}
 		group := topology.Ignored{Service: item.Service, Why: item.Why}
 		if names[group] == nil {
 			groups = append(groups, group)

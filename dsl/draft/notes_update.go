@@ -10,6 +10,18 @@ import (
 // currentNotes returns the notes for the topology of an update. An import that only adds to a handwritten model, or
 // adds calls to a model from other files, sees too little of the system to ask about its structure.
 func (u *update) currentNotes() []string {
+	o := u.currentOutline()
+	notes := slices.Concat(o.reportedNotes(), o.ignoredNotes())
+	_, firstRecord := u.noteOffsets()
+	isOrigin := u.record.exists() && u.record.comments[0].Pos.Offset == firstRecord
+	if u.isDraft() && (u.topology.Platform.Counts() || isOrigin) {
+		return append(o.structureNotes(), notes...)
+	}
+	return notes
+}
+
+// currentOutline returns the outline of the topology, with what the model adds to it.
+func (u *update) currentOutline() *outline {
 	o := u.outline()
 	if chosen := u.markedServices(tagEntry); chosen != nil {
 		o.headline = cmp.Or(o.headline, chosen[0])
@@ -17,15 +29,11 @@ func (u *update) currentNotes() []string {
 	for _, name := range u.markedNames(tagBackup) { // the databases from Terraform
 		o.members = append(o.members, member{name: name, isDatabase: true})
 	}
-	notes := slices.Concat(o.reportedNotes(), o.ignoredNotes())
-	_, firstRecord := u.noteOffsets()
-	isOrigin := u.record.exists() && u.record.comments[0].Pos.Offset == firstRecord
-	isDraft := u.declared["crash"] == "param" || u.hasNote(tagPublic)
-	if isDraft && (u.topology.Platform.Counts() || isOrigin) {
-		return append(o.structureNotes(), notes...)
-	}
-	return notes
+	return o
 }
+
+// isDraft reports whether the model began as an import.
+func (u *update) isDraft() bool { return u.declared["crash"] == "param" || u.hasNote(tagPublic) }
 
 // hasNote reports whether a comment begins with the tag.
 func (u *update) hasNote(tag string) bool {

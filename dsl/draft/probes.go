@@ -2,35 +2,42 @@ package draft
 
 import (
 	"fmt"
-	"slices"
 
-	"nines/dsl"
 	"nines/model"
 	"nines/model/encoding/topology"
 )
 
-// slowStart is the initial delay of a readiness probe, in seconds, above which the delay is added to the restart time.
-// A shorter delay counts as part of the 20 s that a restart is assumed to take.
-const slowStart = 10
+// A readiness probe only takes a hung pod out of its Service sooner. The kubelet notices a crash without it, and does not
+// run it on a failed node. Earlier releases wrote the probe as a health check, which their models keep.
+
+// These times are in seconds.
+const (
+	restartTime   = 20 // a guess
+	usualLiveness = 30 // the time that a probe with the default settings needs to detect a hang
+
+	// An initial delay up to usualStart only covers a start that takes as long without the probe. With a health check,
+	// the limit is slowStart.
+	usualStart = 60
+	slowStart  = 10
+)
 
 // unreachableAfter is the default time after which Kubernetes marks a silent node as unreachable. Its pods then get no
 // more requests.
 const unreachableAfter = "50s"
 
-// readinessOf returns the readiness probe of s, or the zero Probe if it has none. Some services give only s.Unready,
-// the time to detect a hung instance. For those it returns a probe with that period, which reacts to the first failure.
-func readinessOf(s *topology.Service) topology.Probe {
-	if s.Readiness.Period > 0 || s.Unready == 0 {
-		return s.Readiness
+// startDelayOf returns a probe that has only the initial delay of p, if that delay slows a restart.
+func startDelayOf(p topology.Probe) topology.Probe {
+	if p.InitialDelay <= usualStart {
+		return topology.Probe{}
 	}
-	return topology.Probe{Period: s.Unready, Timeout: 1, Failures: 1, Successes: 1}
+	return topology.Probe{InitialDelay: p.InitialDelay}
 }
 
 // healthCheck returns the text that follows the members in the `runs` clause of s: its readiness probe as a health
-// check, with a space in front. It returns "" if s has no such probe, or if d.withoutChecks is set.
-func (d *drafter) healthCheck(s *topology.Service) string {
-	p := readinessOf(s)
-	if p.Period == 0 || d.withoutChecks {
+// check, with a space in front. It returns "" if s has no health check.
+func healthCheck(s *topology.Service) string {
+	p := s.Readiness
+	if p.Period == 0 {
 		return ""
 	}
 	text := fmt.Sprintf(" health check every %s timeout %s fall %d",
@@ -53,32 +60,18 @@ func plusStartDelay(s *topology.Service) string {
 
 // livenessDetection returns the model text for the time until a liveness probe restarts a hung instance of s.
 //
-// Several services share one component declaration, so they must agree on this time. The services whose probes take
-// longer than slowProbe all get the longest time among them. The other services get the longest time among the rest.
-//
-// If any service has a readiness probe, the restart races against a health check, so the distribution of the time
-// matters. The time is then written as fixed(...), because it is nearly constant in reality. Otherwise only the mean
-// matters, and a plain time is easier to solve.
+// Under the earlier rules, services share one component, and get the longest time among the slow probes or among the
+// others. If a restart races against a health check, the distribution matters, so the time is fixed(...).
 func (d *drafter) livenessDetection(s *topology.Service) string {
+	if !d.earlierRules {
+		return seconds(s.Detect)
+	}
 	text := seconds(d.fastLiveness)
 	if s.Detect > slowProbe {
 		text = seconds(d.slowLiveness)
 	}
-	if d.hasReadiness {
+	if d.hasChecks {
 		return "fixed(" + text + ")"
 	}
 	return text
-}
-
-// rejectsHealthChecks reports whether a model has errors because a health check cannot be applied to its components.
-// That happens if the user has given a shared component an availability, or a failure rate that changes with age.
-func rejectsHealthChecks(text []byte) bool {
-	_, diagnostics := dsl.Load("", text, dsl.Options{})
-	const (
-		conflictingOption  = "E161" // a health check conflicts with another option
-		unsupportedFailure = "E163" // a health check cannot be applied to the failures of a component
-	)
-	return slices.ContainsFunc(diagnostics, func(d model.Diagnostic) bool {
-		return d.Code == conflictingOption || d.Code == unsupportedFailure
-	})
 }

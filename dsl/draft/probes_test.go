@@ -10,14 +10,14 @@ import (
 	"nines/model/encoding/topology"
 )
 
-// probed returns a service with a liveness probe that takes 150 s, and a readiness probe that starts after a minute.
+// probed returns a service with a liveness probe that takes 150 s, and a readiness probe that starts after 90 s.
 func probed(name string) topology.Service {
 	return topology.Service{
 		Name:      name,
 		Instances: 3,
 		Detect:    150,
 		Unready:   15,
-		Readiness: topology.Probe{Period: 5, Timeout: 4, Failures: 3, Successes: 2, InitialDelay: 60},
+		Readiness: topology.Probe{Period: 5, Timeout: 4, Failures: 3, Successes: 2, InitialDelay: 90},
 	}
 }
 
@@ -35,35 +35,15 @@ func TestReadinessProbe(t *testing.T) {
 			continue
 		}
 		pods++
-		// A hang is noticed after 2.5 periods and 3 timeouts. The pod returns 1.5 periods after its restart.
-		const lost, total = 12.5 + 12, 150 + 20 + 60 + 7.5
+		const lost, total = 15, 150 + 20 + 90
 		hang := p.Modes[1]
 		got := [2]float32{float32(hang.Detect.Mean()), float32(hang.Detect.Mean() + hang.Repair.Mean())}
-		if got != [2]float32{lost, total} || p.Declared[0].Repair.Mean() != 80 {
+		if got != [2]float32{lost, total} || p.Modes[0].Repair.Mean() != 110 {
 			t.Errorf("%s: a hang is undetected for and lasts %v s, want %v and %v, in\n%s", p.Name, got, lost, total, text)
 		}
 	}
 	if pods != 3 {
 		t.Errorf("got %d pods, want 3", pods)
-	}
-}
-
-// TestUpdateWithProbes checks that an update gives a new service its health check, unless the user has edited the shared
-// component so that no check can be applied to it. So does a service that gains a probe.
-func TestUpdateWithProbes(t *testing.T) {
-	old := topology.Service{Name: "web", Instances: 2, Detect: 30}
-	text := string(draft.New(&topology.Topology{Platform: topology.Kubernetes, Services: []topology.Service{old}}))
-	old.Unready = 30
-	added := topology.Service{Name: "cart", Instances: 2, Detect: 30, Unready: 30}
-	now := &topology.Topology{Platform: topology.Kubernetes, Services: []topology.Service{old, added}}
-	aging := strings.Replace(text, "every crash", "every weibull(shape 2, mean crash)", 1)
-	for before, checks := range map[string]int{text: 2, aging: 0} {
-		updated, changes := draft.Update([]byte(before), now)
-		sys, diagnostics := dsl.Load("", updated, dsl.Options{})
-		leftOut := strings.Contains(strings.Join(changes, " "), "probes were left out")
-		if sys == nil || strings.Count(string(updated), "health check") != checks || leftOut != (checks == 0) {
-			t.Errorf("want %d health checks, got the changes %q and the problems %v in\n%s", checks, changes, diagnostics, updated)
-		}
 	}
 }
 
@@ -74,15 +54,15 @@ func TestInitialDelayInSharedOutages(t *testing.T) {
 	web.Recreated = true
 	text := string(draft.New(&topology.Topology{Platform: topology.Kubernetes, Services: []topology.Service{web}}))
 	words := strings.Join(strings.Fields(text), " ")
-	for _, want := range []string{"together repair moved + 60s", "1 / releases repair 20s + 60s"} {
+	for _, want := range []string{"together repair moved + 90s", "1 / releases repair 20s + 90s"} {
 		if !strings.Contains(words, want) {
 			t.Errorf("no %q in\n%s", want, text)
 		}
 	}
 	web.Recreated = false
-	web.Spread = topology.OverHosts
+	web.Spread = topology.OverZones
 	now := &topology.Topology{Platform: topology.Kubernetes, Services: []topology.Service{web}}
-	for _, before := range []string{text, strings.ReplaceAll(text, " + 60s", "")} {
+	for _, before := range []string{text, strings.ReplaceAll(text, " + 90s", "")} {
 		updated, _ := draft.Update([]byte(before), now)
 		if after := string(updated); strings.Contains(after, "/ together") || strings.Contains(after, "1 / releases") {
 			t.Errorf("the update keeps an outage of all replicas:\n%s", after)

@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"fmt"
 	"maps"
+	"regexp"
 	"slices"
 	"strings"
 
@@ -142,7 +143,7 @@ func (in *inquiry) read(c *syntax.Comment) {
 			return
 		}
 		for _, name := range names {
-			if in.isVisible(name, nil) && !in.otherServiceMentions(name) {
+			if (m.tag == tagUncalled || in.isStore(name)) && in.isVisible(name, nil) && !in.otherServiceMentions(name) {
 				in.askToAdd(AboutUncalled, "Do requests need "+name+"? The files show no calls to it.", in.main, name)
 			}
 		}
@@ -207,10 +208,7 @@ func (in *inquiry) askAboutNamesake(text, caller, store string) {
 		Text:  text,
 		Steps: []Step{
 			{Action: "If not, replace its `needs` line in " + caller + " with", Lines: []string{"needs " + other}},
-			{
-				Action: "Declare it outside the services, with your own number",
-				Lines:  []string{outsideComponent(other, exampleAvailability)},
-			},
+			declarePlaceholder(other),
 		},
 	})
 }
@@ -221,15 +219,18 @@ func (in *inquiry) readQuestion(m marker, text string) {
 	switch topic {
 	case AboutData:
 		databases := strings.FieldsFunc(subject, func(c rune) bool { return c == ',' || c == ' ' })
-		if !slices.Contains(in.headline, service) || in.reachesData(service, databases) {
-			return
-		}
 		name := "database"
 		if len(databases) > 0 {
 			name = databases[0]
 			text += " The files have " + listOf(databases) + "."
 		}
-		in.askToAdd(topic, text, service, name)
+		switch b := in.find(unknownDatabase); {
+		case !slices.Contains(in.headline, service):
+		case b != nil && b.words["managed"] && in.below(service)[unknownDatabase]:
+			in.askAboutUnknownDatabase(text, service, databases)
+		case !in.reachesData(service, databases):
+			in.askToAdd(topic, text, service, name)
+		}
 	case AboutCallees:
 		if !slices.Contains(in.headline, service) || !in.isReachedService(service) {
 			return
@@ -243,7 +244,9 @@ func (in *inquiry) readQuestion(m marker, text string) {
 		in.askAboutNamesake(text, service, subject)
 	case AboutSetting, AboutUnread:
 		name := in.dependencyName(topic, service, subject)
-		if service != wholeSystem {
+		if settingsFile.MatchString(subject) {
+			in.askAboutFile(text, service)
+		} else if service != wholeSystem {
 			in.askToAdd(topic, text, service, name)
 		} else if !in.reached[name] {
 			in.askToAdd(topic, text, in.main, name)
@@ -264,6 +267,26 @@ func (in *inquiry) readQuestion(m marker, text string) {
 			Trial: func() []byte { return in.softened(in.hardCallers(service), service) },
 		})
 	}
+}
+
+// settingsFile matches the subject of a question about something that holds settings, and is no dependency itself.
+var settingsFile = regexp.MustCompile(`^(Secret|ConfigMap|the file) `)
+
+// askAboutFile asks about settings that the import could not read. Those of one service rank last.
+func (in *inquiry) askAboutFile(text, service string) {
+	q := &Question{Topic: AboutSetting, Text: text + " If it has addresses, import a readable copy with the other files."}
+	if service != wholeSystem {
+		q.Trial = func() []byte { return in.text }
+	}
+	if service == wholeSystem || in.reached[service] {
+		in.ask(q)
+	}
+}
+
+// isStore reports whether the model declares name as a data store, or as another outside resource.
+func (u *update) isStore(name string) bool {
+	b := u.find(name)
+	return b != nil && (b.keyword != "service" || (&topology.Service{Name: name, Title: b.title()}).IsStore())
 }
 
 // hasDefault reports whether the named param has the value that the import gave it.
@@ -408,14 +431,7 @@ func (in *inquiry) hardCallers(name string) (callers []string) {
 
 // questionNote describes the open [question] comments that may hide a dependency of the services that users call. It
 // returns nil if there are none.
-func (u *update) questionNote() *model.Diagnostic {
-	headline := u.markedServices(tagEntry)
-	if headline == nil {
-		headline = u.markedServices(tagPublic)
-	}
-	if headline == nil {
-		headline = u.servicesFromTop()
-	}
+func (u *update) questionNote(headline []string) *model.Diagnostic {
 	var gaps []string
 	line := 0
 	for _, q := range u.openQuestions(headline) {

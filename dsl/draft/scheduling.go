@@ -36,7 +36,7 @@ func (d *drafter) zoneDomain(name string, count int) string {
 	}
 	in := d.sharedDomain()
 	detect := ""
-	if d.hasReadiness { // services without a probe rely on the node controller
+	if d.hasChecks { // services without a probe rely on the node controller
 		detect = " detect " + unreachableAfter
 	}
 	return d.declareOnce(&d.domains, name, fmt.Sprintf("domain %s%s%s { fails every 3y%s repair 2h }  %s",

@@ -25,6 +25,11 @@ const (
 	factMovedAfter = "moved after %gs"
 	factLiveness   = "liveness %gs"
 	factReadiness  = "readiness every %gs timeout %gs fall %d rise %d delay %gs"
+	factUnready    = "unready %gs delay %gs"
+	factRules      = "rules 2" // see update.hasEarlierRules
+	factOwnDisks   = "own disks"
+	factZonal      = "zonal"
+	factExternal   = "external"
 	factOptional   = "optional "
 	factEntry      = "entry"
 	factNoDeploys  = "no deploys"
@@ -47,9 +52,10 @@ func flagFacts(s *topology.Service) []flagFact {
 		{name: "not restarted", field: &s.StaysDown},
 		{name: "not moved", field: &s.Alone},
 		{name: "stateful", field: &s.Stateful},
-		{name: "zonal", field: &s.Zonal},
+		{name: factZonal, field: &s.Zonal},
+		{name: factOwnDisks, field: &s.OwnDisks},
 		{name: "behind ingress", field: &s.Behind},
-		{name: "external", field: &s.External},
+		{name: factExternal, field: &s.External},
 	}
 }
 
@@ -67,7 +73,8 @@ func (d *drafter) settingsComment(s *topology.Service) string {
 	add(s.Zone != "", factZone+zoneKey(s.Zone))
 	add(s.MovedAfter > 0, fmt.Sprintf(factMovedAfter, s.MovedAfter))
 	add(s.Detect > 0, fmt.Sprintf(factLiveness, s.Detect))
-	p := readinessOf(s)
+	p := s.Readiness
+	add(p.Period == 0 && s.Unready > 0, fmt.Sprintf(factUnready, s.Unready, p.InitialDelay))
 	add(p.Period > 0, fmt.Sprintf(factReadiness, p.Period, p.Timeout, p.Failures, p.Successes, p.InitialDelay))
 	for _, f := range flagFacts(s) {
 		add(*f.field, f.name)
@@ -77,6 +84,7 @@ func (d *drafter) settingsComment(s *topology.Service) string {
 	for _, c := range d.declaredCalls(s) {
 		add(c.Optional, factOptional+d.nameOf(c.To))
 	}
+	add(!d.earlierRules, factRules)
 	return "# " + marker{tag: tagSettings, value: strings.Join(facts, "; ")}.String()
 }
 
@@ -98,14 +106,14 @@ type savedSettings struct {
 	facts   []string
 }
 
-// readSettings returns the [import-settings] comments about the kind of files that is being imported, by service.
-func (u *update) readSettings() map[string]savedSettings {
+// readSettings returns the [import-settings] comments about one kind of files, by service.
+func (u *update) readSettings(of topology.Platform) map[string]savedSettings {
 	all := map[string]savedSettings{}
 	for _, c := range u.file.Comments {
 		m := leadingMarker(c.Text)
 		facts := strings.Split(m.value, "; ")
 		name, facts := facts[0], facts[1:]
-		if m.tag == tagSettings && slices.Contains(facts, factCompose) == (u.topology.Platform == topology.Compose) {
+		if m.tag == tagSettings && slices.Contains(facts, factCompose) == (of == topology.Compose) {
 			all[name] = savedSettings{comment: c, facts: facts}
 		}
 	}
@@ -125,6 +133,20 @@ func (saved savedSettings) scan(format string, values ...any) bool {
 // isComplete reports whether all settings were saved. Earlier releases saved only some.
 func (saved savedSettings) isComplete() bool { return saved.scan(factRequired, new(int)) }
 
+func (saved savedSettings) agreement() topology.Agreement {
+	for agreement, fact := range agreementFacts {
+		if slices.Contains(saved.facts, fact) {
+			return agreement
+		}
+	}
+	return topology.Independent
+}
+
+func (saved savedSettings) healthCheck() (p topology.Probe) {
+	saved.scan(factReadiness, &p.Period, &p.Timeout, &p.Failures, &p.Successes, &p.InitialDelay)
+	return p
+}
+
 // restore returns s with the saved settings. Settings that were not saved keep their current values.
 func (d *drafter) restore(s topology.Service, saved savedSettings) topology.Service {
 	has := func(fact string) bool { return slices.Contains(saved.facts, fact) }
@@ -142,18 +164,12 @@ func (d *drafter) restore(s topology.Service, saved savedSettings) topology.Serv
 		return s
 	}
 	saved.scan(factRequired, &s.Needed)
-	s.Agreement = topology.Independent
-	for agreement, fact := range agreementFacts {
-		if has(fact) {
-			s.Agreement = agreement
-		}
-	}
+	s.Agreement = saved.agreement()
 	s.Detect = 0
 	saved.scan(factLiveness, &s.Detect)
-	var p topology.Probe
-	saved.scan(factReadiness, &p.Period, &p.Timeout, &p.Failures, &p.Successes, &p.InitialDelay)
-	s.Readiness = p
-	s.Unready = p.Period
+	s.Readiness = saved.healthCheck()
+	s.Unready = s.Readiness.Period
+	saved.scan(factUnready, &s.Unready, &s.Readiness.InitialDelay)
 	// Of the entry and the title, only their presence affects the results.
 	s.Entry = ""
 	if has(factEntry) {

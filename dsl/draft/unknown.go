@@ -25,8 +25,11 @@ func Unknown(file string, text []byte) []model.Diagnostic {
 	}
 	u := newUpdate(text) // only to parse and index the model; nothing is edited
 	var notes []model.Diagnostic
+	headline := u.mainServices()
+	reached := u.below(slices.Concat(headline, u.otherResults())...)
 	candidates := []*model.Diagnostic{
-		u.unknownEntryNote(), u.unknownCallsNote(), u.questionNote(), u.notModeledNote(), u.uncalledNote(), u.assumedNote(),
+		u.unknownEntryNote(), u.unknownCallsNote(reached), u.questionNote(headline), u.notModeledNote(reached),
+		u.uncalledNote(), u.assumedNote(reached),
 	}
 	for _, note := range candidates {
 		if note != nil {
@@ -39,12 +42,34 @@ func Unknown(file string, text []byte) []model.Diagnostic {
 	return notes
 }
 
+// mainServices returns the services that users call, or all services if the model does not mark them.
+func (u *update) mainServices() []string {
+	headline := u.markedServices(tagEntry)
+	if headline == nil {
+		headline = u.markedServices(tagPublic)
+	}
+	if headline == nil {
+		headline = u.servicesFromTop()
+	}
+	return headline
+}
+
+// otherResults returns the words in the systems, the requirements and the other statements that declare no name.
+func (u *update) otherResults() (names []string) {
+	for _, s := range u.file.Statements {
+		if keyword, name := syntax.Declares(s); name == nil || keyword == "system" {
+			names = append(names, namePattern().FindAllString(u.codeOf(s), -1)...)
+		}
+	}
+	return names
+}
+
 // maxListed is the number of items that a note lists before it counts the rest.
 const maxListed = 5
 
 // unknownCallsNote returns a diagnostic about the services that an [unknown-calls] comment lists and that are still
-// not connected to any other service. It returns nil if there are none.
-func (u *update) unknownCallsNote() *model.Diagnostic {
+// not connected to any other service. It returns nil unless one of them is a store or is reached.
+func (u *update) unknownCallsNote(reached map[string]bool) *model.Diagnostic {
 	var names []string
 	var at model.Pos
 	unnamed := 0 // the services that the comment counts but does not name
@@ -66,7 +91,8 @@ func (u *update) unknownCallsNote() *model.Diagnostic {
 			}
 		}
 	}
-	if len(names) == 0 && unnamed <= 0 {
+	matters := func(name string) bool { return reached[name] || u.isStore(name) }
+	if !slices.ContainsFunc(names, matters) && unnamed <= 0 {
 		return nil
 	}
 	services := pluralize(unnamed, "service")
@@ -82,7 +108,7 @@ func (u *update) unknownCallsNote() *model.Diagnostic {
 
 // notModeledNote returns one diagnostic that names the hosts in all [not-modeled] comments, and the services that call
 // them. It is positioned at the first such comment. It returns nil if there is none.
-func (u *update) notModeledNote() *model.Diagnostic {
+func (u *update) notModeledNote(reached map[string]bool) *model.Diagnostic {
 	var callers, callees, lines []string
 	var at model.Pos
 	for _, c := range u.file.Comments {
@@ -91,7 +117,7 @@ func (u *update) notModeledNote() *model.Diagnostic {
 			continue
 		}
 		caller := serviceAround(u.file.Statements, c)
-		if b := u.find(caller); b != nil && b.words[nameFor(m.value)] { // the user has added the dependency
+		if b := u.find(caller); b != nil && (!reached[caller] || b.words[nameFor(m.value)]) { // irrelevant, or answered
 			continue
 		}
 		if lines == nil {

@@ -22,7 +22,7 @@ import (
 //   - A changed placement of replicas is applied, along with the failures that take them all down at once.
 //   - A change of the zone that replicas are pinned to is applied, and so is a change of whether a deploy stops them
 //     all.
-//   - Changed disruption budgets, probes and recovery settings are applied, unless the user has changed those values.
+//   - Changed probes and recovery settings are applied, unless the user has changed those values.
 //   - A call that is gone is removed if it still has the form in which it was imported.
 //
 // Nothing else is changed, and nothing that the user wrote is deleted. Services that are gone, and changes that have no
@@ -31,23 +31,8 @@ import (
 // The previous state of the files comes from the record at the end of the model. In a model without a record, any name
 // that appears anywhere, even in a comment, counts as already known.
 func Update(text []byte, t *topology.Topology) (updated []byte, changes []string) {
-	updated, changes = updateModel(text, t, false /* withoutChecks */)
-	const check = "health check"
-	addsChecks := bytes.Count(updated, []byte(check)) > bytes.Count(text, []byte(check))
-	if addsChecks && rejectsHealthChecks(updated) {
-		updated, changes = updateModel(text, t, true /* withoutChecks */)
-		changes = append(changes, "The new readiness probes were left out, because a health check "+
-			"cannot be applied to the failures of their components. See `nines explain-code E163`.")
-	}
-	return updated, changes
-}
-
-// updateModel applies the changes in the topology t to the model text, by the rules of Update. It returns the new text
-// and a sentence for each change. If withoutChecks is set, new services get no health checks.
-func updateModel(text []byte, t *topology.Topology, withoutChecks bool) (updated []byte, changes []string) {
 	u := newUpdate(text)
 	t = u.prepare(t)
-	u.withoutChecks = withoutChecks
 	added := u.markNewServices(t)
 	u.reconstruct()
 	for i := range t.Services {
@@ -57,7 +42,7 @@ func updateModel(text []byte, t *topology.Topology, withoutChecks bool) (updated
 	}
 	u.mergeShared()
 	u.addServices(added)
-	if u.cloud != nil {
+	if u.cloud != nil || u.params != nil {
 		u.addPodDefaults(added)
 	}
 	if u.addedCall {
@@ -76,6 +61,9 @@ func updateModel(text []byte, t *topology.Topology, withoutChecks bool) (updated
 	updated = u.withNotes(updated, notes, keys)
 	if u.removedClauses {
 		updated = dropUnusedAssumptions(updated)
+	}
+	if u.changes != nil && t.Platform == topology.Kubernetes && u.isDraft() && !u.earlierRules {
+		updated = u.withSuppressions(updated)
 	}
 	predatesRestarts := t.Platform == topology.Compose && u.record.notes == nil // its advice lacks restart policies
 	if bytes.Equal(updated, text) && (!hasAdvice(text) || predatesRestarts) {
@@ -98,13 +86,27 @@ func (u *update) prepare(t *topology.Topology) *topology.Topology {
 	t, resources := u.joinCloud(t) // connects calls to the resources of a model from Terraform
 	u.readAllRecords(t)
 	t, others := u.joinOtherFiles(t) // connects calls to services that were imported from other files
+	u.settings = u.readSettings(t.Platform)
+	t = u.reading(t)
+	u.setDrafter(t, slices.Concat(others, resources))
+	if u.isDraft() {
+		t = u.withUnknownDatabase(t, u.currentOutline())
+		u.setDrafter(t, slices.Concat(others, resources))
+	}
+	return t
+}
+
+// setDrafter sets up u.drafter for t. inOtherFiles names the callees that other imports have declared.
+func (u *update) setDrafter(t *topology.Topology, inOtherFiles []string) {
 	u.drafter = newDrafter(t)
+	u.earlierRules = u.hasEarlierRules()
+	u.hadZones = u.find("zone") != nil
 	if t.Platform == topology.Kubernetes {
 		u.cloud = u.placeInCloud()
 		u.canAddParams = u.cloud != nil // a model from Terraform lacks the params for pods
 	}
 	// Treat services from other files as defined, so that calls to them become dependencies.
-	for _, name := range slices.Concat(others, resources) {
+	for _, name := range inOtherFiles {
 		u.services[name] = &topology.Service{Name: name}
 	}
 	// Tell the drafter which top-level names are taken, and by what.
@@ -116,7 +118,6 @@ func (u *update) prepare(t *topology.Topology) *topology.Topology {
 			}
 		}
 	}
-	return t
 }
 
 // markNewServices returns the services of t that the model does not know yet, and adds their names to u.added.

@@ -204,7 +204,7 @@ func (r *decoder) readArguments(s *service, key string) {
 //   - An address for health checks gives no call. It is only counted in s.healthChecks.
 //   - The call is doubtful if it may be telemetry, or if several services have the host name.
 //   - A bare name gives a call only to a data store or a connection pooler, and that call is doubtful.
-//   - If s sends requests to a supposed job, that service is put back into the model.
+//   - If s sends requests to a supposed job or to a store of an inactive profile, that service is put back into the model.
 func (r *decoder) callAddresses(s *service, addresses []topology.Address, template topology.Call) {
 	for _, a := range addresses {
 		call := template
@@ -236,9 +236,10 @@ func (r *decoder) callAddresses(s *service, addresses []topology.Address, templa
 			}
 		}
 		for _, to := range targets {
-			if to.maybeJob && a.For == topology.Ask { // it gets requests, so it is not a job after all
+			if (to.maybeJob || to.inactiveStore) && a.For == topology.Ask { // it gets requests, so it runs after all
 				to.leftOutReason = ""
 			}
+			call.Overlooked = a.Overlooked
 			r.addCall(s, to, call)
 		}
 	}
@@ -325,6 +326,7 @@ func (r *decoder) addCall(s, to *service, call topology.Call) {
 		return
 	}
 	call.To = to.Name
+	call.Overlooked = call.Overlooked || to.inactiveStore
 	entry, _ := s.startDependency(to.Name)
 	call.Optional = to.optional || entry.optional
 	if i, known := s.callIndex[to.Name]; !known {

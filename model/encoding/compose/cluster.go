@@ -30,7 +30,7 @@ func (r *decoder) joinReplicas() {
 		if leader := leaderOf(s); leader != s {
 			s.mergedAsReplica = true
 			leader.Instances += s.Instances
-			leader.failsOver = leader.failsOver || s.failsOver
+			leader.tools += " " + s.tools
 			followers[leader] = append(followers[leader], s.Name)
 		}
 	}

@@ -182,7 +182,7 @@ func (r *decoder) buildTopology() *topology.Topology {
 		} else if !s.mergedAsReplica {
 			// Set how the replicas of a data store work together, for example as a primary with standbys. That follows
 			// from the usual setup of its software (s.agreement), and from whether it has automatic failover.
-			s.Replicate(s.Name, s.agreement, s.failsOver)
+			s.ReplicateWith(s.Name, s.agreement, s.tools)
 			s.Setting = r.scaleSetting(s)
 			s.Restart = r.restartSetting(s)
 			t.Services = append(t.Services, s.Service)

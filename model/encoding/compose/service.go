@@ -34,10 +34,11 @@ type service struct {
 	isProxy         bool               // it forwards requests
 	isPooler        bool               // it forwards requests to a data store
 	agreement       topology.Agreement // how the replicas of its software work together
-	failsOver       bool               // it is configured for automatic failover
+	tools           string             // the names that can show a failover tool
 	optional        bool               // its callers can do without it
 	mergedAsReplica bool               // it has been merged into another service as a replica
 	leftOutReason   string             // why the model omits it, such as topology.Job; "" if requests may need it
+	inactiveStore   bool               // it is a data store whose profile is not active
 	maybeJob        bool               // it is left out only because its name or command suggests a job
 
 	callIndex    map[string]int  // the index in Calls, by the name of the callee
@@ -86,6 +87,7 @@ func (r *decoder) leaveOutIfUnneeded(s *service, jobs map[string]bool) {
 	switch {
 	case len(profiles) > 0 && !slices.ContainsFunc(profiles, isActive):
 		s.leftOutReason = "only runs with the profile " + profiles[0]
+		s.inactiveStore = s.isStore && s.Instances > 0
 	case bySoftware != "" && bySoftware != topology.Job:
 		// A known tool keeps its reason.
 	case jobs[s.Name] || strings.HasSuffix(r.setting(s, "deploy", "mode"), "-job"):
@@ -268,7 +270,7 @@ func (r *decoder) describe(s *service) {
 	s.StaysDown = !r.restartsAutomatically(s)
 	s.image = r.imageOf(s)
 	s.environment = r.environment(s)
-	s.failsOver = r.usesFailoverTool(s)
+	s.tools = r.toolNames(s)
 	if !s.isStore {
 		s.configs = r.configsOf(s)
 	}
@@ -302,14 +304,15 @@ func (r *decoder) restartsAutomatically(s *service) bool {
 	return policy != "no" && policy != "none"
 }
 
-// usesFailoverTool reports whether the name of the image of s, or of one of its environment variables, mentions a
-// failover tool such as Patroni.
-func (r *decoder) usesFailoverTool(s *service) bool {
-	failoverTools := topology.Takeover()
-	if failoverTools.MatchString(r.setting(s, "image")) {
-		return true
+// toolNames returns the image of s and, for a data store, the names of its environment variables.
+func (r *decoder) toolNames(s *service) string {
+	names := []string{r.setting(s, "image")}
+	if s.isStore {
+		for _, v := range s.environment {
+			names = append(names, v.name)
+		}
 	}
-	return slices.ContainsFunc(s.environment, func(v variable) bool { return failoverTools.MatchString(v.name) })
+	return strings.Join(names, " ")
 }
 
 // declaresLowCriticality reports whether an environment variable says that callers can do without the service.

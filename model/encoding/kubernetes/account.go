@@ -1,6 +1,7 @@
 package kubernetes
 
 import (
+	"cmp"
 	"maps"
 	"regexp"
 	"slices"
@@ -24,9 +25,9 @@ func (d *decoder) accountForSettings() {
 				return
 			}
 			c := d.findConfig(kind, name.Text(), w.namespace)
-			if c == nil {
+			if c == nil && ifMissing != nil { // a mounted Secret is usually a key or a certificate
 				ifMissing(kind+" "+name.Text(), "it is not in the files")
-			} else if !listed[c] {
+			} else if c != nil && !listed[c] {
 				listed[c] = true
 				for _, key := range slices.Sorted(maps.Keys(c.values)) {
 					account.Setting(key, c.values[key])
@@ -44,8 +45,7 @@ func (d *decoder) accountForSettings() {
 		for _, volume := range w.podSpec.Get("volumes").Items() {
 			for _, source := range append([]*yaml.Node{volume}, volume.Get("projected", "sources").Items()...) {
 				useConfig("ConfigMap", source.Get("configMap", "name"), account.Ask)
-				useConfig("Secret", source.Get("secret", "secretName"), account.Ignore) // usually a certificate
-				useConfig("Secret", source.Get("secret", "name"), account.Ignore)
+				useConfig("Secret", cmp.Or(source.Get("secret", "secretName"), source.Get("secret", "name")), nil)
 			}
 			if volume.Get("nfs") != nil || volume.Get("csi") != nil {
 				account.Ask("the volume "+volume.Get("name").Text(), "its source is not in the files")

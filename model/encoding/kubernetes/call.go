@@ -384,15 +384,9 @@ func (d *decoder) readUnmounted() {
 // readConfig adds calls from w to the addresses in a ConfigMap or Secret that it uses.
 //
 // A shared config may be a directory of all services, which does not show who calls whom. The calls from it are then
-// doubtful. If more than two workloads share a config with very many addresses, it only gives a question.
+// doubtful.
 func (d *decoder) readConfig(w *workload, use configUse) {
-	const maxSharedAddresses = 20
 	widelyShared := use.users > 2
-	if widelyShared && len(use.addresses) > maxSharedAddresses {
-		d.accountOf(w).Ask(use.kind+" "+use.name,
-			fmt.Sprintf("it lists %d addresses for %d workloads", len(use.addresses), use.users))
-		return
-	}
 	const stepsPerAddress = 10 // the work of resolving one address
 	if withinLimit := d.chargeWork(use.Pos(), stepsPerAddress*len(use.addresses)); !withinLimit {
 		return
@@ -410,7 +404,9 @@ func (d *decoder) readConfig(w *workload, use configUse) {
 	if len(listed) > 1 && (widelyShared || sharedAndListsUser) {
 		doubt = fmt.Sprintf("found in %s %s, which %d workloads share", use.kind, use.name, use.users)
 	}
+	const formerLimit = 20 // earlier releases skipped a longer list
 	for _, a := range use.addresses {
+		a.Overlooked = a.Overlooked || widelyShared && len(use.addresses) > formerLimit
 		d.callAddress(w, a, doubt)
 	}
 }
@@ -430,6 +426,7 @@ func (d *decoder) callAddress(w *workload, a address, doubt string) {
 	pools := d.resolve(a.Host, w.namespace)
 	unknownHost := pools == nil
 	call := topology.Call{Source: a.source, Doubt: doubt, Pos: a.at, Group: a.Group}
+	call.Overlooked = a.Overlooked || strings.HasPrefix(a.Host, sentinelPrefix)
 	switch a.For { // what w uses the address for
 	case topology.Watch: // health checks
 		w.pool.healthChecks++
@@ -440,6 +437,7 @@ func (d *decoder) callAddress(w *workload, a address, doubt string) {
 		pools = slices.DeleteFunc(slices.Clone(pools), func(p *pool) bool { return !p.IsStore() })
 		call.Doubt = cmp.Or(doubt, "a setting mentions its name, but not as an address")
 	case topology.Ask: // requests
+		d.seeHost(a.Host)
 		for _, p := range pools {
 			d.keepIfNotJob(p)
 		}

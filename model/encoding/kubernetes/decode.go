@@ -30,6 +30,7 @@ type decoder struct {
 	topology       topology.Topology // the result
 	steps          int               // the work done so far, which maxSteps limits
 	sawComposeFile bool              // some document looks like a Compose file
+	isTrial        bool              // it reads the objects of another decoder again
 	raisesCounts   bool              // every workload gets more pods than its manifest says; see findSettings
 
 	objects     []object               // in file order
@@ -47,6 +48,8 @@ type decoder struct {
 	pools             []*pool               // the sets of interchangeable pods, and the external systems
 	poolByName        map[string]*pool      // the pools, by their unique names
 	external          map[string]*pool      // the external pools, by host
+	seenHosts         map[string]bool       // the first labels of the hosts that get requests, as far as they are known
+	addressed         map[string]bool       // all such labels; see findAddressed
 }
 
 // maxSteps limits the total work, measured roughly in comparisons between objects.
@@ -78,7 +81,18 @@ func newDecoder() *decoder {
 		services:        map[string][]*service{},
 		poolByName:      map[string]*pool{},
 		external:        map[string]*pool{},
+		seenHosts:       map[string]bool{},
 	}
+}
+
+// again returns a decoder for a trial with the objects of d.
+func (d *decoder) again() *decoder {
+	trial := newDecoder()
+	trial.isTrial = true
+	trial.objects = d.objects
+	trial.byReference = d.byReference
+	trial.addressed = d.addressed
+	return trial
 }
 
 // Decode returns the services and calls that the manifests describe. The topology is nil if any diagnostic is an
@@ -98,7 +112,6 @@ func Decode(files ...topology.File) (*topology.Topology, []model.Diagnostic) {
 		d.findWorkloads,
 		d.keepPlatformIfAlone,
 		d.findPools,
-		d.readDisruptionBudgets,
 		d.findEntries,
 		d.findCalls,
 		d.readPolicies,

@@ -28,7 +28,6 @@ func summary(t *topology.Topology, list []model.Diagnostic) string {
 			value, zero any
 		}{
 			{"is", s.Title, ""},
-			{"needs", s.Needed, 0},
 			{"stateful", s.Stateful, false},
 			{"zonal", s.Zonal, false},
 			{"detect", s.Detect, 0.0},
@@ -95,7 +94,7 @@ worker x1
   redis-replicas by REDIS
 worker-dev x1
 `,
-		"instances": `web x5, needs 3, detect 15, spread over zones
+		"instances": `web x5, detect 15, spread over zones
 zk x3, is ZooKeeper, stateful true, zonal true, spread over nodes, agreement 1
 redis x3, is Redis, stateful true, zonal true, agreement 2
 cache x1, is Redis, remark no volume, so its data is lost when the container restarts; only the primary of 2 replicas counts, because no automatic failover was found
@@ -106,7 +105,7 @@ hello x1
 edge x3, unready 10, readiness {5 4 2 1 60}, spread over nodes, never evicted true, remark a DaemonSet, assumed to run on 3 nodes
 wiki x1, stateful true, zonal true
 files x1
-asks for Engine rules: nines does not know this kind of resource
+asks for GraphStore ledger: nines does not know this kind of resource
 without my-loadgenerator: load generator
 without off: scaled to 0 replicas
 without prometheus: telemetry

@@ -15,7 +15,7 @@
 //
 // # Services
 //
-// Callers address a Service, so all pods that a Service selects form one pool, even if they belong to
+// Callers address a Service, so the pods that it selects form one pool, even if they belong to
 // several workloads. A workload that no Service selects is a pool with the workload's name.
 //
 // Workloads are Deployments, StatefulSets, DaemonSets, ReplicaSets, bare Pods, and custom resources that
@@ -26,14 +26,13 @@
 // These settings affect the result:
 //
 //	HorizontalPodAutoscaler           its minimum overrides the number of replicas
-//	PodDisruptionBudget               minAvailable is the number of instances that must be up
 //	anti-affinity, spread constraints decide whether instances can share a node or zone
 //	StatefulSet, volume claims        pods wait for a failed node, and stay in the zone of their disks
 //	nodeSelector, node affinity       can pin all instances to one zone
 //	tolerations                       decide when a pod leaves a failed node, if ever
 //	strategy, updateStrategy          decide whether a deploy stops all instances at once
 //	livenessProbe                     period times threshold is the time until a hung pod is restarted
-//	readinessProbe                    becomes the health check of the instances
+//	readinessProbe                    the same gives the time until a hung pod gets no requests
 //	LoadBalancer, NodePort            mark the entry points for users
 //	Ingress, routes                   also mark entry points
 //

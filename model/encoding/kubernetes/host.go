@@ -157,6 +157,7 @@ func (d *decoder) resolveCustomResource(name, namespace string) []*pool {
 	for _, s := range resources {
 		suffix, found := strings.CutPrefix(name, s.name)
 		isOwnService := found && (suffix == "" || slices.Contains(serviceSuffixes[s.kind], suffix))
+		isOwnService = isOwnService || s.kind == "RedisFailover" && name == sentinelPrefix+s.name
 		if isOwnService && namespacesMatch(s.namespace, namespace) {
 			return s.pools
 		}

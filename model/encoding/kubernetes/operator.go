@@ -1,6 +1,7 @@
 package kubernetes
 
 import (
+	"cmp"
 	"slices"
 	"strings"
 
@@ -58,12 +59,15 @@ var serviceSuffixes = map[string][]string{
 	"EtcdCluster":          {"-client"},
 }
 
+// sentinelPrefix precedes the name of a RedisFailover in the name of its Service.
+const sentinelPrefix = "rfs-"
+
 // workloadKeys are the keys in the spec of a custom resource that suggest that it runs pods.
 var workloadKeys = []string{"replicas", "instances", "size", "image", "chart", "source"}
 
 // readCustomResource handles a custom resource that has no pod template. If a known operator manages the resource, it
 // adds the operator's pods as a pool. If the resource is a tool that no request needs, such as Prometheus, it records
-// that the resource was left out. It asks about an unknown resource that seems to run pods, and lists any other.
+// that the resource was left out. It asks about an unknown resource that seems to be a store, and lists any other.
 func (d *decoder) readCustomResource(o object) {
 	if op, ok := operators[resourceType{kind: o.kind, group: o.group}]; ok {
 		d.addOperatedPool(o, op)
@@ -77,10 +81,12 @@ func (d *decoder) readCustomResource(o object) {
 		return
 	}
 	spec := tryGet(o.Node, "spec") // unlike Get, tryGet reports no error for a value of an unexpected type
+	namesStore := func(word string) bool { return word == "store" || topology.SoftwareOf(word, "").Store }
+	isStore := tryGet(spec, "storage") != nil || slices.ContainsFunc(topology.Words(o.kind+" "+o.name), namesStore)
 	runsPods := slices.ContainsFunc(workloadKeys, func(key string) bool { return tryGet(spec, key) != nil })
 	isTopic := tryGet(spec, "partitions") != nil // a Kafka topic has replicas too
 	const why = "nines does not know this kind of resource"
-	if runsPods && !isTopic {
+	if isStore && runsPods && !isTopic {
 		q := topology.Question{Kind: topology.UnreadItem, Subject: o.kind + " " + o.name, Why: why}
 		d.topology.Questions = append(d.topology.Questions, q)
 	} else {
@@ -106,17 +112,59 @@ func (d *decoder) addOperatedPool(o object, op operator) {
 		Stateful: true,                                         // a pod waits for its failed node to be deleted
 		Zonal:    true,                                         // its disk ties it to one zone
 	}
+	formerInstances := p.Instances
+	if o.kind == "RedisFailover" && tryGet(o.Node, "spec", "redis", "replicas").Int(0) == 0 {
+		p.Instances = 3 // the operator's default
+	}
+	agreement, failsOver := replicationOf(o, software)
 	if d.raisesCounts && d.brokersInNodePools(o) == 0 {
-		p.Instances = raise(p.Instances, software.Agreement)
+		p.Instances = raise(p.Instances, agreement)
 		p.count = countSetting{field: op.instances, file: o.Pos().File, value: p.Instances}
 	}
+	p.Replicate("", agreement, failsOver)
 	if p.Instances > 1 {
-		p.Agreement = software.Agreement // how the replicas work together
-		p.Spread = op.spread
+		p.Spread = op.spreadOf(o)
+	}
+	if p.Instances != formerInstances || agreement != software.Agreement || op.spreadOf(o) != op.spread {
+		p.FormerInstances = formerInstances
 	}
 	d.pools = append(d.pools, p)
 	// Callers reach the pool by the name of the resource, so record the resource as if it were a Service.
 	d.operatedResources = append(d.operatedResources, &service{object: o, pools: []*pool{p}})
+}
+
+// replicationOf returns how the pods of the custom resource o work together, and whether they fail over by themselves.
+func replicationOf(o object, software topology.Software) (agreement topology.Agreement, failsOver bool) {
+	spec := tryGet(o.Node, "spec")
+	usesGalera := o.kind == "PerconaXtraDBCluster" || tryGet(spec, "galera", "enabled").Text() == "true"
+	if usesGalera || o.kind == "InnoDBCluster" { // the latter uses group replication
+		return topology.Majority, true
+	}
+	primary := tryGet(spec, "replication", "primary") // of mariadb-operator, which has renamed the setting
+	return software.Agreement, cmp.Or(tryGet(primary, "autoFailover"), tryGet(primary, "automaticFailover")).Text() != "false"
+}
+
+// spreadOf returns how op keeps the pods of the custom resource o apart.
+func (op operator) spreadOf(o object) topology.Spread {
+	spec := tryGet(o.Node, "spec")
+	spread := op.spread
+	if tryGet(spec, "affinity", "enablePodAntiAffinity").Text() == "false" {
+		spread = topology.Anywhere
+		spec = tryGet(spec, "topologySpreadConstraints")
+	} else if section, _, isNested := strings.Cut(op.instances, "."); isNested {
+		spec = tryGet(spec, section) // other sections are about proxies and backups
+	}
+	texts := textsIn(spec)
+	for i := 1; i < len(texts); i++ {
+		switch {
+		case !strings.HasSuffix(strings.ToLower(texts[i-1]), "topologykey"):
+		case slices.Contains(zoneLabels, texts[i]):
+			return topology.OverZones
+		case texts[i] == "kubernetes.io/hostname":
+			spread = topology.OverHosts
+		}
+	}
+	return spread
 }
 
 // brokersInNodePools returns the number of brokers in the KafkaNodePools of a Strimzi Kafka cluster. It

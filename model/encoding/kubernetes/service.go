@@ -3,7 +3,6 @@ package kubernetes
 import (
 	"cmp"
 	"fmt"
-	"regexp"
 	"slices"
 	"strings"
 
@@ -63,7 +62,11 @@ func (d *decoder) findPools() {
 			}
 		}
 	}
-	groupOf := d.groupWorkloads(services)
+	isWide := func(s *service) bool { return len(s.workloads) > 1 }
+	if !d.isTrial && !d.Failed && slices.ContainsFunc(services, isWide) {
+		d.findAddressed()
+	}
+	groupOf := d.groupWorkloads(slices.Clone(services))
 	members := map[int][]*workload{}
 	for _, w := range d.workloads {
 		members[groupOf[w]] = append(members[groupOf[w]], w)
@@ -113,36 +116,44 @@ func coveringServices(services []*service, groupOf map[*workload]int, members ma
 	return names
 }
 
-// groupWorkloads maps each workload to a number that identifies its pool. The workloads that one Service
-// selects are interchangeable, and so share a pool.
+// groupWorkloads maps each workload to a number that identifies its pool. The workloads that one Service selects share
+// a pool, unless narrower Services show that they have different roles:
 //
-// There is one exception. Suppose that the Service db selects the workloads db-primary and db-replica, and that each
-// workload also has a narrower Service of its own. The workloads may then have different roles. They share a pool only
-// if db is not headless and both run the same image, as a release and its canary do.
+//   - A narrower Service is called.
+//   - Some workloads have a narrower Service, and the wide one is not called, like a Service for metrics.
+//   - All have a narrower Service, and the wide one is headless or selects different images. A release and its canary
+//     run the same image.
 func (d *decoder) groupWorkloads(services []*service) map[*workload]int {
-	narrowest := map[*workload]int{} // for each workload: the fewest workloads that one of its Services selects
-	for _, s := range services {
-		for _, w := range s.workloads {
-			if fewest, known := narrowest[w]; !known || len(s.workloads) < fewest {
-				narrowest[w] = len(s.workloads)
-			}
-		}
-	}
+	slices.SortStableFunc(services, func(a, b *service) int { return cmp.Compare(len(a.workloads), len(b.workloads)) })
+	narrowest := map[*workload]int{}              // for each workload: the fewest workloads that one of its Services selects
+	narrowestCalled := map[*workload]int{}        // the same among the Services that are called
 	sets := model.NewDisjointSets(len(d.objects)) // a workload is represented by its index in d.objects
 	for _, s := range services {
-		headless := s.Get("spec", "clusterIP").Text() == "None"
-		sameProgram := true
-		allHaveNarrower := true
+		size := len(s.workloads)
+		areAlike := s.Get("spec", "clusterIP").Text() != "None"
+		isCalledApart := false
+		withNarrower := 0
+		pods := 0
 		for _, w := range s.workloads {
-			sameProgram = sameProgram && imageName(w) == imageName(s.workloads[0])
-			allHaveNarrower = allHaveNarrower && narrowest[w] < len(s.workloads)
-		}
-		haveDifferentRoles := allHaveNarrower && (headless || !sameProgram)
-		if haveDifferentRoles {
-			continue
+			narrowest[w] = cmp.Or(narrowest[w], size)
+			if d.addressed[s.name] {
+				narrowestCalled[w] = cmp.Or(narrowestCalled[w], size)
+			}
+			if narrowest[w] < size {
+				withNarrower++
+			}
+			areAlike = areAlike && imageName(w) == imageName(s.workloads[0])
+			isCalledApart = isCalledApart || cmp.Or(narrowestCalled[w], size) < size
+			pods += w.instances
 		}
 		for _, w := range s.workloads {
-			sets.Join(w.index, s.workloads[0].index)
+			switch {
+			case withNarrower == size && !areAlike:
+			case isCalledApart, withNarrower > 0 && withNarrower < size && !d.addressed[s.name]:
+				w.formerPool = pods
+			default:
+				sets.Join(w.index, s.workloads[0].index)
+			}
 		}
 	}
 	groupOf := map[*workload]int{}
@@ -150,6 +161,24 @@ func (d *decoder) groupWorkloads(services []*service) map[*workload]int {
 		groupOf[w] = sets.Find(w.index)
 	}
 	return groupOf
+}
+
+// findAddressed finds out which Services are called, before the pools are formed. Finding calls needs pools, so it
+// uses those of a trial.
+func (d *decoder) findAddressed() {
+	trial := d.again()
+	trial.findWorkloads()
+	trial.keepPlatformIfAlone()
+	trial.findPools()
+	trial.findEntries()
+	trial.findCalls()
+	d.addressed = trial.seenHosts
+}
+
+// seeHost records that requests are sent to a host.
+func (d *decoder) seeHost(host string) {
+	name, _, _ := strings.Cut(host, ".")
+	d.seenHosts[name] = true
 }
 
 // poolsOf returns the distinct pools that the workloads belong to.
@@ -185,9 +214,6 @@ const assumedNodes = 3
 // The instances of the workloads add up, and a DaemonSet counts as assumedNodes. The pool gets the weakest
 // [topology.Spread] among the workloads. It is stateful if any workload is a StatefulSet or has a disk. It is left out
 // of the model only if all the workloads are.
-//
-// A database with a primary counts as one instance, unless its pod mentions a failover tool or it consists of read
-// replicas.
 func (d *decoder) addPool(workloads []*workload, services []string) {
 	first := workloads[0]
 	p := &pool{namespace: first.namespace, workloads: workloads, count: first.count, fileOrder: first.index, leftOut: true}
@@ -201,6 +227,7 @@ func (d *decoder) addPool(workloads []*workload, services []string) {
 	}
 	for _, w := range workloads {
 		w.pool = p
+		p.FormerInstances = max(p.FormerInstances, w.formerPool)
 		p.leftOut = p.leftOut && w.software.LeftOut != "" // left out only if no request needs any workload
 		if w.isDaemonSet() {
 			p.daemonWithoutService = len(services) == 0
@@ -219,10 +246,7 @@ func (d *decoder) addPool(workloads []*workload, services []string) {
 		}
 	}
 	p.readScheduling()
-	agreement := first.software.Agreement // how the replicas of a data store work together
-	// Software with a primary fails over only if the pod's spec mentions a failover tool, such as Patroni.
-	failsOver := agreement == topology.Primary && p.Instances > 1 && mentions(first.podSpec, topology.Takeover())
-	p.Replicate(first.name, agreement, failsOver) // sets p.Agreement, or drops standbys that cannot take over
+	d.readReplication(p)
 	if p.Instances == 1 {
 		p.Spread = topology.Anywhere
 	}
@@ -254,46 +278,6 @@ func poolName(workloads []*workload, services []string) string {
 		}
 	}
 	return cmp.Or(shortest, workloads[0].name)
-}
-
-// mentions reports whether any key or scalar within n matches the pattern. It ignores texts of 200 bytes or more,
-// such as embedded scripts.
-func mentions(n *yaml.Node, pattern *regexp.Regexp) bool {
-	const maxLength = 200
-	if n.IsText() {
-		return len(n.Text()) < maxLength && pattern.MatchString(n.Text())
-	}
-	if n.IsList() {
-		return slices.ContainsFunc(n.Items(), func(item *yaml.Node) bool { return mentions(item, pattern) })
-	}
-	for key, value := range n.Entries() {
-		if mentions(key, pattern) || mentions(value, pattern) {
-			return true
-		}
-	}
-	return false
-}
-
-// readDisruptionBudgets reads minAvailable from each PodDisruptionBudget, and records it as the number of instances
-// that the pool needs. If a pool has several budgets, the largest number counts.
-//
-// It ignores a budget that requires all the instances that it selects. It also ignores maxUnavailable, because allowing
-// only one eviction at a time does not mean that all other instances are needed.
-func (d *decoder) readDisruptionBudgets() {
-	for _, o := range d.objectsOf("PodDisruptionBudget") {
-		spec := o.Get("spec")
-		instances := map[*pool]int{}
-		workloads := d.selectWorkloads(spec.Get("selector"), o.namespace)
-		for _, w := range workloads {
-			instances[w.pool] += w.instances
-		}
-		for _, p := range poolsOf(workloads) {
-			// A budget that requires all instances only blocks evictions, and does not show how many are needed.
-			if needed := intOrPercent(spec.Get("minAvailable"), instances[p]); needed < instances[p] {
-				p.Needed = max(p.Needed, min(needed, p.Instances))
-			}
-		}
-	}
 }
 
 // intOrPercent returns the whole number in n, or 0 if n is missing. If n is a percentage, it returns that share of
@@ -417,6 +401,7 @@ func (d *decoder) markBackends(o object, n *yaml.Node) {
 // their Entry to the kind and name of o, as in "Ingress shop". For a Service it uses the type instead of the kind, as
 // in "NodePort shop". It keeps an entry that is already recorded.
 func (d *decoder) markEntry(o object, host string) {
+	d.seeHost(host)
 	for _, p := range d.resolve(host, o.namespace) {
 		if p.Entry != "" {
 			continue

@@ -23,16 +23,13 @@ type countSetting struct {
 }
 
 // findSettings gives each service the setting that adds a replica, if there is one. To find the effect, it reads the
-// workloads again with all counts raised. Disruption budgets and deploy strategies depend on the count.
+// workloads again with all counts raised. Deploy strategies depend on the count.
 func (d *decoder) findSettings() {
-	raised := newDecoder()
-	raised.objects = d.objects
-	raised.byReference = d.byReference
+	raised := d.again()
 	raised.raisesCounts = true
 	raised.findWorkloads()
 	raised.keepPlatformIfAlone()
 	raised.findPools()
-	raised.readDisruptionBudgets()
 	for i := range d.topology.Services {
 		s := &d.topology.Services[i]
 		p := raised.poolByName[s.Name]
@@ -41,7 +38,6 @@ func (d *decoder) findSettings() {
 		}
 		changed := *s
 		changed.Instances = p.Instances
-		changed.Needed = p.Needed
 		changed.Spread = p.Spread
 		changed.Agreement = p.Agreement
 		changed.Recreated = p.Recreated
@@ -54,7 +50,7 @@ func (d *decoder) findSettings() {
 }
 
 // canScale reports whether raising one count is enough to give p a working replica. before is the service with its
-// present count. A single data store needs replication first, and the pods of a Deployment cannot share its disk.
+// present count. A single data store, or a single pod with a disk, needs replication first.
 func (p *pool) canScale(before *topology.Service) bool {
 	if p.count.field == "" {
 		return false
@@ -62,8 +58,6 @@ func (p *pool) canScale(before *topology.Service) bool {
 	if p.workloads == nil { // an operator sets up the replication
 		return true
 	}
-	w := p.workloads[0]
-	sharesDisk := p.Zonal && w.kind != "StatefulSet"
-	isSingleStore := w.software.Store && before.Instances == 1
-	return len(p.workloads) == 1 && !sharesDisk && !isSingleStore
+	hasData := p.Zonal || p.workloads[0].software.Store
+	return len(p.workloads) == 1 && (!hasData || before.Instances > 1)
 }

@@ -26,6 +26,8 @@ type workload struct {
 	instances int               // the number of pods, or onePerNode
 	count     countSetting      // the field that gives that number; zero for a DaemonSet or a bare Pod
 	pool      *pool             // the set of interchangeable pods that its pods belong to
+
+	formerPool int // the size of the wider pool that earlier releases put it in, or 0
 }
 
 // onePerNode is the value of workload.instances for a DaemonSet, whose number of pods depends on the cluster.
@@ -370,25 +372,6 @@ func (d *decoder) spreadOfRule(w *workload, rule *yaml.Node) topology.Spread {
 		return topology.OverZones
 	}
 	return topology.Anywhere
-}
-
-// hasDisk reports whether the pods of w use a persistent volume that can be attached to only one node at
-// a time, which is any claim without ReadWriteMany. A claim that is not in the files is assumed to be such a volume.
-func (d *decoder) hasDisk(w *workload) bool {
-	claims := slices.Clone(w.Get("spec", "volumeClaimTemplates").Items())
-	for _, volume := range w.podSpec.Get("volumes").Items() {
-		if name := volume.Get("persistentVolumeClaim", "claimName").Text(); name != "" {
-			claim, _ := d.find("PersistentVolumeClaim", name, w.namespace)
-			claims = append(claims, claim.Node) // nil if not found, which has no access modes
-		}
-	}
-	isShared := func(mode *yaml.Node) bool { return mode.Text() == "ReadWriteMany" }
-	for _, claim := range claims {
-		if !slices.ContainsFunc(claim.Get("spec", "accessModes").Items(), isShared) {
-			return true
-		}
-	}
-	return false
 }
 
 // dataLossRemark returns a remark that says when w loses its data, if w is a data store without persistent storage.

@@ -62,11 +62,23 @@ func (a Account) Setting(name, value string) {
 			a.address(name, address, strings.Contains(urls, "://"+address.Host) && !strings.Contains(urls, "@"))
 		}
 		if slices.ContainsFunc(ipAddress().FindAllString(text, -1), isRemote) {
-			a.Unknown(name, "it has an IP address")
+			a.ipAddress(name, key, text)
 		}
 		if strings.Contains(urls, "s3://") || strings.Contains(urls, "gs://") || strings.HasPrefix(urls, "arn:") {
 			a.Unknown(name, "it names a cloud resource")
 		}
+	}
+}
+
+// ipAddress accounts for a line of the named setting that has an IP address. It always asks if the scheme or the port
+// belongs to a data store.
+func (a Account) ipAddress(name, key, text string) {
+	const why = "it has an IP address"
+	isStore := func(address Address) bool { return address.Kind != "" && address.For == Ask }
+	if slices.ContainsFunc(Addresses(key, ipAddress().ReplaceAllString(text, "ip")), isStore) {
+		a.Ask(name, why)
+	} else {
+		a.Unknown(name, why)
 	}
 }
 

@@ -21,6 +21,8 @@ type Address struct {
 	For     Purpose
 	Kind    string // the software that the scheme or port implies, such as "MySQL", or ""
 	Group   string // addresses with the same non-empty group are alternatives, like the servers of an upstream
+
+	Overlooked bool // earlier releases took it for a Mention
 }
 
 // A Purpose says what a program seems to use an address for.
@@ -89,7 +91,13 @@ func allAddresses(setting, value string) []Address {
 		fromURLs := len(found)
 		found.add(words, hostText{hostPort: whole})
 		if len(found) > fromURLs && found[fromURLs].For == Ask {
-			found[fromURLs].For = Mention
+			a := &found[fromURLs]
+			if joinedHost().MatchString(lastWord(words)) {
+				a.Certain = a.Software() != "" || strings.Contains(a.Host, ".")
+				a.Overlooked = true
+			} else {
+				a.For = Mention
+			}
 		}
 		return found
 	}
@@ -104,6 +112,9 @@ func allAddresses(setting, value string) []Address {
 	}
 	return found
 }
+
+// joinedHost matches a word such as "pghost", but not "vhost" or "virtualhost", which name no other machine.
+var joinedHost = lazyRegexp(`^\w{2,5}host$`)
 
 // cutURLs returns the URLs in text without their users and passwords, and text with a space in place of each URL.
 func cutURLs(text string) (urls []string, rest string) {

@@ -69,6 +69,18 @@ func (s *Service) Replicate(name string, a Agreement, takeover bool) {
 	s.Instances = 1
 }
 
+// majorityTool matches the tools of Takeover that stop serving without a majority.
+var majorityTool = lazyRegexp(`(?i)wsrep|galera|group.?replication`)
+
+// ReplicateWith is like Replicate, but looks for a failover tool in tools, which has names of images and settings.
+func (s *Service) ReplicateWith(name string, a Agreement, tools string) {
+	if a != Majority && majorityTool().MatchString(tools) {
+		a = Majority
+		s.FormerInstances = s.Instances
+	}
+	s.Replicate(name, a, Takeover().MatchString(tools))
+}
+
 // knownSoftware maps the names of well-known images, without registry, owner or tag, to their software.
 // A name that would be ambiguous by itself includes the owner, as in "mssql/server".
 var knownSoftware = func() map[string]Software {

@@ -61,7 +61,7 @@ type Service struct {
 	Title     string    // the well-known software that it runs, such as "PostgreSQL", or ""
 	Pos       model.Pos // where the files declare it
 	Instances int       // the number of instances, or 0 if it is unknown
-	Needed    int       // how many must be up, according to a disruption budget; 0 if unknown
+	Needed    int       // how many must be up; 0 if unknown
 	Spread    Spread
 	Detect    float64 // seconds until a hung instance is detected and restarted; 0 if that is not automatic
 	Unready   float64 // seconds until a hung instance stops getting requests; 0 if it never does
@@ -82,6 +82,10 @@ type Service struct {
 	Zone         string  // the only availability zone in which its instances may run, or ""
 	MovedAfter   float64 // seconds until an instance of a failed node runs on another; 0 for the platform's default
 	NeverEvicted bool    // an instance stays on a failed node until that node is deleted
+
+	StopsFirst      bool // a deploy stops each instance before it starts its replacement
+	OwnDisks        bool // its instances have their own disks, and the files show no replication
+	FormerInstances int  // the instances that earlier releases counted, if they read its redundancy differently
 
 	Setting *Setting // the setting that adds a replica, or nil
 	Restart *Setting // the setting that restarts a stopped instance, or nil
@@ -124,6 +128,8 @@ type Call struct {
 	Seen     float64   // the number of requests that monitoring recorded, or 0 if none were counted
 	Failures float64   // the share of those requests that failed
 	Pos      model.Pos // where the evidence is
+
+	Overlooked bool // earlier releases did not find this call
 
 	// These fields are set only in a Monitored topology.
 	Hits     float64 // the share of the caller's requests that fail without the callee

@@ -90,7 +90,8 @@ func TestEverythingIsAccountedFor(t *testing.T) {
 		isAboutIt := func(text string) bool { return strings.Contains(text, "zebra") || strings.Contains(text, name) }
 		text := string(draft.NewCloud(cloud))
 		found := slices.IndexFunc(items, isAboutIt)
-		if found < 0 || !strings.Contains(text, items[found]) || strings.Contains(text, "hunter2") {
+		isCredential := endsIn(name, strings.Fields("key keys pass passwd password pwd secret secrets token")) // not listed
+		if found < 0 || !isCredential && !strings.Contains(text, items[found]) || strings.Contains(text, "hunter2") {
 			t.Fatalf("the items are %q for\n%s\n%s", items, main, text)
 		}
 	}

@@ -1,6 +1,7 @@
 package terraform
 
 import (
+	"fmt"
 	"slices"
 	"strings"
 
@@ -42,12 +43,34 @@ func (n *node) readDeploys() {
 			n.Recreated = mostTasks <= n.Instances
 		}
 	case "CANARY":
-		percent := r.Get("deployment_configuration.canary_configuration.canary_percent")
-		number, _ := percent.Number()
-		isKnown := condition{met: number > 0, missing: "it has no `canary_percent`", causes: percent.Unknowns()}
-		if n.proves("%s has no canary", isKnown) {
-			n.Canary = min(number/100, 1)
-		}
+		n.readCanary()
+	}
+}
+
+// readCanary reads the first stage of a deploy. The defaults are those of CanaryConfiguration in the ECS API.
+func (n *node) readCanary() {
+	const (
+		path           = "deployment_configuration.canary_configuration."
+		defaultPercent = 5
+		defaultBake    = 10 // minutes
+		usualDetection = 30 // minutes, as in the param `undo`
+	)
+	percent := n.resource.Get(path + "canary_percent")
+	number, _ := percent.Number()
+	if !percent.IsSet() {
+		number = defaultPercent
+	}
+	bake := n.numberOr(n.resource, path+"canary_bake_time_in_minutes", defaultBake)
+	isKnown := condition{met: number > 0, missing: "it has no `canary_percent`", causes: percent.Unknowns()}
+	if bake == 0 || !n.proves("%s has no canary", isKnown) {
+		return
+	}
+	n.Canary = min(number/100, 1)
+	if bake < usualDetection {
+		n.record(assumption{
+			claim:  fmt.Sprintf("a bad deploy of %%s is noticed before its canary ends after %d min", bake),
+			answer: fmt.Sprintf("canary_bake_time_in_minutes = %d", usualDetection),
+		})
 	}
 }
 

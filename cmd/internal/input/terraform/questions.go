@@ -63,10 +63,14 @@ func (n *node) addQuestions(cloud *topology.Cloud) {
 	}
 }
 
-// addUnread adds to cloud the modules and resources that requests may need, but that are not in the model.
+// addUnread adds to cloud the modules and resources that requests may need, but that are not in the model. It asks
+// about those that are or may contain a store, and lists the others.
 func (im *importer) addUnread(cloud *topology.Cloud, all []*tfconfig.Resource) {
 	ask := func(r *tfconfig.Resource, why string) {
 		cloud.Questions = append(cloud.Questions, topology.Question{Kind: topology.UnreadItem, Subject: r.Block(), Why: why})
+	}
+	ignore := func(r *tfconfig.Resource, why string) {
+		cloud.Ignored = append(cloud.Ignored, topology.Ignored{Name: r.Block(), Why: why})
 	}
 	var unsupported []string
 	for _, p := range providers() {
@@ -77,21 +81,22 @@ func (im *importer) addUnread(cloud *topology.Cloud, all []*tfconfig.Resource) {
 		isUnknownStore := looksLikeStore(r.Type) && !wantedTypes[r.Type] && im.forwards[r] == nil
 		switch n := im.nodeOf[r]; {
 		case r.Type == tfconfig.UnreadModule && n == nil && isSupportModule(r):
-			cloud.Ignored = append(cloud.Ignored,
-				topology.Ignored{Name: r.Block(), Why: "not read, and its source suggests that no request needs it"})
+			ignore(r, "not read, and its source suggests that no request needs it")
 		case r.Type == tfconfig.UnreadModule:
 			ask(r, "its source is not available until you run `terraform get`")
 		case n != nil && hasCode && n.kind.role == hosted && n.Database && !n.isInModel():
 			ask(r, "no service has its address")
-		case n == nil && (slices.Contains(unsupported, r.Type) || isUnknownStore):
+		case n == nil && isUnknownStore:
 			ask(r, "nines cannot model its type")
+		case n == nil && slices.Contains(unsupported, r.Type):
+			ignore(r, "nines cannot model its type")
 		}
 	}
 	for _, g := range im.unconnectedGateways() {
-		ask(g.resource, "nines cannot find its targets")
+		ignore(g.resource, "nines cannot find its targets")
 	}
 	for _, r := range im.deadEnds {
-		ask(r, "nines cannot find or model its target")
+		ignore(r, "nines cannot find or model its target")
 	}
 	cloud.Questions = lists.Unique(cloud.Questions) // the instances of a block have the same address
 	cloud.Ignored = lists.Unique(cloud.Ignored)

@@ -63,6 +63,16 @@ func TestVendorRules(t *testing.T) {
 			[]string{`hits min(harm, 5%)`},
 		},
 		{
+			"a default canary",
+			twoTasks(`deployment_configuration { strategy = "CANARY" }`),
+			[]string{`hits min(harm, 5%)`, `before its canary ends after 10 min`},
+		},
+		{
+			"a canary that ends at once",
+			twoTasks(`deployment_configuration {; strategy = "CANARY"; canary_configuration { canary_bake_time_in_minutes = 0 }; }`),
+			[]string{`!min(harm`},
+		},
+		{
 			"CodeDeploy",
 			twoTasks(`deployment_minimum_healthy_percent = 0; deployment_maximum_percent = 100
 			deployment_controller { type = "CODE_DEPLOY" }`),

@@ -44,6 +44,7 @@ spec:
 --- {apiVersion: serving.knative.dev/v1, kind: Service, metadata: {name: hello}, spec: {template: {spec: {containers: [{image: hello, env: [{name: DB, value: "postgres://orders-rw/x"}]}]}}}}
 --- {apiVersion: kafka.strimzi.io/v1, kind: KafkaTopic, metadata: {name: events}, spec: {replicas: 3, partitions: 9}}
 --- {apiVersion: example.com/v1, kind: Engine, metadata: {name: rules}, spec: {replicas: 3}}
+--- {apiVersion: example.com/v1, kind: GraphStore, metadata: {name: ledger}, spec: {replicas: 3}}
 --- {apiVersion: example.com/v1, kind: Shape, metadata: {name: odd}, spec: [1, 2]}
 --- {replicaCount: 1}
 --- {apiVersion: apps/v1, kind: DaemonSet, metadata: {name: edge}, spec: {template: {metadata: {labels: {app: edge}}, spec: {containers: [{image: edge, readinessProbe: {periodSeconds: 5, failureThreshold: 2, timeoutSeconds: 4, initialDelaySeconds: 60}}]}}}}

@@ -66,14 +66,45 @@ func (m *merge) updateSuppressions(before []byte) {
 	for _, d := range old.warnings() {
 		delete(wanted, old.suppressionAt(d.Pos.Line, suppressionOf(d)))
 	}
-	lines := strings.SplitAfter(string(m.text), "\n")
 	for _, d := range m.warnings() {
 		if s := m.suppressionAt(d.Pos.Line, suppressionOf(d)); wanted[s] {
-			line := lines[d.Pos.Line-1]
-			indent := line[:len(line)-len(strings.TrimLeft(line, " \t"))]
-			m.insert(len(strings.Join(lines[:d.Pos.Line-1], "")), indent+s.comment+"\n")
+			m.suppress(d)
 			m.report("Suppressed %s in %s, as a first import would: %s", d.Code, s.declaration, d.Summary)
 		}
 	}
 	m.apply()
+}
+
+// withSuppressions returns the updated text with the comments of a first import about replicas that share a zone. A
+// warning stays if the model showed it before the update.
+func (u *update) withSuppressions(updated []byte) []byte {
+	const sharedZone = "W103"
+	if !bytes.Contains(u.text, []byte("zone[1]")) && !bytes.Contains(updated, []byte("zone[1]")) {
+		return updated
+	}
+	next := newUpdate(updated)
+	for _, c := range next.file.Comments {
+		if strings.HasPrefix(c.Text, "# nines: ignore "+sharedZone+" One failure of `") {
+			next.removeComment(c)
+		}
+	}
+	next = newUpdate(applyEdits(next.file, updated, next.edits))
+	wasShown := map[suppression]bool{}
+	for _, d := range u.warnings() {
+		wasShown[u.suppressionAt(d.Pos.Line, d.Code)] = true
+	}
+	for _, d := range next.warnings() {
+		if d.Code == sharedZone && !wasShown[next.suppressionAt(d.Pos.Line, d.Code)] {
+			next.suppress(d)
+		}
+	}
+	return applyEdits(next.file, next.text, next.edits)
+}
+
+// suppress inserts the comment that suppresses a warning.
+func (u *update) suppress(d model.Diagnostic) {
+	lines := strings.SplitAfter(string(u.text), "\n")
+	line := lines[d.Pos.Line-1]
+	indent := line[:len(line)-len(strings.TrimLeft(line, " \t"))]
+	u.insert(len(strings.Join(lines[:d.Pos.Line-1], "")), indent+suppressionOf(d)+"\n")
 }

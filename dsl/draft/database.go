@@ -1,0 +1,163 @@
+package draft
+
+import (
+	"cmp"
+	"slices"
+	"strings"
+
+	"nines/model/encoding/topology"
+)
+
+// This file adds a placeholder for a database that the files hint at, but do not show.
+
+// unknownDatabase is the name of that placeholder. It is read again, so it must never change.
+const unknownDatabase = "unknown-database"
+
+const unknownDatabaseTitle = "Unknown database"
+
+// A databaseHint is a setting or host that is taken to lead to the placeholder.
+type databaseHint struct {
+	topology.Question
+	caller string // as the model names it
+}
+
+// databaseHints returns the open settings that may hide the data of a service that users call, and that reaches no
+// database. These are the settings that are named like a database, or else the first that names nothing else.
+//
+// A service gets no hints if the key of its question is among asked, because the user may have answered that.
+func (o *outline) databaseHints(asked []string) (hints []databaseHint) {
+	members := map[string]member{}
+	for _, m := range o.members {
+		members[m.name] = m
+	}
+	for _, name := range o.withoutData() {
+		below := reachable([]string{name}, func(name string) []string { return members[name].callees })
+		isKnown := slices.Contains(asked, noteKey(questionNote(AboutData, "", name)))
+		for callee := range below {
+			isKnown = isKnown || members[callee].name != callee // it is from other files, and may have the data
+		}
+		if isKnown {
+			continue
+		}
+		var likely, possible []databaseHint
+		for _, q := range slices.Concat(o.questions, o.hosts) {
+			hint := databaseHint{Question: q, caller: name}
+			if q.Service != "" {
+				hint.caller = o.nameOf(q.Service)
+			}
+			isSetting := q.Kind == topology.UnknownSetting
+			isAddress := q.Kind == topology.UnreadItem && q.Service != ""
+			if !below[hint.caller] || !members[hint.caller].isApplication || !isSetting && !isAddress {
+				continue
+			}
+			namesOther := func(s *topology.Service) bool {
+				isOneSetting := !strings.Contains(q.Subject, " ")
+				return s.IsStore() || isOneSetting && s.Name != hint.caller && members[s.Name].isApplication
+			}
+			if hasWord(q.Subject, (*topology.Service).IsDatabase) {
+				likely = append(likely, hint)
+			} else if isSetting && !hasWord(q.Subject, namesOther) {
+				possible = append(possible, hint)
+			}
+		}
+		if likely == nil && possible != nil {
+			likely = possible[:1]
+		}
+		hints = append(hints, likely...)
+	}
+	return hints
+}
+
+// hasWord reports whether a service that is named after some word of the text would pass the test.
+func hasWord(text string, test func(*topology.Service) bool) bool {
+	words := slices.Concat(topology.Words(text), strings.Fields(text))
+	return slices.ContainsFunc(words, func(word string) bool { return test(&topology.Service{Name: word}) })
+}
+
+// useHints returns the callers of the placeholder, its remark, and the questions that remain.
+func useHints(hints []databaseHint, questions []topology.Question) (callers []string, remark string, rest []topology.Question) {
+	var subjects []string
+	rest = slices.Clone(questions)
+	for _, hint := range hints {
+		if slices.Contains(callers, hint.caller) { // a further setting may lead to another database
+			continue
+		}
+		callers = append(callers, hint.caller)
+		subjects = append(subjects, hint.Subject)
+		if hint.Service != "" { // an unread file can hide more than a database
+			rest = slices.DeleteFunc(rest, func(q topology.Question) bool { return q == hint.Question })
+		}
+	}
+	slices.Sort(subjects)
+	remark = "a placeholder for what is behind " + listOf(slices.Compact(subjects))
+	if len(callers) == 1 && hints[0].Service != "" && hints[0].Why != "" {
+		remark += " (" + hints[0].Why + ")"
+	}
+	return callers, remark, rest
+}
+
+// withUnknownDatabase returns t, with the placeholder if it needs one.
+func (u *update) withUnknownDatabase(t *topology.Topology, o *outline) *topology.Topology {
+	asked := u.record.notes
+	if u.record.services[unknownDatabase] != nil {
+		asked = nil
+	}
+	predatesQuestions := u.record.exists() && u.record.notes == nil
+	hints := o.databaseHints(asked)
+	if hints == nil || predatesQuestions || !t.Platform.Counts() || t.Find(unknownDatabase) != nil {
+		return t
+	}
+	t = renameCallees(t, nil)
+	callers, remark, questions := useHints(hints, t.Questions)
+	t.Questions = questions
+	for i := range t.Services {
+		if s := &t.Services[i]; slices.Contains(callers, o.nameOf(s.Name)) {
+			s.Calls = append(s.Calls, topology.Call{To: unknownDatabase})
+		}
+	}
+	t.Services = append(t.Services,
+		topology.Service{Name: unknownDatabase, Title: unknownDatabaseTitle, Instances: 1, External: true, Remark: remark})
+	return t
+}
+
+// cloudWithUnknownDatabase returns c, with the placeholder if it needs one. last is the record of the last import.
+func cloudWithUnknownDatabase(c *topology.Cloud, last *cloudRecord) *topology.Cloud {
+	asked := last.notes
+	if last.byName[unknownDatabase] != nil {
+		asked = nil
+	}
+	o := newCloudDrafter(c).outline()
+	hints := o.databaseHints(asked)
+	if hints == nil || slices.ContainsFunc(c.Parts, func(p topology.Part) bool { return p.Name == unknownDatabase }) {
+		return c
+	}
+	callers, remark, questions := useHints(hints, c.Questions)
+	database := topology.Part{Name: unknownDatabase, Kind: topology.Hosted, Title: unknownDatabaseTitle, Remark: remark}
+	cloud := *c
+	cloud.Questions = questions
+	cloud.Parts = slices.Clone(c.Parts)
+	for i := range cloud.Parts {
+		if p := &cloud.Parts[i]; slices.Contains(callers, o.nameOf(p.Name)) {
+			p.Calls = append(slices.Clip(p.Calls), topology.Call{To: unknownDatabase})
+			database.Region = cmp.Or(database.Region, p.Region)
+		}
+	}
+	cloud.Parts = append(cloud.Parts, database)
+	return &cloud
+}
+
+// askAboutUnknownDatabase asks what the placeholder represents. databases are those in the files.
+func (in *inquiry) askAboutUnknownDatabase(text, service string, databases []string) {
+	q := &Question{Topic: AboutData, Text: text, callers: []string{service}}
+	if len(databases) > 0 {
+		q.Steps = []Step{{
+			Action: "If it is in the files, delete " + unknownDatabase + ", and write in its place",
+			Lines:  []string{"needs " + databases[0]},
+		}}
+	}
+	q.Steps = append(q.Steps, Step{
+		Action: "If you know the availability of " + unknownDatabase + ", replace its `availability managed`, as in",
+		Lines:  []string{"availability " + exampleAvailability},
+	})
+	in.ask(q)
+}

@@ -1,0 +1,166 @@
+package draft
+
+import (
+	"fmt"
+	"slices"
+	"strconv"
+
+	"nines/model/encoding/topology"
+)
+
+// This file decides how the imported files are read for one model. That depends on what the user has confirmed, and on
+// the release that first imported the model. Unchanged files must not change its results.
+
+// reading returns a copy of t with the replicas, probes and calls that the model is to have. For a new model, u is
+// empty.
+func (u *update) reading(t *topology.Topology) *topology.Topology {
+	if !t.Platform.Counts() {
+		return t
+	}
+	t = renameCallees(t, nil)
+	names := namesOf(t.Services)
+	isEarlier := u.hasEarlierRules()
+	for i := range t.Services {
+		s := &t.Services[i]
+		name := names[s.Name]
+		was := u.record.services[name]
+		isKept := isEarlier && was != nil
+		if !isKept || !u.keepsHealthCheck(name) {
+			s.Readiness = startDelayOf(s.Readiness)
+		}
+		if isKept {
+			u.keepReplicas(t, s, was)
+			keepCalls(t, s, was, names)
+		}
+		u.limitToOneDisk(t, s, name, isKept)
+	}
+	if isEarlier {
+		u.keepExternals(t, names)
+	}
+	return t
+}
+
+// hasEarlierRules reports whether the model was first imported by a release that did not save factRules.
+func (u *update) hasEarlierRules() bool {
+	for _, saved := range u.settings {
+		if slices.Contains(saved.facts, factRules) {
+			return false
+		}
+	}
+	return u.record.exists() || len(u.settings) > 0
+}
+
+// keepsHealthCheck reports whether an earlier release may have written the readiness probe of a service as a health
+// check.
+func (u *update) keepsHealthCheck(name string) bool {
+	return !u.settings[name].isComplete() || u.settings[name].healthCheck().Period > 0
+}
+
+// replicasInModel returns k and n from the `k of pod x n` of a service, or 0 for one that is not a plain number.
+func (u *update) replicasInModel(name string) (k, n int) {
+	m := u.instancesOf(u.find(name))
+	if m != nil && m.K != nil {
+		k, _ = strconv.Atoi(u.sourceOf(m.K))
+	}
+	if m != nil && m.Size != nil {
+		n, _ = strconv.Atoi(u.sourceOf(m.Size))
+	}
+	return k, n
+}
+
+// limitToOneDisk counts pods with their own disks as one, and asks about them. The user confirms their replication by
+// giving the service more replicas in the model. So does a count that isKept from an earlier release.
+func (u *update) limitToOneDisk(t *topology.Topology, s *topology.Service, name string, isKept bool) {
+	saved := u.settings[name]
+	_, inModel := u.replicasInModel(name)
+	wasAsked := slices.Contains(saved.facts, factOwnDisks)
+	hadDisks := isKept && (!saved.isComplete() || slices.Contains(saved.facts, factZonal))
+	if was := u.recorded[name]; was != nil && wasAsked && inModel > 1 && s.Instances == 1 {
+		was.instances = inModel // the count was an answer, so it follows the files
+	}
+	if !s.OwnDisks || inModel > 1 && (wasAsked || hadDisks) {
+		return
+	}
+	t.Questions = append(t.Questions, topology.Question{
+		Kind:    topology.Assumption,
+		Service: s.Name,
+		Subject: "the pods of " + name + " count as one, because they have disks and the files show no replication",
+		Answer:  fmt.Sprintf("--update, after you have changed `x 1` to `x %d` in the service %s", s.Instances, name),
+	})
+	s.Instances = 1
+	s.Spread = topology.Anywhere
+	s.Agreement = topology.Independent
+	s.Recreated = s.Recreated || s.StopsFirst
+	s.Setting = nil
+}
+
+// askToImportAfresh reports that the model keeps a claim about s, which a first import would no longer make.
+func askToImportAfresh(t *topology.Topology, s *topology.Service, claim string) {
+	t.Questions = append(t.Questions, topology.Question{
+		Kind:    topology.Assumption,
+		Service: s.Name,
+		Subject: claim + ", as an earlier release of nines read the files",
+		Answer:  "-o NEW-FILE",
+	})
+}
+
+// keepReplicas gives s the required replicas that an earlier release took from a disruption budget. If that release
+// counted the replicas in another way, they stay as recorded until their number changes in the files.
+func (u *update) keepReplicas(t *topology.Topology, s *topology.Service, was *recordedService) {
+	saved := u.settings[was.name]
+	required, _ := u.replicasInModel(was.name)
+	saved.scan(factRequired, &required)
+	if s.Needed == 0 && required < s.Instances && saved.agreement() != topology.Majority {
+		s.Needed = required
+	}
+	isSame := s.Instances == was.instances && s.Spread == was.spread && s.Agreement == saved.agreement()
+	if s.FormerInstances != was.instances || isSame {
+		return
+	}
+	s.Instances = was.instances
+	s.Spread = was.spread
+	s.Agreement = saved.agreement()
+	s.Needed = required
+	s.Setting = nil
+	claim := fmt.Sprintf("%s needs %d of %s", was.name, requiredInstances(s), pluralize(s.Instances, "replica"))
+	if s.Instances > 1 {
+		claim += " that are " + spreadNames[s.Spread]
+	}
+	askToImportAfresh(t, s, claim)
+}
+
+// keepCalls replaces the calls of s that an earlier release overlooked with questions.
+func keepCalls(t *topology.Topology, s *topology.Service, was *recordedService, names map[string]string) {
+	var calls []topology.Call
+	var overlooked []string
+	for _, c := range s.Calls {
+		if to := names[c.To]; c.Overlooked && to != "" && !slices.Contains(was.calls, to) {
+			overlooked = append(overlooked, to)
+			c.To = "rfs-" + to // it may have taken a RedisFailover for a managed service
+			if !slices.Contains(was.calls, c.To) {
+				continue
+			}
+		}
+		calls = append(calls, c)
+	}
+	s.Calls = calls
+	if overlooked != nil {
+		askToImportAfresh(t, s, was.name+" does not need "+listOf(overlooked))
+	}
+}
+
+// keepExternals makes the external services of t match the calls that keepCalls has left.
+func (u *update) keepExternals(t *topology.Topology, names map[string]string) {
+	isCalled := map[string]bool{}
+	for _, s := range t.Services {
+		for _, c := range s.Calls {
+			if c.Overlooked && names[c.To] == "" && u.record.services[c.To] != nil && !isCalled[c.To] {
+				t.Services = append(t.Services, topology.Service{Name: c.To, Title: "Redis", Instances: 1, External: true})
+			}
+			isCalled[c.To] = true
+		}
+	}
+	t.Services = slices.DeleteFunc(t.Services, func(s topology.Service) bool {
+		return s.External && !isCalled[s.Name] && u.record.services[names[s.Name]] == nil
+	})
+}

@@ -1,0 +1,102 @@
+package kubernetes
+
+import (
+	"maps"
+	"regexp"
+	"slices"
+	"strings"
+
+	"nines/model/encoding/topology"
+	"nines/model/encoding/yaml"
+)
+
+// readReplication decides whether the pods of p can take each other's place, and how they work together.
+func (d *decoder) readReplication(p *pool) {
+	if p.Instances == 1 {
+		return
+	}
+	w := p.workloads[0]
+	pods := p.Instances
+	p.StopsFirst = w.kind == "StatefulSet"
+	tools := w.main.Get("image").Text()
+	if w.software.Store { // the settings of an application name the tools of its database
+		const longestSetting = 200 // an embedded script can mention a tool that is turned off
+		texts := slices.DeleteFunc(textsIn(w.podSpec), func(text string) bool { return len(text) >= longestSetting })
+		tools = strings.Join(texts, " ")
+	}
+	p.ReplicateWith(w.name, w.software.Agreement, tools)
+	switch {
+	case p.Instances == 1 || !p.Zonal:
+	case d.sharesDisk(p):
+		p.FormerInstances = pods
+		p.Instances = 1
+		p.Agreement = topology.Independent
+		p.Remark = "pods that share a ReadWriteOnce claim share a node, and count as one"
+	case w.software.Agreement == topology.Majority:
+		p.OwnDisks = !d.namesPeers(w)
+	case w.software.Agreement == topology.Independent:
+		p.OwnDisks = p.Agreement == topology.Independent
+	}
+}
+
+// sharesDisk reports whether all pods of p mount one claim, which the files limit to one node.
+func (d *decoder) sharesDisk(p *pool) bool {
+	return slices.ContainsFunc(d.namedClaims(p.workloads[0]), func(claim *yaml.Node) bool {
+		lacksClaim := func(w *workload) bool { return !slices.Contains(d.namedClaims(w), claim) }
+		return claim != nil && isForOneNode(claim) && !slices.ContainsFunc(p.workloads, lacksClaim)
+	})
+}
+
+// namesPeers reports whether the settings of w name a replica set or its own pods, as in "etcd-0" or "$POD.etcd".
+func (d *decoder) namesPeers(w *workload) bool {
+	pattern := `(?i)repl(ica)?.?set|` + regexp.QuoteMeta(w.name) + `-[0{$%]`
+	if service := regexp.QuoteMeta(w.Get("spec", "serviceName").Text()); service != "" {
+		pattern += `|[)}]\.` + service + `|` + service + `\.\S+\.svc`
+	}
+	texts := textsIn(w.podSpec)
+	for _, use := range d.configsOf(w, w.main) {
+		texts = slices.AppendSeq(texts, maps.Values(use.values))
+	}
+	peers, err := regexp.Compile(pattern)
+	return err == nil && slices.ContainsFunc(texts, peers.MatchString)
+}
+
+// textsIn returns all keys and scalars within n. A scalar follows its key.
+func textsIn(n *yaml.Node) (texts []string) {
+	switch {
+	case n.IsText():
+		return []string{n.Text()}
+	case n.IsList():
+		for _, item := range n.Items() {
+			texts = append(texts, textsIn(item)...)
+		}
+	default:
+		for key, value := range n.Entries() {
+			texts = append(texts, key.Text())
+			texts = append(texts, textsIn(value)...)
+		}
+	}
+	return texts
+}
+
+// hasDisk reports whether the pods of w use a persistent volume that can be attached to only one node at a time.
+func (d *decoder) hasDisk(w *workload) bool {
+	return slices.ContainsFunc(append(d.namedClaims(w), w.Get("spec", "volumeClaimTemplates").Items()...), isForOneNode)
+}
+
+// namedClaims returns the claims that the volumes of w name, with nil for each that is not in the files.
+func (d *decoder) namedClaims(w *workload) (claims []*yaml.Node) {
+	for _, volume := range w.podSpec.Get("volumes").Items() {
+		if name := volume.Get("persistentVolumeClaim", "claimName").Text(); name != "" {
+			claim, _ := d.find("PersistentVolumeClaim", name, w.namespace)
+			claims = append(claims, claim.Node)
+		}
+	}
+	return claims
+}
+
+// isForOneNode reports whether a claim has neither ReadWriteMany nor ReadOnlyMany. That is assumed for nil.
+func isForOneNode(claim *yaml.Node) bool {
+	isShared := func(mode *yaml.Node) bool { return strings.HasSuffix(mode.Text(), "Many") }
+	return !slices.ContainsFunc(claim.Get("spec", "accessModes").Items(), isShared)
+}
