@@ -46,8 +46,10 @@ func ApproximationOf(note string) (a Approximation, ok bool) {
 }
 
 // Approximate marks t as Approximated for one more reason. pessimistic says that the approximation can only add failed
-// requests. t keeps the latest reason that could hide failed requests, or else the first one.
+// requests. t keeps the latest reason that could hide failed requests, or else the first one. Its Error becomes
+// unknown.
 func (t *Target) Approximate(why Approximation, pessimistic bool) {
+	t.Error = ApproximationError{}
 	if t.Approximated && pessimistic {
 		return
 	}
@@ -56,8 +58,8 @@ func (t *Target) Approximate(why Approximation, pessimistic bool) {
 	t.Pessimistic = pessimistic
 }
 
-// Qualify returns v as a value of the model that the user wrote. If t is Approximated, the error of v is unknown,
-// however v was obtained. Otherwise Qualify returns v unchanged.
+// Qualify marks v as having an unknown error if t is Approximated, however v was obtained. Otherwise it returns v
+// unchanged. [Result.Widen] can often state the error instead.
 func (t Target) Qualify(v Value) Value {
 	if !t.Approximated {
 		return v

@@ -46,6 +46,9 @@ type Diagnostic struct {
 	Label    string // describes the related position, such as "declared here"
 	Help     string // what the user can do about it, or ""
 	Edit     Edit   // a fix for the model file; Edit.At is the zero Pos if there is no fix
+
+	// Approximates marks a note on an approximation that matters only if the Note of a value names an [Approximation].
+	Approximates bool
 }
 
 // An Edit replaces a range of a file with new text.

@@ -287,6 +287,8 @@ type Value struct {
 	Runs       int      // the number of simulated runs
 	Note       string   // a clause that says what was assumed or approximated; for people only
 	Range      *Range   // the 90% range given the uncertainty of the params; nil if it was not requested
+
+	widened bool // see Result.Widen
 }
 
 // The codes of the notes that explain a value.

@@ -182,6 +182,8 @@ type Target struct {
 	Approximation Approximation // the reason, if it is Approximated
 	Pessimistic   bool          // it is Approximated, but only in ways that add failed requests
 
+	Error ApproximationError // the limits on the effect of the approximation; see Result.Widen
+
 	Money         *Money  // the cost of the whole model; nil if it has no prices
 	DowntimeCosts float64 // the cost of one second of downtime; 0 if it is not given
 

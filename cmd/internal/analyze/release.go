@@ -27,12 +27,13 @@ type outputs struct {
 //
 //   - It checks the identities in identities.go, and panics if one is violated. Callers tolerate the errors of optional
 //     steps, so an error could end in a passed check.
-//   - It applies the compiler's mark of approximation. That comes after the choice of an engine, because no amount of
-//     simulation would remove the error of an approximated model.
+//   - It adds the error of the compiler's approximations; see approximated.go. That comes after the choice of an
+//     engine, because no amount of simulation would remove that error.
 //   - It removes the causes that only lower a load; see relief.go.
 //   - It withholds the verdicts and distributions that depend on something unknown; see unknowns.go and
 //     outage_lengths.go.
 func (a *Analyzer) release(out outputs) {
+	about := func(t model.Target) errorBasis { return a.basisOf(t, out.results) }
 	for i := range out.results {
 		releaseResult(&out.results[i])
 		removeRelief(a.System, &out.results[i])
@@ -44,60 +45,61 @@ func (a *Analyzer) release(out outputs) {
 		withholdDistributions(a.System, &out.explanations[i].Result)
 	}
 	for i, r := range out.risks {
-		out.risks[i].Values = releasedValues(r.Target, r.Values)
+		basis := about(r.Target)
+		basis.budget = r.Allowed
+		out.risks[i].Values = releasedValues(basis, r.Values)
 	}
 	for i, c := range out.curves {
-		out.curves[i].Values = releasedValues(c.Target, c.Values)
+		out.curves[i].Values = releasedValues(about(c.Target), c.Values)
 	}
 	if out.value != nil {
-		*out.value = *released(out.target, out.value)
+		*out.value = *released(about(out.target), out.value)
 	}
 	releasePlan(out.plan)
 	for i := range out.verdicts {
 		v := &out.verdicts[i]
 		t := a.System.Targets[v.Requirement.Target]
-		v.Value = released(t, v.Value)
-		v.LongOutages = released(t, v.LongOutages)
+		r := about(t)
+		v.LongOutages = released(r, v.LongOutages)
 		if v.Remedy != nil {
 			remedy := *v.Remedy
-			remedy.Value = released(t, remedy.Value)
+			remedy.Value = released(bareBasis(t), remedy.Value)
 			v.Remedy = &remedy
 		}
 		releasePlan(v.Together)
 		mustHold(t, checkVerdict(v))
+		qualifyVerdict(r, v)
 		withholdIfUnknown(a.System, v)
 		withholdIfTolerable(a.System, v)
 	}
 }
 
-// released returns a checked and marked copy of v, a value of t. It returns nil for nil.
-func released(t model.Target, v *model.Value) *model.Value {
+// released returns a checked and marked copy of v, a value of r.Target. It returns nil for nil.
+func released(r errorBasis, v *model.Value) *model.Value {
 	if v == nil {
 		return nil
 	}
-	mustHold(t, checkValue(*v))
-	marked := *v
-	if dependsOnTimeouts(v.Measure) {
-		marked = t.Qualify(marked)
-	}
+	mustHold(r.Target, checkValue(*v))
+	marked := qualified(r, *v)
 	return &marked
 }
 
-func releasedValues(t model.Target, values []model.Value) []model.Value {
+func releasedValues(r errorBasis, values []model.Value) []model.Value {
 	values = slices.Clone(values)
 	for i := range values {
-		values[i] = *released(t, &values[i])
+		values[i] = *released(r, &values[i])
 	}
 	return values
 }
 
 func releaseResult(r *model.Result) {
 	mustHold(r.Target, checkComplements(r))
-	r.Values = releasedValues(r.Target, r.Values)
-	r.MissionDurability = released(r.Target, r.MissionDurability)
+	basis := errorBasis{Result: *r}
+	r.Values = releasedValues(basis, r.Values)
+	r.MissionDurability = released(basis, r.MissionDurability)
 	r.Losses = slices.Clone(r.Losses)
 	for i, l := range r.Losses {
-		r.Losses[i].Rate = released(r.Target, l.Rate)
+		r.Losses[i].Rate = released(basis, l.Rate)
 	}
 }
 
@@ -105,11 +107,12 @@ func releasePlan(p *model.Plan) {
 	if p == nil {
 		return
 	}
-	p.Before = *released(p.Target, &p.Before)
-	p.After = *released(p.Target, &p.After)
+	r := bareBasis(p.Target)
+	p.Before = *released(r, &p.Before)
+	p.After = *released(r, &p.After)
 	for i := range p.Steps {
 		fix := &p.Steps[i].Improvement
-		fix.Value = released(p.Target, fix.Value)
+		fix.Value = released(r, fix.Value)
 	}
 }
 

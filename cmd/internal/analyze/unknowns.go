@@ -6,8 +6,8 @@ import (
 	"nines/model"
 )
 
-// This file keeps a requirement from being met if a missing input, or an approximation without a bound, could hide a
-// miss. The engines cannot do that, because they calculate the model that they are given.
+// This file keeps a requirement from being met if a missing input could hide a miss. The engines cannot do that,
+// because they calculate the model that they are given.
 
 // withholdIfUnknown makes v undecided if it relies on something that sys does not know. A missed requirement stays
 // missed, except that a share of outages means nothing unless all outages are counted.
@@ -29,27 +29,11 @@ func withholdIfUnknown(sys *model.System, v *model.Verdict) {
 	case isCostLimit && t.Money != nil && len(t.Money.Unknown) > 0:
 		withhold(v.Value, "the model gives no price for "+model.JoinNames(t.Money.Unknown),
 			"Add a price such as `costs 40/mo`, or `costs 0/mo` for a component that is free.")
-	case approximationCouldHideMiss(t, q):
-		withhold(v.Value, t.Approximation.Note()+", with an unknown error",
-			"Follow the advice of "+t.Approximation.Diagnostic()+" to avoid the approximation.")
 	case q.IsAboutLoss() && mayLoseUncopiedWrites(sys, q):
 		withhold(nil, "with `write 1`, an acknowledged write is lost if its node is destroyed before it is copied, "+
 			"and the model does not say how long the copying takes",
 			"Use `write 2`, or model the replicas as a `standby` with a `lag`.")
 	}
-}
-
-// approximationCouldHideMiss reports whether t may miss q although the compiler's approximation of t meets it.
-func approximationCouldHideMiss(t model.Target, q *model.Requirement) bool {
-	switch {
-	case !t.Approximated || q.Survives == nil && !dependsOnTimeouts(q.Measure):
-		return false
-	case t.Pessimistic: // further short outages make the typical outage look better
-		return isShareOfOutages(q) || q.Measure == model.MeanOutage
-	case q.Survives != nil:
-		return q.Within > 0 && t.Approximation != model.TimeoutShares
-	}
-	return true
 }
 
 func repairTimeHelp(names []string) string {

@@ -63,7 +63,7 @@ func (l *Graph) applyWaits(crewed map[int]bool, triggered map[int][]int) {
 		}
 	}
 	for i := range l.sys.Targets {
-		t.markIfInexact(&l.sys.Targets[i])
+		t.markIfInexact(i)
 	}
 }
 
@@ -227,7 +227,8 @@ func LongestOutwaited(hangs []model.Mode, latency dist.Law, wait float64) float6
 }
 
 // markIfInexact marks a target whose requests do not wait for hangs as the failure modes assume, and adds notes.
-func (t *hangTracer) markIfInexact(target *model.Target) {
+func (t *hangTracer) markIfInexact(index int) {
+	target := &t.sys.Targets[index]
 	waiters := t.trace(target.Node)
 	waitsInFull := map[int]bool{} // the parts for which some request of the target waits as assumed
 	for _, w := range waiters {
@@ -237,13 +238,13 @@ func (t *hangTracer) markIfInexact(target *model.Target) {
 	}
 	for _, w := range waiters {
 		if t.hasShortenedRetries(w) {
-			target.Approximate(model.RetryAfterHang, false)
+			t.approximateBy(index, model.RetryAfterHang, false, t.uselessRetries(w.node))
 			t.noteShortenedRetries(w)
 		}
 		for _, part := range t.hangsAt(w.node) {
 			// A target may need a member of its pool directly too, as a quorum does. Its client still has the timeout.
 			if assumed := t.waitFor[part]; w.wait != assumed && (w.wait > 0 || !waitsInFull[part]) {
-				target.Approximate(model.SharedWait, w.wait > assumed)
+				t.approximateBy(index, model.SharedWait, w.wait > assumed, t.unappliedWaits(part, w, assumed))
 				t.noteUnappliedWait(target, w, part)
 			}
 		}
@@ -279,7 +280,7 @@ func (t *hangTracer) noteShortenedRetries(w waiter) {
 		"Results may be too optimistic, because nines gives a retry its full time after a try that hangs, "+
 			"although the request ends after %s.", diag.SecondsText(limit)).
 		Help("To fit %d tries into that time, give the pool `timeout %s` or less.",
-			tries, diag.SecondsText(roundedDown(limit/float64(tries))))
+			tries, diag.SecondsText(roundedDown(limit/float64(tries)))).Approximates = true
 }
 
 // noteUnappliedWait adds a note that the request w of a target waits for the hangs of a part differently than assumed.
@@ -295,13 +296,13 @@ func (t *hangTracer) noteUnappliedWait(target *model.Target, w waiter, part int)
 			"Results are too pessimistic, because each hang of `%s` fails these requests for up to %s too long: "+
 				"nines cannot apply their timeout to it.", p.Template, diag.SecondsText(roundedDown(w.wait-assumed))).
 			Related(failurePos(p), "the failure").
-			Help(help, p.Template)
+			Help(help, p.Template).Approximates = true
 	} else {
 		t.ReportAt("N346", at,
 			"Results are too optimistic, because each hang of `%s` fails these requests for up to %s longer: "+
 				"nines applies the timeout of another user to it.", p.Template, diag.SecondsText(roundedDown(assumed-w.wait))).
 			Related(failurePos(p), "the failure").
-			Help("If that matters, give every user of `%s` the same timeout.", p.Template)
+			Help("If that matters, give every user of `%s` the same timeout.", p.Template).Approximates = true
 	}
 }
 

@@ -187,6 +187,7 @@ func (l *Graph) ApplyHealth() {
 	l.applyWaits(crewed, triggered)
 	l.markRefusals()
 	l.noteHealthLimits(crewed)
+	l.boundDeviations(triggered)
 }
 
 // markRefusals makes the crashes of a pool's members and of their failure domains distinct from hangs, if the pool has

@@ -52,12 +52,14 @@ func (l *Graph) applyIndirectHealth(crewed map[int]bool, triggered map[int][]int
 		}
 	}
 	graph.routed = l.routedPools(graph.users)
-	var late []int // the groups that react later than their settings say
+	late := map[int][]deviation{} // by group that reacts later than its settings say
 	for _, part := range parts {
 		p := &l.sys.Parts[part]
 		watchers := graph.watchersOf(part)
 		health := commonHealth(watchers, p)
-		late = append(late, l.noteUnappliedSettings(p, watchers, health)...)
+		for _, w := range l.noteUnappliedSettings(p, watchers, health) {
+			late[w.node] = append(late[w.node], l.lateDetections(part, w, health)...)
+		}
 		if health == nil {
 			continue
 		}
@@ -72,7 +74,20 @@ func (l *Graph) applyIndirectHealth(crewed map[int]bool, triggered map[int][]int
 			}
 		}
 	}
-	l.approximate(model.SharedDetection, true, late...)
+	for _, group := range slices.Sorted(maps.Keys(late)) {
+		above := walk.Reachable([]int{group}, graph.hardUsers)
+		for i := range l.sys.Targets {
+			if above[l.sys.Targets[i].Node] {
+				l.approximateBy(i, model.SharedDetection, true, late[group])
+			}
+		}
+	}
+}
+
+// hardUsers lists the nodes that have a hard dependency on node.
+func (g watchGraph) hardUsers(node int) []int {
+	isSoft := func(user int) bool { return !slices.Contains(g.System.Nodes[user].Children, node) }
+	return slices.DeleteFunc(slices.Clone(g.users[node]), isSoft)
 }
 
 // indirectlyWatched lists the parts that have no Health settings yet, and whose failures the settings of some group may
@@ -248,8 +263,8 @@ func DetectionDelay(h *model.Health, p *model.Part) float64 {
 }
 
 // noteUnappliedSettings adds a note for each setting of a watcher that does not act on the failures of p as it was
-// written. applied is the result of commonHealth. It returns the nodes of the watchers that react too late.
-func (l *Graph) noteUnappliedSettings(p *model.Part, watchers []watcher, applied *model.Health) (late []int) {
+// written. applied is the result of commonHealth. It returns the watchers that react too late.
+func (l *Graph) noteUnappliedSettings(p *model.Part, watchers []watcher, applied *model.Health) (late []watcher) {
 	note := func(at model.Pos, format string, args ...any) *diag.Diagnostic {
 		return l.ReportAt("N342", at, format, args...).Related(failurePos(p), "the failure")
 	}
@@ -269,8 +284,8 @@ func (l *Graph) noteUnappliedSettings(p *model.Part, watchers []watcher, applied
 		case delaysHangs && hangDelay >= neverDetected:
 			note(at, "Results are too pessimistic, because this setting does not notice a hang of `%s`: "+
 				"another group that depends on it never notices one.", p.Template).
-				Help(sameCheck)
-			late = append(late, w.node)
+				Help(sameCheck).Approximates = true
+			late = append(late, w)
 		case delaysCrashes || delaysHangs:
 			delay := crashDelay(applied) - crashDelay(w.health)
 			if delaysHangs {
@@ -278,8 +293,8 @@ func (l *Graph) noteUnappliedSettings(p *model.Part, watchers []watcher, applied
 			}
 			note(at, "Results are too pessimistic, because this group reacts about %s late to a failure of `%s`: "+
 				"all groups get the detection time of the slowest.", diag.SecondsText(roundedDown(delay)), p.Template).
-				Help(sameCheck)
-			late = append(late, w.node)
+				Help(sameCheck).Approximates = true
+			late = append(late, w)
 		}
 		const ownDomain = "If that matters, give all groups in it the same settings, or give this group its own domain."
 		if written.Rise != (model.Pos{}) && (applied == nil || applied.Check.Rise == 0) {

@@ -61,7 +61,7 @@ var reviewed = map[string]string{
 	"Protection":  "Name Standby Lag Backup Holders Whole K Serving Restore",
 
 	"Target": "Name Title Kind Node UpAt Pos Background Public Entry NoDeploys Approximated " +
-		"Approximation Pessimistic Money DowntimeCosts Over Hours Traffic",
+		"Approximation Pessimistic Error Money DowntimeCosts Over Hours Traffic",
 	"Money":       "Currency Running Unknown Priced",
 	"Traffic":     "Hours Within Outside",
 	"Requirement": "Text Target Measure At AtLeast Bound Window Confidence Survives Pos Within Objective Latency Loss",
@@ -72,6 +72,9 @@ var reviewed = map[string]string{
 	"Failure":     "Nodes Draws Position",
 	"Tries":       "Retry Timeout Succeeds TimesOut Fails Rejected Members Exhausted Pauses",
 	"Pause":       "Every Lasts Longest",
+
+	"ApproximationError": "Known Added Omitted",
+	"Harm":               "Requests Time Outages Extended",
 
 	"Hours": "Spans",
 	"Span":  "From To",

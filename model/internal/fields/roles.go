@@ -19,7 +19,7 @@ const noEffect = `
 	Part.Name Part.Title Part.Template Part.Group Part.Bought Part.StandIn Mode.Name Node.Name Node.Title
 	Crew.Name Shock.Name Maintenance.Name Network.Name Network.Partitions Detector.Name Protection.Name
 	Target.Name Target.Title Target.Background Target.Public Target.Entry Target.NoDeploys
-	Target.Money Target.DowntimeCosts`
+	Target.Money Target.DowntimeCosts Target.Error`
 
 // linkedByModel lists the fields whose meaning depends on other fields, or of which only a part concerns a target.
 // The code in model/fingerprint.go turns them into edges.

@@ -230,7 +230,7 @@ func (v targetView) effect(fix model.Improvement, share float64) model.Value {
 		Low:     min(low, high), // a negative scale swaps the bounds
 		High:    max(low, high),
 
-		Simplified: v.Target.Approximated,
+		Simplified: v.Target.Approximated && !v.Target.Error.Known,
 	}
 }
 

@@ -100,15 +100,23 @@ func (c *Check) verdictNotes() []model.Diagnostic {
 			notes = append(notes, d)
 		}
 	}
-	var assumed []summary.Shown
+	var values, assumed []summary.Shown
+	allDecided := true
 	for i := range c.Requirements {
 		r := &c.Requirements[i]
 		v, shown := r.shownValue()
+		if shown {
+			values = append(values, v)
+		}
+		allDecided = allDecided && r.Status != model.Undecided
 		// NoteCode identifies the note on how the value was approximated. BoundsCode marks guaranteed bounds.
 		restsOnAssumption := r.NoteCode != "" && r.NoteCode != model.BoundsCode
 		if shown && restsOnAssumption && v.Measure != model.Met {
 			assumed = append(assumed, v)
 		}
+	}
+	if allDecided {
+		notes = summary.WithoutHarmless(notes, values)
 	}
 	notes = summary.Ranked(append(notes, summary.ValueNotes(assumed)...))
 	for i := range notes {

@@ -82,7 +82,7 @@ func (s *Summary) Caveat(diagnostics []model.Diagnostic) string {
 // the notes that appear on many correct models. Only the complete output and `nines check` print those.
 func WorthActingOn(notes []model.Diagnostic, shown []Shown) []model.Diagnostic {
 	a := AccuracyOf(shown)
-	return slices.DeleteFunc(slices.Clone(notes), func(d model.Diagnostic) bool {
+	return slices.DeleteFunc(WithoutHarmless(notes, shown), func(d model.Diagnostic) bool {
 		switch d.Code {
 		case IndependenceCode: // the headline says it, if it concerns the headline
 			return true
@@ -95,6 +95,16 @@ func WorthActingOn(notes []model.Diagnostic, shown []Shown) []model.Diagnostic {
 		}
 		return false
 	})
+}
+
+// WithoutHarmless returns a copy of notes. It leaves out the compiler's notes on approximations, if these have little
+// effect on all the values that are shown.
+func WithoutHarmless(notes []model.Diagnostic, shown []Shown) []model.Diagnostic {
+	mayMatter := len(shown) == 0 || slices.ContainsFunc(shown, func(v Shown) bool {
+		_, isAffected := model.ApproximationOf(v.Note)
+		return isAffected
+	})
+	return slices.DeleteFunc(slices.Clone(notes), func(d model.Diagnostic) bool { return d.Approximates && !mayMatter })
 }
 
 // Believable corresponds to nine nines. If the unavailability or the yearly chance of data loss is smaller than this,
@@ -186,13 +196,13 @@ func valueNote(values []Shown) model.Diagnostic {
 		note.Summary = subject + estimatePhrase + " that could be somewhat too high or too low: " + cause + "."
 	case model.SimplifiedCode:
 		note.Summary = subject + verb + " approximate, with an unknown error: " + cause + "."
-		if why, ok := model.ApproximationOf(cause); ok {
-			advice := why.Diagnostic()
-			note.Help = "A simulation has the same error. " + strings.ToUpper(advice[:1]) + advice[1:] +
-				" says how to avoid it."
-		}
 	default:
 		note.Summary = subject + " may be misleading: " + cause + "."
+	}
+	if why, ok := model.ApproximationOf(cause); ok {
+		advice := why.Diagnostic()
+		note.Help = "A simulation has the same error. " + strings.ToUpper(advice[:1]) + advice[1:] +
+			" says how to avoid it."
 	}
 	return note
 }

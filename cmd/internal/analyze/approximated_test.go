@@ -1,0 +1,94 @@
+package analyze
+
+import (
+	"strings"
+	"testing"
+
+	"nines/cmd/internal/input/load"
+	"nines/model"
+	"nines/model/modeltest"
+)
+
+// An unrelated service makes the compiler approximate s. The bounds must hold the results without that service.
+func TestBoundsHoldTheModelAsWritten(t *testing.T) {
+	const (
+		common = `domain zone[2] { fails every 60d repair 2h }
+			component vm { fails every 1y repair 1h }
+			component lb { fails every 5d repair 2m }
+			component db { hangs every 20d for fixed(2m)  answers in fixed(5ms) }
+			`
+		slowCheck    = "service other { runs vm x 2 in zone health check every 30s fall 3 }"
+		shortTimeout = "service other { calls db timeout 1s }"
+		database     = "standby pg { vm x 2 in zone switch 30s }\n"
+		inner        = "service inner { runs vm x 2 in zone }\n"
+	)
+	for name, test := range map[string]struct{ text, other string }{
+		"no check":     {"service s { runs vm x 4 in zone needs lb }", slowCheck},
+		"faster check": {"service s { runs vm x 2 in zone health check every 5s fall 2 needs lb }", slowCheck},
+		"hits":         {inner + "service s { needs lb needs inner hits 30% }", slowCheck},
+		"recovery":     {inner + "service s { needs lb needs inner recovers in 2m }", slowCheck},
+		"standby":      {database + "service s { needs lb, pg }", slowCheck},
+		"tolerance":    {database + "service s { needs lb needs pg tolerates 1m }", slowCheck},
+		"failover": {database + "service a { needs pg }\nservice b { runs vm x 1 }\n" +
+			"standby ab { a, b detect 90s switch 2m returns }\nservice s { needs lb, ab }", slowCheck},
+		"timeout": {"service s { needs lb calls db timeout 30s }", shortTimeout},
+	} {
+		t.Run(name, func(t *testing.T) {
+			if strings.HasPrefix(test.text, database) {
+				modeltest.SkipUnlessLong(t)
+			}
+			resultOf := func(text string) model.Result {
+				found, err := analyzerOf(t, load.Stdin, text).Results(t.Context(), Question{Targets: []string{"s"}, Brief: true})
+				if err != nil {
+					t.Fatal(err)
+				}
+				return found.Results[0]
+			}
+			written := resultOf(common + test.text)
+			bounded := resultOf(common + test.text + "\n" + test.other)
+			if written.Target.Approximated || !bounded.Target.Approximated {
+				t.Fatal("the other service is not what causes the approximation")
+			}
+			for _, m := range []model.Measure{model.Downtime, model.Nines, model.TimeUp, model.Outages, model.MeanOutage, model.MTTF} {
+				want, _ := written.Find(m)
+				got, _ := bounded.Find(m)
+				low, high := rangeOf(want)
+				if got.Simplified || !got.Bounded || exceeds(got.Low, high) || exceeds(low, got.High) {
+					t.Errorf("%s: got %+v, want %g to %g", m, got, low, high)
+				}
+				if again := qualified(errorBasis{Result: bounded}, got); again != got {
+					t.Errorf("%s: a second release changes %+v to %+v", m, got, again)
+				}
+			}
+		})
+	}
+}
+
+func TestVerdictNeedsBestAndWorstCase(t *testing.T) {
+	const (
+		// As written, s is down for 30 s a day. The system has 60 s.
+		tooPessimistic = `component db { hangs every 1d for fixed(60s)  answers in fixed(5ms) }
+			service s { calls db timeout 30s }
+			service other { calls db timeout 1s }
+			`
+		// At worst, each request to a hung pod fails, which is 30 s a day.
+		tooOptimistic = `component pod { hangs every 1d for fixed(30s)  answers in fixed(200ms) }
+			service s { runs pod x 3 retry 1 timeout 900ms deadline 1s }
+			`
+	)
+	for text, want := range map[string]model.Status{
+		tooPessimistic + "slo s 99.9%":  model.Pass,
+		tooPessimistic + "slo s 99.95%": model.Undecided,
+		tooPessimistic + "slo s 99.99%": model.Fail,
+		tooOptimistic + "slo s 99.9%":   model.Pass,
+		tooOptimistic + "slo s 99.99%":  model.Undecided,
+	} {
+		c, err := analyzerOf(t, load.Stdin, text).Check(t.Context(), CheckOptions{DecideOptions: DecideOptions{NoFixes: true}})
+		if err != nil {
+			t.Fatal(err)
+		}
+		if got := c.Verdicts[0]; got.Status != want {
+			t.Errorf("%s\ngot %v (%s), want %v", text, got.Status, got.Reason, want)
+		}
+	}
+}

@@ -1,0 +1,144 @@
+package model
+
+import "math"
+
+// An ApproximationError limits how far the system of an Approximated target is from the model as it was written.
+type ApproximationError struct {
+	Known   bool
+	Added   Harm // what the system may have in excess
+	Omitted Harm // what it may lack
+}
+
+// A Harm is an amount of failure in the steady state.
+type Harm struct {
+	Requests float64 // the share of the requests that fail
+	Time     float64 // the share of the time that the target is down
+	Outages  float64 // outages per second
+	Extended float64 // outages per second that are new or last longer
+}
+
+// The relative errors up to which an approximation has little effect. The second is about the precision of a simulated
+// time to failure.
+const (
+	littleDowntime = 0.01
+	littleOutages  = 0.1
+)
+
+// Widen returns v, a value of r.Target, with bounds that include the error of the compiler's approximation. Some
+// measures need the unavailability or the outages of r. A share of windows needs budget, the share of the requests that
+// may fail in a window.
+//
+// If the error is not known, Widen returns v and false. A value that is already widened stays as it is.
+func (r *Result) Widen(v Value, budget float64) (_ Value, known bool) {
+	t := &r.Target
+	if v.widened || !t.Approximated {
+		return v, true
+	}
+	if !t.Error.Known || v.Simplified || v.Method != Exact && !v.Bounded || math.IsInf(v.Value, 0) {
+		return v, false
+	}
+	w := v
+	if v.Measure.NearOne() {
+		w = v.Not()
+	}
+	if !w.Bounded {
+		w.Low, w.High = w.Value, w.Value
+	}
+	low, high, little := r.extremes(w, budget)
+	if math.IsNaN(high-low) || math.IsInf(high, 1) && !math.IsInf(w.High, 1) {
+		return v, false
+	}
+	low = max(0, low)
+	note := t.Approximation.Note()
+	if !((w.Low-low)+(high-w.High) > little*w.Value) { // an infinite bound gives NaN
+		note += ", which has little effect"
+	}
+	w.Low, w.High = low, high
+	if v.Measure.NearOne() || v.Measure == Unavailability {
+		w.High = min(1, high)
+	}
+	if v.Measure.NearOne() {
+		w = w.Not()
+		w.Low = min(w.Value, max(0, 1-high))
+		w.High = max(w.Value, 1-low)
+	}
+	if w.Method != Simulated {
+		w.Method = Approximate
+		w.Estimated = true
+	}
+	if w.Note == "" || note == t.Approximation.Note() {
+		w.Note = note
+	}
+	w.Bounded = true
+	w.widened = true
+	return w, true
+}
+
+// extremes returns the bounds of v for the best and the worst case, or NaN. For a measure near 1, v must be the
+// complement. little is the relative change of v that does not matter.
+func (r *Result) extremes(v Value, budget float64) (low, high, little float64) {
+	t := &r.Target
+	added, omitted := t.Error.Added, t.Error.Omitted
+	byRequests := func(scale float64) (low, high, little float64) {
+		return v.Low - scale*added.Requests, v.High + scale*omitted.Requests, littleDowntime
+	}
+	byOutages := func(seconds float64) (low, high, little float64) {
+		return v.Low - seconds*added.Outages, v.High + seconds*omitted.Outages, littleOutages
+	}
+	outages, _ := r.Find(Outages)
+	rate := outages.Value / t.Year()
+	// Further time down also joins outages that would be separate.
+	omitted.Outages += rate * added.Time
+	added.Outages += rate * omitted.Time
+	fewest := max(0, rate-added.Outages)
+	most := rate + omitted.Outages
+
+	switch v.Measure {
+	case Availability, Unavailability, PointAvailability, IntervalAvailability, Answered:
+		return byRequests(1)
+	case Downtime:
+		return byRequests(t.Year())
+	case DowntimeCost, TotalCost:
+		return byRequests(t.DowntimeCosts * Month * t.Hours.Share())
+	case Nines:
+		low = -math.Log10(math.Pow(10, -v.Low) + omitted.Requests)
+		high = -math.Log10(math.Pow(10, -v.High) - added.Requests)
+		return min(low, v.Low), max(high, v.High), math.Inf(1) // the unavailability says whether it matters
+	case TimeUp:
+		return v.Low - added.Time, v.High + omitted.Time, littleOutages
+	case Degraded:
+		if v.High > 0 {
+			return v.Low - added.Time - omitted.Time, v.High + added.Time + omitted.Time, math.Inf(1)
+		}
+	case Outages, CompleteOutages:
+		return byOutages(t.Year())
+	case Met, WindowMiss: // the density of a window's downtime at the budget is taken to be at most 1/budget
+		low, high, _ = byRequests(1 / budget)
+		return low, min(1, high), littleOutages
+	case Pages:
+		return v.Low - Year*added.Extended, v.High + Year*omitted.Extended, math.Inf(1)
+	case Failures:
+		return byOutages(v.At)
+	case MTTF, MTBF, MeanUp:
+		low = 1 / (1/v.Low + omitted.Outages)
+		high = 1 / max(0, 1/v.High-added.Outages)
+		return min(low, v.Low), max(high, v.High), littleOutages
+	case Reliability:
+		low = -math.Expm1(math.Log1p(-v.Low) + added.Outages*v.At)
+		high = -math.Expm1(math.Log1p(-v.High) - omitted.Outages*v.At)
+		return min(low, v.Low), max(high, v.High), littleOutages
+	case MeanOutage:
+		return (v.Low*rate - added.Time) / most, (v.High*rate + omitted.Time) / fewest, littleOutages
+	case Recovered:
+		return (v.Low*rate - added.Extended) / most, (v.High*rate + omitted.Extended) / fewest, littleOutages
+	}
+	// Any other measure, such as the time to a page, is taken to change in proportion to the downtime. That
+	// is good enough only for a small change.
+	const smallChange = 0.05
+	down, _ := r.Find(Unavailability)
+	change := (added.Requests + omitted.Requests) / down.Value
+	if !(change <= smallChange) {
+		change = math.NaN()
+	}
+	return v.Low * (1 - change), v.High * (1 + change), math.Inf(1)
+}
