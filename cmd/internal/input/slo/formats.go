@@ -8,9 +8,11 @@ import (
 	"nines/model/encoding/yaml"
 )
 
+// defaultWindow is the window of an SLO that gives none, as in Sloth.
+const defaultWindow = 30 * day
+
 // readSloth reads a file of Sloth, or the spec of its Kubernetes resource.
 func (r *reader) readSloth(spec *yaml.Node) {
-	const defaultWindow = 30 * day // only a flag of Sloth can change it
 	service := r.required(spec, "service").Text()
 	for _, item := range r.required(spec, "slos").Items() {
 		if item == nil {
@@ -52,9 +54,11 @@ func (r *reader) readPyrra(document *yaml.Node) {
 	case cmp.Or(indicator.Get("ratio"), indicator.Get("bool_gauge")) == nil:
 		s.Unchecked = "its indicator is not `ratio` or `bool_gauge`"
 	default:
-		window := r.required(spec, "window")
 		s.Percent = r.percent(target, inPercent)
-		s.Window = r.window(window, window.Text())
+		s.Window = defaultWindow
+		if window := spec.Get("window"); window != nil {
+			s.Window = r.window(window, window.Text())
+		}
 	}
 	r.slos = append(r.slos, s)
 }
@@ -94,6 +98,8 @@ func (r *reader) readObjective(s SLO, spec, objective *yaml.Node) {
 		r.errorf(percent, "Remove one of them.", "This objective has both `target` and `targetPercent`.")
 	}
 	switch windows := cmp.Or(spec.Get("timeWindow"), spec.Get("timeWindows")).Items(); {
+	case len(windows) == 0:
+		s.Window = defaultWindow
 	case len(windows) != 1 || windows[0] == nil:
 		r.errorf(spec, "Write it like `timeWindow: [{duration: 28d}]`.", "This SLO must have exactly one time window.")
 	case windows[0].Get("count") != nil:

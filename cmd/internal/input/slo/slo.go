@@ -5,6 +5,7 @@ import (
 	"cmp"
 	"math"
 	"regexp"
+	"slices"
 	"strconv"
 	"strings"
 
@@ -79,7 +80,26 @@ func Read(files ...File) (_ []SLO, _ []model.Diagnostic, ok bool) {
 				"or `kind: SLO` for OpenSLO.", "This document seems to have an SLO, but its format is unknown.")
 		}
 	}
+	for _, f := range files {
+		r.blameTemplate(f)
+	}
 	return r.slos, r.Diagnostics, !r.Failed
+}
+
+// helmAction matches the start of an action in a Helm template. Sloth's own {{.window}} is none.
+var helmAction = regexp.MustCompile(`\{\{-?\s*(?:include|toYaml|[^}\n]*\.(?:Values|Release|Chart))\b`)
+
+// blameTemplate replaces the errors in a file with a single one if the file is a Helm template.
+func (r *reader) blameTemplate(f File) {
+	isError := func(d model.Diagnostic) bool { return d.Severity == model.Error && d.Pos.File == f.Name }
+	first := slices.IndexFunc(r.Diagnostics, isError)
+	if first < 0 || !helmAction.Match(f.Text) {
+		return
+	}
+	d := r.Diagnostics[first]
+	d.Summary = "This file is a Helm template, which must be rendered first."
+	d.Help = "Run `helm template DIR > slos.yaml`, and give that file to --slo."
+	r.Diagnostics = append(slices.DeleteFunc(r.Diagnostics, isError), d)
 }
 
 // resemblesSLO reports whether a document or its spec has a field that only SLOs have.
@@ -174,11 +194,14 @@ func (r *reader) window(at *yaml.Node, text string) float64 {
 // bucketMatcher matches the PromQL that selects a bucket of a histogram, or a part of a native histogram.
 var bucketMatcher = regexp.MustCompile(`[{,]\s*le\s*=|histogram_(fraction|quantile)`)
 
+// allRequests matches the PromQL that selects the last bucket of a histogram, which counts every request.
+var allRequests = regexp.MustCompile(`\ble\s*=~?\s*["']\\*\+?Inf["']`)
+
 // isLatency reports whether an SLO seems to measure latency, given its indicator and its names. The word "duration"
 // proves nothing, because the count of a histogram of durations is also the number of requests.
 func isLatency(indicator *yaml.Node, names ...string) bool {
 	return strings.Contains(strings.ToLower(strings.Join(names, " ")), "latency") ||
-		bucketMatcher.MatchString(allText(indicator))
+		bucketMatcher.MatchString(allRequests.ReplaceAllString(allText(indicator), ""))
 }
 
 // allText returns all values below a node, one on each line.
