@@ -14,6 +14,7 @@ import (
 
 	"nines/cmd/internal/analyze/replay"
 	"nines/cmd/internal/output/chart"
+	"nines/cmd/internal/output/report"
 	"nines/cmd/internal/words/failure"
 	"nines/cmd/internal/words/lists"
 	"nines/dsl"
@@ -65,6 +66,10 @@ The file has one row per incident, with these columns:
 The column names in exports from PagerDuty, Jira, Opsgenie, Statuspage and
 ServiceNow also work. For a component that never failed, add a row with only
 its name. Canceled tickets, scheduled maintenance and notices are left out.
+A monitor's log also works, with a time and a status of up or down in each row.
+
+nines prints the model's downtime beside the observed one. If they differ by
+more than 20 %, it warns you, and says so in the model.
 
 Use --from to say when you began recording incidents. Otherwise the period
 begins with the first incident, which is then not counted.
@@ -77,7 +82,7 @@ dependency.
 
 With the URL of a Prometheus server, the incidents are each service's own
 outages, by default in the last 30 days. They come from service graph or Istio
-metrics. If you have only request counters, use --error-ratio and --update.`,
+metrics. If you have only request counters, use --error-ratio.`,
 		Example: `  nines fit incidents.csv --from 2025-01-01 --to 2026-01-01
   nines fit incidents.csv --from 2025-01-01 --deploys 412 --update shop.nines
   nines fit outages.csv --from 2025-01-01 --component shop --forecast
@@ -143,7 +148,17 @@ func (p *program) fit(file string, f *fitFlags) error {
 		fmt.Fprintln(p.stderr, "No causes were found, so no incident counts as a bad deploy.")
 		fmt.Fprintln(p.stderr, "Describe each incident in a column named `cause`, or leave out --deploys.")
 	}
-	inherited := p.removeInherited(incidents, f.update)
+	doubts, ok := incidents.Review(options)
+	if !ok {
+		return p.rejectFiles([]string{file}, doubts...)
+	}
+	logged := *incidents // keeps the incidents that are removed next
+	var sys *model.System
+	if f.update != "" {
+		sys, _ = dsl.Load(f.update, p.files.Texts[f.update], p.dslOptions())
+	}
+	inherited := p.removeInherited(incidents, f.update, sys)
+	options.CanShare = p.canShare(f.update, incidents, false /* monitored */)
 	fit, err := incidents.Fit(options)
 	if err != nil {
 		hint := ""
@@ -155,28 +170,93 @@ func (p *program) fit(file string, f *fitFlags) error {
 		}
 		return usageError(hint, "Cannot estimate anything from %s: %w.", file, err)
 	}
-	if f.update == "" {
-		text, _ := draft.History(fit)
-		return p.write(f.file, text)
-	}
-	updated, changes, err := p.withFittedParams(f.update, fit)
+	text, changes, err := p.fittedModel(f.update, fit)
 	if err != nil {
 		for _, sentence := range inherited { // they may explain why there is nothing to update
 			fmt.Fprintln(p.stderr, sentence)
 		}
 		return err
 	}
-	return p.writeUpdated(f.update, f.file, updated, append(inherited, changes...))
+	a := p.agreementWithLog(&logged, fit, sys, f)
+	a.Source = file
+	a.Diagnostics = doubts
+	return p.writeFitted(f, a, text, append(inherited, changes...))
+}
+
+// agreementWithLog returns what a model of some incidents must reproduce. sys is the model to update, or nil.
+func (p *program) agreementWithLog(log *history.History, fit *history.Fit, sys *model.System, f *fitFlags) *agreement {
+	a := &agreement{Measured: report.Measured{From: fit.From, To: fit.To}}
+	if columns := log.Columns(); columns != "" {
+		a.Remarks = []string{chart.Clean(columns)}
+	}
+	a.help = "Check for incidents that have no end or no length, or that reach beyond the period."
+	switch {
+	case f.from == "":
+		a.help = "Give the period with `--from DATE --to DATE`, so that the first incident counts too."
+	case f.known != nil:
+		a.help = "To use only your own incidents, leave out --known."
+	case sys != nil:
+		a.help = "Run `nines explain MODEL`, and look for failures that count twice or that the table lacks."
+	}
+	counted := *fit
+	var needs map[string][]string
+	inModel := draft.ModelNames(p.files.Texts[f.update], log.Components)
+	isPartial := map[string]bool{}
+	if sys != nil {
+		counted.Deploys = 0 // a whole model has the bad deploys too
+		needs = replay.HardDependencies(sys, log.Components, inModel, false /* wholeArrays */)
+		for _, t := range sys.Targets {
+			isPartial[t.Name] = partialCalls(sys, t) > 0
+		}
+	}
+	for i := range fit.Components {
+		c := cmp.Or(fit.Components[i].WithShared, &fit.Components[i])
+		listed := log.Unavailability(&counted, c.Name, nil)
+		row := report.MeasuredRow{Name: c.Name, Downtime: c.Lost, Observed: &listed}
+		row.Decisive = listed > 0 || c.Failures > 0 // nothing was fitted to any other component
+		// A log need not repeat the outage of a dependency for its callers.
+		if all := log.Unavailability(&counted, c.Name, needs[c.Name]); isPartial[inModel[c.Name]] {
+			row.Unsure = all - listed
+		} else {
+			row.Observed = &all
+		}
+		a.Rows = append(a.Rows, row)
+	}
+	return a
+}
+
+// canShare returns the value of history.Options.CanShare. modelFile is "", or a file that has been read.
+func (p *program) canShare(modelFile string, h *history.History, monitored bool) func(string) bool {
+	if modelFile == "" {
+		return func(string) bool { return true }
+	}
+	return draft.CanShare(p.files.Texts[modelFile], h.Components, monitored)
+}
+
+// writeFitted compares a fitted model with its data, and writes both the model and the comparison.
+func (p *program) writeFitted(f *fitFlags, a *agreement, text []byte, changes []string) error {
+	text = p.checkAgreement(a, cmp.Or(f.update, f.file), text)
+	err := p.ctx.Err()
+	switch {
+	case err != nil:
+	case f.update == "":
+		err = p.write(f.file, text)
+	default:
+		err = p.writeUpdated(f.update, f.file, text, changes)
+	}
+	if err == nil {
+		p.showAgreement(a, f.update, f.file)
+	}
+	return err
 }
 
 // removeInherited removes from the incidents what the hard dependencies in a model explain, and returns a sentence for
-// each affected component. It does nothing if modelFile is "". The file must have been read.
-func (p *program) removeInherited(incidents *history.History, modelFile string) []string {
+// each affected component. It does nothing if modelFile is "". sys is its model, or nil if it has errors.
+func (p *program) removeInherited(incidents *history.History, modelFile string, sys *model.System) []string {
 	if modelFile == "" {
 		return nil
 	}
 	text := p.files.Texts[modelFile]
-	sys, _ := dsl.Load(modelFile, text, p.dslOptions())
 	if sys == nil {
 		return []string{"Outages of dependencies may count twice, because the model has errors."}
 	}
@@ -333,20 +413,35 @@ func (p *program) priorOf(entry *figures.Figure) (history.Prior, error) {
 	return prior, nil
 }
 
-// withFittedParams returns the text of a model with the fitted values in its params, and sentences about the changes
-// and the data behind them. It returns an error if there are no fitted params, or if the model has none of them.
-func (p *program) withFittedParams(modelFile string, fit *history.Fit) (updated []byte, changes []string, err error) {
-	text, err := p.readForUpdate(modelFile)
+// fittedModel returns the text of a model with the fitted values, and sentences about the changes and the data behind
+// them. If modelFile is "", the model is new. It returns an error if the model can take none of the results.
+func (p *program) fittedModel(modelFile string, fit *history.Fit) (updated []byte, changes []string, err error) {
+	text, params := draft.History(fit)
+	if modelFile == "" {
+		return text, nil, nil
+	}
+	text, err = p.readForUpdate(modelFile)
 	if err != nil {
 		return nil, nil, err
 	}
-	_, params := draft.History(fit)
-	if len(params) == 0 {
+	updated, changes, absent := draft.Fitted(text, fit)
+	switch {
+	case len(absent) != len(params) || fit.Groups != nil || draft.Releases(text, fit) != nil:
+	case fit.Monitored: // a service without outages still has errors
+		var names []string
+		for _, c := range fit.Components {
+			names = append(names, c.Name)
+		}
+		if _, declared := draft.WithTargets(text, names); len(declared) == 0 {
+			const listed = 10
+			return nil, nil, usageError("Give them the names of the model with `--map 'NAME=SERVICE'`.",
+				"There is nothing to update: %s has none of the services in the metrics (%s).",
+				modelFile, lists.Join(names, listed))
+		}
+	case len(params) == 0:
 		return nil, nil, usageError("Run `nines fit` without --update to see what is missing.",
 			"There is nothing to update: the incidents are too few to estimate any param.")
-	}
-	updated, changes, absent := draft.Fitted(text, fit)
-	if len(absent) == len(params) && draft.Releases(text, fit) == nil {
+	default:
 		hint := "Run `nines fit` without --update, and paste its output into the model."
 		if len(fit.Components) == 1 {
 			hint += " If the incidents are about one of its services, use that name in the table, " +

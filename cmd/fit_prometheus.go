@@ -16,9 +16,6 @@ func (p *program) fitServer(address string, f *fitFlags) error {
 			return err
 		}
 		existing = a.Model
-	} else if f.errorRatio != "" {
-		return usageError("Add `--update MODEL`. To keep that file as it is, also add `-o FILE`.",
-			"--error-ratio needs a model, which says what depends on what.")
 	}
 	m, err := p.measure(address, &f.serverFlags, existing)
 	if err != nil {
@@ -30,17 +27,33 @@ func (p *program) fitServer(address string, f *fitFlags) error {
 	if err != nil {
 		return err
 	}
-	fit, err := outages.Fit(history.Options{From: m.Traffic.From, To: m.Traffic.To(), Known: priors, Forecast: f.forecast})
+	fit, err := outages.Fit(history.Options{
+		From:     m.Traffic.From,
+		To:       m.Traffic.To(),
+		Known:    priors,
+		Forecast: f.forecast,
+		CanShare: p.canShare(f.update, outages, true /* monitored */),
+	})
 	if err != nil {
 		return err
 	}
-	if f.update == "" {
-		text, _ := draft.History(fit)
-		return p.write(f.file, draft.WithOrigin(text, m.Source, fit, m.Assumed))
+	a := agreementWithMetrics(m)
+	errorShares := map[string]float64{}
+	for i, s := range m.Services {
+		if s.Uptime == 0 {
+			continue
+		}
+		errorShares[s.Name] = s.Errors
+		if f.update == "" { // the output has no dependencies
+			down := s.Downtime() / (s.Uptime + s.Downtime())
+			a.Rows[i].Observed = new(down + (1-down)*s.Errors)
+			a.Rows[i].Decisive = true
+		}
 	}
-	updated, changes, err := p.withFittedParams(f.update, fit)
+	text, changes, err := p.fittedModel(f.update, fit)
 	if err != nil {
 		return err
 	}
-	return p.writeUpdated(f.update, f.file, draft.WithOrigin(updated, m.Source, fit, m.Assumed), changes)
+	text, errorChanges := draft.WithErrors(text, errorShares)
+	return p.writeFitted(f, a, draft.WithOrigin(text, m.Source, fit, m.Assumed), append(changes, errorChanges...))
 }

@@ -187,10 +187,10 @@ func (p *program) measure(address string, f *serverFlags, m *compiled.Model) (*p
 		seen = append(seen, name)
 		return replay.Renamed(name, f.renames)
 	}
-	o.Needs = func(services []string) map[string][]string {
-		return replay.HardDependencies(m.System, services, draft.ModelNames(m.Text(), services), true /* wholeArrays */)
-	}
 	if m != nil && m.System != nil {
+		o.Needs = func(services []string) map[string][]string {
+			return replay.HardDependencies(m.System, services, draft.ModelNames(m.Text(), services), true /* wholeArrays */)
+		}
 		o.Joint = func(services []string) history.JointCauses {
 			return replay.JointCauses(m.System, services, draft.ModelNames(m.Text(), services), true /* wholeArrays */)
 		}

@@ -24,7 +24,7 @@ type fakeCall struct {
 type fakePrometheus struct {
 	minutes  int
 	calls    []fakeCall
-	probe    func(minute int) float64 // of web; may be nil
+	probe    func(minute int) float64 // of web; may be nil, or NaN for no sample
 	warnings []string
 	breaks   bool // the query for the failed calls gets an error
 	recorded bool // the series come from recording rules, and have no connection_type
@@ -39,6 +39,7 @@ func (f *fakePrometheus) start(t testing.TB) []string {
 
 func (f *fakePrometheus) ServeHTTP(w http.ResponseWriter, r *http.Request) {
 	if f.breaks && strings.Contains(r.FormValue("query"), "failed_total") {
+		w.Header().Set("Retry-After", "0")
 		http.Error(w, "broken", http.StatusBadGateway)
 		return
 	}
@@ -101,7 +102,7 @@ func (f *fakePrometheus) series(r *http.Request) (all []string) {
 			case wantsFailed:
 				return failed
 			}
-			return total
+			return total * float64(step) / 60
 		})
 	}
 	return all

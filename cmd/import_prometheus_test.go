@@ -67,7 +67,7 @@ func TestPrometheusImport(t *testing.T) {
 	file := filepath.Join(t.TempDir(), "shop.nines")
 	// web loses 10 + 30 + 0.4 * 50 of 2,880 minutes.
 	wantPhrases(t, runOn(t, server, 0, "import", "prometheus", "-o", file),
-		"web 1 10 m 97.92 %", "1 hard, 1 partial, 1 soft and 1 unknown", "N285", "!warning")
+		"web 1 h 59 m", "1 hard, 1 partial, 1 soft and 1 unknown", "N285", "!warning")
 	imported := read(t, file)
 	wantPhrases(t, imported, "web-repair = 10m", "cache-service-repair = 30m", "cache-service-fails = 1.98d",
 		"needs cache-service # [measured", "needs cart hits 40%", "optional recs", "the longest lasted 20 min",
@@ -117,7 +117,7 @@ service carts { runs cart }
 service web { fails every web-fails repair web-repair needs redis, carts hits 40% }
 `)
 	server := append(monitoredShop().start(t), "--error-ratio", "ratio")
-	wantPhrases(t, runOn(t, server, 2, "fit"), "needs a model")
+	wantPhrases(t, runOn(t, server, 0, "fit"), "component cache-and-web", "!W195")
 	wantPhrases(t, runOn(t, server, 0, "fit", "--update", file), "web-repair is now 10m", "describes one replica")
 	runOn(t, server, 0, "replay", file, "--tolerance", "0.1%")
 	server[len(server)-1] = "1 - ratio"
@@ -173,6 +173,21 @@ func TestPrometheusLimits(t *testing.T) {
 			},
 			want: []string{"web-repair = 10m", "![assumed"},
 		},
+		"silence behind a gateway": {
+			change: func(f *fakePrometheus) {
+				f.calls[0].client = "gateway"
+				silent(&f.calls[0], 2000, 30)
+			},
+			want: []string{"[assumed", "hardly any traffic at 2025-06-02 09:20 (30 min)"},
+		},
+		"scraped gateway": {
+			change: func(f *fakePrometheus) {
+				f.calls[0].client = "gateway"
+				scrapes := func(int) (float64, float64) { return 4, 0 }
+				f.calls = append(f.calls, fakeCall{client: "user", server: "gateway", counts: scrapes})
+			},
+			want: []string{"5 services", "!warning"},
+		},
 		"gap": { // 2,880 - 1,410 - 30 minutes are left
 			change: func(f *fakePrometheus) { silent(&f.calls[1], 1400, 1410) },
 			want:   []string{"cache-service-fails = 1d", "cache-service-repair = 30m"},
@@ -187,7 +202,7 @@ func TestPrometheusLimits(t *testing.T) {
 		},
 		"no requests": {
 			change: func(f *fakePrometheus) { f.calls = f.calls[1:] },
-			want:   []string{"web unknown unknown unknown", "[assumed"},
+			want:   []string{"web unknown", "outages of web are unknown", "[assumed"},
 		},
 		"warnings": {
 			change: func(f *fakePrometheus) { f.warnings = []string{"eu2 is down"} },
@@ -228,8 +243,12 @@ func TestPrometheusCommonCause(t *testing.T) {
 	}}
 	server := f.start(t)
 	file := filepath.Join(t.TempDir(), "shop.nines")
-	wantPhrases(t, runOn(t, server, 0, "import", "prometheus", "-o", file), "W195", "nines replay", "longer period")
-	wantPhrases(t, runOn(t, server, 0, "replay", file), "Possible common cause")
+	wantPhrases(t, runOn(t, server, 0, "import", "prometheus", "-o", file), "web 40 min 40 m", "!W195")
+	wantPhrases(t, read(t, file), "needs a-and-b # [shared]")
+	wantPhrases(t, runOn(t, server, 0, "import", "prometheus", "--update", file), "No changes")
+	wantPhrases(t, runOn(t, server, 0, "replay", file, "--tolerance", "1%"), "!Possible common cause")
+	independent := reportModel(t, "component a, b { fails every 1d repair 10m }\nservice web { needs a, b }\n")
+	wantPhrases(t, runOn(t, server, 0, "replay", independent), "Possible common cause")
 }
 
 func TestPrometheusErrors(t *testing.T) {

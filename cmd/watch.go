@@ -163,5 +163,6 @@ func (f *watchedModel) request(text []byte) live.Request {
 		defer f.noteUsedFiles(fresh)
 		return fresh.OpenUsed(from, name)
 	}
-	return live.Request{File: f.file, Text: text, Open: open, Notes: draft.Unknown(f.file, text)}
+	notes := append(draft.Disagreement(f.file, text), draft.Unknown(f.file, text)...)
+	return live.Request{File: f.file, Text: text, Open: open, Notes: notes}
 }

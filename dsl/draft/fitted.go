@@ -21,14 +21,15 @@ func Fitted(text []byte, f *history.Fit) (updated []byte, changes, absent []stri
 	}
 	updated, serviceChanges := Measured(text, named)
 	var additions []string
-	if !u.isImported() && !f.Monitored {
+	if !u.isImported() {
 		updated, additions = withIncidents(text, named)
 	}
 	updated, paramChanges, absent := Set(updated, params)
+	updated, sharedChanges := withShared(updated, f)
 	if serviceChanges != nil { // drop the advice about the defaults that were replaced
 		updated, _ = withAdvice(updated, nil, func(string) bool { return false })
 	}
-	return updated, slices.Concat(u.changes, serviceChanges, additions, paramChanges), absent
+	return updated, slices.Concat(u.changes, serviceChanges, additions, paramChanges, sharedChanges), absent
 }
 
 // Estimates returns a sentence with the fitted value for each of the params that Fitted has reported as absent.

@@ -1,6 +1,7 @@
 package draft
 
 import (
+	"cmp"
 	"fmt"
 	"strconv"
 	"strings"
@@ -32,9 +33,20 @@ type section struct {
 func History(f *history.Fit) ([]byte, []Param) {
 	var sections []section
 	taken := map[string]bool{"faulty": true, "undo": true, "harm": true} // the params of the deploys section
+	var names []string
 	for i := range f.Components {
-		c := &f.Components[i]
-		sections = append(sections, componentSection(takeComponentName(c.Name, taken), f, c))
+		names = append(names, takeComponentName(f.Components[i].Name, taken))
+	}
+	shared, needs := sharedDeclarations(f, taken)
+	for i, name := range names {
+		if c := &f.Components[i]; c.WithShared != nil {
+			sections = append(sections, memberSection(name, f, c, needs[c.Name]))
+		} else {
+			sections = append(sections, componentSection(name, f, c))
+		}
+	}
+	if shared != "" {
+		sections = append(sections, section{comment: "These failures took down several components at once.", usage: shared})
 	}
 	if f.Deploys > 0 {
 		sections = append(sections, deploysSection(f))
@@ -183,6 +195,22 @@ func componentSection(name string, f *history.Fit, c *history.Component) section
 	return s
 }
 
+// memberSection is like componentSection for a component that had some failures together with others. needs is the
+// line that gives it those failures.
+func memberSection(name string, f *history.Fit, c *history.Component, needs string) section {
+	s := componentSection(name, f, c)
+	s.comment = describeExposure(name, f, c.WithShared) + describeForecast(f, c.WithShared)
+	own := "never fails  # except together with others"
+	if s.usage == "" {
+		s.params = nil
+	} else {
+		s.comment += " Its params describe the " + pluralize(c.Failures, "failure") + " that it had alone."
+		own = fittedFailure(name+"-fails", name+"-repair", c.Sigma)
+	}
+	s.usage = fmt.Sprintf("component %s {\n%s\n%s}", name, own, needs)
+	return s
+}
+
 // fittedFailure returns a `fails` clause whose mean times are the named params. The repair time is lognormal with the
 // given sigma, but at least 0.1.
 func fittedFailure(fails, repair string, sigma float64) string {
@@ -248,7 +276,7 @@ func describeExposure(name string, f *history.Fit, c *history.Component) string 
 func Exposures(f *history.Fit) []string {
 	var list []string
 	for i := range f.Components {
-		switch c := &f.Components[i]; {
+		switch c := cmp.Or(f.Components[i].WithShared, &f.Components[i]); {
 		case f.Forecast && c.NextYear.Value > 0:
 			list = append(list, describeExposure(c.Name, f, c)+describeForecast(f, c))
 		case c.Units > 1:

@@ -1,12 +1,15 @@
 package draft
 
 import (
+	"regexp"
+
 	"nines/dsl/syntax"
 	"nines/model/history"
 )
 
 // withIncidents adds a `fails` clause and its two params to each service that has incidents in f, and for which the
-// model has no params yet. It returns the new text, and a sentence for each such service.
+// model has no params yet. It returns the new text, and a sentence for each such service. Metrics show the outages of
+// all causes, so these replace a simple guess, in a component too.
 func withIncidents(text []byte, f *history.Fit) (updated []byte, changes []string) {
 	u := newUpdate(text)
 	for i := range f.Components {
@@ -17,7 +20,11 @@ func withIncidents(text []byte, f *history.Fit) (updated []byte, changes []strin
 			continue
 		}
 		s, isService := b.statement.(*syntax.Service)
-		switch {
+		switch guess := u.simpleGuess(b); {
+		case f.Monitored && guess != nil:
+			u.replace(guess, fittedFailure(fails.Name, repair.Name, c.Sigma))
+			u.declareMeasured(b, fails, repair)
+			u.report("This replaces `%s`.", u.sourceOf(guess))
 		case !isService:
 		case syntax.Has[*syntax.Availability](s.Clauses) || syntax.Has[*syntax.NeverFails](s.Clauses):
 			u.report("%s was not changed, because it has `availability` or `never fails`. "+
@@ -29,6 +36,25 @@ func withIncidents(text []byte, f *history.Fit) (updated []byte, changes []strin
 		}
 	}
 	return applyEdits(u.file, text, u.edits), u.changes
+}
+
+// plainFailure matches a failure without a title, params or options.
+var plainFailure = regexp.MustCompile(`^(?:fails\s+every|availability)\s+\d\S*(?:\s+repair\s+\d\S*)?$`)
+
+// simpleGuess returns the only failure of a single top-level service or component, if it is a plainFailure.
+func (u *update) simpleGuess(b *block) syntax.Clause {
+	clauses, _ := clausesOf(b)
+	var failures []syntax.Clause
+	for _, c := range clauses {
+		switch c.(type) {
+		case *syntax.Fails, *syntax.Availability:
+			failures = append(failures, c)
+		}
+	}
+	if len(failures) != 1 || b.parent != nil || !u.isSingle(b) || !plainFailure.MatchString(u.sourceOf(failures[0])) {
+		return nil
+	}
+	return failures[0]
 }
 
 // addIncidents makes s, the service that b declares, fail as a whole with the given params.

@@ -79,6 +79,7 @@ func (u *update) isImported() bool {
 func (u *update) newParams(f *history.Fit, c *history.Component, name string) (fails, repair *Param) {
 	// Take only the params of c, because the name of another component may differ from its name only in case.
 	alone := *f
+	alone.Groups = nil
 	alone.Components = []history.Component{*c}
 	_, params := History(&alone)
 	return u.claimParam(params, name+"-fails"), u.claimParam(params, name+"-repair")

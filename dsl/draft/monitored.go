@@ -3,6 +3,7 @@ package draft
 import (
 	"bytes"
 	"fmt"
+	"maps"
 	"slices"
 	"strings"
 	"time"
@@ -33,22 +34,31 @@ func UpdateMonitored(text []byte, t *topology.Topology, f *history.Fit) (updated
 
 // applyMonitored writes the failures and errors of the services of t, which the model already declares.
 func applyMonitored(text []byte, t *topology.Topology, f *history.Fit) (updated []byte, changes []string) {
-	var services []string
-	for _, s := range t.Services {
-		services = append(services, s.Name)
-	}
-	names := ModelNames(text, services)
 	text, changes, absent := Fitted(text, f)
 	if absent != nil {
 		changes = append(changes, "Some results were not used, because the model lacks "+listOf(absent)+".")
 	}
-	u := newUpdate(text)
+	shares := map[string]float64{}
 	for _, s := range t.Services {
-		if b := u.find(names[s.Name]); b != nil && s.Errors != nil {
-			u.setErrors(b, *s.Errors)
+		if s.Errors != nil {
+			shares[s.Name] = *s.Errors
 		}
 	}
-	return applyEdits(u.file, text, u.edits), append(changes, u.changes...)
+	updated, errorChanges := WithErrors(text, shares)
+	return updated, append(changes, errorChanges...)
+}
+
+// WithErrors writes the measured share of background errors into each service or component that the model declares.
+func WithErrors(text []byte, shares map[string]float64) (updated []byte, changes []string) {
+	u := newUpdate(text)
+	services := slices.Sorted(maps.Keys(shares))
+	names := u.modelNames(services)
+	for _, service := range services {
+		if b := u.find(names[service]); b != nil {
+			u.setErrors(b, shares[service])
+		}
+	}
+	return applyEdits(u.file, text, u.edits), u.changes
 }
 
 // clausesOf returns the clauses of a service or of a single component, and whether b is one.
@@ -106,7 +116,8 @@ func (u *update) markerAfter(clause syntax.Node) marker {
 func (u *update) replaceClause(clause syntax.Node, lines string) {
 	from, to := clause.Extent().Pos.Offset, clause.Extent().EndPos.Offset
 	start, end := u.lineStart(from), u.lineEnd(to)
-	if tag := u.markerAfter(clause).tag; tag == tagMeasured || tag == tagObserved || tag == tagUnconfirmed {
+	switch u.markerAfter(clause).tag {
+	case tagMeasured, tagObserved, tagUnconfirmed, sharedMarker.tag:
 		to = end
 	}
 	switch {

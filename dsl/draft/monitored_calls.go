@@ -4,6 +4,7 @@ import (
 	"bytes"
 	"math"
 	"slices"
+	"strconv"
 	"strings"
 
 	"nines/dsl"
@@ -14,30 +15,36 @@ import (
 // This file writes the dependencies of a Monitored topology. The marker of each one repeats its strength, as in
 // [measured: 40%], so that an update can tell whether the user has changed it.
 
-// The strength of a dependency is one of these words, or the text after `hits`.
+// The strength of a dependency is one of these words, or the text after `hits`. A retryOption and its number can
+// follow.
 const (
 	hardStrength = "hard"
 	softStrength = "soft"
+	retryOption  = " retry "
 )
 
 // strengthOf returns the strength of a call.
 func strengthOf(c *topology.Call) string {
-	switch {
-	case callKeyword(c) == "optional":
+	if callKeyword(c) == "optional" {
 		return softStrength
-	case c.Hits == 0 || c.Hits == 1:
-		return hardStrength
 	}
-	return formatShare(c.Hits)
+	strength := hardStrength
+	if c.Hits > 0 && c.Hits < 1 {
+		strength = formatShare(c.Hits)
+	}
+	if c.Retries > 0 {
+		strength += retryOption + strconv.Itoa(c.Retries)
+	}
+	return strength
 }
 
 // dependencyText returns the clause for a dependency of some strength.
 func dependencyText(name, strength string) string {
-	switch strength {
-	case softStrength:
+	if strength == softStrength {
 		return "optional " + name
-	case hardStrength:
-		return "needs " + name
+	}
+	if retries, isHard := strings.CutPrefix(strength, hardStrength); isHard {
+		return "needs " + name + retries
 	}
 	return "needs " + name + " hits " + strength
 }
@@ -95,6 +102,9 @@ func (u *update) updateDependencyList(
 			strength = u.sourceOf(item.Hits)
 		}
 		written := keyword + " " + u.sourceOf(item)
+		if _, retries, has := strings.Cut(written, retryOption); has {
+			strength += retryOption + retries
+		}
 		isImported := written == dependencyText(to, strength) && u.importedStrength(b, clause, to) == strength
 		// A period without evidence does not overrule an earlier measurement.
 		if c != nil && isImported && (c.Measured || m.tag != tagMeasured) {
@@ -147,6 +157,11 @@ func (u *update) importedStrength(b *block, clause syntax.Clause, to string) str
 // isNear reports whether a strength in the model agrees with a measured call, given the precision of a measurement.
 func isNear(strength string, c *topology.Call) bool {
 	const precision = 0.1
+	strength, _, retries := strings.Cut(strength, retryOption)
+	if c.Retries > 0 && !retries {
+		return false
+	}
+	measured, _, _ := strings.Cut(strengthOf(c), retryOption)
 	share, err := dsl.Probability(strength)
-	return strength == strengthOf(c) || (err == nil && math.Abs(share.P-c.Hits) <= precision)
+	return strength == measured || (err == nil && math.Abs(share.P-c.Hits) <= precision)
 }

@@ -13,12 +13,15 @@ var columns = []table.Column{
 		"entity", "cmdb ci", "configuration item", "ci", "system", "application", "app", "host", titleOrComponent,
 		"Komponente", "Komponenten", "betroffene Komponenten", "Dienst", "Anwendung", "Anlage",
 		"composant", "composants", "équipement", "système",
+		"monitor", "monitor name", "friendly name", "monitor id",
 	}},
 	{Name: "start", Required: true, Others: []string{
 		"start time", "started", "started at", "start at", "start date", "begin", "began", "from", "impact start",
 		"created", "created at", "created on", "created date", "opened", "opened at", "reported at", "date",
 		"Beginn", "Anfang", "Startzeit", "von", "ab", "erstellt", "erstellt am", "Datum",
 		"début", "date de début", "du", "créé", "créé le", "ouvert le",
+		"outage start", "incident start", "downtime start", "start utc", "start time utc", "start date time",
+		"date time", "timestamp", "timestamp utc", "checked at", "time",
 	}},
 	{Name: "end", Others: []string{
 		"end time", "ended", "ended at", "end at", "end date", "impact end",
@@ -26,10 +29,14 @@ var columns = []table.Column{
 		"closed", "closed at", "to", "until",
 		"Ende", "Endzeit", "bis", "gelöst", "gelöst am", "behoben", "behoben am", "geschlossen",
 		"fin", "date de fin", "au", "résolu", "résolu le", "fermé le",
+		"outage end", "incident end", "downtime end", "end utc", "end time utc", "end date time",
+		"recovered at", "restored at",
 	}},
 
-	// The day is used if the start is only a time of day.
-	{Name: "day", Others: []string{"date", "Datum", "Tag", "jour"}},
+	// A table can have the day and the time of day in separate columns.
+	{Name: "day", Others: []string{"date", "Datum", "Tag", "jour", "start date"}},
+	{Name: "end day", Others: []string{"end date"}},
+	{Name: "time"},
 
 	// A duration is used if there is no end.
 	{Name: "duration", Others: []string{"lasted", "length", "downtime", "Dauer", "Ausfallzeit", "durée"}},
@@ -38,6 +45,7 @@ var columns = []table.Column{
 	}},
 	{Name: "minutes", Others: []string{
 		"duration minutes", "duration m", "duration min", "Minuten", "Dauer min", "Dauer Minuten", "durée min",
+		"duration in mins", "downtime minutes",
 	}},
 	{Name: "hours", Others: []string{
 		"duration hours", "duration h", "Stunden", "Dauer h", "Dauer Stunden", "heures", "durée h",
@@ -62,10 +70,16 @@ var columns = []table.Column{
 	{Name: "resolution", Others: []string{"close code", "resolution code"}},
 	{Name: "type", Others: []string{"incident type", "outage type", "issue type", "kind", "Typ"}},
 	{Name: "impact"},
+	{Name: "severity", Others: []string{"impact", "impact level"}},
 	{Name: "urgency"},
 	{Name: "priority", Others: []string{"priority name", "Priorität", "priorité"}},
 
 	{Name: "mode", Others: []string{"failure mode"}},
+
+	// See stateColumns.
+	{Name: "event", Others: []string{"event type"}},
+	{Name: "up", Others: []string{"is up", "success"}},
+	{Name: "monitor id"},
 }
 
 // canceledWords are the statuses and resolutions of tickets that describe no outage of their own.
@@ -89,6 +103,12 @@ var lowUrgencyWords = []string{"low"}
 
 // lowPriorityWords are the priorities that suggest that a ticket was no outage.
 var lowPriorityWords = []string{"p4", "p5", "low", "lowest", "trivial", "4 - low", "5 - planning", "niedrig", "basse"}
+
+// minorWords are the severities, types and statuses of incidents in which many requests still succeed.
+var minorWords = []string{
+	"minor", "minor outage", "partial", "partial outage", "degraded", "degraded performance", "degradation", "warning",
+	"low", "3 - low", "sev3", "sev-3", "sev 3", "sev4", "sev-4", "sev 4", "p3", "p4", "p5",
+}
 
 // maintenanceWords are the statuses, types and impacts of scheduled maintenance.
 var maintenanceWords = []string{

@@ -26,6 +26,8 @@ type Options struct {
 	// Forecast makes the ranges of Component.Every and Component.Repair describe the next year, instead of the
 	// long-run means. These ranges are wider, because they allow for drift and chance.
 	Forecast bool
+	// CanShare reports whether a component can be a member of a Group. If it is nil, no component can.
+	CanShare func(component string) bool
 }
 
 // A Prior is what is known about a component apart from its incidents. Times are in seconds.
@@ -63,6 +65,10 @@ type Component struct {
 	Lost       float64   // the lost time of all outages that began in the period
 	WorstLost  float64   // the largest lost time of one of those outages
 	WorstStart time.Time // when that outage began
+
+	// WithShared is nil unless the component is in a Group. It then has the estimates for all its failures, and the
+	// other fields describe only those that it had alone.
+	WithShared *Component
 }
 
 // A Fit holds the estimates for a whole history.
@@ -76,6 +82,9 @@ type Fit struct {
 	Bad        Estimate // the share of deploys that are bad
 	Undo       Estimate // the mean length of the outage that a bad deploy causes, in seconds
 	Harm       Estimate // the share of requests that fail during that outage
+
+	Groups []Group   // in decreasing order of downtime
+	Shared Component // the failures of all groups together
 
 	Monitored bool // the history comes from FromMonitoring, so the failures include bad deploys and all other causes
 }
@@ -104,9 +113,7 @@ const tailProbability = 0.05
 // Fit returns ErrNoPeriod if the period is empty, and ErrTooFewDeploys if the incidents show more bad
 // deploys than Options.Deploys.
 func (h *History) Fit(o Options) (*Fit, error) {
-	f := &Fit{From: o.From, To: o.To, Relative: h.Relative, Forecast: o.Forecast, Deploys: o.Deploys}
-	f.Monitored = h.uptimes != nil
-	f.completePeriod(h.incidents)
+	f := h.newFit(o)
 	if !f.To.After(f.From) {
 		return nil, ErrNoPeriod
 	}
@@ -114,20 +121,23 @@ func (h *History) Fit(o Options) (*Fit, error) {
 	incidents, outside := f.splitByPeriod(h.incidents)
 
 	var byDeploys []Incident
+	failures := map[string][]outage{}
 	for _, name := range h.Components {
 		units := max(h.units[name], 1) // h.units has no entry for a single unit
-		var failures []outage
 		for _, outage := range mergeIncidents(incidents[name], f.To, units) {
 			// The first incident of an outage determines its cause.
 			if o.Deploys > 0 && outage.incidents[0].causedByDeploy() {
 				byDeploys = append(byDeploys, outage.incidents...)
 			} else {
-				failures = append(failures, outage)
+				failures[name] = append(failures[name], outage)
 			}
 		}
-		c := f.fitComponent(name, units, failures, h.uptimes[name], &o)
+		c := f.fitComponent(name, units, failures[name], h.uptime(f, name, failures[name]), &o)
 		c.Outside += outside[name]
 		f.Components = append(f.Components, c)
+	}
+	if o.CanShare != nil {
+		h.fitShared(f, failures, &o)
 	}
 	if err := f.fitDeploys(byDeploys); err != nil {
 		return nil, err
@@ -152,18 +162,34 @@ func (f *Fit) splitByPeriod(all []Incident) (inside map[string][]Incident, outsi
 	return inside, outside
 }
 
-// completePeriod sets the bounds of the observed period that are still zero. From becomes the earliest start of an
-// incident, and To becomes the latest start or end.
-func (f *Fit) completePeriod(incidents []Incident) {
-	findFrom, findTo := f.From.IsZero(), f.To.IsZero()
-	for _, i := range incidents {
-		if findFrom && (f.From.IsZero() || i.Start.Before(f.From)) {
-			f.From = i.Start
-		}
-		if last := latest(i.Start, i.End); findTo && last.After(f.To) {
-			f.To = last
-		}
+// newFit returns a Fit without estimates. A bound of the period that o leaves open is the earliest or the latest time in
+// the history.
+func (h *History) newFit(o Options) *Fit {
+	f := &Fit{From: o.From, To: o.To, Relative: h.Relative, Forecast: o.Forecast, Deploys: o.Deploys}
+	f.Monitored = h.uptimes != nil
+	times := slices.Clone(h.logged)
+	for _, i := range h.incidents {
+		times = append(times, i.Start, i.endOr(i.Start))
 	}
+	if times != nil && f.From.IsZero() {
+		f.From = earliest(times...)
+	}
+	if times != nil && f.To.IsZero() {
+		f.To = latest(times...)
+	}
+	return f
+}
+
+// uptime returns the seconds for which all units of a component together were seen to work, given its outages.
+func (h *History) uptime(f *Fit, component string, outages []outage) float64 {
+	if f.Monitored {
+		return h.uptimes[component]
+	}
+	up := float64(max(h.units[component], 1)) * h.watched(f, component)
+	for _, x := range outages {
+		up -= earliest(x.end, f.To).Sub(latest(x.start(), f.From)).Seconds()
+	}
+	return up
 }
 
 // fitDeploys sets the estimates for bad deploys in f, from the incidents that deploys caused. Overlapping incidents
@@ -228,7 +254,7 @@ func estimateShare(k, n float64) Estimate {
 
 // fitComponent estimates the failure rate, repair time and downtime of the named component, which consists of the given
 // number of identical units. It uses the outages of the component, and its prior if o.Known has one. See countOutage
-// for which outages count as failures. The argument uptime applies only if f is Monitored.
+// for which outages count as failures.
 //
 // Without a prior, the estimates are zero in two cases:
 //   - The period has no uptime.
@@ -236,17 +262,14 @@ func estimateShare(k, n float64) Estimate {
 //     gamma(0, T), which does not exist.
 func (f *Fit) fitComponent(name string, units int, outages []outage, uptime float64, o *Options) Component {
 	prior, known := o.Known[name]
-	c := Component{Name: name, Units: units, Known: known, Up: float64(units) * f.To.Sub(f.From).Seconds()}
-	repairs := repairTimes{prior: prior.Repair}
+	c := Component{Name: name, Units: units, Known: known, Up: uptime}
+	repairs := repairTimes{prior: prior.Repair, precise: f.Monitored}
 	for _, outage := range outages {
 		f.countOutage(&c, outage, o)
 		if !outage.start().Before(f.From) {
 			repairs.add(outage)
 			c.addLostTime(outage)
 		}
-	}
-	if f.Monitored {
-		c.Up = uptime
 	}
 
 	// The posterior of the failure rate is gamma(shape, exposure). Think of it as shape failures in exposure seconds of
@@ -291,22 +314,21 @@ func (f *Fit) fitComponent(name string, units int, outages []outage, uptime floa
 // jeffreysShape is the shape of Jeffreys' prior for a failure rate. It acts like half a failure.
 const jeffreysShape = 0.5
 
-// countOutage subtracts from c.Up the part of the outage that lies inside the period. It counts the outage in
-// c.Failures if it began in the period, and in c.Outside if it began earlier. If o.From is not given, the period starts
-// with the first incident, and the outage of that incident counts in neither. A failure that a deploy caused also
-// counts in c.ByDeploys.
-func (f *Fit) countOutage(c *Component, x outage, o *Options) {
-	start := x.start()
-	c.Up -= earliest(x.end, f.To).Sub(latest(start, f.From)).Seconds()
+// counts reports whether an outage with the given start counts as a failure. If o.From is not given, the period starts
+// with the first incident, which does not count.
+func (f *Fit) counts(start time.Time, o *Options) bool {
+	return start.After(f.From) || (!o.From.IsZero() && start.Equal(f.From))
+}
 
-	fromIsGiven := !o.From.IsZero()
-	beganInPeriod := start.After(f.From) || (fromIsGiven && start.Equal(f.From))
-	if beganInPeriod {
+// countOutage counts the outage in c.Failures if it began in the period, and in c.Outside if it began before o.From. A
+// failure that a deploy caused also counts in c.ByDeploys.
+func (f *Fit) countOutage(c *Component, x outage, o *Options) {
+	if f.counts(x.start(), o) {
 		c.Failures++
 		if x.incidents[0].causedByDeploy() {
 			c.ByDeploys++
 		}
-	} else if fromIsGiven {
+	} else if !o.From.IsZero() {
 		c.Outside++
 	}
 }

@@ -78,6 +78,8 @@ var (
 	// groups. It also consumes the punctuation after them, and "and" in English, German or French.
 	durationTerm = lazyRegexp(`^(` + numeral + `)\s*(\pL+)` + // "1 hour"
 		`\.?[\s,]*(?:(?:and|und|et)\s+)?`) // " and "
+	// leadingMonths matches the start of "1m 2d 1h", in which the next unit shows that "m" cannot mean minutes.
+	leadingMonths = lazyRegexp(`^(\d+ ?)m([ ,]*\d+ ?[wdhm])`)
 	// isoDuration matches an ISO 8601 duration such as "PT1H30M". Its groups are the weeks, days, hours, minutes and
 	// whole seconds. Each is optional.
 	isoDuration = lazyRegexp(`^P(?:(\d+)W)?(?:(\d+)D)?` + // "P1W2D"
@@ -101,6 +103,8 @@ func unitLength(name string) time.Duration {
 		return 24 * time.Hour
 	case "w", "week", "weeks", "woche", "wochen", "semaine", "semaines":
 		return 7 * 24 * time.Hour
+	case "mo", "month", "months":
+		return 30 * 24 * time.Hour
 	}
 	return 0
 }
@@ -132,7 +136,8 @@ func joinWithUnits(numbers []string, units ...string) string {
 // It uses mark as the decimal mark of ambiguous numbers. It returns an error if the text is not a duration
 // or exceeds maxDuration.
 func parseDuration(text string, mark byte) (time.Duration, error) {
-	rest := rewriteWithUnits(strings.ToLower(strings.TrimSpace(text)))
+	rest := leadingMonths().ReplaceAllString(strings.ToLower(strings.TrimSpace(text)), "${1}mo$2")
+	rest = rewriteWithUnits(rest)
 	invalid := fmt.Errorf("`%s` is not a duration with a unit", text)
 	if rest == "" {
 		return 0, invalid

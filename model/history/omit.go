@@ -60,24 +60,29 @@ const maxListedLines = 20
 // hasWord reports whether the cell in any of the columns is one of the words.
 func hasWord(cells *table.Row, words []string, columns ...string) bool {
 	return slices.ContainsFunc(columns, func(column string) bool {
-		text := strings.ToLower(norm.NFKC.String(cells.Cell(column)))
-		return slices.Contains(words, strings.TrimSuffix(plainSpelling.Replace(text), "."))
+		return slices.Contains(words, wordIn(cells, column))
 	})
+}
+
+// wordIn returns the cell in a column, spelled as in the lists of words.
+func wordIn(cells *table.Row, column string) string {
+	text := strings.ToLower(norm.NFKC.String(cells.Cell(column)))
+	return strings.TrimSuffix(plainSpelling.Replace(text), ".")
 }
 
 // plainSpelling replaces the characters that differ between exports of the same word.
 var plainSpelling = strings.NewReplacer("_", " ", "’", "'")
 
 // omissionOf returns why a row of an incident table is not an outage, or notOmitted if it is one. It looks for known
-// words in the columns status, resolution, type, impact and urgency.
+// words in the columns status, resolution, type, impact, severity and urgency.
 func omissionOf(cells *table.Row) omission {
 	has := func(words []string, columns ...string) bool { return hasWord(cells, words, columns...) }
 	switch {
 	case has(canceledWords, "status", "resolution"):
 		return canceled
-	case has(maintenanceWords, "status", "type", "impact"):
+	case has(maintenanceWords, "status", "type", "impact", "severity"):
 		return maintenance
-	case has(noticeWords, "type", "impact"), has(noImpactWords, "impact"):
+	case has(noticeWords, "type", "impact", "severity"), has(noImpactWords, "impact"):
 		return notice
 	case has(taskWords, "type"):
 		return task

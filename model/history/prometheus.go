@@ -20,6 +20,7 @@ import (
 type promResponse struct {
 	Status, Error string
 	Warnings      []string
+	IsPartial     bool // from a cluster of VictoriaMetrics
 	Data          struct {
 		ResultType string
 		Result     json.RawMessage
@@ -188,6 +189,9 @@ func (r *seriesReader) decodeSeries(text []byte, offset int, document []byte) (a
 			return nil, false
 		}
 		r.reportWarnings(response.Warnings)
+		if response.IsPartial {
+			r.reportWarnings([]string{"some storage nodes did not answer (isPartial)"})
+		}
 		list = response.Data.Result
 	}
 	if err := json.Unmarshal(list, &all); err != nil {

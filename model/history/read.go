@@ -32,6 +32,10 @@ type History struct {
 	units      map[string]int // the number of units, for each component that represents more than one
 
 	uptimes map[string]float64 // see Monitored.Uptime; nil for a table
+
+	source    source
+	logged    []time.Time           // the first and the last time in a log of states; nil for any other history
+	unwatched map[string][]interval // by component: the times in which its monitor did not run
 }
 
 // LacksCauses reports whether h has incidents, but none of them has a cause.
@@ -47,6 +51,8 @@ type Incident struct {
 	Hits       float64 // the share of requests that failed; 0 means unknown, and is treated as 1
 	Mode       string  // how the component failed, such as "hang"; "" if the table does not say
 
+	severity                string
+	minor                   bool // the table suggests that many requests still succeeded
 	at, componentAt, modeAt model.Pos
 }
 
@@ -96,6 +102,9 @@ type row struct {
 	endIsTimeOfDay bool       // the end is only a time of day
 	duration, hits cell       // the duration and the share of failed requests, if they are given
 	cause          string
+	severity       string
+	minor          bool
+	state          state
 	mode           cell
 	at             model.Pos // of the start
 	componentAt    model.Pos
@@ -120,6 +129,7 @@ type reader struct {
 	omitted       [len(omissionTexts)][]model.Pos // the rows that were left out, indexed by the reason
 	lowPriority   []model.Pos                     // the incidents that count, although their priority is low
 
+	log         stateLog
 	rows        []row
 	dates       []date // every date in the table, for resolveDates
 	numbers     []cell // every cell with numbers, for detectDecimalMark
@@ -138,6 +148,7 @@ func (r *reader) errorf(at model.Pos, help, format string, args ...any) {
 // A row without times names a component that was observed but had no incident. A cell that lists several
 // components gives an incident for each. Names that differ only in case are the same component. Canceled
 // tickets, scheduled maintenance, notices and incidents without a component are left out with a note.
+// The table can also be a monitor's log of states (states.go).
 func Read(name string, text []byte, as Reading) (*History, []model.Diagnostic) {
 	h := &History{units: map[string]int{}}
 	r := &reader{
@@ -146,6 +157,7 @@ func Read(name string, text []byte, as Reading) (*History, []model.Diagnostic) {
 		names:           map[string]string{},
 		singleLineNames: sync.OnceValue(func() map[string]bool { return singleLineNames(name, text) }),
 		decimalMark:     '.',
+		log:             findStateLog(text),
 	}
 	tableErrors := table.Read(name, text, r.chooseColumns(name, text), r.readRow)
 	r.Diagnostics = append(tableErrors, r.Diagnostics...)
@@ -156,10 +168,10 @@ func Read(name string, text []byte, as Reading) (*History, []model.Diagnostic) {
 		r.resolveDates()
 		r.detectDecimalMark()
 	}
-	for i := range r.rows {
-		if !r.Full() { // the limit on errors has not been reached
-			r.addIncidents(&r.rows[i])
-		}
+	if r.log.column != "" {
+		r.addStates()
+	} else {
+		r.addIncidents()
 	}
 	for _, component := range h.Components {
 		if as.Units != nil && as.Units(component) > 1 {
@@ -190,10 +202,14 @@ func (r *reader) chooseColumns(file string, text []byte) []table.Column {
 	if r.options.Component != "" || hasTitles(text) {
 		all = columnsWithoutTitle()
 	}
+	var endings [][]string // the sets of columns that can say when an incident ended
+	if r.log.column != "" {
+		all = columnsOfLog()
+		endings = append(endings, []string{r.log.column})
+	}
 	if hasHeader(text, all) {
 		return all
 	}
-	var endings [][]string // the sets of columns that can say when an incident ended
 	for _, lengthColumn := range lengthColumns {
 		endings = append(endings, []string{lengthColumn})
 	}
@@ -212,7 +228,7 @@ func (r *reader) chooseColumns(file string, text []byte) []table.Column {
 		}
 		return others
 	}
-	return columns
+	return columnsWithoutComponent([]string{"end"}) // so that the error names the start or the end
 }
 
 // hasTitles reports whether a table has the fields of Statuspage, whose column "name" is the title of an incident.
@@ -285,7 +301,10 @@ func (r *reader) readRow(cells *table.Row) {
 	if !r.register(components, at) {
 		return
 	}
-	why := omissionOf(cells)
+	why := notOmitted
+	if r.log.column == "" { // in a log of states, any row can end an outage
+		why = omissionOf(cells)
+	}
 	if why == notOmitted && components == nil {
 		why = noComponent
 	}
@@ -312,16 +331,24 @@ func timeCell(cells *table.Row, column string) string {
 	return text
 }
 
-// startAndEnd returns the texts of a row's start and end. If the start is only a time of day, it takes the date from
-// the day column.
+// startAndEnd returns the texts of a row's start and end. It joins a day and a time of day from separate columns.
 func startAndEnd(cells *table.Row) (start, end string) {
 	// NFKC replaces full-width digits with ordinary ones.
 	start = norm.NFKC.String(timeCell(cells, "start"))
 	end = norm.NFKC.String(cells.Cell("end"))
-	if day := cells.Cell("day"); day != "" && timeOnly().MatchString(start) {
-		start = midnight().ReplaceAllString(day, "") + " " + start
+	start = onDay(cells.Cell("day"), start)
+	if clock := cells.Cell("time"); start != "" && timeOnly().MatchString(clock) && !strings.Contains(start, ":") {
+		start = onDay(start, clock)
 	}
-	return start, end
+	return start, onDay(cells.Cell("end day"), end)
+}
+
+// onDay puts the day before a text that is only a time of day.
+func onDay(day, text string) string {
+	if day == "" || day == text || !timeOnly().MatchString(text) {
+		return text
+	}
+	return midnight().ReplaceAllString(day, "") + " " + text
 }
 
 // addRow adds a row to r.rows, and collects its dates and numbers. componentAt is the position of the components,
@@ -332,6 +359,8 @@ func (r *reader) addRow(cells *table.Row, components []string, componentAt model
 		components:  components,
 		cause:       norm.NFKC.String(cells.Cell("cause")),
 		mode:        cell{text: norm.NFKC.String(cells.Cell("mode")), at: cells.At("mode")},
+		severity:    wordIn(cells, "severity"),
+		minor:       hasWord(cells, minorWords, "severity", "impact", "type", "status", "event"),
 		componentAt: componentAt,
 		at:          cells.At("start"),
 	}
@@ -342,23 +371,41 @@ func (r *reader) addRow(cells *table.Row, components []string, componentAt model
 		return // the row only names components that had no incident
 	}
 	w.start = r.addDate(start, w.at)
-	// For a closed incident without an end, use the time of its last update.
-	if end == "" && hasWord(cells, closedStatuses, "status") {
-		end = timeCell(cells, "updated")
+	if r.rows == nil {
+		r.history.source = newSource(cells)
 	}
-	switch {
-	case end == "" || slices.Contains(openWords, strings.ToLower(end)): // such as "ongoing"
-		w.duration = r.addDuration(cells)
-	case timeOnly().MatchString(end):
-		w.endIsTimeOfDay = true
-		w.end = r.addTimeOnSameDay(start, end, cells.At("end"))
-	default:
-		w.end = r.addDate(end, cells.At("end"))
+	if r.log.column != "" {
+		w.state = r.readState(cells)
+	}
+	if !r.log.numeric { // the lengths in Uptime Kuma's log are not those of outages
+		r.addEnd(&w, cells, start, end)
 	}
 	if isShare(cells) {
+		r.history.source.hits = quote(cells.Header("hits"))
 		w.hits = r.addNumber(norm.NFKC.String(cells.Cell("hits")), cells.At("hits"))
 	}
 	r.rows = append(r.rows, w)
+}
+
+// addEnd collects the end or the duration of a row.
+func (r *reader) addEnd(w *row, cells *table.Row, start, end string) {
+	column := "end"
+	// For a closed incident without an end, use the time of its last update.
+	if end == "" && hasWord(cells, closedStatuses, "status") {
+		column = "updated"
+		end = timeCell(cells, column)
+	}
+	if end == "" || slices.Contains(openWords, strings.ToLower(end)) { // such as "ongoing"
+		w.duration = r.addDuration(cells)
+		return
+	}
+	r.history.source.addEnd(cells.Header(column))
+	if timeOnly().MatchString(end) {
+		w.endIsTimeOfDay = true
+		w.end = r.addTimeOnSameDay(start, end, cells.At("end"))
+	} else {
+		w.end = r.addDate(end, cells.At("end"))
+	}
 }
 
 // register adds the new names in components to the history, and replaces each name with its first
@@ -520,7 +567,10 @@ var durationColumns = []struct{ column, unit string }{
 // cell for detectDecimalMark.
 func (r *reader) addDuration(cells *table.Row) cell {
 	for _, c := range durationColumns {
-		if text := cells.Cell(c.column); text != "" {
+		text := cells.Cell(c.column)
+		// In a log of states, the next row gives the end if the unit is unknown.
+		if text != "" && (r.log.column == "" || !plainNumber().MatchString(text+c.unit)) {
+			r.history.source.addEnd(cells.Header(c.column))
 			return r.addNumber(text+c.unit, cells.At(c.column))
 		}
 	}
@@ -607,11 +657,29 @@ func (r *reader) parseLength(c cell) time.Duration {
 	return length
 }
 
-// addIncidents interprets the numbers of a row, and adds an incident for each of its components to the history. If the
-// row has neither an end nor a duration, the incident is still open. It reports an invalid share or duration, and an
-// end before the start.
-func (r *reader) addIncidents(w *row) {
-	i := Incident{Cause: w.cause, Mode: w.mode.text, at: w.at, componentAt: w.componentAt, modeAt: w.mode.at}
+// addIncidents adds an incident for each component of each row to the history.
+func (r *reader) addIncidents() {
+	for k := 0; k < len(r.rows) && !r.Full(); k++ {
+		i := r.incidentOf(&r.rows[k])
+		for _, component := range r.rows[k].components {
+			i.Component = component
+			r.history.incidents = append(r.history.incidents, i)
+		}
+	}
+}
+
+// incidentOf interprets the numbers of a row, and returns an incident without a component. If the row has neither an
+// end nor a duration, the incident is still open. It reports an invalid share or duration, and an end before the start.
+func (r *reader) incidentOf(w *row) Incident {
+	i := Incident{
+		Cause:       w.cause,
+		Mode:        w.mode.text,
+		severity:    w.severity,
+		minor:       w.minor,
+		at:          w.at,
+		componentAt: w.componentAt,
+		modeAt:      w.mode.at,
+	}
 	if w.hits.text != "" {
 		i.Hits = r.parseShare(w.hits)
 	}
@@ -632,10 +700,7 @@ func (r *reader) addIncidents(w *row) {
 	if !r.Failed && !i.isOpen() && i.End.Before(i.Start) {
 		r.errorf(w.at, "Correct its start or its end.", "This incident ends before it begins.")
 	}
-	for _, component := range w.components {
-		i.Component = component
-		r.history.incidents = append(r.history.incidents, i)
-	}
+	return i
 }
 
 // checkOpenIncidents reports an incident without an end if its component has a later incident that has

@@ -21,9 +21,10 @@ import (
 // A repair that has not ended is a censored observation. It weights the posterior with the probability of
 // lasting at least that long.
 type repairTimes struct {
-	prior float64   // the mean repair time in seconds if it is known in advance, or 0
-	logs  []float64 // the logarithms of the finished repair times
-	open  []float64 // the logarithms of the times so far of unfinished repairs
+	prior   float64   // the mean repair time in seconds if it is known in advance, or 0
+	precise bool      // the times were measured, so minRepairTime does not apply
+	logs    []float64 // the logarithms of the finished repair times
+	open    []float64 // the logarithms of the times so far of unfinished repairs
 }
 
 // These constants define the prior of the variance of the logarithms.
@@ -43,6 +44,8 @@ const gridSize = 64
 // that failed. A finished outage counts as at least minRepairTime. An unfinished one is ignored while o.lost is 0.
 func (r *repairTimes) add(o outage) {
 	switch lost := o.lost; {
+	case !o.open && r.precise && lost > 0:
+		r.logs = append(r.logs, math.Log(lost))
 	case !o.open:
 		r.logs = append(r.logs, math.Log(max(lost, minRepairTime)))
 	case lost > 0:

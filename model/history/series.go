@@ -57,7 +57,7 @@ const (
 // has any of these:
 //   - the columns time, total and failed
 //   - the column time and one of the two counts, but no column for the length of an incident
-//   - a column that is literally named "time" or "timestamp", but no column for the start of an incident
+//   - a column that is literally named "time" or "timestamp", but no column for a length or a state
 func IsSeries(text []byte) bool {
 	if isJSON(text) {
 		return true
@@ -73,7 +73,7 @@ func IsSeries(text []byte) bool {
 		return true
 	}
 	literalTime := table.Column{Name: "time", Required: true, Others: []string{"timestamp"}}
-	return has(literalTime) && !hasIncidentColumn("start")
+	return has(literalTime) && !slices.ContainsFunc(slices.Concat(lengthColumns, stateColumns), hasIncidentColumn)
 }
 
 // requiredIncidentColumn returns the column of an incident table that has the given name, marked as required.

@@ -55,8 +55,9 @@ type table struct {
 	text       []byte
 	sizeFactor int // multiplies maxBytes and maxRows
 	reader     *csv.Reader
-	line       int              // the last line for which a position was calculated, from 1
-	lineStart  int              // the byte offset of that line
+	line       int // the last line for which a position was calculated, from 1
+	lineStart  int // the byte offset of that line
+	header     []string
 	columns    map[string][]int // the indexes of the cells for each Column.Name; a header can repeat a name
 }
 
@@ -189,9 +190,10 @@ func (t *table) readRows(columns []Column, titleRows int, row func(*Row)) {
 // missing, it reports an error and returns false.
 func (t *table) readHeader(columns []Column, header []string) bool {
 	var missing string
+	t.header = header
 	t.columns, missing = findColumns(columns, header)
 	if missing != "" {
-		t.errorf(t.cellPosition(0), headerHelp(columns), "The table has no `%s` column.", missing)
+		t.errorf(t.cellPosition(0), t.renameHelp(missing), "The table has no `%s` column.", missing)
 	}
 	return missing == ""
 }
@@ -239,23 +241,32 @@ var hashColumn = regexp.MustCompile(`(?m)^#(?:N/A|NV|NAME\?|[A-Z/0]+!|#{3,})?[,;
 
 // detectLayout looks for a header that names all required columns, trying each delimiter on the first rows. It returns
 // the delimiter that works and the number of title rows above the header. If it finds no such header, it returns the
-// likeliest delimiter, 0 and false.
+// layout in which a row names the most columns, and false.
 func (t *table) detectLayout(columns []Column) (comma rune, titleRows int, found bool) {
 	const maxTitleRows = 30
 	delimiters := t.delimitersByFrequency()
-	for _, comma := range delimiters {
-		in := t.newReader(comma)
+	comma = delimiters[0]
+	most := 0
+	for _, delimiter := range delimiters {
+		in := t.newReader(delimiter)
 		for row := range maxTitleRows {
 			cells, err := in.Read()
 			if err == io.EOF {
 				break
 			}
-			if _, missing := findColumns(columns, cells); err == nil && missing == "" {
-				return comma, row, true
+			named, missing := findColumns(columns, cells)
+			switch {
+			case err != nil:
+			case missing == "":
+				return delimiter, row, true
+			case len(named) > most && (row == 0 || len(named) > 1): // a single name may be data
+				most = len(named)
+				comma = delimiter
+				titleRows = row
 			}
 		}
 	}
-	return delimiters[0], 0, false
+	return comma, titleRows, false
 }
 
 // delimitersByFrequency returns the possible delimiters, starting with the one that is most frequent in the first line
@@ -302,9 +313,10 @@ func findColumns(columns []Column, header []string) (at map[string][]int, missin
 // It returns nil if none of its names appears.
 func indexesOf(c Column, names []string) []int {
 	for _, wanted := range append([]string{c.Name}, c.Others...) {
+		wanted = normalizeName(wanted)
 		var indexes []int
 		for i, name := range names {
-			if name == normalizeName(wanted) {
+			if name == wanted {
 				indexes = append(indexes, i)
 			}
 		}
@@ -324,6 +336,21 @@ func headerHelp(columns []Column) string {
 		}
 	}
 	return "Start the file with a line of column names that includes `" + strings.Join(required, ",") + "`."
+}
+
+// renameHelp returns the help for a missing column, which lists the columns that the table has.
+func (t *table) renameHelp(missing string) string {
+	const maxListed = 30
+	var names []string
+	for _, name := range t.header {
+		if name != "" {
+			names = append(names, fmt.Sprintf("`%.40s`", strings.Join(strings.Fields(name), " ")))
+		}
+	}
+	if len(names) > maxListed {
+		names = append(names[:maxListed], fmt.Sprintf("and %d more", len(names)-maxListed))
+	}
+	return fmt.Sprintf("Add `%s`, or give that name to one of the table's columns: %s.", missing, strings.Join(names, ", "))
 }
 
 // normalizeName returns a column name in lower case, without accents, spaces or punctuation. For
@@ -379,6 +406,17 @@ func (r *Row) Cells(column string) []string {
 	}
 	return list
 }
+
+// Header returns the table's own name for the column with the given Column.Name, or "" if it has no such column.
+func (r *Row) Header(column string) string {
+	if indexes := r.table.columns[column]; indexes != nil {
+		return r.table.header[indexes[0]]
+	}
+	return ""
+}
+
+// RenameHelp returns the help for a missing column, which lists the columns that the table has.
+func (r *Row) RenameHelp(missing string) string { return r.table.renameHelp(missing) }
 
 // Delimiter returns the character that separates the cells.
 func (r *Row) Delimiter() rune { return r.table.reader.Comma }

@@ -134,6 +134,7 @@ type Call struct {
 	// These fields are set only in a Monitored topology.
 	Hits     float64 // the share of the caller's requests that fail without the callee
 	Measured bool    // outages have shown Hits; otherwise it is the number of calls per request, up to 1
+	Retries  int     // how often the caller seems to repeat a call that got a random error
 	Evidence string  // what those outages showed, for a comment
 }
 

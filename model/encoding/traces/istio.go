@@ -17,6 +17,9 @@ func (r *decoder) meshEndpoints(labels map[string]string) (client, server string
 		"destination_service_name", "destination_canonical_service", "destination_app", "destination_workload")
 	serverNamespace := firstKnownLabel(labels, "destination_service_namespace", "destination_workload_namespace")
 	server = identity(serverName, serverNamespace)
+	if host := passthroughHost(labels); host != "" {
+		server = host
+	}
 	r.recordWorkloadsBehind(server, labels)
 
 	namespace := firstKnownLabel(labels, "source_workload_namespace")
@@ -25,6 +28,25 @@ func (r *decoder) meshEndpoints(labels map[string]string) (client, server string
 		r.callerNames[client] = identity(application, namespace)
 	}
 	return client, server
+}
+
+// passthroughHost returns the host outside the mesh that a series calls, or "" if it names none.
+func passthroughHost(labels map[string]string) string {
+	address := firstKnownLabel(labels, "destination_service")
+	isOutside := labels["destination_service_name"] == "PassthroughCluster" &&
+		firstKnownLabel(labels, "destination_workload") == ""
+	if !isOutside || isIPOrLocalhost(address) {
+		return ""
+	}
+	return hostOf(address)
+}
+
+// connectionType returns the label connection_type of a series, or its equivalent for a host outside the mesh.
+func connectionType(labels map[string]string) string {
+	if passthroughHost(labels) != "" {
+		return "virtual_node"
+	}
+	return labels["connection_type"]
 }
 
 // recordWorkloadsBehind records that the destination workload in the labels of a series, and its application, are

@@ -96,7 +96,7 @@ func (r *decoder) addSeries(at model.Pos, labels map[string]string, value string
 		return
 	}
 	c := r.callBetween(at, client, server) // the totals for this pair of services
-	c.noteConnectionType(labels["connection_type"])
+	c.noteConnectionType(connectionType(labels))
 	side := &c.byClient // the side that counted the requests
 	if reporter := labels["reporter"]; reporter == "destination" || reporter == "waypoint" {
 		side = &c.byServer

@@ -32,7 +32,7 @@ func Metrics(names []string) []Metric {
 			Mesh: true,
 			Labels: strings.Fields(`reporter source_workload source_workload_namespace source_canonical_service source_app
 				destination_service_name destination_service_namespace destination_canonical_service destination_app
-				destination_workload destination_workload_namespace`),
+				destination_workload destination_workload_namespace destination_service`),
 			Failed: istioMetric,
 			FailedMatchers: []string{ // the rules of isMeshFailure
 				`response_code=~"0|5.*"`,
@@ -79,7 +79,7 @@ func Graph(series []Series, rename func(string) string) (*topology.Topology, []L
 		calls[i] = r.callBetween(model.Pos{}, cmp.Or(client, untracedUser), server)
 		calls[i].byClient.requests += s.Calls
 		if client != "" {
-			calls[i].noteConnectionType(s.Labels["connection_type"])
+			calls[i].noteConnectionType(connectionType(s.Labels))
 		}
 	}
 	r.joinMeshServices()

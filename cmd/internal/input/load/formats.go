@@ -274,7 +274,7 @@ func (f *Files) decodeNative(ctx context.Context, paths []string, v compiled.Var
 		source = dsl.Parse(file, f.Texts[file])
 		f.parsed[file] = source
 		// An import marks its gaps with comments, such as a service whose dependencies it could not find.
-		f.importNotes[file] = draft.Unknown(file, f.Texts[file])
+		f.importNotes[file] = append(draft.Disagreement(file, f.Texts[file]), draft.Unknown(file, f.Texts[file])...)
 	}
 	m := compiled.Model{Source: source, Open: f.OpenUsed}.Compile(ctx, v)
 	return m.System, append(m.Diagnostics, f.importNotes[file]...)

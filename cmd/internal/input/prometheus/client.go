@@ -19,6 +19,7 @@ import (
 	"net/url"
 	"regexp"
 	"slices"
+	"strconv"
 	"strings"
 	"time"
 
@@ -135,7 +136,7 @@ const (
 
 // request calls an endpoint below /api/v1, and decodes the field "data" of the response into data.
 func (c *Client) request(ctx context.Context, method, endpoint string, form url.Values, data any) error {
-	response, err := c.send(ctx, method, endpoint, form)
+	response, err := c.sendPatiently(ctx, method, endpoint, form)
 	if err != nil {
 		return c.connectionError(ctx, err)
 	}
@@ -156,6 +157,38 @@ func (c *Client) request(ctx context.Context, method, endpoint string, form url.
 			"A response of %s is larger than the limit of %d MiB.", c, c.maxBytes>>20)}
 	}
 	return c.decode(status, c.body.Bytes(), data)
+}
+
+// sendPatiently is like send, but repeats the request a few times while the server is busy or its proxy cannot reach it.
+func (c *Client) sendPatiently(ctx context.Context, method, endpoint string, form url.Values) (*http.Response, error) {
+	const retries, longestWait = 3, 2 * time.Minute
+	for try := 0; ; try++ {
+		response, err := c.send(ctx, method, endpoint, form)
+		if err != nil {
+			return nil, err
+		}
+		mayPass := response.StatusCode == http.StatusTooManyRequests || response.StatusCode == http.StatusBadGateway
+		wait := retryAfter(response.Header.Get("Retry-After"), time.Second<<try)
+		if !mayPass || try == retries || wait > longestWait {
+			return response, nil
+		}
+		select {
+		case <-ctx.Done():
+			return nil, ctx.Err()
+		case <-time.After(wait):
+		}
+	}
+}
+
+// retryAfter returns the wait that a Retry-After header asks for, in seconds or as a date (RFC 9110, section 10.2.3).
+func retryAfter(header string, otherwise time.Duration) time.Duration {
+	if seconds, err := strconv.ParseUint(header, 10, 32); err == nil {
+		return time.Duration(seconds) * time.Second
+	}
+	if date, err := http.ParseTime(header); err == nil {
+		return time.Until(date)
+	}
+	return otherwise
 }
 
 // send makes one request, and reads the response into c.body.
@@ -213,6 +246,7 @@ func (c *Client) decode(status int, body []byte, data any) error {
 	response := struct {
 		Status, Error string
 		Warnings      []string
+		IsPartial     bool // from a cluster of VictoriaMetrics
 		Data          any
 	}{Data: data}
 	unmarshal := json.Unmarshal
@@ -221,10 +255,18 @@ func (c *Client) decode(status int, body []byte, data any) error {
 	}
 	err := unmarshal(body, &response)
 	reason := http.StatusText(status)
+	text := bytes.TrimSpace(body)
+	isPage := bytes.HasPrefix(text, []byte("<"))
+	hasPlainReason := status != http.StatusOK && err != nil && len(text) > 0 && !isPage
 	if response.Error != "" {
 		reason = c.quote(response.Error)
+	} else if hasPlainReason {
+		reason = c.quote(string(text))
 	}
 	switch {
+	case status == http.StatusRequestEntityTooLarge:
+		return overload{failure.NoResult(narrowHelp,
+			"A query or its result exceeds a size limit of %s or of its proxy (HTTP %d): %s.", c, status, reason)}
 	case status == http.StatusUnprocessableEntity || status == http.StatusServiceUnavailable ||
 		status == http.StatusGatewayTimeout:
 		return overload{failure.NoResult(narrowHelp, "%s could not answer a query (HTTP %d): %s.", c, status, reason)}
@@ -232,12 +274,18 @@ func (c *Client) decode(status int, body []byte, data any) error {
 		return failure.NoResult("Try again later.", "%s could not answer a query (HTTP %d): %s.", c, status, reason)
 	case response.Status == "error":
 		return failure.Invalid("Check the PromQL in your flags.", "%s rejected a query: %s.", c, reason)
+	case status == http.StatusBadRequest && hasPlainReason:
+		return failure.Invalid("Check the address, the period and the PromQL in your flags.",
+			"%s rejected a query: %s.", c, reason)
 	case status != http.StatusOK:
 		return failure.Invalid(addressHelp, "%s does not answer like Prometheus (HTTP %d).", c, status)
-	case bytes.HasPrefix(bytes.TrimSpace(body), []byte("<")):
+	case isPage:
 		return failure.Invalid(addressHelp, "%s sent a web page instead of JSON. It may be a login page.", c)
 	case err != nil || response.Status != "success":
 		return failure.Invalid(addressHelp, "%s sent a response that is not a complete result of Prometheus.", c)
+	}
+	if response.IsPartial {
+		response.Warnings = append(response.Warnings, "some storage nodes did not answer (isPartial)")
 	}
 	const maxWarnings = 10
 	for _, warning := range response.Warnings {

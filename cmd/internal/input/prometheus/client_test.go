@@ -42,6 +42,9 @@ func TestBadResponses(t *testing.T) {
 		{401, "no", "refused access with your credentials"},
 		{302, "", "redirects to " + other.URL + "/login, but"},
 		{404, "", "does not answer like Prometheus"},
+		{400, "the range exceeds 7d for secret2\n", "rejected a query: the range exceeds 7d for ***"},
+		{413, "<html>", "size limit"},
+		{429, "slow down", "(HTTP 429): slow down"},
 		{502, "<html>", "Bad Gateway"},
 		{200, "\n<html>", "login page"},
 		{200, `{"status":"success","data":["a`, "not a complete result"},
@@ -53,6 +56,7 @@ func TestBadResponses(t *testing.T) {
 	for _, test := range tests {
 		c := clientOf(t, func(w http.ResponseWriter, _ *http.Request) {
 			w.Header().Set("Location", other.URL+"/login?state=secret3")
+			w.Header().Set("Retry-After", "0")
 			w.WriteHeader(test.status)
 			fmt.Fprint(w, test.body)
 		})
@@ -61,6 +65,44 @@ func TestBadResponses(t *testing.T) {
 		if got := fmt.Sprint(err); !strings.Contains(got, test.want) || strings.Contains(got, "secret") {
 			t.Errorf("got %q, want %q", got, test.want)
 		}
+	}
+}
+
+func TestBusyServer(t *testing.T) {
+	statuses := []int{429, 502, 429, 200}
+	c := clientOf(t, func(w http.ResponseWriter, _ *http.Request) {
+		w.Header().Set("Retry-After", "Wed, 01 Jan 2020 00:00:00 GMT")
+		w.WriteHeader(statuses[0])
+		statuses = statuses[1:]
+		fmt.Fprint(w, `{"status":"success","isPartial":true,"data":["a"]}`)
+	})
+	values, err := c.labelValues(t.Context(), "job", "", time.Time{}, time.Time{})
+	if err != nil || len(values) != 1 || len(c.warnings) != 1 {
+		t.Errorf("want one value and one warning, got %v, %v, %v", values, c.warnings, err)
+	}
+	if got := retryAfter("7", time.Second); got != 7*time.Second {
+		t.Errorf("waits for %v", got)
+	}
+}
+
+func TestIstioLabels(t *testing.T) {
+	series := func(cluster, server string) string {
+		return `{"metric":{"source_workload":"pay","source_cluster":"` + cluster + `","destination_service":"` + server +
+			`","destination_service_name":"PassthroughCluster"},"values":[[3600,"9"]]}`
+	}
+	c := clientOf(t, func(w http.ResponseWriter, _ *http.Request) {
+		fmt.Fprintf(w, `{"status":"success","data":{"result":[%s,%s]}}`,
+			series("prod", "pay.bank.example:443"), series("staging", "unknown"))
+	})
+	o := Options{From: time.Unix(0, 0), To: time.Unix(3600, 0), Rename: strings.Clone}
+	r := &reader{client: c, result: &Measurement{}, Options: o}
+	s, err := r.survey(t.Context(), traces.Metrics([]string{"istio_requests_total"})[0])
+	if err != nil || !strings.Contains(fmt.Sprint(r.result.Diagnostics), "prod, staging") {
+		t.Fatalf("want a warning about two clusters, got %v, %v", r.result.Diagnostics, err)
+	}
+	graph, _, _ := r.graph(s)
+	if host := graph.Find("pay.bank.example"); host == nil || !host.External || len(graph.Services) != 2 {
+		t.Errorf("got %+v", graph.Services)
 	}
 }
 

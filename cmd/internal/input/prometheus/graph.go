@@ -22,12 +22,20 @@ import (
 // surveyWindow is an hour plus an overlap, so that no call falls between two hours of a survey.
 const surveyWindow = "65m"
 
+// exampleRatio is the error ratio for the usual request counter.
+const exampleRatio = `1 - sum by (job) (rate(http_requests_total{code!~"5.."}[2m])) / ` +
+	`sum by (job) (rate(http_requests_total[2m]))`
+
+// clusterLabels are the labels that name a cluster. Istio sets the last two.
+var clusterLabels = []string{"cluster", "source_cluster", "destination_cluster"}
+
 // A survey is a first look at a metric, hour by hour.
 type survey struct {
 	metric   traces.Metric
 	series   []traces.Series // in a fixed order
 	from, to time.Time       // enclose the times that have data
 	busiest  time.Time       // the end of the hour with the most calls
+	hours    int             // with calls
 }
 
 // findCalls surveys the first metric that has calls in the period.
@@ -49,7 +57,7 @@ func (r *reader) findCalls(ctx context.Context) (*survey, error) {
 			"%s has the metric %s, but no matching calls %s.", r.client, metrics[0].Name, r.period())
 	}
 	return nil, failure.Invalid(
-		"Check --from and --to. If you have only request counters, run `nines fit URL --error-ratio QUERY --update MODEL`.",
+		"Check --from and --to. If you have only request counters, run `nines fit URL --error-ratio '"+exampleRatio+"'`.",
 		"%s has no metrics of calls between services %s. nines reads the service graphs of OpenTelemetry and Tempo "+
 			"(traces_service_graph_request_total), and Istio's istio_requests_total.", r.client, r.period())
 }
@@ -64,15 +72,19 @@ func (r *reader) survey(ctx context.Context, metric traces.Metric) (*survey, err
 	// Caching frontends move a query to whole steps, so ask for whole hours.
 	hours := grid{from: r.From.Truncate(time.Hour), step: time.Hour}
 	hours.steps = int((r.To.Sub(hours.from) + time.Hour - 1) / time.Hour)
-	promQL := fmt.Sprintf("3600 * sum by (cluster,%s) (rate(%s[%s])) > 0",
-		strings.Join(metric.Labels, ","), selector(metric.Name, r.Select), surveyWindow)
+	promQL := fmt.Sprintf("3600 * sum by (%s) (rate(%s[%s])) > 0",
+		strings.Join(slices.Concat(clusterLabels, metric.Labels), ","), selector(metric.Name, r.Select), surveyWindow)
 	found := map[string]traces.Series{}
-	clusters := map[string]bool{}
+	clusters := map[string][]string{} // by label
 	perHour := make([]float64, hours.steps)
 	q := rangeQuery{what: "the call graph", promQL: promQL, grid: hours, series: maxSeries}
 	err := r.client.queryRange(ctx, q, func(l labels, samples []sample) error {
-		clusters[l["cluster"]] = true
-		delete(l, "cluster")
+		for _, label := range clusterLabels {
+			if name := l[label]; name != "" && name != "unknown" && !slices.Contains(clusters[label], name) {
+				clusters[label] = append(clusters[label], name)
+			}
+			delete(l, label)
+		}
 		key := l.matchers()
 		series := traces.Series{Labels: l, Calls: found[key].Calls}
 		for _, s := range samples {
@@ -97,10 +109,13 @@ func (r *reader) survey(ctx context.Context, metric traces.Metric) (*survey, err
 	if start := hours.end(first - 1); start.After(s.from) {
 		s.from = start
 	}
-	if len(clusters) > 1 && r.Select == "" {
-		names := slices.Sorted(maps.Keys(clusters))
-		r.warn(fmt.Sprintf("To read one of them, add `--select 'cluster=%q'`.", names[len(names)-1]),
-			"The calls of %d clusters are added up: %s.", len(names), lists.Join(names, maxListed))
+	s.hours = len(slices.DeleteFunc(perHour, func(calls float64) bool { return calls == 0 }))
+	for _, label := range clusterLabels {
+		if names := slices.Sorted(slices.Values(clusters[label])); len(names) > 1 && !strings.Contains(r.Select, "cluster") {
+			r.warn(fmt.Sprintf("To read one of them, add `--select '%s=%q'`.", label, names[0]),
+				"The calls of %d clusters are added up: %s.", len(names), lists.Join(names, maxListed))
+			break
+		}
 	}
 	return s, nil
 }
@@ -143,13 +158,13 @@ var gatewayName = regexp.MustCompile(`(?i)ingress|gateway`)
 
 // buildGraph sets the topology, and returns the services that each series of the survey connects.
 func (r *reader) buildGraph(s *survey) ([]traces.Link, error) {
-	t, links, diagnostics := traces.Graph(s.series, r.Rename)
+	t, links, diagnostics := r.graph(s)
+	if t != nil && r.dropHealthChecks(s, links) {
+		t, links, diagnostics = r.graph(s)
+	}
 	r.result.Diagnostics = append(r.result.Diagnostics, diagnostics...)
 	if t == nil {
 		return nil, failure.Invalid("", "The calls in %s cannot be imported.", s.metric.Name)
-	}
-	if !s.metric.Mesh {
-		separateUsers(t, s.series, links)
 	}
 	called := map[string]bool{}
 	for _, link := range links {
@@ -185,6 +200,15 @@ func (r *reader) buildGraph(s *survey) ([]traces.Link, error) {
 	t.Monitored = true
 	r.result.Topology = t
 	return links, nil
+}
+
+// graph is like traces.Graph for the series of a survey.
+func (r *reader) graph(s *survey) (*topology.Topology, []traces.Link, []model.Diagnostic) {
+	t, links, diagnostics := traces.Graph(s.series, r.Rename)
+	if t != nil && !s.metric.Mesh {
+		separateUsers(t, s.series, links)
+	}
+	return t, links, diagnostics
 }
 
 // separateUsers turns the calls from a service named "user" into requests of users, where that is what they are. They

@@ -69,7 +69,7 @@ func (r *reader) rejectSuccessRatio() error {
 // reportLimits reports the services whose outages may be missing, or may belong to another service.
 func (r *reader) reportLimits() {
 	var unmeasured, vanished, mostlyFailing, patchy []string
-	var unprobed []*traffic.Service
+	var unprobed, silent []*traffic.Service
 	for _, s := range r.result.Services {
 		if s.Minutes == 0 {
 			unmeasured = append(unmeasured, s.Name)
@@ -77,6 +77,8 @@ func (r *reader) reportLimits() {
 		}
 		if r.lacksProbe(s.Name) {
 			unprobed = append(unprobed, s)
+		} else if len(s.Silences) > 0 && r.result.IsEntry(s.Name) {
+			silent = append(silent, s)
 		}
 		if s.Unavailability > 0.5 {
 			mostlyFailing = append(mostlyFailing, s.Name)
@@ -116,6 +118,46 @@ func (r *reader) reportLimits() {
 			"nines assumes that two minutes with over 5 %% of extra errors are an outage, however few requests they had.")
 	}
 	r.reportUnprobed(unprobed)
+	r.reportSilent(silent)
+}
+
+// listSilences returns the names of some services, and their silences with the longest first.
+func (r *reader) listSilences(services []*traffic.Service) (names, times []string) {
+	var silences []traffic.Span
+	for _, s := range services {
+		names = append(names, s.Name)
+		silences = append(silences, s.Silences...)
+	}
+	slices.SortStableFunc(silences, func(a, b traffic.Span) int { return b.Minutes() - a.Minutes() })
+	for _, s := range lists.Unique(silences) {
+		length := quantity.Duration(60 * float64(s.Minutes()))
+		times = append(times, fmt.Sprintf("%s (%s)", quantity.Moment(r.data.Time(s.Start)), length))
+	}
+	return names, times
+}
+
+// reportSilent warns about the silences of entry services that have a gateway or a probe, which can fail too.
+func (r *reader) reportSilent(services []*traffic.Service) {
+	if services == nil {
+		return
+	}
+	names, times := r.listSilences(services)
+	help := "If users could not reach it then, add those outages to the model."
+	if r.data.ProbeFailed[names[0]] == nil {
+		help = r.probeHelp(names[0])
+	}
+	who := lists.And(lists.Few(names, maxListed))
+	r.warn(help, "The downtime may be too low, because %s had hardly any traffic at %s.", who, lists.Join(times, maxListed))
+	r.assume("%s had no outage in the times without traffic, such as %s", who, times[0])
+}
+
+// probeHelp says how to name a probe for a service.
+func (r *reader) probeHelp(service string) string {
+	help := fmt.Sprintf("Name an outside check with `--probe '%s=%s{instance=\"...\"}'`.", service, probeMetric)
+	if r.otherProbes != nil {
+		help += " The server has these instances: " + lists.Join(r.otherProbes, maxListed) + "."
+	}
+	return help
 }
 
 // reportUnprobed warns about the services that could have stopped unnoticed, and lists their longest silences.
@@ -123,27 +165,12 @@ func (r *reader) reportUnprobed(services []*traffic.Service) {
 	if services == nil {
 		return
 	}
-	var names []string
-	var silences []traffic.Span
-	for _, s := range services {
-		names = append(names, s.Name)
-		silences = append(silences, s.Silences...)
-	}
-	slices.SortStableFunc(silences, func(a, b traffic.Span) int { return b.Minutes() - a.Minutes() })
-	var times []string
-	for _, s := range lists.Unique(silences) {
-		length := quantity.ProseDuration(60 * float64(s.Minutes()))
-		times = append(times, fmt.Sprintf("%s (%s)", quantity.Moment(r.data.Time(s.Start)), length))
-	}
+	names, times := r.listSilences(services)
 	summary := fmt.Sprintf("The downtime may be too low, because a stopped service records no requests, "+
 		"and no probe checks %s.", lists.Join(names, maxListed))
 	if times != nil {
-		summary += " There was no traffic at " + lists.Join(times, maxListed) + "."
+		summary += " There was hardly any traffic at " + lists.Join(times, maxListed) + "."
 	}
-	help := fmt.Sprintf("Name an outside check with `--probe '%s=%s{instance=\"...\"}'`.", names[0], probeMetric)
-	if r.otherProbes != nil {
-		help += " The server has these instances: " + lists.Join(r.otherProbes, maxListed) + "."
-	}
-	r.warn(help, "%s", summary)
+	r.warn(r.probeHelp(names[0]), "%s", summary)
 	r.assume("%s never stopped, which only a probe could show", lists.And(lists.Few(names, maxListed)))
 }

@@ -22,7 +22,7 @@ type Options struct {
 	Rename   func(string) string // gives each service its name
 
 	// ErrorRatio, unless it is "", is a query for the error ratio by service. It replaces the metrics of calls. Needs
-	// must then return the hard dependencies among the services.
+	// then returns the hard dependencies among the services. It is nil without a model.
 	ErrorRatio string
 	Needs      func(services []string) map[string][]string
 
@@ -91,11 +91,9 @@ func (r *reader) measure(ctx context.Context) error {
 	if r.Joint != nil {
 		r.data.ExplainJointly(services, r.Joint(services))
 	}
-	for _, name := range services {
-		if err := ctx.Err(); err != nil {
-			return err
-		}
-		r.result.Services = append(r.result.Services, r.data.Measure(name))
+	r.result.Services, err = r.data.Measure(ctx, services)
+	if err != nil {
+		return err
 	}
 	if t := r.result.Topology; t != nil {
 		for i, s := range r.result.Services {
@@ -127,7 +125,9 @@ func (r *reader) readServices(ctx context.Context) (names []string, err error) {
 		names = append(names, c.Server)
 	}
 	names = lists.Unique(names)
-	r.data.Needs = r.Needs(names)
+	if r.Needs != nil {
+		r.data.Needs = r.Needs(names)
+	}
 	return names, nil
 }
 
@@ -148,13 +148,20 @@ func annotate(s *topology.Service, measured *traffic.Service) {
 		c.Hits = d.Hits
 		c.Optional = d.Hits == 0
 		c.Measured = d.IsKnown()
+		c.Retries = d.Retries
 		c.Evidence = describeEvidence(d)
+		if d.Retries > 0 {
+			c.Evidence += "; its errors between outages were not passed on"
+		}
 	}
 }
 
 // describeEvidence says what the outages of a call did to its client.
 func describeEvidence(d *traffic.Dependency) string {
 	n := len(d.Evidence)
+	if d.Limited {
+		return "it failed more often than its caller, so it is not hard unless it is retried"
+	}
 	if n == 0 {
 		return "unknown: no outage of this call showed its effect"
 	}
@@ -162,16 +169,39 @@ func describeEvidence(d *traffic.Dependency) string {
 	if n == 1 {
 		outages = "1 outage"
 	}
-	share := fmt.Sprintf("%.0f %%", 100*d.Evidence[0].Hits)
-	if most := fmt.Sprintf("%.0f %%", 100*d.Evidence[n-1].Hits); most != share {
+	percent := func(e traffic.Effect) string {
+		if d.Hits > 0 && e.Hits < 0.01 {
+			return fmt.Sprintf("%.1g %%", 100*e.Hits)
+		}
+		return fmt.Sprintf("%.0f %%", 100*e.Hits)
+	}
+	share := percent(d.Evidence[0])
+	if most := percent(d.Evidence[n-1]); most != share {
 		share += " to " + most
 	}
 	text := share + " of requests failed in " + outages
 	if d.Hits == 0 { // a cache may have hidden them
 		longest := slices.MaxFunc(d.Evidence, func(a, b traffic.Effect) int { return a.Minutes - b.Minutes })
-		text += "; the longest lasted " + quantity.ProseDuration(60*float64(longest.Minutes))
+		text += "; the longest lasted " + quantity.Duration(60*float64(longest.Minutes))
 	}
 	return text
+}
+
+// IsEntry reports whether users call a service, or no service with recorded requests does.
+func (m *Measurement) IsEntry(name string) bool {
+	if m.Topology != nil && m.Topology.Find(name).Entry != "" {
+		return true
+	}
+	for i, s := range m.Services {
+		calls := slices.Contains(m.Traffic.Needs[s.Name], name)
+		if m.Topology != nil {
+			calls = slices.ContainsFunc(m.Topology.Services[i].Calls, func(c topology.Call) bool { return c.To == name })
+		}
+		if calls && s.Minutes > 0 {
+			return false
+		}
+	}
+	return true
 }
 
 // History returns the own outages of the services that received requests.

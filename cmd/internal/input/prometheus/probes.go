@@ -28,7 +28,10 @@ func (r *reader) readProbes(ctx context.Context, services []string) error {
 			return failure.Invalid("Check the labels of the series.", "The --probe of %s has no data %s.", name, r.period())
 		}
 	}
-	if !slices.ContainsFunc(services, r.lacksProbe) {
+	wantsProbe := func(name string) bool {
+		return r.lacksProbe(name) || r.behindGateway[name] && r.data.ProbeFailed[name] == nil
+	}
+	if !slices.ContainsFunc(services, wantsProbe) {
 		return nil
 	}
 	instances, err := r.client.labelValues(ctx, "instance", probeMetric, r.From, r.To)
@@ -37,7 +40,7 @@ func (r *reader) readProbes(ctx context.Context, services []string) error {
 	}
 	for _, instance := range instances {
 		name := r.Rename(instance)
-		if slices.Contains(services, name) && r.lacksProbe(name) {
+		if slices.Contains(services, name) && wantsProbe(name) {
 			if err := r.readProbe(ctx, name, selector(probeMetric, labels{"instance": instance}.matchers())); err != nil {
 				return err
 			}
@@ -61,13 +64,34 @@ func (r *reader) lacksProbe(service string) bool {
 func (r *reader) readProbe(ctx context.Context, service, selected string) error {
 	// A plain selector would repeat its last sample for five minutes.
 	promQL := fmt.Sprintf("min(last_over_time(%s[%.0fs]))", selected, max(time.Minute, r.interval).Seconds())
-	failed := make([]bool, r.data.Minutes)
+	var all []sample
 	q := rangeQuery{what: "the probes", promQL: promQL, grid: r.minutes()}
-	return r.client.queryRange(ctx, q, func(_ labels, samples []sample) error {
-		for _, s := range samples {
-			failed[s.step] = s.value == 0
-		}
-		r.data.ProbeFailed[service] = failed
+	err := r.client.queryRange(ctx, q, func(_ labels, samples []sample) error {
+		all = append(all, samples...)
 		return nil
 	})
+	if all != nil {
+		r.data.ProbeFailed[service] = failedMinutes(all, r.data.Minutes)
+	}
+	return err
+}
+
+// failedMinutes returns for each minute whether the latest sample of a probe had failed. A sample expires after a few
+// of the probe's usual intervals, because a longer gap means that the monitoring was down.
+func failedMinutes(samples []sample, minutes int) []bool {
+	const validIntervals = 3
+	lengths := make([]int, len(samples))
+	next := minutes
+	for i, s := range slices.Backward(samples) {
+		lengths[i] = next - s.step
+		next = s.step
+	}
+	usual := slices.Sorted(slices.Values(lengths))[len(lengths)/2]
+	failed := make([]bool, minutes)
+	for i, s := range samples {
+		for k := range min(lengths[i], validIntervals*usual) {
+			failed[s.step+k] = s.value == 0
+		}
+	}
+	return failed
 }

@@ -12,11 +12,16 @@ const Threshold = 0.05
 
 const (
 	complete      = 0.9  // a larger share of failed requests counts as all of them
-	negligible    = 0.03 // a smaller effect of a call counts as none
+	negligible    = 0.03 // a smaller effect of a call counts as none, unless few requests make the call
+	leastExposed  = 30   // the failures that a call must threaten before their absence is evidence
 	leastFailures = 3    // in an outage
 	leastMinutes  = 2    // of any evidence that cannot be tested against chance
 	falseAlarms   = 0.01 // the number of outages that background errors may cause in a series
 )
+
+// exceeds reports whether one number of failures is larger than another by more than three standard deviations of a
+// Poisson distribution.
+func exceeds(more, fewer float64) bool { return more-fewer > 3*math.Sqrt(more) }
 
 // A Span is the minutes from Start up to, but not including, End.
 type Span struct{ Start, End int }
@@ -51,13 +56,13 @@ func count(selected []bool) int {
 	return n
 }
 
-// background returns the error ratio of the calm minutes. Some calls fail all the time, so calm is relative to the
-// median ratio.
-func (c Counts) background() float64 {
-	calm := c.withRequests()
+// background returns the error ratio of the calm minutes among the usable ones. Some calls fail all the time, so calm
+// is relative to the median ratio.
+func (c Counts) background(usable []bool) float64 {
+	calm := slices.Clone(usable)
 	var ratios []float64 // without the zeros, which are usually the majority
 	for i, failed := range c.Failed {
-		if failed > 0 {
+		if failed > 0 && usable[i] {
 			ratios = append(ratios, c.ratio(i))
 		}
 	}
@@ -114,6 +119,6 @@ func (c Counts) showsRecovery(pause Span, usable []bool) bool {
 
 // HasOutage reports whether a call failed more often at some time than it usually does, or usually fails.
 func (d *Data) HasOutage(c *Call) bool {
-	background := c.background()
+	background := c.background(c.withRequests())
 	return background > Threshold || len(d.outages(c.Counts, background, c.withRequests())) > 0
 }

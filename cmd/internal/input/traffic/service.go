@@ -1,6 +1,7 @@
 package traffic
 
 import (
+	"context"
 	"slices"
 	"time"
 
@@ -19,7 +20,7 @@ type Service struct {
 
 	Minutes        int     // with requests
 	Unavailability float64 // the error ratio from all causes, averaged over those minutes
-	Silences       []Span  // the longer times without requests
+	Silences       []Span  // the longer times with hardly any requests
 
 	Vanished []VanishedCall
 }
@@ -67,21 +68,101 @@ func (d *Data) ExplainJointly(services []string, joint history.JointCauses) {
 	}
 }
 
-// Measure returns what the traffic shows about the named service.
-func (d *Data) Measure(name string) *Service {
-	requests := d.requestsOf(name)
-	background := requests.background()
-	s := &Service{Name: name}
-	var calls []*outgoingCall
+// Measure returns what the traffic shows about each of the named services.
+func (d *Data) Measure(ctx context.Context, names []string) ([]*Service, error) {
+	calls := map[string][]*outgoingCall{}
 	for _, c := range d.Calls {
-		if c.Client == name {
-			calls = append(calls, d.newOutgoingCall(c.Server, c.Counts))
+		if c.Client != "" {
+			calls[c.Client] = append(calls[c.Client], d.newOutgoingCall(c.Server, c.Counts))
 		}
 	}
-	classify(calls, requests, background)
-	for _, c := range calls {
-		s.Dependencies = append(s.Dependencies, c.Dependency)
+	backgrounds := map[string]float64{}
+	for _, name := range names {
+		if err := ctx.Err(); err != nil {
+			return nil, err
+		}
+		requests := d.requestsOf(name)
+		backgrounds[name] = requests.background(undisturbed(requests, calls[name]))
+		classify(calls[name], requests, backgrounds[name])
 	}
+	d.markCycles(names, calls)
+	var services []*Service
+	for _, name := range names {
+		if err := ctx.Err(); err != nil {
+			return nil, err
+		}
+		s := d.measure(name, calls[name], backgrounds[name])
+		for _, c := range calls[name] {
+			s.Dependencies = append(s.Dependencies, c.Dependency)
+		}
+		services = append(services, s)
+	}
+	d.subtractNeededErrors(services)
+	return services, nil
+}
+
+// undisturbed returns the minutes with requests in which none of the calls had an outage.
+func undisturbed(requests Counts, calls []*outgoingCall) []bool {
+	minutes := requests.withRequests()
+	for _, c := range calls {
+		for _, s := range c.outages {
+			clear(minutes[s.Start:s.End])
+		}
+	}
+	return minutes
+}
+
+// markCycles marks the call that closes each dependency cycle, as seen from the users. Such a call explains no failure,
+// because each service in the cycle would otherwise be excused by the next one.
+func (d *Data) markCycles(names []string, calls map[string][]*outgoingCall) {
+	visited := map[string]bool{}
+	onPath := map[string]bool{}
+	var visit func(name string)
+	visit = func(name string) {
+		if visited[name] {
+			return
+		}
+		visited[name] = true
+		onPath[name] = true
+		for _, c := range calls[name] {
+			if !c.isSoft() {
+				c.closesCycle = onPath[c.Server]
+				visit(c.Server)
+			}
+		}
+		onPath[name] = false
+	}
+	for _, c := range d.Calls {
+		if c.Client == "" {
+			visit(c.Server)
+		}
+	}
+	for _, name := range names {
+		visit(name)
+	}
+}
+
+// excuse clears the usable minutes in which the outages of the causes explain the failures of a service. They do not
+// if the service failed far more requests than need these calls.
+func excuse(usable []bool, causes []*outgoingCall, requests Counts, background float64) {
+	for i := range usable {
+		needing := 0.0
+		for _, c := range causes {
+			if c.failing[i] {
+				needing += c.Hits
+			}
+		}
+		if needing > 0 && usable[i] {
+			most := (background + 2*needing + Threshold) * float64(requests.Total[i])
+			usable[i] = exceeds(float64(requests.Failed[i]), most)
+		}
+	}
+}
+
+// measure returns the named service without its Dependencies, given its classified calls.
+func (d *Data) measure(name string, calls []*outgoingCall, background float64) *Service {
+	requests := d.requestsOf(name)
+	s := &Service{Name: name}
 	usable := requests.withRequests()
 	s.Minutes = count(usable)
 	if s.Minutes == 0 {
@@ -93,12 +174,10 @@ func (d *Data) Measure(name string) *Service {
 		}
 	}
 
-	causes := slices.DeleteFunc(slices.Clone(calls), (*outgoingCall).isSoft)
+	causes := slices.DeleteFunc(slices.Clone(calls), func(c *outgoingCall) bool { return c.isSoft() || c.closesCycle })
+	excuse(usable, causes, requests, background)
 	for _, server := range d.Needs[name] {
-		causes = append(causes, d.newOutgoingCall(server, d.requestsOf(server)))
-	}
-	for _, c := range causes {
-		for i, failing := range c.failing {
+		for i, failing := range d.newOutgoingCall(server, d.requestsOf(server)).failing {
 			usable[i] = usable[i] && !failing
 		}
 	}
@@ -115,11 +194,10 @@ func (d *Data) Measure(name string) *Service {
 		}
 	}
 
-	total, failed := requests.sum(d.period(), calm)
-	s.Errors = failed / max(1, total)
+	s.Errors = d.ownErrors(requests, causes, calm)
+	total, _ := requests.sum(d.period(), calm)
 	for _, c := range calls {
-		sent, lost := c.counts.sum(d.period(), calm)
-		s.Errors = max(0, s.Errors-c.Hits*lost/max(1, sent))
+		sent, _ := c.counts.sum(d.period(), calm)
 		for _, span := range outages {
 			if vanished, is := c.vanishedIn(span, sent/max(1, total), requests, usable, calls); is {
 				s.Vanished = append(s.Vanished, vanished)
@@ -128,13 +206,15 @@ func (d *Data) Measure(name string) *Service {
 	}
 
 	s.Uptime = 60 * float64(count(calm))
-	for _, silence := range runs(d.Minutes, func(i int) bool { return requests.Total[i] == 0 }) {
-		if silence.Minutes() >= longSilence {
-			s.Silences = append(s.Silences, silence)
-		} else if silence.Start > 0 && calm[silence.Start-1] { // a pause between the requests of a quiet service
-			s.Uptime += 60 * float64(silence.Minutes())
+	for _, pause := range runs(d.Minutes, func(i int) bool { return requests.Total[i] == 0 }) {
+		if pause.Minutes() < longSilence && pause.Start > 0 && calm[pause.Start-1] { // as a quiet service has them
+			s.Uptime += 60 * float64(pause.Minutes())
 		}
 	}
+	const trickle = 0.01 // of the mean traffic; health checks go on when users are locked out
+	mean := total / float64(d.Minutes)
+	s.Silences = runs(d.Minutes, func(i int) bool { return float64(requests.Total[i]) <= trickle*mean })
+	s.Silences = slices.DeleteFunc(s.Silences, func(s Span) bool { return s.Minutes() < longSilence })
 	return s
 }
 

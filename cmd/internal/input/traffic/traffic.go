@@ -6,8 +6,8 @@
 //
 //  1. Find the outages of each call that it makes (outage.go).
 //  2. Find the share of its requests that fail with each call (dependency.go).
-//  3. Leave out the minutes in which a call that may matter was failing. The remaining outages and errors are the
-//     service's own (service.go).
+//  3. Leave out the minutes whose failures its calls explain. The remaining outages are its own (service.go).
+//  4. Divide the errors between outages among the service and its calls (errors.go).
 //
 // The thresholds were chosen on generated systems with known faults. They are not derived.
 package traffic
@@ -91,8 +91,8 @@ func (d *Data) To() time.Time { return d.Time(d.Minutes) }
 // period returns all minutes.
 func (d *Data) period() Span { return Span{End: d.Minutes} }
 
-// requestsOf returns the sum of the calls into a service. A stopped service may record no requests, so the minutes
-// without requests in which its probe kept failing count as failed, with the mean traffic.
+// requestsOf returns the sum of the calls into a service. A stopped service may record few requests or none. So the
+// minutes in which its probe kept failing and its traffic had collapsed count as failed, with the mean traffic.
 func (d *Data) requestsOf(service string) Counts {
 	sum := NewCounts(d.Minutes)
 	for _, c := range d.Calls {
@@ -108,9 +108,18 @@ func (d *Data) requestsOf(service string) Counts {
 	if probeFailed == nil {
 		return sum
 	}
-	total, _ := sum.sum(d.period(), sum.withRequests())
+	const referenceMinutes, collapsedShare = 30, 0.25
+	recorded := sum.withRequests()
+	collapsed := make([]bool, d.Minutes)
+	for _, s := range runs(d.Minutes, func(i int) bool { return probeFailed[i] }) {
+		before, _ := sum.sum(Span{Start: max(0, s.Start-referenceMinutes), End: s.Start}, recorded)
+		for i := s.Start; i < s.End; i++ {
+			collapsed[i] = float64(sum.Total[i]) <= collapsedShare*before/referenceMinutes
+		}
+	}
+	total, _ := sum.sum(d.period(), recorded)
 	mean := float32(max(total/float64(d.Minutes), leastFailures))
-	for _, s := range runs(d.Minutes, func(i int) bool { return probeFailed[i] && sum.Total[i] == 0 }) {
+	for _, s := range runs(d.Minutes, func(i int) bool { return collapsed[i] }) {
 		if s.Minutes() < leastMinutes {
 			continue
 		}
@@ -127,7 +136,7 @@ func (d *Data) requestsOf(service string) Counts {
 func (d *Data) SLI(service string) *history.Series {
 	c := d.requestsOf(service)
 	calm := c.withRequests()
-	for _, s := range d.outages(c, c.background(), calm) {
+	for _, s := range d.outages(c, c.background(calm), calm) {
 		clear(calm[s.Start:s.End])
 	}
 	total, failed := c.sum(d.period(), calm)

@@ -1,6 +1,7 @@
 package traffic
 
 import (
+	"context"
 	"math"
 	"testing"
 )
@@ -25,7 +26,9 @@ func (c *Call) failing(start, length int, failed float32) *Call {
 }
 
 func measureWeb(calls ...*Call) *Service {
-	return (&Data{Minutes: testMinutes, Margin: 1, Calls: calls}).Measure("web")
+	d := &Data{Minutes: testMinutes, Margin: 1, Calls: calls}
+	services, _ := d.Measure(context.Background(), []string{"web"})
+	return services[0]
 }
 
 func TestOutages(t *testing.T) {
@@ -77,5 +80,31 @@ func TestOwnErrors(t *testing.T) {
 	s := measureWeb(steady("", "web", 1e7, 5), steady("web", "db", 5e6, 2))
 	if math.Abs(s.Errors/3e-7-1) > 1e-9 {
 		t.Errorf("got %g, want 3e-7", s.Errors)
+	}
+}
+
+func TestCallerInheritsOnlyWhatItHad(t *testing.T) {
+	tests := []struct {
+		name    string
+		web, db *Call
+		hits    float64
+		retries int
+		minutes float64 // of web's own outages
+	}{
+		{"steady errors", steady("", "web", 5000, 1), steady("web", "db", 5000, 50), 0, 0, 0},
+		{"passed on", steady("", "web", 5000, 50), steady("web", "db", 5000, 50), 1, 0, 0},
+		{"retried", steady("", "web", 1e4, 1).failing(9, 6, 1e4), steady("web", "db", 1e4, 100).failing(9, 6, 1e4), 1, 1, 0},
+		{"blip", steady("", "web", 1000, 0), steady("web", "db", 1000, 0).failing(9, 1, 500), 0, 0, 0},
+		{"rare", steady("", "web", 5000, 0).failing(9, 240, 100), steady("web", "db", 100, 0).failing(9, 240, 100), 0.02, 0, 0},
+		{"own outage during a rare call's", steady("", "web", 5000, 0).failing(9, 240, 100).failing(500, 20, 100).
+			failing(600, 20, 100).failing(50, 10, 5000),
+			steady("web", "db", 100, 0).failing(9, 240, 100).failing(500, 20, 100).failing(600, 20, 100), 0.02, 0, 10},
+	}
+	for _, test := range tests {
+		s := measureWeb(test.web, test.db)
+		d := s.Dependencies[0]
+		if math.Abs(d.Hits-test.hits) > 1e-6 || d.Retries != test.retries || math.Abs(s.Downtime()/60-test.minutes) > 1e-6 {
+			t.Errorf("%s: got %+v", test.name, s)
+		}
 	}
 }

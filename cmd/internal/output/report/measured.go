@@ -2,86 +2,91 @@ package report
 
 import (
 	"cmp"
-	"fmt"
 	"slices"
 	"strconv"
 	"time"
 
 	"nines/cmd/internal/output/chart"
-	"nines/cmd/internal/words/lists"
 	"nines/cmd/internal/words/quantity"
 	"nines/model"
 )
 
-// Measured is the summary of `nines import prometheus`. It has only a text form, because the result is the model.
+// Measured compares a model with the data that it was made from. It has only a text form, because the result is the
+// model.
 type Measured struct {
-	Metric              string
-	From, To            time.Time
-	Services            []MeasuredService
-	Hard, Partial, Soft int      // the numbers of calls
-	Unknown             []string // the other calls
+	Source    string // the metric or the file
+	Monitored bool   // the rows are services in metrics, and not components in a table
+	From, To  time.Time
+	Rows      []MeasuredRow
+	Remarks   []string
 }
 
-// A MeasuredService compares a service of the model with its metrics.
-type MeasuredService struct {
+// A MeasuredRow compares a service or a component with its data.
+type MeasuredRow struct {
 	Name     string
-	Entry    bool
-	Outages  int           // its own
-	Downtime float64       // of those outages, in seconds
-	Observed *float64      // the unavailability from all causes; nil if no requests were recorded
-	Model    *model.Result // nil if there is none
+	Decisive bool         // the model must reproduce its downtime
+	Outages  int          // its own
+	Downtime float64      // of those outages, in seconds
+	Observed *float64     // the unavailability from all causes; nil if nothing was recorded
+	Unsure   float64      // the further unavailability that partial dependencies may have caused
+	Model    *model.Value // the unavailability; nil if there is no result
 }
 
-// ModelValue returns a measure of the service in the model, if it has one.
-func (s *MeasuredService) ModelValue(m model.Measure) (model.Value, bool) {
-	if s.Model == nil {
-		return model.Value{}, false
+// Downtimes returns the observed and the modeled downtime of a row in the period.
+func (m *Measured) Downtimes(r MeasuredRow) (observed, modeled string) {
+	length := m.To.Sub(m.From).Seconds()
+	observed = "unknown"
+	if r.Observed != nil {
+		observed = quantity.Duration(*r.Observed * length)
+		if r.Unsure > 0 {
+			observed += " to " + quantity.Duration((*r.Observed+r.Unsure)*length)
+		}
 	}
-	return s.Model.Find(m)
+	switch {
+	case r.Model == nil:
+		return observed, "–"
+	case r.Model.Bounded && r.Model.High-r.Model.Low > 0.01*r.Model.Value:
+		return observed, quantity.Approx(quantity.RoughDuration(r.Model.Value * length))
+	}
+	return observed, quantity.Duration(r.Model.Value * length)
 }
 
-// Text returns the summary for a terminal. The entry services come first, and then those with the most downtime.
+// Text returns the summary for a terminal. The decisive rows come first, and then those with the most downtime.
 func (m *Measured) Text(style Style) string {
-	const unknown = "unknown"
-	const listedCalls = 8
-	services := slices.Clone(m.Services)
-	slices.SortStableFunc(services, func(a, b MeasuredService) int {
+	rows := slices.Clone(m.Rows)
+	slices.SortStableFunc(rows, func(a, b MeasuredRow) int {
 		switch {
-		case a.Entry == b.Entry:
+		case a.Decisive == b.Decisive:
 			return cmp.Compare(b.Downtime, a.Downtime)
-		case a.Entry:
+		case a.Decisive:
 			return -1
 		}
 		return 1
 	})
-	t := table{head: []string{"SERVICE", "OWN OUTAGES", "OWN DOWNTIME", "OBSERVED", "MODEL"}, align: "lrrrr"}
-	for _, s := range services {
-		observed := []string{unknown, unknown, unknown}
-		if s.Observed != nil {
-			availability := quantity.Share(model.ProbOf(*s.Observed).Not())
-			observed = []string{strconv.Itoa(s.Outages), quantity.Duration(s.Downtime), availability}
-		}
-		modeled := "–"
-		if v, has := s.ModelValue(model.Availability); has {
-			modeled = quantity.Shown(v)
-		}
-		t.rows = append(t.rows, slices.Concat([]string{chart.Clean(s.Name)}, observed, []string{modeled}))
+	noun := "component"
+	t := table{head: []string{"COMPONENT", "OBSERVED DOWNTIME", "IN THE MODEL"}, align: "lrr"}
+	if m.Monitored {
+		noun = "service"
+		t = table{head: []string{"SERVICE", "OBSERVED DOWNTIME", "IN THE MODEL", "OWN OUTAGES"}, align: "lrrr"}
 	}
-	lines := []string{fmt.Sprintf("Dependencies: %d hard, %d partial, %d soft and %d unknown.",
-		m.Hard, m.Partial, m.Soft, len(m.Unknown))}
-	if m.Unknown != nil {
-		lines = append(lines, "An unknown call is imported as hard for the requests that make it: "+
-			chart.Clean(lists.Join(m.Unknown, listedCalls))+".")
+	for _, r := range rows {
+		observed, modeled := m.Downtimes(r)
+		cells := []string{chart.Clean(r.Name), observed, modeled, "unknown"}
+		if r.Observed != nil {
+			cells[3] = strconv.Itoa(r.Outages)
+		}
+		t.rows = append(t.rows, cells[:len(t.head)])
 	}
-	lines = append(lines, "The period cannot show rare disasters, such as the loss of a zone. Add those yourself.")
 	d := &document{
 		header: []string{
-			quantity.Duration(m.To.Sub(m.From).Seconds()) + " of " + m.Metric,
+			quantity.Duration(m.To.Sub(m.From).Seconds()) + " of " + chart.Clean(m.Source),
 			quantity.Moment(m.From) + " to " + quantity.Moment(m.To),
-			plural(len(services), "1 service", "%d services"),
-			plural(m.Hard+m.Partial+m.Soft+len(m.Unknown), "1 call", "%d calls"),
+			plural(len(rows), "1 "+noun, "%d "+noun+"s"),
 		},
-		blocks: []table{t, textBlock(lines...)},
+		blocks: []table{t},
+	}
+	if m.Remarks != nil {
+		d.blocks = append(d.blocks, textBlock(m.Remarks...))
 	}
 	return d.text(style)
 }

@@ -53,7 +53,11 @@ func WithHint(d model.Diagnostic) model.Diagnostic {
 
 // Optimistic returns the distinct codes of the notes which say that a result may be too good. Such a result relies on
 // independent failures (IndependenceCode), or its imported model lacks dependencies (MissingCallsCode).
+// It returns none if the model disagrees with its data, because that warning says in which direction it is off.
 func Optimistic(diagnostics []model.Diagnostic) []string {
+	if slices.ContainsFunc(diagnostics, func(d model.Diagnostic) bool { return d.Code == "W195" }) {
+		return nil
+	}
 	var codes []string
 	for _, d := range diagnostics {
 		if d.Code == IndependenceCode || d.Code == MissingCallsCode {

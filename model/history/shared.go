@@ -1,0 +1,199 @@
+package history
+
+import (
+	"cmp"
+	"maps"
+	"slices"
+	"strings"
+	"time"
+)
+
+// This file finds the events that took down several components at once. Fitted separately, such components would
+// hardly ever be down together, and a service that needs them all would lose the time of each event several times.
+
+// A Group is a set of components that failed together. Times are in seconds.
+type Group struct {
+	Members  []string
+	Failures int
+	Every    float64 // the mean uptime between these failures
+	Repair   float64 // their mean lost time
+}
+
+// These thresholds allow for monitors that notice one event at different times. They are not derived.
+const (
+	leastOverlap  = 0.75 // the share of their combined time that two incidents of one event have in common
+	alikeLoss     = 1.1  // the largest ratio of lost times that count as equal
+	againstChance = 100  // the mean time between incidents, divided by the time by which those of one event may differ
+)
+
+// An event is an incident of one or more components.
+type event struct {
+	Incident
+	members []string // sorted
+}
+
+// fitShared moves the failures that several components had together from f.Components to f.Shared and f.Groups.
+// failures holds the outages that each component was fitted to.
+func (h *History) fitShared(f *Fit, failures map[string][]outage, o *Options) {
+	own := map[string][]Incident{}
+	var candidates []Incident
+	for _, name := range h.Components {
+		canShare := h.units[name] <= 1 && o.CanShare(name)
+		for _, x := range failures[name] {
+			for _, i := range x.incidents {
+				if canShare && !x.open && f.counts(x.start(), o) {
+					candidates = append(candidates, i)
+				} else {
+					own[name] = append(own[name], i)
+				}
+			}
+		}
+	}
+	// In a long table, many unrelated incidents nearly coincide. Metrics have few outages, but blur their times.
+	slack := f.To.Sub(f.From)
+	if !f.Monitored {
+		slack /= time.Duration(max(len(candidates), 1) * againstChance)
+	}
+	const separator = "\x00"
+	byMembers := map[string][]Incident{}
+	for _, e := range withoutNested(findEvents(candidates, slack)) {
+		if key := strings.Join(e.members, separator); len(e.members) > 1 {
+			byMembers[key] = append(byMembers[key], e.Incident)
+		} else {
+			own[key] = append(own[key], e.Incident)
+		}
+	}
+	var all []outage
+	isMember := map[string]bool{}
+	rate := 0.0
+	for _, key := range slices.Sorted(maps.Keys(byMembers)) {
+		outages := mergeIncidents(byMembers[key], f.To, 1)
+		g := f.fitGroup(strings.Split(key, separator), outages)
+		for _, name := range g.Members {
+			isMember[name] = true
+		}
+		f.Groups = append(f.Groups, g)
+		all = append(all, outages...)
+		rate += 1 / g.Every
+	}
+	if all == nil {
+		return
+	}
+	slices.SortStableFunc(f.Groups, func(a, b Group) int { return cmp.Compare(b.Repair/b.Every, a.Repair/a.Every) })
+	f.Shared = f.fitComponent("", 1, all, float64(len(all))/rate, o)
+	for k, whole := range f.Components {
+		if name := whole.Name; isMember[name] {
+			f.Components[k] = f.fitComponent(name, 1, mergeIncidents(own[name], f.To, 1), whole.Up, o)
+			f.Components[k].WithShared = &whole
+		}
+	}
+}
+
+// fitGroup returns the estimates for the outages that some of f.Components had together.
+func (f *Fit) fitGroup(members []string, outages []outage) Group {
+	g := Group{Members: members, Failures: len(outages)}
+	uptime := 1.0 // keeps the rate finite if the outages fill the period
+	for i := range f.Components {
+		if c := &f.Components[i]; slices.Contains(members, c.Name) {
+			uptime = max(uptime, c.Up)
+		}
+	}
+	g.Every = uptime / float64(g.Failures)
+	repairs := repairTimes{precise: f.Monitored}
+	for _, x := range outages {
+		repairs.add(x)
+	}
+	g.Repair = repairs.observed().mean
+	return g
+}
+
+// findEvents joins the incidents of different components that cover nearly the same time. It sorts list, which must have
+// no open incident.
+func findEvents(list []Incident, slack time.Duration) []event {
+	slices.SortStableFunc(list, func(a, b Incident) int { return a.Start.Compare(b.Start) })
+	var events []event
+	taken := make([]bool, len(list))
+	for k, first := range list {
+		if taken[k] {
+			continue
+		}
+		together := []Incident{first}
+		has := map[string]bool{first.Component: true}
+		for n := k + 1; n < len(list) && !list[n].Start.After(first.End); n++ {
+			if other := &list[n]; !taken[n] && !has[other.Component] && first.coincides(other, slack) {
+				together = append(together, *other)
+				has[other.Component] = true
+				taken[n] = true
+			}
+		}
+		events = append(events, layers(together)...)
+	}
+	return events
+}
+
+// coincides reports whether an incident that begins during i covers nearly the same time, to within slack.
+func (i Incident) coincides(later *Incident, slack time.Duration) bool {
+	common := earliest(i.End, later.End).Sub(later.Start)
+	combined := latest(i.End, later.End).Sub(i.Start)
+	return combined-common <= slack && common.Seconds() >= leastOverlap*combined.Seconds()
+}
+
+// lost returns the seconds of an incident that has ended, weighted by the share of requests that failed.
+func (i Incident) lost() float64 { return i.failedShare() * i.End.Sub(i.Start).Seconds() }
+
+// layers divides simultaneous incidents into consecutive events, so that each component keeps its lost time. If a lost
+// 10 minutes and b lost 30, they share 10 minutes, and b has 20 minutes alone.
+func layers(together []Incident) []event {
+	if len(together) == 1 {
+		return []event{{Incident: together[0], members: []string{together[0].Component}}}
+	}
+	start := together[0].Start
+	slices.SortStableFunc(together, func(a, b Incident) int { return cmp.Compare(a.lost(), b.lost()) })
+	e := event{Incident: together[len(together)-1]}
+	e.End = start
+	var events []event
+	for len(together) > 0 {
+		e.members = nil
+		alike := 0
+		sum := 0.0
+		for _, i := range together {
+			e.members = append(e.members, i.Component)
+			if i.lost() <= alikeLoss*together[0].lost() {
+				alike++
+				sum += i.lost()
+			}
+		}
+		slices.Sort(e.members)
+		e.Start = e.End
+		e.End = start.Add(time.Duration(sum / float64(alike) / e.failedShare() * float64(time.Second)))
+		events = append(events, e)
+		together = together[alike:]
+	}
+	return events
+}
+
+// withoutNested removes from each event the time in which a wider event had taken down all its members anyway.
+func withoutNested(events []event) []event {
+	shared := slices.DeleteFunc(slices.Clone(events), func(e event) bool { return len(e.members) == 1 })
+	var kept []event
+	for _, e := range events {
+		var wider []Incident
+		for k := range shared {
+			if shared[k].includes(&e) {
+				wider = append(wider, shared[k].Incident)
+			}
+		}
+		down := union(wider, 0)
+		if rest, remains := e.without(down, down); remains {
+			kept = append(kept, event{Incident: rest, members: e.members})
+		}
+	}
+	return kept
+}
+
+// includes reports whether e overlaps another event, is at least as severe, and has its members and more.
+func (e *event) includes(other *event) bool {
+	lacks := func(name string) bool { return !slices.Contains(e.members, name) }
+	return len(e.members) > len(other.members) && e.Start.Before(other.End) && other.Start.Before(e.End) &&
+		e.failedShare() >= other.failedShare() && !slices.ContainsFunc(other.members, lacks)
+}
