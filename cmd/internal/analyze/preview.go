@@ -2,6 +2,7 @@ package analyze
 
 import (
 	"context"
+	"slices"
 
 	"nines/cmd/internal/words/lists"
 	"nines/cmd/internal/words/quantity"
@@ -19,7 +20,7 @@ func (a *Analyzer) Preview(ctx context.Context) string {
 		return ""
 	}
 	if a.Targets == nil {
-		names = append(names, summary.Contenders(a.System)...)
+		names = slices.Concat(names, summary.Contenders(a.System))
 	}
 	quick := &Analyzer{
 		Model:   a.Model,
