@@ -218,7 +218,13 @@ func (o progressObserver) RatedFixes(target string, done, all int) {
 // BeginSimulation returns the callback that shows the progress of a simulation on the terminal. The simulation stops
 // at the precision until or after the time limit.
 func (o progressObserver) BeginSimulation(until float64, limit time.Duration) func(analyze.SimulationProgress) {
-	return o.p.simulationProgress(progressAuto, stoppingRule{until: until, time: limit})
+	show := o.p.simulationProgress(progressAuto, stoppingRule{until: until, time: limit})
+	return func(now analyze.SimulationProgress) {
+		// A command runs many short simulations. Their runs and their time left say nothing about the whole.
+		if now.Elapsed >= 3*progressDelay {
+			show(now)
+		}
+	}
 }
 
 // BeginBatch shows the progress of a batch with the given number of evaluations. Calling finished shows how many are

@@ -61,19 +61,19 @@ func (p *program) warnAboutOutput(c *cobra.Command) {
 		switch {
 		case hasPrefix && isSingle && slices.Contains(format.options, prefix):
 			p.warn(fmt.Sprintf("Write `--format %s -o %s`.", prefix, cmp.Or(rest, "FILE")),
-				"The file is named %s, because `%s` does not take `--output FORMAT:FILE`.", file, c.CommandPath())
+				"The file is named %s, because `%s` takes no FORMAT:FILE.", file, c.Name())
 		case hasPrefix && !isSingle, c.Flags().Changed("format"), format.value == "":
 		case suggested != "" && suggested != format.value:
 			p.warn(formatHint(suggested, format),
-				"%s is written as %s, because its name does not choose the format.", file, format.value)
+				"%s is written as %s, whatever its extension.", file, format.value)
 		}
 	}
 }
 
 // formatOf returns the output format of c and its alternatives. The value is "" if an argument or the name of the
-// output file decides.
+// output file decides, and for the part file of a shard.
 func formatOf(c *cobra.Command) choice {
-	if flag := c.Flag("format"); flag != nil {
+	if flag := c.Flag("format"); flag != nil && !c.Flags().Changed("shard") {
 		return *flag.Value.(*choice)
 	}
 	if c.Name() == "report" {

@@ -257,7 +257,7 @@ func TestCuts(t *testing.T) {
 
 // TestImportanceInModule checks that four identical machines with one repairer, which form a module, each have their
 // own importance. By the machine repair model, 0.991714467813894 machines are down on average, so each must be down
-// with a quarter of that probability. Its RAW, RRW and DIF must be consistent, and the module must start all outages.
+// with a quarter of that probability. Its RAW, RRW and DIF must be consistent, and it must start a quarter of the outages.
 func TestImportanceInModule(t *testing.T) {
 	s := &sketch.Builder{}
 	leaves := s.Copies(4, "m", sketch.Stop(10, 2))
@@ -273,8 +273,8 @@ func TestImportanceInModule(t *testing.T) {
 		if without := (u.Value - got.DIF*u.Value) / (1 - got.Probability); !near(got.RRW, u.Value/without, 1e-9) {
 			t.Errorf("got the RRW %v, want %v", got.RRW, u.Value/without)
 		}
-	}
-	if whole := importanceOf(t, x, "ops"); !near(whole.Outages, 1, 1e-12) {
-		t.Errorf("got %+v", whole)
+		if !near(got.Outages, 0.25, 1e-12) {
+			t.Errorf("got the share %v of the outages, want 0.25", got.Outages)
+		}
 	}
 }

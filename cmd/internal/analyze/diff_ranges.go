@@ -2,6 +2,7 @@ package analyze
 
 import (
 	"context"
+	"math"
 	"slices"
 
 	"nines/cmd/internal/analyze/uncertainty"
@@ -25,7 +26,8 @@ func changeRanges(ctx context.Context, before, after *Version) (ranges []ChangeR
 		return nil
 	}
 	changed := slices.DeleteFunc(slices.Clone(before.Found.Results), func(r model.Result) bool {
-		return resultOf(after.Found.Results, r.Target.Name) == nil || after.isUnchanged(r.Target.Name)
+		return resultOf(after.Found.Results, r.Target.Name) == nil || after.isUnchanged(r.Target.Name) ||
+			isSlightSimulatedChange(&r, after.Effects[r.Target.Name])
 	})
 	for _, oldSampler := range before.samplers(after.worthRanging(changed), false /* patient */) {
 		newSampler := oldSampler // with the same baseline, and so the same incidents
@@ -48,6 +50,14 @@ func changeRanges(ctx context.Context, before, after *Version) (ranges []ChangeR
 		}
 	}
 	return ranges
+}
+
+// isSlightSimulatedChange reports whether the effect e on the old result is too small to be worth a simulation for each
+// sample.
+func isSlightSimulatedChange(old *model.Result, e *Effect) bool {
+	const slight = 0.01 // of the downtime
+	change, known, _ := e.Change(model.Downtime)
+	return isSimulated(old) && known && math.Abs(change.Value) < slight*yearlyDowntime(old)
 }
 
 // changeRange returns the range of the new downtime of a target minus the old one, or nil if that is unknown.

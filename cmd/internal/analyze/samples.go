@@ -42,7 +42,6 @@ func (a *Analyzer) samplers(results []model.Result, patient bool) (all []sampler
 		}
 		if isSimulated(&group[0]) {
 			s.baseline = a.engines().NewBaseline(a.System, group)
-			s.baseline.Causes = true
 		}
 		all = append(all, s)
 	}

@@ -40,6 +40,9 @@ func (s sampler) survey(ctx context.Context, params []string) (*survey, error) {
 		}
 		return all, s.eachSample(ctx, uncertainty.Choices(params), keepTargets)
 	})
+	if s.baseline != nil { // Simulated causes are costly, and one param cannot act together with another.
+		s.baseline.Causes = len(params) > 1
+	}
 	var err error
 	v.known, err = s.evaluate(ctx, v.design.Choices, true /* withCauses */)
 	return v, err

@@ -373,3 +373,18 @@ service shop {
 		t.Error("the complete answer has no diagram, so the page would keep the rough numbers of the quick one")
 	}
 }
+
+// The repair time is uncertain by a factor of 2, and so is the downtime of 4 hours.
+func TestLikelyRange(t *testing.T) {
+	request := Request{File: "m.nines", Text: []byte("service s { fails every 1y repair 4h (2h to 8h) }")}
+	if !Of(t.Context(), request).Summary.Pending {
+		t.Error("the page does not wait for the range")
+	}
+	var text []string
+	for _, line := range Complete(t.Context(), request).Summary.Lines {
+		text = append(text, line.Text...)
+	}
+	if got := strings.Join(text, " "); !strings.Contains(got, "2.0 h to 8.0 h") {
+		t.Errorf("got %s, want a range from 2 to 8 hours", got)
+	}
+}

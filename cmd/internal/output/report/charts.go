@@ -140,7 +140,7 @@ func NinesChart(list []Variant, selected []string) *chart.Dots {
 	if all := len(g.Rows); len(list) > 1 && hasSLO && selected == nil {
 		g.Rows = slices.DeleteFunc(g.Rows, func(r chart.DotRow) bool { return r.Minor })
 		if len(g.Rows) < all {
-			g.Caption = g.WithNote("Inner services without an SLO are not shown.")
+			g.Caption = g.WithNote("Other services have no SLO, and are not shown.")
 		}
 	}
 	g.Finding = ninesFinding(list, g.Rows)
