@@ -56,8 +56,8 @@ func changeRanges(ctx context.Context, before, after *Version) (ranges []ChangeR
 // sample.
 func isSlightSimulatedChange(old *model.Result, e *Effect) bool {
 	const slight = 0.01 // of the downtime
-	change, known, _ := e.Change(model.Downtime)
-	return isSimulated(old) && known && math.Abs(change.Value) < slight*yearlyDowntime(old)
+	down, _ := old.Find(model.Unavailability)
+	return isSimulated(old) && e != nil && math.Abs(e.Difference.Value) < slight*down.Value
 }
 
 // changeRange returns the range of the new downtime of a target minus the old one, or nil if that is unknown.
