@@ -173,7 +173,7 @@ func (t *trial) testEditing(name string) error {
 		// Make the page's script throw exceptions while a requirement is typed. The page must recover.
 		t.breakGraphTwice,
 		func() error { return t.typeText("require shop.availability >= 99.9%\n") },
-		func() error { return t.expect("requirements", "uses 14 % of the error budget") },
+		func() error { return t.expect("requirements", "uses 14 % of budget") },
 
 		// Make a typo. The page must show the error, and keep the last results but mark them as stale.
 		func() error { return t.typeText("service admin { needs shpo }") },

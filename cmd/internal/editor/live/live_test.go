@@ -92,9 +92,9 @@ require shop.downtime <= 10m/w
 		t.Error("the summary of a small model without an SLO is pending")
 	}
 	for i, want := range []Requirement{
-		{Status: model.Fail, Outcome: "24 m 29 s per year over the error budget"},
+		{Status: model.Fail, Outcome: "24 m 29 s a year over budget"},
 		{Status: model.Pass, Outcome: "stays up"},
-		{Status: model.Pass, Outcome: "uses 15 % of the error budget"},
+		{Status: model.Pass, Outcome: "uses 15 % of budget"},
 	} {
 		if got := a.Requirements[i]; got.Status != want.Status || got.Outcome != want.Outcome || got.Line != 5+i {
 			t.Errorf("got %+v, want %+v", got, want)

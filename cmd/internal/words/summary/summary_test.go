@@ -120,14 +120,14 @@ func TestErrorBudget(t *testing.T) {
 		value model.Value
 		want  string
 	}{
-		{downtime(model.Exact, 500, 500, 500), "uses 50 % of the error budget"},
-		{downtime(model.Exact, 998, 998, 998), "uses over 99 % of the error budget"},
-		{downtime(model.Exact, 1000, 1000, 1000), "uses 100 % of the error budget"},
-		{downtime(model.Exact, 1120, 1120, 1120), "2 min per year over the error budget"},
-		{downtime(model.Approximate, 490, 500, 510), "uses 50 % of the error budget"},
-		{downtime(model.Approximate, 200, 500, 800), "uses 20 – 80 % of the error budget"},
-		{downtime(model.Simulated, 485, 500, 515), "uses 50 % of the error budget"},
-		{downtime(model.Simulated, 460, 500, 540), "uses 50 ± 4 % of the error budget"},
+		{downtime(model.Exact, 500, 500, 500), "uses 50 % of budget"},
+		{downtime(model.Exact, 998, 998, 998), "uses over 99 % of budget"},
+		{downtime(model.Exact, 1000, 1000, 1000), "uses 100 % of budget"},
+		{downtime(model.Exact, 1120, 1120, 1120), "2 min a year over budget"},
+		{downtime(model.Approximate, 490, 500, 510), "uses 50 % of budget"},
+		{downtime(model.Approximate, 200, 500, 800), "uses 20 – 80 % of budget"},
+		{downtime(model.Simulated, 485, 500, 515), "uses 50 % of budget"},
+		{downtime(model.Simulated, 460, 500, 540), "uses 50 ± 4 % of budget"},
 		{downtime(model.Simulated, 900, 990, 1080), ""},
 	} {
 		if got, _ := summary.ErrorBudget(c.value, 1000); got != c.want {
