@@ -133,7 +133,7 @@ func (t *trial) testWatchLayout() error {
 		func() error { return t.resize(laptop.width, laptop.height, "light") },
 		func() error { return t.replaceModel(string(text)) },
 		func() error { return t.expect("headline", "app: ") },
-		func() error { return t.expect("requirements", "pages per month") }, // the answer is complete
+		func() error { return t.expect("requirements", "missed in") }, // the answer is complete
 		func() error { return t.expect("verdict", "SLO missed") },
 		func() error { return wait("the first slider", "vms", firstSlider) },
 		func() error {

@@ -65,13 +65,25 @@ func (o *overview) comparison() table {
 	services := o.headlineServices()
 	o.measure = summary.Measure(services...)
 	t := o.serviceTable()
-	var caveats []string
+	var caveats, lacking []string
 	for _, service := range services {
 		s := summary.Of(service, summary.Options{Timed: o.isAboutPeriod()})
 		o.missing = append(o.missing, s.Missing...)
+		if _, known := service.Find(o.measure); !known {
+			lacking = append(lacking, service.Target.Name)
+		}
+		if service.NoRepairTime != nil { // No summary says why a cell is empty, so a note must.
+			o.missing = append(o.missing, summary.Shown{Service: service.Target.Name, Value: model.Value{Measure: model.MTTF}})
+		}
+		if o.measure == model.Durability && len(service.Unrepaired) > 0 {
+			caveats = append(caveats, "Without repairs, the yearly durability holds only in the first year.")
+		}
 		if caveat := s.Caveat(o.Diagnostics); caveat != "" {
 			caveats = append(caveats, "May be optimistic: "+caveat+".")
 		}
+	}
+	if lacking != nil {
+		caveats = append(caveats, "There is no result for "+chart.Clean(model.JoinNames(lacking))+".")
 	}
 	t.footnotes = append(t.footnotes, lists.Unique(caveats)...)
 	return t

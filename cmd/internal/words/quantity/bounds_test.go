@@ -60,9 +60,14 @@ func number(t *testing.T, text string) (x, step *big.Rat) {
 		x, step = number(t, q)
 		return x.Sub(big.NewRat(1, 1), x), step
 	}
-	sizes := map[string]*big.Rat{"%": big.NewRat(1, 100)}
+	sizes := map[string]*big.Rat{"%": big.NewRat(1, 100), "m": big.NewRat(60, 1)}
 	for _, u := range units {
 		sizes[u.name] = new(big.Rat).SetFloat64(u.seconds)
+	}
+	for _, u := range longUnits {
+		word := strings.TrimSuffix(u.name, " y")
+		sizes[word] = new(big.Rat).SetFloat64(u.years * model.Year)
+		text = strings.ReplaceAll(text, u.name, word)
 	}
 	x = new(big.Rat)
 	words := strings.Fields(text)

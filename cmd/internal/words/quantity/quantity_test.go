@@ -48,7 +48,7 @@ func TestDuration(t *testing.T) {
 		{1, "1 s"},
 		{12.34, "12.3 s"},
 		{59.99, "60.0 s"},
-		{60, "1 m"},
+		{60, "1 min"},
 		{302, "5 m 02 s"},
 		{1314.6, "21 m 55 s"},
 		{3599.7, "1 h"},
@@ -62,7 +62,7 @@ func TestDuration(t *testing.T) {
 		{model.Year, "1 y"},
 		{1.5 * model.Year, "1.50 y"},
 		{317.2 * model.Year, "317 y"},
-		{1.234e9 * model.Year, "1.23e9 y"},
+		{1.234e9 * model.Year, "1.23 billion y"},
 		{math.MaxFloat64, "5.70e300 y"},
 	}
 	for _, test := range tests {
@@ -164,7 +164,7 @@ func TestPeriod(t *testing.T) {
 		{model.Year, "1 y"},
 		{5000 * 3600, "5000 h"},
 		{30 * 86400, "30 d"},
-		{5400, "90 m"},
+		{5400, "90 min"},
 		{0.2, "200 ms"},
 		{math.Pi, "3.14 s"},
 		{8818.163074019, "2 h 27 m"},
@@ -248,8 +248,8 @@ func TestFigure(t *testing.T) {
 		{"> 99.9999988 %", lacking(model.Approximate, 1e-9, 0, 1.2e-8)},
 		{"< 1.5e-19", between(model.Degraded, 0, 1.5e-19)},
 		{"3 m 14 s", between(model.Downtime, 193.9, 194.1)},
-		{"≈ 3.2 m", between(model.Downtime, 193, 194.1)},
-		{"≈ 24 m – 18 h", between(model.MeanOutage, 1465, 63360)},
+		{"≈ 3.2 min", between(model.Downtime, 193, 194.1)},
+		{"≈ 24 min – 18 h", between(model.MeanOutage, 1465, 63360)},
 		{"", exact(model.Nines, math.Inf(1))},
 		{"", exact(model.MTTF, math.NaN())},
 	}

@@ -27,7 +27,7 @@ func worstError(t *testing.T, text string, v model.Value) float64 {
 	if strings.ContainsAny(text, "≈±–<>") {
 		t.Fatalf("%q has a mark", text)
 	}
-	x, _ := number(t, strings.Replace(text, "min", "m", 1))
+	x, _ := number(t, text)
 	if v.Measure.NearOne() {
 		x.Sub(big.NewRat(1, 1), x)
 		v = v.Not()
@@ -89,7 +89,7 @@ func TestBriefAndFull(t *testing.T) {
 		{withError(model.MTTF, model.Simulated, 9.66*24*hour, 0.1, 0.1), "9.66 ± 0.97 d", "9.66 ± 0.97 d"},
 		{withError(model.Availability, model.Simulated, 0.00148, 0.03, 0.03), "99.85 %", "99.8520 ± 0.0044 %"},
 		{withError(model.Availability, model.Simulated, 0.00148, 0.3, 0.3), "99.852 ± 0.044 %", "99.852 ± 0.044 %"},
-		{withError(model.MeanOutage, model.Approximate, 1210, 0.02, 0.02), "20 min", "≈ 19.7 – 20.6 m"},
+		{withError(model.MeanOutage, model.Approximate, 1210, 0.02, 0.02), "20 min", "≈ 19.7 – 20.6 min"},
 		{withError(model.Downtime, model.Approximate, 100*hour, 0.79, 87), "unknown", "≈ 21 h – 1.1 y"},
 		{withError(model.Downtime, model.Approximate, 1, 0.9, 9), "≈ 100 ms – 10 s", "≈ 100 ms – 10 s"},
 		{simplified, "≈ 13 h", "≈ 13 h"},
@@ -112,7 +112,7 @@ func TestColumnHasOneStyle(t *testing.T) {
 		t.Errorf("got %q, want %q", got, want)
 	}
 	column = append(column, withError(model.Downtime, model.Simulated, 29400, 0.03, 0.03))
-	if got, want := Brief.Column(column), []string{"11.5 h", "0.875 h", "", "8.2 h"}; !slices.Equal(got, want) {
+	if got, want := Brief.Column(column), []string{"11.5 h", "52.5 min", "", "8.2 h"}; !slices.Equal(got, want) {
 		t.Errorf("got %q, want %q", got, want)
 	}
 }
@@ -121,5 +121,28 @@ func TestColumnHasOneStyle(t *testing.T) {
 func TestJointFactor(t *testing.T) {
 	if one, ten := JointFactor(1), JointFactor(10); one != 1 || math.Abs(ten-2.807/1.960) > 1e-3 {
 		t.Errorf("got %g and %g", one, ten)
+	}
+}
+
+// TestPartsKeepTheirAccuracy checks that an unmarked part is within 5 % of the total and 25 % of itself.
+func TestPartsKeepTheirAccuracy(t *testing.T) {
+	random := rand.New(rand.NewPCG(3, 3))
+	unmarked := 0
+	for range 400 {
+		total := withError(model.Downtime, model.Simulated, math.Pow(10, 7*random.Float64()), 0.02, 0.02)
+		v := withError(model.Downtime, model.Simulated, total.Value*random.Float64(), random.Float64()/3, random.Float64()/3)
+		part, ok := AsPartOf(v, total)
+		if !ok {
+			continue
+		}
+		unmarked++
+		x, _ := number(t, Shown(part))
+		printed, _ := x.Float64()
+		if margin := max(printed-v.Low, v.High-printed); margin > 0.05*total.Value || margin > 0.25*printed {
+			t.Errorf("%+v of %g is written as %q", v, total.Value, Shown(part))
+		}
+	}
+	if unmarked < 40 {
+		t.Errorf("only %d parts are unmarked", unmarked)
 	}
 }

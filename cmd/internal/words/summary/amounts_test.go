@@ -22,10 +22,10 @@ func TestAmounts(t *testing.T) {
 	}{
 		{total: exact, hours: 5.83, want: "5 h 50 m, 58.3 %"},
 		{total: quiet, hours: 5.83, want: "5.8 h, 58 %"},
-		{total: quiet, hours: 0.05, want: "≈ 3.0 min, ≈ 0.50 %"}, // less than the error of the total
+		{total: quiet, hours: 0.05, want: "≈ 3.0 min, < 1 %"}, // less than the error of the total
 		{total: quiet, hours: 5.83, low: 5.7, high: 5.96, want: "5.8 h, 58 %"},
-		{total: quiet, hours: 5.83, low: 5, high: 6.66, want: "≈ 5.8 h, ≈ 58 %"},
-		{total: exact, hours: 5.83, low: 5, high: 6.66, want: "≈ 5.8 h, ≈ 58 %"},
+		{total: quiet, hours: 5.83, low: 5, high: 6.66, want: "≈ 5.8 h, 58 %"},
+		{total: exact, hours: 5.83, low: 5, high: 6.66, want: "≈ 5.8 h, 58 %"},
 	} {
 		cost := model.Cost{Share: c.hours / 10, Down: c.hours * hour, Low: c.low * hour, High: c.high * hour}
 		downtime, share := summary.Cause{Cost: cost}.Amounts(c.total)
