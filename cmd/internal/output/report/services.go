@@ -35,8 +35,8 @@ func (o *overview) isUnlisted(res *Result) bool {
 	return slices.Contains(o.choice().Unlisted, cmp.Or(res.ViewOf, res.Name))
 }
 
-// listedResults returns a report with the results that get a row, and the number of services that get none. Outside a
-// comparison, the lead comes first, followed by the other services with a requirement.
+// listedResults returns a report with the results that get a row, and the number of services that get none. The rows
+// keep the order of the file, unless there are too many.
 func (o *overview) listedResults() (listed *Report, leftOut int) {
 	const lead, required, other = 0, 1, 2
 	rank := func(res Result) int {
@@ -54,19 +54,15 @@ func (o *overview) listedResults() (listed *Report, leftOut int) {
 		isMinorView := res.Kind == "store" && res.ViewOf != "" && !o.inHeadline(res.Name) && rank(res) == other
 		return o.isUnlisted(&res) || isMinorView && (o.terminal || leftOut > 0)
 	})
-	byRank := func(a, b Result) int { return rank(a) - rank(b) }
 	copies := lists.Group(listed.Results, func(res Result) string { return model.Unindexed(cmp.Or(res.ViewOf, res.Name)) })
 	if len(copies) > maxServiceRows && !o.Selected {
 		// Compare in single precision, so that rounding errors do not reorder equal services.
 		down := func(res Result) float32 { return float32(res.Measures[model.Unavailability].Value) }
 		slices.SortStableFunc(copies, func(a, b []Result) int {
-			return cmp.Or(byRank(a[0], b[0]), cmp.Compare(down(b[0]), down(a[0])))
+			return cmp.Or(rank(a[0])-rank(b[0]), cmp.Compare(down(b[0]), down(a[0])))
 		})
 		listed.Results = slices.Concat(copies[:summary.FewServices]...)
 		leftOut += len(slices.Concat(copies[summary.FewServices:]...))
-	}
-	if !o.choice().Compares {
-		slices.SortStableFunc(listed.Results, byRank)
 	}
 	return listed, leftOut
 }
@@ -118,7 +114,7 @@ func (o *overview) fittingColumns(listed *Report) []column {
 	columns = listed.informativeColumns(columns)
 	for _, m := range expendable {
 		widths := listed.resultTable(columns).widths()
-		widths[0] = min(widths[0], maxNameWidth) // a longer name wraps
+		widths[0] = min(widths[0], o.width/2) // a longer name wraps
 		if lineWidth(widths) <= o.width {
 			break
 		}

@@ -92,7 +92,7 @@ func WorthActingOn(notes []model.Diagnostic, shown []Shown) []model.Diagnostic {
 			return true
 		case "N302": // it points at a dependency only if sharing that would change the result
 			return d.Second.Line == 0
-		case "N308": // it restates what a statement means
+		case "N301", "N308": // they restate what a statement means
 			return true
 		case SimulatedCode, model.BoundsCode, model.EstimateCode: // they name a method, and the values show its error
 			return !a.Unknown && !a.Bounded

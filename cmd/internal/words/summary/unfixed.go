@@ -43,11 +43,13 @@ func Reduces(x *model.Explanation, fix model.Improvement, c Cause) bool {
 	return SavedShare(x, fix) >= leastReduction*c.Share
 }
 
-// replicatesCulprit reports whether c is a failure domain, and fix adds a replica of a single point of failure in it.
-// Other such points may fail only a few requests until they are detected, so only the saving tells whether the fix helps.
+// replicatesCulprit reports whether c is a failure domain, and fix replicates a single point of failure in it to another
+// domain of the same array. Other such points may fail only a few requests until they are detected, so only the saving
+// tells whether the fix helps.
 func replicatesCulprit(x *model.Explanation, fix model.Improvement, c Cause) bool {
 	isCulprit := func(e model.Event) bool { return slices.Contains(lossOf(x, c.Cost).Alone, e.Name) }
-	return fix.Change.Adds() && slices.ContainsFunc(fix.Affects, isCulprit)
+	isBeside := fix.Where != c.Cost.Name && model.Array(fix.Where) == model.Array(c.Cost.Name)
+	return fix.Change.Adds() && isBeside && slices.ContainsFunc(fix.Affects, isCulprit)
 }
 
 // actsOn reports whether a fix is aimed at any of the causes in the row c. Its effect need not be known.
