@@ -54,7 +54,7 @@ func (c *Check) headerParts() (words []string, legend string) {
 	// A check has a legend of its own, which gives the confidence of the verdicts.
 	meaning := "a confidence interval"
 	if c.mixesMethods() || approximate {
-		meaning = "simulated (" + s.runsAndSeed() + ")"
+		meaning = "simulated (" + c.runsAndSeed(s) + ")"
 	}
 	level := confidenceText(s.Confidence)
 	return words, fmt.Sprintf("%s is %s; verdicts have %s confidence", quantity.SimulatedSign, meaning, level)

@@ -122,12 +122,16 @@ func (d *Diff) splitByLead() (main, others []*resultChange) {
 	return main, others
 }
 
+// isNoisy reports whether the confidence interval of the change in downtime is wider than the change.
+func (c *resultChange) isNoisy() bool {
+	return c.Interval != nil && c.Downtime != nil && c.Interval.High-c.Interval.Low > math.Abs(*c.Downtime)
+}
+
 // isMinor reports whether the change of a service that does not lead stays out of the headline. That applies to a view,
 // such as the reads of a store. It also applies to a simulated change that is barely above the noise, unless the service
 // has a requirement. Among many services, some show such a change by chance.
 func (d *Diff) isMinor(c *resultChange) bool {
-	isNoisy := c.Interval != nil && c.Downtime != nil && c.Interval.High-c.Interval.Low > math.Abs(*c.Downtime)
-	return c.ViewOf != "" || isNoisy && !d.hasRequirement(c) && !d.inHeadline(c.Name)
+	return c.ViewOf != "" || c.isNoisy() && !d.hasRequirement(c) && !d.inHeadline(c.Name)
 }
 
 // serviceHeadlines returns the lines of a diff's headline that describe services, and the direction of the change. The
@@ -145,6 +149,12 @@ func (d *Diff) serviceHeadlines(width int, nameOf func(*resultChange) string) ([
 		return []string{d.newModelText(main)}, neutral
 	}
 	mainChange, mainTrend := d.largestChange(main)
+	if mainChange != nil && mainChange.isNoisy() { // A clear change comes first.
+		if c, t := d.largestChange(slices.DeleteFunc(slices.Clone(main), (*resultChange).isNoisy)); c != nil {
+			others = append(others, mainChange)
+			mainChange, mainTrend = c, t
+		}
+	}
 	otherChange, otherTrend := d.largestChange(others)
 	planned, plannedTrend := d.plannedHeadline(width, nameOf, main, others)
 	if mainChange == nil && otherChange == nil {

@@ -486,6 +486,9 @@ func domainNoun(name string) string {
 func (v targetView) overloads() table {
 	t := table{align: "lrl", head: []string{"OVERLOADED", "SHARE OF TIME", "ONE FAILURE IS ENOUGH"}}
 	for _, o := range v.Overloads {
+		if len(o.Alone) == 0 && v.probabilityText(o.Probability) == "" {
+			continue
+		}
 		enoughAlone := eventLabels(o.Alone)
 		// Merge labels such as web[1] and web[2] into web[1..2].
 		wholeLabelIsName := func(label *string) (name *string, rest string) { return label, "" }

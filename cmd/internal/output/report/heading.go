@@ -66,7 +66,7 @@ func (r *Report) heading(shown []summary.Shown, approximate bool) (phrases []str
 		}
 		return append(r.inputPhrases(), exactness, level+" confidence"), ""
 	}
-	runs := s.runsAndSeed()
+	runs := r.runsAndSeed(s)
 	if a.Within == 0 {
 		return append(r.inputPhrases(), exactness+", "+runs), intervalLegend(s.Confidence)
 	}
@@ -76,7 +76,7 @@ func (r *Report) heading(shown []summary.Shown, approximate bool) (phrases []str
 	return append(r.inputPhrases(), exactness, confidenceText(s.Confidence)+" confidence", runs), ""
 }
 
-// isSummary reports whether the output leaves the runs and the seed of a simulation to --all.
+// isSummary reports whether the output leaves the confidence and the seed of a simulation to --all.
 func (r *Report) isSummary() bool {
 	return !r.Complete && !r.onPage && (r.Command == "eval" || r.Command == "explain")
 }
@@ -102,14 +102,14 @@ func (r *Report) simulationFacts(v summary.Shown) (level, runsAndSeed string) {
 	} else if r.Seed != nil { // only verdicts were simulated
 		s.Seed = *r.Seed
 	}
-	return confidenceText(s.Confidence), s.runsAndSeed()
+	return confidenceText(s.Confidence), r.runsAndSeed(&s)
 }
 
-// runsAndSeed says how much was simulated, as in "100 runs, seed 1". The number of runs says nothing about a long
-// history, which therefore gets only its seed.
-func (s *Simulation) runsAndSeed() string {
+// runsAndSeed returns a phrase such as "100 runs, seed 1". Only simulate names its runs. In other commands their length
+// varies, so their number says nothing about the precision.
+func (r *Report) runsAndSeed(s *Simulation) string {
 	seed := fmt.Sprintf("seed %d", s.Seed)
-	if s.History > 0 {
+	if r.Command != "simulate" {
 		return seed
 	}
 	return plural(s.Runs, "1 run, ", "%d runs, ") + seed

@@ -211,7 +211,7 @@ func TestDigitsThatBoundsShare(t *testing.T) {
 				continue
 			}
 			// 9.996 is shown with the digits of 10.0, and a whole number such as 12345 with all its digits.
-			longInteger := !strings.Contains(text, ".") && len(strings.Trim(text, "≈ %µnmshdy")) > 2
+			longInteger := !strings.Contains(text, ".") && len(strings.Trim(text, "≈ %µinmshdy")) > 2
 			all := ratio(c.step, size) <= usual/(1-usual/20) || longInteger
 			if all != c.unmarked {
 				wrong("a figure is marked where digits are missing, and only there")

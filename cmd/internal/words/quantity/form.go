@@ -86,7 +86,7 @@ func (d Detail) format(v model.Value) formatted {
 		return formatted{text: formatNumber(v, intervalOf(v)), form: Quiet}
 	case isUseless(v):
 		return formatted{text: "unknown", form: Unknown}
-	case full.form == Simulated && v.Simplified && intervalOf(v).relativeError() <= quietError:
+	case full.form == Simulated && v.Simplified && intervalOf(v).relativeError() <= quietLimit(v.Measure):
 		// The narrow interval would hide the unknown error of the simplified model.
 		return formatted{text: Approx(formatNumber(v, roughInterval(v))), form: Rounded}
 	case full.form == Rounded && !v.Bounded && intervalOf(v).value > 0:

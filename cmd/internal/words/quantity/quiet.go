@@ -83,10 +83,24 @@ func (i interval) rounded() (x float64, digits int) {
 	return roundTo(i.value, places), most
 }
 
+// IsAboutOutages reports whether m says how often outages happen or how long they last. These measures are often less
+// accurate than the downtime, so a header may state their accuracy separately.
+func IsAboutOutages(m model.Measure) bool {
+	return m == model.MTTF || m == model.MTBF || m == model.Outages || m == model.MeanOutage
+}
+
+// quietLimit returns the largest relative error of a quiet value of the measure m.
+func quietLimit(m model.Measure) float64 {
+	if IsAboutOutages(m) {
+		return 2 * quietError
+	}
+	return quietError
+}
+
 // isQuiet reports whether the error of the inexact value v is known, and small enough to leave out.
 func isQuiet(v model.Value) bool {
 	boundsHold := v.Bounded && !v.Simplified
-	return boundsHold && SideOf(v) == NoSide && intervalOf(v).relativeError() <= quietError
+	return boundsHold && SideOf(v) == NoSide && intervalOf(v).relativeError() <= quietLimit(v.Measure)
 }
 
 // Accuracy returns a limit on the relative error of the number that is written for a quiet or plain value, rounding
@@ -166,9 +180,9 @@ func Derived(source model.Value, m model.Measure, x float64) model.Value {
 	switch form := FormOf(source); {
 	case x == 0 || form == Plain && looksExact(source):
 		v.Method = model.Exact
-	case form == Plain || form == Quiet:
+	case form == Plain || form == Quiet && intervalOf(source).relativeError() <= quietLimit(m):
 		relativeError := max(intervalOf(source).relativeError(), derivedError)
-		i := around(x, min(relativeError, quietError-1e-9)) // stay quiet in spite of floating-point error
+		i := around(x, min(relativeError, quietLimit(m)-1e-9)) // stay quiet in spite of floating-point error
 		v.Bounded = true
 		v.Estimated = true
 		v.Low = i.low

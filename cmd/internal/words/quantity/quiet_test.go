@@ -86,7 +86,9 @@ func TestBriefAndFull(t *testing.T) {
 		{withError(model.Outages, model.Approximate, 38.64, 0.012, 0.012), "39", "≈ 38.1 – 39.2"},
 		{withError(model.Outages, model.Approximate, 10.44, 0.03, 0.03), "10.4", "≈ 10.1 – 10.8"}, // 10 is out of bounds
 		{withError(model.MTTF, model.Simulated, 9.66*24*hour, 0.05, 0.05), "9.7 d", "9.66 ± 0.48 d"},
-		{withError(model.MTTF, model.Simulated, 9.66*24*hour, 0.1, 0.1), "9.66 ± 0.97 d", "9.66 ± 0.97 d"},
+		{withError(model.MTTF, model.Simulated, 9.66*24*hour, 0.1, 0.1), "9.7 d", "9.66 ± 0.97 d"},
+		{withError(model.Downtime, model.Simulated, 9.66*24*hour, 0.1, 0.1), "9.66 ± 0.97 d", "9.66 ± 0.97 d"},
+		{withError(model.MTTF, model.Simulated, 9.66*24*hour, 0.2, 0.2), "9.7 ± 1.9 d", "9.7 ± 1.9 d"},
 		{withError(model.Availability, model.Simulated, 0.00148, 0.03, 0.03), "99.85 %", "99.8520 ± 0.0044 %"},
 		{withError(model.Availability, model.Simulated, 0.00148, 0.3, 0.3), "99.852 ± 0.044 %", "99.852 ± 0.044 %"},
 		{withError(model.MeanOutage, model.Approximate, 1210, 0.02, 0.02), "20 min", "≈ 19.7 – 20.6 min"},

@@ -12,11 +12,12 @@ import (
 
 // An Accuracy says how exact the values of an output are. Every output states it once.
 type Accuracy struct {
-	Exact       bool // some value is correct to the digits printed
-	Within      int  // the largest error of an unmarked value, in percent; 0 if there is no quiet value
-	Approximate bool // some value is written with "≈"
-	Bounded     bool // some value is written with "<" or ">"
-	Unknown     bool // some value is written as "unknown", because its range is too wide
+	Exact         bool // some value is correct to the digits printed
+	Within        int  // the largest error of an unmarked value, in percent; 0 if there is no quiet value
+	OutagesWithin int  // a larger such error that applies only to the measures of outages, or 0
+	Approximate   bool // some value is written with "≈"
+	Bounded       bool // some value is written with "<" or ">"
+	Unknown       bool // some value is written as "unknown", because its range is too wide
 
 	Calculated bool    // some value comes from the solver
 	Simulated  []Shown // the values that come from a simulation
@@ -50,6 +51,8 @@ func AccuracyOf(shown []Shown) Accuracy {
 		case form == quantity.Plain:
 			a.Exact = a.Exact || v.Measure != model.RunningCost || len(shown) == 1 // a sum of prices is always exact
 			rounding = max(rounding, percent(v))
+		case form == quantity.Quiet && quantity.IsAboutOutages(v.Measure):
+			a.OutagesWithin = max(a.OutagesWithin, percent(v))
 		case form == quantity.Quiet:
 			a.Within = max(a.Within, percent(v))
 		case form == quantity.Simulated:
@@ -67,8 +70,13 @@ func AccuracyOf(shown []Shown) Accuracy {
 			a.Calculated = true
 		}
 	}
-	if a.Within > 0 {
+	if a.Within > 0 || a.OutagesWithin > 0 {
 		a.Within = max(a.Within, rounding)
+	}
+	const usual = 7 // the error of a simulation to 5 %, after rounding
+	if a.Within == 0 || a.OutagesWithin <= max(a.Within, usual) {
+		a.Within = max(a.Within, a.OutagesWithin)
+		a.OutagesWithin = 0
 	}
 	return a
 }
@@ -113,6 +121,9 @@ func (a Accuracy) Phrase() string {
 	default:
 		return ""
 	}
+	if a.OutagesWithin > 0 {
+		unmarked += fmt.Sprintf(" (outages and MTTF: %d %%)", a.OutagesWithin)
+	}
 	if marks := a.marks(); len(marks) > 0 {
 		return unmarked + ", except where marked " + lists.Or(marks)
 	}
@@ -123,7 +134,7 @@ func (a Accuracy) Phrase() string {
 func (a Accuracy) Sentences() string {
 	var sentences []string
 	if a.Within > 0 || a.Exact {
-		phrase := Accuracy{Exact: a.Exact, Within: a.Within, Calculated: a.Calculated}.Phrase()
+		phrase := Accuracy{Exact: a.Exact, Within: a.Within, OutagesWithin: a.OutagesWithin, Calculated: a.Calculated}.Phrase()
 		if a.HasMarks() { // the next sentences name them
 			phrase += ", except where marked"
 		}

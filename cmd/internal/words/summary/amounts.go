@@ -36,7 +36,11 @@ func (c Cause) amount(total model.Value) model.Value {
 // It is not printed, but counts for the output's [Accuracy].
 func DerivedFrom(total model.Value) Shown {
 	const anyAmount = 1234.5 // seconds
-	return Shown{Value: quantity.Derived(total, model.Downtime, anyAmount), Derived: true}
+	m := model.Downtime
+	if quantity.IsAboutOutages(total.Measure) {
+		m = total.Measure
+	}
+	return Shown{Value: quantity.Derived(total, m, anyAmount), Derived: true}
 }
 
 // downtime returns the yearly downtime of the cause. Its value is NaN if total, the downtime of the service, is not
