@@ -2,6 +2,7 @@ package history
 
 import (
 	"slices"
+	"strconv"
 	"time"
 
 	"nines/model/encoding/table"
@@ -36,6 +37,14 @@ var stateNumbers = map[string]state{
 	"0": stateDown, "1": stateUp, "2": stateUp, "3": statePaused, "false": stateDown, "true": stateUp,
 }
 
+// numericState looks up a cell in stateNumbers. Some programs write 1 as "1.0".
+func numericState(word string) state {
+	if x, err := strconv.ParseFloat(word, 64); err == nil {
+		word = strconv.FormatFloat(x, 'g', -1, 64)
+	}
+	return stateNumbers[word]
+}
+
 // A stateLog says how a table gives states. It is zero for a table of incidents.
 type stateLog struct {
 	column  string
@@ -52,7 +61,7 @@ func findStateLog(text []byte) stateLog {
 		table.Read("", text, columnsWithoutComponent([]string{column}), func(cells *table.Row) {
 			word := wordIn(cells, column)
 			words[stateWords[word]] = true
-			numbers[stateNumbers[word]] = true
+			numbers[numericState(word)] = true
 			saysUp = saysUp || word == "up"
 			hasLengths = hasLengths || slices.ContainsFunc(lengthColumns, func(c string) bool { return cells.Cell(c) != "" })
 			isKuma = cells.Header("monitor id") != ""
@@ -85,8 +94,8 @@ func (r *reader) readState(cells *table.Row) state {
 		}
 	}
 	switch word := wordIn(cells, column); {
-	case r.log.numeric && stateNumbers[word] != noState:
-		return stateNumbers[word]
+	case r.log.numeric && numericState(word) != noState:
+		return numericState(word)
 	case stateWords[word] != noState:
 		return stateWords[word]
 	case word == "started" || word == "resumed" || word == "pending":

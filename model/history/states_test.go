@@ -14,7 +14,7 @@ func TestTablesAreUnderstood(t *testing.T) {
 			"Up,a,@01:05,OK,\"0 hrs, 55 mins\",55\nDown,a,@01:00,Timeout,\"0 hrs, 5 mins\",5\nStarted,a,@00:00,,,60",
 			"a 1 5 115"},
 		{"Uptime Kuma", "monitor_id,status,time,duration,end_time\n" +
-			"7,1,@00:00,0,@00:00\n7,2,@00:09,60,@00:09\n7,0,@00:10,60,@00:10\n7,0,@00:11,60,@00:11\n7,1,@00:12,60,@00:12",
+			"7,1,@00:00,0,@00:00\n7,2,@00:09,60,@00:09\n7,0.0,@00:10,60,@00:10\n7,0,@00:11,60,@00:11\n7,1,@00:12,60,@00:12",
 			"7 1 2 10"},
 		{"a later monitor and a pause", "url,timestamp,state\n" +
 			"a,@00:00,up\nb,@00:30,up\na,@00:40,down\na,@00:45,paused\na,@00:55,up\nb,@01:00,up", "a 1 5 45 b 0 0 30"},
@@ -25,7 +25,8 @@ func TestTablesAreUnderstood(t *testing.T) {
 		{"separate days", "start date,start time,end date,end time\n@,01:00,2025-01-02,02:00", "i 0 1500 0"},
 		{"months", "start,duration\n@00:00,1M 2d 1h", "i 0 46140 0"},
 		{"no end", "service,start,back\na,@00:00,@00:10", "columns: `service`, `start`, `back`"},
-		{"no start", "Outages\nwhen;duration;cause\n@00:00;5m;", "Add `start`, or give that name to one of the table's columns: `when`"},
+		{"no start", "Outages\nwhen;duration;cause\n@00:00;5m;",
+			"Add `start`, or give that name to one of the table's columns: `when`"},
 		{"filled", "start,duration\n@00:00,50m\n@01:00,40m", "fill 90 %"},
 		{"minor", "start,duration,impact\n@00:00,40m,minor\n@00:30,10m,major\n@09:00,10m,major", "60 % of the downtime"},
 		{"unknown severities", "start,duration,severity\n@00:00,1m,red\n@09:00,1m,amber", "whatever their `severity`"},
