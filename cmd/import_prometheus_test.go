@@ -202,7 +202,7 @@ func TestPrometheusLimits(t *testing.T) {
 		},
 		"no requests": {
 			change: func(f *fakePrometheus) { f.calls = f.calls[1:] },
-			want:   []string{"web unknown", "outages of web are unknown", "[assumed"},
+			want:   []string{"web unknown 1 h 39 m unknown", "outages of web are unknown", "[assumed"},
 		},
 		"warnings": {
 			change: func(f *fakePrometheus) { f.warnings = []string{"eu2 is down"} },
