@@ -17,15 +17,15 @@ import (
 // Call it before a long simulation, because the executable file may be replaced in the meantime.
 var buildName = sync.OnceValue(func() string {
 	executable, _ := os.Executable() // nameOfBuild handles a missing file
-	return nameOfBuild(version(), executable)
+	return nameOfBuild(buildInfo().Main.Version, executable)
 })
 
 // pseudoVersion matches the time and the commit in the version that Go gives to a commit without a tag.
 var pseudoVersion = regexp.MustCompile(`\d{14}-[0-9a-f]{12}`)
 
-// nameOfBuild returns the version of a release, which is the same on all platforms. Different development builds can
-// have the same version, so it adds a checksum of their executable file. If that file cannot be read, the name is
-// unlike any other.
+// nameOfBuild returns the module version of a tagged release, which is the same on all platforms. Different development
+// builds can have the same version, so it names them by a checksum of their executable file. If that file cannot be
+// read, the name is unlike any other.
 func nameOfBuild(version, executable string) string {
 	hasLocalEdits := strings.HasSuffix(version, "+dirty")
 	if strings.HasPrefix(version, "v") && !hasLocalEdits && !pseudoVersion.MatchString(version) {
@@ -40,5 +40,5 @@ func nameOfBuild(version, executable string) string {
 	if err != nil {
 		io.WriteString(hash, rand.Text())
 	}
-	return fmt.Sprintf("%s, build %.6x", strings.Trim(version, "()"), hash.Sum(nil))
+	return fmt.Sprintf("%s, build %.6x", versionNumber, hash.Sum(nil))
 }

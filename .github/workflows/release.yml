@@ -20,6 +20,8 @@ jobs:
       - uses: actions/setup-go@v7
         with:
           go-version-file: go.mod
+      - name: The tag is the version in the source
+        run: go run ./cmd/nines version | grep -F "nines ${GITHUB_REF_NAME#v} (" || { echo "::error file=cmd/version.go::set versionNumber to ${GITHUB_REF_NAME#v}"; exit 1; }
       - run: go test ./...
       - uses: goreleaser/goreleaser-action@v7
         with:
