@@ -37,7 +37,7 @@ var savedFileTests = []savedFileTest{
 	{needs: "all.part", command: "merge all.part", want: "60 runs"},
 	{needs: "all.part", command: "simulate shop.nines --runs 20 --resume half.checkpoint", want: "60 runs"},
 
-	// The files of versions 2.1 to 2.3.
+	// The files of versions 2.1 to 2.4.
 	{needs: "1.part", command: "render simulate.json --format json", want: `"method": "simulated"`},
 	{needs: "1.part", command: "render merged.json", want: "600 runs"},
 	{needs: "1.part", command: "merge 1.part 2.part", want: "600 runs"},
@@ -53,6 +53,7 @@ var renderedDiffs = map[string]string{
 	"2.1": "more downtime per year (99.99605 % → ",
 	"2.2": "more downtime per year (99.99605 % → ",
 	"2.3": "Time to failure     64 d 14 h   64 d 15 h",
+	"2.4": "Time to failure     64 d 14 h   64 d 15 h",
 }
 
 // TestReleased opens the files that earlier versions wrote, and builds programs that were written against their
@@ -110,7 +111,7 @@ func (test savedFileTest) run(t *testing.T) {
 // TestReleasedFlags checks that every command still has the flags that it had in the last release.
 func TestReleasedFlags(t *testing.T) {
 	helps := map[string]string{}
-	for line := range strings.Lines(read(t, "../testdata/released/2.3/flags.txt")) {
+	for line := range strings.Lines(read(t, "../testdata/released/2.4/flags.txt")) {
 		command, flag, _ := strings.Cut(strings.TrimSpace(line), " ")
 		if helps[command] == "" {
 			_, helps[command], _ = run(command, "--help")
