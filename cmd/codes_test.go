@@ -1,11 +1,11 @@
 package cmd_test
 
 import (
+	"fmt"
 	"go/ast"
 	"go/parser"
 	"go/token"
 	"maps"
-	"os"
 	"path"
 	"path/filepath"
 	"regexp"
@@ -24,9 +24,6 @@ var raisedTwice = []string{
 
 // compilerStages lists the packages that share their codes with package dsl.
 var compilerStages = []string{"dsl/internal/diag", "dsl/internal/lower", "dsl/internal/rewrite"}
-
-// retired lists the codes that only earlier releases raise. They stay valid, and keep their explanations.
-var retired = []string{"W163", "W164", "W165", "W166", "W191", "W193"}
 
 // recognizedOnly lists, by package, the codes that it names in a constant only to rank or filter the notes of others.
 var recognizedOnly = map[string][]string{
@@ -66,8 +63,21 @@ func TestCodes(t *testing.T) {
 		}
 	}
 	for _, code := range dsl.Codes() {
-		if raisers[code.ID] == nil && !slices.Contains(retired, code.ID) {
+		if raisers[code.ID] == nil {
 			t.Errorf("%s is explained, but nothing raises it", code.ID)
+		}
+	}
+}
+
+// TestRetiredCodes checks that explain-code explains the codes of earlier releases, but does not list them.
+func TestRetiredCodes(t *testing.T) {
+	_, list, _ := run("explain-code")
+	for id := range strings.FieldsSeq("W128 W129 W139 W163 W164 W165 W166 W171 W191 W193") {
+		if strings.Contains(list, id) {
+			t.Errorf("%s is listed", id)
+		}
+		if _, text, messages := run("explain-code", id); !strings.HasPrefix(text, id+": ") {
+			t.Errorf("%s is not explained: %s", id, messages)
 		}
 	}
 }
@@ -191,46 +201,33 @@ var codeRanges = []struct{ start, meaning string }{
 	{"W190", "An import, a replay or a check of SLO files may be incomplete."},
 }
 
-// tableOfRanges returns a Markdown table with the first and the last code of each of codeRanges.
-func tableOfRanges() string {
-	members := make([][]string, len(codeRanges))
+// indexOfCodes returns a Markdown section for each of codeRanges, with a link to the explanation of each code.
+func indexOfCodes() string {
+	members := make([][]dsl.Code, len(codeRanges))
 	for _, code := range dsl.Codes() {
 		i := len(codeRanges) - 1
 		for code.ID < codeRanges[i].start {
 			i--
 		}
-		members[i] = append(members[i], code.ID)
+		members[i] = append(members[i], code)
 	}
-	table := "| Codes | Meaning |\n|---|---|\n"
-	for i, ids := range members {
-		table += "| " + slices.Min(ids) + " to " + slices.Max(ids) + " | " + codeRanges[i].meaning + " |\n"
+	var b strings.Builder
+	for i, codes := range members {
+		fmt.Fprintf(&b, "\n## %s to %s\n\n%s\n\n", codes[0].ID, codes[len(codes)-1].ID, codeRanges[i].meaning)
+		for _, code := range codes {
+			fmt.Fprintf(&b, "- [%s](../../dsl/codes.md#%s) %s\n", code.ID, anchorOf(code.ID+" "+code.Title), code.Title)
+		}
 	}
-	return table
+	return b.String()
 }
 
-// TestCodeReference checks that the manual's page of codes matches dsl/codes.md. UPDATE=1 writes it.
+// TestCodeReference checks that the manual's index of codes matches dsl/codes.md. UPDATE=1 writes it.
 func TestCodeReference(t *testing.T) {
 	const (
 		page   = "../docs/reference/diagnostics.md"
 		notice = "<!-- Generated from dsl/codes.md. To update it, run: UPDATE=1 go test ./cmd -run TestCodeReference -->"
 	)
-	source, err := os.ReadFile("../dsl/codes.md")
-	if err != nil {
-		t.Fatal(err)
-	}
-	title, body, _ := strings.Cut(string(source), "\n")
-	introduction, entries, _ := strings.Cut(body, "\n## ")
-	want := title + "\n\n" + notice + "\n" + introduction + "\n" + tableOfRanges() + "\n## " + entries
-	if os.Getenv("UPDATE") != "" {
-		if err := os.WriteFile(page, []byte(want), 0o666); err != nil {
-			t.Fatal(err)
-		}
-	}
-	got, err := os.ReadFile(page)
-	if err != nil {
-		t.Fatal(err)
-	}
-	if string(got) != want {
-		t.Errorf("%s is out of date. Run: UPDATE=1 go test ./cmd -run TestCodeReference", page)
-	}
+	title, body, _ := strings.Cut(read(t, "../dsl/codes.md"), "\n")
+	introduction, _, _ := strings.Cut(body, "\n## ")
+	compare(t, page, read(t, page), title+"\n\n"+notice+"\n"+introduction+indexOfCodes())
 }

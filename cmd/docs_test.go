@@ -24,7 +24,8 @@ var quickPages = []string{"README.md", "docs/tutorial.md"}
 // output of the commands into the pages. docs/development.md describes the kinds of code block.
 func TestManual(t *testing.T) {
 	for _, page := range markdownFiles(t) {
-		if page != "README.md" && !strings.HasPrefix(page, "docs/") && !strings.HasPrefix(page, "examples/") {
+		isGuide := page == "README.md" || strings.HasPrefix(page, "docs/") || strings.HasPrefix(page, "examples/")
+		if !isGuide && page != "dsl/codes.md" && page != "dsl/spellings.md" {
 			continue
 		}
 		t.Run(page, func(t *testing.T) {
@@ -274,7 +275,8 @@ func TestCommandReference(t *testing.T) {
 	_, overview, _ := run("--help")
 	var b strings.Builder
 	b.WriteString("# Commands\n\n<!-- Generated from --help. To update it, run: UPDATE=1 go test ./cmd -run TestCommandReference -->\n\n")
-	b.WriteString("This page has the output of `nines --help` and of `nines COMMAND --help` for every command. See also\n")
+	b.WriteString("This page has the output of `nines --help` and of `nines COMMAND --help` for every command. The flags\n")
+	b.WriteString("`--help`, `--max-memory`, `--no-color` and `--timeout` work everywhere, and are listed once. See also\n")
 	b.WriteString("[file formats](file-formats.md), and [limits and exit codes](limits.md).\n\n")
 	fmt.Fprintf(&b, "```text\n%s```\n", overview)
 	_, completions, _ := run("__complete", "") // one line for each command, with its name and its description
@@ -286,8 +288,10 @@ func TestCommandReference(t *testing.T) {
 	for _, command := range commands {
 		fmt.Fprintf(&b, "| [`%[1]s`](#nines-%[1]s) | %[2]s |\n", command[1], command[2])
 	}
+	globalFlag := regexp.MustCompile(`(?m)^  (-h,|   ) --(help|max-memory|no-color|timeout) .*\n( {8,}.*\n)*`)
 	for _, command := range commands {
 		_, help, _ := run(command[1], "--help")
+		help = strings.TrimSuffix(globalFlag.ReplaceAllString(help, ""), "\nFlags:\n")
 		fmt.Fprintf(&b, "\n## nines %s\n\n```text\n%s```\n", command[1], help)
 	}
 	old, _ := os.ReadFile(file)

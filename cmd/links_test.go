@@ -22,7 +22,7 @@ var (
 // TestLinks checks that every relative link in the Markdown files leads to a file, and to a heading if it names one.
 func TestLinks(t *testing.T) {
 	checked := 0
-	for _, page := range markdownFiles(t) {
+	for _, page := range append(markdownFiles(t), "testdata/README.md", "testdata/recorded/README.md") {
 		prose := inlineCode.ReplaceAllString(fencedCode.ReplaceAllString(read(t, "../"+page), ""), "")
 		for _, link := range markdownLink.FindAllStringSubmatch(prose, -1) {
 			if strings.Contains(link[1], ":") {
@@ -50,8 +50,7 @@ func TestLinks(t *testing.T) {
 func anchorsOf(page string) map[string]bool {
 	anchors := map[string]bool{}
 	for _, heading := range headingLine.FindAllStringSubmatch(fencedCode.ReplaceAllString(page, ""), -1) {
-		text := strings.ToLower(markdownLink.ReplaceAllString(heading[1], ""))
-		first := strings.ReplaceAll(notInAnchor.ReplaceAllString(text, ""), " ", "-")
+		first := anchorOf(heading[1])
 		anchor := first
 		for n := 1; anchors[anchor]; n++ {
 			anchor = first + "-" + strconv.Itoa(n)
@@ -59,6 +58,12 @@ func anchorsOf(page string) map[string]bool {
 		anchors[anchor] = true
 	}
 	return anchors
+}
+
+// anchorOf returns the anchor of the first heading with the given text.
+func anchorOf(heading string) string {
+	text := strings.ToLower(markdownLink.ReplaceAllString(heading, ""))
+	return strings.ReplaceAll(notInAnchor.ReplaceAllString(text, ""), " ", "-")
 }
 
 // markdownFiles lists the Markdown files of the repository, except test data, relative to its root.

@@ -262,10 +262,6 @@ func TestCodes(t *testing.T) {
 		for _, e := range c.want {
 			tried[e.code] = true
 		}
-		// A code that W141 has replaced occurs only in `ignore` comments.
-		for _, match := range regexp.MustCompile(`# nines: ignore (W\d+)`).FindAllStringSubmatch(c.src, -1) {
-			tried[match[1]] = true
-		}
 	}
 	var ids []string
 	for _, c := range Codes() {

@@ -14,7 +14,7 @@ type Code struct {
 	Text  string // what it means and what to do, as Markdown that fits 80 columns
 }
 
-// codesFile has one section for each code, headed "## ID Title". It is also the source of the manual's page of codes.
+// codesFile has one section for each code, headed "## ID Title". It is also the source of the manual's index of codes.
 //
 //go:embed codes.md
 var codesFile string
@@ -47,12 +47,33 @@ func indentCodeBlocks(markdown string) string {
 	return strings.Join(lines, "\n")
 }
 
+// The explanations of retiredCodes.
+const (
+	nowW141     = "nines now reports this as warning W141. An `ignore` comment with the old code\nstill works."
+	nowQuestion = "Only earlier versions print this warning. The import now asks a question."
+)
+
+// retiredCodes are no longer reported or listed, but users can still find them in their models and saved results.
+var retiredCodes = []Code{
+	{ID: "W128", Title: "`capacity` without `demand`", Text: nowW141},
+	{ID: "W129", Title: "`demand` without `capacity`", Text: nowW141},
+	{ID: "W139", Title: "Latency has no effect without a timeout", Text: nowW141},
+	{ID: "W163", Title: "Import: unknown custom resource", Text: nowQuestion},
+	{ID: "W164", Title: "Import: manifests may not show all dependencies", Text: nowQuestion},
+	{ID: "W165", Title: "Import: Compose variables or files are missing", Text: nowQuestion},
+	{ID: "W166", Title: "Import: services have no known calls", Text: nowQuestion},
+	{ID: "W171", Title: "`priority` has no effect", Text: nowW141},
+	{ID: "W191", Title: "Import: the Terraform files leave something open", Text: nowQuestion},
+	{ID: "W193", Title: "Import: no service calls a database", Text: nowQuestion},
+}
+
 // Codes returns the documentation of every diagnostic code that Load and the engines can report.
 func Codes() []Code { return slices.Clone(codes()) }
 
 // Explain returns the documentation of the diagnostic code id, such as "E021", or nil if there is no such code.
+// It also knows the codes that only earlier versions report.
 func Explain(id string) *Code {
-	for _, c := range codes() {
+	for _, c := range slices.Concat(codes(), retiredCodes) {
 		if c.ID == id {
 			return &c
 		}

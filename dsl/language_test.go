@@ -83,12 +83,11 @@ func checkTable(t *testing.T, path, header, rows string) {
 	checkGenerated(t, path, text[:match[2]]+rows+text[match[3]:])
 }
 
-// TestKeywordPage checks that the keyword index in the manual matches keywords.md and spellings.md. UPDATE=1
-// rewrites it.
+// TestKeywordPage checks that the keyword index in the manual matches keywords.md. UPDATE=1 rewrites it.
 func TestKeywordPage(t *testing.T) {
-	const notice = "<!-- Generated from dsl/keywords.md and dsl/spellings.md. Edit those files, " +
-		"then run: UPDATE=1 go test ./dsl -run Keyword -->\n"
-	page := strings.ReplaceAll(keywordTables+"\n"+readFile(t, "spellings.md"), "](../docs/", "](../")
+	const notice = "<!-- Generated from dsl/keywords.md. Edit it, then run: UPDATE=1 go test ./dsl -run Keyword -->\n"
+	page := strings.ReplaceAll(keywordTables, "](../docs/", "](../")
+	page = strings.ReplaceAll(page, "](spellings.md", "](../../dsl/spellings.md")
 	checkGenerated(t, "../docs/reference/keywords.md", page+"\n"+notice)
 }
 
