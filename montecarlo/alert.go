@@ -11,7 +11,8 @@ import (
 // An alertRule is true while the burn rate exceeds burnRate over both the last long and the last short seconds.
 type alertRule struct{ burnRate, long, short float64 }
 
-// pagingRules are the rules of the alert, which fires while any of them is true.
+// pagingRules are the rules of the alert, which fires while any of them is true. Their burn rates are for a window of
+// 30 days.
 var pagingRules = [...]alertRule{
 	{burnRate: 14.4, long: 3600, short: 300},
 	{burnRate: slowestPagedBurn, long: longestLookback, short: 1800},
@@ -24,6 +25,10 @@ const (
 	// burnTolerance keeps rounding errors from deciding whether a burn rate exceeds a threshold that it equals.
 	burnTolerance = 1e-7
 )
+
+// scaledBurn converts a burn rate of pagingRules to an SLO with the given window in seconds. A rule then pages for the
+// same share of the error budget, as in Sloth. It never pages for a burn rate that the budget can sustain.
+func scaledBurn(burnRate, window float64) float64 { return max(1, burnRate*(window/(30*24*3600))) }
 
 // A stretch is an interval in which the traffic and the share of failed requests are constant.
 type stretch struct {
@@ -111,11 +116,11 @@ func appendCommon(list, a, b []interval) []interval {
 	return list
 }
 
-// firing returns the intervals in which the alert fires, for an SLO that allows the given share of requests to fail.
-func (h history) firing(allowed float64) (joined []interval) {
+// firing returns the intervals in which the alert of slo fires.
+func (h history) firing(slo SLO) (joined []interval) {
 	var byRule []interval
 	for _, rule := range pagingRules {
-		share := rule.burnRate * allowed
+		share := scaledBurn(rule.burnRate, slo.Window) * slo.Allowed
 		byRule = appendCommon(byRule, h.exceeds(share, rule.long), h.exceeds(share, rule.short))
 	}
 	slices.SortFunc(byRule, func(a, b interval) int { return cmp.Compare(a.begin, b.begin) })
@@ -145,9 +150,9 @@ type paging struct {
 }
 
 // page applies the alert to h, and returns what it did within counted. counted must not divide a stretch.
-func (h history) page(allowed float64, counted interval) (p paging) {
-	firing := h.firing(allowed)
-	incidents := h.incidents(allowed)
+func (h history) page(slo SLO, counted interval) (p paging) {
+	firing := h.firing(slo)
+	incidents := h.incidents(slo.Allowed)
 	latest := 0
 	for _, alert := range firing {
 		if alert.begin < counted.begin || alert.begin >= counted.end {

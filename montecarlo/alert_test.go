@@ -32,7 +32,7 @@ func TestAlertByHand(t *testing.T) {
 		"two that add up":    {h: newHistory(day, 0, 40, 1, 600, 0, 40, 1, day, 0), pages: 1, delay: 11.84, unpaged: 40},
 		"after it has reset": {h: newHistory(day, 0, 600, 1, 7200, 0, 20, 1, day, 0), pages: 2, delay: 51.84 + 10.8},
 	} {
-		got := test.h.page(0.001, interval{end: test.h.end()})
+		got := test.h.page(SLO{Allowed: 0.001, Window: 30 * 24 * 3600}, interval{end: test.h.end()})
 		if got.pages != test.pages || math.Abs(got.delay-test.delay) > 0.01 || math.Abs(got.unpaged-test.unpaged) > 0.01 {
 			t.Errorf("%s: got %+v, want %v pages, delay %v, unpaged %v", name, got, test.pages, test.delay, test.unpaged)
 		}
@@ -97,7 +97,7 @@ func TestAlertBySeconds(t *testing.T) {
 			h = append(h, stretch{interval: next, traffic: float64(1 + r.IntN(3)), failing: failing})
 		}
 		h = append(h, stretch{interval: interval{begin: h.end(), end: h.end() + longestLookback}, traffic: 1})
-		got, want := h.page(allowed, interval{end: h.end()}), pageBySeconds(h, allowed)
+		got, want := h.page(SLO{Allowed: allowed, Window: 30 * 24 * 3600}, interval{end: h.end()}), pageBySeconds(h, allowed)
 		// The naive evaluation notices each page up to a second late.
 		if got.pages != want.pages || math.Abs(got.delay-want.delay) > want.pages || math.Abs(got.unpaged-want.unpaged) > 1e-3 {
 			t.Errorf("seed %d: got %+v, want %+v", seed, got, want)
@@ -106,5 +106,21 @@ func TestAlertBySeconds(t *testing.T) {
 	}
 	if pages < float64(histories) {
 		t.Errorf("the histories have only %v pages", pages)
+	}
+}
+
+// TestPagesForBudgetShare checks that a full outage pages when it has used 2 % of the budget, whatever the window. With
+// a window of one day, that would be a burn rate below 1.
+func TestPagesForBudgetShare(t *testing.T) {
+	const day, allowed = 24 * 3600, 0.001
+	h := history{
+		{interval: interval{end: day}, traffic: 1},
+		{interval: interval{begin: day, end: 2 * day}, traffic: 1, failing: 1},
+	}
+	for _, window := range []float64{day, 7 * day, 30 * day, 90 * day} {
+		got := h.page(SLO{Allowed: allowed, Window: window}, interval{end: h.end()})
+		if want := allowed * max(0.02*window, 3600); got.pages != 1 || math.Abs(got.delay/want-1) > 1e-5 {
+			t.Errorf("window of %g days: got %+v, want one page after %g s", window/day, got, want)
+		}
 	}
 }

@@ -230,7 +230,7 @@ func (b *burnStudy) values(i int) []model.Value {
 		f.add(model.UnpagedBudget, unpaged, s)
 	} else {
 		// An incident that no run has shown could burn just too slowly to page, for as long as the longest recovery.
-		worstIncident := slowestPagedBurn * max(longestRecovery, longestLookback)
+		worstIncident := scaledBurn(slowestPagedBurn, slo.Window) * max(longestRecovery, longestLookback)
 		unseenRate := s.rate(unpagedFailures, simulatedTime)
 		f.add(model.UnpagedBudget, unseenRate.times(worstIncident), s)
 	}
