@@ -281,6 +281,9 @@ func (s *scope) reportUndeclared(name string, at syntax.Span, wanted kind) {
 			return
 		}
 	}
+	if wanted != paramKind && s.suggestNested(d, name) {
+		return
+	}
 	names := s.here.visibleNames()
 	unit := syntax.Abbreviate(name) // "d" for "days"; "" if name is not a unit of time
 	near := model.Nearest(name, names)
@@ -309,6 +312,34 @@ func (s *scope) reportUndeclared(name string, at syntax.Span, wanted kind) {
 	default:
 		d.Help("Declare it with `%s %s { ... }`.", wanted, name)
 	}
+}
+
+// suggestNested gives d the full path of an undeclared name as its help, and reports true, if a domain or a used file
+// declares that name. A second declaration would leave out the failures of that domain.
+func (s *scope) suggestNested(d *diag.Diagnostic, name string) bool {
+	for space := s.here; space != nil; space = space.parent {
+		if path := space.pathTo(name); path != "" {
+			d.Help("It is declared inside `%s`. Write `%s`.", strings.TrimSuffix(path, "."+name), path)
+			return true
+		}
+	}
+	return false
+}
+
+// pathTo returns a path such as "region.zone" to a declaration of name in ns or below it, or "" if there is none.
+func (ns *namespace) pathTo(name string) string {
+	for _, sym := range ns.symbols {
+		if sym.name.Text == name {
+			return name
+		}
+		if holdsCopies := strings.Contains(sym.name.Text, "."); holdsCopies || len(sym.contents) == 0 {
+			continue
+		}
+		if path := sym.contents[0].pathTo(name); path != "" {
+			return sym.name.Text + "." + path
+		}
+	}
+	return ""
 }
 
 // These words are written in place of a value, and not as the name of a param.

@@ -138,7 +138,7 @@ func isJoinedSize(word string) bool {
 func (s errorSite) punctuationHint() string {
 	previous, t := s.previous, s.token
 	switch {
-	case previous.Value == ",":
+	case previous.Value == "," && !s.hasOwnHelp:
 		return "Remove the `,` or add the missing item after it."
 	case previous.Value == "]" && t.Type == stringToken: // `zone[3] "Title"`
 		return "Move the title directly after the name."

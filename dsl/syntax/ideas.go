@@ -336,7 +336,8 @@ func (s errorSite) clauseIdea() (string, Edit) {
 	case inService && isAnyOf(s.token, "hard", "critical", "dependency", "dependencies", "depends_on", "depends-on"):
 		return fmt.Sprintf("For a hard dependency, write `needs %s`.", s.nextNameOr("NAME")), Edit{}
 	case inService && s.token.Value == "cache":
-		return fmt.Sprintf("If the service works without the cache, write `optional %s`.", s.nextNameOr("NAME")), Edit{}
+		return fmt.Sprintf("Declare the cache outside the service, as in `cache hot { %s hit 90%% before db }`, "+
+			"and write `needs db via hot`.", s.nextNameOr("redis")), Edit{}
 	case inService && s.token.Value == "canary":
 		return "Put it after `deploys`, as in `deploys 5/w bad 2% detect 4m rollback 6m canary 5%`.", Edit{}
 	case !inService && s.token.Value == "in" && s.nameFollows():

@@ -136,6 +136,7 @@ func (p *parser) reportError(err error, keyword string, n Node) int {
 	p.skipToOffset(m.token.Pos.Offset)
 	s := p.siteOf(m)
 	s.node = n
+	s.hasOwnHelp = m.message != "" && m.help != ""
 	e := errorAt(s.span(), cmp.Or(m.code, codeUnexpected), "%s", cmp.Or(m.message, s.message()))
 	if s.token.EOF() {
 		e.awaited = m.want.kind // tells an editor which completions to offer
@@ -179,6 +180,7 @@ type errorSite struct {
 	src          string // the whole source
 	previousText string // the token before, as the user typed it; previous.Value differs if a synonym was replaced
 	want         expectation
+	hasOwnHelp   bool // the rule that failed has said what is wrong, and what to do
 	node         Node // the statement or clause that is being read, or else the clause before the token; may be nil
 }
 

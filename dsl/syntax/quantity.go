@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"fmt"
 	"slices"
+	"strings"
 
 	"github.com/alecthomas/participle/v2/lexer"
 
@@ -510,12 +511,15 @@ func (r *reader) arg(distribution string) (*Arg, error) {
 		a.Value, err = r.quantity()
 		r.inDuration = false
 	case t.Type == nameToken && next.Type == numberToken && !isDistribution(t.Value): // such as "alpha 50h"
-		return nil, &mismatch{
+		unknown := &mismatch{
 			token:   t,
-			words:   parameterNames,
 			message: fmt.Sprintf("%s has no argument %s.", quote(distribution), quote(t.Value)),
 			help:    fmt.Sprintf("Write it as %s, where D is a duration.", dist.Lookup(distribution).Usage()),
 		}
+		if !strings.ContainsAny(t.Value, "0123456789") { // "p95" is no misspelling of "p99"
+			unknown.words = parameterNames
+		}
+		return nil, unknown
 	default:
 		a.Value, err = r.quantity()
 		if err == nil && r.accept(":") { // the quantity was a weight, and the value follows
