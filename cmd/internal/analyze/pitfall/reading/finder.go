@@ -20,6 +20,7 @@ type finder struct {
 	declared   map[nameIn]syntax.Statement // the first declaration of each name
 	declaredAt map[model.Pos]syntax.Statement
 	parts      map[string][]*model.Part // the components and domains, by their declared names
+	code       string                   // of the current pattern
 	found      []*Reading               // by the current pattern
 }
 

@@ -69,7 +69,6 @@ var table = []struct {
 	{general, (*finder).trailingPlace, differs},
 	{general, (*finder).fallbackShare, differs},
 	{general, (*finder).freeHandover, worse},
-	{general, (*finder).freeFailback, worse},
 	{general, (*finder).inheritedDeploys, differs},
 	{general, (*finder).replacedDeploys, worse},
 	{general, (*finder).randomWindow, differs},
@@ -96,10 +95,10 @@ func Find(ctx context.Context, m *compiled.Model) []Reading {
 	inUsedFile := func(e model.Edit) bool { return e.At.File != m.Paths[0] }
 	var all []Reading
 	for _, row := range table {
+		f.code = row.code
 		f.found = nil
 		row.find(f)
 		for _, r := range f.found {
-			r.Note.Code = row.code
 			r.Effect = row.effect
 			r.System = sync.OnceValue(func() *model.System {
 				if slices.ContainsFunc(r.edits, inUsedFile) {
@@ -124,7 +123,7 @@ func Find(ctx context.Context, m *compiled.Model) []Reading {
 // add records a reading of the text at n. The caller describes it with means, otherwise and help.
 func (f *finder) add(n syntax.Node, edits ...model.Edit) *Reading {
 	r := &Reading{edits: edits}
-	r.Note = model.Diagnostic{Severity: model.Note, Pos: posOf(n), Second: edits[0].At, Label: "change it here"}
+	r.Note = model.Diagnostic{Severity: model.Note, Code: f.code, Pos: posOf(n), Second: edits[0].At, Label: "change it here"}
 	f.found = append(f.found, r)
 	return r
 }

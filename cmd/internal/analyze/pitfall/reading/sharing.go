@@ -63,13 +63,14 @@ func (f *finder) shareAmong(copies *syntax.Members, ref *syntax.Ref) {
 	if !f.isCopied(s, name, lastName(copies.Part)) {
 		return
 	}
+	// Copies in different regions have their own zones and servers. Only what is known by its SLA may be a vendor.
+	isPlaced := copies.Place != nil || copies.Spread != nil
+	if kind, _ := syntax.Declares(s); isPlaced && (kind == "domain" || !syntax.Has[*syntax.Availability](clausesOf(s))) {
+		return
+	}
 	var r *Reading
 	switch s := s.(type) {
 	case *syntax.Component:
-		isPlaced := copies.Place != nil || copies.Spread != nil
-		if isPlaced && s.Kind == "domain" { // Copies in different regions cannot share a zone.
-			return
-		}
 		size := ""
 		if s.Size != nil {
 			size = "[" + syntax.Written(s.Size) + "]"

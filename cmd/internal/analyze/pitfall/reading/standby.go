@@ -3,7 +3,6 @@ package reading
 import (
 	"fmt"
 	"slices"
-	"strings"
 
 	"nines/cmd/internal/words/lists"
 	"nines/cmd/internal/words/quantity"
@@ -54,22 +53,6 @@ func (f *finder) freeHandover() {
 				help("To count that time, add `%s` to `%s`.", pause, s.Name.Text).
 				confirm("")
 		}
-	}
-}
-
-// freeFailback finds a standby with `returns`. Its failback causes no downtime.
-func (f *finder) freeFailback() {
-	for s, n := range f.standbys {
-		_, isLaw := s.Switch.(*syntax.Law)
-		if s.Returns == nil || s.Switch == nil || switchTime(n) == 0 || isLaw || strings.Contains(f.typed(s.Switch), "*") {
-			continue
-		}
-		doubled := "2 * " + quantity.Literal(switchTime(n))
-		f.add(s.Returns, replace(s.Switch, doubled)).
-			means("`%s` fails back without any downtime.", s.Name.Text).
-			otherwise("If a failback costs the `switch` time too").
-			help("To count that time, write `switch %s`.", doubled).
-			confirm("")
 	}
 }
 

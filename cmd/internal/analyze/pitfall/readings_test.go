@@ -1,0 +1,109 @@
+package pitfall
+
+import (
+	"math"
+	"regexp"
+	"strings"
+	"testing"
+
+	"nines/cmd/internal/analyze/answer"
+	"nines/cmd/internal/analyze/pitfall/reading"
+	"nines/model"
+)
+
+// choice matches the text that differs between three versions of a model: «as written|the other meaning|confirmed».
+var choice = regexp.MustCompile(`«([^|]*)\|([^|]*)\|([^»]*)»`)
+
+// TestReadingsSettle checks that each pattern gets a note, that its edit equals the model that a user would write from
+// the help, and that the words for either meaning remove the note.
+func TestReadingsSettle(t *testing.T) {
+	const (
+		parts   = "component a, b { fails every 30d repair 1h }\n"
+		zones   = "domain zone[2] { fails every 1y repair 9h }\n"
+		release = "deploys 5/w bad 2% detect 10m rollback 10m"
+		ignore  = "«||# nines: ignore N302»\n"
+	)
+	for name, text := range map[string]string{
+		"uses":    parts + "service s { runs a x 2 «uses|needs|optional» b }",
+		"group":   parts + "«group g { a, b }|let g = all of (a, b)|pool g { a, b }» service s { needs g }",
+		"window":  "component a { fails every 1y repair 1h maintenance sun 03:00 for 1h «|all at a time|1 at a time» } service s { runs a x 2 }",
+		"upgrade": parts + "service s { runs a x 2 upgrade every 1w for 10m «|rolling|all at a time» }",
+		"unplaced": zones + "«component db|component db in zone[1]|external db» { fails every 1y repair 1h }\n" + parts +
+			"service s { runs a x 2 in zone needs db } require s survives any zone",
+		"untested": "«service|component|service» db { availability 99% repair 1h }" + ignore + parts +
+			"service s { runs a x 2 needs db } require s survives any component",
+		"rpo": "component db { fails every 5y repair 1h loses data backup every 1d restore 1h }\n" + parts +
+			"service east { needs db } service west { needs b } standby s { east, west lag 5s returns }\n" +
+			"require «s|db|s».rpo <= 1m" + ignore,
+		"copied": "«component a,|component a { availability 99% } external|component a,» b { availability 99% }\n" +
+			"service cell { runs a needs b } service s { runs cell x 2 }" + ignore,
+		"twins": "«" + release + "||" + release + "»\n" + parts + "service east { needs a } service west { needs b }\n" +
+			"«system s =|service s { " + release + " needs|system s =» east or west «|}|»" + ignore,
+		"common cause": "component a { fails every 30d repair exponential(mean 1h) «common cause 10%||» }\n" +
+			"service p { runs a x 2 «||common cause 10%» } service q like p\nsystem s = p or q\n«|common cause 10% among p.a, q.a|»",
+		"wear":     "service s { fails every 30d repair 5m fails every «fixed(1y)|1y|fixed(1y)» repair 4h }" + ignore,
+		"recovers": parts + "service s { needs a«,| recovers in 4h,| needs» b recovers in 4h }",
+		"retry":    "service a { errors 1% } service b { errors 1% } service s { needs a«,| retry 1,| needs» b retry 1 }",
+		"demand": "component a { fails every 30d repair 1h capacity 50 rps } component b { never fails capacity 99 rps }\n" +
+			"service s { runs a x 2 «|demand 90 rps|» needs b«\ndemand 90 rps|| demand 90 rps» }",
+		"oncall": "service s { fails every 30d repair 1h «|oncall mon-fri 09:00-17:00|»\n" +
+			"fails disk every 1y repair 1h«\n|\n| »oncall mon-fri 09:00-17:00 }",
+		"place":    zones + parts + "service s { needs 1 of (a «|in zone[1]|», «||(»b in zone[1]«||)») }",
+		"fallback": parts + "service s { needs a else b «for|covers|hits» 80% }",
+		"handover": "component a { fails every 1y repair 30m maintenance every 1mo for 20m } service s { needs g }\n" +
+			"standby g { a x 2 switch 2m «|maintenance every 1mo for 2m|» }" + ignore,
+		"like": "template t { errors 0.001% «" + release + "||" + release + "» }\n" +
+			"service s like t { deploys «||config» 1/w bad 2% detect 1m rollback 1m }",
+		"default": release + "\nservice s { «|" + release + "|» deploys «config|config|» 1/mo bad 2% detect 5m rollback 5m }",
+		"spill": parts + "maintenance m { takes a tue 02:00 for «4h|fixed(4h)|exponential(mean 4h)» }\n" +
+			"service s { hours mon-fri 08:00-18:00 needs a }",
+	} {
+		t.Run(name, func(t *testing.T) {
+			written, notes := allNotes(t, choice.ReplaceAllString(text, "$1"))
+			if len(notes) != 1 || notes[0].Code != "N302" {
+				t.Fatalf("got %v and %v, want one N302", notes, written.Diagnostics)
+			}
+			if _, left := misreadings(t, choice.ReplaceAllString(text, "$3")); len(left) > 0 {
+				t.Errorf("the confirmed model has %v", left)
+			}
+			meant, left := misreadings(t, choice.ReplaceAllString(text, "$2"))
+			if len(left) > 0 {
+				t.Errorf("the corrected model has %v", left)
+			}
+			edited := reading.Find(t.Context(), written)[0].System()
+			if got, want := unavailabilityOfS(t, edited), unavailabilityOfS(t, meant); !(math.Abs(got/want-1) < 1e-6) {
+				t.Errorf("the edit gives %g, but following %q gives %g", got, notes[0].Help, want)
+			}
+		})
+	}
+}
+
+func unavailabilityOfS(t *testing.T, sys *model.System) float64 {
+	q := answer.Question{Targets: []string{"s"}, Measures: []model.Measure{model.Unavailability}, LongRun: true}
+	found, err := answer.Engines{Seed: 1}.Evaluate(t.Context(), sys, q)
+	if err != nil {
+		t.Fatal(err)
+	}
+	down, _ := found.Results[0].Find(model.Unavailability)
+	return down.Value
+}
+
+// TestReadingsThatMatter checks when a reading gets a note, with the solver and without it.
+func TestReadingsThatMatter(t *testing.T) {
+	for _, c := range []struct{ db, slo, want string }{
+		{db: "99%", want: "per year, not"},
+		{db: "99%", slo: "slo s 98.5%", want: ", and `slo s 98.5%` is missed"},
+		{db: "99.93%", slo: "slo s 98%"},
+		{db: "99.93%", slo: "slo s 98.965%", want: "hard, `slo s 98.965%` is missed"},
+	} {
+		m, solved := allNotes(t, "component db { availability "+c.db+" repair fixed(1h) }\n"+
+			"service s { fails every 99h repair fixed(1h) uses db }\n"+c.slo)
+		ctx := answer.WithoutSolver(t.Context())
+		simulated := Readings(ctx, Subject{System: m.System, Seed: 1}, reading.Find(ctx, m), nil)
+		for engine, notes := range map[string][]model.Diagnostic{"solved": solved, "simulated": simulated} {
+			if (len(notes) == 0) != (c.want == "") || (c.want != "" && !strings.Contains(notes[0].Summary, c.want)) {
+				t.Errorf("%s, %+v: got %v", engine, c, notes)
+			}
+		}
+	}
+}
