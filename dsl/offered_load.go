@@ -11,7 +11,7 @@ import (
 )
 
 // This file calculates the offered load: the requests that callers send to each node once it answers too slowly. Every
-// try then times out, so every retry is made. No result depends on it. The load in package lower is the one that does.
+// try then times out, so every retry is made. The results depend only on its usual rates; see traffic.go.
 
 // A retryPolicy says how a caller or a load balancer treats a dependency that is slow.
 type retryPolicy struct {
@@ -236,8 +236,8 @@ type offeredCapacity struct {
 	isShare  bool
 }
 
-// offeredCapacities returns every capacity with its offered load at the given time of the week.
-func (g *offerGraph) offeredCapacities(time float64, failedOver bool) []offeredCapacity {
+// flowAt returns the requests to every node and capacity at the given time of the week.
+func (g *offerGraph) flowAt(time float64, failedOver bool) *offerFlow {
 	f := &offerFlow{offerGraph: g, time: time, failedOver: failedOver, offers: make([]offer, len(g.sys.Nodes))}
 	for _, node := range g.order {
 		if g.sys.Nodes[node].Kind == model.Service {
@@ -246,7 +246,7 @@ func (g *offerGraph) offeredCapacities(time float64, failedOver bool) []offeredC
 			f.passNode(node)
 		}
 	}
-	return f.limits
+	return f
 }
 
 // passService passes the requests of a service on to its replicas and dependencies. A try that its load balancer repeats
@@ -260,6 +260,7 @@ func (f *offerFlow) passService(service int) {
 	} else if in.streams == nil && in.unknown.usual == 0 {
 		in.unknown = stream{retryPolicy: singleTry(), usual: 1, uncached: 1}
 	}
+	f.offers[service] = in
 	written := f.services[service]
 	front := singleTry() // the most tries and the shortest timeout among its load balancers
 	for i, balancer := range f.balancers[service] {

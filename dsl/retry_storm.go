@@ -39,16 +39,9 @@ func (b *builder) noteRetryStorms() {
 
 // peaks returns each capacity with its offered load at the time of the week when that is highest.
 func (g *offerGraph) peaks(failedOver bool) []offeredCapacity {
-	times := []float64{0}
-	for _, weekly := range g.traffic.Weekly {
-		for _, span := range weekly.Hours.Spans {
-			times = append(times, span.From, span.To)
-		}
-	}
-	slices.Sort(times)
 	highest := map[int]offeredCapacity{} // by node
-	for _, time := range slices.Compact(times) {
-		for _, c := range g.offeredCapacities(time, failedOver) {
+	for _, time := range g.demandChanges() {
+		for _, c := range g.flowAt(time, failedOver).limits {
 			_, offered := c.total()
 			if _, before := highest[c.node].total(); offered > before {
 				highest[c.node] = c

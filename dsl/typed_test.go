@@ -176,7 +176,7 @@ func TestTyped(t *testing.T) {
 		},
 		{
 			"component v { fails once a month repair 2h maintenance every sunday for 1h } system s = v",
-			"component v { fails every 1mo repair 2h maintenance every 1w for 1h } system s = v",
+			"component v { fails every 1mo repair 2h maintenance sun 00:00 for 1h } system s = v",
 		},
 		{"component v { MTBF 30d MTTR 2h } system s = v", "component v { fails every 30d repair 2h } system s = v"},
 		{

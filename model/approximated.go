@@ -18,6 +18,7 @@ const (
 	SharedDetection                         // the users of a part need different times to detect its failures
 	RetryAfterHang                          // a try that hangs leaves less time for the retries
 	SimplifiedRequests                      // the route or the load of some requests is simplified
+	UnevenRoutes                            // the share of failed requests is right on average, but not at each moment
 )
 
 // approximations holds, for each Approximation, the Note of the values and the diagnostic that points at the cause.
@@ -27,6 +28,7 @@ var approximations = [...]struct{ note, diagnostic string }{
 	SharedDetection:    {note: "a failure is not detected in the time that is written", diagnostic: "note N342"},
 	RetryAfterHang:     {note: "retries get too much time after a try that hangs", diagnostic: "note N347"},
 	SimplifiedRequests: {note: "the route or the load of some requests is simplified", diagnostic: "note N370"},
+	UnevenRoutes:       {note: "the requests of a failed copy all go to the next one", diagnostic: "note N370"},
 }
 
 // Note returns the Note of the values that a affects. It is a clause of a sentence.
@@ -50,6 +52,10 @@ func ApproximationOf(note string) (a Approximation, ok bool) {
 // unknown.
 func (t *Target) Approximate(why Approximation, pessimistic bool) {
 	t.Error = ApproximationError{}
+	if t.Approximated && (why == UnevenRoutes) != (t.Approximation == UnevenRoutes) { // Together they affect all measures.
+		why = SimplifiedRequests
+		pessimistic = false
+	}
 	if t.Approximated && pessimistic {
 		return
 	}
@@ -58,10 +64,16 @@ func (t *Target) Approximate(why Approximation, pessimistic bool) {
 	t.Pessimistic = pessimistic
 }
 
+// Approximates reports whether t is Approximated in a way that can change the measure m.
+func (t Target) Approximates(m Measure) bool {
+	isMeanShare := t.Over == 0 && slices.Contains([]Measure{Availability, Unavailability, Nines, Downtime}, m)
+	return t.Approximated && !(t.Approximation == UnevenRoutes && isMeanShare)
+}
+
 // Qualify marks v as having an unknown error if t is Approximated, however v was obtained. Otherwise it returns v
 // unchanged. [Result.Widen] can often state the error instead.
 func (t Target) Qualify(v Value) Value {
-	if !t.Approximated {
+	if !t.Approximates(v.Measure) {
 		return v
 	}
 	if v.Method == Exact {

@@ -5,12 +5,15 @@ import (
 	"slices"
 )
 
-// A round is one occurrence of a scheduled maintenance. Rounds never overlap, so a slow round can delay later ones.
+// A round is one occurrence of a scheduled maintenance. Undated rounds take turns, so a slow one delays later ones.
 // This file bounds these delays. delays.go decides which of them affect the results.
 
 // negligibleDelay is the probability per round below which a delay is ignored. Results are printed with at most four
 // significant digits.
 const negligibleDelay = 1e-5
+
+// noticeableShare is the share of the rounds that an approximation may treat wrongly.
+const noticeableShare = 1e-3
 
 // A queuedRound is one round of a maintenance in a backlog.
 type queuedRound struct {
@@ -35,10 +38,14 @@ type roundLength struct {
 //
 // MaySkipRounds also returns true if the maintenances have no common period, or need more time than there is.
 func (s *System) MaySkipRounds() bool {
-	const noticeable = 1e-3
-	work := s.nonInspections()
-	countRepairs := len(work) > 1
-	for _, rounds := range s.backlogs(work, noticeable, countRepairs) {
+	work := s.queuedWork()
+	all := s.backlogs(work, noticeableShare, len(work) > 1)
+	for k := range s.Maintenances {
+		if s.Maintenances[k].Dated {
+			all = append(all, s.backlogs([]int{k}, noticeableShare, false)...)
+		}
+	}
+	for _, rounds := range all {
 		if slices.ContainsFunc(rounds, func(r queuedRound) bool { return r.skips }) {
 			return true
 		}
@@ -46,12 +53,11 @@ func (s *System) MaySkipRounds() bool {
 	return false
 }
 
-// nonInspections lists the indexes of the maintenances that take parts out of service, which are all except
-// inspections.
-func (s *System) nonInspections() []int {
+// queuedWork lists the indexes of the maintenances that wait for each other.
+func (s *System) queuedWork() []int {
 	var work []int
 	for k := range s.Maintenances {
-		if !s.Maintenances[k].Inspects {
+		if m := &s.Maintenances[k]; !m.Inspects && !m.Dated {
 			work = append(work, k)
 		}
 	}

@@ -5,7 +5,7 @@ import (
 	"slices"
 )
 
-// Rounds of scheduled maintenance run one at a time, so one round can delay another. Suppose that a service depends on
+// Rounds of undated maintenance run one at a time, so one round can delay another. Suppose that a service depends on
 // db but not on batch. The maintenance of db is then relevant to the service, and the maintenance of batch is
 // irrelevant. But a round on batch can still make a round on db start late. Most such delays do not change the
 // steady-state results of the service. This file finds the delays that do. Every delay changes the measures that start
@@ -20,7 +20,7 @@ type Delay struct {
 // Delays returns, by name, the targets whose maintenance can be delayed by maintenance that [System.Relevant] leaves
 // out. The measures of such a target that start from a new system need [System.WithAllDelays].
 func (s *System) Delays(targets []Target) map[string]Delay {
-	if len(s.nonInspections()) < 2 {
+	if len(s.queuedWork()) < 2 {
 		return nil
 	}
 	found := map[string]Delay{}
@@ -68,7 +68,7 @@ func (r *relevance) delayedRounds(rounds backlog) []queuedRound {
 // It examines each [backlog], which is a sequence of rounds that may have to wait for each other. If a delay in a
 // backlog matters, it marks the maintenance of every round up to the last relevant one.
 func (r *relevance) addDelayingWork() bool {
-	work := r.nonInspections()
+	work := r.queuedWork()
 	// Such a delay needs maintenance of both kinds.
 	if !slices.ContainsFunc(work, r.isRelevantWork) || !slices.ContainsFunc(work, r.isIrrelevantWork) {
 		return false

@@ -54,7 +54,7 @@ func (c *Coupled) layOutWords() {
 	}
 	c.plannedWork.firstWord = words
 	if len(c.Maintenances) > 0 {
-		words += commonMaintenanceWords + len(c.Maintenances) // the common words, and then one for each maintenance
+		words += commonMaintenanceWords + len(c.Maintenances) + len(c.plannedWork.dated)
 	}
 	c.startups.firstWord = words
 	if c.HasStartNeeds() {

@@ -28,6 +28,7 @@ type Maintenance struct {
 
 	Together  int  // the most parts that are out of service at a time
 	Anyway    bool // a part is taken out even while another listed part is known to be down
+	Dated     bool // its rounds start on time; all other maintenances take turns, one round at a time
 	Inspects  bool // it only looks for hidden failures: it takes no time and takes nothing out
 	Announced bool // users are told in advance, so its downtime counts only as planned downtime
 	Pos       Pos
@@ -135,15 +136,16 @@ type maintenanceIndex struct {
 	workParts   [][]int    // by maintenance: the local indexes of its PlannedWork parts
 	listedParts [][]int    // by maintenance: the local indexes of the parts that it works on; None if not in the Coupled
 	services    [][]*stack // like listedParts: the service that the part stands for, or nil
+	dated       []int      // the maintenances that are Dated
 	firstWord   int        // the position in a Joint that the offsets below start from
 }
 
 // The offsets of the words that hold the state of the maintenances.
 const (
 	duesWord               = iota // how many of Calendar.Dues have passed in this period; 0 only at the start
-	roundWord                     // 1 plus the index of the maintenance whose round is under way, or noRound
+	roundWord                     // 1 plus the index of the undated maintenance whose round is under way, or noRound
 	takenWord                     // the number of parts that this round has taken out so far
-	commonMaintenanceWords        // the number of words above; the roundQueue follows them
+	commonMaintenanceWords        // the number of words above; the roundQueue and the datedRounds follow them
 )
 
 // noRound is the value of the word at roundWord while no round is under way.
@@ -166,6 +168,9 @@ func (c *Coupled) indexMaintenances() {
 			if !m.Inspects {
 				c.isTriggered[c.Local(workPart)][onlyMode] = true
 			}
+		}
+		if m.Dated {
+			c.plannedWork.dated = append(c.plannedWork.dated, len(c.Maintenances))
 		}
 		c.Maintenances = append(c.Maintenances, k)
 		c.plannedWork.workParts = append(c.plannedWork.workParts, workParts)
@@ -296,9 +301,16 @@ func (c *Coupled) roundQueue(s Joint) Joint {
 	return s[start : start+len(c.Maintenances)]
 }
 
+// datedRounds returns the words of s that hold the state of the dated maintenances. Each word counts the parts that its
+// maintenance has still to take out, in the round under way and in at most one that waits for it.
+func (c *Coupled) datedRounds(s Joint) Joint {
+	start := c.plannedWork.firstWord + commonMaintenanceWords + len(c.Maintenances)
+	return s[start : start+len(c.plannedWork.dated)]
+}
+
 // Begin makes a round of each given maintenance due in s. rounds holds indexes of c.Maintenances. Inspections happen at
-// once, and other rounds join a queue. A maintenance that is already in the queue skips the new round. Rounds
-// that are due at the same moment run in the order in which they are declared.
+// once, a dated round waits only for its own previous round, and other rounds join a queue. A maintenance that is
+// already waiting skips the new round. Rounds that are due at the same moment queue in the order of their declarations.
 func (c *Coupled) Begin(s Joint, rounds []int) {
 	positions := c.roundQueue(s)
 	for _, k := range rounds {
@@ -306,7 +318,12 @@ func (c *Coupled) Begin(s Joint, rounds []int) {
 			c.inspect(s, k)
 			continue
 		}
-		if positions[k] == notQueued {
+		if i := slices.Index(c.plannedWork.dated, k); i >= 0 {
+			left := &c.datedRounds(s)[i]
+			if size := uint16(len(c.plannedWork.listedParts[k])); *left < size {
+				*left += size
+			}
+		} else if positions[k] == notQueued {
 			positions[k] = slices.Max(positions) + 1
 		}
 	}
@@ -351,6 +368,9 @@ func (c *Coupled) advanceRounds(s Joint) {
 	if len(c.Maintenances) == 0 {
 		return
 	}
+	for i, k := range c.plannedWork.dated {
+		c.advanceDatedRound(s, k, &c.datedRounds(s)[i])
+	}
 	words := s[c.plannedWork.firstWord:]
 	for {
 		if words[roundWord] == noRound {
@@ -377,6 +397,21 @@ func (c *Coupled) advanceRounds(s Joint) {
 		}
 		words[takenWord]++
 		c.takeOut(s, c.plannedWork.workParts[k][taken], downState)
+	}
+}
+
+// advanceDatedRound takes out the parts of maintenance k whose turn has come. left is its word of datedRounds.
+func (c *Coupled) advanceDatedRound(s Joint, k int, left *uint16) {
+	size := len(c.plannedWork.listedParts[k])
+	for *left > 0 {
+		next := (2*size - int(*left)) % size
+		inProgress := c.workInProgress(s, k)
+		awaitsPreviousRound := next == 0 && inProgress > 0
+		if awaitsPreviousRound || inProgress == c.maintenance(k).Together || c.pausesForRepair(s, k, next) {
+			return
+		}
+		*left--
+		c.takeOut(s, c.plannedWork.workParts[k][next], downState)
 	}
 }
 
@@ -411,7 +446,10 @@ func (c *Coupled) pausesForRepair(s Joint, k, next int) bool {
 	}
 	listed := c.plannedWork.listedParts[k]
 	for position, i := range listed {
-		if position != next && (c.isKnownDown(s, i) || c.isServiceDown(s, c.plannedWork.services[k][position])) {
+		if position == next {
+			continue
+		}
+		if c.isKnownDown(s, i, c.plannedWork.workParts[k]) || c.isServiceDown(s, c.plannedWork.services[k][position]) {
 			return true
 		}
 	}
@@ -419,18 +457,18 @@ func (c *Coupled) pausesForRepair(s Joint, k, next int) bool {
 }
 
 // isKnownDown reports whether part i (a local index), one of its domains or one of its causes is known to be down in s.
-// Scheduled maintenance does not count.
-func (c *Coupled) isKnownDown(s Joint, i int) bool {
+// The work parts in ownWork do not count.
+func (c *Coupled) isKnownDown(s Joint, i int, ownWork []int) bool {
 	if c.ownCondition(s, i) == Down {
 		return true
 	}
-	if domain := c.Ties[i].Place; domain != None && c.isKnownDown(s, domain) {
+	if domain := c.Ties[i].Place; domain != None && c.isKnownDown(s, domain, ownWork) {
 		return true
 	}
 	// The causes are the other parts that take part i down. They are given as indexes of the whole system.
 	for _, cause := range c.behaviour[c.Parts[i]].Causes {
 		local := c.Local(cause) // None if the cause is not in c
-		if local != None && c.System.Parts[cause].Kind != PlannedWork && c.isKnownDown(s, local) {
+		if local != None && c.isKnownDown(s, local, ownWork) && !slices.Contains(ownWork, local) {
 			return true
 		}
 	}

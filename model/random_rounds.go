@@ -29,7 +29,7 @@ func (c *Coupled) mayTakeOut(s Joint, i int, round *Round) bool {
 		}
 		if c.randomRoundOf(k, int(s[k])) == round {
 			out++
-		} else if !round.Anyway && c.isKnownDown(s, k) {
+		} else if !round.Anyway && c.isKnownDown(s, k, nil) {
 			return false
 		}
 	}

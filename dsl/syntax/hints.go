@@ -405,6 +405,9 @@ func (p *parser) reportUnknownClause(kind string, clauses []Clause) {
 		m.help = "If it is another dependency, add a comma: " + quote(last.Value+", "+t.Value) + "."
 	case homeHelp(t.Value) != "":
 		m.help = homeHelp(t.Value)
+	case settingsHelp(t.Value) != "" && kind == "service":
+		m.help = fmt.Sprintf("Declare it outside the service, as `%s NAME { ... }`, and refer to it by that name. "+
+			"For an example, run `nines help %[1]s`.", t.Value)
 	case previous != nil && previous.Extent().EndPos.Line == t.Pos.Line:
 		m.help = cmp.Or(p.leftoverHelp(previous, t, next), settingHelp(kind))
 		if t.Type == nameToken && !isOption(t.Value) {

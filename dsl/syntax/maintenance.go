@@ -150,6 +150,9 @@ func (r *reader) maintenanceOption(m *Maintenance) (found bool, err error) {
 	case (m.From == nil || readsRepeats) && r.accept("from"):
 		m.From, err = r.quantity()
 	case (m.For == nil || readsRepeats) && r.accept("for"):
+		if m.On != nil {
+			m.On.HasEnd = false
+		}
 		m.For, err = r.time()
 	case inBraces && m.Takes == nil && r.is("takes"): // the caller reads the list of components
 		return false, nil
@@ -220,6 +223,7 @@ func (r *reader) maintenanceWindow(m *Maintenance) error {
 	// The start is counted from Monday or from midnight, and the window may run past midnight. So take the difference
 	// modulo one day. Adding a day makes the remainder nonnegative.
 	seconds := (int(end.seconds-m.On.Since)%secondsPerDay + secondsPerDay) % secondsPerDay
+	m.On.HasEnd = true
 	m.For = asFixed(&Number{Span: r.span(from), Text: strconv.Itoa(seconds/60) + "m"})
 	return nil
 }

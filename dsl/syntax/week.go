@@ -46,6 +46,7 @@ type Date struct {
 	// day, so "mon-wed 23:00" sets Later[1] and Later[2].
 	Later [7]bool
 
+	HasEnd   bool // an end follows, as in "02:00-04:00", which gives the length of a whole round
 	hasClock bool // a time of day is given
 }
 

@@ -1,6 +1,10 @@
 package write
 
 import (
+	"fmt"
+	"math"
+	"strings"
+
 	"nines/dsl/syntax"
 	"nines/model"
 )
@@ -20,7 +24,9 @@ func (w *writer) maintenanceStatements() []syntax.Statement {
 			For:   w.timeExpr(slot.Modes[0].Repair, m.Pos, m.Name),
 			Takes: w.takesList(m.Takes), // the parts that it takes out of service
 		}
-		if m.First != m.Every { // by default, the first round starts after one period
+		if m.Dated {
+			s.On = startOf(&m)
+		} else if m.First != m.Every { // by default, the first round starts after one period
 			s.From = duration(m.First)
 		}
 		switch m.Together {
@@ -39,6 +45,21 @@ func (w *writer) maintenanceStatements() []syntax.Statement {
 		list = append(list, s)
 	}
 	return list
+}
+
+// startOf returns the day and time at which the rounds of a dated maintenance start.
+func startOf(m *model.Maintenance) *syntax.Date {
+	const minutesPerDay = 24 * 60
+	minutes := int(math.Mod(m.First, m.Every)) / 60
+	day := minutes / minutesPerDay
+	text := fmt.Sprintf("%02d:%02d", minutes%minutesPerDay/60, minutes%60)
+	if day > 0 || math.Mod(m.Every, model.Week) == 0 {
+		text = strings.Fields("mon tue wed thu fri sat sun")[day%7] + " " + text
+	}
+	if week := day / 7; week > 0 {
+		text = strings.Fields("second third fourth")[min(week, 3)-1] + " " + text
+	}
+	return &syntax.Date{Text: text}
 }
 
 // takesList returns the `takes` list of a maintenance, which has a reference to each of the parts, in order. For a part

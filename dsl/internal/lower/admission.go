@@ -4,6 +4,7 @@ import (
 	"maps"
 	"slices"
 
+	"nines/dsl/internal/walk"
 	"nines/model"
 )
 
@@ -61,10 +62,45 @@ func (l *Graph) findAdmissions(flow *model.System) {
 		for i, replicas := range l.replicaNodes(service) {
 			if slices.ContainsFunc(all[i+1:], reachesOverload) {
 				a.byClause = append(a.byClause, l.replicaFronts(replicas))
+				l.noteUnadmitted(replicas, all[i+1:], overloadable)
 			}
 		}
 		if len(a.before(len(all))) > 0 {
 			t.admissions[service] = a
+		}
+	}
+}
+
+// noteUnadmitted marks the capacities below the nodes later, if the services of a `runs` clause reject requests first.
+// Only components have an admission front. overloadable lists the nodes that can reject requests.
+func (l *Graph) noteUnadmitted(replicas int, later, overloadable []int) {
+	if l.IsComponentGroup(l.unwrapped(replicas)) {
+		return
+	}
+	inReplicas, isLater := l.sys.Below(replicas), l.sys.Below(later...)
+	if !slices.ContainsFunc(overloadable, func(node int) bool { return inReplicas[node] && !isLater[node] }) {
+		return
+	}
+	for _, node := range overloadable {
+		if isLater[node] {
+			l.noteRejectedTwice(node, "this capacity also gets the requests that the services of a `runs` clause reject",
+				"Move the dependency into those services, or run their replicas directly, as in `runs pod x 3`.")
+		}
+	}
+}
+
+// noteWrongAdmissions marks the capacities behind replicas that can answer wrongly, because an admission front passes
+// only the requests that get a right answer.
+func (l *Graph) noteWrongAdmissions() {
+	answersWrongly := func(part int) bool {
+		return slices.ContainsFunc(l.sys.Parts[part].Modes, func(m model.Mode) bool { return m.Kind == model.FailByzantine })
+	}
+	for node := range l.sys.Nodes {
+		for _, front := range l.sys.Nodes[node].Caches() {
+			if l.traffic.frontKinds[front] == admissionFront && slices.ContainsFunc(l.sys.Inside(front), answersWrongly) {
+				l.noteSimplifiedRequests(node, "the requests that a caller answers wrongly put no load on this capacity",
+					"If the caller is never overloaded, remove its `capacity`.")
+			}
 		}
 	}
 }
@@ -215,4 +251,42 @@ func (l *Graph) admissionsAbove(pool int, callers [][]int) []model.Front {
 		}
 	}
 	return fronts
+}
+
+// noteUnknownAdmissions marks a pool with a percentage capacity if a caller rejects requests that admissionsAbove cannot
+// follow to the pool. overloadable lists the nodes that can reject requests.
+func (l *Graph) noteUnknownAdmissions(pool int, callers [][]int, overloadable []int) {
+	sendersOf := func(node int) []int {
+		if l.traffic.Demand[node] > 0 {
+			return nil
+		}
+		return callers[node]
+	}
+	above := walk.Reachable([]int{pool}, sendersOf)
+	followed := walk.Reachable([]int{pool}, func(node int) []int {
+		if len(callers[node]) > 1 || l.sys.Nodes[node].Kind == model.Standby {
+			return nil
+		}
+		return sendersOf(node)
+	})
+	for service := range above {
+		if l.sys.Nodes[service].Kind != model.Service {
+			continue
+		}
+		isMissed := !followed[service] && slices.Contains(overloadable, service)
+		for _, replicas := range l.replicaNodes(service) {
+			if above[replicas] {
+				break
+			}
+			if !followed[service] || !l.IsComponentGroup(l.unwrapped(replicas)) {
+				inReplicas := l.sys.Below(replicas)
+				isMissed = isMissed || slices.ContainsFunc(overloadable, func(node int) bool { return inReplicas[node] })
+			}
+		}
+		if isMissed {
+			l.noteRejectedTwice(pool, "this percentage also applies to the requests that its callers reject",
+				"Write the capacities as request rates, such as `capacity 60 rps`, and give the callers a `demand`.")
+			return
+		}
+	}
 }

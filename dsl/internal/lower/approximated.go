@@ -31,6 +31,12 @@ func (l *Graph) noteSimplifiedRequests(node int, cause, help string) {
 	l.approximate(model.SimplifiedRequests, false, node)
 }
 
+// noteRejectedTwice reports that the capacities at or below node also get requests that have been rejected already.
+func (l *Graph) noteRejectedTwice(node int, cause, help string) {
+	l.ReportAt("N370", l.sys.Nodes[node].Pos, "The results may be too pessimistic, because %s.", cause).Help("%s", help)
+	l.approximate(model.SimplifiedRequests, true, node)
+}
+
 // MarkApproximatedTargets marks each target that depends on a node whose late answers are approximated. The retries of
 // late requests add to the loads, so it also marks the targets that depend on a capacity that such requests use.
 func (l *Graph) MarkApproximatedTargets() {

@@ -23,6 +23,9 @@ type BalancedGroup struct {
 	Retry    int
 	Rotation *Rotation // nil if every member handles every request
 
+	// IsDependency is set for a `needs` with a failover time, which needs a load balancer only to divide its load.
+	IsDependency bool
+
 	// misroutes is set by BalanceServices if a request can reach a member that fails it.
 	Misroutes bool
 }
@@ -43,7 +46,7 @@ func (l *Graph) BalanceServices() {
 	// Outlines are made from the groups as they were, so replace the groups only at the end.
 	replacements := map[int]model.Node{}
 	for _, g := range l.BalancedGroups {
-		needsRouting := balancer.needsRouting(g)
+		needsRouting := !g.IsDependency && balancer.needsRouting(g)
 		var removed []int
 		if needsRouting || (g.Rotation != nil && balancer.hasOwnCapacity(g)) {
 			l.noteSimplifiedRoutes(g, balancer, needsRouting)
@@ -73,10 +76,25 @@ func (l *Graph) noteSimplifiedRoutes(g *BalancedGroup, balancer *loadBalancer, m
 	if g.IsList && len(l.sys.Nodes[g.Counting].Children) > maxSpreadMembers {
 		l.noteSimplifiedRequests(g.Node, "the requests of a failed member go to the next one in this long list",
 			"If the members are alike, declare one of them and replicate it, as in `runs cell x 8`.")
+	} else if len(l.sys.Nodes[g.Counting].Children) > maxSpreadMembers {
+		l.noteUnevenRoutes(g)
 	}
 	if g.Retry > 0 && (misroutes || g.Routes != nil) && balancer.hasOwnCapacity(g) {
 		l.noteSimplifiedRequests(g.Node, "the retries between these services add no load to them",
 			"For a pessimistic result, remove the `retry`.")
+	}
+}
+
+// noteUnevenRoutes marks the targets with an `up at` threshold above g, which has too many copies for addEvenSpread.
+func (l *Graph) noteUnevenRoutes(g *BalancedGroup) {
+	above := withCallers(l.sys, []int{g.Node})
+	for i := range l.sys.Targets {
+		if t := &l.sys.Targets[i]; above[t.Node] && t.UpAt > 0 && t.UpAt < 1 {
+			t.Approximate(model.UnevenRoutes, false)
+			l.ReportAt("N370", l.sys.Nodes[g.Node].Pos, "The outages are an approximation, because with more than %d "+
+				"copies, the requests of a failed copy all go to the next one.", maxSpreadMembers).
+				Help("To count every outage exactly, remove `up at`.")
+		}
 	}
 }
 

@@ -4,6 +4,7 @@ import (
 	"math"
 	"slices"
 
+	"nines/dsl/internal/walk"
 	"nines/model"
 )
 
@@ -25,19 +26,25 @@ func (l *Graph) LimitPools() {
 	if l.LimitedPools == nil {
 		return
 	}
-	callers := make([][]int, len(l.sys.Nodes))
+	callers := l.requestSenders()
+	var overloadable []int
 	for node := range l.sys.Nodes {
-		if l.traffic.frontKinds[node] != admissionFront {
-			for _, child := range slices.Compact(slices.Sorted(slices.Values(DependenciesOf(&l.sys.Nodes[node])))) {
-				callers[child] = append(callers[child], node)
-			}
+		if loads := l.sys.Nodes[node].Loads; loads != nil && l.canBeOverloaded(node, loads) {
+			overloadable = append(overloadable, node)
 		}
 	}
-	admitted := map[int][]model.Front{} // by pool
+	byRate := len(overloadable)
 	for _, pool := range l.LimitedPools {
-		if canBeOverloaded := pool.Share*float64(l.sys.Nodes[pool.Node].K) < 1-ShareTolerance; canBeOverloaded {
-			admitted[pool.Node] = l.admissionsAbove(pool.Node, callers)
+		if pool.Share*float64(l.sys.Nodes[pool.Node].K) < 1-ShareTolerance {
+			overloadable = append(overloadable, pool.Node)
 		}
+	}
+	for _, pool := range overloadable[byRate:] {
+		l.noteUnknownAdmissions(pool, callers, overloadable)
+	}
+	admitted := map[int][]model.Front{} // by pool
+	for _, pool := range overloadable[byRate:] {
+		admitted[pool] = l.admissionsAbove(pool, callers)
 	}
 	replacements := map[int]int{} // by pool
 	for _, pool := range l.LimitedPools {
@@ -58,6 +65,29 @@ func (l *Graph) LimitPools() {
 		}
 	}
 	l.removeCircularAdmissions()
+	l.noteWrongAdmissions()
+}
+
+// requestSenders lists, by node, the nodes that send requests to it. A `system` that no service depends on only names a
+// result, so it sends none.
+func (l *Graph) requestSenders() [][]int {
+	var services []int
+	for node := range l.sys.Nodes {
+		if l.sys.Nodes[node].Kind == model.Service {
+			services = append(services, node)
+		}
+	}
+	dependencies := func(node int) []int { return DependenciesOf(&l.sys.Nodes[node]) }
+	sends := walk.Reachable(services, dependencies)
+	callers := make([][]int, len(l.sys.Nodes))
+	for node := range l.sys.Nodes {
+		if sends[node] {
+			for _, child := range slices.Compact(slices.Sorted(slices.Values(dependencies(node)))) {
+				callers[child] = append(callers[child], node)
+			}
+		}
+	}
+	return callers
 }
 
 // canFailUndetected reports whether the component of a leaf, or one of its failure domains, can have a failure that is

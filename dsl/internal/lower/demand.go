@@ -66,6 +66,7 @@ type traffic struct {
 	frontKinds      map[int]frontKind     // by node of an overflow front
 	admissions      map[int]admission     // by service node
 	reachesOverload map[int]bool          // the nodes that can be overloaded, or that pass requests on to one
+	droppedFronts   []droppedFront        // see withoutOwnFronts
 	earlierAttempts map[int][]int         // by call: for each retry, a node that is up if an earlier attempt succeeds
 }
 
@@ -184,6 +185,8 @@ func (l *Graph) PropagateDemand() (effects DemandEffects, ok bool) {
 	}
 	l.assignLoads()
 	l.removeCircularAdmissions()
+	l.noteWrongAdmissions()
+	l.noteSharedByMembers()
 	l.resolveOverflows()
 	return effects, l.checkCacheCycles()
 }

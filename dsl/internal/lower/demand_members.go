@@ -63,6 +63,26 @@ func (l *Graph) removeRepeatedLoads(group, count int, flow *model.Structure, rea
 	}
 }
 
+// A droppedFront says that the load on a node ignores the retries, or else the rejections, of the members that share it.
+type droppedFront struct {
+	node    int
+	isRetry bool
+}
+
+// noteSharedByMembers marks the nodes whose overload depends on a front that withoutOwnFronts has dropped.
+func (l *Graph) noteSharedByMembers() {
+	const help = "If the members are all active, list them in a `runs` clause."
+	for _, d := range l.traffic.droppedFronts {
+		switch {
+		case !l.traffic.reachesOverload[d.node]:
+		case d.isRetry:
+			l.noteSimplifiedRequests(d.node, "the retries of the members that share this dependency add no load to it", help)
+		default:
+			l.noteRejectedTwice(d.node, "this shared dependency also gets the requests that a member rejects", help)
+		}
+	}
+}
+
 // withoutOwnFronts corrects the inflow of a shared node, to which one member of a group sends the loads arriving. Each
 // member must be able to carry the whole load, so what it admits or retries itself does not count. own lists the nodes
 // below that member. The result replaces arriving.
@@ -82,7 +102,9 @@ func (l *Graph) withoutOwnFronts(node int, arriving []model.Load, own []int) []m
 		if slices.ContainsFunc(load.Fronts, isOwn) {
 			t.addLoads(node, scaledLoads([]model.Load{load}, -1))
 			isOwnRetry := func(f model.Front) bool { return t.frontKinds[f.Cache] == retryFront && isOwn(f) }
-			if slices.ContainsFunc(load.Fronts, isOwnRetry) {
+			isRetry := slices.ContainsFunc(load.Fronts, isOwnRetry)
+			t.droppedFronts = append(t.droppedFronts, droppedFront{node: node, isRetry: isRetry})
+			if isRetry {
 				continue
 			}
 			load.Fronts = slices.DeleteFunc(slices.Clone(load.Fronts), isOwn)

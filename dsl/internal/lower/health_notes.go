@@ -187,7 +187,7 @@ func (l *Graph) noteBorrowedDetection() {
 	}
 	for _, g := range l.BalancedGroups {
 		for _, part := range l.sys.Around(g.Counting) {
-			if detectors[part] != nil {
+			if detectors[part] != nil && !g.IsDependency {
 				l.noteBorrowedDetectionOf(part, g.Counting, detectors[part])
 			}
 		}

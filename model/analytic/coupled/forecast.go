@@ -126,7 +126,7 @@ func (x *guardedExplorer) jumps() []markov.Jump[string] {
 	for i, e := range x.events {
 		next := func(name string, emit func(string, float64)) {
 			if x.refusal == nil {
-				x.chain.afterCalendarEvent(decodeState(name, nil), e.rounds, emit)
+				x.chain.afterCalendarEvent(decodeState(name, nil), e, emit)
 			}
 		}
 		jumps[i] = markov.Jump[string]{At: e.at, Kind: e.kind(), Next: next}
@@ -259,7 +259,7 @@ func (c *Chain) forecast(events []calendarEvent, limit size) (least size, spent 
 		firstSuccessor := len(search.stack)
 		skeleton.transitions(name, addSuccessor)
 		for _, alike := range eventsByKind { // events of one kind have the same effect, so try only the first
-			skeleton.afterCalendarEvent(decodeState(name, nil), alike[0].rounds, addSuccessor)
+			skeleton.afterCalendarEvent(decodeState(name, nil), alike[0], addSuccessor)
 		}
 		// Sort the successors just pushed, so that the one that represents the most states is visited next.
 		slices.SortStableFunc(search.stack[firstSuccessor:], func(a, b skeletonState) int {

@@ -177,7 +177,7 @@ func exploreBlindly(c *Chain, events []calendarEvent) (actual size, fits bool) {
 	next := func(name string, emit func(string, float64)) {
 		c.transitions(name, emit)
 		for _, alike := range eventsByKind {
-			c.afterCalendarEvent(decodeState(name, nil), alike[0].rounds, emit)
+			c.afterCalendarEvent(decodeState(name, nil), alike[0], emit)
 		}
 	}
 	space, err := markov.Explore(c.startName, next, markov.Options{Context: c.ctx})

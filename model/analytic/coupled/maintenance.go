@@ -19,15 +19,17 @@ import (
 // A calendarEvent is the time at which maintenance falls due, or at which it ends. Each time that a maintenance falls
 // due, it makes one pass through its components, called a round.
 //
-// An event with nil rounds ends the maintenance in progress. Such events exist only if maintenance has a fixed duration
-// and never waits for a repair.
+// Events end maintenance only if it has a fixed duration and never waits for a repair. One event can end some work and
+// begin other work, so that two adjacent windows make one outage.
 type calendarEvent struct {
 	at     float64 // in seconds from the start of the period
 	rounds []int   // the maintenances that fall due, as indexes of Chain.Maintenances
+	ends   bool    // the work in progress ends first
+	goesOn []int   // for an end: the clocks of the work that ends later
 }
 
 // kind returns a key that is equal for events that have the same effect.
-func (e calendarEvent) kind() string { return fmt.Sprint(e.rounds) }
+func (e calendarEvent) kind() string { return fmt.Sprint(e.rounds, e.ends, e.goesOn) }
 
 // Maintain builds the Markov chain of c, a set of interacting components with scheduled maintenance or inspections.
 // The chain's Shifts are the jumps between states that happen at fixed times in each Period. opts limits its size.
@@ -61,8 +63,26 @@ func newPeriodicChain(ctx context.Context, c *model.Coupled) (*Chain, []calendar
 			}
 		}
 	}
+	if !chain.workEndsAtDates && blursOverlaps(c) {
+		return nil, nil, markov.ErrSize
+	}
 	chain.Period = calendar.Period
 	return chain, events, nil
+}
+
+// blursOverlaps reports whether c has rounds so close together that a chain would need too many phases to tell for how
+// long they overlap. Phases make a fixed duration random.
+func blursOverlaps(c *model.Coupled) bool {
+	const stretch = 5 // Even with a few phases, work hardly ever takes this many times its duration.
+	for _, a := range c.Maintenances {
+		work := &c.System.Parts[c.System.Maintenances[a].Slots[0]]
+		for _, b := range c.Maintenances {
+			if c.System.MayOverlap(a, b, stretch) && !dist.Memoryless(work.Modes[0].Repair) {
+				return true
+			}
+		}
+	}
+	return false
 }
 
 // OnlyBegins reports whether every entry of c.Shifts starts scheduled maintenance. It is false if an entry is an
@@ -88,21 +108,26 @@ func Dates(shifts []markov.Shift, period, end float64) (dates []float64) {
 	return dates
 }
 
-// afterCalendarEvent calls visit with the name and probability of each state that a calendar event leads to from s. The
-// event starts the given rounds of maintenance or, if rounds is nil, ends the maintenance in progress. s may be
-// overwritten.
-func (c *Chain) afterCalendarEvent(s model.Joint, rounds []int, visit func(next string, p float64)) {
+// afterCalendarEvent calls visit with the name and probability of each state that a calendar event leads to from s.
+// s may be overwritten.
+func (c *Chain) afterCalendarEvent(s model.Joint, e calendarEvent, visit func(next string, p float64)) {
 	encode := func(s model.Joint, p float64) { visit(c.encodeState(s), p) }
-	if rounds == nil {
-		c.endPlannedWork(s, c.plannedClocks(s), 1, encode)
+	begin := func(s model.Joint, p float64) {
+		next := slices.Clone(s)
+		c.Begin(next, e.rounds)
+		// The new rounds may have stopped some clocks. Reset those, and then fire the clocks of zero duration.
+		c.resetPhases(s, next, c.Running(s, nil), model.None)
+		c.skipInstantStates(next, p, encode)
+	}
+	if e.rounds == nil {
+		begin = encode
+	}
+	if !e.ends {
+		begin(s, 1)
 		return
 	}
-	before := slices.Clone(s)
-	running := c.Running(s, nil)
-	c.Begin(s, rounds)
-	// The new rounds may have stopped some clocks. Reset those, and then fire the clocks of zero duration.
-	c.resetPhases(before, s, running, model.None)
-	c.skipInstantStates(s, 1, encode)
+	ending := slices.DeleteFunc(c.plannedClocks(s), func(clock int) bool { return slices.Contains(e.goesOn, clock) })
+	c.endPlannedWork(s, ending, 1, begin)
 }
 
 // endPlannedWork fires all of clocks, which time scheduled maintenance, at the same moment in state s. It calls visit
@@ -129,14 +154,21 @@ func (c *Chain) fireAll(s model.Joint, clocks []int, weight float64, visit state
 // A phase is one of the exponential steps by which the chain approximates the duration of a clock.
 //
 // Usually the list has only clock. The exception is maintenance of a fixed duration. If work begins on two replicas at
-// once, it must also end on both at once. So the list has every maintenance clock that is in the same phase in s.
+// once, it must also end on both at once. So the list has every clock of the round that has the same phase in s.
 func (c *Chain) synchronousClocks(s model.Joint, clock model.Running) []int {
 	if _, fixed := clock.Law.(dist.Fixed); !fixed || !c.isPlanned(clock.Clock) {
 		return []int{clock.Clock}
 	}
-	phase := s[c.phaseIndex(clock.Clock)] // all maintenance in progress belongs to one round
-	// Keep the clocks that are in the same phase as the given one.
-	return slices.DeleteFunc(c.plannedClocks(s), func(other int) bool { return s[c.phaseIndex(other)] != phase })
+	phase := s[c.phaseIndex(clock.Clock)]
+	var round []int // the work parts of the same maintenance
+	for _, k := range c.Maintenances {
+		if slots := c.System.Maintenances[k].Slots; slices.Contains(slots, c.workPart(clock.Clock)) {
+			round = slots
+		}
+	}
+	return slices.DeleteFunc(c.plannedClocks(s), func(other int) bool {
+		return !slices.Contains(round, c.workPart(other)) || s[c.phaseIndex(other)] != phase
+	})
 }
 
 // plannedClocks lists the clocks of the scheduled maintenance in progress in s.
@@ -188,52 +220,72 @@ func (c *Chain) addEndEvents(dues []calendarEvent, period float64) []calendarEve
 	// the end of the work in progress.
 	s := c.Start()
 	events := slices.Clone(dues)
-	pending := dues // the due dates that are still to come
-	end := 0.0      // the time at which the work in progress ends
+	pending := dues           // the due dates that are still to come
+	ends := map[int]float64{} // by clock of the work in progress
+	now := 0.0
 	for {
 		inProgress := c.plannedClocks(s)
-		idle := len(inProgress) == 0
+		end := math.Inf(1)
+		for _, clock := range inProgress {
+			if _, known := ends[clock]; !known {
+				ends[clock] = now + c.System.Parts[c.workPart(clock)].Modes[0].Repair.Mean()
+			}
+			end = min(end, ends[clock])
+		}
+		if len(pending) > 0 && math.Abs(pending[0].at-end) < sameMoment {
+			end = pending[0].at
+		}
 		switch {
-		case idle && len(pending) == 0: // all rounds are over
-			slices.SortStableFunc(events, compareEvents)
-			return events
-
-		case idle: // the next rounds begin on time
-			c.Begin(s, pending[0].rounds)
-			if duration, begun := c.plannedDuration(s); begun {
-				end = pending[0].at + duration
-			}
-			pending = pending[1:]
-
-		case len(pending) > 0 && pending[0].at < end: // the next rounds fall due, but wait for the work in progress
+		case len(pending) > 0 && pending[0].at < end:
+			now = pending[0].at
 			c.Begin(s, pending[0].rounds)
 			pending = pending[1:]
 
-		default: // the work in progress ends
-			overlapsNextPeriod := end > period+dues[0].at
-			if overlapsNextPeriod || len(events) > model.MostDues {
-				return nil
+		case len(inProgress) == 0: // all rounds are over
+			return mergeEvents(events)
+
+		case end > period+dues[0].at || len(events) > model.MostDues:
+			return nil
+
+		default:
+			now = end
+			event := calendarEvent{at: end, ends: true}
+			if end > period {
+				event.at -= period
 			}
-			events = append(events, calendarEvent{at: math.Mod(end, period)})
 			for _, clock := range inProgress {
+				if ends[clock] > end+sameMoment {
+					event.goesOn = append(event.goesOn, clock)
+					continue
+				}
+				delete(ends, clock)
 				c.Fire(s, clock, func(_ float64, after model.Joint) { s = after })
 			}
-			if duration, begun := c.plannedDuration(s); begun { // work on the next components has begun
-				end += duration
-			}
+			events = append(events, event)
 		}
 	}
 }
 
-// plannedDuration returns the fixed duration of the maintenance that is in progress in s, and whether there is any.
-func (c *Chain) plannedDuration(s model.Joint) (duration float64, inProgress bool) {
-	clocks := c.plannedClocks(s)
-	if len(clocks) == 0 {
-		return 0, false
+// sameMoment is a difference in seconds that can only be a rounding error, because a calendar counts milliseconds.
+const sameMoment = 1e-6
+
+// workPart returns the part whose repair models the work that clock times, as an index of System.Parts.
+func (c *Chain) workPart(clock int) int {
+	slot, _, _ := c.Owner(clock)
+	return c.Parts[slot]
+}
+
+// mergeEvents sorts events, and joins each end with the beginning at the same time.
+func mergeEvents(events []calendarEvent) (merged []calendarEvent) {
+	slices.SortStableFunc(events, compareEvents)
+	for _, e := range events {
+		if last := len(merged) - 1; last >= 0 && merged[last].at == e.at && !e.ends {
+			merged[last].rounds = e.rounds
+		} else {
+			merged = append(merged, e)
+		}
 	}
-	slot, _, _ := c.Owner(clocks[0])
-	work := c.System.Parts[c.Parts[slot]].Modes[0].Repair // the work is modeled as a repair of the slot
-	return work.Mean(), true
+	return merged
 }
 
 // compareEvents orders calendar events by time. At equal times, an end, which has no rounds, goes before a beginning.

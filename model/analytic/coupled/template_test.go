@@ -59,7 +59,7 @@ func compareTemplates(t *testing.T, c *Chain, events []calendarEvent, text strin
 		}
 		c.transitions(name, emit)
 		for _, e := range events {
-			c.afterCalendarEvent(decodeState(name, nil), e.rounds, emit)
+			c.afterCalendarEvent(decodeState(name, nil), e, emit)
 		}
 	}
 	if _, err := markov.Explore(c.startName, next, markov.Options{}); err != nil {

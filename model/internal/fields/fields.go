@@ -51,7 +51,7 @@ var reviewed = map[string]string{
 	"Crew":        "Name Size Parts Pos",
 	"Shock":       "Name Common Share Parts Each Strikes Repair Pos",
 	"Strike":      "Every Modes",
-	"Maintenance": "Name Every First Takes Slots Together Anyway Inspects Announced Pos",
+	"Maintenance": "Name Every First Takes Slots Together Anyway Dated Inspects Announced Pos",
 	"Network":     "Name Nodes Links Partitions Delay Loss Timing Bound Pos",
 	"Link":        "Leaf From To",
 	"Cutoff":      "Part Node",

@@ -193,6 +193,7 @@ func skippedRoundShare(modes []model.Mode, m *model.Maintenance) float64 {
 // It cannot in these cases:
 //
 //   - Rounds can wait so long that some are skipped. The surrogate takes place as often as the calendar says.
+//   - Rounds overlap because of their dates. Their surrogates would do so only by chance.
 //   - A maintained part is known only by a probability.
 //   - A round pauses while a whole service is down. The surrogate watches only parts.
 //   - A round takes out several parts at once. The surrogate would take them out separately.
@@ -217,6 +218,11 @@ func canRandomizeMaintenance(sys *model.System) bool {
 		}
 		if sys.AwaitedServices(m) != nil {
 			return false
+		}
+		for earlier := range k {
+			if sys.MayOverlap(k, earlier, 1) {
+				return false
+			}
 		}
 		taken := takenParts(m)
 		takesSeveralAtOnce := min(m.Together, len(taken)) > 1

@@ -221,7 +221,7 @@ func (o *outliner) withoutMaintenanceAfterHours(t model.Target, f *failureAnalys
 }
 
 // possibleMaintenance returns a Boolean function of blocks that is true in the states that the maintenance schedules
-// allow. At most one maintenance is under way at a time, and it takes out a limited number of components.
+// allow. Only dated rounds overlap others, and each round takes out a limited number of components.
 func (o *outliner) possibleMaintenance(s *structure.Structure, blocks []*structure.Block) bdd.Ref {
 	possible := bdd.True
 	var rounds []bdd.Ref // by maintenance: it is under way
@@ -237,8 +237,14 @@ func (o *outliner) possibleMaintenance(s *structure.Structure, blocks []*structu
 		possible = s.M.And(possible, tooManyOut.Not())
 		rounds = append(rounds, s.M.Or(outOfService...))
 	}
-	roundsOverlap := s.M.AtLeast(2, rounds)
-	return s.M.And(possible, roundsOverlap.Not())
+	for a := range rounds {
+		for b := range a {
+			if !o.original.MayOverlap(a, b, 1) {
+				possible = s.M.And(possible, s.M.And(rounds[a], rounds[b]).Not())
+			}
+		}
+	}
+	return possible
 }
 
 // roughCauses estimates the causes of downtime from f, the analysis of the independent system. Their shares can add up

@@ -1,0 +1,165 @@
+package dsl_test
+
+import (
+	"math"
+	"slices"
+	"strings"
+	"testing"
+
+	"nines/dsl"
+	"nines/model"
+	"nines/model/analytic"
+	"nines/montecarlo"
+)
+
+// TestPlainMeanings compares both engines with a formula, on models whose text has only one sensible reading.
+func TestPlainMeanings(t *testing.T) {
+	const (
+		hour, weeks = 1.0 / 168, 365.0 / 7
+		either      = "service s { needs a or b }"
+		both        = "service s { needs a, b }"
+		peak        = "demand 2600 rps daily 17:00-21:00 else 1200 rps"
+		requests    = 2600*4 + 1200*20
+		zones       = "domain zone[3] { availability 90% repair 1h } component pod { never fails capacity 40% }\n"
+	)
+	windows := func(a, b string) string {
+		return "component a { never fails maintenance " + a + " }\ncomponent b { never fails maintenance " + b + " }\n"
+	}
+	for _, c := range []struct {
+		name, text    string
+		down, outages float64 // outages is negative if it is not checked
+	}{
+		{"same window", windows("sun 03:00 for 1h", "sun 03:00 for 1h") + either, hour, weeks},
+		{"same window in series", windows("sun 03:00 for 1h", "sun 03:00 for 1h") + both, hour, weeks},
+		{"partial overlap", windows("sun 03:00 for 2h", "sun 04:30 for 3h") + either, hour / 2, weeks},
+		{"nested windows", windows("sun 03:00 for 5h", "04:00 for 1h") + both, 11 * hour, 7 * weeks},
+		{"adjacent windows", windows("sun 03:00 for 1h", "sun 04:00 for 1h") +
+			"service s { needs a or b maintenance wed 03:00 for 1h }", hour, weeks},
+		{"adjacent in series", windows("sun 03:00 for 1h", "sun 04:00 for 1h") + both, 2 * hour, weeks},
+		{"adjacent at the end of the week", windows("sun 23:00 for 1h", "mon 00:00 for 2h") + both, 3 * hour, weeks},
+		{"dated and undated", windows("sun 23:00 for 2h", "every 1w for 3h") + either, hour, weeks},
+		{"random lengths", windows("sun 03:00 for exponential(mean 1h)", "sun 03:00 for exponential(mean 1h)") + either, hour / 2, weeks},
+		{"undated rounds take turns", windows("every 1w for 1h", "every 1w for 1h") + both, 2 * hour, weeks},
+		{"weekdays", windows("every tuesday for 1h", "every friday for 1h") + both, 2 * hour, 2 * weeks},
+		{"monthly and weekly", windows("second sunday 03:00 for 1h", "sun 03:00 for 1h") + either, hour / 4, weeks / 4},
+		{"adjacent in a standby", windows("sun 03:00 for 1h", "sun 04:00 for 1h") + "standby g { a, b switch fixed(6m) }\n" +
+			"service s { needs g maintenance wed 03:00 for 1h }", hour, weeks},
+		{"end of a window", "component a, b, c { never fails } service s { needs a, b, c }\n" +
+			"maintenance m { takes a, b, c sun 02:00-04:00 2 at a time anyway }", 2 * hour, weeks},
+
+		{"peak of a caller", "component pod { never fails capacity 400 rps } service s { runs pod x 6 }\n" +
+			"service top { " + peak + " needs s }", 200.0 * 4 / requests, -1},
+		{"two callers", "component pod { never fails capacity 400 rps } service s { runs pod x 6 }\n" +
+			"service top { " + peak + " needs s } service job { demand 200 rps needs s hits 50% }",
+			300.0 * 4 / (requests + 100*24), -1},
+		{"peak of a member", "component lb { never fails } component db { never fails capacity 2400 rps }\n" +
+			"service web { " + peak + " needs db } system s = lb and web", 200.0 * 4 / requests, -1},
+
+		// One region alone serves 80 % of the requests. The failover is too short to count.
+		{"active regions", "component pod { never fails capacity 800 rps }\n" +
+			"domain region[2] { availability 90% repair 10h  service app { runs pod } }\n" +
+			"service s { demand 1000 rps  needs any of region.app switch 1ms }", 2*0.9*0.1*0.2 + 0.1*0.1, -1},
+		{"active components", "component a, b { availability 90% repair 10h capacity 800 rps }\n" +
+			"service s { demand 1000 rps  needs a or b switch 1ms }", 2*0.9*0.1*0.2 + 0.1*0.1, -1},
+		{"a system sends no requests", zones + "service api { runs pod x 3 in zone } component dns { never fails }\n" +
+			"service s { runs pod x 3 in zone needs api } system partner = dns and api",
+			3*0.81*0.1*0.2 + 3*0.9*0.01*0.6 + 0.001, -1},
+	} {
+		t.Run(c.name, func(t *testing.T) {
+			sys, err := compile(c.text)
+			if err != nil {
+				t.Fatal(err)
+			}
+			targets, measures := []string{"s"}, []model.Measure{model.Unavailability, model.Outages}
+			solved, _, err := analytic.Evaluate(t.Context(), sys, analytic.Options{Targets: targets, Measures: measures, LongRun: true})
+			if err != nil {
+				t.Fatal(err)
+			}
+			opts := montecarlo.Options{Targets: targets, Measures: measures, Seed: 1, Events: 200_000, Until: 0.003}
+			simulated, err := montecarlo.Simulate(t.Context(), sys, opts)
+			if err != nil {
+				t.Fatal(err)
+			}
+			for i, want := range []float64{c.down, c.outages} {
+				if got, known := solved[0].Find(measures[i]); want >= 0 && (!known || math.Abs(got.Value-want) > 1e-4*want) {
+					t.Errorf("solver: %s is %g (%v), want %g", measures[i], got.Value, known, want)
+				}
+				if got, known := simulated.Results[0].Find(measures[i]); want >= 0 && (!known || math.Abs(got.Value-want) > 0.02*want) {
+					t.Errorf("simulator: %s is %g (%v), want %g", measures[i], got.Value, known, want)
+				}
+			}
+			if solved[0].Target.Approximated {
+				t.Error("the result is marked as an approximation")
+			}
+		})
+	}
+}
+
+// TestRoundWaitsForWindow checks that a rolling round does not take out the last replica during the window of another.
+// Only the service's own hour of maintenance remains.
+func TestRoundWaitsForWindow(t *testing.T) {
+	sys, err := compile(`component a { never fails maintenance sun 03:00 for 1h } component b { never fails }
+		maintenance m { takes b, a sun 03:30 for fixed(1h) } service s { needs a or b maintenance wed 03:00 for 1h }`)
+	if err != nil {
+		t.Fatal(err)
+	}
+	result := solve(t, sys)
+	if got, _ := result.Find(model.Unavailability); math.Abs(168*got.Value-1) > 0.02 {
+		t.Errorf("got %g hours a week, want 1", 168*got.Value)
+	}
+}
+
+// TestSimplifiedShapes checks that a shape which the compiler simplifies is marked, and that its nearest exact shape is
+// not.
+func TestSimplifiedShapes(t *testing.T) {
+	const (
+		rate    = "component pod { fails every 9d repair 1h capacity 100 rps } service api { runs pod x 3 }\n"
+		percent = "component pod { fails every 9d repair 1h capacity 40% } service api { runs pod x 3 }\n"
+	)
+	for _, c := range []struct {
+		text, old, exact string
+		meanIsRight      bool
+	}{
+		{text: "service cell { fails every 9d repair 1h deploys 1/w bad 5% detect 1h rollback 1h }\n" +
+			"service s { runs cell x 7 up at 80% }", old: "x 7", exact: "x 6", meanIsRight: true},
+		{text: rate + "service cell { runs pod x 1 } service s { demand 250 rps runs cell x 3 needs api }", old: "cell x", exact: "pod x"},
+		{text: percent + "service cell { runs pod x 3 } service s { runs cell x 2 needs api }", old: "cell x 2", exact: "pod x 3"},
+		{text: percent + "service b { needs api } service s { runs pod x 3 needs api, b }", old: "api, b", exact: "b"},
+		{text: rate + "component web { fails byzantine every 9d detect 1h repair 1m capacity 200 rps }\n" +
+			"service s { demand 250 rps runs web x 2 needs api }", old: "byzantine", exact: "silent"},
+		{text: rate + "service a { runs pod x 3 needs api } service b like a\nstandby g { a, b }\n" +
+			"service s { demand 250 rps needs g }", old: "needs g", exact: "runs 1 of (a, b)"},
+		{text: rate + "service s { needs api } service a { demand 99 rps 08:00-12:00 else 9 rps needs s }\n" +
+			"service b { demand 50 rps 10:00-14:00 else 9 rps needs s }", old: "10:00-14:00", exact: "08:00-12:00"},
+	} {
+		for text, want := range map[string]bool{c.text: true, strings.Replace(c.text, c.old, c.exact, 1): false} {
+			sys, diagnostics := dsl.Load("m.nines", []byte(text), dsl.Options{})
+			if sys == nil {
+				t.Fatal(text, diagnostics)
+			}
+			s := sys.Targets[slices.IndexFunc(sys.Targets, func(t model.Target) bool { return t.Name == "s" })]
+			noted := slices.ContainsFunc(diagnostics, func(d model.Diagnostic) bool { return d.Code == "N370" })
+			if noted != want || s.Approximates(model.Outages) != want || s.Approximates(model.Downtime) != (want && !c.meanIsRight) {
+				t.Errorf("%s\nnoted %v, marked %v, want %v: %v", text, noted, s.Approximated, want, diagnostics)
+			}
+		}
+	}
+}
+
+// TestHelpKeepsMeaning checks that help leads to the model that was meant.
+func TestHelpKeepsMeaning(t *testing.T) {
+	const nested = "domain region[2] { never fails domain zone[3] { never fails } component db { never fails } }\n"
+	for text, want := range map[string]string{
+		"component disk { fails 2%/y repair 1d loses data } service s { runs 8 of disk x 12 }": "{ fragments 8 of disk x 12 }",
+		"service s {\ncache redis hits 90%\n}":                                                 "`cache hot { redis hit 90% before db }`",
+		nested + "component vm { never fails } service s { runs vm x 6 in zone }":              "`region.zone`",
+		"service s {\nstandby db\n}":                                                           "`standby NAME { ... }`",
+		nested + "service s { needs any of db }":                                               "`region.db`",
+		"component a { fails every 1y repair lognormal(median 2h, p95 5h) }":                   "lognormal(median D, p99 D",
+	} {
+		_, diagnostics := dsl.Load("m.nines", []byte(text), dsl.Options{})
+		if !slices.ContainsFunc(diagnostics, func(d model.Diagnostic) bool { return strings.Contains(d.Help, want) }) {
+			t.Errorf("%s\ngot %+v, want %s", text, diagnostics, want)
+		}
+	}
+}

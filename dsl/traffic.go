@@ -1,0 +1,146 @@
+package dsl
+
+import (
+	"math"
+	"slices"
+
+	"nines/model"
+)
+
+// Availability is a share of requests, so the busy hours count more. This file passes the weekly pattern of a `demand`
+// on to the results that have none of their own: to dependencies from their callers, and to systems from their members.
+
+// An inheritedTraffic is the weekly traffic of a node without a `demand`.
+type inheritedTraffic struct {
+	*model.Traffic
+	isExact bool // two rates describe it
+}
+
+// findInheritedTraffic fills b.inheritedTraffic. The nodes must be as written, and free of errors.
+func (b *builder) findInheritedTraffic() {
+	if len(b.traffic.Weekly) == 0 {
+		return
+	}
+	g := b.newOfferGraph()
+	times := g.demandChanges()
+	rates := g.usualRates(times, false)
+	for node, afterFailover := range g.usualRates(times, true) {
+		if slices.Max(rates[node]) == 0 { // a spare or a fallback
+			rates[node] = afterFailover
+		}
+	}
+	b.inheritedTraffic = map[int]inheritedTraffic{}
+	for _, t := range b.sys.Targets {
+		sources := b.varyingRates(t.Node, rates, map[int]bool{})
+		isGroup := t.Kind != string(serviceKind) && t.Kind != string(systemKind)
+		if t.Traffic != nil || sources == nil || isGroup {
+			continue
+		}
+		total := make([]float64, len(times))
+		agree := true
+		for _, source := range sources {
+			for i, rate := range source {
+				total[i] += rate
+				agree = agree && sameRate(rate/source[0], sources[0][i]/sources[0][0])
+			}
+		}
+		traffic, isExact := twoRates(times, total)
+		b.inheritedTraffic[t.Node] = inheritedTraffic{Traffic: traffic, isExact: isExact && agree}
+	}
+}
+
+// demandChanges returns 0 and the later times of the week at which a demand changes, in ascending order.
+func (g *offerGraph) demandChanges() []float64 {
+	times := []float64{0}
+	for _, weekly := range g.traffic.Weekly {
+		for _, span := range weekly.Hours.Spans {
+			times = append(times, span.From, math.Mod(span.To, model.Week))
+		}
+	}
+	slices.Sort(times)
+	return slices.Compact(times)
+}
+
+// usualRates returns, by node, its requests per second at each of the times.
+func (g *offerGraph) usualRates(times []float64, failedOver bool) [][]float64 {
+	rates := make([][]float64, len(g.sys.Nodes))
+	for _, time := range times {
+		for node, in := range g.flowAt(time, failedOver).offers {
+			usual, _ := in.total()
+			rates[node] = append(rates[node], usual)
+		}
+	}
+	return rates
+}
+
+// varyingRates returns the rates of a service if they vary. For an expression, it returns those of its services.
+func (b *builder) varyingRates(node int, rates [][]float64, seen map[int]bool) (found [][]float64) {
+	if seen[node] {
+		return nil
+	}
+	seen[node] = true
+	n := &b.sys.Nodes[node]
+	if n.Kind != model.Service {
+		for _, child := range n.Children {
+			found = append(found, b.varyingRates(child, rates, seen)...)
+		}
+	} else if !sameRate(slices.Min(rates[node]), slices.Max(rates[node])) {
+		found = append(found, rates[node])
+	}
+	return found
+}
+
+func sameRate(a, b float64) bool { return math.Abs(a-b) <= 1e-9*max(a, b) }
+
+// twoRates describes the rates that begin at the given times by their peak and by the mean of the other hours. The
+// result is nil if they are constant.
+func twoRates(times, rates []float64) (traffic *model.Traffic, isExact bool) {
+	peak, lowest := slices.Max(rates), slices.Min(rates)
+	if sameRate(peak, lowest) {
+		return nil, true
+	}
+	ends := append(slices.Clone(times[1:]), model.Week)
+	var spans []model.Span
+	requests, seconds := 0.0, 0.0 // outside the peak
+	for i, rate := range rates {
+		if sameRate(rate, peak) {
+			spans = append(spans, model.Span{From: times[i], To: ends[i]})
+			continue
+		}
+		requests += rate * (ends[i] - times[i])
+		seconds += ends[i] - times[i]
+	}
+	traffic = &model.Traffic{Hours: model.NewHours(spans...), Within: peak, Outside: requests / seconds}
+	return traffic, sameRate(traffic.Outside, lowest)
+}
+
+// applyInheritedTraffic weights the targets for which that matters. The others keep the solver's faster methods.
+func (b *builder) applyInheritedTraffic() {
+	for i := range b.sys.Targets {
+		t := &b.sys.Targets[i]
+		inherited, found := b.inheritedTraffic[t.Node]
+		isPerWindow := func(q model.Requirement) bool { return q.Target == i && q.Confidence.P > 0 }
+		if !found || !(b.variesOverWeek(t) || slices.ContainsFunc(b.sys.Requirements, isPerWindow)) {
+			continue
+		}
+		t.Traffic = inherited.Traffic
+		if !inherited.isExact {
+			t.Approximate(model.SimplifiedRequests, false)
+			b.ReportAt("N370", t.Pos, "The results are an approximation, because the requests have different peak hours.").
+				Help("Give each `demand` the same hours, or put the requirement on a service that has a `demand`.")
+		}
+	}
+}
+
+// variesOverWeek reports whether t may be less available at some times of the week than at others.
+func (b *builder) variesOverWeek(t *model.Target) bool {
+	for node, isBelow := range b.sys.Below(t.Node) {
+		if isBelow && b.sys.Nodes[node].Weekly() {
+			return true
+		}
+	}
+	return slices.ContainsFunc(b.sys.Relevant([]model.Target{*t}), func(part int) bool {
+		p := &b.sys.Parts[part]
+		return p.Weekly() || p.Kind == model.PlannedWork
+	})
+}
