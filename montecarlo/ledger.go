@@ -21,6 +21,8 @@ type ledger struct {
 	charges      ledgerCharges // the failed requests by cause, likewise kept as open and entered
 	weight       float64       // of what is entered now
 	saved        savedOutage   // during an injected episode
+
+	ofHours, ofTraffic stretch
 }
 
 // newLedgers returns a ledger for each target of sys that has hours, varying traffic, or a minimum outage length.
@@ -74,6 +76,30 @@ func timeWithin(h *model.Hours, start, length float64) float64 {
 	return h.Until(start+length) - h.Until(start) // Until is the time within h from 0 to its argument
 }
 
+// A stretch is a part of the week that lies wholly within some hours, or wholly outside them.
+type stretch struct {
+	from, to float64
+	isWithin bool
+}
+
+// timeWithin is like the function of that name. It moves s to the start of the interval, and is much faster if the
+// interval ends in s too.
+func (s *stretch) timeWithin(h *model.Hours, start, length float64) float64 {
+	if h == nil || len(h.Spans) == 0 {
+		return timeWithin(h, start, length)
+	}
+	if start < s.from || start >= s.to {
+		*s = stretch{from: start, to: h.Next(start), isWithin: h.Open(start)}
+	}
+	switch {
+	case start+length > s.to:
+		return timeWithin(h, start, length)
+	case s.isWithin:
+		return length
+	}
+	return 0
+}
+
 // spend records an interval that begins at start, a time of the week, and lasts length seconds. answer says how well
 // the target serves requests during the interval. causes says what is to blame for the failed requests, and may be nil.
 // spend reports whether the target was down within its hours.
@@ -81,7 +107,7 @@ func timeWithin(h *model.Hours, start, length float64) float64 {
 // Only time within the target's hours counts, and failed requests are weighted by traffic. If the target has a minimum
 // outage length, failures count only once their outage has lasted longer than that.
 func (l *ledger) spend(answer *targetAnswer, start, length float64, causes *division) bool {
-	time := timeWithin(l.Hours, start, length)
+	time := l.ofHours.timeWithin(l.Hours, start, length)
 	// An interval outside the hours may overlap them by a rounding error. An overlap counts as real if it is longer
 	// than weekTolerance, or if it is more than half of the interval.
 	if isOutsideHours := time <= min(weekTolerance, length/2); isOutsideHours {
@@ -90,7 +116,7 @@ func (l *ledger) spend(answer *targetAnswer, start, length float64, causes *divi
 	requests := time
 	if l.Traffic != nil {
 		// Within and Outside are the requests per second within and outside the hours of the traffic.
-		busyTime := timeWithin(l.trafficHours, start, length)
+		busyTime := l.ofTraffic.timeWithin(l.trafficHours, start, length)
 		requests = busyTime*l.Traffic.Within + max(0, time-busyTime)*l.Traffic.Outside
 	}
 	l.entered[simulatedTime] += l.weight * time

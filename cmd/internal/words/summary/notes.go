@@ -102,11 +102,12 @@ func WorthActingOn(notes []model.Diagnostic, shown []Shown) []model.Diagnostic {
 }
 
 // WithoutHarmless returns a copy of notes. It leaves out the compiler's notes on approximations, if these have little
-// effect on all the values that are shown.
+// effect on the downtimes that are shown, and all other values state their error.
 func WithoutHarmless(notes []model.Diagnostic, shown []Shown) []model.Diagnostic {
 	mayMatter := len(shown) == 0 || slices.ContainsFunc(shown, func(v Shown) bool {
 		_, isAffected := model.ApproximationOf(v.Note)
-		return isAffected
+		isDowntime := v.Measure == model.Availability || v.Measure.Basis() == model.Unavailability
+		return isAffected && (isDowntime || v.Simplified)
 	})
 	return slices.DeleteFunc(slices.Clone(notes), func(d model.Diagnostic) bool { return d.Approximates && !mayMatter })
 }
