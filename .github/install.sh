@@ -9,7 +9,7 @@ if [ -z "$releases" ]; then
 	mkdir -p "$bin"
 	bin=$(cd "$bin" && pwd)
 	cd "$(dirname "$0")/.."
-	go build -trimpath -buildvcs=false -ldflags='-s -w' -o "$bin/" ./cmd/nines
+	CGO_ENABLED=0 go build -trimpath -buildvcs=false -ldflags='-s -w' -o "$bin/" ./cmd/nines
 	exit
 fi
 system=$(uname -s | tr '[:upper:]' '[:lower:]')

@@ -34,8 +34,14 @@ needs Go 1.26 and nothing else:
     GIT_SUBMODULE_STRATEGY: recursive # the nines repository is a submodule in .nines
     GIT_DEPTH: 0
     MODEL: shop.nines
+  cache: # nines is built again only when the submodule changes
+    key: nines
+    paths: [.nines-bin]
+    when: always
   before_script:
-    - BIN=/usr/local/bin .nines/.github/install.sh
+    - export BIN="$PWD/.nines-bin/$(git -C .nines rev-parse HEAD)"
+    - test -x "$BIN/nines" || { rm -rf .nines-bin; .nines/.github/install.sh; }
+    - export PATH="$BIN:$PATH"
 `, `  image:
     name: IMAGE:1
     entrypoint: [""] # a shell

@@ -22,15 +22,36 @@ inputs:
 runs:
   using: composite
   steps:
+    - name: Locate
+      id: source
+      shell: bash
+      # Without an address, the installer builds the source around it. Its git tree is the key of the cache.
+      run: |
+        echo "$RUNNER_TEMP/nines" >>"$GITHUB_PATH"
+        cd "$GITHUB_ACTION_PATH/../.."
+        if [ -z "${NINES_RELEASES:-$(cat .github/address)}" ] && tree=$(git rev-parse HEAD:./ 2>/dev/null); then
+          echo "key=nines-$RUNNER_OS-$RUNNER_ARCH-$tree" >>"$GITHUB_OUTPUT"
+        fi
+    - uses: actions/cache/restore@v5
+      id: cache
+      if: steps.source.outputs.key != ''
+      with:
+        path: ${{ runner.temp }}/nines
+        key: ${{ steps.source.outputs.key }}
     - name: Install
+      if: steps.cache.outputs.cache-hit != 'true'
       shell: bash
       run: |
         if [ -z "$VERSION" ] && [[ $ACTION_REF =~ ^v[0-9]+(\.[0-9]+\.[0-9]+.*)?$ ]]; then VERSION=$ACTION_REF; fi
         BIN=$RUNNER_TEMP/nines "$GITHUB_ACTION_PATH/../install.sh"
-        echo "$RUNNER_TEMP/nines" >>"$GITHUB_PATH"
       env:
         VERSION: ${{ inputs.version }}
         ACTION_REF: ${{ github.action_ref }}
+    - uses: actions/cache/save@v5 # before the check, which may fail the job
+      if: steps.source.outputs.key != '' && steps.cache.outputs.cache-hit != 'true'
+      with:
+        path: ${{ runner.temp }}/nines
+        key: ${{ steps.source.outputs.key }}
     - name: Check
       shell: bash
       run: '"$GITHUB_ACTION_PATH/run.sh"'
