@@ -288,10 +288,12 @@ func TestCommandReference(t *testing.T) {
 	for _, command := range commands {
 		fmt.Fprintf(&b, "| [`%[1]s`](#nines-%[1]s) | %[2]s |\n", command[1], command[2])
 	}
+	onlyHeading := regexp.MustCompile(`^(Flags|Less common flags|Limits):$`)
 	globalFlag := regexp.MustCompile(`(?m)^  (-h,|   ) --(help|max-memory|no-color|timeout) .*\n( {8,}.*\n)*`)
 	for _, command := range commands {
 		_, help, _ := run(command[1], "--help")
-		help = strings.TrimSuffix(globalFlag.ReplaceAllString(help, ""), "\nFlags:\n")
+		sections := strings.Split(strings.TrimSpace(globalFlag.ReplaceAllString(help, "")), "\n\n")
+		help = strings.Join(slices.DeleteFunc(sections, onlyHeading.MatchString), "\n\n") + "\n"
 		fmt.Fprintf(&b, "\n## nines %s\n\n```text\n%s```\n", command[1], help)
 	}
 	old, _ := os.ReadFile(file)

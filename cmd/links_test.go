@@ -22,6 +22,7 @@ var (
 // TestLinks checks that every relative link in the Markdown files leads to a file, and to a heading if it names one.
 func TestLinks(t *testing.T) {
 	checked := 0
+	anchors := map[string]map[string]bool{} // by page
 	for _, page := range append(markdownFiles(t), "testdata/README.md", "testdata/recorded/README.md") {
 		prose := inlineCode.ReplaceAllString(fencedCode.ReplaceAllString(read(t, "../"+page), ""), "")
 		for _, link := range markdownLink.FindAllStringSubmatch(prose, -1) {
@@ -36,7 +37,15 @@ func TestLinks(t *testing.T) {
 			}
 			if _, err := os.Stat("../" + target); err != nil {
 				t.Errorf("%s links to %s, which does not exist", page, link[1])
-			} else if anchor != "" && !anchorsOf(read(t, "../"+target))[anchor] {
+				continue
+			}
+			if anchor == "" {
+				continue
+			}
+			if anchors[target] == nil {
+				anchors[target] = anchorsOf(read(t, "../"+target))
+			}
+			if !anchors[target][anchor] {
 				t.Errorf("%s links to %s, which has no such heading", page, link[1])
 			}
 		}

@@ -40,7 +40,7 @@ type Report struct {
 	Timed       bool        `json:"timed,omitempty"`      // true if you asked for results at a specific time
 	FaultTree   bool        `json:"fault_tree,omitempty"` // the model is a fault tree
 	Unrepaired  bool        `json:"unrepaired,omitempty"` // true if some component is never repaired, so results for the mission time are more useful than steady-state results
-	Seed        *uint64     `json:"seed"`                 // the random seed; null if no random numbers were used
+	Seed        *uint64     `json:"seed"`                 // the random seed; null if no random numbers were used, except by entries with a seed of their own
 	Simulation  *Simulation `json:"simulation,omitempty"`
 	Params      params      `json:"params"` // the value of each param in base units (such as seconds), in the order of the model file
 	Results     []Result    `json:"results"`
