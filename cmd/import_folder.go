@@ -40,6 +40,9 @@ func (p *program) readAroundUnreadable(format *load.Format, files, args []string
 	if questions != nil {
 		if t, warnings, _ := p.readTopology(format, readable); t != nil {
 			t.Questions = append(t.Questions, questions...)
+			if t.Former != nil {
+				t.Former.Questions = append(t.Former.Questions, questions...)
+			}
 			return t, warnings, nil
 		}
 	}

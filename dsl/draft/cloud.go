@@ -38,7 +38,7 @@ const usualZones = 3
 // The model ends with a comment that lists what was generated (a cloudRecord), for use by UpdateCloud.
 func NewCloud(c *topology.Cloud) []byte {
 	text := cloudText(cloudWithUnknownDatabase(c, &cloudRecord{}))
-	record := recordOf(newUpdate(text))
+	record := recordOf(newUpdate(text), c)
 	return format(fmt.Appendf(text, "\n%s\n", record.text()))
 }
 

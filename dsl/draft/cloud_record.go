@@ -8,6 +8,7 @@ import (
 	"strings"
 
 	"nines/dsl/syntax"
+	"nines/model/encoding/topology"
 )
 
 // A cloudRecord holds what the last import from Terraform generated. It is a comment at the end of the model:
@@ -36,6 +37,7 @@ type cloudEntry struct {
 	fails    []string // its `fails` and `deploys` clauses
 	needs    []string // its hard dependencies, which are names or expressions
 	calls    []string // the hosts in its not-modeled comments
+	bakes    bool     // its canary has a bake time, which earlier releases did not check
 }
 
 // These are the names in a record that are not the names of declarations.
@@ -119,9 +121,9 @@ func (u *update) outsideCalls(s syntax.Statement) []*syntax.Comment {
 	return list
 }
 
-// recordOf returns the cloudRecord for the model in u, which was just generated. It holds a checksum of each statement
-// and each note. For a service, it also holds what it runs and needs, and the outside hosts that it calls.
-func recordOf(u *update) *cloudRecord {
+// recordOf returns the cloudRecord for the model in u, which was just generated from cloud. It holds a checksum of each
+// statement and each note. For a service, it also holds what it runs and needs, and the outside hosts that it calls.
+func recordOf(u *update, cloud *topology.Cloud) *cloudRecord {
 	r := &cloudRecord{byName: map[string]*cloudEntry{}}
 	for _, s := range u.file.Statements {
 		e := r.add(recordedName(s), u.checksumOf(s))
@@ -142,6 +144,12 @@ func recordOf(u *update) *cloudRecord {
 		}
 		for _, c := range u.outsideCalls(s) {
 			e.calls = append(e.calls, leadingMarker(c.Text).value)
+		}
+	}
+	names := newCloudDrafter(cloud).names
+	for _, p := range cloud.Parts {
+		if e := r.byName[names[p.Name]]; e != nil {
+			e.bakes = p.Canary > 0
 		}
 	}
 	for _, c := range u.notes() {
@@ -179,6 +187,9 @@ func (e *cloudEntry) serviceText() string {
 		fields = append(fields, "runs "+e.runs)
 	}
 	fields = append(fields, e.fails...)
+	if e.bakes {
+		fields = append(fields, "bakes")
+	}
 	for _, need := range e.needs {
 		fields = append(fields, "needs "+need)
 	}
@@ -266,6 +277,8 @@ func (r *cloudRecord) readLine(line string) bool {
 			last.runs = value
 		case "fails", "deploys":
 			last.fails = append(last.fails, field)
+		case "bakes":
+			last.bakes = true
 		case "needs":
 			last.needs = append(last.needs, value)
 		case "calls":

@@ -41,8 +41,9 @@ func UpdateCloud(text []byte, c *topology.Cloud) (updated []byte, changes []stri
 	if hasQuestions := m.hasNote(tagPublic); hasQuestions || m.lastRecord.byName[unknownDatabase] != nil {
 		cloud = *cloudWithUnknownDatabase(&cloud, m.lastRecord)
 	}
+	keepCanaries(&cloud, m.lastRecord)
 	m.fresh = newUpdate(cloudText(&cloud))
-	m.newRecord = recordOf(m.fresh)
+	m.newRecord = recordOf(m.fresh, c)
 	if m.lastRecord.comments == nil {
 		return nil, nil, ErrNotFromTerraform
 	}

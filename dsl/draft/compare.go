@@ -35,7 +35,7 @@ func Compare(file string, before, after []byte, headline []string) (notes []mode
 	slices.Sort(lost)
 	lost = slices.Compact(lost)
 	if len(lost) > 0 {
-		note(0, "The comparison may be wrong: the import no longer finds "+listOf(lost)+" on the path of a request.",
+		note(0, "The import no longer finds "+listOf(lost)+" on the path of a request.",
 			"Correct the files, or restore the dependency with `needs`. If this is intended, review the results by hand.")
 	}
 	const mostQuestions = 3
@@ -65,16 +65,19 @@ func (u *update) importedCalls() map[string][]string {
 	return calls
 }
 
-// lostWorkloads returns the workloads below the headline that the files no longer run, although the model still has
-// their replicas.
+// lostWorkloads returns the workloads below the headline that the files no longer run or route requests to, although
+// the model still has their replicas.
 func lostWorkloads(was, now *update, headline []string) (lost []string) {
 	reached := now.below(headline...)
 	imported := now.importedCalls()
 	wasExternal, isExternal := was.withFact(factExternal), now.withFact(factExternal)
+	wasUnselected, isUnselected := was.withFact(factUnselected), now.withFact(factUnselected)
+	wasChecked := was.withFact(factRules) // earlier releases did not save factUnselected
 	for name := range was.importedCalls() {
 		_, isImported := imported[name]
 		isGone := !isImported || isExternal[name] && !wasExternal[name]
-		if isGone && reached[name] && now.instancesOf(now.find(name)) != nil {
+		isCutOff := isUnselected[name] && wasChecked[name] && !wasUnselected[name]
+		if (isGone || isCutOff) && reached[name] && now.instancesOf(now.find(name)) != nil {
 			lost = append(lost, name)
 		}
 	}

@@ -102,12 +102,12 @@ func (d *drafter) hangClause(s *topology.Service, plusDelay string) (clause, suf
 		suffix = "-without-liveness-unready-" + unready
 		clause = fmt.Sprintf("fails silent every %s detect %s repair max(%s - %s, 0s) + %s  "+
 			"# hangs until a person notices, but gets no requests once it is unready",
-			d.param("hang"), unready, d.param("noticed"), unready, restart+plusDelay)
+			d.param("hang"), unready, d.param("noticed"), unready, restart)
 	case isRemovedEarly && readinessSeconds < livenessSeconds:
 		suffix += "-unready-" + unready
 		clause = fmt.Sprintf("fails silent every %s detect %s repair %s + %s  "+
 			"# hangs until the liveness probe restarts it, but gets no requests once it is unready",
-			d.param("hang"), unready, seconds(livenessSeconds-readinessSeconds), restart+plusDelay)
+			d.param("hang"), unready, seconds(livenessSeconds-readinessSeconds), restart)
 	case livenessSeconds > 0:
 		if d.earlierRules {
 			suffix = ""

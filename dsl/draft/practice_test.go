@@ -26,7 +26,7 @@ var goodPractices = []func(*topology.Service, *rand.Rand){
 	func(s *topology.Service, r *rand.Rand) {
 		if s.Unready == 0 {
 			period := []float64{2, 10, 60}[r.IntN(3)]
-			s.Readiness = topology.Probe{Period: period, Timeout: 1, Failures: 3, Successes: 2, InitialDelay: period}
+			s.Readiness = topology.Probe{Period: period, Timeout: 1, Failures: 3, Successes: 2, InitialDelay: 10 * period}
 			s.Unready = 3 * period
 		}
 	},

@@ -15,22 +15,23 @@ const (
 	restartTime   = 20 // a guess
 	usualLiveness = 30 // the time that a probe with the default settings needs to detect a hang
 
-	// An initial delay up to usualStart only covers a start that takes as long without the probe. With a health check,
-	// the limit is slowStart.
-	usualStart = 60
-	slowStart  = 10
+	usualStart = 60 // a longer initial delay gets a question
+	slowStart  = 10 // with a health check, a longer initial delay is added to each restart
 )
 
 // unreachableAfter is the default time after which Kubernetes marks a silent node as unreachable. Its pods then get no
 // more requests.
 const unreachableAfter = "50s"
 
-// startDelayOf returns a probe that has only the initial delay of p, if that delay slows a restart.
-func startDelayOf(p topology.Probe) topology.Probe {
-	if p.InitialDelay <= usualStart {
-		return topology.Probe{}
+// askAboutStart asks about a long initial delay, if users have to wait for a restart of s. The model leaves the delay
+// out, because it covers a start that takes as long without the probe, where the files do not show it.
+func askAboutStart(t *topology.Topology, s *topology.Service, name string) {
+	delay := s.Readiness.InitialDelay
+	if delay <= usualStart || s.Instances > requiredInstances(s) && !s.Recreated {
+		return
 	}
-	return topology.Probe{InitialDelay: p.InitialDelay}
+	claim := fmt.Sprintf("%s starts in %s, although its readiness probe waits %s", name, seconds(restartTime), seconds(delay))
+	t.Questions = append(t.Questions, assume(s.Name, claim, "raise the `repair` times of the service and its pods."))
 }
 
 // healthCheck returns the text that follows the members in the `runs` clause of s: its readiness probe as a health

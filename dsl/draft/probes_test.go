@@ -21,8 +21,7 @@ func probed(name string) topology.Service {
 	}
 }
 
-// TestReadinessProbe checks that a readiness probe removes a hung pod before the liveness probe restarts it, and that its
-// initial delay is part of each restart.
+// TestReadinessProbe checks that a readiness probe removes a hung pod before the liveness probe restarts it.
 func TestReadinessProbe(t *testing.T) {
 	text := draft.New(&topology.Topology{Platform: topology.Kubernetes, Services: []topology.Service{probed("web")}})
 	sys, diagnostics := dsl.Load("", text, dsl.Options{})
@@ -35,10 +34,10 @@ func TestReadinessProbe(t *testing.T) {
 			continue
 		}
 		pods++
-		const lost, total = 15, 150 + 20 + 90
+		const lost, total = 15, 150 + 20
 		hang := p.Modes[1]
 		got := [2]float32{float32(hang.Detect.Mean()), float32(hang.Detect.Mean() + hang.Repair.Mean())}
-		if got != [2]float32{lost, total} || p.Modes[0].Repair.Mean() != 110 {
+		if got != [2]float32{lost, total} || p.Modes[0].Repair.Mean() != 20 {
 			t.Errorf("%s: a hang is undetected for and lasts %v s, want %v and %v, in\n%s", p.Name, got, lost, total, text)
 		}
 	}
@@ -47,14 +46,14 @@ func TestReadinessProbe(t *testing.T) {
 	}
 }
 
-// TestInitialDelayInSharedOutages checks that the initial delay is part of the outages that take down all replicas. An
-// update must remove those lines when they no longer apply, also from a model that was written without the delay.
+// TestInitialDelayInSharedOutages checks that a long initial delay gets a question while deploys stop all replicas. An
+// update must remove the question and the shared outages when they no longer apply.
 func TestInitialDelayInSharedOutages(t *testing.T) {
 	web := probed("web")
 	web.Recreated = true
 	text := string(draft.New(&topology.Topology{Platform: topology.Kubernetes, Services: []topology.Service{web}}))
 	words := strings.Join(strings.Fields(text), " ")
-	for _, want := range []string{"together repair moved + 90s", "1 / releases repair 20s + 90s"} {
+	for _, want := range []string{"together repair moved #", "1 / releases repair 20s #", "probe waits 90s"} {
 		if !strings.Contains(words, want) {
 			t.Errorf("no %q in\n%s", want, text)
 		}
@@ -62,10 +61,10 @@ func TestInitialDelayInSharedOutages(t *testing.T) {
 	web.Recreated = false
 	web.Spread = topology.OverZones
 	now := &topology.Topology{Platform: topology.Kubernetes, Services: []topology.Service{web}}
-	for _, before := range []string{text, strings.ReplaceAll(text, " + 90s", "")} {
-		updated, _ := draft.Update([]byte(before), now)
-		if after := string(updated); strings.Contains(after, "/ together") || strings.Contains(after, "1 / releases") {
-			t.Errorf("the update keeps an outage of all replicas:\n%s", after)
+	updated, _ := draft.Update([]byte(text), now)
+	for _, gone := range []string{"/ together", "1 / releases", "probe waits"} {
+		if strings.Contains(string(updated), gone) {
+			t.Errorf("the update keeps %q:\n%s", gone, updated)
 		}
 	}
 }

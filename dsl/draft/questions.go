@@ -366,7 +366,10 @@ func (in *inquiry) readAssumption(text string) {
 		q.Trial = func() []byte { return in.text }
 	}
 	q.Steps = []Step{{Action: "If not, change this line of " + b.name, Lines: []string{in.codeOf(code)}}}
-	if _, answer, found := strings.Cut(rest, answerPrefix); found {
+	if _, answer, found := strings.Cut(rest, answerPrefix); strings.HasSuffix(answer, ".") { // a sentence, with nothing to paste
+		q.Text += " If not, " + answer
+		q.Steps = nil
+	} else if found {
 		q.Steps = []Step{{Action: "If not, import again with", Lines: []string{answer}}}
 	}
 	in.ask(q)

@@ -4,6 +4,7 @@ import (
 	"fmt"
 	"slices"
 	"strconv"
+	"strings"
 
 	"nines/model/encoding/topology"
 )
@@ -25,14 +26,19 @@ func (u *update) reading(t *topology.Topology) *topology.Topology {
 		name := names[s.Name]
 		was := u.record.services[name]
 		isKept := isEarlier && was != nil
-		if !isKept || !u.keepsHealthCheck(name) {
-			s.Readiness = startDelayOf(s.Readiness)
-		}
 		if isKept {
 			u.keepReplicas(t, s, was)
 			keepCalls(t, s, was, names)
 		}
 		u.limitToOneDisk(t, s, name, isKept)
+		if !isKept || !u.keepsHealthCheck(name) {
+			askAboutStart(t, s, name)
+			s.Readiness = topology.Probe{}
+		}
+		if s.Unselected {
+			t.Questions = append(t.Questions, assume(s.Name,
+				"requests reach "+name+", although its Service selects no pods", "correct the selector."))
+		}
 	}
 	if isEarlier {
 		u.keepExternals(t, names)
@@ -81,12 +87,9 @@ func (u *update) limitToOneDisk(t *topology.Topology, s *topology.Service, name 
 	if !s.OwnDisks || inModel > 1 && (wasAsked || hadDisks) {
 		return
 	}
-	t.Questions = append(t.Questions, topology.Question{
-		Kind:    topology.Assumption,
-		Service: s.Name,
-		Subject: "the pods of " + name + " count as one, because they have disks and the files show no replication",
-		Answer:  fmt.Sprintf("--update, after you have changed `x 1` to `x %d` in the service %s", s.Instances, name),
-	})
+	t.Questions = append(t.Questions, assume(s.Name,
+		"the pods of "+name+" count as one, because they have disks and the files show no replication",
+		fmt.Sprintf("change its `x 1` to `x %d`, and import again with --update.", s.Instances)))
 	s.Instances = 1
 	s.Spread = topology.Anywhere
 	s.Agreement = topology.Independent
@@ -94,14 +97,66 @@ func (u *update) limitToOneDisk(t *topology.Topology, s *topology.Service, name 
 	s.Setting = nil
 }
 
-// askToImportAfresh reports that the model keeps a claim about s, which a first import would no longer make.
-func askToImportAfresh(t *topology.Topology, s *topology.Service, claim string) {
-	t.Questions = append(t.Questions, topology.Question{
-		Kind:    topology.Assumption,
-		Service: s.Name,
-		Subject: claim + ", as an earlier release of nines read the files",
-		Answer:  "-o NEW-FILE",
-	})
+// assume returns the question whether a claim about a service is right. otherwise completes the sentence "If not, ...".
+func assume(service, claim, otherwise string) topology.Question {
+	return topology.Question{Kind: topology.Assumption, Service: service, Subject: claim, Answer: otherwise}
+}
+
+// keptClaim returns the question about a claim that the model keeps, but that a first import would no longer make.
+func keptClaim(service, claim string) topology.Question {
+	return assume(service, claim+", as an earlier release of nines read the files", "import them into a new file.")
+}
+
+// keepPools returns t.Former if an earlier release wrote its pools into the model text, and they still have the same
+// sizes. Otherwise it returns t.
+func keepPools(text []byte, t *topology.Topology) *topology.Topology {
+	if t.Former == nil {
+		return t
+	}
+	u := newUpdate(text)
+	u.readAllRecords(t.Former)
+	u.settings = u.readSettings(t.Platform)
+	var apart []string // the services that t.Former has only within a pool
+	for _, s := range t.Services {
+		if t.Former.Find(s.Name) == nil {
+			apart = append(apart, nameFor(s.Name))
+		}
+	}
+	isRecorded := func(name string) bool { return u.record.services[name] != nil }
+	if !u.hasEarlierRules() || apart == nil || slices.ContainsFunc(apart, isRecorded) {
+		return t
+	}
+	names := namesOf(t.Former.Services)
+	for _, pool := range t.Former.Services {
+		if s := t.Find(pool.Name); s != nil && s.Instances == pool.Instances {
+			continue
+		}
+		was := u.record.services[names[pool.Name]]
+		if was == nil || was.instances != pool.Instances && was.instances != pool.FormerInstances {
+			return t
+		}
+	}
+	former := *t.Former
+	former.Headline = t.Headline
+	claim := "the pods of " + listOf(apart) + " are interchangeable with those of another workload"
+	former.Questions = append(slices.Clip(former.Questions), keptClaim("", claim))
+	return &former
+}
+
+// keepCanaries restores the canaries without a bake time that an earlier release wrote into the model. last is the
+// record of that model.
+func keepCanaries(c *topology.Cloud, last *cloudRecord) {
+	names := newCloudDrafter(c).names
+	isDeploys := func(clause string) bool { return strings.HasPrefix(clause, "deploys ") }
+	c.Parts = slices.Clone(c.Parts)
+	for i, p := range c.Parts {
+		was := last.byName[names[p.Name]]
+		if p.FormerCanary > 0 && was != nil && !was.bakes && slices.ContainsFunc(was.fails, isDeploys) {
+			c.Parts[i].Canary = p.FormerCanary
+			claim := "the canary of " + was.name + " limits a bad deploy without any bake time"
+			c.Questions = append(slices.Clip(c.Questions), keptClaim(p.Name, claim))
+		}
+	}
 }
 
 // keepReplicas gives s the required replicas that an earlier release took from a disruption budget. If that release
@@ -126,7 +181,7 @@ func (u *update) keepReplicas(t *topology.Topology, s *topology.Service, was *re
 	if s.Instances > 1 {
 		claim += " that are " + spreadNames[s.Spread]
 	}
-	askToImportAfresh(t, s, claim)
+	t.Questions = append(t.Questions, keptClaim(s.Name, claim))
 }
 
 // keepCalls replaces the calls of s that an earlier release overlooked with questions.
@@ -145,7 +200,7 @@ func keepCalls(t *topology.Topology, s *topology.Service, was *recordedService, 
 	}
 	s.Calls = calls
 	if overlooked != nil {
-		askToImportAfresh(t, s, was.name+" does not need "+listOf(overlooked))
+		t.Questions = append(t.Questions, keptClaim(s.Name, was.name+" does not need "+listOf(overlooked)))
 	}
 }
 

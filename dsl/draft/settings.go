@@ -25,9 +25,10 @@ const (
 	factMovedAfter = "moved after %gs"
 	factLiveness   = "liveness %gs"
 	factReadiness  = "readiness every %gs timeout %gs fall %d rise %d delay %gs"
-	factUnready    = "unready %gs delay %gs"
+	factUnready    = "unready %gs"
 	factRules      = "rules 2" // see update.hasEarlierRules
 	factOwnDisks   = "own disks"
+	factUnselected = "unselected"
 	factZonal      = "zonal"
 	factExternal   = "external"
 	factOptional   = "optional "
@@ -54,6 +55,7 @@ func flagFacts(s *topology.Service) []flagFact {
 		{name: "stateful", field: &s.Stateful},
 		{name: factZonal, field: &s.Zonal},
 		{name: factOwnDisks, field: &s.OwnDisks},
+		{name: factUnselected, field: &s.Unselected},
 		{name: "behind ingress", field: &s.Behind},
 		{name: factExternal, field: &s.External},
 	}
@@ -74,7 +76,7 @@ func (d *drafter) settingsComment(s *topology.Service) string {
 	add(s.MovedAfter > 0, fmt.Sprintf(factMovedAfter, s.MovedAfter))
 	add(s.Detect > 0, fmt.Sprintf(factLiveness, s.Detect))
 	p := s.Readiness
-	add(p.Period == 0 && s.Unready > 0, fmt.Sprintf(factUnready, s.Unready, p.InitialDelay))
+	add(p.Period == 0 && s.Unready > 0, fmt.Sprintf(factUnready, s.Unready))
 	add(p.Period > 0, fmt.Sprintf(factReadiness, p.Period, p.Timeout, p.Failures, p.Successes, p.InitialDelay))
 	for _, f := range flagFacts(s) {
 		add(*f.field, f.name)
@@ -169,7 +171,7 @@ func (d *drafter) restore(s topology.Service, saved savedSettings) topology.Serv
 	saved.scan(factLiveness, &s.Detect)
 	s.Readiness = saved.healthCheck()
 	s.Unready = s.Readiness.Period
-	saved.scan(factUnready, &s.Unready, &s.Readiness.InitialDelay)
+	saved.scan(factUnready, &s.Unready)
 	// Of the entry and the title, only their presence affects the results.
 	s.Entry = ""
 	if has(factEntry) {

@@ -32,7 +32,7 @@ import (
 // that appears anywhere, even in a comment, counts as already known.
 func Update(text []byte, t *topology.Topology) (updated []byte, changes []string) {
 	u := newUpdate(text)
-	t = u.prepare(t)
+	t = u.prepare(keepPools(text, t))
 	added := u.markNewServices(t)
 	u.reconstruct()
 	for i := range t.Services {

@@ -30,13 +30,14 @@ type decoder struct {
 	topology       topology.Topology // the result
 	steps          int               // the work done so far, which maxSteps limits
 	sawComposeFile bool              // some document looks like a Compose file
-	isTrial        bool              // it reads the objects of another decoder again
+	poolsWidely    bool              // a Service pools its pods even if it is not called, as in earlier releases
 	raisesCounts   bool              // every workload gets more pods than its manifest says; see findSettings
 
-	objects     []object               // in file order
-	byReference map[reference][]object // the same objects, by kind and name
-	duplicates  []object               // objects that were ignored because they repeat an earlier one
-	configs     map[int]*config        // the parsed ConfigMaps and Secrets, by object.index
+	objects          []object               // in file order
+	byReference      map[reference][]object // the same objects, by kind and name
+	duplicates       []object               // objects that were ignored because they repeat an earlier one
+	ignoredDocuments []topology.Ignored     // the documents that are no objects
+	configs          map[int]*config        // the parsed ConfigMaps and Secrets, by object.index
 
 	workloads       []*workload           // the objects that run pods, such as Deployments
 	workloadByIndex map[int]*workload     // the workloads, by object.index
@@ -49,7 +50,7 @@ type decoder struct {
 	poolByName        map[string]*pool      // the pools, by their unique names
 	external          map[string]*pool      // the external pools, by host
 	seenHosts         map[string]bool       // the first labels of the hosts that get requests, as far as they are known
-	addressed         map[string]bool       // all such labels; see findAddressed
+	addressed         map[string]bool       // all such labels; see readWidely
 }
 
 // maxSteps limits the total work, measured roughly in comparisons between objects.
@@ -88,7 +89,7 @@ func newDecoder() *decoder {
 // again returns a decoder for a trial with the objects of d.
 func (d *decoder) again() *decoder {
 	trial := newDecoder()
-	trial.isTrial = true
+	trial.poolsWidely = d.poolsWidely
 	trial.objects = d.objects
 	trial.byReference = d.byReference
 	trial.addressed = d.addressed
@@ -107,8 +108,24 @@ func Decode(files ...topology.File) (*topology.Topology, []model.Diagnostic) {
 			d.addObject(document)
 		}
 	}
+	if d.Failed {
+		return nil, d.Diagnostics
+	}
+	d.reportDuplicates()
+	d.ignoredDocuments = slices.Clone(d.topology.Ignored)
+	d.readObjects()
+	if len(d.topology.Services) == 0 && !d.Failed {
+		d.reportNoServices(files)
+	}
+	if d.Failed {
+		return nil, d.Diagnostics
+	}
+	return &d.topology, d.Diagnostics
+}
+
+// readObjects fills in d.topology, and stops after a step that finds an error.
+func (d *decoder) readObjects() {
 	steps := []func(){
-		d.reportDuplicates,
 		d.findWorkloads,
 		d.keepPlatformIfAlone,
 		d.findPools,
@@ -120,18 +137,10 @@ func Decode(files ...topology.File) (*topology.Topology, []model.Diagnostic) {
 		d.findSettings,
 	}
 	for _, step := range steps {
-		if d.Failed {
-			return nil, d.Diagnostics
+		if !d.Failed {
+			step()
 		}
-		step()
 	}
-	if len(d.topology.Services) == 0 && !d.Failed {
-		d.reportNoServices(files)
-	}
-	if d.Failed {
-		return nil, d.Diagnostics
-	}
-	return &d.topology, d.Diagnostics
 }
 
 // reportDuplicates gives one warning for all objects that are defined more than once, if there are any.

@@ -63,8 +63,8 @@ func (d *decoder) findPools() {
 		}
 	}
 	isWide := func(s *service) bool { return len(s.workloads) > 1 }
-	if !d.isTrial && !d.Failed && slices.ContainsFunc(services, isWide) {
-		d.findAddressed()
+	if !d.poolsWidely && !d.raisesCounts && !d.Failed && slices.ContainsFunc(services, isWide) {
+		d.readWidely()
 	}
 	groupOf := d.groupWorkloads(slices.Clone(services))
 	members := map[int][]*workload{}
@@ -83,6 +83,9 @@ func (d *decoder) findPools() {
 	}
 	for _, s := range services {
 		s.pools = poolsOf(s.workloads)
+		if w := d.workloadAt(s.name, s.namespace); w != nil && s.pools == nil && s.Get("spec", "selector") != nil {
+			w.pool.Unselected = true
+		}
 	}
 	d.nameOperatedPools()
 }
@@ -133,7 +136,6 @@ func (d *decoder) groupWorkloads(services []*service) map[*workload]int {
 		areAlike := s.Get("spec", "clusterIP").Text() != "None"
 		isCalledApart := false
 		withNarrower := 0
-		pods := 0
 		for _, w := range s.workloads {
 			narrowest[w] = cmp.Or(narrowest[w], size)
 			if d.addressed[s.name] {
@@ -144,16 +146,14 @@ func (d *decoder) groupWorkloads(services []*service) map[*workload]int {
 			}
 			areAlike = areAlike && imageName(w) == imageName(s.workloads[0])
 			isCalledApart = isCalledApart || cmp.Or(narrowestCalled[w], size) < size
-			pods += w.instances
+		}
+		haveOwnRoles := withNarrower == size && !areAlike
+		isBypassed := isCalledApart || withNarrower > 0 && withNarrower < size && !d.addressed[s.name]
+		if haveOwnRoles || isBypassed && !d.poolsWidely {
+			continue
 		}
 		for _, w := range s.workloads {
-			switch {
-			case withNarrower == size && !areAlike:
-			case isCalledApart, withNarrower > 0 && withNarrower < size && !d.addressed[s.name]:
-				w.formerPool = pods
-			default:
-				sets.Join(w.index, s.workloads[0].index)
-			}
+			sets.Join(w.index, s.workloads[0].index)
 		}
 	}
 	groupOf := map[*workload]int{}
@@ -163,16 +163,17 @@ func (d *decoder) groupWorkloads(services []*service) map[*workload]int {
 	return groupOf
 }
 
-// findAddressed finds out which Services are called, before the pools are formed. Finding calls needs pools, so it
-// uses those of a trial.
-func (d *decoder) findAddressed() {
-	trial := d.again()
-	trial.findWorkloads()
-	trial.keepPlatformIfAlone()
-	trial.findPools()
-	trial.findEntries()
-	trial.findCalls()
-	d.addressed = trial.seenHosts
+// readWidely reads the objects with the pools of earlier releases. That shows which Services are called, which in turn
+// decides the pools of d.
+func (d *decoder) readWidely() {
+	wide := d.again()
+	wide.poolsWidely = true
+	wide.topology.Ignored = d.ignoredDocuments
+	wide.readObjects()
+	d.addressed = wide.seenHosts
+	if !wide.Failed {
+		d.topology.Former = &wide.topology
+	}
 }
 
 // seeHost records that requests are sent to a host.
@@ -227,7 +228,6 @@ func (d *decoder) addPool(workloads []*workload, services []string) {
 	}
 	for _, w := range workloads {
 		w.pool = p
-		p.FormerInstances = max(p.FormerInstances, w.formerPool)
 		p.leftOut = p.leftOut && w.software.LeftOut != "" // left out only if no request needs any workload
 		if w.isDaemonSet() {
 			p.daemonWithoutService = len(services) == 0

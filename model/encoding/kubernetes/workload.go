@@ -26,8 +26,6 @@ type workload struct {
 	instances int               // the number of pods, or onePerNode
 	count     countSetting      // the field that gives that number; zero for a DaemonSet or a bare Pod
 	pool      *pool             // the set of interchangeable pods that its pods belong to
-
-	formerPool int // the size of the wider pool that earlier releases put it in, or 0
 }
 
 // onePerNode is the value of workload.instances for a DaemonSet, whose number of pods depends on the cluster.

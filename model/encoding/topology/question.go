@@ -10,7 +10,7 @@ type Question struct {
 	Service string // the name of the Service or Part that it is about, or "" for the whole system
 	Subject string // see QuestionKind; never the value of a setting, which can be a secret
 	Why     string // a clause that says why the files do not answer it, such as "the Secret db is not in the files"
-	Answer  string // for an Assumption: the line that settles it, such as a setting of the imported files; or ""
+	Answer  string // for an Assumption: a line that settles it, or the rest of "If not, ..." with its period; or ""
 }
 
 // A QuestionKind says what a Question asks for.

@@ -30,6 +30,8 @@ type Topology struct {
 	Headline  string // the service that the user has chosen for the headline, or ""
 
 	Monitored bool // it comes from the history of the calls in Prometheus
+
+	Former *Topology // the same files with the pools of pods that earlier releases formed, if these may differ
 }
 
 // MaxInstances is the largest number of instances that importers accept for a service.
@@ -85,6 +87,7 @@ type Service struct {
 
 	StopsFirst      bool // a deploy stops each instance before it starts its replacement
 	OwnDisks        bool // its instances have their own disks, and the files show no replication
+	Unselected      bool // the Kubernetes Service of the same name selects no pods
 	FormerInstances int  // the instances that earlier releases counted, if they read its redundancy differently
 
 	Setting *Setting // the setting that adds a replica, or nil
