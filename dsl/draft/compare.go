@@ -92,7 +92,9 @@ func lostDependencies(was, now *update, headline []string, opened []*Question) (
 		return slices.Contains([]Topic{AboutData, AboutSetting, AboutUnread, AboutHost}, q.Topic)
 	})
 	known := maps.Clone(has)
-	delete(known, unknownDatabase)
+	if now.hasUnknownDatabase() {
+		delete(known, unknownDatabase)
+	}
 	isReplaced := now.hasDatabase(known, had)
 	calls := now.importedCalls()
 	for caller, callees := range was.importedCalls() {

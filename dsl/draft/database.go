@@ -146,8 +146,15 @@ func cloudWithUnknownDatabase(c *topology.Cloud, last *cloudRecord) *topology.Cl
 	return &cloud
 }
 
+// hasUnknownDatabase reports whether the model has the placeholder, and the user has not given its availability.
+func (u *update) hasUnknownDatabase() bool {
+	b := u.find(unknownDatabase)
+	return b != nil && b.words["managed"]
+}
+
 // askAboutUnknownDatabase asks what the placeholder represents. databases are those in the files.
 func (in *inquiry) askAboutUnknownDatabase(text, service string, databases []string) {
+	text += " Delete the param `managed` if your answer leaves it unused."
 	q := &Question{Topic: AboutData, Text: text, callers: []string{service}}
 	if len(databases) > 0 {
 		q.Steps = []Step{{

@@ -224,9 +224,9 @@ func (in *inquiry) readQuestion(m marker, text string) {
 			name = databases[0]
 			text += " The files have " + listOf(databases) + "."
 		}
-		switch b := in.find(unknownDatabase); {
+		switch {
 		case !slices.Contains(in.headline, service):
-		case b != nil && b.words["managed"] && in.below(service)[unknownDatabase]:
+		case in.hasUnknownDatabase() && in.below(service)[unknownDatabase]:
 			in.askAboutUnknownDatabase(text, service, databases)
 		case !in.reachesData(service, databases):
 			in.askToAdd(topic, text, service, name)
