@@ -22,7 +22,7 @@ type ledger struct {
 	weight       float64       // of what is entered now
 	saved        savedOutage   // during an injected episode
 
-	ofHours, ofTraffic stretch
+	ofHours, ofTraffic weekPart
 }
 
 // newLedgers returns a ledger for each target of sys that has hours, varying traffic, or a minimum outage length.
@@ -76,20 +76,20 @@ func timeWithin(h *model.Hours, start, length float64) float64 {
 	return h.Until(start+length) - h.Until(start) // Until is the time within h from 0 to its argument
 }
 
-// A stretch is a part of the week that lies wholly within some hours, or wholly outside them.
-type stretch struct {
+// A weekPart is a part of the week that lies wholly within some hours, or wholly outside them.
+type weekPart struct {
 	from, to float64
 	isWithin bool
 }
 
 // timeWithin is like the function of that name. It moves s to the start of the interval, and is much faster if the
 // interval ends in s too.
-func (s *stretch) timeWithin(h *model.Hours, start, length float64) float64 {
+func (s *weekPart) timeWithin(h *model.Hours, start, length float64) float64 {
 	if h == nil || len(h.Spans) == 0 {
 		return timeWithin(h, start, length)
 	}
 	if start < s.from || start >= s.to {
-		*s = stretch{from: start, to: h.Next(start), isWithin: h.Open(start)}
+		*s = weekPart{from: start, to: h.Next(start), isWithin: h.Open(start)}
 	}
 	switch {
 	case start+length > s.to:
