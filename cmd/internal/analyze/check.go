@@ -30,9 +30,8 @@ type DecideOptions struct {
 	// Before is the previous version of the model, or nil. Fixes for what has changed since then are preferred.
 	Before *model.System
 
-	effects     map[string]*Effect // see Version.Effects
-	byChance    bool               // the chances of meeting the requirements will replace the verdicts
-	roughValues bool               // stop narrowing the bounds of a value as soon as they decide its requirement
+	byChance    bool // the chances of meeting the requirements will replace the verdicts
+	roughValues bool // stop narrowing the bounds of a value as soon as they decide its requirement
 }
 
 // DefaultConfidence is the default confidence level of simulated verdicts.
@@ -102,7 +101,7 @@ func (a *Analyzer) decide(ctx context.Context, requirements []*model.Requirement
 		d.Simulation = a.DescribeSimulation(ctx, found.Simulation, opts.Confidence)
 		d.Simulation.History = found.History
 	}
-	a.shareDowntimes(d.Verdicts, opts.effects)
+	a.shareDowntimes(d.Verdicts)
 	var verdicts []*model.Verdict
 	for i := range d.Verdicts {
 		verdicts = append(verdicts, &d.Verdicts[i])

@@ -22,7 +22,14 @@ type Version struct {
 	// Effects has, by name, the targets that are the same as in the earlier version, or are simulated in either.
 	Effects map[string]*Effect
 
-	decideOptions DecideOptions
+	own     *answer.Answer // the remembered results, before their release
+	options VersionOptions
+}
+
+// VersionOptions control EvaluateVersion. The zero value works.
+type VersionOptions struct {
+	DecideOptions
+	Brief bool // leave out the measures that only the complete comparison shows
 }
 
 // maxComparedCuts is the number of minimal cut sets of each target that are compared.
@@ -31,30 +38,29 @@ const maxComparedCuts = 1000
 // EvaluateVersion finds the measures and the verdicts of one side of a comparison, but no fixes. before is the
 // earlier version, or nil. If the solver finds the model invalid, the version has only its Analyzer and Decision, and
 // the error is nil.
-func (a *Analyzer) EvaluateVersion(ctx context.Context, opts DecideOptions, before *Version) (*Version, error) {
+func (a *Analyzer) EvaluateVersion(ctx context.Context, opts VersionOptions, before *Version) (*Version, error) {
 	a.Progress().Begin("comparing")
-	v := &Version{Analyzer: a}
-	q := Question{Targets: a.Targets, Simulating: a.lazySimulationProgress(noPrecisionGoal)}
-	var err error
-	if before == nil {
-		_, err = a.Results(ctx, q)
-	} else {
+	if before != nil {
 		opts.Before = before.System // so that the suggested fixes start with what has changed
-		v.Effects, err = a.follow(ctx, before.Analyzer)
 	}
-	if err != nil && !errors.Is(err, model.ErrUnsettled) { // The verdicts describe that error better.
-		return nil, err
+	v := &Version{Analyzer: a, options: opts}
+	unsettled := v.evaluate(ctx, before)
+	if unsettled != nil && !errors.Is(unsettled, model.ErrUnsettled) { // The verdicts describe that error better.
+		return nil, unsettled
 	}
-	v.decideOptions = opts
 	if err := v.decideChanged(ctx, before); err != nil || v.Decision.Invalid != nil {
 		return v, err
 	}
-	a.Progress().Begin("comparing")
-	found, err := a.Results(ctx, q) // A verdict may have made them more precise.
-	if err != nil {
-		return nil, err
+	if unsettled != nil {
+		return nil, unsettled
 	}
-	v.Found = judge.Version{System: a.System, Headline: a.Headline(), Verdicts: v.Decision.Verdicts, Results: found.Results}
+	a.Progress().Begin("comparing")
+	if before != nil {
+		v.pair(ctx, before, v.Decision.Verdicts)
+	}
+	results := copyResults(v.own.Results, a.Targets)
+	a.release(outputs{results: results})
+	v.Found = judge.Version{System: a.System, Headline: a.Headline(), Verdicts: v.Decision.Verdicts, Results: results}
 	if !a.FaultTree {
 		v.simulateMTTF(ctx, before)
 	}
@@ -100,8 +106,7 @@ func (v *Version) decideChanged(ctx context.Context, before *Version) (err error
 			open = append(open, q)
 		}
 	}
-	opts := v.decideOptions
-	opts.effects = v.Effects
+	opts := v.options.DecideOptions
 	opts.NoFixes = true
 	if v.Decision, err = v.decide(ctx, open, opts); err != nil || v.Decision.Invalid != nil {
 		return err
@@ -135,9 +140,9 @@ func (v *Version) addFixes(ctx context.Context, isShown func(int) bool) {
 			shown = append(shown, &v.Decision.Verdicts[i])
 		}
 	}
-	ctx, cancel, _ := v.withinTime(ctx, v.decideOptions.Time/5) // the share that the verdicts have left
+	ctx, cancel, _ := v.withinTime(ctx, v.options.Time/5) // the share that the verdicts have left
 	defer cancel()
-	v.addRemedies(ctx, shown, v.decideOptions)
+	v.addRemedies(ctx, shown, v.options.DecideOptions)
 }
 
 // outlinedTargets returns the names of the targets whose cut sets are compared. These are the main targets, and those
@@ -215,7 +220,7 @@ func (c *VersionComparison) compare(ctx context.Context, before, after *Version,
 	c.WithRemoved = restated.System
 	c.Problems = restated.Diagnostics
 	c.Requirements = judge.MatchRequirements(c.Before, c.After, restated.System)
-	if err := c.judgeRemoved(ctx, restated, after.decideOptions); err != nil {
+	if err := c.judgeRemoved(ctx, restated, after.options.DecideOptions); err != nil {
 		return err
 	}
 	if err := outlineChanged(ctx, before, after); err != nil {

@@ -107,8 +107,10 @@ func (a *Analyzer) addStillMissed(ctx context.Context, improved *Improved) {
 		isGoal := !math.IsInf(improve.Allowed(a.System, q), 1) && slices.ContainsFunc(improved.Plans, aimsForIt)
 		return a.isSelected(name) && !isGoal && !answer.IsWindowed(q)
 	}
+	// The written file has the steps of another plan, if this one has none.
+	anySteps := slices.ContainsFunc(improved.Plans, func(p model.Plan) bool { return p.Reached && p.Steps != nil })
 	for i := range improved.Plans {
-		if plan := &improved.Plans[i]; plan.Reached {
+		if plan := &improved.Plans[i]; plan.Reached && (plan.Steps != nil || !anySteps) {
 			plan.StillMissed = improve.Missed(ctx, a.rater(improved.text), plan.Edits(), isOther)
 		}
 	}

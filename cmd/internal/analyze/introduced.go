@@ -34,7 +34,11 @@ func introducedBy(before, after *model.System, target string) func(model.Improve
 	if len(introduced) == 0 {
 		return nil
 	}
+	wasHard := hardDependencies(before, target)
 	return func(fix model.Improvement) bool {
+		if fix.Change.Softens() && wasHard[model.Unindexed(fix.Subject.Name)] { // The product may be nothing without it.
+			return false
+		}
 		if fix.Change == model.SpreadOut || fix.Change == model.AddDomain { // These only move replicas between domains.
 			return introduced[placementKey]
 		}
@@ -44,6 +48,31 @@ func introducedBy(before, after *model.System, target string) func(model.Improve
 			return helps && introduced[keyOf(e)]
 		})
 	}
+}
+
+// hardDependencies returns the names, without indexes, of the services, groups and components that the named target
+// needs without tolerating their outages.
+func hardDependencies(sys *model.System, target string) map[string]bool {
+	hard := sys.Hard()
+	names := map[string]bool{}
+	seen := map[int]bool{}
+	var visit func(node int)
+	visit = func(node int) {
+		n := &hard.Nodes[node]
+		if seen[node] || n.Tolerates > 0 {
+			return
+		}
+		seen[node] = true
+		names[model.Unindexed(n.Name)] = true
+		if n.Kind == model.Leaf {
+			names[model.Unindexed(hard.Parts[n.Part].Name)] = true
+		}
+		for _, child := range n.Children {
+			visit(child)
+		}
+	}
+	visit(sys.Targets[slices.IndexFunc(sys.Targets, func(t model.Target) bool { return t.Name == target })].Node)
+	return names
 }
 
 // placementKey stands for how the replicas of all groups are spread over failure domains.

@@ -78,19 +78,11 @@ func (a *Analyzer) unqualifiedResults(ctx context.Context, q Question) (*answer.
 }
 
 // shareDowntimes gives each service one simulated downtime. A close verdict may have needed a longer simulation than
-// the remembered result, which then takes the value of that verdict. But a result that is paired with an earlier version
-// must keep its distance from that version. The verdict then shows that result, unless the two would seem to disagree.
-func (a *Analyzer) shareDowntimes(verdicts []model.Verdict, effects map[string]*Effect) {
+// the remembered result, which then takes the value of that verdict.
+func (a *Analyzer) shareDowntimes(verdicts []model.Verdict) {
 	for i := range verdicts {
 		v := &verdicts[i]
 		down, known := answer.SimulatedUnavailability(a.System, v)
-		if e := effects[a.targetOf(v)]; known && e != nil && (e.Paired != nil || e.Unchanged) {
-			value := v.Requirement.Judge(&e.Result).Value
-			if value != nil && v.Status == answer.FaceValueStatus(v.Requirement, *value) {
-				v.Value = value
-			}
-			continue
-		}
 		for _, remembered := range a.memory.results {
 			r := resultOf(remembered.answer.Results, a.targetOf(v))
 			if !known || !isSimulated(r) {

@@ -57,7 +57,7 @@ func (a *Analyzer) addRemedies(ctx context.Context, verdicts []*model.Verdict, o
 	}
 	for _, v := range objectives[:min(len(objectives), maxSimulated)] {
 		if text != nil && ctx.Err() == nil {
-			improve.RemedyObjective(ctx, a.rater(text), v, opts.Confidence)
+			improve.Remedy(ctx, a.rater(text), v, opts.Confidence)
 		}
 	}
 	if text != nil {
@@ -238,14 +238,8 @@ func startWith(v, withFix *model.Verdict, isRegressionFix func(model.Improvement
 func addSimulatedRemedies(ctx context.Context, missed []*model.Verdict, rater *answer.Rater, confidence float64) {
 	simulated := 0
 	for _, v := range missed {
-		switch {
-		case simulated == maxSimulated:
-			return
-		case answer.IsWindowed(v.Requirement):
-			improve.RemedyWindows(ctx, rater, v, confidence)
-			simulated++
-		case !v.Enough && v.OpenFixes != nil: // Some fixes have an effect that the solver could not calculate.
-			improve.RemedyOpen(ctx, rater, v, confidence)
+		if simulated < maxSimulated && (answer.IsWindowed(v.Requirement) || !v.Enough && v.OpenFixes != nil) {
+			improve.Remedy(ctx, rater, v, confidence)
 			simulated++
 		}
 	}

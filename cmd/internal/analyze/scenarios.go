@@ -43,17 +43,12 @@ func (a *Analyzer) InScenario(ctx context.Context, name string) *Analyzer {
 
 // DecideSLOs returns the verdicts on the availability SLOs of the selected targets, without fixes.
 func (a *Analyzer) DecideSLOs(ctx context.Context) ([]model.Verdict, error) {
-	return a.decideSLOs(ctx, nil)
-}
-
-// decideSLOs is DecideSLOs for a model whose results are paired with those of another version.
-func (a *Analyzer) decideSLOs(ctx context.Context, effects map[string]*Effect) ([]model.Verdict, error) {
 	slos := answer.Requirements(a.System, a.Targets)
 	slos = slices.DeleteFunc(slos, func(q *model.Requirement) bool { return !a.isAvailabilitySLO(q) })
 	if len(slos) == 0 {
 		return nil, nil
 	}
-	d, err := a.decide(ctx, slos, DecideOptions{NoFixes: true, effects: effects})
+	d, err := a.decide(ctx, slos, DecideOptions{NoFixes: true})
 	if err != nil {
 		return nil, err
 	}
@@ -136,18 +131,24 @@ func (a *Analyzer) compareWithBase(
 	ctx context.Context, base *Analyzer, before map[string]model.Result,
 ) ([]ScenarioResult, error) {
 	a.Progress().Begin("comparing")
-	effects, err := a.follow(ctx, base)
+	was, err := base.unqualifiedResults(ctx, Question{Targets: base.Targets})
 	if err != nil {
 		return nil, err
 	}
-	verdicts, err := a.decideSLOs(ctx, effects)
+	old := &Version{Analyzer: base, own: was}
+	v := &Version{Analyzer: a}
+	if err := v.evaluate(ctx, old); err != nil {
+		return nil, err
+	}
+	verdicts, err := a.DecideSLOs(ctx)
 	if err != nil {
 		return nil, err
 	}
+	v.pair(ctx, old, verdicts)
 	list, err := a.scenarioResults(ctx, verdicts)
 	for i, r := range list {
 		name := r.Result.Target.Name
-		list[i].Change = changeOfDowntime(before[name], r.Result, effects[name])
+		list[i].Change = changeOfDowntime(before[name], r.Result, v.Effects[name])
 	}
 	return list, err
 }

@@ -59,42 +59,66 @@ func (a *Analyzer) anchor(
 	return effects
 }
 
-// follow calculates and remembers the results of the selected targets, given those of an earlier version. It returns
-// the effects on the targets that are unchanged, or are simulated in either version.
-func (a *Analyzer) follow(ctx context.Context, before *Analyzer) (map[string]*Effect, error) {
-	was, err := before.unqualifiedResults(ctx, Question{Targets: before.Targets})
-	if err != nil {
-		return nil, err
+// evaluate calculates and remembers the results of v. It takes those of the unchanged targets from before, which may be
+// nil, and records them in v.Effects.
+func (v *Version) evaluate(ctx context.Context, before *Version) error {
+	was := &answer.Answer{}
+	var unchanged []model.Result
+	if before != nil {
+		was = before.own
+		unchanged = v.engines().NewBaseline(before.System, was.Results).Unchanged(v.System)
 	}
-	unchanged := a.engines().NewBaseline(before.System, was.Results).Unchanged(a.System)
-	q := Question{At: a.At, Simulating: a.lazySimulationProgress(noPrecisionGoal)}
-	for _, t := range a.System.Targets {
-		if a.isSelected(t.Name) && resultOf(unchanged, t.Name) == nil {
+	q := Question{At: v.At, Brief: v.options.Brief, Simulating: v.lazySimulationProgress(noPrecisionGoal)}
+	for _, t := range v.System.Targets {
+		if v.isSelected(t.Name) && resultOf(unchanged, t.Name) == nil {
 			q.Targets = append(q.Targets, t.Name)
 		}
 	}
 	found := &answer.Answer{}
 	if q.Targets != nil {
-		if found, err = a.engines().Evaluate(ctx, a.System, q); err != nil {
-			return nil, err
+		var err error
+		if found, err = v.engines().Evaluate(ctx, v.System, q); err != nil {
+			return err
 		}
 	}
-	paired := slices.DeleteFunc(slices.Clone(was.Results), func(old model.Result) bool {
-		now := resultOf(found.Results, old.Target.Name)
-		return now == nil || !isSimulated(now) && !isSimulated(&old)
+	v.Effects = map[string]*Effect{}
+	for _, r := range unchanged {
+		v.Effects[r.Target.Name] = &Effect{Result: r, Unchanged: true}
+	}
+	found.Reuse(v.System, was, unchanged)
+	q.Targets = v.Targets
+	v.own = found
+	v.memory.results = append(v.memory.results, rememberedResults{question: q, answer: found})
+	return nil
+}
+
+// pair measures the change of each target that is simulated in either version. Its result then differs from the old one
+// by just that change. The verdicts must be decided already, so that they do not depend on the old version. They show
+// the new value, unless it would seem to disagree with them.
+func (v *Version) pair(ctx context.Context, before *Version, verdicts []model.Verdict) {
+	paired := slices.DeleteFunc(slices.Clone(before.own.Results), func(old model.Result) bool {
+		now := resultOf(v.own.Results, old.Target.Name)
+		return now == nil || v.isUnchanged(old.Target.Name) || !isSimulated(now) && !isSimulated(&old)
 	})
 	isPaired := func(r *model.Result) bool { return resultOf(paired, r.Target.Name) != nil }
-	effects := map[string]*Effect{}
-	for _, e := range a.anchor(ctx, a.engines().NewBaseline(before.System, paired), found.Results, isPaired) {
-		effects[e.Result.Target.Name] = &e
+	for _, e := range v.anchor(ctx, v.engines().NewBaseline(before.System, paired), v.own.Results, isPaired) {
+		v.Effects[e.Result.Target.Name] = &e
 	}
-	for _, r := range unchanged {
-		effects[r.Target.Name] = &Effect{Result: r, Unchanged: true}
+	for name, e := range v.Effects { // A close verdict may have revised an unchanged result.
+		*resultOf(v.own.Results, name) = e.Result
 	}
-	found.Reuse(a.System, was, unchanged)
-	q.Targets = a.Targets
-	a.memory.results = append(a.memory.results, rememberedResults{question: q, answer: found})
-	return effects, nil
+	for i := range verdicts {
+		verdict := &verdicts[i]
+		e := v.Effects[v.targetOf(verdict)]
+		if _, known := answer.SimulatedUnavailability(v.System, verdict); !known || e == nil || e.Paired == nil && !e.Unchanged {
+			continue
+		}
+		value := verdict.Requirement.Judge(&e.Result).Value
+		if value != nil && verdict.Status == answer.FaceValueStatus(verdict.Requirement, *value) {
+			v.release(outputs{target: e.Result.Target, value: value})
+			verdict.Value = value
+		}
+	}
 }
 
 // inheritedVerdict returns the simulated verdict of an earlier version on the requirement q of v, if the change cannot

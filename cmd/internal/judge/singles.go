@@ -62,10 +62,15 @@ func (s succession) predecessor(c model.Cut, was, is *model.Explanation) (name s
 	p := s.after.pointOf(c.Events[0], s.before)
 	failing := failingByKey(knownCuts(is))
 	for _, cut := range knownCuts(was) {
-		if len(cut.Events) != 1 || c.Failing >= cut.Failing+MinFailingChange {
+		if len(cut.Events) != 1 {
 			continue
 		}
 		old := s.before.pointOf(cut.Events[0], s.after)
+		// The share of a whole outage is that of its mildest stage, so it says nothing about the first moments.
+		isStage := p.isPart() && p.isPause && !old.isPause && p.name == old.name
+		if !isStage && c.Failing >= cut.Failing+MinFailingChange {
+			continue
+		}
 		old.isEased = failing[cutKey(cut)] < cut.Failing*(1-MinFailingChange)
 		if p.continues(old) && old.declared == p.declared {
 			return cutKey(cut)

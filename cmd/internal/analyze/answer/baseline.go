@@ -88,9 +88,6 @@ const (
 	// maxPairedError is the largest relative error of the values from which a ratio is taken, and of that ratio.
 	maxPairedError = 0.25
 
-	// preciseDifference is an error of a difference, relative to the baseline, that is always small enough.
-	preciseDifference = 0.02
-
 	// minForcedError is the least error of a ratio from forced failures. It was chosen, not derived.
 	minForcedError = 0.002
 )
@@ -167,7 +164,7 @@ func (b *Baseline) compare(ctx context.Context, changed *model.System, targets [
 			continue
 		}
 		q := Question{Targets: []string{e.Result.Target.Name}, Measures: []model.Measure{model.Unavailability}, LongRun: true}
-		found, err := b.engines.Simulate(ctx, changed, q)
+		found, err := montecarlo.Estimate(ctx, changed, b.engines.simulator(changed, q))
 		if err != nil {
 			return nil, err
 		}
@@ -194,13 +191,17 @@ func (b *Baseline) Anchor(ctx context.Context, changed *model.System, own []mode
 		if !slices.Contains(b.paired, name) {
 			continue
 		}
+		isSettled := false
 		if h := b.record(ctx); b.represents(h, name) && rerun() != nil {
 			paired := b.scaled(r, func(m model.Measure) (model.Estimate, bool) { return rerun().Ratio(h, name, m) })
 			paired.history = rerun()
 			e.keepBetter(paired)
+			isSettled = b.isPrecise(&paired)
 			e.events = rerun().Events()
 		}
-		if e.Paired == nil || !b.isPrecise(e) {
+		// Forced failures add nothing to a difference that is clear and precise already.
+		isClear := e.Difference.High-e.Difference.Low <= 2*wideHalfWidth*math.Abs(e.Difference.Value)
+		if !isSettled && !isClear {
 			e.keepBetter(b.forced(ctx, changed, r, len(own)))
 		}
 	}
@@ -210,24 +211,27 @@ func (b *Baseline) Anchor(ctx context.Context, changed *model.System, own []mode
 	return effects
 }
 
-// keepBetter replaces e by other if that has the more precise difference.
+// keepBetter replaces e by other if that has the more precise difference. But if the two contradict each other, the
+// narrower interval has probably missed a rare event, so the wider one is kept.
 func (e *Effect) keepBetter(other Effect) {
-	if other.Difference.High-other.Difference.Low < e.Difference.High-e.Difference.Low {
+	a, b := e.Difference, other.Difference
+	if a.Value > b.Value {
+		a, b = b, a
+	}
+	contradict := b.Value-a.Value > noiseFactor*math.Hypot(a.High-a.Value, b.Value-b.Low)
+	isNarrower := other.Difference.High-other.Difference.Low < e.Difference.High-e.Difference.Low
+	if isNarrower != contradict {
 		other.events += e.events
 		*e = other
 	}
 }
 
-// isPrecise reports whether an independent simulation is unlikely to improve on e.
+// isPrecise reports whether e is good enough not to try another method.
 func (b *Baseline) isPrecise(e *Effect) bool {
 	before, _ := resultOf(b.results, e.Result.Target.Name).Find(model.Unavailability)
-	// That simulation gets fewer events than the baseline.
-	ofTrial := relativeError(estimateOf(before)) * math.Sqrt(maxEvents/float64(limits[Trial].events))
-	allowed := max(preciseDifference, ofTrial)
-	larger := before.Value + max(0, e.Difference.Value)
 	after, _ := e.Result.Find(model.Unavailability) // A history sees little of a downtime that has become rare.
-	knowsAfter := relativeError(estimateOf(after)) <= max(allowed, defaultUntil)
-	return e.Unchanged || e.Paired != nil && knowsAfter && e.Difference.High-e.Difference.Low <= 2*allowed*larger
+	allowed := max(wideHalfWidth, 2*relativeError(estimateOf(before)))
+	return e.Unchanged || e.Paired != nil && relativeError(estimateOf(after)) <= allowed
 }
 
 // unknownEffect returns an effect with the result r, whose difference could be anything.

@@ -242,3 +242,20 @@ func Margin(higher, lower model.Value) float64 {
 	}
 	return math.Hypot(below, above)
 }
+
+// Candidates returns the fixes that the structure of the model suggests for a target, without their effect and with the
+// most promising first. soften includes those that soften a dependency. It returns nil after an error.
+func (r *Rater) Candidates(ctx context.Context, target string, soften bool) []model.Improvement {
+	outlines, err := r.Engines.For(Advice).Outline(ctx, r.System, ExplainQuestion{
+		Question: Question{Targets: []string{target}, Measures: []model.Measure{model.Unavailability}, LongRun: true},
+		Order:    1,
+		NoCuts:   true,
+		Fixes:    true,
+		Soften:   soften,
+		Rater:    r,
+	})
+	if err != nil {
+		return nil
+	}
+	return outlines[0].Open
+}

@@ -40,13 +40,12 @@ func (r *Rater) Unchanged(ctx context.Context, target string) (Rating, error) {
 	return rating, nil
 }
 
-// baseline returns the baseline with which c is compared. If possible, all changes of a target share one.
+// baseline returns the baseline with which c is compared. A requirement on windows has its own, because a history
+// that counts windows is less precise.
 func (r *Rater) baseline(ctx context.Context, c Change) (*Baseline, error) {
 	key := baselineKey{target: c.Target}
-	for _, q := range Requirements(r.System, []string{c.Target}) {
-		if IsWindowed(q) && r.System.Targets[q.Target].Name == c.Target && (key.goal == nil || q == c.Requirement) {
-			key.goal = q
-		}
+	if c.Requirement != nil && IsWindowed(c.Requirement) {
+		key.goal = c.Requirement
 	}
 	r.baselines.Lock()
 	defer r.baselines.Unlock()

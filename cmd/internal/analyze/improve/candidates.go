@@ -432,15 +432,9 @@ func hasEdits(changes []model.Improvement, edits []model.Edit) bool {
 	return slices.ContainsFunc(changes, func(change model.Improvement) bool { return slices.Equal(change.Edits, edits) })
 }
 
-// outlinedFixes returns the fixes that follow from the structure of the model, without their effect and with the most
-// promising first. Unless the search is quick, they include fixes that soften dependencies. It returns nil after an
-// error.
+// outlinedFixes returns the unrated candidates. Unless the search is quick, they include softenings.
 func (p *planner) outlinedFixes() []model.Improvement {
-	outlines, err := p.opts.Rater.Engines.For(answer.Advice).Outline(p.ctx, p.sys, p.fixQuestion())
-	if err != nil {
-		return nil
-	}
-	return outlines[0].Open
+	return p.opts.Rater.Candidates(p.ctx, p.target.Name, !p.opts.Quick)
 }
 
 // withOutlinedFixes appends the outlinedFixes to list until it has maxCandidates elements. It skips duplicates, and

@@ -13,8 +13,7 @@
 // If the solver cannot evaluate the service, a greedy search by simulation replaces these steps (simulated.go).
 // [FindForWindows] plans for a share of good windows instead of the average.
 //
-// [Best] and [Together] summarize the fixes of an explanation. [RemedyWindows] and [RemedyOpen] use simulation to find
-// a fix for a missed requirement.
+// [Best] and [Together] summarize the fixes of an explanation. [Remedy] finds a fix for a missed requirement.
 package improve
 
 import (

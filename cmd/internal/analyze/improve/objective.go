@@ -2,115 +2,23 @@ package improve
 
 import (
 	"cmp"
-	"context"
-	"math"
 	"slices"
 
-	"nines/cmd/internal/analyze/answer"
-	"nines/cmd/internal/words/summary"
 	"nines/model"
 )
 
-// This file finds a fix for a missed objective: a requirement on the recovery time (RTO) or on the latency. The average
-// downtime says little about an objective, so each change is rated by deciding the objective again.
+// This file chooses the changes to try for a missed objective: a requirement on the recovery time (RTO) or on the
+// latency.
 
-// Limits on the changes that are rated for one objective.
-const (
-	maxForObjective = 6 // on their own
-	maxPartners     = 2 // on top of the best one
-)
-
-// RemedyObjective looks for a fix for the missed objective in v, and records it there. A fix is a change or two that
-// meet the objective, or else the change that helps most. confidence is the confidence level of the simulations.
-func RemedyObjective(ctx context.Context, rater *answer.Rater, v *model.Verdict, confidence float64) {
-	if v.Value == nil {
-		return
-	}
-	s := &remedySearch{ctx: ctx, rater: rater, verdict: v, confidence: confidence}
-	promising := s.objectiveCandidates()
-	promising = promising[:min(len(promising), maxForObjective)]
-	var helpful []attempt
-	for _, fix := range slices.SortedStableFunc(slices.Values(promising), byRank) {
-		t, status := s.judgeWith(fix)
-		if status == model.Pass {
-			s.recommendSufficient(fix, &t.required)
-			return
-		}
-		if t.changes != nil && s.isProgress(t.required) {
-			helpful = append(helpful, t)
-		}
-	}
-	if helpful == nil {
-		return
-	}
-	// The best is the first in the order of the ranks that no other clearly beats.
-	best := helpful[0]
-	for _, t := range helpful {
-		if s.clearlyBetter(t.required, best.required) {
-			best = t
-		}
-	}
-	first := best.changes[0]
-	s.recommendPartial(first, &best.required)
-
-	// A change that does not help alone may help as the second, such as fewer failed failovers once they are fast.
-	partners := slices.DeleteFunc(promising, func(fix model.Improvement) bool {
-		return slices.Equal(fix.Edits, first.Edits) || overlap(fix.Edits, first.Edits)
-	})
-	for _, second := range partners[:min(len(partners), maxPartners)] {
-		if both, status := s.judgeWith(first, second); status == model.Pass {
-			s.recommendPair(best, both)
-			return
-		}
-	}
-}
-
-// judgeWith decides the objective for the model with some changes. It spends more effort only if a quick verdict is
-// open, and the changes seem to be enough. The attempt has no changes if the value is unknown.
-func (s *remedySearch) judgeWith(changes ...model.Improvement) (attempt, model.Status) {
-	v := s.rater.Judge(s.ctx, s.change(changes, answer.Comparison))
-	if v.Status == model.Undecided && v.Value != nil && meetsAtFaceValue(s.verdict.Requirement, *v.Value) {
-		v = s.rater.Judge(s.ctx, s.change(changes, answer.Confirmation))
-	}
-	if v.Value == nil {
-		return attempt{}, model.Undecided
-	}
-	return attempt{changes: changes, required: *v.Value}, v.Status
-}
-
-// isProgress reports whether a share of cases in time is clearly higher than that of the unchanged model.
-func (s *remedySearch) isProgress(share model.Value) bool {
-	before := *s.verdict.Value
-	return s.clearlyBetter(share, before) && share.Value-before.Value >= summary.LeastSaving*before.Complement.Value
-}
-
-// recommendPair records that the change of first meets the objective together with a second one, as both shows. It does
-// nothing if the downtime with these changes is unknown.
-func (s *remedySearch) recommendPair(first, both attempt) {
-	before, err := s.rater.Unchanged(s.ctx, s.target().Name)
-	plan := &model.Plan{Target: s.target(), Before: before.Down, After: before.Down, Reached: true}
-	isPrecise := func(v model.Value) bool { return !v.Loose() }
-	for k, t := range []attempt{first, both} {
-		if err != nil {
-			return
-		}
-		change := answer.Change{Edits: allEdits(t.changes), Target: plan.Target.Name, Task: answer.Trial}
-		var after answer.Rating
-		after, err = s.rater.Rate(s.ctx, change, isPrecise)
-		step := model.Step{Improvement: t.changes[k], Cost: math.NaN()} // NaN means no price
-		step.Value = &t.required
-		answer.SetEffect(&step.Improvement, plan.After.Value, after.Down.Value, plan.Target.Year())
-		plan.Steps = append(plan.Steps, step)
-		plan.After = after.Down
-	}
-	if err == nil {
-		s.verdict.Together = plan
-	}
-}
+// maxForObjective limits the changes that are rated for one objective.
+const maxForObjective = 6
 
 // objectiveCandidates returns the changes that may help to meet the objective, the most promising first. If none can, it
 // records the reason in the verdict.
 func (s *remedySearch) objectiveCandidates() []model.Improvement {
+	if s.verdict.Value == nil {
+		return nil
+	}
 	p := newPlanner(s.ctx, s.target().Name, Options{Rater: s.rater, Quick: true})
 	defer p.stop(nil)
 	q := s.verdict.Requirement

@@ -11,14 +11,14 @@ import (
 	"nines/model"
 )
 
-// This file finds a fix for a missed requirement by running a short simulation of each possible change. That is
-// necessary in two cases:
+// This file finds a fix for a missed requirement by which the solver cannot rate the changes:
 //
-//   - The solver has only wide bounds for the effect of the changes.
 //   - The requirement is on the share of good windows, such as an SLO that must be met in 95 % of all months.
+//   - It is an objective, such as a limit on the recovery time.
+//   - The solver has only wide bounds for the effect of the changes.
 //
-// The search has two stages. It first rates each change with a short simulation (rate). For the changes that seem to
-// meet the requirement, a longer simulation then decides whether they really do (decide).
+// The search rates each candidate with little effort (rate), and then chooses from that list. For the changes that seem
+// to meet the requirement, a longer calculation decides whether they really do (decide).
 
 // Limits on the simulations for one requirement.
 const (
@@ -30,9 +30,9 @@ const (
 
 // An attempt is a set of changes with its simulated effect.
 type attempt struct {
-	changes        []model.Improvement
-	required       model.Value // the value of the measure that the requirement is about
-	unavailability model.Value
+	changes  []model.Improvement
+	required model.Value // the value of the measure that the requirement is about
+	isMet    bool        // the rating has decided the requirement already
 }
 
 // lastChange returns the change in t that a team would try last.
@@ -44,68 +44,103 @@ type remedySearch struct {
 	rater       *answer.Rater
 	verdict     *model.Verdict
 	confidence  float64 // of the simulations
+	maxChanges  int     // in a fix
 	decideCalls int     // simulations by decide so far
 }
 
-// RemedyWindows looks for a fix for the missed requirement in v, which must be on the share of good windows. A fix is
-// up to three changes that meet the requirement, if possible without a second vendor. If it finds none, it settles for
-// the step that helps the most. It records the first change in v.Remedy, and a fix of several changes in v.Together. v
-// is unchanged if no change clearly helps. confidence is the confidence level of the simulations.
+// Remedy looks for a few changes that meet the missed requirement in v, if possible without a second vendor. If it finds
+// none, it settles for the step that helps the most, provided that it is clearly better than v.Remedy. It records the
+// first change in v.Remedy, and a fix of several changes in v.Together. confidence is that of the simulations.
 //
 // The changes cannot be ranked by the average downtime. Halving many short outages lowers that average, but does not
 // rescue a month that has one long outage.
-func RemedyWindows(ctx context.Context, rater *answer.Rater, v *model.Verdict, confidence float64) {
+func Remedy(ctx context.Context, rater *answer.Rater, v *model.Verdict, confidence float64) {
 	s := &remedySearch{ctx: ctx, rater: rater, verdict: v, confidence: confidence}
-	before, known := s.rate(nil) // without any change
-	if !known {
-		return
-	}
 	var attempts []attempt
-	for _, changes := range s.windowCandidates() {
-		if t, known := s.rate(changes); known {
+	var unrated [][]model.Improvement
+	for _, changes := range s.candidates() {
+		switch t, known := s.rate(changes); {
+		case t.isMet:
+			s.record(t, true /* isEnough */)
+			return
+		case known:
 			attempts = append(attempts, t)
+		default:
+			unrated = append(unrated, changes)
 		}
 	}
 	s.sortBestFirst(attempts)
-	if attempts == nil || !s.clearlyBetter(attempts[0].required, before.required) {
-		return
-	}
 	needsVendor := func(t attempt) bool { return t.lastChange().Kind() == model.VendorChange }
-	own := slices.DeleteFunc(slices.Clone(attempts), needsVendor)
 	pools := [][]attempt{attempts}
-	if len(own) > 0 && len(own) < len(attempts) {
+	if own := slices.DeleteFunc(slices.Clone(attempts), needsVendor); len(own) < len(attempts) {
 		pools = [][]attempt{own, attempts}
 	}
+	var best *attempt
 	for _, pool := range pools {
 		s.decideCalls = 0
 		t := s.firstThatMeets(pool)
-		if t == nil {
-			t = s.extendUntilMet(pool[0], pool)
+		if t == nil && len(pool) > 0 && s.isProgress(pool[0]) {
+			best = cmp.Or(best, s.easiestOfBest(pool))
+			t = s.extendUntilMet(*s.easiestOfBest(pool), pool)
 		}
 		if t != nil {
-			s.adopt(before, *t)
+			s.record(*t, true /* isEnough */)
 			return
 		}
 	}
-	best := attempts[0]
-	if len(own) > 0 && s.clearlyBetter(own[0].required, before.required) {
-		best = own[0]
+	for _, changes := range unrated { // Outages may have become too rare to measure, but the verdict can still be clear.
+		if value, met := s.decide(changes); met && value != nil {
+			s.record(attempt{changes: changes, required: *value}, true /* isEnough */)
+			return
+		}
 	}
+	if best != nil {
+		s.record(*best, false /* isEnough */)
+	}
+}
 
-	// No attempt is confirmed to meet the requirement, so settle for the best one.
-	if len(best.changes) == 1 {
-		s.recommendPartial(best.changes[0], &best.required)
-		return
+// candidates returns the sets of changes to rate, and sets the limit on the changes in a fix.
+func (s *remedySearch) candidates() [][]model.Improvement {
+	fixes := s.verdict.OpenFixes
+	s.maxChanges = 1
+	switch q := s.verdict.Requirement; {
+	case q.IsObjective():
+		s.maxChanges = 2
+		fixes = s.objectiveCandidates()
+		fixes = slices.SortedStableFunc(slices.Values(fixes[:min(len(fixes), maxForObjective)]), byRank)
+	case answer.IsWindowed(q):
+		s.maxChanges = maxTogether
+		return s.windowCandidates()
 	}
-	// The best attempt has two changes, so it is faster detection together with faster repair. Either change alone may
-	// save no window, so report both.
-	s.setPlan(before, best)
-	mayMeet := s.judge(best.required) != model.Fail
-	if v.Together != nil && mayMeet {
-		// The plan is not reported as enough, so hide a value that would seem to meet the requirement.
-		lastStep := &v.Together.Steps[len(best.changes)-1]
-		lastStep.Value = nil
+	return slices.Collect(slices.Chunk(fixes[:min(len(fixes), maxRated)], 1))
+}
+
+// isProgress reports whether t is clearly better than the solver's remedy or, without one, than the unchanged model.
+func (s *remedySearch) isProgress(t attempt) bool {
+	v := s.verdict
+	if v.Requirement.IsObjective() {
+		gain := t.required.Value - v.Value.Value
+		return s.clearlyBetter(t.required, *v.Value) && gain >= summary.LeastSaving*v.Value.Complement.Value
 	}
+	var changes []model.Improvement
+	if v.Remedy != nil {
+		changes = append(changes, *v.Remedy)
+	}
+	rival, known := s.rate(changes)
+	return known && s.clearlyBetter(t.required, rival.required)
+}
+
+// easiestOfBest returns the attempt that a team would try first, among those that the best does not clearly beat. The
+// best must be the first.
+func (s *remedySearch) easiestOfBest(attempts []attempt) *attempt {
+	easiest := attempts[0]
+	for _, t := range attempts {
+		isEasier := t.lastChange().Rank() < easiest.lastChange().Rank()
+		if isEasier && !s.clearlyBetter(attempts[0].required, t.required) && s.isProgress(t) {
+			easiest = t
+		}
+	}
+	return &easiest
 }
 
 // extendUntilMet keeps adding changes from others to base for as long as that improves the required measure. It returns
@@ -121,64 +156,6 @@ func (s *remedySearch) extendUntilMet(base attempt, others []attempt) *attempt {
 		}
 		base = larger[0]
 	}
-}
-
-// RemedyOpen simulates v.OpenFixes, the fixes whose effect the solver could not calculate. The best of them replaces
-// v.Remedy if it meets the requirement, or if it is clearly better than the current remedy.
-func RemedyOpen(ctx context.Context, rater *answer.Rater, v *model.Verdict, confidence float64) {
-	s := &remedySearch{ctx: ctx, rater: rater, verdict: v, confidence: confidence}
-	var attempts []attempt
-	var unrated []model.Improvement
-	for _, fix := range v.OpenFixes[:min(len(v.OpenFixes), maxRated)] {
-		// A loose value has bounds that are too wide to rank it by.
-		if t, known := s.rate([]model.Improvement{fix}); known && !t.required.Loose() {
-			attempts = append(attempts, t)
-		} else {
-			unrated = append(unrated, fix)
-		}
-	}
-	s.sortBestFirst(attempts)
-	if t := s.firstThatMeets(attempts); t != nil {
-		s.recommendSufficient(t.changes[0], &t.required)
-		return
-	}
-	for _, fix := range unrated { // outages may have become too rare to measure, but the verdict can still be clear
-		if value, met := s.decide([]model.Improvement{fix}); met {
-			s.recommendSufficient(fix, value)
-			return
-		}
-	}
-	if attempts == nil {
-		return
-	}
-	var solverRemedy []model.Improvement // Without a remedy, the comparison is with the unchanged model.
-	if v.Remedy != nil {
-		solverRemedy = append(solverRemedy, *v.Remedy)
-	}
-	best := attempts[0]
-	if rival, known := s.rate(solverRemedy); known && s.clearlyBetter(best.required, rival.required) {
-		s.recommendPartial(best.changes[0], &best.required)
-	}
-}
-
-// recommendSufficient records fix in s.verdict as a remedy that meets the requirement. value is the required measure
-// with the fix, and may be nil.
-func (s *remedySearch) recommendSufficient(fix model.Improvement, value *model.Value) {
-	fix.Unavailability = math.NaN() // unknown
-	fix.Value = value
-	s.verdict.Remedy = &fix
-	s.verdict.Enough = true
-}
-
-// recommendPartial records fix in s.verdict as a remedy that helps, but is not known to meet the requirement. value is
-// the required measure with the fix. It is recorded only if it surely misses the requirement.
-func (s *remedySearch) recommendPartial(fix model.Improvement, value *model.Value) {
-	fix.Unavailability = math.NaN() // unknown
-	if s.judge(*value) == model.Fail {
-		fix.Value = value
-	}
-	s.verdict.Remedy = &fix
-	s.verdict.Enough = false
 }
 
 // windowCandidates returns the sets of changes to rate. It starts from the solver's fixes that have edits and do no
@@ -227,7 +204,7 @@ func detectAndRepairPairs(fixes []model.Improvement) (sets [][]model.Improvement
 
 // extend simulates base together with one of the other attempts, for at most maxAdded of them. It returns the
 // combinations that have a result, the best first. It skips a combination that adds no new change, has conflicting
-// edits, or has more than maxTogether changes.
+// edits, or has too many changes.
 func (s *remedySearch) extend(base attempt, others []attempt) (larger []attempt) {
 	tried := 0
 	for _, other := range others {
@@ -238,7 +215,7 @@ func (s *remedySearch) extend(base attempt, others []attempt) (larger []attempt)
 			}
 		}
 		added := changes[len(base.changes):]
-		if len(added) == 0 || len(changes) > maxTogether || overlap(allEdits(base.changes), allEdits(added)) {
+		if len(added) == 0 || len(changes) > s.maxChanges || overlap(allEdits(base.changes), allEdits(added)) {
 			continue
 		}
 		if t, known := s.rate(changes); known {
@@ -253,55 +230,57 @@ func (s *remedySearch) extend(base attempt, others []attempt) (larger []attempt)
 	return larger
 }
 
-// adopt records the changes of the attempt after as the fix that meets the requirement. A single change becomes the
-// verdict's Remedy, and several become its plan Together, as in setPlan. before is the attempt without changes.
-func (s *remedySearch) adopt(before, after attempt) {
+// record makes the changes of t the advice in the verdict. A single change becomes its Remedy, and several become its
+// plan Together. It leaves the verdict alone if the steps of such a plan cannot be rated.
+func (s *remedySearch) record(t attempt, isEnough bool) {
 	v := s.verdict
-	if len(after.changes) == 1 {
-		v.Remedy = &after.changes[0]
-		v.Enough = true
-		s.setEffect(v.Remedy, before, after)
+	value := &t.required
+	if !isEnough && s.judge(t.required) != model.Fail {
+		value = nil // It would seem to be enough.
+	}
+	if len(t.changes) == 1 && !(isEnough && answer.IsWindowed(v.Requirement)) {
+		v.Remedy = new(t.changes[0])
+		v.Remedy.Unavailability = math.NaN() // unknown
+		v.Remedy.Value = value
+		v.Enough = isEnough
 		return
 	}
-	s.setPlan(before, after)
-	if v.Together != nil {
-		v.Together.Reached = true
+	plan := s.planOf(slices.SortedStableFunc(slices.Values(t.changes), byRank))
+	if plan == nil {
+		return
 	}
-}
-
-// setPlan records the changes of the attempt after in the verdict, as the plan Together with one step for each change.
-// The first step also becomes the Remedy. setPlan simulates the intermediate steps to find the effect of each, and
-// leaves the verdict alone if one of them cannot be simulated.
-func (s *remedySearch) setPlan(before, after attempt) {
-	v := s.verdict
-	plan := &model.Plan{Target: s.target(), Before: before.unavailability, After: after.unavailability}
-	previous := before
-	after.changes = slices.SortedStableFunc(slices.Values(after.changes), byRank)
-	for k, change := range after.changes {
-		// current has the changes up to this one. Only the attempt with all changes has been simulated already.
-		current := after
-		if isLast := k == len(after.changes)-1; !isLast {
-			var known bool
-			current, known = s.rate(after.changes[:k+1])
-			if !known {
-				return
-			}
-		}
-		s.setEffect(&change, previous, current)
-		plan.Steps = append(plan.Steps, model.Step{Improvement: change, Cost: math.NaN()}) // NaN means no price
-		previous = current
-	}
+	plan.Steps[len(plan.Steps)-1].Value = value
+	plan.Reached = isEnough
 	v.Remedy = &plan.Steps[0].Improvement
-	v.Together = plan
+	v.Enough = isEnough && len(plan.Steps) == 1
+	if !v.Enough {
+		v.Together = plan
+	}
 }
 
-// setEffect fills in the effect of change from two simulations, one without it (before) and one with it (after). It
-// sets the required measure and the unavailability with the change, the yearly downtime saved, and the nines gained.
-func (s *remedySearch) setEffect(change *model.Improvement, before, after attempt) {
-	target := s.target()
-	change.Value = &after.required
-	change.Simulated = &after.unavailability
-	answer.SetEffect(change, before.unavailability.Value, after.unavailability.Value, target.Year())
+// planOf returns a plan with a step for each change, or nil if the downtime after one of them is unknown.
+func (s *remedySearch) planOf(changes []model.Improvement) *model.Plan {
+	previous, err := s.rater.Unchanged(s.ctx, s.target().Name)
+	if err != nil {
+		return nil
+	}
+	plan := &model.Plan{Target: s.target(), Before: previous.Down}
+	isPrecise := func(v model.Value) bool { return !v.Loose() }
+	for k, fix := range changes {
+		change := answer.Change{Edits: allEdits(changes[:k+1]), Target: plan.Target.Name, Task: answer.Trial}
+		rating, err := s.rater.Rate(s.ctx, change, isPrecise)
+		if err != nil {
+			return nil
+		}
+		answer.SetSaving(&fix, previous, rating, plan.Target.Year())
+		if t, known := s.rate(changes[:k+1]); known {
+			fix.Value = &t.required
+		}
+		plan.Steps = append(plan.Steps, model.Step{Improvement: fix, Cost: math.NaN()}) // NaN means no price
+		previous = rating
+	}
+	plan.After = previous.Down
+	return plan
 }
 
 // target returns the service that the missed requirement is about.
@@ -329,12 +308,22 @@ func (s *remedySearch) change(fixes []model.Improvement, task answer.Task) answe
 	}
 }
 
-// rate runs a short simulation of the model with some changes. It returns the changes with two estimates: the measure
-// that the missed requirement limits, and the unavailability. known is false if the changed model is invalid, or if
-// the simulation gives no confidence interval.
+// rate finds the required measure of the model with some changes, with little effort. known is false if the changed
+// model is invalid, or if the value is too imprecise to rank the changes by.
 func (s *remedySearch) rate(changes []model.Improvement) (t attempt, known bool) {
-	rating, err := s.rater.Simulate(s.ctx, s.change(changes, answer.Trial))
-	return attempt{changes: changes, required: rating.Value, unavailability: rating.Down}, err == nil
+	q := s.verdict.Requirement
+	if !q.IsObjective() {
+		rating, err := s.rater.Simulate(s.ctx, s.change(changes, answer.Trial))
+		return attempt{changes: changes, required: rating.Value}, err == nil && (answer.IsWindowed(q) || !rating.Value.Loose())
+	}
+	v := s.rater.Judge(s.ctx, s.change(changes, answer.Comparison))
+	if v.Status == model.Undecided && v.Value != nil && meetsAtFaceValue(q, *v.Value) {
+		v = s.rater.Judge(s.ctx, s.change(changes, answer.Confirmation))
+	}
+	if v.Value == nil {
+		return attempt{}, false
+	}
+	return attempt{changes: changes, required: *v.Value, isMet: v.Status == model.Pass}, true
 }
 
 // higherIsBetter reports whether the requirement asks for a high value: it sets a minimum, or is on a share of good
@@ -390,8 +379,8 @@ func (s *remedySearch) firstThatMeets(attempts []attempt) *attempt {
 // the answer is no. Otherwise a second simulation with fresh random numbers decides, because the best of many short
 // simulations tends to look better than it is. meets may replace t.required with the second result.
 func (s *remedySearch) meets(t *attempt) bool {
-	if !meetsAtFaceValue(s.verdict.Requirement, t.required) {
-		return false
+	if t.isMet || !meetsAtFaceValue(s.verdict.Requirement, t.required) {
+		return t.isMet
 	}
 	secondValue, met := s.decide(t.changes)
 	// The user will see t.required, so it should support the verdict. Replace it if it does not clearly pass.
@@ -404,7 +393,7 @@ func (s *remedySearch) meets(t *attempt) bool {
 // decide reports whether a simulation shows that the requirement is met with some changes, and returns the simulated
 // value, which may be nil. After maxDecided calls it reports false without simulating.
 func (s *remedySearch) decide(changes []model.Improvement) (value *model.Value, met bool) {
-	if s.decideCalls == maxDecided {
+	if s.decideCalls == maxDecided || s.verdict.Requirement.IsObjective() { // rate has tried to decide an objective
 		return nil, false
 	}
 	s.decideCalls++

@@ -11,7 +11,7 @@ import (
 )
 
 // TestRemedyWindows checks the remedy for a missed SLO over 30-day windows. Each incident of one hour ruins its
-// window, while maintenance causes more downtime but ruins none. RemedyWindows must advise halving the recovery time,
+// window, while maintenance causes more downtime but ruins none. Remedy must advise halving the recovery time,
 // and say that this is not enough. The simulated share of good windows must match a formula before and after that
 // change.
 func TestRemedyWindows(t *testing.T) {
@@ -35,7 +35,7 @@ require portal.availability >= 99.9% in 30d with 99.9%
 	}
 
 	v := &model.Verdict{Requirement: q, Status: model.Fail}
-	RemedyWindows(t.Context(), engines.NewRater(sys, edit.New(name, []byte(source), dsl.Options{})), v, 0.999)
+	Remedy(t.Context(), engines.NewRater(sys, edit.New(name, []byte(source), dsl.Options{})), v, 0.999)
 	if v.Remedy == nil || v.Remedy.String() != "halve the recovery time of portal" || v.Enough || v.Together != nil {
 		t.Fatalf("the advice is %v (enough: %v), want a faster recovery that is not enough", v.Remedy, v.Enough)
 	}
