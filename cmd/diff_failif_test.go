@@ -57,7 +57,26 @@ func withWindow(length string) string {
 	return goodDB + "service shop { needs db maintenance every 1d for " + length + " announced }"
 }
 
+// withBackup returns a model whose database can lose its data, and has the given clause.
+func withBackup(clause string) string {
+	return "component db { fails every 5y repair 1h loses data " + clause + " }\n" + shopSLO
+}
+
+// withHours returns a model with office hours, and the given repair time.
+func withHours(repair string) string {
+	return "component db { fails every 90d repair " + repair + " }\nservice shop { hours mon-fri 08:00-18:00 needs db }"
+}
+
+// withSpares returns a model with two spares that have the given latencies. Its timeouts are approximated.
+func withSpares(near, far string) string {
+	const member = "component %s { fails every 30d repair 1h answers in %s }\n"
+	return fmt.Sprintf(member+member+member, "main", "20ms", "near", near, "far", far) +
+		"standby db { main, near, far switch 30s returns }\nservice shop { calls db timeout 500ms }\n"
+}
+
 const (
+	standbyDB    = postgres + "standby db { pg x 2 switch 1m }\n"
+	backup       = "backup every 1d restore 4h"
 	capacity     = "capacity 250 rps"
 	demand       = "demand 900 rps"
 	checkedPods  = twoPods + "service shop { runs pod x 3 health check every 10s fall 3 }"
@@ -221,6 +240,42 @@ var gateTests = []gateTest{
 		old:       "domain zone[3] { fails every 1y repair 4h }\n" + twoPods + "service shop { runs 2 of pod x 2 in zone[1] }",
 		new:       "domain zone[3] { fails every 1y repair 4h }\n" + twoPods + "service shop { runs 2 of pod x 2 in zone }",
 		condition: single, code: 1, want: "zone[2]"},
+
+	// A single point of failure that takes the place of another.
+	{name: "standby added", old: goodDB + plainShop, new: standbyDB + plainShop, condition: single},
+	{name: "standby removed", old: standbyDB + plainShop, new: goodDB + plainShop, condition: single, code: 1},
+	{name: "second replica", old: strings.Replace(checkedPods, "x 3", "x 1", 1), new: checkedPods, condition: single},
+	{name: "last replica beside deploys", old: twoPods + "service shop { runs pod x 2 fails every 1y repair 1h }",
+		new: twoPods + "service shop { runs pod x 1 fails every 1y repair 1h }", condition: single, code: 1},
+	{name: "backup added", old: withBackup(""), new: withBackup(backup), condition: single},
+	{name: "smaller impact", old: `service shop { fails "config" every 1y repair 1h }`,
+		new: `service shop { fails "config" every 1y repair 1h hits 20% }`, condition: single},
+
+	// The new version describes less, or has a second reading.
+	{name: "backup deleted", old: withBackup(backup), new: withBackup(""),
+		condition: fails, code: 3, want: "may be too good: `loses data` no longer has an effect"},
+	{name: "no backup before either", old: withBackup(""), new: strings.Replace(withBackup(""), "1h", "9m", 1), condition: fails},
+	{name: "backup of another service deleted", old: withBackup(backup) + twoPods + "service web { needs pod slo 99% }",
+		new:       withBackup("") + twoPods + "service web { needs pod hits 50% slo 99% }",
+		condition: fails, flags: "--system web"},
+	{name: "vendor copied", old: twoPods + "service cell { runs pod x 3 }\nservice shop { runs cell x 2 slo 99.99% }",
+		new:       twoPods + badDB + "service cell { runs pod x 3 needs db }\nservice shop { runs cell x 2 slo 99.99% }",
+		condition: fails, code: 3, want: "`external"},
+	{name: "other currency", old: "currency JPY\n" + pricedDB + plainShop, new: "currency EUR\n" + pricedDB + plainShop,
+		condition: "cost rises", code: 3, want: "changed what is measured"},
+
+	// The doubts of a verdict apply to the measures too.
+	{name: "backlog added", old: withVendor("99.9%"), new: strings.Replace(withVendor("99.9%"), "vendor }", "vendor recovers in 8h }", 1),
+		condition: "availability drops 10d/y", code: 3, want: "Give vendor a typical outage length"},
+	{name: "approximated spares", old: withSpares("3s", "4s"), new: withSpares("30s", "40s"),
+		condition: "availability drops 1m/y", code: 3},
+	{name: "beside approximated spares", old: withSpares("3s", "4s"),
+		new: "# A comment.\n" + withSpares("3s", "4s") + twoPods + "service job { needs pod }", condition: "availability drops"},
+
+	// In 50 of 168 hours, 1 h 12 m more downtime.
+	{name: "hours below the limit", old: withHours("2h"), new: withHours("3h"),
+		condition: "availability drops 73m/y", want: "1 h 12 m more"},
+	{name: "hours above the limit", old: withHours("2h"), new: withHours("3h"), condition: "availability drops 72m/y", code: 1},
 
 	// Planned downtime.
 	{name: "first window", old: goodDB + plainShop, new: withWindow("8h"),

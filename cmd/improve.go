@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"context"
 	"errors"
+	"slices"
 	"strings"
 
 	"github.com/spf13/cobra"
@@ -71,7 +72,8 @@ also for one that must be met in most windows. If the model has prices, it
 first minimizes the number of changes that have no price, such as faster
 repairs, and then the monthly cost.
 
-improve exits with 1 if it finds no plan, and names the remaining causes.`,
+improve exits with 1 if it finds no plan, and names the remaining causes. It
+exits with 3 if the model lacks an input that is needed to confirm the plan.`,
 		Example: `  nines improve shop.nines --to 99.99%
   nines improve shop.nines --to 99.99% --keep payments --write better.nines
   nines improve shop.nines --to 99.99% --soften reviews --soften email=30m`,
@@ -168,6 +170,9 @@ func (p *program) improveOutcome(improved *analyze.Improved, f *improveFlags) er
 	case improved.Partial(): // the search was interrupted
 		return p.asExitError(cmp.Or(p.ctx.Err(), context.Canceled))
 	case improved.Reached():
+		if slices.ContainsFunc(improved.Plans, func(plan model.Plan) bool { return !plan.Reached }) {
+			return &exitError{code: exitUndecided}
+		}
 		return nil
 	case f.write != "":
 		return unmet("Choose a lower target with `--to`.",

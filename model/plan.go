@@ -16,6 +16,10 @@ type Plan struct {
 	Left    []Cost        // the causes of the remaining downtime, if the goal is out of reach
 	Open    []Improvement // changes that were left out because their effect could not be calculated
 
+	// Undecided says why the goal is not Reached although After meets it, such as a missing repair time. Help is a
+	// sentence that says what to add to the model.
+	Undecided, Help string
+
 	// StillMissed lists the requirements that no plan aims for, and that the model misses with all steps.
 	StillMissed []string
 

@@ -21,8 +21,12 @@ type Verdict struct {
 	Status      Status
 	Value       *Value // the value that was compared with the threshold; nil if there is none, as for a Survival
 	Reason      string // why the verdict is undecided
-	Help        string // if it is undecided because the model lacks something, a sentence that says what to add
+	Help        string // what to add to the model if the verdict is undecided, or would be after the fix
 	Open        bool   // the verdict is undecided, and a simulation may decide it
+
+	// Withheld is the verdict of the engines, if this one is undecided because the model lacks something. Its value
+	// leaves that out, and may be far from the truth.
+	Withheld *Verdict
 
 	// Remarks are phrases for people that go with the value of an objective, such as the main cause of a miss.
 	Remarks []string

@@ -1,10 +1,12 @@
 package analyze
 
 import (
+	"math"
 	"strings"
 	"testing"
 
 	"nines/cmd/internal/input/load"
+	"nines/cmd/internal/judge"
 	"nines/model"
 	"nines/model/modeltest"
 )
@@ -52,11 +54,11 @@ func TestBoundsHoldTheModelAsWritten(t *testing.T) {
 			for _, m := range []model.Measure{model.Downtime, model.Nines, model.TimeUp, model.Outages, model.MeanOutage, model.MTTF} {
 				want, _ := written.Find(m)
 				got, _ := bounded.Find(m)
-				low, high := rangeOf(want)
+				low, high := judge.Bounds(want).Low, judge.Bounds(want).High
 				if got.Simplified || !got.Bounded || exceeds(got.Low, high) || exceeds(low, got.High) {
 					t.Errorf("%s: got %+v, want %g to %g", m, got, low, high)
 				}
-				if again := qualified(errorBasis{Result: bounded}, got); again != got {
+				if again := judge.Qualified(judge.ErrorBasis{Result: bounded}, got); again != got {
 					t.Errorf("%s: a second release changes %+v to %+v", m, got, again)
 				}
 			}
@@ -92,3 +94,6 @@ func TestVerdictNeedsBestAndWorstCase(t *testing.T) {
 		}
 	}
 }
+
+// exceeds reports whether a is above b by more than the printed digits would hide.
+func exceeds(a, b float64) bool { return a-b > 1e-6*min(math.Abs(a), math.Abs(b)) }

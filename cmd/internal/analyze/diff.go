@@ -22,8 +22,9 @@ type Version struct {
 	// Effects has, by name, the targets that are the same as in the earlier version, or are simulated in either.
 	Effects map[string]*Effect
 
-	own     *answer.Answer // the remembered results, before their release
-	options VersionOptions
+	own      *answer.Answer // the remembered results, before their release
+	options  VersionOptions
+	abridged []string // the targets that have only their long-run averages
 }
 
 // VersionOptions control EvaluateVersion. The zero value works.

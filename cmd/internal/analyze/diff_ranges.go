@@ -55,7 +55,7 @@ func changeRanges(ctx context.Context, before, after *Version) (ranges []ChangeR
 // isSlightSimulatedChange reports whether the effect e on the old result is too small to be worth a simulation for each
 // sample.
 func isSlightSimulatedChange(old *model.Result, e *Effect) bool {
-	const slight = 0.01 // of the downtime
+	const slight = 0.02 // of the downtime
 	down, _ := old.Find(model.Unavailability)
 	return isSimulated(old) && e != nil && math.Abs(e.Difference.Value) < slight*down.Value
 }

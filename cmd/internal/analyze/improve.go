@@ -12,6 +12,7 @@ import (
 	"nines/cmd/internal/analyze/answer"
 	"nines/cmd/internal/analyze/improve"
 	"nines/cmd/internal/input/compiled"
+	"nines/cmd/internal/judge"
 	"nines/cmd/internal/words/failure"
 	"nines/cmd/internal/words/lists"
 	"nines/dsl"
@@ -85,6 +86,7 @@ func (a *Analyzer) Improve(ctx context.Context, opts ImproveOptions) (*Improved,
 		case err != nil:
 			return nil, err
 		}
+		a.settlePlan(a.rater(improved.text), plan)
 		warnOfStorms(improved.text, plan)
 		a.release(outputs{plan: plan})
 		improved.Plans = append(improved.Plans, *plan)
@@ -108,9 +110,9 @@ func (a *Analyzer) addStillMissed(ctx context.Context, improved *Improved) {
 		return a.isSelected(name) && !isGoal && !answer.IsWindowed(q)
 	}
 	// The written file has the steps of another plan, if this one has none.
-	anySteps := slices.ContainsFunc(improved.Plans, func(p model.Plan) bool { return p.Reached && p.Steps != nil })
+	anySteps := slices.ContainsFunc(improved.Plans, func(p model.Plan) bool { return judge.SeemsReached(&p) && p.Steps != nil })
 	for i := range improved.Plans {
-		if plan := &improved.Plans[i]; plan.Reached && (plan.Steps != nil || !anySteps) {
+		if plan := &improved.Plans[i]; judge.SeemsReached(plan) && (plan.Steps != nil || !anySteps) {
 			plan.StillMissed = improve.Missed(ctx, a.rater(improved.text), plan.Edits(), isOther)
 		}
 	}
@@ -186,6 +188,8 @@ func (a *Analyzer) NextPlan(ctx context.Context, name string, quick bool) (*mode
 		return nil, nil
 	case answer.IsLimit(err):
 		return nil, ErrLongPlan
+	case err == nil:
+		a.settlePlan(a.rater(a.Editable(ctx)), plan)
 	}
 	return plan, err
 }
@@ -329,9 +333,9 @@ func (im *Improved) Partial() bool {
 	return slices.ContainsFunc(im.Plans, func(plan model.Plan) bool { return plan.Partial })
 }
 
-// Reached reports whether every plan reaches its target.
+// Reached reports whether the result of every plan meets its target. A plan may still be undecided.
 func (im *Improved) Reached() bool {
-	return !slices.ContainsFunc(im.Plans, func(plan model.Plan) bool { return !plan.Reached })
+	return !slices.ContainsFunc(im.Plans, func(plan model.Plan) bool { return !judge.SeemsReached(&plan) })
 }
 
 // ChangedModel returns the text of the model with the changes of a plan, to be saved as the file destination. The text

@@ -4,6 +4,7 @@ import (
 	"fmt"
 	"slices"
 
+	"nines/cmd/internal/judge"
 	"nines/cmd/internal/words/summary"
 	"nines/model"
 )
@@ -25,28 +26,27 @@ type outputs struct {
 
 // release prepares out for the caller, in place. It does four things, and doing them again changes nothing:
 //
-//   - It checks the identities in identities.go, and panics if one is violated. Callers tolerate the errors of optional
+//   - It checks the identities of package judge, and panics if one is violated. Callers tolerate the errors of optional
 //     steps, so an error could end in a passed check.
-//   - It adds the error of the compiler's approximations; see approximated.go. That comes after the choice of an
+//   - It adds the error of the compiler's approximations. That comes after the choice of an
 //     engine, because no amount of simulation would remove that error.
 //   - It removes the causes that only lower a load; see relief.go.
-//   - It withholds the verdicts and distributions that depend on something unknown; see unknowns.go and
-//     outage_lengths.go.
+//   - It withholds the verdicts and distributions that depend on something unknown; see judge.Doubts.
 func (a *Analyzer) release(out outputs) {
-	about := func(t model.Target) errorBasis { return a.basisOf(t, out.results) }
+	about := func(t model.Target) judge.ErrorBasis { return a.basisOf(t, out.results) }
 	for i := range out.results {
 		releaseResult(&out.results[i])
 		removeRelief(a.System, &out.results[i])
-		withholdDistributions(a.System, &out.results[i])
+		judge.WithholdDistributions(a.System, &out.results[i])
 	}
 	for i := range out.explanations {
 		releaseResult(&out.explanations[i].Result)
 		removeRelief(a.System, &out.explanations[i].Result)
-		withholdDistributions(a.System, &out.explanations[i].Result)
+		judge.WithholdDistributions(a.System, &out.explanations[i].Result)
 	}
 	for i, r := range out.risks {
 		basis := about(r.Target)
-		basis.budget = r.Allowed
+		basis.Budget = r.Allowed
 		out.risks[i].Values = releasedValues(basis, r.Values)
 	}
 	for i, c := range out.curves {
@@ -67,24 +67,25 @@ func (a *Analyzer) release(out outputs) {
 			v.Remedy = &remedy
 		}
 		releasePlan(v.Together)
-		mustHold(t, checkVerdict(v))
-		qualifyVerdict(r, v)
-		withholdIfUnknown(a.System, v)
-		withholdIfTolerable(a.System, v)
+		mustHold(t, judge.CheckVerdict(v))
+		if v.Value != nil {
+			mustHold(t, judge.CheckValue(*v.Value))
+		}
+		judge.Settle(a.System, r, v)
 	}
 }
 
 // released returns a checked and marked copy of v, a value of r.Target. It returns nil for nil.
-func released(r errorBasis, v *model.Value) *model.Value {
+func released(r judge.ErrorBasis, v *model.Value) *model.Value {
 	if v == nil {
 		return nil
 	}
-	mustHold(r.Target, checkValue(*v))
-	marked := qualified(r, *v)
+	mustHold(r.Target, judge.CheckValue(*v))
+	marked := judge.Qualified(r, *v)
 	return &marked
 }
 
-func releasedValues(r errorBasis, values []model.Value) []model.Value {
+func releasedValues(r judge.ErrorBasis, values []model.Value) []model.Value {
 	values = slices.Clone(values)
 	for i := range values {
 		values[i] = *released(r, &values[i])
@@ -93,8 +94,8 @@ func releasedValues(r errorBasis, values []model.Value) []model.Value {
 }
 
 func releaseResult(r *model.Result) {
-	mustHold(r.Target, checkComplements(r))
-	basis := errorBasis{Result: *r}
+	mustHold(r.Target, judge.CheckComplements(r))
+	basis := judge.ErrorBasis{Result: *r}
 	r.Values = releasedValues(basis, r.Values)
 	r.MissionDurability = released(basis, r.MissionDurability)
 	r.Losses = slices.Clone(r.Losses)
@@ -116,14 +117,28 @@ func releasePlan(p *model.Plan) {
 	}
 }
 
-// dependsOnTimeouts reports whether the share of requests that time out can change the measure m.
-func dependsOnTimeouts(m model.Measure) bool {
-	return m != "" && m != model.RunningCost && m != model.RPO && !m.OfData()
-}
-
 // mustHold panics if a result of t violates an identity.
 func mustHold(t model.Target, violation error) {
 	if violation != nil {
 		panic(fmt.Errorf("the results for %s contradict each other: %w", t.Name, violation))
 	}
+}
+
+// basisOf returns what is known about t. fresh has results that may not be remembered yet.
+func (a *Analyzer) basisOf(t model.Target, fresh []model.Result) judge.ErrorBasis {
+	r := bareBasis(t)
+	if !t.Error.Known {
+		return r
+	}
+	for _, known := range slices.Concat(fresh, a.knownResults()) {
+		if known.Target.Name == t.Name {
+			r.Values = append(r.Values, known.Values...)
+		}
+	}
+	return r
+}
+
+// bareBasis returns the basis for a value of t in a changed model, to which the known results do not apply.
+func bareBasis(t model.Target) judge.ErrorBasis {
+	return judge.ErrorBasis{Result: model.Result{Target: t}}
 }

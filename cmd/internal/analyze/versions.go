@@ -74,12 +74,9 @@ func (v *Version) evaluate(ctx context.Context, before *Version) error {
 			q.Targets = append(q.Targets, t.Name)
 		}
 	}
-	found := &answer.Answer{}
-	if q.Targets != nil {
-		var err error
-		if found, err = v.engines().Evaluate(ctx, v.System, q); err != nil {
-			return err
-		}
+	found, err := v.evaluateChanged(ctx, q, before)
+	if err != nil {
+		return err
 	}
 	v.Effects = map[string]*Effect{}
 	for _, r := range unchanged {
@@ -90,6 +87,39 @@ func (v *Version) evaluate(ctx context.Context, before *Version) error {
 	v.own = found
 	v.memory.results = append(v.memory.results, rememberedResults{question: q, answer: found})
 	return nil
+}
+
+// evaluateChanged answers q, whose targets may be none. If q is brief and the main services are simulated, the others get
+// only their long-run averages. The first version decides that for both.
+func (v *Version) evaluateChanged(ctx context.Context, q Question, before *Version) (*answer.Answer, error) {
+	evaluate := func(names []string, longRun bool) (*answer.Answer, error) {
+		if names == nil {
+			return &answer.Answer{}, nil
+		}
+		some := q
+		some.Targets = names
+		some.LongRun = longRun
+		return v.engines().Evaluate(ctx, v.System, some)
+	}
+	if before != nil {
+		v.abridged = before.abridged
+	} else if displayed := v.Displayed(); q.Brief && displayed != nil {
+		_, v.abridged = partition(q.Targets, displayed)
+	}
+	minor, main := partition(q.Targets, v.abridged)
+	found, err := evaluate(main, false)
+	if err != nil {
+		return nil, err
+	}
+	if before == nil && !slices.ContainsFunc(found.Results, func(r model.Result) bool { return isSimulated(&r) }) {
+		v.abridged = nil
+	}
+	rest, err := evaluate(minor, v.abridged != nil)
+	if err != nil {
+		return nil, err
+	}
+	found.Reuse(v.System, rest, rest.Results)
+	return found, nil
 }
 
 // pair measures the change of each target that is simulated in either version. Its result then differs from the old one

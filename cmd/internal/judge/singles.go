@@ -39,7 +39,7 @@ func (p point) continues(old point) bool {
 	case p.isPart() && p.cause != old.cause:
 		return false
 	case p.isPart():
-		isFurtherReplica := p.isUnique && isSameName
+		isFurtherReplica := isSameName && (p.isUnique || p.isPause) // a pause may be that of its domain
 		hasMoved := isSameDeclaration && old.isEased && (p.isUnique || p.group == old.group)
 		isRenamedReplica := p.group != "" && p.group == old.group && p.isUnique && old.isUnique
 		return p.name == old.name || isFurtherReplica || hasMoved || isRenamedReplica

@@ -354,7 +354,7 @@ func (b *Baseline) scaled(own model.Result, ratioOf func(model.Measure) (model.E
 	return e
 }
 
-// Reuse adds results that Baseline.Unchanged has taken from an earlier answer, and puts all in the order of sys.
+// Reuse adds results that were taken from an earlier answer, and puts all in the order of sys.
 func (a *Answer) Reuse(sys *model.System, earlier *Answer, unchanged []model.Result) {
 	position := map[string]int{}
 	for i, t := range sys.Targets {

@@ -104,6 +104,8 @@ func planOutcome(p *model.Plan) string {
 	switch {
 	case p.Breaks != nil: // the requirements that are met now, but not after the plan
 		return text + " However, `" + p.Breaks[0] + "` is then missed."
+	case p.Undecided != "":
+		return text + " " + p.Help
 	case !p.Reached:
 		return "None of the plans tried reaches this goal. " + text
 	}

@@ -175,7 +175,7 @@ func (c requirementChange) row() requirementRow {
 	switch {
 	case was == nil || was.Measured == is.Measured:
 		text = is.Measured
-	case was.Amount != "" && is.Amount != "" && sameUnit: // write the unit only once, after both numbers
+	case was.Amount != "" && is.Amount != "" && sameUnit && !was.Incomplete && !is.Incomplete: // write the unit only once, after both numbers
 		text = withUnit(was.Amount+" → "+is.Amount, is.measure(), is.Window)
 	default:
 		text = was.Measured + " → " + is.Measured

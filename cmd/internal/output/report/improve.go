@@ -135,6 +135,9 @@ func (r *Improved) nextStep() string {
 		if p.Partial {
 			return "run the command again with more time, to finish the search."
 		}
+		if p.Undecided != "" {
+			return "complete the model, and run this command again."
+		}
 		if !p.Reached {
 			return "lower the target with --to, or add your own change as a `scenario`."
 		}
@@ -298,6 +301,8 @@ func (r *Improved) searchRemarks(p *model.Plan) []string {
 		return nil
 	}
 	switch {
+	case p.Undecided != "":
+		return []string{chart.Clean("This is undecided: " + p.Undecided + ". " + p.Help)}
 	case p.Breaks != nil:
 		return []string{"The changes below would break " + chart.Clean(model.JoinNames(p.Breaks)) + "."}
 	case !p.Proven && p.Windows == nil:
@@ -315,6 +320,10 @@ func (r *Improved) outcome(p *model.Plan) string {
 		return "already meets " + goal
 	case p.Reached:
 		return "reaching " + goal + " takes " + r.effortText(p)
+	case p.Undecided != "" && len(p.Steps) == 0:
+		return "may or may not meet " + goal
+	case p.Undecided != "":
+		return "reaching " + goal + " takes at least " + r.effortText(p)
 	case p.Breaks != nil:
 		return "no plan was found that reaches " + goal + " without breaking a requirement"
 	case !p.Proven:
@@ -545,8 +554,9 @@ type (
 		Unavailability float64      `json:"unavailability" schema:"probability"` // the unavailability after all changes
 		Method         model.Method `json:"method" schema:"method"`              // how before and unavailability were obtained
 		Reached        bool         `json:"reached"`
-		Proven         bool         `json:"proven"`         // the search was exhaustive among the changes that nines tries
-		Cost           *float64     `json:"cost,omitempty"` // added cost per month of all changes; absent if prices are not used
+		Undecided      string       `json:"undecided,omitempty"` // why reached is false although the unavailability meets the target
+		Proven         bool         `json:"proven"`              // the search was exhaustive among the changes that nines tries
+		Cost           *float64     `json:"cost,omitempty"`      // added cost per month of all changes; absent if prices are not used
 		Changes        []step       `json:"changes"`
 		Softenable     []string     `json:"softenable,omitempty"`   // dependencies for which --soften would save much downtime
 		StillMissed    []string     `json:"still_missed,omitempty"` // the requirements that no plan aims for, and that are missed after all changes
@@ -613,6 +623,7 @@ func (r *Improved) json() string {
 			Unavailability: p.After.Value,
 			Method:         p.Method(),
 			Reached:        p.Reached,
+			Undecided:      p.Undecided,
 			Proven:         p.Proven,
 			Changes:        newSteps(&p),
 			Softenable:     p.Softenable,

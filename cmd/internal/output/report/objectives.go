@@ -1,6 +1,7 @@
 package report
 
 import (
+	"cmp"
 	"maps"
 	"slices"
 	"strings"
@@ -15,6 +16,10 @@ import (
 func (r *Report) setObjectives(verdicts []model.Verdict) {
 	r.objectives = nil
 	for _, v := range verdicts {
+		if old := v.Withheld; old != nil {
+			v.Value = cmp.Or(v.Value, incomplete(old.Value, v.Reason))
+			v.LongOutages = incomplete(old.LongOutages, v.Reason)
+		}
 		if !v.Requirement.IsObjective() || v.Value == nil {
 			continue
 		}
@@ -24,6 +29,20 @@ func (r *Report) setObjectives(verdicts []model.Verdict) {
 		}
 		r.addObjective(t, v.Requirement.Objective, *v.Value)
 	}
+}
+
+// incomplete returns a copy of v that is marked as having an unknown error, for the given reason. It returns nil for nil.
+func incomplete(v *model.Value, reason string) *model.Value {
+	if v == nil {
+		return nil
+	}
+	marked := *v
+	marked.Simplified = true
+	marked.Note = reason
+	if marked.Method == model.Exact {
+		marked.Method = model.Approximate
+	}
+	return &marked
 }
 
 // addObjective records v as a result whose name is that of t followed by suffix, unless there is such a result.

@@ -271,7 +271,7 @@ func (o *overview) showOutcome(q *requirement) string {
 	switch {
 	case q.Open:
 		return "needs simulation"
-	case q.Status == model.Undecided && q.Value == nil:
+	case q.Status == model.Undecided && !q.hasValue():
 		return "not calculated"
 	}
 	if budget := o.showErrorBudget(q); budget != "" {
@@ -280,7 +280,7 @@ func (o *overview) showOutcome(q *requirement) string {
 	if text := q.roundedWindows(); text != "" && !o.Complete {
 		return text
 	}
-	if v, _ := q.shownValue(); q.Value != nil {
+	if v, _ := q.shownValue(); q.hasValue() {
 		o.shownValues = append(o.shownValues, v)
 	}
 	return chart.Clean(q.Measured)

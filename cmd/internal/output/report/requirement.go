@@ -9,6 +9,7 @@ import (
 	"unicode"
 	"unicode/utf8"
 
+	"nines/cmd/internal/judge"
 	"nines/cmd/internal/output/chart"
 	"nines/cmd/internal/words/summary"
 	"nines/model"
@@ -57,6 +58,7 @@ type requirement struct {
 	Wanted     float64      `json:"wanted,omitempty" schema:"probability"`     // the probability that cases must reach for the requirement to be met; present only with --sure
 
 	Amount         string   `json:"amount,omitempty"`                               // the part of the text in measured that gives the number
+	Incomplete     bool     `json:"incomplete,omitempty"`                           // value and amount leave out the input that reason names, so they may be far from the truth
 	Approximate    bool     `json:"approximate,omitempty"`                          // some number in measured, details or fix is marked as approximate
 	ComplementLow  *float64 `json:"complement_low,omitempty" schema:"probability"`  // 1 - high
 	ComplementHigh *float64 `json:"complement_high,omitempty" schema:"probability"` // 1 - low
@@ -148,11 +150,15 @@ func newRequirement(v *model.Verdict, sys *model.System) requirement {
 	}
 	if v.Value != nil {
 		r.setValue(v.Value)
+	} else if old := v.Withheld; old != nil && old.Value != nil {
+		r.setValue(old.Value)
+		r.Incomplete = true
+		_, r.Amount = (&verdictWriter{Verdict: old, system: sys, target: w.target}).measured()
 	}
 	if v.Remedy != nil {
 		r.Remedy = newRemedy(v)
 	}
-	if v.Together != nil && v.Together.Reached { // a plan of several changes that meets the requirement
+	if v.Together != nil && judge.SeemsReached(v.Together) { // a plan of several changes that meets the requirement
 		r.Together = newSteps(v.Together)
 	}
 	return r
@@ -264,10 +270,10 @@ func (r *requirement) allowedDowntime(year float64) (seconds float64, isSLO bool
 func (r *requirement) shownValue() (summary.Shown, bool) {
 	m := r.measure()
 	shareHasOnlyBounds := m == model.Met && r.Method == model.Approximate // Met is a share of windows
-	isInWords := r.Value == nil || !knownMeasure(m) || shareHasOnlyBounds
+	isInWords := !r.hasValue() || !knownMeasure(m) || shareHasOnlyBounds
 	if isInWords {
 		placeholder := model.Value{Measure: model.Unavailability, Method: model.Exact}
-		hasAnswer := r.Status != model.Undecided || r.Value != nil
+		hasAnswer := r.Status != model.Undecided || r.hasValue()
 		return summary.Shown{Service: r.Name, Value: placeholder}, hasAnswer
 	}
 	v := value{
@@ -296,6 +302,9 @@ func (r *requirement) shownValue() (summary.Shown, bool) {
 func knownMeasure(m model.Measure) bool {
 	return m == model.Met || slices.Contains(model.ResultMeasures(), m)
 }
+
+// hasValue reports whether the requirement has a value that may be shown.
+func (r *requirement) hasValue() bool { return r.Value != nil && !r.Incomplete }
 
 // displayText returns the requirement for display, without the keyword `require` and with the target's full name.
 func (r *requirement) displayText() string { return requirementText(r.Text, r.Name) }

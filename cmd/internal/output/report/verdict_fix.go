@@ -21,6 +21,8 @@ type fix struct {
 	InstantFailover bool    `json:"instant_failover,omitempty"`         // true if the fix assumes that failover to an added replica causes no outage
 	Fallback        bool    `json:"fallback,omitempty"`                 // an added fallback is assumed to be as available as the original
 
+	Undecided string `json:"undecided,omitempty"` // if the result meets the requirement but is in doubt, what to add to the model
+
 	Assumes []string `json:"assumes,omitempty"` // the assumptions behind result other than the failover time, in words
 	Breaks  []string `json:"breaks,omitempty"`  // the requirements that are met now, but would be missed after the change
 }
@@ -34,7 +36,7 @@ func (w *verdictWriter) fix() *fix {
 	if w.Remedy == nil || w.Status != model.Fail {
 		return nil
 	}
-	f := &fix{Enough: w.Enough, Result: w.resultAfterFix(), Breaks: w.Breaks}
+	f := &fix{Enough: w.Enough, Result: w.resultAfterFix(), Breaks: w.Breaks, Undecided: w.Help}
 	changes := []model.Improvement{*w.Remedy}
 	if plan := w.Together; plan != nil {
 		f.Enough = f.Enough || plan.Reached
@@ -150,6 +152,8 @@ func (f *fix) outcome() string {
 		return ""
 	case f.Enough:
 		return "→ " + f.Result
+	case f.Undecided != "":
+		return "→ " + f.Result + ", but undecided."
 	}
 	return "→ " + f.Result + " (not enough alone)"
 }
@@ -162,6 +166,9 @@ const noScope = ""
 func (f *fix) lines(scope string, width int) []string {
 	change := chart.Clean(f.label() + scope + ": " + f.Action + f.condition())
 	pieces := withoutEmpty(change, chart.Clean(f.outcome()))
+	if f.Result != "" && f.Undecided != "" {
+		pieces = append(pieces, chart.Clean(f.Undecided))
+	}
 	if f.Breaks != nil {
 		pieces = append(pieces, "(but breaks "+quotedRequirements(f.Breaks)+")")
 	}

@@ -1,4 +1,4 @@
-package analyze
+package judge
 
 import (
 	"fmt"
@@ -20,8 +20,8 @@ func exceeds(a, b float64) bool {
 	return a-b > identityTolerance*min(math.Abs(a), math.Abs(b))+underflow
 }
 
-// checkValue returns an error unless v lies within its bounds, and adds up to 1 with its complement.
-func checkValue(v model.Value) error {
+// CheckValue returns an error unless v lies within its bounds, and adds up to 1 with its complement.
+func CheckValue(v model.Value) error {
 	name := v.Measure.Called()
 	if !v.Measure.NearOne() {
 		return checkBounds(name, v, 0)
@@ -64,8 +64,8 @@ func rangeOf(v model.Value) (low, high float64) {
 	return v.Value, v.Value
 }
 
-// checkComplements returns an error unless the measures of r that are each other's complements add up to 1.
-func checkComplements(r *model.Result) error {
+// CheckComplements returns an error unless the measures of r that are each other's complements add up to 1.
+func CheckComplements(r *model.Result) error {
 	for _, pair := range [][2]model.Measure{{model.Availability, model.Unavailability}, {model.Durability, model.DataLoss}} {
 		p, hasP := r.Find(pair[0])
 		q, hasQ := r.Find(pair[1])
@@ -76,9 +76,9 @@ func checkComplements(r *model.Result) error {
 	return nil
 }
 
-// checkVerdict returns an error if the number beside a verdict is on the wrong side of the threshold. It does not use
+// CheckVerdict returns an error if the number beside a verdict is on the wrong side of the threshold. It does not use
 // model.Requirement.Judge, which it checks.
-func checkVerdict(v *model.Verdict) error {
+func CheckVerdict(v *model.Verdict) error {
 	if decidedByChance := v.Wanted > 0; decidedByChance || v.Value == nil || v.Status == model.Undecided {
 		return nil
 	}

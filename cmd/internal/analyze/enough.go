@@ -1,0 +1,84 @@
+package analyze
+
+import (
+	"cmp"
+	"math"
+
+	"nines/cmd/internal/analyze/answer"
+	"nines/cmd/internal/analyze/improve"
+	"nines/cmd/internal/judge"
+	"nines/model"
+)
+
+// This file has the last word on whether a fix or a plan is enough. The searches compare only numbers, so they do not
+// know whether `check` would trust those of the edited model.
+
+// settleFix withdraws the claim that the fix of v is enough, if the requirement would then be undecided. rater is nil if
+// the model has no source.
+func (a *Analyzer) settleFix(rater *answer.Rater, v *model.Verdict) {
+	var fix model.Improvement
+	switch plan := v.Together; {
+	case plan != nil && plan.Reached:
+		fix = model.Improvement{Edits: plan.Edits(), Unavailability: plan.After.Value, Value: plan.Steps[len(plan.Steps)-1].Value}
+	case v.Enough:
+		fix = *v.Remedy
+	default:
+		return
+	}
+	if d := a.doubtAfter(rater, fix, v.Requirement); d != nil {
+		v.Enough = false
+		v.Help = d.Help
+		if v.Together != nil {
+			leaveUndecided(v.Together, d)
+		}
+	}
+}
+
+// settlePlan does the same for the goals of a plan.
+func (a *Analyzer) settlePlan(rater *answer.Rater, plan *model.Plan) {
+	if !plan.Reached {
+		return
+	}
+	fix := model.Improvement{Edits: plan.Edits(), Unavailability: plan.After.Value}
+	d := a.doubtAfter(rater, fix, a.averageLimit(plan.Target.Name, plan.Allowed))
+	if d == nil && plan.Windows != nil {
+		fix.Value = &plan.Windows.After
+		d = a.doubtAfter(rater, fix, plan.Windows.Requirement)
+	}
+	if d != nil {
+		leaveUndecided(plan, d)
+	}
+}
+
+func leaveUndecided(plan *model.Plan, d *judge.Doubt) {
+	plan.Reached = false
+	plan.Undecided = d.Reason
+	plan.Help = d.Help
+}
+
+// averageLimit returns the requirement that the unavailability of the named target is at most allowed.
+func (a *Analyzer) averageLimit(name string, allowed float64) *model.Requirement {
+	q := judge.Limit(a.System, name, model.Unavailability)
+	q.Bound = model.ProbOf(allowed)
+	return q
+}
+
+// doubtAfter returns why q would be undecided after a fix whose predicted result meets it, or nil.
+func (a *Analyzer) doubtAfter(rater *answer.Rater, fix model.Improvement, q *model.Requirement) *judge.Doubt {
+	name := a.System.Targets[q.Target].Name
+	edited := a.System
+	if rater != nil {
+		edited = cmp.Or(rater.Load(fix.Edits), edited)
+	}
+	value := fix.Value
+	if allowed := improve.Allowed(a.System, q); value == nil && allowed <= 1 && !math.IsNaN(fix.Unavailability) {
+		q = a.averageLimit(name, allowed)
+		value = &model.Value{Measure: model.Unavailability, Method: model.Exact, Value: fix.Unavailability}
+	}
+	moved := *q
+	moved.Target = judge.Limit(edited, name, q.Measure).Target
+	if moved.Target < 0 {
+		return nil
+	}
+	return judge.DoubtOfFix(edited, a.basisOf(edited.Targets[moved.Target], nil), &moved, value)
+}

@@ -1,0 +1,275 @@
+package analyze
+
+import (
+	"context"
+	"fmt"
+	"math"
+	"math/rand/v2"
+	"regexp"
+	"slices"
+	"strings"
+	"testing"
+
+	"nines/cmd/internal/analyze/answer"
+	"nines/cmd/internal/analyze/gate"
+	"nines/cmd/internal/input/compiled"
+	"nines/cmd/internal/judge"
+	"nines/cmd/internal/words/summary"
+	"nines/dsl"
+	"nines/model"
+	"nines/model/modeltest"
+)
+
+// This file tests that the commands agree about generated models and their edits.
+
+// lawDesign is a model in which <a|b> is one of two or more alternatives.
+const lawDesign = `domain zone[<2|3>] { fails every <2|5>y repair 3h }
+component pod { fails every <20|60>d repair 30m }
+component pg { fails every 90d repair 1h }
+<component db in zone[1] { fails every 90d repair 2h }|standby db { pg x 2 in zone switch 1m succeeds 99% else 1h }>
+component files { fails every 3y repair 1h loses data backup every 1d restore 4h }
+component vendor { availability 99.98% <|repair 1h|repair 1h> }
+service app {
+  runs pod x <1|2> in <zone|zone[1]> <|health check every 10s fall 3>
+  needs db, files
+  <|deploys 3/w bad 2% detect 5m rollback 10m>
+}
+service shop {
+  <|hours mon-fri 08:00-18:00>
+  needs app
+  needs vendor <||recovers in 10m>
+}
+slo shop <99.85|99.93|99.95>%
+require shop.downtime <= <2|5|12>h/y
+require shop.outages <= <5|20>/y
+require shop survives any zone
+`
+
+// A lawCase is a generated model.
+type lawCase struct {
+	*testing.T
+	ctx  context.Context
+	text string
+}
+
+// forLawCases tests generated models. Every third is simulated throughout.
+func forLawCases(t *testing.T, test func(c lawCase, r *rand.Rand)) {
+	for seed := range modeltest.Cases(3, 18) {
+		t.Run(fmt.Sprint(seed), func(t *testing.T) {
+			r := rand.New(rand.NewPCG(1, uint64(seed)))
+			c := lawCase{T: t, ctx: t.Context()}
+			c.text = regexp.MustCompile(`<[^=].*?>`).ReplaceAllStringFunc(lawDesign, func(choice string) string {
+				alternatives := strings.Split(strings.Trim(choice, "<>"), "|")
+				return alternatives[r.IntN(len(alternatives))]
+			})
+			if seed%3 == 2 {
+				c.ctx = answer.WithoutSolver(c.ctx)
+			}
+			t.Log(c.text)
+			test(c, r)
+		})
+	}
+}
+
+func (c lawCase) must(err error) {
+	c.Helper()
+	if err != nil {
+		c.Fatal(err)
+	}
+}
+
+func (c lawCase) open(text string) *Analyzer {
+	const file = "shop.nines"
+	m := compiled.Model{Paths: []string{file}, Texts: map[string][]byte{file: []byte(text)}, Source: dsl.Parse(file, []byte(text))}
+	a := &Analyzer{Model: m.Compile(c.ctx, compiled.Variant{}), Options: Options{Limits: NewLimits(), Targets: []string{"shop"}}}
+	if a.System == nil {
+		c.Fatalf("%s\n%v", text, a.Diagnostics)
+	}
+	return a
+}
+
+func (c lawCase) edited(edits []model.Edit) string {
+	return string(c.open(c.text).WithEdits(c.ctx, edits).Text())
+}
+
+func (c lawCase) check(text string) []model.Verdict {
+	d, err := c.open(text).Decide(c.ctx, DecideOptions{NoFixes: true})
+	c.must(err)
+	return d.Verdicts
+}
+
+// differ returns a function that compares an edited text with that of c.
+func (c lawCase) differ(decide DecideOptions) func(text string) *judge.Changes {
+	opts := VersionOptions{DecideOptions: decide, Brief: true}
+	before, err := c.open(c.text).EvaluateVersion(c.ctx, opts, nil)
+	c.must(err)
+	return func(text string) *judge.Changes {
+		after, err := c.open(text).EvaluateVersion(c.ctx, opts, before)
+		c.must(err)
+		compared, err := Compare(c.ctx, before, after, CompareOptions{})
+		c.must(err)
+		return &compared.Changes
+	}
+}
+
+func TestLawDiffAgreesWithCheck(t *testing.T) {
+	edits := []*strings.Replacer{
+		strings.NewReplacer("else 1h", "else 4d", "repair 2h", "repair 3h"),
+		strings.NewReplacer("repair 3h", "repair 1h"),
+		strings.NewReplacer("restore 4h", "restore 1d"),
+	}
+	forLawCases(t, func(c lawCase, r *rand.Rand) {
+		text := edits[r.IntN(len(edits))].Replace(c.text)
+		changes := c.differ(DecideOptions{NoFixes: true})(text)
+		for i, want := range c.check(text) {
+			if got := changes.After.Verdicts[i].Status; got != want.Status {
+				c.Errorf("%s: %s in diff, but %s in check", want.Requirement.Text, got, want.Status)
+			}
+		}
+		downtime := func(text string) model.Value { // with the solver, if that can do it
+			found, err := c.open(text).Results(c.Context(), Question{Targets: []string{"shop"}, LongRun: true})
+			c.must(err)
+			v, _ := found.Results[0].Find(model.Downtime)
+			return v
+		}
+		was, is := downtime(c.text), downtime(text)
+		before, _ := changes.Before.ValueOf("shop", model.Downtime)
+		after, _ := changes.After.ValueOf("shop", model.Downtime)
+		got := judge.Compare(*before, *after, changes.Effects["shop"].Paired[model.Downtime])
+		// A whole width is about four standard errors.
+		tolerance := math.Hypot(got.High-got.Low, math.Hypot(was.High-was.Low, is.High-is.Low)) + 1e-6*was.Value
+		if want := is.Value - was.Value; !(math.Abs(got.Value-want) <= tolerance) {
+			c.Errorf("the change is %+v, want %g", got.Estimate, want)
+		}
+	})
+}
+
+func TestLawAdvicePassesTheGate(t *testing.T) {
+	forLawCases(t, func(c lawCase, _ *rand.Rand) {
+		x, err := c.open(c.text).Fixes(c.ctx, "shop")
+		c.must(err)
+		fixes := slices.DeleteFunc(x.Improvements, func(fix model.Improvement) bool { return !summary.Helps(x, fix) })
+		if len(fixes) == 0 {
+			c.Error("there is no fix")
+		}
+		diff := c.differ(DecideOptions{Quick: true})
+		for _, fix := range fixes {
+			if fix.Saved > x.Down*x.Target.Year() {
+				c.Errorf("%q saves %g s, which is more than the downtime", fix, fix.Saved)
+			}
+			if fix.Change.IsWish() { // It changes only a number.
+				continue
+			}
+			f := gate.Condition{Text: gate.SinglePointAppears}.Check(diff(c.edited(fix.Edits)), nil)
+			if f.Status() != model.Pass {
+				c.Errorf("%q: %s %s", fix, f.Status(), f)
+			}
+		}
+	})
+}
+
+func TestLawClaimsHoldForTheEditedFile(t *testing.T) {
+	forLawCases(t, func(c lawCase, _ *rand.Rand) {
+		if regexp.MustCompile(`x 1 .* health check`).MatchString(c.text) { // Its plans are slow to check.
+			modeltest.SkipUnlessLong(c.T)
+		}
+		a := c.open(c.text)
+		c.testRemedies(a)
+		c.testPlan(a)
+		c.testUnfixed(a)
+	})
+}
+
+func (c lawCase) testRemedies(a *Analyzer) {
+	d, err := a.Decide(c.ctx, DecideOptions{})
+	c.must(err)
+	for i, v := range d.Verdicts {
+		if v.Remedy == nil {
+			continue
+		}
+		edits := v.Remedy.Edits
+		isEnough := v.Enough
+		if v.Together != nil {
+			edits = v.Together.Edits()
+			isEnough = v.Together.Reached
+		}
+		after := c.check(c.edited(edits))[i]
+		isExact := after.Value != nil && after.Value.Method == model.Exact
+		if isEnough != (after.Status == model.Pass) && (isEnough || isExact) {
+			c.Errorf("%s: %q is enough: %t, but the status is %s", v.Requirement.Text, v.Remedy, isEnough, after.Status)
+		}
+	}
+}
+
+func (c lawCase) testPlan(a *Analyzer) {
+	improved, err := a.Improve(c.ctx, ImproveOptions{})
+	c.must(err)
+	plan := improved.Plans[0]
+	for _, v := range c.check(c.edited(plan.Edits())) {
+		text := strings.TrimPrefix(v.Requirement.Text, "require ")
+		isGoal := judge.CanonicalMeasure(v.Requirement.Measure) == model.Unavailability
+		if plan.Reached && isGoal && v.Status != model.Pass || slices.Contains(plan.StillMissed, text) && v.Status != model.Fail {
+			c.Errorf("%s has the status %s after a plan that still misses %q", text, v.Status, plan.StillMissed)
+		}
+	}
+}
+
+// testUnfixed checks that no listed fix removes most of a cause that is said to have none.
+func (c lawCase) testUnfixed(a *Analyzer) {
+	x, err := a.Fixes(c.ctx, "shop")
+	c.must(err)
+	for _, cause := range summary.UnfixedCauses(a.System, x, x.Improvements, false) {
+		for _, fix := range x.Improvements {
+			if !summary.Helps(x, fix) {
+				continue
+			}
+			found, err := c.open(c.edited(fix.Edits)).Results(c.ctx, Question{Targets: a.Targets, LongRun: true, Causes: true})
+			c.must(err)
+			left := 0.0
+			for _, cost := range found.Results[0].Budget {
+				if cost.Cause == cause.Cost.Cause && strings.Contains(cost.Name, model.Unindexed(cause.Entries[0].Name)) {
+					left += cost.Down
+				}
+			}
+			if left < cause.Down/4 {
+				c.Errorf("%s has no fix, but %q takes it from %g s to %g s", cause.Name, fix, cause.Down, left)
+			}
+		}
+	}
+}
+
+func TestLawDescribingLessDoesNotPass(t *testing.T) {
+	forLawCases(t, func(c lawCase, _ *rand.Rand) {
+		diff := c.differ(DecideOptions{Quick: true})
+		less := diff(strings.Replace(c.text, "backup every 1d restore 4h", "", 1))
+		same := diff("# A comment.\nservice job { fails every 1d repair 1h }\n" + c.text)
+		for _, condition := range []gate.Condition{
+			{Text: gate.RequirementFails},
+			{Text: gate.RequirementWorsens},
+			{Text: gate.SinglePointAppears},
+			{Measure: model.Availability, Direction: gate.Drops, MaxDowntime: 600},
+			{Measure: model.Outages, Direction: gate.Rises, MaxRelative: 0.1},
+		} {
+			if f := condition.Check(less, nil); f.Status() == model.Pass { // Shorter outages leave time for more, which may fail.
+				c.Errorf("%+v without the backup: %s", condition, f.Status())
+			}
+			if f := condition.Check(same, nil); f.Status() != model.Pass {
+				c.Errorf("%+v beside another service: %s", condition, f.Status())
+			}
+		}
+	})
+}
+
+func TestDiffSoftensOnlyNewDependencies(t *testing.T) {
+	const design = "component db { availability %s repair 1h }\ncomponent tax { availability 99%% repair 1h }\n" +
+		"service app { needs db }\nservice shop { needs app %s tax }"
+	c := lawCase{T: t, ctx: t.Context()}
+	before := c.open(fmt.Sprintf(design, "99.99%", "optional"))
+	after := c.open(fmt.Sprintf(design, "99%", "needs"))
+	isOffered := introducedBy(before.System, after.System, "shop")
+	for _, fix := range after.rater(after.Editable(c.ctx)).Candidates(c.ctx, "shop", true) {
+		if fix.Change.Softens() && isOffered(fix) != (fix.Subject.Name == "tax") {
+			t.Errorf("%q is offered: %t", fix, isOffered(fix))
+		}
+	}
+}

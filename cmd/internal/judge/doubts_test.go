@@ -1,0 +1,128 @@
+package judge
+
+import (
+	"fmt"
+	"strings"
+	"testing"
+
+	"nines/dsl"
+	"nines/model"
+)
+
+const (
+	db     = "component db { fails every 30d repair 1h }\n"
+	vendor = "component db { availability 99.9% }\n"
+	shop   = "service shop { needs db }\n"
+)
+
+func load(t *testing.T, text string) *model.System {
+	t.Helper()
+	sys, diagnostics := dsl.Parse("shop.nines", []byte(text)).Load(dsl.Options{})
+	if sys == nil || strings.Count(text, "require ") > len(sys.Requirements) {
+		t.Fatalf("%s\n%v", text, diagnostics)
+	}
+	return sys
+}
+
+// checkSettle checks whether a verdict with the value x is withheld if it says "met", and if it says "missed".
+func checkSettle(t *testing.T, sys *model.System, x float64, ifMet, ifMissed bool) {
+	t.Helper()
+	q := &sys.Requirements[0]
+	for status, want := range map[model.Status]bool{model.Pass: ifMet, model.Fail: ifMissed} {
+		v := model.Verdict{Requirement: q, Status: status}
+		if q.Measure != "" {
+			v.Value = new(exact(q.Measure, x))
+		}
+		basis := ErrorBasis{Result: model.Result{Target: sys.Targets[q.Target]}}
+		if status == model.Pass && (DoubtOfFix(sys, basis, q, v.Value) != nil) != want {
+			t.Errorf("%s: a fix is not judged like a verdict", q.Text)
+		}
+		Settle(sys, basis, &v)
+		Settle(sys, basis, &v)
+		if (v.Status == model.Undecided) != want || want && (v.Help == "" || v.Withheld.Status != status) {
+			t.Errorf("%s with the status %s becomes %+v", q.Text, status, v)
+		}
+	}
+}
+
+func TestMissingInputs(t *testing.T) {
+	const (
+		backlog  = "service shop { needs db recovers in 1h costs 1/mo }\n"
+		tolerant = "service shop { needs db tolerates 5m downtime costs 1/h }\n"
+		priced   = "component lb { never fails costs 5/mo }\nservice shop { needs db, lb downtime costs 1/h }\n"
+		free     = "component db { availability 99.9% costs 0/mo }\n"
+	)
+	store := func(copies string) string {
+		return "component disk { fails every 1y repair 1h loses data }\nstore shop { disk x " + copies + " backup every 1d restore 1h }\n"
+	}
+	for i, test := range []struct {
+		design, requirement string
+		value               float64
+		ifMet, ifMissed     bool
+	}{
+		{vendor + shop, ".availability >= 99%", 0.99, false, false},
+		{vendor + shop, ".outages <= 5/y", 5, true, false},
+		{db + shop, ".outages <= 5/y", 5, false, false},
+		{vendor + shop, " recovers within 1h", 0.9, true, true},
+		{vendor + backlog, ".availability >= 99%", 0.99, true, false},
+		{vendor + backlog, " survives db within 1h", 0.9, false, false},
+		{free + backlog, ".cost <= 9/mo", 5, false, false},
+		{db + priced, ".cost <= 9/mo", 5, true, false},
+		{db + priced, ".total_cost <= 9/mo", 5, true, false},
+		{db + priced, ".cost >= 1/mo", 5, false, false},
+		{db + priced, ".downtime_cost <= 9/mo", 5, false, false},
+		{vendor + tolerant, ".availability >= 99.95%", 0.999, false, true},
+		{vendor + tolerant, ".availability >= 99.95%", 0.99, false, false},
+		{vendor + tolerant, ".availability <= 99%", 0.999, false, false},
+		{vendor + tolerant, ".nines >= 4", 3, false, true},
+		{vendor + tolerant, ".nines <= 2", 4, false, false},
+		{vendor + tolerant, ".downtime <= 1h/y", 30_000, false, true},
+		{vendor + tolerant, ".downtime <= 1h/y", 60_000, false, false},
+		{vendor + tolerant, ".downtime >= 9h/y", 30_000, false, false},
+		{vendor + tolerant, ".unavailability <= 0.01%", 0.001, false, true},
+		{vendor + tolerant, ".unavailability >= 1%", 0.001, false, false},
+		{vendor + tolerant, ".downtime_cost <= 1/mo", 5, false, true},
+		{vendor + tolerant, ".downtime_cost >= 9/mo", 5, false, false},
+		{vendor + tolerant, " survives db within 1h", 1, false, false},
+		{store("3 read 1 write 1"), ".rpo <= 1h", 0, true, false},
+		{store("3 read 1 write 1"), ".rpo <= 2d", 0, false, false},
+		{store("3 read 1 write 1"), ".availability >= 9%", 1, false, false},
+		{store("3 read 2 write 2"), ".rpo <= 1h", 0, false, false},
+		{store("1 read 1 write 1"), ".rpo <= 1h", 0, false, false},
+	} {
+		t.Run(fmt.Sprint(i), func(t *testing.T) {
+			checkSettle(t, load(t, test.design+"require shop"+test.requirement), test.value, test.ifMet, test.ifMissed)
+		})
+	}
+}
+
+func TestUnknownError(t *testing.T) {
+	for _, test := range []struct {
+		requirement        string
+		why                model.Approximation
+		pessimistic, ifMet bool
+	}{
+		{".availability >= 90%", model.SharedWait, false, true},
+		{".availability >= 90%", model.SharedWait, true, false},
+		{".mean_outage <= 1h", model.SharedWait, true, true},
+		{" recovers within 1h", model.SharedWait, true, true},
+		{" survives db", model.SharedWait, false, false},
+		{" survives db within 1h", model.SharedWait, false, true},
+		{" survives db within 1h", model.TimeoutShares, false, false},
+	} {
+		sys := load(t, db+shop+"require shop"+test.requirement)
+		sys.Targets[0].Approximate(test.why, test.pessimistic)
+		checkSettle(t, sys, 0.99, test.ifMet, false)
+	}
+}
+
+func TestKnownError(t *testing.T) {
+	sys := load(t, db+shop+"require shop.availability >= 90%")
+	target := &sys.Targets[0]
+	target.Approximate(model.SharedWait, false)
+	target.Error = model.ApproximationError{Known: true, Added: model.Harm{Requests: 0.01}, Omitted: model.Harm{Requests: 0.01}}
+	checkSettle(t, sys, 0.95, false, true)
+	checkSettle(t, sys, 0.905, true, true)
+	checkSettle(t, sys, 0.895, true, true)
+	checkSettle(t, sys, 0.85, true, false)
+}

@@ -1,0 +1,61 @@
+package judge
+
+import (
+	"cmp"
+
+	"nines/model"
+)
+
+// Settle makes v, a verdict of the engines on sys, undecided if a doubt or the error of an approximation could reverse
+// it. It also qualifies its value. Settling a verdict again changes nothing.
+func Settle(sys *model.System, basis ErrorBasis, v *model.Verdict) {
+	q := v.Requirement
+	t := &sys.Targets[q.Target]
+	basis.Budget, _ = q.ErrorBudget(t)
+	isByChance := v.Wanted > 0 // The value then does not decide.
+	if t.Approximated && v.Value != nil && DependsOnRequests(v.Value.Measure) {
+		value, known := basis.Widen(*v.Value, basis.Budget)
+		isReversible := known && v.Status != model.Undecided && !isByChance && couldReverse(*v, value)
+		if !known {
+			value = t.Qualify(value)
+		}
+		v.Value = &value
+		if isReversible {
+			withhold(v, *approximationOf(t, ", which could change the verdict"))
+		}
+	}
+	deciding := v.Value
+	if isByChance && v.Status == model.Pass {
+		deciding = nil
+	}
+	for _, d := range Doubts(sys, q, deciding) {
+		if d.TooGood && (d.TooBad || v.Status == model.Pass) || d.TooBad && v.Status == model.Fail {
+			withhold(v, d)
+			return
+		}
+	}
+}
+
+// withhold makes v undecided because of d.
+func withhold(v *model.Verdict, d Doubt) {
+	old := *v
+	*v = model.Verdict{Requirement: old.Requirement, Status: model.Undecided, Reason: d.Reason, Help: d.Help}
+	v.Withheld = cmp.Or(old.Withheld, &old)
+	if !d.Voids {
+		v.Value = old.Value
+	}
+}
+
+// DoubtOfFix returns why the requirement q of an edited model would be undecided although value meets it, or nil if the
+// edit is enough. value may be nil.
+func DoubtOfFix(edited *model.System, basis ErrorBasis, q *model.Requirement, value *model.Value) *Doubt {
+	v := model.Verdict{Requirement: q, Status: model.Pass, Value: value}
+	Settle(edited, basis, &v)
+	if v.Status == model.Pass {
+		return nil
+	}
+	return &Doubt{Reason: v.Reason, Help: v.Help}
+}
+
+// SeemsReached reports whether the result of a plan meets its goal, even if that result is in doubt.
+func SeemsReached(p *model.Plan) bool { return p.Reached || p.Undecided != "" }
