@@ -57,8 +57,8 @@ func TestDelayedRounds(t *testing.T) {
 		system s = db`, 200, model.Unavailability, 1-8760./8761*(1-25./28*5/1440))
 
 	// The patches push the restart from 02:00 to 10:00, where it takes 1 of the 40 hours that count.
-	wantWithin(t, parts+`maintenance patches { takes host every 1w mon 01:00 for fixed(135m) anyway }
-		maintenance restart { takes db every 1w mon 02:00 for fixed(1h) }
+	wantWithin(t, parts+`maintenance patches { takes host every 1w from 1h for fixed(135m) anyway }
+		maintenance restart { takes db every 1w from 2h for fixed(1h) }
 		service s { needs db  hours mon-fri 09:00-17:00 }`, 200, model.Unavailability, 1-8760./8761*39/40)
 }
 
