@@ -181,7 +181,7 @@ func (w *verdictWriter) riskShortfall(bound model.Value) string {
 // derivedNumber applies convert to the verdict's value, and formats the absolute result as a plain number without a
 // unit. The text is marked as approximate unless the verdict's value is exact.
 func (w *verdictWriter) derivedNumber(convert conversion) string {
-	const plainNumber = model.Outages // a number of outages is formatted without a unit
+	const plainNumber = model.Failures // a number of failures is formatted without a unit
 	return w.derivedText(plainNumber, convert)
 }
 
