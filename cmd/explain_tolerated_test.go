@@ -29,7 +29,7 @@ crew ops x 1 { repairs diesel, grid }
 			if err := os.WriteFile("shop.nines", []byte(power+test.service), 0o666); err != nil {
 				t.Fatal(err)
 			}
-			_, stdout, stderr := run("explain", "shop.nines")
+			_, stdout, stderr := run("explain", "shop.nines", "--all")
 			// The time to failure is simulated, so the header must name the default seed.
 			for _, want := range []string{"add a repairer to ops", "add a second grid", "seed 1)"} {
 				if !strings.Contains(stdout, want) {

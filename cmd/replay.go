@@ -205,9 +205,9 @@ func (p *program) replay(modelFile, faultsFile string, f *replayFlags) error {
 	if !f.tolerance.isSet() || result.Within(f.tolerance.fraction()) {
 		return nil
 	}
-	allowed := quantity.ProseDuration(f.tolerance.fraction() * result.Observed.Downtime)
-	difference := quantity.ProseDuration(result.Difference())
-	mismatched := quantity.ProseDuration(result.Mismatched())
+	allowed := quantity.Duration(f.tolerance.fraction() * result.Observed.Downtime)
+	difference := quantity.Duration(result.Difference())
+	mismatched := quantity.Duration(result.Mismatched())
 	return unmet(noHint, "The model is off by more than the tolerance of %s, which allows %s of downtime. "+
 		"The totals differ by %s, and the mismatched outages add up to %s.",
 		f.tolerance.text, allowed, difference, mismatched)

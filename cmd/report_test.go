@@ -163,8 +163,7 @@ system pair "Two servers" = any of server x 2`,
 		}},
 		{name: "ranges and unknown calls", flags: []string{"../examples/imported/shop.nines"}, want: []string{
 			`May be optimistic\. Downtime may be too low`,
-			`Likely range ≈ 2\.\d\d to 3\.\d\d nines`,
-			`≈ marks an approximate value\.`,
+			`Likely range about \d\.\d h to \d\d h of downtime`,
 		}},
 		{name: "cost", flags: []string{"../examples/money.nines"}, want: []string{`Cost 1,957 EUR per month`}},
 	}

@@ -181,7 +181,7 @@ func (e *Evidence) measureFirst(r *model.Result, groups []inputGroup) string {
 		if e.IsUnchecked(s.Param.Declared) {
 			year := r.Target.Year()
 			return fmt.Sprintf("Measure `%s` first: its range moves the yearly downtime from %s to %s.", s.Param.Declared,
-				quantity.ProseDuration(min(s.Low, s.High)*year), quantity.ProseDuration(max(s.Low, s.High)*year))
+				quantity.Duration(min(s.Low, s.High)*year), quantity.Duration(max(s.Low, s.High)*year))
 		}
 	}
 	inputsOf := func(g inputGroup) string {

@@ -113,13 +113,13 @@ func firstYearNote(target model.Target, first, steady model.Value) *model.Diagno
 		return nil
 	}
 	year := target.Year() // the seconds per year that fall within its service hours
-	amount := quantity.ProseDuration(first.Value * year)
+	amount := quantity.Duration(first.Value * year)
 	loose := first.Bounded && high > quantity.LooseRatio*low // the bounds are too far apart to quote the value
 	switch {
 	case loose && worse:
-		amount = "at least " + quantity.ProseDuration(low*year)
+		amount = "at least " + quantity.Duration(low*year)
 	case loose:
-		amount = "at most " + quantity.ProseDuration(high*year)
+		amount = "at most " + quantity.Duration(high*year)
 	case first.Method != model.Exact:
 		amount = "about " + amount
 	}
@@ -129,7 +129,7 @@ func firstYearNote(target model.Target, first, steady model.Value) *model.Diagno
 		Pos:      target.Pos,
 		Summary: fmt.Sprintf("The first year of %s has %s of downtime, against %s per year on long-run average: "+
 			"its components age, and all of them start new.",
-			target.Name, amount, quantity.ProseDuration(steady.Value*year)),
+			target.Name, amount, quantity.Duration(steady.Value*year)),
 		Help: "To set an SLO for the first year, write `require " + target.Name + ".interval_availability(1y) >= 99.9%`.",
 	}
 }

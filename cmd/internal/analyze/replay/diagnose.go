@@ -283,7 +283,7 @@ func (m *matcher) commonCause(all []suspect, pairs []coincidence) Diagnosis {
 		times = "up to " + times
 	}
 	d.Text = fmt.Sprintf("%s failed within %s of each other %s. The model expects that %s times.",
-		who, quantity.ProseDuration(m.exposure.slack), times, quantity.Significant(most.expected, 1))
+		who, quantity.Duration(m.exposure.slack), times, quantity.Significant(most.expected, 1))
 	// Each time that the pair failed together accounts for two of its faults.
 	faultsOfPair := len(all[most.first].faults) + len(all[most.second].faults)
 	shareTogether := 2 * float64(most.count) / float64(faultsOfPair)

@@ -262,7 +262,7 @@ func (l *faultLog) noteOpenRows(rows []history.Incident) {
 	first := slices.MinFunc(open, func(a, b history.Incident) int { return a.Start.Compare(b.Start) })
 	start, end := l.interval(first)
 	summary := fmt.Sprintf("The row of `%s` on line %d has no end, so it lasts for the remaining %s of the period.",
-		first.Component, first.Pos().Line, quantity.ProseDuration(end-max(0, start)))
+		first.Component, first.Pos().Line, quantity.Duration(end-max(0, start)))
 	if len(open) > 1 {
 		summary += fmt.Sprintf(" In all, %d rows have no end.", len(open))
 	}

@@ -55,7 +55,7 @@ func (m *matcher) wrongModes(kind string, mismatched []Outage) []Diagnosis {
 			Count:      count,
 			Expected:   expected,
 			Text: fmt.Sprintf("%d outages during %s caused %s %s downtime than predicted.",
-				count, worst.faultsText(), quantity.ProseDuration(excess), direction),
+				count, worst.faultsText(), quantity.Duration(excess), direction),
 			Help: wrongModeAdvice(kind, worst),
 		})
 		mismatched = others

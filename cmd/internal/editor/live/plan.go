@@ -95,7 +95,7 @@ func planOutcome(p *model.Plan) string {
 	}
 	year := p.Target.Year()
 	downtime := derivedTime(p.After.Value*year, p.After) // marked as approximate if p.After is
-	errorBudget := quantity.ProseDuration(p.Allowed * year)
+	errorBudget := quantity.Duration(p.Allowed * year)
 	text := fmt.Sprintf("With %s, downtime falls to %s per year. The error budget is %s.",
 		changes, withNoBreakSpaces(downtime), withNoBreakSpaces(errorBudget))
 	if p.Priced && p.Cost != 0 {

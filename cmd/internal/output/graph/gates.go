@@ -47,9 +47,9 @@ func (b *builder) edgeToChild(node, i int, e Edge) Edge {
 		e.Relation = SomeOf
 		label = quantity.ShortShare(n.Hit) + " hit rate"
 	case n.HasTail(): // n stays down for a while after its child is back
-		label = "recovers in " + quantity.ProseDuration(n.Recovers)
+		label = "recovers in " + quantity.Duration(n.Recovers)
 	case n.Kind == model.Tolerant:
-		label = "tolerates " + quantity.ProseDuration(n.Tolerates)
+		label = "tolerates " + quantity.Duration(n.Tolerates)
 		if e.labelIsRecovery { // Keep the label "recovers in ..." that e has already.
 			label += ", " + e.Label
 		}

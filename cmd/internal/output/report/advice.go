@@ -175,7 +175,7 @@ func (v targetView) noiseText(fixes []model.Improvement) string {
 	for _, fix := range fixes {
 		most = max(most, fix.SavedHigh)
 	}
-	limit := quantity.ProseDuration(most)
+	limit := quantity.Duration(most)
 	return "Within the noise of the simulation (a saving of at most " + limit + " per year, and perhaps none): " +
 		v.fewActions(fixes) + "."
 }
@@ -316,7 +316,7 @@ func adviceAssumptions(list []model.Improvement, flagHint string) []string {
 	}
 	var assumed []string
 	if failover > 0 {
-		text := "a " + quantity.ProseDuration(failover) + " failover" + flagHint
+		text := "a " + quantity.Duration(failover) + " failover" + flagHint
 		if instant {
 			text += " or an instant one within an existing group"
 		}

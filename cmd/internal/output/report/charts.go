@@ -57,7 +57,7 @@ func (in Input) chartSource(method string) string {
 // chartPeriod writes a round length of time, such as a mission, for a caption. Below an hour, it uses "min".
 func chartPeriod(seconds float64) string {
 	if seconds < 3600 {
-		return quantity.ProseDuration(seconds)
+		return quantity.Duration(seconds)
 	}
 	return quantity.Period(seconds)
 }
@@ -292,7 +292,7 @@ func RangesChart(v *Variant, r *model.Result) *chart.Dots {
 		if u.Method == model.Simulated {
 			return quantity.RoughDuration(unavailability * r.Target.Year())
 		}
-		return quantity.ProseDuration(unavailability * r.Target.Year())
+		return quantity.Duration(unavailability * r.Target.Year())
 	}
 	addRow := func(name string, oneEnd, otherEnd float64) {
 		low, high := min(oneEnd, otherEnd), max(oneEnd, otherEnd)
@@ -436,7 +436,7 @@ func budgetCaption(list []Variant) chart.Caption {
 		k.Below += " The total is " + total + "."
 	}
 	if slo := chartSLOOf(list[0].System, first.Target.Name); slo.exists() && mission == 0 {
-		k.Below += " The " + slo.name() + " allows " + quantity.ProseDuration(slo.allowed*slo.year) + "."
+		k.Below += " The " + slo.name() + " allows " + quantity.Duration(slo.allowed*slo.year) + "."
 	}
 	return k
 }
@@ -650,7 +650,7 @@ func LifetimeChart(v Variant, c Course, mttf model.Value) *chart.Distribution {
 		g.Marks = append(g.Marks, chart.Mark{Name: "median: " + quantity.RoughDuration(median), At: median})
 	}
 	if quantity.Finite(mttf.Value) && mttf.Value > 0 {
-		name := "mean (MTTF): " + quantity.ProseDuration(mttf.Value)
+		name := "mean (MTTF): " + quantity.Duration(mttf.Value)
 		g.Marks = append(g.Marks, chart.Mark{Name: name, At: mttf.Value})
 	}
 	return g

@@ -213,7 +213,7 @@ func curveTime(seconds float64) string {
 	if math.Mod(seconds, day) == 0 {
 		return quantity.Period(seconds)
 	}
-	return quantity.ProseDuration(seconds)
+	return quantity.Duration(seconds)
 }
 
 // curveText writes a value on a curve over time. If no run has failed, or every run, it writes the confidence bound.

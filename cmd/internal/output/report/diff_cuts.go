@@ -122,7 +122,7 @@ func (d *Diff) singlePointText(c cutChange, scope string) string {
 	}
 	var facts []string
 	if c.Probability != nil && d.headlineMeasure() == model.Availability {
-		facts = append(facts, "unavailable for "+quantity.ProseDuration(*c.Probability*d.yearOf(c.Name))+" per year")
+		facts = append(facts, "unavailable for "+quantity.Duration(*c.Probability*d.yearOf(c.Name))+" per year")
 	}
 	if c.Failing < 1-judge.MinFailingChange { // noticeably fewer than all requests fail
 		facts = append(facts, "affects "+quantity.ShortShare(model.ProbOf(c.Failing))+" of requests")

@@ -210,8 +210,8 @@ func (d *Diff) effectOn(c *resultChange) *sharedEffect {
 		e.rows = append(e.rows, d.otherRows(c)...)
 	}
 	if r := c.Range; r != nil {
-		low := signOf(r.P5) + quantity.ProseDuration(math.Abs(r.P5))
-		high := signOf(r.P95) + quantity.ProseDuration(math.Abs(r.P95))
+		low := signOf(r.P5) + quantity.Duration(math.Abs(r.P5))
+		high := signOf(r.P95) + quantity.Duration(math.Abs(r.P95))
 		e.likelyRange = fmt.Sprintf("Likely change in downtime, given the ranges of the params: %s to %s", low, high)
 	}
 	return e

@@ -386,5 +386,5 @@ func (d *Diff) costChange() string {
 
 // boundText returns the bound of a change that is too small to measure, in parentheses.
 func boundText(seconds float64) string {
-	return "(at most " + quantity.ProseDuration(seconds) + " of downtime per year)"
+	return "(at most " + quantity.Duration(seconds) + " of downtime per year)"
 }

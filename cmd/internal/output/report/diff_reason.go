@@ -174,7 +174,7 @@ func shiftText(event string, seconds float64, isWorse bool) string {
 	if name, found := strings.CutPrefix(event, "deploys of "); found {
 		subject = "bad deploys of " + inlineCode(name) + " cause"
 	}
-	return fmt.Sprintf("%s about %s %s downtime per year", subject, quantity.ProseDuration(seconds), direction)
+	return fmt.Sprintf("%s about %s %s downtime per year", subject, quantity.Duration(seconds), direction)
 }
 
 // eventPhrase turns the identifier of an event (see model.Event.String) into Markdown for a sentence.

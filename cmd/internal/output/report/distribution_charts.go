@@ -117,9 +117,9 @@ type windowBudget struct {
 
 func (b windowBudget) label() string {
 	if b.isOwn {
-		return fmt.Sprintf("SLO %s (%s)", b.slo.percent(), quantity.ProseDuration(b.downtime))
+		return fmt.Sprintf("SLO %s (%s)", b.slo.percent(), quantity.Duration(b.downtime))
 	}
-	return fmt.Sprintf("%s error budget (%s)", b.slo.percent(), quantity.ProseDuration(b.downtime))
+	return fmt.Sprintf("%s error budget (%s)", b.slo.percent(), quantity.Duration(b.downtime))
 }
 
 // windowBudgets returns the error budgets of the SLOs of a service, the main one first. If the service has no SLO, it

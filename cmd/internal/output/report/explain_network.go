@@ -67,13 +67,13 @@ func (r *Explained) detectors() table {
 	for i := range r.System.Detectors {
 		d := &r.System.Detectors[i]
 		q := &d.Quality
-		mean := quantity.ProseDuration(q.Detection.Mean())
-		longest := quantity.ProseDuration(q.Detection.SurvivalQuantile(0)) // the time that no detection exceeds
+		mean := quantity.Duration(q.Detection.Mean())
+		longest := quantity.Duration(q.Detection.SurvivalQuantile(0)) // the time that no detection exceeds
 		howOften := "never"
 		var lasts, accuracy string
 		if falsePositiveRate := q.Rate; falsePositiveRate > 0 {
 			howOften = "every " + quantity.Duration(1/falsePositiveRate)
-			lasts = quantity.ProseDuration(q.Lasting)
+			lasts = quantity.Duration(q.Lasting)
 			accuracy = quantity.Share(model.Prob{P: 1 - q.Wrong, Q: q.Wrong}) // q.Wrong is a share of the time
 			t.footnotes = []string{"A false positive is when a healthy component is declared dead."}
 		}

@@ -493,7 +493,7 @@ func describeSLO(q *requirement) string {
 	goal := quantity.ShortShare(model.ProbOf(allowed / model.Year).Not()) // the allowed downtime as an availability
 	switch {
 	case model.Measure(q.Measure) == model.Downtime:
-		goal = quantity.ProseDuration(allowed) + " per year"
+		goal = quantity.Duration(allowed) + " per year"
 	case allowed > 0 && allowed/model.Year < quantity.Tiny: // too close to 100 % to write as a percentage
 		goal = quantity.Short(-math.Log10(allowed/model.Year)) + " nines"
 	}

@@ -205,7 +205,7 @@ func planDuration(p *model.Plan, seconds float64) string {
 	if isRoughPlan(p) && seconds > 0 {
 		return markFor(p, quantity.DecimalDuration(seconds, 3)) // three digits, to compare with the budget
 	}
-	return quantity.ProseDuration(seconds)
+	return quantity.Duration(seconds)
 }
 
 // planAvailability formats the availability for the unavailability down. It marks it as approximate if the plan's
@@ -224,7 +224,7 @@ func goalText(p *model.Plan) string {
 
 // errorBudgetText writes the downtime per year that the goal of a plan allows.
 func errorBudgetText(p *model.Plan) string {
-	return quantity.ProseDuration(p.Allowed * p.Target.Year())
+	return quantity.Duration(p.Allowed * p.Target.Year())
 }
 
 // summary returns the headline of a plan, and the sentences below it. They compare the downtime before and after the

@@ -206,7 +206,7 @@ func fixAssumptions(list ...*requirement) string {
 	}
 	var assumed []string
 	if failover > 0 {
-		text := "a " + quantity.ProseDuration(failover) + " failover"
+		text := "a " + quantity.Duration(failover) + " failover"
 		if instant {
 			text += " unless stated"
 		}

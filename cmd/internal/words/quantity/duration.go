@@ -71,9 +71,6 @@ func Duration(seconds float64) string {
 	return Short(seconds/unit) + " " + name
 }
 
-// ProseDuration is the same as Duration.
-func ProseDuration(seconds float64) string { return Duration(seconds) }
-
 // twoUnitDuration formats a time in units[i] and the next smaller unit, as in "5 h 02 m". It rounds to the smaller
 // unit. If that reaches a larger unit, as with 59 m 59.9 s, it formats the rounded time with Duration.
 func twoUnitDuration(seconds float64, i int) string {

@@ -19,7 +19,7 @@ func Assumptions(fix model.Improvement) []string {
 	addsSecondReplica := fix.Change == model.OneMore && fix.Parts == 1 // Parts counts the existing replicas
 	switch {
 	case failoverSeconds > 0:
-		assumed = append(assumed, "a "+quantity.ProseDuration(failoverSeconds)+" failover")
+		assumed = append(assumed, "a "+quantity.Duration(failoverSeconds)+" failover")
 	case addsSecondReplica:
 		assumed = append(assumed, "instant failover")
 	}
@@ -49,7 +49,7 @@ func Premise(fix model.Improvement) string {
 		if fix.Settings() != nil { // a restart policy, which has no failover
 			return ""
 		}
-		return "that each automated step of a failover takes " + quantity.ProseDuration(model.AutomaticStep)
+		return "that each automated step of a failover takes " + quantity.Duration(model.AutomaticStep)
 	case model.AddCheck:
 		return "that a health check every 10 s notices every failed replica"
 	case model.AddDomain, model.AddSite:
@@ -59,7 +59,7 @@ func Premise(fix model.Improvement) string {
 	case model.Optional: // a hard dependency becomes a soft one
 		return "that requests can succeed without " + fix.Name()
 	case model.Tolerate, model.TolerateLonger: // short outages of a dependency no longer matter
-		hidden := quantity.ProseDuration(fix.Tolerates)
+		hidden := quantity.Duration(fix.Tolerates)
 		return "that a queue or cache hides the first " + hidden + " of each outage of " + fix.Name()
 	}
 	return ""

@@ -69,6 +69,8 @@ func actsOn(x *model.Explanation, fix model.Improvement, c Cause) bool {
 			return cost.Cause != "deploys"
 		case isForOtherMode(fix, cost):
 			return false
+		case fix.Change == model.Capacity && isTotalLoss(lossOf(x, cost)): // nothing is left to use the capacity
+			return false
 		case isDetection:
 			return fix.Change != model.HalfRepair && fix.Change != model.AllHours
 		case fix.Change.Adds():
@@ -81,6 +83,9 @@ func actsOn(x *model.Explanation, fix model.Improvement, c Cause) bool {
 		return true
 	})
 }
+
+// isTotalLoss reports whether every request fails while a failure domain is down.
+func isTotalLoss(l model.Loss) bool { return !l.Up && l.Answered <= model.UpTolerance }
 
 // isForOtherMode reports whether a fix changes some failure modes of a service, but not the one that is the given cause.
 func isForOtherMode(fix model.Improvement, cause model.Cost) bool {
