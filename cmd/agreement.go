@@ -20,7 +20,8 @@ import (
 type agreement struct {
 	report.Measured
 	model.Problems
-	help string // for a model that disagrees
+	help  string // for a model that disagrees
+	isNew bool   // the model was made for all rows, so it disagrees if it lacks one that had downtime
 }
 
 // agreementTolerance is the largest difference from the observed downtime that gets no warning, as a share of it.
@@ -40,15 +41,21 @@ func (p *program) checkAgreement(a *agreement, file string, text []byte) []byte 
 	for i := range a.Rows {
 		r := &a.Rows[i]
 		r.Model = values[targets[r.Name]]
+		isDeclared := targets[r.Name] != ""
 		switch {
-		case !r.Decisive || r.Observed == nil || targets[r.Name] == "":
-		case r.Model == nil:
+		case !r.Decisive || r.Observed == nil:
+		case !isDeclared && (!a.isNew || *r.Observed == 0):
+		case isDeclared && r.Model == nil:
 			unchecked = append(unchecked, r.Name)
-		case r.Model.Value < (1-agreementTolerance)**r.Observed,
+		case !isDeclared,
+			r.Model.Value < (1-agreementTolerance)**r.Observed,
 			r.Model.Value > (1+agreementTolerance)*(*r.Observed+r.Unsure):
 			observed, modeled := a.Downtimes(*r)
+			if !isDeclared {
+				modeled = "no failures"
+			}
 			sentences[r.Name] = fmt.Sprintf("%s was down for %s in %s, but the model gave it %s.",
-				r.Name, observed, quantity.Duration(a.To.Sub(a.From).Seconds()), modeled)
+				r.Name, observed, quantity.Duration(a.Watched(*r)), modeled)
 			differing = append(differing, r.Name)
 		}
 	}

@@ -212,7 +212,7 @@ func (p *program) agreementWithLog(log *history.History, fit *history.Fit, sys *
 	for i := range fit.Components {
 		c := cmp.Or(fit.Components[i].WithShared, &fit.Components[i])
 		listed := log.Unavailability(&counted, c.Name, nil)
-		row := report.MeasuredRow{Name: c.Name, Downtime: c.Lost, Observed: &listed}
+		row := report.MeasuredRow{Name: c.Name, Downtime: c.Lost, Observed: &listed, Watched: log.Watched(fit, c.Name)}
 		row.Decisive = listed > 0 || c.Failures > 0 // nothing was fitted to any other component
 		// A log need not repeat the outage of a dependency for its callers.
 		if all := log.Unavailability(&counted, c.Name, needs[c.Name]); isPartial[inModel[c.Name]] {
@@ -235,6 +235,7 @@ func (p *program) canShare(modelFile string, h *history.History, monitored bool)
 
 // writeFitted compares a fitted model with its data, and writes both the model and the comparison.
 func (p *program) writeFitted(f *fitFlags, a *agreement, text []byte, changes []string) error {
+	a.isNew = f.update == ""
 	text = p.checkAgreement(a, cmp.Or(f.update, f.file), text)
 	err := p.ctx.Err()
 	switch {

@@ -146,6 +146,7 @@ func (u *update) modelNames(names []string) map[string]string {
 		}
 		byStem[normalizeName(name)] = append(byStem[normalizeName(name)], name)
 	}
+	fitted, _ := fittedNames(names)
 	// The rules are in order of preference. Each returns the candidates for a name.
 	rules := []func(name string) []string{
 		func(name string) []string { return []string{name} },
@@ -154,6 +155,7 @@ func (u *update) modelNames(names []string) map[string]string {
 		func(name string) []string { return []string{u.declaredSpelling(nameFor(name))} },
 		func(name string) []string { return []string{u.declaredSpelling(syntax.NameFor(name))} },
 		func(name string) []string { return byStem[normalizeName(name)] },
+		func(name string) []string { return []string{fitted[slices.Index(names, name)]} },
 	}
 	result := map[string]string{}
 	taken := map[string]bool{}

@@ -32,11 +32,11 @@ type section struct {
 // params as a list, including those that the text leaves out because there is too little data for a component.
 func History(f *history.Fit) ([]byte, []Param) {
 	var sections []section
-	taken := map[string]bool{"faulty": true, "undo": true, "harm": true} // the params of the deploys section
-	var names []string
+	var originals []string
 	for i := range f.Components {
-		names = append(names, takeComponentName(f.Components[i].Name, taken))
+		originals = append(originals, f.Components[i].Name)
 	}
+	names, taken := fittedNames(originals)
 	shared, needs := sharedDeclarations(f, taken)
 	for i, name := range names {
 		if c := &f.Components[i]; c.WithShared != nil {
@@ -137,6 +137,15 @@ func describeForecast(f *history.Fit, c *history.Component) string {
 		text += ", unless there is no failure at all"
 	}
 	return text + "."
+}
+
+// fittedNames returns the names that History gives to the components of a log, and all names that are then in use.
+func fittedNames(originals []string) (names []string, taken map[string]bool) {
+	taken = map[string]bool{"faulty": true, "undo": true, "harm": true} // the params of the deploys section
+	for _, original := range originals {
+		names = append(names, takeComponentName(original, taken))
+	}
+	return names, taken
 }
 
 // takeComponentName returns a valid and unused name for a component, based on its original name. The map taken holds

@@ -6,7 +6,8 @@ import "nines/model/encoding/table"
 const titleOrComponent = "name"
 
 // columns lists the columns of an incident table. The field Others holds alternative names. They cover spreadsheets in
-// English, German and French, and the exports of PagerDuty, Jira, Opsgenie, Statuspage and ServiceNow.
+// English, German and French, and the exports of PagerDuty, Jira, Opsgenie, Statuspage and ServiceNow. The first name
+// that a table has is used, so the times of an outage come before those of its ticket.
 var columns = []table.Column{
 	{Name: "component", Required: true, Others: []string{
 		"components", "service", "service name", "affected components", "affected component", "affected services",
@@ -17,26 +18,27 @@ var columns = []table.Column{
 	}},
 	{Name: "start", Required: true, Others: []string{
 		"start time", "started", "started at", "start at", "start date", "begin", "began", "from", "impact start",
+		"outage start", "incident start", "downtime start", "start utc", "start time utc", "start date time",
 		"created", "created at", "created on", "created date", "opened", "opened at", "reported at", "date",
 		"Beginn", "Anfang", "Startzeit", "von", "ab", "erstellt", "erstellt am", "Datum",
 		"début", "date de début", "du", "créé", "créé le", "ouvert le",
-		"outage start", "incident start", "downtime start", "start utc", "start time utc", "start date time",
 		"date time", "timestamp", "timestamp utc", "checked at", "time",
 	}},
 	{Name: "end", Others: []string{
 		"end time", "ended", "ended at", "end at", "end date", "impact end",
+		"outage end", "incident end", "downtime end", "end utc", "end time utc", "end date time",
+		"recovered at", "restored at",
 		"resolved", "resolved at", "resolved on", "resolved date", "resolution date",
 		"closed", "closed at", "to", "until",
 		"Ende", "Endzeit", "bis", "gelöst", "gelöst am", "behoben", "behoben am", "geschlossen",
 		"fin", "date de fin", "au", "résolu", "résolu le", "fermé le",
-		"outage end", "incident end", "downtime end", "end utc", "end time utc", "end date time",
-		"recovered at", "restored at",
 	}},
 
 	// A table can have the day and the time of day in separate columns.
 	{Name: "day", Others: []string{"date", "Datum", "Tag", "jour", "start date"}},
 	{Name: "end day", Others: []string{"end date"}},
 	{Name: "time"},
+	{Name: "timestamp", Others: []string{"timestamp utc", "date time", "checked at", "time"}},
 
 	// A duration is used if there is no end.
 	{Name: "duration", Others: []string{"lasted", "length", "downtime", "Dauer", "Ausfallzeit", "durée"}},

@@ -185,7 +185,7 @@ func (h *History) uptime(f *Fit, component string, outages []outage) float64 {
 	if f.Monitored {
 		return h.uptimes[component]
 	}
-	up := float64(max(h.units[component], 1)) * h.watched(f, component)
+	up := float64(max(h.units[component], 1)) * h.Watched(f, component)
 	for _, x := range outages {
 		up -= earliest(x.end, f.To).Sub(latest(x.start(), f.From)).Seconds()
 	}

@@ -22,7 +22,7 @@ func (h *History) unavailability(f *Fit, component string, list []Incident) floa
 	if down == 0 {
 		return 0
 	}
-	return min(1, down/h.watched(f, component))
+	return min(1, down/h.Watched(f, component))
 }
 
 // downtime returns the seconds that an average unit of a component lost to some incidents in the period of f.

@@ -36,6 +36,7 @@ type History struct {
 	source    source
 	logged    []time.Time           // the first and the last time in a log of states; nil for any other history
 	unwatched map[string][]interval // by component: the times in which its monitor did not run
+	cutShort  *Incident             // a row of a log whose length ends long before the component is up again
 }
 
 // LacksCauses reports whether h has incidents, but none of them has a cause.
@@ -53,6 +54,7 @@ type Incident struct {
 
 	severity                string
 	minor                   bool // the table suggests that many requests still succeeded
+	dayOnly                 bool // the start has no time of day
 	at, componentAt, modeAt model.Pos
 }
 
@@ -99,6 +101,7 @@ type Reading struct {
 type row struct {
 	components     []string
 	start, end     *time.Time // filled in by resolveDates; nil if missing or invalid
+	dayOnly        bool       // the start has no time of day
 	endIsTimeOfDay bool       // the end is only a time of day
 	duration, hits cell       // the duration and the share of failed requests, if they are given
 	cause          string
@@ -129,6 +132,7 @@ type reader struct {
 	omitted       [len(omissionTexts)][]model.Pos // the rows that were left out, indexed by the reason
 	lowPriority   []model.Pos                     // the incidents that count, although their priority is low
 
+	lacksEnd    bool // the header has a start, but nothing that ends an incident
 	log         stateLog
 	rows        []row
 	dates       []date // every date in the table, for resolveDates
@@ -160,6 +164,10 @@ func Read(name string, text []byte, as Reading) (*History, []model.Diagnostic) {
 		log:             findStateLog(text),
 	}
 	tableErrors := table.Read(name, text, r.chooseColumns(name, text), r.readRow)
+	if r.lacksEnd && tableErrors != nil {
+		tableErrors[0].Help += " Name a column of lengths `duration`, `minutes` or `hours` instead. " +
+			"A monitor's log needs a `status` of `up` or `down`."
+	}
 	r.Diagnostics = append(tableErrors, r.Diagnostics...)
 	r.Failed = r.Failed || len(tableErrors) > 0
 	r.reportOmissions()
@@ -228,6 +236,7 @@ func (r *reader) chooseColumns(file string, text []byte) []table.Column {
 		}
 		return others
 	}
+	r.lacksEnd = hasHeader(text, columnsWithoutComponent(nil))
 	return columnsWithoutComponent([]string{"end"}) // so that the error names the start or the end
 }
 
@@ -280,7 +289,7 @@ func (r *reader) readRow(cells *table.Row) {
 	r.delimiter = cells.Delimiter()
 	at := cells.At("component")
 	components := componentNames(r.joinWrappedNames(cells.Cells("component"), at))
-	start, end := startAndEnd(cells)
+	start, end := r.startAndEnd(cells)
 	noTimes := start == "" && end == ""
 	labeledAsTotal := components != nil && slices.Contains(summaryWords, strings.ToLower(components[0]))
 	// A row of totals has no times, unless the times are plain numbers that a spreadsheet has added up.
@@ -321,7 +330,7 @@ func (r *reader) readRow(cells *table.Row) {
 // roundedNumber matches a large number that a spreadsheet has rounded, such as "1.73858E+12".
 var roundedNumber = lazyRegexp(`^\d(?:[.,]\d+)?[Ee]\+\d+$`)
 
-// timeCell returns the cell in the column "start" or "updated". If that is empty or rounded, and the row has the same
+// timeCell returns the cell in a column of times. If that is empty or rounded, and the row has the same
 // time as text, it returns that text.
 func timeCell(cells *table.Row, column string) string {
 	text := cells.Cell(column)
@@ -331,10 +340,35 @@ func timeCell(cells *table.Row, column string) string {
 	return text
 }
 
+// isDayOnly reports whether a text is a date without a time of day.
+func isDayOnly(text string) bool {
+	if strings.Contains(text, ":") || plainNumber().MatchString(text) {
+		return false
+	}
+	d, err := parseDate(text)
+	return err == nil && d.clock == 0
+}
+
+// startColumn returns the column that gives the start of a row most precisely. In a table of incidents, a timestamp
+// on another day is not the start, but the time at which someone wrote the row.
+func (r *reader) startColumn(cells *table.Row) string {
+	if !isDayOnly(cells.Cell("start")) {
+		return "start"
+	}
+	day, _ := parseDate(cells.Cell("start"))
+	stamp, err := parseDate(cells.Cell("timestamp"))
+	isSameDay := stamp.year == day.year && stamp.month == day.month && stamp.day == day.day
+	isCheck := r.log.column != "" && stamp.clock != 0
+	if err == nil && (isSameDay || isCheck) && !timeOnly().MatchString(cells.Cell("time")) {
+		return "timestamp"
+	}
+	return "start"
+}
+
 // startAndEnd returns the texts of a row's start and end. It joins a day and a time of day from separate columns.
-func startAndEnd(cells *table.Row) (start, end string) {
+func (r *reader) startAndEnd(cells *table.Row) (start, end string) {
 	// NFKC replaces full-width digits with ordinary ones.
-	start = norm.NFKC.String(timeCell(cells, "start"))
+	start = norm.NFKC.String(timeCell(cells, r.startColumn(cells)))
 	end = norm.NFKC.String(cells.Cell("end"))
 	start = onDay(cells.Cell("day"), start)
 	if clock := cells.Cell("time"); start != "" && timeOnly().MatchString(clock) && !strings.Contains(start, ":") {
@@ -362,7 +396,8 @@ func (r *reader) addRow(cells *table.Row, components []string, componentAt model
 		severity:    wordIn(cells, "severity"),
 		minor:       hasWord(cells, minorWords, "severity", "impact", "type", "status", "event"),
 		componentAt: componentAt,
-		at:          cells.At("start"),
+		dayOnly:     isDayOnly(start),
+		at:          cells.At(r.startColumn(cells)),
 	}
 	if start == "" {
 		if end != "" {
@@ -372,7 +407,7 @@ func (r *reader) addRow(cells *table.Row, components []string, componentAt model
 	}
 	w.start = r.addDate(start, w.at)
 	if r.rows == nil {
-		r.history.source = newSource(cells)
+		r.history.source = newSource(cells, r.startColumn(cells))
 	}
 	if r.log.column != "" {
 		w.state = r.readState(cells)
@@ -387,7 +422,7 @@ func (r *reader) addRow(cells *table.Row, components []string, componentAt model
 	r.rows = append(r.rows, w)
 }
 
-// addEnd collects the end or the duration of a row.
+// addEnd collects the end or the duration of a row. A duration is more precise than an end without a time of day.
 func (r *reader) addEnd(w *row, cells *table.Row, start, end string) {
 	column := "end"
 	// For a closed incident without an end, use the time of its last update.
@@ -395,7 +430,7 @@ func (r *reader) addEnd(w *row, cells *table.Row, start, end string) {
 		column = "updated"
 		end = timeCell(cells, column)
 	}
-	if end == "" || slices.Contains(openWords, strings.ToLower(end)) { // such as "ongoing"
+	if end == "" || slices.Contains(openWords, strings.ToLower(end)) || isDayOnly(end) && hasDuration(cells) {
 		w.duration = r.addDuration(cells)
 		return
 	}
@@ -479,13 +514,20 @@ var (
 	linked   = lazyRegexp(`^\[([^\]]+)\]\([^)]*\)$`)                // [name](address)
 )
 
+// record matches a cell that describes one component by several fields, as ServiceNow's API writes a reference.
+var record = lazyRegexp(`^\{ ?["']\w+["'] ?:[^{}\n]*\}$`)
+
 // componentNames returns the distinct component names in the cells, without Markdown formatting. A cell
 // can list several names, separated by commas, semicolons, vertical bars or line breaks.
 func componentNames(cells []string) []string {
 	isSeparator := func(c rune) bool { return strings.ContainsRune(",;|\n", c) }
 	var list []string
 	for _, cell := range cells {
-		for _, name := range strings.FieldsFunc(cell, isSeparator) {
+		names := strings.FieldsFunc(cell, isSeparator)
+		if record().MatchString(cell) {
+			names = []string{cell}
+		}
+		for _, name := range names {
 			// NFKC replaces variants such as full-width letters with the ordinary characters.
 			name = strings.TrimRight(norm.NFKC.String(strings.TrimSpace(name)), ".:")
 			name = linked().ReplaceAllString(name, "$1")
@@ -560,6 +602,17 @@ var durationColumns = []struct{ column, unit string }{
 	{column: "seconds", unit: "s"},
 	{column: "minutes", unit: "m"},
 	{column: "hours", unit: "h"},
+}
+
+// hasDuration reports whether a row gives a valid duration.
+func hasDuration(cells *table.Row) bool {
+	for _, c := range durationColumns {
+		if text := cells.Cell(c.column); text != "" {
+			_, err := parseDuration(text+c.unit, '.')
+			return err == nil
+		}
+	}
+	return false
 }
 
 // addDuration returns the duration of a row, or the zero cell if it has none. It uses the first of the durationColumns
@@ -676,6 +729,7 @@ func (r *reader) incidentOf(w *row) Incident {
 		Mode:        w.mode.text,
 		severity:    w.severity,
 		minor:       w.minor,
+		dayOnly:     w.dayOnly,
 		at:          w.at,
 		componentAt: w.componentAt,
 		modeAt:      w.mode.at,

@@ -18,9 +18,9 @@ type source struct {
 }
 
 // newSource returns the source of a table, given one of its rows. It has no ends and no state yet.
-func newSource(cells *table.Row) source {
+func newSource(cells *table.Row, startColumn string) source {
 	s := source{
-		start:     quote(cells.Header("start")),
+		start:     quote(cells.Header(startColumn)),
 		component: quote(cells.Header("component")),
 		severity:  quote(cells.Header("severity")),
 		endHelp:   cells.RenameHelp("end"),
@@ -97,8 +97,31 @@ func (h *History) Review(o Options) (_ []model.Diagnostic, ok bool) {
 			break
 		}
 	}
+	h.reviewLengths(inside, &found)
 	h.reviewSeverities(f, inside, &found)
 	return found.Diagnostics, true
+}
+
+// reviewLengths reports the first sign that outages were longer than they were read.
+func (h *History) reviewLengths(inside map[string][]Incident, found *model.Problems) {
+	if h.cutShort != nil {
+		found.Report(model.Warning, "W150", h.cutShort.at, "If that column times each check, delete it.",
+			"The downtime may be too low, because %s ends this outage long before the component is up again.",
+			strings.Join(h.source.ends, " or "))
+		return
+	}
+	for _, name := range h.Components {
+		seen := map[int64]bool{}
+		for _, i := range inside[name] {
+			overlaps := seen[i.Start.Unix()] && h.units[name] <= 1
+			if i.dayOnly && (overlaps || i.End.Equal(i.Start)) {
+				found.Report(model.Warning, "W150", i.at, "Add the time of day to each date.",
+					"The downtime may be too low, because incidents without a time of day overlap or have no length.")
+				return
+			}
+			seen[i.Start.Unix()] = true
+		}
+	}
 }
 
 // reviewSeverities reports incidents that count as complete outages, although the table suggests that they were not.

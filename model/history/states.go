@@ -80,7 +80,9 @@ func findStateLog(text []byte) stateLog {
 // columnsOfLog returns the columns of a log of states, which can name a component by its address.
 func columnsOfLog() []table.Column {
 	component := requiredIncidentColumn("component")
-	component.Others = slices.Concat(component.Others, []string{"site", "target", "endpoint", "url"})
+	component.Others = slices.Concat(component.Others, []string{
+		"site", "target", "endpoint", "url", "server", "hostname", "instance", "ip address", "ip",
+	})
 	return append(columnsWithoutComponent(nil), component)
 }
 
@@ -152,7 +154,12 @@ func (h *History) addStatesOf(component string, rows []stateRow) {
 			h.unwatched[component] = []interval{{start: h.logged[0], end: w.Start}}
 		}
 		if k+1 < len(rows) {
-			w.End = earliest(w.endOr(endOfTime), rows[k+1].Start)
+			next := &rows[k+1]
+			w.End = earliest(w.endOr(endOfTime), next.Start)
+			const rounding = time.Minute // UptimeRobot gives whole minutes
+			if w.state == stateDown && next.state == stateUp && next.Start.Sub(w.End) > max(rounding, w.End.Sub(w.Start)) {
+				h.cutShort = &rows[k].Incident
+			}
 		}
 		last := len(h.incidents) - 1
 		switch {
@@ -173,8 +180,8 @@ func (i Incident) continues(earlier Incident) bool {
 	return isAlike && i.Start.Equal(earlier.End)
 }
 
-// watched returns the seconds of the period of f in which an outage of a component would have been recorded.
-func (h *History) watched(f *Fit, component string) float64 {
+// Watched returns the seconds of the period of f in which an outage of a component would have been recorded.
+func (h *History) Watched(f *Fit, component string) float64 {
 	length := f.To.Sub(f.From)
 	for _, pause := range h.unwatched[component] {
 		length -= max(0, earliest(pause.end, f.To).Sub(latest(pause.start, f.From)))

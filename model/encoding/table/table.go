@@ -186,13 +186,20 @@ func (t *table) readRows(columns []Column, titleRows int, row func(*Row)) {
 	}
 }
 
+// numericDate matches a cell that begins with a date, and so is hardly the name of a column.
+var numericDate = regexp.MustCompile(`^\d+[-/.]\d+[-/.]\d+`)
+
 // readHeader sets t.columns from the header row, which must be the row that was read last. If a required column is
 // missing, it reports an error and returns false.
 func (t *table) readHeader(columns []Column, header []string) bool {
 	var missing string
 	t.header = header
 	t.columns, missing = findColumns(columns, header)
-	if missing != "" {
+	switch {
+	case missing == "":
+	case slices.ContainsFunc(header, numericDate.MatchString):
+		t.errorf(t.cellPosition(0), headerHelp(columns), "The table has no `%s` column, and this row looks like data.", missing)
+	default:
 		t.errorf(t.cellPosition(0), t.renameHelp(missing), "The table has no `%s` column.", missing)
 	}
 	return missing == ""

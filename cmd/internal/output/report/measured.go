@@ -25,6 +25,7 @@ type Measured struct {
 type MeasuredRow struct {
 	Name     string
 	Decisive bool         // the model must reproduce its downtime
+	Watched  float64      // the seconds that its data covers; 0 for the whole period
 	Outages  int          // its own
 	Downtime float64      // of those outages, in seconds
 	Observed *float64     // the unavailability from all causes; nil if nothing was recorded
@@ -32,9 +33,14 @@ type MeasuredRow struct {
 	Model    *model.Value // the unavailability; nil if there is no result
 }
 
-// Downtimes returns the observed and the modeled downtime of a row in the period.
+// Watched returns the seconds that the data of a row covers.
+func (m *Measured) Watched(r MeasuredRow) float64 {
+	return cmp.Or(r.Watched, m.To.Sub(m.From).Seconds())
+}
+
+// Downtimes returns the observed and the modeled downtime of a row, in the time that its data covers.
 func (m *Measured) Downtimes(r MeasuredRow) (observed, modeled string) {
-	length := m.To.Sub(m.From).Seconds()
+	length := m.Watched(r)
 	observed = "unknown"
 	if r.Observed != nil {
 		observed = quantity.Duration(*r.Observed * length)
