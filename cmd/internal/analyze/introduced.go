@@ -36,8 +36,9 @@ func introducedBy(before, after *model.System, target string) func(model.Improve
 	}
 	wasHard := hardDependencies(before, target)
 	return func(fix model.Improvement) bool {
-		if fix.Change.Softens() && wasHard[model.Unindexed(fix.Subject.Name)] { // The product may be nothing without it.
-			return false
+		if fix.Change.Softens() && wasHard[model.Unindexed(fix.Subject.Name)] {
+			// The product may be nothing without it. A buffer fits only if the dependency itself has changed.
+			return fix.Change != model.Optional && introduced[keyOf(fix.Subject)]
 		}
 		if fix.Change == model.SpreadOut || fix.Change == model.AddDomain { // These only move replicas between domains.
 			return introduced[placementKey]

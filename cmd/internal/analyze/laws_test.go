@@ -268,7 +268,8 @@ func TestDiffSoftensOnlyNewDependencies(t *testing.T) {
 	after := c.open(fmt.Sprintf(design, "99%", "needs"))
 	isOffered := introducedBy(before.System, after.System, "shop")
 	for _, fix := range after.rater(after.Editable(c.ctx)).Candidates(c.ctx, "shop", true) {
-		if fix.Change.Softens() && isOffered(fix) != (fix.Subject.Name == "tax") {
+		want := fix.Subject.Name == "tax" || fix.Subject.Name == "db" && fix.Change == model.Tolerate
+		if fix.Change.Softens() && isOffered(fix) != want {
 			t.Errorf("%q is offered: %t", fix, isOffered(fix))
 		}
 	}

@@ -126,3 +126,34 @@ func TestKnownError(t *testing.T) {
 	checkSettle(t, sys, 0.895, true, true)
 	checkSettle(t, sys, 0.85, true, false)
 }
+
+func TestQualified(t *testing.T) {
+	for _, test := range []struct {
+		measure             model.Measure
+		added, omitted      float64 // both are 0 if the error is unknown
+		bounded, simplified bool
+	}{
+		{model.Unavailability, 0, 0, false, true},
+		{model.RunningCost, 0, 0, false, false},
+		{model.Unavailability, 0.01, 0.01, true, false},
+		{model.Unavailability, 0.09, 0, false, true},
+		{model.Unavailability, 0, 0.5, false, true},
+	} {
+		var basis ErrorBasis
+		basis.Target.Approximated = true
+		basis.Target.Error.Known = test.added+test.omitted > 0
+		basis.Target.Error.Added.Requests = test.added
+		basis.Target.Error.Omitted.Requests = test.omitted
+		if got := Qualified(basis, exact(test.measure, 0.1)); got.Bounded != test.bounded || got.Simplified != test.simplified {
+			t.Errorf("%+v: got %+v", test, got)
+		}
+	}
+}
+
+func TestSeemsReached(t *testing.T) {
+	for plan, want := range map[*model.Plan]bool{{}: false, {Reached: true}: true, {Undecided: "no repair time"}: true} {
+		if SeemsReached(plan) != want {
+			t.Errorf("%+v", plan)
+		}
+	}
+}

@@ -83,3 +83,23 @@ func TestMatchRequirements(t *testing.T) {
 		}
 	}
 }
+
+// TestEquivalentInAnotherService checks which settings of a model are a part of what a requirement demands.
+func TestEquivalentInAnotherService(t *testing.T) {
+	for _, test := range []struct {
+		service, requirement string
+		want                 bool
+	}{
+		{shopWith("up at 50%"), "nines >= 3", true},
+		{shopWith("up at 50%"), "outages <= 3/y", false},
+		{shopWith("up at 50%"), "availability >= 99% counting outages over 5m", false},
+		{shopWith("hours mon 09:00-17:00"), "nines >= 3", false},
+		{shop + "mission 1d\n", "reliability >= 9%", false},
+		{shop + "mission 1d\n", "reliability(2d) >= 9%", true},
+	} {
+		x, y := load(t, db+shop+"require shop."+test.requirement), load(t, db+test.service+"require shop."+test.requirement)
+		if equivalent(&x.Requirements[0], x, &y.Requirements[0], y) != test.want {
+			t.Errorf("%+v", test)
+		}
+	}
+}

@@ -230,7 +230,7 @@ func (e *Effect) keepBetter(other Effect) {
 func (b *Baseline) isPrecise(e *Effect) bool {
 	before, _ := resultOf(b.results, e.Result.Target.Name).Find(model.Unavailability)
 	after, _ := e.Result.Find(model.Unavailability) // A history sees little of a downtime that has become rare.
-	allowed := max(wideHalfWidth, 2*relativeError(estimateOf(before)))
+	allowed := max(defaultUntil, 2*relativeError(estimateOf(before)))
 	return e.Unchanged || e.Paired != nil && relativeError(estimateOf(after)) <= allowed
 }
 

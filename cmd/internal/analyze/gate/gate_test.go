@@ -190,3 +190,43 @@ func TestUnrepaired(t *testing.T) {
 		}
 	}
 }
+
+// TestMissingValues checks a condition on a measure for which a version has no value.
+func TestMissingValues(t *testing.T) {
+	describe := func(state string) *judge.Version {
+		v := version(model.Value{Measure: model.Unavailability, Bounded: state == "bounded"})
+		r := &v.Results[0]
+		switch state {
+		case "known":
+			r.Values = append(r.Values, model.Value{Measure: model.RunningCost})
+		case "unpriced":
+			r.Target.Money.Priced = false
+		case "open", "closed":
+			r.Absent = []model.Absence{{Measures: []model.Measure{model.RunningCost.Basis()}, Open: state == "open"}}
+		}
+		return v
+	}
+	for _, test := range []struct {
+		before, after string
+		main, other   Reason // for a headline service, and for any other
+	}{
+		{"closed", "closed", False, False},
+		{"open", "closed", Imprecise, False},
+		{"closed", "open", Imprecise, False},
+		{"bounded", "closed", Imprecise, Imprecise},
+		{"closed", "bounded", Imprecise, Imprecise},
+		{"known", "unpriced", Imprecise, Imprecise},
+		{"unpriced", "known", Imprecise, Imprecise},
+		{"unpriced", "closed", False, False},
+		{"closed", "unpriced", False, False},
+		{"unpriced", "unpriced", Unchecked, Unchecked},
+	} {
+		c := &judge.Changes{Before: describe(test.before), After: describe(test.after), Edited: true}
+		for _, want := range []Reason{test.main, test.other} {
+			if got := (Condition{Measure: model.RunningCost, Direction: Rises}).Check(c, nil).Reason; got != want {
+				t.Errorf("%+v with the headline %q: got %d", test, c.After.Headline, got)
+			}
+			c.After.Headline = nil
+		}
+	}
+}
