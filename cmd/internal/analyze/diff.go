@@ -18,19 +18,20 @@ type Version struct {
 	*Analyzer
 	Decision *Decision // if Decision.Invalid is set, the fields below are empty
 	Found    judge.Version
+	Skipped  []string // the targets that a brief comparison of a simulated model leaves out
 
 	// Effects has, by name, the targets that are the same as in the earlier version, or are simulated in either.
 	Effects map[string]*Effect
 
-	own      *answer.Answer // the remembered results, before their release
-	options  VersionOptions
-	abridged []string // the targets that have only their long-run averages
+	own     *answer.Answer // the remembered results, before their release
+	options VersionOptions
 }
 
 // VersionOptions control EvaluateVersion. The zero value works.
 type VersionOptions struct {
 	DecideOptions
-	Brief bool // leave out the measures that only the complete comparison shows
+	Later *model.System // the new version, whose main services the old one must not leave out
+	Brief bool          // leave out the measures and the simulated inner services that only the complete comparison shows
 }
 
 // maxComparedCuts is the number of minimal cut sets of each target that are compared.
@@ -77,6 +78,7 @@ func outlineChanged(ctx context.Context, before, after *Version) error {
 	}
 	for _, v := range []*Version{before, after} {
 		v.Found.Outlined = slices.DeleteFunc(lists.Unique(v.Found.Outlined), after.isUnchanged)
+		_, v.Found.Outlined = partition(v.Found.Outlined, v.Skipped)
 		if len(v.Found.Outlined) == 0 {
 			continue
 		}

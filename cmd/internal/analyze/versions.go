@@ -5,7 +5,9 @@ import (
 	"slices"
 
 	"nines/cmd/internal/analyze/answer"
+	"nines/cmd/internal/input/compiled"
 	"nines/cmd/internal/judge"
+	"nines/cmd/internal/words/summary"
 	"nines/model"
 )
 
@@ -84,37 +86,44 @@ func (v *Version) evaluate(ctx context.Context, before *Version) error {
 	}
 	found.Reuse(v.System, was, unchanged)
 	q.Targets = v.Targets
+	if v.Skipped != nil {
+		_, q.Targets = partition(compiled.TargetNames(v.System.Targets), v.Skipped)
+	}
 	v.own = found
 	v.memory.results = append(v.memory.results, rememberedResults{question: q, answer: found})
 	return nil
 }
 
-// evaluateChanged answers q, whose targets may be none. If q is brief and the main services are simulated, the others get
-// only their long-run averages. The first version decides that for both.
+// evaluateChanged answers q, whose targets may be none. If q is brief and the main services are simulated, it leaves out
+// the others. The first version decides that for both.
 func (v *Version) evaluateChanged(ctx context.Context, q Question, before *Version) (*answer.Answer, error) {
-	evaluate := func(names []string, longRun bool) (*answer.Answer, error) {
+	evaluate := func(names []string) (*answer.Answer, error) {
 		if names == nil {
 			return &answer.Answer{}, nil
 		}
 		some := q
 		some.Targets = names
-		some.LongRun = longRun
 		return v.engines().Evaluate(ctx, v.System, some)
 	}
 	if before != nil {
-		v.abridged = before.abridged
-	} else if displayed := v.Displayed(); q.Brief && displayed != nil {
-		_, v.abridged = partition(q.Targets, displayed)
+		v.Skipped = before.Skipped
+	} else if later := v.options.Later; q.Brief && later != nil {
+		if was, is := v.Displayed(), summary.Displayed(later, v.Targets); was != nil && is != nil {
+			_, v.Skipped = partition(q.Targets, slices.Concat(was, is))
+		}
 	}
-	minor, main := partition(q.Targets, v.abridged)
-	found, err := evaluate(main, false)
+	minor, main := partition(q.Targets, v.Skipped)
+	found, err := evaluate(main)
 	if err != nil {
 		return nil, err
 	}
 	if before == nil && !slices.ContainsFunc(found.Results, func(r model.Result) bool { return isSimulated(&r) }) {
-		v.abridged = nil
+		v.Skipped = nil
 	}
-	rest, err := evaluate(minor, v.abridged != nil)
+	if v.Skipped != nil {
+		return found, nil
+	}
+	rest, err := evaluate(minor)
 	if err != nil {
 		return nil, err
 	}

@@ -231,6 +231,9 @@ func (b *Baseline) isPrecise(e *Effect) bool {
 	before, _ := resultOf(b.results, e.Result.Target.Name).Find(model.Unavailability)
 	after, _ := e.Result.Find(model.Unavailability) // A history sees little of a downtime that has become rare.
 	allowed := max(defaultUntil, 2*relativeError(estimateOf(before)))
+	if before.Method == model.Simulated { // Every change of such a model is simulated, so each gets less effort.
+		allowed = max(allowed, wideHalfWidth)
+	}
 	return e.Unchanged || e.Paired != nil && relativeError(estimateOf(after)) <= allowed
 }
 

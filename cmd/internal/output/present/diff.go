@@ -24,6 +24,7 @@ func Diff(before, after *analyze.Version, c *analyze.VersionComparison, written 
 	}
 	d := report.NewDiff(was, newSide(after), changedStatements(written, after.Declarations()), &c.Changes)
 	d.Diagnostics = c.Notes
+	d.Skipped = after.Skipped
 	for _, change := range c.Ranges {
 		d.AddRange(change.Target, change.Range)
 	}

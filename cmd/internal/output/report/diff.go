@@ -39,7 +39,8 @@ type Diff struct {
 
 	Omitted []string `json:"omitted,omitempty"` // the reasons why a service may look better only because the new version describes less
 
-	Complete bool `json:"-"` // --all: show every service, measure and cut set
+	Skipped  []string `json:"-"` // the services that only --all would compare
+	Complete bool     `json:"-"` // --all: show every service, measure and cut set
 
 	// shifts has, by service, the change in the yearly downtime from each single point of failure; see singlePointShifts.
 	shifts map[string]map[string]float64

@@ -384,14 +384,15 @@ func (d *Diff) effectBlocks(e sortedEffects, width int) []table {
 	}
 	minor := footnote("Only other measures change (see --all)", e.minor)
 	unknown := footnote("Too imprecise to compare", e.unknown)
+	skipped := footnote("Not compared (see --all)", d.Skipped)
 	if blocks == nil {
-		return []table{textBlock(withoutEmpty(minor, unknown)...)}
+		return []table{textBlock(withoutEmpty(minor, unknown, skipped)...)}
 	}
 	unmeasured := footnote("No measurable change "+boundText(e.bound), e.unmeasured)
 	slight := footnote("Almost unchanged", e.slight)
 	unchanged := footnote("Unchanged", e.unchanged)
 	last := &blocks[len(blocks)-1]
-	last.footnotes = append(last.footnotes, withoutEmpty(minor, unknown, unmeasured, slight, unchanged)...)
+	last.footnotes = append(last.footnotes, withoutEmpty(minor, unknown, unmeasured, slight, unchanged, skipped)...)
 	return blocks
 }
 

@@ -1,0 +1,26 @@
+package cmd_test
+
+import (
+	"fmt"
+	"strings"
+	"testing"
+)
+
+// TestBriefDiff checks that a diff of a large simulated model names the inner services that it leaves out, and that a
+// condition or a new requirement on them brings them back.
+func TestBriefDiff(t *testing.T) {
+	services := "service shop { needs db optional s1 slo 99% }\nservice s11 { needs pod }\n"
+	for i := 1; i <= 10; i++ {
+		services += fmt.Sprintf("service s%d { needs s%d }\n", i, i+1)
+	}
+	old := saveModel(t, goodDB+twoPods+services)
+	changed := saveModel(t, goodDB+strings.Replace(twoPods, "10m", "10h", 1)+services+"slo s1 50%")
+	code, stdout, stderr := runSimulated("diff", old, changed, "--fail-if", fails)
+	if code != 0 || !strings.Contains(stdout, "Not compared (see --all): s11, s2") || !strings.Contains(stdout, "more downtime") {
+		t.Errorf("exit code %d\n%s%s", code, stdout, stderr)
+	}
+	code, stdout, stderr = runSimulated("diff", old, changed, "--fail-if", "availability drops 1h/y")
+	if code != 1 || strings.Contains(stdout, "Not compared") {
+		t.Errorf("exit code %d\n%s%s", code, stdout, stderr)
+	}
+}
