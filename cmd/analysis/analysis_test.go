@@ -141,7 +141,7 @@ func TestProgressAndCancel(t *testing.T) {
 			cancel()
 		}
 	}}
-	m := parse(t, "param fix = 1h (30m to 4h)\nservice s { fails every 90d repair fix }", opts)
+	m := parse(t, "param fix = 1h (30m to 4h)\nparam life = 90d (30d to 1y)\nservice s { fails every life repair fix }", opts)
 	if e, err := m.Evaluate(ctx); e != nil || !errors.Is(err, context.Canceled) {
 		t.Errorf("got %v, %v, want only context.Canceled", e, err)
 	}

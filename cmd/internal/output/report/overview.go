@@ -269,6 +269,8 @@ func countedYear(measures Measures) float64 {
 // is used. It adds the value that it mentions to o.shownValues.
 func (o *overview) showOutcome(q *requirement) string {
 	switch {
+	case q.Open && q.hasValue():
+		return "too close to call"
 	case q.Open:
 		return "needs simulation"
 	case q.Status == model.Undecided && !q.hasValue():
