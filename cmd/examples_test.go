@@ -311,7 +311,7 @@ func TestClusterExamples(t *testing.T) {
 	_, help, _ := run("simulate", "--help")
 	_, merge, _ := run("merge", "--help")
 	files, err := filepath.Glob("../examples/cluster/*")
-	if err != nil || len(files) != 3 {
+	if err != nil || len(files) != 4 {
 		t.Fatalf("%d files, %v", len(files), err)
 	}
 	for _, file := range files {

@@ -137,7 +137,7 @@ func TestProgressAndCancel(t *testing.T) {
 	ctx, cancel := context.WithCancel(t.Context())
 	defer cancel()
 	opts := analysis.Options{Progress: func(p analysis.Progress) {
-		if p.Total > 100 && p.Done > 10 {
+		if p.Total > 5 && p.Done > 2 {
 			cancel()
 		}
 	}}
