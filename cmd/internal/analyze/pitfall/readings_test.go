@@ -1,6 +1,7 @@
 package pitfall
 
 import (
+	"fmt"
 	"math"
 	"regexp"
 	"strings"
@@ -25,6 +26,7 @@ func TestReadingsSettle(t *testing.T) {
 	)
 	for name, text := range map[string]string{
 		"uses":    parts + "service s { runs a x 2 «uses|needs|optional» b }",
+		"needs":   parts + "service s { needs a «uses|needs|optional» b }",
 		"group":   parts + "«group g { a, b }|let g = all of (a, b)|pool g { a, b }» service s { needs g }",
 		"window":  "component a { fails every 1y repair 1h maintenance sun 03:00 for 1h «|all at a time|1 at a time» } service s { runs a x 2 }",
 		"upgrade": parts + "service s { runs a x 2 upgrade every 1w for 10m «|rolling|all at a time» }",
@@ -75,6 +77,18 @@ func TestReadingsSettle(t *testing.T) {
 				t.Errorf("the edit gives %g, but following %q gives %g", got, notes[0].Help, want)
 			}
 		})
+	}
+}
+
+func TestFrequentPatternLeavesRoom(t *testing.T) {
+	text := "component a, b { fails every 30d repair 1h } group g { a, b }\nservice s { needs g\n"
+	vendors := ""
+	for i := range maxReadings {
+		text += fmt.Sprintf("uses v%d\n", i)
+		vendors += fmt.Sprintf("component v%d { fails every 100y repair 1s }\n", i)
+	}
+	if _, notes := allNotes(t, vendors+text+"}"); len(notes) != 1 || !strings.Contains(notes[0].Summary, "group `g`") {
+		t.Errorf("got %v, want a note on the group", notes)
 	}
 }
 

@@ -74,14 +74,19 @@ func (r *Report) notesOn(isShown func(model.Measure) bool) []model.Diagnostic {
 	return r.notesAbout(values, absenceNeedsNote)
 }
 
-// limitedNotes returns a block with the first note of each of at most maxNotes codes, and a count of the others. With
-// --all, it has every note.
+// limitedNotes returns a block with at most maxNotes notes of different kinds, and a count of the others. With --all,
+// it has every note.
 func (r *Report) limitedNotes(notes []model.Diagnostic) table {
 	notes = r.withPlaces(notes)
 	if r.Complete {
 		return notesBlock(notes)
 	}
-	firsts := lists.UniqueBy(notes, func(d model.Diagnostic) string { return d.Code })
+	firsts := lists.UniqueBy(notes, func(d model.Diagnostic) string {
+		if d.Code == "N302" && d.Second.Line > 0 { // Unrelated readings share this code.
+			return d.Summary
+		}
+		return d.Code
+	})
 	t := notesBlock(firsts[:min(len(firsts), maxNotes)])
 	if more := len(notes) - len(t.notes); more > 0 {
 		t.footnotes = []string{plural(more, "1 more note: see --all", "%d more notes: see --all")}

@@ -9,15 +9,19 @@ import (
 	"nines/model"
 )
 
-// softUses finds `uses`, which means `optional`. An author who writes `needs` in the same service knows the difference.
+// softUses finds `uses`, which means `optional`.
 func (f *finder) softUses() {
 	for s, uses := range clauses[*syntax.Uses](f) {
 		keyword := keywordOf(uses, uses.Items[0])
-		if !f.says(keyword, "uses") || syntax.Has[*syntax.Needs](clausesOf(s)) {
+		if !f.says(keyword, "uses") {
 			continue
 		}
+		var names []string
+		for _, item := range uses.Items {
+			names = append(names, "`"+syntax.Written(item.X)+"`")
+		}
 		f.add(uses, replace(keyword, "needs ")).
-			means("`uses` declares a soft dependency, so `%s` is up without `%s`.", nameOf(s), syntax.Written(uses.Items[0].X)).
+			means("`uses` declares a soft dependency, so `%s` is up without %s.", nameOf(s), model.JoinNames(names)).
 			otherwise("If the dependency is hard").
 			help("For a hard dependency, write `needs`.").
 			confirm("write `optional`")

@@ -26,6 +26,7 @@ type Reading struct {
 	Effect
 
 	edits []model.Edit
+	turn  int // the number of earlier readings of the same pattern
 }
 
 // An Effect says which change of the downtime makes a reading worth a note. A changed verdict always does.
@@ -82,8 +83,9 @@ var table = []struct {
 	{"N352", (*finder).sharedNeed, twofold},
 }
 
-// Find returns the other readings of a model that has no errors, in the order of the table. It leaves out those that a
-// `# nines: ignore` comment suppresses. A model that is not in the nines language has none.
+// Find returns the other readings of a model that has no errors. The patterns take turns in the order of the table, so
+// that a frequent one does not crowd out the others. Find leaves out the readings that a `# nines: ignore` comment
+// suppresses. A model that is not in the nines language has none.
 func Find(ctx context.Context, m *compiled.Model) []Reading {
 	if m.Source == nil {
 		return nil
@@ -98,8 +100,10 @@ func Find(ctx context.Context, m *compiled.Model) []Reading {
 		f.code = row.code
 		f.found = nil
 		row.find(f)
+		first := len(all)
 		for _, r := range f.found {
 			r.Effect = row.effect
+			r.turn = len(all) - first
 			r.System = sync.OnceValue(func() *model.System {
 				if slices.ContainsFunc(r.edits, inUsedFile) {
 					openFiles()
@@ -117,6 +121,7 @@ func Find(ctx context.Context, m *compiled.Model) []Reading {
 			}
 		}
 	}
+	slices.SortStableFunc(all, func(a, b Reading) int { return a.turn - b.turn })
 	return all
 }
 

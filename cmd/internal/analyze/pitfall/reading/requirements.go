@@ -45,7 +45,7 @@ func (f *finder) unplacedComponent() {
 			f.add(c.Name, before(c.Clauses[0], "needs "+domain.Name+" ")).
 				means("`%s` is in no failure domain, so `%s` never takes it down.", name, f.typed(r.Survives)).
 				otherwise("If it is in `%s`", domain.Name).
-				help("To place it, add `in %s` to its declaration.", domain.Name).
+				help("To place it, write `component %s in %s { ... }`.", name, domain.Name).
 				confirm("declare it as `external " + name + " { ... }`")
 		}
 	}
