@@ -119,6 +119,7 @@ func TestSimplifiedShapes(t *testing.T) {
 	for _, c := range []struct {
 		text, old, exact string
 		meanIsRight      bool
+		outagesAreRight  bool
 	}{
 		{text: "service cell { fails every 9d repair 1h deploys 1/w bad 5% detect 1h rollback 1h }\n" +
 			"service s { runs cell x 7 up at 80% }", old: "x 7", exact: "x 6", meanIsRight: true},
@@ -130,7 +131,8 @@ func TestSimplifiedShapes(t *testing.T) {
 		{text: rate + "service a { runs pod x 3 needs api } service b like a\nstandby g { a, b }\n" +
 			"service s { demand 250 rps needs g }", old: "needs g", exact: "runs 1 of (a, b)"},
 		{text: rate + "service s { needs api } service a { demand 99 rps 08:00-12:00 else 9 rps needs s }\n" +
-			"service b { demand 50 rps 10:00-14:00 else 9 rps needs s }", old: "10:00-14:00", exact: "08:00-12:00"},
+			"service b { demand 50 rps 10:00-14:00 else 9 rps needs s }", old: "10:00-14:00", exact: "08:00-12:00",
+			outagesAreRight: true},
 	} {
 		for text, want := range map[string]bool{c.text: true, strings.Replace(c.text, c.old, c.exact, 1): false} {
 			sys, diagnostics := dsl.Load("m.nines", []byte(text), dsl.Options{})
@@ -139,9 +141,34 @@ func TestSimplifiedShapes(t *testing.T) {
 			}
 			s := sys.Targets[slices.IndexFunc(sys.Targets, func(t model.Target) bool { return t.Name == "s" })]
 			noted := slices.ContainsFunc(diagnostics, func(d model.Diagnostic) bool { return d.Code == "N370" })
-			if noted != want || s.Approximates(model.Outages) != want || s.Approximates(model.Downtime) != (want && !c.meanIsRight) {
+			if noted != want || s.Approximates(model.Outages) != (want && !c.outagesAreRight) ||
+				s.Approximates(model.Downtime) != (want && !c.meanIsRight) {
 				t.Errorf("%s\nnoted %v, marked %v, want %v: %v", text, noted, s.Approximated, want, diagnostics)
 			}
+		}
+	}
+}
+
+// TestMixedPeaks checks that the bounds hold the true share of failed requests, whichever hour has the downtime.
+func TestMixedPeaks(t *testing.T) {
+	const requests = 18*20 + 2*110 + 2*150 + 2*60
+	for start, rate := range map[string]float64{"03:00": 20, "08:30": 110, "10:30": 150, "12:30": 60} {
+		sys, err := compile("component db { never fails maintenance " + start + ` for 1h } service s { needs db }
+			service a { demand 100 rps 08:00-12:00 else 10 rps needs s }
+			service b { demand 50 rps 10:00-14:00 else 10 rps needs s }`)
+		if err != nil {
+			t.Fatal(err)
+		}
+		opts := montecarlo.Options{Targets: []string{"s"}, Measures: []model.Measure{model.Unavailability}, Seed: 1, Events: 50_000}
+		report, err := montecarlo.Simulate(t.Context(), sys, opts)
+		if err != nil {
+			t.Fatal(err)
+		}
+		down, _ := report.Results[0].Find(model.Unavailability)
+		got, known := report.Results[0].Widen(down, 0)
+		want := rate / requests
+		if !known || got.Low > want*(1+1e-6) || got.High < want*(1-1e-6) || got.High/got.Low > 1.01*110/20 {
+			t.Errorf("%s: got %g to %g (%v), want %g", start, got.Low, got.High, known, want)
 		}
 	}
 }

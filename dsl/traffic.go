@@ -13,7 +13,33 @@ import (
 // An inheritedTraffic is the weekly traffic of a node without a `demand`.
 type inheritedTraffic struct {
 	*model.Traffic
-	isExact bool // two rates describe it
+	times   []float64   // of the week, at which a rate may change
+	sources [][]float64 // the rates from those times on, for the service itself or for each service of a system
+}
+
+// weightRatios returns the range of the true weight of a moment within hours, divided by the weight that the two rates
+// of in.Traffic give it. A weighted mean of failed requests is off by a ratio in that range.
+func (in inheritedTraffic) weightRatios(hours *model.Hours) (least, most float64) {
+	least, most = 1, 1
+	simplified := model.Target{Traffic: in.Traffic}
+	ends := append(slices.Clone(in.times[1:]), model.Week)
+	for _, rates := range in.sources {
+		var ratios []float64
+		var requests, weights float64
+		for i, start := range in.times {
+			if seconds := hours.Until(ends[i]) - hours.Until(start); seconds > 0 {
+				weight := simplified.Weight(start)
+				ratios = append(ratios, rates[i]/weight)
+				requests += rates[i] * seconds
+				weights += weight * seconds
+			}
+		}
+		for _, ratio := range ratios {
+			least = min(least, ratio*weights/requests)
+			most = max(most, ratio*weights/requests)
+		}
+	}
+	return least, most
 }
 
 // findInheritedTraffic fills b.inheritedTraffic. The nodes must be as written, and free of errors.
@@ -37,15 +63,12 @@ func (b *builder) findInheritedTraffic() {
 			continue
 		}
 		total := make([]float64, len(times))
-		agree := true
 		for _, source := range sources {
 			for i, rate := range source {
 				total[i] += rate
-				agree = agree && sameRate(rate/source[0], sources[0][i]/sources[0][0])
 			}
 		}
-		traffic, isExact := twoRates(times, total)
-		b.inheritedTraffic[t.Node] = inheritedTraffic{Traffic: traffic, isExact: isExact && agree}
+		b.inheritedTraffic[t.Node] = inheritedTraffic{Traffic: twoRates(times, total), times: times, sources: sources}
 	}
 }
 
@@ -94,10 +117,10 @@ func sameRate(a, b float64) bool { return math.Abs(a-b) <= 1e-9*max(a, b) }
 
 // twoRates describes the rates that begin at the given times by their peak and by the mean of the other hours. The
 // result is nil if they are constant.
-func twoRates(times, rates []float64) (traffic *model.Traffic, isExact bool) {
+func twoRates(times, rates []float64) *model.Traffic {
 	peak, lowest := slices.Max(rates), slices.Min(rates)
 	if sameRate(peak, lowest) {
-		return nil, true
+		return nil
 	}
 	ends := append(slices.Clone(times[1:]), model.Week)
 	var spans []model.Span
@@ -110,8 +133,7 @@ func twoRates(times, rates []float64) (traffic *model.Traffic, isExact bool) {
 		requests += rate * (ends[i] - times[i])
 		seconds += ends[i] - times[i]
 	}
-	traffic = &model.Traffic{Hours: model.NewHours(spans...), Within: peak, Outside: requests / seconds}
-	return traffic, sameRate(traffic.Outside, lowest)
+	return &model.Traffic{Hours: model.NewHours(spans...), Within: peak, Outside: requests / seconds}
 }
 
 // applyInheritedTraffic weights the targets for which that matters. The others keep the solver's faster methods.
@@ -124,8 +146,11 @@ func (b *builder) applyInheritedTraffic() {
 			continue
 		}
 		t.Traffic = inherited.Traffic
-		if !inherited.isExact {
-			t.Approximate(model.SimplifiedRequests, false)
+		if least, most := inherited.weightRatios(t.Hours); !sameRate(least, most) {
+			t.Approximate(model.MixedPeaks, false)
+			if t.Approximation == model.MixedPeaks { // it is the only approximation
+				t.Error = model.ApproximationError{Known: true, MinRatio: least, MaxRatio: most}
+			}
 			b.ReportAt("N370", t.Pos, "The results are an approximation, because the requests have different peak hours.").
 				Help("Give each `demand` the same hours, or put the requirement on a service that has a `demand`.")
 		}

@@ -19,6 +19,7 @@ const (
 	RetryAfterHang                          // a try that hangs leaves less time for the retries
 	SimplifiedRequests                      // the route or the load of some requests is simplified
 	UnevenRoutes                            // the share of failed requests is right on average, but not at each moment
+	MixedPeaks                              // the hours of the week are weighted by two request rates instead of more
 )
 
 // approximations holds, for each Approximation, the Note of the values and the diagnostic that points at the cause.
@@ -29,6 +30,7 @@ var approximations = [...]struct{ note, diagnostic string }{
 	RetryAfterHang:     {note: "retries get too much time after a try that hangs", diagnostic: "note N347"},
 	SimplifiedRequests: {note: "the route or the load of some requests is simplified", diagnostic: "note N370"},
 	UnevenRoutes:       {note: "the requests of a failed copy all go to the next one", diagnostic: "note N370"},
+	MixedPeaks:         {note: "different peak hours are averaged", diagnostic: "note N370"},
 }
 
 // Note returns the Note of the values that a affects. It is a clause of a sentence.
@@ -52,8 +54,9 @@ func ApproximationOf(note string) (a Approximation, ok bool) {
 // unknown.
 func (t *Target) Approximate(why Approximation, pessimistic bool) {
 	t.Error = ApproximationError{}
-	if t.Approximated && (why == UnevenRoutes) != (t.Approximation == UnevenRoutes) { // Together they affect all measures.
-		why = SimplifiedRequests
+	sparesMeasures := func(a Approximation) bool { return a == UnevenRoutes || a == MixedPeaks }
+	if t.Approximated && why != t.Approximation && (sparesMeasures(why) || sparesMeasures(t.Approximation)) {
+		why = SimplifiedRequests // Together they affect all measures.
 		pessimistic = false
 	}
 	if t.Approximated && pessimistic {
@@ -66,8 +69,13 @@ func (t *Target) Approximate(why Approximation, pessimistic bool) {
 
 // Approximates reports whether t is Approximated in a way that can change the measure m.
 func (t Target) Approximates(m Measure) bool {
-	isMeanShare := t.Over == 0 && slices.Contains([]Measure{Availability, Unavailability, Nines, Downtime}, m)
-	return t.Approximated && !(t.Approximation == UnevenRoutes && isMeanShare)
+	switch m {
+	case Availability, Unavailability, Nines, Downtime:
+		return t.Approximated && (t.Approximation != UnevenRoutes || t.Over > 0)
+	case Outages, CompleteOutages, Failures, MTTF, MTBF, MeanUp, MeanOutage, Reliability, Recovered, TimeUp, Degraded:
+		return t.Approximated && t.Approximation != MixedPeaks
+	}
+	return t.Approximated
 }
 
 // Qualify marks v as having an unknown error if t is Approximated, however v was obtained. Otherwise it returns v

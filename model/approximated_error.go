@@ -7,6 +7,9 @@ type ApproximationError struct {
 	Known   bool
 	Added   Harm // what the system may have in excess
 	Omitted Harm // what it may lack
+
+	// For MixedPeaks, these limit the ratio of the true share of failed requests to the calculated share.
+	MinRatio, MaxRatio float64
 }
 
 // A Harm is an amount of failure in the steady state.
@@ -74,10 +77,24 @@ func (r *Result) Widen(v Value, budget float64) (_ Value, known bool) {
 	return w, true
 }
 
+// scaled is like extremes, for an error that is a ratio.
+func (e ApproximationError) scaled(v Value) (low, high, little float64) {
+	switch v.Measure {
+	case Availability, Unavailability, Answered, Downtime, DowntimeCost, TotalCost:
+		return v.Low * e.MinRatio, v.High * e.MaxRatio, littleDowntime
+	case Nines:
+		return v.Low - math.Log10(e.MaxRatio), v.High - math.Log10(e.MinRatio), math.Inf(1)
+	}
+	return math.NaN(), math.NaN(), 0
+}
+
 // extremes returns the bounds of v for the best and the worst case, or NaN. For a measure near 1, v must be the
 // complement. little is the relative change of v that does not matter.
 func (r *Result) extremes(v Value, budget float64) (low, high, little float64) {
 	t := &r.Target
+	if t.Approximation == MixedPeaks {
+		return t.Error.scaled(v)
+	}
 	added, omitted := t.Error.Added, t.Error.Omitted
 	byRequests := func(scale float64) (low, high, little float64) {
 		return v.Low - scale*added.Requests, v.High + scale*omitted.Requests, littleDowntime

@@ -148,7 +148,7 @@ func unknownError(c claim) *Doubt {
 	case t.Pessimistic: // further short outages make the typical outage look better
 		couldHideMiss = c.isShareOfOutages() || c.Measure == model.MeanOutage
 	case c.Survives != nil:
-		couldHideMiss = c.Within > 0 && t.Approximation != model.TimeoutShares
+		couldHideMiss = c.Within > 0 && t.Approximation != model.TimeoutShares && t.Approximation != model.MixedPeaks
 	}
 	if !couldHideMiss {
 		return nil

@@ -35,7 +35,7 @@ const overlapMargin = 1.1
 // approximateBy marks a target as approximated, with the error that follows from deviations.
 func (l *Graph) approximateBy(target int, why model.Approximation, pessimistic bool, deviations []deviation) {
 	t := &l.sys.Targets[target]
-	wasKnown := !t.Approximated || t.Error.Known
+	wasKnown := !t.Approximated || t.Error.Known && l.deviations[target] != nil
 	t.Approximate(why, pessimistic)
 	t.Error.Known = wasKnown && len(deviations) > 0
 	l.deviations[target] = append(l.deviations[target], deviations...)
@@ -153,7 +153,7 @@ func (l *Graph) boundDeviations(triggered map[int][]int) {
 	}
 	routes := l.newRoutes()
 	for i := range l.sys.Targets {
-		if t := &l.sys.Targets[i]; t.Error.Known {
+		if t := &l.sys.Targets[i]; t.Error.Known && l.deviations[i] != nil {
 			t.Error = l.errorOf(l.deviations[i], routes.from(t), triggered)
 		}
 	}

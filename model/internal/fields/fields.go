@@ -73,7 +73,7 @@ var reviewed = map[string]string{
 	"Tries":       "Retry Timeout Succeeds TimesOut Fails Rejected Members Exhausted Pauses",
 	"Pause":       "Every Lasts Longest",
 
-	"ApproximationError": "Known Added Omitted",
+	"ApproximationError": "Known Added Omitted MinRatio MaxRatio",
 	"Harm":               "Requests Time Outages Extended",
 
 	"Hours": "Spans",
