@@ -15,12 +15,14 @@ func TestBriefDiff(t *testing.T) {
 	}
 	old := saveModel(t, goodDB+twoPods+services)
 	changed := saveModel(t, goodDB+strings.Replace(twoPods, "10m", "10h", 1)+services+"slo s1 50%")
-	code, stdout, stderr := runSimulated("diff", old, changed, "--fail-if", fails)
+	code, stdout, stderr := runSimulated("diff", old, changed)
 	if code != 0 || !strings.Contains(stdout, "Not compared (see --all): s11, s2") || !strings.Contains(stdout, "more downtime") {
 		t.Errorf("exit code %d\n%s%s", code, stdout, stderr)
 	}
-	code, stdout, stderr = runSimulated("diff", old, changed, "--fail-if", "availability drops 1h/y")
-	if code != 1 || strings.Contains(stdout, "Not compared") {
-		t.Errorf("exit code %d\n%s%s", code, stdout, stderr)
+	for condition, want := range map[string]int{fails: 0, "availability drops 1h/y": 1} {
+		code, stdout, stderr = runSimulated("diff", old, changed, "--fail-if", condition)
+		if code != want || strings.Contains(stdout, "Not compared") {
+			t.Errorf("%s: exit code %d\n%s%s", condition, code, stdout, stderr)
+		}
 	}
 }

@@ -86,12 +86,13 @@ func outlineChanged(ctx context.Context, before, after *Version) error {
 		if err != nil {
 			return err
 		}
-		// A search that reached a limit must not look like one that found no single point of failure.
-		gaveUp := func(x model.Explanation) bool { return x.Cuts.Count == nil && len(x.Singles) == 0 }
-		v.Found.Explanations = slices.DeleteFunc(slices.Clone(cutSets.List), gaveUp)
+		v.Found.Explanations = slices.DeleteFunc(slices.Clone(cutSets.List), gaveUpOnCuts)
 	}
 	return nil
 }
+
+// gaveUpOnCuts tells a search that reached a limit from one that found no single point of failure.
+func gaveUpOnCuts(x model.Explanation) bool { return x.Cuts.Count == nil && len(x.Singles) == 0 }
 
 // isUnchanged reports whether the named target behaves just as in the earlier version.
 func (v *Version) isUnchanged(name string) bool {
@@ -230,6 +231,7 @@ func (c *VersionComparison) compare(ctx context.Context, before, after *Version,
 		return err
 	}
 	c.Cuts = judge.CompareCuts(c.Before, c.After)
+	c.compareMasked(ctx, before, after)
 	c.Ranges = changeRanges(ctx, before, after)
 	for i := range c.Requirements {
 		change := &c.Requirements[i]
@@ -258,6 +260,7 @@ func (c *VersionComparison) addEffects(before, after *Version) {
 	c.Edited = !sameTexts(was.all, is.all)
 	c.Effects = map[string]judge.Effect{}
 	idle := is.newlyIdle(was)
+	emptied := is.emptyDomains()
 	for _, p := range c.Pairs() {
 		name := p.After.Name
 		e := judge.Effect{Unchanged: after.isUnchanged(name), Paired: map[model.Measure]*judge.Difference{}}
@@ -271,6 +274,12 @@ func (c *VersionComparison) addEffects(before, after *Version) {
 			continue
 		}
 		c.Edited = true
+		c.Omissions = append(c.Omissions, c.InstantDetections(p)...)
+		for _, domain := range emptied {
+			if c.HasLeft(p, domain) {
+				c.Omissions = append(c.Omissions, judge.EmptyDomain(name, domain))
+			}
+		}
 		if o, found := c.UncheckedLoad(p); found {
 			c.Omissions = append(c.Omissions, o)
 			continue

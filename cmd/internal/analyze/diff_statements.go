@@ -128,3 +128,16 @@ func (s statements) newlyIdle(before statements) []idleClause {
 		return !existed || wasIdle || c.keyword == "answers" && limitsLatency
 	})
 }
+
+// unusedCode is the code of the compiler's warning about a component or a failure domain that has no effect.
+const unusedCode = "W101"
+
+// emptyDomains returns the names of the failure domains in which nothing is placed.
+func (s statements) emptyDomains() (names []string) {
+	for _, d := range s.Diagnostics {
+		if statement := s.around(d.Pos); d.Code == unusedCode && statement != nil && statement.Kind == "domain" {
+			names = append(names, statement.Name)
+		}
+	}
+	return names
+}

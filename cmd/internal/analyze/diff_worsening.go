@@ -37,6 +37,9 @@ func trendOfMiss(ctx context.Context, was, is side) judge.Trend {
 		return compareSurvival(ctx, was, is)
 	}
 	trend := compareMeasure(was, is)
+	if trend == judge.Worse && onlyRecoversSooner(was, is) {
+		return judge.Same
+	}
 	hasValues := was.verdict.Value != nil && is.verdict.Value != nil
 	if !trend.Moved() && timeLimitOf(q) > 0 && hasValues {
 		if ofTime := compareTimeNeeded(ctx, was, is); ofTime != judge.Same {
@@ -54,6 +57,17 @@ func trendOfMiss(ctx context.Context, was, is side) judge.Trend {
 		}
 	}
 	return trend
+}
+
+// onlyRecoversSooner reports whether a requirement limits how often outages begin, and the service stays up between them
+// for as long as before. Any further outages then fall into the time that it used to spend down.
+func onlyRecoversSooner(was, is side) bool {
+	q := was.verdict.Requirement
+	if q.Measure != model.Outages && q.Measure != model.MTBF || q.AtLeast != q.Measure.MoreIsBetter() {
+		return false
+	}
+	before, after := was.fullValue(model.MeanUp), is.fullValue(model.MeanUp)
+	return before != nil && after != nil && judge.Compare(*before, *after, nil).Low >= 0
 }
 
 // isSameQuestion reports whether both sides ask the same of targets that behave the same.

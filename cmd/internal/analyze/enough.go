@@ -2,6 +2,7 @@ package analyze
 
 import (
 	"cmp"
+	"context"
 	"math"
 
 	"nines/cmd/internal/analyze/answer"
@@ -48,6 +49,22 @@ func (a *Analyzer) settlePlan(rater *answer.Rater, plan *model.Plan) {
 	if d != nil {
 		leaveUndecided(plan, d)
 	}
+}
+
+// unlessMet returns plan, or one without steps if the unchanged model meets its goal. A close verdict simulates for longer
+// than a search does.
+func (a *Analyzer) unlessMet(ctx context.Context, plan *model.Plan) *model.Plan {
+	isClose := plan.Before.Method == model.Simulated && plan.Before.Low <= plan.Allowed
+	if !isClose || plan.Partial || plan.Reached && plan.Steps == nil {
+		return plan
+	}
+	q := a.averageLimit(plan.Target.Name, plan.Allowed)
+	d, err := a.decide(ctx, []*model.Requirement{q}, DecideOptions{NoFixes: true})
+	if err != nil || d.Invalid != nil || d.Verdicts[0].Status != model.Pass || d.Verdicts[0].Value == nil {
+		return plan
+	}
+	down := *d.Verdicts[0].Value
+	return &model.Plan{Target: plan.Target, Before: down, After: down, Allowed: plan.Allowed, Reached: true, Proven: true}
 }
 
 func leaveUndecided(plan *model.Plan, d *judge.Doubt) {

@@ -125,8 +125,11 @@ func (a *Analyzer) planFor(ctx context.Context, g goal, text *edit.Text, opts im
 	var plan *model.Plan
 	var err error
 	if !math.IsInf(g.allowed, 1) {
-		if plan, err = improve.Find(ctx, g.name, opts); err != nil || !plan.Reached {
+		if plan, err = improve.Find(ctx, g.name, opts); err != nil {
 			return plan, err
+		}
+		if plan = a.unlessMet(ctx, plan); !plan.Reached {
+			return plan, nil
 		}
 	}
 	for k, q := range g.windows {

@@ -274,3 +274,57 @@ func TestDiffSoftensOnlyNewDependencies(t *testing.T) {
 		}
 	}
 }
+
+// TestGateSeesThroughEdits checks edits whose results look better or worse than the design has become.
+func TestGateSeesThroughEdits(t *testing.T) {
+	const domain = "domain zone[3] { fails every 2y repair 3h }\n"
+	const design = domain + `component web { fails every 30d repair 30m capacity 600 rps }
+component pg { fails every 90d repair 4h }
+component pay { availability 99.95% repair 1h }
+service shop {
+  demand 500 rps
+  runs web x 2 in zone
+  needs pg
+  optional pay
+}
+require shop.outages <= 1/y`
+	overloaded := strings.Replace(design, "500 rps", "1300 rps", 1)
+	checked := strings.Replace(design, "2 in zone", "2 health check every 10s fall 3", 1)
+	for _, test := range []struct {
+		text      string
+		edit      []string
+		condition string
+		want      gate.Reason
+	}{
+		{overloaded, []string{"600 rps", "1300 rps"}, gate.SinglePointAppears, gate.False},
+		{overloaded, []string{"x 2", "x 3"}, gate.SinglePointAppears, gate.False},
+		{overloaded, []string{"optional", "needs"}, gate.SinglePointAppears, gate.True},
+		{overloaded, []string{"optional", "needs", "x 2", "x 3"}, gate.SinglePointAppears, gate.True},
+		{design, []string{"600 rps", "200 rps"}, gate.SinglePointAppears, gate.True},
+		{design, []string{" in zone", ""}, gate.RequirementFails, gate.Unknown},
+		{design, []string{" in zone", "", domain, ""}, gate.RequirementFails, gate.False},
+		{checked, []string{"health check every 10s fall 3", ""}, gate.RequirementFails, gate.Unknown},
+		{checked, []string{"health check every 10s fall 3", "", "repair 30m", "detect 5s repair 30m"}, gate.RequirementFails, gate.False},
+		{checked, []string{"10s", "5s"}, gate.RequirementFails, gate.False},
+		{design, []string{"4h", "1h"}, gate.RequirementWorsens, gate.False},
+		{design, []string{"4h", "1h", "90d", "89d"}, gate.RequirementWorsens, gate.True},
+	} {
+		c := lawCase{T: t, ctx: t.Context(), text: test.text}
+		changes := c.differ(DecideOptions{NoFixes: true})(strings.NewReplacer(test.edit...).Replace(c.text))
+		if f := (gate.Condition{Text: test.condition}).Check(changes, nil); f.Reason != test.want {
+			t.Errorf("%q: %s has the reason %d, want %d", test.edit, f, f.Reason, test.want)
+		}
+	}
+}
+
+func TestCloseGoalNeedsNoPlan(t *testing.T) {
+	c := lawCase{T: t, ctx: t.Context()}
+	a := c.open("service shop { availability 99.9% repair 1h }")
+	rough := model.Value{Method: model.Simulated, Value: 0.001, Bounded: true, Low: 0.0008, High: 0.0012}
+	for allowed, want := range map[float64]int{0.0011: 0, 0.0009: 1} {
+		plan := &model.Plan{Target: a.System.Targets[0], Before: rough, Allowed: allowed, Steps: make([]model.Step, 1)}
+		if got := a.unlessMet(c.ctx, plan); len(got.Steps) != want || got.Reached != (want == 0) {
+			t.Errorf("the plan for %g has %d steps, and reaches it: %t", allowed, len(got.Steps), got.Reached)
+		}
+	}
+}

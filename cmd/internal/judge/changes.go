@@ -17,6 +17,7 @@ type Changes struct {
 	Requirements []RequirementChange
 	WithRemoved  *model.System // the system that the verdicts on removed requirements refer to
 	Cuts         []CutChange
+	Unmasked     map[string][]CutChange // by overloaded target, the changes at a demand that both versions can serve
 	Omissions    []Omission
 }
 

@@ -120,8 +120,8 @@ func TestUncheckedLoad(t *testing.T) {
 		model.Durability:  {true, false},
 		model.RunningCost: {false, false},
 	} {
-		if got := [2]bool{Omission{}.Affects(m), Omission{OfLoad: true}.Affects(m)}; got != want {
-			t.Errorf("an omission, and one of load, affect %q: %v", m, got)
+		if got := [2]bool{Omission{}.Affects(m), Omission{OfRequests: true}.Affects(m)}; got != want {
+			t.Errorf("an omission, and one of requests, affect %q: %v", m, got)
 		}
 	}
 }

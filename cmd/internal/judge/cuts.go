@@ -55,6 +55,20 @@ func CompareCuts(before, after *Version) []CutChange {
 	return changes
 }
 
+// AlwaysFailing returns the share of requests that fail while everything is up, if the empty set is the only minimal cut
+// set of x. Otherwise it returns 0. x may be nil.
+func AlwaysFailing(x *model.Explanation) float64 {
+	if x == nil || len(x.Cuts.Listed) != 1 || len(x.Cuts.Listed[0].Events) > 0 {
+		return 0
+	}
+	return x.Cuts.Listed[0].Failing
+}
+
+// IsMasked reports whether the empty cut set masks the single points of failure of either version of a target.
+func IsMasked(was, is *model.Explanation) bool {
+	return AlwaysFailing(was) > 0 || AlwaysFailing(is) > 0
+}
+
 // knownCuts returns the listed cut sets of x, and the single points of failure that are too unlikely for that list.
 func knownCuts(x *model.Explanation) []model.Cut {
 	cuts := slices.Clone(x.Cuts.Listed)
@@ -97,6 +111,9 @@ func unmatchedCuts(x, other *model.Explanation, how string) (changes []CutChange
 	isTruncated := len(listed) > 0 && (total == nil || total.Cmp(big.NewInt(int64(len(listed)))) != 0)
 	for _, c := range knownCuts(x) {
 		wouldBeListed := !isTruncated || len(c.Events) == 1 || c.Probability > listed[len(listed)-1].Probability
+		if len(c.Events) > 0 && AlwaysFailing(other) > 0 {
+			wouldBeListed = false
+		}
 		if _, found := inOther[cutKey(c)]; !found && wouldBeListed {
 			changes = append(changes, CutChange{Cut: c, Target: x.Target.Name, How: how})
 			inOther[cutKey(c)] = c.Failing

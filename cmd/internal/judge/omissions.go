@@ -11,12 +11,12 @@ import (
 type Omission struct {
 	Target string
 	Doubt
-	OfLoad bool // it concerns only the load, and so not the safety of data
+	OfRequests bool // it concerns only the requests, and so not the safety of data
 }
 
 // Affects reports whether o puts the measure m in doubt. m is "" for the failures that a target survives.
 func (o Omission) Affects(m model.Measure) bool {
-	return m != model.RunningCost && (!o.OfLoad || m == "" || DependsOnRequests(m))
+	return m != model.RunningCost && (!o.OfRequests || m == "" || DependsOnRequests(m))
 }
 
 // IdleClause returns the omission for a clause that had an effect on the named target, and no longer has.
@@ -27,6 +27,62 @@ func IdleClause(target, clause string) Omission {
 	}}
 }
 
+// EmptyDomain returns the omission for a failure domain that had an effect on the named target, and is now empty.
+func EmptyDomain(target, domain string) Omission {
+	return Omission{Target: target, Doubt: Doubt{
+		Reason: "nothing is placed in `" + domain + "` any more",
+		Help:   "Restore `in " + domain + "`. If you removed that on purpose, remove the domain too.",
+	}}
+}
+
+// HasLeft reports whether the target still has a component that the old version placed in the named failure domain.
+func (c *Changes) HasLeft(p Pair, domain string) bool {
+	sys := c.Before.System
+	isDomain := func(part int) bool { return declaredName(sys.Parts[part].Name) == declaredName(domain) }
+	kept := componentsOf(c.After.System, p.After)
+	for name, parts := range componentsOf(sys, p.Before) {
+		for _, part := range parts {
+			if kept[name] != nil && slices.ContainsFunc(sys.Enclosing(part), isDomain) {
+				return true
+			}
+		}
+	}
+	return false
+}
+
+// componentsOf returns the components that affect t, by their names without indexes.
+func componentsOf(sys *model.System, t *model.Target) map[string][]int {
+	named := map[string][]int{}
+	for _, part := range sys.Relevant([]model.Target{*t}) {
+		if p := &sys.Parts[part]; p.Kind == model.Component {
+			name := model.Unindexed(p.Name)
+			named[name] = append(named[name], part)
+		}
+	}
+	return named
+}
+
+// InstantDetections returns an omission for each pool of replicas that has lost its health check, and has no other time
+// for detection. Its failures then count as noticed at once.
+func (c *Changes) InstantDetections(p Pair) (omissions []Omission) {
+	takesTime := func(m model.Mode) bool { return m.Detect != nil }
+	before, after := componentsOf(c.Before.System, p.Before), componentsOf(c.After.System, p.After)
+	for _, name := range slices.Sorted(maps.Keys(after)) {
+		if before[name] == nil || len(after[name]) == 1 {
+			continue
+		}
+		was, is := &c.Before.System.Parts[before[name][0]], &c.After.System.Parts[after[name][0]]
+		wasChecked := was.Health != nil && !was.Health.Standby && was.Health.Check.Every > 0
+		if wasChecked && slices.ContainsFunc(was.Modes, takesTime) && !slices.ContainsFunc(is.Modes, takesTime) {
+			omissions = append(omissions, Omission{Target: p.After.Name, OfRequests: true, Doubt: Doubt{
+				Reason: "failures of " + name + " now count as noticed at once",
+				Help:   "Restore the `health check`, or give " + is.Template + " a time such as `detect 5m`.",
+			}})
+		}
+	}
+	return omissions
+}
+
 // UncheckedLoad returns the omission if the new version no longer compares a `demand` of the target with a `capacity`.
 // Such an edit need not leave a clause without effect, because the demand may still reach other components.
 func (c *Changes) UncheckedLoad(p Pair) (_ Omission, found bool) {
@@ -35,7 +91,7 @@ func (c *Changes) UncheckedLoad(p Pair) (_ Omission, found bool) {
 		return Omission{}, false
 	}
 	names := model.JoinNames(unchecked)
-	return Omission{Target: p.After.Name, OfLoad: true, Doubt: Doubt{
+	return Omission{Target: p.After.Name, OfRequests: true, Doubt: Doubt{
 		Reason: "the load on " + names + " is no longer checked",
 		Help: "Give " + names + " a `capacity` and a `demand` that reaches it, " +
 			"as the old version did. If you removed that on purpose, review the results by hand.",

@@ -177,16 +177,24 @@ func (f *Finding) checkRequirement(changes *judge.Changes, r judge.RequirementCh
 // checkSinglePoints records the single points of failure that are new or worse, and the services for which they could
 // not be compared.
 func (f *Finding) checkSinglePoints(changes *judge.Changes) {
-	for _, c := range changes.Cuts {
-		if c.IsForTheWorse() && len(c.Events) == 1 {
-			f.add(True, c.Events[0].String()+" of "+c.Target)
-		}
-	}
+	f.addWorsePoints(changes.Cuts)
 	for _, old := range changes.Before.Outlined {
 		for _, name := range judge.Counterparts(old, changes.After.System.Targets) {
-			if changes.Before.Explanation(name) == nil || changes.After.Explanation(name) == nil {
+			was, is := changes.Before.Explanation(name), changes.After.Explanation(name)
+			if cuts, found := changes.Unmasked[name]; found {
+				f.addWorsePoints(cuts)
+			} else if was == nil || is == nil || judge.IsMasked(was, is) {
 				f.add(Imprecise, name)
 			}
+		}
+	}
+}
+
+func (f *Finding) addWorsePoints(cuts []judge.CutChange) {
+	for _, c := range cuts {
+		if c.IsForTheWorse() && len(c.Events) == 1 {
+			owner := " of " + c.Target // An event such as "deploys of shop" names it already.
+			f.add(True, strings.TrimSuffix(c.Events[0].String(), owner)+owner)
 		}
 	}
 }
