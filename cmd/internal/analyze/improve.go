@@ -121,7 +121,7 @@ func (a *Analyzer) addStillMissed(ctx context.Context, improved *Improved) {
 // planFor returns the plan for a goal. That is the plan for the average, unless the goal has a requirement on windows
 // that such a plan leaves unmet.
 func (a *Analyzer) planFor(ctx context.Context, g goal, text *edit.Text, opts improve.Options) (*model.Plan, error) {
-	opts = a.planOptions(g.name, text, opts)
+	opts = a.planOptions(text, opts)
 	var plan *model.Plan
 	var err error
 	if !math.IsInf(g.allowed, 1) {
@@ -154,7 +154,7 @@ func (a *Analyzer) planFor(ctx context.Context, g goal, text *edit.Text, opts im
 
 // findPlan searches for a plan whose changes are edits of text, the source of the model.
 func (a *Analyzer) findPlan(ctx context.Context, name string, text *edit.Text, opts improve.Options) (*model.Plan, error) {
-	plan, err := improve.Find(ctx, name, a.planOptions(name, text, opts))
+	plan, err := improve.Find(ctx, name, a.planOptions(text, opts))
 	if plan != nil {
 		warnOfStorms(text, plan)
 		a.release(outputs{plan: plan})
@@ -162,16 +162,10 @@ func (a *Analyzer) findPlan(ctx context.Context, name string, text *edit.Text, o
 	return plan, err
 }
 
-// planOptions adds to opts what a search needs to know about the model, and the fixes of the named target that have
-// been rated already.
-func (a *Analyzer) planOptions(name string, text *edit.Text, opts improve.Options) improve.Options {
+// planOptions adds to opts what a search needs to know about the model.
+func (a *Analyzer) planOptions(text *edit.Text, opts improve.Options) improve.Options {
 	opts.Rater = a.rater(text)
 	opts.Scenarios = text.Scenarios()
-	for _, earlier := range a.memory.explanations {
-		for _, x := range explanationsOf(earlier.found.List, []string{name}) {
-			opts.Rated = slices.Concat(opts.Rated, x.Improvements, x.Softenings)
-		}
-	}
 	return opts
 }
 

@@ -133,7 +133,7 @@ func (a *Analyzer) findRemedies(ctx context.Context, missed []*model.Verdict, te
 	// For the other requirements, search all fixes. A regression fix that helps at all is still suggested first.
 	var solved []*model.Verdict
 	for i, v := range unfixed {
-		search := a.planOptions(a.targetOf(v), text, improve.Options{Most: maxPlanSteps, Quick: true})
+		search := a.planOptions(text, improve.Options{Most: maxPlanSteps, Quick: true})
 		if opts.Advised != nil || i >= maxPlanned {
 			search.Most = 1
 		}

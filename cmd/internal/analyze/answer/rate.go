@@ -30,6 +30,7 @@ type Rater struct {
 
 	baselines *baselines
 	ratings   *sync.Map // from ratingKey to Rating
+	fixes     *sync.Map // from ratingKey to model.Improvement
 	edited    *editedSystems
 }
 
@@ -42,6 +43,7 @@ func (e Engines) NewRater(sys *model.System, text Text) *Rater {
 		Evaluate:  func(ctx context.Context, q Question) (*Answer, error) { return e.Evaluate(ctx, sys, q) },
 		baselines: &baselines{known: map[baselineKey]*Baseline{}},
 		ratings:   new(sync.Map),
+		fixes:     new(sync.Map),
 		edited:    &editedSystems{systems: map[string]*model.System{}},
 	}
 }
@@ -241,21 +243,4 @@ func Margin(higher, lower model.Value) float64 {
 		above = lower.High - lower.Value
 	}
 	return math.Hypot(below, above)
-}
-
-// Candidates returns the fixes that the structure of the model suggests for a target, without their effect and with the
-// most promising first. soften includes those that soften a dependency. It returns nil after an error.
-func (r *Rater) Candidates(ctx context.Context, target string, soften bool) []model.Improvement {
-	outlines, err := r.Engines.For(Advice).Outline(ctx, r.System, ExplainQuestion{
-		Question: Question{Targets: []string{target}, Measures: []model.Measure{model.Unavailability}, LongRun: true},
-		Order:    1,
-		NoCuts:   true,
-		Fixes:    true,
-		Soften:   soften,
-		Rater:    r,
-	})
-	if err != nil {
-		return nil
-	}
-	return outlines[0].Open
 }

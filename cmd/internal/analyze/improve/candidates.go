@@ -287,7 +287,7 @@ func (p *planner) solverFixes(
 			p.skipped = append(p.skipped, mostSaved)
 			return false
 		}
-		old, known := p.rated[answer.EditsKey(fix.Edits)]
+		old, known := p.opts.Rater.RatedFix(p.target.Name, fix.Edits)
 		if known {
 			reused = append(reused, old)
 		}
@@ -307,7 +307,7 @@ func (p *planner) solverFixes(
 	if !hitLimit {
 		explanation = found[0]
 	}
-	p.remember(slices.Concat(explanation.Improvements, explanation.Softenings))
+	p.opts.Rater.RememberFixes(&explanation)
 	for _, fix := range reused {
 		explanation.AddFix(fix)
 	}
@@ -329,15 +329,6 @@ func (p *planner) solverFixes(
 	}
 	p.untriedSaving = untriedShare * before
 	return fixes, rated, nil
-}
-
-// remember records the fixes that the solver has rated in p.rated.
-func (p *planner) remember(fixes []model.Improvement) {
-	for _, fix := range fixes {
-		if fix.Edits != nil && fix.Simulated == nil {
-			p.rated[answer.EditsKey(fix.Edits)] = fix
-		}
-	}
 }
 
 // propose returns the possible changes with their savings. before is the unavailability without changes. The changes

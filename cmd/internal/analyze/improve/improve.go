@@ -35,7 +35,6 @@ import (
 type Options struct {
 	Rater     *answer.Rater       // has the model and its source
 	Scenarios []model.Improvement // the scenarios of the model, as changes to its params
-	Rated     []model.Improvement // fixes of the target that an explanation has rated already; may be nil
 
 	Allowed float64             // the goal: the highest acceptable unavailability
 	Next    bool                // ignore Allowed, and aim for the missed requirement, or else for the next nine
@@ -109,9 +108,8 @@ type planner struct {
 	simulatedEvents int64        // the number of events simulated so far
 
 	// Cached results.
-	outcomes  map[string]outcome           // by answer.EditsKey
-	simulated map[string]bool              // the edits whose events are in simulatedEvents, by answer.EditsKey
-	rated     map[string]model.Improvement // the fixes that the solver has rated, by answer.EditsKey
+	outcomes  map[string]outcome // by answer.EditsKey
+	simulated map[string]bool    // the edits whose events are in simulatedEvents, by answer.EditsKey
 
 	// The candidates, and the search among them.
 	changes []model.Improvement // a set refers to these by index
@@ -136,10 +134,8 @@ func newPlanner(ctx context.Context, target string, opts Options) *planner {
 		task:      answer.Trial,
 		outcomes:  map[string]outcome{},
 		simulated: map[string]bool{},
-		rated:     map[string]model.Improvement{},
 		unmetered: ctx,
 	}
-	p.remember(opts.Rated)
 	if opts.Quick {
 		p.budget = quickBudget
 	}
