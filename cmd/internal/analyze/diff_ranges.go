@@ -6,6 +6,7 @@ import (
 	"slices"
 
 	"nines/cmd/internal/analyze/uncertainty"
+	"nines/cmd/internal/words/summary"
 	"nines/model"
 )
 
@@ -29,6 +30,9 @@ func changeRanges(ctx context.Context, before, after *Version) (ranges []ChangeR
 		return resultOf(after.Found.Results, r.Target.Name) == nil || after.isUnchanged(r.Target.Name) ||
 			isSlightSimulatedChange(&r, after.Effects[r.Target.Name])
 	})
+	if after.Skipped != nil && after.headlineFillsSummary() {
+		changed = slices.DeleteFunc(changed, func(r model.Result) bool { return !slices.Contains(after.Found.Headline, r.Target.Name) })
+	}
 	for _, oldSampler := range before.samplers(after.worthRanging(changed), false /* patient */) {
 		newSampler := oldSampler // with the same baseline, and so the same incidents
 		newSampler.Analyzer = after.Analyzer
@@ -50,6 +54,18 @@ func changeRanges(ctx context.Context, before, after *Version) (ranges []ChangeR
 		}
 	}
 	return ranges
+}
+
+// headlineFillsSummary reports whether so many headline services have changed that a brief comparison has no room for the
+// likely ranges of others.
+func (v *Version) headlineFillsSummary() bool {
+	moved := 0
+	for _, name := range v.Found.Headline {
+		if change := v.Effects[name].Change(model.Downtime); change != nil && (change.Low > 0 || change.High < 0) {
+			moved++
+		}
+	}
+	return moved >= summary.DetailedChanges
 }
 
 // isSlightSimulatedChange reports whether the effect e on the old result is too small to be worth a simulation for each

@@ -12,6 +12,7 @@ import (
 	"nines/cmd/internal/output/chart"
 	"nines/cmd/internal/words/lists"
 	"nines/cmd/internal/words/quantity"
+	"nines/cmd/internal/words/summary"
 	"nines/model"
 )
 
@@ -21,8 +22,8 @@ import (
 
 // Limits on the services that a diff shows without --all.
 const (
-	maxEffectBlocks = 2 // groups of services that get a block with several measures
-	maxEffectRows   = 8 // further services, which get one row each
+	maxEffectBlocks = summary.DetailedChanges // groups of services that get a block with several measures
+	maxEffectRows   = 8                       // further services, which get one row each
 )
 
 // A sharedEffect is a change of results that one or more services have in common.

@@ -10,6 +10,9 @@ import (
 // FewServices is the number of services up to which a summary lists them all. The copies of a service count once.
 const FewServices = 10
 
+// DetailedChanges is the number of services whose change a brief comparison shows in detail.
+const DetailedChanges = 2
+
 // Displayed returns the names of the targets whose results a summary needs, in the order of the file. A selection is
 // returned as it is, and nil means all targets. In a model with many services, a summary needs only the headline
 // services, the top-level ones and those with a requirement.
