@@ -36,30 +36,44 @@ func TestBoundsHoldTheModelAsWritten(t *testing.T) {
 		"timeout": {"service s { needs lb calls db timeout 30s }", shortTimeout},
 	} {
 		t.Run(name, func(t *testing.T) {
-			if strings.HasPrefix(test.text, database) {
+			seeds := uint64(1)
+			if strings.HasPrefix(test.text, database) { // These are simulated.
 				modeltest.SkipUnlessLong(t)
+				seeds = 20
 			}
-			resultOf := func(text string) model.Result {
-				found, err := analyzerOf(t, load.Stdin, text).Results(t.Context(), Question{Targets: []string{"s"}, Brief: true})
+			resultOf := func(text string, seed uint64) model.Result {
+				a := analyzerOf(t, load.Stdin, text)
+				a.Seed += seed
+				found, err := a.Results(t.Context(), Question{Targets: []string{"s"}, Brief: true})
 				if err != nil {
 					t.Fatal(err)
 				}
 				return found.Results[0]
 			}
-			written := resultOf(common + test.text)
-			bounded := resultOf(common + test.text + "\n" + test.other)
-			if written.Target.Approximated || !bounded.Target.Approximated {
-				t.Fatal("the other service is not what causes the approximation")
-			}
-			for _, m := range []model.Measure{model.Downtime, model.Nines, model.TimeUp, model.Outages, model.MeanOutage, model.MTTF} {
-				want, _ := written.Find(m)
-				got, _ := bounded.Find(m)
-				low, high := judge.Bounds(want).Low, judge.Bounds(want).High
-				if got.Simplified || !got.Bounded || exceeds(got.Low, high) || exceeds(low, got.High) {
-					t.Errorf("%s: got %+v, want %g to %g", m, got, low, high)
+			// A 95 % interval misses more than 4 of 20 times with a probability of 0.3 %.
+			const allowedMisses = 4
+			misses := map[model.Measure]int{}
+			for seed := range seeds {
+				written := resultOf(common+test.text, seed)
+				bounded := resultOf(common+test.text+"\n"+test.other, seed)
+				if written.Target.Approximated || !bounded.Target.Approximated {
+					t.Fatal("the other service is not what causes the approximation")
 				}
-				if again := judge.Qualified(judge.ErrorBasis{Result: bounded}, got); again != got {
-					t.Errorf("%s: a second release changes %+v to %+v", m, got, again)
+				for _, m := range []model.Measure{model.Downtime, model.Nines, model.TimeUp, model.Outages, model.MeanOutage, model.MTTF} {
+					want, _ := written.Find(m)
+					got, _ := bounded.Find(m)
+					low, high := judge.Bounds(want).Low, judge.Bounds(want).High
+					isWrong := exceeds(got.Low, high) || exceeds(low, got.High)
+					if isWrong && seeds > 1 && got.Method == model.Simulated {
+						misses[m]++
+						isWrong = misses[m] > allowedMisses
+					}
+					if got.Simplified || !got.Bounded || isWrong {
+						t.Errorf("%s: got %+v, want %g to %g", m, got, low, high)
+					}
+					if again := judge.Qualified(judge.ErrorBasis{Result: bounded}, got); again != got {
+						t.Errorf("%s: a second release changes %+v to %+v", m, got, again)
+					}
 				}
 			}
 		})
