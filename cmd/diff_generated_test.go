@@ -207,6 +207,7 @@ func expectGate(t *testing.T, what, old, changed string, codes ...int) {
 // TestGateOnGeneratedChanges checks that a harmful edit never passes and a harmless edit always does, whether the
 // requirement is kept, loosened or deleted.
 func TestGateOnGeneratedChanges(t *testing.T) {
+	modeltest.SkipUnlessLong(t)
 	t.Chdir(t.TempDir())
 	for i, k := range requirementKinds {
 		t.Run(k.text, func(t *testing.T) {

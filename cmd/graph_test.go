@@ -83,6 +83,7 @@ func TestBoxesAreDeclared(t *testing.T) {
 // TestBoxesOfEveryCause needs no engine, so it can draw many more models. It blames each possible cause in turn for all
 // of the downtime.
 func TestBoxesOfEveryCause(t *testing.T) {
+	modeltest.SkipUnlessLong(t)
 	texts := []string{read(t, "../testdata/designs/startup.nines"), read(t, "../testdata/designs/saas.nines")}
 	for seed := range uint64(modeltest.Cases(modeltest.Constructs, 50)) {
 		texts = append(texts, generatedModels(seed)...)

@@ -64,6 +64,7 @@ func decodeDeployment(t *testing.T, text string) *topology.Topology {
 // TestImportAccountsForEverything checks that a reference leaves a trace in the model, whatever the words in its names,
 // both in a first import and in an update. It must not reveal a password, or lead to a database with a similar name.
 func TestImportAccountsForEverything(t *testing.T) {
+	modeltest.SkipUnlessLong(t)
 	random := rand.New(rand.NewPCG(1, 2))
 	pick := func(words string) string {
 		list := strings.Fields(words)

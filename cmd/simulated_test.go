@@ -93,7 +93,8 @@ const (
 // TestEveryCommandWithoutSolver runs each command and chart on small models as usual, and with the solver switched off.
 // The second run must have the same sections, and values that agree within their stated errors.
 func TestEveryCommandWithoutSolver(t *testing.T) {
-	for i, text := range smallModels[:modeltest.Cases(1, len(smallModels))] {
+	modeltest.SkipUnlessLong(t)
+	for i, text := range smallModels {
 		file := saveModel(t, text)
 		lines := []string{
 			"eval --ranges --format json", "check --format json", "check --sure 90% --format json",
@@ -229,7 +230,8 @@ func TestOneBaseline(t *testing.T) {
 // TestHarmlessEditsOfSimulatedDesigns renames everything in random simulated designs, reorders their statements, and
 // adds an unused service. No existing service may change, and the gate must pass. DESIGNS=100 tries more of them.
 func TestHarmlessEditsOfSimulatedDesigns(t *testing.T) {
-	count := modeltest.Cases(2, 12)
+	modeltest.SkipUnlessLong(t)
+	count := 12
 	fmt.Sscan(os.Getenv("DESIGNS"), &count)
 	names := regexp.MustCompile(`\b(part|group|zone|region|site|app|main\b|people|patches|stack)`)
 	for seed := range uint64(count) {

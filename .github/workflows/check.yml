@@ -1,4 +1,4 @@
-# Runs the quick steps of .ci/run on every pull request, side by side.
+# Runs the main steps of .ci/run on every pull request, side by side.
 name: check
 on:
   pull_request:
@@ -9,11 +9,11 @@ permissions:
 jobs:
   check:
     runs-on: ubuntu-latest
-    timeout-minutes: 20
+    timeout-minutes: 40
     strategy:
       fail-fast: false
       matrix:
-        step: [test, lint, race, api]
+        step: [test, lint, race, api, manual]
     steps:
       - uses: actions/checkout@v7
         with:
