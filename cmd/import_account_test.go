@@ -13,6 +13,7 @@ import (
 	"nines/model/encoding/compose"
 	"nines/model/encoding/kubernetes"
 	"nines/model/encoding/topology"
+	"nines/model/modeltest"
 )
 
 // referringFiles has a file for each place in which a workload can refer to something. NAME and VALUE are a setting.

@@ -109,7 +109,7 @@ func fillers(hole string, index int) []string {
 	return []string{
 		name, "2", "1h", "5%", "5/w", `"title"`,
 		"component", "silent", "uniform", "min", "+", "during mon-fri", "succeeds 90%",
-		"tolerates", "fails every 90d repair 1h",
+		"tolerates", "fails every 90d repair 1h", "2 of disk x 3",
 	}
 }
 
@@ -246,6 +246,8 @@ func guessDeclaration(before, name, after string) string {
 	switch previous := words[len(words)-1]; {
 	case previous == "require":
 		return "service " + name + fails
+	case previous == "in" && strings.HasPrefix(after, " {"):
+		return "domain " + name + fails
 	case previous == "in" || previous == "nodes" && !strings.HasPrefix(after, ","):
 		return "domain " + name + "[3]" + fails
 	case previous == "over" || strings.HasPrefix(after, " connected"):

@@ -13,7 +13,7 @@ import (
 	"nines/model/modeltest"
 )
 
-// solvableDesign returns a design with a rare region outage and failovers that rarely fail. It also has one of these: a
+// solvableDesign returns a design with a rare region outage and failovers that rarely fail. It also has some of these: a
 // daily peak, on-call hours, service hours, a tolerated dependency, a vendor without a repair time, or a crew.
 func solvableDesign(seed uint64) string {
 	r := rand.New(rand.NewPCG(seed, 80))
@@ -24,6 +24,7 @@ func solvableDesign(seed uint64) string {
 		{vendor: "fails every 4mo repair 1h oncall mon-fri 08:00-20:00", shop: "hours daily 06:00-22:00"},
 		{shop: "needs queue tolerates 20m"},
 		{vendor: "availability 99.99%"},
+		{vendor: "availability 99.99%", shop: "demand 250 rps daily 17:00-21:00 else 90 rps"},
 		{crew: "crew dba x 1 { repairs db }"},
 	}
 	f := features[int(seed)%len(features)]
@@ -61,7 +62,7 @@ func TestEstimateCoverage(t *testing.T) {
 		}
 	}
 	var errors []float64
-	for seed := range uint64(modeltest.Sample(6, 480)) {
+	for seed := range uint64(modeltest.Sample(7, 480)) {
 		sys := Load(t, solvableDesign(seed))
 		shop := []string{"shop"}
 		exact, _, err := analytic.Evaluate(t.Context(), sys, analytic.Options{Targets: shop, LongRun: true, Budget: true})
@@ -151,7 +152,7 @@ func TestInjectionsLeaveNoTrace(t *testing.T) {
 			var states [2][]float64
 			for i := range states {
 				p, err := new(History).compile(t.Context(), Load(t, write(seed)))
-				if err != nil {
+				if err != nil || p.weekly && p.staticParts != nil { // Such static parts are down at other times.
 					continue
 				}
 				p.planSampling()

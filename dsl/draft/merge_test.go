@@ -26,7 +26,7 @@ var settingChanges = map[string]func(s *topology.Service){
 	"not restarted":   func(s *topology.Service) { s.StaysDown = true },
 	"primary":         func(s *topology.Service) { s.Agreement = topology.Primary },
 	"slow start": func(s *topology.Service) {
-		s.Unready = 30
+		s.Unready = 20
 		s.Readiness = topology.Probe{Period: 10, Timeout: 1, Failures: 3, Successes: 1, InitialDelay: 90}
 	},
 }
