@@ -145,8 +145,7 @@ func (s *historySearch) examine(t int, alone func() *program) (found *steadyStat
 		p := alone()
 		return p.branchesApply() || p.staticParts != nil || p.hasAging || p.eventRate() < s.steady.program.eventRate()/4
 	}
-	isSideTarget := !s.history.isMain[target.Name]
-	found.isFinal = found.isPrecise && isSideTarget || precision <= suitedError || !hasRival()
+	found.isFinal = found.isPrecise || precision <= suitedError || !hasRival()
 	found.needsRuns = !found.isFinal || s.failsTooRarely(target.Name, alone)
 	isHopeless := !found.isFinal && precision > max(s.Until, suitedError)*math.Sqrt(s.growth())
 	return found, found.isPrecise || isHopeless || !s.history.canGrow()
@@ -163,7 +162,8 @@ func (s *historySearch) failsTooRarely(target string, alone func() *program) boo
 	hasLongLives := func(p *program) bool { return p.eventRate() > affordableLife*outages.Value }
 	isRare := wantsMissions && outages.Value*s.At < enoughOutages ||
 		wantsLives && hasLongLives(s.steady.program) && hasLongLives(alone())
-	return (known || !s.history.tracks[target].hasStatics) && isRare && alone().branchesApply()
+	hasOutages := known || !s.history.tracks[target].hasStatics
+	return hasOutages && isRare && alone().branchesApply() && alone().warmUpEvents < costlyWarmUp
 }
 
 // fill makes the batches of h the runs of steady, a study of plain runs.
