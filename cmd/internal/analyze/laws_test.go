@@ -232,7 +232,7 @@ func (c lawCase) testUnfixed(a *Analyzer) {
 				}
 			}
 			if left < cause.Down/4 {
-				c.Errorf("%s has no fix, but %q takes it from %g s to %g s", cause.Name, fix, cause.Down, left)
+				c.Errorf("%s has no fix, but %q takes it from %g s to %g s", cause.Name(), fix, cause.Down, left)
 			}
 		}
 	}
