@@ -27,7 +27,7 @@ var compilerStages = []string{"dsl/internal/diag", "dsl/internal/lower", "dsl/in
 
 // recognizedOnly lists, by package, the codes that it names in a constant only to rank or filter the notes of others.
 var recognizedOnly = map[string][]string{
-	"cmd/internal/analyze":         {"W141"},
+	"cmd/internal/analyze":         {"W101", "W141"},
 	"cmd/internal/analyze/pitfall": {"W119"},
 	"cmd/internal/output/report":   {"N211"},
 	"cmd/internal/words/summary":   {"N232"},
