@@ -38,6 +38,8 @@ type cloudEntry struct {
 	needs    []string // its hard dependencies, which are names or expressions
 	calls    []string // the hosts in its not-modeled comments
 	bakes    bool     // its canary has a bake time, which earlier releases did not check
+	guesses  []string // the databases among its needs whose address no setting has
+	stopped  string   // the key of the note which assumes that it runs at all, or ""
 }
 
 // These are the names in a record that are not the names of declarations.
@@ -146,16 +148,34 @@ func recordOf(u *update, cloud *topology.Cloud) *cloudRecord {
 			e.calls = append(e.calls, leadingMarker(c.Text).value)
 		}
 	}
-	names := newCloudDrafter(cloud).names
-	for _, p := range cloud.Parts {
-		if e := r.byName[names[p.Name]]; e != nil {
-			e.bakes = p.Canary > 0
-		}
-	}
+	r.addEvidence(cloud)
 	for _, c := range u.notes() {
 		r.notes = append(r.notes, noteKey(c.Text))
 	}
 	return r
+}
+
+// addEvidence adds to the entries of r what the code of the model does not show about the parts of cloud.
+func (r *cloudRecord) addEvidence(cloud *topology.Cloud) {
+	o := newCloudDrafter(cloud).outline()
+	_, databases, _ := o.index()
+	for _, p := range cloud.Parts {
+		e := r.byName[o.nameOf(p.Name)]
+		if e == nil {
+			continue
+		}
+		e.bakes = p.Canary > 0
+		for _, c := range p.Calls {
+			if c.Doubt != "" && slices.Contains(databases, o.nameOf(c.To)) {
+				e.guesses = append(e.guesses, o.nameOf(c.To))
+			}
+		}
+	}
+	for _, q := range cloud.Questions {
+		if e := r.byName[o.nameOf(q.Service)]; e != nil && q.Stopped {
+			e.stopped = noteKey(o.noteFor(q))
+		}
+	}
 }
 
 // failureClauses returns the `fails` and `deploys` clauses of a service.
@@ -189,6 +209,12 @@ func (e *cloudEntry) serviceText() string {
 	fields = append(fields, e.fails...)
 	if e.bakes {
 		fields = append(fields, "bakes")
+	}
+	if e.stopped != "" {
+		fields = append(fields, "stopped "+e.stopped)
+	}
+	for _, database := range e.guesses {
+		fields = append(fields, "guesses "+database)
 	}
 	for _, need := range e.needs {
 		fields = append(fields, "needs "+need)
@@ -279,6 +305,10 @@ func (r *cloudRecord) readLine(line string) bool {
 			last.fails = append(last.fails, field)
 		case "bakes":
 			last.bakes = true
+		case "stopped":
+			last.stopped = value
+		case "guesses":
+			last.guesses = append(last.guesses, value)
 		case "needs":
 			last.needs = append(last.needs, value)
 		case "calls":

@@ -31,7 +31,14 @@ func Compare(file string, before, after []byte, headline []string) (notes []mode
 		at := model.Pos{File: file, Line: line, Column: min(line, 1)}
 		notes = append(notes, model.Diagnostic{Severity: model.Note, Code: "N232", Pos: at, Summary: summary, Help: help})
 	}
-	lost = slices.Concat(lostWorkloads(was, now, headline), lostDependencies(was, now, headline, opened))
+	hiding := slices.DeleteFunc(slices.Clone(opened), func(q *Question) bool {
+		return !slices.Contains([]Topic{AboutData, AboutSetting, AboutUnread, AboutHost}, q.Topic)
+	})
+	lost = slices.Concat(
+		lostWorkloads(was, now, headline),
+		lostDependencies(was, now, headline, hiding),
+		lostEvidence(was, now, headline, hiding),
+	)
 	slices.Sort(lost)
 	lost = slices.Compact(lost)
 	if len(lost) > 0 {
@@ -85,12 +92,9 @@ func lostWorkloads(was, now *update, headline []string) (lost []string) {
 }
 
 // lostDependencies returns the callees that the import has taken away from the headline without a good reason. Either
-// a database goes with the callee and no other takes its place, or the call may be behind one of the opened questions.
-func lostDependencies(was, now *update, headline []string, opened []*Question) (lost []string) {
+// a database goes with the callee and no other takes its place, or the call may be behind one of the hiding questions.
+func lostDependencies(was, now *update, headline []string, hiding []*Question) (lost []string) {
 	had, has := was.below(headline...), now.below(headline...)
-	mayBeHidden := slices.ContainsFunc(opened, func(q *Question) bool {
-		return slices.Contains([]Topic{AboutData, AboutSetting, AboutUnread, AboutHost}, q.Topic)
-	})
 	known := maps.Clone(has)
 	if now.hasUnknownDatabase() {
 		delete(known, unknownDatabase)
@@ -100,12 +104,47 @@ func lostDependencies(was, now *update, headline []string, opened []*Question) (
 	for caller, callees := range was.importedCalls() {
 		for _, callee := range without(callees, calls[caller]) {
 			isDropped := had[caller] && had[callee] && !has[callee] && was.find(callee) != nil
-			if isDropped && (mayBeHidden || !isReplaced && was.hasDatabase(was.below(callee), has)) {
+			if isDropped && (len(hiding) > 0 || !isReplaced && was.hasDatabase(was.below(callee), has)) {
 				lost = append(lost, callee)
 			}
 		}
 	}
 	return lost
+}
+
+// lostEvidence returns what a model from Terraform now has only by assumption: a workload without instances, or a
+// database whose address has given way to one of the hiding questions.
+func lostEvidence(was, now *update, headline []string, hiding []*Question) (lost []string) {
+	if !was.hasNote(tagPublic) { // its release asked no questions, so all of them are new
+		return nil
+	}
+	// An earlier release may have listed the same setting as ignored.
+	isChange := func(q *Question) bool { return !was.hasIgnored(q.subject) }
+	hasMoved := slices.ContainsFunc(hiding, isChange)
+	reached := now.below(headline...)
+	last := was.readCloudRecord()
+	for _, e := range now.readCloudRecord().entries {
+		before := last.byName[e.name]
+		if before == nil || !reached[e.name] {
+			continue
+		}
+		if e.stopped != "" && before.stopped == "" && !slices.Contains(last.notes, e.stopped) {
+			lost = append(lost, e.name)
+		}
+		for _, database := range without(e.guesses, before.guesses) {
+			if hasMoved && reached[database] && slices.Contains(before.needs, database) {
+				lost = append(lost, database)
+			}
+		}
+	}
+	return lost
+}
+
+// hasIgnored reports whether an [ignored] comment lists a setting.
+func (u *update) hasIgnored(setting string) bool {
+	return slices.ContainsFunc(u.file.Comments, func(c *syntax.Comment) bool {
+		return leadingMarker(c.Text).tag == tagIgnored && strings.Contains(strings.ReplaceAll(c.Text, ",", ""), " "+setting+" ")
+	})
 }
 
 // hasDatabase reports whether one of the names, apart from the excepted ones, is declared as a database or with a disk.
@@ -140,10 +179,9 @@ func (b *block) title() string {
 // withFact returns the services whose [import-settings] comment has the given fact.
 func (u *update) withFact(fact string) map[string]bool {
 	names := map[string]bool{}
-	for _, c := range u.file.Comments {
-		m := leadingMarker(c.Text)
-		if facts := strings.Split(m.value, "; "); m.tag == tagSettings && slices.Contains(facts[1:], fact) {
-			names[facts[0]] = true
+	for _, platform := range []topology.Platform{topology.Kubernetes, topology.Compose} {
+		for name, saved := range u.readSettings(platform) {
+			names[name] = names[name] || slices.Contains(saved.facts, fact)
 		}
 	}
 	return names

@@ -24,15 +24,16 @@ type databaseHint struct {
 // databaseHints returns the open settings that may hide the data of a service that users call, and that reaches no
 // database. These are the settings that are named like a database, or else the first that names nothing else.
 //
-// A service gets no hints if the key of its question is among asked, because the user may have answered that.
-func (o *outline) databaseHints(asked []string) (hints []databaseHint) {
+// Unless the last import had the placeholder, a service gets no hints if the key of its question is among asked, because
+// the user may have answered that.
+func (o *outline) databaseHints(asked []string, hadPlaceholder bool) (hints []databaseHint) {
 	members := map[string]member{}
 	for _, m := range o.members {
 		members[m.name] = m
 	}
 	for _, name := range o.withoutData() {
 		below := reachable([]string{name}, func(name string) []string { return members[name].callees })
-		isKnown := slices.Contains(asked, noteKey(questionNote(AboutData, "", name)))
+		isKnown := !hadPlaceholder && slices.Contains(asked, noteKey(questionNote(AboutData, "", name)))
 		for callee := range below {
 			isKnown = isKnown || members[callee].name != callee // it is from other files, and may have the data
 		}
@@ -98,12 +99,8 @@ func useHints(hints []databaseHint, questions []topology.Question) (callers []st
 
 // withUnknownDatabase returns t, with the placeholder if it needs one.
 func (u *update) withUnknownDatabase(t *topology.Topology, o *outline) *topology.Topology {
-	asked := u.record.notes
-	if u.record.services[unknownDatabase] != nil {
-		asked = nil
-	}
 	predatesQuestions := u.record.exists() && u.record.notes == nil
-	hints := o.databaseHints(asked)
+	hints := o.databaseHints(u.record.notes, u.record.services[unknownDatabase] != nil)
 	if hints == nil || predatesQuestions || !t.Platform.Counts() || t.Find(unknownDatabase) != nil {
 		return t
 	}
@@ -122,12 +119,8 @@ func (u *update) withUnknownDatabase(t *topology.Topology, o *outline) *topology
 
 // cloudWithUnknownDatabase returns c, with the placeholder if it needs one. last is the record of the last import.
 func cloudWithUnknownDatabase(c *topology.Cloud, last *cloudRecord) *topology.Cloud {
-	asked := last.notes
-	if last.byName[unknownDatabase] != nil {
-		asked = nil
-	}
 	o := newCloudDrafter(c).outline()
-	hints := o.databaseHints(asked)
+	hints := o.databaseHints(last.notes, last.byName[unknownDatabase] != nil)
 	if hints == nil || slices.ContainsFunc(c.Parts, func(p topology.Part) bool { return p.Name == unknownDatabase }) {
 		return c
 	}

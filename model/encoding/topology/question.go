@@ -11,6 +11,7 @@ type Question struct {
 	Subject string // see QuestionKind; never the value of a setting, which can be a secret
 	Why     string // a clause that says why the files do not answer it, such as "the Secret db is not in the files"
 	Answer  string // for an Assumption: a line that settles it, or the rest of "If not, ..." with its period; or ""
+	Stopped bool   // the Assumption is that Service runs, although the files give it no instances
 }
 
 // A QuestionKind says what a Question asks for.

@@ -142,12 +142,17 @@ func (s *scan) account(m mention) {
 			s.ignore(m.setting, why)
 		}
 	}
-	if !leadsToResource && hasRemoteIP(text) {
-		if m.why == "" && suggestsDependency(m.setting) {
-			s.ask(m.setting, "it has only an IP address")
-		} else {
-			s.ignore(m.setting, why)
-		}
+	const onlyIP = "it has only an IP address"
+	isStore := func(a topology.Address) bool { return a.Kind != "" && a.For == topology.Ask }
+	switch ip := remoteIP(text); {
+	case leadsToResource || ip == "":
+	case m.why == "" && suggestsDependency(m.setting):
+		s.ask(m.setting, onlyIP)
+	case m.why == "" && slices.ContainsFunc(topology.Addresses(neutralName, strings.ReplaceAll(text, ip, "ip")), isStore):
+		// Unlike ask, this adds no calls from firewall rules, which would change the models of earlier releases.
+		s.open = append(s.open, openSetting{name: cmp.Or(m.setting, unnamedSettings), why: onlyIP})
+	default:
+		s.ignore(m.setting, why)
 	}
 }
 
@@ -159,14 +164,14 @@ func inSetting(item, setting string) string {
 	return item + " in " + setting
 }
 
-// hasRemoteIP reports whether text contains the IPv4 address of another machine.
-func hasRemoteIP(text string) bool {
+// remoteIP returns the first IPv4 address of another machine in text, or "".
+func remoteIP(text string) string {
 	for field := range strings.FieldsFuncSeq(text, func(c rune) bool { return c != '.' && (c < '0' || c > '9') }) {
 		if ip, err := netip.ParseAddr(field); err == nil && ip.IsGlobalUnicast() {
-			return true
+			return field
 		}
 	}
-	return false
+	return ""
 }
 
 // covers reports whether the model of the scanned service reflects r. Either the scan has read the settings in r, or r

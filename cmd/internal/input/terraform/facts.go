@@ -14,9 +14,10 @@ import (
 
 // An assumption is something that the import had to guess about a node.
 type assumption struct {
-	causes []tfconfig.Ref // the unknown values that forced the guess; nil if the import simplifies on purpose
-	claim  string         // a clause in which "%s" stands for the name of the node
-	answer string         // the Terraform setting to write if the claim is wrong, or ""
+	causes  []tfconfig.Ref // the unknown values that forced the guess; nil if the import simplifies on purpose
+	claim   string         // a clause in which "%s" stands for the name of the node
+	answer  string         // the Terraform setting to write if the claim is wrong, or ""
+	stopped bool           // see topology.Question
 }
 
 // assume records a guess about n, such as "%s runs in 2 zones", where %s represents the name of n. causes are the
@@ -90,14 +91,9 @@ func (n *node) numberOr(r *tfconfig.Resource, path string, fallback int) int {
 	return fallback
 }
 
-// setSize reads the number of instances of the workload n from r at path. A missing size or a size of 0 becomes 1.
+// setSize reads the number of instances of the workload n from r at path. Where several blocks give one, as the profiles
+// of an autoscaler do, the lowest counts. A missing size or a size of 0 becomes 1.
 func (n *node) setSize(r *tfconfig.Resource, path string) {
-	n.Instances = n.sizeAt(r, path)
-}
-
-// sizeAt returns the number of instances that r has at path. Where several blocks give one, as the profiles of an
-// autoscaler do, the lowest counts. The result is at least 1.
-func (n *node) sizeAt(r *tfconfig.Resource, path string) int {
 	size := n.numberOr(r, path, 1)
 	for _, item := range r.Get(path).Items() {
 		number, known := item.Number()
@@ -107,12 +103,13 @@ func (n *node) sizeAt(r *tfconfig.Resource, path string) int {
 		}
 		size = int(max(0, min(float64(size), number)))
 	}
+	staysAtZero := r.Type != "azurerm_container_app" // a request starts such an app
 	if size == 0 {
-		n.simplify("%s runs one instance, although it can scale to zero")
+		n.record(assumption{claim: "%s runs one instance, although it can scale to zero", stopped: staysAtZero})
 	} else if !r.Get(path).IsSet() && slices.Contains(zeroByDefault, path) {
-		n.simplify("%s runs one instance, although `" + path + "` is 0 by default")
+		n.record(assumption{claim: "%s runs one instance, although `" + path + "` is 0 by default", stopped: staysAtZero})
 	}
-	return max(size, 1)
+	n.Instances = max(size, 1)
 }
 
 // zeroByDefault lists the sizes that the providers set to 0 if the files omit them.

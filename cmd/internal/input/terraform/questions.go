@@ -37,6 +37,7 @@ func (n *node) addQuestions(cloud *topology.Cloud) {
 			Service: n.Name,
 			Subject: fmt.Sprintf(a.claim, n.Name),
 			Answer:  a.answer,
+			Stopped: a.stopped,
 		}
 		if variables := variablesIn(a.causes); len(variables) > 0 {
 			q.Answer = "--var " + strings.Join(variables, "=VALUE --var ") + "=VALUE"
