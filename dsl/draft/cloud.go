@@ -323,7 +323,7 @@ func (d *cloudDrafter) declareInstance(p *topology.Part) string {
 	node := d.param("node")
 	restart, replace := d.recoveryTimes(p)
 	name := p.Instance + "-" + seconds(p.Detect)
-	detect := seconds(p.Detect) // the time to detect a hang
+	detect := detectionTime(p.Detect, d.param)
 	detectedBy := "a health check fails"
 	hangRepair := replace // the time to repair a hang once it is detected
 	if p.Detect == 0 {    // there is no health check

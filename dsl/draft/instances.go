@@ -95,19 +95,22 @@ func (d *drafter) hangClause(s *topology.Service, plusDelay string) (clause, suf
 	if livenessSeconds > 0 && livenessSeconds != usualLiveness {
 		suffix = "-probed-" + seconds(livenessSeconds)
 	}
-	unready := seconds(readinessSeconds)
-	isRemovedEarly := readinessSeconds > 0 && healthCheck(s) == ""
 	switch {
-	case isRemovedEarly && livenessSeconds == 0:
-		suffix = "-without-liveness-unready-" + unready
-		clause = fmt.Sprintf("fails silent every %s detect %s repair max(%s - %s, 0s) + %s  "+
-			"# hangs until a person notices, but gets no requests once it is unready",
-			d.param("hang"), unready, d.param("noticed"), unready, restart)
-	case isRemovedEarly && readinessSeconds < livenessSeconds:
+	case readinessSeconds > 0 && healthCheck(s) == "" && (livenessSeconds == 0 || readinessSeconds < livenessSeconds):
+		unready := seconds(readinessSeconds)
+		until := "the liveness probe restarts it"
+		rest := seconds(livenessSeconds - readinessSeconds)
+		if livenessSeconds == 0 {
+			suffix = "-without-liveness"
+			until = "a person notices"
+			rest = fmt.Sprintf("max(%s - %s, 0s)", d.param("noticed"), unready)
+		} else if livenessSeconds > quickestPerson {
+			rest = fmt.Sprintf("max(%s - %s, 0s)", detectionTime(livenessSeconds, d.param), unready)
+		}
 		suffix += "-unready-" + unready
 		clause = fmt.Sprintf("fails silent every %s detect %s repair %s + %s  "+
-			"# hangs until the liveness probe restarts it, but gets no requests once it is unready",
-			d.param("hang"), unready, seconds(livenessSeconds-readinessSeconds), restart)
+			"# hangs until %s, but gets no requests once it is unready",
+			d.param("hang"), detectionTime(readinessSeconds, d.param), rest, restart, until)
 	case livenessSeconds > 0:
 		if d.earlierRules {
 			suffix = ""

@@ -20,12 +20,12 @@ var goodPractices = []func(*topology.Service, *rand.Rand){
 	func(s *topology.Service, _ *rand.Rand) { s.Recreated = false },
 	func(s *topology.Service, r *rand.Rand) {
 		if s.Detect == 0 {
-			s.Detect = []float64{10, 30, 100, 300}[r.IntN(4)]
+			s.Detect = []float64{10, 30, 100, 300, 3600}[r.IntN(5)]
 		}
 	},
 	func(s *topology.Service, r *rand.Rand) {
 		if s.Unready == 0 {
-			period := []float64{2, 10, 60}[r.IntN(3)]
+			period := []float64{2, 10, 60, 900}[r.IntN(4)]
 			s.Readiness = topology.Probe{Period: period, Timeout: 1, Failures: 3, Successes: 2, InitialDelay: 10 * period}
 			s.Unready = 3 * period
 		}
@@ -81,5 +81,17 @@ func TestGoodPracticeNeverLooksWorse(t *testing.T) {
 				before[i] = after
 			}
 		}
+	}
+}
+
+func TestWeakPracticeInCloudNeverLooksWorse(t *testing.T) {
+	down := func(detect, canary float64) float64 {
+		return unavailabilities(t, draft.NewCloud(shopCloud(func(web, _ *topology.Part, _ *topology.Cloud) {
+			web.Detect = detect
+			web.Canary = canary
+		})))["web"]
+	}
+	if none, slow, wide := down(0, 0), down(3000, 0), down(0, 0.9); max(slow, wide) > none*(1+1e-9) {
+		t.Errorf("got %g with a slow health check and %g with a wide canary, but %g with neither", slow, wide, none)
 	}
 }

@@ -12,8 +12,9 @@ import (
 
 // These times are in seconds.
 const (
-	restartTime   = 20 // a guess
-	usualLiveness = 30 // the time that a probe with the default settings needs to detect a hang
+	restartTime    = 20  // a guess
+	usualLiveness  = 30  // the time that a probe with the default settings needs to detect a hang
+	quickestPerson = 300 // the low end of the param `noticed`
 
 	usualStart = 60 // a longer initial delay gets a question
 	slowStart  = 10 // with a health check, a longer initial delay is added to each restart
@@ -59,13 +60,22 @@ func plusStartDelay(s *topology.Service) string {
 	return " + " + seconds(s.Readiness.InitialDelay)
 }
 
+// detectionTime returns the model text for the time until a hang is detected, if a probe needs the given seconds. A
+// person can be quicker than a very slow probe.
+func detectionTime(probe float64, param func(string) string) string {
+	if probe <= quickestPerson {
+		return seconds(probe)
+	}
+	return fmt.Sprintf("min(%s, %s)", seconds(probe), param("noticed"))
+}
+
 // livenessDetection returns the model text for the time until a liveness probe restarts a hung instance of s.
 //
 // Under the earlier rules, services share one component, and get the longest time among the slow probes or among the
 // others. If a restart races against a health check, the distribution matters, so the time is fixed(...).
 func (d *drafter) livenessDetection(s *topology.Service) string {
 	if !d.earlierRules {
-		return seconds(s.Detect)
+		return detectionTime(s.Detect, d.param)
 	}
 	text := seconds(d.fastLiveness)
 	if s.Detect > slowProbe {
