@@ -2,6 +2,7 @@ package traces
 
 import (
 	"cmp"
+	"net/netip"
 	"slices"
 	"strings"
 )
@@ -30,15 +31,21 @@ func (r *decoder) meshEndpoints(labels map[string]string) (client, server string
 	return client, server
 }
 
-// passthroughHost returns the host outside the mesh that a series calls, or "" if it names none.
+// passthroughHost returns the host outside the mesh that a series calls, or "" if it calls none. IP addresses change, so
+// those of one client get a single name.
 func passthroughHost(labels map[string]string) string {
-	address := firstKnownLabel(labels, "destination_service")
-	isOutside := labels["destination_service_name"] == "PassthroughCluster" &&
-		firstKnownLabel(labels, "destination_workload") == ""
-	if !isOutside || isIPOrLocalhost(address) {
+	if labels["destination_service_name"] != "PassthroughCluster" || firstKnownLabel(labels, "destination_workload") != "" {
 		return ""
 	}
-	return hostOf(address)
+	host := hostOf(firstKnownLabel(labels, "destination_service"))
+	if !isIPOrLocalhost(host) {
+		return host
+	}
+	client := firstKnownLabel(labels, "source_canonical_service", "source_app", "source_workload")
+	if ip, _ := netip.ParseAddr(strings.Trim(host, "[]")); client == "" || !ip.IsGlobalUnicast() { // it is on the node
+		return ""
+	}
+	return client + "-passthrough"
 }
 
 // connectionType returns the label connection_type of a series, or its equivalent for a host outside the mesh.

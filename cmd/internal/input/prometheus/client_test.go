@@ -91,8 +91,9 @@ func TestIstioLabels(t *testing.T) {
 			`","destination_service_name":"PassthroughCluster"},"values":[[3600,"9"]]}`
 	}
 	c := clientOf(t, func(w http.ResponseWriter, _ *http.Request) {
-		fmt.Fprintf(w, `{"status":"success","data":{"result":[%s,%s]}}`,
-			series("prod", "pay.bank.example:443"), series("staging", "unknown"))
+		fmt.Fprintf(w, `{"status":"success","data":{"result":[%s,%s,%s,%s]}}`,
+			series("prod", "pay.bank.example:443"), series("staging", "unknown"),
+			series("prod", "192.0.2.1:443"), series("prod", "[2001:db8::1]:443"))
 	})
 	o := Options{From: time.Unix(0, 0), To: time.Unix(3600, 0), Rename: strings.Clone}
 	r := &reader{client: c, result: &Measurement{}, Options: o}
@@ -101,8 +102,10 @@ func TestIstioLabels(t *testing.T) {
 		t.Fatalf("want a warning about two clusters, got %v, %v", r.result.Diagnostics, err)
 	}
 	graph, _, _ := r.graph(s)
-	if host := graph.Find("pay.bank.example"); host == nil || !host.External || len(graph.Services) != 2 {
-		t.Errorf("got %+v", graph.Services)
+	for _, name := range []string{"pay.bank.example", "pay-passthrough"} {
+		if host := graph.Find(name); host == nil || !host.External || len(graph.Services) != 3 {
+			t.Errorf("want %s, got %+v", name, graph.Services)
+		}
 	}
 }
 
