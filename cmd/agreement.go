@@ -3,6 +3,7 @@ package cmd
 import (
 	"fmt"
 	"maps"
+	"math"
 	"slices"
 
 	"nines/cmd/internal/analyze"
@@ -31,16 +32,17 @@ const agreementTolerance = 0.2
 // reproduce.
 func (p *program) checkAgreement(a *agreement, file string, text []byte) []byte {
 	const listed = 5
-	var names, differing, unchecked []string
+	var names, differing, harmless, unchecked []string
 	for _, r := range a.Rows {
 		names = append(names, r.Name)
 	}
 	withTargets, targets := draft.WithTargets(text, names)
-	values := p.quickUnavailabilities(file, withTargets, slices.Collect(maps.Values(targets)))
+	m := p.compileImported(file, withTargets)
+	results := p.quickResults(m, slices.Collect(maps.Values(targets)), model.Availability)
 	sentences := map[string]string{}
 	for i := range a.Rows {
 		r := &a.Rows[i]
-		r.Model = values[targets[r.Name]]
+		r.Model = finiteValue(results[targets[r.Name]], model.Unavailability)
 		isDeclared := targets[r.Name] != ""
 		switch {
 		case !r.Decisive || r.Observed == nil:
@@ -56,7 +58,12 @@ func (p *program) checkAgreement(a *agreement, file string, text []byte) []byte 
 			}
 			sentences[r.Name] = fmt.Sprintf("%s was down for %s in %s, but the model gave it %s.",
 				r.Name, observed, quantity.Duration(a.Watched(*r)), modeled)
-			differing = append(differing, r.Name)
+			if excuse := p.excuse(a, r, m, targets[r.Name]); excuse != "" {
+				sentences[r.Name] += " " + excuse
+				harmless = append(harmless, r.Name)
+			} else {
+				differing = append(differing, r.Name)
+			}
 		}
 	}
 	if differing != nil {
@@ -70,7 +77,45 @@ func (p *program) checkAgreement(a *agreement, file string, text []byte) []byte 
 			"The model was not compared with the data of %s, because it gives no quick result.",
 			lists.Join(unchecked, listed))
 	}
-	return draft.WithDisagreements(text, names, sentences)
+	return draft.WithDisagreements(text, names, harmless, sentences)
+}
+
+// excuse returns a sentence that says why the difference between a row and its target in m is no sign of an error. It
+// returns "" if it may be one.
+func (p *program) excuse(a *agreement, r *report.MeasuredRow, m *compiled.Model, target string) string {
+	const (
+		resolution = 60   // seconds; metrics and most tables are no more precise
+		smallShare = 1e-3 // of the period
+		mostUnseen = 3    // if more outages are expected, the chance of seeing none is below 5 %
+	)
+	if r.Model == nil {
+		return ""
+	}
+	period := a.Watched(*r)
+	excess := (r.Model.Value - *r.Observed) * period
+	if math.Abs(excess) < min(resolution, smallShare*period) {
+		return "The difference is under a minute."
+	}
+	var outages, downtime float64
+	for _, row := range a.Rows {
+		outages += float64(row.Outages)
+		downtime += row.Downtime
+	}
+	// An outage that the service did not have could reach it in the model, through a wrong dependency.
+	if !a.Monitored || excess < 0 || downtime > (1+agreementTolerance)**r.Observed*period {
+		return ""
+	}
+	result := p.quickResults(m, []string{target}, model.Outages, model.MeanOutage)[target]
+	perYear, length := finiteValue(result, model.Outages), finiteValue(result, model.MeanOutage)
+	if perYear == nil || length == nil {
+		return ""
+	}
+	expected := perYear.Value * period / model.Year
+	comesFromOutages := excess <= (1+agreementTolerance)*(expected*length.Value-downtime) // and not from steady errors
+	if !comesFromOutages || expected-outages > mostUnseen {
+		return ""
+	}
+	return "Its rarer failures may have missed that period by chance."
 }
 
 // showAgreement prints the comparison and the diagnostics, given the values of --update and --output.
@@ -100,16 +145,16 @@ func (p *program) compileImported(file string, text []byte) *compiled.Model {
 	return source.Compile(p.ctx, compiled.Variant{})
 }
 
-// quickUnavailabilities evaluates some targets of a model. It leaves out those that have no quick result.
-func (p *program) quickUnavailabilities(file string, text []byte, targets []string) map[string]*model.Value {
+// quickResults evaluates some targets of a model. It leaves out those that have no quick result.
+func (p *program) quickResults(whole *compiled.Model, targets []string, measures ...model.Measure) map[string]model.Result {
 	p.showProgress("checking the model")
 	defer p.endProgressLine()
-	m := p.compileImported(file, text)
+	m := *whole
 	if m.System == nil {
 		return nil
 	}
 	m.System = m.System.Hard()
-	q := analyze.Question{Measures: []model.Measure{model.Availability}, LongRun: true}
+	q := analyze.Question{Measures: measures, LongRun: true}
 	for _, t := range m.System.Targets {
 		if slices.Contains(targets, t.Name) && partialCalls(m.System, t) <= maxPartialCalls {
 			q.Targets = append(q.Targets, t.Name)
@@ -118,19 +163,25 @@ func (p *program) quickUnavailabilities(file string, text []byte, targets []stri
 	if q.Targets == nil {
 		return nil
 	}
-	a := &analyze.Analyzer{Model: m, Options: p.analysisOptions(&modelFlags{})}
+	a := &analyze.Analyzer{Model: &m, Options: p.analysisOptions(&modelFlags{})}
 	a.Typing = true // limits the effort
 	answer, err := a.Results(p.ctx, q)
 	if err != nil {
 		return nil
 	}
-	values := map[string]*model.Value{}
+	results := map[string]model.Result{}
 	for _, result := range answer.Results {
-		if v, has := result.Find(model.Unavailability); has && quantity.Finite(v.Value) {
-			values[result.Target.Name] = &v
-		}
+		results[result.Target.Name] = result
 	}
-	return values
+	return results
+}
+
+// finiteValue returns a measure of a result, or nil if it is missing or not finite.
+func finiteValue(result model.Result, m model.Measure) *model.Value {
+	if v, has := result.Find(m); has && quantity.Finite(v.Value) {
+		return &v
+	}
+	return nil
 }
 
 // maxPartialCalls limits the partial dependencies of a target that is evaluated. Each can double the work of both

@@ -101,8 +101,8 @@ func newDisturbedSystem(seed uint64) (*fakePrometheus, float64) {
 	return &s.fakePrometheus, truth
 }
 
-// evaluatedDowntime returns the unavailability of a service in a model, and whether eval says that the model disagrees
-// with its data.
+// evaluatedDowntime returns the unavailability of a service in a model, and whether eval says that the model differs
+// from its data.
 func evaluatedDowntime(t *testing.T, file, service string) (unavailability float64, warned bool) {
 	t.Helper()
 	// Ranges and the shapes of repair times do not change the result, and are slow to evaluate.
@@ -116,7 +116,8 @@ func evaluatedDowntime(t *testing.T, file, service string) (unavailability float
 	if err := json.Unmarshal([]byte(stdout), &report); err != nil || code != 0 {
 		t.Fatalf("exit code %d, %v\n%s%s", code, err, stderr, text)
 	}
-	return report.Results[0].Measures.Unavailability.Value, strings.Contains(stdout+stderr, "W195")
+	warned = regexp.MustCompile("W195|N273").MatchString(stdout + stderr)
+	return report.Results[0].Measures.Unavailability.Value, warned
 }
 
 func TestImportReproducesDisturbedMetrics(t *testing.T) {
@@ -130,6 +131,9 @@ func TestImportReproducesDisturbedMetrics(t *testing.T) {
 		file := filepath.Join(t.TempDir(), "m.nines")
 		runOn(t, f.start(t), 0, "import", "prometheus", "-o", file)
 		got, warned := evaluatedDowntime(t, file, "web")
+		if strings.Contains(read(t, file), "[differs") && math.Abs(got-truth)*float64(f.minutes) > 1 {
+			t.Errorf("seed %d: got %g with only a note, want %g", seed, got, truth)
+		}
 		if warned {
 			warnings++
 			t.Logf("seed %d: a warning for %.2f times the true downtime", seed, got/truth)
@@ -164,4 +168,22 @@ func TestFitHandwrittenModel(t *testing.T) {
 	}
 	other := reportModel(t, "service shop { fails every 1y repair 1h }\n")
 	wantPhrases(t, runOn(t, server, 2, "fit", "--update", other), "--map")
+}
+
+// Two days without an outage are no evidence against the default failures, but they are against hourly crashes.
+func TestCalmSystem(t *testing.T) {
+	calm := func(int) (float64, float64) { return 100, 0 }
+	f := &fakePrometheus{minutes: 2880, calls: []fakeCall{{client: "gateway", server: "web", counts: calm}}}
+	for i := range 6 {
+		f.calls = append(f.calls, fakeCall{client: "web", server: fmt.Sprint("s", i), counts: calm})
+	}
+	server := f.start(t)
+	file := filepath.Join(t.TempDir(), "m.nines")
+	wantPhrases(t, runOn(t, server, 0, "import", "prometheus", "-o", file), "!W195")
+	_, stdout, stderr := run("eval", file)
+	wantPhrases(t, stdout+stderr, "N273", "by chance", "!W195")
+
+	file = reportModel(t, regexp.MustCompile(`param crash .*`).ReplaceAllString(read(t, file), "param crash = 1h"))
+	wantPhrases(t, runOn(t, server, 0, "import", "prometheus", "--update", file), "W195")
+	wantPhrases(t, read(t, file), "[disagrees: web]", "![differs")
 }

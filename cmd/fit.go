@@ -69,7 +69,7 @@ its name. Canceled tickets, scheduled maintenance and notices are left out.
 A monitor's log also works, with a time and a status of up or down in each row.
 
 nines prints the model's downtime beside the observed one. If they differ by
-more than 20 %, it warns you, and says so in the model.
+more than 20 %, it says so in the model.
 
 Use --from to say when you began recording incidents. Otherwise the period
 begins with the first incident, which is then not counted.
@@ -158,7 +158,7 @@ func (p *program) fit(file string, f *fitFlags) error {
 		sys, _ = dsl.Load(f.update, p.files.Texts[f.update], p.dslOptions())
 	}
 	inherited := p.removeInherited(incidents, f.update, sys)
-	options.CanShare = p.canShare(f.update, incidents, false /* monitored */)
+	options.CanShare = draft.CanShare(p.files.Texts[f.update], incidents.Components, false /* monitored */)
 	fit, err := incidents.Fit(options)
 	if err != nil {
 		hint := ""
@@ -188,6 +188,13 @@ func (p *program) agreementWithLog(log *history.History, fit *history.Fit, sys *
 	a := &agreement{Measured: report.Measured{From: fit.From, To: fit.To}}
 	if columns := log.Columns(); columns != "" {
 		a.Remarks = []string{chart.Clean(columns)}
+	}
+	_, declared := draft.WithTargets(p.files.Texts[f.update], fit.Unshared)
+	isAbsent := func(name string) bool { return sys != nil && declared[name] == "" }
+	if unshared := slices.DeleteFunc(slices.Clone(fit.Unshared), isAbsent); len(unshared) > 0 {
+		const listed = 5
+		a.Remarks = append(a.Remarks, "Some incidents of "+chart.Clean(lists.And(lists.Few(unshared, listed)))+
+			" name other components too, but count as separate failures. Put the instances that fail together in a `domain`.")
 	}
 	a.help = "Check for incidents that have no end or no length, or that reach beyond the period."
 	switch {
@@ -223,14 +230,6 @@ func (p *program) agreementWithLog(log *history.History, fit *history.Fit, sys *
 		a.Rows = append(a.Rows, row)
 	}
 	return a
-}
-
-// canShare returns the value of history.Options.CanShare. modelFile is "", or a file that has been read.
-func (p *program) canShare(modelFile string, h *history.History, monitored bool) func(string) bool {
-	if modelFile == "" {
-		return func(string) bool { return true }
-	}
-	return draft.CanShare(p.files.Texts[modelFile], h.Components, monitored)
 }
 
 // writeFitted compares a fitted model with its data, and writes both the model and the comparison.

@@ -32,7 +32,7 @@ func (p *program) fitServer(address string, f *fitFlags) error {
 		To:       m.Traffic.To(),
 		Known:    priors,
 		Forecast: f.forecast,
-		CanShare: p.canShare(f.update, outages, true /* monitored */),
+		CanShare: draft.CanShare(p.files.Texts[f.update], outages.Components, true /* monitored */),
 	})
 	if err != nil {
 		return err

@@ -38,12 +38,12 @@ func (p *program) importPrometheus(address string, f *importFlags) error {
 	}
 	m.Traffic.Calls = nil // makes room for the solver
 	outages := m.History()
-	options := history.Options{From: m.Traffic.From, To: m.Traffic.To(), CanShare: func(string) bool { return true }}
+	var withAllServices []byte
 	if f.update != "" {
-		withAllServices, _ := draft.Update(text, m.Topology)
-		options.CanShare = draft.CanShare(withAllServices, outages.Components, true /* monitored */)
+		withAllServices, _ = draft.Update(text, m.Topology)
 	}
-	fit, err := outages.Fit(options)
+	canShare := draft.CanShare(withAllServices, outages.Components, true /* monitored */)
+	fit, err := outages.Fit(history.Options{From: m.Traffic.From, To: m.Traffic.To(), CanShare: canShare})
 	if err != nil {
 		return err
 	}

@@ -11,11 +11,17 @@ import (
 
 // This file serves the comparison of a model with the data that it was made from.
 
-// tagDisagrees begins a comment that says how the declaration in its value differed from the data.
-const tagDisagrees = "disagrees"
+// These tags begin a comment that says how the declaration in its value differed from the data.
+const (
+	tagDisagrees = "disagrees"
+	tagDiffers   = "differs" // the difference is no sign of an error
+)
 
-// DisagreementCode is the code of the warning about a model that does not reproduce its data.
-const DisagreementCode = "W195"
+// These are the codes of the diagnostics about a model that does not reproduce its data.
+const (
+	DisagreementCode = "W195"
+	differenceCode   = "N273"
+)
 
 // WithTargets returns a model that has a result for each of the names from a log that it declares. The map gives the
 // name of that result. The first element of an array represents all of them.
@@ -52,14 +58,20 @@ func (b *block) firstInstance() string {
 }
 
 // WithDisagreements returns the model with a comment at its top for each of the compared names that has a sentence in
-// found. These replace the earlier comments about the compared names.
-func WithDisagreements(text []byte, compared []string, found map[string]string) []byte {
+// found. These replace the earlier comments about the compared names. The differences of the harmless names will give
+// only a note.
+func WithDisagreements(text []byte, compared, harmless []string, found map[string]string) []byte {
 	u := newUpdate(text)
 	inModel := u.modelNames(compared)
 	replaced := map[string]bool{}
 	for _, name := range compared {
 		m := marker{tag: tagDisagrees, value: oneLine(inModel[name])}
+		mild := marker{tag: tagDiffers, value: m.value}
 		replaced[m.String()] = true
+		replaced[mild.String()] = true
+		if slices.Contains(harmless, name) {
+			m = mild
+		}
 		if found[name] != "" {
 			u.insert(0, m.prefixComment(oneLine(found[name]))+"\n")
 		}
@@ -72,18 +84,26 @@ func WithDisagreements(text []byte, compared []string, found map[string]string) 
 	return applyEdits(u.file, text, u.edits)
 }
 
-// Disagreement returns one warning for the comments that WithDisagreements wrote, or nil if there are none.
+// Disagreement returns at most one warning and one note for the comments that WithDisagreements wrote.
 func Disagreement(file string, text []byte) []model.Diagnostic {
-	if !bytes.Contains(text, []byte("["+tagDisagrees)) {
+	warning := model.Diagnostic{Severity: model.Warning, Code: DisagreementCode, Pos: model.Pos{File: file}}
+	note := model.Diagnostic{Severity: model.Note, Code: differenceCode, Pos: warning.Pos}
+	return append(repeatComments(text, tagDisagrees, warning), repeatComments(text, tagDiffers, note)...)
+}
+
+// repeatComments completes d from the comments with a tag. It returns nil if there are none.
+func repeatComments(text []byte, tag string, d model.Diagnostic) []model.Diagnostic {
+	if !bytes.Contains(text, []byte("["+tag)) {
 		return nil
 	}
-	d := model.Diagnostic{Severity: model.Warning, Code: DisagreementCode, Pos: model.Pos{File: file}}
 	var others []string
 	for _, c := range newUpdate(text).file.Comments {
 		switch m := leadingMarker(c.Text); {
-		case m.tag != tagDisagrees:
+		case m.tag != tag:
 		case d.Summary != "":
 			others = append(others, m.value)
+		case tag == tagDiffers:
+			d.Summary = oneLine(textAfterMarker(c.Text))
 		default:
 			d.Summary = "This model did not reproduce its data. " + oneLine(textAfterMarker(c.Text))
 			d.Help = fmt.Sprintf("Correct the model if needed, then delete the [disagrees] comments from line %d on.", c.Pos.Line)

@@ -63,13 +63,16 @@ func multiple(param string, factor float64) string {
 }
 
 // CanShare returns the value of history.Options.CanShare for a fit of the named components that will update a model.
-// monitored says whether the data comes from metrics.
+// text is nil for a new model, and monitored says whether the data comes from metrics.
 func CanShare(text []byte, components []string, monitored bool) func(string) bool {
+	if text == nil {
+		return func(string) bool { return true }
+	}
 	u := newUpdate(text)
 	names := u.modelNames(components)
 	return func(component string) bool {
 		b := u.find(names[component])
-		if b == nil || b.parent != nil || !u.isSingle(b) {
+		if b == nil || b.parent != nil || !u.isSingle(b) || u.isPlacedByCaller(b) {
 			return false
 		}
 		// Any other declaration keeps the failures that the user wrote, and these include the shared ones.
@@ -86,6 +89,13 @@ func (u *update) isSingle(b *block) bool {
 	_, ok := clausesOf(b)
 	replicas := regexp.MustCompile(`[\s,({]` + regexp.QuoteMeta(b.name) + `\s+x\s`)
 	return ok && strings.HasSuffix(u.sourceOf(b.statement), "}") && !replicas.Match(u.code)
+}
+
+// isPlacedByCaller reports whether b is a component that is used as in `needs db in zone`. It cannot need another
+// component then, unless it has a domain of its own.
+func (u *update) isPlacedByCaller(b *block) bool {
+	placed := regexp.MustCompile(`[\s,({]` + regexp.QuoteMeta(b.name) + `\s+in\s`)
+	return b.keyword == "component" && placed.Match(u.code) && !placed.MatchString(u.codeOf(b.statement))
 }
 
 // withShared replaces the shared failures of the components of f in a model.

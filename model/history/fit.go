@@ -83,8 +83,9 @@ type Fit struct {
 	Undo       Estimate // the mean length of the outage that a bad deploy causes, in seconds
 	Harm       Estimate // the share of requests that fail during that outage
 
-	Groups []Group   // in decreasing order of downtime
-	Shared Component // the failures of all groups together
+	Groups   []Group   // in decreasing order of downtime
+	Shared   Component // the failures of all groups together
+	Unshared []string  // the components that share a row of the table with others, but cannot be in a Group
 
 	Monitored bool // the history comes from FromMonitoring, so the failures include bad deploys and all other causes
 }

@@ -114,6 +114,8 @@ func (r *reader) reportOmissions() {
 	}
 }
 
+const noOutageHelp = "Delete the rows during which no requests failed."
+
 // reportLowPriority writes a note about the incidents with a low priority. Teams use priorities too differently for
 // these rows to be left out.
 func (r *reader) reportLowPriority() {
@@ -126,7 +128,7 @@ func (r *reader) reportLowPriority() {
 		summary = fmt.Sprintf("%d rows (lines %s) count as outages, although their priority is low.",
 			len(rows), listLines(rows))
 	}
-	r.Report(model.Note, "N271", rows[0], "Delete the rows during which no requests failed.", "%s", summary)
+	r.Report(model.Note, "N271", rows[0], noOutageHelp, "%s", summary)
 }
 
 // listLines returns the line numbers of two or more positions as a list in English.

@@ -52,7 +52,7 @@ type Incident struct {
 	Hits       float64 // the share of requests that failed; 0 means unknown, and is treated as 1
 	Mode       string  // how the component failed, such as "hang"; "" if the table does not say
 
-	severity                string
+	severity, status        string
 	minor                   bool // the table suggests that many requests still succeeded
 	dayOnly                 bool // the start has no time of day
 	at, componentAt, modeAt model.Pos
@@ -106,6 +106,7 @@ type row struct {
 	duration, hits cell       // the duration and the share of failed requests, if they are given
 	cause          string
 	severity       string
+	status         string
 	minor          bool
 	state          state
 	mode           cell
@@ -394,6 +395,7 @@ func (r *reader) addRow(cells *table.Row, components []string, componentAt model
 		cause:       norm.NFKC.String(cells.Cell("cause")),
 		mode:        cell{text: norm.NFKC.String(cells.Cell("mode")), at: cells.At("mode")},
 		severity:    wordIn(cells, "severity"),
+		status:      stateIn(cells, "status"),
 		minor:       hasWord(cells, minorWords, "severity", "impact", "type", "status", "event"),
 		componentAt: componentAt,
 		dayOnly:     isDayOnly(start),
@@ -517,13 +519,15 @@ var (
 // record matches a cell that describes one component by several fields, as ServiceNow's API writes a reference.
 var record = lazyRegexp(`^\{ ?["']\w+["'] ?:[^{}\n]*\}$`)
 
+// listItem matches one name in a list. A separator inside parentheses, as in "API (EU, US)", belongs to the name.
+var listItem = lazyRegexp(`(?:\([^()\n]*\)|[^,;|\n])+`)
+
 // componentNames returns the distinct component names in the cells, without Markdown formatting. A cell
 // can list several names, separated by commas, semicolons, vertical bars or line breaks.
 func componentNames(cells []string) []string {
-	isSeparator := func(c rune) bool { return strings.ContainsRune(",;|\n", c) }
 	var list []string
 	for _, cell := range cells {
-		names := strings.FieldsFunc(cell, isSeparator)
+		names := listItem().FindAllString(cell, -1)
 		if record().MatchString(cell) {
 			names = []string{cell}
 		}
@@ -728,6 +732,7 @@ func (r *reader) incidentOf(w *row) Incident {
 		Cause:       w.cause,
 		Mode:        w.mode.text,
 		severity:    w.severity,
+		status:      w.status,
 		minor:       w.minor,
 		dayOnly:     w.dayOnly,
 		at:          w.at,

@@ -98,6 +98,7 @@ func (h *History) Review(o Options) (_ []model.Diagnostic, ok bool) {
 		}
 	}
 	h.reviewLengths(inside, &found)
+	h.reviewStatuses(&found)
 	h.reviewSeverities(f, inside, &found)
 	return found.Diagnostics, true
 }
@@ -121,6 +122,27 @@ func (h *History) reviewLengths(inside map[string][]Incident, found *model.Probl
 			}
 			seen[i.Start.Unix()] = true
 		}
+	}
+}
+
+// reviewStatuses reports a table whose statuses may separate outages from other periods. In a table of tickets, the rows
+// that have ended are all closed, or all alike.
+func (h *History) reviewStatuses(found *model.Problems) {
+	const listed = 5
+	all := map[string]bool{}
+	var doubtful []string
+	for _, i := range h.incidents {
+		if i.isOpen() || i.status == "" || all[i.status] || slices.Contains(closedStatuses, i.status) {
+			continue
+		}
+		all[i.status] = true
+		if stateWords[i.status] != stateDown && !slices.Contains(minorWords, i.status) && len(doubtful) < listed {
+			doubtful = append(doubtful, quote(i.status))
+		}
+	}
+	if h.logged == nil && len(all) > 1 && doubtful != nil {
+		found.Report(model.Note, "N271", model.Pos{File: h.incidents[0].at.File}, noOutageHelp,
+			"Rows count as outages even if their status is %s.", strings.Join(doubtful, " or "))
 	}
 }
 

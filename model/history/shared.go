@@ -37,10 +37,17 @@ type event struct {
 func (h *History) fitShared(f *Fit, failures map[string][]outage, o *Options) {
 	own := map[string][]Incident{}
 	var candidates []Incident
+	inRow := map[int]int{} // by line: the number of components
+	for _, i := range h.incidents {
+		inRow[i.at.Line]++
+	}
 	for _, name := range h.Components {
 		canShare := h.units[name] <= 1 && o.CanShare(name)
 		for _, x := range failures[name] {
 			for _, i := range x.incidents {
+				if !canShare && !f.Monitored && inRow[i.at.Line] > 1 {
+					f.Unshared = append(f.Unshared, name)
+				}
 				if canShare && !x.open && f.counts(x.start(), o) {
 					candidates = append(candidates, i)
 				} else {
@@ -49,6 +56,7 @@ func (h *History) fitShared(f *Fit, failures map[string][]outage, o *Options) {
 			}
 		}
 	}
+	f.Unshared = slices.Compact(f.Unshared)
 	// In a long table, many unrelated incidents nearly coincide. Metrics have few outages, but blur their times.
 	slack := f.To.Sub(f.From)
 	if !f.Monitored {

@@ -3,6 +3,7 @@ package history
 import (
 	"slices"
 	"strconv"
+	"strings"
 	"time"
 
 	"nines/model/encoding/table"
@@ -37,6 +38,12 @@ var stateNumbers = map[string]state{
 	"0": stateDown, "1": stateUp, "2": stateUp, "3": statePaused, "false": stateDown, "true": stateUp,
 }
 
+// stateIn is like wordIn, but drops a detail in parentheses, as in "online (200)".
+func stateIn(cells *table.Row, column string) string {
+	word, _, _ := strings.Cut(wordIn(cells, column), " (")
+	return word
+}
+
 // numericState looks up a cell in stateNumbers. Some programs write 1 as "1.0".
 func numericState(word string) state {
 	if x, err := strconv.ParseFloat(word, 64); err == nil {
@@ -59,7 +66,7 @@ func findStateLog(text []byte) stateLog {
 		numbers := map[state]bool{}
 		var saysUp, hasLengths, isKuma bool
 		table.Read("", text, columnsWithoutComponent([]string{column}), func(cells *table.Row) {
-			word := wordIn(cells, column)
+			word := stateIn(cells, column)
 			words[stateWords[word]] = true
 			numbers[numericState(word)] = true
 			saysUp = saysUp || word == "up"
@@ -95,7 +102,7 @@ func (r *reader) readState(cells *table.Row) state {
 			r.history.source.state += " (0 is down)"
 		}
 	}
-	switch word := wordIn(cells, column); {
+	switch word := stateIn(cells, column); {
 	case r.log.numeric && numericState(word) != noState:
 		return numericState(word)
 	case stateWords[word] != noState:
