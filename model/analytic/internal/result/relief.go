@@ -14,6 +14,10 @@ type Relief struct {
 	Requests      float64 // the share of the failed requests that may really succeed
 	Time          float64 // the share of the time down in which the target may really be up
 	Interruptions float64 // how often per second an outage may really pause
+
+	// A load causes a complete outage only if requests of a higher priority take all the capacity.
+	Starved       float64 // the share of the complete outages that may really be partial
+	StarvedPauses float64 // the further complete outages per second that their pauses may add
 }
 
 // AllowForRelief widens the values of r by x. It must be called before Conclude.
@@ -39,7 +43,11 @@ func (r *Report) AllowForRelief(x Relief) {
 			stretch(v, fewer, 1)
 		case model.Degraded:
 			stretch(v, fewer, 1/fewer)
-		case model.Outages, model.CompleteOutages:
+		case model.CompleteOutages:
+			if v.Value > 0 {
+				stretch(v, 1-x.Starved, 1+x.StarvedPauses*model.Year/v.Value)
+			}
+		case model.Outages:
 			stretch(v, fewer, more)
 		case model.MTBF, model.MeanUp, model.MeanOutage:
 			stretch(v, fewer/more, 1/fewer)

@@ -164,9 +164,10 @@ func (s *Structure) Relief(targets []*Target) ([]result.Relief, error) {
 		r := &all[i]
 		relieved := 0.0 // the share of the requests that are rejected during an ignored failure
 		for _, node := range s.Overloadable(t.Target) {
-			var share, outsideShare, outsideRate float64
+			var share, rate, outsideShare, outsideRate float64
 			for _, caller := range s.callersOf(&s.Sys.Nodes[node]) {
 				share += failed[caller]
+				rate += failures[caller]
 				// If t is down whenever the caller fails requests, the lower load does not change whether t is up.
 				if s.M.And(t.Up, s.Up(caller, allRequests).Not()) != bdd.False {
 					outsideShare += failed[caller]
@@ -177,11 +178,17 @@ func (s *Structure) Relief(targets []*Target) ([]result.Relief, error) {
 			r.Requests = max(r.Requests, share)
 			r.Time = max(r.Time, outsideShare)
 			r.Interruptions = max(r.Interruptions, outsideRate)
+			if n := &s.Sys.Nodes[node]; slices.ContainsFunc(n.Loads, n.ServesFirst) {
+				r.Starved = max(r.Starved, share)
+				r.StarvedPauses = max(r.StarvedPauses, rate*t.Down)
+			}
 		}
 		if t.Down > 0 {
 			r.Requests = min(r.Requests, relieved/t.Down)
 		}
-		if r.Requests > maxRequestRelief || r.Time > maxTimeRelief {
+		// The ranges are shares of the time down. A target that is mostly down may be up only while it is relieved.
+		isMostlyDown := relieved > 0 && s.Weights.Prob(t.Up).P < 0.5
+		if isMostlyDown || r.Requests > maxRequestRelief || r.Time > maxTimeRelief {
 			return nil, ErrManyLoads
 		}
 	}
