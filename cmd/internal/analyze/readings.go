@@ -29,12 +29,11 @@ func (a *Analyzer) readingNotes(ctx context.Context, results []model.Result) []m
 
 func (a *Analyzer) subject(results []model.Result) pitfall.Subject {
 	return pitfall.Subject{
-		System:      a.System,
-		Texts:       a.Texts,
-		Diagnostics: a.Diagnostics,
-		Results:     results,
-		Seed:        a.Seed,
-		Limits:      a.Limits,
+		System:  a.System,
+		Texts:   a.Texts,
+		Results: results,
+		Seed:    a.Seed,
+		Limits:  a.Limits,
 	}
 }
 

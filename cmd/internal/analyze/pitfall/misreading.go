@@ -29,27 +29,17 @@ const (
 	largeFactor  = 2
 )
 
-// An effort says how hard a check tries to find the downtime of a changed model.
-type effort int
-
-// These are the efforts.
-const (
-	solverOnly  effort = iota
-	maySimulate        // use a short simulation if the solver has no precise value
-)
-
 // A Subject is a model to check, with what is already known about it.
 type Subject struct {
-	System      *model.System
-	Texts       map[string][]byte  // the source of each file by its name
-	Diagnostics []model.Diagnostic // from loading the model
-	Results     []model.Result     // results that need not be calculated again; may be nil
-	Seed        uint64
-	Limits      answer.Limits // for Readings, which reuses the intermediate results in their cache
+	System  *model.System
+	Texts   map[string][]byte // the source of each file by its name
+	Results []model.Result    // results that need not be calculated again; may be nil
+	Seed    uint64
+	Limits  answer.Limits // for Readings, which reuses the intermediate results in their cache
 }
 
-// Misreadings looks for statements that probably do not mean what their author intended. Where the intended model has a
-// different result, it returns a note with both results. It skips models with more than maxComparedParts parts.
+// Misreadings returns the notes on surprising results that do not fit the table of package reading, because no edit
+// states the other meaning or because they compare more than downtimes. It skips models above maxComparedParts.
 //
 // Each check first looks for a pattern in the model, so most models are not evaluated at all.
 func Misreadings(ctx context.Context, subject Subject) []model.Diagnostic {
@@ -70,20 +60,10 @@ func Misreadings(ctx context.Context, subject Subject) []model.Diagnostic {
 		}
 	}
 	checks := []func() *model.Diagnostic{
-		c.restartDependencyNote,
-		c.equalSharesNote,
-		c.crewHoursNote,
-		c.deployHoursNote,
-		c.byzantineNote,
 		c.renewalNote,
-		c.commonRepairNote,
-		c.shockRepairNote,
-		c.workingDaysNote,
 		c.missionHoursNote,
-		c.manualFailoverNote,
 		c.partialOutagesNote,
 		c.firstMaintenanceNote,
-		c.sameClusterNote,
 		c.dataPeriodNote,
 		c.fixedTimesNote,
 		c.fixedWindowNote,
@@ -147,33 +127,9 @@ func differByFactor(a, b model.Value, ratio float64) bool {
 	return larger.Value >= ratio*smaller.Value && largerLow > smallerHigh
 }
 
-// compareDependents calls compare for each top-level service or system that depends on node, and returns the first
-// result that is not nil. It returns nil if there is none. It never simulates.
-func (c *misreadingCheck) compareDependents(node int, ratio float64, change func(*model.System)) *comparison {
-	for _, t := range c.topTargets {
-		if !t.dependsOn[node] {
-			continue
-		}
-		if found := c.compare(t.Target, ratio, solverOnly, change); found != nil {
-			return found
-		}
-	}
-	return nil
-}
-
-// compare is like evaluateChange, but it returns only a clear difference. The result is also nil if the two values
-// differ by less than the factor ratio, or if their bounds overlap.
-func (c *misreadingCheck) compare(t model.Target, ratio float64, how effort, change func(*model.System)) *comparison {
-	found := c.evaluateChange(t, how, change)
-	if found == nil || !differByFactor(found.written, found.changed, ratio) {
-		return nil
-	}
-	return found
-}
-
 // evaluateChange applies change to a copy of the system, and returns the unavailability of t before and after. It
 // returns nil unless both values are quick to find. After maxComparisons calls, it always returns nil.
-func (c *misreadingCheck) evaluateChange(t model.Target, how effort, change func(*model.System)) *comparison {
+func (c *misreadingCheck) evaluateChange(t model.Target, change func(*model.System)) *comparison {
 	if c.comparisons == maxComparisons {
 		return nil
 	}
@@ -185,7 +141,7 @@ func (c *misreadingCheck) evaluateChange(t model.Target, how effort, change func
 	sys := editableCopy(c.System, t)
 	change(sys)
 	changed, known := c.solve(sys)
-	if !known && how == maySimulate {
+	if !known {
 		changed, known = c.simulate(sys)
 	}
 	if !known {
@@ -285,67 +241,14 @@ func editModes(p *model.Part, edit func(*model.Mode)) {
 	p.Automaton = model.NewAutomaton(p.Modes)
 }
 
-// lineAt returns the source line on which at starts, without its comment. It returns "" if the line is unknown.
-func (c *misreadingCheck) lineAt(at model.Pos) string { return c.line(at.File, at.Line) }
-
-// line returns a line of a model file without its comment, or "" if it is unknown. Lines count from 1.
-func (c *misreadingCheck) line(file string, number int) string {
-	lines := strings.SplitN(string(c.Texts[file]), "\n", number+1)
-	if number < 1 || number > len(lines) {
-		return ""
-	}
-	return withoutComment(lines[number-1])
-}
-
 // withoutComment returns a line of a model up to its comment.
 func withoutComment(line string) string {
 	code, _, _ := strings.Cut(line, "#")
 	return code
 }
 
-// wordsAfter returns the words that follow a position on its last line, up to any comment. It returns nil if the line
-// is unknown or ends there.
-func (c *misreadingCheck) wordsAfter(at model.Pos) []string {
-	line := []rune(c.line(at.File, at.EndLine)) // columns count runes, from 1
-	if at.EndColumn < 1 || at.EndColumn > len(line) {
-		return nil
-	}
-	return strings.Fields(string(line[at.EndColumn-1:]))
-}
-
-// replicasOf returns the children of n as indexes of sys.Parts. It returns nil unless the children are two or more
-// replicas of the same component.
-func replicasOf(sys *model.System, n *model.Node) []int {
-	if len(n.Children) < 2 {
-		return nil
-	}
-	var parts []int
-	for _, child := range n.Children {
-		member := &sys.Nodes[child]
-		if member.Kind != model.Leaf {
-			return nil
-		}
-		parts = append(parts, member.Part)
-		if sys.Parts[member.Part].Template != sys.Parts[parts[0]].Template { // Template is the declared name
-			return nil
-		}
-	}
-	return parts
-}
-
 // affects reports whether t depends on any of parts.
 func (c *misreadingCheck) affects(parts []int, t model.Target) bool {
 	isListed := func(part int) bool { return slices.Contains(parts, part) }
 	return slices.ContainsFunc(c.System.Around(t.Node), isListed) // Around lists the parts that can affect t
-}
-
-// topTargetsAffectedBy returns the top-level services and systems that depend on any of parts.
-func (c *misreadingCheck) topTargetsAffectedBy(parts []int) []model.Target {
-	var affected []model.Target
-	for _, t := range c.topTargets {
-		if c.affects(parts, t.Target) {
-			affected = append(affected, t.Target)
-		}
-	}
-	return affected
 }

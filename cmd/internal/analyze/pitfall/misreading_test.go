@@ -24,7 +24,7 @@ func allNotes(t *testing.T, text string) (*compiled.Model, []model.Diagnostic) {
 	if m.System == nil {
 		return m, nil
 	}
-	subject := Subject{System: m.System, Texts: texts, Diagnostics: m.Diagnostics, Seed: 1}
+	subject := Subject{System: m.System, Texts: texts, Seed: 1}
 	notes := Readings(t.Context(), subject, reading.Find(t.Context(), m), nil)
 	return m, append(notes, Misreadings(t.Context(), subject)...)
 }
@@ -71,6 +71,11 @@ func TestOtherMeanings(t *testing.T) {
 		text:  "component a { fails every 45h repair 15m }\nservice s { runs 2 of a x 2 }",
 		edits: []string{"15m", "15m capacity 50%", "2 of", "1 of"},
 		help:  "a `capacity` of 50%, and write `runs 1 of a x 2`",
+	}, {
+		code:  "N322",
+		text:  "service a { fails every 45h repair 15m } component b { never fails }\nservice s { needs b, 3 of a x 3 }",
+		edits: []string{"15m", "15m capacity 33.34%", ", 3 of", " runs 1 of"},
+		help:  "a `capacity` of 33.34%, and write `runs 1 of a x 3`",
 	}, {
 		code:  "N323",
 		text:  "component a { fails every 90d repair 8h }\nservice s { needs a\ncrew 1 hours mon-fri 07:00-16:00 }",
@@ -156,7 +161,7 @@ func TestOtherValues(t *testing.T) {
 		code: "N321",
 		text: "component registry { fails every 90d repair 3h }\n" +
 			"component pod { fails restart every 2d repair 30s needs registry }\nservice s { runs 2 of pod x 3 }",
-		want: "about 12 m 53 s of downtime per year, not 12 h 09 m",
+		want: "is 12 m 53 s per year, not 12 h 09 m",
 	}, {
 		// The birth and death chain of one group, integrated over five years.
 		code: "N329",
@@ -207,6 +212,7 @@ func TestNoMisreadings(t *testing.T) {
 	const db = "component db { fails every 90d repair 1h }\n"
 	for _, text := range []string{
 		db + "service s { needs db tolerates 1m }",
+		db + "service cart { runs db } service ads { runs db x 1 } service s { needs cart uses ads }",
 		db + "component a { fails every 10y repair 1m }\nservice s { needs db, a tolerates 1m }",
 		"component db { fails every 90d repair exponential(mean 1h) }\nservice s { needs db tolerates 1h }",
 		db + "service s { runs 2 of db x 2 } # nines: ignore W119 each holds half of the data",

@@ -55,3 +55,30 @@ func (c *misreadingCheck) lossDuringMission(t model.Target) (model.Value, bool) 
 	loss, _ := results[0].Find(model.DataLoss)
 	return loss, isPrecise(loss)
 }
+
+// missionHoursNote returns a note for a requirement such as reliability(8h) on a service with `hours`. The period
+// starts on Monday at 00:00, not when the service opens, and only the service hours in it count. There is no note if
+// the period is a week or longer, or if the service is open on Monday at 00:00.
+func (c *misreadingCheck) missionHoursNote() *model.Diagnostic {
+	sys := c.System
+	i := slices.IndexFunc(sys.Requirements, func(q model.Requirement) bool {
+		hours := sys.Targets[q.Target].Hours
+		isShort := q.At > 0 && q.At < model.Week // At is the period, as in reliability(8h)
+		if q.Measure != model.Reliability || !isShort || hours == nil {
+			return false
+		}
+		return !hours.Open(0) // the service is closed on Monday at 00:00
+	})
+	if i < 0 {
+		return nil
+	}
+	q := sys.Requirements[i]
+	t := sys.Targets[q.Target]
+	return &model.Diagnostic{
+		Code: "N336",
+		Pos:  q.Pos,
+		Summary: fmt.Sprintf("This period of %s starts on Monday at 00:00, not when the `hours` of `%s` begin. "+
+			"Outages count for only %s of it.", quantity.Literal(q.At), t.Name, quantity.Duration(t.Hours.Until(q.At))),
+		Help: "For a job that must run without an outage for the whole period, remove `hours`.",
+	}
+}

@@ -95,6 +95,9 @@ const (
 
 // evaluate compares a reading with the model as written.
 func (c *readingCheck) evaluate(r reading.Reading) finding {
+	if r.MostAdded > 0 && c.addsTooLittle(r) {
+		return finding{}
+	}
 	other := &version{sys: r.System()}
 	if other.sys == nil {
 		return finding{}
@@ -124,6 +127,16 @@ func (c *readingCheck) evaluate(r reading.Reading) finding {
 		f.note.Summary += fmt.Sprintf(" %s, %s.", r.If, effects[0])
 	}
 	return f
+}
+
+// addsTooLittle reports whether r.MostAdded is below the effect that r needs on each of the first few targets.
+func (c *readingCheck) addsTooLittle(r reading.Reading) bool {
+	targets := c.targets[:min(len(c.targets), maxTopTargets)]
+	c.calculate(c.written, targets)
+	return !slices.ContainsFunc(targets, func(name string) bool {
+		_, written, known := c.written.unavailability(name)
+		return known && r.MostAdded >= (r.Factor-1)*written.Value
+	})
 }
 
 // affected returns the first few targets that behave differently in the other version.

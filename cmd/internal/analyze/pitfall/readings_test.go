@@ -57,6 +57,14 @@ func TestReadingsSettle(t *testing.T) {
 		"like": "template t { errors 0.001% «" + release + "||" + release + "» }\n" +
 			"service s like t { deploys «||config» 1/w bad 2% detect 1m rollback 1m }",
 		"default": release + "\nservice s { «|" + release + "|» deploys «config|config|» 1/mo bad 2% detect 5m rollback 5m }",
+		"regions": parts + "domain region[2] { availability 99.9% domain zone[3] { availability 99.9% }\n" +
+			"«}||}» service web { runs 4 of a x 6 in «region.||region.»zone } «|}|»\n" +
+			"service s { runs «web x 2 in region|region.web|web x 2 in region» }" + ignore,
+		"inner demand": "component a { fails every 30d repair 1h capacity 100 rps } service s { demand 250 rps needs api }\n" +
+			"service api { «demand 50 rps||demand 50 rps» runs a x 3 }" + ignore,
+		"partition": zones + "network wan { nodes zone link zone[1] - zone[2] fails every 30d repair 4h loss 0.01% }\n" +
+			"component db in zone[2] { never fails }\n" +
+			"service s in zone[1] { calls db over wan «|needs zone[1] reaches zone[2] over wan|» }" + ignore,
 		"spill": parts + "maintenance m { takes a tue 02:00 for «4h|fixed(4h)|exponential(mean 4h)» }\n" +
 			"service s { hours mon-fri 08:00-18:00 needs a }",
 	} {

@@ -80,3 +80,11 @@ func ageReplacement(life dist.Law, age, repair, work float64) float64 {
 	down := life.CDF(age)*repair + life.Survival(age)*work // it either fails before that age, or reaches it
 	return down / (up + down)
 }
+
+// meanOf returns the mean of a distribution, or 0 if it is nil.
+func meanOf(law dist.Law) float64 {
+	if law == nil {
+		return 0
+	}
+	return law.Mean()
+}

@@ -9,11 +9,17 @@ import (
 	"nines/model"
 )
 
-// softUses finds `uses`, which means `optional`.
+// softUses finds `uses`, which means `optional`. An author who `needs` some of their own services and `uses` others has
+// chosen between the two words.
 func (f *finder) softUses() {
+	hasChosen := false
+	for _, needs := range clauses[*syntax.Needs](f) {
+		hasChosen = hasChosen || slices.ContainsFunc(needs.Items, f.isOwnService)
+	}
+	isOpen := func(need *syntax.Need) bool { return !hasChosen || !f.isOwnService(need) }
 	for s, uses := range clauses[*syntax.Uses](f) {
 		keyword := keywordOf(uses, uses.Items[0])
-		if !f.says(keyword, "uses") {
+		if !f.says(keyword, "uses") || !slices.ContainsFunc(uses.Items, isOpen) {
 			continue
 		}
 		var names []string
@@ -26,6 +32,58 @@ func (f *finder) softUses() {
 			help("For a hard dependency, write `needs`.").
 			confirm("write `optional`")
 	}
+}
+
+// isOwnService reports whether need names a service that runs replicas, unlike a vendor or a group.
+func (f *finder) isOwnService(need *syntax.Need) bool {
+	ref, ok := need.X.(*syntax.Ref)
+	return ok && syntax.Has[*syntax.Runs](clausesOf(f.declaration(ref)))
+}
+
+// replacedDemand finds the `demand` of a service whose caller has one too. It replaces the requests of that caller.
+func (f *finder) replacedDemand() {
+	for caller := range clauses[*syntax.Demand](f) {
+		syntax.Dependencies(caller, func(ref *syntax.Ref, _ *syntax.Members) {
+			for _, demand := range syntax.OfType[*syntax.Demand](clausesOf(f.declaration(ref))) {
+				f.add(demand, replace(demand, "")).
+					means("This `demand` replaces the requests that `%s` sends to `%s`.", nameOf(caller), lastName(ref)).
+					otherwise("If it gets those instead").
+					help("To count the requests of its callers, remove this `demand`.").
+					confirm("")
+			}
+		})
+	}
+}
+
+// partitionedCall finds a call between two places of a network. It ignores links and partitions.
+func (f *finder) partitionedCall() {
+	for s, call := range clauses[*syntax.Calls](f) {
+		ref, isName := call.X.(*syntax.Ref)
+		if !isName || call.Over == nil || f.says(s, "reaches") {
+			continue
+		}
+		from, to := placeOf(s), placeOf(f.declaration(ref))
+		if from == nil || to == nil {
+			continue
+		}
+		path := fmt.Sprintf("needs %s reaches %s over %s", syntax.Written(from), syntax.Written(to), call.Over.Text)
+		f.add(call, f.extend(s, "\n"+path)).
+			means("`calls` ignores the links and partitions of `%s`.", call.Over.Text).
+			otherwise("If they stop the call").
+			help("To count them, add `%s`.", path).
+			confirm("")
+	}
+}
+
+// placeOf returns the domain after the name of a service or component, or nil.
+func placeOf(s syntax.Statement) *syntax.Ref {
+	switch s := s.(type) {
+	case *syntax.Service:
+		return s.Place
+	case *syntax.Component:
+		return s.Place
+	}
+	return nil
 }
 
 // groupOfTiers finds `group { web, db }`, which is a pool.

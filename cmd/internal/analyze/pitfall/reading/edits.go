@@ -40,6 +40,15 @@ func before(n syntax.Node, text string) model.Edit { return replace(keywordOf(n,
 
 func after(n syntax.Node, text string) model.Edit { return replace(restOf(n, n), text) }
 
+// isLaw reports whether t names its distribution.
+func isLaw(t syntax.Time) bool {
+	_, ok := t.(*syntax.Law)
+	return ok
+}
+
+// asFixed returns the edit that makes a plain time exact.
+func asFixed(t syntax.Time) model.Edit { return replace(t, "fixed("+syntax.Written(t)+")") }
+
 // extend returns an edit that adds words at the end of a clause, or of the body of a statement.
 func (f *finder) extend(n syntax.Node, words string) model.Edit {
 	e := after(n, " "+words+" ")

@@ -43,7 +43,7 @@ func (f *finder) trailingShift() {
 func (f *finder) renewedWear() {
 	const quicker = 4 // A repair that is this many times quicker is probably no replacement.
 	for s, c := range clauses[*syntax.Fails](f) {
-		if _, isLaw := c.Every.(*syntax.Law); !isLaw {
+		if !isLaw(c.Every) {
 			continue
 		}
 		wear, modes := f.modeOf(c)

@@ -15,6 +15,7 @@ import (
 // A finder holds the syntax of a model beside its compiled form, so that a pattern can look at both.
 type finder struct {
 	sys        *model.System
+	reported   []model.Diagnostic // by the compiler
 	texts      map[string][]byte
 	statements []syntax.Statement          // of all files, including those in domains and services
 	declared   map[nameIn]syntax.Statement // the first declaration of each name
@@ -30,6 +31,7 @@ type nameIn struct{ file, name string }
 func newFinder(m *compiled.Model) *finder {
 	f := &finder{
 		sys:        m.System,
+		reported:   m.Diagnostics,
 		texts:      m.Texts,
 		declared:   map[nameIn]syntax.Statement{},
 		declaredAt: map[model.Pos]syntax.Statement{},
@@ -129,6 +131,22 @@ func clauses[T syntax.Node](f *finder) iter.Seq2[syntax.Statement, T] {
 	}
 }
 
+// neighbors yields each clause of the type A with the clause of the type B that follows it on the same line.
+func neighbors[A, B syntax.Node](f *finder) iter.Seq2[A, B] {
+	return func(yield func(A, B) bool) {
+		for _, s := range f.statements {
+			all := clausesOf(s)
+			for i := 1; i < len(all); i++ {
+				a, isA := all[i-1].(A)
+				b, isB := all[i].(B)
+				if isA && isB && posOf(a).EndLine == posOf(b).Line && !yield(a, b) {
+					return
+				}
+			}
+		}
+	}
+}
+
 func isExternal(s syntax.Statement) bool { return syntax.Typed(s) == "external" }
 
 func posOf(n syntax.Node) model.Pos { return n.Extent().ModelPos() }
@@ -146,4 +164,20 @@ func (f *finder) partOf(node int) *model.Part {
 		return &f.sys.Parts[n.Part]
 	}
 	return nil
+}
+
+// failuresOf returns the `fails` clauses of some parts that have a repair time, each once.
+func (f *finder) failuresOf(parts []int) (all []*syntax.Fails) {
+	declared := map[model.Pos]bool{}
+	for _, part := range parts {
+		for _, m := range f.sys.Parts[part].DeclaredModes() {
+			declared[m.Pos] = true
+		}
+	}
+	for _, c := range clauses[*syntax.Fails](f) {
+		if declared[posOf(c)] && c.Repair != nil {
+			all = append(all, c)
+		}
+	}
+	return all
 }

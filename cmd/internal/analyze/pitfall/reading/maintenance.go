@@ -86,11 +86,11 @@ func (f *finder) randomWindow() {
 
 // fixLength adds the reading in which a plain duration of s is exact.
 func (f *finder) fixLength(s *syntax.Maintenance, meaning string) {
-	if _, isLaw := s.For.(*syntax.Law); isLaw {
+	if isLaw(s.For) {
 		return
 	}
 	length := syntax.Written(s.For)
-	f.add(s.Name, replace(s.For, "fixed("+length+")")).
+	f.add(s.Name, asFixed(s.For)).
 		means("`for %s` %s.", length, meaning).
 		otherwise("If the maintenance takes exactly that long").
 		help("For a window of a constant length, write `for fixed(%s)`.", length).

@@ -25,6 +25,9 @@ type Reading struct {
 	System func() *model.System // loads the edited model; the result is nil if that has errors
 	Effect
 
+	// MostAdded limits the unavailability that the edit adds, so that a slow calculation can be skipped. 0 means unknown.
+	MostAdded float64
+
 	edits []model.Edit
 	turn  int // the number of earlier readings of the same pattern
 }
@@ -61,6 +64,7 @@ var table = []struct {
 	{general, (*finder).untestedService, onVerdict},
 	{general, (*finder).innerRecoveryPoint, onVerdict},
 	{general, (*finder).copiedDependency, differs},
+	{general, (*finder).spreadCopies, differs},
 	{general, (*finder).separateReleases, twiceAsBad},
 	{general, (*finder).separateCommonCauses, worse},
 	{general, (*finder).renewedWear, worse},
@@ -73,14 +77,26 @@ var table = []struct {
 	{general, (*finder).inheritedDeploys, differs},
 	{general, (*finder).replacedDeploys, worse},
 	{general, (*finder).randomWindow, differs},
+	{general, (*finder).replacedDemand, worse},
+	{general, (*finder).partitionedCall, worse},
 	{"N303", (*finder).undetectedInPool, twofold},
 	{"N305", (*finder).noFailback, differs},
+	{"N321", (*finder).needAfterRepair, differsMuch},
+	{"N322", (*finder).allReplicas, differs},
+	{"N323", (*finder).crewHours, differs},
+	{"N324", (*finder).deploysAfterHours, differsMuch},
+	{"N325", (*finder).unvotedAnswers, differsMuch},
 	{"N326", (*finder).idleFailure, differs},
+	{"N328", (*finder).separateClusters, differs},
 	{"N332", (*finder).separateReturns, differs},
 	{"N333", (*finder).untimedMaintenance, differs},
+	{"N334", (*finder).commonRepairs, differsMuch},
+	{"N335", (*finder).workingDays, differs},
+	{"N337", (*finder).slowManualFailover, differs},
 	{"N338", (*finder).trailingTolerance, differsMuch},
 	{"N351", (*finder).nestedArray, twofold},
 	{"N352", (*finder).sharedNeed, twofold},
+	{"N353", (*finder).shockRepairs, differsMuch},
 }
 
 // Find returns the other readings of a model that has no errors. The patterns take turns in the order of the table, so

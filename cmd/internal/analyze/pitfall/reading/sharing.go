@@ -106,6 +106,30 @@ func (f *finder) isCopied(s syntax.Statement, name, original string) bool {
 	return len(owners) > 1
 }
 
+// spreadCopies finds `web x 2 in region`, where web has replicas `in region.zone`. Each copy then spans all regions.
+func (f *finder) spreadCopies() {
+	for _, s := range f.statements {
+		syntax.Dependencies(s, func(ref *syntax.Ref, copies *syntax.Members) {
+			if copies == nil || copies.Place == nil {
+				return
+			}
+			name, outer := lastName(ref), syntax.Written(copies.Place)
+			original, domain := f.declaration(ref), f.declaration(copies.Place)
+			if original == nil || domain == nil || !strings.Contains(f.typed(original), " "+outer+".") {
+				return
+			}
+			moved := strings.ReplaceAll(f.typed(original), " "+outer+".", " ")
+			nested := outer + "." + name
+			written := syntax.Span{Pos: ref.Pos, EndPos: copies.EndPos}
+			f.add(copies, replace(original, ""), f.extend(domain, "\n"+moved), replace(written, nested)).
+				means("Each copy of `%s` is spread over every `%s`, not only its own.", name, outer).
+				otherwise("If each stays in its own").
+				help("For one in each `%s`, move `%s` into `%[1]s`, remove `%[1]s.` from it, and write `%[3]s` here.", outer, name, nested).
+				confirm("")
+		})
+	}
+}
+
 // separateCommonCauses finds a `common cause` in a component whose replicas belong to several services that back each
 // other up.
 func (f *finder) separateCommonCauses() {

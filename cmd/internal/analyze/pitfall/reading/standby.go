@@ -101,3 +101,24 @@ func (f *finder) idleFailure() {
 		}
 	}
 }
+
+// slowManualFailover finds a standby that fails back, whose manual failover outlasts each repair of its primary.
+func (f *finder) slowManualFailover() {
+	for s, n := range f.standbys {
+		primary := f.partOf(n.Children[0])
+		if s.Else == nil || s.Succeeds == nil || n.Waiting.Else == nil || !n.Waiting.Returns || primary == nil {
+			continue
+		}
+		isLonger := func(m model.Mode) bool { return m.Repair == nil || m.Repair.Mean() >= n.Waiting.Else.Mean() }
+		if len(primary.Modes) == 0 || slices.ContainsFunc(primary.Modes, isLonger) {
+			continue
+		}
+		waiting := *s
+		waiting.Else = nil
+		name := shortName(primary.Template)
+		f.add(s.Name, replace(s, syntax.Written(&waiting))).
+			means("A manual failover takes its whole time, even if `%s` is back before it ends.", name).
+			otherwise("If the outage ends when `%s` is back", name).
+			help("To wait for `%s` after a failed failover, remove `else` and the time after it.", name)
+	}
+}
