@@ -30,18 +30,18 @@ type outputs struct {
 //     steps, so an error could end in a passed check.
 //   - It adds the error of the compiler's approximations. That comes after the choice of an
 //     engine, because no amount of simulation would remove that error.
-//   - It removes the causes that only lower a load; see relief.go.
+//   - It removes the causes that lower the downtime; see relief.go.
 //   - It withholds the verdicts and distributions that depend on something unknown; see judge.Doubts.
 func (a *Analyzer) release(out outputs) {
 	about := func(t model.Target) judge.ErrorBasis { return a.basisOf(t, out.results) }
 	for i := range out.results {
 		releaseResult(&out.results[i])
-		removeRelief(a.System, &out.results[i])
+		removeRelief(&out.results[i])
 		judge.WithholdDistributions(a.System, &out.results[i])
 	}
 	for i := range out.explanations {
 		releaseResult(&out.explanations[i].Result)
-		removeRelief(a.System, &out.explanations[i].Result)
+		removeRelief(&out.explanations[i].Result)
 		judge.WithholdDistributions(a.System, &out.explanations[i].Result)
 	}
 	for i, r := range out.risks {

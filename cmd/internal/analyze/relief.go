@@ -6,13 +6,12 @@ import (
 	"nines/model"
 )
 
-// removeRelief removes the causes with a negative share from the result of a service whose load a failure can lower.
-// A caller that is down relieves its dependencies, but is no cause of their downtime. The other causes shrink in
+// removeRelief removes the causes with a negative share from a result. A failure can help, as when a caller stops
+// sending load or a larger or faster spare takes over, but it is then no cause of downtime. The other causes shrink in
 // proportion, so that they still add up to the downtime.
-func removeRelief(sys *model.System, r *model.Result) {
+func removeRelief(r *model.Result) {
 	helps := func(c model.Cost) bool { return c.Share < 0 }
-	canBeRelieved := func(n model.Node) bool { return sys.CanBeRelieved(&n) }
-	if !slices.ContainsFunc(r.Budget, helps) || !slices.ContainsFunc(sys.Nodes, canBeRelieved) {
+	if !slices.ContainsFunc(r.Budget, helps) {
 		return
 	}
 	var total, harm float64
