@@ -319,11 +319,25 @@ func (s *scope) reportUndeclared(name string, at syntax.Span, wanted kind) {
 func (s *scope) suggestNested(d *diag.Diagnostic, name string) bool {
 	for space := s.here; space != nil; space = space.parent {
 		if path := space.pathTo(name); path != "" {
-			d.Help("It is declared inside `%s`. Write `%s`.", strings.TrimSuffix(path, "."+name), path)
+			outer := strings.TrimSuffix(path, "."+name)
+			d.Help("It is declared inside `%s`. Write `%s`.", outer, path)
+			if first, _, _ := strings.Cut(path, "."); space.lookup(first).isDomainArray() {
+				d.Help("Each `%s` has its own `%s`. To use only that one, move this declaration into `%[1]s`. "+
+					"To use those of every `%[1]s` together, write `%[3]s`.", outer, name, path)
+			}
 			return true
 		}
 	}
 	return false
+}
+
+// isDomainArray reports whether sym, which may be nil, was declared as an array of domains.
+func (sym *symbol) isDomainArray() bool {
+	if sym == nil {
+		return false
+	}
+	c, ok := sym.decl.(*syntax.Component)
+	return ok && c.Kind == "domain" && c.Size != nil && c.Copies == ""
 }
 
 // pathTo returns a path such as "region.zone" to a declaration of name in ns or below it, or "" if there is none.

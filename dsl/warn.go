@@ -70,9 +70,13 @@ func (b *builder) warnUnused() {
 			b.noteAbandonedPlace(sym)
 		case domainKind:
 			if !sym.referenced && !sym.occupied {
-				b.Report("W101", sym.name.Span,
+				d := b.Report("W101", sym.name.Span,
 					"Domain `%s` has no effect on the results: nothing is placed in it.", name).
 					Help("Add `in %s` to the components that fail with it, or delete the domain.", name)
+				if outer := sym.space.owner; outer.isDomainArray() {
+					d.Help("For one cluster in each `%s`, declare its service inside `%[1]s`, and add `in %s` to its replicas. "+
+						"For one cluster over all of them, add `in %s`.", outer.name.Text, name, model.Unindexed(sym.fullName))
+				}
 			}
 		case serviceKind:
 			b.noteGroupWithoutCrew(sym)
