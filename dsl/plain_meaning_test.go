@@ -6,6 +6,8 @@ import (
 	"strings"
 	"testing"
 
+	"gonum.org/v1/gonum/stat/distuv"
+
 	"nines/dsl"
 	"nines/model"
 	"nines/model/analytic"
@@ -61,6 +63,16 @@ func TestPlainMeanings(t *testing.T) {
 			"service s { demand 1000 rps  needs any of region.app switch 1ms }", 2*0.9*0.1*0.2 + 0.1*0.1, -1},
 		{"active components", "component a, b { availability 90% repair 10h capacity 800 rps }\n" +
 			"service s { demand 1000 rps  needs a or b switch 1ms }", 2*0.9*0.1*0.2 + 0.1*0.1, -1},
+		// The tighter tier decides: api serves 70%, two cells 80% and one cell 40%.
+		{"cells before a capacity", "component pod { availability 90% repair 1h capacity 40 rps } service cell { runs pod }\n" +
+			"service api { capacity 70 rps } service s { demand 100 rps runs cell x 3 needs api }",
+			(0.729+0.243)*0.3 + 0.027*0.6 + 0.001, -1},
+		// Each cell gets 50 rps or, beside a cell that is down, 100 rps. The states are listed by working pods.
+		{"unequal cells before a capacity", "component pod { availability 50% repair 1h capacity 30 rps }\n" +
+			"service cell { runs pod x 2 } service api { capacity 100 rps } service db { capacity 70 rps }\n" +
+			"service s { demand 100 rps runs cell x 2 needs api, db }", (1 + 4*0.7 + 6*0.4 + 5*0.3) / 16, -1},
+		{"cells before a percentage", zones + "service api { runs pod x 3 in zone } service cell { runs pod x 3 in zone }\n" +
+			"service s { runs cell x 2 needs api }", 3*0.81*0.1*0.2 + 3*0.9*0.01*0.6 + 0.001, -1},
 		{"a system sends no requests", zones + "service api { runs pod x 3 in zone } component dns { never fails }\n" +
 			"service s { runs pod x 3 in zone needs api } system partner = dns and api",
 			3*0.81*0.1*0.2 + 3*0.9*0.01*0.6 + 0.001, -1},
@@ -95,6 +107,36 @@ func TestPlainMeanings(t *testing.T) {
 	}
 }
 
+// TestManyCells checks that the cells that remain share the requests evenly, which decides what is an outage.
+func TestManyCells(t *testing.T) {
+	const cells = 7
+	sys, err := compile(`service cell { fails silent every 17h detect 1h repair 2h }
+		service s { runs cell x 7 up at 78% }`)
+	if err != nil {
+		t.Fatal(err)
+	}
+	want := 0.0
+	for included := 1.0; included <= cells; included++ {
+		for lost := 0.0; lost <= 0.22*included; lost++ {
+			want += distuv.Binomial{N: cells, P: 0.9}.Prob(included) * distuv.Binomial{N: included, P: 1.0 / 18}.Prob(lost)
+		}
+	}
+	targets := []string{"s"}
+	solved, _, err := analytic.Evaluate(t.Context(), sys, analytic.Options{Targets: targets, LongRun: true})
+	if err != nil {
+		t.Fatal(err)
+	}
+	simulated, err := montecarlo.Simulate(t.Context(), sys, montecarlo.Options{Targets: targets, Seed: 1, Events: 200_000, Until: 0.003})
+	if err != nil {
+		t.Fatal(err)
+	}
+	for tolerance, r := range map[float64]model.Result{1e-9: solved[0], 0.05: simulated.Results[0]} {
+		if got, _ := r.Find(model.TimeUp); r.Target.Approximated || math.Abs(got.Value-want) > tolerance*(1-want) {
+			t.Errorf("got %+v, want %g", got, want)
+		}
+	}
+}
+
 // TestRoundWaitsForWindow checks that a rolling round does not take out the last replica during the window of another.
 // Only the service's own hour of maintenance remains.
 func TestRoundWaitsForWindow(t *testing.T) {
@@ -122,9 +164,10 @@ func TestSimplifiedShapes(t *testing.T) {
 		outagesAreRight  bool
 	}{
 		{text: "service cell { fails every 9d repair 1h deploys 1/w bad 5% detect 1h rollback 1h }\n" +
-			"service s { runs cell x 7 up at 80% }", old: "x 7", exact: "x 6", meanIsRight: true},
-		{text: rate + "service cell { runs pod x 1 } service s { demand 250 rps runs cell x 3 needs api }", old: "cell x", exact: "pod x"},
-		{text: percent + "service cell { runs pod x 3 } service s { runs cell x 2 needs api }", old: "cell x 2", exact: "pod x 3"},
+			"service s { runs cell x 11 up at 80% }", old: "x 11", exact: "x 10", meanIsRight: true},
+		{text: rate + "service cell { runs pod x 1 } service s { demand 250 rps runs cell x 11 needs api }", old: "x 11", exact: "x 3"},
+		{text: rate + "service cell { runs pod x 1 needs api } service s { demand 250 rps runs cell x 3 needs api }", old: "1 needs api", exact: "1"},
+		{text: percent + "service cell { availability 99% capacity 60% } service s { runs cell x 2 needs api }", old: "capacity 60%", exact: ""},
 		{text: percent + "service b { needs api } service s { runs pod x 3 needs api, b }", old: "api, b", exact: "b"},
 		{text: rate + "component web { fails byzantine every 9d detect 1h repair 1m capacity 200 rps }\n" +
 			"service s { demand 250 rps runs web x 2 needs api }", old: "byzantine", exact: "silent"},
@@ -187,6 +230,43 @@ func TestHelpKeepsMeaning(t *testing.T) {
 		_, diagnostics := dsl.Load("m.nines", []byte(text), dsl.Options{})
 		if !slices.ContainsFunc(diagnostics, func(d model.Diagnostic) bool { return strings.Contains(d.Help, want) }) {
 			t.Errorf("%s\ngot %+v, want %s", text, diagnostics, want)
+		}
+	}
+}
+
+// TestKnownErrors checks that the range of an approximated result holds the unavailability from a formula.
+func TestKnownErrors(t *testing.T) {
+	const (
+		standby = `component a { fails every 900h repair 1s answers in 100ms }
+			component b { fails every 100h repair 1s answers in 110ms }
+			standby g { a, b }
+			`
+		hangs = "component pod { hangs every 1000h for fixed(6m) } component vm { never fails }\n"
+	)
+	// a is active for 90% of the time.
+	late := func(tries float64) float64 { return 0.9*math.Exp(-tries*3) + 0.1*math.Exp(-tries*3/1.1) }
+	for text, want := range map[string]float64{
+		standby + "service s { calls g timeout 300ms }":         late(1),
+		standby + "service s { calls g timeout 300ms retry 1 }": late(2),
+		// Each hang costs the detection, the failover and nothing else.
+		hangs + `service a { runs pod x 1 timeout 1s } service b { runs vm }
+			standby g { a, b detect fixed(30s) switch fixed(6s) returns } service s { needs g }`: 0.01 / 1000,
+		// Each hang fails half of the requests.
+		hangs + `service a { needs pod } service b { runs vm } service s { runs 1 of (a, b) }
+			standby g { a, b detect 10s } service other { needs g }`: 0.05 / 1000,
+	} {
+		sys, err := compile(text)
+		if err != nil {
+			t.Fatal(err)
+		}
+		results, _, err := analytic.Evaluate(t.Context(), sys, analytic.Options{Targets: []string{"s"}, LongRun: true})
+		if err != nil {
+			t.Fatal(text, err)
+		}
+		down, _ := results[0].Find(model.Unavailability)
+		got, known := results[0].Widen(down, 0)
+		if !results[0].Target.Approximated || !known || want < got.Low || want > got.High {
+			t.Errorf("%s\ngot %+v, want a range that holds %g", text, got, want)
 		}
 	}
 }

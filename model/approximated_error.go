@@ -88,12 +88,26 @@ func (e ApproximationError) scaled(v Value) (low, high, little float64) {
 	return math.NaN(), math.NaN(), 0
 }
 
+// isMeanOrOutage reports whether m depends only on outages and on the mean share of failed requests. Latencies, windows
+// and alerts also depend on how late the answers are, and when.
+func isMeanOrOutage(m Measure) bool {
+	switch m {
+	case Availability, Unavailability, Nines, Downtime, DowntimeCost, TotalCost, PointAvailability, IntervalAvailability,
+		Outages, CompleteOutages, Failures, MTTF, MTBF, MeanUp, MeanOutage, Reliability, Recovered, TimeUp, Degraded:
+		return true
+	}
+	return false
+}
+
 // extremes returns the bounds of v for the best and the worst case, or NaN. For a measure near 1, v must be the
 // complement. little is the relative change of v that does not matter.
 func (r *Result) extremes(v Value, budget float64) (low, high, little float64) {
 	t := &r.Target
 	if t.Approximation == MixedPeaks {
 		return t.Error.scaled(v)
+	}
+	if t.Approximation == TimeoutShares && !isMeanOrOutage(v.Measure) {
+		return math.NaN(), math.NaN(), 0
 	}
 	added, omitted := t.Error.Added, t.Error.Omitted
 	byRequests := func(scale float64) (low, high, little float64) {

@@ -61,8 +61,7 @@ func (l *Graph) findAdmissions(flow *model.System) {
 		}
 		for i, replicas := range l.replicaNodes(service) {
 			if slices.ContainsFunc(all[i+1:], reachesOverload) {
-				a.byClause = append(a.byClause, l.replicaFronts(replicas))
-				l.noteUnadmitted(replicas, all[i+1:], overloadable)
+				a.byClause = append(a.byClause, l.replicaFronts(replicas, all[i+1:], overloadable))
 			}
 		}
 		if len(a.before(len(all))) > 0 {
@@ -71,15 +70,20 @@ func (l *Graph) findAdmissions(flow *model.System) {
 	}
 }
 
-// noteUnadmitted marks the capacities below the nodes later, if the services of a `runs` clause reject requests first.
-// Only components have an admission front. overloadable lists the nodes that can reject requests.
-func (l *Graph) noteUnadmitted(replicas int, later, overloadable []int) {
-	if l.IsComponentGroup(l.unwrapped(replicas)) {
-		return
-	}
+// serviceFronts is replicaFronts for a `runs` clause of services. If it cannot follow the requests that they reject, it
+// marks the later capacities instead.
+func (l *Graph) serviceFronts(replicas int, later, overloadable []int) []model.Front {
 	inReplicas, isLater := l.sys.Below(replicas), l.sys.Below(later...)
-	if !slices.ContainsFunc(overloadable, func(node int) bool { return inReplicas[node] && !isLater[node] }) {
-		return
+	rejectsFirst := func(node int) bool { return inReplicas[node] && !isLater[node] }
+	if !slices.ContainsFunc(slices.Concat(overloadable, l.overloadablePools()), rejectsFirst) {
+		return nil
+	}
+	isShared := func(node int) bool { return inReplicas[node] && isLater[node] } // its load would depend on itself
+	isSimplified := func(g *BalancedGroup) bool {
+		return inReplicas[g.Node] && (g.hasShare() || len(l.sys.Nodes[g.Counting].Children) > maxSpreadMembers)
+	}
+	if !slices.ContainsFunc(overloadable, isShared) && !slices.ContainsFunc(l.BalancedGroups, isSimplified) {
+		return []model.Front{l.servedBy(replicas)}
 	}
 	for _, node := range overloadable {
 		if isLater[node] {
@@ -87,6 +91,7 @@ func (l *Graph) noteUnadmitted(replicas int, later, overloadable []int) {
 				"Move the dependency into those services, or run their replicas directly, as in `runs pod x 3`.")
 		}
 	}
+	return nil
 }
 
 // noteWrongAdmissions marks the capacities behind replicas that can answer wrongly, because an admission front passes
@@ -106,10 +111,14 @@ func (l *Graph) noteWrongAdmissions() {
 }
 
 // replicaFronts adds and returns the admission front for the node of a `runs` clause, if its replicas have a capacity.
-func (l *Graph) replicaFronts(replicas int) []model.Front {
+// The requests then go on to the nodes later. overloadable lists the nodes that can reject requests.
+func (l *Graph) replicaFronts(replicas int, later, overloadable []int) []model.Front {
 	group := l.unwrapped(replicas)
+	if !l.IsComponentGroup(group) {
+		return l.serviceFronts(replicas, later, overloadable)
+	}
 	hasShare := slices.ContainsFunc(l.LimitedPools, func(g LimitedGroup) bool { return g.Node == group })
-	hasRate := l.IsComponentGroup(group) && l.CapacityOf(group) > 0 && l.traffic.HasDemand
+	hasRate := l.CapacityOf(group) > 0 && l.traffic.HasDemand
 	if !hasShare && !hasRate {
 		return nil
 	}
@@ -225,7 +234,7 @@ func (l *Graph) removeCircularAdmissions() {
 
 // admissionsAbove adds and returns the admission fronts for the requests to a pool with a percentage capacity. Without
 // request rates, nines knows these only as far up as each node has a single caller. callers lists them by node.
-func (l *Graph) admissionsAbove(pool int, callers [][]int) []model.Front {
+func (l *Graph) admissionsAbove(pool int, callers [][]int, overloadable []int) []model.Front {
 	var fronts []model.Front
 	seen := map[int]bool{}
 	for node := pool; len(callers[node]) == 1 && !seen[node]; node = callers[node][0] {
@@ -239,7 +248,7 @@ func (l *Graph) admissionsAbove(pool int, callers [][]int) []model.Front {
 			continue
 		}
 		for _, replicas := range l.replicaNodes(service)[:l.clauseOf(service, node)] {
-			fronts = append(fronts, l.replicaFronts(replicas)...)
+			fronts = append(fronts, l.replicaFronts(replicas, []int{pool}, overloadable)...)
 		}
 		if a := l.traffic.admissions[service]; a.own != nil {
 			fronts = append(fronts, a.own...)
@@ -270,18 +279,16 @@ func (l *Graph) noteUnknownAdmissions(pool int, callers [][]int, overloadable []
 		return sendersOf(node)
 	})
 	for service := range above {
-		if l.sys.Nodes[service].Kind != model.Service {
+		if l.sys.Nodes[service].Kind != model.Service || followed[service] {
 			continue
 		}
-		isMissed := !followed[service] && slices.Contains(overloadable, service)
+		isMissed := slices.Contains(overloadable, service)
 		for _, replicas := range l.replicaNodes(service) {
 			if above[replicas] {
 				break
 			}
-			if !followed[service] || !l.IsComponentGroup(l.unwrapped(replicas)) {
-				inReplicas := l.sys.Below(replicas)
-				isMissed = isMissed || slices.ContainsFunc(overloadable, func(node int) bool { return inReplicas[node] })
-			}
+			inReplicas := l.sys.Below(replicas)
+			isMissed = isMissed || slices.ContainsFunc(overloadable, func(node int) bool { return inReplicas[node] })
 		}
 		if isMissed {
 			l.noteRejectedTwice(pool, "this percentage also applies to the requests that its callers reject",

@@ -52,34 +52,52 @@ func (l *Graph) MarkApproximatedTargets() {
 	}
 	called := l.sys.Below(calls...)
 	sharesCallee := l.nodesAbove(func(node int) bool { return called[node] })
-	isAffected := func(node int) bool {
+	changesLoad := func(node int) bool {
 		n := &l.sys.Nodes[node]
 		isBehind := slices.ContainsFunc(n.Caches(), func(front int) bool { return sharesCallee[front] })
-		return l.approximateLate[node] || n.Loads != nil && (sharesCallee[node] || isBehind)
+		return n.Loads != nil && (sharesCallee[node] || isBehind)
 	}
 	for i := range l.sys.Targets {
 		t := &l.sys.Targets[i]
 		for node, isBelow := range l.sys.Below(t.Node) {
-			if isBelow && isAffected(node) {
+			switch {
+			case isBelow && changesLoad(node):
 				t.Approximate(model.TimeoutShares, false)
+			case isBelow && l.approximateLate[node]:
+				l.approximateCall(t, node)
 			}
 		}
 	}
 }
 
-// approximate marks the targets that have a hard dependency on one of the nodes. See [model.Target.Approximate].
-func (l *Graph) approximate(why model.Approximation, pessimistic bool, nodes ...int) {
-	if len(nodes) == 0 {
+// approximateCall marks t for the late answers at node. A request has one outcome at a call, so the share of failed
+// requests of t cannot change by more than that of the call. Late answers are no outages.
+func (l *Graph) approximateCall(t *model.Target, node int) {
+	e := t.Error
+	e.Known = !t.Approximated || e.Known && t.Approximation != model.MixedPeaks
+	t.Approximate(model.TimeoutShares, false)
+	if !e.Known || l.lateByMember[node] == nil {
 		return
 	}
-	isCause := make([]bool, len(l.sys.Nodes))
-	for _, node := range nodes {
-		isCause[node] = true
+	call := *l.written[node].Call
+	assumed := l.sys.Through(&call).Q
+	least, most := assumed, assumed
+	for _, late := range l.lateByMember[node] {
+		call.Late = late
+		least = min(least, l.sys.Through(&call).Q)
+		most = max(most, l.sys.Through(&call).Q)
 	}
-	above := l.nodesAbove(func(node int) bool { return isCause[node] })
+	e.Added.Requests += assumed - least
+	e.Omitted.Requests += most - assumed
+	t.Error = e
+}
+
+// approximate marks the targets that have a hard dependency on node. Without deviations, their error is unknown.
+func (l *Graph) approximate(why model.Approximation, pessimistic bool, node int, deviations ...deviation) {
+	above := l.nodesAbove(func(other int) bool { return other == node })
 	for i := range l.sys.Targets {
-		if t := &l.sys.Targets[i]; above[t.Node] {
-			t.Approximate(why, pessimistic)
+		if above[l.sys.Targets[i].Node] {
+			l.approximateBy(i, why, pessimistic, deviations)
 		}
 	}
 }

@@ -30,6 +30,9 @@ type BalancedGroup struct {
 	Misroutes bool
 }
 
+// hasShare reports whether the members of g have a percentage capacity.
+func (g *BalancedGroup) hasShare() bool { return g.Node != g.Counting && g.Routes == nil }
+
 // BalanceServices rewrites each balanced group that has a member with unnoticed failures or a capacity. All failure
 // modes, errors and loads must be final.
 func (l *Graph) BalanceServices() {
@@ -41,6 +44,7 @@ func (l *Graph) BalanceServices() {
 		graph:     model.NewStructure(l.sys.Hard()),
 		hidesSome: l.nodesAbove(l.failsUnnoticed),
 		sheds:     l.nodesAbove(func(node int) bool { return l.sys.Nodes[node].Loads != nil }),
+		isWeighed: l.weighedNodes(),
 		outlines:  map[outlineKey]int{},
 	}
 	// Outlines are made from the groups as they were, so replace the groups only at the end.
@@ -71,11 +75,29 @@ func (l *Graph) BalanceServices() {
 	l.removeCircularDivisions()
 }
 
+// weighedNodes reports for each node whether its share of failed requests matters at each moment, and not only on
+// average. That is so below an `up at` threshold, and where that share decides a load.
+func (l *Graph) weighedNodes() []bool {
+	var roots []int
+	for node, n := range l.sys.Nodes {
+		if hasThreshold(n) {
+			roots = append(roots, node)
+		}
+		roots = append(roots, n.Caches()...)
+	}
+	for _, t := range l.sys.Targets {
+		if t.UpAt > 0 && t.UpAt < 1 {
+			roots = append(roots, t.Node)
+		}
+	}
+	return l.sys.Below(roots...)
+}
+
 // noteSimplifiedRoutes adds a note if the routes of g do not follow the rules for a request exactly.
 func (l *Graph) noteSimplifiedRoutes(g *BalancedGroup, balancer *loadBalancer, misroutes bool) {
 	if g.IsList && len(l.sys.Nodes[g.Counting].Children) > maxSpreadMembers {
 		l.noteSimplifiedRequests(g.Node, "the requests of a failed member go to the next one in this long list",
-			"If the members are alike, declare one of them and replicate it, as in `runs cell x 8`.")
+			"If the members are alike, declare one of them and replicate it, as in `runs cell x 12`.")
 	} else if len(l.sys.Nodes[g.Counting].Children) > maxSpreadMembers {
 		l.noteUnevenRoutes(g)
 	}
@@ -101,7 +123,7 @@ func (l *Graph) noteUnevenRoutes(g *BalancedGroup) {
 // noteSharesBeforeCapacities adds a note if the members of g have a percentage capacity, and the requests that it
 // rejects also meet another capacity.
 func (l *Graph) noteSharesBeforeCapacities(g *BalancedGroup, balancer *loadBalancer) {
-	if hasShare := g.Node != g.Counting && g.Routes == nil; !hasShare {
+	if !g.hasShare() {
 		return
 	}
 	for service := range l.sys.Nodes {
@@ -145,6 +167,7 @@ type loadBalancer struct {
 	graph     *model.Structure
 	hidesSome map[int]bool // the nodes that can fail requests unnoticed; see failsUnnoticed
 	sheds     map[int]bool // the nodes that can lose requests to an overload
+	isWeighed []bool       // see weighedNodes
 	outlines  map[outlineKey]int
 	pos       model.Pos // the position for new nodes
 }
@@ -224,7 +247,7 @@ func (l *loadBalancer) balanced(g *BalancedGroup, removed []int) model.Node {
 	counting := l.sys.Nodes[g.Counting]
 	routes := l.addRoutes(g, removed)
 	// Equal members fail equally often, so it matters which of them gets a request only for the share of one moment.
-	needsEvenSpread := g.IsList || slices.ContainsFunc(l.sys.Nodes, hasThreshold)
+	needsEvenSpread := g.IsList || l.isWeighed[g.Node]
 	var choice int
 	if size := len(routes); needsEvenSpread && size > 2 && size <= maxSpreadMembers {
 		choice = l.addEvenSpread(routes, removed)
@@ -239,7 +262,7 @@ func (l *loadBalancer) balanced(g *BalancedGroup, removed []int) model.Node {
 	if counting.Kind == model.Series || counting.K > 1 {
 		n.Children = append(n.Children, l.outline(g.Counting, allOutages))
 	}
-	if g.Node != g.Counting && g.Routes == nil {
+	if g.hasShare() {
 		// Without retries, the requests that a member loses unnoticed take no capacity from the other members.
 		kind := knownOutages
 		if g.Retry > 0 {
@@ -254,8 +277,9 @@ func (l *loadBalancer) balanced(g *BalancedGroup, removed []int) model.Node {
 // oneIn returns the probability of one of n equally likely choices.
 func oneIn(n int) model.Prob { return model.Prob{P: 1 / float64(n), Q: float64(n-1) / float64(n)} }
 
-// maxSpreadMembers limits the members for addEvenSpread. The solver's work for it triples with each member.
-const maxSpreadMembers = 6
+// maxSpreadMembers limits the members for addEvenSpread. The solver's work for it triples with each member, and
+// reaches seconds at twelve.
+const maxSpreadMembers = 10
 
 // addEvenSpread adds a node that picks one of the members that are not removed, each with the same probability, and
 // takes its route. It goes through the list, and picks a member with the probability 1/k if k members are left.

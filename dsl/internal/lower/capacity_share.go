@@ -33,18 +33,19 @@ func (l *Graph) LimitPools() {
 			overloadable = append(overloadable, node)
 		}
 	}
-	byRate := len(overloadable)
-	for _, pool := range l.LimitedPools {
-		if pool.Share*float64(l.sys.Nodes[pool.Node].K) < 1-ShareTolerance {
-			overloadable = append(overloadable, pool.Node)
+	for _, g := range l.BalancedGroups {
+		if g.hasShare() && len(l.sys.Nodes[g.Node].Children) > 1 { // see DivideRequests
+			overloadable = append(overloadable, g.Node)
 		}
 	}
-	for _, pool := range overloadable[byRate:] {
+	pools := l.overloadablePools()
+	overloadable = append(overloadable, pools...)
+	for _, pool := range pools {
 		l.noteUnknownAdmissions(pool, callers, overloadable)
 	}
 	admitted := map[int][]model.Front{} // by pool
-	for _, pool := range overloadable[byRate:] {
-		admitted[pool] = l.admissionsAbove(pool, callers)
+	for _, pool := range pools {
+		admitted[pool] = l.admissionsAbove(pool, callers, overloadable)
 	}
 	replacements := map[int]int{} // by pool
 	for _, pool := range l.LimitedPools {
@@ -66,6 +67,16 @@ func (l *Graph) LimitPools() {
 	}
 	l.removeCircularAdmissions()
 	l.noteWrongAdmissions()
+}
+
+// overloadablePools lists the pools with a percentage capacity that can reject requests while they are up.
+func (l *Graph) overloadablePools() (nodes []int) {
+	for _, pool := range l.LimitedPools {
+		if pool.Share*float64(l.sys.Nodes[pool.Node].K) < 1-ShareTolerance {
+			nodes = append(nodes, pool.Node)
+		}
+	}
+	return nodes
 }
 
 // requestSenders lists, by node, the nodes that send requests to it. A `system` that no service depends on only names a

@@ -11,6 +11,9 @@ import (
 // probability that it does so only because of that period.
 type outage func(limit float64) (longer, decided float64)
 
+// ofAnyLength is the outage about which nothing is known.
+func ofAnyLength(float64) (longer, decided float64) { return 1, 1 }
+
 // untilDetection returns the outage of a pool that removes a member after a mean time of late seconds instead of own.
 // A health check takes at most twice its mean time.
 func untilDetection(own, late float64) outage {

@@ -122,6 +122,33 @@ func (l *Graph) unappliedWaits(part int, w waiter, assumed float64) (all []devia
 	return all
 }
 
+// wholeHangs returns the deviations of a group that reacts to the hangs and silent failures of a part although it should
+// not, or the reverse. A standby that does not react is also spared the failover and the failback.
+func (l *Graph) wholeHangs(part, group int, pessimistic bool) (all []deviation) {
+	for i, m := range l.sys.Parts[part].DeclaredModes() {
+		if m.Kind.Info().First != model.Lost {
+			continue
+		}
+		d := deviation{
+			fault:   fault{part: part, mode: i, pessimistic: pessimistic},
+			node:    group,
+			member:  model.None,
+			seconds: math.Inf(1),
+			outage:  ofAnyLength,
+		}
+		if m.Detect != nil {
+			d.seconds = m.Detect.Mean()
+		}
+		all = append(all, d)
+		if w := l.sys.Nodes[group].Waiting; w != nil {
+			d.pessimistic = false
+			d.seconds = 2 * switchTime(l.sys, w)
+			all = append(all, d)
+		}
+	}
+	return all
+}
+
 // uselessRetries returns the deviations of a pool whose retries may come too late after a try that hangs.
 func (l *Graph) uselessRetries(pool int) (all []deviation) {
 	for member, child := range l.sys.Nodes[pool].Children {

@@ -126,7 +126,7 @@ func (l *Graph) noteUnnoticedHangs(standby int) {
 					"its pool has no health check.", p.Template).
 				Related(failurePos(p), "the failure").
 				Help("Give that pool a `health check`.")
-			l.approximate(model.SharedDetection, true, standby)
+			l.approximate(model.SharedDetection, true, standby, l.wholeHangs(part, standby, true)...)
 			continue
 		}
 		for _, m := range p.DeclaredModes() {
@@ -205,7 +205,7 @@ func (l *Graph) noteBorrowedDetectionOf(part, group int, detectors []int) {
 	p := &l.sys.Parts[part]
 	for i := range l.sys.Targets {
 		if t := &l.sys.Targets[i]; usesGroup[t.Node] && !detects[t.Node] {
-			t.Approximate(model.SharedDetection, false)
+			l.approximateBy(i, model.SharedDetection, false, l.wholeHangs(part, group, false))
 			l.ReportAt("N342", l.sys.Nodes[group].Pos,
 				"Results are too optimistic, because this group reacts to a hang of `%s` although it has no `detect` time: "+
 					"it gets the detection of another group.", p.Template).

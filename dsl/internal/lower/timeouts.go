@@ -36,6 +36,9 @@ func (l *Graph) ComputeTimeouts(ctx context.Context) {
 		}
 		if l.IsMixedStandby(c.Callee) {
 			n.Call.Late = l.lateOnAverage(c.Node, c.Callee)
+			if c.Callee == n.Children[0] {
+				l.lateByMember[c.Node] = l.lateOfMembers(c.Node, c.Callee)
+			}
 			l.warnApproximateTimeouts(c.Node,
 				fmt.Sprintf("the members of `%s` have different latencies", l.sys.NameOf(c.Callee)),
 				"To find the worst case, give every member the `answers in` of the slowest.")
@@ -100,6 +103,18 @@ func (l *Graph) lateOnAverage(call, node int) model.Prob {
 	}
 	total := sum.P + sum.Q
 	return model.Prob{P: sum.P / total, Q: sum.Q / total}
+}
+
+// lateOfMembers returns, for each member of a standby, the probability that its answer misses the timeout of the node
+// call. It returns nil if one of them is not exact.
+func (l *Graph) lateOfMembers(call, standby int) (all []model.Prob) {
+	for _, member := range l.sys.Nodes[standby].Children {
+		all = append(all, l.lateOnAverage(call, member))
+		if l.approximateLate[call] || l.sys.AnswersIn(member) == nil {
+			return nil
+		}
+	}
+	return all
 }
 
 // TimeoutKey returns a map key that identifies a timeout and a list of distributions with their parameters.
