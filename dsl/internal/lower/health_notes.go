@@ -125,7 +125,7 @@ func (l *Graph) noteUnnoticedHangs(standby int) {
 				"Results are too pessimistic, because this failover does not notice a hang of `%s`: "+
 					"its pool has no health check.", p.Template).
 				Related(failurePos(p), "the failure").
-				Help("Give that pool a `health check`.")
+				Help("Give that pool a `health check`.").Approximates = true
 			l.approximate(model.SharedDetection, true, standby, l.wholeHangs(part, standby, true)...)
 			continue
 		}
@@ -210,7 +210,7 @@ func (l *Graph) noteBorrowedDetectionOf(part, group int, detectors []int) {
 				"Results are too optimistic, because this group reacts to a hang of `%s` although it has no `detect` time: "+
 					"it gets the detection of another group.", p.Template).
 				Related(failurePos(p), "the failure").
-				Help("If it notices a hang in your system, add that time, such as `detect 1m`.")
+				Help("If it notices a hang in your system, add that time, such as `detect 1m`.").Approximates = true
 		}
 	}
 }

@@ -220,8 +220,11 @@ func outageSourcesAt(sys *model.System, node int) []outageSource {
 		// that can affect the standby, divided by the number of members.
 		rate := 0.0
 		for _, part := range sys.Around(node) {
-			r, _ := ratesOf(&sys.Parts[part])
-			rate += r.failure / float64(len(n.Children))
+			for _, m := range sys.Parts[part].Modes {
+				if m.Repair != nil && m.Starts == nil {
+					rate += 1 / m.Every.Mean() / float64(len(n.Children))
+				}
+			}
 		}
 		return []outageSource{{
 			keyword:  "switch",
@@ -416,23 +419,4 @@ func asFixed(law dist.Law) dist.Law {
 		return dist.Fixed{Time: law.Mean()}
 	}
 	return law
-}
-
-// rates describes a component that alternates between up and down. Both rates are per second.
-type rates struct{ failure, repair float64 }
-
-// ratesOf combines the failure modes of p into one failure rate, which is their sum, and one repair rate, which is the
-// inverse of the mean time to detect and repair. It reports false if p is never down, has a permanent failure, or can
-// fail to start.
-func ratesOf(p *model.Part) (rates, bool) {
-	failure := 0.0
-	down := 0.0 // the time down for each second up
-	for _, m := range p.Modes {
-		if m.Repair == nil || m.Starts != nil { // a permanent failure, or a failure to start, which has no rate
-			return rates{}, false
-		}
-		failure += 1 / m.Every.Mean() // Every is the time to failure
-		down += (meanOf(m.Detect) + m.Repair.Mean()) / m.Every.Mean()
-	}
-	return rates{failure: failure, repair: failure / down}, down > 0
 }

@@ -101,11 +101,7 @@ func (f *finder) serviceOf(d model.Deploys) *syntax.Service {
 
 // deploysAt returns the clause or statement at a position, or nil.
 func (f *finder) deploysAt(at model.Pos) *syntax.Deploys {
-	all := syntax.OfType[*syntax.Deploys](f.statements)
-	for _, d := range clauses[*syntax.Deploys](f) {
-		all = append(all, d)
-	}
-	for _, d := range all {
+	for _, d := range everywhere[*syntax.Deploys](f) {
 		if posOf(d) == at {
 			return d
 		}

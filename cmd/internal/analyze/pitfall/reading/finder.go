@@ -131,6 +131,15 @@ func clauses[T syntax.Node](f *finder) iter.Seq2[syntax.Statement, T] {
 	}
 }
 
+// everywhere returns the statements and the clauses of the type T.
+func everywhere[T syntax.Node](f *finder) []T {
+	all := syntax.OfType[T](f.statements)
+	for _, c := range clauses[T](f) {
+		all = append(all, c)
+	}
+	return all
+}
+
 // neighbors yields each clause of the type A with the clause of the type B that follows it on the same line.
 func neighbors[A, B syntax.Node](f *finder) iter.Seq2[A, B] {
 	return func(yield func(A, B) bool) {

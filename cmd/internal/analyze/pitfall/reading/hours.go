@@ -36,10 +36,6 @@ func (f *finder) crewHours() {
 // deploysAfterHours finds deploys that mostly fall outside the service hours. A rate that is written as a product has
 // probably been adjusted already.
 func (f *finder) deploysAfterHours() {
-	all := syntax.OfType[*syntax.Deploys](f.statements)
-	for _, c := range clauses[*syntax.Deploys](f) {
-		all = append(all, c)
-	}
 	for _, t := range f.sys.Targets {
 		if t.Hours == nil || t.Over > 0 || t.Hours.Share() > 1/differsMuch.Factor {
 			continue
@@ -48,7 +44,7 @@ func (f *finder) deploysAfterHours() {
 		isBelow := f.sys.Below(t.Node)
 		var found []*syntax.Deploys
 		var edits []model.Edit
-		for _, c := range all {
+		for _, c := range everywhere[*syntax.Deploys](f) {
 			harms := func(d model.Deploys) bool { return isBelow[d.Service] && contains(c, d.Pos) }
 			if slices.ContainsFunc(f.sys.Deploys, harms) && !strings.Contains(f.typed(c), "*") {
 				found = append(found, c)

@@ -114,11 +114,7 @@ func (f *finder) busyHours(m *model.Maintenance) *model.Hours {
 
 // untimedMaintenance finds a maintenance that misses the busy hours only because it has no start time.
 func (f *finder) untimedMaintenance() {
-	all := syntax.OfType[*syntax.Maintenance](f.statements)
-	for _, s := range clauses[*syntax.Maintenance](f) {
-		all = append(all, s)
-	}
-	for _, s := range all {
+	for _, s := range everywhere[*syntax.Maintenance](f) {
 		m := f.scheduleOf(s)
 		if m == nil || s.On != nil || s.From != nil || syntax.Weekday(syntax.Written(s.Every)) >= 0 {
 			continue

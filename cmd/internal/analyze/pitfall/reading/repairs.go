@@ -66,7 +66,7 @@ func (f *finder) commonRepairs() {
 
 // shockRepairs finds a `shock` whose victims recover one by one, although a power cut ends for all of them at once.
 func (f *finder) shockRepairs() {
-	for _, s := range syntax.OfType[*syntax.Shock](f.statements) {
+	for _, s := range everywhere[*syntax.Shock](f) {
 		i := slices.IndexFunc(f.sys.Shocks, func(shock model.Shock) bool { return contains(s, shock.Pos) && len(shock.Parts) > 1 })
 		if i < 0 || s.Repair == nil || isLaw(s.Repair) {
 			continue

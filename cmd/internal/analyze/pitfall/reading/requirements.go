@@ -11,11 +11,7 @@ import (
 
 // requirements yields each requirement with the statement or clause that states it.
 func (f *finder) requirements(yield func(*syntax.Require, *model.Requirement) bool) {
-	all := syntax.OfType[*syntax.Require](f.statements)
-	for _, r := range clauses[*syntax.Require](f) {
-		all = append(all, r)
-	}
-	for _, r := range all {
+	for _, r := range everywhere[*syntax.Require](f) {
 		for i := range f.sys.Requirements {
 			if q := &f.sys.Requirements[i]; contains(r, q.Pos) && !yield(r, q) {
 				return
