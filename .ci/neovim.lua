@@ -47,7 +47,7 @@ local function session()
     hover = ask('hover', 1, 9)
     return hover and hover.contents.value:find('99.861 %%') ~= nil
   end, 20)
-  expect('hover', hover and hover.contents.value:find('99.861 % available, with 12 h 09 m of downtime per year', 1, true), hover)
+  expect('hover', hover and hover.contents.value:find('99.861 % available, with 12.1 h of downtime per year', 1, true), hover)
 
   local words = {}
   for _, item in ipairs(ask('completion', 1, 22)) do

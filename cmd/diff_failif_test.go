@@ -272,9 +272,9 @@ var gateTests = []gateTest{
 	{name: "beside approximated spares", old: withSpares("3s", "4s"),
 		new: "# A comment.\n" + withSpares("3s", "4s") + twoPods + "service job { needs pod }", condition: "availability drops"},
 
-	// In 50 of 168 hours, 1 h 12 m more downtime.
+	// In 50 of 168 hours, 1.20 h more downtime.
 	{name: "hours below the limit", old: withHours("2h"), new: withHours("3h"),
-		condition: "availability drops 73m/y", want: "1 h 12 m more"},
+		condition: "availability drops 73m/y", want: "1.20 h more"},
 	{name: "hours above the limit", old: withHours("2h"), new: withHours("3h"), condition: "availability drops 72m/y", code: 1},
 
 	// Planned downtime.

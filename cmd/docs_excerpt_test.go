@@ -80,12 +80,12 @@ func sameWords(a, b string) bool {
 }
 
 func TestExcerpt(t *testing.T) {
-	output := strings.Split("head|db  1 h 02 m ██|lb 5 s|zone[1] 3 %|lb 7 s|end", "|")
+	output := strings.Split("head|db  1.03 h ██|lb 5 s|zone[1] 3 %|lb 7 s|end", "|")
 	for _, c := range []struct{ shown, want string }{ // an empty want means an error
 		{"anything", strings.Join(output, "|")},
 		{"head|...|end", "head|...|end"},
 		{"...|lb 7 s|...", "...|lb 7 s|..."},
-		{"...|db 59.5 s ▏|lb 6 s|...", "...|db  1 h 02 m ██|lb 5 s|..."},
+		{"...|db 59.5 s ▏|lb 6 s|...", "...|db  1.03 h ██|lb 5 s|..."},
 		{"...|lb 6 s|...", ""},
 		{"...|zone[2] 3 %|...", ""},
 		{"...|lb 7 s|...|zone[1] 3 %|...", ""},

@@ -67,7 +67,7 @@ func TestPrometheusImport(t *testing.T) {
 	file := filepath.Join(t.TempDir(), "shop.nines")
 	// web loses 10 + 30 + 0.4 * 50 of 2,880 minutes.
 	wantPhrases(t, runOn(t, server, 0, "import", "prometheus", "-o", file),
-		"web 1 h 59 m", "1 hard, 1 partial, 1 soft and 1 unknown", "N285", "!warning")
+		"web 1 h 59.9 min", "1 hard, 1 partial, 1 soft and 1 unknown", "N285", "!warning")
 	imported := read(t, file)
 	wantPhrases(t, imported, "web-repair = 10m", "cache-service-repair = 30m", "cache-service-fails = 1.98d",
 		"needs cache-service # [measured", "needs cart hits 40%", "optional recs", "the longest lasted 20 min",
@@ -202,7 +202,7 @@ func TestPrometheusLimits(t *testing.T) {
 		},
 		"no requests": {
 			change: func(f *fakePrometheus) { f.calls = f.calls[1:] },
-			want:   []string{"web unknown 1 h 39 m unknown", "outages of web are unknown", "[assumed"},
+			want:   []string{"web unknown 1.65 h unknown", "outages of web are unknown", "[assumed"},
 		},
 		"warnings": {
 			change: func(f *fakePrometheus) { f.warnings = []string{"eu2 is down"} },
@@ -243,7 +243,7 @@ func TestPrometheusCommonCause(t *testing.T) {
 	}}
 	server := f.start(t)
 	file := filepath.Join(t.TempDir(), "shop.nines")
-	wantPhrases(t, runOn(t, server, 0, "import", "prometheus", "-o", file), "web 40 min 40 m", "!W195")
+	wantPhrases(t, runOn(t, server, 0, "import", "prometheus", "-o", file), "web 40 min 41.0 min", "!W195")
 	wantPhrases(t, read(t, file), "needs a-and-b # [shared]")
 	wantPhrases(t, runOn(t, server, 0, "import", "prometheus", "--update", file), "No changes")
 	wantPhrases(t, runOn(t, server, 0, "replay", file, "--tolerance", "1%"), "!Possible common cause")

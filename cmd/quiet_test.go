@@ -30,7 +30,6 @@ func TestStatedAccuracy(t *testing.T) {
 	}
 	const hoursUp, hoursDown, hoursPerYear = 480, 0.5, 8766
 	const cycle = hoursUp + hoursDown
-	accuracy := number(`simulated to within (\d) %`) / 100
 	for name, ratio := range map[string]float64{
 		"unavailability":  (100 - number(`api: ([\d.]+) % available`)) / (100 * hoursDown / cycle),
 		"downtime":        number(`Downtime +([\d.]+) h per year`) / (hoursPerYear * hoursDown / cycle),
@@ -38,6 +37,10 @@ func TestStatedAccuracy(t *testing.T) {
 		"outage length":   number(`year, ([\d.]+) min each`) / (60 * hoursDown),
 		"time to failure": number(`failure +([\d.]+) d on average`) / (hoursUp / 24),
 	} {
+		accuracy := number(`simulated to within (?:\d %, other values )?(\d) %`) / 100
+		if name == "unavailability" || name == "downtime" {
+			accuracy = number(`simulated to within (\d) %`) / 100
+		}
 		if math.Abs(ratio-1) > accuracy {
 			t.Errorf("the %s is %.3f times its true value in\n%s", name, ratio, text)
 		}

@@ -20,9 +20,9 @@ type savedFileTest struct {
 }
 
 var savedFileTests = []savedFileTest{
-	{command: "eval shop.nines", want: "shop       99.99605 %   4.40  20 m 47 s"},
+	{command: "eval shop.nines", want: "shop       99.99605 %   4.40   20.8 min"},
 	{command: "check shop.nines --strict", want: "requirements met"},
-	{command: "render eval.json", want: "shop       99.99605 %   4.40  20 m 47 s"},
+	{command: "render eval.json", want: "shop       99.99605 %   4.40   20.8 min"},
 	{command: "render eval.json --format json", want: `"value": 0.9999604667397`},
 	{command: "render check.json", want: "requirements met"},
 	{command: "render check.json --format json", want: `"status": "pass"`},
@@ -48,12 +48,12 @@ var savedFileTests = []savedFileTest{
 
 // renderedDiffs holds a part of the output of `render diff.json` for each folder.
 var renderedDiffs = map[string]string{
-	"1":   "shop: 4 m 30 s more downtime per year (99.99605 % → 99.99519 %)",
-	"2":   "shop: 4 m 30 s more downtime per year (99.99605 % → 99.99519 %)",
+	"1":   "shop: 4.50 min more downtime per year (99.99605 % → 99.99519 %)",
+	"2":   "shop: 4.50 min more downtime per year (99.99605 % → 99.99519 %)",
 	"2.1": "more downtime per year (99.99605 % → ",
 	"2.2": "more downtime per year (99.99605 % → ",
-	"2.3": "Time to failure     64 d 14 h   64 d 15 h",
-	"2.4": "Time to failure     64 d 14 h   64 d 15 h",
+	"2.3": "Only other measures change (see --all): shop",
+	"2.4": "Only other measures change (see --all): shop",
 }
 
 // TestReleased opens the files that earlier versions wrote, and builds programs that were written against their

@@ -67,7 +67,7 @@ func TestReportSectionOrder(t *testing.T) {
 		t.Error("the missed requirement does not come first")
 	}
 	_, causes, _ := strings.Cut(text, `<section id="causes"`)
-	if !strings.Contains(causes, "<dd>37 d 17 h on average (MTTF)</dd>") {
+	if !strings.Contains(causes, "<dd>37.7 d on average (MTTF)</dd>") {
 		t.Error("the causes of downtime do not repeat the time to failure of the first screen")
 	}
 	body, appendix, _ := strings.Cut(text, `<section id="appendix"`)
@@ -100,10 +100,10 @@ func TestReportFirstScreen(t *testing.T) {
 		want  []string // regular expressions
 	}{
 		{name: "service", model: titledShop, want: []string{
-			`^Corner shop: Storefront 99.9361 % available 3.19 nines 5 h 36 m downtime per year 37 d 17 h average time to failure`,
+			`^Corner shop: Storefront 99.9361 % available 3.19 nines 5.60 h downtime per year 37.7 d average time to failure`,
 			`✗ 1 of 2 requirements missed SLO of 99.95 % missed`,
-			`Largest causes of downtime Per year Database 4 h 03 m Load balancer 52 m 3. s Availability zone 1 39 m 5. s Web server × 3`,
-			`Best fixes Saves per year Add a second Database, in Availability zone 2 4 h`,
+			`Largest causes of downtime Per year Database 4.05 h Load balancer 52.. min Availability zone 1 (39.9|40.0) min Web server × 3`,
+			`Best fixes Saves per year Add a second Database, in Availability zone 2 4.68 h`,
 			`Both together reach 99.99\d+ % availability\.`,
 			`This is a prediction from estimated failure rates, not measured uptime\. Exact for these inputs\.$`,
 		}},
@@ -121,7 +121,7 @@ func TestReportFirstScreen(t *testing.T) {
 			model: `component primary { fails every 30d repair 1h }
 component backup { fails every 30d repair 1h }
 service shop { needs primary else backup }`,
-			want: []string{`Saves per year Add a second \w+ 1 m \d\d s This fix reaches`},
+			want: []string{`Saves per year Add a second \w+ 1.00 min This fix reaches`},
 		},
 		{
 			name: "comparison",
@@ -130,7 +130,7 @@ system one "One server" = all of server x 1
 system pair "Two servers" = any of server x 2`,
 			want: []string{
 				`99.00 % available Highest: Two servers 90.0 % available Lowest: One server`,
-				`One server 1.00 nines 90.0 % 36 d 12 h 9 d Two servers 2.00 nines 99.00 % 3 d 16 h 54 d`,
+				`One server 1.00 nines 90.0 % 36.5 d 9 d Two servers 2.00 nines 99.00 % 3.65 d 54 d`,
 			},
 		},
 		{
@@ -146,7 +146,7 @@ system pair "Two servers" = any of server x 2`,
 		{
 			name:  "no repair times",
 			model: "component cdn { availability 99.9% }\nservice app { needs cdn }",
-			want:  []string{`8 h 46 m downtime per year Unknown average time to failure the model has no repair time for cdn`},
+			want:  []string{`8.76 h downtime per year Unknown average time to failure the model has no repair time for cdn`},
 		},
 		{
 			name:  "extreme values",

@@ -96,15 +96,15 @@ func (t *trial) testWatch(nines string) error {
 	}
 	return t.runSteps("watch",
 		func() error { return t.show(strings.TrimSpace(address)) },
-		func() error { return t.expectDowntime("shop", "13 h 25 m") },
+		func() error { return t.expectDowntime("shop", "13.4 h") },
 		// A change on disk must reach the page: web now takes twice as long to repair.
 		func() error { return os.WriteFile(file, []byte(strings.Replace(model, "1h", "2h", 1)), 0o666) },
-		func() error { return t.expectDowntime("shop", "1 d 02 h") },
+		func() error { return t.expectDowntime("shop", "1.08 d") },
 		func() error { return t.testEditing("watch") },
 		func() error { return os.WriteFile(file, []byte(model), 0o666) }, // must not discard the unsaved edits
 		func() error { return t.expect("changed", "The file changed on disk") },
 		func() error { return t.clickOn("#mine") }, // "Keep my edits"
-		func() error { return t.expectDowntime("shop", "1 m 35 s") },
+		func() error { return t.expectDowntime("shop", "1.58 min") },
 		// Saving must write the edits, which include a requirement, to the file.
 		func() error { return t.clickOn("#save") },
 		func() error { return wait("the file", "require shop.availability", readFile) },
@@ -137,7 +137,7 @@ func (t *trial) testStandalone(dir string) error {
 		},
 		func() error { return t.show("about:blank") },
 		func() error { return t.show(link) },
-		func() error { return t.expectDowntime("shop", "1 m 35 s") },
+		func() error { return t.expectDowntime("shop", "1.58 min") },
 		func() error { return t.testPlan("alone") })
 }
 
@@ -166,7 +166,7 @@ func (t *trial) testEditing(name string) error {
 		},
 		// The element "colors" holds the syntax-highlighted model. It must show HTML tags as plain text.
 		func() error { return t.expect("colors", `service shop "<b>Shop</b>" {`) },
-		func() error { return t.expectDowntime("shop", "1 h 16 m") },
+		func() error { return t.expectDowntime("shop", "1.27 h") },
 		func() error { return t.expect("headline", "shop (<b>Shop</b>): 99.9855 % available") },
 		func() error { return t.expect("lines", "120 d on average (MTTF)") },
 
@@ -179,24 +179,24 @@ func (t *trial) testEditing(name string) error {
 		func() error { return t.typeText("service admin { needs shpo }") },
 		func() error { return t.expect("problems", "line 4: shpo is not declared") },
 		func() error { return t.expect("colors", "service admin { needs shpo }  ← `shpo` is not declared") },
-		func() error { return t.expectDowntime("shop", "1 h 16 m") },
+		func() error { return t.expectDowntime("shop", "1.27 h") },
 		func() error { return t.expect("stale", "before the error on line 4") },
 		func() error { return t.picture(name + "-mistake") },
 
 		// Apply the suggested correction. shop has the requirement, so it keeps the headline until admin is picked.
 		func() error { return t.clickOn("#problems .fix") },
 		func() error { return t.expect("service", "admin") },
-		func() error { return t.expectDowntime("shop", "1 h 16 m") },
+		func() error { return t.expectDowntime("shop", "1.27 h") },
 		func() error { return t.pick("service", "admin") },
-		func() error { return t.expectDowntime("admin", "1 h 16 m") },
+		func() error { return t.expectDowntime("admin", "1.27 h") },
 
 		// Try a longer repair time.
 		func() error { return t.dragToMaximum("db: repair") },
-		func() error { return t.expectDowntime("admin", "12 h 39 m") },
+		func() error { return t.expectDowntime("admin", "12.7 h") },
 
 		// Load one of the page's example models.
 		func() error { return t.pick("examples", "1") },
-		func() error { return t.expectDowntime("shop", "24 m 24 s") },
+		func() error { return t.expectDowntime("shop", "24.4 min") },
 		func() error { return t.picture(name + "-wide") },
 		func() error { return t.pictureOnPhone(name + "-narrow") },
 		t.useDesktopScreen,
@@ -205,10 +205,10 @@ func (t *trial) testEditing(name string) error {
 		func() error { return t.typeText(selectAll + backspace) },
 		func() error { return t.expect("headline", "The model is empty") },
 		func() error { return t.addBlock("Database") },
-		func() error { return t.expectDowntime("shop", "3 h 02 m") },
+		func() error { return t.expectDowntime("shop", "3.03 h") },
 		func() error { return t.expect("fixes", "add a second Database") },
 		func() error { return t.clickOn(`#fixes button[aria-label*="add a second Database"]`) },
-		func() error { return t.expectDowntime("shop", "1 m 35 s") },
+		func() error { return t.expectDowntime("shop", "1.58 min") },
 		func() error { return t.addBlock("SLO") },
 		func() error { return t.expect("verdicts", "Requirements: 1 of 1 met") })
 }
@@ -228,19 +228,19 @@ service teller { needs db  hours mon-fri 08:00-18:00 }
 	return t.runSteps(name+", the plan",
 		func() error { return t.replaceModel(priced) },
 		func() error {
-			return t.expect("outcome", "With these 3 changes, downtime falls to 45 m 21 s per year")
+			return t.expect("outcome", "With these 3 changes, downtime falls to 45.4 min per year")
 		},
 		func() error { return t.expect("outcome", "450 EUR more per month") },
 		func() error { return t.picture(name + "-plan-wide") },
 		func() error { return t.pictureOnPhone(name + "-plan-narrow") },
 		t.useDesktopScreen,
 		func() error { return t.clickOn("#steps button") }, // applies the first change, which is free
-		func() error { return t.expect("outcome", "With these 2 changes, downtime falls to 45 m 21 s") },
+		func() error { return t.expect("outcome", "With these 2 changes, downtime falls to 45.4 min") },
 		func() error { return t.clickOn("#all") }, // applies the remaining changes
-		func() error { return t.expectDowntime("shop", "45 m 21 s") },
+		func() error { return t.expectDowntime("shop", "45.4 min") },
 		func() error { return t.expect("goal", "Plan to reach 99.999 %") },
 		func() error { return t.replaceModel(officeHours) },
-		func() error { return t.expect("legend", "Calculated to within") })
+		func() error { return t.expect("legend", "other values within") })
 }
 
 // useDesktopScreen switches to a wide screen with the light color scheme.

@@ -161,7 +161,7 @@ func TestOtherValues(t *testing.T) {
 		code: "N321",
 		text: "component registry { fails every 90d repair 3h }\n" +
 			"component pod { fails restart every 2d repair 30s needs registry }\nservice s { runs 2 of pod x 3 }",
-		want: "is 12 m 53 s per year, not 12 h 09 m",
+		want: "is 12.9 min per year, not 12.2 h",
 	}, {
 		// The birth and death chain of one group, integrated over five years.
 		code: "N329",
@@ -172,12 +172,12 @@ func TestOtherValues(t *testing.T) {
 		// Common failures happen 0.2 times a year, and then last the whole hour: 12 minutes a year.
 		code: "N334",
 		text: "component a { fails every 6mo repair 1h }\nservice s { runs a x 2  common cause 10% }",
-		want: `is ≈ 12 min per year, not 6 m`,
+		want: `is ≈ 12 min per year, not 6.02 min`,
 	}, {
 		// Five rounds of 30 minutes a week are 130 hours a year, and failures add 6 hours.
 		code: "N333",
 		text: "service s { fails every 30d repair 1h\nmaintenance every 1d for 30m\nhours mon-fri 06:00-22:00 }",
-		want: `is (≈ 5.7 d|5 d 16 h) per year, not 5 h.*such as 06:00`,
+		want: `is (≈ 5.7 d|5\.6[5-9] d) per year, not 5.79 h.*such as 06:00`,
 	}, {
 		code: "N339",
 		text: "component a { fails at 0.2/y repair 1h }\ncomponent b { fails at 10/y repair 1h }\n" +
@@ -197,7 +197,7 @@ func TestOtherValues(t *testing.T) {
 		code: "N337",
 		text: "component a { fails at 3/y repair 30m }\ncomponent b { never fails }\n" +
 			"standby s { a, b  succeeds 90% else 4h  returns }\nservice top { needs s }",
-		want: `is (9 m 0\d s|8 m 5\d s) per year, not 1 h 12 m`,
+		want: `is (9\.[01]|8\.[89])\d min per year, not 1.20 h`,
 	}}
 	for _, c := range cases {
 		_, notes := misreadings(t, c.text)

@@ -69,15 +69,15 @@ require shop.downtime <= 10m/w
 	replica := a.Fixes[max(0, slices.IndexFunc(a.Fixes, func(f Fix) bool { return strings.HasPrefix(f.Text, "add") }))]
 	for _, test := range []struct{ got, want string }{
 		{headline(s), "shop: 99.9853 % available, 3.83 nines"},
-		{lineOf(s, "Time to failure"), "118 d 16 h on average (MTTF)"},
-		{lineOf(s, "Downtime"), "1 h 17 m per year"},
+		{lineOf(s, "Time to failure"), "119 d on average (MTTF)"},
+		{lineOf(s, "Downtime"), "1.28 h per year"},
 		{s.Legend, "Exact for these inputs."},
 		{s.Causes[0].Name, "Base"},
 		{s.Causes[1].Name, "web x 2"},
 		{a.Fixes[len(a.Fixes)-1].Text, "halve the repair time of Base"},
-		{a.Fixes[len(a.Fixes)-1].Saves, "38 m 01 s"},
+		{a.Fixes[len(a.Fixes)-1].Saves, "38.0 min"},
 		{replica.Text, "add a second Base"},
-		{replica.Saves, "1 h 14 m"},
+		{replica.Saves, "1.24 h"},
 		{replica.Assumes, "a 30 s failover"},
 		{a.Verdicts, "1 of 3 missed"},
 	} {
@@ -92,7 +92,7 @@ require shop.downtime <= 10m/w
 		t.Error("the summary of a small model without an SLO is pending")
 	}
 	for i, want := range []Requirement{
-		{Status: model.Fail, Outcome: "24 m 29 s a year over budget"},
+		{Status: model.Fail, Outcome: "24.5 min a year over budget"},
 		{Status: model.Pass, Outcome: "stays up"},
 		{Status: model.Pass, Outcome: "uses 15 % of budget"},
 	} {
@@ -132,7 +132,7 @@ func TestSimulatedTimeToFailure(t *testing.T) {
 	}
 	s := Complete(t.Context(), r).Summary
 	if s.Pending || !strings.HasSuffix(lineOf(s, "Time to failure"), " d on average (MTTF)") || hasNote(s, "N220") ||
-		!strings.HasPrefix(s.Legend, "Calculated to within ") {
+		!strings.HasPrefix(s.Legend, "Downtime exact, other values within ") {
 		t.Errorf("complete: %+v", s)
 	}
 }
@@ -143,7 +143,7 @@ func TestComplete(t *testing.T) {
 	// So few months miss this limit that their share is written with its interval, which is that of the baseline.
 	text := strings.Replace(example(t, "webshop"), "<= 1h/mo", "<= 90m/mo", 1)
 	s := Complete(t.Context(), request(text)).Summary
-	if lineOf(s, "Time to failure") != "29 d 12 h on average (MTTF)" || !strings.Contains(s.Legend, "a 95 % confidence") {
+	if lineOf(s, "Time to failure") != "29.5 d on average (MTTF)" || !strings.Contains(s.Legend, "a 95 % confidence") {
 		t.Errorf("%+v", s)
 	}
 }
@@ -230,9 +230,9 @@ require s.availability >= 99.98%
 func TestExtremes(t *testing.T) {
 	for _, test := range []struct{ component, label, want string }{
 		{"fails every 1y", "Time to failure", "1 y on average (MTTF)"},
-		{"availability 0.01%", "Downtime", "364 d 23 h per year"},
+		{"availability 0.01%", "Downtime", "1.00 y per year"},
 		{"availability 100%", "Downtime", "0 s per year"},
-		{"fails every 30d repair 1h", "Downtime", "12 h 09 m per year"},
+		{"fails every 30d repair 1h", "Downtime", "12.1 h per year"},
 	} {
 		a := answerTo("component a { " + test.component + " }\nservice s { needs a }")
 		if got := lineOf(a.Summary, test.label); got != test.want {
@@ -251,8 +251,8 @@ func TestBounds(t *testing.T) {
 		low, high                  float64
 		headline, downtime, legend string
 	}{
-		{6.15e-6, 6.15000001e-6, "s: 99.999385 % available, 5.21 nines", "3 m 14 s per year", "Exact for these inputs."},
-		{6.155e-6, 6.175e-6, "s: 99.999382 % available, 5.21 nines", "3.25 min per year", "Calculated to within 2 %."},
+		{6.15e-6, 6.15000001e-6, "s: 99.999385 % available, 5.21 nines", "3.23 min per year", "Exact for these inputs."},
+		{6.155e-6, 6.175e-6, "s: 99.999382 % available, 5.21 nines", "3.25 min per year", "Calculated to within 1 %."},
 		{5e-6, 7e-6, "5.15 – 5.31 nines", "≈ 2.6 – 3.7 min per year", "≈ marks an approximate value."},
 		{0, 1.5e-19, "> 18.82 nines", "< 4.8e-12 s per year", "only one bound is known."},
 	} {
@@ -339,7 +339,7 @@ standby sessions { pg x 2 in zone detect 10s switch 5s }
 quorum log { broker x 3 in zone elect 5s }
 maintenance power { takes zone every 1w for 8m }
 system orders = series(db, log, sessions)`)
-	if s := Of(t.Context(), r).Summary; !strings.HasPrefix(s.Legend, "Simulated to within ") {
+	if s := Of(t.Context(), r).Summary; !strings.HasPrefix(s.Legend, "Downtime simulated to within ") {
 		t.Fatalf("%+v", s)
 	}
 	e := &evaluation{Request: r}
@@ -366,7 +366,7 @@ service shop {
 		t.Errorf("got the quick summary %+v, want a pending one with causes", quick.Summary)
 	}
 	complete := Complete(context.Background(), request(text))
-	if !strings.HasPrefix(complete.Summary.Legend, "Simulated") || len(complete.Summary.Causes) < 2 || len(complete.Fixes) < 2 {
+	if !strings.HasPrefix(complete.Summary.Legend, "Downtime simulated") || len(complete.Summary.Causes) < 2 || len(complete.Fixes) < 2 {
 		t.Errorf("got the summary %+v with the fixes %+v", complete.Summary, complete.Fixes)
 	}
 	if complete.Graph == nil {

@@ -112,7 +112,7 @@ func planOutcome(p *model.Plan) string {
 	return text
 }
 
-// withNoBreakSpaces keeps a value such as "45 m 21 s" on one line.
+// withNoBreakSpaces keeps a value such as "45.4 min" on one line.
 func withNoBreakSpaces(value string) string { return strings.ReplaceAll(value, " ", "\u00a0") }
 
 // monthlyCostText writes a change in cost, as in "420 EUR more per month".

@@ -180,9 +180,9 @@ func TestEditor(t *testing.T) {
 		}
 	}
 	for marked, want := range map[string]string{
-		"component d|b": "99.861 % available on its own, with 12 h 09 m of downtime per year. " +
+		"component d|b": "99.861 % available on its own, with 12.1 h of downtime per year. " +
 			"Causes 57.9 % of the downtime of shop.",
-		"service sh|op": "99.760 % available, with 20 h 59 m of downtime per year.",
+		"service sh|op": "99.760 % available, with 21.0 h of downtime per year.",
 		"param of|ten":  "30d (10d to 90d). The true value is in this range with 90 % probability.",
 	} {
 		got := ""

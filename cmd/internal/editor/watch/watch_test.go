@@ -92,7 +92,7 @@ func TestServer(t *testing.T) {
 		{"GET", address, "", "Host", "shop.example", 403, ""},
 		{"POST", address + "answer", shop, "Origin", "http://shop.example", 403, ""},
 		{"POST", address + "answer", shop, "Origin", "null", 403, ""},
-		{"POST", address + "answer", shop, "Origin", "http://" + strings.TrimSuffix(host, "/"), 200, "1 h 16 m per year"},
+		{"POST", address + "answer", shop, "Origin", "http://" + strings.TrimSuffix(host, "/"), 200, "1.27 h per year"},
 		{
 			"POST",
 			address + "answer?service=db-only",

@@ -49,16 +49,13 @@ func (v targetView) fixesAndRemarks() (t table, unlisted []string) {
 	if v.inProbabilities() { // a fault tree or a mission, which has no downtime per year
 		t.head = []string{"FIX", "SAVES", "SHARE", "TIMES SAFER", "IF PERFECT"}
 	}
-	var savings []model.Value
 	for _, alike := range fixes.helpful {
 		fix := alike[0]
 		share := v.savedShare(fix)
 		t.rows = append(t.rows, []string{
 			v.actionText(alike), v.effectText(fix, share), v.effectShare(fix, share), v.gainText(fix), v.ifPerfect(fix),
 		})
-		savings = append(savings, v.shownEffect(fix, share))
 	}
-	v.unifyTimes(t, 1, savings)
 	t.footnotes = append(v.fixFootnotes(fixes), unfixed...)
 	if v.Complete && v.Untried >= minUntried { // Untried is the largest share that the skipped fixes could save
 		unlisted = append(unlisted, "Some other fixes were not tried, to keep the answer quick.")

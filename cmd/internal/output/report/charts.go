@@ -54,14 +54,6 @@ func (in Input) chartSource(method string) string {
 	return strings.Join(withoutEmpty(phrases...), " · ")
 }
 
-// chartPeriod writes a round length of time, such as a mission, for a caption. Below an hour, it uses "min".
-func chartPeriod(seconds float64) string {
-	if seconds < 3600 {
-		return quantity.Duration(seconds)
-	}
-	return quantity.Period(seconds)
-}
-
 // chartTitle returns "shop: topic" for a chart of one service, and "Topic" if service is "".
 func chartTitle(service, topic string) string {
 	if service == "" {
@@ -382,11 +374,12 @@ func (v targetView) causeBar(share float64, withPercent bool) chart.Bar {
 	return chart.Bar{Length: share * v.Down, Text: text}
 }
 
-// countSinglePoints returns how many of the causes are single points of failure.
+// countSinglePoints returns how many of the causes are single points of failure, apart from detection times.
 func (v targetView) countSinglePoints(causes []model.Cost) int {
 	count := 0
 	for _, c := range causes {
-		if v.failsUntilRepaired(c.Subject(), c.Cause) {
+		isDetection := c.Subject() != c.Name
+		if !isDetection && v.failsUntilRepaired(c.Name, c.Cause) {
 			count++
 		}
 	}
@@ -422,9 +415,9 @@ func budgetCaption(list []Variant) chart.Caption {
 	mission := first.At // in seconds; it is set only if nothing is repaired
 	switch {
 	case mission > 0 && hasPartialFailures(first.Explanation):
-		measure = "Probability that a request fails after " + chartPeriod(mission)
+		measure = "Probability that a request fails after " + quantity.Period(mission)
 	case mission > 0:
-		measure = "Probability of failure within " + chartPeriod(mission)
+		measure = "Probability of failure within " + quantity.Period(mission)
 	case first.FaultTree:
 		measure = "Probability of failure"
 	default:
@@ -432,7 +425,11 @@ func budgetCaption(list []Variant) chart.Caption {
 		measure = "Expected downtime per year"
 	}
 	k.Below = measure + ", by cause."
-	if total := first.chartAmount(first.Down); total != "" && len(list) == 1 {
+	total := first.chartAmount(first.Down)
+	if down := first.totalDowntime(); !first.inProbabilities() && quantity.FormOf(down) == quantity.Quiet {
+		total = quantity.Shown(down) // It is more accurate than its parts.
+	}
+	if total != "" && len(list) == 1 {
 		k.Below += " The total is " + total + "."
 	}
 	if slo := chartSLOOf(list[0].System, first.Target.Name); slo.exists() && mission == 0 {
@@ -693,7 +690,7 @@ func graphColorsText(x *model.Explanation, hasMarks bool) string {
 		if hasPartialFailures(x) {
 			measure = "Probability that a request succeeds"
 		}
-		return measure + " at the end of the " + chartPeriod(mission) + " mission. " + lead + " failure."
+		return measure + " at the end of the " + quantity.Period(mission) + " mission. " + lead + " failure."
 	}
 	if len(x.Budget) == 0 {
 		return ""

@@ -39,3 +39,15 @@ func TestChartWords(t *testing.T) {
 		}
 	}
 }
+
+// TestDetectionIsNoSinglePoint checks that a chart does not highlight the detection time of a zone whose loss also causes
+// an overload.
+func TestDetectionIsNoSinglePoint(t *testing.T) {
+	zone := model.Single{Event: model.Event{Name: "zone", Cause: "domain"}, Failing: 0.1}
+	v := targetView{Explanation: &model.Explanation{Singles: []model.Single{zone}}}
+	for name, want := range map[string]int{"zone": 1, "zone" + model.DetectionSuffix: 0} {
+		if got := v.countSinglePoints([]model.Cost{{Name: name, Cause: "domain"}}); got != want {
+			t.Errorf("%s: got %d, want %d", name, got, want)
+		}
+	}
+}

@@ -101,21 +101,22 @@ func (c *Check) verdictNotes() []model.Diagnostic {
 		}
 	}
 	var values, assumed []summary.Shown
-	allDecided := true
+	inDoubt := false // a requirement is undecided, and a longer simulation would not help
 	for i := range c.Requirements {
 		r := &c.Requirements[i]
 		v, shown := r.shownValue()
 		if shown {
 			values = append(values, v)
 		}
-		allDecided = allDecided && r.Status != model.Undecided
+		inDoubt = inDoubt || r.Status == model.Undecided && !r.Open
 		// NoteCode identifies the note on how the value was approximated. BoundsCode marks guaranteed bounds.
 		restsOnAssumption := r.NoteCode != "" && r.NoteCode != model.BoundsCode
 		if shown && restsOnAssumption && v.Measure != model.Met {
+			v.Pos = model.Pos{File: r.File, Line: r.Line}
 			assumed = append(assumed, v)
 		}
 	}
-	if allDecided {
+	if !inDoubt {
 		notes = summary.WithoutHarmless(notes, values)
 	}
 	notes = summary.Ranked(append(notes, summary.ValueNotes(assumed)...))

@@ -54,7 +54,7 @@ func (d *Diff) headerPhrases(e sortedEffects, more []summary.Shown) []string {
 	if a.Within == 0 && !a.HasMarks() {
 		return []string{d.versionsLine()}
 	}
-	return []string{d.versionsLine(), a.Phrase()}
+	return []string{d.versionsLine(), chart.Clean(a.Phrase())}
 }
 
 // shownValues returns the values behind the tables of the services in e and the requirements.
@@ -64,7 +64,7 @@ func (d *Diff) shownValues(e sortedEffects) []summary.Shown {
 		was, is := c.shownMeasures()
 		for _, v := range append(was.values(), is.values()...) {
 			// A table of other measures may show any value, so every quiet value counts.
-			value := summary.Shown{Value: v, Detail: detailOf(d.Complete)}
+			value := summary.Shown{Service: c.Name, Value: v, Detail: detailOf(d.Complete)}
 			if slices.Contains(measures, v.Measure) || value.Form() == quantity.Quiet {
 				shown = append(shown, value)
 			}

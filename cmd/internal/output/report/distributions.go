@@ -314,11 +314,7 @@ func windowLength(seconds float64) string {
 // timeEstimate formats a simulated time in seconds with a unit, and with its confidence interval where it needs one
 // (see withoutInterval).
 func timeEstimate(e model.Estimate) string {
-	decimal := func(seconds float64) string { // in the style of the other cells of its column
-		name, unit := quantity.TimeUnit(seconds)
-		return quantity.Short(seconds/unit) + " " + name
-	}
-	if text, ok := withoutInterval(e, decimal); ok {
+	if text, ok := withoutInterval(e, quantity.Duration); ok {
 		return text
 	}
 	name, unit := quantity.TimeUnit(e.Value) // the name of a suitable unit, and its length in seconds

@@ -99,20 +99,6 @@ func (v targetView) derivedValues() []summary.Shown {
 	return values
 }
 
-// unifyTimes rewrites a column of t, which shows the given yearly downtimes, in one style of unit. It leaves empty
-// cells, probabilities and columns of exact times as they are.
-func (v targetView) unifyTimes(t table, column int, downtimes []model.Value) {
-	isInexact := func(x model.Value) bool { return x.Method != model.Exact }
-	if v.inProbabilities() || !slices.ContainsFunc(downtimes, isInexact) {
-		return
-	}
-	for i, text := range quantity.Brief.Column(downtimes) {
-		if t.rows[i][column] != "" {
-			t.rows[i][column] = text
-		}
-	}
-}
-
 // splitByShown returns r with only the explanations that the text shows, and the services that it leaves out.
 // It shows the services in r.Chosen, or all of them if that is nil or --all is given.
 func (r *Explained) splitByShown() (shown *Explained, hidden []model.Target) {

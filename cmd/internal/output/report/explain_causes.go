@@ -98,7 +98,7 @@ func (v targetView) dividedCauses() table {
 	if total := v.totalDowntime(); !v.inProbabilities() && (total.Method != model.Exact || rows[0].Simulated()) {
 		amounts := summary.Tabulate(append(slices.Clone(rows), rest), total)
 		for i, row := range t.rows {
-			row[1] = amounts.Downtimes[i] // in one unit, and by the interval of each simulated cause
+			row[1] = amounts.Downtimes[i] // by the interval of each simulated cause
 			row[3] = amounts.Shares[i]
 		}
 	}
@@ -327,29 +327,24 @@ func (v targetView) alwaysDown() bool {
 	return len(v.Cuts.Listed) == 1 && len(v.Cuts.Listed[0].Events) == 0
 }
 
-// singlePointImpact looks up the event with the given name and kind of cause among the single points of failure. It
-// returns the share of requests that fail in its worst failure mode, and whether it was found.
-func (v targetView) singlePointImpact(name, cause string) (share float64, single bool) {
-	for _, s := range v.Singles {
-		if strings.TrimSuffix(s.Name, model.DetectionSuffix) == name && s.Cause == cause {
-			share = max(share, s.Failing)
-			single = true
-		}
-	}
-	return share, single
-}
-
 // isSinglePoint reports whether the event with the given name and kind of cause is a single point of failure.
 func (v targetView) isSinglePoint(name, cause string) bool {
-	_, single := v.singlePointImpact(name, cause)
-	return single
+	return slices.ContainsFunc(v.Singles, func(s model.Single) bool {
+		return strings.TrimSuffix(s.Name, model.DetectionSuffix) == name && s.Cause == cause
+	})
 }
 
 // failsAlone reports whether each of the causes that c sums up is a single point of failure. If so, share is the
 // largest share of requests that one of them makes fail. Otherwise it is 0.
 func (v targetView) failsAlone(c summary.Cause) (share float64, single bool) {
+	type key struct{ name, cause string }
+	impacts := map[key]float64{}
+	for _, s := range v.Singles {
+		k := key{name: strings.TrimSuffix(s.Name, model.DetectionSuffix), cause: s.Cause}
+		impacts[k] = max(impacts[k], s.Failing)
+	}
 	for _, entry := range c.Entries {
-		failing, single := v.singlePointImpact(entry.Subject(), entry.Cause)
+		failing, single := impacts[key{name: entry.Subject(), cause: entry.Cause}]
 		if !single {
 			return 0, false
 		}

@@ -6,9 +6,9 @@ import (
 	"slices"
 	"strconv"
 
+	"nines/cmd/internal/output/chart"
 	"nines/cmd/internal/words/quantity"
 	"nines/cmd/internal/words/summary"
-	"nines/model"
 )
 
 // detail returns how the report writes its values. With --all, every range is kept.
@@ -35,10 +35,7 @@ func (r *Report) heading(shown []summary.Shown, approximate bool) (phrases []str
 	if onlySimulated {
 		a.Calculated = false
 	}
-	if r.isSummary() && len(shown) > 0 && shown[0].Method == model.Simulated { // the first value is the answer
-		a.Calculated = false
-	}
-	exactness := a.Phrase()
+	exactness := chart.Clean(a.Phrase())
 	switch {
 	case onlySimulated && a.Within == 0:
 		exactness = "simulated"

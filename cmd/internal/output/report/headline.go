@@ -16,6 +16,7 @@ type headlineService struct {
 	Repaired     bool     `json:"repaired,omitempty"`                   // true if the service depends on a component that is repaired
 	Unrepaired   []string `json:"unrepaired,omitempty"`                 // the service's components that are never repaired
 	NoRepairTime []string `json:"no_repair_time,omitempty"`             // the service's components that have an availability but no repair time
+	Unpriced     []string `json:"unpriced,omitempty"`                   // the components that the running cost leaves out
 	Currency     string   `json:"currency,omitempty"`
 	OnlyMachines bool     `json:"only_machines,omitempty"` // true if this is the lead or the only headline, and counts neither bad deploys nor failures of a whole service
 }
@@ -30,6 +31,7 @@ func newHeadlineService(sys *model.System, t model.Target) headlineService {
 		Repaired:     f.Repaired,
 		Unrepaired:   f.Unrepaired,
 		NoRepairTime: f.NoRepairTime,
+		Unpriced:     f.Unpriced,
 		Currency:     f.Currency,
 	}
 }
@@ -43,6 +45,7 @@ func (r *Report) serviceOf(h headlineService) summary.Service {
 		Repaired:     h.Repaired,
 		Unrepaired:   h.Unrepaired,
 		NoRepairTime: h.NoRepairTime,
+		Unpriced:     h.Unpriced,
 		Currency:     h.Currency,
 	}
 	return summary.Service{Result: r.ResultOf(h.Name).toModel(), Facts: facts}
@@ -53,6 +56,8 @@ type summaryChoice struct {
 	Lead     headlineService `json:"lead"`               // the service whose causes of downtime are shown
 	Compares bool            `json:"compares,omitempty"` // true if the text starts with the table of services, and not with the lead
 	Unlisted []string        `json:"unlisted,omitempty"` // the services that the table only counts
+
+	Overloading []string `json:"overloading,omitempty"` // the main causes of the lead's downtime whose failure alone causes an overload; the first of several equal replicas represents them all
 }
 
 // SetSummary records which service leads, and which get no row in the table. Call it after SetHeadline.
@@ -62,6 +67,9 @@ func (r *Report) SetSummary(selected []string, results []model.Result, verdicts 
 		return
 	}
 	r.Summary = &summaryChoice{Compares: summary.Compares(r.System, selected, verdicts)}
+	if i := slices.IndexFunc(results, func(res model.Result) bool { return res.Target.Name == lead }); i >= 0 {
+		r.Summary.Overloading = summary.Overloading(r.System, &results[i])
+	}
 	displayed := summary.Displayed(r.System, selected)
 	for _, t := range r.System.Targets {
 		if t.Name == lead {

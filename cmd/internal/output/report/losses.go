@@ -3,6 +3,7 @@ package report
 import (
 	"fmt"
 	"math"
+	"slices"
 
 	"nines/cmd/internal/output/chart"
 	"nines/cmd/internal/words/quantity"
@@ -37,7 +38,9 @@ func (o *overview) lossTables() []table {
 	var tables []table
 	for i := range o.Results {
 		res := &o.Results[i]
-		if res.Losses == nil || !o.Complete && o.isUnlisted(res) {
+		statesLoss := func(q requirement) bool { return q.Name == res.Name && q.measure() == model.RPO }
+		isRepeated := o.tight && slices.ContainsFunc(o.Requirements, statesLoss)
+		if res.Losses == nil || isRepeated || !o.Complete && o.isUnlisted(res) {
 			continue
 		}
 		t := table{head: []string{chart.Clean(res.Name) + ": data loss", "EVENTS/YEAR", "AVERAGE", "WORST"}}

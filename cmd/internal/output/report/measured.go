@@ -52,7 +52,7 @@ func (m *Measured) Downtimes(r MeasuredRow) (observed, modeled string) {
 	case r.Model == nil:
 		return observed, "–"
 	case r.Model.Bounded && r.Model.High-r.Model.Low > 0.01*r.Model.Value:
-		return observed, quantity.Approx(quantity.RoughDuration(r.Model.Value * length))
+		return observed, quantity.RoughDuration(r.Model.Value * length)
 	}
 	return observed, quantity.Duration(r.Model.Value * length)
 }

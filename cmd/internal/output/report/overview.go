@@ -18,16 +18,33 @@ type overview struct {
 	*Report
 	width       int
 	terminal    bool // the table of services may leave out what only repeats the summary
+	tight       bool // minor details are left out, so that the text fits on one screen
 	lead        summary.Service
 	measure     model.Measure   // that the output is mainly about; see summary.Measure
 	missing     []summary.Shown // the measures that the output reports as unknown
 	shownValues []summary.Shown // all the values that appear
 }
 
-// overview returns the default output of a report that has a headline. It starts with the summary of the service that
-// leads, or with the table of services in a comparison.
+// screenLines is the height of a screen.
+const screenLines = 40
+
+// overview returns the default output of a report that has a headline. If the answer of eval about one design is
+// longer than a screen, it leaves minor details to --all.
 func (r *Report) overview(width int, terminal bool) *document {
-	o := &overview{Report: r, width: width, terminal: terminal, lead: r.serviceOf(r.choice().Lead)}
+	o := overview{Report: r, width: width, terminal: terminal, lead: r.serviceOf(r.choice().Lead)}
+	tight := o
+	tight.tight = true
+	d := o.assemble()
+	if r.isSummary() && !r.choice().Compares && strings.Count(d.text(NewStyle(width+1, false)), "\n") > screenLines {
+		return tight.assemble()
+	}
+	return d
+}
+
+// assemble puts the blocks together. It starts with the summary of the service that leads, or with the table of
+// services in a comparison.
+func (o *overview) assemble() *document {
+	r := o.Report
 	var first, services table
 	if r.choice().Compares {
 		first = o.comparison()
@@ -150,7 +167,8 @@ func (o *overview) requirements() table {
 		} else if s := o.sloOf(&q); s != nil && o.showsMissedWindows(&q) {
 			row.Answer[0] = strings.Join(withoutEmpty(row.Answer[0], o.riskOf(s).Brief()), clauseSeparator)
 		}
-		if isObjective := q.Within > 0 || q.Loss != nil; isObjective && q.Status != model.Undecided { // a share can mislead
+		isObjective := q.Within > 0 || q.Loss != nil // Its share can mislead without the details.
+		if isObjective && (q.Status == model.Fail || q.Status == model.Pass && !o.tight) {
 			row.Answer = append(row.Answer, q.cleanDetails()...)
 		}
 		if q.Status == model.Undecided && !q.Open && q.Reason != "" {
@@ -171,7 +189,7 @@ func (o *overview) requirements() table {
 // those of the lead do.
 func (o *overview) showsMissedWindows(q *requirement) bool {
 	const fewSLOs = 3
-	return !q.showsWindows() && !o.choice().Compares && (len(o.SLOs) <= fewSLOs || o.leadsWith(q.Name))
+	return !q.showsWindows() && !o.choice().Compares && (len(o.SLOs) <= fewSLOs && !o.tight || o.leadsWith(q.Name))
 }
 
 // byUrgency compares two requirements by their place in the overview.
@@ -212,7 +230,7 @@ func countVerdicts(list []requirement, skipped int) string {
 			met++
 		case q.Status == model.Fail:
 			missed++
-		case q.Open: // a simulation may decide it
+		case q.Open && !q.hasValue(): // a simulation may decide it
 			open++
 		default:
 			undecided++
@@ -319,13 +337,17 @@ func (o *overview) showErrorBudget(q *requirement) string {
 	if !known || text == "" {
 		return ""
 	}
-	o.shownValues = append(o.shownValues, summary.Shown{Service: q.Name, Value: amount})
+	o.shownValues = append(o.shownValues, summary.Shown{Service: q.Name, Value: amount, Derived: true})
+	if q.Status == model.Pass && down.Range != nil && down.Range.High > allowed {
+		text += ", but your ranges allow a miss"
+	}
 	return text
 }
 
 // These limit the causes of downtime in the overview.
 const (
 	maxLeadCauses     = 6
+	maxTightCauses    = 4
 	maxCompared       = 3 // in a comparison of more services than this, only the lead gets causes
 	maxComparedCauses = 3 // for each service in a comparison
 )
@@ -345,6 +367,9 @@ func (o *overview) causes() []table {
 		s := &services[i]
 		caption := "Causes of downtime"
 		limit := maxLeadCauses
+		if o.tight {
+			limit = maxTightCauses
+		}
 		if o.choice().Compares {
 			caption = "Causes for " + shortened(chart.Clean(s.Target.Name), maxNameWidth)
 			limit = maxComparedCauses
@@ -396,6 +421,9 @@ func (o *overview) causesBlock(caption string, causes []model.Cost, limit int, i
 		label := chart.Clean(c.TitledLabel())
 		if textWidth(label) > widestLabel {
 			label = causeLabel(c) // without the title
+		}
+		if c.Kind() == "" && !o.choice().Compares && slices.Contains(o.choice().Overloading, c.Cost.Name) {
+			label += " (causes overload)"
 		}
 		addRow(label, c)
 	}

@@ -133,7 +133,7 @@ func (c *scenarioChange) isUnclear() bool {
 	return v.Bounded && v.Low <= 0 && v.High >= 0
 }
 
-// changeText writes the change of the downtime, as in "4 h 40 m less", and returns the amount in that text. Only
+// changeText writes the change of the downtime, as in "4.67 h less", and returns the amount in that text. Only
 // the full detail has the range of an imprecise change.
 func (s *scenarioResult) changeText(detail quantity.Detail) (string, []summary.Shown) {
 	switch {

@@ -35,6 +35,14 @@ func (o *overview) isUnlisted(res *Result) bool {
 	return slices.Contains(o.choice().Unlisted, cmp.Or(res.ViewOf, res.Name))
 }
 
+// hasSLO reports whether a requirement limits the average downtime of the named service.
+func (o *overview) hasSLO(name string) bool {
+	return slices.ContainsFunc(o.Requirements, func(q requirement) bool {
+		_, isSLO := o.errorBudget(&q)
+		return isSLO && q.Name == name
+	})
+}
+
 // listedResults returns a report with the results that get a row, and the number of services that get none. The rows
 // keep the order of the file, unless there are too many.
 func (o *overview) listedResults() (listed *Report, leftOut int) {
@@ -54,6 +62,13 @@ func (o *overview) listedResults() (listed *Report, leftOut int) {
 		isMinorView := res.Kind == "store" && res.ViewOf != "" && !o.inHeadline(res.Name) && rank(res) == other
 		return o.isUnlisted(&res) || isMinorView && (o.terminal || leftOut > 0)
 	})
+	if o.tight && !o.Selected {
+		all := len(listed.Results)
+		listed.Results = lists.Filter(listed.Results, func(res Result) bool {
+			return rank(res) == lead || o.inHeadline(res.Name) || o.hasSLO(res.Name)
+		})
+		leftOut += all - len(listed.Results)
+	}
 	copies := lists.Group(listed.Results, func(res Result) string { return model.Unindexed(cmp.Or(res.ViewOf, res.Name)) })
 	if len(copies) > maxServiceRows && !o.Selected {
 		// Compare in single precision, so that rounding errors do not reorder equal services.

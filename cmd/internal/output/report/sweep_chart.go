@@ -185,7 +185,7 @@ func (s *Sweep) linesWithSLO(lines []chart.Line) []chart.Line {
 func (s *Sweep) subtitle(v model.Value) string {
 	text := chartWords[v.Measure].meaning
 	if v.Measure.TakesTime() {
-		text += " " + chartPeriod(v.At)
+		text += " " + quantity.Period(v.At)
 	}
 	// Only amounts of money have a currency.
 	if currency := s.pooled().currency(); currency != "" && v.Measure.Unit() == model.TotalCost.Unit() {

@@ -63,7 +63,7 @@ func (s Style) heading(b *strings.Builder, title string, words []string, caveat 
 		s.paragraph(b, "", chart.Clean(title), s.title)
 	}
 	for _, line := range fillLines(words, " · ", s.width) {
-		fmt.Fprintln(b, s.dim.Render(line))
+		s.paragraph(b, "", line, s.dim)
 	}
 	if caveat != "" {
 		fmt.Fprintln(b, s.warning.Render(caveat))

@@ -370,7 +370,7 @@ func TestCauses(t *testing.T) {
 		deploys = append(deploys, model.Cost{Name: string(rune('a' + i)), Cause: "deploys", Share: 0.0625})
 	}
 	together, _ := summary.Causes(deploys, false)
-	if len(together) != 2 || together[0].Label() != "12 services (bad deploys)" || together[0].Share != 0.75 {
+	if len(together) != 2 || together[0].Label() != "a, b, c and 9 more (bad deploys)" || together[0].Share != 0.75 {
 		t.Errorf("deploys are %v", together)
 	}
 	// Deploys stay apart if there are few of them, or if there are no other causes.
@@ -434,7 +434,7 @@ func newReport(command, file string, sys *model.System, results ...model.Result)
 // TestWrap checks that wrap keeps durations, marked values and code together when they fit on a line.
 func TestWrap(t *testing.T) {
 	for text, want := range map[string]string{
-		"the total is 4 h 25 m per year":    "the total is|4 h 25 m per|year",
+		"the sum was 4.42 h per year":       "the sum was|4.42 h per year",
 		"you can write `repair 1h` instead": "you can write|`repair 1h`|instead",
 		"`a snippet that is much too long`": "`a snippet that|is much too|long`",
 		"downtime about ≈ 24 min":           "downtime about|≈ 24 min",

@@ -107,7 +107,9 @@ func (w *verdictWriter) formatValue(v model.Value) string {
 // verdictDetail returns how the value v of a requirement is written. It keeps its range if that leaves the verdict
 // open, or if the range is too wide for one number.
 func verdictDetail(status model.Status, v model.Value) quantity.Detail {
-	if status == model.Undecided || quantity.FormOf(v) == quantity.Unknown {
+	form := quantity.FormOf(v)
+	hidesRange := form == quantity.Rounded && v.Bounded && !v.Simplified
+	if status == model.Undecided || form == quantity.Unknown || hidesRange {
 		return quantity.Full
 	}
 	return quantity.Brief

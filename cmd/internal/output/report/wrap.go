@@ -24,7 +24,7 @@ func wrap(text string, width int) []string {
 }
 
 // belongTogether reports whether words[n] should stay on the line of the words before it. It keeps together text in
-// backticks, and quantities such as "5 %", "≈ 3", "3 ± 1" and "4 h 25 m".
+// backticks, and quantities such as "5 %", "≈ 3", "3 ± 1" and "4.42 h".
 func belongTogether(words []string, n int) bool {
 	before := words[n-1]
 	insideCode := strings.Count(strings.Join(words[:n], ""), "`")%2 == 1 // a backtick is still open
@@ -32,14 +32,12 @@ func belongTogether(words []string, n int) bool {
 	afterMark := before == quantity.ApproxSign || before == quantity.SimulatedSign
 	besideMark := afterMark || words[n] == quantity.SimulatedSign
 	unitOfNumber := endsInDigit(before) && isUnit(words[n])
-	nextIsUnit := n+1 < len(words) && isUnit(words[n+1])
-	continuesDuration := isUnit(before) && endsInDigit(words[n]) && nextIsUnit // the "25" in "4 h 25 m"
 	isLineNumber := strings.TrimPrefix(before, "(") == "line"
-	return isLineNumber || insideCode || besideMark || unitOfNumber || continuesDuration
+	return isLineNumber || insideCode || besideMark || unitOfNumber
 }
 
 // units lists the words that stay on the line of the number before them.
-var units = []string{"%", "y", "d", "h", "min", "m", "s", "ms", "µs", "ns"}
+var units = []string{"%", "y", "d", "h", "min", "s", "ms", "µs", "ns"}
 
 // isUnit reports whether word is a unit of time or "%", ignoring punctuation after it.
 func isUnit(word string) bool { return slices.Contains(units, strings.TrimRight(word, ".,:;)")) }

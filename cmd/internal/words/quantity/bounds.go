@@ -274,7 +274,7 @@ func betweenNines(low, high float64, maxPlaces int) formatted {
 }
 
 // betweenTimes formats a time that lies between low and high seconds, with up to extraDigits beyond the usual number.
-// If extraDigits is 0 and both bounds give the same text, such as "5 h 02 m", it returns that. Otherwise it writes
+// If extraDigits is 0 and both bounds give the same text, such as "5.03 h", it returns that. Otherwise it writes
 // plain numbers with a unit.
 func betweenTimes(low, high float64, extraDigits int) formatted {
 	if text := Duration(high); extraDigits == 0 && low > 0 && text == Duration(low) {

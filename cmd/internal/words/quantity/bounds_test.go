@@ -53,7 +53,7 @@ func read(t *testing.T, text string) (c claim) {
 	return c
 }
 
-// number parses a text such as "5 h 02 m" or "1 - 3e-12". It returns the value in base units, and the value of one unit
+// number parses a text such as "5.03 h" or "1 - 3e-12". It returns the value in base units, and the value of one unit
 // in the last digit.
 func number(t *testing.T, text string) (x, step *big.Rat) {
 	if q, missing := strings.CutPrefix(text, "1 - "); missing {

@@ -1,24 +1,22 @@
 package quantity
 
 import (
-	"fmt"
 	"math"
 	"strconv"
 
 	"nines/model"
 )
 
-// units lists the units of time from the longest to the shortest. The symbol is for a time in two units, such as
-// "5 h 02 m". Alone, "14 m" would read as meters.
+// units lists the units of time from the longest to the shortest.
 var units = [...]struct {
-	name, symbol string
-	seconds      float64
+	name    string
+	seconds float64
 }{
 	{name: "y", seconds: model.Year},
-	{name: "d", symbol: "d", seconds: 86400},
-	{name: "h", symbol: "h", seconds: 3600},
-	{name: "min", symbol: "m", seconds: 60},
-	{name: "s", symbol: "s", seconds: 1},
+	{name: "d", seconds: 86400},
+	{name: "h", seconds: 3600},
+	{name: "min", seconds: 60},
+	{name: "s", seconds: 1},
 	{name: "ms", seconds: 1e-3},
 	{name: "µs", seconds: 1e-6},
 	{name: "ns", seconds: 1e-9},
@@ -49,44 +47,25 @@ func TimeUnit(seconds float64) (name string, unit float64) {
 		}
 	}
 	for _, u := range units {
-		if math.Abs(seconds) >= u.seconds {
+		if math.Abs(seconds) >= u.seconds || Same(math.Abs(seconds), u.seconds) {
 			return u.name, u.seconds
 		}
 	}
 	return "s", 1
 }
 
-// Duration formats an exact time in seconds: "13.9 million y", "5 h 02 m", "20 min", "12.3 s". Days, hours and minutes
-// are followed by the next smaller unit, unless the remainder is exactly zero.
+// Duration formats an exact time in seconds with three significant digits: "13.9 million y", "5.03 h", "12.3 s". A whole
+// number has no decimals, so "5 h" is exact and "5.00 h" is rounded.
 func Duration(seconds float64) string {
 	name, unit := TimeUnit(seconds)
-	if unit > model.Year {
-		return Number(seconds/unit) + " " + name
+	if whole := math.Round(seconds / unit); unit <= model.Year && Same(seconds/unit, whole) {
+		return Short(whole) + " " + name
 	}
-	for i, u := range units {
-		if u.name == name && 1 < unit && unit < model.Year {
-			return twoUnitDuration(seconds, i)
-		}
+	const digits = 3
+	if unit < model.Year { // Rounding may reach the next unit, as with 59.99 min.
+		seconds = unit * roundTo(seconds/unit, Decimals(seconds/unit, digits))
 	}
-	return Short(seconds/unit) + " " + name
-}
-
-// twoUnitDuration formats a time in units[i] and the next smaller unit, as in "5 h 02 m". It rounds to the smaller
-// unit. If that reaches a larger unit, as with 59 m 59.9 s, it formats the rounded time with Duration.
-func twoUnitDuration(seconds float64, i int) string {
-	u, smaller := units[i], units[i+1]
-	steps := math.Round(seconds / smaller.seconds) // the whole time in the smaller unit
-	rounded := steps * smaller.seconds
-	if rounded >= units[i-1].seconds {
-		return Duration(rounded)
-	}
-	stepsPerUnit := u.seconds / smaller.seconds
-	whole := math.Floor(steps / stepsPerUnit)
-	rest := math.Mod(steps, stepsPerUnit)
-	if rest == 0 && Same(seconds, rounded) { // "5 h" is exact, and "5 h 00 m" is rounded
-		return fmt.Sprintf("%.0f %s", whole, u.name)
-	}
-	return fmt.Sprintf("%.0f %s %02.0f %s", whole, u.symbol, rest, smaller.symbol)
+	return DecimalDuration(seconds, digits)
 }
 
 // DecimalDuration writes a time in seconds with the given significant digits, as in "8.4 h".

@@ -76,17 +76,30 @@ func (d Detail) InProse(v model.Value) string {
 	return formatInFull(v).text
 }
 
+// Column formats the values of one column of a table. A value that is not finite gets an empty cell.
+func (d Detail) Column(values []model.Value) []string {
+	cells := make([]string, len(values))
+	for i, v := range values {
+		if Finite(v.Value) {
+			cells[i] = d.Shown(v)
+		}
+	}
+	return cells
+}
+
 // format writes v with the detail d, and returns the form that it chose.
 func (d Detail) format(v model.Value) formatted {
 	full := formatInFull(v)
 	switch {
 	case d == Full || full.form == Plain:
 		return full
-	case isQuiet(v):
+	case isWithin(v, quietError):
 		return formatted{text: formatNumber(v, intervalOf(v)), form: Quiet}
+	case IsAboutOutages(v.Measure) && isWithin(v, roughError):
+		return formatted{text: Approx(formatNumber(v, roughInterval(v))), form: Rounded}
 	case isUseless(v):
 		return formatted{text: "unknown", form: Unknown}
-	case full.form == Simulated && v.Simplified && intervalOf(v).relativeError() <= quietLimit(v.Measure):
+	case full.form == Simulated && v.Simplified && intervalOf(v).relativeError() <= quietError:
 		// The narrow interval would hide the unknown error of the simplified model.
 		return formatted{text: Approx(formatNumber(v, roughInterval(v))), form: Rounded}
 	case full.form == Rounded && !v.Bounded && intervalOf(v).value > 0:

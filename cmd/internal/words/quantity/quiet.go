@@ -21,6 +21,15 @@ const (
 	// interval of a simulation that stops at a half-width of 5 % is not symmetric.
 	quietError = 0.06
 
+	// roughError is the largest relative error of a minor value that gets ApproxSign instead of its range.
+	roughError = 0.25
+
+	// preciseError is the relative error up to which rounding to two digits must not change the stated accuracy.
+	preciseError = 0.02
+
+	// negligibleError is a relative error that changes the third digit of any number by less than one.
+	negligibleError = 0.001
+
 	// thirdDigitError is the largest relative error from rounding to three significant digits.
 	thirdDigitError = 0.005
 
@@ -62,8 +71,12 @@ func (i interval) in(unit float64) interval {
 }
 
 // roundingLimit returns the relative error that the estimate may have after it is rounded to two digits. That is
-// usualAccuracy, or the first whole percentage that is one point above a larger error.
+// usualAccuracy, or the first whole percentage that is one point above a larger error. A precise estimate keeps its
+// whole percentage.
 func (i interval) roundingLimit() float64 {
+	if i.relativeError() <= preciseError {
+		return math.Ceil(100*i.relativeError()) / 100
+	}
 	return max(usualAccuracy, math.Ceil(100*i.relativeError()+1)/100)
 }
 
@@ -84,38 +97,40 @@ func (i interval) rounded() (x float64, digits int) {
 }
 
 // IsAboutOutages reports whether m says how often outages happen or how long they last. These measures are often less
-// accurate than the downtime, so a header may state their accuracy separately.
+// accurate than the downtime, and matter less.
 func IsAboutOutages(m model.Measure) bool {
 	return m == model.MTTF || m == model.MTBF || m == model.Outages || m == model.MeanOutage
 }
 
-// quietLimit returns the largest relative error of a quiet value of the measure m.
-func quietLimit(m model.Measure) float64 {
-	if IsAboutOutages(m) {
-		return 2 * quietError
-	}
-	return quietError
-}
-
-// isQuiet reports whether the error of the inexact value v is known, and small enough to leave out.
-func isQuiet(v model.Value) bool {
+// isWithin reports whether the relative error of the inexact value v is known, and at most limit.
+func isWithin(v model.Value, limit float64) bool {
 	boundsHold := v.Bounded && !v.Simplified
-	return boundsHold && SideOf(v) == NoSide && intervalOf(v).relativeError() <= quietLimit(v.Measure)
+	return boundsHold && SideOf(v) == NoSide && intervalOf(v).relativeError() <= limit
 }
 
-// Accuracy returns a limit on the relative error of the number that is written for a quiet or plain value, rounding
-// included. The limit holds in any unit. For nines, it is the error of the probability of failure.
-func Accuracy(v model.Value) float64 {
-	const (
-		ninesError = 0.012 // from rounding to two decimals
-		hour       = 3600
-	)
-	if FormOf(v) == Plain {
-		if isTime(v.Measure) && v.Value >= 24*hour {
-			return max(ninesError, hour/2/v.Value) // days are rounded to the hour
-		}
-		return ninesError // no other measure is rounded more
+// WrittenError returns the relative error of the number that [Shown] writes for a time or a probability. It is 0 if
+// all digits are correct, and infinite if the error is large or unknown.
+func WrittenError(v model.Value) float64 {
+	i := intervalOf(v)
+	switch form := FormOf(v); {
+	case form == Plain:
+		return 0
+	case form == Missing || !isWithin(v, roughError):
+		return math.Inf(1)
+	case form != Quiet:
+		return i.relativeError()
+	case isTime(v.Measure):
+		_, unit := TimeUnit(i.value)
+		i = i.in(unit)
 	}
+	x, _ := i.rounded()
+	return i.errorOf(x)
+}
+
+// Accuracy returns a limit on the relative error of the number that is written for a quiet value, rounding included.
+// Unlike WrittenError, it holds in any unit. For nines, it is the error of the probability of failure.
+func Accuracy(v model.Value) float64 {
+	const ninesError = 0.012 // from rounding to two decimals
 	i := intervalOf(v)
 	factor := 1 + i.relativeError()
 	if v.Measure == model.Nines {
@@ -171,18 +186,18 @@ func roughInterval(v model.Value) interval {
 }
 
 // Derived returns x as a value of the measure m, where x was calculated from source. An example is the downtime of one
-// cause, whose source is the total downtime. The result is exact if source is correct to all the usual digits, and
-// quiet if source is quiet. Otherwise it is approximate, with an unknown error.
+// cause, whose source is the total downtime. The result is exact if the error of source is negligible, and
+// quiet if it is small. Otherwise it is approximate, with an unknown error.
 //
 // For a measure near 1, such as availability, x is the complement.
 func Derived(source model.Value, m model.Measure, x float64) model.Value {
 	v := model.Value{Measure: m, Value: x, Method: model.Approximate}
 	switch form := FormOf(source); {
-	case x == 0 || form == Plain && looksExact(source):
+	case x == 0 || form == Plain && (!Bounded(source) || intervalOf(source).relativeError() <= negligibleError):
 		v.Method = model.Exact
-	case form == Plain || form == Quiet && intervalOf(source).relativeError() <= quietLimit(m):
+	case form == Plain || form == Quiet:
 		relativeError := max(intervalOf(source).relativeError(), derivedError)
-		i := around(x, min(relativeError, quietLimit(m)-1e-9)) // stay quiet in spite of floating-point error
+		i := around(x, min(relativeError, quietError-1e-9)) // stay quiet in spite of floating-point error
 		v.Bounded = true
 		v.Estimated = true
 		v.Low = i.low
@@ -195,32 +210,19 @@ func Derived(source model.Value, m model.Measure, x float64) model.Value {
 	return v
 }
 
-// widestPart is the largest relative error of a part that AsPartOf leaves unmarked.
-const widestPart = 0.25
-
 // AsPartOf returns the inexact time v, such as the downtime of one cause, as it is written beside the time total. A
-// reader compares a part with the whole, so its error counts relative to total. If that error is within the usual
-// accuracy, the result is a quiet value with two digits. Otherwise it is v, and ok is false.
+// quiet part stays as it is. Another gets ApproxSign instead of its range, if its error is small beside total. ok
+// reports whether either applies.
 func AsPartOf(v, total model.Value) (part model.Value, ok bool) {
-	if !Bounded(v) || v.Simplified || total.Simplified || !(v.Value > 0) {
+	switch {
+	case total.Simplified || !isWithin(v, roughError):
+		return v, false
+	case isWithin(v, quietError):
+		return v, true
+	case max(v.Value-v.Low, v.High-v.Value) > usualAccuracy*total.Value:
 		return v, false
 	}
-	_, unit := TimeUnit(v.Value)
-	x := unit * roundTo(v.Value/unit, placesFor(v.Value/unit, minDigits))
-	margin := max(x-v.Low, v.High-x)
-	if !(margin <= widestPart*x && margin <= usualAccuracy*total.Value) {
-		return v, false
-	}
-	i := around(x, derivedError)
-	v.Value = x
-	v.Low, v.High = i.low, i.high
-	return v, true
-}
-
-// looksExact reports whether v is written just as if it were exact. A time whose bounds agree in "13.4 h" but not in
-// "13 h 24 m" does not look exact.
-func looksExact(v model.Value) bool {
-	return FormOf(v) == Plain && (!isTime(v.Measure) || Shown(v) == Duration(v.Value))
+	return model.Value{Measure: v.Measure, Method: model.Approximate, Value: v.Value}, true
 }
 
 // uselessRatio is the ratio between the bounds of a value above which its range tells a reader nothing.

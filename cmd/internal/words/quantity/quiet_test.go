@@ -4,7 +4,6 @@ import (
 	"math"
 	"math/big"
 	"math/rand/v2"
-	"slices"
 	"strings"
 	"testing"
 
@@ -37,7 +36,7 @@ func worstError(t *testing.T, text string, v model.Value) float64 {
 }
 
 // TestQuietValuesKeepTheirAccuracy checks on random values with an error of up to 5 % that the text is one number, and
-// that it is as close to both bounds as Accuracy says. It checks the same in a column, and for derived amounts.
+// that it is as close to both bounds as Accuracy and WrittenError say. It checks the same for derived amounts.
 func TestQuietValuesKeepTheirAccuracy(t *testing.T) {
 	random := rand.New(rand.NewPCG(2, 2))
 	largest := map[model.Measure]float64{
@@ -60,11 +59,8 @@ func TestQuietValuesKeepTheirAccuracy(t *testing.T) {
 			if FormOf(v) == Plain {
 				continue
 			}
-			neighbor := withError(m, method, x*math.Pow(10, -3*random.Float64()), 0.01, 0.01)
-			for _, text := range []string{Shown(v), Brief.Column([]model.Value{v, neighbor, neighbor})[0]} {
-				if e := worstError(t, text, v); e > Accuracy(v)+1e-9 || Accuracy(v) > 0.07 {
-					t.Errorf("%+v is written as %q, with an error of %.4f and an accuracy of %.4f", v, text, e, Accuracy(v))
-				}
+			if e := worstError(t, Shown(v), v); e > min(Accuracy(v), WrittenError(v))+1e-9 || Accuracy(v) > 0.07 {
+				t.Errorf("%+v is written as %q, with an error of %.4f", v, Shown(v), e)
 			}
 			part := withError(m, method, x/3, 1-intervalOf(v).low/x, intervalOf(v).high/x-1)
 			derived := Derived(v, m, x/3)
@@ -83,39 +79,24 @@ func TestBriefAndFull(t *testing.T) {
 		value       model.Value
 		brief, full string
 	}{
-		{withError(model.Outages, model.Approximate, 38.64, 0.012, 0.012), "39", "≈ 38.1 – 39.2"},
+		{withError(model.Outages, model.Approximate, 38.64, 0.012, 0.012), "38.6", "≈ 38.1 – 39.2"},
 		{withError(model.Outages, model.Approximate, 10.44, 0.03, 0.03), "10.4", "≈ 10.1 – 10.8"}, // 10 is out of bounds
 		{withError(model.MTTF, model.Simulated, 9.66*24*hour, 0.05, 0.05), "9.7 d", "9.66 ± 0.48 d"},
-		{withError(model.MTTF, model.Simulated, 9.66*24*hour, 0.1, 0.1), "9.7 d", "9.66 ± 0.97 d"},
+		{withError(model.MTTF, model.Simulated, 9.66*24*hour, 0.1, 0.1), "≈ 9.7 d", "9.66 ± 0.97 d"},
 		{withError(model.Downtime, model.Simulated, 9.66*24*hour, 0.1, 0.1), "9.66 ± 0.97 d", "9.66 ± 0.97 d"},
-		{withError(model.MTTF, model.Simulated, 9.66*24*hour, 0.2, 0.2), "9.7 ± 1.9 d", "9.7 ± 1.9 d"},
+		{withError(model.MTTF, model.Simulated, 9.66*24*hour, 0.3, 0.3), "9.7 ± 2.9 d", "9.7 ± 2.9 d"},
 		{withError(model.Availability, model.Simulated, 0.00148, 0.03, 0.03), "99.85 %", "99.8520 ± 0.0044 %"},
 		{withError(model.Availability, model.Simulated, 0.00148, 0.3, 0.3), "99.852 ± 0.044 %", "99.852 ± 0.044 %"},
 		{withError(model.MeanOutage, model.Approximate, 1210, 0.02, 0.02), "20 min", "≈ 19.7 – 20.6 min"},
 		{withError(model.Downtime, model.Approximate, 100*hour, 0.79, 87), "unknown", "≈ 21 h – 1.1 y"},
 		{withError(model.Downtime, model.Approximate, 1, 0.9, 9), "≈ 100 ms – 10 s", "≈ 100 ms – 10 s"},
 		{simplified, "≈ 13 h", "≈ 13 h"},
-		{model.Value{Measure: model.Downtime, Method: model.Approximate, Value: 4690}, "≈ 1.3 h", "≈ 1 h 18 m"},
-		{model.Value{Measure: model.Downtime, Method: model.Exact, Value: 4690}, "1 h 18 m", "1 h 18 m"},
+		{model.Value{Measure: model.Downtime, Method: model.Approximate, Value: 4690}, "≈ 1.3 h", "≈ 1.30 h"},
+		{model.Value{Measure: model.Downtime, Method: model.Exact, Value: 4690}, "1.30 h", "1.30 h"},
 	} {
 		if brief, full := Shown(c.value), Full.Shown(c.value); brief != c.brief || full != c.full {
 			t.Errorf("got %q and %q, want %q and %q", brief, full, c.brief, c.full)
 		}
-	}
-}
-
-// TestColumnHasOneStyle checks that exact times keep their style only among themselves.
-func TestColumnHasOneStyle(t *testing.T) {
-	exact := func(seconds float64) model.Value {
-		return model.Value{Measure: model.Downtime, Method: model.Exact, Value: seconds}
-	}
-	column := []model.Value{exact(41460), exact(3150), exact(math.Inf(1))}
-	if got, want := Brief.Column(column), []string{"11 h 31 m", "52 m 30 s", ""}; !slices.Equal(got, want) {
-		t.Errorf("got %q, want %q", got, want)
-	}
-	column = append(column, withError(model.Downtime, model.Simulated, 29400, 0.03, 0.03))
-	if got, want := Brief.Column(column), []string{"11.5 h", "52.5 min", "", "8.2 h"}; !slices.Equal(got, want) {
-		t.Errorf("got %q, want %q", got, want)
 	}
 }
 
@@ -126,21 +107,19 @@ func TestJointFactor(t *testing.T) {
 	}
 }
 
-// TestPartsKeepTheirAccuracy checks that an unmarked part is within 5 % of the total and 25 % of itself.
+// TestPartsKeepTheirAccuracy checks that an unmarked part is as accurate as the header says.
 func TestPartsKeepTheirAccuracy(t *testing.T) {
 	random := rand.New(rand.NewPCG(3, 3))
 	unmarked := 0
 	for range 400 {
 		total := withError(model.Downtime, model.Simulated, math.Pow(10, 7*random.Float64()), 0.02, 0.02)
-		v := withError(model.Downtime, model.Simulated, total.Value*random.Float64(), random.Float64()/3, random.Float64()/3)
+		v := withError(model.Downtime, model.Simulated, total.Value*random.Float64(), random.Float64()/8, random.Float64()/8)
 		part, ok := AsPartOf(v, total)
-		if !ok {
+		if !ok || FormOf(part) != Quiet {
 			continue
 		}
 		unmarked++
-		x, _ := number(t, Shown(part))
-		printed, _ := x.Float64()
-		if margin := max(printed-v.Low, v.High-printed); margin > 0.05*total.Value || margin > 0.25*printed {
+		if worstError(t, Shown(part), v) > Accuracy(part)+1e-9 {
 			t.Errorf("%+v of %g is written as %q", v, total.Value, Shown(part))
 		}
 	}

@@ -3,28 +3,101 @@ package summary
 import (
 	"fmt"
 	"math"
+	"slices"
 	"strings"
 
-	"nines/cmd/internal/words/lists"
 	"nines/cmd/internal/words/quantity"
 	"nines/model"
 )
 
 // An Accuracy says how exact the values of an output are. Every output states it once.
 type Accuracy struct {
-	Exact         bool // some value is correct to the digits printed
-	Within        int  // the largest error of an unmarked value, in percent; 0 if there is no quiet value
-	OutagesWithin int  // a larger such error that applies only to the measures of outages, or 0
-	Approximate   bool // some value is written with "≈"
-	Bounded       bool // some value is written with "<" or ">"
-	Unknown       bool // some value is written as "unknown", because its range is too wide
+	Exact       bool // some value is correct to the digits printed
+	Within      int  // the largest error of an unmarked value, in percent; 0 if there is no quiet value
+	Approximate bool // some value is written with "≈"
+	Bounded     bool // some value is written with "<" or ">"
+	Unknown     bool // some value is written as "unknown", because its range is too wide
 
 	Calculated bool    // some value comes from the solver
 	Simulated  []Shown // the values that come from a simulation
 	Intervals  []Shown // the simulated values that are written with their confidence interval
+
+	downtime *downtimeAccuracy // nil if the output does not start with an availability
 }
 
-// AccuracyOf returns the accuracy of an output that shows the given values.
+// A downtimeAccuracy says how exact the answer of an output is: the availability and downtime of its first service.
+type downtimeAccuracy struct {
+	service   string  // "" if the other services are as accurate
+	within    float64 // in whole percent; 0 if it is exact, and infinite if the error is large or unknown
+	simulated bool
+	unknown   bool
+	alone     bool // the output has no other unmarked values, except exact ones
+}
+
+// isDowntime reports whether v is the availability or the total downtime of a service.
+func (v Shown) isDowntime() bool {
+	return v.Service != "" && !v.Derived && (v.Measure == model.Availability || v.Measure == model.Downtime)
+}
+
+// ceilPercent rounds a relative error up to a whole percentage.
+func ceilPercent(x float64) float64 { return math.Ceil(100*x - 1e-9) }
+
+// downtimeAccuracyOf returns the accuracy of the downtime that shown starts with, or nil. jointFactor widens the
+// confidence intervals of the other services.
+func downtimeAccuracyOf(shown []Shown, jointFactor float64) *downtimeAccuracy {
+	if len(shown) == 0 || !shown[0].isDowntime() || shown[0].Detail == quantity.Full {
+		return nil
+	}
+	lead := shown[0].Service
+	d := &downtimeAccuracy{alone: true}
+	var others []float64
+	for _, v := range shown {
+		switch form := v.Form(); {
+		case !v.isDowntime():
+			d.alone = d.alone && form != quantity.Quiet
+		case v.Service == lead:
+			d.within = max(d.within, ceilPercent(quantity.WrittenError(v.Value)))
+			d.simulated = d.simulated || v.isSimulated()
+			d.unknown = d.unknown || form == quantity.Missing || form == quantity.Unknown
+		case v.isSimulated():
+			others = append(others, ceilPercent(jointFactor*quantity.WrittenError(v.Value)))
+		default:
+			others = append(others, ceilPercent(quantity.WrittenError(v.Value)))
+		}
+	}
+	if len(others) > 0 && (slices.Max(others) > d.within || math.IsInf(d.within, 1)) {
+		d.service = lead
+		d.alone = false
+	}
+	return d
+}
+
+// phrase returns a text such as "downtime of shop simulated to within 1 %".
+func (d *downtimeAccuracy) phrase() string {
+	subject := "downtime "
+	if d.service != "" {
+		subject += "of " + d.service + " "
+	}
+	switch {
+	case d.unknown:
+		return subject + "unknown"
+	case d.within == 0:
+		return subject + "exact"
+	case math.IsInf(d.within, 1):
+		return subject + "approximate"
+	}
+	return subject + toWithin(d.simulated, int(d.within))
+}
+
+// toWithin returns a text such as "calculated to within 5 %".
+func toWithin(simulated bool, percent int) string {
+	if simulated {
+		return fmt.Sprintf("simulated to within %d %%", percent)
+	}
+	return fmt.Sprintf("calculated to within %d %%", percent)
+}
+
+// AccuracyOf returns the accuracy of an output that shows the given values, the answer first.
 func AccuracyOf(shown []Shown) Accuracy {
 	var a Accuracy
 	simulated := map[string]bool{} // the services that have a quiet simulated value
@@ -38,9 +111,8 @@ func AccuracyOf(shown []Shown) Accuracy {
 		if v.isSimulated() {
 			limit = quantity.JointAccuracy(v.Value, len(simulated))
 		}
-		return int(math.Ceil(100*limit - 1e-9))
+		return int(ceilPercent(limit))
 	}
-	rounding := 0 // the largest error of an exact value, in percent
 	for _, v := range shown {
 		switch form := v.Form(); {
 		case form == quantity.Missing:
@@ -50,9 +122,6 @@ func AccuracyOf(shown []Shown) Accuracy {
 			continue
 		case form == quantity.Plain:
 			a.Exact = a.Exact || v.Measure != model.RunningCost || len(shown) == 1 // a sum of prices is always exact
-			rounding = max(rounding, percent(v))
-		case form == quantity.Quiet && quantity.IsAboutOutages(v.Measure):
-			a.OutagesWithin = max(a.OutagesWithin, percent(v))
 		case form == quantity.Quiet:
 			a.Within = max(a.Within, percent(v))
 		case form == quantity.Simulated:
@@ -70,46 +139,42 @@ func AccuracyOf(shown []Shown) Accuracy {
 			a.Calculated = true
 		}
 	}
-	if a.Within > 0 || a.OutagesWithin > 0 {
-		a.Within = max(a.Within, rounding)
-	}
-	const usual = 7 // the error of a simulation to 5 %, after rounding
-	if a.Within == 0 || a.OutagesWithin <= max(a.Within, usual) {
-		a.Within = max(a.Within, a.OutagesWithin)
-		a.OutagesWithin = 0
-	}
+	a.downtime = downtimeAccuracyOf(shown, quantity.JointFactor(len(simulated)))
 	return a
 }
 
-// marks returns the signs that appear beside the values with a larger or unknown error.
-func (a Accuracy) marks() []string {
-	var marks []string
-	if a.Approximate {
-		marks = append(marks, quantity.ApproxSign)
+// HasMarks reports whether some value is written with a mark.
+func (a Accuracy) HasMarks() bool { return a.Approximate || a.Bounded || len(a.Intervals) > 0 }
+
+// unmarked returns the accuracy of the values without a mark, or "" if there are none. It starts with the downtime if
+// that differs from the rest.
+func (a Accuracy) unmarked() string {
+	d := a.downtime
+	switch {
+	case a.Within == 0 && !a.Exact:
+		return ""
+	case a.Within == 0 && (d == nil || d.within == 0):
+		return "exact for these inputs"
+	case a.Within == 0:
+		return d.phrase() + ", other values exact"
+	case d == nil:
+		return toWithin(!a.Calculated, a.Within)
+	case d.within == float64(a.Within) || d.alone && d.within < float64(a.Within):
+		return toWithin(d.simulated, int(d.within))
+	case d.within == 0 || math.IsInf(d.within, 1):
+		return fmt.Sprintf("%s, other values within %d %%", d.phrase(), a.Within)
 	}
-	if len(a.Intervals) > 0 {
-		marks = append(marks, quantity.SimulatedSign)
-	}
-	if a.Bounded {
-		marks = append(marks, "<", ">")
-	}
-	return marks
+	return fmt.Sprintf("%s, other values %d %%", d.phrase(), a.Within)
 }
 
-// HasMarks reports whether some value is written with a mark.
-func (a Accuracy) HasMarks() bool { return len(a.marks()) > 0 }
-
 // Phrase returns the accuracy in a few words, such as "exact for these inputs", "calculated to within 5 %" or
-// "simulated to within 3 %, except where marked ±". It is "" if no value is shown.
+// "downtime simulated to within 1 %, other values 6 % unless marked". It is "" if no value is shown.
 func (a Accuracy) Phrase() string {
-	var unmarked string
-	switch {
-	case a.Within > 0 && a.Calculated:
-		unmarked = fmt.Sprintf("calculated to within %d %%", a.Within)
-	case a.Within > 0:
-		unmarked = fmt.Sprintf("simulated to within %d %%", a.Within)
-	case a.Exact:
-		unmarked = "exact for these inputs"
+	switch unmarked := a.unmarked(); {
+	case unmarked != "" && a.HasMarks():
+		return unmarked + " unless marked"
+	case unmarked != "":
+		return unmarked
 	case a.Approximate && (a.Calculated || len(a.Intervals) == 0):
 		return "approximate"
 	case a.Bounded:
@@ -118,26 +183,15 @@ func (a Accuracy) Phrase() string {
 		return "simulated"
 	case a.Unknown:
 		return "too imprecise"
-	default:
-		return ""
 	}
-	if a.OutagesWithin > 0 {
-		unmarked += fmt.Sprintf(" (outages and MTTF: %d %%)", a.OutagesWithin)
-	}
-	if marks := a.marks(); len(marks) > 0 {
-		return unmarked + ", except where marked " + lists.Or(marks)
-	}
-	return unmarked
+	return ""
 }
 
 // Sentences returns the accuracy for a page, followed by the meaning of each mark that appears.
 func (a Accuracy) Sentences() string {
 	var sentences []string
 	if a.Within > 0 || a.Exact {
-		phrase := Accuracy{Exact: a.Exact, Within: a.Within, OutagesWithin: a.OutagesWithin, Calculated: a.Calculated}.Phrase()
-		if a.HasMarks() { // the next sentences name them
-			phrase += ", except where marked"
-		}
+		phrase := a.Phrase()
 		sentences = append(sentences, strings.ToUpper(phrase[:1])+phrase[1:]+".")
 	}
 	if a.Approximate {

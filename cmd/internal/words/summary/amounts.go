@@ -3,7 +3,6 @@ package summary
 import (
 	"fmt"
 	"math"
-	"slices"
 
 	"nines/cmd/internal/words/quantity"
 	"nines/model"
@@ -19,7 +18,6 @@ func (c Cause) amount(total model.Value) model.Value {
 		if v.Bounded && c.Down < (total.High-total.Low)/2 {
 			return rough
 		}
-		v, _ = quantity.AsPartOf(v, total)
 		return v
 	}
 	own := rough
@@ -36,11 +34,7 @@ func (c Cause) amount(total model.Value) model.Value {
 // It is not printed, but counts for the output's [Accuracy].
 func DerivedFrom(total model.Value) Shown {
 	const anyAmount = 1234.5 // seconds
-	m := model.Downtime
-	if quantity.IsAboutOutages(total.Measure) {
-		m = total.Measure
-	}
-	return Shown{Value: quantity.Derived(total, m, anyAmount), Derived: true}
+	return Shown{Value: quantity.Derived(total, model.Downtime, anyAmount), Derived: true}
 }
 
 // downtime returns the yearly downtime of the cause. Its value is NaN if total, the downtime of the service, is not
@@ -80,7 +74,7 @@ func WholePercent(share float64) string {
 
 // A CauseTable holds the amounts of some causes as the columns of a table.
 type CauseTable struct {
-	Downtimes []string // per year, in one style of unit
+	Downtimes []string // per year
 	Shares    []string
 	Shown     []Shown // the values behind the texts
 }
@@ -88,16 +82,11 @@ type CauseTable struct {
 // Tabulate formats the amounts of some causes, as [Cause.Amounts] does. total is the downtime of the service.
 func Tabulate(rows []Cause, total model.Value) CauseTable {
 	t := CauseTable{Shown: []Shown{DerivedFrom(total)}}
-	var downtimes []model.Value
 	for _, c := range rows {
 		downtime, share := c.Amounts(total)
 		t.Downtimes = append(t.Downtimes, downtime)
 		t.Shares = append(t.Shares, share)
-		downtimes = append(downtimes, c.downtime(total))
 		t.Shown = append(t.Shown, Shown{Value: c.downtime(total), Derived: true})
-	}
-	if t.Shown[0].Method != model.Exact || slices.ContainsFunc(rows, Cause.Simulated) { // exact amounts keep the wording of a sentence
-		t.Downtimes = quantity.Brief.Column(downtimes)
 	}
 	return t
 }

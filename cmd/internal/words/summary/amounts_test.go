@@ -20,7 +20,7 @@ func TestAmounts(t *testing.T) {
 		hours, low, high float64 // low and high are set for a simulated cause
 		want             string
 	}{
-		{total: exact, hours: 5.83, want: "5 h 50 m, 58.3 %"},
+		{total: exact, hours: 5.83, want: "5.83 h, 58.3 %"},
 		{total: quiet, hours: 5.83, want: "5.8 h, 58 %"},
 		{total: quiet, hours: 0.05, want: "≈ 3.0 min, < 1 %"}, // less than the error of the total
 		{total: quiet, hours: 5.83, low: 5.7, high: 5.96, want: "5.8 h, 58 %"},

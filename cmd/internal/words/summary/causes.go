@@ -21,7 +21,7 @@ const (
 )
 
 // A Cause is one row in a list of the causes of downtime. A row can hold a single cause ("pg"), replicas with equal
-// shares ("web x 3"), or all causes of one kind ("8 services (bad deploys)"). A named failure mode has a row of its own
+// shares ("web x 3"), or all causes of one kind ("api and 7 more (bad deploys)"). A named failure mode has a row of its own
 // ("pg (disk full)").
 type Cause struct {
 	model.Cost              // a copy of Entries[0], but with the total share and downtime of the row
@@ -248,7 +248,7 @@ func GroupName(name, kind string) string {
 }
 
 // Name returns what the row is about. A single cause or a maintenance gives its name, as in "pg". Several causes of
-// one kind, such as bad deploys, give their number, as in "8 services". All replicas of a component give "web x 3",
+// one kind, such as bad deploys, give the largest by name. All replicas of a component give "web x 3",
 // and only some of them give a name such as "web[2..3]".
 func (c Cause) Name() string {
 	count := len(c.Entries)
@@ -256,7 +256,7 @@ func (c Cause) Name() string {
 	case count > 1 && c.isUnranked:
 		return fmt.Sprintf("%d outside services", count)
 	case count > 1 && countedNouns[c.Cause] != "":
-		return fmt.Sprintf("%d %s", count, countedNouns[c.Cause])
+		return c.largestNames()
 	case c.Cause == "maintenance":
 		return GroupName(c.Cost.Name, c.Cause)
 	case count > 1 && c.isSubset:
@@ -265,6 +265,25 @@ func (c Cause) Name() string {
 		return fmt.Sprintf("%s x %d", commonName(c.Entries), count)
 	}
 	return nameOf(c.Cost)
+}
+
+// largestNames names as many causes of a row as fit, the largest first, as in "cart, pay and 6 more". If no name fits,
+// or the causes are copies of one thing, it only counts them, as in "8 services".
+func (c Cause) largestNames() string {
+	const widest = 24
+	// Compare in single precision, so that rounding errors do not reorder equal causes.
+	byShare := func(a, b model.Cost) int { return cmp.Compare(float32(b.Share), float32(a.Share)) }
+	var names []string
+	for _, entry := range slices.SortedStableFunc(slices.Values(c.Entries), byShare) {
+		names = append(names, nameOf(entry))
+	}
+	areCopies := len(lists.UniqueBy(names, model.Unindexed)) == 1
+	for listed := min(len(names), minGrouped); listed > 0 && !areCopies && c.Cause != "link"; listed-- {
+		if text := lists.And(lists.Few(names, listed)); len(text) <= widest {
+			return text
+		}
+	}
+	return fmt.Sprintf("%d %s", len(names), countedNouns[c.Cause])
 }
 
 // subsetName names some of the replicas of a component. It writes consecutive replicas as a range, as in "web[2..3]",

@@ -17,7 +17,7 @@ const DetailedChanges = 2
 // returned as it is, and nil means all targets. In a model with many services, a summary needs only the headline
 // services, the top-level ones and those with a requirement.
 func Displayed(sys *model.System, selected []string) []string {
-	whole := filterTargets(sys.Targets, func(t model.Target) bool { return ViewOf(sys, t) == "" })
+	whole := lists.Filter(sys.Targets, func(t model.Target) bool { return ViewOf(sys, t) == "" })
 	if len(selected) > 0 || len(lists.UniqueBy(namesOf(whole), model.Unindexed)) <= FewServices {
 		return selected
 	}

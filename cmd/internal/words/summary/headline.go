@@ -12,6 +12,7 @@ import (
 	"slices"
 	"strings"
 
+	"nines/cmd/internal/words/lists"
 	"nines/model"
 )
 
@@ -30,7 +31,7 @@ func Choose(sys *model.System, selected []string) []string {
 	if len(selected) > 0 {
 		return namesOf(targetsNamed(sys, selected))
 	}
-	if entries := filterTargets(sys.Targets, func(t model.Target) bool { return t.Entry }); len(entries) > 0 {
+	if entries := lists.Filter(sys.Targets, func(t model.Target) bool { return t.Entry }); len(entries) > 0 {
 		return namesOf(entries)
 	}
 	all := candidates(sys)
@@ -40,7 +41,7 @@ func Choose(sys *model.System, selected []string) []string {
 		}
 	} else if outside := requiredOutside(sys, all); len(outside) == 1 {
 		return namesOf(outside)
-	} else if public := filterTargets(all, func(t model.Target) bool { return t.Public }); len(public) > 0 {
+	} else if public := lists.Filter(all, func(t model.Target) bool { return t.Public }); len(public) > 0 {
 		return namesOf(public)
 	}
 	return namesOf(topLevel(sys, foreground(sys, all)))
@@ -50,7 +51,7 @@ func Choose(sys *model.System, selected []string) []string {
 // returns all targets.
 func foreground(sys *model.System, targets []model.Target) []model.Target {
 	required := namesOf(withRequirements(sys, targets))
-	found := filterTargets(targets, func(t model.Target) bool { return !t.Background || slices.Contains(required, t.Name) })
+	found := lists.Filter(targets, func(t model.Target) bool { return !t.Background || slices.Contains(required, t.Name) })
 	if len(found) == 0 {
 		return targets
 	}
@@ -60,11 +61,11 @@ func foreground(sys *model.System, targets []model.Target) []model.Target {
 // candidates returns the systems of a model or, if it has none, the targets that serve users. If it has none of those
 // either, candidates returns the remaining targets, such as quorums. It never returns views; see ViewOf.
 func candidates(sys *model.System) []model.Target {
-	whole := filterTargets(sys.Targets, func(t model.Target) bool { return ViewOf(sys, t) == "" })
-	if systems := filterTargets(whole, func(t model.Target) bool { return t.Kind == "system" }); len(systems) > 0 {
+	whole := lists.Filter(sys.Targets, func(t model.Target) bool { return ViewOf(sys, t) == "" })
+	if systems := lists.Filter(whole, func(t model.Target) bool { return t.Kind == "system" }); len(systems) > 0 {
 		return systems
 	}
-	if services := filterTargets(whole, func(t model.Target) bool { return servesUsers(sys, t) }); len(services) > 0 {
+	if services := lists.Filter(whole, func(t model.Target) bool { return servesUsers(sys, t) }); len(services) > 0 {
 		return services
 	}
 	return whole
@@ -88,7 +89,7 @@ func requiredOutside(sys *model.System, candidates []model.Target) []model.Targe
 		nodes = append(nodes, t.Node) // its index in the model's dependency graph
 	}
 	covered := sys.Below(nodes...) // by node: it is a candidate, or a candidate depends on it
-	outside := filterTargets(sys.Targets, func(t model.Target) bool {
+	outside := lists.Filter(sys.Targets, func(t model.Target) bool {
 		return !covered[t.Node] && servesUsers(sys, t) && ViewOf(sys, t) == ""
 	})
 	return topLevel(sys, withRequirements(sys, outside))
@@ -128,14 +129,14 @@ func withRequirements(sys *model.System, targets []model.Target) []model.Target 
 		required[t.Name] = true
 		required[ViewOf(sys, t)] = true // the key is "" if t is not a view, which matches no target
 	}
-	return filterTargets(targets, func(t model.Target) bool { return required[t.Name] })
+	return lists.Filter(targets, func(t model.Target) bool { return required[t.Name] })
 }
 
 // topLevel returns the targets that no other of the given targets depends on. In a dependency cycle the targets depend
 // on each other. They are all kept unless a target outside the cycle depends on them.
 func topLevel(sys *model.System, targets []model.Target) []model.Target {
 	roots := coveringRoots(sys, targets)
-	return filterTargets(targets, func(t model.Target) bool { return !hasRootAbove(sys, roots, t) })
+	return lists.Filter(targets, func(t model.Target) bool { return !hasRootAbove(sys, roots, t) })
 }
 
 // A root is a target together with everything that it depends on.
@@ -174,14 +175,9 @@ func hasRootAbove(sys *model.System, roots []root, t model.Target) bool {
 	return false
 }
 
-// filterTargets returns a new slice with the targets for which wanted returns true.
-func filterTargets(targets []model.Target, wanted func(model.Target) bool) []model.Target {
-	return slices.DeleteFunc(slices.Clone(targets), func(t model.Target) bool { return !wanted(t) })
-}
-
 // targetsNamed returns the targets of sys that have one of the names, in the order of the file.
 func targetsNamed(sys *model.System, names []string) []model.Target {
-	return filterTargets(sys.Targets, func(t model.Target) bool { return slices.Contains(names, t.Name) })
+	return lists.Filter(sys.Targets, func(t model.Target) bool { return slices.Contains(names, t.Name) })
 }
 
 // namesOf returns the name of each target.

@@ -203,6 +203,7 @@ func valueNote(values []Shown) model.Diagnostic {
 		note.Summary = subject + verb + " approximate, with an unknown error: " + cause + "."
 	default:
 		note.Summary = subject + " may be misleading: " + cause + "."
+		note.Pos = values[0].Pos
 	}
 	if why, ok := model.ApproximationOf(cause); ok {
 		advice := why.Diagnostic()

@@ -64,6 +64,7 @@ type Facts struct {
 	Repaired     bool     // it depends on a component that is repaired after some of its failures
 	Unrepaired   []string // the components that it depends on and that can fail permanently
 	NoRepairTime []string // the components that it depends on and that have an availability but no repair time
+	Unpriced     []string // the components that the running cost leaves out
 	Currency     string
 }
 
@@ -77,6 +78,7 @@ func FactsOf(sys *model.System, t model.Target) Facts {
 	f := Facts{UpAt: t.UpAt, ServiceHours: t.Hours != nil}
 	if t.Money != nil {
 		f.Currency = t.Money.Currency
+		f.Unpriced = t.Money.Unknown
 	}
 	// Below marks the nodes that t depends on. A node with a Call can fail single requests, as by a timeout.
 	for node, isBelow := range sys.Below(t.Node) {

@@ -32,6 +32,7 @@ type Shown struct {
 	model.Value
 	Detail  quantity.Detail // how the output writes the value
 	Derived bool            // the value was calculated from another value that is shown; see quantity.Derived
+	Pos     model.Pos       // of the requirement that shows the value, if any
 }
 
 // Form returns the form in which the value is written.
@@ -176,6 +177,7 @@ func (s *Summary) showUnknown(service *Service, m model.Measure) string {
 func (b *builder) availabilityText() string {
 	available := b.showMeasure(model.Availability)
 	if available == "" {
+		b.recordShown(b.service, model.Value{Measure: model.Availability, Value: math.NaN()}) // for the header
 		return "availability " + b.showUnknown(b.service, model.Availability)
 	}
 	if nines := b.showMeasure(model.Nines); nines != "" {
@@ -347,6 +349,7 @@ func (b *builder) addOutages() {
 		phrases = append(phrases, length+" each on average")
 		if differs {
 			phrases = append(phrases, b.show(b.service, total)+" in total")
+			b.Shown[len(b.Shown)-1].Derived = true // It is not the downtime.
 		}
 	}
 	for i := range len(phrases) - 1 { // all but the last phrase end in a comma
@@ -440,6 +443,7 @@ func (b *builder) addCost() {
 	if b.service.Currency != "" {
 		currency = " " + b.service.Currency
 	}
+	first := len(b.Shown)
 	total := b.showMeasure(model.TotalCost)
 	running := b.showMeasure(model.RunningCost)
 	lost := b.showMeasure(model.DowntimeCost)
@@ -450,5 +454,15 @@ func (b *builder) addCost() {
 		b.addLine("Cost", running+currency+" per month to run")
 	case lost != "":
 		b.addLine("Cost", lost+currency+" per month lost to downtime")
+	}
+	if running == "" || len(b.service.Unpriced) == 0 {
+		return
+	}
+	line := &b.Lines[len(b.Lines)-1]
+	line.Text = append(line.Text, "(no price for "+model.JoinNames(b.service.Unpriced)+")")
+	for i := first; i < len(b.Shown); i++ {
+		if b.Shown[i].NoteCode() == model.AssumptionCode { // The note would repeat the line.
+			b.Shown[i].Note = ""
+		}
 	}
 }

@@ -61,8 +61,8 @@ func TestLines(t *testing.T) {
 	}{
 		{"component a { fails every 99h repair 1h }\nservice s { needs a }", []string{
 			"s: 99.00 % available, 2.00 nines",
-			"Time to failure: 4 d 03 h on average (MTTF)",
-			"Downtime: 3 d 16 h per year",
+			"Time to failure: 4.12 d on average (MTTF)",
+			"Downtime: 3.65 d per year",
 			"Outages: 87.6 per year, 1 h each on average",
 		}},
 		{"component a { fails every 2e7y repair 20m }\nservice s { needs a }", []string{

@@ -2,9 +2,9 @@
 <testsuites name="nines" tests="9" failures="3" errors="3">
   <testsuite name="shop.nines, scenario two a�[31m&lt;b&gt;|`x`�::error::]]&gt;,%, pods = 2" tests="8" failures="3" errors="2" skipped="0" file="shop.nines">
     <testcase name="shop.availability &gt;= 99.99%" classname="shop.nines, scenario two a�[31m&lt;b&gt;|`x`�::error::]]&gt;,%, pods = 2">
-      <failure message="99.9800 %. 1 h 45 m of downtime per year, 52 m 34 s over the error budget. Fix: add a second a�[31m&lt;b&gt;|`x`�::error::]]&gt;,%, in zone[2] → 99.999900 %." type="requirement"><![CDATA[require shop.availability >= 99.99%
+      <failure message="99.9800 %. 1.75 h of downtime per year, 52.6 min over the error budget. Fix: add a second a�[31m&lt;b&gt;|`x`�::error::]]&gt;,%, in zone[2] → 99.999900 %." type="requirement"><![CDATA[require shop.availability >= 99.99%
 99.9800 %
-1 h 45 m of downtime per year, 52 m 34 s over the error budget
+1.75 h of downtime per year, 52.6 min over the error budget
 fix: add a second a�[31m<b>|`x`�::error::]]]]><![CDATA[>,%, in zone[2] → 99.999900 %
 dir of/a�[31m<b>|`x`�::error::]]]]><![CDATA[>,%.nines:1:3]]></failure>
     </testcase>
@@ -12,8 +12,8 @@ dir of/a�[31m<b>|`x`�::error::]]]]><![CDATA[>,%.nines:1:3]]></failure>
       <system-out>1 - 1.0000000e-18</system-out>
     </testcase>
     <testcase name="shop.mttf &gt;= 90d" classname="shop.nines, scenario two a�[31m&lt;b&gt;|`x`�::error::]]&gt;,%, pods = 2">
-      <failure message="80 d. About 10 d too short. Try first: add a second a�[31m&lt;b&gt;|`x`�::error::]]&gt;,%, in zone[2], with instant failover." type="requirement"><![CDATA[require shop.mttf >= 90d
-80 d
+      <failure message="80.0 ± 5.0 d. About 10 d too short. Try first: add a second a�[31m&lt;b&gt;|`x`�::error::]]&gt;,%, in zone[2], with instant failover." type="requirement"><![CDATA[require shop.mttf >= 90d
+80.0 ± 5.0 d
 about 10 d too short
 try first: add a second a�[31m<b>|`x`�::error::]]]]><![CDATA[>,%, in zone[2], with instant failover
 dir of/a�[31m<b>|`x`�::error::]]]]><![CDATA[>,%.nines:3:3]]></failure>
@@ -43,7 +43,7 @@ undecided: it has no dynamics
 Allow more time with `--time 1m`, and raise `--timeout` if it ran out.
 dir of/a�[31m<b>|`x`�::error::]]]]><![CDATA[>,%.nines:8:3]]></error>
     </testcase>
-    <system-out>shop.nines · scenario two a�[31m&lt;b&gt;|`x`�::error::]]&gt;,% · pods = 2 · calculated to within 2 % (outages and MTTF: 8 %) · partly simulated (99 % confidence, seed 1)</system-out>
+    <system-out>shop.nines · scenario two a�[31m&lt;b&gt;|`x`�::error::]]&gt;,% · pods = 2 · exact for these inputs unless marked · ± is simulated (seed 1); verdicts have 99 % confidence</system-out>
     <system-err>dir of/a�[31m&lt;b&gt;|`x`�::error::]]&gt;,%.nines:9:3: W103 counted twice a�[31m&lt;b&gt;|`x`�::error::]]&gt;,%</system-err>
   </testsuite>
   <testsuite name="standard input" tests="1" failures="0" errors="1" skipped="0">

@@ -1,0 +1,43 @@
+package summary
+
+import (
+	"slices"
+
+	"nines/model"
+)
+
+// Overloading returns the names of the main causes of downtime in r whose failure alone leaves too little capacity for
+// the peak load. A row of replicas is named after its first entry.
+func Overloading(sys *model.System, r *model.Result) []string {
+	if len(r.Budget) == 0 || !slices.ContainsFunc(sys.Nodes, func(n model.Node) bool { return n.Loads != nil }) {
+		return nil
+	}
+	peak := sys.Busiest()
+	idle := peak.Settled()
+	for i := range idle.Nodes {
+		idle.Nodes[i].Loads = nil
+	}
+	loaded, unloaded := model.NewStructure(peak.Settled()), model.NewStructure(idle)
+	// shedWithout returns the share of requests that fail only because of the load, while the named part is down.
+	shedWithout := func(name string) float64 {
+		state := model.Snapshot{Conditions: make([]model.Condition, len(sys.Parts)), Live: make([]int, len(sys.Deploys))}
+		if i := slices.IndexFunc(sys.Parts, func(p model.Part) bool { return p.Name == name }); i >= 0 {
+			state.Conditions[i] = model.Down
+		}
+		with, errWith := loaded.Evaluate(state).Shares(r.Target.Node)
+		without, errWithout := unloaded.Evaluate(state).Shares(r.Target.Node)
+		if errWith != nil || errWithout != nil {
+			return 0
+		}
+		return without.OK - with.OK
+	}
+	usual := shedWithout("")
+	var names []string
+	rows, _ := MainCauses(r.Budget, MaxCauses)
+	for _, c := range rows {
+		if c.Kind() == "" && shedWithout(c.Cost.Name) > usual+model.UpTolerance {
+			names = append(names, c.Cost.Name)
+		}
+	}
+	return names
+}
