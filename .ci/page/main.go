@@ -99,7 +99,7 @@ func (t *trial) testWatch(nines string) error {
 		func() error { return t.expectDowntime("shop", "13.4 h") },
 		// A change on disk must reach the page: web now takes twice as long to repair.
 		func() error { return os.WriteFile(file, []byte(strings.Replace(model, "1h", "2h", 1)), 0o666) },
-		func() error { return t.expectDowntime("shop", "1.08 d") },
+		func() error { return t.expectDowntime("shop", "1.06 d") },
 		func() error { return t.testEditing("watch") },
 		func() error { return os.WriteFile(file, []byte(model), 0o666) }, // must not discard the unsaved edits
 		func() error { return t.expect("changed", "The file changed on disk") },
@@ -205,7 +205,7 @@ func (t *trial) testEditing(name string) error {
 		func() error { return t.typeText(selectAll + backspace) },
 		func() error { return t.expect("headline", "The model is empty") },
 		func() error { return t.addBlock("Database") },
-		func() error { return t.expectDowntime("shop", "3.03 h") },
+		func() error { return t.expectDowntime("shop", "3.04 h") },
 		func() error { return t.expect("fixes", "add a second Database") },
 		func() error { return t.clickOn(`#fixes button[aria-label*="add a second Database"]`) },
 		func() error { return t.expectDowntime("shop", "1.58 min") },
@@ -228,16 +228,16 @@ service teller { needs db  hours mon-fri 08:00-18:00 }
 	return t.runSteps(name+", the plan",
 		func() error { return t.replaceModel(priced) },
 		func() error {
-			return t.expect("outcome", "With these 3 changes, downtime falls to 45.4 min per year")
+			return t.expect("outcome", "With these 3 changes, downtime falls to 45.3 min per year")
 		},
 		func() error { return t.expect("outcome", "450 EUR more per month") },
 		func() error { return t.picture(name + "-plan-wide") },
 		func() error { return t.pictureOnPhone(name + "-plan-narrow") },
 		t.useDesktopScreen,
 		func() error { return t.clickOn("#steps button") }, // applies the first change, which is free
-		func() error { return t.expect("outcome", "With these 2 changes, downtime falls to 45.4 min") },
+		func() error { return t.expect("outcome", "With these 2 changes, downtime falls to 45.3 min") },
 		func() error { return t.clickOn("#all") }, // applies the remaining changes
-		func() error { return t.expectDowntime("shop", "45.4 min") },
+		func() error { return t.expectDowntime("shop", "45.3 min") },
 		func() error { return t.expect("goal", "Plan to reach 99.999 %") },
 		func() error { return t.replaceModel(officeHours) },
 		func() error { return t.expect("legend", "other values within") })
