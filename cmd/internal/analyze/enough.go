@@ -41,7 +41,7 @@ func (a *Analyzer) settlePlan(rater *answer.Rater, plan *model.Plan) {
 		return
 	}
 	fix := model.Improvement{Edits: plan.Edits(), Unavailability: plan.After.Value}
-	d := a.doubtAfter(rater, fix, a.averageLimit(plan.Target.Name, plan.Allowed))
+	d := a.doubtAfter(rater, fix, judge.AverageLimit(a.System, plan.Target.Name, plan.Allowed))
 	if d == nil && plan.Windows != nil {
 		fix.Value = &plan.Windows.After
 		d = a.doubtAfter(rater, fix, plan.Windows.Requirement)
@@ -58,12 +58,12 @@ func (a *Analyzer) unlessMet(ctx context.Context, plan *model.Plan) *model.Plan 
 	if !isClose || plan.Partial || plan.Reached && plan.Steps == nil {
 		return plan
 	}
-	q := a.averageLimit(plan.Target.Name, plan.Allowed)
-	d, err := a.decide(ctx, []*model.Requirement{q}, DecideOptions{NoFixes: true})
-	if err != nil || d.Invalid != nil || d.Verdicts[0].Status != model.Pass || d.Verdicts[0].Value == nil {
+	q := judge.AverageLimit(a.System, plan.Target.Name, plan.Allowed)
+	v := a.engines().DecideClose(ctx, a.System, q, plan.Before)
+	if v.Status != model.Pass {
 		return plan
 	}
-	down := *d.Verdicts[0].Value
+	down := *v.Value
 	return &model.Plan{Target: plan.Target, Before: down, After: down, Allowed: plan.Allowed, Reached: true, Proven: true}
 }
 
@@ -71,13 +71,6 @@ func leaveUndecided(plan *model.Plan, d *judge.Doubt) {
 	plan.Reached = false
 	plan.Undecided = d.Reason
 	plan.Help = d.Help
-}
-
-// averageLimit returns the requirement that the unavailability of the named target is at most allowed.
-func (a *Analyzer) averageLimit(name string, allowed float64) *model.Requirement {
-	q := judge.Limit(a.System, name, model.Unavailability)
-	q.Bound = model.ProbOf(allowed)
-	return q
 }
 
 // doubtAfter returns why q would be undecided after a fix whose predicted result meets it, or nil.
@@ -89,7 +82,7 @@ func (a *Analyzer) doubtAfter(rater *answer.Rater, fix model.Improvement, q *mod
 	}
 	value := fix.Value
 	if allowed := improve.Allowed(a.System, q); value == nil && allowed <= 1 && !math.IsNaN(fix.Unavailability) {
-		q = a.averageLimit(name, allowed)
+		q = judge.AverageLimit(a.System, name, allowed)
 		value = &model.Value{Measure: model.Unavailability, Method: model.Exact, Value: fix.Unavailability}
 	}
 	moved := *q

@@ -67,14 +67,22 @@ func (a *Analyzer) Improve(ctx context.Context, opts ImproveOptions) (*Improved,
 		return nil, err
 	}
 	a.Progress().Begin("looking for changes")
+	search := a.planOptions(improved.text, improve.Options{
+		Keep:   opts.Keep,
+		Soften: softenings,
+		Fewest: opts.Fewest,
+		Tried:  a.Progress().Tried,
+	})
+	search.Rater.Evaluate = func(ctx context.Context, q Question) (*answer.Answer, error) {
+		q.Targets = nil // One simulation serves all goals.
+		for _, g := range goals {
+			q.Targets = append(q.Targets, g.name)
+		}
+		return a.unqualifiedResults(ctx, q)
+	}
 	for _, g := range goals {
-		plan, err := a.planFor(ctx, g, improved.text, improve.Options{
-			Allowed: g.allowed,
-			Keep:    opts.Keep,
-			Soften:  softenings,
-			Fewest:  opts.Fewest,
-			Tried:   a.Progress().Tried,
-		})
+		search.Allowed = g.allowed
+		plan, err := a.planFor(ctx, g, search)
 		switch {
 		case errors.Is(err, improve.ErrUnrepaired):
 			return nil, failure.NoResult("Run `nines explain` to rank fixes by their effect over the mission.",
@@ -120,8 +128,7 @@ func (a *Analyzer) addStillMissed(ctx context.Context, improved *Improved) {
 
 // planFor returns the plan for a goal. That is the plan for the average, unless the goal has a requirement on windows
 // that such a plan leaves unmet.
-func (a *Analyzer) planFor(ctx context.Context, g goal, text *edit.Text, opts improve.Options) (*model.Plan, error) {
-	opts = a.planOptions(text, opts)
+func (a *Analyzer) planFor(ctx context.Context, g goal, opts improve.Options) (*model.Plan, error) {
 	var plan *model.Plan
 	var err error
 	if !math.IsInf(g.allowed, 1) {
@@ -146,7 +153,8 @@ func (a *Analyzer) planFor(ctx context.Context, g goal, text *edit.Text, opts im
 			continue
 		}
 		if mustPlan || opts.Rater.Confirm(ctx, check).Status != model.Pass {
-			return improve.FindForWindows(ctx, q, opts)
+			opts.Requirement = q
+			return improve.Find(ctx, g.name, opts)
 		}
 	}
 	return plan, nil

@@ -267,7 +267,9 @@ func TestDiffSoftensOnlyNewDependencies(t *testing.T) {
 	before := c.open(fmt.Sprintf(design, "99.99%", "optional"))
 	after := c.open(fmt.Sprintf(design, "99%", "needs"))
 	isOffered := introducedBy(before.System, after.System, "shop")
-	for _, fix := range after.rater(after.Editable(c.ctx)).Candidates(c.ctx, "shop", true) {
+	list, err := after.rater(after.Editable(c.ctx)).Fixes(c.ctx, answer.FixQuestion{Target: "shop", Unrated: true, Soften: true})
+	c.must(err)
+	for _, fix := range list.Open {
 		want := fix.Subject.Name == "tax" || fix.Subject.Name == "db" && fix.Change == model.Tolerate
 		if fix.Change.Softens() && isOffered(fix) != want {
 			t.Errorf("%q is offered: %t", fix, isOffered(fix))

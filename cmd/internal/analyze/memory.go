@@ -208,11 +208,6 @@ func (a *Analyzer) explanations(ctx context.Context, names []string, d details) 
 		a.release(outputs{explanations: found.List})
 	}
 	if err == nil && ctx.Err() == nil {
-		if q.Rater != nil {
-			for i := range found.List {
-				q.Rater.RememberFixes(&found.List[i])
-			}
-		}
 		kept := *found
 		kept.List = slices.Clone(found.List)
 		a.memory.explanations = append(a.memory.explanations, rememberedExplanations{details: d, found: &kept})

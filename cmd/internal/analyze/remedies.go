@@ -21,6 +21,8 @@ const (
 	maxSimulated = 5  // requirements for which changes are simulated
 	maxPlanned   = 2  // requirements that get a plan of several changes
 	maxPlanSteps = 3  // changes in such a plan
+
+	maxObjectiveSteps = 2 // changes in the fix of an objective
 )
 
 // addRemedies adds a fix to each of the first maxAdvised missed requirements. The fix is the most helpful single change
@@ -57,7 +59,7 @@ func (a *Analyzer) addRemedies(ctx context.Context, verdicts []*model.Verdict, o
 	}
 	for _, v := range objectives[:min(len(objectives), maxSimulated)] {
 		if text != nil && ctx.Err() == nil {
-			improve.Remedy(ctx, a.rater(text), v, opts.Confidence)
+			a.simulateRemedy(ctx, v, text, maxObjectiveSteps, opts.Confidence)
 		}
 	}
 	if text != nil {
@@ -133,12 +135,16 @@ func (a *Analyzer) findRemedies(ctx context.Context, missed []*model.Verdict, te
 	// For the other requirements, search all fixes. A regression fix that helps at all is still suggested first.
 	var solved []*model.Verdict
 	for i, v := range unfixed {
-		search := a.planOptions(text, improve.Options{Most: maxPlanSteps, Quick: true})
-		if opts.Advised != nil || i >= maxPlanned {
-			search.Most = 1
-		}
-		if simulated := i - len(solved); simulated == maxSimulated || !improve.RemedySimulated(ctx, v, search) {
+		isWindowed := answer.IsWindowed(v.Requirement)
+		isInexactAverage := !math.IsInf(improve.Allowed(a.System, v.Requirement), 1) && (v.Value == nil || v.Value.Method != model.Exact)
+		isSimulated := (isWindowed || isInexactAverage) && improve.IsSimulated(ctx, advice.Rater, a.targetOf(v))
+		switch searched := i - len(solved); {
+		case !isWindowed && !isSimulated || searched == maxSimulated:
 			solved = append(solved, v)
+		case isSimulated && (opts.Advised != nil || i >= maxPlanned):
+			a.simulateRemedy(ctx, v, text, 1, opts.Confidence)
+		default:
+			a.simulateRemedy(ctx, v, text, maxPlanSteps, opts.Confidence)
 		}
 	}
 	a.advise(ctx, solved, text, advice, opts.Confidence)
@@ -177,7 +183,13 @@ func (a *Analyzer) advise(
 	text.Takeover = edit.Takeover // the default failover time
 	a.engines().Advise(ctx, a.System, others, advice)
 
-	addSimulatedRemedies(ctx, missed, advice.Rater, confidence)
+	simulated := 0
+	for _, v := range missed {
+		if simulated < maxSimulated && (answer.IsWindowed(v.Requirement) || !v.Enough && v.OpenFixes != nil) {
+			a.simulateRemedy(ctx, v, text, 1, confidence)
+			simulated++
+		}
+	}
 }
 
 // regressionFixes searches only the fixes that address a difference from opts.Before. If it finds such a fix for a
@@ -231,19 +243,9 @@ func startWith(v, withFix *model.Verdict, isRegressionFix func(model.Improvement
 	v.Enough = false
 }
 
-// addSimulatedRemedies looks for fixes of up to maxSimulated missed requirements by simulation, and records them in the
-// verdicts. It covers two kinds of requirement:
-//
-//   - those that must hold in a share of all time windows, and
-//   - those that have no sufficient fix yet, but have fixes whose effect the solver could not calculate.
-func addSimulatedRemedies(ctx context.Context, missed []*model.Verdict, rater *answer.Rater, confidence float64) {
-	simulated := 0
-	for _, v := range missed {
-		if simulated < maxSimulated && (answer.IsWindowed(v.Requirement) || !v.Enough && v.OpenFixes != nil) {
-			improve.Remedy(ctx, rater, v, confidence)
-			simulated++
-		}
-	}
+// simulateRemedy looks for a fix of at most the given number of steps, where the solver cannot rate the changes.
+func (a *Analyzer) simulateRemedy(ctx context.Context, v *model.Verdict, text *edit.Text, steps int, confidence float64) {
+	improve.Remedy(ctx, v, a.planOptions(text, improve.Options{Most: steps, Quick: true, Confidence: confidence}))
 }
 
 // addPlans looks for a few changes that meet a requirement together, where the best single change does not. It does so

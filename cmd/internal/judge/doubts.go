@@ -62,6 +62,13 @@ func Limit(sys *model.System, name string, m model.Measure) *model.Requirement {
 	return &model.Requirement{Target: target, Measure: m, AtLeast: m.MoreIsBetter(), Window: model.Year}
 }
 
+// AverageLimit returns the requirement that the unavailability of the named target is at most allowed.
+func AverageLimit(sys *model.System, name string, allowed float64) *model.Requirement {
+	q := Limit(sys, name, model.Unavailability)
+	q.Bound = model.ProbOf(allowed)
+	return q
+}
+
 func uncountedOutages(c claim) *Doubt {
 	counts := []model.Measure{
 		model.Outages, model.CompleteOutages, model.Failures, model.Reliability,

@@ -56,17 +56,13 @@ func TestSimulatedSaving(t *testing.T) {
 	const text, before = "component c { fails every 98h repair 2h }\nsystem s = c", 0.02
 	for _, hours := range []int{1, 4} {
 		rater := askForFixes(t, usual, text).Rater
-		r := &fixSearch{
-			ctx:          t.Context(),
-			rater:        rater,
-			explained:    &model.Explanation{Result: model.Result{Target: rater.System.Targets[0]}, Down: before},
-			before:       model.Value{Method: model.Exact, Value: before},
-			solverFailed: true,
-		}
+		l := &FixList{rater: rater, Explanation: &model.Explanation{Down: before}, solverFailed: true}
+		l.Target = rater.System.Targets[0]
+		l.Values = []model.Value{model.Share(model.Unavailability, model.ProbOf(before))}
 		repairTime := model.Pos{File: "x.nines", Line: 1, Column: 38, EndLine: 1, EndColumn: 40}
 		fix := model.Improvement{Edits: []model.Edit{{At: repairTime, Text: fmt.Sprintf("%dh", hours)}}}
 		want := (before - float64(hours)/float64(98+hours)) * model.Year
-		if !r.rate(&fix) || math.Abs(fix.Saved/want-1) > 0.005 {
+		if !l.rate(t.Context(), &fix) || math.Abs(fix.Saved/want-1) > 0.005 {
 			t.Errorf("repair %dh: got a saving of %g s a year, want %g", hours, fix.Saved, want)
 		}
 	}

@@ -40,9 +40,6 @@ func Best(x *model.Explanation, limit int) []model.Improvement {
 	return best
 }
 
-// byRank orders fixes as a team would try them.
-func byRank(a, b model.Improvement) int { return cmp.Compare(a.Change.Rank(), b.Change.Rank()) }
-
 // vendorsLast orders the fixes that need a second vendor after all others.
 func vendorsLast(a, b model.Improvement) int {
 	const lastOwn = model.VendorChange - 1
@@ -71,7 +68,6 @@ func Together(
 	if x.At > 0 {
 		change.Measure = model.Reliability
 	}
-	isPrecise := func(v model.Value) bool { return !v.Loose() && !answer.Unranged(v) }
 	var rating answer.Rating
 	var err error
 	if down, _ := x.Find(model.Unavailability); down.Method == model.Simulated {
@@ -86,4 +82,13 @@ func Together(
 		return nil, err
 	}
 	return &rating.Value, nil
+}
+
+// allEdits returns the edits of all the changes, without duplicates.
+func allEdits(changes []model.Improvement) []model.Edit {
+	var edits [][]model.Edit
+	for _, change := range changes {
+		edits = append(edits, change.Edits)
+	}
+	return mergeEdits(edits)
 }

@@ -39,26 +39,25 @@ type candidate struct {
 	maxSaving   float64 // savingAlone, or more if measureAsLast finds that it saves more on top of the other changes
 }
 
-// selectCandidates picks the changes that save the most, at most maxCandidates by default, and sets up the search among
-// them. It ranks the changes by maxSaving, and drops those with a negligible saving. before is the unavailability
-// without changes.
+// selectCandidates picks the changes that save the most, at most maxCandidates by default. It ranks them by
+// maxSaving, and drops those with a negligible saving. before is the unavailability without changes, and goal the one
+// to reach.
 //
 // It first rates only the fixes that an explanation would list. It goes on to smaller ones only where they matter.
-func (p *planner) selectCandidates(before float64) error {
+func (p *planner) selectCandidates(before, goal float64) ([]candidate, error) {
 	compatible, rivals, err := p.collect(before, summary.LeastSaving*before)
 	if err != nil {
-		return err
+		return nil, err
 	}
-	if least := p.leastUseful(compatible); slices.ContainsFunc(p.skipped, func(s float64) bool { return s >= least }) {
+	if least := p.leastUseful(compatible, goal); slices.ContainsFunc(p.skipped, func(s float64) bool { return s >= least }) {
 		if compatible, rivals, err = p.collect(before, least); err != nil {
-			return err
+			return nil, err
 		}
 	}
 	withAll := p.outcomeOf(editsOf(compatible)).unavailability // +Inf if it is unknown
 
 	// A saving is negligible if it is tiny compared with the unavailability that remains after the plan. The plan stops
 	// at the goal, or at withAll if the goal is out of reach.
-	goal := p.opts.Allowed
 	remaining := min(before, max(withAll, goal))
 	minSaving := negligible * remaining
 	p.measureAsLast(compatible, withAll, minSaving)
@@ -71,8 +70,7 @@ func (p *planner) selectCandidates(before float64) error {
 	}
 	slices.SortStableFunc(useful, func(a, b candidate) int { return largerFirst(a.maxSaving, b.maxSaving) })
 	limit := cmp.Or(p.opts.candidates, maxCandidates)
-	p.setUpSearch(p.keepFirst(useful, limit))
-	return nil
+	return p.keepFirst(useful, limit), nil
 }
 
 // collect returns the changes that could lower the unavailability by at least least, the best first. The compatible
@@ -95,12 +93,11 @@ func (p *planner) collect(before, least float64) (compatible, rivals []candidate
 // leastUseful returns the smallest saving that could matter to the plan, besides those of the given candidates. Small
 // changes matter if they may be cheaper, or may close the gap to the goal with or without a second vendor. If the goal
 // is out of reach, they matter only for the list of steps.
-func (p *planner) leastUseful(all []candidate) float64 {
+func (p *planner) leastUseful(all []candidate, goal float64) float64 {
 	own := slices.DeleteFunc(slices.Clone(all), func(c candidate) bool { return c.Change.Kind() == model.VendorChange })
 	p.evaluateEdits([][]model.Edit{editsOf(all), editsOf(own)})
 	withAll := p.outcomeOf(editsOf(all)).unavailability
 	withOwn := p.outcomeOf(editsOf(own)).unavailability
-	goal := p.opts.Allowed
 	mayCloseGap := func(down float64) bool { return down > goal && down-p.skippedSaving() <= goal }
 	switch {
 	case p.usesPrices() || mayCloseGap(withOwn) || mayCloseGap(withAll):
@@ -237,121 +234,61 @@ func (p *planner) keepFirst(list []candidate, n int) []candidate {
 	return list[:n]
 }
 
-// fixQuestion returns the question with which the solver suggests fixes for the target. Unless the search is quick, it
-// also asks for fixes that soften dependencies.
-func (p *planner) fixQuestion() answer.ExplainQuestion {
-	return answer.ExplainQuestion{
-		Question: answer.Question{
-			Targets:  []string{p.target.Name},
-			Measures: []model.Measure{model.Unavailability},
-			LongRun:  true,
-		},
-		Order:  1, // Larger cut sets are not needed.
-		NoCuts: true,
-		Fixes:  true,
-		Soften: !p.opts.Quick,
-		Rater:  p.opts.Rater,
+// list returns the changes that the options allow, for both searches. given holds the allowed softenings, the model's
+// scenarios and the bulk changes, which are not rated. fixes holds the rest, with a Saved of NaN if they are not rated.
+//
+// If the target is solved, it leaves out the fixes that cannot save the unavailability least. before is the
+// unavailability without changes. It also sets p.untriedSaving and p.skipped, and adds to p.softenings.
+func (p *planner) list(before, least float64, bulk []model.Improvement) (given, fixes []model.Improvement, err error) {
+	// A plan has no use for a fix without edits, such as a component that never fails, or for a part of a bulk change.
+	isUsable := func(fix model.Improvement) bool { return fix.Edits != nil && !isPartOfAny(fix, bulk) }
+	q := answer.FixQuestion{Target: p.target.Name, Task: answer.Advice, Unrated: p.unsolved, Soften: !p.opts.Quick}
+	if p.opts.Quick {
+		q.Task = answer.QuickAdvice
 	}
-}
-
-// solverFixes asks the solver to suggest fixes. The solver rates a fix only if wanted returns true for it, if it
-// could save the unavailability least, and if it has not been rated before. before is the unavailability without
-// changes.
-//
-// rated reports whether the Saved field of the fixes is reliable. It is false if the model had to be simplified, if the
-// solver hit a limit, or if components age. In that case solverFixes also includes the fixes from outlinedFixes, which
-// follow from the structure of the model alone.
-//
-// solverFixes also sets p.untriedSaving and p.skipped, and adds the softenings that save at least minSofteningShare to
-// p.softenings.
-func (p *planner) solverFixes(
-	before, least float64, wanted func(model.Improvement) bool,
-) (fixes []model.Improvement, rated bool, err error) {
-	q := p.fixQuestion()
 	if p.opts.Keep != nil { // With a filter, the solver proposes separate fixes for services that have the same clause.
 		q.Only = func(fix model.Improvement) bool { return fix.Change.Softens() || !p.isKept(fix.Subject.Name) }
 	}
-	var reused []model.Improvement
 	p.skipped = nil
 	q.Useful = func(x *model.Explanation, fix model.Improvement) bool {
 		mostSaved := fix.Saved / x.Target.Year()
 		switch {
-		case fix.Change == model.Perfect || mostSaved < 0 || fix.Edits != nil && !wanted(fix):
+		case fix.Change == model.Perfect || mostSaved < 0 || fix.Edits != nil && !isUsable(fix):
 			return false
 		case fix.Change.Softens():
-			isSame := func(other model.Improvement) bool { return other.Subject == fix.Subject }
-			if mostSaved < minSofteningShare*before || slices.ContainsFunc(slices.Concat(x.Softenings, reused), isSame) {
-				return false
-			}
+			return mostSaved >= minSofteningShare*before
 		case mostSaved < least:
 			p.skipped = append(p.skipped, mostSaved)
 			return false
 		}
-		old, known := p.opts.Rater.RatedFix(p.target.Name, fix.Edits)
-		if known {
-			reused = append(reused, old)
-		}
-		return !known
+		return true
 	}
-	task := answer.Advice
-	if p.opts.Quick {
-		task = answer.QuickAdvice
+	l, err := p.opts.Rater.Fixes(p.unmetered, q)
+	if err != nil {
+		return nil, nil, err
 	}
-	simplified := p.explainableSystem()
-	found, _, err := p.opts.Rater.Engines.For(task).SolveExplanations(p.unmetered, simplified, q)
-	hitLimit := answer.IsLimit(err)
-	if err != nil && !hitLimit {
-		return nil, false, err
-	}
-	var explanation model.Explanation
-	if !hitLimit {
-		explanation = found[0]
-	}
-	p.opts.Rater.RememberFixes(&explanation)
-	for _, fix := range reused {
-		explanation.AddFix(fix)
-	}
-	untriedShare := explanation.Untried // the share of the downtime that unknown fixes could save
-	rated = simplified == p.sys
-	// If components age, the solver has no downtime (NaN) and no fixes.
-	if hitLimit || math.IsNaN(explanation.Down) {
-		untriedShare = 1
-		rated = false
-	}
-	fixes = slices.Concat(explanation.Open, explanation.Improvements) // those of unknown and of known effect
-	if !rated {
-		fixes = p.withOutlinedFixes(fixes)
-	}
-	for _, fix := range explanation.Softenings {
-		if fix.Saved >= minSofteningShare*before*explanation.Target.Year() { // Saved is in seconds per year
+	p.untriedSaving = l.Untried * before
+	for _, fix := range slices.Concat(l.Open, l.Improvements, l.Softenings) {
+		switch {
+		case !isUsable(fix) || p.isForbidden(fix):
+		case !fix.Change.Softens():
+			fixes = append(fixes, fix)
+		case math.IsNaN(fix.Saved) || fix.Saved >= minSofteningShare*before*l.Target.Year():
 			p.softenings = append(p.softenings, fix)
 		}
 	}
-	p.untriedSaving = untriedShare * before
-	return fixes, rated, nil
+	return slices.DeleteFunc(slices.Concat(p.opts.Soften, p.opts.Scenarios, bulk), p.isForbidden), fixes, nil
 }
 
-// propose returns the possible changes with their savings. before is the unavailability without changes. The changes
-// come from two sources:
-//
-//   - The allowed softenings, the model's scenarios and the changes to all services at once (bulkChanges) are included
-//     if they save something.
-//   - A fix from the solver is included if it could save the unavailability least, unless a bulk change or a scenario
-//     already makes it.
-//
-// Changes that Options.Keep forbids are left out. Changes that cannot be evaluated go to p.unratedChanges instead.
+// propose returns the changes of list with their savings. It leaves out a given change that saves nothing, and a fix
+// that a scenario already makes. Changes that cannot be evaluated go to p.unratedChanges instead.
 func (p *planner) propose(before, least float64) ([]candidate, error) {
-	bulk := p.bulkChanges()
-	// A plan has no use for a fix without edits, such as a component that never fails, or for a part of a bulk change.
-	usable := func(fix model.Improvement) bool { return fix.Edits != nil && !isPartOfAny(fix, bulk) }
-	fixes, rated, err := p.solverFixes(before, least, usable)
+	given, fixes, err := p.list(before, least, p.bulkChanges())
 	if err != nil {
 		return nil, err
 	}
-	list := p.helpfulChanges(slices.Concat(p.opts.Soften, p.opts.Scenarios, bulk), before)
-	fixes = slices.DeleteFunc(fixes, func(fix model.Improvement) bool { return !usable(fix) || p.isForbidden(fix) })
-	// Use the solver's saving if it is known and reliable. Otherwise evaluate the changed model.
-	isUnrated := func(fix model.Improvement) bool { return !rated || math.IsNaN(fix.Saved) }
+	list := p.helpfulChanges(given, before)
+	isUnrated := func(fix model.Improvement) bool { return math.IsNaN(fix.Saved) }
 	for k, fix := range fixes {
 		needsEvaluation := isUnrated(fix)
 		// If earlier evaluations needed a simulation, this one probably will too. That is too expensive once half of
@@ -388,10 +325,9 @@ func isPartOfAny(fix model.Improvement, changes []model.Improvement) bool {
 	})
 }
 
-// helpfulChanges evaluates each change alone, and returns those that lower the unavailability below before. It skips
-// the changes that Options.Keep forbids. Changes that cannot be evaluated go to p.unratedChanges.
+// helpfulChanges evaluates each change alone, and returns those that lower the unavailability below before.
+// Changes that cannot be evaluated go to p.unratedChanges.
 func (p *planner) helpfulChanges(changes []model.Improvement, before float64) []candidate {
-	changes = slices.DeleteFunc(changes, p.isForbidden)
 	var edits [][]model.Edit
 	for _, change := range changes {
 		edits = append(edits, change.Edits)
@@ -416,27 +352,6 @@ func (p *planner) recordUnrated(change model.Improvement, before float64) {
 		p.unratedChanges = append(p.unratedChanges, change)
 		p.untriedSaving += before
 	}
-}
-
-// hasEdits reports whether one of the changes consists of exactly these edits.
-func hasEdits(changes []model.Improvement, edits []model.Edit) bool {
-	return slices.ContainsFunc(changes, func(change model.Improvement) bool { return slices.Equal(change.Edits, edits) })
-}
-
-// outlinedFixes returns the unrated candidates. Unless the search is quick, they include softenings.
-func (p *planner) outlinedFixes() []model.Improvement {
-	return p.opts.Rater.Candidates(p.ctx, p.target.Name, !p.opts.Quick)
-}
-
-// withOutlinedFixes appends the outlinedFixes to list until it has maxCandidates elements. It skips duplicates, and
-// fixes that soften a dependency.
-func (p *planner) withOutlinedFixes(list []model.Improvement) []model.Improvement {
-	for _, fix := range p.outlinedFixes() {
-		if !hasEdits(list, fix.Edits) && !fix.Change.Softens() && len(list) < maxCandidates {
-			list = append(list, fix)
-		}
-	}
-	return list
 }
 
 // softenableNames returns the names of the dependencies that the given fixes would soften, by making them optional or
@@ -464,35 +379,6 @@ func (p *planner) equivalent(a, b []model.Edit, savesA, savesB float64) bool {
 	withB := p.opts.Rater.Load(b)
 	sameName := func(x, y model.Part) bool { return x.Name == y.Name }
 	return withA != nil && withB != nil && slices.EqualFunc(withA.Parts, withB.Parts, sameName)
-}
-
-// explainableSystem returns the system without tolerated outages, minimum outage lengths, opening hours and weekly
-// traffic. The solver cannot attribute downtime to components in a model that has these. If there are none, it returns
-// p.sys.
-func (p *planner) explainableSystem() *model.System {
-	tolerant := func(n model.Node) bool { return n.Kind == model.Tolerant }
-	// Over is the length that an outage must exceed to count.
-	plainTarget := p.target.Over == 0 && p.target.Hours == nil && p.target.Traffic == nil
-	if plainTarget && !slices.ContainsFunc(p.sys.Nodes, tolerant) {
-		return p.sys
-	}
-	sys := *p.sys
-	sys.Nodes = slices.Clone(sys.Nodes)
-	for i := range sys.Nodes {
-		if n := &sys.Nodes[i]; tolerant(*n) {
-			n.Kind = model.Series // with one child, this passes on every failure
-			n.Tolerates = 0
-			n.Recovers = 0
-		}
-	}
-	sys.Targets = slices.Clone(sys.Targets)
-	for i := range sys.Targets {
-		t := &sys.Targets[i]
-		t.Over = 0
-		t.Hours = nil
-		t.Traffic = nil
-	}
-	return &sys
 }
 
 // isKept reports whether Options.Keep, the list of what a plan must not change, covers the named component, service or

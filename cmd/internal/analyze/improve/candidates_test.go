@@ -32,7 +32,9 @@ func TestNegligibleAsLast(t *testing.T) {
 
 		before := p.outcomeOf(nil).unavailability
 		var replicas []candidate
-		for _, fix := range p.outlinedFixes() {
+		p.unsolved = true
+		_, fixes, _ := p.list(before, 0, nil)
+		for _, fix := range fixes {
 			if fix.Change == model.OneMore && fix.Subject.Name != "dns" {
 				alone := max(0, before-p.outcomeOf(fix.Edits).unavailability)
 				replicas = append(replicas, candidate{Improvement: fix, savingAlone: alone})

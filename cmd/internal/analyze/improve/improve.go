@@ -10,10 +10,10 @@
 //     simulation must confirm it (confirm.go).
 //  3. The planner lists the chosen changes as steps, in the order of their kinds and then of their savings.
 //
-// If the solver cannot evaluate the service, a greedy search by simulation replaces these steps (simulated.go).
-// [FindForWindows] plans for a share of good windows instead of the average.
+// That search needs hundreds of ratings without noise. If the solver cannot rate changes by the goal, a greedy search
+// chooses from the same candidates instead (greedy.go). [Remedy] uses it for any missed requirement (goal.go).
 //
-// [Best] and [Together] summarize the fixes of an explanation. [Remedy] finds a fix for a missed requirement.
+// [Best] and [Together] summarize the fixes of an explanation.
 package improve
 
 import (
@@ -43,6 +43,9 @@ type Options struct {
 	Fewest  bool                // minimize the number of changes even if prices are known
 	Most    int                 // the most changes in a plan, which implies Fewest; 0 means no limit
 	Quick   bool                // take about a second of work, or fail with ErrLong
+
+	Requirement *model.Requirement // a goal besides Allowed; for Find, a requirement on the share of good windows, or nil
+	Confidence  float64            // with which a simulation must confirm the goal; 0 means 95 %
 
 	// Tried, if not nil, is called with the number of combinations tried so far, and the share of the budget that is
 	// spent.
@@ -100,6 +103,7 @@ type planner struct {
 	target       model.Target
 	opts         Options
 	requirements *requirementCheck
+	unsolved     bool // the downtime of the target must be simulated
 
 	// The limits on the work, and the work that is done.
 	budget          budget
@@ -223,9 +227,14 @@ func Find(ctx context.Context, target string, opts Options) (*model.Plan, error)
 // If the solver has no usable result, the plan comes from a search by simulation. The error is ErrUnrepaired for a
 // target that ends up down for good. The result is incomplete if p.ctx has ended, which the caller must check.
 func (p *planner) plan() (*model.Plan, error) {
+	if p.opts.Requirement != nil {
+		p.unsolved = IsSimulated(p.unmetered, p.opts.Rater, p.target.Name)
+		return p.greedyPlan()
+	}
 	before, err := p.calculateUnchanged()
 	if errors.Is(err, ErrUnknown) {
-		return p.simulatedPlan(nil)
+		p.unsolved = true
+		return p.greedyPlan()
 	}
 	if err != nil {
 		return nil, err
@@ -249,9 +258,11 @@ func (p *planner) plan() (*model.Plan, error) {
 	if plan.Reached {
 		return plan, nil
 	}
-	if err := p.selectCandidates(baseline); err != nil {
+	candidates, err := p.selectCandidates(baseline, plan.Allowed)
+	if err != nil {
 		return nil, err
 	}
+	p.setUpSearch(candidates)
 	plan.Open = p.unratedChanges
 	plan.Softenable = p.softenableNames(p.softenings) // dependencies that the user could allow the plan to soften
 	best := p.choose(plan)
@@ -277,7 +288,7 @@ func (p *planner) plan() (*model.Plan, error) {
 // is ErrUnknown if the solver has no value by which changes can be compared.
 func (p *planner) calculateUnchanged() (model.Value, error) {
 	rating, err := p.opts.Rater.Solve(p.ctx, p.change(nil, p.task))
-	if rating.Down.Method != model.Exact && p.isSimulated() {
+	if rating.Down.Method != model.Exact && IsSimulated(p.unmetered, p.opts.Rater, p.target.Name) {
 		return model.Value{}, p.orUnknown(answer.ErrUnrated)
 	}
 	if !p.opts.Quick && (errors.Is(err, answer.ErrUnrated) || rating.Down.Bounded) {
@@ -290,9 +301,9 @@ func (p *planner) calculateUnchanged() (model.Value, error) {
 	return rating.Down, p.orUnknown(err)
 }
 
-// isSimulated reports whether all commands simulate the downtime of the target.
-func (p *planner) isSimulated() bool {
-	unchanged, err := p.opts.Rater.Unchanged(p.unmetered, p.target.Name)
+// IsSimulated reports whether all commands simulate the downtime of the named target.
+func IsSimulated(ctx context.Context, rater *answer.Rater, target string) bool {
+	unchanged, err := rater.Unchanged(ctx, target)
 	return err == nil && unchanged.Down.Method == model.Simulated
 }
 
@@ -313,12 +324,28 @@ func (p *planner) describeResult(plan *model.Plan, chosen set) error {
 		plan.Bought = p.unavailability(p.pricedChanges()) // the unavailability with every change that has a price
 	}
 	if isOutOfReach(plan) {
-		change := p.change(p.edits(chosen), answer.Confirmation)
-		change.Causes = true
-		remaining, _ := p.opts.Rater.Solve(p.ctx, change) // If the solver fails, the plan has no causes.
-		plan.Left = remaining.Causes
+		plan.Left = p.remainingCauses(plan)
 	}
 	return nil
+}
+
+// remainingCauses returns the causes of the downtime that a plan leaves, or nil if they are unknown.
+func (p *planner) remainingCauses(plan *model.Plan) []model.Cost {
+	change := p.change(plan.Edits(), answer.Confirmation)
+	change.Causes = true
+	switch {
+	case !p.unsolved:
+		rating, _ := p.opts.Rater.Solve(p.ctx, change)
+		return rating.Causes
+	case plan.Steps == nil:
+		rating, _ := p.opts.Rater.Unchanged(p.ctx, p.target.Name)
+		return rating.Causes
+	}
+	change.Independent = true
+	rating, _ := p.opts.Rater.Simulate(p.ctx, change)
+	left := model.Result{Values: []model.Value{rating.Down}, Budget: rating.Causes}
+	answer.Revise(&left, plan.After)
+	return left.Budget
 }
 
 // isOutOfReach reports whether a plan misses its goal, and not merely because reaching it would break a requirement.
@@ -532,7 +559,7 @@ func (p *planner) addSteps(plan *model.Plan, chosen set) (done set) {
 		chosen = p.withoutMinor(chosen)
 	}
 	// Only a search without a limit on the changes and without simulations can show that a step is indispensable.
-	canProveNeed := plan.Reached && plan.Windows == nil && !p.limitsChanges() && !p.hasSimulated()
+	canProveNeed := plan.Reached && !p.limitsChanges() && !p.hasSimulated()
 	if canProveNeed {
 		p.prepare(withoutEach(p.allChanges(), slices.DeleteFunc(chosen.members(), p.isClearlyDispensable))...)
 	}

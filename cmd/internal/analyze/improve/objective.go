@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"slices"
 
+	"nines/cmd/internal/analyze/answer"
 	"nines/model"
 )
 
@@ -15,22 +16,21 @@ const maxForObjective = 6
 
 // objectiveCandidates returns the changes that may help to meet the objective, the most promising first. If none can, it
 // records the reason in the verdict.
-func (s *remedySearch) objectiveCandidates() []model.Improvement {
-	if s.verdict.Value == nil {
+func (p *planner) objectiveCandidates(v *model.Verdict) []model.Improvement {
+	l, err := p.opts.Rater.Fixes(p.ctx, answer.FixQuestion{Target: p.target.Name, Unrated: true})
+	if err != nil || v.Value == nil {
 		return nil
 	}
-	p := newPlanner(s.ctx, s.target().Name, Options{Rater: s.rater, Quick: true})
-	defer p.stop(nil)
-	q := s.verdict.Requirement
+	fixes := l.Open
+	q := v.Requirement
 	if q.Survives != nil {
-		return drillCandidates(p.sys, q, p.outlinedFixes())
+		return drillCandidates(p.sys, q, fixes)
 	}
-	unchanged, _ := s.rater.Unchanged(s.ctx, p.target.Name) // without its causes, the fixes keep their order
-	if excess := s.verdict.Value.Complement.Value - q.Bound.Q; q.Latency != nil && unchanged.Down.Value < excess/2 {
-		s.verdict.NoRemedy = "it takes faster answers, and nines tries only changes that prevent failures"
+	unchanged, _ := p.opts.Rater.Unchanged(p.ctx, p.target.Name) // without its causes, the fixes keep their order
+	if excess := v.Value.Complement.Value - q.Bound.Q; q.Latency != nil && unchanged.Down.Value < excess/2 {
+		v.NoRemedy = "it takes faster answers, and nines tries only changes that prevent failures"
 		return nil
 	}
-	fixes := p.outlinedFixes()
 	if q.Latency == nil { // The share of long outages depends on their length, not on their number or their reach.
 		fixes = slices.DeleteFunc(fixes, func(fix model.Improvement) bool {
 			return slices.Contains([]model.Change{model.Canary, model.NoDowntime, model.Drain, model.HalfBad}, fix.Change)

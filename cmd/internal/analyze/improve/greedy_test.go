@@ -29,7 +29,8 @@ func simulatedSearch(ctx context.Context, t *testing.T, text answer.Text, allowe
 	t.Helper()
 	p := newPlanner(ctx, "shop", Options{Rater: engines.NewRater(text.Load(nil), text), Allowed: allowed, Quick: true})
 	defer p.stop(nil)
-	plan, err := p.simulatedPlan(nil)
+	p.unsolved = true
+	plan, err := p.greedyPlan()
 	if err != nil {
 		t.Fatal(err)
 	}
