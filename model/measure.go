@@ -504,3 +504,11 @@ type Cause struct {
 	Kind         string   // see Cost.Cause
 	Begins, Ends Estimate // shares of the outages
 }
+
+// Bounds returns v with its bounds. If it has none, they equal the value.
+func (v Value) Bounds() Estimate {
+	if !v.Bounded {
+		return Estimate{Value: v.Value, Low: v.Value, High: v.Value}
+	}
+	return Estimate{Value: v.Value, Low: v.Low, High: v.High}
+}

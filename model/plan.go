@@ -94,9 +94,4 @@ func (p *Plan) Edits() []Edit {
 func CountsOutages(m Measure) bool { return m == Outages || m == MTTF || m == Reliability }
 
 // Most returns the upper bound of v if it has one, and otherwise its value. A Plan is based on this pessimistic number.
-func (v Value) Most() float64 {
-	if v.Bounded {
-		return v.High
-	}
-	return v.Value
-}
+func (v Value) Most() float64 { return v.Bounds().High }

@@ -62,7 +62,7 @@ func TestBoundsHoldTheModelAsWritten(t *testing.T) {
 				for _, m := range []model.Measure{model.Downtime, model.Nines, model.TimeUp, model.Outages, model.MeanOutage, model.MTTF} {
 					want, _ := written.Find(m)
 					got, _ := bounded.Find(m)
-					low, high := judge.Bounds(want).Low, judge.Bounds(want).High
+					low, high := want.Bounds().Low, want.Bounds().High
 					isWrong := exceeds(got.Low, high) || exceeds(low, got.High)
 					if isWrong && seeds > 1 && got.Method == model.Simulated {
 						misses[m]++

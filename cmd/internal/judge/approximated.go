@@ -22,7 +22,7 @@ func Qualified(r ErrorBasis, v model.Value) model.Value {
 	if v.Measure.NearOne() {
 		before, after = v.Not(), widened.Not()
 	}
-	own := Bounds(before)
+	own := before.Bounds()
 	// A range beyond half or twice the value says less than the value itself.
 	isTooWide := own.Low-after.Low > before.Value/2 || after.High-own.High > before.Value
 	if !known || isTooWide {
@@ -38,7 +38,7 @@ func couldReverse(v model.Verdict, widened model.Value) bool {
 	if nearOne {
 		before, after = before.Not(), after.Not()
 	}
-	own := Bounds(before)
+	own := before.Bounds()
 	for _, bound := range []float64{after.Low, after.High} {
 		extreme := model.Value{Measure: widened.Measure, Value: bound, Complement: model.Estimate{Value: 1 - bound}}
 		if nearOne {

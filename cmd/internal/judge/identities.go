@@ -51,17 +51,8 @@ func addUpToOne(p, q model.Value) bool {
 	if min(p.Value, q.Value) < -identityTolerance {
 		return false
 	}
-	pLow, pHigh := rangeOf(p)
-	qLow, qHigh := rangeOf(q)
-	return !exceeds(pLow+qLow, 1) && !exceeds(1, pHigh+qHigh)
-}
-
-// rangeOf returns the bounds of v. A value without bounds is its own bounds.
-func rangeOf(v model.Value) (low, high float64) {
-	if v.Bounded {
-		return v.Low, v.High
-	}
-	return v.Value, v.Value
+	a, b := p.Bounds(), q.Bounds()
+	return !exceeds(a.Low+b.Low, 1) && !exceeds(1, a.High+b.High)
 }
 
 // CheckComplements returns an error unless the measures of r that are each other's complements add up to 1.

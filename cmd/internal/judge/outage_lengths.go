@@ -79,10 +79,10 @@ func couldBeMet(c claim, spared float64) bool {
 		spared *= t.Year()
 		allowed *= t.Year()
 	case m == model.Nines && isSLO:
-		return math.Pow(10, -Bounds(failing).High)-spared <= allowed
+		return math.Pow(10, -failing.Bounds().High)-spared <= allowed
 	case m == model.Unavailability && isSLO:
 	default:
 		return !q.AtLeast && (m == model.DowntimeCost || m == model.TotalCost)
 	}
-	return Bounds(failing).Low-spared <= allowed
+	return failing.Bounds().Low-spared <= allowed
 }

@@ -10,14 +10,6 @@ import (
 	"nines/model"
 )
 
-// Bounds returns v with its bounds. If it has none, they equal the value.
-func Bounds(v model.Value) model.Estimate {
-	if !v.Bounded {
-		return model.Estimate{Value: v.Value, Low: v.Value, High: v.Value}
-	}
-	return model.Estimate{Value: v.Value, Low: v.Low, High: v.High}
-}
-
 // Negated returns the estimate of -e.
 func Negated(e model.Estimate) model.Estimate {
 	return model.Estimate{Value: -e.Value, Low: -e.High, High: -e.Low}
@@ -67,9 +59,9 @@ func Compare(before, after model.Value, paired *Difference) Change {
 	if paired != nil {
 		c.Difference = *paired
 	} else {
-		c.Estimate = subtract(Bounds(before), Bounds(after))
+		c.Estimate = subtract(before.Bounds(), after.Bounds())
 		if before.Measure.NearOne() && before.Value > 0.5 { // the complements have more digits
-			c.Estimate = subtract(Bounds(after.Not()), Bounds(before.Not()))
+			c.Estimate = subtract(after.Not().Bounds(), before.Not().Bounds())
 		}
 		a, b := harmOf(before), harmOf(after)
 		c.Precise = isPrecise(a) && isPrecise(b)
@@ -104,10 +96,10 @@ func subtract(before, after model.Estimate) model.Estimate {
 
 // harmOf returns the chance of failure that a value near 1 or a number of nines stands for, and any other value itself.
 func harmOf(v model.Value) model.Estimate {
-	e := Bounds(v)
+	e := v.Bounds()
 	switch {
 	case v.Measure.NearOne():
-		return Bounds(v.Not())
+		return v.Not().Bounds()
 	case v.Measure == model.Nines:
 		return model.Estimate{Value: math.Pow(10, -e.Value), Low: math.Pow(10, -e.High), High: math.Pow(10, -e.Low)}
 	}

@@ -6,7 +6,6 @@ import (
 	"math"
 	"slices"
 
-	"nines/cmd/internal/judge"
 	"nines/cmd/internal/words/lists"
 	"nines/cmd/internal/words/quantity"
 	"nines/cmd/internal/words/summary"
@@ -252,7 +251,7 @@ func shareInTime(all, long model.Value) model.Value {
 	late.Measure = model.Recovered
 	late.Value = min(1, long.Value/all.Value)
 	if late.Method != model.Exact {
-		a, l := judge.Bounds(all), judge.Bounds(long)
+		a, l := all.Bounds(), long.Bounds()
 		late.Bounded = (all.Bounded || all.Method == model.Exact) && (long.Bounded || long.Method == model.Exact)
 		late.Estimated = all.Estimated || long.Estimated
 		late.Simplified = all.Simplified || long.Simplified

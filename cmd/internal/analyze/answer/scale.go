@@ -15,7 +15,7 @@ func estimateOf(v model.Value) model.Estimate {
 	if v.Measure.NearOne() {
 		v = v.Not()
 	}
-	return judge.Bounds(v)
+	return v.Bounds()
 }
 
 // simulatedValue is the inverse of estimateOf, for a simulated value of m.

@@ -73,7 +73,7 @@ func (c Condition) watchesDecrease() bool {
 // allowedChange returns how much c lets the measure of t change from old, in the unit of the measure. The result is a
 // range, because old may be known only within bounds.
 func (c Condition) allowedChange(old model.Value, t *model.Target) (least, most float64) {
-	switch bounds := judge.Bounds(old); {
+	switch bounds := old.Bounds(); {
 	case c.MaxRelative > 0:
 		return c.MaxRelative * bounds.Low, c.MaxRelative * bounds.High
 	case c.Measure == model.Downtime || c.Measure == model.Planned:

@@ -137,7 +137,7 @@ func (c *Calculation) poolMargin(down []model.Value) float64 {
 	for step, count := range visits(c.steps) {
 		if target, ok := c.pools[step]; ok {
 			tries := c.steps[step].Tries
-			margin += count * boundsOf(down[target]).high * (tries.TimesOut + tries.Rejected)
+			margin += count * down[target].Bounds().High * (tries.TimesOut + tries.Rejected)
 		}
 	}
 	return margin
@@ -193,19 +193,12 @@ func (c *Calculation) late(slow []float64, down []model.Value, othersInTime bool
 func linear(constant float64, factors []float64, values []model.Value) model.Estimate {
 	sum := model.Estimate{Value: constant, Low: constant, High: constant}
 	for i, factor := range factors {
-		bounds := boundsOf(values[i])
+		bounds := values[i].Bounds()
 		sum.Value += factor * values[i].Value
-		sum.Low += min(factor*bounds.low, factor*bounds.high)
-		sum.High += max(factor*bounds.low, factor*bounds.high)
+		sum.Low += min(factor*bounds.Low, factor*bounds.High)
+		sum.High += max(factor*bounds.Low, factor*bounds.High)
 	}
 	return sum
-}
-
-func boundsOf(v model.Value) interval {
-	if v.Method == model.Exact || !v.Bounded {
-		return interval{low: v.Value, high: v.Value}
-	}
-	return interval{low: v.Low, high: v.High}
 }
 
 // valueOf returns the share of requests that are not late. It is no more reliable than any of its inputs.

@@ -105,10 +105,9 @@ func targetsWithout(values map[string]model.Value, results []model.Result) (miss
 // firstYearNote returns a note if the unavailabilities of the first year and of the steady state are certainly a
 // factor of 1.5 (firstYearRatio) apart, and otherwise nil.
 func firstYearNote(target model.Target, first, steady model.Value) *model.Diagnostic {
-	low, high := boundsOf(first)
-	steadyLow, steadyHigh := boundsOf(steady)
-	worse := low >= firstYearRatio*steadyHigh
-	better := firstYearRatio*high <= steadyLow
+	low, high := first.Bounds().Low, first.Bounds().High
+	worse := low >= firstYearRatio*steady.Bounds().High
+	better := firstYearRatio*high <= steady.Bounds().Low
 	if !worse && !better {
 		return nil
 	}
@@ -132,12 +131,4 @@ func firstYearNote(target model.Target, first, steady model.Value) *model.Diagno
 			target.Name, amount, quantity.Duration(steady.Value*year)),
 		Help: "To set an SLO for the first year, write `require " + target.Name + ".interval_availability(1y) >= 99.9%`.",
 	}
-}
-
-// boundsOf returns the bounds of v, or its value twice if it has none.
-func boundsOf(v model.Value) (low, high float64) {
-	if v.Bounded {
-		return v.Low, v.High
-	}
-	return v.Value, v.Value
 }

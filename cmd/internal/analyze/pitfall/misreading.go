@@ -122,9 +122,7 @@ func differByFactor(a, b model.Value, ratio float64) bool {
 	if a.Value > b.Value {
 		smaller, larger = b, a
 	}
-	_, smallerHigh := boundsOf(smaller)
-	largerLow, _ := boundsOf(larger)
-	return larger.Value >= ratio*smaller.Value && largerLow > smallerHigh
+	return larger.Value >= ratio*smaller.Value && larger.Bounds().Low > smaller.Bounds().High
 }
 
 // evaluateChange applies change to a copy of the system, and returns the unavailability of t before and after. It

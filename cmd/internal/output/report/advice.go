@@ -6,7 +6,6 @@ import (
 	"slices"
 	"strings"
 
-	"nines/cmd/internal/judge"
 	"nines/cmd/internal/output/chart"
 	"nines/cmd/internal/words/lists"
 	"nines/cmd/internal/words/quantity"
@@ -408,7 +407,7 @@ func (v targetView) gainText(i model.Improvement) string {
 // simulatedNines returns the nines after a simulated fix. Their bounds allow for the errors of both the saving and the
 // total.
 func (v targetView) simulatedNines(fix model.Improvement) model.Value {
-	total := judge.Bounds(v.totalDowntime())
+	total := v.totalDowntime().Bounds()
 	saved := v.effect(fix, math.Abs(v.savedShare(fix)))
 	nines := model.Value{Measure: model.Nines, Method: model.Approximate, Bounded: true}
 	nines.Simplified = hasUnknownError(v.totalDowntime()) || total.Value == 0 // the total may be unknown

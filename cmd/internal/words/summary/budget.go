@@ -10,19 +10,11 @@ import (
 
 // AllowedDowntime returns the error budget of a requirement in seconds per year. The requirement is m >= bound if
 // atLeast is set, and m <= bound otherwise. year is the number of seconds that count in a year. The result ok is false
-// if the requirement does not limit the average downtime.
+// if the requirement is no SLO.
 func AllowedDowntime(m model.Measure, atLeast bool, bound, year float64) (seconds float64, ok bool) {
-	switch {
-	case m == model.Availability && atLeast:
-		return (1 - bound) * year, true
-	case m == model.Nines && atLeast:
-		return math.Pow(10, -bound) * year, true
-	case m == model.Unavailability && !atLeast:
-		return bound * year, true
-	case m == model.Downtime && !atLeast:
-		return bound, true
-	}
-	return 0, false
+	q := model.Requirement{Measure: m, AtLeast: atLeast, Bound: model.Prob{P: bound, Q: 1 - bound}, Window: year}
+	share, ok := q.ErrorBudget(&model.Target{})
+	return share * year, ok
 }
 
 // ErrorBudget says how the downtime of a service compares with the error budget of a requirement, as in "uses 53 % of
@@ -30,10 +22,7 @@ func AllowedDowntime(m model.Measure, atLeast bool, bound, year float64) (second
 // text is "" if the downtime is not finite, the budget is not positive, or the downtime does not clearly lie on one side
 // of the budget. amount is the time that the text is about: the excess or the downtime.
 func ErrorBudget(downtime model.Value, allowed float64) (text string, amount model.Value) {
-	low, high := downtime.Value, downtime.Value
-	if downtime.Bounded {
-		low, high = downtime.Low, downtime.High
-	}
+	low, high := downtime.Bounds().Low, downtime.Bounds().High
 	switch {
 	case !quantity.Finite(downtime.Value) || !(allowed > 0): // the negation also catches NaN
 		return "", downtime

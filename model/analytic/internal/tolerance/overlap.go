@@ -173,21 +173,14 @@ func (w *Rewriting) withoutTolerance(name string, node, perfect int) *model.Syst
 func downBounds(r model.Result) (low, high outside.Spell, known bool) {
 	up, hasUp := r.Find(model.TimeUp)
 	outages, hasOutages := r.Find(model.Outages)
-	low.Share, high.Share = boundsOf(up.Not())
-	low.Rate, high.Rate = boundsOf(outages)
+	share, rate := up.Not().Bounds(), outages.Bounds()
+	low.Share, high.Share = share.Low, share.High
+	low.Rate, high.Rate = rate.Low, rate.High
 	return low, high, hasUp && hasOutages && hasKnownError(up) && hasKnownError(outages)
 }
 
 // hasKnownError reports whether v is exact or has bounds.
 func hasKnownError(v model.Value) bool { return v.Method == model.Exact || v.Bounded }
-
-// boundsOf returns the bounds of v, or its value as both bounds if it has none.
-func boundsOf(v model.Value) (low, high float64) {
-	if v.Bounded {
-		return v.Low, v.High
-	}
-	return v.Value, v.Value
-}
 
 // inSeries reports whether t is in series with all its equivalent parts. It is not if some path to one of them passes
 // through a soft dependency, a redundant group or a cache.
