@@ -275,11 +275,7 @@ func (c *VersionComparison) addEffects(before, after *Version) {
 		}
 		c.Edited = true
 		c.Omissions = append(c.Omissions, c.InstantDetections(p)...)
-		for _, domain := range emptied {
-			if c.HasLeft(p, domain) {
-				c.Omissions = append(c.Omissions, judge.EmptyDomain(name, domain))
-			}
-		}
+		c.Omissions = append(c.Omissions, c.LostPlacements(p, emptied)...)
 		if o, found := c.UncheckedLoad(p); found {
 			c.Omissions = append(c.Omissions, o)
 			continue

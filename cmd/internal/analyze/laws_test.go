@@ -291,6 +291,8 @@ service shop {
 }
 require shop.outages <= 1/y`
 	overloaded := strings.Replace(design, "500 rps", "1300 rps", 1)
+	placed := strings.Replace(design, "needs pg", "needs pg in zone[1]", 1)
+	const otherDomain = "domain rack { fails every 9y repair 1h }\n"
 	checked := strings.Replace(design, "2 in zone", "2 health check every 10s fall 3", 1)
 	for _, test := range []struct {
 		text      string
@@ -307,6 +309,13 @@ require shop.outages <= 1/y`
 		{design, []string{" in zone", "", domain, ""}, gate.RequirementFails, gate.False},
 		{checked, []string{"health check every 10s fall 3", ""}, gate.RequirementFails, gate.Unknown},
 		{checked, []string{"health check every 10s fall 3", "", "repair 30m", "detect 5s repair 30m"}, gate.RequirementFails, gate.False},
+		{placed, []string{" in zone[1]", ""}, gate.RequirementFails, gate.Unknown},
+		{placed, []string{"2 in zone", "2"}, gate.SinglePointAppears, gate.Unknown},
+		{placed, []string{"2 in zone", "3"}, gate.RequirementFails, gate.Unknown},
+		{placed, []string{"zone[1]", "zone[2]"}, gate.RequirementFails, gate.False},
+		{placed, []string{"zone[1]", "rack", domain, domain + otherDomain}, gate.RequirementFails, gate.False},
+		{placed, []string{"needs pg in zone[1]", ""}, gate.RequirementFails, gate.False},
+		{design, []string{"in zone", "in rack", domain, domain + otherDomain}, gate.RequirementFails, gate.Unknown},
 		{checked, []string{"10s", "5s"}, gate.RequirementFails, gate.False},
 		{design, []string{"4h", "1h"}, gate.RequirementWorsens, gate.False},
 		{design, []string{"4h", "1h", "90d", "89d"}, gate.RequirementWorsens, gate.True},
@@ -322,8 +331,9 @@ require shop.outages <= 1/y`
 func TestCloseGoalNeedsNoPlan(t *testing.T) {
 	c := lawCase{T: t, ctx: t.Context()}
 	a := c.open("service shop { availability 99.9% repair 1h }")
-	rough := model.Value{Method: model.Simulated, Value: 0.001, Bounded: true, Low: 0.0008, High: 0.0012}
-	for allowed, want := range map[float64]int{0.0011: 0, 0.0009: 1} {
+	rough := model.Value{Measure: model.Unavailability, Method: model.Simulated, Value: 0.001, Bounded: true, Confidence: 0.95}
+	rough.Low, rough.High = 0.00092, 0.00108
+	for allowed, want := range map[float64]int{0.00105: 0, 0.00095: 1} {
 		plan := &model.Plan{Target: a.System.Targets[0], Before: rough, Allowed: allowed, Steps: make([]model.Step, 1)}
 		if got := a.unlessMet(c.ctx, plan); len(got.Steps) != want || got.Reached != (want == 0) {
 			t.Errorf("the plan for %g has %d steps, and reaches it: %t", allowed, len(got.Steps), got.Reached)

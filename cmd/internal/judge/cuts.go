@@ -16,6 +16,10 @@ type CutChange struct {
 	How    string  // Appears, Vanishes, Worsens or Improves
 	Before float64 // the share of requests that failed in the old version, if both have the cut set
 	Like   string  // for a single point of failure that appears, an old one whose place it only takes or shares
+
+	// Remains marks a single point of failure that vanishes only to appear for another stage of its outages, or with
+	// another owner.
+	Remains bool
 }
 
 // The ways in which a cut set can change.
@@ -43,13 +47,17 @@ func CompareCuts(before, after *Version) []CutChange {
 		if is == nil {
 			continue
 		}
-		for _, c := range unmatchedCuts(is, was, Appears) {
+		appeared := unmatchedCuts(is, was, Appears)
+		for _, c := range appeared {
 			if len(c.Events) == 1 {
 				c.Like = points.predecessor(c.Cut, was, is)
 			}
 			changes = append(changes, c)
 		}
-		changes = append(changes, unmatchedCuts(was, is, Vanishes)...)
+		for _, c := range unmatchedCuts(was, is, Vanishes) {
+			c.Remains = len(c.Events) == 1 && points.remains(c.Cut, appeared)
+			changes = append(changes, c)
+		}
 		changes = append(changes, changedCuts(was, is)...)
 	}
 	return changes

@@ -3,6 +3,7 @@ package judge
 import (
 	"maps"
 	"slices"
+	"strings"
 
 	"nines/model"
 )
@@ -27,27 +28,75 @@ func IdleClause(target, clause string) Omission {
 	}}
 }
 
-// EmptyDomain returns the omission for a failure domain that had an effect on the named target, and is now empty.
-func EmptyDomain(target, domain string) Omission {
-	return Omission{Target: target, Doubt: Doubt{
-		Reason: "nothing is placed in `" + domain + "` any more",
-		Help:   "Restore `in " + domain + "`. If you removed that on purpose, remove the domain too.",
-	}}
-}
-
-// HasLeft reports whether the target still has a component that the old version placed in the named failure domain.
-func (c *Changes) HasLeft(p Pair, domain string) bool {
-	sys := c.Before.System
-	isDomain := func(part int) bool { return declaredName(sys.Parts[part].Name) == declaredName(domain) }
-	kept := componentsOf(c.After.System, p.After)
-	for name, parts := range componentsOf(sys, p.Before) {
-		for _, part := range parts {
-			if kept[name] != nil && slices.ContainsFunc(sys.Enclosing(part), isDomain) {
-				return true
-			}
+// LostPlacements returns an omission for each component or service that has left a failure domain which the model still
+// declares. A move to another domain counts only if the old one is in empty, the domains in which nothing is placed.
+func (c *Changes) LostPlacements(p Pair, empty []string) (omissions []Omission) {
+	before, after := placementsOf(c.Before.System, p.Before), placementsOf(c.After.System, p.After)
+	isEmpty := map[string]bool{} // has every declared domain
+	for _, part := range c.After.System.Parts {
+		if part.Kind == model.Domain {
+			isEmpty[declaredName(part.Name)] = false
 		}
 	}
-	return false
+	for _, name := range empty {
+		isEmpty[declaredName(name)] = true
+	}
+	for _, name := range slices.Sorted(maps.Keys(before)) {
+		domains, isKept := after.ofSuccessors(name, before)
+		hasMoved := slices.ContainsFunc(domains, func(d string) bool { return !slices.Contains(before[name], d) })
+		i := slices.IndexFunc(before[name], func(d string) bool {
+			emptied, isDeclared := isEmpty[d]
+			return isDeclared && !slices.Contains(domains, d) && (emptied || !hasMoved)
+		})
+		if !isKept || i < 0 {
+			continue
+		}
+		domain := before[name][i]
+		d := Doubt{
+			Reason: declaredName(name) + " is no longer placed in `" + domain + "`",
+			Help: "Place " + declaredName(name) + " in `" + domain + "` again, or in the failure domain that it has moved to. " +
+				"If it has none, review the results by hand.",
+		}
+		if isEmpty[domain] {
+			d.Reason = "nothing is placed in `" + domain + "` any more"
+			d.Help = "Restore `in " + domain + "`. If you removed that on purpose, remove the domain too."
+		}
+		omissions = append(omissions, Omission{Target: p.After.Name, Doubt: d})
+	}
+	return omissions
+}
+
+// placements has, for each component and service, the declared names of the failure domains around it.
+type placements map[string][]string
+
+func placementsOf(sys *model.System, t *model.Target) placements {
+	placed := placements{}
+	for _, part := range sys.Relevant([]model.Target{*t}) {
+		if p := &sys.Parts[part]; p.Kind == model.Component || p.Kind == model.ServiceItself {
+			var domains []string
+			for _, domain := range sys.Enclosing(part) {
+				domains = append(domains, declaredName(sys.Parts[domain].Name))
+			}
+			placed[p.Name] = domains
+		}
+	}
+	return placed
+}
+
+// ofSuccessors returns the domains around what has become of a component of an earlier version, and whether it is still
+// there. Its name can change with its placement, as from shop.pg[1] to pg.
+func (p placements) ofSuccessors(name string, earlier placements) (domains []string, found bool) {
+	if domains, found = p[name]; found {
+		return domains, true
+	}
+	declared := declaredName(name)
+	for other, around := range p {
+		if _, existed := earlier[other]; !existed && strings.Contains(other, declared) && declaredName(other) == declared {
+			domains = append(domains, around...)
+			found = true
+		}
+	}
+	return domains, found
 }
 
 // componentsOf returns the components that affect t, by their names without indexes.

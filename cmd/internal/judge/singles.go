@@ -81,6 +81,19 @@ func (s succession) predecessor(c model.Cut, was, is *model.Explanation) (name s
 	return name
 }
 
+// remains reports whether the component or domain of c, an old single point, is among the single points that appear.
+func (s succession) remains(c model.Cut, appeared []CutChange) bool {
+	old := s.before.pointOf(c.Events[0], s.after)
+	return old.isPart() && slices.ContainsFunc(appeared, func(other CutChange) bool {
+		if len(other.Events) != 1 {
+			return false
+		}
+		p := s.after.pointOf(other.Events[0], s.before)
+		isRenamed := old.isUnique && p.isUnique && p.declared == old.declared && p.isPause == old.isPause
+		return p.cause == old.cause && (p.name == old.name || isRenamed)
+	})
+}
+
 // A catalog finds the parts and nodes of a system by their names.
 type catalog struct {
 	sys   *model.System

@@ -12,8 +12,8 @@ import (
 // one. Changes cannot be ranked by the average downtime for such a requirement. Halving many short outages lowers that
 // average, but does not rescue a month that has one long outage.
 
-// A trial is the rating of some changes. Its Value is the measure of Options.Requirement, or else the unavailability.
-type trial struct {
+// A score is the rating of some changes. Its Value is the measure of Options.Requirement, or else the unavailability.
+type score struct {
 	answer.Rating
 	isClear bool // the confidence intervals meet the goal
 }
@@ -33,7 +33,7 @@ func (s *greedySearch) changeOf(steps []*prospect, task answer.Task) answer.Chan
 }
 
 // rateSteps rates some steps with little effort.
-func (s *greedySearch) rateSteps(steps []*prospect) (t trial, err error) {
+func (s *greedySearch) rateSteps(steps []*prospect) (t score, err error) {
 	q := s.opts.Requirement
 	if q != nil && q.IsObjective() {
 		v := s.opts.Rater.Judge(s.ctx, s.changeOf(steps, answer.Comparison))
@@ -43,7 +43,7 @@ func (s *greedySearch) rateSteps(steps []*prospect) (t trial, err error) {
 		if v.Value == nil {
 			return t, answer.ErrUnrated
 		}
-		return trial{Rating: answer.Rating{Value: *v.Value}, isClear: v.Status == model.Pass}, nil
+		return score{Rating: answer.Rating{Value: *v.Value}, isClear: v.Status == model.Pass}, nil
 	}
 	if t.Rating, err = s.opts.Rater.Simulate(s.ctx, s.changeOf(steps, answer.Trial)); err != nil {
 		return t, err
@@ -71,7 +71,7 @@ func (s *greedySearch) downtimeWith(steps []*prospect) (answer.Rating, error) {
 func isPrecise(v model.Value) bool { return !v.Loose() && !answer.Unranged(v) }
 
 // meetsRequirement reports whether the confidence interval of t meets Options.Requirement.
-func (s *greedySearch) meetsRequirement(t trial) bool {
+func (s *greedySearch) meetsRequirement(t score) bool {
 	return s.opts.Requirement.Judge(&model.Result{Values: []model.Value{t.Value}}).Status == model.Pass
 }
 
@@ -81,7 +81,7 @@ func (s *greedySearch) aimsAtAverage() bool {
 }
 
 // harm returns what the search minimizes, such as the unavailability or the share of missed windows.
-func (s *greedySearch) harm(t trial) float64 {
+func (s *greedySearch) harm(t score) float64 {
 	switch q := s.opts.Requirement; {
 	case s.aimsAtAverage():
 		return t.Down.Value
@@ -102,7 +102,7 @@ func (s *greedySearch) allowedHarm() float64 {
 }
 
 // gainOf returns the share of the original harm by which after is better than before, or 0 if it is not clearly better.
-func (s *greedySearch) gainOf(before, after trial) float64 {
+func (s *greedySearch) gainOf(before, after score) float64 {
 	gain := model.Estimate{Value: s.harm(before) - s.harm(after)}
 	switch {
 	case s.aimsAtAverage():
@@ -124,7 +124,7 @@ func (s *greedySearch) gainOf(before, after trial) float64 {
 
 // confirms reports whether some steps reach the goal, both by their rating t and by an independent simulation. One of
 // the two must be clear of the goal. If only the second is, t gets its value of the requirement.
-func (s *greedySearch) confirms(steps []*prospect, t *trial) bool {
+func (s *greedySearch) confirms(steps []*prospect, t *score) bool {
 	q := s.opts.Requirement
 	switch {
 	case q != nil && q.IsObjective():

@@ -38,7 +38,7 @@ type greedySearch struct {
 	prospects   []*prospect
 	steps       []*prospect
 	unrated     []*prospect // those whose trial on the unchanged model gave no rating
-	before, now trial       // without and with the steps
+	before, now score       // without and with the steps
 }
 
 func (p *planner) newGreedySearch() *greedySearch {
@@ -136,7 +136,7 @@ func (s *greedySearch) isLastResort(c *prospect) bool {
 }
 
 // setSteps records the steps so far and their rating, which outdates the ratings of the prospects.
-func (s *greedySearch) setSteps(steps []*prospect, rating trial) {
+func (s *greedySearch) setSteps(steps []*prospect, rating score) {
 	s.steps = steps
 	s.now = rating
 	for _, c := range s.prospects {
@@ -195,7 +195,7 @@ func (s *greedySearch) addHelpful(line []*prospect) bool {
 }
 
 // take makes some prospects the steps, given their rating, and reports whether they reach the goal.
-func (s *greedySearch) take(steps []*prospect, t trial) bool {
+func (s *greedySearch) take(steps []*prospect, t score) bool {
 	s.prospects = slices.DeleteFunc(s.prospects, func(c *prospect) bool { return slices.Contains(steps, c) })
 	s.setSteps(steps, t)
 	reached := len(steps) > 0 && s.confirms(steps, &s.now)

@@ -19,7 +19,7 @@ type prospect struct {
 	// gain is the share of the original harm that the change would remove. It is a guess until the change is simulated.
 	// It rarely grows as other steps are added, so it needs a new simulation only when it leads all others.
 	gain   float64
-	rating *trial // with the steps so far and this change; nil if that has not been simulated
+	rating *score // with the steps so far and this change; nil if that has not been simulated
 	harms  bool   // its last rating was clearly worse than that without it
 }
 

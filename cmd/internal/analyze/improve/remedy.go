@@ -75,7 +75,7 @@ func (s *greedySearch) tryUnrated() bool {
 	for _, c := range s.unrated[:min(len(s.unrated), maxDecided)] {
 		steps := []*prospect{c}
 		if v := s.decide(steps); v.Status == model.Pass && v.Value != nil {
-			s.setSteps(steps, trial{Rating: answer.Rating{Value: *v.Value}, isClear: true})
+			s.setSteps(steps, score{Rating: answer.Rating{Value: *v.Value}, isClear: true})
 			return true
 		}
 	}

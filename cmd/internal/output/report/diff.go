@@ -30,6 +30,7 @@ type Diff struct {
 	Note         string              `json:"note,omitempty"` // advice on interpreting a result that was saved by an earlier version of nines
 
 	Headline        []string `json:"headline,omitempty"`         // the names of the services or systems that the summary is about
+	Lead            string   `json:"lead,omitempty"`             // the name of the service that the summary starts with; absent if none has a requirement
 	HeadlineMeasure string   `json:"headline_measure,omitempty"` // availability, durability or reliability
 	Conditions      []string `json:"conditions,omitempty"`       // all conditions of --fail-if
 	Undecided       []string `json:"undecided,omitempty"`        // the --fail-if conditions that could not be decided, each with the services or requirements in doubt
@@ -92,7 +93,8 @@ type (
 		Probability *float64 `json:"probability,omitempty" schema:"probability"`
 		Failing     float64  `json:"failing" schema:"probability"` // the share of requests that fail when these events are the only failures
 		Before      *float64 `json:"failing_before,omitempty" schema:"probability"`
-		Like        string   `json:"like,omitempty"` // if a single point of failure appears only as a further replica of an old one or in its place, that old one, which had no smaller impact
+		Like        string   `json:"like,omitempty"`    // if a single point of failure appears only as a further replica of an old one or in its place, that old one, which had no smaller impact
+		Remains     bool     `json:"remains,omitempty"` // true if a single point of failure vanishes, but its component or domain appears as another one
 	}
 )
 
@@ -175,6 +177,7 @@ func NewDiff(before, after *Check, changes []Change, judged *judge.Changes) *Dif
 	for _, r := range judged.Requirements {
 		d.addRequirement(before, after, r, judged.WithRemoved)
 	}
+	d.Lead = d.chooseLead(judged.After)
 	for _, o := range judged.Omissions {
 		if !slices.Contains(d.Omitted, o.Reason) {
 			d.Omitted = append(d.Omitted, o.Reason)
@@ -317,6 +320,7 @@ func newCutChange(c judge.CutChange) cutChange {
 		Name:        c.Target,
 		How:         c.How,
 		Like:        c.Like,
+		Remains:     c.Remains,
 		Events:      eventNames(c.Events),
 		Probability: ifFinite(c.Probability),
 		Failing:     c.Failing,

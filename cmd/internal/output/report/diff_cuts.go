@@ -69,7 +69,8 @@ func (d *Diff) changedSinglePoints() []cutChange {
 func (d *Diff) singlePointsBlock() table {
 	var bad, good []string
 	textWithoutServices := func(c cutChange) string { return d.singlePointText(c, noScope) }
-	for _, same := range lists.Group(d.changedSinglePoints(), textWithoutServices) {
+	changed := slices.DeleteFunc(d.changedSinglePoints(), func(c cutChange) bool { return c.Remains })
+	for _, same := range lists.Group(changed, textWithoutServices) {
 		var names []string
 		for _, c := range same {
 			names = append(names, c.Name)

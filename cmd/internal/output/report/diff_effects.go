@@ -162,7 +162,13 @@ func (d *Diff) rankedResults() []*resultChange {
 	largestFirst := func(a, b *resultChange) int { return cmp.Compare(size(b), size(a)) }
 	slices.SortStableFunc(main, largestFirst)
 	slices.SortStableFunc(others, largestFirst)
-	return append(main, others...)
+	isRequired := func(c *resultChange) bool { return d.inHeadline(c.Name) && d.hasRequirement(c) }
+	for _, c := range others {
+		if isRequired(c) {
+			main = append(main, c)
+		}
+	}
+	return append(main, slices.DeleteFunc(others, isRequired)...)
 }
 
 // shownMeasures returns the measures of both versions, with the simulated time to failure where there is one.

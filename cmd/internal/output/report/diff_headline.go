@@ -6,9 +6,11 @@ import (
 	"slices"
 	"strings"
 
+	"nines/cmd/internal/judge"
 	"nines/cmd/internal/output/chart"
 	"nines/cmd/internal/words/lists"
 	"nines/cmd/internal/words/quantity"
+	"nines/cmd/internal/words/summary"
 	"nines/model"
 )
 
@@ -95,25 +97,40 @@ func (d *Diff) hasRequirement(c *resultChange) bool {
 	return slices.ContainsFunc(d.Requirements, func(q requirementChange) bool { return q.Name == c.Name })
 }
 
-// splitByLead returns the services that may lead the diff, and the others. The former are the headline services that
-// have a requirement, or else any services that have one, or else the headline services.
+// chooseLead applies summary.Lead to the services with a requirement that clearly get worse, or else to those that get
+// better, or else to all of them. It returns "" if no service has a requirement.
+func (d *Diff) chooseLead(after *judge.Version) string {
+	names := map[trend][]string{}
+	for i := range d.Results {
+		c := &d.Results[i]
+		if c.ViewOf != "" || c.How == howRemoved || !d.hasRequirement(c) {
+			continue
+		}
+		_, direction := d.largestChange([]*resultChange{c})
+		if c.isNoisy() {
+			direction = neutral
+		}
+		names[direction] = append(names[direction], c.Name)
+	}
+	for _, direction := range []trend{worse, better, neutral} {
+		eligible := names[direction]
+		if eligible == nil {
+			continue
+		}
+		isOther := func(r model.Result) bool { return !slices.Contains(eligible, r.Target.Name) }
+		results := slices.DeleteFunc(slices.Clone(after.Results), isOther)
+		if usual := summary.Lead(after.System, nil, results, after.Verdicts); slices.Contains(eligible, usual) {
+			return usual
+		}
+		return summary.Lead(after.System, eligible, results, after.Verdicts)
+	}
+	return ""
+}
+
+// splitByLead returns the lead or, without one, the headline services, and then the others.
 func (d *Diff) splitByLead() (main, others []*resultChange) {
-	merit := func(c *resultChange) int {
-		n := 0
-		if c.ViewOf == "" && c.How != howRemoved && d.hasRequirement(c) {
-			n += 2
-		}
-		if d.inHeadline(c.Name) {
-			n++
-		}
-		return n
-	}
-	best := 1
 	for i := range d.Results {
-		best = max(best, merit(&d.Results[i]))
-	}
-	for i := range d.Results {
-		if c := &d.Results[i]; merit(c) == best {
+		if c := &d.Results[i]; c.Name == d.Lead || d.Lead == "" && d.inHeadline(c.Name) {
 			main = append(main, c)
 		} else {
 			others = append(others, c)

@@ -295,6 +295,8 @@ func (r *Improved) searchRemarks(p *model.Plan) []string {
 		switch {
 		case len(p.Steps) > 0 && p.Priced:
 			return r.prices(p)
+		case len(p.Steps) > 0 && p.Windows == nil && p.Before.Bounds().Low <= p.Allowed:
+			return []string{"Without changes, the downtime is too close to the budget to tell whether it meets the target."}
 		case len(p.Steps) > 1 && !p.Proven:
 			return []string{"The search was not exhaustive, so fewer changes may be enough."}
 		}
