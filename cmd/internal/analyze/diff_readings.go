@@ -62,10 +62,5 @@ func (v *Version) misses(ctx context.Context, reread, written *model.System, q *
 	if i := slices.Index(answer.Requirements(written, nil), q); i >= 0 && len(reread.Requirements) == len(written.Requirements) {
 		same = &reread.Requirements[i] // The reading may have edited its text.
 	}
-	if same == nil {
-		return false
-	}
-	opts := answer.DecideOptions{Effort: answer.Limited, RoughValues: true}
-	found, err := v.engines().For(answer.Trial).Decide(ctx, reread, []*model.Requirement{same}, opts)
-	return err == nil && found.Verdicts[0].Status == model.Fail
+	return same != nil && v.engines().For(answer.Trial).Statuses(ctx, reread, same)[0] == model.Fail
 }

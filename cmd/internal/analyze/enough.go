@@ -85,10 +85,9 @@ func (a *Analyzer) doubtAfter(rater *answer.Rater, fix model.Improvement, q *mod
 		q = judge.AverageLimit(a.System, name, allowed)
 		value = &model.Value{Measure: model.Unavailability, Method: model.Exact, Value: fix.Unavailability}
 	}
-	moved := *q
-	moved.Target = judge.Limit(edited, name, q.Measure).Target
-	if moved.Target < 0 {
+	moved := judge.Retargeted(q, a.System, edited)
+	if moved == nil {
 		return nil
 	}
-	return judge.DoubtOfFix(edited, a.basisOf(edited.Targets[moved.Target], nil), &moved, value)
+	return judge.DoubtOfFix(edited, a.basisOf(edited.Targets[moved.Target], nil), moved, value)
 }

@@ -161,5 +161,5 @@ func (c *Changes) mayHaveMoreDowntime(p Pair) bool {
 
 // Lacks reports whether neither version has the measure m, such as the cost of a model without prices.
 func (c *Changes) Lacks(m model.Measure) bool {
-	return !c.Before.HasMeasure(m) && !c.After.HasMeasure(m)
+	return !c.Before.hasMeasure(m) && !c.After.hasMeasure(m)
 }

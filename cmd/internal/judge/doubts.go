@@ -86,7 +86,7 @@ func uncountedOutages(c claim) *Doubt {
 
 // uncountedRecoveries applies to an average, which depends on the number of outages only if each adds a recovery time.
 func uncountedRecoveries(c claim) *Doubt {
-	if c.Survives != nil || c.IsAboutLoss() || !DependsOnRequests(c.Measure) {
+	if c.Survives != nil || c.IsAboutLoss() || !dependsOnRequests(c.Measure) {
 		return nil
 	}
 	var recovering []int
@@ -140,8 +140,8 @@ func missingPrices(c claim) *Doubt {
 
 func countsPrices(m model.Measure) bool { return m == model.RunningCost || m == model.TotalCost }
 
-// DependsOnRequests reports whether timeouts and overload can change the measure m.
-func DependsOnRequests(m model.Measure) bool {
+// dependsOnRequests reports whether timeouts and overload can change the measure m.
+func dependsOnRequests(m model.Measure) bool {
 	return m != "" && m != model.RunningCost && m != model.RPO && !m.OfData()
 }
 
@@ -150,7 +150,7 @@ func unknownError(c claim) *Doubt {
 	t := c.target
 	couldHideMiss := true
 	switch {
-	case !t.Approximated || c.value != nil && !c.value.Simplified || c.Survives == nil && !DependsOnRequests(c.Measure):
+	case !t.Approximated || c.value != nil && !c.value.Simplified || c.Survives == nil && !dependsOnRequests(c.Measure):
 		return nil
 	case t.Pessimistic: // further short outages make the typical outage look better
 		couldHideMiss = c.isShareOfOutages() || c.Measure == model.MeanOutage

@@ -17,7 +17,7 @@ type Omission struct {
 
 // Affects reports whether o puts the measure m in doubt. m is "" for the failures that a target survives.
 func (o Omission) Affects(m model.Measure) bool {
-	return m != model.RunningCost && (!o.OfRequests || m == "" || DependsOnRequests(m))
+	return m != model.RunningCost && (!o.OfRequests || m == "" || dependsOnRequests(m))
 }
 
 // IdleClause returns the omission for a clause that had an effect on the named target, and no longer has.

@@ -1,7 +1,6 @@
 package judge
 
 import (
-	"math"
 	"slices"
 
 	"nines/model"
@@ -75,12 +74,8 @@ func couldBeMet(c claim, spared float64) bool {
 	case m.NearOne() && !m.OfData() && q.AtLeast:
 		failing = failing.Not()
 		allowed = q.Bound.Q
-	case m == model.Downtime && isSLO:
-		spared *= t.Year()
-		allowed *= t.Year()
-	case m == model.Nines && isSLO:
-		return math.Pow(10, -failing.Bounds().High)-spared <= allowed
-	case m == model.Unavailability && isSLO:
+	case isSLO:
+		failing = Canonical(failing, t)
 	default:
 		return !q.AtLeast && (m == model.DowntimeCost || m == model.TotalCost)
 	}

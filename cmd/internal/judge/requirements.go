@@ -261,3 +261,14 @@ func SameRequirement(q *model.Requirement, sys, edited *model.System) *model.Req
 	}
 	return nil
 }
+
+// Retargeted returns a copy of q, a requirement of sys, for the target of edited that has the same name. It returns nil
+// if there is no such target.
+func Retargeted(q *model.Requirement, sys, edited *model.System) *model.Requirement {
+	moved := *q
+	moved.Target = slices.IndexFunc(edited.Targets, func(t model.Target) bool { return t.Name == sys.Targets[q.Target].Name })
+	if moved.Target < 0 {
+		return nil
+	}
+	return &moved
+}

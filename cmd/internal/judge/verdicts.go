@@ -13,7 +13,7 @@ func Settle(sys *model.System, basis ErrorBasis, v *model.Verdict) {
 	t := &sys.Targets[q.Target]
 	basis.Budget, _ = q.ErrorBudget(t)
 	isByChance := v.Wanted > 0 // The value then does not decide.
-	if t.Approximated && v.Value != nil && DependsOnRequests(v.Value.Measure) {
+	if t.Approximated && v.Value != nil && dependsOnRequests(v.Value.Measure) {
 		value, known := basis.Widen(*v.Value, basis.Budget)
 		isReversible := known && v.Status != model.Undecided && !isByChance && couldReverse(*v, value)
 		if !known {

@@ -70,7 +70,7 @@ func (v *Version) EndsDown(target string) bool {
 func (v *Version) lacksOptionalMeasure(m model.Measure) bool {
 	isStandby := func(n model.Node) bool { return n.Kind == model.Standby }
 	applies := m == model.Failures || m == model.Takeovers && slices.ContainsFunc(v.System.Nodes, isStandby)
-	return applies && !v.HasMeasure(m)
+	return applies && !v.hasMeasure(m)
 }
 
 // LacksInputsOf reports whether m is about costs, data or planned downtime, and the model has no price, no store or no
@@ -92,8 +92,8 @@ func (v *Version) LacksInputsOf(m model.Measure) bool {
 	})
 }
 
-// HasMeasure reports whether some result of v has a value of m, or a reason for its absence.
-func (v *Version) HasMeasure(m model.Measure) bool {
+// hasMeasure reports whether some result of v has a value of m, or a reason for its absence.
+func (v *Version) hasMeasure(m model.Measure) bool {
 	return slices.ContainsFunc(v.Results, func(r model.Result) bool {
 		_, known := r.Find(m)
 		return known || r.AbsenceOf(m) != nil

@@ -89,7 +89,7 @@ func (l *FixList) solve(ctx context.Context, sys *model.System, q FixQuestion) e
 		}
 		return !known && !slices.ContainsFunc(slices.Concat(x.Softenings, reused), softensSame)
 	}
-	found, _, err := l.rater.Engines.For(q.Task).SolveExplanations(ctx, sys, explain)
+	found, _, err := l.rater.Engines.For(q.Task).solveExplanations(ctx, sys, explain)
 	if err != nil && !IsLimit(err) {
 		return err
 	}

@@ -76,8 +76,8 @@ func (e Engines) explainer(sys *model.System, q ExplainQuestion) analytic.Explai
 	return opts
 }
 
-// SolveExplanations explains targets with the solver alone. It leaves out a target that reaches a limit.
-func (e Engines) SolveExplanations(
+// solveExplanations explains targets with the solver alone. It leaves out a target that reaches a limit.
+func (e Engines) solveExplanations(
 	ctx context.Context, sys *model.System, q ExplainQuestion,
 ) ([]model.Explanation, []model.Diagnostic, error) {
 	if !maySolve(ctx) {
@@ -232,7 +232,7 @@ func (e Engines) explainSolvable(
 	}
 	half, cancel := HalfTime(ctx) // leaves the other half of the time for simulation
 	defer cancel()
-	list, notes, err := e.SolveExplanations(half, sys, q)
+	list, notes, err := e.solveExplanations(half, sys, q)
 	if err != nil && !IsLimit(err) {
 		return nil, err
 	}

@@ -3,7 +3,6 @@ package answer
 import (
 	"cmp"
 	"context"
-	"slices"
 	"sync"
 
 	"nines/cmd/internal/judge"
@@ -155,15 +154,9 @@ func goodWindows(h *montecarlo.History, target string) (model.Value, bool) {
 
 // simulateAlone rates a change without the baseline.
 func (r *Rater) simulateAlone(ctx context.Context, c Change) (Rating, error) {
-	changed := r.Load(c.Edits)
-	if changed == nil {
+	changed, q := r.loadRequirement(c)
+	if changed == nil || q == nil && c.Requirement != nil {
 		return Rating{}, ErrUnrated
-	}
-	var q *model.Requirement
-	if c.Requirement != nil {
-		if q = r.sameRequirement(changed, c.Requirement); q == nil {
-			return Rating{}, ErrUnrated
-		}
 	}
 	opts := r.engines(c).simulator(changed, c.question())
 	opts.Confidence = c.Confidence
@@ -248,50 +241,4 @@ func SetSaving(fix *model.Improvement, before, after Rating, year float64) {
 		fix.SavedLow = saving.Low * year
 		fix.SavedHigh = saving.High * year
 	}
-}
-
-// Confirm decides by an independent simulation whether the model meets c.Requirement after the change c. The verdict
-// is undecided if the changed model is invalid.
-func (r *Rater) Confirm(ctx context.Context, c Change) model.Verdict {
-	undecided := model.Verdict{Requirement: c.Requirement, Status: model.Undecided}
-	changed := r.Load(c.Edits)
-	if changed == nil {
-		return undecided
-	}
-	q := r.sameRequirement(changed, c.Requirement)
-	if q == nil {
-		return undecided
-	}
-	c.Independent = true
-	opts := DecideOptions{Effort: Limited, SimulateAll: true, Confidence: c.Confidence}
-	decision, err := r.engines(c).Decide(ctx, changed, []*model.Requirement{q}, opts)
-	if err != nil {
-		return undecided
-	}
-	return decision.Verdicts[0]
-}
-
-// sameRequirement returns the requirement of a changed model that has the text and the target of q, or nil. q need not
-// be stated in the model, unless it refers to components.
-func (r *Rater) sameRequirement(changed *model.System, q *model.Requirement) *model.Requirement {
-	if stated := judge.SameRequirement(q, r.System, changed); stated != nil {
-		return stated
-	}
-	name := r.System.Targets[q.Target].Name
-	restated := *q
-	restated.Target = slices.IndexFunc(changed.Targets, func(t model.Target) bool { return t.Name == name })
-	if restated.Target < 0 || !limitsResult(q) {
-		return nil
-	}
-	return &restated
-}
-
-// DecideClose decides q, a limit on the average unavailability of sys that lies within the confidence interval of down.
-// It starts the longer simulation with which Decide would go on, but gives up after as many events as a result may take.
-func (e Engines) DecideClose(ctx context.Context, sys *model.System, q *model.Requirement, down model.Value) model.Verdict {
-	e.ceiling.events = lower(e.ceiling.events, maxEvents)
-	d := &decider{engines: e, sys: sys, opts: DecideOptions{Confidence: DefaultConfidence}}
-	v := model.Verdict{Requirement: q, Status: model.Undecided, Value: &down}
-	d.refineAverage(ctx, &v)
-	return v
 }

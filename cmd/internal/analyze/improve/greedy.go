@@ -141,6 +141,9 @@ func (s *greedySearch) setSteps(steps []*prospect, rating score) {
 	s.now = rating
 	for _, c := range s.prospects {
 		c.rating = nil
+		if !s.followsDowntime() { // A change may help with a time limit only after another one.
+			c.gain = 1
+		}
 	}
 }
 
@@ -210,10 +213,15 @@ func without(steps []*prospect, c *prospect) []*prospect {
 	return slices.DeleteFunc(slices.Clone(steps), func(other *prospect) bool { return other == c })
 }
 
-// addSeveral adds prospects that meet a goal for windows together, although none helps alone, and reports whether it
-// did. For example, an outage may fit into the error budget only if both its detection and its repair are shorter.
+// triesSeveral reports whether the search combines changes of which none helps alone. For example, an outage may fit
+// into the error budget of a window only if both its detection and its repair are shorter.
+func (s *greedySearch) triesSeveral() bool {
+	return s.opts.Requirement != nil && s.followsDowntime() && !(s.opts.Quick && s.unsolved)
+}
+
+// addSeveral adds prospects that meet the goal only together, and reports whether it did.
 func (s *greedySearch) addSeveral(isAllowed func(*prospect) bool) bool {
-	if s.opts.Requirement == nil || !s.followsDowntime() || s.opts.Quick && s.unsolved {
+	if !s.triesSeveral() {
 		return false
 	}
 	steps, now := s.steps, s.now

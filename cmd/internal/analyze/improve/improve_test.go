@@ -161,9 +161,11 @@ func (m *testModel) checkOptimal(candidates int, n *counts) {
 	opts.Rater.Engines.MaxStates = 1000
 	opts.candidates = candidates
 	p := newPlanner(m.Context(), m.target, opts)
-	if err := p.selectCandidates(original.down); err != nil || len(p.changes) == 0 {
+	selected, err := p.selectCandidates(original.down, opts.Allowed)
+	if err != nil || len(selected) == 0 {
 		return
 	}
+	p.setUpSearch(selected)
 	n.byCandidates[len(p.changes)]++
 	tried := map[set]trial{0: original}
 	least := original.down

@@ -7,6 +7,7 @@ import (
 	"slices"
 
 	"nines/cmd/internal/analyze/answer"
+	"nines/cmd/internal/words/summary"
 	"nines/model"
 )
 
@@ -28,13 +29,38 @@ func Remedy(ctx context.Context, v *model.Verdict, opts Options) {
 		return
 	}
 	reached := s.search() || s.tryUnrated()
+	if !reached {
+		s.keepFirstHelp()
+	}
 	if len(s.steps) == 0 || v.Remedy != nil && slices.Equal(v.Remedy.Edits, s.steps[0].Edits) {
 		return
 	}
-	if !reached {
-		s.setSteps(s.steps[:1], *s.steps[0].rating)
-	}
 	s.record(v, reached)
+}
+
+// keepFirstHelp cuts steps that miss the goal down to the first. If no change helps alone, it takes a few that help
+// together.
+func (s *greedySearch) keepFirstHelp() {
+	if len(s.steps) > 0 {
+		s.setSteps(s.steps[:1], *s.steps[0].rating)
+		return
+	}
+	helps := func(steps []*prospect) bool {
+		t, err := s.rateSteps(steps)
+		return err == nil && s.gainOf(s.before, t) >= summary.LeastSaving
+	}
+	line := s.lineUp(func(c *prospect) bool { return !s.isLastResort(c) })
+	if !s.triesSeveral() || !helps(line) {
+		return
+	}
+	for _, c := range slices.Backward(line) {
+		if others := without(line, c); helps(others) {
+			line = others
+		}
+	}
+	if t, err := s.rateSteps(line); err == nil && len(line) <= s.opts.Most {
+		s.setSteps(line, t)
+	}
 }
 
 // startFrom finds the prospects for a missed requirement, and the rating to compare them with.
@@ -45,13 +71,16 @@ func (s *greedySearch) startFrom(v *model.Verdict) error {
 			return answer.ErrUnrated
 		}
 		s.addUnranked(fixes[:min(len(fixes), maxForObjective)])
-		s.maxTrials = quickTrials
 		s.before.Value = *v.Value
 		s.now = s.before
 		return nil
 	}
 	if err := s.rateUnchanged(); err != nil {
-		return err
+		if s.followsDowntime() || v.Value == nil {
+			return err
+		}
+		s.before = score{Rating: answer.Rating{Value: *v.Value}} // A short simulation may see too few outages.
+		s.now = s.before
 	}
 	if v.OpenFixes == nil {
 		s.unsolved = IsSimulated(s.unmetered, s.opts.Rater, s.target.Name)
@@ -93,6 +122,9 @@ func (s *greedySearch) record(v *model.Verdict, reached bool) {
 		s.listSteps()
 	}
 	if len(plan.Steps) == len(s.steps) {
+		if last := &plan.Steps[len(plan.Steps)-1]; !reached && last.Value != nil && meetsAtFaceValue(v.Requirement, *last.Value) {
+			last.Value = nil // It would seem to be enough.
+		}
 		first = plan.Steps[0].Improvement
 	} else if len(s.steps) > 1 {
 		return

@@ -92,7 +92,7 @@ func (c *requirementCheck) missed(ctx context.Context, changed *model.System) []
 		}
 	}
 	var missed []int
-	for k, status := range c.decide(ctx, changed, requirements...) {
+	for k, status := range c.engines.Statuses(ctx, changed, requirements...) {
 		if status == model.Fail {
 			missed = append(missed, indexes[k])
 		}
@@ -104,24 +104,9 @@ func (c *requirementCheck) missed(ctx context.Context, changed *model.System) []
 func (c *requirementCheck) wasMet(ctx context.Context, i int) bool {
 	met, known := c.metBefore[i]
 	if !known {
-		statuses := c.decide(ctx, c.sys, &c.sys.Requirements[i])
+		statuses := c.engines.Statuses(ctx, c.sys, &c.sys.Requirements[i])
 		met = statuses[0] == model.Pass
 		c.metBefore[i] = met
 	}
 	return met
-}
-
-// decide returns the status of each given requirement of sys. It works like `nines check`, but with limited effort.
-// After an error, all requirements are undecided.
-func (c *requirementCheck) decide(
-	ctx context.Context, sys *model.System, requirements ...*model.Requirement,
-) []model.Status {
-	opts := answer.DecideOptions{Effort: answer.Limited, RoughValues: true}
-	statuses := slices.Repeat([]model.Status{model.Undecided}, len(requirements))
-	if decision, err := c.engines.Decide(ctx, sys, requirements, opts); err == nil {
-		for i, v := range decision.Verdicts {
-			statuses[i] = v.Status
-		}
-	}
-	return statuses
 }

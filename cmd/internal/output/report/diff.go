@@ -247,7 +247,7 @@ func (c *resultChange) compare(was, is Measures, edited bool) {
 			c.How = howChanged
 			break
 		}
-		if MayHaveMoved(was, is, m, edited) {
+		if mayHaveMoved(was, is, m, edited) {
 			c.How = howUnknown
 		}
 	}
@@ -306,9 +306,9 @@ func Moved(was, is Measures, m model.Measure) bool {
 	return judge.Compare(a, b, nil).Trend.Moved()
 }
 
-// MayHaveMoved reports whether wide bounds could hide a change of the measure m between the old values (was) and the
+// mayHaveMoved reports whether wide bounds could hide a change of the measure m between the old values (was) and the
 // new ones (is).
-func MayHaveMoved(was, is Measures, m model.Measure, edited bool) bool {
+func mayHaveMoved(was, is Measures, m model.Measure, edited bool) bool {
 	a, knownBefore := was.Find(m)
 	b, knownAfter := is.Find(m)
 	return knownBefore && knownAfter && judge.Compare(a, b, nil).MayHide(m, edited)

@@ -198,7 +198,7 @@ func (d *Diff) changesVisibly(c *resultChange) bool {
 	if c.Interval != nil && (d.headlineMeasure() == model.Availability || *c.Interval == changeInterval{}) {
 		return false
 	}
-	return MayHaveMoved(was, is, d.headlineMeasure(), d.modelEdited()) // wide bounds could hide a change
+	return mayHaveMoved(was, is, d.headlineMeasure(), d.modelEdited()) // wide bounds could hide a change
 }
 
 // effectOn returns the rows that compare the old and new measures of one service, with the likely range of its change
