@@ -316,6 +316,7 @@ require shop.outages <= 1/y`
 		{placed, []string{"zone[1]", "rack", domain, domain + otherDomain}, gate.RequirementFails, gate.False},
 		{placed, []string{"needs pg in zone[1]", ""}, gate.RequirementFails, gate.False},
 		{design, []string{"in zone", "in rack", domain, domain + otherDomain}, gate.RequirementFails, gate.Unknown},
+		{strings.Replace(design, "<= 1/y", "<= 99/y", 1), []string{"optional", "needs", "% repair 1h", "%"}, gate.RequirementBreaks, gate.True},
 		{checked, []string{"10s", "5s"}, gate.RequirementFails, gate.False},
 		{design, []string{"4h", "1h"}, gate.RequirementWorsens, gate.False},
 		{design, []string{"4h", "1h", "90d", "89d"}, gate.RequirementWorsens, gate.True},

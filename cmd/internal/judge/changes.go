@@ -69,14 +69,27 @@ func (c *Changes) Verdicts(r RequirementChange) (was, is *model.Verdict) {
 // Subject returns the latest form of a requirement, and the name of its target.
 func (c *Changes) Subject(r RequirementChange) (*model.Requirement, string) {
 	was, is := c.Verdicts(r)
-	sys := c.Before.System
-	if r.After != model.None {
-		sys = c.After.System
-	} else if is != nil {
-		sys = c.WithRemoved
-	}
 	q := cmp.Or(is, was).Requirement
-	return q, sys.Targets[q.Target].Name
+	return q, c.systemOf(r).Targets[q.Target].Name
+}
+
+// systemOf returns the system that the latest verdict on a requirement refers to.
+func (c *Changes) systemOf(r RequirementChange) *model.System {
+	switch {
+	case r.After != model.None:
+		return c.After.System
+	case r.IfKept != nil:
+		return c.WithRemoved
+	}
+	return c.Before.System
+}
+
+// IsLeftOpenByApproximation reports whether the new verdict on a requirement, which must exist, is withheld although the
+// model lacks no input.
+func (c *Changes) IsLeftOpenByApproximation(r RequirementChange) bool {
+	_, v := c.Verdicts(r)
+	lacksInput := func(d Doubt) bool { return !d.isApproximation }
+	return v.Withheld != nil && !slices.ContainsFunc(Doubts(c.systemOf(r), v.Requirement, v.Withheld.Value), lacksInput)
 }
 
 // Breaks reports whether a requirement was met, and is now missed or undecided.

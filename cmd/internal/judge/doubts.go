@@ -19,6 +19,8 @@ type Doubt struct {
 	TooBad  bool // the true value may be better, and by enough to meet the requirement
 	Voids   bool // the value is too misleading to show
 
+	isApproximation bool // it comes from nines, and not from an input that the model lacks
+
 	// These fields compare the doubts of two versions.
 	kind            int      // an index of doubtKinds
 	names           []string // the components that lack an input
@@ -170,6 +172,8 @@ func approximationOf(t *model.Target, consequence string) *Doubt {
 		Help:    "Follow the advice of " + t.Approximation.Diagnostic() + " to avoid the approximation.",
 		TooGood: true,
 		stake:   math.Inf(1),
+
+		isApproximation: true,
 	}
 }
 

@@ -5,6 +5,7 @@ import (
 	"math"
 	"slices"
 
+	"nines/cmd/internal/judge"
 	"nines/model"
 	"nines/montecarlo"
 )
@@ -162,17 +163,11 @@ func SimulatedUnavailability(sys *model.System, v *model.Verdict) (model.Value, 
 	if v.Value == nil || v.Value.Method != model.Simulated || !limitsResult(v.Requirement) {
 		return model.Value{}, false
 	}
-	e := estimateOf(*v.Value)
-	switch year := sys.Targets[v.Requirement.Target].Year(); v.Value.Measure {
-	case model.Availability, model.Unavailability:
-	case model.Downtime:
-		e = model.Estimate{Value: e.Value / year, Low: e.Low / year, High: e.High / year}
-	case model.Nines:
-		e = model.Estimate{Value: math.Pow(10, -e.Value), Low: math.Pow(10, -e.High), High: math.Pow(10, -e.Low)}
-	default:
+	converted := judge.Canonical(*v.Value, &sys.Targets[v.Requirement.Target])
+	if converted.Measure != model.Unavailability {
 		return model.Value{}, false
 	}
-	down := simulatedValue(model.Unavailability, e)
+	down := simulatedValue(model.Unavailability, converted.Bounds())
 	down.Runs = v.Value.Runs
 	down.Confidence = v.Value.Confidence
 	down = atConfidence(down, Confidence)

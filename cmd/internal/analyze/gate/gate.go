@@ -158,6 +158,8 @@ func (f *Finding) checkRequirement(changes *judge.Changes, r judge.RequirementCh
 		} else if mayBeWorse {
 			f.add(Imprecise, name)
 		}
+	case was.Status == model.Pass && changes.IsLeftOpenByApproximation(r): // The change is not to blame for that.
+		f.addUnknown(name, is.Help)
 	case judge.Breaks(was.Status, is.Status):
 		f.add(True, name)
 	case mayBeWorse && was.Status == model.Undecided: // It may have been met.

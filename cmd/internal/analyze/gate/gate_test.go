@@ -66,7 +66,7 @@ func TestEvents(t *testing.T) {
 		{met, met, plain, [4]Reason{}},
 		{met, missed, plain, [4]Reason{True, True}},
 		{met, open, plain, [4]Reason{True, True}},
-		{met, open, withheld, [4]Reason{True, True}},
+		{met, open, withheld, [4]Reason{Unknown, Unknown}},
 		{open, open, withheld, [4]Reason{}},
 		{missed, missed, plain, [4]Reason{}},
 		{missed, missed, worse, [4]Reason{False, False, True}},
