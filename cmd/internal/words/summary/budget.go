@@ -18,7 +18,7 @@ func AllowedDowntime(m model.Measure, atLeast bool, bound, year float64) (second
 }
 
 // ErrorBudget says how the downtime of a service compares with the error budget of a requirement, as in "uses 53 % of
-// budget" or "33 m 18 s a year over budget". allowed is the budget in seconds per year. The
+// budget" or "33.3 min a year over budget". allowed is the budget in seconds per year. The
 // text is "" if the downtime is not finite, the budget is not positive, or the downtime does not clearly lie on one side
 // of the budget. amount is the time that the text is about: the excess or the downtime.
 func ErrorBudget(downtime model.Value, allowed float64) (text string, amount model.Value) {
