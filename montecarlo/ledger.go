@@ -2,6 +2,7 @@ package montecarlo
 
 import (
 	"math"
+	"reflect"
 	"slices"
 
 	"nines/model"
@@ -11,9 +12,9 @@ import (
 // outage are "open" at first. Once the outage has lasted long enough to count, they are "entered" into the totals.
 type ledger struct {
 	*model.Target
-	targetIndex  int32         // the index of the target
-	trafficHours *model.Hours  // the times within both the target's hours and the hours of its Traffic
-	was          targetAnswer  // how well the target served requests in the last interval within its hours
+	targetIndex  int32 // the index of the target
+	meter        *meter
+	was          targetState   // in the last interval within the target's hours
 	outageLength float64       // the length of the current outage so far, in seconds
 	open         vector        // the statistics of that outage that are not entered yet
 	entered      vector        // the statistics that count
@@ -21,42 +22,37 @@ type ledger struct {
 	charges      ledgerCharges // the failed requests by cause, likewise kept as open and entered
 	weight       float64       // of what is entered now
 	saved        savedOutage   // during an injected episode
+}
 
-	ofHours, ofTraffic weekPart
+// A targetState is the part of a targetAnswer that says whether an outage is under way.
+type targetState struct{ up, allFail bool }
+
+func (a *targetAnswer) state() targetState { return targetState{up: a.up, allFail: a.allFail} }
+
+func newLedger(sys *model.System, target int) ledger {
+	t := &sys.Targets[target]
+	return ledger{Target: t, targetIndex: int32(target), meter: newMeter(t), weight: 1}
 }
 
 // newLedgers returns a ledger for each target of sys that has hours, varying traffic, or a minimum outage length.
 func newLedgers(sys *model.System) (all []ledger) {
 	for t := range sys.Targets {
-		l := ledger{Target: &sys.Targets[t], targetIndex: int32(t), weight: 1}
-		if l.Timeless() {
+		if sys.Targets[t].Timeless() {
 			continue
 		}
-		if l.Traffic != nil {
-			l.trafficHours = commonHours(l.Hours, l.Traffic.Hours)
+		l := newLedger(sys, t)
+		if i := slices.IndexFunc(all, func(other ledger) bool { return reflect.DeepEqual(other.meter, l.meter) }); i >= 0 {
+			l.meter = all[i].meter
 		}
 		all = append(all, l)
 	}
 	return all
 }
 
-// commonHours returns the times that lie within both a and b. nil means the whole week.
-func commonHours(a, b *model.Hours) *model.Hours {
-	if a == nil {
-		return b
-	}
-	if b == nil {
-		return a
-	}
-	// Others returns the complement. The intersection is the complement of the union of the complements.
-	outsideEither := model.NewHours(slices.Concat(a.Others().Spans, b.Others().Spans)...)
-	return outsideEither.Others()
-}
-
 // begin starts a run. answer says how well the target serves requests at that moment.
 func (l *ledger) begin(answer *targetAnswer) {
 	l.dropOpenOutage()
-	l.was = *answer
+	l.was = answer.state()
 	l.outageLength = math.Inf(1) // an outage that is already under way counts as long enough
 }
 
@@ -67,39 +63,6 @@ func (l *ledger) dropOpenOutage() {
 	l.charges.open = l.charges.open[:0]
 }
 
-// timeWithin returns how many seconds of an interval lie within h. The interval begins at start, a time of the week,
-// and lasts length seconds. A nil h means the whole week.
-func timeWithin(h *model.Hours, start, length float64) float64 {
-	if h == nil {
-		return length
-	}
-	return h.Until(start+length) - h.Until(start) // Until is the time within h from 0 to its argument
-}
-
-// A weekPart is a part of the week that lies wholly within some hours, or wholly outside them.
-type weekPart struct {
-	from, to float64
-	isWithin bool
-}
-
-// timeWithin is like the function of that name. It moves s to the start of the interval, and is much faster if the
-// interval ends in s too.
-func (s *weekPart) timeWithin(h *model.Hours, start, length float64) float64 {
-	if h == nil || len(h.Spans) == 0 {
-		return timeWithin(h, start, length)
-	}
-	if start < s.from || start >= s.to {
-		*s = weekPart{from: start, to: h.Next(start), isWithin: h.Open(start)}
-	}
-	switch {
-	case start+length > s.to:
-		return timeWithin(h, start, length)
-	case s.isWithin:
-		return length
-	}
-	return 0
-}
-
 // spend records an interval that begins at start, a time of the week, and lasts length seconds. answer says how well
 // the target serves requests during the interval. causes says what is to blame for the failed requests, and may be nil.
 // spend reports whether the target was down within its hours.
@@ -107,56 +70,64 @@ func (s *weekPart) timeWithin(h *model.Hours, start, length float64) float64 {
 // Only time within the target's hours counts, and failed requests are weighted by traffic. If the target has a minimum
 // outage length, failures count only once their outage has lasted longer than that.
 func (l *ledger) spend(answer *targetAnswer, start, length float64, causes *division) bool {
-	time := l.ofHours.timeWithin(l.Hours, start, length)
-	// An interval outside the hours may overlap them by a rounding error. An overlap counts as real if it is longer
-	// than weekTolerance, or if it is more than half of the interval.
-	if isOutsideHours := time <= min(weekTolerance, length/2); isOutsideHours {
+	m := l.meter
+	if start != m.start || length != m.length {
+		m.measure(start, length)
+	}
+	time := m.time
+	if time == 0 {
 		return false
 	}
 	requests := time
 	if l.Traffic != nil {
 		// Within and Outside are the requests per second within and outside the hours of the traffic.
-		busyTime := l.ofTraffic.timeWithin(l.trafficHours, start, length)
-		requests = busyTime*l.Traffic.Within + max(0, time-busyTime)*l.Traffic.Outside
+		requests = m.busyTime * l.Traffic.Within
+		if time > m.busyTime {
+			requests += (time - m.busyTime) * l.Traffic.Outside
+		}
 	}
 	l.entered[simulatedTime] += l.weight * time
 	l.requests += l.weight * requests
-	if l.was.up && answer.up && answer.rates == (timeRates{}) && causes == nil { // by far the most common case
-		l.was = *answer
+	if l.was.up && answer == &healthy && causes == nil { // by far the most common case
+		l.was = answer.state()
 		return false
+	}
+	if l.Over == 0 { // Over is the minimum length of an outage that counts.
+		l.count(&l.entered, l.weight, answer, time, requests)
+		l.charges.add(causes, l.targetIndex, requests)
+		l.charges.enter(l.weight)
+		return !answer.up
 	}
 	// If the target was up, no outage is in progress. Drop what is left of one that was too short to count.
 	if l.was.up {
 		l.dropOpenOutage()
 	}
-	if l.was.up && !answer.up {
-		l.open[outageCount]++
-	}
-	if !l.was.allFail && answer.allFail {
-		l.open[completeOutageCount]++
-	}
-	// Being down or degraded is weighted by time. Requests that fail are weighted by traffic.
-	weights := timeRates{
-		downTime:        time,
-		degradedTime:    time,
-		unservedTime:    requests,
-		wrongAnswerTime: requests,
-		transitLossTime: requests,
-	}
-	for f, weight := range weights {
-		l.open[f] += weight * answer.rates[f]
-	}
+	l.count(&l.open, 1, answer, time, requests)
 	l.charges.add(causes, l.targetIndex, requests)
-	l.was = *answer
 	l.outageLength += time
-	// Over is the minimum length of an outage that counts, or 0. The factor allows for rounding.
-	longEnough := !answer.up && l.outageLength > l.Over*(1+1e-9)
-	if l.Over == 0 || longEnough {
+	if !answer.up && l.outageLength > l.Over*(1+1e-9) { // The factor allows for rounding.
 		l.entered.add(&l.open, l.weight)
 		l.open = vector{}
 		l.charges.enter(l.weight)
 	}
 	return !answer.up
+}
+
+// count adds the weighted statistics of an interval to sums, and updates l.was.
+func (l *ledger) count(sums *vector, weight float64, answer *targetAnswer, time, requests float64) {
+	if l.was.up && !answer.up {
+		sums[outageCount] += weight
+	}
+	if !l.was.allFail && answer.allFail {
+		sums[completeOutageCount] += weight
+	}
+	l.was = answer.state()
+	// Being down or degraded is weighted by time. Requests that fail are weighted by traffic.
+	sums[downTime] += weight * (time * answer.rates[downTime])
+	sums[degradedTime] += weight * (time * answer.rates[degradedTime])
+	sums[unservedTime] += weight * (requests * answer.rates[unservedTime])
+	sums[wrongAnswerTime] += weight * (requests * answer.rates[wrongAnswerTime])
+	sums[transitLossTime] += weight * (requests * answer.rates[transitLossTime])
 }
 
 // close ends a run. It stores the entered statistics in sums, moves the downtime of each cause to causes, and resets
@@ -184,10 +155,18 @@ func (l *ledger) close(sums *vector, causes *causeLog) {
 // outages. at is the time of the week at which that interval began, and causes says what is to blame for its failed
 // requests. If such a target was down within its hours for the first time, enterStay records its time to failure.
 func (x *process) enterStay(at float64, causes *division) {
+	harmed := x.answers.rows[x.row].targets // sorted by target, like the ledgers
 	for i := range x.answers.ledgers {
 		l := &x.answers.ledgers[i]
+		for len(harmed) > 0 && harmed[0].target < l.targetIndex {
+			harmed = harmed[1:]
+		}
+		answer := &healthy
+		if len(harmed) > 0 && harmed[0].target == l.targetIndex {
+			answer = &harmed[0]
+		}
 		l.weight = x.weight
-		wasDown := l.spend(x.answers.answerIn(x.row, l.targetIndex), at, x.lastStay, causes)
+		wasDown := l.spend(answer, at, x.lastStay, causes)
 		if wasDown && x.lives[l.targetIndex].alive {
 			// The time to failure ends at the first moment of the interval that lies within the target's hours.
 			intervalStart := x.elapsed - x.lastStay // in seconds since the start of the run
@@ -206,7 +185,7 @@ func firstMomentWithin(h *model.Hours, t float64) float64 {
 
 // A savedOutage is the part of a ledger that belongs to the state of the system.
 type savedOutage struct {
-	was     targetAnswer
+	was     targetState
 	length  float64
 	open    vector
 	charges []charge
@@ -214,6 +193,9 @@ type savedOutage struct {
 
 func (l *ledger) saveOutage() {
 	l.saved.was = l.was
+	if l.Over == 0 { // Nothing stays open.
+		return
+	}
 	l.saved.length = l.outageLength
 	l.saved.open = l.open
 	l.saved.charges = append(l.saved.charges[:0], l.charges.open...)
@@ -221,6 +203,9 @@ func (l *ledger) saveOutage() {
 
 func (l *ledger) restoreOutage() {
 	l.was = l.saved.was
+	if l.Over == 0 {
+		return
+	}
 	l.outageLength = l.saved.length
 	l.open = l.saved.open
 	l.charges.open = append(l.charges.open[:0], l.saved.charges...)

@@ -51,14 +51,23 @@ func meanRepair(shift *model.Shift, length float64) float64 {
 
 // timeOfWeek returns the seconds from the start of the week to the current moment. x.startInWeek is the time of the
 // week at which the run began, and x.origin+x.now is the time since then.
-func (x *process) timeOfWeek() float64 { return math.Mod(x.startInWeek+x.origin+x.now, model.Week) }
+func (x *process) timeOfWeek() float64 { return withinWeek(x.startInWeek + x.origin + x.now) }
+
+// withinWeek is math.Mod(t, model.Week), but many times faster for the times of a usual run.
+func withinWeek(t float64) float64 {
+	const exactBelow = 1 << 53
+	if rest := t - math.Floor(t/model.Week)*model.Week; 0 <= t && t < exactBelow && rest >= 0 {
+		return rest
+	}
+	return math.Mod(t, model.Week)
+}
 
 // startPeriod sets x.period to the period of the week that contains the current moment, and sets a timer for its end.
 func (x *process) startPeriod() {
 	periods := x.p.graph.periods
 	// The timer of the previous period may have expired slightly early. Look ahead, so as not to find it again.
 	const lookAhead = 2 * weekTolerance
-	ahead := math.Mod(x.timeOfWeek()+lookAhead, model.Week)
+	ahead := withinWeek(x.timeOfWeek() + lookAhead)
 	x.period = sort.Search(len(periods), func(i int) bool { return periods[i].end > ahead })
 	expiry := x.now + periods[x.period].end - ahead + lookAhead
 	x.period = periods[x.period].firstAlike // so that equal loads share their cached results
