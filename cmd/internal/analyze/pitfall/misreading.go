@@ -101,7 +101,7 @@ type comparison struct {
 	written, changed model.Value
 }
 
-// String returns a clause such as "the downtime of `shop` is 5 m 00 s per year, not 1 h 00 m".
+// String returns a clause such as "the downtime of `shop` is 5 min per year, not 1 h".
 func (c *comparison) String() string {
 	return fmt.Sprintf("the downtime of `%s` is %s per year, not %s",
 		c.target.Name, downtimeText(c.changed, c.changedTarget), downtimeText(c.written, c.target))

@@ -88,6 +88,28 @@ func TestReadingsSettle(t *testing.T) {
 	}
 }
 
+// Following the help for unplaced replicas must put them into different zones.
+func TestUnplacedReplicasAreSpread(t *testing.T) {
+	const rest = "\ndomain zone[2] { availability 90% repair 1h } component a { never fails }\n" +
+		"service s { runs a x 2 in zone needs db } require s survives any zone"
+	const body = " { fails every 1e9y repair 1s } "
+	for _, text := range []string{
+		"component pg" + body + "standby db { «pg x 2|pg x 2 in zone|» }",
+		"param n = 2 component pg" + body + "service db { runs «pg x n|pg x n in zone|» }",
+		"«component pg[2]|component pg[2] in zone|»" + body + "service db { needs any of pg }",
+	} {
+		advice := choice.FindStringSubmatch(text)[2]
+		_, notes := allNotes(t, choice.ReplaceAllString(text, "$1")+rest)
+		if len(notes) != 1 || !strings.Contains(notes[0].Help, "`"+advice) {
+			t.Errorf("got %v, want the advice %q", notes, advice)
+		}
+		spread, left := misreadings(t, choice.ReplaceAllString(text, "$2")+rest)
+		if got := unavailabilityOfS(t, spread); len(left) > 0 || math.Abs(got-0.1*0.1) > 1e-6 {
+			t.Errorf("%q gives %g and %v, want 0.01 and no note", advice, got, left)
+		}
+	}
+}
+
 func TestFrequentPatternLeavesRoom(t *testing.T) {
 	text := "component a, b { fails every 30d repair 1h } group g { a, b }\nservice s { needs g\n"
 	vendors := ""

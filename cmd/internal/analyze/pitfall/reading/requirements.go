@@ -1,6 +1,7 @@
 package reading
 
 import (
+	"fmt"
 	"slices"
 
 	"nines/dsl/syntax"
@@ -38,13 +39,42 @@ func (f *finder) unplacedComponent() {
 			if c == nil || !f.isUnplaced(name) || isExternal(c) || !syntax.Has[*syntax.Fails](c.Clauses) {
 				continue
 			}
-			f.add(c.Name, before(c.Clauses[0], "needs "+domain.Name+" ")).
-				means("`%s` is in no failure domain, so `%s` never takes it down.", name, f.typed(r.Survives)).
-				otherwise("If it is in `%s`", domain.Name).
-				help("To place it, write `component %s in %s { ... }`.", name, domain.Name).
-				confirm("declare it as `external " + name + " { ... }`")
+			found := f.add(c.Name, before(c.Clauses[0], "needs "+domain.Name+" ")).
+				means("`%s` is in no failure domain, so `%s` never takes it down.", name, f.typed(r.Survives))
+			if spread := f.spreadOver(domain, c, name); spread != "" {
+				found.otherwise("If all its replicas are in `%s`", domain.Name).
+					help("To spread them, write `%s`.", spread)
+			} else {
+				found.otherwise("If it is in `%s`", domain.Name).
+					help("To place it, write `component %s in %s { ... }`.", name, domain.Name)
+			}
+			found.confirm("declare it as `external " + name + " { ... }`")
 		}
 	}
+}
+
+// spreadOver returns the words that spread the replicas of a component over a domain and its siblings, as in
+// "pg x 2 in zone". c declares the component by the given name. The result is "" if it has no replicas.
+func (f *finder) spreadOver(domain *model.Part, c *syntax.Component, name string) string {
+	if len(f.parts[name]) < 2 {
+		return ""
+	}
+	place := model.Unindexed(domain.Name)
+	if place == domain.Name { // The domains are not an array, so the user must list them.
+		place = "(" + place + ", ...)"
+	}
+	if c.Size != nil {
+		return fmt.Sprintf("component %s[%s] in %s { ... }", name, f.typed(c.Size), place)
+	}
+	words := ""
+	for _, s := range f.statements {
+		syntax.Dependencies(s, func(ref *syntax.Ref, m *syntax.Members) {
+			if words == "" && m != nil && m.Size != nil && lastName(ref) == name {
+				words = fmt.Sprintf("%s x %s in %s", f.typed(ref), syntax.Written(m.Size), place)
+			}
+		})
+	}
+	return words
 }
 
 // isUnplaced reports whether a name declares a component of which no replica is in a failure domain.
