@@ -27,6 +27,9 @@ func explainCobraError(parent *cobra.Command, err error) error {
 	return unknownCommand(parent, name)
 }
 
+// habitualCommands maps the names that other tools use to the command to suggest.
+var habitualCommands = map[string]string{"validate": "check", "lint": "check", "chart": "plot"}
+
 // unknownCommand returns the error for a subcommand that does not exist. It suggests a command that starts with the
 // name or is similar to it. If the name looks like a model file, it suggests `nines eval`.
 func unknownCommand(parent *cobra.Command, name string) *exitError {
@@ -37,8 +40,8 @@ func unknownCommand(parent *cobra.Command, name string) *exitError {
 		}
 	}
 	near := similarCommand(name, names)
-	if !parent.HasParent() && (name == "validate" || name == "lint") {
-		near = "check"
+	if meant, isHabit := habitualCommands[name]; isHabit && !parent.HasParent() {
+		near = meant
 	}
 
 	path := parent.CommandPath()
