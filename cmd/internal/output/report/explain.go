@@ -66,7 +66,7 @@ func (r *Explained) document(int) *document {
 
 	approximate := slices.Contains(r.System.ApproximatedCalls(), true)
 	header, legend := r.heading(values, approximate)
-	blocks = slices.Insert(blocks, 0, legendBlock(legend))
+	blocks = withLegend(legend, blocks...)
 	d := &document{title: r.Model, file: r.File, header: header, blocks: blocks}
 	if r.Stopped {
 		d.caveat = "PARTIAL: stopped early"

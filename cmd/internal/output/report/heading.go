@@ -5,6 +5,7 @@ import (
 	"fmt"
 	"slices"
 	"strconv"
+	"strings"
 
 	"nines/cmd/internal/output/chart"
 	"nines/cmd/internal/words/quantity"
@@ -26,7 +27,7 @@ func detailOf(all bool) quantity.Detail {
 // also has an approximate number that is not in shown.
 //
 // The phrases name the input, and then say how exact the values are. They mention a mark, such as "≈" or "±", only if
-// it appears in the output. The legend is a sentence that explains "±". It is "" if that mark does not appear.
+// it appears in the output. The legend is a sentence that explains confidence intervals, or "".
 func (r *Report) heading(shown []summary.Shown, approximate bool) (phrases []string, legend string) {
 	a := summary.AccuracyOf(shown)
 	a.Approximate = a.Approximate || approximate
@@ -86,6 +87,22 @@ func lowestConfidence(intervals []summary.Shown) float64 {
 // intervalLegend returns a sentence such as "± is a 95 % confidence interval" for a confidence level from 0 to 1.
 func intervalLegend(level float64) string {
 	return quantity.SimulatedSign + " is a " + confidenceText(level) + " confidence interval"
+}
+
+// withLegend puts a legend before the blocks that it explains. A lopsided interval is written as a range, so the legend
+// names that form if no block has a "±".
+func withLegend(legend string, blocks ...table) []table {
+	if legend == "" {
+		return blocks
+	}
+	var text strings.Builder
+	for _, t := range blocks {
+		t.blockMarkdown(&text)
+	}
+	if !strings.Contains(text.String(), quantity.SimulatedSign) {
+		legend = strings.Replace(legend, quantity.SimulatedSign, "low – high", 1)
+	}
+	return slices.Insert(blocks, 0, legendBlock(legend))
 }
 
 // simulationFacts returns the confidence level behind a simulated value, and a phrase such as "100 runs, seed 1".

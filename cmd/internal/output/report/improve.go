@@ -35,8 +35,7 @@ func (r *Improved) document(int) *document {
 	if r.Written != "" {
 		blocks = append(blocks, textBlock(r.savedText()))
 	}
-	methods := methodsOfPlans(r.Plans)
-	blocks = append(blocks, r.limitedNotes(r.planNotes(methods)), nextBlock(r.nextStep()))
+	blocks = append(blocks, r.limitedNotes(r.planNotes()), nextBlock(r.nextStep()))
 	header := append(r.inputPhrases(), r.exactness())
 	return &document{title: r.Model, file: r.File, header: header, blocks: blocks}
 }
@@ -51,30 +50,6 @@ func (r *Improved) planBlocks(p *model.Plan) []table {
 	legend := textBlock(steps.footnotes...)
 	steps.footnotes = nil
 	return []table{headline, steps, legend}
-}
-
-// planMethods says how the results of several plans were obtained.
-type planMethods struct {
-	approximate []summary.Shown // the unavailability before and after each approximate plan
-	simulated   []string        // the services whose plans were simulated
-}
-
-// methodsOfPlans sorts plans into exact, approximate and simulated ones.
-func methodsOfPlans(plans []model.Plan) planMethods {
-	var m planMethods
-	for i := range plans {
-		switch p := &plans[i]; {
-		case !isRoughPlan(p):
-			continue
-		case p.Method() == model.Simulated:
-			m.simulated = append(m.simulated, p.Target.Name)
-		default:
-			m.approximate = append(m.approximate,
-				summary.Shown{Service: p.Target.Name, Value: p.Before},
-				summary.Shown{Service: p.Target.Name, Value: p.After})
-		}
-	}
-	return m
 }
 
 // exactness returns the phrase of the header that says how exact the plans are.
@@ -95,20 +70,31 @@ func (r *Improved) exactness() string {
 	return cmp.Or(summary.AccuracyOf(shown).Phrase(), "exact for these inputs")
 }
 
-// planNotes returns the notes of the report, those on the approximate plans, and one that names the simulated plans.
-func (r *Improved) planNotes(m planMethods) []model.Diagnostic {
-	ignoreMissingValues := func(string, model.Measure) bool { return false }
-	notes := r.notesAbout(m.approximate, ignoreMissingValues)
-	if m.simulated == nil {
-		return notes
+// planNotes returns the notes for the values of the plans. One of the routine notes names the simulated plans.
+func (r *Improved) planNotes() []model.Diagnostic {
+	var shown []summary.Shown
+	var simulated []string
+	for i := range r.Plans {
+		p := &r.Plans[i]
+		shown = append(shown,
+			summary.Shown{Service: p.Target.Name, Value: p.Before},
+			summary.Shown{Service: p.Target.Name, Value: p.After})
+		if isRoughPlan(p) && p.Method() == model.Simulated {
+			simulated = append(simulated, p.Target.Name)
+		}
 	}
-	return append(notes, model.Diagnostic{
-		Severity: model.Note,
-		Code:     summary.SimulatedCode,
-		Summary: "The plan for " + model.JoinNames(m.simulated) + " may miss small savings: " +
-			"the solver has no reliable result for it, so the downtimes are simulated.",
-		Help: r.confirmationHelp(),
-	})
+	report := r.Report
+	if simulated != nil {
+		report.Diagnostics = append(slices.Clip(r.Diagnostics), model.Diagnostic{
+			Severity: model.Note,
+			Code:     summary.SimulatedCode,
+			Summary: "The plan for " + model.JoinNames(simulated) + " may miss small savings: " +
+				"the solver has no reliable result for it, so the downtimes are simulated.",
+			Help: r.confirmationHelp(),
+		})
+	}
+	ignoreMissingValues := func(string, model.Measure) bool { return false }
+	return report.notesAbout(shown, ignoreMissingValues)
 }
 
 // savedText says where the changed model was written, and which values from the command line it contains.

@@ -62,7 +62,7 @@ func (o *overview) assemble() *document {
 	blocks = append(blocks, r.limitedNotes(o.notes()), nextBlock(o.nextStep()))
 
 	header, legend := r.heading(o.shownValues, false /* nothing else is approximate */)
-	blocks = slices.Insert(blocks, 0, legendBlock(legend))
+	blocks = withLegend(legend, blocks...)
 	return &document{title: r.Model, file: r.File, header: header, caveat: r.caveat(), blocks: blocks}
 }
 

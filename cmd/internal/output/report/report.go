@@ -207,7 +207,7 @@ func (r *Report) completeDocument(width int) *document {
 	notes := r.notesAbout(r.tabulatedValues(), isExpected)
 	blocks = append(blocks, notesBlock(r.withPlaces(notes)))
 	header, legend := r.heading(o.shownValues, false /* nothing else is approximate */)
-	blocks = slices.Insert(blocks, 0, legendBlock(legend))
+	blocks = withLegend(legend, blocks...)
 	return &document{title: r.Model, file: r.File, header: header, caveat: r.caveat(), blocks: blocks}
 }
 

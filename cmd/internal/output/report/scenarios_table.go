@@ -18,7 +18,7 @@ import (
 func (r *Report) scenarioDocument(width int) *document {
 	t := r.scenarioTable()
 	header, legend := r.heading(t.shown, false /* nothing else is approximate */)
-	blocks := []table{legendBlock(legend)}
+	var blocks []table
 	room := width
 	if t.caption != nil {
 		room -= len(margin) - 1
@@ -32,6 +32,7 @@ func (r *Report) scenarioDocument(width int) *document {
 		return d.Severity != model.Note || len(summary.Optimistic([]model.Diagnostic{d})) == 0
 	})
 	blocks = append(blocks, notesBlock(caveats))
+	blocks = withLegend(legend, blocks...)
 	return &document{title: r.Model, file: r.File, header: header, caveat: r.caveat(), blocks: blocks}
 }
 

@@ -25,7 +25,7 @@ func (o *overview) serviceTable() table {
 		o.shownValues = append(o.shownValues, listed.valuesIn(columns)...)
 	}
 	if leftOut > 0 {
-		t.footnotes = []string{plural(leftOut, "1 more service: see --all", "%d more services: see --all")}
+		t.footnotes = append(t.footnotes, plural(leftOut, "1 more service: see --all", "%d more services: see --all"))
 	}
 	return t
 }

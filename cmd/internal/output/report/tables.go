@@ -292,6 +292,7 @@ func (r *Report) resultTable(columns []column) (t table) {
 		titles.Add(r.Results[i].Name, r.Results[i].Title)
 	}
 	previousKind := ""
+	var withHours []string // the rows that count only service hours
 	for _, i := range r.indexesByKind() {
 		res := &r.Results[i]
 		row := []string{chart.Clean(summary.NameWithTitle(res.Name, titles.Distinct(res.Name, res.Title)))}
@@ -310,12 +311,24 @@ func (r *Report) resultTable(columns []column) (t table) {
 			}
 		}
 		t.rows = append(t.rows, row)
+		if hasServiceHours(res.Measures) {
+			withHours = append(withHours, row[0])
+		}
+	}
+	if withHours != nil && slices.ContainsFunc(columns, func(c column) bool { return c.measure == model.Downtime }) {
+		t.footnotes = []string{"The downtime of " + model.JoinNames(withHours) + " counts only service hours."}
 	}
 	t.rows = mergeCopyRows(t.rows) // merges the equal rows of replicas, such as web[1] and web[2]
 	for _, c := range columns {
 		t.head = append(t.head, c.head)
 	}
 	return t
+}
+
+// hasServiceHours reports whether the yearly downtime among measures counts only a part of the year.
+func hasServiceHours(measures Measures) bool {
+	const nearlyAll = 0.999 // allows for rounding errors
+	return measures[model.Downtime].Value > 0 && countedYear(measures) < nearlyAll*model.Year
 }
 
 // indexesByKind returns the indexes of r.Results, with the results of each kind together.

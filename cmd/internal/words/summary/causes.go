@@ -255,7 +255,7 @@ func (c Cause) Name() string {
 	switch {
 	case count > 1 && c.isUnranked:
 		return fmt.Sprintf("%d outside services", count)
-	case count > 1 && countedNouns[c.Cause] != "":
+	case count > 1 && countedNouns[c.Cause] != "" && !c.holdsCopies():
 		return c.largestNames()
 	case c.Cause == "maintenance":
 		return GroupName(c.Cost.Name, c.Cause)
@@ -267,8 +267,14 @@ func (c Cause) Name() string {
 	return nameOf(c.Cost)
 }
 
+// holdsCopies reports whether the causes of a row are different copies of one declaration.
+func (c Cause) holdsCopies() bool {
+	declared := func(entry model.Cost) string { return GroupName(nameOf(entry), c.Cause) }
+	return len(lists.UniqueBy(c.Entries, declared)) == 1 && len(lists.UniqueBy(c.Entries, nameOf)) == len(c.Entries)
+}
+
 // largestNames names as many causes of a row as fit, the largest first, as in "cart, pay and 6 more". If no name fits,
-// or the causes are copies of one thing, it only counts them, as in "8 services".
+// it only counts them, as in "8 services".
 func (c Cause) largestNames() string {
 	const widest = 24
 	// Compare in single precision, so that rounding errors do not reorder equal causes.
@@ -277,8 +283,8 @@ func (c Cause) largestNames() string {
 	for _, entry := range slices.SortedStableFunc(slices.Values(c.Entries), byShare) {
 		names = append(names, nameOf(entry))
 	}
-	areCopies := len(lists.UniqueBy(names, model.Unindexed)) == 1
-	for listed := min(len(names), minGrouped); listed > 0 && !areCopies && c.Cause != "link"; listed-- {
+	isRepeated := len(lists.UniqueBy(names, model.Unindexed)) == 1 // such as a component that waits for several others
+	for listed := min(len(names), minGrouped); listed > 0 && !isRepeated && c.Cause != "link"; listed-- {
 		if text := lists.And(lists.Few(names, listed)); len(text) <= widest {
 			return text
 		}
