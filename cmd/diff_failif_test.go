@@ -232,8 +232,9 @@ var gateTests = []gateTest{
 
 	// Further replicas.
 	{name: "further replica", old: checkedPods, new: strings.Replace(checkedPods, "x 3", "x 4", 1),
-		condition: single, want: "like the other replicas"},
-	{name: "fewer replicas", old: checkedPods, new: strings.Replace(checkedPods, "x 3", "x 2", 1), condition: single, code: 1},
+		condition: single, want: "shop.pod[1] (failed undetected) and 2 more"},
+	{name: "fewer replicas", old: checkedPods, new: strings.Replace(checkedPods, "x 3", "x 2", 1),
+		condition: single, code: 1, want: "(failed undetected) of"},
 	{name: "further replica with more impact", old: checkedPods, new: twoPods + "service shop { runs 4 of pod x 4 }",
 		condition: single, code: 1, want: "shop.pod[4]"},
 	{name: "another existing zone",
@@ -253,7 +254,7 @@ var gateTests = []gateTest{
 
 	// The new version describes less, or has a second reading.
 	{name: "backup deleted", old: withBackup(backup), new: withBackup(""),
-		condition: fails, code: 3, want: "may be too good: `loses data` no longer has an effect"},
+		condition: fails, code: 3, want: "may be too good: lost data of db is no longer restored"},
 	{name: "no backup before either", old: withBackup(""), new: strings.Replace(withBackup(""), "1h", "9m", 1), condition: fails},
 	{name: "backup of another service deleted", old: withBackup(backup) + twoPods + "service web { needs pod slo 99% }",
 		new:       withBackup("") + twoPods + "service web { needs pod hits 50% slo 99% }",

@@ -274,14 +274,19 @@ func (c *VersionComparison) addEffects(before, after *Version) {
 			continue
 		}
 		c.Edited = true
-		c.Omissions = append(c.Omissions, c.InstantDetections(p)...)
+		c.Omissions = append(c.Omissions, c.InstantFailovers(p)...)
 		c.Omissions = append(c.Omissions, c.LostPlacements(p, emptied)...)
+		var explained []string // the keywords of the idle clauses that would only repeat an omission
+		if lost := c.LostRestores(p); lost != nil {
+			c.Omissions = append(c.Omissions, lost...)
+			explained = append(explained, "loses")
+		}
 		if o, found := c.UncheckedLoad(p); found {
 			c.Omissions = append(c.Omissions, o)
-			continue
+			explained = append(explained, "capacity", "demand", "priority")
 		}
 		for _, clause := range idle {
-			if slices.Contains(is.behind(p.After), clause.statement) {
+			if !slices.Contains(explained, clause.keyword) && slices.Contains(is.behind(p.After), clause.statement) {
 				c.Omissions = append(c.Omissions, judge.IdleClause(name, clause.text))
 			}
 		}

@@ -294,6 +294,15 @@ require shop.outages <= 1/y`
 	placed := strings.Replace(design, "needs pg", "needs pg in zone[1]", 1)
 	const otherDomain = "domain rack { fails every 9y repair 1h }\n"
 	checked := strings.Replace(design, "2 in zone", "2 health check every 10s fall 3", 1)
+	const (
+		check   = "2 in zone health check every 10s fall 3"
+		backup  = "backup every 1h restore 3h"
+		onDB    = "service shop { needs db slo 99% }\ncomponent pg { fails every 1y repair 1h }\n"
+		standby = onDB + "standby db { pg x 2 detect 30s switch 1m lag 30s " + backup + " fails together every 25y repair 1h loses data }"
+		quorum  = onDB + "quorum db { pg x 3 elect 10s }"
+	)
+	store := strings.Replace(onDB, "1h", "1h loses data", 1) + "store db { pg x 2 read 1 write 1 " + backup + " }"
+	soft := strings.Replace(design, "service shop", "service app", 1) + "\nservice shop { needs pg optional app }"
 	for _, test := range []struct {
 		text      string
 		edit      []string
@@ -317,6 +326,20 @@ require shop.outages <= 1/y`
 		{placed, []string{"needs pg in zone[1]", ""}, gate.RequirementFails, gate.False},
 		{design, []string{"in zone", "in rack", domain, domain + otherDomain}, gate.RequirementFails, gate.Unknown},
 		{strings.Replace(design, "<= 1/y", "<= 99/y", 1), []string{"optional", "needs", "% repair 1h", "%"}, gate.RequirementBreaks, gate.True},
+		{standby, []string{backup, ""}, gate.RequirementBreaks, gate.Unknown},
+		{standby, []string{backup, "", "loses data", ""}, gate.RequirementBreaks, gate.False},
+		{standby, []string{"restore 3h", "restore 1h"}, gate.RequirementBreaks, gate.False},
+		{store, []string{backup, ""}, gate.RequirementBreaks, gate.Unknown},
+		{store, []string{backup, "", "pg", "disk", "1y", "2y"}, gate.RequirementBreaks, gate.Unknown},
+		{standby, []string{"detect 30s switch 1m", ""}, gate.RequirementBreaks, gate.Unknown},
+		{standby, []string{"switch 1m", ""}, gate.RequirementBreaks, gate.Unknown},
+		{standby, []string{"switch 1m", "switch 1s"}, gate.RequirementBreaks, gate.False},
+		{standby, []string{"detect 30s switch 1m", "switch 90s"}, gate.RequirementBreaks, gate.False},
+		{quorum, []string{"elect 10s", ""}, gate.RequirementBreaks, gate.Unknown},
+		{design, []string{"2 in zone", check}, gate.SinglePointAppears, gate.False},
+		{design, []string{"2 in zone", check, "600 rps", "300 rps"}, gate.SinglePointAppears, gate.True},
+		{strings.Replace(design, "x 2", "x 3", 1), []string{"3 in zone", check}, gate.SinglePointAppears, gate.True},
+		{soft, []string{"2 in zone", check, "optional app", "needs app"}, gate.SinglePointAppears, gate.True},
 		{checked, []string{"10s", "5s"}, gate.RequirementFails, gate.False},
 		{design, []string{"4h", "1h"}, gate.RequirementWorsens, gate.False},
 		{design, []string{"4h", "1h", "90d", "89d"}, gate.RequirementWorsens, gate.True},
@@ -326,6 +349,17 @@ require shop.outages <= 1/y`
 		if f := (gate.Condition{Text: test.condition}).Check(changes, nil); f.Reason != test.want {
 			t.Errorf("%q: %s has the reason %d, want %d", test.edit, f, f.Reason, test.want)
 		}
+	}
+}
+
+func TestUncheckedLoadHidesNoOtherOmission(t *testing.T) {
+	c := lawCase{T: t, ctx: t.Context(), text: `component pg { fails every 1y repair 1h capacity 9 rps }
+standby db { pg x 2 switch 1m succeeds 90% else 1h }
+service shop { demand 5 rps needs db }`}
+	edited := strings.NewReplacer("demand 5 rps", "", "succeeds 90%", "").Replace(c.text)
+	got := c.differ(DecideOptions{NoFixes: true})(edited).Omissions
+	if len(got) != 2 || !strings.Contains(got[0].Reason, "load") || !strings.Contains(got[1].Reason, "else") {
+		t.Errorf("got %+v, want the load and the `else`", got)
 	}
 }
 

@@ -15,7 +15,7 @@ type CutChange struct {
 	Target string
 	How    string  // Appears, Vanishes, Worsens or Improves
 	Before float64 // the share of requests that failed in the old version, if both have the cut set
-	Like   string  // for a single point of failure that appears, an old one whose place it only takes or shares
+	Like   string  // for a single point of failure that appears, the old failure whose place it only takes or shares
 
 	// Remains marks a single point of failure that vanishes only to appear for another stage of its outages, or with
 	// another owner.
@@ -48,9 +48,13 @@ func CompareCuts(before, after *Version) []CutChange {
 			continue
 		}
 		appeared := unmatchedCuts(is, was, Appears)
+		checked := points.newlyChecked(was.Target, is.Target)
 		for _, c := range appeared {
 			if len(c.Events) == 1 {
 				c.Like = points.predecessor(c.Cut, was, is)
+				if e := c.Events[0]; c.Like == "" && checked[e.Name] && isUndetected(e) {
+					c.Like = e.Name
+				}
 			}
 			changes = append(changes, c)
 		}
@@ -132,8 +136,8 @@ func unmatchedCuts(x, other *model.Explanation, how string) (changes []CutChange
 
 // changedCuts returns the cut sets that both versions have, but that make a different share of the requests fail.
 func changedCuts(was, is *model.Explanation) (changes []CutChange) {
-	before := failingByKey(was.Cuts.Listed)
-	for _, c := range is.Cuts.Listed {
+	before := failingByKey(knownCuts(was))
+	for _, c := range knownCuts(is) {
 		failing, known := before[cutKey(c)]
 		if !known || math.Abs(c.Failing-failing) < MinFailingChange {
 			continue

@@ -105,3 +105,12 @@ func TestCompareCuts(t *testing.T) {
 		}
 	}
 }
+
+func TestUnlistedSinglePointWorsens(t *testing.T) {
+	unlisted := func(failing float64) *model.Explanation {
+		return &model.Explanation{Singles: []model.Single{{Event: model.Event{Name: "db"}, Failing: failing}}}
+	}
+	if got := changedCuts(unlisted(0.2), unlisted(1)); len(got) != 1 || got[0].How != Worsens {
+		t.Errorf("got %+v, want one cut set that worsens", got)
+	}
+}

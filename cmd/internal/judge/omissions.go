@@ -1,6 +1,7 @@
 package judge
 
 import (
+	"cmp"
 	"maps"
 	"slices"
 	"strings"
@@ -111,25 +112,125 @@ func componentsOf(sys *model.System, t *model.Target) map[string][]int {
 	return named
 }
 
-// InstantDetections returns an omission for each pool of replicas that has lost its health check, and has no other time
-// for detection. Its failures then count as noticed at once.
-func (c *Changes) InstantDetections(p Pair) (omissions []Omission) {
-	takesTime := func(m model.Mode) bool { return m.Detect != nil }
+// InstantFailovers returns an omission for each group that has lost the time which it takes to notice or replace a failed
+// member.
+func (c *Changes) InstantFailovers(p Pair) (omissions []Omission) {
+	add := func(reason, help string) {
+		omissions = append(omissions, Omission{Target: p.After.Name, OfRequests: true, Doubt: Doubt{Reason: reason, Help: help}})
+	}
 	before, after := componentsOf(c.Before.System, p.Before), componentsOf(c.After.System, p.After)
 	for _, name := range slices.Sorted(maps.Keys(after)) {
 		if before[name] == nil || len(after[name]) == 1 {
 			continue
 		}
 		was, is := &c.Before.System.Parts[before[name][0]], &c.After.System.Parts[after[name][0]]
-		wasChecked := was.Health != nil && !was.Health.Standby && was.Health.Check.Every > 0
-		if wasChecked && slices.ContainsFunc(was.Modes, takesTime) && !slices.ContainsFunc(is.Modes, takesTime) {
-			omissions = append(omissions, Omission{Target: p.After.Name, OfRequests: true, Doubt: Doubt{
-				Reason: "failures of " + name + " now count as noticed at once",
-				Help:   "Restore the `health check`, or give " + is.Template + " a time such as `detect 5m`.",
-			}})
+		if waitsForHealthCheck(was) && isNoticedAtOnce(is) {
+			add("failures of "+name+" now count as noticed at once",
+				"Restore the `health check`, or give "+is.Template+" a time such as `detect 5m`.")
+		}
+	}
+	was, is := failoversOf(c.Before.System, p.Before), failoversOf(c.After.System, p.After)
+	for _, name := range slices.Sorted(maps.Keys(is)) {
+		if lost := is[name].lostSince(was[name]); lost != nil {
+			add("a failover of "+name+" now takes no time to "+strings.Join(lost, " or "),
+				"Give "+name+" a time above 0 for `"+strings.Join(lost, "` and `")+"`, even if it is short.")
 		}
 	}
 	return omissions
+}
+
+func isNoticedAtOnce(p *model.Part) bool {
+	return !slices.ContainsFunc(p.Modes, func(m model.Mode) bool { return m.Detect != nil })
+}
+
+// waitsForHealthCheck reports whether p is a replica that gets requests until a health check notices its failure.
+func waitsForHealthCheck(p *model.Part) bool {
+	return p.Health != nil && !p.Health.Standby && p.Health.Check.Every > 0 && !isNoticedAtOnce(p)
+}
+
+// failoverSteps has the mean time of each step of a failover, by its keyword.
+type failoverSteps map[string]float64
+
+// failoversOf returns the steps of the standbys and quorums that t depends on, by their names without indexes.
+func failoversOf(sys *model.System, t *model.Target) map[string]failoverSteps {
+	mean := func(law interface{ Mean() float64 }) float64 {
+		if law == nil {
+			return 0
+		}
+		return law.Mean()
+	}
+	named := map[string]failoverSteps{}
+	for node, isNeeded := range sys.Below(t.Node) {
+		switch n := &sys.Nodes[node]; {
+		case !isNeeded:
+		case n.Kind == model.Standby:
+			named[model.Unindexed(sys.NameOf(node))] = failoverSteps{"detect": mean(n.Waiting.Detect), "switch": mean(n.Waiting.Switch)}
+		case n.Kind == model.Quorum:
+			named[model.Unindexed(sys.NameOf(node))] = failoverSteps{"elect": mean(n.Elect)}
+		}
+	}
+	return named
+}
+
+// lostSince returns the steps that have lost their time, unless the other steps have taken it over.
+func (s failoverSteps) lostSince(earlier failoverSteps) (keywords []string) {
+	if !exceeds(earlier.meanTime(), s.meanTime()) {
+		return nil
+	}
+	for _, keyword := range slices.Sorted(maps.Keys(s)) {
+		if s[keyword] == 0 && earlier[keyword] > 0 {
+			keywords = append(keywords, keyword)
+		}
+	}
+	return keywords
+}
+
+func (s failoverSteps) meanTime() (total float64) {
+	for _, seconds := range s {
+		total += seconds
+	}
+	return total
+}
+
+// LostRestores returns an omission for each backup that is gone although its data can still be lost. The model then
+// counts a component as working as soon as it is repaired, without its data.
+func (c *Changes) LostRestores(p Pair) (omissions []Omission) {
+	sys := c.After.System
+	before, after := backupsOf(c.Before.System), backupsOf(sys)
+	lost := map[string]bool{}
+	for _, part := range sys.Relevant([]model.Target{*p.After}) {
+		name := model.Unindexed(sys.Parts[part].Name)
+		owner := cmp.Or(before[name], before[model.Unindexed(sys.Parts[part].Group)])
+		if owner != "" && after[name] == "" && after[owner] == "" && sys.Loses(&model.Store{Parts: []int{part}}) {
+			lost[owner] = true
+		}
+	}
+	for _, name := range slices.Sorted(maps.Keys(lost)) {
+		omissions = append(omissions, Omission{Target: p.After.Name, Doubt: Doubt{
+			Reason: "lost data of " + name + " is no longer restored",
+			Help:   "Give " + name + " a `backup` again. If you removed that on purpose, review the results by hand.",
+		}})
+	}
+	return omissions
+}
+
+// backupsOf maps each declaration with a `backup`, and the parts that can lose its data, to the name of the declaration.
+// The names have no indexes.
+func backupsOf(sys *model.System) map[string]string {
+	owners := map[string]string{}
+	for _, p := range sys.Protections {
+		if p.Backup == 0 {
+			continue
+		}
+		owner := model.Unindexed(p.Name)
+		owners[owner] = owner
+		for _, part := range append([]int{p.Whole}, p.Holders...) {
+			if part != model.None {
+				owners[model.Unindexed(sys.Parts[part].Name)] = owner
+			}
+		}
+	}
+	return owners
 }
 
 // UncheckedLoad returns the omission if the new version no longer compares a `demand` of the target with a `capacity`.

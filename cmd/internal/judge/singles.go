@@ -81,6 +81,35 @@ func (s succession) predecessor(c model.Cut, was, is *model.Explanation) (name s
 	return name
 }
 
+// newlyChecked returns the names of the replicas that have gained a health check, and of the domains around them. The
+// old version needed them too, and only assumed that their failures are noticed at once. A pool that has shrunk is left
+// out, because each of its failures affects more requests.
+func (s succession) newlyChecked(was, is model.Target) map[string]bool {
+	names := map[string]bool{}
+	before := componentsOf(s.before.sys.Hard(), &was)
+	for name, replicas := range componentsOf(s.after.sys, &is) {
+		old := before[name]
+		if old == nil || len(old) > len(replicas) || !isNoticedAtOnce(&s.before.sys.Parts[old[0]]) {
+			continue
+		}
+		for _, replica := range replicas {
+			if waitsForHealthCheck(&s.after.sys.Parts[replica]) {
+				for _, part := range s.after.sys.WithEnclosing(replica) {
+					names[s.after.sys.Parts[part].Name] = true
+				}
+			}
+		}
+	}
+	return names
+}
+
+// isUndetected reports whether e lasts only until a failure is noticed.
+func isUndetected(e model.Event) bool {
+	return !slices.ContainsFunc(strings.Split(e.How, " or "), func(how string) bool {
+		return how != model.Lost.String() && how != model.Refusing.String()
+	})
+}
+
 // remains reports whether the component or domain of c, an old single point, is among the single points that appear.
 func (s succession) remains(c model.Cut, appeared []CutChange) bool {
 	old := s.before.pointOf(c.Events[0], s.after)

@@ -193,8 +193,12 @@ func (f *Finding) checkSinglePoints(changes *judge.Changes) {
 func (f *Finding) addWorsePoints(cuts []judge.CutChange) {
 	for _, c := range cuts {
 		if c.IsForTheWorse() && len(c.Events) == 1 {
+			name := c.Events[0].String()
+			if c.Events[0].Detail != "" {
+				name = c.Events[0].Label()
+			}
 			owner := " of " + c.Target // An event such as "deploys of shop" names it already.
-			f.add(True, strings.TrimSuffix(c.Events[0].String(), owner)+owner)
+			f.add(True, strings.TrimSuffix(name, owner)+owner)
 		}
 	}
 }

@@ -93,7 +93,7 @@ type (
 		Probability *float64 `json:"probability,omitempty" schema:"probability"`
 		Failing     float64  `json:"failing" schema:"probability"` // the share of requests that fail when these events are the only failures
 		Before      *float64 `json:"failing_before,omitempty" schema:"probability"`
-		Like        string   `json:"like,omitempty"`    // if a single point of failure appears only as a further replica of an old one or in its place, that old one, which had no smaller impact
+		Like        string   `json:"like,omitempty"`    // if a single point of failure appears only as a further replica of an old one or in its place, that old one, which had no smaller impact; or the component or domain whose failures counted as noticed at once before a health check was added
 		Remains     bool     `json:"remains,omitempty"` // true if a single point of failure vanishes, but its component or domain appears as another one
 	}
 )

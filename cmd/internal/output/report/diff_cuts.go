@@ -25,6 +25,11 @@ func (c cutChange) isForTheWorse() bool {
 	return judge.CutChange{How: c.How, Like: c.Like}.IsForTheWorse()
 }
 
+// isFurtherReplica reports whether the cut set only repeats an old single point of failure for another replica.
+func (c cutChange) isFurtherReplica() bool {
+	return c.Like != "" && model.Unindexed(c.Like) == model.Unindexed(c.Events[0])
+}
+
 // labels returns the events of the cut set in words for people.
 func (c cutChange) labels() []string {
 	if len(c.Labels) != len(c.Events) {
@@ -70,6 +75,9 @@ func (d *Diff) singlePointsBlock() table {
 	var bad, good []string
 	textWithoutServices := func(c cutChange) string { return d.singlePointText(c, noScope) }
 	changed := slices.DeleteFunc(d.changedSinglePoints(), func(c cutChange) bool { return c.Remains })
+	if !d.Complete {
+		changed = d.foldReplicas(slices.DeleteFunc(changed, cutChange.isFurtherReplica))
+	}
 	for _, same := range lists.Group(changed, textWithoutServices) {
 		var names []string
 		for _, c := range same {
@@ -94,6 +102,25 @@ func (d *Diff) singlePointsBlock() table {
 	return textBlock(lines...)
 }
 
+// foldReplicas merges the replicas that are still single points of failure, and have the same harmless change.
+func (d *Diff) foldReplicas(changes []cutChange) (folded []cutChange) {
+	kind := func(c cutChange) string {
+		if c.Like != "" || c.How == howImproves {
+			return c.Name + model.Unindexed(d.singlePointText(c, noScope))
+		}
+		return c.Name + d.singlePointText(c, noScope)
+	}
+	for _, same := range lists.Group(changes, kind) {
+		c := same[0]
+		if len(same) > 1 {
+			c = slices.MinFunc(same, func(a, b cutChange) int { return slices.Compare(a.Events, b.Events) })
+			c.Labels = []string{fmt.Sprintf("%s and %d more", c.labels()[0], len(same)-1)}
+		}
+		folded = append(folded, c)
+	}
+	return folded
+}
+
 // singlePointText returns a sentence about the change of a cut set with at most one event. scope names the services
 // that it concerns, as in " for shop", or is "".
 func (d *Diff) singlePointText(c cutChange, scope string) string {
@@ -113,7 +140,7 @@ func (d *Diff) singlePointText(c cutChange, scope string) string {
 		return fmt.Sprintf("Single point of failure%s: %s (affects %s of requests)", scope, event, c.failingChange())
 	case c.Like != "":
 		relation := "not a new dependency"
-		if model.Unindexed(c.Like) == model.Unindexed(c.Events[0]) {
+		if c.isFurtherReplica() {
 			relation = "like the other replicas"
 		}
 		return fmt.Sprintf("Single point of failure%s: %s (%s, affects %s of requests)",
