@@ -2,188 +2,249 @@ package cmd_test
 
 import (
 	"encoding/json"
-	"fmt"
 	"math"
-	"math/rand/v2"
-	"os"
 	"path/filepath"
-	"regexp"
 	"slices"
 	"strings"
 	"testing"
 
-	"gonum.org/v1/gonum/stat/distuv"
+	"nines/cmd/analysis"
+	"nines/cmd/internal/analyze"
+	"nines/cmd/internal/editor/live"
+	"nines/cmd/internal/input/compiled"
+	"nines/cmd/internal/input/load"
+	"nines/cmd/internal/output/present"
+	"nines/cmd/internal/output/report"
+	"nines/model"
+	"nines/model/modeltest"
 )
 
-// A disturbedSystem is a random tree of services below web, whose metrics are hard to attribute.
-type disturbedSystem struct {
-	fakePrometheus
-	random   *rand.Rand
-	database []float64 // by minute: the error ratio of a database that the metrics do not show
-	services int
+// A view is what one command says about a model, in the form of the JSON results.
+type view struct {
+	Results []struct {
+		Name     string
+		Measures map[model.Measure]viewedValue
+		Budget   []viewedCause
+	}
+	Requirements []struct{ Status model.Status }
 }
 
-func (s *disturbedSystem) sometimes(p float64) bool { return s.random.Float64() < p }
-
-// outages returns the error ratio in each minute, for some outages of up to the given length.
-func (s *disturbedSystem) outages(count, longest int, ratio float64) []float64 {
-	ratios := make([]float64, s.minutes)
-	for range count {
-		start := 60 + s.random.IntN(s.minutes-60-2*longest)
-		copy(ratios[start:], slices.Repeat([]float64{ratio}, longest-s.random.IntN(1+longest*3/4)))
-	}
-	return ratios
+// A viewedValue is a value in a view. The bounds are nil if the value is exact, or if its error is unknown.
+type viewedValue struct {
+	Value     *float64
+	Method    model.Method
+	Low, High *float64
 }
 
-// record adds a call, with whole numbers of failures. It records no requests in the minutes in which cut is 1.
-func (s *disturbedSystem) record(client, server string, total float64, ratios, cut []float64) {
-	failed := make([]float64, s.minutes)
-	for m, p := range ratios {
-		failed[m] = distuv.Binomial{N: total, P: min(p, 1), Src: s.random}.Rand()
-	}
-	counts := func(m int) (float64, float64) { return total * (1 - cut[m]), failed[m] * (1 - cut[m]) }
-	s.calls = append(s.calls, fakeCall{client: client, server: server, counts: counts})
+// A viewedCause is a cause of downtime in a view. The bounds are nil unless the cause is simulated.
+type viewedCause struct {
+	Name, Cause string
+	Share       float64
+	Downtime    *float64 // nil if Share refers to the end of a mission
+	Low, High   *float64
 }
 
-// add adds a service and its dependencies, and returns its error ratio in each minute.
-func (s *disturbedSystem) add(name string, total float64, depth int, cut []float64) []float64 {
-	none := make([]float64, s.minutes)
-	ratios := s.outages(s.random.IntN(3), 30, 1)
-	inherit := func(from []float64, hits, tries float64) {
-		for m := range ratios {
-			ratios[m] += (1 - ratios[m]) * hits * math.Pow(from[m], tries)
-		}
-	}
-	if s.sometimes(0.3) { // steady errors
-		inherit(slices.Repeat([]float64{0.01 * s.random.Float64()}, s.minutes), 1, 1)
-	}
-	if s.sometimes(0.3) { // blips
-		inherit(s.outages(10, 1, 0.1), 1, 1)
-	}
-	if s.sometimes(0.2) { // a brownout
-		inherit(s.outages(1, 30, 0.4), 1, 1)
-	}
-	if depth > 0 && s.sometimes(0.4) {
-		inherit(s.database, 1, 1)
-	}
-	for range []int{2 + s.random.IntN(2), s.random.IntN(3), 0}[depth] {
-		s.services++
-		server := fmt.Sprint("s", s.services)
-		kinds := []struct{ share, hits, tries float64 }{{1, 1, 1}, {1, 1, 3}, {1, 0, 1}, {0.4, 0.4, 1}, {0.02, 0.02, 1}}
-		kind := kinds[s.random.IntN(len(kinds))]
-		sent := math.Ceil(total * kind.share)
-		below := s.add(server, sent, depth+1, cut)
-		s.record(name, server, sent, below, cut)
-		inherit(below, kind.hits, kind.tries)
-		if s.sometimes(0.3) { // health checks
-			s.record("user", server, 24, none, none)
-		}
-		if depth > 0 && kind.hits == 1 && s.sometimes(0.3) { // a cycle
-			s.record(server, name, math.Ceil(sent/10), below, cut)
-		}
-	}
-	return ratios
-}
-
-// newDisturbedSystem returns two days of metrics, and the true unavailability of web.
-func newDisturbedSystem(seed uint64) (*fakePrometheus, float64) {
-	const requests = 2000
-	s := &disturbedSystem{fakePrometheus: fakePrometheus{minutes: 2880}, random: rand.New(rand.NewPCG(seed, 1))}
-	s.database = s.outages(s.random.IntN(3), 40, 1)
-	cut := s.outages(s.random.IntN(3)/2, 60, 1) // users cannot reach web, which only a slow probe shows
-	ratios := s.add("web", requests, 0, cut)
-	s.record("gateway", "web", requests, ratios, cut)
-	s.probe = func(m int) float64 { return []float64{1 - cut[m], math.NaN()}[m%2] }
-	truth := 0.0
-	for m := range ratios {
-		truth += max(ratios[m], cut[m]) / float64(s.minutes)
-	}
-	return &s.fakePrometheus, truth
-}
-
-// evaluatedDowntime returns the unavailability of a service in a model, and whether eval says that the model differs
-// from its data.
-func evaluatedDowntime(t *testing.T, file, service string) (unavailability float64, warned bool) {
+// viewOf converts anything that has the JSON form of a report.
+func viewOf(t *testing.T, r any) (v view) {
 	t.Helper()
-	// Ranges and the shapes of repair times do not change the result, and are slow to evaluate.
-	text := regexp.MustCompile(` \(\S+ to \S+\)|lognormal\(mean |, sigma [\d.]+\)`).ReplaceAllString(read(t, file), "")
-	code, stdout, stderr := run("eval", reportModel(t, text), "--service", service, "--format", "json")
-	var report struct {
-		Results []struct {
-			Measures struct{ Unavailability struct{ Value float64 } }
+	text, isText := r.(string)
+	if !isText {
+		data, err := json.Marshal(r)
+		if err != nil {
+			t.Fatal(err)
 		}
+		text = string(data)
 	}
-	if err := json.Unmarshal([]byte(stdout), &report); err != nil || code != 0 {
-		t.Fatalf("exit code %d, %v\n%s%s", code, err, stderr, text)
+	if err := json.Unmarshal([]byte(text), &v); err != nil {
+		t.Fatalf("%v in %s", err, text)
 	}
-	warned = regexp.MustCompile("W195|N273").MatchString(stdout + stderr)
-	return report.Results[0].Measures.Unavailability.Value, warned
+	return v
 }
 
-func TestImportReproducesDisturbedMetrics(t *testing.T) {
-	systems := uint64(10)
-	if os.Getenv("LONG") != "" {
-		systems = 100
+// viewOfResults returns the view of typed results and verdicts.
+func viewOfResults(t *testing.T, sys *model.System, results []model.Result, verdicts []model.Verdict) view {
+	t.Helper()
+	r := report.Check{Report: report.New("eval", report.NewInput("", "", nil, sys), sys)}
+	r.SetResults(results)
+	r.SetVerdicts(verdicts)
+	return viewOf(t, r)
+}
+
+// plausible returns the range in which the true value lies according to v. It doubles a confidence interval, because
+// the test compares hundreds of them. An approximation of unknown error rules nothing out.
+func (v viewedValue) plausible() (low, high float64) {
+	const rounding = 1e-6
+	switch {
+	case v.Value == nil || v.Method != model.Exact && (v.Low == nil || v.High == nil):
+		return 0, math.Inf(1)
+	case v.Method == model.Exact:
+		return *v.Value * (1 - rounding), *v.Value * (1 + rounding)
+	case v.Method == model.Simulated:
+		return 2**v.Low - *v.Value, 2**v.High - *v.Value
 	}
-	warnings := uint64(0)
-	for seed := range systems {
-		f, truth := newDisturbedSystem(seed)
-		file := filepath.Join(t.TempDir(), "m.nines")
-		runOn(t, f.start(t), 0, "import", "prometheus", "-o", file)
-		got, warned := evaluatedDowntime(t, file, "web")
-		if strings.Contains(read(t, file), "[differs") && math.Abs(got-truth)*float64(f.minutes) > 1 {
-			t.Errorf("seed %d: got %g with only a note, want %g", seed, got, truth)
-		}
-		if warned {
-			warnings++
-			t.Logf("seed %d: a warning for %.2f times the true downtime", seed, got/truth)
-		} else if math.Abs(got/truth-1) > 0.2 {
-			t.Errorf("seed %d: got %g without a warning, want %g\n%s", seed, got, truth, read(t, file))
+	return *v.Low * (1 - rounding), *v.High * (1 + rounding)
+}
+
+// isTopCause reports whether cause is the largest of causes, or cannot be told from the largest.
+func isTopCause(cause viewedCause, causes []viewedCause) bool {
+	top := causes[0]
+	return slices.ContainsFunc(causes, func(c viewedCause) bool {
+		isTied := c.Share >= top.Share*(1-1e-6) || c.High != nil && top.Low != nil && *c.High >= *top.Low
+		return c.Name == cause.Name && c.Cause == cause.Cause && isTied
+	})
+}
+
+// compareResults checks the values and the top cause of each result that both views have. It returns their number.
+func compareResults(t *testing.T, command string, got, want view) (compared int) {
+	t.Helper()
+	for _, r := range got.Results {
+		for _, other := range want.Results {
+			if r.Name != other.Name {
+				continue
+			}
+			compared++
+			for _, m := range []model.Measure{model.Unavailability, model.Outages, model.MTTF} {
+				low, high := r.Measures[m].plausible()
+				if wantLow, wantHigh := other.Measures[m].plausible(); low > wantHigh || high < wantLow {
+					t.Errorf("%s: the %s of %s is %g to %g, but eval has %g to %g", command, m, r.Name, low, high, wantLow, wantHigh)
+				}
+			}
+			// If nothing is repaired, explain is about the end of the mission, and eval about the steady state.
+			if r.Budget == nil || other.Budget == nil || r.Budget[0].Downtime == nil && other.Budget[0].Downtime != nil {
+				continue
+			}
+			if !isTopCause(r.Budget[0], other.Budget) && !isTopCause(other.Budget[0], r.Budget) {
+				t.Errorf("%s: the top cause of %s is %+v, but eval has %+v", command, r.Name, r.Budget[0], other.Budget[0])
+			}
 		}
 	}
-	t.Logf("%d of %d models have the warning", warnings, systems)
-	if warnings > systems/10 {
-		t.Error("want nine of ten without it")
+	return compared
+}
+
+// statuses returns the status of each requirement in v.
+func (v view) statuses() (list []model.Status) {
+	for _, q := range v.Requirements {
+		list = append(list, q.Status)
+	}
+	return list
+}
+
+// pageStatuses returns the status of each requirement on the watch page.
+func pageStatuses(page live.Answer) (list []model.Status) {
+	for _, q := range page.Requirements {
+		list = append(list, q.Status)
+	}
+	return list
+}
+
+// TestCommandsAgree runs models through eval, check, explain, report, graph, the watch page and the library. Their
+// values must agree within the stated errors, and their verdicts and top causes must be the same. Only eval and the
+// first answer of the watch page, which do not simulate requirements, may leave one undecided. With LONG=1, the test
+// covers all examples and realistic designs.
+func TestCommandsAgree(t *testing.T) {
+	files := []string{"../testdata/designs/improve-misses-replica.nines", "../testdata/designs/small-dr.nines"}
+	if modeltest.Long() {
+		designs, _ := filepath.Glob("../testdata/designs/*.nines")
+		examples, _ := filepath.Glob("../examples/*.nines")
+		files = slices.Concat(designs, examples)
+	}
+	for _, file := range files {
+		t.Run(filepath.Base(file), func(t *testing.T) {
+			t.Parallel()
+			testCommandsAgree(t, file)
+		})
 	}
 }
 
-// web needs api, whose outages last an hour in all. Each fails 0.5 % of the other requests by itself.
-func TestFitHandwrittenModel(t *testing.T) {
-	counts := func(errors float64) func(int) (float64, float64) {
-		return func(m int) (float64, float64) { return 1000, max(errors, 1000*during(m%1000, 400, 20)) }
-	}
-	f := &fakePrometheus{minutes: 2880, calls: []fakeCall{
-		{client: "user", server: "web", counts: counts(10)},
-		{client: "web", server: "api", counts: counts(5)},
-	}}
-	server := append(f.start(t), "--error-ratio", "ratio")
-	const want = (60 + 0.01*2820) / 2880
-	for _, api := range []string{"service api { runs pod x 2 }", "component api { availability 99% repair 1h }"} {
-		file := reportModel(t, "component pod { fails every 60d repair 1m }\nservice web { runs pod x 2 needs api }\n"+api)
-		runOn(t, server, 0, "fit", "--update", file)
-		if got, warned := evaluatedDowntime(t, file, "web"); warned || math.Abs(got/want-1) > 0.01 {
-			t.Errorf("got %g, want %g\n%s", got, want, read(t, file))
+// testCommandsAgree is TestCommandsAgree for one file.
+func testCommandsAgree(t *testing.T, file string) {
+	must := func(err error) {
+		t.Helper()
+		if err != nil {
+			t.Fatal(err)
 		}
-		wantPhrases(t, runOn(t, server, 0, "fit", "--update", file), "No changes")
 	}
-	other := reportModel(t, "service shop { fails every 1y repair 1h }\n")
-	wantPhrases(t, runOn(t, server, 2, "fit", "--update", other), "--map")
-}
-
-// Two days without an outage are no evidence against the default failures, but they are against hourly crashes.
-func TestCalmSystem(t *testing.T) {
-	calm := func(int) (float64, float64) { return 100, 0 }
-	f := &fakePrometheus{minutes: 2880, calls: []fakeCall{{client: "gateway", server: "web", counts: calm}}}
-	for i := range 6 {
-		f.calls = append(f.calls, fakeCall{client: "web", server: fmt.Sprint("s", i), counts: calm})
+	command := func(name string) view {
+		_, stdout, _ := run(name, file, "--format", "json")
+		return viewOf(t, stdout)
 	}
-	server := f.start(t)
-	file := filepath.Join(t.TempDir(), "m.nines")
-	wantPhrases(t, runOn(t, server, 0, "import", "prometheus", "-o", file), "!W195")
-	_, stdout, stderr := run("eval", file)
-	wantPhrases(t, stdout+stderr, "N273", "by chance", "!W195")
+	files := load.NewFiles(nil)
+	m, err := files.Open(t.Context(), []string{file}, compiled.Variant{})
+	must(err)
+	newAnalyzer := func() *analyze.Analyzer {
+		return &analyze.Analyzer{Model: m, Options: analyze.Options{Limits: analyze.NewLimits(), Seed: analyze.DefaultSeed}}
+	}
+	eval := command("eval")
+	check := command("check")
+	page, err := present.Page(t.Context(), newAnalyzer(), present.PageOptions{})
+	must(err)
 
-	file = reportModel(t, regexp.MustCompile(`param crash .*`).ReplaceAllString(read(t, file), "param crash = 1h"))
-	wantPhrases(t, runOn(t, server, 0, "import", "prometheus", "--update", file), "W195")
-	wantPhrases(t, read(t, file), "[disagrees: web]", "![differs")
+	// The analysis remembers the explanations that the graph has drawn.
+	drawing := newAnalyzer()
+	_, _, err = present.Graph(t.Context(), drawing, present.GraphOptions{View: present.DependsView})
+	must(err)
+	explanations, err := drawing.Overview(t.Context(), drawing.Headline())
+	must(err)
+	var drawn []model.Result
+	for _, x := range explanations {
+		drawn = append(drawn, x.Result)
+	}
+
+	library, err := analysis.Open(t.Context(), file, analysis.Options{})
+	must(err)
+	evaluation, err := library.Evaluate(t.Context())
+	must(err)
+	checked, err := library.Check(t.Context())
+	must(err)
+	fromLibrary := viewOfResults(t, m.System, evaluation.Results, checked.Verdicts)
+
+	compareResults(t, "check", check, eval) // It has no results if the model has no requirement.
+	for name, v := range map[string]view{
+		"explain":              command("explain"),
+		"report":               viewOf(t, page.Answer),
+		"the causes in report": viewOf(t, page.Explained.Report),
+		"graph":                viewOfResults(t, m.System, drawn, nil),
+		"the library":          fromLibrary,
+	} {
+		if compareResults(t, name, v, eval) == 0 {
+			t.Errorf("%s has no results", name)
+		}
+	}
+
+	request := live.Request{File: file, Text: m.Text(), Open: files.OpenUsed}
+	watched := live.Of(t.Context(), request)
+	first := watched
+	if watched.Summary.Pending {
+		watched = live.Complete(t.Context(), request)
+	}
+	_, shown, _ := run("eval", file)
+	shown = strings.Join(strings.Fields(shown), " ")
+	if strings.Contains(shown, watched.Summary.Subject+": ") { // The summary of eval is about this service alone.
+		texts := []string{watched.Summary.Answer}
+		if causes := watched.Summary.Causes; len(causes) > 1 {
+			texts = append(texts, causes[0].Downtime+" "+causes[0].Percent)
+		}
+		for _, text := range texts {
+			if !strings.Contains(shown, strings.Join(strings.Fields(text), " ")) {
+				t.Errorf("the watch page shows %q, but eval prints %s", text, shown)
+			}
+		}
+	}
+
+	want := check.statuses()
+	for name, got := range map[string][]model.Status{
+		"report":         viewOf(t, page.Required.Reports[0]).statuses(),
+		"the library":    fromLibrary.statuses(),
+		"the watch page": pageStatuses(watched),
+	} {
+		if !slices.Equal(got, want) {
+			t.Errorf("%s has the verdicts %v, but check has %v", name, got, want)
+		}
+	}
+	sameOrUndecided := func(got, want model.Status) bool { return got == want || got == model.Undecided }
+	for name, got := range map[string][]model.Status{"eval": eval.statuses(), "the first answer": pageStatuses(first)} {
+		if !slices.EqualFunc(got, want, sameOrUndecided) {
+			t.Errorf("%s has the verdicts %v, but check has %v", name, got, want)
+		}
+	}
 }
