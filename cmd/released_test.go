@@ -2,14 +2,17 @@ package cmd_test
 
 import (
 	"bytes"
+	"maps"
 	"os"
 	"os/exec"
 	"path/filepath"
 	"regexp"
+	"slices"
 	"strings"
 	"testing"
 
 	"nines/cmd"
+	"nines/model/modeltest"
 )
 
 // A savedFileTest is a command on files that an earlier version wrote.
@@ -56,8 +59,8 @@ var renderedDiffs = map[string]string{
 	"2.4": "Only other measures change (see --all): shop",
 }
 
-// TestReleased opens the files that earlier versions wrote, and builds programs that were written against their
-// packages. Each folder is named after the version of the JSON format that its release wrote.
+// TestReleased opens the files that earlier versions wrote. Each folder is named after the version of the JSON format
+// that its release wrote.
 func TestReleased(t *testing.T) {
 	folders, err := filepath.Glob("../testdata/released/*")
 	if err != nil || len(folders) != len(renderedDiffs) {
@@ -69,21 +72,25 @@ func TestReleased(t *testing.T) {
 			if err := os.CopyFS(dir, os.DirFS(folder)); err != nil {
 				t.Fatal(err)
 			}
-			build := exec.Command("go", "build", "-ldflags", "-s -w", "-o", filepath.Join(dir, "program.exe"), ".")
-			build.Dir = folder
-			if text, err := build.CombinedOutput(); err != nil {
-				t.Fatalf("%v\n%s", err, text)
-			}
 			t.Chdir(dir)
-			text, err := exec.Command("./program.exe", "shop.nines").CombinedOutput()
-			if err != nil || !availabilityLine.Match(text) {
-				t.Errorf("%v\n%s", err, text)
-			}
 			for _, test := range savedFileTests {
 				test.run(t)
 			}
 			savedFileTest{command: "render diff.json", want: renderedDiffs[filepath.Base(folder)]}.run(t)
 		})
+	}
+}
+
+// TestReleasedPrograms runs programs that were written against the packages of earlier versions. Each takes seconds to
+// link, so only the newest runs without LONG=1.
+func TestReleasedPrograms(t *testing.T) {
+	versions := slices.Sorted(maps.Keys(renderedDiffs))
+	for _, version := range versions[modeltest.Cases(len(versions)-1, 0):] {
+		program := exec.Command("go", "run", ".", "shop.nines")
+		program.Dir = filepath.Join("../testdata/released", version)
+		if text, err := program.CombinedOutput(); err != nil || !availabilityLine.Match(text) {
+			t.Errorf("%s: %v\n%s", version, err, text)
+		}
 	}
 }
 
