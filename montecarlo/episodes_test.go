@@ -199,3 +199,15 @@ func TestEstimateIgnoresSelection(t *testing.T) {
 		t.Errorf("got %+v", values)
 	}
 }
+
+func TestCausesIgnoreSelection(t *testing.T) {
+	sys := Load(t, "service inner { needs db }\n"+solvableDesign(0))
+	var results []model.Result
+	for _, explained := range [][]string{{"inner"}, append(targetNames(sys, mainTargets(sys)), "inner")} {
+		opts := Options{Causes: explained, Until: 0.045, Events: 1e6, Confidence: 0.95, NoLives: true, NoMission: true}
+		results = append(results, findSteadyStates(t.Context(), sys, opts, []int{0}, &Report{})[0].Result)
+	}
+	if !reflect.DeepEqual(results[0].Budget, results[1].Budget) || results[0].Budget == nil {
+		t.Errorf("got %+v and %+v", results[0].Budget, results[1].Budget)
+	}
+}

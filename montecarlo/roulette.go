@@ -13,12 +13,13 @@ type roulette struct {
 }
 
 // spin returns 0 to pass over the present state, and otherwise the probability with which it was chosen. r may be nil.
-func (r *roulette) spin(a *answers, row int32, targets []int32) (chance float64) {
+func (r *roulette) spin(row *answerRow) (chance float64) {
 	if r == nil {
 		return 1
 	}
-	for _, t := range targets {
-		loss := r.stay * a.answerIn(row, t).failingWithLostCalls()
+	for i := range row.targets {
+		t := row.targets[i].target
+		loss := r.stay * row.targets[i].failingWithLostCalls()
 		if r.periods == 0 {
 			r.lost[t] += loss
 		} else if loss > 0 {
