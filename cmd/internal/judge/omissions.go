@@ -131,7 +131,7 @@ func (c *Changes) InstantFailovers(p Pair) (omissions []Omission) {
 	}
 	was, is := failoversOf(c.Before.System, p.Before), failoversOf(c.After.System, p.After)
 	for _, name := range slices.Sorted(maps.Keys(is)) {
-		if lost := is[name].lostSince(was[name]); lost != nil {
+		if lost := is[name].steps.lostSince(is.predecessor(name, was).steps); lost != nil {
 			add("a failover of "+name+" now takes no time to "+strings.Join(lost, " or "),
 				"Give "+name+" a time above 0 for `"+strings.Join(lost, "` and `")+"`, even if it is short.")
 		}
@@ -151,25 +151,55 @@ func waitsForHealthCheck(p *model.Part) bool {
 // failoverSteps has the mean time of each step of a failover, by its keyword.
 type failoverSteps map[string]float64
 
-// failoversOf returns the steps of the standbys and quorums that t depends on, by their names without indexes.
-func failoversOf(sys *model.System, t *model.Target) map[string]failoverSteps {
+// A failover describes a standby or a quorum.
+type failover struct {
+	steps   failoverSteps
+	members []string // the declared names of its components
+}
+
+// failovers has the standbys and quorums that a target depends on, by their names without indexes.
+type failovers map[string]failover
+
+func failoversOf(sys *model.System, t *model.Target) failovers {
 	mean := func(law interface{ Mean() float64 }) float64 {
 		if law == nil {
 			return 0
 		}
 		return law.Mean()
 	}
-	named := map[string]failoverSteps{}
+	named := failovers{}
 	for node, isNeeded := range sys.Below(t.Node) {
+		var f failover
 		switch n := &sys.Nodes[node]; {
-		case !isNeeded:
-		case n.Kind == model.Standby:
-			named[model.Unindexed(sys.NameOf(node))] = failoverSteps{"detect": mean(n.Waiting.Detect), "switch": mean(n.Waiting.Switch)}
-		case n.Kind == model.Quorum:
-			named[model.Unindexed(sys.NameOf(node))] = failoverSteps{"elect": mean(n.Elect)}
+		case isNeeded && n.Kind == model.Standby:
+			f.steps = failoverSteps{"detect": mean(n.Waiting.Detect), "switch": mean(n.Waiting.Switch)}
+		case isNeeded && n.Kind == model.Quorum:
+			f.steps = failoverSteps{"elect": mean(n.Elect)}
+		default:
+			continue
 		}
+		for _, part := range sys.Inside(node) {
+			f.members = append(f.members, declaredName(sys.Parts[part].Name))
+		}
+		slices.Sort(f.members)
+		f.members = slices.Compact(f.members)
+		named[model.Unindexed(sys.NameOf(node))] = f
 	}
 	return named
+}
+
+// predecessor returns the group of an earlier version that has the same name, or else one that is gone and had the same
+// members. The result has no steps if the named group is new.
+func (f failovers) predecessor(name string, earlier failovers) failover {
+	if same, found := earlier[name]; found {
+		return same
+	}
+	for _, old := range slices.Sorted(maps.Keys(earlier)) {
+		if _, isKept := f[old]; !isKept && slices.Equal(earlier[old].members, f[name].members) {
+			return earlier[old]
+		}
+	}
+	return failover{}
 }
 
 // lostSince returns the steps that have lost their time, unless the other steps have taken it over.
