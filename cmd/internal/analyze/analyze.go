@@ -110,13 +110,3 @@ func OnlyHeadline(sys *model.System, selected []string, subject string) (string,
 	}
 	return names[0], nil
 }
-
-// resultOf returns the result for the named target, or nil if there is none.
-func resultOf(results []model.Result, name string) *model.Result {
-	for i := range results {
-		if results[i].Target.Name == name {
-			return &results[i]
-		}
-	}
-	return nil
-}

@@ -335,12 +335,3 @@ func (c *VersionComparison) judgeRemoved(ctx context.Context, restated *Analyzer
 	}
 	return nil
 }
-
-// isSimulated reports whether r has a simulated unavailability. r may be nil.
-func isSimulated(r *model.Result) bool {
-	if r == nil {
-		return false
-	}
-	unavailability, _ := r.Find(model.Unavailability)
-	return unavailability.Method == model.Simulated
-}

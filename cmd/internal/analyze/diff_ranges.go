@@ -6,6 +6,7 @@ import (
 	"slices"
 
 	"nines/cmd/internal/analyze/uncertainty"
+	"nines/cmd/internal/judge"
 	"nines/cmd/internal/words/summary"
 	"nines/model"
 )
@@ -27,7 +28,7 @@ func changeRanges(ctx context.Context, before, after *Version) (ranges []ChangeR
 		return nil
 	}
 	changed := slices.DeleteFunc(slices.Clone(before.Found.Results), func(r model.Result) bool {
-		return resultOf(after.Found.Results, r.Target.Name) == nil || after.isUnchanged(r.Target.Name) ||
+		return judge.ResultOf(after.Found.Results, r.Target.Name) == nil || after.isUnchanged(r.Target.Name) ||
 			isSlightSimulatedChange(&r, after.Effects[r.Target.Name])
 	})
 	if after.Skipped != nil && after.headlineFillsSummary() {
@@ -73,7 +74,7 @@ func (v *Version) headlineFillsSummary() bool {
 func isSlightSimulatedChange(old *model.Result, e *Effect) bool {
 	const slight = 0.02 // of the downtime
 	down, _ := old.Find(model.Unavailability)
-	return isSimulated(old) && e != nil && math.Abs(e.Difference.Value) < slight*down.Value
+	return judge.IsSimulated(old) && e != nil && math.Abs(e.Difference.Value) < slight*down.Value
 }
 
 // changeRange returns the range of the new downtime of a target minus the old one, or nil if that is unknown.

@@ -4,6 +4,7 @@ import (
 	"math"
 	"testing"
 
+	"nines/cmd/internal/judge"
 	"nines/model"
 )
 
@@ -17,7 +18,7 @@ func TestEverydayDesigns(t *testing.T) {
 		}
 		for i := range a.System.Requirements {
 			name := a.System.Targets[a.System.Requirements[i].Target].Name
-			v, _ := resultOf(found.Results, name).Find(model.Downtime)
+			v, _ := judge.ResultOf(found.Results, name).Find(model.Downtime)
 			if !v.Bounded || v.High-v.Low > 2*0.015*v.Value {
 				t.Errorf("%s: %s has %+v, want an error of at most 1.5 %%", file, name, v)
 			}

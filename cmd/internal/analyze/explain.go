@@ -8,6 +8,7 @@ import (
 	"nines/cmd/internal/analyze/answer"
 	"nines/cmd/internal/analyze/improve"
 	"nines/cmd/internal/analyze/pitfall"
+	"nines/cmd/internal/judge"
 	"nines/cmd/internal/words/lists"
 	"nines/cmd/internal/words/quantity"
 	"nines/cmd/internal/words/summary"
@@ -354,7 +355,7 @@ func (a *Analyzer) summarizeExplained(ctx context.Context, e *Explained, all boo
 		}
 		names = append(names, x.Target.Name)
 		// A simulation finds all measures at once, but may leave those of a mission too imprecise.
-		if !isSimulated(&x.Result) || summary.HasMission(a.System) || a.Timed() {
+		if !judge.IsSimulated(&x.Result) || summary.HasMission(a.System) || a.Timed() {
 			summarized = append(summarized, &x.Result)
 		}
 	}
@@ -418,7 +419,7 @@ func (a *Analyzer) addTimes(
 	a.release(outputs{results: found.Results})
 	final = true
 	for _, r := range results {
-		if more := resultOf(found.Results, r.Target.Name); more != nil {
+		if more := judge.ResultOf(found.Results, r.Target.Name); more != nil {
 			copyMeasures(r, more, q.Measures)
 			r.MissionDurability = more.MissionDurability
 		}

@@ -5,6 +5,7 @@ import (
 	"slices"
 
 	"nines/cmd/internal/analyze/answer"
+	"nines/cmd/internal/judge"
 	"nines/cmd/internal/words/summary"
 	"nines/model"
 )
@@ -22,7 +23,7 @@ func (a *Analyzer) FindLead(ctx context.Context, known []model.Result) (string, 
 	if contenders == nil {
 		return summary.First(a.System, nil), nil
 	}
-	missing := slices.DeleteFunc(contenders, func(name string) bool { return resultOf(known, name) != nil })
+	missing := slices.DeleteFunc(contenders, func(name string) bool { return judge.ResultOf(known, name) != nil })
 	var windowed []*model.Requirement
 	for _, q := range answer.Requirements(a.System, nil) {
 		if a.isAvailabilitySLO(q) && answer.IsWindowed(q) {

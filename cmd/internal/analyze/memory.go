@@ -68,7 +68,7 @@ func (a *Analyzer) unqualifiedResults(ctx context.Context, q Question) (*answer.
 	}
 	// A service keeps the downtime that was simulated first.
 	for _, earlier := range a.knownResults() {
-		if r := resultOf(found.Results, earlier.Target.Name); isSimulated(r) && isSimulated(&earlier) && q.Until == 0 {
+		if r := judge.ResultOf(found.Results, earlier.Target.Name); judge.IsSimulated(r) && judge.IsSimulated(&earlier) && q.Until == 0 {
 			down, _ := earlier.Find(model.Unavailability)
 			answer.Revise(r, down)
 		}
@@ -84,8 +84,8 @@ func (a *Analyzer) shareDowntimes(verdicts []model.Verdict) {
 		v := &verdicts[i]
 		down, known := answer.SimulatedUnavailability(a.System, v)
 		for _, remembered := range a.memory.results {
-			r := resultOf(remembered.answer.Results, a.targetOf(v))
-			if !known || !isSimulated(r) {
+			r := judge.ResultOf(remembered.answer.Results, a.targetOf(v))
+			if !known || !judge.IsSimulated(r) {
 				continue
 			}
 			if old, _ := r.Find(model.Unavailability); !judge.NearlyEqual(old.Value, down.Value) {

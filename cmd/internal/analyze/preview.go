@@ -4,6 +4,7 @@ import (
 	"context"
 	"slices"
 
+	"nines/cmd/internal/judge"
 	"nines/cmd/internal/words/lists"
 	"nines/cmd/internal/words/quantity"
 	"nines/cmd/internal/words/summary"
@@ -31,7 +32,7 @@ func (a *Analyzer) Preview(ctx context.Context) string {
 	if err != nil || ctx.Err() != nil {
 		return ""
 	}
-	lead := resultOf(found.Results, quick.Lead(nil))
+	lead := judge.ResultOf(found.Results, quick.Lead(nil))
 	if lead == nil {
 		return ""
 	}

@@ -8,6 +8,7 @@ import (
 	"slices"
 
 	"nines/cmd/internal/analyze/uncertainty"
+	"nines/cmd/internal/judge"
 	"nines/cmd/internal/words/failure"
 	"nines/model"
 )
@@ -36,7 +37,7 @@ func (a *Analyzer) Ranges(ctx context.Context, target string) (*model.Result, er
 	if ranges.relativeError > 0 {
 		down.Note = "the ranges are estimates, " + accurateTo(ranges.relativeError)
 	}
-	if isSimulated(r) {
+	if judge.IsSimulated(r) {
 		down.Note = "simulated, " + accurateTo(ranges.relativeError)
 	}
 	SetValue(r, down)
@@ -84,7 +85,7 @@ func (a *Analyzer) addRanges(ctx context.Context, results []model.Result, opts r
 			continue
 		}
 		for _, name := range s.names {
-			relativeError, missing := v.setRange(resultOf(results, name), opts.allMeasures)
+			relativeError, missing := v.setRange(judge.ResultOf(results, name), opts.allMeasures)
 			found.relativeError = max(found.relativeError, relativeError)
 			found.rankedParams[name] = v.rankedParams(name)
 			if found.missing == nil {
@@ -105,7 +106,7 @@ func (v *survey) setRange(r *model.Result, allMeasures bool) (float64, []model.D
 	if in := v.interpolate(name); in != nil {
 		estimates := in.Samples(v.targets(name, allMeasures))
 		uncertainty.Spread(r, estimates)
-		hasOthers := len(estimates[0].Values) < len(resultOf(v.known[0], name).Values)
+		hasOthers := len(estimates[0].Values) < len(judge.ResultOf(v.known[0], name).Values)
 		if allMeasures && hasOthers && v.baseline == nil {
 			if all, err := v.evaluateAll(); err == nil {
 				uncertainty.Spread(r, all.precise(name))
@@ -155,7 +156,7 @@ func (a *Analyzer) addSensitivity(ctx context.Context, results []model.Result, p
 			return rangesUnknown(err)
 		}
 		for _, name := range s.names {
-			resultOf(results, name).Sensitivity = a.sensitivity(name, params, atEnds)
+			judge.ResultOf(results, name).Sensitivity = a.sensitivity(name, params, atEnds)
 		}
 	}
 	return nil

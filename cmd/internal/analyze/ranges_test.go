@@ -7,6 +7,7 @@ import (
 
 	"nines/cmd/internal/analyze/uncertainty"
 	"nines/cmd/internal/input/load"
+	"nines/cmd/internal/judge"
 	"nines/model"
 	"nines/model/modeltest"
 )
@@ -86,7 +87,7 @@ service shop { runs node x 3  demand peak }`,
 		sampled := all.of("shop")
 		uncertainty.Spread(&sampled[0], sampled)
 		for _, want := range sampled[0].Values {
-			got, _ := resultOf(e.Results, "shop").Find(want.Measure)
+			got, _ := judge.ResultOf(e.Results, "shop").Find(want.Measure)
 			differs := func(x, y float64) bool { return math.Abs(x-y) > 0.01*y }
 			if got.Range == nil || differs(got.Range.Low, want.Range.Low) || differs(got.Range.High, want.Range.High) {
 				t.Errorf("%s\n%s: got %v, want %v", text, want.Measure, got.Range, want.Range)

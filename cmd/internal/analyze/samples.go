@@ -7,6 +7,7 @@ import (
 
 	"nines/cmd/internal/analyze/answer"
 	"nines/cmd/internal/analyze/uncertainty"
+	"nines/cmd/internal/judge"
 	"nines/cmd/internal/words/lists"
 	"nines/cmd/internal/words/quantity"
 	"nines/model"
@@ -35,12 +36,12 @@ var errSlow = errors.New("sampling the params would take too long")
 
 // samplers returns a sampler for the solved results, and one for the simulated results, as far as there are any.
 func (a *Analyzer) samplers(results []model.Result, patient bool) (all []sampler) {
-	for _, group := range lists.Group(results, func(r model.Result) bool { return isSimulated(&r) }) {
+	for _, group := range lists.Group(results, func(r model.Result) bool { return judge.IsSimulated(&r) }) {
 		s := sampler{Analyzer: a, patient: patient}
 		for _, r := range group {
 			s.names = append(s.names, r.Target.Name)
 		}
-		if isSimulated(&group[0]) {
+		if judge.IsSimulated(&group[0]) {
 			s.baseline = a.engines().NewBaseline(a.System, group)
 		}
 		all = append(all, s)
@@ -55,7 +56,7 @@ type samples [][]model.Result
 func (all samples) of(name string) []model.Result {
 	results := make([]model.Result, len(all))
 	for i, sample := range all {
-		if r := resultOf(sample, name); r != nil {
+		if r := judge.ResultOf(sample, name); r != nil {
 			results[i] = *r
 		}
 	}

@@ -3,6 +3,7 @@ package analyze
 import (
 	"context"
 
+	"nines/cmd/internal/judge"
 	"nines/cmd/internal/words/quantity"
 	"nines/cmd/internal/words/summary"
 	"nines/model"
@@ -94,7 +95,7 @@ func (a *Analyzer) verifyOnce(
 func compareResults(calculated, simulated []model.Result) []Comparison {
 	var comparisons []Comparison
 	for _, s := range simulated {
-		r := resultOf(calculated, s.Target.Name)
+		r := judge.ResultOf(calculated, s.Target.Name)
 		if r == nil {
 			continue
 		}

@@ -22,7 +22,7 @@ func (a *Analyzer) Align(ctx context.Context, q Question, others []*Analyzer) er
 	var simulated []string
 	for _, other := range others {
 		for _, r := range other.knownResults() {
-			if isSimulated(&r) && !slices.Contains(simulated, r.Target.Name) {
+			if judge.IsSimulated(&r) && !slices.Contains(simulated, r.Target.Name) {
 				simulated = append(simulated, r.Target.Name)
 			}
 		}
@@ -39,7 +39,7 @@ func (a *Analyzer) Align(ctx context.Context, q Question, others []*Analyzer) er
 	return a.Parallel(ctx, len(others), func(ctx context.Context, i int) error {
 		for _, remembered := range others[i].memory.results {
 			others[i].anchor(ctx, baseline, remembered.answer.Results, func(r *model.Result) bool {
-				return isSimulated(r) && resultOf(own, r.Target.Name) != nil
+				return judge.IsSimulated(r) && judge.ResultOf(own, r.Target.Name) != nil
 			})
 		}
 		return ctx.Err()
@@ -56,7 +56,7 @@ func (a *Analyzer) anchor(
 	}
 	effects := baseline.Anchor(ctx, a.System, selected)
 	for _, e := range effects {
-		*resultOf(results, e.Result.Target.Name) = e.Result
+		*judge.ResultOf(results, e.Result.Target.Name) = e.Result
 	}
 	return effects
 }
@@ -72,7 +72,7 @@ func (v *Version) evaluate(ctx context.Context, before *Version) error {
 	}
 	q := Question{At: v.At, Brief: v.options.Brief, Simulating: v.lazySimulationProgress(noPrecisionGoal)}
 	for _, t := range v.System.Targets {
-		if v.isSelected(t.Name) && resultOf(unchanged, t.Name) == nil {
+		if v.isSelected(t.Name) && judge.ResultOf(unchanged, t.Name) == nil {
 			q.Targets = append(q.Targets, t.Name)
 		}
 	}
@@ -117,7 +117,7 @@ func (v *Version) evaluateChanged(ctx context.Context, q Question, before *Versi
 	if err != nil {
 		return nil, err
 	}
-	if before == nil && !slices.ContainsFunc(found.Results, func(r model.Result) bool { return isSimulated(&r) }) {
+	if before == nil && !slices.ContainsFunc(found.Results, func(r model.Result) bool { return judge.IsSimulated(&r) }) {
 		v.Skipped = nil
 	}
 	if v.Skipped != nil {
@@ -136,15 +136,15 @@ func (v *Version) evaluateChanged(ctx context.Context, q Question, before *Versi
 // the new value, unless it would seem to disagree with them.
 func (v *Version) pair(ctx context.Context, before *Version, verdicts []model.Verdict) {
 	paired := slices.DeleteFunc(slices.Clone(before.own.Results), func(old model.Result) bool {
-		now := resultOf(v.own.Results, old.Target.Name)
-		return now == nil || v.isUnchanged(old.Target.Name) || !isSimulated(now) && !isSimulated(&old)
+		now := judge.ResultOf(v.own.Results, old.Target.Name)
+		return now == nil || v.isUnchanged(old.Target.Name) || !judge.IsSimulated(now) && !judge.IsSimulated(&old)
 	})
-	isPaired := func(r *model.Result) bool { return resultOf(paired, r.Target.Name) != nil }
+	isPaired := func(r *model.Result) bool { return judge.ResultOf(paired, r.Target.Name) != nil }
 	for _, e := range v.anchor(ctx, v.engines().NewBaseline(before.System, paired), v.own.Results, isPaired) {
 		v.Effects[e.Result.Target.Name] = &e
 	}
 	for name, e := range v.Effects { // A close verdict may have revised an unchanged result.
-		*resultOf(v.own.Results, name) = e.Result
+		*judge.ResultOf(v.own.Results, name) = e.Result
 	}
 	for i := range verdicts {
 		verdict := &verdicts[i]

@@ -153,3 +153,22 @@ func AssumesRepair(m model.Measure) bool {
 	}
 	return false
 }
+
+// ResultOf returns the result of the named target, or nil if there is none.
+func ResultOf(results []model.Result, name string) *model.Result {
+	for i := range results {
+		if results[i].Target.Name == name {
+			return &results[i]
+		}
+	}
+	return nil
+}
+
+// IsSimulated reports whether the downtime of r comes from a simulation. r may be nil.
+func IsSimulated(r *model.Result) bool {
+	if r == nil {
+		return false
+	}
+	down, _ := r.Find(model.Unavailability)
+	return down.Method == model.Simulated
+}

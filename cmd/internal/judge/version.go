@@ -18,12 +18,7 @@ type Version struct {
 }
 
 // Result returns the result of the named target, or nil if there is none.
-func (v *Version) Result(name string) *model.Result {
-	if i := slices.IndexFunc(v.Results, func(r model.Result) bool { return r.Target.Name == name }); i >= 0 {
-		return &v.Results[i]
-	}
-	return nil
-}
+func (v *Version) Result(name string) *model.Result { return ResultOf(v.Results, name) }
 
 // Explanation returns the cut sets of the named target, or nil if they are unknown.
 func (v *Version) Explanation(name string) *model.Explanation {

@@ -113,7 +113,7 @@ func canBeScaled(v model.Value) bool {
 func fingerprints(sys *model.System, results []model.Result) map[string]model.Fingerprint {
 	some := *sys
 	some.Targets = slices.DeleteFunc(slices.Clone(sys.Targets), func(t model.Target) bool {
-		return resultOf(results, t.Name) == nil
+		return judge.ResultOf(results, t.Name) == nil
 	})
 	prints := map[string]model.Fingerprint{}
 	for i, print := range some.Fingerprints() {
@@ -130,7 +130,7 @@ func (b *Baseline) Unchanged(changed *model.System) (results []model.Result) {
 		if print, known := prints[t.Name]; !known || print != b.prints()[t.Name] {
 			continue
 		}
-		r := *resultOf(b.results, t.Name)
+		r := *judge.ResultOf(b.results, t.Name)
 		r.Target = t
 		r.Budget = nil
 		r.Waits = nil
@@ -153,7 +153,7 @@ func (b *Baseline) Compare(ctx context.Context, changed *model.System) ([]Effect
 func (b *Baseline) compare(ctx context.Context, changed *model.System, targets []model.Target) ([]Effect, error) {
 	var blank []model.Result
 	for _, t := range targets {
-		if resultOf(b.results, t.Name) != nil {
+		if judge.ResultOf(b.results, t.Name) != nil {
 			blank = append(blank, model.Result{Target: t})
 		}
 	}
@@ -183,7 +183,7 @@ func (b *Baseline) Anchor(ctx context.Context, changed *model.System, own []mode
 	for i, r := range own {
 		e := &effects[i]
 		name := r.Target.Name
-		if same := resultOf(unchanged, name); same != nil {
+		if same := judge.ResultOf(unchanged, name); same != nil {
 			*e = Effect{Result: *same, Unchanged: true}
 			continue
 		}
@@ -206,7 +206,7 @@ func (b *Baseline) Anchor(ctx context.Context, changed *model.System, own []mode
 		}
 	}
 	for i, r := range own {
-		effects[i].hasOtherHours = resultOf(b.results, r.Target.Name).Target.Year() != r.Target.Year()
+		effects[i].hasOtherHours = judge.ResultOf(b.results, r.Target.Name).Target.Year() != r.Target.Year()
 	}
 	return effects
 }
@@ -228,7 +228,7 @@ func (e *Effect) keepBetter(other Effect) {
 
 // isPrecise reports whether e is good enough not to try another method.
 func (b *Baseline) isPrecise(e *Effect) bool {
-	before, _ := resultOf(b.results, e.Result.Target.Name).Find(model.Unavailability)
+	before, _ := judge.ResultOf(b.results, e.Result.Target.Name).Find(model.Unavailability)
 	after, _ := e.Result.Find(model.Unavailability) // A history sees little of a downtime that has become rare.
 	allowed := max(defaultUntil, 2*relativeError(estimateOf(before)))
 	if before.Method == model.Simulated { // Every change of such a model is simulated, so each gets less effort.
@@ -244,7 +244,7 @@ func unknownEffect(r model.Result) Effect {
 
 // independent returns the effect that follows from r, a result of the changed model alone.
 func (b *Baseline) independent(r model.Result) Effect {
-	before, wasKnown := resultOf(b.results, r.Target.Name).Find(model.Unavailability)
+	before, wasKnown := judge.ResultOf(b.results, r.Target.Name).Find(model.Unavailability)
 	after, isKnown := r.Find(model.Unavailability)
 	if !wasKnown || !isKnown || Unranged(before) || Unranged(after) {
 		return unknownEffect(r)
@@ -297,7 +297,7 @@ func (b *Baseline) represents(h *montecarlo.History, target string) bool {
 		return false
 	}
 	seen, known := h.Value(target, model.Unavailability)
-	down, _ := resultOf(b.results, target).Find(model.Unavailability)
+	down, _ := judge.ResultOf(b.results, target).Find(model.Unavailability)
 	low, high := plausibleRange(simulatedValue(model.Unavailability, seen))
 	return known && relativeError(seen) <= maxPairedError && low <= estimateOf(down).High && estimateOf(down).Low <= high
 }
@@ -325,7 +325,7 @@ func (b *Baseline) forced(ctx context.Context, changed *model.System, own model.
 // scaled returns the effect that the given ratios have on the baseline. Its result is own, except that the scaled
 // values replace those that are missing or simulated.
 func (b *Baseline) scaled(own model.Result, ratioOf func(model.Measure) (model.Estimate, bool)) Effect {
-	base := resultOf(b.results, own.Target.Name)
+	base := judge.ResultOf(b.results, own.Target.Name)
 	e := Effect{Result: own, Paired: map[model.Measure]model.Estimate{}}
 	for _, before := range base.Values {
 		m := before.Measure

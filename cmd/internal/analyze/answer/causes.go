@@ -4,6 +4,7 @@ import (
 	"context"
 	"slices"
 
+	"nines/cmd/internal/judge"
 	"nines/cmd/internal/words/summary"
 	"nines/model"
 	"nines/montecarlo"
@@ -55,7 +56,7 @@ func isRepaired(sys *model.System, t model.Target) bool {
 func (a *Answer) completeCauses(ctx context.Context, sys *model.System, opts montecarlo.Options) error {
 	var names []string
 	for i := range a.Results {
-		if r := &a.Results[i]; !isSimulated(r) && LacksCauses(sys, r) {
+		if r := &a.Results[i]; !judge.IsSimulated(r) && LacksCauses(sys, r) {
 			names = append(names, r.Target.Name)
 		}
 	}
@@ -71,7 +72,7 @@ func (a *Answer) completeCauses(ctx context.Context, sys *model.System, opts mon
 	}
 	for i := range found.Results {
 		simulated := &found.Results[i]
-		took := takeCauses(resultOf(a.Results, simulated.Target.Name), simulated)
+		took := takeCauses(judge.ResultOf(a.Results, simulated.Target.Name), simulated)
 		if took && a.Simulation == nil { // The answer describes the first simulation that it took anything from.
 			a.Simulation = found
 		}

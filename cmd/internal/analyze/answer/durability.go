@@ -5,6 +5,7 @@ import (
 	"context"
 	"slices"
 
+	"nines/cmd/internal/judge"
 	"nines/model"
 	"nines/montecarlo"
 )
@@ -49,7 +50,7 @@ func (e Engines) SolveMissionDurability(
 	}
 	for i := range solved {
 		if v, known := solved[i].Find(model.Durability); known {
-			resultOf(results, solved[i].Target.Name).MissionDurability = &v
+			judge.ResultOf(results, solved[i].Target.Name).MissionDurability = &v
 		}
 	}
 	return nil

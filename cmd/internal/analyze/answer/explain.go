@@ -6,6 +6,7 @@ import (
 	"math"
 	"slices"
 
+	"nines/cmd/internal/judge"
 	"nines/model"
 	"nines/model/analytic"
 	"nines/model/markov"
@@ -218,8 +219,8 @@ func (e Engines) explainSolvable(
 ) (*Explanations, error) {
 	q.Targets = nil
 	for _, name := range names {
-		r := resultOf(evaluated.Results, name)
-		if r == nil || !isSimulated(r) || !slices.Contains(evaluated.beyondSolver, name) {
+		r := judge.ResultOf(evaluated.Results, name)
+		if r == nil || !judge.IsSimulated(r) || !slices.Contains(evaluated.beyondSolver, name) {
 			q.Targets = append(q.Targets, name)
 		}
 	}
@@ -274,7 +275,7 @@ func (e Engines) explainRest(
 			found.List = append(found.List, outline)
 			x = &found.List[len(found.List)-1]
 		}
-		setResult(x, resultOf(evaluated.Results, outline.Target.Name))
+		setResult(x, judge.ResultOf(evaluated.Results, outline.Target.Name))
 		x.Improvements = nil
 		x.Softenings = nil
 		x.Open = outline.Open
@@ -283,7 +284,7 @@ func (e Engines) explainRest(
 	found.Simulation = evaluated.Simulation
 	found.updateNotes(q.Targets, evaluated.Notes)
 	q.Targets = slices.DeleteFunc(q.Targets, func(name string) bool {
-		return q.CausesSuffice && resultOf(evaluated.Results, name).Budget != nil
+		return q.CausesSuffice && judge.ResultOf(evaluated.Results, name).Budget != nil
 	})
 	if q.Distributions && len(q.Targets) > 0 && ctx.Err() == nil {
 		return e.addDistributions(ctx, sys, q.Question, found)
@@ -390,7 +391,7 @@ func (found *Explanations) updateNotes(outlined []string, evaluation []model.Dia
 	for i := range found.List {
 		x := &found.List[i]
 		isOutlinedAt[x.Target.Pos] = slices.Contains(outlined, x.Target.Name)
-		anySimulated = anySimulated || isSimulated(&x.Result)
+		anySimulated = anySimulated || judge.IsSimulated(&x.Result)
 	}
 	found.Notes = slices.DeleteFunc(found.Notes, func(d model.Diagnostic) bool {
 		return d.Code == analytic.NoAnswer && outlined != nil || d.Code == model.Aging.Code() && isOutlinedAt[d.Pos]
@@ -410,22 +411,6 @@ func explanationOf(list []model.Explanation, name string) *model.Explanation {
 		}
 	}
 	return nil
-}
-
-// resultOf returns the result of the named target, or nil if the list has none.
-func resultOf(list []model.Result, name string) *model.Result {
-	for i := range list {
-		if list[i].Target.Name == name {
-			return &list[i]
-		}
-	}
-	return nil
-}
-
-// isSimulated reports whether the downtime of r comes from a simulation.
-func isSimulated(r *model.Result) bool {
-	down, _ := r.Find(model.Unavailability)
-	return down.Method == model.Simulated
 }
 
 // isExact reports whether the downtime of r is exact.

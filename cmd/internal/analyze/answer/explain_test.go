@@ -7,6 +7,7 @@ import (
 	"slices"
 	"testing"
 
+	"nines/cmd/internal/judge"
 	"nines/dsl"
 	"nines/dsl/edit"
 	"nines/model"
@@ -177,7 +178,7 @@ func TestSimulatedResultKeepsReasons(t *testing.T) {
 	const text = "component a { availability 99% }\ncomponent b { fails every 10d repair 1h }\n" +
 		"crew ops x 1 { repairs b }\nsystem s = series(a, any of b x 2)"
 	r := evaluate(t, limitedTo(1, 100_000), load(t, text), Question{}).Results[0]
-	if a := r.AbsenceOf(model.MTTF); !isSimulated(&r) || a == nil || a.Reason != model.SomeNoRepairTime {
+	if a := r.AbsenceOf(model.MTTF); !judge.IsSimulated(&r) || a == nil || a.Reason != model.SomeNoRepairTime {
 		t.Errorf("got the absences %+v, want one for the MTTF, because a has no repair time", r.Absent)
 	}
 }

@@ -5,6 +5,7 @@ import (
 	"fmt"
 
 	"nines/cmd/internal/analyze/latency"
+	"nines/cmd/internal/judge"
 	"nines/cmd/internal/words/quantity"
 	"nines/cmd/internal/words/summary"
 	"nines/model"
@@ -98,7 +99,7 @@ func judgeLatency(q *model.Requirement, c *latency.Calculation, results []model.
 	var down []model.Value
 	isExact := true
 	for _, t := range c.System.Targets {
-		r := resultOf(results, t.Name)
+		r := judge.ResultOf(results, t.Name)
 		value, known := r.Find(model.Unavailability)
 		if !known { // Judge finds the reason
 			v := (&model.Requirement{Measure: model.Unavailability}).Judge(r)

@@ -5,6 +5,7 @@ import (
 	"context"
 	"slices"
 
+	"nines/cmd/internal/judge"
 	"nines/model"
 	"nines/montecarlo"
 )
@@ -182,7 +183,7 @@ func (d *decider) dataLoss(ctx context.Context, q *model.Requirement) (model.Ver
 // that their rates have.
 func (d *decider) knownLosses(ctx context.Context, p *model.Protection) []model.WriteLoss {
 	var losses []model.WriteLoss
-	if known := resultOf(d.opts.Known, p.Name); known != nil && known.Losses != nil {
+	if known := judge.ResultOf(d.opts.Known, p.Name); known != nil && known.Losses != nil {
 		losses = slices.Clone(known.Losses)
 	} else {
 		losses = d.engines.solveLosses(ctx, d.sys, p)

@@ -4,6 +4,7 @@ import (
 	"context"
 	"slices"
 
+	"nines/cmd/internal/judge"
 	"nines/cmd/internal/words/quantity"
 	"nines/model"
 )
@@ -26,7 +27,7 @@ func (e Engines) TimeToFailure(
 			continue
 		}
 		// For a solved service with a schedule, programs expect the value in the JSON field simulated_mttf too.
-		if v, _ := r.Find(model.MTTF); v.Method == model.Simulated && v.Bounded && !isSimulated(r) && !sys.Timeless() {
+		if v, _ := r.Find(model.MTTF); v.Method == model.Simulated && v.Bounded && !judge.IsSimulated(r) && !sys.Timeless() {
 			values[r.Target.Name] = v
 		}
 		if lacksMTTF(r) {

@@ -55,7 +55,7 @@ func (r *Rater) baseline(ctx context.Context, c Change) (*Baseline, error) {
 	if err := cmp.Or(err, ctx.Err()); err != nil {
 		return nil, err
 	}
-	b := r.Engines.NewBaseline(r.System, []model.Result{*resultOf(found.Results, c.Target)})
+	b := r.Engines.NewBaseline(r.System, []model.Result{*judge.ResultOf(found.Results, c.Target)})
 	b.goal = key.goal
 	r.baselines.known[key] = b
 	return b, nil

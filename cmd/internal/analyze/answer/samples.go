@@ -3,6 +3,7 @@ package answer
 import (
 	"context"
 
+	"nines/cmd/internal/judge"
 	"nines/model"
 	"nines/montecarlo"
 )
@@ -19,7 +20,7 @@ func (b *Baseline) Sample(ctx context.Context, changed *model.System) ([]model.R
 	var results []model.Result
 	var rest []model.Target
 	for _, t := range changed.Targets {
-		if resultOf(b.results, t.Name) == nil {
+		if judge.ResultOf(b.results, t.Name) == nil {
 			continue
 		}
 		r := model.Result{Target: t}

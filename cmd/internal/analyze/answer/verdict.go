@@ -7,6 +7,7 @@ import (
 	"slices"
 	"time"
 
+	"nines/cmd/internal/judge"
 	"nines/cmd/internal/words/failure"
 	"nines/cmd/internal/words/lists"
 	"nines/cmd/internal/words/summary"
@@ -222,7 +223,7 @@ func (d *decider) judgeKnown(ctx context.Context) (unsolved []*model.Verdict) {
 		}
 		if d.judgeByResult(v, result) {
 			unsolved = append(unsolved, v)
-		} else if isSimulated(result) {
+		} else if judge.IsSimulated(result) {
 			d.simulatedBefore = append(d.simulatedBefore, v)
 		}
 	}

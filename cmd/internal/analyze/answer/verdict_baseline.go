@@ -68,16 +68,16 @@ func (d *decider) judgeByBaseline(ctx context.Context) error {
 		return d.leaveUndecided(err)
 	}
 	for _, v := range open {
-		r := *resultOf(found.Results, d.targetOf(v))
+		r := *judge.ResultOf(found.Results, d.targetOf(v))
 		r.Values = slices.Clone(r.Values)
 		removeSimplifiedBounds([]model.Result{r})
 		if verdict := d.judgeSimulated(v.Requirement, r); verdict.Status != model.Undecided {
 			*v = verdict
-			if old := resultOf(d.Results, r.Target.Name); old != nil {
+			if old := judge.ResultOf(d.Results, r.Target.Name); old != nil {
 				*old, r = r, *old // The values of the baseline take precedence.
 			}
 			d.record(&r)
-		} else if isSimulated(&r) {
+		} else if judge.IsSimulated(&r) {
 			v.Value = verdict.Value
 		}
 	}
