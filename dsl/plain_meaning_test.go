@@ -56,6 +56,12 @@ func TestPlainMeanings(t *testing.T) {
 			300.0 * 4 / (requests + 100*24), -1},
 		{"peak of a member", "component lb { never fails } component db { never fails capacity 2400 rps }\n" +
 			"service web { " + peak + " needs db } system s = lb and web", 200.0 * 4 / requests, -1},
+		{"peak of a standby's members", "service a { " + peak + " capacity 2400 rps } service b { " + peak + " capacity 2400 rps }\n" +
+			"standby s { a, b }", 200.0 * 4 / requests, -1},
+		{"peak of a standby's caller", "component db { never fails capacity 2400 rps } standby s { db x 2 }\n" +
+			"service top { " + peak + " needs s } slo s 99%", 200.0 * 4 / requests, -1},
+		{"peak of a pool's caller", "component pod { never fails capacity 400 rps } pool pods { pod x 6 }\n" +
+			"service top { " + peak + " needs pods } system s = pods", 200.0 * 4 / requests, -1},
 
 		// One region alone serves 80 % of the requests. The failover is too short to count.
 		{"active regions", "component pod { never fails capacity 800 rps }\n" +

@@ -8,7 +8,8 @@ import (
 )
 
 // Availability is a share of requests, so the busy hours count more. This file passes the weekly pattern of a `demand`
-// on to the results that have none of their own: to dependencies from their callers, and to systems from their members.
+// on to the results that have none of their own: to dependencies from their callers, and to systems and standbys
+// from their members.
 
 // An inheritedTraffic is the weekly traffic of a node without a `demand`.
 type inheritedTraffic struct {
@@ -57,9 +58,8 @@ func (b *builder) findInheritedTraffic() {
 	}
 	b.inheritedTraffic = map[int]inheritedTraffic{}
 	for _, t := range b.sys.Targets {
-		sources := b.varyingRates(t.Node, rates, map[int]bool{})
-		isGroup := t.Kind != string(serviceKind) && t.Kind != string(systemKind)
-		if t.Traffic != nil || sources == nil || isGroup {
+		sources := b.varyingRates(b.groupIn(t.Node), rates, map[int]bool{})
+		if t.Traffic != nil || sources == nil {
 			continue
 		}
 		total := make([]float64, len(times))
@@ -96,14 +96,15 @@ func (g *offerGraph) usualRates(times []float64, failedOver bool) [][]float64 {
 	return rates
 }
 
-// varyingRates returns the rates of a service if they vary. For an expression, it returns those of its services.
+// varyingRates returns the rates of a service, or of components with a capacity, if they vary. For any other node, it
+// returns those of its members.
 func (b *builder) varyingRates(node int, rates [][]float64, seen map[int]bool) (found [][]float64) {
 	if seen[node] {
 		return nil
 	}
 	seen[node] = true
 	n := &b.sys.Nodes[node]
-	if n.Kind != model.Service {
+	if n.Kind != model.Service && b.graph.CapacityOf(node) == 0 {
 		for _, child := range n.Children {
 			found = append(found, b.varyingRates(child, rates, seen)...)
 		}
