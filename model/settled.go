@@ -1,6 +1,9 @@
 package model
 
-import "slices"
+import (
+	"cmp"
+	"slices"
+)
 
 // Settled returns a copy of the system in which failovers and elections take no time and always work. A standby or
 // quorum then answers whenever enough of its members do. Nothing restarts, so there are no start dependencies.
@@ -137,7 +140,7 @@ func (s *System) appendGate(kind NodeKind, k int, children ...int) int {
 
 // settledStandby returns the outcome distribution of a standby of whole services in a Settled system. A member is
 // acceptable if it works well enough to stay active. With fewer than K acceptable members, there is no answer.
-// Otherwise any acceptable member may be the active one, so a request must succeed in all of them.
+// Otherwise any acceptable member may be active, so the K worst ones count.
 func (e *Evaluation) settledStandby(node int, valueOf func(int) value) value {
 	n := &e.structure.System.Nodes[node]
 	acceptable := slices.DeleteFunc(slices.Clone(n.Children), func(child int) bool {
@@ -146,5 +149,6 @@ func (e *Evaluation) settledStandby(node int, valueOf func(int) value) value {
 	if len(acceptable) < n.K {
 		return value{Shares: Always(NoAnswer)}
 	}
-	return e.seriesValue(node, acceptable, valueOf)
+	slices.SortStableFunc(acceptable, func(a, b int) int { return cmp.Compare(valueOf(a).OK, valueOf(b).OK) })
+	return e.seriesValue(node, acceptable[:n.K], valueOf)
 }

@@ -177,7 +177,7 @@ func (e *events) failedShare(set ...basicEvent) float64 {
 	// below the changes of both calls.
 	e.givenWeights.Change(vars, max(deepestChanged, e.lastChangedVar))
 	e.lastChangedVar = deepestChanged
-	return min(e.givenWeights.Prob(e.success).Q, 1) // rounding may push the probability above 1
+	return min(e.LowestShare(e.success, vars, e.givenWeights).Q, 1) // rounding may push the probability above 1
 }
 
 // valuesGiven returns the probability of each value of the block of x, given that x has happened. If x has probability

@@ -77,12 +77,7 @@ func (o *outliner) inOneDiagram(targets []model.Target) ([]model.Explanation, er
 		roots[i].Hours = nil
 		roots[i].Traffic = nil
 	}
-	plan := structure.Plan{Limits: o.opts.Limits}
-	for i := range o.original.Nodes {
-		if n := &o.original.Nodes[i]; n.Waiting != nil && n.Waiting.Returns {
-			plan.FailingBack = append(plan.FailingBack, n.Children)
-		}
-	}
+	plan := structure.Plan{Limits: o.opts.Limits, FailingBack: structure.FailingBack(o.original)}
 	s, err := structure.Build(o.ctx, o.independent, roots, plan)
 	if err != nil {
 		return nil, err

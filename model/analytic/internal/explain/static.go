@@ -74,7 +74,7 @@ func newStaticModel(l *longrun.Solution) (m *staticModel, err error) {
 	if m.chains == nil {
 		return m, nil
 	}
-	plan := structure.Plan{Limits: s.Limits, SteadyCallers: s.SteadyCallers}
+	plan := structure.Plan{Limits: s.Limits, SteadyCallers: s.SteadyCallers, FailingBack: structure.FailingBack(s.Sys)}
 	m.Structure, err = structure.Build(s.Ctx, m.rewrite(l), s.Roots, plan)
 	if err != nil {
 		return nil, err
@@ -213,8 +213,10 @@ func (m *staticModel) addFailovers(sys *model.System, node int) {
 	gate.Waiting = nil
 	gate.Loads = nil
 	if original.Kind == model.Standby {
-		gate.Kind = model.AtLeast
 		gate.K = max(original.K, 1)
+		if !m.Sys.Selects(node) { // otherwise a spare does not answer the requests that the active member fails
+			gate.Kind = model.AtLeast
+		}
 	}
 
 	series := original

@@ -165,10 +165,14 @@ func oneCombination(s *structure.Structure, f bdd.Ref) (down []*structure.Block)
 // successShareWithout returns the share of successful requests to node while the given blocks are down and all others
 // are up.
 func successShareWithout(s *structure.Structure, node int, down []*structure.Block) float64 {
+	return shareWithout(s, s.Delivered(node), down...) // ignores calls that are lost in transit
+}
+
+// shareWithout returns the share of requests for which f holds while only the given blocks are down.
+func shareWithout(s *structure.Structure, f bdd.Ref, down ...*structure.Block) float64 {
 	failed := func(b *structure.Block) []float64 { return b.Always(blockDown) }
-	onlyTheseDown := s.Weigh(structure.Override(down, failed, structure.Perfect))
-	succeeds := s.Delivered(node) // ignores calls that are lost in transit
-	return onlyTheseDown.Prob(succeeds).P
+	onlyTheseDown := s.Vars(s.Coins, structure.Override(down, failed, structure.Perfect))
+	return s.LowestShare(f, onlyTheseDown, s.M.Weigh(onlyTheseDown)).P
 }
 
 // AddLosses sets the Losses of each explanation in list: what happens to its target while only one failure domain is
@@ -212,7 +216,7 @@ func lossesOf(s *structure.Structure, x *model.Explanation, inside map[int][]str
 	upGiven, _ := allUp.Given(up)
 	succeedsGiven, _ := allUp.Given(succeeds)
 	for _, b := range slices.SortedFunc(slices.Values(s.Blocks), byPart) {
-		dependsOnDomain := inside[b.Part] != nil || upGiven[b.First] != nil
+		dependsOnDomain := inside[b.Part] != nil || succeedsGiven[b.First] != nil
 		if !dependsOnDomain {
 			continue
 		}
@@ -228,6 +232,9 @@ func lossesOf(s *structure.Structure, x *model.Explanation, inside map[int][]str
 			Up:       whileDown(up, upGiven) > 0.5, // the probability is 0 or 1
 			Answered: whileDown(succeeds, succeedsGiven),
 			Inside:   inside[b.Part],
+		}
+		if s.HasSelectors() && loss.Answered < 1 { // succeedsGiven averages over the members that may be active
+			loss.Answered = shareWithout(s, succeeds, b)
 		}
 		for _, single := range x.Singles {
 			if slices.Contains(loss.Inside, single.Name) {

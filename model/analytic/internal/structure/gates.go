@@ -81,7 +81,7 @@ func (s *Structure) applyGate(node int, of func(child int) answer) answer {
 		case s.Sys.Selects(node): // a member may answer only some requests, so it matters which ones are active
 			a = s.activeMembersAnswer(node, children)
 		case !s.Sys.Timed(node): // failovers take no time, so the standby has no Markov chain
-			a = s.settledStandbyAnswer(n, children)
+			a = s.settledStandbyAnswer(node, children)
 		}
 	}
 	return s.onlyIf(admitted, a)
@@ -190,41 +190,6 @@ func (s *Structure) activeMembersAnswer(node int, children []answer) (a answer) 
 	}
 	splitBrain := s.whenState(group, func(j model.Joint) bool { return group.Doubled(j, standby) })
 	return s.ifThenElse(splitBrain, answer{wrong: bdd.True}, a)
-}
-
-// settledStandbyAnswer returns the answer of the standby n after all failovers are over; see [model.System.Settled].
-// The members of n are whole services.
-//
-// A member is healthy if it answers well enough not to be replaced. Its bad deploys do not count, because they cause no
-// failover. At least n.K members must be healthy. Any of them may be the active one, so a request must succeed on all of
-// them. But a standby that fails back uses no other member while its first members are healthy.
-func (s *Structure) settledStandbyAnswer(n *model.Node, children []answer) answer {
-	// chance.Likely(f, p) gives the states in which f holds for at least the share p of the requests.
-	// chance.Possible(f) gives the states in which it holds for some.
-	chance := s.Weigh(LongRun).Chance(s.coinVars())
-	noBadDeploys := map[int]bool{}
-	for _, b := range s.Blocks {
-		if b.Deploys != model.None || b.Part != model.None && s.Sys.Parts[b.Part].Kind == model.BadDeploy {
-			noBadDeploys[b.First] = true // the first variable of a block means that nothing in it has failed
-		}
-	}
-	failsBack := slices.ContainsFunc(s.FailingBack, func(members []int) bool { return slices.Equal(members, n.Children) })
-	healthy := make([]bdd.Ref, len(children))
-	allActiveSucceed := bdd.True
-	for i, a := range children {
-		// With `up at`, a member must serve that share of the requests. Otherwise any answer at all keeps it active.
-		if upAt := s.Sys.Nodes[n.Children[i]].UpAt; upAt > 0 {
-			healthy[i] = chance.Likely(s.M.Restrict(a.ok, noBadDeploys), upAt-model.UpTolerance)
-		} else {
-			healthy[i] = chance.Possible(s.M.Restrict(s.answered(a), noBadDeploys))
-		}
-		mayBeActive := healthy[i]
-		if failsBack && i >= n.K {
-			mayBeActive = s.M.And(mayBeActive, s.M.And(healthy[:n.K]...).Not())
-		}
-		allActiveSucceed = s.M.And(allActiveSucceed, s.M.Or(mayBeActive.Not(), a.ok))
-	}
-	return answer{ok: s.M.And(s.M.AtLeast(n.K, healthy), allActiveSucceed)}
 }
 
 // inSeries combines the given answers for a gate that needs every child. A request succeeds if it succeeds at every

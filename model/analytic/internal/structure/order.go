@@ -162,6 +162,8 @@ func (s *Structure) addNodeVariables(node int, done []bool) {
 			s.nodeCoins[node] = s.newCoins(bdd.Prob(n.Covers))
 		case i == 1 && n.Kind == model.Cached:
 			s.nodeCoins[node] = s.newCoins(bdd.Prob(n.Hit))
+		case n.Kind == model.Standby && !s.Sys.Selects(node):
+			s.addSelector(node)
 		}
 		s.addVariablesBelow(done, child)
 	}

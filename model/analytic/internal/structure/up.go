@@ -42,16 +42,11 @@ func (s *Structure) Up(node int, upAt float64) bdd.Ref {
 // findUp calculates the result of Up, without the cache.
 func (s *Structure) findUp(key upKey) bdd.Ref {
 	f := s.Delivered(key.node)
-	switch {
-	case key.threshold == allRequests || key.threshold == 1:
+	if key.threshold == allRequests || key.threshold == 1 {
 		someFail := s.Chance.Possible(f.Not()) // the states in which some requests fail
 		return someFail.Not()
-	case key.threshold <= model.UpTolerance:
-		return s.Chance.Possible(f) // the states in which some requests succeed
-	default:
-		// Likely gives the states in which f has at least this probability.
-		return s.Chance.Likely(f, key.threshold-model.UpTolerance)
 	}
+	return s.reachesShare(s.Weights, f, key.threshold)
 }
 
 // FindFull computes the states in which each node is full, that is, up and not degraded, and stores them for NewTarget.

@@ -103,5 +103,5 @@ func BuildSettled(
 	for i := range sys.Nodes {
 		sys.Nodes[i].Deploys = model.None
 	}
-	return Build(ctx, sys, targets, Plan{Limits: limits, EveryMember: true})
+	return Build(ctx, sys, targets, Plan{Limits: limits, EveryMember: true, FailingBack: FailingBack(whole)})
 }

@@ -1,0 +1,74 @@
+package dsl_test
+
+import (
+	"fmt"
+	"math"
+	"slices"
+	"testing"
+
+	"nines/model"
+	"nines/model/analytic"
+)
+
+// TestStandbyLosesSharesOfActiveMembers checks the share of requests that succeed while a failure hurts every member of a
+// standby. A request meets only the active members, which may be the worst ones.
+func TestStandbyLosesSharesOfActiveMembers(t *testing.T) {
+	const members = `domain vendor { fails every 1y repair 1h }
+		component p, q, r { fails every 90d repair 1h }
+		service a { needs p, vendor hits 10% }
+		service b { needs q, vendor hits 30% }
+		service c { needs r, vendor hits 20% }
+		require s survives vendor
+		`
+	for _, test := range []struct {
+		groups    string
+		want      float64
+		failsBack bool // System.Settled does not know that
+	}{
+		{groups: "standby g { a, c switch 1m }", want: 0.8},
+		{groups: "standby g { a, b, c switch 1m }", want: 0.7},
+		{groups: "standby g { b, c, a detect 1m switch 1m }", want: 0.7},
+		{groups: "standby g { a, b switch 1m returns }", want: 0.9, failsBack: true},
+		{groups: "standby g { 2 of (a, b, c) switch 1m }", want: 0.7 * 0.8},
+		{groups: "standby h { a, b switch 1m } service d { needs h } standby g { c, d switch 1m }", want: 0.7},
+	} {
+		for margin, status := range map[float64]model.Status{0: model.Pass, 0.01: model.Fail} {
+			sys, err := compile(fmt.Sprintf("%s%s\nservice s { needs g up at %.2f }", members, test.groups, test.want+margin))
+			if err != nil {
+				t.Fatal(err)
+			}
+			expect := func(source string, got float64) {
+				if math.Abs(got-test.want) > 1e-9 {
+					t.Errorf("%s: %s gives %g, want %g", test.groups, source, got, test.want)
+				}
+			}
+			verdict, err := analytic.Survives(t.Context(), sys, &sys.Requirements[0], analytic.Options{})
+			if err != nil || verdict.Status != status {
+				t.Errorf("%s: got %s (%v), want %s", test.groups, verdict.Status, err, status)
+			}
+			expect("survives", verdict.Answered)
+
+			opts := analytic.ExplainOptions{Options: analytic.Options{Targets: []string{"s"}}}
+			solved, _, err := analytic.Explain(t.Context(), sys, opts)
+			if err != nil {
+				t.Fatal(err)
+			}
+			outlined, err := analytic.Outline(t.Context(), sys, opts)
+			if err != nil {
+				t.Fatal(err)
+			}
+			for _, x := range slices.Concat(solved, outlined) {
+				i := slices.IndexFunc(x.Singles, func(s model.Single) bool { return s.Name == "vendor" })
+				expect("the single point", 1-x.Singles[i].Failing)
+				expect("the loss of the domain", x.Losses[0].Answered)
+			}
+
+			if !test.failsBack {
+				state := model.Snapshot{Conditions: make([]model.Condition, len(sys.Parts))}
+				state.Conditions[sys.Requirements[0].Survives.Parts[0]] = model.Down
+				shares, _ := model.NewStructure(sys.Settled()).Evaluate(state).Shares(solved[0].Target.Node)
+				expect("the settled system", shares.OK)
+			}
+		}
+	}
+}
