@@ -268,7 +268,7 @@ func deployParam(name, value, low, high string) Param {
 func describeExposure(name string, f *history.Fit, c *history.Component) string {
 	observed := f.To.Sub(f.From).Seconds()
 	text := fmt.Sprintf("%s had %s in %s",
-		oneLine(name), pluralize(c.Failures, "failure"), formatDuration(observed, 2))
+		oneLine(name), pluralize(c.Failures, "failure"), formatDuration(observed, 3))
 	if c.Units > 1 {
 		text += fmt.Sprintf(" across %d instances (%s of observation in total)",
 			c.Units, formatDuration(observed*float64(c.Units), 3))

@@ -272,6 +272,11 @@ func (f *Fit) fitComponent(name string, units int, outages []outage, uptime floa
 			c.addLostTime(outage)
 		}
 	}
+	// A member of a Group is fitted again once f.Shared is known. If none of its own failures has ended, their repair
+	// time starts from that of the shared failures.
+	if c.Failures > 0 && repairs.logs == nil {
+		repairs.prior = cmp.Or(repairs.prior, f.Shared.Repair.Value)
+	}
 
 	// The posterior of the failure rate is gamma(shape, exposure). Think of it as shape failures in exposure seconds of
 	// uptime. Both numbers are the sum of what the prior contributes and what was observed.
