@@ -49,6 +49,7 @@ const (
 	Unchecked         // neither version has the measure
 	Imprecise         // the results are too imprecise to tell
 	Unknown           // the model lacks an input
+	Lost              // an import no longer finds a store or a workload
 	Unrepaired        // a service that is never repaired fails sooner, which the measure does not show
 	Redefined         // the versions define the measure differently
 	Unmatched         // something in the old version has no counterpart in the new one
@@ -103,7 +104,7 @@ func (c Condition) Check(changes *judge.Changes, lost []string) Finding {
 	f := Finding{Condition: c}
 	if len(lost) > 0 { // A placeholder may have taken their place, so even a loss is in doubt.
 		for _, name := range lost {
-			f.addUnknown(name, "The import no longer finds it. Correct the files or the model, or review the results by hand.")
+			f.add(Lost, name)
 		}
 		return f
 	}
