@@ -113,7 +113,8 @@ func (r *Replay) document(int) *document {
 	// Keep only the notes. Warnings go to standard error.
 	isWarning := func(d model.Diagnostic) bool { return d.Severity != model.Note }
 	notes := slices.DeleteFunc(slices.Clone(r.Diagnostics), isWarning)
-	blocks = append(blocks, notesBlock(notes))
+	source := Report{Input: r.Input}
+	blocks = append(blocks, notesBlock(source.withPlaces(notes)))
 	if res.Observed == nil {
 		blocks = append(blocks, nextBlock(fmt.Sprintf("to compare this with what happened, add `--observed FILE`, "+
 			"or add the outages of `%s` to the log.", chart.Clean(res.Name))))

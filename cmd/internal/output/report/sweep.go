@@ -223,7 +223,7 @@ func (s *Sweep) document(int) *document {
 		title:  s.Model,
 		file:   s.File,
 		header: header,
-		blocks: withLegend(legend, s.table(), notesBlock(notes)),
+		blocks: withLegend(legend, s.table(), notesBlock(all.withPlaces(notes))),
 	}
 }
 
