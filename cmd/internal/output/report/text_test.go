@@ -5,6 +5,7 @@ import (
 	"math"
 	"os"
 	"path/filepath"
+	"slices"
 	"strings"
 	"testing"
 
@@ -372,6 +373,13 @@ func TestCauses(t *testing.T) {
 	together, _ := summary.Causes(deploys, false)
 	if len(together) != 2 || together[0].Label() != "a, b, c and 9 more (bad deploys)" || together[0].Share != 0.75 {
 		t.Errorf("deploys are %v", together)
+	}
+	// The copies of a service in several regions share a name, and rank by their sum.
+	regional := slices.Clone(deploys)
+	regional[11].Name = "region[2].api"
+	regional[12].Name = "region[1].api"
+	if rows, _ := summary.Causes(regional, false); rows[0].Name() != "region.api, a and 9 more" {
+		t.Errorf("regional deploys are %s", rows[0].Name())
 	}
 	// Deploys stay apart if there are few of them, or if there are no other causes.
 	for _, few := range [][]model.Cost{deploys[:5], deploys[1:]} {

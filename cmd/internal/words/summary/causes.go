@@ -274,22 +274,31 @@ func (c Cause) holdsCopies() bool {
 }
 
 // largestNames names as many causes of a row as fit, the largest first, as in "cart, pay and 6 more". If no name fits,
-// it only counts them, as in "8 services".
+// it only counts them, as in "8 services". The copies of one declaration share a name.
 func (c Cause) largestNames() string {
 	const widest = 24
 	// Compare in single precision, so that rounding errors do not reorder equal causes.
-	byShare := func(a, b model.Cost) int { return cmp.Compare(float32(b.Share), float32(a.Share)) }
-	var names []string
-	for _, entry := range slices.SortedStableFunc(slices.Values(c.Entries), byShare) {
-		names = append(names, nameOf(entry))
+	byShare := func(a, b Cause) int { return cmp.Compare(float32(b.Share), float32(a.Share)) }
+	var declarations []Cause
+	for _, copies := range lists.Group(c.Entries, func(entry model.Cost) string { return model.Unindexed(nameOf(entry)) }) {
+		declarations = append(declarations, causeOf(copies))
 	}
-	isRepeated := len(lists.UniqueBy(names, model.Unindexed)) == 1 // such as a component that waits for several others
+	slices.SortStableFunc(declarations, byShare)
+	var names []string
+	for _, d := range declarations {
+		name := nameOf(d.Cost)
+		if len(lists.UniqueBy(d.Entries, nameOf)) > 1 {
+			name = commonName(d.Entries)
+		}
+		names = append(names, name)
+	}
+	isRepeated := len(names) == 1 // such as a component that waits for several others
 	for listed := min(len(names), minGrouped); listed > 0 && !isRepeated && c.Cause != "link"; listed-- {
 		if text := lists.And(lists.Few(names, listed)); len(text) <= widest {
 			return text
 		}
 	}
-	return fmt.Sprintf("%d %s", len(names), countedNouns[c.Cause])
+	return fmt.Sprintf("%d %s", len(c.Entries), countedNouns[c.Cause])
 }
 
 // subsetName names some of the replicas of a component. It writes consecutive replicas as a range, as in "web[2..3]",
