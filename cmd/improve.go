@@ -26,7 +26,7 @@ type improveFlags struct {
 	failoverTime duration // the failover time of an added replica
 	keep         []string // the names of what must not change
 	soften       softenings
-	fewest       bool         // minimize the number of changes even if the model has prices
+	fewest       bool         // minimize the number of changes, regardless of prices and second vendors
 	all          bool         // show every note
 	write        string       // the file for the changed model, or ""
 	picture      pictureFlags // --plot and the appearance of its chart
@@ -57,8 +57,8 @@ func (p *program) improveCommand() *cobra.Command {
 	f := &improveFlags{failoverTime: duration{seconds: 30, text: edit.Takeover}}
 	c := &cobra.Command{
 		Use:   "improve FILE",
-		Short: "Find the fewest changes that reach an availability target",
-		Long: `improve finds the fewest changes that together reach an availability target.
+		Short: "Find the changes that reach an availability target",
+		Long: `improve looks for a short list of changes that reach an availability target.
 It tries settings such as a canary or a faster failover, more replicas and
 zones, and the model's own scenarios. It adds a second vendor only if those are
 not enough. A plan must not break a requirement that is met today.
@@ -89,7 +89,7 @@ exits with 3 if the model lacks an input that is needed to confirm the plan.`,
 	flags.Func("soften",
 		"allow making the dependency `NAME` optional, or with NAME=T, riding out its outages for T (repeatable)",
 		f.soften.Set)
-	flags.BoolVar(&f.fewest, "fewest", false, "minimize the number of changes even if the model has prices")
+	flags.BoolVar(&f.fewest, "fewest", false, "minimize the number of changes, regardless of prices and second vendors")
 	flags.BoolVar(&f.all, "all", false, "show every note")
 	flags.StringVar(&f.write, "write", "", "save the model with the changes as `FILE`")
 	f.picture.bindPlot(c, "how the downtime falls with each change")

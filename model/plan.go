@@ -33,6 +33,9 @@ type Plan struct {
 	VendorsLast   bool
 	WithoutVendor *Value
 
+	// SkippedVendors lists the dependencies for which a second vendor is likely to make the plan shorter.
+	SkippedVendors []string
+
 	Windows *WindowGoal // the goal besides Allowed, which may then be 1; nil if only the average counts
 
 	// WindowMiss is the simulated share of windows that would exceed Allowed with all steps. It is nil if it is not

@@ -7,7 +7,7 @@
 //	Evaluate   nines eval            availability, time to failure and causes of downtime
 //	Check      nines check           whether the requirements are met, and fixes for those that are missed
 //	Explain    nines explain         single points of failure, cut sets and ranked fixes
-//	Improve    nines improve         the fewest changes that reach an availability target
+//	Improve    nines improve         the changes that reach an availability target
 //	Verify     nines eval --verify   a cross-check of the results by simulation
 //
 // All of them use the [Options] that were given to Open. The results are built from the types of package

@@ -21,7 +21,7 @@ type Improvements struct {
 	Diagnostics []model.Diagnostic
 }
 
-// Improve finds the fewest changes that together reach an availability target, as `nines improve --format json` does.
+// Improve looks for a few changes that together reach an availability target, as `nines improve --format json` does.
 // A plan does not break a requirement that is met today.
 //
 // If [Options.Goal] is set, it is the availability target. Improve then makes a plan for each selected service, or for

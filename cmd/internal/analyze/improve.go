@@ -27,7 +27,7 @@ type ImproveOptions struct {
 	Failover   string      // the failover time of an added replica, as in a model file; "" means edit.Takeover
 	Keep       []string    // the components, services and scenarios to leave alone
 	Soften     []Softening // the dependencies that a plan may soften
-	Fewest     bool        // minimize the number of changes even if the model has prices
+	Fewest     bool        // minimize the number of changes, regardless of prices and second vendors
 }
 
 // A Softening allows a plan to make one hard dependency optional, or to tolerate its short outages.

@@ -91,6 +91,9 @@ func (p *planner) greedyPlan() (*model.Plan, error) {
 	} else if !p.limitsChanges() {
 		plan.Left = p.remainingCauses(plan)
 	}
+	for _, c := range s.prospects {
+		p.noteSkippedVendor(plan, c.Improvement, c.gain*plan.Before.Value)
+	}
 	plan.Partial = p.ctx.Err() != nil
 	return plan, nil
 }
@@ -127,12 +130,12 @@ func (s *greedySearch) search() bool {
 }
 
 // isLastResort reports whether a plan should have as few changes like c as possible. These are the changes without a
-// price if prices are used, and otherwise those that need a second vendor.
+// price if prices are used, and otherwise those that need a second vendor. With Options.Fewest, there are none.
 func (s *greedySearch) isLastResort(c *prospect) bool {
 	if s.usesPrices() {
 		return math.IsNaN(c.cost)
 	}
-	return c.Change.Kind() == model.VendorChange
+	return c.Change.Kind() == model.VendorChange && !s.opts.Fewest
 }
 
 // setSteps records the steps so far and their rating, which outdates the ratings of the prospects.

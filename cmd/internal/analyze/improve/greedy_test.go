@@ -2,6 +2,7 @@ package improve
 
 import (
 	"context"
+	"slices"
 	"testing"
 
 	"nines/cmd/internal/analyze/answer"
@@ -53,6 +54,44 @@ func TestSimulatedPlan(t *testing.T) {
 	margin := (plan.After.High - plan.After.Low) / 2
 	if exact.Value > allowed || exact.Value < plan.After.Low-margin || exact.Value > plan.After.High+margin {
 		t.Errorf("the plan promises %v to %v, but the changed model has %v", plan.After.Low, plan.After.High, exact.Value)
+	}
+}
+
+// Both searches name a second vendor that would shorten the plan, and take it if the fewest changes are wanted.
+func TestFewestAllowsVendor(t *testing.T) {
+	// psp is down for 0.1 % of the time, and a and b for 0.05 % each.
+	text := edit.New("x.nines", []byte(`component psp { availability 99.9% repair 1h }
+component a { fails every 2000h repair 1h }
+component b { fails every 2000h repair 1h }
+service shop { needs psp, a, b }`), dsl.Options{})
+	for _, test := range []struct {
+		allowed float64
+		fewest  bool
+		steps   int
+		skipped []string
+	}{
+		{allowed: 0.0012, steps: 2, skipped: []string{"psp"}},
+		{allowed: 0.0012, fewest: true, steps: 1},
+		{allowed: 0.0017, steps: 1},
+		{allowed: 0.0007, steps: 2},
+	} {
+		for _, simulated := range []bool{false, true} {
+			opts := Options{Rater: engines.NewRater(text.Load(nil), text), Allowed: test.allowed, Fewest: test.fewest}
+			p := newPlanner(t.Context(), "shop", opts)
+			p.unsolved = simulated
+			search := p.plan
+			if simulated {
+				search = p.greedyPlan
+			}
+			plan, err := search()
+			p.stop(nil)
+			if err != nil {
+				t.Fatal(err)
+			}
+			if !plan.Reached || len(plan.Steps) != test.steps || !slices.Equal(plan.SkippedVendors, test.skipped) {
+				t.Errorf("%+v, simulated %t: got %d steps and skipped %v", test, simulated, len(plan.Steps), plan.SkippedVendors)
+			}
+		}
 	}
 }
 

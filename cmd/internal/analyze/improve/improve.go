@@ -40,8 +40,8 @@ type Options struct {
 	Next    bool                // ignore Allowed, and aim for the missed requirement, or else for the next nine
 	Keep    []string            // names of the components, services and scenarios to leave alone
 	Soften  []model.Improvement // the only allowed changes that make a dependency optional or tolerate its outages
-	Fewest  bool                // minimize the number of changes even if prices are known
-	Most    int                 // the most changes in a plan, which implies Fewest; 0 means no limit
+	Fewest  bool                // minimize the number of changes, regardless of prices and second vendors
+	Most    int                 // the most changes in a plan, which then ignores prices; 0 means no limit
 	Quick   bool                // take about a second of work, or fail with ErrLong
 
 	Requirement *model.Requirement // a goal besides Allowed; for Find, a requirement on the share of good windows, or nil
@@ -279,6 +279,9 @@ func (p *planner) plan() (*model.Plan, error) {
 	best = p.addSteps(plan, best)
 	if err := p.describeResult(plan, best); err != nil {
 		return nil, err
+	}
+	for _, i := range p.allChanges().minus(best).members() {
+		p.noteSkippedVendor(plan, p.changes[i], p.maxSavings[i])
 	}
 	return plan, nil
 }

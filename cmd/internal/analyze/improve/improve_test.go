@@ -133,8 +133,12 @@ type trial struct {
 	unranged            bool // the downtime is an approximation of unknown error
 }
 
-// effortOf returns what a change counts for in a plan without prices. A second vendor outweighs all other changes.
-func effortOf(fix model.Improvement) float64 {
+// effortOf returns what a change counts for in a plan without prices. A second vendor outweighs all other changes,
+// but only loses ties if the fewest changes are wanted.
+func effortOf(fix model.Improvement, fewest bool) float64 {
+	if fix.Change == model.Fallback && fewest {
+		return 1 + 1.0/128
+	}
 	if fix.Change == model.Fallback {
 		return 100
 	}
@@ -192,7 +196,7 @@ func (m *testModel) checkOptimal(candidates int, n *counts) {
 				}
 				price := 0.0
 				for _, i := range chosen.members() {
-					price += unpricedCost * effortOf(p.changes[i])
+					price += unpricedCost * effortOf(p.changes[i], opts.Fewest)
 				}
 				if p.costs != nil && !opts.Fewest {
 					price = unpricedCost*float64(len((chosen&^p.pricedChanges()).members())) + with.cost - original.cost
@@ -208,7 +212,7 @@ func (m *testModel) checkOptimal(candidates int, n *counts) {
 			found := plan.Cost
 			for _, step := range plan.Steps {
 				if !plan.Priced {
-					found += unpricedCost * effortOf(step.Improvement)
+					found += unpricedCost * effortOf(step.Improvement, opts.Fewest)
 				} else if math.IsNaN(step.Cost) {
 					found += unpricedCost
 				}

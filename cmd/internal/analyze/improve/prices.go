@@ -11,9 +11,9 @@ import (
 // setPrices fills p.prices with the price of each candidate change. The search minimizes the total price of a plan.
 // These prices only rank the plans, and are not amounts of money.
 //
-// If the model declares no costs, or the options ask for few changes, a second vendor is the last resort, and
-// every other change has the price 1. Otherwise setPrices also sets p.costs and p.surcharge, and chooses the prices so
-// that plans rank by:
+// If the model declares no costs, or the options ask for few changes, every change but a second vendor has the price 1.
+// A second vendor is the last resort or, with Options.Fewest, only loses ties. Otherwise setPrices also sets p.costs and
+// p.surcharge, and chooses the prices so that plans rank by:
 //
 //  1. the number of changes whose cost is unknown
 //  2. the monthly cost
@@ -23,6 +23,10 @@ func (p *planner) setPrices() {
 	if !p.usesPrices() {
 		for i, change := range p.changes {
 			if change.Change.Kind() != model.VendorChange {
+				continue
+			}
+			if p.opts.Fewest {
+				p.prices[i] += 0.5 / maxCandidates // less than one more change, even for all candidates together
 				continue
 			}
 			p.lastResort = p.lastResort.with(i)
@@ -64,6 +68,23 @@ func (p *planner) setPrices() {
 			return 0
 		}
 		return surcharge
+	}
+}
+
+// noteSkippedVendor adds the subject of a change to plan.SkippedVendors if the plan avoids it as a second vendor, although
+// it may replace two steps. saving is the unavailability that the change is expected to save.
+func (p *planner) noteSkippedVendor(plan *model.Plan, change model.Improvement, saving float64) {
+	isAvoided := change.Change.Kind() == model.VendorChange && !p.usesPrices() && !p.opts.Fewest
+	if !isAvoided || !plan.Reached || plan.Windows != nil || len(plan.Steps) < 2 {
+		return
+	}
+	var savings []float64
+	for _, step := range plan.Steps {
+		savings = append(savings, step.Saved/p.target.Year())
+	}
+	slices.Sort(savings)
+	if plan.After.Value+savings[0]+savings[1]-saving <= plan.Allowed {
+		plan.SkippedVendors = append(plan.SkippedVendors, change.Subject.Name)
 	}
 }
 

@@ -223,6 +223,10 @@ func (r *Improved) summary(p *model.Plan) table {
 	}
 	sentences = append(sentences, r.searchRemarks(p)...)
 	sentences = append(sentences, withoutEmpty(withoutVendorText(p))...)
+	if p.SkippedVendors != nil {
+		sentences = append(sentences, "A second vendor for "+chart.Clean(model.JoinNames(p.SkippedVendors))+
+			" may shorten the plan, but is a last resort unless you run `nines improve --fewest`.")
+	}
 	if p.StillMissed != nil {
 		sentences = append(sentences, "The model would still miss "+quotedRequirements(p.StillMissed)+
 			". Run `nines check` for fixes.")
