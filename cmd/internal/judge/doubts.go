@@ -159,10 +159,14 @@ func unknownError(c claim) *Doubt {
 	case c.Survives != nil:
 		couldHideMiss = c.Within > 0 && t.Approximation != model.TimeoutShares && t.Approximation != model.MixedPeaks
 	}
-	if !couldHideMiss {
+	overstatesLoad := t.Pessimistic && t.Approximation == model.SimplifiedRequests // which can invent a lasting overload
+	if !couldHideMiss && !overstatesLoad {
 		return nil
 	}
-	return approximationOf(t, ", with an unknown error")
+	d := approximationOf(t, ", with an unknown error")
+	d.TooGood = couldHideMiss
+	d.TooBad = overstatesLoad
+	return d
 }
 
 // approximationOf returns the doubt about an approximated target. consequence ends its reason.
