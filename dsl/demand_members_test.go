@@ -5,6 +5,7 @@ import (
 	"slices"
 	"testing"
 
+	"nines/dsl"
 	"nines/model"
 )
 
@@ -48,7 +49,7 @@ service lean { runs a needs db hits 10% }
 		"needs 1 of (east, west) switch 1m hits 70% }":                      1000,
 		"needs site }\nstandby site { east, west }":                         1000,
 		"needs site }\nstandby site { lean, west }":                         1000,
-		"needs site }\nstandby site { 2 of (east, lean, west) }":            2000,
+		"needs site }\nstandby site { 2 of (east, lean, west) }":            1000,
 		"needs site hits 50% }\nstandby site { east, west }":                500,
 		"needs site }\nservice c { runs east x 2 }\nstandby site { c x 2 }": 1000,
 	} {
@@ -124,5 +125,68 @@ func TestCellsDivideLoad(t *testing.T) {
 			"service s { demand 120 rps runs 1 of z.c }": cached,
 	} {
 		checkUnavailability(t, text, want, 1e-8)
+	}
+}
+
+// TestLoadOfActiveMembers compares standbys of services with formulas. A result is either right, or marked as
+// pessimistic and no better than the formula.
+func TestLoadOfActiveMembers(t *testing.T) {
+	const (
+		q      = 1.0 / 25
+		common = "component r1, r2, p { fails every 1d repair 1h }\nservice s { demand 100 rps needs g }\n"
+		pair   = "standby g { a, b returns }\n"
+		caches = pair + "cache c1 { r1 hit 50% before db }\ncache c2 { r2 hit 10% before db }\nservice b { needs db via c2 }\n"
+		cached = caches + "service a { needs db via c1 }\n"
+		backed = pair + "service a { needs r1 else db }\nservice b { needs r2 else db }\n"
+		large  = "external db { never fails capacity 100 rps }\n"
+		small  = "external db { never fails capacity 80 rps }\n"
+		pod    = "component pod { never fails capacity 80 rps }\n"
+		two    = "standby g { 2 of c x 3 }\n"
+
+		twoDown = 3*q*q*(1-q) + q*q*q
+	)
+	for _, c := range []struct {
+		text   string
+		want   float64
+		marked bool
+	}{
+		{text: large + cached},
+		{text: large + backed},
+		{text: small + cached, want: 0.2 * q},
+		{text: small + backed, want: 0.2 * q},
+		{text: pod + "service db { runs pod x 1 }\n" + cached, want: 0.2 * q},
+		{text: pod + "standby db { pod x 2 switch 1m }\n" + cached, want: 0.2 * q},
+		{text: pod + "service db { capacity 90 rps needs pod }\n" + cached, want: 0.2 * q},
+		// While p is down, b is active, and sends 90 rps through its working cache.
+		{text: small + caches + "service a { needs p, db via c1 }", want: 0.2*q + q*(1-q)*0.1},
+		{text: small + pair + "service a { needs p, db hits 10% }\nservice b { needs db }", want: 0.2 * q},
+		{text: large + cached + "service other { demand 25 rps needs db }", want: 0.2 * q},
+		{text: large + cached + "service other { demand 25 rps priority high needs db }", want: 0.25 * q},
+		{text: small + cached + "service other { needs a }", want: 0.2 * q, marked: true},
+		{text: large + pair + "service a { needs db }\nservice b { never fails }\n" +
+			"standby h { b, a }\nservice other { demand 25 rps needs h }", marked: true},
+		{text: two + "service c { needs p capacity 50 rps }", want: twoDown},
+		{text: large + two + "service c { needs p, db }", want: twoDown},
+		{text: small + two + "service c { needs p, db }", want: 0.2 + 0.8*twoDown},
+		{text: two + "service c { needs p capacity 40 rps }", want: 0.2 + 0.8*twoDown, marked: true},
+	} {
+		sys, diagnostics := dsl.Load("m.nines", []byte(common+c.text), dsl.Options{})
+		if sys == nil {
+			t.Fatal(c.text, diagnostics)
+		}
+		for _, target := range sys.Targets {
+			if target.Name == "db" && !target.Pessimistic {
+				t.Errorf("%s\ndb is not marked, although its load depends on the active member", c.text)
+			}
+		}
+		s := sys.Targets[slices.IndexFunc(sys.Targets, func(t model.Target) bool { return t.Name == "s" })]
+		if s.Approximated != c.marked || s.Pessimistic != c.marked {
+			t.Errorf("%s\nmarked %v, want %v", c.text, s.Approximated, c.marked)
+		}
+		if !c.marked {
+			checkUnavailability(t, common+c.text, c.want, 1e-8)
+		} else if got := unavailabilityOf(t, common+c.text); got.Value < c.want {
+			t.Errorf("%s\ngot %g, want at least %g", c.text, got.Value, c.want)
+		}
 	}
 }

@@ -307,8 +307,9 @@ func (f *offerFlow) passNode(node int) {
 		if f.failedOver {
 			active = n.Children[len(n.Children)-len(active):]
 		}
+		share := 1 / float64(len(active))
 		for _, member := range active {
-			f.offers[member].add(in)
+			f.offers[member].add(in.scaled(share, share))
 		}
 	case n.Kind == model.Else && f.failedOver:
 		f.offers[n.Children[1]].add(in.scaled(n.Covers.P, n.Covers.P))

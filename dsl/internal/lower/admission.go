@@ -1,6 +1,7 @@
 package lower
 
 import (
+	"cmp"
 	"maps"
 	"slices"
 
@@ -127,7 +128,7 @@ func (l *Graph) replicaFronts(replicas int, later, overloadable []int) []model.F
 
 // canBeOverloaded reports whether loads may exceed the capacity of a node while it is up.
 func (l *Graph) canBeOverloaded(node int, loads []model.Load) bool {
-	least := l.CapacityOf(node)
+	least := cmp.Or(l.sys.Nodes[node].Capacity, l.CapacityOf(node))
 	if least == 0 {
 		return false
 	}

@@ -68,6 +68,9 @@ type traffic struct {
 	reachesOverload map[int]bool          // the nodes that can be overloaded, or that pass requests on to one
 	droppedFronts   []droppedFront        // see withoutOwnFronts
 	earlierAttempts map[int][]int         // by call: for each retry, a node that is up if an earlier attempt succeeds
+
+	hasUnevenMembers bool // the members of some group send different loads to a dependency that they share
+	senderTags       []senderTag
 }
 
 // A frontKind says which requests an overflow front passes. A front that joins several has the bits of all of them.
@@ -173,16 +176,18 @@ func (l *Graph) PropagateDemand() (effects DemandEffects, ok bool) {
 		return effects, false
 	}
 	l.findAdmissions(flow)
-	if len(t.admissions) > 0 {
+	if len(t.admissions) > 0 || t.hasUnevenMembers {
 		offered := t.inflow
 		t.EdgeDemands = declared
-		l.passOnAllLoads(l.applyDeclaredDemand())
+		flow = l.applyDeclaredDemand()
+		l.passOnAllLoads(flow)
 		for node, loads := range offered {
-			if !l.canBeOverloaded(node, loads) { // it needs no admission fronts
+			if !l.canBeOverloaded(node, loads) { // it needs no admission fronts or sender tags
 				t.inflow[node] = loads
 			}
 		}
 	}
+	l.noteOverloadedMembers(flow)
 	l.assignLoads()
 	l.removeCircularAdmissions()
 	l.noteWrongAdmissions()
@@ -273,8 +278,9 @@ func (l *Graph) passOnLoads(node int, flow *model.Structure, reachesCapacity fun
 	}
 	t := &l.traffic
 	loads := t.inflow[node]
-	if count := l.membersPerRequest(node); count > 0 {
-		l.removeRepeatedLoads(node, count, flow, reachesCapacity)
+	if count := l.carryingMembers(node); count > 0 {
+		loads = scaledLoads(loads, 1/float64(count))
+		l.removeRepeatedLoads(node, count, loads, flow, reachesCapacity)
 	} else if t.Rotations[node] != nil {
 		loads = l.divideLoads(node, flow, reachesCapacity)
 	}

@@ -3,6 +3,7 @@ package lower
 import (
 	"cmp"
 	"maps"
+	"math"
 	"reflect"
 	"slices"
 
@@ -12,12 +13,13 @@ import (
 
 // This file passes the load of a group on to members that are services.
 //
-// A `runs` clause divides its load equally among the members that are not known to be down. Each member of a standby or
-// failover must be able to carry the whole load, so each receives it. In both cases, a dependency that the members share
-// sees each request once, however many members could send it.
+// A `runs` clause divides its load equally among the members that are not known to be down. A standby divides it among
+// its active members, and each spare gets the load that it would have if it were active. Each member of another failover
+// must be able to carry the whole load. In all cases, a dependency that the members share sees each request once,
+// however many members could send it.
 
-// membersPerRequest returns how many children of node handle each request. It returns 0 if all of them do.
-func (l *Graph) membersPerRequest(node int) int {
+// carryingMembers returns how many children of a standby or failover carry its load. It returns 0 for any other node.
+func (l *Graph) carryingMembers(node int) int {
 	switch {
 	case l.sys.Stacked(node):
 		return ActiveCount(&l.sys.Nodes[node])
@@ -28,37 +30,137 @@ func (l *Graph) membersPerRequest(node int) int {
 }
 
 // removeRepeatedLoads corrects the inflow of the dependencies that the members of a group share. Every member will pass
-// on the whole load of the group. Of the loads that they send to a shared dependency, only the count largest remain.
+// on the loads each, but only count members do so at a time.
 //
 // flow is the structure of the result of applyDeclaredDemand. See passOnLoads for reachesCapacity.
-func (l *Graph) removeRepeatedLoads(group, count int, flow *model.Structure, reachesCapacity func(node int) bool) {
+func (l *Graph) removeRepeatedLoads(
+	group, count int, each []model.Load, flow *model.Structure, reachesCapacity func(node int) bool,
+) {
 	t := &l.traffic
-	loads := t.inflow[group]
-	if len(loads) == 0 || flow.Cyclic(flow.Component[group]) {
+	if len(each) == 0 || flow.Cyclic(flow.Component[group]) {
 		return
 	}
 	paths := l.newMemberPaths(group, flow, reachesCapacity)
-	sent := map[int][]model.Load{} // by shared node
-	for member := range paths.below {
-		for node, arriving := range paths.follow(member, loads) {
-			sent[node] = append(sent[node], l.withoutOwnFronts(node, arriving, paths.below[member])...)
+	sent := make([][][]model.Load, len(flow.System.Nodes)) // by shared node and member
+	for member, below := range paths.below {
+		isOwnCache := func(f model.Front) bool {
+			return !f.Overflow && !paths.shared[f.Cache] && slices.Contains(below, f.Cache)
+		}
+		for node, arriving := range paths.follow(member, each) {
+			if sent[node] == nil {
+				sent[node] = make([][]model.Load, len(paths.members))
+			}
+			arriving = l.withoutOwnFronts(node, arriving, below)
+			t.addLoads(node, scaledLoads(arriving, -1))
+			if t.reachesOverload[node] {
+				arriving = separateMisses(arriving, isOwnCache)
+			}
+			sent[node][member] = arriving
 		}
 	}
-	for node, all := range sent {
-		slices.SortStableFunc(all, func(x, y model.Load) int { return cmp.Compare(y.Demand, x.Demand) })
-		var kept []model.Load
-		for _, load := range all {
-			alike := 0
-			for _, other := range kept {
-				if sameRequests(load, other) {
-					alike++
-				}
+	for node, byMember := range sent {
+		var done []model.Load
+		for _, load := range slices.Concat(byMember...) {
+			if !slices.ContainsFunc(done, func(other model.Load) bool { return sameRequests(load, other) }) {
+				done = append(done, load)
+				l.addLargestLoads(group, count, node, load, byMember)
 			}
-			if alike < count {
-				kept = append(kept, load)
-			} else {
-				t.addLoads(node, scaledLoads([]model.Load{load}, -1))
+		}
+	}
+}
+
+// separateMisses splits each load behind a cache that matches into the misses, which always arrive, and the hits, which
+// arrive only while the cache is down. The misses of different caches are then the same requests.
+func separateMisses(loads []model.Load, matches func(model.Front) bool) []model.Load {
+	var split []model.Load
+	for _, load := range loads {
+		if i := slices.IndexFunc(load.Fronts, matches); i >= 0 && load.Fronts[i].Hit.P > 0 {
+			misses := load
+			misses.Demand *= load.Fronts[i].Hit.Q
+			misses.Fronts = slices.Concat(load.Fronts[:i], load.Fronts[i+1:])
+			split = append(split, misses)
+			load.Demand *= load.Fronts[i].Hit.P
+			load.Fronts = slices.Clone(load.Fronts)
+			load.Fronts[i].Hit = model.ProbOf(1)
+		}
+		split = append(split, load)
+	}
+	return split
+}
+
+// addLargestLoads adds to the inflow of node the most requests like kind that count members of a group can send.
+// byMember holds the loads from each member. If one sends 100 rps and another 30 rps, they have 30 rps in common, and
+// the other 70 rps get a sender tag.
+func (l *Graph) addLargestLoads(group, count, node int, kind model.Load, byMember [][]model.Load) {
+	t := &l.traffic
+	demands := make([]float64, len(byMember))
+	for member, loads := range byMember {
+		for _, load := range loads {
+			if sameRequests(load, kind) {
+				demands[member] += load.Demand
 			}
+		}
+	}
+	added := 0.0
+	for _, level := range slices.Sorted(slices.Values(demands)) {
+		if math.Abs(level-added) <= ShareTolerance*math.Abs(level) {
+			continue
+		}
+		var senders []int
+		for member, demand := range demands {
+			if demand >= level {
+				senders = append(senders, member)
+			}
+		}
+		var tags []model.Front
+		if max(len(senders), count) < len(demands) {
+			t.hasUnevenMembers = true
+			if t.reachesOverload[node] {
+				tags = append(tags, l.senderFront(group, count, senders))
+			}
+		}
+		kind.Demand = level - added
+		t.addLoads(node, scaledLoads([]model.Load{kind}, float64(min(len(senders), count)), tags...))
+		added = level
+	}
+}
+
+// noteOverloadedMembers marks the results that are too pessimistic if a member of a standby or failover is overloaded.
+// flow is the result of applyDeclaredDemand.
+func (l *Graph) noteOverloadedMembers(flow *model.System) {
+	t := &l.traffic
+	var sources []int
+	for _, d := range t.destinations {
+		sources = append(sources, d.Callee)
+	}
+	st := model.NewStructure(flow)
+	for group := range flow.Nodes {
+		count := l.carryingMembers(group)
+		if count == 0 || len(t.inflow[group]) == 0 || !t.reachesOverload[group] {
+			continue
+		}
+		paths := l.newMemberPaths(group, st, nil)
+		hasOtherLoad := walk.Reachable(sources, func(node int) []int {
+			if node == group {
+				return nil
+			}
+			return flow.Nodes[node].Children
+		})
+		rejectApart := false // the members can lose different requests to an overload
+		for _, node := range slices.Concat(paths.below...) {
+			if paths.shared[node] || !t.reachesOverload[node] {
+				continue
+			}
+			rejects := l.canBeOverloaded(node, t.inflow[node])
+			if rejects && hasOtherLoad[node] && count < len(paths.members) {
+				l.noteIdleLoad(node)
+			}
+			kind := flow.Nodes[node].Kind
+			rejectApart = rejectApart || rejects || kind == model.Mix || kind == model.Cached || kind == model.Else
+		}
+		if count > 1 && rejectApart {
+			l.noteRejectedTwice(group, "the share of requests that one active member rejects counts for the whole group",
+				"If a request needs only one member, list them in a `runs` clause, as in `runs cell x 3`.")
 		}
 	}
 }
@@ -84,7 +186,7 @@ func (l *Graph) noteSharedByMembers() {
 }
 
 // withoutOwnFronts corrects the inflow of a shared node, to which one member of a group sends the loads arriving. Each
-// member must be able to carry the whole load, so what it admits or retries itself does not count. own lists the nodes
+// member must be able to carry its whole load, so what it admits or retries itself does not count. own lists the nodes
 // below that member. The result replaces arriving.
 func (l *Graph) withoutOwnFronts(node int, arriving []model.Load, own []int) []model.Load {
 	t := &l.traffic

@@ -19,6 +19,7 @@
 //	BalanceServices          BalancedGroups, failure modes      the routes to services
 //	ResolveCalls             losses, PoolDrops, failure modes   the attempts and further losses of calls
 //	ApplyPriorities          the priorities of loads            a view for each priority
+//	SeparateMemberLoads      the sender tags of loads           a view for each member of a standby
 //	MarkApproximatedTargets  approximated timeouts              Target.Approximated
 package lower
 

@@ -113,7 +113,7 @@ func (l *Graph) ApplyPriorities(contested []int) {
 	p.findAffected(contested)
 	for _, node := range slices.Sorted(maps.Keys(p.affected)) {
 		if needsViews := len(p.mixAt(node).levels()) != 1; needsViews {
-			p.separateState(node)
+			l.separateState(node, len(p.mixAt(node).levels()) > 0)
 		}
 	}
 	p.originals = slices.Clone(l.sys.Nodes)
@@ -181,24 +181,23 @@ func (p *prioritizer) mixAt(node int) priorityMix {
 // separateState prepares a node for being copied into views. The bad deploys of a service and the failovers of a group
 // must happen to all views at once. It therefore moves them into a new child, which the views will share. It leaves
 // other nodes unchanged.
-func (p *prioritizer) separateState(node int) {
-	n := p.sys.Nodes[node]
-	hasFailovers := p.sys.Timed(node) // it is a standby, or a quorum that elects a leader
+func (l *Graph) separateState(node int, hasRequests bool) {
+	n := l.sys.Nodes[node]
+	hasFailovers := l.sys.Timed(node) // it is a standby, or a quorum that elects a leader
 	hasCapacity := n.Loads != nil
 	switch {
-	case n.Kind == model.Service && n.Deploys != model.None && len(p.mixAt(node).levels()) > 0:
+	case n.Kind == model.Service && n.Deploys != model.None && hasRequests:
 		// The deploys move to a new service without dependencies, which the node then needs.
 		deploys := model.NewNode(model.Service)
 		deploys.Name = n.Name
-		deploys.Pos = n.Pos
 		deploys.Deploys = n.Deploys
 		deploys.View = &model.View{Of: node}
-		child := p.appendNode(deploys)
-		p.sys.Deploys[n.Deploys].Service = child
-		p.sys.Nodes[node].Deploys = model.None
-		p.sys.Nodes[node].Children = append(slices.Clone(n.Children), child)
+		child := l.add(deploys, n.Pos)
+		l.sys.Deploys[n.Deploys].Service = child
+		l.sys.Nodes[node].Deploys = model.None
+		l.sys.Nodes[node].Children = append(slices.Clone(n.Children), child)
 	case hasFailovers && hasCapacity:
-		separateGroup(p.sys, node)
+		separateGroup(l.sys, node)
 	}
 }
 

@@ -61,7 +61,12 @@ func (l *Graph) WarnOverload() {
 	if !l.traffic.HasDemand {
 		return
 	}
-	busiest := l.sys.Busiest() // the system at the time of its peak demand
+	initial := *l.sys
+	initial.Nodes = slices.Clone(l.sys.Nodes)
+	for i := range initial.Nodes {
+		initial.Nodes[i].Loads = l.initialLoads(i)
+	}
+	busiest := initial.Busiest() // the system at the time of its peak demand
 	callers := make([][]int, len(l.sys.Nodes))
 	for i := range busiest.Nodes {
 		for _, child := range DependenciesOf(&busiest.Nodes[i]) {
@@ -163,6 +168,11 @@ func (l *Graph) sharingHelp(overloads []overload, isRelated func(overload) bool)
 	worst := overloads[0]
 	if l.hasDividedLoad(worst.node) {
 		return ""
+	}
+	for group := range l.sys.Nodes {
+		if l.carryingMembers(group) > 1 && l.sys.Below(group)[worst.node] { // they already share it
+			return ""
+		}
 	}
 	var components []string
 	var componentCapacity, serviceCapacity float64

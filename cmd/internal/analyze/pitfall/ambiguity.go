@@ -27,7 +27,7 @@ const unknownDowntime = -1
 // SharedComponents returns a note for each redundant group whose members share a component that causes most of its
 // downtime. It evaluates at most maxGroupsChecked groups.
 func SharedComponents(ctx context.Context, sys *model.System) []model.Diagnostic {
-	c := &ambiguityCheck{ctx: ctx, sys: sys, engines: answer.Engines{Limits: answer.NewLimits()}.For(answer.Comparison)}
+	c := &ambiguityCheck{ctx: ctx, sys: sys, unloaded: withoutLoads(sys), engines: answer.Engines{Limits: answer.NewLimits()}.For(answer.Comparison)}
 	var notes []model.Diagnostic
 	evaluated := 0
 	hasPartialCapacity := partialCapacityGroups(sys)
@@ -84,8 +84,20 @@ type ambiguityCheck struct {
 	sys     *model.System
 	engines answer.Engines
 
-	asWritten    *float64 // the downtime of the current group, or nil until it is needed
-	partsChecked int      // counts toward maxPartsChecked
+	unloaded     *model.System // see withoutLoads
+	asWritten    *float64      // the downtime of the current group, or nil until it is needed
+	partsChecked int           // counts toward maxPartsChecked
+}
+
+// withoutLoads returns a copy of sys in which a node does not depend on the caches and primaries that decide its load.
+// A member does not share the cache of another just because both use its backend.
+func withoutLoads(sys *model.System) *model.System {
+	unloaded := *sys
+	unloaded.Nodes = slices.Clone(sys.Nodes)
+	for i := range unloaded.Nodes {
+		unloaded.Nodes[i].Loads = nil
+	}
+	return &unloaded
 }
 
 // sharedPartsNote returns a note for a redundant group whose members share components. It returns nil unless those
@@ -195,7 +207,7 @@ func (c *ambiguityCheck) sharedParts(n *model.Node) []int {
 		if c.partsChecked > maxPartsChecked {
 			return nil
 		}
-		inside := lists.Unique(c.sys.Inside(child))
+		inside := lists.Unique(c.unloaded.Inside(child))
 		c.partsChecked += len(inside)
 		for _, part := range inside {
 			users[part]++

@@ -314,7 +314,11 @@ func (f *failureAnalysis) addCuts(x *model.Explanation, static *staticModel, opt
 	outages, _ := t.Find(model.Outages)
 	x.Singles = events.singlePointsOfFailure(x.Importance, outages.Value)
 	x.Cuts = events.cuts(opts)
-	entryOf := map[int]int{} // by node with a capacity: its index in x.Overloads
+	type capacity struct { // A subsystem may have several views without their original node.
+		name string
+		pos  model.Pos
+	}
+	entryOf := map[capacity]int{} // its index in x.Overloads
 	for _, node := range f.Overloadable(t.Target) {
 		// Shedding holds, by node, the states in which the node is overloaded and drops requests.
 		o := model.Overload{
@@ -322,13 +326,22 @@ func (f *failureAnalysis) addCuts(x *model.Explanation, static *staticModel, opt
 			Probability: f.probability(f.Shedding[node]),
 			Alone:       f.eventsThatOverload(static, node),
 		}
-		// The views of one capacity share an entry, which is that of the requests that it rejects most often.
-		original := f.Sys.Original(node)
-		if i, isListed := entryOf[original]; !isListed {
+		// The views of one capacity share an entry, with the probability for the requests that it rejects most often.
+		original := capacity{name: o.Name, pos: f.Sys.Nodes[f.Sys.Original(node)].Pos}
+		i, isListed := entryOf[original]
+		if !isListed {
 			entryOf[original] = len(x.Overloads)
 			x.Overloads = append(x.Overloads, o)
-		} else if o.Probability > x.Overloads[i].Probability {
-			x.Overloads[i] = o
+			continue
+		}
+		entry := &x.Overloads[i]
+		if o.Probability > entry.Probability {
+			*entry, o = o, *entry
+		}
+		for _, event := range o.Alone {
+			if !slices.Contains(entry.Alone, event) {
+				entry.Alone = append(entry.Alone, event)
+			}
 		}
 	}
 	if opts.Paths > 0 {
