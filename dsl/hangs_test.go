@@ -90,7 +90,11 @@ func TestApproximatedHangs(t *testing.T) {
 		"service a { runs vm x 3 in hung detect 1m }\nservice b { runs vm x 3 in hung }":                           "a",
 		"service a { runs vm x 3 in hung timeout 1s }\nservice b { runs vm x 3 in hung }":                          "a",
 		"service c { runs vm x 2 }\nservice a { runs c x 3 in hung detect 1m }":                                    "",
-		"service a { runs vm x 3 in zone" + check + "standby d { vm x 2 in zone }\nservice b { needs d }\n":        "b",
+		"service a { runs vm x 3 in zone" + check + "standby d { vm x 2 in zone }\nservice b { needs d }\n":        "",
+		"service a { runs vm x 3 in zone" + check + "quorum d { vm x 3 in zone elect 5s }\nsystem b = d":           "",
+		"service a { runs vm x 3 in zone" + check + "service c { runs vm x 1 }\nstandby b { c x 2 in zone }":       "b",
+		"service a { runs pod x 3 retry 2 timeout 1s deadline 2s }":                                                "a?",
+		"pool p { vm x 3 in hung retry 1 deadline 1s }\nservice a { needs p detect 1m }":                           "a?",
 	} {
 		if got := approximatedTargets(t, common+text); got != want {
 			t.Errorf("%s\ngot the approximated targets %q, want %q", text, got, want)
@@ -118,10 +122,10 @@ func TestFailoverTimes(t *testing.T) {
 		"component a, b { fails silent every 1y detect fixed(20m) repair fixed(1h) }\n" +
 			"service s { needs 1 of (a, b) detect 1m }": 21 * inMinutes,
 
-		// The standby waits for the pool's check, and then for its own time. Half of the failures hit its active member.
+		// The standby does not wait for the pool's check. Half of the failures hit its active member.
 		"domain zone[2] { fails every 1y repair fixed(1h) }\ncomponent pod { never fails }\n" +
 			"service web { runs pod x 2 in zone health check every 10s fall 3 }\n" +
-			"standby db { pod x 2 in zone detect fixed(5m) }\nsystem s = db": 25 + 5*inMinutes,
+			"standby db { pod x 2 in zone detect fixed(5m) }\nsystem s = db": 5 * inMinutes,
 	} {
 		opts := montecarlo.Options{Targets: []string{"s"}, Measures: []model.Measure{model.Unavailability}, Runs: 300, Seed: 1}
 		found, err := montecarlo.Simulate(t.Context(), mustLoadSystem(t, text), opts)

@@ -4,6 +4,7 @@ import (
 	"fmt"
 	"math"
 	"slices"
+	"strings"
 	"testing"
 
 	"nines/model"
@@ -204,6 +205,58 @@ func TestPoolRetriesEndAtHang(t *testing.T) {
 	// Of the six orders of the members, three start with a hang, two with one answer and one with two answers.
 	if want := (3 + 2*0.1 + 0.01) / 6; err != nil || math.Abs(got.None/want-1) > 1e-12 {
 		t.Errorf("got %+v, %v, want %g without an answer", got, err, want)
+	}
+}
+
+// TestDeadlineLimitsOnlyHangs follows a request through every mix of working, crashed and hung members.
+func TestDeadlineLimitsOnlyHangs(t *testing.T) {
+	const size, retries = 6, 3
+	var fails func(up, crashed, hung, errors float64, tries, seconds int) float64
+	fails = func(up, crashed, hung, errors float64, tries, seconds int) float64 {
+		if up == 0 || crashed < 0 || hung < 0 || tries == 0 || seconds == 0 {
+			return 1
+		}
+		sum := up * errors * fails(up-1, crashed, hung, errors, tries-1, seconds)
+		sum += crashed * fails(up, crashed-1, hung, errors, tries-1, seconds)
+		sum += hung * fails(up, crashed, hung-1, errors, tries-1, seconds-1)
+		return sum / (up + crashed + hung)
+	}
+	for clause, errors := range map[string]float64{"": 0, "errors 10%": 0.1} {
+		for deadline := 1; deadline <= retries+1; deadline++ {
+			text := fmt.Sprintf(`component p { fails restart every 80s repair fixed(20s)  hangs every 80s for fixed(3s) %s }
+				service s { runs p x %d health check every 2s fall 2 retry %d timeout 1s deadline %ds }`,
+				clause, size, retries, deadline)
+			// The seconds of one cycle. A crash is noticed after 3 s, and is followed by 1 s until readmission.
+			const up, crashed, hung, removed = 0, 1, 2, 3
+			seconds := []float64{up: 40, crashed: 1.5, hung: 1, removed: 9}
+			want := 0.0
+			for states := range 1 << (2 * size) {
+				var count [4]float64
+				p := 1.0
+				for member := range size {
+					state := states >> (2 * member) % 4
+					count[state]++
+					p *= seconds[state] / 51.5
+				}
+				want += p * fails(count[up], count[crashed], count[hung], errors, retries+1, deadline)
+			}
+			checkExactly(t, text, want)
+		}
+	}
+}
+
+// TestRareHangChangesNothing checks that a hang takes no retries away from other faults, or from the load.
+func TestRareHangChangesNothing(t *testing.T) {
+	const pool = "runs p x 3 health check every 10s fall 3 retry 1 timeout 60s deadline 5s"
+	for _, text := range []string{
+		"component p { FAULTS }\nservice s { " + pool + " }",
+		"component p { FAULTS errors 1% }\nservice s { " + pool + " deploys 10/d drops 30s }",
+		"component p { FAULTS errors 10% capacity 100 rps }\nservice s { demand 290 rps " + pool + " }",
+		"component p { FAULTS errors 1% }\nservice a { " + pool + " }\nservice s { needs a retry 1 }",
+	} {
+		const crash = "fails restart every 1h repair 1m"
+		want := unavailabilityOf(t, strings.NewReplacer("FAULTS", crash, " timeout 60s deadline 5s", "").Replace(text))
+		checkUnavailability(t, strings.Replace(text, "FAULTS", crash+" hangs every 1000y for 20s", 1), want.Value, 1e-4)
 	}
 }
 

@@ -17,7 +17,7 @@ const (
 	Down            // failed and detected
 
 	// Refusing is like Lost, but the part refuses connections instead of keeping requests waiting. Only a pool with
-	// Node.Reconnects treats the two differently.
+	// Node.Reconnects or Node.Tries treats the two differently.
 	Refusing
 )
 

@@ -107,13 +107,13 @@ type Node struct {
 	// node. See System.AddToleranceTimers.
 	Timers []int
 
-	// Reconnects is the number of further members of a Pool that a request tries after a member has refused the
-	// connection. A member that hangs fails the request. Retry must be 0 if Reconnects is not.
+	// Reconnects is the number of retries of a Pool, on top of Retry, that only refused connections can use. A request
+	// tries up to Retry+Reconnects+1 members, and gives up early once Retry+1 tries have gone to members that are Lost.
 	Reconnects int
 
 	// Tries, if above 0, makes a Pool node tell whether a request has a retry left for a random error. The request
-	// tries up to Tries different members, and gives up early once Retry+1 tries have gone to members with undetected
-	// failures. Of the requests that can reach K-1 answering members in this way, those succeed that can also reach K.
+	// tries up to Tries different members, and gives up early once Retry+1 tries have gone to members that are
+	// Lost. Of the requests that can reach K-1 answering members in this way, those succeed that can also reach K.
 	// The node gives no wrong answers. Without undetected failures, it is up while K members answer, like any pool.
 	Tries int
 
@@ -181,8 +181,8 @@ func (s *System) validateKind(node int) error {
 			return fmt.Errorf("it requires %d of its %d children, but K must be between 1 and the number of children",
 				n.K, size)
 		}
-		if n.Reconnects != 0 && (n.Reconnects < 0 || n.Retry != 0 || n.Tries != 0) {
-			return errors.New("the field Reconnects must not be negative, or be combined with Retry or Tries")
+		if n.Reconnects != 0 && (n.Reconnects < 0 || n.Tries != 0) {
+			return errors.New("the field Reconnects must not be negative, or be combined with Tries")
 		}
 		if n.Tries != 0 && (n.Kind != Pool || n.Tries < n.K) {
 			return fmt.Errorf("the number of tries is %d, but it must be 0, or at least K in a pool", n.Tries)
@@ -681,44 +681,75 @@ func (n *Node) poolShares(t Tally) Shares {
 	if answering < n.K || answering == 0 {
 		return Shares{None: 1}
 	}
-	lost := t.Lost + t.Refusing
 	if n.Tries > 0 {
-		return n.furtherMemberShares(answering, lost)
+		return n.furtherMemberShares(answering, t.Lost, t.Refusing)
 	}
+	found := searchPool(answering, t.Lost, t.Refusing, n.Retry+n.Reconnects, n.Retry)
 	// Every answering member is equally likely to be the one that is reached.
-	answered, none := answerChance(answering, lost, n.Retry), missChance(answering, lost, n.Retry)
-	if n.Reconnects > 0 {
-		// The request must get a connection, and the member that accepts it must not hang.
-		accepting := answering + t.Lost
-		connects := Prob{
-			P: answerChance(accepting, t.Refusing, n.Reconnects),
-			Q: missChance(accepting, t.Refusing, n.Reconnects),
-		}
-		both := connects.And(Prob{P: float64(answering) / float64(accepting), Q: float64(t.Lost) / float64(accepting)})
-		answered, none = both.P, both.Q
-	}
 	right := float64(t.Up+t.Stale) / float64(answering)
 	wrong := float64(t.Wrong) / float64(answering)
-	return Shares{OK: answered * right, Wrong: answered * wrong, None: none}
+	return Shares{OK: found.OK * right, Wrong: found.OK * wrong, None: found.None}
+}
+
+// searchPool returns the shares of the requests that reach an answering member, and that do not. A request can afford
+// to miss retries times, but only hangs of these misses may go to hung members.
+func searchPool(answering, hung, refusing, retries, hangs int) Shares {
+	if retries < 0 {
+		return Shares{None: 1}
+	}
+	if refusing == 0 {
+		retries = min(retries, hangs)
+	}
+	lost := hung + refusing
+	shares := Shares{None: missChance(answering, lost, retries)}
+	if hangs >= min(hung, retries) {
+		shares.OK = answerChance(answering, lost, retries)
+		return shares
+	}
+	for misses := range min(retries, lost) + 1 {
+		nextAnswers := missChance(answering, lost, misses-1) * float64(answering) / float64(answering+lost-misses)
+		for met := max(0, misses-refusing); met <= min(misses, hung); met++ {
+			chance := nextAnswers * hangChance(hung, refusing, misses, met)
+			if met <= hangs {
+				shares.OK += chance
+			} else {
+				shares.None += chance
+			}
+		}
+	}
+	return shares
+}
+
+// hangChance returns the hypergeometric probability that exactly met of a request's misses go to hung members, and the
+// others to refusing members. There must be enough members of each kind.
+func hangChance(hung, refusing, misses, met int) float64 {
+	chance := missChance(refusing, hung, met-1)
+	for i := range misses - met {
+		orders := float64(met+i+1) / float64(i+1)
+		chance *= orders * float64(refusing-i) / float64(hung+refusing-met-i)
+	}
+	return chance
 }
 
 // furtherMemberShares returns the outcome distribution of a Pool node with Tries, in which at least K members answer.
-// lost is the number of members with undetected failures.
+// hung and refusing count the members with undetected failures.
 //
 // A miss is a try that goes to such a member. The number of misses before a request has reached K-1 answering members
 // has a negative hypergeometric distribution. The request then searches the remaining members with the tries it has
 // left.
-func (n *Node) furtherMemberShares(answering, lost int) Shares {
+func (n *Node) furtherMemberShares(answering, hung, refusing int) Shares {
+	lost := hung + refusing
+	if n.Retry+1 >= n.Tries { // the kind of a miss makes no difference
+		hung, refusing = lost, 0
+	}
 	reached := n.K - 1
 	var shares Shares // over the numbers of misses so far
 	weight := 1.0     // the probability of this number of misses, relative to that of all smaller numbers
-	for misses := range min(n.Retry, n.Tries-reached, lost) + 1 {
-		outcome := Shares{None: 1}
-		if retry := min(n.Retry, n.Tries-n.K) - misses; retry >= 0 {
-			outcome.OK = answerChance(answering-reached, lost-misses, retry)
-			outcome.None = missChance(answering-reached, lost-misses, retry)
+	for misses := range min(n.Retry+refusing, n.Tries-reached, lost) + 1 {
+		for met := max(0, misses-refusing); met <= min(misses, hung, n.Retry); met++ {
+			outcome := searchPool(answering-reached, hung-met, refusing-(misses-met), n.Tries-n.K-misses, n.Retry-met)
+			shares = shares.plus(outcome.scaled(weight * hangChance(hung, refusing, misses, met)))
 		}
-		shares = shares.plus(outcome.scaled(weight))
 		total := shares.OK + shares.None
 		shares = Shares{OK: shares.OK / total, None: shares.None / total}
 		orders := float64(misses+reached) / float64(misses+1)

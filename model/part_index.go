@@ -9,6 +9,7 @@ import "slices"
 type partIndex struct {
 	states             [][]State     // the states of the part's automaton
 	seenStates         [][]State     // the states as the nodes see them; see indexStates
+	standbyStates      [][]State     // the states as a standby sees them; see withCrashesDown
 	influences         [][]influence // the parts in the set that take the part down directly
 	allInfluences      [][]int       // the parts in the set that take it down directly or indirectly
 	failsIndependently []bool        // see Coupled.HasInitialClocks
@@ -26,10 +27,24 @@ type influence struct {
 func (c *Coupled) indexStates() {
 	c.partTables.states = make([][]State, len(c.Parts))
 	c.partTables.seenStates = make([][]State, len(c.Parts))
+	c.partTables.standbyStates = make([][]State, len(c.Parts))
 	for i, p := range c.Parts {
+		c.partTables.standbyStates[i] = withCrashesDown(&c.behaviour[p])
 		c.partTables.states[i] = c.behaviour[p].Automaton.States
 		c.partTables.seenStates[i] = c.System.Parts[p].Automaton.States
 	}
+}
+
+// withCrashesDown returns the states of p, in which a crash is Down even before the health check of a pool notices it.
+func withCrashesDown(p *Part) []State {
+	states := p.Automaton.States
+	for i, state := range states {
+		if state.Condition.IsLost() && inRange(len(p.Modes), state.Mode) && p.Modes[state.Mode].Crash {
+			states = slices.Clone(states)
+			states[i].Condition = Down
+		}
+	}
+	return states
 }
 
 // indexInfluences fills in the tables influences and allInfluences, which list the parts that can take each part of c

@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"encoding/binary"
 	"slices"
+	"strings"
 	"sync"
 )
 
@@ -88,16 +89,26 @@ func (c *Coupled) apparentState(s Joint, x *stack) Joint {
 		}
 	}
 	for _, g := range x.timedGroups {
-		if !hasSplitBrain(g) {
-			continue
-		}
 		for _, slot := range c.slotsOf[g] { // a standby has one slot for each active member
-			if state := c.slotState(apparent, slot); state[phaseWord] == splitBrain {
+			switch state := c.slotState(apparent, slot); {
+			case state[phaseWord] == splitBrain && hasSplitBrain(g):
 				state[phaseWord] = running
+			case c.seesHiddenCrash(s, slot): // the outage of the standby shows, although its cause does not
+				state[phaseWord] = vacant
 			}
 		}
 	}
 	return apparent
+}
+
+// seesHiddenCrash reports whether the slot belongs to a standby, and its member has a crash that pools have not noticed.
+func (c *Coupled) seesHiddenCrash(s Joint, slot int) bool {
+	state := c.slotState(s, slot)
+	if c.slotNode(slot).Kind != Standby || !holdsMember(state) {
+		return false
+	}
+	part := c.slotMembers(slot)[state[memberWord]].part
+	return part != None && c.Condition(s, part).IsLost() && c.memberCondition(s, slot, state[memberWord]) == Down
 }
 
 // stackShares returns the outcome distribution of the requests to stack x in s, assuming that no message is lost and
@@ -194,8 +205,16 @@ func (c *Coupled) groupInStack(s Joint, g int) (outcome Outcome, active []int) {
 }
 
 // memberCondition is like conditionOfMember, for member number m of the group that has the given slot.
+//
+// A standby watches its components itself, so it does not wait for the health check of a pool to notice a crash of
+// their domain. A route does wait, because it belongs to that pool.
 func (c *Coupled) memberCondition(s Joint, slot int, m uint16) Condition {
-	return c.conditionOfMember(s, c.slotMembers(slot)[m])
+	member := c.slotMembers(slot)[m]
+	condition := c.conditionOfMember(s, member)
+	if condition.IsLost() && member.part != None && !strings.HasPrefix(c.slotNode(slot).Name, RoutingPrefix) {
+		return c.effectiveCondition(c.partTables.standbyStates, s, member.part)
+	}
+	return condition
 }
 
 // conditionOfMember returns the condition of a member in s. A single part has its own Condition. A stack is Down if

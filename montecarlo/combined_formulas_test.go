@@ -165,6 +165,30 @@ func TestRetryOnConnectFailure(t *testing.T) {
 	wantWithin(t, crashes+" on connect-failure }", 160, model.Unavailability, want)
 }
 
+// TestFailoverIgnoresChecksOfPools checks that groups, and a standby above them, react to the crash of a zone in their
+// own time. The pool's check must not change the result.
+func TestFailoverIgnoresChecksOfPools(t *testing.T) {
+	const (
+		common = `domain zone[3] { fails every 2d repair 1h }
+			component vm { fails every 30d repair 1h }
+			`
+		pool = "\nservice web { runs vm x 3 in zone health check every 1m fall 3 }"
+	)
+	for _, design := range []string{
+		"standby db { vm x 2 in zone detect 2m switch 1m }\nsystem s = db",
+		"quorum db { vm x 3 in zone elect 1m }\nsystem s = db",
+		`standby db { vm x 2 in zone detect 2m switch 1m }
+		service a { needs db }
+		service b { runs vm x 1 }
+		standby ab { a, b detect 20s switch 10s }
+		system s = ab`,
+	} {
+		want := solved(t, common+design, model.Unavailability).Value
+		wantSolved(t, common+design+pool, model.Unavailability, want, 0.01)
+		wantWithin(t, common+design+pool, 40, model.Unavailability, want)
+	}
+}
+
 // TestPercentageCapacityWithHealthCheck compares a percentage with the same capacity as a request rate.
 func TestPercentageCapacityWithHealthCheck(t *testing.T) {
 	const design = `component pod { fails every 10h repair 20m  hangs every 20h for 5m  capacity %s }

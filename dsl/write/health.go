@@ -61,10 +61,10 @@ func (w *writer) poolStatement(n *model.Node, poolName string, m *syntax.Members
 
 // retries returns the syntax for the retries of a pool. Both results may be nil.
 func retries(pool *model.Node) (syntax.Count, *syntax.RetryOn) {
-	if pool.Reconnects > 0 {
+	if pool.Retry == 0 && pool.Reconnects > 0 {
 		return countNode(pool.Reconnects), &syntax.RetryOn{}
 	}
-	return optionalCount(pool.Retry), nil
+	return optionalCount(pool.Retry + pool.Reconnects), nil // the deadline divides them again
 }
 
 // healthCheck returns the syntax for the health check in h, or nil if h is nil or has none.

@@ -21,7 +21,7 @@ func TestBoundsHoldTheModelAsWritten(t *testing.T) {
 			`
 		slowCheck    = "service other { runs vm x 2 in zone health check every 30s fall 3 }"
 		shortTimeout = "service other { calls db timeout 1s }"
-		database     = "standby pg { vm x 2 in zone switch 30s }\n"
+		database     = "service server { runs vm x 1 }\nstandby pg { server x 2 in zone switch 30s }\n"
 		inner        = "service inner { runs vm x 2 in zone }\n"
 	)
 	for name, test := range map[string]struct{ text, other string }{

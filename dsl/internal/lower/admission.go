@@ -139,7 +139,7 @@ func (l *Graph) canBeOverloaded(node int, loads []model.Load) bool {
 	if n := &l.sys.Nodes[node]; n.Kind == model.Pool {
 		least *= float64(n.K)
 		if l.RetriesLosses(node) {
-			most *= float64(n.Retry + 1)
+			most *= float64(l.triesOf(node))
 		}
 	}
 	return most > least

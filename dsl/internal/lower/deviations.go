@@ -81,6 +81,8 @@ func (l *Graph) lateDetections(part int, w watcher, applied *model.Health) (all 
 		own, assumed := crashDelay(w.health), crashDelay(applied)
 		if m.Kind.Info().First == model.Lost {
 			own, assumed = DetectionDelay(w.health, p), DetectionDelay(applied, p)
+		} else if w.seesCrashes {
+			continue
 		}
 		if assumed <= own {
 			continue

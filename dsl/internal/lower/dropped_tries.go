@@ -21,7 +21,7 @@ type PoolDrop struct {
 // RetriesLosses reports whether a pool uses its retries for errors or late answers.
 func (l *Graph) RetriesLosses(pool int) bool {
 	n := &l.sys.Nodes[pool]
-	return n.Kind == model.Pool && n.Retry > 0 && (l.errorsOf(pool).P > 0 || l.WaitsForLatency(pool))
+	return n.Kind == model.Pool && n.Retry+l.quickRetries[pool] > 0 && (l.errorsOf(pool).P > 0 || l.WaitsForLatency(pool))
 }
 
 // dropsAround reports whether node is a series of a pool and its drops.

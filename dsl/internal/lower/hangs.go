@@ -255,6 +255,9 @@ func (t *hangTracer) markIfInexact(index int) {
 // later try. The pool counts every try in full.
 func (t *hangTracer) hasShortenedRetries(w waiter) bool {
 	n := &t.sys.Nodes[w.node]
+	if t.ignoresDeadline(w.node) {
+		return true
+	}
 	tries := min(n.Retry+1, len(n.Children))
 	if n.Kind != model.Pool || tries == 1 {
 		return false
@@ -268,6 +271,17 @@ func (t *hangTracer) hasShortenedRetries(w waiter) bool {
 	return n.Health != nil && n.Health.Deadline > 0 && n.Health.Deadline < needed && slices.ContainsFunc(n.Children, needsTime)
 }
 
+// ignoresDeadline reports whether a pool can count a try that starts after its deadline. Hangs and late answers are each
+// limited as if the other took no time, and the routes of a failover have all the retries that were written.
+func (t *hangTracer) ignoresDeadline(pool int) bool {
+	afterHangs := t.sys.Nodes[pool].Retry
+	if t.triesOf(pool) <= afterHangs+1 {
+		return false
+	}
+	hasRoutes := slices.ContainsFunc(t.PoolFailovers, func(f PoolFailover) bool { return f.Pool == pool })
+	return hasRoutes || afterHangs > 0 && t.hasLatency(pool)
+}
+
 // noteShortenedRetries adds the note for hasShortenedRetries.
 func (t *hangTracer) noteShortenedRetries(w waiter) {
 	n := &t.sys.Nodes[w.node]
@@ -275,7 +289,7 @@ func (t *hangTracer) noteShortenedRetries(w waiter) {
 	if n.Health != nil && n.Health.Deadline > 0 && (limit == 0 || n.Health.Deadline < limit) {
 		limit = n.Health.Deadline
 	}
-	tries := min(n.Retry+1, len(n.Children))
+	tries := t.triesOf(w.node)
 	t.ReportAt("N347", n.Pos,
 		"Results may be too optimistic, because nines gives a retry its full time after a try that hangs, "+
 			"although the request ends after %s.", diag.SecondsText(limit)).

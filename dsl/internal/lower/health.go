@@ -152,7 +152,7 @@ func (r rewrittenPart) appliesTo(p *model.Part, crewed bool, triggered []int) bo
 }
 
 // ApplyHealth rewrites the failure modes of each part that has Health settings, to include the effect of its health
-// check or ejection, for example. It also drops the retries of a pool that would start after the deadline. It reports
+// check or ejection, for example. It also limits the retries of a pool that would start after the deadline. It reports
 // failure modes that cannot be rewritten, and adds notes about approximations.
 func (l *Graph) ApplyHealth() {
 	l.dropIdleDetection()
@@ -191,7 +191,7 @@ func (l *Graph) ApplyHealth() {
 }
 
 // markRefusals makes the crashes of a pool's members and of their failure domains distinct from hangs, if the pool has
-// `retry N on connect-failure`.
+// retries that only refused connections can use.
 func (l *Graph) markRefusals() {
 	for node := range l.sys.Nodes {
 		if l.sys.Nodes[node].Reconnects == 0 {
@@ -295,8 +295,8 @@ func (l *Graph) reportUntranslatable(p *model.Part, err *model.ModeError) {
 	}
 }
 
-// limitRetries drops the retries of a pool that would start after its deadline, and adds a note if there are any. It
-// changes only pools whose members can hang.
+// limitRetries reserves for refusals and errors, which take no time, the retries of a pool that would start after its
+// deadline if the earlier tries hang. It adds a note if there are any, and changes only pools whose members can hang.
 func (l *Graph) limitRetries() {
 	canHang := func(part int) bool {
 		return slices.ContainsFunc(l.sys.WithEnclosing(part), func(p int) bool { return l.sys.Parts[p].CanHang() })
@@ -310,9 +310,17 @@ func (l *Graph) limitRetries() {
 		deadline := n.Health.Deadline
 		timePerTry := roundedDown(deadline / float64(n.Retry+1))
 		l.ReportAt("N343", n.Pos,
-			"`retry %d` counts as `retry %d`: after tries that hang, no further retry starts before the deadline of %s.",
+			"`retry %d` counts as `retry %d` for tries that hang: no further retry starts before the deadline of %s.",
 			n.Retry, inTime, diag.SecondsText(deadline)).
 			Help("To use all retries, write `timeout %s` or less.", diag.SecondsText(timePerTry))
+		n.Reconnects = n.Retry - inTime
 		n.Retry = inTime
+		l.quickRetries[i] = n.Reconnects
 	}
+}
+
+// triesOf returns the number of members of a pool that a request may try after errors.
+func (l *Graph) triesOf(pool int) int {
+	n := &l.sys.Nodes[pool]
+	return min(n.Retry+l.quickRetries[pool]+1, len(n.Children))
 }

@@ -1,11 +1,13 @@
 package lower
 
 import (
+	"cmp"
 	"errors"
 	"maps"
 	"math"
 	"reflect"
 	"slices"
+	"strings"
 
 	"nines/dsl/internal/diag"
 	"nines/dsl/internal/walk"
@@ -17,7 +19,7 @@ import (
 // group to the causes that are not its members: the failure domains around a member, and the parts inside a member of a
 // standby of services.
 //
-// As for a member, the settings rewrite the failure modes of the part. A part has one state, so all groups see the same
+// As for a member, the settings rewrite the failure modes of the part. A part has one state, so groups see the same
 // detection time. If their settings differ, commonHealth chooses the slowest, and a note points at each setting that
 // is not applied as it was written.
 
@@ -28,6 +30,9 @@ type watcher struct {
 
 	// reroutes is set if the group can work without the part. Only then does the time of detection matter to it.
 	reroutes bool
+
+	// seesCrashes is set for a standby or quorum of components, which reacts to a crash before any pool has noticed it.
+	seesCrashes bool
 }
 
 // A watchGraph leads from a part to the nodes that its failure reaches.
@@ -136,7 +141,8 @@ func (g watchGraph) watchersOf(part int) []watcher {
 		if reroutes && g.routed[node] && HasHangs(&g.System.Parts[part]) {
 			continue
 		}
-		watchers = append(watchers, watcher{node: node, health: n.Health, reroutes: reroutes})
+		seesCrashes := g.System.Timed(node) && !IsFailoverRoute(n)
+		watchers = append(watchers, watcher{node: node, health: n.Health, reroutes: reroutes, seesCrashes: seesCrashes})
 		if !reroutes {
 			failing = append(failing, node)
 		}
@@ -275,7 +281,7 @@ func (l *Graph) noteUnappliedSettings(p *model.Part, watchers []watcher, applied
 		if written.Detection != (model.Pos{}) {
 			at = written.Detection
 		}
-		delaysCrashes := hasCrashes(p) && crashDelay(applied) > crashDelay(w.health)
+		delaysCrashes := hasCrashes(p) && !w.seesCrashes && crashDelay(applied) > crashDelay(w.health)
 		hangDelay := DetectionDelay(applied, p)
 		delaysHangs := p.CanHang() && min(hangDelay, neverDetected) > DetectionDelay(w.health, p)
 		const sameCheck = "If the groups have the same health check in your system, write it in each of them."
@@ -291,9 +297,14 @@ func (l *Graph) noteUnappliedSettings(p *model.Part, watchers []watcher, applied
 			if delaysHangs {
 				delay = hangDelay - DetectionDelay(w.health, p)
 			}
-			note(at, "Results are too pessimistic, because this group reacts about %s late to a failure of `%s`: "+
-				"all groups get the detection time of the slowest.", diag.SecondsText(roundedDown(delay)), p.Template).
-				Help(sameCheck).Approximates = true
+			help := sameCheck
+			if delaysCrashes && n.Kind == model.Standby { // its own check would come on top as well
+				help = "For a failover without that delay, remove the health checks and ejection of the pools in that domain."
+			}
+			note(at, "Results are too pessimistic, because `%s` reacts about %s late to a failure of `%s`: "+
+				"it waits for the slowest detection among the groups there.",
+				l.groupName(w.node), diag.SecondsText(roundedDown(delay)), p.Template).
+				Help("%s", help).Approximates = true
 			late = append(late, w)
 		}
 		const ownDomain = "If that matters, give all groups in it the same settings, or give this group its own domain."
@@ -304,6 +315,12 @@ func (l *Graph) noteUnappliedSettings(p *model.Part, watchers []watcher, applied
 		}
 	}
 	return late
+}
+
+// groupName returns the name that all copies of a group share. The pool of a `runs` clause is named after its members.
+func (l *Graph) groupName(node int) string {
+	n := &l.sys.Nodes[node]
+	return model.Unindexed(cmp.Or(strings.TrimPrefix(n.Name, model.RoutingPrefix), l.sys.NameOf(n.Children[0])))
 }
 
 // rewriteModes applies the settings h to the failure modes of p. If that is not possible, it leaves p unchanged and

@@ -61,6 +61,7 @@ type Graph struct {
 	besides         map[int]int               // by node that AddBeside has added: the other node
 	approximateLate map[int]bool              // the nodes that have got the warning of warnApproximateTimeouts
 	lateByMember    map[int][]model.Prob      // by call to a standby: the share of late answers while each member is active
+	quickRetries    map[int]int               // by pool: the retries that limitRetries has moved to Node.Reconnects
 	deviations      map[int][]deviation       // by target
 	coveredPools    map[int]int               // by call: the group whose members its timeout applies to
 	lossyCalls      map[*model.Call]lossyCall // the calls to which PropagateErrors has added losses
@@ -100,6 +101,7 @@ func New(sys *model.System, declared *Traffic, reporter *diag.Reporter, cache *m
 		besides:         map[int]int{},
 		approximateLate: map[int]bool{},
 		lateByMember:    map[int][]model.Prob{},
+		quickRetries:    map[int]int{},
 		deviations:      map[int][]deviation{},
 		coveredPools:    map[int]int{},
 		lossyCalls:      map[*model.Call]lossyCall{},

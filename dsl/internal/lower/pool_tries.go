@@ -57,7 +57,7 @@ func (l *Graph) lossOf(node int, caller *model.Call) requestLoss {
 	timer := l.newPoolTimer(node, caller)
 	allMembers := sizesOf(timer.classes)
 	isMixed := len(allMembers) > 1
-	source := lossSource{node: node, tries: min(n.Retry+1, len(n.Children))}
+	source := lossSource{node: node, tries: l.triesOf(node)}
 	for tries := 1; tries <= source.tries; tries++ {
 		loss, meanTries := timer.lossWith(allMembers, tries)
 		if !losesRequests(loss) && (!isMixed || tries == 1) { // there is none, or it is too small for a float64

@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"math"
 	"slices"
+	"strings"
 
 	"nines/model"
 )
@@ -86,9 +87,17 @@ func (in *Interpreter) partOf(k int, member uint8) int {
 	return in.sys.Nodes[in.group(k).Children[member]].Part
 }
 
-// condition returns the condition of a member of the group of slot k, including the effect of its domains.
+// condition returns the condition of a member of the group of slot k, including the effect of its domains. Only
+// the route of a pool waits for a health check to notice a crash.
 func (in *Interpreter) condition(s *state, k int, member uint8) model.Condition {
-	return in.sys.Effective(in.conditions(s), nil)[in.partOf(k, member)]
+	conditions := in.conditions(s)
+	isRoute := strings.HasPrefix(in.group(k).Name, model.RoutingPrefix)
+	for i, c := range conditions {
+		if c == model.Lost && !isRoute && in.sys.Parts[i].Modes[s.parts[i].mode].Crash {
+			conditions[i] = model.Down
+		}
+	}
+	return in.sys.Effective(conditions, nil)[in.partOf(k, member)]
 }
 
 // standbysOf lists the nodes of the standbys that part i is a member of.

@@ -220,7 +220,8 @@ func (s *scriptedSystem) addScriptedFailure(part int, declared model.Mode, healt
 	hidden.Kind = model.FailSilent
 	hidden.Detect = never
 	hidden.Refuses = !declared.Kind.Hidden()
-	if declared.Kind == model.FailHang { // the part keeps running, so it does not have to start afterward
+	hidden.Crash = hidden.Refuses && p.Kind == model.Domain && health.Removes() // a standby in it reacts by itself
+	if declared.Kind == model.FailHang {                                        // the part keeps running, so it does not have to start afterward
 		hidden.Kind = model.FailHang
 		detected.Kind = model.FailHang
 		detected.Detect = dist.Fixed{}

@@ -206,6 +206,9 @@ func valueNote(values []Shown) model.Diagnostic {
 		note.Pos = values[0].Pos
 	}
 	if why, ok := model.ApproximationOf(cause); ok {
+		if note.Code == model.SimplifiedCode { // the error may be known, but too large to print as a range
+			note.Summary = subject + verb + " approximate, and may be far off: " + cause + "."
+		}
 		advice := why.Diagnostic()
 		note.Help = "A simulation has the same error. " + strings.ToUpper(advice[:1]) + advice[1:] +
 			" says how to avoid it."
