@@ -4,6 +4,7 @@ import (
 	"fmt"
 	"math"
 	"slices"
+	"strings"
 	"testing"
 
 	"nines/model"
@@ -69,6 +70,31 @@ func TestStandbyLosesSharesOfActiveMembers(t *testing.T) {
 				shares, _ := model.NewStructure(sys.Settled()).Evaluate(state).Shares(solved[0].Target.Node)
 				expect("the settled system", shares.OK)
 			}
+		}
+	}
+}
+
+// TestWorstMembersOfManyStandbys checks a model that has too many choices of active members to try them all.
+func TestWorstMembersOfManyStandbys(t *testing.T) {
+	text := "component vendor { fails every 1y repair 1h }\nrequire s survives vendor\n"
+	var groups []string
+	want := 1.0
+	for i := range 40 {
+		a := 0.01 * math.Sqrt(float64(i+1))
+		b := 0.02 * math.Cbrt(float64(40-i))
+		want *= 1 - max(a, b)
+		text += fmt.Sprintf("service a%[1]d { needs vendor hits %[2]g }\nservice b%[1]d { needs vendor hits %[3]g }\n"+
+			"standby g%[1]d { a%[1]d, b%[1]d switch 1m }\n", i, a, b)
+		groups = append(groups, fmt.Sprint("g", i))
+	}
+	for upAt, status := range map[string]model.Status{"": model.Fail, "up at 90%": model.Fail, "up at 5%": model.Pass} {
+		sys, err := compile(text + "service s { " + upAt + " needs " + strings.Join(groups, ", ") + " }")
+		if err != nil {
+			t.Fatal(err)
+		}
+		verdict, err := analytic.Survives(t.Context(), sys, &sys.Requirements[0], analytic.Options{})
+		if err != nil || verdict.Status != status || math.Abs(verdict.Answered-want) > 1e-9 {
+			t.Errorf("%q: got %s with %g (%v), want %s with %g", upAt, verdict.Status, verdict.Answered, err, status, want)
 		}
 	}
 }

@@ -79,13 +79,16 @@ func (s *Structure) mayBeActive(n *model.Node, children []answer) []bdd.Ref {
 // active. If the share is too small to tell from 0, f must hold for some requests.
 func (s *Structure) reachesShare(w *bdd.Weights, f bdd.Ref, share float64) bdd.Ref {
 	perRequest := w.Chance(slices.DeleteFunc(s.coinVars(), s.isSelector))
-	var reaches bdd.Ref
-	if share <= model.UpTolerance {
-		reaches = perRequest.Possible(f)
-	} else {
-		reaches = perRequest.Likely(f, share-model.UpTolerance)
+	var misses bdd.Ref
+	switch {
+	case share <= model.UpTolerance:
+		misses = perRequest.Possible(f).Not()
+	case s.HasSelectors(): // Likely prunes by an upper bound, so this form skips the selections that cannot miss
+		misses = perRequest.Likely(f.Not(), 1-share+model.UpTolerance)
+	default:
+		misses = perRequest.Likely(f, share-model.UpTolerance).Not()
 	}
-	return w.Chance(s.selectors).Possible(reaches.Not()).Not()
+	return w.Chance(s.selectors).Possible(misses).Not()
 }
 
 func (s *Structure) isSelector(variable int) bool { return slices.Contains(s.selectors, variable) }
@@ -110,10 +113,11 @@ func (s *Structure) LowestShare(f bdd.Ref, vars []bdd.Prob, w *bdd.Weights) bdd.
 		}
 	}
 	f = s.M.Restrict(f, certain)
+	share = w.Prob(s.selectGreedily(f, w))
 	chance := w.Chance(drawn)
 	previous := bdd.True
-	for { // each round averages over the selections that were below the previous average
-		worse := chance.Likely(f, share.P-model.UpTolerance).Not()
+	for { // each round averages over the selections that are worse still
+		worse := chance.Likely(f.Not(), share.Q+model.UpTolerance)
 		total := w.Prob(worse).P
 		if total == 0 || worse == previous || s.M.Err() != nil {
 			return share
@@ -122,4 +126,20 @@ func (s *Structure) LowestShare(f bdd.Ref, vars []bdd.Prob, w *bdd.Weights) bdd.
 		share.P = w.Prob(s.M.And(worse, f)).P / total
 		share.Q = w.Prob(s.M.And(worse, f.Not())).P / total
 	}
+}
+
+// selectGreedily fixes one selector of f after another at its worse value. That usually finds the worst selection, and so
+// spares LowestShare a search among exponentially many.
+func (s *Structure) selectGreedily(f bdd.Ref, w *bdd.Weights) bdd.Ref {
+	for _, v := range slices.Backward(s.M.Support(f)) {
+		if !s.isSelector(v) {
+			continue
+		}
+		selected := s.M.Restrict(f, map[int]bool{v: true})
+		f = s.M.Restrict(f, map[int]bool{v: false})
+		if w.Prob(selected).Q > w.Prob(f).Q {
+			f = selected
+		}
+	}
+	return f
 }
