@@ -159,14 +159,10 @@ func unknownError(c claim) *Doubt {
 	case c.Survives != nil:
 		couldHideMiss = c.Within > 0 && t.Approximation != model.TimeoutShares && t.Approximation != model.MixedPeaks
 	}
-	overstatesLoad := t.Pessimistic && t.Approximation == model.SimplifiedRequests // which can invent a lasting overload
-	if !couldHideMiss && !overstatesLoad {
+	if !couldHideMiss {
 		return nil
 	}
-	d := approximationOf(t, ", with an unknown error")
-	d.TooGood = couldHideMiss
-	d.TooBad = overstatesLoad
-	return d
+	return approximationOf(t, ", with an unknown error")
 }
 
 // approximationOf returns the doubt about an approximated target. consequence ends its reason.

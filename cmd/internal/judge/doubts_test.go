@@ -116,12 +116,6 @@ func TestUnknownError(t *testing.T) {
 	}
 }
 
-func TestOverstatedLoadDecidesNoMiss(t *testing.T) {
-	sys := load(t, db+shop+"require shop.availability >= 90%")
-	sys.Targets[0].Approximate(model.SimplifiedRequests, true)
-	checkSettle(t, sys, 0.99, false, true)
-}
-
 func TestKnownError(t *testing.T) {
 	sys := load(t, db+shop+"require shop.availability >= 90%")
 	target := &sys.Targets[0]
