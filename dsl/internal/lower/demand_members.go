@@ -159,7 +159,7 @@ func (l *Graph) noteOverloadedMembers(flow *model.System) {
 			rejectApart = rejectApart || rejects || kind == model.Mix || kind == model.Cached || kind == model.Else
 		}
 		if count > 1 && rejectApart {
-			l.noteRejectedTwice(group, "the share of requests that one active member rejects counts for the whole group",
+			l.noteRejectedTwice(group, "the share of requests that each active member rejects counts for the whole group",
 				"If a request needs only one member, list them in a `runs` clause, as in `runs cell x 3`.")
 		}
 	}

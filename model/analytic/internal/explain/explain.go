@@ -314,36 +314,7 @@ func (f *failureAnalysis) addCuts(x *model.Explanation, static *staticModel, opt
 	outages, _ := t.Find(model.Outages)
 	x.Singles = events.singlePointsOfFailure(x.Importance, outages.Value)
 	x.Cuts = events.cuts(opts)
-	type capacity struct { // A subsystem may have several views without their original node.
-		name string
-		pos  model.Pos
-	}
-	entryOf := map[capacity]int{} // its index in x.Overloads
-	for _, node := range f.Overloadable(t.Target) {
-		// Shedding holds, by node, the states in which the node is overloaded and drops requests.
-		o := model.Overload{
-			Name:        f.CapacityName(node),
-			Probability: f.probability(f.Shedding[node]),
-			Alone:       f.eventsThatOverload(static, node),
-		}
-		// The views of one capacity share an entry, with the probability for the requests that it rejects most often.
-		original := capacity{name: o.Name, pos: f.Sys.Nodes[f.Sys.Original(node)].Pos}
-		i, isListed := entryOf[original]
-		if !isListed {
-			entryOf[original] = len(x.Overloads)
-			x.Overloads = append(x.Overloads, o)
-			continue
-		}
-		entry := &x.Overloads[i]
-		if o.Probability > entry.Probability {
-			*entry, o = o, *entry
-		}
-		for _, event := range o.Alone {
-			if !slices.Contains(entry.Alone, event) {
-				entry.Alone = append(entry.Alone, event)
-			}
-		}
-	}
+	x.Overloads = f.overloads(static)
 	if opts.Paths > 0 {
 		events.addPaths(&x.Cuts, opts)
 	}
@@ -360,19 +331,6 @@ func (f *failureAnalysis) causesAtEndOfMission() []model.Cost {
 	yearlyDowntime := math.NaN()
 	tally.Report(r, yearlyDowntime)
 	return r.Budget
-}
-
-// eventsThatOverload returns the failure events that each suffice to overload node, so that it drops requests. static
-// is the model in which they are searched.
-func (f *failureAnalysis) eventsThatOverload(static *staticModel, node int) []model.Event {
-	// The overload is the top event here, and its single points of failure are the events wanted.
-	overloaded := static.Shedding[node]
-	basicEvents := f.eventsOf(static, overloaded, overloaded.Not(), static.Support(overloaded))
-	var events []model.Event
-	for _, single := range basicEvents.singlePointsWithoutRates() {
-		events = append(events, single.Event)
-	}
-	return events
 }
 
 // forgetProbabilities clears, or sets to NaN, every number in x that depends on the given groups of interacting

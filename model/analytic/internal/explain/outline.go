@@ -131,10 +131,7 @@ func (o *outliner) outline(t model.Target, f *failureAnalysis) model.Explanation
 	if o.opts.Paths > 0 {
 		events.addPaths(&x.Cuts, o.opts)
 	}
-	for _, node := range f.Overloadable(f.target.Target) {
-		overload := model.Overload{Name: f.CapacityName(node), Alone: f.eventsThatOverload(static, node)}
-		x.Overloads = append(x.Overloads, overload)
-	}
+	x.Overloads = f.overloads(static)
 	forgetRoughProbabilities(&x)
 
 	if o.opts.Advise && o.opts.Text != nil {

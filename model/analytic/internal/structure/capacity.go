@@ -328,6 +328,49 @@ func (s *Structure) Overloaded(t model.Target) []int {
 	return slices.DeleteFunc(s.Overloadable(t), func(node int) bool { return perfect.Prob(s.Shedding[node]).P < 0.5 })
 }
 
+// OverCapacity returns the states in which a capacity below t drops requests, given the nodes of its views. If the members
+// of a standby have different views, each counts only while its member is active.
+func (s *Structure) OverCapacity(t model.Target, views []int) bdd.Ref {
+	shedding := functionsOf(views, func(node int) bdd.Ref { return s.Shedding[node] })
+	if len(views) == 1 && s.Sys.Nodes[views[0]].View == nil {
+		return shedding[0]
+	}
+	for _, node := range Below(s.Sys, t.Node, nil) {
+		n := &s.Sys.Nodes[node]
+		if n.Kind != model.Standby || !s.Sys.Stacked(node) {
+			continue
+		}
+		users := make([][]int, len(views)) // the positions of the members above each view
+		for member, child := range n.Children {
+			isBelow := s.Sys.Below(child)
+			for i, view := range views {
+				if isBelow[view] && s.Sys.Nodes[view].View != nil {
+					users[i] = append(users[i], member)
+				}
+			}
+		}
+		for i, members := range users {
+			if len(members) == 1 {
+				shedding[i] = s.M.And(shedding[i], s.whenActive(node, members[0]))
+			}
+		}
+	}
+	return s.M.Or(shedding...)
+}
+
+// whenActive returns the states in which a member of a standby of services may be active.
+func (s *Structure) whenActive(node, member int) bdd.Ref {
+	n := &s.Sys.Nodes[node]
+	switch {
+	case n.Waiting == nil: // it is settled
+		return s.mayBeActive(n, answersOf(n.Children, s.answerOf))[member]
+	case s.Sys.Timed(node) && s.Sys.Selects(node):
+		group, standby := s.GroupOf(node)
+		return s.whenState(group, func(j model.Joint) bool { return slices.Contains(group.Active(j, standby), member) })
+	}
+	return bdd.True
+}
+
 // CapacityName returns the name to report for a node that has a capacity. For an unnamed node it is the name of the
 // service that runs the node's instances (the Group of its first component), or else the name of that component.
 func (s *Structure) CapacityName(node int) string {
