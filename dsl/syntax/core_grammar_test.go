@@ -54,6 +54,7 @@ var coreTokens = map[string]*regexp.Regexp{
 	"integer":     regexp.MustCompile(`^\d+$`),
 	"duration":    regexp.MustCompile(`^([\d.]+[a-z]+)+$`),
 	"probability": regexp.MustCompile(`^\d[\d.]*(%| nines)?$`),
+	"hours":       regexp.MustCompile(`^\d+:\d\d-\d+:\d\d$`),
 	"rate":        regexp.MustCompile(`^[\d.]+%?/[a-z]+$`),
 }
 
@@ -123,7 +124,7 @@ func (g coreGrammar) generate(x *ebnf.Expression, random *rand.Rand) []string {
 // derives reports whether text is a model of the grammar.
 func (g coreGrammar) derives(text string) bool {
 	text = regexp.MustCompile(`#.*`).ReplaceAllString(text, "")
-	tokens := regexp.MustCompile(`\d[\w.%/]*( nines)?|[\w-]+|[<>]=|\S`).FindAllString(text, -1)
+	tokens := regexp.MustCompile(`\d[\w.%/:-]*( nines)?|[\w-]+|[<>]=|\S`).FindAllString(text, -1)
 	return slices.Contains(g.match(g.rules["Model"], tokens, 0), len(tokens))
 }
 
