@@ -1,13 +1,11 @@
 package lower
 
 import (
-	"cmp"
 	"errors"
 	"maps"
 	"math"
 	"reflect"
 	"slices"
-	"strings"
 
 	"nines/dsl/internal/diag"
 	"nines/dsl/internal/walk"
@@ -301,9 +299,9 @@ func (l *Graph) noteUnappliedSettings(p *model.Part, watchers []watcher, applied
 			if delaysCrashes && n.Kind == model.Standby { // its own check would come on top as well
 				help = "For a failover without that delay, remove the health checks and ejection of the pools in that domain."
 			}
-			note(at, "Results are too pessimistic, because `%s` reacts about %s late to a failure of `%s`: "+
+			note(at, "Results are too pessimistic, because this group reacts about %s late to a failure of `%s`: "+
 				"it waits for the slowest detection among the groups there.",
-				l.groupName(w.node), diag.SecondsText(roundedDown(delay)), p.Template).
+				diag.SecondsText(roundedDown(delay)), p.Template).
 				Help("%s", help).Approximates = true
 			late = append(late, w)
 		}
@@ -315,12 +313,6 @@ func (l *Graph) noteUnappliedSettings(p *model.Part, watchers []watcher, applied
 		}
 	}
 	return late
-}
-
-// groupName returns the name that all copies of a group share. The pool of a `runs` clause is named after its members.
-func (l *Graph) groupName(node int) string {
-	n := &l.sys.Nodes[node]
-	return model.Unindexed(cmp.Or(strings.TrimPrefix(n.Name, model.RoutingPrefix), l.sys.NameOf(n.Children[0])))
 }
 
 // rewriteModes applies the settings h to the failure modes of p. If that is not possible, it leaves p unchanged and
