@@ -8,7 +8,7 @@ import (
 	"github.com/spf13/cobra"
 	"github.com/spf13/pflag"
 
-	"nines/cmd/internal/output/report"
+	"nines/cmd/internal/output/layout"
 )
 
 // flagHeadings are the sections of a command's flags in its help. The first has the flags that no other lists.
@@ -24,7 +24,7 @@ var flagHeadings = []struct {
 
 // flagHelp lists the flags of c under their headings. A short list needs only one heading.
 func flagHelp(c *cobra.Command) string {
-	const wrapWidth = report.DefaultWidth + 1 // pflag never uses the last column
+	const wrapWidth = layout.DefaultWidth + 1 // pflag never uses the last column
 	const shortList = 8
 	isLong := len(flagNames(c)) > shortList
 	sections := make([]pflag.FlagSet, len(flagHeadings))

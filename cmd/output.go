@@ -11,6 +11,7 @@ import (
 
 	"github.com/spf13/cobra"
 
+	"nines/cmd/internal/output/layout"
 	"nines/cmd/internal/output/report"
 	"nines/cmd/internal/words/failure"
 	"nines/model"
@@ -97,7 +98,7 @@ func (p *program) publish(r report.Output, f *outputFlags) error {
 // can get colors and the width of the terminal.
 func (p *program) publishAll(list []output, r report.Output) error {
 	for _, o := range list {
-		style := report.NewStyle(report.DefaultWidth, false /* color */)
+		style := layout.NewStyle(layout.DefaultWidth, false /* color */)
 		if o.file == stdio {
 			style = p.style(p.stdout)
 		}

@@ -6,13 +6,13 @@ import (
 
 	"golang.org/x/term"
 
-	"nines/cmd/internal/output/report"
+	"nines/cmd/internal/output/layout"
 )
 
 // style returns the width and the colors for text that is written to w.
-func (p *program) style(w io.Writer) report.Style {
+func (p *program) style(w io.Writer) layout.Style {
 	columns, terminal := terminalSize(w)
-	style := report.NewStyle(columns, !p.noColor && useColor(terminal, os.Getenv))
+	style := layout.NewStyle(columns, !p.noColor && useColor(terminal, os.Getenv))
 	style.Terminal = terminal
 	return style
 }
@@ -44,10 +44,10 @@ func terminalSize(w io.Writer) (columns int, terminal bool) {
 	}
 	f, ok := w.(*os.File)
 	if !ok || !term.IsTerminal(int(f.Fd())) {
-		return report.DefaultWidth, false
+		return layout.DefaultWidth, false
 	}
 	if columns, _, err := term.GetSize(int(f.Fd())); err == nil && columns > 0 {
 		return columns, true
 	}
-	return report.DefaultWidth, true
+	return layout.DefaultWidth, true
 }

@@ -10,6 +10,7 @@ import (
 	"testing"
 
 	"nines/cmd/internal/judge"
+	"nines/cmd/internal/output/layout"
 	"nines/cmd/internal/words/quantity"
 	"nines/model"
 )
@@ -58,7 +59,7 @@ func TestSameDigitsEverywhere(t *testing.T) {
 		if err := content.HTML(&page); err != nil {
 			t.Fatal(err)
 		}
-		wide := NewStyle(maxWidth, false)
+		wide := layout.NewStyle(layout.MaxWidth, false)
 		texts := map[string]string{
 			"html":    html.UnescapeString(page.String()),
 			"eval":    Render(&report, "text", wide),

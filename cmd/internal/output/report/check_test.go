@@ -11,6 +11,7 @@ import (
 	"testing"
 
 	"nines/cmd/internal/judge"
+	"nines/cmd/internal/output/layout"
 	"nines/model"
 )
 
@@ -200,7 +201,7 @@ func TestCheckGolden(t *testing.T) {
 	} {
 		t.Run(format, func(t *testing.T) {
 			golden(t, file, func(w io.Writer) error {
-				return Write(w, NewChecks(judged(false), rules), format, NewStyle(DefaultWidth, false))
+				return Write(w, NewChecks(judged(false), rules), format, layout.NewStyle(layout.DefaultWidth, false))
 			})
 		})
 	}
@@ -214,7 +215,7 @@ func TestCheckGolden(t *testing.T) {
 func TestJUnit(t *testing.T) {
 	for _, strict := range []bool{false, true} {
 		var b bytes.Buffer
-		if err := Write(&b, NewChecks(judged(strict), nil), "junit", Style{}); err != nil {
+		if err := Write(&b, NewChecks(judged(strict), nil), "junit", layout.Style{}); err != nil {
 			t.Fatal(err)
 		}
 		validateJUnit(t, b.Bytes())
@@ -304,7 +305,7 @@ func validateJUnit(t *testing.T, text []byte) {
 // TestGitHub checks that text from a model cannot start a workflow command.
 func TestGitHub(t *testing.T) {
 	var b strings.Builder
-	if err := Write(&b, NewChecks(judged(false), nil), "github", Style{}); err != nil {
+	if err := Write(&b, NewChecks(judged(false), nil), "github", layout.Style{}); err != nil {
 		t.Fatal(err)
 	}
 	for _, line := range strings.Split(strings.TrimSpace(b.String()), "\n") {
@@ -386,7 +387,9 @@ func compared() *Diff {
 func TestDiffGolden(t *testing.T) {
 	for format, file := range map[string]string{"text": "diff.txt", "json": "diff.json", "markdown": "diff.md"} {
 		t.Run(format, func(t *testing.T) {
-			golden(t, file, func(w io.Writer) error { return Write(w, compared(), format, NewStyle(DefaultWidth, false)) })
+			golden(t, file, func(w io.Writer) error {
+				return Write(w, compared(), format, layout.NewStyle(layout.DefaultWidth, false))
+			})
 		})
 	}
 }
@@ -413,7 +416,7 @@ func TestCheckWidth(t *testing.T) {
 	for _, columns := range []int{80, 100} {
 		for _, r := range []Output{NewChecks(judged(true), nil), compared()} {
 			var b strings.Builder
-			if err := Write(&b, r, "text", NewStyle(columns, false)); err != nil {
+			if err := Write(&b, r, "text", layout.NewStyle(columns, false)); err != nil {
 				t.Fatal(err)
 			}
 			for line := range strings.Lines(b.String()) {

@@ -7,6 +7,7 @@ import (
 	"strings"
 
 	"nines/cmd/internal/output/chart"
+	"nines/cmd/internal/output/layout"
 	"nines/cmd/internal/words/quantity"
 	"nines/cmd/internal/words/summary"
 	"nines/model"
@@ -140,15 +141,15 @@ func (c *Check) assumptions() string {
 const simulatedLabel = " (simulated)"
 
 // rows is like rowsWithin, but keeps each fix on one line.
-func (c *Check) rows(statuses ...model.Status) []requirementRow {
+func (c *Check) rows(statuses ...model.Status) []layout.RequirementRow {
 	return c.rowsWithin(math.MaxInt, statuses...)
 }
 
 // rowsWithin returns a table row for each requirement that has one of the statuses, or for all if none is given.
 // Copies of a service with the same outcome share a row. A simulated value among calculated ones is labeled. If a fix
 // is wider than width columns, its result goes on a second line.
-func (c *Check) rowsWithin(width int, statuses ...model.Status) []requirementRow {
-	var list []requirementRow
+func (c *Check) rowsWithin(width int, statuses ...model.Status) []layout.RequirementRow {
+	var list []layout.RequirementRow
 	mixed := c.mixesMethods()
 	for i := range c.Requirements {
 		q := &c.Requirements[i]
@@ -164,8 +165,8 @@ func (c *Check) rowsWithin(width int, statuses ...model.Status) []requirementRow
 			// The last detail is the fix on a single line. Replace it with lines that fit the width.
 			details = append(details[:len(details)-1], q.Fix.lines(noScope, width)...)
 		}
-		list = append(list, requirementRow{
-			Mark:   statusSymbol(q.Status),
+		list = append(list, layout.RequirementRow{
+			Mark:   layout.StatusSymbol(q.Status),
 			Text:   q.displayText(),
 			Answer: slices.Concat([]string{value}, details, c.riskLines(q)),
 			Status: string(q.Status),
@@ -177,7 +178,7 @@ func (c *Check) rowsWithin(width int, statuses ...model.Status) []requirementRow
 
 // text returns the result for a terminal. Each model gets a header, its requirements with their details, the
 // assumptions of the fixes, and the notes. The last line counts the verdicts of all models.
-func (c *Checks) text(style Style) string {
+func (c *Checks) text(style layout.Style) string {
 	var b strings.Builder
 	for i := range c.Reports {
 		m := &c.Reports[i]
@@ -188,26 +189,26 @@ func (c *Checks) text(style Style) string {
 		if !m.Wrong && len(m.Requirements) == 0 {
 			words = append(words, "no requirements")
 		}
-		style.heading(&b, m.Model, words, m.caveat())
-		legendBlock(legend).blockText(&b, style)
+		style.WriteHeading(&b, m.Model, words, m.caveat())
+		layout.Legend(legend).WriteText(&b, style)
 		if len(m.Requirements) > 0 {
 			b.WriteString("\n")
 			const detailIndent = "     "
-			style.requirements(&b, " ", detailIndent, m.rowsWithin(style.width-len(detailIndent)))
+			style.WriteRequirements(&b, " ", detailIndent, m.rowsWithin(style.Width-len(detailIndent)))
 		}
 		if text := m.assumptions(); text != "" {
 			b.WriteString("\n")
-			style.paragraph(&b, " ", text, style.dim)
+			style.WriteParagraph(&b, " ", text, style.Dim)
 		}
-		notesBlock(m.withPlaces(m.verdictNotes())).blockText(&b, style)
+		layout.Notes(m.withPlaces(m.verdictNotes())).WriteText(&b, style)
 	}
 	// Suggest a requirement if the models are valid but have none.
 	t := c.tally()
 	if len(c.Reports) > 0 && t.invalidModels == 0 && t.requirements() == 0 {
-		nextBlock("add a requirement, such as `require NAME.availability >= 99.9%`.").blockText(&b, style)
+		layout.NextStep("add a requirement, such as `require NAME.availability >= 99.9%`.").WriteText(&b, style)
 	}
 	b.WriteString("\n")
-	style.paragraph(&b, "", c.summary(), style.symbolColor(statusSymbol(c.status())))
+	style.WriteParagraph(&b, "", c.summary(), style.SymbolColor(layout.StatusSymbol(c.status())))
 	return b.String()
 }
 
@@ -216,36 +217,38 @@ func (c *Checks) text(style Style) string {
 func (c *Checks) markdown() string {
 	const maxMet = 8 // met requirements that are shown without collapsing
 	var b strings.Builder
-	fmt.Fprintf(&b, "### %s %s\n", emoji.Replace(statusSymbol(c.status())), escape(c.summary()))
+	mark := layout.Emoji.Replace(layout.StatusSymbol(c.status()))
+	fmt.Fprintf(&b, "### %s %s\n", mark, layout.EscapeMarkdown(c.summary()))
 	for i := range c.Reports {
 		m := &c.Reports[i]
 		b.WriteString("\n")
 		if m.Model != "" {
-			fmt.Fprintf(&b, "**%s** · ", escape(m.Model))
+			fmt.Fprintf(&b, "**%s** · ", layout.EscapeMarkdown(m.Model))
 		}
-		fmt.Fprintf(&b, "%s\n", escape(strings.Join(m.headerPhrases(), " · ")))
+		fmt.Fprintf(&b, "%s\n", layout.EscapeMarkdown(strings.Join(m.headerPhrases(), " · ")))
 		if caveat := m.caveat(); caveat != "" {
-			fmt.Fprintf(&b, "\n**%s**\n", escape(caveat))
+			fmt.Fprintf(&b, "\n**%s**\n", layout.EscapeMarkdown(caveat))
 		}
 		unmet := m.rows(model.Fail, model.Undecided)
 		met := m.rows(model.Pass)
 		if len(met) <= maxMet {
-			markdownRequirements(&b, append(unmet, met...))
+			layout.WriteMarkdownRequirements(&b, append(unmet, met...))
 		} else {
-			markdownRequirements(&b, unmet)
+			layout.WriteMarkdownRequirements(&b, unmet)
 			fmt.Fprintf(&b, "\n<details><summary>%d requirements met</summary>\n", len(met))
-			markdownRequirements(&b, met)
+			layout.WriteMarkdownRequirements(&b, met)
 			b.WriteString("\n</details>\n")
 		}
 		if text := m.assumptions(); text != "" {
-			fmt.Fprintf(&b, "\n%s\n", escape(text))
+			fmt.Fprintf(&b, "\n%s\n", layout.EscapeMarkdown(text))
 		}
-		notesBlock(m.withPlaces(m.verdictNotes())).blockMarkdown(&b)
+		layout.Notes(m.withPlaces(m.verdictNotes())).WriteMarkdown(&b)
 	}
 	if list := c.diagnostics(model.Warning); len(list) > 0 {
 		b.WriteString("\n")
 		for _, d := range list {
-			fmt.Fprintf(&b, "- %s %s %s: %s\n", d.Severity, d.Code, escape(d.Pos.String()), escape(sentenceOf(d)))
+			place := layout.EscapeMarkdown(d.Pos.String())
+			fmt.Fprintf(&b, "- %s %s %s: %s\n", d.Severity, d.Code, place, layout.EscapeMarkdown(sentenceOf(d)))
 		}
 	}
 	return b.String()

@@ -6,6 +6,7 @@ import (
 	"slices"
 	"strings"
 
+	"nines/cmd/internal/output/layout"
 	"nines/cmd/internal/words/lists"
 	"nines/model"
 )
@@ -59,8 +60,8 @@ func mergeCopyRows(rows [][]string) [][]string {
 }
 
 // mergeCopyRequirements merges the rows of a requirement that has the same outcome for several copies of a service.
-func mergeCopyRequirements(list []requirementRow) []requirementRow {
-	return mergeCopies(list, func(r *requirementRow) (name *string, rest string) {
+func mergeCopyRequirements(list []layout.RequirementRow) []layout.RequirementRow {
+	return mergeCopies(list, func(r *layout.RequirementRow) (name *string, rest string) {
 		return &r.Text, fmt.Sprint(r.Mark, r.Line, strings.Join(r.Answer, "\n"))
 	})
 }

@@ -10,6 +10,7 @@ import (
 	"github.com/charmbracelet/lipgloss"
 
 	"nines/cmd/internal/output/chart"
+	"nines/cmd/internal/output/layout"
 	"nines/cmd/internal/words/summary"
 	"nines/model"
 )
@@ -19,7 +20,7 @@ type Source func(file string) []byte
 
 // Diagnostics writes each diagnostic to w with an excerpt of the source that it refers to, followed by a line that
 // counts them. It writes nothing for an empty list.
-func Diagnostics(w io.Writer, list []model.Diagnostic, source Source, style Style) {
+func Diagnostics(w io.Writer, list []model.Diagnostic, source Source, style layout.Style) {
 	if len(list) == 0 {
 		return
 	}
@@ -49,7 +50,7 @@ func countBySeverity(list []model.Diagnostic) string {
 
 // A printer formats diagnostics into out.
 type printer struct {
-	style  Style
+	style  layout.Style
 	source Source
 	lines  map[string][][]rune // cache of the lines of each file
 	out    strings.Builder
@@ -79,7 +80,7 @@ func (p *printer) diagnostic(d model.Diagnostic) {
 		p.excerpt(underlines, gutter, color)
 	}
 	if d.Help != "" {
-		p.style.hanging(&p.out, p.emptyGutter(gutter, "")+p.style.note.Render("= help: "), chart.Clean(d.Help))
+		p.style.WriteHanging(&p.out, p.emptyGutter(gutter, "")+p.style.Note.Render("= help: "), chart.Clean(d.Help))
 	}
 	p.out.WriteString("\n")
 }
@@ -96,21 +97,21 @@ func (p *printer) summaryLines(d model.Diagnostic, color lipgloss.Style) {
 	text := lead + " " + chart.Clean(d.Summary)
 	lines := []string{text}
 	if p.style.Terminal {
-		lines = wrap(text, p.style.width-len(indent))
+		lines = layout.Wrap(text, p.style.Width-len(indent))
 	}
 	afterLead := lines[0][len(lead):]
-	fmt.Fprintf(&p.out, "%s%s\n", color.Render(lead), p.style.title.Render(afterLead))
+	fmt.Fprintf(&p.out, "%s%s\n", color.Render(lead), p.style.Title.Render(afterLead))
 	for _, line := range lines[1:] {
-		fmt.Fprintf(&p.out, "%s%s\n", indent, p.style.title.Render(line))
+		fmt.Fprintf(&p.out, "%s%s\n", indent, p.style.Title.Render(line))
 	}
 }
 
 // severityColor returns the color for errors, warnings or notes.
 func (p *printer) severityColor(s model.Severity) lipgloss.Style {
 	colors := [...]lipgloss.Style{
-		model.Error:   p.style.failure,
-		model.Warning: p.style.warning,
-		model.Note:    p.style.note,
+		model.Error:   p.style.Failure,
+		model.Warning: p.style.Warning,
+		model.Note:    p.style.Note,
 	}
 	return colors[s]
 }
@@ -118,7 +119,7 @@ func (p *printer) severityColor(s model.Severity) lipgloss.Style {
 // emptyGutter returns the left margin of a line without a line number: blanks, followed by border. gutter is the width
 // of the line numbers on the other lines.
 func (p *printer) emptyGutter(gutter int, border string) string {
-	return strings.Repeat(" ", gutter+1) + p.style.excerptMargin.Render(border)
+	return strings.Repeat(" ", gutter+1) + p.style.ExcerptMargin.Render(border)
 }
 
 // excerpt appends the numbered source lines that the underlines refer to, each followed by its underlines. The line
@@ -132,13 +133,13 @@ func (p *printer) excerpt(underlines []underline, gutter int, primaryColor lipgl
 			continue
 		}
 		const borderWidth = 3 // of " │ "
-		view := newSourceView(text, u.pos, p.style.width-gutter-borderWidth)
+		view := newSourceView(text, u.pos, p.style.Width-gutter-borderWidth)
 		if u.pos.Line != lastLine {
-			number := p.style.excerptMargin.Render(fmt.Sprintf("%*d │", gutter, u.pos.Line))
+			number := p.style.ExcerptMargin.Render(fmt.Sprintf("%*d │", gutter, u.pos.Line))
 			fmt.Fprintln(&p.out, strings.TrimRight(number+" "+view.text, " "))
 			lastLine = u.pos.Line
 		}
-		color := p.style.excerptMargin
+		color := p.style.ExcerptMargin
 		symbol := "-"
 		if u.primary {
 			color = primaryColor
@@ -204,13 +205,15 @@ func newSourceView(runes []rune, pos model.Pos, room int) sourceView {
 		}
 	}
 	text := lead + expandTabs(string(slices.Concat(before, marked, after))) + tail
-	start := textWidth(lead + expandTabs(string(before)))
-	end := textWidth(lead + expandTabs(string(before)+string(marked)))
+	start := layout.Width(lead + expandTabs(string(before)))
+	end := layout.Width(lead + expandTabs(string(before)+string(marked)))
 	return sourceView{text: strings.TrimRight(text, " "), offset: start, length: max(1, end-start)}
 }
 
 // runesWidth returns the number of columns that the parts take up when they are joined and their tabs are expanded.
-func runesWidth(parts ...[]rune) int { return textWidth(expandTabs(string(slices.Concat(parts...)))) }
+func runesWidth(parts ...[]rune) int {
+	return layout.Width(expandTabs(string(slices.Concat(parts...))))
+}
 
 // lastColumns returns a suffix of r that has at most width runes and fits into width columns.
 func lastColumns(r []rune, width int) []rune {
@@ -226,7 +229,7 @@ func lastColumns(r []rune, width int) []rune {
 func truncate(r []rune, width int) (prefix []rune, ellipsis string) {
 	used := 0
 	for i, c := range r {
-		used += textWidth(expandTabs(string(c)))
+		used += layout.Width(expandTabs(string(c)))
 		if used > width {
 			return r[:i], "…"
 		}
@@ -252,7 +255,7 @@ func expandTabs(s string) string {
 }
 
 // Failure writes an error that has no source position to w, followed by its help if there is any.
-func Failure(w io.Writer, summary, help string, style Style) {
+func Failure(w io.Writer, summary, help string, style layout.Style) {
 	p := printer{style: style}
 	p.diagnostic(model.Diagnostic{Summary: summary, Help: help})
 	io.WriteString(w, strings.TrimSuffix(p.out.String(), "\n"))

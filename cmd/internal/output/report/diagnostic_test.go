@@ -7,6 +7,7 @@ import (
 
 	"github.com/charmbracelet/lipgloss"
 
+	"nines/cmd/internal/output/layout"
 	"nines/model"
 )
 
@@ -123,7 +124,7 @@ error[E001]: �]0;hi
 		t.Run(test.name, func(t *testing.T) {
 			var b strings.Builder
 			source := func(string) []byte { return []byte(test.src) }
-			Diagnostics(&b, []model.Diagnostic{test.d}, source, NewStyle(80, false))
+			Diagnostics(&b, []model.Diagnostic{test.d}, source, layout.NewStyle(80, false))
 			want := strings.TrimPrefix(test.want, "\n") + "\n1 " + test.d.Severity.String() + "\n"
 			if b.String() != want {
 				t.Errorf("got\n%s\nwant\n%s", b.String(), want)

@@ -7,6 +7,7 @@ import (
 	"slices"
 	"strings"
 
+	"nines/cmd/internal/output/layout"
 	"nines/cmd/internal/words/quantity"
 	"nines/cmd/internal/words/summary"
 	"nines/model"
@@ -32,7 +33,7 @@ func (d *Diff) markdown() string {
 		overall = neutral
 	}
 	icon := map[trend]string{neutral: "➖", better: "📈", worse: "📉"}[overall]
-	fmt.Fprintf(&b, "### %s %s\n", icon, escape(lines[0]))
+	fmt.Fprintf(&b, "### %s %s\n", icon, layout.EscapeMarkdown(lines[0]))
 
 	verdicts.missedByMore = nil // their rows say it
 	alerts, _ := verdicts.headlines()
@@ -48,7 +49,7 @@ func (d *Diff) markdown() string {
 		alerts = append(alerts, uncheckedText(condition))
 	}
 	for _, alert := range alerts {
-		fmt.Fprintf(&b, "\n**%s**\n", escape(alert))
+		fmt.Fprintf(&b, "\n**%s**\n", layout.EscapeMarkdown(alert))
 	}
 	if why := d.reason(); why != "" && overall != neutral {
 		fmt.Fprintf(&b, "\n**Why:** %s\n", why)
@@ -56,13 +57,13 @@ func (d *Diff) markdown() string {
 	if others := withoutEmpty(append(d.requiredServiceLines(lines), d.costChange())...); len(others) > 0 {
 		b.WriteString("\n")
 		for _, line := range others {
-			fmt.Fprintf(&b, "- %s\n", escape(line))
+			fmt.Fprintf(&b, "- %s\n", layout.EscapeMarkdown(line))
 		}
 	}
 	margins := d.markdownVerdicts(&b)
-	d.noteBlock().blockMarkdown(&b)
+	d.noteBlock().WriteMarkdown(&b)
 	e := d.effects()
-	fmt.Fprintf(&b, "\n<sub>%s</sub>\n\n", escape(strings.Join(d.headerPhrases(e, margins), " · ")))
+	fmt.Fprintf(&b, "\n<sub>%s</sub>\n\n", layout.EscapeMarkdown(strings.Join(d.headerPhrases(e, margins), " · ")))
 
 	results := append(d.effectBlocks(e, math.MaxInt), d.otherMeasures(e))
 	fold(&b, d.resultsCaption(e), results...)
@@ -118,7 +119,7 @@ func (d *Diff) markdownVerdicts(b *strings.Builder) (margins []summary.Shown) {
 		}
 		before, after, shown := d.verdictCells(c)
 		margins = append(margins, shown...)
-		fmt.Fprintf(b, "| %s %s | %s | %s |\n", c.marks(), codeSpan(requirementText(c.Text, c.Name)), before, after)
+		fmt.Fprintf(b, "| %s %s | %s | %s |\n", c.marks(), layout.CodeSpan(requirementText(c.Text, c.Name)), before, after)
 	}
 	return margins
 }
@@ -126,13 +127,13 @@ func (d *Diff) markdownVerdicts(b *strings.Builder) (margins []summary.Shown) {
 // marks returns the emoji for the verdict, or for the old and the new verdict if they differ.
 func (c requirementChange) marks() string {
 	if c.now() == nil {
-		return emoji.Replace("-")
+		return layout.Emoji.Replace("-")
 	}
-	now := emoji.Replace(statusSymbol(c.now().Status))
+	now := layout.Emoji.Replace(layout.StatusSymbol(c.now().Status))
 	if c.Before == nil || c.Before.Status == c.now().Status {
 		return now
 	}
-	return emoji.Replace(statusSymbol(c.Before.Status)) + " → " + now
+	return layout.Emoji.Replace(layout.StatusSymbol(c.Before.Status)) + " → " + now
 }
 
 // verdictCells returns the old and the new result of a requirement as Markdown. For an SLO, these are the distances
@@ -140,9 +141,9 @@ func (c requirementChange) marks() string {
 func (d *Diff) verdictCells(c requirementChange) (before, after string, margins []summary.Shown) {
 	switch {
 	case c.Before == nil:
-		return "not required", escape(c.After.Measured), nil
+		return "not required", layout.EscapeMarkdown(c.After.Measured), nil
 	case c.now() == nil:
-		return escape(c.Before.Measured), "removed", nil
+		return layout.EscapeMarkdown(c.Before.Measured), "removed", nil
 	}
 	before = c.Before.Measured
 	after = c.now().Measured
@@ -158,7 +159,7 @@ func (d *Diff) verdictCells(c requirementChange) (before, after string, margins 
 	if c.After == nil {
 		after += " (no longer required)"
 	}
-	return escape(before), escape(after), margins
+	return layout.EscapeMarkdown(before), layout.EscapeMarkdown(after), margins
 }
 
 // budgetMargin says how far the yearly downtime in measures is from the error budget, as in "9.0 h over budget". The
@@ -199,13 +200,13 @@ func (d *Diff) resultsCaption(e sortedEffects) string {
 }
 
 // fold writes some blocks to b as a collapsed section. It writes nothing if they are all empty.
-func fold(b *strings.Builder, caption string, blocks ...table) {
+func fold(b *strings.Builder, caption string, blocks ...layout.Block) {
 	var content strings.Builder
 	for _, t := range blocks {
-		t.blockMarkdown(&content)
+		t.WriteMarkdown(&content)
 	}
 	if content.Len() > 0 {
-		fmt.Fprintf(b, "<details><summary>%s</summary>\n%s\n</details>\n", escape(caption), &content)
+		fmt.Fprintf(b, "<details><summary>%s</summary>\n%s\n</details>\n", layout.EscapeMarkdown(caption), &content)
 	}
 }
 
@@ -217,10 +218,10 @@ func (d *Diff) markdownChanges(b *strings.Builder) {
 	b.WriteString("<details><summary>Changes to the model</summary>\n\n```diff\n")
 	for _, c := range d.Changes {
 		if c.How == howChanged {
-			fmt.Fprintf(b, "@@ %s @@\n", escapeFence(c.heading()))
+			fmt.Fprintf(b, "@@ %s @@\n", layout.EscapeFence(c.heading()))
 		}
 		for _, line := range c.Lines {
-			fmt.Fprintln(b, escapeFence(line))
+			fmt.Fprintln(b, layout.EscapeFence(line))
 		}
 	}
 	b.WriteString("```\n\n</details>\n")

@@ -1,13 +1,13 @@
 package report
 
 import (
-	"fmt"
 	"slices"
 	"strings"
 
 	"github.com/charmbracelet/lipgloss"
 
 	"nines/cmd/internal/output/chart"
+	"nines/cmd/internal/output/layout"
 	"nines/cmd/internal/words/quantity"
 	"nines/cmd/internal/words/summary"
 	"nines/model"
@@ -15,34 +15,34 @@ import (
 
 // text returns the diff for a terminal: a headline that sums up the change, the edited statements, their effect, and
 // the requirements.
-func (d *Diff) text(style Style) string {
+func (d *Diff) text(style layout.Style) string {
 	var b strings.Builder
 	e := d.effects()
-	for _, line := range fillLines(d.headerPhrases(e, nil), " · ", style.width) {
-		style.paragraph(&b, "", line, style.title)
+	for _, line := range layout.FillLines(d.headerPhrases(e, nil), " · ", style.Width) {
+		style.WriteParagraph(&b, "", line, style.Title)
 	}
-	lines, overall := d.headline(style.width)
-	color := map[trend]lipgloss.Style{neutral: style.dim, better: style.success, worse: style.failure}[overall]
+	lines, overall := d.headline(style.Width)
+	color := map[trend]lipgloss.Style{neutral: style.Dim, better: style.Success, worse: style.Failure}[overall]
 	for _, line := range lines {
-		style.paragraph(&b, "", line, color)
+		style.WriteParagraph(&b, "", line, color)
 	}
 	d.writeChanges(&b, style)
-	blocks := append(d.effectBlocks(e, style.width), d.singlePointsBlock())
+	blocks := append(d.effectBlocks(e, style.Width), d.singlePointsBlock())
 	if d.Complete || d.New.FaultTree { // Complete is set by --all
 		blocks = append(blocks, d.combinationsTable())
 	}
-	requirements := d.requirementBlocks(style.width - len(margin))
-	for _, t := range slices.Concat(blocks, requirements, []table{d.noteBlock(), d.nextStep()}) {
-		t.blockText(&b, style)
+	requirements := d.requirementBlocks(style.Width - len(layout.Margin))
+	for _, t := range slices.Concat(blocks, requirements, []layout.Block{d.noteBlock(), d.nextStep()}) {
+		t.WriteText(&b, style)
 	}
 	if len(d.Failed)+len(d.Unchecked) > 0 {
 		b.WriteString("\n")
 	}
 	for _, condition := range d.Unchecked {
-		style.paragraph(&b, "", uncheckedText(condition), style.title)
+		style.WriteParagraph(&b, "", uncheckedText(condition), style.Title)
 	}
 	for _, condition := range d.Failed {
-		style.paragraph(&b, "", failedText(condition), style.failure)
+		style.WriteParagraph(&b, "", failedText(condition), style.Failure)
 	}
 	return b.String()
 }
@@ -112,9 +112,9 @@ func uncheckedText(condition string) string {
 
 // noteBlock returns a block with d.Diagnostics and d.Note, or an empty block if there are none. d.Note is about a saved
 // result that comes from an earlier version of nines.
-func (d *Diff) noteBlock() table {
+func (d *Diff) noteBlock() layout.Block {
 	if d.Note == "" {
-		return notesBlock(d.Diagnostics)
+		return layout.Notes(d.Diagnostics)
 	}
 	note := model.Diagnostic{
 		Severity: model.Note,
@@ -122,59 +122,43 @@ func (d *Diff) noteBlock() table {
 		Summary:  d.Note,
 		Help:     "Run `nines diff` again to update the result.",
 	}
-	return notesBlock(append(slices.Clip(d.Diagnostics), note))
+	return layout.Notes(append(slices.Clip(d.Diagnostics), note))
 }
 
 // nextStep suggests --fail-if when a requirement is newly missed, missed by more, or new and not met. It returns an
 // empty block if there is no such requirement, or if --fail-if was already given.
-func (d *Diff) nextStep() table {
+func (d *Diff) nextStep() layout.Block {
 	v := d.verdictChanges()
 	switch {
 	case len(d.Conditions) > 0 || len(d.Failed) > 0:
-		return table{}
+		return layout.Block{}
 	case len(v.addedUnmet) > 0:
-		return nextBlock("add --fail-if 'requirement fails' to make this fail in CI.")
+		return layout.NextStep("add --fail-if 'requirement fails' to make this fail in CI.")
 	case len(v.missed) > 0:
-		return nextBlock("add --fail-if 'requirement breaks' to make this fail in CI.")
+		return layout.NextStep("add --fail-if 'requirement breaks' to make this fail in CI.")
 	case len(v.missedByMore) > 0:
-		return nextBlock("add --fail-if 'requirement worsens' to make this fail in CI.")
+		return layout.NextStep("add --fail-if 'requirement worsens' to make this fail in CI.")
 	}
-	return table{}
+	return layout.Block{}
 }
 
 // heading returns the keyword and name of a changed statement, such as "service shop".
 func (c Change) heading() string { return chart.Clean(strings.TrimSpace(c.Kind + " " + c.Name)) }
 
 // writeChanges shows the statements that were added or removed, and the lines that differ in those that were edited.
-func (d *Diff) writeChanges(b *strings.Builder, style Style) {
+func (d *Diff) writeChanges(b *strings.Builder, style layout.Style) {
 	if len(d.Changes) > 0 {
 		b.WriteString("\n")
 	}
 	for _, c := range d.Changes {
 		indent := " "
 		if c.How == howChanged {
-			style.signedLine(b, indent, "~", c.heading())
+			style.WriteSignedLine(b, indent, "~", c.heading())
 			indent = "     "
 		}
 		for _, line := range c.Lines {
 			sign, text := line[:1], line[2:] // each line starts with "+ " or "- "
-			style.signedLine(b, indent, sign, text)
+			style.WriteSignedLine(b, indent, sign, text)
 		}
-	}
-}
-
-// signedLine writes one line of a diff to b: the indent, the sign ("+", "-" or "~") in its color, and the text.
-// A long text continues on further lines.
-func (s Style) signedLine(b *strings.Builder, indent, sign, text string) {
-	const continuation = "    "
-	lines := wrap(chart.Clean(text), s.width-len(indent)-len(sign)-1)
-	if len(lines) > 1 { // wrap again, to leave room for the deeper indent of the later lines
-		lines = wrap(chart.Clean(text), s.width-len(indent)-len(continuation))
-	}
-	colors := map[string]lipgloss.Style{"+": s.success, "-": s.failure, "~": s.warning}
-	lead := colors[sign].Render(sign) + " "
-	for _, line := range lines {
-		fmt.Fprintf(b, "%s%s%s\n", indent, lead, line)
-		lead = continuation
 	}
 }

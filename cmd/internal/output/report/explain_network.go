@@ -5,14 +5,15 @@ import (
 	"strconv"
 
 	"nines/cmd/internal/output/chart"
+	"nines/cmd/internal/output/layout"
 	"nines/cmd/internal/words/quantity"
 	"nines/model"
 )
 
 // calls lists each call that can fail at random, with the number of tries that its retries cause. Without
 // --all, the table is empty unless some call fails often enough to matter.
-func (r *Explained) calls() table {
-	t := table{align: "lrrrr", head: []string{"CALL", "FAILED", "TRIES", "MAX TRIES", "TIMED OUT"}}
+func (r *Explained) calls() layout.Block {
+	t := layout.Block{Align: "lrrrr", Head: []string{"CALL", "FAILED", "TRIES", "MAX TRIES", "TIMED OUT"}}
 	// Retries multiply along a chain of callers. For each call, Chains returns the chain that causes the most tries.
 	chains := r.System.Chains()
 	approximated := r.System.ApproximatedCalls()
@@ -33,7 +34,7 @@ func (r *Explained) calls() table {
 		}
 		tries := strconv.FormatFloat(c.Expected, 'g', 5, 64)
 		maxTries := strconv.Itoa(c.Most)
-		t.rows = append(t.rows, []string{
+		t.Rows = append(t.Rows, []string{
 			chart.Clean(r.System.Route(chains, i)),
 			failed,
 			tries,
@@ -42,15 +43,15 @@ func (r *Explained) calls() table {
 		})
 	}
 	if !matters {
-		return table{}
+		return layout.Block{}
 	}
 	legend := "FAILED is the share of calls that fail after all retries. TRIES is the average number of tries per " +
 		"request to the first service, and MAX TRIES the number while the last one is down."
 	if anyTimeout {
 		legend += " TIMED OUT is the share of responses that come too late."
 	}
-	t.footnotes = []string{legend}
-	return t.withInlineCaption("Calls and retries")
+	t.Footnotes = []string{legend}
+	return t.WithInlineCaption("Calls and retries")
 }
 
 // isNotable reports whether a share of failed requests is at least 1 % of the unavailability of an explained service.
@@ -59,10 +60,10 @@ func (r *Explained) isNotable(failed float64) bool {
 }
 
 // detectors lists how fast and how accurate each failure detector is.
-func (r *Explained) detectors() table {
-	t := table{
-		align: "lrrrrr",
-		head:  []string{"DETECTOR", "DETECTS IN", "AT MOST", "FALSE POSITIVE", "LASTS", "ACCURACY"},
+func (r *Explained) detectors() layout.Block {
+	t := layout.Block{
+		Align: "lrrrrr",
+		Head:  []string{"DETECTOR", "DETECTS IN", "AT MOST", "FALSE POSITIVE", "LASTS", "ACCURACY"},
 	}
 	for i := range r.System.Detectors {
 		d := &r.System.Detectors[i]
@@ -75,9 +76,9 @@ func (r *Explained) detectors() table {
 			howOften = "every " + quantity.Duration(1/falsePositiveRate)
 			lasts = quantity.Duration(q.Lasting)
 			accuracy = quantity.Share(model.Prob{P: 1 - q.Wrong, Q: q.Wrong}) // q.Wrong is a share of the time
-			t.footnotes = []string{"A false positive is when a healthy component is declared dead."}
+			t.Footnotes = []string{"A false positive is when a healthy component is declared dead."}
 		}
-		t.rows = append(t.rows, []string{chart.Clean(d.Name), mean, longest, howOften, lasts, accuracy})
+		t.Rows = append(t.Rows, []string{chart.Clean(d.Name), mean, longest, howOften, lasts, accuracy})
 	}
-	return t.withInlineCaption("Detectors")
+	return t.WithInlineCaption("Detectors")
 }

@@ -7,6 +7,7 @@ import (
 	"strings"
 	"testing"
 
+	"nines/cmd/internal/output/layout"
 	"nines/cmd/internal/words/summary"
 	"nines/model"
 )
@@ -267,7 +268,7 @@ func TestExplainGolden(t *testing.T) {
 	}
 	for _, test := range tests {
 		t.Run(test.file, func(t *testing.T) {
-			style := NewStyle(test.columns, false)
+			style := layout.NewStyle(test.columns, false)
 			golden(t, test.file, func(w io.Writer) error { return Write(w, test.report, test.format, style) })
 		})
 	}
@@ -282,7 +283,7 @@ func TestExplainDead(t *testing.T) {
 		Cuts: model.Cuts{Count: big.NewInt(1), Coherent: true, Listed: []model.Cut{{Probability: 1}}},
 	}}
 	var b strings.Builder
-	if err := Write(&b, r, "text", NewStyle(80, false)); err != nil {
+	if err := Write(&b, r, "text", layout.NewStyle(80, false)); err != nil {
 		t.Fatal(err)
 	}
 	text := b.String()
@@ -316,7 +317,7 @@ func TestFixesNotCalculated(t *testing.T) {
 	r := explained()
 	r.Explanations = r.Explanations[3:]
 	r.Explanations[0].Untried = 1
-	if text := Render(r, "text", NewStyle(80, false)); !strings.Contains(text, "Fixes were not calculated") {
+	if text := Render(r, "text", layout.NewStyle(80, false)); !strings.Contains(text, "Fixes were not calculated") {
 		t.Errorf("explain: got %s", text)
 	}
 	before := model.Value{Measure: model.Unavailability, Method: model.Exact, Value: 0.1}
@@ -324,7 +325,7 @@ func TestFixesNotCalculated(t *testing.T) {
 	for proven, want := range wants {
 		plan := model.Plan{Target: r.Explanations[0].Target, Allowed: 0.001, Before: before, After: before, Proven: proven}
 		improved := &Improved{Report: r.Report, Plans: []model.Plan{plan}}
-		if text := Render(improved, "text", NewStyle(80, false)); !strings.Contains(text, want) {
+		if text := Render(improved, "text", layout.NewStyle(80, false)); !strings.Contains(text, want) {
 			t.Errorf("improve: got %s, want %q", text, want)
 		}
 	}
@@ -335,7 +336,7 @@ func TestExplainWidth(t *testing.T) {
 	for _, columns := range []int{60, 80, 100} {
 		for _, r := range []*Explained{explained(), tree()} {
 			var b strings.Builder
-			if err := Write(&b, r, "text", NewStyle(columns, false)); err != nil {
+			if err := Write(&b, r, "text", layout.NewStyle(columns, false)); err != nil {
 				t.Fatal(err)
 			}
 			for line := range strings.Lines(b.String()) {
@@ -345,13 +346,5 @@ func TestExplainWidth(t *testing.T) {
 				}
 			}
 		}
-	}
-}
-
-// TestLongWord checks that a word that is wider than its column pushes the next column to the right.
-func TestLongWord(t *testing.T) {
-	got := table{align: "lrr"}.rowLines([]string{"everything", "1", "23"}, []int{4, 3, 2})
-	if want := "everything    1  23"; len(got) != 1 || got[0] != want {
-		t.Errorf("got %q, want %q", got, want)
 	}
 }

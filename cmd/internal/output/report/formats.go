@@ -3,6 +3,8 @@ package report
 import (
 	"math"
 	"slices"
+
+	"nines/cmd/internal/output/layout"
 )
 
 // An Output is the result of a command. It is a struct with JSON tags, and all formats are written from that struct.
@@ -24,11 +26,13 @@ func (h *Header) header() *Header { return h }
 type format struct {
 	name    string
 	accepts func(Output) bool
-	write   func(Output, Style) string
+	write   func(Output, layout.Style) string
 }
 
 // documented is an output that consists of tables and notes, laid out for a width.
-type documented interface{ document(width int) *document }
+type documented interface {
+	document(width int) *layout.Document
+}
 
 // formats is the table of all formats. The function in a row determines which outputs the row accepts. For example,
 // (*Diff).text accepts a *Diff, and toJSON accepts any output. Render uses the first matching row.
@@ -60,26 +64,28 @@ var formats = []format{
 }
 
 // documentText returns the document of o in the text format. One column is reserved for the space that starts a line.
-func documentText(o documented, style Style) string { return o.document(style.width - 1).text(style) }
+func documentText(o documented, style layout.Style) string {
+	return o.document(style.Width - 1).Text(style)
+}
 
 // documentMarkdown returns the document of o as Markdown, which has no limit on the width.
-func documentMarkdown(o documented) string { return o.document(math.MaxInt).markdown() }
+func documentMarkdown(o documented) string { return o.document(math.MaxInt).Markdown() }
 
 // styled returns a format that writes outputs of type T with a function that depends on the terminal's style.
-func styled[T any](name string, write func(T, Style) string) format {
+func styled[T any](name string, write func(T, layout.Style) string) format {
 	return format{
 		name: name,
 		accepts: func(o Output) bool {
 			_, ok := o.(T)
 			return ok
 		},
-		write: func(o Output, style Style) string { return write(o.(T), style) },
+		write: func(o Output, style layout.Style) string { return write(o.(T), style) },
 	}
 }
 
 // plain returns a format that writes outputs of type T with a function that ignores the terminal.
 func plain[T any](name string, write func(T) string) format {
-	return styled(name, func(o T, _ Style) string { return write(o) })
+	return styled(name, func(o T, _ layout.Style) string { return write(o) })
 }
 
 // Formats returns the names of the formats in which o can be written.
@@ -94,7 +100,7 @@ func Formats(o Output) []string {
 }
 
 // Render returns o in the format with the given name, which must be one of Formats(o).
-func Render(o Output, name string, style Style) string {
+func Render(o Output, name string, style layout.Style) string {
 	i := slices.IndexFunc(formats, func(f format) bool { return f.name == name && f.accepts(o) })
 	return formats[i].write(o, style)
 }

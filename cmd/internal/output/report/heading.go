@@ -8,6 +8,7 @@ import (
 	"strings"
 
 	"nines/cmd/internal/output/chart"
+	"nines/cmd/internal/output/layout"
 	"nines/cmd/internal/words/quantity"
 	"nines/cmd/internal/words/summary"
 )
@@ -91,18 +92,18 @@ func intervalLegend(level float64) string {
 
 // withLegend puts a legend before the blocks that it explains. A lopsided interval is written as a range, so the legend
 // names that form if no block has a "±".
-func withLegend(legend string, blocks ...table) []table {
+func withLegend(legend string, blocks ...layout.Block) []layout.Block {
 	if legend == "" {
 		return blocks
 	}
 	var text strings.Builder
 	for _, t := range blocks {
-		t.blockMarkdown(&text)
+		t.WriteMarkdown(&text)
 	}
 	if !strings.Contains(text.String(), quantity.SimulatedSign) {
 		legend = strings.Replace(legend, quantity.SimulatedSign, "low – high", 1)
 	}
-	return slices.Insert(blocks, 0, legendBlock(legend))
+	return slices.Insert(blocks, 0, layout.Legend(legend))
 }
 
 // simulationFacts returns the confidence level behind a simulated value, and a phrase such as "100 runs, seed 1".

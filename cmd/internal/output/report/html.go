@@ -10,6 +10,7 @@ import (
 	"strings"
 
 	"nines/cmd/internal/output/chart"
+	"nines/cmd/internal/output/layout"
 	"nines/model"
 )
 
@@ -112,7 +113,7 @@ type block struct {
 	Facts        []fact
 	Table        *htmlTable
 	Figure       *figureBlock
-	Requirements []requirementRow
+	Requirements []layout.RequirementRow
 	Notes        []pageNote
 	Source       []sourceLine
 	Fold         *foldedBlocks

@@ -7,6 +7,7 @@ import (
 	"strings"
 
 	"nines/cmd/internal/output/chart"
+	"nines/cmd/internal/output/layout"
 	"nines/cmd/internal/words/quantity"
 )
 
@@ -25,9 +26,9 @@ func (v *pageData) inputs() []block {
 
 // params returns a table of the params of the model with their values, comments and lines. A value from --set appears
 // together with the value that it replaces.
-func (v *pageData) params() table {
+func (v *pageData) params() layout.Block {
 	// align has a letter for each column: c for code, l for left and r for right.
-	t := table{head: []string{"PARAM", "VALUE", "SOURCE OR COMMENT", ""}, align: "ccll"}
+	t := layout.Block{Head: []string{"PARAM", "VALUE", "SOURCE OR COMMENT", ""}, Align: "ccll"}
 	for _, d := range v.Declared {
 		if d.Kind != "param" {
 			continue
@@ -37,9 +38,9 @@ func (v *pageData) params() table {
 		if i := slices.IndexFunc(v.Answer.Set, func(s setting) bool { return s.Name == d.Name }); i >= 0 {
 			value = fmt.Sprintf("%s (from --set, instead of %s)", v.Answer.Set[i].Value, value)
 		}
-		t.rows = append(t.rows, []string{d.Name, chart.Clean(value), chart.Clean(d.Said), v.Answer.placeText(d.Pos)})
+		t.Rows = append(t.Rows, []string{d.Name, chart.Clean(value), chart.Clean(d.Said), v.Answer.placeText(d.Pos)})
 	}
-	return t.withCaption("Params")
+	return t.WithCaption("Params")
 }
 
 // structuralKinds lists the statements that carry no failure data.
@@ -47,8 +48,8 @@ var structuralKinds = []string{"model", "param", "let", "require", "system"}
 
 // statements returns a table of the components, services and other statements that are not among structuralKinds. Each
 // row has the settings, the availability without dependencies, the comments and the line.
-func (v *pageData) statements() table {
-	t := table{head: []string{"NAME", "SETTINGS", "OWN AVAILABILITY", "SOURCE OR COMMENT", ""}, align: "ccrll"}
+func (v *pageData) statements() layout.Block {
+	t := layout.Block{Head: []string{"NAME", "SETTINGS", "OWN AVAILABILITY", "SOURCE OR COMMENT", ""}, Align: "ccrll"}
 	for _, d := range v.Declared {
 		if slices.Contains(structuralKinds, d.Kind) {
 			continue
@@ -56,11 +57,11 @@ func (v *pageData) statements() table {
 		head, settings := splitStatement(cleanLines(d.Text))
 		ownAvailability := d.Alone
 		comments := chart.Clean(d.Said)
-		t.rows = append(t.rows, []string{
+		t.Rows = append(t.Rows, []string{
 			head, strings.Join(settings, "\n"), ownAvailability, comments, v.Answer.placeText(d.Pos),
 		})
 	}
-	return t.withCaption("Failure data and dependencies")
+	return t.WithCaption("Failure data and dependencies")
 }
 
 // splitStatement takes apart a statement of the form "head { settings }", which has one setting on each line. Within a
@@ -76,24 +77,24 @@ func splitStatement(text string) (head string, settings []string) {
 }
 
 // basicEvents lists the first 200 basic events of a fault tree. It is empty for any other model.
-func (v *pageData) basicEvents() table {
+func (v *pageData) basicEvents() layout.Block {
 	const maxEvents = 200
 	if !v.Answer.FaultTree {
-		return table{}
+		return layout.Block{}
 	}
-	t := table{head: []string{"EVENT", "PROBABILITY", "DESCRIPTION"}, align: "lrl"}
+	t := layout.Block{Head: []string{"EVENT", "PROBABILITY", "DESCRIPTION"}, Align: "lrl"}
 	parts := v.Answer.System.Parts
 	for i := range parts {
 		if i == maxEvents {
 			more := len(parts) - maxEvents
-			t.footnotes = []string{plural(more, "1 more event is not listed.", "%d more events are not listed.")}
+			t.Footnotes = []string{plural(more, "1 more event is not listed.", "%d more events are not listed.")}
 			break
 		}
 		if p := &parts[i]; p.Static != nil { // the event has a fixed probability, Static.Q
-			t.rows = append(t.rows, []string{chart.Clean(p.Name), quantity.Number(p.Static.Q), chart.Clean(p.Title)})
+			t.Rows = append(t.Rows, []string{chart.Clean(p.Name), quantity.Number(p.Static.Q), chart.Clean(p.Title)})
 		}
 	}
-	return t.withCaption("Basic events")
+	return t.WithCaption("Basic events")
 }
 
 // sourceLines splits the text of a model into lines that are safe to show. It returns nil for nil.

@@ -7,6 +7,7 @@ import (
 	"strings"
 
 	"nines/cmd/internal/output/chart"
+	"nines/cmd/internal/output/layout"
 	"nines/model"
 )
 
@@ -99,7 +100,7 @@ func (b *markup) page(v *pageData) {
 func (b *markup) firstScreen(s *firstScreen) {
 	const longValue = 12 // letters that fit into a tile at the full size
 	class := "tiles"
-	if slices.ContainsFunc(s.Tiles, func(t tile) bool { return textWidth(t.Value) > longValue }) {
+	if slices.ContainsFunc(s.Tiles, func(t tile) bool { return layout.Width(t.Value) > longValue }) {
 		class = "tiles long"
 	}
 	b.put("<ul class=\"%s\" aria-label=\"Key numbers\">\n", class)
@@ -219,7 +220,7 @@ func (b *markup) notes(list []pageNote) {
 }
 
 // requirements appends a table of requirements with their verdicts, details and lines in the model.
-func (b *markup) requirements(list []requirementRow) {
+func (b *markup) requirements(list []layout.RequirementRow) {
 	b.put(`<div class="table verdicts"><table>
 <thead><tr><th scope="col"><span class="unseen">Verdict</span></th><th scope="col">REQUIREMENT</th>` +
 		`<th scope="col">RESULT</th><th scope="col"><span class="unseen">Line in the model</span></th></tr></thead>
@@ -228,8 +229,8 @@ func (b *markup) requirements(list []requirementRow) {
 	for _, r := range list {
 		b.put(`<tr class="%s"><td class="mark">%s <span class="unseen">%s</span></td>`,
 			r.Status, r.Mark, statusWord(model.Status(r.Status)))
-		b.put(`<th scope="row"><code>%s</code></th><td><strong>%s</strong>`, r.Text, r.measuredValue())
-		for _, detail := range r.details() {
+		b.put(`<th scope="row"><code>%s</code></th><td><strong>%s</strong>`, r.Text, r.MeasuredValue())
+		for _, detail := range r.Details() {
 			b.put(`<br/><span class="muted">%s</span>`, withCode(detail))
 		}
 		b.put("</td><td>")

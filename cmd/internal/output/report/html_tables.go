@@ -6,6 +6,7 @@ import (
 	"strings"
 
 	"nines/cmd/internal/output/chart"
+	"nines/cmd/internal/output/layout"
 	"nines/cmd/internal/words/summary"
 )
 
@@ -44,29 +45,29 @@ func barCell(share float64) cell {
 
 // tableBlocks converts blocks of the text output to blocks of the HTML page. It leaves out empty ones, and the
 // suggestion of what to run next.
-func tableBlocks(tables ...table) []block {
+func tableBlocks(tables ...layout.Block) []block {
 	var blocks []block
 	for _, t := range tables {
-		if t.kind == nextKind { // the reader of a page is not at a command line
+		if t.Kind == layout.NextKind { // the reader of a page is not at a command line
 			continue
 		}
-		caption := strings.Join(t.caption, " ")
+		caption := strings.Join(t.Caption, " ")
 		switch {
-		case t.kind == listKind: // labeled lines, such as those of a summary
-			facts := block{Text: withoutEmpty(caption), Facts: factsOfRows(t.rows)}
-			blocks = append(blocks, facts, block{Text: t.footnotes})
-		case t.kind == notesKind:
+		case t.Kind == layout.ListKind: // labeled lines, such as those of a summary
+			facts := block{Text: withoutEmpty(caption), Facts: factsOfRows(t.Rows)}
+			blocks = append(blocks, facts, block{Text: t.Footnotes})
+		case t.Kind == layout.NotesKind:
 			var notes []pageNote
-			for _, d := range t.notes {
+			for _, d := range t.Notes {
 				notes = append(notes, newPageNote(d))
 			}
 			blocks = append(blocks, block{Notes: notes})
-		case t.kind == verdictsKind:
-			blocks = append(blocks, block{Head: caption, Requirements: t.verdicts})
-		case len(t.rows) > 0:
+		case t.Kind == layout.VerdictsKind:
+			blocks = append(blocks, block{Head: caption, Requirements: t.Verdicts})
+		case len(t.Rows) > 0:
 			blocks = append(blocks, block{Table: newHTMLTable(t)})
-		case caption != "" || len(t.footnotes) > 0:
-			blocks = append(blocks, block{Text: withoutEmpty(append([]string{caption}, t.footnotes...)...)})
+		case caption != "" || len(t.Footnotes) > 0:
+			blocks = append(blocks, block{Text: withoutEmpty(append([]string{caption}, t.Footnotes...)...)})
 		}
 	}
 	return blocks
@@ -111,25 +112,25 @@ func newFact(line summary.Line) fact {
 // newHTMLTable converts a table of the text output to a table for the page.
 // Bars become a last column, a row with a single cell becomes a subheading, and a cell such as "line 12" becomes a
 // link.
-func newHTMLTable(t table) *htmlTable {
-	columns := len(t.alignment())
-	out := &htmlTable{Caption: strings.Join(t.caption, " "), After: withoutEmpty(t.footnotes...)}
+func newHTMLTable(t layout.Block) *htmlTable {
+	columns := len(t.Alignment())
+	out := &htmlTable{Caption: strings.Join(t.Caption, " "), After: withoutEmpty(t.Footnotes...)}
 	if columns > 2 { // too wide for a phone, so stack the cells of each row there
 		out.Class = "stacks"
 	}
-	if strings.Join(t.head, "") != "" {
-		out.Head = t.htmlCells(t.head)
-		if t.bars != nil {
+	if strings.Join(t.Head, "") != "" {
+		out.Head = htmlCells(t, t.Head)
+		if t.Bars != nil {
 			out.Head = append(out.Head, cell{})
 		}
 	}
-	for i, row := range t.rows {
-		list := t.htmlCells(row)
+	for i, row := range t.Rows {
+		list := htmlCells(t, row)
 		if isSubheading := len(row) == 1 && columns > 1; isSubheading {
 			list[0].Class = "group"
 		}
-		if t.bars != nil {
-			list = append(list, barCell(t.bars[i]))
+		if t.Bars != nil {
+			list = append(list, barCell(t.Bars[i]))
 		}
 		out.Rows = append(out.Rows, list)
 	}
@@ -137,8 +138,8 @@ func newHTMLTable(t table) *htmlTable {
 }
 
 // htmlCells converts a row of t, or its headings, to cells for the page.
-func (t table) htmlCells(row []string) []cell {
-	align := t.alignment() // a letter for each column: l (left), r (right) or c (code)
+func htmlCells(t layout.Block, row []string) []cell {
+	align := t.Alignment() // a letter for each column: l (left), r (right) or c (code)
 	cells := make([]cell, len(row))
 	for i, text := range row {
 		c := &cells[i]
@@ -150,8 +151,8 @@ func (t table) htmlCells(row []string) []cell {
 		case 'c':
 			c.Class = "code"
 		}
-		if i < len(t.head) {
-			c.Head = t.head[i]
+		if i < len(t.Head) {
+			c.Head = t.Head[i]
 		}
 	}
 	return cells

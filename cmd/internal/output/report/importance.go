@@ -6,6 +6,7 @@ import (
 	"strings"
 
 	"nines/cmd/internal/output/chart"
+	"nines/cmd/internal/output/layout"
 	"nines/cmd/internal/words/quantity"
 	"nines/model"
 )
@@ -87,14 +88,14 @@ const simulatedImportance = "simulated, with 95 % confidence intervals"
 
 // importance returns a table of the importance measures that the user asked for, such as Birnbaum importance. It has a
 // row for each component and its failure modes. It is empty if the user asked for no measure.
-func (v targetView) importance() table {
+func (v targetView) importance() layout.Block {
 	measureNames := v.Columns
 	if len(measureNames) == 0 {
-		return table{}
+		return layout.Block{}
 	}
-	t := table{head: []string{"COMPONENT"}} // without an alignment, so that a wide table is split
+	t := layout.Block{Head: []string{"COMPONENT"}} // without an alignment, so that a wide table is split
 	for _, name := range measureNames {
-		t.head = append(t.head, strings.ToUpper(name))
+		t.Head = append(t.Head, strings.ToUpper(name))
 	}
 	titles := titlesIn(v.Explanation)
 	for _, i := range v.Importance {
@@ -114,24 +115,24 @@ func (v targetView) importance() table {
 				row = append(row, v.numberText(x))
 			}
 		}
-		t.rows = append(t.rows, row)
+		t.Rows = append(t.Rows, row)
 	}
 	if len(v.Importance) > 0 && v.Importance[0].Low != nil {
-		return t.withCaption("Importance of each component (" + simulatedImportance + ")")
+		return t.WithCaption("Importance of each component (" + simulatedImportance + ")")
 	}
-	return t.withCaption("Importance of each component")
+	return t.WithCaption("Importance of each component")
 }
 
 // importanceLegend returns a block with one line for each importance measure that the user asked for, which says what
 // the measure means. The block is empty if the service has no importance values.
-func (v targetView) importanceLegend() table {
-	var t table
+func (v targetView) importanceLegend() layout.Block {
+	var t layout.Block
 	if len(v.Importance) > 0 {
 		for _, name := range v.Columns {
-			t.footnotes = append(t.footnotes, strings.ToUpper(name)+": "+importanceOf(name).meaning)
+			t.Footnotes = append(t.Footnotes, strings.ToUpper(name)+": "+importanceOf(name).meaning)
 		}
 		if v.Importance[0].Low != nil && len(v.Columns) > 0 {
-			t.footnotes = append(t.footnotes, "A component counts only while it is down. "+
+			t.Footnotes = append(t.Footnotes, "A component counts only while it is down. "+
 				"The causes of downtime also charge it for a failover that outlasts its repair.")
 		}
 	}

@@ -6,6 +6,7 @@ import (
 	"slices"
 
 	"nines/cmd/internal/output/chart"
+	"nines/cmd/internal/output/layout"
 	"nines/cmd/internal/words/quantity"
 	"nines/cmd/internal/words/summary"
 	"nines/model"
@@ -34,8 +35,8 @@ func newLosses(losses []model.WriteLoss) []loss {
 }
 
 // lossTables returns a table for each standby or store that can lose writes, and adds the rates to o.shownValues.
-func (o *overview) lossTables() []table {
-	var tables []table
+func (o *overview) lossTables() []layout.Block {
+	var tables []layout.Block
 	for i := range o.Results {
 		res := &o.Results[i]
 		statesLoss := func(q requirement) bool { return q.Name == res.Name && q.measure() == model.RPO }
@@ -43,7 +44,7 @@ func (o *overview) lossTables() []table {
 		if res.Losses == nil || isRepeated || !o.Complete && o.isUnlisted(res) {
 			continue
 		}
-		t := table{head: []string{chart.Clean(res.Name) + ": data loss", "EVENTS/YEAR", "AVERAGE", "WORST"}}
+		t := layout.Block{Head: []string{chart.Clean(res.Name) + ": data loss", "EVENTS/YEAR", "AVERAGE", "WORST"}}
 		for _, l := range res.Losses {
 			events := "unknown"
 			if l.Events != nil {
@@ -53,9 +54,9 @@ func (o *overview) lossTables() []table {
 			}
 			mean := lostText(orElse(l.Mean, math.Inf(1)))
 			worst := lostText(orElse(l.Worst, math.Inf(1)))
-			t.rows = append(t.rows, []string{"  " + string(l.Kind), events, mean, worst})
+			t.Rows = append(t.Rows, []string{"  " + string(l.Kind), events, mean, worst})
 			if _, hasDurability := res.Measures[model.Durability]; hasDurability && l.Kind == model.RestoreLoss {
-				t.footnotes = []string{"The durability and the MTTDL count a restore as a loss of the data."}
+				t.Footnotes = []string{"The durability and the MTTDL count a restore as a loss of the data."}
 			}
 		}
 		tables = append(tables, t)

@@ -7,6 +7,7 @@ import (
 	"time"
 
 	"nines/cmd/internal/output/chart"
+	"nines/cmd/internal/output/layout"
 	"nines/cmd/internal/words/quantity"
 	"nines/model"
 )
@@ -58,7 +59,7 @@ func (m *Measured) Downtimes(r MeasuredRow) (observed, modeled string) {
 }
 
 // Text returns the summary for a terminal. The decisive rows come first, and then those with the most downtime.
-func (m *Measured) Text(style Style) string {
+func (m *Measured) Text(style layout.Style) string {
 	rows := slices.Clone(m.Rows)
 	slices.SortStableFunc(rows, func(a, b MeasuredRow) int {
 		switch {
@@ -70,10 +71,10 @@ func (m *Measured) Text(style Style) string {
 		return 1
 	})
 	noun := "component"
-	t := table{head: []string{"COMPONENT", "OBSERVED DOWNTIME", "IN THE MODEL"}, align: "lrr"}
+	t := layout.Block{Head: []string{"COMPONENT", "OBSERVED DOWNTIME", "IN THE MODEL"}, Align: "lrr"}
 	if m.Monitored {
 		noun = "service"
-		t = table{head: []string{"SERVICE", "OBSERVED DOWNTIME", "IN THE MODEL", "OWN OUTAGES"}, align: "lrrr"}
+		t = layout.Block{Head: []string{"SERVICE", "OBSERVED DOWNTIME", "IN THE MODEL", "OWN OUTAGES"}, Align: "lrrr"}
 	}
 	for _, r := range rows {
 		observed, modeled := m.Downtimes(r)
@@ -81,18 +82,18 @@ func (m *Measured) Text(style Style) string {
 		if r.Observed != nil {
 			cells[3] = strconv.Itoa(r.Outages)
 		}
-		t.rows = append(t.rows, cells[:len(t.head)])
+		t.Rows = append(t.Rows, cells[:len(t.Head)])
 	}
-	d := &document{
-		header: []string{
+	d := &layout.Document{
+		Header: []string{
 			quantity.Duration(m.To.Sub(m.From).Seconds()) + " of " + chart.Clean(m.Source),
 			quantity.Moment(m.From) + " to " + quantity.Moment(m.To),
 			plural(len(rows), "1 "+noun, "%d "+noun+"s"),
 		},
-		blocks: []table{t},
+		Blocks: []layout.Block{t},
 	}
 	if m.Remarks != nil {
-		d.blocks = append(d.blocks, textBlock(m.Remarks...))
+		d.Blocks = append(d.Blocks, layout.Paragraphs(m.Remarks...))
 	}
-	return d.text(style)
+	return d.Text(style)
 }

@@ -3,6 +3,7 @@ package report
 import (
 	"slices"
 
+	"nines/cmd/internal/output/layout"
 	"nines/cmd/internal/words/lists"
 	"nines/cmd/internal/words/summary"
 	"nines/model"
@@ -76,10 +77,10 @@ func (r *Report) notesOn(isShown func(model.Measure) bool) []model.Diagnostic {
 
 // limitedNotes returns a block with at most maxNotes notes of different kinds, and a count of the others. With --all,
 // it has every note.
-func (r *Report) limitedNotes(notes []model.Diagnostic) table {
+func (r *Report) limitedNotes(notes []model.Diagnostic) layout.Block {
 	notes = r.withPlaces(notes)
 	if r.Complete {
-		return notesBlock(notes)
+		return layout.Notes(notes)
 	}
 	firsts := lists.UniqueBy(notes, func(d model.Diagnostic) string {
 		if d.Code == "N302" && d.Second.Line > 0 { // Unrelated readings share this code.
@@ -87,9 +88,9 @@ func (r *Report) limitedNotes(notes []model.Diagnostic) table {
 		}
 		return d.Code
 	})
-	t := notesBlock(firsts[:min(len(firsts), maxNotes)])
-	if more := len(notes) - len(t.notes); more > 0 {
-		t.footnotes = []string{plural(more, "1 more note: see --all", "%d more notes: see --all")}
+	t := layout.Notes(firsts[:min(len(firsts), maxNotes)])
+	if more := len(notes) - len(t.Notes); more > 0 {
+		t.Footnotes = []string{plural(more, "1 more note: see --all", "%d more notes: see --all")}
 	}
 	return t
 }

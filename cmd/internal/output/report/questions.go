@@ -7,6 +7,7 @@ import (
 	"strings"
 
 	"nines/cmd/internal/output/chart"
+	"nines/cmd/internal/output/layout"
 )
 
 // A Question is something that an import asks the user.
@@ -23,12 +24,12 @@ type AnswerStep struct {
 }
 
 // Questions writes the questions of an import. more is the number of open questions that are not among them.
-func Questions(w io.Writer, questions []Question, more int, style Style) {
+func Questions(w io.Writer, questions []Question, more int, style layout.Style) {
 	if len(questions) == 0 {
 		return
 	}
 	var b strings.Builder
-	style.paragraph(&b, "", "Questions that the import could not answer:", style.title)
+	style.WriteParagraph(&b, "", "Questions that the import could not answer:", style.Title)
 	for i, q := range questions {
 		b.WriteString("\n")
 		var lines []string
@@ -40,9 +41,9 @@ func Questions(w io.Writer, questions []Question, more int, style Style) {
 		} else if len(lines) > 1 {
 			q.Text = "Lines " + strings.Join(lines, ", ") + ": " + q.Text
 		}
-		style.hanging(&b, fmt.Sprintf("%d. ", i+1), chart.Clean(q.Text))
+		style.WriteHanging(&b, fmt.Sprintf("%d. ", i+1), chart.Clean(q.Text))
 		for _, step := range q.Steps {
-			style.hanging(&b, "   ", chart.Clean(step.Action)+":")
+			style.WriteHanging(&b, "   ", chart.Clean(step.Action)+":")
 			for _, line := range step.Lines {
 				b.WriteString("     " + chart.Clean(line) + "\n") // a line break could change its meaning
 			}
@@ -54,7 +55,7 @@ func Questions(w io.Writer, questions []Question, more int, style Style) {
 	}
 	if questions[len(questions)-1].Lines != nil {
 		b.WriteString("\n")
-		style.paragraph(&b, "", closing, style.dim)
+		style.WriteParagraph(&b, "", closing, style.Dim)
 	}
 	io.WriteString(w, b.String())
 }

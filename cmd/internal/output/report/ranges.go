@@ -5,6 +5,7 @@ import (
 	"math"
 
 	"nines/cmd/internal/output/chart"
+	"nines/cmd/internal/output/layout"
 	"nines/cmd/internal/words/quantity"
 	"nines/cmd/internal/words/summary"
 	"nines/model"
@@ -12,14 +13,14 @@ import (
 
 // rangeSummary returns a block of sentences that give the likely range of the yearly downtime. It has one sentence for
 // each result that is shown in detail, and is empty if no param has a range.
-func (r *Report) rangeSummary() (t table) {
+func (r *Report) rangeSummary() (t layout.Block) {
 	const format = "%s: %s of downtime per year, likely between %s and %s " +
 		"(90 %% interval, from the ranges of the params)"
 	for _, res := range r.Results {
 		if down := res.Measures[model.Downtime]; down.Range != nil && r.isShownInFull(&res) {
 			low, high := quantity.Duration(down.Range.P5), quantity.Duration(down.Range.P95)
 			sentence := fmt.Sprintf(format, res.label(), quantity.Duration(down.Value), low, high)
-			t.footnotes = append(t.footnotes, sentence)
+			t.Footnotes = append(t.Footnotes, sentence)
 		}
 	}
 	return t
@@ -28,8 +29,8 @@ func (r *Report) rangeSummary() (t table) {
 // sensitivity lists the params whose ranges affect the downtime the most, with the downtime at each end of the range.
 // It leaves out effects that are less than the fraction minGain of the largest effect. Without --all, it has at most
 // summary.MaxCauses rows. It is empty if no param has a range.
-func (v targetView) sensitivity() table {
-	t := table{align: "llrr", head: []string{"PARAM", "RANGE", "IF LOW", "IF HIGH"}}
+func (v targetView) sensitivity() layout.Block {
+	t := layout.Block{Align: "llrr", Head: []string{"PARAM", "RANGE", "IF LOW", "IF HIGH"}}
 	// Low and High are the unavailability with one param at each end of its range. The largest effect comes first.
 	effect := func(s model.Sensitivity) float64 { return math.Abs(s.High - s.Low) }
 	for i, s := range v.Sensitivity {
@@ -39,13 +40,13 @@ func (v targetView) sensitivity() table {
 			break
 		}
 		row := []string{s.Param.Declared, chart.Clean(s.Param.Text), v.downText(s.Low), v.downText(s.High)}
-		t.rows = append(t.rows, row)
-		t.bars = append(t.bars, effect(s)/effect(v.Sensitivity[0]))
+		t.Rows = append(t.Rows, row)
+		t.Bars = append(t.Bars, effect(s)/effect(v.Sensitivity[0]))
 	}
 	amount := "yearly downtime"
 	if v.inProbabilities() {
 		amount = "probability of failure"
 	}
-	t.footnotes = []string{"Each row shows the " + amount + " with one param at the ends of its range."}
-	return t.withInlineCaption("Uncertain inputs")
+	t.Footnotes = []string{"Each row shows the " + amount + " with one param at the ends of its range."}
+	return t.WithInlineCaption("Uncertain inputs")
 }

@@ -12,6 +12,7 @@ import (
 	"strings"
 	"testing"
 
+	"nines/cmd/internal/output/layout"
 	"nines/model/modeltest"
 )
 
@@ -38,7 +39,7 @@ func FuzzRead(f *testing.F) {
 		}
 		for _, format := range Formats(r) {
 			var b strings.Builder
-			err := Write(&b, r, format, NewStyle(DefaultWidth, false))
+			err := Write(&b, r, format, layout.NewStyle(layout.DefaultWidth, false))
 			if err == nil && strings.ContainsRune(b.String(), '\x1b') {
 				t.Errorf("%s lets escape sequences through: %q", format, b.String())
 			}
@@ -86,7 +87,7 @@ func TestReadRefuses(t *testing.T) {
 		}
 	}
 	r, err := Read([]byte(strings.Replace(eval, FormatVersion, "2.99", 1)+`"results":[],"more":1}`), nil)
-	if err != nil || Write(io.Discard, r, "text", NewStyle(80, false)) != nil {
+	if err != nil || Write(io.Discard, r, "text", layout.NewStyle(80, false)) != nil {
 		t.Errorf("what a later version adds is an error: %v", err)
 	}
 }
@@ -113,7 +114,7 @@ func TestReadNumbers(t *testing.T) {
 					continue
 				}
 				for _, format := range Formats(r) {
-					Write(io.Discard, r, format, NewStyle(DefaultWidth, false))
+					Write(io.Discard, r, format, layout.NewStyle(layout.DefaultWidth, false))
 				}
 			}
 		}
@@ -150,7 +151,7 @@ func TestReadSpoiled(t *testing.T) {
 			}
 			read++
 			for _, format := range Formats(r) {
-				Write(io.Discard, r, format, NewStyle(DefaultWidth, false))
+				Write(io.Discard, r, format, layout.NewStyle(layout.DefaultWidth, false))
 			}
 		})
 		if read < 20/stride || refused < 50/stride {

@@ -8,6 +8,7 @@ import (
 	"time"
 
 	"nines/cmd/internal/output/chart"
+	"nines/cmd/internal/output/layout"
 	"nines/cmd/internal/words/lists"
 	"nines/cmd/internal/words/quantity"
 	"nines/model"
@@ -94,17 +95,17 @@ func NewReplay(in Input, sys *model.System) *Replay {
 const listedOutages = 6
 
 // document lays out the totals, the lists of outages, the diagnoses and the notes. It shows only the first result.
-func (r *Replay) document(int) *document {
+func (r *Replay) document(int) *layout.Document {
 	res := &r.Results[0]
 	faults := plural(r.Faults, "1 fault", "%d faults") + " in " + quantity.Duration(r.Length)
 	header := append(r.inputPhrases(), chart.Clean(res.Name), faults, plural(r.Runs, "1 run", "%d runs"))
 	if _, offset := r.From.Zone(); offset != 0 {
 		header = append(header, "times in UTC"+r.From.Format("-07:00"))
 	}
-	blocks := append([]table{res.totals()}, r.outageBlocks(res)...)
+	blocks := append([]layout.Block{res.totals()}, r.outageBlocks(res)...)
 	involvesLeader := func(o ReplayOutage) bool { return o.LeaderUnknown }
 	if slices.ContainsFunc(slices.Concat(res.Unexplained, res.Unobserved), involvesLeader) {
-		blocks = append(blocks, textBlock("Some mismatches involve a standby or quorum. "+
+		blocks = append(blocks, layout.Paragraphs("Some mismatches involve a standby or quorum. "+
 			"The log does not say which member was the leader, so the replay may have assumed another one."))
 	}
 	for _, d := range res.Diagnoses {
@@ -114,26 +115,26 @@ func (r *Replay) document(int) *document {
 	isWarning := func(d model.Diagnostic) bool { return d.Severity != model.Note }
 	notes := slices.DeleteFunc(slices.Clone(r.Diagnostics), isWarning)
 	source := Report{Input: r.Input}
-	blocks = append(blocks, notesBlock(source.withPlaces(notes)))
+	blocks = append(blocks, layout.Notes(source.withPlaces(notes)))
 	if res.Observed == nil {
-		blocks = append(blocks, nextBlock(fmt.Sprintf("to compare this with what happened, add `--observed FILE`, "+
+		blocks = append(blocks, layout.NextStep(fmt.Sprintf("to compare this with what happened, add `--observed FILE`, "+
 			"or add the outages of `%s` to the log.", chart.Clean(res.Name))))
 	}
-	return &document{title: r.Model, file: r.File, header: header, blocks: blocks}
+	return &layout.Document{Title: r.Model, File: r.File, Header: header, Blocks: blocks}
 }
 
 // outageBlocks returns the lists of outages. Without observations, there is one list: the outages that nearly all runs
 // predict. With observations, there are three: explained, observed but not predicted, and predicted but not observed.
 // The explained outages are only counted, unless --all is given.
-func (r *Replay) outageBlocks(res *ReplayResult) []table {
+func (r *Replay) outageBlocks(res *ReplayResult) []layout.Block {
 	if res.Observed == nil {
-		return []table{r.outages(res.Certain, "1 outage predicted", "%d outages predicted", "")}
+		return []layout.Block{r.outages(res.Certain, "1 outage predicted", "%d outages predicted", "")}
 	}
 	explained := r.outages(res.Explained, "1 outage explained", "%d outages explained", "")
 	if !r.Complete { // keep only the caption, which has their number and their downtime
-		explained = table{caption: explained.caption, align: explained.align}
+		explained = layout.Block{Caption: explained.Caption, Align: explained.Align}
 	}
-	return []table{
+	return []layout.Block{
 		explained,
 		r.outages(res.Unexplained, "1 observed but not predicted", "%d observed but not predicted", "PREDICTED"),
 		r.outages(res.Unobserved, "1 predicted but not observed", "%d predicted but not observed", "OBSERVED"),
@@ -150,33 +151,33 @@ var diagnosisTitles = map[string]string{
 }
 
 // diagnosisBlock returns a block that says what pattern was found in the log, and how to correct the model.
-func diagnosisBlock(d ReplayDiagnosis) table {
-	return table{
-		kind:    listKind,
-		caption: []string{diagnosisTitles[d.Kind]},
-		rows:    [][]string{{"Found", chart.Clean(d.Text)}, {"Fix", chart.Clean(d.Help)}},
+func diagnosisBlock(d ReplayDiagnosis) layout.Block {
+	return layout.Block{
+		Kind:    layout.ListKind,
+		Caption: []string{diagnosisTitles[d.Kind]},
+		Rows:    [][]string{{"Found", chart.Clean(d.Text)}, {"Fix", chart.Clean(d.Help)}},
 	}
 }
 
 // totals returns a table of the share of failed requests, the downtime and the outages: one row as predicted, and one
 // as observed if there are observations. The predicted share includes its 90 % range if the runs differ visibly.
-func (res *ReplayResult) totals() table {
+func (res *ReplayResult) totals() layout.Block {
 	percent := func(share float64) string { return quantity.Number(100 * share) }
 	row := func(name string, t *ReplayTotals, rangeText string) []string {
 		outages := strings.TrimSuffix(fmt.Sprintf("%.1f", t.Outages), ".0")
 		return []string{name, percent(t.Unavailability) + " %" + rangeText, quantity.Duration(t.Downtime), outages}
 	}
-	t := table{head: []string{"", "FAILED REQUESTS", "DOWNTIME", "OUTAGES"}, align: "llrr"}
+	t := layout.Block{Head: []string{"", "FAILED REQUESTS", "DOWNTIME", "OUTAGES"}, Align: "llrr"}
 	p := &res.Predicted
 	low, mean, high := percent(p.Low), percent(p.Unavailability), percent(p.High)
 	rangeText := ""
 	if low != mean || high != mean {
 		rangeText = fmt.Sprintf(" (%s to %s)", low, high)
-		t.footnotes = []string{"The prediction is the mean of the runs. 90 % of the runs are within its range."}
+		t.Footnotes = []string{"The prediction is the mean of the runs. 90 % of the runs are within its range."}
 	}
-	t.rows = append(t.rows, row("predicted", &p.ReplayTotals, rangeText))
+	t.Rows = append(t.Rows, row("predicted", &p.ReplayTotals, rangeText))
 	if res.Observed != nil {
-		t.rows = append(t.rows, row("observed", res.Observed, "" /* no range */))
+		t.Rows = append(t.Rows, row("observed", res.Observed, "" /* no range */))
 	}
 	return t
 }
@@ -184,8 +185,8 @@ func (res *ReplayResult) totals() table {
 // outages returns a table of outages in order of time. Without --all, the table has only the largest outages. Its
 // caption gives the number of all outages, formatted with singular or pluralFormat, and their total downtime. If some
 // outages are mismatched only in size, a column headed counterpart gives the downtime of the other side.
-func (r *Replay) outages(all []ReplayOutage, singular, pluralFormat, counterpart string) table {
-	t := table{caption: []string{plural(len(all), singular, pluralFormat)}, align: "lrrl"}
+func (r *Replay) outages(all []ReplayOutage, singular, pluralFormat, counterpart string) layout.Block {
+	t := layout.Block{Caption: []string{plural(len(all), singular, pluralFormat)}, Align: "lrrl"}
 	if len(all) == 0 {
 		return t
 	}
@@ -193,17 +194,17 @@ func (r *Replay) outages(all []ReplayOutage, singular, pluralFormat, counterpart
 	for _, o := range all {
 		total += o.Downtime
 	}
-	t.caption = []string{t.caption[0] + ",", quantity.Duration(total) + " of downtime"}
+	t.Caption = []string{t.Caption[0] + ",", quantity.Duration(total) + " of downtime"}
 	shown := slices.Clone(all)
 	if more := len(all) - listedOutages; more > 0 && !r.Complete {
 		slices.SortStableFunc(shown, func(a, b ReplayOutage) int { return cmp.Compare(b.Downtime, a.Downtime) })
 		shown = shown[:listedOutages]
 		slices.SortFunc(shown, func(a, b ReplayOutage) int { return cmp.Compare(a.Start, b.Start) })
-		t.footnotes = []string{plural(more, "1 smaller outage: see --all", "%d smaller outages: see --all")}
+		t.Footnotes = []string{plural(more, "1 smaller outage: see --all", "%d smaller outages: see --all")}
 	}
-	t.head = []string{"START", "LENGTH", "DOWNTIME", "FAULTS"}
+	t.Head = []string{"START", "LENGTH", "DOWNTIME", "FAULTS"}
 	for _, o := range shown {
-		t.rows = append(t.rows, []string{
+		t.Rows = append(t.Rows, []string{
 			quantity.MomentAfter(r.From, o.Start),
 			quantity.Duration(o.End - o.Start),
 			quantity.Duration(o.Downtime),
@@ -212,10 +213,10 @@ func (r *Replay) outages(all []ReplayOutage, singular, pluralFormat, counterpart
 	}
 	if slices.ContainsFunc(shown, func(o ReplayOutage) bool { return o.Matched > 0 }) {
 		const column = 3 // after the downtime
-		t.head = slices.Insert(t.head, column, counterpart)
-		t.align = "lrrrl"
+		t.Head = slices.Insert(t.Head, column, counterpart)
+		t.Align = "lrrrl"
 		for i, o := range shown {
-			t.rows[i] = slices.Insert(t.rows[i], column, quantity.Duration(o.Matched))
+			t.Rows[i] = slices.Insert(t.Rows[i], column, quantity.Duration(o.Matched))
 		}
 	}
 	return t

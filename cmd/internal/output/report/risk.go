@@ -4,6 +4,7 @@ import (
 	"slices"
 
 	"nines/cmd/internal/output/chart"
+	"nines/cmd/internal/output/layout"
 	"nines/cmd/internal/words/quantity"
 	"nines/cmd/internal/words/summary"
 	"nines/model"
@@ -82,15 +83,15 @@ func (r *Report) riskLines(q *requirement) []string {
 }
 
 // riskBlocks returns a block for each SLO of a report that lists no requirements, such as that of simulate.
-func (r *Report) riskBlocks() []table {
+func (r *Report) riskBlocks() []layout.Block {
 	if len(r.Requirements) > 0 {
 		return nil
 	}
-	var blocks []table
+	var blocks []layout.Block
 	for i := range r.SLOs {
 		s := &r.SLOs[i]
 		caption := []string{"SLO of " + chart.Clean(s.Name) + ":", quantity.ShortShare(model.ProbOf(s.Allowed).Not())}
-		blocks = append(blocks, table{caption: caption, footnotes: r.linesOf(s, false /* no verdict shows windows */)})
+		blocks = append(blocks, layout.Block{Caption: caption, Footnotes: r.linesOf(s, false /* no verdict shows windows */)})
 	}
 	return blocks
 }

@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"slices"
 
+	"nines/cmd/internal/output/layout"
 	"nines/cmd/internal/words/lists"
 	"nines/cmd/internal/words/summary"
 	"nines/model"
@@ -14,18 +15,18 @@ const maxServiceRows = 13
 
 // serviceTable returns the overview's table of services, and adds its values to o.shownValues. A footnote counts the
 // services without a row. A terminal gets no table that would only repeat the summary.
-func (o *overview) serviceTable() table {
+func (o *overview) serviceTable() layout.Block {
 	listed, leftOut := o.listedResults()
 	columns := o.fittingColumns(listed)
 	t := listed.resultTable(columns)
-	t.align = t.alignment() // so that long names wrap, and the table is not split
-	if len(t.rows) == 0 || len(t.rows) == 1 && o.terminal && !o.choice().Compares {
-		t = table{}
+	t.Align = t.Alignment() // so that long names wrap, and the table is not split
+	if len(t.Rows) == 0 || len(t.Rows) == 1 && o.terminal && !o.choice().Compares {
+		t = layout.Block{}
 	} else {
 		o.shownValues = append(o.shownValues, listed.valuesIn(columns)...)
 	}
 	if leftOut > 0 {
-		t.footnotes = append(t.footnotes, plural(leftOut, "1 more service: see --all", "%d more services: see --all"))
+		t.Footnotes = append(t.Footnotes, plural(leftOut, "1 more service: see --all", "%d more services: see --all"))
 	}
 	return t
 }
@@ -128,9 +129,9 @@ func (o *overview) fittingColumns(listed *Report) []column {
 	}
 	columns = listed.informativeColumns(columns)
 	for _, m := range expendable {
-		widths := listed.resultTable(columns).widths()
+		widths := listed.resultTable(columns).Widths()
 		widths[0] = min(widths[0], o.width/2) // a longer name wraps
-		if lineWidth(widths) <= o.width {
+		if layout.LineWidth(widths) <= o.width {
 			break
 		}
 		columns = slices.DeleteFunc(columns, func(c column) bool { return c.measure == m })

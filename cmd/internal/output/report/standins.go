@@ -3,6 +3,7 @@ package report
 import (
 	"slices"
 
+	"nines/cmd/internal/output/layout"
 	"nines/cmd/internal/words/summary"
 	"nines/model"
 )
@@ -17,14 +18,14 @@ const (
 
 // standInTable lists outside services that were not measured, and is empty if there are none. total is the downtime of
 // the service that needs them.
-func standInTable(standIns []model.Cost, total model.Value, listAll bool) table {
+func standInTable(standIns []model.Cost, total model.Value, listAll bool) layout.Block {
 	if len(standIns) == 0 {
-		return table{}
+		return layout.Block{}
 	}
 	rows, rest := summary.StandIns(standIns, listAll)
 	var labels []string
 	for _, c := range rows {
-		if titled := c.WithTitle(); textWidth(titled.Name()) <= maxNameWidth {
+		if titled := c.WithTitle(); layout.Width(titled.Name()) <= maxNameWidth {
 			c = titled
 		}
 		labels = append(labels, causeLabel(c))
@@ -39,16 +40,16 @@ func standInTable(standIns []model.Cost, total model.Value, listAll bool) table 
 	}
 	amounts := summary.Tabulate(rows, total)
 	aRange := model.Value{Measure: model.Downtime, Method: model.Approximate, Value: rows[0].Down}
-	t := table{
-		head:      []string{"SERVICE", "DOWN/YEAR", "SHARE", "RANGE"},
-		align:     "lrrl",
-		footnotes: []string{"These defaults count in the total. To rank a service, set its availability."},
-		shown:     append(amounts.Shown, summary.Shown{Value: aRange, Derived: true}),
+	t := layout.Block{
+		Head:      []string{"SERVICE", "DOWN/YEAR", "SHARE", "RANGE"},
+		Align:     "lrrl",
+		Footnotes: []string{"These defaults count in the total. To rank a service, set its availability."},
+		Shown:     append(amounts.Shown, summary.Shown{Value: aRange, Derived: true}),
 	}
 	for i, c := range rows {
-		t.rows = append(t.rows, []string{labels[i], amounts.Downtimes[i], amounts.Shares[i], c.StandInRange(total)})
+		t.Rows = append(t.Rows, []string{labels[i], amounts.Downtimes[i], amounts.Shares[i], c.StandInRange(total)})
 	}
-	return t.withInlineCaption("Outside services, not measured")
+	return t.WithInlineCaption("Outside services, not measured")
 }
 
 // splitCauses is like summary.SplitStandIns, but splits only a yearly downtime.
@@ -60,13 +61,13 @@ func (v targetView) splitCauses() (design, standIns []model.Cost) {
 }
 
 // outsideServices returns the table of the outside services that were not measured.
-func (v targetView) outsideServices() table {
+func (v targetView) outsideServices() layout.Block {
 	_, standIns := v.splitCauses()
 	return standInTable(standIns, v.totalDowntime(), v.Each)
 }
 
 // rankedCauses returns the table of dividedCauses without the rows of outsideServices, and with a subtotal.
-func (v targetView) rankedCauses() table {
+func (v targetView) rankedCauses() layout.Block {
 	design, standIns := v.splitCauses()
 	if standIns == nil {
 		return v.dividedCauses()
@@ -78,22 +79,22 @@ func (v targetView) rankedCauses() table {
 	ranked.Budget = design
 	v.Explanation = &ranked
 	t := v.dividedCauses()
-	t.caption[0] += inDesign
-	if len(t.rows) == 1 {
+	t.Caption[0] += inDesign
+	if len(t.Rows) == 1 {
 		return t
 	}
 	rows, rest := summary.Causes(design, v.Each)
 	amounts := summary.Tabulate(append([]summary.Cause{summary.Subtotal(design), rest}, rows...), v.totalDowntime())
-	row := make([]string, len(t.head))
+	row := make([]string, len(t.Head))
 	row[0] = subtotalLabel
-	if i := slices.Index(t.head, v.downHead()); i >= 0 {
+	if i := slices.Index(t.Head, v.downHead()); i >= 0 {
 		row[i] = amounts.Downtimes[0]
 	}
-	if i := slices.Index(t.head, "SHARE"); i >= 0 {
+	if i := slices.Index(t.Head, "SHARE"); i >= 0 {
 		row[i] = amounts.Shares[0]
 	}
-	t.rows = append(t.rows, row)
-	t.bars = append(t.bars, 0)
+	t.Rows = append(t.Rows, row)
+	t.Bars = append(t.Bars, 0)
 	return t
 }
 

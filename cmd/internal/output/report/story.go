@@ -6,6 +6,7 @@ import (
 	"strings"
 
 	"nines/cmd/internal/output/chart"
+	"nines/cmd/internal/output/layout"
 	"nines/cmd/internal/words/lists"
 	"nines/cmd/internal/words/quantity"
 	"nines/cmd/internal/words/summary"
@@ -189,9 +190,9 @@ func (r *Story) totals() (lines []string) {
 
 // text returns the story in the text format: a log of the events that began and ended outages, and then the totals.
 // Events that made no requests fail are only counted.
-func (r *Story) text(style Style) string {
+func (r *Story) text(style layout.Style) string {
 	var b strings.Builder
-	style.heading(&b, r.Model, r.headerPhrases(), "" /* no caveat */)
+	style.WriteHeading(&b, r.Model, r.headerPhrases(), "" /* no caveat */)
 	b.WriteString("\n")
 	others := 0 // events that made no requests fail
 	for i := range r.Happenings {
@@ -205,35 +206,35 @@ func (r *Story) text(style Style) string {
 		b.WriteString("\n")
 	}
 	for _, text := range r.totals() {
-		style.paragraph(&b, " ", text, style.text)
+		style.WriteParagraph(&b, " ", text, style.Plain)
 	}
 	if others > 0 {
 		count := plural(others, "1 other event", "%d other events")
-		fmt.Fprintf(&b, " %s\n", style.dim.Render(count+" caused no outage. --trace FILE lists every event."))
+		fmt.Fprintf(&b, " %s\n", style.Dim.Render(count+" caused no outage. --trace FILE lists every event."))
 	}
 	return b.String()
 }
 
 // writeText writes the event to b as a log entry: its time, what happened, and its effects on the lines below.
-func (h *happening) writeText(b *strings.Builder, style Style) {
+func (h *happening) writeText(b *strings.Builder, style layout.Style) {
 	const (
 		timeWidth    = 14
 		textIndent   = timeWidth + 2  // two spaces follow the time
 		effectIndent = textIndent + 2 // a branch symbol and a space precede an effect
 	)
 	timestamp := logTime(h.Time)
-	for _, line := range wrap(happeningText(h), style.width-textIndent) {
-		fmt.Fprintf(b, "%s  %s\n", style.dim.Render(padLeft(timestamp, timeWidth)), line)
+	for _, line := range layout.Wrap(happeningText(h), style.Width-textIndent) {
+		fmt.Fprintf(b, "%s  %s\n", style.Dim.Render(layout.PadLeft(timestamp, timeWidth)), line)
 		timestamp = "" // only the first line shows it
 	}
 	for _, same := range lists.Group(h.Effects, effect.text) {
-		color := style.note
+		color := style.Note
 		if same[0].isOutageStart() {
-			color = style.failure
+			color = style.Failure
 		}
 		branch := "└"
-		for _, line := range wrap(effectText(same), style.width-effectIndent) {
-			fmt.Fprintf(b, "%s  %s %s\n", padLeft("", timeWidth), branch, color.Render(line))
+		for _, line := range layout.Wrap(effectText(same), style.Width-effectIndent) {
+			fmt.Fprintf(b, "%s  %s %s\n", layout.PadLeft("", timeWidth), branch, color.Render(line))
 			branch = " "
 		}
 	}
@@ -241,15 +242,15 @@ func (h *happening) writeText(b *strings.Builder, style Style) {
 
 // document returns the story as a table of events followed by the totals, for Markdown.
 // It leaves out the events that made no requests fail.
-func (r *Story) document(int) *document {
-	t := table{head: []string{"TIME", "EVENT", "EFFECT"}}
+func (r *Story) document(int) *layout.Document {
+	t := layout.Block{Head: []string{"TIME", "EVENT", "EFFECT"}}
 	for i := range r.Happenings {
 		if h := &r.Happenings[i]; h.Incident {
-			t.rows = append(t.rows, []string{logTime(h.Time), happeningText(h), effectsText(h)})
+			t.Rows = append(t.Rows, []string{logTime(h.Time), happeningText(h), effectsText(h)})
 		}
 	}
-	blocks := []table{t, textBlock(r.totals()...)}
-	return &document{title: r.Model, file: r.File, header: r.headerPhrases(), blocks: blocks}
+	blocks := []layout.Block{t, layout.Paragraphs(r.totals()...)}
+	return &layout.Document{Title: r.Model, File: r.File, Header: r.headerPhrases(), Blocks: blocks}
 }
 
 // csv returns the story as CSV, with a row for every event, including those that caused no outage.

@@ -1,75 +1,17 @@
 package report
 
 import (
-	"cmp"
 	"math"
 	"slices"
 	"strings"
 
 	"nines/cmd/internal/output/chart"
+	"nines/cmd/internal/output/layout"
 	"nines/cmd/internal/words/lists"
 	"nines/cmd/internal/words/quantity"
 	"nines/cmd/internal/words/summary"
 	"nines/model"
 )
-
-// A document is the content of an output, ready to be written as text or Markdown.
-type document struct {
-	title, file string   // of the model
-	header      []string // phrases of the header, which name the input and the method
-	caveat      string   // a warning that the result is incomplete, or ""
-	blocks      []table
-}
-
-// A table is one block of a document: a caption, rows with optional bars, and footnotes. Any of these may be missing.
-// See blockKind for the blocks that are laid out differently.
-type table struct {
-	kind           blockKind
-	caption        []string   // phrases between which lines may break
-	head           []string   // column headings, or nil
-	hideHeadInText bool       // the text format omits the column headings
-	align          string     // a letter for each column: l (left), r (right) or c (code); for "", see alignment
-	rows           [][]string // a row with a single cell is a subheading
-	bars           []float64  // the relative length of the bar beside each row, or nil
-	footnotes      []string   // lines of text below the rows
-
-	shown []summary.Shown // the simulated values in a table of distributions, for the header
-
-	verdicts []requirementRow   // the content if kind is verdictsKind
-	notes    []model.Diagnostic // the content if kind is notesKind
-}
-
-// withCaption returns the table with a caption and without its empty columns. A table without rows becomes empty.
-func (t table) withCaption(caption ...string) table {
-	if len(t.rows) == 0 {
-		return table{}
-	}
-	t.caption = caption
-	return t.dropEmptyColumns()
-}
-
-// dropEmptyColumns returns the table without the columns whose cells are all empty. It modifies the rows in place.
-func (t table) dropEmptyColumns() table {
-	for c := len(t.align) - 1; c >= 0; c-- {
-		if slices.ContainsFunc(t.rows, func(row []string) bool { return row[c] != "" }) {
-			continue
-		}
-		t.align = t.align[:c] + t.align[c+1:]
-		if t.head != nil {
-			t.head = slices.Delete(t.head, c, c+1)
-		}
-		for i := range t.rows {
-			t.rows[i] = slices.Delete(t.rows[i], c, c+1)
-		}
-	}
-	return t
-}
-
-// alignment returns the alignment letter of every column. By default, the first is left-aligned and the others are
-// right-aligned.
-func (t table) alignment() string {
-	return cmp.Or(t.align, "l"+strings.Repeat("r", max(len(t.head), 1)-1))
-}
 
 // A column is a measure and its heading in a table of results. The method model.Measure.Column says which table a
 // measure belongs to, and what its heading is.
@@ -148,7 +90,7 @@ func (r *Report) valuesIn(columns []column) []summary.Shown {
 
 // resultTables returns the tables of all measures, without empty columns. It merges adjacent tables as long as they fit
 // into a line of width characters.
-func (r *Report) resultTables(width int) []table {
+func (r *Report) resultTables(width int) []layout.Block {
 	if len(r.Results) == 0 {
 		return nil
 	}
@@ -157,7 +99,7 @@ func (r *Report) resultTables(width int) []table {
 	// get a caption, and the first of them starts a new table.
 	steadyStateLast := r.Unrepaired && !r.FaultTree
 	const firstSteadyState = 2 // in that order, the index of model.LongRun in the result of columnGroups
-	var tables []table
+	var tables []layout.Block
 	var previous []column // the columns of the last table
 	for i, group := range r.columnGroups() {
 		columns := r.informativeColumns(group)
@@ -168,14 +110,14 @@ func (r *Report) resultTables(width int) []table {
 		startsSteadyState := steadyStateLast && i == firstSteadyState
 		if previous != nil && !startsSteadyState {
 			merged := slices.Concat(previous, columns)
-			if lineWidth(r.resultTable(merged).widths()) <= width {
+			if layout.LineWidth(r.resultTable(merged).Widths()) <= width {
 				tables = tables[:len(tables)-1] // the merged table replaces the last one
 				columns = merged
 			}
 		}
 		t := r.resultTable(columns)
 		if needsCaption {
-			t.caption = []string{"in the steady state (the long-run average)"}
+			t.Caption = []string{"in the steady state (the long-run average)"}
 		}
 		tables = append(tables, t)
 		previous = columns
@@ -282,7 +224,7 @@ func differsVisibly(v model.Value, res Measures, m model.Measure) bool {
 
 // resultTable returns a table with the given columns and a row for each result that has a value in them. The first
 // heading is the kind of the first result, such as SERVICE. A subheading marks each change of kind.
-func (r *Report) resultTable(columns []column) (t table) {
+func (r *Report) resultTable(columns []column) (t layout.Block) {
 	var cells [][]string // by column and result
 	for _, c := range columns {
 		cells = append(cells, r.cells(c))
@@ -304,23 +246,23 @@ func (r *Report) resultTable(columns []column) (t table) {
 		}
 		if kind := strings.ToUpper(res.Kind); kind != previousKind {
 			previousKind = kind
-			if t.head == nil {
-				t.head = []string{kind}
+			if t.Head == nil {
+				t.Head = []string{kind}
 			} else {
-				t.rows = append(t.rows, []string{kind})
+				t.Rows = append(t.Rows, []string{kind})
 			}
 		}
-		t.rows = append(t.rows, row)
+		t.Rows = append(t.Rows, row)
 		if hasServiceHours(res.Measures) {
 			withHours = append(withHours, row[0])
 		}
 	}
 	if withHours != nil && slices.ContainsFunc(columns, func(c column) bool { return c.measure == model.Downtime }) {
-		t.footnotes = []string{"The downtime of " + model.JoinNames(withHours) + " counts only service hours."}
+		t.Footnotes = []string{"The downtime of " + model.JoinNames(withHours) + " counts only service hours."}
 	}
-	t.rows = mergeCopyRows(t.rows) // merges the equal rows of replicas, such as web[1] and web[2]
+	t.Rows = mergeCopyRows(t.Rows) // merges the equal rows of replicas, such as web[1] and web[2]
 	for _, c := range columns {
-		t.head = append(t.head, c.head)
+		t.Head = append(t.Head, c.head)
 	}
 	return t
 }

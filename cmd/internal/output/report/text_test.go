@@ -11,6 +11,7 @@ import (
 
 	"github.com/google/go-cmp/cmp"
 
+	"nines/cmd/internal/output/layout"
 	"nines/cmd/internal/words/summary"
 	"nines/model"
 )
@@ -254,23 +255,23 @@ func TestGolden(t *testing.T) {
 		file   string
 		report *Report
 		format string
-		style  Style
+		style  layout.Style
 	}{
-		{"analytic.txt", analytic(), "text", NewStyle(80, false)},
-		{"analytic.wide.txt", analytic(), "text", NewStyle(140, false)},
-		{"analytic.colour.txt", analytic(), "text", NewStyle(80, true)},
-		{"analytic.json", analytic(), "json", Style{}},
-		{"analytic.csv", analytic(), "csv", Style{}},
-		{"analytic.md", analytic(), "markdown", Style{}},
-		{"simulated.txt", simulated(), "text", NewStyle(80, false)},
-		{"simulated.json", simulated(), "json", Style{}},
-		{"simulated.csv", simulated(), "csv", Style{}},
-		{"simulated.md", simulated(), "markdown", Style{}},
-		{"spread.txt", withDistributions(), "text", NewStyle(80, false)},
-		{"spread.json", withDistributions(), "json", Style{}},
-		{"spread.csv", withDistributions(), "csv", Style{}},
-		{"spread.md", withDistributions(), "markdown", Style{}},
-		{"mission.txt", mission(), "text", NewStyle(80, false)},
+		{"analytic.txt", analytic(), "text", layout.NewStyle(80, false)},
+		{"analytic.wide.txt", analytic(), "text", layout.NewStyle(140, false)},
+		{"analytic.colour.txt", analytic(), "text", layout.NewStyle(80, true)},
+		{"analytic.json", analytic(), "json", layout.Style{}},
+		{"analytic.csv", analytic(), "csv", layout.Style{}},
+		{"analytic.md", analytic(), "markdown", layout.Style{}},
+		{"simulated.txt", simulated(), "text", layout.NewStyle(80, false)},
+		{"simulated.json", simulated(), "json", layout.Style{}},
+		{"simulated.csv", simulated(), "csv", layout.Style{}},
+		{"simulated.md", simulated(), "markdown", layout.Style{}},
+		{"spread.txt", withDistributions(), "text", layout.NewStyle(80, false)},
+		{"spread.json", withDistributions(), "json", layout.Style{}},
+		{"spread.csv", withDistributions(), "csv", layout.Style{}},
+		{"spread.md", withDistributions(), "markdown", layout.Style{}},
+		{"mission.txt", mission(), "text", layout.NewStyle(80, false)},
 	}
 	for _, test := range tests {
 		t.Run(test.file, func(t *testing.T) {
@@ -284,7 +285,7 @@ func TestWidth(t *testing.T) {
 	for _, columns := range []int{60, 80, 100} {
 		for _, r := range []*Report{analytic(), simulated(), withDistributions(), mission()} {
 			var b strings.Builder
-			if err := Write(&b, r, "text", NewStyle(columns, false)); err != nil {
+			if err := Write(&b, r, "text", layout.NewStyle(columns, false)); err != nil {
 				t.Fatal(err)
 			}
 			for line := range strings.Lines(b.String()) {
@@ -293,50 +294,6 @@ func TestWidth(t *testing.T) {
 					t.Errorf("at %d columns %d: %q", columns, n, line)
 				}
 			}
-		}
-	}
-}
-
-// TestEscape checks that Markdown and HTML syntax, mentions and control characters are neutralized.
-func TestEscape(t *testing.T) {
-	tests := []struct{ text, want string }{
-		{"plain text 1.5", "plain text 1.5"},
-		{"a|b", `a\|b`},
-		{"two\nlines\tand more", "two lines and more"},
-		{"<b> & *bold* _it_ `code`", `&lt;b\> &amp; \*bold\* \_it\_ \` + "`code\\`"},
-		{`[x](y) \ #1`, `\[x\](y) \\ #&#8203;1`},
-		{"@someone", "@&#8203;someone"},
-		{"esc \x1b[31m", "esc �\\[31m"},
-	}
-	for _, test := range tests {
-		if got := escape(test.text); got != test.want {
-			t.Errorf("escape(%q) = %q, want %q", test.text, got, test.want)
-		}
-	}
-}
-
-// TestCode checks that a Markdown code span can hold backticks, bars and line breaks.
-func TestCode(t *testing.T) {
-	for text, want := range map[string]string{
-		"a.nines >= 3": "`a.nines >= 3`",
-		"`<b>|\nc":     "`` `<b>\\| c ``",
-		"``x`y":        "``` ``x`y ```",
-	} {
-		if got := codeSpan(text); got != want {
-			t.Errorf("code(%q) = %s, want %s", text, got, want)
-		}
-	}
-}
-
-// TestBar checks the rounding of bars, and fractions that are tiny, NaN or above 1.
-func TestBar(t *testing.T) {
-	tests := []struct {
-		part float64
-		want string
-	}{{1, "████"}, {0.5, "██"}, {0.53, "██▏"}, {1e-9, "▏"}, {0, ""}, {math.NaN(), ""}, {2, "████"}}
-	for _, test := range tests {
-		if got := barText(test.part, 4); got != test.want {
-			t.Errorf("bar(%g) = %q, want %q", test.part, got, test.want)
 		}
 	}
 }
@@ -427,7 +384,7 @@ func golden(t *testing.T, name string, write func(io.Writer) error) {
 }
 
 // Write renders an output into w.
-func Write(w io.Writer, o Output, format string, style Style) error {
+func Write(w io.Writer, o Output, format string, style layout.Style) error {
 	_, err := io.WriteString(w, Render(o, format, style))
 	return err
 }
@@ -437,18 +394,4 @@ func newReport(command, file string, sys *model.System, results ...model.Result)
 	r := New(command, NewInput(file, "", nil, sys), sys)
 	r.SetResults(results)
 	return &r
-}
-
-// TestWrap checks that wrap keeps durations, marked values and code together when they fit on a line.
-func TestWrap(t *testing.T) {
-	for text, want := range map[string]string{
-		"the sum was 4.42 h per year":       "the sum was|4.42 h per year",
-		"you can write `repair 1h` instead": "you can write|`repair 1h`|instead",
-		"`a snippet that is much too long`": "`a snippet that|is much too|long`",
-		"downtime about ≈ 24 min":           "downtime about|≈ 24 min",
-	} {
-		if got := strings.Join(wrap(text, 16), "|"); got != want {
-			t.Errorf("got %q, want %q", got, want)
-		}
-	}
 }

@@ -1,15 +1,51 @@
-package report
+package layout
 
 import (
 	"slices"
 	"strings"
 
+	"github.com/charmbracelet/lipgloss"
+
 	"nines/cmd/internal/words/quantity"
 )
 
-// wrap breaks text at spaces into lines of at most width columns. It keeps a number with its unit. It also keeps text
+// Width returns the number of terminal columns that text takes.
+func Width(text string) int { return lipgloss.Width(text) }
+
+// FillLines joins pieces with a separator into lines of at most width columns. It never breaks a piece.
+func FillLines(pieces []string, separator string, width int) []string {
+	var lines []string
+	line := ""
+	for _, piece := range pieces {
+		switch {
+		case line == "":
+			line = piece
+		case Width(line+separator+piece) > width:
+			lines = append(lines, line)
+			line = piece
+		default:
+			line += separator + piece
+		}
+	}
+	return append(lines, line)
+}
+
+// fillPhrases joins phrases into lines of at most width columns. It breaks a phrase only if it is wider than a line.
+func fillPhrases(phrases []string, width int) []string {
+	var pieces []string
+	for _, phrase := range phrases {
+		if Width(phrase) > width {
+			pieces = append(pieces, strings.Fields(phrase)...)
+		} else {
+			pieces = append(pieces, phrase)
+		}
+	}
+	return FillLines(pieces, " ", width)
+}
+
+// Wrap breaks text at spaces into lines of at most width columns. It keeps a number with its unit. It also keeps text
 // in backticks together, because the user may want to paste it. Both are broken only if they do not fit on a line.
-func wrap(text string, width int) []string {
+func Wrap(text string, width int) []string {
 	var phrases []string
 	for words := strings.Fields(text); len(words) > 0; {
 		// Count the words of the next phrase. A phrase of more than width words cannot fit on a line anyway.
