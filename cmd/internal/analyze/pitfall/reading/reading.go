@@ -28,6 +28,9 @@ type Reading struct {
 	// MostAdded limits the unavailability that the edit adds, so that a slow calculation can be skipped. 0 means unknown.
 	MostAdded float64
 
+	// Copied is set if the reading shares a dependency among copies. One statement can have several such readings.
+	Copied *CopiedDependency
+
 	edits []model.Edit
 	turn  int // the number of earlier readings of the same pattern
 }
@@ -86,6 +89,7 @@ var table = []struct {
 	{"N323", (*finder).crewHours, differs},
 	{"N324", (*finder).deploysAfterHours, differsMuch},
 	{"N325", (*finder).unvotedAnswers, differsMuch},
+	{"N325", (*finder).byzantineQuorum, differsMuch},
 	{"N326", (*finder).idleFailure, differs},
 	{"N328", (*finder).separateClusters, differs},
 	{"N332", (*finder).separateReturns, differs},

@@ -78,7 +78,6 @@ func (f *finder) allReplicas() {
 
 // unvotedAnswers finds a plain majority of replicas that can give wrong answers.
 func (f *finder) unvotedAnswers() {
-	isByzantine := func(m model.Mode) bool { return m.Kind == model.FailByzantine }
 	for _, c := range f.clusters() {
 		needed, size := c.node.K, len(c.node.Children)
 		p := f.partOf(c.node.Children[0])
@@ -94,6 +93,42 @@ func (f *finder) unvotedAnswers() {
 			means("A plain `%d of` does not outvote a Byzantine `%s`, so its wrong answers count as failed requests.", needed, lastName(c.Part)).
 			otherwise("In a `%s` group", keyword).
 			help("If the replicas compare their answers, declare `%s` and write `needs group`.", group)
+	}
+}
+
+func isByzantine(m model.Mode) bool { return m.Kind == model.FailByzantine }
+
+// byzantineQuorum finds a quorum whose members can give wrong answers. A model that also has a `vote` or `bft` group
+// compares them on purpose.
+func (f *finder) byzantineQuorum() {
+	if syntax.Has[*syntax.Vote](f.statements) || syntax.Has[*syntax.BFT](f.statements) {
+		return
+	}
+	for _, q := range syntax.OfType[*syntax.Quorum](f.statements) {
+		i := slices.IndexFunc(f.sys.Nodes, func(n model.Node) bool { return n.Kind == model.Quorum && contains(q, n.Pos) })
+		if i < 0 || q.Over != nil || q.Clauses != nil { // Neither of the other groups has these options.
+			continue
+		}
+		members := f.sys.Nodes[i].Children
+		liar := slices.IndexFunc(members, func(member int) bool {
+			p := f.partOf(member)
+			return p != nil && slices.ContainsFunc(p.Modes, isByzantine)
+		})
+		if liar < 0 || len(members) < 3 {
+			continue
+		}
+		keyword, listed := "vote", *q.Members
+		if model.MaxFaulty(len(members)) > 0 {
+			keyword = "bft"
+			listed.K = nil
+		}
+		group := fmt.Sprintf("%s group { %s }", keyword, syntax.Written(&listed))
+		system := fmt.Sprintf("system %s = group", q.Name.Text)
+		f.add(q.Name, replace(q, group+"\n"+system)).
+			means("A `quorum` does not outvote a Byzantine `%s`, so its wrong answers count as failed requests.",
+				shortName(f.partOf(members[liar]).Name)).
+			otherwise("In a `%s` group", keyword).
+			help("If the members compare their answers, replace the quorum with `%s` and `%s`.", group, system)
 	}
 }
 

@@ -68,24 +68,54 @@ func (f *finder) shareAmong(copies *syntax.Members, ref *syntax.Ref) {
 	if kind, _ := syntax.Declares(s); isPlaced && (kind == "domain" || !syntax.Has[*syntax.Availability](clausesOf(s))) {
 		return
 	}
-	var r *Reading
+	copied := &CopiedDependency{Name: name, owner: lastName(copies.Part)}
+	var edit model.Edit
 	switch s := s.(type) {
 	case *syntax.Component:
 		size := ""
 		if s.Size != nil {
 			size = "[" + syntax.Written(s.Size) + "]"
 		}
-		r = f.add(copies, f.redeclare(s, name, "external "+name)).
-			help("To share it, declare it as `external %s%s { ... }`.", name, size)
+		edit = f.redeclare(s, name, "external "+name)
+		copied.action = fmt.Sprintf("declare it as `external %s%s { ... }`", name, size)
 	case *syntax.Service:
-		r = f.add(copies, after(s, "\nsystem shared-"+name+" = "+name+"\n")).
-			help("To share it, also refer to it outside the copies, as in `system shared = %s`.", name)
+		edit = after(s, "\nsystem shared-"+name+" = "+name+"\n")
+		copied.action = fmt.Sprintf("also refer to it outside the copies, as in `system shared = %s`", name)
 	default:
 		return
 	}
-	r.means("Each copy of `%s` has its own `%s`.", lastName(copies.Part), name).
+	r := f.add(copies, edit).
+		means("Each copy of `%s` has its own `%s`.", copied.owner, name).
 		otherwise("If the copies share it").
+		help("To share it, %s.", copied.action)
+	r.confirm("")
+	r.Copied = copied
+}
+
+// A CopiedDependency is a dependency or failure domain of which each copy of a service has its own.
+type CopiedDependency struct {
+	Name   string
+	owner  string // the service or group that is copied
+	action string // how to share the dependency
+}
+
+// SharingNote returns one note for several readings of a statement, all of which have Copied. effects says what sharing
+// changes for each of the first few readings. The other dependencies are only named.
+func SharingNote(readings []Reading, effects []string) model.Diagnostic {
+	var names, results, actions []string
+	for i, r := range readings {
+		name := "`" + r.Copied.Name + "`"
+		names = append(names, name)
+		if i < len(effects) {
+			results = append(results, fmt.Sprintf("If the copies share %s, %s.", name, effects[i]))
+			actions = append(actions, fmt.Sprintf("To share %s, %s.", name, r.Copied.action))
+		}
+	}
+	all := readings[0]
+	all.means("Each copy of `%s` has its own %s. %s", all.Copied.owner, lists.And(names), strings.Join(results, " ")).
+		help("%s", strings.Join(actions, " ")).
 		confirm("")
+	return all.Note
 }
 
 // isCopied reports whether several copies of original have their own instance of a name that s declares.
