@@ -292,6 +292,10 @@ func (r *reader) atFailureLabel() bool {
 	if nearMode(word) {
 		return false
 	}
+	// As a label, the word of "fails fail-silent every 1y" would leave the failure in the default mode.
+	if mode := modeNamedBy(word); mode != "" && mode != "stop" && !r.atMode(1) {
+		return false
+	}
 	if next.Value == "every" || next.Value == "at" || next.Type == stringToken || r.atMode(1) {
 		return true
 	}
