@@ -277,6 +277,7 @@ func (b *builder) buildQuorum(sym *symbol, q *syntax.Quorum) model.Node {
 			Help("Require a majority: %d of %d.", least, len(n.Children))
 		return n
 	}
+	b.connectWithoutLinks(net, q.Over)
 	n.Over = b.attachToNetwork(n.Children, netSymbol, q.Over)
 	if !net.nodesValid {
 		b.FailWithoutMessage() // the network's error has been reported, but the quorum is invalid too

@@ -3,6 +3,7 @@ package dsl
 import (
 	"fmt"
 	"math"
+	"slices"
 	"testing"
 
 	"nines/model"
@@ -56,6 +57,44 @@ system lead = leader`, Options{})
 		"whole connected(zone[1] zone[2] zone[3] router)[0 1 2 3]",
 		"lead series(quorum2(leader.etcd[1] leader.etcd[2] leader.etcd[3]))[0 1 2]",
 	})
+}
+
+// A network without links must behave like one with a perfect link between every two nodes, in every combination of
+// failed nodes and partitions.
+func TestNetworkWithoutLinks(t *testing.T) {
+	const nodes = 4
+	sys := load(t, `
+domain site[4] { fails every 2y repair 2h }
+network wan {
+  nodes site
+  partition site[1] from rest every 1y repair 5m
+  partition site[3] from rest every 1y repair 5m
+}
+system s = all of wan connected`, Options{})
+	net := &sys.Networks[0]
+	for failed := range 1 << (nodes + len(net.Partitions)) {
+		isDown := map[int]bool{} // by part
+		isApart := make([]bool, nodes)
+		for i := range nodes {
+			isApart[i] = failed>>i&1 == 1
+			isDown[sys.Nodes[net.Nodes[i]].Part] = isApart[i]
+		}
+		for i, cut := range net.Partitions {
+			isDown[cut.Part] = failed>>(nodes+i)&1 == 1
+			isApart[cut.Node] = isApart[cut.Node] || isDown[cut.Part]
+		}
+		pieces := net.Pieces(func(leaf int) bool {
+			part := sys.Nodes[leaf].Part
+			return !isDown[part] && !slices.ContainsFunc(sys.Parts[part].Causes, func(cause int) bool { return isDown[cause] })
+		})
+		for a := range nodes {
+			for b := range a {
+				if reaches := pieces[a] != model.None && pieces[a] == pieces[b]; reaches == (isApart[a] || isApart[b]) {
+					t.Errorf("failures %06b: node %d reaches node %d is %v", failed, a, b, reaches)
+				}
+			}
+		}
+	}
 }
 
 // TestTimeout loads calls with timeouts, for various latency distributions and network delays. It compares the

@@ -34,15 +34,17 @@ func (b *builder) addWarnings() {
 	b.warnFallbacks()
 	b.warnSameAlternatives()
 	b.warnFixedTimes()
+	b.warnDisconnectedNetworks()
 	b.graph.WarnOverload()
 	b.warnRetryStorms()
 }
 
 // likelyDependency returns what the first service of a model without targets should need. That is a group or `let` that
-// nothing refers to, because its members alone would have no redundancy. Without one, it is the first component.
+// nothing depends on, because its members alone would have no redundancy. Without one, it is the first component.
 func (b *builder) likelyDependency() string {
+	needed := b.sys.Needed()
 	for _, sym := range b.symbols {
-		if sym.node != model.None && sym.kind != cacheKind && !sym.used {
+		if sym.node != model.None && sym.kind != cacheKind && !needed[sym.servingNode()] {
 			return sym.fullName
 		}
 	}

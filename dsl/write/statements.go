@@ -205,10 +205,16 @@ func (w *writer) networkStatement(n *model.Network, declaredName string) syntax.
 	add := func(c syntax.Clause) { s.Clauses = append(s.Clauses, c) }
 	// nodeRef returns a reference to the part at a position in n.Nodes, such as one end of a link.
 	nodeRef := func(position int) *syntax.Ref { return w.partRef(w.system.Nodes[n.Nodes[position]].Part) }
-	if len(n.Nodes) > 0 {
-		add(&syntax.Nodes{Items: w.partRefs(w.leadingParts(n.Nodes))})
+	nodes, links := n.Nodes, n.Links
+	if last := len(nodes) - 1; last > 0 && isImplicit(w.system.Parts[w.system.Nodes[nodes[last]].Part].Kind) {
+		// The last node is the hub that the compiler adds to a network without links.
+		nodes = nodes[:last]
+		links = nil
 	}
-	for _, l := range n.Links {
+	if len(nodes) > 0 {
+		add(&syntax.Nodes{Items: w.partRefs(w.leadingParts(nodes))})
+	}
+	for _, l := range links {
 		link := &w.system.Parts[w.system.Nodes[l.Leaf].Part]
 		add(&syntax.Link{From: nodeRef(l.From), To: nodeRef(l.To), Clauses: w.failureClauses(link)})
 	}

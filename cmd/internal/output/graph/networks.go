@@ -2,6 +2,9 @@ package graph
 
 import (
 	"fmt"
+	"slices"
+
+	"nines/model"
 )
 
 // addNetwork returns the index of the diagram's box for System.Networks[index]. If necessary, it adds that box, with an
@@ -12,10 +15,17 @@ func (b *builder) addNetwork(index int) int {
 	if created {
 		b.describeNetwork(&b.graph.Nodes[i], index)
 		for _, leaf := range net.Nodes {
-			b.linkTo(i, leaf, Edge{Relation: Needs})
+			if !b.isHub(leaf) {
+				b.linkTo(i, leaf, Edge{Relation: Needs})
+			}
 		}
 	}
 	return i
+}
+
+// isHub reports whether a node of a network is the hub that the compiler adds to a network without links.
+func (b *builder) isHub(leaf int) bool {
+	return b.System.Parts[b.System.Nodes[leaf].Part].Kind == model.NetworkLink
 }
 
 // describeNetwork fills box with the name, link count, state and share of the downtime of System.Networks[index]. The
@@ -28,7 +38,9 @@ func (b *builder) describeNetwork(box *Node, index int) {
 	}
 	box.Name = net.Name
 	text := fmt.Sprintf("network, %d links", len(links))
-	if len(links) == 1 {
+	if slices.ContainsFunc(net.Nodes, b.isHub) {
+		text = "network, fully connected"
+	} else if len(links) == 1 {
 		text = "network, 1 link"
 	}
 	box.Lines = []string{text + b.downText(links)}
