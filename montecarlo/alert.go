@@ -3,6 +3,8 @@ package montecarlo
 import (
 	"cmp"
 	"slices"
+
+	"nines/montecarlo/internal/engine"
 )
 
 // This file applies the paging policy of the Site Reliability Workbook (Beyer et al. 2018, chapter 5, table 5-8) to the
@@ -32,7 +34,7 @@ func scaledBurn(burnRate, window float64) float64 { return max(1, burnRate*(wind
 
 // A stretch is an interval in which the traffic and the share of failed requests are constant.
 type stretch struct {
-	interval
+	engine.Interval
 	traffic float64 // requests per second, in any unit; above 0
 	failing float64 // the share of them that fail
 }
@@ -45,7 +47,7 @@ func (h history) end() float64 {
 	if len(h) == 0 {
 		return 0
 	}
-	return h[len(h)-1].end
+	return h[len(h)-1].End
 }
 
 // exceeds returns the intervals in which more than the given share of the requests of the last lookback seconds have
@@ -53,7 +55,7 @@ func (h history) end() float64 {
 //
 // The failed requests in excess of that share are a piecewise linear function of the time. Its slope changes whenever
 // the present or the start of the lookback reaches another stretch, so the crossings of 0 are found exactly.
-func (h history) exceeds(share, lookback float64) (found []interval) {
+func (h history) exceeds(share, lookback float64) (found []engine.Interval) {
 	share *= 1 + burnTolerance
 	slopeOf := func(i int) float64 { return (h[i].failing - share) * h[i].traffic }
 	now, excess := 0.0, 0.0
@@ -63,22 +65,22 @@ func (h history) exceeds(share, lookback float64) (found []interval) {
 		oldestLeaves := lookback
 		if oldest >= 0 {
 			slope -= slopeOf(oldest)
-			oldestLeaves += h[oldest].end
+			oldestLeaves += h[oldest].End
 		}
 		if oldest == newest { // start afresh, so that rounding errors do not add up
 			excess = slopeOf(newest) * lookback
 		}
-		next := min(h[newest].end, oldestLeaves)
+		next := min(h[newest].End, oldestLeaves)
 		after := excess + slope*(next-now)
 		switch {
 		case excess > 0 && after > 0:
-			found = appendJoined(found, interval{begin: now, end: next})
+			found = appendJoined(found, engine.Interval{Begin: now, End: next})
 		case excess > 0:
-			found = appendJoined(found, interval{begin: now, end: now - excess/slope})
+			found = appendJoined(found, engine.Interval{Begin: now, End: now - excess/slope})
 		case after > 0:
-			found = appendJoined(found, interval{begin: now - excess/slope, end: next})
+			found = appendJoined(found, engine.Interval{Begin: now - excess/slope, End: next})
 		}
-		if next == h[newest].end {
+		if next == h[newest].End {
 			newest++
 		}
 		if next == oldestLeaves {
@@ -92,22 +94,22 @@ func (h history) exceeds(share, lookback float64) (found []interval) {
 
 // appendJoined appends next to list, or extends the last interval if next begins within it. next must not start before
 // that interval.
-func appendJoined(list []interval, next interval) []interval {
-	if last := len(list) - 1; last >= 0 && next.begin <= list[last].end {
-		list[last].end = max(list[last].end, next.end)
+func appendJoined(list []engine.Interval, next engine.Interval) []engine.Interval {
+	if last := len(list) - 1; last >= 0 && next.Begin <= list[last].End {
+		list[last].End = max(list[last].End, next.End)
 		return list
 	}
 	return append(list, next)
 }
 
 // appendCommon appends the times that lie in both a and b to list. a and b must be sorted and disjoint.
-func appendCommon(list, a, b []interval) []interval {
+func appendCommon(list, a, b []engine.Interval) []engine.Interval {
 	for len(a) > 0 && len(b) > 0 {
-		both := interval{begin: max(a[0].begin, b[0].begin), end: min(a[0].end, b[0].end)}
-		if both.begin < both.end {
+		both := engine.Interval{Begin: max(a[0].Begin, b[0].Begin), End: min(a[0].End, b[0].End)}
+		if both.Begin < both.End {
 			list = append(list, both)
 		}
-		if a[0].end < b[0].end {
+		if a[0].End < b[0].End {
 			a = a[1:]
 		} else {
 			b = b[1:]
@@ -117,13 +119,13 @@ func appendCommon(list, a, b []interval) []interval {
 }
 
 // firing returns the intervals in which the alert of slo fires.
-func (h history) firing(slo SLO) (joined []interval) {
-	var byRule []interval
+func (h history) firing(slo SLO) (joined []engine.Interval) {
+	var byRule []engine.Interval
 	for _, rule := range pagingRules {
 		share := scaledBurn(rule.burnRate, slo.Window) * slo.Allowed
 		byRule = appendCommon(byRule, h.exceeds(share, rule.long), h.exceeds(share, rule.short))
 	}
-	slices.SortFunc(byRule, func(a, b interval) int { return cmp.Compare(a.begin, b.begin) })
+	slices.SortFunc(byRule, func(a, b engine.Interval) int { return cmp.Compare(a.Begin, b.Begin) })
 	for _, next := range byRule {
 		joined = appendJoined(joined, next)
 	}
@@ -131,10 +133,10 @@ func (h history) firing(slo SLO) (joined []interval) {
 }
 
 // incidents returns the unbroken intervals with a burn rate above 1.
-func (h history) incidents(allowed float64) (found []interval) {
+func (h history) incidents(allowed float64) (found []engine.Interval) {
 	for _, s := range h {
 		if s.failing > allowed*(1+burnTolerance) {
-			found = appendJoined(found, s.interval)
+			found = appendJoined(found, s.Interval)
 		}
 	}
 	return found
@@ -150,42 +152,42 @@ type paging struct {
 }
 
 // page applies the alert to h, and returns what it did within counted. counted must not divide a stretch.
-func (h history) page(slo SLO, counted interval) (p paging) {
+func (h history) page(slo SLO, counted engine.Interval) (p paging) {
 	firing := h.firing(slo)
 	incidents := h.incidents(slo.Allowed)
 	latest := 0
 	for _, alert := range firing {
-		if alert.begin < counted.begin || alert.begin >= counted.end {
+		if alert.Begin < counted.Begin || alert.Begin >= counted.End {
 			continue
 		}
-		for latest+1 < len(incidents) && incidents[latest+1].begin <= alert.begin {
+		for latest+1 < len(incidents) && incidents[latest+1].Begin <= alert.Begin {
 			latest++
 		}
 		p.pages++
-		p.delay += max(0, alert.begin-incidents[latest].begin)
-		if incidents[latest].begin == 0 {
+		p.delay += max(0, alert.Begin-incidents[latest].Begin)
+		if incidents[latest].Begin == 0 {
 			p.undated++
 		}
 	}
-	var paged []interval // the incidents during which the alert fired
+	var paged []engine.Interval // the incidents during which the alert fired
 	for _, incident := range incidents {
-		for len(firing) > 0 && firing[0].end <= incident.begin {
+		for len(firing) > 0 && firing[0].End <= incident.Begin {
 			firing = firing[1:]
 		}
-		if len(firing) > 0 && firing[0].begin < incident.end {
+		if len(firing) > 0 && firing[0].Begin < incident.End {
 			paged = append(paged, incident)
 		}
 	}
 	for _, s := range h {
-		if s.begin < counted.begin || s.begin >= counted.end {
+		if s.Begin < counted.Begin || s.Begin >= counted.End {
 			continue
 		}
-		for len(paged) > 0 && paged[0].end <= s.begin {
+		for len(paged) > 0 && paged[0].End <= s.Begin {
 			paged = paged[1:]
 		}
-		requests := s.traffic * (s.end - s.begin)
+		requests := s.traffic * (s.End - s.Begin)
 		p.requests += requests
-		if len(paged) == 0 || s.begin < paged[0].begin {
+		if len(paged) == 0 || s.Begin < paged[0].Begin {
 			p.unpaged += requests * s.failing
 		}
 	}

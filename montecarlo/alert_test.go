@@ -6,12 +6,13 @@ import (
 	"testing"
 
 	"nines/model/modeltest"
+	"nines/montecarlo/internal/engine"
 )
 
 // newHistory returns a history with constant traffic, from pairs of a length and a share of failed requests.
 func newHistory(pairs ...float64) (h history) {
 	for i := 0; i < len(pairs); i += 2 {
-		h = append(h, stretch{interval: interval{begin: h.end(), end: h.end() + pairs[i]}, traffic: 1, failing: pairs[i+1]})
+		h = append(h, stretch{Interval: engine.Interval{Begin: h.end(), End: h.end() + pairs[i]}, traffic: 1, failing: pairs[i+1]})
 	}
 	return h
 }
@@ -32,7 +33,7 @@ func TestAlertByHand(t *testing.T) {
 		"two that add up":    {h: newHistory(day, 0, 40, 1, 600, 0, 40, 1, day, 0), pages: 1, delay: 11.84, unpaged: 40},
 		"after it has reset": {h: newHistory(day, 0, 600, 1, 7200, 0, 20, 1, day, 0), pages: 2, delay: 51.84 + 10.8},
 	} {
-		got := test.h.page(SLO{Allowed: 0.001, Window: 30 * 24 * 3600}, interval{end: test.h.end()})
+		got := test.h.page(SLO{Allowed: 0.001, Window: 30 * 24 * 3600}, engine.Interval{End: test.h.end()})
 		if got.pages != test.pages || math.Abs(got.delay-test.delay) > 0.01 || math.Abs(got.unpaged-test.unpaged) > 0.01 {
 			t.Errorf("%s: got %+v, want %v pages, delay %v, unpaged %v", name, got, test.pages, test.delay, test.unpaged)
 		}
@@ -57,9 +58,9 @@ func pageBySeconds(h history, allowed float64) (p paging) {
 			inIncident = false
 		} else if !inIncident && s.failing > allowed {
 			inIncident, paged = true, false
-			began, burned = s.begin, 0
+			began, burned = s.Begin, 0
 		}
-		for now := s.begin + 1; now <= s.end; now++ {
+		for now := s.Begin + 1; now <= s.End; now++ {
 			failed = append(failed, failed[len(failed)-1]+s.traffic*s.failing)
 			requests = append(requests, requests[len(requests)-1]+s.traffic)
 			firing := burnRate(3600) > 14.4 && burnRate(300) > 14.4 || burnRate(21600) > 6 && burnRate(1800) > 6
@@ -93,11 +94,11 @@ func TestAlertBySeconds(t *testing.T) {
 		for range 30 {
 			failing := []float64{0, 0, 0, 0.0005, 0.003, 0.011, 0.05, 1}[r.IntN(8)]
 			length := float64(10 + r.IntN(int(min(8000, 150/(failing+1e-9)))))
-			next := interval{begin: h.end(), end: h.end() + length}
-			h = append(h, stretch{interval: next, traffic: float64(1 + r.IntN(3)), failing: failing})
+			next := engine.Interval{Begin: h.end(), End: h.end() + length}
+			h = append(h, stretch{Interval: next, traffic: float64(1 + r.IntN(3)), failing: failing})
 		}
-		h = append(h, stretch{interval: interval{begin: h.end(), end: h.end() + longestLookback}, traffic: 1})
-		got, want := h.page(SLO{Allowed: allowed, Window: 30 * 24 * 3600}, interval{end: h.end()}), pageBySeconds(h, allowed)
+		h = append(h, stretch{Interval: engine.Interval{Begin: h.end(), End: h.end() + longestLookback}, traffic: 1})
+		got, want := h.page(SLO{Allowed: allowed, Window: 30 * 24 * 3600}, engine.Interval{End: h.end()}), pageBySeconds(h, allowed)
 		// The naive evaluation notices each page up to a second late.
 		if got.pages != want.pages || math.Abs(got.delay-want.delay) > want.pages || math.Abs(got.unpaged-want.unpaged) > 1e-3 {
 			t.Errorf("seed %d: got %+v, want %+v", seed, got, want)
@@ -114,11 +115,11 @@ func TestAlertBySeconds(t *testing.T) {
 func TestPagesForBudgetShare(t *testing.T) {
 	const day, allowed = 24 * 3600, 0.001
 	h := history{
-		{interval: interval{end: day}, traffic: 1},
-		{interval: interval{begin: day, end: 2 * day}, traffic: 1, failing: 1},
+		{Interval: engine.Interval{End: day}, traffic: 1},
+		{Interval: engine.Interval{Begin: day, End: 2 * day}, traffic: 1, failing: 1},
 	}
 	for _, window := range []float64{day, 7 * day, 30 * day, 90 * day} {
-		got := h.page(SLO{Allowed: allowed, Window: window}, interval{end: h.end()})
+		got := h.page(SLO{Allowed: allowed, Window: window}, engine.Interval{End: h.end()})
 		if want := allowed * max(0.02*window, 3600); got.pages != 1 || math.Abs(got.delay/want-1) > 1e-5 {
 			t.Errorf("window of %g days: got %+v, want one page after %g s", window/day, got, want)
 		}

@@ -1,5 +1,7 @@
 package montecarlo
 
+import "nines/montecarlo/internal/stats"
+
 // This file divides the effort of a simulation among its studies.
 
 // An allowance is a budget of effort, in events of a small system, and the studies that share it.
@@ -40,7 +42,7 @@ func (s *simulation) allowanceKind(study *study) int {
 
 // isOfLives reports whether the study serves only the time to failure.
 func (s *study) isOfLives() bool {
-	return (s.kind == lifetime || s.kind == restarts) && !s.program.isStoreData
+	return (s.kind == stats.Lifetime || s.kind == stats.Restarts) && !s.program.IsStoreData
 }
 
 // allowanceOf returns the allowance that includes study.
@@ -50,7 +52,7 @@ func (s *simulation) allowanceOf(study *study) allowance {
 
 // isOfMissions reports whether s only serves the measures of a service over the mission time.
 func (s *study) isOfMissions() bool {
-	return (s.kind == mission || s.kind == freshBranches) && !s.program.isStoreData
+	return (s.kind == stats.Mission || s.kind == stats.FreshBranches) && !s.program.IsStoreData
 }
 
 // nextStudy returns the study to continue, or nil if there is none.

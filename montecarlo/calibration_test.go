@@ -8,6 +8,7 @@ import (
 
 	"nines/model"
 	"nines/model/modeltest"
+	"nines/montecarlo/internal/stats"
 )
 
 // TestCalibration checks that about 95% of the 95% confidence intervals contain the true value.
@@ -72,7 +73,7 @@ func TestUntilCalibration(t *testing.T) {
 		t.Run(name, func(t *testing.T) {
 			t.Parallel()
 			want := pairMeasures(c.every, c.repair, 0.6)
-			held, errs := map[model.Measure]int{}, map[model.Measure]*moments{}
+			held, errs := map[model.Measure]int{}, map[model.Measure]*stats.Moments{}
 			measures := []model.Measure{model.Unavailability, model.TimeUp, model.Outages, model.MTTF}
 			for seed := range n {
 				c.o.Seed = uint64(seed) + 6000
@@ -84,15 +85,15 @@ func TestUntilCalibration(t *testing.T) {
 						held[m]++
 					}
 					if errs[m] == nil {
-						errs[m] = &moments{}
+						errs[m] = &stats.Moments{}
 					}
-					errs[m].add(&vector{downTime: v.Value/want[m] - 1})
+					errs[m].Add(&stats.Vector{stats.DownTime: v.Value/want[m] - 1})
 				}
 			}
 			for _, m := range measures {
 				share := float64(held[m]) / float64(n)
-				figure := unitVector(downTime)
-				bias, dev := errs[m].meanOf(&figure), math.Sqrt(errs[m].variance(&figure))
+				figure := stats.UnitVector(stats.DownTime)
+				bias, dev := errs[m].MeanOf(&figure), math.Sqrt(errs[m].Variance(&figure))
 				t.Logf("%s: %.1f %%, mean error %.2g ± %.2g %%", m, 100*share, 100*bias, 100*dev)
 				if !calibrated(share, n) || math.Abs(bias) > 4*dev {
 					t.Errorf("%s: the interval holds the value in %.1f %% of %d runs, want 93 to 97; mean error %g ± %g",

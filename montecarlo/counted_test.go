@@ -11,6 +11,8 @@ import (
 
 	"nines/model"
 	"nines/model/modeltest"
+	"nines/montecarlo/internal/engine"
+	"nines/montecarlo/internal/stats"
 )
 
 // spareNodes returns a model of a standby that needs k of n nodes. failure describes a node, and options the failover.
@@ -29,22 +31,22 @@ type chainResults struct {
 // solveRule builds the Markov chain of r, a state machine of the simulator in which all times are exponential, and
 // returns its steady state. describe returns the results in a single state, without the takeovers. A transition may
 // have one random outcome.
-func solveRule(r *rule, describe func(model.Joint) chainResults) chainResults {
+func solveRule(r *engine.Rule, describe func(model.Joint) chainResults) chainResults {
 	type arrival struct {
 		from int
 		rate float64
 	}
-	states := []model.Joint{r.start()}
-	index := map[string]int{fmt.Sprint(r.start()): 0}
+	states := []model.Joint{r.Start()}
+	index := map[string]int{fmt.Sprint(r.Start()): 0}
 	arrivals := map[int][]arrival{}
 	var exits, takeovers []float64
 	for i := 0; i < len(states); i++ {
 		exits = append(exits, 0)
 		takeovers = append(takeovers, 0)
-		for _, clock := range r.running(states[i], nil) {
+		for _, clock := range r.Running(states[i], nil) {
 			for _, lucky := range []bool{true, false} {
 				chance := 0.5 // without a random outcome, both passes give the same state
-				next := r.next(states[i], clock.Clock, func(p model.Prob) bool {
+				next := r.Next(states[i], clock.Clock, func(p model.Prob) bool {
 					chance = p.Q
 					if lucky {
 						chance = p.P
@@ -62,14 +64,14 @@ func solveRule(r *rule, describe func(model.Joint) chainResults) chainResults {
 				}
 				arrivals[index[name]] = append(arrivals[index[name]], arrival{from: i, rate: rate})
 				exits[i] += rate
-				if r.completedFailover(states[i], next, clock.Clock) != model.None {
+				if r.CompletedFailover(states[i], next, clock.Clock) != model.None {
 					takeovers[i] += rate
 				}
 			}
 		}
 	}
 	// Solve the balance equations by damped Gauss-Seidel sweeps.
-	p := normalize(make([]float64, len(states)))
+	p := engine.Normalize(make([]float64, len(states)))
 	for change := 1.0; change > 1e-13; {
 		change = 0
 		for i := range p {
@@ -81,7 +83,7 @@ func solveRule(r *rule, describe func(model.Joint) chainResults) chainResults {
 			p[i] += step
 			change += math.Abs(step)
 		}
-		p = normalize(p)
+		p = engine.Normalize(p)
 	}
 	var total chainResults
 	for i, s := range states {
@@ -116,21 +118,21 @@ func TestCountedChain(t *testing.T) {
 	} {
 		sys := Load(t, text)
 		set := model.Couplings(sys, sys.Targets)[0]
-		want := solveRule(&rule{set: set}, func(s model.Joint) chainResults {
+		want := solveRule(&engine.Rule{Set: set}, func(s model.Joint) chainResults {
 			return chainResults{
 				down:      oneIf(set.Outcome(s, 0) != model.OK),
 				failsOver: oneIf(set.FailsOver(s, 0)),
-				failed:    float64(len((&rule{set: set}).appendFailedParts(nil, s))),
+				failed:    float64(len((&engine.Rule{Set: set}).AppendFailedParts(nil, s))),
 			}
 		})
 		for _, countsFailed := range []bool{true, false} {
-			c := newCountedStandby(set)
-			c.countsFailed = countsFailed
-			got := solveRule(&rule{counted: c}, func(s model.Joint) chainResults {
+			c := engine.NewCountedStandby(set)
+			c.CountsFailed = countsFailed
+			got := solveRule(&engine.Rule{Counted: c}, func(s model.Joint) chainResults {
 				return chainResults{
-					down:      oneIf(c.outcome(s) != model.OK),
-					failsOver: oneIf(c.failsOver(s)),
-					failed:    float64(c.numFailed(s)),
+					down:      oneIf(c.Outcome(s) != model.OK),
+					failsOver: oneIf(c.FailsOver(s)),
+					failed:    float64(c.NumFailed(s)),
 				}
 			})
 			near := func(a, b float64) bool { return math.Abs(a-b) <= 1e-9*b }
@@ -241,7 +243,7 @@ func TestCountable(t *testing.T) {
 		if err != nil {
 			t.Fatal(err)
 		}
-		if p.countsMembers() != want {
+		if p.CountsMembers() != want {
 			t.Errorf("counted: %v, want %v for\n%s", !want, want, text)
 		}
 	}
@@ -253,7 +255,7 @@ func TestFailedPromotionNotCounted(t *testing.T) {
 	sys := Load(t, spareNodes(8, 10, "fails every 1y repair 1d", "switch 1m succeeds 90% else 1h"))
 	node := &sys.Nodes[sys.StandbyOf(sys.Targets[0])]
 	node.Waiting.Else = nil
-	if promotesAnyMember(node) {
+	if engine.PromotesAnyMember(node) {
 		t.Error("got true, want false")
 	}
 }
@@ -265,7 +267,7 @@ func TestSetsOnly(t *testing.T) {
 		Old int
 		New []int
 	}
-	if !hasOnlyFields(&settings{Old: 1, New: []int{}}, "Old") || hasOnlyFields(&settings{New: []int{1}}, "Old") {
+	if !engine.HasOnlyFields(&settings{Old: 1, New: []int{}}, "Old") || engine.HasOnlyFields(&settings{New: []int{1}}, "Old") {
 		t.Error("hasOnlyFields must accept an empty new field, and refuse one that is set")
 	}
 }
@@ -299,7 +301,7 @@ func BenchmarkCountedStandby(b *testing.B) {
 			law, _, _ := strings.Cut(repair, "(")
 			b.Run(fmt.Sprintf("%s/%d-of-%d", law, size[0], size[1]), func(b *testing.B) {
 				text := spareNodes(size[0], size[1], "fails every 264d repair "+repair, "detect 5m switch 15m")
-				benchmarkEvents(b, Load(b, text), mission)
+				benchmarkEvents(b, Load(b, text), stats.Mission)
 			})
 		}
 	}
@@ -314,7 +316,7 @@ service web { runs pod x 20 health check every 10s timeout 1s fall 3 }`))
 	if err != nil {
 		t.Fatal(err)
 	}
-	if len(p.modules) != 20 || len(p.rules) != 1 {
-		t.Errorf("%d modules have %d rules, want 20 with one rule", len(p.modules), len(p.rules))
+	if len(p.Modules) != 20 || len(p.Rules) != 1 {
+		t.Errorf("%d modules have %d rules, want 20 with one rule", len(p.Modules), len(p.Rules))
 	}
 }

@@ -6,16 +6,17 @@ import (
 	"slices"
 
 	"nines/model"
+	"nines/montecarlo/internal/stats"
 )
 
 // rareFailures estimates 1 minus the measure of target t by rare-event simulation, for the indexes of the points at
 // which that applies. One study of the steady state serves all points that are late enough for the start not to matter.
 // Each other point of the reliability gets a study of fresh branches.
-func (c *curveStudy) rareFailures(ctx context.Context, t int) (map[int]estimate, error) {
+func (c *curveStudy) rareFailures(ctx context.Context, t int) (map[int]stats.Estimate, error) {
 	const precision = 0.02 // about the width of a line in a chart
 	confidence := c.opts.Confidence
-	s, _, err := prepare(ctx, c.program.sys, Options{
-		Targets:    []string{c.program.sys.Targets[t].Name},
+	s, _, err := prepare(ctx, c.program.Sys, Options{
+		Targets:    []string{c.program.Sys.Targets[t].Name},
 		Measures:   []model.Measure{c.measure, model.Unavailability},
 		At:         c.end,
 		NoMission:  true,
@@ -29,23 +30,23 @@ func (c *curveStudy) rareFailures(ctx context.Context, t int) (map[int]estimate,
 		return nil, err
 	}
 	steady := s.studies[0]
-	if steady.kind != steadyBranches || !steady.program.scopes[0].hasMTTF {
+	if steady.kind != stats.SteadyBranches || !steady.program.Scopes[0].HasMTTF {
 		return nil, nil
 	}
 	var missions []*study
 	for i := range c.points {
-		m := s.addStudy(mission, steady.program, steady.processes)
+		m := s.addStudy(stats.Mission, steady.program, steady.processes)
 		m.steadyState = steady
 		m.duration = c.timeOf(i)
 		missions = append(missions, m)
 	}
 	s.planFreshBranches()
-	s.studies = slices.DeleteFunc(s.studies, func(m *study) bool { return m.kind == mission }) // c has done plain runs
-	s.MissionEvents = 2 * c.opts.Events                                                        // the studies of all points share them
+	s.studies = slices.DeleteFunc(s.studies, func(m *study) bool { return m.kind == stats.Mission }) // c has done plain runs
+	s.MissionEvents = 2 * c.opts.Events                                                              // the studies of all points share them
 	if err := cmp.Or(s.work(ctx), ctx.Err()); err != nil {
 		return nil, err
 	}
-	found := map[int]estimate{}
+	found := map[int]stats.Estimate{}
 	for i, m := range missions {
 		if p, known := m.forecastFromSteadyState(0, confidence); known {
 			found[i] = p.atEnd
@@ -55,7 +56,7 @@ func (c *curveStudy) rareFailures(ctx context.Context, t int) (map[int]estimate,
 		}
 		if m.fresh != nil {
 			if e, known := m.fresh.freshFailure(0, confidence); known {
-				found[i] = e.observed()
+				found[i] = e.Observed()
 			}
 		}
 	}

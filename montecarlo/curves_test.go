@@ -7,6 +7,7 @@ import (
 
 	"nines/model"
 	"nines/model/modeltest"
+	"nines/montecarlo/internal/stats"
 )
 
 const curvePoints = 20
@@ -137,9 +138,9 @@ func TestCurvesIgnoreWorkers(t *testing.T) {
 
 // TestMakeMonotone checks that a point without a failure gets its value and its upper bound from its neighbors.
 func TestMakeMonotone(t *testing.T) {
-	points := []estimate{{value: 2e-9, high: 3e-9}, {high: 1e-3}, {value: 4e-9, high: 5e-9}}
+	points := []stats.Estimate{{Value: 2e-9, High: 3e-9}, {High: 1e-3}, {Value: 4e-9, High: 5e-9}}
 	makeMonotone(points)
-	if want := (estimate{value: 2e-9, high: 5e-9}); points[1] != want {
+	if want := (stats.Estimate{Value: 2e-9, High: 5e-9}); points[1] != want {
 		t.Errorf("got %+v, want %+v", points[1], want)
 	}
 }

@@ -7,6 +7,7 @@ import (
 
 	"nines/model"
 	"nines/model/modeltest"
+	"nines/montecarlo/internal/engine"
 )
 
 // TestEndless checks that a simulation stops when its context ends, even if a single run or a single instant has a
@@ -31,8 +32,8 @@ func TestEndless(t *testing.T) {
 
 // TestEndlessStory checks that Tell returns an error for a timeline that is too long to keep in memory.
 func TestEndlessStory(t *testing.T) {
-	defer func(n int) { maxLines = n }(maxLines)
-	maxLines = modeltest.Cases(1000, maxLines)
+	defer func(n int) { engine.MaxLines = n }(engine.MaxLines)
+	engine.MaxLines = modeltest.Cases(1000, engine.MaxLines)
 	b := newBuilder()
 	if _, err := Tell(t.Context(), b.target("s", b.one(stop(1e-9, 1e-9))), Options{At: day}); err != errTooLong {
 		t.Errorf("got %v, want %v", err, errTooLong)

@@ -8,6 +8,9 @@ import (
 	"nines/model"
 	"nines/model/dist"
 	"nines/model/modeltest"
+	"nines/montecarlo/internal/engine"
+	"nines/montecarlo/internal/random"
+	"nines/montecarlo/internal/stats"
 )
 
 // TestAge checks the ages that are drawn for a random instant in the steady state. For a lifetime X, their mean must be
@@ -27,25 +30,25 @@ func TestAge(t *testing.T) {
 		{sure(dist.NewLognormal(1, 1)), math.Exp(1.5) / 2, math.Exp(4) / 3},
 		{sure(dist.NewHyperexponential([]dist.Branch{{P: 0.5, MeanTime: 1}, {P: 0.5, MeanTime: 9}})), 82.0 / 10, 2 * 730.0 / 10},
 	} {
-		ages := newAgeLaw([]dist.Law{c.law})
-		var s stream
-		s.start(0, 0, 0)
-		s.start(1, 2, 3)
-		var first, second, rest moments
+		ages := engine.NewAgeLaw([]dist.Law{c.law})
+		var s random.Stream
+		s.Start(0, 0, 0)
+		s.Start(1, 2, 3)
+		var first, second, rest stats.Moments
 		for range modeltest.Cases(20_000, 200_000) {
-			age := ages.draw(&s)
-			left := drawAged(c.law, age, &s)
-			first.add(&vector{age})
-			second.add(&vector{age * age})
-			rest.add(&vector{left}) // the residual life has the same distribution as the age
+			age := ages.Draw(&s)
+			left := engine.DrawAged(c.law, age, &s)
+			first.Add(&stats.Vector{age})
+			second.Add(&stats.Vector{age * age})
+			rest.Add(&stats.Vector{left}) // the residual life has the same distribution as the age
 		}
 		for what, x := range map[string]struct {
-			m    *moments
+			m    *stats.Moments
 			want float64
 		}{"age": {&first, c.first}, "age²": {&second, c.second}, "rest": {&rest, c.first}} {
-			one := unitVector(0)
-			if sd := math.Sqrt(x.m.variance(&one)); math.Abs(x.m.mean[0]-x.want) > 4*sd {
-				t.Errorf("%T %s: got %g ± %g, want %g", c.law, what, x.m.mean[0], sd, x.want)
+			one := stats.UnitVector(0)
+			if sd := math.Sqrt(x.m.Variance(&one)); math.Abs(x.m.Mean[0]-x.want) > 4*sd {
+				t.Errorf("%T %s: got %g ± %g, want %g", c.law, what, x.m.Mean[0], sd, x.want)
 			}
 		}
 	}

@@ -10,6 +10,8 @@ import (
 	"nines/model"
 	"nines/model/dist"
 	"nines/model/modeltest"
+	"nines/montecarlo/internal/engine"
+	"nines/montecarlo/internal/graph"
 )
 
 // A sketch builds random structures: parts in nested domains, groups of all kinds, fallbacks, mixes, and services that
@@ -162,18 +164,18 @@ func TestEvaluatorIsReference(t *testing.T) {
 	systems := modeltest.Sample(50, 1000)
 	for range systems {
 		sys := randomSystem(r)
-		g := newGraph(sys)
-		for _, l := range g.cycles {
+		g := graph.New(sys)
+		for _, l := range g.Cycles {
 			if l != nil {
 				loops++
 			}
 		}
-		ev := newEvaluator(g)
+		ev := graph.NewEvaluator(g)
 		for range 25 {
 			for range 1 + r.IntN(2) {
 				alter(ev, r)
 			}
-			ev.propagate()
+			ev.Propagate()
 			seen, settled := compare(t, ev)
 			mixedSeen += seen
 			if !settled {
@@ -190,72 +192,72 @@ func TestEvaluatorIsReference(t *testing.T) {
 
 // alter makes one random change to an input of the evaluator: the outcome of a stateful group, the share that has
 // outlasted a tolerance, the number of live bad deploys, or the condition of a part.
-func alter(ev *evaluator, r *rand.Rand) {
-	if n := r.IntN(len(ev.nodes)); ev.g.nodes[n].hasOwnState {
-		ev.setGroup(n, model.Outcome(r.IntN(3)))
+func alter(ev *graph.Evaluator, r *rand.Rand) {
+	if n := r.IntN(len(ev.Nodes)); ev.G.Nodes[n].HasOwnState {
+		ev.SetGroup(n, model.Outcome(r.IntN(3)))
 		return
 	}
-	if n := int32(r.IntN(len(ev.nodes))); r.IntN(3) == 0 {
+	if n := int32(r.IntN(len(ev.Nodes))); r.IntN(3) == 0 {
 		for ; n >= 0; n-- { // find an original node, not its copy
-			if ev.g.nodes[n].kind == model.Tolerant && !slices.Contains(ev.g.lossless[:n], n) {
-				ev.setPassedShare(n, []float64{0, 0.2, 1}[r.IntN(3)])
+			if ev.G.Nodes[n].Kind == model.Tolerant && !slices.Contains(ev.G.Lossless[:n], n) {
+				ev.SetPassedShare(n, []float64{0, 0.2, 1}[r.IntN(3)])
 				return
 			}
 		}
 	}
-	if n := len(ev.liveDeploys); n > 0 && r.IntN(4) == 0 {
+	if n := len(ev.LiveDeploys); n > 0 && r.IntN(4) == 0 {
 		d := r.IntN(n)
 		delta := 1
-		if ev.liveDeploys[d] > 0 && r.IntN(2) == 0 {
+		if ev.LiveDeploys[d] > 0 && r.IntN(2) == 0 {
 			delta = -1
 		}
-		ev.setLiveDeploys(d, ev.liveDeploys[d]+delta)
+		ev.SetLiveDeploys(d, ev.LiveDeploys[d]+delta)
 		return
 	}
-	ev.setPart(r.IntN(len(ev.ownCondition)), []model.Condition{model.Up, model.Up, model.Stale, model.Lost, model.Wrong, model.Down}[r.IntN(6)])
+	ev.SetPart(r.IntN(len(ev.OwnCondition)), []model.Condition{model.Up, model.Up, model.Stale, model.Lost, model.Wrong, model.Down}[r.IntN(6)])
 }
 
 // compare checks every node of the evaluator against model.Structure. It returns the number of nodes with a mixed
 // outcome, and whether the reference reached a fixed point. If it did not, the evaluator must have failed too.
-func compare(t *testing.T, ev *evaluator) (int, bool) {
+func compare(t *testing.T, ev *graph.Evaluator) (int, bool) {
 	t.Helper()
-	reference := ev.g.structure.Evaluate(model.Snapshot{
-		Conditions: ev.ownCondition, Live: ev.liveDeploys, Groups: ev.groupOutcomes, Lasted: ev.passedShares,
+	reference := ev.G.Structure.Evaluate(model.Snapshot{
+		Conditions: ev.OwnCondition, Live: ev.LiveDeploys, Groups: ev.GroupOutcomes, Lasted: ev.PassedShares,
 	})
 	seen := 0
-	for n := range ev.nodes {
-		sent := &ev.nodes[ev.g.lossless[n]]
-		if sent.value.Up(0) && !sent.full && !slices.ContainsFunc(ev.g.hardDependencies(n).nodes, ev.g.degrades) {
-			t.Fatalf("node %d %+v: plain, and up but not full", n, *ev.g.nodes[n].def)
+	for n := range ev.Nodes {
+		sent := &ev.Nodes[ev.G.Lossless[n]]
+		if sent.Value.Up(0) && !sent.Full && !slices.ContainsFunc(ev.G.HardDependencies(n).Nodes, ev.G.Degrades) {
+			t.Fatalf("node %d %+v: plain, and up but not full", n, *ev.G.Nodes[n].Def)
 		}
 		want, err := reference.Shares(n)
 		if err != nil {
-			if !errors.Is(ev.err, model.ErrUnsettled) {
-				t.Fatalf("got %v, want %v", ev.err, err)
+			if !errors.Is(ev.Err, model.ErrUnsettled) {
+				t.Fatalf("got %v, want %v", ev.Err, err)
 			}
 			return seen, false
 		}
 		full, err := reference.Full(n)
-		got := ev.nodes[n]
+		got := ev.Nodes[n]
 		if err != nil { // there is a fixed point only when losses are included
 			return seen, false
 		}
-		if got.value.outcome == mixed {
+		if got.Value.Common == graph.Mixed {
 			seen++
 		}
-		if distance(got.value.Shares, want) > 1e-14 || sent.full != full {
+		if distance(got.Value.Shares, want) > 1e-14 || sent.Full != full {
 			t.Fatalf("node %d %+v: got %+v full %v, want %+v full %v\nparts %v live %v",
-				n, *ev.g.nodes[n].def, got.value, sent.full, want, full, ev.ownCondition, ev.liveDeploys)
+				n, *ev.G.Nodes[n].Def, got.Value, sent.Full, want, full, ev.OwnCondition, ev.LiveDeploys)
 		}
 	}
-	for _, w := range (&program{subsystem: &subsystem{sys: ev.g.structure.System}, graph: ev.g}).newObservers() {
-		w.read([]*evaluator{ev})
-		if up, _ := reference.Up(model.Target{Node: int(w.node), UpAt: w.upAt}); w.up != up {
-			t.Fatalf("node %d %+v: got up %v, want %v at %g", w.node, *ev.g.nodes[w.node].def, w.up, up, w.upAt)
+	for _, w := range (&engine.Program{Subsystem: &engine.Subsystem{Sys: ev.G.Structure.System}, Graph: ev.G}).NewObservers() {
+		w.Read([]*graph.Evaluator{ev})
+		if up, _ := reference.Up(model.Target{Node: int(w.Node), UpAt: w.UpAt}); w.Up != up {
+			t.Fatalf("node %d %+v: got up %v, want %v at %g", w.Node, *ev.G.Nodes[w.Node].Def, w.Up, up, w.UpAt)
 		}
 	}
-	if ev.err != nil {
-		t.Fatalf("got %v, want none", ev.err)
+	if ev.Err != nil {
+		t.Fatalf("got %v, want none", ev.Err)
 	}
 	return seen, true
 }

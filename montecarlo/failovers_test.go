@@ -7,6 +7,7 @@ import (
 	"testing"
 
 	"nines/model"
+	"nines/montecarlo/internal/stats"
 )
 
 // twoSites returns a model of a standby that fails over only when all databases of a site are down at once. east and
@@ -83,7 +84,7 @@ func TestRareFailoversInWindows(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	s.studies = slices.DeleteFunc(s.studies, func(study *study) bool { return study.kind != windows })
+	s.studies = slices.DeleteFunc(s.studies, func(study *study) bool { return study.kind != stats.Windows })
 	if err := s.work(t.Context()); err != nil {
 		t.Fatal(err)
 	}
@@ -91,8 +92,8 @@ func TestRareFailoversInWindows(t *testing.T) {
 	weeks := model.Year / model.Week
 	want := (math.Exp(-0.01*weeks) + math.Exp(-0.1*weeks)) / 2
 	last := len(s.studies[0].limits[0]) - 1
-	if got := s.studies[0].records[0].shareWithin(last, 0.999); got.low > want || got.high < want {
-		t.Errorf("%g to %g of the years have no downtime, want %g", got.low, got.high, want)
+	if got := s.studies[0].records[0].shareWithin(last, 0.999); got.Low > want || got.High < want {
+		t.Errorf("%g to %g of the years have no downtime, want %g", got.Low, got.High, want)
 	}
 }
 
@@ -162,13 +163,13 @@ func TestForcingsOfFailovers(t *testing.T) {
 		t.Fatal(err)
 	}
 	p := s.studies[0].program
-	if got := p.branching.maxForced(); got != 6 {
+	if got := p.Branching.MaxForced(); got != 6 {
 		t.Errorf("branches for outages are forced to have up to %d failures, want 6", got)
 	}
 	most := 0
-	for _, f := range p.placements[0].alone.branching.forcings {
-		if f.share > 0 {
-			most = max(most, f.failures)
+	for _, f := range p.Placements[0].Alone.Branching.Forcings {
+		if f.Share > 0 {
+			most = max(most, f.Failures)
 		}
 	}
 	if most != 3 {

@@ -9,6 +9,7 @@ import (
 	"nines/model/analytic"
 	"nines/model/dist"
 	"nines/model/modeltest"
+	"nines/montecarlo/internal/graph"
 )
 
 // gates has a sample node of each kind. The children are the nodes of gateMembers: the leaves 0 to 3, the pool 4 and
@@ -129,14 +130,14 @@ func agree(t *testing.T, sys *model.System) {
 	if sys.Timed(target.Node) {
 		return
 	}
-	g := newGraph(sys)
-	ev, sums := newEvaluator(g), map[model.Measure]float64{}
+	g := graph.New(sys)
+	ev, sums := graph.NewEvaluator(g), map[model.Measure]float64{}
 	look := func(p float64) {
-		ev.propagate()
+		ev.Propagate()
 		if _, settled := compare(t, ev); !settled {
 			t.Fatal(model.ErrUnsettled)
 		}
-		reference := g.structure.Evaluate(model.Snapshot{Conditions: ev.ownCondition, Live: ev.liveDeploys})
+		reference := g.Structure.Evaluate(model.Snapshot{Conditions: ev.OwnCondition, Live: ev.LiveDeploys})
 		shares, _ := reference.Shares(target.Node)
 		sums[model.Availability] += p * shares.OK
 		sums[model.Unavailability] += p * (shares.Wrong + shares.None)
@@ -158,7 +159,7 @@ func agree(t *testing.T, sys *model.System) {
 			mean := sys.Deploys[0].MeanLive()
 			p *= math.Exp(-mean)
 			for live := range 8 { // more deploys have a probability below 1e-12
-				ev.setLiveDeploys(0, live)
+				ev.SetLiveDeploys(0, live)
 				look(p)
 				p *= mean / float64(live+1)
 			}
@@ -175,7 +176,7 @@ func agree(t *testing.T, sys *model.System) {
 			}
 		}
 		for i, time := range times {
-			ev.setPart(part, states[i].Condition)
+			ev.SetPart(part, states[i].Condition)
 			visit(part+1, p*time/total)
 		}
 	}

@@ -6,6 +6,7 @@ import (
 	"time"
 
 	"nines/model"
+	"nines/montecarlo/internal/stats"
 )
 
 // GoodWindows estimates the share of windows that meet q, a requirement of sys such as `in 30d with 95%`. A window is
@@ -34,7 +35,7 @@ func GoodWindows(ctx context.Context, sys *model.System, q *model.Requirement, o
 	found := &finding{Result: model.Result{Target: sys.Targets[q.Target]}}
 	study := asked.study
 	// Requirements that cannot be simulated in windows get no study, or one of another kind.
-	if study == nil || study.kind != windows {
+	if study == nil || study.kind != stats.Windows {
 		return found.Result, nil
 	}
 	// Drop the question again, so that a clear verdict does not end the runs early.
@@ -49,8 +50,8 @@ func GoodWindows(ctx context.Context, sys *model.System, q *model.Requirement, o
 	// A study can count the windows within several downtime limits. asked.limit is the index of q's limit.
 	met := study.records[asked.target].shareWithin(asked.limit, s.Confidence)
 	// The sample estimates the odds p/(1-p) that a request fails. Convert them to the share p.
-	down := sample.failedOdds().mapIncreasing(shareOfOdds)
-	found.addProbability(model.Met, met, met.mapDecreasing(complement), sample)
-	found.addProbability(model.Unavailability, down, down.mapDecreasing(complement), sample)
+	down := sample.FailedOdds().MapIncreasing(stats.ShareOfOdds)
+	found.addProbability(model.Met, met, met.MapDecreasing(stats.Complement), sample)
+	found.addProbability(model.Unavailability, down, down.MapDecreasing(stats.Complement), sample)
 	return found.Result, nil
 }

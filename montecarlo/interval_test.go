@@ -5,13 +5,15 @@ import (
 	"testing"
 
 	"gonum.org/v1/gonum/stat/distuv"
+
+	"nines/montecarlo/internal/stats"
 )
 
 // TestStudent checks the quantiles of Student's t distribution against its survival function.
 func TestStudent(t *testing.T) {
 	for _, degrees := range []float64{1, 2, 30, 99, 100, 127, 1000, 1e6} {
 		for _, p := range []float64{0.6, 0.975, 0.995, 0.9999, 1 - 1e-6} {
-			tail := distuv.StudentsT{Sigma: 1, Nu: degrees}.Survival(studentQuantile(degrees, p))
+			tail := distuv.StudentsT{Sigma: 1, Nu: degrees}.Survival(stats.StudentQuantile(degrees, p))
 			if math.Abs(tail/(1-p)-1) > 2e-6 {
 				t.Errorf("%g degrees: P(t > quantile(%g)) = %g", degrees, p, tail)
 			}
@@ -21,11 +23,11 @@ func TestStudent(t *testing.T) {
 
 // TestAllButAlike checks that a few runs that differ only by rounding give a narrow interval.
 func TestAllButAlike(t *testing.T) {
-	s := sample{moments: &moments{}, confidence: 0.95, kind: steadyPlain}
+	s := stats.Sample{Moments: &stats.Moments{}, Confidence: 0.95, Kind: stats.SteadyPlain}
 	for i := range 8 {
-		s.add(&vector{simulatedTime: 10, downTime: 1 + float64(i)*1e-12})
+		s.Add(&stats.Vector{stats.SimulatedTime: 10, stats.DownTime: 1 + float64(i)*1e-12})
 	}
-	if e := s.odds(downTime); !(e.low <= e.value && e.value <= e.high && e.high < 1.001*e.low) {
+	if e := s.Odds(stats.DownTime); !(e.Low <= e.Value && e.Value <= e.High && e.High < 1.001*e.Low) {
 		t.Errorf("got %+v", e)
 	}
 }
@@ -33,10 +35,10 @@ func TestAllButAlike(t *testing.T) {
 // TestOneRun checks that the estimates from a single run are not NaN.
 func TestOneRun(t *testing.T) {
 	for _, failed := range []float64{0, 1} {
-		s := sample{moments: &moments{}, confidence: 0.95, kind: lifetime}
-		s.add(&vector{simulatedTime: 10, timeToOutage: 10, downTime: 1, outageCount: 1, firstOutageCount: failed})
-		for _, e := range []estimate{s.meanLife(), s.odds(downTime), s.rate(outageCount, simulatedTime)} {
-			if math.IsNaN(e.value) || math.IsNaN(e.low) || math.IsNaN(e.high) {
+		s := stats.Sample{Moments: &stats.Moments{}, Confidence: 0.95, Kind: stats.Lifetime}
+		s.Add(&stats.Vector{stats.SimulatedTime: 10, stats.TimeToOutage: 10, stats.DownTime: 1, stats.OutageCount: 1, stats.FirstOutageCount: failed})
+		for _, e := range []stats.Estimate{s.MeanLife(), s.Odds(stats.DownTime), s.Rate(stats.OutageCount, stats.SimulatedTime)} {
+			if math.IsNaN(e.Value) || math.IsNaN(e.Low) || math.IsNaN(e.High) {
 				t.Errorf("%v failures: got %+v", failed, e)
 			}
 		}

@@ -8,14 +8,15 @@ import (
 	"testing"
 
 	"nines/model/modeltest"
+	"nines/montecarlo/internal/stats"
 )
 
 // TestDigest compares the quantiles of a sketch with those of the sample itself. It also checks that sketches of parts
 // of the sample, merged in any order, equal the sketch of the whole.
 func TestDigest(t *testing.T) {
 	r := rand.New(rand.NewPCG(1, 2))
-	var whole quantileSketch
-	var pieces [5]quantileSketch
+	var whole stats.QuantileSketch
+	var pieces [5]stats.QuantileSketch
 	var sample []float64
 	for run := range 3000 {
 		numbers := make([]float64, r.IntN(4))
@@ -23,24 +24,24 @@ func TestDigest(t *testing.T) {
 			numbers[i] = []float64{0, 7, math.Exp(8 * r.NormFloat64()), 100 + r.Float64(), math.Inf(1)}[r.IntN(5)]
 		}
 		sample = append(sample, numbers...)
-		pieces[run%5].add(slices.Clone(numbers)...)
-		whole.add(numbers...)
+		pieces[run%5].Add(slices.Clone(numbers)...)
+		whole.Add(numbers...)
 	}
-	var joined quantileSketch
+	var joined stats.QuantileSketch
 	for _, i := range r.Perm(5) {
-		joined.merge(&pieces[i])
+		joined.Merge(&pieces[i])
 	}
 	if !reflect.DeepEqual(joined, whole) {
 		t.Error("the pieces make another digest than the whole")
 	}
 	slices.Sort(sample)
-	if whole.count != int64(len(sample)) || len(whole.bins) > len(sample)/2 {
-		t.Fatalf("got %d numbers in %d bins, want %d in fewer", whole.count, len(whole.bins), len(sample))
+	if whole.Count != int64(len(sample)) || len(whole.Bins) > len(sample)/2 {
+		t.Fatalf("got %d numbers in %d bins, want %d in fewer", whole.Count, len(whole.Bins), len(sample))
 	}
-	c := whole.curve(0.95)
+	c := whole.Curve(0.95)
 	for _, p := range []float64{0.001, 0.1, 0.3, 0.5, 0.7, 0.79, 0.85, 1} {
 		want := sample[int(math.Ceil(p*float64(len(sample))))-1]
-		if got := c.quantile(p, 0.95, math.Inf(1)).Value; got != want && math.Abs(got-want) > want/1024 {
+		if got := c.Quantile(p, 0.95, math.Inf(1)).Value; got != want && math.Abs(got-want) > want/1024 {
 			t.Errorf("the quantile of %g: got %g, want %g", p, got, want)
 		}
 	}
@@ -51,11 +52,11 @@ func TestDigest(t *testing.T) {
 // Each end may lie less than one rank further in.
 func TestOrderStatistics(t *testing.T) {
 	const n = 100
-	var d quantileSketch
+	var d stats.QuantileSketch
 	for i := range n {
-		d.add(float64(i + 1))
+		d.Add(float64(i + 1))
 	}
-	c := d.curve(0.95)
+	c := d.Curve(0.95)
 	for _, p := range []float64{0.5, 0.9, 0.95, 0.99} {
 		low, high, below := 0.0, math.Inf(1), 0.0
 		for i := 1; i <= n; i++ {
@@ -70,7 +71,7 @@ func TestOrderStatistics(t *testing.T) {
 				high = min(high, float64(i))
 			}
 		}
-		e := c.quantile(p, 0.95, math.Inf(1))
+		e := c.Quantile(p, 0.95, math.Inf(1))
 		if e.Value != n*p || e.Low < low || e.Low >= low+1 || e.High > high || high-e.High >= 1 {
 			t.Errorf("%g: got %+v, want %g in %g to %g", p, e, n*p, low, high)
 		}
@@ -82,16 +83,16 @@ func TestOrderStatistics(t *testing.T) {
 func TestQuantileCalibration(t *testing.T) {
 	n := modeltest.Cases(150, 3000)
 	r := rand.New(rand.NewPCG(1, 2))
-	draw := map[string]func() curve{
-		"alone": func() curve {
-			var d quantileSketch
+	draw := map[string]func() stats.Curve{
+		"alone": func() stats.Curve {
+			var d stats.QuantileSketch
 			for range 200 {
-				d.add(r.ExpFloat64())
+				d.Add(r.ExpFloat64())
 			}
-			return d.curve(0.95)
+			return d.Curve(0.95)
 		},
-		"runs": func() curve {
-			var d quantileSketch
+		"runs": func() stats.Curve {
+			var d stats.QuantileSketch
 			for range 60 {
 				run, own := make([]float64, 1+r.IntN(9)), r.ExpFloat64()
 				for i := range run {
@@ -100,27 +101,27 @@ func TestQuantileCalibration(t *testing.T) {
 						run[i] = r.ExpFloat64()
 					}
 				}
-				d.add(run...)
+				d.Add(run...)
 			}
-			return d.curve(0.95)
+			return d.Curve(0.95)
 		},
-		"cut": func() curve {
-			var ended, cut quantileSketch
+		"cut": func() stats.Curve {
+			var ended, cut stats.QuantileSketch
 			for range 300 {
 				if life, end := r.ExpFloat64(), 4*r.Float64(); life <= end {
-					ended.add(life)
+					ended.Add(life)
 				} else {
-					cut.add(end)
+					cut.Add(end)
 				}
 			}
-			return kaplanMeier(&ended, &cut)
+			return stats.KaplanMeier(&ended, &cut)
 		},
 	}
 	for _, name := range []string{"alone", "runs", "cut"} {
 		for _, p := range []float64{0.1, 0.5, 0.9} {
 			held, truth := 0, -math.Log1p(-p)
 			for range n {
-				if e := draw[name]().quantile(p, 0.95, math.Inf(1)); e.Low <= truth && truth <= e.High {
+				if e := draw[name]().Quantile(p, 0.95, math.Inf(1)); e.Low <= truth && truth <= e.High {
 					held++
 				}
 			}

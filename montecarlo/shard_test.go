@@ -13,6 +13,7 @@ import (
 
 	"nines/model"
 	"nines/model/modeltest"
+	"nines/montecarlo/internal/stats"
 )
 
 // shards runs all n shards of a simulation, with varying numbers of workers, and returns their saved states.
@@ -167,11 +168,11 @@ func TestPile(t *testing.T) {
 	r := rand.New(rand.NewPCG(1, 2))
 	chunks := make([]block, 100)
 	for i := range chunks {
-		var m moments
+		var m stats.Moments
 		for range 1 + r.IntN(3) {
-			m.add(&vector{simulatedTime: r.Float64(), downTime: r.Float64()})
+			m.Add(&stats.Vector{stats.SimulatedTime: r.Float64(), stats.DownTime: r.Float64()})
 		}
-		chunks[i] = block{first: i, sums: []moments{m}}
+		chunks[i] = block{first: i, sums: []stats.Moments{m}}
 	}
 	part := func(from, to int) (p batchSums) {
 		for i := from; i < to; i++ {

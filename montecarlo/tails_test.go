@@ -7,6 +7,7 @@ import (
 
 	"nines/model"
 	"nines/model/dist"
+	"nines/montecarlo/internal/engine"
 )
 
 // TestLongRepairs checks that rare-event simulation converges when most outages happen during a few very long repairs.
@@ -45,7 +46,7 @@ func TestLongRepairsAlone(t *testing.T) {
 // TestLightTailsAreNotBiased checks that distributions without a heavy tail get no importance sampling.
 func TestLightTailsAreNotBiased(t *testing.T) {
 	for _, law := range []dist.Law{exponential(hour), dist.Fixed{Time: hour}, dist.Uniform{High: hour}} {
-		if newTail(law, math.Inf(1), 3) != nil {
+		if engine.NewTail(law, math.Inf(1), 3) != nil {
 			t.Errorf("%v is drawn with a bias", law)
 		}
 	}

@@ -6,6 +6,8 @@ import (
 	"slices"
 
 	"nines/model"
+	"nines/montecarlo/internal/engine"
+	"nines/montecarlo/internal/stats"
 )
 
 // This file estimates distributions rather than means: the downtime per window, the lengths of outages, and the time to
@@ -25,48 +27,37 @@ func (s *study) setWindows(length float64) {
 	s.limits = make([][]limit, len(s.totals))
 	s.records = make([]record, len(s.totals))
 	s.windowsPerRun = 1
-	if s.program.warmUpEvents > 0 {
-		warmUpWindows := math.Ceil(s.program.warmUpEvents / s.program.eventRate() / length)
+	if s.program.WarmUpEvents > 0 {
+		warmUpWindows := math.Ceil(s.program.WarmUpEvents / s.program.EventRate() / length)
 		s.windowsPerRun = int(max(1, min(warmUpWindows, maxWindowsPerRun)))
 	}
 }
 
 // shareWithin estimates the share of windows whose downtime meets the limit with index i. The interval is binomial, for
 // an effective number of windows that allows for the correlation within a run.
-func (r *record) shareWithin(i int, confidence float64) estimate {
+func (r *record) shareWithin(i int, confidence float64) stats.Estimate {
 	d := &r.downtimes
 	// Windows of the same run are correlated, so they tell less than as many independent windows would. Use the number
 	// of independent windows that would give the same variance. studentFactor lowers that number further if the
 	// variance itself is estimated from few runs.
-	trials := d.effectiveTrials(&r.met[i], d.studentFactor(confidence))
-	successes := d.share(r.met[i].count) * trials
-	return binomialEstimate(successes, trials, confidence)
+	trials := d.EffectiveTrials(&r.met[i], d.StudentFactor(confidence))
+	successes := d.Share(r.met[i].Count) * trials
+	return stats.BinomialEstimate(successes, trials, confidence)
 }
 
 // medianHalfWidth returns the half-width of the confidence interval for the median of n independent values, as a share
 // of the values rather than in their unit. For example, 0.01 means from the 49th to the 51st percentile.
 func medianHalfWidth(n int64, confidence float64) float64 {
-	return binomialEstimate(float64(n)/2, float64(n), confidence).halfWidth()
-}
-
-// distribution returns the quantiles of the values in d, with confidence intervals. mean is the estimate of their mean,
-// and maxValue is the largest value that is possible.
-func (d *quantileSketch) distribution(mean estimate, confidence, maxValue float64) model.Spread {
-	return d.curve(confidence).summarize(d.count, mean, confidence, maxValue)
-}
-
-// public returns the value and the confidence interval of e as a model.Estimate.
-func (e estimate) public() model.Estimate {
-	return model.Estimate{Value: e.value, Low: e.low, High: e.high}
+	return stats.BinomialEstimate(float64(n)/2, float64(n), confidence).HalfWidth()
 }
 
 // addDistributions adds to f the distributions that study s has found for its target t. A study of windows gives the
 // distributions of downtime and outages. A study of lives, which runs until the first outage, gives the distribution of
 // the time to failure (see addLifetimes).
 func (f *finding) addDistributions(s *study, t int, confidence float64) {
-	hasMTTF := s.program.scopes[t].hasMTTF
+	hasMTTF := s.program.Scopes[t].HasMTTF
 	switch {
-	case s.kind == windows:
+	case s.kind == stats.Windows:
 		f.Spread.Windows = append(f.Spread.Windows, s.summarizeWindows(t, &f.Target, confidence))
 		if hasMTTF && f.Target.Hours == nil { // the event log ignores opening hours
 			f.addOutages(s, t, confidence)
@@ -83,20 +74,20 @@ func (s *study) summarizeWindows(t int, target *model.Target, confidence float64
 	found := s.sample(t, confidence)
 	openTime := s.windowLength * target.Hours.Share() // the time within the target's opening hours
 	// The sample estimates the odds p/(1-p) that a request fails. The share p of the open time is the downtime.
-	meanDowntime := found.failedOdds().mapIncreasing(shareOfOdds).times(openTime)
-	meanOutages := found.rate(outageCount, simulatedTime).times(openTime)
+	meanDowntime := found.FailedOdds().MapIncreasing(stats.ShareOfOdds).Times(openTime)
+	meanOutages := found.Rate(stats.OutageCount, stats.SimulatedTime).Times(openTime)
 	w := model.Windows{
 		Length:   s.windowLength,
-		Downtime: r.downtimes.distribution(meanDowntime, confidence, s.windowLength),
-		Outages:  r.outageCounts.distribution(meanOutages, confidence, math.Inf(1)),
+		Downtime: r.downtimes.Distribution(meanDowntime, confidence, s.windowLength),
+		Outages:  r.outageCounts.Distribution(meanOutages, confidence, math.Inf(1)),
 	}
 	for i, l := range s.limits[t] {
 		met := r.shareWithin(i, confidence)
 		result := model.Limit{
 			Requirement: l.from,
 			Downtime:    l.time,
-			Met:         met.public(),
-			Missed:      met.mapDecreasing(complement).public(),
+			Met:         met.Public(),
+			Missed:      met.MapDecreasing(stats.Complement).Public(),
 		}
 		// The usual budgets come first among the limits, so i is also an index of budgets.
 		if l.from == nil {
@@ -112,14 +103,14 @@ func (s *study) summarizeWindows(t int, target *model.Target, confidence float64
 func (f *finding) addLifetimes(s *study, t int, confidence float64) {
 	r := &s.records[t]
 	// addLife records a life that can never end as censored at +Inf.
-	isEndless := func(b bin) bool { return math.IsInf(b.high, 1) }
-	if r.ended.count <= 0 || slices.ContainsFunc(r.censored.sorted(), isEndless) {
+	isEndless := func(b stats.Bin) bool { return math.IsInf(b.High, 1) }
+	if r.ended.Count <= 0 || slices.ContainsFunc(r.censored.Sorted(), isEndless) {
 		return
 	}
-	numLives := r.ended.count + r.censored.count
-	mean := s.sample(t, confidence).meanLife()
-	spread := kaplanMeier(&r.ended, &r.censored).summarize(numLives, mean, confidence, math.Inf(1))
-	spread.Cut = int(r.censored.count)
+	numLives := r.ended.Count + r.censored.Count
+	mean := s.sample(t, confidence).MeanLife()
+	spread := stats.KaplanMeier(&r.ended, &r.censored).Summarize(numLives, mean, confidence, math.Inf(1))
+	spread.Cut = int(r.censored.Count)
 	f.Spread.FirstFailure = &spread
 }
 
@@ -129,21 +120,23 @@ func (f *finding) addLifetimes(s *study, t int, confidence float64) {
 func (f *finding) addOutages(s *study, t int, confidence float64) {
 	r := &s.records[t]
 	found := s.sample(t, confidence)
-	n := r.outage.count
+	n := r.outage.Count
 	// nonzero[downTime] is the number of runs with any downtime.
-	if n == 0 || found.nonzero[downTime] == 0 {
+	if n == 0 || found.Nonzero[stats.DownTime] == 0 {
 		return
 	}
 	if earlier := f.Spread.Outage; earlier != nil && int64(earlier.Count) >= n {
 		return
 	}
 	// The mean length is the total downtime divided by the number of outages.
-	hits := found.effectiveRuns(outageCount)
-	mean := found.ratio(unitVector(downTime), unitVector(outageCount), hits, varianceOfCounts)
-	spread := r.outage.distribution(mean, confidence, math.Inf(1))
+	hits := found.EffectiveRuns(stats.OutageCount)
+	mean := found.Ratio(stats.UnitVector(stats.DownTime), stats.UnitVector(stats.OutageCount), hits, stats.VarianceOfCounts)
+	spread := r.outage.Distribution(mean, confidence, math.Inf(1))
 	f.Spread.Outage = &spread
 	f.Spread.Causes = nil
-	share := func(k int64) model.Estimate { return binomialEstimate(float64(k), float64(n), confidence).public() }
+	share := func(k int64) model.Estimate {
+		return stats.BinomialEstimate(float64(k), float64(n), confidence).Public()
+	}
 	// Merge the counts by name, because one dependency can appear as two subjects. With `tolerates`, one subject begins
 	// the outage when the tolerated time runs out, and another ends it when the dependency recovers.
 	byName := map[model.Cause]causeCount{}
@@ -152,7 +145,7 @@ func (f *finding) addOutages(s *study, t int, confidence float64) {
 			continue
 		}
 		var c model.Cause
-		c.Name, c.Kind = s.program.subjectName(subject)
+		c.Name, c.Kind = s.program.SubjectName(subject)
 		byName[c] = causeCount{begins: byName[c].begins + count.begins, ends: byName[c].ends + count.ends}
 	}
 	for c, count := range byName {
@@ -173,13 +166,13 @@ func (f *finding) addOutages(s *study, t int, confidence float64) {
 // A record holds the individual observations of a target that distributions need, in quantile sketches. Times are in
 // seconds. Merging the records of all batches gives the record of the study.
 type record struct {
-	downtimes    quantileSketch       // the downtime of each window
-	outageCounts quantileSketch       // the number of outages that begin in each window
-	met          []bin                // by limit: statistics of the number of windows that meet it; see addWindows
-	outage       quantileSketch       // the length of each outage
+	downtimes    stats.QuantileSketch // the downtime of each window
+	outageCounts stats.QuantileSketch // the number of outages that begin in each window
+	met          []stats.Bin          // by limit: statistics of the number of windows that meet it; see addWindows
+	outage       stats.QuantileSketch // the length of each outage
 	causes       map[int32]causeCount // by subject: the number of a part, a service's deploys, a node or a shock
-	ended        quantileSketch       // the length of each life that ended
-	censored     quantileSketch       // the length of each life that was censored
+	ended        stats.QuantileSketch // the length of each life that ended
+	censored     stats.QuantileSketch // the length of each life that was censored
 }
 
 // A causeCount counts the outages that one component or group began, and those that it ended.
@@ -187,16 +180,16 @@ type causeCount struct{ begins, ends int64 }
 
 // merge adds the observations of other to r.
 func (r *record) merge(other *record) {
-	r.downtimes.merge(&other.downtimes)
-	r.outageCounts.merge(&other.outageCounts)
-	r.outage.merge(&other.outage)
-	r.ended.merge(&other.ended)
-	r.censored.merge(&other.censored)
+	r.downtimes.Merge(&other.downtimes)
+	r.outageCounts.Merge(&other.outageCounts)
+	r.outage.Merge(&other.outage)
+	r.ended.Merge(&other.ended)
+	r.censored.Merge(&other.censored)
 	for i := range other.met {
 		if i == len(r.met) {
-			r.met = append(r.met, bin{})
+			r.met = append(r.met, stats.Bin{})
 		}
-		r.met[i].add(&other.met[i])
+		r.met[i].Add(&other.met[i])
 	}
 	for subject, count := range other.causes {
 		r.addCauseCount(subject, count)
@@ -221,23 +214,20 @@ type limit struct {
 	from    *model.Requirement // nil for one of the usual budgets
 }
 
-// sumTolerance is the relative rounding error that is allowed for in a sum of times.
-const sumTolerance = 1e-12
-
 // isMetBy reports whether downtime meets l. A downtime that misses l only by rounding meets it.
 func (l limit) isMetBy(downtime float64) bool {
 	if l.atLeast {
-		return downtime >= l.time*(1-sumTolerance)
+		return downtime >= l.time*(1-stats.SumTolerance)
 	}
-	return downtime <= l.time*(1+sumTolerance)
+	return downtime <= l.time*(1+stats.SumTolerance)
 }
 
 // addWindows adds to r the windows and outages of target that log has recorded in one run, and counts the windows that
 // meet each of limits. An outage that is not over counts as infinitely long.
-func (r *record) addWindows(log *eventLog, target int, limits []limit) {
-	down := log.downtimes[target]
+func (r *record) addWindows(log *engine.EventLog, target int, limits []limit) {
+	down := log.Downtimes[target]
 	if r.met == nil {
-		r.met = make([]bin, len(limits))
+		r.met = make([]stats.Bin, len(limits))
 	}
 	for i, l := range limits {
 		met := int64(0)
@@ -248,32 +238,32 @@ func (r *record) addWindows(log *eventLog, target int, limits []limit) {
 		}
 		// Let C be this run's windows that meet the limit, and N all its windows. The sums of C, C² and C·N over the
 		// runs give the variance of the share C/N.
-		r.met[i].add(&bin{count: met, square: met * met, cross: met * int64(len(down))})
+		r.met[i].Add(&stats.Bin{Count: met, Square: met * met, Cross: met * int64(len(down))})
 	}
-	r.downtimes.add(down...)
-	r.outageCounts.add(log.outageCounts[target]...)
-	log.lengths = log.lengths[:0]
-	for _, o := range log.done[target] {
-		log.lengths = append(log.lengths, o.duration)
-		r.addCauseCount(o.beganBy, causeCount{begins: 1})
-		r.addCauseCount(o.endedBy, causeCount{ends: 1})
+	r.downtimes.Add(down...)
+	r.outageCounts.Add(log.OutageCounts[target]...)
+	log.Lengths = log.Lengths[:0]
+	for _, o := range log.Done[target] {
+		log.Lengths = append(log.Lengths, o.Duration)
+		r.addCauseCount(o.BeganBy, causeCount{begins: 1})
+		r.addCauseCount(o.EndedBy, causeCount{ends: 1})
 	}
-	if o := &log.present[target]; o.isRecorded() { // an outage is still in progress
-		log.lengths = append(log.lengths, math.Inf(1))
-		r.addCauseCount(o.beganBy, causeCount{begins: 1})
+	if o := &log.Present[target]; o.IsRecorded() { // an outage is still in progress
+		log.Lengths = append(log.Lengths, math.Inf(1))
+		r.addCauseCount(o.BeganBy, causeCount{begins: 1})
 	}
-	r.outage.add(log.lengths...)
+	r.outage.Add(log.Lengths...)
 }
 
 // addLife adds the length of the life l to r.ended if the target has failed, and to the censored lives r.censored
 // otherwise. If endless is set, a target that is still alive can never fail, so its length is recorded as +Inf.
-func (r *record) addLife(l *life, endless bool) {
+func (r *record) addLife(l *engine.Life, endless bool) {
 	switch {
-	case !l.alive:
-		r.ended.add(l.time)
+	case !l.Alive:
+		r.ended.Add(l.Time)
 	case endless:
-		r.censored.add(math.Inf(1))
+		r.censored.Add(math.Inf(1))
 	default:
-		r.censored.add(l.time)
+		r.censored.Add(l.Time)
 	}
 }
