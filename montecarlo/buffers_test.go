@@ -4,6 +4,7 @@ import (
 	"testing"
 
 	"nines/model"
+	"nines/montecarlo/internal/simtest"
 )
 
 var steadyMeasures = []model.Measure{model.Unavailability, model.Outages}
@@ -12,7 +13,7 @@ var steadyMeasures = []model.Measure{model.Unavailability, model.Outages}
 // that is tolerated for three days. The intervals of the unavailability and the outage rate must contain the values
 // of a separate renewal simulation of three million cycles.
 func TestToleratedUntilInspection(t *testing.T) {
-	sys := Load(t, `
+	sys := simtest.Load(t, `
 component pump { fails silent every 1y detect every 1w repair 8h }
 service s { needs pump tolerates 3d }`)
 	for _, method := range []Method{Plain, Rare} {
@@ -24,7 +25,7 @@ service s { needs pump tolerates 3d }`)
 // TestInspectionBesideBuffer checks that rare-event simulation returns no error for a service with one inspected
 // dependency and a different, tolerated one.
 func TestInspectionBesideBuffer(t *testing.T) {
-	sys := Load(t, `
+	sys := simtest.Load(t, `
 component pump { fails silent every 1y detect every 1w repair 8h }
 component grid { fails every 1y repair 1d }
 service s { needs pump  needs grid tolerates 1d }`)
@@ -34,7 +35,7 @@ service s { needs pump  needs grid tolerates 1d }`)
 // TestUnseenInspectedFailure checks that the interval allows for a failure that is too rare for any plain run to meet.
 // The valve is down for half a year in 50 million years.
 func TestUnseenInspectedFailure(t *testing.T) {
-	sys := Load(t, `
+	sys := simtest.Load(t, `
 component valve { fails silent every 50000000y detect every 1y repair 1h }
 component blip { fails every 1y repair fixed(0.01s) }
 service s { needs valve tolerates 1h  needs blip }`)

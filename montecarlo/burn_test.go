@@ -6,6 +6,7 @@ import (
 
 	"nines/model"
 	"nines/model/modeltest"
+	"nines/montecarlo/internal/simtest"
 )
 
 // burn returns the values of an SLO on the first target of sys.
@@ -60,7 +61,7 @@ func TestBurnIntervals(t *testing.T) {
 }
 
 func TestBurnNeedsEnoughWindows(t *testing.T) {
-	sys := Load(t, "service busy { fails every 1m repair 1s }\nservice calm { fails every 1y repair 1h }")
+	sys := simtest.Load(t, "service busy { fails every 1m repair 1s }\nservice calm { fails every 1y repair 1h }")
 	slos := []SLO{{Target: 0, Allowed: 0.001, Window: 30 * day}, {Target: 1, Allowed: 0.001, Window: 30 * day}}
 	values, err := BurnBudgets(t.Context(), sys, slos, Options{Runs: 2000, Events: 400_000})
 	if err != nil || values[0] != nil || values[1] == nil {

@@ -4,10 +4,9 @@ import (
 	"math"
 	"testing"
 
-	"gonum.org/v1/gonum/stat/distuv"
-
 	"nines/model"
 	"nines/model/modeltest"
+	"nines/montecarlo/internal/simtest"
 	"nines/montecarlo/internal/stats"
 )
 
@@ -49,7 +48,7 @@ func TestCalibration(t *testing.T) {
 				if sharp[m] == n && held[m] == n {
 					continue
 				}
-				if !calibrated(share, n) {
+				if !simtest.Calibrated(share, n) {
 					t.Errorf("%s: the interval holds the value in %.1f %% of %d runs, want 93 to 97", m, 100*share, n)
 				}
 			}
@@ -93,23 +92,13 @@ func TestUntilCalibration(t *testing.T) {
 			for _, m := range measures {
 				share := float64(held[m]) / float64(n)
 				figure := stats.UnitVector(stats.DownTime)
-				bias, dev := errs[m].MeanOf(&figure), math.Sqrt(errs[m].Variance(&figure))
+				bias, dev := figure.Dot(&errs[m].Mean), math.Sqrt(errs[m].Variance(&figure))
 				t.Logf("%s: %.1f %%, mean error %.2g ± %.2g %%", m, 100*share, 100*bias, 100*dev)
-				if !calibrated(share, n) || math.Abs(bias) > 4*dev {
+				if !simtest.Calibrated(share, n) || math.Abs(bias) > 4*dev {
 					t.Errorf("%s: the interval holds the value in %.1f %% of %d runs, want 93 to 97; mean error %g ± %g",
 						m, 100*share, n, bias, dev)
 				}
 			}
 		})
 	}
-}
-
-// calibrated reports whether the observed coverage share of n intervals is consistent with a true coverage of 93% to
-// 97%. The range is widened for n below about a thousand. For n below 100, a one-sided binomial test is used.
-func calibrated(share float64, n int) bool {
-	if n < 100 {
-		return distuv.Binomial{N: float64(n), P: 0.95}.CDF(math.Round(share*float64(n))) > distuv.UnitNormal.CDF(-3)
-	}
-	slack := max(0, 3*math.Sqrt(0.05*0.95/float64(n))-0.02)
-	return share >= 0.93-slack && share <= 0.97+slack
 }

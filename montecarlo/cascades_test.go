@@ -14,6 +14,7 @@ import (
 	"nines/model/modeltest"
 	"nines/model/modeltest/reference"
 	"nines/montecarlo"
+	"nines/montecarlo/internal/simtest"
 )
 
 // cascadeMeasures are the measures that TestAgreementOnCascades compares.
@@ -58,8 +59,8 @@ func compareCascade(t *testing.T, seed uint64, counts *cascadeCounts) {
 			t.Log("\n" + text)
 		}
 	})
-	whole := montecarlo.Load(t, text)
-	plain := montecarlo.Load(t, tailClause.ReplaceAllString(text, ""))
+	whole := simtest.Load(t, text)
+	plain := simtest.Load(t, tailClause.ReplaceAllString(text, ""))
 	opts := montecarlo.Options{Runs: 40, Confidence: 0.9999, Seed: seed, Measures: cascadeMeasures}
 	simulated, err := montecarlo.Simulate(t.Context(), whole, opts)
 	if err != nil {

@@ -7,17 +7,18 @@ import (
 
 	"nines/model"
 	"nines/model/modeltest"
+	"nines/montecarlo/internal/simtest"
 )
 
 // pair returns a system of two parts with exponential times. The second part is a fallback that answers the share
 // covers of the requests, which is enough for the system to count as up.
 func pair(every, repair, covers float64) *model.System {
-	b := newBuilder()
-	b.sys.Mission = every
-	first, second := b.one(stop(every, repair)), b.one(stop(every, repair))
-	b.target("pair", b.fallback(first, second, covers))
-	b.sys.Targets[0].UpAt = covers
-	return &b.sys
+	b := simtest.NewBuilder()
+	b.Sys.Mission = every
+	first, second := b.One(simtest.Stop(every, repair)), b.One(simtest.Stop(every, repair))
+	b.Target("pair", b.Fallback(first, second, covers))
+	b.Sys.Targets[0].UpAt = covers
+	return &b.Sys
 }
 
 // pairMeasures returns the exact measures of pair. With the rates a = 1/every and m = 1/repair, and q = a/(a+m):
@@ -86,8 +87,8 @@ func TestPublished(t *testing.T) {
 		{"2 of 3", 2, 3, .999707852365473779},
 	} {
 		t.Run(c.name, func(t *testing.T) {
-			b := newBuilder()
-			sys := b.target("s", b.atLeast(c.k, b.fresh(c.n, stop(1000*hour, 10*hour))...))
+			b := simtest.NewBuilder()
+			sys := b.Target("s", b.AtLeast(c.k, b.Fresh(c.n, simtest.Stop(1000*hour, 10*hour))...))
 			r := simulate(t, sys, Options{Until: 0.02, Confidence: 0.999, Seed: 3})
 			holds(t, &r.Results[0], map[model.Measure]float64{model.Availability: c.availability})
 		})
@@ -103,8 +104,8 @@ func TestPointAvailability(t *testing.T) {
 		{2, .919163923487485, .945834580232961},
 		{5, .909462433767133, .925552284769612},
 	} {
-		b := newBuilder()
-		sys := b.target("s", b.one(stop(10*hour, hour)))
+		b := simtest.NewBuilder()
+		sys := b.Target("s", b.One(simtest.Stop(10*hour, hour)))
 		r := simulate(t, sys, Options{
 			Runs:       modeltest.Cases(5000, 50_000),
 			Confidence: 0.999,
@@ -122,10 +123,10 @@ func TestPointAvailability(t *testing.T) {
 // TestNeverRepaired simulates a 2-of-3 system without repair. The intervals must contain the closed forms of its
 // MTTF, reliability and point availability, and a steady-state availability of 0.
 func TestNeverRepaired(t *testing.T) {
-	b := newBuilder()
-	b.sys.Mission = 500 * hour
-	never := model.Mode{Kind: model.FailStop, Every: exponential(1000 * hour)}
-	sys := b.target("tmr", b.atLeast(2, b.fresh(3, never)...))
+	b := simtest.NewBuilder()
+	b.Sys.Mission = 500 * hour
+	never := model.Mode{Kind: model.FailStop, Every: simtest.Exponential(1000 * hour)}
+	sys := b.Target("tmr", b.AtLeast(2, b.Fresh(3, never)...))
 	r := simulate(t, sys, Options{Runs: 20000, Confidence: 0.999, Seed: 3})
 	holds(t, &r.Results[0], map[model.Measure]float64{
 		model.MTTF: 833.3333333333333 * hour, model.Reliability: .657378003217467, model.PointAvailability: .657378003217467,
@@ -137,9 +138,9 @@ func TestNeverRepaired(t *testing.T) {
 // failure rate is 0.001/h and the repair rate is 0.1/h.
 func TestFirstOfCrews(t *testing.T) {
 	for n, want := range map[int]float64{2: 51500, 3: 17500} {
-		b := newBuilder()
-		sys := b.target("s", b.atLeast(n-1, b.fresh(n, stop(1000*hour, 10*hour))...))
-		b.crew(1, []int{0, 1, 2}[:n]...)
+		b := simtest.NewBuilder()
+		sys := b.Target("s", b.AtLeast(n-1, b.Fresh(n, simtest.Stop(1000*hour, 10*hour))...))
+		b.Crew(1, []int{0, 1, 2}[:n]...)
 		for seed := range uint64(modeltest.Cases(2, 50)) {
 			// The confidence is high because there are up to 100 intervals.
 			r := simulate(t, sys, Options{Until: 0.012, Confidence: 0.9999, Seed: seed, Measures: []model.Measure{model.MTTF}})

@@ -8,7 +8,7 @@ import (
 	"nines/model"
 	"nines/model/analytic"
 	"nines/model/modeltest"
-	"nines/montecarlo"
+	"nines/montecarlo/internal/simtest"
 )
 
 // This file checks the meaning of combined features against formulas. Times are in hours unless they have a unit.
@@ -17,7 +17,7 @@ import (
 func solved(t *testing.T, text string, m model.Measure) model.Value {
 	t.Helper()
 	opts := analytic.Options{Measures: []model.Measure{m}}
-	results, _, err := analytic.Evaluate(t.Context(), montecarlo.Load(t, text), opts)
+	results, _, err := analytic.Evaluate(t.Context(), simtest.Load(t, text), opts)
 	if err != nil {
 		t.Fatal(err, text)
 	}

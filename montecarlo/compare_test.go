@@ -6,6 +6,7 @@ import (
 
 	"nines/model"
 	"nines/model/analytic"
+	"nines/montecarlo/internal/simtest"
 )
 
 // TestCompare calls Compare on two versions of a model that differ in one parameter. For the unavailability and the
@@ -17,9 +18,9 @@ func TestCompare(t *testing.T) {
 		component pg { fails every 90d repair 1h }
 		standby db { pg x 2 detect 30s switch 1m succeeds 98% else 40m }
 		system shop = series(lb, any of pod x 2, db)`
-	before := Load(t, text)
+	before := simtest.Load(t, text)
 	for _, c := range [][2]string{{"every 90d", "every 100d"}, {"repair 30m", "repair 33m"}, {"98%", "98.5%"}} {
-		after := Load(t, strings.Replace(text, c[0], c[1], 1))
+		after := simtest.Load(t, strings.Replace(text, c[0], c[1], 1))
 		want := map[model.Measure]float64{}
 		for i, sys := range []*model.System{before, after} {
 			exact, _, err := analytic.Evaluate(t.Context(), sys, analytic.Options{})

@@ -7,6 +7,7 @@ import (
 
 	"nines/model"
 	"nines/model/modeltest"
+	"nines/montecarlo/internal/simtest"
 	"nines/montecarlo/internal/stats"
 )
 
@@ -18,7 +19,7 @@ func curveOf(t *testing.T, text string, m model.Measure, opts Options) []model.V
 	opts.Targets = []string{"s"}
 	opts.Runs = 2000
 	opts.Events = 300_000
-	results, err := Curves(t.Context(), Load(t, text), m, curvePoints, opts)
+	results, err := Curves(t.Context(), simtest.Load(t, text), m, curvePoints, opts)
 	if err != nil || len(results[0].Values) != curvePoints {
 		t.Fatalf("got %v, %v", results, err)
 	}

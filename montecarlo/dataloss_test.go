@@ -9,6 +9,7 @@ import (
 	"nines/model"
 	"nines/model/analytic"
 	"nines/model/modeltest"
+	"nines/montecarlo/internal/simtest"
 )
 
 // narrow checks that the confidence interval of a measure, or of its complement, spans at most a factor.
@@ -29,7 +30,7 @@ func narrow(t *testing.T, r *model.Result, m model.Measure, factor float64) {
 // stores keep the crew busy for less than 1% of the time.
 func TestRareDataLossAmongHarmlessFailures(t *testing.T) {
 	for _, code := range []struct{ needed, disks int }{{6, 9}, {8, 12}} {
-		sys := Load(t, fmt.Sprintf(`
+		sys := simtest.Load(t, fmt.Sprintf(`
 domain rack[%[2]d] { fails every 2y repair 2h }
 component disk in rack { fails every 25y repair 1d loses data  fails restart every 60d repair 5m }
 store a { fragments %[1]d of disk x %[2]d }
@@ -81,7 +82,7 @@ component disk in site { fails every 10y repair 1d loses data  fails restart eve
 store a { fragments 2 of disk x 4 }`,
 	} {
 		t.Run(name, func(t *testing.T) {
-			sys := Load(t, text)
+			sys := simtest.Load(t, text)
 			exact, _, err := analytic.Evaluate(context.Background(), sys, analytic.Options{Targets: []string{"a"}})
 			if err != nil {
 				t.Fatal(err)
@@ -103,7 +104,7 @@ store a { fragments 2 of disk x 4 }`,
 // TestDataLossWithFixedRebuilds simulates three copies with the failure rate λ, a fixed rebuild time d and no crew.
 // The MTTDL must have a narrow interval around 1/(3λ³d²).
 func TestDataLossWithFixedRebuilds(t *testing.T) {
-	sys := Load(t, `
+	sys := simtest.Load(t, `
 component disk { fails every 25y repair fixed(1d) loses data  fails restart every 10d repair 5m }
 store a { fragments 1 of disk x 3 }`)
 	r := simulate(t, sys, Options{

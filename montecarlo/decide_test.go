@@ -10,6 +10,7 @@ import (
 
 	"nines/model"
 	"nines/model/modeltest"
+	"nines/montecarlo/internal/simtest"
 )
 
 // bounds returns requirements that the unavailability, outage rate, MTTF and reliability are at most factor times
@@ -98,9 +99,9 @@ func TestDecide(t *testing.T) {
 // TestDecideApart calls Decide on two systems that share no part, and so are simulated separately. With a limit of 2%
 // on the unavailability, the system with 1% must pass and the system with 10% must fail.
 func TestDecideApart(t *testing.T) {
-	b := newBuilder()
-	b.target("x", b.one(stop(99*hour, hour)))
-	sys := b.target("y", b.one(stop(9*hour, hour)))
+	b := simtest.NewBuilder()
+	b.Target("x", b.One(simtest.Stop(99*hour, hour)))
+	sys := b.Target("y", b.One(simtest.Stop(9*hour, hour)))
 	verdicts, _ := decide(t, sys, []*model.Requirement{
 		{Target: 0, Measure: model.Unavailability, Bound: model.ProbOf(0.02)},
 		{Target: 1, Measure: model.Unavailability, Bound: model.ProbOf(0.02)},
@@ -170,8 +171,8 @@ func TestUndecided(t *testing.T) {
 	if report.Converged {
 		t.Error("undecided and converged")
 	}
-	b := newBuilder()
-	bought := b.target("bought", b.leaf(b.static(model.ProbOf(0.99))))
+	b := simtest.NewBuilder()
+	bought := b.Target("bought", b.Leaf(b.Static(model.ProbOf(0.99))))
 	verdicts, _ = decide(t, bought, []*model.Requirement{{Measure: model.MTTF, AtLeast: true, Bound: model.Prob{P: 1}}}, Options{})
 	if v := verdicts[0]; v.Status != model.Undecided || v.Reason != model.NoRepairTime.Because() {
 		t.Errorf("%+v", v)
@@ -187,7 +188,7 @@ func TestUndecided(t *testing.T) {
 // TestDecideForEver checks that Decide fails a downtime requirement on a quorum whose election takes 1e297 s, so that
 // it is permanently down.
 func TestDecideForEver(t *testing.T) {
-	sys := Load(t, `domain z[3] { fails every 3y repair 3h }
+	sys := simtest.Load(t, `domain z[3] { fails every 3y repair 3h }
 		component voter { fails restart every 30d repair 80s fails every 130d repair 5m }
 		quorum q { voter x 5 in z elect 1e297s }
 		system s = q
@@ -205,7 +206,7 @@ func TestMonthlyContract(t *testing.T) {
 	// A month has 3 outages on average, and the share exp(-1) of them last longer than 5 minutes.
 	clean := math.Exp(-3 * math.Exp(-1))
 	for share, want := range map[float64]model.Status{0.9 * clean: model.Pass, 1.1 * clean: model.Fail} {
-		sys := Load(t, fmt.Sprintf(`component a { fails every 10d repair 5m }
+		sys := simtest.Load(t, fmt.Sprintf(`component a { fails every 10d repair 5m }
 service s { needs a }
 require s.downtime <= 1m per 30d with %.1f%% counting outages over 5m`, 100*share))
 		verdicts, _, err := Decide(t.Context(), sys, []*model.Requirement{&sys.Requirements[0]}, Options{

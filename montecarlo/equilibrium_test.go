@@ -8,67 +8,24 @@ import (
 	"nines/model"
 	"nines/model/dist"
 	"nines/model/modeltest"
-	"nines/montecarlo/internal/engine"
-	"nines/montecarlo/internal/random"
-	"nines/montecarlo/internal/stats"
+	"nines/montecarlo/internal/simtest"
 )
-
-// TestAge checks the ages that are drawn for a random instant in the steady state. For a lifetime X, their mean must be
-// E(X²)/(2 E(X)) and their mean square must be E(X³)/(3 E(X)).
-func TestAge(t *testing.T) {
-	for _, c := range []struct {
-		law           dist.Law
-		first, second float64 // the moments of the age
-	}{
-		{fixed(10), 5, 100.0 / 3},
-		{sure(dist.NewUniform(2, 6)), (16 + 4.0/3) / 8, (6*6*6*6 - 2*2*2*2) / 16.0 / 12},
-		{sure(dist.NewWeibull(2, 1)), 1 / math.Sqrt(math.Pi), 0.5},
-		{sure(dist.NewErlang(3, 3)), 2, 60.0 / 9},
-		{dist.Shifted{Law: dist.Exponential{MeanTime: 1}, After: 2}, 10.0 / 6, 38.0 / 9},
-		{sure(dist.NewNormal(1e-9, 1)), math.Sqrt(math.Pi / 8), 2.0 / 3},
-		{sure(dist.NewEmpirical([]float64{1, 1, 4})), 18.0 / 3 / 4, 66.0 / 3 / 6},
-		{sure(dist.NewLognormal(1, 1)), math.Exp(1.5) / 2, math.Exp(4) / 3},
-		{sure(dist.NewHyperexponential([]dist.Branch{{P: 0.5, MeanTime: 1}, {P: 0.5, MeanTime: 9}})), 82.0 / 10, 2 * 730.0 / 10},
-	} {
-		ages := engine.NewAgeLaw([]dist.Law{c.law})
-		var s random.Stream
-		s.Start(0, 0, 0)
-		s.Start(1, 2, 3)
-		var first, second, rest stats.Moments
-		for range modeltest.Cases(20_000, 200_000) {
-			age := ages.Draw(&s)
-			left := engine.DrawAged(c.law, age, &s)
-			first.Add(&stats.Vector{age})
-			second.Add(&stats.Vector{age * age})
-			rest.Add(&stats.Vector{left}) // the residual life has the same distribution as the age
-		}
-		for what, x := range map[string]struct {
-			m    *stats.Moments
-			want float64
-		}{"age": {&first, c.first}, "age²": {&second, c.second}, "rest": {&rest, c.first}} {
-			one := stats.UnitVector(0)
-			if sd := math.Sqrt(x.m.Variance(&one)); math.Abs(x.m.Mean[0]-x.want) > 4*sd {
-				t.Errorf("%T %s: got %g ± %g, want %g", c.law, what, x.m.Mean[0], sd, x.want)
-			}
-		}
-	}
-}
 
 // TestStationary uses runs that may be much shorter than the cycle of a part. They start in the steady state, so
 // neither the unavailability nor the failure rate may be biased, whatever the distributions. The true values come from
 // renewal theory, with the failure modes as competing risks.
 func TestStationary(t *testing.T) {
-	weibull := sure(dist.NewWeibullMean(3, 100*hour))
-	lognormal := sure(dist.NewLognormalMean(20*hour, 1))
+	weibull := simtest.Sure(dist.NewWeibullMean(3, 100*hour))
+	lognormal := simtest.Sure(dist.NewLognormalMean(20*hour, 1))
 	for name, modes := range map[string][]model.Mode{
-		"fixed":       {byLaw(fixed(100*hour), fixed(20*hour))},
-		"weibull":     {byLaw(weibull, lognormal)},
-		"exponential": {byLaw(exponential(100*hour), fixed(20*hour))},
+		"fixed":       {simtest.ByLaw(simtest.Fixed(100*hour), simtest.Fixed(20*hour))},
+		"weibull":     {simtest.ByLaw(weibull, lognormal)},
+		"exponential": {simtest.ByLaw(simtest.Exponential(100*hour), simtest.Fixed(20*hour))},
 		"race": {
-			byLaw(weibull, lognormal),
-			byLaw(exponential(300*hour), fixed(10*hour)),
-			byLaw(sure(dist.NewUniform(0, 400*hour)), exponential(5*hour)),
-			{Kind: model.FailSilent, Every: fixed(120 * hour), Detect: sure(dist.NewUniform(hour, 9*hour)), Repair: lognormal},
+			simtest.ByLaw(weibull, lognormal),
+			simtest.ByLaw(simtest.Exponential(300*hour), simtest.Fixed(10*hour)),
+			simtest.ByLaw(simtest.Sure(dist.NewUniform(0, 400*hour)), simtest.Exponential(5*hour)),
+			{Kind: model.FailSilent, Every: simtest.Fixed(120 * hour), Detect: simtest.Sure(dist.NewUniform(hour, 9*hour)), Repair: lognormal},
 		},
 	} {
 		up, down := 0.0, 0.0
@@ -84,8 +41,8 @@ func TestStationary(t *testing.T) {
 				down += p * modes[i].Detect.Mean()
 			}
 		}
-		b := newBuilder()
-		sys := b.target("part", b.one(modes...))
+		b := simtest.NewBuilder()
+		sys := b.Target("part", b.One(modes...))
 		for _, horizon := range []float64{hour, 30 * hour, 200 * hour} {
 			r := simulate(t, sys, Options{
 				Runs:       modeltest.Cases(6000, 300_000),
@@ -105,12 +62,12 @@ func TestStationary(t *testing.T) {
 
 // TestAbsorbed checks that a part with a failure mode that is never repaired is always down in the steady state.
 func TestAbsorbed(t *testing.T) {
-	b := newBuilder()
-	part := b.one(
-		model.Mode{Kind: model.FailByzantine, Every: exponential(300 * hour), Detect: fixed(hour), Repair: exponential(hour)},
-		model.Mode{Kind: model.FailStop, Every: fixed(200 * hour)},
+	b := simtest.NewBuilder()
+	part := b.One(
+		model.Mode{Kind: model.FailByzantine, Every: simtest.Exponential(300 * hour), Detect: simtest.Fixed(hour), Repair: simtest.Exponential(hour)},
+		model.Mode{Kind: model.FailStop, Every: simtest.Fixed(200 * hour)},
 	)
-	r := simulate(t, b.target("part", part), Options{Runs: 2000, Horizon: day})
+	r := simulate(t, b.Target("part", part), Options{Runs: 2000, Horizon: day})
 	if v, _ := r.Results[0].Find(model.Unavailability); v.Method != model.Exact || v.Value != 1 {
 		t.Errorf("unavailability: got %+v, want exactly 1", v)
 	}
@@ -123,11 +80,11 @@ func TestAbsorbed(t *testing.T) {
 // mean m, so the share exp(-m hits) of the requests succeeds, whatever the distributions. Here m is 1, so both none and
 // exactly one are live with the probability exp(-1).
 func TestDeploysInTheLongRun(t *testing.T) {
-	b := newBuilder()
-	s := b.service([]int{b.one(stop(90*hour, 10*hour))})
-	b.deploys(s, 1/(10*hour), fixed(4*hour), sure(dist.NewUniform(0, 12*hour)), 0.4)
-	b.target("strict", s)
-	sys := b.target("s", s)
+	b := simtest.NewBuilder()
+	s := b.Service([]int{b.One(simtest.Stop(90*hour, 10*hour))})
+	b.Deploys(s, 1/(10*hour), simtest.Fixed(4*hour), simtest.Sure(dist.NewUniform(0, 12*hour)), 0.4)
+	b.Target("strict", s)
+	sys := b.Target("s", s)
 	sys.Targets[1].UpAt = 0.5
 	r := simulate(t, sys, Options{Runs: 5000, Seed: 4, Confidence: 0.999, Horizon: hour})
 	served, none := 0.9*math.Exp(-0.4), 0.9*math.Exp(-1)

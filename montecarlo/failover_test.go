@@ -13,6 +13,7 @@ import (
 	"nines/model/markov"
 	"nines/model/modeltest"
 	"nines/montecarlo"
+	"nines/montecarlo/internal/simtest"
 )
 
 // TestFailover compares the simulator with the solver on random standbys with frequent, overlapping failures. It covers
@@ -23,7 +24,7 @@ func TestFailover(t *testing.T) {
 	var told strings.Builder
 	for seed := range uint64(modeltest.Sample(16, 400)) {
 		text := failover(rand.New(rand.NewPCG(seed, 7)))
-		sys := montecarlo.Load(t, text)
+		sys := simtest.Load(t, text)
 		want, _, err := analytic.Evaluate(context.Background(), sys, analytic.Options{
 			LongRun:   true,
 			MaxStates: modeltest.Cases(1500, 50_000),

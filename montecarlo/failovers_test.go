@@ -7,21 +7,9 @@ import (
 	"testing"
 
 	"nines/model"
+	"nines/montecarlo/internal/simtest"
 	"nines/montecarlo/internal/stats"
 )
-
-// twoSites returns a model of a standby that fails over only when all databases of a site are down at once. east and
-// west are the failure clauses of each site's databases. West has ten times as many bad deploys as east, which is
-// active at the start.
-func twoSites(east, west string, databases int) string {
-	return fmt.Sprintf(`
-component small { %s }
-component large { %s }
-service east { needs any of small x %[3]d  deploys 1/w bad 1%%  detect 5m rollback 5m }
-service west { needs any of large x %[3]d  deploys 1/w bad 10%% detect 5m rollback 5m }
-standby site { east, west  detect 5m  switch 10m }
-`, east, west, databases)
-}
 
 // badDeploys returns the unavailability that bad deploys cause in the model twoSites. west is the share of the time in
 // which the west site is active.
@@ -46,14 +34,14 @@ func TestRareFailovers(t *testing.T) {
 		want               float64
 	}{
 		// Each site is active half of the time. 0.0337 double failures a year add 13.1 minutes each.
-		{"long outages", twoSites(quick, quick, 2) + "require site.downtime <= 20m/y counting outages over 1m",
+		{"long outages", simtest.TwoSites(quick, quick, 2) + "require site.downtime <= 20m/y counting outages over 1m",
 			"site over 1m", Auto, 5.53e-5},
-		{"aging", twoSites(aging, aging, 2), "site", Rare, 5.54e-5},
-		{"working hours", twoSites(night, night, 3), "site", Auto, badDeploys(0.5)},
-		{"unequal rates", twoSites(quick, slow, 3), "site", Plain, badDeploys(eastRate / (eastRate + westRate))},
+		{"aging", simtest.TwoSites(aging, aging, 2), "site", Rare, 5.54e-5},
+		{"working hours", simtest.TwoSites(night, night, 3), "site", Auto, badDeploys(0.5)},
+		{"unequal rates", simtest.TwoSites(quick, slow, 3), "site", Plain, badDeploys(eastRate / (eastRate + westRate))},
 	} {
 		t.Run(c.name, func(t *testing.T) {
-			r := simulate(t, Load(t, c.text), Options{
+			r := simulate(t, simtest.Load(t, c.text), Options{
 				Runs:       32,
 				Seed:       1,
 				Confidence: 0.999,
@@ -73,7 +61,7 @@ func TestRareFailovers(t *testing.T) {
 // 0.41 if east is active, and 0.99 if west is.
 func TestRareFailoversInWindows(t *testing.T) {
 	const db = "fails every 30d repair 1h"
-	sys := Load(t, twoSites(db, db, 3)+"require site.downtime <= 1s/y with 90%")
+	sys := simtest.Load(t, simtest.TwoSites(db, db, 3)+"require site.downtime <= 1s/y with 90%")
 	s, chosen, err := prepare(t.Context(), sys, Options{
 		Runs:     200,
 		Seed:     1,
@@ -101,7 +89,7 @@ func TestRareFailoversInWindows(t *testing.T) {
 // rates of failovers. The interval must still contain the true value, and a note must say why it is wide.
 func TestRareFailoversWiden(t *testing.T) {
 	const db = "fails every 10h repair 1h"
-	r := simulate(t, Load(t, twoSites(db, db, 9)), Options{
+	r := simulate(t, simtest.Load(t, simtest.TwoSites(db, db, 9)), Options{
 		Events:   300_000,
 		Seed:     1,
 		Targets:  []string{"site"},
@@ -116,7 +104,7 @@ func TestRareFailoversWiden(t *testing.T) {
 // TestAgesOutliveWarmUp uses a warm-up that is much shorter than the lifetime of the pumps, which hardly ever fail
 // while they are new. The crew is nearly always free, so a pump is down for 5 days in 20 years.
 func TestAgesOutliveWarmUp(t *testing.T) {
-	sys := Load(t, `
+	sys := simtest.Load(t, `
 component pump { fails every weibull(shape 4, mean 20y) repair fixed(5d) }
 component lamp { fails every 2d repair 1s }
 crew ops x 2 { repairs pump, lamp }
@@ -132,7 +120,7 @@ system s = all of pump x 10`)
 // start. In the steady state west is active too, and it is more reliable in one case and less in the other.
 func TestFirstOutageBeforeFailover(t *testing.T) {
 	for _, repair := range []float64{1, 9} { // hours
-		sys := Load(t, fmt.Sprintf(`
+		sys := simtest.Load(t, fmt.Sprintf(`
 component small { fails every 30d repair %gh }
 component large { fails every 30d repair 3h }
 service east { needs any of small x 3 }
@@ -151,28 +139,5 @@ standby site { east, west  detect 5m  switch 10m }`, repair))
 			model.Reliability: math.Exp(-rate * 30 * day),
 		})
 		narrow(t, &r.Results[0], model.MTTF, 2)
-	}
-}
-
-// TestForcingsOfFailovers checks the branches that estimate how often a site of three databases fails over. They must be
-// forced to have the three failures that take one site down, but not the six that take both down.
-func TestForcingsOfFailovers(t *testing.T) {
-	const db = "fails every 30d repair 1h"
-	s, _, err := prepare(t.Context(), Load(t, twoSites(db, db, 3)), Options{Method: Plain, Targets: []string{"site"}})
-	if err != nil {
-		t.Fatal(err)
-	}
-	p := s.studies[0].program
-	if got := p.Branching.MaxForced(); got != 6 {
-		t.Errorf("branches for outages are forced to have up to %d failures, want 6", got)
-	}
-	most := 0
-	for _, f := range p.Placements[0].Alone.Branching.Forcings {
-		if f.Share > 0 {
-			most = max(most, f.Failures)
-		}
-	}
-	if most != 3 {
-		t.Errorf("branches for failovers are forced to have up to %d failures, want 3", most)
 	}
 }

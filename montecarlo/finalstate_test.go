@@ -6,6 +6,7 @@ import (
 
 	"nines/model"
 	"nines/model/modeltest"
+	"nines/montecarlo/internal/simtest"
 )
 
 // TestFinalState checks which long-run values are exact if something is never repaired.
@@ -37,7 +38,7 @@ component b { fails every 6000h }
 	}
 	for _, c := range cases {
 		t.Run(c.name, func(t *testing.T) {
-			sys := Load(t, parts+c.text)
+			sys := simtest.Load(t, parts+c.text)
 			r := simulate(t, sys, Options{Runs: 100, Seed: 1, Confidence: 0.999, Targets: []string{"s"}})
 			modeltest.Sound(t, sys, sys.Mission, r.Results)
 			v, _ := r.Results[0].Find(model.Availability)
@@ -59,7 +60,7 @@ component b { fails every 6000h }
 // TestMissionWithoutSteadyState checks that warm-ups do not use up the events of a short simulation of missions. A
 // valve with inspections and a permanent failure mode first fails at the sum of the rates of its modes.
 func TestMissionWithoutSteadyState(t *testing.T) {
-	sys := Load(t, `mission 15y
+	sys := simtest.Load(t, `mission 15y
 component valve {
   fails monthly silent at 880 FIT detect every 1mo repair 8h
   fails yearly silent at 308 FIT detect every 1y repair 8h

@@ -8,6 +8,7 @@ import (
 	"nines/model"
 	"nines/model/analytic"
 	"nines/model/modeltest"
+	"nines/montecarlo/internal/simtest"
 )
 
 // reliabilityOf simulates the reliability of the system s over a time.
@@ -41,7 +42,7 @@ func failsWith(t *testing.T, r *model.Result, low, high float64) {
 // repair R of the first pump, which has the probability E(R³)/scale³, and before the end of the mission. The
 // integration ignores a second failure of a pump, which is 1000 times rarer than the first.
 func TestRareReliabilityOfColdSpareThatAges(t *testing.T) {
-	sys := Load(t, `
+	sys := simtest.Load(t, `
 component pump { fails every weibull(shape 3, mean 1y) repair 1d }
 standby g { pump x 2 cold }
 system s = g`)
@@ -62,7 +63,7 @@ system s = g`)
 // The probability of failure must have a narrow interval that agrees with an estimate: the year has 0.5 to 0.55
 // failures of a pump, and the spare fails during the repair with the probability 8.79e-8.
 func TestRareReliabilityOverManyFailovers(t *testing.T) {
-	sys := Load(t, `
+	sys := simtest.Load(t, `
 component pump { fails every weibull(shape 3, mean 1y) repair 1d }
 standby g { pump x 2 cold }
 system s = g`)
@@ -93,7 +94,7 @@ service s { needs any of pump x 3 }
 maintenance patch { takes pump every 1w for 2h }`},
 	} {
 		t.Run(name, func(t *testing.T) {
-			sys := Load(t, c.model)
+			sys := simtest.Load(t, c.model)
 			exact, _, err := analytic.Evaluate(context.Background(), sys, analytic.Options{
 				Targets: []string{"s"},
 				At:      c.at,
@@ -119,7 +120,7 @@ maintenance patch { takes pump every 1w for 2h }`},
 // 4.5e-8 (see TestRareReliabilityOverManyFailovers). The store loses its data at the rate 3λ³d², which is 1.44e-9 a
 // year.
 func TestRareFailuresAreDecided(t *testing.T) {
-	sys := Load(t, `
+	sys := simtest.Load(t, `
 component pump { fails every weibull(shape 3, mean 1y) repair 1d }
 standby g { pump x 2 cold }
 system s = g

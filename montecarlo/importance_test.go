@@ -8,6 +8,7 @@ import (
 
 	"nines/model"
 	"nines/model/analytic"
+	"nines/montecarlo/internal/simtest"
 )
 
 func importanceValues(i *model.Importance) []float64 {
@@ -41,7 +42,7 @@ service s { needs a, b }`},
 	}
 	compared, missed := 0, 0
 	for _, c := range cases {
-		sys := Load(t, c.text)
+		sys := simtest.Load(t, c.text)
 		opts := analytic.ExplainOptions{Options: analytic.Options{Targets: []string{"s"}}}
 		exact, _, err := analytic.Explain(context.Background(), sys, opts)
 		if err != nil {
@@ -85,7 +86,7 @@ service s { needs a, b }`},
 // TestImportanceOfToleratedFailures checks a dependency whose outages count only after a while. With exponential
 // repairs of mean 1 h, the share 1/e of its failures and of their time is beyond the first hour.
 func TestImportanceOfToleratedFailures(t *testing.T) {
-	sys := Load(t, "component a, b { fails every 1000d repair 1h }\nservice s { needs a tolerates 1h, b }")
+	sys := simtest.Load(t, "component a, b { fails every 1000d repair 1h }\nservice s { needs a tolerates 1h, b }")
 	for _, method := range []Method{Plain, Rare} {
 		found, err := Importance(context.Background(), sys, "s", Options{Method: method, Events: 300_000})
 		if err != nil || len(found) != 2 {

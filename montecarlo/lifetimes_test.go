@@ -6,19 +6,20 @@ import (
 
 	"nines/model"
 	"nines/model/modeltest"
+	"nines/montecarlo/internal/simtest"
 )
 
 // TestLifetimesCalibration asks only for the MTTF of two pairs, of which one lives too long to be followed. The
 // intervals must cover the formula as often as they promise, and only the second pair may need the steady state.
 func TestLifetimesCalibration(t *testing.T) {
-	b := newBuilder()
+	b := simtest.NewBuilder()
 	lifetimes := []float64{100 * hour, 1e6 * hour}
 	for i, name := range []string{"frail", "sturdy"} {
-		first, second := b.one(stop(lifetimes[i], 10*hour)), b.one(stop(lifetimes[i], 10*hour))
-		b.target(name, b.fallback(first, second, 1))
+		first, second := b.One(simtest.Stop(lifetimes[i], 10*hour)), b.One(simtest.Stop(lifetimes[i], 10*hour))
+		b.Target(name, b.Fallback(first, second, 1))
 	}
 	opts := Options{Measures: []model.Measure{model.MTTF}, Until: 0.045, Targets: []string{"frail"}}
-	if r := simulate(t, &b.sys, opts); r.Methods != nil {
+	if r := simulate(t, &b.Sys, opts); r.Methods != nil {
 		t.Errorf("the steady state was simulated by %v, although lives are short", r.Methods)
 	}
 	opts.Targets = nil
@@ -26,7 +27,7 @@ func TestLifetimesCalibration(t *testing.T) {
 	covered := make([]int, len(lifetimes))
 	for seed := range seeds {
 		opts.Seed = uint64(seed)
-		r := simulate(t, &b.sys, opts)
+		r := simulate(t, &b.Sys, opts)
 		if !r.Converged {
 			t.Fatalf("seed %d has not reached the precision", seed)
 		}
@@ -38,8 +39,8 @@ func TestLifetimesCalibration(t *testing.T) {
 		}
 	}
 	for i, n := range covered {
-		if !calibrated(float64(n)/float64(seeds), seeds) {
-			t.Errorf("%d of %d intervals of %s hold the true value", n, seeds, b.sys.Targets[i].Name)
+		if !simtest.Calibrated(float64(n)/float64(seeds), seeds) {
+			t.Errorf("%d of %d intervals of %s hold the true value", n, seeds, b.Sys.Targets[i].Name)
 		}
 	}
 }
@@ -55,11 +56,11 @@ func TestEventsLimitRuns(t *testing.T) {
 
 // TestNoMission checks that leaving out the missions changes no other value.
 func TestNoMission(t *testing.T) {
-	b := newBuilder()
-	b.target("first", b.one(stop(100*hour, hour)))
-	b.target("second", b.one(stop(300*hour, hour)))
-	all := simulate(t, &b.sys, Options{Until: 0.05})
-	brief := simulate(t, &b.sys, Options{Until: 0.05, NoMission: true})
+	b := simtest.NewBuilder()
+	b.Target("first", b.One(simtest.Stop(100*hour, hour)))
+	b.Target("second", b.One(simtest.Stop(300*hour, hour)))
+	all := simulate(t, &b.Sys, Options{Until: 0.05})
+	brief := simulate(t, &b.Sys, Options{Until: 0.05, NoMission: true})
 	for i, r := range all.Results {
 		for _, want := range r.Values {
 			got, known := brief.Results[i].Find(want.Measure)

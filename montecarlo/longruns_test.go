@@ -8,6 +8,7 @@ import (
 	"testing"
 
 	"nines/model"
+	"nines/montecarlo/internal/simtest"
 )
 
 // flickering is a model in which a year has 3e16 events.
@@ -16,7 +17,7 @@ const flickering = "component a { fails every 1ns repair 1ns }\nsystem s = a\n"
 // TestRunTooLong checks that the limit on events ends a mission, that the steady state is still reported, and that the
 // report depends neither on the number of workers nor on resuming.
 func TestRunTooLong(t *testing.T) {
-	sys := Load(t, flickering)
+	sys := simtest.Load(t, flickering)
 	var saved []byte
 	r := simulate(t, sys, Options{Events: 1e5, Workers: 1, Save: func(state []byte) { saved = state }})
 	result := &r.Results[0]
@@ -36,7 +37,7 @@ func TestRunTooLong(t *testing.T) {
 
 // TestWindowTooLong checks that the limit on events ends a window, and that a note says so.
 func TestWindowTooLong(t *testing.T) {
-	r := simulate(t, Load(t, flickering), Options{Events: 1e5, At: 1e-8, Windows: []float64{day}, Workers: 1})
+	r := simulate(t, simtest.Load(t, flickering), Options{Events: 1e5, At: 1e-8, Windows: []float64{day}, Workers: 1})
 	if !slices.ContainsFunc(r.Diagnostics, func(d model.Diagnostic) bool { return d.Code == model.RunTooLong.Code() }) {
 		t.Errorf("got the notes %v, want one about the windows", r.Diagnostics)
 	}
@@ -44,7 +45,7 @@ func TestWindowTooLong(t *testing.T) {
 
 // TestDecideRunTooLong checks that a requirement stays undecided if its missions exceed the limit on events.
 func TestDecideRunTooLong(t *testing.T) {
-	sys := Load(t, flickering+"require s.reliability(1y) >= 50%\n")
+	sys := simtest.Load(t, flickering+"require s.reliability(1y) >= 50%\n")
 	list := []*model.Requirement{&sys.Requirements[0]}
 	verdicts, _, err := Decide(context.Background(), sys, list, Options{Events: 1e5, Workers: 1})
 	if err != nil || verdicts[0].Status != model.Undecided || verdicts[0].Reason != model.RunTooLong.Because() {

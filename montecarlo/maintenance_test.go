@@ -11,6 +11,7 @@ import (
 	"nines/model/markov"
 	"nines/model/modeltest"
 	"nines/montecarlo"
+	"nines/montecarlo/internal/simtest"
 )
 
 // everyday returns a random model whose components fail often. Each model has some of these features: non-exponential
@@ -133,7 +134,7 @@ func TestEveryday(t *testing.T) {
 	compared := 0
 	for seed := range uint64(modeltest.Sample(3, 100)) {
 		text := everyday(rand.New(rand.NewPCG(seed, 7)))
-		sys := montecarlo.Load(t, text)
+		sys := simtest.Load(t, text)
 		_, _, err := analytic.Evaluate(t.Context(), sys, analytic.Options{LongRun: true, MaxStates: 1000})
 		if errors.Is(err, markov.ErrSize) || errors.Is(err, markov.ErrWork) {
 			continue

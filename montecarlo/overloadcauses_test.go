@@ -1,6 +1,10 @@
 package montecarlo
 
-import "testing"
+import (
+	"testing"
+
+	"nines/montecarlo/internal/simtest"
+)
 
 // TestCausesOfSmallSpare compares the causes of downtime of a standby with a small spare with a formula. Without a
 // failback, the spare is active half of the time, and then fails 30 of 80 requests.
@@ -41,7 +45,7 @@ func TestCausesOfSmallSpare(t *testing.T) {
 			for label, hours := range c.hours {
 				want[label] = hours / total
 			}
-			sys := Load(t, common+c.source)
+			sys := simtest.Load(t, common+c.source)
 			compareShares(t, "solver", sharesByLabel(solveCauses(t, sys)), want, 0.001)
 			simulated := simulateCauses(t, sys, "site", Options{Seed: 1, Runs: 4})
 			compareShares(t, "simulator", sharesByLabel(simulated), want, 0.005)

@@ -13,6 +13,7 @@ import (
 	"nines/model/modeltest"
 	"nines/model/modeltest/reference"
 	"nines/montecarlo"
+	"nines/montecarlo/internal/simtest"
 )
 
 // shopDesign is a small design with frequent failures. Features fill in the slots in angle brackets. A slot that no
@@ -200,7 +201,7 @@ var onlyUnavailability = []model.Measure{model.Unavailability}
 
 // loadPair loads a model, and keeps only its first target.
 func loadPair(t *testing.T, text string) *model.System {
-	sys := montecarlo.Load(t, text)
+	sys := simtest.Load(t, text)
 	sys.Targets = sys.Targets[:1]
 	return sys
 }

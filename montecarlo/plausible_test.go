@@ -7,6 +7,7 @@ import (
 
 	"nines/model/modeltest"
 	"nines/montecarlo"
+	"nines/montecarlo/internal/simtest"
 )
 
 // TestSound checks that the results for random models pass modeltest.Sound, with either method and however early the
@@ -15,7 +16,7 @@ func TestSound(t *testing.T) {
 	modeltest.SkipUnlessLong(t)
 	for seed := range uint64(3 * modeltest.Constructs) {
 		text := modeltest.Random(seed, modeltest.Telling{})
-		sys := montecarlo.Load(t, text)
+		sys := simtest.Load(t, text)
 		for _, method := range []montecarlo.Method{montecarlo.Plain, montecarlo.Rare} {
 			t.Run(fmt.Sprint(seed, "/", method), func(t *testing.T) {
 				runs := 1 + 49*int(seed%2)

@@ -8,7 +8,7 @@ import (
 	"nines/model/analytic"
 	"nines/model/dist"
 	"nines/model/modeltest"
-	"nines/montecarlo"
+	"nines/montecarlo/internal/simtest"
 )
 
 // TestReducedServiceRestarts checks that each failover starts a full new period of reduced service, even if the failover
@@ -39,7 +39,7 @@ func TestPlannedSwitchHasFullService(t *testing.T) {
 // TestSolvedReducedService checks the solver against a formula, for two identical standbys in series beside an unrelated
 // service. It also checks that the downtime is charged to the reduced service, and not to the member under repair.
 func TestSolvedReducedService(t *testing.T) {
-	sys := montecarlo.Load(t, `service unrelated { fails every 1y repair 1h }
+	sys := simtest.Load(t, `service unrelated { fails every 1y repair 1h }
 		component a[2] { fails every 90h repair 10h }
 		component b[2] { never fails }
 		standby left { a[1], b[1]  serves 40% for 5h  returns }
@@ -83,7 +83,7 @@ func TestReducedServiceInSpecialStandbys(t *testing.T) {
 		"standby db { a, b  detect hb  switch 1m  serves 30% for 2h }",
 		"standby db { a, b  detect hb  switch 1m  serves 30% for 2h  fenced }",
 	} {
-		sys := montecarlo.Load(t, parts+standby)
+		sys := simtest.Load(t, parts+standby)
 		for _, n := range sys.Nodes {
 			if n.Waiting != nil && n.Waiting.By != "" { // the interpreter needs an exponential detection time
 				n.Waiting.Detect = dist.Exponential{MeanTime: n.Waiting.Detect.Mean()}
@@ -113,7 +113,7 @@ func TestStartDependencyWithPriorities(t *testing.T) {
 	`
 	var down []float64
 	for _, registry := range []string{"runs node x 2  up at 90%", "runs all of node x 2", "runs node x 2"} {
-		sys := montecarlo.Load(t, shared+"service registry { "+registry+" }")
+		sys := simtest.Load(t, shared+"service registry { "+registry+" }")
 		results, _, err := analytic.Evaluate(t.Context(), sys, analytic.Options{Targets: []string{"pod"}})
 		if err != nil {
 			t.Fatal(err)

@@ -11,6 +11,7 @@ import (
 
 	"nines/model"
 	"nines/model/modeltest"
+	"nines/montecarlo/internal/simtest"
 )
 
 // A mixer writes random models that combine `tolerates`, inspections, aging, scheduled maintenance and failover.
@@ -103,7 +104,7 @@ func (c comparison) differs() bool { return !(math.Log(c.high.Value/c.low.Value)
 // hours only. Nothing in the model depends on the time of the week, so the hours must not change the unavailability.
 func compareMethods(t *testing.T, text string, seed uint64, events int) (found []comparison, byBoth bool) {
 	run := func(text, target string, method Method) *model.Result {
-		r, err := Simulate(t.Context(), Load(t, text), Options{
+		r, err := Simulate(t.Context(), simtest.Load(t, text), Options{
 			Events:     int64(events),
 			Seed:       seed,
 			Confidence: 0.999,

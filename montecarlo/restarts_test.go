@@ -8,6 +8,7 @@ import (
 	"nines/model"
 	"nines/model/analytic"
 	"nines/model/modeltest"
+	"nines/montecarlo/internal/simtest"
 )
 
 // TestRareFailureFromFirstMember checks that the simulated MTTF of two standbys with unlike members has a narrow
@@ -30,7 +31,7 @@ standby site { east, west  switch 0s succeeds 60% else 30m }
 system s = site`,
 	} {
 		t.Run(name, func(t *testing.T) {
-			sys := Load(t, text)
+			sys := simtest.Load(t, text)
 			exact, _, err := analytic.Evaluate(context.Background(), sys, analytic.Options{Targets: []string{"s"}})
 			if err != nil {
 				t.Fatal(err)
@@ -53,7 +54,7 @@ system s = site`,
 // with one worker and with three. The auxiliary studies share their workers' state with the other studies, and must
 // leave none of it behind.
 func TestAuxiliaryStudiesWithAnyWorkers(t *testing.T) {
-	sys := Load(t, `
+	sys := simtest.Load(t, `
 component small { fails every 30d repair 1h }
 component large { fails every 30d repair 4h }
 service east { needs any of small x 3 }

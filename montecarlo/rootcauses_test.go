@@ -8,6 +8,7 @@ import (
 
 	"nines/model"
 	"nines/model/analytic"
+	"nines/montecarlo/internal/simtest"
 )
 
 // solveCauses returns the solver's result for the target "site", with its causes.
@@ -62,7 +63,7 @@ func TestRootCauses(t *testing.T) {
 	for _, deploys := range []string{"", "deploys 1/w bad 2% detect 10m rollback 10m"} {
 		for detect, cost := range detections {
 			t.Run(detect+" "+deploys, func(t *testing.T) {
-				sys := Load(t, fmt.Sprintf(`
+				sys := simtest.Load(t, fmt.Sprintf(`
 					domain east { fails every 1000d repair 4h }
 					component quick in east { fails every 200d repair 10m }
 					component spare { fails every 100y repair 1m }
@@ -138,7 +139,7 @@ func TestRootCausesOfDesigns(t *testing.T) {
 	}
 	for name, design := range designs {
 		t.Run(name, func(t *testing.T) {
-			sys := Load(t, parts+design)
+			sys := simtest.Load(t, parts+design)
 			solved := sharesByLabel(solveCauses(t, sys))
 			simulated := sharesByLabel(simulateCauses(t, sys, "site", Options{Seed: 1, Runs: 24}))
 			compareShares(t, "solver", solved, simulated, 0.02)
@@ -153,7 +154,7 @@ func TestRootCausesOfDesigns(t *testing.T) {
 // zone, so each of its outages of 2 hours is an outage of the service. Detection goes on during the first 30 minutes.
 func TestBlockedFailoverCause(t *testing.T) {
 	for detect, blocked := range map[string]float64{"0s": 1, "exponential(mean 30m)": 120.0 / (120 + 30)} {
-		sys := Load(t, fmt.Sprintf(`
+		sys := simtest.Load(t, fmt.Sprintf(`
 			domain east { fails every 1y repair 2h }
 			component primary in east { never fails }
 			component replica { fails every 100d repair 1m }

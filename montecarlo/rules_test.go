@@ -6,6 +6,7 @@ import (
 	"nines/model"
 	"nines/model/modeltest"
 	"nines/montecarlo"
+	"nines/montecarlo/internal/simtest"
 )
 
 // wantWithin simulates the model in text with the given number of runs. It checks that the 99.9% interval of measure m
@@ -13,7 +14,7 @@ import (
 func wantWithin(t *testing.T, text string, runs int, m model.Measure, want float64) {
 	t.Helper()
 	opts := montecarlo.Options{Runs: runs, Measures: []model.Measure{m}, Confidence: 0.999, Seed: 1}
-	found, err := montecarlo.Simulate(t.Context(), montecarlo.Load(t, text), opts)
+	found, err := montecarlo.Simulate(t.Context(), simtest.Load(t, text), opts)
 	if err != nil {
 		t.Fatal(err)
 	}

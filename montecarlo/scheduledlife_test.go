@@ -5,13 +5,14 @@ import (
 	"testing"
 
 	"nines/model"
+	"nines/montecarlo/internal/simtest"
 )
 
 // TestLivesEndingOnSchedule checks that, with each of eight seeds, Decide fails an MTTF requirement just below the
 // maintenance interval. Most lives end exactly at the first maintenance, so a few runs often show no variance at all.
 // The rare earlier failures must still be allowed for.
 func TestLivesEndingOnSchedule(t *testing.T) {
-	sys := Load(t, `
+	sys := simtest.Load(t, `
 component a { fails every 1y repair 1h  maintenance every 1mo for 20m }
 service s { needs a tolerates 5m }
 require s.mttf >= 30d

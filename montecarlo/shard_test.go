@@ -13,6 +13,7 @@ import (
 
 	"nines/model"
 	"nines/model/modeltest"
+	"nines/montecarlo/internal/simtest"
 	"nines/montecarlo/internal/stats"
 )
 
@@ -33,10 +34,10 @@ func shards(t *testing.T, sys *model.System, o Options, n int) [][]byte {
 
 // hopeful returns a system with one target that never fails and one that does, and options that ask for windows.
 func hopeful() (*model.System, Options) {
-	b := newBuilder()
-	b.target("never", b.one(byLaw(fixed(100*hour), fixed(hour))))
-	b.sys.Nodes[0].Part = b.part(model.None)
-	sys := b.target("often", b.one(byLaw(fixed(100*hour), fixed(hour))))
+	b := simtest.NewBuilder()
+	b.Target("never", b.One(simtest.ByLaw(simtest.Fixed(100*hour), simtest.Fixed(hour))))
+	b.Sys.Nodes[0].Part = b.Part(model.None)
+	sys := b.Target("often", b.One(simtest.ByLaw(simtest.Fixed(100*hour), simtest.Fixed(hour))))
 	return sys, Options{Runs: 300, Windows: []float64{day}}
 }
 

@@ -5,37 +5,26 @@ import (
 	"testing"
 
 	"nines/model"
+	"nines/montecarlo/internal/simtest"
 )
-
-// shock adds a shock with the mean interval every. It fails each of the parts with the probability each.
-func (b *builder) shock(every, repair, each float64, parts ...int) {
-	k := model.Shock{Parts: parts, Each: model.ProbOf(each), Strikes: []model.Strike{{Every: exponential(every)}}}
-	for _, i := range parts {
-		p := &b.sys.Parts[i]
-		k.Strikes[0].Modes = append(k.Strikes[0].Modes, len(p.Modes))
-		p.Modes = append(p.Modes, stop(every/each, repair))
-		p.Automaton = model.NewAutomaton(p.Modes)
-	}
-	b.sys.Shocks = append(b.sys.Shocks, k)
-}
 
 // TestShock compares shocks and common causes with closed forms. The pair fails only through shocks, and its parts are
 // repaired ten times as fast as shocks occur. Its states with two, one and no parts up then have probabilities in the
 // ratio 1 : 0.1 : 0.055. The twins are static parts with a common cause.
 func TestShock(t *testing.T) {
-	b := newBuilder()
-	both := []int{b.part(model.None), b.part(model.None)}
-	b.shock(100*hour, 10*hour, 1, both...)
-	b.target("pair", b.atLeast(1, b.leaf(both[0]), b.leaf(both[1])))
-	alone := b.part(model.None)
-	b.shock(100*hour, 10*hour, 0.25, alone)
-	b.target("one", b.leaf(alone))
-	cause := b.static(model.ProbOf(0.8))
-	twins := []int{b.static(model.ProbOf(0.9)), b.static(model.ProbOf(0.9))}
+	b := simtest.NewBuilder()
+	both := []int{b.Part(model.None), b.Part(model.None)}
+	b.Shock(100*hour, 10*hour, 1, both...)
+	b.Target("pair", b.AtLeast(1, b.Leaf(both[0]), b.Leaf(both[1])))
+	alone := b.Part(model.None)
+	b.Shock(100*hour, 10*hour, 0.25, alone)
+	b.Target("one", b.Leaf(alone))
+	cause := b.Static(model.ProbOf(0.8))
+	twins := []int{b.Static(model.ProbOf(0.9)), b.Static(model.ProbOf(0.9))}
 	for _, i := range twins {
-		b.sys.Parts[i].Causes = []int{cause}
+		b.Sys.Parts[i].Causes = []int{cause}
 	}
-	sys := b.target("twins", b.atLeast(1, b.leaf(twins[0]), b.leaf(twins[1])))
+	sys := b.Target("twins", b.AtLeast(1, b.Leaf(twins[0]), b.Leaf(twins[1])))
 	r, err := Simulate(context.Background(), sys, Options{Until: 0.02, Confidence: 0.999, Seed: 1})
 	if err != nil {
 		t.Fatal(err)
@@ -52,10 +41,10 @@ func TestShock(t *testing.T) {
 
 // TestShockState checks that a saved state keeps shocks as the causes of outages.
 func TestShockState(t *testing.T) {
-	b := newBuilder()
-	both := []int{b.part(model.None), b.part(model.None)}
-	b.shock(100*hour, 10*hour, 1, both...)
-	sys := b.target("pair", b.atLeast(1, b.leaf(both[0]), b.leaf(both[1])))
+	b := simtest.NewBuilder()
+	both := []int{b.Part(model.None), b.Part(model.None)}
+	b.Shock(100*hour, 10*hour, 1, both...)
+	sys := b.Target("pair", b.AtLeast(1, b.Leaf(both[0]), b.Leaf(both[1])))
 	o := Options{Runs: 200, Windows: []float64{30 * day}, Seed: 1}
 	state, err := Shard(context.Background(), sys, o, 0, 1)
 	if err != nil {

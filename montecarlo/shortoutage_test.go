@@ -5,6 +5,7 @@ import (
 
 	"nines/model"
 	"nines/model/modeltest"
+	"nines/montecarlo/internal/simtest"
 )
 
 // TestShortOutages checks that outages of a microsecond are measured correctly next to repairs that take years, with
@@ -17,17 +18,17 @@ func TestShortOutages(t *testing.T) {
 		group bool
 		want  string
 	}{
-		{stop(33*day, 5*model.Year), false, "plain"},
-		{stop(33*day, 5*model.Year), true, "plain"},
-		{stop(50*model.Year, 5*model.Year), false, "excursions"},
-		{stop(50*model.Year, 10*day), true, "excursions"},
+		{simtest.Stop(33*day, 5*model.Year), false, "plain"},
+		{simtest.Stop(33*day, 5*model.Year), true, "plain"},
+		{simtest.Stop(50*model.Year, 5*model.Year), false, "excursions"},
+		{simtest.Stop(50*model.Year, 10*day), true, "excursions"},
 	} {
-		b := newBuilder()
-		often, slow := b.one(stop(every, short)), b.one(c.slow)
+		b := simtest.NewBuilder()
+		often, slow := b.One(simtest.Stop(every, short)), b.One(c.slow)
 		if c.group {
-			often = b.standby(atOnce(1), []int{often})
+			often = b.Standby(atOnce(1), []int{often})
 		}
-		sys := b.target("often", b.atLeast(1, often, b.series(often, slow)))
+		sys := b.Target("often", b.AtLeast(1, often, b.Series(often, slow)))
 		opts := Options{Runs: 150, Confidence: 0.999, Seed: 1}
 		if c.want != "plain" {
 			opts.Method = Rare

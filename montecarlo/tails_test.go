@@ -6,8 +6,7 @@ import (
 	"testing"
 
 	"nines/model"
-	"nines/model/dist"
-	"nines/montecarlo/internal/engine"
+	"nines/montecarlo/internal/simtest"
 )
 
 // TestLongRepairs checks that rare-event simulation converges when most outages happen during a few very long repairs.
@@ -17,7 +16,7 @@ func TestLongRepairs(t *testing.T) {
 		"30m": {model.Unavailability: 4.5676e-6, model.Outages: 4.6074e-4},
 		"1h":  {model.Unavailability: 1.1782e-6},
 	} {
-		sys := Load(t, fmt.Sprintf(`
+		sys := simtest.Load(t, fmt.Sprintf(`
 component db { fails every 60d repair lognormal(median %s, p99 24h) }
 crew ops x 1 { repairs db }
 system s = any of db x 3`, median))
@@ -33,21 +32,12 @@ system s = any of db x 3`, median))
 // of the unavailability and the outage rate must contain the closed forms, which depend only on the mean times.
 func TestLongRepairsAlone(t *testing.T) {
 	for _, repair := range []string{"lognormal(mean 2h, cv 6)", "weibull(shape 0.3, mean 2h)"} {
-		sys := Load(t, "component db { fails every 998h repair "+repair+" }\nsystem s = any of db x 3")
+		sys := simtest.Load(t, "component db { fails every 998h repair "+repair+" }\nsystem s = any of db x 3")
 		r := simulate(t, sys, Options{Runs: 60, Seed: 1, Confidence: 0.999, Measures: steadyMeasures})
 		const down = 0.002
 		holds(t, &r.Results[0], map[model.Measure]float64{
 			model.Unavailability: math.Pow(down, 3),
 			model.Outages:        3 * math.Pow(down, 3) / (2 * hour) * model.Year,
 		})
-	}
-}
-
-// TestLightTailsAreNotBiased checks that distributions without a heavy tail get no importance sampling.
-func TestLightTailsAreNotBiased(t *testing.T) {
-	for _, law := range []dist.Law{exponential(hour), dist.Fixed{Time: hour}, dist.Uniform{High: hour}} {
-		if engine.NewTail(law, math.Inf(1), 3) != nil {
-			t.Errorf("%v is drawn with a bias", law)
-		}
 	}
 }

@@ -12,6 +12,7 @@ import (
 	"nines/model/analytic"
 	"nines/model/markov"
 	"nines/montecarlo"
+	"nines/montecarlo/internal/simtest"
 )
 
 // A byHand is a Markov chain written out by hand. It maps each state's name to its successors and their rates per hour.
@@ -94,7 +95,7 @@ func TestTakeoversByHand(t *testing.T) {
 		{"plain", "component p { fails every 20h repair 6h }\nstandby g { p x 2 detect 3h switch 2h }", plain, answers, 0},
 	} {
 		t.Run(test.name, func(t *testing.T) {
-			sys := montecarlo.Load(t, test.text+"\nsystem s = g\n")
+			sys := simtest.Load(t, test.text+"\nsystem s = g\n")
 			want := test.down
 			if test.chain != nil {
 				want = 1 - test.chain.share(t, test.up)

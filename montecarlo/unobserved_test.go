@@ -7,6 +7,7 @@ import (
 	"nines/model"
 	"nines/model/dist"
 	"nines/model/modeltest"
+	"nines/montecarlo/internal/simtest"
 )
 
 // TestSeldom uses a pair in which one part fails once in a million years and stays down for weeks. Branches must begin
@@ -15,21 +16,21 @@ import (
 // must be plain simulation.
 func TestSeldom(t *testing.T) {
 	seldom := 1e6 * model.Year
-	for _, every := range []dist.Law{sure(dist.NewWeibullMean(2, seldom)), dist.Fixed{Time: seldom}} {
-		often := byLaw(exponential(model.Year), dist.Fixed{Time: hour})
-		sys, unavailability, _ := alternatives(often, byLaw(every, exponential(model.Year/10)))
+	for _, every := range []dist.Law{simtest.Sure(dist.NewWeibullMean(2, seldom)), dist.Fixed{Time: seldom}} {
+		often := simtest.ByLaw(simtest.Exponential(model.Year), dist.Fixed{Time: hour})
+		sys, unavailability, _ := alternatives(often, simtest.ByLaw(every, simtest.Exponential(model.Year/10)))
 		r := simulate(t, sys, Options{Runs: 128, Seed: 1, Method: Rare, Confidence: 0.999})
 		v, _ := r.Results[0].Find(model.Unavailability)
 		if len(r.Diagnostics) > 0 || !(v.Low <= unavailability && unavailability <= v.High && v.High < 2*v.Low) {
 			t.Errorf("%v: got %+v, want %g; notes %v", every, v, unavailability, r.Diagnostics)
 		}
 	}
-	b := newBuilder()
-	for _, every := range []dist.Law{sure(dist.NewWeibullMean(2, 30*day)), dist.Fixed{Time: 2000 * model.Year}} {
-		b.one(byLaw(every, exponential(hour)))
+	b := simtest.NewBuilder()
+	for _, every := range []dist.Law{simtest.Sure(dist.NewWeibullMean(2, 30*day)), dist.Fixed{Time: 2000 * model.Year}} {
+		b.One(simtest.ByLaw(every, simtest.Exponential(hour)))
 	}
-	b.crew(1, 0, 1)
-	sys := b.target("s", b.atLeast(1, 0, 1))
+	b.Crew(1, 0, 1)
+	sys := b.Target("s", b.AtLeast(1, 0, 1))
 	r := simulate(t, sys, Options{Runs: 3, Events: 1e6, Seed: 1, Method: Rare})
 	if !slices.ContainsFunc(r.Diagnostics, func(d model.Diagnostic) bool { return d.Code == "N223" }) {
 		t.Errorf("no note that something was not met: %v", r.Diagnostics)
@@ -48,8 +49,8 @@ func TestUnmet(t *testing.T) {
 		{1e6 * model.Year, 100 * model.Year},
 		{1e5 * model.Year, 1e7 * model.Year},
 	} {
-		b := newBuilder()
-		sys := b.target("s", b.series(b.one(stop(day, minute)), b.one(stop(c.every, c.repair))))
+		b := simtest.NewBuilder()
+		sys := b.Target("s", b.Series(b.One(simtest.Stop(day, minute)), b.One(simtest.Stop(c.every, c.repair))))
 		up := 1 / (1 + minute/day) / (1 + c.repair/c.every)
 		r := simulate(t, sys, Options{Runs: 30, Seed: 1, Method: Plain, Confidence: 0.999})
 		modeltest.Sound(t, sys, sys.Mission, r.Results)

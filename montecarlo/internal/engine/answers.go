@@ -92,7 +92,7 @@ const rowCacheSize = 1 << 15
 func newAnswers(p *Program) *answers {
 	a := &answers{
 		Evaluators: []*graph.Evaluator{graph.NewEvaluator(p.Graph)},
-		observers:  p.NewObservers(),
+		observers:  p.newObservers(),
 		buffers:    p.Buffers,
 		Ledgers:    newLedgers(p.Sys),
 		rowCache:   make([]knownAnswer, rowCacheSize),
@@ -214,7 +214,7 @@ func (a *answers) refresh() int32 {
 
 // read updates a.observers[t] from the evaluators, and adjusts a.hashes[t] and a.hash to match.
 func (a *answers) read(t int32) {
-	a.observers[t].Read(a.Evaluators)
+	a.observers[t].read(a.Evaluators)
 	hash := a.observers[t].hash()
 	a.hash += hash - a.hashes[t] // replace this target's term in the sum
 	a.hashes[t] = hash
@@ -225,7 +225,7 @@ func (x *Process) CurrentRow() int32 {
 	if x.timeDependent { // buffers or the time of the week matter too, and the hash does not cover them
 		return x.currentRowInTime()
 	}
-	return x.rowOf(x.StateHash)
+	return x.rowOf(x.stateHash)
 }
 
 // cacheEntry returns the cache entry for the state with the given key. The entry may be empty or hold another state.
@@ -279,7 +279,7 @@ func (x *Process) syncStructure() {
 			isSingleComponent := spec.Part != model.None
 			switch {
 			case isCountedStandby:
-				ev.SetGroup(r.Counted.node, r.Counted.Outcome(joint))
+				ev.SetGroup(r.Counted.node, r.Counted.outcome(joint))
 			case isDeploys:
 				ev.SetLiveDeploys(int(spec.Deploys), r.countLiveDeploys(joint))
 			case isSingleComponent:

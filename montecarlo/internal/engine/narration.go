@@ -110,7 +110,7 @@ func (log *EventLog) markIncident(lines []int, end float64, failing [][]Interval
 		// Find the first interval that ends at or after the episode's start.
 		first := sort.Search(len(times), func(i int) bool { return times[i].End >= start })
 		overlaps := first < len(times) && times[first].Begin <= end
-		if !overlaps || !log.DependsOn[t][subject] {
+		if !overlaps || !log.dependsOn[t][subject] {
 			continue
 		}
 		for _, i := range lines {

@@ -185,7 +185,7 @@ func (x *Process) DrawFailure(p *Pool, rate float64) (module, transitionID int32
 // pools holds the pools of a program that every kind of run uses.
 type pools struct {
 	All      Pool   // all modules
-	Ageless  Pool   // the modules other than independent components that age; see aging.go
+	ageless  Pool   // the modules other than independent components that age; see aging.go
 	someAge  bool   // there are such components
 	SetPools []Pool // by set: its modules
 }
@@ -299,7 +299,7 @@ func (x *Process) SetStaticPart(part int, condition model.Condition) {
 	const offset = 1 << 40
 	factor := random.Mix(uint64(part)+offset) | 1
 	previous := x.StaticCondition(part)
-	x.StateHash += (uint64(condition) - uint64(previous)) * factor
+	x.stateHash += (uint64(condition) - uint64(previous)) * factor
 	for _, ev := range x.Answers.Evaluators {
 		ev.SetPart(part, condition)
 	}
@@ -411,10 +411,10 @@ func (x *Process) startAged(module int32) {
 		}
 		if part != previousPart {
 			previousPart = part
-			age = healthyAge.Draw(&x.Stream)
+			age = healthyAge.draw(&x.Stream)
 		}
 		t.Age = age
-		t.remaining = DrawAged(x.Details[m.State].Timers[i].Law, age, &x.Stream)
+		t.remaining = drawAged(x.Details[m.State].Timers[i].Law, age, &x.Stream)
 		t.expiry = x.Now + t.remaining/t.Speed
 	}
 	x.findNextExpiry()

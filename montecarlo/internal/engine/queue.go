@@ -2,35 +2,35 @@ package engine
 
 import "math"
 
-// A WearEntry is the next wear-out failure of a module, that is, its next failure whose rate depends on age.
-type WearEntry struct {
-	Time   float64 // seconds since the start of the run
-	Module int32
+// A wearEntry is the next wear-out failure of a module, that is, its next failure whose rate depends on age.
+type wearEntry struct {
+	time   float64 // seconds since the start of the run
+	module int32
 }
 
-// A WearHeap is a binary heap of entries, the earliest first. The order of entries with equal times is deterministic.
-type WearHeap []WearEntry
+// A wearHeap is a binary heap of entries, the earliest first. The order of entries with equal times is deterministic.
+type wearHeap []wearEntry
 
-// Next returns the time of the earliest entry, or +Inf if the queue is empty.
-func (q WearHeap) Next() float64 {
+// next returns the time of the earliest entry, or +Inf if the queue is empty.
+func (q wearHeap) next() float64 {
 	if len(q) == 0 {
 		return math.Inf(1)
 	}
-	return q[0].Time
+	return q[0].time
 }
 
-// Push adds e to the queue.
-func (q *WearHeap) Push(e WearEntry) {
+// push adds e to the queue.
+func (q *wearHeap) push(e wearEntry) {
 	*q = append(*q, e)
 	q.moveUp(len(*q)-1, e)
 }
 
 // moveUp stores e in the binary min-heap q, whose index i is vacant. It moves the vacancy up past every ancestor with a
 // later time than e, and puts e there.
-func (q WearHeap) moveUp(i int, e WearEntry) {
+func (q wearHeap) moveUp(i int, e wearEntry) {
 	for i > 0 {
 		parent := (i - 1) / 2
-		if q[parent].Time <= e.Time {
+		if q[parent].time <= e.time {
 			break
 		}
 		q[i] = q[parent]
@@ -39,11 +39,11 @@ func (q WearHeap) moveUp(i int, e WearEntry) {
 	q[i] = e
 }
 
-// Pop removes the earliest entry. The queue must not be empty.
+// pop removes the earliest entry. The queue must not be empty.
 //
 // It moves the gap at the root all the way down, and fills it with the last entry. That entry is usually late, so it
 // seldom moves up again.
-func (q *WearHeap) Pop() {
+func (q *wearHeap) pop() {
 	last := len(*q) - 1
 	e := (*q)[last]
 	h := (*q)[:last]
@@ -56,7 +56,7 @@ func (q *WearHeap) Pop() {
 		// Choose the earlier child. Adding 0 or 1 compiles without a branch, which the CPU would mispredict half of the
 		// time. If there is no right child, the left one is compared with itself.
 		right := 0
-		if h[min(child+1, len(h)-1)].Time < h[child].Time {
+		if h[min(child+1, len(h)-1)].time < h[child].time {
 			right = 1
 		}
 		child += right
@@ -66,8 +66,8 @@ func (q *WearHeap) Pop() {
 	h.moveUp(gap, e)
 }
 
-// EventsPerCheck is the number of simulated events between two checks of whether the context has ended.
-const EventsPerCheck = 1 << 14
+// eventsPerCheck is the number of simulated events between two checks of whether the context has ended.
+const eventsPerCheck = 1 << 14
 
 // TimeEpsilon is the relative difference up to which two times count as the same moment, to allow for rounding.
 const TimeEpsilon = 1e-13

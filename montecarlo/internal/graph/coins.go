@@ -167,11 +167,11 @@ func (c *coinFunctions) series(f, g coinFunction) coinFunction {
 // depends on a dependency cycle whose function is not stored. Only model.Structure can evaluate the node then.
 func (ev *Evaluator) function(n int32) coinFunction {
 	s := &ev.Nodes[n]
-	if s.Value.Common != Mixed { // all requests have the same outcome
-		return coinFunction(s.Value.Common)
+	if s.Value.common != mixed { // all requests have the same outcome
+		return coinFunction(s.Value.common)
 	}
 	if s.epoch != ev.coins.epoch { // the stored function is out of date
-		if ev.G.Cycles[ev.G.Nodes[n].Component] != nil { // the node is in a dependency cycle
+		if ev.G.cycles[ev.G.Nodes[n].Component] != nil { // the node is in a dependency cycle
 			return unknownFunction
 		}
 		s.function = ev.compose(n)
@@ -189,7 +189,7 @@ func (ev *Evaluator) function(n int32) coinFunction {
 func (ev *Evaluator) compose(n int32) coinFunction {
 	c := ev.coins
 	node := &ev.G.Nodes[n]
-	isGroupOrNetwork := node.HasOwnState || node.Kind.IsGroup() || node.Kind == model.Connected
+	isGroupOrNetwork := node.hasOwnState || node.kind.IsGroup() || node.kind == model.Connected
 	isStandbyOfServices := node.AnswersAsActive
 	if isGroupOrNetwork && !isStandbyOfServices {
 		return c.independent(node, ev.Nodes[n].Value.Shares)
@@ -197,7 +197,7 @@ func (ev *Evaluator) compose(n int32) coinFunction {
 	// Collect the functions of the children. If the node needs all of them, also combine them in series.
 	var buffer [16]coinFunction // avoids an allocation for up to 16 children
 	children := append(buffer[:0], make([]coinFunction, len(node.Def.Children))...)
-	needsAll := isStandbyOfServices || node.Kind == model.Series || node.Kind == model.Service
+	needsAll := isStandbyOfServices || node.kind == model.Series || node.kind == model.Service
 	all := rightAnswer
 	for i, child := range node.Def.Children {
 		if isStandbyOfServices && !slices.Contains(ev.active[n], i) { // only the active members count
@@ -211,7 +211,7 @@ func (ev *Evaluator) compose(n int32) coinFunction {
 			all = c.series(all, children[i])
 		}
 	}
-	switch node.Kind {
+	switch node.kind {
 	case model.Series, model.Standby:
 		return all
 	case model.Service: // a request must get past bad deploys and the capacity limit

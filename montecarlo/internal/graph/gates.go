@@ -18,7 +18,7 @@ func (ev *Evaluator) value(n int32) value {
 	// A standby of whole services answers as its active members do, except in a split brain or a failover.
 	if node.AnswersAsActive {
 		switch {
-		case ev.GroupOutcomes[n] == model.WrongAnswer: // a split brain
+		case ev.groupOutcomes[n] == model.WrongAnswer: // a split brain
 			return certain(model.WrongAnswer)
 		case len(ev.active[n]) == 0: // a failover is under way
 			return certain(model.NoAnswer)
@@ -27,23 +27,23 @@ func (ev *Evaluator) value(n int32) value {
 	}
 	// The cases overlap, so their order matters. In particular, the general case for groups must come last.
 	switch {
-	case node.HasOwnState: // a standby of components or an electing quorum, whose outcome the simulation has set
-		return ev.Shed(n, model.Always(ev.GroupOutcomes[n]))
-	case node.Kind == model.Leaf:
+	case node.hasOwnState: // a standby of components or an electing quorum, whose outcome the simulation has set
+		return ev.Shed(n, model.Always(ev.groupOutcomes[n]))
+	case node.kind == model.Leaf:
 		return certain(ev.effective[node.Def.Part].Outcome())
-	case node.Kind == model.Series:
+	case node.kind == model.Series:
 		return ev.atLeast(n, len(node.Def.Children))
 	// If no bad deploy or capacity limit stops any request, a service is just its dependencies in series.
-	case node.Kind == model.Service && ev.admitted(n).None == 0:
+	case node.kind == model.Service && ev.admitted(n).None == 0:
 		return ev.atLeast(n, len(node.Def.Children))
-	case node.Kind == model.AtLeast:
+	case node.kind == model.AtLeast:
 		return ev.atLeast(n, node.Def.K)
 	// An Else node has a fallback. It does not need the fallback if its first child succeeds.
-	case node.Kind == model.Else && ev.Nodes[node.Def.Children[0]].Value.Common == model.OK:
+	case node.kind == model.Else && ev.Nodes[node.Def.Children[0]].Value.common == model.OK:
 		return certain(model.OK)
 	case node.isHealthyPool(&s.tally):
 		return certain(model.OK)
-	case node.Kind.IsGroup() || node.Kind == model.Connected:
+	case node.kind.IsGroup() || node.kind == model.Connected:
 		if node.Def.Over != nil { // the members communicate over a network, so the tally depends on its links too
 			s.tally = ev.G.Structure.System.Tally(node.Def, ev.condition)
 		}
@@ -58,19 +58,19 @@ func (ev *Evaluator) atLeast(n int32, k int) value {
 	count := &ev.Nodes[n].childOutcomes // count[mixed] is the number of children whose requests differ in outcome
 	switch {
 	// Too few children can answer at all.
-	case count[model.OK]+count[model.WrongAnswer]+count[Mixed] < int32(k):
+	case count[model.OK]+count[model.WrongAnswer]+count[mixed] < int32(k):
 		return certain(model.NoAnswer)
-	case count[Mixed] == 0 && count[model.WrongAnswer] > 0:
+	case count[mixed] == 0 && count[model.WrongAnswer] > 0:
 		return certain(model.WrongAnswer)
-	case count[Mixed] == 0:
+	case count[mixed] == 0:
 		return certain(model.OK)
 	}
 	node := &ev.G.Nodes[n]
 	// If exactly one more answer is needed and only one child may give it, the node has that child's value. The
 	// shortcut is not used in a dependency cycle.
-	oneChildDecides := count[Mixed] == 1 && count[model.OK] == int32(k-1) && count[model.WrongAnswer] == 0
-	if oneChildDecides && ev.G.Cycles[node.Component] == nil {
-		isMixed := func(child int) bool { return ev.Nodes[child].Value.Common == Mixed }
+	oneChildDecides := count[mixed] == 1 && count[model.OK] == int32(k-1) && count[model.WrongAnswer] == 0
+	if oneChildDecides && ev.G.cycles[node.Component] == nil {
+		isMixed := func(child int) bool { return ev.Nodes[child].Value.common == mixed }
 		children := node.Def.Children
 		return ev.Nodes[children[slices.IndexFunc(children, isMixed)]].Value
 	}
@@ -82,7 +82,7 @@ func (ev *Evaluator) atLeast(n int32, k int) value {
 // (t.Lost). It is a shortcut for the most common case.
 func (n *node) isHealthyPool(t *model.Tally) bool {
 	allUsable := t.Lost == 0 && t.Refusing == 0 && t.Wrong == 0
-	return n.Kind == model.Pool && !n.hasLoad && allUsable && t.Up+t.Stale >= n.Def.K
+	return n.kind == model.Pool && !n.hasLoad && allUsable && t.Up+t.Stale >= n.Def.K
 }
 
 // isFull reports whether node n gives full service, which means that it is up and not degraded. v is its value, and
@@ -95,7 +95,7 @@ func (n *node) isHealthyPool(t *model.Tally) bool {
 //   - Any other node is full if all its requests succeed and it is not overloaded.
 func (ev *Evaluator) isFull(n int32, v value, fullChildren int32) bool {
 	node := &ev.G.Nodes[n]
-	switch node.Kind {
+	switch node.kind {
 	case model.Series, model.Mix, model.Cached, model.Called:
 		return int(fullChildren) == len(node.Def.Children)
 	case model.AtLeast:
@@ -103,7 +103,7 @@ func (ev *Evaluator) isFull(n int32, v value, fullChildren int32) bool {
 	case model.Else:
 		return ev.Nodes[node.Def.Children[0]].Full
 	case model.Service:
-		noBadDeploy := node.deploys == model.None || ev.LiveDeploys[node.deploys] == 0
+		noBadDeploy := node.deploys == model.None || ev.liveDeploys[node.deploys] == 0
 		hard, soft := node.Def.Children, node.Def.Uses
 		allFull := int(fullChildren) == len(hard)+len(soft)
 		requiredShare := node.Def.UpAt // of the requests that must succeed
@@ -132,7 +132,7 @@ func (ev *Evaluator) afterDeploys(rule *model.Node) model.Shares {
 		return s
 	}
 	hits := ev.G.Structure.System.Deploys[rule.Deploys].Hits
-	for range ev.LiveDeploys[rule.Deploys] {
+	for range ev.liveDeploys[rule.Deploys] {
 		s.None += s.OK * hits.P
 		s.OK *= hits.Q
 	}
@@ -167,9 +167,9 @@ func (ev *Evaluator) Overloaded(n int32) bool {
 	}
 	var own model.Shares // the node's shares without its capacity limit
 	switch {
-	case node.HasOwnState:
-		own = model.Always(ev.GroupOutcomes[n])
-	case node.Kind == model.Service:
+	case node.hasOwnState:
+		own = model.Always(ev.groupOutcomes[n])
+	case node.kind == model.Service:
 		own = ev.afterDeploys(node.Def)
 	default:
 		own = node.Def.Group(ev.Nodes[n].tally)

@@ -15,7 +15,7 @@ type Graph struct {
 	Structure *model.Structure
 	Nodes     []node
 	Places    []place // by part
-	Cycles    [][]int // by component: its nodes if it is a dependency cycle, else nil
+	cycles    [][]int // by component: its nodes if it is a dependency cycle, else nil
 
 	Periods       []period // the periods of the week with constant loads
 	NodesWithLoad []int32  // the nodes that have loads
@@ -27,8 +27,8 @@ type Graph struct {
 
 // A node holds the parents of a model.Node, and copies of its most used properties.
 type node struct {
-	Kind            model.NodeKind
-	HasOwnState     bool // it is a standby or electing quorum, and has a state of its own
+	kind            model.NodeKind
+	hasOwnState     bool // it is a standby or electing quorum, and has a state of its own
 	AnswersAsActive bool // it is a standby of whole services, and answers as its active members do
 	hasLoad         bool // its load may exceed its capacity
 	Component       int32
@@ -76,15 +76,15 @@ func New(sys *model.System) *Graph {
 	g := &Graph{
 		Structure: st,
 		Nodes:     make([]node, len(sys.Nodes)),
-		Cycles:    make([][]int, len(st.Components)),
+		cycles:    make([][]int, len(st.Components)),
 		Periods:   newPeriods(st),
 		Lossless:  losslessCopy,
 	}
 	for i := range sys.Nodes {
 		n := &sys.Nodes[i]
 		g.Nodes[i] = node{
-			Kind:            n.Kind,
-			HasOwnState:     sys.Timed(i),
+			kind:            n.Kind,
+			hasOwnState:     sys.Timed(i),
 			AnswersAsActive: sys.Stacked(i),
 			hasLoad:         n.Loads != nil,
 			Component:       int32(st.Component[i]),
@@ -154,7 +154,7 @@ func (g *Graph) rankNodes() {
 			rank++
 		}
 		if g.Structure.Cyclic(c) {
-			g.Cycles[c] = nodes
+			g.cycles[c] = nodes
 		}
 	}
 }
@@ -259,7 +259,7 @@ func (g *Graph) link(i int) {
 		}
 	}
 	addEdges(n.Caches(), anyChange)
-	if g.Nodes[i].HasOwnState && !g.Nodes[i].AnswersAsActive {
+	if g.Nodes[i].hasOwnState && !g.Nodes[i].AnswersAsActive {
 		return
 	}
 	switch {

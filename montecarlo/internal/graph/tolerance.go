@@ -13,8 +13,8 @@ func (ev *Evaluator) UnansweredShare(n int32) float64 {
 func (ev *Evaluator) SetPassedShare(n int32, share float64) {
 	losslessCopy := ev.G.Lossless[n] // a copy of the node in which no call is lost in transit, or else n itself
 	for _, node := range [...]int32{n, losslessCopy} {
-		if old, known := ev.PassedShares[int(node)]; !known || old != share {
-			ev.PassedShares[int(node)] = share
+		if old, known := ev.passedShares[int(node)]; !known || old != share {
+			ev.passedShares[int(node)] = share
 			ev.MarkDirty(ev.G.Nodes[node].Component) // schedule the node for evaluation
 		}
 	}
@@ -25,7 +25,7 @@ func (ev *Evaluator) SetPassedShare(n int32, share float64) {
 // node passes on all failures, or if setPassedShare has not been called for the node.
 func (ev *Evaluator) toleratedShare(n int32) model.Prob {
 	unanswered := ev.UnansweredShare(n)
-	if passed, known := ev.PassedShares[int(n)]; known && passed < unanswered {
+	if passed, known := ev.passedShares[int(n)]; known && passed < unanswered {
 		return model.Prob{P: (unanswered - passed) / unanswered, Q: passed / unanswered}
 	}
 	return model.Prob{Q: 1}
@@ -34,5 +34,5 @@ func (ev *Evaluator) toleratedShare(n int32) model.Prob {
 // passesTail returns the probability that a request succeeds at node n, given that the node's dependency answers it. n
 // must have a recovery tail.
 func (ev *Evaluator) passesTail(n int32) model.Prob {
-	return model.PassesTail(ev.PassedShares[int(n)], ev.UnansweredShare(n))
+	return model.PassesTail(ev.passedShares[int(n)], ev.UnansweredShare(n))
 }

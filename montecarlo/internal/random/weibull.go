@@ -17,7 +17,7 @@ const (
 	mantissaBits   = 7   // the leading bits of a mantissa that select its entry
 
 	// Below this shape, the series of powerTable.of would have a relative error above 1e-14.
-	MinTabulatedShape = 0.25
+	minTabulatedShape = 0.25
 )
 
 // A PowerTable raises numbers to a fixed power.
@@ -34,18 +34,18 @@ var powerTables sync.Map
 // PowerTableFor returns the table for drawing from law, or nil if law is not a Weibull distribution that has one.
 func PowerTableFor(law dist.Law) *PowerTable {
 	weibull, isWeibull := law.(dist.Weibull)
-	if !isWeibull || weibull.Shape < MinTabulatedShape {
+	if !isWeibull || weibull.Shape < minTabulatedShape {
 		return nil
 	}
 	table, known := powerTables.Load(weibull.Shape)
 	if !known {
-		table, _ = powerTables.LoadOrStore(weibull.Shape, NewPowerTable(1/weibull.Shape))
+		table, _ = powerTables.LoadOrStore(weibull.Shape, newPowerTable(1/weibull.Shape))
 	}
 	return table.(*PowerTable)
 }
 
-// NewPowerTable returns the table for a power.
-func NewPowerTable(power float64) *PowerTable {
+// newPowerTable returns the table for a power.
+func newPowerTable(power float64) *PowerTable {
 	t := &PowerTable{power: power}
 	coefficient := 1.0
 	for k := range t.series {

@@ -16,8 +16,8 @@ import (
 // This file estimates quantiles with confidence intervals. Simulation runs add their values, such as the lengths of
 // outages, to a histogram (quantileSketch). The histogram then becomes a curve, from which the quantiles are read.
 
-// A Curve is an empirical distribution function.
-type Curve []step
+// A curve is an empirical distribution function.
+type curve []step
 
 // A step of a curve covers the observed values from low to high.
 type step struct {
@@ -28,14 +28,14 @@ type step struct {
 	count     int64   // the number of values in the step
 }
 
-// Curve returns the empirical distribution function of the values in d.
+// curve returns the empirical distribution function of the values in d.
 //
 // Values from the same run may be correlated, so 1000 values may be worth only 100 independent trials. Each step
 // estimates that number from the variance between runs (design effect: Kish, Survey Sampling, 1965, section 8.2), and
 // reduces it further if there are few runs (Korn and Graubard 1998). The estimate may exceed the number of values. A
 // cap would make the intervals for independent values too wide.
-func (d *QuantileSketch) Curve(confidence float64) Curve {
-	var c Curve
+func (d *QuantileSketch) curve(confidence float64) curve {
+	var c curve
 	var cumulative Bin
 	factor := d.StudentFactor(confidence)
 	for _, b := range d.Sorted() {
@@ -90,8 +90,8 @@ func (d *QuantileSketch) StudentFactor(confidence float64) float64 {
 // KaplanMeier estimates the distribution function of a lifetime (Kaplan and Meier 1958). ended holds the lengths of the
 // lives that ended, and cut holds the lengths of those that were censored. The trials of each step follow from
 // Greenwood's variance (Dorey and Korn 1987). Without censoring, they equal the number of lives.
-func KaplanMeier(ended, cut *QuantileSketch) Curve {
-	var c Curve
+func KaplanMeier(ended, cut *QuantileSketch) curve {
+	var c curve
 	all := float64(ended.Count + cut.Count)
 	atRisk := all
 	alive := 1.0     // the estimated probability of surviving the bins so far
@@ -135,7 +135,7 @@ var Quantiles = [...]float64{0.5, 0.9, 0.95, 0.99}
 // Summarize returns the 50th, 90th, 95th and 99th percentiles of c with confidence intervals. For plotting, it also
 // returns every second percentile, and the 99th, 99.5th and 99.9th. count is the number of observations, mean is the
 // estimate of their mean, and maxValue is the largest possible value.
-func (c Curve) Summarize(count int64, mean Estimate, confidence, maxValue float64) model.Spread {
+func (c curve) Summarize(count int64, mean Estimate, confidence, maxValue float64) model.Spread {
 	const steps = 50
 	var plotted []float64
 	for i := 1; i < steps; i++ {
@@ -151,25 +151,25 @@ func (c Curve) Summarize(count int64, mean Estimate, confidence, maxValue float6
 }
 
 // at estimates the quantile of c for each probability in shares. maxValue is the largest possible value.
-func (c Curve) at(shares []float64, confidence, maxValue float64) []model.Quantile {
+func (c curve) at(shares []float64, confidence, maxValue float64) []model.Quantile {
 	var all []model.Quantile
 	for _, p := range shares {
-		all = append(all, model.Quantile{P: p, Estimate: c.Quantile(p, confidence, maxValue)})
+		all = append(all, model.Quantile{P: p, Estimate: c.quantile(p, confidence, maxValue)})
 	}
 	return all
 }
 
-// Quantile estimates the p-quantile of c. It uses maxValue, the largest possible value, where the observations give no
+// quantile estimates the p-quantile of c. It uses maxValue, the largest possible value, where the observations give no
 // upper limit. The confidence interval comes from the order statistics and the binomial distribution (Hahn and Meeker,
 // Statistical Intervals, 1991, section 5.2).
-func (c Curve) Quantile(p, confidence, maxValue float64) model.Estimate {
+func (c curve) quantile(p, confidence, maxValue float64) model.Estimate {
 	tail := (1 - confidence) / 2
 	value := c.valueAt(p, maxValue)
 	return model.Estimate{Value: value, Low: c.lowerBound(p, tail, value), High: c.upperBound(p, tail, value, maxValue)}
 }
 
 // valueAt returns the observed p-quantile of c, or maxValue if c does not reach the share p.
-func (c Curve) valueAt(p, maxValue float64) float64 {
+func (c curve) valueAt(p, maxValue float64) float64 {
 	// The margin keeps a rounding error from skipping a step whose share is exactly p.
 	i := c.search(func(s *step) bool { return s.share >= p*(1-RoundingMargin) })
 	if i == len(c) {
@@ -188,7 +188,7 @@ func (c Curve) valueAt(p, maxValue float64) float64 {
 
 // lowerBound returns a lower confidence bound on the p-quantile, which is wrong with the probability tail. value is the
 // estimate of that quantile. The result is 0 if the observations give no bound.
-func (c Curve) lowerBound(p, tail, value float64) float64 {
+func (c curve) lowerBound(p, tail, value float64) float64 {
 	if len(c) == 0 {
 		return 0
 	}
@@ -222,7 +222,7 @@ func (c Curve) lowerBound(p, tail, value float64) float64 {
 
 // upperBound returns an upper confidence bound on the p-quantile, which is wrong with the probability tail. value is
 // the estimate of that quantile. The result is maxValue if the observations give no bound.
-func (c Curve) upperBound(p, tail, value, maxValue float64) float64 {
+func (c curve) upperBound(p, tail, value, maxValue float64) float64 {
 	// The upper bound is the first step whose true share is significantly more than p.
 	high := c.search(func(s *step) bool { return s.probBelow(p) < tail })
 	if high == len(c) {
@@ -247,7 +247,7 @@ func (s *step) probBelow(p float64) float64 {
 // lowerBetween returns a lower bound on the p-quantile between steps i and i+1, which is wrong with the probability
 // tail. A value that occurs more than once may be the quantile itself. If either step has several values, the result is
 // therefore the low end of step i.
-func (c Curve) lowerBetween(i int, p, tail float64) float64 {
+func (c curve) lowerBetween(i int, p, tail float64) float64 {
 	a, b := &c[i], &c[i+1]
 	if a.count > 1 || b.count > 1 {
 		return a.low
@@ -257,7 +257,7 @@ func (c Curve) lowerBetween(i int, p, tail float64) float64 {
 
 // upperBetween is like lowerBetween for an upper bound. If either step has several values, the result is the high end
 // of step i+1.
-func (c Curve) upperBetween(i int, p, tail float64) float64 {
+func (c curve) upperBetween(i int, p, tail float64) float64 {
 	a, b := &c[i], &c[i+1]
 	if a.count > 1 || b.count > 1 {
 		return b.high
@@ -280,7 +280,7 @@ func interpolate(a, b *step, p, chance float64) float64 {
 
 // search returns the index of the first step for which holds is true, or len(c) if there is none. Once holds is true
 // for a step, it must be true for all later steps.
-func (c Curve) search(holds func(*step) bool) int {
+func (c curve) search(holds func(*step) bool) int {
 	return sort.Search(len(c), func(i int) bool { return holds(&c[i]) })
 }
 
@@ -298,7 +298,7 @@ type QuantileSketch struct {
 	Runs    int64          // including runs without any value
 	Count   int64          // the number of values
 	Squares int64          // the sum over the runs of N²
-	Bins    map[uint64]Bin // by the leading bits of their values
+	bins    map[uint64]Bin // by the leading bits of their values
 }
 
 // A Bin of a quantileSketch holds the values from low to high.
@@ -336,7 +336,7 @@ func (d *QuantileSketch) Merge(other *QuantileSketch) {
 	d.Runs += other.Runs
 	d.Count += other.Count
 	d.Squares += other.Squares
-	for _, b := range other.Bins {
+	for _, b := range other.bins {
 		d.Put(b)
 	}
 }
@@ -344,25 +344,25 @@ func (d *QuantileSketch) Merge(other *QuantileSketch) {
 // Put merges b into the bin of d that covers its values. It does not update the totals of d.
 func (d *QuantileSketch) Put(b Bin) {
 	key := math.Float64bits(b.Low) >> binBits
-	if old, found := d.Bins[key]; found {
+	if old, found := d.bins[key]; found {
 		b.Low = min(b.Low, old.Low)
 		b.High = max(b.High, old.High)
 		b.Add(&old)
-	} else if d.Bins == nil {
-		d.Bins = map[uint64]Bin{}
+	} else if d.bins == nil {
+		d.bins = map[uint64]Bin{}
 	}
-	d.Bins[key] = b
+	d.bins[key] = b
 }
 
 // Sorted returns the bins of d in ascending order.
 func (d *QuantileSketch) Sorted() []Bin {
-	return slices.SortedFunc(maps.Values(d.Bins), func(a, b Bin) int { return cmp.Compare(a.Low, b.Low) })
+	return slices.SortedFunc(maps.Values(d.bins), func(a, b Bin) int { return cmp.Compare(a.Low, b.Low) })
 }
 
 // Distribution returns the quantiles of the values in d, with confidence intervals. mean is the estimate of their mean,
 // and maxValue is the largest value that is possible.
 func (d *QuantileSketch) Distribution(mean Estimate, confidence, maxValue float64) model.Spread {
-	return d.Curve(confidence).Summarize(d.Count, mean, confidence, maxValue)
+	return d.curve(confidence).Summarize(d.Count, mean, confidence, maxValue)
 }
 
 // SumTolerance is the relative rounding error that is allowed for in a sum of times.

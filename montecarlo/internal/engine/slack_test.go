@@ -1,12 +1,10 @@
-package montecarlo
+package engine
 
 import (
-	"context"
 	"math"
 	"testing"
 
-	"nines/montecarlo/internal/engine"
-	"nines/montecarlo/internal/sampling"
+	"nines/montecarlo/internal/simtest"
 )
 
 // TestSlack checks after each event of a plain run that skipping the evaluator has not changed what the targets
@@ -27,16 +25,12 @@ func TestSlack(t *testing.T) {
 		"component m[3] { fails every 9h repair 1h }\nsystem s = series(2 of m, parallel(m[1], a), 1 of a x 2)",
 		"service s { runs 2 of a x 4  uses t }\nservice t { runs 1 of b x 3 in region.zone }",
 	} {
-		p, err := newProgram(context.Background(), Load(t, components+text))
-		if err != nil {
-			t.Fatal(err)
-		}
-		x := sampling.NewSampler(p)
-		x.BeginRun(engine.FromSteadyState)
+		x := compiled(t, simtest.Load(t, components+text))
+		x.BeginRun(FromSteadyState)
 		skipped := 0
 		for range 5000 {
 			before := x.Events
-			x.Step(&p.Pools.All, math.Inf(1))
+			x.Step(&x.P.Pools.All, math.Inf(1))
 			if !x.TargetsMayDiffer && x.Events > before {
 				skipped++
 			}

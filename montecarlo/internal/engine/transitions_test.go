@@ -1,4 +1,4 @@
-package montecarlo
+package engine
 
 import (
 	"math"
@@ -7,8 +7,7 @@ import (
 	"testing"
 
 	"nines/model/modeltest"
-	"nines/montecarlo/internal/engine"
-	"nines/montecarlo/internal/sampling"
+	"nines/montecarlo/internal/simtest"
 )
 
 // TestReusedFailures simulates random models. In each state that a run meets, the transitions that reuse the failures
@@ -25,24 +24,20 @@ system s = series(warm, pumps)`}
 	}
 	reused := 0
 	for _, text := range texts {
-		p, err := newProgram(t.Context(), Load(t, text))
-		if err != nil {
-			t.Fatal(err)
-		}
-		x := sampling.NewSampler(p)
-		x.BeginRun(engine.FromNewSystem)
+		x := compiled(t, simtest.Load(t, text))
+		x.BeginRun(FromNewSystem)
 		for range 60 {
 			x.Advance(math.Inf(1))
 			for _, m := range x.Modules {
 				table := &x.Tables[m.Rule]
 				joint := x.Details[m.State].Joint
-				var want engine.Draft
-				x.AddClocks(&want, table, joint, table.Running(joint, nil))
-				if got := x.DraftState(table, joint); !sameDraft(got, &want) {
+				var want draft
+				x.addClocks(&want, table, joint, table.Running(joint, nil))
+				if got := x.draftState(table, joint); !sameDraft(got, &want) {
 					t.Fatalf("in the state %v: got %+v, want %+v, in the model\n%s", joint, *got, want, text)
 				}
-				for i, part := range table.Healthy {
-					if part.Reusable && table.Set.HasInitialClocks(joint, i) {
+				for i, part := range table.healthy {
+					if part.reusable && table.Set.HasInitialClocks(joint, i) {
 						reused++
 					}
 				}
@@ -56,21 +51,21 @@ system s = series(warm, pumps)`}
 
 // sameDraft reports whether a and b list the same pending transitions and timers of a state, and agree on whether a
 // recovery is under way.
-func sameDraft(a, b *engine.Draft) bool {
-	sameTimer := func(x, y engine.StateTimer) bool { return reflect.DeepEqual(x, y) }
-	return a.Busy == b.Busy &&
-		slices.Equal(a.Failures, b.Failures) &&
-		slices.Equal(a.Recoveries, b.Recoveries) &&
-		slices.Equal(a.Scheduled, b.Scheduled) &&
-		slices.EqualFunc(a.Timers, b.Timers, sameTimer)
+func sameDraft(a, b *draft) bool {
+	sameTimer := func(x, y StateTimer) bool { return reflect.DeepEqual(x, y) }
+	return a.busy == b.busy &&
+		slices.Equal(a.failures, b.failures) &&
+		slices.Equal(a.recoveries, b.recoveries) &&
+		slices.Equal(a.scheduled, b.scheduled) &&
+		slices.EqualFunc(a.timers, b.timers, sameTimer)
 }
 
 // TestArena checks that the copies from an arena keep their contents, even if one of them is appended to.
 func TestArena(t *testing.T) {
-	var a engine.Arena[int]
+	var a arena[int]
 	var copies [][]int
 	for n := range 100 {
-		copies = append(copies, a.Clone(slices.Repeat([]int{n}, n)))
+		copies = append(copies, a.clone(slices.Repeat([]int{n}, n)))
 	}
 	for _, list := range copies {
 		_ = append(list, -1)

@@ -1,4 +1,4 @@
-package montecarlo
+package stats
 
 import (
 	"math"
@@ -8,15 +8,15 @@ import (
 	"testing"
 
 	"nines/model/modeltest"
-	"nines/montecarlo/internal/stats"
+	"nines/montecarlo/internal/simtest"
 )
 
 // TestDigest compares the quantiles of a sketch with those of the sample itself. It also checks that sketches of parts
 // of the sample, merged in any order, equal the sketch of the whole.
 func TestDigest(t *testing.T) {
 	r := rand.New(rand.NewPCG(1, 2))
-	var whole stats.QuantileSketch
-	var pieces [5]stats.QuantileSketch
+	var whole QuantileSketch
+	var pieces [5]QuantileSketch
 	var sample []float64
 	for run := range 3000 {
 		numbers := make([]float64, r.IntN(4))
@@ -27,7 +27,7 @@ func TestDigest(t *testing.T) {
 		pieces[run%5].Add(slices.Clone(numbers)...)
 		whole.Add(numbers...)
 	}
-	var joined stats.QuantileSketch
+	var joined QuantileSketch
 	for _, i := range r.Perm(5) {
 		joined.Merge(&pieces[i])
 	}
@@ -35,13 +35,13 @@ func TestDigest(t *testing.T) {
 		t.Error("the pieces make another digest than the whole")
 	}
 	slices.Sort(sample)
-	if whole.Count != int64(len(sample)) || len(whole.Bins) > len(sample)/2 {
-		t.Fatalf("got %d numbers in %d bins, want %d in fewer", whole.Count, len(whole.Bins), len(sample))
+	if whole.Count != int64(len(sample)) || len(whole.bins) > len(sample)/2 {
+		t.Fatalf("got %d numbers in %d bins, want %d in fewer", whole.Count, len(whole.bins), len(sample))
 	}
-	c := whole.Curve(0.95)
+	c := whole.curve(0.95)
 	for _, p := range []float64{0.001, 0.1, 0.3, 0.5, 0.7, 0.79, 0.85, 1} {
 		want := sample[int(math.Ceil(p*float64(len(sample))))-1]
-		if got := c.Quantile(p, 0.95, math.Inf(1)).Value; got != want && math.Abs(got-want) > want/1024 {
+		if got := c.quantile(p, 0.95, math.Inf(1)).Value; got != want && math.Abs(got-want) > want/1024 {
 			t.Errorf("the quantile of %g: got %g, want %g", p, got, want)
 		}
 	}
@@ -52,11 +52,11 @@ func TestDigest(t *testing.T) {
 // Each end may lie less than one rank further in.
 func TestOrderStatistics(t *testing.T) {
 	const n = 100
-	var d stats.QuantileSketch
+	var d QuantileSketch
 	for i := range n {
 		d.Add(float64(i + 1))
 	}
-	c := d.Curve(0.95)
+	c := d.curve(0.95)
 	for _, p := range []float64{0.5, 0.9, 0.95, 0.99} {
 		low, high, below := 0.0, math.Inf(1), 0.0
 		for i := 1; i <= n; i++ {
@@ -71,7 +71,7 @@ func TestOrderStatistics(t *testing.T) {
 				high = min(high, float64(i))
 			}
 		}
-		e := c.Quantile(p, 0.95, math.Inf(1))
+		e := c.quantile(p, 0.95, math.Inf(1))
 		if e.Value != n*p || e.Low < low || e.Low >= low+1 || e.High > high || high-e.High >= 1 {
 			t.Errorf("%g: got %+v, want %g in %g to %g", p, e, n*p, low, high)
 		}
@@ -83,16 +83,16 @@ func TestOrderStatistics(t *testing.T) {
 func TestQuantileCalibration(t *testing.T) {
 	n := modeltest.Cases(150, 3000)
 	r := rand.New(rand.NewPCG(1, 2))
-	draw := map[string]func() stats.Curve{
-		"alone": func() stats.Curve {
-			var d stats.QuantileSketch
+	draw := map[string]func() curve{
+		"alone": func() curve {
+			var d QuantileSketch
 			for range 200 {
 				d.Add(r.ExpFloat64())
 			}
-			return d.Curve(0.95)
+			return d.curve(0.95)
 		},
-		"runs": func() stats.Curve {
-			var d stats.QuantileSketch
+		"runs": func() curve {
+			var d QuantileSketch
 			for range 60 {
 				run, own := make([]float64, 1+r.IntN(9)), r.ExpFloat64()
 				for i := range run {
@@ -103,10 +103,10 @@ func TestQuantileCalibration(t *testing.T) {
 				}
 				d.Add(run...)
 			}
-			return d.Curve(0.95)
+			return d.curve(0.95)
 		},
-		"cut": func() stats.Curve {
-			var ended, cut stats.QuantileSketch
+		"cut": func() curve {
+			var ended, cut QuantileSketch
 			for range 300 {
 				if life, end := r.ExpFloat64(), 4*r.Float64(); life <= end {
 					ended.Add(life)
@@ -114,21 +114,21 @@ func TestQuantileCalibration(t *testing.T) {
 					cut.Add(end)
 				}
 			}
-			return stats.KaplanMeier(&ended, &cut)
+			return KaplanMeier(&ended, &cut)
 		},
 	}
 	for _, name := range []string{"alone", "runs", "cut"} {
 		for _, p := range []float64{0.1, 0.5, 0.9} {
 			held, truth := 0, -math.Log1p(-p)
 			for range n {
-				if e := draw[name]().Quantile(p, 0.95, math.Inf(1)); e.Low <= truth && truth <= e.High {
+				if e := draw[name]().quantile(p, 0.95, math.Inf(1)); e.Low <= truth && truth <= e.High {
 					held++
 				}
 			}
 			share := float64(held) / float64(n)
 			t.Logf("%s, quantile %g: %.1f %%", name, p, 100*share)
 			// A coverage of up to 99% is accepted too.
-			if !calibrated(share, n) && !(share > 0.97 && share < 0.99) {
+			if !simtest.Calibrated(share, n) && !(share > 0.97 && share < 0.99) {
 				t.Errorf("%s: the interval of the quantile %g holds it in %.1f %%, want 95", name, p, 100*share)
 			}
 		}
