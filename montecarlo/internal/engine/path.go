@@ -93,7 +93,7 @@ func (x *Process) Step(p *Pool, maxTime float64) bool {
 		x.ExpireDueTimers()
 	}
 	// This equals x.mayContinue(), but avoids the call while no check of the context is due.
-	return (x.Events < x.NextCheck && !x.Stopped) || x.MayContinue()
+	return (x.Events < x.nextCheck && !x.Stopped) || x.MayContinue()
 }
 
 // The current failure rate is normally calculated by subtracting from the initial rate. If the result falls below

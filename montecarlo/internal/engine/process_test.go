@@ -29,7 +29,7 @@ func TestStoppedStep(t *testing.T) {
 	x := compiled(t, sys)
 	x.Reset()
 	x.Stopped = true
-	x.NextCheck = eventsPerCheck
+	x.nextCheck = eventsPerCheck
 	if x.Step(&x.P.Pools.All, math.Inf(1)) {
 		t.Error("the path goes on")
 	}

@@ -71,7 +71,7 @@ func (p *Plan) BeginPlanning(ctx context.Context) *Sampler {
 	if x == nil {
 		x = NewSampler(p)
 	}
-	x.Ctx = ctx
+	x.Attach(ctx)
 	x.Planning = true
 	return x
 }
