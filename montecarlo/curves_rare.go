@@ -42,7 +42,8 @@ func (c *curveStudy) rareFailures(ctx context.Context, t int) (map[int]stats.Est
 	}
 	s.planFreshBranches()
 	s.studies = slices.DeleteFunc(s.studies, func(m *study) bool { return m.kind == stats.Mission }) // c has done plain runs
-	s.MissionEvents = 2 * c.opts.Events                                                              // the studies of all points share them
+	// The studies of all points share these events.
+	s.MissionEvents = 2 * c.opts.Events
 	if err := cmp.Or(s.work(ctx), ctx.Err()); err != nil {
 		return nil, err
 	}

@@ -25,7 +25,12 @@ func TestStationary(t *testing.T) {
 			simtest.ByLaw(weibull, lognormal),
 			simtest.ByLaw(simtest.Exponential(300*hour), simtest.Fixed(10*hour)),
 			simtest.ByLaw(simtest.Sure(dist.NewUniform(0, 400*hour)), simtest.Exponential(5*hour)),
-			{Kind: model.FailSilent, Every: simtest.Fixed(120 * hour), Detect: simtest.Sure(dist.NewUniform(hour, 9*hour)), Repair: lognormal},
+			{
+				Kind:   model.FailSilent,
+				Every:  simtest.Fixed(120 * hour),
+				Detect: simtest.Sure(dist.NewUniform(hour, 9*hour)),
+				Repair: lognormal,
+			},
 		},
 	} {
 		up, down := 0.0, 0.0
@@ -64,7 +69,12 @@ func TestStationary(t *testing.T) {
 func TestAbsorbed(t *testing.T) {
 	b := simtest.NewBuilder()
 	part := b.One(
-		model.Mode{Kind: model.FailByzantine, Every: simtest.Exponential(300 * hour), Detect: simtest.Fixed(hour), Repair: simtest.Exponential(hour)},
+		model.Mode{
+			Kind:   model.FailByzantine,
+			Every:  simtest.Exponential(300 * hour),
+			Detect: simtest.Fixed(hour),
+			Repair: simtest.Exponential(hour),
+		},
 		model.Mode{Kind: model.FailStop, Every: simtest.Fixed(200 * hour)},
 	)
 	r := simulate(t, b.Target("part", part), Options{Runs: 2000, Horizon: day})

@@ -42,7 +42,9 @@ func bridge() *model.System {
 // microservices builds two services with a shared dependency, a soft dependency and a fallback.
 func microservices() *model.System {
 	b := simtest.NewBuilder()
-	auth, db, queue := b.One(simtest.Stop(40*day, 20*minute)), b.One(simtest.Stop(90*day, 45*minute)), b.One(simtest.Stop(60*day, 30*minute))
+	auth := b.One(simtest.Stop(40*day, 20*minute))
+	db := b.One(simtest.Stop(90*day, 45*minute))
+	queue := b.One(simtest.Stop(60*day, 30*minute))
 	psp := b.One(simtest.Stop(hour*0.9995/0.0005, hour))
 	recs := b.One(simtest.Stop(15*day, 2*hour))
 	catalog := b.Service([]int{b.One(simtest.Stop(30*day, 10*minute)), auth, db}, recs)
@@ -67,7 +69,11 @@ func zones() *model.System {
 // threePods builds two pools that need two of three pods, one without retries and one with a retry.
 func threePods() *model.System {
 	b := simtest.NewBuilder()
-	pod := []model.Mode{simtest.Restart(20*day, 30, 2*minute), simtest.Silent(120*day, 15*minute, 5*minute), simtest.Byzantine(400*day, 4*hour, 30*minute)}
+	pod := []model.Mode{
+		simtest.Restart(20*day, 30, 2*minute),
+		simtest.Silent(120*day, 15*minute, 5*minute),
+		simtest.Byzantine(400*day, 4*hour, 30*minute),
+	}
 	b.Target("api", b.Group(model.Pool, 2, 0, b.Fresh(3, pod...)))
 	return b.Target("api-retry", b.Group(model.Pool, 2, 1, b.Fresh(3, pod...)))
 }
@@ -88,7 +94,11 @@ func standbys() *model.System {
 	b.Sys.Mission = model.Year
 	pg := []model.Mode{simtest.Stop(120*day, 25*minute), simtest.Silent(2*model.Year, 10*minute, 15*minute)}
 	b.Target("db", b.Standby(&model.Waiting{
-		Rate: 1, Detect: simtest.Exponential(10), Switch: simtest.Exponential(20), Succeeds: model.ProbOf(0.98), Else: simtest.Exponential(30 * minute),
+		Rate:     1,
+		Detect:   simtest.Exponential(10),
+		Switch:   simtest.Exponential(20),
+		Succeeds: model.ProbOf(0.98),
+		Else:     simtest.Exponential(30 * minute),
 	}, b.Fresh(2, pg...)))
 	return b.Target("spare-cold", b.Standby(&model.Waiting{
 		Detect: simtest.Exponential(30), Switch: simtest.Exponential(2 * minute), Succeeds: model.ProbOf(1),

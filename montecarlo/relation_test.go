@@ -97,7 +97,7 @@ func (c comparison) allowed() float64 {
 }
 
 // differs reports whether the two estimates in c are further apart than their confidence intervals explain. That is so
-// if the logarithm of their ratio is larger than c.allowed(), or is NaN.
+// if the logarithm of their ratio is larger than c.Allowed(), or is NaN.
 func (c comparison) differs() bool { return !(math.Log(c.high.Value/c.low.Value) <= c.allowed()) }
 
 // compareMethods simulates a mixedModel by plain runs, by rare-event simulation if that accepts it, and during working

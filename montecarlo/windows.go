@@ -38,7 +38,7 @@ func (s *study) setWindows(length float64) {
 func (r *record) shareWithin(i int, confidence float64) stats.Estimate {
 	d := &r.downtimes
 	// Windows of the same run are correlated, so they tell less than as many independent windows would. Use the number
-	// of independent windows that would give the same variance. studentFactor lowers that number further if the
+	// of independent windows that would give the same variance. StudentFactor lowers that number further if the
 	// variance itself is estimated from few runs.
 	trials := d.EffectiveTrials(&r.met[i], d.StudentFactor(confidence))
 	successes := d.Share(r.met[i].Count) * trials

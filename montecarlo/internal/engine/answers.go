@@ -14,14 +14,14 @@ import (
 // This file caches how well the targets serve requests in each state of the system. A simulation meets the same states
 // again and again, so it evaluates the dependency graph only for a state whose hash is not in the cache.
 //
-// The result for a state is a row (an [answerRow]), and states with the same result share a row. A run only adds up
-// the time in each row and counts the passages from one row to another. At the end of the run, flushInto converts these
+// The result for a state is a row (an [AnswerRow]), and states with the same result share a row. A run only adds up
+// the time in each row and counts the passages from one row to another. At the end of the run, FlushInto converts these
 // sums to statistics for each target. If draws are biased, the times and counts are weighted by the likelihood ratio.
 
-// answers caches the rows of the states that a [process] has met, and accumulates the time spent in each row.
+// answers caches the rows of the states that a [Process] has met, and accumulates the time spent in each row.
 type answers struct {
-	Evaluators []*graph.Evaluator // indexed by mainEvaluator and, if it is present, unannouncedEvaluator
-	observers  []observer         // by target: reads its targetAnswer from the evaluators
+	Evaluators []*graph.Evaluator // indexed by MainEvaluator and, if it is present, unannouncedEvaluator
+	observers  []observer         // by target: reads its TargetAnswer from the evaluators
 	buffers    []buffer           // the dependencies whose short outages are tolerated
 	Ledgers    []Ledger           // for the targets that count only certain hours or only long outages
 	Causes     *causeLog          // nil unless this run charges downtime to causes
@@ -42,7 +42,7 @@ type answers struct {
 	countedPassages []int32 // the passages with a count in this run
 }
 
-// The indexes of answers.evaluators.
+// The indexes of answers.Evaluators.
 const (
 	MainEvaluator        = 0 // evaluates the system as it is
 	unannouncedEvaluator = 1 // ignores announced maintenance; present only when measuring its downtime
@@ -154,7 +154,7 @@ func (a *answers) isFull() bool {
 	return len(a.Rows)*(1+len(a.observers)) > maxRows || len(a.passages) > maxPassages
 }
 
-// TrimAnswers empties the caches of x.answers if they are full. All their statistics must have been flushed.
+// TrimAnswers empties the caches of x.Answers if they are full. All their statistics must have been flushed.
 func (x *Process) TrimAnswers() {
 	if x.Answers.isFull() {
 		// Bring the evaluators up to date before their cached results are dropped.
@@ -165,7 +165,7 @@ func (x *Process) TrimAnswers() {
 	}
 }
 
-// findOrAddRow returns the index in a.rows of the row for the state that was evaluated last, and adds that row if it is
+// findOrAddRow returns the index in a.Rows of the row for the state that was evaluated last, and adds that row if it is
 // new. It compares rows only by their hashes.
 func (a *answers) findOrAddRow() int32 {
 	hash := a.hash
@@ -303,7 +303,7 @@ func (x *Process) syncStructure() {
 	x.unsynced = x.unsynced[:0]
 }
 
-// spend adds time, in weighted seconds, to a.rows[row]. When a row first gets time in a run, spend appends it to
+// spend adds time, in weighted seconds, to a.Rows[row]. When a row first gets time in a run, spend appends it to
 // a.visitedRows.
 func (a *answers) spend(row int32, time float64) {
 	r := &a.Rows[row]
@@ -424,6 +424,6 @@ func (a *answers) FlushInto(sums []stats.Vector) {
 	a.countedPassages = a.countedPassages[:0]
 }
 
-// DiscardRecorded clears the time and the outages that x.answers has recorded, so that they do not count in x.sums. It
-// overwrites x.windowSums.
+// DiscardRecorded clears the time and the outages that x.Answers has recorded, so that they do not count in x.Sums. It
+// overwrites x.WindowSums.
 func (x *Process) DiscardRecorded() { x.Answers.FlushInto(x.WindowSums) }

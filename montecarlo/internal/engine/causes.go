@@ -18,7 +18,7 @@ import (
 // collects a gauge of one basic event instead (see presence.go).
 type Account struct {
 	Target int32
-	Cause  int32 // index of causeTable.culprits, or unexplained; for a basic event, its number
+	Cause  int32 // index of causeTable.Culprits, or unexplained; for a basic event, its number
 	Gauge  Gauge
 }
 
@@ -78,7 +78,7 @@ func (l *causeLog) ResumeFrom(row int32) {
 	}
 }
 
-// Mark returns the present length of the log, or 0 if l is nil. Pass the result to weighSince or discard to select the
+// Mark returns the present length of the log, or 0 if l is nil. Pass the result to WeighSince or discard to select the
 // charges that were added after this call.
 func (l *causeLog) Mark() int {
 	if l == nil {
@@ -94,10 +94,10 @@ func (l *causeLog) Weigh(from, to int, weight float64) {
 	}
 }
 
-// WeighSince multiplies the downtime of the latest charges by weight. from is a result of l.mark. l may be nil.
+// WeighSince multiplies the downtime of the latest charges by weight. from is a result of l.Mark. l may be nil.
 func (l *causeLog) WeighSince(from int, weight float64) { l.Weigh(from, l.Mark(), weight) }
 
-// Discard removes the latest charges from the log. from is a result of l.mark. l may be nil.
+// Discard removes the latest charges from the log. from is a result of l.Mark. l may be nil.
 func (l *causeLog) Discard(from int) {
 	if l != nil {
 		l.Charges = l.Charges[:from]
@@ -122,7 +122,7 @@ func (l *causeLog) flush() {
 // Spend records that the run has spent a weighted time in the present state. If causes are wanted, it also counts the
 // time toward the causes of the requests that fail in that state.
 //
-// row selects the entry of x.answers.rows for the present state. That entry says how well each target serves requests.
+// row selects the entry of x.Answers.Rows for the present state. That entry says how well each target serves requests.
 func (x *Process) Spend(row int32, time float64) {
 	x.Answers.spend(row, time)
 	if x.Answers.Causes != nil {
@@ -131,7 +131,7 @@ func (x *Process) Spend(row int32, time float64) {
 }
 
 // chargeTime counts a weighted time toward the causes of the requests that fail in the present state. row is the index
-// of the state's entry in x.answers.rows, as for spend. It does nothing if no request fails for a target whose causes
+// of the state's entry in x.Answers.Rows, as for spend. It does nothing if no request fails for a target whose causes
 // are wanted.
 func (x *Process) chargeTime(row int32, time float64) {
 	if d := x.divisionOf(row); d != nil {
@@ -140,7 +140,7 @@ func (x *Process) chargeTime(row int32, time float64) {
 }
 
 // ledgerCharges holds the charges of a target that counts only certain hours or only long outages. The target's
-// [ledger] decides which time counts, and calls these methods:
+// [Ledger] decides which time counts, and calls these methods:
 //
 //  1. add, while an outage lasts
 //  2. enter, once the outage is known to count
@@ -227,7 +227,7 @@ func (all CauseSums) AddRun(charges []charge, sums []stats.Vector) {
 	all.AddTotals(totals, sums)
 }
 
-// AddTotals is addRun for charges that are totaled already.
+// AddTotals is AddRun for charges that are totaled already.
 func (all CauseSums) AddTotals(totals map[Account]float64, sums []stats.Vector) {
 	for to, x := range totals {
 		if x == 0 {
@@ -258,7 +258,8 @@ func (all CauseSums) Merge(other CauseSums) {
 // sampleOf returns the sample that the account's target would have if this account were its only downtime. whole is the
 // target's real sample. The methods that give a confidence interval for a target then also give one for the account.
 //
-// The result has only two statistics: the account's downtime (unservedTime), and the length of a run (simulatedTime).
+// The result has only two statistics: the account's downtime (stats.UnservedTime), and the length of a run
+// (stats.SimulatedTime).
 func (s accountSums) sampleOf(whole stats.Sample) stats.Sample {
 	n := whole.Runs
 	mean := s.Sum / n
@@ -276,8 +277,8 @@ func (s accountSums) sampleOf(whole stats.Sample) stats.Sample {
 	m.Cubes[stats.UnservedTime] = s.sumOfCubes - 3*mean*s.sumOfSquares + 2*mean*mean*s.Sum
 	m.Peak[stats.UnservedTime] = s.peak
 	m.Nonzero[stats.UnservedTime] = s.runs
-	// belowLength counts the runs in which the target was not down the whole time. If there are none, sample.odds gives
-	// only a lower bound. Accounts do not keep this count, so assume that no account filled a whole run.
+	// BelowLength counts the runs in which the target was not down the whole time. If there are none, stats.Sample.Odds
+	// gives only a lower bound. Accounts do not keep this count, so assume that no account filled a whole run.
 	m.BelowLength[stats.UnservedTime] = int(n)
 	whole.Moments = &m
 	return whole

@@ -15,7 +15,7 @@ type meter struct {
 	ofHours, ofBusyHours weekPart
 
 	start, length  float64 // of the last interval
-	time, busyTime float64 // its seconds within hours and within busyHours
+	time, busyTime float64 // its seconds within hours and within BusyHours
 }
 
 func newMeter(t *model.Target) *meter {
@@ -33,7 +33,7 @@ func (m *meter) measure(start, length float64) {
 	m.time = m.ofHours.timeWithin(m.hours, start, length)
 	m.busyTime = m.ofBusyHours.timeWithin(m.BusyHours, start, length)
 	// An interval outside the hours may overlap them by a rounding error. An overlap counts as real if it is longer
-	// than weekTolerance, or if it is more than half of the interval.
+	// than WeekTolerance, or if it is more than half of the interval.
 	if m.time <= min(WeekTolerance, length/2) {
 		m.time = 0
 	}

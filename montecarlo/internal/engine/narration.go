@@ -7,17 +7,19 @@ import (
 	"nines/model"
 )
 
+// This file records the events of a run as lines of a story, and marks those that belong to an incident.
+
 // A line is one event of a story, in words.
 type line struct {
 	Time      float64 // seconds since the start
-	Subject   int32   // what the event is about: a component, a service's deploys, a node or a shock; see subjectName
+	Subject   int32   // what the event is about: a component, a service's deploys, a node or a shock; see SubjectName
 	recovered bool    // the subject has fully recovered after this event
-	Incident  bool    // the event is part of an incident; see markIncidents
+	Incident  bool    // the event is part of an incident; see MarkIncidents
 	What      string
 	Effects   []effect
 }
 
-// Values of line.recovered. For episodes, see markIncidents.
+// Values of line.recovered. For episodes, see MarkIncidents.
 const (
 	endsEpisode      = true
 	continuesEpisode = false
@@ -33,8 +35,8 @@ type effect struct {
 // MaxLines limits the memory that a story takes to a few hundred megabytes.
 var MaxLines = 1 << 21
 
-// narrate adds a line to the story. The arguments become the fields of that [line]. It calls log.overflow if the
-// story then has more than maxLines lines.
+// narrate adds a line to the story. The arguments become the fields of that [line]. It calls log.Overflow if the
+// story then has more than MaxLines lines.
 func (log *EventLog) narrate(subject int, recovered bool, what string) {
 	log.Lines = append(log.Lines, line{Subject: int32(subject), recovered: recovered, What: what})
 	if len(log.Lines) > MaxLines {
@@ -102,7 +104,7 @@ func (log *EventLog) MarkIncidents() {
 	}
 }
 
-// markIncident marks the lines of one episode if that episode is an incident (see markIncidents). end is the time at
+// markIncident marks the lines of one episode if that episode is an incident (see MarkIncidents). end is the time at
 // which the episode ends, and failing is the result of log.failing.
 func (log *EventLog) markIncident(lines []int, end float64, failing [][]Interval) {
 	start, subject := log.Lines[lines[0]].Time, log.Lines[lines[0]].Subject

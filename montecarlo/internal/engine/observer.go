@@ -22,8 +22,8 @@ type observer struct {
 	upAt         float64 // the share of requests that must succeed for the target to be up; 0 means all
 }
 
-// timeRates holds how fast the statistics from downTime to transitLossTime grow in a state, per second. It has the same
-// indexes as a vector.
+// timeRates holds how fast the statistics from stats.DownTime to stats.TransitLossTime grow in a state, per second. It
+// has the same indexes as a vector.
 type timeRates [stats.TransitLossTime + 1]float64
 
 // FailingWithLostCalls returns the share of requests that fail for any reason, including calls lost in transit.
@@ -45,7 +45,7 @@ func (p *Program) newObservers() []observer {
 	return all
 }
 
-// read updates w.targetAnswer from the current state of the evaluators. Calls that are lost in transit count as failed
+// read updates w.TargetAnswer from the current state of the evaluators. Calls that are lost in transit count as failed
 // requests, but do not affect whether the target is up or degraded.
 //
 // If evs includes the unannouncedEvaluator, w.rates counts only the requests that fail because of announced

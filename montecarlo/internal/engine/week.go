@@ -47,8 +47,8 @@ func MeanRepair(shift *model.Shift, length float64) float64 {
 	return mean
 }
 
-// TimeOfWeek returns the seconds from the start of the week to the current moment. x.startInWeek is the time of the
-// week at which the run began, and x.origin+x.now is the time since then.
+// TimeOfWeek returns the seconds from the start of the week to the current moment. x.StartInWeek is the time of the
+// week at which the run began, and x.Origin+x.Now is the time since then.
 func (x *Process) TimeOfWeek() float64 { return withinWeek(x.StartInWeek + x.Origin + x.Now) }
 
 // withinWeek is math.Mod(t, model.Week), but many times faster for the times of a usual run.
@@ -60,7 +60,7 @@ func withinWeek(t float64) float64 {
 	return math.Mod(t, model.Week)
 }
 
-// StartPeriod sets x.period to the period of the week that contains the current moment, and sets a timer for its end.
+// StartPeriod sets x.Period to the period of the week that contains the current moment, and sets a timer for its end.
 func (x *Process) StartPeriod() {
 	periods := x.P.Graph.Periods
 	// The timer of the previous period may have expired slightly early. Look ahead, so as not to find it again.

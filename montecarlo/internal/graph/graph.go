@@ -129,7 +129,7 @@ func New(sys *model.System) *Graph {
 }
 
 // findCountedParts finds the parts that matter only as a member of one group, which just counts its members. For each
-// such part, it sets onlyCounted in g.places, and stores the edge to that group there.
+// such part, it sets OnlyCounted in g.Places, and stores the edge to that group there.
 func (g *Graph) findCountedParts() {
 	for i := range g.Places {
 		at := &g.Places[i]
@@ -217,7 +217,7 @@ func withLosslessCopies(sys *model.System) (*model.System, []int32) {
 		lossless = append(lossless, int32(i))
 	}
 	// A Tolerant node hides short outages of its child. It finds these outages in the child's lossless copy, so it must
-	// be evaluated again when that copy changes. Record the copy in Uses, from which graph.link makes the edge. In any
+	// be evaluated again when that copy changes. Record the copy in Uses, from which Graph.link makes the edge. In any
 	// other node, Uses lists the soft dependencies.
 	for i := range sys.Nodes {
 		if n := &extended.Nodes[i]; n.Kind == model.Tolerant && lossless[i] != int32(i) {

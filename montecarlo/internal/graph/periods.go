@@ -7,6 +7,8 @@ import (
 	"nines/model"
 )
 
+// This file switches the loads of the graph between the periods of the week, such as the peak hours.
+
 // A period is an interval of the week in which all loads are constant.
 type period struct {
 	*model.Structure         // with the loads of this period

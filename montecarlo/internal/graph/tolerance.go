@@ -2,6 +2,9 @@ package graph
 
 import "nines/model"
 
+// This file evaluates the nodes that hide short outages (`tolerates`) or prolong them (`recovers in`). The engine
+// keeps their clocks, and sets the share of failures that each of them passes on.
+
 // UnansweredShare returns the share of requests that the dependency of the Tolerant node n does not answer, not
 // counting calls that are lost in transit.
 func (ev *Evaluator) UnansweredShare(n int32) float64 {
@@ -22,7 +25,7 @@ func (ev *Evaluator) SetPassedShare(n int32, share float64) {
 
 // toleratedShare returns the probability that the Tolerant node n hides a failed request to its dependency. For
 // example, if the dependency fails 40% of requests and the node passes on 10%, the probability is 3/4. It is 0 if the
-// node passes on all failures, or if setPassedShare has not been called for the node.
+// node passes on all failures, or if SetPassedShare has not been called for the node.
 func (ev *Evaluator) toleratedShare(n int32) model.Prob {
 	unanswered := ev.UnansweredShare(n)
 	if passed, known := ev.passedShares[int(n)]; known && passed < unanswered {

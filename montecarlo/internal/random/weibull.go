@@ -10,13 +10,13 @@ import (
 // A Weibull lifetime is a power of an exponential one. The logarithm and the exponential function behind a power take a
 // third of the time of an event, so the simulator looks the power up in tables, one for each shape.
 
-// The range and the resolution of a powerTable.
+// The range and the resolution of a PowerTable.
 const (
 	lowestExponent = -24 // the table covers the numbers from 2^lowestExponent
 	exponents      = 32  // up to 2^(lowestExponent+exponents)
 	mantissaBits   = 7   // the leading bits of a mantissa that select its entry
 
-	// Below this shape, the series of powerTable.of would have a relative error above 1e-14.
+	// Below this shape, the series of PowerTable.Of would have a relative error above 1e-14.
 	minTabulatedShape = 0.25
 )
 

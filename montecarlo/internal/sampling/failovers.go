@@ -33,7 +33,7 @@ const (
 	// if one member causes outages and another causes none, so maxSpread caps it.
 	maxSpread = 1e6
 
-	// minSpread is the smallest spread that is worth a note.
+	// MinSpread is the smallest spread that is worth a note.
 	MinSpread = 1.001
 )
 
@@ -80,7 +80,7 @@ func (p *Plan) BeginPlanning(ctx context.Context) *Sampler {
 // such as downtime, to p.impacts. It also records in p.slowStarts how much the outage rates depend on the active
 // members.
 //
-// Call it after planFailovers, with the same horizon. Rare-event simulation of the steady state does not need this
+// Call it after PlanFailovers, with the same horizon. Rare-event simulation of the steady state does not need this
 // call.
 func (p *Plan) TryOtherMembers(ctx context.Context, horizon float64) {
 	x := p.BeginPlanning(ctx)
@@ -247,7 +247,7 @@ func (p *Plan) lengthenWarmUp(set int, time float64) {
 }
 
 // widenFor widens the confidence intervals for the standbys in slow, which fail over too rarely to be simulated. It
-// stores the widening factor of each target in p.widening, and uses x to try out failures.
+// stores the widening factor of each target in p.Widening, and uses x to try out failures.
 //
 // Suppose that a target has three times as much downtime with the spare active as with the primary. The runs may see
 // only the primary. The steady state is a mixture of the two cases, so a factor of 3 covers it. In general, the factor

@@ -21,7 +21,7 @@ type initiator struct {
 	module         int32    // the state machine in which it occurs
 	clock          int32    // identifies the failure within that module
 	part           int32    // the part that fails, or model.None
-	kind           int32    // shared by replicas (see program.kinds); unique if there is no part
+	kind           int32    // shared by replicas (see engine.Program.Kinds); unique if there is no part
 	rate           float64  // the mean rate, per second
 	meanRecovery   float64  // the mean time until the system is idle again, in seconds
 	unforceableLaw dist.Law // the distribution of the time to failure; set only if canBeForced is false
@@ -32,7 +32,7 @@ type initiator struct {
 // fixed lifetime, for example, does not have.
 func (o *initiator) canBeForced() bool { return o.unforceableLaw == nil }
 
-// listInitiators fills p.initiators, sorted by module and clock, and p.firstInitiator. The initiators are the failures
+// listInitiators fills p.Initiators, sorted by module and clock, and p.firstInitiator. The initiators are the failures
 // of each module's initial state that have a positive, finite rate. They include failures that are paused in that
 // state, such as those of a cold spare.
 func (p *Plan) listInitiators(x *Sampler) {
@@ -72,15 +72,15 @@ func (p *Plan) listInitiators(x *Sampler) {
 	p.firstInitiator = append(p.firstInitiator, int32(len(p.Initiators)))
 }
 
-// noInitiator is the result of initiatorOf for a clock that is not an initiator.
+// noInitiator is the result of InitiatorOf for a clock that is not an initiator.
 const noInitiator = -1
 
-// isInitiator reports whether a module's clock is among p.initiators, the failures that a branch can begin with.
+// isInitiator reports whether a module's clock is among p.Initiators, the failures that a branch can begin with.
 func (p *Plan) isInitiator(module, clock int32) bool {
 	return p.InitiatorOf(module, clock) != noInitiator
 }
 
-// InitiatorOf returns the index in p.initiators of a module's clock, or noInitiator.
+// InitiatorOf returns the index in p.Initiators of a module's clock, or noInitiator.
 func (p *Plan) InitiatorOf(module, clock int32) int32 {
 	all := p.Initiators[p.firstInitiator[module]:p.firstInitiator[module+1]]
 	i := sort.Search(len(all), func(i int) bool { return all[i].clock >= clock })
@@ -124,7 +124,7 @@ func (o *initiatorSampler) at(u float64) int {
 //	1/2  in proportion to the harm that the failure does on its own
 //	1/2  equally for each kind of component
 //
-// p.branching.firstFailure draws the first failure of a branch:
+// p.Branching.firstFailure draws the first failure of a branch:
 //
 //	1/2  in proportion to the rate, which keeps the likelihood ratio at most 2
 //	1/6  in proportion to the rate times the recovery time
@@ -178,7 +178,7 @@ func (p *Plan) chooseInitiators(x *Sampler) {
 	p.Branching.firstFailure = newInitiatorSampler(first)
 }
 
-// estimateCosts sets the expected number of events in a branch, and adds to p.eventCost, the relative cost of an event.
+// estimateCosts sets the expected number of events in a branch, and adds to p.EventCost, the relative cost of an event.
 // Both are averages over the first failure of a branch, which is initiator i with the probability first[i].
 func (p *Plan) estimateCosts(first []float64) {
 	p.Branching.EventsPerBranch = minBranchEvents

@@ -11,7 +11,7 @@ import (
 // Rare-event simulation forces a failure and simulates the recovery from it. Such a detour is called a branch (see
 // branches.go). This file chooses and fires the further failures that a branch forces before the system has recovered.
 
-// hazard returns the current rate, per second, of the wear-out failure with the given clock in a [module]. The rate
+// hazard returns the current rate, per second, of the wear-out failure with the given clock in a module. The rate
 // depends on the age of the component. The result is 0 if the clock is not running as a wear-out failure.
 //
 // A branch does not know the age of an independent component that has not failed yet. For such a component, the rate is
@@ -25,7 +25,7 @@ func (x *Sampler) hazard(module, clock int32) float64 {
 	for i := range m.Timers {
 		if t := &m.Timers[i]; t.Clock == clock && t.IsWearOut {
 			sinceStart := x.Origin + x.Now
-			age := t.Age + t.Speed*(sinceStart-t.Since) // t.age was the age at the time t.since
+			age := t.Age + t.Speed*(sinceStart-t.Since) // t.Age was the age at the time t.Since
 			return t.Speed * x.Details[m.State].Timers[i].Hazard(age)
 		}
 	}
@@ -33,7 +33,7 @@ func (x *Sampler) hazard(module, clock int32) float64 {
 }
 
 // The next failure of a branch is drawn from a mixture of three distributions (failure biasing). These constants are
-// the shares of the first two. The remaining draws use program.byImpact, which favors harmful failures.
+// the shares of the first two. The remaining draws use Plan.byImpact, which favors harmful failures.
 const (
 	fullBiasByRate    = 0.3 // by the true rates, which bounds the likelihood ratio by 3.3
 	fullBiasByPartner = 0.6 // among the parts that back up the failed components, called their partners
@@ -41,7 +41,7 @@ const (
 
 // countRelevantFailures returns the number of current failures that may contribute to an outage.
 //
-// It looks at x.perturbed, the modules that are recovering or have a changed failure rate. A module with several parts,
+// It looks at x.Perturbed, the modules that are recovering or have a changed failure rate. A module with several parts,
 // some of which have failed, counts once for each failed part that has a partner. Any other module counts once.
 func (x *Sampler) countRelevantFailures() (n int) {
 	for _, a := range x.Perturbed {
@@ -100,7 +100,7 @@ func (x *Sampler) appendAllFailedParts(dst []int32) []int32 {
 	for i := range x.Perturbed {
 		module := x.Perturbed[i].Module
 		if part := x.P.Modules[module].Part; part != model.None {
-			// Identical components share their states, so failedParts may name another one of them.
+			// Identical components share their states, so FailedParts may name another one of them.
 			dst = append(dst, part)
 		} else {
 			dst = append(dst, x.Details[x.Modules[module].State].FailedParts...)
@@ -125,7 +125,7 @@ func newFailureMixture(bias float64, hasPartners bool) failureMixture {
 }
 
 // drawPartnerFailure draws one of x.branches.partners, and then one of its failure modes by the downtime that each
-// causes. The transition is noTransition if that partner cannot fail now.
+// causes. The transition is engine.NoTransition if that partner cannot fail now.
 func (x *Sampler) drawPartnerFailure() (module, transitionID int32) {
 	part := x.branches.partners.draw(x.P, &x.Stream)
 	module = x.P.ModuleOf[part]
@@ -138,7 +138,7 @@ func (x *Sampler) drawPartnerFailure() (module, transitionID int32) {
 	return module, first + int32(random.DrawBy(int(count), u, weight))
 }
 
-// chanceInMixture returns the probability that failNext draws the failure x.transitions[transitionID] of a module from
+// chanceInMixture returns the probability that failNext draws the failure x.Transitions[transitionID] of a module from
 // the mixture m. totalRate is the rate of all failures that can occur now.
 func (x *Sampler) chanceInMixture(m failureMixture, module, transitionID int32, totalRate float64) float64 {
 	partners := &x.branches.partners
@@ -165,7 +165,7 @@ const (
 	youngFailures = 0.5  // the probability that a young component fails when it is drawn, at full bias
 )
 
-// fireForced fires the failure x.transitions[transitionID] of a module. The caller must have drawn the failure at its
+// fireForced fires the failure x.Transitions[transitionID] of a module. The caller must have drawn the failure at its
 // mean rate, and must multiply the likelihood ratio of that draw by the result. bias is as for failNext.
 //
 // A wear-out failure is fired only with a probability that depends on its current hazard. If it is not fired, the state
@@ -198,14 +198,14 @@ func (x *Sampler) fireForced(module, transitionID int32, bias float64) float64 {
 	return weight * b.likelihoodRatio
 }
 
-// failuresOf returns the range of x.transitions that holds the failures of part in the current state of its module.
+// failuresOf returns the range of x.Transitions that holds the failures of part in the current state of its module.
 func (x *Sampler) failuresOf(module, part int32) (first, count int32) {
 	m := &x.P.Modules[module]
 	first, all := x.FailuresNow(module)
-	if m.Part != model.None || x.P.Rules[m.Rule].Counted != nil { // partOf gives the same part for all clocks
+	if m.Part != model.None || x.P.Rules[m.Rule].Counted != nil { // PartOf gives the same part for all clocks
 		return first, all
 	}
-	// The clocks of the part are numbered from low to low+clocksPerPart-1, and the failures are sorted by clock.
+	// The clocks of the part are numbered from low to low+engine.ClocksPerPart-1, and the failures are sorted by clock.
 	low := int32(x.P.Rules[m.Rule].Set.Local(int(part))) * engine.ClocksPerPart
 	end := first + all
 	for first < end && x.Transitions[first].Clock < low {
@@ -217,7 +217,7 @@ func (x *Sampler) failuresOf(module, part int32) (first, count int32) {
 	return first, count
 }
 
-// downShare estimates the share of time for which the failures x.transitions[first:first+count] keep a module failed.
+// downShare estimates the share of time for which the failures x.Transitions[first:first+count] keep a module failed.
 // That is the sum of each rate times its mean recovery time. The recovery time is known only for an [initiator], and is
 // taken as 0 for other failures. A millisecond is added to every recovery time, so the result is positive.
 func (x *Sampler) downShare(module, first, count int32) float64 {

@@ -54,7 +54,7 @@ func (p *Plan) OutageRates(impacts []impact) []float64 {
 	return rates
 }
 
-// MaxStartFactor returns the largest result of startFactor for target, which applies right at the start.
+// MaxStartFactor returns the largest result of StartFactor for target, which applies right at the start.
 func (p *Plan) MaxStartFactor(target int) float64 { return p.StartFactor(target, 0) }
 
 // StartFactor returns the factor by which the mean outage rate of target may differ from its steady-state rate, during

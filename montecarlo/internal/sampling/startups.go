@@ -36,7 +36,7 @@ func (p *Plan) behindStarts() []bool {
 }
 
 // favorStartNeeds makes branches begin more often with a failure behind a start dependency. first[i] is the
-// probability that a branch begins with the failure p.initiators[i]. favorStartNeeds moves startShare of the total to
+// probability that a branch begins with the failure p.Initiators[i]. favorStartNeeds moves startShare of the total to
 // the failures behind start dependencies, in proportion to the downtime that each causes. It does nothing if there are
 // no such failures.
 func (p *Plan) favorStartNeeds(first []float64) {

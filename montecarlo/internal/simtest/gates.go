@@ -46,12 +46,16 @@ func GateMembers() *Builder {
 	}
 	b.Group(model.Pool, 1, 0, []int{0, 1})
 	b.Node(model.Node{Kind: model.Called, Children: []int{2}, Call: &model.Call{Retry: 1}})
-	b.Sys.Networks = []model.Network{{Nodes: []int{0, 1}, Links: []model.Link{{Leaf: 3, From: 0, To: 1}}, Loss: model.ProbOf(0.2)}}
+	b.Sys.Networks = []model.Network{{
+		Nodes: []int{0, 1},
+		Links: []model.Link{{Leaf: 3, From: 0, To: 1}},
+		Loss:  model.ProbOf(0.2),
+	}}
 	return b
 }
 
-// ForEachGate runs check in a subtest for each kind of node, with and without overload. The system has one target, whose
-// node is of that kind.
+// ForEachGate runs check in a subtest for each kind of node, with and without overload. The system has one target,
+// whose node is of that kind.
 func ForEachGate(t *testing.T, check func(*testing.T, *model.System)) {
 	for kind := range model.Missing {
 		gate, known := gates[kind]

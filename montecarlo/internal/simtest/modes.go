@@ -15,7 +15,12 @@ func Stop(every, repair float64) model.Mode {
 
 // Silent returns a failure mode that stays unnoticed until it is detected. All times are exponential means.
 func Silent(every, detect, repair float64) model.Mode {
-	return model.Mode{Kind: model.FailSilent, Every: Exponential(every), Detect: Exponential(detect), Repair: Exponential(repair)}
+	return model.Mode{
+		Kind:   model.FailSilent,
+		Every:  Exponential(every),
+		Detect: Exponential(detect),
+		Repair: Exponential(repair),
+	}
 }
 
 // Byzantine is like Silent, but the failed component gives wrong answers.
@@ -28,7 +33,12 @@ func Byzantine(every, detect, repair float64) model.Mode {
 // Restart returns a failure mode in which the component restarts and then resynchronizes. The arguments are the means
 // of exponential times.
 func Restart(every, repair, resync float64) model.Mode {
-	return model.Mode{Kind: model.FailRestart, Every: Exponential(every), Repair: Exponential(repair), Resync: Exponential(resync)}
+	return model.Mode{
+		Kind:   model.FailRestart,
+		Every:  Exponential(every),
+		Repair: Exponential(repair),
+		Resync: Exponential(resync),
+	}
 }
 
 // ByLaw returns a fail-stop mode with the given distributions of lifetime and repair time.

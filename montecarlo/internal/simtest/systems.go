@@ -25,7 +25,11 @@ func WithStandbys(n int, mode model.Mode) *model.System {
 	var stores []int
 	for range n / 2 {
 		stores = append(stores, b.Standby(&model.Waiting{
-			Rate: 1, Detect: Exponential(10), Switch: Exponential(20), Succeeds: model.ProbOf(0.98), Else: Exponential(30 * Minute),
+			Rate:     1,
+			Detect:   Exponential(10),
+			Switch:   Exponential(20),
+			Succeeds: model.ProbOf(0.98),
+			Else:     Exponential(30 * Minute),
 		}, b.Fresh(2, mode)))
 	}
 	return b.Target("all", b.Series(stores...))
@@ -37,8 +41,8 @@ func SpareNodes(k, n int, failure, options string) string {
 		failure, k, n, options)
 }
 
-// SolvableDesign returns a design with a rare region outage and failovers that rarely fail. It also has some of these: a
-// daily peak, on-call hours, service hours, a tolerated dependency, a vendor without a repair time, or a crew.
+// SolvableDesign returns a design with a rare region outage and failovers that rarely fail. It also has some of these:
+// a daily peak, on-call hours, service hours, a tolerated dependency, a vendor without a repair time, or a crew.
 func SolvableDesign(seed uint64) string {
 	r := rand.New(rand.NewPCG(seed, 80))
 	pick := func(choices ...string) string { return choices[r.IntN(len(choices))] }

@@ -46,7 +46,7 @@ func TestOneRun(t *testing.T) {
 	}
 }
 
-// TestProportion compares binomialEstimate with known Clopper-Pearson intervals.
+// TestProportion compares BinomialEstimate with known Clopper-Pearson intervals.
 func TestProportion(t *testing.T) {
 	for _, c := range []struct{ k, n, confidence, low, high float64 }{
 		{0, 10, 0.95, 0, 0.258865548930886},       // 1 - 0.05^(1/10)

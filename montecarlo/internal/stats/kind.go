@@ -2,8 +2,8 @@ package stats
 
 // A Kind says what each run of a study simulates.
 //
-// Some kinds use branches, which are the rare-event method of branches.go. A branch starts while no recovery is under
-// way, forces some failures, and follows the recoveries from them.
+// Some kinds use branches, which are the rare-event method of sampling/branches.go. A branch starts while no recovery
+// is under way, forces some failures, and follows the recoveries from them.
 type Kind uint8
 
 const (
@@ -16,7 +16,7 @@ const (
 	Restarts                   // the mttf, by branches from each choice of the standbys' active members
 )
 
-// Method returns the name under which reports list k: "excursions" for steadyBranches and "plain" for steadyPlain. It
+// Method returns the name under which reports list k: "excursions" for SteadyBranches and "plain" for SteadyPlain. It
 // returns "" for the other kinds, which do not give the steady-state measures.
 func (k Kind) Method() string {
 	switch k {
@@ -31,5 +31,5 @@ func (k Kind) Method() string {
 // IsSteadyState reports whether k is one of the two kinds of study that give the steady-state measures.
 func (k Kind) IsSteadyState() bool { return k == SteadyBranches || k == SteadyPlain }
 
-// Auxiliary reports whether k is freshBranches or restarts, whose results are reported through another study.
+// Auxiliary reports whether k is FreshBranches or restarts, whose results are reported through another study.
 func (k Kind) Auxiliary() bool { return k == FreshBranches || k == Restarts }

@@ -14,7 +14,7 @@ import (
 )
 
 // This file estimates quantiles with confidence intervals. Simulation runs add their values, such as the lengths of
-// outages, to a histogram (quantileSketch). The histogram then becomes a curve, from which the quantiles are read.
+// outages, to a histogram (QuantileSketch). The histogram then becomes a curve, from which the quantiles are read.
 
 // A curve is an empirical distribution function.
 type curve []step
@@ -301,7 +301,7 @@ type QuantileSketch struct {
 	bins    map[uint64]Bin // by the leading bits of their values
 }
 
-// A Bin of a quantileSketch holds the values from low to high.
+// A Bin of a QuantileSketch holds the values from low to high.
 type Bin struct {
 	Low, High            float64
 	Count, Square, Cross int64 // what this bin adds to the sums of C, C² and C·N

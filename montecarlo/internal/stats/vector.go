@@ -1,29 +1,18 @@
 package stats
 
-// These constants index the vector of one run for one SLO, besides simulatedTime.
-const (
-	WindowCount = SimulatedTime + 1 + iota
-	MissedWindows
-	PageCount
-	PageDelay
-	UndatedPages
-	AllowedFailures
-	UnpagedFailures
-)
-
 // These constants index a vector, which holds the statistics that a run collects for one target. The statistics are
 // integrals and counts over the time that the run represents. All times are in seconds.
 const (
 	SimulatedTime = iota // the time of the run
 	DownTime             // the time in which the target is down
 
-	// Time weighted by the share of requests that fail is split between unservedTime and transitLossTime. A period
-	// counts as transitLossTime if requests fail only because calls are lost in transit. Such a call fails at random,
-	// although the service that it calls is up. Every other period counts as unservedTime.
+	// Time weighted by the share of requests that fail is split between UnservedTime and TransitLossTime. A period
+	// counts as TransitLossTime if requests fail only because calls are lost in transit. Such a call fails at random,
+	// although the service that it calls is up. Every other period counts as UnservedTime.
 	UnservedTime
 	WrongAnswerTime     // time weighted by the share of requests that get a wrong answer
 	DegradedTime        // the time in which the target is up but degraded
-	TransitLossTime     // see unservedTime
+	TransitLossTime     // see UnservedTime
 	OutageCount         // transitions from up to down
 	CompleteOutageCount // transitions to a state in which all requests fail
 
@@ -32,7 +21,7 @@ const (
 	FirstOutageCount // the number of first outages; in a plain run, 1 if the target has had an outage and otherwise 0
 
 	// The next two statistics describe the last moment of a run. If 20% of the requests fail at that moment, one of
-	// them is 0.2 * simulatedTime and the other is 0.
+	// them is 0.2 * SimulatedTime and the other is 0.
 	UnservedAtEnd    // used unless lost calls are the only cause
 	TransitLossAtEnd // used if lost calls are the only cause
 
@@ -40,8 +29,8 @@ const (
 	NeverFails    // 1 if the target has not failed and no further event is possible, so it can never fail
 	numStatistics // the number of statistics
 
-	// idleSeconds is the time in which no recovery is under way. Only rare-event runs record it (see runBranchesFrom).
-	// They do not use the statistic unservedAtEnd, so idleSeconds reuses its index.
+	// IdleSeconds is the time in which no recovery is under way. Only rare-event runs record it (see runBranchesFrom).
+	// They do not use the statistic UnservedAtEnd, so IdleSeconds reuses its index.
 	IdleSeconds = UnservedAtEnd
 )
 
@@ -58,3 +47,14 @@ func (v *Vector) Add(other *Vector, times float64) {
 		v[f] += times * other[f]
 	}
 }
+
+// These constants index the vector of one run for one SLO, besides SimulatedTime.
+const (
+	WindowCount = SimulatedTime + 1 + iota
+	MissedWindows
+	PageCount
+	PageDelay
+	UndatedPages
+	AllowedFailures
+	UnpagedFailures
+)

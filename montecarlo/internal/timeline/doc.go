@@ -1,0 +1,6 @@
+// Package timeline simulates one long history of a system, incident by incident.
+//
+// The random numbers of an incident depend on the name of what fails, and not on the order of events (incidents.go).
+// Two versions of a model therefore meet the same incidents. Rare incidents are injected as weighted episodes, and
+// then undone (episodes.go). A pilot run decides how many episodes each source of incidents gets (pilot.go).
+package timeline
