@@ -174,7 +174,7 @@ func (b *builder) buildExpression(x syntax.Expr) model.Node {
 	switch x := x.(type) {
 	case *syntax.Series:
 		n := model.NewNode(model.Series, b.buildItems(x.Items)...)
-		b.latency.sequences[b.Pos(x.Span)] = len(n.Children) == len(x.Items)
+		b.latency.Sequences[b.Pos(x.Span)] = len(n.Children) == len(x.Items)
 		return n
 	case *syntax.Parallel:
 		b.warnRepeatedAlternatives(x)

@@ -50,15 +50,15 @@ func (b *builder) errorNameOf(node int) string {
 // hasOwnErrors reports whether node or its replicas have `errors`.
 func (b *builder) hasOwnErrors(node int) bool {
 	hasErrors := func(node int) bool { return b.errorNameOf(node) != "" }
-	return hasErrors(node) || slices.ContainsFunc(b.latency.services[node].replicas, hasErrors)
+	return hasErrors(node) || slices.ContainsFunc(b.latency.Services[node].Replicas, hasErrors)
 }
 
 // plainDependencies returns the nodes that every request to node reaches without a call, a fallback or a cache.
 func (b *builder) plainDependencies(node int) []int {
 	switch n := &b.sys.Nodes[node]; n.Kind {
 	case model.Service:
-		if service, ok := b.latency.services[node]; ok {
-			return service.dependencies
+		if service, ok := b.latency.Services[node]; ok {
+			return service.Dependencies
 		}
 		return n.Children
 	case model.Series, model.Tolerant:
@@ -97,7 +97,7 @@ func (b *builder) noteDeeperErrors(call int) {
 
 // errorSource returns the name of the declaration whose `errors` a request to node gets without any retry, or "".
 func (b *builder) errorSource(node int) string {
-	for _, source := range append([]int{node}, b.latency.services[node].replicas...) {
+	for _, source := range append([]int{node}, b.latency.Services[node].Replicas...) {
 		if name := b.errorNameOf(source); name != "" && b.sys.Nodes[source].Retry == 0 {
 			return name
 		}

@@ -1,4 +1,4 @@
-package dsl
+package latency
 
 import (
 	"maps"
@@ -96,7 +96,7 @@ func (f *stepFinder) withoutLosses(node int) int {
 // lossStep returns the time of a request that node fails at random.
 func (f *stepFinder) lossStep(node int) int {
 	pool := node
-	if replicas := f.latency.services[node].replicas; len(replicas) == 1 && !f.declaresLatency(node) {
+	if replicas := f.Services[node].Replicas; len(replicas) == 1 && !f.declaresLatency(node) {
 		pool = replicasAt(f.written, replicas[0])[0]
 	}
 	n := &f.written.Nodes[pool]
@@ -136,7 +136,7 @@ func (f *stepFinder) outagesOf(node int) []timedFailure {
 // innerFailuresOf lists the ways in which node fails because of its children.
 func (f *stepFinder) innerFailuresOf(node int) []timedFailure {
 	n := &f.written.Nodes[node]
-	if service, ok := f.latency.services[node]; ok {
+	if service, ok := f.Services[node]; ok {
 		return f.serviceFailures(node, service)
 	}
 	switch n.Kind {
@@ -178,7 +178,7 @@ func (f *stepFinder) innerFailuresOf(node int) []timedFailure {
 }
 
 // serviceFailures is innerFailuresOf for a service. A service with its own latency hides the time of its dependencies.
-func (f *stepFinder) serviceFailures(node int, service writtenService) []timedFailure {
+func (f *stepFinder) serviceFailures(node int, service Service) []timedFailure {
 	var failures []timedFailure
 	for _, child := range f.written.Nodes[node].Children {
 		if n := &f.written.Nodes[child]; n.Kind == model.Leaf && f.written.Parts[n.Part].Kind == model.ServiceItself {
@@ -187,10 +187,10 @@ func (f *stepFinder) serviceFailures(node int, service writtenService) []timedFa
 	}
 	switch {
 	case f.declaresLatency(node):
-	case len(service.replicas) == 0:
-		failures = append(failures, f.sequenceFailures(service.dependencies)...)
+	case len(service.Replicas) == 0:
+		failures = append(failures, f.sequenceFailures(service.Dependencies)...)
 	case f.withoutLosses(node) == node: // otherwise the losses of its pools are its own
-		for _, clause := range service.replicas {
+		for _, clause := range service.Replicas {
 			if replicas := replicasAt(f.written, clause); len(replicas) == 1 {
 				failures = append(failures, f.failuresOf(replicas[0])...)
 			}
@@ -263,7 +263,7 @@ func (f *stepFinder) unansweredShare(part int, h *model.Health) float64 {
 // hasTimeout reports whether a request to node passes a call or a pool with a timeout.
 func (f *stepFinder) hasTimeout(node int) bool {
 	for inner := range walk.Reachable([]int{node}, func(node int) []int { return f.written.Nodes[node].Children }) {
-		if f.latency.timeouts[inner] > 0 || f.written.Nodes[inner].Health.Wait() > 0 {
+		if f.timeouts[inner] > 0 || f.written.Nodes[inner].Health.Wait() > 0 {
 			return true
 		}
 	}

@@ -1,4 +1,4 @@
-package dsl
+package latency
 
 import (
 	"fmt"
@@ -6,7 +6,6 @@ import (
 	"slices"
 
 	"nines/dsl/internal/walk"
-	"nines/dsl/syntax"
 	"nines/model"
 	"nines/model/dist"
 )
@@ -18,50 +17,50 @@ import (
 // room for rough inputs: the same time as a constant and as an exponential mean gives a ratio of 1.44.
 const clearlySlower = 2
 
-// An includer is a service whose latency includes its dependencies.
-type includer struct {
+// An Includer is a service whose latency includes its dependencies.
+type Includer struct {
 	service string
-	source  string   // the service itself, or the replicas that it takes its latency from
+	Source  string   // the service itself, or the replicas that it takes its latency from
 	law     dist.Law // the `answers in` of the source; nil if its latency has several steps
 }
 
-// origin returns a clause that says where the service has its latency from.
-func (c *includer) origin() string {
-	if c.source == c.service {
+// Origin returns a clause that says where the service has its latency from.
+func (c *Includer) Origin() string {
+	if c.Source == c.service {
 		return fmt.Sprintf("`%s` has its own latency", c.service)
 	}
-	return fmt.Sprintf("`%s` takes the latency of `%s`", c.service, c.source)
+	return fmt.Sprintf("`%s` takes the latency of `%s`", c.service, c.Source)
 }
 
 // recordIncluded notes the latencies that the given step of a service includes, if it does not add them up.
 func (f *stepFinder) recordIncluded(node, step int) {
-	service := f.latency.services[node]
-	if f.refusal != nil || !f.declaresLatency(node) && len(service.replicas) == 0 {
+	service := f.Services[node]
+	if f.refusal != nil || !f.declaresLatency(node) && len(service.Replicas) == 0 {
 		return
 	}
 	for len(f.steps[step].Steps) == 1 {
 		step = f.steps[step].Steps[0]
 	}
-	c := &includer{service: f.written.Nodes[node].Name, source: f.steps[step].Name, law: f.steps[step].Law}
+	c := &Includer{service: f.written.Nodes[node].Name, Source: f.steps[step].Name, law: f.steps[step].Law}
 	if c.law == nil {
-		c.source = f.written.NameOf(replicasAt(f.written, service.replicas[0])[0])
+		c.Source = f.written.NameOf(replicasAt(f.written, service.Replicas[0])[0])
 	}
 	f.includers[node] = c
-	included := service.dependencies
+	included := service.Dependencies
 	if f.declaresLatency(node) {
 		included = f.callees(node)
 	}
 	for inner := range walk.Reachable(included, f.callees) {
-		if name := f.declarationAt(inner); name != "" && f.latency.includedIn[name] == nil {
-			f.latency.includedIn[name] = c
+		if name := f.declarationAt(inner); name != "" && f.IncludedIn[name] == nil {
+			f.IncludedIn[name] = c
 		}
 	}
 }
 
 // callees returns the nodes that a request to node may wait for.
 func (f *stepFinder) callees(node int) []int {
-	if service, ok := f.latency.services[node]; ok {
-		return slices.Concat(service.replicas, service.dependencies)
+	if service, ok := f.Services[node]; ok {
+		return slices.Concat(service.Replicas, service.Dependencies)
 	}
 	return calledChildren(f.written, node)
 }
@@ -69,7 +68,7 @@ func (f *stepFinder) callees(node int) []int {
 // declarationAt returns the name of the component or service at node if it has an `answers in`, and otherwise "".
 func (f *stepFinder) declarationAt(node int) string {
 	n := &f.written.Nodes[node]
-	if _, isService := f.latency.services[node]; isService && f.declaresLatency(node) {
+	if _, isService := f.Services[node]; isService && f.declaresLatency(node) {
 		return n.Name
 	}
 	if n.Kind == model.Leaf && f.sys.Answers[f.written.Parts[n.Part].Template] != nil {
@@ -78,35 +77,25 @@ func (f *stepFinder) declarationAt(node int) string {
 	return ""
 }
 
-// A latencyConflict is a dependency that is too slow to be a part of the latency of its caller.
-type latencyConflict struct {
-	caller     *includer
+// A conflict is a dependency that is too slow to be a part of the latency of its caller.
+type conflict struct {
+	caller     *Includer
 	dependency string
 }
 
 // describe returns the texts for model.Latency.
-func (f *stepFinder) describe(c *latencyConflict) (conflict, help string) {
-	conflict = fmt.Sprintf("%s%s, which is too short to include `%s`%s",
-		c.caller.origin(), f.writtenLatency(c.caller.source), c.dependency, f.writtenLatency(c.dependency))
+func (c *conflict) describe(quote func(name string) string) (problem, help string) {
+	problem = fmt.Sprintf("%s%s, which is too short to include `%s`%s",
+		c.caller.Origin(), quote(c.caller.Source), c.dependency, quote(c.dependency))
 	help = fmt.Sprintf("Give `%s` a latency that includes the wait for `%s`, or correct the latency of `%[2]s`. "+
-		"If only some requests wait for it, add their share, such as `hits 5%%`.", c.caller.source, c.dependency)
-	return conflict, help
-}
-
-// writtenLatency returns a space and the `answers in` of a declaration in parentheses, or "" if it has none.
-func (b *builder) writtenLatency(name string) string {
-	for sym := range b.allSymbols() {
-		if clauses := syntax.OfType[*syntax.AnswersIn](sym.clauses()); sym.fullName == name && len(clauses) > 0 {
-			return fmt.Sprintf(" (`%s`)", syntax.Written(clauses[0]))
-		}
-	}
-	return ""
+		"If only some requests wait for it, add their share, such as `hits 5%%`.", c.caller.Source, c.dependency)
+	return problem, help
 }
 
 // A wait is a place at which a request waits.
 type wait struct {
 	node    int
-	caller  *includer // the outermost one on the way to the node; nil if there is none
+	caller  *Includer // the outermost one on the way to the node; nil if there is none
 	timeout float64   // a later answer of the node counts as a failure; infinite if there is no limit
 }
 
@@ -119,18 +108,18 @@ type conflictFinder struct {
 
 // findConflict returns an included latency that would miss q by itself, or that is clearly longer than the latency that
 // includes it. It returns nil if there is none. The steps of the target's node must be known.
-func (f *stepFinder) findConflict(q *model.Requirement, node int) *latencyConflict {
+func (f *stepFinder) findConflict(q *model.Requirement, node int) *conflict {
 	c := &conflictFinder{stepFinder: f, requirement: q, cleared: map[wait]float64{}}
 	return c.find(wait{node: node, timeout: math.Inf(1)}, 1)
 }
 
 // find returns a conflict at or below w, which the given share of all requests reaches.
-func (f *conflictFinder) find(w wait, share float64) *latencyConflict {
+func (f *conflictFinder) find(w wait, share float64) *conflict {
 	if share <= f.cleared[w] {
 		return nil
 	}
 	if name := f.declarationAt(w.node); name != "" && w.caller != nil && f.isTooSlow(f.sys.Answers[name], w, share) {
-		return &latencyConflict{caller: w.caller, dependency: name}
+		return &conflict{caller: w.caller, dependency: name}
 	}
 	f.cleared[w] = share // before the descent, in case of a dependency cycle
 	c := f.findBelow(w, share)
@@ -140,12 +129,12 @@ func (f *conflictFinder) find(w wait, share float64) *latencyConflict {
 	return c
 }
 
-func (f *conflictFinder) findBelow(w wait, share float64) *latencyConflict {
-	if _, isService := f.latency.services[w.node]; isService {
+func (f *conflictFinder) findBelow(w wait, share float64) *conflict {
+	if _, isService := f.Services[w.node]; isService {
 		return f.findInService(w, share)
 	}
 	n := &f.written.Nodes[w.node]
-	for _, timeout := range []float64{f.latency.timeouts[w.node], n.Health.Wait()} {
+	for _, timeout := range []float64{f.timeouts[w.node], n.Health.Wait()} {
 		if timeout > 0 {
 			w.timeout = min(w.timeout, timeout)
 		}
@@ -171,7 +160,7 @@ func (f *conflictFinder) findBelow(w wait, share float64) *latencyConflict {
 	case model.Cached, model.Not, model.Connected:
 		return nil
 	}
-	var c *latencyConflict
+	var c *conflict
 	for _, member := range callees { // a request to a group may wait only for its fastest member
 		w.node = member
 		if c = f.find(w, share); c == nil {
@@ -181,8 +170,8 @@ func (f *conflictFinder) findBelow(w wait, share float64) *latencyConflict {
 	return c
 }
 
-func (f *conflictFinder) findInService(w wait, share float64) *latencyConflict {
-	service := f.latency.services[w.node]
+func (f *conflictFinder) findInService(w wait, share float64) *conflict {
+	service := f.Services[w.node]
 	inside := wait{caller: w.caller, timeout: math.Inf(1)} // a timeout is compared only with the service's own latency
 	if inside.caller == nil {
 		inside.caller = f.includers[w.node]
@@ -190,14 +179,14 @@ func (f *conflictFinder) findInService(w wait, share float64) *latencyConflict {
 	if f.declaresLatency(w.node) {
 		w = inside
 	}
-	if c := f.findInAny(service.replicas, w, share); c != nil {
+	if c := f.findInAny(service.Replicas, w, share); c != nil {
 		return c
 	}
-	return f.findInAny(service.dependencies, inside, share)
+	return f.findInAny(service.Dependencies, inside, share)
 }
 
 // findInAny returns the first conflict at one of the nodes, which each take the place of w.node.
-func (f *conflictFinder) findInAny(nodes []int, w wait, share float64) *latencyConflict {
+func (f *conflictFinder) findInAny(nodes []int, w wait, share float64) *conflict {
 	for _, node := range nodes {
 		w.node = node
 		if c := f.find(w, share); c != nil {
