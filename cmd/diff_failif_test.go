@@ -74,7 +74,35 @@ func withSpares(near, far string) string {
 		"standby db { main, near, far switch 30s returns }\nservice shop { calls db timeout 500ms }\n"
 }
 
+// withMargin returns a model with 18 minutes of downtime per year and the given SLO. edits are pairs of old and new text.
+func withMargin(slo string, edits ...string) string {
+	return strings.NewReplacer(edits...).Replace(`domain zone[3] { fails every 2y repair 2h }
+component pod { fails every 60d repair 2m }
+component pg { fails every 120d repair 25m }
+standby db { pg x 2 in zone detect 30s switch 1m }
+service shop {
+  runs pod x 3 in zone health check every 10s fall 3
+  needs db
+  deploys 1/w bad 2% detect 5m rollback 5m
+}
+slo shop ` + slo)
+}
+
+// inRegions returns a model with a service in each of two regions, of which the second has the given placement.
+func inRegions(placement, slo string) string {
+	return "domain east { fails every 2y repair 4h }\ndomain west { fails every 3y repair 4h }\n" +
+		"component a in east { fails every 1y repair 1h }\ncomponent b[2] " + placement + " { fails every 1y repair 1h }\n" +
+		"service shop { needs a or any of b }\nslo shop " + slo
+}
+
+// inEachRegion returns a model that declares its zones and its pods inside an array of regions.
+func inEachRegion(placement string) string {
+	return twoPods + "domain region[2] {\ndomain zone[2] { fails every 1y repair 4h }\n" +
+		"service web { runs pod x 2 " + placement + " }\n}\nservice shop { needs all of region.web }\nslo shop 99%"
+}
+
 const (
+	podCheck     = " health check every 10s fall 3"
 	standbyDB    = postgres + "standby db { pg x 2 switch 1m }\n"
 	backup       = "backup every 1d restore 4h"
 	capacity     = "capacity 250 rps"
@@ -264,6 +292,41 @@ var gateTests = []gateTest{
 		condition: fails, code: 3, want: "`external"},
 	{name: "other currency", old: "currency JPY\n" + pricedDB + plainShop, new: "currency EUR\n" + pricedDB + plainShop,
 		condition: "cost rises", code: 3, want: "changed what is measured"},
+
+	// A deleted setting matters only if its least favorable reading does. Without the check, each pod loses its third of
+	// the requests for 12 minutes a year, and each zone for 1 hour, which makes 1.5 hours in all. 99.98% allows 1.75 hours.
+	{name: "check deleted", old: withMargin("99.98%"), new: withMargin("99.98%", podCheck, ""),
+		condition: fails, want: "may be too good: failures of shop.pod now count as noticed at once"},
+	{name: "check deleted without a margin", old: withMargin("99.985%"), new: withMargin("99.985%", podCheck, ""),
+		condition: fails, code: 3, want: "If the failed replicas of shop keep their share of requests, the condition is true"},
+	{name: "check deleted, for a measure", old: withMargin("99%"), new: withMargin("99%", podCheck, ""),
+		condition: "availability drops 1h/y", code: 3},
+	{name: "check deleted from a missed slo", old: withMargin("99.999%"), new: withMargin("99.999%", podCheck, ""),
+		condition: worsens, code: 3},
+	{name: "check and placement deleted", old: withMargin("99.9%"), new: withMargin("99.9%", " in zone"+podCheck, ""),
+		condition: fails},
+	{name: "check and backup deleted", old: withMargin("99%", "25m", "25m loses data", "switch 1m", "switch 1m "+backup),
+		new: withMargin("99%", "25m", "25m loses data", podCheck, ""), condition: fails, code: 3, want: "a `backup` again"},
+	{name: "placement deleted", old: withMargin("99.98%"), new: withMargin("99.98%", " in zone", ""), condition: fails},
+	{name: "placement deleted without a margin", old: withMargin("99.99%"), new: withMargin("99.99%", "3 in zone", "3"),
+		condition: fails, code: 3, want: "If all of pod is in zone[1]"},
+	{name: "placement deleted, for single points", old: withMargin("99%", podCheck, ""),
+		new: withMargin("99%", " in zone"+podCheck, ""), condition: single, code: 3},
+	{name: "region deleted", old: inRegions("in west", "99.9%"), new: inRegions("", "99.9%"), condition: fails},
+	{name: "region deleted, and may be shared", old: inRegions("in west", "99.99%"), new: inRegions("", "99.99%"),
+		condition: fails, code: 3, want: "If all of b is in east"},
+	{name: "inner placement deleted", old: inEachRegion("in zone"), new: inEachRegion(""), condition: fails},
+	{name: "time deleted", old: withMargin("99.99%"), new: withMargin("99.99%", "detect 30s", ""),
+		condition: "availability drops"},
+	{name: "time deleted with its param", old: withMargin("99.99%\nparam t = 1m", "switch 1m", "switch fixed(t)"),
+		new: withMargin("99.99%", "switch 1m", "switch 0s"), condition: "availability drops"},
+	{name: "check of a standby deleted", old: withMargin("99.99%", "detect 30s", podCheck),
+		new: withMargin("99.99%", "detect 30s", ""), condition: fails},
+	{name: "election deleted", old: twoPods + "quorum db { pod x 3 elect 5s }\n" + shopSLO,
+		new: twoPods + "quorum db { pod x 3 }\n" + shopSLO, condition: fails},
+	{name: "deleted time hides a regression", old: withMargin("99.99%", "detect 30s", "detect 5m"),
+		new:       withMargin("99.99%", "detect 30s", "", "every 120d", "every 30d"),
+		condition: fails, code: 3, want: "If db keeps its old `detect` time"},
 
 	// The doubts of a verdict apply to the measures too.
 	{name: "backlog added", old: withVendor("99.9%"), new: strings.Replace(withVendor("99.9%"), "vendor }", "vendor recovers in 8h }", 1),
