@@ -273,6 +273,12 @@ var gateTests = []gateTest{
 	// A single point of failure that takes the place of another.
 	{name: "standby added", old: goodDB + plainShop, new: standbyDB + plainShop, condition: single},
 	{name: "standby removed", old: standbyDB + plainShop, new: goodDB + plainShop, condition: single, code: 1},
+	{name: "better database", old: badDB + plainShop, new: postgres + "service shop { needs pg }", condition: single},
+	{name: "worse database", old: goodDB + plainShop, new: postgres + "service shop { needs pg }", condition: single, code: 1},
+	{name: "two better databases", old: badDB + plainShop, new: postgres + twoPods + "service shop { needs pg, pod }",
+		condition: single, code: 1},
+	{name: "better database without a standby", old: standbyDB + plainShop,
+		new: "component sql { fails every 99y repair 1m }\nservice shop { needs sql }", condition: single, code: 1},
 	{name: "second replica", old: strings.Replace(checkedPods, "x 3", "x 1", 1), new: checkedPods, condition: single},
 	{name: "last replica beside deploys", old: twoPods + "service shop { runs pod x 2 fails every 1y repair 1h }",
 		new: twoPods + "service shop { runs pod x 1 fails every 1y repair 1h }", condition: single, code: 1},
