@@ -334,6 +334,8 @@ func (d *cloudDrafter) declareInstance(p *topology.Part) string {
 	} else if p.Recovery == topology.UnlessHung { // all failures but hangs recover automatically
 		name += "-left-hung"
 		hangRepair = d.param("noticed")
+	} else if p.Detect > usualPerson { // a person restarts the instance before the check has it replaced
+		hangRepair = restart
 	}
 	if p.Recovery == topology.ByHand {
 		name += "-by-hand"

@@ -16,7 +16,7 @@ import (
 // are two versions of a model, and file is the name of the second.
 //
 // notes describe the questions that the change has opened. lost names the data stores and workloads that the headline
-// had, and that the import can no longer find. The results of the versions are then not comparable.
+// had, and that the import has lost or swapped, or to which it finds no route. The results of the versions are then not comparable.
 func Compare(file string, before, after []byte, headline []string) (notes []model.Diagnostic, lost []string) {
 	if !bytes.Contains(after, []byte("["+tagRecord)) {
 		return nil, nil
@@ -35,6 +35,7 @@ func Compare(file string, before, after []byte, headline []string) (notes []mode
 		return !slices.Contains([]Topic{AboutData, AboutSetting, AboutUnread, AboutHost}, q.Topic)
 	})
 	lost = slices.Concat(
+		lostRoutes(was, now, headline),
 		lostWorkloads(was, now, headline),
 		lostDependencies(was, now, headline, hiding),
 		lostEvidence(was, now, headline, hiding),
@@ -72,6 +73,40 @@ func (u *update) importedCalls() map[string][]string {
 	return calls
 }
 
+// lostRoutes returns the headline services that users could call, and no longer can. A port of Compose may have been
+// only for debugging, so there it is enough that requests still reach the service through another.
+func lostRoutes(was, now *update, headline []string) (lost []string) {
+	wasEntry, isEntry := was.withFact(factEntry), now.withFact(factEntry)
+	if was.hasNote(tagPublic) && now.hasNote(tagPublic) && len(wasEntry) == 0 { // Terraform saves no facts
+		wasEntry, isEntry = setOf(was.markedNames(tagPublic)), setOf(now.markedNames(tagPublic))
+	}
+	var entries []string
+	for name, is := range isEntry {
+		if is {
+			entries = append(entries, name)
+		}
+	}
+	reached := now.below(entries...)
+	inKubernetes := now.readSettings(topology.Kubernetes)
+	imported := now.importedCalls()
+	for _, name := range headline {
+		_, isImported := imported[name]
+		isRouted := inKubernetes[name].comment != nil
+		if isImported && wasEntry[name] && !isEntry[name] && (isRouted || !reached[name]) {
+			lost = append(lost, name)
+		}
+	}
+	return lost
+}
+
+func setOf(names []string) map[string]bool {
+	set := map[string]bool{}
+	for _, name := range names {
+		set[name] = true
+	}
+	return set
+}
+
 // lostWorkloads returns the workloads below the headline that the files no longer run or route requests to, although
 // the model still has their replicas.
 func lostWorkloads(was, now *update, headline []string) (lost []string) {
@@ -91,25 +126,34 @@ func lostWorkloads(was, now *update, headline []string) (lost []string) {
 	return lost
 }
 
-// lostDependencies returns the callees that the import has taken away from the headline without a good reason. Either
-// a database goes with the callee and no other takes its place, or the call may be behind one of the hiding questions.
+// lostDependencies returns the callees that the import has taken away from the headline. It leaves out a callee whose
+// placeholder the user has described. It also leaves out one that is clearly retired: it has left the files along with
+// the call, it has no database, and neither another callee nor one of the hiding questions can have taken its place.
 func lostDependencies(was, now *update, headline []string, hiding []*Question) (lost []string) {
 	had, has := was.below(headline...), now.below(headline...)
-	known := maps.Clone(has)
-	if now.hasUnknownDatabase() {
-		delete(known, unknownDatabase)
-	}
-	isReplaced := now.hasDatabase(known, had)
 	calls := now.importedCalls()
 	for caller, callees := range was.importedCalls() {
+		gained := slices.DeleteFunc(without(calls[caller], callees), func(name string) bool { return now.find(name) == nil })
+		isAnswered := len(gained) > 0 && !slices.ContainsFunc(gained, func(name string) bool { return !now.isDescribed(name) })
 		for _, callee := range without(callees, calls[caller]) {
-			isDropped := had[caller] && had[callee] && !has[callee] && was.find(callee) != nil
-			if isDropped && (len(hiding) > 0 || !isReplaced && was.hasDatabase(was.below(callee), has)) {
+			if !had[caller] || !had[callee] || has[callee] || was.find(callee) == nil {
+				continue
+			}
+			_, isInFiles := calls[callee]
+			isRetired := !isInFiles && len(gained) == 0 && !was.hasDatabase(was.below(callee), has)
+			isFound := callee == unknownDatabase && now.hasDatabase(has, had)
+			if len(hiding) > 0 || !isAnswered && !isRetired && !isFound {
 				lost = append(lost, callee)
 			}
 		}
 	}
 	return lost
+}
+
+// isDescribed reports whether name is a placeholder whose availability the user has given.
+func (u *update) isDescribed(name string) bool {
+	isPlaceholder := name == unknownDatabase || u.withFact(factExternal)[name]
+	return isPlaceholder && !u.find(name).words["managed"]
 }
 
 // lostEvidence returns what a model from Terraform now has only by assumption: a workload without instances, or a

@@ -105,12 +105,17 @@ func (u *update) withUnknownDatabase(t *topology.Topology, o *outline) *topology
 		return t
 	}
 	t = renameCallees(t, nil)
-	callers, remark, questions := useHints(hints, t.Questions)
+	_, remark, questions := useHints(hints, t.Questions)
 	t.Questions = questions
 	for i := range t.Services {
-		if s := &t.Services[i]; slices.Contains(callers, o.nameOf(s.Name)) {
-			s.Calls = append(s.Calls, topology.Call{To: unknownDatabase})
+		s := &t.Services[i]
+		first := slices.IndexFunc(hints, func(h databaseHint) bool { return h.caller == o.nameOf(s.Name) })
+		if first < 0 {
+			continue
 		}
+		// The placeholder represents the hosts in its setting, so they get no question of their own.
+		isReplaced := func(c topology.Call) bool { return c.Source == hints[first].Subject && t.Find(c.To) == nil }
+		s.Calls = append(slices.DeleteFunc(s.Calls, isReplaced), topology.Call{To: unknownDatabase})
 	}
 	t.Services = append(t.Services,
 		topology.Service{Name: unknownDatabase, Title: unknownDatabaseTitle, Instances: 1, External: true, Remark: remark})

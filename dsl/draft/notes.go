@@ -78,7 +78,9 @@ func (d *drafter) outline() *outline {
 		}
 		for _, c := range s.Calls {
 			if d.services[c.To] == nil {
-				o.hosts = append(o.hosts, topology.Question{Kind: topology.UnreadItem, Service: s.Name, Subject: c.Source})
+				q := topology.Question{Kind: topology.UnreadItem, Service: s.Name, Subject: c.Source}
+				q.Why = "the files do not define " + c.To
+				o.hosts = append(o.hosts, q)
 			}
 		}
 		for _, c := range d.declaredCalls(s) {

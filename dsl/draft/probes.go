@@ -12,9 +12,10 @@ import (
 
 // These times are in seconds.
 const (
-	restartTime    = 20  // a guess
-	usualLiveness  = 30  // the time that a probe with the default settings needs to detect a hang
-	quickestPerson = 300 // the low end of the param `noticed`
+	restartTime    = 20   // a guess
+	usualLiveness  = 30   // the time that a probe with the default settings needs to detect a hang
+	quickestPerson = 300  // the low end of the param `noticed`
+	usualPerson    = 1800 // its default value
 
 	usualStart = 60 // a longer initial delay gets a question
 	slowStart  = 10 // with a health check, a longer initial delay is added to each restart

@@ -2,6 +2,7 @@ package draft
 
 import (
 	"fmt"
+	"maps"
 	"regexp"
 	"slices"
 	"strconv"
@@ -128,6 +129,20 @@ func (r *record) matches(services map[string]string, sameTitle bool) bool {
 	return 2*shared > fewer || (sameTitle && shared > 0)
 }
 
+// hasSameApplications is like record.matches, but leaves out the data stores and outside services. A small system stays
+// the same one if it gets another database.
+func (u *update) hasSameApplications(r *record, t *topology.Topology) bool {
+	recorded := &record{services: maps.Clone(r.services)}
+	maps.DeleteFunc(recorded.services, func(name string, _ *recordedService) bool { return u.isStore(name) })
+	applications := namesOf(t.Services)
+	for _, s := range t.Services {
+		if s.External || s.IsStore() {
+			delete(applications, s.Name)
+		}
+	}
+	return recorded.matches(applications, false)
+}
+
 // add adds the services on one line of a record to r. Both arguments are comma-separated lists as written there.
 // Each service gets the given calls, and the number and spread of its instances. The default is one instance.
 func (r *record) add(services, calls string) {
@@ -244,10 +259,15 @@ func (u *update) readAllRecords(t *topology.Topology) {
 	sameTitle := t.Title != "" && t.Title == u.title()
 	kinds := []topology.Platform{topology.Kubernetes, topology.Compose, topology.Unknown, topology.Catalogue}
 	for _, kind := range kinds {
-		for _, r := range readRecords(u.file.Comments, kind) {
+		records := readRecords(u.file.Comments, kind)
+		isMatch := func(r *record) bool { return r.matches(names, sameTitle) }
+		if !slices.ContainsFunc(records, isMatch) {
+			isMatch = func(r *record) bool { return u.hasSameApplications(r, t) }
+		}
+		for _, r := range records {
 			// All traces share one record. Any other record must list mostly the same services as t.
 			fromTraces := kind == topology.Unknown
-			ofTheseFiles := kind == t.Platform && (fromTraces || r.matches(names, sameTitle))
+			ofTheseFiles := kind == t.Platform && (fromTraces || isMatch(r))
 			u.mergeRecord(r, kind, t.Platform, ofTheseFiles)
 			if ofTheseFiles {
 				// A merge in version control may leave several records of these files. Collect the lines of all of

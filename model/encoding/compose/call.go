@@ -230,7 +230,7 @@ func (r *decoder) callAddresses(s *service, addresses []topology.Address, templa
 			switch {
 			case a.Software() != "": // it looks like a data store or a managed service
 				targets = []*service{r.addExternal(a, call.Pos)}
-			case !isKnownTool(a.Host):
+			case !isKnownTool(a.Host) && !r.isOwnHost(s, a.Host):
 				call.Doubt = "not defined in the files"
 				targets = []*service{undefinedService(a.Host)}
 			}

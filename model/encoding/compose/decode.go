@@ -185,6 +185,7 @@ func (r *decoder) buildTopology() *topology.Topology {
 			s.ReplicateWith(s.Name, s.agreement, s.tools)
 			s.Setting = r.scaleSetting(s)
 			s.Restart = r.restartSetting(s)
+			r.askAboutRestart(s)
 			t.Services = append(t.Services, s.Service)
 		}
 	}

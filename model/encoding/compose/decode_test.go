@@ -168,6 +168,7 @@ store x1, Redis
 queue x3, RabbitMQ, majority
 search x1, OpenSearch
 shop x1, Amazon RDS, external
+asks for something starts mail after Docker or its host restarts, which the policy on-failure does not: 
 without otel-collector: telemetry
 `},
 		{"what does not run, or only once", `

@@ -66,6 +66,7 @@ web x1
 backup x1
   api by API_HOST
 api x1
+asks for something starts api after Docker or its host restarts, which the policy on-failure does not: 
 without schema: batch job
 without migrator: batch job`},
 		{name: "nothing else calls it", archive: `

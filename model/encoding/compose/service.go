@@ -29,6 +29,7 @@ type service struct {
 	linked         []*service          // the same services, in file order
 	networkOwner   *service            // the service whose network it shares, or nil
 	discoveredBy   variable            // the label or variable by which a proxy discovers it
+	publicHosts    []string            // the host names whose requests that proxy sends to it
 
 	isStore         bool               // it is a data store
 	isProxy         bool               // it forwards requests
@@ -278,6 +279,7 @@ func (r *decoder) describe(s *service) {
 	s.discoveredBy = r.discoverySettingOf(s)
 	if s.discoveredBy.name != "" {
 		r.discoverable = append(r.discoverable, s)
+		s.publicHosts = r.publicHostsOf(s)
 	}
 }
 
@@ -293,10 +295,29 @@ func (r *decoder) replicaCount(s *service) int {
 	return int(count)
 }
 
+// restartPolicy returns the restart policy of s, or "" if it has none.
+func (r *decoder) restartPolicy(s *service) string {
+	return cmp.Or(r.setting(s, "deploy", "restart_policy", "condition"), r.setting(s, "restart"))
+}
+
+// askAboutRestart asks how s starts after a restart of the Docker daemon, if its policy covers only crashes. Docker
+// Swarm starts it anyway.
+func (r *decoder) askAboutRestart(s *service) {
+	if !strings.HasPrefix(r.restartPolicy(s), "on-failure") || r.swarmSetting != nil {
+		return
+	}
+	r.result.Questions = append(r.result.Questions, topology.Question{
+		Kind:    topology.Assumption,
+		Service: s.Name,
+		Subject: "something starts " + s.Name + " after Docker or its host restarts, which the policy on-failure does not",
+		Answer:  "set `" + r.lastingPolicy(s) + "`, or add the time until a person starts it to the `repair` of the domain `host`.",
+	})
+}
+
 // restartsAutomatically reports whether a stopped container of s is restarted. Without a restart policy, Compose does
 // not restart it, but Docker Swarm does.
 func (r *decoder) restartsAutomatically(s *service) bool {
-	policy := cmp.Or(r.setting(s, "deploy", "restart_policy", "condition"), r.setting(s, "restart"))
+	policy := r.restartPolicy(s)
 	if policy == "" {
 		isSwarm := r.swarmSetting != nil
 		return isSwarm
@@ -335,6 +356,23 @@ func (r *decoder) discoverySettingOf(s *service) variable {
 		}
 	}
 	return found
+}
+
+// publicHostsOf returns the words in the VIRTUAL_HOST and the Traefik rules of s, which include its host names.
+func (r *decoder) publicHostsOf(s *service) (hosts []string) {
+	isSeparator := func(c rune) bool { return strings.ContainsRune("`\"(), :", c) }
+	for _, v := range slices.Concat(s.environment, r.namedValues(s, "labels"), r.namedValues(s, "deploy", "labels")) {
+		if v.name == virtualHost || strings.HasPrefix(v.name, "traefik.") && strings.HasSuffix(v.name, ".rule") {
+			hosts = append(hosts, strings.FieldsFunc(strings.ToLower(v.value), isSeparator)...)
+		}
+	}
+	return hosts
+}
+
+// isOwnHost reports whether a proxy sends all requests for a public host to s.
+func (r *decoder) isOwnHost(s *service, host string) bool {
+	sharesIt := func(other *service) bool { return other != s && slices.Contains(other.publicHosts, host) }
+	return slices.Contains(s.publicHosts, host) && !slices.ContainsFunc(r.discoverable, sharesIt)
 }
 
 // settingList returns the texts under key in all definitions of the service s together. Several Compose files can

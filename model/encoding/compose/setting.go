@@ -63,11 +63,15 @@ func (r *decoder) restartSetting(s *service) *topology.Setting {
 	if !s.StaysDown {
 		return nil
 	}
-	text := "restart: unless-stopped"
-	if r.setting(s, "deploy", "restart_policy", "condition") != "" {
-		text = "deploy.restart_policy.condition: any"
-	}
 	changed := s.Service
 	changed.StaysDown = false
-	return &topology.Setting{Text: text, File: s.Pos.File, Service: &changed}
+	return &topology.Setting{Text: r.lastingPolicy(s), File: s.Pos.File, Service: &changed}
+}
+
+// lastingPolicy returns the text of the restart policy that keeps s running.
+func (r *decoder) lastingPolicy(s *service) string {
+	if r.setting(s, "deploy", "restart_policy", "condition") != "" {
+		return "deploy.restart_policy.condition: any"
+	}
+	return "restart: unless-stopped"
 }

@@ -449,7 +449,7 @@ func (d *decoder) callAddress(w *workload, a address, doubt string) {
 		// No Service has this name, but a workload may.
 		callee := d.workloadAt(a.Host, w.namespace)
 		if callee == nil {
-			if a.Certain { // the text is certainly an address
+			if a.Certain && !d.isOwnHost(w, a.Host) { // the text is certainly the address of something else
 				d.callUndefined(w, a, call)
 			}
 			return

@@ -51,6 +51,7 @@ type decoder struct {
 	external          map[string]*pool      // the external pools, by host
 	seenHosts         map[string]bool       // the first labels of the hosts that get requests, as far as they are known
 	addressed         map[string]bool       // all such labels; see readWidely
+	backends          map[string][]string   // the Services to which routes send requests, by public host
 }
 
 // maxSteps limits the total work, measured roughly in comparisons between objects.
@@ -83,6 +84,7 @@ func newDecoder() *decoder {
 		poolByName:      map[string]*pool{},
 		external:        map[string]*pool{},
 		seenHosts:       map[string]bool{},
+		backends:        map[string][]string{},
 	}
 }
 

@@ -123,9 +123,9 @@ func (d *decoder) addOperatedPool(o object, op operator) {
 	}
 	p.Replicate("", agreement, failsOver)
 	if p.Instances > 1 {
-		p.Spread = op.spreadOf(o)
+		p.Spread = op.spreadOf(o, p.Instances)
 	}
-	if p.Instances != formerInstances || agreement != software.Agreement || op.spreadOf(o) != op.spread {
+	if p.Instances != formerInstances || agreement != software.Agreement || op.spreadOf(o, p.Instances) != op.spread {
 		p.FormerInstances = formerInstances
 	}
 	d.pools = append(d.pools, p)
@@ -145,7 +145,7 @@ func replicationOf(o object, software topology.Software) (agreement topology.Agr
 }
 
 // spreadOf returns how op keeps the pods of the custom resource o apart.
-func (op operator) spreadOf(o object) topology.Spread {
+func (op operator) spreadOf(o object, pods int) topology.Spread {
 	spec := tryGet(o.Node, "spec")
 	spread := op.spread
 	if tryGet(spec, "affinity", "enablePodAntiAffinity").Text() == "false" {
@@ -154,17 +154,31 @@ func (op operator) spreadOf(o object) topology.Spread {
 	} else if section, _, isNested := strings.Cut(op.instances, "."); isNested {
 		spec = tryGet(spec, section) // other sections are about proxies and backups
 	}
-	texts := textsIn(spec)
-	for i := 1; i < len(texts); i++ {
-		switch {
-		case !strings.HasSuffix(strings.ToLower(texts[i-1]), "topologykey"):
-		case slices.Contains(zoneLabels, texts[i]):
-			return topology.OverZones
-		case texts[i] == "kubernetes.io/hostname":
-			spread = topology.OverHosts
+	return max(spread, widestSpreadIn(spec, pods))
+}
+
+// widestSpreadIn returns the strongest separation that a rule at any depth of n asks for among a number of pods.
+func widestSpreadIn(n *yaml.Node, pods int) (widest topology.Spread) {
+	if n.IsList() {
+		for _, item := range n.Items() {
+			widest = max(widest, widestSpreadIn(item, pods))
 		}
 	}
-	return spread
+	if !n.IsMap() || allowsOnePlace(n, pods) {
+		return widest
+	}
+	for key, value := range n.Entries() {
+		switch {
+		case !value.IsText():
+			widest = max(widest, widestSpreadIn(value, pods))
+		case !strings.HasSuffix(strings.ToLower(key.Text()), "topologykey"):
+		case slices.Contains(zoneLabels, value.Text()):
+			return topology.OverZones
+		case value.Text() == "kubernetes.io/hostname":
+			widest = max(widest, topology.OverHosts)
+		}
+	}
+	return widest
 }
 
 // brokersInNodePools returns the number of brokers in the KafkaNodePools of a Strimzi Kafka cluster. It

@@ -46,9 +46,10 @@ func parseProbe(n *yaml.Node) topology.Probe {
 	}
 }
 
-// timeToDetect returns how many seconds p needs to detect a hung container: its period times its failure threshold.
+// timeToDetect returns how many seconds p needs to detect a hung container. The kubelet starts a check only after the
+// previous one has ended, so each takes the period or the timeout, whichever is longer.
 func timeToDetect(p topology.Probe) float64 {
-	return p.Period * float64(p.Failures)
+	return max(p.Period, p.Timeout) * float64(p.Failures)
 }
 
 // detectionTime returns how many seconds the slowest probe of the given kind, such as "livenessProbe", needs to detect

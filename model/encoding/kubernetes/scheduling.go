@@ -83,14 +83,15 @@ func (w *workload) toleration() (seconds int, evicted bool) {
 // stopsAllPods reports whether a deploy of w can stop all of its pods before a new one is ready.
 func (w *workload) stopsAllPods() bool {
 	strategy := w.Get("spec", "strategy")
+	limit := tryGet(w.Node, "spec", "updateStrategy", "rollingUpdate", "maxUnavailable")
 	switch {
 	case strategy.Get("type").Text() == "Recreate":
 		return true
 	case w.kind == "StatefulSet":
 		// A pod is deleted before its replacement is created, so at least one is unavailable.
-		limit := w.Get("spec", "updateStrategy", "rollingUpdate", "maxUnavailable")
-		unavailable := max(intOrPercent(limit, w.instances), 1)
-		return unavailable >= w.instances
+		return max(roundedDown(limit, w.instances), 1) >= w.instances
+	case w.kind == "DaemonSet": // the only controller that rounds this limit up
+		return roundedUp(limit, w.podCount()) >= w.podCount()
 	case w.kind == "Deployment":
 		return maxUnavailable(strategy, w.instances) >= w.instances
 	}
@@ -103,16 +104,29 @@ func maxUnavailable(strategy *yaml.Node, instances int) int {
 	surge := strategy.Get("rollingUpdate", "maxSurge") // if nil, the default of 25%, rounded up, allows an extra pod
 	unavailable := defaultPercent * instances / 100    // percentages of unavailable pods are rounded down
 	if limit := strategy.Get("rollingUpdate", "maxUnavailable"); limit != nil {
-		if percent, isPercent := percentage(limit); isPercent {
-			unavailable = percent * instances / 100
-		} else {
-			unavailable = limit.Int(0)
-		}
+		unavailable = roundedDown(limit, instances)
 	}
-	if noSurge := surge != nil && intOrPercent(surge, instances) == 0; noSurge {
+	if noSurge := surge != nil && roundedUp(surge, instances) == 0; noSurge {
 		unavailable = max(unavailable, 1) // otherwise the deploy could not make progress
 	}
 	return unavailable
+}
+
+// roundedDown returns the whole number in n, or 0 if n is missing. If n is a percentage, it returns that share of
+// total, rounded down. Any other value is reported as an error.
+func roundedDown(n *yaml.Node, total int) int {
+	if share, isPercent := percentage(n); isPercent {
+		return share * total / 100
+	}
+	return n.Int(0)
+}
+
+// roundedUp is like roundedDown, but rounds a percentage up.
+func roundedUp(n *yaml.Node, total int) int {
+	if share, isPercent := percentage(n); isPercent {
+		return (share*total + 99) / 100
+	}
+	return n.Int(0)
 }
 
 // percentage returns the number in a value such as "25%". The boolean is false for any other value.

@@ -41,6 +41,8 @@ func TestPodPlacement(t *testing.T) {
 		{pod: affinity("a", "a") + spread, want: ", zone a"},
 		{pod: affinity("a", "b")},
 		{pod: affinity("a, b") + spread, want: ", spread over zones"},
+		{pod: strings.Replace(spread, "[{", "[{maxSkew: 2, ", 1), want: ", spread over zones"},
+		{pod: strings.Replace(spread, "[{", "[{maxSkew: 3, ", 1)},
 		{pod: unreachable + "effect: NoExecute, tolerationSeconds: 20}],", want: ", moved after 90"},
 		{pod: unreachable + "effect: NoExecute, tolerationSeconds: -5}],", want: ", moved after 70"},
 		{pod: unreachable + "effect: NoExecute, tolerationSeconds: 300}],"},
@@ -69,10 +71,56 @@ func TestDeployStopsAllPods(t *testing.T) {
 		{kind: "Deployment", spec: "replicas: 2, strategy: {rollingUpdate: {maxSurge: 200%}},"},
 		{kind: "StatefulSet", spec: "replicas: 1,", want: true},
 		{kind: "StatefulSet", spec: "replicas: 2,"},
+		{kind: "StatefulSet", spec: "replicas: 2, updateStrategy: {rollingUpdate: {maxUnavailable: 99%}},"},
+		{kind: "StatefulSet", spec: "replicas: 2, updateStrategy: {rollingUpdate: {maxUnavailable: 100%}},", want: true},
+		{kind: "DaemonSet"},
+		{kind: "DaemonSet", spec: "updateStrategy: {rollingUpdate: {maxUnavailable: 66%}},"},
+		{kind: "DaemonSet", spec: "updateStrategy: {rollingUpdate: {maxUnavailable: 67%}},", want: true},
 	} {
 		got := summaryOf(manifest(c.kind, "web", c.spec, "", ""))
 		if !strings.HasPrefix(got, "web x") || strings.Contains(got, "recreated") != c.want {
 			t.Errorf("%s %s: got %s", c.kind, c.spec, got)
+		}
+	}
+}
+
+func TestProbeWaitsForItsTimeout(t *testing.T) {
+	for timeout, want := range map[int]float64{5: 30, 60: 180} {
+		probe := fmt.Sprintf("livenessProbe: {periodSeconds: 10, timeoutSeconds: %d},", timeout)
+		found, _ := Decode(topology.File{Name: "a.yaml", Data: []byte(manifest("Deployment", "web", "", "", probe))})
+		if got := found.Services[0].Detect; got != want {
+			t.Errorf("with a timeout of %d s, detection takes %g s, want %g s", timeout, got, want)
+		}
+	}
+}
+
+// TestSelectorWithUnknownLabel checks which pods may get a label at run time that their template lacks.
+func TestSelectorWithUnknownLabel(t *testing.T) {
+	for kind, want := range map[string]bool{"Deployment": true, "StatefulSet": false} {
+		text := strings.Replace(manifest(kind, "web", "", "", ""), "selector: {", "selector: {role: primary, ", 1)
+		found, _ := Decode(topology.File{Name: "a.yaml", Data: []byte(text)})
+		if got := found.Services[0].Unselected; got != want {
+			t.Errorf("%s: Unselected is %t", kind, got)
+		}
+	}
+}
+
+// TestOwnHost checks that a public host is no dependency of the only service behind it.
+func TestOwnHost(t *testing.T) {
+	const (
+		toWeb = "{backend: {service: {name: web}}}"
+		toAPI = "{backend: {service: {name: api}}}"
+	)
+	for route, wantCall := range map[string]bool{
+		"Ingress, spec: {rules: [{host: a.example.org, http: {paths: [" + toWeb + "]}}]}":               false,
+		"Ingress, spec: {rules: [{host: a.example.org, http: {paths: [" + toWeb + "," + toAPI + "]}}]}": true,
+		"Ingress, spec: {rules: [{host: b.example.org, http: {paths: [" + toWeb + "]}}]}":               true,
+		"HTTPRoute, spec: {hostnames: [a.example.org], rules: [{backendRefs: [{name: web}]}]}":          false,
+	} {
+		got := summaryOf(manifest("Deployment", "web", "", "", `env: [{name: WEB_URL, value: "https://a.example.org"}],`) +
+			manifest("Deployment", "api", "", "", "") + "--- {metadata: {name: door}, kind: " + route + "}")
+		if !strings.HasPrefix(got, "web x1") || strings.Contains(got, "a.example.org by WEB_URL") != wantCall {
+			t.Errorf("%s: got %s", route, got)
 		}
 	}
 }

@@ -87,7 +87,37 @@ func (d *decoder) findPools() {
 			w.pool.Unselected = true
 		}
 	}
+	markUnselected(services)
 	d.nameOperatedPools()
+}
+
+// markUnselected marks the pools whose Services all ask for a label that the pods lack.
+func markUnselected(services []*service) {
+	isSelected := map[*pool]bool{}
+	for _, s := range services {
+		for _, w := range s.workloads {
+			isSelected[w.pool] = isSelected[w.pool] || w.mayGainLabels() || w.hasKeysOf(s.Get("spec", "selector"))
+		}
+	}
+	for p, selected := range isSelected {
+		p.Unselected = p.Unselected || !selected
+	}
+}
+
+// mayGainLabels reports whether the pods of w are likely to get labels at run time, such as the role of a replica in a
+// data store, or the revision in a custom rollout.
+func (w *workload) mayGainLabels() bool {
+	return w.software.Store || w.kind == "StatefulSet" || !isBuiltInGroup(w.group)
+}
+
+// hasKeysOf reports whether the pods of w have a label for each key in the selector of a Service.
+func (w *workload) hasKeysOf(selector *yaml.Node) bool {
+	for key, value := range selector.Entries() {
+		if _, has := w.labels[key.Text()]; !has && value.IsText() && key.Text() != "pod-template-hash" {
+			return false
+		}
+	}
+	return true
 }
 
 // nameOperatedPools names the pools that operators run. Each gets the name of its custom resource, with the kind
@@ -229,12 +259,10 @@ func (d *decoder) addPool(workloads []*workload, services []string) {
 	for _, w := range workloads {
 		w.pool = p
 		p.leftOut = p.leftOut && w.software.LeftOut != "" // left out only if no request needs any workload
+		p.Instances += w.podCount()
 		if w.isDaemonSet() {
 			p.daemonWithoutService = len(services) == 0
-			p.Instances += assumedNodes
 			p.Remark = fmt.Sprintf("a DaemonSet, assumed to run on %d nodes", assumedNodes)
-		} else {
-			p.Instances += w.instances
 		}
 		p.Spread = min(p.Spread, d.spread(w))
 		p.Zonal = p.Zonal || d.hasDisk(w) // a disk ties an instance to one zone
@@ -278,138 +306,4 @@ func poolName(workloads []*workload, services []string) string {
 		}
 	}
 	return cmp.Or(shortest, workloads[0].name)
-}
-
-// intOrPercent returns the whole number in n, or 0 if n is missing. If n is a percentage, it returns that share of
-// total, rounded up as Kubernetes does. Any other value is reported as an error.
-func intOrPercent(n *yaml.Node, total int) int {
-	share, isPercent := percentage(n)
-	if !isPercent {
-		return n.Int(0)
-	}
-	return (share*total + 99) / 100
-}
-
-// routeKinds are the kinds of object that route requests to Services.
-var routeKinds = []string{
-	"Ingress", "HTTPRoute", "GRPCRoute", "TLSRoute", "TCPRoute",
-	"IngressRoute", "HTTPProxy", "Route", "VirtualService",
-}
-
-// findEntries marks the pools that users can reach from outside the cluster. The first evidence wins, in
-// this order: a LoadBalancer Service, an Ingress or route, and a NodePort Service. It then adds the
-// dependencies on the ingress controller.
-func (d *decoder) findEntries() {
-	d.markServicesOfType("LoadBalancer")
-	for _, o := range d.objectsOf(routeKinds...) {
-		if !isMeshRoute(o) {
-			d.markBackends(o, tryGet(o.Node, "spec"))
-		}
-	}
-	d.markServicesOfType("NodePort")
-	d.addIngressController()
-}
-
-// markServicesOfType marks the pools behind each Service of the given type as entry points.
-func (d *decoder) markServicesOfType(serviceType string) {
-	for _, o := range d.objectsOf("Service") {
-		isCoreService := o.group == "" // as opposed to a Knative Service
-		if isCoreService && o.Get("spec", "type").Text() == serviceType {
-			d.markEntry(o, o.name)
-		}
-	}
-}
-
-// isMeshRoute reports whether the route o is only for calls within the cluster. That is so if all its
-// parents are Services, or if it is an Istio VirtualService without a gateway other than "mesh".
-func isMeshRoute(o object) bool {
-	parents := tryGet(o.Node, "spec", "parentRefs").Items()
-	isNotService := func(parent *yaml.Node) bool { return tryGet(parent, "kind").Text() != "Service" }
-	if parents != nil && !slices.ContainsFunc(parents, isNotService) {
-		return true
-	}
-	if o.kind != "VirtualService" {
-		return false
-	}
-	for _, gateway := range tryGet(o.Node, "spec", "gateways").Items() {
-		if gateway.Text() != "mesh" {
-			return false
-		}
-	}
-	return true
-}
-
-// addIngressController makes each pool behind an Ingress depend on the ingress controller, if the files
-// define exactly one controller that has a LoadBalancer Service.
-func (d *decoder) addIngressController() {
-	isController := func(w *workload) bool {
-		title := w.software.Title
-		return strings.Contains(w.main.Get("image").Text(), "ingress") || title == "Traefik" || title == "Kong"
-	}
-	// p.Entry says how users reach p, as in "LoadBalancer nginx" or "Ingress shop".
-	var controllers []*pool
-	for _, p := range d.pools {
-		if strings.HasPrefix(p.Entry, "LoadBalancer") && slices.ContainsFunc(p.workloads, isController) {
-			controllers = append(controllers, p)
-		}
-	}
-	if len(controllers) != 1 {
-		return
-	}
-	for _, p := range d.pools {
-		if strings.HasPrefix(p.Entry, "Ingress") && p != controllers[0] {
-			d.addCall(p, controllers[0].Name, topology.Call{Source: p.Entry, Pos: p.Pos})
-			p.Behind = true // users reach p through the controller
-		}
-	}
-}
-
-// markBackends marks as entry points the Services that n refers to at any depth. The value n is part of
-// the Ingress or route o.
-func (d *decoder) markBackends(o object, n *yaml.Node) {
-	if n.IsList() {
-		for _, item := range n.Items() {
-			d.markBackends(o, item)
-		}
-	}
-	if !n.IsMap() {
-		return
-	}
-	for key, value := range n.Entries() {
-		switch key.Text() {
-		case "serviceName": // Ingress before v1
-			d.markEntry(o, value.Text())
-		case "service", "to": // Ingress, and OpenShift's Route
-			d.markEntry(o, tryGet(value, "name").Text())
-		case "destination": // Istio
-			d.markEntry(o, tryGet(value, "host").Text())
-		case "backendRefs", "services": // the Gateway API, Traefik and Contour
-			for _, item := range value.Items() {
-				host := tryGet(item, "name").Text()
-				if namespace := tryGet(item, "namespace").Text(); namespace != "" {
-					host += "." + namespace + ".svc"
-				}
-				d.markEntry(o, host)
-			}
-		default:
-			d.markBackends(o, value)
-		}
-	}
-}
-
-// markEntry records that users reach the pools at host through o, which is a Service, an Ingress or a route. It sets
-// their Entry to the kind and name of o, as in "Ingress shop". For a Service it uses the type instead of the kind, as
-// in "NodePort shop". It keeps an entry that is already recorded.
-func (d *decoder) markEntry(o object, host string) {
-	d.seeHost(host)
-	for _, p := range d.resolve(host, o.namespace) {
-		if p.Entry != "" {
-			continue
-		}
-		kind := o.kind
-		if kind == "Service" {
-			kind = o.Get("spec", "type").Text()
-		}
-		p.Entry = kind + " " + o.name
-	}
 }

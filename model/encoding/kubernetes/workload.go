@@ -34,6 +34,14 @@ const onePerNode = 0
 // isDaemonSet reports whether w has one pod on each node.
 func (w *workload) isDaemonSet() bool { return w.instances == onePerNode }
 
+// podCount returns the number of pods that the model gives w.
+func (w *workload) podCount() int {
+	if w.isDaemonSet() {
+		return assumedNodes
+	}
+	return w.instances
+}
+
 // isBuiltInGroup reports whether an API group is part of Kubernetes itself. Objects in these groups run
 // nothing unless they have a pod template.
 func isBuiltInGroup(group string) bool {
@@ -354,13 +362,21 @@ func (d *decoder) spread(w *workload) topology.Spread {
 }
 
 // spreadOfRule returns the separation that one anti-affinity term or topology spread constraint asks for among the
-// pods of w. That is topology.Anywhere if the rule does not select the pods of w itself.
+// pods of w. That is topology.Anywhere if the rule does not select the pods of w itself, or allows all the pods that it
+// selects in one place.
 func (d *decoder) spreadOfRule(w *workload, rule *yaml.Node) topology.Spread {
 	// An empty selector matches all pods, but a missing one matches none.
 	selector := rule.Get("labelSelector")
 	matchesAll := selector != nil && selector.Get("matchLabels") == nil && selector.Get("matchExpressions") == nil
-	selectsOwnPods := matchesAll || slices.Contains(d.selectWorkloads(selector, w.namespace), w)
-	if !selectsOwnPods {
+	selected := []*workload{w}
+	if !matchesAll {
+		selected = d.selectWorkloads(selector, w.namespace)
+	}
+	pods := 0
+	for _, other := range selected {
+		pods += other.podCount()
+	}
+	if !slices.Contains(selected, w) || allowsOnePlace(rule, pods) {
 		return topology.Anywhere
 	}
 	switch key := rule.Get("topologyKey").Text(); {
@@ -370,6 +386,11 @@ func (d *decoder) spreadOfRule(w *workload, rule *yaml.Node) topology.Spread {
 		return topology.OverZones
 	}
 	return topology.Anywhere
+}
+
+// allowsOnePlace reports whether the maxSkew of a rule lets a number of pods share one node or zone.
+func allowsOnePlace(rule *yaml.Node, pods int) bool {
+	return pods > 1 && tryGet(rule, "maxSkew").Int(0) >= pods
 }
 
 // dataLossRemark returns a remark that says when w loses its data, if w is a data store without persistent storage.

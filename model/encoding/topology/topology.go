@@ -87,7 +87,7 @@ type Service struct {
 
 	StopsFirst      bool // a deploy stops each instance before it starts its replacement
 	OwnDisks        bool // its instances have their own disks, and the files show no replication
-	Unselected      bool // the Kubernetes Service of the same name selects no pods
+	Unselected      bool // its Kubernetes Service selects no pods
 	FormerInstances int  // the instances that earlier releases counted, if they read its redundancy differently
 
 	Setting *Setting // the setting that adds a replica, or nil
