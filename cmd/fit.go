@@ -179,16 +179,17 @@ func (p *program) fit(file string, f *fitFlags) error {
 	}
 	a := p.agreementWithLog(&logged, fit, sys, f)
 	a.Source = file
-	a.Diagnostics = doubts
+	if slices.ContainsFunc(doubts, func(d model.Diagnostic) bool { return d.Severity == model.Warning }) {
+		a.help = "Start with the warning above, because a misread table can cause this. " + a.help
+	}
+	a.Diagnostics = append(doubts, noteGaps(incidents, fit.From, fit.To)...)
 	return p.writeFitted(f, a, text, append(inherited, changes...))
 }
 
 // agreementWithLog returns what a model of some incidents must reproduce. sys is the model to update, or nil.
 func (p *program) agreementWithLog(log *history.History, fit *history.Fit, sys *model.System, f *fitFlags) *agreement {
 	a := &agreement{Measured: report.Measured{From: fit.From, To: fit.To}}
-	if columns := log.Columns(); columns != "" {
-		a.Remarks = []string{chart.Clean(columns)}
-	}
+	a.Remarks = describeColumns(log)
 	_, declared := draft.WithTargets(p.files.Texts[f.update], fit.Unshared)
 	isAbsent := func(name string) bool { return sys != nil && declared[name] == "" }
 	if unshared := slices.DeleteFunc(slices.Clone(fit.Unshared), isAbsent); len(unshared) > 0 {

@@ -187,6 +187,8 @@ func (p *program) replay(modelFile, faultsFile string, f *replayFlags) error {
 	if err != nil {
 		return err
 	}
+	remarks, doubts := f.reviewTables(result)
+	inputNotes = append(inputNotes, doubts...)
 	p.showDiagnostics(slices.Concat(inputNotes, result.Notes), model.Warning)
 	if f.tolerance.isSet() && result.Observed == nil {
 		return usageError("Add `--observed FILE`, or add the service's outages to the log.",
@@ -199,6 +201,7 @@ func (p *program) replay(modelFile, faultsFile string, f *replayFlags) error {
 	}
 	r := present.Replay(a, result, f.options.Seed, inputNotes)
 	r.Complete = f.all
+	r.Remarks = remarks
 	if err := p.publish(r, &f.outputFlags); err != nil {
 		return err
 	}
@@ -242,6 +245,27 @@ func (p *program) readReplayTables(faultsFile string, f *replayFlags) ([]model.D
 		return nil, err
 	}
 	return append(faultNotes, observedNotes...), nil
+}
+
+// reviewTables returns how the tables of a replay were read, and the reasons to doubt that.
+func (f *replayFlags) reviewTables(r *replay.Result) (remarks []string, doubts []model.Diagnostic) {
+	o := &f.options
+	if o.Monitored != nil {
+		return nil, nil
+	}
+	to := r.From.Add(secondsToDuration(r.Length))
+	review := func(log *history.History) {
+		doubts = slices.Concat(doubts, log.Doubts(r.From, to), noteGaps(log, r.From, to))
+	}
+	review(o.Faults)
+	remarks = describeColumns(o.Faults)
+	if o.Outages != nil {
+		review(o.Outages)
+		for _, remark := range describeColumns(o.Outages) {
+			remarks = append(remarks, chart.Clean(f.observed)+": "+remark)
+		}
+	}
+	return remarks, doubts
 }
 
 // readObservedFile reads the file of --observed into f.options, which must already hold the faults from faultsFile. It

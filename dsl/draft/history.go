@@ -82,6 +82,9 @@ func introduction(f *history.Fit) []string {
 	paragraphs := []string{
 		fmt.Sprintf("Fitted to the incidents from %s to %s. %s", formatTime(f, f.From), formatTime(f, f.To), meaning),
 	}
+	if f.Centered {
+		paragraphs[0] += " The ranges also allow for the total downtime of all components, so that they add up."
+	}
 	forecasts := 0
 	for i := range f.Components {
 		if f.Components[i].NextYear.Value > 0 {

@@ -69,6 +69,8 @@ type Component struct {
 	// WithShared is nil unless the component is in a Group. It then has the estimates for all its failures, and the
 	// other fields describe only those that it had alone.
 	WithShared *Component
+
+	repairVariance float64 // the relative variance of the observed mean of the lost times
 }
 
 // A Fit holds the estimates for a whole history.
@@ -76,6 +78,7 @@ type Fit struct {
 	From, To   time.Time // the observed period
 	Relative   bool      // the table gave its times as seconds from an arbitrary origin, not as dates
 	Forecast   bool      // the value of Options.Forecast
+	Centered   bool      // the ranges of Every and Repair were moved, so that they add up to the range of the total
 	Components []Component
 	Deploys    int
 	BadDeploys int
@@ -140,6 +143,7 @@ func (h *History) Fit(o Options) (*Fit, error) {
 	if o.CanShare != nil {
 		h.fitShared(f, failures, &o)
 	}
+	f.centerRanges()
 	if err := f.fitDeploys(byDeploys); err != nil {
 		return nil, err
 	}
@@ -153,7 +157,7 @@ func (f *Fit) splitByPeriod(all []Incident) (inside map[string][]Incident, outsi
 	outside = map[string]int{}
 	for _, i := range all {
 		startsTooLate := i.Start.After(f.To)
-		endsTooEarly := !i.isOpen() && i.End.Before(f.From)
+		endsTooEarly := i.endOr(endOfTime).Before(f.From)
 		if startsTooLate || endsTooEarly {
 			outside[i.Component]++
 		} else {
@@ -168,17 +172,22 @@ func (f *Fit) splitByPeriod(all []Incident) (inside map[string][]Incident, outsi
 func (h *History) newFit(o Options) *Fit {
 	f := &Fit{From: o.From, To: o.To, Relative: h.Relative, Forecast: o.Forecast, Deploys: o.Deploys}
 	f.Monitored = h.uptimes != nil
+	from, to := h.Period()
+	f.From = cmp.Or(f.From, from)
+	f.To = cmp.Or(f.To, to)
+	return f
+}
+
+// Period returns the earliest and the latest time in the history, or zero times if it has none.
+func (h *History) Period() (from, to time.Time) {
 	times := slices.Clone(h.logged)
 	for _, i := range h.incidents {
 		times = append(times, i.Start, i.endOr(i.Start))
 	}
-	if times != nil && f.From.IsZero() {
-		f.From = earliest(times...)
+	if times == nil {
+		return from, to
 	}
-	if times != nil && f.To.IsZero() {
-		f.To = latest(times...)
-	}
-	return f
+	return earliest(times...), latest(times...)
 }
 
 // uptime returns the seconds for which all units of a component together were seen to work, given its outages.
@@ -362,6 +371,7 @@ func (c *Component) fitRepairs(r *repairTimes, rate distuv.Gamma) {
 	c.Repair, c.Widened = r.estimateMean(means)
 	seen := r.observed() // statistics of the repair times that assume no distribution
 	c.Longest = seen.longestShare
+	c.repairVariance = seen.relativeVariance
 
 	d := downtimeRatio{rate: rate, means: equallyLikely(means)}
 	c.Downtime = Estimate{

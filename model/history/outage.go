@@ -67,12 +67,16 @@ func mergeIncidents(list []Incident, now time.Time, units int) []outage {
 // isOpen reports whether the incident has not ended.
 func (i Incident) isOpen() bool { return i.End.IsZero() }
 
-// endOr returns the end of the incident. For an open incident it returns now, or the start if that is later.
+// endOr returns the end of the incident. An open incident lasts until now, but not beyond its last check, and does not
+// end before its start.
 func (i Incident) endOr(now time.Time) time.Time {
-	if i.isOpen() {
-		return latest(now, i.Start)
+	switch {
+	case !i.isOpen():
+		return i.End
+	case !i.knownUntil.IsZero():
+		now = earliest(now, i.knownUntil)
 	}
-	return i.End
+	return latest(now, i.Start)
 }
 
 // failedShare returns the share of requests that failed during the incident. An unknown share counts as 1.

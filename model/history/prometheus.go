@@ -99,17 +99,22 @@ func (r *seriesReader) reportGaps(distances []float64, step float64) {
 	if missing == 0 {
 		return
 	}
-	share := fmt.Sprintf("%.0f %%", 100*missing/period)
-	switch share {
-	case "0 %":
-		share = "less than 1 %"
-	case "100 %":
-		share = "more than 99 %"
-	}
 	r.Report(model.Warning, "W169", model.Pos{File: r.file},
 		"If the gaps are times without errors, query `"+errorRatioQuery+"`.",
 		"The series has no data for %s of the time from its first point to its last. The results leave out these gaps.",
-		share)
+		roughPercent(missing/period))
+}
+
+// roughPercent formats a share that is neither 0 nor 1.
+func roughPercent(share float64) string {
+	switch text := fmt.Sprintf("%.0f %%", 100*share); text {
+	case "0 %":
+		return "less than 1 %"
+	case "100 %":
+		return "more than 99 %"
+	default:
+		return text
+	}
 }
 
 // readPoints returns the points of all query results in text. A file can hold several results one after another,

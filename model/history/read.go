@@ -33,10 +33,10 @@ type History struct {
 
 	uptimes map[string]float64 // see Monitored.Uptime; nil for a table
 
-	source    source
-	logged    []time.Time           // the first and the last time in a log of states; nil for any other history
-	unwatched map[string][]interval // by component: the times in which its monitor did not run
-	cutShort  *Incident             // a row of a log whose length ends long before the component is up again
+	source   source
+	logged   []time.Time      // the first and the last time in a log of states; nil for any other history
+	gaps     map[string][]Gap // by component
+	cutShort *Incident        // a row of a log whose length ends long before the component is up again
 }
 
 // LacksCauses reports whether h has incidents, but none of them has a cause.
@@ -53,8 +53,9 @@ type Incident struct {
 	Mode       string  // how the component failed, such as "hang"; "" if the table does not say
 
 	severity, status        string
-	minor                   bool // the table suggests that many requests still succeeded
-	dayOnly                 bool // the start has no time of day
+	minor                   bool      // the table suggests that many requests still succeeded
+	dayOnly                 bool      // the start has no time of day
+	knownUntil              time.Time // when the last check of an open incident expires; zero if there is none
 	at, componentAt, modeAt model.Pos
 }
 
@@ -112,6 +113,8 @@ type row struct {
 	mode           cell
 	at             model.Pos // of the start
 	componentAt    model.Pos
+	cells          []string // of all columns
+	span           interval // set by addIncidents
 }
 
 // A cell is a text with its position in the table.
@@ -133,8 +136,12 @@ type reader struct {
 	omitted       [len(omissionTexts)][]model.Pos // the rows that were left out, indexed by the reason
 	lowPriority   []model.Pos                     // the incidents that count, although their priority is low
 
+	unknownStates map[string]bool // those that have been reported
+
 	lacksEnd    bool // the header has a start, but nothing that ends an incident
 	log         stateLog
+	header      []string
+	unused      []int // see unusedColumns
 	rows        []row
 	dates       []date // every date in the table, for resolveDates
 	numbers     []cell // every cell with numbers, for detectDecimalMark
@@ -160,6 +167,7 @@ func Read(name string, text []byte, as Reading) (*History, []model.Diagnostic) {
 		options:         as,
 		history:         h,
 		names:           map[string]string{},
+		unknownStates:   map[string]bool{},
 		singleLineNames: sync.OnceValue(func() map[string]bool { return singleLineNames(name, text) }),
 		decimalMark:     '.',
 		log:             findStateLog(text),
@@ -189,6 +197,7 @@ func Read(name string, text []byte, as Reading) (*History, []model.Diagnostic) {
 	}
 	if !r.Failed {
 		r.checkOpenIncidents()
+		r.reviewLists()
 	}
 	if r.Failed {
 		return nil, r.Diagnostics
@@ -408,8 +417,10 @@ func (r *reader) addRow(cells *table.Row, components []string, componentAt model
 		return // the row only names components that had no incident
 	}
 	w.start = r.addDate(start, w.at)
+	r.header, w.cells = cells.All()
 	if r.rows == nil {
 		r.history.source = newSource(cells, r.startColumn(cells))
+		r.unused = r.unusedColumns(cells)
 	}
 	if r.log.column != "" {
 		w.state = r.readState(cells)
@@ -718,6 +729,7 @@ func (r *reader) parseLength(c cell) time.Duration {
 func (r *reader) addIncidents() {
 	for k := 0; k < len(r.rows) && !r.Full(); k++ {
 		i := r.incidentOf(&r.rows[k])
+		r.rows[k].span = i.interval()
 		for _, component := range r.rows[k].components {
 			i.Component = component
 			r.history.incidents = append(r.history.incidents, i)

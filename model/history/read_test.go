@@ -139,6 +139,7 @@ func FuzzRead(f *testing.F) {
 	f.Add("service;began;duration\na;3/14/2026 3:09 PM;1:30:00\na;3/14/2026 3:19 PM;90 min\n", 0)
 	f.Add("component,start,end,hits,cause\na,2026-03-14 15:09,2026-03-14 16:09,0.1%,deploy\n", 5)
 	f.Add("start,end,state,impact\n16.95,23.96,closed,1 - High\n50000,50001,canceled,\n70,80,,none\n", 0)
+	f.Add("time,host,status,port\n0,a,up,1\n60,a,up,2\n120,a,up,1\n180,a,up,2\n240,a,up,1\n300,a,up,2\n360,a,down,1\n9000,a,up,2\n", 0)
 	f.Fuzz(func(t *testing.T, table string, deploys int) {
 		h, wrong := Read("i.csv", []byte(table), Reading{})
 		failed := slices.ContainsFunc(wrong, func(d model.Diagnostic) bool { return d.Severity == model.Error })

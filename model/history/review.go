@@ -3,6 +3,7 @@ package history
 import (
 	"slices"
 	"strings"
+	"time"
 
 	"nines/model"
 	"nines/model/encoding/table"
@@ -97,10 +98,19 @@ func (h *History) Review(o Options) (_ []model.Diagnostic, ok bool) {
 			break
 		}
 	}
+	return append(found.Diagnostics, h.Doubts(f.From, f.To)...), true
+}
+
+// Doubts returns the signs that the rows in a period were misunderstood. They are the results of Review that hold for
+// any use of the table.
+func (h *History) Doubts(from, to time.Time) []model.Diagnostic {
+	var found model.Problems
+	f := &Fit{From: from, To: to}
+	inside, _ := f.splitByPeriod(h.incidents)
 	h.reviewLengths(inside, &found)
 	h.reviewStatuses(&found)
 	h.reviewSeverities(f, inside, &found)
-	return found.Diagnostics, true
+	return found.Diagnostics
 }
 
 // reviewLengths reports the first sign that outages were longer than they were read.

@@ -2,6 +2,7 @@ package history
 
 import (
 	"bytes"
+	"cmp"
 	"math"
 	"slices"
 	"strconv"
@@ -93,7 +94,8 @@ func isJSON(text []byte) bool {
 // ReadSeries parses a table with the columns time, total and failed, or the result of a Prometheus range query. The
 // file name is used in diagnostics. The Series is nil if any diagnostic is an error.
 //
-// The rows of a table can be in any order. Each lasts until the next one, and the last is as long as the one before it.
+// The rows of a table can be in any order. Each lasts until the next one or until a gap, and the last is as long as the
+// one before it.
 func ReadSeries(name string, text []byte, as Reading) (*Series, []model.Diagnostic) {
 	// A series has no incidents, but the embedded reader needs a History, so it gets an empty one. The decimal mark is
 	// a point until detectDecimalMark finds otherwise.
@@ -184,7 +186,46 @@ func (r *seriesReader) seriesOfCounts() *Series {
 				"`%s` is also the time of the row on line %d.", w.texts[timeColumn], r.counts[i-1].line)
 		}
 	}
+	if !r.Failed {
+		r.cutGaps(s)
+	}
 	return s
+}
+
+// cutGaps shortens the samples after which rows are missing from a regular table, and says how much that leaves out. A
+// long row that has many more requests than its neighbors covers its whole time.
+func (r *seriesReader) cutGaps(s *Series) {
+	lengths := make([]time.Duration, len(r.counts)-1)
+	for i := range lengths {
+		lengths[i] = r.counts[i+1].time.Sub(r.counts[i].time)
+	}
+	const sampled = 10_000 // enough to show the rhythm
+	usual := usualInterval(lengths[:min(len(lengths), sampled)])
+	p := polling{lengths: lengths, usual: map[state]time.Duration{stateUp: usual}}
+	missing := 0.0
+	var first model.Pos
+	for i, length := range lengths {
+		valid := p.beforeGap(i, stateUp, length)
+		sample := &s.Samples[i]
+		nearby := s.Samples[i+1].Requests
+		if i > 0 {
+			nearby = max(nearby, s.Samples[i-1].Requests)
+		}
+		if valid == 0 || sample.Requests == 0 || sample.Requests > 2*nearby {
+			continue
+		}
+		sample.End = sample.Start + valid.Seconds()
+		if last := &s.Samples[i+1]; i+1 == len(lengths) {
+			last.End = last.Start + valid.Seconds()
+		}
+		missing += (length - valid).Seconds()
+		first = cmp.Or(first, r.cellPos(&r.counts[i], timeColumn))
+	}
+	if missing > 0 {
+		r.Report(model.Warning, "W169", first, "To mark a gap yourself, add a row with a total of 0 where it begins.",
+			"The table has no rows for %s of its period, which counts as neither up nor down.",
+			roughPercent(missing/s.Samples[len(lengths)].End))
+	}
 }
 
 // addCountRow adds a row of the table to r.counts. It skips a row of totals, and reports an empty time and counts that

@@ -62,10 +62,9 @@ func (h *History) fitShared(f *Fit, failures map[string][]outage, o *Options) {
 	if !f.Monitored {
 		slack /= time.Duration(max(len(candidates), 1) * againstChance)
 	}
-	const separator = "\x00"
 	byMembers := map[string][]Incident{}
-	for _, e := range withoutNested(findEvents(candidates, slack)) {
-		if key := strings.Join(e.members, separator); len(e.members) > 1 {
+	for _, e := range withoutOverlaps(findEvents(candidates, slack)) {
+		if key := strings.Join(e.members, nameSeparator); len(e.members) > 1 {
 			byMembers[key] = append(byMembers[key], e.Incident)
 		} else {
 			own[key] = append(own[key], e.Incident)
@@ -76,7 +75,7 @@ func (h *History) fitShared(f *Fit, failures map[string][]outage, o *Options) {
 	rate := 0.0
 	for _, key := range slices.Sorted(maps.Keys(byMembers)) {
 		outages := mergeIncidents(byMembers[key], f.To, 1)
-		g := f.fitGroup(strings.Split(key, separator), outages)
+		g := f.fitGroup(strings.Split(key, nameSeparator), outages)
 		for _, name := range g.Members {
 			isMember[name] = true
 		}
@@ -178,30 +177,4 @@ func layers(together []Incident) []event {
 		together = together[alike:]
 	}
 	return events
-}
-
-// withoutNested removes from each event the time in which a wider event had taken down all its members anyway.
-func withoutNested(events []event) []event {
-	shared := slices.DeleteFunc(slices.Clone(events), func(e event) bool { return len(e.members) == 1 })
-	var kept []event
-	for _, e := range events {
-		var wider []Incident
-		for k := range shared {
-			if shared[k].includes(&e) {
-				wider = append(wider, shared[k].Incident)
-			}
-		}
-		down := union(wider, 0)
-		if rest, remains := e.without(down, down); remains {
-			kept = append(kept, event{Incident: rest, members: e.members})
-		}
-	}
-	return kept
-}
-
-// includes reports whether e overlaps another event, is at least as severe, and has its members and more.
-func (e *event) includes(other *event) bool {
-	lacks := func(name string) bool { return !slices.Contains(e.members, name) }
-	return len(e.members) > len(other.members) && e.Start.Before(other.End) && other.Start.Before(e.End) &&
-		e.failedShare() >= other.failedShare() && !slices.ContainsFunc(other.members, lacks)
 }

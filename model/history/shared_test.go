@@ -8,6 +8,32 @@ import (
 	"testing"
 )
 
+// TestOverlapsCountOnce checks the minutes that each set of components lost together.
+func TestOverlapsCountOnce(t *testing.T) {
+	for rows, want := range map[string]string{
+		"a;b,3600,240,\na;c,7200,120,":     "[a b] 120 [a b c] 120 ",
+		"a;b,3600,60,\nb;c,5400,60,":       "[a b] 30 [a b c] 30 [b c] 30 ",
+		"a;b,3600,60,\nc;d,5400,60,":       "[a b] 60 [c d] 60 ",
+		"a;b,3600,100,30%\na,4200,10,100%": "[a b] 30 a 7 ",
+	} {
+		h, _ := Read("", []byte("component,start,minutes,hits\n"+rows), Reading{})
+		f, _ := h.Fit(Options{From: Origin, To: Origin.AddDate(1, 0, 0), CanShare: func(string) bool { return true }})
+		slices.SortFunc(f.Groups, func(a, b Group) int { return slices.Compare(a.Members, b.Members) })
+		got := ""
+		for _, g := range f.Groups {
+			got += fmt.Sprintf("%v %.4g ", g.Members, g.Repair*float64(g.Failures)/60)
+		}
+		for _, c := range f.Components {
+			if c.Lost > 0 {
+				got += fmt.Sprintf("%s %.4g ", c.Name, c.Lost/60)
+			}
+		}
+		if got != want {
+			t.Errorf("%q: got %q, want %q", rows, got, want)
+		}
+	}
+}
+
 // TestGroups compares the fitted downtime of each component and each pair with a count of their minutes. Only the first
 // four components ever fail together.
 func TestGroups(t *testing.T) {

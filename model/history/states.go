@@ -56,32 +56,56 @@ func numericState(word string) state {
 type stateLog struct {
 	column  string
 	numeric bool // the column has stateNumbers
+	isGuess bool // the column has no known word for up, but nothing else in the table can end an incident
 }
 
 // findStateLog looks for a column of states. In a table that gives lengths, a number may be a severity, and a word
 // such as "ok" may be the status of a ticket, so such a table needs more evidence.
 func findStateLog(text []byte) stateLog {
+	var guess stateLog
 	for _, column := range stateColumns {
+		seen := map[string]int{}
+		var hasLengths, canEnd, isKuma bool
+		table.Read("", text, columnsWithoutComponent([]string{column}), func(cells *table.Row) {
+			if len(seen) == 0 {
+				has := func(column string) bool { return cells.Header(column) != "" }
+				canEnd = slices.ContainsFunc(lengthColumns, has) || has("updated")
+				isKuma = has("monitor id")
+			}
+			seen[stateIn(cells, column)]++
+			hasLengths = hasLengths || slices.ContainsFunc(lengthColumns, func(c string) bool { return cells.Cell(c) != "" })
+		})
 		words := map[state]bool{}
 		numbers := map[state]bool{}
-		var saysUp, hasLengths, isKuma bool
-		table.Read("", text, columnsWithoutComponent([]string{column}), func(cells *table.Row) {
-			word := stateIn(cells, column)
+		for word := range seen {
 			words[stateWords[word]] = true
 			numbers[numericState(word)] = true
-			saysUp = saysUp || word == "up"
-			hasLengths = hasLengths || slices.ContainsFunc(lengthColumns, func(c string) bool { return cells.Cell(c) != "" })
-			isKuma = cells.Header("monitor id") != ""
-		})
+		}
 		canBeNumeric := column == "up" || column == "status" && (isKuma || !hasLengths && numbers[stateDown])
 		switch {
-		case saysUp || words[stateUp] && (words[stateDown] || !hasLengths):
+		case seen["up"] > 0 || words[stateUp] && (words[stateDown] || !hasLengths):
 			return stateLog{column: column}
 		case canBeNumeric && numbers[stateUp]:
 			return stateLog{column: column, numeric: true}
+		case guess.column == "" && !canEnd && (column == "status" || words[stateDown]) && hasUnknownStates(seen):
+			guess = stateLog{column: column, isGuess: true}
 		}
 	}
-	return stateLog{}
+	return guess
+}
+
+// hasUnknownStates reports whether a column with the given counts of words seems to hold states, of which some are not
+// known. It must have a few different words, of which an unknown one recurs, and none that describes a ticket.
+func hasUnknownStates(seen map[string]int) bool {
+	const mostStates = 6
+	recurs := false
+	for word, n := range seen {
+		if word == "" || slices.Contains(closedStatuses, word) || slices.Contains(openWords, word) {
+			return false
+		}
+		recurs = recurs || n > 1 && stateOf(word) == noState
+	}
+	return recurs && len(seen) > 1 && len(seen) <= mostStates
 }
 
 // columnsOfLog returns the columns of a log of states, which can name a component by its address.
@@ -102,9 +126,26 @@ func (r *reader) readState(cells *table.Row) state {
 			r.history.source.state += " (0 is down)"
 		}
 	}
-	switch word := stateIn(cells, column); {
-	case r.log.numeric && numericState(word) != noState:
+	word := stateIn(cells, column)
+	if r.log.numeric && numericState(word) != noState {
 		return numericState(word)
+	}
+	s := stateOf(word)
+	if s == noState && !r.unknownStates[word] {
+		r.unknownStates[word] = true
+		help := "Write `up`, `down` or `paused` instead."
+		if r.log.isGuess {
+			help += " If each row is an incident, add a column `end` or `duration`."
+		}
+		r.errorf(cells.At(column), help,
+			"The table is a log of states, but `%s` is not a known state.", cells.Cell(column))
+	}
+	return s
+}
+
+// stateOf returns the state that a word in a log means, or noState.
+func stateOf(word string) state {
+	switch {
 	case stateWords[word] != noState:
 		return stateWords[word]
 	case word == "started" || word == "resumed" || word == "pending":
@@ -114,8 +155,6 @@ func (r *reader) readState(cells *table.Row) state {
 	case slices.Contains(minorWords, word):
 		return stateDown
 	}
-	r.errorf(cells.At(column), "Write `up`, `down` or `paused`.",
-		"The table is a log of states, but `%s` is not a known state.", cells.Cell(column))
 	return noState
 }
 
@@ -123,6 +162,7 @@ func (r *reader) readState(cells *table.Row) state {
 type stateRow struct {
 	Incident
 	state state
+	row   *row
 }
 
 // addStates adds the outages in a log of states to the history.
@@ -142,29 +182,47 @@ func (r *reader) addStates() {
 		last = latest(last, i.Start, i.End)
 		for _, component := range w.components {
 			i.Component = component
-			byComponent[component] = append(byComponent[component], stateRow{Incident: i, state: w.state})
+			byComponent[component] = append(byComponent[component], stateRow{Incident: i, state: w.state, row: w})
 		}
 	}
 	h := r.history
 	h.logged = []time.Time{*r.rows[0].start, last}
-	h.unwatched = map[string][]interval{}
+	h.gaps = map[string][]Gap{}
 	for _, component := range h.Components {
 		h.addStatesOf(component, byComponent[component])
 	}
+	r.reviewSplits(byComponent)
 }
 
-// addStatesOf adds the outages and the pauses in the sorted rows of a component. A state lasts until the next row,
-// unless its own row gives an earlier end.
+// addStatesOf adds the outages and the gaps in the sorted rows of a component. A state lasts until the next row,
+// unless its own row gives an earlier end, or checks are missing after it.
 func (h *History) addStatesOf(component string, rows []stateRow) {
+	p := pollingOf(rows)
+	addGap := func(w *stateRow, start, end time.Time, usual time.Duration) {
+		h.gaps[component] = append(h.gaps[component], Gap{Start: start, End: end, Interval: usual, Pos: w.at})
+	}
 	for k, w := range rows {
-		if k == 0 && w.state != stateDown { // the monitor may have been added later than the others
-			h.unwatched[component] = []interval{{start: h.logged[0], end: w.Start}}
+		if k == 0 && p.usual[stateUp] > 0 {
+			addGap(&w, time.Time{}, h.logged[0], p.usual[stateUp])
+		}
+		if k == 0 && (w.state != stateDown || p.usual[stateUp] > 0) { // the monitor may be newer than the others
+			addGap(&w, h.logged[0], w.Start, 0)
+		}
+		next := endOfTime
+		if k+1 < len(rows) {
+			next = rows[k+1].Start
+		}
+		known := w.endOr(w.Start)
+		if usual := p.beforeGap(k, w.state, next.Sub(known)); usual > 0 {
+			known = latest(known, w.Start.Add(usual))
+			addGap(&w, known, next, usual)
+			w.knownUntil = known
 		}
 		if k+1 < len(rows) {
-			next := &rows[k+1]
-			w.End = earliest(w.endOr(endOfTime), next.Start)
+			w.End = earliest(w.endOr(endOfTime), next)
 			const rounding = time.Minute // UptimeRobot gives whole minutes
-			if w.state == stateDown && next.state == stateUp && next.Start.Sub(w.End) > max(rounding, w.End.Sub(w.Start)) {
+			endsEarly := w.knownUntil.IsZero() && next.Sub(w.End) > max(rounding, w.End.Sub(w.Start))
+			if w.state == stateDown && rows[k+1].state == stateUp && endsEarly {
 				h.cutShort = &rows[k].Incident
 			}
 		}
@@ -172,9 +230,10 @@ func (h *History) addStatesOf(component string, rows []stateRow) {
 		switch {
 		case w.state == stateUp:
 		case w.state == statePaused:
-			h.unwatched[component] = append(h.unwatched[component], w.interval())
+			addGap(&w, w.Start, w.endOr(endOfTime), 0)
 		case last >= 0 && w.continues(h.incidents[last]):
 			h.incidents[last].End = w.End
+			h.incidents[last].knownUntil = w.knownUntil
 		default:
 			h.incidents = append(h.incidents, w.Incident)
 		}
@@ -185,13 +244,4 @@ func (h *History) addStatesOf(component string, rows []stateRow) {
 func (i Incident) continues(earlier Incident) bool {
 	isAlike := i.Component == earlier.Component && i.minor == earlier.minor && i.Hits == earlier.Hits
 	return isAlike && i.Start.Equal(earlier.End)
-}
-
-// Watched returns the seconds of the period of f in which an outage of a component would have been recorded.
-func (h *History) Watched(f *Fit, component string) float64 {
-	length := f.To.Sub(f.From)
-	for _, pause := range h.unwatched[component] {
-		length -= max(0, earliest(pause.end, f.To).Sub(latest(pause.start, f.From)))
-	}
-	return length.Seconds()
 }

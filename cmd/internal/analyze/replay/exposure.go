@@ -13,8 +13,8 @@ import (
 )
 
 // An exposure says when the replayed service was observed, and how many requests it received. Gaps in a time series
-// and times outside the service hours are not observed. Predicted and observed failures are measured against the same
-// exposure.
+// or a log, and times outside the service hours, are not observed. Predicted and observed failures are measured against
+// the same exposure.
 type exposure struct {
 	windows      timeline // intervals with constant traffic, weighted by that traffic
 	observedTime timeline // the observed time, with adjacent windows joined and all weights 1
@@ -91,7 +91,7 @@ func (t timeline) clip(dst, spans []montecarlo.Span) []montecarlo.Span {
 // newExposure returns the exposure of the service that l replays, with the given threshold and slack.
 //
 // If l has a time series, only the time of its samples is observed. Otherwise the whole period is. In both cases only
-// the service hours count. newExposure returns an error if that leaves no observed time.
+// the service hours outside l.gaps count. newExposure returns an error if that leaves no observed time.
 func newExposure(l *faultLog, threshold, slack float64) (*exposure, error) {
 	// The observations, if there are any, are either a time series (l.series) or a list of outages.
 	e := &exposure{
@@ -105,7 +105,7 @@ func newExposure(l *faultLog, threshold, slack float64) (*exposure, error) {
 		outagesOnly:      l.hasObservations && l.series == nil,
 	}
 	if l.series == nil {
-		e.addWindows(l.target, 0, l.length, 1 /* weight */)
+		e.addLogged(l, 0, l.length, 1 /* weight */)
 	} else {
 		offset := l.series.Origin.Sub(l.from).Seconds()
 		for _, s := range l.series.Samples {
@@ -113,12 +113,12 @@ func newExposure(l *faultLog, threshold, slack float64) (*exposure, error) {
 			if e.hasRequestCounts {
 				weight = s.Requests / (s.End - s.Start) // requests per second
 			}
-			e.addWindows(l.target, max(0, offset+s.Start), min(l.length, offset+s.End), weight)
+			e.addLogged(l, max(0, offset+s.Start), min(l.length, offset+s.End), weight)
 		}
 	}
 	if e.windows == nil {
 		return nil, failure.Invalid("Check the period, and that all files give their times in the same way.",
-			"Nothing was observed between %s and %s: `%s` had no requests, or was outside its service hours.",
+			"Nothing was observed between %s and %s: `%s` had no requests or no checks, or was outside its service hours.",
 			l.formatTime(0), l.formatTime(l.length), l.target.Name)
 	}
 	return e, nil

@@ -31,7 +31,8 @@ type (
 		Results     []ReplayResult `json:"results"`
 		Diagnostics diagnostics    `json:"diagnostics"`
 
-		Complete bool `json:"-"` // --all: list every outage
+		Complete bool     `json:"-"` // --all: list every outage
+		Remarks  []string `json:"-"` // on how the tables were read
 	}
 	// A ReplayResult holds the comparison for one service or system.
 	ReplayResult struct {
@@ -110,6 +111,9 @@ func (r *Replay) document(int) *layout.Document {
 	}
 	for _, d := range res.Diagnoses {
 		blocks = append(blocks, diagnosisBlock(d))
+	}
+	if r.Remarks != nil {
+		blocks = append(blocks, layout.Paragraphs(r.Remarks...))
 	}
 	// Keep only the notes. Warnings go to standard error.
 	isWarning := func(d model.Diagnostic) bool { return d.Severity != model.Note }
