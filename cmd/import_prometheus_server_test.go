@@ -28,6 +28,8 @@ type fakePrometheus struct {
 	warnings []string
 	breaks   bool // the query for the failed calls gets an error
 	recorded bool // the series come from recording rules, and have no connection_type
+
+	firstValues []fakeCall // of the series that are new in each minute
 }
 
 // start returns the arguments that make nines read from the server.
@@ -83,8 +85,12 @@ func (f *fakePrometheus) series(r *http.Request) (all []string) {
 		}
 		return all
 	}
+	calls := f.calls
+	if strings.Contains(query, "unless") {
+		calls = f.firstValues
+	}
 	wantsFailed := strings.Contains(query, "failed_total")
-	for _, c := range f.calls {
+	for _, c := range calls {
 		labels := map[string]string{"client": c.client, "server": c.server}
 		if c.client == "user" && !f.recorded {
 			labels["connection_type"] = "virtual_node"

@@ -192,6 +192,15 @@ func TestPrometheusLimits(t *testing.T) {
 			change: func(f *fakePrometheus) { silent(&f.calls[1], 1400, 1410) },
 			want:   []string{"cache-service-fails = 1d", "cache-service-repair = 30m"},
 		},
+		"new series": { // half of the requests fail in one minute; the large values are those of an old counter
+			change: func(f *fakePrometheus) {
+				first := func(m int) (float64, float64) {
+					return 250*during(m, 2000, 1) + 1e6*during(m, 2500, 1), 250*during(m, 2000, 1) + 200*during(m, 2500, 1)
+				}
+				f.firstValues = []fakeCall{{client: "cart", server: "db", counts: first}}
+			},
+			want: []string{"db-repair = 30s", "db-fails = 2d"},
+		},
 		"vanished call": {
 			change: func(f *fakePrometheus) { silent(&f.calls[1], 500, 30) },
 			want:   []string{"failing: web → cache.", "peer.service"},

@@ -35,6 +35,26 @@ func (r *reader) addCall(client, server string) (*traffic.Call, error) {
 	return c, nil
 }
 
+// A callReader reads the counters of a survey.
+type callReader struct {
+	*reader
+	survey    *survey
+	callOf    map[string]*traffic.Call // see assignSeries
+	reporters string
+	window    time.Duration // of rate
+}
+
+// query runs a query that sums by the labels of the survey, and calls visit for each series that belongs to a call.
+func (r *callReader) query(ctx context.Context, what, promQL string, visit func(*traffic.Call, []sample) error) error {
+	q := rangeQuery{what: what, promQL: promQL, grid: r.minutes(), series: len(r.survey.series)}
+	return r.client.queryRange(ctx, q, func(l labels, samples []sample) error {
+		if c := r.callOf[l.matchers()]; c != nil {
+			return visit(c, samples)
+		}
+		return nil
+	})
+}
+
 // readCalls reads the call graph, and the calls and failed calls in each minute.
 func (r *reader) readCalls(ctx context.Context) error {
 	s, err := r.findCalls(ctx)
@@ -60,16 +80,13 @@ func (r *reader) readCalls(ctx context.Context) error {
 	if err != nil {
 		return err
 	}
+	calls := &callReader{reader: r, survey: s, callOf: callOf, reporters: reporters, window: window}
 	read := func(what, metric, matchers string, column func(*traffic.Call) []float32) error {
 		// Rounding and leaving out the zeros make the responses much shorter.
 		promQL := fmt.Sprintf("round(60 * sum by (%s) (rate(%s[%.0fs])), 0.001) > 0",
 			strings.Join(s.metric.Labels, ","), selector(metric, matchers, reporters, r.Select), window.Seconds())
-		q := rangeQuery{what: what, promQL: promQL, grid: r.minutes(), series: len(s.series)}
-		return r.client.queryRange(ctx, q, func(l labels, samples []sample) error {
-			if c := callOf[l.matchers()]; c != nil {
-				return addCounts(column(c), samples, metric)
-			}
-			return nil
+		return calls.query(ctx, what, promQL, func(c *traffic.Call, samples []sample) error {
+			return addCounts(column(c), samples, metric)
 		})
 	}
 	if err := read("the calls", s.metric.Name, "", func(c *traffic.Call) []float32 { return c.Total }); err != nil {
@@ -80,6 +97,9 @@ func (r *reader) readCalls(ctx context.Context) error {
 		if err != nil {
 			return err
 		}
+	}
+	if err := calls.addNewSeries(ctx); err != nil {
+		return err
 	}
 	anyFailed := false
 	for _, c := range r.data.Calls {

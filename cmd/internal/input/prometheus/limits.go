@@ -61,9 +61,14 @@ func (r *reader) rejectSuccessRatio() error {
 	if !r.data.RatiosOnly || slices.ContainsFunc(r.result.Services, mostlyWorks) {
 		return nil
 	}
-	return failure.Invalid(
-		"If the query gives the share of successful requests, write `1 - (QUERY)`. Otherwise read a longer period.",
-		"nines cannot find outages, because --error-ratio says that most requests to every service failed.")
+	help := "If the query gives the share of successful requests, write `1 - (QUERY)`. Otherwise read a longer period."
+	source := "--error-ratio says"
+	for _, failed := range r.data.ProbeFailed {
+		if slices.Contains(failed, true) {
+			source = "--error-ratio and the probes say"
+		}
+	}
+	return failure.Invalid(help, "nines cannot find outages, because %s that most requests to every service failed.", source)
 }
 
 // reportLimits reports the services whose outages may be missing, or may belong to another service.
@@ -114,7 +119,9 @@ func (r *reader) reportLimits() {
 			lists.Join(patchy, maxListed))
 	}
 	if r.data.RatiosOnly {
-		r.result.Report(model.Note, "N285", model.Pos{}, "For a service with few requests, use a longer window in `rate`.",
+		r.result.Report(model.Note, "N285", model.Pos{},
+			"For a service with few requests, use a longer window in `rate`. "+
+				"Export each error counter from the start, because `rate` misses its first value.",
 			"nines assumes that two minutes with over 5 %% of extra errors are an outage, however few requests they had.")
 	}
 	r.reportUnprobed(unprobed)

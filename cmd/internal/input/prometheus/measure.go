@@ -159,6 +159,9 @@ func annotate(s *topology.Service, measured *traffic.Service) {
 // describeEvidence says what the outages of a call did to its client.
 func describeEvidence(d *traffic.Dependency) string {
 	n := len(d.Evidence)
+	if d.Unrelated {
+		return "its errors were not passed on, so it is not hard unless it is retried"
+	}
 	if d.Limited {
 		return "it failed more often than its caller, so it is not hard unless it is retried"
 	}

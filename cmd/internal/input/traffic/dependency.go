@@ -16,6 +16,9 @@ type Dependency struct {
 	Retries int  // how often the call must be repeated, for the service to have as few errors as it had
 	Limited bool // there is no Evidence, but Hits was lowered because the service had fewer failures than the call
 
+	// Unrelated means that Limited is set because the service's errors did not rise and fall with those of the call.
+	Unrelated bool
+
 	Evidence []Effect // in increasing order of Hits; empty if the data cannot tell
 }
 

@@ -19,6 +19,12 @@ func (d *Data) ownErrors(requests Counts, calls []*outgoingCall, calm []bool) fl
 		ratios[c] = lost / max(1, sent)
 	}
 	passedOn := func(c *outgoingCall) float64 { return c.Hits * math.Pow(ratios[c], float64(1+c.Retries)) }
+	for _, c := range calls {
+		if c.outages == nil && passedOn(c)*total >= leastExposed {
+			// The call cannot pass on more errors than the service had.
+			c.limitByCalmMinutes(requests, calm, min(c.Hits, failed/total/ratios[c]))
+		}
+	}
 	for {
 		inherited := 0.0
 		for _, c := range calls {
@@ -39,6 +45,62 @@ func (d *Data) ownErrors(requests Counts, calls []*outgoingCall, calm []bool) fl
 			return 0
 		}
 	}
+}
+
+// limitByCalmMinutes lowers c.Hits if the client's errors follow those of c much less than they would if the given share
+// of its requests needed the call.
+func (c *outgoingCall) limitByCalmMinutes(requests Counts, calm []bool, hits float64) {
+	slope, deviation := c.errorSlope(requests, calm)
+	margin := 3 * deviation
+	switch {
+	case slope <= margin && slope+margin < hits:
+		c.Hits = 0
+		c.Unrelated = true
+	case slope < hits/2 && slope+margin < complete*hits: // a timing difference can lower the slope a little
+		c.Hits = c.rounded(slope)
+	default:
+		return
+	}
+	c.Limited = true
+}
+
+// errorSlope estimates the share of a client's requests that need c, from how the errors of both vary between the calm
+// minutes. It returns the least-squares slope and its standard error (White, 1980). That error is infinite if the
+// errors of c hardly vary.
+func (c *outgoingCall) errorSlope(requests Counts, calm []bool) (slope, deviation float64) {
+	const blockMinutes = 10 // two series can count one error in different minutes
+	const leastBlocks = 30
+	type block struct{ total, exposed, failed float64 }
+	var blocks []block
+	var sum block
+	for start := 0; start < len(calm); start += blockMinutes {
+		s := Span{Start: start, End: min(start+blockMinutes, len(calm))}
+		total, failed := requests.sum(s, calm)
+		if sent, lost := c.counts.sum(s, calm); sent > 0 {
+			b := block{total: total, exposed: total * lost / sent, failed: failed}
+			blocks = append(blocks, b)
+			sum.total += b.total
+			sum.exposed += b.exposed
+			sum.failed += b.failed
+		}
+	}
+	var squares, products, residuals float64
+	for i := range blocks {
+		b := &blocks[i]
+		b.exposed -= b.total * sum.exposed / sum.total
+		b.failed -= b.total * sum.failed / sum.total
+		squares += b.exposed * b.exposed
+		products += b.exposed * b.failed
+	}
+	if len(blocks) < leastBlocks || squares < leastExposed {
+		return 0, math.Inf(1)
+	}
+	slope = products / squares
+	for _, b := range blocks {
+		residual := b.exposed * (b.failed - slope*b.exposed)
+		residuals += residual * residual
+	}
+	return slope, math.Sqrt(residuals) / squares
 }
 
 // subtractNeededErrors removes from the errors of each service those of the services in d.Needs.

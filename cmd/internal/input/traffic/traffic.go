@@ -93,6 +93,7 @@ func (d *Data) period() Span { return Span{End: d.Minutes} }
 
 // requestsOf returns the sum of the calls into a service. A stopped service may record few requests or none. So the
 // minutes in which its probe kept failing and its traffic had collapsed count as failed, with the mean traffic.
+// Error ratios cannot show that the traffic went on, so then the probe alone decides.
 func (d *Data) requestsOf(service string) Counts {
 	sum := NewCounts(d.Minutes)
 	for _, c := range d.Calls {
@@ -114,7 +115,7 @@ func (d *Data) requestsOf(service string) Counts {
 	for _, s := range runs(d.Minutes, func(i int) bool { return probeFailed[i] }) {
 		before, _ := sum.sum(Span{Start: max(0, s.Start-referenceMinutes), End: s.Start}, recorded)
 		for i := s.Start; i < s.End; i++ {
-			collapsed[i] = float64(sum.Total[i]) <= collapsedShare*before/referenceMinutes
+			collapsed[i] = d.RatiosOnly || float64(sum.Total[i]) <= collapsedShare*before/referenceMinutes
 		}
 	}
 	total, _ := sum.sum(d.period(), recorded)

@@ -3,6 +3,7 @@ package traffic
 import (
 	"context"
 	"math"
+	"math/rand/v2"
 	"testing"
 )
 
@@ -105,6 +106,41 @@ func TestCallerInheritsOnlyWhatItHad(t *testing.T) {
 		d := s.Dependencies[0]
 		if math.Abs(d.Hits-test.hits) > 1e-6 || d.Retries != test.retries || math.Abs(s.Downtime()/60-test.minutes) > 1e-6 {
 			t.Errorf("%s: got %+v", test.name, s)
+		}
+	}
+}
+
+// TestErrorsMustFollowTheCall gives web random errors of its own, and a share of the random errors of a call.
+func TestErrorsMustFollowTheCall(t *testing.T) {
+	for _, test := range []struct{ hits, own float64 }{{0, 2e-4}, {0, 4e-3}, {0.1, 0}, {0.3, 4e-3}, {1, 2e-4}} {
+		r := rand.New(rand.NewPCG(1, 1))
+		web, ads := steady("", "web", 200, 0), steady("web", "ads", 200, 0)
+		for i := range testMinutes * 200 {
+			callFails := r.Float64() < 3e-3
+			if callFails {
+				ads.Failed[i/200]++
+			}
+			if callFails && r.Float64() < test.hits || r.Float64() < test.own {
+				web.Failed[i/200]++
+			}
+		}
+		s := measureWeb(web, ads)
+		if hits := s.Dependencies[0].Hits; math.Abs(hits-test.hits) > 0.3*test.hits || math.Abs(s.Errors-test.own) > 1e-4+0.1*test.own {
+			t.Errorf("%+v: got %+v", test, s)
+		}
+	}
+}
+
+func TestProbeDecidesWithRatios(t *testing.T) {
+	probe := make([]bool, testMinutes)
+	for i := range 180 {
+		probe[100+i] = true
+	}
+	for ratiosOnly, minutes := range map[bool]float64{true: 180, false: 0} { // counts show that users were served
+		d := &Data{Minutes: testMinutes, Calls: []*Call{steady("", "web", NominalRequests, 0)}, RatiosOnly: ratiosOnly}
+		d.ProbeFailed = map[string][]bool{"web": probe}
+		if services, _ := d.Measure(context.Background(), []string{"web"}); math.Abs(services[0].Downtime()/60-minutes) > 1e-6 {
+			t.Errorf("got %g s, want %g minutes", services[0].Downtime(), minutes)
 		}
 	}
 }
