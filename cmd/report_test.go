@@ -100,8 +100,10 @@ func TestReportFirstScreen(t *testing.T) {
 		want  []string // regular expressions
 	}{
 		{name: "service", model: titledShop, want: []string{
-			`^Corner shop: Storefront 99.9361 % available 3.19 nines 5.60 h downtime per year 37.7 d average time to failure`,
-			`✗ 1 of 2 requirements missed SLO of 99.95 % missed`,
+			`^Corner shop: Storefront SLO of 99.95 % missed\. 1.22 h a year over budget\. Missed in about \d+ % of months\.`,
+			`To meet it: add a second Database, in Availability zone 2\.`,
+			`99.9361 % available 3.19 nines 5.60 h downtime per year 37.7 d average time to failure`,
+			`✗ 1 of 2 requirements missed`,
 			`Largest causes of downtime Per year Database 4.05 h Load balancer 52.. min Availability zone 1 (39.9|40.0) min Web server × 3`,
 			`Best fixes Saves per year Add a second Database, in Availability zone 2 4.68 h`,
 			`Both together reach 99.99\d+ % availability\.`,

@@ -3,6 +3,7 @@ package cmd_test
 import (
 	"bytes"
 	"encoding/json"
+	"fmt"
 	"io"
 	"slices"
 	"strings"
@@ -58,5 +59,39 @@ func TestPageAgreesWithCheck(t *testing.T) {
 		if decided < 7 {
 			t.Errorf("the page decides only %d requirements: %+v", decided, page.Requirements)
 		}
+	}
+}
+
+// TestRequirementAtRisk checks that every output warns of an SLO that is close to a coin flip. The budget of 8.76 h is
+// missed if the repair takes over 4.38 h, which the range makes about 45 % likely.
+func TestRequirementAtRisk(t *testing.T) {
+	const text = "param fix = 4h (1h to 16h)\nservice app { fails every 4380h repair fix }\nslo app 99.9%\n"
+	file := reportModel(t, text)
+	safe := reportModel(t, strings.Replace(text, "4h (1h to 16h)", "2h (1h to 3h)", 1))
+	output := func(args ...string) string {
+		_, stdout, _ := run(args...)
+		return strings.Join(strings.Fields(stdout), " ")
+	}
+	watched := live.Complete(t.Context(), live.Request{File: "m.nines", Text: []byte(text)})
+	const budget, warning, chance = "uses 91 % of budget", ", but your ranges allow a miss", " % chance of being met"
+	for _, test := range []struct {
+		name, got string
+		want      []string
+	}{
+		{"eval", output("eval", file), []string{budget + warning, "1 of 1 met, 1 at risk"}},
+		{"check", output("check", file), []string{warning, chance, "met, 1 at risk"}},
+		{"check comment", output("check", file, "--format", "markdown"), []string{"### ⚠️", "| ⚠️ |", warning}},
+		{"diff comment", output("diff", safe, file, "--format", "markdown"), []string{"✅ → ⚠️", budget + warning}},
+		{"report", firstScreen(page(t, file)), []string{"SLO of 99.9 % at risk", warning, chance, "To make it safer: halve"}},
+		{"watch", fmt.Sprint(watched.Verdicts, watched.Requirements), []string{budget + warning, chance, "1 at risk"}},
+	} {
+		for _, want := range test.want {
+			if !strings.Contains(test.got, want) {
+				t.Errorf("%s: no %q in\n%s", test.name, want, test.got)
+			}
+		}
+	}
+	if got := output("check", safe); strings.Contains(got, "risk") || strings.Contains(got, warning) {
+		t.Errorf("a safe SLO gets a warning:\n%s", got)
 	}
 }

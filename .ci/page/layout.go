@@ -76,7 +76,8 @@ func (t *trial) testReport(name, page string, s screen) error {
 	errs := []error{
 		t.picture(fmt.Sprint("report-", name, "-", s.width)),
 		t.expectOnFirstScreen(s,
-			".tiles :is(.pass, .fail) small",                // the verdict
+			".conclusion p:nth-child(2)",                    // the verdict on the SLO, and the next step
+			".tiles :is(.pass, .risk, .fail)",               // the count of the verdicts
 			".panels > :nth-child(1) tbody tr:nth-child(3)", // the third cause
 			".panels > :nth-child(2) tbody tr"),             // the best fix
 		t.run(`return {Height: document.documentElement.scrollHeight, Text: document.body.innerText}`, &closed),

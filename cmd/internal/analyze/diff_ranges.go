@@ -18,7 +18,8 @@ type ChangeRange struct {
 }
 
 // changeRanges evaluates both versions for the same samples of the uncertain params. For each target, it returns the
-// likely range of the change in downtime, which holds the middle 90 % of the samples.
+// likely range of the change in downtime, which holds the middle 90 % of the samples. A target with a requirement also gets
+// the likely range of its downtime in both versions.
 //
 // It leaves out a target that is new or unchanged, or whose change is not known precisely in every sample. It returns
 // nil if no param has a range, or if sampling is slow or fails.
@@ -47,6 +48,11 @@ func changeRanges(ctx context.Context, before, after *Version) (ranges []ChangeR
 		}
 		for _, name := range oldSampler.names {
 			if r := changeRange(was, is, name); r != nil {
+				isNamed := func(t model.Target) bool { return t.Name == name }
+				if hasRequirement(after.System, slices.IndexFunc(after.System.Targets, isNamed)) { // it may be at risk
+					was.setRange(judge.ResultOf(before.Found.Results, name), false /* allMeasures */)
+					is.setRange(judge.ResultOf(after.Found.Results, name), false /* allMeasures */)
+				}
 				if noise := after.Effects[name].Change(model.Downtime); noise != nil {
 					r = &model.Range{Low: min(r.Low, noise.Low), High: max(r.High, noise.High)}
 				}

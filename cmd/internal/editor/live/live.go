@@ -115,13 +115,13 @@ func Of(ctx context.Context, request Request) Answer {
 func Complete(ctx context.Context, request Request) Answer {
 	const typing, pending = false, false
 	return respond(ctx, request, typing, func(e *evaluation, a *Answer) {
+		e.notes = append(e.notes, e.analysis.AddRange(ctx, e.shown)...)
 		a.Requirements, a.Verdicts = e.requirements(ctx)
 		// If the simulation fails, the summary keeps the solver's value or its reason for having none.
 		simulated, _ := e.analysis.SimulateMTTF(ctx, e.results, []string{e.shown.Target.Name})
 		if mttf, found := simulated[e.shown.Target.Name]; found {
 			analyze.SetValue(e.shown, mttf)
 		}
-		e.notes = append(e.notes, e.analysis.AddRange(ctx, e.shown)...)
 		a.Summary = e.summarize(pending)
 		a.Fixes, _ = e.fixes(ctx)
 		a.Graph = e.layOut(ctx)

@@ -126,7 +126,8 @@ type RequirementRow struct {
 	Text   string
 	Answer []string // the measured value, followed by lines of details
 	Status string
-	Line   int // in the model file
+	AtRisk bool // it is met, but the ranges of the params allow a miss
+	Line   int  // in the model file
 }
 
 // MeasuredValue returns the text that appears beside the requirement.

@@ -90,8 +90,13 @@ func (t Block) markdownFootnotes(b *strings.Builder) {
 	}
 }
 
-// Emoji replaces the symbols of verdicts and changes with emoji, because Markdown has no colors.
-var Emoji = strings.NewReplacer("✓", "✅", "✗", "❌", "?", "❔", "+", "➕", "-", "➖")
+// Emoji returns the emoji for the symbol before a requirement, because Markdown has no colors.
+func Emoji(sign string, atRisk bool) string {
+	if atRisk && sign == "✓" {
+		return "⚠️"
+	}
+	return map[string]string{"✓": "✅", "✗": "❌", "?": "❔", "+": "➕", "-": "➖"}[sign]
+}
 
 // WriteMarkdownRequirements writes a Markdown table of requirements to b. It writes nothing for an empty list.
 func WriteMarkdownRequirements(b *strings.Builder, list []RequirementRow) {
@@ -103,7 +108,7 @@ func WriteMarkdownRequirements(b *strings.Builder, list []RequirementRow) {
 		for _, detail := range r.Details() {
 			text += "<br>" + EscapeMarkdown(detail)
 		}
-		fmt.Fprintf(b, "| %s | %s | %s |\n", Emoji.Replace(r.Mark), CodeSpan(r.Text), text)
+		fmt.Fprintf(b, "| %s | %s | %s |\n", Emoji(r.Mark, r.AtRisk), CodeSpan(r.Text), text)
 	}
 }
 

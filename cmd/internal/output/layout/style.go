@@ -55,13 +55,13 @@ func NewStyle(columns int, color bool) Style {
 }
 
 // SymbolColor returns the color for the symbol before a requirement: success for "✓" and "+", failure for "✗", and
-// warning for any other.
-func (s Style) SymbolColor(sign string) lipgloss.Style {
-	switch sign {
-	case "✓", "+":
-		return s.Success
-	case "✗":
+// warning for any other, and for a requirement that is at risk.
+func (s Style) SymbolColor(sign string, atRisk bool) lipgloss.Style {
+	switch {
+	case sign == "✗":
 		return s.Failure
+	case (sign == "✓" || sign == "+") && !atRisk:
+		return s.Success
 	}
 	return s.Warning
 }

@@ -194,7 +194,7 @@ func (s Style) WriteRequirements(b *strings.Builder, margin, detailMargin string
 	for i, r := range list {
 		for _, line := range t.rowLines(t.Rows[i], widths) {
 			if rest, hasMark := strings.CutPrefix(line, r.Mark); hasMark {
-				line = s.SymbolColor(r.Mark).Render(r.Mark) + rest
+				line = s.SymbolColor(r.Mark, r.AtRisk).Render(r.Mark) + rest
 			}
 			fmt.Fprintf(b, "%s%s\n", margin, line)
 		}

@@ -1,12 +1,12 @@
 package report
 
 import (
-	"fmt"
 	"slices"
 	"strconv"
 	"strings"
 
 	"nines/cmd/internal/output/chart"
+	"nines/cmd/internal/output/verdict"
 	"nines/cmd/internal/words/lists"
 	"nines/cmd/internal/words/summary"
 	"nines/model"
@@ -83,7 +83,7 @@ func needsOutageLengths(v *model.Verdict) bool {
 	if v.Value != nil {
 		return false
 	}
-	followsFromUnavailability := q.Measure.Basis() == model.Unavailability || isAvailabilityForm(q.Measure)
+	followsFromUnavailability := q.Measure.Basis() == model.Unavailability || verdict.IsAvailabilityForm(q.Measure)
 	aboutDataLoss := q.Measure.OfData()
 	return !followsFromUnavailability && !aboutDataLoss
 }
@@ -126,13 +126,10 @@ func (c *Checks) json() string {
 
 // A tally counts requirements by their status, the models with errors, and the warnings.
 type tally struct {
-	pass, fail, undecided int // requirements
-	invalidModels         int // models
-	warnings              int
+	verdict.Tally
+	invalidModels int // models
+	warnings      int
 }
-
-// requirements returns the number of requirements of any status.
-func (t tally) requirements() int { return t.pass + t.fail + t.undecided }
 
 // tally adds up the verdicts, the models with errors and the distinct warnings of all reports.
 func (c *Checks) tally() tally {
@@ -141,15 +138,8 @@ func (c *Checks) tally() tally {
 	t := tally{warnings: errorsAndWarnings - errors}
 	for i := range c.Reports {
 		m := &c.Reports[i]
-		for _, q := range m.Requirements {
-			switch q.Status {
-			case model.Pass:
-				t.pass++
-			case model.Fail:
-				t.fail++
-			default:
-				t.undecided++
-			}
+		for k := range m.Requirements {
+			t.Add(m.rowOf(&m.Requirements[k]))
 		}
 		if m.Wrong {
 			t.invalidModels++
@@ -191,11 +181,11 @@ func (c *Checks) Partial() bool {
 // Unmet reports whether a requirement is missed, or there is a warning and --strict was given.
 func (c *Checks) Unmet() bool {
 	t := c.tally()
-	return t.fail > 0 || (c.strict() && t.warnings > 0)
+	return t.Missed > 0 || (c.strict() && t.warnings > 0)
 }
 
 // Undecided reports whether some requirement is neither met nor missed.
-func (c *Checks) Undecided() bool { return c.tally().undecided > 0 }
+func (c *Checks) Undecided() bool { return c.tally().Undecided > 0 }
 
 // status returns Fail if a model has errors or the check is Unmet. Otherwise it returns Undecided if a requirement is
 // undecided or the check was interrupted, and else Pass.
@@ -215,20 +205,14 @@ func (c *Checks) summary() string { return c.tally().text(c.strict()) }
 // text returns the counts as one line, such as "1 of 5 requirements missed, 2 warnings". If strict is set, it adds that
 // warnings fail the check.
 func (t tally) text(strict bool) string {
-	n := t.requirements()
-	total := plural(n, "1 requirement", "%d requirements")
 	var parts []string
-	switch {
-	case t.fail > 0:
-		parts = append(parts, fmt.Sprintf("%d of %s missed", t.fail, total))
-	case n > 0:
-		parts = append(parts, fmt.Sprintf("%d of %s met", t.pass, total))
+	switch count, word := t.Lead(); {
+	case t.Total() > 0:
+		parts = append(parts, count+plural(t.Total(), " requirement ", " requirements ")+word)
 	case t.invalidModels == 0:
 		parts = append(parts, "No requirements to check")
 	}
-	if t.undecided > 0 {
-		parts = append(parts, fmt.Sprintf("%d undecided", t.undecided))
-	}
+	parts = append(parts, t.Others()...)
 	if t.invalidModels > 0 {
 		parts = append(parts, plural(t.invalidModels, "1 model has errors", "%d models have errors"))
 	}

@@ -6,7 +6,6 @@ import (
 	"slices"
 	"strings"
 
-	"nines/cmd/internal/output/chart"
 	"nines/cmd/internal/output/layout"
 	"nines/cmd/internal/words/quantity"
 	"nines/cmd/internal/words/summary"
@@ -156,22 +155,16 @@ func (c *Check) rowsWithin(width int, statuses ...model.Status) []layout.Require
 		if statuses != nil && !slices.Contains(statuses, q.Status) {
 			continue
 		}
-		value := chart.Clean(q.Measured)
+		row := c.rowOf(q)
 		if mixed && q.Method == model.Simulated {
-			value += simulatedLabel
+			row.Measured += simulatedLabel
 		}
 		details := q.cleanDetails()
 		if q.Fix != nil && len(details) > 0 {
 			// The last detail is the fix on a single line. Replace it with lines that fit the width.
 			details = append(details[:len(details)-1], q.Fix.lines(noScope, width)...)
 		}
-		list = append(list, layout.RequirementRow{
-			Mark:   layout.StatusSymbol(q.Status),
-			Text:   q.displayText(),
-			Answer: slices.Concat([]string{value}, details, c.riskLines(q)),
-			Status: string(q.Status),
-			Line:   q.Line,
-		})
+		list = append(list, q.layOut(row, row.Value(), append(details, c.riskLines(q)...)...))
 	}
 	return mergeCopyRequirements(list)
 }
@@ -204,11 +197,11 @@ func (c *Checks) text(style layout.Style) string {
 	}
 	// Suggest a requirement if the models are valid but have none.
 	t := c.tally()
-	if len(c.Reports) > 0 && t.invalidModels == 0 && t.requirements() == 0 {
+	if len(c.Reports) > 0 && t.invalidModels == 0 && t.Total() == 0 {
 		layout.NextStep("add a requirement, such as `require NAME.availability >= 99.9%`.").WriteText(&b, style)
 	}
 	b.WriteString("\n")
-	style.WriteParagraph(&b, "", c.summary(), style.SymbolColor(layout.StatusSymbol(c.status())))
+	style.WriteParagraph(&b, "", c.summary(), style.SymbolColor(layout.StatusSymbol(c.status()), t.AtRisk > 0))
 	return b.String()
 }
 
@@ -217,7 +210,7 @@ func (c *Checks) text(style layout.Style) string {
 func (c *Checks) markdown() string {
 	const maxMet = 8 // met requirements that are shown without collapsing
 	var b strings.Builder
-	mark := layout.Emoji.Replace(layout.StatusSymbol(c.status()))
+	mark := layout.Emoji(layout.StatusSymbol(c.status()), c.tally().AtRisk > 0)
 	fmt.Fprintf(&b, "### %s %s\n", mark, layout.EscapeMarkdown(c.summary()))
 	for i := range c.Reports {
 		m := &c.Reports[i]

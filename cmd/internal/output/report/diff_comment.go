@@ -8,7 +8,7 @@ import (
 	"strings"
 
 	"nines/cmd/internal/output/layout"
-	"nines/cmd/internal/words/quantity"
+	"nines/cmd/internal/output/verdict"
 	"nines/cmd/internal/words/summary"
 	"nines/model"
 )
@@ -119,71 +119,47 @@ func (d *Diff) markdownVerdicts(b *strings.Builder) (margins []summary.Shown) {
 		}
 		before, after, shown := d.verdictCells(c)
 		margins = append(margins, shown...)
-		fmt.Fprintf(b, "| %s %s | %s | %s |\n", c.marks(), layout.CodeSpan(requirementText(c.Text, c.Name)), before, after)
+		fmt.Fprintf(b, "| %s %s | %s | %s |\n",
+			d.marks(c), layout.CodeSpan(requirementText(c.Text, c.Name)), before, after)
 	}
 	return margins
 }
 
 // marks returns the emoji for the verdict, or for the old and the new verdict if they differ.
-func (c requirementChange) marks() string {
-	if c.now() == nil {
-		return layout.Emoji.Replace("-")
+func (d *Diff) marks(c requirementChange) string {
+	was, is := d.rowsOf(c)
+	emoji := func(r *verdict.Row) string { return layout.Emoji(layout.StatusSymbol(r.Status), r.AtRisk()) }
+	switch {
+	case is == nil:
+		return layout.Emoji("-", false /* atRisk */)
+	case was == nil || was.Word() == is.Word():
+		return emoji(is)
 	}
-	now := layout.Emoji.Replace(layout.StatusSymbol(c.now().Status))
-	if c.Before == nil || c.Before.Status == c.now().Status {
-		return now
-	}
-	return layout.Emoji.Replace(layout.StatusSymbol(c.Before.Status)) + " → " + now
+	return emoji(was) + " → " + emoji(is)
 }
 
-// verdictCells returns the old and the new result of a requirement as Markdown. For an SLO, these are the distances
-// from the yearly error budget if both are known well, and margins holds them.
+// verdictCells returns the old and the new result of a requirement as Markdown. For an SLO, they compare the downtime
+// with the error budget if that shows the change, and margins holds the amounts.
 func (d *Diff) verdictCells(c requirementChange) (before, after string, margins []summary.Shown) {
+	was, is := d.rowsOf(c)
 	switch {
-	case c.Before == nil:
-		return "not required", layout.EscapeMarkdown(c.After.Measured), nil
-	case c.now() == nil:
-		return layout.EscapeMarkdown(c.Before.Measured), "removed", nil
+	case was == nil:
+		return "not required", layout.EscapeMarkdown(is.Value()), nil
+	case is == nil:
+		return layout.EscapeMarkdown(was.Value()), "removed", nil
 	}
-	before = c.Before.Measured
-	after = c.now().Measured
-	if i := slices.IndexFunc(d.Results, func(r resultChange) bool { return r.Name == c.Name }); i >= 0 {
-		oldText, oldMargin := c.Before.budgetMargin(d.Results[i].Before)
-		newText, newMargin := c.now().budgetMargin(d.Results[i].After)
-		if oldText != "" && newText != "" {
-			before = oldText
-			after = newText
-			margins = []summary.Shown{{Value: oldMargin}, {Value: newMargin}}
-		}
+	before, oldAmount := was.Brief()
+	after, newAmount := is.Brief()
+	if oldAmount != nil && newAmount != nil && before != after && c.now().measure() != model.Downtime {
+		margins = []summary.Shown{{Value: *oldAmount, Derived: true}, {Value: *newAmount, Derived: true}}
+	} else {
+		before = was.Value()
+		after = is.Value()
 	}
 	if c.After == nil {
 		after += " (no longer required)"
 	}
 	return layout.EscapeMarkdown(before), layout.EscapeMarkdown(after), margins
-}
-
-// budgetMargin says how far the yearly downtime in measures is from the error budget, as in "9.0 h over budget". The
-// text is "" unless the requirement is a decided limit on availability, and the distance is one unmarked number.
-func (r *requirement) budgetMargin(measures Measures) (text string, margin model.Value) {
-	allowed, isSLO := r.errorBudget(measures)
-	down, known := measures.Find(model.Downtime)
-	if !isSLO || !known || r.Status == model.Undecided || r.measure() == model.Downtime {
-		return "", margin
-	}
-	margin = down
-	margin.Value = down.Value - allowed
-	margin.Low = down.Low - allowed
-	margin.High = down.High - allowed
-	side := " over budget"
-	if r.Status == model.Pass {
-		margin.Value = -margin.Value
-		margin.Low, margin.High = -margin.High, -margin.Low
-		side = " under budget"
-	}
-	if form := quantity.FormOf(margin); margin.Value <= 0 || form != quantity.Plain && form != quantity.Quiet {
-		return "", margin
-	}
-	return quantity.InProse(margin) + side, margin
 }
 
 // resultsCaption returns the caption of the folded results, which counts the affected services outside the headline.

@@ -6,6 +6,7 @@ import (
 	"slices"
 
 	"nines/cmd/internal/output/chart"
+	"nines/cmd/internal/output/verdict"
 	"nines/cmd/internal/words/lists"
 	"nines/cmd/internal/words/quantity"
 	"nines/cmd/internal/words/summary"
@@ -100,8 +101,8 @@ func periodsName(length float64) string {
 	switch {
 	case length == summary.UsualWindow:
 		return "months"
-	case windowName(length) != "":
-		return windowsName(length)
+	case verdict.WindowName(length) != "":
+		return verdict.WindowsName(length)
 	}
 	return "windows"
 }

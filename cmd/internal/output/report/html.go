@@ -59,17 +59,18 @@ type Declared struct {
 	Pos   model.Pos
 }
 
-// CopyRanges copies the likely range of each value from Explained to Answer. A likely range shows how a value varies
-// with the uncertain params. It is calculated only for the explained services.
+// CopyRanges copies the likely range of each value from Explained to Answer and Required. A likely range shows how a
+// value varies with the uncertain params. It is calculated only for the explained services.
 func (p *Page) CopyRanges() {
 	for _, explained := range p.Explained.Results {
-		r := p.Answer.ResultOf(explained.Name)
-		if r == nil {
-			continue
-		}
-		for m, v := range r.Measures {
-			v.Range = explained.Measures[m].Range
-			r.Measures[m] = v
+		for _, r := range []*Result{p.Answer.ResultOf(explained.Name), p.Required.Reports[0].ResultOf(explained.Name)} {
+			if r == nil {
+				continue
+			}
+			for m, v := range r.Measures {
+				v.Range = explained.Measures[m].Range
+				r.Measures[m] = v
+			}
 		}
 	}
 }

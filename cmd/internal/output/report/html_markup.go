@@ -8,6 +8,7 @@ import (
 
 	"nines/cmd/internal/output/chart"
 	"nines/cmd/internal/output/layout"
+	"nines/cmd/internal/output/verdict"
 	"nines/model"
 )
 
@@ -96,9 +97,17 @@ func (b *markup) page(v *pageData) {
 	b.put("</footer>\n</body>\n</html>\n")
 }
 
-// firstScreen appends the summary at the top of the page: tiles, warnings, facts, panels and a footnote.
+// firstScreen appends the summary at the top of the page: the conclusion, tiles, warnings, facts, panels and a
+// footnote.
 func (b *markup) firstScreen(s *firstScreen) {
 	const longValue = 12 // letters that fit into a tile at the full size
+	if c := s.Conclusion; c != nil {
+		b.put("<div class=\"conclusion %s\">\n<p><strong>%s</strong> %s</p>\n", c.Class, c.Verdict, c.Reason)
+		if c.Action != "" {
+			b.put("<p><b>%s</b> %s</p>\n", c.ActionLabel, withCode(c.Action))
+		}
+		b.put("</div>\n")
+	}
 	class := "tiles"
 	if slices.ContainsFunc(s.Tiles, func(t tile) bool { return layout.Width(t.Value) > longValue }) {
 		class = "tiles long"
@@ -106,7 +115,7 @@ func (b *markup) firstScreen(s *firstScreen) {
 	b.put("<ul class=\"%s\" aria-label=\"Key numbers\">\n", class)
 	for _, t := range s.Tiles {
 		b.put("<li")
-		b.putIfSet(` class="%s"`, string(t.Status))
+		b.putIfSet(` class="%s"`, t.Class)
 		b.put("><strong>%s</strong> <span>%s</span>", t.Value, t.Label)
 		b.putIfSet(" <small>%s</small>", chart.Clean(t.Detail))
 		b.put("</li>\n")
@@ -228,7 +237,7 @@ func (b *markup) requirements(list []layout.RequirementRow) {
 `)
 	for _, r := range list {
 		b.put(`<tr class="%s"><td class="mark">%s <span class="unseen">%s</span></td>`,
-			r.Status, r.Mark, statusWord(model.Status(r.Status)))
+			statusClass(model.Status(r.Status), r.AtRisk), r.Mark, verdict.StatusWord(model.Status(r.Status)))
 		b.put(`<th scope="row"><code>%s</code></th><td><strong>%s</strong>`, r.Text, r.MeasuredValue())
 		for _, detail := range r.Details() {
 			b.put(`<br/><span class="muted">%s</span>`, withCode(detail))
@@ -238,6 +247,14 @@ func (b *markup) requirements(list []layout.RequirementRow) {
 		b.put("</td></tr>\n")
 	}
 	b.put("</tbody>\n</table></div>\n")
+}
+
+// statusClass returns the CSS class for a verdict.
+func statusClass(s model.Status, atRisk bool) string {
+	if atRisk && s == model.Pass {
+		return "risk"
+	}
+	return string(s)
 }
 
 // table appends a table element, followed by its conclusion and footnotes.

@@ -7,6 +7,7 @@ import (
 
 	"nines/cmd/internal/output/chart"
 	"nines/cmd/internal/output/layout"
+	"nines/cmd/internal/output/verdict"
 	"nines/cmd/internal/words/quantity"
 	"nines/cmd/internal/words/summary"
 	"nines/model"
@@ -52,8 +53,8 @@ func (o *overview) lossTables() []layout.Block {
 				events = quantity.Brief.InProse(rate)
 				o.shownValues = append(o.shownValues, summary.Shown{Service: res.Name, Value: rate, Detail: quantity.Brief})
 			}
-			mean := lostText(orElse(l.Mean, math.Inf(1)))
-			worst := lostText(orElse(l.Worst, math.Inf(1)))
+			mean := verdict.LostText(orElse(l.Mean, math.Inf(1)))
+			worst := verdict.LostText(orElse(l.Worst, math.Inf(1)))
 			t.Rows = append(t.Rows, []string{"  " + string(l.Kind), events, mean, worst})
 			if _, hasDurability := res.Measures[model.Durability]; hasDurability && l.Kind == model.RestoreLoss {
 				t.Footnotes = []string{"The durability and the MTTDL count a restore as a loss of the data."}
@@ -85,7 +86,8 @@ func (d *Diff) lossHeadlines() (lines []string, overall trend) {
 			change, direction = "more", worse
 		}
 		lines = append(lines,
-			fmt.Sprintf("%s: can lose %s data (%s → %s)", chart.Clean(c.Name), change, lostText(was), lostText(is)))
+			fmt.Sprintf("%s: can lose %s data (%s → %s)",
+				chart.Clean(c.Name), change, verdict.LostText(was), verdict.LostText(is)))
 		overall = max(overall, direction)
 	}
 	return lines, overall
@@ -93,51 +95,3 @@ func (d *Diff) lossHeadlines() (lines []string, overall trend) {
 
 // isUnlimitedLoss reports whether v is the RPO of a group that can lose all its data.
 func isUnlimitedLoss(v model.Value) bool { return v.Measure == model.RPO && math.IsInf(v.Value, 1) }
-
-// lostText writes an amount of lost writes, such as "6 h" or "all data".
-func lostText(seconds float64) string {
-	if math.IsInf(seconds, 1) {
-		return "all data"
-	}
-	return quantity.Period(seconds)
-}
-
-// describeLoss describes the outcome of a requirement on the RPO that has a value, like measured.
-func (w *verdictWriter) describeLoss() (text, amount string) {
-	switch {
-	case w.Value.Measure == model.WindowsMet:
-		amount = w.distinctValue(*w.Value)
-		return withUnit(amount, model.Met, w.Requirement.Window), amount
-	case w.Loss == nil:
-		return "no event loses data", ""
-	case w.Loss.Kind == model.TotalLoss:
-		return "all data can be lost", ""
-	}
-	amount = lostText(w.Loss.Worst)
-	return "a " + string(w.Loss.Kind) + " can lose " + amount, amount
-}
-
-// lossDetails returns the lines that name the main cause of a missed requirement on the RPO, and what would help.
-func (w *verdictWriter) lossDetails() []string {
-	q := w.Requirement
-	if w.Status != model.Fail || w.Loss == nil {
-		return nil
-	}
-	var lines []string
-	limit := q.Bound.P
-	if q.Measure == model.WindowsMet {
-		limit = q.Loss
-		lines = append(lines,
-			"must be met in "+quantity.ShortShare(q.Bound)+" of "+windowsName(q.Window),
-			"main cause: a "+string(w.Loss.Kind)+" can lose "+lostText(w.Loss.Worst))
-	}
-	switch {
-	case w.Loss.Kind == model.FailoverLoss:
-		return append(lines, "to avoid that, reduce `lag` to "+lostText(limit))
-	case limit == 0:
-		return append(lines, "no fix, because no backup is frequent enough to lose nothing")
-	case w.Loss.Kind == model.TotalLoss:
-		return append(lines, "failures can destroy too many copies, and there is no `backup`")
-	}
-	return append(lines, "to avoid that, back up every "+lostText(limit))
-}

@@ -110,14 +110,3 @@ func (r Result) isObjective() bool {
 	}
 	return slices.ContainsFunc(model.ResultMeasures(), hasValue) && !slices.ContainsFunc(model.Measures(), hasValue)
 }
-
-// casesOf returns the noun for the cases of which an objective requires a share, such as "outages".
-func casesOf(q *model.Requirement) string {
-	switch {
-	case q.Survives != nil:
-		return "drills"
-	case q.Measure == model.Answered:
-		return "requests"
-	}
-	return "outages"
-}

@@ -8,6 +8,7 @@ import (
 	"strings"
 
 	"nines/cmd/internal/output/chart"
+	"nines/cmd/internal/output/verdict"
 	"nines/cmd/internal/words/quantity"
 	"nines/model"
 )
@@ -261,7 +262,7 @@ func axisOf(m model.Measure) chart.Axis {
 		axis.Of = chart.Share
 	case m == model.Downtime || m == model.Planned:
 		axis.Of = chart.Time
-	case m.Unit() == secondsUnit:
+	case m.Unit() == verdict.SecondsUnit:
 		axis.Of = chart.Time
 		axis.Log = true
 	}

@@ -1,4 +1,4 @@
-package report
+package verdict
 
 import (
 	"fmt"
@@ -8,16 +8,15 @@ import (
 	"strconv"
 	"strings"
 
-	"nines/cmd/internal/output/chart"
 	"nines/cmd/internal/words/lists"
 	"nines/cmd/internal/words/quantity"
 	"nines/cmd/internal/words/summary"
 	"nines/model"
 )
 
-// details returns the lines that say why a requirement is undecided, how likely it is to be met, or by how much it is
+// Details returns the lines that say why a requirement is undecided, how likely it is to be met, or by how much it is
 // missed.
-func (w *verdictWriter) details() []string {
+func (w *Writer) Details() []string {
 	if w.Status == model.Undecided {
 		if w.Reason == "" {
 			return []string{"undecided: the check stopped before it reached this requirement"}
@@ -28,11 +27,7 @@ func (w *verdictWriter) details() []string {
 	// w.Cases is the chance that the requirement is met, given the ranges of the params. w.Wanted is the chance that
 	// the flag --sure asks for, or 0.
 	if w.Cases != nil {
-		text := summary.Percent(*w.Cases)
-		if w.CasesLow != w.CasesHigh {
-			text = summary.PercentRange(w.CasesLow, w.CasesHigh)
-		}
-		text += " chance of being met, given the param ranges"
+		text := Chance(*w.Cases, w.CasesLow, w.CasesHigh) + ", given the param ranges"
 		if w.Wanted > 0 {
 			text += " (--sure needs " + quantity.ShortShare(model.ProbOf(w.Wanted)) + ")"
 		}
@@ -73,16 +68,16 @@ func distanceFrom(bound model.Value, m model.Measure) conversion {
 //   - An availability is converted to yearly downtime.
 //   - A small risk is given as a multiple of its limit.
 //   - If a limit must be met in a share of time windows or other cases, the phrase only states that share.
-func (w *verdictWriter) shortfall() string {
+func (w *Writer) shortfall() string {
 	q := w.Requirement
 	m := w.Value.Measure
 	if m == model.Met { // the share of time windows that meet a limit on downtime
-		return "must be met in " + quantity.ShortShare(q.Confidence) + " of " + windowsName(q.Window)
+		return "must be met in " + quantity.ShortShare(q.Confidence) + " of " + WindowsName(q.Window)
 	}
 	if q.Within > 0 {
 		return "needs " + quantity.ShortShare(q.Bound) + " of " + casesOf(q)
 	}
-	if isAvailabilityForm(m) {
+	if IsAvailabilityForm(m) {
 		return w.downtimeShortfall()
 	}
 	bound := w.threshold(m)
@@ -95,9 +90,9 @@ func (w *verdictWriter) shortfall() string {
 		return " " + above
 	}
 	switch m.Unit() {
-	case secondsPerYearUnit:
+	case SecondsPerYearUnit:
 		return w.derivedText(m, distance) + direction("over the error budget", "less than required")
-	case secondsUnit:
+	case SecondsUnit:
 		return w.derivedText(m, distance) + direction("too long", "too short")
 	case eventsPerYearUnit:
 		return w.derivedNumber(distance) + direction("too many", "too few") + " per year"
@@ -117,17 +112,17 @@ func (w *verdictWriter) shortfall() string {
 
 // downtimeShortfall returns a phrase such as "2 h of downtime per year, 67 min over the error budget" for a missed
 // requirement on availability, unavailability or nines.
-func (w *verdictWriter) downtimeShortfall() string {
+func (w *Writer) downtimeShortfall() string {
 	m := w.Value.Measure
 	// downtime converts a value to seconds per year. The target's Year counts only the seconds in its service hours.
 	downtime := func(x, complement float64) float64 {
 		switch m {
 		case model.Nines:
-			return math.Pow(10, -x) * w.target.Year()
+			return math.Pow(10, -x) * w.Service.Year()
 		case model.Unavailability:
-			return x * w.target.Year()
+			return x * w.Service.Year()
 		}
-		return complement * w.target.Year()
+		return complement * w.Service.Year()
 	}
 	bound := w.threshold(m)
 	allowed := downtime(bound.Value, bound.Complement.Value)
@@ -144,7 +139,7 @@ func (w *verdictWriter) downtimeShortfall() string {
 
 // riskShortfall compares a small risk with its limit as a factor, because their difference is too small to mean much.
 // A risk is small if its limit is at most 0.1 %. It returns "" for other requirements, and for a factor below 1.01.
-func (w *verdictWriter) riskShortfall(bound model.Value) string {
+func (w *Writer) riskShortfall(bound model.Value) string {
 	const (
 		smallRisk   = 1e-3 // a tenth of a percentage point
 		leastFactor = 1.01 // smaller factors would be written as 1.00
@@ -180,14 +175,14 @@ func (w *verdictWriter) riskShortfall(bound model.Value) string {
 
 // derivedNumber applies convert to the verdict's value, and formats the absolute result as a plain number without a
 // unit. The text is marked as approximate unless the verdict's value is exact.
-func (w *verdictWriter) derivedNumber(convert conversion) string {
+func (w *Writer) derivedNumber(convert conversion) string {
 	const plainNumber = model.Failures // a number of failures is formatted without a unit
 	return w.derivedText(plainNumber, convert)
 }
 
 // derivedText applies convert to the verdict's value, and formats the absolute result as a value of the measure
 // formatAs. The text is marked as approximate unless the verdict's value is exact.
-func (w *verdictWriter) derivedText(formatAs model.Measure, convert conversion) string {
+func (w *Writer) derivedText(formatAs model.Measure, convert conversion) string {
 	x := w.inUnitOfBound(*w.Value) // a downtime is now per window of the requirement, not per year
 	amount := model.Value{Measure: formatAs, Method: model.Exact, Value: math.Abs(convert(x.Value, x.Complement.Value))}
 	switch {
@@ -206,10 +201,10 @@ func (w *verdictWriter) derivedText(formatAs model.Measure, convert conversion) 
 	return w.formatValue(amount)
 }
 
-// survivalFailure describes how a `survives` requirement is missed, as in "down if lb or db fails". If the failures
+// SurvivalFailure describes how a `survives` requirement is missed, as in "down if lb or db fails". If the failures
 // never take the service down completely, the text gives the largest share of requests that fail. It then suggests an
 // `up at` clause that would allow that share.
-func survivalFailure(v model.Verdict) string {
+func SurvivalFailure(v model.Verdict) string {
 	// v.Broken lists the sets of failures that break the requirement. An empty set breaks it with everything up.
 	always := slices.ContainsFunc(v.Broken, func(names []string) bool { return len(names) == 0 })
 	when := "even when every component is up"
@@ -247,10 +242,11 @@ func percentRoundedDown(share float64) string {
 // breakingFailures returns a clause that lists the failures that a service does not survive, such as "lb or db fails".
 // It adds the number of cases that are not listed, or "and perhaps in other cases" if they were not counted.
 func breakingFailures(v model.Verdict) string {
+	const maxNames = 5 // of one set
 	var ways []string
 	single := true // every listed set is a single failure
 	for _, names := range v.Broken {
-		ways = append(ways, chart.Clean(strings.Join(lists.Few(names, maxNames), " and ")))
+		ways = append(ways, strings.Join(lists.Few(names, maxNames), " and "))
 		single = single && len(names) == 1
 	}
 	if len(ways) == 0 {
@@ -260,7 +256,11 @@ func breakingFailures(v model.Verdict) string {
 		return lists.Or(ways) + " fails" + unlistedCases(v)
 	}
 	for i, names := range v.Broken {
-		ways[i] += plural(len(names), " fails", " fail")
+		if len(names) == 1 {
+			ways[i] += " fails"
+		} else {
+			ways[i] += " fail"
+		}
 	}
 	return strings.Join(ways, ", or ") + unlistedCases(v)
 }

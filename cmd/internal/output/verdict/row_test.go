@@ -1,0 +1,42 @@
+package verdict
+
+import (
+	"testing"
+
+	"nines/cmd/internal/judge"
+	"nines/model"
+)
+
+// TestRow checks both forms of each kind of row, and how the rows are counted.
+func TestRow(t *testing.T) {
+	slo := func(status model.Status, seconds float64, chance *float64) Row {
+		down := &model.Value{Measure: model.Downtime, Method: model.Exact, Value: seconds}
+		margin := judge.Margin{Status: status, Chance: chance, Downtime: down, Budget: 1000}
+		return Row{Margin: margin, Measured: "VALUE", HasValue: true}
+	}
+	undecided := judge.Margin{Status: model.Undecided}
+	var tally Tally
+	for _, test := range []struct {
+		row                Row
+		word, value, brief string
+	}{
+		{slo(model.Pass, 500, nil), "met", "VALUE", "uses 50 % of budget"},
+		{
+			slo(model.Pass, 900, new(0.55)), "at risk",
+			"VALUE, but your ranges allow a miss", "uses 90 % of budget, but your ranges allow a miss",
+		},
+		{slo(model.Fail, 1120, new(0.3)), "missed", "VALUE", "2 min a year over budget"},
+		{Row{Margin: undecided, Measured: "VALUE", HasValue: true, Open: true}, "undecided", "VALUE", "too close to call"},
+		{Row{Margin: undecided, Measured: "unknown", Open: true}, "undecided", "unknown", "needs simulation"},
+	} {
+		brief, _ := test.row.Brief()
+		if test.row.Word() != test.word || test.row.Value() != test.value || brief != test.brief {
+			t.Errorf("got %q, %q and %q, want %q, %q and %q",
+				test.row.Word(), test.row.Value(), brief, test.word, test.value, test.brief)
+		}
+		tally.AddQuick(test.row)
+	}
+	if want := "1 of 5 missed, 1 at risk, 1 needs simulation, 1 undecided"; tally.String() != want {
+		t.Errorf("got %q, want %q", tally, want)
+	}
+}
