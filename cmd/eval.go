@@ -107,7 +107,7 @@ func (p *program) eval(files []string, f *evalFlags) error {
 		}
 	}
 	r := present.Evaluation(a, e, v)
-	r.Each = f.each
+	r.Each = f.each || f.all
 	r.Complete = f.all
 	if err := p.publish(r, &f.outputFlags); err != nil {
 		return err

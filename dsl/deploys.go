@@ -1,6 +1,7 @@
 package dsl
 
 import (
+	"cmp"
 	"slices"
 
 	"nines/dsl/internal/diag"
@@ -46,6 +47,7 @@ func (b *builder) addDeploys(sym *symbol, node int, d *syntax.Deploys) int {
 		Detect:   detect,
 		Rollback: rollback,
 		Hits:     hits,
+		Title:    deploysTitle(sym, d),
 		Pos:      b.Pos(d.Span),
 	}
 	// A bad deploy is live from its start until it has been rolled back.
@@ -58,6 +60,23 @@ func (b *builder) addDeploys(sym *symbol, node int, d *syntax.Deploys) int {
 	}
 	b.sys.Deploys = append(b.sys.Deploys, stream)
 	return len(b.sys.Deploys) - 1
+}
+
+// deploysTitle returns what reports call the deploys d of a service: its title, with the label of d if there is one.
+func deploysTitle(sym *symbol, d *syntax.Deploys) string {
+	if d.Label == nil {
+		return sym.title()
+	}
+	return cmp.Or(sym.title(), sym.fullName) + model.ModeSeparator + d.Label.String()
+}
+
+// withDeploysTitle gives the deploysTitle to the deploys of some nodes that addDroppingService has added, and returns
+// those nodes.
+func (b *builder) withDeploysTitle(sym *symbol, d *syntax.Deploys, nodes ...int) []int {
+	for _, node := range nodes {
+		b.sys.Deploys[b.sys.Nodes[node].Deploys].Title = deploysTitle(sym, d)
+	}
+	return nodes
 }
 
 // addDeployService adds a service node whose only failures are the bad deploys in d, and returns it. A node can hold
@@ -149,7 +168,7 @@ func (b *builder) deployDrops(sym *symbol, balanced []*balancedReplicas, d *synt
 	if len(balanced) == 0 {
 		nodes = append(nodes, b.addDroppingService(sym.fullName, deployRate, time, model.Prob{P: 1}, d.Drops))
 	}
-	return nodes
+	return b.withDeploysTitle(sym, d, nodes...)
 }
 
 // deployDowntime returns a new node for the `downtime` option of a `deploys` clause. Every deploy takes the whole
@@ -171,7 +190,7 @@ func (b *builder) deployDowntime(sym *symbol, d *syntax.Deploys) []int {
 			Help("Write the downtime of one deploy, such as `downtime 20s`.")
 		return nil
 	}
-	return []int{b.addDroppingService(sym.fullName, deployRate, time, model.Prob{P: 1}, d.Downtime)}
+	return b.withDeploysTitle(sym, d, b.addDroppingService(sym.fullName, deployRate, time, model.Prob{P: 1}, d.Downtime))
 }
 
 // addMaintenanceDrops applies the `drops` option of a maintenance. Each pool with members in the maintenance drops some

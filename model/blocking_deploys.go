@@ -70,6 +70,7 @@ func (s *System) badDeployPart(d *Deploys) Part {
 		Pos:    d.Pos,
 	})
 	p.Kind = BadDeploy
+	p.Title = d.Title
 	p.Template = name
 	p.Owner = d.Service
 	p.Pos = d.Pos

@@ -53,7 +53,7 @@ func (c Change) Kind() ChangeKind {
 	switch c {
 	case OneMore, TwoMore, SpreadOut, AddDomain, AddSite, AddRepairer, Capacity:
 		return RedundancyChange
-	case Optional, Tolerate:
+	case Optional, Tolerate, TolerateLonger:
 		return ProductChange
 	case Fallback:
 		return VendorChange

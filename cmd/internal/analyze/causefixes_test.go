@@ -170,8 +170,12 @@ func TestThingsToDo(t *testing.T) {
 			"raise the capacity of pod x 4 to 50 rps each", "capacity 50 rps",
 		},
 		{
-			node + "service shop { needs node tolerates 15m }",
-			"tolerate outages of node for 1 h instead of 15 min", "tolerates 60m",
+			node + "store db \"Orders\" { node x 1 read 1 write 1 }\nservice shop { needs db }",
+			"add a second db.node", `standby db "Orders" { node x 2 hot switch 30s }`,
+		},
+		{
+			node + "service db { runs node x 1 }\nservice shop { needs db }\n# [import-settings: db; required 1; stateful]\n",
+			"add a second db.node", "standby db-pair { node x 2 hot switch 30s }\nservice db { needs db-pair }",
 		},
 		{
 			sites + node + "quorum etcd { node x 3 in (dc1, dc2) }\nservice shop { needs etcd }",

@@ -24,7 +24,12 @@ func TestEditInWords(t *testing.T) {
 			"- component api { fails every 30d repair 1h }",
 			"+ component api { fails every 30d repair 2h }",
 		},
-		"`api` now has `` \"`<b>@all|\" ``": {"+ \"`<b>@all|\""},
+		"`api` now has `repair 3h` instead of `repair 1h`": {
+			`- component api "Public API (eu)" { fails "bad disk" every 30d repair 1h }`,
+			`+ component api "The API (eu)" { fails "full disk" every 30d repair 3h }`,
+		},
+		"`api` is now `3` instead of `2`":       {"- param api = 2", "+ param api = 3"},
+		"`api` now has `` use \"`<b>@all|\" ``": {"+ use \"`<b>@all|\""},
 	} {
 		if got := (Change{Kind: "service", Name: "api", How: howChanged, Lines: lines}).sentence(); got != want {
 			t.Errorf("%q: got %q, want %q", lines, got, want)

@@ -22,6 +22,7 @@ func eventAt(name, cause string, p float64, line int) model.Event {
 
 // explained returns a report with every kind of table, and with names that must be escaped.
 func explained() *Explained {
+	many := []string{"a", "b", "c", "d", "e", "f", "g", "h"}
 	db := eventAt("db", "component", 4e-4, 12)
 	db.Title = "Database"
 	zone := func(i int) model.Event {
@@ -84,10 +85,10 @@ func explained() *Explained {
 			{Event: zone(1), Birnbaum: -0.5, Outages: math.NaN()},
 		},
 		Losses: []model.Loss{
-			{Domain: zone(1), Inside: []string{"db", "web[1]"}, Alone: []string{"db"}},
+			{Domain: zone(1), Inside: []string{"db", "web[1]"}, Alone: []string{"db"}, Short: gone("db")},
 			{Domain: zone(2), Up: true, Answered: 0.8, Inside: []string{"web[2]"}},
 			{Domain: zone(3), Up: true, Answered: 1}, {Domain: zone(4), Up: true, Answered: 1},
-			{Domain: eventAt("esc\x1b[31m", "domain", 0, 9), Inside: []string{"a", "b", "c", "d", "e", "f", "g", "h"}},
+			{Domain: eventAt("esc\x1b[31m", "domain", 0, 9), Inside: many, Short: gone(many...)},
 		},
 		Improvements: []model.Improvement{
 			{Subject: db, Parts: 1, Change: model.Perfect, Unavailability: 1e-4, Saved: 12614, Nines: 0.699},
@@ -347,4 +348,12 @@ func TestExplainWidth(t *testing.T) {
 			}
 		}
 	}
+}
+
+// gone returns a shortage for each of some single components that are down.
+func gone(names ...string) (short []model.Shortage) {
+	for _, name := range names {
+		short = append(short, model.Shortage{Name: name, Size: 1, Needed: 1})
+	}
+	return short
 }

@@ -206,7 +206,7 @@ func (v *pageData) setTitle() {
 	switch {
 	case title == "" && service != "":
 		v.Title = "Reliability of " + service
-	case service == "" || strings.EqualFold(service, title):
+	case service == "" || strings.HasPrefix(strings.ToLower(title)+":", strings.ToLower(service)+":"):
 		v.Title = cmp.Or(title, "Reliability report")
 	case strings.ContainsAny(title, ":?!"): // a colon would look wrong
 		v.Title = title + " (" + service + ")"

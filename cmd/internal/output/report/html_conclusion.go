@@ -54,7 +54,7 @@ func (v *pageData) conclusion(s *firstScreen) *conclusion {
 	if slo := check.sloOf(q); slo != nil && !q.showsWindows() {
 		c.Reason = sentences(result, check.riskOf(slo).Brief())
 	}
-	c.ActionLabel, c.Action = v.nextAction(q)
+	c.ActionLabel, c.Action = v.nextAction(s, q)
 	return c
 }
 
@@ -69,12 +69,15 @@ func sentences(phrases ...string) string {
 
 // nextAction says what the team should do first, given slo, the SLO of the leading service. A missed SLO comes first,
 // then any other missed requirement, and then the margin of the SLO.
-func (v *pageData) nextAction(slo *requirement) (label, action string) {
+func (v *pageData) nextAction(s *firstScreen, slo *requirement) (label, action string) {
 	list := v.Required.Reports[0].Requirements
 	missed := slices.IndexFunc(list, func(q requirement) bool { return q.Status == model.Fail })
 	best := ""
 	if len(v.Fixes.List) > 0 {
 		best = v.Answer.action(v.Fixes.List[0]) + "."
+	}
+	if v.providersMatterMost() && (slo.Status == model.Fail || v.rowOf(slo).AtRisk()) {
+		best = strings.TrimSpace(best + " " + s.providers)
 	}
 	switch {
 	case slo.Status == model.Fail:
@@ -93,8 +96,20 @@ func (v *pageData) nextAction(slo *requirement) (label, action string) {
 		return "But another requirement is missed:", action
 	case v.rowOf(slo).AtRisk():
 		return "To make it safer:", strings.TrimSpace(best + " " + v.measuringAdvice())
+	case best == "":
+		return "Next step:", "no change is needed."
 	}
 	return "No change is needed. For more margin:", best
+}
+
+// providersMatterMost reports whether a second provider would save the leading service more than all its best fixes.
+func (v *pageData) providersMatterMost() bool {
+	own := 0.0
+	for _, fix := range v.Fixes.List {
+		own += fix.Saved
+	}
+	x := v.explanationOf(v.Lead)
+	return x != nil && slices.ContainsFunc(providerFixes(x), func(fix model.Improvement) bool { return fix.Saved > own })
 }
 
 // stepsToMeet lists changes that are known to meet a missed SLO of the leading service, or returns "".
@@ -127,7 +142,7 @@ func (v *pageData) measuringAdvice() string {
 	if x == nil || len(x.Sensitivity) == 0 {
 		return ""
 	}
-	return "Measuring `" + chart.Clean(x.Sensitivity[0].Param.Declared) + "` would narrow the prediction most."
+	return "Measuring the input `" + chart.Clean(x.Sensitivity[0].Param.Declared) + "` would narrow the prediction most."
 }
 
 // requirementsTile returns a tile that counts the requirements. It returns false if the model has none.

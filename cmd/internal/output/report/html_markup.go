@@ -102,9 +102,10 @@ func (b *markup) page(v *pageData) {
 func (b *markup) firstScreen(s *firstScreen) {
 	const longValue = 12 // letters that fit into a tile at the full size
 	if c := s.Conclusion; c != nil {
-		b.put("<div class=\"conclusion %s\">\n<p><strong>%s</strong> %s</p>\n", c.Class, c.Verdict, c.Reason)
+		b.put("<div class=\"conclusion %s\">\n<p><strong>%s</strong> %s</p>\n",
+			c.Class, c.Verdict, keepPercent(c.Reason))
 		if c.Action != "" {
-			b.put("<p><b>%s</b> %s</p>\n", c.ActionLabel, withCode(c.Action))
+			b.put("<p><b>%s</b> %s</p>\n", c.ActionLabel, withCode(keepPercent(c.Action)))
 		}
 		b.put("</div>\n")
 	}
@@ -249,6 +250,9 @@ func (b *markup) requirements(list []layout.RequirementRow) {
 	b.put("</tbody>\n</table></div>\n")
 }
 
+// keepPercent keeps each percent sign in text on the line of its number.
+func keepPercent(text string) string { return strings.ReplaceAll(text, " %", "\u00a0%") }
+
 // statusClass returns the CSS class for a verdict.
 func statusClass(s model.Status, atRisk bool) string {
 	if atRisk && s == model.Pass {
@@ -281,6 +285,7 @@ func (b *markup) table(t *htmlTable) {
 	}
 	b.put("</tbody>\n</table></div>\n")
 	b.putIfSet("<p><b>%s</b></p>\n", t.Conclusion)
+	b.putIfSet("<p>%s</p>\n", t.Remark)
 	b.putIfSet("<p><small>%s</small></p>\n", t.Note)
 	for _, text := range t.After {
 		b.put("<p class=\"muted\">%s</p>\n", withCode(text))

@@ -21,7 +21,8 @@ type htmlTable struct {
 	Head       []cell
 	Rows       [][]cell
 	Conclusion string   // a sentence below the table
-	Note       string   // a remark in small print below that
+	Remark     string   // a further sentence
+	Note       string   // small print below that
 	After      []string // footnotes
 }
 

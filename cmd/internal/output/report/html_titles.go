@@ -2,6 +2,7 @@ package report
 
 import (
 	"fmt"
+	"strings"
 	"unicode"
 	"unicode/utf8"
 
@@ -24,9 +25,10 @@ func (v *pageData) causeTitle(c summary.Cause) string {
 		return chart.Clean(fmt.Sprintf("%s × %d", c.Title, len(c.Entries)))
 	}
 	title := summary.NamesIn(v.Answer.System).Title(c.Name(), true /* numbered */)
+	isLabeled := c.Cause == "deploys" && strings.Contains(c.Title, model.ModeSeparator)
 	switch {
-	case title == c.Name(): // it has no title
-		return chart.Clean(c.Label())
+	case title == c.Name() || isLabeled: // The model knows no title for the name, or the cause has one of its own.
+		return chart.Clean(c.WithTitle().Label())
 	case c.Kind() != "":
 		title += " (" + c.Kind() + ")"
 	}

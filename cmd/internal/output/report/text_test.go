@@ -335,6 +335,12 @@ func TestCauses(t *testing.T) {
 	regional := slices.Clone(deploys)
 	regional[11].Name = "region[2].api"
 	regional[12].Name = "region[1].api"
+	// Together they are twice as large as the others, so they get a row of their own.
+	if rows, _ := summary.Causes(regional, false); len(rows) != 3 || rows[2].Name() != "region.api x 2" {
+		t.Errorf("large regional deploys are %v", rows)
+	}
+	regional[11].Share = 0.04
+	regional[12].Share = 0.04
 	if rows, _ := summary.Causes(regional, false); rows[0].Name() != "region.api, a and 9 more" {
 		t.Errorf("regional deploys are %s", rows[0].Name())
 	}

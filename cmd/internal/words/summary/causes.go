@@ -129,17 +129,37 @@ func nameKey(c model.Cost) rowKey {
 // A grouping divides the causes of a service's downtime into rows. The service's own causes never share a row with the
 // causes of its dependencies.
 type grouping struct {
-	causes   []model.Cost
-	perKind  map[rowKey]int          // the number of causes, by kindKey
-	replicas map[rowKey][]model.Cost // by nameKey
+	causes    []model.Cost
+	replicas  map[rowKey][]model.Cost // by nameKey
+	standsOut map[rowKey]bool         // by nameKey: the cause is too large to share a row with others of its kind
+	perKind   map[rowKey]int          // the number of the other causes, by kindKey
 }
 
 // newGrouping returns a grouping of the given causes.
+//
+// A large cause stands out if it is at least twice the smallest of its kind. If they are more alike than that, the sum
+// hides nothing.
 func newGrouping(causes []model.Cost) *grouping {
-	g := &grouping{causes: causes, perKind: map[rowKey]int{}, replicas: map[rowKey][]model.Cost{}}
-	for _, c := range causes {
-		g.perKind[kindKey(c)]++
-		g.replicas[nameKey(c)] = append(g.replicas[nameKey(c)], c)
+	g := &grouping{
+		causes:    causes,
+		replicas:  map[rowKey][]model.Cost{},
+		standsOut: map[rowKey]bool{},
+		perKind:   map[rowKey]int{},
+	}
+	for _, ofKind := range lists.Group(causes, kindKey) {
+		var declared []Cause
+		for _, replicas := range lists.Group(ofKind, nameKey) {
+			g.replicas[nameKey(replicas[0])] = replicas
+			declared = append(declared, causeOf(replicas))
+		}
+		smallest := slices.MinFunc(declared, func(a, b Cause) int { return cmp.Compare(a.Share, b.Share) })
+		for _, c := range declared {
+			if c.Share >= LargeShare && c.Share >= 2*smallest.Share {
+				g.standsOut[nameKey(c.Cost)] = true
+			} else {
+				g.perKind[kindKey(c.Cost)] += len(c.Entries)
+			}
+		}
 	}
 	return g
 }
@@ -160,9 +180,14 @@ func (g *grouping) replicaRow(c model.Cost) rowKey {
 	return key
 }
 
-// kindRow is like replicaRow, but gives one row to each kind in countedNouns that has at least minGrouped causes.
+// kindRow is like replicaRow, but gives one row to each kind in countedNouns that has at least minGrouped causes. A cause
+// that stands out shares its row only with its replicas.
 func (g *grouping) kindRow(c model.Cost) rowKey {
-	if countedNouns[c.Cause] != "" && g.perKind[kindKey(c)] >= minGrouped {
+	switch {
+	case countedNouns[c.Cause] == "":
+	case g.standsOut[nameKey(c)]:
+		return nameKey(c)
+	case g.perKind[kindKey(c)] >= minGrouped:
 		return kindKey(c)
 	}
 	return g.replicaRow(c)

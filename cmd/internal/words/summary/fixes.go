@@ -36,7 +36,7 @@ func Helps(x *model.Explanation, fix model.Improvement) bool {
 
 // Shortlist returns the indexes of up to limit fixes, in the order of CompareFixes. The fixes must be sorted by their
 // saving, the largest first. The three best are always on the list. For the other places, a wish such as half the repair
-// time or a second vendor counts with half its saving. A fix for a service that was not measured is the last choice.
+// time counts with half its saving. A second provider, or a fix for a service that was not measured, is the last choice.
 func Shortlist(fixes []model.Improvement, limit int) []int {
 	list := make([]int, len(fixes))
 	merits := make([]float64, len(fixes))
@@ -46,7 +46,8 @@ func Shortlist(fixes []model.Improvement, limit int) []int {
 		case fix.Subject.StandIn.IsSet():
 		case i < keptFixes:
 			merits[i] = math.Inf(1)
-		case fix.Change.IsWish() || fix.Change.Kind() == model.VendorChange:
+		case NeedsProvider(fix):
+		case fix.Change.IsWish():
 			merits[i] = roundedSaving(fix) / 2
 		default:
 			merits[i] = roundedSaving(fix)
@@ -62,12 +63,19 @@ func inListOrder(fixes []model.Improvement, list []int) []int {
 	return list
 }
 
-// CompareFixes orders fixes by their saving, the largest first. Wishes follow all concrete actions. Last come the fixes
-// for services that were not measured, whose saving rests on a default.
+// NeedsProvider reports whether a fix takes a second provider, so that the team cannot make it alone.
+func NeedsProvider(fix model.Improvement) bool { return fix.Change.Kind() == model.VendorChange }
+
+// CompareFixes orders fixes by their saving, the largest first. Wishes follow all concrete actions. Then come the fixes
+// for services that were not measured, whose saving rests on a default. The fixes that need a second provider are last.
 func CompareFixes(a, b model.Improvement) int {
 	group := func(fix model.Improvement) int {
-		switch {
-		case fix.Subject.StandIn.IsSet():
+		switch isMeasured := !fix.Subject.StandIn.IsSet(); {
+		case NeedsProvider(fix) && !isMeasured:
+			return 4
+		case NeedsProvider(fix):
+			return 3
+		case !isMeasured:
 			return 2
 		case fix.Change.IsWish():
 			return 1

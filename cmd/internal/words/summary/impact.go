@@ -64,8 +64,10 @@ func untilFailover(f *model.Failover) string {
 		event = "the failure is detected"
 	case f.Elects:
 		event = Titled(f.Name, f.Title) + " elects a leader"
+	case strings.HasPrefix(f.Name, model.RoutingPrefix):
+		event = "requests have moved away from " + strings.TrimPrefix(f.Name, model.RoutingPrefix)
 	default:
-		event = Titled(f.Name, f.Title) + " fails over"
+		event = failingOver(f.Name, f.Title) + " fails over"
 	}
 	return fmt.Sprintf("%s until %s (about %s)", state, event, roundDuration(f.Time))
 }

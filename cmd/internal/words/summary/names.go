@@ -48,6 +48,9 @@ func (n *Names) add(name, title string) {
 // returns "Pod in Storefront" for web.pod. If numbered is set, it adds the index, as in "Availability zone 1".
 func (n *Names) Title(name string, numbered bool) string {
 	title := n.titles[model.Unindexed(name)]
+	if prefix, declared := splitGenerated(name); title == "" && prefix != "" {
+		return prefix + n.Title(declared, numbered)
+	}
 	if title == "" {
 		return name
 	}
@@ -79,6 +82,17 @@ func (n *Names) Fix(fix model.Improvement) model.Improvement {
 	subjects := strings.Split(fix.Subject.Name, " and ")
 	for i, name := range subjects {
 		subjects[i] = n.Title(name, numbered)
+		if fix.Subject.Cause == "takeover" {
+			name = strings.TrimPrefix(name, model.RoutingPrefix)
+			subjects[i] = n.Title(name, numbered)
+			if namesFailover(subjects[i]) {
+				subjects[i] = name
+			}
+		}
+	}
+	hasOwnTitle := fix.Subject.Title != "" && fix.Subject.Title != n.titles[model.Unindexed(fix.Subject.Name)]
+	if fix.Subject.Cause == "deploys" && hasOwnTitle { // It includes the label of the deploys.
+		subjects = []string{fix.Subject.Title}
 	}
 	fix.Subject.Name = strings.Join(subjects, " and ")
 	fix.Where = n.Title(fix.Where, true /* numbered */)

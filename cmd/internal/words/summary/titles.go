@@ -27,15 +27,37 @@ func NameAndTitle(name, title string) string {
 }
 
 // NameWithTitle returns the name of a cause or a service for a table, with the title in place of the name. It keeps a
-// suffix that marks a detection time. A copy keeps its name, so that tables can merge the rows of several copies.
+// suffix that marks the kind of the cause. A copy keeps its name, so that tables can merge the rows of several copies.
 func NameWithTitle(name, title string) string {
 	if title == "" || model.Unindexed(name) != name {
 		return name
 	}
-	if strings.HasSuffix(name, model.DetectionSuffix) {
-		return title + model.DetectionSuffix
+	for _, suffix := range []string{model.DetectionSuffix, model.DropsSuffix} {
+		if strings.HasSuffix(name, suffix) {
+			return title + suffix
+		}
 	}
 	return title
+}
+
+// namesFailover reports whether the title of a standby is like "Region failover". A sentence about its failover then
+// uses its name instead.
+func namesFailover(title string) bool { return strings.Contains(strings.ToLower(title), "failover") }
+
+// failingOver returns what a sentence about the failover of a standby calls it.
+func failingOver(name, title string) string {
+	if namesFailover(title) {
+		return name
+	}
+	return Titled(name, title)
+}
+
+// WaitFor completes the phrase "waiting for" with the failover of the given standby.
+func WaitFor(name, title string) string {
+	if member, isRoute := strings.CutPrefix(name, model.RoutingPrefix); isRoute {
+		return "requests to move away from " + member
+	}
+	return failingOver(name, title) + " to detect a failure and fail over"
 }
 
 // Titles holds the titles of the things that a table may show, so that it can tell equal titles apart. The zero value
@@ -45,9 +67,21 @@ type Titles struct {
 	shared map[string]bool   // the titles that several names have
 }
 
-// ownerOf returns the name that a cause or a service has in common with its copies and its detection time.
+// ownerOf returns the name that a cause or a service has in common with its copies, its detection time, and the other
+// causes that nines derives from it, such as "restore of db".
 func ownerOf(name string) string {
-	return model.Unindexed(strings.TrimSuffix(name, model.DetectionSuffix))
+	name, _, _ = strings.Cut(name, model.ModeSeparator)
+	_, declared := splitGenerated(name)
+	return model.Unindexed(declared)
+}
+
+// splitGenerated divides a name such as "restore of db" into "restore of " and "db". For a declared name, prefix is "".
+func splitGenerated(name string) (prefix, declared string) {
+	const of = " of "
+	if i := strings.LastIndex(name, of); i >= 0 {
+		return name[:i+len(of)], name[i+len(of):]
+	}
+	return "", name
 }
 
 // Add enters a name and its title, which may be "".

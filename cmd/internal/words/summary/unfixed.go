@@ -5,7 +5,6 @@ import (
 	"slices"
 	"strings"
 
-	"nines/cmd/internal/words/lists"
 	"nines/model"
 )
 
@@ -177,8 +176,8 @@ func whyNoFix(sys *model.System, x *model.Explanation, c Cause) string {
 	isAimed := func(fix model.Improvement) bool { return actsOn(x, fix, c) }
 	part := partOf(sys, c.Cost)
 	switch loss := lossOf(x, c.Cost); {
-	case !loss.Up && len(loss.Inside) > 0:
-		return "surviving its loss takes replicas of " + listInside(names, loss) + " in another failure domain"
+	case !loss.Up && len(loss.Short) > 0:
+		return "surviving its loss takes replicas of " + names.listShort(loss) + " in another failure domain"
 	case part != nil && part.Bought && part.Kind == model.ServiceItself:
 		return "the model gives only its availability. Describe what it runs to get fixes"
 	case part != nil && part.Bought:
@@ -206,20 +205,6 @@ func whyNoFix(sys *model.System, x *model.Explanation, c Cause) string {
 		return "none was tried, to keep the answer quick"
 	}
 	return "nines knows no change to the model that reduces it"
-}
-
-// listInside names what a service needs in a failure domain that it goes down with.
-func listInside(names *Names, loss model.Loss) string {
-	const maxNames = 3
-	parts := loss.Inside
-	if len(loss.Alone) > 0 {
-		parts = loss.Alone
-	}
-	var titles []string
-	for _, name := range parts {
-		titles = append(titles, names.Title(model.Unindexed(name), false /* numbered */))
-	}
-	return lists.And(lists.Few(lists.Unique(titles), maxNames))
 }
 
 // partOf returns the part of sys that is the given cause, or nil if there is none. sys may be nil.

@@ -14,14 +14,14 @@ import (
 const maxCrews = 4
 
 // layoutFixes proposes the fixes for t that change where the replicas run, how requests reach them, how many they can
-// serve, who repairs them and when, and how long their callers can wait. It returns nil if there is no source text to edit.
+// serve, and who repairs them and when. It returns nil if there is no source text to edit.
 func (p *proposer) layoutFixes(t model.Target) []model.Improvement {
 	if p.text == nil {
 		return nil
 	}
 	parts := partsAndDomains(p.sys.Hard(), t.Node) // Hard leaves out the soft dependencies
 	fixes := slices.Concat(p.moreRepairers(parts), p.balancingFixes(t), p.restartPolicies(parts),
-		p.allHoursFixes(parts), p.longerTolerances(t), p.capacityFixes(t), p.siteFixes(t))
+		p.allHoursFixes(parts), p.capacityFixes(t), p.siteFixes(t))
 	sets := replicaSets(p.sys, t)
 	// An array of failure domains, such as zone[1] to zone[3], has one declaration. Its position identifies the array.
 	arrayOf := func(s replicaSet) model.Pos { return p.sys.Parts[s.domains[0]].Pos }

@@ -12,26 +12,39 @@ import (
 // can do without its load balancer or queue work for it. The structure of a model does not show this, because
 // `needs lb, reviews` treats both alike, so the only evidence is the name and the title.
 //
-// The guess only keeps a fix from being proposed. It changes no result, and `--soften` accepts any dependency.
+// The guess only decides which fixes are proposed. It changes no result, and `--soften` accepts any dependency.
 
 // platformWords has the words and phrases that mark a part of the platform, in lower case.
-var platformWords = []string{
+var platformWords = slices.Concat(providerWords, []string{
 	// These carry the requests.
 	"lb", "alb", "elb", "nlb", "gslb", "balancer", "loadbalancer", "ingress", "proxy", "haproxy", "api gateway", "apigw",
-	"dns", "cdn", "cloudfront", "cloudflare", "front door", "switch", "router", "firewall", "isp", "uplink",
+	"dns", "switch", "router", "firewall", "uplink",
 	// These admit the requests.
-	"auth", "authentication", "login", "sso", "identity", "cognito", "okta", "active directory",
+	"auth", "authentication", "login", "sso", "identity", "active directory",
 	// These run the code.
 	"lambda", "fargate", "cloud run", "hypervisor", "san", "power", "ups", "cooling",
+})
+
+// providerWords are the platformWords for things that a team buys, and never runs itself.
+var providerWords = []string{"cdn", "cloudfront", "cloudflare", "front door", "isp", "cognito", "okta"}
+
+// isPlatform reports whether a name or a title marks a part of the platform.
+func isPlatform(name, title string) bool { return isMarkedBy(platformWords, name, title) }
+
+// isThirdParty reports whether only a provider can repair p or add to it. That is so if the model gives only its
+// availability, or if it is a single component outside all failure domains that is named like a provider's service.
+func isThirdParty(p *model.Part) bool {
+	standsAlone := p.Kind == model.Component && p.Group == "" && p.Place == model.None
+	return p.Bought || standsAlone && isMarkedBy(providerWords, p.Name, p.Title)
 }
 
-// isPlatform reports whether a name or a title ends with one of the platformWords, or a title starts with one. So "ALB
-// east" and "Core switch" count, but "auth_events" does not.
-func isPlatform(name, title string) bool {
+// isMarkedBy reports whether a name or a title ends with one of the words, or a title starts with one. So "ALB east" and
+// "Core switch" count, but "auth_events" does not.
+func isMarkedBy(words []string, name, title string) bool {
 	name = model.Unindexed(name)
 	name = spacedWords(name[strings.LastIndexByte(name, '.')+1:])
 	title = spacedWords(title)
-	return slices.ContainsFunc(platformWords, func(word string) bool {
+	return slices.ContainsFunc(words, func(word string) bool {
 		word = " " + word + " "
 		return strings.HasSuffix(name, word) || strings.HasSuffix(title, word) || strings.HasPrefix(title, word)
 	})

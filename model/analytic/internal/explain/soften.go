@@ -1,9 +1,11 @@
 package explain
 
 import (
+	"fmt"
 	"slices"
 
 	"nines/model"
+	"nines/model/analytic/internal/lists"
 	"nines/model/analytic/internal/result"
 	"nines/model/analytic/internal/structure"
 )
@@ -14,7 +16,8 @@ const (
 )
 
 // softenings proposes two fixes for the hard dependencies that cause the most downtime of t: make the dependency
-// optional, or add a buffer that tolerates its short outages. causes lists the causes of t's downtime.
+// optional, or add a buffer that tolerates its short outages. causes lists the causes of t's downtime. It adds the
+// longerTolerances.
 //
 // It picks up to maxSoftened dependencies, each of which causes at least minSoftenedShare of the downtime. It returns
 // nil if the source of the model is not available.
@@ -64,7 +67,40 @@ func (p *proposer) softenings(t model.Target, causes []model.Cost) []model.Impro
 			}
 		}
 	}
+	return append(fixes, p.longerTolerances(t)...)
+}
+
+// longerTolerances proposes to lengthen each `tolerates` among the hard dependencies of t. All callers that tolerate the
+// same outages of one dependency share a fix.
+func (p *proposer) longerTolerances(t model.Target) []model.Improvement {
+	sys := p.sys
+	tolerant := slices.DeleteFunc(hardDependencies(sys, t), func(node int) bool { return sys.Nodes[node].Tolerates == 0 })
+	nameOf := func(node int) string { return model.Unindexed(sys.NameOf(withoutOptions(sys, node))) }
+	clauseOf := func(node int) string { return fmt.Sprint(nameOf(node), " ", sys.Nodes[node].Tolerates) }
+	var fixes []model.Improvement
+	for _, nodes := range lists.Group(tolerant, clauseOf) {
+		first := &sys.Nodes[nodes[0]]
+		fix := model.Improvement{
+			Subject:   model.Event{Name: nameOf(nodes[0]), Cause: model.Component.Cause(), Pos: first.Pos},
+			Parts:     1,
+			Change:    model.TolerateLonger,
+			Tolerates: model.ToleranceFactor * first.Tolerates,
+		}
+		var at []model.Pos
+		for _, node := range nodes {
+			at = append(at, sys.Nodes[node].Pos)
+			fix.Affects = append(fix.Affects, causesAndDomains(sys, node)...)
+		}
+		if fix.Edits = p.newEdits(model.TolerateLonger, lists.Unique(at)); fix.Edits != nil {
+			fixes = append(fixes, fix)
+		}
+	}
 	return fixes
+}
+
+// causesAndDomains is like causesInside, but includes the failure domains.
+func causesAndDomains(sys *model.System, node int) []model.Event {
+	return lists.Unique(append(causesInside(sys, node), partEvents(sys, partsAndDomains(sys, node))...))
 }
 
 // softenableDependencies returns the nodes that could become soft dependencies. It looks at the direct hard

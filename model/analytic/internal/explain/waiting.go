@@ -9,7 +9,7 @@ import (
 	"nines/model/analytic/internal/result"
 )
 
-// This file proposes fixes for waiting: repairs that wait for the morning, and callers that could wait for longer.
+// This file proposes fixes for repairs that wait for the morning.
 
 // allHoursFixes proposes to repair the given parts at any hour. The failures that have the same hours share one fix,
 // because the same people repair them.
@@ -58,37 +58,4 @@ func namesOfParts(sys *model.System, parts []int) string {
 		return fmt.Sprintf("%d components", len(names))
 	}
 	return result.List(names, "and")
-}
-
-// longerTolerances proposes to lengthen each `tolerates` among the hard dependencies of t. All callers that tolerate the
-// same outages of one dependency share a fix.
-func (p *proposer) longerTolerances(t model.Target) []model.Improvement {
-	sys := p.sys
-	tolerant := slices.DeleteFunc(hardDependencies(sys, t), func(node int) bool { return sys.Nodes[node].Tolerates == 0 })
-	nameOf := func(node int) string { return model.Unindexed(sys.NameOf(withoutOptions(sys, node))) }
-	clauseOf := func(node int) string { return fmt.Sprint(nameOf(node), " ", sys.Nodes[node].Tolerates) }
-	var fixes []model.Improvement
-	for _, nodes := range lists.Group(tolerant, clauseOf) {
-		first := &sys.Nodes[nodes[0]]
-		fix := model.Improvement{
-			Subject:   model.Event{Name: nameOf(nodes[0]), Cause: model.Component.Cause(), Pos: first.Pos},
-			Parts:     1,
-			Change:    model.TolerateLonger,
-			Tolerates: model.ToleranceFactor * first.Tolerates,
-		}
-		var at []model.Pos
-		for _, node := range nodes {
-			at = append(at, sys.Nodes[node].Pos)
-			fix.Affects = append(fix.Affects, causesAndDomains(sys, node)...)
-		}
-		if fix.Edits = p.newEdits(model.TolerateLonger, lists.Unique(at)); fix.Edits != nil {
-			fixes = append(fixes, fix)
-		}
-	}
-	return fixes
-}
-
-// causesAndDomains is like causesInside, but includes the failure domains.
-func causesAndDomains(sys *model.System, node int) []model.Event {
-	return lists.Unique(append(causesInside(sys, node), partEvents(sys, partsAndDomains(sys, node))...))
 }
