@@ -17,13 +17,7 @@ func memberName(array string, i int) string { return array + "[" + strconv.Itoa(
 func (b *builder) addParts(part *model.Part, count int, at syntax.Node) partRange {
 	first := len(b.sys.Parts)
 	if count > maxParts-first {
-		if !b.tooLarge {
-			b.Report("E048", at.Extent(),
-				"The model is too large: it has more than %d components and domains.", maxParts).
-				Help("Model a smaller sample, or let one component represent many.")
-		}
-		b.tooLarge = true
-		b.FailWithoutMessage() // callers must see the failure even if it was reported earlier
+		b.reportTooManyParts(at)
 		return partRange{}
 	}
 	b.sys.Parts = withRoom(b.sys.Parts, count) // grows the capacity
@@ -148,7 +142,7 @@ func (b *builder) instantiate(sym *symbol, prototype *model.Part, size syntax.Co
 // `in 3 zones` together make sym an array of 3, the largest size requested.
 func (b *builder) resolveArraySize(sym *symbol, declared syntax.Count) int {
 	count := 1
-	if sym.isArray {
+	if declared != nil {
 		count = b.evalWholeNumber(declared, "The array size", 1, maxParts)
 	}
 	for _, request := range sym.requestedSizes {
@@ -200,12 +194,20 @@ func (b *builder) checkNesting() {
 			sym.place = nil
 		}
 	}
+	isReported := false // everything inside the first such domain is too deep as well
 	for sym := range b.allSymbols() {
-		if len(domainChain(sym)) > maxNesting {
-			b.Report("E045", sym.name.Span,
-				"Domain `%s` is nested more than %d levels deep.", sym.name.Text, maxNesting).
-				Help("Merge some of the domains around it.")
-			sym.place = nil
+		levels := len(domainChain(sym))
+		if sym.kind != domainKind {
+			levels-- // it is not a level itself
 		}
+		if levels <= maxNesting {
+			continue
+		}
+		if !isReported {
+			b.Report("E045", sym.name.Span, "The %s `%s` is nested more than %d levels deep.", sym.kind, sym.name.Text, maxNesting).
+				Help("Merge some of the domains around it.")
+		}
+		isReported = true
+		sym.place = nil
 	}
 }

@@ -11,7 +11,7 @@ const (
 
 // A batcher groups the tokens of a source into batches of whole statements, so that only one batch is in
 // memory at a time. If a statement is too long or too deeply nested, the batcher reports an error and
-// drops the rest of that statement.
+// drops the rest of that statement, and of the domains around it.
 type batcher struct {
 	*scanner
 	comments []*Comment    // all comments so far
@@ -80,9 +80,8 @@ func (b *batcher) nextBatch() (batch *lexer.PeekingLexer, follow lexer.Token) {
 		}
 		b.noteFeatures(t)
 		b.window.push(indexedToken{Token: t, index: len(b.tokens) - 1})
-		current := b.window.current
-		endsBatch := b.endsBefore(current)
-		if endsBatch {
+		if b.endsBefore(b.window.current) {
+			current := b.window.current // endsBefore may have renumbered it
 			batch = b.cut(current.index, current.Token)
 			if b.dropping {
 				b.tokens = b.tokens[:0]
@@ -132,6 +131,9 @@ func (b *batcher) noteFeatures(t lexer.Token) {
 // or while tokens are being dropped, only a declaration at the start of a line counts.
 func (b *batcher) startsNewStatement() bool {
 	previous, word, next := b.window.previous, b.window.current.Token, b.window.next.Token
+	if b.dropping && b.statementBodies > 0 { // the batch with the start of these bodies has ended
+		return false
+	}
 	if !startsStatement(word, next, b.window.newest.Token) {
 		return false
 	}
@@ -229,6 +231,9 @@ func (b *batcher) limitError(w indexedToken) *Error {
 	case b.depth > maxDepth:
 		e := errorAt(spanOf(w.Token), codeDepth, "Brackets are nested more than %d levels deep.", maxDepth)
 		e.Help = "Name the inner expressions with `let`, and refer to them by name."
+		if b.allowsStatement() {
+			e.Help = "Merge some of the domains around this one."
+		}
 		return e
 	case w.index-b.statementStart > maxStatement:
 		e := errorAt(spanOf(w.Token), codeLength,

@@ -39,6 +39,17 @@ func seeds(f *testing.F) {
 // lies inside its parent, and that the tree can be printed.
 func FuzzParse(f *testing.F) {
 	seeds(f)
+	// Mutations would hardly reach the limit on nesting, so start on both sides of it. FuzzPrint cannot use
+	// these seeds, because the time of cmp.Diff grows exponentially with the depth.
+	for _, depth := range []int{maxDepth, maxDepth + 2} {
+		nested := func(opening, closing string) string {
+			return strings.Repeat(opening, depth) + "a" + strings.Repeat(closing, depth)
+		}
+		f.Add([]byte(nested("domain d {\n", "}\n")))
+		f.Add([]byte(nested("service s { ", " }")))
+		f.Add([]byte("system s = " + nested("series(", ")")))
+		f.Add([]byte("domain d {\nparam p = " + nested("(", ")") + "\nparam q = 1\n}"))
+	}
 	f.Fuzz(func(t *testing.T, src []byte) {
 		file, errs := Parse("fuzz", src)
 		if len(errs) > maxErrors+1 {
