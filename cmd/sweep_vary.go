@@ -109,7 +109,7 @@ const autoCount = 0
 // With log, they are evenly spaced on a logarithmic scale.
 //
 // With autoCount, a short linear range of whole numbers gives every whole number in it. Any other range gives
-// defaultValues values.
+// defaultValues values. Between whole numbers, the values of a long or logarithmic range are rounded.
 //
 // It returns an error if the ends are not numbers, if their units do not match, or if a logarithmic range includes
 // zero.
@@ -122,18 +122,23 @@ func valuesBetween(from, to string, count int, log bool) ([]string, error) {
 		return nil, usageError("Use values above zero, or remove `:log`.",
 			"The logarithmic range `%s..%s` cannot include zero.", from, to)
 	}
+	steps := math.Abs(r.last - r.first)
 	if count == autoCount {
 		count = defaultValues
-		steps := math.Abs(r.last - r.first)
 		if r.areWholeNumbers() && !log && steps <= maxWholeSteps {
 			count = int(steps) + 1
 		}
 	}
 	// The two ends stay as the user wrote them. Only the values between them are calculated.
 	values := []string{from}
+	isLong := steps > maxWholeSteps && steps >= float64(count-1) // rounding moves the values little, and merges none
 	for i := 1; i < count-1; i++ {
 		fraction := float64(i) / float64(count-1)
-		values = append(values, r.format(r.interpolate(fraction, log)))
+		x := r.interpolate(fraction, log)
+		if r.areWholeNumbers() && (log || isLong) {
+			x = math.Round(x)
+		}
+		values = append(values, r.format(x))
 	}
 	return slices.Compact(append(values, to)), nil
 }
@@ -168,17 +173,12 @@ func (r rangeEnds) areWholeNumbers() bool {
 	return unitless && r.first == math.Trunc(r.first) && r.last == math.Trunc(r.last)
 }
 
-// interpolate returns the value at a fraction of the way from r.first to r.last. With log, the scale is logarithmic,
-// and the result is rounded if both ends are whole numbers without a unit.
+// interpolate returns the value at a fraction of the way from r.first to r.last. With log, the scale is logarithmic.
 func (r rangeEnds) interpolate(fraction float64, log bool) float64 {
 	if !log {
 		return r.first + fraction*(r.last-r.first)
 	}
-	x := r.first * math.Pow(r.last/r.first, fraction)
-	if r.areWholeNumbers() {
-		return math.Round(x)
-	}
-	return x
+	return r.first * math.Pow(r.last/r.first, fraction)
 }
 
 // format writes a value of the range as in a model file, with its unit.

@@ -106,7 +106,7 @@ func Mermaid(g *graph.Graph, title string) string {
 	if g.Sideways {
 		direction = "LR" // left to right
 	}
-	yamlTitle := strings.NewReplacer(`\`, `\\`, `"`, `\"`).Replace(title)
+	yamlTitle := strings.NewReplacer(`\`, `\\`, `"`, `\"`, "\n", `\n`, "%%", `\x25\x25`).Replace(title)
 	fmt.Fprintf(&b, "---\ntitle: \"%s\"\n---\nflowchart %s\n", yamlTitle, direction)
 	w := nodeWriter{out: &b, graph: g, declare: declareMermaidNode, closeContainer: "end"}
 	w.writeAll()
@@ -127,10 +127,12 @@ func Mermaid(g *graph.Graph, title string) string {
 	return b.String()
 }
 
-// escapeMermaid escapes s for use between double quotes in Mermaid.
+// escapeMermaid escapes s for use between double quotes in Mermaid. Even there, "%%{" starts a directive, "$$" a
+// formula, and a backquote Markdown.
 func escapeMermaid(s string) string {
 	return strings.NewReplacer(
 		"&", "&amp;", `"`, "&quot;", "<", "&lt;", ">", "&gt;", "#", "&num;", "\n", "<br/>",
+		"%%", "&percnt;&percnt;", "$$", "&dollar;&dollar;", "`", "&grave;",
 	).Replace(s)
 }
 
