@@ -11,6 +11,7 @@ import (
 	"time"
 
 	"nines/cmd/internal/analyze/answer"
+	"nines/cmd/internal/words/typed"
 	"nines/dsl"
 	"nines/model"
 )
@@ -57,7 +58,7 @@ func (s *server) openerFor(texts map[string]string) opener {
 	return func(from, name string) (dsl.File, error) {
 		path := filepath.Join(filepath.Dir(from), name)
 		if text, open := texts[path]; open {
-			return dsl.File{Name: path, Text: []byte(text)}, nil
+			return dsl.File{Name: path, Text: typed.Normalized([]byte(text))}, nil
 		}
 		mu.Lock()
 		defer mu.Unlock()

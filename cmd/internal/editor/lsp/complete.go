@@ -5,6 +5,7 @@ import (
 	"strings"
 	"sync"
 
+	"nines/cmd/internal/words/typed"
 	"nines/dsl"
 	"nines/dsl/syntax"
 	"nines/model"
@@ -61,7 +62,8 @@ func completionItem(label, detail, documentation string, kind int) object {
 // declared names of a suitable kind. After `require` it also offers the measures. In a comment it offers nothing.
 func (s *server) complete(d *document, params *requestParams) (any, error) {
 	// Work with the text before the word that is being typed.
-	before := d.text[:byteOffset(d.lines(), params.Position)]
+	before := strings.Join(d.lines(), "\n")[:byteOffset(d.lines(), params.Position)]
+	before = string(typed.Normalized([]byte(before)))
 	before = before[:len(before)-len(trailingName().FindString(before))]
 	currentLine := before[strings.LastIndexByte(before, '\n')+1:]
 

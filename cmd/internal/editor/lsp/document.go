@@ -10,6 +10,7 @@ import (
 	"sync/atomic"
 	"unicode/utf16"
 
+	"nines/cmd/internal/words/typed"
 	"nines/dsl"
 	"nines/model"
 )
@@ -42,8 +43,8 @@ func newDocument(uri string, version int, text string, open opener, previous *do
 		}
 		previous.previous = nil
 	}
-	d.lines = sync.OnceValue(func() []string { return strings.Split(text, "\n") })
-	d.source = sync.OnceValue(func() *dsl.Source { return dsl.Parse(d.path, []byte(text)) })
+	d.lines = sync.OnceValue(func() []string { return typed.Lines(text) })
+	d.source = sync.OnceValue(func() *dsl.Source { return dsl.Parse(d.path, typed.Normalized([]byte(text))) })
 	d.index = sync.OnceValue(func() *dsl.Index {
 		defer d.indexed.Store(true)
 		return d.source().Index(open)
@@ -128,13 +129,12 @@ type span struct {
 	End   position `json:"end"`
 }
 
-// lineText returns the line with the given number, counting from 1, without a trailing carriage return. It returns ""
-// if there is no such line.
+// lineText returns the line with the given number, counting from 1. It returns "" if there is no such line.
 func lineText(lines []string, number int) string {
 	if number < 1 || number > len(lines) {
 		return ""
 	}
-	return strings.TrimSuffix(lines[number-1], "\r")
+	return lines[number-1]
 }
 
 // lineAndColumn converts a protocol position to the line and column that package dsl uses. Both count from 1.
@@ -146,22 +146,22 @@ func (d *document) lineAndColumn(at position) (line, column int) {
 // codeUnits returns the number of UTF-16 code units in a rune, which is 1 or 2. An invalid rune counts as 1.
 func codeUnits(r rune) int { return max(1, utf16.RuneLen(r)) }
 
-// runeColumn converts an offset in UTF-16 code units to a column in runes, counting from 1. An offset past the end of
-// the text gives the column after the last rune.
+// runeColumn converts an offset in UTF-16 code units to a column of the normalized text, counting from 1. An offset
+// past the end of the text gives the column after the last rune.
 func runeColumn(text string, units int) int {
 	column := 1
-	for _, r := range text {
-		units -= codeUnits(r)
+	for size, columns := range typed.Characters(text) {
+		units -= size
 		if units < 0 {
 			break
 		}
-		column++
+		column += columns
 	}
 	return column
 }
 
-// byteOffset converts a protocol position to a byte offset in the text with the given lines. A position past the end of
-// a line or of the text gives that end.
+// byteOffset converts a protocol position to a byte offset in the given lines, joined by "\n". A position past the end
+// of a line or of the text gives that end.
 func byteOffset(lines []string, at position) int {
 	if at.Line >= len(lines) {
 		at = position{Line: len(lines) - 1, Character: math.MaxInt}
@@ -186,15 +186,15 @@ func spanOf(lines []string, at model.Pos) span {
 	return span{Start: positionOf(lines, at.Line, at.Column), End: positionOf(lines, at.EndLine, at.EndColumn)}
 }
 
-// positionOf converts a line and a column in runes, both counting from 1, to a protocol position.
+// positionOf converts a line and a column of the normalized text, both counting from 1, to a protocol position.
 func positionOf(lines []string, line, column int) position {
 	units := 0
-	for _, r := range lineText(lines, line) {
+	for size, columns := range typed.Characters(lineText(lines, line)) {
 		if column <= 1 {
 			break
 		}
-		column--
-		units += codeUnits(r)
+		column -= columns
+		units += size
 	}
 	return position{Line: max(0, line-1), Character: units}
 }

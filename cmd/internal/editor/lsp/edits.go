@@ -4,6 +4,7 @@ import (
 	"math"
 	"strings"
 
+	"nines/cmd/internal/words/typed"
 	"nines/dsl"
 	"nines/model"
 )
@@ -11,10 +12,11 @@ import (
 // format handles textDocument/formatting. It returns a single edit that covers all lines from the first changed one to
 // the last. It returns no edits if the document is already formatted, and nil if it has syntax errors.
 func (s *server) format(d *document, _ *requestParams) (any, error) {
-	text, _ := dsl.Format(d.path, []byte(d.text))
+	text, _ := dsl.Format(d.path, typed.Normalized([]byte(d.text)))
 	if text == nil { // the diagnostics already show the syntax errors
 		return nil, nil
 	}
+	lineEnd := typed.LineEnd(d.text)
 	was := d.lines()
 	now := strings.Split(string(text), "\n")
 	samePrefix, sameSuffix := commonLines(was, now) // the numbers of unchanged lines at the start and at the end
@@ -25,7 +27,7 @@ func (s *server) format(d *document, _ *requestParams) (any, error) {
 		// Replace whole lines, up to the unchanged ones at the end.
 		var changed strings.Builder
 		for _, line := range now[samePrefix : len(now)-sameSuffix] {
-			changed.WriteString(line + "\n")
+			changed.WriteString(line + lineEnd)
 		}
 		wholeLines := span{Start: position{Line: samePrefix}, End: position{Line: len(was) - sameSuffix}}
 		return []edit{{Range: wholeLines, NewText: changed.String()}}, nil
@@ -35,7 +37,7 @@ func (s *server) format(d *document, _ *requestParams) (any, error) {
 	first := min(samePrefix, len(was)-1, len(now)-1)
 	// The lines of a model.Pos count from 1.
 	rest := spanOf(was, model.Pos{Line: first + 1, Column: 1, EndLine: len(was), EndColumn: math.MaxInt})
-	return []edit{{Range: rest, NewText: strings.Join(now[first:], "\n")}}, nil
+	return []edit{{Range: rest, NewText: strings.Join(now[first:], lineEnd)}}, nil
 }
 
 // severities holds the protocol's DiagnosticSeverity for each of ours.

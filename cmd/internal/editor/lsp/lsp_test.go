@@ -234,6 +234,27 @@ func TestFormatTrailingLines(t *testing.T) {
 	}
 }
 
+// TestPastedText checks that the editor accepts the spaces, dashes and line ends that the commands accept, and that its
+// ranges refer to the text as it was typed.
+func TestPastedText(t *testing.T) {
+	e := open(t, nil)
+	for _, end := range []string{"\n", "\r\n", "\r"} {
+		text := "# pasted" + end + "component cafe\u0301 { fails every 30d repair 1h during mon\u2013fri }" + end +
+			"service\u00a0s {\u200b needs cafe\u0301 }" + end
+		if got := e.write("didOpen", "pasted.nines", text); !strings.Contains(got, `"diagnostics":[]`) {
+			t.Errorf("%q: got %s", end, got)
+		}
+		got := e.at("rename", "pasted.nines", "\ncomponent ca|", `,"newName":"bar"`)
+		if want := `{"start":{"line":2,"character":19},"end":{"line":2,"character":24}}`; !strings.Contains(got, want) {
+			t.Errorf("%q: got %s, want an edit at %s", end, got, want)
+		}
+		result, _ := new(server).format(newDocument("a", 1, "param\u00a0a = 1"+end+"param b = 2"+end, nil, nil), nil)
+		if edits, _ := result.([]edit); len(edits) != 1 || edits[0].NewText != "param a = 1"+end {
+			t.Errorf("%q: formatting gives %+v", end, result)
+		}
+	}
+}
+
 // TestUnchanged checks that positions on unchanged lines map to the previous version until the new one is indexed.
 func TestUnchanged(t *testing.T) {
 	const oldText = "component a { never fails }\n\nservice s { needs a }\nservice t { needs a }\n"

@@ -6,7 +6,9 @@ import (
 	"os"
 	"path/filepath"
 	"strings"
+	"unicode/utf8"
 
+	"nines/cmd/internal/words/typed"
 	"nines/dsl"
 	"nines/dsl/syntax"
 	"nines/model"
@@ -43,14 +45,17 @@ func (s *server) definition(d *document, params *requestParams) (any, error) {
 func (s *server) locator(x *dsl.Index) func(model.Pos) location {
 	lines := map[string][]string{}
 	return func(at model.Pos) location {
-		if lines[at.File] == nil {
-			lines[at.File] = strings.Split(x.Text(at.File), "\n")
-		}
-		uri := uriOf(at.File)
 		if open := s.documents[at.File]; open != nil {
-			uri = open.uri
+			return location{URI: open.uri, Range: spanOf(open.lines(), at)}
 		}
-		return location{URI: uri, Range: spanOf(lines[at.File], at)}
+		if lines[at.File] == nil {
+			text, err := os.ReadFile(at.File) // x has only the normalized text
+			if err != nil || !utf8.Valid(text) {
+				text = []byte(x.Text(at.File))
+			}
+			lines[at.File] = typed.Lines(strings.TrimPrefix(string(text), "\ufeff")) // editors hide a byte order mark
+		}
+		return location{URI: uriOf(at.File), Range: spanOf(lines[at.File], at)}
 	}
 }
 
@@ -161,7 +166,7 @@ func (s *importerSearch) addIfImporter(path string) {
 	if err != nil || !useStatement().Match(text) {
 		return
 	}
-	if source := dsl.Parse(path, text); len(source.Uses()) > 0 {
+	if source := dsl.Parse(path, typed.Normalized(text)); len(source.Uses()) > 0 {
 		s.indexes = append(s.indexes, source.Index(s.open))
 	}
 }
