@@ -9,7 +9,8 @@ if [ -z "$releases" ]; then
 	mkdir -p "$bin"
 	bin=$(cd "$bin" && pwd)
 	cd "$(dirname "$0")/.."
-	CGO_ENABLED=0 go build -trimpath -buildvcs=false -ldflags='-s -w' -o "$bin/" ./cmd/nines
+	# The checkout may be a submodule of a repository whose go.work does not list it.
+	GOWORK=off CGO_ENABLED=0 go build -trimpath -buildvcs=false -ldflags='-s -w' -o "$bin/" ./cmd/nines
 	exit
 fi
 system=$(uname -s | tr '[:upper:]' '[:lower:]')

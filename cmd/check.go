@@ -6,6 +6,7 @@ import (
 	"fmt"
 	"slices"
 	"strings"
+	"sync"
 
 	"github.com/spf13/cobra"
 
@@ -29,6 +30,8 @@ type checkFlags struct {
 	sure         share // --sure: the probability with which a requirement must be met, given uncertain params
 
 	slo sloFiles
+
+	usedFiles func() (map[string]bool, error) // the absolute paths of the files that the checked models use
 
 	shown   map[model.Diagnostic]bool // diagnostics that were printed for an earlier scenario
 	stopped error                     // the timeout or interruption that left some files unchecked, or nil
@@ -103,6 +106,7 @@ func (p *program) check(args []string, f *checkFlags) error {
 	if err != nil {
 		return err
 	}
+	f.usedFiles = sync.OnceValues(func() (map[string]bool, error) { return p.usedFiles(files) })
 	checks, err := p.checkAll(files, f)
 	if err != nil {
 		return err
@@ -223,6 +227,9 @@ func (p *program) checkScenario(paths []string, scenario string, f *checkFlags) 
 		return report.Check{}, err
 	}
 	f.slo.addTo(m)
+	if err := f.excuseCatalog(m); err != nil {
+		return report.Check{}, err
+	}
 	a := &analyze.Analyzer{Model: m, Options: p.analysisOptions(&f.modelFlags)}
 	opts := analyze.CheckOptions{DecideOptions: f.applyTo(a), Sure: f.sure.fraction()}
 	diagnostics, hasErrors := analyze.CheckDiagnostics(m)

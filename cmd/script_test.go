@@ -24,7 +24,7 @@ import (
 // slowScripts take over a second each. They run only with LONG=1 or UPDATE=1, or if -run names single scripts.
 var slowScripts = strings.Fields(`action advice_causes advice_promises approximate_hangs approximations
 	check_unknowns checkpoint defaultmodel exact_capacities fit foreign graph import_gate import_upgrade improve limits
-	pictures_crowded pictures_lead plot ranges render report shard terraform time use`)
+	pictures_crowded pictures_lead plot ranges render report shard terraform time use workflows`)
 
 // TestScripts runs the scripts in testdata/script. In a script, "exits N nines ..." expects the exit code N, and a line
 // that starts with "[long]" runs only with LONG=1. All JSON and JUnit output is validated against its schema.
@@ -58,7 +58,9 @@ func TestScripts(t *testing.T) {
 		RequireExplicitExec: true,
 		ContinueOnError:     true, // so that one run shows every outdated expectation
 		UpdateScripts:       os.Getenv("UPDATE") != "",
-		Cmds:                map[string]func(*testscript.TestScript, bool, []string){"exits": exits, "schema": schema, "saved": saved},
+		Cmds: map[string]func(*testscript.TestScript, bool, []string){
+			"exits": exits, "schema": schema, "saved": saved, "workflow": workflow, "hooks": hooks,
+		},
 	})
 }
 

@@ -1,8 +1,6 @@
 # Updates the model from the Kubernetes manifests of a pull request, and comments with the effect on availability.
 name: availability
-on:
-  pull_request:
-    paths: [deploy/**, shop.nines]
+on: pull_request # with a filter on paths, a required check would stay pending for other pull requests
 permissions:
   contents: read
   pull-requests: write

@@ -9,6 +9,7 @@ repos:
         files: \.nines$
       - id: nines-check
         name: check the requirements of nines models
-        entry: nines check
+        entry: nines check .
+        pass_filenames: false # an edit also affects the models that use the file
         language: system
         files: \.nines$

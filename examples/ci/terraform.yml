@@ -1,9 +1,7 @@
 # Updates the model from the Terraform files of a pull request, and comments with the effect on availability.
 # It needs no cloud account, no state and no `terraform init`.
 name: availability
-on:
-  pull_request:
-    paths: [infra/**, shop.nines]
+on: pull_request # with a filter on paths, a required check would stay pending for other pull requests
 permissions:
   contents: read
   pull-requests: write

@@ -34,7 +34,7 @@ func (c *Checks) sarif() string {
 			Level:     f.severity.String(),
 			Message:   sarifText{Text: sarifString(f.text)},
 			Locations: sarifLocations(f.pos),
-			Prints:    map[string]string{"issue/v1": prints[k]},
+			Prints:    map[string]string{"issue/v1": prints[k], gitHubFingerprint: prints[k]},
 		})
 	}
 	return toJSON(sarifLog{
@@ -43,6 +43,9 @@ func (c *Checks) sarif() string {
 		Runs:    []sarifRun{run},
 	})
 }
+
+// gitHubFingerprint names the only fingerprint that GitHub code scanning reads.
+const gitHubFingerprint = "primaryLocationLineHash"
 
 // sarifString doubles the braces in a message, because SARIF uses single ones for placeholders (section 3.11.5).
 func sarifString(text string) string {
