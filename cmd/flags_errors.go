@@ -30,6 +30,12 @@ func explainCobraError(parent *cobra.Command, err error) error {
 // habitualCommands maps the names that other tools use to the command to suggest.
 var habitualCommands = map[string]string{"validate": "check", "lint": "check", "chart": "plot"}
 
+// meansSimulation reports whether a word such as "monte-carlo" asks for the simulator.
+func meansSimulation(word string) bool {
+	word = strings.ToLower(word)
+	return word == "mc" || strings.HasPrefix(word, "monte") || strings.HasPrefix(word, "simul")
+}
+
 // unknownCommand returns the error for a subcommand that does not exist. It suggests a command that starts with the
 // name or is similar to it. If the name looks like a model file, it suggests `nines eval`.
 func unknownCommand(parent *cobra.Command, name string) *exitError {
@@ -42,6 +48,8 @@ func unknownCommand(parent *cobra.Command, name string) *exitError {
 	near := similarCommand(name, names)
 	if meant, isHabit := habitualCommands[name]; isHabit && !parent.HasParent() {
 		near = meant
+	} else if meansSimulation(name) && !parent.HasParent() {
+		near = "simulate"
 	}
 
 	path := parent.CommandPath()
@@ -120,6 +128,10 @@ func invalidFlagValue(invalid *pflag.InvalidValueError, hint string) error {
 	flag := invalid.GetFlag()
 	cause := errors.Unwrap(invalid)
 	written := strings.TrimSpace("--" + flag.Name + " " + invalid.GetValue())
+	if flag.Name == "method" && meansSimulation(invalid.GetValue()) {
+		return usageError("For a Monte Carlo simulation, run `nines simulate`. To compare it with the solver, use `--verify`.",
+			"`%s` is not valid. %w", written, cause)
+	}
 	// The flag types of this package return an exitError, which has a full sentence and its own hint.
 	if usage, ok := errors.AsType[*exitError](cause); ok {
 		return usageError(usage.hint, "`%s` is not valid. %w", written, cause)

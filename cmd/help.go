@@ -76,6 +76,8 @@ func topicHint(root *cobra.Command, word string) string {
 	switch {
 	case dsl.Explain(word) != nil:
 		return fmt.Sprintf("Run `nines explain-code %s`.", word)
+	case meansSimulation(word):
+		return "Did you mean `nines help simulate`?"
 	case len(related) > 0 && !strings.HasPrefix(near, word):
 		return fmt.Sprintf("Run `nines help KEYWORD` for a keyword that mentions it: %s.", lists.Join(related, listed))
 	case near != "":

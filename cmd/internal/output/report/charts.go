@@ -355,7 +355,7 @@ func BudgetChart(list []Variant) *chart.Bars {
 	if other.Count > 0 {
 		b.Rows = append(b.Rows, other)
 	}
-	b.Finding = rankingFinding(b, "largest cause")
+	b.Finding = budgetFinding(list, b)
 	return b
 }
 

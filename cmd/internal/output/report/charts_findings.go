@@ -53,7 +53,7 @@ func ninesFinding(list []Variant, rows []chart.DotRow) string {
 	if len(list) > 1 {
 		return comparedAvailability(list, lead)
 	}
-	available := lead.Name + " is " + lead.Texts[0] + " available"
+	available := lead.Name + " is " + lead.Texts[0] + " available" + ninesRemark(list[0].ResultOf(lead.Name))
 	slo := chartSLOOf(list[0].System, lead.Name)
 	switch status := list[0].SLOStatus[lead.Name]; {
 	case status == model.Pass:
@@ -63,9 +63,38 @@ func ninesFinding(list []Variant, rows []chart.DotRow) string {
 	case slo.exists():
 		return available + ", against an SLO of " + slo.percent() + "."
 	case len(rows) > 1 && !lead.Keep:
-		return "The lowest availability is " + lead.Texts[0] + ", for " + lead.Name + "."
+		return "The lowest availability is " + lead.Texts[0] + ninesRemark(list[0].ResultOf(lead.Name)) + ", for " + lead.Name + "."
 	}
 	return available + "."
+}
+
+// ninesRemark returns a remark such as " (3.28 nines)" to follow an availability, or "" if r has no finite nines.
+func ninesRemark(r *Result) string {
+	nines, known := r.Measures.Find(model.Nines)
+	if !known || !quantity.Finite(nines.Value) {
+		return ""
+	}
+	return " (" + quantity.InProse(nines) + " nines)"
+}
+
+// budgetFinding returns the finding of a chart of causes. For a single service with a steady state, it starts with the
+// availability.
+func budgetFinding(list []Variant, b *chart.Bars) string {
+	largest := rankingFinding(b, "largest cause")
+	service := list[0].firstView()
+	r := list[0].ResultOf(service.Target.Name)
+	if len(list) > 1 || service.inProbabilities() || r == nil {
+		return largest
+	}
+	available, known := r.Measures.Find(model.Availability)
+	if !known {
+		return largest
+	}
+	clause := r.Name + " is " + quantity.InProse(available) + " available" + ninesRemark(r)
+	if largest == "" {
+		return clause + "."
+	}
+	return clause + ", and " + strings.ToLower(largest[:1]) + largest[1:]
 }
 
 // comparedAvailability returns the finding on a row with a dot for each variant. Some dot must have a value.

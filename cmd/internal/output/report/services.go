@@ -16,6 +16,9 @@ const maxServiceRows = 13
 // serviceTable returns the overview's table of services, and adds its values to o.shownValues. A footnote counts the
 // services without a row. A terminal gets no table that would only repeat the summary.
 func (o *overview) serviceTable() layout.Block {
+	if o.tight && o.verification() != nil {
+		return layout.Block{} // The table of the cross-check lists the services.
+	}
 	listed, leftOut := o.listedResults()
 	columns := o.fittingColumns(listed)
 	t := listed.resultTable(columns)
