@@ -112,28 +112,36 @@ func (v *pageData) providersMatterMost() bool {
 	return x != nil && slices.ContainsFunc(providerFixes(x), func(fix model.Improvement) bool { return fix.Saved > own })
 }
 
-// stepsToMeet lists changes that are known to meet a missed SLO of the leading service, or returns "".
+// stepsToMeet lists changes that are known to meet a missed SLO of the leading service, or returns "". They are those of
+// its plan, unless that takes a second provider and the team has a fix of its own.
 func (v *pageData) stepsToMeet(slo *requirement) string {
 	const maxSteps = 3
-	if v.Improved != nil && slo.limitsAverage() {
-		for _, p := range v.Improved.Plans {
-			if p.Target.Name != slo.Name || !p.Reached || len(p.Steps) == 0 {
-				continue
-			}
-			var actions []string
-			for _, step := range p.Steps {
-				actions = append(actions, v.Answer.action(step.Improvement))
-			}
-			if more := len(actions) - maxSteps; more > 0 {
-				actions = append(actions[:maxSteps], plural(more, "1 more change", "%d more changes")+" in the plan below")
-			}
-			return strings.Join(actions, "; ")
+	steps := v.planSteps(slo)
+	needsProvider := slices.ContainsFunc(steps, func(s model.Step) bool { return summary.NeedsProvider(s.Improvement) })
+	if f := slo.Fix; f != nil && f.Enough && (steps == nil || needsProvider && !f.Fallback) {
+		return chart.Clean(f.Action)
+	}
+	var actions []string
+	for _, step := range steps {
+		actions = append(actions, v.Answer.action(step.Improvement))
+	}
+	if more := len(actions) - maxSteps; more > 0 {
+		actions = append(actions[:maxSteps], plural(more, "1 more change", "%d more changes")+" in the plan below")
+	}
+	return strings.Join(actions, "; ")
+}
+
+// planSteps returns the steps of the plan on the page that meets slo, or nil if there is none.
+func (v *pageData) planSteps(slo *requirement) []model.Step {
+	if v.Improved == nil || !slo.limitsAverage() {
+		return nil
+	}
+	for _, p := range v.Improved.Plans {
+		if p.Target.Name == slo.Name && p.Reached {
+			return p.Steps
 		}
 	}
-	if slo.Fix != nil && slo.Fix.Enough {
-		return chart.Clean(slo.Fix.Action)
-	}
-	return ""
+	return nil
 }
 
 // measuringAdvice returns a sentence that names the param whose range matters most to the leading service, or "".
