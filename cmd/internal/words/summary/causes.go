@@ -137,8 +137,8 @@ type grouping struct {
 
 // newGrouping returns a grouping of the given causes.
 //
-// A large cause stands out if it is at least twice the smallest of its kind. If they are more alike than that, the sum
-// hides nothing.
+// A large cause stands out if it is at least twice the median of its kind. Otherwise it is a typical member of its row,
+// so the sum hides nothing.
 func newGrouping(causes []model.Cost) *grouping {
 	g := &grouping{
 		causes:    causes,
@@ -152,9 +152,10 @@ func newGrouping(causes []model.Cost) *grouping {
 			g.replicas[nameKey(replicas[0])] = replicas
 			declared = append(declared, causeOf(replicas))
 		}
-		smallest := slices.MinFunc(declared, func(a, b Cause) int { return cmp.Compare(a.Share, b.Share) })
+		slices.SortFunc(declared, func(a, b Cause) int { return cmp.Compare(a.Share, b.Share) })
+		median := declared[(len(declared)-1)/2]
 		for _, c := range declared {
-			if c.Share >= LargeShare && c.Share >= 2*smallest.Share {
+			if c.Share >= LargeShare && c.Share >= 2*median.Share {
 				g.standsOut[nameKey(c.Cost)] = true
 			} else {
 				g.perKind[kindKey(c.Cost)] += len(c.Entries)
