@@ -8,7 +8,7 @@ import (
 	"nines/model"
 )
 
-// Culprits says why a service goes down with a failure domain, as in "job.worker keeps 3 of 5, and needs 4" or "lb and
+// Culprits says why a service goes down with a failure domain, as in "job.worker keeps 3 of 5 and needs 4" or "lb and
 // db are in this zone". It returns "" if the service stays up, or if the reason is unknown.
 func (n *Names) Culprits(l model.Loss) string {
 	const maxGroups = 2
@@ -34,14 +34,14 @@ func (n *Names) Culprits(l model.Loss) string {
 		clauses = append(clauses[:maxGroups], fmt.Sprintf("%d more fall short", more))
 	}
 	if gone == nil {
-		return strings.Join(clauses, "; ")
+		return strings.Join(clauses, ", and ")
 	}
 	verb := " is"
 	if isPlural || len(gone) > 1 {
 		verb = " are"
 	}
 	inside := model.JoinNames(gone) + verb + " in this " + domainNoun(l.Domain.Name)
-	return strings.Join(append([]string{inside}, clauses...), "; ")
+	return strings.Join(append([]string{inside}, clauses...), ", and ")
 }
 
 // shortName returns the title of what falls short. A replica is clearer by its name.

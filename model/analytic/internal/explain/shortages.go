@@ -13,6 +13,7 @@ import (
 // the service to its dependencies, so it never reaches a group that survives, or whose failure is hidden from the service.
 type shortageFinder struct {
 	s       *structure.Structure
+	domain  int          // an index of the parts
 	vars    []bdd.Prob   // while only the domain is down
 	without *bdd.Weights // of vars
 	allUp   *bdd.Weights
@@ -24,11 +25,20 @@ type shortageFinder struct {
 // In the diagram s, only failure domains can fail. allUp has its weights while none does.
 func shortagesWithout(s *structure.Structure, node int, domain *structure.Block, allUp *bdd.Weights) []model.Shortage {
 	failed := func(b *structure.Block) []float64 { return b.Always(blockDown) }
-	f := shortageFinder{s: s, allUp: allUp, visited: map[int]bool{}}
+	f := shortageFinder{s: s, domain: domain.Part, allUp: allUp, visited: map[int]bool{}}
 	f.vars = s.Vars(s.Coins, structure.Override([]*structure.Block{domain}, failed, structure.Perfect))
 	f.without = s.M.Weigh(f.vars)
 	f.visit(node)
-	return lists.Unique(f.found)
+	// A group whose members have a share of the capacity is found once for each portion of the requests.
+	found := lists.Group(f.found, func(s model.Shortage) string { return s.Name })
+	var short []model.Shortage
+	for _, same := range found {
+		isGroup := func(s model.Shortage) bool { return s.Size > 1 && s.Name == model.Array(same[0].Name) }
+		if same[0].Size > 1 || !slices.ContainsFunc(f.found, isGroup) {
+			short = append(short, same[len(same)-1])
+		}
+	}
+	return short
 }
 
 // withTriggers completes the shortages of a loss. A group that has enough members is overloaded, perhaps because of another
@@ -55,7 +65,14 @@ func withTriggers(loss model.Loss, singles []model.Single) []model.Shortage {
 
 // suffers reports whether more requests to node fail without the domain.
 func (f *shortageFinder) suffers(node int) bool {
-	if node == model.None || !f.s.Reached[node] {
+	if node == model.None {
+		return false
+	}
+	// The diagram may only count the members of a group, or apply their common domain to the group as a whole.
+	if n := &f.s.Sys.Nodes[node]; n.Kind == model.Leaf && slices.Contains(f.s.Sys.Enclosing(n.Part), f.domain) {
+		return true
+	}
+	if !f.s.Reached[node] {
 		return false
 	}
 	ok := f.s.OK(node)
@@ -74,6 +91,7 @@ func (f *shortageFinder) visit(node int) {
 	isComposite := func(child int) bool { return sys.Nodes[child].Kind != model.Leaf }
 	isRedundant := (n.Kind.IsGroup() || n.Kind == model.AtLeast) && len(n.Children) > 1
 	switch {
+	case n.Kind == model.Leaf && sys.Parts[n.Part].Kind == model.Domain: // The service needs the domain itself.
 	case n.Kind == model.Leaf:
 		f.found = append(f.found, model.Shortage{Name: structure.PartEvent(sys, n.Part).Name, Size: 1, Needed: 1})
 	case failing == nil: // It gets more load because of a failure elsewhere.
