@@ -5,6 +5,8 @@ import (
 	"slices"
 	"strings"
 	"time"
+
+	"nines/model"
 )
 
 // withoutOverlaps rearranges events so that no component is in two of them at once. While events with a common member
@@ -65,28 +67,20 @@ const nameSeparator = "\x00"
 
 // connected divides events into the groups that common members link. Each group keeps the order of the events.
 func connected(events []*event) [][]*event {
-	parent := make([]int, len(events)) // a union-find forest, in which each root is the first event of its group
-	root := func(k int) int {
-		for parent[k] != k {
-			k = parent[k]
-		}
-		return k
-	}
-	firstWith := map[string]int{}
+	sets := model.NewDisjointSets(len(events))
+	lastWith := map[string]int{}
 	for k, e := range events {
-		parent[k] = k
 		for _, name := range e.members {
-			if other, known := firstWith[name]; known {
-				a, b := root(k), root(other)
-				parent[max(a, b)] = min(a, b)
-			} else {
-				firstWith[name] = k
+			if other, known := lastWith[name]; known {
+				sets.Join(k, other)
 			}
+			lastWith[name] = k
 		}
 	}
 	groups := make([][]*event, len(events))
 	for k, e := range events {
-		groups[root(k)] = append(groups[root(k)], e)
+		root := sets.Find(k)
+		groups[root] = append(groups[root], e)
 	}
 	return slices.DeleteFunc(groups, func(group []*event) bool { return group == nil })
 }
