@@ -49,7 +49,8 @@ func noteGaps(log *history.History, from, to time.Time) []model.Diagnostic {
 		start = from
 	}
 	var found model.Problems
-	found.Report(model.Note, "N274", longest.Pos, "If you have the missing rows, add them.",
+	found.Report(model.Note, "N274", longest.Pos,
+		"If you have the missing rows, add them. If each state lasts until the next row, delete the rows that repeat it.",
 		"The log has no data for %s, which counts as neither up nor down. "+
 			"The longest gap begins at %s, and checks are usually %s apart.",
 		lists.And(lists.Few(amounts, listed)), quantity.Moment(start), quantity.Duration(longest.Interval.Seconds()))

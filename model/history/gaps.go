@@ -39,6 +39,7 @@ const (
 	gapFactor      = 5               // a gap is longer than this many usual intervals
 	shortestGap    = 5 * time.Minute // and longer than this
 	leastIntervals = 5               // fewer intervals show no rhythm
+	leastRepeats   = 15              // fewer repeats of a state may come from restarts of the monitor
 )
 
 // isGap reports whether the time between two checks is much longer than usual.
@@ -87,7 +88,6 @@ func usualInterval(lengths []time.Duration) time.Duration {
 // repeated, and the number of all its intervals. Only many repeats show that they are checks. Random intervals hardly
 // ever exceed gapFactor times their upper quintile.
 func irregularInterval(repeats []time.Duration, all int) time.Duration {
-	const leastRepeats = 15
 	if len(repeats) < leastRepeats || 5*len(repeats) < 4*all {
 		return 0
 	}
@@ -121,6 +121,9 @@ func pollingOf(rows []stateRow) polling {
 			p.usual[s] = cmp.Or(usualInterval(repeats[s]), irregularInterval(repeats[s], len(after[s])))
 		}
 	}
+	if len(repeats[stateUp]) < leastRepeats && repeats[stateDown] == nil && p.changesOnlyAfterPauses(rows) {
+		clear(p.usual)
+	}
 	const leastOutages = 3
 	failed := after[stateDown]
 	isLoggedOnce := len(failed) >= leastOutages && isGap(median(failed), p.usual[stateUp])
@@ -128,6 +131,22 @@ func pollingOf(rows []stateRow) polling {
 		p.usual[stateDown] = max(p.usual[stateDown], p.usual[stateUp])
 	}
 	return p
+}
+
+// changesOnlyAfterPauses reports whether the state changes at least twice, but never at a regular check. The rows that
+// repeat a state are then no checks, although they have a rhythm.
+func (p polling) changesOnlyAfterPauses(rows []stateRow) bool {
+	changes := 0
+	for k, length := range p.lengths {
+		if rows[k].state == rows[k+1].state {
+			continue
+		}
+		if !isGap(length, p.usual[stateUp]) {
+			return false
+		}
+		changes++
+	}
+	return changes >= 2
 }
 
 // beforeGap returns for how long row k, which has the state s, holds if nothing follows it for the given length of

@@ -174,8 +174,7 @@ func Read(name string, text []byte, as Reading) (*History, []model.Diagnostic) {
 	}
 	tableErrors := table.Read(name, text, r.chooseColumns(name, text), r.readRow)
 	if r.lacksEnd && tableErrors != nil {
-		tableErrors[0].Help += " Name a column of lengths `duration`, `minutes` or `hours` instead. " +
-			"A monitor's log needs a `status` of `up` or `down`."
+		tableErrors[0].Help += " Name a column of lengths `duration`, `minutes` or `hours` instead. " + r.log.help()
 	}
 	r.Diagnostics = append(tableErrors, r.Diagnostics...)
 	r.Failed = r.Failed || len(tableErrors) > 0

@@ -1,6 +1,7 @@
 package history
 
 import (
+	"fmt"
 	"slices"
 	"strconv"
 	"strings"
@@ -52,11 +53,13 @@ func numericState(word string) state {
 	return stateNumbers[word]
 }
 
-// A stateLog says how a table gives states. It is zero for a table of incidents.
+// A stateLog says how a table gives states. Its column is "" for a table of incidents.
 type stateLog struct {
 	column  string
 	numeric bool // the column has stateNumbers
 	isGuess bool // the column has no known word for up, but nothing else in the table can end an incident
+
+	soleStatus string // the `status` of every row, in a table that is not read as a log; "" if the rows differ
 }
 
 // findStateLog looks for a column of states. In a table that gives lengths, a number may be a severity, and a word
@@ -89,9 +92,21 @@ func findStateLog(text []byte) stateLog {
 			return stateLog{column: column, numeric: true}
 		case guess.column == "" && !canEnd && (column == "status" || words[stateDown]) && hasUnknownStates(seen):
 			guess = stateLog{column: column, isGuess: true}
+		case column == "status" && len(seen) == 1:
+			for word := range seen {
+				guess.soleStatus = word
+			}
 		}
 	}
 	return guess
+}
+
+// help says what a table that has nothing to end an incident lacks to be a log.
+func (l stateLog) help() string {
+	if l.soleStatus == "" {
+		return "A monitor's log needs a `status` of `up` or `down`."
+	}
+	return fmt.Sprintf("A monitor's log needs rows that are `up`, but the status here is always `%.40s`.", l.soleStatus)
 }
 
 // hasUnknownStates reports whether a column with the given counts of words seems to hold states, of which some are not
@@ -131,15 +146,20 @@ func (r *reader) readState(cells *table.Row) state {
 		return numericState(word)
 	}
 	s := stateOf(word)
-	if s == noState && !r.unknownStates[word] {
-		r.unknownStates[word] = true
-		help := "Write `up`, `down` or `paused` instead."
-		if r.log.isGuess {
-			help += " If each row is an incident, add a column `end` or `duration`."
-		}
-		r.errorf(cells.At(column), help,
-			"The table is a log of states, but `%s` is not a known state.", cells.Cell(column))
+	if s != noState || r.unknownStates[word] {
+		return s
 	}
+	r.unknownStates[word] = true
+	if cells.Cell(column) == "" {
+		r.errorf(cells.At(column), "Write `up` or `down`, or `unknown` if the check gave no result.",
+			"The table is a log of states, but this row has no state.")
+		return s
+	}
+	help := "Write `up`, `down` or `paused` instead."
+	if r.log.isGuess {
+		help += " If each row is an incident, add a column `end` or `duration`."
+	}
+	r.errorf(cells.At(column), help, "The table is a log of states, but `%s` is not a known state.", cells.Cell(column))
 	return s
 }
 
