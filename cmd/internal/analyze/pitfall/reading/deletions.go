@@ -126,22 +126,17 @@ func (s step) takesTime() bool { return s.law != nil && s.law.Mean() > 0 }
 
 // stepsOf returns the steps of the failover of a standby or quorum, or nil for any other statement.
 func (f *finder) stepsOf(s syntax.Statement) []step {
-	for i := range f.sys.Nodes {
-		n := &f.sys.Nodes[i]
-		switch s := s.(type) {
-		case *syntax.Standby:
-			if n.Kind == model.Standby && contains(s, n.Pos) {
-				return []step{
-					{keyword: "detect", time: s.Detect, law: n.Waiting.Detect},
-					{keyword: "switch", time: s.Switch, law: n.Waiting.Switch},
-				}
+	switch s := s.(type) {
+	case *syntax.Standby:
+		if n := f.nodeOf(s, model.Standby); n != nil {
+			return []step{
+				{keyword: "detect", time: s.Detect, law: n.Waiting.Detect},
+				{keyword: "switch", time: s.Switch, law: n.Waiting.Switch},
 			}
-		case *syntax.Quorum:
-			if n.Kind == model.Quorum && contains(s, n.Pos) {
-				return []step{{keyword: "elect", time: s.Elect, law: n.Elect}}
-			}
-		default:
-			return nil
+		}
+	case *syntax.Quorum:
+		if n := f.nodeOf(s, model.Quorum); n != nil {
+			return []step{{keyword: "elect", time: s.Elect, law: n.Elect}}
 		}
 	}
 	return nil

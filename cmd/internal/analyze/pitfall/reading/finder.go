@@ -101,6 +101,16 @@ func (f *finder) componentOf(p *model.Part) *syntax.Component {
 	return c
 }
 
+// nodeOf returns the node of the first copy of a group of the given kind, or nil if the model does not use it.
+func (f *finder) nodeOf(s syntax.Statement, kind model.NodeKind) *model.Node {
+	for i := range f.sys.Nodes {
+		if n := &f.sys.Nodes[i]; n.Kind == kind && contains(s, n.Pos) {
+			return n
+		}
+	}
+	return nil
+}
+
 // clausesOf returns the clauses of a component, domain, service or group.
 func clausesOf(s syntax.Statement) (clauses []syntax.Clause) {
 	switch s := s.(type) {

@@ -105,11 +105,11 @@ func (f *finder) byzantineQuorum() {
 		return
 	}
 	for _, q := range syntax.OfType[*syntax.Quorum](f.statements) {
-		i := slices.IndexFunc(f.sys.Nodes, func(n model.Node) bool { return n.Kind == model.Quorum && contains(q, n.Pos) })
-		if i < 0 || q.Over != nil || q.Clauses != nil { // Neither of the other groups has these options.
+		n := f.nodeOf(q, model.Quorum)
+		if n == nil || q.Over != nil || q.Clauses != nil { // Neither of the other groups has these options.
 			continue
 		}
-		members := f.sys.Nodes[i].Children
+		members := n.Children
 		liar := slices.IndexFunc(members, func(member int) bool {
 			p := f.partOf(member)
 			return p != nil && slices.ContainsFunc(p.Modes, isByzantine)

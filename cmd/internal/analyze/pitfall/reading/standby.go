@@ -13,13 +13,8 @@ import (
 // standbys yields each standby statement with the node of its first copy.
 func (f *finder) standbys(yield func(*syntax.Standby, *model.Node) bool) {
 	for _, s := range syntax.OfType[*syntax.Standby](f.statements) {
-		for i := range f.sys.Nodes {
-			if n := &f.sys.Nodes[i]; n.Kind == model.Standby && contains(s, n.Pos) {
-				if !yield(s, n) {
-					return
-				}
-				break
-			}
+		if n := f.nodeOf(s, model.Standby); n != nil && !yield(s, n) {
+			return
 		}
 	}
 }
