@@ -260,7 +260,7 @@ var gateTests = []gateTest{
 
 	// Further replicas.
 	{name: "further replica", old: checkedPods, new: strings.Replace(checkedPods, "x 3", "x 4", 1),
-		condition: single, want: "shop.pod[1] (failed undetected) and 2 more"},
+		condition: single, want: "each of shop.pod[1..3] (failed undetected) (affects 33.3 % → 25 % of requests)"},
 	{name: "fewer replicas", old: checkedPods, new: strings.Replace(checkedPods, "x 3", "x 2", 1),
 		condition: single, code: 1, want: "(failed undetected) of"},
 	{name: "further replica with more impact", old: checkedPods, new: twoPods + "service shop { runs 4 of pod x 4 }",
@@ -273,7 +273,8 @@ var gateTests = []gateTest{
 	// A single point of failure that takes the place of another.
 	{name: "standby added", old: goodDB + plainShop, new: standbyDB + plainShop, condition: single},
 	{name: "standby removed", old: standbyDB + plainShop, new: goodDB + plainShop, condition: single, code: 1},
-	{name: "better database", old: badDB + plainShop, new: postgres + "service shop { needs pg }", condition: single},
+	{name: "better database", old: badDB + plainShop, new: postgres + "service shop { needs pg }", condition: single,
+		want: "pg (in place of db, affects 100 % of requests)"},
 	{name: "worse database", old: goodDB + plainShop, new: postgres + "service shop { needs pg }", condition: single, code: 1},
 	{name: "two better databases", old: badDB + plainShop, new: postgres + twoPods + "service shop { needs pg, pod }",
 		condition: single, code: 1},
