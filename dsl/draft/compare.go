@@ -2,6 +2,7 @@ package draft
 
 import (
 	"bytes"
+	"cmp"
 	"fmt"
 	"maps"
 	"slices"
@@ -16,7 +17,8 @@ import (
 // are two versions of a model, and file is the name of the second.
 //
 // notes describe the questions that the change has opened. lost names the data stores and workloads that the headline
-// had, and that the import has lost or swapped, or to which it finds no route. The results of the versions are then not comparable.
+// had, and that the import has lost or swapped, or to which it finds no route. The results of the versions are then not
+// comparable.
 func Compare(file string, before, after []byte, headline []string) (notes []model.Diagnostic, lost []string) {
 	if !bytes.Contains(after, []byte("["+tagRecord)) {
 		return nil, nil
@@ -34,10 +36,12 @@ func Compare(file string, before, after []byte, headline []string) (notes []mode
 	hiding := slices.DeleteFunc(slices.Clone(opened), func(q *Question) bool {
 		return !slices.Contains([]Topic{AboutData, AboutSetting, AboutUnread, AboutHost}, q.Topic)
 	})
+	renamed := renames(was, now, headline)
 	lost = slices.Concat(
 		lostRoutes(was, now, headline),
+		lostServices(was, now, headline, renamed),
 		lostWorkloads(was, now, headline),
-		lostDependencies(was, now, headline, hiding),
+		lostDependencies(was, now, headline, renamed, hiding),
 		lostEvidence(was, now, headline, hiding),
 	)
 	slices.Sort(lost)
@@ -107,6 +111,39 @@ func setOf(names []string) map[string]bool {
 	return set
 }
 
+// lostServices returns the workloads below the headline whose callers still have the old address, although the files
+// no longer have a Kubernetes Service of that name.
+func lostServices(was, now *update, headline []string, renamed map[string]string) (lost []string) {
+	reached := now.below(headline...)
+	before, after := was.readSettings(topology.Kubernetes), now.readSettings(topology.Kubernetes)
+	for caller, callees := range was.importedCalls() {
+		newCaller := cmp.Or(renamed[caller], caller)
+		for _, callee := range callees {
+			newCallee := cmp.Or(renamed[callee], callee)
+			if !reached[newCaller] || !reached[newCallee] || !slices.Contains(after[newCaller].facts, factNoService+newCallee) {
+				continue
+			}
+			// Earlier releases saved no such fact, and only marked the dependency.
+			if !slices.Contains(before[caller].facts, factNoService+callee) && !was.isUnconfirmed(caller, callee) {
+				lost = append(lost, callee)
+			}
+		}
+	}
+	return lost
+}
+
+// isUnconfirmed reports whether caller needs callee in a clause that is marked [unconfirmed].
+func (u *update) isUnconfirmed(caller, callee string) bool {
+	b := u.find(caller)
+	if b == nil {
+		return false
+	}
+	service, ok := b.statement.(*syntax.Service)
+	return ok && slices.ContainsFunc(service.Clauses, func(c syntax.Clause) bool {
+		return u.markerAfter(c).tag == tagUnconfirmed && wordsOf([]byte(u.codeOf(c)))[callee]
+	})
+}
+
 // lostWorkloads returns the workloads below the headline that the files no longer run or route requests to, although
 // the model still has their replicas.
 func lostWorkloads(was, now *update, headline []string) (lost []string) {
@@ -126,14 +163,17 @@ func lostWorkloads(was, now *update, headline []string) (lost []string) {
 	return lost
 }
 
-// lostDependencies returns the callees that the import has taken away from the headline. It leaves out a callee whose
-// placeholder the user has described. It also leaves out one that is clearly retired: it has left the files along with
-// the call, it has no database, and neither another callee nor one of the hiding questions can have taken its place.
-func lostDependencies(was, now *update, headline []string, hiding []*Question) (lost []string) {
+// lostDependencies returns the callees that the import has taken away from the headline. It leaves out a renamed
+// callee, and one whose placeholder the user has described. It also leaves out one that is clearly retired: it has left
+// the files along with the call, it has no database, and neither another callee nor one of the hiding questions can have
+// taken its place.
+func lostDependencies(was, now *update, headline []string, renamed map[string]string, hiding []*Question) (lost []string) {
 	had, has := was.below(headline...), now.below(headline...)
 	calls := now.importedCalls()
+	newNames := slices.Collect(maps.Values(renamed))
 	for caller, callees := range was.importedCalls() {
-		gained := slices.DeleteFunc(without(calls[caller], callees), func(name string) bool { return now.find(name) == nil })
+		gained := without(without(calls[caller], callees), newNames)
+		gained = slices.DeleteFunc(gained, func(name string) bool { return now.find(name) == nil })
 		isAnswered := len(gained) > 0 && !slices.ContainsFunc(gained, func(name string) bool { return !now.isDescribed(name) })
 		for _, callee := range without(callees, calls[caller]) {
 			if !had[caller] || !had[callee] || has[callee] || was.find(callee) == nil {
@@ -142,7 +182,7 @@ func lostDependencies(was, now *update, headline []string, hiding []*Question) (
 			_, isInFiles := calls[callee]
 			isRetired := !isInFiles && len(gained) == 0 && !was.hasDatabase(was.below(callee), has)
 			isFound := callee == unknownDatabase && now.hasDatabase(has, had)
-			if len(hiding) > 0 || !isAnswered && !isRetired && !isFound {
+			if len(hiding) > 0 || !isAnswered && !isRetired && !isFound && renamed[callee] == "" {
 				lost = append(lost, callee)
 			}
 		}

@@ -32,6 +32,7 @@ const (
 	factZonal      = "zonal"
 	factExternal   = "external"
 	factOptional   = "optional "
+	factNoService  = "no Service for "
 	factEntry      = "entry"
 	factNoDeploys  = "no deploys"
 )
@@ -85,6 +86,7 @@ func (d *drafter) settingsComment(s *topology.Service) string {
 	add(!s.External && !hasDeploys(*s), factNoDeploys)
 	for _, c := range d.declaredCalls(s) {
 		add(c.Optional, factOptional+d.nameOf(c.To))
+		add(c.NoService, factNoService+d.nameOf(c.To))
 	}
 	add(!d.earlierRules, factRules)
 	return "# " + marker{tag: tagSettings, value: strings.Join(facts, "; ")}.String()
@@ -206,6 +208,7 @@ func (u *update) saveSettings() {
 			added.WriteString(now + "\n")
 		} else if leadingMarker(saved.comment.Text) != leadingMarker(now) {
 			u.replace(saved.comment, now)
+			u.reportMissingServices(s, saved)
 		}
 	}
 	if added.Len() == 0 {
@@ -215,6 +218,15 @@ func (u *update) saveSettings() {
 		u.insert(u.record.comments[0].Pos.Offset, added.String())
 	} else {
 		u.insert(len(u.text), "\n"+added.String())
+	}
+}
+
+// reportMissingServices reports the addresses of s that have no Kubernetes Service, unless the saved settings list them.
+func (u *update) reportMissingServices(s *topology.Service, saved savedSettings) {
+	for _, c := range u.declaredCalls(s) {
+		if callee := u.nameOf(c.To); c.NoService && !slices.Contains(saved.facts, factNoService+callee) {
+			u.report("%s has the address of %s, but no Service routes it to the pods.", u.nameOf(s.Name), callee)
+		}
 	}
 }
 

@@ -456,6 +456,7 @@ func (d *decoder) callAddress(w *workload, a address, doubt string) {
 		}
 		pools = []*pool{callee.pool}
 		call.Doubt = "the address matches " + callee.kind + " " + callee.name + ", but no Service"
+		call.NoService = a.For == topology.Ask
 	}
 	for _, p := range pools {
 		if !p.leftOut && p != w.pool {

@@ -133,6 +133,7 @@ type Call struct {
 	Pos      model.Pos // where the evidence is
 
 	Overlooked bool // earlier releases did not find this call
+	NoService  bool // its address is the name of a Kubernetes workload, and the files have no such Service
 
 	// These fields are set only in a Monitored topology.
 	Hits     float64 // the share of the caller's requests that fail without the callee
