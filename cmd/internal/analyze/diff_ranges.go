@@ -50,8 +50,8 @@ func changeRanges(ctx context.Context, before, after *Version) (ranges []ChangeR
 			if r := changeRange(was, is, name); r != nil {
 				isNamed := func(t model.Target) bool { return t.Name == name }
 				if hasRequirement(after.System, slices.IndexFunc(after.System.Targets, isNamed)) { // it may be at risk
-					was.setRange(judge.ResultOf(before.Found.Results, name), false /* allMeasures */)
-					is.setRange(judge.ResultOf(after.Found.Results, name), false /* allMeasures */)
+					was.setDowntimeRange(judge.ResultOf(before.Found.Results, name))
+					is.setDowntimeRange(judge.ResultOf(after.Found.Results, name))
 				}
 				if noise := after.Effects[name].Change(model.Downtime); noise != nil {
 					r = &model.Range{Low: min(r.Low, noise.Low), High: max(r.High, noise.High)}
@@ -61,6 +61,18 @@ func changeRanges(ctx context.Context, before, after *Version) (ranges []ChangeR
 		}
 	}
 	return ranges
+}
+
+// setDowntimeRange sets the likely range of the downtime of r, and of no other measure.
+func (v *survey) setDowntimeRange(r *model.Result) {
+	ranged := *r
+	ranged.Values = slices.Clone(r.Values)
+	v.setRange(&ranged, false /* allMeasures */)
+	for i, value := range ranged.Values {
+		if value.Measure == model.Downtime {
+			r.Values[i].Range = value.Range
+		}
+	}
 }
 
 // headlineFillsSummary reports whether so many headline services have changed that a brief comparison has no room for the
