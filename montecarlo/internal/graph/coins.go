@@ -190,19 +190,18 @@ func (ev *Evaluator) compose(n int32) coinFunction {
 	c := ev.coins
 	node := &ev.G.Nodes[n]
 	isGroupOrNetwork := node.hasOwnState || node.kind.IsGroup() || node.kind == model.Connected
-	isStandbyOfServices := node.AnswersAsActive
-	if isGroupOrNetwork && !isStandbyOfServices {
+	if node.AnswersAsActive {
+		return ev.oneOfActive(n)
+	}
+	if isGroupOrNetwork {
 		return c.independent(node, ev.Nodes[n].Value.Shares)
 	}
 	// Collect the functions of the children. If the node needs all of them, also combine them in series.
 	var buffer [16]coinFunction // avoids an allocation for up to 16 children
 	children := append(buffer[:0], make([]coinFunction, len(node.Def.Children))...)
-	needsAll := isStandbyOfServices || node.kind == model.Series || node.kind == model.Service
+	needsAll := node.kind == model.Series || node.kind == model.Service
 	all := rightAnswer
 	for i, child := range node.Def.Children {
-		if isStandbyOfServices && !slices.Contains(ev.active[n], i) { // only the active members count
-			continue
-		}
 		children[i] = ev.function(int32(child))
 		if children[i] == unknownFunction {
 			return unknownFunction
@@ -212,7 +211,7 @@ func (ev *Evaluator) compose(n int32) coinFunction {
 		}
 	}
 	switch node.kind {
-	case model.Series, model.Standby:
+	case model.Series:
 		return all
 	case model.Service: // a request must get past bad deploys and the capacity limit
 		admitted := ev.admitted(n)
@@ -242,6 +241,21 @@ func (ev *Evaluator) compose(n int32) coinFunction {
 		return c.mixture(node, children)
 	}
 	return unknownFunction
+}
+
+// oneOfActive returns the function of a standby of services, which divides its requests equally among its active
+// members. Coin i decides between the active member i and all later ones.
+func (ev *Evaluator) oneOfActive(n int32) (f coinFunction) {
+	node := &ev.G.Nodes[n]
+	for i, member := range slices.Backward(ev.active[n]) {
+		picked := ev.function(int32(node.Def.Children[member]))
+		if picked == unknownFunction {
+			return unknownFunction
+		}
+		left := float64(len(ev.active[n]) - i)
+		f = ev.coins.branch(node.coin(i), model.Prob{P: 1 / left, Q: (left - 1) / left}, picked, f)
+	}
+	return f
 }
 
 // coin returns the position of n's coin with the given number in the order of all coins. A diagram tests higher

@@ -150,11 +150,8 @@ func (ev *Evaluator) Shed(n int32, s model.Shares) value {
 		if node.Def.CapacityVaries() {
 			capacity = sys.ActiveCapacity(node.Def, ev.active[n])
 		}
-		// The load on a node depends on how well the caches in front of it work.
-		sharesOf := func(cache int) model.Shares { return ev.Nodes[cache].Value.Shares }
-		// Requests of higher priority (LoadAhead) are served first. The requests that n represents (Load) get the
-		// capacity that is left after them.
-		s = s.ShedAfter(capacity, sys.Nodes[n].LoadAhead(sharesOf), sys.Nodes[n].Load(sharesOf))
+		flow := ev.flow(n)
+		s = s.ShedAfter(capacity, flow.Ahead, flow.Own)
 	}
 	return valueOf(s)
 }

@@ -17,6 +17,8 @@ type Graph struct {
 	Places    []place // by part
 	cycles    [][]int // by component: its nodes if it is a dependency cycle, else nil
 
+	loopInputs [][]int // by loop; see findLoopInputs
+
 	Periods       []period // the periods of the week with constant loads
 	NodesWithLoad []int32  // the nodes that have loads
 
@@ -28,9 +30,11 @@ type Graph struct {
 // A node holds the parents of a model.Node, and copies of its most used properties.
 type node struct {
 	kind            model.NodeKind
-	hasOwnState     bool // it is a standby or electing quorum, and has a state of its own
-	AnswersAsActive bool // it is a standby of whole services, and answers as its active members do
-	hasLoad         bool // its load may exceed its capacity
+	hasOwnState     bool  // it is a standby or electing quorum, and has a state of its own
+	AnswersAsActive bool  // it is a standby of whole services, and answers as its active members do
+	hasLoad         bool  // its load may exceed its capacity
+	takesFeedback   bool  // its load comes from settling its loop
+	loop            int32 // an index of Structure.Loops, or model.None
 	Component       int32
 	rank            int32 // its position when nodes are sorted by component
 	deploys         int32 // for a service: the index of its deploys, or model.None
@@ -88,8 +92,12 @@ func New(sys *model.System) *Graph {
 			AnswersAsActive: sys.Stacked(i),
 			hasLoad:         n.Loads != nil,
 			Component:       int32(st.Component[i]),
+			loop:            int32(st.LoopOf(i)),
 			deploys:         model.None,
 			Def:             n,
+		}
+		if loop := st.LoopOf(i); loop != model.None {
+			g.Nodes[i].takesFeedback = slices.Contains(st.Loops[loop].Loaded, i)
 		}
 		if n.Loads != nil {
 			g.NodesWithLoad = append(g.NodesWithLoad, int32(i))
@@ -125,6 +133,7 @@ func New(sys *model.System) *Graph {
 	}
 	g.findCountedParts()
 	g.rankNodes()
+	g.findLoopInputs()
 	return g
 }
 
@@ -258,7 +267,8 @@ func (g *Graph) link(i int) {
 			g.Nodes[child].Parents = append(g.Nodes[child].Parents, e)
 		}
 	}
-	addEdges(n.Caches(), anyChange)
+	feedsBack := func(front int) bool { return g.Structure.FeedsBack(i, front) }
+	addEdges(slices.DeleteFunc(n.Caches(), feedsBack), anyChange)
 	if g.Nodes[i].hasOwnState && !g.Nodes[i].AnswersAsActive {
 		return
 	}

@@ -69,6 +69,7 @@ func RandomSystem(r *rand.Rand) *model.System {
 	}
 	s.load(services)
 	s.wire(services[0])
+	s.feedBack()
 	buffered := s.Node(model.Node{Kind: model.Tolerant, Tolerates: Hour, Children: s.pick(s.nodes, 1)})
 	s.nodes = append(s.nodes, buffered, s.Series(buffered, s.pick(s.nodes, 1)[0]))
 	for i, n := range s.nodes {
@@ -147,4 +148,19 @@ func (s *sketch) inner() int {
 	}
 	n := 1 + s.r.IntN(4)
 	return s.AtLeast(1+s.r.IntN(n), s.pick(s.nodes, n)...)
+}
+
+// feedBack may add two services with a capacity that fall back to each other, so that their loads form a loop.
+func (s *sketch) feedBack() {
+	if s.r.IntN(2) == 0 {
+		return
+	}
+	pair := []int{s.Service(s.pick(s.simple, 1)), s.Service(s.pick(s.simple, 1))}
+	for i, node := range pair {
+		other := pair[1-i]
+		n := &s.Sys.Nodes[node]
+		n.Capacity = 30 + 80*s.r.Float64()
+		n.Loads = []model.Load{{Demand: 50}, {Demand: 50, Fronts: []model.Front{{Cache: other, Overflow: true}}}}
+		s.nodes = append(s.nodes, node, s.Fallback(node, other, 1))
+	}
 }

@@ -56,7 +56,8 @@ func IsNoResult(err error) bool {
 }
 
 // UnsettledHint is the hint for model.ErrUnsettled, which reports a dependency cycle that has no stable state.
-const UnsettledHint = "Break the cycle, or remove the rule that lets a service in it do better when a dependency fails."
+const UnsettledHint = "Break the cycle, or remove the rule that lets a service in it do better when a dependency fails. " +
+	"If loads depend on each other, give one of their services a fixed `demand`."
 
 // Reason returns err as a phrase for use inside another message. timeout is the time limit as the user wrote it, such
 // as "30s". The phrase is:
