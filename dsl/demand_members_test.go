@@ -168,7 +168,7 @@ func TestLoadOfActiveMembers(t *testing.T) {
 		{text: two + "service c { needs p capacity 50 rps }", want: twoDown},
 		{text: large + two + "service c { needs p, db }", want: twoDown},
 		{text: small + two + "service c { needs p, db }", want: 0.2 + 0.8*twoDown},
-		{text: two + "service c { needs p capacity 40 rps }", want: 0.2 + 0.8*twoDown, marked: true},
+		{text: two + "service c { needs p capacity 40 rps }", want: 0.2 + 0.8*twoDown},
 	} {
 		sys, diagnostics := dsl.Load("m.nines", []byte(common+c.text), dsl.Options{})
 		if sys == nil {

@@ -1,6 +1,7 @@
 package dsl_test
 
 import (
+	"fmt"
 	"math"
 	"slices"
 	"strings"
@@ -163,6 +164,7 @@ func TestSimplifiedShapes(t *testing.T) {
 	const (
 		rate    = "component pod { fails every 9d repair 1h capacity 100 rps } service api { runs pod x 3 }\n"
 		percent = "component pod { fails every 9d repair 1h capacity 40% } service api { runs pod x 3 }\n"
+		silent  = "component web { fails silent every 9d detect 1h repair 1m capacity 100 rps }\n"
 	)
 	for _, c := range []struct {
 		text, old, exact string
@@ -172,13 +174,23 @@ func TestSimplifiedShapes(t *testing.T) {
 		{text: "service cell { fails every 9d repair 1h deploys 1/w bad 5% detect 1h rollback 1h }\n" +
 			"service s { runs cell x 11 up at 80% }", old: "x 11", exact: "x 10", meanIsRight: true},
 		{text: rate + "service cell { runs pod x 1 } service s { demand 250 rps runs cell x 11 needs api }", old: "x 11", exact: "x 3"},
-		{text: rate + "service cell { runs pod x 1 needs api } service s { demand 250 rps runs cell x 3 needs api }", old: "1 needs api", exact: "1"},
+		{text: rate + silent + "service cell { runs web x 1 } service s { demand 250 rps runs cell x 11 retry 1 }",
+			old: "x 11", exact: "x 3"},
+		{text: rate + silent + "service cell { needs mix(1 web, 1 api) } service s { demand 900 rps runs cell x 2 retry 1 }",
+			old: "mix(1 web, 1 api)", exact: "web, api"},
+		{text: "component db { fails byzantine every 9d detect 1h repair 1m } service cell { needs db hits 10% }\n" +
+			"service s { needs 1 of cell x 2 }", old: "byzantine", exact: "silent"},
+		{text: silent + "service api { runs web x 3 } service s { calls api retry 32 }", old: "32", exact: "31"},
+		{text: silent + "service api { runs web x 3 } service a { needs api retry 1 } service b like a\nstandby g { a, b }\n" +
+			"service s { demand 250 rps needs g }", old: "retry 1", exact: ""},
+		{text: rate + "component cdn { availability 99.9% } service b { runs pod x 9 }\nstandby g { api, b }\n" +
+			"service s { demand 400 rps needs cdn else g }", old: "99.9%", exact: "99.9% repair 1h"},
 		{text: percent + "service cell { availability 99% capacity 60% } service s { runs cell x 2 needs api }", old: "capacity 60%", exact: ""},
 		{text: percent + "service b { needs api } service s { runs pod x 3 needs api, b }", old: "api, b", exact: "b"},
 		{text: rate + "component web { fails byzantine every 9d detect 1h repair 1m capacity 200 rps }\n" +
 			"service s { demand 250 rps runs web x 2 needs api }", old: "byzantine", exact: "silent"},
-		{text: rate + "service a { runs pod x 3 needs api } service b like a\nstandby g { a, b }\n" +
-			"service s { demand 250 rps needs g }", old: "needs g", exact: "runs 1 of (a, b)"},
+		{text: rate + "service a { runs pod x 3 needs api } service b like a service c like a\nstandby g { 2 of (a, b, c) }\n" +
+			"service s { demand 250 rps needs g }", old: "needs g", exact: "runs 1 of (a, b, c)"},
 		{text: rate + "service s { needs api } service a { demand 99 rps 08:00-12:00 else 9 rps needs s }\n" +
 			"service b { demand 50 rps 10:00-14:00 else 9 rps needs s }", old: "10:00-14:00", exact: "08:00-12:00",
 			outagesAreRight: true},
@@ -189,7 +201,7 @@ func TestSimplifiedShapes(t *testing.T) {
 				t.Fatal(text, diagnostics)
 			}
 			s := sys.Targets[slices.IndexFunc(sys.Targets, func(t model.Target) bool { return t.Name == "s" })]
-			noted := slices.ContainsFunc(diagnostics, func(d model.Diagnostic) bool { return d.Code == "N370" })
+			noted := slices.ContainsFunc(diagnostics, func(d model.Diagnostic) bool { return d.Code == "N370" || d.Code == "W140" })
 			if noted != want || s.Approximates(model.Outages) != (want && !c.outagesAreRight) ||
 				s.Approximates(model.Downtime) != (want && !c.meanIsRight) {
 				t.Errorf("%s\nnoted %v, marked %v, want %v: %v", text, noted, s.Approximated, want, diagnostics)
@@ -273,6 +285,75 @@ func TestKnownErrors(t *testing.T) {
 		got, known := results[0].Widen(down, 0)
 		if !results[0].Target.Approximated || !known || want < got.Low || want > got.High {
 			t.Errorf("%s\ngot %+v, want a range that holds %g", text, got, want)
+		}
+	}
+}
+
+// TestTooManyPaths checks that W140 marks every caller of a capacity whose load has too many paths for a front.
+func TestTooManyPaths(t *testing.T) {
+	for _, levels := range []int{3, 10} {
+		text := "component db { never fails capacity 10 rps } component first { fails every 9d repair 1h }\n" +
+			"service other { needs db } service s { demand 100 rps needs l0 }\n"
+		for i := range levels {
+			text += fmt.Sprintf("component c%[1]d { fails every 9d repair 1h }\n"+
+				"service l%[1]d { needs l%[2]d hits 50%%, c%[1]d else l%[2]d }\n", i, i+1)
+		}
+		text += fmt.Sprintf("service l%d { needs first else db }", levels)
+		sys, diagnostics := dsl.Load("m.nines", []byte(text), dsl.Options{})
+		if sys == nil {
+			t.Fatal(diagnostics)
+		}
+		want := levels == 10
+		if slices.ContainsFunc(diagnostics, func(d model.Diagnostic) bool { return d.Code == "W140" }) != want {
+			t.Errorf("%d levels: got %v", levels, diagnostics)
+		}
+		for _, target := range sys.Targets {
+			if target.Approximates(model.Downtime) != want {
+				t.Errorf("%d levels: %s is marked: %v", levels, target.Name, !want)
+			}
+		}
+	}
+}
+
+// TestOnlyCallerHasSameResult checks the law for weights: a service that only needs x has the result of x, whatever x
+// is. Maintenance takes x down for one hour of the peak, which has 900 of the week's 900*50 + 100*118 requests.
+func TestOnlyCallerHasSameResult(t *testing.T) {
+	const (
+		common = "domain site { never fails  maintenance wed 10:00 for 1h } component p in site { never fails }\n" +
+			"service s { demand 900 rps mon-fri 08:00-18:00 else 100 rps  needs x }\n"
+		members = "service a { runs p x 1 } service b { runs p x 1 }\n"
+		want    = 900.0 / (900*50 + 100*118)
+	)
+	for _, x := range []string{
+		"service x { runs p x 2 }",
+		"system x = 1 of p x 2",
+		"pool g { p x 2 } system x = g",
+		"quorum x { p x 3 }",
+		"standby x { p x 2 }",
+		"standby x { p x 2  serves 40% for 1s }",
+		"store x { p x 3  read 2  write 2 }",
+		members + "standby x { a, b }",
+		members + "standby x { a, b  serves 40% for 1s }",
+		members + "system x = a else b",
+	} {
+		sys, err := compile(common + x + "\nrequire x.availability >= 90%")
+		if err != nil {
+			t.Fatal(x, err)
+		}
+		opts := montecarlo.Options{
+			Targets:  []string{"s", "x"},
+			Measures: []model.Measure{model.Unavailability},
+			Seed:     1,
+			Events:   50_000,
+		}
+		report, err := montecarlo.Simulate(t.Context(), sys, opts)
+		if err != nil {
+			t.Fatal(x, err)
+		}
+		for _, r := range report.Results {
+			if got, _ := r.Find(model.Unavailability); math.Abs(got.Value-want) > 0.02*want {
+				t.Errorf("%s: %s has the unavailability %g, want %g", x, r.Target.Name, got.Value, want)
+			}
 		}
 	}
 }

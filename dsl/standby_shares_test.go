@@ -30,7 +30,11 @@ func TestStandbyLosesSharesOfActiveMembers(t *testing.T) {
 		{groups: "standby g { a, b, c switch 1m }", want: 0.7},
 		{groups: "standby g { b, c, a detect 1m switch 1m }", want: 0.7},
 		{groups: "standby g { a, b switch 1m returns }", want: 0.9, failsBack: true},
-		{groups: "standby g { 2 of (a, b, c) switch 1m }", want: 0.7 * 0.8},
+		{groups: "standby g { 2 of (a, b, c) switch 1m }", want: (0.7 + 0.8) / 2},
+		// The failover needs the vendor too, so any member may be stuck as the active one.
+		{groups: "standby g { a, b, c switch 1m needs vendor }", want: 0.7},
+		{groups: "standby g { a, b switch 1m returns needs vendor }", want: 0.7},
+		{groups: "standby g { 2 of (a, b, c) switch 1m needs vendor }", want: (0.7 + 0.8) / 2},
 		{groups: "standby h { a, b switch 1m } service d { needs h } standby g { c, d switch 1m }", want: 0.7},
 	} {
 		for margin, status := range map[float64]model.Status{0: model.Pass, 0.01: model.Fail} {
@@ -95,6 +99,31 @@ func TestWorstMembersOfManyStandbys(t *testing.T) {
 		verdict, err := analytic.Survives(t.Context(), sys, &sys.Requirements[0], analytic.Options{})
 		if err != nil || verdict.Status != status || math.Abs(verdict.Answered-want) > 1e-9 {
 			t.Errorf("%q: got %s with %g (%v), want %s with %g", upAt, verdict.Status, verdict.Answered, err, status, want)
+		}
+	}
+}
+
+// TestStuckStandby checks `survives` for a failure that takes down one member together with the dependency of the
+// failover. That member may be active, and cannot be replaced.
+func TestStuckStandby(t *testing.T) {
+	for _, members := range []string{"a, b", "b, a", "2 of (a, b, c)"} {
+		for needs, want := range map[string]float64{"": 1, "needs dns": 0} {
+			sys, err := compile(`domain region { fails every 1y repair 1h }
+				component dns in region { never fails }
+				component vendor { fails every 90d repair 1h }
+				service a in region { needs vendor hits 10% }
+				service b { needs vendor hits 10% }
+				service c { needs vendor hits 10% }
+				standby g { ` + members + " switch 1m " + needs + ` }
+				service s { needs g up at 40% }
+				require s survives region`)
+			if err != nil {
+				t.Fatal(err)
+			}
+			verdict, err := analytic.Survives(t.Context(), sys, &sys.Requirements[0], analytic.Options{})
+			if err != nil || verdict.Answered != want || (verdict.Status == model.Pass) != (want == 1) {
+				t.Errorf("%s %s: got %s with %g (%v), want %g", members, needs, verdict.Status, verdict.Answered, err, want)
+			}
 		}
 	}
 }

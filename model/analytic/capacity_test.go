@@ -72,12 +72,6 @@ func newCallGraph(seed uint64) *callGraph {
 			s.dependencies = append(s.dependencies, &dependency{how: "uses", of: []*server{other}})
 		}
 	}
-	// A load that depends on itself has a rule only for fallbacks, so such a graph gets no services with a capacity.
-	if slices.ContainsFunc(m.servers, m.hasCircularLoad) {
-		for _, s := range m.servers[4:] {
-			s.capacity = 0
-		}
-	}
 	return m
 }
 
@@ -191,69 +185,45 @@ func (m *callGraph) routes(s *server) (all []route) {
 	return all
 }
 
-// dependsOn reports whether s is other, or depends on it through dependencies or through the loads on capacities.
-func (m *callGraph) dependsOn(s, other *server, seen map[*server]bool) bool {
-	if s == other || seen[s] {
-		return s == other
+// settle returns the share of its requests that each server has the capacity for in the current state. It starts with
+// nothing rejected, and recalculates the loads until they stay the same.
+func (m *callGraph) settle() map[*server]float64 {
+	kept := map[*server]float64{}
+	for _, s := range m.servers {
+		kept[s] = 1
 	}
-	seen[s] = true
-	var next []*server
-	for _, a := range s.dependencies {
-		next = append(next, a.of...)
-	}
-	next = append(next, m.firstSidesBefore(s)...)
-	return slices.ContainsFunc(next, func(x *server) bool { return m.dependsOn(x, other, seen) })
-}
-
-// firstSidesBefore lists the first sides of fallbacks on which the load on the capacity of s depends.
-func (m *callGraph) firstSidesBefore(s *server) (all []*server) {
-	if s.capacity == 0 {
-		return nil
-	}
-	for _, r := range m.routes(s) {
-		all = append(all, r.firstSides...)
-		for _, limit := range r.limits {
-			all = append(all, m.firstSidesBefore(limit)...)
+	for changed := true; changed; {
+		changed = false
+		for _, s := range m.servers {
+			if s.capacity == 0 {
+				continue
+			}
+			old := kept[s]
+			kept[s] = 1 // The requests that s rejects do not load it again.
+			if load := m.load(s, kept); load > 0 {
+				// A service has no members, and its capacity counts once. Otherwise it counts for each member that is up.
+				kept[s] = min(1, s.capacity*float64(max(s.up, 1-s.members))/load)
+			}
+			changed = changed || math.Abs(kept[s]-old) > 1e-14
 		}
 	}
-	return all
+	return kept
 }
 
-// hasCircularLoad reports whether the load on the capacity of s depends on s itself.
-func (m *callGraph) hasCircularLoad(s *server) bool {
-	dependsOnIt := func(first *server) bool { return m.dependsOn(first, s, map[*server]bool{}) }
-	return slices.ContainsFunc(m.firstSidesBefore(s), dependsOnIt)
-}
-
-// keptShare returns the share of its requests that a server has the capacity for in the current state. known holds the
-// shares that were already found in this state.
-func (m *callGraph) keptShare(s *server, known map[*server]float64) float64 {
-	if s.capacity == 0 {
-		return 1
-	}
-	if share, found := known[s]; found {
-		return share
-	}
+// load returns the requests per second that reach a server, if each server keeps the given share of its requests.
+func (m *callGraph) load(s *server, kept map[*server]float64) float64 {
 	load := 0.0
 	for _, r := range m.routes(s) {
-		firstSides := slices.DeleteFunc(slices.Clone(r.firstSides), func(first *server) bool {
-			return m.dependsOn(first, s, map[*server]bool{}) // the fallback then gets the full load
-		})
 		for _, limit := range r.limits {
-			r.rate *= m.keptShare(limit, known)
+			r.rate *= kept[limit]
 		}
-		m.requestsTo(firstSides, known, func(p float64) {
-			if !slices.ContainsFunc(firstSides, (*server).answers) {
+		m.requestsTo(r.firstSides, kept, func(p float64) {
+			if !slices.ContainsFunc(r.firstSides, (*server).answers) {
 				load += r.rate * p
 			}
 		})
 	}
-	known[s] = 1
-	if load > 0 {
-		// A service has no members, and its capacity counts once. Otherwise it counts for each member that is up.
-		known[s] = min(1, s.capacity*float64(max(s.up, 1-s.members))/load)
-	}
-	return known[s]
+	return load
 }
 
 // The network loses a fifth of the messages. A try fails if the request or the answer is lost.
@@ -343,9 +313,8 @@ func (m *callGraph) states(visit func(p float64)) {
 }
 
 // requestsTo sets each combination of random outcomes in turn for a request to servers in the current state, and calls
-// visit with its probability. known caches, for this state, the share of its requests that each server has the
-// capacity for.
-func (m *callGraph) requestsTo(servers []*server, known map[*server]float64, visit func(p float64)) {
+// visit with its probability. kept is the result of settle.
+func (m *callGraph) requestsTo(servers []*server, kept map[*server]float64, visit func(p float64)) {
 	next := visit
 	seen := map[*server]bool{}
 	for open := slices.Clone(servers); len(open) > 0; open = open[1:] {
@@ -361,8 +330,7 @@ func (m *callGraph) requestsTo(servers []*server, known map[*server]float64, vis
 			}
 		}
 		rest := next
-		kept := m.keptShare(s, known)
-		next = func(p float64) { branch(kept, &s.kept, p, rest) }
+		next = func(p float64) { branch(kept[s], &s.kept, p, rest) }
 	}
 	next(1)
 }
@@ -390,7 +358,7 @@ func TestCapacities(t *testing.T) {
 		right, up := map[string]float64{}, map[string]float64{}
 		m.states(func(p float64) {
 			fails := map[string]bool{} // by server: some request fails although no call is lost
-			m.requestsTo(m.servers, map[*server]float64{}, func(q float64) {
+			m.requestsTo(m.servers, m.settle(), func(q float64) {
 				lost := slices.ContainsFunc(m.dependencies, func(a *dependency) bool {
 					return a.how == "calls" && !a.succeeds
 				})

@@ -3,6 +3,7 @@ package lower
 import (
 	"slices"
 
+	"nines/dsl/internal/walk"
 	"nines/model"
 )
 
@@ -28,18 +29,60 @@ func (l *Graph) warnTooManyStates(pool int) {
 // noteSimplifiedRequests reports that the requests to a node do not follow the rules exactly, and marks its callers.
 func (l *Graph) noteSimplifiedRequests(node int, cause, help string) {
 	l.ReportAt("N370", l.sys.Nodes[node].Pos, "The results are an approximation, because %s.", cause).Help("%s", help)
-	l.approximate(model.SimplifiedRequests, false, node)
+	l.markSimplified(node, false)
 }
 
 // noteRejectedTwice reports that the capacities at or below node also get requests that have been rejected already.
 func (l *Graph) noteRejectedTwice(node int, cause, help string) {
 	l.ReportAt("N370", l.sys.Nodes[node].Pos, "The results may be too pessimistic, because %s.", cause).Help("%s", help)
-	l.approximate(model.SimplifiedRequests, true, node)
+	l.markSimplified(node, true)
+}
+
+// warnFullLoad reports that nines drops a front, so that node gets more requests than it should. assumption says which.
+func (l *Graph) warnFullLoad(node int, assumption string) {
+	l.ReportAt("W140", l.sys.Nodes[node].Pos, "Results may be too pessimistic, because nines assumes that %s.", assumption).
+		Help("If you know its request rate, put it in a service with a fixed rate, such as `demand 300 rps`.")
+	l.hasAssumedLoad[node] = true
+	l.markSimplified(node, true)
+}
+
+// markSimplified marks the callers of a node whose requests do not follow the rules exactly.
+func (l *Graph) markSimplified(node int, pessimistic bool) {
+	l.approximate(model.SimplifiedRequests, pessimistic, node)
+	l.simplified[node] = true
+}
+
+// markSimplifiedLoads marks the targets that need a capacity whose load depends on a node of markSimplified. Their
+// error can have either sign. For example, a caller that rejects too many requests passes on too few.
+func (l *Graph) markSimplifiedLoads() {
+	if len(l.simplified) == 0 {
+		return
+	}
+	hard := l.sys.Hard()
+	for i := range l.sys.Targets {
+		t := &l.sys.Targets[i]
+		if t.Approximates(model.Availability) && t.Approximation != model.MixedPeaks {
+			continue
+		}
+		reached := walk.Reachable([]int{t.Node}, func(node int) []int {
+			if n := &hard.Nodes[node]; n.Loads != nil && !l.canBeOverloaded(node, n.Loads) {
+				return n.Children
+			}
+			return hard.Dependencies(node)
+		})
+		for node := range reached {
+			if l.simplified[node] {
+				t.Approximate(model.SimplifiedRequests, false)
+				break
+			}
+		}
+	}
 }
 
 // MarkApproximatedTargets marks each target that depends on a node whose late answers are approximated. The retries of
 // late requests add to the loads, so it also marks the targets that depend on a capacity that such requests use.
 func (l *Graph) MarkApproximatedTargets() {
+	l.markSimplifiedLoads()
 	if len(l.approximateLate) == 0 {
 		return
 	}

@@ -61,3 +61,10 @@ const StartPrefix = "start of "
 
 // IsStartFailure reports whether m comes from a `fails to start` clause.
 func IsStartFailure(m model.Mode) bool { return m.Starts != nil }
+
+// mayAnswerWrongly reports whether a gate depends on a component with a Byzantine failure.
+func (l *Graph) mayAnswerWrongly(node int) bool {
+	return slices.ContainsFunc(l.sys.Inside(node), func(part int) bool {
+		return slices.ContainsFunc(l.sys.Parts[part].Modes, func(m model.Mode) bool { return m.Kind == model.FailByzantine })
+	})
+}
