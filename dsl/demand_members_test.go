@@ -190,3 +190,46 @@ func TestLoadOfActiveMembers(t *testing.T) {
 		}
 	}
 }
+
+// TestStoppedServiceSendsNothing checks that every way to take a whole service down keeps its requests from a database
+// that its fallback needs. The database has room for each request once.
+func TestStoppedServiceSendsNothing(t *testing.T) {
+	for _, outage := range []string{
+		"fails every 9h repair 1h }",
+		"maintenance every 10h for 1h }",
+		"deploys 1/d downtime 1h }",
+		"errors 1e-30 maintenance every 10h for 1h }",
+		"} maintenance patch { takes eu every 10h for 1h }",
+	} {
+		checkUnavailability(t, `component pod { never fails }
+			component db { never fails capacity 100 rps }
+			service us { needs db }
+			service s { demand 100 rps needs eu else us }
+			service eu { runs pod needs db `+outage, 0, 1e-9)
+	}
+}
+
+// TestRequestsThatAreSentAgain checks the uses of a load outside the engines. A retry does not multiply the demand that
+// decides how soon a replica is ejected, and a fallback with `hits` gets at most that share.
+func TestRequestsThatAreSentAgain(t *testing.T) {
+	for routing, want := range map[string]float64{
+		"runs 1 of region.web":                   100 * 0.5 * 0.3,
+		"runs 1 of region.web retry 1":           100 * 0.5 * 0.3,
+		"needs region[1].web else region[2].web": 100 * 0.3,
+	} {
+		sys, err := compile(`component node { fails silent every 9d detect 1h repair 1h capacity 20 rps }
+			domain region[2] {
+				pool psp { node x 2 eject for 30s }
+				service web { needs psp hits 30% }
+			}
+			service s { demand 100 rps ` + routing + " }")
+		if err != nil {
+			t.Fatal(err)
+		}
+		for _, part := range sys.Parts {
+			if part.Health != nil && math.Abs(part.Health.Gap-2/want) > 1e-9 {
+				t.Errorf("%s: %s gets a request every %g s, want %g", routing, part.Name, part.Health.Gap, 2/want)
+			}
+		}
+	}
+}

@@ -174,8 +174,10 @@ func TestSimplifiedShapes(t *testing.T) {
 		{text: "service cell { fails every 9d repair 1h deploys 1/w bad 5% detect 1h rollback 1h }\n" +
 			"service s { runs cell x 11 up at 80% }", old: "x 11", exact: "x 10", meanIsRight: true},
 		{text: rate + "service cell { runs pod x 1 } service s { demand 250 rps runs cell x 11 needs api }", old: "x 11", exact: "x 3"},
-		{text: rate + silent + "service cell { runs web x 1 } service s { demand 250 rps runs cell x 11 retry 1 }",
-			old: "x 11", exact: "x 3"},
+		{text: rate + silent + "service cell { runs web x 1 } service s { demand 250 rps runs cell x 9 retry 1 }",
+			old: "x 9", exact: "x 8"},
+		{text: rate + silent + "service cell { runs web x 1 needs api } service s { demand 250 rps runs cell x 5 retry 1 }",
+			old: "x 5", exact: "x 4"},
 		{text: rate + silent + "service cell { needs mix(1 web, 1 api) } service s { demand 900 rps runs cell x 2 retry 1 }",
 			old: "mix(1 web, 1 api)", exact: "web, api"},
 		{text: "component db { fails byzantine every 9d detect 1h repair 1m } service cell { needs db hits 10% }\n" +

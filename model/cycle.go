@@ -1,5 +1,7 @@
 package model
 
+import "cmp"
+
 // This file evaluates dependency cycles. A cycle is a strongly connected component of the dependency graph. So in this
 // file, "component" is the index of a cycle in Structure.Components, and not a part of the system.
 
@@ -119,7 +121,7 @@ func (e *Evaluation) withInnerNodes(component int, services map[int]Outcome) map
 func (e *Evaluation) Full(node int) (bool, error) {
 	lossless := e.withoutCallFailures() // calls that fail at random do not count as degradation
 	full := lossless.isFullyWorking(node)
-	return full, lossless.err
+	return full, cmp.Or(lossless.err, e.base.err)
 }
 
 // isFullyWorking reports whether a node is neither down nor degraded, and caches the result. The node may be in a

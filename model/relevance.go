@@ -180,9 +180,13 @@ func (r *relevance) onlyRelevant(parts []int) []int {
 func (r *relevance) groups() []int {
 	var groups []int
 	seen := make([]bool, len(r.Nodes))
+	dependencies := r.Dependencies
+	if slices.ContainsFunc(r.Nodes, func(n Node) bool { return n.TakesOverflow() }) { // there may be a Loop
+		dependencies = NewStructure(r.System).earlier
+	}
 	for node := range r.Nodes {
 		if r.hasNode[node] && r.Timed(node) {
-			groups = r.appendGroupsBelow(groups, node, seen)
+			groups = r.appendGroupsBelow(groups, node, dependencies, seen)
 		}
 	}
 	return groups
@@ -190,13 +194,13 @@ func (r *relevance) groups() []int {
 
 // appendGroupsBelow appends to groups the standbys and electing quorums at or below a node, from the bottom up. It
 // skips the nodes in seen, and adds those that it visits.
-func (s *System) appendGroupsBelow(groups []int, node int, seen []bool) []int {
+func (s *System) appendGroupsBelow(groups []int, node int, dependencies func(int) []int, seen []bool) []int {
 	if seen[node] {
 		return groups
 	}
 	seen[node] = true
-	for _, child := range s.Dependencies(node) {
-		groups = s.appendGroupsBelow(groups, child, seen)
+	for _, child := range dependencies(node) {
+		groups = s.appendGroupsBelow(groups, child, dependencies, seen)
 	}
 	if s.Timed(node) {
 		groups = append(groups, node)

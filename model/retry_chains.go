@@ -73,7 +73,7 @@ func (c *callChains) propagate(node int) {
 		// The stored chain counts every try. Pass on to the callee only the tries that arrive.
 		chain.Expected *= c.arrivalChance(c.Nodes[c.writtenCall(node)].Call).P
 	}
-	for _, child := range c.Dependencies(node) {
+	for _, child := range c.structure.earlier(node) {
 		if sameCycle := c.structure.Component[child] == c.structure.Component[node]; sameCycle {
 			continue
 		}

@@ -59,18 +59,6 @@ func (l *Graph) findResenders(overloadable []int) map[int]map[int]bool {
 	return resent
 }
 
-// aliveFronts adds and returns the fronts that stop the requests of a service while it is down itself. It leaves out
-// the replicas for which a has a front.
-func (l *Graph) aliveFronts(service int, a admission) (fronts []model.Front) {
-	for i, child := range l.sys.Nodes[service].Children {
-		lacksFront := i < l.RunsClauses[service] && (i >= len(a.byClause) || a.byClause[i] == nil)
-		if group := l.unwrapped(child); l.isItself(child) || lacksFront && l.IsComponentGroup(group) {
-			fronts = append(fronts, l.servedBy(group))
-		}
-	}
-	return fronts
-}
-
 // isItself reports whether the child of a service stands for the service's own failures or for its failure domain.
 func (l *Graph) isItself(child int) bool {
 	n := &l.sys.Nodes[child]
@@ -79,4 +67,53 @@ func (l *Graph) isItself(child int) bool {
 	}
 	kind := l.sys.Parts[n.Part].Kind
 	return kind == model.ServiceItself || kind == model.Domain
+}
+
+// aliveFronts adds and returns the fronts that stop the requests of a service while it is down itself. It leaves out
+// the replicas for which a has a front.
+func (l *Graph) aliveFronts(service int, a admission) []model.Front {
+	itself := l.add(model.NewNode(model.Series, l.ownOutages(service)...), l.sys.Nodes[service].Pos)
+	fronts := []model.Front{l.servedBy(itself)}
+	l.traffic.ownFronts[service] = fronts[0]
+	for i, replicas := range l.replicaNodes(service) {
+		lacksFront := i >= len(a.byClause) || a.byClause[i] == nil
+		if group := l.unwrapped(replicas); lacksFront && l.IsComponentGroup(group) {
+			fronts = append(fronts, l.servedBy(group))
+		}
+	}
+	return fronts
+}
+
+// ownOutages returns the leaves that take down a service itself.
+func (l *Graph) ownOutages(service int) []int {
+	children := slices.Clone(l.sys.Nodes[service].Children)
+	for outer, inner := range l.innerOf {
+		if inner == service {
+			children = append(children, l.sys.Nodes[outer].Children...)
+		}
+	}
+	return slices.DeleteFunc(children, func(child int) bool { return !l.isItself(child) })
+}
+
+// CompleteOwnOutages adds to the fronts of aliveFronts the outages that later statements have given their services,
+// such as maintenance. It removes the front of a service that has no outages of its own.
+func (l *Graph) CompleteOwnOutages() {
+	if len(l.traffic.ownFronts) == 0 {
+		return
+	}
+	isUnused := map[model.Front]bool{}
+	for service, front := range l.traffic.ownFronts {
+		itself := &l.sys.Nodes[l.sys.Nodes[front.Cache].Children[0]]
+		itself.Children = l.ownOutages(service)
+		isUnused[front] = len(itself.Children) == 0
+	}
+	for node := range l.sys.Nodes {
+		if n := &l.sys.Nodes[node]; n.Loads != nil {
+			loads := scaledLoads(n.Loads, 1)
+			for i := range loads {
+				loads[i].Fronts = slices.DeleteFunc(loads[i].Fronts, func(f model.Front) bool { return isUnused[f] })
+			}
+			n.Loads = mergeLoads(nil, loads)
+		}
+	}
 }

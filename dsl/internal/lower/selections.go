@@ -152,7 +152,6 @@ func (l *Graph) addSparedNodes() {
 			choice.Children = []int{first.Children[0], never}
 		}
 		s.spared = l.add(choice, first.Pos)
-		l.traffic.frontKinds[s.spared] = resentFront
 	}
 }
 

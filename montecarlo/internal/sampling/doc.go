@@ -1,5 +1,5 @@
 // Package sampling makes rare events affordable. It chooses which failures to force, stratifies the runs, and keeps
-// their weights. A new way of sampling belongs here.
+// their weights. A new way of sampling belongs here, and method.go chooses among them.
 //
 // A reliable system spends most of a plain run idle, with no recovery under way. Rare-event simulation concentrates on
 // the busy periods, which last from a failure until the system is idle again. It picks a failure that can begin a busy

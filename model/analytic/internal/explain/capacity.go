@@ -31,8 +31,11 @@ type shortage struct {
 // counts caches as empty and the primary of a fallback as down. A pool must carry it after its worst single failure.
 //
 // The capacities that are too small even with everything up share one fix, because raising one would only move the
-// bottleneck.
+// bottleneck. A target whose loads the compiler overstates gets no such fix.
 func (p *proposer) capacityFixes(t model.Target) []model.Improvement {
+	if t.Pessimistic && t.Approximation == model.SimplifiedRequests {
+		return nil
+	}
 	var all []shortage
 	for _, node := range hardDependencies(p.sys, t) {
 		if p.sys.Nodes[node].Loads != nil {
@@ -137,10 +140,13 @@ func peakLoads(sys *model.System, n *model.Node) (peak, usual float64) {
 			if !load.Hours.Open(time) {
 				continue
 			}
-			all += load.Demand
+			most := load.Demand
 			for _, front := range load.Fronts {
+				const cachesWork = false
+				most *= sys.MostPassed(front, cachesWork)
 				load.Demand *= front.Passes(model.Shares{OK: 1})
 			}
+			all += most
 			passing += load.Demand
 		}
 		peak = max(peak, all)
