@@ -219,7 +219,7 @@ func TestRequestsThatAreSentAgain(t *testing.T) {
 	} {
 		sys, err := compile(`component node { fails silent every 9d detect 1h repair 1h capacity 20 rps }
 			domain region[2] {
-				pool psp { node x 2 eject for 30s }
+				pool psp { node x 2 eject for 30s timeout 1s }
 				service web { needs psp hits 30% }
 			}
 			service s { demand 100 rps ` + routing + " }")

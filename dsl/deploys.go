@@ -190,7 +190,11 @@ func (b *builder) deployDowntime(sym *symbol, d *syntax.Deploys) []int {
 			Help("Write the downtime of one deploy, such as `downtime 20s`.")
 		return nil
 	}
-	return b.withDeploysTitle(sym, d, b.addDroppingService(sym.fullName, deployRate, time, model.Prob{P: 1}, d.Downtime))
+	nodes := b.withDeploysTitle(sym, d, b.addDroppingService(sym.fullName, deployRate, time, model.Prob{P: 1}, d.Downtime))
+	for _, node := range nodes {
+		b.graph.DeployDowntimes[node] = true
+	}
+	return nodes
 }
 
 // addMaintenanceDrops applies the `drops` option of a maintenance. Each pool with members in the maintenance drops some

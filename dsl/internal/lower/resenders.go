@@ -59,11 +59,11 @@ func (l *Graph) findResenders(overloadable []int) map[int]map[int]bool {
 	return resent
 }
 
-// isItself reports whether the child of a service stands for the service's own failures or for its failure domain.
+// isItself reports whether the child of a service stands for the service's own outages or for its failure domain.
 func (l *Graph) isItself(child int) bool {
 	n := &l.sys.Nodes[child]
 	if n.Kind != model.Leaf {
-		return false
+		return l.DeployDowntimes[child]
 	}
 	kind := l.sys.Parts[n.Part].Kind
 	return kind == model.ServiceItself || kind == model.Domain
@@ -84,7 +84,7 @@ func (l *Graph) aliveFronts(service int, a admission) []model.Front {
 	return fronts
 }
 
-// ownOutages returns the leaves that take down a service itself.
+// ownOutages returns the nodes that take down a service itself.
 func (l *Graph) ownOutages(service int) []int {
 	children := slices.Clone(l.sys.Nodes[service].Children)
 	for outer, inner := range l.innerOf {
