@@ -16,7 +16,7 @@ import (
 // requirement: met, missed or undecided.
 type Check struct {
 	Report
-	Requirements []requirement `json:"requirements"`
+	Requirements []requirement `json:"requirements"`      // the verdict on each requirement
 	Strict       bool          `json:"strict,omitempty"`  // warnings fail the check
 	Wrong        bool          `json:"wrong,omitempty"`   // the model has errors; see the diagnostics
 	Partial      bool          `json:"partial,omitempty"` // the check was interrupted
@@ -101,7 +101,7 @@ type Rule struct{ ID, Title, Text string }
 // Checks is the output of the `check` command for several models.
 type Checks struct {
 	Header
-	Reports []Check `json:"reports"`
+	Reports []Check `json:"reports"` // the output for each model or scenario
 
 	rules []Rule
 }

@@ -11,10 +11,10 @@ import (
 // Equivalents is the output of the command `nines nines`: an availability as nines and as downtime.
 type Equivalents struct {
 	Header
-	Availability   float64  `json:"availability" schema:"probability"`
-	Unavailability float64  `json:"unavailability" schema:"probability"`
-	Nines          *float64 `json:"nines,omitempty" schema:"amount"` // the number of nines, such as 3 for 99.9 %; absent if the availability is 100 %
-	Downtime       struct { // the downtime in each period, in seconds
+	Availability   float64  `json:"availability" schema:"probability"`   // the share of requests that succeed
+	Unavailability float64  `json:"unavailability" schema:"probability"` // the share of requests that fail
+	Nines          *float64 `json:"nines,omitempty" schema:"amount"`     // the number of nines, such as 3 for 99.9 %; absent if the availability is 100 %
+	Downtime       struct {
 		Day     float64 `json:"day" schema:"amount"`
 		Week    float64 `json:"week" schema:"amount"`
 		Days28  float64 `json:"days_28" schema:"amount"`
@@ -22,7 +22,7 @@ type Equivalents struct {
 		Month   float64 `json:"month" schema:"amount"`
 		Quarter float64 `json:"quarter" schema:"amount"`
 		Year    float64 `json:"year" schema:"amount"`
-	} `json:"downtime"`
+	} `json:"downtime"` // the downtime in each period, in seconds; a month is a twelfth of a year of 365 days
 }
 
 // A period is one row of the downtime table.

@@ -12,8 +12,8 @@ type Output interface{ header() *Header }
 
 // A Header begins every output in JSON.
 type Header struct {
-	FormatVersion string `json:"format_version" schema:"version"`
-	Command       string `json:"command"`
+	FormatVersion string `json:"format_version" schema:"version"` // the version of this format, as MAJOR.MINOR
+	Command       string `json:"command"`                         // the kind of output
 }
 
 // newHeader returns the header for the output of a command, with the current format version.

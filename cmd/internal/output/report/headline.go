@@ -9,7 +9,7 @@ import (
 
 // A headlineService is a service that the summary is about, with the facts that are needed to word its results.
 type headlineService struct {
-	Name         string   `json:"name"`
+	Name         string   `json:"name"`                                 // the name of the service or system
 	UpAt         float64  `json:"up_at,omitempty" schema:"probability"` // the share of requests that must succeed for the service to count as up
 	ServiceHours bool     `json:"service_hours,omitempty"`              // true if only the time within the service hours counts
 	RandomErrors bool     `json:"random_errors,omitempty"`              // some requests fail even when every component is up
@@ -17,8 +17,8 @@ type headlineService struct {
 	Unrepaired   []string `json:"unrepaired,omitempty"`                 // the service's components that are never repaired
 	NoRepairTime []string `json:"no_repair_time,omitempty"`             // the service's components that have an availability but no repair time
 	Unpriced     []string `json:"unpriced,omitempty"`                   // the components that the running cost leaves out
-	Currency     string   `json:"currency,omitempty"`
-	OnlyMachines bool     `json:"only_machines,omitempty"` // true if this is the lead or the only headline, and counts neither bad deploys nor failures of a whole service
+	Currency     string   `json:"currency,omitempty"`                   // the currency of the costs in the model
+	OnlyMachines bool     `json:"only_machines,omitempty"`              // true if this is the lead or the only headline, and counts neither bad deploys nor failures of a whole service
 }
 
 func newHeadlineService(sys *model.System, t model.Target) headlineService {

@@ -81,11 +81,11 @@ type diagnostics []model.Diagnostic
 
 // A diagnostic is the JSON form of a model.Diagnostic. It leaves out the related position and the suggested edit.
 type diagnostic struct {
-	Severity string `json:"severity" schema:"severity"`
-	Code     string `json:"code" schema:"code"`
-	Summary  string `json:"summary"`
+	Severity string `json:"severity" schema:"severity"` // how serious the message is
+	Code     string `json:"code" schema:"code"`         // the stable identifier of the message, which nines explain-code describes
+	Summary  string `json:"summary"`                    // the problem, in words
 	position
-	Help string `json:"help,omitempty"`
+	Help string `json:"help,omitempty"` // a suggested action, in words
 }
 
 // newDiagnostic converts d to its JSON form, with the command-line hint for its code.
@@ -138,11 +138,11 @@ func (list *diagnostics) UnmarshalJSON(text []byte) error {
 
 // A position is the JSON form of a model.Pos.
 type position struct {
-	File      string `json:"file,omitempty"`
-	Line      int    `json:"line,omitempty" schema:"number"`
-	Column    int    `json:"column,omitempty" schema:"number"`
-	EndLine   int    `json:"end_line,omitempty" schema:"number"`
-	EndColumn int    `json:"end_column,omitempty" schema:"number"`
+	File      string `json:"file,omitempty"`                       // the path of the file that this entry refers to
+	Line      int    `json:"line,omitempty" schema:"number"`       // the first line, counting from 1
+	Column    int    `json:"column,omitempty" schema:"number"`     // the first column, counting from 1
+	EndLine   int    `json:"end_line,omitempty" schema:"number"`   // the last line
+	EndColumn int    `json:"end_column,omitempty" schema:"number"` // the column after the end
 }
 
 // nonNil returns a copy of list that is never nil, so that JSON shows [] instead of null.

@@ -10,7 +10,7 @@ import (
 // Figures is the output of the command `nines known`: entries from the catalog of published failure data.
 type Figures struct {
 	Header
-	Figures []Figure `json:"figures"`
+	Figures []Figure `json:"figures"` // the entries of the catalog that match the search
 }
 
 // A Figure is one entry of the catalog.

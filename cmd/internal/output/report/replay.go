@@ -20,31 +20,31 @@ type (
 	Replay struct {
 		Header
 		Input
-		Seed        *uint64        `json:"seed"`
-		Params      params         `json:"params"` // the value of each param in base units (such as seconds), in the order of the model file
-		Runs        int            `json:"runs" schema:"number"`
+		Seed        *uint64        `json:"seed"`                           // the random seed
+		Params      params         `json:"params"`                         // the value of each param in base units (such as seconds), in the order of the model file
+		Runs        int            `json:"runs" schema:"number"`           // the number of times that the log was replayed
 		From        time.Time      `json:"from"`                           // the start of the replayed period; times given as plain seconds count from 1970-01-01T00:00:00Z
 		Length      float64        `json:"length" schema:"positive"`       // the length of the replayed period, in seconds
 		Faults      int            `json:"faults" schema:"count"`          // the number of faults in the period, after overlapping rows of the log are merged
 		Slack       float64        `json:"slack" schema:"positive"`        // the time tolerance, in seconds; outages this close together are merged, and predicted and observed outages this close are matched
 		Threshold   float64        `json:"threshold" schema:"probability"` // the share of failed requests above which the service counts as having an outage
-		Results     []ReplayResult `json:"results"`
-		Diagnostics diagnostics    `json:"diagnostics"`
+		Results     []ReplayResult `json:"results"`                        // the comparison for each service or system
+		Diagnostics diagnostics    `json:"diagnostics"`                    // the errors, warnings and notes
 
 		Complete bool     `json:"-"` // --all: list every outage
 		Remarks  []string `json:"-"` // on how the tables were read
 	}
 	// A ReplayResult holds the comparison for one service or system.
 	ReplayResult struct {
-		Name        string            `json:"name"`
-		Kind        string            `json:"kind" schema:"kind"`
-		Predicted   ReplayPrediction  `json:"predicted"`
+		Name        string            `json:"name"`                       // the name of the service or system
+		Kind        string            `json:"kind" schema:"kind"`         // the keyword that declares it
+		Predicted   ReplayPrediction  `json:"predicted"`                  // the predicted totals for the period
 		Observed    *ReplayTotals     `json:"observed" schema:"nullable"` // the observed totals; null if there are no observations
 		Certain     []ReplayOutage    `json:"certain"`                    // the outages that occur in at least 95 % of the runs
 		Explained   []ReplayOutage    `json:"explained"`                  // the observed outages that the runs reproduce with about the same downtime
 		Unexplained []ReplayOutage    `json:"unexplained"`                // the observed outages that the runs lack, or have with a very different downtime
 		Unobserved  []ReplayOutage    `json:"unobserved"`                 // the outages that occur in at least 95 % of the runs but were not observed, or were much smaller
-		Diagnoses   []ReplayDiagnosis `json:"diagnoses"`
+		Diagnoses   []ReplayDiagnosis `json:"diagnoses"`                  // patterns in the log that suggest an error in the model
 	}
 	// ReplayTotals describe the failed requests of the whole period.
 	ReplayTotals struct {
@@ -70,20 +70,20 @@ type (
 	}
 	// A ReplayFault is a fault from the log.
 	ReplayFault struct {
-		Component string  `json:"component"`
-		Mode      string  `json:"mode,omitempty"`
-		Start     float64 `json:"start"` // the start of the fault, in seconds since the start of the period; negative if it began before the period
-		End       float64 `json:"end"`
+		Component string  `json:"component"`      // the name of the component or failure domain
+		Mode      string  `json:"mode,omitempty"` // the failure mode, if the log gives one
+		Start     float64 `json:"start"`          // the start of the fault, in seconds since the start of the period; negative if it began before the period
+		End       float64 `json:"end"`            // the end of the fault, in seconds since the start of the period
 	}
 	// A ReplayDiagnosis is a pattern in the log that suggests an error in the model.
 	ReplayDiagnosis struct {
-		Kind       string   `json:"kind" schema:"dependency common_cause no_fault understated overstated"`
-		Components []string `json:"components"`
-		Mode       string   `json:"mode,omitempty"`           // the failure mode, if the pattern is limited to one
-		Count      int      `json:"count" schema:"number"`    // how often the pattern occurs
-		Expected   float64  `json:"expected" schema:"amount"` // how often it would occur by chance; 0 for no_fault
-		Text       string   `json:"text"`
-		Help       string   `json:"help"` // a suggested edit of the model
+		Kind       string   `json:"kind" schema:"dependency common_cause no_fault understated overstated"` // the kind of pattern
+		Components []string `json:"components"`                                                            // the names of the components that the pattern involves
+		Mode       string   `json:"mode,omitempty"`                                                        // the failure mode, if the pattern is limited to one
+		Count      int      `json:"count" schema:"number"`                                                 // how often the pattern occurs
+		Expected   float64  `json:"expected" schema:"amount"`                                              // how often it would occur by chance; 0 for no_fault
+		Text       string   `json:"text"`                                                                  // the pattern, in words
+		Help       string   `json:"help"`                                                                  // a suggested edit of the model
 	}
 )
 

@@ -17,20 +17,20 @@ type (
 	// A Story is the output of simulate --story: the events of one simulated run, in order of time.
 	Story struct {
 		Header
-		File       string      `json:"file"`
-		Model      string      `json:"model"` // title of the model
-		Seed       uint64      `json:"seed"`
+		File       string      `json:"file"`                     // the path of the model file
+		Model      string      `json:"model"`                    // title of the model
+		Seed       uint64      `json:"seed"`                     // the random seed
 		Run        int         `json:"run" schema:"number"`      // the number of the run that is shown, counting from 1
 		Runs       int         `json:"runs" schema:"number"`     // the number of runs that were simulated; the one shown is the worst of them
 		Length     float64     `json:"length" schema:"positive"` // the simulated time that the run covers, in seconds
-		Results    []storySum  `json:"results"`
-		Happenings []happening `json:"happenings"`
+		Results    []storySum  `json:"results"`                  // the totals of the run for each service or system
+		Happenings []happening `json:"happenings"`               // the events of the run, in order of time
 	}
 	// A storySum holds the totals of the run for one target, which is a service or system.
 	storySum struct {
-		Name     string  `json:"name"`
-		Kind     string  `json:"kind" schema:"kind"`
-		Outages  int     `json:"outages" schema:"count"`
+		Name     string  `json:"name"`                     // the name of the service or system
+		Kind     string  `json:"kind" schema:"kind"`       // the keyword that declares it
+		Outages  int     `json:"outages" schema:"count"`   // the number of outages during the run
 		Downtime float64 `json:"downtime" schema:"amount"` // the total downtime during the run, in seconds
 
 		label string // the name with the title
@@ -38,18 +38,18 @@ type (
 	// A happening is one event of the run, such as a failure or a repair.
 	happening struct {
 		Time     float64  `json:"time" schema:"amount"` // the time since the start of the run, in seconds; every component starts as new
-		Name     string   `json:"name"`
-		Cause    string   `json:"cause" schema:"cause"`
-		What     string   `json:"what"`
-		Incident bool     `json:"incident"` // true if the event is part of a failure or maintenance during which some requests to a service or system fail
-		Effects  []effect `json:"effects,omitempty"`
+		Name     string   `json:"name"`                 // the name of the component, group or service that the event happened to
+		Cause    string   `json:"cause" schema:"cause"` // the kind of cause
+		What     string   `json:"what"`                 // the event, in words
+		Incident bool     `json:"incident"`             // true if the event is part of a failure or maintenance during which some requests to a service or system fail
+		Effects  []effect `json:"effects,omitempty"`    // the services and systems that the event affects
 	}
 	// An effect is the change that a happening causes in one target.
 	effect struct {
-		Name    string  `json:"name"` // the name of the affected service or system
-		Outage  string  `json:"outage,omitempty" schema:"begins ends"`
-		Lasted  float64 `json:"lasted,omitempty" schema:"positive"` // the length of the outage that ends, in seconds; absent if no outage ends
-		Failing float64 `json:"failing" schema:"probability"`       // the share of requests to the service or system that fail after this event
+		Name    string  `json:"name"`                                  // the name of the affected service or system
+		Outage  string  `json:"outage,omitempty" schema:"begins ends"` // present if an outage begins or ends with the event
+		Lasted  float64 `json:"lasted,omitempty" schema:"positive"`    // the length of the outage that ends, in seconds; absent if no outage ends
+		Failing float64 `json:"failing" schema:"probability"`          // the share of requests to the service or system that fail after this event
 	}
 )
 

@@ -11,9 +11,9 @@ import (
 
 // A pointVerdict says whether a service meets its availability SLOs at one point of a sweep.
 type pointVerdict struct {
-	Name     string       `json:"name"` // the name of the service or system
-	Status   model.Status `json:"status" schema:"status"`
-	Cheapest bool         `json:"cheapest,omitempty"` // true for the point with the lowest cost, including downtime, that meets the SLOs; absent if all points have the same running cost
+	Name     string       `json:"name"`                   // the name of the service or system
+	Status   model.Status `json:"status" schema:"status"` // the worst verdict on its availability SLOs
+	Cheapest bool         `json:"cheapest,omitempty"`     // true for the point with the lowest cost, including downtime, that meets the SLOs; absent if all points have the same running cost
 }
 
 // verdictOn returns the verdict on a service. It is blank if the service has no SLO.
