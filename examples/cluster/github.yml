@@ -8,8 +8,8 @@ jobs:
       matrix:
         shard: [1, 2, 3, 4]
     steps:
-      - uses: actions/checkout@v4
-      - uses: actions/setup-go@v5
+      - uses: actions/checkout@v7
+      - uses: actions/setup-go@v7
         with: { go-version-file: go.mod }
       - run: go run ./cmd/nines simulate examples/webshop.nines --runs 1000000 --shard ${{ matrix.shard }}/4
       - uses: actions/upload-artifact@v4
@@ -20,8 +20,8 @@ jobs:
     needs: share
     runs-on: ubuntu-latest
     steps:
-      - uses: actions/checkout@v4
-      - uses: actions/setup-go@v5
+      - uses: actions/checkout@v7
+      - uses: actions/setup-go@v7
         with: { go-version-file: go.mod }
       - uses: actions/download-artifact@v4
         with:
