@@ -107,7 +107,7 @@ func TestReportFirstScreen(t *testing.T) {
 			`Largest causes of downtime Per year Database 4.05 h Load balancer 52.. min Availability zone 1 (39.9|40.0) min Web server × 3`,
 			`Best fixes Saves per year Add a second Database, in Availability zone 2 4.68 h`,
 			`This fix reaches 99.9895 % availability\.`,
-			`Only a second provider would remove 49.9 min per year due to Load balancer\.`,
+			`A second provider for Load balancer would save 49.9 min per year\.`,
 			`This is a prediction from estimated failure rates, not measured uptime\. Exact for these inputs\.$`,
 		}},
 		{name: "simulated", model: titledShop, flags: []string{"--max-nodes", "2"}, want: []string{

@@ -82,7 +82,9 @@ func TestRequirementAtRisk(t *testing.T) {
 		{"check", output("check", file), []string{warning, chance, "met, 1 at risk"}},
 		{"check comment", output("check", file, "--format", "markdown"), []string{"### ⚠️", "| ⚠️ |", warning}},
 		{"diff comment", output("diff", safe, file, "--format", "markdown"), []string{"✅ → ⚠️", budget + warning}},
-		{"report", firstScreen(page(t, file)), []string{"SLO of 99.9 % at risk", warning, chance, "To make it safer: halve"}},
+		{"report", firstScreen(page(t, file)), []string{
+			"SLO of 99.9 % at risk", warning, chance, "To make it safer: halve", "! 1 of 1 requirement at risk",
+		}},
 		{"watch", fmt.Sprint(watched.Verdicts, watched.Requirements), []string{budget + warning, chance, "1 at risk"}},
 	} {
 		for _, want := range test.want {

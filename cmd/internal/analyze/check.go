@@ -20,8 +20,7 @@ type DecideOptions struct {
 	SimulateAll bool    // simulate even the requirements that the solver can decide
 	Confidence  float64 // the confidence level of simulated verdicts; 0 means DefaultConfidence
 
-	// Advised, if not nil, names the targets whose missed requirements get a fix. They get no plan, because the caller
-	// makes its own.
+	// Advised, if not nil, names the targets whose missed requirements get a fix.
 	Advised []string
 
 	// Time limits all of the work, including the search for fixes. If it is 0, each step does a fixed amount of work.

@@ -1,6 +1,7 @@
 package report
 
 import (
+	"fmt"
 	"math"
 	"slices"
 	"strings"
@@ -17,7 +18,7 @@ import (
 
 // A conclusion is the first thing on the page.
 type conclusion struct {
-	Class       string // see statusClass
+	Class       string // see statusClass; "" without an SLO
 	Verdict     string // "SLO of 99.9 % met."
 	Reason      string // "It uses 53 % of budget."
 	ActionLabel string // "To meet it:"
@@ -28,7 +29,7 @@ type conclusion struct {
 func (v *pageData) rowOf(q *requirement) verdict.Row { return v.Answer.rowOf(q) }
 
 // conclusion returns the verdict on the SLO of the leading service, and the next step. It adds the values that it shows
-// to s. It returns nil if the service has no SLO.
+// to s. It returns nil if there is nothing to say.
 func (v *pageData) conclusion(s *firstScreen) *conclusion {
 	q := v.sloOf(v.Lead)
 	windows := v.windowSLOOf(v.Lead)
@@ -36,16 +37,12 @@ func (v *pageData) conclusion(s *firstScreen) *conclusion {
 		q = windows
 	}
 	if q == nil {
-		return nil
+		return v.conclusionWithoutSLO(s)
 	}
 	row := v.rowOf(q)
 	c := &conclusion{Class: statusClass(q.Status, row.AtRisk()), Verdict: sloName(q) + " " + row.Word() + "."}
-	result, amount := row.Brief()
-	if amount != nil {
-		s.shown = append(s.shown, summary.Shown{Service: q.Name, Value: *amount, Derived: true})
-	} else if value, _ := q.shownValue(); q.hasValue() && !q.Open {
-		s.shown = append(s.shown, value)
-	}
+	result, shown := q.briefResult(row)
+	s.shown = append(s.shown, shown...)
 	if row.AtRisk() && q.Cases != nil {
 		result += " (" + verdict.Chance(*q.Cases, orElse(q.CasesLow, 0), orElse(q.CasesHigh, 0)) + ")"
 	}
@@ -55,6 +52,30 @@ func (v *pageData) conclusion(s *firstScreen) *conclusion {
 		c.Reason = sentences(result, check.riskOf(slo).Brief())
 	}
 	c.ActionLabel, c.Action = v.nextAction(s, q)
+	return c
+}
+
+// conclusionWithoutSLO says that the model sets no SLO, and what the team should do first. It returns nil if the page is
+// not about the availability of one service, or if the model has an SLO elsewhere or a requirement with an error.
+func (v *pageData) conclusionWithoutSLO(s *firstScreen) *conclusion {
+	check := &v.Required.Reports[0]
+	hasSLO := slices.ContainsFunc(check.Requirements, func(q requirement) bool {
+		_, isSLO := q.errorBudget(nil)
+		return isSLO || q.Limit != nil
+	})
+	if s.measure != model.Availability || hasSLO || check.Wrong || countSkipped(v.Answer.Diagnostics) > 0 {
+		return nil
+	}
+	c := &conclusion{
+		Verdict:     "No SLO is set for availability.",
+		Reason:      "There is no error budget to compare the downtime with.",
+		ActionLabel: "To reduce the downtime:",
+		Action:      v.bestAction(),
+	}
+	if missed := v.missedRequirement(); missed != "" {
+		c.ActionLabel = "A requirement is missed:"
+		c.Action = missed
+	}
 	return c
 }
 
@@ -70,36 +91,50 @@ func sentences(phrases ...string) string {
 // nextAction says what the team should do first, given slo, the SLO of the leading service. A missed SLO comes first,
 // then any other missed requirement, and then the margin of the SLO.
 func (v *pageData) nextAction(s *firstScreen, slo *requirement) (label, action string) {
-	list := v.Required.Reports[0].Requirements
-	missed := slices.IndexFunc(list, func(q requirement) bool { return q.Status == model.Fail })
-	best := ""
-	if len(v.Fixes.List) > 0 {
-		best = v.Answer.action(v.Fixes.List[0]) + "."
-	}
+	missed := v.missedRequirement()
+	best := v.bestAction()
 	if v.providersMatterMost() && (slo.Status == model.Fail || v.rowOf(slo).AtRisk()) {
 		best = strings.TrimSpace(best + " " + s.providers)
 	}
 	switch {
 	case slo.Status == model.Fail:
 		if steps := v.stepsToMeet(slo); steps != "" {
-			return "To meet it:", steps + "."
+			return "To meet it:", steps
 		}
 		return "First step, which may not be enough:", best
 	case slo.Status == model.Undecided:
 		return "To decide it:", chart.Clean(slo.Help)
-	case missed >= 0:
-		q := &list[missed]
-		action = "`" + q.displayText() + "`."
-		if q.Fix != nil {
-			action += " " + sentences(q.Fix.label()+": "+chart.Clean(q.Fix.Action))
-		}
-		return "But another requirement is missed:", action
+	case missed != "":
+		return "But another requirement is missed:", missed
 	case v.rowOf(slo).AtRisk():
 		return "To make it safer:", strings.TrimSpace(best + " " + v.measuringAdvice())
 	case best == "":
 		return "Next step:", "no change is needed."
 	}
 	return "No change is needed. For more margin:", best
+}
+
+// bestAction returns the best fix that the team can make alone, with a period, or "".
+func (v *pageData) bestAction() string {
+	if len(v.Fixes.List) == 0 {
+		return ""
+	}
+	return v.Answer.action(v.Fixes.List[0]) + "."
+}
+
+// missedRequirement names the first missed requirement and its fix, or returns "" if none is missed.
+func (v *pageData) missedRequirement() string {
+	for _, q := range v.Required.Reports[0].Requirements {
+		if q.Status != model.Fail {
+			continue
+		}
+		text := "`" + q.displayText() + "`."
+		if q.Fix != nil {
+			text += " " + sentences(q.Fix.label()+": "+q.Fix.advice())
+		}
+		return text
+	}
+	return ""
 }
 
 // providersMatterMost reports whether a second provider would save the leading service more than all its best fixes.
@@ -112,33 +147,53 @@ func (v *pageData) providersMatterMost() bool {
 	return x != nil && slices.ContainsFunc(providerFixes(x), func(fix model.Improvement) bool { return fix.Saved > own })
 }
 
-// stepsToMeet lists changes that are known to meet a missed SLO of the leading service, or returns "". They are those of
-// its plan, unless that takes a second provider and the team has a fix of its own.
+// stepsToMeet says which changes are known to meet a missed SLO of the leading service, or returns "". They are the fix
+// in the row of the SLO or, if that is not enough, the steps of its plan.
 func (v *pageData) stepsToMeet(slo *requirement) string {
 	const maxSteps = 3
-	steps := v.planSteps(slo)
-	needsProvider := slices.ContainsFunc(steps, func(s model.Step) bool { return summary.NeedsProvider(s.Improvement) })
-	if f := slo.Fix; f != nil && f.Enough && (steps == nil || needsProvider && !f.Fallback) {
-		return chart.Clean(f.Action)
+	plan := v.planFor(slo)
+	if f := slo.Fix; f != nil && f.Enough {
+		return f.advice() + "." + providerRemark(f.Fallback, plan)
+	}
+	if plan == nil {
+		return ""
 	}
 	var actions []string
-	for _, step := range steps {
+	remark := ""
+	for _, step := range plan.Steps {
 		actions = append(actions, v.Answer.action(step.Improvement))
+		if summary.FailsOverInstantly(step.Improvement) {
+			remark = assumingInstantFailover
+		}
 	}
 	if more := len(actions) - maxSteps; more > 0 {
 		actions = append(actions[:maxSteps], plural(more, "1 more change", "%d more changes")+" in the plan below")
 	}
-	return strings.Join(actions, "; ")
+	return strings.Join(actions, "; ") + remark + "." + providerRemark(summary.PlanNeedsProvider(plan), plan)
 }
 
-// planSteps returns the steps of the plan on the page that meets slo, or nil if there is none.
-func (v *pageData) planSteps(slo *requirement) []model.Step {
+// providerRemark returns a space and a sentence if the changes that meet an SLO take a second provider, and otherwise "".
+// The sentence says whether the team can do without one, as far as plan shows that. plan meets the SLO, or is nil.
+func providerRemark(needsProvider bool, plan *model.Plan) string {
+	switch {
+	case !needsProvider:
+		return ""
+	case plan != nil && !summary.PlanNeedsProvider(plan):
+		return " This takes a second provider, which the plan below avoids."
+	case plan != nil && plan.WithoutVendor != nil:
+		return " This takes a second provider, because the team's own changes cannot reach the SLO."
+	}
+	return " This takes a second provider."
+}
+
+// planFor returns the plan on the page whose steps meet slo, or nil if there is none.
+func (v *pageData) planFor(slo *requirement) *model.Plan {
 	if v.Improved == nil || !slo.limitsAverage() {
 		return nil
 	}
-	for _, p := range v.Improved.Plans {
-		if p.Target.Name == slo.Name && p.Reached {
-			return p.Steps
+	for i := range v.Improved.Plans {
+		if p := &v.Improved.Plans[i]; p.Target.Name == slo.Name && p.Reached && len(p.Steps) > 0 {
+			return p
 		}
 	}
 	return nil
@@ -162,7 +217,14 @@ func (v *pageData) requirementsTile() (tile, bool) {
 	}
 	count, word := tally.Lead()
 	t := tile{Class: statusClass(tally.Status(), tally.AtRisk > 0)}
-	t.Value = layout.StatusSymbol(tally.Status()) + " " + count
+	symbol := layout.StatusSymbol(tally.Status())
+	if tally.Missed == 0 && tally.AtRisk > 0 { // A large "4 of 4 met" would contradict the conclusion above it.
+		symbol = "!"
+		count = fmt.Sprintf("%d of %d", tally.AtRisk, tally.Total())
+		word = verdict.AtRiskWord
+		tally.AtRisk = 0 // leaves it out of the small print
+	}
+	t.Value = symbol + " " + count
 	t.Label = plural(len(list), "requirement ", "requirements ") + word
 	t.Detail = strings.Join(tally.Others(), ", ")
 	return t, len(list) > 0

@@ -237,8 +237,12 @@ func (b *markup) requirements(list []layout.RequirementRow) {
 <tbody>
 `)
 	for _, r := range list {
+		word := verdict.StatusWord(model.Status(r.Status))
+		if r.AtRisk {
+			word = verdict.AtRiskWord
+		}
 		b.put(`<tr class="%s"><td class="mark">%s <span class="unseen">%s</span></td>`,
-			statusClass(model.Status(r.Status), r.AtRisk), r.Mark, verdict.StatusWord(model.Status(r.Status)))
+			statusClass(model.Status(r.Status), r.AtRisk), r.Mark, word)
 		b.put(`<th scope="row"><code>%s</code></th><td><strong>%s</strong>`, r.Text, r.MeasuredValue())
 		for _, detail := range r.Details() {
 			b.put(`<br/><span class="muted">%s</span>`, withCode(detail))

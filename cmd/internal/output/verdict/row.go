@@ -23,10 +23,13 @@ type Row struct {
 	Open     bool   // the verdict is undecided, and a simulation may decide it
 }
 
+// AtRiskWord is the verdict on a met requirement that the ranges of the params allow to be missed.
+const AtRiskWord = "at risk"
+
 // Word returns the verdict as "met", "at risk", "missed" or "undecided".
 func (r Row) Word() string {
 	if r.AtRisk() {
-		return "at risk"
+		return AtRiskWord
 	}
 	return StatusWord(r.Status)
 }
@@ -147,7 +150,7 @@ func (t Tally) Others() (phrases []string) {
 			phrases = append(phrases, fmt.Sprint(n, " ", text))
 		}
 	}
-	add(t.AtRisk, "at risk")
+	add(t.AtRisk, AtRiskWord)
 	if t.Open == 1 {
 		add(t.Open, "needs simulation")
 	} else {

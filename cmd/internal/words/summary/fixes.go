@@ -66,6 +66,11 @@ func inListOrder(fixes []model.Improvement, list []int) []int {
 // NeedsProvider reports whether a fix takes a second provider, so that the team cannot make it alone.
 func NeedsProvider(fix model.Improvement) bool { return fix.Change.Kind() == model.VendorChange }
 
+// PlanNeedsProvider reports whether some step of a plan takes a second provider.
+func PlanNeedsProvider(p *model.Plan) bool {
+	return slices.ContainsFunc(p.Steps, func(s model.Step) bool { return NeedsProvider(s.Improvement) })
+}
+
 // CompareFixes orders fixes by their saving, the largest first. Wishes follow all concrete actions. Then come the fixes
 // for services that were not measured, whose saving rests on a default. The fixes that need a second provider are last.
 func CompareFixes(a, b model.Improvement) int {

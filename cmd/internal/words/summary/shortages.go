@@ -54,12 +54,11 @@ func (n *Names) shortName(s model.Shortage) string {
 
 // listShort names the components that a service has too few of outside a failure domain.
 func (n *Names) listShort(l model.Loss) string {
-	const maxNames = 3
 	var titles []string
 	for _, s := range l.Short {
 		titles = append(titles, n.Title(model.Unindexed(s.Name), false /* numbered */))
 	}
-	return lists.And(lists.Few(lists.Unique(titles), maxNames))
+	return model.JoinNames(lists.Unique(titles))
 }
 
 // domainNoun returns the word for the failure domain with the given name. That is the name of its array, such as "zone"
