@@ -303,6 +303,8 @@ require shop.outages <= 1/y`
 	)
 	store := strings.Replace(onDB, "1h", "1h loses data", 1) + "store db { pg x 2 read 1 write 1 " + backup + " }"
 	soft := strings.Replace(design, "service shop", "service app", 1) + "\nservice shop { needs pg optional app }"
+	// The edit describes less and gets a remark, but the condition is false even in the least favorable reading.
+	const harmless gate.Reason = 99
 	for _, test := range []struct {
 		text      string
 		edit      []string
@@ -314,17 +316,17 @@ require shop.outages <= 1/y`
 		{overloaded, []string{"optional", "needs"}, gate.SinglePointAppears, gate.True},
 		{overloaded, []string{"optional", "needs", "x 2", "x 3"}, gate.SinglePointAppears, gate.True},
 		{design, []string{"600 rps", "200 rps"}, gate.SinglePointAppears, gate.True},
-		{design, []string{" in zone", ""}, gate.RequirementFails, gate.Unknown},
+		{design, []string{" in zone", ""}, gate.RequirementFails, harmless},
 		{design, []string{" in zone", "", domain, ""}, gate.RequirementFails, gate.False},
-		{checked, []string{"health check every 10s fall 3", ""}, gate.RequirementFails, gate.Unknown},
+		{checked, []string{"health check every 10s fall 3", ""}, gate.RequirementFails, harmless},
 		{checked, []string{"health check every 10s fall 3", "", "repair 30m", "detect 5s repair 30m"}, gate.RequirementFails, gate.False},
-		{placed, []string{" in zone[1]", ""}, gate.RequirementFails, gate.Unknown},
+		{placed, []string{" in zone[1]", ""}, gate.RequirementFails, harmless},
 		{placed, []string{"2 in zone", "2"}, gate.SinglePointAppears, gate.Unknown},
-		{placed, []string{"2 in zone", "3"}, gate.RequirementFails, gate.Unknown},
+		{placed, []string{"2 in zone", "3"}, gate.RequirementFails, harmless},
 		{placed, []string{"zone[1]", "zone[2]"}, gate.RequirementFails, gate.False},
 		{placed, []string{"zone[1]", "rack", domain, domain + otherDomain}, gate.RequirementFails, gate.False},
 		{placed, []string{"needs pg in zone[1]", ""}, gate.RequirementFails, gate.False},
-		{design, []string{"in zone", "in rack", domain, domain + otherDomain}, gate.RequirementFails, gate.Unknown},
+		{design, []string{"in zone", "in rack", domain, domain + otherDomain}, gate.RequirementFails, harmless},
 		{strings.Replace(design, "<= 1/y", "<= 99/y", 1), []string{"optional", "needs", "% repair 1h", "%"}, gate.RequirementBreaks, gate.True},
 		{standby, []string{backup, ""}, gate.RequirementBreaks, gate.Unknown},
 		{standby, []string{backup, "", "loses data", ""}, gate.RequirementBreaks, gate.False},
@@ -332,12 +334,12 @@ require shop.outages <= 1/y`
 		{store, []string{backup, ""}, gate.RequirementBreaks, gate.Unknown},
 		{store, []string{backup, "", "pg", "disk", "1y", "2y"}, gate.RequirementBreaks, gate.Unknown},
 		{standby, []string{"detect 30s switch 1m", ""}, gate.RequirementBreaks, gate.Unknown},
-		{standby, []string{"switch 1m", ""}, gate.RequirementBreaks, gate.Unknown},
+		{standby, []string{"switch 1m", ""}, gate.RequirementBreaks, harmless},
 		{standby, []string{"switch 1m", "switch 1s"}, gate.RequirementBreaks, gate.False},
 		{standby, []string{"detect 30s switch 1m", "switch 90s"}, gate.RequirementBreaks, gate.False},
 		{standby, []string{" db ", " main ", "switch 1m", ""}, gate.RequirementBreaks, gate.Unknown},
 		{standby, []string{" db ", " main ", "switch 1m", "switch 1s"}, gate.RequirementBreaks, gate.False},
-		{quorum, []string{"elect 10s", ""}, gate.RequirementBreaks, gate.Unknown},
+		{quorum, []string{"elect 10s", ""}, gate.RequirementBreaks, harmless},
 		{quorum, []string{" db ", " main ", "elect 10s", ""}, gate.RequirementBreaks, gate.Unknown},
 		{quorum, []string{"needs db", "needs db, locks", "10s }", "10s }\nquorum locks { pg x 3 }"}, gate.RequirementBreaks, gate.False},
 		{design, []string{"2 in zone", check}, gate.SinglePointAppears, gate.False},
@@ -350,6 +352,12 @@ require shop.outages <= 1/y`
 	} {
 		c := lawCase{T: t, ctx: t.Context(), text: test.text}
 		changes := c.differ(DecideOptions{NoFixes: true})(strings.NewReplacer(test.edit...).Replace(c.text))
+		if test.want == harmless {
+			test.want = gate.False
+			if len(changes.Omissions) == 0 {
+				t.Errorf("%q: got no remark", test.edit)
+			}
+		}
 		if f := (gate.Condition{Text: test.condition}).Check(changes, nil); f.Reason != test.want {
 			t.Errorf("%q: %s has the reason %d, want %d", test.edit, f, f.Reason, test.want)
 		}
