@@ -149,10 +149,11 @@ func (p *program) simulateCommand() *cobra.Command {
 	c := &cobra.Command{
 		Use:   "simulate FILE",
 		Short: "Estimate the same results by Monte Carlo simulation",
-		Long: `simulate runs the model many times with random failures and repairs. Every
-result comes with a confidence interval. Use it to cross-check eval, to see how
-often a month would exhaust its error budget (--window), or to read the
-timeline of a bad year (--story).`,
+		Long: `simulate is a Monte Carlo simulation: it runs the model many times with random
+failures and repairs. The header gives the accuracy, and --all shows each
+confidence interval. Use it to cross-check eval, to see how often a month would
+exhaust its error budget (--window), or to read the timeline of a bad year
+(--story).`,
 		Example: `  nines simulate shop.nines --until 1%
   nines simulate shop.nines --runs 10000 --seed 7 --format json
   nines simulate shop.nines --window 30d
