@@ -41,7 +41,7 @@ func (s errorSite) topicHint() string {
 	case s.restrictsHours():
 		return topicHelp("hours", "To count downtime only in business hours, write `hours mon-fri 08:00-18:00` in the service.")
 	case s.token.Value != "partition" && slices.ContainsFunc(own, isPartitionWord):
-		return topicHelp("partition", "To cut off a node, write `partition a from rest every 1y repair 2h` in a `network`.")
+		return topicHelp("partition", "A `network` can cut off a node, as in `partition a from rest every 1y repair 2h`.")
 	case slices.Contains(own, "voting") || slices.Contains(own, "voter") || slices.Contains(own, "tmr"):
 		return topicHelp("vote", "For replicas that outvote a wrong response, declare `vote triple { 2 of cpu x 3 }`.")
 	}
