@@ -1,6 +1,7 @@
 package meaning_test
 
 import (
+	"errors"
 	"math"
 	"math/rand/v2"
 	"strings"
@@ -18,10 +19,11 @@ import (
 func TestEnginesAgreeOnGrid(t *testing.T) {
 	frequent := strings.NewReplacer("every 100d", "every 15h", "detect 5m", "detect 1h", "5/w bad 2%", "2/h bad 50%",
 		"repair 1h during mon-fri 08:00-18:00", "repair 1h")
+	seeds := modeltest.Sample(1, 24)
 	compared := 0
 	loops := 0
 	for i, r := range routings {
-		for seed := range uint64(modeltest.Sample(1, 24)) {
+		for seed := range uint64(seeds) {
 			forms := r.forms()
 			text := frequent.Replace(newDesign(r, forms[int(seed)%len(forms)], rand.New(rand.NewPCG(seed, uint64(i)))))
 			sys, problems := dsl.Load("model.nines", []byte(text), dsl.Options{})
@@ -40,18 +42,22 @@ func TestEnginesAgreeOnGrid(t *testing.T) {
 		}
 	}
 	t.Logf("compared %d designs with %d loops", compared, loops)
-	if compared < len(routings)/2 || loops == 0 {
+	if 4*compared < 3*seeds*len(routings) || loops == 0 {
 		t.Errorf("compared only %d designs with %d loops", compared, loops)
 	}
 }
 
-// unavailabilities returns the unavailability of `site` from both engines. solved is zero if the solver declines.
+// unavailabilities returns the unavailability of `site` from both engines. Both are zero if the solver declines.
 func unavailabilities(t *testing.T, sys *model.System, seed uint64) (solved, simulated model.Value) {
 	t.Helper()
 	site := []string{"site"}
 	results, _, err := analytic.Evaluate(t.Context(), sys, analytic.Options{Targets: site, LongRun: true})
-	if err != nil {
+	if errors.Is(err, model.ErrUnsettled) {
 		t.Fatal(err)
+	}
+	if err != nil {
+		t.Logf("the solver declines: %v", err)
+		return solved, simulated
 	}
 	solved, _ = results[0].Find(model.Unavailability)
 	report, err := montecarlo.Simulate(t.Context(), sys, montecarlo.Options{
