@@ -240,7 +240,7 @@ func (p *program) checkScenario(paths []string, scenario string, f *checkFlags) 
 			p.showNewDiagnostics(diagnostics, f)
 			return report.Check{}, err
 		}
-		defer p.previewHeadline(a)()
+		defer p.showEarlyAnswer(a)()
 	}
 	c, err := a.Check(p.ctx, opts)
 	if err != nil {

@@ -86,7 +86,7 @@ func (p *program) eval(files []string, f *evalFlags) error {
 	}
 	a.Limits = f.limits
 	a.Seed = f.seed
-	defer p.previewHeadline(a)()
+	defer p.showEarlyAnswer(a)()
 	e, err := a.Evaluate(p.ctx, analyze.EvaluateOptions{
 		Method:    analyze.Method(f.method.value),
 		Until:     f.until.fraction(),

@@ -119,7 +119,7 @@ func (p *program) improve(files []string, f *improveFlags) error {
 		return err
 	}
 	a.Limits = f.limits
-	defer p.previewHeadline(a)()
+	defer p.showEarlyAnswer(a)()
 	needsOnePlan := f.write != "" || f.picture.file != "" // --write or --plot
 	improved, err := a.Improve(p.ctx, analyze.ImproveOptions{
 		Allowed: f.to.complement(), // the allowed unavailability

@@ -7,6 +7,7 @@ import (
 	"io"
 	"math"
 	"os"
+	"strings"
 	"sync"
 	"sync/atomic"
 	"time"
@@ -14,7 +15,10 @@ import (
 	"github.com/charmbracelet/x/ansi"
 
 	"nines/cmd/internal/analyze"
+	"nines/cmd/internal/output/layout"
+	"nines/cmd/internal/output/verdict"
 	"nines/cmd/internal/words/quantity"
+	"nines/model"
 )
 
 // progressDelay is how long work runs before its progress is shown.
@@ -26,8 +30,8 @@ type progress struct {
 	columns int       // the width of the terminal
 	start   time.Time
 
-	activity string                  // what the command is doing; "" for a line that stays empty
-	headline *atomic.Pointer[string] // see program.headline; may be nil
+	activity string                       // what the command is doing; "" for a line that stays empty
+	early    *atomic.Pointer[earlyAnswer] // see program.early; may be nil
 
 	mutex sync.Mutex // guards the fields below
 	shown bool       // text has been written to the terminal
@@ -53,7 +57,7 @@ func (p *program) endProgressLine() { p.progressLine.Load().end() }
 // therefore shows its progress too, and its elapsed time keeps counting.
 func (p *program) startProgressLine(activity string) *progress {
 	columns, _ := terminalSize(p.stderr)
-	line := &progress{columns: columns, start: time.Now(), activity: activity, headline: &p.headline}
+	line := &progress{columns: columns, start: time.Now(), activity: activity, early: &p.early}
 	if p.showsProgress() {
 		line.w = p.stderr
 	}
@@ -73,24 +77,41 @@ func (p *program) showsProgress() bool {
 	return terminal && os.Getenv("TERM") != "dumb"
 }
 
-// previewHeadline puts an early estimate of the headline of a in the progress line, until stop is called. A quick
-// command ends before that work begins. The options of a must be final.
-func (p *program) previewHeadline(a *analyze.Analyzer) (stop func()) {
+// An earlyAnswer holds what is known about one model while a command still works on the rest of its output.
+type earlyAnswer struct {
+	headline atomic.Pointer[string] // an estimate, such as "shop ≈ 99.90 %"
+	verdicts atomic.Pointer[string] // such as "✗ 1 of 3 missed"
+}
+
+// showEarlyAnswer puts an estimate of the headline of a, and then its verdicts, in the progress line, until stop is
+// called. A quick command ends before the work on the estimate begins. The options of a must be final.
+func (p *program) showEarlyAnswer(a *analyze.Analyzer) (stop func()) {
 	if !p.showsProgress() {
 		return func() {}
 	}
 	ctx, cancel := context.WithCancel(p.ctx)
-	pending := new(string) // keeps a late estimate away from the line of the next model
-	p.headline.Store(pending)
+	early := new(earlyAnswer)
+	p.early.Store(early)
 	timer := time.AfterFunc(progressDelay/4, func() {
 		text := a.Preview(ctx)
-		p.headline.CompareAndSwap(pending, &text)
+		early.headline.Store(&text)
 	})
 	return func() {
 		timer.Stop()
 		cancel()
-		p.headline.Store(nil)
+		p.early.Store(nil)
 	}
+}
+
+// before returns the known parts of the answer, followed by text.
+func (early *earlyAnswer) before(text string) string {
+	var parts []string
+	for _, part := range []*string{early.headline.Load(), early.verdicts.Load()} {
+		if part != nil && *part != "" {
+			parts = append(parts, *part)
+		}
+	}
+	return strings.Join(append(parts, text), " · ")
 }
 
 // openProgressLine returns the current progress line. If that has ended, it starts one for the given activity, and
@@ -112,11 +133,11 @@ func (line *progress) isOpen() bool {
 	return !line.ended
 }
 
-// showStoppable is like show, and adds the headline. It also adds how to stop the work if the terminal has room.
+// showStoppable is like show, and adds the early answer. It also adds how to stop the work if the terminal has room.
 func (line *progress) showStoppable(text string) {
-	if line.headline != nil {
-		if headline := line.headline.Load(); headline != nil && *headline != "" {
-			text = *headline + " · " + text
+	if line.early != nil {
+		if early := line.early.Load(); early != nil {
+			text = early.before(text)
 		}
 	}
 	if withHint := text + " (Ctrl-C to stop)"; ansi.StringWidth(withHint) < line.columns {
@@ -204,6 +225,22 @@ func (o progressObserver) Answered(done, all int) {
 	}
 }
 
+// Decided adds the verdicts to the early answer, if the progress line shows one.
+func (o progressObserver) Decided(verdicts []model.Verdict) {
+	early := o.p.early.Load()
+	if early == nil || len(verdicts) == 0 {
+		return
+	}
+	var tally verdict.Tally
+	for _, v := range verdicts {
+		var row verdict.Row
+		row.Status = v.Status
+		tally.Add(row)
+	}
+	text := layout.StatusSymbol(tally.Status()) + " " + tally.String()
+	early.verdicts.Store(&text)
+}
+
 // Tried shows how many combinations of changes the search for a plan has tried, and how much work may be left.
 // used is the share of the work limit that has been spent.
 func (o progressObserver) Tried(combinations int, used float64) {
@@ -255,9 +292,13 @@ type stoppingRule struct {
 	time  time.Duration // the time limit; 0 for none
 }
 
-// describe returns the progress line of a simulation: runs, speed, precision and time left.
+// describe returns the progress line of a simulation: runs, speed, precision and time left. It starts with
+// "simulating" until there are several runs to count, which one long history never has.
 func (r stoppingRule) describe(now analyze.SimulationProgress) string {
-	line := fmt.Sprintf("%d runs", now.Runs)
+	line := "simulating"
+	if now.Runs > 1 {
+		line = fmt.Sprintf("%d runs", now.Runs)
+	}
 	if now.Speed > 0 {
 		line += fmt.Sprintf(", %.0f k events/s", now.Speed/1000)
 	}

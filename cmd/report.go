@@ -63,7 +63,7 @@ func (p *program) writeReport(files []string, f *reportFlags) error {
 	}
 	a.Limits = f.limits
 	a.Seed = f.seed
-	defer p.previewHeadline(a)()
+	defer p.showEarlyAnswer(a)()
 	opts := present.PageOptions{Simulate: f.simulate, Runs: f.runs, Window: f.window.seconds}
 	// After an interruption, there can be both an incomplete page and an error.
 	page, pageErr := present.Page(p.ctx, a, opts)

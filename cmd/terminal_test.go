@@ -1,11 +1,15 @@
 package cmd
 
 import (
+	"io"
 	"math"
+	"slices"
 	"strings"
+	"sync"
 	"testing"
 	"time"
 
+	"nines/cmd/internal/analyze"
 	"nines/montecarlo"
 )
 
@@ -75,8 +79,12 @@ func TestDescribe(t *testing.T) {
 		t.Errorf("got %q, want 10 s left", got)
 	}
 	first := stoppingRule{until: 0.01}.describe(montecarlo.Progress{Precision: math.Inf(1)})
-	if first != "0 runs" {
+	if first != "simulating" {
 		t.Errorf("at the start: %q", first)
+	}
+	history := stoppingRule{}.describe(montecarlo.Progress{Events: 5e6, Speed: 5e5, Precision: 0.04})
+	if want := "simulating, 500 k events/s, precision ± 4.00 %"; history != want {
+		t.Errorf("during a history: got %q, want %q", history, want)
 	}
 }
 
@@ -149,12 +157,79 @@ func TestHeadlineInProgress(t *testing.T) {
 		t.Fatal(err)
 	}
 	headline := a.Preview(t.Context())
-	p.headline.Store(&headline)
+	p.early.Store(new(earlyAnswer))
+	p.early.Load().headline.Store(&headline)
 	line := p.startProgressLine("working")
 	line.w = &out
 	line.start = time.Time{}
 	line.showStoppable("working")
 	if want := "api 99.00 % · working"; !strings.Contains(out.String(), want) {
 		t.Errorf("got %q, want %q", out.String(), want)
+	}
+}
+
+// A lineRecorder is the observer of a command, and records the progress line at each batch of samples and each rating
+// of fixes.
+type lineRecorder struct {
+	progressObserver
+	mutex sync.Mutex
+	lines []string
+}
+
+func (r *lineRecorder) record() {
+	var out strings.Builder
+	line := &progress{w: &out, columns: 80, early: &r.p.early}
+	line.showStoppable("working")
+	r.mutex.Lock()
+	defer r.mutex.Unlock()
+	r.lines = append(r.lines, out.String())
+}
+
+func (r *lineRecorder) RatedFixes(string, int, int) { r.record() }
+
+func (r *lineRecorder) BeginBatch(all int) (func(int), func()) {
+	r.record()
+	return r.progressObserver.BeginBatch(all)
+}
+
+// TestVerdictsInProgress checks that the line has the verdicts before the work on ranges and fixes begins. With --sure,
+// the verdicts depend on that work, so the line must not have them.
+func TestVerdictsInProgress(t *testing.T) {
+	const text = `param mttr = 1h (30m to 2h)
+component db { fails every 99h repair mttr }
+service api { needs db }
+require api.availability >= 90%
+require api.availability >= 99.9%`
+	const withVerdicts = "✗ 1 of 2 missed · working"
+	check := func(a *analyze.Analyzer, sure float64) error {
+		_, err := a.Check(t.Context(), analyze.CheckOptions{Sure: sure})
+		return err
+	}
+	for name, test := range map[string]struct {
+		run  func(*analyze.Analyzer) error
+		want string
+	}{
+		"check":        {func(a *analyze.Analyzer) error { return check(a, 0) }, withVerdicts},
+		"check --sure": {func(a *analyze.Analyzer) error { return check(a, 0.9) }, "working"},
+		"eval": {func(a *analyze.Analyzer) error {
+			_, err := a.Evaluate(t.Context(), analyze.EvaluateOptions{Brief: true})
+			return err
+		}, withVerdicts},
+	} {
+		p := newProgram(strings.NewReader(text), io.Discard, io.Discard)
+		a, err := p.load([]string{stdio}, &modelFlags{})
+		if err != nil {
+			t.Fatal(err)
+		}
+		p.early.Store(new(earlyAnswer))
+		recorder := &lineRecorder{progressObserver: progressObserver{p}}
+		a.Observer = recorder
+		if err := test.run(a); err != nil {
+			t.Fatal(err)
+		}
+		want := []string{toLineStart + test.want + " (Ctrl-C to stop)" + eraseRestOfLine}
+		if got := slices.Compact(recorder.lines); !slices.Equal(got, want) {
+			t.Errorf("%s: got %q, want %q", name, got, want)
+		}
 	}
 }

@@ -220,3 +220,16 @@ func TestSavingsInServiceHours(t *testing.T) {
 		t.Errorf("got the fixes %+v, want half the repair time to save %g s", fixes, want)
 	}
 }
+
+// TestVerdictHasRange checks that the value of a verdict has the likely range of the result, which is calculated later.
+func TestVerdictHasRange(t *testing.T) {
+	const text = "param mttr = 1h (30m to 2h)\nservice s { fails every 1y repair mttr }\nrequire s.availability >= 99%"
+	e, err := parse(t, text, analysis.Options{}).Evaluate(t.Context())
+	if err != nil {
+		t.Fatal(err)
+	}
+	up, _ := e.Results[0].Find(model.Availability)
+	if got := e.Verdicts[0].Value.Range; got == nil || up.Range == nil || *got != *up.Range {
+		t.Errorf("got the range %v, want %v", got, up.Range)
+	}
+}

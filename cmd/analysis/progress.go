@@ -5,6 +5,7 @@ import (
 	"time"
 
 	"nines/cmd/internal/analyze"
+	"nines/model"
 )
 
 // Progress says what an operation is doing.
@@ -40,6 +41,9 @@ func (o *observer) Begin(activity string) { o.report(activity, 0, unknownTotal) 
 
 // Answered reports how many services and systems have a result.
 func (o *observer) Answered(done, all int) { o.report("evaluating", done, all) }
+
+// Decided does nothing, because a Progress has no place for verdicts.
+func (o *observer) Decided([]model.Verdict) {}
 
 // Tried reports how many combinations of changes have been tried. Their total is unknown.
 func (o *observer) Tried(combinations int, _ float64) {

@@ -31,6 +31,7 @@ type DecideOptions struct {
 
 	byChance    bool // the chances of meeting the requirements will replace the verdicts
 	roughValues bool // stop narrowing the bounds of a value as soon as they decide its requirement
+	announce    bool // pass the verdicts to the observer before looking for fixes
 }
 
 // DefaultConfidence is the default confidence level of simulated verdicts.
@@ -52,6 +53,7 @@ type Decision struct {
 //
 // If the solver finds the model invalid, that is reported in Decision.Invalid and is not an error.
 func (a *Analyzer) Decide(ctx context.Context, opts DecideOptions) (*Decision, error) {
+	opts.announce = !opts.byChance
 	return a.decide(ctx, answer.Requirements(a.System, a.Targets), opts)
 }
 
@@ -101,6 +103,11 @@ func (a *Analyzer) decide(ctx context.Context, requirements []*model.Requirement
 		d.Simulation.History = found.History
 	}
 	a.shareDowntimes(d.Verdicts)
+	if opts.announce {
+		settled := slices.Clone(d.Verdicts) // A doubt may still turn a verdict into "undecided".
+		a.release(outputs{results: slices.Clone(d.Results), verdicts: settled})
+		a.Progress().Decided(settled)
+	}
 	var verdicts []*model.Verdict
 	for i := range d.Verdicts {
 		verdicts = append(verdicts, &d.Verdicts[i])

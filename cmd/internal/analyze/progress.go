@@ -29,6 +29,10 @@ type Observer interface {
 	// Answered reports how many of the services and systems of the current activity have a result.
 	Answered(done, all int)
 
+	// Decided reports the verdicts on all selected requirements, before they get their fixes, ranges and chances. The
+	// observer must not keep or change them.
+	Decided(verdicts []model.Verdict)
+
 	// Tried reports how many combinations of changes the search for a plan has tried. used is the share of the work
 	// limit that has been spent. The search may end before it reaches that limit.
 	Tried(combinations int, used float64)
@@ -63,6 +67,9 @@ func (silent) Begin(string) {}
 
 // Answered does nothing.
 func (silent) Answered(int, int) {}
+
+// Decided does nothing.
+func (silent) Decided([]model.Verdict) {}
 
 // Tried does nothing.
 func (silent) Tried(int, float64) {}
