@@ -109,6 +109,7 @@ func (t *trial) testWatch(nines string) error {
 		func() error { return t.clickOn("#save") },
 		func() error { return wait("the file", "require shop.availability", readFile) },
 		func() error { return t.testPlan("watch") },
+		func() error { return t.testOrder("watch") },
 		t.testWatchLayout)
 }
 
@@ -138,7 +139,8 @@ func (t *trial) testStandalone(dir string) error {
 		func() error { return t.show("about:blank") },
 		func() error { return t.show(link) },
 		func() error { return t.expectDowntime("shop", "1.58 min") },
-		func() error { return t.testPlan("alone") })
+		func() error { return t.testPlan("alone") },
+		func() error { return t.testOrder("alone") })
 }
 
 // runSteps runs steps until one fails. It then takes a screenshot and returns the error with the step's number.
@@ -241,6 +243,31 @@ service teller { needs db  hours mon-fri 08:00-18:00 }
 		func() error { return t.expect("goal", "Plan to reach 99.999 %") },
 		func() error { return t.replaceModel(officeHours) },
 		func() error { return t.expect("legend", "other values within") })
+}
+
+// testOrder checks that the page shows a simulated verdict before the likely range, and looks for a plan only then.
+func (t *trial) testOrder(name string) error {
+	const uncertain = `component db { fails every 30d repair 1h (30m to 2h) }
+service teller { needs db  hours mon-fri 08:00-18:00 }
+require teller.mttf >= 1y
+`
+	const record = `window.shown = []
+		const show = showRequirements
+		showRequirements = found => {
+			show(found)
+			shown.push(found.verdicts + ($("lines").innerText.includes(" h to ") ? " with range" : ""))
+		}
+		const start = planning.start
+		planning.start = () => { shown.push("plan"); start() }`
+	shown := func() (text string, err error) {
+		err = t.run(`return shown.join("; ")`, &text)
+		return text, err
+	}
+	const want = "0 of 1 met, 1 undecided; 1 of 1 missed; plan; 1 of 1 missed with range"
+	return t.runSteps(name+", the order",
+		func() error { return t.run(record, nil) },
+		func() error { return t.replaceModel(uncertain) },
+		func() error { return wait("the page", want, shown) })
 }
 
 // useDesktopScreen switches to a wide screen with the light color scheme.

@@ -1,7 +1,7 @@
 //go:build js && wasm
 
-// Command engine evaluates models inside a web page. It defines the JavaScript function nines(kind, text, service),
-// which returns the result of live.Of, live.Complete or live.PlanOf as JSON.
+// Command engine evaluates models inside a web page. It defines the JavaScript function nines(kind, text, service,
+// early), which returns the result of live.Of, live.Complete or live.PlanOf as JSON.
 package main
 
 import (
@@ -22,10 +22,17 @@ func main() {
 	select {} // keep running, so that JavaScript can call the function
 }
 
-// answer implements the JavaScript function nines(kind, text, service). It evaluates the model text with live.PlanOf
-// for the kind "plan", live.Complete for "complete", and otherwise live.Of. It returns the result as a JSON string.
+// answer implements the JavaScript function nines(kind, text, service, early). It evaluates the model text with
+// live.PlanOf for the kind "plan", live.Complete for "complete", and otherwise live.Of. It returns the result as a JSON
+// string, and passes any early answer to the function early in the same form.
 func answer(_ js.Value, args []js.Value) any {
-	request := live.Request{File: "model", Text: []byte(args[1].String()), Service: args[2].String(), Open: noFiles}
+	request := live.Request{
+		File:    "model",
+		Text:    []byte(args[1].String()),
+		Service: args[2].String(),
+		Open:    noFiles,
+		Early:   func(a live.Answer) { args[3].Invoke(asJSON(a)) },
+	}
 	var result any
 	switch args[0].String() {
 	case "plan":
@@ -35,6 +42,10 @@ func answer(_ js.Value, args []js.Value) any {
 	default:
 		result = live.Of(context.Background(), request)
 	}
+	return asJSON(result)
+}
+
+func asJSON(result any) string {
 	text, err := json.Marshal(result)
 	if err != nil {
 		panic(err)

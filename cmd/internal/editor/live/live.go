@@ -25,6 +25,10 @@ type Request struct {
 	Open    func(from, name string) (dsl.File, error) // reads an included file; see dsl.Options.Open
 
 	Notes []model.Diagnostic // further notes to show, such as the gaps that an import left
+
+	// Early, if not nil, receives the headline, the verdicts and the causes of downtime as soon as Complete has them.
+	// That answer is pending, and has no fixes and no diagram.
+	Early func(Answer)
 }
 
 // An Answer is what the page shows for one version of the model. If the model has errors, only Diagnostics and Params
@@ -101,7 +105,7 @@ func Of(ctx context.Context, request Request) Answer {
 		downtime, _ := e.shown.Find(model.Downtime)
 		var mayFindMoreFixes bool
 		a.Fixes, mayFindMoreFixes = e.fixes(ctx)
-		a.Requirements, a.Verdicts = e.requirements(ctx)
+		a.Requirements, a.Verdicts = e.requirements(e.decide(ctx), nil)
 		undecided := slices.ContainsFunc(a.Requirements, func(r Requirement) bool { return r.Status == model.Undecided })
 		needsMoreWork := undecided || e.analysis.HasSLOs() || e.analysis.HasRanges()
 		a.Summary = e.summarize(!timesAreFinal || downtime.Method != model.Exact || mayFindMoreFixes || needsMoreWork)
@@ -113,16 +117,27 @@ func Of(ctx context.Context, request Request) Answer {
 // Complete returns the page's full answer, which can take seconds: the summary of `nines eval`, the verdicts of
 // `nines check` and the fixes of `nines explain`. Its diagram has the same numbers as its summary.
 func Complete(ctx context.Context, request Request) Answer {
-	const typing, pending = false, false
+	const typing = false
 	return respond(ctx, request, typing, func(e *evaluation, a *Answer) {
+		e.analysis.AddTimes(ctx, e.shown) // After an error, the summary says that they are missing.
+		verdicts := e.decide(ctx)
+		if request.Early != nil {
+			early := *a
+			early.Requirements, early.Verdicts = e.requirements(verdicts, nil)
+			early.Summary = e.summarize(true /* pending */)
+			request.Early(early)
+		}
+
 		e.notes = append(e.notes, e.analysis.AddRange(ctx, e.shown)...)
-		a.Requirements, a.Verdicts = e.requirements(ctx)
+		risks := e.analysis.Risks(ctx)
+		e.analysis.AddChances(ctx, verdicts)
+		a.Requirements, a.Verdicts = e.requirements(verdicts, risks)
 		// If the simulation fails, the summary keeps the solver's value or its reason for having none.
 		simulated, _ := e.analysis.SimulateMTTF(ctx, e.results, []string{e.shown.Target.Name})
 		if mttf, found := simulated[e.shown.Target.Name]; found {
 			analyze.SetValue(e.shown, mttf)
 		}
-		a.Summary = e.summarize(pending)
+		a.Summary = e.summarize(false /* pending */)
 		a.Fixes, _ = e.fixes(ctx)
 		a.Graph = e.layOut(ctx)
 	})
@@ -172,9 +187,9 @@ func respond(ctx context.Context, request Request, typing bool, fill func(*evalu
 	return a
 }
 
-// evaluate loads the model, calculates the results of all its services, and picks the one to show: the requested
-// service, the one that misses its SLO by most, or the model's main one. If typing is set, it calculates only the
-// long-run averages. If the model has errors, it returns them as diagnostics and leaves e.shown nil.
+// evaluate loads the model, calculates the long-run averages of all its services, and picks the one to show: the
+// requested service, the one that misses its SLO by most, or the model's main one. If the model has errors, it returns
+// them as diagnostics and leaves e.shown nil.
 func (e *evaluation) evaluate(ctx context.Context, source *dsl.Source, typing bool) ([]model.Diagnostic, error) {
 	e.analysis = e.Request.analysis(ctx, source, typing)
 	e.sys = e.analysis.System
@@ -182,7 +197,7 @@ func (e *evaluation) evaluate(ctx context.Context, source *dsl.Source, typing bo
 	if e.sys == nil {
 		return diagnostics, ctx.Err()
 	}
-	found, err := e.analysis.Results(ctx, analyze.Question{LongRun: typing, Causes: true})
+	found, err := e.analysis.Results(ctx, analyze.Question{LongRun: true, Causes: true})
 	if err != nil {
 		return diagnostics, err
 	}

@@ -2,6 +2,7 @@ package live
 
 import (
 	"context"
+	"fmt"
 	"io/fs"
 	"os"
 	"slices"
@@ -386,5 +387,35 @@ func TestLikelyRange(t *testing.T) {
 	}
 	if got := strings.Join(text, " "); !strings.Contains(got, "2.0 h to 8.0 h") {
 		t.Errorf("got %s, want a range from 2 to 8 hours", got)
+	}
+}
+
+// TestEarlyAnswer checks that the headline, the verdicts and the causes come before the range, the missed months and
+// the fixes, and do not change afterward.
+func TestEarlyAnswer(t *testing.T) {
+	r := request(`component db { fails every 1y repair 4h (2h to 8h) }
+service s { needs db  fails every 1y repair 1h }
+slo s 99.9%
+require s.availability >= 99.99%`)
+	var answers []Answer
+	r.Early = func(a Answer) { answers = append(answers, a) }
+	complete := Complete(t.Context(), r)
+	if len(answers) != 1 {
+		t.Fatalf("got %d early answers, want 1", len(answers))
+	}
+	early := answers[0]
+	if headline(early.Summary) != headline(complete.Summary) || early.Verdicts != "1 of 2 missed" ||
+		len(early.Summary.Causes) != 2 || !slices.Equal(early.Summary.Causes, complete.Summary.Causes) {
+		t.Errorf("got %q and %+v first, and then %+v", early.Verdicts, early.Summary, complete.Summary)
+	}
+	for name, has := range map[string]func(Answer) bool{
+		"a range":       func(a Answer) bool { return strings.Contains(fmt.Sprint(a.Summary.Lines), " h to ") },
+		"missed months": func(a Answer) bool { return strings.Contains(fmt.Sprint(a.Requirements), "of months") },
+		"fixes":         func(a Answer) bool { return len(a.Fixes) > 0 },
+		"a final mark":  func(a Answer) bool { return !a.Summary.Pending },
+	} {
+		if has(early) || !has(complete) {
+			t.Errorf("%s: early %v, complete %v", name, has(early), has(complete))
+		}
 	}
 }

@@ -22,15 +22,10 @@ type Requirement struct {
 	Leads   bool         `json:"leads,omitempty"`   // it is an availability SLO of the service that the summary is about
 }
 
-// requirements decides all requirements of the model. count sums up the verdicts, as in "1 of 2 missed".
-func (e *evaluation) requirements(ctx context.Context) (list []Requirement, count string) {
+// requirements converts verdicts for the page. risks may be nil. count sums up the verdicts, as in "1 of 2 missed".
+func (e *evaluation) requirements(verdicts []model.Verdict, risks []summary.Risk) (list []Requirement, count string) {
 	list = []Requirement{}
-	verdicts := e.decide(ctx)
-	var risks []summary.Risk
-	if !e.analysis.Typing {
-		risks = e.analysis.Risks(ctx)
-		e.analysis.AddChances(ctx, verdicts)
-	}
+	e.requirementValues = nil
 	var tally verdict.Tally
 	for _, v := range verdicts {
 		q := v.Requirement

@@ -139,7 +139,9 @@ func (s *Server) serveFile(w http.ResponseWriter, r *http.Request, name string) 
 }
 
 // evaluate responds with the result of calculate, as JSON, for the model in the body of r and the query parameter
-// "service". The calculation ends when the page drops the request. A body above maxText bytes gets the status 413.
+// "service". An early answer goes on a line of its own before the result, and is sent at once.
+//
+// The calculation ends when the page drops the request. A body above maxText bytes gets the status 413.
 func evaluate[T any](
 	s *Server, w http.ResponseWriter, r *http.Request, calculate func(context.Context, live.Request) T,
 ) {
@@ -149,10 +151,15 @@ func evaluate[T any](
 		http.Error(w, tooLarge, http.StatusRequestEntityTooLarge)
 		return
 	}
-	w.Header().Set("Content-Type", "application/json")
+	w.Header().Set("Content-Type", "application/x-ndjson")
 	request := s.Request(text)
 	request.Service = r.URL.Query().Get("service")
-	json.NewEncoder(w).Encode(calculate(r.Context(), request))
+	lines := json.NewEncoder(w)
+	request.Early = func(answer live.Answer) {
+		lines.Encode(answer)
+		http.NewResponseController(w).Flush()
+	}
+	lines.Encode(calculate(r.Context(), request))
 }
 
 // save writes the file. The JSON body of r holds the new text, and the text that the page last read. If the file on

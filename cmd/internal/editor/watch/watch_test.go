@@ -7,6 +7,7 @@ import (
 	"io"
 	"io/fs"
 	"net/http"
+	"net/http/httptest"
 	"os"
 	"path/filepath"
 	"strings"
@@ -139,6 +140,22 @@ func TestServer(t *testing.T) {
 	}
 	if text, _ := os.ReadFile(file); string(text) != "new" {
 		t.Errorf("the file says %q", text)
+	}
+}
+
+// TestEarlyAnswerIsSent checks that the server sends the pending answer before it calculates the complete one.
+func TestEarlyAnswerIsSent(t *testing.T) {
+	s := &Server{Request: func([]byte) live.Request { return live.Request{} }}
+	response := httptest.NewRecorder()
+	evaluate(s, response, httptest.NewRequest("POST", "/", nil), func(_ context.Context, r live.Request) string {
+		r.Early(live.Answer{Verdicts: "1 of 2 missed"})
+		if sent := response.Body.String(); !response.Flushed || !strings.Contains(sent, "1 of 2 missed") {
+			t.Errorf("the page has only received %q", sent)
+		}
+		return "complete"
+	})
+	if lines := strings.Split(response.Body.String(), "\n"); len(lines) != 3 || lines[1] != `"complete"` {
+		t.Errorf("got the lines %q", lines)
 	}
 }
 

@@ -19,7 +19,7 @@ const engine = {
       const ready = new Promise(done => (onmessage = async ({ data }) => {
         const go = new Go()
         go.run(await WebAssembly.instantiate(data, go.importObject))
-        onmessage = ({ data }) => postMessage(nines(...data))
+        onmessage = ({ data }) => postMessage(nines(...data, early => postMessage({ early })))
         done()
         postMessage("")
       }))`
@@ -47,10 +47,11 @@ const engine = {
   // Each kind of request has its own worker, so that a quick answer never waits for a slow one.
   workers: {},
 
-  // ask evaluates a model. kind is "answer", "complete" or "plan". signal, if given, can abort the request.
-  async ask(kind, text, service, signal) {
+  // ask evaluates a model. kind is "answer", "complete" or "plan". signal, if given, can abort the request. early, if
+  // given, receives each pending answer that comes before the result.
+  async ask(kind, text, service, signal, early) {
     const reply = () => new Promise((done, fail) => {
-      this.workers[kind].onmessage = event => done(event.data)
+      this.workers[kind].onmessage = ({ data }) => (data.early ? early(JSON.parse(data.early)) : done(data))
       this.workers[kind].onerror = event => fail(new Error(event.message))
     })
     if (!this.workers[kind]) {

@@ -8,10 +8,23 @@ const engine = {
     events.onmessage = event => follow(JSON.parse(event.data))
     events.onerror = () => (document.getElementById("file").textContent = "Disconnected: nines watch has stopped.")
   },
-  // ask evaluates a model. kind is "answer", "complete" or "plan". signal, if given, can abort the request.
-  async ask(kind, text, service, signal) {
+  // ask evaluates a model. kind is "answer", "complete" or "plan". signal, if given, can abort the request. early, if
+  // given, receives each pending answer that comes before the result.
+  async ask(kind, text, service, signal, early) {
     const response = await this.post(`${kind}?service=${encodeURIComponent(service)}`, text, signal)
-    return response.json()
+    if (!early) return response.json()
+    const reader = response.body.pipeThrough(new TextDecoderStream()).getReader()
+    let unfinished = "" // the start of a line, each of which is one answer
+    for (;;) {
+      const { value, done } = await reader.read()
+      if (done) throw new Error("The answer of nines watch is incomplete.")
+      const lines = (unfinished + value).split("\n")
+      unfinished = lines.pop()
+      for (const found of lines.map(line => JSON.parse(line))) {
+        if (!found.summary?.pending) return found
+        early(found)
+      }
+    }
   },
   // save writes the file, unless it no longer has the content `before`.
   async save(text, before) {
