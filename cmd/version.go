@@ -9,7 +9,7 @@ import (
 )
 
 // versionNumber is the version of nines. The release workflow checks that the tag agrees with it.
-const versionNumber = "1.0.0"
+const versionNumber = "1.1.0"
 
 // versionCommand defines `nines version`.
 func (p *program) versionCommand() *cobra.Command {
@@ -23,7 +23,7 @@ func (p *program) versionCommand() *cobra.Command {
 	}
 }
 
-// version returns the version of the running program, such as "1.0.0 (commit 1a2b3c4d)".
+// version returns the version of the running program, such as "1.1.0 (commit 1a2b3c4d)".
 func version() string { return versionOf(buildInfo()) }
 
 // versionOf returns the version number with the commit of a build. Go records a commit only in a git checkout.
