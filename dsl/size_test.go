@@ -4,6 +4,9 @@ import (
 	"fmt"
 	"strings"
 	"testing"
+
+	"nines/dsl/syntax"
+	"nines/model/modeltest"
 )
 
 // nestedDomains returns a model with a component inside the given number of nested domains.
@@ -34,6 +37,15 @@ func TestLimits(t *testing.T) {
 		}},
 		{name: "fallbacks", code: "E013", limit: 200, model: func(n int) string {
 			return parts + "system s = a" + strings.Repeat(" else a", n)
+		}},
+		{name: "bytes in a name", code: "E004", limit: 256, model: func(n int) string {
+			return "service " + strings.Repeat("s", n) + " { fails every 1y repair 1h }"
+		}},
+		{name: "bytes in a number", code: "E004", limit: 256, model: func(n int) string {
+			return parts + "system s = a\nparam p = 1." + strings.Repeat("0", n-2)
+		}},
+		{name: "bytes in a text", code: "E004", limit: 16384, model: func(n int) string {
+			return parts + "system s = a\nmodel \"" + strings.Repeat("t", n-2) + `"`
 		}},
 		{name: "live bad deploys", code: "E048", limit: 1000, model: func(n int) string {
 			return fmt.Sprintf("service s { deploys %d/s bad 100%% detect 0.5s rollback 0.5s }", n)
@@ -84,6 +96,38 @@ func TestPartsAreCountedFirst(t *testing.T) {
 		}
 		if b = newBuilder(src, Options{}); isRefused && (!b.compile(Options{}) || len(b.sys.Parts) > 0 || !b.HasErrors()) {
 			t.Errorf("%s: %d parts were created, and errors are %v", text, len(b.sys.Parts), b.HasErrors())
+		}
+	}
+}
+
+// The limits on copied statements and on references are decided from both sides without the work that they prevent.
+func TestCountedLimits(t *testing.T) {
+	for name, test := range map[string]struct {
+		limit int
+		count func(b *builder, n int) bool
+	}{
+		"statements": {300_000, func(b *builder, n int) bool {
+			return b.countCopiedStatements(&symbol{name: &syntax.Name{}}, n, 0)
+		}},
+		"references": {10_000_000, func(b *builder, n int) bool { return b.countListItems(n, &syntax.String{}) }},
+	} {
+		b := newBuilder(Parse("model", nil), Options{})
+		if !test.count(b, test.limit) || b.HasErrors() || test.count(b, 1) || !b.HasErrors() {
+			t.Errorf("the limit on %s is not %d", name, test.limit)
+		}
+	}
+}
+
+func TestLimitOnSamples(t *testing.T) {
+	modeltest.SkipUnlessLong(t)
+	const text = `service s { fails every 1y repair empirical("repairs.txt") }`
+	for samples, wantError := range map[int]bool{1_000_000: false, 1_000_001: true} {
+		open := func(_, name string) (File, error) {
+			return File{Name: name, Text: []byte(strings.Repeat("1h\n", samples))}, nil
+		}
+		sys, diagnostics := Load("model", []byte(text), Options{Open: open})
+		if (sys == nil) != wantError || strings.Contains(fmt.Sprint(diagnostics), "more than 1000000 values") != wantError {
+			t.Errorf("%d samples: %v", samples, diagnostics)
 		}
 	}
 }

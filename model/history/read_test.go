@@ -1,6 +1,7 @@
 package history
 
 import (
+	"fmt"
 	"slices"
 	"strings"
 	"testing"
@@ -234,5 +235,19 @@ Total,,,120
 	}
 	if len(notes) != 2 || notes[0].Severity != model.Note || notes[0].Pos.Line != 5 {
 		t.Errorf("notes: %v", notes)
+	}
+}
+
+func TestLimitOnComponents(t *testing.T) {
+	table := "component,start,duration\n"
+	for i := range 1000 {
+		table += fmt.Sprintf("pump%d,2026-03-14,1h\n", i)
+	}
+	if h, problems := Read("t.csv", []byte(table), Reading{}); h == nil {
+		t.Errorf("at the limit: %v", problems)
+	}
+	h, problems := Read("t.csv", []byte(table+"valve,2026-03-14,1h\n"), Reading{})
+	if h != nil || !strings.Contains(fmt.Sprint(problems), "more than 1000 components") {
+		t.Errorf("past the limit: %v", problems)
 	}
 }

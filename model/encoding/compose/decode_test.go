@@ -13,6 +13,7 @@ import (
 	"nines/model"
 	"nines/model/encoding/topology"
 	"nines/model/internal/worktest"
+	"nines/model/modeltest"
 )
 
 // decode imports a txtar archive. The files before the one named "beside" are passed to Decode, and the
@@ -512,4 +513,24 @@ func FuzzDecode(f *testing.F) {
 			names[s.Name] = true
 		}
 	})
+}
+
+// A mounted file is searched for addresses up to a size of 1 MiB.
+func TestLimitOnMountedFiles(t *testing.T) {
+	modeltest.SkipUnlessLong(t)
+	const project = `-- compose.yaml --
+services:
+  web: {image: nginx, volumes: ["./site.conf:/etc/nginx/conf.d/site.conf"]}
+  api: {image: api}
+-- beside --
+-- site.conf --
+`
+	const address = "proxy_pass http://api:8080;\n"
+	for size, wantCall := range map[int]bool{1 << 20: true, 1<<20 + 1: false} {
+		top, problems := decode(project + strings.Repeat("\n", size-len(address)) + address)
+		hasCall := slices.ContainsFunc(top.Services, func(s topology.Service) bool { return len(s.Calls) > 0 })
+		if hasCall != wantCall {
+			t.Errorf("%d bytes: found a call: %v, with the problems %v", size, hasCall, problems)
+		}
+	}
 }

@@ -256,6 +256,16 @@ func TestQuick(t *testing.T) {
 	}
 }
 
+func TestLimitOnTokens(t *testing.T) {
+	modeltest.SkipUnlessLong(t)
+	for tokens, wantRefusal := range map[int]bool{500_000: false, 500_001: true} {
+		_, list := Decode("", []byte(strings.Repeat("A ", tokens)), 0)
+		if strings.Contains(fmt.Sprint(list), "more than 500000 words") != wantRefusal {
+			t.Errorf("%d tokens: %.200v", tokens, list)
+		}
+	}
+}
+
 // FuzzDecode checks that Decode returns either an error, or a system that can be written as a model and
 // loaded again.
 func FuzzDecode(f *testing.F) {

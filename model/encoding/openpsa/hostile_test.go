@@ -3,6 +3,7 @@ package openpsa
 import (
 	"bytes"
 	"fmt"
+	"os"
 	"strings"
 	"testing"
 
@@ -46,6 +47,59 @@ func TestMalformed(t *testing.T) {
 	for _, test := range tests {
 		s, list := Decode(Options{}, File{"", []byte(test.text)})
 		modeltest.Refused(t, test.text, test.want, s, list)
+	}
+}
+
+// TestLimits checks that a file at a limit is decoded, and that one just past it gets an error.
+func TestLimits(t *testing.T) {
+	if os.Getenv("LONG") != "all" {
+		t.Skip("runs only with LONG=all")
+	}
+	small := tree(top(a), event("a", "0.5")) // six elements
+	group := func(name string, members int, levels ...string) string {
+		var names []string
+		for i := range members {
+			names = append(names, fmt.Sprint(name, i))
+		}
+		kind := "MGL"
+		if len(levels) == 1 {
+			kind = "beta-factor"
+		}
+		return strings.Replace(ccf(kind, strings.Join(names, " "), "0.01", levels...), `"G"`, `"`+name+`"`, 1)
+	}
+	for _, test := range []struct {
+		limit int
+		want  string
+		file  func(n int) string
+	}{
+		{64 << 20, "limit of 64 MiB", func(n int) string { return small + strings.Repeat(" ", n-len(small)) }},
+		{1_000_000, "more than 1000000 elements", func(n int) string {
+			return strings.Replace(small, "</opsa-mef>", strings.Repeat("<label/>", n-6)+"</opsa-mef>", 1)
+		}},
+		{1000, "2 to 1000 members", func(n int) string {
+			return tree(top(`<basic-event name="m0"/>`), group("m", n, fmt.Sprint(n, ":0.1")))
+		}},
+		// A group of 15 members with all factors has 2^15 - 1 combinations, and a beta factor gives n members n + 1.
+		{65_536, "more than 65536 basic events", func(n int) string {
+			var levels []string
+			for k := 2; k <= 15; k++ {
+				levels = append(levels, fmt.Sprint(k, ":0.5"))
+			}
+			groups := []string{top(`<basic-event name="m0"/>`), group("m", 15, levels...)}
+			for left := n - (1<<15 - 1); left > 0; left -= 1001 {
+				members := min(left, 1001) - 1
+				groups = append(groups, group(fmt.Sprint("g", left, "-"), members, fmt.Sprint(members, ":0.1")))
+			}
+			return tree(groups...)
+		}},
+	} {
+		if s, list := Decode(Options{}, File{"", []byte(test.file(test.limit))}); s == nil {
+			t.Errorf("at the limit of %d: %v", test.limit, list[0])
+		}
+		s, list := Decode(Options{}, File{"", []byte(test.file(test.limit + 1))})
+		if s != nil || !strings.Contains(fmt.Sprint(list), test.want) {
+			t.Errorf("past the limit of %d: no error with %q", test.limit, test.want)
+		}
 	}
 }
 

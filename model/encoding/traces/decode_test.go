@@ -8,6 +8,7 @@ import (
 	"nines/model"
 	"nines/model/encoding/topology"
 	"nines/model/internal/worktest"
+	"nines/model/modeltest"
 )
 
 // summary formats a topology on one line. In "shop>cart 25% ?mail", shop calls cart with 25% failures,
@@ -154,6 +155,19 @@ func TestRefused(t *testing.T) {
 				t.Errorf("%.60q: %v", test.text, problems)
 			}
 		})
+	}
+}
+
+// TestAtLimits decodes the largest files that are allowed. TestRefused has those just past the limits.
+func TestAtLimits(t *testing.T) {
+	modeltest.SkipUnlessLong(t)
+	var text strings.Builder
+	for i := range 100_000 {
+		fmt.Fprintf(&text, "traces_service_graph_request_total{client=\"a%d\",server=\"b%d\"} 1\n", i/1000, i%1000)
+	}
+	text.WriteString(strings.Repeat(" ", 64<<20-text.Len()))
+	if top, problems := Decode(file(text.String())); top == nil {
+		t.Error(problems)
 	}
 }
 

@@ -168,3 +168,21 @@ func FuzzRead(f *testing.F) {
 		}
 	})
 }
+
+// TestLimits checks that a last file may reach each limit on all files together, and may not pass it.
+func TestLimits(t *testing.T) {
+	const last = "a: b\n" // five bytes, one separator and two values
+	for name, before := range map[string]func(excess int) *Reader{
+		"bytes":      func(excess int) *Reader { return &Reader{bytes: 64<<20 - len(last) + excess} },
+		"separators": func(excess int) *Reader { return &Reader{separators: 1_000_000 - 1 + excess} },
+		"values":     func(excess int) *Reader { return &Reader{values: 2_000_000 - 2 + excess} },
+	} {
+		for excess, wantError := range []bool{false, true} {
+			r := before(excess)
+			r.Read("f", []byte(last))
+			if got := problems(r); (got != "") != wantError {
+				t.Errorf("%d more %s than the limit: got %q", excess, name, got)
+			}
+		}
+	}
+}

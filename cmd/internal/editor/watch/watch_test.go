@@ -105,6 +105,7 @@ func TestServer(t *testing.T) {
 		},
 		{"POST", address + "complete", shop, "", "", 200, `"120 d","on average (MTTF)"`},
 		{"POST", address + "plan?service=shop", shop, "", "", 200, "Plan to reach 99.99 %"},
+		{"POST", address + "answer", shop + strings.Repeat("#", 4<<20-len(shop)), "", "", 200, "1.27 h per year"},
 		{"POST", address + "answer", strings.Repeat(" ", maxText+1), "", "", 413, ""},
 		{"POST", address + "save", `{"text": "new", "before": "else"}`, "", "", 409, "has changed"},
 		{

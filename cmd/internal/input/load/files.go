@@ -149,10 +149,16 @@ func (f *Files) openUnzipped(file string) (in io.Reader, closeFile func(), err e
 var conflictMarkers = regexp.MustCompile(`(?ms)^<<<<<<< .*^=======$.*^>>>>>>> `)
 
 // Add decodes data as the content of a file, records it, and returns the text. A text with an unresolved merge conflict
-// is an error, but it is recorded too.
+// is an error, but it is recorded too. A file that is too large is an error, and is not recorded.
 func (f *Files) Add(file string, data []byte) ([]byte, error) {
+	if len(data) > MaxFileSize {
+		return nil, failure.Invalid("", "%s is too large to read. The limit is %d MiB.", file, MaxFileSize>>20)
+	}
 	text, lineEnding := textfile.Read(data)
 	if ExtensionOf(file) == Extension {
+		if err := checkModelSize(file, text); err != nil {
+			return nil, err
+		}
 		text = textfile.Dashes(text) // replaces typographic dashes
 	}
 	f.Texts[file] = text
@@ -165,14 +171,12 @@ func (f *Files) Add(file string, data []byte) ([]byte, error) {
 	return text, nil
 }
 
-// readLimited reads all of in, unless it is larger than MaxFileSize. file is its name for errors.
+// readLimited reads in up to one byte past MaxFileSize, which is enough for Add to refuse it. file is its name for
+// errors.
 func readLimited(file string, in io.Reader) ([]byte, error) {
 	data, err := io.ReadAll(io.LimitReader(in, MaxFileSize+1))
-	switch {
-	case err != nil:
+	if err != nil {
 		return nil, Unreadable(file, err)
-	case len(data) > MaxFileSize:
-		return nil, failure.Invalid("", "%s is too large to read. The limit is %d MiB.", file, MaxFileSize>>20)
 	}
 	return data, nil
 }

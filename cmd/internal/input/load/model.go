@@ -10,6 +10,15 @@ import (
 // maxModelSize is the size in bytes of the largest nines model. Parsing can take 60 times as much memory.
 const maxModelSize = 16 << 20
 
+// checkModelSize returns an error if the text of a model is longer than maxModelSize.
+func checkModelSize(file string, text []byte) error {
+	if len(text) <= maxModelSize {
+		return nil
+	}
+	return failure.Invalid("Declare identical components once and replicate them, as in `node x 1000`.",
+		"%s is too large. The limit for a model is %d MiB.", file, maxModelSize>>20)
+}
+
 // Open reads and compiles a model. It returns an error if a file cannot be read or is too large, if v sets params or a
 // scenario in a format that has none, or if ctx ends. Errors in the model itself are not returned as an error. They are
 // among the diagnostics of a Model without a System.
@@ -30,9 +39,10 @@ func (f *Files) Open(ctx context.Context, paths []string, v compiled.Variant) (*
 		}
 	}
 	format := f.FormatOf(file)
-	if format == Native && len(f.Texts[file]) > maxModelSize {
-		return nil, failure.Invalid("Declare identical components once and replicate them, as in `node x 1000`.",
-			"%s is too large. The limit for a model is %d MiB.", file, maxModelSize>>20)
+	if format == Native { // Standard input and some other models lack the extension, so Add has not checked them.
+		if err := checkModelSize(file, f.Texts[file]); err != nil {
+			return nil, err
+		}
 	}
 	m := &compiled.Model{Paths: paths, Variant: v, Texts: f.Texts, FaultTree: format.FaultTree, Open: f.OpenUsed}
 	m.System, m.Diagnostics = format.Decode(f, ctx, paths, v)

@@ -342,6 +342,41 @@ func TestRefusals(t *testing.T) {
 	}
 }
 
+// TestLimits checks that a configuration at a limit is evaluated, and that one just past it is refused.
+func TestLimits(t *testing.T) {
+	const result = "locals { result = 1 }\n"
+	for _, test := range []struct {
+		limit int
+		want  string
+		files func(n int) []string
+	}{
+		{4 << 20, "larger than 4 MiB", func(n int) []string {
+			return []string{"main.tf", result + strings.Repeat("#", n-len(result))}
+		}},
+		{10_000, "more than 10000 resources", func(n int) []string {
+			return []string{"main.tf", fmt.Sprintf("resource \"a\" \"b\" { count = %d }\nlocals { result = length(a.b) }", n)}
+		}},
+		{30, "nested more than 30 levels", func(n int) []string {
+			const call = "module \"m\" { source = \"./m\" }\n"
+			files := []string{"main.tf", call + "locals { result = module.m.o }"}
+			for level := 1; level < n; level++ {
+				files = append(files, strings.Repeat("m/", level)+"main.tf", call+`output "o" { value = module.m.o }`)
+			}
+			return append(files, strings.Repeat("m/", n)+"main.tf", `output "o" { value = 1 }`)
+		}},
+	} {
+		if c := load(nil, test.files(test.limit)...); c.result() == "" || c.Err != nil {
+			t.Errorf("at the limit of %d: %v", test.limit, c.Err)
+		}
+		if got := load(nil, test.files(test.limit+1)...).result(); !strings.Contains(got, test.want) {
+			t.Errorf("past the limit of %d: got %.200s, want %s", test.limit, got, test.want)
+		}
+	}
+	if c := load(nil, "main.tf", ""); !c.Spend(5_000_000-c.steps) || c.Spend(1) {
+		t.Error("the limit on steps is not 5 million")
+	}
+}
+
 // TestStandInsParse checks the syntax of the stand-ins, the embedded Terraform files that replace registry modules
 // that were not downloaded.
 func TestStandInsParse(t *testing.T) {
