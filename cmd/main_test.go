@@ -1,18 +1,32 @@
 package cmd_test
 
 import (
+	"flag"
 	"fmt"
 	"os"
 	"os/exec"
+	"runtime/debug"
 	"sync"
 	"testing"
+
+	"nines/model/modeltest"
 )
 
 // builtFolder is the folder of the program that buildProgram builds, or "" if no test has needed it.
 var builtFolder string
 
+// scriptGOGC is the variable GOGC of the programs that scripts run.
+var scriptGOGC = "100"
+
 // TestMain runs the tests, and then removes the program if a test has built it.
 func TestMain(m *testing.M) {
+	flag.Parse()
+	if flag.Lookup("test.bench").Value.String() == "" && !modeltest.Long() {
+		// The quick tests have small heaps, so collecting garbage less often makes them quicker. Benchmarks
+		// must measure the default, and the long tests need the memory.
+		debug.SetGCPercent(400)
+		scriptGOGC = "400"
+	}
 	m.Run()
 	if builtFolder != "" {
 		os.RemoveAll(builtFolder)

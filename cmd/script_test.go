@@ -43,6 +43,7 @@ func TestScripts(t *testing.T) {
 				e.T().Skip("runs only with LONG=1")
 			}
 			e.Setenv("PATH", bin+string(filepath.ListSeparator)+e.Getenv("PATH"))
+			e.Setenv("GOGC", scriptGOGC)
 			e.Setenv("PRINTED", printed)
 			e.Setenv("EXAMPLES", examples)
 			e.Setenv("GITHUB", filepath.Join(examples, "../.github"))

@@ -105,6 +105,9 @@ func TestSimulatedChance(t *testing.T) {
 	chance := *exact.Verdicts[0].Cases
 	a := simulatedShop(t)
 	for offset, want := range map[float64]model.Status{-0.1: model.Pass, 0: model.Undecided, 0.1: model.Fail} {
+		if want == model.Undecided && !modeltest.Long() {
+			continue // Only an undecided chance takes all the samples.
+		}
 		c, err := a.Check(t.Context(), CheckOptions{Sure: chance + offset})
 		if err != nil {
 			t.Fatal(err)
