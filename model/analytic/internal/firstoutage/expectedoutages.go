@@ -150,7 +150,13 @@ func (s *Solver) boundByOutageCount(t *Target, maxGap float64) *Lifetime {
 	if !t.Preserved(func(i int) []renewal.Move { return parts.recoveries[i] }) {
 		return nil
 	}
-	expected, countKnown := s.expectedOutages(t)
+	var expected outageCount
+	var countKnown bool
+	if s.meanOnly && parts.ratesAreConstant { // The count is most of the work, and the mean follows from the cycles.
+		s.roughEnd = true
+	} else {
+		expected, countKnown = s.expectedOutages(t)
+	}
 	if !countKnown && !parts.ratesAreConstant {
 		return nil
 	}

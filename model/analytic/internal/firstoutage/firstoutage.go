@@ -89,6 +89,9 @@ type Solver struct {
 	exact     bool                 // see structure.Limits.Exact
 	cache     *cache.Cache         // shared with other evaluations
 	lifetimes map[string]*Lifetime // of subsystems, by behaviorKey
+
+	meanOnly bool // the reliability is not wanted
+	roughEnd bool // so some lifetime has only rough bounds on it
 }
 
 // First returns bounds on the mean time to the first outage of t, and on its reliability at time s.At. t must not be a

@@ -49,11 +49,15 @@ func NewReporter(s *structure.Structure, missionEnd float64, totalTargets int) *
 // It also notes a warning if t mixes repairable parts with parts that have only a failure probability. If q asks only
 // to decide requirements, Add may stop at wider bounds.
 func (r *Reporter) Add(t *structure.Target, q result.Request) {
+	r.solver.meanOnly = !q.Wants(model.Reliability)
 	o, decides := r.quickOutage(t, q)
 	if !decides {
 		o = r.meanOverStaticParts(t)
 	}
 	o.addTo(t.Report, model.MTTF, model.Reliability, r.solver.At)
+	if r.solver.roughEnd {
+		t.Remove(model.Reliability)
+	}
 	if text := r.drawnOnceWarning(t); text != "" {
 		t.Remark(text, model.MTTF, model.Reliability)
 	}
