@@ -52,7 +52,7 @@ With --slo, check also reads the SLOs in files of Sloth, Pyrra or OpenSLO. It
 lists the SLOs that it cannot check, such as those for latency.
 
 "fix:" is a change that meets the requirement. "try first:" is the most helpful
-single change, but it may not be enough.
+single change, but it may not be enough. nines improve combines several changes.
 
 Exit codes:
   0  every requirement is met
@@ -106,6 +106,7 @@ func (p *program) check(args []string, f *checkFlags) error {
 	if err != nil {
 		return err
 	}
+	f.oneFix = !includesJSON(outputs)
 	f.usedFiles = sync.OnceValues(func() (map[string]bool, error) { return p.usedFiles(files) })
 	checks, err := p.checkAll(files, f)
 	if err != nil {

@@ -33,6 +33,8 @@ type decideFlags struct {
 	time       duration // the limit on real time for one model
 	seed       uint64
 	workers    int // the number of cores to use; 0 for all
+
+	oneFix bool // follows from the outputs: only JSON has plans of several changes
 }
 
 // bind adds the flags for deciding requirements to a command: --simulate, --confidence, --time, --seed, --workers,
@@ -56,6 +58,7 @@ func (f *decideFlags) applyTo(a *analyze.Analyzer) analyze.DecideOptions {
 	a.Workers = f.workers
 	return analyze.DecideOptions{
 		SimulateAll: f.simulate,
+		OneFix:      f.oneFix,
 		Confidence:  f.confidence.fraction(),
 		Time:        secondsToDuration(f.time.seconds),
 	}

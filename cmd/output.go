@@ -141,6 +141,11 @@ type outputsFlags struct {
 // An output is a format and the file to write it to.
 type output struct{ format, file string }
 
+// includesJSON reports whether one of the outputs is JSON, which has details that the other formats leave out.
+func includesJSON(outputs []output) bool {
+	return slices.ContainsFunc(outputs, func(o output) bool { return o.format == "json" })
+}
+
 // bind adds --format and a repeatable --output to a command. The first of the formats is the default.
 func (f *outputsFlags) bind(c *cobra.Command, formats ...string) {
 	f.format = newChoice(formats...)

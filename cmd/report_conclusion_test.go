@@ -7,33 +7,34 @@ import (
 )
 
 // TestFixReadsTheSameEverywhere checks that check, the row of the report and its first screen give one fix for a missed
-// SLO, with its assumptions.
+// SLO, with its assumptions. If that fix is not enough, the first screen has the plan.
 func TestFixReadsTheSameEverywhere(t *testing.T) {
 	const parts = `component pg { fails every 100d repair 2h }
 component mq { fails every 100d repair 1h }
 service store { runs pg }
 `
-	for _, test := range []struct{ name, model, fix, assumes, remark string }{
+	for _, test := range []struct{ name, model, fix, assumes, conclusion string }{
 		{
-			name:    "instant failover",
-			model:   parts + "service app { needs store }\nslo app 99.99%",
-			fix:     "add a second store.pg",
-			assumes: "instant failover.",
-			remark:  ", assuming instant failover.",
+			name:       "instant failover",
+			model:      parts + "service app { needs store }\nslo app 99.99%",
+			fix:        "fix: add a second store.pg",
+			assumes:    "instant failover.",
+			conclusion: "add a second store.pg, assuming instant failover.",
 		},
 		{
-			name:    "two steps",
-			model:   parts + "service app { needs store, mq }\nslo app 99.99%",
-			fix:     "add a second store.pg, and add a second mq",
-			assumes: "a 30 s failover or an instant one within an existing group.",
-			remark:  ", assuming instant failover.",
+			name:       "two steps",
+			model:      parts + "service app { needs store, mq }\nslo app 99.99%",
+			fix:        "try first: add a second store.pg",
+			assumes:    "instant failover.",
+			conclusion: "add a second store.pg; add a second mq, assuming instant failover.",
 		},
 		{
 			name:    "second provider",
 			model:   parts + "external sms { availability 99.5% repair 1h }\nservice app { needs mq, sms }\nslo app 99.8%",
-			fix:     "add an independent fallback for sms",
+			fix:     "fix: add an independent fallback for sms",
 			assumes: "a 30 s failover, and an independent second provider",
-			remark:  ". This takes a second provider, because the team's own changes cannot reach the SLO.",
+			conclusion: "add an independent fallback for sms. This takes a second provider, " +
+				"because the team's own changes cannot reach the SLO.",
 		},
 	} {
 		t.Run(test.name, func(t *testing.T) {
@@ -42,13 +43,13 @@ service store { runs pg }
 			whole := page(t, file)
 			for output, text := range map[string]string{"check": checked, "report": whole} {
 				text = strings.Join(strings.Fields(regexp.MustCompile(`<[^>]*>`).ReplaceAllString(text, " ")), " ")
-				for _, want := range []string{"fix: " + test.fix + " → ", "Fixes assume " + test.assumes} {
+				for _, want := range []string{test.fix + " → ", "Fixes assume " + test.assumes} {
 					if !strings.Contains(text, want) {
 						t.Errorf("%s has no %q; check says\n%s", output, want, checked)
 					}
 				}
 			}
-			if want := "To meet it: " + test.fix + test.remark; !strings.Contains(firstScreen(whole), want) {
+			if want := "To meet it: " + test.conclusion; !strings.Contains(firstScreen(whole), want) {
 				t.Errorf("no %q in\n%s", want, firstScreen(whole))
 			}
 		})

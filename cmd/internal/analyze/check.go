@@ -17,6 +17,7 @@ import (
 type DecideOptions struct {
 	Quick       bool    // do not simulate requirements or look for fixes; some requirements may stay undecided
 	NoFixes     bool    // do not look for fixes
+	OneFix      bool    // for a limit on the downtime, look for the best single change and not for a plan
 	SimulateAll bool    // simulate even the requirements that the solver can decide
 	Confidence  float64 // the confidence level of simulated verdicts; 0 means DefaultConfidence
 

@@ -36,13 +36,11 @@ func changeRanges(ctx context.Context, before, after *Version) (ranges []ChangeR
 		changed = slices.DeleteFunc(changed, func(r model.Result) bool { return !slices.Contains(after.Found.Headline, r.Target.Name) })
 	}
 	for _, oldSampler := range before.samplers(after.worthRanging(changed), false /* patient */) {
-		newSampler := oldSampler // with the same baseline, and so the same incidents
-		newSampler.Analyzer = after.Analyzer
-		was, err := oldSampler.survey(ctx, params)
-		if err != nil {
-			return nil
+		was, is, err := surveyBoth(ctx, oldSampler, after.Analyzer, params)
+		lacksRange := func(name string) bool { return uncertainty.Change(was.interpolate(name), is.interpolate(name)) == nil }
+		if full, wasShort := oldSampler.withFullHistories(); err == nil && wasShort && slices.ContainsFunc(full.names, lacksRange) {
+			was, is, err = surveyBoth(ctx, full, after.Analyzer, params)
 		}
-		is, err := newSampler.survey(ctx, params)
 		if err != nil {
 			return nil
 		}
@@ -61,6 +59,16 @@ func changeRanges(ctx context.Context, before, after *Version) (ranges []ChangeR
 		}
 	}
 	return ranges
+}
+
+// surveyBoth surveys the old version with s, and the new one with the same baseline, and so the same incidents.
+func surveyBoth(ctx context.Context, s sampler, after *Analyzer, params []string) (was, is *survey, err error) {
+	if was, err = s.survey(ctx, params); err != nil {
+		return nil, nil, err
+	}
+	s.Analyzer = after
+	is, err = s.survey(ctx, params)
+	return was, is, err
 }
 
 // setDowntimeRange sets the likely range of the downtime of r, and of no other measure.

@@ -53,7 +53,7 @@ func (c *VersionComparison) judgeReadings(ctx context.Context, before, after *Ve
 }
 
 // misses reports whether a short calculation shows that reread, a second reading of the system written, misses the
-// requirement q of that system. reread may be nil.
+// requirement q, which that system meets. reread may be nil.
 func (v *Version) misses(ctx context.Context, reread, written *model.System, q *model.Requirement) bool {
 	if reread == nil {
 		return false
@@ -62,5 +62,17 @@ func (v *Version) misses(ctx context.Context, reread, written *model.System, q *
 	if i := slices.Index(answer.Requirements(written, nil), q); i >= 0 && len(reread.Requirements) == len(written.Requirements) {
 		same = &reread.Requirements[i] // The reading may have edited its text.
 	}
-	return same != nil && v.engines().For(answer.Trial).Statuses(ctx, reread, same)[0] == model.Fail
+	if same == nil || isSameProblem(q, written, same, reread) {
+		return false
+	}
+	return v.engines().For(answer.Trial).Statuses(ctx, reread, same)[0] == model.Fail
+}
+
+// isSameProblem reports whether two requirements ask the same of targets that behave the same in their systems.
+func isSameProblem(q *model.Requirement, sys *model.System, other *model.Requirement, otherSys *model.System) bool {
+	if q.IsAboutLoss() || q.Latency != nil || judge.IsMoney(q.Measure) { // A fingerprint does not cover their inputs.
+		return false
+	}
+	return judge.AsksTheSame(q, sys, other, otherSys) &&
+		sys.Fingerprint(sys.Targets[q.Target]) == otherSys.Fingerprint(otherSys.Targets[other.Target])
 }

@@ -23,7 +23,7 @@ func (a *Analyzer) evidenceNotes(ctx context.Context, results []model.Result, ra
 	main := []model.Result{results[i]}
 	params := ranges.rankedParams[names[0]]
 	if k := slices.IndexFunc(params, evidence.IsUnchecked); k >= 0 {
-		a.addSensitivity(ctx, main, params[k:k+1]) // if that fails, the note ranks the causes instead
+		a.addSensitivity(ctx, main, params[k:k+1], false /* precise */) // if that fails, the note ranks the causes instead
 	}
 	var confirmed *model.System
 	if edits := evidence.Softened(); edits != nil {

@@ -8,6 +8,9 @@ import (
 	"math"
 	"path/filepath"
 	"slices"
+	"sync"
+
+	"gonum.org/v1/gonum/floats"
 
 	"nines/cmd/internal/analyze/answer"
 	"nines/cmd/internal/analyze/improve"
@@ -80,9 +83,9 @@ func (a *Analyzer) Improve(ctx context.Context, opts ImproveOptions) (*Improved,
 		}
 		return a.unqualifiedResults(ctx, q)
 	}
-	for _, g := range goals {
-		search.Allowed = g.allowed
-		plan, err := a.planFor(ctx, g, search)
+	plans := a.planAll(ctx, goals, search)
+	for i, g := range goals {
+		plan, err := plans[i]()
 		switch {
 		case errors.Is(err, improve.ErrUnrepaired):
 			return nil, failure.NoResult("Run `nines explain` to rank fixes by their effect over the mission.",
@@ -126,9 +129,44 @@ func (a *Analyzer) addStillMissed(ctx context.Context, improved *Improved) {
 	}
 }
 
+// planAll returns for each goal a function that gives its plan. It has searched already for the goals of simulated
+// services, side by side. The other searches use all cores by themselves, and profit from each other's solutions.
+func (a *Analyzer) planAll(ctx context.Context, goals []goal, opts improve.Options) []func() (*model.Plan, error) {
+	plans := make([]func() (*model.Plan, error), len(goals))
+	var simulated []int
+	for i, g := range goals {
+		plans[i] = func() (*model.Plan, error) { return a.planFor(ctx, g, opts) }
+		if len(goals) > 1 && improve.IsSimulated(ctx, opts.Rater, g.name) {
+			simulated = append(simulated, i)
+		}
+	}
+	tried := sumOfSearches(len(simulated), opts.Tried)
+	opts.Rater.Each(ctx, len(simulated), func(ctx context.Context, k int) {
+		own := opts
+		own.Tried = func(combinations int, used float64) { tried(k, combinations, used) }
+		plan, err := a.planFor(ctx, goals[simulated[k]], own)
+		plans[simulated[k]] = func() (*model.Plan, error) { return plan, err }
+	})
+	return plans
+}
+
+// sumOfSearches returns a function that receives the progress of one of n searches, and reports that of all.
+func sumOfSearches(n int, report func(combinations int, used float64)) func(search, combinations int, used float64) {
+	var mutex sync.Mutex
+	counts, shares := make([]float64, n), make([]float64, n)
+	return func(search, combinations int, used float64) {
+		mutex.Lock()
+		defer mutex.Unlock()
+		counts[search] = float64(combinations)
+		shares[search] = used / float64(n)
+		report(int(floats.Sum(counts)), floats.Sum(shares))
+	}
+}
+
 // planFor returns the plan for a goal. That is the plan for the average, unless the goal has a requirement on windows
 // that such a plan leaves unmet.
 func (a *Analyzer) planFor(ctx context.Context, g goal, opts improve.Options) (*model.Plan, error) {
+	opts.Allowed = g.allowed
 	var plan *model.Plan
 	var err error
 	if !math.IsInf(g.allowed, 1) {

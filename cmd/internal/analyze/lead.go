@@ -74,13 +74,13 @@ func (a *Analyzer) MissingSLO(verdicts []model.Verdict) []string {
 	return names
 }
 
-// Advise adds fixes for the named services to a decision that was made with DecideOptions.NoFixes.
+// Advise adds the best single fixes for the named services to a decision that was made with DecideOptions.NoFixes.
 func (a *Analyzer) Advise(ctx context.Context, d *Decision, names []string) {
 	var verdicts []*model.Verdict
 	for i := range d.Verdicts {
 		verdicts = append(verdicts, &d.Verdicts[i])
 	}
-	a.addRemedies(ctx, verdicts, DecideOptions{Advised: names, Confidence: DefaultConfidence})
+	a.addRemedies(ctx, verdicts, DecideOptions{Advised: names, OneFix: true, Confidence: DefaultConfidence})
 }
 
 // Displayed returns the targets whose results the default text output needs, or nil for all. It depends only on the

@@ -21,6 +21,7 @@ type Question = answer.Question
 type memory struct {
 	results      []rememberedResults
 	explanations []rememberedExplanations
+	surveys      []*survey
 	rater        *answer.Rater
 }
 

@@ -28,7 +28,7 @@ func (a *Analyzer) Ranges(ctx context.Context, target string) (*model.Result, er
 	}
 	r := &found.Results[0]
 	ranges := a.addRanges(ctx, found.Results, rangeOptions{patient: true})
-	notes := append(ranges.missing, a.addSensitivity(ctx, found.Results, uncertainty.Params(a.System))...)
+	notes := append(ranges.missing, a.addSensitivity(ctx, found.Results, uncertainty.Params(a.System), true /* precise */)...)
 	if notes != nil {
 		return nil, failure.NoValues("%s", notes[0].Summary)
 	}
@@ -62,9 +62,11 @@ type foundRanges struct {
 	rankedParams  map[string][]string // by target; see survey.rankedParams
 }
 
+// roughError is the relative error of a range that the manual promises without a note.
+const roughError = 0.1
+
 // notes returns the notes on ranges that are missing or rough.
 func (f foundRanges) notes() []model.Diagnostic {
-	const roughError = 0.1 // the manual promises this much without a note
 	if f.relativeError <= roughError {
 		return f.missing
 	}
@@ -79,7 +81,7 @@ func (a *Analyzer) addRanges(ctx context.Context, results []model.Result, opts r
 		return found
 	}
 	for _, s := range a.samplers(results, opts.patient) {
-		v, err := s.survey(ctx, uncertainty.Params(a.System))
+		v, err := s.ownSurvey(ctx)
 		if err != nil {
 			found.missing = rangesUnknown(err)
 			continue
@@ -144,13 +146,16 @@ func (a *Analyzer) worthRanging(results []model.Result) []model.Result {
 // addSensitivity adds to each result its unavailability at both ends of the range of each of params. Unlike in a
 // survey, the other params keep their best guesses, so that the two values surround the result. The param with the
 // largest effect comes first, and params whose effect is zero or unknown are left out. It returns a note if the
-// evaluation fails.
-func (a *Analyzer) addSensitivity(ctx context.Context, results []model.Result, params []string) []model.Diagnostic {
+// evaluation fails. precise rules out short histories.
+func (a *Analyzer) addSensitivity(
+	ctx context.Context, results []model.Result, params []string, precise bool,
+) []model.Diagnostic {
 	var ends []uncertainty.Choice // for each param, the low end of its range and then the high end
 	for _, name := range params {
 		ends = append(ends, uncertainty.Choice{name: uncertainty.Low}, uncertainty.Choice{name: uncertainty.High})
 	}
-	for _, s := range a.samplers(results, true /* patient */) {
+	for _, s := range a.samplers(results, precise) {
+		s.patient = true
 		atEnds, err := s.evaluate(ctx, ends, false /* withCauses */)
 		if err != nil {
 			return rangesUnknown(err)
@@ -192,7 +197,7 @@ func (a *Analyzer) AddUncertainty(ctx context.Context, e *Explained, allMeasures
 	}
 	results := resultsOf(e.Explanations)
 	notes := a.addRanges(ctx, a.worthRanging(results), rangeOptions{allMeasures: allMeasures}).notes()
-	if failed := a.addSensitivity(ctx, results, uncertainty.Params(a.System)); notes == nil {
+	if failed := a.addSensitivity(ctx, results, uncertainty.Params(a.System), false /* precise */); notes == nil {
 		notes = failed
 	}
 	for i := range results {

@@ -26,7 +26,18 @@ type survey struct {
 
 // survey evaluates the design for the given params.
 func (s sampler) survey(ctx context.Context, params []string) (*survey, error) {
-	v := &survey{sampler: s, params: params, design: uncertainty.NewDesign(params)}
+	if s.baseline != nil { // Simulated causes are costly, and one param cannot act together with another.
+		s.baseline.Causes = len(params) > 1
+	}
+	v := s.newSurvey(ctx, params, nil)
+	var err error
+	v.known, err = s.evaluate(ctx, v.design.Choices, true /* withCauses */)
+	return v, err
+}
+
+// newSurvey returns a survey that has the given samples, and finds any others under ctx.
+func (s sampler) newSurvey(ctx context.Context, params []string, known samples) *survey {
+	v := &survey{sampler: s, params: params, design: uncertainty.NewDesign(params), known: known}
 	v.evaluateAll = sync.OnceValues(func() (samples, error) {
 		return s.evaluate(ctx, uncertainty.Choices(params), false /* withCauses */)
 	})
@@ -40,11 +51,23 @@ func (s sampler) survey(ctx context.Context, params []string) (*survey, error) {
 		}
 		return all, s.eachSample(ctx, uncertainty.Choices(params), keepTargets)
 	})
-	if s.baseline != nil { // Simulated causes are costly, and one param cannot act together with another.
-		s.baseline.Causes = len(params) > 1
+	return v
+}
+
+// ownSurvey is survey for the params of the model. The likely ranges and the chances of the same targets share one.
+func (s sampler) ownSurvey(ctx context.Context) (*survey, error) {
+	for _, v := range s.memory.surveys {
+		if v.samplesLike(s) {
+			return v.newSurvey(ctx, v.params, v.known), nil
+		}
 	}
-	var err error
-	v.known, err = s.evaluate(ctx, v.design.Choices, true /* withCauses */)
+	v, err := s.survey(ctx, uncertainty.Params(s.System))
+	if full, wasShort := s.withFullHistories(); err == nil && wasShort && !v.interpolatesAll() {
+		v, err = full.survey(ctx, v.params)
+	}
+	if err == nil {
+		s.memory.surveys = append(s.memory.surveys, v)
+	}
 	return v, err
 }
 
@@ -55,6 +78,14 @@ func (v *survey) interpolate(name string) *uncertainty.Interpolation {
 		return nil
 	}
 	return v.design.Interpolate(known)
+}
+
+// interpolatesAll reports whether all targets have an interpolation that needs no note.
+func (v *survey) interpolatesAll() bool {
+	return !slices.ContainsFunc(v.names, func(name string) bool {
+		in := v.interpolate(name)
+		return in == nil || in.Error > roughError
+	})
 }
 
 // targets returns the named target for each of uncertainty.Choices. If its prices have ranges, that takes a compilation

@@ -157,6 +157,21 @@ func (l *FixList) rate(ctx context.Context, fix *model.Improvement) bool {
 	return err == nil
 }
 
+// simulateAhead uses idle cores for the fixes that rate is likely to get next, if it will simulate them.
+func (l *FixList) simulateAhead(ctx context.Context, fixes []model.Improvement) {
+	if down, _ := l.Find(model.Unavailability); down.Method != model.Simulated {
+		return
+	}
+	if _, err := l.rater.Unchanged(ctx, l.Target.Name); err != nil { // It may use the solver, so it must come first.
+		return
+	}
+	l.rater.SimulateAhead(ctx, len(fixes), func(ctx context.Context, i int) {
+		if edits := fixes[i].Edits; edits != nil {
+			_, _ = l.rater.Simulate(ctx, Change{Edits: edits, Target: l.Target.Name, Task: fixTrial}) // rate handles an error
+		}
+	})
+}
+
 // explainableSystem returns the system without tolerated outages, minimum outage lengths, opening hours and weekly
 // traffic. The solver cannot attribute downtime to components in a model that has these. If there are none, it returns
 // whole.

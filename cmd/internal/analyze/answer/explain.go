@@ -265,7 +265,7 @@ func (e Engines) explainRest(
 		found.updateNotes(nil, evaluated.Notes)
 		return nil
 	}
-	outlines, err := e.Outline(ctx, sys, q)
+	outlines, err := e.outlineRest(ctx, sys, q, found.List)
 	if err != nil && (!IsLimit(err) || found.List == nil && !q.CutsOnly) {
 		return err
 	}
@@ -290,6 +290,27 @@ func (e Engines) explainRest(
 		return e.addDistributions(ctx, sys, q.Question, found)
 	}
 	return nil
+}
+
+// outlineRest is Outline for targets of which the solver has explained some. Those have their cut sets already, and get
+// an empty outline unless fixes are wanted.
+func (e Engines) outlineRest(
+	ctx context.Context, sys *model.System, q ExplainQuestion, explained []model.Explanation,
+) (outlines []model.Explanation, err error) {
+	var rest []string
+	for _, name := range q.Targets {
+		if x := explanationOf(explained, name); x != nil && !q.Fixes {
+			outlines = append(outlines, model.Explanation{Result: model.Result{Target: x.Target}})
+		} else {
+			rest = append(rest, name)
+		}
+	}
+	if rest == nil {
+		return outlines, nil
+	}
+	q.Targets = rest
+	more, err := e.Outline(ctx, sys, q)
+	return append(outlines, more...), err
 }
 
 // setResult stores r in x.Result, and its unavailability in x.Down. x.Down is NaN if r has no unavailability.

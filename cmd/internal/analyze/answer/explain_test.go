@@ -167,6 +167,7 @@ func TestInterruptKeepsFixes(t *testing.T) {
 	q := askForFixes(t, usual, busyCrew)
 	x := simulatedExplanation(t, usual.WhileTyping(), q) // leaves the fixes unrated
 	q.Rater = usual.NewRater(q.Rater.System, &interruptingText{Text: q.Rater.Text, cancel: cancel})
+	q.Rater.Engines.Workers = 1 // More would rate both fixes at once.
 	completeFixes(ctx, &x, q)
 	if rated := len(x.Improvements) + len(x.Softenings); rated != 1 || x.Untried == 0 || x.Budget == nil {
 		t.Errorf("got %d fixes, an untried share of %g and the causes %v", rated, x.Untried, x.Budget)

@@ -9,7 +9,7 @@ import (
 
 // This file confirms results by simulation. For some models, the solver has only an approximation of unknown error. The
 // search uses it because it is fast and ranks changes well enough. But it can be off by a factor of three, so every
-// result that a plan reports or relies on is simulated.
+// result that a plan reports or relies on is simulated. The same goes for the results of short histories.
 
 // confirm returns the simulated unavailability of the planner's target with the chosen changes.
 func (p *planner) confirm(chosen set) (model.Value, error) {

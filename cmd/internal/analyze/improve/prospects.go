@@ -21,6 +21,8 @@ type prospect struct {
 	gain   float64
 	rating *score // with the steps so far and this change; nil if that has not been simulated
 	harms  bool   // its last rating was clearly worse than that without it
+
+	isScreened bool // gain comes from a short history with the steps so far
 }
 
 // findProspects fills s.prospects with the candidates for a goal that followsDowntime, the most promising first. It also

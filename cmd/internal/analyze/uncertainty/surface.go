@@ -4,6 +4,8 @@ import (
 	"math"
 	"slices"
 
+	"gonum.org/v1/gonum/floats"
+
 	"nines/model"
 )
 
@@ -26,7 +28,11 @@ const floorShare = 1e-4
 // fit returns the surface through the results for the medians and the ends.
 func (d *Design) fit(known []model.Result) surface {
 	s := surface{floor: floorShare * unavailability(&known[0]).Value}
-	for _, amounts := range byCause(known[:d.firstCheck()]) {
+	causes := byCause(known[:d.firstCheck()])
+	if unavailability(&known[0]).Method == model.Simulated {
+		causes = joinMinor(causes, known)
+	}
+	for _, amounts := range causes {
 		c := causeSurface{atMedians: math.Log(amounts[0] + s.floor)}
 		for k := range d.params {
 			low, high := d.Ends(k)
@@ -75,6 +81,27 @@ func byCause(results []model.Result) (amounts [][]float64) {
 		}
 	}
 	return amounts
+}
+
+// minorShare is the share of the downtime below which a simulated cause is mostly noise. It was chosen, not derived.
+const minorShare = 0.05
+
+// joinMinor merges the causes from byCause that are minor in all results. The noise of such a cause would look like an
+// effect of every param, and these effects would multiply in the corners.
+func joinMinor(causes [][]float64, results []model.Result) (major [][]float64) {
+	minor := make([]float64, len(causes[0]))
+	for _, amounts := range causes {
+		isMajor := false
+		for i, amount := range amounts {
+			isMajor = isMajor || amount >= minorShare*unavailability(&results[i]).Value
+		}
+		if isMajor {
+			major = append(major, amounts)
+		} else {
+			floats.Add(minor, amounts)
+		}
+	}
+	return append(major, minor)
 }
 
 func unavailability(r *model.Result) model.Value {

@@ -7,6 +7,7 @@
 package uncertainty
 
 import (
+	"cmp"
 	"math"
 	"math/rand/v2"
 	"slices"
@@ -71,6 +72,19 @@ func Choices(params []string) []Choice {
 		}
 	}
 	return all
+}
+
+// Tails returns the choices in which some param has its lowest or its highest value of all Choices.
+func Tails(params []string) (tails []Choice) {
+	all := Choices(params)
+	if all == nil {
+		return nil
+	}
+	for _, name := range params {
+		byQuantile := func(a, b Choice) int { return cmp.Compare(a[name], b[name]) }
+		tails = append(tails, slices.MinFunc(all, byQuantile), slices.MaxFunc(all, byQuantile))
+	}
+	return tails
 }
 
 // Spread gives each value of r that has no Range yet the 5th and 95th percentiles of that value across samples. These

@@ -29,7 +29,7 @@ func Scenarios(ctx context.Context, a *analyze.Analyzer, scenarios []*analyze.An
 		return nil, err
 	}
 	for _, s := range append([]*analyze.Analyzer{a}, scenarios...) {
-		found, err := s.Results(ctx, analyze.Question{Targets: s.Targets})
+		found, err := s.Results(ctx, s.ScenarioQuestion())
 		if err != nil {
 			return nil, err
 		}

@@ -135,6 +135,24 @@ func (c *Check) assumptions() string {
 	return fixAssumptions(list...)
 }
 
+const suggestPlan = "nines improve looks for a combination of changes that meets the SLO."
+
+// needsPlan reports whether `nines improve` may do better for a missed SLO than a single fix, which is not enough or
+// takes a second provider.
+func (c Check) needsPlan() bool {
+	return slices.ContainsFunc(c.Requirements, func(r requirement) bool {
+		if r.Status != model.Fail || !strings.HasSuffix(r.File, ".nines") {
+			return false
+		}
+		isWindowed := r.Limit != nil
+		if r.Fix == nil {
+			return isWindowed && r.Remedy == nil
+		}
+		_, isSLO := r.errorBudget(nil)
+		return (isSLO || isWindowed) && (!r.Fix.Enough || r.Fix.Fallback) && r.Fix.Undecided == "" && r.Together == nil
+	})
+}
+
 // simulatedLabel marks a simulated value in a table that also has calculated values. The "±" is not enough of a mark,
 // because a value with an asymmetric interval is printed without it.
 const simulatedLabel = " (simulated)"
@@ -200,6 +218,9 @@ func (c *Checks) text(style layout.Style) string {
 	if len(c.Reports) > 0 && t.invalidModels == 0 && t.Total() == 0 {
 		layout.NextStep("add a requirement, such as `require NAME.availability >= 99.9%`.").WriteText(&b, style)
 	}
+	if slices.ContainsFunc(c.Reports, Check.needsPlan) {
+		layout.NextStep(suggestPlan).WriteText(&b, style)
+	}
 	b.WriteString("\n")
 	style.WriteParagraph(&b, "", c.summary(), style.SymbolColor(layout.StatusSymbol(c.status()), t.AtRisk > 0))
 	return b.String()
@@ -234,6 +255,9 @@ func (c *Checks) markdown() string {
 		}
 		if text := m.assumptions(); text != "" {
 			fmt.Fprintf(&b, "\n%s\n", layout.EscapeMarkdown(text))
+		}
+		if m.needsPlan() {
+			fmt.Fprintf(&b, "\nNext: %s\n", suggestPlan)
 		}
 		layout.Notes(m.withPlaces(m.verdictNotes())).WriteMarkdown(&b)
 	}

@@ -148,11 +148,12 @@ func (v *pageData) providersMatterMost() bool {
 }
 
 // stepsToMeet says which changes are known to meet a missed SLO of the leading service, or returns "". They are the fix
-// in the row of the SLO or, if that is not enough, the steps of its plan.
+// in the row of the SLO or, if that is not enough or takes a needless second provider, the steps of its plan.
 func (v *pageData) stepsToMeet(slo *requirement) string {
 	const maxSteps = 3
 	plan := v.planFor(slo)
-	if f := slo.Fix; f != nil && f.Enough {
+	hasOwnPlan := plan != nil && !summary.PlanNeedsProvider(plan)
+	if f := slo.Fix; f != nil && f.Enough && !(f.Fallback && hasOwnPlan) {
 		return f.advice() + "." + providerRemark(f.Fallback, plan)
 	}
 	if plan == nil {

@@ -1,0 +1,150 @@
+package analyze
+
+import (
+	"fmt"
+	"strings"
+	"testing"
+
+	"nines/cmd/internal/analyze/answer"
+	"nines/cmd/internal/input/load"
+	"nines/model"
+)
+
+// These tests count the work of operations, which should calculate only what their callers show.
+
+// sampleCounter counts the compilations for samples of the params.
+type sampleCounter struct {
+	silent
+	samples int
+}
+
+func (c *sampleCounter) BeginBatch(all int) (func(int), func()) {
+	c.samples += all
+	return c.silent.BeginBatch(all)
+}
+
+func countSamples(a *Analyzer) *sampleCounter {
+	counter := &sampleCounter{}
+	a.Observer = counter
+	return counter
+}
+
+// TestUnaffectedRequirement checks that a requirement gets all samples only if a param affects it, even if that takes
+// a value far outside its range.
+func TestUnaffectedRequirement(t *testing.T) {
+	const text = `param life = 2y (1y to 8y)
+		domain region[2] { fails every life repair 4h }
+		component pg { fails every 90d repair 30m }
+		standby db { pg x 2 in region hot switch 2m lag %s }
+		service app { needs db }
+		require db.rpo <= 1m`
+	a := analyzerOf(t, load.Stdin, fmt.Sprintf(text, "5s"))
+	counter := countSamples(a)
+	c, err := a.Check(t.Context(), CheckOptions{})
+	if err != nil {
+		t.Fatal(err)
+	}
+	if v := c.Verdicts[0]; v.Cases == nil || *v.Cases != 1 || counter.samples > 10 {
+		t.Errorf("got the verdict %+v from %d samples", v, counter.samples)
+	}
+
+	a = analyzerOf(t, load.Stdin, fmt.Sprintf(text, "max(5s, (life - 10y) / 1000)"))
+	open := &chance{verdict: &model.Verdict{Requirement: &a.System.Requirements[0]}}
+	if (sampler{Analyzer: a}).settleUnaffected(t.Context(), []*chance{open}) == nil {
+		t.Error("the effect of the param in its tail is ignored")
+	}
+}
+
+// TestOneShortSurvey checks that the chances and the likely range of a simulated service share their short histories.
+func TestOneShortSurvey(t *testing.T) {
+	a := simulatedShop(t)
+	counter := countSamples(a)
+	c, err := a.Check(t.Context(), CheckOptions{DecideOptions: DecideOptions{NoFixes: true}})
+	if err != nil {
+		t.Fatal(err)
+	}
+	r := copyResults(a.knownResults(), nil)[0]
+	a.AddRange(t.Context(), &r)
+	down, _ := r.Find(model.Unavailability)
+	const designSize = 11 // for two params
+	if c.Verdicts[0].Cases == nil || down.Range == nil || counter.samples != designSize {
+		t.Fatalf("got %+v and the range %v from %d samples", c.Verdicts[0], down.Range, counter.samples)
+	}
+	if !a.memory.surveys[0].baseline.IsShort() {
+		t.Error("the samples have full histories")
+	}
+}
+
+func TestOneFix(t *testing.T) {
+	const text = `component pg { fails every 100d repair 2h }
+		component mq { fails every 100d repair 1h }
+		service app { needs pg, mq }
+		slo app 99.99%`
+	steps := map[bool]int64{}
+	for _, oneFix := range []bool{false, true} {
+		ctx, spent := answer.Metered(t.Context())
+		d, err := analyzerOf(t, load.Stdin, text).Decide(ctx, DecideOptions{OneFix: oneFix})
+		if err != nil {
+			t.Fatal(err)
+		}
+		if v := d.Verdicts[0]; v.Remedy == nil || v.Remedy.Subject.Name != "pg" || (v.Together == nil) != oneFix {
+			t.Errorf("OneFix %v: got %+v", oneFix, v)
+		}
+		steps[oneFix] = spent()
+	}
+	if steps[true] >= steps[false] {
+		t.Errorf("one fix takes %d steps, and the plan %d", steps[true], steps[false])
+	}
+}
+
+// TestScenariosSkipTimeToFailure checks that scenarios get a time to failure only if a requirement needs it.
+func TestScenariosSkipTimeToFailure(t *testing.T) {
+	const text = `param fix = 1h
+		scenario slow { fix = 2h }
+		component db { fails every 30d repair fix }
+		service shop { runs db x 2 }
+		`
+	for requirement, want := range map[string]bool{"slo shop 99%": false, "require shop.mttf >= 1d": true} {
+		a := analyzerOf(t, load.Stdin, text+requirement)
+		slow := a.InScenario(t.Context(), "slow")
+		if _, err := a.CompareScenarios(t.Context(), []*Analyzer{slow}, nil); err != nil {
+			t.Fatal(err)
+		}
+		results := slow.knownResults()
+		if _, got := results[0].Find(model.MTTF); got != want || len(results) != 1 {
+			t.Errorf("%s: got %+v", requirement, results)
+		}
+	}
+}
+
+// TestPlansOnAnyCores checks that simulated plans do not depend on the number of cores. Five cores search for both goals
+// side by side, and simulate changes ahead.
+func TestPlansOnAnyCores(t *testing.T) {
+	const text = `component db { fails every 10d repair 1h }
+		component lb { fails every 20d repair 1h }
+		service api { needs db }
+		service shop { needs api, lb }
+		slo api 99.7%
+		slo shop 99.7%`
+	plansOn := func(workers int) string {
+		a := analyzerOf(t, load.Stdin, text)
+		a.Workers = workers
+		improved, err := a.Improve(answer.WithoutSolver(t.Context()), ImproveOptions{})
+		if err != nil {
+			t.Fatal(err)
+		}
+		var b strings.Builder
+		for _, plan := range improved.Plans {
+			if !plan.Reached || plan.After.Method != model.Simulated {
+				t.Errorf("got %+v, want a simulated plan that reaches its goal", plan)
+			}
+			for _, step := range plan.Steps {
+				fmt.Fprintln(&b, plan.Target.Name, step.Improvement, step.SavedLow, step.SavedHigh, plan.After.Bounds())
+			}
+		}
+		return b.String()
+	}
+	if one, five := plansOn(1), plansOn(5); one != five {
+		t.Errorf("got\n%son five cores, and\n%son one", five, one)
+	}
+}
