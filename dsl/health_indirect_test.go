@@ -1,6 +1,7 @@
 package dsl_test
 
 import (
+	"fmt"
 	"math"
 	"slices"
 	"testing"
@@ -49,7 +50,7 @@ func TestCheckSeesDomains(t *testing.T) {
 		pod + hangs + pool + "standby db { pod x 2 in host detect 5s }\nsystem other = db":                                               hung,
 		pod + crash + pool + "standby db { pod x 2 in host detect 5s }\nsystem other = db":                                               crashed,
 		pod + crash + pool + "service other { runs pod x 3 in host }":                                                                    crashed,
-		pod + "domain host[3] { hangs every 50d for 1m  fails every 5d repair 30m }\n" + pool + "service other { runs pod x 3 in host }": crashed + 60/(50*inDays),
+		pod + "domain host[3] { hangs every 50d for 1m  fails every 5d repair 30m }\n" + pool + "service other { runs pod x 3 in host }": crashed + lostTime(60, 50, 60)/(50*inDays),
 		pod + crash + pool + "service other { needs 2 of host }":                                                                         crashed,
 		pod + "domain rack[3] { hangs every 5d for 30m }\ndomain host[3] in rack { never fails }\n" + pool:                               hung,
 		pod + "domain host[3] { fails silent every 5d detect fixed(20m) repair 10m }\n" + pool:                                           55 / cycle,
@@ -106,23 +107,51 @@ func TestStandbySeesHangs(t *testing.T) {
 	}
 }
 
-// TestDifferentDetectionIsReported checks that groups get a note if they cannot all have their own detection time.
+// TestDifferentDetectionIsReported checks that a group gets a note only if it cannot have its own detection time.
 func TestDifferentDetectionIsReported(t *testing.T) {
 	const common = `
-domain host[3] { hangs every 5d for 30m }
+domain host[3] { hangs every 5d for 3h }
 component pod { fails every 100y repair 1s }
+component vm[3] in host { fails every 100y repair 1s }
+service app { runs pod }
 service s { runs pod x 3 in host health check every 10s fall 3 }
 `
-	for other, want := range map[string]bool{
-		"runs pod x 3 in host":                               true,
-		"runs pod x 3 in host health check every 1s fall 3":  true,
-		"runs pod x 3 in host health check every 10s fall 3": false,
-		"runs pod x 3 in host[1]":                            false,
-		"needs 2 of host":                                    false,
+	for others, want := range map[string]bool{
+		"service other { runs pod x 3 in host }":                               false,
+		"service other { runs pod x 3 in host health check every 1s fall 3 }":  false,
+		"service other { runs pod x 3 in host health check every 10s fall 3 }": false,
+		"service other { runs pod x 3 in host[1] }":                            false,
+		"service other { needs 2 of host }":                                    false,
+		"standby a { app x 2 in host detect 1m }":                              false,
+
+		"standby a { app x 2 in host detect 1m }\nstandby b { app x 2 in host }":                            true,
+		"pool a { vm health check every 9s timeout 1s fall 2 }\npool b { vm health check every 9s fall 2 }": true,
 	} {
-		_, diagnostics := dsl.Load("m.nines", []byte(common+"service other { "+other+" }"), dsl.Options{})
+		_, diagnostics := dsl.Load("m.nines", []byte(common+others), dsl.Options{})
 		if got := slices.ContainsFunc(diagnostics, func(d model.Diagnostic) bool { return d.Code == "N342" }); got != want {
-			t.Errorf("%s: got %v, want a note: %v", other, diagnostics, want)
+			t.Errorf("%s: got %v, want a note: %v", others, diagnostics, want)
+		}
+	}
+}
+
+// TestObserversRunOut checks that the groups beyond the last observer share it, and are marked if it is slower than
+// their own settings.
+func TestObserversRunOut(t *testing.T) {
+	const own = int(model.Monitoring) - 1
+	text := "domain zone[2] { fails every 1y repair fixed(9h) }\ncomponent vm { never fails }\n"
+	for i := range own + 1 {
+		text += fmt.Sprintf("service s%d { runs vm x 2 in zone health check every %ds fall 1 }\n", i, i+1)
+		if i < own-1 {
+			continue
+		}
+		sys, diagnostics := dsl.Load("m.nines", []byte(text), dsl.Options{})
+		if sys == nil {
+			t.Fatal(diagnostics)
+		}
+		for k, target := range sys.Targets {
+			if want := i == own && k == own-1; target.Approximated != want {
+				t.Errorf("With %d settings, %s is approximated: %t", i+1, target.Name, target.Approximated)
+			}
 		}
 	}
 }

@@ -1,6 +1,7 @@
 package model
 
 import (
+	"cmp"
 	"math"
 	"math/rand/v2"
 
@@ -249,8 +250,13 @@ func (p *Part) DeclaredModes() []Mode {
 	return p.Modes
 }
 
-// HealthSettings returns the settings of the pool or standby that watches the part, or nil if there are none.
-func (p *Part) HealthSettings() *Health { return p.Health }
+// HealthSettings returns the settings that all users of the part see, or nil if there are none. See also HealthFor.
+func (p *Part) HealthSettings() *Health {
+	if len(p.Watches) == 1 && p.Watches[0].By == Monitoring {
+		return cmp.Or(p.Watches[0].Health, p.Health)
+	}
+	return p.Health
+}
 
 // CanHang reports whether the part was declared with a failure in which it looks alive but answers nothing.
 func (p *Part) CanHang() bool {

@@ -101,9 +101,11 @@ func (p *Part) describeFailureStep(from, to int) string {
 		text = "cannot start"
 	case p.Automaton.awaitsReadmission(to):
 		text = "is repaired, and waits for readmission"
-	case s.Condition == Down && from != upState: // it had already failed, without being detected
+	case from != upState && p.Modes[s.Mode].Phases != nil && s.Unaware()&p.watchers() != 0:
+		text = "is detected as failed by some groups"
+	case from != upState: // it had already failed, without being detected
 		text = "is detected as failed"
-	case s.Condition == Down && kind.Hidden(): // a failure that is normally hidden, but is detected at once
+	case s.SeenBy(Monitoring) == Down && kind.Hidden(): // a failure that is normally hidden, but is detected at once
 		text = FailStop.Info().Does
 	}
 	if len(s.Clocks) == 0 { // nothing can end this state

@@ -250,7 +250,7 @@ func outagesOfStack(sys *model.System, stack int) (all []roughOutage) {
 				continue
 			}
 			o := roughOutage{rate: 1 / m.Every.Mean(), meanLength: m.Repair.Mean()}
-			if redundant[part] && !m.Kind.Hidden() {
+			if redundant[part] && !m.MayGoUnnoticed() {
 				masked = append(masked, o)
 				anotherDown += o.rate * o.meanLength
 			} else {

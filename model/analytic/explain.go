@@ -216,6 +216,7 @@ func (j job) explanations(
 	if err != nil {
 		return nil, nil, err
 	}
+	sys = sys.ObservedBy(targets...)
 	opts.Limits = j.Limits
 	opts.Evaluate = evaluateOne
 	if !sys.Timeless() { // it depends on the length of outages or on the time of the week
@@ -287,6 +288,7 @@ func Outline(ctx context.Context, sys *model.System, opts ExplainOptions) ([]mod
 	if err != nil {
 		return nil, err
 	}
+	sys = sys.ObservedBy(targets...)
 	settings := opts.settings()
 	settings.Limits = j.Limits
 	outlines, err := explain.Outline(j.ctx, sys, targets, j.At, settings)

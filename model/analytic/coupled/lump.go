@@ -306,7 +306,7 @@ func describeModes(c *model.Coupled, i int) string {
 		if c.Ties[i].Crew != model.None && modes[k].NeedsRepairer() {
 			fmt.Fprintf(&b, " mode %d waits", k)
 		}
-		if modes[k].Crash {
+		if modes[k].HidesCrash() {
 			fmt.Fprintf(&b, " mode %d crashes", k)
 		}
 	}

@@ -237,6 +237,9 @@ func (f *symmetryFinder) describe(part int) string {
 	// The signature is only compared, so the words between the values are just separators.
 	fmt.Fprintf(&b, "%#v for %v at %d of %v %s from %q",
 		p.Automaton, p.Capacity, domain, causes, f.coupling(part), f.references[part])
+	if p.Observer != 0 {
+		fmt.Fprintf(&b, " seen by %d", p.Observer)
+	}
 	if p.Static != nil {
 		fmt.Fprintf(&b, " static %v", *p.Static)
 	}

@@ -240,7 +240,7 @@ func (c *Chain) repairTime(part int) float64 {
 		for _, clock := range s.Clocks {
 			stay = min(stay, maxResidualMean(clock.Law))
 		}
-		if s.Condition.Hidden() { // an undetected failure
+		if s.Unaware() != 0 { // an undetected failure
 			if inspection := p.Modes[s.Mode].Inspection; inspection != nil {
 				stay = inspection.Every // at worst it fails right after an inspection
 			}

@@ -61,7 +61,11 @@ func TestEveryFieldChangesFingerprint(t *testing.T) {
 		system both = x else y
 		service spare { capacity 50 rps needs a[2] }
 		service overflowing { demand 60 rps needs a[1] else spare }
-		maintenance m { takes x, y every 1w for 1h }`)))
+		maintenance m { takes x, y every 1w for 1h }`)), load(t, []byte(`
+		domain zone[2] { fails every 1y repair 1h }
+		component vm { never fails }
+		service checked { runs vm x 2 in zone health check every 5s fall 2 }
+		service direct { needs zone[1] }`)))
 
 	counts := map[string]bool{"System.allDelays": true} // fingerprints always include all delays
 	for _, sys := range samples {

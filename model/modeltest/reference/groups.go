@@ -90,14 +90,16 @@ func (in *Interpreter) partOf(k int, member uint8) int {
 // condition returns the condition of a member of the group of slot k, including the effect of its domains. Only
 // the route of a pool waits for a health check to notice a crash.
 func (in *Interpreter) condition(s *state, k int, member uint8) model.Condition {
-	conditions := in.conditions(s)
+	seen := model.Snapshot{Conditions: in.conditions(s), Splits: in.splits(s)}
 	isRoute := strings.HasPrefix(in.group(k).Name, model.RoutingPrefix)
-	for i, c := range conditions {
-		if c == model.Lost && !isRoute && in.sys.Parts[i].Modes[s.parts[i].mode].Crash {
-			conditions[i] = model.Down
+	for i, c := range seen.Conditions {
+		if (c == model.Lost || s.parts[i].phase > 0) && !isRoute && in.hasCrashed(s, i) {
+			seen.Conditions[i] = model.Down
+			seen.Splits[i] = model.Split{}
 		}
 	}
-	return in.sys.Effective(conditions, nil)[in.partOf(k, member)]
+	part := in.partOf(k, member)
+	return in.sys.SeenBy(&seen, part, in.sys.Parts[part].Observer)
 }
 
 // standbysOf lists the nodes of the standbys that part i is a member of.
@@ -277,9 +279,18 @@ func (in *Interpreter) promote(s *state, k int, after uint8) {
 }
 
 // reactToDetection handles the detection of a hidden failure of part i. It begins a failover in each standby whose
-// active member is that part, or is inside it if the part is a failure domain.
-func (in *Interpreter) reactToDetection(s *state, i int) {
+// active member is that part, or is inside it if the part is a failure domain. The standby must have noticed the failure
+// between before and s.
+func (in *Interpreter) reactToDetection(before, s *state, i int) {
+	if in.hasCrashed(s, i) { // a standby has its own detection time for a crash that a health check has hidden
+		return
+	}
 	for k, sl := range in.slotsIn(s) {
+		o := in.sys.Parts[in.partOf(k, sl.member)].Observer
+		seesDown := func(s *state) bool { return in.splits(s)[i].Apply(s.parts[i].condition, o) == model.Down }
+		if seesDown(before) || !seesDown(s) {
+			continue
+		}
 		hasNotReacted := sl.phase == active || sl.phase == noticing
 		if in.isStandby(k) && hasNotReacted && in.liesIn(in.partOf(k, sl.member), i) {
 			in.promote(s, k, sl.member)

@@ -27,6 +27,7 @@ type state struct {
 type part struct {
 	condition model.Condition // its own condition, without the effect of its domains
 	mode      uint8           // the failure mode that it is in
+	phase uint8 // its position in the Phases of that mode, from 1; 0 if it is in none
 	turn      uint8           // its position in the queue of its crew, from 1; 0 if it is not queued
 	lostData  uint8           // bit c is set if this failure has destroyed the data on the part Interpreter.copies[c]
 	waits     bool            // it has recovered, but waits for a start dependency
@@ -118,6 +119,9 @@ func (in *Interpreter) fail(s state, i, mode int, rate float64, to emit) {
 	m := &in.sys.Parts[i].Modes[mode]
 	s.parts[i] = part{condition: model.Down, mode: uint8(mode)}
 	switch {
+	case m.Phases != nil:
+		s.parts[i].condition = m.Phases[0].Condition
+		s.parts[i].phase = 1
 	case m.Kind == model.FailSilent && mean(m.Detect) > 0:
 		s.parts[i].condition = model.Lost // failed, but not yet detected
 	case m.Kind == model.FailByzantine && mean(m.Detect) > 0:
@@ -180,12 +184,22 @@ func (in *Interpreter) emitRecovery(s state, i int, to emit) {
 	m := &in.sys.Parts[i].Modes[p.mode]
 	crew := in.crewOf(i)
 	waitsForCrew := p.turn > 0 && int(p.turn) > crew.Size // only the first crew.Size in the queue get repairs
+	before := s
 	switch {
+	case p.phase > 0:
+		rate := 1 / m.Phases[p.phase-1].Lasts.Mean()
+		if int(p.phase) < len(m.Phases) {
+			p.condition = m.Phases[p.phase].Condition
+			p.phase++
+		} else {
+			p.condition = model.Down
+			p.phase = 0
+		}
+		in.reactToDetection(&before, &s, i)
+		to(s, rate)
 	case p.condition == model.Lost, p.condition == model.Wrong:
 		p.condition = model.Down
-		if !m.Crash { // a standby has its own detection time for a crash that a health check has hidden
-			in.reactToDetection(&s, i)
-		}
+		in.reactToDetection(&before, &s, i)
 		to(s, 1/m.Detect.Mean())
 	case p.condition == model.Stale: // repaired, but still catching up
 		*p = part{}
@@ -236,7 +250,7 @@ func (in *Interpreter) enqueue(s *state) {
 			modes := in.sys.Parts[i].Modes
 			isStatic := modes == nil
 			isQueued := p.turn != 0
-			if p.condition != model.Down || isQueued || isStatic {
+			if p.condition != model.Down || p.phase > 0 || isQueued || isStatic {
 				continue
 			}
 			if m := &modes[p.mode]; m.Repair != nil && m.Kind != model.FailRestart { // a restart needs no crew
@@ -287,10 +301,27 @@ func (in *Interpreter) conditions(s *state) []model.Condition {
 	return own
 }
 
+// splits returns, for each part, the observers that see it in another condition in s.
+func (in *Interpreter) splits(s *state) []model.Split {
+	splits := make([]model.Split, len(in.sys.Parts))
+	for i := range splits {
+		if p := s.parts[i]; p.phase > 0 && !p.waits {
+			splits[i] = in.sys.Parts[i].Modes[p.mode].Phases[p.phase-1].Split
+		}
+	}
+	return splits
+}
+
+// hasCrashed reports whether the failed part i has stopped in s, whoever may not have noticed that.
+func (in *Interpreter) hasCrashed(s *state, i int) bool {
+	m := &in.sys.Parts[i].Modes[s.parts[i].mode]
+	return m.Crash || m.Kind == model.FailStop || m.Kind == model.FailRestart
+}
+
 // snapshot converts s to the form that model.Evaluation takes: the own condition of each part, the numbers of live bad
 // deploys, and the active members and outcome of each group. A group has the worst outcome of any of its slots.
 func (in *Interpreter) snapshot(s *state) model.Snapshot {
-	snapshot := model.Snapshot{Conditions: in.conditions(s)}
+	snapshot := model.Snapshot{Conditions: in.conditions(s), Splits: in.splits(s)}
 	for _, n := range s.liveDeploys[:len(in.sys.Deploys)] {
 		snapshot.Live = append(snapshot.Live, int(n))
 	}

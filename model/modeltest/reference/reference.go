@@ -210,6 +210,9 @@ func (in *Interpreter) allLaws() []dist.Law {
 	for _, p := range in.sys.Parts {
 		for _, m := range p.Modes {
 			laws = append(laws, m.Every, m.Detect, m.Repair, m.Resync)
+			for _, phase := range m.Phases {
+				laws = append(laws, phase.Lasts)
+			}
 		}
 	}
 	for _, shock := range in.sys.Shocks {

@@ -284,7 +284,7 @@ func (x *Process) syncStructure() {
 				ev.SetLiveDeploys(int(spec.Deploys), r.countLiveDeploys(joint))
 			case isSingleComponent:
 				// Identical components share r, so only spec says which component this is.
-				ev.SetPart(int(spec.Part), r.soleCondition(joint))
+				ev.PublishPart(int(spec.Part), r.Set, joint, 0)
 			default: // interacting components, with their groups, such as standbys
 				groupState := joint
 				if i == unannouncedEvaluator { // it sees the groups as they would be without announced maintenance

@@ -28,7 +28,8 @@ func Extract(sys *model.System, targets []int) *Subsystem {
 		r.add(sys.Targets[t].Node)
 		own = append(own, sys.Targets[t])
 	}
-	return &Subsystem{Sys: sys.Extract(indices(r.parts), indices(r.nodes), own), Targets: targets, Effort: math.Inf(1)}
+	sys = sys.Extract(indices(r.parts), indices(r.nodes), own)
+	return &Subsystem{Sys: sys.ObservedBy(sys.Targets...), Targets: targets, Effort: math.Inf(1)}
 }
 
 // indices returns the indexes of the true elements of all.

@@ -360,6 +360,10 @@ func fixTimes(sys *model.System) {
 	for i := range sys.Parts {
 		editModes(&sys.Parts[i], func(m *model.Mode) {
 			m.Detect = asFixed(m.Detect)
+			m.Phases = slices.Clone(m.Phases)
+			for k := range m.Phases {
+				m.Phases[k].Lasts = asFixed(m.Phases[k].Lasts)
+			}
 			m.Repair = asFixed(m.Repair)
 			m.Resync = asFixed(m.Resync) // the time to catch up after a restart
 		})

@@ -104,6 +104,8 @@ type scriptedFailure struct {
 	health   *model.Health // the health check, ejection and timeouts that apply; may be nil
 	detector *detector     // draws the detection times, if the mode is silent or byzantine
 
+	phased *phasedFailure // set instead of health if groups notice the failure at different times
+
 	// The replay adds two modes to the part, through which it triggers this failure. These are their indexes.
 	detectedMode int // the failure is detected at once
 	hiddenMode   int // the failure is undetected at first
@@ -140,7 +142,15 @@ func drawFailure(all []scriptedFailure, random *rand.Rand) *scriptedFailure {
 // stillRemoved is 0 if the part is in service when the fault begins. If an earlier fault still keeps it out of
 // service, stillRemoved is the time until it would have returned.
 func (f *scriptedFailure) respond(duration, stillRemoved float64, random *rand.Rand) (undetected, down float64) {
-	fault := model.MemberFault{Duration: duration, Removed: stillRemoved}
+	fault := f.drawFault(duration, random)
+	fault.Removed = stillRemoved
+	// Respond applies the health check and timeouts, which decide when the part is taken out and put back.
+	return f.health.Respond(fault, random)
+}
+
+// drawFault returns a fault of the given duration. If it is silent, it draws when it is detected without any group.
+func (f *scriptedFailure) drawFault(duration float64, random *rand.Rand) model.MemberFault {
+	fault := model.MemberFault{Duration: duration}
 	switch {
 	case f.declared.Kind == model.FailHang:
 		fault.Hang = true
@@ -148,6 +158,5 @@ func (f *scriptedFailure) respond(duration, stillRemoved float64, random *rand.R
 		fault.Silent = true
 		fault.Noticed = f.detector.draw(duration, random)
 	}
-	// Respond applies the health check and timeouts, which decide when the part is taken out and put back.
-	return f.health.Respond(fault, random)
+	return fault
 }

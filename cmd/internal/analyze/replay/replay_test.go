@@ -85,6 +85,8 @@ const components = "component a, b, c { fails every 30d repair 1h }\n"
 func TestDowntime(t *testing.T) {
 	const standby = "standby db { a, b detect fixed(2s) switch fixed(3s) }\nservice s { needs db }"
 	const starts = "service s { runs a x 1 needs b to start }"
+	const zones = "domain zone[2] { fails every 1y repair 1h  hangs every 1e9y for 1h }\n"
+	const slowPool = "service slow { runs a x 2 in zone health check every 5m fall 3 }\n"
 	for _, c := range []struct {
 		name, source, rows string
 		want, tolerance    float64
@@ -167,6 +169,27 @@ func TestDowntime(t *testing.T) {
 		{"readmission", "service s { runs a x 1 health check every 10s fall 1 rise 3 }", "s.a,100,200", 125, 0.6},
 		{"prolonged removal", "service s { runs a x 1 health check every 10s fall 1 rise 3 }",
 			"s.a,100,200;s.a,210,300", 225, 0.6},
+
+		// Each group notices the loss of a zone in its own time. A pool with two members loses half of its requests.
+		{"another service's check", zones + slowPool + "service s { runs a x 2 in zone }", "zone[1],100,9000", 0, 0},
+		{"own check beside another", zones + slowPool + "service s { runs a x 2 in zone health check every 10s fall 3 }",
+			"zone[1],100,9000", 12.5, 0.3},
+		{"two checks", zones + slowPool + "service s { runs a x 2 in zone health check every 10s fall 3 needs slow }",
+			"zone[1],100,9000", 25*0.75 + 725*0.5, 9},
+		{"checks in either order", zones + "service wide { runs a x 2 in zone health check every 60s fall 1 }\n" +
+			"service narrow { runs a x 2 in zone health check every 10s fall 3 }\nservice s { needs wide or narrow }",
+			"zone[1],100,9000", 0.25 * (0.4*12 + 0.6*27), 0.45},
+		{"fault ends between checks", zones + slowPool + "service s { runs a x 2 in zone health check every 10s fall 3 needs slow }",
+			"zone[1],100,200", 25*0.75 + 75*0.5, 0.2},
+		{"hang that one pool never notices", zones + "service passive { runs a x 2 in zone }\n" +
+			"service s { runs a x 2 in zone health check every 10s fall 3 needs passive }",
+			"zone[1],100,1100,hang", 55*0.75 + 945*0.5, 0.2},
+		{"standby beside a check", zones + slowPool + "standby db { a x 2 in zone detect fixed(2s) switch fixed(3s) }\n" +
+			"service s { needs db or slow }", "zone[1],100,9000", 2.5, 0},
+		// The 89 trials each cost as much as the 2 s until the ejection.
+		{"ejection beside a standby", zones + "standby db { a x 2 in zone }\n" +
+			"service s { demand 1 rps runs a x 2 in zone eject for 100s timeout 1s needs db }", "zone[2],100,9100,stop", 90, 0},
+
 		{"deadline", "service s { runs a x 2 deadline 4s }", "s.a[1],0,10,hang", 3, 0},
 	} {
 		t.Run(c.name, func(t *testing.T) {

@@ -34,6 +34,10 @@ type episode struct {
 	// prolongs is the index of an earlier episode that still has the part out of service when this fault begins.
 	// It is model.None if there is no such episode.
 	prolongs int
+
+	// These are set if the failure has phases.
+	course course
+	mode   int // an index of the part's modes
 }
 
 // newScript returns a script, which turns the rows of the fault log of s into the steps of simulated runs. The runs
@@ -143,6 +147,12 @@ func (c *script) drawResponse(i int, random *rand.Rand) {
 		return
 	}
 	duration := e.end - e.start
+	if e.failure.phased != nil && e.site.part != model.None && c.ongoingRemoval(e) == model.None {
+		e.course, e.mode = e.failure.drawCourse(duration, random)
+		e.removedAt = e.start
+		e.returnsAt = e.end
+		return
+	}
 	if earlierIndex := c.ongoingRemoval(e); earlierIndex != model.None {
 		// An earlier episode still has the part out of service. Extend that episode to cover this fault.
 		earlier := &c.episodes[earlierIndex]
@@ -181,6 +191,10 @@ func (c *script) ongoingRemoval(e *episode) int {
 func (c *script) addSteps(e *episode) {
 	affectsTarget := e.site.part != model.None || e.site.deploys != model.None
 	if e.returnsAt <= e.start || !affectsTarget {
+		return
+	}
+	if e.failure != nil && e.failure.phased != nil {
+		c.addPhaseSteps(e)
 		return
 	}
 	step := montecarlo.Step{Part: e.site.part, Deploys: e.site.deploys}

@@ -23,6 +23,8 @@ type scriptedSystem struct {
 	log *faultLog
 	sys *model.System
 
+	observed *model.System // the model with only the phases that the target can see
+
 	sitesByRow [][]*site         // by row of the log: where its fault may happen; nil if the model lacks the row's name
 	siteByKey  map[siteKey]*site // the sites created so far
 	addedParts map[string]int    // the indexes of the parts that were added to the copy, by name
@@ -52,9 +54,11 @@ type siteKey struct {
 // row's fault may happen. The copy keeps only the hard dependencies of the target. It returns an error if a row has an
 // invalid mode.
 func newScriptedSystem(l *faultLog) (*scriptedSystem, error) {
+	observed := l.sys.ObservedBy(l.target)
 	s := &scriptedSystem{
 		log:           l,
-		sys:           l.sys.WithoutRandomFailures(),
+		observed:      observed,
+		sys:           observed.WithoutRandomFailures(),
 		siteByKey:     map[siteKey]*site{},
 		addedParts:    map[string]int{},
 		forcesRestart: partsThatForceRestarts(l.sys),
@@ -88,6 +92,7 @@ func (s *scriptedSystem) sitesOf(f fault) []*site {
 		if s.log.Failed {
 			break // the other replicas have the same error
 		}
+		s.addPhases(s.siteByKey[key], f.End-f.Start)
 		sites = append(sites, s.siteByKey[key])
 	}
 	return sites
@@ -129,7 +134,7 @@ func scriptedAutomaton(modes []model.Mode) model.Automaton {
 	recovery := model.Clock{Law: never, To: healthy} // a transition that only the script can trigger
 	a := model.NewAutomaton(modes)
 	for i := range a.States {
-		if state := &a.States[i]; state.Condition.Hidden() {
+		if state := &a.States[i]; state.Unaware() != 0 {
 			state.Clocks = append(state.Clocks, recovery)
 		}
 	}
@@ -149,7 +154,7 @@ func (s *scriptedSystem) newSite(m member, f fault) *site {
 	var health *model.Health
 	if m.part != model.None {
 		declared = s.log.sys.Parts[m.part].DeclaredModes()
-		health = s.log.sys.Parts[m.part].HealthSettings()
+		health = s.observed.Parts[m.part].HealthSettings()
 	}
 	modes := matchingModes(declared, f.Mode)
 	if modes == nil {
@@ -169,9 +174,13 @@ func (s *scriptedSystem) newSite(m member, f fault) *site {
 		}
 	}
 	part := s.partFor(m, f)
-	result := &site{name: s.sys.Parts[part].Name, evidence: evidenceOf(s.log.sys, part, modes)}
+	result := &site{name: s.sys.Parts[part].Name, part: part, evidence: evidenceOf(s.log.sys, part, modes)}
 	for _, mode := range modes {
-		result.failures = append(result.failures, s.addScriptedFailure(part, mode, health))
+		failure := s.addScriptedFailure(part, mode, health)
+		if part == m.part && s.observed.Parts[part].HasPhases() && mode.Kind != model.FailByzantine {
+			failure.phased = &phasedFailure{watched: &s.observed.Parts[part], modes: map[string]int{}, courses: map[string]course{}}
+		}
+		result.failures = append(result.failures, failure)
 	}
 	return result
 }

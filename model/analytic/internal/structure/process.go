@@ -129,7 +129,7 @@ func isPlainSpare(p *model.Part) bool {
 		return false
 	}
 	for _, state := range failed {
-		if state.Condition != model.Down || len(state.Clocks) > 0 {
+		if state.SeenBy(model.Monitoring) != model.Down || len(state.Clocks) > 0 {
 			return false
 		}
 	}

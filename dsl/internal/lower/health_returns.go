@@ -1,0 +1,160 @@
+package lower
+
+import (
+	"cmp"
+	"maps"
+	"math"
+	"slices"
+
+	"nines/model"
+)
+
+// If all users of a domain have the same settings, these also change how long its faults last: the group takes its
+// members back late, and a crew starts work when the group has noticed the failure. Otherwise a fault keeps its declared
+// length. This file marks the targets for which that can matter, and that would not lack it without other services.
+
+// littleChange is the relative change of a downtime that needs no mark.
+const littleChange = 0.01
+
+// noteUnappliedReturns reports the groups that lose a change to the length of the faults of a disputed part.
+func (l *Graph) noteUnappliedReturns(d watchedPart) {
+	p := &l.sys.Parts[d.part]
+	for _, w := range d.watchers {
+		if !hasEffect(w.health, p) || w.ofServices {
+			continue
+		}
+		n := &l.sys.Nodes[w.node]
+		written := l.HealthSettings[n.Health]
+		if written.Rise != (model.Pos{}) {
+			l.ReportAt("N342", written.Rise,
+				"`rise` does not apply after a failure of `%s`, whose other users see it recover at once.", p.Template).
+				Related(failurePos(p), "the failure").
+				Help(withoutOthers)
+		}
+		deviations := l.unappliedReturns(d, w)
+		if deviations == nil || !l.markTargetsOfOnly(w, d, deviations) || written.Rise != (model.Pos{}) {
+			continue
+		}
+		l.ReportAt("N342", written.Detection,
+			"This setting does not change how long a failure of `%s` lasts, because its other users have other settings.",
+			p.Template).
+			Related(failurePos(p), "the failure").
+			Help(withoutOthers).Approximates = true
+	}
+}
+
+// markTargetsOfOnly marks the targets above w that reach no watcher of the part with other settings. It reports whether
+// there are any.
+func (l *Graph) markTargetsOfOnly(w watcher, d watchedPart, deviations []deviation) (marked bool) {
+	p := &l.sys.Parts[d.part]
+	disagrees := map[int]bool{}
+	for _, other := range d.watchers {
+		disagrees[other.node] = disagrees[other.node] || !sameEffect(w.health, other.health, p)
+	}
+	reachesOthers := l.nodesAbove(func(node int) bool { return disagrees[node] })
+	reachesGroup := l.nodesAbove(func(node int) bool { return node == w.node })
+	for i := range l.sys.Targets {
+		if node := l.sys.Targets[i].Node; reachesGroup[node] && !reachesOthers[node] {
+			l.approximateBy(i, model.DeclaredLength, false, deviations)
+			marked = true
+		}
+	}
+	return marked
+}
+
+// unappliedReturns returns the deviations of a watcher for which the faults of a part keep their declared length. It
+// leaves out those that cannot change its downtime by more than littleChange.
+func (l *Graph) unappliedReturns(d watchedPart, w watcher) (all []deviation) {
+	p := &l.sys.Parts[d.part]
+	overlap := l.overlapNeeded(w, d.part)
+	for i, m := range p.DeclaredModes() {
+		if m.Repair == nil || m.Kind == model.FailByzantine || w.health.Standby && !m.Kind.Hidden() {
+			continue
+		}
+		longer := meanReadmission(w.health)
+		shorter := 0.0
+		if m.Shift != nil || d.crewed && m.NeedsRepairer() { // the repair would begin when the group notices the failure
+			longer += crashDelay(w.health)
+			shorter = meanOf(m.Detect)
+		}
+		for _, change := range []float64{longer, -shorter} {
+			share := math.Abs(change) / faultLength(m)
+			if math.Pow(1+share, float64(1+overlap.failures)) <= 1+littleChange {
+				continue
+			}
+			all = append(all, deviation{
+				fault:   fault{part: d.part, mode: i, pessimistic: change < 0},
+				node:    w.node,
+				member:  model.None,
+				seconds: math.Abs(change),
+				outage:  overlap.during(math.Abs(change), share),
+			})
+		}
+	}
+	return all
+}
+
+// meanReadmission returns the mean time for which a member stays removed after it has recovered. That happens at a random
+// moment between two probes or trial requests.
+func meanReadmission(h *model.Health) float64 {
+	longest := h.LongestReadmission()
+	return longest - min(longest, cmp.Or(h.Check.Every, longest))/2
+}
+
+// An overlap describes the further failures that a group needs, besides that of one part, in order to fail requests.
+type overlap struct {
+	failures int     // how many it needs at least
+	down     float64 // the sum of the unavailabilities of the parts that can have them
+	rate     float64 // the sum of their failure rates
+}
+
+// overlapNeeded returns the overlap with which a watcher fails requests after it has removed the members inside part.
+func (l *Graph) overlapNeeded(w watcher, part int) (x overlap) {
+	n := &l.sys.Nodes[w.node]
+	if !w.reroutes || n.Loads != nil { // it may lack capacity without any further failure
+		return x
+	}
+	lost := l.membersIn(w.node, part)
+	stops := map[int]int{} // by part: how many of the remaining members it takes down
+	for _, member := range l.memberComponents(n) {
+		if slices.Contains(lost, member) {
+			continue
+		}
+		for _, around := range l.sys.WithSurroundings(member) {
+			stops[around]++
+		}
+	}
+	mostStopped := 1
+	for _, around := range slices.Sorted(maps.Keys(stops)) {
+		if slices.Contains(l.sys.Enclosing(part), around) { // its failure stops the group anyway
+			continue
+		}
+		mostStopped = max(mostStopped, stops[around])
+		for _, m := range l.sys.Parts[around].DeclaredModes() {
+			x.down += (faultLength(m) + meanReadmission(w.health)) / m.Every.Mean()
+			x.rate += 1 / m.Every.Mean()
+		}
+		if static := l.sys.Parts[around].Static; static != nil {
+			x.down += static.Q
+		}
+	}
+	spare := len(n.Children) - len(lost) - max(n.K, 1)
+	x.failures = 1 + spare/mostStopped
+	x.down = min(1, x.down)
+	return x
+}
+
+// during returns the outage from a period of the given seconds, which is the given share of the fault's length.
+func (x overlap) during(seconds, share float64) outage {
+	chance := math.Pow(x.down, float64(x.failures))
+	begins := 0.0 // the probability that the last of the failures comes in the period
+	if x.failures > 0 {
+		begins = seconds * x.rate * math.Pow(x.down, float64(x.failures-1))
+	}
+	return func(limit float64) (longer, decided float64) {
+		if limit > 0 {
+			return chance, min(1, begins+chance*share)
+		}
+		return chance, min(1, begins)
+	}
+}

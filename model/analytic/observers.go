@@ -1,0 +1,71 @@
+package analytic
+
+import (
+	"math/bits"
+	"slices"
+
+	"nines/model"
+	"nines/model/analytic/internal/lists"
+	"nines/model/analytic/internal/result"
+	"nines/model/analytic/internal/structure"
+)
+
+// mostObserverGroups limits the separate evaluations of one system, each of which solves the shared parts again.
+const mostObserverGroups = 6
+
+// groupByObservers groups the indexes of the targets that depend on the same observers. If there are too many groups,
+// those with the most observers share the last one.
+func groupByObservers(sys *model.System, targets []model.Target) [][]int {
+	observers := sys.ObserversOf(targets)
+	groups := lists.Group(lists.Range(len(targets)), func(i int) model.Observers { return observers[i] })
+	count := func(group []int) int { return bits.OnesCount64(uint64(observers[group[0]])) }
+	slices.SortStableFunc(groups, func(a, b []int) int { return count(a) - count(b) })
+	if last := mostObserverGroups - 1; len(groups) > mostObserverGroups {
+		groups = append(groups[:last:last], slices.Concat(groups[last:]...))
+	}
+	return groups
+}
+
+// evaluateByObservers returns one report for each of targets. It evaluates each group of them without the phases that
+// they cannot see, so that the health checks of other services neither change nor slow down their results.
+func (j job) evaluateByObservers(sys *model.System, targets []model.Target) ([]*result.Report, error) {
+	evaluate := job.evaluate
+	if !sys.Timeless() { // it depends on the length of outages or on the time of the week
+		evaluate = job.evaluateTimed
+	}
+	groups := groupByObservers(sys, targets)
+	if len(groups) <= 1 {
+		return evaluate(j, sys.ObservedBy(targets...), targets)
+	}
+	reports := make([]*result.Report, len(targets))
+	done := 0
+	unanswered := 0
+	for _, group := range groups {
+		own := lists.Pick(targets, group)
+		found, err := evaluate(j.forSome(done, len(own), len(targets)), sys.ObservedBy(own...), own)
+		if err != nil {
+			unanswered++
+			if unanswered == len(groups) || !structure.IsLimitOrEnd(err) {
+				return nil, err
+			}
+		}
+		for k, i := range group {
+			if err != nil {
+				reports[i] = result.Unanswered(targets[i], err)
+			} else {
+				reports[i] = found[k]
+			}
+		}
+		done += len(own)
+	}
+	return reports, nil
+}
+
+// forSome returns the job for count of all targets, after the given number is done.
+func (j job) forSome(before, count, all int) job {
+	j.otherTargets = all - count
+	if report := j.progress; report != nil {
+		j.progress = func(done, own int) { report(before+done*count/max(own, 1), all) }
+	}
+	return j
+}

@@ -1,0 +1,149 @@
+package model
+
+import (
+	"reflect"
+	"slices"
+)
+
+// This file removes the phases that a target cannot see. Its results then depend only on what it can reach, to the last
+// digit, and the health checks of other services do not enlarge its Markov chains.
+
+// ObserversOf returns, for each of targets, the observers that it depends on and that some part has a Watch for.
+func (s *System) ObserversOf(targets []Target) []Observers {
+	sets := make([]Observers, len(targets))
+	var watchers Observers
+	for i := range s.Parts {
+		watchers |= s.Parts[i].watchers()
+	}
+	if watchers == 0 {
+		return sets
+	}
+	needed := newRelevance(s, nil)
+	for i, t := range targets {
+		needed.add(t)
+		for _, part := range needed.partList {
+			sets[i] |= s.Parts[part].Observer.Set()
+		}
+		if slices.ContainsFunc(needed.nodeList, s.Stacked) {
+			sets[i] |= Monitoring.Set()
+		}
+		sets[i] &= watchers
+		needed.reset()
+	}
+	return sets
+}
+
+// ObservedBy returns s without the phases of the observers that none of targets depends on. The targets have the same
+// steady state in both systems. Parts and nodes keep their indexes. A part keeps all its phases
+// if its modes or its automaton were changed after [Part.ApplyHealth].
+func (s *System) ObservedBy(targets ...Target) *System {
+	hasWatches := func(p Part) bool { return p.Watches != nil }
+	if s.Behaviour != nil || !slices.ContainsFunc(s.Parts, hasWatches) {
+		return s
+	}
+	var reached Observers
+	for _, set := range s.ObserversOf(targets) {
+		reached |= set
+	}
+	observed := s
+	repairs := s.repairRules()
+	for i := range s.Parts {
+		if s.Parts[i].watchers()&^reached == 0 {
+			continue
+		}
+		p, ok := s.Parts[i].watchedOnlyBy(reached, repairs[i])
+		if !ok {
+			continue
+		}
+		if observed == s {
+			observed = new(*s)
+			observed.Parts = slices.Clone(s.Parts)
+		}
+		observed.Parts[i] = p
+	}
+	return observed
+}
+
+// unwatchedParts returns, by index, the parts that ObservedBy can change, each without any of its Watches.
+func (s *System) unwatchedParts() map[int]Part {
+	parts := map[int]Part{}
+	repairs := s.repairRules()
+	for i := range s.Parts {
+		if s.Parts[i].Watches == nil || s.Behaviour != nil {
+			continue
+		}
+		if p, ok := s.Parts[i].watchedOnlyBy(0, repairs[i]); ok {
+			parts[i] = p
+		}
+	}
+	return parts
+}
+
+// A repairRule holds the arguments of Part.ApplyHealth for one part.
+type repairRule struct {
+	crewed    bool
+	triggered []int
+}
+
+// repairRules returns the repairRule of each part that has a crew or that a shock strikes.
+func (s *System) repairRules() map[int]repairRule {
+	rules := map[int]repairRule{}
+	for _, crew := range s.Crews {
+		for _, part := range crew.Parts {
+			rules[part] = repairRule{crewed: true}
+		}
+	}
+	for _, shock := range s.Shocks {
+		for _, strike := range shock.Strikes {
+			for k, part := range shock.Parts {
+				rule := rules[part]
+				rule.triggered = append(rule.triggered, strike.Modes[k])
+				rules[part] = rule
+			}
+		}
+	}
+	return rules
+}
+
+// watchedOnlyBy returns p with the Watches of only the given observers. It reports false if the failures of p are no
+// longer those that its Declared modes and its Watches give.
+func (p *Part) watchedOnlyBy(set Observers, rule repairRule) (Part, bool) {
+	same, ok := p.rewatched(AllObservers, rule)
+	if !ok || !reflect.DeepEqual(same.Modes, p.Modes) || !reflect.DeepEqual(same.Automaton, p.Automaton) {
+		return Part{}, false
+	}
+	return p.rewatched(set, rule)
+}
+
+// rewatched translates the declared modes of p again, with the Watches of only the given observers.
+func (p *Part) rewatched(set Observers, rule repairRule) (Part, bool) {
+	q := *p
+	q.Watches = nil
+	for _, w := range p.Watches {
+		if set&w.By.Set() != 0 {
+			q.Watches = append(q.Watches, w)
+		}
+	}
+	q.Modes = p.DeclaredModes()
+	q.Declared = nil
+	q.Automaton = NewAutomaton(q.Modes)
+	if sharedCache.Apply(&q, rule.crewed, rule.triggered) != nil {
+		return Part{}, false
+	}
+	if slices.ContainsFunc(p.Modes, func(m Mode) bool { return m.Refuses }) {
+		q.MarkRefusals()
+	}
+	return q, true
+}
+
+// MarkRefusals makes the crashes of p that a pool has not yet noticed Refusing instead of Lost.
+func (p *Part) MarkRefusals() {
+	if !slices.ContainsFunc(p.Modes, func(m Mode) bool { return m.HidesCrash() && !m.Refuses }) {
+		return
+	}
+	p.Modes = slices.Clone(p.Modes) // replicas share their modes
+	for i := range p.Modes {
+		p.Modes[i].Refuses = p.Modes[i].HidesCrash()
+	}
+	p.Automaton = NewAutomaton(p.Modes)
+}

@@ -1,0 +1,296 @@
+package montecarlo_test
+
+import (
+	"fmt"
+	"math"
+	"math/rand/v2"
+	"slices"
+	"testing"
+
+	"nines/model"
+	"nines/model/analytic"
+	"nines/model/dist"
+	"nines/model/modeltest"
+	"nines/montecarlo"
+	"nines/montecarlo/internal/simtest"
+)
+
+// solvedAndSimulated returns the steady state of the targets by both engines. The simulator runs them together.
+func solvedAndSimulated(t *testing.T, sys *model.System) (solved, simulated []model.Result) {
+	t.Helper()
+	measures := []model.Measure{model.Unavailability, model.Outages}
+	solved, _, err := analytic.Evaluate(t.Context(), sys, analytic.Options{Measures: measures})
+	if err != nil {
+		t.Fatal(err)
+	}
+	opts := montecarlo.Options{Events: 200_000, Confidence: 0.99999, Seed: 1, Measures: onlyUnavailability}
+	found, err := montecarlo.Simulate(t.Context(), sys, opts)
+	if err != nil {
+		t.Fatal(err)
+	}
+	return solved, found.Results
+}
+
+// resultNamed returns the result of the target with the given name.
+func resultNamed(t *testing.T, results []model.Result, name string) *model.Result {
+	t.Helper()
+	i := slices.IndexFunc(results, func(r model.Result) bool { return r.Target.Name == name })
+	if i < 0 {
+		t.Fatalf("no result for %s", name)
+	}
+	return &results[i]
+}
+
+// TestOwnDetectionTimes compares the yearly downtime of the service s, beside a service with a slower health check, with
+// hand formulas. These leave out some overlapping failures.
+func TestOwnDetectionTimes(t *testing.T) {
+	const (
+		crash    = "domain zone[2] { fails every 1y repair 1h }\n"
+		common   = "component vm { fails every 100000y repair 1m }\nservice app { runs vm }\n"
+		slow     = "service slow { runs vm x 2 in zone health check every 5m fall 3 }\n"
+		fast     = "runs vm x 2 in zone health check every 5s timeout 1s fall 2"
+		bothDown = model.Year / (8767.0 * 8767)
+	)
+	unnoticed := func(low, high float64) float64 { // the mean of a detection time, cut off by the end of the fault
+		return 3600 * (1 - 3600*(math.Exp(-low/3600)-math.Exp(-high/3600))/(high-low))
+	}
+	for name, c := range map[string]struct {
+		text string
+		want float64
+	}{
+		"no check": {"domain zone[3] { fails every 2y repair 2h }\ncomponent pod { fails every 20d repair 30s }\n" +
+			"service s { runs 2 of pod x 3 in zone }", 3 * math.Pow(1/8767.0+1/57601.0, 2) * model.Year},
+		"fast check":    {crash + "service s { " + fast + " }", unnoticed(5, 10) + bothDown},
+		"fast and slow": {crash + "service s { " + fast + " needs slow }", unnoticed(600, 900) + unnoticed(5, 10)/2 + bothDown},
+		"hang": {"domain zone[2] { hangs every 1y for 1h }\nservice passive { runs vm x 2 in zone }\n" +
+			"service s { " + fast + " }", unnoticed(7, 12) + bothDown},
+		"failover between services": {crash + "standby s { app x 2 in zone switch fixed(1m) }", 60 + bothDown},
+		"failover within a pool": {crash + "service s { runs vm x 2 in zone detect fixed(1m) }",
+			3600*-math.Expm1(-60.0/3600) + bothDown},
+	} {
+		t.Run(name, func(t *testing.T) {
+			t.Parallel()
+			solved, simulated := solvedAndSimulated(t, simtest.Load(t, common+slow+c.text))
+			r := resultNamed(t, solved, "s")
+			want := c.want / model.Year
+			if v, _ := r.Find(model.Unavailability); r.Target.Approximated || !(math.Abs(v.Value-want) <= 0.002*want) {
+				t.Errorf("solved: got %g s, want %g s without a mark", v.Value*model.Year, c.want)
+			}
+			v, _ := resultNamed(t, simulated, "s").Find(model.Unavailability)
+			if want < 0.998*v.Low || want > 1.002*v.High || v.High > 2*v.Low {
+				t.Errorf("simulated: got %g to %g s, want %g s", v.Low*model.Year, v.High*model.Year, c.want)
+			}
+		})
+	}
+}
+
+// TestPhasesWithCrewsShocksAndHours checks that a slow health check does not change the simulated results of a service
+// that it is simulated with.
+func TestPhasesWithCrewsShocksAndHours(t *testing.T) {
+	const users = "component vm { never fails }\nservice s { needs zone[1] tolerates 10m }\nservice u { needs any of zone }\n"
+	const slow = "service slow { runs vm x 2 in zone health check every 10m fall 3 }\nservice all { needs s, u, slow }\n"
+	for _, zones := range []string{
+		"domain zone[2] { fails every 5d repair 30m }\n",
+		"domain zone[2] { fails every 10d repair 2h }\ncrew ops x 1 { repairs zone }\n",
+		"domain zone[2] { fails every 90d repair 2h }\nshock every 10d hits zone each 50% repair 1h\n",
+		"domain zone[2] { fails every 10d repair 2h during mon-fri 09:00-17:00 }\n",
+	} {
+		t.Run("", func(t *testing.T) {
+			t.Parallel()
+			opts := montecarlo.Options{Events: 400_000, Confidence: 0.9999, Seed: 1, Measures: onlyUnavailability}
+			alone, err := montecarlo.Simulate(t.Context(), simtest.Load(t, zones+users), opts)
+			if err != nil {
+				t.Fatal(err)
+			}
+			beside, err := montecarlo.Simulate(t.Context(), simtest.Load(t, zones+users+slow), opts)
+			if err != nil {
+				t.Fatal(err)
+			}
+			for _, r := range alone.Results {
+				want, _ := r.Find(model.Unavailability)
+				got, _ := resultNamed(t, beside.Results, r.Target.Name).Find(model.Unavailability)
+				if got.High < want.Low || got.Low > want.High || got.High > 1.5*got.Low {
+					t.Errorf("%s%s: got %s, want %s", zones, r.Target.Name, modeltest.Text(got), modeltest.Text(want))
+				}
+			}
+		})
+	}
+}
+
+// withRandomPhases gives the failures of the domains of sys phases of exponential length, and each part an observer.
+func withRandomPhases(r *rand.Rand, sys *model.System) {
+	for i := range sys.Parts {
+		p := &sys.Parts[i]
+		if p.Kind != model.Domain {
+			p.Observer = model.Observer(r.IntN(3))
+			continue
+		}
+		p.Modes = slices.Clone(p.Modes)
+		for k := range p.Modes {
+			m := &p.Modes[k]
+			first := model.Observer(1 + r.IntN(2)).Set() // the first to notice
+			both := model.Observer(1).Set() | model.Observer(2).Set()
+			m.Phases = []model.Phase{
+				{Condition: model.Down, Split: model.Split{Observers: both, See: model.Lost}},
+				{Condition: model.Down, Split: model.Split{Observers: both &^ first, See: model.Lost}},
+			}
+			if m.Kind.Hidden() {
+				m.Phases = []model.Phase{
+					{Condition: model.Lost},
+					{Condition: model.Lost, Split: model.Split{Observers: first, See: model.Down}},
+				}
+			}
+			for n := range m.Phases {
+				m.Phases[n].Lasts = dist.Exponential{MeanTime: 3600 * (1 + 9*r.Float64())}
+			}
+		}
+		p.Automaton = model.NewAutomaton(p.Modes)
+	}
+}
+
+// TestRandomPhases compares both engines with the reference interpreter, on systems whose domains have phases.
+func TestRandomPhases(t *testing.T) {
+	failures := []string{"fails every 5d repair 9h", "fails silent every 5d detect 2h repair 9h"}
+	users := []string{
+		"pool a { vm x 2 in zone }\npool b { vm x 3 in zone retry 1 }\nservice s { needs a, b }",
+		"pool a { vm x 2 in zone }\nstandby b { vm x 2 in zone detect 1h switch 2h }\nservice s { needs a or b }",
+		"pool a { vm x 2 in zone }\nquorum b { vm x 3 in zone elect 2h }\nservice s { needs a, b }",
+		"pool a { vm x 2 in zone }\npool b { vm x 2 in zone }\ncrew ops x 1 { repairs zone }\nservice s { needs a, b }",
+		"pool a { vm x 2 in zone }\nshock every 9d hits zone each 50% repair 5h\nservice s { needs a else zone[1] }",
+		"domain rack[2] in zone { never fails }\npool a { vm x 2 in rack }\nservice s { runs vm x 2 in zone needs a }",
+	}
+	for seed := range modeltest.Sample(len(users), 16*len(users)) {
+		t.Run(fmt.Sprint(seed), func(t *testing.T) {
+			t.Parallel()
+			r := rand.New(rand.NewPCG(uint64(seed), 0))
+			text := "domain zone[2] { " + failures[r.IntN(2)] + " }\ncomponent vm { never fails }\n" + users[seed%len(users)]
+			sys := simtest.Load(t, text)
+			withRandomPhases(r, sys)
+			in := interpreterFor(t, sys)
+			if in == nil {
+				t.Fatalf("%s\nhas too many states", text)
+			}
+			solved, simulated := solvedAndSimulated(t, sys)
+			if compareSolved(t, solved, in) == 0 {
+				t.Errorf("%s\nhas no results", text)
+			}
+			for _, result := range simulated {
+				want, _ := in.Measure(result.Target, model.Unavailability, 0)
+				if got, _ := result.Find(model.Unavailability); want.Value < got.Low || want.Value > got.High {
+					t.Errorf("%s\n%s: simulated %s, want %g", text, result.Target.Name, modeltest.Text(got), want.Value)
+				}
+			}
+		})
+	}
+}
+
+// pickOne returns a random one of choices.
+func pickOne(r *rand.Rand, choices ...string) string { return choices[r.IntN(len(choices))] }
+
+// randomUserOfZones returns the text of a service with the given name that uses the zones and nothing else.
+func randomUserOfZones(r *rand.Rand, name string) string {
+	balancing := pickOne(r, "", "health check every 10s fall 3", "health check every 5m fall 3 rise 4",
+		"health check every 2s timeout 1s fall 1 retry 1 timeout 3s", "eject for 30s timeout 2s", "detect 1m")
+	runs := "runs " + pickOne(r, "vm x 3", "2 of vm x 3", "4 of vm x 5") + " in zone " + balancing
+	failover := pickOne(r, "", "detect 20s", "health check every 5s fall 2") + " switch 1m"
+	return fmt.Sprintf(pickOne(r,
+		"service %[1]s { demand 5 rps "+runs+" }",
+		"service %[1]s { demand 50 rps "+runs+"  maintenance every 1w for 10m rolling }",
+		"standby %[1]s-db { vm x 2 in zone "+failover+" }\nservice %[1]s { needs %[1]s-db }",
+		"service %[1]s-app { runs vm }\nstandby %[1]s-site { %[1]s-app x 2 in zone "+failover+" }\n"+
+			"service %[1]s { needs %[1]s-site }",
+		"service %[1]s { needs zone[2] }",
+	), name) + "\n"
+}
+
+// TestUnreachableService adds a random service that two others cannot reach. That must not change their results, single
+// points of failure, drills or fingerprints, unless they are marked. If they had the same settings, they may lose the
+// time that it takes their members to return.
+func TestUnreachableService(t *testing.T) {
+	for seed := range modeltest.Sample(3, 160) {
+		t.Run(fmt.Sprint(seed), func(t *testing.T) {
+			t.Parallel()
+			r := rand.New(rand.NewPCG(uint64(seed), 1))
+			text := "domain zone[3] { " + pickOne(r, "fails every 60d repair 2h", "fails every 60d repair 10m",
+				"hangs every 60d for 1h", "fails silent every 60d detect 5m repair 1h") + " }\n" +
+				"component vm { fails every 45d repair 5m }\n" + randomUserOfZones(r, "a") + randomUserOfZones(r, "b") +
+				"require a survives any zone within 2m\n"
+			added := randomUserOfZones(r, "c")
+			t.Log(text + "# added:\n" + added)
+			checkUnaffected(t, simtest.Load(t, text), simtest.Load(t, text+added))
+		})
+	}
+}
+
+// checkUnaffected checks that the targets a and b are the same in two systems.
+func checkUnaffected(t *testing.T, before, after *model.System) {
+	hadReturns := slices.ContainsFunc(before.Parts, func(p model.Part) bool { return p.Kind == model.Domain && p.Health != nil })
+	tolerance := 1e-6
+	if hadReturns {
+		tolerance = 0.01
+	}
+	_, simulated := solvedAndSimulated(t, after)
+	for _, name := range []string{"a", "b"} {
+		was, is := explainAlone(t, before, name), explainAlone(t, after, name)
+		if was == nil || is == nil {
+			if was != nil {
+				t.Errorf("The solver now refuses %s.", name)
+			}
+			continue
+		}
+		if is.Target.Approximated && is.Target.Approximation != model.DeclaredLength {
+			continue
+		}
+		labels := func(x *model.Explanation) (all []string) {
+			for _, single := range x.Singles {
+				all = append(all, single.Label())
+			}
+			return slices.Sorted(slices.Values(all))
+		}
+		if !slices.Equal(labels(was), labels(is)) {
+			t.Errorf("%s has the single points %q, want %q", name, labels(is), labels(was))
+		}
+		if !hadReturns && before.Fingerprint(was.Target) != after.Fingerprint(is.Target) {
+			t.Errorf("The fingerprint of %s has changed.", name)
+		}
+		want, _ := was.Find(model.Unavailability)
+		got, _ := is.Find(model.Unavailability)
+		low, high := got.Value, got.Value
+		if widened, known := is.Widen(got, 0); is.Target.Approximated && known {
+			low, high = widened.Low, widened.High
+		}
+		if want.Value < low*(1-tolerance) || want.Value > high*(1+tolerance) {
+			t.Errorf("%s: solved %g to %g, want %g", name, low, high, want.Value)
+		}
+		sampled, _ := resultNamed(t, simulated, name).Find(model.Unavailability)
+		if low, high := modeltest.Ends(got); sampled.High < low || sampled.Low > high {
+			t.Errorf("%s: simulated %s, solved %s", name, modeltest.Text(sampled), modeltest.Text(got))
+		}
+		if name != "a" {
+			continue
+		}
+		if was, is := drilledShare(t, before), drilledShare(t, after); !modeltest.AtMost(was, is) || !modeltest.AtMost(is, was) {
+			t.Errorf("The share of drills in time is %s, want %s", modeltest.Text(is), modeltest.Text(was))
+		}
+	}
+}
+
+// explainAlone returns the explanation of one target, or nil if the solver has none.
+func explainAlone(t *testing.T, sys *model.System, name string) *model.Explanation {
+	opts := analytic.ExplainOptions{Options: analytic.Options{Targets: []string{name}}}
+	list, _, err := analytic.Explain(t.Context(), sys, opts)
+	if err != nil || len(list) == 0 {
+		return nil
+	}
+	return &list[0]
+}
+
+// drilledShare returns the share of the drills that are in time, for the only requirement of sys.
+func drilledShare(t *testing.T, sys *model.System) model.Value {
+	t.Helper()
+	drilled, err := montecarlo.Drill(t.Context(), sys, &sys.Requirements[0], montecarlo.Options{Seed: 1, Confidence: 0.99999})
+	if err != nil {
+		t.Fatal(err)
+	}
+	return drilled.Share
+}
