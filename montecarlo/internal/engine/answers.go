@@ -34,9 +34,15 @@ type answers struct {
 	hash      uint64           // the sum of hashes
 	row       int32            // the row of the state that was evaluated last
 
+	bytes     int  // the approximate memory of the rows and passages
+	maxBytes  int  // this subsystem's share of maxCheapBytes
+	hasShares bool // in some row, only a share of the requests to a target fails
+
 	passages     []Passage                    // the transitions between rows that have occurred
 	passageIndex map[rowPair]int32            // the indexes of the passages
 	passageCache [1 << passageCacheBits]int32 // a direct-mapped cache for passageIndex: each index plus 1, or 0
+	targetLists  arena[int32]                 // holds the lists of the passages
+	worsened     Passage                      // scratch
 
 	visitedRows     []int32 // the rows with time in this run
 	countedPassages []int32 // the passages with a count in this run
@@ -91,11 +97,14 @@ const rowCacheSize = 1 << 15
 // that state. It has a second evaluator if p has a graph without announced maintenance.
 func newAnswers(p *Program) *answers {
 	a := &answers{
-		Evaluators: []*graph.Evaluator{graph.NewEvaluator(p.Graph)},
-		observers:  p.newObservers(),
-		buffers:    p.Buffers,
-		Ledgers:    newLedgers(p.Sys),
-		rowCache:   make([]knownAnswer, rowCacheSize),
+		Evaluators:   []*graph.Evaluator{graph.NewEvaluator(p.Graph)},
+		observers:    p.newObservers(),
+		buffers:      p.Buffers,
+		Ledgers:      newLedgers(p.Sys),
+		rowCache:     make([]knownAnswer, rowCacheSize),
+		rowByHash:    map[uint64]int32{},
+		passageIndex: map[rowPair]int32{},
+		maxBytes:     maxCheapBytes / min(max(1, p.Subsystems), fewClusters),
 	}
 	if p.unannounced != nil {
 		a.Evaluators = append(a.Evaluators, graph.NewEvaluator(p.unannounced))
@@ -135,10 +144,13 @@ func (w *TargetAnswer) hash() uint64 {
 func (a *answers) clearCaches() {
 	clear(a.rowCache)
 	clear(a.passageCache[:])
-	a.Rows = nil
-	a.rowByHash = map[uint64]int32{}
-	a.passages = nil
-	a.passageIndex = map[rowPair]int32{}
+	clear(a.Rows)
+	a.Rows = a.Rows[:0]
+	a.bytes = 0
+	clear(a.rowByHash)
+	clear(a.passages)
+	a.passages = a.passages[:0]
+	clear(a.passageIndex)
 	a.visitedRows = nil
 	a.countedPassages = nil
 	a.row = a.findOrAddRow()
@@ -148,9 +160,23 @@ func (a *answers) clearCaches() {
 // targets.
 const maxRows = 1 << 21
 
+// maxCheapBytes limits the memory of the caches in which every target fails all of its requests or none. Such rows are
+// quick to calculate again, so up to fewClusters subsystems share this limit.
+const maxCheapBytes = 1 << 25
+
+// The approximate sizes of the entries of the caches, with their indexes.
+const (
+	rowBytes          = 100
+	targetAnswerBytes = 56
+	passageBytes      = 120
+)
+
 // isFull reports whether the caches have grown so large that they should be emptied before the next run.
 func (a *answers) isFull() bool {
 	const maxPassages = maxRows / 16
+	if !a.hasShares && a.bytes > a.maxBytes {
+		return true
+	}
 	return len(a.Rows)*(1+len(a.observers)) > maxRows || len(a.passages) > maxPassages
 }
 
@@ -182,11 +208,14 @@ func (a *answers) findOrAddRow() int32 {
 	a.unhealthy = a.unhealthy[:0]
 	for t, hash := range a.hashes {
 		if hash != 0 {
-			a.unhealthy = append(a.unhealthy, a.observers[t].TargetAnswer)
+			answer := &a.observers[t].TargetAnswer
+			a.unhealthy = append(a.unhealthy, *answer)
+			a.hasShares = a.hasShares || !answer.allFail && answer.FailingWithLostCalls() > 0
 		}
 	}
 	r.Targets = slices.Clone(a.unhealthy) // without spare capacity, because a large system has many long rows
-	a.Rows = append(a.Rows, r)
+	a.bytes += rowBytes + targetAnswerBytes*len(r.Targets)
+	a.Rows = append(withRoom(a.Rows, 1), r)
 	a.rowByHash[hash] = int32(len(a.Rows) - 1)
 	return int32(len(a.Rows) - 1)
 }
@@ -313,9 +342,15 @@ func (a *answers) spend(row int32, time float64) {
 	r.time += time
 }
 
+// fullRecovery stands for all passages after which every target is healthy. They need no count.
+var fullRecovery Passage
+
 // CountPassage adds weight to the count of the passage between two different rows, and returns that passage. It
-// creates the passage on first use.
+// creates the passage on first use. The caller must not modify the result.
 func (a *answers) CountPassage(from, to int32, weight float64) *Passage {
+	if len(a.Rows[to].Targets) == 0 {
+		return &fullRecovery
+	}
 	hash := uint32(from)*0x9e3779b1 ^ uint32(to)*0x85ebca6b // arbitrary odd multipliers, which scatter the bits
 	slot := &a.passageCache[hash>>(32-passageCacheBits)]
 	index := *slot - 1 // negative if the slot is empty
@@ -342,14 +377,17 @@ func (a *answers) findOrAddPassage(from, to int32) int32 {
 	if !known {
 		index = int32(len(a.passages))
 		a.passageIndex[rows] = index
-		a.passages = append(a.passages, a.NewPassage(from, to))
+		a.bytes += passageBytes
+		a.passages = append(withRoom(a.passages, 1), a.NewPassage(from, to))
 	}
 	return index
 }
 
 // NewPassage returns the passage between two rows, with a count of 0.
 func (a *answers) NewPassage(from, to int32) Passage {
-	p := Passage{from: from, To: to}
+	p := &a.worsened
+	p.GoDown = p.GoDown[:0]
+	p.FailCompletely = p.FailCompletely[:0]
 	a.visitTargets(from, to, func(t int32, was, now *TargetAnswer) {
 		if was.Up && !now.Up {
 			p.GoDown = append(p.GoDown, t)
@@ -358,7 +396,12 @@ func (a *answers) NewPassage(from, to int32) Passage {
 			p.FailCompletely = append(p.FailCompletely, t)
 		}
 	})
-	return p
+	goDown := a.targetLists.clone(p.GoDown)
+	failCompletely := goDown
+	if !slices.Equal(p.GoDown, p.FailCompletely) {
+		failCompletely = a.targetLists.clone(p.FailCompletely)
+	}
+	return Passage{from: from, To: to, GoDown: goDown, FailCompletely: failCompletely}
 }
 
 // healthy is the answer of a target that a row does not list.
@@ -370,14 +413,32 @@ func (a *answers) visitTargets(from, to int32, visit func(target int32, was, now
 	if from == to {
 		return
 	}
-	for _, t := range a.Rows[from].Targets {
-		visit(t.Target, a.AnswerIn(from, t.Target), a.AnswerIn(to, t.Target))
+	before, after := a.Rows[from].Targets, a.Rows[to].Targets
+	rest := answerCursor(after)
+	for i := range before {
+		was := &before[i]
+		visit(was.Target, was, rest.seek(was.Target))
 	}
-	for _, t := range a.Rows[to].Targets {
-		if a.AnswerIn(from, t.Target) == &healthy { // not listed in from, so the first loop has not visited it
-			visit(t.Target, &healthy, a.AnswerIn(to, t.Target))
+	rest = before
+	for i := range after {
+		if now := &after[i]; rest.seek(now.Target) == &healthy { // the first loop has not visited it
+			visit(now.Target, &healthy, now)
 		}
 	}
+}
+
+// An answerCursor holds the entries of a row that are still ahead, while the targets are looked up in increasing order.
+type answerCursor []TargetAnswer
+
+// seek moves on to target, and returns its entry, or &healthy if there is none.
+func (c *answerCursor) seek(target int32) *TargetAnswer {
+	for len(*c) > 0 && (*c)[0].Target < target {
+		*c = (*c)[1:]
+	}
+	if len(*c) > 0 && (*c)[0].Target == target {
+		return &(*c)[0]
+	}
+	return &healthy
 }
 
 // FlushInto adds the time and the outages that were recorded since the last call to sums, which is indexed by target.
@@ -409,14 +470,7 @@ func (a *answers) FlushInto(sums []stats.Vector) {
 	for t := range sums {
 		sums[t][stats.SimulatedTime] += total
 	}
-	first := a.Causes.Mark()
 	a.Causes.flush()
-	if a.Causes != nil && a.Ledgers != nil { // A ledger makes the charges of its own target.
-		kept := slices.DeleteFunc(a.Causes.Charges[first:], func(c charge) bool {
-			return slices.ContainsFunc(a.Ledgers, func(l Ledger) bool { return l.TargetIndex == c.Target })
-		})
-		a.Causes.Discard(first + len(kept))
-	}
 	for i := range a.Ledgers {
 		a.Ledgers[i].Close(&sums[a.Ledgers[i].TargetIndex], a.Causes)
 	}

@@ -56,6 +56,7 @@ func (v *visits) spend(d *division, time float64) {
 type causeLog struct {
 	Divider *divider
 	visited visits
+	ledgers []bool   // by target: its Ledger makes its charges
 	Charges []charge // of this run so far; an account may appear several times
 
 	Roulette *Roulette // nil if every state is divided
@@ -112,7 +113,9 @@ func (l *causeLog) flush() {
 	}
 	for _, d := range l.visited {
 		for _, c := range d.charges {
-			l.Charges = append(l.Charges, charge{Account: c.Account, Amount: c.Amount * d.time})
+			if !l.ledgers[c.Target] {
+				l.Charges = append(l.Charges, charge{Account: c.Account, Amount: c.Amount * d.time})
+			}
 		}
 		d.time = 0
 	}
@@ -145,9 +148,26 @@ func (x *Process) chargeTime(row int32, time float64) {
 //  1. add, while an outage lasts
 //  2. enter, once the outage is known to count
 //  3. close, at the end of the run
+//
+// If every outage counts, addEntered takes the place of the first two.
 type ledgerCharges struct {
 	open    []charge // of the present outage, which has not lasted long enough yet
 	entered []charge // of the outages that have lasted long enough to count
+
+	latest     *division // of the latest call of addEntered
+	latestTime float64   // the weighted seconds in latest that entered lacks
+}
+
+// addEntered charges a weighted time that is known to count. d may be nil. Most stays have the same division as the
+// one before, so it charges such a series at its end.
+func (l *ledgerCharges) addEntered(d *division, target int32, time float64) {
+	if d != l.latest {
+		l.add(l.latest, target, l.latestTime)
+		l.enter(1)
+		l.latest = d
+		l.latestTime = 0
+	}
+	l.latestTime += time
 }
 
 // add charges a weighted time in seconds, spent in the state with division d, to the present outage. d may be nil.
