@@ -1,0 +1,65 @@
+package montecarlo
+
+import (
+	"context"
+	"errors"
+	"reflect"
+	"testing"
+
+	"nines/montecarlo/internal/simtest"
+)
+
+// beginShop returns a recorder of historyShop with its causes, after the warm-up. With 0 workers, it has no relay.
+func beginShop(ctx context.Context, t *testing.T, workers int) *recorder {
+	t.Helper()
+	opts := Options{Events: 100_000, Causes: []string{"shop"}, Workers: workers}
+	h := &History{opts: opts, batches: historyBatches}
+	p, err := h.compile(ctx, simtest.Load(t, historyShop))
+	if err != nil {
+		t.Fatal(err)
+	}
+	h.trackCauses(p)
+	r, err := h.begin(ctx, p, 1)
+	if err != nil {
+		t.Fatal(err)
+	}
+	if workers > 0 {
+		if r.useCores(); r.relay == nil {
+			t.Fatal("the history has no relay")
+		}
+	}
+	return r
+}
+
+// TestRelay checks that a relay has the same statistics as a single timeline, and the same causes on any number of cores.
+func TestRelay(t *testing.T) {
+	var all []*recorder
+	for _, workers := range []int{0, 1, 2, 16} {
+		r := beginShop(t.Context(), t, workers)
+		if err := errors.Join(r.grow(), r.grow()); err != nil {
+			t.Fatal(err)
+		}
+		all = append(all, r)
+		if !reflect.DeepEqual(r.tracks, all[0].tracks) || r.work != all[0].work {
+			t.Errorf("%d workers: the statistics differ from those of a single timeline", workers)
+		}
+		if workers > 0 && (r.Causes("shop") == nil || !reflect.DeepEqual(r.charges, all[1].charges)) {
+			t.Errorf("%d workers: the causes are missing, or differ from those of one worker", workers)
+		}
+	}
+}
+
+// TestRelayStops checks that all runners stop when the context ends, or when they exceed the limit on events together.
+func TestRelayStops(t *testing.T) {
+	ctx, cancel := context.WithCancel(t.Context())
+	r := beginShop(ctx, t, maxRunners)
+	cancel()
+	if err := r.grow(); !errors.Is(err, context.Canceled) {
+		t.Errorf("got %v after canceling", err)
+	}
+	r = beginShop(t.Context(), t, maxRunners)
+	r.line.EventLimit = 2 * r.line.Events
+	if err := r.grow(); !errors.Is(err, ErrHistory) {
+		t.Errorf("got %v after %d events, with a limit of %d", err, r.events, r.line.EventLimit)
+	}
+}
