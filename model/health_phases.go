@@ -101,7 +101,7 @@ type milestone struct {
 type stretch struct {
 	Phase
 	lengths           []float64 // in each sampled fault
-	afterOwnDetection bool      // the observers without settings have noticed the failure
+	afterOwnDetection bool      // the failure has been detected as it was declared
 }
 
 func (x phasing) calculateCourses() []faultCourse {
@@ -212,7 +212,7 @@ func (x phasing) stretchesBetween(milestones []milestone, weights []float64) (st
 			stretches = append(stretches, stretch{
 				Phase:             phase,
 				lengths:           lengths,
-				afterOwnDetection: noticed&Observer(0).Set() != 0,
+				afterOwnDetection: noticed&unaided.Set() != 0,
 			})
 			before = next
 		}
@@ -247,6 +247,18 @@ func (x phasing) settingsIn(w Watch) *Health {
 	return &h
 }
 
+// sharingView returns the observers that see what o sees, including o.
+func (x phasing) sharingView(o Observer) Observers {
+	if o != Monitoring {
+		return o.Set()
+	}
+	others := AllObservers &^ unaided.Set()
+	for _, w := range x.watches {
+		others &^= w.By.Set()
+	}
+	return others | o.Set()
+}
+
 // milestones returns weighted samples of the faults, and the milestones in the order of their means.
 func (x phasing) milestones() (weights []float64, all []milestone) {
 	// Work that proceeds only in some hours is spread evenly over the week.
@@ -274,7 +286,7 @@ func (x phasing) milestones() (weights []float64, all []milestone) {
 		if h == nil {
 			continue
 		}
-		own := milestone{noticed: x.watches[k].By.Set(), mean: h.meanLost(m), at: samples.noticed[k]}
+		own := milestone{noticed: x.sharingView(x.watches[k].By), mean: h.meanLost(m), at: samples.noticed[k]}
 		own.shape = h.detection(faultOf(m))
 		if h.Eject > 0 && m.Repair != nil {
 			own.addTrials(samples, m)
@@ -387,7 +399,7 @@ func sampleFaults(m Mode, settings []*Health, wait float64) faultSamples {
 // ends before the fault does, everyone has then noticed it. It takes the place of [Health.Respond] for a part that
 // HasPhases.
 func (p *Part) DrawPhases(m Mode, f MemberFault, r *rand.Rand) (phases []Phase) {
-	x := phasing{mode: m, wait: p.Health.Wait()}
+	x := phasing{mode: m, watches: p.Watches, wait: p.Health.Wait()}
 	declared := milestone{noticed: AllObservers}
 	declared.mean, _ = p.Health.Respond(f, r)
 	var all []milestone
@@ -395,8 +407,8 @@ func (p *Part) DrawPhases(m Mode, f MemberFault, r *rand.Rand) (phases []Phase) 
 	for _, w := range p.Watches {
 		if h := x.settingsIn(w); h != nil {
 			lost, _ := h.respond(f, h.detection(f).Quantile(quantile), 0)
-			all = append(all, milestone{noticed: w.By.Set(), mean: min(lost, f.Duration)})
-			declared.noticed &^= w.By.Set()
+			all = append(all, milestone{noticed: x.sharingView(w.By), mean: min(lost, f.Duration)})
+			declared.noticed &^= x.sharingView(w.By)
 		}
 	}
 	all = append(all, declared)

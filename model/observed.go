@@ -64,16 +64,23 @@ func (s *System) ObservedBy(targets ...Target) *System {
 	return observed
 }
 
-// unwatchedParts returns, by index, the parts that ObservedBy can change, each without any of its Watches.
+// unwatchedParts returns, by index, the parts whose groups only decide when a failure is noticed, each as it would be
+// without these groups.
 func (s *System) unwatchedParts() map[int]Part {
 	parts := map[int]Part{}
 	repairs := s.repairRules()
 	for i := range s.Parts {
-		if s.Parts[i].Watches == nil || s.Behaviour != nil {
+		p := &s.Parts[i]
+		if p.Kind == Domain && p.Watches == nil && p.Health != nil && p.Health.Standby { // it is the same as one Watch
+			p = new(*p)
+			p.Watches = []Watch{{By: Monitoring, Health: p.Health}}
+			p.Health = nil
+		}
+		if p.Watches == nil || s.Behaviour != nil {
 			continue
 		}
-		if p, ok := s.Parts[i].watchedOnlyBy(0, repairs[i]); ok {
-			parts[i] = p
+		if unwatched, ok := p.watchedOnlyBy(0, repairs[i]); ok {
+			parts[i] = unwatched
 		}
 	}
 	return parts

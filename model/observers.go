@@ -15,13 +15,20 @@ import (
 // for Condition.Answers or Condition.Outcome needs no observer. Code that tells Lost from Down must call State.SeenBy.
 // TestDetectionHasAnObserver checks that.
 
-// An Observer stands for the groups of a system that detect the failures of shared parts with the same settings. 0
-// stands for the users to which the time of detection makes no difference, and for those that notice a crash at once.
+// An Observer stands for the groups of a system that detect the failures of shared parts with the same settings. If a
+// part has no Watch for an observer, that observer sees what Monitoring sees. No part has one for observer 0.
 type Observer uint8
 
-// Monitoring is the Observer that sees State.Condition. The standbys of services are among its groups. All other
-// observers are smaller.
-const Monitoring Observer = 63
+const (
+	// LastObserver is the largest Part.Observer.
+	LastObserver Observer = 61
+
+	// unaided notices each failure as it was declared. Its repair can begin only then.
+	unaided Observer = 62
+
+	// Monitoring is the Observer that sees State.Condition. The standbys of services are among its groups.
+	Monitoring Observer = 63
+)
 
 // Observers is a set of observers, with one bit for each.
 type Observers uint64

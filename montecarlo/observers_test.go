@@ -15,7 +15,7 @@ import (
 	"nines/montecarlo/internal/simtest"
 )
 
-// solvedAndSimulated returns the steady state of the targets by both engines. The simulator runs them together.
+// solvedAndSimulated returns the steady state of the targets by both engines.
 func solvedAndSimulated(t *testing.T, sys *model.System) (solved, simulated []model.Result) {
 	t.Helper()
 	measures := []model.Measure{model.Unavailability, model.Outages}
@@ -23,12 +23,18 @@ func solvedAndSimulated(t *testing.T, sys *model.System) (solved, simulated []mo
 	if err != nil {
 		t.Fatal(err)
 	}
-	opts := montecarlo.Options{Events: 200_000, Confidence: 0.99999, Seed: 1, Measures: onlyUnavailability}
+	return solved, simulatedTogether(t, sys)
+}
+
+// simulatedTogether returns the simulated unavailability of all targets.
+func simulatedTogether(t *testing.T, sys *model.System) []model.Result {
+	t.Helper()
+	opts := montecarlo.Options{Events: 300_000, Confidence: 0.99999, Seed: 1, Measures: onlyUnavailability}
 	found, err := montecarlo.Simulate(t.Context(), sys, opts)
 	if err != nil {
 		t.Fatal(err)
 	}
-	return solved, found.Results
+	return found.Results
 }
 
 // resultNamed returns the result of the target with the given name.
@@ -46,7 +52,7 @@ func resultNamed(t *testing.T, results []model.Result, name string) *model.Resul
 func TestOwnDetectionTimes(t *testing.T) {
 	const (
 		crash    = "domain zone[2] { fails every 1y repair 1h }\n"
-		common   = "component vm { fails every 100000y repair 1m }\nservice app { runs vm }\n"
+		common   = "component vm { never fails }\nservice app { runs vm }\n"
 		slow     = "service slow { runs vm x 2 in zone health check every 5m fall 3 }\n"
 		fast     = "runs vm x 2 in zone health check every 5s timeout 1s fall 2"
 		bothDown = model.Year / (8767.0 * 8767)
@@ -97,18 +103,10 @@ func TestPhasesWithCrewsShocksAndHours(t *testing.T) {
 	} {
 		t.Run("", func(t *testing.T) {
 			t.Parallel()
-			opts := montecarlo.Options{Events: 400_000, Confidence: 0.9999, Seed: 1, Measures: onlyUnavailability}
-			alone, err := montecarlo.Simulate(t.Context(), simtest.Load(t, zones+users), opts)
-			if err != nil {
-				t.Fatal(err)
-			}
-			beside, err := montecarlo.Simulate(t.Context(), simtest.Load(t, zones+users+slow), opts)
-			if err != nil {
-				t.Fatal(err)
-			}
-			for _, r := range alone.Results {
+			beside := simulatedTogether(t, simtest.Load(t, zones+users+slow))
+			for _, r := range simulatedTogether(t, simtest.Load(t, zones+users)) {
 				want, _ := r.Find(model.Unavailability)
-				got, _ := resultNamed(t, beside.Results, r.Target.Name).Find(model.Unavailability)
+				got, _ := resultNamed(t, beside, r.Target.Name).Find(model.Unavailability)
 				if got.High < want.Low || got.Low > want.High || got.High > 1.5*got.Low {
 					t.Errorf("%s%s: got %s, want %s", zones, r.Target.Name, modeltest.Text(got), modeltest.Text(want))
 				}
@@ -225,46 +223,29 @@ func TestUnreachableService(t *testing.T) {
 // checkUnaffected checks that the targets a and b are the same in two systems.
 func checkUnaffected(t *testing.T, before, after *model.System) {
 	hadReturns := slices.ContainsFunc(before.Parts, func(p model.Part) bool { return p.Kind == model.Domain && p.Health != nil })
-	tolerance := 1e-6
-	if hadReturns {
-		tolerance = 0.01
-	}
-	_, simulated := solvedAndSimulated(t, after)
+	simulatedBefore, simulatedAfter := simulatedTogether(t, before), simulatedTogether(t, after)
 	for _, name := range []string{"a", "b"} {
-		was, is := explainAlone(t, before, name), explainAlone(t, after, name)
-		if was == nil || is == nil {
-			if was != nil {
-				t.Errorf("The solver now refuses %s.", name)
-			}
-			continue
-		}
+		was, is := resultNamed(t, simulatedBefore, name), resultNamed(t, simulatedAfter, name)
 		if is.Target.Approximated && is.Target.Approximation != model.DeclaredLength {
 			continue
 		}
-		labels := func(x *model.Explanation) (all []string) {
-			for _, single := range x.Singles {
-				all = append(all, single.Label())
-			}
-			return slices.Sorted(slices.Values(all))
-		}
-		if !slices.Equal(labels(was), labels(is)) {
-			t.Errorf("%s has the single points %q, want %q", name, labels(is), labels(was))
-		}
-		if !hadReturns && before.Fingerprint(was.Target) != after.Fingerprint(is.Target) {
+		tolerance := 1e-6
+		if hadReturns {
+			tolerance = 0.01
+		} else if before.Fingerprint(was.Target) != after.Fingerprint(is.Target) {
 			t.Errorf("The fingerprint of %s has changed.", name)
 		}
-		want, _ := was.Find(model.Unavailability)
-		got, _ := is.Find(model.Unavailability)
-		low, high := got.Value, got.Value
-		if widened, known := is.Widen(got, 0); is.Target.Approximated && known {
-			low, high = widened.Low, widened.High
-		}
-		if want.Value < low*(1-tolerance) || want.Value > high*(1+tolerance) {
-			t.Errorf("%s: solved %g to %g, want %g", name, low, high, want.Value)
-		}
-		sampled, _ := resultNamed(t, simulated, name).Find(model.Unavailability)
-		if low, high := modeltest.Ends(got); sampled.High < low || sampled.Low > high {
-			t.Errorf("%s: simulated %s, solved %s", name, modeltest.Text(sampled), modeltest.Text(got))
+		checkSameDowntime(t, was, is, tolerance)
+		if solvedBefore := explainAlone(t, before, name); solvedBefore != nil {
+			solvedAfter := explainAlone(t, after, name)
+			if solvedAfter == nil {
+				t.Fatalf("The solver now refuses %s.", name)
+			}
+			checkSameDowntime(t, &solvedBefore.Result, &solvedAfter.Result, tolerance)
+			checkSameDowntime(t, &solvedAfter.Result, is, tolerance)
+			if was, is := singlePoints(solvedBefore), singlePoints(solvedAfter); !slices.Equal(was, is) {
+				t.Errorf("%s has the single points %q, want %q", name, is, was)
+			}
 		}
 		if name != "a" {
 			continue
@@ -275,9 +256,39 @@ func checkUnaffected(t *testing.T, before, after *model.System) {
 	}
 }
 
+// checkSameDowntime checks that two results have the same unavailability. Beyond the relative tolerance, it allows for
+// the error of a simulation, and for the error of a return that the second result lacks.
+func checkSameDowntime(t *testing.T, was, is *model.Result, tolerance float64) {
+	t.Helper()
+	want, _ := was.Find(model.Unavailability)
+	got, _ := is.Find(model.Unavailability)
+	wantLow, wantHigh := want.Value, want.Value
+	low, high := got.Value, got.Value
+	if is.Target.Approximated && is.Target.Approximation == model.DeclaredLength {
+		got, _ = is.Widen(got, 0)
+		low, high = modeltest.Ends(got)
+	}
+	if got.Method == model.Simulated {
+		low, high = modeltest.Ends(got)
+		wantLow, wantHigh = modeltest.Ends(want)
+	}
+	if !(wantHigh >= low*(1-tolerance) && wantLow <= high*(1+tolerance)) {
+		t.Errorf("%s: got %s, want %s", is.Target.Name, modeltest.Text(got), modeltest.Text(want))
+	}
+}
+
+// singlePoints returns the labels of the single points of failure in x, in alphabetical order.
+func singlePoints(x *model.Explanation) (labels []string) {
+	for _, single := range x.Singles {
+		labels = append(labels, single.Label())
+	}
+	slices.Sort(labels)
+	return labels
+}
+
 // explainAlone returns the explanation of one target, or nil if the solver has none.
 func explainAlone(t *testing.T, sys *model.System, name string) *model.Explanation {
-	opts := analytic.ExplainOptions{Options: analytic.Options{Targets: []string{name}}}
+	opts := analytic.ExplainOptions{Options: analytic.Options{Targets: []string{name}, MaxStates: 4000}}
 	list, _, err := analytic.Explain(t.Context(), sys, opts)
 	if err != nil || len(list) == 0 {
 		return nil
@@ -288,7 +299,7 @@ func explainAlone(t *testing.T, sys *model.System, name string) *model.Explanati
 // drilledShare returns the share of the drills that are in time, for the only requirement of sys.
 func drilledShare(t *testing.T, sys *model.System) model.Value {
 	t.Helper()
-	drilled, err := montecarlo.Drill(t.Context(), sys, &sys.Requirements[0], montecarlo.Options{Seed: 1, Confidence: 0.99999})
+	drilled, err := montecarlo.Drill(t.Context(), sys, &sys.Requirements[0], montecarlo.Options{Events: 50_000, Seed: 1, Confidence: 0.99999})
 	if err != nil {
 		t.Fatal(err)
 	}

@@ -40,7 +40,7 @@ func (l *Graph) assignObservers(disputed []watchedPart) {
 		slices.Sort(settings[member])
 		key := fmt.Sprint(slices.Compact(settings[member]))
 		if observers[key] == 0 {
-			observers[key] = model.Observer(min(len(observers)+1, int(model.Monitoring)-1))
+			observers[key] = model.Observer(min(len(observers)+1, int(model.LastObserver)))
 		}
 		l.sys.Parts[member].Observer = observers[key]
 	}
@@ -181,7 +181,7 @@ func (l *Graph) noteLateWatchers(part int, watchers []watcher, applied *model.He
 		}
 		others := "the groups that share its members"
 		if w.ofServices {
-			others = "the failovers between services"
+			others = "the failovers there"
 		}
 		effect := "never notices a hang"
 		if !delaysHangs || hangDelay < neverDetected {
