@@ -101,8 +101,8 @@ func (p *Part) describeFailureStep(from, to int) string {
 		text = "cannot start"
 	case p.Automaton.awaitsReadmission(to):
 		text = "is repaired, and waits for readmission"
-	case from != upState && p.Modes[s.Mode].Phases != nil && s.Unaware()&p.watchers() != 0:
-		text = "is detected as failed by some groups"
+	case from != upState && p.Modes[s.Mode].Phases != nil && s.Unaware() != 0:
+		text = "is detected as failed by some of its users"
 	case from != upState: // it had already failed, without being detected
 		text = "is detected as failed"
 	case s.SeenBy(Monitoring) == Down && kind.Hidden(): // a failure that is normally hidden, but is detected at once

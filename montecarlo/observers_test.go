@@ -5,6 +5,7 @@ import (
 	"math"
 	"math/rand/v2"
 	"slices"
+	"strings"
 	"testing"
 
 	"nines/model"
@@ -304,4 +305,37 @@ func drilledShare(t *testing.T, sys *model.System) model.Value {
 		t.Fatal(err)
 	}
 	return drilled.Share
+}
+
+// TestCausesFollowOwnDetection checks that the time after a pool has noticed a hang is not blamed on its detection, even
+// if another pool never notices it.
+func TestCausesFollowOwnDetection(t *testing.T) {
+	const text = `domain zone[2] { hangs every 30d for 8h }
+		component vm { never fails }
+		service s { runs vm x 2 in zone health check every 10s fall 3 }
+		service other { runs vm x 2 in zone }`
+	inDetection := 0.0
+	x := explainAlone(t, simtest.Load(t, text), "s")
+	for _, cost := range x.Budget {
+		if strings.HasSuffix(cost.Name, model.DetectionSuffix) {
+			inDetection += cost.Share
+		}
+	}
+	const cycle = (30*24 + 8) * 3600.0
+	const detection, bothHung = 55 / cycle, (8 * 3600 / cycle) * (8 * 3600 / cycle)
+	if want := detection / (detection + bothHung); math.Abs(inDetection-want) > 0.05*want {
+		t.Errorf("got the share %g for the detection, want %g", inDetection, want)
+	}
+}
+
+// TestInterruptionEndsWithOwnDetection checks that a drill names the detection that the target waits for.
+func TestInterruptionEndsWithOwnDetection(t *testing.T) {
+	sys := simtest.Load(t, `domain zone[2] { fails silent every 1y detect fixed(20m) repair 1h }
+		component vm { never fails }
+		service s { runs vm x 2 in zone health check every 30s fall 3 }
+		service other { runs vm x 2 in zone }`)
+	got := montecarlo.Interruptions(t.Context(), sys, sys.Targets[0], []model.Survival{{Parts: []int{0}, Count: 1}})[0]
+	if got == nil || got.Until != model.UntilDetection || math.Abs(got.Time-165) > 1e-3 {
+		t.Errorf("got the interruption %+v, want 165 s until the detection", got)
+	}
 }

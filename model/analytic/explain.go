@@ -216,13 +216,9 @@ func (j job) explanations(
 	if err != nil {
 		return nil, nil, err
 	}
-	sys = sys.ObservedBy(targets...)
 	opts.Limits = j.Limits
 	opts.Evaluate = evaluateOne
-	if !sys.Timeless() { // it depends on the length of outages or on the time of the week
-		return j.explainTimed(sys, targets, opts)
-	}
-	return j.explain(sys, targets, opts)
+	return j.explainByObservers(sys, targets, opts)
 }
 
 // explain is like explanations, for a valid system that is timeless (see [model.System.Timeless]).
@@ -239,7 +235,7 @@ func (j job) explain(
 	if opts.Text != nil && len(targets) > 1 {
 		opts.Text = explain.KeepingSystems(opts.Text) // load each edited model only once for all targets
 	}
-	j.targetsSharingWork = len(targets)
+	j.targetsSharingWork = len(targets) + j.otherTargets
 	all := make([]model.Explanation, len(targets))
 	// The solver evaluates the targets in groups, called subproblems. It calls explainSubproblem for each group.
 	explainSubproblem := func(p *subproblem, solution *longrun.Solution, reports []*result.Report) error {

@@ -5,6 +5,7 @@ import (
 	"slices"
 
 	"nines/model"
+	"nines/model/analytic/internal/explain"
 	"nines/model/analytic/internal/lists"
 	"nines/model/analytic/internal/result"
 	"nines/model/analytic/internal/structure"
@@ -59,6 +60,46 @@ func (j job) evaluateByObservers(sys *model.System, targets []model.Target) ([]*
 		done += len(own)
 	}
 	return reports, nil
+}
+
+// explainByObservers is like evaluateByObservers, for explanations. It leaves out the targets that reach a limit.
+func (j job) explainByObservers(
+	sys *model.System, targets []model.Target, opts explain.Options,
+) (all []model.Explanation, notes []model.Diagnostic, err error) {
+	explainSome := job.explain
+	if !sys.Timeless() {
+		explainSome = job.explainTimed
+	}
+	groups := groupByObservers(sys, targets)
+	if len(groups) <= 1 {
+		return explainSome(j, sys.ObservedBy(targets...), targets, opts)
+	}
+	done := 0
+	for _, group := range groups {
+		own := lists.Pick(targets, group)
+		found, ownNotes, ownErr := explainSome(j.forSome(done, len(own), len(targets)), sys.ObservedBy(own...), own, opts)
+		if ownErr != nil {
+			if !structure.IsLimitOrEnd(ownErr) {
+				return nil, nil, ownErr
+			}
+			err = ownErr
+			for _, t := range own {
+				ownNotes = append(ownNotes, result.Notes(sys, []*result.Report{result.Unanswered(t, ownErr)})...)
+			}
+		}
+		all = append(all, found...)
+		notes = append(notes, ownNotes...)
+		done += len(own)
+	}
+	if all == nil && err != nil {
+		return nil, nil, err
+	}
+	position := map[string]int{}
+	for i, t := range targets {
+		position[t.Name] = i
+	}
+	slices.SortFunc(all, func(a, b model.Explanation) int { return position[a.Target.Name] - position[b.Target.Name] })
+	return all, notes, nil
 }
 
 // forSome returns the job for count of all targets, after the given number is done.

@@ -6,46 +6,90 @@ import (
 	"math"
 	"slices"
 
+	"nines/dsl/internal/diag"
 	"nines/model"
 )
 
 // If all users of a domain have the same settings, these also change how long its faults last: the group takes its
 // members back late, and a crew starts work when the group has noticed the failure. Otherwise a fault keeps its declared
-// length. This file marks the targets for which that can matter, and that would not lack it without other services.
+// length, and a maintenance of the domains pauses only for what is known without any group. This file marks the targets
+// for which that can matter, and whose results would be different without the other services.
 
-// littleChange is the relative change of a downtime that needs no mark.
-const littleChange = 0.01
+// littleChange is the relative change of a downtime that needs no mark. It is 1%, less a margin for the estimate.
+const littleChange = 0.01 / overlapMargin
 
 // noteUnappliedReturns reports the groups that lose a change to the length of the faults of a disputed part.
 func (l *Graph) noteUnappliedReturns(d watchedPart) {
 	p := &l.sys.Parts[d.part]
+	note := func(at model.Pos, format string) *diag.Diagnostic {
+		return l.ReportAt("N342", at, format, p.Template).Related(failurePos(p), "the failure").Help(withoutOthers)
+	}
 	for _, w := range d.watchers {
 		if !hasEffect(w.health, p) || w.ofServices {
 			continue
 		}
-		n := &l.sys.Nodes[w.node]
-		written := l.HealthSettings[n.Health]
-		if written.Rise != (model.Pos{}) {
-			l.ReportAt("N342", written.Rise,
-				"`rise` does not apply after a failure of `%s`, whose other users see it recover at once.", p.Template).
-				Related(failurePos(p), "the failure").
-				Help(withoutOthers)
+		written := l.HealthSettings[l.sys.Nodes[w.node].Health]
+		marked := false
+		if deviations := l.unappliedReturns(d, w); deviations != nil {
+			for _, target := range l.targetsOfOnly(w, d) {
+				l.approximateBy(target, model.DeclaredLength, false, deviations)
+				marked = true
+			}
 		}
-		deviations := l.unappliedReturns(d, w)
-		if deviations == nil || !l.markTargetsOfOnly(w, d, deviations) || written.Rise != (model.Pos{}) {
-			continue
+		switch {
+		case written.Rise != (model.Pos{}):
+			note(written.Rise, "`rise` does not apply after a failure of `%s`, whose other users see it recover at once.").
+				Approximates = marked
+		case marked:
+			note(written.Detection, "This setting does not change how long a failure of `%s` lasts, "+
+				"because its other users have other settings.").Approximates = true
 		}
-		l.ReportAt("N342", written.Detection,
-			"This setting does not change how long a failure of `%s` lasts, because its other users have other settings.",
-			p.Template).
-			Related(failurePos(p), "the failure").
-			Help(withoutOthers).Approximates = true
+		if deviations := l.unpausedMaintenance(d.part, w); deviations != nil {
+			for _, target := range l.targetsOfOnly(w, d) {
+				l.approximateBy(target, model.SharedDetection, true, deviations)
+				note(written.Detection, "Results are too pessimistic, because maintenance does not pause when this group "+
+					"notices a hang of `%s`, whose other users have other settings.").Approximates = true
+			}
+		}
 	}
 }
 
-// markTargetsOfOnly marks the targets above w that reach no watcher of the part with other settings. It reports whether
-// there are any.
-func (l *Graph) markTargetsOfOnly(w watcher, d watchedPart, deviations []deviation) (marked bool) {
+// unpausedMaintenance returns the deviations of a watcher that notices the hangs of a part, if a maintenance would wait
+// while that part is known to be down.
+func (l *Graph) unpausedMaintenance(part int, w watcher) (all []deviation) {
+	modes := l.sys.Parts[part].DeclaredModes()
+	var busy, starts float64 // the share of time in which other parts are taken out, and how often that begins
+	for _, m := range l.sys.Maintenances {
+		if !m.Anyway && !m.Inspects && slices.Contains(m.Takes, part) {
+			others := float64(len(m.Takes) - 1)
+			starts += others / m.Every
+			busy += others / m.Every * faultLength(l.sys.Parts[m.Slots[0]].Modes[0])
+		}
+	}
+	if slices.ContainsFunc(modes, func(m model.Mode) bool { return m.Round != nil && !m.Round.Anyway }) {
+		busy = 1
+	}
+	if busy == 0 || !noticesHangs(w.health) {
+		return nil
+	}
+	for i, m := range modes {
+		if m.Kind.Info().First != model.Lost {
+			continue
+		}
+		length := faultLength(m)
+		all = append(all, deviation{
+			fault:   fault{part: part, mode: i, pessimistic: true},
+			node:    w.node,
+			member:  model.None,
+			seconds: length,
+			outage:  func(float64) (longer, decided float64) { return min(1, busy), min(1, busy+starts*length) },
+		})
+	}
+	return all
+}
+
+// targetsOfOnly returns the targets above w that reach no watcher of the part with other settings.
+func (l *Graph) targetsOfOnly(w watcher, d watchedPart) (targets []int) {
 	p := &l.sys.Parts[d.part]
 	disagrees := map[int]bool{}
 	for _, other := range d.watchers {
@@ -55,11 +99,10 @@ func (l *Graph) markTargetsOfOnly(w watcher, d watchedPart, deviations []deviati
 	reachesGroup := l.nodesAbove(func(node int) bool { return node == w.node })
 	for i := range l.sys.Targets {
 		if node := l.sys.Targets[i].Node; reachesGroup[node] && !reachesOthers[node] {
-			l.approximateBy(i, model.DeclaredLength, false, deviations)
-			marked = true
+			targets = append(targets, i)
 		}
 	}
-	return marked
+	return targets
 }
 
 // unappliedReturns returns the deviations of a watcher for which the faults of a part keep their declared length. It
@@ -76,22 +119,52 @@ func (l *Graph) unappliedReturns(d watchedPart, w watcher) (all []deviation) {
 		if m.Shift != nil || d.crewed && m.NeedsRepairer() { // the repair would begin when the group notices the failure
 			longer += crashDelay(w.health)
 			shorter = meanOf(m.Detect)
+		} else if m.Kind != model.FailSilent { // only a fault that outlasts its detection removes the members
+			if m.Kind == model.FailHang { // its harmless end counts too, once the members are removed
+				longer += w.health.Wait()
+			}
+			longer *= detectedShare(m, w.health, p)
 		}
 		for _, change := range []float64{longer, -shorter} {
 			share := math.Abs(change) / faultLength(m)
 			if math.Pow(1+share, float64(1+overlap.failures)) <= 1+littleChange {
 				continue
 			}
-			all = append(all, deviation{
-				fault:   fault{part: d.part, mode: i, pessimistic: change < 0},
-				node:    w.node,
-				member:  model.None,
-				seconds: math.Abs(change),
-				outage:  overlap.during(math.Abs(change), share),
-			})
+			for _, member := range l.exposedMembers(w, d.part) {
+				all = append(all, deviation{
+					fault:   fault{part: d.part, mode: i, pessimistic: change < 0},
+					node:    w.node,
+					member:  member,
+					seconds: math.Abs(change),
+					outage:  overlap.during(math.Abs(change), share),
+				})
+			}
 		}
 	}
 	return all
+}
+
+// detectedShare returns an upper bound on the share of the crashes or hangs in mode m that the settings h notice.
+func detectedShare(m model.Mode, h *model.Health, p *model.Part) float64 {
+	if m.Kind == model.FailHang {
+		return exceeds(m.Detect, DetectionDelay(h, p)/2)
+	}
+	return exceeds(m.Repair, crashDelay(h)/2)
+}
+
+// exposedMembers returns the deviation.member of each deviation that the loss of a part gives a watcher. A pool that
+// only lacks capacity loses at most the requests of the members inside the part.
+func (l *Graph) exposedMembers(w watcher, part int) (positions []int) {
+	n := &l.sys.Nodes[w.node]
+	if !w.reroutes || n.Loads == nil || n.Kind != model.Pool {
+		return []int{model.None}
+	}
+	for position, child := range n.Children {
+		if slices.Contains(l.partsOfMember(child), part) {
+			positions = append(positions, position)
+		}
+	}
+	return positions
 }
 
 // meanReadmission returns the mean time for which a member stays removed after it has recovered. That happens at a random

@@ -31,10 +31,12 @@ func Replay(a *analyze.Analyzer, r *replay.Result, seed uint64, inputProblems []
 	out.Faults = len(r.Faults)
 	out.Slack = r.Slack
 	out.Threshold = r.Threshold
-	// The model's notes are about its long-run results, which a replay does not show.
-	isNote := func(d model.Diagnostic) bool { return d.Severity == model.Note }
-	errorsAndWarnings := slices.DeleteFunc(slices.Clone(a.Diagnostics), isNote)
-	out.Diagnostics = slices.Concat(errorsAndWarnings, inputProblems, r.Notes)
+	// The model's notes are about its long-run results, which a replay does not show. But it shares their approximations.
+	isIrrelevant := func(d model.Diagnostic) bool {
+		return d.Severity == model.Note && !(d.Approximates && r.Target.Approximated)
+	}
+	relevant := slices.DeleteFunc(slices.Clone(a.Diagnostics), isIrrelevant)
+	out.Diagnostics = slices.Concat(relevant, inputProblems, r.Notes)
 
 	result := report.ReplayResult{
 		Name:        r.Target.Name,

@@ -3,6 +3,7 @@ package budget
 import (
 	"math"
 	"slices"
+	"strings"
 
 	"nines/model"
 	"nines/model/analytic/internal/process"
@@ -46,6 +47,11 @@ func (c *stateCauses) number(culprit model.Culprit) int {
 // failure mode. Interchangeable parts then use the same rows, even if their modes have different names.
 func (c *stateCauses) numberIn(g *structure.Group, state model.Joint, culprit model.Culprit) int {
 	culprit.Detail = ""
+	if culprit.Aware != 0 && culprit.Unaware == 0 { // the system has only the observers of its targets
+		culprit.Name = strings.TrimSuffix(culprit.Name, model.DetectionSuffix)
+	}
+	culprit.Aware = 0
+	culprit.Unaware = 0
 	i := c.number(culprit)
 	parts := len(g.Parts)
 	if c.rows == rowsPerMode || i >= rowsPerMode*parts {
