@@ -67,12 +67,3 @@ func (v *Version) misses(ctx context.Context, reread, written *model.System, q *
 	}
 	return v.engines().For(answer.Trial).Statuses(ctx, reread, same)[0] == model.Fail
 }
-
-// isSameProblem reports whether two requirements ask the same of targets that behave the same in their systems.
-func isSameProblem(q *model.Requirement, sys *model.System, other *model.Requirement, otherSys *model.System) bool {
-	if q.IsAboutLoss() || q.Latency != nil || judge.IsMoney(q.Measure) { // A fingerprint does not cover their inputs.
-		return false
-	}
-	return judge.AsksTheSame(q, sys, other, otherSys) &&
-		sys.Fingerprint(sys.Targets[q.Target]) == otherSys.Fingerprint(otherSys.Targets[other.Target])
-}

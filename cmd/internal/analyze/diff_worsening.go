@@ -72,15 +72,20 @@ func onlyRecoversSooner(was, is side) bool {
 
 // isSameQuestion reports whether both sides ask the same of targets that behave the same.
 func isSameQuestion(was, is side) bool {
-	// A fingerprint does not cover prices and backups. Plain values are compared even if it is the same.
 	q := was.verdict.Requirement
 	hasValue := was.verdict.Value != nil || is.verdict.Value != nil
-	if q.IsAboutLoss() || judge.IsMoney(q.Measure) || hasValue && q.Within == 0 {
+	if hasValue && q.Within == 0 { // Plain values are compared in any case.
 		return false
 	}
-	x, y := was.analyzer.System, is.analyzer.System
-	return x.Fingerprint(*was.target) == y.Fingerprint(*is.target) &&
-		judge.AsksTheSame(was.verdict.Requirement, x, is.verdict.Requirement, y)
+	return isSameProblem(q, was.analyzer.System, is.verdict.Requirement, is.analyzer.System)
+}
+
+// isSameProblem is isSameQuestion for the requirement a of x and the requirement b of y.
+func isSameProblem(a *model.Requirement, x *model.System, b *model.Requirement, y *model.System) bool {
+	if a.IsAboutLoss() || judge.IsMoney(a.Measure) { // A fingerprint does not cover prices and backups.
+		return false
+	}
+	return x.Fingerprint(x.Targets[a.Target]) == y.Fingerprint(y.Targets[b.Target]) && judge.AsksTheSame(a, x, b, y)
 }
 
 // hidesTimeToFailure reports whether the verdict of s would be the same if its target failed sooner.

@@ -12,7 +12,7 @@ import (
 
 // These tests count the work of operations, which should calculate only what their callers show.
 
-// sampleCounter counts the compilations for samples of the params.
+// sampleCounter counts the compilations and simulations for samples of the params.
 type sampleCounter struct {
 	silent
 	samples int
@@ -63,11 +63,11 @@ func TestOneShortSurvey(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
+	forChances := counter.samples
 	r := copyResults(a.knownResults(), nil)[0]
 	a.AddRange(t.Context(), &r)
 	down, _ := r.Find(model.Unavailability)
-	const designSize = 11 // for two params
-	if c.Verdicts[0].Cases == nil || down.Range == nil || counter.samples != designSize {
+	if c.Verdicts[0].Cases == nil || down.Range == nil || counter.samples != forChances {
 		t.Fatalf("got %+v and the range %v from %d samples", c.Verdicts[0], down.Range, counter.samples)
 	}
 	if !a.memory.surveys[0].baseline.IsShort() {

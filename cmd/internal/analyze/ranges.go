@@ -10,6 +10,7 @@ import (
 	"nines/cmd/internal/analyze/uncertainty"
 	"nines/cmd/internal/judge"
 	"nines/cmd/internal/words/failure"
+	"nines/cmd/internal/words/summary"
 	"nines/model"
 )
 
@@ -129,16 +130,25 @@ func (v *survey) setRange(r *model.Result, allMeasures bool) (float64, []model.D
 	return 0, nil
 }
 
-// worthRanging returns the results that get a likely range by default. In a large model, those are the results that the
-// user has selected, or else those with a requirement or in the headline.
+// worthRanging returns the results that get a likely range by default. In a large model, those are the main results.
 func (a *Analyzer) worthRanging(results []model.Result) []model.Result {
 	const smallModel = 130 // components and nodes
-	if a.Targets != nil || len(a.System.Parts)+len(a.System.Nodes) <= smallModel {
+	if len(a.System.Parts)+len(a.System.Nodes) <= smallModel {
+		return results
+	}
+	return a.mainResults(results)
+}
+
+// mainResults returns the results that the user has selected, or else those with a requirement or in the headline. A
+// summary shows no other likely range.
+func (a *Analyzer) mainResults(results []model.Result) []model.Result {
+	if a.Targets != nil {
 		return results
 	}
 	names := slices.Clone(MainTargets(a.System, a.Headline()))
 	for _, q := range a.System.Requirements {
-		names = append(names, a.System.Targets[q.Target].Name)
+		t := a.System.Targets[q.Target]
+		names = append(names, t.Name, summary.ViewOf(a.System, t))
 	}
 	return slices.DeleteFunc(slices.Clone(results), func(r model.Result) bool { return !slices.Contains(names, r.Target.Name) })
 }

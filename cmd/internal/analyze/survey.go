@@ -3,6 +3,7 @@ package analyze
 import (
 	"cmp"
 	"context"
+	"maps"
 	"math"
 	"slices"
 	"sync"
@@ -26,13 +27,46 @@ type survey struct {
 
 // survey evaluates the design for the given params.
 func (s sampler) survey(ctx context.Context, params []string) (*survey, error) {
-	if s.baseline != nil { // Simulated causes are costly, and one param cannot act together with another.
-		s.baseline.Causes = len(params) > 1
-	}
 	v := s.newSurvey(ctx, params, nil)
+	if s.baseline != nil {
+		return v, v.simulate(ctx)
+	}
 	var err error
 	v.known, err = s.evaluate(ctx, v.design.Choices, true /* withCauses */)
 	return v, err
+}
+
+// simulate sets v.known for simulated targets. Choices share a history if they differ only in params that do not affect
+// these targets.
+func (v *survey) simulate(ctx context.Context) error {
+	choices := v.design.Choices
+	if !v.canAfford(choices, rerunWork) {
+		return errSlow
+	}
+	systems := make([]*model.System, len(choices))
+	prints := make([]map[string]model.Fingerprint, len(choices))
+	err := v.eachSample(ctx, choices, func(_ context.Context, i int, _ answer.Engines, sys *model.System) error {
+		systems[i] = sys
+		prints[i] = v.baseline.Fingerprints(sys)
+		return nil
+	})
+	if err != nil {
+		return err
+	}
+	groups := v.design.Alike(func(i, k int) bool { return maps.Equal(prints[i], prints[k]) })
+	v.baseline.Causes = len(v.params) > 1 // They are costly, and one param cannot act together with another.
+	v.known = make(samples, len(choices))
+	return v.Parallel(ctx, len(groups), func(ctx context.Context, g int) error {
+		var alike []*model.System
+		for _, i := range groups[g] {
+			alike = append(alike, systems[i])
+		}
+		all, err := v.baseline.SampleAlike(ctx, alike)
+		for k, i := range groups[g] {
+			v.known[i] = all[k]
+		}
+		return err
+	})
 }
 
 // newSurvey returns a survey that has the given samples, and finds any others under ctx.

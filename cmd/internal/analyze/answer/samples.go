@@ -12,11 +12,31 @@ import (
 // less precision than the differences of Compare, so a history is usually enough. If b.Causes is set, the results from
 // a history have the shares of their causes of downtime.
 func (b *Baseline) Sample(ctx context.Context, changed *model.System) ([]model.Result, error) {
-	h := b.record(ctx)
+	all, err := b.SampleAlike(ctx, []*model.System{changed})
+	return all[0], err
+}
+
+// SampleAlike is Sample for versions that differ in nothing that affects the targets of b. They share one history.
+func (b *Baseline) SampleAlike(ctx context.Context, versions []*model.System) (all [][]model.Result, err error) {
 	var again *montecarlo.History
-	if h != nil {
-		again = b.rerun(ctx, changed)
+	if b.record(ctx) != nil {
+		again = b.rerun(ctx, versions[0])
 	}
+	all = make([][]model.Result, len(versions))
+	for i := 0; i < len(versions) && err == nil; i++ {
+		all[i], err = b.sample(ctx, versions[i], again)
+	}
+	return all, err
+}
+
+// Fingerprints returns those of the targets of b in another version of the model, by name.
+func (b *Baseline) Fingerprints(changed *model.System) map[string]model.Fingerprint {
+	return fingerprints(changed, b.results)
+}
+
+// sample is Sample with the history of the changed model, which may be nil.
+func (b *Baseline) sample(ctx context.Context, changed *model.System, again *montecarlo.History) ([]model.Result, error) {
+	h := b.record(ctx)
 	var results []model.Result
 	var rest []model.Target
 	for _, t := range changed.Targets {

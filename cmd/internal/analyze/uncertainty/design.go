@@ -65,6 +65,28 @@ func NewDesign(params []string) *Design {
 // Ends returns the indexes of the choices that set param k to the ends of its range, and the others to their medians.
 func (d *Design) Ends(k int) (low, high int) { return 1 + 2*k, 2 + 2*k }
 
+// Alike groups the indexes of the choices that behave the same and differ only in params whose ends have no effect.
+// Behaving the same is not enough, because two params with an effect may just have swapped their roles.
+func (d *Design) Alike(behaveTheSame func(i, k int) bool) (groups [][]int) {
+	areAlike := func(i, k int) bool {
+		for param := range d.params {
+			low, high := d.Ends(param)
+			if d.points[i][param] != d.points[k][param] && !(behaveTheSame(0, low) && behaveTheSame(0, high)) {
+				return false
+			}
+		}
+		return behaveTheSame(i, k)
+	}
+	for i := range d.Choices {
+		if g := slices.IndexFunc(groups, func(group []int) bool { return areAlike(group[0], i) }); g >= 0 {
+			groups[g] = append(groups[g], i)
+		} else {
+			groups = append(groups, []int{i})
+		}
+	}
+	return groups
+}
+
 func (d *Design) firstCheck() int { return 1 + 2*len(d.params) }
 
 // corners returns at most eight points in which each pair of up to 35 params has all four combinations of ends. All

@@ -130,3 +130,15 @@ func TestChanceBounds(t *testing.T) {
 		}
 	}
 }
+
+func TestAlike(t *testing.T) {
+	d := NewDesign([]string{"a", "b"})
+	onlyA := func(i, k int) bool { return d.Choices[i]["a"] == d.Choices[k]["a"] }
+	if got := d.Alike(onlyA); len(got) != 5 {
+		t.Errorf("got %v, want a group for the median, each end and each inner check of a", got)
+	}
+	symmetric := func(i, k int) bool { return d.points[i][0]+d.points[i][1] == d.points[k][0]+d.points[k][1] }
+	if got := d.Alike(symmetric); len(got) != len(d.Choices) {
+		t.Errorf("got %v, want each choice by itself", got)
+	}
+}
