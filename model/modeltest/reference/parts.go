@@ -27,7 +27,7 @@ type state struct {
 type part struct {
 	condition model.Condition // its own condition, without the effect of its domains
 	mode      uint8           // the failure mode that it is in
-	phase uint8 // its position in the Phases of that mode, from 1; 0 if it is in none
+	phase     uint8           // its position in the Phases of that mode, from 1; 0 if it is in none
 	turn      uint8           // its position in the queue of its crew, from 1; 0 if it is not queued
 	lostData  uint8           // bit c is set if this failure has destroyed the data on the part Interpreter.copies[c]
 	waits     bool            // it has recovered, but waits for a start dependency
