@@ -83,7 +83,7 @@ func (a *Analyzer) Improve(ctx context.Context, opts ImproveOptions) (*Improved,
 		}
 		return a.unqualifiedResults(ctx, q)
 	}
-	plans := a.planAll(ctx, goals, search)
+	plans := a.planAll(ctx, goals, search, improved.text.Takeover)
 	for i, g := range goals {
 		plan, err := plans[i]()
 		switch {
@@ -131,7 +131,10 @@ func (a *Analyzer) addStillMissed(ctx context.Context, improved *Improved) {
 
 // planAll returns for each goal a function that gives its plan. It has searched already for the goals of simulated
 // services, side by side. The other searches use all cores by themselves, and profit from each other's solutions.
-func (a *Analyzer) planAll(ctx context.Context, goals []goal, opts improve.Options) []func() (*model.Plan, error) {
+// failover is the time of an added standby in the source of opts.Rater.
+func (a *Analyzer) planAll(
+	ctx context.Context, goals []goal, opts improve.Options, failover string,
+) []func() (*model.Plan, error) {
 	plans := make([]func() (*model.Plan, error), len(goals))
 	var simulated []int
 	for i, g := range goals {
@@ -142,7 +145,10 @@ func (a *Analyzer) planAll(ctx context.Context, goals []goal, opts improve.Optio
 	}
 	tried := sumOfSearches(len(simulated), opts.Tried)
 	opts.Rater.Each(ctx, len(simulated), func(ctx context.Context, k int) {
+		text := a.Editable(ctx) // One text cannot propose edits to several goroutines.
+		text.Takeover = failover
 		own := opts
+		own.Rater = opts.Rater.WithText(text)
 		own.Tried = func(combinations int, used float64) { tried(k, combinations, used) }
 		plan, err := a.planFor(ctx, goals[simulated[k]], own)
 		plans[simulated[k]] = func() (*model.Plan, error) { return plan, err }
