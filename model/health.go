@@ -250,7 +250,8 @@ func (p *Part) DeclaredModes() []Mode {
 	return p.Modes
 }
 
-// HealthSettings returns the settings that all users of the part see, or nil if there are none. See also HealthFor.
+// HealthSettings returns the settings that have rewritten the failures of the part, or nil if there are none. If it
+// HasPhases, they hold at most a Deadline; see HealthFor.
 func (p *Part) HealthSettings() *Health {
 	if len(p.Watches) == 1 && p.Watches[0].By == Monitoring {
 		return cmp.Or(p.Watches[0].Health, p.Health)

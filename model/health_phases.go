@@ -44,7 +44,8 @@ func (p *Part) translateWatched(m Mode, crewed, triggered bool) ([]Mode, error) 
 	x.splits = dist.Memoryless(m.Every) && !triggered && !waits && !mayBeBlocked && m.Repair != nil
 	startsFailover := func(w Watch) bool { return w.Health != nil && w.Health.Standby }
 	if m.Kind == FailHang && !x.splits && (x.wait > 0 || slices.ContainsFunc(p.Watches, startsFailover)) {
-		// The brief hangs would pass through the phases for zero seconds, which starts a failover or counts as an outage.
+		// The brief hangs would pass through the phases for zero seconds, which starts a failover or counts as an
+		// outage.
 		if triggered {
 			return nil, ErrSharedHang
 		}

@@ -5,8 +5,8 @@ import (
 	"slices"
 )
 
-// This file removes the phases that a target cannot see. Its results then depend only on what it can reach, to the last
-// digit, and the health checks of other services do not enlarge its Markov chains.
+// This file removes the phases that a target cannot see. Its results then depend only on what it can reach, and the
+// health checks of other services do not enlarge its Markov chains.
 
 // ObserversOf returns, for each of targets, the observers that it depends on and that some part has a Watch for.
 func (s *System) ObserversOf(targets []Target) []Observers {

@@ -13,7 +13,7 @@ import (
 //
 // Observers disagree only about whether a failure is detected, never about whether the part answers. So code that asks
 // for Condition.Answers or Condition.Outcome needs no observer. Code that tells Lost from Down must call State.SeenBy.
-// TestDetectionHasAnObserver checks that.
+// TestDetectionHasAnObserver finds the usual ways of forgetting that.
 
 // An Observer stands for the groups of a system that detect the failures of shared parts with the same settings. If a
 // part has no Watch for an observer, that observer sees what Monitoring sees. No part has one for observer 0.

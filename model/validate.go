@@ -221,6 +221,10 @@ func (s *System) validateReferences(part int) error {
 // A static part has only a probability of being up. That must be valid, and the part needs two states, up and down.
 // Any other part needs one clock (timer) for each failure mode in its up state, which is state 0.
 func (p *Part) validateAutomaton() error {
+	isReserved := func(w Watch) bool { return w.By == 0 || w.By > LastObserver && w.By != Monitoring }
+	if p.Observer > LastObserver || slices.ContainsFunc(p.Watches, isReserved) {
+		return fmt.Errorf("its observers must have numbers from 1 to %d", LastObserver)
+	}
 	states := p.Automaton.States
 	var matches bool
 	if p.Static != nil {

@@ -48,8 +48,8 @@ func resultNamed(t *testing.T, results []model.Result, name string) *model.Resul
 	return &results[i]
 }
 
-// TestOwnDetectionTimes compares the yearly downtime of the service s, beside a service with a slower health check, with
-// hand formulas. These leave out some overlapping failures.
+// TestOwnDetectionTimes compares the yearly downtime of the service s, beside a service with a slower health check,
+// with hand formulas. These leave out some overlapping failures.
 func TestOwnDetectionTimes(t *testing.T) {
 	const (
 		crash    = "domain zone[2] { fails every 1y repair 1h }\n"
@@ -300,15 +300,16 @@ func explainAlone(t *testing.T, sys *model.System, name string) *model.Explanati
 // drilledShare returns the share of the drills that are in time, for the only requirement of sys.
 func drilledShare(t *testing.T, sys *model.System) model.Value {
 	t.Helper()
-	drilled, err := montecarlo.Drill(t.Context(), sys, &sys.Requirements[0], montecarlo.Options{Events: 50_000, Seed: 1, Confidence: 0.99999})
+	opts := montecarlo.Options{Events: 50_000, Seed: 1, Confidence: 0.99999}
+	drilled, err := montecarlo.Drill(t.Context(), sys, &sys.Requirements[0], opts)
 	if err != nil {
 		t.Fatal(err)
 	}
 	return drilled.Share
 }
 
-// TestCausesFollowOwnDetection checks that the time after a pool has noticed a hang is not blamed on its detection, even
-// if another pool never notices it.
+// TestCausesFollowOwnDetection checks that the time after a pool has noticed a hang is not blamed on its detection,
+// even if another pool never notices it.
 func TestCausesFollowOwnDetection(t *testing.T) {
 	const text = `domain zone[2] { hangs every 30d for 8h }
 		component vm { never fails }

@@ -15,6 +15,9 @@ import (
 // topicHint returns help if the words at s name a feature that is written in another way, such as "fail-silent" or
 // "business hours". It returns "" for any other mistake.
 func (s errorSite) topicHint() string {
+	if s.want.is("from") && isAnyOf(s.token, ",", "and") { // "partition a, b from rest"
+		return topicHelp("partition", "A partition cuts off one node. Make one `domain` for that side, and use it as a node.")
+	}
 	if s.token.Type != nameToken && !isBareNumber(s.token) {
 		return ""
 	}

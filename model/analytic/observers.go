@@ -77,7 +77,8 @@ func (j job) explainByObservers(
 	done := 0
 	for _, group := range groups {
 		own := lists.Pick(targets, group)
-		found, ownNotes, ownErr := explainSome(j.forSome(done, len(own), len(targets)), sys.ObservedBy(own...), own, opts)
+		ownJob := j.forSome(done, len(own), len(targets))
+		found, ownNotes, ownErr := explainSome(ownJob, sys.ObservedBy(own...), own, opts)
 		if ownErr != nil {
 			if !structure.IsLimitOrEnd(ownErr) {
 				return nil, nil, ownErr

@@ -6,14 +6,13 @@ import (
 	"math"
 	"slices"
 
-	"nines/dsl/internal/diag"
 	"nines/model"
 )
 
 // If all users of a domain have the same settings, these also change how long its faults last: the group takes its
-// members back late, and a crew starts work when the group has noticed the failure. Otherwise a fault keeps its declared
-// length, and a maintenance of the domains pauses only for what is known without any group. This file marks the targets
-// for which that can matter, and whose results would be different without the other services.
+// members back late, and a crew starts work when the group has noticed the failure. Otherwise a fault keeps its
+// declared length, and a maintenance of the domains pauses only for what is known without any group. This file marks
+// the targets for which that can matter, and whose results would be different without the other services.
 
 // littleChange is the relative change of a downtime that needs no mark. It is 1%, less a margin for the estimate.
 const littleChange = 0.01 / overlapMargin
@@ -21,35 +20,28 @@ const littleChange = 0.01 / overlapMargin
 // noteUnappliedReturns reports the groups that lose a change to the length of the faults of a disputed part.
 func (l *Graph) noteUnappliedReturns(d watchedPart) {
 	p := &l.sys.Parts[d.part]
-	note := func(at model.Pos, format string) *diag.Diagnostic {
-		return l.ReportAt("N342", at, format, p.Template).Related(failurePos(p), "the failure").Help(withoutOthers)
+	note := func(w watcher, format string) {
+		at := cmp.Or(l.HealthSettings[l.sys.Nodes[w.node].Health].Rise, l.detectionPos(w))
+		l.ReportAt("N342", at, format, p.Template).
+			Related(failurePos(p), "the failure").
+			Help(withoutOthers).Approximates = true
 	}
 	for _, w := range d.watchers {
 		if !hasEffect(w.health, p) || w.ofServices {
 			continue
 		}
-		written := l.HealthSettings[l.sys.Nodes[w.node].Health]
-		marked := false
-		if deviations := l.unappliedReturns(d, w); deviations != nil {
-			for _, target := range l.targetsOfOnly(w, d) {
-				l.approximateBy(target, model.DeclaredLength, false, deviations)
-				marked = true
-			}
+		if l.markTargetsOfOnly(w, d, model.DeclaredLength, l.unappliedReturns(d, w)) {
+			note(w, "This setting does not change how long a failure of `%s` lasts, "+
+				"because its other users have other settings.")
+		} else if rise := l.HealthSettings[l.sys.Nodes[w.node].Health].Rise; rise != (model.Pos{}) {
+			l.ReportAt("N342", rise,
+				"`rise` does not apply after a failure of `%s`, whose other users see it recover at once.", p.Template).
+				Related(failurePos(p), "the failure").
+				Help(withoutOthers)
 		}
-		switch {
-		case written.Rise != (model.Pos{}):
-			note(written.Rise, "`rise` does not apply after a failure of `%s`, whose other users see it recover at once.").
-				Approximates = marked
-		case marked:
-			note(written.Detection, "This setting does not change how long a failure of `%s` lasts, "+
-				"because its other users have other settings.").Approximates = true
-		}
-		if deviations := l.unpausedMaintenance(d.part, w); deviations != nil {
-			for _, target := range l.targetsOfOnly(w, d) {
-				l.approximateBy(target, model.SharedDetection, true, deviations)
-				note(written.Detection, "Results are too pessimistic, because maintenance does not pause when this group "+
-					"notices a hang of `%s`, whose other users have other settings.").Approximates = true
-			}
+		if l.markTargetsOfOnly(w, d, model.SharedDetection, l.unpausedMaintenance(d.part, w)) {
+			note(w, "Results are too pessimistic, because maintenance does not pause when this group notices "+
+				"a hang of `%s`, whose other users have other settings.")
 		}
 	}
 }
@@ -88,8 +80,15 @@ func (l *Graph) unpausedMaintenance(part int, w watcher) (all []deviation) {
 	return all
 }
 
-// targetsOfOnly returns the targets above w that reach no watcher of the part with other settings.
-func (l *Graph) targetsOfOnly(w watcher, d watchedPart) (targets []int) {
+// markTargetsOfOnly gives deviations to the targets above w that reach no watcher of the part with other settings. It
+// reports whether it has marked any.
+func (l *Graph) markTargetsOfOnly(
+	w watcher, d watchedPart, why model.Approximation, deviations []deviation,
+) (marked bool) {
+	if deviations == nil {
+		return false
+	}
+	pessimistic := !slices.ContainsFunc(deviations, func(x deviation) bool { return !x.pessimistic })
 	p := &l.sys.Parts[d.part]
 	disagrees := map[int]bool{}
 	for _, other := range d.watchers {
@@ -99,10 +98,11 @@ func (l *Graph) targetsOfOnly(w watcher, d watchedPart) (targets []int) {
 	reachesGroup := l.nodesAbove(func(node int) bool { return node == w.node })
 	for i := range l.sys.Targets {
 		if node := l.sys.Targets[i].Node; reachesGroup[node] && !reachesOthers[node] {
-			targets = append(targets, i)
+			l.approximateBy(i, why, pessimistic, deviations)
+			marked = true
 		}
 	}
-	return targets
+	return marked
 }
 
 // unappliedReturns returns the deviations of a watcher for which the faults of a part keep their declared length. It
@@ -111,7 +111,8 @@ func (l *Graph) unappliedReturns(d watchedPart, w watcher) (all []deviation) {
 	p := &l.sys.Parts[d.part]
 	overlap := l.overlapNeeded(w, d.part)
 	for i, m := range p.DeclaredModes() {
-		if m.Repair == nil || m.Kind == model.FailByzantine || w.health.Standby && !m.Kind.Hidden() {
+		isFailure := m.Round == nil && m.Starts == nil
+		if !isFailure || m.Repair == nil || m.Kind == model.FailByzantine || w.health.Standby && !m.Kind.Hidden() {
 			continue
 		}
 		longer := meanReadmission(w.health)
@@ -167,8 +168,8 @@ func (l *Graph) exposedMembers(w watcher, part int) (positions []int) {
 	return positions
 }
 
-// meanReadmission returns the mean time for which a member stays removed after it has recovered. That happens at a random
-// moment between two probes or trial requests.
+// meanReadmission returns the mean time for which a member stays removed after it has recovered. That happens at a
+// random moment between two probes or trial requests.
 func meanReadmission(h *model.Health) float64 {
 	longest := h.LongestReadmission()
 	return longest - min(longest, cmp.Or(h.Check.Every, longest))/2

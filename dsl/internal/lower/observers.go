@@ -1,6 +1,7 @@
 package lower
 
 import (
+	"cmp"
 	"errors"
 	"fmt"
 	"maps"
@@ -91,14 +92,14 @@ func (l *Graph) watchersByObserver(d watchedPart) map[model.Observer][]watcher {
 	return all
 }
 
-// applyWatches rewrites the failure modes of a part whose watchers disagree, and reports the settings that do not act as
-// they were written.
+// applyWatches rewrites the failure modes of a part whose watchers disagree, and reports the settings that do not act
+// as they were written.
 func (l *Graph) applyWatches(d watchedPart, graph watchGraph) {
 	p := &l.sys.Parts[d.part]
 	byObserver := l.watchersByObserver(d)
 	for _, o := range slices.Sorted(maps.Keys(byObserver)) {
 		h := slowestDetection(byObserver[o], p)
-		l.noteLateWatchers(d.part, byObserver[o], h, graph)
+		l.noteLateWatchers(d.part, o, byObserver[o], h, graph)
 		if h != nil || p.CanHang() && o != model.Monitoring {
 			p.Watches = append(p.Watches, model.Watch{By: o, Health: h})
 		}
@@ -162,9 +163,17 @@ const neverDetected = 1e6 * model.Year
 // withoutOthers is the help for a setting that other groups keep from acting as it was written.
 const withoutOthers = "To see its full effect, evaluate a copy of the model without the other groups."
 
+// detectionPos returns the position of the setting with which a watcher notices failures, or else of the group.
+func (l *Graph) detectionPos(w watcher) model.Pos {
+	n := &l.sys.Nodes[w.node]
+	return cmp.Or(l.HealthSettings[n.Health].Detection, n.Pos)
+}
+
 // noteLateWatchers adds a note for each of the watchers of one observer that notices the failures of a part later than
 // its settings say, and marks its results. applied is the result of slowestDetection.
-func (l *Graph) noteLateWatchers(part int, watchers []watcher, applied *model.Health, graph watchGraph) {
+func (l *Graph) noteLateWatchers(
+	part int, o model.Observer, watchers []watcher, applied *model.Health, graph watchGraph,
+) {
 	p := &l.sys.Parts[part]
 	hangDelay := DetectionDelay(applied, p)
 	for _, w := range watchers {
@@ -182,17 +191,14 @@ func (l *Graph) noteLateWatchers(part int, watchers []watcher, applied *model.He
 		others := "the groups that share its members"
 		if w.ofServices {
 			others = "the failovers there"
+		} else if o == model.LastObserver {
+			others = "the groups beyond the limit on different settings"
 		}
 		effect := "never notices a hang"
 		if !delaysHangs || hangDelay < neverDetected {
 			effect = "reacts about " + diag.SecondsText(roundedDown(delay)) + " late to a failure"
 		}
-		n := &l.sys.Nodes[w.node]
-		at := n.Pos
-		if written := l.HealthSettings[n.Health].Detection; written != (model.Pos{}) {
-			at = written
-		}
-		l.ReportAt("N342", at,
+		l.ReportAt("N342", l.detectionPos(w),
 			"Results are too pessimistic, because this group %s of `%s`: it gets the slowest detection among %s.",
 			effect, p.Template, others).
 			Related(failurePos(p), "the failure").

@@ -279,8 +279,8 @@ func (in *Interpreter) promote(s *state, k int, after uint8) {
 }
 
 // reactToDetection handles the detection of a hidden failure of part i. It begins a failover in each standby whose
-// active member is that part, or is inside it if the part is a failure domain. The standby must have noticed the failure
-// between before and s.
+// active member is that part, or is inside it if the part is a failure domain. The standby must have noticed the
+// failure between before and s.
 func (in *Interpreter) reactToDetection(before, s *state, i int) {
 	if in.hasCrashed(s, i) { // a standby has its own detection time for a crash that a health check has hidden
 		return

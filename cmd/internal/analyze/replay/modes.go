@@ -104,7 +104,7 @@ type scriptedFailure struct {
 	health   *model.Health // the health check, ejection and timeouts that apply; may be nil
 	detector *detector     // draws the detection times, if the mode is silent or byzantine
 
-	phased *phasedFailure // set instead of health if groups notice the failure at different times
+	phased *phasedFailure // it replaces health if groups notice the failure at different times
 
 	// The replay adds two modes to the part, through which it triggers this failure. These are their indexes.
 	detectedMode int // the failure is detected at once

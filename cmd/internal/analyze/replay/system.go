@@ -178,7 +178,11 @@ func (s *scriptedSystem) newSite(m member, f fault) *site {
 	for _, mode := range modes {
 		failure := s.addScriptedFailure(part, mode, health)
 		if part == m.part && s.observed.Parts[part].HasPhases() && mode.Kind != model.FailByzantine {
-			failure.phased = &phasedFailure{watched: &s.observed.Parts[part], modes: map[string]int{}, courses: map[string]course{}}
+			failure.phased = &phasedFailure{
+				watched: &s.observed.Parts[part],
+				modes:   map[string]int{},
+				courses: map[string]course{},
+			}
 		}
 		result.failures = append(result.failures, failure)
 	}

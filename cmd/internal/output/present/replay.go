@@ -31,7 +31,8 @@ func Replay(a *analyze.Analyzer, r *replay.Result, seed uint64, inputProblems []
 	out.Faults = len(r.Faults)
 	out.Slack = r.Slack
 	out.Threshold = r.Threshold
-	// The model's notes are about its long-run results, which a replay does not show. But it shares their approximations.
+	// The model's notes are about its long-run results, which a replay does not show. But it shares their
+	// approximations.
 	isIrrelevant := func(d model.Diagnostic) bool {
 		return d.Severity == model.Note && !(d.Approximates && r.Target.Approximated)
 	}

@@ -47,7 +47,8 @@ func (c *stateCauses) number(culprit model.Culprit) int {
 // failure mode. Interchangeable parts then use the same rows, even if their modes have different names.
 func (c *stateCauses) numberIn(g *structure.Group, state model.Joint, culprit model.Culprit) int {
 	culprit.Detail = ""
-	if culprit.Aware != 0 && culprit.Unaware == 0 { // the system has only the observers of its targets
+	// The rows serve all targets, so a phase counts as a detection time until all their observers have noticed it.
+	if culprit.Aware != 0 && culprit.Unaware == 0 {
 		culprit.Name = strings.TrimSuffix(culprit.Name, model.DetectionSuffix)
 	}
 	culprit.Aware = 0
