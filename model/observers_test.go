@@ -13,7 +13,6 @@ import (
 
 	"nines/dsl"
 	"nines/model"
-	"nines/model/analytic"
 	"nines/model/analytic/renewal"
 	"nines/model/dist"
 )
@@ -94,26 +93,6 @@ func TestPhasesKeepMeans(t *testing.T) {
 				t.Errorf("%s, %q: got %g undetected of %g, want %g of %g", failure, s, lost, failed, want, length)
 			}
 		}
-	}
-}
-
-// TestFixesWithoutText checks that a fix shortens a failure that has phases, even if there is no text to edit.
-func TestFixesWithoutText(t *testing.T) {
-	sys, _ := dsl.Load("m.nines", []byte(`component vm[2] { hangs every 90d for 1h }
-		pool passive { vm }
-		service east { needs vm[1] }
-		service west { needs vm[2] }
-		standby site { east, west detect 1s }
-		service s { needs passive, site }`), dsl.Options{})
-	opts := analytic.ExplainOptions{Options: analytic.Options{Targets: []string{"s"}}, Advise: true}
-	list, _, err := analytic.Explain(t.Context(), sys, opts)
-	if err != nil {
-		t.Fatal(err)
-	}
-	x := list[0]
-	i := slices.IndexFunc(x.Improvements, func(fix model.Improvement) bool { return fix.Change == model.HalfRepair })
-	if i < 0 || math.Abs(x.Improvements[i].Unavailability/x.Down-0.5) > 0.01 || !sys.Parts[0].HasPhases() {
-		t.Errorf("got the fixes %+v for the unavailability %g", x.Improvements, x.Down)
 	}
 }
 

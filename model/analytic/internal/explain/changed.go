@@ -164,12 +164,7 @@ func changePart(sys *model.System, part int, how model.Change, shorten func(*dis
 		}
 		return
 	}
-	p := &sys.Parts[part]
-	modes := slices.Clone(p.Modes)
-	hasPhases := p.HasPhases() && p.Declared != nil // they follow from the declared times
-	if hasPhases {
-		modes = slices.Clone(p.Declared)
-	}
+	modes := slices.Clone(sys.Parts[part].Modes)
 	for i := range modes {
 		m := &modes[i]
 		if m.Round != nil { // maintenance, not a failure
@@ -188,24 +183,7 @@ func changePart(sys *model.System, part int, how model.Change, shorten func(*dis
 			shorten(&m.Detect)
 		}
 	}
-	structure.SetModes(p, modes...)
-	if hasPhases {
-		addPhases(sys, part)
-	}
-}
-
-// addPhases translates the modes of a part by its Watches.
-func addPhases(sys *model.System, part int) {
-	p := &sys.Parts[part]
-	crewed := slices.ContainsFunc(sys.Crews, func(c model.Crew) bool { return slices.Contains(c.Parts, part) })
-	var triggered []int
-	for mode := range p.Modes {
-		if sys.ShockOf(part, mode) != model.None {
-			triggered = append(triggered, mode)
-		}
-	}
-	_ = p.ApplyHealth(crewed, triggered) // it has succeeded with other times
-	p.MarkRefusals()                     // only a pool that needs the mark sees it
+	structure.SetModes(&sys.Parts[part], modes...)
 }
 
 // withRetry returns a copy of the given system with one more retry on every call that can fail from the given cause. It
