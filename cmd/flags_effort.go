@@ -34,7 +34,7 @@ type decideFlags struct {
 	seed       uint64
 	workers    int // the number of cores to use; 0 for all
 
-	oneFix bool // follows from the outputs: only JSON has plans of several changes
+	oneFix bool // follows from the outputs: only JSON and `diff --all` have plans of several changes
 }
 
 // bind adds the flags for deciding requirements to a command: --simulate, --confidence, --time, --seed, --workers,

@@ -67,6 +67,7 @@ func designsTable(b bench) {
 		"testdata/designs/saas.nines",
 		"testdata/designs/clinic.nines",
 		"testdata/designs/grocery.nines",
+		".ci/bench/hrsuite.nines",
 	} {
 		printDesigns(code(model), model)
 	}

@@ -17,7 +17,7 @@ import (
 type DecideOptions struct {
 	Quick       bool    // do not simulate requirements or look for fixes; some requirements may stay undecided
 	NoFixes     bool    // do not look for fixes
-	OneFix      bool    // for a limit on the downtime, look for the best single change and not for a plan
+	OneFix      bool    // for a limit on the downtime, look for a plan only if no single change helps
 	SimulateAll bool    // simulate even the requirements that the solver can decide
 	Confidence  float64 // the confidence level of simulated verdicts; 0 means DefaultConfidence
 
@@ -31,7 +31,7 @@ type DecideOptions struct {
 	Before *model.System
 
 	byChance    bool // the chances of meeting the requirements will replace the verdicts
-	roughValues bool // stop narrowing the bounds of a value as soon as they decide its requirement
+	roughValues bool // see answer.DecideOptions
 	announce    bool // pass the verdicts to the observer before looking for fixes
 }
 

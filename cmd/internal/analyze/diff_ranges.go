@@ -28,14 +28,22 @@ func changeRanges(ctx context.Context, before, after *Version) (ranges []ChangeR
 	if params == nil {
 		return nil
 	}
+	const slight = 0.02 // of the downtime; a smaller change is not worth a simulation for each sample
 	changed := slices.DeleteFunc(slices.Clone(before.Found.Results), func(r model.Result) bool {
 		return judge.ResultOf(after.Found.Results, r.Target.Name) == nil || after.isUnchanged(r.Target.Name) ||
-			isSlightSimulatedChange(&r, after.Effects[r.Target.Name])
+			isSimulatedChangeBelow(slight, &r, after.Effects[r.Target.Name])
 	})
 	if after.Skipped != nil && after.headlineFillsSummary() {
 		changed = slices.DeleteFunc(changed, func(r model.Result) bool { return !slices.Contains(after.Found.Headline, r.Target.Name) })
 	}
 	for _, oldSampler := range before.samplers(after.worthRanging(changed), false /* patient */) {
+		const distinct = 0.2 // of the downtime; the noise of short histories would hide a smaller change
+		isFaint := func(name string) bool {
+			return isSimulatedChangeBelow(distinct, judge.ResultOf(changed, name), after.Effects[name])
+		}
+		if slices.ContainsFunc(oldSampler.names, isFaint) {
+			oldSampler, _ = oldSampler.withFullHistories()
+		}
 		was, is, err := surveyBoth(ctx, oldSampler, after.Analyzer, params)
 		lacksRange := func(name string) bool { return uncertainty.Change(was.interpolate(name), is.interpolate(name)) == nil }
 		if full, wasShort := oldSampler.withFullHistories(); err == nil && wasShort && slices.ContainsFunc(full.names, lacksRange) {
@@ -95,12 +103,10 @@ func (v *Version) headlineFillsSummary() bool {
 	return moved >= summary.DetailedChanges
 }
 
-// isSlightSimulatedChange reports whether the effect e on the old result is too small to be worth a simulation for each
-// sample.
-func isSlightSimulatedChange(old *model.Result, e *Effect) bool {
-	const slight = 0.02 // of the downtime
+// isSimulatedChangeBelow reports whether the old result is simulated, and the effect e is less than a share of it.
+func isSimulatedChangeBelow(share float64, old *model.Result, e *Effect) bool {
 	down, _ := old.Find(model.Unavailability)
-	return judge.IsSimulated(old) && e != nil && math.Abs(e.Difference.Value) < slight*down.Value
+	return judge.IsSimulated(old) && e != nil && math.Abs(e.Difference.Value) < share*down.Value
 }
 
 // changeRange returns the range of the new downtime of a target minus the old one, or nil if that is unknown.

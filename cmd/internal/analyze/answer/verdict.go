@@ -76,7 +76,7 @@ type DecideOptions struct {
 	Simulating func() func(Progress)
 
 	SimulateAll bool   // use the solver only for `survives` requirements
-	RoughValues bool   // stop narrowing the bounds of a value as soon as they decide its requirement
+	RoughValues bool   // accept any bounds that decide a requirement, even those of a short history
 	Timeout     string // the context's time limit as the user wrote it, to quote in undecided verdicts
 }
 
