@@ -14,25 +14,31 @@ import (
 // An unrelated service makes the compiler approximate s. The bounds must hold the results without that service.
 func TestBoundsHoldTheModelAsWritten(t *testing.T) {
 	const (
-		common = `domain zone[2] { fails every 60d repair 2h }
+		common = `domain zone[2] { hangs every 60d for 9h }
+			domain rack[2] { fails every 60d repair 1h }
+			component node[2] in zone { fails every 1y repair 1h }
 			component vm { fails every 1y repair 1h }
 			component lb { fails every 5d repair 2m }
 			component db { hangs every 20d for fixed(2m)  answers in fixed(5ms) }
 			`
-		slowCheck    = "service other { runs vm x 2 in zone health check every 30s fall 3 }"
+		slowProbes   = "pool slow { node health check every 10s fall 2 }\nservice other { needs slow }"
+		slowFailover = "service spare { runs vm x 1 }\nstandby other { spare x 2 in zone health check every 30s fall 3 }"
 		shortTimeout = "service other { calls db timeout 1s }"
-		database     = "service server { runs vm x 1 }\nstandby pg { server x 2 in zone switch 30s }\n"
-		inner        = "service inner { runs vm x 2 in zone }\n"
+		direct       = "service other { needs any of rack }"
+		database     = "service server { runs vm x 1 }\nstandby pg { server x 2 in zone detect 5s switch 30s }\n"
+		inner        = "pool inner { node health check every 10s timeout 1s fall 2 }\n"
+		lateReturn   = " health check every 1m fall 1 rise 5 needs lb }"
 	)
 	for name, test := range map[string]struct{ text, other string }{
-		"no check":     {"service s { runs vm x 4 in zone needs lb }", slowCheck},
-		"faster check": {"service s { runs vm x 2 in zone health check every 5s fall 2 needs lb }", slowCheck},
-		"hits":         {inner + "service s { needs lb needs inner hits 30% }", slowCheck},
-		"recovery":     {inner + "service s { needs lb needs inner recovers in 2m }", slowCheck},
-		"standby":      {database + "service s { needs lb, pg }", slowCheck},
-		"tolerance":    {database + "service s { needs lb needs pg tolerates 1m }", slowCheck},
+		"faster check":       {inner + "service s { needs lb, inner }", slowProbes},
+		"hits":               {inner + "service s { needs lb needs inner hits 30% }", slowProbes},
+		"recovery":           {inner + "service s { needs lb needs inner recovers in 2m }", slowProbes},
+		"late return":        {"service s { runs vm x 2 in rack[1]" + lateReturn, direct},
+		"late spare returns": {"service s { runs vm x 2 in rack" + lateReturn, direct},
+		"standby":            {database + "service s { needs lb, pg }", slowFailover},
+		"tolerance":          {database + "service s { needs lb needs pg tolerates 1m }", slowFailover},
 		"failover": {database + "service a { needs pg }\nservice b { runs vm x 1 }\n" +
-			"standby ab { a, b detect 90s switch 2m returns }\nservice s { needs lb, ab }", slowCheck},
+			"standby ab { a, b detect 90s switch 2m returns }\nservice s { needs lb, ab }", slowFailover},
 		"timeout": {"service s { needs lb calls db timeout 30s }", shortTimeout},
 	} {
 		t.Run(name, func(t *testing.T) {

@@ -140,6 +140,15 @@ func (l *Graph) unappliedReturns(d watchedPart, w watcher) (all []deviation) {
 					outage:  overlap.during(math.Abs(change), share),
 				})
 			}
+			// A part cannot fail while it is down, so longer faults are also slightly rarer.
+			rarer := math.Abs(change) / m.Every.Mean()
+			all = append(all, deviation{
+				fault:   fault{part: d.part, mode: i, pessimistic: change > 0},
+				node:    w.node,
+				member:  model.None,
+				seconds: faultLength(m),
+				outage:  func(float64) (longer, decided float64) { return rarer * overlap.chance(), rarer },
+			})
 		}
 	}
 	return all
@@ -218,9 +227,12 @@ func (l *Graph) overlapNeeded(w watcher, part int) (x overlap) {
 	return x
 }
 
+// chance returns an upper bound on the probability of the further failures at any one moment.
+func (x overlap) chance() float64 { return math.Pow(x.down, float64(x.failures)) }
+
 // during returns the outage from a period of the given seconds, which is the given share of the fault's length.
 func (x overlap) during(seconds, share float64) outage {
-	chance := math.Pow(x.down, float64(x.failures))
+	chance := x.chance()
 	begins := 0.0 // the probability that the last of the failures comes in the period
 	if x.failures > 0 {
 		begins = seconds * x.rate * math.Pow(x.down, float64(x.failures-1))
