@@ -90,9 +90,11 @@ func (silent) BeginBatch(int) (func(int), func()) { return func(int) {}, func() 
 // panic becomes an error.
 func (o Options) Parallel(ctx context.Context, n int, do func(ctx context.Context, i int) error) error {
 	var (
-		workers    sync.WaitGroup
-		next, done atomic.Int64
-		failed     atomic.Bool
+		workers  sync.WaitGroup
+		next     atomic.Int64
+		counting sync.Mutex
+		done     int
+		failed   atomic.Bool
 	)
 	errs := make([]error, n)
 	guarded := func(i int) (err error) {
@@ -111,7 +113,10 @@ func (o Options) Parallel(ctx context.Context, n int, do func(ctx context.Contex
 				if errs[i] != nil {
 					failed.Store(true)
 				}
-				finished(int(done.Add(1)))
+				counting.Lock() // so that the counts arrive in order
+				done++
+				finished(done)
+				counting.Unlock()
 			}
 		})
 	}

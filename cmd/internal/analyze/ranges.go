@@ -91,6 +91,9 @@ func (a *Analyzer) addRanges(ctx context.Context, results []model.Result, opts r
 			relativeError, missing := v.setRange(judge.ResultOf(results, name), opts.allMeasures)
 			found.relativeError = max(found.relativeError, relativeError)
 			found.rankedParams[name] = v.rankedParams(name)
+			if missing != nil && ctx.Err() != nil { // the samples were cut short
+				missing = rangesUnknown(ctx.Err())
+			}
 			if found.missing == nil {
 				found.missing = missing
 			}

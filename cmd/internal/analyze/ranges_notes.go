@@ -1,6 +1,7 @@
 package analyze
 
 import (
+	"context"
 	"errors"
 	"fmt"
 	"math"
@@ -27,6 +28,10 @@ func rangesNote(summary, help string) []model.Diagnostic {
 func rangesUnknown(err error) []model.Diagnostic {
 	if errors.Is(err, errSlow) {
 		return rangesNote("The likely range of the result is not shown: "+err.Error()+".", waitForRanges)
+	}
+	if errors.Is(err, context.DeadlineExceeded) || errors.Is(err, context.Canceled) {
+		return rangesNote("The likely range of the result is unknown: time ran out, or the command was interrupted.",
+			"Give the command more time.")
 	}
 	return rangesNote("The likely range of the result is unknown: "+strings.TrimSuffix(err.Error(), ".")+".",
 		"Narrow or remove some of the ranges in the model.")

@@ -23,6 +23,8 @@ type survey struct {
 	// These functions go through all of uncertainty.Choices on their first call.
 	evaluateAll func() (samples, error)
 	compileAll  func() (samples, error) // gives only the targets, which have the prices
+
+	evaluateTails func() (samples, error) // for uncertainty.Extremes
 }
 
 // survey evaluates the design for the given params.
@@ -74,6 +76,9 @@ func (s sampler) newSurvey(ctx context.Context, params []string, known samples) 
 	v := &survey{sampler: s, params: params, design: uncertainty.NewDesign(params), known: known}
 	v.evaluateAll = sync.OnceValues(func() (samples, error) {
 		return s.evaluate(ctx, uncertainty.Choices(params), false /* withCauses */)
+	})
+	v.evaluateTails = sync.OnceValues(func() (samples, error) {
+		return s.evaluate(ctx, uncertainty.Extremes(params), false /* withCauses */)
 	})
 	v.compileAll = sync.OnceValues(func() (samples, error) {
 		all := make(samples, uncertainty.Points)

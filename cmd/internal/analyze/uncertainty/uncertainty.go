@@ -74,17 +74,42 @@ func Choices(params []string) []Choice {
 	return all
 }
 
-// Tails returns the choices in which some param has its lowest or its highest value of all Choices.
-func Tails(params []string) (tails []Choice) {
+// A Tail holds the indexes of the Choices in which one param is beyond one end of its range.
+type Tail struct {
+	Beyond []int
+	Last   int // the one in which it is furthest
+}
+
+// Tails returns the low and the high tail of each param.
+func Tails(params []string) (tails []Tail) {
 	all := Choices(params)
 	if all == nil {
 		return nil
 	}
 	for _, name := range params {
-		byQuantile := func(a, b Choice) int { return cmp.Compare(a[name], b[name]) }
-		tails = append(tails, slices.MinFunc(all, byQuantile), slices.MaxFunc(all, byQuantile))
+		var low, high Tail
+		for i, choice := range all {
+			if choice[name] < Low {
+				low.Beyond = append(low.Beyond, i)
+			} else if choice[name] > High {
+				high.Beyond = append(high.Beyond, i)
+			}
+		}
+		byQuantile := func(a, b int) int { return cmp.Compare(all[a][name], all[b][name]) }
+		low.Last = slices.MinFunc(low.Beyond, byQuantile)
+		high.Last = slices.MaxFunc(high.Beyond, byQuantile)
+		tails = append(tails, low, high)
 	}
 	return tails
+}
+
+// Extremes returns the last choice of each of Tails.
+func Extremes(params []string) (extremes []Choice) {
+	all := Choices(params)
+	for _, tail := range Tails(params) {
+		extremes = append(extremes, all[tail.Last])
+	}
+	return extremes
 }
 
 // Spread gives each value of r that has no Range yet the 5th and 95th percentiles of that value across samples. These

@@ -45,6 +45,8 @@ func (w *Writer) lossDetails() []string {
 			"main cause: a "+string(w.Loss.Kind)+" can lose "+LostText(w.Loss.Worst))
 	}
 	switch {
+	case w.Wanted > 0 && w.Loss.Worst <= limit: // only other values of the params miss it, perhaps by another kind of loss
+		return lines
 	case w.Loss.Kind == model.FailoverLoss:
 		return append(lines, "to avoid that, reduce `lag` to "+LostText(limit))
 	case limit == 0:
