@@ -13,10 +13,10 @@ import (
 	"github.com/spf13/cobra"
 
 	"nines/cmd/internal/analyze/replay"
-	"nines/cmd/internal/output/chart"
 	"nines/cmd/internal/output/report"
 	"nines/cmd/internal/words/failure"
 	"nines/cmd/internal/words/lists"
+	"nines/cmd/internal/words/safe"
 	"nines/dsl"
 	"nines/dsl/draft"
 	"nines/dsl/syntax"
@@ -194,7 +194,7 @@ func (p *program) agreementWithLog(log *history.History, fit *history.Fit, sys *
 	isAbsent := func(name string) bool { return sys != nil && declared[name] == "" }
 	if unshared := slices.DeleteFunc(slices.Clone(fit.Unshared), isAbsent); len(unshared) > 0 {
 		const listed = 5
-		a.Remarks = append(a.Remarks, "Some incidents of "+chart.Clean(lists.And(lists.Few(unshared, listed)))+
+		a.Remarks = append(a.Remarks, "Some incidents of "+safe.Text(lists.And(lists.Few(unshared, listed)))+
 			" name other components too, but count as separate failures. Put the instances that fail together in a `domain`.")
 	}
 	a.help = "Check for incidents that have no end or no length, or that reach beyond the period."
@@ -267,7 +267,7 @@ func (p *program) removeInherited(incidents *history.History, modelFile string, 
 	var sentences []string
 	for _, i := range incidents.RemoveExplained(needs, joint, secondsToDuration(replay.DefaultSlack)) {
 		from := lists.Or(i.From)
-		sentences = append(sentences, chart.Clean(fmt.Sprintf(
+		sentences = append(sentences, safe.Text(fmt.Sprintf(
 			"Outages of %s, which %s needs, overlap %d of its %d incidents. That time counts only for %s.",
 			from, i.Component, i.Overlapping, i.Incidents, from)))
 	}

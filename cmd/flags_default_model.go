@@ -11,8 +11,8 @@ import (
 	"github.com/spf13/cobra"
 
 	"nines/cmd/internal/input/load"
-	"nines/cmd/internal/output/chart"
 	"nines/cmd/internal/words/lists"
+	"nines/cmd/internal/words/safe"
 )
 
 // A command that is given no model uses the only model file in the current folder. This file adds that behavior by
@@ -90,7 +90,7 @@ func (d *defaultModel) preRun(c *cobra.Command, args []string) error {
 // the command prints the name anyway.
 func (d *defaultModel) run(c *cobra.Command, args []string) error {
 	if len(d.found) > 0 && !printsModelName(c) {
-		name := chart.Clean(d.found[0]) // without control characters
+		name := safe.Text(d.found[0]) // without control characters
 		fmt.Fprintf(d.stderr, "Using %s, the only model in this folder.\n", name)
 	}
 	return d.ownRun(c, slices.Concat(args, d.found))

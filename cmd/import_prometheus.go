@@ -6,9 +6,9 @@ import (
 
 	"nines/cmd/internal/input/compiled"
 	"nines/cmd/internal/input/prometheus"
-	"nines/cmd/internal/output/chart"
 	"nines/cmd/internal/output/report"
 	"nines/cmd/internal/words/lists"
+	"nines/cmd/internal/words/safe"
 	"nines/dsl/draft"
 	"nines/model/encoding/topology"
 	"nines/model/history"
@@ -112,7 +112,7 @@ func describeCalls(t *topology.Topology) []string {
 		hard, partial, soft, len(unknown))}
 	if unknown != nil {
 		lines = append(lines, "An unknown call is imported as hard for the requests that may need it: "+
-			chart.Clean(lists.Join(unknown, listed))+".")
+			safe.Text(lists.Join(unknown, listed))+".")
 	}
 	return append(lines, "The period cannot show rare disasters, such as the loss of a zone. Add those yourself.")
 }

@@ -4,9 +4,9 @@ import (
 	"fmt"
 	"time"
 
-	"nines/cmd/internal/output/chart"
 	"nines/cmd/internal/words/lists"
 	"nines/cmd/internal/words/quantity"
+	"nines/cmd/internal/words/safe"
 	"nines/model"
 	"nines/model/history"
 )
@@ -16,7 +16,7 @@ import (
 // describeColumns returns the remark that says which columns of a table were used, or nil if no row has a time.
 func describeColumns(log *history.History) []string {
 	if columns := log.Columns(); columns != "" {
-		return []string{chart.Clean(columns)}
+		return []string{safe.Text(columns)}
 	}
 	return nil
 }

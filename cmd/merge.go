@@ -8,9 +8,9 @@ import (
 	"github.com/spf13/cobra"
 
 	"nines/cmd/internal/analyze"
-	"nines/cmd/internal/output/chart"
 	"nines/cmd/internal/output/report"
 	"nines/cmd/internal/words/lists"
+	"nines/cmd/internal/words/safe"
 )
 
 // mergeCommand defines `nines merge`.
@@ -89,7 +89,7 @@ func (s *simulation) combine(parts []*record) (*analyze.Simulated, error) {
 		if part.otherVersion {
 			fmt.Fprintf(s.stderr, "The part files are from another version of nines (%s), "+
 				"so the whole simulation runs again.\nTo avoid that, write and merge them all with the same binary.\n",
-				chart.Clean(part.Version)) // Clean replaces control characters
+				safe.Text(part.Version)) // Clean replaces control characters
 			return s.analyzer.Simulate(s.ctx, opts)
 		}
 		states = append(states, part.state)

@@ -13,6 +13,7 @@ import (
 	"nines/cmd/internal/output/report"
 	"nines/cmd/internal/words/lists"
 	"nines/cmd/internal/words/quantity"
+	"nines/cmd/internal/words/safe"
 	"nines/dsl"
 	"nines/model"
 	"nines/model/history"
@@ -262,7 +263,7 @@ func (f *replayFlags) reviewTables(r *replay.Result) (remarks []string, doubts [
 	if o.Outages != nil {
 		review(o.Outages)
 		for _, remark := range describeColumns(o.Outages) {
-			remarks = append(remarks, chart.Clean(f.observed)+": "+remark)
+			remarks = append(remarks, safe.Text(f.observed)+": "+remark)
 		}
 	}
 	return remarks, doubts

@@ -11,11 +11,11 @@ import (
 	"github.com/spf13/pflag"
 
 	"nines/cmd/internal/analyze"
-	"nines/cmd/internal/output/chart"
 	"nines/cmd/internal/output/present"
 	"nines/cmd/internal/output/report"
 	"nines/cmd/internal/words/failure"
 	"nines/cmd/internal/words/lists"
+	"nines/cmd/internal/words/safe"
 	"nines/model"
 )
 
@@ -304,7 +304,7 @@ func (s *simulation) stateToResume(current *record) ([]byte, error) {
 	}
 	if saved.otherVersion {
 		fmt.Fprintf(s.stderr, "The simulation starts over, because another version of nines wrote %s (%s).\n",
-			s.resume, chart.Clean(saved.Version)) // Clean replaces control characters
+			s.resume, safe.Text(saved.Version)) // Clean replaces control characters
 		return nil, nil
 	}
 	return saved.state, nil

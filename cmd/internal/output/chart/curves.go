@@ -8,6 +8,8 @@ import (
 
 	"gonum.org/v1/plot/vg"
 	"gonum.org/v1/plot/vg/draw"
+
+	"nines/cmd/internal/words/safe"
 )
 
 // Curves is a line chart of measures over time or over the values of a param.
@@ -234,7 +236,7 @@ func (g *Curves) axes(x, y span, width, height vg.Length) *axes {
 	}
 	a := &axes{x: x, y: y, xTicks: xTicks, yTicks: yTicks, yTitle: yUnit}
 	if g.X.Label != "" {
-		a.xTitle = titleWithUnit(Clean(g.X.Label), xUnit)
+		a.xTitle = titleWithUnit(safe.Text(g.X.Label), xUnit)
 	}
 	if g.Y.Label != "" {
 		a.yTitle = titleWithUnit(g.Y.Label, yUnit)

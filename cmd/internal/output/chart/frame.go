@@ -5,6 +5,8 @@ import (
 
 	"gonum.org/v1/plot/vg"
 	"gonum.org/v1/plot/vg/draw"
+
+	"nines/cmd/internal/words/safe"
 )
 
 // A Caption is the text around a chart.
@@ -16,7 +18,7 @@ type Caption struct {
 }
 
 // Title returns the title without control characters.
-func (k Caption) Title() string { return Clean(k.Head) }
+func (k Caption) Title() string { return safe.Text(k.Head) }
 
 // Margin is the empty space along each edge of a picture, outside its caption and legend.
 const Margin = 18

@@ -4,7 +4,6 @@ import (
 	"image/color"
 	"strings"
 	"sync"
-	"unicode"
 
 	"codeberg.org/go-fonts/liberation/liberationsansbold"
 	"codeberg.org/go-fonts/liberation/liberationsansregular"
@@ -14,6 +13,8 @@ import (
 	"gonum.org/v1/plot/text"
 	"gonum.org/v1/plot/vg"
 	"gonum.org/v1/plot/vg/draw"
+
+	"nines/cmd/internal/words/safe"
 )
 
 // Font sizes.
@@ -59,7 +60,7 @@ func (t Font) style() text.Style {
 }
 
 // Width returns the width of s in this font.
-func (t Font) Width(s string) vg.Length { return t.style().Width(Clean(s)) }
+func (t Font) Width(s string) vg.Length { return t.style().Width(safe.Text(s)) }
 
 // halfCapHeight is half the height of a capital letter or digit, as a multiple of the font size. A line of text looks
 // vertically centered on a point if its baseline is this far below the point.
@@ -87,7 +88,7 @@ func (t Font) Write(c draw.Canvas, p vg.Point, side text.XAlignment, s string) {
 	style := t.style()
 	face := style.Handler.Cache().Lookup(style.Font, t.Size)
 	c.SetColor(t.Color)
-	c.FillString(face, p, Clean(s))
+	c.FillString(face, p, safe.Text(s))
 }
 
 // Fit returns s, shortened with an ellipsis if it is wider than width.
@@ -121,15 +122,4 @@ func (t Font) Wrap(s string, width vg.Length) []string {
 		lines = append(lines, line)
 	}
 	return lines
-}
-
-// Clean makes text from a model file safe to display. It replaces control characters, including those that change the
-// writing direction, with U+FFFD.
-func Clean(s string) string {
-	return strings.Map(func(r rune) rune {
-		if unicode.IsControl(r) || unicode.Is(unicode.Bidi_Control, r) {
-			return unicode.ReplacementChar
-		}
-		return r
-	}, s)
 }

@@ -14,6 +14,7 @@ import (
 
 	"nines/cmd/internal/output/chart"
 	"nines/cmd/internal/output/graph"
+	"nines/cmd/internal/words/safe"
 )
 
 // detailFont returns the font for edge labels and for the lines below a node's name.
@@ -262,14 +263,14 @@ func writeNodeText(c draw.Canvas, n *graph.Node, box vg.Rectangle, ink color.Col
 	room := box.Max.X - box.Min.X - graph.PadX
 	nameFont := chart.Font{Size: graph.NameSize, Bold: true, Color: ink}
 	nameBaseline := box.Max.Y - graph.PadY - graph.NameSize*nameAscent
-	nameFont.Write(c, vg.Point{X: center, Y: nameBaseline}, chart.Centered, nameFont.Fit(chart.Clean(n.Name), room))
+	nameFont.Write(c, vg.Point{X: center, Y: nameBaseline}, chart.Centered, nameFont.Fit(safe.Text(n.Name), room))
 
 	font := detailFont(ink)
 	lineBottom := nameBaseline - graph.NameSize*nameDescent
 	for _, line := range n.Lines {
 		lineBottom -= graph.LineSize * graph.Lead
 		at := vg.Point{X: center, Y: lineBottom + graph.LineSize*detailDescent}
-		font.Write(c, at, chart.Centered, font.Fit(chart.Clean(line), room))
+		font.Write(c, at, chart.Centered, font.Fit(safe.Text(line), room))
 	}
 }
 

@@ -5,6 +5,7 @@ import (
 
 	"nines/cmd/internal/output/chart"
 	"nines/cmd/internal/output/graph"
+	"nines/cmd/internal/words/safe"
 )
 
 // phoneWidth is the width of a drawing for a phone.
@@ -27,7 +28,7 @@ func (d *drawing) forPhone() *drawing {
 	}
 	wrap := func(text string, width float64) []string {
 		font := chart.Font{Size: graph.LineSize}
-		return font.Wrap(chart.Clean(text), vg.Length(width))
+		return font.Wrap(safe.Text(text), vg.Length(width))
 	}
 	// Column rearranges the boxes to fit the width, and turns the edges into lines of text.
 	g, layout := d.Column(d.layout, measure, wrap, room)

@@ -4,8 +4,8 @@ import (
 	"fmt"
 	"strings"
 
-	"nines/cmd/internal/output/chart"
 	"nines/cmd/internal/output/graph"
+	"nines/cmd/internal/words/safe"
 )
 
 // A TextFormat writes a graph as source text for another tool, which does the layout.
@@ -196,5 +196,5 @@ func (w nodeWriter) write(nodes []int, children [][]int, indent string) {
 
 // nodeText returns a node's name and its lines of details, separated by newlines.
 func nodeText(n *graph.Node) string {
-	return strings.Join(append([]string{chart.Clean(n.Name)}, n.Lines...), "\n")
+	return strings.Join(append([]string{safe.Text(n.Name)}, n.Lines...), "\n")
 }

@@ -5,7 +5,7 @@
 // writes single blocks and paragraphs with the Write methods of [Block] and [Style].
 //
 // The caller decides what a document says, and formats its numbers. Markdown escapes all text. For a terminal, the
-// caller must pass the cells and paragraphs that come from a model file through [chart.Clean].
+// caller must pass the cells and paragraphs that come from a model file through [safe.Text].
 package layout
 
 import (
@@ -13,7 +13,7 @@ import (
 	"slices"
 	"strings"
 
-	"nines/cmd/internal/output/chart"
+	"nines/cmd/internal/words/safe"
 	"nines/cmd/internal/words/summary"
 	"nines/model"
 )
@@ -147,5 +147,5 @@ func noteLead(note model.Diagnostic) string {
 	if note.Code == "" {
 		return "note:"
 	}
-	return "note[" + chart.Clean(note.Code) + "]:"
+	return "note[" + safe.Text(note.Code) + "]:"
 }

@@ -5,7 +5,7 @@ import (
 	"fmt"
 	"strings"
 
-	"nines/cmd/internal/output/chart"
+	"nines/cmd/internal/words/safe"
 )
 
 // Markdown returns the document as Markdown, suitable for a pull request comment.
@@ -122,7 +122,7 @@ var markdownEscaper = strings.NewReplacer(
 
 // EscapeMarkdown returns s on one line, escaped so that Markdown shows it literally.
 func EscapeMarkdown(s string) string {
-	return markdownEscaper.Replace(chart.Clean(strings.Join(strings.Fields(s), " ")))
+	return markdownEscaper.Replace(safe.Text(strings.Join(strings.Fields(s), " ")))
 }
 
 // CodeSpan returns text as a Markdown code span on one line. It uses enough backticks to enclose any in the text, and
@@ -132,7 +132,7 @@ func CodeSpan(text string) string {
 	for strings.Contains(text, ticks) {
 		ticks += "`"
 	}
-	text = chart.Clean(strings.Join(strings.Fields(text), " "))
+	text = safe.Text(strings.Join(strings.Fields(text), " "))
 	if ticks != "`" {
 		text = " " + text + " " // keeps a backtick in the text apart from the delimiter; Markdown strips the spaces
 	}
@@ -141,5 +141,5 @@ func CodeSpan(text string) string {
 
 // EscapeFence makes a line safe inside a fenced code block. It breaks up triple backticks with a zero-width space.
 func EscapeFence(line string) string {
-	return strings.ReplaceAll(chart.Clean(line), "```", "`\u200b``")
+	return strings.ReplaceAll(safe.Text(line), "```", "`\u200b``")
 }

@@ -8,7 +8,7 @@ import (
 	"github.com/charmbracelet/lipgloss"
 	"github.com/muesli/termenv"
 
-	"nines/cmd/internal/output/chart"
+	"nines/cmd/internal/words/safe"
 )
 
 // A Style holds the width and the colors of text output. Without color, all its colors print plain text.
@@ -70,7 +70,7 @@ func (s Style) SymbolColor(sign string, atRisk bool) lipgloss.Style {
 // "PARTIAL: interrupted". The title and the caveat may be empty.
 func (s Style) WriteHeading(b *strings.Builder, title string, words []string, caveat string) {
 	if title != "" {
-		s.WriteParagraph(b, "", chart.Clean(title), s.Title)
+		s.WriteParagraph(b, "", safe.Text(title), s.Title)
 	}
 	for _, line := range FillLines(words, " · ", s.Width) {
 		s.WriteParagraph(b, "", line, s.Dim)
@@ -114,9 +114,9 @@ func (s Style) WriteParagraph(b *strings.Builder, margin, text string, color lip
 // A long text continues on further lines.
 func (s Style) WriteSignedLine(b *strings.Builder, indent, sign, text string) {
 	const continuation = "    "
-	lines := Wrap(chart.Clean(text), s.Width-len(indent)-len(sign)-1)
+	lines := Wrap(safe.Text(text), s.Width-len(indent)-len(sign)-1)
 	if len(lines) > 1 { // wrap again, to leave room for the deeper indent of the later lines
-		lines = Wrap(chart.Clean(text), s.Width-len(indent)-len(continuation))
+		lines = Wrap(safe.Text(text), s.Width-len(indent)-len(continuation))
 	}
 	colors := map[string]lipgloss.Style{"+": s.Success, "-": s.Failure, "~": s.Warning}
 	lead := colors[sign].Render(sign) + " "

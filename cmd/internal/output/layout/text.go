@@ -7,7 +7,7 @@ import (
 
 	"github.com/charmbracelet/lipgloss"
 
-	"nines/cmd/internal/output/chart"
+	"nines/cmd/internal/words/safe"
 	"nines/model"
 )
 
@@ -207,7 +207,7 @@ func (s Style) WriteRequirements(b *strings.Builder, margin, detailMargin string
 // noteText writes a note with its code, and then its action on a line of its own.
 func (s Style) noteText(b *strings.Builder, note model.Diagnostic) {
 	lead := noteLead(note)
-	for i, line := range Wrap(lead+" "+chart.Clean(note.Summary), s.Width-len(Margin)) {
+	for i, line := range Wrap(lead+" "+safe.Text(note.Summary), s.Width-len(Margin)) {
 		if i == 0 {
 			fmt.Fprintf(b, " %s%s\n", s.Note.Render(lead), line[len(lead):])
 		} else {
@@ -215,7 +215,7 @@ func (s Style) noteText(b *strings.Builder, note model.Diagnostic) {
 		}
 	}
 	if note.Help != "" {
-		s.WriteParagraph(b, Margin, chart.Clean(note.Help), s.Plain)
+		s.WriteParagraph(b, Margin, safe.Text(note.Help), s.Plain)
 	}
 }
 

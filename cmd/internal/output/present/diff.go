@@ -8,8 +8,8 @@ import (
 
 	"nines/cmd/internal/analyze"
 	"nines/cmd/internal/analyze/gate"
-	"nines/cmd/internal/output/chart"
 	"nines/cmd/internal/output/report"
+	"nines/cmd/internal/words/safe"
 	"nines/dsl"
 	"nines/model"
 )
@@ -35,7 +35,7 @@ func Diff(before, after *analyze.Version, c *analyze.VersionComparison, written 
 func AddFindings(d *report.Diff, findings []gate.Finding) {
 	for _, f := range findings {
 		d.Conditions = append(d.Conditions, f.Text)
-		switch text := chart.Clean(f.String()); {
+		switch text := safe.Text(f.String()); {
 		case f.Status() == model.Fail:
 			d.Failed = append(d.Failed, text)
 		case f.Status() == model.Undecided:

@@ -11,6 +11,7 @@ import (
 	"nines/cmd/internal/output/graph"
 	"nines/cmd/internal/output/report"
 	"nines/cmd/internal/words/failure"
+	"nines/cmd/internal/words/safe"
 	"nines/cmd/internal/words/summary"
 	"nines/model"
 )
@@ -145,7 +146,7 @@ func impactCaption(
 	if hasFailover {
 		text += " The colors show the state after that."
 	}
-	return verdicts, chart.Clean(text), nil
+	return verdicts, safe.Text(text), nil
 }
 
 // graphSubject calculates what a graph shows: the causes of downtime of the headline services, and the availability of

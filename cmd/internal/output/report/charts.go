@@ -10,6 +10,7 @@ import (
 	"nines/cmd/internal/output/chart"
 	"nines/cmd/internal/words/lists"
 	"nines/cmd/internal/words/quantity"
+	"nines/cmd/internal/words/safe"
 	"nines/cmd/internal/words/summary"
 	"nines/model"
 )
@@ -50,7 +51,7 @@ func sourceNote(list []Variant, method string) string {
 
 // chartSource returns the last line of a chart of one model: its title, file, scenario and params, and then method.
 func (in Input) chartSource(method string) string {
-	phrases := slices.Concat([]string{chart.Clean(in.Model)}, in.inputPhrases(), []string{method})
+	phrases := slices.Concat([]string{safe.Text(in.Model)}, in.inputPhrases(), []string{method})
 	return strings.Join(withoutEmpty(phrases...), " · ")
 }
 
@@ -671,7 +672,7 @@ func newLifetimeChart(v Variant, name string, method string) *chart.Distribution
 // hasMarks says whether any of its boxes is marked as one of the largest causes.
 func GraphCaption(r *Report, list []model.Explanation, hasMarks bool) chart.Caption {
 	variants := []Variant{{Explained: &Explained{Report: *r}}}
-	k := chart.Caption{Head: cmp.Or(chart.Clean(r.Model), chart.Clean(r.File)), Source: longRunSource(variants)}
+	k := chart.Caption{Head: cmp.Or(safe.Text(r.Model), safe.Text(r.File)), Source: longRunSource(variants)}
 	if len(list) > 0 {
 		k.Below = graphColorsText(&list[0], hasMarks)
 	}

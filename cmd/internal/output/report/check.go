@@ -5,9 +5,9 @@ import (
 	"strconv"
 	"strings"
 
-	"nines/cmd/internal/output/chart"
 	"nines/cmd/internal/output/verdict"
 	"nines/cmd/internal/words/lists"
+	"nines/cmd/internal/words/safe"
 	"nines/cmd/internal/words/summary"
 	"nines/model"
 )
@@ -164,7 +164,7 @@ func (c *Checks) diagnostics(least model.Severity) []model.Diagnostic {
 
 // sentenceOf returns the summary of a diagnostic followed by its help, on one line.
 func sentenceOf(d model.Diagnostic) string {
-	return chart.Clean(strings.TrimSpace(d.Summary + " " + d.Help))
+	return safe.Text(strings.TrimSpace(d.Summary + " " + d.Help))
 }
 
 // strict reports whether --strict was given, so that warnings fail the check.

@@ -10,7 +10,7 @@ import (
 	"slices"
 	"strings"
 
-	"nines/cmd/internal/output/chart"
+	"nines/cmd/internal/words/safe"
 	"nines/model"
 )
 
@@ -92,7 +92,7 @@ func (r *requirement) finding(scenario string) finding {
 func (r *requirement) findingSubject(scenario string) string {
 	text := r.displayText()
 	if scenario != "" {
-		text = "in scenario " + chart.Clean(scenario)
+		text = "in scenario " + safe.Text(scenario)
 	}
 	subject, _, _ := strings.Cut(text, ": ")
 	return subject
@@ -129,7 +129,7 @@ func (c *Checks) github() string {
 		properties := []string{"title=" + property.Replace(cmp.Or(titles[f.rule], "nines "+f.rule))}
 		if f.pos.Line > 0 && f.pos.File != "-" { // "-" is the standard input
 			properties = append(properties,
-				"file="+property.Replace(chart.Clean(f.pos.File)),
+				"file="+property.Replace(safe.Text(f.pos.File)),
 				fmt.Sprintf("line=%d", f.pos.Line),
 				fmt.Sprintf("col=%d", f.pos.Column))
 			if f.pos.EndLine > 0 {

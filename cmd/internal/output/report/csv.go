@@ -5,8 +5,8 @@ import (
 	"strconv"
 	"strings"
 
-	"nines/cmd/internal/output/chart"
 	"nines/cmd/internal/words/quantity"
+	"nines/cmd/internal/words/safe"
 	"nines/model"
 )
 
@@ -54,7 +54,7 @@ func csvText(rows [][]string) string {
 			if !isNumber && text != "" && strings.ContainsRune("=+-@", rune(text[0])) {
 				text = "'" + text
 			}
-			row[i] = chart.Clean(text)
+			row[i] = safe.Text(text)
 		}
 	}
 	var b strings.Builder

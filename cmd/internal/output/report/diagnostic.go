@@ -9,8 +9,8 @@ import (
 
 	"github.com/charmbracelet/lipgloss"
 
-	"nines/cmd/internal/output/chart"
 	"nines/cmd/internal/output/layout"
+	"nines/cmd/internal/words/safe"
 	"nines/cmd/internal/words/summary"
 	"nines/model"
 )
@@ -76,11 +76,11 @@ func (p *printer) diagnostic(d model.Diagnostic) {
 			underlines = append(underlines, underline{pos: d.Second, label: d.Label})
 		}
 		gutter = len(strconv.Itoa(max(d.Pos.Line, d.Second.Line)))
-		fmt.Fprintf(&p.out, "%s %s\n", p.emptyGutter(gutter, "┌─"), chart.Clean(d.Pos.String()))
+		fmt.Fprintf(&p.out, "%s %s\n", p.emptyGutter(gutter, "┌─"), safe.Text(d.Pos.String()))
 		p.excerpt(underlines, gutter, color)
 	}
 	if d.Help != "" {
-		p.style.WriteHanging(&p.out, p.emptyGutter(gutter, "")+p.style.Note.Render("= help: "), chart.Clean(d.Help))
+		p.style.WriteHanging(&p.out, p.emptyGutter(gutter, "")+p.style.Note.Render("= help: "), safe.Text(d.Help))
 	}
 	p.out.WriteString("\n")
 }
@@ -94,7 +94,7 @@ func (p *printer) summaryLines(d model.Diagnostic, color lipgloss.Style) {
 		lead += "[" + d.Code + "]"
 	}
 	lead += ":"
-	text := lead + " " + chart.Clean(d.Summary)
+	text := lead + " " + safe.Text(d.Summary)
 	lines := []string{text}
 	if p.style.Terminal {
 		lines = layout.Wrap(text, p.style.Width-len(indent))
@@ -145,7 +145,7 @@ func (p *printer) excerpt(underlines []underline, gutter int, primaryColor lipgl
 			color = primaryColor
 			symbol = "^"
 		}
-		marker := strings.TrimRight(strings.Repeat(symbol, view.length)+" "+chart.Clean(u.label), " ")
+		marker := strings.TrimRight(strings.Repeat(symbol, view.length)+" "+safe.Text(u.label), " ")
 		indent := strings.Repeat(" ", view.offset)
 		fmt.Fprintf(&p.out, "%s %s%s\n", p.emptyGutter(gutter, "│"), indent, color.Render(marker))
 	}
@@ -237,7 +237,7 @@ func truncate(r []rune, width int) (prefix []rune, ellipsis string) {
 	return r, ""
 }
 
-// expandTabs replaces each tab with spaces up to the next tab stop, and other control characters as chart.Clean does.
+// expandTabs replaces each tab with spaces up to the next tab stop, and other control characters as safe.Text does.
 func expandTabs(s string) string {
 	var b strings.Builder
 	column := 0
@@ -247,7 +247,7 @@ func expandTabs(s string) string {
 			b.WriteString(strings.Repeat(" ", n))
 			column += n
 		}
-		part = chart.Clean(part)
+		part = safe.Text(part)
 		b.WriteString(part)
 		column += lipgloss.Width(part)
 	}

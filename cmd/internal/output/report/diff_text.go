@@ -6,9 +6,9 @@ import (
 
 	"github.com/charmbracelet/lipgloss"
 
-	"nines/cmd/internal/output/chart"
 	"nines/cmd/internal/output/layout"
 	"nines/cmd/internal/words/quantity"
+	"nines/cmd/internal/words/safe"
 	"nines/cmd/internal/words/summary"
 	"nines/model"
 )
@@ -54,7 +54,7 @@ func (d *Diff) headerPhrases(e sortedEffects, more []summary.Shown) []string {
 	if a.Within == 0 && !a.HasMarks() {
 		return []string{d.versionsLine()}
 	}
-	return []string{d.versionsLine(), chart.Clean(a.Phrase())}
+	return []string{d.versionsLine(), safe.Text(a.Phrase())}
 }
 
 // shownValues returns the values behind the tables of the services in e and the requirements.
@@ -104,10 +104,10 @@ func (d *Diff) versionsLine() string {
 }
 
 // failedText returns the line that reports a true condition of --fail-if.
-func failedText(condition string) string { return "Failed on --fail-if: " + chart.Clean(condition) }
+func failedText(condition string) string { return "Failed on --fail-if: " + safe.Text(condition) }
 
 func uncheckedText(condition string) string {
-	return "Not checked by --fail-if, because neither version has the measure: " + chart.Clean(condition)
+	return "Not checked by --fail-if, because neither version has the measure: " + safe.Text(condition)
 }
 
 // noteBlock returns a block with d.Diagnostics and d.Note, or an empty block if there are none. d.Note is about a saved
@@ -143,7 +143,7 @@ func (d *Diff) nextStep() layout.Block {
 }
 
 // heading returns the keyword and name of a changed statement, such as "service shop".
-func (c Change) heading() string { return chart.Clean(strings.TrimSpace(c.Kind + " " + c.Name)) }
+func (c Change) heading() string { return safe.Text(strings.TrimSpace(c.Kind + " " + c.Name)) }
 
 // writeChanges shows the statements that were added or removed, and the lines that differ in those that were edited.
 func (d *Diff) writeChanges(b *strings.Builder, style layout.Style) {

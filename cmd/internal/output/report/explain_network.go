@@ -4,9 +4,9 @@ import (
 	"slices"
 	"strconv"
 
-	"nines/cmd/internal/output/chart"
 	"nines/cmd/internal/output/layout"
 	"nines/cmd/internal/words/quantity"
+	"nines/cmd/internal/words/safe"
 	"nines/model"
 )
 
@@ -35,7 +35,7 @@ func (r *Explained) calls() layout.Block {
 		tries := strconv.FormatFloat(c.Expected, 'g', 5, 64)
 		maxTries := strconv.Itoa(c.Most)
 		t.Rows = append(t.Rows, []string{
-			chart.Clean(r.System.Route(chains, i)),
+			safe.Text(r.System.Route(chains, i)),
 			failed,
 			tries,
 			maxTries,
@@ -78,7 +78,7 @@ func (r *Explained) detectors() layout.Block {
 			accuracy = quantity.Share(model.Prob{P: 1 - q.Wrong, Q: q.Wrong}) // q.Wrong is a share of the time
 			t.Footnotes = []string{"A false positive is when a healthy component is declared dead."}
 		}
-		t.Rows = append(t.Rows, []string{chart.Clean(d.Name), mean, longest, howOften, lasts, accuracy})
+		t.Rows = append(t.Rows, []string{safe.Text(d.Name), mean, longest, howOften, lasts, accuracy})
 	}
 	return t.WithInlineCaption("Detectors")
 }

@@ -7,9 +7,9 @@ import (
 	"strconv"
 	"strings"
 
-	"nines/cmd/internal/output/chart"
 	"nines/cmd/internal/output/layout"
 	"nines/cmd/internal/words/quantity"
+	"nines/cmd/internal/words/safe"
 	"nines/cmd/internal/words/summary"
 )
 
@@ -37,7 +37,7 @@ func (r *Report) heading(shown []summary.Shown, approximate bool) (phrases []str
 	if onlySimulated {
 		a.Calculated = false
 	}
-	exactness := chart.Clean(a.Phrase())
+	exactness := safe.Text(a.Phrase())
 	switch {
 	case onlySimulated && a.Within == 0:
 		exactness = "simulated"

@@ -11,6 +11,7 @@ import (
 
 	"nines/cmd/internal/output/chart"
 	"nines/cmd/internal/output/layout"
+	"nines/cmd/internal/words/safe"
 	"nines/model"
 )
 
@@ -197,7 +198,7 @@ func (v *pageData) layOut() {
 // With neither it is "Reliability report". The subtitle names the file, the scenario and the params that were set.
 func (v *pageData) setTitle() {
 	v.Subtitle = strings.Join(v.Answer.inputPhrases(), " · ")
-	title := chart.Clean(v.Answer.Model)
+	title := safe.Text(v.Answer.Model)
 	service := ""
 	if v.Answer.inHeadline(v.Lead) {
 		r := v.Answer.ResultOf(v.Lead)

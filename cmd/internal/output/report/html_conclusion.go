@@ -6,10 +6,10 @@ import (
 	"slices"
 	"strings"
 
-	"nines/cmd/internal/output/chart"
 	"nines/cmd/internal/output/layout"
 	"nines/cmd/internal/output/verdict"
 	"nines/cmd/internal/words/quantity"
+	"nines/cmd/internal/words/safe"
 	"nines/cmd/internal/words/summary"
 	"nines/model"
 )
@@ -103,7 +103,7 @@ func (v *pageData) nextAction(s *firstScreen, slo *requirement) (label, action s
 		}
 		return "First step, which may not be enough:", best
 	case slo.Status == model.Undecided:
-		return "To decide it:", chart.Clean(slo.Help)
+		return "To decide it:", safe.Text(slo.Help)
 	case missed != "":
 		return "But another requirement is missed:", missed
 	case v.rowOf(slo).AtRisk():
@@ -206,7 +206,7 @@ func (v *pageData) measuringAdvice() string {
 	if x == nil || len(x.Sensitivity) == 0 {
 		return ""
 	}
-	return "Measuring the input `" + chart.Clean(x.Sensitivity[0].Param.Declared) + "` would narrow the prediction most."
+	return "Measuring the input `" + safe.Text(x.Sensitivity[0].Param.Declared) + "` would narrow the prediction most."
 }
 
 // requirementsTile returns a tile that counts the requirements. It returns false if the model has none.

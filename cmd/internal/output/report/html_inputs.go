@@ -6,9 +6,9 @@ import (
 	"slices"
 	"strings"
 
-	"nines/cmd/internal/output/chart"
 	"nines/cmd/internal/output/layout"
 	"nines/cmd/internal/words/quantity"
+	"nines/cmd/internal/words/safe"
 )
 
 // This file builds the blocks of the HTML report that show the inputs of the model.
@@ -38,7 +38,7 @@ func (v *pageData) params() layout.Block {
 		if i := slices.IndexFunc(v.Answer.Set, func(s setting) bool { return s.Name == d.Name }); i >= 0 {
 			value = fmt.Sprintf("%s (from --set, instead of %s)", v.Answer.Set[i].Value, value)
 		}
-		t.Rows = append(t.Rows, []string{d.Name, chart.Clean(value), chart.Clean(d.Said), v.Answer.placeText(d.Pos)})
+		t.Rows = append(t.Rows, []string{d.Name, safe.Text(value), safe.Text(d.Said), v.Answer.placeText(d.Pos)})
 	}
 	return t.WithCaption("Params")
 }
@@ -56,7 +56,7 @@ func (v *pageData) statements() layout.Block {
 		}
 		head, settings := splitStatement(cleanLines(d.Text))
 		ownAvailability := d.Alone
-		comments := chart.Clean(d.Said)
+		comments := safe.Text(d.Said)
 		t.Rows = append(t.Rows, []string{
 			head, strings.Join(settings, "\n"), ownAvailability, comments, v.Answer.placeText(d.Pos),
 		})
@@ -91,7 +91,7 @@ func (v *pageData) basicEvents() layout.Block {
 			break
 		}
 		if p := &parts[i]; p.Static != nil { // the event has a fixed probability, Static.Q
-			t.Rows = append(t.Rows, []string{chart.Clean(p.Name), quantity.Number(p.Static.Q), chart.Clean(p.Title)})
+			t.Rows = append(t.Rows, []string{safe.Text(p.Name), quantity.Number(p.Static.Q), safe.Text(p.Title)})
 		}
 	}
 	return t.WithCaption("Basic events")
@@ -115,7 +115,7 @@ func sourceLines(source []byte) []sourceLine {
 func cleanLines(text string) string {
 	lines := strings.Split(text, "\n")
 	for i, line := range lines {
-		lines[i] = chart.Clean(strings.ReplaceAll(strings.TrimSuffix(line, "\r"), "\t", "  "))
+		lines[i] = safe.Text(strings.ReplaceAll(strings.TrimSuffix(line, "\r"), "\t", "  "))
 	}
 	return strings.Join(lines, "\n")
 }

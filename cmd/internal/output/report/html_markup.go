@@ -6,9 +6,9 @@ import (
 	"slices"
 	"strings"
 
-	"nines/cmd/internal/output/chart"
 	"nines/cmd/internal/output/layout"
 	"nines/cmd/internal/output/verdict"
+	"nines/cmd/internal/words/safe"
 	"nines/model"
 )
 
@@ -118,7 +118,7 @@ func (b *markup) firstScreen(s *firstScreen) {
 		b.put("<li")
 		b.putIfSet(` class="%s"`, t.Class)
 		b.put("><strong>%s</strong> <span>%s</span>", t.Value, t.Label)
-		b.putIfSet(" <small>%s</small>", chart.Clean(t.Detail))
+		b.putIfSet(" <small>%s</small>", safe.Text(t.Detail))
 		b.put("</li>\n")
 	}
 	b.put("</ul>\n")

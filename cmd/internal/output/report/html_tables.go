@@ -5,8 +5,8 @@ import (
 	"strconv"
 	"strings"
 
-	"nines/cmd/internal/output/chart"
 	"nines/cmd/internal/output/layout"
+	"nines/cmd/internal/words/safe"
 	"nines/cmd/internal/words/summary"
 )
 
@@ -105,8 +105,8 @@ func factsOfRows(rows [][]string) []fact {
 func newFact(line summary.Line) fact {
 	return fact{
 		Label:      line.Label,
-		Text:       chart.Clean(strings.Join(line.Text, " ")),
-		Definition: chart.Clean(strings.Join(line.Definitions, " ")),
+		Text:       safe.Text(strings.Join(line.Text, " ")),
+		Definition: safe.Text(strings.Join(line.Definitions, " ")),
 	}
 }
 

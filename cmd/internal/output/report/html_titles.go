@@ -6,13 +6,13 @@ import (
 	"unicode"
 	"unicode/utf8"
 
-	"nines/cmd/internal/output/chart"
+	"nines/cmd/internal/words/safe"
 	"nines/cmd/internal/words/summary"
 	"nines/model"
 )
 
 // displayName returns the title of a service or system, or its name if it has no title.
-func displayName(t model.Target) string { return chart.Clean(summary.Titled(t.Name, t.Title)) }
+func displayName(t model.Target) string { return safe.Text(summary.Titled(t.Name, t.Title)) }
 
 // causeTitle names a cause of downtime by its title, as in "Shop API (bad deploys)" or, for replicas, "Web server × 3".
 // It uses the label of the cause if there is no title to use.
@@ -20,19 +20,19 @@ func (v *pageData) causeTitle(c summary.Cause) string {
 	if len(c.Entries) > 1 { // the row adds up several causes
 		isComponentFailure := c.Kind() == "" // other causes have a kind such as "bad deploys"
 		if !isComponentFailure || c.Title == "" {
-			return chart.Clean(c.Label())
+			return safe.Text(c.Label())
 		}
-		return chart.Clean(fmt.Sprintf("%s × %d", c.Title, len(c.Entries)))
+		return safe.Text(fmt.Sprintf("%s × %d", c.Title, len(c.Entries)))
 	}
 	title := summary.NamesIn(v.Answer.System).Title(c.Name(), true /* numbered */)
 	isLabeled := c.Cause == "deploys" && strings.Contains(c.Title, model.ModeSeparator)
 	switch {
 	case title == c.Name() || isLabeled: // The model knows no title for the name, or the cause has one of its own.
-		return chart.Clean(c.WithTitle().Label())
+		return safe.Text(c.WithTitle().Label())
 	case c.Kind() != "":
 		title += " (" + c.Kind() + ")"
 	}
-	return chart.Clean(title)
+	return safe.Text(title)
 }
 
 // upperFirst returns text with its first letter in upper case.

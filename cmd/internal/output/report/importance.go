@@ -5,9 +5,9 @@ import (
 	"math"
 	"strings"
 
-	"nines/cmd/internal/output/chart"
 	"nines/cmd/internal/output/layout"
 	"nines/cmd/internal/words/quantity"
+	"nines/cmd/internal/words/safe"
 	"nines/model"
 )
 
@@ -101,7 +101,7 @@ func (v targetView) importance() layout.Block {
 	for _, i := range v.Importance {
 		row := []string{eventLabel(i.Event, titles)}
 		if i.Mode { // a failure mode is indented below its component
-			row[0] = "  " + chart.Clean(cmp.Or(i.Detail, i.How)) // the description of the mode, or else its identifier
+			row[0] = "  " + safe.Text(cmp.Or(i.Detail, i.How)) // the description of the mode, or else its identifier
 		}
 		for _, name := range measureNames {
 			switch x := importanceOf(name).valueIn(&i); {

@@ -5,7 +5,7 @@ import (
 	"slices"
 	"strings"
 
-	"nines/cmd/internal/output/chart"
+	"nines/cmd/internal/words/safe"
 	"nines/model"
 )
 
@@ -68,25 +68,25 @@ func (c *Checks) junit() string {
 func (c *Check) junit() junitSuite {
 	s := junitSuite{Name: strings.Join(c.inputPhrases(), ", "), Out: strings.Join(c.headerPhrases(), " · ")}
 	if c.File != "-" { // "-" is the standard input
-		s.File = chart.Clean(c.File)
+		s.File = safe.Text(c.File)
 	}
 	for i := range c.Requirements {
 		s.add(c.Requirements[i].junit(s.Name))
 	}
 	var warnings []string
 	for _, d := range c.Diagnostics {
-		p := &junitProblem{Message: chart.Clean(d.Summary), Type: d.Code, Text: chart.Clean(d.Summary)}
+		p := &junitProblem{Message: safe.Text(d.Summary), Type: d.Code, Text: safe.Text(d.Summary)}
 		if d.Help != "" {
-			p.Text += "\n" + chart.Clean(d.Help)
+			p.Text += "\n" + safe.Text(d.Help)
 		}
-		p.Text += "\n" + chart.Clean(d.Pos.String())
+		p.Text += "\n" + safe.Text(d.Pos.String())
 		switch {
 		case d.Severity == model.Error:
-			s.add(junitCase{Name: chart.Clean(d.Summary), Class: s.Name, Error: p})
+			s.add(junitCase{Name: safe.Text(d.Summary), Class: s.Name, Error: p})
 		case d.Severity == model.Warning && c.Strict:
-			s.add(junitCase{Name: d.Code + " " + chart.Clean(d.Summary), Class: s.Name, Failure: p})
+			s.add(junitCase{Name: d.Code + " " + safe.Text(d.Summary), Class: s.Name, Failure: p})
 		case d.Severity == model.Warning:
-			warnings = append(warnings, chart.Clean(d.Pos.String())+": "+d.Code+" "+chart.Clean(d.Summary))
+			warnings = append(warnings, safe.Text(d.Pos.String())+": "+d.Code+" "+safe.Text(d.Summary))
 		}
 	}
 	s.Err = strings.Join(warnings, "\n")
@@ -98,8 +98,8 @@ func (c *Check) junit() junitSuite {
 func (r *requirement) junit(suite string) junitCase {
 	test := junitCase{Name: r.displayText(), Class: suite}
 	// The text has the statement, the measured value with its details, and the position in the model.
-	lines := slices.Concat([]string{chart.Clean(r.Text)}, r.valueAndDetails())
-	lines = append(lines, chart.Clean(model.Pos(r.position).String()))
+	lines := slices.Concat([]string{safe.Text(r.Text)}, r.valueAndDetails())
+	lines = append(lines, safe.Text(model.Pos(r.position).String()))
 	problem := &junitProblem{Message: r.message(), Text: strings.Join(lines, "\n")}
 	switch r.Status {
 	case model.Fail:
@@ -109,7 +109,7 @@ func (r *requirement) junit(suite string) junitCase {
 		problem.Type = "undecided"
 		test.Error = problem
 	default:
-		test.Out = chart.Clean(r.Measured)
+		test.Out = safe.Text(r.Measured)
 	}
 	return test
 }

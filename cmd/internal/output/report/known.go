@@ -3,7 +3,7 @@ package report
 import (
 	"strings"
 
-	"nines/cmd/internal/output/chart"
+	"nines/cmd/internal/words/safe"
 	"nines/model/figures"
 )
 
@@ -27,7 +27,7 @@ func (f *Figures) text() string {
 	var lines []string
 	for _, entry := range f.Figures {
 		for line := range strings.SplitSeq(entry.Model, "\n") {
-			lines = append(lines, chart.Clean(line))
+			lines = append(lines, safe.Text(line))
 		}
 	}
 	return strings.Join(lines, "\n")

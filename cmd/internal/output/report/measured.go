@@ -6,9 +6,9 @@ import (
 	"strconv"
 	"time"
 
-	"nines/cmd/internal/output/chart"
 	"nines/cmd/internal/output/layout"
 	"nines/cmd/internal/words/quantity"
+	"nines/cmd/internal/words/safe"
 	"nines/model"
 )
 
@@ -78,7 +78,7 @@ func (m *Measured) Text(style layout.Style) string {
 	}
 	for _, r := range rows {
 		observed, modeled := m.Downtimes(r)
-		cells := []string{chart.Clean(r.Name), observed, modeled, "unknown"}
+		cells := []string{safe.Text(r.Name), observed, modeled, "unknown"}
 		if r.Observed != nil {
 			cells[3] = strconv.Itoa(r.Outages)
 		}
@@ -86,7 +86,7 @@ func (m *Measured) Text(style layout.Style) string {
 	}
 	d := &layout.Document{
 		Header: []string{
-			quantity.Duration(m.To.Sub(m.From).Seconds()) + " of " + chart.Clean(m.Source),
+			quantity.Duration(m.To.Sub(m.From).Seconds()) + " of " + safe.Text(m.Source),
 			quantity.Moment(m.From) + " to " + quantity.Moment(m.To),
 			plural(len(rows), "1 "+noun, "%d "+noun+"s"),
 		},

@@ -6,8 +6,8 @@ import (
 	"strconv"
 	"strings"
 
-	"nines/cmd/internal/output/chart"
 	"nines/cmd/internal/output/layout"
+	"nines/cmd/internal/words/safe"
 )
 
 // A Question is something that an import asks the user.
@@ -41,11 +41,11 @@ func Questions(w io.Writer, questions []Question, more int, style layout.Style) 
 		} else if len(lines) > 1 {
 			q.Text = "Lines " + strings.Join(lines, ", ") + ": " + q.Text
 		}
-		style.WriteHanging(&b, fmt.Sprintf("%d. ", i+1), chart.Clean(q.Text))
+		style.WriteHanging(&b, fmt.Sprintf("%d. ", i+1), safe.Text(q.Text))
 		for _, step := range q.Steps {
-			style.WriteHanging(&b, "   ", chart.Clean(step.Action)+":")
+			style.WriteHanging(&b, "   ", safe.Text(step.Action)+":")
 			for _, line := range step.Lines {
-				b.WriteString("     " + chart.Clean(line) + "\n") // a line break could change its meaning
+				b.WriteString("     " + safe.Text(line) + "\n") // a line break could change its meaning
 			}
 		}
 	}

@@ -4,9 +4,9 @@ import (
 	"fmt"
 	"math"
 
-	"nines/cmd/internal/output/chart"
 	"nines/cmd/internal/output/layout"
 	"nines/cmd/internal/words/quantity"
+	"nines/cmd/internal/words/safe"
 	"nines/cmd/internal/words/summary"
 	"nines/model"
 )
@@ -39,7 +39,7 @@ func (v targetView) sensitivity() layout.Block {
 		if enoughRows || negligible {
 			break
 		}
-		row := []string{s.Param.Declared, chart.Clean(s.Param.Text), v.downText(s.Low), v.downText(s.High)}
+		row := []string{s.Param.Declared, safe.Text(s.Param.Text), v.downText(s.Low), v.downText(s.High)}
 		t.Rows = append(t.Rows, row)
 		t.Bars = append(t.Bars, effect(s)/effect(v.Sensitivity[0]))
 	}

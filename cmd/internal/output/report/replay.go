@@ -7,10 +7,10 @@ import (
 	"strings"
 	"time"
 
-	"nines/cmd/internal/output/chart"
 	"nines/cmd/internal/output/layout"
 	"nines/cmd/internal/words/lists"
 	"nines/cmd/internal/words/quantity"
+	"nines/cmd/internal/words/safe"
 	"nines/model"
 )
 
@@ -99,7 +99,7 @@ const listedOutages = 6
 func (r *Replay) document(int) *layout.Document {
 	res := &r.Results[0]
 	faults := plural(r.Faults, "1 fault", "%d faults") + " in " + quantity.Duration(r.Length)
-	header := append(r.inputPhrases(), chart.Clean(res.Name), faults, plural(r.Runs, "1 run", "%d runs"))
+	header := append(r.inputPhrases(), safe.Text(res.Name), faults, plural(r.Runs, "1 run", "%d runs"))
 	if _, offset := r.From.Zone(); offset != 0 {
 		header = append(header, "times in UTC"+r.From.Format("-07:00"))
 	}
@@ -122,7 +122,7 @@ func (r *Replay) document(int) *layout.Document {
 	blocks = append(blocks, layout.Notes(source.withPlaces(notes)))
 	if res.Observed == nil {
 		blocks = append(blocks, layout.NextStep(fmt.Sprintf("to compare this with what happened, add `--observed FILE`, "+
-			"or add the outages of `%s` to the log.", chart.Clean(res.Name))))
+			"or add the outages of `%s` to the log.", safe.Text(res.Name))))
 	}
 	return &layout.Document{Title: r.Model, File: r.File, Header: header, Blocks: blocks}
 }
@@ -159,7 +159,7 @@ func diagnosisBlock(d ReplayDiagnosis) layout.Block {
 	return layout.Block{
 		Kind:    layout.ListKind,
 		Caption: []string{diagnosisTitles[d.Kind]},
-		Rows:    [][]string{{"Found", chart.Clean(d.Text)}, {"Fix", chart.Clean(d.Help)}},
+		Rows:    [][]string{{"Found", safe.Text(d.Text)}, {"Fix", safe.Text(d.Help)}},
 	}
 }
 
@@ -239,7 +239,7 @@ func faultsText(faults []ReplayFault) string {
 		if f.Mode != "" {
 			name += " (" + f.Mode + ")"
 		}
-		names = append(names, chart.Clean(name))
+		names = append(names, safe.Text(name))
 	}
 	return strings.Join(lists.Few(lists.Unique(names), maxNames), ", ")
 }

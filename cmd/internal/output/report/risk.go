@@ -3,9 +3,9 @@ package report
 import (
 	"slices"
 
-	"nines/cmd/internal/output/chart"
 	"nines/cmd/internal/output/layout"
 	"nines/cmd/internal/words/quantity"
+	"nines/cmd/internal/words/safe"
 	"nines/cmd/internal/words/summary"
 	"nines/model"
 )
@@ -54,7 +54,7 @@ func (r *Report) riskOf(s *slo) *summary.Risk {
 func (r *Report) linesOf(s *slo, showsWindows bool) []string {
 	lines := r.riskOf(s).Lines(r.detail(), showsWindows)
 	for i := range lines {
-		lines[i] = chart.Clean(lines[i])
+		lines[i] = safe.Text(lines[i])
 	}
 	return lines
 }
@@ -90,7 +90,7 @@ func (r *Report) riskBlocks() []layout.Block {
 	var blocks []layout.Block
 	for i := range r.SLOs {
 		s := &r.SLOs[i]
-		caption := []string{"SLO of " + chart.Clean(s.Name) + ":", quantity.ShortShare(model.ProbOf(s.Allowed).Not())}
+		caption := []string{"SLO of " + safe.Text(s.Name) + ":", quantity.ShortShare(model.ProbOf(s.Allowed).Not())}
 		blocks = append(blocks, layout.Block{Caption: caption, Footnotes: r.linesOf(s, false /* no verdict shows windows */)})
 	}
 	return blocks

@@ -5,10 +5,10 @@ import (
 	"math"
 	"strings"
 
-	"nines/cmd/internal/output/chart"
 	"nines/cmd/internal/output/layout"
 	"nines/cmd/internal/words/lists"
 	"nines/cmd/internal/words/quantity"
+	"nines/cmd/internal/words/safe"
 	"nines/cmd/internal/words/summary"
 	"nines/model"
 )
@@ -124,7 +124,7 @@ func logTime(seconds float64) string {
 // happeningText returns a sentence that says what happened to which component, without the effects.
 func happeningText(h *happening) string {
 	if h.Cause == "deploys" {
-		return "a bad deploy of " + chart.Clean(h.Name) + " " + h.What
+		return "a bad deploy of " + safe.Text(h.Name) + " " + h.What
 	}
 	return causeLabel(summary.Cause{Cost: model.Cost{Name: h.Name, Cause: h.Cause}}) + " " + h.What
 }
@@ -145,7 +145,7 @@ func effectsText(h *happening) string {
 func effectText(same []effect) string {
 	var names []string
 	for _, e := range same {
-		names = append(names, chart.Clean(e.Name))
+		names = append(names, safe.Text(e.Name))
 	}
 	return strings.Join(names, ", ") + ": " + same[0].text()
 }

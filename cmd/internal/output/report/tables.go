@@ -5,10 +5,10 @@ import (
 	"slices"
 	"strings"
 
-	"nines/cmd/internal/output/chart"
 	"nines/cmd/internal/output/layout"
 	"nines/cmd/internal/words/lists"
 	"nines/cmd/internal/words/quantity"
+	"nines/cmd/internal/words/safe"
 	"nines/cmd/internal/words/summary"
 	"nines/model"
 )
@@ -237,7 +237,7 @@ func (r *Report) resultTable(columns []column) (t layout.Block) {
 	var withHours []string // the rows that count only service hours
 	for _, i := range r.indexesByKind() {
 		res := &r.Results[i]
-		row := []string{chart.Clean(summary.NameWithTitle(res.Name, titles.Distinct(res.Name, res.Title)))}
+		row := []string{safe.Text(summary.NameWithTitle(res.Name, titles.Distinct(res.Name, res.Title)))}
 		for _, column := range cells {
 			row = append(row, column[i])
 		}
