@@ -88,7 +88,7 @@ func (b *builder) addDeployService(sym *symbol, d *syntax.Deploys) int {
 	n.Deploys = index
 	n.Name = sym.fullName
 	if d.Label != nil {
-		n.Name += ": " + d.Label.Text
+		n.Name = model.Name{Declared: sym.fullName, Label: d.Label.Text}.String()
 	}
 	return node
 }
@@ -113,7 +113,7 @@ func (b *builder) addDroppingService(name string, rate, duration float64, share 
 			diag.SecondsText(duration)).
 			Help("Write the time for which each one drops requests, such as `drops 5s`.")
 	}
-	b.sys.Nodes[node].Name = name + ": drops"
+	b.sys.Nodes[node].Name = model.Name{Declared: name, Drops: true}.String()
 	b.sys.Nodes[node].Deploys = len(b.sys.Deploys)
 	b.sys.Deploys = append(b.sys.Deploys, d)
 	return node

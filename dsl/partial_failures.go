@@ -38,7 +38,7 @@ func (b *builder) addPartialFailures(sym *symbol, self subject, n *model.Node) {
 // addFailingService adds a service node whose only failure is mode, which the clause f of sym describes.
 func (b *builder) addFailingService(sym *symbol, mode model.Mode, f *syntax.Fails) int {
 	node := b.addNode(model.NewNode(model.Service), f)
-	part := model.NewPart(sym.fullName+model.ModeSeparator+mode.Name, mode)
+	part := model.NewPart(model.Name{Declared: sym.fullName, Label: mode.Name}.String(), mode)
 	if title := sym.title(); title != "" {
 		part.Title = title + model.ModeSeparator + mode.Name
 	}

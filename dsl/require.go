@@ -633,7 +633,7 @@ func (b *builder) thresholdTargets(targets []int, m *syntax.Measure, measure mod
 // seconds. It adds the copy to the system unless it exists.
 func (b *builder) longOutagesOf(target int, over float64) int {
 	t := b.sys.Targets[target]
-	t.Name = t.Name + " over " + diag.SecondsText(over)
+	t.Name = model.Name{Declared: t.Name, Window: diag.SecondsText(over)}.String()
 	t.Title = ""
 	t.Over = over
 	at := slices.IndexFunc(b.sys.Targets, func(other model.Target) bool { return other.Name == t.Name })

@@ -105,7 +105,7 @@ func (r *restatement) withSubject(q *syntax.Require) *syntax.Require {
 		if compiled.Pos != r.old.Pos(q.Span) {
 			continue
 		}
-		fullName, _, _ := strings.Cut(r.old.sys.Targets[compiled.Target].Name, " over ")
+		fullName := model.ParseName(r.old.sys.Targets[compiled.Target].Name).Declared
 		name := &syntax.Name{Span: q.Span, Text: fullName[strings.LastIndexByte(fullName, '.')+1:]}
 		named := *q
 		named.Subject = name.Ref()

@@ -69,7 +69,7 @@ func (b *builder) buildRuns(sym *symbol, r *syntax.Runs) (node int, replicas *ba
 // if it takes no time.
 func (b *builder) addFailoverTo(g *lower.BalancedGroup, node, firstAdded int) {
 	for added := firstAdded; added < len(b.sys.Nodes); added++ {
-		if lower.IsFailoverRoute(&b.sys.Nodes[added]) {
+		if b.sys.Nodes[added].IsRoute() {
 			g.Routes = append(g.Routes, added)
 		}
 	}

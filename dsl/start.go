@@ -126,7 +126,7 @@ func (b *builder) asStandby(node int) *model.Node {
 	standby := model.NewNode(model.Standby, slices.Concat(running, spares)...)
 	standby.Waiting = lower.InstantFailover()
 	standby.Pos = n.Pos
-	standby.Name = lower.StartPrefix + b.sys.NameOf(spares[0])
+	standby.Name = model.Name{Role: model.StartRole, Declared: b.sys.NameOf(spares[0])}.String()
 	added := b.graph.AddBeside(standby, node)
 
 	// The original node becomes a series whose only child is the standby.

@@ -3,7 +3,6 @@ package model
 import (
 	"math"
 	"slices"
-	"strings"
 )
 
 // A Measure is a quantity that can be calculated for a service or system. The string is the measure's name in the model
@@ -449,9 +448,6 @@ type Cost struct {
 	// name. It is a pointer so that a Cost stays comparable.
 	Modes *[]ModeShare
 }
-
-// Subject returns c.Name without DetectionSuffix. For example, the subject of both "db" and "db: not noticed" is "db".
-func (c Cost) Subject() string { return strings.TrimSuffix(c.Name, DetectionSuffix) }
 
 // Simulated reports whether the simulator estimated the cost, so that it has a confidence interval.
 func (c Cost) Simulated() bool { return c.Low != 0 || c.High != 0 }

@@ -191,9 +191,6 @@ func (s *System) duringFailovers() *System {
 	return settled
 }
 
-// waitingFor separates the two halves of the name of a WaitingEvent.
-const waitingFor = " waiting for "
-
 // WaitingEvent returns the Event that is blamed while a part cannot start because node is unavailable. node is one of
 // the part's StartNeeds. The members of an array share one event.
 func (s *System) WaitingEvent(part, node int) Event {

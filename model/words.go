@@ -49,30 +49,6 @@ func distinct(words []string) []string {
 	})
 }
 
-// These strings are used to build the names of generated parts. The names appear in stored results, so they must not be
-// reworded.
-const (
-	// DetectionSuffix marks undetected failures among the causes of downtime, as in "db: not noticed".
-	DetectionSuffix = ": not noticed"
-
-	// DropsSuffix marks requests dropped during deploys among the causes of downtime, as in "shop: drops".
-	DropsSuffix = ": drops"
-
-	// RoutingPrefix begins the name of a generated standby. For example, the standby "requests of east" moves the
-	// requests of the active member east to the other members.
-	RoutingPrefix = "requests of "
-
-	slotSeparator = " of " // between a maintenance and the component that it works on
-)
-
-// MaintenanceOfSlot returns the name of a scheduled maintenance, given the name of one of its slots. A slot is a
-// generated part that represents the work on one component. For the slot "patching of db", the result is "patching".
-// A name without " of " is returned unchanged.
-func MaintenanceOfSlot(slot string) string {
-	name, _, _ := strings.Cut(slot, slotSeparator)
-	return name
-}
-
 // indexPattern matches one index in the name of a part, such as "[2]".
 var indexPattern = regexp.MustCompile(`\[\d+\]`)
 

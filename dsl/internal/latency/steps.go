@@ -4,7 +4,6 @@ import (
 	"cmp"
 	"fmt"
 	"slices"
-	"strings"
 
 	"nines/dsl/internal/lower"
 	"nines/dsl/internal/walk"
@@ -149,8 +148,8 @@ func (f *stepFinder) newStep(node int) int {
 		if lower.ActiveCount(n) > 1 {
 			return f.refuse(node, "`%s` has several active members, which work in parallel", name)
 		}
-		if spare, isGenerated := strings.CutPrefix(n.Name, lower.StartPrefix); isGenerated {
-			return f.refuse(node, "the alternative `%s` starts on demand", spare)
+		if spare := model.ParseName(n.Name); spare.Role == model.StartRole {
+			return f.refuse(node, "the alternative `%s` starts on demand", spare.Declared)
 		}
 		return f.common(node, f.stepsOf(n.Children))
 	case model.Called:
@@ -287,7 +286,7 @@ func calledChildren(sys *model.System, node int) []int {
 			return false
 		}
 		route := &sys.Nodes[n.Children[0]]
-		return lower.IsFailoverRoute(route) || len(route.Children) > 0 && lower.IsFailoverRoute(&sys.Nodes[route.Children[0]])
+		return route.IsRoute() || len(route.Children) > 0 && sys.Nodes[route.Children[0]].IsRoute()
 	})
 }
 

@@ -142,7 +142,7 @@ func (r routes) ofChild(e exposure, child dependencyAt) exposure {
 		e.requests *= n.Shares[child.position].P
 	case n.Kind == model.Pool && n.K < len(n.Children):
 		e.requests /= float64(len(n.Children))
-	case n.Kind == model.Standby && !IsFailoverRoute(n):
+	case n.Kind == model.Standby && !n.IsRoute():
 		active := r.activeShare(n, child.position)
 		e.requests *= active
 		e.chance *= active

@@ -2,7 +2,6 @@ package lower
 
 import (
 	"slices"
-	"strings"
 
 	"nines/model"
 	"nines/model/dist"
@@ -44,12 +43,10 @@ func FailoverRoute(name string, member, spare int, delay float64) model.Node {
 	route.Waiting = InstantFailover()
 	route.Waiting.Detect = dist.Fixed{Time: delay}
 	route.Waiting.Returns = true // it fails back as soon as the member is up again
-	route.Name = model.RoutingPrefix + name
+	route.Waiting.Route = true
+	route.Name = model.Name{Role: model.RouteRole, Declared: name}.String()
 	return route
 }
-
-// IsFailoverRoute reports whether n was made by FailoverRoute.
-func IsFailoverRoute(n *model.Node) bool { return strings.HasPrefix(n.Name, model.RoutingPrefix) }
 
 // InstantFailover returns the default settings of a standby: spares fail at their normal rate, and a failover is
 // immediate and always succeeds.

@@ -326,7 +326,7 @@ func (l *Graph) dropIdleDetection() {
 	for node := range l.sys.Nodes {
 		n := &l.sys.Nodes[node]
 		hangs := func(part int) bool { return HasHangs(&l.sys.Parts[part]) }
-		if n.Health != nil && IsFailoverRoute(n) && !slices.ContainsFunc(l.sys.Around(node), hangs) {
+		if n.Health != nil && n.IsRoute() && !slices.ContainsFunc(l.sys.Around(node), hangs) {
 			n.Health = nil
 		}
 	}

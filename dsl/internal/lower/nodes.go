@@ -56,9 +56,6 @@ func ActiveCount(n *model.Node) int { return max(n.K, 1) }
 // LacksRepairTime reports whether p can be down but has only an availability, so that its outages have no duration.
 func LacksRepairTime(p *model.Part) bool { return p.Static != nil && p.Static.Q > 0 }
 
-// StartPrefix begins the name of each standby that asStandby creates.
-const StartPrefix = "start of "
-
 // IsStartFailure reports whether m comes from a `fails to start` clause.
 func IsStartFailure(m model.Mode) bool { return m.Starts != nil }
 

@@ -2,7 +2,6 @@ package lower
 
 import (
 	"slices"
-	"strings"
 
 	"nines/model"
 )
@@ -36,11 +35,11 @@ func (l *Graph) errorsOf(node int) (share model.Prob) {
 // reportUnsupportedErrors reports that `errors` is not supported for the members of the group node.
 func (l *Graph) reportUnsupportedErrors(node int) {
 	n := &l.sys.Nodes[node]
-	// A name with this prefix marks a standby that the builder generated for a component with `fails to start`.
-	if spare, generated := strings.CutPrefix(n.Name, StartPrefix); generated {
+	// A name with this role marks a standby that the builder generated for a component with `fails to start`.
+	if name := model.ParseName(n.Name); name.Role == model.StartRole {
 		l.ReportAt("E094", n.Pos,
 			"`errors` is not supported here: `%s` starts on demand, "+
-				"and nines cannot combine that with different error rates among the alternatives.", spare).
+				"and nines cannot combine that with different error rates among the alternatives.", name.Declared).
 			Help("Give every alternative the same `errors`, or remove `errors` from this one.")
 		return
 	}

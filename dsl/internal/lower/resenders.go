@@ -14,7 +14,7 @@ import (
 // uses too. By service, it returns the dependencies that lead to such a capacity. overloadable lists the nodes that can
 // reject requests.
 func (l *Graph) findResenders(overloadable []int) map[int]map[int]bool {
-	calls := HardDependencies(l.sys, func(n *model.Node) bool { return !IsFailoverRoute(n) })
+	calls := HardDependencies(l.sys, func(n *model.Node) bool { return !n.IsRoute() })
 	for node := range calls.Nodes {
 		calls.Nodes[node].Children = slices.Concat(calls.Nodes[node].Children, l.sys.Nodes[node].Uses)
 	}

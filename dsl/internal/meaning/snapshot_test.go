@@ -3,7 +3,6 @@ package meaning_test
 import (
 	"fmt"
 	"slices"
-	"strings"
 
 	"nines/dsl/internal/meaning"
 	"nines/model"
@@ -29,7 +28,7 @@ func snapshotOf(structure *model.Structure, m *meaning.Model, s meaning.State) (
 		if !sys.Timed(node) {
 			continue
 		}
-		if strings.HasPrefix(n.Name, model.RoutingPrefix) {
+		if n.IsRoute() {
 			routes = append(routes, node)
 			snapshot.Active[node] = []int{0}
 			snapshot.Groups[node] = model.OK

@@ -4,7 +4,6 @@ import (
 	"cmp"
 	"math"
 	"slices"
-	"strings"
 
 	"nines/model"
 )
@@ -91,7 +90,7 @@ func (in *Interpreter) partOf(k int, member uint8) int {
 // the route of a pool waits for a health check to notice a crash.
 func (in *Interpreter) condition(s *state, k int, member uint8) model.Condition {
 	seen := model.Snapshot{Conditions: in.conditions(s), Splits: in.splits(s)}
-	isRoute := strings.HasPrefix(in.group(k).Name, model.RoutingPrefix)
+	isRoute := in.group(k).IsRoute()
 	for i, c := range seen.Conditions {
 		if (c == model.Lost || s.parts[i].phase > 0) && !isRoute && in.hasCrashed(s, i) {
 			seen.Conditions[i] = model.Down

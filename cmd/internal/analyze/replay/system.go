@@ -192,7 +192,7 @@ func (s *scriptedSystem) newSite(m member, f fault) *site {
 // partialFailure returns the part for the failure with `hits` that the service m has under the given name, or
 // model.None.
 func (l *faultLog) partialFailure(m member, mode string) int {
-	name := m.name + model.ModeSeparator + mode
+	name := model.Name{Declared: m.name, Label: mode}.String()
 	return slices.IndexFunc(l.sys.Parts, func(p model.Part) bool { return strings.EqualFold(p.Name, name) }) // None is -1
 }
 

@@ -64,8 +64,8 @@ func untilFailover(f *model.Failover) string {
 		event = "the failure is detected"
 	case f.Elects:
 		event = Titled(f.Name, f.Title) + " elects a leader"
-	case strings.HasPrefix(f.Name, model.RoutingPrefix):
-		event = "requests have moved away from " + strings.TrimPrefix(f.Name, model.RoutingPrefix)
+	case model.ParseName(f.Name).Role == model.RouteRole:
+		event = "requests have moved away from " + model.ParseName(f.Name).Declared
 	default:
 		event = failingOver(f.Name, f.Title) + " fails over"
 	}

@@ -3,7 +3,6 @@ package summary
 import (
 	"slices"
 	"strconv"
-	"strings"
 
 	"nines/cmd/internal/words/lists"
 	"nines/cmd/internal/words/quantity"
@@ -45,8 +44,9 @@ func CountsOnlyMachines(sys *model.System, t model.Target) bool {
 
 // dropsForMaintenance reports whether d represents the requests that a maintenance drops, and not any deploys.
 func dropsForMaintenance(sys *model.System, d model.Deploys) bool {
-	name, isDrops := strings.CutSuffix(sys.Nodes[d.Service].Name, model.DropsSuffix)
-	return isDrops && slices.ContainsFunc(sys.Maintenances, func(m model.Maintenance) bool { return m.Name == name })
+	name := model.ParseName(sys.Nodes[d.Service].Name)
+	isOwner := func(m model.Maintenance) bool { return m.Name == name.Owner() }
+	return name.Drops && slices.ContainsFunc(sys.Maintenances, isOwner)
 }
 
 // isServiceFailure reports whether p holds failures of a whole service. The part for the maintenance of a service has

@@ -2,13 +2,15 @@ package summary
 
 import (
 	"strings"
+
+	"nines/model"
 )
 
 // RequirementText returns the text of a requirement without the keyword `require`, and with the target's full name as
 // its subject. The subject as written is not the full name in a copy of a service or in an imported file.
 func RequirementText(text, target string) string {
 	text = strings.TrimPrefix(text, "require ")
-	target, _, _ = strings.Cut(target, " over ") // drop a suffix such as " over 5m", which the text has already
+	target = model.ParseName(target).Owner() // drop a suffix such as " over 5m", which the text has already
 	if subject := writtenSubject(text); subject != "" {
 		text = target + text[len(subject):]
 	}

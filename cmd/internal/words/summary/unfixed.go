@@ -3,7 +3,6 @@ package summary
 import (
 	"fmt"
 	"slices"
-	"strings"
 
 	"nines/model"
 )
@@ -62,7 +61,7 @@ func actsOn(x *model.Explanation, fix model.Improvement, c Cause) bool {
 		if affectedShare(cost) == 0 && !(isSubject && fix.Affects == nil) {
 			return false
 		}
-		isDetection := strings.HasSuffix(cost.Name, model.DetectionSuffix)
+		isDetection := model.ParseName(cost.Name).Undetected
 		switch {
 		case fix.Subject.Cause == "takeover": // a bad deploy triggers no failover
 			return cost.Cause != "deploys"

@@ -3,7 +3,6 @@ package budget
 import (
 	"math"
 	"slices"
-	"strings"
 
 	"nines/model"
 	"nines/model/analytic/internal/process"
@@ -49,7 +48,7 @@ func (c *stateCauses) numberIn(g *structure.Group, state model.Joint, culprit mo
 	culprit.Detail = ""
 	// The rows serve all targets, so a phase counts as a detection time until all their observers have noticed it.
 	if culprit.Aware != 0 && culprit.Unaware == 0 {
-		culprit.Name = strings.TrimSuffix(culprit.Name, model.DetectionSuffix)
+		culprit.Name = culprit.Subject()
 	}
 	culprit.Aware = 0
 	culprit.Unaware = 0

@@ -335,7 +335,7 @@ func copyMaintenance(sys *model.System, original, replica int) {
 		// the replica its own copy of that slot.
 		originalSlot := m.Slots[k]
 		work := sys.Parts[originalSlot]
-		work.Name = m.Name + " of " + sys.Parts[replica].Name
+		work.Name = model.Name{Role: m.Name, Declared: sys.Parts[replica].Name}.String()
 		slot := len(sys.Parts)
 		sys.Parts = append(sys.Parts, work)
 		causes := sys.Parts[replica].Causes

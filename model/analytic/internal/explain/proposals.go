@@ -107,13 +107,25 @@ func shareFailsClause(a, b []model.Mode) bool {
 	return len(a) > 0 && len(b) > 0 && a[0].Pos == b[0].Pos
 }
 
+// nameOwners makes the subject of fix the services or maintenances that drop requests, instead of their drops.
+func (c *candidate) nameOwners(sys *model.System, fix *model.Improvement) {
+	owners := *c
+	owners.events = slices.Clone(c.events)
+	for i, e := range owners.events {
+		name := model.ParseName(e.Name)
+		name.Drops = false
+		owners.events[i].Name = name.String()
+	}
+	fix.Subject.Name = owners.newImprovement(sys, fix.Change).Subject.Name
+}
+
 // processFixes proposes the fixes for c that change how a team releases or fails over: a canary, fewer bad deploys,
 // deploys that drop no requests, and an automatic failover. They need the source text.
 func (p *proposer) processFixes(c *candidate) (fixes []model.Improvement) {
 	var changes []model.Change
 	switch {
 	case p.text == nil:
-	case c.isDeploys() && strings.HasSuffix(c.events[0].Name, model.DropsSuffix):
+	case c.isDeploys() && model.ParseName(c.events[0].Name).Drops:
 		changes = append(changes, model.NoDowntime, model.Drain)
 	case c.isDeploys():
 		allowsCanary := func(b *structure.Block) bool { return p.sys.AllowsCanary(&p.sys.Deploys[b.Deploys]) }
@@ -131,11 +143,12 @@ func (p *proposer) processFixes(c *candidate) (fixes []model.Improvement) {
 		if fix.Edits = p.newEdits(how, c.sourcePositions(p.sys, how)); fix.Edits == nil {
 			continue
 		}
+		c.nameOwners(p.sys, &fix)
 		if how == model.HalfBad {
 			p.addSharedBadShare(&fix, c)
 		}
-		fix.Subject.Name = strings.ReplaceAll(fix.Subject.Name, model.DropsSuffix, "")
-		isSubject := func(m model.Maintenance) bool { return m.Name+model.DropsSuffix == c.events[0].Name }
+		subject := model.ParseName(c.events[0].Name)
+		isSubject := func(m model.Maintenance) bool { return subject.Drops && m.Name == subject.Owner() }
 		if slices.ContainsFunc(p.sys.Maintenances, isSubject) {
 			fix.Subject.Cause = model.PlannedWork.Cause()
 		}

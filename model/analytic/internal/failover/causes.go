@@ -2,7 +2,6 @@ package failover
 
 import (
 	"slices"
-	"strings"
 
 	"nines/model"
 	"nines/model/analytic/internal/cells"
@@ -108,8 +107,8 @@ func (f *failover) explainPart(leaf int, standIn cells.StandIn) {
 
 // renameCause applies rename to the component in the name of a cause, which may be that component's detection time.
 func renameCause(name string, rename func(string) string) string {
-	if component, found := strings.CutSuffix(name, model.DetectionSuffix); found {
-		return rename(component) + model.DetectionSuffix
+	if model.ParseName(name).Undetected {
+		return rename(model.Event{Name: name}.Subject()) + model.DetectionSuffix
 	}
 	return rename(name)
 }

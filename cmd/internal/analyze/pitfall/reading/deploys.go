@@ -75,7 +75,7 @@ func (f *finder) twinDeploys(t model.Target) [][]model.Deploys {
 	below := f.sys.Below(t.Node)
 	bad := lists.Filter(f.sys.Deploys, func(d model.Deploys) bool {
 		name := f.sys.Nodes[d.Service].Name
-		return below[d.Service] && name != "" && !strings.HasSuffix(name, model.DropsSuffix)
+		return below[d.Service] && name != "" && !model.ParseName(name).Drops
 	})
 	sets := lists.Group(bad, func(d model.Deploys) string {
 		name := model.Unindexed(f.serviceName(d))
@@ -89,8 +89,7 @@ func (f *finder) twinDeploys(t model.Target) [][]model.Deploys {
 
 // serviceName returns the full name of the service that d belongs to, without the label of the deploys.
 func (f *finder) serviceName(d model.Deploys) string {
-	name, _, _ := strings.Cut(f.sys.Nodes[d.Service].Name, ": ")
-	return name
+	return model.ParseName(f.sys.Nodes[d.Service].Name).Owner()
 }
 
 // serviceOf returns the declaration of the service that d belongs to, or nil.
