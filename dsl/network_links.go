@@ -1,6 +1,8 @@
 package dsl
 
 import (
+	"slices"
+
 	"nines/dsl/internal/diag"
 	"nines/dsl/syntax"
 	"nines/model"
@@ -39,31 +41,15 @@ func (b *builder) connectWithoutLinks(net *network, at syntax.Node) {
 	}
 }
 
-// warnDisconnectedNetworks warns about each network whose links do not connect all its nodes.
+// warnDisconnectedNetworks warns about each network whose links do not connect the ends of a path, or the members of a
+// quorum. Nodes that never have to reach each other may be apart.
 func (b *builder) warnDisconnectedNetworks() {
 	for sym := range b.allSymbols() {
 		net := b.networks[sym]
 		if net == nil || len(b.sys.Networks[net.index].Links) == 0 {
 			continue
 		}
-		pieces := b.sys.Networks[net.index].Pieces(func(int) bool { return true })
-		largest := pieces[0]
-		sizes := make([]int, len(pieces))
-		for _, piece := range pieces {
-			sizes[piece]++
-			if sizes[piece] > sizes[largest] {
-				largest = piece
-			}
-		}
-		var connected, apart []string
-		for node, leaf := range net.leaves {
-			name := b.sys.Parts[b.sys.Nodes[leaf].Part].Name
-			if pieces[node] == largest {
-				connected = append(connected, name)
-			} else {
-				apart = append(apart, name)
-			}
-		}
+		connected, apart := b.separatedEnds(net)
 		if apart == nil {
 			continue
 		}
@@ -73,4 +59,37 @@ func (b *builder) warnDisconnectedNetworks() {
 			sym.name.Text, connected[0], diag.QuotedList(apart, most)).
 			Help("Add the missing links, such as `link %s - %s never fails`.", connected[0], apart[0])
 	}
+}
+
+// separatedEnds finds the first path or quorum over net that its links do not connect. It returns the names of its
+// network nodes in the largest connected piece, and of the others. Both are nil if there is no such path or quorum.
+func (b *builder) separatedEnds(net *network) (connected, apart []string) {
+	pieces := b.sys.Networks[net.index].Pieces(func(int) bool { return true })
+	for i := range b.sys.Nodes {
+		over := b.sys.Nodes[i].Over
+		if over == nil || over.Network != net.index {
+			continue
+		}
+		ends := slices.Compact(slices.Sorted(slices.Values(over.At)))
+		sizes := map[int]int{} // by piece
+		largest := model.None
+		for _, end := range ends {
+			sizes[pieces[end]]++
+			if sizes[pieces[end]] > sizes[largest] {
+				largest = pieces[end]
+			}
+		}
+		if len(sizes) < 2 {
+			continue
+		}
+		for _, end := range ends {
+			if name := b.sys.NameOf(net.leaves[end]); pieces[end] == largest {
+				connected = append(connected, name)
+			} else {
+				apart = append(apart, name)
+			}
+		}
+		return connected, apart
+	}
+	return nil, nil
 }

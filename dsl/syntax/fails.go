@@ -17,6 +17,16 @@ var (
 	runningRule = ruleFromTags[*Running, Running]()
 )
 
+// respellMode replaces another spelling of a failure mode that comes next, such as "hidden" or "fail-silent".
+func (r *reader) respellMode() {
+	word := r.peekWord()
+	if mode := modeNamedBy(word); mode != "" && mode != word && !r.firstOnLine() {
+		spelling := Synonym{Typed: word, Read: mode}
+		spelling.overwrite(r.upcoming(1)[:1], nil)
+	}
+	r.respell(model.ModeNames()...)
+}
+
 // failsClause reads a failure mode, and returns a *Fails. The clause starts with "fails", or with a name
 // for the failure rate; see atFailureRate.
 func failsClause(lex *lexer.PeekingLexer) (Clause, error) {
@@ -28,7 +38,7 @@ func failsClause(lex *lexer.PeekingLexer) (Clause, error) {
 		if f.Label = r.quotedLabel(); f.Label == nil {
 			f.Label = r.label()
 		}
-		r.respell(model.ModeNames()...)
+		r.respellMode()
 		if r.atMode(0) {
 			f.Mode = ModeName(r.Next().Value)
 		}
