@@ -68,11 +68,14 @@ func (w *writer) checkFeatures() {
 	if s.Behaviour != nil { // set only in a system that was derived to calculate data loss
 		w.reportUnwritable(model.Pos{}, "the data view of a store cannot be written")
 	}
+	isChecked := func(part int) bool { return s.Parts[part].Health != nil && !s.Parts[part].Health.Standby }
 	for i := range s.Nodes {
 		if n := &s.Nodes[i]; n.Loads != nil { // the node has a capacity limit
 			w.reportUnwritable(n.Pos, "the capacity of %s cannot be written yet", s.NameOf(i))
 		} else if n.Call != nil && n.Call.Errors.P > 0 {
 			w.reportUnwritable(n.Pos, "the error rate of %s cannot be written yet", s.NameOf(i))
+		} else if n.IsRoute() && slices.ContainsFunc(s.Around(i), isChecked) { // a standby would see crashes at once
+			w.reportUnwritable(n.Pos, "the failover of the %s after a health check cannot be written yet", s.NameOf(i))
 		} else if n.Tries > 0 {
 			w.reportUnwritable(n.Pos, "the retries of late answers from %s cannot be written yet", s.NameOf(i))
 		}
