@@ -23,12 +23,14 @@ func (m *Model) WithNamesOf(ctx context.Context, later *Model) *Model {
 	}
 	was, is := m.declaredNames(), later.declaredNames()
 	removed, added := without(was, is), without(is, was)
+	// Both versions lose the same words, because a name can also be a keyword, a label or a word of a title.
+	changed := countTexts(slices.Concat(removed, added))
 	byShape := map[string][]*dsl.Name{}
-	for i, shape := range shapes(added) {
+	for i, shape := range shapes(added, changed) {
 		byShape[shape] = append(byShape[shape], added[i])
 	}
 	var edits []model.Edit
-	for i, shape := range shapes(removed) {
+	for i, shape := range shapes(removed, changed) {
 		// A param keeps its name, by which the command line may set it.
 		if same := byShape[shape]; len(same) > 0 && removed[i].Kind != "param" {
 			for _, place := range removed[i].Places {
@@ -60,26 +62,31 @@ func (m *Model) declaredNames() []*dsl.Name {
 	return names
 }
 
-// without returns the names whose text is not among others.
+// without returns the names that others lacks. A name that has only moved to another failure domain is not lacking.
 func without(names, others []*dsl.Name) []*dsl.Name {
-	isOther := textsOf(others)
-	return slices.DeleteFunc(slices.Clone(names), func(n *dsl.Name) bool { return isOther[n.Text] })
-}
-
-func textsOf(names []*dsl.Name) map[string]bool {
-	texts := map[string]bool{}
-	for _, n := range names {
-		texts[n.Text] = true
+	isOther := map[string]bool{}
+	for _, n := range others {
+		isOther[n.Full] = true
 	}
-	return texts
+	own, other := countTexts(names), countTexts(others)
+	return slices.DeleteFunc(slices.Clone(names), func(n *dsl.Name) bool {
+		return isOther[n.Full] || own[n.Text] <= other[n.Text]
+	})
 }
 
-// shapes returns the declaration of each name, without its layout and with all these names blanked out.
-func shapes(names []*dsl.Name) (list []string) {
-	isListed := textsOf(names)
+func countTexts(names []*dsl.Name) map[string]int {
+	counts := map[string]int{}
+	for _, n := range names {
+		counts[n.Text]++
+	}
+	return counts
+}
+
+// shapes returns the declaration of each name, without its layout and with the changed words blanked out.
+func shapes(names []*dsl.Name, changed map[string]int) (list []string) {
 	for _, n := range names {
 		blanked := word.ReplaceAllStringFunc(n.String(), func(w string) string {
-			if isListed[w] {
+			if changed[w] > 0 {
 				return "_"
 			}
 			return w
