@@ -48,7 +48,9 @@ func (r *Result) Widen(v Value, budget float64) (_ Value, known bool) {
 		w.Low, w.High = w.Value, w.Value
 	}
 	low, high, little := r.extremes(w, budget)
-	if math.IsNaN(high-low) || math.IsInf(high, 1) && !math.IsInf(w.High, 1) {
+	// A lower bound alone can still decide a requirement on a measure such as the MTTF.
+	mayBeOpen := math.IsInf(w.High, 1) || v.Measure.MoreIsBetter() && !v.Measure.NearOne()
+	if math.IsNaN(high-low) || math.IsInf(high, 1) && !mayBeOpen {
 		return v, false
 	}
 	low = max(0, low)
@@ -133,7 +135,7 @@ func (r *Result) extremes(v Value, budget float64) (low, high, little float64) {
 		return byRequests(t.DowntimeCosts * Month * t.Hours.Share())
 	case Nines:
 		low = -math.Log10(math.Pow(10, -v.Low) + omitted.Requests)
-		high = -math.Log10(math.Pow(10, -v.High) - added.Requests)
+		high = -math.Log10(max(0, math.Pow(10, -v.High)-added.Requests))
 		return min(low, v.Low), max(high, v.High), math.Inf(1) // the unavailability says whether it matters
 	case TimeUp:
 		return v.Low - added.Time, v.High + omitted.Time, littleOutages

@@ -108,6 +108,7 @@ func (a *Analyzer) decideQuickly(ctx context.Context, requirements []*model.Requ
 	if err != nil {
 		return nil, err
 	}
+	a.completeBases(ctx, decision)
 	a.release(outputs{verdicts: decision.Verdicts})
 	return decision.Verdicts, ctx.Err()
 }

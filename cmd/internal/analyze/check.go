@@ -103,6 +103,7 @@ func (a *Analyzer) decide(ctx context.Context, requirements []*model.Requirement
 		d.Simulation = a.DescribeSimulation(ctx, found.Simulation, opts.Confidence)
 		d.Simulation.History = found.History
 	}
+	a.completeBases(ctx, found)
 	a.shareDowntimes(d.Verdicts)
 	if opts.announce {
 		settled := slices.Clone(d.Verdicts) // A doubt may still turn a verdict into "undecided".

@@ -1,9 +1,11 @@
 package analyze
 
 import (
+	"context"
 	"fmt"
 	"slices"
 
+	"nines/cmd/internal/analyze/answer"
 	"nines/cmd/internal/judge"
 	"nines/cmd/internal/words/summary"
 	"nines/model"
@@ -136,6 +138,18 @@ func (a *Analyzer) basisOf(t model.Target, fresh []model.Result) judge.ErrorBasi
 		}
 	}
 	return r
+}
+
+// completeBases calculates the further results that release needs to bound the errors of verdicts. So a verdict does
+// not depend on what a command has calculated before.
+func (a *Analyzer) completeBases(ctx context.Context, d *answer.Decision) {
+	for _, v := range d.Verdicts {
+		t := a.System.Targets[v.Requirement.Target]
+		if judge.LacksBasis(a.System, a.basisOf(t, d.Results), v) {
+			// After an error, the verdict is undecided.
+			_, _ = a.unqualifiedResults(ctx, Question{Targets: []string{t.Name}, LongRun: true})
+		}
+	}
 }
 
 // bareBasis returns the basis for a value of t in a changed model, to which the known results do not apply.

@@ -2,6 +2,7 @@ package judge
 
 import (
 	"cmp"
+	"math"
 
 	"nines/model"
 )
@@ -12,9 +13,11 @@ func Settle(sys *model.System, basis ErrorBasis, v *model.Verdict) {
 	q := v.Requirement
 	t := &sys.Targets[q.Target]
 	basis.Budget, _ = q.ErrorBudget(t)
-	isByChance := v.Wanted > 0 // The value then does not decide.
-	if t.Approximated && v.Value != nil && dependsOnRequests(v.Value.Measure) {
+	isByChance := v.Wanted > 0 // The value then does not decide, and each sample has been settled by itself.
+	if isApproximated(sys, v) {
 		value, known := basis.Widen(*v.Value, basis.Budget)
+		// A range without an upper bound is no evidence that a missed requirement could be met.
+		known = known && (v.Status == model.Pass || !math.IsInf(value.High, 1) || math.IsInf(v.Value.High, 1))
 		isReversible := known && v.Status != model.Undecided && !isByChance && couldReverse(*v, value)
 		if !known {
 			value = t.Qualify(value)
@@ -24,16 +27,33 @@ func Settle(sys *model.System, basis ErrorBasis, v *model.Verdict) {
 			withhold(v, *approximationOf(t, ", which could change the verdict"))
 		}
 	}
-	deciding := v.Value
-	if isByChance && v.Status == model.Pass {
-		deciding = nil
-	}
-	for _, d := range Doubts(sys, q, deciding) {
+	for _, d := range Doubts(sys, q, v.Value) {
 		if d.TooGood && (d.TooBad || v.Status == model.Pass) || d.TooBad && v.Status == model.Fail {
 			withhold(v, d)
 			return
 		}
 	}
+}
+
+// isApproximated reports whether an approximation of the compiler can change the value of v.
+func isApproximated(sys *model.System, v *model.Verdict) bool {
+	t := &sys.Targets[v.Requirement.Target]
+	if v.Requirement.Survives != nil && sparesDrills(t.Approximation) {
+		return false
+	}
+	return t.Approximated && v.Value != nil && dependsOnRequests(v.Value.Measure)
+}
+
+// LacksBasis reports whether Settle needs the steady-state results of the target to bound the error of v, a verdict
+// that says "met". For example, a bound on a share of the outages needs the rate of all outages.
+func LacksBasis(sys *model.System, basis ErrorBasis, v model.Verdict) bool {
+	q := v.Requirement
+	t := &sys.Targets[q.Target]
+	if v.Status != model.Pass || !t.Error.Known || q.Survives != nil {
+		return false
+	}
+	Settle(sys, basis, &v)
+	return v.Status == model.Undecided && v.Value != nil && v.Value.Simplified
 }
 
 // withhold makes v undecided because of d.

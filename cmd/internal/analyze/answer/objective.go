@@ -3,6 +3,7 @@ package answer
 import (
 	"context"
 
+	"nines/cmd/internal/judge"
 	"nines/model"
 )
 
@@ -67,7 +68,24 @@ func (e Engines) SampleStatus(ctx context.Context, sys *model.System, q *model.R
 	if v.Status == model.Undecided && v.Value != nil && !isTooImprecise(*v.Value) {
 		v = judgeValue(q, model.Share(q.Measure, model.Prob{P: v.Value.Value, Q: v.Value.Complement.Value}))
 	}
-	return v.Status, nil
+	return e.SettledStatus(ctx, sys, v), nil
+}
+
+// SettledStatus returns the status of v, a verdict on a sample of the params. It is undecided if the sample meets the
+// requirement only within the error of an approximation.
+func (e Engines) SettledStatus(ctx context.Context, sys *model.System, v model.Verdict) model.Status {
+	t := sys.Targets[v.Requirement.Target]
+	if v.Status != model.Pass || !t.Approximated {
+		return v.Status
+	}
+	basis := judge.ErrorBasis{Result: model.Result{Target: t}}
+	if judge.LacksBasis(sys, basis, v) {
+		if results, _, err := e.Solve(ctx, sys, Question{Targets: []string{t.Name}, LongRun: true}); err == nil {
+			basis.Result = results[0]
+		}
+	}
+	judge.Settle(sys, basis, &v)
+	return v.Status
 }
 
 // judgeValue returns the verdict on q if its measure has the value v.

@@ -211,7 +211,7 @@ func valueNote(values []Shown) model.Diagnostic {
 		}
 		advice := why.Diagnostic()
 		note.Help = "A simulation has the same error. " + strings.ToUpper(advice[:1]) + advice[1:] +
-			" says how to avoid it."
+			" shows its cause."
 	}
 	return note
 }
