@@ -11,6 +11,9 @@ import (
 type tick struct {
 	Value float64 // the position on a linear scale, such as the logarithm of the value on a log axis
 	Label string
+	Also  string // the value in other terms, such as the downtime per year; may be ""
+
+	isWholeNines bool
 }
 
 // axes describes the two axes of a plot. The x axis is a line with ticks and labels, and is left out if it has no
@@ -62,6 +65,17 @@ func (a *axes) widestYLabel(font Font) vg.Length {
 	return widest
 }
 
+// alsoWidth returns the width of the second column of labels on the y axis, with the gap before it.
+func (a *axes) alsoWidth(font Font) vg.Length {
+	widest := vg.Length(0)
+	for _, k := range a.yTicks {
+		if k.Also != "" {
+			widest = max(widest, gap+font.Width(k.Also))
+		}
+	}
+	return widest
+}
+
 // dataArea returns the area of c that remains for the data after the axes, labels and titles have taken their space.
 func (a *axes) dataArea(c draw.Canvas) draw.Canvas {
 	font := Font{Size: labelSize}
@@ -71,7 +85,7 @@ func (a *axes) dataArea(c draw.Canvas) draw.Canvas {
 		c.Min.X += yTitleWidth(line)
 	}
 	if w := a.widestYLabel(font); w > 0 {
-		c.Min.X += w + font.Width(" ")
+		c.Min.X += w + a.alsoWidth(font) + font.Width(" ")
 	}
 	if len(a.xTicks) > 0 {
 		c.Min.Y += line.height + tickLength + axisWidth/2
@@ -182,6 +196,9 @@ func (a *axes) drawYAxis(c, data draw.Canvas, theme *Theme) {
 			baseline := tickY + line.baseline - line.height/2 // centers the label on its tick
 
 			labelFont.Write(c, vg.Point{X: labelsEnd, Y: baseline}, Left, k.Label) // the label ends at labelsEnd
+			if k.Also != "" {
+				labelFont.Write(c, vg.Point{X: labelsEnd + a.alsoWidth(labelFont), Y: baseline}, Left, k.Also)
+			}
 		}
 	}
 }

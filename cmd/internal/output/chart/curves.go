@@ -1,7 +1,6 @@
 package chart
 
 import (
-	"cmp"
 	"image/color"
 	"math"
 	"slices"
@@ -19,6 +18,7 @@ type Curves struct {
 	Lines   []Line
 	Ordered bool   // the lines belong to increasing values of a param, and are colored along a gradient
 	Dotted  bool   // each point is marked with a dot, unless there are many
+	Direct  bool   // the lines are named at their right ends, unless the picture is narrow
 	Marks   []Mark // horizontal reference lines, such as an SLO
 	XMarks  []Mark // vertical reference lines
 }
@@ -34,25 +34,18 @@ type Line struct {
 // A Point is one point of a line. If Low < High, they are the bounds of an interval around Y.
 type Point struct{ X, Y, Low, High float64 }
 
-// A Mark is a labeled reference value.
-type Mark struct {
-	Name string
-	At   float64
-	Main bool // a vertical mark is drawn strongly, and the axis is extended to show it
-}
-
 // Size returns the default size of the chart, which does not depend on its data.
 func (g *Curves) Size() (width, height vg.Length) { return defaultWidth, 450 }
 
 // Fits reports whether the caption and the legend leave at least half of the height for the curves.
 func (g *Curves) Fits(width, height vg.Length) bool {
-	return g.FrameHeight(width, g.legend(anyTheme())) <= height/2
+	return g.FrameHeight(width, g.legend(anyTheme(), width)) <= height/2
 }
 
 // Narrow returns a size for a phone: phoneWidth, and the height of the plot plus that of the caption and the legend.
 func (g *Curves) Narrow() (width, height vg.Length) {
 	const plotHeight = 260
-	return phoneWidth, plotHeight + g.FrameHeight(phoneWidth, g.legend(anyTheme()))
+	return phoneWidth, plotHeight + g.FrameHeight(phoneWidth, g.legend(anyTheme(), phoneWidth))
 }
 
 // style returns the color and the dash pattern of line i. In an Ordered chart with three or more lines, the lines are
@@ -68,10 +61,10 @@ func (g *Curves) style(t *Theme, i int) (color.Color, []vg.Length) {
 	return t.Line(i), dashes[round%len(dashes)]
 }
 
-// legend returns an entry for each line if there are several, and for each kind of marked point.
-func (g *Curves) legend(t *Theme) []Key {
+// legend returns an entry for each of several lines that are not named at their ends, and for each kind of marked point.
+func (g *Curves) legend(t *Theme, width vg.Length) []Key {
 	var list []Key
-	if len(g.Lines) > 1 {
+	if len(g.Lines) > 1 && !g.namesEnds(width) {
 		for i, l := range g.Lines {
 			ink, dashes := g.style(t, i)
 			list = append(list, Key{Name: l.Name, Color: ink, Dashes: dashes})
@@ -103,20 +96,18 @@ func (p *curvePlot) drawSymbols(k Key, points []Point) {
 
 // Draw draws the chart on c. It returns false if there are no points or no room for them.
 func (g *Curves) Draw(c draw.Canvas, t *Theme) bool {
-	c, ok := g.Frame(c, t, g.legend(t))
+	namesEnds := g.namesEnds(c.Size().X)
+	c, ok := g.Frame(c, t, g.legend(t, c.Size().X))
 	if !ok || !slices.ContainsFunc(g.Lines, func(l Line) bool { return len(l.Points) > 0 }) {
 		return false
 	}
 	x, y := g.spans()
-	a := g.axes(x, y, c.Max.X-c.Min.X, c.Max.Y-c.Min.Y)
-	if g.Y.PerYear {
-		const room = 62 // for the downtime per year, to the right of an axis of nines
-		c.Max.X -= min(room, (c.Max.X-c.Min.X)/3)
-	}
+	tags := g.tags(t, namesEnds)
+	c.Max.X -= wrapTags(tags, c.Size())
+	a := g.axes(x, y, c.Size().X, c.Size().Y)
+	flags, flagsHeight := placeFlags(g.XMarks, &g.X, a.x, a.dataArea(c))
+	c.Max.Y -= flagsHeight
 	p := g.drawPlot(c, t, a)
-	if g.Y.PerYear {
-		p.drawYearlyDowntimes(t)
-	}
 	for i := range g.Lines {
 		p.drawBand(t, i)
 	}
@@ -124,7 +115,8 @@ func (g *Curves) Draw(c draw.Canvas, t *Theme) bool {
 		p.drawLine(t, i)
 	}
 	p.drawMarks(t)
-	p.drawUprightMarks(t, g.XMarks)
+	p.drawTags(tags)
+	p.drawFlags(t, flags)
 	for _, l := range g.Lines {
 		p.drawSymbols(missedKey(t), l.Missed)
 		p.drawSymbols(cheapestKey(t), l.Cheapest)
@@ -132,58 +124,7 @@ func (g *Curves) Draw(c draw.Canvas, t *Theme) bool {
 	return true
 }
 
-// drawYearlyDowntimes writes the downtime per year to the right of the plot, at each label of an axis of nines.
-func (p *curvePlot) drawYearlyDowntimes(t *Theme) {
-	const textGap = 8 // between the plot and the text
-	font := Font{Size: labelSize, Color: t.Muted}
-	for _, k := range p.labeledTicks() {
-		tickY := p.Y(p.axes.y.fraction(k.Value))
-		at := vg.Point{X: p.Max.X + textGap, Y: tickY - labelSize*halfCapHeight} // centers the text on the tick
-		font.Write(p.Canvas, at, Right, downtimePerYear(k))
-	}
-}
-
-// drawMarks draws a dashed horizontal line for each mark that the y axis can show. Its name goes above its right end,
-// or lower down if a curve or the name of a higher mark is in the way.
-func (p *curvePlot) drawMarks(t *Theme) {
-	const padding, lineGap, opacity = 3, 2, 0.8
-	heightOf := func(m Mark) vg.Length { return p.Y(p.axes.y.fraction(p.chart.Y.coordinate(m.At))) }
-	marks := slices.DeleteFunc(slices.Clone(p.chart.Marks), func(m Mark) bool { return math.IsNaN(float64(heightOf(m))) })
-	slices.SortStableFunc(marks, func(a, b Mark) int { return cmp.Compare(heightOf(b), heightOf(a)) })
-	font := Font{Size: labelSize, Color: t.Alarm}
-	y := vg.Length(math.Inf(1)) // the lower edge of the latest name
-	for _, m := range marks {
-		p.StrokeLine2(markStyle(t), p.Min.X, heightOf(m), p.Max.X, heightOf(m))
-		y = min(heightOf(m), y-labelSize*leading)
-		name := font.Fit(m.Name, p.Max.X-p.Min.X)
-		left := p.Max.X - font.Width(name) - padding
-		const height = labelSize + 3*lineGap
-		if y-height >= p.Min.Y && p.hasCurveIn(left, y, y+height) && !p.hasCurveIn(left, y-height, y) {
-			y -= height
-		}
-		// A patch of the background color keeps the name readable on top of a curve.
-		background := rectangle(left, y+lineGap, p.Max.X, y+labelSize+2*lineGap)
-		Box(p.Canvas, background, squareCorners, translucent(t.Paper, opacity))
-		font.Write(p.Canvas, vg.Point{X: p.Max.X, Y: y + 2*lineGap}, Left, name)
-	}
-}
-
-// hasCurveIn reports whether a point of some line lies to the right of left, and between bottom and top.
-func (p *curvePlot) hasCurveIn(left, bottom, top vg.Length) bool {
-	isInside := func(v Point) bool {
-		at, ok := p.point(v.X, v.Y)
-		return ok && at.X >= left && at.Y >= bottom && at.Y <= top
-	}
-	return slices.ContainsFunc(p.chart.Lines, func(l Line) bool { return slices.ContainsFunc(l.Points, isInside) })
-}
-
-// markStyle returns the style of the dashed line that shows a reference value (a Mark) in a chart.
-func markStyle(t *Theme) draw.LineStyle {
-	return draw.LineStyle{Color: t.Alarm, Width: 1.2, Dashes: []vg.Length{5, 4}}
-}
-
-// spans returns the coordinate ranges of both axes. They include all points, intervals and marks. The y range is
-// padded by 6 % at each end, but not into impossible values such as a share above 100 %.
+// spans returns the coordinate ranges of both axes. They include all points, intervals and marks.
 func (g *Curves) spans() (x, y span) {
 	x = emptySpan()
 	y = emptySpan()
@@ -198,48 +139,32 @@ func (g *Curves) spans() (x, y span) {
 		y.include(&g.Y, m.At)
 	}
 	x.includeMarks(&g.X, g.XMarks)
-	const padding = 0.06
-	y = g.Y.withoutImpossible(y.padded(padding))
-	if x.low >= x.high { // there is at most one x value
-		x = x.padded(0) // the result of padded always has a positive length
-	}
-	return x, y
-}
-
-// withoutImpossible cuts off the parts of s that no measure can reach, such as a share above 100 %.
-func (a *Axis) withoutImpossible(s span) span {
-	showsNines := a.Of == Down // an unavailability is shown as a number of nines, whether or not a.Log is set
-	switch {
-	case a.Of == Share:
-		return span{low: max(s.low, 0), high: min(s.high, 1)}
-	case a.Of == Complement: // The axis shows 1 - v for a share v, and the coordinate is -v.
-		return span{low: max(s.low, -1), high: min(s.high, 0)}
-	case a.Log && !showsNines: // The coordinate is a logarithm, which can be any number.
-		return s
-	}
-	// The coordinate is the value itself or a number of nines. Neither can be negative.
-	return span{low: max(s.low, 0), high: s.high}
+	y = g.Y.withoutImpossible(y.padded(0))
+	return x.padded(0), y
 }
 
 // axes chooses the ticks and titles for a plot of the given size that shows the ranges x and y.
 func (g *Curves) axes(x, y span, width, height vg.Length) *axes {
 	const lineRoom = 36 // height per label on the y axis
-	// On each axis, ask for as many labels as have room, but at least two. Then erase those that overlap.
-	xTicks, xUnit := g.X.ticks(x, max(2, int(width/labelRoom)))
-	thinLabels(xTicks, x, width-labelRoom, labelWidth)
-	yTicks, yUnit := g.Y.ticks(y, max(2, int(height/lineRoom)))
-	labelHeight := func(string) vg.Length { return labelSize * leading }
-	thinLabels(yTicks, y, max(height-lineRoom, 1), labelHeight)
-
+	vertical := g.Y.scale(y, ruler{
+		length:   max(height-lineRoom, 1),
+		wanted:   int(height / lineRoom),
+		room:     func(tick) vg.Length { return labelSize * leading },
+		encloses: true,
+	})
+	a := &axes{x: x, y: vertical.span, yTicks: vertical.ticks, yTitle: vertical.unit}
+	if g.Y.Label != "" {
+		a.yTitle = titleWithUnit(g.Y.Label, vertical.unit)
+	}
+	length := a.dataArea(draw.Canvas{Rectangle: rectangle(0, 0, width, height)}).Size().X - labelRoom/2
+	horizontal := g.X.scale(x, ruler{length: length, wanted: int(width / labelRoom), room: tick.width})
+	a.xTicks = horizontal.ticks
+	xUnit := horizontal.unit
 	if g.X.Log && g.X.Of == Time {
 		xUnit = "log scale"
 	}
-	a := &axes{x: x, y: y, xTicks: xTicks, yTicks: yTicks, yTitle: yUnit}
 	if g.X.Label != "" {
 		a.xTitle = titleWithUnit(safe.Text(g.X.Label), xUnit)
-	}
-	if g.Y.Label != "" {
-		a.yTitle = titleWithUnit(g.Y.Label, yUnit)
 	}
 	return a
 }
@@ -263,22 +188,11 @@ type curvePlot struct {
 func (g *Curves) drawPlot(c draw.Canvas, t *Theme, a *axes) *curvePlot {
 	a.draw(c, t)
 	p := &curvePlot{Canvas: a.dataArea(c), axes: a, chart: g}
-	for _, k := range p.labeledTicks() {
+	for _, k := range labeled(a.yTicks) {
 		y := p.Y(a.y.fraction(k.Value))
 		p.StrokeLine2(gridStyle(t), p.Min.X, y, p.Max.X, y)
 	}
 	return p
-}
-
-// labeledTicks returns the ticks of the y axis that have a label.
-func (p *curvePlot) labeledTicks() []tick {
-	var labeled []tick
-	for _, k := range p.axes.yTicks {
-		if k.Label != "" {
-			labeled = append(labeled, k)
-		}
-	}
-	return labeled
 }
 
 // point converts data values to a point on the canvas. It returns false if an axis cannot show its value.

@@ -1,9 +1,6 @@
 package chart
 
 import (
-	"cmp"
-	"slices"
-
 	"gonum.org/v1/plot/vg"
 	"gonum.org/v1/plot/vg/draw"
 )
@@ -14,8 +11,9 @@ type Distribution struct {
 	X       Axis
 	Above   []Point // the survival function: Y is the share of the times that exceed X
 	Bins    []Bin
-	BinNote string // heading of the histogram
-	Marks   []Mark // vertical reference lines
+	BinNote string  // heading of the histogram
+	Limit   float64 // the histogram has the alarm color beyond this time, unless it is 0
+	Marks   []Mark  // vertical reference lines
 }
 
 // A Bin is one bar of a histogram: the share of the values that lie between From and To.
@@ -40,8 +38,8 @@ func (g *Distribution) Narrow() (width, height vg.Length) {
 // Draw draws the chart on c. It returns false if there is no data or no room for both plots.
 func (g *Distribution) Draw(c draw.Canvas, t *Theme) bool {
 	const (
-		minHeight  = 160 // of both plots together
-		upperShare = 0.6 // of the height, for the survival function
+		minHeight  = 160  // of both plots together
+		upperShare = 0.55 // of the height, for the survival function
 	)
 	c, ok := g.Frame(c, t, nil)
 	width, height := c.Max.X-c.Min.X, c.Max.Y-c.Min.Y
@@ -58,15 +56,15 @@ func (g *Distribution) Draw(c draw.Canvas, t *Theme) bool {
 	histogram := &Curves{X: g.X, Y: Axis{Of: Share}, Lines: []Line{{Points: binTops}}}
 	x, _ := survival.spans()
 	for _, b := range g.Bins {
-		x.include(&g.X, b.From)
+		x.includeInterval(&g.X, b.From, b.To)
 	}
 	x.includeMarks(&g.X, g.Marks)
 	_, binShares := histogram.spans()
-	top := survival.axes(x, span{low: 0, high: 1}, width, upperShare*height)
+	top := survival.axes(x, span{low: 0, high: 1}, width, upperShare*height-flagHeight*vg.Length(len(g.Marks)))
 	// Only the lower plot shows the x axis.
 	top.xTicks = nil
 	top.xTitle = ""
-	bottom := histogram.axes(x, span{low: 0, high: binShares.high}, width, (1-upperShare)*height)
+	bottom := histogram.axes(x, span{low: 0, high: binShares.high}, width, (1-upperShare)*height-2*gap)
 
 	split := c.Min.Y + (1-upperShare)*height // the height between the plots, where the histogram's heading goes
 	above, below := c, c
@@ -76,13 +74,15 @@ func (g *Distribution) Draw(c draw.Canvas, t *Theme) bool {
 
 	alignDataAreas(top, &above, bottom, &below)
 
+	flags, flagsHeight := placeFlags(g.Marks, &g.X, x, top.dataArea(above))
+	above.Max.Y -= flagsHeight
 	upper := survival.drawPlot(above, t, top)
 	lower := histogram.drawPlot(below, t, bottom)
 	const onlyLine = 0
 	upper.drawBand(t, onlyLine)
 	upper.drawLine(t, onlyLine)
 	g.drawBins(lower, t)
-	upper.drawUprightMarks(t, g.Marks)
+	upper.drawFlags(t, flags)
 	return true
 }
 
@@ -90,10 +90,17 @@ func (g *Distribution) Draw(c draw.Canvas, t *Theme) bool {
 func (g *Distribution) drawBins(p *curvePlot, t *Theme) {
 	const halfGap, opacity = 0.5, 0.75
 	for _, b := range g.Bins {
+		if b.Share == 0 {
+			continue
+		}
 		lowerLeft, _ := p.point(b.From, 0)
 		upperRight, _ := p.point(b.To, b.Share)
-		bar := rectangle(lowerLeft.X+halfGap, lowerLeft.Y, upperRight.X-halfGap, upperRight.Y)
-		Box(p.Canvas, bar, squareCorners, translucent(t.Line(0), opacity))
+		left, right := lowerLeft.X+halfGap, upperRight.X-halfGap
+		fill := t.Line(0)
+		if g.Limit > 0 && (b.From+b.To)/2 > g.Limit {
+			fill = t.Alarm
+		}
+		Box(p.Canvas, rectangle(left, lowerLeft.Y, right, upperRight.Y), squareCorners, translucent(fill, opacity))
 	}
 }
 
@@ -112,51 +119,4 @@ func alignDataAreas(topAxes *axes, top *draw.Canvas, bottomAxes *axes, bottom *d
 	bottomArea = bottomAxes.dataArea(*bottom)
 	top.Max.X = top.Max.X + right - topArea.Max.X
 	bottom.Max.X = bottom.Max.X + right - bottomArea.Max.X
-}
-
-// includeMarks widens the span to cover the Main marks, with a little room beside them.
-func (s *span) includeMarks(a *Axis, marks []Mark) {
-	const room = 1.05
-	for _, m := range marks {
-		if m.Main {
-			s.includeInterval(a, m.At/room, m.At*room)
-		}
-	}
-}
-
-// drawUprightMarks draws labeled vertical lines. They get shorter from left to right, so that no line crosses a
-// label. Marks outside the plot are skipped.
-func (p *curvePlot) drawUprightMarks(t *Theme, marks []Mark) {
-	const (
-		padding = 3   // on each side of a name, within its background
-		lineGap = 2   // between that background and the mark's line
-		opacity = 0.8 // of the background
-	)
-	marks = slices.Clone(marks)
-	slices.SortStableFunc(marks, func(a, b Mark) int { return cmp.Compare(a.At, b.At) })
-	y := p.Max.Y // the baseline of the current name
-	for _, mark := range marks {
-		at, _ := p.point(mark.At, 0)
-		if at.X < p.Min.X || at.X > p.Max.X {
-			continue
-		}
-		y -= labelSize * leading
-		font := Font{Size: labelSize, Color: t.Alarm}
-		style := markStyle(t)
-		if mark.Main {
-			font.Bold = true
-			style.Dashes = nil
-			style.Width = 2
-		}
-		p.StrokeLine2(style, at.X, p.Min.Y, at.X, y+labelSize)
-		name := font.Fit(mark.Name, p.Size().X-2*padding)
-		width := font.Width(name) + 2*padding
-		left := at.X + lineGap
-		if left+width > p.Max.X { // There is no room on the right of the line, so go to its left.
-			left = max(left-width-2*lineGap, p.Min.X)
-		}
-		// Clear the background, so that the name is readable on top of the curve.
-		Box(p.Canvas, rectangle(left, y-2, left+width, y+labelSize), squareCorners, translucent(t.Paper, opacity))
-		font.Write(p.Canvas, vg.Point{X: left + padding, Y: y}, Right, name)
-	}
 }

@@ -365,14 +365,7 @@ func (p dotPlot) x(value float64) vg.Length {
 func (p dotPlot) drawGrid(t *Theme, left, right vg.Length) {
 	axis := &p.chart.X
 	label := Font{Size: labelSize, Color: t.Muted}
-	ticks, _ := axis.ticks(p.span, max(2, int(p.Size().X/labelRoom)))
-	thinLabels(ticks, p.span, p.Size().X, func(text string) vg.Length {
-		if axis.PerYear {
-			// Each tick also gets a label with the yearly downtime. Leave room for a typical long one.
-			return max(labelWidth(text), labelWidth("8.8 min/y"))
-		}
-		return labelWidth(text)
-	})
+	ticks := axis.scale(p.span, ruler{length: p.Size().X, wanted: int(p.Size().X / labelRoom), room: tick.width}).ticks
 	// write centers text on x, but shifts it to stay between left and right.
 	write := func(x, y vg.Length, text string) {
 		half := label.Width(text) / 2
@@ -386,7 +379,7 @@ func (p dotPlot) drawGrid(t *Theme, left, right vg.Length) {
 		p.StrokeLine2(gridStyle(t), x, p.Min.Y, x, p.Max.Y)
 		write(x, p.Min.Y-labelSize-3, k.Label)
 		if axis.PerYear {
-			write(x, p.Max.Y+headingGap, downtimePerYear(k))
+			write(x, p.Max.Y+headingGap, k.Also)
 		}
 	}
 }

@@ -10,6 +10,7 @@ import (
 // Limits of the charts that have a row for each item.
 const (
 	defaultWidth  = 800
+	narrowWidth   = 500 // a narrower picture has no room for names beside its data
 	maxRowsHeight = 960 // the greatest total height of the rows, unless a size is requested
 	maxNameShare  = 0.4 // the greatest share of the width that the names of the rows may take
 	spacing       = 9   // the gap between two rows

@@ -6,6 +6,7 @@ import (
 	"math"
 	"slices"
 	"strconv"
+	"strings"
 	"unicode/utf8"
 
 	"gonum.org/v1/plot/vg"
@@ -34,7 +35,7 @@ type Axis struct {
 	Of      Quantity
 	Log     bool // the scale is logarithmic
 	PerYear bool // an axis of nines is also labeled with the downtime per year
-	Whole   bool // only whole numbers get ticks
+	Whole   bool // only whole numbers get ticks; on an axis of nines, the whole nines are named
 }
 
 // coordinate converts a value to a number that is linear along the axis, such as its logarithm. It returns NaN if the
@@ -82,10 +83,129 @@ func (s span) padded(share float64) span {
 		return span{low: 0, high: 1}
 	}
 	room := share * (s.high - s.low)
-	if room == 0 { // pad by 5 % of the value instead, or by a small amount near 0
-		room = max(math.Abs(s.high)*0.05, 1e-3)
+	const rounding = 1e-9
+	if s.high-s.low <= rounding*math.Abs(s.high) { // pad by 5 % of the value instead, or by a small amount at 0
+		room = cmp.Or(math.Abs(s.high)*0.05, 1e-3)
 	}
 	return span{low: s.low - room, high: s.high + room}
+}
+
+// withoutImpossible cuts off the parts of s that no measure can reach, such as a share above 100 %.
+func (a *Axis) withoutImpossible(s span) span {
+	showsNines := a.Of == Down // an unavailability is shown as a number of nines, whether or not a.Log is set
+	switch {
+	case a.Of == Share:
+		return span{low: max(s.low, 0), high: min(s.high, 1)}
+	case a.Of == Complement: // The axis shows 1 - v for a share v, and the coordinate is -v.
+		return span{low: max(s.low, -1), high: min(s.high, 0)}
+	case a.Log && !showsNines: // The coordinate is a logarithm, which can be any number.
+		return s
+	}
+	// The coordinate is the value itself or a number of nines. Neither can be negative.
+	return span{low: max(s.low, 0), high: s.high}
+}
+
+// A ruler describes the space that an axis has on the canvas.
+type ruler struct {
+	length   vg.Length
+	wanted   int                  // the approximate number of labels
+	room     func(tick) vg.Length // the space that the labels of a tick need
+	encloses bool                 // the axis grows to the next label at each end
+}
+
+// A scale is an axis as it is drawn.
+type scale struct {
+	span
+	ticks []tick
+	unit  string // as Axis.ticks returns it
+}
+
+// minLabels is the number of labels from which a reader can tell how an axis is divided.
+const minLabels = 3
+
+// isDividedBy reports whether at least minLabels of the ticks have a label, and those reach over most of s.
+func (s span) isDividedBy(list []tick) bool {
+	const minReach = 0.6
+	list = labeled(list)
+	reach := emptySpan()
+	for _, k := range list {
+		reach.include(&Axis{}, k.Value)
+	}
+	return len(list) >= minLabels && reach.high-reach.low >= minReach*(s.high-s.low)
+}
+
+// scale chooses the range and the ticks of an axis for the data in s. It tries ever finer ticks, until the labels
+// that have room divide the data.
+func (a *Axis) scale(s span, r ruler) scale {
+	const tries = 12
+	var best scale
+	for extra := range tries {
+		wanted := max(2, r.wanted) + extra
+		next := scale{span: s}
+		if r.encloses {
+			next = a.enclosing(s, wanted)
+		} else {
+			next.ticks, next.unit = a.ticks(s, wanted)
+		}
+		a.addSecondLabels(next.ticks)
+		thinLabels(next.ticks, next.span, r.length, r.room)
+		if s.isDividedBy(next.ticks) {
+			return next
+		}
+		if extra == 0 || len(labeled(next.ticks)) > len(labeled(best.ticks)) {
+			best = next
+		}
+	}
+	return best
+}
+
+// enclosing returns a scale that reaches from the last label before s to the first label after it, if those are near.
+func (a *Axis) enclosing(s span, wanted int) scale {
+	const reach, padding = 0.5, 0.03 // shares of the length
+	length := s.high - s.low
+	wide := a.withoutImpossible(s.padded(reach))
+	list, unit := a.ticks(wide, int(math.Round(float64(wanted)*max(1, (wide.high-wide.low)/length))))
+	slack := 1e-9 * length
+	for _, k := range slices.Backward(labeled(list)) {
+		if k.Value <= s.low+slack {
+			s.low = k.Value
+			break
+		}
+	}
+	for _, k := range labeled(list) {
+		if k.Value >= s.high-slack {
+			s.high = k.Value
+			break
+		}
+	}
+	if list = within(s, list); !s.isDividedBy(list) {
+		list, unit = a.ticks(s, wanted)
+	}
+	return scale{span: a.withoutImpossible(s.padded(padding)), ticks: list, unit: unit}
+}
+
+// addSecondLabels adds the downtime per year or the whole nines to the ticks of an axis that asks for them.
+func (a *Axis) addSecondLabels(list []tick) {
+	var downtimes []float64
+	for i, k := range list {
+		switch {
+		case a.PerYear:
+			downtimes = append(downtimes, math.Pow(10, -k.Value)*model.Year)
+		case !a.Whole || !k.isWholeNines:
+		case k.Value == 1:
+			list[i].Also = "1 nine"
+		default:
+			list[i].Also = fmt.Sprintf("%.0f nines", k.Value)
+		}
+	}
+	for i, label := range durationLabels(downtimes) {
+		list[i].Also = label + "/y"
+	}
+}
+
+// labeled returns the ticks that have a label.
+func labeled(list []tick) []tick {
+	return lists.Filter(list, func(k tick) bool { return k.Label != "" })
 }
 
 // ticks returns ticks at round values within s, in ascending order. wanted is the approximate number of labeled ticks.
@@ -116,30 +236,45 @@ func (a *Axis) ticks(s span, wanted int) (list []tick, unit string) {
 	return list, unit
 }
 
-// logTicks returns the ticks within s for a logarithmic axis. An axis that covers less than half a decade gets equal
-// steps, because it would have too few round values otherwise.
+// logTicks returns the ticks within s for a logarithmic axis. A short axis with too few round values gets equal steps.
 func (a *Axis) logTicks(s span, wanted int) []tick {
-	if s.high-s.low < 0.5 {
-		label := formatShort
-		if a.Of == Time {
-			label = formatDuration
-		}
-		values := span{low: math.Pow(10, s.low), high: math.Pow(10, s.high)}
-		return a.linearTicks(values, wanted, label)
-	}
+	const shortAxis = 1.5 // decades
+	round := decadeTicks(s, wanted)
 	if a.Of == Time {
-		return logTimeTicks(s, wanted)
+		round = logTimeTicks(s, wanted)
 	}
-	return decadeTicks(s, wanted)
+	if s.high-s.low >= shortAxis || s.isDividedBy(round) {
+		return round
+	}
+	values := span{low: math.Pow(10, s.low), high: math.Pow(10, s.high)}
+	unit := tickUnit{size: 1}
+	if a.Of == Time {
+		u := unitForAxis(values.high)
+		unit = tickUnit{size: u.seconds, suffix: " " + u.name}
+	}
+	list := stepTicks(values, wanted, unit)
+	for i, k := range list {
+		list[i].Value = a.coordinate(k.Value)
+		if a.Of != Time && values.high < 1e-3 { // too many leading zeros
+			list[i].Label = strings.Replace(strconv.FormatFloat(k.Value, 'e', -1, 32), "e-0", "e-", 1)
+		}
+	}
+	return list
 }
 
-// thinLabels erases the labels that would overlap when s is drawn with the given length. It prefers to keep short
-// labels, because they are the roundest numbers. The room function returns the space that a label needs.
-func thinLabels(list []tick, s span, length vg.Length, room func(label string) vg.Length) {
+// thinLabels erases the labels that would overlap when s is drawn with the given length. It prefers to keep whole
+// nines and short labels, because they are the roundest numbers. room returns the space that a label needs.
+func thinLabels(list []tick, s span, length vg.Length, room func(tick) vg.Length) {
 	position := func(i int) vg.Length { return length * vg.Length(s.fraction(list[i].Value)) }
+	rank := func(i int) int {
+		if list[i].isWholeNines {
+			return 0
+		}
+		return utf8.RuneCountInString(list[i].Label)
+	}
 	order := lists.Indexes(len(list))
 	slices.SortStableFunc(order, func(i, j int) int {
-		return cmp.Compare(utf8.RuneCountInString(list[i].Label), utf8.RuneCountInString(list[j].Label))
+		return cmp.Compare(rank(i), rank(j))
 	})
 	var kept []int
 	for _, i := range order {
@@ -148,10 +283,10 @@ func thinLabels(list []tick, s span, length vg.Length, room func(label string) v
 		}
 		overlaps := func(j int) bool {
 			distance := math.Abs(float64(position(i) - position(j)))
-			return distance < float64(room(list[i].Label)+room(list[j].Label))/2
+			return distance < float64(room(list[i])+room(list[j]))/2
 		}
 		if slices.ContainsFunc(kept, overlaps) {
-			list[i].Label = ""
+			list[i] = tick{Value: list[i].Value}
 		} else {
 			kept = append(kept, i)
 		}
@@ -163,6 +298,9 @@ const labelRoom = 70
 
 // labelWidth returns the width of an axis label, including the gap to the next one.
 func labelWidth(label string) vg.Length { return Font{Size: labelSize}.Width(label) + gap }
+
+// width returns the width of the labels of k on a horizontal axis, including the gap to the next ones.
+func (k tick) width() vg.Length { return max(labelWidth(k.Label), labelWidth(k.Also)) }
 
 // within deletes the ticks that lie outside s, allowing for rounding errors, and returns the rest.
 func within(s span, list []tick) []tick {
@@ -201,12 +339,12 @@ type tickUnit struct {
 }
 
 // stepTicks returns equally spaced ticks for a linear axis. It uses the first preferred step of the unit that gives at
-// most wanted intervals. If there is none, the step comes from niceStep.
+// most wanted intervals. If there is none, or less than a unit will do, the step comes from niceStep.
 func stepTicks(s span, wanted int, unit tickUnit) []tick {
 	s = span{low: s.low / unit.size, high: s.high / unit.size}
 	step, decimals := niceStep(s.high-s.low, wanted)
 	for _, candidate := range unit.preferredSteps {
-		if (s.high-s.low)/candidate <= float64(wanted) {
+		if step >= 1 && (s.high-s.low)/candidate <= float64(wanted) {
 			step = candidate
 			decimals = 0
 			break
@@ -236,7 +374,7 @@ func (a *Axis) linearTicks(values span, wanted int, label func(float64) string) 
 // some if there are more than wanted. On a short axis, it also labels 2 and 5 times each power.
 func decadeTicks(s span, wanted int) []tick {
 	decadesPerLabel := int(math.Ceil((s.high - s.low) / float64(wanted)))
-	fewDecades := s.high-s.low < 2.5
+	fewDecades := s.high-s.low < max(2.5, float64(wanted)/3)
 	var list []tick
 	for exponent := int(math.Floor(s.low)); exponent <= int(math.Ceil(s.high)); exponent++ {
 		for digit := 1.0; digit <= 9; digit++ {
@@ -253,10 +391,9 @@ func decadeTicks(s span, wanted int) []tick {
 }
 
 // ninesTicks returns ticks for an axis of nines. If s covers three or more whole nines, it marks only whole nines.
-// Otherwise it uses the coarsest set of round values that gives from 3 to wanted+2 ticks. If there is no such set, it
-// uses equal steps of availability.
+// Otherwise it uses the coarsest set of round values that gives from 3 to wanted+2 ticks, or more if s is a nine wide.
+// If there is no such set, it uses equal steps of availability.
 func (a *Axis) ninesTicks(s span, wanted int) []tick {
-	const minTicks = 3
 	wholeNines := math.Floor(s.high) - math.Ceil(s.low) + 1 // the number of integers in s
 	ninesPerTick := max(1, int(math.Ceil(wholeNines/float64(wanted))))
 	candidates := [][]tick{
@@ -264,11 +401,11 @@ func (a *Axis) ninesTicks(s span, wanted int) []tick {
 		roundNinesTicks(s, []float64{1, 2, 5}, 1),                   // also 95 % and 98 %
 		roundNinesTicks(s, []float64{1, 2, 3, 4, 5, 6, 7, 8, 9}, 1), // also 91 %, 92 % and so on
 	}
-	if wholeNines >= minTicks {
+	if wholeNines >= minLabels {
 		return candidates[0]
 	}
 	for _, list := range candidates {
-		if minTicks <= len(list) && len(list) <= wanted+2 {
+		if s.isDividedBy(list) && (len(list) <= wanted+2 || s.high-s.low >= 1) {
 			return list
 		}
 	}
@@ -286,7 +423,7 @@ func roundNinesTicks(s span, mantissas []float64, exponentStep int) []tick {
 		}
 		for _, m := range mantissas {
 			nines := float64(n) - math.Log10(m) + 0 // adding 0 turns -0 into 0
-			list = append(list, tick{Value: nines, Label: formatAvailability(m * math.Pow10(-n))})
+			list = append(list, tick{Value: nines, Label: formatAvailability(m * math.Pow10(-n)), isWholeNines: m == 1})
 		}
 	}
 	return within(s, list)
@@ -313,9 +450,4 @@ func formatComplement(u float64) string {
 	const scale = 1e12 // rounding to 12 decimals removes floating-point noise
 	percent := math.Round(max(100-100*u, 0)*scale) / scale
 	return strconv.FormatFloat(percent, 'f', -1, 64) + " %"
-}
-
-// downtimePerYear formats the yearly downtime at a tick on an axis of nines, such as "53 min/y".
-func downtimePerYear(t tick) string {
-	return formatDuration(math.Pow(10, -t.Value)*model.Year) + "/y"
 }

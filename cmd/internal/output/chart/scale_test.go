@@ -1,10 +1,16 @@
 package chart
 
 import (
+	"cmp"
 	"fmt"
 	"math"
+	"math/rand/v2"
 	"strings"
 	"testing"
+
+	"gonum.org/v1/plot/vg"
+
+	"nines/cmd/internal/words/lists"
 )
 
 // labels returns the labels of the ticks, separated by commas.
@@ -42,7 +48,7 @@ func TestTicks(t *testing.T) {
 		{Axis{Of: Time, Log: true}, 0, log(300), "1 s, 2 s, 5 s, 10 s, 20 s, 30 s, 1 min, 2 min, 5 min"},
 		{Axis{Of: Time, Log: true}, 0, log(3e9), "1 s, 1 min, 1 h, 1 d, 1 y"},
 		{Axis{Of: Time, Log: true}, log(3600), log(3.2e9), "1 h, 10 h, 1 d, 10 d, 100 d, 1 y, 10 y, 100 y"},
-		{Axis{Of: Time, Log: true}, log(60), log(90), "1 min, 1.1 min, 1.2 min, 1.2 min, 1.3 min, 1.4 min, 1.5 min"},
+		{Axis{Of: Time, Log: true}, log(60), log(90), "60 s, 65 s, 70 s, 75 s, 80 s, 85 s, 90 s"},
 		{Axis{Of: Share}, 0, 1, "0 %, 20 %, 40 %, 60 %, 80 %, 100 %"},
 		{Axis{Of: Share}, 0.9995, 1, "99.95 %, 99.96 %, 99.97 %, 99.98 %, 99.99 %, 100.00 %"},
 		{Axis{Of: Complement}, -1, 0, "0 %, 20 %, 40 %, 60 %, 80 %, 100 %"},
@@ -132,6 +138,27 @@ func TestDuration(t *testing.T) {
 	} {
 		if got := formatDuration(seconds); got != want {
 			t.Errorf("%g s: %s, want %s", seconds, got, want)
+		}
+	}
+}
+
+// Whatever its data, an axis has at least three distinct labels, which reach over more than half of the data.
+func TestLabelsSpanData(t *testing.T) {
+	r := rand.New(rand.NewPCG(1, 0))
+	all := []Axis{{}, {Log: true}, {Of: Share}, {Of: Complement}, {Of: Time}, {Of: Time, Log: true}, {Of: Down, PerYear: true}}
+	for i := range 1400 {
+		a := all[i%len(all)]
+		high := math.Pow(10, -4*r.Float64())
+		if a.Of == Time {
+			high *= 1e7
+		}
+		s := emptySpan()
+		s.includeInterval(&a, high/(1+math.Pow(10, 7*r.Float64()-4)), high)
+		room := func(tick) vg.Length { return 15 }
+		shown := labeled(a.scale(s, ruler{length: 200, wanted: 2 + r.IntN(7), room: room, encloses: i%2 == 0}).ticks)
+		distinct := lists.UniqueBy(shown, func(k tick) string { return cmp.Or(k.Also, k.Label) })
+		if len(shown) < minLabels || len(distinct) < len(shown) || shown[len(shown)-1].Value-shown[0].Value < (s.high-s.low)/2 {
+			t.Errorf("%+v over %v has the labels %v", a, s, shown)
 		}
 	}
 }

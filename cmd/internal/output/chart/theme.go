@@ -19,9 +19,8 @@ type Theme struct {
 	gradientStart, gradientEnd color.NRGBA // the range of colors for curves that have an order
 }
 
-// Line returns the color of data series i. The colors repeat when the palette runs out. The palette suits color-blind
-// readers. It comes from Okabe and Ito, "Color universal design", 2008, without yellow, and is lighter in the dark
-// theme.
+// Line returns the color of data series i. The colors repeat when the palette runs out. The palette is adapted from
+// Okabe and Ito, "Color universal design", 2008. It has no red or orange, which readers would take for Alarm.
 func (t *Theme) Line(i int) color.Color { return t.lineColors[i%len(t.lineColors)] }
 
 // Heat returns the heat-map color for a share from 0 to 1.
@@ -48,7 +47,7 @@ var themes = []Theme{{
 	Faint: hex(0xdfe3e8),
 	Alarm: hex(0xc4380d),
 	lineColors: []color.Color{
-		hex(0x0072b2), hex(0xd55e00), hex(0x009e73), hex(0xb85c93), hex(0xb07a00), hex(0x56606e),
+		hex(0x0072b2), hex(0xa88400), hex(0x009e73), hex(0x7b4bb7), hex(0x45a5dc), hex(0x56606e),
 	},
 	cool:          hex(0xf5f6f8),
 	hot:           hex(0xf5a56b),
@@ -63,7 +62,7 @@ var themes = []Theme{{
 	Faint: hex(0x323a47),
 	Alarm: hex(0xff7a4d),
 	lineColors: []color.Color{
-		hex(0x56b4e9), hex(0xe69f00), hex(0x2bc295), hex(0xe08fbd), hex(0xff7a4d), hex(0xa9b4c4),
+		hex(0x56b4e9), hex(0xe0c341), hex(0x2bc295), hex(0xb493e6), hex(0xb5e2fa), hex(0xa9b4c4),
 	},
 	cool:          hex(0x1f2630),
 	hot:           hex(0x9c4a1c),

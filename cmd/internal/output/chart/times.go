@@ -2,9 +2,12 @@ package chart
 
 import (
 	"math"
+	"slices"
 	"strconv"
 	"strings"
 
+	"nines/cmd/internal/words/lists"
+	"nines/cmd/internal/words/quantity"
 	"nines/model"
 )
 
@@ -93,7 +96,8 @@ func (u timeUnit) roundTicks(multiples []float64, longerUnit float64) []tick {
 	return list
 }
 
-// formatDuration formats a time in the longest unit that fits, such as "8.8 h" or "53 min". It never uses months.
+// formatDuration formats a time in the longest unit that fits, such as "8.8 h" or "53 min". It never uses months,
+// and uses days only from three on, so that a downtime is easy to compare with an error budget.
 func formatDuration(seconds float64) string {
 	if seconds == 0 {
 		return "0"
@@ -103,12 +107,31 @@ func formatDuration(seconds float64) string {
 		if x < 0.995 || u.name == "mo" { // from 0.995 up, x is close enough to count as one whole unit
 			continue
 		}
+		if u.name == "d" && x < 3 {
+			continue
+		}
 		if x >= 9.95 { // it rounds to 10 or more, so two digits need no decimal
 			return fixedPoint(x, 0) + " " + u.name
 		}
 		return strings.TrimSuffix(strconv.FormatFloat(x, 'f', 1, 64), ".0") + " " + u.name
 	}
 	return formatShort(seconds) + " s"
+}
+
+// durationLabels formats different times for one axis. If formatDuration cannot tell them apart, they get more digits.
+func durationLabels(times []float64) []string {
+	const maxDigits = 12
+	labels := make([]string, len(times))
+	for i, seconds := range times {
+		labels[i] = formatDuration(seconds)
+	}
+	for digits := 3; digits <= maxDigits && len(lists.Unique(labels)) < len(labels); digits++ {
+		unit := unitForAxis(slices.Max(times))
+		for i, seconds := range times {
+			labels[i] = quantity.Significant(seconds/unit.seconds, digits) + " " + unit.name
+		}
+	}
+	return labels
 }
 
 // fixedPoint formats x with the given number of decimals. From 10 000 up, it puts spaces between the thousands.
