@@ -84,7 +84,7 @@ func (e *evaluation) layOut(ctx context.Context) *Graph {
 	if err != nil {
 		return nil
 	}
-	return newGraph(summary.Titled(e.shown.Target.Name, e.shown.Target.Title), g, layout)
+	return newGraph(summary.NamesIn(e.sys).Label(e.shown.Target.Name), g, layout)
 }
 
 // newGraph converts a graph and its layout for the page. Its colors show the causes of downtime of the given service.

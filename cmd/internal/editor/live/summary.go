@@ -68,7 +68,7 @@ func (e *evaluation) summarize(pending bool) *Summary {
 	}
 	var amounts []summary.Shown
 	if text.Measure == model.Availability { // the measure in the headline
-		s.Causes, amounts = causeRows(e.shown)
+		s.Causes, amounts = causeRows(summary.NamesIn(e.sys), e.shown)
 	}
 
 	values := slices.Concat(text.Shown, e.requirementValues, amounts)
@@ -101,7 +101,7 @@ func timeToFailureLine(s summary.Summary) int {
 
 // causeRows returns the main causes of a service's downtime, followed by a row for all others if there are any. The
 // list is empty if the downtime is zero or unknown. amounts are the values that the list shows.
-func causeRows(r *model.Result) (list []Cause, amounts []summary.Shown) {
+func causeRows(names *summary.Names, r *model.Result) (list []Cause, amounts []summary.Shown) {
 	list = []Cause{}
 	total, _ := r.Find(model.Downtime)
 	if !(total.Value > 0) || len(r.Budget) == 0 { // unlike <= 0, this also holds for NaN
@@ -114,10 +114,10 @@ func causeRows(r *model.Result) (list []Cause, amounts []summary.Shown) {
 		list = append(list, Cause{Name: name, Downtime: table.Downtimes[i], Percent: table.Shares[i], Share: c.Share})
 	}
 	for _, c := range rows {
-		add(c.TitledLabel(), c)
+		add(names.Cause(c), c)
 	}
 	if len(rest.Entries) > 0 {
-		add("other", rest)
+		add(summary.Others(len(rest.Entries)), rest)
 	}
 	return list, table.Shown
 }

@@ -3,7 +3,6 @@ package report
 import (
 	"cmp"
 	"fmt"
-	"slices"
 	"strings"
 
 	"nines/cmd/internal/output/layout"
@@ -94,14 +93,6 @@ func (r *Explained) withCopiesMerged() *Explained {
 		t.Title += "same for " + cmp.Or(model.JointName(names), lists.Join(names, maxNames))
 	}
 	return &folded
-}
-
-// withOwnTitle returns t with the title that it has in the model, which does not name merged copies.
-func (r *Explained) withOwnTitle(t model.Target) model.Target {
-	if i := slices.IndexFunc(r.System.Targets, func(own model.Target) bool { return own.Name == t.Name }); i >= 0 {
-		t.Title = r.System.Targets[i].Title
-	}
-	return t
 }
 
 // fingerprint returns a key that is equal for explanations with the same results, causes and fixes. It rounds numbers

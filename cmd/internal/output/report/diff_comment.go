@@ -1,7 +1,6 @@
 package report
 
 import (
-	"cmp"
 	"fmt"
 	"math"
 	"slices"
@@ -23,7 +22,7 @@ const (
 // service and on the services with a requirement, the reason, and the verdicts. Everything else is folded.
 func (d *Diff) markdown() string {
 	var b strings.Builder
-	lines, overall := d.serviceHeadlines(math.MaxInt, titleOrName)
+	lines, overall := d.serviceHeadlines(math.MaxInt)
 	verdicts := d.verdictChanges()
 	decided := verdicts
 	decided.undecided = nil // They show no direction.
@@ -73,21 +72,13 @@ func (d *Diff) markdown() string {
 	return b.String()
 }
 
-// titleOrName returns the title of a service, or its name if it has no title or is a copy, which shares its title.
-func titleOrName(c *resultChange) string {
-	if model.Unindexed(c.Name) != c.Name {
-		return c.Name
-	}
-	return cmp.Or(c.Title, c.Name)
-}
-
 // requiredServiceLines returns the lines of the headline after its first, and then a line for each other service that
 // has a requirement and changes noticeably.
 func (d *Diff) requiredServiceLines(headline []string) []string {
 	lines := slices.Clone(headline[1:])
 	for _, c := range d.rankedResults() {
 		if _, direction := d.largestChange([]*resultChange{c}); d.hasRequirement(c) && direction != neutral {
-			if line := d.changeText(c, titleOrName(c), direction, math.MaxInt)[0]; !slices.Contains(headline, line) {
+			if line := d.changeText(c, direction, math.MaxInt)[0]; !slices.Contains(headline, line) {
 				lines = append(lines, line)
 			}
 		}

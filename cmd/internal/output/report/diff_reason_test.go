@@ -6,12 +6,17 @@ import "testing"
 // spans.
 func TestEditInWords(t *testing.T) {
 	for want, lines := range map[string][]string{
-		"`api` now needs `fraud`":                         {"-   optional fraud", "+   needs fraud"},
-		"`api` now has `needs a, b` instead of `needs a`": {"-   needs a", "+   needs a, b"},
-		"`api` now has `needs a`":                         {"+   needs a", "+ "},
-		"`api` no longer has `needs a`":                   {"-   needs a"},
-		"`api` is edited":                                 {"- needs a", "- needs b", "+ needs c"},
-		"`api` now has `pod x 4` instead of `pod x 3`":    {"- runs pod x 3 in zone", "+ runs pod x 4 in zone"},
+		"`api` now needs `fraud`":                               {"-   optional fraud", "+   needs fraud"},
+		"`api` now needs `b`":                                   {"-   needs a", "+   needs a, b"},
+		"`api` now needs `r[1].db`":                             {"- needs a, b hits 5%", "+ needs r[1].db, a, b hits 5%"},
+		"`api` no longer needs `a` and `c`":                     {"- service api { needs a, b, c }", "+ service api { needs b }"},
+		"`api` now has `needs c` instead of `needs a`":          {"- needs a, b", "+ needs c, b"},
+		"`api` now has `needs 2 of a` instead of `needs a`":     {"- needs a", "+ needs 2 of a"},
+		"`api` now has `optional b, a` instead of `optional a`": {"- optional a", "+ optional b, a"},
+		"`api` now has `needs a`":                               {"+   needs a", "+ "},
+		"`api` no longer has `needs a`":                         {"-   needs a"},
+		"`api` is edited":                                       {"- needs a", "- needs b", "+ needs c"},
+		"`api` now has `pod x 4` instead of `pod x 3`":          {"- runs pod x 3 in zone", "+ runs pod x 4 in zone"},
 		"`api` now has `rollback 6m hits 10%` instead of `rollback 6m`": {
 			"- deploys 1/w bad 2% rollback 6m",
 			"+ deploys 1/w bad 2% rollback 6m hits 10%",

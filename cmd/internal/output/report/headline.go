@@ -3,6 +3,7 @@ package report
 import (
 	"slices"
 
+	"nines/cmd/internal/words/safe"
 	"nines/cmd/internal/words/summary"
 	"nines/model"
 )
@@ -142,3 +143,21 @@ func (r *Report) leadsWith(name string) bool {
 	choice := r.choice()
 	return !choice.Compares && choice.Lead.Name == name
 }
+
+// names returns the labels of the report's model. Call it only after SetResults.
+func (r *Report) names() *summary.Names {
+	if r.labels == nil {
+		r.labels = summary.NamesIn(r.System)
+		for i := range r.Results {
+			res := &r.Results[i]
+			r.labels.AddResult(res.Name, res.Title, res.causes())
+		}
+	}
+	return r.labels
+}
+
+// serviceLabel returns the label of the named service, safe to print.
+func (r *Report) serviceLabel(name string) string { return safe.Text(r.names().Label(name)) }
+
+// eventLabel returns the label of an event, safe to print.
+func (r *Report) eventLabel(e model.Event) string { return safe.Text(r.names().Event(e)) }

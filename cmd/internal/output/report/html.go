@@ -2,7 +2,6 @@ package report
 
 import (
 	"cmp"
-	_ "embed"
 	"fmt"
 	"io"
 	"maps"
@@ -202,7 +201,7 @@ func (v *pageData) setTitle() {
 	service := ""
 	if v.Answer.inHeadline(v.Lead) {
 		r := v.Answer.ResultOf(v.Lead)
-		service = displayName(model.Target{Name: r.Name, Title: r.Title})
+		service = v.Answer.serviceLabel(r.Name)
 	}
 	switch {
 	case title == "" && service != "":

@@ -97,9 +97,8 @@ func (v targetView) importance() layout.Block {
 	for _, name := range measureNames {
 		t.Head = append(t.Head, strings.ToUpper(name))
 	}
-	titles := titlesIn(v.Explanation)
 	for _, i := range v.Importance {
-		row := []string{eventLabel(i.Event, titles)}
+		row := []string{v.eventLabel(i.Event)}
 		if i.Mode { // a failure mode is indented below its component
 			row[0] = "  " + safe.Text(cmp.Or(i.Detail, i.How)) // the description of the mode, or else its identifier
 		}

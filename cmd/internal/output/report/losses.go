@@ -8,7 +8,6 @@ import (
 	"nines/cmd/internal/output/layout"
 	"nines/cmd/internal/output/verdict"
 	"nines/cmd/internal/words/quantity"
-	"nines/cmd/internal/words/safe"
 	"nines/cmd/internal/words/summary"
 	"nines/model"
 )
@@ -45,7 +44,7 @@ func (o *overview) lossTables() []layout.Block {
 		if res.Losses == nil || isRepeated || !o.Complete && o.isUnlisted(res) {
 			continue
 		}
-		t := layout.Block{Head: []string{safe.Text(res.Name) + ": data loss", "EVENTS/YEAR", "AVERAGE", "WORST"}}
+		t := layout.Block{Head: []string{o.serviceLabel(res.Name) + ": data loss", "EVENTS/YEAR", "AVERAGE", "WORST"}}
 		for _, l := range res.Losses {
 			events := "unknown"
 			if l.Events != nil {
@@ -87,7 +86,7 @@ func (d *Diff) lossHeadlines() (lines []string, overall trend) {
 		}
 		lines = append(lines,
 			fmt.Sprintf("%s: can lose %s data (%s → %s)",
-				safe.Text(c.Name), change, verdict.LostText(was), verdict.LostText(is)))
+				d.serviceLabel(c.Name), change, verdict.LostText(was), verdict.LostText(is)))
 		overall = max(overall, direction)
 	}
 	return lines, overall

@@ -39,6 +39,10 @@ func (o *overview) isUnlisted(res *Result) bool {
 	return slices.Contains(o.choice().Unlisted, cmp.Or(res.ViewOf, res.Name))
 }
 
+func (r *Report) hasRequirement(name string) bool {
+	return slices.ContainsFunc(r.Requirements, func(q requirement) bool { return q.Name == name })
+}
+
 // hasSLO reports whether a requirement limits the average downtime of the named service.
 func (o *overview) hasSLO(name string) bool {
 	return slices.ContainsFunc(o.Requirements, func(q requirement) bool {
@@ -55,7 +59,7 @@ func (o *overview) listedResults() (listed *Report, leftOut int) {
 		switch {
 		case model.Unindexed(res.Name) == model.Unindexed(o.lead.Target.Name):
 			return lead
-		case slices.ContainsFunc(o.Requirements, func(q requirement) bool { return q.Name == res.Name }):
+		case o.hasRequirement(res.Name):
 			return required
 		}
 		return other

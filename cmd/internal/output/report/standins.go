@@ -18,21 +18,18 @@ const (
 
 // standInTable lists outside services that were not measured, and is empty if there are none. total is the downtime of
 // the service that needs them.
-func standInTable(standIns []model.Cost, total model.Value, listAll bool) layout.Block {
+func (r *Report) standInTable(standIns []model.Cost, total model.Value, listAll bool) layout.Block {
 	if len(standIns) == 0 {
 		return layout.Block{}
 	}
-	rows, rest := summary.StandIns(standIns, listAll)
+	rows, rest := r.names().StandIns(standIns, listAll)
 	var labels []string
 	for _, c := range rows {
-		if titled := c.WithTitle(); layout.Width(titled.Name()) <= maxNameWidth {
-			c = titled
-		}
-		labels = append(labels, causeLabel(c))
+		labels = append(labels, r.causeLabel(c))
 	}
 	if len(rest.Entries) > 0 {
 		rows = append(rows, rest)
-		labels = append(labels, "other")
+		labels = append(labels, summary.Others(len(rest.Entries)))
 	}
 	if len(rows) > 1 {
 		rows = append(rows, summary.Subtotal(standIns))
@@ -63,7 +60,7 @@ func (v targetView) splitCauses() (design, standIns []model.Cost) {
 // outsideServices returns the table of the outside services that were not measured.
 func (v targetView) outsideServices() layout.Block {
 	_, standIns := v.splitCauses()
-	return standInTable(standIns, v.totalDowntime(), v.Each)
+	return v.standInTable(standIns, v.totalDowntime(), v.Each)
 }
 
 // rankedCauses returns the table of dividedCauses without the rows of outsideServices, and with a subtotal.

@@ -126,7 +126,7 @@ func happeningText(h *happening) string {
 	if h.Cause == "deploys" {
 		return "a bad deploy of " + safe.Text(h.Name) + " " + h.What
 	}
-	return causeLabel(summary.Cause{Cost: model.Cost{Name: h.Name, Cause: h.Cause}}) + " " + h.What
+	return safe.Text(summary.NamesIn().Cause(summary.Cause{Cost: model.Cost{Name: h.Name, Cause: h.Cause}})) + " " + h.What
 }
 
 // outageBegins is the text for an effect that starts an outage.

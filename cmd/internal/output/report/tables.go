@@ -8,7 +8,6 @@ import (
 	"nines/cmd/internal/output/layout"
 	"nines/cmd/internal/words/lists"
 	"nines/cmd/internal/words/quantity"
-	"nines/cmd/internal/words/safe"
 	"nines/cmd/internal/words/summary"
 	"nines/model"
 )
@@ -229,15 +228,11 @@ func (r *Report) resultTable(columns []column) (t layout.Block) {
 	for _, c := range columns {
 		cells = append(cells, r.cells(c))
 	}
-	var titles summary.Titles
-	for i := range r.Results {
-		titles.Add(r.Results[i].Name, r.Results[i].Title)
-	}
 	previousKind := ""
 	var withHours []string // the rows that count only service hours
 	for _, i := range r.indexesByKind() {
 		res := &r.Results[i]
-		row := []string{safe.Text(summary.NameWithTitle(res.Name, titles.Distinct(res.Name, res.Title)))}
+		row := []string{r.serviceLabel(res.Name)}
 		for _, column := range cells {
 			row = append(row, column[i])
 		}

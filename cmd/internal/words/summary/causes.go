@@ -21,14 +21,15 @@ const (
 )
 
 // A Cause is one row in a list of the causes of downtime. A row can hold a single cause ("pg"), replicas with equal
-// shares ("web x 3"), or all causes of one kind ("api and 7 more (bad deploys)"). A named failure mode has a row of its own
-// ("pg (disk full)").
+// shares ("web × 3"), or all causes of one kind ("Bad deploys of 8 services"). A named failure mode has a row of its own
+// ("pg (disk full)"). [Names.Cause] labels it.
 type Cause struct {
 	model.Cost              // a copy of Entries[0], but with the total share and downtime of the row
 	Entries    []model.Cost // the individual causes; empty only in the zero Cause
 
-	isSubset   bool // other replicas of the same component have their own row
-	isUnranked bool // the row holds all outside services that were not measured
+	isSubset    bool // other replicas of the same component have their own row
+	isUnranked  bool // the row holds all outside services that were not measured
+	isUncounted bool // the row joins designs that have different numbers of replicas
 }
 
 // countedNouns has the kinds of cause that may share a row, each with the noun that the row counts.
@@ -54,19 +55,11 @@ func Causes(causes []model.Cost, listAll bool) (rows []Cause, rest Cause) {
 	return withStandIns(rows, rest, standIns)
 }
 
-// rankedCauses is like Causes, but ranks every cause. Different components must have different titles.
+// rankedCauses is like Causes, but ranks every cause.
 func rankedCauses(causes []model.Cost, listAll bool) (rows []Cause, rest Cause) {
-	groups := newGrouping(model.SplitModes(causes))
-	rows = groups.rows(groups.replicaRow)
-	// One row over the limit is allowed, because a row for the rest would take its place anyway.
-	tooMany := func(rows []Cause) bool { return !listAll && countAbove(rows, minShare) > MaxCauses+1 }
-	if tooMany(rows) {
-		if byKind := groups.rows(groups.kindRow); countAbove(byKind, minShare) > 1 { // one row would say too little
-			rows = byKind
-		}
-	}
+	rows = groupedCauses(causes, listAll)
 	listed := countAbove(rows, minShare)
-	if tooMany(rows) {
+	if !listAll && areTooMany(rows) {
 		listed = MaxCauses
 	}
 	rest = Sum(rows[listed:])
@@ -75,6 +68,21 @@ func rankedCauses(causes []model.Cost, listAll bool) (rows []Cause, rest Cause) 
 	}
 	return rows[:listed], rest
 }
+
+// groupedCauses divides all causes into rows, the largest first.
+func groupedCauses(causes []model.Cost, listAll bool) []Cause {
+	groups := newGrouping(model.SplitModes(causes))
+	rows := groups.rows(groups.replicaRow)
+	if !listAll && areTooMany(rows) {
+		if byKind := groups.rows(groups.kindRow); countAbove(byKind, minShare) > 1 { // one row would say too little
+			return byKind
+		}
+	}
+	return rows
+}
+
+// areTooMany allows one row over the limit, because a row for the rest would take its place anyway.
+func areTooMany(rows []Cause) bool { return countAbove(rows, minShare) > MaxCauses+1 }
 
 // MainCauses is like [Causes], but returns a shorter list for a summary. It moves the rows below 1 % into rest, unless
 // rest would then hold only one cause. It returns at most limit ranked rows, or limit+1 if rest is then empty.
@@ -114,7 +122,7 @@ type rowKey struct {
 	own   bool   // the cause belongs to the service itself, not to a dependency
 	kind  string // such as "deploys"
 	name  string // see GroupName; "" in a row for a whole kind
-	mode  string // the name of the failure mode
+	mode  string // the name of the failure mode, or the label of the deploys
 	share string // separates replicas whose shares differ; "" in a row that ignores the shares
 }
 
@@ -123,7 +131,21 @@ func kindKey(c model.Cost) rowKey { return rowKey{own: c.Own, kind: c.Cause, mod
 
 // nameKey returns the key that c has in common with its replicas.
 func nameKey(c model.Cost) rowKey {
-	return rowKey{own: c.Own, kind: c.Cause, name: GroupName(c.Name, c.Cause), mode: c.Mode()}
+	return rowKey{own: c.Own, kind: c.Cause, name: GroupName(c.Name, c.Cause), mode: cmp.Or(c.Mode(), deploysLabel(c))}
+}
+
+// identityOf is like nameKey, but is the same whichever service owns c.
+func identityOf(c model.Cost) rowKey {
+	c.Own = false
+	return nameKey(c)
+}
+
+// deploysLabel returns the label that tells the deploys of one service apart, such as "config". Only their title has it.
+func deploysLabel(c model.Cost) string {
+	if c.Cause != "deploys" {
+		return ""
+	}
+	return model.ParseName(c.Title).Label
 }
 
 // A grouping divides the causes of a service's downtime into rows. The service's own causes never share a row with the
@@ -209,9 +231,8 @@ func (g *grouping) rows(rowOf func(model.Cost) rowKey) []Cause {
 
 // markSubsets marks the rows of causes that hold only some of the replicas of a component, by setting isSubset.
 func markSubsets(rows []Cause) {
-	type key struct{ kind, name, mode string }
-	keyOf := func(c Cause) key { return key{kind: c.Cause, name: GroupName(c.Cost.Name, c.Cause), mode: c.Mode()} }
-	rowCount := map[key]int{}
+	keyOf := func(c Cause) rowKey { return identityOf(c.Cost) }
+	rowCount := map[rowKey]int{}
 	for _, row := range rows {
 		rowCount[keyOf(row)]++
 	}
@@ -293,10 +314,17 @@ func (c Cause) Name() string {
 	return nameOf(c.Cost)
 }
 
+// declarations counts the things that fail in a row. The copies of one declaration count once.
+func (c Cause) declarations() int {
+	return len(lists.UniqueBy(c.Entries, func(entry model.Cost) string { return GroupName(nameOf(entry), c.Cause) }))
+}
+
+// isWholeKind reports whether a row adds up one kind of cause over several declarations.
+func (c Cause) isWholeKind() bool { return countedNouns[c.Cause] != "" && c.declarations() > 1 }
+
 // holdsCopies reports whether the causes of a row are different copies of one declaration.
 func (c Cause) holdsCopies() bool {
-	declared := func(entry model.Cost) string { return GroupName(nameOf(entry), c.Cause) }
-	return len(lists.UniqueBy(c.Entries, declared)) == 1 && len(lists.UniqueBy(c.Entries, nameOf)) == len(c.Entries)
+	return c.declarations() == 1 && len(lists.UniqueBy(c.Entries, nameOf)) == len(c.Entries)
 }
 
 // largestNames names as many causes of a row as fit, the largest first, as in "cart, pay and 6 more". If no name fits,
@@ -405,43 +433,24 @@ func kindOf(c model.Cost) string {
 // nameOf returns the name of a cause without its kind and its failure mode.
 func nameOf(c model.Cost) string {
 	name, _ := model.Event{Name: c.Name, Cause: c.Cause}.NameAndKind()
-	return strings.TrimSuffix(name, model.ModeSeparator+c.Mode())
+	parsed := model.ParseName(name)
+	if parsed.Label == c.Mode() {
+		parsed.Label = ""
+	}
+	return parsed.String()
 }
 
-// Label returns the name followed by the kind, as in "api (bad deploys)".
+// Label returns the name followed by the kind, as in "api (bad deploys)". This is the wording of stored results,
+// which must not change. To show a cause, use [Names.Cause].
 func (c Cause) Label() string {
-	if c.Cause == "maintenance" && c.Name() == "maintenance" { // the model gives it no name
+	if c.Cause == "maintenance" && c.Name() == unnamedMaintenance {
 		return c.Kind()
 	}
 	return withDetail(c.Name(), c.Kind())
 }
 
-// WithTitle returns c with the title of its cause in place of the name; see NameWithTitle.
-func (c Cause) WithTitle() Cause {
-	if len(c.Entries) <= 1 {
-		c.Cost.Name = NameWithTitle(c.Cost.Name, c.Title)
-	}
-	return c
-}
-
-// TitledLabel is like Label, but uses the title of the cause, as in "Load balancer". Replicas keep their name, which the
-// title follows, as in "web x 3 (Web server)".
-func (c Cause) TitledLabel() string {
-	c = c.WithTitle()
-	if c.Kind() != "" {
-		return c.Label()
-	}
-	return withDetail(c.Name(), c.Title)
-}
-
-// withDetail returns name followed by detail in parentheses. It returns only name if detail is empty or equals name,
-// ignoring case.
-func withDetail(name, detail string) string {
-	if detail == "" || strings.EqualFold(detail, name) {
-		return name
-	}
-	return name + " (" + detail + ")"
-}
+// TitledLabel is like [Names.Cause], but knows only the title that c has.
+func (c Cause) TitledLabel() string { return NamesIn().Cause(c) }
 
 // Interval returns the confidence interval of the yearly downtime of a simulated cause, as in "12 min – 14 min". It is
 // "" for other causes, and if a bound is negative or not finite. The interval of several entries is the sum of their

@@ -3,7 +3,8 @@
 //   - [Choose] picks the headline services of a model, and [Lead] the one that comes first.
 //   - [Describe] joins a result with the facts about the model that are needed to explain it.
 //   - [Of] turns such a service into a [Summary]: a headline and a few labeled lines.
-//   - [Causes] groups and names the causes of downtime.
+//   - [Causes] groups the causes of downtime, and [Names.CompareCauses] joins those of several designs.
+//   - [Services] picks the services of a comparison, and [Names] labels everything that is shown.
 //
 // The package returns plain text, and callers escape it for their output.
 package summary

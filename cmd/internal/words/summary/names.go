@@ -1,63 +1,128 @@
 package summary
 
 import (
+	"cmp"
 	"strings"
 
 	"nines/model"
 )
 
-// Names writes the things in a model by their titles, for use in a sentence.
+// Names knows the titles in a model, and labels its services, components, events and causes with them.
 type Names struct {
-	titles map[string]string // by the name without indexes
-	top    Titles            // of the things that are declared outside any other
+	titles    map[string]string // by the name without indexes
+	isService map[string]bool   // by the same name
+
+	all      titleOwners
+	services titleOwners
+	top      titleOwners // the things that are declared outside any other
 }
 
-// NamesIn returns the Names of a system, which may be nil.
-func NamesIn(sys *model.System) *Names {
-	n := &Names{titles: map[string]string{}}
-	if sys == nil {
-		return n
+// titleOwners has, for each title, the declarations that have it.
+type titleOwners map[string]map[string]bool
+
+// add records a title. Copies and generated parts count as their declaration.
+func (t titleOwners) add(name, title string) {
+	if t[title] == nil {
+		t[title] = map[string]bool{}
 	}
-	for i := range sys.Parts {
-		if p := &sys.Parts[i]; p.Kind == model.Component || p.Kind == model.Domain {
-			n.add(p.Name, p.Title)
-			n.add(p.Template, p.Title)
+	t[title][model.Unindexed(model.ParseName(name).Declared)] = true
+}
+
+// NamesIn returns the Names of some designs, which may be nil. If they give a name different titles, the last counts.
+// It takes time in proportion to their size.
+func NamesIn(systems ...*model.System) *Names {
+	n := &Names{
+		titles:    map[string]string{},
+		isService: map[string]bool{},
+		all:       titleOwners{},
+		services:  titleOwners{},
+		top:       titleOwners{},
+	}
+	for _, sys := range systems {
+		if sys == nil {
+			continue
 		}
-	}
-	for i := range sys.Nodes {
-		n.add(sys.Nodes[i].Name, sys.Nodes[i].Title)
-	}
-	for _, t := range sys.Targets {
-		n.add(t.Name, t.Title)
+		for i := range sys.Parts {
+			if p := &sys.Parts[i]; p.Kind == model.Component || p.Kind == model.Domain {
+				n.add(p.Name, p.Title)
+				n.setTitle(p.Template, p.Title)
+			}
+		}
+		for i := range sys.Nodes {
+			n.add(sys.Nodes[i].Name, sys.Nodes[i].Title)
+		}
+		for _, t := range sys.Targets {
+			n.AddResult(t.Name, t.Title, nil)
+		}
+		for _, d := range sys.Deploys {
+			if d.Title != "" {
+				n.services.add(sys.Nodes[d.Service].Name, d.Title)
+			}
+		}
 	}
 	return n
 }
 
-// add records the title of a name. Either may be "".
+// AddResult records the titles of a service and of its causes. A stored result has no other titles.
+func (n *Names) AddResult(name, title string, causes []model.Cost) {
+	n.add(name, title)
+	n.isService[model.Unindexed(name)] = true
+	n.services.add(name, cmp.Or(title, name))
+	for _, c := range causes {
+		if c.Title != "" {
+			n.all.add(c.Name, c.Title)
+		}
+	}
+}
+
+// add records something that an output may show. Its name and its title may be "".
 func (n *Names) add(name, title string) {
+	if name != "" && title != "" {
+		n.setTitle(name, title)
+		n.all.add(name, title)
+	}
+}
+
+// setTitle records the title of a name. Either may be "".
+func (n *Names) setTitle(name, title string) {
 	if name == "" || title == "" {
 		return
 	}
 	n.titles[model.Unindexed(name)] = title
 	if !strings.Contains(name, ".") {
-		n.top.Add(name, title)
+		n.top.add(name, title)
 	}
 }
 
-// Title returns the title of a component, failure domain or service, or its name if it has no title. For example, it
+// isShared reports whether the title of a declaration could mean another one. Only a service can be mistaken for a
+// service, and a member may have the title of its group.
+func (n *Names) isShared(name, title string) bool {
+	if n.isService[name] {
+		return len(n.services[title]) > 1
+	}
+	for other := range n.all[title] {
+		if !strings.HasPrefix(name+".", other+".") && !strings.HasPrefix(other, name+".") {
+			return true
+		}
+	}
+	return false
+}
+
+// Title is like Label, for a sentence of advice, which stored results also contain. For example, it
 // returns "Pod in Storefront" for web.pod. If numbered is set, it adds the index, as in "Availability zone 1".
 func (n *Names) Title(name string, numbered bool) string {
 	title := n.titles[model.Unindexed(name)]
-	if prefix, declared := splitGenerated(name); title == "" && prefix != "" {
-		return prefix + n.Title(declared, numbered)
+	if parsed := model.ParseName(name); title == "" && parsed.Role != "" {
+		parsed.Declared = n.Title(parsed.Declared, numbered)
+		return parsed.String()
 	}
 	if title == "" {
 		return name
 	}
 	// In the name zone[1].web[2], the last segment is web[2], its index is 2, and its container is zone[1].
 	dot := strings.LastIndexByte(name, '.')
-	if dot < 0 {
-		title = n.top.Distinct(model.Unindexed(name), title)
+	if dot < 0 && len(n.top[title]) > 1 {
+		title += " (" + model.Unindexed(model.ParseName(name).Declared) + ")"
 	}
 	if _, index, indexed := strings.Cut(name[dot+1:], "["); indexed && numbered {
 		title += " " + strings.TrimSuffix(index, "]")
@@ -83,7 +148,7 @@ func (n *Names) Fix(fix model.Improvement) model.Improvement {
 	for i, name := range subjects {
 		subjects[i] = n.Title(name, numbered)
 		if fix.Subject.Cause == "takeover" {
-			name = strings.TrimPrefix(name, model.RoutingPrefix)
+			name = withoutRoute(name)
 			subjects[i] = n.Title(name, numbered)
 			if namesFailover(subjects[i]) {
 				subjects[i] = name

@@ -11,7 +11,7 @@ import (
 
 // SplitStandIns divides causes into those of the user's design, and the outside services that were not measured.
 func SplitStandIns(causes []model.Cost) (design, standIns []model.Cost) {
-	for _, c := range withDistinctTitles(causes) {
+	for _, c := range causes {
 		if c.StandIn.IsSet() {
 			standIns = append(standIns, c)
 		} else {
@@ -40,10 +40,10 @@ func withStandIns(rows []Cause, rest Cause, standIns []model.Cost) ([]Cause, Cau
 }
 
 // StandIns is like [Causes] for outside services that were not measured. The rows are in alphabetical order.
-func StandIns(standIns []model.Cost, listAll bool) (rows []Cause, rest Cause) {
+func (n *Names) StandIns(standIns []model.Cost, listAll bool) (rows []Cause, rest Cause) {
 	rows, rest = rankedCauses(standIns, listAll)
 	slices.SortStableFunc(rows, func(a, b Cause) int {
-		return cmp.Compare(strings.ToLower(a.TitledLabel()), strings.ToLower(b.TitledLabel()))
+		return cmp.Compare(strings.ToLower(n.Cause(a)), strings.ToLower(n.Cause(b)))
 	})
 	return rows, rest
 }

@@ -1,0 +1,179 @@
+package summary
+
+import (
+	"cmp"
+	"slices"
+
+	"nines/cmd/internal/words/lists"
+	"nines/model"
+)
+
+// A CauseRow holds the same causes of downtime for each of several designs.
+type CauseRow struct {
+	Label  string  // see Names.Cause
+	Phrase string  // see Names.CausePhrase
+	Rest   int     // the number of causes, if this is the row for the rest
+	Causes []Cause // by design; the zero Cause if the design has none of the causes
+}
+
+// CompareCauses returns the causes of downtime of one service in one or more designs, the largest first. Every cause is
+// in exactly one row, which is the same for all designs. After limit rows, a last row adds up the rest. Outside services
+// that no design has measured share a further row before it.
+func (n *Names) CompareCauses(designs []*model.Explanation, limit int) []CauseRow {
+	var ranked, unranked []joinedCause
+	if len(designs) == 1 {
+		ranked, unranked = rowsOfOne(designs[0].Budget)
+	} else {
+		ranked, unranked = rowsOfSeveral(designs, limit)
+	}
+	listed := max(countListable(ranked), min(len(ranked), 1))
+	if listed > limit && len(ranked) > limit+1 { // A single row takes no more room than the rest would.
+		listed = limit
+	}
+	shown := slices.Clone(ranked[:listed])
+	if len(unranked) > 0 {
+		standIns := sumJoined(unranked)
+		standIns.all.isUnranked = true
+		shown = append(shown, standIns)
+	}
+	var rows []CauseRow
+	for _, c := range shown {
+		rows = append(rows, CauseRow{Label: n.Cause(c.all), Phrase: n.CausePhrase(c.all), Causes: c.byDesign})
+	}
+	if listed < len(ranked) {
+		rest := sumJoined(ranked[listed:])
+		count := len(rest.all.Entries)
+		rows = append(rows, CauseRow{Label: Others(count), Phrase: Others(count), Rest: count, Causes: rest.byDesign})
+	}
+	return rows
+}
+
+// A joinedCause is a row of a comparison that has no label yet.
+type joinedCause struct {
+	all      Cause // has an entry for each cause in any design, and gives the label
+	byDesign []Cause
+	sizes    []float64 // by design: the downtime, as a share of the downtime of the worst design
+}
+
+func (c joinedCause) size() float64 { return slices.Max(c.sizes) }
+
+// countListable returns the number of rows that are large enough to list.
+func countListable(rows []joinedCause) int {
+	return len(lists.Filter(rows, func(c joinedCause) bool { return c.size() >= minShare }))
+}
+
+// rowsOfOne returns the same rows as the tables of a single design have, before they are cut.
+func rowsOfOne(causes []model.Cost) (ranked, unranked []joinedCause) {
+	alone := func(c Cause) joinedCause {
+		return joinedCause{all: c, byDesign: []Cause{c}, sizes: []float64{c.Share}}
+	}
+	design, standIns := SplitStandIns(causes)
+	for _, c := range groupedCauses(design, false /* listAll */) {
+		ranked = append(ranked, alone(c))
+	}
+	if standIns != nil {
+		unranked = append(unranked, alone(Subtotal(standIns)))
+	}
+	return ranked, unranked
+}
+
+// rowsOfSeveral joins the causes of the designs, and then groups them by kind if there are too many for limit.
+func rowsOfSeveral(designs []*model.Explanation, limit int) (ranked, unranked []joinedCause) {
+	isMeasured := func(c model.Cost) bool { return !c.StandIn.IsSet() }
+	for _, c := range joinCauses(designs) {
+		if slices.ContainsFunc(Sum(c.byDesign).Entries, isMeasured) {
+			ranked = append(ranked, c)
+		} else {
+			unranked = append(unranked, c)
+		}
+	}
+	if countListable(ranked) > limit+1 {
+		if byKind := groupByKind(ranked); countListable(byKind) > 1 { // one row would say too little
+			ranked = byKind
+		}
+	}
+	// Compare in single precision, so that rounding errors do not reorder equal rows.
+	slices.SortStableFunc(ranked, func(a, b joinedCause) int { return cmp.Compare(float32(b.size()), float32(a.size())) })
+	return ranked, unranked
+}
+
+// joinCauses returns a row for each declaration and kind of failure. It adds up the copies of a declaration, because
+// the designs may have different numbers of them.
+func joinCauses(designs []*model.Explanation) []joinedCause {
+	type entry struct {
+		model.Cost
+		design int
+	}
+	var entries []entry
+	worst := 0.0
+	for i, x := range designs {
+		worst = max(worst, x.Down)
+		for _, c := range model.SplitModes(x.Budget) {
+			entries = append(entries, entry{Cost: c, design: i})
+		}
+	}
+	var rows []joinedCause
+	for _, same := range lists.Group(entries, func(e entry) rowKey { return identityOf(e.Cost) }) {
+		costs := make([][]model.Cost, len(designs))
+		for _, e := range same {
+			costs[e.design] = append(costs[e.design], e.Cost)
+		}
+		row := joinedCause{all: causeOf(lists.UniqueBy(slices.Concat(costs...), nameOf))}
+		for i, x := range designs {
+			c := Subtotal(costs[i])
+			size := c.Share
+			if worst > 0 {
+				size *= x.Down / worst
+			}
+			row.byDesign = append(row.byDesign, c)
+			row.sizes = append(row.sizes, size)
+			if c.Entries != nil && len(c.Entries) != len(row.all.Entries) {
+				row.all.isUncounted = true
+			}
+		}
+		rows = append(rows, row)
+	}
+	return rows
+}
+
+// groupByKind adds up the rows that grouping.kindRow puts together. Each counts with its largest size in any design.
+func groupByKind(rows []joinedCause) []joinedCause {
+	representative := func(c joinedCause) model.Cost {
+		cost := c.all.Cost
+		cost.Share = c.size()
+		return cost
+	}
+	var costs []model.Cost
+	for _, c := range rows {
+		costs = append(costs, representative(c))
+	}
+	g := newGrouping(costs)
+	var grouped []joinedCause
+	for _, same := range lists.Group(rows, func(c joinedCause) rowKey { return g.kindRow(representative(c)) }) {
+		grouped = append(grouped, sumJoined(same))
+	}
+	return grouped
+}
+
+// sumJoined adds up one or more rows.
+func sumJoined(rows []joinedCause) joinedCause {
+	if len(rows) == 1 {
+		return rows[0]
+	}
+	var all []Cause
+	for _, row := range rows {
+		all = append(all, row.all)
+	}
+	sum := joinedCause{all: Sum(all)}
+	for design := range rows[0].byDesign {
+		var causes []Cause
+		size := 0.0
+		for _, row := range rows {
+			causes = append(causes, row.byDesign[design])
+			size += row.sizes[design]
+		}
+		sum.byDesign = append(sum.byDesign, Sum(causes))
+		sum.sizes = append(sum.sizes, size)
+	}
+	return sum
+}

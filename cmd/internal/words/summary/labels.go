@@ -1,0 +1,216 @@
+package summary
+
+import (
+	"cmp"
+	"fmt"
+	"regexp"
+	"slices"
+	"strings"
+
+	"nines/cmd/internal/words/lists"
+	"nines/model"
+)
+
+// This file decides what every output calls a service, a component, an event and a cause of downtime.
+
+// A label has the pieces of a text such as "RDS × 2 (orders, failover time)". All may be missing.
+type label struct {
+	subject string // the title, or else the name
+	copies  int
+	name    string // set if the title alone is ambiguous
+	kind    string
+}
+
+func (l label) String() string {
+	subject := l.subject
+	if l.copies > 1 {
+		subject = fmt.Sprintf("%s × %d", subject, l.copies)
+	}
+	detail := commaList(l.name, l.kind)
+	if subject == "" {
+		return detail
+	}
+	return withDetail(subject, detail)
+}
+
+// commaList joins the items that are not empty.
+func commaList(items ...string) string {
+	return strings.Join(lists.Filter(items, func(item string) bool { return item != "" }), ", ")
+}
+
+// withDetail returns name followed by detail in parentheses. It returns only name if detail is empty or equals name,
+// ignoring case.
+func withDetail(name, detail string) string {
+	if detail == "" || strings.EqualFold(detail, name) {
+		return name
+	}
+	return name + " (" + detail + ")"
+}
+
+// Label returns the title of a service, component or failure domain, or its name if it has no title. The name follows
+// a title that something else has too, as in "RDS (orders)" or, for a copy, "Zone (az[2])".
+func (n *Names) Label(name string) string { return n.labelOf(name, "").String() }
+
+// Copies labels count copies of a declaration, as in "Load balancer × 3". array is their name without the index.
+func (n *Names) Copies(array string, count int) string {
+	l := n.labelOf(array, "")
+	l.copies = count
+	return l.String()
+}
+
+// NameAndTitle returns a heading for a service whose name the reader may have to type, as in "shop (Browse and buy)".
+// A title that only repeats the name stands alone.
+func NameAndTitle(name, title string) string {
+	if strings.EqualFold(name, title) {
+		return title
+	}
+	return withDetail(name, title)
+}
+
+// anyIndex matches the index of a copy, and those of several, such as [1..3] or [1,4].
+var anyIndex = regexp.MustCompile(`\[[\d.,]+\]`)
+
+// labelOf returns the label for a declared or generated name. If title is "", it looks the title up.
+func (n *Names) labelOf(name, title string) label {
+	parsed := model.ParseName(name)
+	declared := parsed.Declared
+	general := anyIndex.ReplaceAllString(declared, "")
+	if title == "" {
+		title = n.titles[general]
+	} else {
+		parsed.Label = "" // The given title includes it.
+	}
+	isCopy := general != declared
+	repeatsName := strings.EqualFold(title, general)
+	if title == "" || isCopy && repeatsName {
+		return label{subject: name}
+	}
+	parsed.Declared = title
+	l := label{subject: parsed.String()}
+	if isCopy || n.isShared(general, title) && !repeatsName {
+		l.name = declared
+	}
+	return l
+}
+
+// Event labels a failure, as in "Shop API (bad deploys)" or "Web server (web[1], failed undetected)".
+func (n *Names) Event(e model.Event) string {
+	detail := cmp.Or(e.Detail, e.How)
+	if e.Cause == "module" { // its name or its detail lists the components
+		return e.Label()
+	}
+	name, kind := e.NameAndKind()
+	switch parsed := model.ParseName(name); {
+	case e.Cause == "itself" && parsed.Label != "": // a failure with `hits`
+		name = parsed.Owner()
+		kind = parsed.Label
+	case e.Cause == "maintenance" && parsed.Role == unnamedMaintenance:
+		name = parsed.Declared
+	}
+	l := n.subjectOf(e, name)
+	l.kind = commaList(lists.Unique([]string{kind, detail})...)
+	return l.String()
+}
+
+// unnamedMaintenance is the name of a maintenance to which the model gives none.
+const unnamedMaintenance = "maintenance"
+
+// subjectOf returns the label of what fails in e, without the kind. name is its name, or that of several copies.
+func (n *Names) subjectOf(e model.Event, name string) label {
+	parsed := model.ParseName(e.Name)
+	switch title := model.ParseName(e.Title); {
+	case e.Cause == "maintenance" && name == unnamedMaintenance:
+		return label{}
+	case e.Cause == "maintenance":
+		return n.labelOf(name, "")
+	case e.Cause == model.RecoveryCause:
+		recovery := model.ParseEvent(name)
+		l := n.labelOf(recovery.Name, e.Title)
+		recovery.Name = l.subject
+		l.subject = recovery.String()
+		return l
+	case e.Cause == "deploys" && title.Label != "" && title.Declared == parsed.Declared:
+		// The deploys have a label, but their service has no title.
+		return label{subject: model.Name{Declared: name, Label: title.Label}.String()}
+	case e.Cause == "itself" && model.ParseName(name).Label == "":
+		// The title of a failure with `hits` ends with its label, which becomes the kind.
+		return n.labelOf(name, strings.TrimSuffix(e.Title, model.Name{Label: parsed.Label}.String()))
+	}
+	return n.labelOf(name, e.Title)
+}
+
+// Cause labels a row of causes, as in "Shop API (bad deploys)", "Web server × 3" or "Bad deploys of 5 services".
+func (n *Names) Cause(c Cause) string {
+	return n.CauseWithin(c, func(text string) string { return text })
+}
+
+// CauseWithin is like Cause, for a narrow column. shorten cuts a title or a name that is too wide.
+func (n *Names) CauseWithin(c Cause, shorten func(string) string) string {
+	l := n.causeLabel(c)
+	switch whole := withDetail(l.subject, l.name); {
+	case c.isWholeKind():
+		l.subject = strings.ToUpper(l.subject[:1]) + l.subject[1:]
+	case l.name != "" && shorten(whole) != whole: // Only the name tells the rows apart.
+		l.subject = shorten(l.name)
+		l.name = ""
+	default:
+		l.subject = shorten(l.subject)
+	}
+	return l.String()
+}
+
+// CausePhrase is like Cause, for the middle of a sentence.
+func (n *Names) CausePhrase(c Cause) string { return n.causeLabel(c).String() }
+
+func (n *Names) causeLabel(c Cause) label {
+	switch {
+	case c.isUnranked && len(c.Entries) > 1:
+		return label{subject: c.Name(), kind: c.Kind()}
+	case c.isWholeKind():
+		return kindLabel(c)
+	}
+	e := model.Event{Name: c.Cost.Name, Title: c.Title, Cause: c.Cause}
+	if len(lists.UniqueBy(c.Entries, deploysLabel)) > 1 {
+		e.Title = ""
+	}
+	var l label
+	switch copies := lists.UniqueBy(c.Entries, nameOf); {
+	case c.Cause == "maintenance":
+		l = n.subjectOf(e, c.Name())
+	case len(copies) <= 1:
+		l = n.subjectOf(e, nameOf(c.Cost))
+	case c.isSubset:
+		l = n.subjectOf(e, subsetName(copies))
+	default:
+		l = n.subjectOf(e, commonName(copies))
+		if !c.isUncounted {
+			l.copies = len(copies)
+		}
+	}
+	l.kind = c.Kind()
+	return l
+}
+
+// kindLabel labels a row for all causes of one kind. The copies of a declaration count once.
+func kindLabel(c Cause) label {
+	counted := fmt.Sprintf("%d %s", c.declarations(), countedNouns[c.Cause])
+	kind := c.Kind()
+	if !slices.ContainsFunc(c.Entries, func(entry model.Cost) bool { return kindOf(entry) != kindOf(c.Cost) }) {
+		kind = kindOf(c.Cost)
+	}
+	switch {
+	case c.Mode() != "" || c.Cause == "start": // These kinds need not be nouns.
+		return label{subject: counted, kind: kind}
+	case c.Cause == "link":
+		kind = "failures"
+	}
+	return label{subject: kind + " of " + counted}
+}
+
+// Others labels the row that adds up count causes without a row of their own.
+func Others(count int) string {
+	if count == 1 {
+		return "1 other"
+	}
+	return fmt.Sprintf("%d others", count)
+}
