@@ -101,6 +101,15 @@ func (s *State) HiddenIn(users Observers) bool {
 	return s.SeenBy(Monitoring).Hidden() && (users == 0 || s.Unaware()&users != 0)
 }
 
+// HiddenIn is like [State.HiddenIn], for the given state of p. The crash of a failure domain is hidden only from the
+// pools whose health checks have yet to notice it, even if nothing else uses the domain.
+func (p *Part) HiddenIn(state *State, users Observers) bool {
+	if !state.HiddenIn(users) {
+		return false
+	}
+	return p.Kind != Domain || !inRange(len(p.Modes), state.Mode) || !p.Modes[state.Mode].HidesCrash()
+}
+
 // ObserversBelow returns, for each part with Watches that node depends on, the observers through which it does.
 func (s *System) ObserversBelow(node int) (observers map[int]Observers) {
 	for _, part := range s.partsBelow([]int{node}) {
