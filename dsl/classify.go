@@ -75,12 +75,13 @@ func (b *builder) symbolNamedBy(ref *syntax.Ref) *symbol {
 }
 
 // isSingleComponent reports whether ref, which may be nil, names a component that is not an array or a member of one.
+// A path such as `zone.vm` is an array.
 func (b *builder) isSingleComponent(ref *syntax.Ref) bool {
 	if ref == nil {
 		return false
 	}
 	sym := b.here.lookupExact(ref.Path)
-	return sym != nil && sym.kind == componentKind && !sym.isArray && !endsWithIndex(ref)
+	return sym != nil && sym.kind == componentKind && !sym.isArray && !endsWithIndex(ref) && !b.passesThroughArray(ref)
 }
 
 // markEnclosingDomains marks the failure domains that the declaration of owner names. For example,

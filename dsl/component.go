@@ -43,9 +43,7 @@ func (b *builder) makeParts() {
 		b.placeParts(sym)
 	}
 	for sym := range b.allSymbols() {
-		if sym.place != nil {
-			b.checkPlace(sym.parts, sym.name.Span, sym.space)
-		}
+		b.addHomeDomains(sym.parts, sym.name.Span, sym.space)
 	}
 }
 

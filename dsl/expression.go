@@ -6,7 +6,6 @@ import (
 	"slices"
 	"strings"
 
-	"nines/dsl/internal/diag"
 	"nines/dsl/internal/inspect"
 	"nines/dsl/syntax"
 	"nines/model"
@@ -116,7 +115,7 @@ func (b *builder) buildChild(x syntax.Expr) int {
 	}
 	// Without `k of`, replicas can be a child only if there is just one.
 	if m, ok := x.(*syntax.Members); ok && b.isBareReplicas(m) {
-		if parts := b.arrayParts(m, noGroup); len(parts) == 1 {
+		if parts := b.replicasOf(m); len(parts) == 1 {
 			return b.leaf(parts[0], m)
 		}
 		b.FailWithoutMessage()
@@ -125,63 +124,16 @@ func (b *builder) buildChild(x syntax.Expr) int {
 	return b.addNode(b.buildExpression(x), x)
 }
 
-// isBareReplicas reports whether m creates replicas and does not say how many must be up, as in `pod x 3`.
-func (b *builder) isBareReplicas(m *syntax.Members) bool {
-	return b.createsReplicas[m] && !inspect.HasCount(m)
-}
-
-// buildItems returns the nodes for a list of expressions. An array or `P x n` contributes one node for each member.
-func (b *builder) buildItems(list []syntax.Expr) []int {
-	var nodes []int
-	for _, x := range list {
-		m, isMembers := x.(*syntax.Members)
-		if isMembers && b.isBareReplicas(m) {
-			nodes = append(nodes, b.leavesOf(b.arrayParts(m, noGroup), m)...)
-			continue
-		}
-		if isMembers {
-			x = unparen(x)
-		}
-		ref, named := x.(*syntax.Ref)
-		if !named {
-			nodes = append(nodes, b.buildChild(x))
-			b.countListItems(1, x) // counts toward the limit on the size of the model
-			continue
-		}
-		nodes = append(nodes, b.nodesOf(b.resolve(ref), ref)...)
-	}
-	return nodes
-}
-
-// nodesOf returns the nodes of r, the result of resolving ref. For parts, these are their leaves. A nil r gives nil.
-func (b *builder) nodesOf(r *referent, ref *syntax.Ref) []int {
-	switch {
-	case r == nil:
-		return nil
-	case r.namesParts():
-		return b.leavesOf(b.listParts(r, ref), ref)
-	}
-	b.checkNotCache(r, ref)
-	if !b.countListItems(len(r.nodes), ref) { // the model has become too large
-		return nil
-	}
-	return r.nodes
-}
-
 // buildExpression returns the node for an expression other than a plain name. It adds the children to the system, but
 // not the node itself.
 func (b *builder) buildExpression(x syntax.Expr) model.Node {
 	switch x := x.(type) {
 	case *syntax.Series:
-		n := model.NewNode(model.Series, b.buildItems(x.Items)...)
+		n := model.NewNode(model.Series, b.buildEntries(x.Items, anyMembers)...)
 		b.latency.Sequences[b.Pos(x.Span)] = len(n.Children) == len(x.Items)
 		return n
 	case *syntax.Parallel:
-		b.warnRepeatedAlternatives(x)
-		n := model.NewNode(model.AtLeast, b.buildItems(x.Items)...)
-		n.K = 1 // one child must be up
-		b.recordUnlimitedGroup(x.Span, x.Items)
-		return n
+		return b.buildKOfN(&syntax.Members{Span: x.Span, Word: "any", List: x.Items})
 	case *syntax.Members:
 		return b.buildKOfN(x)
 	case *syntax.Else:
@@ -209,16 +161,15 @@ func (b *builder) buildExpression(x syntax.Expr) model.Node {
 // all its replicas.
 func (b *builder) buildKOfN(x *syntax.Members) model.Node {
 	errorsBefore := b.ErrorCount()
-	n := model.NewNode(model.AtLeast, slices.Clone(b.memberNodes(x))...)
+	b.markAlternatives(x)
+	n := model.NewNode(model.AtLeast, b.buildMembers(x, anyMembers)...)
 	size := len(n.Children)
 	switch {
 	case x.Word == "all":
 		n.Kind = model.Series
 		allIsImplied := x.Form == syntax.Every // a plain `pod x 3`; the user may not have meant `all of`
 		if allIsImplied && b.ErrorCount() == errorsBefore && size > 1 {
-			b.Report("N307", x.Span,
-				"No redundancy: `%s x %d` requires %s replicas to be up.", inspect.RefText(x.Part), size, diag.AllOf(size)).
-				Help("If fewer are enough, say how many, such as `%d of %s x %d`.", size-1, inspect.RefText(x.Part), size)
+			b.noteAllRequired(x, size)
 		}
 	case x.Word == "any":
 		n.K = 1

@@ -11,121 +11,6 @@ import (
 // This file builds groups of redundant members, such as pools, quorums and stores. The parser gives the members of each
 // group as a [syntax.Members], such as `2 of pod x 3 in zone`.
 
-// noGroup tells arrayParts that the members are written in an expression, and not in the declaration of a group.
-const noGroup kind = ""
-
-// arrayParts returns the parts of m, or nil after an error. m must be replicas, such as `pod x 3`, or the name of an
-// array. group is the kind of the group that has these members, or noGroup. In a group, they must be components.
-func (b *builder) arrayParts(m *syntax.Members, group kind) []int {
-	if b.createsReplicas[m] { // m creates its own replicas
-		copies, made := b.replicaParts[replicaKey{members: m, in: b.here}]
-		if !made { // the reason has been reported
-			b.FailWithoutMessage()
-			return nil
-		}
-		return b.listParts(&referent{partRanges: []partRange{copies}}, m)
-	}
-	r := b.resolve(m.Part)
-	if r == nil {
-		return nil
-	}
-	if group != noGroup && !b.checkComponent(r, m.Part, group) {
-		return nil
-	}
-	if r.isMultiple { // an array or a set of replicas
-		return b.listParts(r, m.Part)
-	}
-	b.reportNotArray(r, m)
-	return nil
-}
-
-// reportNotArray reports that m, which resolved to r, names a single thing where several members are needed.
-func (b *builder) reportNotArray(r *referent, m *syntax.Members) {
-	name := inspect.RefText(m.Part)
-	d := b.Report("E024", m.Part.Span,
-		"`%s` is a single %s, but a group of several members is needed here.", name, r.symbol.kind).
-		Related(b.declaredAt(r.symbol))
-	switch {
-	case m.Part.Path[0].Index != nil:
-		d.Help("To use the whole array, leave out the index: `%s`.", r.symbol.name.Text)
-	case r.symbol.kind == componentKind:
-		d.Help("Give the number of replicas, such as `%s x 3`.", name)
-	default:
-		d.Help("List the members in parentheses, such as `(%s, OTHER)`.", name)
-	}
-}
-
-// memberNodes returns the nodes of the members after `k of`, `any of` or `all of`. It warns if a list repeats a name.
-// If db is a declared group, `2 of db` refers to the members of db. Any other name of a single thing is an error, and
-// the result is then nil.
-func (b *builder) memberNodes(m *syntax.Members) []int {
-	switch {
-	case m.List != nil && m.Word == "any":
-		b.warnRepeatedAlternatives(m)
-		return b.buildItems(m.List)
-	case m.List != nil:
-		b.warnRepeated(m.List)
-		return b.buildItems(m.List)
-	case b.createsReplicas[m]:
-		return b.leavesOf(b.arrayParts(m, noGroup), m)
-	}
-	r := b.resolve(m.Part)
-	if r != nil && !r.isMultiple {
-		// The name is a declared group. Its members are looked up in the namespace that declares it.
-		if group := groupMembers(r.symbol.decl); group != nil && len(m.Part.Path) == 1 {
-			defer b.enterNamespace(r.symbol.space)()
-			return b.leavesOf(b.memberParts(group, r.symbol.kind), m)
-		}
-		b.reportNotArray(r, m)
-		return nil
-	}
-	return b.nodesOf(r, m.Part)
-}
-
-// checkComponent reports whether ref, which resolved to r, names components. If not, it reports an error that says
-// that the given kind of group needs components.
-func (b *builder) checkComponent(r *referent, ref *syntax.Ref, group kind) bool {
-	if r.namesParts() && r.symbol.kind != domainKind {
-		return true
-	}
-	d := b.Report("E026", ref.Span,
-		"`%s` is a %s, but %s must be components.", inspect.RefText(ref), r.symbol.kind, group.memberPhrase()).
-		Related(b.declaredAt(r.symbol))
-	if r.symbol.kind == domainKind {
-		d.Help("Place components in the domain instead, such as `pod x 3 in %s`.", r.symbol.name.Text)
-	} else {
-		d.Help("To require some of several services, write `2 of (%s, ...)` in a service or system. "+
-			"For a failover between services, use a `standby`.", inspect.RefText(ref))
-	}
-	return false
-}
-
-// memberParts returns the parts that are the members of a group of the given kind: replicas, an array, or a list of
-// components. It reports members that are not components.
-func (b *builder) memberParts(m *syntax.Members, group kind) []int {
-	if m.List == nil {
-		return b.arrayParts(m, group)
-	}
-	b.warnRepeated(m.List)
-	var parts []int
-	for _, x := range m.List {
-		if replicas, ok := x.(*syntax.Members); ok && b.createsReplicas[replicas] {
-			parts = append(parts, b.arrayParts(replicas, group)...)
-			continue
-		}
-		ref, named := unparen(x).(*syntax.Ref)
-		if !named {
-			b.Report("E026", x.Extent(), "This is an expression, but %s must be components.", group.memberPhrase()).
-				Help("Move the expression to a service or system, such as `system NAME = 2 of (a, b, series(c, d))`.")
-			continue
-		}
-		if r := b.resolve(ref); r != nil && b.checkComponent(r, ref, group) {
-			parts = append(parts, b.listParts(r, ref)...)
-		}
-	}
-	return parts
-}
-
 // requiredMembers evaluates the k in `k of` for a group of n members. The words `quorum` and `majority` mean a majority
 // of n. It reports an error and returns 0 unless 1 <= k <= n.
 func (b *builder) requiredMembers(m *syntax.Members, n int) int {
@@ -194,9 +79,7 @@ func majority(n int) int { return n/2 + 1 }
 // one member, and a quorum or vote needs a majority.
 func (b *builder) buildGroup(sym *symbol, kind model.NodeKind, m *syntax.Members) model.Node {
 	errorsBefore := b.ErrorCount()
-	members := b.memberParts(m, sym.kind)
-	sym.members = append(sym.members, members...) // a service may have several pools
-	n := model.NewNode(kind, b.leavesOf(members, m)...)
+	n := model.NewNode(kind, b.buildComponents(sym, m)...)
 	b.recordUnlimitedGroup(m.Span, memberExpressions(m))
 	if b.ErrorCount() > errorsBefore || kind == model.BFT || kind == model.Standby {
 		return n
@@ -314,8 +197,7 @@ func (b *builder) attachToNetwork(leaves []int, netSymbol *symbol, name *syntax.
 // a read can miss a write, or if an operation uses too few fragments to rebuild the data.
 func (b *builder) buildStore(sym *symbol, s *syntax.Store) model.Node {
 	errorsBefore := b.ErrorCount()
-	sym.members = b.memberParts(s.Members, storeKind)
-	children := b.leavesOf(sym.members, s.Members)
+	children := b.buildComponents(sym, s.Members)
 	size := len(sym.members)
 	fragments := 0 // the number needed to rebuild the data; 0 for a replicated store
 	switch {

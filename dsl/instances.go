@@ -54,7 +54,7 @@ func (b *builder) runListOf(x syntax.Expr) runList {
 		ref, _ := x.(*syntax.Ref)
 		if m, ok := x.(*syntax.Members); ok {
 			if b.createsReplicas[m] {
-				addComponents(b.arrayParts(m, noGroup))
+				addComponents(b.replicasOf(m))
 				return
 			}
 			ref = m.Part

@@ -138,7 +138,7 @@ func (b *builder) instanceSets(sym *symbol) []namedParts {
 		switch {
 		case ref == nil:
 		case isMembers && b.createsReplicas[m]:
-			sets = append(sets, namedParts{name: sym.fullName + "." + inspect.LastName(ref), parts: b.arrayParts(m, noGroup)})
+			sets = append(sets, namedParts{name: sym.fullName + "." + inspect.LastName(ref), parts: b.replicasOf(m)})
 		case isRun || strings.HasPrefix(ref.Path[0].Text, sym.name.Text+"."): // the copier names its domains so
 			sets = append(sets, namedParts{name: inspect.RefText(ref), parts: b.partsOf(ref)})
 		}
@@ -170,8 +170,9 @@ func withoutRepeats(parts []int) []int {
 
 // A crewTask is a set of components that a crew repairs, and the text that says so.
 type crewTask struct {
-	parts []int
-	at    syntax.Node
+	parts  []int
+	remote []int // dependencies in other domains, which the crew repairs unless they have a crew there
+	at     syntax.Node
 }
 
 // An unnamedCrew is the crew of a clause such as `crew 2`.
@@ -187,14 +188,14 @@ func (b *builder) readCrewClauses() (tasks map[*symbol][]crewTask, unnamed []unn
 	for sym := range b.allSymbols() {
 		for _, c := range clausesOf[*syntax.RepairedBy](sym) {
 			errorsBefore := b.ErrorCount()
-			task := crewTask{parts: b.repairedParts(sym, c), at: sym.name}
+			task := b.crewTaskOf(sym, c)
 			var crew *symbol
 			if c.Crew != nil {
 				crew = b.here.lookup(c.Crew.Text)
 			}
 			switch {
 			case b.ErrorCount() > errorsBefore:
-			case task.parts == nil:
+			case task.parts == nil && task.remote == nil:
 				b.Report("E056", c.Span,
 					"The crew has nothing to repair: `%s` does not run or directly need any component.", sym.name.Text).
 					Help("Move `crew` into the components that it repairs.")
@@ -215,16 +216,16 @@ func (b *builder) readCrewClauses() (tasks map[*symbol][]crewTask, unnamed []unn
 	return tasks, unnamed
 }
 
-// repairedParts returns the parts that the clause c of sym assigns to a crew. For a service, these are its instances
+// crewTaskOf returns the parts that the clause c of sym assigns to a crew. For a service, these are its instances
 // and the components that it needs directly. A crew that each copy of a service has for itself leaves out the
 // components that the copies share.
-func (b *builder) repairedParts(sym *symbol, c *syntax.RepairedBy) []int {
+func (b *builder) crewTaskOf(sym *symbol, c *syntax.RepairedBy) crewTask {
 	if sym.kind != serviceKind {
-		return b.partsOf(sym.name.Ref())
+		return crewTask{parts: b.partsOf(sym.name.Ref()), at: sym.name}
 	}
-	var parts []int
+	task := crewTask{at: sym.name}
 	for _, set := range b.instanceSets(sym) {
-		parts = append(parts, set.parts...)
+		task.parts = append(task.parts, set.parts...)
 	}
 	for _, needs := range syntax.OfType[*syntax.Needs](sym.clauses()) {
 		syntax.Structures(needs, func(x syntax.Expr) {
@@ -233,15 +234,21 @@ func (b *builder) repairedParts(sym *symbol, c *syntax.RepairedBy) []int {
 				ref = m.Part
 			}
 			needed := b.symbolNamedBy(ref)
-			if needed == nil || len(ref.Path) > 1 || (c.Crew == nil && isSharedByCopies(needed, sym)) {
+			if needed == nil || needed.space.file() != sym.space.file() {
 				return
 			}
-			if d, ok := needed.decl.(*syntax.Component); ok && d.Kind == "component" {
-				parts = append(parts, b.partsOf(ref)...)
+			d, ok := needed.decl.(*syntax.Component)
+			switch {
+			case !ok || d.Kind != "component":
+			case c.Crew == nil && isSharedByCopies(b.here.lookup(ref.Path[0].Text), sym):
+			case len(ref.Path) > 1:
+				task.remote = append(task.remote, b.partsOf(ref)...)
+			default:
+				task.parts = append(task.parts, b.partsOf(ref)...)
 			}
 		})
 	}
-	return parts
+	return task
 }
 
 // isSharedByCopies reports whether needed is declared outside an array of domains in which user is declared.

@@ -43,15 +43,9 @@ func (r *referent) count() int {
 //
 // If the path passes through an array of domains without an index, the result covers all these domains in order.
 func (b *builder) resolve(ref *syntax.Ref) *referent {
-	head := b.find(ref.Path[0].Text, ref.Path[0].Span, componentKind) // componentKind only selects the help text
-	if head == nil {
+	w := b.walkPath(ref)
+	if w == nil {
 		return nil
-	}
-	w := pathWalk{rest: ref.Path, found: []*symbol{head}}
-	for w.canDescend() {
-		if !b.descend(&w) {
-			return nil
-		}
 	}
 	last := w.rest[len(w.rest)-1]
 	if w.isMultiple && last.Index != nil { // as in `region.zone[2]`, where region is an array too
@@ -61,6 +55,16 @@ func (b *builder) resolve(ref *syntax.Ref) *referent {
 		}
 		b.reportAmbiguousIndex(last, beforeLast)
 		return nil
+	}
+	if template := w.found[0]; template.isTemplate() && len(w.rest) < len(ref.Path) && !b.HasErrors() {
+		// `zone[2].vm x 3` leaves the other zones without a vm.
+		w.found = slices.DeleteFunc(w.found, func(sym *symbol) bool { return sym.replicas == nil })
+		if len(w.found) == 0 {
+			b.Report("E021", ref.Span, "`%s` is only a template, and nothing creates replicas of it.", inspect.RefText(ref)).
+				Related(b.declaredAt(template)).
+				Help("Use the same path as the service or group that creates the replicas.")
+			return nil
+		}
 	}
 	r := &referent{symbol: w.found[0], all: w.found, isMultiple: w.isMultiple}
 	for _, sym := range w.found {
@@ -82,6 +86,21 @@ type pathWalk struct {
 	found      []*symbol        // the symbols that rest[0] names: the shop of each region
 	isMultiple bool             // the path has passed through an array without an index
 	example    string           // for messages, the path so far with an index on each array: "region[1]."
+}
+
+// walkPath follows ref through all its domains and used files. It returns nil after an error.
+func (b *builder) walkPath(ref *syntax.Ref) *pathWalk {
+	head := b.find(ref.Path[0].Text, ref.Path[0].Span, componentKind) // componentKind only selects the help text
+	if head == nil {
+		return nil
+	}
+	w := &pathWalk{rest: ref.Path, found: []*symbol{head}}
+	for w.canDescend() {
+		if !b.descend(w) {
+			return nil
+		}
+	}
+	return w
 }
 
 // canDescend reports whether w is at a domain with contents or at a used file, and the path continues after it.

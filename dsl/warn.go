@@ -137,8 +137,7 @@ func (b *builder) neverFails(node int) bool {
 	if n.Kind != model.Leaf {
 		return false
 	}
-	// Place is the enclosing failure domain, so this walks outward from the component.
-	for part := n.Part; part != model.None; part = b.sys.Parts[part].Place {
+	for _, part := range b.sys.WithEnclosing(n.Part) {
 		p := &b.sys.Parts[part]
 		hasErrors := b.graph.ErrorRates[p.Template].P > 0
 		hasPlainDowntime := lower.LacksRepairTime(p) // no failure modes, but an availability below 100%

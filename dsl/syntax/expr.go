@@ -399,7 +399,7 @@ func (r *reader) combinator() (Expr, error) {
 		x, err := parenList(r, r.expr)
 		return &Series{Span: r.span(t.Pos), Items: x}, err
 	case "parallel":
-		x, err := parenList(r, r.expr)
+		x, err := r.countedList()
 		return &Parallel{Span: r.span(t.Pos), Items: x}, err
 	case "not":
 		x, err := bracketed(r, ")", r.expr)
@@ -571,7 +571,7 @@ func (r *reader) memberItems(m *Members, first lexer.Token, context membersConte
 			m.Part, err = r.ref()
 		}
 	case r.is("(") && context == inExpression:
-		m.List, err = parenList(r, r.expr)
+		m.List, err = r.countedList()
 	case r.is("("):
 		m.List, err = parenList(r, r.member)
 	case context == inExpression:

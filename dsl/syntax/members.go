@@ -91,6 +91,20 @@ func (r *reader) member() (Expr, error) {
 	return m, err
 }
 
+// countedList reads the expressions in parentheses after "parallel" or "k of". A lone "pod x 3" supplies three members,
+// as it does in a group. Beside other entries, it is one member that needs all its replicas.
+func (r *reader) countedList() ([]Expr, error) {
+	list, err := parenList(r, r.expr)
+	if err != nil || len(list) != 1 {
+		return list, err
+	}
+	if m, ok := list[0].(*Members); ok && m.Form == Every {
+		m.Word = ""
+		m.Form = Boxed
+	}
+	return list, nil
+}
+
 // moreMembers reports whether the next word is another member, in a list that has one member per line and no commas.
 // The word must start its line, must not be a keyword, and must not be followed by a number. If it looks like a
 // misspelled keyword, it counts as a member only if a comma follows it.

@@ -427,6 +427,9 @@ func (e *expansion) replace(m *syntax.Members) *syntax.Members {
 	// The replacement keeps any `k of`, `any of` or `all of` (K and Word). The size and place move to the domain.
 	ref := &syntax.Ref{Span: at, Path: []syntax.Segment{domainSegment, {Span: at, Text: original.name}}}
 	replacement := &syntax.Members{Span: m.Span, Word: m.Word, K: m.K, Part: ref}
+	if m.Form == syntax.Every { // its `all of` is only implied
+		replacement.Form = m.Form
+	}
 	if sharesArray && isRepeat { // the first `T in D` has created the array
 		return replacement
 	}
