@@ -33,7 +33,7 @@ var examples = map[string]string{
 	"hangs":          "`hangs every 30d for 2m`",
 	"availability":   "`availability 99.9% repair 1h`",
 	"unavailability": "`unavailability 0.1% repair 1h`",
-	"never":          "`never fails`",
+	"never":          "`never fails`, or `fails every 5y no repair`",
 	"capacity":       "`capacity 200 rps`",
 	"costs":          "`costs 200/mo`",
 	"answers":        "`answers in 80ms`",

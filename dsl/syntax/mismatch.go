@@ -160,7 +160,15 @@ func (p *parser) reportError(err error, keyword string, n Node) int {
 	}
 
 	// Take the first help that applies: a common mistake, a misspelling, the fallback, or an example.
-	e.Help, e.Edit = s.advice()
+	signature, takesValues := p.signatureHelp(m.token)
+	if takesValues {
+		e.Help, e.Edit = s.notationAdvice()
+		if s.token.Type == punctToken {
+			e.Help = cmp.Or(e.Help, s.punctuationHint())
+		}
+	} else {
+		e.Help, e.Edit = s.advice()
+	}
 	if e.Help == "" && s.token.Type == nameToken {
 		candidates := slices.Concat(m.words, m.want.tokens, optionKeywords(n))
 		if word := s.token.Value; fallback != "" && fallback == homeHelp(word) {
@@ -168,6 +176,13 @@ func (p *parser) reportError(err error, keyword string, n Node) int {
 			candidates = slices.DeleteFunc(candidates, func(other string) bool { return other != word+"s" && other+"s" != word })
 		}
 		e.suggestSpelling(s.token, candidates)
+	}
+	mayBeArgument := (s.continuesLine() || m.message != "") && !p.atStatement() && !matchesPattern(m.token, "} end")
+	if mayBeArgument && m.help == "" {
+		if signature != "" && isAnyOf(s.token, "=", ":") { // no parenthesis is missing in "weibull(shape = 2, ...)"
+			fallback = ""
+		}
+		fallback = joinSentences(fallback, signature)
 	}
 	e.Help = cmp.Or(e.Help, fallback, exampleHelp(keyword, m.want))
 	p.recordError(*e)
@@ -269,18 +284,7 @@ func isOption(word string) bool {
 // unclosedBracket reports whether the likely cause of m is a bracket that was never closed. If so, it also returns the
 // innermost open bracket.
 func (p *parser) unclosedBracket(m *mismatch) (lexer.Token, bool) {
-	var open []lexer.Token
-	for _, t := range p.tokensSince(p.start) {
-		if t.Pos.Offset >= m.token.Pos.Offset {
-			break
-		}
-		switch t.Value {
-		case "(", "[", "{":
-			open = append(open, t)
-		case ")", "]", "}":
-			open = open[:max(0, len(open)-1)]
-		}
-	}
+	open := p.openBrackets(m.token)
 	if len(open) == 0 {
 		return lexer.Token{}, false
 	}
@@ -291,6 +295,22 @@ func (p *parser) unclosedBracket(m *mismatch) (lexer.Token, bool) {
 	atOtherCloserOrEnd := matchesPattern(m.token, ") ] } end")
 	wantedCloser := m.want.is(")") || m.want.is("]")
 	return bracket, atOtherCloserOrEnd || p.atStatement() || wantedCloser
+}
+
+// openBrackets returns the brackets of the current statement that are open at the token at, outermost first.
+func (p *parser) openBrackets(at lexer.Token) (open []lexer.Token) {
+	for _, t := range p.tokensSince(p.start) {
+		if t.Pos.Offset >= at.Pos.Offset {
+			break
+		}
+		switch t.Value {
+		case "(", "[", "{":
+			open = append(open, t)
+		case ")", "]", "}":
+			open = open[:max(0, len(open)-1)]
+		}
+	}
+	return open
 }
 
 // closers maps each opening bracket to its closing bracket.

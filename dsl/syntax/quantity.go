@@ -7,8 +7,6 @@ import (
 	"strings"
 
 	"github.com/alecthomas/participle/v2/lexer"
-
-	"nines/model/dist"
 )
 
 // Quantity is a value with or without a unit: one of *Number, *Name, *Per,
@@ -474,6 +472,9 @@ func (r *reader) count() (Count, error) {
 		if err == nil {
 			x, err = r.name()
 		}
+	case t.Type == numberToken && strings.HasSuffix(t.Value, "%") && isAnyOf(r.previous(), "=", "needs") &&
+		r.peekAt(1).Value != "of":
+		err = &mismatch{token: t, want: want, help: "To split the requests by shares, write " + signatures["mix"] + "."}
 	default:
 		err = r.mismatch(want)
 	}
@@ -510,11 +511,11 @@ func (r *reader) arg(distribution string) (*Arg, error) {
 		r.inDuration = isAnyOf(t, "mean", "median", "scale", "p99", "sd", "after")
 		a.Value, err = r.quantity()
 		r.inDuration = false
-	case t.Type == nameToken && next.Type == numberToken && !isDistribution(t.Value): // such as "alpha 50h"
+	case t.Type == nameToken && !isDistribution(t.Value) && !isParameterName(t.Value) &&
+		(next.Type == numberToken || next.Value == "="): // such as "alpha 50h"
 		unknown := &mismatch{
 			token:   t,
 			message: fmt.Sprintf("%s has no argument %s.", quote(distribution), quote(t.Value)),
-			help:    fmt.Sprintf("Write it as %s, where D is a duration.", dist.Lookup(distribution).Usage()),
 		}
 		if !strings.ContainsAny(t.Value, "0123456789") { // "p95" is no misspelling of "p99"
 			unknown.words = parameterNames
