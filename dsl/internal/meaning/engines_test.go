@@ -10,6 +10,8 @@ import (
 	"nines/dsl"
 	"nines/model"
 	"nines/model/analytic"
+	"nines/model/bdd"
+	"nines/model/markov"
 	"nines/model/modeltest"
 	"nines/montecarlo"
 )
@@ -52,12 +54,14 @@ func unavailabilities(t *testing.T, sys *model.System, seed uint64) (solved, sim
 	t.Helper()
 	site := []string{"site"}
 	results, _, err := analytic.Evaluate(t.Context(), sys, analytic.Options{Targets: site, LongRun: true})
-	if errors.Is(err, model.ErrUnsettled) {
-		t.Fatal(err)
+	for _, refusal := range []error{bdd.ErrNodes, markov.ErrSize, markov.ErrWork, analytic.ErrDeploys} {
+		if errors.Is(err, refusal) {
+			t.Logf("the solver declines: %v", err)
+			return solved, simulated
+		}
 	}
 	if err != nil {
-		t.Logf("the solver declines: %v", err)
-		return solved, simulated
+		t.Fatal(err)
 	}
 	solved, _ = results[0].Find(model.Unavailability)
 	report, err := montecarlo.Simulate(t.Context(), sys, montecarlo.Options{

@@ -40,8 +40,12 @@ func testGrid(t *testing.T, first, end uint64) {
 				}
 			}
 			t.Logf("%+v", sum)
-			if 3*sum.markedSites > 2*sum.models || 3*sum.marked > 2*sum.results {
-				t.Errorf("more than two thirds of the results are marked as approximate: %+v", sum)
+			limit := 0.1 // The large grid has up to 9.1%, and 39.2% with several active members.
+			if r.name == "several active" {
+				limit = 0.4
+			}
+			if float64(sum.markedSites) > limit*float64(sum.models) || float64(sum.marked) > limit*float64(sum.results) {
+				t.Errorf("more than %g%% of the results are marked as approximate: %+v", 100*limit, sum)
 			}
 		})
 	}
