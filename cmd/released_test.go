@@ -58,6 +58,7 @@ var renderedDiffs = map[string]string{
 	"2.3": "Only other measures change (see --all): shop",
 	"2.4": "Only other measures change (see --all): shop",
 	"2.5": "Only other measures change (see --all): shop",
+	"2.6": "Only other measures change (see --all): shop",
 }
 
 // TestReleased opens the files that earlier versions wrote. Each folder is named after the version of the JSON format
@@ -119,7 +120,7 @@ func (test savedFileTest) run(t *testing.T) {
 // TestReleasedFlags checks that every command still has the flags that it had in the last release.
 func TestReleasedFlags(t *testing.T) {
 	helps := map[string]string{}
-	for line := range strings.Lines(read(t, "../testdata/released/2.5/flags.txt")) {
+	for line := range strings.Lines(read(t, "../testdata/released/2.6/flags.txt")) {
 		command, flag, _ := strings.Cut(strings.TrimSpace(line), " ")
 		if helps[command] == "" {
 			_, helps[command], _ = run(command, "--help")
