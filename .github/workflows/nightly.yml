@@ -22,3 +22,18 @@ jobs:
       - run: .ci/run ${{ matrix.step }}
         env:
           LONG: all
+  # The README's first command, on the other systems for which releases are built.
+  example:
+    runs-on: ${{ matrix.os }}
+    timeout-minutes: 20
+    strategy:
+      fail-fast: false
+      matrix:
+        os: [macos-latest, windows-latest]
+    steps:
+      - uses: actions/checkout@v7
+      - uses: actions/setup-go@v7
+        with:
+          go-version-file: go.mod
+      - run: go run ./cmd/nines eval examples/webshop.nines | grep AVAILABILITY
+        shell: bash
