@@ -13,7 +13,7 @@ import (
 var installSnippets = []struct{ file, without, with string }{
 	{
 		"../README.md", `
-With Go 1.26 and nothing else, in a clone of this repository or an unpacked archive of it:
+In a clone of this repository or an unpacked archive of it:
 
 `, `
     curl -fsSL ADDRESS/releases/latest/download/install.sh | sh
