@@ -103,14 +103,33 @@ func (t *trial) testWatch(nines string) error {
 		func() error { return t.testEditing("watch") },
 		func() error { return os.WriteFile(file, []byte(model), 0o666) }, // must not discard the unsaved edits
 		func() error { return t.expect("changed", "The file changed on disk") },
+		func() error { return t.expectAsksToLeave(true) },
+		// Until the user has chosen a version, neither the button nor Ctrl-S may save.
+		func() error { return t.clickOn("#save") },
+		func() error { return t.typeText("\ue009s\ue000") },
+		func() error { return t.expect("file", "Not saved: first choose") },
+		func() error { return wait("the file", model, readFile) },
 		func() error { return t.clickOn("#mine") }, // "Keep my edits"
 		func() error { return t.expectDowntime("shop", "1.58 min") },
 		// Saving must write the edits, which include a requirement, to the file.
 		func() error { return t.clickOn("#save") },
 		func() error { return wait("the file", "require shop.availability", readFile) },
+		func() error { return t.expectAsksToLeave(false) },
 		func() error { return t.testPlan("watch") },
 		func() error { return t.testOrder("watch") },
-		t.testWatchLayout)
+		t.testWatchLayout,
+		// Without unsaved edits, the next test can leave the page.
+		func() error { return t.run("put(onDisk)", nil) },
+		func() error { return t.expectAsksToLeave(false) })
+}
+
+// expectAsksToLeave waits until the page does or does not object to a reload. It sends the event itself, because
+// WebDriver answers the browser's question unseen.
+func (t *trial) expectAsksToLeave(want bool) error {
+	return wait("the objection to a reload", fmt.Sprint(want), func() (asks string, err error) {
+		err = t.run(`return String(!dispatchEvent(new Event("beforeunload", { cancelable: true })))`, &asks)
+		return asks, err
+	})
 }
 
 // testStandalone opens index.html in dir, and runs testEditing and testPlan on it. It also checks that reopening the
