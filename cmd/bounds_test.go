@@ -42,21 +42,3 @@ func TestOverdue(t *testing.T) {
 		t.Errorf("%v, written %v", err, written)
 	}
 }
-
-// TestInterrupted checks a model with a context that is already canceled. checkAll must return no error, and the
-// outcome must have the exit code exitInterrupted.
-func TestInterrupted(t *testing.T) {
-	p := newProgram(strings.NewReader(""), io.Discard, io.Discard)
-	ctx, cancel := context.WithCancel(t.Context())
-	cancel()
-	p.ctx = ctx
-	var f checkFlags
-	c, err := p.checkAll([]string{"../examples/client-server.nines"}, &f)
-	if err != nil {
-		t.Fatal(err)
-	}
-	var failed *exitError
-	if err := f.outcome(c); !errors.As(err, &failed) || failed.code != exitInterrupted {
-		t.Errorf("got %v, want exit %d", err, exitInterrupted)
-	}
-}

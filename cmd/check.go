@@ -87,12 +87,16 @@ Exit codes:
 // in the files. It writes the verdicts to every output, and returns the error that sets the exit code (see f.outcome).
 // An argument that matches no model file is an error.
 func (p *program) check(args []string, f *checkFlags) error {
-	files, err := findModelFiles(args)
+	p.stop.exitZero = f.exitZero
+	outputs, err := f.outputs()
 	if err != nil {
 		return err
 	}
-	sloNames, err := p.readSLOs(&f.slo)
+	files, err := p.findModelFiles(args)
 	if err != nil {
+		return err
+	}
+	if err := p.readSLOs(&f.slo); err != nil {
 		return err
 	}
 	if f.fix {
@@ -101,10 +105,6 @@ func (p *program) check(args []string, f *checkFlags) error {
 				return err
 			}
 		}
-	}
-	outputs, err := f.outputs(append(sloNames, files...))
-	if err != nil {
-		return err
 	}
 	f.oneFix = !includesJSON(outputs)
 	f.usedFiles = sync.OnceValues(func() (map[string]bool, error) { return p.usedFiles(files) })
@@ -120,10 +120,10 @@ func (p *program) check(args []string, f *checkFlags) error {
 
 // findModelFiles expands files, folders and glob patterns to a list of model files. It returns an error if one of the
 // arguments matches no file.
-func findModelFiles(args []string) ([]string, error) {
+func (p *program) findModelFiles(args []string) ([]string, error) {
 	var files []string
 	for _, arg := range args {
-		found, err := load.Find([]string{arg}, load.Extension)
+		found, err := p.find([]string{arg}, load.Extension)
 		if err != nil {
 			return nil, err
 		}
@@ -139,20 +139,13 @@ func findModelFiles(args []string) ([]string, error) {
 // outcome returns the error that sets the exit code, or nil for success. The first of these that applies decides:
 //
 //  1. A model has errors.
-//  2. The user interrupted the check.
-//  3. --slo was given, but none of its SLOs was checked.
-//  4. A requirement is missed, unless --exit-zero is set.
-//  5. A requirement is undecided or the time ran out, unless --exit-zero is set.
+//  2. --slo was given, but none of its SLOs was checked.
+//  3. A requirement is missed, unless --exit-zero is set.
+//  4. A requirement is undecided or the time ran out, unless --exit-zero is set.
 func (f *checkFlags) outcome(c *report.Checks) error {
 	switch {
 	case c.Wrong(): // a model has errors
 		return &exitError{code: exitInvalid}
-	case errors.Is(f.stopped, context.Canceled):
-		// The user interrupted, and files were skipped. showSkipped has already printed a message.
-		return &exitError{code: exitInterrupted}
-	case c.Partial():
-		// The user interrupted, and a model has only partial results. No message has been printed yet.
-		return &exitError{code: exitInterrupted, err: errInterrupted}
 	case f.slo.paths != nil && !f.slo.checked && f.stopped == nil:
 		return usageError("Give --slo an SLO for the availability of a service that is checked.",
 			"None of the SLOs of --slo could be checked.")
@@ -280,13 +273,10 @@ func (p *program) fixTypos(file string) error {
 		return err
 	}
 	fixed, changes := dsl.Fix(file, text, p.dslOptions())
-	if err := p.ctx.Err(); err != nil {
-		return err
-	}
 	if len(changes) == 0 {
 		return nil
 	}
-	if err := p.write(file, fixed); err != nil {
+	if err := p.edit(file, fixed); err != nil {
 		return err
 	}
 	p.files.Texts[file] = fixed // The check that follows reads the file from this cache.

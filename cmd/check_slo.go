@@ -7,7 +7,6 @@ import (
 
 	"nines/cmd/internal/analyze/replay"
 	"nines/cmd/internal/input/compiled"
-	"nines/cmd/internal/input/load"
 	"nines/cmd/internal/input/slo"
 	"nines/cmd/internal/output/report"
 	"nines/cmd/internal/words/lists"
@@ -28,34 +27,34 @@ type sloFiles struct {
 	diagnostics []model.Diagnostic
 }
 
-// readSLOs reads the files of --slo into f, and returns their names.
-func (p *program) readSLOs(f *sloFiles) ([]string, error) {
+// readSLOs reads the files of --slo into f.
+func (p *program) readSLOs(f *sloFiles) error {
 	if f.paths == nil && f.renames != nil {
-		return nil, usageError("Add `--slo FILE`, or leave out --map.", "--map applies only to the SLOs of --slo.")
+		return usageError("Add `--slo FILE`, or leave out --map.", "--map applies only to the SLOs of --slo.")
 	}
-	names, err := load.Find(f.paths, ".yaml", ".yml")
+	names, err := p.find(f.paths, ".yaml", ".yml")
 	if err != nil {
-		return nil, err
+		return err
 	}
 	var files []slo.File
 	for _, name := range names {
 		text, err := p.files.Read(name)
 		if err != nil {
-			return nil, err
+			return err
 		}
 		files = append(files, slo.File{Name: name, Text: text})
 	}
 	var ok bool
 	f.slos, f.diagnostics, ok = slo.Read(files...)
 	if !ok {
-		return nil, p.rejectFiles(names, f.diagnostics...)
+		return p.rejectFiles(names, f.diagnostics...)
 	}
 	if f.paths != nil && f.slos == nil {
-		return nil, usageError("Give --slo the YAML files of Sloth, Pyrra or OpenSLO.",
+		return usageError("Give --slo the YAML files of Sloth, Pyrra or OpenSLO.",
 			"There are no SLOs in %s.", lists.Or(f.paths))
 	}
 	f.matched = make([]bool, len(f.slos))
-	return names, nil
+	return nil
 }
 
 // servicesOf returns the names that the service of an SLO may have in a model.

@@ -1,6 +1,8 @@
 package cmd
 
 import (
+	"slices"
+
 	"github.com/spf13/cobra"
 
 	"nines/cmd/internal/analyze"
@@ -112,7 +114,14 @@ func (p *program) eval(files []string, f *evalFlags) error {
 	if err := p.publish(r, &f.outputFlags); err != nil {
 		return err
 	}
+	p.stop.hasEstimate = e.Simulation != nil || slices.ContainsFunc(e.Results, isEstimated)
 	return p.evalOutcome(e, v)
+}
+
+// isEstimated reports whether a result has an unavailability that is not exact.
+func isEstimated(r model.Result) bool {
+	v, known := r.Find(model.Unavailability)
+	return known && v.Method != model.Exact
 }
 
 // evalOutcome returns the error that sets the exit code of eval. It reports the first of these that applies: the

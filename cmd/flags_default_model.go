@@ -42,23 +42,20 @@ func (p *program) addDefaultModel(c *cobra.Command) {
 	c.Use = strings.NewReplacer(" FILE...", " [FILE...]", " FILE", " [FILE]").Replace(c.Use)
 	c.Annotations = map[string]string{defaultModelHelp: about}
 
-	d := &defaultModel{stderr: p.stderr, omitted: omitted, ownArgs: c.Args, ownPreRun: c.PreRunE, ownRun: c.RunE}
+	d := &defaultModel{stderr: p.stderr, omitted: omitted, ownArgs: c.Args, ownRun: c.RunE}
 	c.Args = d.checkArgs
-	if c.PreRunE != nil {
-		c.PreRunE = d.preRun
-	}
 	c.RunE = d.run
 }
 
-// A defaultModel wraps the functions Args, PreRunE and RunE of one command, which cobra calls in this order. The first
-// wrapper looks for the default model, and the other two add it to the arguments.
+// A defaultModel wraps the functions Args and RunE of one command, which cobra calls in this order. The first
+// wrapper looks for the default model, and the second adds it to the arguments.
 type defaultModel struct {
 	stderr  io.Writer
 	omitted func(args []string) bool // reports whether the model is missing from args
 
 	// The command's own functions.
-	ownArgs           cobra.PositionalArgs
-	ownPreRun, ownRun func(c *cobra.Command, args []string) error
+	ownArgs cobra.PositionalArgs
+	ownRun  func(c *cobra.Command, args []string) error
 
 	found []string // the default model, or nothing if the user named a model
 }
@@ -78,12 +75,6 @@ func (d *defaultModel) checkArgs(c *cobra.Command, args []string) error {
 		return noDefaultModel(c, args, d.found)
 	}
 	return nil
-}
-
-// preRun calls the command's PreRunE with the default model added. PreRunE must see the model, because it keeps
-// --output from overwriting it.
-func (d *defaultModel) preRun(c *cobra.Command, args []string) error {
-	return d.ownPreRun(c, slices.Concat(args, d.found))
 }
 
 // run calls the command's RunE with the default model added. It first tells the user the name of that model, unless

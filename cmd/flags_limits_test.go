@@ -16,7 +16,7 @@ func TestFlagLimits(t *testing.T) {
 				return err
 			}
 		}
-		return f.check(nil)
+		return f.check()
 	}
 	size := func(width, height int) error { return new(pictureSize).Set(fmt.Sprintf("%dx%d", width, height)) }
 	for _, test := range []struct {

@@ -7,6 +7,7 @@ import (
 	"nines/cmd/internal/analyze"
 	"nines/cmd/internal/input/compiled"
 	"nines/cmd/internal/input/load"
+	"nines/cmd/internal/words/safe"
 	"nines/dsl"
 	"nines/model"
 )
@@ -79,6 +80,9 @@ func (p *program) load(files []string, f *modelFlags) (*analyze.Analyzer, error)
 	if err != nil {
 		return nil, err
 	}
+	if err := p.guardDestinations(); err != nil {
+		return nil, err
+	}
 	p.showDiagnostics(m.Diagnostics, model.Warning)
 	if m.System == nil { // The model has errors, which were just shown.
 		return nil, &exitError{code: exitInvalid}
@@ -88,6 +92,17 @@ func (p *program) load(files []string, f *modelFlags) (*analyze.Analyzer, error)
 		return nil, err
 	}
 	return &analyze.Analyzer{Model: m, Options: p.analysisOptions(f)}, nil
+}
+
+// find expands folders and glob patterns into the files with one of the extensions, and warns about the links that it
+// does not follow.
+func (p *program) find(patterns []string, extensions ...string) ([]string, error) {
+	files, unfollowed, err := p.files.Find(patterns, extensions...)
+	for _, link := range unfollowed {
+		p.warn("To include it, name it on the command line.",
+			"The link %s is skipped, because it is broken or leads out of the repository or folder.", safe.Text(link))
+	}
+	return files, err
 }
 
 // analysisOptions returns the options for analyzing a model: the services of --system, the period of --at, the

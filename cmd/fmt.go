@@ -47,7 +47,7 @@ func (f fmtFlags) printsModel() bool { return !f.write && !f.check && !f.diff }
 //
 // It continues after a file with errors, so that all errors are shown. Its error has the highest exit code of any file.
 func (p *program) formatAll(args []string, f fmtFlags) error {
-	files, err := load.Find(args, load.Extension)
+	files, err := p.find(args, load.Extension)
 	switch {
 	case err != nil:
 		return err
@@ -117,7 +117,7 @@ func (p *program) formatFile(file string, source []byte, f fmtFlags) (code int, 
 		return exitOK, usageError("Leave out --write to print the formatted model.",
 			"--write cannot update standard input.")
 	case f.write && changed:
-		return exitOK, p.write(file, formatted)
+		return exitOK, p.edit(file, formatted)
 	case f.check && changed:
 		if !f.diff {
 			fmt.Fprintln(p.stdout, file)

@@ -146,14 +146,14 @@ func (p *program) importFaultTree(format *load.Format, files []string, output st
 
 // importTopology drafts or updates a model from the services and calls in manifests, traces or the like.
 func (p *program) importTopology(format *load.Format, args []string, f *importFlags) error {
-	files, err := filesToImport(format, args)
+	files, err := p.filesToImport(format, args)
 	if err != nil {
 		return err
 	}
 	if len(files) == 0 {
 		return nothingToImport(format, args)
 	}
-	if err := checkTopologyFiles(files, f.output.file, f.update); err != nil {
+	if err := checkOneStdin(files, f.update); err != nil {
 		return err
 	}
 	t, diagnostics, err := p.readAroundUnreadable(format, files, args)
@@ -177,21 +177,8 @@ func (p *program) importTopology(format *load.Format, args []string, f *importFl
 	return p.writeImported(f, updated, changes)
 }
 
-// checkTopologyFiles checks the file names of an import. update is "" for a new model. It returns an error if
-//
-//   - output is one of the files to import, or its folder does not exist
-//   - a new model would overwrite an existing file
-//   - the model to update and a file to import are both standard input
-func checkTopologyFiles(files []string, output, update string) error {
-	if err := checkOutputFile("output", output, files); err != nil {
-		return err
-	}
-	if update == "" && output != stdio {
-		if _, err := os.Stat(output); err == nil {
-			return usageError("To update it and keep your edits, use `--update "+output+"` instead of -o.",
-				"%s already exists.", output)
-		}
-	}
+// checkOneStdin returns an error if the model to update and a file to import are both standard input.
+func checkOneStdin(files []string, update string) error {
 	if update == stdio && slices.Contains(files, stdio) {
 		return usageError("Replace one `-` with a file name.",
 			"The model and the files to import cannot both come from standard input.")
@@ -230,7 +217,7 @@ func (p *program) writeDraft(output string, text []byte) error {
 
 // filesToImport expands the folders and glob patterns among args into files of a format. If the format has a main
 // file, such as compose.yaml, a folder that contains it expands to only that file.
-func filesToImport(format *load.Format, args []string) ([]string, error) {
+func (p *program) filesToImport(format *load.Format, args []string) ([]string, error) {
 	patterns := slices.Clone(args)
 	for i, arg := range args {
 		for _, name := range format.FolderFiles {
@@ -240,7 +227,7 @@ func filesToImport(format *load.Format, args []string) ([]string, error) {
 			}
 		}
 	}
-	return load.Find(patterns, format.FolderExtensions...)
+	return p.find(patterns, format.FolderExtensions...)
 }
 
 // nothingToImport returns the error for folders that have no files of a format.

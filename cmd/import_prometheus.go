@@ -18,9 +18,6 @@ import (
 // model's downtime with the observed one.
 func (p *program) importPrometheus(address string, f *importFlags) error {
 	output := f.output.file
-	if err := checkTopologyFiles(nil, output, f.update); err != nil {
-		return err
-	}
 	var text []byte
 	var existing *compiled.Model
 	if f.update != "" {

@@ -50,11 +50,10 @@ func (p *program) importTerraform(args []string, f *importFlags) error {
 		return usageError("Name the folder of the root module, as in `nines import terraform "+folder+"`.",
 			"`nines import terraform` reads one folder or one plan, but you gave %d arguments.", len(args))
 	}
-	if err := checkTopologyFiles(args, f.output.file, f.update); err != nil {
+	if err := checkOneStdin(args, f.update); err != nil {
 		return err
 	}
-	// Do not read through p.files. Diagnostics quote the files that it has read, and Terraform files can hold secrets.
-	files := load.NewFiles(p.stdin)
+	files := p.files.Unquoted() // Terraform files can hold secrets.
 	source := args[0]
 	var config *tfconfig.Config
 	var origins []string // where the values of the variables came from
@@ -66,7 +65,8 @@ func (p *program) importTerraform(args []string, f *importFlags) error {
 			return load.Unreadable(source, err)
 		}
 		defer repository.Close() // The evaluation is lazy, so files are read until the import ends.
-		config, origins, err = readRootModule(files, moduleSource(repository, inside, source), source, &f.terraform)
+		tree := workTree{root: repository, files: files}
+		config, origins, err = readRootModule(files, moduleSource(tree, inside, source), source, &f.terraform)
 		if err != nil {
 			return err
 		}
@@ -138,13 +138,13 @@ func readPlan(files *load.Files, file string, f *terraformFlags) (*tfconfig.Conf
 
 // moduleSource returns the Source for the module at the path inside in a repository. folder is the same module as the
 // user typed it. File names in messages start with folder.
-func moduleSource(repository *os.Root, inside, folder string) tfconfig.Source {
+func moduleSource(repository workTree, inside, folder string) tfconfig.Source {
 	nameInMessages := func(file string) string {
 		// Rel cannot fail, because both paths are relative and inside has no "..".
 		relative, _ := filepath.Rel(filepath.FromSlash(inside), filepath.FromSlash(file))
 		return filepath.Join(folder, relative)
 	}
-	return tfconfig.Source{FS: workTree{root: repository}, Root: inside, Name: nameInMessages}
+	return tfconfig.Source{FS: repository, Root: inside, Name: nameInMessages}
 }
 
 // readRootModule reads the configuration in source, which the user named as folder. origins says where the values of
@@ -228,7 +228,10 @@ func nearestGitFolder(dir string) (folder string, found bool) {
 }
 
 // A workTree gives access to the files of a repository, except those of git itself, which can hold credentials.
-type workTree struct{ root *os.Root }
+type workTree struct {
+	root  *os.Root
+	files *load.Files // learns which files are inputs
+}
 
 // check returns fs.ErrPermission if name is not a valid path within the repository (see fs.ValidPath), or if it leads
 // into a folder named .git once symbolic links are followed. Otherwise it returns nil.
@@ -249,6 +252,7 @@ func (w workTree) Open(name string) (fs.File, error) {
 	if err := w.check(name); err != nil {
 		return nil, err
 	}
+	w.files.MarkInput(filepath.Join(w.root.Name(), name))
 	return w.root.FS().Open(name)
 }
 

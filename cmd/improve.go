@@ -3,7 +3,6 @@ package cmd
 import (
 	"cmp"
 	"context"
-	"errors"
 	"slices"
 	"strings"
 
@@ -14,6 +13,7 @@ import (
 	"nines/cmd/internal/output/report"
 	"nines/dsl/edit"
 	"nines/model"
+	"nines/model/encoding/textfile"
 )
 
 // improveFlags holds the flags of `nines improve`. That command searches for plans, which are lists of changes to a
@@ -103,9 +103,7 @@ exits with 3 if the model lacks an input that is needed to confirm the plan.`,
 // --plot also a chart. If every plan reaches its target, --write saves the changed model. Otherwise improve returns an
 // error with the code exitUnmet.
 func (p *program) improve(files []string, f *improveFlags) error {
-	writeErr := checkOutputFile("write", f.write, files)
-	plotErr := f.picture.checkPlot(files, f.file, f.write)
-	if err := errors.Join(writeErr, plotErr); err != nil {
+	if err := f.picture.inferFormat(); err != nil {
 		return err
 	}
 	if _, err := p.files.Read(files[0]); err != nil { // RequireEditable needs the text to recognize the format
@@ -141,7 +139,9 @@ func (p *program) improve(files []string, f *improveFlags) error {
 		if err := p.writeImproved(files[0], f.write, improved); err != nil {
 			return err
 		}
-		r.Written = f.write
+		if !p.stop.keptFile {
+			r.Written = f.write
+		}
 	}
 	if f.picture.file != "" {
 		plan, err := onlyPlan(improved.Plans, "--plot")
@@ -200,16 +200,15 @@ func onlyPlan(plans []model.Plan, flag string) (*model.Plan, error) {
 }
 
 // writeImproved applies the only plan that has changes to the model in the file source, and saves the result as
-// destination. It returns an error if several plans have changes.
-func (p *program) writeImproved(source, destination string, improved *analyze.Improved) error {
+// target. It returns an error if several plans have changes.
+func (p *program) writeImproved(source, target string, improved *analyze.Improved) error {
 	plan, err := onlyPlan(improved.Plans, "--write")
 	if err != nil {
 		return err
 	}
-	text, err := improved.ChangedModel(plan, destination)
+	text, err := improved.ChangedModel(plan, target)
 	if err != nil {
 		return err
 	}
-	p.files.LineEndings[destination] = p.files.LineEndings[source]
-	return p.write(destination, text)
+	return p.write(target, textfile.WithEnds(text, p.files.LineEndings[source]))
 }

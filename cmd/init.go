@@ -3,11 +3,9 @@ package cmd
 import (
 	_ "embed"
 	"fmt"
-	"os"
 
 	"github.com/spf13/cobra"
 
-	"nines/cmd/internal/words/failure"
 	"nines/cmd/internal/words/summary"
 )
 
@@ -44,17 +42,10 @@ func (p *program) writeStarter(file string) error {
 	if file == stdio {
 		return p.write(file, starter)
 	}
-	_, err := os.Lstat(file)
-	if err == nil {
-		return usageError("Choose another name: `nines init FILE`.", "%s already exists.", file)
-	}
-	if !os.IsNotExist(err) {
-		return usageError(noHint, "Cannot write %s: %v.", file, failure.WithoutPath(err))
-	}
-	if err := p.write(file, starter); err != nil {
+	if err := p.writeTo(destination{file: file, replaces: noFile}, starter); err != nil {
 		return err
 	}
-	_, err = fmt.Fprintf(p.stdout, initNextSteps, file, summary.ShellFile(file))
+	_, err := fmt.Fprintf(p.stdout, initNextSteps, file, summary.ShellFile(file))
 	return err
 }
 

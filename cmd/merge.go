@@ -3,6 +3,7 @@ package cmd
 import (
 	"fmt"
 	"maps"
+	"slices"
 	"strconv"
 
 	"github.com/spf13/cobra"
@@ -43,6 +44,10 @@ func (p *program) merge(files []string, out *outputFlags) error {
 	parts, err := readParts(files)
 	if err != nil {
 		return err
+	}
+
+	for _, file := range slices.AppendSeq(slices.Clone(files), maps.Keys(parts[0].Texts)) { // the parts and their model
+		p.files.MarkInput(file)
 	}
 
 	// Restore the flags and the model of the simulation. All parts have the same ones.

@@ -1,11 +1,7 @@
 package cmd
 
 import (
-	"errors"
 	"io"
-	"io/fs"
-	"os"
-	"path/filepath"
 	"slices"
 	"strings"
 
@@ -15,7 +11,6 @@ import (
 	"nines/cmd/internal/output/report"
 	"nines/cmd/internal/words/failure"
 	"nines/model"
-	"nines/model/encoding/textfile"
 )
 
 // A standardOutput is a writer that remembers its first error. That lets the command fail even if the write was made
@@ -47,42 +42,10 @@ func (f *outputFlags) bind(c *cobra.Command, formats ...string) {
 	f.bindFile(c)
 }
 
-// bindFile binds --output. The command refuses, before any work, to write over one of its arguments.
+// bindFile binds --output.
 func (f *outputFlags) bindFile(c *cobra.Command) {
 	f.file = stdio
 	c.Flags().VarP(&outputFile{file: &f.file}, "output", "o", "write the result to `FILE`")
-	c.PreRunE = func(_ *cobra.Command, args []string) error { return checkOutputFile("output", f.file, args) }
-}
-
-// checkOutputFile returns an error if an output file is one of the input files, or if it cannot be written. flag
-// is the name of the flag that gave the file.
-func checkOutputFile(flag, file string, inputs []string) error {
-	if file == "" || file == stdio {
-		return nil
-	}
-	dir := filepath.Dir(file)
-	dirInfo, err := os.Stat(dir)
-	switch {
-	case errors.Is(err, fs.ErrNotExist):
-		return usageError("Create it with `mkdir -p "+dir+"`.",
-			"Cannot write %s: the folder %s does not exist.", file, dir)
-	case err == nil && !dirInfo.IsDir():
-		return usageError(noHint, "Cannot write %s: %s is not a folder.", file, dir)
-	}
-	if err := checkWritable(file); err != nil {
-		return usageError("Choose another file with `--"+flag+" FILE`.", "Cannot write %s: %v.", file, failure.WithoutPath(err))
-	}
-	existing, err := os.Stat(file)
-	if err != nil {
-		return nil // There is nothing to overwrite.
-	}
-	for _, input := range inputs {
-		info, err := os.Stat(input)
-		if err == nil && info.Mode().IsRegular() && os.SameFile(info, existing) {
-			return usageError("Choose another file name.", "`--%s %s` would overwrite an input file.", flag, file)
-		}
-	}
-	return nil
 }
 
 // publish writes a result in the format that was asked for. If a report is written as CSV, its notes go to standard
@@ -105,29 +68,6 @@ func (p *program) publishAll(list []output, r report.Output) error {
 		if err := p.write(o.file, []byte(report.Render(r, o.format, style))); err != nil {
 			return err
 		}
-	}
-	return nil
-}
-
-// write writes a text to a file, or to standard output for "-". A file that was read keeps its line endings. A file
-// that was compressed when it was read cannot be written. After an interruption, the text may be incomplete, so it does
-// not replace the content of a file.
-func (p *program) write(file string, text []byte) (err error) {
-	p.endProgressLine()
-	p.writing.Lock() // makes a timeout wait until the write is complete
-	defer p.writing.Unlock()
-	switch {
-	case file == stdio:
-		_, err = p.stdout.Write(text)
-	case p.files.Gzipped[file]:
-		return usageError("Unpack it first with `gunzip "+file+"`.", "Cannot update %s because it is compressed.", file)
-	case p.interrupted() && hasContent(file):
-		return p.writeBeside(file, text)
-	default:
-		err = replaceFile(file, textfile.WithEnds(text, p.files.LineEndings[file]))
-	}
-	if err != nil {
-		return usageError(noHint, "Cannot write %s: %v.", file, failure.WithoutPath(err))
 	}
 	return nil
 }
@@ -157,13 +97,12 @@ func (f *outputsFlags) bind(c *cobra.Command, formats ...string) {
 // outputs returns the formats and files to write. `--output FILE` replaces standard output. `--output FORMAT:FILE` only
 // adds a copy, so standard output is still written.
 //
-// It is an error if a file is one of the inputs or is named twice, if a format is unknown, or if two files lack a
-// format.
-func (f *outputsFlags) outputs(inputs []string) ([]output, error) {
+// It is an error if two files lack a format.
+func (f *outputsFlags) outputs() ([]output, error) {
 	var outputs []output
 	plainFile := "" // the file that was given without a format
 	for _, name := range f.files {
-		o, hasFormat, err := f.parseOutput(name)
+		o, hasFormat, err := parseOutput(name, f.format)
 		if err != nil {
 			return nil, err
 		}
@@ -173,17 +112,6 @@ func (f *outputsFlags) outputs(inputs []string) ([]output, error) {
 					"--output accepts only one file without a format, but got %s and %s.", plainFile, name)
 			}
 			plainFile = name
-		}
-		if o.file == "" {
-			return nil, usageError("Write `--output FILE` or `--output FORMAT:FILE`.",
-				"`--output %s` has no file name.", name)
-		}
-		if err := checkOutputFile("output", o.file, inputs); err != nil {
-			return nil, err
-		}
-		sameFile := func(other output) bool { return filepath.Clean(other.file) == filepath.Clean(o.file) }
-		if slices.ContainsFunc(outputs, sameFile) {
-			return nil, usageError("Use a different file for each format.", "--output names %s twice.", o.file)
 		}
 		outputs = append(outputs, o)
 	}
@@ -195,18 +123,21 @@ func (f *outputsFlags) outputs(inputs []string) ([]output, error) {
 }
 
 // parseOutput parses one value of --output. hasFormat reports whether it has the form FORMAT:FILE. A plain FILE gets
-// the format of --format. It returns an error for an unknown FORMAT.
-func (f *outputsFlags) parseOutput(value string) (o output, hasFormat bool, err error) {
+// the format of --format. It returns an error for an unknown FORMAT or an empty FILE.
+func parseOutput(value string, format choice) (o output, hasFormat bool, err error) {
 	prefix, file, hasPrefix := strings.Cut(value, ":")
 	switch {
-	case hasPrefix && slices.Contains(f.format.options, prefix):
+	case value == "", hasPrefix && file == "" && slices.Contains(format.options, prefix):
+		return output{}, false, usageError("Write `--output FILE` or `--output FORMAT:FILE`.",
+			"`--output %s` has no file name.", value)
+	case hasPrefix && slices.Contains(format.options, prefix):
 		return output{format: prefix, file: file}, true, nil
 	case hasPrefix && looksLikeFormat(prefix):
-		hint := failure.DidYouMean(prefix, f.format.options) +
+		hint := failure.DidYouMean(prefix, format.options) +
 			" If the colon is part of the file name, write ./" + value + "."
 		return output{}, false, usageError(hint, "`--output %s` asks for the unknown format `%s`.", value, prefix)
 	}
-	return output{format: f.format.value, file: value}, false, nil
+	return output{format: format.value, file: value}, false, nil
 }
 
 // looksLikeFormat reports whether the text before a colon is a word of two or more lowercase letters. A single letter

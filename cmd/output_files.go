@@ -1,71 +1,154 @@
 package cmd
 
 import (
-	"context"
 	"errors"
 	"fmt"
+	"io/fs"
 	"math/rand/v2"
 	"os"
 	"path/filepath"
+	"regexp"
 	"time"
 )
 
+// This file puts bytes on the disk. Commands go through output_guard.go, which decides whether they may.
+
 const filePermissions = 0o666 // before the umask
 
-// replaceFile writes a file atomically, through a temporary file beside it. It keeps the permissions of an existing
-// file, and follows a symbolic link. A device or a pipe is written directly.
-func replaceFile(file string, text []byte) (err error) {
-	if target, err := filepath.EvalSymlinks(file); err == nil {
-		file = target
+// followLinks returns the path that a write to file reaches, which need not exist yet. viaDescriptor says that the way
+// leads through a file descriptor, as for /dev/stdout.
+func followLinks(file string) (target string, viaDescriptor bool) {
+	const mostLinks = 40 // as in Linux
+	descriptor := regexp.MustCompile(`^/(dev|proc/.+)/fd/\d+$`)
+	for range mostLinks {
+		dir, name := filepath.Split(file) // filepath.Dir would cancel a link against a following ".."
+		dir, err := filepath.EvalSymlinks(dir + ".")
+		if err != nil {
+			break
+		}
+		file = filepath.Join(dir, name)
+		viaDescriptor = viaDescriptor || descriptor.MatchString(file)
+		next, err := os.Readlink(file)
+		if err != nil {
+			break
+		}
+		if !filepath.IsAbs(next) {
+			next = dir + string(filepath.Separator) + next
+		}
+		file = next
 	}
+	return file, viaDescriptor
+}
+
+// samePlace reports whether writes to two paths reach the same file, which need not exist yet.
+func samePlace(a, b string) bool {
+	a, _ = followLinks(a)
+	b, _ = followLinks(b)
+	dirA, _ := os.Stat(filepath.Dir(a))
+	dirB, _ := os.Stat(filepath.Dir(b))
+	return filepath.Base(a) == filepath.Base(b) && os.SameFile(dirA, dirB)
+}
+
+// isStream reports whether output is added to a file instead of replacing it. That is so for devices, pipes, and the
+// files that the shell has opened for nines.
+func isStream(file string) bool {
+	info, err := os.Stat(file)
+	if err != nil || info.IsDir() {
+		return false
+	}
+	_, viaDescriptor := followLinks(file)
+	return !info.Mode().IsRegular() || viaDescriptor || redirectedTo(file) != nil
+}
+
+// redirectedTo returns standard output or standard error if it goes to the given file or socket, and otherwise nil.
+func redirectedTo(file string) *os.File {
+	info, err := os.Stat(file)
+	if err != nil || info.Mode().Type()&^fs.ModeSocket != 0 { // Windows cannot tell devices and pipes apart.
+		return nil
+	}
+	for _, stream := range []*os.File{os.Stdout, os.Stderr} {
+		if open, err := stream.Stat(); err == nil && os.SameFile(open, info) {
+			return stream
+		}
+	}
+	return nil
+}
+
+// appendToStream writes to a file for which isStream is true.
+func appendToStream(file string, text []byte) error {
+	if stream := redirectedTo(file); stream != nil { // Opened again, the file would have a second write position.
+		_, err := stream.Write(text)
+		return err
+	}
+	stream, err := os.OpenFile(file, os.O_WRONLY|os.O_APPEND, 0)
+	if err != nil {
+		return err
+	}
+	_, err = stream.Write(text)
+	return errors.Join(err, stream.Close())
+}
+
+// replaceFile writes a regular file atomically, through a temporary file beside it. It follows symbolic links, and keeps
+// the mode and the owner of an existing file.
+func replaceFile(file string, text []byte) error {
+	file, _ = followLinks(file)
 	old, err := os.Stat(file)
 	exists := err == nil
-	if exists && !old.Mode().IsRegular() {
-		return os.WriteFile(file, text, filePermissions)
+	permissions := fs.FileMode(filePermissions)
+	if exists {
+		permissions = 0o600 // until it has the old file's owner and mode
 	}
 	removeStaleTempFiles(filepath.Dir(file))
-	temp, err := createBeside(file)
+	temp, err := createBeside(file, permissions)
 	if err != nil {
 		return err
 	}
-	defer func() {
-		if err != nil {
-			os.Remove(temp.Name())
-		}
-	}()
+	defer os.Remove(temp.Name())
 	_, err = temp.Write(text)
 	err = errors.Join(err, temp.Sync()) // Otherwise a crash could leave an empty file.
+	hasOwner := true
 	if exists {
-		err = errors.Join(err, temp.Chmod(old.Mode().Perm()))
+		hasOwner = copyOwner(temp, old)
+		err = errors.Join(err, temp.Chmod(old.Mode()))
 	}
-	err = errors.Join(err, temp.Close())
-	if err != nil {
+	if err := errors.Join(err, temp.Close()); err != nil {
 		return err
+	}
+	// Only root can give a file away, so a colleague's file keeps its owner only if it is written in place. If that
+	// fails halfway, the complete copy takes over.
+	if !hasOwner && overwrite(file, text) == nil {
+		return nil
 	}
 	return os.Rename(temp.Name(), file)
 }
 
-// createBeside creates a temporary file in the folder of file.
-func createBeside(file string) (*os.File, error) {
-	name := filepath.Join(filepath.Dir(file), fmt.Sprintf(".nines-%016x.tmp", rand.Uint64()))
-	return os.OpenFile(name, os.O_WRONLY|os.O_CREATE|os.O_EXCL, filePermissions)
+// overwrite changes the content of an existing file in place.
+func overwrite(name string, text []byte) error {
+	file, err := os.OpenFile(name, os.O_WRONLY, 0)
+	if err != nil {
+		return err
+	}
+	_, err = file.Write(text)
+	return errors.Join(err, file.Truncate(int64(len(text))), file.Sync(), file.Close())
 }
 
-// checkWritable returns an error if replaceFile is certain to fail. It does not open a device or a pipe.
+// createBeside creates a temporary file in the folder of file.
+func createBeside(file string, permissions fs.FileMode) (*os.File, error) {
+	name := filepath.Join(filepath.Dir(file), fmt.Sprintf(".nines-%016x.tmp", rand.Uint64()))
+	return os.OpenFile(name, os.O_WRONLY|os.O_CREATE|os.O_EXCL, permissions)
+}
+
+// checkWritable returns an error if replaceFile is certain to fail.
 func checkWritable(file string) error {
-	if target, err := filepath.EvalSymlinks(file); err == nil {
-		file = target
-	}
+	file, _ = followLinks(file)
 	switch info, err := os.Stat(file); {
 	case errors.Is(err, os.ErrNotExist):
 	case err != nil:
 		return err
 	case info.IsDir():
 		return errors.New("it is a directory")
-	case !info.Mode().IsRegular():
-		return nil
 	}
-	temp, err := createBeside(file)
+	temp, err := createBeside(file, filePermissions)
 	if err != nil {
 		return err
 	}
@@ -74,16 +157,14 @@ func checkWritable(file string) error {
 
 // removeStaleTempFiles removes the temporary files that killed processes left in a folder more than an hour ago.
 func removeStaleTempFiles(dir string) {
-	files, _ := filepath.Glob(filepath.Join(dir, ".nines-????????????????.tmp")) // the 16 hex digits of createBeside
-	for _, file := range files {
+	names, _ := fs.Glob(os.DirFS(dir), ".nines-????????????????.tmp") // the 16 hex digits of createBeside
+	for _, name := range names {
+		file := filepath.Join(dir, name)
 		if info, err := os.Stat(file); err == nil && time.Since(info.ModTime()) > time.Hour {
 			os.Remove(file)
 		}
 	}
 }
-
-// interrupted reports whether Ctrl-C or SIGTERM has stopped the command.
-func (p *program) interrupted() bool { return errors.Is(p.ctx.Err(), context.Canceled) }
 
 // hasContent reports whether file is a regular file that is not empty.
 func hasContent(file string) bool {
@@ -91,16 +172,22 @@ func hasContent(file string) bool {
 	return err == nil && info.Mode().IsRegular() && info.Size() > 0
 }
 
-// writeBeside saves the text of an interrupted command as FILE.partial instead of file, and returns the error that ends
-// the command. It saves nothing if the command was editing one of its inputs.
-func (p *program) writeBeside(file string, text []byte) error {
-	e := &exitError{code: exitInterrupted, err: sentence("Interrupted, so %s was not replaced.", file)}
-	if _, isInput := p.files.Texts[file]; isInput {
-		return e
+// createNumbered writes the first of STEM.EXT, STEM-2.EXT, ... that does not exist yet, and returns its name.
+func createNumbered(stem, extension string, text []byte) (string, error) {
+	name := stem + "." + extension
+	for n := 2; ; n++ {
+		reserved, err := os.OpenFile(name, os.O_WRONLY|os.O_CREATE|os.O_EXCL, filePermissions)
+		if errors.Is(err, fs.ErrExist) {
+			name = fmt.Sprintf("%s-%d.%s", stem, n, extension)
+			continue
+		}
+		if err != nil {
+			return name, err
+		}
+		if err := errors.Join(reserved.Close(), replaceFile(name, text)); err != nil {
+			os.Remove(name)
+			return name, err
+		}
+		return name, nil
 	}
-	beside, err := reserveFile(file, "partial")
-	if err == nil && replaceFile(beside, text) == nil {
-		e.hint = "The results so far are in " + beside + "."
-	}
-	return e
 }

@@ -5,8 +5,6 @@ import (
 	"cmp"
 	"errors"
 	"fmt"
-	"io/fs"
-	"os"
 	"path/filepath"
 	"slices"
 	"strconv"
@@ -56,23 +54,10 @@ func (f *pictureFlags) bindPlot(c *cobra.Command, subject string) {
 	f.bindAppearance(c)
 }
 
-// checkPlot refuses a --plot file that cannot be written, or that is also an input or another output. It also sets the
-// format from the file's extension.
-func (f *pictureFlags) checkPlot(sources []string, outputs ...string) error {
-	if f.file == "" {
-		return nil
-	}
-	if slices.Contains(outputs, f.file) {
-		return usageError("Give the chart its own file, such as `--plot chart.svg`.",
-			"The chart and another output would be written to the same place.")
-	}
-	return cmp.Or(checkOutputFile("plot", f.file, sources), f.inferFormat())
-}
-
 // inferFormat sets the format from the extension of the output file, unless --format was given. Standard output gets
 // the default format. An unknown extension is an error.
 func (f *pictureFlags) inferFormat() error {
-	if f.format.value != "" {
+	if f.format.value != "" || f.file == "" { // The file of an optional chart may be "".
 		return nil
 	}
 	extension := strings.TrimPrefix(strings.ToLower(filepath.Ext(f.file)), ".")
@@ -183,32 +168,12 @@ func (p *program) writePicture(picture []byte, f *pictureFlags, terminal bool) e
 
 // writeNewPicture writes a picture to a new file whose name starts with f.defaultStem, and prints that name.
 func (p *program) writeNewPicture(picture []byte, f *pictureFlags) error {
-	file, err := reserveFile(f.defaultStem, f.format.value)
+	file, err := p.writeNumbered(f.defaultStem, f.format.value, picture)
 	if err != nil {
-		return usageError("Choose another place with `-o FILE`.",
-			"Cannot write %s: %v.", file, failure.WithoutPath(err))
-	}
-	if err := p.write(file, picture); err != nil {
-		os.Remove(file)
 		return err
 	}
 	fmt.Fprintf(p.stderr, "Wrote %s. To choose the name or the format, add `-o FILE`.\n", file)
 	return nil
-}
-
-// reserveFile creates the first of STEM.EXT, STEM-2.EXT, ... that does not exist yet, and returns its name.
-func reserveFile(stem, extension string) (string, error) {
-	name := stem + "." + extension
-	for n := 2; ; n++ {
-		file, err := os.OpenFile(name, os.O_WRONLY|os.O_CREATE|os.O_EXCL, 0o666)
-		if err == nil {
-			return name, file.Close()
-		}
-		if !errors.Is(err, fs.ErrExist) {
-			return name, err
-		}
-		name = fmt.Sprintf("%s-%d.%s", stem, n, extension)
-	}
 }
 
 // pictureSize is the value of --size. It is zero if the flag was not given.

@@ -25,12 +25,12 @@ func (p *program) readForUpdate(file string) ([]byte, error) {
 }
 
 // writeUpdated saves the updated text of a model, and lists the changes. source is the file that the model was read
-// from. destination is the file to write, or "-" to update source in place. If both are "-", it prints the model
+// from. target is the file to write, or "-" to update source in place. If both are "-", it prints the model
 // instead of the changes.
 //
 // It refuses an update that makes a valid model invalid. For example, a requirement to survive the loss of three
 // instances becomes invalid if the update leaves only two.
-func (p *program) writeUpdated(source, destination string, updated []byte, changes []string) error {
+func (p *program) writeUpdated(source, target string, updated []byte, changes []string) error {
 	wasValid, _ := p.validateModel(source, p.files.Texts[source])
 	isValid, diagnostics := p.validateModel(source, updated)
 	if err := p.ctx.Err(); err != nil {
@@ -43,15 +43,17 @@ func (p *program) writeUpdated(source, destination string, updated []byte, chang
 			"%s was not updated, because these changes would cause the errors above: %s",
 			source, strings.Join(changes, " "))
 	}
-	if destination == stdio {
+	save := p.write
+	if target == stdio {
 		if source == stdio {
 			return p.write(stdio, updated)
 		}
-		destination = source
+		target = source
+		save = p.edit
 	}
-	isUpToDate := destination == source && bytes.Equal(updated, p.files.Texts[source])
+	isUpToDate := target == source && bytes.Equal(updated, p.files.Texts[source])
 	if !isUpToDate {
-		if err := p.write(destination, updated); err != nil {
+		if err := save(target, updated); err != nil {
 			return err
 		}
 	}

@@ -40,7 +40,7 @@ func (p *program) render(file string, f *outputsFlags, all bool) error {
 	if err != nil {
 		return err
 	}
-	outputs, err := f.outputs([]string{file})
+	outputs, err := f.outputs()
 	if err != nil {
 		return err
 	}

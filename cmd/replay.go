@@ -133,8 +133,8 @@ func (f *replayFlags) setThreshold(s string) error {
 	return nil
 }
 
-// check returns an error if several inputs are standard input, if --runs is out of range, or if an output cannot be
-// written or would overwrite an input or another output. It also sets the format of the chart from its file name.
+// check returns an error if several inputs are standard input, or if --runs is out of range. It also sets the format
+// of the chart from its file name.
 func (f *replayFlags) check(modelFile, faultsFile string) error {
 	inputs := []string{modelFile, faultsFile, f.observed}
 	firstStdin := slices.Index(inputs, stdio)
@@ -145,17 +145,7 @@ func (f *replayFlags) check(modelFile, faultsFile string) error {
 	if f.options.Runs < 1 || f.options.Runs > maxReplayRuns {
 		return usageError(noHint, "--runs must be from 1 to %d.", maxReplayRuns)
 	}
-	if err := checkOutputFile("output", f.file, inputs); err != nil {
-		return err
-	}
-	if f.chart.file == "" {
-		return nil
-	}
-	if f.chart.file == f.file {
-		return usageError("Give the chart its own file, such as `--chart replay.svg`.",
-			"The chart and the report would be written to the same place.")
-	}
-	return cmp.Or(checkOutputFile("chart", f.chart.file, inputs), f.chart.inferFormat())
+	return f.chart.inferFormat()
 }
 
 // replay runs a log of faults through a model, and writes the report and, with --chart, a timeline. With --tolerance,

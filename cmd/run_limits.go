@@ -3,7 +3,6 @@ package cmd
 import (
 	"cmp"
 	"context"
-	"errors"
 	"os"
 	"os/signal"
 	"runtime/debug"
@@ -93,8 +92,7 @@ func (p *program) runGuarded(work func() error) error {
 	case err := <-done:
 		return err
 	case <-p.abandoned.Done():
-		stoppedBySignal := errors.Is(p.ctx.Err(), context.Canceled) // rather than by --timeout or --max-memory
-		if !stoppedBySignal {
+		if !p.interrupted() {
 			p.writing.Lock() // waits for the current write; never unlocked, so that no further write can start
 		}
 		// If the command has finished in the meantime, prefer its own result.

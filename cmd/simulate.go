@@ -125,10 +125,9 @@ func (f *simulateFlags) usesCheckpoint() bool { return f.checkpoint != "" || f.r
 // wantsTimeline reports whether the events of a single run are printed or saved.
 func (f *simulateFlags) wantsTimeline() bool { return f.story.value != "" || f.trace != "" }
 
-// check returns an error if the flags contradict each other, or name a file that cannot be written or is one of the
-// input files. --shard needs --runs and excludes --until and --time. At most one of a shard, a checkpoint and a
-// timeline may be requested.
-func (f *simulateFlags) check(files []string) error {
+// check returns an error if the flags contradict each other. --shard needs --runs and excludes --until and --time. At
+// most one of a shard, a checkpoint and a timeline may be requested.
+func (f *simulateFlags) check() error {
 	hasFixedRuns := f.runs != 0 && !f.until.isSet() && f.time.seconds == 0
 	switch {
 	case f.isShard() && !hasFixedRuns:
@@ -141,7 +140,7 @@ func (f *simulateFlags) check(files []string) error {
 		return usageError("Run them as separate commands.",
 			"--story and --trace cannot be combined with --checkpoint or --resume.")
 	}
-	return cmp.Or(checkOutputFile("trace", f.trace, files), checkOutputFile("checkpoint", f.checkpoint, files))
+	return nil
 }
 
 // simulateCommand defines `nines simulate`.
@@ -169,8 +168,11 @@ exhaust its error budget (--window), or to read the timeline of a bad year
 // run instead, and with --trace it saves that timeline first. With --shard it writes a part file instead of the
 // result. With --checkpoint or --resume it saves its progress as it goes.
 func (p *program) simulate(files []string, f *simulateFlags) error {
-	if err := f.check(files); err != nil {
+	if err := f.check(); err != nil {
 		return err
+	}
+	if f.resume != "" {
+		p.files.MarkInput(f.resume)
 	}
 	a, err := p.load(files, &f.modelFlags)
 	if err != nil {
@@ -268,7 +270,9 @@ func (c *checkpointSaver) save(state []byte) {
 	c.checkpoint.state = state
 	c.simulation.writing.Lock() // makes a timeout wait until the write is complete
 	defer c.simulation.writing.Unlock()
-	err := replaceFile(c.file, c.checkpoint.bytes())
+	// A checkpoint is complete even after a stop, so it always replaces the previous one.
+	to := destination{file: c.file, updates: c.simulation.resume}
+	err := to.save(c.simulation.files, c.checkpoint.bytes())
 	if err != nil && !c.lastFailed {
 		c.simulation.showSaveError(c.file, err)
 	}

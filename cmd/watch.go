@@ -16,7 +16,6 @@ import (
 	"nines/cmd/internal/input/load"
 	"nines/dsl"
 	"nines/dsl/draft"
-	"nines/model/encoding/textfile"
 )
 
 // watchCommand defines `nines watch`.
@@ -42,6 +41,7 @@ only, until you press Ctrl-C.`,
 		if err := p.checkWatchable(files[0]); err != nil {
 			return err
 		}
+		p.stop.isExpected = true
 		watched := &watchedModel{file: files[0], used: map[string]bool{}}
 		if terminal {
 			// Follow calls the function whenever the model or a file that it uses changes.
@@ -109,9 +109,9 @@ func (p *program) servePage(watched *watchedModel, openBrowser bool) error {
 type watchedModel struct {
 	file string
 
-	mutex      sync.Mutex      // guards the fields below
-	used       map[string]bool // the other files that were read for the model
-	lineEnding string          // of file, when it was last read
+	mutex    sync.Mutex      // guards the fields below
+	used     map[string]bool // the other files that were read for the model
+	lastRead *load.Files     // has file as it was last read
 }
 
 // noteUsedFiles adds the files that have been read so far to f.used. It skips the model's own file.
@@ -141,15 +141,15 @@ func (f *watchedModel) read() (text, others []byte, err error) {
 		// The file was read, so any error is about its text, such as merge conflict markers. The page reports those.
 		err = nil
 	}
-	f.lineEnding = fresh.LineEndings[f.file]
+	f.lastRead = fresh
 	return fresh.Texts[f.file], others, err
 }
 
-// write saves the model with its original line endings.
+// write saves the model unless it has changed since the last call of read.
 func (f *watchedModel) write(text []byte) error {
 	f.mutex.Lock()
 	defer f.mutex.Unlock()
-	return replaceFile(f.file, textfile.WithEnds(text, f.lineEnding))
+	return destination{file: f.file, updates: f.file}.save(f.lastRead, text)
 }
 
 // request returns a request to evaluate text, a version of the model from the page. It normalizes text as if it came

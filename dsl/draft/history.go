@@ -80,7 +80,7 @@ func introduction(f *history.Fit) []string {
 		meaning = "The ranges of the components are 90 % forecasts for one year, allowing for drift and chance."
 	}
 	paragraphs := []string{
-		fmt.Sprintf("Fitted to the incidents from %s to %s. %s", formatTime(f, f.From), formatTime(f, f.To), meaning),
+		fmt.Sprintf(fitHeading+" %s to %s. %s", formatTime(f, f.From), formatTime(f, f.To), meaning),
 	}
 	if f.Centered {
 		paragraphs[0] += " The ranges also allow for the total downtime of all components, so that they add up."

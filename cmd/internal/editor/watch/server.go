@@ -10,6 +10,7 @@ import (
 	"errors"
 	"fmt"
 	"io"
+	"io/fs"
 	"mime"
 	"net"
 	"net/http"
@@ -175,7 +176,8 @@ func (s *Server) save(w http.ResponseWriter, r *http.Request) {
 	s.saving.Lock()
 	defer s.saving.Unlock()
 	onDisk, _, err := s.Read()
-	if err == nil && string(onDisk) != change.Before { // a file that cannot be read is written anyway
+	isGone := errors.Is(err, fs.ErrNotExist) // so there is nothing to lose
+	if !isGone && (err != nil || string(onDisk) != change.Before) {
 		http.Error(w, filepath.Base(s.File)+" has changed on disk.", http.StatusConflict)
 		return
 	}

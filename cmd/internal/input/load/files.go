@@ -17,10 +17,8 @@ import (
 	"path/filepath"
 	"regexp"
 	"slices"
-	"strings"
 
 	"nines/cmd/internal/words/failure"
-	"nines/cmd/internal/words/lists"
 	"nines/dsl"
 	"nines/model"
 	"nines/model/encoding/textfile"
@@ -45,8 +43,10 @@ type Files struct {
 	stdin          io.Reader
 	parsed         map[string]*dsl.Source
 	importNotes    map[string][]model.Diagnostic // by file: notes about facts that `nines import` could not find
-	revisions      map[string]string             // the git revision of each file that is named REVISION:FILE
+	revisions      map[string]*revision          // the git revision of each file that is named REVISION:FILE
 	allowedFolders map[string]string             // for each included model, the folder that it may include from
+	inputs         map[string]bool               // the files that were read from the disk or standard input
+	checksums      map[string]checksum           // of the inputs that can be edited
 }
 
 // NewFiles returns an empty set of files, which reads the input files of one operation and caches their texts. The
@@ -59,7 +59,9 @@ func NewFiles(stdin io.Reader) *Files {
 		stdin:          stdin,
 		parsed:         map[string]*dsl.Source{},
 		importNotes:    map[string][]model.Diagnostic{},
-		revisions:      map[string]string{},
+		revisions:      map[string]*revision{},
+		inputs:         map[string]bool{},
+		checksums:      map[string]checksum{},
 		allowedFolders: map[string]string{},
 	}
 }
@@ -79,7 +81,7 @@ func (f *Files) Read(file string) ([]byte, error) {
 	if err != nil {
 		return nil, err
 	}
-	return f.Add(file, data)
+	return f.addInput(file, data)
 }
 
 // ReadTable is like Read for a CSV file, which a spreadsheet may have saved in a Windows encoding.
@@ -126,6 +128,7 @@ const gzipMagic = "\x1f\x8b\x08"
 
 // openUnzipped opens a file or standard input, and decompresses it if it is gzipped. closeFile is never nil.
 func (f *Files) openUnzipped(file string) (in io.Reader, closeFile func(), err error) {
+	f.MarkInput(file)
 	in = f.stdin
 	closeFile = func() {}
 	if isStdin := file == Stdin && f.stdin != nil; !isStdin {
@@ -200,62 +203,10 @@ func Unreadable(file string, err error) error {
 func modelsIn(folder string) []string {
 	var files []string
 	for _, extension := range Extensions() {
-		found, _ := filepath.Glob(filepath.Join(folder, "*"+extension))
-		files = append(files, found...)
+		found, _ := fs.Glob(os.DirFS(folder), "*"+extension)
+		for _, name := range slices.DeleteFunc(found, isSidecar) {
+			files = append(files, filepath.Join(folder, name))
+		}
 	}
 	return files
-}
-
-// Find expands glob patterns and folders into a list of files without duplicates. From a folder and its subfolders it
-// takes the files with one of the extensions, sorted by name. It skips hidden subfolders. It returns an error if a
-// pattern matches nothing, or if a folder cannot be read.
-func Find(patterns []string, extensions ...string) ([]string, error) {
-	var files []string
-	for _, pattern := range patterns {
-		if pattern == Stdin {
-			files = append(files, pattern)
-			continue
-		}
-		roots, _ := filepath.Glob(pattern)
-		if roots == nil { // Treat the pattern as a plain name. If no such file exists, filesBelow reports that.
-			roots = []string{pattern}
-		}
-		for _, root := range roots {
-			found, err := filesBelow(root, extensions)
-			if err != nil {
-				return nil, err
-			}
-			files = append(files, found...)
-		}
-	}
-	return lists.UniqueBy(files, filepath.Clean), nil
-}
-
-// filesBelow returns root if it is a file, and otherwise the files below it that have one of the extensions. It skips
-// hidden subfolders and special files such as pipes, and stops with an error at a path that it cannot read.
-func filesBelow(root string, extensions []string) ([]string, error) {
-	var files []string
-	err := filepath.WalkDir(root, func(name string, entry fs.DirEntry, err error) error {
-		if err != nil {
-			return Unreadable(name, err)
-		}
-		if entry.IsDir() {
-			if name != root && strings.HasPrefix(entry.Name(), ".") {
-				return fs.SkipDir
-			}
-			return nil
-		}
-		hasExtension := slices.Contains(extensions, strings.ToLower(filepath.Ext(name)))
-		if name == root || (hasExtension && !isSpecialFile(name)) {
-			files = append(files, name)
-		}
-		return nil
-	})
-	return files, err
-}
-
-// isSpecialFile reports whether a file exists and is not regular. Reading such a file, a pipe for example, may block.
-func isSpecialFile(name string) bool {
-	info, err := os.Stat(name)
-	return err == nil && !info.Mode().IsRegular()
 }

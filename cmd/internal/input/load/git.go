@@ -3,108 +3,168 @@ package load
 import (
 	"bytes"
 	"cmp"
+	"errors"
 	"os"
 	"os/exec"
 	"path/filepath"
+	"regexp"
+	"slices"
 	"strings"
 
-	"nines/cmd/internal/words/failure"
+	"nines/cmd/internal/words/summary"
 )
 
-// ReadRevision adds a file to f as it is in a git revision, and returns its name in f, such as "main:shop.nines". Any
-// files that the model uses will be read from the same revision. If git finds that the file has been renamed since
-// then, ReadRevision reads it under its old name. The name is "" if the revision exists but does not have the file.
-func (f *Files) ReadRevision(revision, file string) (name string, err error) {
-	data, err := gitShow(revision, file)
-	if err != nil && gitLacks(revision, file) {
-		file = gitFormerName(revision, file)
-		if file == "" {
-			return "", nil
+// A repository is a git repository with its working tree. Both paths are absolute.
+type repository struct{ root, gitDir string }
+
+// repositoryOf returns the repository of a file. For a file in a submodule, that is the superproject if the working
+// directory is there, because the user then means its branches.
+func repositoryOf(file string) (repository, error) {
+	repo, err := findRepository(realPath(filepath.Dir(file)), withoutGitLocation())
+	if os.Getenv("GIT_WORK_TREE") != "" || err != nil && os.Getenv("GIT_DIR") != "" {
+		return findRepository(".", os.Environ()) // The repository is kept apart from its files.
+	}
+	for outer := repo; err == nil; {
+		if _, isCurrent := pathWithin(outer.root, realPath(".")); isCurrent {
+			return outer, nil
 		}
-		data, err = gitShow(revision, file)
+		var above string
+		above, err = outer.git("rev-parse", "--show-superproject-working-tree")
+		if above == "" {
+			break
+		}
+		outer, err = findRepository(strings.TrimSuffix(above, "\n"), withoutGitLocation())
 	}
-	if err != nil {
-		return "", err
-	}
-	name = revision + ":" + file
-	if _, err := f.Add(name, data); err != nil {
-		return "", err
-	}
-	f.revisions[name] = revision
-	return name, nil
+	return repo, err
 }
 
-// gitShow returns the content of a file in a git revision.
-func gitShow(revision, file string) ([]byte, error) {
-	dir, path := filepath.Dir(file), filepath.Base(file)
-	for !isDir(dir) && dir != filepath.Dir(dir) { // the folder may have been moved since the revision
-		path = filepath.Base(dir) + "/" + path
-		dir = filepath.Dir(dir)
+// findRepository returns the repository that git uses in a folder.
+func findRepository(folder string, env []string) (repository, error) {
+	output, err := runGit(folder, env, "rev-parse", "--show-toplevel", "--absolute-git-dir")
+	if err != nil {
+		return repository{}, err
 	}
-	if data, found := gitBlob(dir, revision+":./"+path); found {
-		return data, nil
-	}
-	// "./" makes the path relative to git.Dir. --end-of-options keeps git from reading the revision as an option.
-	git := exec.Command("git", "show", "--end-of-options", revision+":./"+path)
-	git.Dir = dir
+	root, gitDir, _ := strings.Cut(strings.TrimSuffix(output, "\n"), "\n")
+	return repository{root: realPath(root), gitDir: gitDir}, nil
+}
+
+// withoutGitLocation returns the environment without the variables that locate a repository. git sets them for hooks,
+// and they are right only in the folder where the hook starts.
+func withoutGitLocation() []string {
+	return slices.DeleteFunc(os.Environ(), func(variable string) bool {
+		name, _, _ := strings.Cut(variable, "=")
+		return slices.Contains([]string{"GIT_DIR", "GIT_WORK_TREE", "GIT_COMMON_DIR", "GIT_INDEX_FILE"}, name)
+	})
+}
+
+// git runs a command at the root of the repository.
+func (r repository) git(args ...string) (string, error) {
+	return runGit(r.root, append(withoutGitLocation(), "GIT_DIR="+r.gitDir, "GIT_WORK_TREE="+r.root), args...)
+}
+
+// runGit returns the output of a command. An error has the first line of git's message.
+func runGit(folder string, env []string, args ...string) (string, error) {
+	git := exec.Command("git", args...)
+	git.Dir = folder
+	git.Env = env
 	var stderr bytes.Buffer
 	git.Stderr = &stderr
-	data, err := git.Output()
+	output, err := git.Output()
 	if err != nil {
-		// Quote the first line of git's message, or else the error from running git.
 		reason, _, _ := strings.Cut(strings.TrimSpace(stderr.String()), "\n")
 		reason = cmp.Or(strings.TrimPrefix(reason, "fatal: "), err.Error())
-		return nil, failure.Invalid(
-			"Give --against a branch, tag or commit of this git repository, such as main or HEAD~1.",
-			"Cannot read %s from git revision %s: %s.", file, revision, strings.TrimSuffix(reason, "."))
+		return "", errors.New(strings.TrimSuffix(reason, "."))
 	}
-	return data, nil
+	return string(output), nil
 }
 
-// gitBlob returns the content of the file that git knows as object in the folder dir. Unlike `git show`, it follows the
-// symbolic links within the repository, but does not say why a file is missing.
-func gitBlob(dir, object string) (data []byte, found bool) {
-	git := exec.Command("git", "cat-file", "--batch=%(objecttype)", "--follow-symlinks")
-	git.Dir = dir
-	git.Stdin = strings.NewReader(object + "\n")
-	output, err := git.Output()
-	data, isFile := bytes.CutPrefix(output, []byte("blob\n"))
-	return bytes.TrimSuffix(data, []byte("\n")), err == nil && isFile && !strings.Contains(object, "\n")
-}
-
-// gitLacks reports whether a revision exists and does not have the file.
-func gitLacks(revision, file string) bool {
-	git := exec.Command("git", "ls-tree", "--name-only", "--end-of-options", revision, "--", "./"+filepath.Base(file))
-	git.Dir = filepath.Dir(file)
-	names, err := git.Output()
-	return err == nil && len(names) == 0
-}
-
-// gitFormerName returns the path that a file had in a revision before it was renamed, or "" if git finds no renaming.
-func gitFormerName(revision, file string) string {
-	dir := filepath.Dir(file)
-	output := func(args ...string) string {
-		git := exec.Command("git", args...)
-		git.Dir = dir
-		text, _ := git.Output() // after an error, there is no renaming to find
-		return string(text)
+// resolve returns the ID of the commit that a revision names. It also accepts a whole tree, as from `git write-tree`,
+// but no range of commits and no folder of a commit.
+func (r repository) resolve(revision string) (id string, found bool) {
+	id, err := r.git("rev-parse", "--verify", "--quiet", "--end-of-options", revision)
+	if err != nil {
+		return "", false
 	}
-	folder := strings.TrimSuffix(output("rev-parse", "--show-prefix"), "\n") // dir, from the top of the repository
+	id = strings.TrimSpace(id)
+	kind, _ := r.git("cat-file", "-t", id+"^{}") // ^{} looks through a tag.
+	return id, kind == "commit\n" || kind == "tree\n" && !strings.Contains(revision, ":")
+}
+
+const revisionHint = "Give --against a branch, tag or commit of this git repository, such as main or HEAD~1."
+
+// explainUnknown says why resolve does not find a revision, and what to do.
+func (r repository) explainUnknown(revision string) (reason, hint string) {
+	const unknown = "the repository has no such commit"
+	if base, _, isRange := strings.Cut(revision, ".."); isRange {
+		return "it is a range, not one commit",
+			"Name only the old version, as in `--against " + summary.ShellWord(cmp.Or(base, "HEAD")) + "`."
+	}
+	if _, found := r.resolve("origin/" + revision); found {
+		return unknown, "Write `--against " + summary.ShellWord("origin/"+revision) + "`."
+	}
+	if shallow, _ := r.git("rev-parse", "--is-shallow-repository"); shallow == "true\n" {
+		return "this shallow clone has no such commit", "Fetch it with `" + r.fetchCommand(revision) + "`."
+	}
+	return unknown, revisionHint
+}
+
+// fetchCommand returns the command that gives a shallow clone a revision.
+func (r repository) fetchCommand(revision string) string {
+	name := revision
+	fetch := "git fetch --depth=1 "
+	if i := strings.IndexAny(revision, "~^"); i >= 0 { // an ancestor
+		name = revision[:i]
+		fetch = "git fetch --unshallow "
+	}
+	matches := func(pattern string) bool { return regexp.MustCompile(pattern).MatchString(name) }
+	_, hasName := r.resolve(name)
+	remotes, _ := r.git("remote")
+	remote, branch, _ := strings.Cut(strings.TrimPrefix(name, "refs/remotes/"), "/")
+	switch {
+	case hasName || matches(`^[0-9a-f]{7,39}$`): // A server does not accept an abbreviated ID.
+		return "git fetch --unshallow"
+	case matches(`^[0-9a-f]{40,}$`):
+		return fetch + "origin " + name
+	case matches(`^v\d+(\.\d+)*$`):
+		return fetch + "origin tag " + name
+	case slices.Contains(strings.Fields(remotes), remote):
+		return fetch + remote + " " + summary.ShellWord(branch+":refs/remotes/"+remote+"/"+branch)
+	}
+	return fetch + "origin " + summary.ShellWord(name+":"+name)
+}
+
+// The modes with which a tree of git lists what is not a file.
+const (
+	modeFolder    = "040000"
+	modeLink      = "120000"
+	modeSubmodule = "160000"
+)
+
+// A treeEntry is a file, folder, link or submodule in a commit.
+type treeEntry struct{ mode, id string }
+
+// list returns the entries of a tree or commit by their names.
+func (r repository) list(id string) (map[string]treeEntry, error) {
+	output, err := r.git("ls-tree", "-z", id)
+	entries := map[string]treeEntry{}
+	for line := range strings.SplitSeq(output, "\x00") {
+		about, name, _ := strings.Cut(line, "\t")
+		if fields := strings.Fields(about); len(fields) == 3 { // the mode, the type and the ID
+			entries[name] = treeEntry{mode: fields[0], id: fields[2]}
+		}
+	}
+	return entries, err
+}
+
+// formerPath returns the path that a file had in a commit, or "" if git finds no renaming of it or of its submodule.
+func (r repository) formerPath(commit, path string) (string, error) {
+	output, err := r.git("diff", "--find-renames", "-l0", "--diff-filter=R", "--name-status", "-z", commit, "--")
 	// Each renaming has three fields: its status, the old path and the new path.
-	fields := strings.Split(output("diff", "--no-relative", "--find-renames", "--diff-filter=R", "--name-status", "-z",
-		"--end-of-options", revision, "--"), "\x00")
+	fields := strings.Split(output, "\x00")
 	for i := 0; i+2 < len(fields); i += 3 {
-		if fields[i+2] != folder+filepath.Base(file) {
-			continue
-		}
-		if former, err := filepath.Rel(filepath.Clean(folder), fields[i+1]); err == nil {
-			return filepath.Join(dir, former)
+		if rest, found := strings.CutPrefix(path, fields[i+2]); found && (rest == "" || rest[0] == '/') {
+			return fields[i+1] + rest, nil
 		}
 	}
-	return ""
-}
-
-func isDir(path string) bool {
-	info, err := os.Stat(path)
-	return err == nil && info.IsDir()
+	return "", err
 }

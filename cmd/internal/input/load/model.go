@@ -46,6 +46,9 @@ func (f *Files) Open(ctx context.Context, paths []string, v compiled.Variant) (*
 	}
 	m := &compiled.Model{Paths: paths, Variant: v, Texts: f.Texts, FaultTree: format.FaultTree, Open: f.OpenUsed}
 	m.System, m.Diagnostics = format.Decode(f, ctx, paths, v)
+	if r := f.revisions[file]; r != nil && r.failed != nil {
+		return nil, r.failed
+	}
 	m.Source = f.parsed[file]
 	if m.System == nil {
 		if err := ctx.Err(); err != nil {

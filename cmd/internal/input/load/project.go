@@ -89,7 +89,7 @@ func (p projectFiles) Open(referrer, name string) (topology.File, error) {
 	if err != nil {
 		return topology.File{}, failure.WithoutPath(err)
 	}
-	text, err := p.files.Add(file, data)
+	text, err := p.files.addInput(file, data)
 	return topology.File{Name: file, Data: text}, err
 }
 

@@ -23,7 +23,7 @@ func (f *Files) OpenUsed(from, name string) (dsl.File, error) {
 	// A file from git is recorded as REVISION:PATH. location is the path alone, and file is the recorded name.
 	prefix := ""
 	if fromGit {
-		prefix = revision + ":"
+		prefix = revision.name + ":"
 	}
 	location := filepath.Join(filepath.Dir(strings.TrimPrefix(from, prefix)), name)
 	file := prefix + location
@@ -33,8 +33,10 @@ func (f *Files) OpenUsed(from, name string) (dsl.File, error) {
 
 	var data []byte
 	var err error
+	add := f.addInput
 	if fromGit {
-		data, err = gitShow(revision, location)
+		data, err = revision.readUsed(location)
+		add = f.Add
 	} else {
 		data, err = f.readUsed(from, name, file)
 	}
@@ -44,7 +46,7 @@ func (f *Files) OpenUsed(from, name string) (dsl.File, error) {
 	if fromGit {
 		f.revisions[file] = revision // the files that this one uses come from git too
 	}
-	text, err := f.Add(file, data)
+	text, err := add(file, data)
 	if err != nil {
 		return dsl.File{}, err
 	}
