@@ -29,9 +29,9 @@ parent() {
 	local head
 	head=$(git rev-parse HEAD) || return
 	if is_merge; then
-		git rev-parse -q --verify HEAD^ || { git fetch -q --depth=2 origin "$head" && git rev-parse --verify HEAD^; }
+		git rev-parse -q --verify HEAD^ || { git fetch -q --no-recurse-submodules --depth=2 origin "$head" && git rev-parse --verify HEAD^; }
 	else
-		git fetch -q --depth=2147483647 origin "$GITHUB_BASE_REF" "$head" && git merge-base "$head" FETCH_HEAD # needs the whole history
+		git fetch -q --no-recurse-submodules --depth=2147483647 origin "$GITHUB_BASE_REF" "$head" && git merge-base "$head" FETCH_HEAD # needs the whole history
 	fi
 }
 
@@ -47,9 +47,52 @@ is_merge() {
 	[ "$GITHUB_EVENT_NAME" = pull_request ] && [ "$(git rev-parse HEAD)" = "$GITHUB_SHA" ]
 }
 
-# listed prints the models in $FILES. Only nines knows which other files a model reads, so all of them are compared.
+# only_models keeps the names of models in a list of files. Like nines, it skips editors' locks and the metadata of macOS.
+only_models() {
+	grep '[^/]\.nines$' | grep -vE '(^|/)\.[#_][^/]*$'
+}
+
+# listed prints the files in $FILES. Only nines knows which other files a model reads, so all models are compared.
 listed() {
-	git ls-files --cached --others --exclude-standard -- "${files[@]}" | grep '[^/]\.nines$'
+	git ls-files --cached --others --exclude-standard -- "${paths[@]}"
+}
+
+# name_unlisted warns about the submodules and linked folders in $FILES that have models, because git does not list those.
+name_unlisted() {
+	local folder
+	listed | grep -vE '(^|/)\.' | while IFS= read -r folder; do
+		[ -d "$folder" ] && [ -n "$(find "./$folder/" -name '?*.nines' -print -quit)" ] || continue
+		echo "::notice::$folder is a submodule or a link, so it is not searched for models." \
+			"To compare them, list a model that uses them, or the folder that the link leads to."
+	done
+}
+
+# in_repository runs git in the repository or submodule $1, and never in one around it.
+in_repository() {
+	git -C "$1" --git-dir=.git "${@:2}"
+}
+
+# each_submodule runs the command $3... with the folder and the commit of each submodule that the repository $1 has in the
+# revision $2, at any depth. It fails if the command fails for one of them.
+each_submodule() {
+	local entry folder commit failed=0
+	while IFS= read -r entry; do
+		folder=$1/${entry#*$'\t'}
+		read -r _ _ commit _ <<<"$entry"
+		"${@:3}" "$folder" "$commit" </dev/null && each_submodule "$folder" "$commit" "${@:3}" || failed=1
+	done < <(in_repository "$1" ls-tree -r "$2" | grep '^160000 ')
+	return $failed
+}
+
+# fetch_commit gives the submodule $1 the commit $2. A shallow checkout has only the commit of the pull request.
+fetch_commit() {
+	[ -e "$1/.git" ] && { in_repository "$1" cat-file -e "$2" || in_repository "$1" fetch -q origin "$2"; }
+}
+
+# unpack copies the files that the repository or submodule $2 has in the revision $3 to their place below the folder $1.
+unpack() {
+	GIT_INDEX_FILE=$work/index in_repository "$2" read-tree "$3" &&
+		GIT_INDEX_FILE=$work/index in_repository "$2" checkout-index -a --prefix="$1/$2/"
 }
 
 # edited succeeds if the file $1 itself is new or has changed.
@@ -65,20 +108,22 @@ differs() {
 # check_old runs nines check with the given arguments on the files as they were before the pull request.
 check_old() {
 	if [ ! -d "$work/old" ]; then
-		GIT_INDEX_FILE=$work/index git read-tree before && GIT_INDEX_FILE=$work/index git checkout-index -a --prefix="$work/old/" || exit
+		mkdir -p "$work/old/.git" # marks the root, up to which `use` may reach
+		unpack "$work/old" . before || exit
+		each_submodule . before unpack "$work/old" 2>/dev/null || lacks_submodule=yes
 	fi
 	(cd "$work/old" && nines check "$@" >"$work/old.txt" 2>/dev/null)
 }
 
 # deleted lists the models in $FILES that are gone. A model that is only renamed within $FILES is not among them.
 deleted() {
-	git diff --name-only --find-renames --diff-filter=D before -- "${files[@]}" | grep '[^/]\.nines$'
+	git diff --name-only --find-renames --diff-filter=D before -- "${paths[@]}" | only_models
 }
 
-# had_requirements succeeds if the model $1 had a requirement before the pull request.
+# had_requirements succeeds if the model $1 had a requirement before the pull request, or if a missing submodule may hide one.
 had_requirements() {
 	check_old "./$1" --format json
-	grep -q '"status":' "$work/old.txt"
+	[[ $? -eq 2 && -n ${lacks_submodule:-} ]] || grep -q '"status":' "$work/old.txt"
 }
 
 # comment updates the existing comment. If there is none, it creates one, but only if a model has changed.
@@ -122,12 +167,19 @@ before=$(parent 2>"$work/why") || {
 	echo "::error::Cannot fetch $GITHUB_BASE_REF to compare this pull request with: $(tr '\n' ' ' <"$work/why")"
 	exit 1
 }
+each_submodule . "$before" fetch_commit # If a model needs one that is still missing, nines says so.
 if [ -n "$IMPORT" ]; then # import on both sides, so that earlier changes to the manifests do not count as new
-	git worktree add -q --detach "$work/before" "$before"
-	before=$(cd "$work/before" && { import >/dev/null 2>&1; git add -A && git write-tree; })
+	git worktree add -q --detach "$work/before" "$before" || exit
+	each_submodule . "$before" unpack "$work/before" 2>/dev/null
+	before=$(cd "$work/before" && { import >/dev/null 2>&1; git add -A --force && git write-tree; }) || exit
 fi
-git update-ref refs/before "$before"
-git ls-files --error-unmatch --with-tree=before --cached --others --exclude-standard -- "${files[@]}" >/dev/null || exit # a mistyped file name
+git update-ref refs/before "$before" || exit
+paths=() # $FILES for git. The name of an existing file is not a pattern.
+for file in "${files[@]}"; do
+	if [ -e "$file" ]; then paths+=(":(literal)$file"); else paths+=("$file"); fi
+done
+git ls-files --error-unmatch --with-tree=before --cached --others --exclude-standard -- "${paths[@]}" >/dev/null || exit # a mistyped file name
+name_unlisted
 conditions=(--fail-if 'requirement fails')
 while IFS= read -r condition; do [ -z "$condition" ] || conditions+=(--fail-if "$condition"); done <<<"$FAIL_IF"
 nines diff "${conditions[@]}" --help >/dev/null || exit # a mistyped condition
@@ -142,19 +194,24 @@ while IFS= read -r model <&3; do
 		cat "$work/change.txt"
 		failures "$work/change.json" | while IFS= read -r failed; do echo "::error file=$model::Failed on --fail-if: $failed"; done
 		{ cat "$work/change.md" && echo; } >>"$work/changes.md"
-	else # one of the two versions has errors
-		nines check "$model" >/dev/null 2>&1
-		status=$?
-		if [ $status -eq 2 ] && ! edited "$model"; then
-			check_old "./$model"
-			[ $? -ne 2 ] || continue # the pull request is not to blame
+	else
+		if [ $status -eq 2 ]; then # both versions were read, and one has errors
+			nines check "$model" >/dev/null 2>&1
+			status=$?
+			if [ $status -eq 2 ] && ! edited "$model"; then
+				check_old "./$model"
+				[ $? -ne 2 ] || continue # the pull request is not to blame
+			fi
+			[ $status -eq 2 ] || echo "::warning file=$model::The previous version has errors, so only the requirements are checked."
+		else
+			echo "::error file=$model::Cannot compare it with its previous version: $(tr '\n' ' ' <"$work/why")"
 		fi
 		printf '### %s cannot be compared with its previous version\n\n```\n%s\n```\n\n' "$model" "$(head -5 "$work/why")" >>"$work/changes.md"
 	fi
 	cat "$work/why" >&2
 	models+=("$model")
 	[ $code -ne 0 ] || code=$status
-done 3< <(listed)
+done 3< <(listed | only_models)
 gone=$(deleted)
 if [ ${#models[@]} -eq 0 ]; then
 	[ -n "$gone" ] || echo "This pull request does not change any model." | tee "$work/changes.md"

@@ -18,6 +18,7 @@ nines:
     - if: $CI_PIPELINE_SOURCE == "merge_request_event"
   script:
     - nines check $MODEL --scenario all --exit-zero -o junit:nines.xml -o gitlab:nines.json
+    - git cat-file -e ${CI_MERGE_REQUEST_TARGET_BRANCH_SHA:-$CI_MERGE_REQUEST_DIFF_BASE_SHA} || git fetch origin ${CI_MERGE_REQUEST_TARGET_BRANCH_SHA:-$CI_MERGE_REQUEST_DIFF_BASE_SHA}
     # Code 2 means that the old version has errors. The new one must then meet all its requirements.
     - nines diff --against ${CI_MERGE_REQUEST_TARGET_BRANCH_SHA:-$CI_MERGE_REQUEST_DIFF_BASE_SHA} $MODEL --fail-if 'requirement fails' --fail-if 'requirement worsens' || { code=$?; [ $code = 2 ] || exit $code; nines check $MODEL; }
   artifacts:
