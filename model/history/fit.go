@@ -241,6 +241,7 @@ func (f *Fit) fitDeploys(incidents []Incident) error {
 		failed := measured.count * measured.lost / measured.length
 		f.Harm = estimateShare(failed, measured.count)
 	}
+	rollbacks.fallBackOnGuess()
 	if means := rollbacks.posteriorMeans(); means != nil { // the distribution of the mean; nil without data
 		f.Undo, _ = rollbacks.estimateMean(means)
 	}
@@ -281,6 +282,7 @@ func (f *Fit) fitComponent(name string, units int, outages []outage, uptime floa
 			c.addLostTime(outage)
 		}
 	}
+	repairs.fallBackOnGuess()
 	// A member of a Group is fitted again once f.Shared is known. If none of its own failures has ended, their repair
 	// time starts from that of the shared failures.
 	if c.Failures > 0 && repairs.logs == nil {

@@ -98,6 +98,33 @@ func irregularInterval(repeats []time.Duration, all int) time.Duration {
 type polling struct {
 	lengths []time.Duration         // from each row to the next
 	usual   map[state]time.Duration // 0 for a state that is logged only when it begins
+
+	// lastFailure is how long a failed check in the last row holds, if the rows are too few to show that. It can be 0.
+	lastFailure time.Duration
+}
+
+// pollingsOf examines the sorted rows of each component. A monitor that was removed after a few checks has no rhythm of
+// its own, so it is assumed to be like the others.
+func pollingsOf(byComponent map[string][]stateRow) map[string]polling {
+	all := map[string]polling{}
+	var intervals []time.Duration
+	for name, rows := range byComponent {
+		all[name] = pollingOf(rows)
+		if usual := all[name].usual[stateDown]; usual > 0 {
+			intervals = append(intervals, usual)
+		}
+	}
+	if intervals == nil {
+		return all
+	}
+	usual := median(intervals)
+	for name, p := range all {
+		if p.usual[stateUp] == 0 {
+			p.lastFailure = usual
+			all[name] = p
+		}
+	}
+	return all
 }
 
 // pollingOf examines the sorted rows of a component. Some monitors repeat only one of the states, so each state must
@@ -154,6 +181,9 @@ func (p polling) changesOnlyAfterPauses(rows []stateRow) bool {
 func (p polling) beforeGap(k int, s state, length time.Duration) time.Duration {
 	const nearby = 9
 	usual := p.usual[s]
+	if usual == 0 && s == stateDown && k == len(p.lengths) {
+		return p.lastFailure
+	}
 	if usual == 0 || !isGap(length, usual) {
 		return 0
 	}

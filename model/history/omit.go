@@ -101,7 +101,7 @@ func (r *reader) reportOmissions() {
 		}
 		if omission(why) == noComponent && len(r.rows) == 0 {
 			r.errorf(rows[0],
-				"Fill in the component that failed. If all rows are about one service, delete the column.",
+				"Fill in the component that failed. If all rows are about one service, "+r.ignore("component")+".",
 				"This incident has no component.")
 			continue
 		}

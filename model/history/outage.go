@@ -14,6 +14,7 @@ type outage struct {
 	incidents []Incident // sorted by start
 	end       time.Time
 	open      bool    // one of the incidents has not ended
+	guessed   bool    // the table gives the length of none of the incidents
 	lost      float64 // the length in seconds, weighted by the share of requests that failed
 }
 
@@ -40,13 +41,14 @@ func mergeIncidents(list []Incident, now time.Time, units int) []outage {
 			heap.Pop(&down)
 		}
 		if len(down) < units { // some unit is still up
-			o := &outage{}
+			o := &outage{guessed: true}
 			all = append(all, o)
 			heap.Push(&down, o) // its end is still zero, so it becomes down[0]
 		}
 		// Add the incident to the outage that ends first, and move that outage to its new place in the heap.
 		o := down[0]
 		o.open = o.open || i.isOpen()
+		o.guessed = o.guessed && i.guessed
 		o.incidents = append(o.incidents, i)
 		o.end = latest(o.end, i.endOr(now))
 		heap.Fix(&down, 0)

@@ -55,6 +55,7 @@ type Incident struct {
 	severity, status        string
 	minor                   bool      // the table suggests that many requests still succeeded
 	dayOnly                 bool      // the start has no time of day
+	guessed                 bool      // the table gives no end, so End comes from guessEnds
 	knownUntil              time.Time // when the last check of an open incident expires; zero if there is none
 	at, componentAt, modeAt model.Pos
 }
@@ -92,6 +93,10 @@ type Reading struct {
 	// Component is the name for all incidents of a table that has no component column. If it is "", the name
 	// is taken from the file, and a note says so.
 	Component string
+
+	// Columns gives the name or the number of the column for some of the [Roles], or "" for no column. If it is nil,
+	// the user cannot choose columns, and messages ask to rename them. [ReadSeries] does not use it.
+	Columns map[string]string
 
 	// Units returns how many identical units a component name represents, such as 50 pumps. If it is nil,
 	// each name is one unit.
@@ -163,18 +168,22 @@ func (r *reader) errorf(at model.Pos, help, format string, args ...any) {
 // The table can also be a monitor's log of states (states.go).
 func Read(name string, text []byte, as Reading) (*History, []model.Diagnostic) {
 	h := &History{units: map[string]int{}}
+	wanted := as.columnSet()
 	r := &reader{
 		options:         as,
 		history:         h,
 		names:           map[string]string{},
 		unknownStates:   map[string]bool{},
-		singleLineNames: sync.OnceValue(func() map[string]bool { return singleLineNames(name, text) }),
+		singleLineNames: sync.OnceValue(func() map[string]bool { return singleLineNames(name, text, wanted) }),
 		decimalMark:     '.',
-		log:             findStateLog(text),
+		log:             findStateLog(text, wanted),
 	}
-	tableErrors := table.Read(name, text, r.chooseColumns(name, text), r.readRow)
+	tableErrors := table.Read(name, text, r.chooseColumns(name, text, wanted), r.readRow)
 	if r.lacksEnd && tableErrors != nil {
-		tableErrors[0].Help += " Name a column of lengths `duration`, `minutes` or `hours` instead. " + r.log.help()
+		if as.Columns == nil {
+			tableErrors[0].Help += " Name a column of lengths `duration`, `minutes` or `hours` instead."
+		}
+		tableErrors[0].Help += " " + r.log.help()
 	}
 	r.Diagnostics = append(tableErrors, r.Diagnostics...)
 	r.Failed = r.Failed || len(tableErrors) > 0
@@ -195,7 +204,7 @@ func Read(name string, text []byte, as Reading) (*History, []model.Diagnostic) {
 		}
 	}
 	if !r.Failed {
-		r.checkOpenIncidents()
+		r.guessEnds()
 		r.reviewLists()
 	}
 	if r.Failed {
@@ -212,16 +221,16 @@ var lengthColumns = []string{"end", "duration", "seconds", "minutes", "hours"}
 // A table may lack the component column if it has a start and says when each incident ended. All its rows are then
 // about one component, and chooseColumns stores its name in r.soleComponent. That name is Reading.Component if it is
 // set. Otherwise chooseColumns uses the file name without its extensions, or "app" as a last resort, and adds a note.
-func (r *reader) chooseColumns(file string, text []byte) []table.Column {
+func (r *reader) chooseColumns(file string, text []byte, wanted columnSet) columnSet {
 	// Look for a header with a component column first. The other headers need fewer columns, so a title line with
 	// words such as "from" and "to" could pass for one of them.
-	all := columns
+	all := wanted
 	if r.options.Component != "" || hasTitles(text) {
-		all = columnsWithoutTitle()
+		all = wanted.withoutTitle()
 	}
 	var endings [][]string // the sets of columns that can say when an incident ended
 	if r.log.column != "" {
-		all = columnsOfLog()
+		all = wanted.ofLog()
 		endings = append(endings, []string{r.log.column})
 	}
 	if hasHeader(text, all) {
@@ -231,22 +240,25 @@ func (r *reader) chooseColumns(file string, text []byte) []table.Column {
 		endings = append(endings, []string{lengthColumn})
 	}
 	for _, required := range append(endings, []string{"status", "updated"}) {
-		others := columnsWithoutComponent(required)
+		others := all.requiring(required...)
 		if !hasHeader(text, others) {
 			continue
 		}
 		stem, _, _ := strings.Cut(filepath.Base(file), ".")
 		r.soleComponent = cmp.Or(r.options.Component, strings.Trim(stem, "-<> "), "app")
 		if r.options.Component == "" {
-			r.Report(model.Note, "N270", model.Pos{File: file},
-				"If the rows are about several components, name that column `component`.",
+			action := "add `--column component=NAME`"
+			if r.options.Columns == nil {
+				action = "name that column `component`"
+			}
+			r.Report(model.Note, "N270", model.Pos{File: file}, "If the rows are about several components, "+action+".",
 				"All rows count as incidents of one service, `%s`, because the table has no component column.",
 				r.soleComponent)
 		}
 		return others
 	}
-	r.lacksEnd = hasHeader(text, columnsWithoutComponent(nil))
-	return columnsWithoutComponent([]string{"end"}) // so that the error names the start or the end
+	r.lacksEnd = hasHeader(text, all.requiring())
+	return all.requiring("end") // so that the error names the start or the end
 }
 
 // hasTitles reports whether a table has the fields of Statuspage, whose column "name" is the title of an incident.
@@ -254,29 +266,6 @@ func hasTitles(text []byte) bool {
 	ownField := table.Column{Name: "shortlink", Required: true, Others: []string{"monitoring at", "page id"}}
 	impactAndStatus := []table.Column{requiredIncidentColumn("impact"), requiredIncidentColumn("status")}
 	return table.HasHeader(text, []table.Column{ownField}) || table.HasHeader(text, impactAndStatus)
-}
-
-// columnsWithoutTitle returns the columns of an incident table in which "name" is not the component.
-func columnsWithoutTitle() []table.Column {
-	list := slices.Clone(columns)
-	for i := range list {
-		isTitle := func(name string) bool { return name == titleOrComponent }
-		list[i].Others = slices.DeleteFunc(slices.Clone(list[i].Others), isTitle)
-	}
-	return list
-}
-
-// columnsWithoutComponent returns the columns of an incident table, except for "component". In the result, the columns
-// with the given names are marked as required.
-func columnsWithoutComponent(required []string) []table.Column {
-	var list []table.Column
-	for _, c := range columns {
-		c.Required = c.Required || slices.Contains(required, c.Name)
-		if c.Name != "component" {
-			list = append(list, c)
-		}
-	}
-	return list
 }
 
 // hasHeader reports whether a table has all required columns. It does if table.Read gets as far as a row, or finds no
@@ -418,7 +407,7 @@ func (r *reader) addRow(cells *table.Row, components []string, componentAt model
 	w.start = r.addDate(start, w.at)
 	r.header, w.cells = cells.All()
 	if r.rows == nil {
-		r.history.source = newSource(cells, r.startColumn(cells))
+		r.history.source = r.newSource(cells, r.startColumn(cells))
 		r.unused = r.unusedColumns(cells)
 	}
 	if r.log.column != "" {
@@ -447,6 +436,7 @@ func (r *reader) addEnd(w *row, cells *table.Row, start, end string) {
 		return
 	}
 	r.history.source.addEnd(cells.Header(column))
+	r.history.source.endRole = column
 	if timeOnly().MatchString(end) {
 		w.endIsTimeOfDay = true
 		w.end = r.addTimeOnSameDay(start, end, cells.At("end"))
@@ -506,9 +496,9 @@ func (r *reader) joinWrappedNames(cells []string, at model.Pos) []string {
 
 // singleLineNames reads a table, and returns the set of component names in the cells that have only one
 // line. The names are in lower case.
-func singleLineNames(name string, text []byte) map[string]bool {
+func singleLineNames(name string, text []byte, wanted columnSet) map[string]bool {
 	names := map[string]bool{}
-	table.Read(name, text, columns, func(cells *table.Row) {
+	table.Read(name, text, wanted, func(cells *table.Row) {
 		for _, cell := range cells.Cells("component") {
 			if !strings.Contains(cell, "\n") {
 				for _, name := range componentNames([]string{cell}) {
@@ -638,6 +628,7 @@ func (r *reader) addDuration(cells *table.Row) cell {
 		// In a log of states, the next row gives the end if the unit is unknown.
 		if text != "" && (r.log.column == "" || !plainNumber().MatchString(text+c.unit)) {
 			r.history.source.addEnd(cells.Header(c.column))
+			r.history.source.endRole = c.column
 			return r.addNumber(text+c.unit, cells.At(c.column))
 		}
 	}
@@ -702,7 +693,8 @@ func (r *reader) parseShare(c cell) float64 {
 	}
 	valid := share > 0 && share <= 1 && sharePattern().MatchString(c.text)
 	if !valid {
-		r.errorf(c.at, "Write a percentage above 0% and up to 100%, such as `20%`.",
+		r.errorf(c.at, "Write a percentage above 0% and up to 100%, such as `20%`. "+
+			"If the values are no shares, "+r.ignore("hits")+".",
 			"`%s` is not a valid share of failed requests.", c.text)
 	}
 	return share
@@ -717,9 +709,11 @@ func (r *reader) parseLength(c cell) time.Duration {
 	}
 	length, err := parseDuration(text, r.decimalMark)
 	if err != nil {
-		r.errorf(c.at,
-			"Write it like `90m`, `1h30m` or `1:30:00`. For plain numbers, name the column `minutes` or `hours`.",
-			"%v.", err)
+		help := "Write it like `90m`, `1h30m` or `1:30:00`."
+		if column := slices.Index(r.header, r.history.source.duration); column >= 0 && plainNumber().MatchString(text) {
+			help = "If the numbers are minutes, " + r.assign("minutes", column) + "." + otherUnits
+		}
+		r.errorf(c.at, help, "%v.", err)
 	}
 	return length
 }
@@ -771,33 +765,6 @@ func (r *reader) incidentOf(w *row) Incident {
 		r.errorf(w.at, "Correct its start or its end.", "This incident ends before it begins.")
 	}
 	return i
-}
-
-// checkOpenIncidents reports an incident without an end if its component has a later incident that has
-// ended. It skips components that represent several units.
-func (r *reader) checkOpenIncidents() {
-	h := r.history
-	open := map[string]*Incident{} // the earliest open incident of each component
-	for k := range h.incidents {
-		i := &h.incidents[k]
-		if !i.isOpen() || h.units[i.Component] > 1 {
-			continue
-		}
-		if other := open[i.Component]; other == nil || i.Start.Before(other.Start) {
-			open[i.Component] = i
-		}
-	}
-	for _, i := range h.incidents {
-		if o := open[i.Component]; o != nil && !i.isOpen() && i.Start.After(o.Start) {
-			when := "on " + i.Start.Format(time.DateOnly)
-			if h.Relative {
-				when = fmt.Sprintf("on line %d", i.at.Line)
-			}
-			r.errorf(o.at, "Fill in when it ended.", "This incident has no end, but `%s` failed again %s.",
-				o.Component, when)
-			delete(open, i.Component) // report it only once
-		}
-	}
 }
 
 // sharePattern matches a fraction or a percentage.

@@ -25,6 +25,7 @@ type repairTimes struct {
 	precise bool      // the times were measured, so minRepairTime does not apply
 	logs    []float64 // the logarithms of the finished repair times
 	open    []float64 // the logarithms of the times so far of unfinished repairs
+	guess   float64   // the longest time in seconds that was guessed for a repair of unknown length, or 0
 }
 
 // These constants define the prior of the variance of the logarithms.
@@ -42,14 +43,24 @@ const gridSize = 64
 
 // add records the repair time of an outage. That is o.lost, the length of the outage weighted by the share of requests
 // that failed. A finished outage counts as at least minRepairTime. An unfinished one is ignored while o.lost is 0.
+// A guessed length is no observation, so it does not narrow the range.
 func (r *repairTimes) add(o outage) {
 	switch lost := o.lost; {
+	case o.guessed:
+		r.guess = max(r.guess, lost, minRepairTime)
 	case !o.open && r.precise && lost > 0:
 		r.logs = append(r.logs, math.Log(lost))
 	case !o.open:
 		r.logs = append(r.logs, math.Log(max(lost, minRepairTime)))
 	case lost > 0:
 		r.open = append(r.open, math.Log(lost))
+	}
+}
+
+// fallBackOnGuess takes the guessed time as the prior, if nothing else is known about the mean.
+func (r *repairTimes) fallBackOnGuess() {
+	if r.logs == nil {
+		r.prior = cmp.Or(r.prior, r.guess)
 	}
 }
 

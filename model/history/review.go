@@ -16,15 +16,22 @@ type source struct {
 	start, component, severity, hits, state string
 	ends                                    []string
 	endHelp                                 string // for a table in which nothing ends
+	endRole                                 string // of the column that gave the latest end
+	ignoreEnds                              string // the action that leaves out that column of a log
+	duration                                string // without quotes
 }
 
 // newSource returns the source of a table, given one of its rows. It has no ends and no state yet.
-func newSource(cells *table.Row, startColumn string) source {
+func (r *reader) newSource(cells *table.Row, startColumn string) source {
 	s := source{
 		start:     quote(cells.Header(startColumn)),
 		component: quote(cells.Header("component")),
 		severity:  quote(cells.Header("severity")),
+		duration:  cells.Header("duration"),
 		endHelp:   cells.RenameHelp("end"),
+	}
+	if r.options.Columns != nil {
+		s.endHelp = suggestRoles(cells)
 	}
 	if end := cells.Header("end"); end != "" {
 		s.endHelp = "Fill in the column " + quote(end) + "."
@@ -98,6 +105,7 @@ func (h *History) Review(o Options) (_ []model.Diagnostic, ok bool) {
 			break
 		}
 	}
+	h.reviewOpen(f, &found)
 	return append(found.Diagnostics, h.Doubts(f.From, f.To)...), true
 }
 
@@ -116,7 +124,7 @@ func (h *History) Doubts(from, to time.Time) []model.Diagnostic {
 // reviewLengths reports the first sign that outages were longer than they were read.
 func (h *History) reviewLengths(inside map[string][]Incident, found *model.Problems) {
 	if h.cutShort != nil {
-		found.Report(model.Warning, "W150", h.cutShort.at, "If that column times each check, delete it.",
+		found.Report(model.Warning, "W150", h.cutShort.at, "If that column times each check, "+h.source.ignoreEnds+".",
 			"The downtime may be too low, because %s ends this outage long before the component is up again.",
 			strings.Join(h.source.ends, " or "))
 		return

@@ -108,6 +108,7 @@ func (f *Fit) fitGroup(members []string, outages []outage) Group {
 	g.Every = uptime / float64(g.Failures)
 	repairs := repairTimes{precise: f.Monitored}
 	for _, x := range outages {
+		x.guessed = false // a group has no range to narrow, and its members must keep their lost time
 		repairs.add(x)
 	}
 	g.Repair = repairs.observed().mean

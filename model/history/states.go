@@ -64,12 +64,12 @@ type stateLog struct {
 
 // findStateLog looks for a column of states. In a table that gives lengths, a number may be a severity, and a word
 // such as "ok" may be the status of a ticket, so such a table needs more evidence.
-func findStateLog(text []byte) stateLog {
+func findStateLog(text []byte, wanted columnSet) stateLog {
 	var guess stateLog
 	for _, column := range stateColumns {
 		seen := map[string]int{}
 		var hasLengths, canEnd, isKuma bool
-		table.Read("", text, columnsWithoutComponent([]string{column}), func(cells *table.Row) {
+		table.Read("", text, wanted.requiring(column), func(cells *table.Row) {
 			if len(seen) == 0 {
 				has := func(column string) bool { return cells.Header(column) != "" }
 				canEnd = slices.ContainsFunc(lengthColumns, has) || has("updated")
@@ -123,15 +123,6 @@ func hasUnknownStates(seen map[string]int) bool {
 	return recurs && len(seen) > 1 && len(seen) <= mostStates
 }
 
-// columnsOfLog returns the columns of a log of states, which can name a component by its address.
-func columnsOfLog() []table.Column {
-	component := requiredIncidentColumn("component")
-	component.Others = slices.Concat(component.Others, []string{
-		"site", "target", "endpoint", "url", "server", "hostname", "instance", "ip address", "ip",
-	})
-	return append(columnsWithoutComponent(nil), component)
-}
-
 // readState returns the state in a row, and reports an unknown one.
 func (r *reader) readState(cells *table.Row) state {
 	column := r.log.column
@@ -156,7 +147,9 @@ func (r *reader) readState(cells *table.Row) state {
 		return s
 	}
 	help := "Write `up`, `down` or `paused` instead."
-	if r.log.isGuess {
+	if r.log.isGuess && r.options.Columns != nil {
+		help += " If each row is an incident, add `--column end=NAME` or `--column duration=NAME`."
+	} else if r.log.isGuess {
 		help += " If each row is an incident, add a column `end` or `duration`."
 	}
 	r.errorf(cells.At(column), help, "The table is a log of states, but `%s` is not a known state.", cells.Cell(column))
@@ -208,16 +201,17 @@ func (r *reader) addStates() {
 	h := r.history
 	h.logged = []time.Time{*r.rows[0].start, last}
 	h.gaps = map[string][]Gap{}
+	h.source.ignoreEnds = r.ignore(h.source.endRole)
+	pollings := pollingsOf(byComponent)
 	for _, component := range h.Components {
-		h.addStatesOf(component, byComponent[component])
+		h.addStatesOf(component, byComponent[component], pollings[component])
 	}
 	r.reviewSplits(byComponent)
 }
 
 // addStatesOf adds the outages and the gaps in the sorted rows of a component. A state lasts until the next row,
 // unless its own row gives an earlier end, or checks are missing after it.
-func (h *History) addStatesOf(component string, rows []stateRow) {
-	p := pollingOf(rows)
+func (h *History) addStatesOf(component string, rows []stateRow, p polling) {
 	addGap := func(w *stateRow, start, end time.Time, usual time.Duration) {
 		h.gaps[component] = append(h.gaps[component], Gap{Start: start, End: end, Interval: usual, Pos: w.at})
 	}

@@ -57,7 +57,7 @@ func (r *reader) reviewSplits(byComponent map[string][]stateRow) {
 // reportSplit warns that an outage in the row w was ended by a row with another value in a column.
 func (r *reader) reportSplit(column int, w *stateRow) {
 	name := quote(r.header[column])
-	help := fmt.Sprintf("Rename %s to `component`.", name)
+	help := "To tell them apart, " + r.assign("component", column) + "."
 	if len(r.history.Components) > 1 {
 		help = fmt.Sprintf("Add a column `component` that joins %s and %s.", r.history.source.component, name)
 	}
@@ -207,7 +207,7 @@ func (r *reader) reviewLists() {
 			continue
 		}
 		header := quote(r.header[column])
-		help := fmt.Sprintf("If %s says what failed, rename it to `component`. Otherwise delete it.", header)
+		help := fmt.Sprintf("If %s says what failed, %s. Otherwise delete it.", header, r.assign("component", column))
 		r.Report(model.Warning, "W150", w.componentAt, help,
 			"The downtime of `%s` may be too low. This row names it in the column %s, but counts only for `%s`.",
 			name, header, strings.Join(w.components, ", "))

@@ -1,0 +1,87 @@
+package history
+
+import (
+	"fmt"
+	"strings"
+	"testing"
+)
+
+// summarizeFit returns the failures and the lost minutes of each component in the first 1,000 minutes,
+// followed by the messages. In the table, @ is a date and a space.
+func summarizeFit(t *testing.T, table string, as Reading) string {
+	t.Helper()
+	h, found := Read("i.csv", []byte(strings.ReplaceAll(table, "@", "2025-01-01 ")), as)
+	got := ""
+	if h != nil {
+		from, _ := Time("2025-01-01")
+		o := Options{From: from, To: from.Add(seconds(60_000))}
+		doubts, _ := h.Review(o)
+		found = append(found, doubts...)
+		f, err := h.Fit(o)
+		if err != nil {
+			t.Fatal(err)
+		}
+		for _, c := range f.Components {
+			got += fmt.Sprintf("%s %d %.4g, ", c.Name, c.Failures, c.Lost/60)
+		}
+	}
+	for _, d := range found {
+		got += d.Summary + " " + d.Help
+	}
+	return got + "$"
+}
+
+func TestMissingEnds(t *testing.T) {
+	const known = "service,start,minutes,status\na,@01:00,10,\na,@05:00,30,\n"
+	for _, c := range []struct {
+		name, rows string
+		units      int
+		want       string
+	}{
+		{name: "closed", rows: "a,@09:00,,Resolved", want: "a 3 60, This row has no end"},
+		{name: "followed", rows: "a,@02:00,,On Hold\na,@03:00,,", want: "a 4 80, 2 rows (lines 4 and 5)"},
+		{name: "followed soon", rows: "a,@04:55,,", want: "a 3 45, This row"},
+		{name: "within an outage", rows: "a,@01:05,,", want: "a 2 40, This row"},
+		{name: "followed by an open row", rows: "a,@09:00,,\na,@16:30,,", want: "a 4 70, This row"},
+		{name: "no length of its own", rows: "b,@09:00,,closed", want: "a 2 40, b 1 20, This row"},
+		{name: "two components", rows: "b,@00:00,50,\n\"a,b\",@03:00,,", want: "a 3 70, b 2 80, This row"},
+		{name: "open", rows: "a,@16:00,,", want: "a 3 80, $"},
+		{name: "two alerts of an open outage", rows: "a,@16:00,,\na,@16:05,,", want: "a 3 80, $"},
+		{name: "open for long", rows: "a,@10:00,,", want: "a 3 440, This outage has no end"},
+		{name: "another unit", rows: "a,@15:00,,\na,@16:00,5,", units: 9, want: "a 4 145, $"},
+		{name: "closed, with units", rows: "a,@15:00,,done", units: 9, want: "a 3 60, This row"},
+	} {
+		got := summarizeFit(t, known+c.rows, Reading{Units: func(string) int { return c.units }})
+		if !strings.HasPrefix(got, c.want) {
+			t.Errorf("%s: got %q, want %q", c.name, got, c.want)
+		}
+	}
+}
+
+// Rows of unknown length say nothing about the repair time, but a component that has only such rows still gets one.
+func TestGuessIsNoObservation(t *testing.T) {
+	repair := func(rows string, component int) Estimate {
+		h, _ := Read("", []byte("service,start,seconds,status\na,1000,100,\na,5000,300,\n"+rows), Reading{})
+		f, _ := h.Fit(Options{From: Origin, To: Origin.Add(seconds(1e4))})
+		return f.Components[component].Repair
+	}
+	if got, want := repair("a,2000,,\na,4990,,\na,5290,,done", 0), repair("", 0); got != want {
+		t.Errorf("got %v, want %v", got, want)
+	}
+	if got := repair("b,2000,,done", 1); got.Low >= 200 || got.High <= 200 {
+		t.Errorf("got %v, want a range around the mean of the table", got)
+	}
+}
+
+// A monitor that is removed while down stays down for one more interval, however few checks it had.
+func TestRemovedMonitor(t *testing.T) {
+	others := checks(0, 60, strings.Repeat("u", 40), ",shop")
+	for _, pattern := range []string{"d", "ddd", "uudd", "uuuuuuuuudd"} {
+		h, _ := Read("", []byte("time,status,monitor\n"+others+checks(0, 60, pattern, ",old")), Reading{Dates: Seconds})
+		f, _ := h.Fit(Options{})
+		down, watched := f.Components[1].Lost/3600, h.Watched(f, "old")/3600
+		if down != float64(strings.Count(pattern, "d")) || watched != float64(len(pattern)) {
+			t.Errorf("%s: down for %g of %g hours", pattern, down, watched)
+		}
+	}
+}
