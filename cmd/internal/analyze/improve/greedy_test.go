@@ -10,6 +10,7 @@ import (
 	"nines/dsl/edit"
 	"nines/model"
 	"nines/model/analytic"
+	"nines/model/modeltest"
 )
 
 // crewedQuorum loses its majority with one of its two zones, and waits for its only repairer.
@@ -90,6 +91,52 @@ service shop { needs psp, a, b }`), dsl.Options{})
 			}
 			if !plan.Reached || len(plan.Steps) != test.steps || !slices.Equal(plan.SkippedVendors, test.skipped) {
 				t.Errorf("%+v, simulated %t: got %d steps and skipped %v", test, simulated, len(plan.Steps), plan.SkippedVendors)
+			}
+		}
+	}
+}
+
+// Both searches keep a second vendor for last although it has a price, and find a way around a requirement.
+func TestSearchesAgreeWithPrices(t *testing.T) {
+	// Each component is down for 0.1 % of the time.
+	const shop = `component psp { availability 99.9% repair 1h costs 10/mo }
+component db { fails every 999h repair 1h costs 100/mo }
+service shop { needs psp, db }
+`
+	const scenarios = `param life = 999h
+param outage = 1h
+component db { fails every life repair outage costs 100/mo }
+service shop { needs db }
+scenario "restart early" { life = 100h, outage = 1s }
+scenario "better disks" { life = 3000h }
+`
+	for _, test := range []struct {
+		name, text string
+		allowed    float64
+		cost       float64
+		breaks     bool
+		quick      bool // it is simulated without LONG too
+	}{
+		{name: "own change", text: shop, allowed: 0.0012, cost: 100},
+		{name: "vendor needed", text: shop, allowed: 0.0002, cost: 110},
+		{name: "effort before vendor", text: shop + "require shop.cost <= 150/mo", allowed: 0.0017, quick: true},
+		{name: "only the vendor is affordable", text: shop + "require shop.cost <= 150/mo", allowed: 0.0011, cost: 10},
+		{name: "nothing is affordable", text: shop + "require shop.cost <= 150/mo", allowed: 0.0001, cost: 110, breaks: true},
+		{name: "outages", text: scenarios + "require shop.outages <= 20/y\nrequire shop.cost <= 150/mo", allowed: 0.0004},
+	} {
+		for method, ctx := range map[string]context.Context{"solved": t.Context(), "simulated": answer.WithoutSolver(t.Context())} {
+			if method == "simulated" && !test.quick && !modeltest.Long() {
+				continue
+			}
+			text := edit.New("x.nines", []byte(test.text), dsl.Options{})
+			opts := optionsFor(text)
+			opts.Allowed = test.allowed
+			plan, err := Find(ctx, "shop", opts)
+			if err != nil {
+				t.Fatal(err)
+			}
+			if plan.Reached == test.breaks || (plan.Breaks != nil) != test.breaks || plan.Cost != test.cost {
+				t.Errorf("%s, %s: reached %t for %g, and broke %v", test.name, method, plan.Reached, plan.Cost, plan.Breaks)
 			}
 		}
 	}

@@ -145,6 +145,14 @@ func effortOf(fix model.Improvement, fewest bool) float64 {
 	return 1
 }
 
+// vendorCost returns what a change counts for in a plan with prices, besides its own price.
+func vendorCost(fix model.Improvement) float64 {
+	if fix.Change == model.Fallback {
+		return 100 * unpricedCost
+	}
+	return 0
+}
+
 // checkOptimal evaluates every set of up to the given number of candidate changes. It then checks that the planner
 // finds the cheapest set for three goals, with and without prices, and predicts its effect correctly. For even seeds
 // it first adds a limit on outages to m.text. It adds what it has covered to n, and skips a model that has no
@@ -200,6 +208,9 @@ func (m *testModel) checkOptimal(candidates int, n *counts) {
 				}
 				if p.costs != nil && !opts.Fewest {
 					price = unpricedCost*float64(len((chosen&^p.pricedChanges()).members())) + with.cost - original.cost
+					for _, i := range chosen.members() {
+						price += vendorCost(p.changes[i])
+					}
 				}
 				want = min(want, price)
 			}
@@ -213,7 +224,10 @@ func (m *testModel) checkOptimal(candidates int, n *counts) {
 			for _, step := range plan.Steps {
 				if !plan.Priced {
 					found += unpricedCost * effortOf(step.Improvement, opts.Fewest)
-				} else if math.IsNaN(step.Cost) {
+					continue
+				}
+				found += vendorCost(step.Improvement)
+				if math.IsNaN(step.Cost) {
 					found += unpricedCost
 				}
 			}

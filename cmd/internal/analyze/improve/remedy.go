@@ -49,7 +49,7 @@ func (s *greedySearch) keepFirstHelp() {
 		t, err := s.rateSteps(steps)
 		return err == nil && s.gainOf(s.before, t) >= summary.LeastSaving
 	}
-	line := s.lineUp(func(c *prospect) bool { return !s.isLastResort(c) })
+	line := s.lineUp(s.upTo(preferred))
 	if !s.triesSeveral() || !helps(line) {
 		return
 	}

@@ -58,7 +58,7 @@ type search struct {
 	surcharge   func(set) float64 // what a set costs beyond the sum of its prices; nil means nothing
 	maxSavings  []float64         // the largest known saving of each change
 	conflicts   []set             // for each change, the changes whose edits overlap its own; nil means none
-	lastResort  set               // the changes to use only if the others together miss the goal
+	lastResort  set               // the changes to use only if no acceptable set of the others reaches the goal
 	goal        float64           // the highest acceptable unavailability
 	wishes      set               // the changes that name only a result, such as half the repair time
 	deeds       set               // the changes that are better advice than a wish
@@ -193,14 +193,22 @@ func (s *search) allChanges() set { return 1<<len(s.prices) - 1 }
 //   - The greedy set, if it misses the goal and the set of all changes cannot be evaluated.
 //   - Meaningless, if some sets reach the goal but none is acceptable.
 func (s *search) findCheapest() (best set, found, proven bool) {
+	if preferred := s.allChanges().minus(s.lastResort); s.lastResort != noChanges && s.reaches(preferred) {
+		// Without a limit on the size, this fails only if none of the sets that reach the goal is acceptable.
+		if best, found, proven = s.cheapestAmong(preferred); found || s.maxChanges > 0 {
+			return best, found, proven
+		}
+	}
+	return s.cheapestAmong(s.allChanges())
+}
+
+// cheapestAmong is like findCheapest, but uses only some of the changes.
+func (s *search) cheapestAmong(usable set) (best set, found, proven bool) {
 	s.bestPrice = math.Inf(1)
 	s.found = false
 	s.heuristic = false
 	s.exhausted = false
-	s.usable = s.allChanges()
-	if preferred := s.usable.minus(s.lastResort); preferred != s.usable && s.reaches(preferred) {
-		s.usable = preferred
-	}
+	s.usable = usable
 	order := s.bySavingPerPrice(s.usable)
 	if s.maxChanges > 0 {
 		// Every price is 1, so this bound admits only sets of at most maxChanges.
