@@ -146,8 +146,31 @@ func (c curve) Summarize(count int64, mean Estimate, confidence, maxValue float6
 		Count:     int(count),
 		Mean:      mean.Public(),
 		Quantiles: c.at(Quantiles[:], confidence, maxValue),
-		Curve:     c.at(plotted, confidence, maxValue),
+		Curve:     c.withGaps(c.at(plotted, confidence, maxValue), confidence, maxValue),
 	}
+}
+
+// withGaps adds both ends of each wide range without observations, including the one below the least value, to
+// ascending quantiles. A chart that interpolates between the quantiles then shows no values where none were seen.
+func (c curve) withGaps(quantiles []model.Quantile, confidence, maxValue float64) []model.Quantile {
+	const wide = 1.04 // a ratio; the narrowest bar of a histogram with 24 bars
+	last := quantiles[len(quantiles)-1].P
+	for i, s := range c {
+		switch {
+		case i == 0:
+			quantiles = append(quantiles, model.Quantile{Estimate: model.Estimate{Value: s.low, High: s.low}})
+		case s.before < last && s.low > wide*c[i-1].high:
+			bounds := c.quantile(s.before, confidence, maxValue)
+			for _, end := range []float64{c[i-1].high, s.low} {
+				e := model.Estimate{Value: end, Low: min(bounds.Low, end), High: max(bounds.High, end)}
+				quantiles = append(quantiles, model.Quantile{P: s.before, Estimate: e})
+			}
+		}
+	}
+	slices.SortStableFunc(quantiles, func(a, b model.Quantile) int {
+		return cmp.Or(cmp.Compare(a.Value, b.Value), cmp.Compare(a.P, b.P))
+	})
+	return quantiles
 }
 
 // at estimates the quantile of c for each probability in shares. maxValue is the largest possible value.

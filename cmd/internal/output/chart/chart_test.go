@@ -4,7 +4,6 @@ import (
 	"bytes"
 	"encoding/xml"
 	"errors"
-	"fmt"
 	"image/png"
 	"io"
 	"math"
@@ -46,17 +45,13 @@ func pictures() map[string]Picture {
 		Lines:   []Line{{Name: "flat", Points: []Point{{X: 1, Y: 1}}}},
 		Ordered: true,
 	}
-	bars := &Bars{Caption: caption, Groups: []string{"now"}, Alarm: "alone", Calm: "others", Rows: []Row{
-		{Name: "lb", Alarm: true, Bars: []Bar{{Length: 1, Text: "1 s"}}},
-		{Name: "pg", Bars: []Bar{{Length: 0, Text: "0"}}},
+	bars := &Table{Caption: caption, Tones: map[Tone]string{Alarming: "alone"}, Rows: []Row{
+		{Name: "lb", Bars: []Bar{{To: 1, Text: "1 s", Tone: Alarming}}},
+		{Name: "pg", Bars: []Bar{{Text: "0"}}},
 	}}
-	dots := &Dots{Caption: caption, X: Axis{Of: Down, PerYear: true}, Groups: []string{"a", "b"}, Rows: []DotRow{
-		{
-			Name:  "shop",
-			Dots:  []Dot{{Value: 1e-3, Low: 1e-4, High: 1e-2}, {Value: math.NaN()}},
-			Texts: []string{"now", "then"},
-		},
-		{Name: "never down", Dots: []Dot{{Value: 0}, {Value: 1e-5, Low: 0, High: 1e-4}}, Required: 1e-6},
+	dots := &Table{Caption: caption, X: &Axis{Of: Down, PerYear: true}, Columns: []string{"a", "b"}, Limit: "SLO", Rows: []Row{
+		{Name: "shop", Dot: &Dot{Value: 1e-3, Low: 0, High: 1e-2}, Texts: []string{"now", "then"}},
+		{Name: "never down", Dot: &Dot{}, Limit: 1e-6},
 	}}
 	life := &Distribution{
 		Caption: caption,
@@ -146,13 +141,12 @@ func TestEmpty(t *testing.T) {
 			}
 		}
 	}
-	unknown := &Dots{Rows: []DotRow{{Name: "a", Dots: []Dot{{Value: math.NaN()}}}}}
-	for _, p := range []Picture{&Curves{}, &Bars{}, &Dots{}, &Distribution{}, unknown} {
+	for _, p := range []Picture{&Curves{}, &Table{}, &Distribution{}} {
 		if err := Write(io.Discard, p, svgOptions(0, 0)); !errors.Is(err, ErrEmpty) {
 			t.Errorf("an empty %T gives %v", p, err)
 		}
 	}
-	if err := Write(io.Discard, &Bars{}, svgOptions(1e5, 100)); err == nil {
+	if err := Write(io.Discard, &Table{}, svgOptions(1e5, 100)); err == nil {
 		t.Error("a picture larger than the largest was drawn")
 	}
 }
@@ -173,9 +167,9 @@ func TestText(t *testing.T) {
 
 // TestWidths checks that the length of a bar is proportional to its amount.
 func TestWidths(t *testing.T) {
-	p := &Bars{Groups: []string{"now"}, Rows: []Row{
-		{Name: "a", Bars: []Bar{{Length: 2}}},
-		{Name: "b", Bars: []Bar{{Length: 1}}},
+	p := &Table{Rows: []Row{
+		{Name: "a", Bars: []Bar{{To: 2}}},
+		{Name: "b", Bars: []Bar{{To: 1}}},
 	}}
 	text := string(drawn(t, p, svgOptions(0, 0)))
 	var widths []float64
@@ -208,9 +202,9 @@ func number(t *testing.T, text string) float64 {
 
 // TestEqual checks that a dot plot draws nearly equal values at nearly the same position.
 func TestEqual(t *testing.T) {
-	g := &Dots{X: Axis{Of: Down, PerYear: true}, Rows: []DotRow{
-		{Name: "a", Dots: []Dot{{Value: 1e-4}}},
-		{Name: "b", Dots: []Dot{{Value: 1.00000001e-4}}},
+	g := &Table{X: &Axis{Of: Down, Whole: true}, Rows: []Row{
+		{Name: "a", Dot: &Dot{Value: 1e-4}},
+		{Name: "b", Dot: &Dot{Value: 1.00000001e-4}},
 	}}
 	dotStart := regexp.MustCompile(`d="M([\d.]+) [^"]*" fill="#0072b2"`)
 	found := dotStart.FindAllStringSubmatch(string(drawn(t, g, svgOptions(0, 0))), -1)
@@ -224,28 +218,18 @@ func TestEqual(t *testing.T) {
 func TestRows(t *testing.T) {
 	const blue = `fill="#0072b2"` // the color of dots and bars
 	for n := 1; n <= 40; n++ {
-		caption := Caption{Head: "Availability", Below: strings.Repeat("long ", n%3*30), Source: "a.nines"}
-		dots := &Dots{Caption: caption, X: Axis{Of: Down, PerYear: true}}
-		bars := &Bars{Caption: caption, Groups: []string{"now"}}
-		for i := range n {
-			name := fmt.Sprint("row ", i)
-			dots.Rows = append(dots.Rows, DotRow{
-				Name:     name,
-				Dots:     []Dot{{Value: 1e-3 / float64(i+1)}},
-				Texts:    []string{name + "."},
-				Required: 1e-2,
-			})
-			bars.Rows = append(bars.Rows, Row{Name: name, Bars: []Bar{{Length: float64(i + 1), Text: name + "."}}})
-		}
+		dots, bars := rowCharts(n)
+		dots.Below = strings.Repeat("long ", n%3*30)
+		bars.Below = dots.Below
 		for _, p := range []Responsive{dots, bars} {
 			for _, size := range []func() (vg.Length, vg.Length){p.Size, p.Narrow} {
 				width, height := size()
 				text := string(drawn(t, p, svgOptions(float64(width), float64(height))))
 				names := strings.Count(text, ">row ")
-				texts := strings.Count(text, ".</text>")
+				texts := strings.Count(text, ">1 h<")
 				marks := strings.Count(text, blue)
-				if names != 2*n || texts != n || marks != n {
-					t.Errorf("%T of %d rows on %v x %v: %d names and texts, %d texts, %d marks",
+				if names != n || texts != n || marks != n {
+					t.Errorf("%T of %d rows on %v x %v: %d names, %d texts, %d marks",
 						p, n, width, height, names, texts, marks)
 				}
 			}

@@ -54,13 +54,13 @@ func (g *Distribution) Draw(c draw.Canvas, t *Theme) bool {
 	}
 	survival := &Curves{X: g.X, Y: Axis{Of: Share}, Lines: []Line{{Points: g.Above}}}
 	histogram := &Curves{X: g.X, Y: Axis{Of: Share}, Lines: []Line{{Points: binTops}}}
-	x, _ := survival.spans()
+	x, shares := survival.spans()
 	for _, b := range g.Bins {
 		x.includeInterval(&g.X, b.From, b.To)
 	}
 	x.includeMarks(&g.X, g.Marks)
 	_, binShares := histogram.spans()
-	top := survival.axes(x, span{low: 0, high: 1}, width, upperShare*height-flagHeight*vg.Length(len(g.Marks)))
+	top := survival.axes(x, span{low: 0, high: shares.high}, width, upperShare*height-flagHeight*vg.Length(len(g.Marks)))
 	// Only the lower plot shows the x axis.
 	top.xTicks = nil
 	top.xTitle = ""
@@ -100,7 +100,7 @@ func (g *Distribution) drawBins(p *curvePlot, t *Theme) {
 		if g.Limit > 0 && (b.From+b.To)/2 > g.Limit {
 			fill = t.Alarm
 		}
-		Box(p.Canvas, rectangle(left, lowerLeft.Y, right, upperRight.Y), squareCorners, translucent(fill, opacity))
+		Box(p.Canvas, rectangle(left, lowerLeft.Y, max(right, left+halfGap), upperRight.Y), squareCorners, translucent(fill, opacity))
 	}
 }
 

@@ -34,28 +34,25 @@ func wordsOf(t *testing.T, p Picture, width, height float64) []word {
 	return words
 }
 
-// rowCharts returns a chart of each kind that has rows. Row i is called "row i", and later rows are worse.
-func rowCharts(n int) (*Dots, *Bars, *Fall) {
+// rowCharts returns a table of dots and one of bars. Row i is called "row i".
+func rowCharts(n int) (dots, bars *Table) {
 	caption := Caption{Head: "Title", Below: "Subtitle.", Source: "source"}
-	dots := &Dots{Caption: caption, X: Axis{Of: Down, PerYear: true}, Columns: []string{"available"}}
-	bars := &Bars{Caption: caption, Groups: []string{"now"}}
-	fall := &Fall{
-		Caption: caption,
-		From:    Bar{Length: float64(n + 1), Text: "before"},
-		To:      Bar{Length: 1, Text: "after"},
-		Goal:    Bar{Length: 1.5, Text: "goal"},
-	}
+	dots = &Table{Caption: caption, X: &Axis{Of: Down, Whole: true}, Columns: []string{"down"}}
+	bars = &Table{Caption: caption}
 	for i := range n {
 		name := fmt.Sprint("row ", i)
-		dots.Rows = append(dots.Rows, DotRow{
-			Name:  name,
-			Dots:  []Dot{{Value: 1e-5 * float64(i+1)}},
-			Texts: []string{"99.9 %"},
-		})
-		bars.Rows = append(bars.Rows, Row{Name: name, Bars: []Bar{{Length: float64(i + 1), Text: "1 h"}}})
-		fall.Steps = append(fall.Steps, Drop{Name: name, Text: "1 h", To: float64(n - i)})
+		dots.Rows = append(dots.Rows, Row{Name: name, Dot: &Dot{Value: 1e-5 * float64(i+1)}, Texts: []string{"1 h"}})
+		bars.Rows = append(bars.Rows, Row{Name: name, Bars: []Bar{{To: float64(i + 1), Text: "1 h"}}})
 	}
-	return dots, bars, fall
+	for _, g := range []*Table{dots, bars} {
+		g.Shorter = func(rows int) *Table {
+			short := *g
+			short.Rows = g.Rows[:rows]
+			short.Caption = caption.WithNote(fmt.Sprint(n-rows, " more"))
+			return &short
+		}
+	}
+	return dots, bars
 }
 
 // On a slide, every kind of chart has large text that neither overlaps nor is cut off, and its rows fill the height.
@@ -74,10 +71,9 @@ func TestSlide(t *testing.T) {
 		},
 	}
 	for _, n := range []int{1, 2, 3, 9, 14, 20, 250} {
-		dots, bars, fall := rowCharts(n)
+		dots, bars := rowCharts(n)
 		charts[fmt.Sprint(n, " dots")] = dots
 		charts[fmt.Sprint(n, " bars")] = bars
-		charts[fmt.Sprint(n, " steps")] = fall
 	}
 	for name, p := range charts {
 		words := wordsOf(t, p, width, height)
@@ -109,41 +105,20 @@ func TestSlide(t *testing.T) {
 	}
 }
 
-// A chart with too many rows shows the worst ones and counts the others, at any size.
+// A table with too many rows draws a shorter version at any size, under its own title.
 func TestTooManyRows(t *testing.T) {
 	const n = 250
-	dots, bars, fall := rowCharts(n)
-	dots.Rows[3].Keep = true
-	dots.Rows[5].Required = 1e-6
-	dots.Rows[5].Missed = true
-	bars.Rows[3].Keep = true
-	for _, test := range []struct {
-		picture Picture
-		shown   []string
-		note    string
-	}{
-		{picture: dots, shown: []string{"row 3", "row 5", "row 249", "row 248"}, note: "Subtitle. Not shown: %d more."},
-		{picture: bars, shown: []string{"row 3", "row 249", "row 248"}, note: "Subtitle. Not shown: %d more."},
-		{picture: fall, shown: []string{"row 0", "row 1", "with all changes"}, note: "%d more changes"},
-	} {
-		for _, size := range [][2]float64{{0, 0}, {1280, 720}, {400, 400}} {
-			found := map[string]bool{}
-			rows := 0
-			for _, w := range wordsOf(t, test.picture, size[0], size[1]) {
-				found[w.text] = true
-				if strings.HasPrefix(w.text, "row ") {
-					rows++
-				}
-			}
-			for _, text := range append(test.shown, fmt.Sprintf(test.note, n-rows)) {
-				if !found[text] {
-					t.Errorf("%T at %v lacks %q", test.picture, size, text)
-				}
-			}
+	g, _ := rowCharts(n)
+	g.Head = "New title"
+	for _, size := range [][2]float64{{0, 0}, {1280, 720}, {400, 400}} {
+		text := string(drawn(t, g, svgOptions(size[0], size[1])))
+		rows := strings.Count(text, ">row ")
+		if rows < 5 || !strings.Contains(text, fmt.Sprintf(" %d more<", n-rows)) || !strings.Contains(text, "New title</text>") {
+			t.Errorf("at %v, got %s", size, text)
 		}
-		if _, height := test.picture.Size(); height > 1200 {
-			t.Errorf("%T is %v high by default", test.picture, height)
-		}
+	}
+	if _, height := g.Size(); height > 1200 {
+		t.Errorf("the table is %v high by default", height)
 	}
 }
 

@@ -9,7 +9,7 @@ import (
 	"nines/cmd/internal/analyze"
 	"nines/cmd/internal/output/chart"
 	"nines/cmd/internal/output/graph"
-	"nines/cmd/internal/output/report"
+	"nines/cmd/internal/output/plots"
 	"nines/cmd/internal/words/failure"
 	"nines/cmd/internal/words/safe"
 	"nines/cmd/internal/words/summary"
@@ -77,10 +77,7 @@ func Graph(ctx context.Context, a *analyze.Analyzer, opts GraphOptions) (*graph.
 		return nil, chart.Caption{}, err
 	}
 
-	r := newReport("graph", a.Model)
-	r.FaultTree = false // A fault tree gets the same caption as any other model.
-	r.SetResults(subject.Results)
-	caption := report.GraphCaption(&r, subject.Explanations, g.HasMarks())
+	caption := plots.GraphCaption(designOf(a, subject.Results), subject.Explanations, g.HasMarks())
 	caption.Below = cmp.Or(impact, caption.Below, omission)
 	return g, caption, nil
 }

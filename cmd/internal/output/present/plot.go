@@ -8,6 +8,7 @@ import (
 	"nines/cmd/internal/analyze"
 	"nines/cmd/internal/input/compiled"
 	"nines/cmd/internal/output/chart"
+	"nines/cmd/internal/output/plots"
 	"nines/cmd/internal/output/report"
 	"nines/cmd/internal/words/failure"
 	"nines/cmd/internal/words/lists"
@@ -71,20 +72,20 @@ type PlotOptions struct {
 // A plot is a chart in the making.
 type plot struct {
 	PlotOptions
-	variants []variant // the models or scenarios that it compares
+	variants []*variant // the models or scenarios that it compares
 }
 
-// A variant is one of the models or scenarios in a chart: its analysis, and the report that collects what is drawn.
+// A variant is one of the models or scenarios in a chart: its analysis, and the results that are drawn.
 type variant struct {
-	report.Variant
+	plots.Design
 	analysis *analyze.Analyzer
 }
 
-// reports returns the report of each variant.
-func (p *plot) reports() []report.Variant {
-	var list []report.Variant
+// designs returns the results of each variant.
+func (p *plot) designs() []plots.Design {
+	var list []plots.Design
 	for _, v := range p.variants {
-		list = append(list, v.Variant)
+		list = append(list, v.Design)
 	}
 	return list
 }
@@ -93,9 +94,7 @@ func (p *plot) reports() []report.Variant {
 func Plot(ctx context.Context, models []*compiled.Model, names []string, opts PlotOptions) (chart.Picture, error) {
 	p := &plot{PlotOptions: opts}
 	for i, m := range models {
-		r := newReport("plot", m)
-		r.Diagnostics = m.Diagnostics
-		p.variants = append(p.variants, newVariant(names[i], r, &analyze.Analyzer{Model: m, Options: opts.Options}))
+		p.variants = append(p.variants, newVariant(names[i], &analyze.Analyzer{Model: m, Options: opts.Options}, len(models) > 1))
 	}
 	if p.Kind != "" {
 		return p.draw(ctx)
@@ -128,16 +127,12 @@ func (p *plot) defaultKind() string {
 // draw selects the services for a chart of p.Kind, and draws it.
 func (p *plot) draw(ctx context.Context) (chart.Picture, error) {
 	kind := slices.IndexFunc(PlotKinds, func(kind PlotKind) bool { return kind.Name == p.Kind })
-	// Three kinds show several services. The cost chart recommends an option, so the user must say for which service.
 	choose := selectOne
-	switch p.Kind {
-	case ninesKind, costKind:
+	switch {
+	case p.Kind == ninesKind:
 		choose = nil
-	case reliabilityKind, "availability":
+	case (p.Kind == reliabilityKind || p.Kind == "availability") && len(p.variants) == 1:
 		choose = withLead
-		if len(p.variants) > 1 { // The variants already multiply the curves.
-			choose = nil
-		}
 	}
 	if choose != nil {
 		selected, err := choose(ctx, p.variants[0].analysis)
@@ -145,7 +140,7 @@ func (p *plot) draw(ctx context.Context) (chart.Picture, error) {
 			return nil, err
 		}
 		// All variants must show the same service, which another file may lack.
-		lacksIt := func(v variant) bool { return len(summary.Choose(v.System, selected)) == 0 }
+		lacksIt := func(v *variant) bool { return len(summary.Choose(v.System, selected)) == 0 }
 		if !slices.ContainsFunc(p.variants, lacksIt) {
 			p.Targets = selected
 		}
@@ -153,9 +148,39 @@ func (p *plot) draw(ctx context.Context) (chart.Picture, error) {
 	return PlotKinds[kind].draw(p, ctx)
 }
 
-// newVariant wraps the report r on the model of a for comparison with other files or scenarios, under the given name.
-func newVariant(name string, r report.Report, a *analyze.Analyzer) variant {
-	return variant{Variant: report.Variant{Name: name, Explained: &report.Explained{Report: r}}, analysis: a}
+// newVariant returns a variant without results. In a comparison, its name gives the scenario, so its source does not.
+func newVariant(name string, a *analyze.Analyzer, isCompared bool) *variant {
+	in := report.NewInput(a.Name(), a.Variant.Scenario, a.Variant.Set, a.System)
+	if isCompared {
+		in.Scenario = ""
+	}
+	return &variant{Design: plots.Design{Name: name, Source: in.Phrases(), System: a.System, FaultTree: a.FaultTree}, analysis: a}
+}
+
+// designOf returns the model of a for a chart of it alone.
+func designOf(a *analyze.Analyzer, results []model.Result) plots.Design {
+	d := newVariant("", a, false /* isCompared */).Design
+	d.Results = results
+	return d
+}
+
+// availabilityChart shows the services of one design, or compares several. It returns nil if no availability is known.
+func availabilityChart(list []plots.Design, selected []string) *chart.Table {
+	isKnown := func(r model.Result) bool {
+		_, known := r.Find(model.Unavailability)
+		return known
+	}
+	switch {
+	case !slices.ContainsFunc(list, func(d plots.Design) bool { return slices.ContainsFunc(d.Results, isKnown) }):
+		return nil
+	case len(list) == 1:
+		return plots.Nines(list[0], selected)
+	}
+	return plots.Comparison(list, selected)
+}
+
+func chartSimulation(s *analyze.Simulation) *plots.Simulation {
+	return &plots.Simulation{Runs: s.Runs, Seed: s.Seed, Confidence: s.Confidence}
 }
 
 // onlyTarget returns the main service of sys, for a kind of chart that shows only one. It returns an error unless the
@@ -172,14 +197,12 @@ func (p *plot) cannotCompare(hint string) error {
 // drawNines draws the availability of every target (system or service). It returns an error if no availability is
 // known.
 func (p *plot) drawNines(ctx context.Context) (chart.Picture, error) {
-	err := p.evaluateVariants(ctx, func(variant) ([]string, error) { return p.Targets, nil })
+	err := p.evaluateVariants(ctx, func(*variant) ([]string, error) { return p.Targets, nil })
 	if err != nil {
 		return nil, err
 	}
-	for _, v := range p.variants {
-		if hasMeasure(v.Results, model.Unavailability) {
-			return report.NinesChart(p.reports(), p.Targets), nil
-		}
+	if g := availabilityChart(p.designs(), p.Targets); g != nil {
+		return g, nil
 	}
 	return nil, failure.NoValues("There is nothing to draw, because no availability could be calculated.")
 }
@@ -187,7 +210,7 @@ func (p *plot) drawNines(ctx context.Context) (chart.Picture, error) {
 // drawCost draws what every variant costs, including the downtime of one target. It returns an error if a variant has
 // no prices.
 func (p *plot) drawCost(ctx context.Context) (chart.Picture, error) {
-	err := p.evaluateVariants(ctx, func(v variant) ([]string, error) {
+	err := p.evaluateVariants(ctx, func(v *variant) ([]string, error) {
 		target, err := p.onlyTarget(v.System)
 		if err != nil {
 			return nil, err
@@ -195,19 +218,19 @@ func (p *plot) drawCost(ctx context.Context) (chart.Picture, error) {
 		// Money describes the whole model, so any target will do.
 		if money := v.System.Targets[0].Money; money == nil || !money.Priced {
 			return nil, failure.NoResult("Add a price to a component, such as `costs 420/mo`.",
-				"There are no costs to draw, because nothing in %s has a price.", v.File)
+				"There are no costs to draw, because nothing in %s has a price.", v.analysis.Name())
 		}
 		return []string{target}, nil
 	})
 	if err != nil {
 		return nil, err
 	}
-	return report.CostChart(p.reports()), nil
+	return plots.Cost(p.designs()), nil
 }
 
 // evaluateVariants calculates steady-state results for each of p.variants, on the same simulated incidents. targetsOf
 // chooses the targets to evaluate in a variant.
-func (p *plot) evaluateVariants(ctx context.Context, targetsOf func(variant) ([]string, error)) error {
+func (p *plot) evaluateVariants(ctx context.Context, targetsOf func(*variant) ([]string, error)) error {
 	evaluate := func(ctx context.Context, i int) error {
 		v := p.variants[i]
 		targets, err := targetsOf(v)
@@ -218,7 +241,7 @@ func (p *plot) evaluateVariants(ctx context.Context, targetsOf func(variant) ([]
 		if err != nil {
 			return err
 		}
-		v.SetResults(found.Results)
+		v.Results = found.Results
 		return nil
 	}
 	if err := p.Parallel(ctx, len(p.variants), evaluate); err != nil {
@@ -229,16 +252,20 @@ func (p *plot) evaluateVariants(ctx context.Context, targetsOf func(variant) ([]
 		others = append(others, v.analysis)
 	}
 	targets, _ := targetsOf(p.variants[0])
-	if err := p.variants[0].analysis.Align(ctx, analyze.Question{Targets: targets, LongRun: true}, others); err != nil {
+	changes, err := p.variants[0].analysis.AlignedChanges(ctx, analyze.Question{Targets: targets, LongRun: true}, others)
+	if err != nil {
 		return err
+	}
+	for i, byService := range changes {
+		p.variants[1+i].Changes = byService
 	}
 	return p.Parallel(ctx, len(p.variants), func(ctx context.Context, i int) error {
 		err := evaluate(ctx, i) // takes the aligned results from memory
 		if err != nil {
 			return err
 		}
-		v := &p.variants[i]
-		targets, _ := targetsOf(*v)
+		v := p.variants[i]
+		targets, _ := targetsOf(v)
 		windowed := p.Kind == costKind // a recommended option must meet every SLO
 		v.SLOStatus, err = v.analysis.SLOStatus(ctx, targets, windowed)
 		if err == nil && p.Kind == costKind {
@@ -272,7 +299,7 @@ func (p *plot) drawCauses(ctx context.Context) (chart.Picture, error) {
 	}
 	byImportance := p.Kind == importanceKind
 	for _, v := range p.variants {
-		x := &v.Explanations[0]
+		x := v.Explanation
 		if byImportance && len(x.Importance) == 0 {
 			return nil, failure.NoValues(
 				"There is nothing to draw, because no importance is known for the components of %s.", x.Target.Name)
@@ -283,28 +310,32 @@ func (p *plot) drawCauses(ctx context.Context) (chart.Picture, error) {
 		}
 	}
 	if byImportance {
-		return report.ImportanceChart(p.reports(), p.Importance), nil
+		return plots.Importance(p.designs(), p.Importance, report.ImportanceValue(p.Importance)), nil
 	}
-	return report.BudgetChart(p.reports()), nil
+	return plots.Causes(p.designs()), nil
 }
 
 // explainVariant stores in v the explanation and the result of its only target.
-func (p *plot) explainVariant(ctx context.Context, v variant) error {
+func (p *plot) explainVariant(ctx context.Context, v *variant) error {
 	target, err := p.onlyTarget(v.System)
 	if err != nil {
 		return err
 	}
-	// v embeds a pointer to its report, so the caller sees the assignments below.
+	var found []model.Explanation
 	if p.Kind == importanceKind {
-		v.Explanations, err = v.analysis.Importance(ctx, target)
+		found, err = v.analysis.Importance(ctx, target)
 	} else {
-		v.Explanations, err = v.analysis.Overview(ctx, []string{target})
+		found, err = v.analysis.Overview(ctx, []string{target})
 	}
 	if err != nil {
 		return err
 	}
-	v.SetResults([]model.Result{v.Explanations[0].Result})
-	return nil
+	v.Explanation = &found[0]
+	v.Results = []model.Result{found[0].Result}
+	if p.Kind == budgetKind && len(p.variants) > 1 {
+		v.SLOStatus, err = v.analysis.SLOStatus(ctx, []string{target}, false /* windowed */)
+	}
+	return err
 }
 
 // drawRanges draws how the ranges of the params affect the downtime of one target. It returns an error if there are
@@ -325,7 +356,7 @@ func (p *plot) drawRanges(ctx context.Context) (chart.Picture, error) {
 	if err != nil {
 		return nil, err
 	}
-	return report.RangesChart(&p.variants[0].Variant, result), nil
+	return plots.Ranges(p.variants[0].Design, result), nil
 }
 
 // drawDistribution simulates one target of every variant, and draws a distribution. Depending on p.Kind, it shows the
@@ -351,27 +382,27 @@ func (p *plot) drawDistribution(ctx context.Context) (chart.Picture, error) {
 		if err != nil {
 			return nil, err
 		}
-		setSimulation(&v.Report, found.Simulation)
-		v.SetResults(found.Results)
+		v.Simulation = chartSimulation(found.Simulation)
+		v.Results = found.Results
 		r := &v.Results[0]
 		// Spread holds the simulated distributions. Each is missing if there were too few observations.
 		switch {
 		case p.Kind == downtimeKind && len(r.Spread.Windows) > 0:
-			charts = append(charts, report.DowntimeChart(v.Variant, r, v.System))
+			charts = append(charts, plots.Downtime(v.Design, r))
 		case p.Kind == outagesKind && r.Spread.Outage != nil:
-			charts = append(charts, report.OutageChart(v.Variant, r))
+			charts = append(charts, plots.Outages(v.Design, r))
 		case p.Kind == firstOutageKind && r.Spread.FirstFailure != nil:
-			charts = append(charts, report.SimulatedLifetimeChart(v.Variant, r))
+			charts = append(charts, plots.SimulatedLifetime(v.Design, r))
 		default:
 			return nil, failure.NoResult(moreRuns,
-				"There is nothing to draw, because too few outages of %s occurred in %d runs.", r.Name, found.Simulation.Runs)
+				"There is nothing to draw, because too few outages of %s occurred in %d runs.", target, found.Simulation.Runs)
 		}
 	}
 	if len(charts) > 1 && p.Kind == downtimeKind {
-		return report.DowntimeCurves(p.reports(), charts), nil
+		return plots.DowntimeCurves(p.designs(), charts[0]), nil
 	}
 	if len(charts) > 1 {
-		return report.OutageCurves(p.reports(), charts), nil
+		return plots.OutageCurves(p.designs(), charts[0]), nil
 	}
 	if curvePoints := charts[0].Above; len(curvePoints) < 2 {
 		return nil, failure.NoResult(moreRuns,

@@ -10,6 +10,7 @@ import (
 	"nines/cmd/internal/analyze/answer"
 	"nines/cmd/internal/input/compiled"
 	"nines/cmd/internal/output/chart"
+	"nines/cmd/internal/output/report"
 	"nines/model/modeltest"
 )
 
@@ -80,7 +81,7 @@ type formulaCheck struct {
 }
 
 // plot draws the design in the given scenarios, where "" is the design as written.
-func (c formulaCheck) plot(kind string, scenarios ...string) chart.Picture {
+func (c formulaCheck) plot(kind string, scenarios ...string) *chart.Table {
 	c.Helper()
 	ctx := c.Context()
 	if c.simulated {
@@ -95,7 +96,8 @@ func (c formulaCheck) plot(kind string, scenarios ...string) chart.Picture {
 	if err != nil {
 		c.Fatal(err)
 	}
-	return picture
+	c.checkLayout(picture)
+	return picture.(*chart.Table)
 }
 
 // isNear allows a simulated value twice the 5 % that the simulations aim for.
@@ -112,34 +114,34 @@ func (c formulaCheck) isNear(what string, got, want, solvedTolerance float64) {
 
 func (c formulaCheck) checkImportance() {
 	d := c.design
-	bars := c.plot(importanceKind, "").(*chart.Bars)
+	bars := c.plot(importanceKind, "")
 	c.hasFinding(bars.Caption)
 	// A repair helps if the rest of the service is up.
 	replica := d.poolDown() * (1 - d.dbDown()) / d.down()
-	want := map[string]float64{"db": d.dbDown() * (1 - d.poolDown()) / d.down(), "s.web[1]": replica, "s.web[2]": replica}
+	want := map[string]float64{"db": d.dbDown() * (1 - d.poolDown()) / d.down(), "each of 2 × s.web": replica}
 	if len(bars.Rows) != len(want) || !strings.Contains(bars.Finding, bars.Rows[0].Name) {
 		c.Fatalf("got the rows %+v and the finding %q", bars.Rows, bars.Finding)
 	}
 	for i, row := range bars.Rows {
-		c.isNear(row.Name, row.Longest(), want[row.Name], 1e-9)
-		if row.Alarm != (row.Name == "db") || i > 0 && row.Longest() > bars.Rows[i-1].Longest() {
+		c.isNear(row.Name, row.Bars[0].To, want[row.Name], 1e-9)
+		if (row.Bars[0].Tone == chart.Alarming) != (row.Name == "db") || i > 0 && row.Bars[0].To > bars.Rows[i-1].Bars[0].To {
 			c.Errorf("row %d is %+v", i, row)
 		}
 	}
 }
 
 func (c formulaCheck) checkRanges() {
-	dots := c.plot("ranges", "").(*chart.Dots)
+	dots := c.plot("ranges", "")
 	c.hasFinding(dots.Caption)
 	quick, slow := c.design, c.design
 	quick.dbRepair /= repairSpread
 	slow.dbRepair *= repairSpread
 	for _, row := range dots.Rows {
 		const sampled = 0.02
-		c.isNear(row.Name, row.Dots[0].Value, c.design.down(), 1e-9)
-		c.isNear(row.Name+", low", row.Dots[0].Low, quick.down(), sampled)
-		c.isNear(row.Name+", high", row.Dots[0].High, slow.down(), sampled)
-		c.isNear("the SLO", row.Required, c.design.allowed, 1e-9)
+		c.isNear(row.Name, row.Dot.Value, c.design.down(), 1e-9)
+		c.isNear(row.Name+", low", row.Dot.Low, quick.down(), sampled)
+		c.isNear(row.Name+", high", row.Dot.High, slow.down(), sampled)
+		c.isNear("the SLO", row.Limit, c.design.allowed, 1e-9)
 	}
 	isAlwaysMet := slow.down() < c.design.allowed
 	if len(dots.Rows) == 0 || !c.simulated && isAlwaysMet != strings.Contains(dots.Finding, "is above its") {
@@ -149,7 +151,7 @@ func (c formulaCheck) checkRanges() {
 
 func (c formulaCheck) checkCost() {
 	const hoursPerMonth = 730
-	bars := c.plot(costKind, "one", "", "three").(*chart.Bars)
+	bars := c.plot(costKind, "one", "", "three")
 	c.hasFinding(bars.Caption)
 	cheapest := math.Inf(1) // the lowest total cost that meets the SLO
 	marked := math.Inf(1)
@@ -157,16 +159,16 @@ func (c formulaCheck) checkCost() {
 		d := c.design.with(i + 1)
 		running := d.dbPrice + float64(d.replicas)*d.webPrice
 		lost := d.down() * hoursPerMonth * d.outagePrice
-		for k, want := range []float64{running, lost, running + lost} {
-			c.isNear(bars.Groups[k], row.Bars[k].Length, want, 1e-9)
-		}
-		if row.Alarm != (d.down() > d.allowed) {
+		c.isNear("running cost", row.Bars[0].To, running, 1e-9)
+		c.isNear("cost of downtime", row.Bars[1].To-row.Bars[1].From, lost, 1e-9)
+		c.isNear("total cost", row.Bars[1].To, running+lost, 1e-9)
+		if row.Missed != (d.down() > d.allowed) {
 			c.Errorf("the unavailability is %g, but the row is %+v", d.down(), row)
 		}
 		if d.down() <= d.allowed {
 			cheapest = min(cheapest, running+lost)
 		}
-		if row.Keep {
+		if row.Bold {
 			marked = running + lost
 		}
 	}
@@ -189,6 +191,16 @@ func TestChartsAgainstFormulas(t *testing.T) {
 					t.Log(d.text())
 				}
 			})
+		}
+	}
+}
+
+// Every importance measure has a subtitle of its own.
+func TestImportanceSubtitles(t *testing.T) {
+	p := newPlotted(t, randomFormulaDesign(0).text(), "s")
+	for _, p.opts.Importance = range report.ImportanceMeasures() {
+		if p.draw(importanceKind).(*chart.Table).Below == "" {
+			t.Errorf("%s has no subtitle", p.opts.Importance)
 		}
 	}
 }

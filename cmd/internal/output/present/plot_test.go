@@ -1,7 +1,6 @@
 package present
 
 import (
-	"bytes"
 	"fmt"
 	"math"
 	"os"
@@ -50,13 +49,10 @@ func (p plotted) draw(kind string) chart.Picture {
 	if failure.IsNoResult(err) {
 		return nil
 	}
-	var svg bytes.Buffer
-	if err == nil {
-		err = chart.Write(&svg, picture, chart.Options{Format: "svg", Theme: chart.ThemeOf("light")})
+	if err != nil {
+		p.Fatalf("%s: %v", kind, err)
 	}
-	if err != nil || strings.Contains(svg.String(), "NaN") {
-		p.Fatalf("%s: %v\n%s", kind, err, &svg)
-	}
+	p.checkLayout(picture)
 	return picture
 }
 
@@ -98,21 +94,22 @@ const plottedSLO = 0.003
 
 func (p plotted) checkSteadyState() {
 	down, _ := p.eval(model.Unavailability, 0)
-	dots := p.draw("nines").(*chart.Dots)
+	dots := p.draw("nines").(*chart.Table)
 	row := dots.Rows[0]
 	p.hasFinding(dots.Caption)
-	p.agrees("nines", row.Dots[0], down)
-	if math.Abs(row.Required/plottedSLO-1) > 1e-9 {
-		p.Errorf("the SLO is at %g", row.Required)
+	p.agrees("nines", *row.Dot, down)
+	if math.Abs(row.Limit/plottedSLO-1) > 1e-9 {
+		p.Errorf("the SLO is at %g", row.Limit)
 	}
 	if (row.Missed || down.Method == model.Exact) && row.Missed != (down.Value > plottedSLO) {
 		p.Errorf("the unavailability is %g, but the finding is %q", down.Value, dots.Finding)
 	}
-	if bars, ok := p.draw("budget").(*chart.Bars); ok {
+	if bars, ok := p.draw("budget").(*chart.Table); ok {
 		p.hasFinding(bars.Caption)
 		sum := 0.0
+		target := p.target()
 		for _, r := range bars.Rows {
-			sum += r.Longest()
+			sum += r.Bars[0].To / target.Year()
 		}
 		const unlisted = 0.001 // summary.Causes gives no row to a smaller remainder
 		p.agrees("the sum of the causes", chart.Dot{Value: sum, Low: sum, High: sum / (1 - unlisted)}, down)
@@ -170,6 +167,9 @@ func (p plotted) checkDistribution(kind string) {
 	for _, b := range g.Bins {
 		rest -= b.Share
 	}
+	if g.X.Log && rest > -0.02 { // The first bar includes the fall before the axis begins.
+		rest = max(rest, 0)
+	}
 	if math.Abs(rest) > 1e-6 {
 		p.Errorf("%s: the histogram lacks a share of %g", kind, rest)
 	}
@@ -224,7 +224,7 @@ func TestAxesFollowData(t *testing.T) {
 	}
 	// The medians are ln 2 divided by the failure rates.
 	g := newPlotted(t, text, "steady", "flaky").draw("reliability").(*chart.Curves)
-	if !g.X.Log || !strings.Contains(g.Finding, "about 15 h for flaky to about 62 d for steady") {
+	if g.X.Log || g.Lines[0].Points[0] != g.Lines[1].Points[0] || !strings.Contains(g.Finding, "about 15 h for flaky to about 62 d for steady") {
 		t.Errorf("got the axis %+v and the finding %q", g.X, g.Finding)
 	}
 }

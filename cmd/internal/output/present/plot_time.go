@@ -7,6 +7,7 @@ import (
 
 	"nines/cmd/internal/analyze"
 	"nines/cmd/internal/output/chart"
+	"nines/cmd/internal/output/plots"
 	"nines/cmd/internal/output/report"
 	"nines/cmd/internal/words/failure"
 	"nines/cmd/internal/words/summary"
@@ -30,7 +31,7 @@ func (p *plot) drawOverTime(ctx context.Context, m model.Measure) (chart.Picture
 	if p.Targets == nil {        // unless the user named the services, the variants share that limit
 		maxCurves = max(1, maxCurves/len(p.variants))
 	}
-	var curves []report.Course
+	var curves []plots.Course
 	omitted := 0
 	for i, v := range p.variants {
 		names := summary.Choose(v.System, p.Targets)
@@ -49,19 +50,18 @@ func (p *plot) drawOverTime(ctx context.Context, m model.Measure) (chart.Picture
 		runs := 0
 		for _, curve := range found {
 			runs = max(runs, curve.Values[len(curve.Values)-1].Runs)
-			curves = append(curves, report.Course{Variant: i, Target: curve.Target, Values: curve.Values})
+			curves = append(curves, plots.Course{Design: i, Target: curve.Target, Values: curve.Values})
 		}
 		if runs > 0 || p.Simulate {
-			v.SetSimulation(&report.Simulation{Seed: p.Seed, Runs: runs, Confidence: plotConfidence})
+			v.Simulation = &plots.Simulation{Seed: p.Seed, Runs: runs, Confidence: plotConfidence}
 		}
 	}
 	// Variants settle at different times. Their availabilities are compared up to the latest.
-	endOf := func(c report.Course) float64 { return c.Values[len(c.Values)-1].At }
 	end := 0.0
 	for _, c := range curves {
-		end = max(end, endOf(c))
+		end = max(end, c.End())
 	}
-	endsEarly := slices.ContainsFunc(curves, func(c report.Course) bool { return endOf(c) < end })
+	endsEarly := slices.ContainsFunc(curves, func(c plots.Course) bool { return c.End() < end })
 	if m == model.PointAvailability && p.Mission == 0 && endsEarly {
 		p.Mission = end
 		return p.drawOverTime(ctx, m)
@@ -71,9 +71,7 @@ func (p *plot) drawOverTime(ctx context.Context, m model.Measure) (chart.Picture
 			return nil, err
 		}
 	}
-	picture := report.CourseChart(p.reports(), m, curves)
-	isEarly := func(c report.Course) bool { return fallsEarly(c.Values, end) }
-	picture.X.Log = endsEarly && slices.ContainsFunc(curves, isEarly)
+	picture := plots.OverTime(p.designs(), m, curves, p.Mission > 0)
 	if omitted > 0 {
 		note := fmt.Sprintf("Only the least available services are shown (%d omitted).", omitted)
 		picture.Caption = picture.WithNote(note)
@@ -83,9 +81,9 @@ func (p *plot) drawOverTime(ctx context.Context, m model.Measure) (chart.Picture
 
 // addLongRun gives each curve of a repaired service its steady-state availability. The last point of a curve is no
 // substitute, because it depends on the time of the week and on the noise of a simulation.
-func (p *plot) addLongRun(ctx context.Context, curves []report.Course) error {
+func (p *plot) addLongRun(ctx context.Context, curves []plots.Course) error {
 	for i, c := range curves {
-		v := p.variants[c.Variant]
+		v := p.variants[c.Design]
 		if len(summary.FactsOf(v.System, c.Target).Unrepaired) > 0 {
 			continue
 		}
@@ -108,7 +106,7 @@ func fallsEarly(values []model.Value, end float64) bool {
 
 // curves calculates m over time for the named services of v. If the reliability of a service falls much sooner than the
 // others, it gets its own, shorter curve, unless the user has chosen the end.
-func (p *plot) curves(ctx context.Context, v variant, m model.Measure, names []string) ([]analyze.Curve, error) {
+func (p *plot) curves(ctx context.Context, v *variant, m model.Measure, names []string) ([]analyze.Curve, error) {
 	q := analyze.CurveQuestion{
 		Targets:  names,
 		Measure:  m,
@@ -159,5 +157,5 @@ func (p *plot) drawTimeToFailure(ctx context.Context) (chart.Picture, error) {
 	if curve == nil {
 		return p.drawDistribution(ctx)
 	}
-	return report.LifetimeChart(v.Variant, report.Course{Target: curve.Target, Values: curve.Values}, mttf), nil
+	return plots.Lifetime(v.Design, plots.Course{Target: curve.Target, Values: curve.Values}, mttf), nil
 }

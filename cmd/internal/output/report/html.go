@@ -2,6 +2,7 @@ package report
 
 import (
 	"cmp"
+	_ "embed"
 	"fmt"
 	"io"
 	"maps"
@@ -32,6 +33,8 @@ type Page struct {
 	Omitted    []string        // sentences that say what is missing from the page, and why
 	Version    string          // of nines
 	Command    string          // the command line that reproduces the page
+
+	Spreads map[string][]chart.Picture // the charts of Simulated, by service
 }
 
 // A Graph is a diagram of the architecture.

@@ -58,6 +58,9 @@ func ImportanceMeasures() []string {
 	return names
 }
 
+// ImportanceValue returns the function that reads one of the ImportanceMeasures.
+func ImportanceValue(name string) func(*model.Importance) float64 { return importanceOf(name).valueIn }
+
 // importanceOf returns the importance measure with the given name, or nil if there is none.
 func importanceOf(name string) *importance {
 	for i := range importances {

@@ -8,6 +8,7 @@ import (
 	"strings"
 
 	"nines/cmd/internal/output/chart"
+	"nines/cmd/internal/output/plots"
 	"nines/cmd/internal/output/verdict"
 	"nines/cmd/internal/words/quantity"
 	"nines/model"
@@ -69,9 +70,9 @@ func SweepChart(s *Sweep, serviceName string) *chart.Curves {
 		service = firstService.label()
 		g.Marks = s.marks(m, firstService.Name)
 	}
-	g.Head = chartTitle(service, chartWords[m].name+" by "+strings.Join(s.paramNames(), " and "))
+	g.Head = plots.Title(service, chartWords[m].name+" by "+strings.Join(s.paramNames(), " and "))
 	g.Below = s.subtitle(values[0])
-	g.Source = s.chartSource(methodOf(values))
+	g.Source = strings.Join(append(s.Phrases(), plots.MethodOf(values, lines)), " · ")
 	s.limitLines(g)
 
 	services := []string{firstService.Name}
@@ -84,10 +85,7 @@ func SweepChart(s *Sweep, serviceName string) *chart.Curves {
 	g.Finding = s.finding(m, s.subjectAmong(services))
 	g.Marks = append(g.Marks, s.sloMarks(m, services)...)
 	for _, name := range services {
-		g.Y.PerYear = g.Y.PerYear && countsWholeYear(s.System, name)
-	}
-	if g.Y.PerYear {
-		g.Caption = g.WithNote("The right axis shows downtime per year.")
+		g.Y.PerYear = g.Y.PerYear && plots.CountsWholeYear(s.System, name)
 	}
 	return g
 }
@@ -97,22 +95,22 @@ func (s *Sweep) sloMarks(m model.Measure, services []string) []chart.Mark {
 	if s.variesThreshold {
 		return nil
 	}
-	var all []lineSLO
+	var all []plots.LineSLO
 	for _, name := range services {
-		slo := lineSLO{chartSLO: chartSLOOf(s.System, name), line: name}
+		slo := plots.LineSLO{SLO: plots.SLOOf(s.System, name), Line: name}
 		switch m {
 		case model.Availability, model.Unavailability:
-			slo.at = slo.allowed
+			slo.At = slo.Allowed
 		case model.Downtime:
-			slo.at = slo.allowed * slo.year
+			slo.At = slo.Allowed * slo.Year
 		case model.Nines:
-			slo.at = -math.Log10(slo.allowed)
+			slo.At = -math.Log10(slo.Allowed)
 		default:
 			return nil
 		}
 		all = append(all, slo)
 	}
-	return sloMarks(all)
+	return plots.SLOMarks(all)
 }
 
 // lines returns the lines of SweepChart for the measure m, all the values on them, and the service of the first line.
@@ -179,7 +177,7 @@ func (s *Sweep) limitLines(g *chart.Curves) {
 
 // linesWithSLO returns the lines that are named after a service with an SLO.
 func (s *Sweep) linesWithSLO(lines []chart.Line) []chart.Line {
-	return slices.DeleteFunc(slices.Clone(lines), func(l chart.Line) bool { return !chartSLOOf(s.System, l.Name).exists() })
+	return slices.DeleteFunc(slices.Clone(lines), func(l chart.Line) bool { return !plots.SLOOf(s.System, l.Name).Exists() })
 }
 
 // subtitle returns a sentence that defines the measure of v, with its time or currency if it has one.
@@ -274,5 +272,5 @@ func onAxis(v model.Value) chart.Dot {
 	if v.Measure.NearOne() {
 		v = v.Not()
 	}
-	return dotOf(v)
+	return plots.DotOf(v)
 }

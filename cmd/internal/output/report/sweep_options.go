@@ -4,6 +4,7 @@ import (
 	"slices"
 	"strings"
 
+	"nines/cmd/internal/output/plots"
 	"nines/cmd/internal/words/quantity"
 	"nines/cmd/internal/words/summary"
 	"nines/model"
@@ -36,13 +37,13 @@ func (s *Sweep) pointName(point int) string {
 }
 
 // options returns each point as an option for a service.
-func (s *Sweep) options(service string) []designOption {
-	options := make([]designOption, len(s.Points))
+func (s *Sweep) options(service string) []summary.Option {
+	options := make([]summary.Option, len(s.Points))
 	for i, p := range s.Points {
-		options[i] = designOption{name: s.pointName(i), status: p.verdictOn(service).Status}
+		options[i] = summary.Option{Name: s.pointName(i), Status: p.verdictOn(service).Status}
 		for _, r := range p.Results {
 			if r.Name == service {
-				options[i].measures = r.Measures
+				options[i].Result.Values = r.Measures.values()
 			}
 		}
 	}
@@ -54,10 +55,10 @@ func (s *Sweep) options(service string) []designOption {
 func (s *Sweep) MarkCheapest() {
 	for _, v := range s.Points[0].Verdicts {
 		options := s.options(v.Name)
-		differs := func(o designOption) bool {
-			return !quantity.Same(o.measures[model.RunningCost].Value, options[0].measures[model.RunningCost].Value)
+		differs := func(o summary.Option) bool {
+			return !quantity.Same(o.Amount(model.RunningCost), options[0].Amount(model.RunningCost))
 		}
-		if best := cheapestOption(options); best >= 0 && slices.ContainsFunc(options, differs) {
+		if best := summary.CheapestOption(options); best >= 0 && slices.ContainsFunc(options, differs) {
 			s.Points[best].verdictOn(v.Name).Cheapest = true
 		}
 	}
@@ -72,12 +73,12 @@ func (s *Sweep) cheapestPoint(service string) int {
 // its SLO at the same cost, and another service does not.
 func (s *Sweep) subjectAmong(services []string) string {
 	main := summary.First(s.System, services)
-	isOpen := func(o designOption) bool { return o.status != model.Pass }
+	isOpen := func(o summary.Option) bool { return o.Status != model.Pass }
 	if s.cheapestPoint(main) >= 0 || slices.ContainsFunc(s.options(main), isOpen) {
 		return main
 	}
 	for _, service := range services {
-		if slices.ContainsFunc(s.options(service), func(o designOption) bool { return o.status == model.Fail }) {
+		if slices.ContainsFunc(s.options(service), func(o summary.Option) bool { return o.Status == model.Fail }) {
 			return service
 		}
 	}
@@ -88,37 +89,37 @@ func (s *Sweep) subjectAmong(services []string) string {
 func (s *Sweep) finding(m model.Measure, service string) string {
 	options := s.options(service)
 	if best := s.cheapestPoint(service); best >= 0 {
-		return cheapestFinding(options, best, service, s.pooled().currency())
+		return summary.CheapestFinding(options, best, service, s.pooled().currency())
 	}
-	if slices.ContainsFunc(options, designOption.hasSLO) {
+	if slices.ContainsFunc(options, summary.Option.HasSLO) {
 		return s.sloFinding(options, service)
 	}
-	var all []reading
+	var all []plots.Reading
 	for _, o := range options {
-		if v, known := o.measures.Find(m); known && quantity.Finite(v.Value) {
-			r := reading{option: o.name, value: v.Value, text: quantity.InProse(v)}
+		if v, known := o.Result.Find(m); known && quantity.Finite(v.Value) {
+			r := plots.Reading{Option: o.Name, Value: v.Value, Text: quantity.InProse(v)}
 			if m.NearOne() {
-				r.value = -v.Complement.Value
+				r.Value = -v.Complement.Value
 			}
 			all = append(all, r)
 		}
 	}
-	return rangeFinding("The result of "+service, all)
+	return plots.RangeFinding("The result of "+service, all)
 }
 
-// sloFinding is like optionsFinding, but names a range of values if the SLO is met in just that range.
-func (s *Sweep) sloFinding(options []designOption, service string) string {
+// sloFinding is like summary.OptionsFinding, but names a range of values if the SLO is met in just that range.
+func (s *Sweep) sloFinding(options []summary.Option, service string) string {
 	var met []int
 	for i, o := range options {
-		if o.status == model.Pass {
+		if o.Status == model.Pass {
 			met = append(met, i)
 		}
 	}
 	param := s.Varied[0]
 	if len(s.Varied) == 1 && slices.IsSorted(param.Values) && len(met) > 1 && len(met) < len(options) {
 		if first, last := met[0], met[len(met)-1]; last-first+1 == len(met) {
-			return service + " meets its SLO with " + options[first].name + " to " + param.Written[last] + "."
+			return service + " meets its SLO with " + options[first].Name + " to " + param.Written[last] + "."
 		}
 	}
-	return optionsFinding(options, service)
+	return summary.OptionsFinding(options, service)
 }

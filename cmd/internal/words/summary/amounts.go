@@ -37,9 +37,9 @@ func DerivedFrom(total model.Value) Shown {
 	return Shown{Value: quantity.Derived(total, model.Downtime, anyAmount), Derived: true}
 }
 
-// downtime returns the yearly downtime of the cause. Its value is NaN if total, the downtime of the service, is not
+// Downtime returns the yearly downtime of the cause. Its value is NaN if total, the downtime of the service, is not
 // finite, has only one bound, or has bounds that are far apart.
-func (c Cause) downtime(total model.Value) model.Value {
+func (c Cause) Downtime(total model.Value) model.Value {
 	const widest = 1.25 // ratio between the bounds of the total
 	form := quantity.FormOf(total)
 	farApart := total.Bounded && total.High > widest*total.Low
@@ -50,9 +50,9 @@ func (c Cause) downtime(total model.Value) model.Value {
 }
 
 // Amounts formats the yearly downtime of a cause and its share of total, which is the downtime of the service. The
-// downtime is "" if total is known too roughly.
+// Downtime is "" if total is known too roughly.
 func (c Cause) Amounts(total model.Value) (downtime, share string) {
-	if v := c.downtime(total); quantity.Finite(v.Value) {
+	if v := c.Downtime(total); quantity.Finite(v.Value) {
 		downtime = quantity.InProse(v)
 	}
 	switch v := c.amount(total); {
@@ -86,7 +86,7 @@ func Tabulate(rows []Cause, total model.Value) CauseTable {
 		downtime, share := c.Amounts(total)
 		t.Downtimes = append(t.Downtimes, downtime)
 		t.Shares = append(t.Shares, share)
-		t.Shown = append(t.Shown, Shown{Value: c.downtime(total), Derived: true})
+		t.Shown = append(t.Shown, Shown{Value: c.Downtime(total), Derived: true})
 	}
 	return t
 }

@@ -1,6 +1,8 @@
 package summary
 
 import (
+	"slices"
+
 	"nines/cmd/internal/words/quantity"
 	"nines/model"
 )
@@ -64,3 +66,11 @@ func durabilityNines(s *Service) model.Value {
 	loss, _ := s.Find(model.DataLoss)
 	return ninesOfDurability(loss)
 }
+
+// HasPartialFailures reports whether some cut set makes only a share of the requests fail.
+func HasPartialFailures(x *model.Explanation) bool {
+	return slices.ContainsFunc(x.Cuts.Listed, IsPartial)
+}
+
+// IsPartial reports whether a cut set makes only some of the requests fail. UpTolerance allows for rounding errors.
+func IsPartial(c model.Cut) bool { return c.Failing < 1-model.UpTolerance }

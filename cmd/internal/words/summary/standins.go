@@ -52,7 +52,7 @@ func (n *Names) StandIns(standIns []model.Cost, listAll bool) (rows []Cause, res
 // "≈ 21 min to 8.8 h". It takes the downtime of each to be proportional to its unavailability. The result is "" if
 // total, the downtime of the service, is known too roughly.
 func (c Cause) StandInRange(total model.Value) string {
-	if !quantity.Finite(c.downtime(total).Value) {
+	if !quantity.Finite(c.Downtime(total).Value) {
 		return ""
 	}
 	var least, most float64

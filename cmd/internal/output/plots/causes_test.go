@@ -1,8 +1,9 @@
-package report
+package plots
 
 import (
 	"testing"
 
+	"nines/cmd/internal/output/chart"
 	"nines/model"
 )
 
@@ -15,28 +16,13 @@ func TestBudgetBars(t *testing.T) {
 	x := model.Explanation{Down: 0.01, Result: model.Result{Budget: budget}, Singles: []model.Single{
 		{Event: model.Event{Name: "site[1]", Cause: "domain"}}, {Event: model.Event{Name: "site[2]", Cause: "domain"}},
 	}}
-	r := &Explained{Report: Report{System: &model.System{}}, Explanations: []model.Explanation{x}}
-	b := BudgetChart([]Variant{{Explained: r}})
+	b := Causes([]Design{{System: &model.System{}, Explanation: &x}})
 	if len(b.Rows) != 2 {
 		t.Fatalf("got %+v", b.Rows)
 	}
 	large, small := b.Rows[0], b.Rows[1]
-	if large.Bars[0].Length != 0.008 || small.Bars[0].Length != 0.002 || !large.Alarm || small.Alarm {
+	if large.Bars[0].To != 0.008 || small.Bars[0].To != 0.002 || large.Bars[0].Tone != chart.Alarming || small.Bars[0].Tone != chart.Primary {
 		t.Errorf("got %+v", b.Rows)
-	}
-}
-
-// Every measure that a chart can show has a name and an explanation.
-func TestChartWords(t *testing.T) {
-	for _, m := range model.Measures() {
-		if words := chartWords[m]; words.name == "" || words.meaning == "" {
-			t.Errorf("chartWords lacks %s", m)
-		}
-	}
-	for _, name := range ImportanceMeasures() {
-		if importanceSubtitles[name] == "" {
-			t.Errorf("importanceSubtitles lacks %s", name)
-		}
 	}
 }
 
@@ -44,9 +30,9 @@ func TestChartWords(t *testing.T) {
 // an overload.
 func TestDetectionIsNoSinglePoint(t *testing.T) {
 	zone := model.Single{Event: model.Event{Name: "zone", Cause: "domain"}, Failing: 0.1}
-	v := targetView{Explanation: &model.Explanation{Singles: []model.Single{zone}}}
+	x := &model.Explanation{Singles: []model.Single{zone}}
 	for name, want := range map[string]int{"zone": 1, "zone" + model.DetectionSuffix: 0} {
-		if got := v.countSinglePoints([]model.Cost{{Name: name, Cause: "domain"}}); got != want {
+		if got := countSinglePoints(x, []model.Cost{{Name: name, Cause: "domain"}}); got != want {
 			t.Errorf("%s: got %d, want %d", name, got, want)
 		}
 	}

@@ -1,0 +1,183 @@
+package plots
+
+import (
+	"cmp"
+	"fmt"
+	"math"
+	"slices"
+	"strings"
+
+	"nines/cmd/internal/output/chart"
+	"nines/cmd/internal/words/lists"
+	"nines/cmd/internal/words/quantity"
+	"nines/cmd/internal/words/summary"
+	"nines/model"
+)
+
+// sourceNote returns the last line of a chart. It names the models and the method of calculation.
+func sourceNote(method string, list ...Design) string {
+	var phrases []string
+	for _, d := range list {
+		phrases = append(phrases, d.Source...)
+	}
+	return strings.Join(append(lists.Unique(phrases), method), " · ")
+}
+
+const exactMethod = "exact for these inputs"
+
+// accuracyOf returns a phrase for the accuracy of the numbers in a chart that draws no intervals.
+func accuracyOf(shown []summary.Shown) string {
+	if a := summary.AccuracyOf(shown); a.Within > 0 || a.HasMarks() || a.Unknown {
+		return a.Phrase()
+	}
+	return exactMethod
+}
+
+// longRunSource returns the last line of a chart of steady-state results.
+func longRunSource(list ...Design) string {
+	var shown []summary.Shown
+	for _, d := range list {
+		for _, o := range d.outcomes() {
+			shown = append(shown, summary.Shown{Value: o.downtime}, summary.DerivedFrom(o.downtime))
+		}
+	}
+	return sourceNote(accuracyOf(shown), list...)
+}
+
+// MethodOf returns a phrase for the least exact method among the values of some lines. It mentions their bands only if
+// those are wide enough to see.
+func MethodOf(values []model.Value, lines []chart.Line) string {
+	method := exactMethod
+	for _, v := range values {
+		switch v.Method {
+		case model.Simulated:
+			return "simulated" + confidenceBands(v.Confidence, lines)
+		case model.Approximate:
+			method = "approximate"
+		}
+	}
+	if hasBands(lines) {
+		method += ", with lower and upper bounds"
+	}
+	return method
+}
+
+// method is like MethodOf, for lines that come from s.
+func (s *Simulation) method(lines ...chart.Line) string {
+	return fmt.Sprintf("simulated, %d runs, seed %d", s.Runs, s.Seed) + confidenceBands(s.Confidence, lines)
+}
+
+func confidenceBands(confidence float64, lines []chart.Line) string {
+	if !hasBands(lines) {
+		return ""
+	}
+	return fmt.Sprintf(", with %g %% confidence bands", 100*confidence)
+}
+
+// hasBands reports whether some interval is wide enough to show beside its line.
+func hasBands(lines []chart.Line) bool {
+	const visible = 0.025 // of the height of the data; about twice the width of a line
+	low, high, widest := math.Inf(1), math.Inf(-1), 0.0
+	for _, l := range lines {
+		for _, p := range l.Points {
+			low = min(low, p.Y)
+			high = max(high, p.Y)
+			widest = max(widest, p.High-p.Low)
+		}
+	}
+	return widest > visible*math.Abs(high-low)
+}
+
+// maxNames is the number of names that a sentence lists before it counts the others.
+const maxNames = 3
+
+// notShown begins a note such as "Not shown: 3 more services".
+func notShown(count int, noun string) string {
+	if count > 1 {
+		noun += "s"
+	}
+	return fmt.Sprintf("Not shown: %d more %s", count, noun)
+}
+
+// A Reading is the value that one option has in a comparison.
+type Reading struct {
+	Option string
+	Value  float64
+	Text   string
+}
+
+// rankingFinding names the largest of some readings. noun says what it is, such as "largest cause".
+func rankingFinding(noun string, all []Reading) string {
+	if len(all) == 0 {
+		return ""
+	}
+	largest := slices.MaxFunc(all, byValue)
+	var leaders []string
+	for _, r := range all {
+		if r.Text == largest.Text {
+			leaders = append(leaders, r.Option)
+		}
+	}
+	if len(leaders) > 1 {
+		return fmt.Sprintf("The %ss are %s, at %s each.", noun, lists.And(lists.Few(leaders, 2)), largest.Text)
+	}
+	return fmt.Sprintf("The %s is %s, at %s.", noun, largest.Option, largest.Text)
+}
+
+func byValue(a, b Reading) int { return cmp.Compare(a.Value, b.Value) }
+
+// RangeFinding names the lowest and the highest of some readings. subject begins the sentence.
+func RangeFinding(subject string, all []Reading) string {
+	if len(all) == 0 {
+		return ""
+	}
+	low, high := slices.MinFunc(all, byValue), slices.MaxFunc(all, byValue)
+	switch {
+	case len(all) == 1:
+		return fmt.Sprintf("%s is %s for %s.", subject, low.Text, low.Option)
+	case low.Text == high.Text:
+		return fmt.Sprintf("%s is %s in every case.", subject, low.Text)
+	}
+	return fmt.Sprintf("%s ranges from %s for %s to %s for %s.", subject, low.Text, low.Option, high.Text, high.Option)
+}
+
+func inQuotes(name string) string { return "“" + name + "”" }
+
+// Title returns "shop: topic" for a chart of one service, and "Topic" if service is "".
+func Title(service, topic string) string {
+	if service == "" {
+		return strings.ToUpper(topic[:1]) + topic[1:]
+	}
+	return service + ": " + topic
+}
+
+// GraphCaption returns the caption of an architecture diagram, whose colors come from the first explanation in list.
+// hasMarks says whether any of its boxes is marked as one of the largest causes.
+func GraphCaption(d Design, list []model.Explanation, hasMarks bool) chart.Caption {
+	k := chart.Caption{Head: d.Source[0], Source: longRunSource(d)}
+	if len(list) > 0 {
+		k.Below = graphColorsText(&list[0], namesIn(d).Label(list[0].Target.Name), hasMarks)
+	}
+	return k
+}
+
+// graphColorsText says what the colors of an architecture diagram mean, which come from x. It returns ""
+// if the causes of downtime (Budget) are unknown.
+func graphColorsText(x *model.Explanation, service string, hasMarks bool) string {
+	lead := "Color marks the largest causes of"
+	if !hasMarks {
+		lead = "No box stands out among the causes of"
+	}
+	if mission := x.At; mission > 0 { // At is set only if nothing is repaired
+		measure := "Probability of being up"
+		if summary.HasPartialFailures(x) {
+			measure = "Probability that a request succeeds"
+		}
+		return measure + " at the end of the " + quantity.Period(mission) + " mission. " + lead + " failure."
+	}
+	if len(x.Budget) == 0 {
+		return ""
+	}
+	downtime, _ := x.Find(model.Downtime)
+	return fmt.Sprintf("%s downtime of %s (%s per year).", lead, service, quantity.InProse(downtime))
+}

@@ -1,0 +1,109 @@
+package plots
+
+import (
+	"slices"
+
+	"nines/cmd/internal/output/chart"
+	"nines/cmd/internal/words/lists"
+	"nines/cmd/internal/words/quantity"
+	"nines/cmd/internal/words/summary"
+	"nines/model"
+)
+
+// Cost returns a chart with a bar for the monthly running cost and cost of downtime of each design. It marks the design
+// that summary.CheapestOption chooses. Each design must have prices, and exactly one result.
+func Cost(list []Design) *chart.Table {
+	service := namesIn(list...).Label(list[0].Results[0].Target.Name)
+	currency := list[0].System.Targets[0].Money.Currency
+	g := chart.Table{Columns: []string{"cost"}}
+	g.Head = service + ": monthly cost"
+	g.Below = "Expected cost per month."
+	if currency != "" {
+		g.Below = "Expected cost in " + currency + " per month."
+	}
+	g.Source = longRunSource(list...)
+
+	measures := []model.Measure{model.RunningCost}
+	var options []summary.Option
+	var unpriced []string
+	for _, d := range list {
+		options = append(options, d.option())
+		if _, known := d.Results[0].Find(model.DowntimeCost); known {
+			measures = []model.Measure{model.RunningCost, model.DowntimeCost, model.TotalCost}
+			g.Columns = []string{"running", "downtime", "total"}
+			g.Tones = map[chart.Tone]string{chart.Primary: "running cost", chart.Secondary: "cost of downtime"}
+		}
+		names := namesIn(d)
+		for _, name := range d.System.Targets[0].Money.Unknown {
+			unpriced = append(unpriced, names.Label(name))
+		}
+	}
+	g.Columns = append(g.Columns, "nines")
+	if slices.ContainsFunc(options, func(o summary.Option) bool { return o.HasSLO() || o.MissesOthers() }) {
+		g.Columns = append(g.Columns, "SLO")
+	}
+	if unpriced != nil {
+		g.Caption = g.WithNote("There is no price for " + lists.Or(lists.Few(lists.Unique(unpriced), maxNames)) + ".")
+	}
+	for _, note := range summary.OtherRequirementNotes(options) {
+		g.Caption = g.WithNote(note)
+	}
+	for i, d := range list {
+		g.Rows = append(g.Rows, costRow(d, options[i], measures))
+	}
+
+	switch best := summary.CheapestOption(options); {
+	case len(options) == 1:
+		g.Finding = service + " costs " + options[0].CostText(currency)
+		if options[0].HasSLO() {
+			g.Finding += ", and " + summary.StatusVerb(options[0].Status) + " the SLO"
+		}
+		g.Finding += "."
+	case best < 0 && slices.ContainsFunc(options, summary.Option.MissesOthers):
+		g.Finding = "No option is known to meet all requirements."
+	case best < 0:
+		g.Finding = summary.OptionsFinding(options, service)
+	default:
+		g.Finding = summary.CheapestFinding(options, best, service, currency)
+		g.Rows[best].Bold = true
+	}
+	g.Shorter = func(n int) *chart.Table {
+		sorted := g
+		sorted.Rows = slices.Clone(g.Rows)
+		slices.SortStableFunc(sorted.Rows, func(a, b chart.Row) int { return trueFirst(a.Bold, b.Bold) })
+		return keepFirst(sorted, "option", 0).Shorter(n)
+	}
+	return &g
+}
+
+// option returns the only result of d as an option.
+func (d Design) option() summary.Option {
+	r := d.Results[0]
+	o := summary.Option{Name: inQuotes(d.Name), Status: d.SLOStatus[r.Target.Name], Result: r}
+	for _, v := range d.Others {
+		q := v.Requirement
+		o.AddOther(summary.RequirementText(q.Text, d.System.Targets[q.Target].Name), v.Status)
+	}
+	return o
+}
+
+func costRow(d Design, option summary.Option, measures []model.Measure) chart.Row {
+	running, _ := option.Result.Find(model.RunningCost)
+	lost, _ := option.Result.Find(model.DowntimeCost)
+	row := chart.Row{
+		Name:   d.Name,
+		Bars:   []chart.Bar{{To: running.Value}, {From: running.Value, To: running.Value + lost.Value, Tone: chart.Secondary}},
+		Missed: option.Status == model.Fail || option.MissesOthers(),
+	}
+	for _, m := range measures {
+		row.Texts = append(row.Texts, quantity.Of(&option.Result, m))
+	}
+	for _, o := range d.outcomes() {
+		verdict := o.verdict()
+		if option.MissesOthers() && o.status != model.Fail {
+			verdict = "misses a requirement"
+		}
+		row.Texts = append(row.Texts, o.nines(), verdict)
+	}
+	return row
+}

@@ -1,0 +1,255 @@
+package plots
+
+import (
+	"cmp"
+	"fmt"
+	"math"
+	"slices"
+
+	"nines/cmd/internal/output/chart"
+	"nines/cmd/internal/output/verdict"
+	"nines/cmd/internal/words/lists"
+	"nines/cmd/internal/words/quantity"
+	"nines/cmd/internal/words/summary"
+	"nines/model"
+)
+
+// SimulatedLifetime returns a chart of the simulated time to failure of r: the probability of no outage up to
+// each time, and a histogram.
+// d.Simulation, r.Spread and r.Spread.FirstFailure must not be nil.
+func SimulatedLifetime(d Design, r *model.Result) *chart.Distribution {
+	service := namesIn(d).Label(r.Target.Name)
+	g := newLifetimeChart(service)
+	fillDistribution(g, d, r.Spread.FirstFailure)
+	g.Finding = "Most simulated runs ended before the first outage of " + service + "."
+	if median := percentile(r.Spread.FirstFailure, 0.5); quantity.Finite(median.Value) {
+		g.Finding = medianLifeFinding(service, quantileText(median))
+	}
+	return g
+}
+
+const outageSubtitle = "Share of outages that last longer than each length."
+
+// Outages returns a chart of the simulated outage lengths of r: the share of outages that last longer than each
+// length, and a histogram.
+func Outages(d Design, r *model.Result) *chart.Distribution {
+	service := namesIn(d).Label(r.Target.Name)
+	g := &chart.Distribution{
+		X:       chart.Axis{Label: "outage length", Of: chart.Time},
+		BinNote: "Share of outages of each length",
+	}
+	g.Head = service + ": how long outages last"
+	g.Below = outageSubtitle
+	fillDistribution(g, d, r.Spread.Outage)
+	lengths := r.Spread.Outage
+	half := "Half of the outages of " + service + " end within " + quantileText(percentile(lengths, 0.5))
+	switch {
+	case !quantity.Finite(percentile(lengths, 0.5).High):
+		g.Finding = "The simulation saw too few outages of " + service + " to estimate their usual length."
+	case !quantity.Finite(percentile(lengths, 0.99).High):
+		g.Finding = half + "."
+	default:
+		g.Finding = half + ", and 99 of 100 within " + quantileText(percentile(lengths, 0.99)) + "."
+	}
+	return g
+}
+
+const downtimeSubtitle = "Share of windows with more than each amount of downtime."
+
+// Downtime shows the distribution of the downtime in a time window, such as 30 days, and marks the error budgets.
+// A service without an SLO gets the common ones. It uses the first window length of the result.
+func Downtime(d Design, r *model.Result) *chart.Distribution {
+	service := namesIn(d).Label(r.Target.Name)
+	w := &r.Spread.Windows[0]
+	window := quantity.Window(w.Length)
+	g := &chart.Distribution{
+		X:       chart.Axis{Label: "downtime in " + window, Of: chart.Time},
+		BinNote: "Share of windows with each amount of downtime",
+	}
+	g.Head = service + ": downtime per " + window + " window"
+	g.Below = downtimeSubtitle
+	periods := periodsName(w.Length)
+	budgets := windowBudgets(w, d.System, r.Target.Name)
+	for _, b := range budgets {
+		name := fmt.Sprintf("%s: missed in %s %s", b.label(), howManyOf(b.missed), periods)
+		g.Marks = append(g.Marks, chart.Mark{Name: name, At: b.downtime, Main: b.isOwn})
+	}
+	if len(budgets) > 0 && budgets[0].isOwn {
+		g.Limit = budgets[0].downtime
+	}
+	fillDistribution(g, d, &w.Downtime)
+	if g.Limit > 0 && slices.ContainsFunc(g.Bins, func(b chart.Bin) bool { return b.From >= g.Limit }) {
+		g.BinNote += " (red: misses the SLO)"
+	}
+	if none := shareOfZeros(w.Downtime.Curve); none >= 0.01 {
+		g.Caption = g.WithNote(fmt.Sprintf("About %s have no downtime.", roughPercent(none)))
+	}
+	switch {
+	case len(budgets) > 0 && budgets[0].isOwn:
+		g.Finding = fmt.Sprintf("%s misses its %s in %s %s.",
+			service, budgets[0].slo.name(), howManyOf(budgets[0].missed), periods)
+	case percentile(&w.Downtime, 0.9).High == 0:
+		g.Finding = fmt.Sprintf("%s has no downtime in at least 9 of 10 %s.", service, periods)
+	default:
+		g.Finding = fmt.Sprintf("In 9 of 10 %s, the downtime of %s stays within %s.",
+			periods, service, quantileText(percentile(&w.Downtime, 0.9)))
+	}
+	return g
+}
+
+// periodsName returns the plural noun for windows of some length, to follow a number. It calls 30 days a month.
+func periodsName(length float64) string {
+	switch {
+	case length == summary.UsualWindow:
+		return "months"
+	case verdict.WindowName(length) != "":
+		return verdict.WindowsName(length)
+	}
+	return "windows"
+}
+
+// A windowBudget is the downtime that an SLO allows in a window.
+type windowBudget struct {
+	slo      SLO
+	isOwn    bool // the model states the SLO
+	downtime float64
+	missed   model.Estimate // the share of the windows that exceed it
+}
+
+func (b windowBudget) label() string {
+	if b.isOwn {
+		return fmt.Sprintf("SLO %s (%s)", b.slo.percent(), quantity.Duration(b.downtime))
+	}
+	return fmt.Sprintf("%s error budget (%s)", b.slo.percent(), quantity.Duration(b.downtime))
+}
+
+// windowBudgets returns the error budgets of the SLOs of a service, the main one first. If the service has no SLO, it
+// returns those of the common SLOs.
+func windowBudgets(w *model.Windows, sys *model.System, service string) []windowBudget {
+	i := slices.IndexFunc(sys.Targets, func(t model.Target) bool { return t.Name == service })
+	openTime := w.Length * sys.Targets[i].Hours.Share()
+	slo := SLOOf(sys, service)
+	var budgets []windowBudget
+	if slo.Exists() {
+		// The simulator counts the windows only for some budgets. For any other, the quantiles give bounds.
+		downtime := slo.Allowed * openTime
+		missed := shareAbove(w.Downtime.Curve, downtime)
+		budgets = append(budgets, windowBudget{slo: slo, isOwn: true, downtime: downtime, missed: missed})
+	}
+	for _, l := range w.Limits {
+		b := windowBudget{
+			slo:      SLO{Allowed: l.Downtime / openTime},
+			isOwn:    l.Requirement != nil,
+			downtime: l.Downtime,
+			missed:   l.Missed,
+		}
+		switch {
+		case slo.Exists() && quantity.Same(l.Downtime, budgets[0].downtime):
+			b.isOwn = true
+			budgets[0] = b
+		case b.isOwn || !slo.Exists():
+			budgets = append(budgets, b)
+		}
+	}
+	return budgets
+}
+
+// DowntimeCurves compares the downtime per window of several designs. first is the Downtime chart of the first.
+func DowntimeCurves(list []Design, first *chart.Distribution) *chart.Curves {
+	var marks []chart.Mark
+	var spreads []*model.Spread
+	var misses, downtimes []Reading
+	for _, d := range list {
+		r := &d.Results[0]
+		w := &r.Spread.Windows[0]
+		spreads = append(spreads, &w.Downtime)
+		downtimes = append(downtimes, quantileReading(d, percentile(&w.Downtime, 0.9)))
+		if SLOOf(d.System, r.Target.Name).Exists() {
+			b := windowBudgets(w, d.System, r.Target.Name)[0]
+			marks = append(marks, chart.Mark{Name: b.label(), At: b.downtime, Main: true})
+			text := howManyOf(b.missed) + " " + periodsName(w.Length)
+			misses = append(misses, Reading{Option: inQuotes(d.Name), Value: b.missed.Value, Text: text})
+		}
+	}
+	g := &chart.Curves{Caption: chart.Caption{Head: first.Head, Below: downtimeSubtitle}, X: first.X, XMarks: lists.Unique(marks)}
+	addSurvivals(g, list, spreads)
+	g.Finding = RangeFinding("The 90th percentile", downtimes)
+	if misses != nil {
+		g.Finding = RangeFinding("The risk of missing the SLO", misses)
+	}
+	return g
+}
+
+// OutageCurves compares the outage lengths of several designs. first is the Outages chart of the first.
+func OutageCurves(list []Design, first *chart.Distribution) *chart.Curves {
+	var spreads []*model.Spread
+	var medians []Reading
+	for _, d := range list {
+		spreads = append(spreads, d.Results[0].Spread.Outage)
+		medians = append(medians, quantileReading(d, percentile(d.Results[0].Spread.Outage, 0.5)))
+	}
+	g := &chart.Curves{Caption: chart.Caption{Head: first.Head, Below: outageSubtitle}, X: first.X}
+	addSurvivals(g, list, spreads)
+	g.Finding = RangeFinding("The median outage", medians)
+	return g
+}
+
+func quantileReading(d Design, q model.Estimate) Reading {
+	return Reading{Option: inQuotes(d.Name), Value: q.Value, Text: quantileText(q)}
+}
+
+// addSurvivals adds the survival function of each design to g. spreads[i] belongs to list[i].
+func addSurvivals(g *chart.Curves, list []Design, spreads []*model.Spread) {
+	var lines []chart.Line
+	start := math.Inf(1)
+	for i, s := range spreads {
+		points := survival(drawnQuantiles(s.Curve))
+		lines = append(lines, chart.Line{Name: list[i].Name, Points: points})
+		start = min(start, logStart(points))
+	}
+	g.Y = chart.Axis{Of: chart.Share}
+	g.X.Log = needsLogAxis(lines, g.XMarks) && quantity.Finite(start)
+	if g.X.Log {
+		for _, m := range g.XMarks {
+			start = min(start, m.At/2)
+		}
+		for i, l := range lines {
+			lines[i].Points = startingAt(l.Points, start)
+		}
+	}
+	g.Source = sourceNote(list[0].Simulation.method(lines...), list...)
+	setLines(g, lines)
+}
+
+// roughPercent writes a simulated share in whole percent, with a decimal if it would round to 100.
+func roughPercent(share float64) string {
+	if share > 0.99 {
+		return summary.Percent(share)
+	}
+	return summary.WholePercent(share)
+}
+
+// howManyOf writes an estimated share before a plural noun, as in "about 42 % of". It gives the bounds if they are too
+// far apart for that.
+func howManyOf(e model.Estimate) string {
+	switch {
+	case e.Low == 0 || e.High > 2*e.Low && e.High < 0.02:
+		return fmt.Sprintf("at most %g %% of", math.Ceil(1000*e.High-1e-9)/10) // rounded up
+	case e.High > 2*e.Low || e.High-e.Low > 0.15:
+		return summary.PercentRange(e.Low, e.High) + " of"
+	case e.Value >= 0.95:
+		return "almost all"
+	case e.Value >= 0.1:
+		return "about " + roughPercent(e.Value) + " of"
+	}
+	return "about 1 of " + quantity.Short(math.Round(1/e.Value))
+}
+
+// quantileText writes a simulated time for a sentence, with its bounds if they are far apart.
+func quantileText(e model.Estimate) string {
+	const maxRatio = 1.5
+	if e.High > 0 && e.High <= maxRatio*e.Low {
+		return aboutTime(e.Value)
+	}
+	return cmp.Or(quantity.TimeEstimate(e), "an unknown time")
+}

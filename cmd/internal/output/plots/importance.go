@@ -1,0 +1,151 @@
+package plots
+
+import (
+	"cmp"
+	"fmt"
+	"math"
+	"slices"
+
+	"nines/cmd/internal/output/chart"
+	"nines/cmd/internal/words/lists"
+	"nines/cmd/internal/words/quantity"
+	"nines/cmd/internal/words/summary"
+	"nines/model"
+)
+
+// importanceSubtitles explain the importance measures, by their names in --importance.
+var importanceSubtitles = map[string]string{
+	"birnbaum":    "Birnbaum importance: how much the probability of being down rises when the component fails.",
+	"criticality": "Criticality: the share of downtime during which repairing this component alone would help.",
+	"fv":          "Fussell-Vesely importance: the share of downtime that would go away if the component never failed.",
+	"raw":         "Risk achievement worth: the factor by which downtime rises while the component is failed.",
+	"rrw":         "Risk reduction worth: the factor by which downtime would fall if the component never failed.",
+	"dif":         "Diagnostic importance: the probability that the component has failed, given that the system is down.",
+	"outages":     "The share of outages that start with a failure of the component.",
+}
+
+// A ranked component has the importance of one component in one design.
+type ranked struct {
+	event  model.Event
+	design int
+	value  model.Value // in percent, if it is a share
+}
+
+// Importance ranks the components in the Explanation of each design by the named measure, which valueIn reads. Copies
+// with the same importance share a row. Values that are unknown or possibly not positive are left out.
+func Importance(list []Design, measure string, valueIn func(*model.Importance) float64) *chart.Table {
+	const maxRows = 12
+	names := namesIn(list...)
+	var g chart.Table
+	g.Head = names.Label(list[0].Explanation.Target.Name) + ": most important components"
+	g.Below = importanceSubtitles[measure]
+	g.Source = longRunSource(list...)
+	scale, unit := 100.0, " %"
+	if measure == "raw" || measure == "rrw" || measure == "birnbaum" {
+		scale, unit = 1, ""
+	}
+
+	var all []ranked
+	var infinite []string
+	for i, d := range list {
+		if len(list) > 1 {
+			g.Facets = append(g.Facets, chart.Facet{Name: d.Name})
+		}
+		for _, e := range d.Explanation.Importance {
+			v := model.Value{Measure: plainNumber, Method: model.Exact, Value: scale * valueIn(&e)}
+			if e.Low != nil {
+				v.Method = model.Simulated
+				v.Bounded = true
+				v.Low, v.High = scale*valueIn(e.Low), scale*valueIn(e.High)
+			}
+			switch {
+			case e.Mode: // one failure mode, and not the whole component
+			case math.IsInf(v.Value, 1):
+				infinite = append(infinite, names.Event(e.Event))
+			case v.Value > 0 && (!v.Bounded || v.Low > 0):
+				all = append(all, ranked{event: e.Event, design: i, value: v})
+			}
+		}
+	}
+	groups := groupCopies(all)
+	shown := min(len(groups), maxRows)
+	for shown > 1 && groups[shown-1][0].value.Value < minBarShare*groups[0][0].value.Value {
+		shown--
+	}
+
+	var first []Reading // in the first design
+	var simulated []summary.Shown
+	for _, group := range groups[:shown] {
+		row := chart.Row{Name: groupLabel(group, names)}
+		for _, copies := range lists.Group(group, func(r ranked) int { return r.design }) {
+			r := copies[len(copies)/2] // the median
+			bar := chart.Bar{To: r.value.Value / scale, Text: quantity.InProse(r.value) + unit, Facet: r.design}
+			if failsUntilRepaired(list[r.design].Explanation, r.event.Name, r.event.Cause) {
+				bar.Tone = chart.Alarming
+				g.Tones = singlePointTones
+			}
+			row.Bars = append(row.Bars, bar)
+			if r.design == 0 {
+				first = append(first, Reading{Option: row.Name, Value: bar.To, Text: bar.Text})
+			}
+			if r.value.Bounded {
+				simulated = append(simulated, summary.Shown{Value: r.value})
+			}
+		}
+		g.Rows = append(g.Rows, row)
+	}
+	if simulated != nil {
+		g.Source = sourceNote(accuracyOf(simulated), list...)
+	}
+	switch g.Finding = rankingFinding("most important component", first); {
+	case infinite != nil:
+		g.Finding = "The importance of " + lists.And(lists.Few(lists.Unique(infinite), maxNames)) + " is infinite, and has no bar."
+	case len(list) > 1 && first != nil:
+		g.Finding = "With " + inQuotes(list[0].Name) + ", t" + g.Finding[1:]
+	}
+	return keepFirst(g, "component", len(groups)-shown)
+}
+
+// groupCopies returns the entries of each row, the largest first. The copies of a declaration share a row if they are
+// alike within every design.
+func groupCopies(all []ranked) [][]ranked {
+	// Compare in single precision, so that rounding errors do not reorder equal components.
+	largestFirst := func(a, b ranked) int { return cmp.Compare(float32(b.value.Value), float32(a.value.Value)) }
+	slices.SortStableFunc(all, largestFirst)
+	declaration := func(r ranked) model.Event {
+		return model.Event{Name: model.Unindexed(r.event.Name), Cause: r.event.Cause, How: r.event.How}
+	}
+	// Among many equal copies, some 95 % intervals are disjoint, so each is doubled.
+	doubled := func(r ranked) chart.Dot {
+		d := DotOf(r.value)
+		low, high := extentOf(d)
+		return chart.Dot{Value: d.Value, Low: 2*low - d.Value, High: 2*high - d.Value}
+	}
+	differ := func(copies []ranked) bool { return !overlap(doubled(copies[0]), doubled(copies[len(copies)-1])) }
+	var groups [][]ranked
+	for _, copies := range lists.Group(all, declaration) {
+		if slices.ContainsFunc(lists.Group(copies, func(r ranked) int { return r.design }), differ) {
+			groups = append(groups, lists.Group(copies, ranked.name)...)
+		} else {
+			groups = append(groups, copies)
+		}
+	}
+	slices.SortStableFunc(groups, func(a, b []ranked) int { return largestFirst(a[0], b[0]) })
+	return groups
+}
+
+func (r ranked) name() string { return r.event.Name }
+
+// groupLabel returns the label of a component, or one such as "each of 3 × Load balancer".
+func groupLabel(group []ranked, names *summary.Names) string {
+	e := group[0].event
+	count := len(lists.UniqueBy(group, ranked.name))
+	if count == 1 {
+		return names.Event(e)
+	}
+	e.Name = model.Unindexed(e.Name)
+	if count < len(group) { // The designs may have different numbers of copies.
+		return "each " + names.Event(e)
+	}
+	return fmt.Sprintf("each of %d × %s", count, names.Event(e))
+}

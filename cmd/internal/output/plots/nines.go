@@ -1,0 +1,171 @@
+package plots
+
+import (
+	"cmp"
+	"math"
+	"slices"
+
+	"nines/cmd/internal/output/chart"
+	"nines/cmd/internal/words/lists"
+	"nines/cmd/internal/words/quantity"
+	"nines/cmd/internal/words/summary"
+	"nines/model"
+)
+
+// A serviceRow is a service, or several copies with the same results.
+type serviceRow struct {
+	outcome
+	label  string
+	isMain bool // summary.Services has it
+}
+
+// Nines returns a dot plot of the availability of every service of d. The main services come first, and the least
+// available first among them. selected has the services that the user has named. Some availability must be known.
+func Nines(d Design, selected []string) *chart.Table {
+	rows := serviceRows(d, selected)
+	g := chart.Table{
+		Caption: chart.Caption{
+			Head:    Title(d.System.Title, "availability"),
+			Finding: ninesFinding(rows),
+			Below:   "Steady-state (long-run average) availability. Each nine means a tenth of the downtime.",
+			Source:  longRunSource(d),
+		},
+		X:       &chart.Axis{Of: chart.Down, Whole: true},
+		Columns: []string{"nines", "available", "down/year"},
+		Tones:   map[chart.Tone]string{chart.Alarming: "misses its SLO"},
+		Limit:   "SLO",
+	}
+	if slices.ContainsFunc(rows, func(r serviceRow) bool { return r.slo.Exists() }) {
+		g.Columns = append(g.Columns, "SLO")
+	}
+	g.Shorter = func(n int) *chart.Table { return withServices(g, rows, n) }
+	return g.Shorter(len(rows) + 1)
+}
+
+// serviceRows returns the sorted rows of Nines. It leaves out a view such as db.read that only repeats its declaration.
+func serviceRows(d Design, selected []string) []serviceRow {
+	all := d.outcomes()
+	downOf := map[string]string{}
+	for _, o := range all {
+		downOf[o.target.Name] = quantity.Number(o.down.Value)
+	}
+	repeats := map[string]bool{}
+	for _, t := range d.System.Targets {
+		repeats[t.Name] = downOf[t.Name] == downOf[summary.ViewOf(d.System, t)]
+	}
+	main := summary.Services(d.System, selected)
+	var sections []section
+	for _, o := range all {
+		if o.slo.Exists() || !repeats[o.target.Name] {
+			sections = append(sections, section{outcomes: []outcome{o}, isMain: slices.Contains(main, o.target.Name)})
+		}
+	}
+	var rows []serviceRow
+	for _, s := range labelSections(sections, namesIn(d)) {
+		rows = append(rows, serviceRow{outcome: s.outcomes[0], label: s.label, isMain: s.isMain})
+	}
+	slices.SortStableFunc(rows, func(a, b serviceRow) int {
+		return cmp.Or(trueFirst(a.isMain, b.isMain), cmp.Compare(float32(b.down.Value), float32(a.down.Value)))
+	})
+	return rows
+}
+
+func trueFirst(a, b bool) int {
+	switch {
+	case a == b:
+		return 0
+	case a:
+		return -1
+	}
+	return 1
+}
+
+// withServices returns g with at most n rows. It keeps the services that miss their SLO, and then the first ones.
+func withServices(g chart.Table, rows []serviceRow, n int) *chart.Table {
+	hasHeading := func(count int) bool { return rows[0].isMain && !rows[min(count, len(rows))-1].isMain }
+	if hasHeading(n) {
+		n--
+	}
+	order := lists.Indexes(len(rows))
+	if n < len(rows) {
+		slices.SortStableFunc(order, func(i, j int) int {
+			return trueFirst(rows[i].status == model.Fail, rows[j].status == model.Fail)
+		})
+		worst := 0.0
+		for _, i := range order[n:] {
+			worst = max(worst, rows[i].down.Value)
+		}
+		note := notShown(len(rows)-n, "service")
+		if worst > 0 {
+			note += ", at " + quantity.AtLeast(model.ProbOf(worst).Not()) + " or better"
+		}
+		g.Caption = g.WithNote(note + ".")
+		order = slices.Sorted(slices.Values(order[:n]))
+	}
+	farthest := axisLimit(rows)
+	hasArrows := false
+	for k, i := range order {
+		r := rows[i]
+		if k > 0 && rows[order[k-1]].isMain && !r.isMain {
+			g.Rows = append(g.Rows, chart.Row{Name: "Other services", Heading: true})
+		}
+		dot := DotOf(r.down)
+		dot.Beyond = dot.Value < farthest || dot.Value == 0
+		hasArrows = hasArrows || dot.Beyond
+		available := quantity.InProse(r.availability())
+		if _, most := extentOf(dot); !r.isMain && most > 0 && most < quantity.Tiny {
+			available = "> " + quantity.ShortShare(model.ProbOf(quantity.Tiny).Not()) // without an exponent
+		}
+		g.Rows = append(g.Rows, chart.Row{
+			Name:   r.label,
+			Dot:    &dot,
+			Limit:  r.slo.Allowed,
+			Texts:  []string{r.nines(), available, timeText(r.downtime), r.verdict()},
+			Missed: r.status == model.Fail,
+		})
+	}
+	if hasArrows {
+		g.Caption = g.WithNote("An arrow marks a value beyond the axis.")
+	}
+	return &g
+}
+
+// axisLimit returns the least unavailability that the axis stretches to: a whole nine beyond the main services.
+func axisLimit(rows []serviceRow) float64 {
+	best := math.Inf(1)
+	for _, r := range rows {
+		for _, down := range []float64{r.down.Value, r.slo.Allowed} {
+			if r.isMain && down > 0 {
+				best = min(best, down)
+			}
+		}
+	}
+	if math.IsInf(best, 1) {
+		return 0
+	}
+	return math.Pow(10, math.Floor(math.Log10(best))-1)
+}
+
+// ninesFinding is about the service that uses the largest share of its error budget, or else about the first row.
+func ninesFinding(rows []serviceRow) string {
+	lead := slices.MaxFunc(rows, func(a, b serviceRow) int { return cmp.Compare(a.budgetUsed(), b.budgetUsed()) })
+	text := lead.label + " " + lead.available()
+	var alsoMissed []string
+	for _, r := range rows {
+		if r.status == model.Fail && r.label != lead.label {
+			alsoMissed = append(alsoMissed, r.label)
+		}
+	}
+	switch {
+	case lead.status == model.Fail && alsoMissed != nil:
+		missed := append([]string{lead.label}, alsoMissed...)
+		return lists.And(lists.Few(missed, maxNames)) + " miss their SLOs."
+	case lead.status != "":
+		text += ", and " + summary.StatusVerb(lead.status) + " its " + lead.slo.name()
+	case lead.slo.Exists():
+		text += ", against an SLO of " + lead.slo.percent()
+	case len(rows) > 1 && rows[1].isMain:
+		text += ", the lowest of the main services"
+	}
+	return text + "."
+}

@@ -1,0 +1,163 @@
+// Package plots turns results into charts. It decides what a chart shows and says, and package chart draws it.
+//
+// It reads the results of the engines, and takes services, causes and their labels from package summary. Red always
+// means a miss or a failure.
+package plots
+
+import (
+	"math"
+	"strings"
+
+	"nines/cmd/internal/output/chart"
+	"nines/cmd/internal/words/quantity"
+	"nines/cmd/internal/words/summary"
+	"nines/model"
+)
+
+// A Design is one of the models that a chart shows: a file, or one of its scenarios.
+type Design struct {
+	Name      string
+	Source    []string // for the last line of a chart: the title of the model, its file and what the user has set
+	System    *model.System
+	FaultTree bool
+
+	// Each kind of chart needs only some of these.
+	Results     []model.Result
+	Explanation *model.Explanation
+	SLOStatus   map[string]model.Status // by service
+	Others      []model.Verdict         // on the requirements that are no SLOs
+	Changes     map[string]*model.Value // by service: its yearly downtime minus that in the first design
+	Simulation  *Simulation             // behind curves and distributions; nil if they were calculated
+}
+
+// A Simulation describes the runs behind a chart.
+type Simulation struct {
+	Runs       int
+	Seed       uint64
+	Confidence float64
+}
+
+func namesIn(list ...Design) *summary.Names {
+	var systems []*model.System
+	for _, d := range list {
+		systems = append(systems, d.System)
+	}
+	return summary.NamesIn(systems...)
+}
+
+// An outcome is the steady state of one service in one design.
+type outcome struct {
+	design   string
+	target   model.Target
+	down     model.Value // the unavailability
+	downtime model.Value // per year, within the service hours
+	slo      SLO
+	status   model.Status // of the SLO; "" if it was not decided
+	change   *model.Value // see Design.Changes
+}
+
+// outcomes returns those of the services whose unavailability is known.
+func (d Design) outcomes() []outcome {
+	var list []outcome
+	for _, r := range d.Results {
+		down, known := r.Find(model.Unavailability)
+		if !known {
+			continue
+		}
+		downtime, known := r.Find(model.Downtime)
+		if !known {
+			downtime = quantity.Derived(down, model.Downtime, down.Value*r.Target.Year())
+		}
+		name := r.Target.Name
+		list = append(list, outcome{
+			design:   d.Name,
+			target:   r.Target,
+			down:     down,
+			downtime: downtime,
+			slo:      SLOOf(d.System, name),
+			status:   d.SLOStatus[name],
+			change:   d.Changes[name],
+		})
+	}
+	return list
+}
+
+// availability returns the availability with the error of the unavailability.
+func (o outcome) availability() model.Value {
+	v := o.down
+	v.Measure = model.Availability
+	v.Complement = model.Estimate{Value: 1 - v.Value, Low: 1 - v.High, High: 1 - v.Low}
+	return v.Not()
+}
+
+// nines returns a text such as "3.28", or "" for a service that is never down.
+func (o outcome) nines() string {
+	if o.down.Value == 0 {
+		return ""
+	}
+	return quantity.InProse(quantity.InNines(o.availability()))
+}
+
+// available returns a predicate such as "is 99.948 % available (3.28 nines)".
+func (o outcome) available() string {
+	text := "is " + quantity.InProse(o.availability()) + " available"
+	if nines := o.nines(); nines != "" {
+		text += " (" + nines + " nines)"
+	}
+	return text
+}
+
+// budgetUsed returns the share of the error budget that the service uses, or 0 if it has no SLO.
+func (o outcome) budgetUsed() float64 {
+	if !o.slo.Exists() {
+		return 0
+	}
+	return o.down.Value / o.slo.Allowed
+}
+
+// verdict returns a text such as "misses 99.9 %", or "" if there is no SLO.
+func (o outcome) verdict() string {
+	if !o.slo.Exists() {
+		return ""
+	}
+	return strings.TrimSpace(summary.StatusVerb(o.status) + " " + o.slo.percent())
+}
+
+// DotOf converts a value to a dot of a chart, with its interval if that can be shown.
+func DotOf(v model.Value) chart.Dot {
+	d := chart.Dot{Value: v.Value}
+	if quantity.Bounded(v) {
+		d.Low, d.High = v.Low, v.High
+	}
+	return d
+}
+
+// extentOf returns the bounds of the interval of d, or its value twice if it has none.
+func extentOf(d chart.Dot) (low, high float64) {
+	if d.Low < d.High {
+		return d.Low, d.High
+	}
+	return d.Value, d.Value
+}
+
+// overlap reports whether two values could be equal, given their intervals and rounding errors.
+func overlap(a, b chart.Dot) bool {
+	const rounding = 1e-9
+	aLow, aHigh := extentOf(a)
+	bLow, bHigh := extentOf(b)
+	return max(aLow, bLow)-min(aHigh, bHigh) <= rounding*math.Abs(a.Value)
+}
+
+// keepFirst lets g drop its last rows if it has no room for them. noun is what a row shows, and omitted counts the rows
+// that are missing already.
+func keepFirst(g chart.Table, noun string, omitted int) *chart.Table {
+	g.Shorter = func(n int) *chart.Table {
+		short := g
+		short.Rows = g.Rows[:n]
+		if count := omitted + len(g.Rows) - n; count > 0 {
+			short.Caption = g.WithNote(notShown(count, noun) + ".")
+		}
+		return &short
+	}
+	return g.Shorter(len(g.Rows))
+}

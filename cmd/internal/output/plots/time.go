@@ -1,0 +1,193 @@
+package plots
+
+import (
+	"cmp"
+	"math"
+	"slices"
+
+	"nines/cmd/internal/output/chart"
+	"nines/cmd/internal/words/lists"
+	"nines/cmd/internal/words/quantity"
+	"nines/model"
+)
+
+// A Course holds the values of a measure over time. They are sorted by their time, At.
+type Course struct {
+	Design  int // index into the list of designs
+	Target  model.Target
+	Values  []model.Value
+	LongRun *model.Value // the steady-state availability; nil if it is unknown or says nothing
+}
+
+// End returns the time of the last value.
+func (c Course) End() float64 { return c.Values[len(c.Values)-1].At }
+
+// outcome returns the value that sums up c: its long-run average, or else its last value.
+func (c Course) outcome() model.Value { return *cmp.Or(c.LongRun, &c.Values[len(c.Values)-1]) }
+
+// survivalSubtitle explains a curve of reliability.
+const survivalSubtitle = "Probability of no outage from the start until each point in time."
+
+// OverTime returns a chart of reliability over time if m is Reliability, and otherwise of availability over time.
+// It has a line for each course, and there must be at least one course. With one design, each line is named after its
+// service. Otherwise each line is named after its design. If some design has several services, the names have the
+// form "design: service". With fixedEnd, the user has chosen the time at which the chart ends.
+func OverTime(list []Design, m model.Measure, courses []Course, fixedEnd bool) *chart.Curves {
+	g := &chart.Curves{X: chart.Axis{Label: "time since start", Of: chart.Time}, Y: chart.Axis{Of: chart.Complement}}
+	names := namesIn(list...)
+	service := names.Label(courses[0].Target.Name) // for the title; "" if the chart has several services
+	var values []model.Value
+	var slos []LineSLO
+	for _, c := range courses {
+		if c.Target.Name != courses[0].Target.Name {
+			service = ""
+		}
+		l := chart.Line{Name: names.Label(c.Target.Name)}
+		if len(list) > 1 {
+			l.Name = list[c.Design].Name
+			if len(courses) != len(list) { // some design has several services
+				l.Name += ": " + names.Label(c.Target.Name)
+			}
+		}
+		for _, v := range c.Values {
+			// The axis takes 1 - v and labels it as v, which keeps the precision near 100 %.
+			l.Points = append(l.Points, pointAt(v.Not()))
+		}
+		g.Lines = append(g.Lines, l)
+		slo := SLOOf(list[c.Design].System, c.Target.Name)
+		slos = append(slos, LineSLO{SLO: slo, Line: l.Name, At: slo.Allowed})
+		values = append(values, c.Values...)
+	}
+	how := MethodOf(values, g.Lines)
+	if s := list[0].Simulation; s != nil {
+		how = s.method(g.Lines...)
+	}
+	g.Source = sourceNote(how, list...)
+	g.Finding = courseFinding(m, courses, slos, len(list) > 1)
+	if m == model.Reliability {
+		g.Head = Title(service, "reliability over time")
+		g.Below = survivalSubtitle
+		g.Finding = notCountingUntimed(g.Finding, list, courses)
+		if len(courses) > 1 && !fixedEnd {
+			cropTails(g.Lines, courses)
+		}
+	} else {
+		g.Head = Title(service, "availability over time")
+		g.Direct = true
+		g.Marks = SLOMarks(slos)
+		g.Below = "Share of requests that succeed at each point in time, starting with everything up."
+		if slices.ContainsFunc(values, func(v model.Value) bool { return v.Method == model.Simulated }) {
+			g.Below = "Share of requests that succeed, averaged around each point in time, starting with everything up."
+		}
+		if slices.ContainsFunc(courses, func(c Course) bool { return c.endsBeforeMaintenance(list[c.Design].System) }) {
+			g.Caption = g.WithNote("Later scheduled maintenance is not shown.")
+		}
+	}
+	setLines(g, g.Lines)
+	return g
+}
+
+// endsBeforeMaintenance reports whether some maintenance that can affect the target of c first begins after c ends.
+func (c Course) endsBeforeMaintenance(sys *model.System) bool {
+	relevant := sys.Relevant([]model.Target{c.Target})
+	isRelevant := func(part int) bool { return slices.Contains(relevant, part) }
+	return slices.ContainsFunc(sys.Maintenances, func(m model.Maintenance) bool {
+		return !m.Inspects && m.First > c.End() && slices.ContainsFunc(m.Takes, isRelevant)
+	})
+}
+
+// pointAt converts a value to a point of a curve over time, with its interval if that can be shown.
+func pointAt(v model.Value) chart.Point {
+	d := DotOf(v)
+	return chart.Point{X: v.At, Y: d.Value, Low: d.Low, High: d.High}
+}
+
+// Lifetime shows the distribution of the time to failure of one service. c must hold the service's reliability at
+// equal steps from time 0. The chart has the reliability curve, and a histogram with one bin for every three steps. It
+// marks the median if the curve falls to 50 %. It marks mttf if that is finite and positive.
+func Lifetime(d Design, c Course, mttf model.Value) *chart.Distribution {
+	const stepsPerBin = 3
+	service := namesIn(d).Label(c.Target.Name)
+	g := newLifetimeChart(service)
+	for i, value := range c.Values {
+		g.Above = append(g.Above, pointAt(value))
+		if i > 0 && i%stepsPerBin == 0 {
+			before := c.Values[i-stepsPerBin]
+			// Complement is 1 minus the reliability, so its rise is the probability of failing within the bin.
+			share := math.Max(value.Complement.Value-before.Complement.Value, 0)
+			g.Bins = append(g.Bins, chart.Bin{From: before.At, To: value.At, Share: share})
+		}
+	}
+	g.Source = sourceNote(MethodOf(c.Values, []chart.Line{{Points: g.Above}}), d)
+	g.Finding = notCountingUntimed(reliabilityFinding(service, c.Values), []Design{d}, []Course{c})
+	if median, known := medianLife(c.Values); known {
+		g.Marks = append(g.Marks, chart.Mark{Name: "median: " + quantity.RoughDuration(median), At: median})
+	}
+	if quantity.Finite(mttf.Value) && mttf.Value > 0 {
+		name := "mean (MTTF): " + quantity.InProse(mttf)
+		g.Marks = append(g.Marks, chart.Mark{Name: name, At: mttf.Value})
+	}
+	return g
+}
+
+// newLifetimeChart returns an empty chart of the time to failure of the named service.
+func newLifetimeChart(name string) *chart.Distribution {
+	return &chart.Distribution{
+		Caption: chart.Caption{
+			Head:  name + ": time to failure",
+			Below: survivalSubtitle,
+		},
+		X:       chart.Axis{Label: "time since start", Of: chart.Time},
+		BinNote: "Probability that the first outage begins in each period",
+	}
+}
+
+// cropTails shortens the curves of the reliability if one falls much sooner than another, so that its shape stays
+// visible. The slowest still shows its median.
+func cropTails(lines []chart.Line, courses []Course) {
+	const minPoints, medians = 8, 12 // of the slowest curve, and of the fastest
+	fastest, end := math.Inf(1), 0.0
+	for _, c := range courses {
+		end = max(end, c.Values[min(minPoints, len(c.Values)-1)].At)
+		if i := slices.IndexFunc(c.Values, func(v model.Value) bool { return v.Value <= 0.5 }); i >= 0 {
+			fastest = min(fastest, c.Values[i].At)
+			end = max(end, c.Values[i].At)
+		}
+	}
+	end = max(end, medians*fastest)
+	// Move the end to a point of the longest curve, which has the widest steps.
+	longest := slices.MaxFunc(courses, func(a, b Course) int { return cmp.Compare(a.End(), b.End()) }).Values
+	last := slices.IndexFunc(longest, func(v model.Value) bool { return v.At >= end })
+	if last < 0 {
+		return
+	}
+	for i, l := range lines {
+		lines[i].Points = lists.Filter(l.Points, func(p chart.Point) bool { return p.X <= longest[last].At })
+	}
+}
+
+// mergeEqualLines gives one name to the lines that would hide each other.
+func mergeEqualLines(lines []chart.Line) []chart.Line {
+	const resolution = 0.002 // relative; far below the width of a line
+	isSame := func(a, b chart.Point) bool { return a.X == b.X && math.Abs(a.Y-b.Y) <= resolution*a.Y }
+	firstEqual := func(l chart.Line) int {
+		return slices.IndexFunc(lines, func(other chart.Line) bool { return slices.EqualFunc(l.Points, other.Points, isSame) })
+	}
+	var merged []chart.Line
+	for _, equal := range lists.Group(lines, firstEqual) {
+		var names []string
+		for _, l := range equal {
+			names = append(names, l.Name)
+		}
+		merged = append(merged, chart.Line{Name: lists.And(lists.Few(names, maxNames)), Points: equal[0].Points})
+	}
+	return merged
+}
+
+// setLines puts the lines into g. A single line has no legend, so a note names the lines that it stands for.
+func setLines(g *chart.Curves, lines []chart.Line) {
+	g.Lines = mergeEqualLines(lines)
+	if len(g.Lines) == 1 && len(lines) > 1 {
+		g.Caption = g.WithNote("The curves of " + g.Lines[0].Name + " coincide.")
+	}
+}

@@ -1,0 +1,67 @@
+package plots
+
+import (
+	"strings"
+
+	"nines/cmd/internal/words/quantity"
+	"nines/model"
+)
+
+// A timeUnit is the unit in which a chart writes times that the reader compares.
+type timeUnit struct {
+	name    string
+	seconds float64
+}
+
+// unitFor returns the unit for times up to longest. Error budgets are known in hours, so it prefers them to days.
+func unitFor(longest float64) timeUnit {
+	const minute, hour = 60, 3600
+	switch {
+	case longest >= 1000*hour:
+	case longest >= 2*hour:
+		longest = hour
+	case longest >= minute:
+		longest = minute
+	}
+	name, seconds := quantity.TimeUnit(longest)
+	return timeUnit{name: name, seconds: seconds}
+}
+
+// plainNumber is a measure that is written without a unit.
+const plainNumber = model.Failures
+
+// write formats the time v with the digits that its error supports. A time that would be mostly zeros gets its own unit.
+func (u timeUnit) write(v model.Value) string {
+	const least = 0.001
+	if v.Value > 0 && v.Value < least*u.seconds {
+		return quantity.InProse(v)
+	}
+	v.Measure = plainNumber
+	v.Value /= u.seconds
+	v.Low /= u.seconds
+	v.High /= u.seconds
+	return quantity.InProse(v) + " " + u.name
+}
+
+// timeText writes a time as tables do, but with hours in place of a few days.
+func timeText(v model.Value) string {
+	const day = 86400
+	if v.Value >= day {
+		return unitFor(v.Value).write(v)
+	}
+	return quantity.InProse(v)
+}
+
+func exactTime(seconds float64) model.Value {
+	return model.Value{Measure: model.Downtime, Method: model.Exact, Value: seconds}
+}
+
+// roughTime returns a time that is written with two digits and a mark.
+func roughTime(seconds float64) model.Value {
+	return model.Value{Measure: model.Downtime, Method: model.Approximate, Value: seconds}
+}
+
+// aboutTime writes a time with two significant digits, as in "about 24 min".
+func aboutTime(seconds float64) string {
+	return strings.Replace(quantity.RoughDuration(seconds), quantity.ApproxSign, "about", 1)
+}

@@ -1,0 +1,245 @@
+package present
+
+import (
+	"bytes"
+	"cmp"
+	"encoding/xml"
+	"fmt"
+	"math"
+	"math/rand/v2"
+	"regexp"
+	"slices"
+	"strconv"
+	"strings"
+	"testing"
+
+	"nines/cmd/internal/input/compiled"
+	"nines/cmd/internal/output/chart"
+	"nines/cmd/internal/words/lists"
+	"nines/model"
+	"nines/model/modeltest"
+)
+
+// An svgPicture holds the elements of a drawn chart. Its y points down.
+type svgPicture struct {
+	Width  float64   `xml:"width,attr"`
+	Height float64   `xml:"height,attr"`
+	Texts  []svgText `xml:"text"`
+	Paths  []svgPath `xml:"path"`
+}
+
+type svgText struct {
+	X     float64 `xml:"x,attr"`
+	Y     float64 `xml:"y,attr"`
+	Size  float64 `xml:"font-size,attr"`
+	Width float64 `xml:"textLength,attr"`
+	Fill  string  `xml:"fill,attr"`
+	Text  string  `xml:",chardata"`
+}
+
+type svgPath struct {
+	D    string `xml:"d,attr"`
+	Fill string `xml:"fill,attr"`
+}
+
+type svgBox struct{ left, top, right, bottom float64 }
+
+func (a svgBox) overlaps(b svgBox) bool {
+	return a.left < b.right && b.left < a.right && a.top < b.bottom && b.top < a.bottom
+}
+
+func (a svgBox) with(b svgBox) svgBox {
+	return svgBox{left: min(a.left, b.left), top: min(a.top, b.top), right: max(a.right, b.right), bottom: max(a.bottom, b.bottom)}
+}
+
+func (w svgText) box() svgBox {
+	return svgBox{left: w.X, top: w.Y - 0.73*w.Size, right: w.X + w.Width, bottom: w.Y + 0.15*w.Size}
+}
+
+var svgPoint = regexp.MustCompile(`(-?[\d.]+) (-?[\d.]+)`)
+
+func (p svgPath) box() svgBox {
+	all := svgBox{left: math.Inf(1), top: math.Inf(1), right: math.Inf(-1), bottom: math.Inf(-1)}
+	for _, m := range svgPoint.FindAllStringSubmatch(p.D, -1) {
+		x, _ := strconv.ParseFloat(m[1], 64)
+		y, _ := strconv.ParseFloat(m[2], 64)
+		all = all.with(svgBox{left: x, top: y, right: x, bottom: y})
+	}
+	return all
+}
+
+// checkLayout draws a chart at its default size and on a slide. No text may touch other text or a shape, or leave the
+// picture.
+func (p plotted) checkLayout(picture chart.Picture) {
+	p.Helper()
+	for _, size := range [][2]float64{{0, 0}, {1280, 720}} {
+		var out bytes.Buffer
+		var svg svgPicture
+		err := chart.Write(&out, picture, chart.Options{Format: "svg", Theme: chart.ThemeOf("light"), Width: size[0], Height: size[1]})
+		if err := cmp.Or(err, xml.Unmarshal(out.Bytes(), &svg)); err != nil || strings.Contains(out.String(), "NaN") {
+			p.Fatalf("%s: %v\n%s", picture.Title(), err, &out)
+		}
+		var taken []svgBox
+		for _, path := range svg.Paths[1:] { // the first is the background
+			taken = append(taken, path.box())
+		}
+		for _, w := range svg.Texts {
+			b := w.box()
+			if slices.ContainsFunc(taken, b.overlaps) || b.left < 0 || b.top < 0 || b.right > svg.Width || b.bottom > svg.Height {
+				p.Errorf("%s at %v: %q overlaps something, or leaves the picture", picture.Title(), size, w.Text)
+			}
+			taken = append(taken, b)
+		}
+		if table, isTable := picture.(*chart.Table); !isTable || table.X != nil {
+			if labels := svg.axisLabels(); len(labels) < 3 || len(lists.Unique(labels)) < len(labels) {
+				p.Errorf("%s at %v: the axis has the labels %q", picture.Title(), size, labels)
+			}
+		}
+	}
+}
+
+var tickLabel = regexp.MustCompile(`^\d[\d. e-]*(%|\pL+)?$`)
+
+// axisLabels returns the lowest line of gray numbers.
+func (svg svgPicture) axisLabels() (labels []string) {
+	ticks := lists.Filter(svg.Texts, func(w svgText) bool { return w.Fill == "#5b6675" && tickLabel.MatchString(w.Text) })
+	for _, w := range ticks {
+		if !slices.ContainsFunc(ticks, func(other svgText) bool { return other.Y > w.Y }) {
+			labels = append(labels, w.Text)
+		}
+	}
+	return labels
+}
+
+var writtenTime = regexp.MustCompile(`^([\d.]+) (ms|s|min|h|d)\b`)
+
+// says checks that a text begins with a time, to three digits.
+func (p plotted) says(text string, seconds float64) {
+	p.Helper()
+	m := writtenTime.FindStringSubmatch(text)
+	if m == nil {
+		p.Fatalf("%q is no time, want %g s", text, seconds)
+	}
+	x, _ := strconv.ParseFloat(m[1], 64)
+	x *= map[string]float64{"ms": 1e-3, "s": 1, "min": 60, "h": 3600, "d": 86400}[m[2]]
+	if math.Abs(x/seconds-1) > 0.005 {
+		p.Errorf("got %q, want %g s", text, seconds)
+	}
+}
+
+// randomOptions returns a design with three equal regions, and its scenarios. Each changes the repair time of a vendor.
+func randomOptions(seed uint64) (text string, scenarios []string) {
+	r := rand.New(rand.NewPCG(seed, 1))
+	words := func(most int) string { return strings.Repeat(" wordy", r.IntN(most+1)) }
+	text = `domain region[3] {
+		fails every 1y repair 3h
+		component lb "Load balancer" { fails every 20d repair 4h }
+		service stack { needs lb }
+	}
+	`
+	scenarios = []string{""}
+	needs := "2 of region.stack"
+	for i := range 2 + r.IntN(24) {
+		text += fmt.Sprintf("param fix%d = 60m\n", i)
+		text += fmt.Sprintf("component v%d \"Vendor %d%s\" { fails every %dd repair fix%[1]d costs 10/mo }\n", i, i, words(8), 30+r.IntN(900))
+		text += fmt.Sprintf("service inner%d \"Inner %[1]d%s\" { needs v%[1]d }\n", i, words(8))
+		needs += fmt.Sprintf(", inner%d", i)
+		if i <= int(seed%6) {
+			name := fmt.Sprint("option ", i, words(3))
+			scenarios = append(scenarios, name)
+			text += fmt.Sprintf("scenario %q { fix%d = %dm }\nslo inner%[2]d 99.97%%\n", name, i, 1+2*r.IntN(90))
+		}
+	}
+	return text + fmt.Sprintf("service s \"Shop\" { needs %s  downtime costs 100/h }\nslo s 99.%d%%\n", needs, 5+r.IntN(5)), scenarios
+}
+
+// checkComparison checks the rows and the finding against the downtime of each design.
+func (p plotted) checkComparison(g *chart.Table, downtimes []float64) {
+	for i, row := range g.Rows {
+		p.says(row.Texts[0], downtimes[i])
+		p.says(row.Texts[0], row.Bars[0].To)
+		if change := downtimes[i] - downtimes[0]; i > 0 {
+			p.says(row.Texts[1], math.Abs(change))
+			if strings.HasSuffix(row.Texts[1], "less") != (change < 0) {
+				p.Errorf("a change of %g s reads %q", change, row.Texts[1])
+			}
+		}
+		isBest := downtimes[i] == slices.Min(downtimes)
+		isMissed := row.Limit > 0 && downtimes[i] > row.Limit
+		if isBest != strings.HasPrefix(g.Finding, "“"+row.Name+"” is be") || isMissed != (row.Bars[0].Tone == chart.Alarming) {
+			p.Errorf("the downtimes are %v, but the finding is %q, and row %d is %+v", downtimes, g.Finding, i, row)
+		}
+	}
+}
+
+// checkCauses checks that every design has every cause, and that they add up however few rows there are.
+func (p plotted) checkCauses(g *chart.Table, downtimes []float64) {
+	for _, version := range []*chart.Table{g, g.Shorter(3)} {
+		for i, total := range downtimes {
+			sum := 0.0
+			for _, row := range version.Rows {
+				p.says(row.Bars[i].Text, row.Bars[i].To)
+				sum += row.Bars[i].To
+			}
+			p.says(version.Facets[i].Lines[0], total)
+			if math.Abs(sum/total-1) > 0.001 { // a smaller rest has no row
+				p.Errorf("the causes of design %d add up to %g s, want %g s", i, sum, total)
+			}
+		}
+	}
+}
+
+// TestChartLaws checks the charts of random designs with many services, equal regions and several scenarios.
+func TestChartLaws(t *testing.T) {
+	for seed := range uint64(modeltest.Cases(2, 12)) {
+		t.Run(fmt.Sprint(seed), func(t *testing.T) {
+			text, scenarios := randomOptions(5 * seed)
+			p := newPlotted(t, text, "s")
+			var downtimes []float64
+			for _, name := range scenarios {
+				one := p
+				one.model = p.model.Compile(t.Context(), compiled.Variant{Scenario: name})
+				down, _ := one.eval(model.Downtime, 0)
+				downtimes = append(downtimes, down.Value)
+			}
+			c := formulaCheck{plotted: p}
+			p.checkComparison(c.plot(ninesKind, scenarios...), downtimes)
+			p.checkCauses(c.plot(budgetKind, scenarios...), downtimes)
+			importance := c.plot(importanceKind, scenarios...)
+
+			c.opts.Targets = nil
+			c.plot(costKind, scenarios...)
+			c.plot(ninesKind, scenarios...)
+			nines := c.plot(ninesKind, "")
+			for _, row := range slices.Concat(importance.Rows, nines.Rows) {
+				if strings.Contains(row.Name, "region[2]") {
+					t.Errorf("one of the equal regions has the row %q", row.Name)
+				}
+			}
+			for i, row := range nines.Rows[1:] {
+				if above := nines.Rows[i]; !row.Heading && !above.Heading && row.Dot.Value > above.Dot.Value*(1+1e-6) {
+					t.Errorf("%s is less available than %s above it", row.Name, above.Name)
+				}
+			}
+			if t.Failed() {
+				t.Log(text)
+			}
+		})
+	}
+}
+
+// A histogram has no bars where there are no values: neither below the least, nor between two groups.
+func TestNoInventedBars(t *testing.T) {
+	p := newPlotted(t, "service s { fails a every 300d repair fixed(1h)  fails b every 400d repair fixed(3h) }", "s")
+	sum := 0.0
+	for _, b := range p.draw(outagesKind).(*chart.Distribution).Bins {
+		holds := func(hours float64) bool { return b.From <= hours*3601 && hours*3599 <= b.To }
+		if b.Share > 0 && !holds(1) && !holds(3) {
+			t.Errorf("there is a bar %+v", b)
+		}
+		sum += b.Share
+	}
+	if sum < 0.98 {
+		t.Errorf("the bars add up to %g", sum)
+	}
+}

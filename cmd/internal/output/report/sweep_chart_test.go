@@ -1,0 +1,16 @@
+package report
+
+import (
+	"testing"
+
+	"nines/model"
+)
+
+// Every measure that a chart can show has a name and an explanation.
+func TestChartWords(t *testing.T) {
+	for _, m := range model.Measures() {
+		if words := chartWords[m]; words.name == "" || words.meaning == "" {
+			t.Errorf("chartWords lacks %s", m)
+		}
+	}
+}
