@@ -1,0 +1,78 @@
+package report
+
+import (
+	"slices"
+
+	"nines/cmd/internal/words/lists"
+	"nines/cmd/internal/words/quantity"
+	"nines/cmd/internal/words/summary"
+	"nines/model"
+)
+
+// ShownServices returns the services for a table or a chart of some measures, and the main services that it leaves out
+// because the params do not affect them. A sweep that was read from JSON shows all its services.
+func (s *Sweep) ShownServices(measures ...model.Measure) (shown, unaffected []string) {
+	var evaluated []string
+	results := map[string][]Result{} // by service and point
+	for _, r := range s.pooled().Results {
+		if results[r.Name] == nil {
+			evaluated = append(evaluated, r.Name)
+		}
+		results[r.Name] = append(results[r.Name], r)
+	}
+	if s.Complete || s.System == nil {
+		return evaluated, nil
+	}
+	return summary.Swept(s.System, evaluated, func(name string) bool {
+		all := results[name]
+		verdicts := lists.UniqueBy(s.Points, func(p Point) model.Status { return p.verdictOn(name).Status })
+		differs := func(r Result) bool { return !sameValues(r.Measures, all[0].Measures, measures) }
+		return len(all) < len(s.Points) || len(verdicts) > 1 || slices.ContainsFunc(all, differs)
+	})
+}
+
+// sameValues reports whether two results agree in some measures, apart from rounding errors. The points of a sweep share
+// one simulation of a service that is the same in all of them, so its values agree too.
+func sameValues(a, b Measures, measures []model.Measure) bool {
+	for _, m := range measures {
+		x, hasX := a.Find(m)
+		y, hasY := b.Find(m)
+		if m.NearOne() {
+			x, y = x.Not(), y.Not()
+		}
+		isSame := x.Value == y.Value || quantity.Finite(y.Value) && quantity.Same(x.Value, y.Value)
+		if hasX != hasY || !isSame {
+			return false
+		}
+	}
+	return true
+}
+
+// UnaffectedNote returns a sentence on the services that the params do not affect, or "" if there are none.
+func (s *Sweep) UnaffectedNote(services []string) string {
+	if len(services) == 0 {
+		return ""
+	}
+	all := s.pooled()
+	var missing, others []string
+	for _, name := range services {
+		if s.Points[0].verdictOn(name).Status == model.Fail {
+			missing = append(missing, all.serviceLabel(name)+" (misses its SLO)")
+		} else {
+			others = append(others, all.serviceLabel(name))
+		}
+	}
+	return "Not affected: " + lists.And(lists.Few(append(missing, others...), maxNames)) + "."
+}
+
+// withOnly returns a copy of s that has only the named services.
+func (s *Sweep) withOnly(services []string) *Sweep {
+	only := *s
+	only.Points = nil
+	for _, p := range s.Points {
+		p.Results = lists.Filter(p.Results, func(r Result) bool { return slices.Contains(services, r.Name) })
+		p.Verdicts = lists.Filter(p.Verdicts, func(v pointVerdict) bool { return slices.Contains(services, v.Name) })
+		only.Points = append(only.Points, p)
+	}
+	return &only
+}
