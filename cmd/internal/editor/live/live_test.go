@@ -74,7 +74,7 @@ require shop.downtime <= 10m/w
 		{lineOf(s, "Downtime"), "1.28 h per year"},
 		{s.Legend, "Exact for these inputs."},
 		{s.Causes[0].Name, "Base"},
-		{s.Causes[1].Name, "web x 2"},
+		{s.Causes[1].Name, "web × 2"},
 		{a.Fixes[len(a.Fixes)-1].Text, "halve the repair time of Base"},
 		{a.Fixes[len(a.Fixes)-1].Saves, "38.0 min"},
 		{replica.Text, "add a second Base"},
