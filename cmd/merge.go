@@ -3,7 +3,6 @@ package cmd
 import (
 	"fmt"
 	"maps"
-	"slices"
 	"strconv"
 
 	"github.com/spf13/cobra"
@@ -46,7 +45,7 @@ func (p *program) merge(files []string, out *outputFlags) error {
 		return err
 	}
 
-	for _, file := range slices.AppendSeq(slices.Clone(files), maps.Keys(parts[0].Texts)) { // the parts and their model
+	for file := range parts[0].Texts { // the model, if this machine has it
 		p.files.MarkInput(file)
 	}
 

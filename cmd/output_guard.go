@@ -38,8 +38,11 @@ const (
 	earlierFit             // no model, unless fit wrote it
 )
 
-// destinationFlags are the flags whose value is a file to write.
-var destinationFlags = []string{"output", "write", "plot", "chart", "trace", "checkpoint"}
+// The flags whose value is a file to write, and a file to read.
+var (
+	destinationFlags = []string{"output", "write", "plot", "chart", "trace", "checkpoint"}
+	inputFlags       = []string{"observed", "resume", "slo", "var-file"}
+)
 
 // destinationsOf returns the files that the flags of a command ask it to write.
 func destinationsOf(c *cobra.Command, args []string) ([]destination, error) {
@@ -77,11 +80,20 @@ func destinationsOf(c *cobra.Command, args []string) ([]destination, error) {
 	return list, nil
 }
 
-// planWrites records the destinations of a command, and refuses those that are certain to fail.
+// planWrites records the files that the command line names, and refuses the writes that are certain to fail.
 func (p *program) planWrites(c *cobra.Command, args []string) (err error) {
 	p.destinations, err = destinationsOf(c, args)
-	if err != nil {
+	if err != nil || p.destinations == nil {
 		return err
+	}
+	inputs := slices.Clone(args)
+	for _, name := range inputFlags {
+		if c.Flag(name) != nil {
+			inputs = append(inputs, flagValues(c.Flags(), name)...)
+		}
+	}
+	for _, input := range inputs {
+		p.files.MarkInput(input)
 	}
 	for i, d := range p.destinations {
 		if j := slices.IndexFunc(p.destinations[:i], d.collidesWith); j >= 0 {

@@ -283,7 +283,6 @@ func TestWriteGuards(t *testing.T) {
 
 // TestWritersAreListed keeps a new command or flag from avoiding the guards or their test.
 func TestWritersAreListed(t *testing.T) {
-	inputFlags := []string{"observed", "resume", "slo", "var-file"}
 	for _, c := range newProgram(nil, io.Discard, io.Discard).root().Commands() {
 		c.Flags().VisitAll(func(flag *pflag.Flag) {
 			if value, _ := pflag.UnquoteUsage(flag); value != "FILE" || slices.Contains(inputFlags, flag.Name) {

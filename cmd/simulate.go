@@ -171,9 +171,6 @@ func (p *program) simulate(files []string, f *simulateFlags) error {
 	if err := f.check(); err != nil {
 		return err
 	}
-	if f.resume != "" {
-		p.files.MarkInput(f.resume)
-	}
 	a, err := p.load(files, &f.modelFlags)
 	if err != nil {
 		return err
