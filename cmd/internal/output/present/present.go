@@ -56,17 +56,17 @@ func setSimulation(r *report.Report, s *analyze.Simulation) {
 }
 
 // Evaluation returns the report of the `eval` command, with the results and diagnostics of e. For a summary, it adds
-// the main services, their simulated times to failure, and the verdicts on the requirements. If v is not nil, the
+// the main services and the verdicts on the requirements. If v is not nil, the
 // report compares the solver's results with the simulation in v.
 func Evaluation(a *analyze.Analyzer, e *analyze.Evaluation, v *analyze.Verification) *report.Report {
 	r := newSelectedReport("eval", a)
 	r.SetResults(e.Results)
 	r.Diagnostics = slices.Concat(e.Diagnostics, e.Notes)
 	setSimulation(&r, e.Simulation)
+	r.SetSimulatedMTTF(e.SimulatedMTTF, a.Seed)
 	if e.Summarized { // the output is a summary of the main services
 		r.SetHeadline(a.Targets)
 		r.SetSummary(a.Targets, e.Results, e.Verdicts)
-		r.SetSimulatedMTTF(e.SimulatedMTTF, a.Seed)
 		r.SetRequirements(e.Verdicts)
 		r.SetRisks(e.Risks, a.Seed)
 	}

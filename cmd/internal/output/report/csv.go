@@ -19,7 +19,7 @@ func (r *Report) csv() string {
 	}}
 	for _, res := range r.Results {
 		// One row for each measure that has a finite value. Only simulated values have a confidence level.
-		for _, v := range res.Measures.where(value.finite).values() {
+		for _, v := range res.shownMeasures().where(value.finite).values() {
 			confidenceCell := numberIf(v.Confidence, v.Confidence != 0)
 			rows = append(rows, res.csvRow(v, confidenceCell))
 		}

@@ -83,7 +83,7 @@ func (r Report) withObjectives() Report {
 }
 
 // json returns the report as JSON.
-func (r *Report) json() string { return toJSON(r.withObjectives()) }
+func (r *Report) json() string { return toJSON(r.withShownMeasures().withObjectives()) }
 
 // separateObjectives undoes withObjectives in a report that was read from JSON.
 func (r *Report) separateObjectives() {
