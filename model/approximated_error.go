@@ -34,7 +34,7 @@ const (
 // If the error is not known, Widen returns v and false. A value that is already widened stays as it is.
 func (r *Result) Widen(v Value, budget float64) (_ Value, known bool) {
 	t := &r.Target
-	if v.widened || !t.Approximated {
+	if v.widened || !t.Approximated || t.miscountsOnlyOutages(v.Measure) {
 		return v, true
 	}
 	if !t.Error.Known || v.Simplified || v.Method != Exact && !v.Bounded || math.IsInf(v.Value, 0) {

@@ -149,6 +149,7 @@ func (c *Coupled) directTies(ignoredShocks []int) partTies {
 	for _, k := range c.Maintenances {
 		m := &c.System.Maintenances[k]
 		maintained = slices.Concat(maintained, m.Slots, m.Takes, c.System.partsOfAwaitedServices(m))
+		maintained = append(maintained, c.System.dropTimers(m.Slots...)...)
 	}
 	ties.tie(c.localIndexes(maintained))
 	for _, parts := range c.System.partsByRandomRound() { // the parts of each maintenance at random times

@@ -141,6 +141,7 @@ func (x *extraction) renumberNodes() {
 		case n.Kind == Service && n.Deploys != None:
 			deploys := x.original.Deploys[n.Deploys]
 			deploys.Service = i
+			deploys.During = x.renumberedTurns(deploys.During)
 			n.Deploys = len(x.subsystem.Deploys)
 			x.subsystem.Deploys = append(x.subsystem.Deploys, deploys)
 		}

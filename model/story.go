@@ -44,10 +44,11 @@ type StorySum struct {
 // end a failure, the phrase ends in "permanently". Some parts only represent a period of maintenance, or of reduced
 // service after a failover. For them the phrase is "begins" or "ends".
 func (p *Part) Tell(from, to int) string {
+	timesDrops := p.Kind == BadDeploy && !p.hasHiddenMode() // see WithDropTimers
 	switch {
 	case p.Kind == Restore && to != upState:
 		return "is needed"
-	case p.Kind == PlannedWork, p.Kind == ReducedService, p.Kind == ToleranceTimer, p.Kind == Restore:
+	case p.Kind == PlannedWork, p.Kind == ReducedService, p.Kind == ToleranceTimer, p.Kind == Restore, timesDrops:
 		// It is down while its period lasts.
 		if to == upState {
 			return "ends"

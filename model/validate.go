@@ -38,6 +38,11 @@ func (s *System) elementErrors() []error {
 			errs = append(errs, fmt.Errorf("node %d, %q: %w", i, s.Nodes[i].Name, err))
 		}
 	}
+	for i := range s.Deploys {
+		if err := s.validateTurns(s.Deploys[i].During); err != nil {
+			errs = append(errs, fmt.Errorf("deploys %d: %w", i, err))
+		}
+	}
 	for _, c := range s.Crews {
 		if c.Size < 1 || !inRange(len(s.Parts), c.Parts...) {
 			errs = append(errs,

@@ -28,7 +28,7 @@ func Extract(sys *model.System, targets []int) *Subsystem {
 		r.add(sys.Targets[t].Node)
 		own = append(own, sys.Targets[t])
 	}
-	sys = sys.Extract(indices(r.parts), indices(r.nodes), own)
+	sys = sys.Extract(indices(r.parts), indices(r.nodes), own).WithDropTimers()
 	return &Subsystem{Sys: sys.ObservedBy(sys.Targets...), Targets: targets, Effort: math.Inf(1)}
 }
 

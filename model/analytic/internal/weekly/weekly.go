@@ -59,7 +59,7 @@ type week struct {
 // structure.Refusef.
 func Solve(ctx context.Context, sys *model.System, t model.Target, q result.Request,
 	limits structure.Limits) (*longrun.Week, error) {
-	sys = sys.WithoutMaintenances(func(m *model.Maintenance) bool { return endsOutsideHours(sys, m, t) })
+	sys = withoutWorkOutsideHours(sys, t)
 	if dependsOnDates := sys.Announced(t); dependsOnDates {
 		return nil, structure.Refusef("%s depends on the dates of scheduled maintenance", t.Name)
 	}
@@ -84,6 +84,21 @@ func Solve(ctx context.Context, sys *model.System, t model.Target, q result.Requ
 		w.addCauses(solved.Report)
 	}
 	return solved, ctx.Err()
+}
+
+// withoutWorkOutsideHours returns sys without the maintenance that cannot affect t, and the requests that it drops.
+func withoutWorkOutsideHours(sys *model.System, t model.Target) *model.System {
+	rest := sys.WithoutMaintenances(func(m *model.Maintenance) bool { return endsOutsideHours(sys, m, t) })
+	if rest == sys {
+		return sys
+	}
+	rest.Deploys = slices.Clone(sys.Deploys)
+	for i := range rest.Deploys {
+		if d := &rest.Deploys[i]; sys.MaintenanceOf(d) != model.None && rest.MaintenanceOf(d) == model.None {
+			d.Rate = 0
+		}
+	}
+	return rest
 }
 
 // endsOutsideHours reports whether the maintenance m always begins and ends outside the opening hours of t, and so
@@ -133,6 +148,11 @@ func longestMaintenance(sys *model.System) (longest float64, ok bool) {
 		// A slot is a part that represents the work, and its repair time is the duration.
 		duration := sys.Parts[m.Slots[0]].Modes[0].Repair
 		longestPerPart := duration.SurvivalQuantile(0) // the time that is exceeded with probability 0
+		for k := range sys.Deploys {
+			if d := &sys.Deploys[k]; sys.MaintenanceOf(d) == i { // its drops may outlast a turn
+				longestPerPart = max(longestPerPart, d.Detect.SurvivalQuantile(0))
+			}
+		}
 		longest += longestPerPart * float64(len(m.Takes))
 	}
 	return longest, true
