@@ -2,6 +2,7 @@ package dsl
 
 import (
 	"cmp"
+	"maps"
 	"slices"
 
 	"nines/dsl/internal/diag"
@@ -70,11 +71,21 @@ func deploysTitle(sym *symbol, d *syntax.Deploys) string {
 	return cmp.Or(sym.title(), sym.fullName) + model.ModeSeparator + d.Label.String()
 }
 
-// withDeploysTitle gives the deploysTitle to the deploys of some nodes that addDroppingService has added, and returns
-// those nodes.
-func (b *builder) withDeploysTitle(sym *symbol, d *syntax.Deploys, nodes ...int) []int {
+// addRollout adds the nodes for the `drops` and the `downtime` of d, and returns them. bad is the result of addDeploys.
+func (b *builder) addRollout(sym *symbol, balanced []*balancedReplicas, d *syntax.Deploys, bad int) []int {
+	nodes, dropped := b.deployDrops(sym, balanced, d)
+	nodes = append(nodes, b.deployDowntime(sym, d, dropped)...)
+	rollout := lower.Rollout{Bad: model.None, Pos: b.Pos(d.Span)}
+	if bad != model.None && b.sys.Deploys[bad].MeanLive()*b.sys.Deploys[bad].Hits.P > 0 {
+		rollout.Bad = bad
+	}
 	for _, node := range nodes {
-		b.sys.Deploys[b.sys.Nodes[node].Deploys].Title = deploysTitle(sym, d)
+		stream := b.sys.Nodes[node].Deploys
+		b.sys.Deploys[stream].Title = deploysTitle(sym, d)
+		rollout.Routine = append(rollout.Routine, stream)
+	}
+	if len(nodes) > 1 || len(nodes) == 1 && rollout.Bad != model.None {
+		b.graph.Rollouts = append(b.graph.Rollouts, rollout)
 	}
 	return nodes
 }
@@ -96,7 +107,7 @@ func (b *builder) addDeployService(sym *symbol, d *syntax.Deploys) int {
 // addDroppingService adds a service node that drops a share of its requests from time to time, and returns it. The
 // node has no dependencies. rate is the number of such events per second, and duration is the length of each in
 // seconds. It reports an error if the events last longer than the mean time between them.
-func (b *builder) addDroppingService(name string, rate, duration float64, share model.Prob, at syntax.Node) int {
+func (b *builder) addDroppingService(name string, rate, duration float64, share model.Prob, at syntax.Quantity) int {
 	node := b.addNode(model.NewNode(model.Service), at)
 	// Model each event as a bad deploy that is detected after exactly that duration and rolled back at once.
 	d := model.Deploys{
@@ -110,7 +121,7 @@ func (b *builder) addDroppingService(name string, rate, duration float64, share 
 	if d.MeanLive() > 1 { // the mean number of events in progress
 		b.Report("E034", at.Extent(),
 			"`drops %s` is too long: the next deploy or maintenance would start before the service has recovered.",
-			diag.SecondsText(duration)).
+			syntax.Written(at)).
 			Help("Write the time for which each one drops requests, such as `drops 5s`.")
 	}
 	b.sys.Nodes[node].Name = model.Name{Declared: name, Drops: true}.String()
@@ -121,7 +132,7 @@ func (b *builder) addDroppingService(name string, rate, duration float64, share 
 
 // addDrops is addDroppingService for the stopping members of a load balancer that has the given retries. It returns
 // model.None if they cost no request.
-func (b *builder) addDrops(name string, d lower.PoolDrop, retry int, rate, duration float64, at syntax.Node) int {
+func (b *builder) addDrops(name string, d lower.PoolDrop, retry int, rate, duration float64, at syntax.Quantity) int {
 	share := lower.DroppedShare(len(b.sys.Nodes[d.Pool].Children), d.Stopping, retry)
 	if !b.HasErrors() && b.graph.RetriesLosses(d.Pool) {
 		share = model.Prob{P: 1} // resolveDrops spares most of them
@@ -140,15 +151,24 @@ func (b *builder) addDrops(name string, d lower.PoolDrop, retry int, rate, durat
 // restarting instance still gets requests and fails them.
 //
 // A deploy restarts the members behind each load balancer one at a time. If the service has no load balancer, a deploy
-// drops all its requests.
-func (b *builder) deployDrops(sym *symbol, balanced []*balancedReplicas, d *syntax.Deploys) (nodes []int) {
+// drops all its requests. With `downtime`, they all stop together. There are then no nodes, and dropped is the further
+// downtime in seconds that loses as many requests.
+func (b *builder) deployDrops(
+	sym *symbol, balanced []*balancedReplicas, d *syntax.Deploys,
+) (nodes []int, dropped float64) {
 	if d.Drops == nil {
-		return nil
+		return nil, 0
 	}
 	deployRate := b.evalPositive(d.Rate, "`deploys`", rateDim)
 	time := b.evalPositive(d.Drops, "`drops`", durationDim)
 	if deployRate == 0 || time == 0 {
-		return nil
+		return nil, 0
+	}
+	if len(balanced) == 0 {
+		if d.Downtime != nil {
+			return nil, time
+		}
+		return []int{b.addDroppingService(sym.fullName, deployRate, time, model.Prob{P: 1}, d.Drops)}, 0
 	}
 	for _, replicas := range balanced {
 		size := len(b.sys.Nodes[replicas.group].Children)
@@ -159,22 +179,23 @@ func (b *builder) deployDrops(sym *symbol, balanced []*balancedReplicas, d *synt
 		if retry := replicas.clause.Retry; retry != nil {
 			b.UsedIf(true, retry, diag.Reason{})
 		}
-		restartRate := deployRate * float64(size) // each deploy restarts every member once
+		restarts := float64(size) * time // each deploy restarts every member once
+		if d.Downtime != nil {
+			dropped += restarts * lower.DroppedShare(size, 1, replicas.retry).P
+			continue
+		}
 		drop := lower.PoolDrop{Pool: replicas.group, Stopping: 1}
-		if node := b.addDrops(sym.fullName, drop, replicas.retry, restartRate, time, d.Drops); node != model.None {
+		if node := b.addDrops(sym.fullName, drop, replicas.retry, deployRate, restarts, d.Drops); node != model.None {
 			nodes = append(nodes, node)
 		}
 	}
-	if len(balanced) == 0 {
-		nodes = append(nodes, b.addDroppingService(sym.fullName, deployRate, time, model.Prob{P: 1}, d.Drops))
-	}
-	return b.withDeploysTitle(sym, d, nodes...)
+	return nodes, dropped
 }
 
 // deployDowntime returns a new node for the `downtime` option of a `deploys` clause. Every deploy takes the whole
-// service sym down for that time. It returns nil if the clause has no such option, or after an error, such as a
-// downtime that is longer than the time between deploys.
-func (b *builder) deployDowntime(sym *symbol, d *syntax.Deploys) []int {
+// service sym down for that time plus dropped seconds. It returns nil if the clause has no such option, or after an
+// error, such as a downtime that is longer than the time between deploys.
+func (b *builder) deployDowntime(sym *symbol, d *syntax.Deploys, dropped float64) []int {
 	if d.Downtime == nil {
 		return nil
 	}
@@ -183,18 +204,16 @@ func (b *builder) deployDowntime(sym *symbol, d *syntax.Deploys) []int {
 	if deployRate == 0 || time == 0 {
 		return nil
 	}
-	if deployRate*time > 1 {
+	if deployRate*(time+dropped) > 1 {
 		b.Report("E034", d.Downtime.Extent(),
 			"`downtime %s` is too long: the next deploy would start before the service has recovered.",
 			diag.SecondsText(time)).
 			Help("Write the downtime of one deploy, such as `downtime 20s`.")
 		return nil
 	}
-	nodes := b.withDeploysTitle(sym, d, b.addDroppingService(sym.fullName, deployRate, time, model.Prob{P: 1}, d.Downtime))
-	for _, node := range nodes {
-		b.graph.DeployDowntimes[node] = true
-	}
-	return nodes
+	node := b.addDroppingService(sym.fullName, deployRate, time+dropped, model.Prob{P: 1}, d.Downtime)
+	b.graph.DeployDowntimes[node] = true
+	return []int{node}
 }
 
 // addMaintenanceDrops applies the `drops` option of a maintenance. Each pool with members in the maintenance drops some
@@ -216,22 +235,26 @@ func (b *builder) addMaintenanceDrops(m *model.Maintenance, s *syntax.Maintenanc
 		if n.Kind != model.Pool {
 			continue
 		}
-		taken := b.countMembersAmong(&n, m.Takes)
-		if taken == 0 {
+		slots := b.slotsOfMembers(&n, m)
+		if slots == nil {
 			continue
 		}
 		found = true
 		b.graph.DroppingPools[pool] = true
-		batchSize := min(taken, m.Together)
-		remaining, needed := len(n.Children)-batchSize, n.K
-		if remaining < needed { // the pool is down during the work anyway
-			continue
+		batches := map[int][]int{} // by their size: the first work part of each; only the last one can be smaller
+		for batch := range slices.Chunk(slots, m.Together) {
+			batches[len(batch)] = append(batches[len(batch)], batch[0])
 		}
-		// Each round of maintenance has taken/batchSize batches, and a round starts every m.Every seconds.
-		batchRate := float64(taken) / float64(batchSize) / m.Every
-		drop := lower.PoolDrop{Pool: pool, Stopping: batchSize}
-		if node := b.addDrops(m.Name, drop, n.Retry+n.Reconnects, batchRate, time, s.Drops); node != model.None {
-			b.attachDrops(pool, node, s.Drops)
+		for _, size := range slices.Sorted(maps.Keys(batches)) {
+			if len(n.Children)-size < n.K { // the pool is down during the work anyway
+				continue
+			}
+			rate := float64(len(batches[size])) / m.Every
+			drop := lower.PoolDrop{Pool: pool, Stopping: size}
+			if node := b.addDrops(m.Name, drop, n.Retry+n.Reconnects, rate, time, s.Drops); node != model.None {
+				b.sys.Deploys[b.sys.Nodes[node].Deploys].During = &model.Turns{Slots: batches[size]}
+				b.attachDrops(pool, node, s.Drops)
+			}
 		}
 	}
 	if !found {
@@ -242,15 +265,14 @@ func (b *builder) addMaintenanceDrops(m *model.Maintenance, s *syntax.Maintenanc
 	}
 }
 
-// countMembersAmong returns how many members of pool are among the given parts.
-func (b *builder) countMembersAmong(pool *model.Node, parts []int) int {
-	count := 0
-	for _, leaf := range pool.Children {
-		if slices.Contains(parts, b.sys.Nodes[leaf].Part) {
-			count++
+// slotsOfMembers returns the work parts with which m takes out members of pool, in the order of their turns.
+func (b *builder) slotsOfMembers(pool *model.Node, m *model.Maintenance) (slots []int) {
+	for i, part := range m.Takes {
+		if slices.ContainsFunc(pool.Children, func(leaf int) bool { return b.sys.Nodes[leaf].Part == part }) {
+			slots = append(slots, m.Slots[i])
 		}
 	}
-	return count
+	return slots
 }
 
 // attachDrops makes every node that depends on pool depend on the node drops too. A service with a hard dependency on

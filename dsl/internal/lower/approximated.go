@@ -79,10 +79,36 @@ func (l *Graph) markSimplifiedLoads() {
 	}
 }
 
-// MarkApproximatedTargets marks each target that depends on a node whose late answers are approximated. The retries of
-// late requests add to the loads, so it also marks the targets that depend on a capacity that such requests use.
+// MarkApproximatedTargets marks the targets for the approximations that earlier passes have only recorded.
 func (l *Graph) MarkApproximatedTargets() {
 	l.markSimplifiedLoads()
+	l.markLateAnswers()
+	l.markTimingErrors()
+}
+
+// A timingError limits the harm that a target gains or lacks because some events have only the right mean times.
+type timingError struct {
+	target         int
+	why            model.Approximation
+	added, omitted model.Harm
+}
+
+// markTimingErrors adds l.timingErrors to the errors of their targets. A target keeps any other reason that it has.
+func (l *Graph) markTimingErrors() {
+	for _, e := range l.timingErrors {
+		t := &l.sys.Targets[e.target]
+		if !t.Approximated {
+			t.Approximate(e.why, false)
+			t.Error.Known = true
+		}
+		t.Error.Added = withHarm(t.Error.Added, 1, e.added)
+		t.Error.Omitted = withHarm(t.Error.Omitted, 1, e.omitted)
+	}
+}
+
+// markLateAnswers marks each target that depends on a node whose late answers are approximated. The retries of late
+// requests add to the loads, so it also marks the targets that depend on a capacity that such requests use.
+func (l *Graph) markLateAnswers() {
 	if len(l.approximateLate) == 0 {
 		return
 	}

@@ -31,9 +31,8 @@ func untilDetection(own, late float64) outage {
 // untilFailover returns the outage of a standby or an electing quorum that begins to react after a delay.
 func untilFailover(n *model.Node, delay float64) outage {
 	w := cmp.Or(n.Waiting, &model.Waiting{Switch: n.Elect, Succeeds: model.ProbOf(1)})
-	// One step at a time varies, and the others take their mean time.
 	survival := func(t float64) float64 {
-		automatic := max(exceeds(w.Detect, t-meanOf(w.Switch)), exceeds(w.Switch, t-meanOf(w.Detect)))
+		automatic := sumExceeds(w.Detect, w.Switch, t)
 		manual := 1.0
 		if w.Else != nil {
 			manual = exceeds(w.Else, t-meanOf(w.Detect)-meanOf(w.Switch))
@@ -50,6 +49,12 @@ func untilHangEnds(length dist.Law, wait float64) outage {
 	return func(limit float64) (longer, decided float64) {
 		return exceeds(length, limit), exceeds(length, limit) - exceeds(length, limit+wait)
 	}
+}
+
+// sumExceeds estimates the probability that the sum of two times is above t. One of them at a time varies, and the
+// other takes its mean.
+func sumExceeds(first, second dist.Law, t float64) float64 {
+	return max(exceeds(first, t-meanOf(second)), exceeds(second, t-meanOf(first)))
 }
 
 // exceeds returns the probability that a time is above t. A nil law means a time of 0.

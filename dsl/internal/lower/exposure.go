@@ -4,6 +4,7 @@ import (
 	"math"
 	"slices"
 
+	"nines/dsl/internal/walk"
 	"nines/model"
 	"nines/model/dist"
 )
@@ -77,6 +78,16 @@ func (l *Graph) newRoutes() routes {
 	}
 	r.shedsLoad = l.sys.Below(fronts...)
 	return r
+}
+
+// above returns node and all nodes that have a hard dependency on it.
+func (r routes) above(node int) map[int]bool {
+	return walk.Reachable([]int{node}, func(callee int) (nodes []int) {
+		for _, caller := range r.callers[callee] {
+			nodes = append(nodes, caller.node)
+		}
+		return nodes
+	})
 }
 
 // from returns a function that gives the exposure of t to a node, or to its child at a position other than model.None.

@@ -44,6 +44,11 @@ func (l *Graph) ComputeTimeouts(ctx context.Context) {
 				"To find the worst case, give every member the `answers in` of the slowest.")
 			continue
 		}
+		hangs := func(part int) bool { return HasHangs(&l.sys.Parts[part]) }
+		if len(laws) == 0 && slices.ContainsFunc(l.partsOfMember(c.Callee), hangs) {
+			n.Call.Late = model.Prob{Q: 1} // the timeout acts only on the hangs; see applyWaits
+			continue
+		}
 		if len(laws) == 0 {
 			l.ReportAt("E091", c.Pos,
 				"The `timeout` cannot be evaluated: the latency of `%s` is unknown.", l.sys.NameOf(n.Children[0])).

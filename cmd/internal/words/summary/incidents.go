@@ -26,7 +26,7 @@ func CountsOnlyMachines(sys *model.System, t model.Target) bool {
 		}
 	}
 	for _, d := range sys.Deploys {
-		if needed[d.Service] && !dropsForMaintenance(sys, d) {
+		if needed[d.Service] && d.During == nil { // the drops of a maintenance are no deploys
 			return false
 		}
 	}
@@ -40,13 +40,6 @@ func CountsOnlyMachines(sys *model.System, t model.Target) bool {
 		}
 	}
 	return !isPlant(components)
-}
-
-// dropsForMaintenance reports whether d represents the requests that a maintenance drops, and not any deploys.
-func dropsForMaintenance(sys *model.System, d model.Deploys) bool {
-	name := model.ParseName(sys.Nodes[d.Service].Name)
-	isOwner := func(m model.Maintenance) bool { return m.Name == name.Owner() }
-	return name.Drops && slices.ContainsFunc(sys.Maintenances, isOwner)
 }
 
 // isServiceFailure reports whether p holds failures of a whole service. The part for the maintenance of a service has
