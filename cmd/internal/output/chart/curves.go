@@ -124,8 +124,8 @@ func (g *Curves) Draw(c draw.Canvas, t *Theme) bool {
 	return true
 }
 
-// spans returns the coordinate ranges of both axes. They include all points, intervals and marks.
-func (g *Curves) spans() (x, y span) {
+// dataSpans returns the coordinate ranges of all points and their intervals.
+func (g *Curves) dataSpans() (x, y span) {
 	x = emptySpan()
 	y = emptySpan()
 	for _, l := range g.Lines {
@@ -135,12 +135,33 @@ func (g *Curves) spans() (x, y span) {
 			y.includeInterval(&g.Y, p.Low, p.High)
 		}
 	}
+	return x, y
+}
+
+// spans returns the coordinate ranges of both axes. They include all points, intervals and marks.
+func (g *Curves) spans() (x, y span) {
+	x, y = g.dataSpans()
 	for _, m := range g.Marks {
 		y.include(&g.Y, m.At)
 	}
 	x.includeMarks(&g.X, g.XMarks)
 	y = g.Y.withoutImpossible(y.padded(0))
 	return x.padded(0), y
+}
+
+// Shows reports whether the axis has a place for a value. A log scale has none for 0, for example.
+func (a *Axis) Shows(value float64) bool { return !math.IsNaN(a.coordinate(value)) }
+
+// DistanceTo returns how far a value lies above the lines, as a multiple of the height that they cover. It is negative
+// below them. It is 0 within their height, and if they are all one level line.
+func (g *Curves) DistanceTo(value float64) float64 {
+	const rounding = 1e-9
+	_, y := g.dataSpans()
+	if y.high-y.low <= rounding*math.Abs(y.high) {
+		return 0
+	}
+	at := y.fraction(g.Y.coordinate(value))
+	return at - min(max(at, 0), 1)
 }
 
 // axes chooses the ticks and titles for a plot of the given size that shows the ranges x and y.

@@ -4,7 +4,6 @@ import (
 	"slices"
 	"strings"
 
-	"nines/cmd/internal/output/plots"
 	"nines/cmd/internal/words/quantity"
 	"nines/cmd/internal/words/summary"
 	"nines/model"
@@ -67,59 +66,4 @@ func (s *Sweep) MarkCheapest() {
 // cheapestPoint returns the index of the point that MarkCheapest has marked for a service, or -1.
 func (s *Sweep) cheapestPoint(service string) int {
 	return slices.IndexFunc(s.Points, func(p Point) bool { return p.verdictOn(service).Cheapest })
-}
-
-// subjectAmong returns the service that the finding of a chart is about. That is the main service, unless it always meets
-// its SLO at the same cost, and another service does not.
-func (s *Sweep) subjectAmong(services []string) string {
-	main := summary.First(s.System, services)
-	isOpen := func(o summary.Option) bool { return o.Status != model.Pass }
-	if s.cheapestPoint(main) >= 0 || slices.ContainsFunc(s.options(main), isOpen) {
-		return main
-	}
-	for _, service := range services {
-		if slices.ContainsFunc(s.options(service), func(o summary.Option) bool { return o.Status == model.Fail }) {
-			return service
-		}
-	}
-	return main
-}
-
-// finding returns the finding on a service for a chart of the measure m.
-func (s *Sweep) finding(m model.Measure, service string) string {
-	options := s.options(service)
-	if best := s.cheapestPoint(service); best >= 0 {
-		return summary.CheapestFinding(options, best, service, s.pooled().currency())
-	}
-	if slices.ContainsFunc(options, summary.Option.HasSLO) {
-		return s.sloFinding(options, service)
-	}
-	var all []plots.Reading
-	for _, o := range options {
-		if v, known := o.Result.Find(m); known && quantity.Finite(v.Value) {
-			r := plots.Reading{Option: o.Name, Value: v.Value, Text: quantity.InProse(v)}
-			if m.NearOne() {
-				r.Value = -v.Complement.Value
-			}
-			all = append(all, r)
-		}
-	}
-	return plots.RangeFinding("The result of "+service, all)
-}
-
-// sloFinding is like summary.OptionsFinding, but names a range of values if the SLO is met in just that range.
-func (s *Sweep) sloFinding(options []summary.Option, service string) string {
-	var met []int
-	for i, o := range options {
-		if o.Status == model.Pass {
-			met = append(met, i)
-		}
-	}
-	param := s.Varied[0]
-	if len(s.Varied) == 1 && slices.IsSorted(param.Values) && len(met) > 1 && len(met) < len(options) {
-		if first, last := met[0], met[len(met)-1]; last-first+1 == len(met) {
-			return service + " meets its SLO with " + options[first].Name + " to " + param.Written[last] + "."
-		}
-	}
-	return summary.OptionsFinding(options, service)
 }

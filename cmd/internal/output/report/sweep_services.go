@@ -9,9 +9,9 @@ import (
 	"nines/model"
 )
 
-// ShownServices returns the services for a table or a chart of some measures, and the main services that it leaves out
+// shownServices returns the services for a table or a chart of some measures, and the main services that it leaves out
 // because the params do not affect them. A sweep that was read from JSON shows all its services.
-func (s *Sweep) ShownServices(measures ...model.Measure) (shown, unaffected []string) {
+func (s *Sweep) shownServices(measures ...model.Measure) (shown, unaffected []string) {
 	var evaluated []string
 	results := map[string][]Result{} // by service and point
 	for _, r := range s.pooled().Results {
@@ -48,8 +48,8 @@ func sameValues(a, b Measures, measures []model.Measure) bool {
 	return true
 }
 
-// UnaffectedNote returns a sentence on the services that the params do not affect, or "" if there are none.
-func (s *Sweep) UnaffectedNote(services []string) string {
+// unaffectedNote returns a sentence on the services that the params do not affect, or "" if there are none.
+func (s *Sweep) unaffectedNote(services []string) string {
 	if len(services) == 0 {
 		return ""
 	}

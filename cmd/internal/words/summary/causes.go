@@ -449,9 +449,6 @@ func (c Cause) Label() string {
 	return withDetail(c.Name(), c.Kind())
 }
 
-// TitledLabel is like [Names.Cause], but knows only the title that c has.
-func (c Cause) TitledLabel() string { return NamesIn().Cause(c) }
-
 // Interval returns the confidence interval of the yearly downtime of a simulated cause, as in "12 min – 14 min". It is
 // "" for other causes, and if a bound is negative or not finite. The interval of several entries is the sum of their
 // intervals, which errs on the wide side.

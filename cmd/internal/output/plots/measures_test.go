@@ -1,4 +1,4 @@
-package report
+package plots
 
 import (
 	"testing"
@@ -9,8 +9,8 @@ import (
 // Every measure that a chart can show has a name and an explanation.
 func TestChartWords(t *testing.T) {
 	for _, m := range model.Measures() {
-		if words := chartWords[m]; words.name == "" || words.meaning == "" {
-			t.Errorf("chartWords lacks %s", m)
+		if words := measureWords[m]; words.name == "" || words.meaning == "" {
+			t.Errorf("measureWords lacks %s", m)
 		}
 	}
 }

@@ -1,0 +1,279 @@
+package plots
+
+import (
+	"cmp"
+	"fmt"
+	"math"
+	"slices"
+	"strings"
+
+	"nines/cmd/internal/output/chart"
+	"nines/cmd/internal/words/lists"
+	"nines/cmd/internal/words/quantity"
+	"nines/cmd/internal/words/summary"
+	"nines/model"
+)
+
+// A Sweep holds one measure at each combination of the values of one or two params.
+type Sweep struct {
+	Design
+	Measure  model.Measure
+	Params   []SweptParam
+	Services []SweptService // only one if there are two params
+	Currency string
+	Note     string // on the services that are left out
+
+	VariesThreshold bool // the params change the limit of a requirement, so no line can mark it
+}
+
+// A SweptParam is a param of a sweep.
+type SweptParam struct {
+	Name    string
+	Written []string // its values
+	Axis    chart.Axis
+	Places  []float64 // the position of each value on Axis
+}
+
+// A SweptService holds the results of a service in a sweep.
+type SweptService struct {
+	Name     string
+	Options  []summary.Option // for each combination of values; the last param changes fastest
+	Cheapest int              // the index of the cheapest option that meets the SLO, or -1
+}
+
+// MaxLines is the number of lines that a reader can tell apart in one chart.
+const MaxLines = 10
+
+// A series is the data of one line of a sweep.
+type series struct {
+	label   string
+	service *SweptService
+	steps   []sweepStep // from left to right; never empty
+}
+
+// A sweepStep is a point of a series.
+type sweepStep struct {
+	summary.Option
+	written    string // the value of the first param
+	value      model.Value
+	point      chart.Point
+	isCheapest bool
+}
+
+// Chart draws the measure against the first param. It has a line for each service, or for each value of the second
+// param. It is empty if no point has a value.
+func (s *Sweep) Chart() *chart.Curves {
+	twoParams := len(s.Params) > 1
+	g := &chart.Curves{X: s.Params[0].Axis, Y: axisOf(s.Measure), Ordered: twoParams, Dotted: true, Direct: true}
+	names := namesIn(s.Design)
+	all, omitted := s.limited(s.series(names))
+	if len(all) == 0 {
+		return g
+	}
+	subject := s.subjectAmong(all)
+	label := names.Label(subject.service.Name)
+	var values []model.Value
+	for _, l := range all {
+		g.Lines = append(g.Lines, l.line(l.service == subject.service))
+		g.Y.PerYear = g.Y.PerYear && CountsWholeYear(s.System, l.service.Name)
+		for _, step := range l.steps {
+			values = append(values, step.value)
+		}
+	}
+
+	topic := measureWords[s.Measure].name + " by " + s.Params[0].Name
+	if twoParams {
+		topic += " and " + s.Params[1].Name
+	}
+	g.Head = Title("", topic)
+	marks := s.sloMarks(all)
+	if twoParams || len(all) == 1 {
+		g.Head = Title(label, topic)
+		marks = append(marks, s.requirementMarks(subject.service.Name)...)
+	}
+	g.Finding = s.finding(subject, label)
+	if !twoParams {
+		g.XMarks = s.crossingMarks(all)
+		if mark, sentence := s.turningPoint(subject, len(all) > 1); sentence != "" {
+			g.XMarks = append(g.XMarks, mark)
+			g.Finding += " " + sentence
+		}
+	}
+	notes := slices.Concat([]string{s.subtitle(values[0])}, addNearMarks(g, marks), []string{gapNote(g, all), omitted, s.Note})
+	g.Below = strings.Join(lists.Filter(notes, func(note string) bool { return note != "" }), " ")
+	g.Source = sourceNote(MethodOf(values, g.Lines), s.Design)
+	return g
+}
+
+// series returns the lines that have a value.
+func (s *Sweep) series(names *summary.Names) []series {
+	var all []series
+	for i := range s.Services {
+		service := &s.Services[i]
+		if len(s.Params) == 1 {
+			all = append(all, series{label: names.Label(service.Name), service: service, steps: s.steps(service, 0)})
+			continue
+		}
+		second := s.Params[1]
+		for _, k := range second.ascending() {
+			all = append(all, series{label: second.Name + " = " + second.Written[k], service: service, steps: s.steps(service, k)})
+		}
+	}
+	return lists.Filter(all, func(l series) bool { return len(l.steps) > 0 })
+}
+
+// ascending returns the indexes of the distinct values of p, the smallest value first.
+func (p SweptParam) ascending() []int {
+	order := lists.UniqueBy(lists.Indexes(len(p.Places)), func(i int) float64 { return p.Places[i] })
+	slices.SortFunc(order, func(i, k int) int { return cmp.Compare(p.Places[i], p.Places[k]) })
+	return order
+}
+
+// steps returns the points of a service at one value of the second param, which is given by its index.
+func (s *Sweep) steps(service *SweptService, second int) []sweepStep {
+	first := s.Params[0]
+	stride := len(service.Options) / len(first.Places)
+	var steps []sweepStep
+	for _, i := range first.ascending() {
+		index := i*stride + second
+		option := service.Options[index]
+		if v, known := option.Result.Find(s.Measure); known && !math.IsNaN(v.Value) {
+			y := onAxis(v)
+			steps = append(steps, sweepStep{
+				Option:     option,
+				written:    first.Written[i],
+				value:      v,
+				point:      chart.Point{X: first.Places[i], Y: y.Value, Low: y.Low, High: y.High},
+				isCheapest: index == service.Cheapest,
+			})
+		}
+	}
+	return steps
+}
+
+func (l series) line(marksCheapest bool) chart.Line {
+	line := chart.Line{Name: l.label}
+	for _, step := range l.steps {
+		line.Points = append(line.Points, step.point)
+		switch {
+		case step.Status == model.Fail:
+			line.Missed = append(line.Missed, step.point)
+		case step.isCheapest && marksCheapest:
+			line.Cheapest = append(line.Cheapest, step.point)
+		}
+	}
+	return line
+}
+
+// limited returns at most MaxLines of the lines, and a note if it leaves any out. It keeps evenly spaced values of the
+// second param, or else the services with an SLO, or else the worst ones.
+func (s *Sweep) limited(all []series) (kept []series, note string) {
+	if len(all) <= MaxLines {
+		return all, ""
+	}
+	if len(s.Params) > 1 {
+		for i := range MaxLines {
+			kept = append(kept, all[i*(len(all)-1)/(MaxLines-1)])
+		}
+		return kept, fmt.Sprintf("Only %d of the %d values of %s are shown.", MaxLines, len(all), s.Params[1].Name)
+	}
+	kept = lists.Filter(all, func(l series) bool { return l.steps[0].HasSLO() })
+	if len(kept) > 0 && len(kept) <= MaxLines {
+		return kept, fmt.Sprintf("Only the services with an SLO are shown (%d omitted).", len(all)-len(kept))
+	}
+	meanBadness := func(l series) float64 {
+		sum := 0.0
+		for _, step := range l.steps {
+			sum += step.badness().Value
+		}
+		return sum / float64(len(l.steps))
+	}
+	slices.SortStableFunc(all, func(a, b series) int { return cmp.Compare(meanBadness(b), meanBadness(a)) })
+	return all[:MaxLines], fmt.Sprintf("Only the worst %d of %d services are shown.", MaxLines, len(all))
+}
+
+// subtitle returns a sentence that defines the measure of v, with its time or currency if it has one.
+func (s *Sweep) subtitle(v model.Value) string {
+	text := measureWords[v.Measure].meaning
+	if v.Measure.TakesTime() {
+		text += " " + quantity.Period(v.At)
+	}
+	if s.Currency != "" && v.Measure.Unit() == model.TotalCost.Unit() {
+		text += ", in " + s.Currency
+	}
+	return text + "."
+}
+
+// gapNote names the values that the axis cannot show, such as 100 % on an axis of nines. It is "" if there are none.
+func gapNote(g *chart.Curves, all []series) string {
+	for _, l := range all {
+		for _, step := range l.steps {
+			if !g.Y.Shows(step.point.Y) {
+				return "The axis cannot show a value that is " + step.text() + "."
+			}
+		}
+	}
+	return ""
+}
+
+// sloMarks returns the lines for the SLOs, if the measure is one of availability.
+func (s *Sweep) sloMarks(all []series) []chart.Mark {
+	if s.VariesThreshold {
+		return nil
+	}
+	var slos []LineSLO
+	for _, l := range all {
+		slo := LineSLO{SLO: SLOOf(s.System, l.service.Name), Line: l.label}
+		switch s.Measure {
+		case model.Availability, model.Unavailability:
+			slo.At = slo.Allowed
+		case model.Downtime:
+			slo.At = slo.Allowed * slo.Year
+		case model.Nines:
+			slo.At = -math.Log10(slo.Allowed)
+		default:
+			return nil
+		}
+		slos = append(slos, slo)
+	}
+	return SLOMarks(slos)
+}
+
+// requirementMarks returns a line for each requirement on a service that limits the average of the measure, and is no SLO.
+func (s *Sweep) requirementMarks(service string) []chart.Mark {
+	if s.VariesThreshold {
+		return nil
+	}
+	var marks []chart.Mark
+	for _, q := range s.System.Requirements {
+		t := &s.System.Targets[q.Target]
+		_, isSLO := q.ErrorBudget(t)
+		limitsWindows := q.Confidence.P > 0
+		if q.Measure != s.Measure || t.Name != service || isSLO || limitsWindows {
+			continue
+		}
+		bound := model.Share(s.Measure, q.Bound) // converts the threshold to a model.Value, whatever the unit
+		if s.Measure == model.Downtime {
+			// The requirement limits the downtime per Window, but the chart shows it per year.
+			bound.Value *= model.Year / cmp.Or(q.Window, model.Year)
+		}
+		marks = append(marks, chart.Mark{Name: q.Text, At: onAxis(bound).Value})
+	}
+	return marks
+}
+
+// addNearMarks adds to g the horizontal marks that leave its lines enough height. It returns a note on each other mark.
+func addNearMarks(g *chart.Curves, marks []chart.Mark) (notes []string) {
+	const farthest = 2 // times the height of the lines
+	for _, m := range marks {
+		switch distance := g.DistanceTo(m.At); {
+		case distance > farthest:
+			notes = append(notes, "Above the chart: "+m.Name+".")
+		case distance < -farthest:
+			notes = append(notes, "Below the chart: "+m.Name+".")
+		default:
+			g.Marks = append(g.Marks, m)
+		}
+	}
+	return notes
+}

@@ -1,0 +1,191 @@
+package plots
+
+import (
+	"cmp"
+	"fmt"
+	"math"
+	"slices"
+
+	"nines/cmd/internal/output/chart"
+	"nines/cmd/internal/words/lists"
+	"nines/cmd/internal/words/quantity"
+	"nines/cmd/internal/words/summary"
+	"nines/model"
+)
+
+// This file finds what a sweep shows: where the SLO is reached, and where a further change stops helping.
+
+// subjectAmong returns a line of the service that the finding is about. That is the main service, unless it always meets
+// its SLO at the same cost, and another service does not.
+func (s *Sweep) subjectAmong(all []series) series {
+	var names []string
+	for _, l := range all {
+		names = append(names, l.service.Name)
+	}
+	main := all[max(0, slices.Index(names, summary.First(s.System, names)))]
+	if main.service.Cheapest >= 0 || main.has(model.Fail) || main.has(model.Undecided) {
+		return main
+	}
+	if i := slices.IndexFunc(all, func(l series) bool { return l.has(model.Fail) }); i >= 0 {
+		return all[i]
+	}
+	return main
+}
+
+func (l series) has(status model.Status) bool {
+	return slices.ContainsFunc(l.steps, func(step sweepStep) bool { return step.Status == status })
+}
+
+// finding says with which values the service of l meets its SLO. Without an SLO, it gives the range of the measure.
+func (s *Sweep) finding(l series, label string) string {
+	options := l.service.Options
+	first, last, isRange := l.passingRange()
+	switch {
+	case l.service.Cheapest >= 0:
+		return summary.CheapestFinding(options, l.service.Cheapest, label, s.Currency)
+	case len(s.Params) == 1 && isRange && first < last:
+		return label + " meets its SLO with " + l.steps[first].Name + " to " + l.steps[last].written + "."
+	case slices.ContainsFunc(options, summary.Option.HasSLO):
+		return summary.OptionsFinding(options, label)
+	}
+	var all []Reading
+	for _, o := range options {
+		if v, known := o.Result.Find(s.Measure); known && quantity.Finite(v.Value) {
+			r := Reading{Option: o.Name, Value: v.Value, Text: quantity.InProse(v)}
+			if s.Measure.NearOne() {
+				r.Value = -v.Complement.Value
+			}
+			all = append(all, r)
+		}
+	}
+	return RangeFinding(label, all)
+}
+
+// passingRange returns the first and the last step that meet the SLO. isRange is true if all steps between them meet
+// it, and some other step does not.
+func (l series) passingRange() (first, last int, isRange bool) {
+	met := lists.Filter(lists.Indexes(len(l.steps)), func(i int) bool { return l.steps[i].Status == model.Pass })
+	if len(met) == 0 {
+		return 0, 0, false
+	}
+	first, last = met[0], met[len(met)-1]
+	return first, last, last-first+1 == len(met) && len(met) < len(l.steps)
+}
+
+// crossingMarks marks the values from which, or up to which, the services meet their SLOs. It marks only values that
+// were calculated, and none if they would crowd the chart.
+func (s *Sweep) crossingMarks(all []series) []chart.Mark {
+	const maxMarks = 3
+	var marks []chart.Mark
+	for _, l := range all {
+		first, last, isRange := l.passingRange()
+		if !isRange {
+			continue
+		}
+		add := func(preposition string, step sweepStep) {
+			name := "SLO met " + preposition + " " + step.written
+			if len(all) > 1 {
+				name = l.label + ": " + name
+			}
+			marks = append(marks, chart.Mark{Name: name, At: step.point.X})
+		}
+		if first == last {
+			add("at", l.steps[first])
+			continue
+		}
+		if first > 0 {
+			add("from", l.steps[first])
+		}
+		if last < len(l.steps)-1 {
+			add("up to", l.steps[last])
+		}
+	}
+	if len(marks) > maxMarks {
+		return nil
+	}
+	return marks
+}
+
+// badness returns a number that grows as the result gets worse, with its interval. Its size is in proportion to the
+// harm or the benefit, so an availability and its nines count by the unavailability.
+func (step sweepStep) badness() chart.Dot {
+	d := onAxis(step.value)
+	switch m := step.value.Measure; {
+	case m == model.Nines:
+		return chart.Dot{Value: math.Pow(10, -d.Value), Low: math.Pow(10, -d.High), High: math.Pow(10, -d.Low)}
+	case m.MoreIsBetter() && !m.NearOne():
+		return chart.Dot{Value: -d.Value, Low: -d.High, High: -d.Low}
+	}
+	return d
+}
+
+// text writes the value of a step for a sentence.
+func (step sweepStep) text() string {
+	switch {
+	case !quantity.Finite(step.value.Value):
+		return "unlimited"
+	case step.value.Measure == model.Nines:
+		return quantity.InProse(step.value) + " nines"
+	}
+	return quantity.InProse(step.value)
+}
+
+// turningPoint returns a mark and a sentence for the value beyond which l hardly improves, or gets worse again. The
+// sentence is "" if there is no such value, or if the intervals are too wide to tell.
+func (s *Sweep) turningPoint(l series, namesLine bool) (mark chart.Mark, sentence string) {
+	const (
+		little   = 0.05 // of the best result, and of the whole improvement
+		minShare = 0.2  // of the axis that a level stretch covers; the end of any line is near its best result
+	)
+	byBadness := func(a, b sweepStep) int { return cmp.Compare(a.badness().Value, b.badness().Value) }
+	bestStep := slices.MinFunc(l.steps, byBadness)
+	best := bestStep.badness()
+	worst := slices.MaxFunc(l.steps, byBadness).badness()
+	if !quantity.Finite(worst.Value-best.Value) || overlap(best, worst) {
+		return chart.Mark{}, ""
+	}
+	tolerance := little * min(math.Abs(best.Value), worst.Value-best.Value)
+	isNearBest := func(i int) bool {
+		d := l.steps[i].badness()
+		isPrecise := d.High-d.Low <= 4*little*math.Abs(best.Value)
+		return d.Value-best.Value <= tolerance && isPrecise
+	}
+	near := lists.Filter(lists.Indexes(len(l.steps)), isNearBest)
+	if len(near) == 0 {
+		return chart.Mark{}, ""
+	}
+	first, last, end := near[0], near[len(near)-1], len(l.steps)-1
+	length := func(from, to int) float64 {
+		if s.Params[0].Axis.Log {
+			return math.Log(l.steps[to].point.X / l.steps[from].point.X)
+		}
+		return l.steps[to].point.X - l.steps[from].point.X
+	}
+	isLevel := last-first+1 == len(near) && length(first, last) >= minShare*length(0, end)
+	isWorse := func(i int) bool {
+		d := l.steps[i].badness()
+		return d.Value-best.Value > tolerance && !overlap(d, best)
+	}
+	var step sweepStep
+	var name, format string
+	switch {
+	case isLevel && last == end && isWorse(0):
+		step = l.steps[first]
+		name = "little gain above "
+		format = "It reaches %s with %s, and more hardly helps."
+	case isLevel && first == 0 && isWorse(end):
+		step = l.steps[last]
+		name = "little gain below "
+		format = "It reaches %s with %s, and less hardly helps."
+	case isWorse(0) && isWorse(end):
+		step = bestStep
+		name = "best at "
+		format = "Its best result is %s, with %s."
+	default:
+		return chart.Mark{}, ""
+	}
+	if namesLine {
+		name = l.label + ": " + name
+	}
+	return chart.Mark{Name: name + step.written, At: step.point.X}, fmt.Sprintf(format, step.text(), step.Name)
+}
