@@ -29,22 +29,18 @@ import (
 type fitFlags struct {
 	outputFlags
 	serverFlags
-	forecast       bool           // give the params ranges that forecast the next year
-	component      string         // the name for all incidents of a table without a component column
-	deploys        int            // the number of all deploys in the period, good and bad
-	known          []string       // COMPONENT=KEY pairs, where KEY names an entry of `nines known`
-	units          map[string]int // the number of instances, by the name of the component
-	dates, decimal choice         // how to read ambiguous dates and numbers
-	update         string         // the model file to write the results to, or ""
+	tableFlags
+	forecast  bool           // give the params ranges that forecast the next year
+	component string         // the name for all incidents of a table without a component column
+	deploys   int            // the number of all deploys in the period, good and bad
+	known     []string       // COMPONENT=KEY pairs, where KEY names an entry of `nines known`
+	units     map[string]int // the number of instances, by the name of the component
+	update    string         // the model file to write the results to, or ""
 }
 
 // fitCommand defines `nines fit`.
 func (p *program) fitCommand() *cobra.Command {
-	f := &fitFlags{
-		units:   map[string]int{},
-		dates:   choice{options: []string{history.DayFirst, history.MonthFirst, history.Seconds}},
-		decimal: choice{options: []string{history.Comma, history.Point}},
-	}
+	f := &fitFlags{units: map[string]int{}}
 	c := &cobra.Command{
 		Use:   "fit INCIDENTS.csv|URL",
 		Short: "Estimate failure rates and repair times from incidents",
@@ -60,12 +56,13 @@ ranges too.
 The file has one row per incident, with these columns:
   component        what failed; leave it out if all rows are about one service
   start            when the incident began, as a date or in plain seconds
-  end or duration  leave it empty if the incident is still open
+  end or duration  leave it empty if it is unknown or the incident is still open
   cause or title   optional, used to recognize bad deploys
   hits             optional, the share of requests that failed
 The column names in exports from PagerDuty, Jira, Opsgenie, Statuspage and
-ServiceNow also work. For a component that never failed, add a row with only
-its name. Canceled tickets, scheduled maintenance and notices are left out.
+ServiceNow also work. For other names, or a file without a header, use --column.
+For a component that never failed, add a row with only its name. Canceled
+tickets, scheduled maintenance and notices are left out.
 A monitor's log also works, with a time and a status of up or down in each row.
 
 nines prints the model's downtime beside the observed one. If they differ by
@@ -87,6 +84,7 @@ metrics. If you have only request counters, use --error-ratio.`,
   nines fit incidents.csv --from 2025-01-01 --deploys 412 --update shop.nines
   nines fit outages.csv --from 2025-01-01 --component shop --forecast
   nines fit incidents.csv --from 2025-01-01 --units pump=50
+  nines fit stops.csv --column start=Halted --column minutes=Lost
   nines fit incidents.csv --known db=host.node
   nines fit http://localhost:9090 --update shop.nines`,
 		Args: exactArguments(1, "one CSV file or URL", "Run `nines fit INCIDENTS.csv`, or use - for standard input."),
@@ -101,17 +99,14 @@ metrics. If you have only request counters, use --error-ratio.`,
 	flags.StringArrayVar(&f.known, "known", nil,
 		"start from an entry of 'nines known', as `COMPONENT=KEY` (repeatable)")
 	flags.Func("units", "number of instances that a name covers, as `COMPONENT=N` (repeatable)", f.addUnits)
-	flags.Var(&f.dates, "dates",
-		"`FORM` of ambiguous times such as 03/04/2025 or 45000: "+lists.Or(f.dates.options))
-	flags.Var(&f.decimal, "decimal",
-		"decimal `SIGN` in ambiguous numbers such as 2,400: "+lists.Or(f.decimal.options))
+	f.bindTable(c)
 	flags.StringVar(&f.update, "update", "", "write the results to the params with the same names in the model `FILE`")
 	f.serverFlags.bind(c)
 	f.bindMap(c)
 	f.bindErrorRatio(c)
 	c.RunE = func(_ *cobra.Command, args []string) error {
 		if isServer(args[0]) {
-			if err := rejectFlags(c, onlyForFiles, "component", "deploys", "units", "dates", "decimal"); err != nil {
+			if err := rejectFlags(c, onlyForFiles, "component", "deploys", "units", "column", "dates", "decimal"); err != nil {
 				return err
 			}
 			return p.fitServer(args[0], f)
@@ -146,7 +141,7 @@ func (p *program) fit(file string, f *fitFlags) error {
 	}
 	if f.deploys > 0 && incidents.LacksCauses() {
 		fmt.Fprintln(p.stderr, "No causes were found, so no incident counts as a bad deploy.")
-		fmt.Fprintln(p.stderr, "Describe each incident in a column named `cause`, or leave out --deploys.")
+		fmt.Fprintln(p.stderr, "Name their column with `--column cause=NAME`, or leave out --deploys.")
 	}
 	doubts, ok := incidents.Review(options)
 	if !ok {
@@ -281,11 +276,16 @@ func (p *program) readIncidents(file string, f *fitFlags) (*history.History, err
 	if err != nil {
 		return nil, err
 	}
+	if jsonRecords.Match(text) {
+		return nil, p.rejectJSON(file)
+	}
 	units, err := p.instanceCounter(f.units, f.update)
 	if err != nil {
 		return nil, err
 	}
-	reading := history.Reading{Dates: f.dates.value, Decimal: f.decimal.value, Component: f.component, Units: units}
+	reading := f.reading()
+	reading.Component = f.component
+	reading.Units = units
 	incidents, diagnostics := history.Read(file, text, reading)
 	if incidents == nil {
 		return nil, p.rejectFiles([]string{file}, diagnostics...)
@@ -294,7 +294,7 @@ func (p *program) readIncidents(file string, f *fitFlags) (*history.History, err
 	// Without a component column, all incidents have the name from --component. So any other name reveals a column.
 	hasComponentColumn := incidents.Components != nil && !slices.Equal(incidents.Components, []string{f.component})
 	if f.component != "" && hasComponentColumn {
-		return nil, usageError("Remove --component, or delete that column.",
+		return nil, usageError("Remove --component, or add `--column component=` to ignore that column.",
 			"--component cannot be used, because %s has a component column.", file)
 	}
 	for _, name := range slices.Sorted(maps.Keys(f.units)) {

@@ -69,8 +69,8 @@ where you allow it. --soften NAME lets it make the dependency optional.
 
 Without --to, it makes a plan for each availability or downtime requirement,
 also for one that must be met in most windows. If the model has prices, it
-first minimizes the number of changes that have no price, such as faster
-repairs, and then the monthly cost.
+minimizes the number of second vendors, then the number of changes that have no
+price, such as faster repairs, and then the monthly cost.
 
 improve exits with 1 if it finds no plan, and names the remaining causes. It
 exits with 3 if the model lacks an input that is needed to confirm the plan.`,

@@ -11,7 +11,6 @@ import (
 	"nines/cmd/internal/output/chart"
 	"nines/cmd/internal/output/present"
 	"nines/cmd/internal/output/report"
-	"nines/cmd/internal/words/lists"
 	"nines/cmd/internal/words/quantity"
 	"nines/cmd/internal/words/safe"
 	"nines/dsl"
@@ -24,13 +23,13 @@ type replayFlags struct {
 	modelFlags
 	outputFlags
 	serverFlags
-	options        replay.Options // filled in from the flags, and later from the files that they name
-	observed       string         // the file of observations, or ""
-	slack          duration       // outages this close in time are merged and matched
-	tolerance      share          // the allowed error, as a share of the observed downtime
-	dates, decimal choice         // how to read ambiguous dates and numbers
-	chart          pictureFlags   // --chart and the appearance of its timeline
-	all            bool           // list every outage, including the explained ones
+	tableFlags
+	options   replay.Options // filled in from the flags, and later from the files that they name
+	observed  string         // the file of observations, or ""
+	slack     duration       // outages this close in time are merged and matched
+	tolerance share          // the allowed error, as a share of the observed downtime
+	chart     pictureFlags   // --chart and the appearance of its timeline
+	all       bool           // list every outage, including the explained ones
 }
 
 // maxReplayRuns limits --runs, because the outages of all runs are kept in memory.
@@ -38,10 +37,7 @@ const maxReplayRuns = 100000
 
 // replayCommand defines `nines replay`.
 func (p *program) replayCommand() *cobra.Command {
-	f := &replayFlags{
-		dates:   choice{options: []string{history.DayFirst, history.MonthFirst, history.Seconds}},
-		decimal: choice{options: []string{history.Comma, history.Point}},
-	}
+	f := &replayFlags{}
 	c := &cobra.Command{
 		Use:   "replay FILE FAULTS.csv|URL",
 		Short: "Check a model against the outages that really happened",
@@ -54,6 +50,7 @@ The log is a table like the one for nines fit, with these columns:
   start, end  dates or plain seconds, including the time to detect the fault
   mode        optional: crash, hang, deploy, maintenance or a failure's name
   hits        optional, the share of the component's requests that failed
+For a log with other names, or without a header, use --column.
 
 Rows that name the service itself are its observed outages. To compare with an
 SLI instead, give one of these files to --observed:
@@ -94,10 +91,7 @@ the observed downtime, or if too much downtime is in mismatched outages.`,
 		"exit with 1 if the model is off by more than `SHARE` of the observed downtime")
 	flags.IntVar(&f.options.Runs, "runs", replay.DefaultRuns, "replay the log `N` times")
 	flags.Uint64Var(&f.options.Seed, "seed", 1, "seed `N` for the random numbers")
-	flags.Var(&f.dates, "dates",
-		"`FORM` of ambiguous times such as 03/04/2025 or 45000: "+lists.Or(f.dates.options))
-	flags.Var(&f.decimal, "decimal",
-		"decimal `SIGN` in ambiguous numbers such as 2,400: "+lists.Or(f.decimal.options))
+	f.bindTable(c)
 	flags.BoolVar(&f.all, "all", false, "list every outage, including the explained ones")
 	f.chart.format = choice{options: chart.Formats()}
 	flags.StringVar(&f.chart.file, "chart", "", "also draw a timeline in `FILE` (.svg, .png or .pdf)")
@@ -108,7 +102,7 @@ the observed downtime, or if too much downtime is in mismatched outages.`,
 	c.RunE = func(_ *cobra.Command, args []string) error {
 		err := rejectFlags(c, onlyForServer, "select", "header", "probe", "error-ratio")
 		if isServer(args[1]) {
-			err = rejectFlags(c, onlyForFiles, "observed", "dates", "decimal")
+			err = rejectFlags(c, onlyForFiles, "observed", "column", "dates", "decimal")
 		}
 		if err != nil {
 			return err
@@ -168,7 +162,7 @@ func (p *program) replay(modelFile, faultsFile string, f *replayFlags) error {
 	if isServer(faultsFile) {
 		inputNotes, err = p.readReplayMetrics(faultsFile, a.Model, name, f)
 	} else {
-		inputNotes, err = p.readReplayTables(faultsFile, f)
+		inputNotes, err = p.readReplayTables(faultsFile, a.System, f)
 	}
 	if err != nil {
 		return err
@@ -209,10 +203,11 @@ func (p *program) replay(modelFile, faultsFile string, f *replayFlags) error {
 
 // readReplayTables reads the faults, the period and the observations into f.options. It returns the warnings and notes
 // about the files, or an error if one of them is invalid.
-func (p *program) readReplayTables(faultsFile string, f *replayFlags) ([]model.Diagnostic, error) {
+func (p *program) readReplayTables(faultsFile string, sys *model.System, f *replayFlags) ([]model.Diagnostic, error) {
 	o := &f.options
 	o.Renames = f.renames
-	reading := history.Reading{Dates: f.dates.value, Decimal: f.decimal.value}
+	reading := f.reading()
+	reading.Units = replay.Units(sys, f.renames)
 	text, err := p.files.ReadTable(faultsFile)
 	if err != nil {
 		return nil, err
@@ -231,6 +226,7 @@ func (p *program) readReplayTables(faultsFile string, f *replayFlags) ([]model.D
 	if f.observed == "" {
 		return faultNotes, nil
 	}
+	reading.Columns = nil // --column describes the log
 	observedNotes, err := p.readObservedFile(faultsFile, reading, f)
 	if err != nil {
 		return nil, err

@@ -6,6 +6,7 @@ import (
 	"strconv"
 	"strings"
 
+	"nines/model"
 	"nines/model/encoding/table"
 )
 
@@ -114,9 +115,9 @@ func suggestRoles(row *table.Row) string {
 	var flags []string
 	suggest := func(role string, candidates []int) {
 		if len(candidates) == 0 {
-			flags = append(flags, "--column "+role+"=NAME")
+			flags = append(flags, quote("--column "+role+"=NAME"))
 		} else {
-			flags = append(flags, columnFlag(role, header, candidates[0]))
+			flags = append(flags, quote(columnFlag(role, header, candidates[0])))
 		}
 	}
 	if !has("component") && len(fitting.texts) == 1 {
@@ -146,8 +147,8 @@ func suggestRoles(row *table.Row) string {
 	if flags == nil {
 		return "Choose one of the table's columns: " + row.Names() + "."
 	}
-	return fmt.Sprintf("Say what the columns hold, as in `%s`.%s The table has these columns: %s.",
-		strings.Join(flags, " "), remark, row.Names())
+	return fmt.Sprintf("Say what the columns hold, as in %s.%s The table has these columns: %s.",
+		model.JoinNames(flags), remark, row.Names())
 }
 
 // columnKinds holds indexes of columns by the kind of their values.

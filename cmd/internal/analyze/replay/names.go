@@ -137,6 +137,12 @@ func (d *directory) lookUp(name string) []member {
 	return nil
 }
 
+// Units returns a function that gives the number of instances in sys that a name in a log can mean.
+func Units(sys *model.System, renames []Rename) func(name string) int {
+	d := newDirectory(sys)
+	return func(name string) int { return len(d.lookUp(Renamed(name, renames))) }
+}
+
 // names returns all names that a log may use, in lower case.
 func (d *directory) names() []string {
 	var names []string
