@@ -39,7 +39,7 @@ func (g *Curves) Size() (width, height vg.Length) { return defaultWidth, 450 }
 
 // Fits reports whether the caption and the legend leave at least half of the height for the curves.
 func (g *Curves) Fits(width, height vg.Length) bool {
-	return g.FrameHeight(width, g.legend(anyTheme(), width)) <= height/2
+	return g.FrameHeight(width, g.legend(anyTheme(), width)) <= height/2 && !g.barelyWraps(width)
 }
 
 // Narrow returns a size for a phone: phoneWidth, and the height of the plot plus that of the caption and the legend.

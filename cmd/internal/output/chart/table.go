@@ -3,6 +3,7 @@ package chart
 import (
 	"image/color"
 	"math"
+	"slices"
 	"strings"
 
 	"gonum.org/v1/plot/vg"
@@ -29,7 +30,7 @@ type Table struct {
 type Facet struct {
 	Name   string
 	Lines  []string
-	Missed bool // the lines have the alarm color
+	Missed bool // the last line has the alarm color
 }
 
 // A Row holds the values of one item, or is a heading for the rows below it.
@@ -40,7 +41,7 @@ type Row struct {
 	Dot     *Dot
 	Limit   float64 // the position of an upright line, such as an SLO; 0 for none
 	Texts   []string
-	Missed  bool // the dot and the texts have the alarm color
+	Missed  bool // the dot and the last text have the alarm color
 	Bold    bool
 }
 
@@ -69,7 +70,16 @@ const (
 )
 
 func (tone Tone) color(t *Theme) color.Color {
-	return [...]color.Color{Primary: t.Line(0), Secondary: t.Line(1), Neutral: translucent(t.Muted, 0.55), Alarming: t.Alarm}[tone]
+	paler := func(c color.Color) color.Color { return blend(c.(color.NRGBA), t.Paper.(color.NRGBA), 0.5) }
+	switch tone {
+	case Secondary:
+		return paler(t.Line(0))
+	case Neutral:
+		return paler(t.Muted)
+	case Alarming:
+		return t.Alarm
+	}
+	return t.Line(0)
 }
 
 func (r *Row) dotTone() Tone {
@@ -90,6 +100,14 @@ const (
 func (k Caption) WithNote(sentence string) Caption {
 	k.Below = strings.TrimSpace(k.Below + " " + sentence)
 	return k
+}
+
+// barelyWraps reports whether slightly smaller text would keep the finding or the subtitle on one line.
+func (k Caption) barelyWraps(width vg.Length) bool {
+	const slightly = 1.12
+	width -= 2 * Margin
+	lengths := []vg.Length{Font{Size: textSize, Bold: true}.Width(k.Finding), Font{Size: textSize}.Width(k.Below)}
+	return slices.ContainsFunc(lengths, func(length vg.Length) bool { return length > width && length < slightly*width })
 }
 
 func (g *Table) legend(t *Theme) []Key {
@@ -151,7 +169,10 @@ func (g *Table) Narrow() (width, height vg.Length) { return phoneWidth, g.defaul
 
 // Fits reports whether there is room for all rows and columns, and for a wide plot.
 func (g *Table) Fits(width, height vg.Length) bool {
-	return vg.Length(len(g.Rows))*minRowHeight < height && g.layOut(width-2*Margin, 1).isRoomy && g.height(width, 0) <= height
+	if vg.Length(len(g.Rows))*minRowHeight > height || g.barelyWraps(width) {
+		return false
+	}
+	return g.layOut(width-2*Margin, 1).isRoomy && g.height(width, 0) <= height
 }
 
 // Draw draws as many rows as fit on c. It returns false if there are none.
@@ -168,7 +189,7 @@ func (g *Table) Draw(c draw.Canvas, t *Theme) bool {
 	return false
 }
 
-// span returns the range of the dots and limits on the axis X. An axis of whole nines begins and ends with one.
+// span returns the range of the dots and limits on the axis X. An axis of whole nines shows at least two.
 func (g *Table) span() span {
 	s := emptySpan()
 	for _, r := range g.Rows {
@@ -185,5 +206,16 @@ func (g *Table) span() span {
 	}
 	const rounding = 1e-9
 	low := math.Floor(s.low + rounding)
-	return span{low: low, high: max(low+1, math.Ceil(s.high-rounding))}
+	whole := span{low: low, high: max(low+1, math.Ceil(s.high-rounding))}
+	// Data that reach just past a whole nine do not get a further one, but end at a label such as 99.8 % or 99.95 %.
+	step := math.Log10(2)
+	nines := whole.high - whole.low
+	if start := whole.low + 1 - step; nines > 1 && s.low >= start {
+		whole.low = start
+		nines--
+	}
+	if end := whole.high - 1 + step; nines > 1 && s.high <= end {
+		whole.high = end
+	}
+	return whole
 }

@@ -118,7 +118,7 @@ func (p *tablePlot) drawHeadings(top vg.Length) {
 			muted.Write(p.Canvas, vg.Point{X: p.tickX(k), Y: top + lift}, Centered, k.Also)
 		}
 	}
-	p.writeColumns(muted, top+lift, p.table.Columns)
+	p.writeColumns(muted, muted.Color, top+lift, p.table.Columns)
 	for i, f := range p.table.Facets {
 		at := vg.Point{X: p.left + vg.Length(i)*p.facetWidth, Y: top + lift}
 		writeUpward := func(font Font, lines []string) {
@@ -127,7 +127,9 @@ func (p *tablePlot) drawHeadings(top vg.Length) {
 				at.Y += labelSize * leading
 			}
 		}
-		writeUpward(Font{Size: labelSize, Color: p.ink(f.Missed)}, f.Lines)
+		last := max(0, len(f.Lines)-1)
+		writeUpward(Font{Size: labelSize, Color: p.ink(f.Missed)}, f.Lines[last:])
+		writeUpward(Font{Size: labelSize, Color: p.theme.Ink}, f.Lines[:last])
 		writeUpward(Font{Size: labelSize, Bold: true, Color: p.theme.Ink}, p.facetNames[i])
 		p.StrokeLine2(gridStyle(p.theme), at.X, p.Min.Y, at.X, top)
 	}
@@ -140,11 +142,14 @@ func (p *tablePlot) ink(missed bool) color.Color {
 	return p.theme.Ink
 }
 
-// writeColumns writes each text at the right edge of its column.
-func (p *tablePlot) writeColumns(font Font, baseline vg.Length, texts []string) {
+// writeColumns writes each text at the right edge of its column. The last text has its own color.
+func (p *tablePlot) writeColumns(font Font, last color.Color, baseline vg.Length, texts []string) {
 	right := p.Min.X + p.nameWidth + p.plotWidth
 	for k, width := range p.columns {
 		right += width
+		if k == len(texts)-1 {
+			font.Color = last
+		}
 		if k < len(texts) && texts[k] != "" {
 			font.Write(p.Canvas, vg.Point{X: right, Y: baseline}, Left, texts[k])
 		}
@@ -170,7 +175,8 @@ func (p *tablePlot) drawValues(r *Row, bottom, top vg.Length) {
 			Box(p.Canvas, rectangle(left, middle-half, max(right, left+1), middle+half), cornerRadius, b.Tone.color(p.theme))
 		}
 		if b.Text != "" {
-			font.Write(p.Canvas, vg.Point{X: right + amountGap, Y: font.baseline(middle)}, Right, font.Fit(b.Text, p.facetWidth-amountGap))
+			at := vg.Point{X: right + amountGap, Y: font.baseline(middle)}
+			font.Write(p.Canvas, at, Right, font.Fit(b.Text, p.facetWidth-amountGap))
 		}
 	}
 	if r.Dot != nil {
@@ -182,7 +188,8 @@ func (p *tablePlot) drawValues(r *Row, bottom, top vg.Length) {
 	if r.Limit > 0 {
 		p.StrokeLine2(draw.LineStyle{Color: p.theme.Ink, Width: 1.6}, p.x(r.Limit), bottom, p.x(r.Limit), top)
 	}
-	p.writeColumns(Font{Size: p.valueSize, Bold: r.Bold, Color: p.ink(r.Missed)}, font.baseline(middle), r.Texts)
+	font.Bold = r.Bold
+	p.writeColumns(font, p.ink(r.Missed), font.baseline(middle), r.Texts)
 }
 
 // drawDot draws a dot with its interval at height y. A value beyond the axis, such as 100 %, becomes an arrow.

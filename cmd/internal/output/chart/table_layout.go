@@ -33,7 +33,7 @@ type tableLayout struct {
 
 // layOut measures g for an area of the given width, with the text of its rows enlarged by growth.
 func (g *Table) layOut(width, growth vg.Length) *tableLayout {
-	const maxColumnsShare, minPlotShare, roomyPlotShare = 0.55, 0.25, 0.38
+	const maxColumnsShare, minPlotShare, roomyPlotShare = 0.55, 0.25, 0.35
 	l := &tableLayout{nameSize: textSize * growth, valueSize: labelSize * growth, plotWidth: width, isRoomy: true}
 	for k := range g.Columns {
 		column := g.columnWidth(k, l.valueSize)
@@ -48,7 +48,18 @@ func (g *Table) layOut(width, growth vg.Length) *tableLayout {
 	namesAbove := width < narrowWidth-2*Margin
 	const leastFacet = 95
 	leastPlot := max(minPlotShare*width, min(leastFacet*vg.Length(len(g.Facets)), 0.8*width))
-	nameRoom := min(maxNameShare*width, l.plotWidth-leastPlot)
+	widestName := min(maxNameShare*width, l.plotWidth-leastPlot)
+	nameRoom := widestName
+	const fewRows, minNameShare = 8, 0.24
+	if len(g.Rows) <= fewRows { // There is room to wrap the names, which widens the plot.
+		nameRoom = min(nameRoom, max(minNameShare*width, l.plotWidth-roomyPlotShare*width-gap))
+		for _, r := range g.Rows { // but not to cut them
+			font := Font{Size: l.nameSize, Bold: r.Bold}
+			if lines := font.Wrap(r.Name, nameRoom); len(lines) > 2 || strings.Join(lines, " ") != r.Name {
+				nameRoom = widestName
+			}
+		}
+	}
 	for _, r := range g.Rows {
 		font := Font{Size: l.nameSize, Bold: r.Bold || r.Heading}
 		height := minRowHeight * growth

@@ -44,9 +44,9 @@ func longRunSource(list ...Design) string {
 	return sourceNote(accuracyOf(shown), list...)
 }
 
-// MethodOf returns a phrase for the least exact method among the values of some lines. It mentions their bands only if
+// methodOf returns a phrase for the least exact method among the values of some lines. It mentions their bands only if
 // those are wide enough to see.
-func MethodOf(values []model.Value, lines []chart.Line) string {
+func methodOf(values []model.Value, lines []chart.Line) string {
 	method := exactMethod
 	for _, v := range values {
 		switch v.Method {
@@ -62,7 +62,7 @@ func MethodOf(values []model.Value, lines []chart.Line) string {
 	return method
 }
 
-// method is like MethodOf, for lines that come from s.
+// method is like methodOf, for lines that come from s.
 func (s *Simulation) method(lines ...chart.Line) string {
 	return fmt.Sprintf("simulated, %d runs, seed %d", s.Runs, s.Seed) + confidenceBands(s.Confidence, lines)
 }
@@ -99,15 +99,15 @@ func notShown(count int, noun string) string {
 	return fmt.Sprintf("Not shown: %d more %s", count, noun)
 }
 
-// A Reading is the value that one option has in a comparison.
-type Reading struct {
+// A reading is the value that one option has in a comparison.
+type reading struct {
 	Option string
 	Value  float64
 	Text   string
 }
 
 // rankingFinding names the largest of some readings. noun says what it is, such as "largest cause".
-func rankingFinding(noun string, all []Reading) string {
+func rankingFinding(noun string, all []reading) string {
 	if len(all) == 0 {
 		return ""
 	}
@@ -124,10 +124,10 @@ func rankingFinding(noun string, all []Reading) string {
 	return fmt.Sprintf("The %s is %s, at %s.", noun, largest.Option, largest.Text)
 }
 
-func byValue(a, b Reading) int { return cmp.Compare(a.Value, b.Value) }
+func byValue(a, b reading) int { return cmp.Compare(a.Value, b.Value) }
 
-// RangeFinding names the lowest and the highest of some readings. subject begins the sentence.
-func RangeFinding(subject string, all []Reading) string {
+// rangeFinding names the lowest and the highest of some readings. subject begins the sentence.
+func rangeFinding(subject string, all []reading) string {
 	if len(all) == 0 {
 		return ""
 	}
@@ -143,10 +143,13 @@ func RangeFinding(subject string, all []Reading) string {
 
 func inQuotes(name string) string { return "“" + name + "”" }
 
-// Title returns "shop: topic" for a chart of one service, and "Topic" if service is "".
-func Title(service, topic string) string {
+// chartTitle returns "shop: topic" for a chart of one service, and "Topic" if service is "".
+func chartTitle(service, topic string) string {
 	if service == "" {
 		return strings.ToUpper(topic[:1]) + topic[1:]
+	}
+	if strings.Contains(service, ":") {
+		return service + " – " + topic
 	}
 	return service + ": " + topic
 }

@@ -13,10 +13,10 @@ import (
 	"nines/model"
 )
 
-// singlePointTones is the legend of the charts of causes and importance for one design.
+// singlePointTones is the legend of the charts of causes and importance.
 var singlePointTones = map[chart.Tone]string{
-	chart.Alarming: "single point of failure",
-	chart.Primary:  "only until detection or failover, or with other failures",
+	chart.Primary:   "single point of failure",
+	chart.Secondary: "only until detection or failover, or with other failures",
 }
 
 // A causeChart holds what the versions of a chart of causes have in common.
@@ -39,7 +39,7 @@ func Causes(list []Design) *chart.Table {
 	if len(c.totals.outcomes) < len(list) {
 		c.totals.outcomes = nil
 	}
-	return c.table(summary.MaxCauses)
+	return c.table(summary.MaxCauses + 1) // as many as the table of causes may have
 }
 
 // table returns the chart with limit rows for the largest causes.
@@ -79,7 +79,7 @@ func (c causeChart) caption() chart.Caption {
 	if len(c.designs) == 1 && !math.IsNaN(x.Down) {
 		k = k.WithNote("The total is " + c.total(0) + ".")
 	}
-	if slos := lists.UniqueBy(c.totals.outcomes, func(o outcome) SLO { return o.slo }); len(slos) == 1 && slos[0].slo.Exists() {
+	if slos := lists.UniqueBy(c.totals.outcomes, func(o outcome) objective { return o.slo }); len(slos) == 1 && slos[0].slo.exists() {
 		k = k.WithNote("The " + slos[0].slo.name() + " allows " + c.write(slos[0].slo.budget()) + ".")
 	}
 	return k
@@ -120,7 +120,10 @@ func (c causeChart) bar(i int, cause summary.Cause) (bar chart.Bar, share string
 		if math.IsNaN(amount.Value) {
 			amount = roughTime(bar.To)
 		}
-		bar.Text = c.write(amount)
+		bar.Text = timeText(amount)
+		if len(c.designs) > 1 {
+			bar.Text = unitFor(c.totals.longest()).writePart(amount)
+		}
 		_, share = cause.Amounts(total)
 	}
 	return bar, share
@@ -128,23 +131,24 @@ func (c causeChart) bar(i int, cause summary.Cause) (bar chart.Bar, share string
 
 // addRanking adds the rows and the finding for a single design.
 func (c causeChart) addRanking(g *chart.Table, rows []summary.CauseRow) {
-	var ranked []Reading
+	var ranked []reading
 	for _, r := range rows {
 		cause := r.Causes[0]
 		bar, share := c.bar(0, cause)
+		bar.Tone = chart.Secondary
 		bar.Text += " (" + share + ")"
 		switch singles := countSinglePoints(c.designs[0].Explanation, cause.Entries); {
 		case r.Rest > 0:
 			bar.Tone = chart.Neutral
 		case singles > 0:
-			bar.Tone = chart.Alarming
+			bar.Tone = chart.Primary
 			g.Tones = singlePointTones
 			if all := len(cause.Entries); singles < all {
 				g.Caption = g.WithNote(fmt.Sprintf("Single points of failure in %s: %d of %d.", inQuotes(r.Label), singles, all))
 			}
 		}
 		if r.Rest == 0 {
-			ranked = append(ranked, Reading{Option: r.Phrase, Value: bar.To, Text: bar.Text})
+			ranked = append(ranked, reading{Option: r.Phrase, Value: bar.To, Text: bar.Text})
 		}
 		g.Rows = append(g.Rows, chart.Row{Name: r.Label, Bars: []chart.Bar{bar}})
 	}
@@ -156,7 +160,7 @@ func (c causeChart) addRanking(g *chart.Table, rows []summary.CauseRow) {
 
 // addComparison adds the facets, the rows and the finding for several designs. It highlights the bars that differ.
 func (c causeChart) addComparison(g *chart.Table, rows []summary.CauseRow) {
-	var totals []Reading
+	var totals []reading
 	for i, d := range c.designs {
 		facet := chart.Facet{Name: d.Name, Lines: []string{c.total(i) + " in total"}}
 		if c.totals.outcomes != nil {
@@ -168,10 +172,10 @@ func (c causeChart) addComparison(g *chart.Table, rows []summary.CauseRow) {
 			facet.Missed = o.status == model.Fail
 		}
 		g.Facets = append(g.Facets, facet)
-		totals = append(totals, Reading{Option: inQuotes(d.Name), Value: d.Explanation.Down, Text: c.total(i)})
+		totals = append(totals, reading{Option: inQuotes(d.Name), Value: d.Explanation.Down, Text: c.total(i)})
 	}
-	g.Tones = map[chart.Tone]string{chart.Primary: "differs between the options", chart.Neutral: "no clear difference"}
-	var largest Reading // difference in one cause
+	g.Tones = map[chart.Tone]string{chart.Primary: "clearly differs from " + totals[0].Option}
+	var largest reading // difference in one cause
 	for _, r := range rows {
 		row := chart.Row{Name: r.Label}
 		for i, cause := range r.Causes {
@@ -182,7 +186,6 @@ func (c causeChart) addComparison(g *chart.Table, rows []summary.CauseRow) {
 			if overlap(likelyRange(first, r.Causes[0]), likelyRange(bar, cause)) {
 				continue
 			}
-			row.Bars[0].Tone = chart.Primary
 			row.Bars[i].Tone = chart.Primary
 			if size := math.Abs(bar.To - first.To); size > largest.Value && r.Rest == 0 {
 				largest.Value = size
@@ -192,7 +195,7 @@ func (c causeChart) addComparison(g *chart.Table, rows []summary.CauseRow) {
 		}
 		g.Rows = append(g.Rows, row)
 	}
-	g.Finding = RangeFinding("The total", totals)
+	g.Finding = rangeFinding("The total", totals)
 	if c.totals.outcomes != nil {
 		g.Finding = cmp.Or(c.totals.finding(), largest.Text, c.totals.tieFinding())
 	}

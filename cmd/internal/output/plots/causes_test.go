@@ -21,7 +21,7 @@ func TestBudgetBars(t *testing.T) {
 		t.Fatalf("got %+v", b.Rows)
 	}
 	large, small := b.Rows[0], b.Rows[1]
-	if large.Bars[0].To != 0.008 || small.Bars[0].To != 0.002 || large.Bars[0].Tone != chart.Alarming || small.Bars[0].Tone != chart.Primary {
+	if large.Bars[0].To != 0.008 || small.Bars[0].To != 0.002 || large.Bars[0].Tone != chart.Primary || small.Bars[0].Tone != chart.Secondary {
 		t.Errorf("got %+v", b.Rows)
 	}
 }

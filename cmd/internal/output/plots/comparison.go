@@ -26,7 +26,7 @@ func (s section) name() string { return s.outcomes[0].target.Name }
 // labelSections labels each section, and merges those of the copies of a service if their outcomes are alike.
 func labelSections(sections []section, names *summary.Names) []section {
 	isAlike := func(a, b outcome) bool {
-		return a.design == b.design && a.slo == b.slo && a.status == b.status && overlap(DotOf(a.down), DotOf(b.down))
+		return a.design == b.design && a.slo == b.slo && a.status == b.status && overlap(dotOf(a.down), dotOf(b.down))
 	}
 	var labeled []section
 	for _, copies := range lists.Group(sections, func(s section) string { return model.Unindexed(s.name()) }) {
@@ -78,7 +78,7 @@ func Comparison(list []Design, selected []string) *chart.Table {
 	} else if slices.ContainsFunc(list, func(d Design) bool { return d.System.Title != subject }) {
 		subject = ""
 	}
-	g.Head = Title(subject, fmt.Sprintf("downtime of %d options", len(list)))
+	g.Head = chartTitle(subject, fmt.Sprintf("downtime of %d options", len(list)))
 	g.Shorter = func(n int) *chart.Table { return withSections(g, sections, n) }
 	return g.Shorter(math.MaxInt)
 }
@@ -184,9 +184,9 @@ func (s section) changeText(o outcome, unit timeUnit) string {
 	case !isClear:
 		return "within error"
 	case change.Value < 0:
-		return unit.write(sizeOf(change)) + " less"
+		return unit.writePart(sizeOf(change)) + " less"
 	default:
-		return unit.write(sizeOf(change)) + " more"
+		return unit.writePart(sizeOf(change)) + " more"
 	}
 }
 
@@ -203,7 +203,7 @@ func (s section) best() []outcome {
 		if !beatsFirst {
 			return !isClear
 		}
-		return isClear && overlap(DotOf(change), DotOf(least))
+		return isClear && overlap(dotOf(change), dotOf(least))
 	})
 }
 

@@ -1,7 +1,9 @@
 package plots
 
 import (
+	"cmp"
 	"slices"
+	"strings"
 
 	"nines/cmd/internal/output/chart"
 	"nines/cmd/internal/words/lists"
@@ -62,7 +64,9 @@ func Cost(list []Design) *chart.Table {
 	case best < 0 && slices.ContainsFunc(options, summary.Option.MissesOthers):
 		g.Finding = "No option is known to meet all requirements."
 	case best < 0:
-		g.Finding = summary.OptionsFinding(options, service)
+		total := measures[len(measures)-1]
+		cheapest := slices.MinFunc(options, func(a, b summary.Option) int { return cmp.Compare(a.Amount(total), b.Amount(total)) })
+		g.Finding = strings.TrimSuffix(summary.OptionsFinding(options, service), ".") + ", and costs least with " + cheapest.Name + "."
 	default:
 		g.Finding = summary.CheapestFinding(options, best, service, currency)
 		g.Rows[best].Bold = true

@@ -54,21 +54,26 @@ func Outages(d Design, r *model.Result) *chart.Distribution {
 	return g
 }
 
-const downtimeSubtitle = "Share of windows with more than each amount of downtime."
+func downtimeSubtitle(periods string) string {
+	return "Share of " + periods + " with more than each amount of downtime."
+}
 
 // Downtime shows the distribution of the downtime in a time window, such as 30 days, and marks the error budgets.
 // A service without an SLO gets the common ones. It uses the first window length of the result.
 func Downtime(d Design, r *model.Result) *chart.Distribution {
 	service := namesIn(d).Label(r.Target.Name)
 	w := &r.Spread.Windows[0]
+	periods := periodsName(w.Length)
 	window := quantity.Window(w.Length)
 	g := &chart.Distribution{
 		X:       chart.Axis{Label: "downtime in " + window, Of: chart.Time},
-		BinNote: "Share of windows with each amount of downtime",
+		BinNote: "Share of " + periods + " with each amount of downtime",
 	}
 	g.Head = service + ": downtime per " + window + " window"
-	g.Below = downtimeSubtitle
-	periods := periodsName(w.Length)
+	if w.Length == model.Year {
+		g.Head = service + ": downtime per year"
+	}
+	g.Below = downtimeSubtitle(periods)
 	budgets := windowBudgets(w, d.System, r.Target.Name)
 	for _, b := range budgets {
 		name := fmt.Sprintf("%s: missed in %s %s", b.label(), howManyOf(b.missed), periods)
@@ -110,7 +115,7 @@ func periodsName(length float64) string {
 
 // A windowBudget is the downtime that an SLO allows in a window.
 type windowBudget struct {
-	slo      SLO
+	slo      objective
 	isOwn    bool // the model states the SLO
 	downtime float64
 	missed   model.Estimate // the share of the windows that exceed it
@@ -128,9 +133,9 @@ func (b windowBudget) label() string {
 func windowBudgets(w *model.Windows, sys *model.System, service string) []windowBudget {
 	i := slices.IndexFunc(sys.Targets, func(t model.Target) bool { return t.Name == service })
 	openTime := w.Length * sys.Targets[i].Hours.Share()
-	slo := SLOOf(sys, service)
+	slo := sloOf(sys, service)
 	var budgets []windowBudget
-	if slo.Exists() {
+	if slo.exists() {
 		// The simulator counts the windows only for some budgets. For any other, the quantiles give bounds.
 		downtime := slo.Allowed * openTime
 		missed := shareAbove(w.Downtime.Curve, downtime)
@@ -138,16 +143,16 @@ func windowBudgets(w *model.Windows, sys *model.System, service string) []window
 	}
 	for _, l := range w.Limits {
 		b := windowBudget{
-			slo:      SLO{Allowed: l.Downtime / openTime},
+			slo:      objective{Allowed: l.Downtime / openTime},
 			isOwn:    l.Requirement != nil,
 			downtime: l.Downtime,
 			missed:   l.Missed,
 		}
 		switch {
-		case slo.Exists() && quantity.Same(l.Downtime, budgets[0].downtime):
+		case slo.exists() && quantity.Same(l.Downtime, budgets[0].downtime):
 			b.isOwn = true
 			budgets[0] = b
-		case b.isOwn || !slo.Exists():
+		case b.isOwn || !slo.exists():
 			budgets = append(budgets, b)
 		}
 	}
@@ -158,24 +163,26 @@ func windowBudgets(w *model.Windows, sys *model.System, service string) []window
 func DowntimeCurves(list []Design, first *chart.Distribution) *chart.Curves {
 	var marks []chart.Mark
 	var spreads []*model.Spread
-	var misses, downtimes []Reading
+	var misses, downtimes []reading
 	for _, d := range list {
 		r := &d.Results[0]
 		w := &r.Spread.Windows[0]
 		spreads = append(spreads, &w.Downtime)
 		downtimes = append(downtimes, quantileReading(d, percentile(&w.Downtime, 0.9)))
-		if SLOOf(d.System, r.Target.Name).Exists() {
+		if sloOf(d.System, r.Target.Name).exists() {
 			b := windowBudgets(w, d.System, r.Target.Name)[0]
 			marks = append(marks, chart.Mark{Name: b.label(), At: b.downtime, Main: true})
 			text := howManyOf(b.missed) + " " + periodsName(w.Length)
-			misses = append(misses, Reading{Option: inQuotes(d.Name), Value: b.missed.Value, Text: text})
+			misses = append(misses, reading{Option: inQuotes(d.Name), Value: b.missed.Value, Text: text})
 		}
 	}
-	g := &chart.Curves{Caption: chart.Caption{Head: first.Head, Below: downtimeSubtitle}, X: first.X, XMarks: lists.Unique(marks)}
+	g := &chart.Curves{X: first.X, XMarks: lists.Unique(marks)}
+	g.Head = first.Head
+	g.Below = downtimeSubtitle(periodsName(list[0].Results[0].Spread.Windows[0].Length))
 	addSurvivals(g, list, spreads)
-	g.Finding = RangeFinding("The 90th percentile", downtimes)
+	g.Finding = rangeFinding("The 90th percentile", downtimes)
 	if misses != nil {
-		g.Finding = RangeFinding("The risk of missing the SLO", misses)
+		g.Finding = rangeFinding("The risk of missing the SLO", misses)
 	}
 	return g
 }
@@ -183,19 +190,19 @@ func DowntimeCurves(list []Design, first *chart.Distribution) *chart.Curves {
 // OutageCurves compares the outage lengths of several designs. first is the Outages chart of the first.
 func OutageCurves(list []Design, first *chart.Distribution) *chart.Curves {
 	var spreads []*model.Spread
-	var medians []Reading
+	var medians []reading
 	for _, d := range list {
 		spreads = append(spreads, d.Results[0].Spread.Outage)
 		medians = append(medians, quantileReading(d, percentile(d.Results[0].Spread.Outage, 0.5)))
 	}
 	g := &chart.Curves{Caption: chart.Caption{Head: first.Head, Below: outageSubtitle}, X: first.X}
 	addSurvivals(g, list, spreads)
-	g.Finding = RangeFinding("The median outage", medians)
+	g.Finding = rangeFinding("The median outage", medians)
 	return g
 }
 
-func quantileReading(d Design, q model.Estimate) Reading {
-	return Reading{Option: inQuotes(d.Name), Value: q.Value, Text: quantileText(q)}
+func quantileReading(d Design, q model.Estimate) reading {
+	return reading{Option: inQuotes(d.Name), Value: q.Value, Text: quantileText(q)}
 }
 
 // addSurvivals adds the survival function of each design to g. spreads[i] belongs to list[i].

@@ -73,23 +73,24 @@ func Importance(list []Design, measure string, valueIn func(*model.Importance) f
 		shown--
 	}
 
-	var first []Reading // in the first design
+	var first []reading // in the first design
 	var simulated []summary.Shown
 	for _, group := range groups[:shown] {
 		row := chart.Row{Name: groupLabel(group, names)}
 		for _, copies := range lists.Group(group, func(r ranked) int { return r.design }) {
 			r := copies[len(copies)/2] // the median
-			bar := chart.Bar{To: r.value.Value / scale, Text: quantity.InProse(r.value) + unit, Facet: r.design}
+			if r.value.Bounded {
+				r.value = withoutNarrowRange(r.value)
+				simulated = append(simulated, summary.Shown{Value: r.value, Derived: !r.value.Bounded})
+			}
+			bar := chart.Bar{To: r.value.Value / scale, Text: quantity.InProse(r.value) + unit, Tone: chart.Secondary, Facet: r.design}
 			if failsUntilRepaired(list[r.design].Explanation, r.event.Name, r.event.Cause) {
-				bar.Tone = chart.Alarming
+				bar.Tone = chart.Primary
 				g.Tones = singlePointTones
 			}
 			row.Bars = append(row.Bars, bar)
 			if r.design == 0 {
-				first = append(first, Reading{Option: row.Name, Value: bar.To, Text: bar.Text})
-			}
-			if r.value.Bounded {
-				simulated = append(simulated, summary.Shown{Value: r.value})
+				first = append(first, reading{Option: row.Name, Value: bar.To, Text: bar.Text})
 			}
 		}
 		g.Rows = append(g.Rows, row)
@@ -117,7 +118,7 @@ func groupCopies(all []ranked) [][]ranked {
 	}
 	// Among many equal copies, some 95 % intervals are disjoint, so each is doubled.
 	doubled := func(r ranked) chart.Dot {
-		d := DotOf(r.value)
+		d := dotOf(r.value)
 		low, high := extentOf(d)
 		return chart.Dot{Value: d.Value, Low: 2*low - d.Value, High: 2*high - d.Value}
 	}
@@ -136,7 +137,7 @@ func groupCopies(all []ranked) [][]ranked {
 
 func (r ranked) name() string { return r.event.Name }
 
-// groupLabel returns the label of a component, or one such as "each of 3 × Load balancer".
+// groupLabel returns the label of a component, or one such as "Load balancer, each of 3".
 func groupLabel(group []ranked, names *summary.Names) string {
 	e := group[0].event
 	count := len(lists.UniqueBy(group, ranked.name))
@@ -145,7 +146,16 @@ func groupLabel(group []ranked, names *summary.Names) string {
 	}
 	e.Name = model.Unindexed(e.Name)
 	if count < len(group) { // The designs may have different numbers of copies.
-		return "each " + names.Event(e)
+		return names.Event(e) + ", each"
 	}
-	return fmt.Sprintf("each of %d × %s", count, names.Event(e))
+	return fmt.Sprintf("%s, each of %d", names.Event(e), count)
+}
+
+// withoutNarrowRange returns a simulated value that is written as one number, unless its interval is wide.
+func withoutNarrowRange(v model.Value) model.Value {
+	const wide = 1.5 // the ratio between the bounds
+	if quantity.FormOf(v) == quantity.Simulated && v.High < wide*v.Low {
+		return model.Value{Measure: v.Measure, Method: model.Approximate, Value: v.Value}
+	}
+	return v
 }

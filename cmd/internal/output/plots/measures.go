@@ -64,5 +64,5 @@ func onAxis(v model.Value) chart.Dot {
 	if v.Measure.NearOne() {
 		v = v.Not()
 	}
-	return DotOf(v)
+	return dotOf(v)
 }

@@ -25,9 +25,9 @@ func Nines(d Design, selected []string) *chart.Table {
 	rows := serviceRows(d, selected)
 	g := chart.Table{
 		Caption: chart.Caption{
-			Head:    Title(d.System.Title, "availability"),
+			Head:    chartTitle(d.System.Title, "availability"),
 			Finding: ninesFinding(rows),
-			Below:   "Steady-state (long-run average) availability. Each nine means a tenth of the downtime.",
+			Below:   "Steady-state (long-run average) availability.",
 			Source:  longRunSource(d),
 		},
 		X:       &chart.Axis{Of: chart.Down, Whole: true},
@@ -35,7 +35,7 @@ func Nines(d Design, selected []string) *chart.Table {
 		Tones:   map[chart.Tone]string{chart.Alarming: "misses its SLO"},
 		Limit:   "SLO",
 	}
-	if slices.ContainsFunc(rows, func(r serviceRow) bool { return r.slo.Exists() }) {
+	if slices.ContainsFunc(rows, func(r serviceRow) bool { return r.slo.exists() }) {
 		g.Columns = append(g.Columns, "SLO")
 	}
 	g.Shorter = func(n int) *chart.Table { return withServices(g, rows, n) }
@@ -56,7 +56,7 @@ func serviceRows(d Design, selected []string) []serviceRow {
 	main := summary.Services(d.System, selected)
 	var sections []section
 	for _, o := range all {
-		if o.slo.Exists() || !repeats[o.target.Name] {
+		if o.slo.exists() || !repeats[o.target.Name] {
 			sections = append(sections, section{outcomes: []outcome{o}, isMain: slices.Contains(main, o.target.Name)})
 		}
 	}
@@ -109,7 +109,7 @@ func withServices(g chart.Table, rows []serviceRow, n int) *chart.Table {
 		if k > 0 && rows[order[k-1]].isMain && !r.isMain {
 			g.Rows = append(g.Rows, chart.Row{Name: "Other services", Heading: true})
 		}
-		dot := DotOf(r.down)
+		dot := dotOf(r.down)
 		dot.Beyond = dot.Value < farthest || dot.Value == 0
 		hasArrows = hasArrows || dot.Beyond
 		available := quantity.InProse(r.availability())
@@ -162,7 +162,7 @@ func ninesFinding(rows []serviceRow) string {
 		return lists.And(lists.Few(missed, maxNames)) + " miss their SLOs."
 	case lead.status != "":
 		text += ", and " + summary.StatusVerb(lead.status) + " its " + lead.slo.name()
-	case lead.slo.Exists():
+	case lead.slo.exists():
 		text += ", against an SLO of " + lead.slo.percent()
 	case len(rows) > 1 && rows[1].isMain:
 		text += ", the lowest of the main services"

@@ -42,7 +42,7 @@ func Plan(d Design, p *model.Plan, words PlanWords) *chart.Table {
 	limit := 0.0
 	if p.Allowed < 1 { // Otherwise the goal is only a share of good windows.
 		limit = p.Allowed
-		g.Limit = SLO{Allowed: limit}.percent() + " allows " + threeDigits(limit)
+		g.Limit = objective{Allowed: limit}.percent() + " allows " + threeDigits(limit)
 	}
 	total := func(name string, down float64) chart.Row {
 		bars := []chart.Bar{{To: down, Tone: chart.Neutral}}

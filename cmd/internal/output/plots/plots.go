@@ -51,7 +51,7 @@ type outcome struct {
 	target   model.Target
 	down     model.Value // the unavailability
 	downtime model.Value // per year, within the service hours
-	slo      SLO
+	slo      objective
 	status   model.Status // of the SLO; "" if it was not decided
 	change   *model.Value // see Design.Changes
 }
@@ -74,7 +74,7 @@ func (d Design) outcomes() []outcome {
 			target:   r.Target,
 			down:     down,
 			downtime: downtime,
-			slo:      SLOOf(d.System, name),
+			slo:      sloOf(d.System, name),
 			status:   d.SLOStatus[name],
 			change:   d.Changes[name],
 		})
@@ -109,7 +109,7 @@ func (o outcome) available() string {
 
 // budgetUsed returns the share of the error budget that the service uses, or 0 if it has no SLO.
 func (o outcome) budgetUsed() float64 {
-	if !o.slo.Exists() {
+	if !o.slo.exists() {
 		return 0
 	}
 	return o.down.Value / o.slo.Allowed
@@ -117,14 +117,14 @@ func (o outcome) budgetUsed() float64 {
 
 // verdict returns a text such as "misses 99.9 %", or "" if there is no SLO.
 func (o outcome) verdict() string {
-	if !o.slo.Exists() {
+	if !o.slo.exists() {
 		return ""
 	}
 	return strings.TrimSpace(summary.StatusVerb(o.status) + " " + o.slo.percent())
 }
 
-// DotOf converts a value to a dot of a chart, with its interval if that can be shown.
-func DotOf(v model.Value) chart.Dot {
+// dotOf converts a value to a dot of a chart, with its interval if that can be shown.
+func dotOf(v model.Value) chart.Dot {
 	d := chart.Dot{Value: v.Value}
 	if quantity.Bounded(v) {
 		d.Low, d.High = v.Low, v.High

@@ -13,7 +13,7 @@ import (
 // range together, then for each one alone. The Note of the unavailability of r must say how accurate the ranges are.
 func Ranges(d Design, r *model.Result) *chart.Table {
 	service := namesIn(d).Label(r.Target.Name)
-	slo := SLOOf(d.System, r.Target.Name)
+	slo := sloOf(d.System, r.Target.Name)
 	u, _ := r.Find(model.Unavailability)
 	g := chart.Table{
 		X:       &chart.Axis{Of: chart.Down, PerYear: r.Target.Hours == nil},
@@ -55,10 +55,10 @@ func Ranges(d Design, r *model.Result) *chart.Table {
 }
 
 // rangesFinding returns the finding of a chart of uncertain inputs, whose row for all params together is all.
-func rangesFinding(r *model.Result, service string, all chart.Row, slo SLO) string {
+func rangesFinding(r *model.Result, service string, all chart.Row, slo objective) string {
 	var text string
 	switch d := all.Dot; {
-	case !slo.Exists():
+	case !slo.exists():
 		text = "The likely downtime of " + service + " is " + all.Texts[0] + " per year"
 	case d.High <= slo.Allowed:
 		text = service + " is above its " + slo.name() + " throughout the likely range"

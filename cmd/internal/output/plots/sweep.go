@@ -75,7 +75,7 @@ func (s *Sweep) Chart() *chart.Curves {
 	var values []model.Value
 	for _, l := range all {
 		g.Lines = append(g.Lines, l.line(l.service == subject.service))
-		g.Y.PerYear = g.Y.PerYear && CountsWholeYear(s.System, l.service.Name)
+		g.Y.PerYear = g.Y.PerYear && countsWholeYear(s.System, l.service.Name)
 		for _, step := range l.steps {
 			values = append(values, step.value)
 		}
@@ -85,10 +85,10 @@ func (s *Sweep) Chart() *chart.Curves {
 	if twoParams {
 		topic += " and " + s.Params[1].Name
 	}
-	g.Head = Title("", topic)
+	g.Head = chartTitle("", topic)
 	marks := s.sloMarks(all)
 	if twoParams || len(all) == 1 {
-		g.Head = Title(label, topic)
+		g.Head = chartTitle(label, topic)
 		marks = append(marks, s.requirementMarks(subject.service.Name)...)
 	}
 	g.Finding = s.finding(subject, label)
@@ -101,7 +101,7 @@ func (s *Sweep) Chart() *chart.Curves {
 	}
 	notes := slices.Concat([]string{s.subtitle(values[0])}, addNearMarks(g, marks), []string{gapNote(g, all), omitted, s.Note})
 	g.Below = strings.Join(lists.Filter(notes, func(note string) bool { return note != "" }), " ")
-	g.Source = sourceNote(MethodOf(values, g.Lines), s.Design)
+	g.Source = sourceNote(methodOf(values, g.Lines), s.Design)
 	return g
 }
 
@@ -221,9 +221,9 @@ func (s *Sweep) sloMarks(all []series) []chart.Mark {
 	if s.VariesThreshold {
 		return nil
 	}
-	var slos []LineSLO
+	var slos []lineSLO
 	for _, l := range all {
-		slo := LineSLO{SLO: SLOOf(s.System, l.service.Name), Line: l.label}
+		slo := lineSLO{objective: sloOf(s.System, l.service.Name), Line: l.label}
 		switch s.Measure {
 		case model.Availability, model.Unavailability:
 			slo.At = slo.Allowed
@@ -236,7 +236,7 @@ func (s *Sweep) sloMarks(all []series) []chart.Mark {
 		}
 		slos = append(slos, slo)
 	}
-	return SLOMarks(slos)
+	return sloMarks(slos)
 }
 
 // requirementMarks returns a line for each requirement on a service that limits the average of the measure, and is no SLO.

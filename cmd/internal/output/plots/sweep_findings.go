@@ -48,17 +48,17 @@ func (s *Sweep) finding(l series, label string) string {
 	case slices.ContainsFunc(options, summary.Option.HasSLO):
 		return summary.OptionsFinding(options, label)
 	}
-	var all []Reading
+	var all []reading
 	for _, o := range options {
 		if v, known := o.Result.Find(s.Measure); known && quantity.Finite(v.Value) {
-			r := Reading{Option: o.Name, Value: v.Value, Text: quantity.InProse(v)}
+			r := reading{Option: o.Name, Value: v.Value, Text: quantity.InProse(v)}
 			if s.Measure.NearOne() {
 				r.Value = -v.Complement.Value
 			}
 			all = append(all, r)
 		}
 	}
-	return RangeFinding(label, all)
+	return rangeFinding(label, all)
 }
 
 // passingRange returns the first and the last step that meet the SLO. isRange is true if all steps between them meet

@@ -37,7 +37,7 @@ func OverTime(list []Design, m model.Measure, courses []Course, fixedEnd bool) *
 	names := namesIn(list...)
 	service := names.Label(courses[0].Target.Name) // for the title; "" if the chart has several services
 	var values []model.Value
-	var slos []LineSLO
+	var slos []lineSLO
 	for _, c := range courses {
 		if c.Target.Name != courses[0].Target.Name {
 			service = ""
@@ -54,27 +54,27 @@ func OverTime(list []Design, m model.Measure, courses []Course, fixedEnd bool) *
 			l.Points = append(l.Points, pointAt(v.Not()))
 		}
 		g.Lines = append(g.Lines, l)
-		slo := SLOOf(list[c.Design].System, c.Target.Name)
-		slos = append(slos, LineSLO{SLO: slo, Line: l.Name, At: slo.Allowed})
+		slo := sloOf(list[c.Design].System, c.Target.Name)
+		slos = append(slos, lineSLO{objective: slo, Line: l.Name, At: slo.Allowed})
 		values = append(values, c.Values...)
 	}
-	how := MethodOf(values, g.Lines)
+	how := methodOf(values, g.Lines)
 	if s := list[0].Simulation; s != nil {
 		how = s.method(g.Lines...)
 	}
 	g.Source = sourceNote(how, list...)
 	g.Finding = courseFinding(m, courses, slos, len(list) > 1)
 	if m == model.Reliability {
-		g.Head = Title(service, "reliability over time")
+		g.Head = chartTitle(service, "reliability over time")
 		g.Below = survivalSubtitle
 		g.Finding = notCountingUntimed(g.Finding, list, courses)
 		if len(courses) > 1 && !fixedEnd {
 			cropTails(g.Lines, courses)
 		}
 	} else {
-		g.Head = Title(service, "availability over time")
+		g.Head = chartTitle(service, "availability over time")
 		g.Direct = true
-		g.Marks = SLOMarks(slos)
+		g.Marks = sloMarks(slos)
 		g.Below = "Share of requests that succeed at each point in time, starting with everything up."
 		if slices.ContainsFunc(values, func(v model.Value) bool { return v.Method == model.Simulated }) {
 			g.Below = "Share of requests that succeed, averaged around each point in time, starting with everything up."
@@ -98,7 +98,7 @@ func (c Course) endsBeforeMaintenance(sys *model.System) bool {
 
 // pointAt converts a value to a point of a curve over time, with its interval if that can be shown.
 func pointAt(v model.Value) chart.Point {
-	d := DotOf(v)
+	d := dotOf(v)
 	return chart.Point{X: v.At, Y: d.Value, Low: d.Low, High: d.High}
 }
 
@@ -118,7 +118,7 @@ func Lifetime(d Design, c Course, mttf model.Value) *chart.Distribution {
 			g.Bins = append(g.Bins, chart.Bin{From: before.At, To: value.At, Share: share})
 		}
 	}
-	g.Source = sourceNote(MethodOf(c.Values, []chart.Line{{Points: g.Above}}), d)
+	g.Source = sourceNote(methodOf(c.Values, []chart.Line{{Points: g.Above}}), d)
 	g.Finding = notCountingUntimed(reliabilityFinding(service, c.Values), []Design{d}, []Course{c})
 	if median, known := medianLife(c.Values); known {
 		g.Marks = append(g.Marks, chart.Mark{Name: "median: " + quantity.RoughDuration(median), At: median})

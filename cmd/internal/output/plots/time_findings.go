@@ -21,7 +21,7 @@ func medianLife(values []model.Value) (seconds float64, known bool) {
 		return 0, false
 	}
 	before, after := values[i-1], values[i]
-	low, high := extentOf(DotOf(after))
+	low, high := extentOf(dotOf(after))
 	share := math.Log(before.Value/0.5) / math.Log(before.Value/after.Value)
 	return before.At + share*(after.At-before.At), high-low <= maxWidth
 }
@@ -80,23 +80,23 @@ func curveText(v model.Value) string {
 }
 
 // availabilityFinding gives the outcome of a curve of the availability, or its worst dip if it recovers from that.
-func availabilityFinding(subject string, c Course, slo SLO) string {
+func availabilityFinding(subject string, c Course, slo objective) string {
 	values := c.Values
 	const dipRatio = 1.5 // between the confidence bounds, so that noise does not count as a dip
 	const similarDepth = 0.8
 	worst := slices.MaxFunc(values, func(a, b model.Value) int {
 		return cmp.Compare(a.Complement.Value, b.Complement.Value)
 	})
-	depth, _ := extentOf(DotOf(worst.Not()))
+	depth, _ := extentOf(dotOf(worst.Not()))
 	// A curve may end in a dip that repeats, such as a maintenance. An earlier dip then shows that it recovers.
 	firstDip := worst.At
 	for _, v := range values {
-		if low, _ := extentOf(DotOf(v.Not())); low >= similarDepth*depth {
+		if low, _ := extentOf(dotOf(v.Not())); low >= similarDepth*depth {
 			firstDip = min(firstDip, v.At)
 		}
 	}
 	recovers := slices.ContainsFunc(values[len(values)/2:], func(v model.Value) bool {
-		_, high := extentOf(DotOf(v.Not()))
+		_, high := extentOf(dotOf(v.Not()))
 		return v.At > firstDip && dipRatio*high < depth
 	})
 	v := c.outcome()
@@ -111,8 +111,8 @@ func availabilityFinding(subject string, c Course, slo SLO) string {
 			text += " (averaged over " + aboutTime(values[1].At) + ")"
 		}
 	}
-	switch low, high := extentOf(DotOf(v.Not())); {
-	case !slo.Exists():
+	switch low, high := extentOf(dotOf(v.Not())); {
+	case !slo.exists():
 		return text + "."
 	case low > slo.Allowed:
 		return text + ", below its " + slo.name() + "."
@@ -125,7 +125,7 @@ func availabilityFinding(subject string, c Course, slo SLO) string {
 // courseFinding returns the finding of a chart over time. It compares the median times to failure if all are known, and
 // otherwise the outcomes of the designs. Among services, it describes the worst.
 // lines has the name and the SLO of each course.
-func courseFinding(m model.Measure, courses []Course, lines []LineSLO, comparesDesigns bool) string {
+func courseFinding(m model.Measure, courses []Course, lines []lineSLO, comparesDesigns bool) string {
 	worst := slices.MaxFunc(lists.Indexes(len(courses)), func(i, j int) int {
 		return cmp.Compare(courses[i].outcome().Complement.Value, courses[j].outcome().Complement.Value)
 	})
@@ -136,39 +136,39 @@ func courseFinding(m model.Measure, courses []Course, lines []LineSLO, comparesD
 		return inQuotes(lines[i].Line)
 	}
 	if m != model.Reliability && comparesDesigns && !slices.ContainsFunc(courses, func(c Course) bool { return c.LongRun == nil }) {
-		var all []Reading
+		var all []reading
 		for i, c := range courses {
-			all = append(all, Reading{Option: subject(i), Value: -c.LongRun.Complement.Value, Text: curveText(*c.LongRun)})
+			all = append(all, reading{Option: subject(i), Value: -c.LongRun.Complement.Value, Text: curveText(*c.LongRun)})
 		}
-		return RangeFinding("The long-run availability", all)
+		return rangeFinding("The long-run availability", all)
 	}
 	if m != model.Reliability {
 		// A line that ends below its SLO matters more than a lower line that does not.
 		mostUsed := 1.0 // of the error budget
 		for i, c := range courses {
 			down := c.outcome().Complement.Value
-			if lines[i].Exists() && down/lines[i].Allowed > mostUsed {
+			if lines[i].exists() && down/lines[i].Allowed > mostUsed {
 				worst = i
 				mostUsed = down / lines[i].Allowed
 			}
 		}
-		return availabilityFinding(subject(worst), courses[worst], lines[worst].SLO)
+		return availabilityFinding(subject(worst), courses[worst], lines[worst].objective)
 	}
-	var medians []Reading
+	var medians []reading
 	for i, c := range courses {
 		if median, known := medianLife(c.Values); known {
-			medians = append(medians, Reading{Option: subject(i), Value: median, Text: aboutTime(median)})
+			medians = append(medians, reading{Option: subject(i), Value: median, Text: aboutTime(median)})
 		}
 	}
 	if len(courses) > 1 && len(medians) == len(courses) {
-		return RangeFinding("The median time to failure", medians)
+		return rangeFinding("The median time to failure", medians)
 	}
 	if end := courses[0].End(); comparesDesigns && !slices.ContainsFunc(courses, func(c Course) bool { return c.End() != end }) {
-		var all []Reading
+		var all []reading
 		for i, c := range courses {
-			all = append(all, Reading{Option: subject(i), Value: -c.outcome().Complement.Value, Text: curveText(c.outcome())})
+			all = append(all, reading{Option: subject(i), Value: -c.outcome().Complement.Value, Text: curveText(c.outcome())})
 		}
-		return RangeFinding("The chance of no outage within "+curveTime(end), all)
+		return rangeFinding("The chance of no outage within "+curveTime(end), all)
 	}
 	return reliabilityFinding(subject(worst), courses[worst].Values)
 }

@@ -43,6 +43,14 @@ func (u timeUnit) write(v model.Value) string {
 	return quantity.InProse(v) + " " + u.name
 }
 
+// writePart is like write for a part or a change of a total. It keeps the unit even if that leaves only a bound.
+func (u timeUnit) writePart(v model.Value) string {
+	if v.Value > 0 && v.Value < 0.005*u.seconds {
+		return "< 0.01 " + u.name
+	}
+	return u.write(v)
+}
+
 // timeText writes a time as tables do, but with hours in place of a few days.
 func timeText(v model.Value) string {
 	const day = 86400

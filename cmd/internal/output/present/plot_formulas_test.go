@@ -118,13 +118,13 @@ func (c formulaCheck) checkImportance() {
 	c.hasFinding(bars.Caption)
 	// A repair helps if the rest of the service is up.
 	replica := d.poolDown() * (1 - d.dbDown()) / d.down()
-	want := map[string]float64{"db": d.dbDown() * (1 - d.poolDown()) / d.down(), "each of 2 × s.web": replica}
+	want := map[string]float64{"db": d.dbDown() * (1 - d.poolDown()) / d.down(), "s.web, each of 2": replica}
 	if len(bars.Rows) != len(want) || !strings.Contains(bars.Finding, bars.Rows[0].Name) {
 		c.Fatalf("got the rows %+v and the finding %q", bars.Rows, bars.Finding)
 	}
 	for i, row := range bars.Rows {
 		c.isNear(row.Name, row.Bars[0].To, want[row.Name], 1e-9)
-		if (row.Bars[0].Tone == chart.Alarming) != (row.Name == "db") || i > 0 && row.Bars[0].To > bars.Rows[i-1].Bars[0].To {
+		if (row.Bars[0].Tone == chart.Primary) != (row.Name == "db") || i > 0 && row.Bars[0].To > bars.Rows[i-1].Bars[0].To {
 			c.Errorf("row %d is %+v", i, row)
 		}
 	}

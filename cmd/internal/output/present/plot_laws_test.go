@@ -111,9 +111,9 @@ func (svg svgPicture) axisLabels() (labels []string) {
 	return labels
 }
 
-var writtenTime = regexp.MustCompile(`^([\d.]+) (ms|s|min|h|d)\b`)
+var writtenTime = regexp.MustCompile(`^(?:< )?([\d.]+) (ms|s|min|h|d)\b`)
 
-// says checks that a text begins with a time, to three digits.
+// says checks that a text begins with a time, to three digits, or with a bound on it.
 func (p plotted) says(text string, seconds float64) {
 	p.Helper()
 	m := writtenTime.FindStringSubmatch(text)
@@ -122,7 +122,7 @@ func (p plotted) says(text string, seconds float64) {
 	}
 	x, _ := strconv.ParseFloat(m[1], 64)
 	x *= map[string]float64{"ms": 1e-3, "s": 1, "min": 60, "h": 3600, "d": 86400}[m[2]]
-	if math.Abs(x/seconds-1) > 0.005 {
+	if isBound := text[0] == '<' && seconds < x; !isBound && math.Abs(x/seconds-1) > 0.005 {
 		p.Errorf("got %q, want %g s", text, seconds)
 	}
 }
