@@ -136,14 +136,14 @@ func softenableDependencies(sys *model.System, t model.Target) []int {
 // hard is sys without its soft dependencies.
 func isSoftenable(sys, hard *model.System, node, service int) bool {
 	n := &sys.Nodes[node]
-	if isPlatform(n.Name, n.Title) {
+	if model.IsPlatform(n.Name, n.Title) {
 		return false
 	}
 	switch n.Kind {
 	case model.Leaf:
 		part := &sys.Parts[n.Part]
 		isOwnFailure := part.Owner == service
-		return part.Kind == model.Component && !isOwnFailure && !isPlatform(part.Name, part.Title)
+		return part.Kind == model.Component && !isOwnFailure && !model.IsPlatform(part.Name, part.Title)
 	case model.Service:
 		isOtherService := func(below int) bool { return below != node && sys.Nodes[below].Kind == model.Service }
 		return !slices.ContainsFunc(nodesBelow(hard, node), isOtherService)

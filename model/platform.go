@@ -1,18 +1,16 @@
-package explain
+package model
 
 import (
 	"slices"
 	"strings"
 	"unicode"
-
-	"nines/model"
 )
 
 // This file recognizes the platform of a service: what carries its requests, admits them, or runs its code. No product
 // can do without its load balancer or queue work for it. The structure of a model does not show this, because
 // `needs lb, reviews` treats both alike, so the only evidence is the name and the title.
 //
-// The guess only decides which fixes are proposed. It changes no result, and `--soften` accepts any dependency.
+// The guess only decides which fixes and notes appear. It changes no result.
 
 // platformWords has the words and phrases that mark a part of the platform, in lower case.
 var platformWords = slices.Concat(providerWords, []string{
@@ -28,20 +26,20 @@ var platformWords = slices.Concat(providerWords, []string{
 // providerWords are the platformWords for things that a team buys, and never runs itself.
 var providerWords = []string{"cdn", "cloudfront", "cloudflare", "front door", "isp", "cognito", "okta"}
 
-// isPlatform reports whether a name or a title marks a part of the platform.
-func isPlatform(name, title string) bool { return isMarkedBy(platformWords, name, title) }
+// IsPlatform reports whether a name or a title marks a part of the platform.
+func IsPlatform(name, title string) bool { return isMarkedBy(platformWords, name, title) }
 
-// isThirdParty reports whether only a provider can repair p or add to it. That is so if the model gives only its
+// IsThirdParty reports whether only a provider can repair p or add to it. That is so if the model gives only its
 // availability, or if it is a single component outside all failure domains that is named like a provider's service.
-func isThirdParty(p *model.Part) bool {
-	standsAlone := p.Kind == model.Component && p.Group == "" && p.Place == model.None
+func (p *Part) IsThirdParty() bool {
+	standsAlone := p.Kind == Component && p.Group == "" && p.Place == None
 	return p.Bought || standsAlone && isMarkedBy(providerWords, p.Name, p.Title)
 }
 
 // isMarkedBy reports whether a name or a title ends with one of the words, or a title starts with one. So "ALB east" and
 // "Core switch" count, but "auth_events" does not.
 func isMarkedBy(words []string, name, title string) bool {
-	name = model.Unindexed(name)
+	name = Unindexed(name)
 	name = spacedWords(name[strings.LastIndexByte(name, '.')+1:])
 	title = spacedWords(title)
 	return slices.ContainsFunc(words, func(word string) bool {
@@ -54,10 +52,4 @@ func isMarkedBy(words []string, name, title string) bool {
 func spacedWords(text string) string {
 	words := strings.FieldsFunc(strings.ToLower(text), func(r rune) bool { return !unicode.IsLetter(r) })
 	return " " + strings.Join(words, " ") + " "
-}
-
-// hasNoSecondVendor reports whether a third-party component is part of the platform of a failure domain, such as the
-// load balancer of a cloud region. Only the provider of that domain can supply it.
-func hasNoSecondVendor(p *model.Part) bool {
-	return p.Place != model.None && isPlatform(p.Name, p.Title)
 }
