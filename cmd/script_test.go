@@ -22,7 +22,8 @@ import (
 )
 
 // slowScripts take over a second each. They run only with LONG=1 or UPDATE=1, or if -run names single scripts.
-var slowScripts = strings.Fields(`action advice_causes advice_promises approximate_hangs approximations
+var slowScripts = strings.Fields(`action action_submodule diff_against
+	advice_causes advice_promises approximate_hangs approximations
 	check_unknowns checkpoint defaultmodel exact_capacities fit foreign graph import_gate import_upgrade improve limits
 	pictures_crowded pictures_lead plot ranges render report shard terraform time use workflows`)
 
