@@ -2,6 +2,7 @@ package history
 
 import (
 	"fmt"
+	"math"
 	"strings"
 	"testing"
 )
@@ -68,8 +69,8 @@ func TestGuessIsNoObservation(t *testing.T) {
 	if got, want := repair("a,2000,,\na,4990,,\na,5290,,done", 0), repair("", 0); got != want {
 		t.Errorf("got %v, want %v", got, want)
 	}
-	if got := repair("b,2000,,done", 1); got.Low >= 200 || got.High <= 200 {
-		t.Errorf("got %v, want a range around the mean of the table", got)
+	if got := repair("b,2000,,done", 1); math.Abs(got.Value/200-1) > 1e-9 {
+		t.Errorf("got %v, want the mean of the table", got)
 	}
 }
 

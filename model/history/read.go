@@ -17,6 +17,8 @@ import (
 	"strings"
 	"sync"
 	"time"
+	"unicode"
+	"unicode/utf8"
 
 	"golang.org/x/text/unicode/norm"
 
@@ -608,11 +610,20 @@ var durationColumns = []struct{ column, unit string }{
 	{column: "hours", unit: "h"},
 }
 
+// withUnit appends the unit of its column to a cell, unless the cell ends with a unit of its own.
+func withUnit(text, unit string) string {
+	text = norm.NFKC.String(text)
+	if last, _ := utf8.DecodeLastRuneInString(text); unicode.IsLetter(last) {
+		return text
+	}
+	return text + unit
+}
+
 // hasDuration reports whether a row gives a valid duration.
 func hasDuration(cells *table.Row) bool {
 	for _, c := range durationColumns {
 		if text := cells.Cell(c.column); text != "" {
-			_, err := parseDuration(text+c.unit, '.')
+			_, err := parseDuration(withUnit(text, c.unit), '.')
 			return err == nil
 		}
 	}
@@ -626,10 +637,10 @@ func (r *reader) addDuration(cells *table.Row) cell {
 	for _, c := range durationColumns {
 		text := cells.Cell(c.column)
 		// In a log of states, the next row gives the end if the unit is unknown.
-		if text != "" && (r.log.column == "" || !plainNumber().MatchString(text+c.unit)) {
+		if text != "" && (r.log.column == "" || !plainNumber().MatchString(withUnit(text, c.unit))) {
 			r.history.source.addEnd(cells.Header(c.column))
 			r.history.source.endRole = c.column
-			return r.addNumber(text+c.unit, cells.At(c.column))
+			return r.addNumber(withUnit(text, c.unit), cells.At(c.column))
 		}
 	}
 	return cell{}

@@ -57,10 +57,10 @@ func (r *repairTimes) add(o outage) {
 	}
 }
 
-// fallBackOnGuess takes the guessed time as the prior, if nothing else is known about the mean.
+// fallBackOnGuess takes the guessed time as one observation, if nothing else is known about the mean.
 func (r *repairTimes) fallBackOnGuess() {
-	if r.logs == nil {
-		r.prior = cmp.Or(r.prior, r.guess)
+	if r.logs == nil && r.prior == 0 && r.guess > 0 {
+		r.logs = []float64{math.Log(r.guess)}
 	}
 }
 

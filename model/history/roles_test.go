@@ -20,6 +20,7 @@ func TestChosenColumns(t *testing.T) {
 		{"a name and a number", "service,start,x\na,@01:00,5", "minutes=3", "a 1 5, $"},
 		{"a length beats an end", "service,start,closed,lost\na,@01:00,@09:00,5", "minutes=lost", "a 1 5, $"},
 		{"a unit", "service,start,duration\na,@01:00,2", "hours=duration", "a 1 120, $"},
+		{"units in the cells", "service,start,lost\na,@01:00,5 m\na,@02:00,６０", "seconds=lost", "a 2 6, $"},
 		{"another start", "service,start,end,real\na,@01:00,@02:00,@01:55", "start=real", "a 1 5, $"},
 		{"a name loses its meaning", "service,date,time\na,@,00:05", "end=time", "a 1 5, $"},
 		{"similar names", "service,start,Lost%,Lost\na,@01:00,9,5", "minutes=Lost", "a 1 5, $"},
