@@ -13,7 +13,7 @@ import (
 // retry, these clauses select the same requests:
 //
 //   - `hits` clauses with the same dependency name and share
-//   - `via` clauses with the same cache
+//   - `via` clauses whose caches have the same backend and hit rate
 //
 // Any other two clauses select their requests independently.
 
@@ -21,16 +21,16 @@ import (
 type selection struct {
 	clauses []int // their Mix or Cached nodes
 
-	// spared is up for the requests that do not go on to the dependency. It is model.None if the clauses are identical,
-	// and no load depends on it. They can then share the first of their nodes.
-	spared int
+	// spared holds, by clause, a node that is up for the requests that do not go on to the dependency. It is nil if the
+	// clauses are identical, and no load depends on it. They can then share the first of their nodes.
+	spared map[int]int
 }
 
 // A selectionKey is equal for the clauses that can be in one selection.
 type selectionKey struct {
-	dependency string
+	dependency string // for `hits`
 	share      model.Prob
-	cache      int
+	node       int // for `via`: the backend, or the cache
 }
 
 // selectionKeys returns the key of each clause that shares its key with another.
@@ -40,9 +40,9 @@ func (l *Graph) selectionKeys() map[int]selectionKey {
 	for node := range l.sys.Nodes {
 		n := &l.sys.Nodes[node]
 		if name, isHits := l.Hits[node]; isHits {
-			keys[node] = selectionKey{dependency: name, share: n.Shares[0], cache: model.None}
-		} else if n.Kind == model.Cached {
-			keys[node] = selectionKey{cache: n.Children[0]}
+			keys[node] = selectionKey{dependency: name, share: n.Shares[0], node: model.None}
+		} else if backend, isVia := l.traffic.Backends[node]; isVia {
+			keys[node] = selectionKey{share: n.Hit, node: backend}
 		} else {
 			continue
 		}
@@ -59,8 +59,12 @@ func (l *Graph) findSelections() {
 		return
 	}
 	clauses := slices.Sorted(maps.Keys(keys))
+	byCache := map[int]selectionKey{} // clauses with the same cache are paired off first
 	for _, clause := range clauses {
-		l.selections[clause] = &selection{clauses: []int{clause}, spared: model.None}
+		l.selections[clause] = &selection{clauses: []int{clause}}
+		if n := &l.sys.Nodes[clause]; n.Kind == model.Cached {
+			byCache[clause] = selectionKey{node: n.Children[0]}
+		}
 	}
 	triesOne := map[int]bool{}
 	for _, g := range l.BalancedGroups {
@@ -69,6 +73,7 @@ func (l *Graph) findSelections() {
 	reachesClause := withCallers(l.sys, clauses)
 	for node, n := range l.sys.Nodes {
 		if reachesClause[node] && (n.Kind == model.Else || n.Kind == model.AtLeast && !triesOne[node]) {
+			l.joinAlternatives(n.Children, byCache, reachesClause)
 			l.joinAlternatives(n.Children, keys, reachesClause)
 		}
 	}
@@ -140,18 +145,34 @@ func (l *Graph) addSparedNodes() {
 	for _, s := range l.sortedSelections() {
 		first := l.sys.Nodes[s.clauses[0]]
 		differs := func(clause int) bool { return selected(&l.sys.Nodes[clause]) != selected(&first) }
-		if !isLoaded[selected(&first)] && !slices.ContainsFunc(s.clauses, differs) {
+		hasOtherCache := func(clause int) bool { return l.sys.Nodes[clause].Children[0] != first.Children[0] }
+		cachesDiffer := first.Kind == model.Cached && slices.ContainsFunc(s.clauses, hasOtherCache)
+		if !isLoaded[selected(&first)] && !slices.ContainsFunc(s.clauses, differs) && !cachesDiffer {
 			continue
 		}
 		// The clause with a dependency that is always down serves just the requests that do not need it.
 		always := l.add(model.NewNode(model.Series), first.Pos)
 		never := l.add(model.NewNode(model.Not, always), first.Pos)
 		choice := first
-		choice.Children = []int{never, always}
-		if first.Kind == model.Cached {
+		switch {
+		case cachesDiffer:
+			choice.Children = []int{always, never}
+		case first.Kind == model.Cached:
 			choice.Children = []int{first.Children[0], never}
+		default:
+			choice.Children = []int{never, always}
 		}
-		s.spared = l.add(choice, first.Pos)
+		chosen := l.add(choice, first.Pos)
+		s.spared = map[int]int{}
+		for _, clause := range s.clauses {
+			s.spared[clause] = chosen
+			if cachesDiffer { // a hit also needs a correct answer from the clause's own cache
+				answered := l.sys.Nodes[clause]
+				answered.Children = []int{answered.Children[0], never}
+				answered.Hit = model.Prob{P: 1}
+				s.spared[clause] = l.add(model.NewNode(model.Series, chosen, l.add(answered, answered.Pos)), answered.Pos)
+			}
+		}
 	}
 }
 
@@ -160,12 +181,12 @@ func (l *Graph) addSparedNodes() {
 // because they need that dependency.
 func (l *Graph) selectedLoads(clause int, loads, sampled []model.Load) []model.Load {
 	s := l.selections[clause]
-	if s == nil || s.spared == model.None {
+	if s == nil || s.spared == nil {
 		return sampled
 	}
 	for i, load := range loads {
 		if l.traffic.hasFront(load, fallbackFront|resentFront) {
-			sampled[i] = scaledLoads(loads[i:i+1], 1, model.Front{Cache: s.spared, Overflow: true})[0]
+			sampled[i] = scaledLoads(loads[i:i+1], 1, model.Front{Cache: s.spared[clause], Overflow: true})[0]
 		}
 	}
 	return sampled
@@ -175,13 +196,13 @@ func (l *Graph) selectedLoads(clause int, loads, sampled []model.Load) []model.L
 func (l *Graph) ShareSelections() {
 	for _, s := range l.sortedSelections() {
 		for i, clause := range s.clauses {
-			if s.spared == model.None && i == 0 {
+			if s.spared == nil && i == 0 {
 				continue
 			}
 			plain := l.sys.Nodes[clause]
 			n := model.NewNode(model.Series, s.clauses[0])
-			if s.spared != model.None {
-				n = l.sparingGate(clause, s.spared)
+			if s.spared != nil {
+				n = l.sparingGate(clause, s.spared[clause])
 			}
 			n.Pos = plain.Pos
 			n.View = &model.View{Of: l.add(plain, plain.Pos)} // diagrams show the clause as it was written

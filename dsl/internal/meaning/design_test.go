@@ -150,12 +150,16 @@ func (d *design) addDatabase(statesLoad bool) {
 		d.shared = append(d.shared, node, "service db { runs node x 2 }", "system database = db")
 	}
 
-	option := d.pick("", "", "", " hits 60%", " via hot")
+	option := d.pick("", "", "", " hits 60%", " via hot", " via near#")
 	if statesLoad {
 		option = " demand 450 rps"
 	}
 	if option == " via hot" {
 		d.shared = append(d.shared, fmt.Sprintf("external redis { %s }", fails), "cache hot { redis  hit 45% before db }")
+	}
+	if option == " via near#" {
+		d.shared = append(d.shared, fmt.Sprintf("component redis { %s }", fails))
+		d.private = append(d.private, "cache near# { redis x 1  hit 45% before db }")
 	}
 	d.member = append(d.member, "needs db"+option)
 

@@ -222,6 +222,35 @@ var ruleCases = []handCase{
 		states: []handState{{failures: down("db"), want: 0.45}},
 	},
 	{
+		name: "regional caches before one backend miss for the same requests",
+		text: `
+			component db { fails every 100d repair 1h }
+			component redis { fails every 100d repair 1h }
+			domain region[2] {
+			  cache hot { redis x 1  hit 90% before db }
+			  service app { needs db via hot }
+			}
+			service site { runs region.app retry 1 }`,
+		states: []handState{
+			{failures: down("db"), want: 0.9},
+			{failures: down("db", "region[1].hot.redis[1]"), want: 0.9},
+			{failures: down("db", "region[2].hot.redis[1]"), want: 0.9},
+		},
+	},
+	{
+		name: "a cache is paired with itself before an equal cache",
+		text: `
+			component db, a, b { fails every 100d repair 1h }
+			cache pages { a  hit 50% before db }
+			cache users { b  hit 50% before db }
+			service page { needs db via pages }
+			service user { needs db via users }
+			service main { needs mix(80% page, 20% user) }
+			service dr { needs db via users }
+			service site { needs main else dr }`,
+		states: []handState{{failures: down("db"), want: 0.8*0.75 + 0.2*0.5}},
+	},
+	{
 		name: "equal hits in series are independent",
 		text: `
 			component vendor { fails every 100d repair 1h }

@@ -32,13 +32,22 @@ type selection interface {
 
 func (p *partial) kind() any       { return [2]any{p.name, p.share} }
 func (p *partial) chosenBy() *node { return &p.selector }
-func (l *lookup) kind() any        { return l.cache }
+func (l *lookup) kind() any        { return [2]any{l.backend, l.hit} }
 func (l *lookup) chosenBy() *node  { return &l.selector }
 
 // joinSelections makes a clause below a and a clause below b select the same requests, if they are `hits` with the same
-// dependency name and share, or `via` with the same cache. A payment is still a payment in another region. Several such
-// clauses on one side are paired off in order. Any other two clauses select requests independently.
+// dependency name and share, or `via` with the same backend and hit rate. A payment is still a payment in another
+// region. Several such clauses on one side are paired off in order, after those that use the same cache. Any other two
+// clauses select requests independently.
 func joinSelections(a, b node, nodes []node) {
+	joinMatching(a, b, nodes, func(one, other selection) bool {
+		lookups := ofType[*lookup]([]node{one, other})
+		return len(lookups) == 2 && lookups[0].cache == lookups[1].cache
+	})
+	joinMatching(a, b, nodes, func(one, other selection) bool { return one.kind() == other.kind() })
+}
+
+func joinMatching(a, b node, nodes []node, match func(one, other selection) bool) {
 	inA := ofType[selection](below(node.next, a))
 	inB := ofType[selection](below(node.next, b))
 	isUsedIn := func(side []selection, s selection) bool {
@@ -46,7 +55,7 @@ func joinSelections(a, b node, nodes []node) {
 	}
 	for _, one := range inA {
 		for _, other := range inB {
-			if one.kind() != other.kind() || isUsedIn(inB, one) || isUsedIn(inA, other) {
+			if !match(one, other) || isUsedIn(inB, one) || isUsedIn(inA, other) {
 				continue
 			}
 			replaced := *other.chosenBy()
