@@ -42,10 +42,11 @@ func (b *builder) buildRuns(sym *symbol, r *syntax.Runs) (node int, replicas *ba
 		node = b.applyCapacityShare(pool, r)
 	}
 	group := node
-	if node != model.None && inspect.HasFailoverTime(r) {
+	if node != model.None && (inspect.HasFailoverTime(r) || services != nil && r.Check != nil) {
 		delay := failoverOptions{detect: r.Detect, switchTime: r.Switch, hits: r.Hits}
 		if services != nil {
 			delay.retry = services.Retry
+			delay.check = r.Check
 		}
 		firstAdded := len(b.sys.Nodes)
 		node = b.buildFailover(node, r.Members, delay)

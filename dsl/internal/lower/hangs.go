@@ -325,8 +325,8 @@ func (t *hangTracer) noteUnappliedWait(target *model.Target, w waiter, part int)
 func (l *Graph) dropIdleDetection() {
 	for node := range l.sys.Nodes {
 		n := &l.sys.Nodes[node]
-		hangs := func(part int) bool { return HasHangs(&l.sys.Parts[part]) }
-		if n.Health != nil && n.IsRoute() && !slices.ContainsFunc(l.sys.Around(node), hangs) {
+		isAffected := func(part int) bool { return hasEffect(n.Health, &l.sys.Parts[part]) }
+		if n.Health != nil && n.IsRoute() && !slices.ContainsFunc(l.sys.Around(node), isAffected) {
 			n.Health = nil
 		}
 	}
