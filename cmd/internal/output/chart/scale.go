@@ -401,6 +401,9 @@ func (a *Axis) ninesTicks(s span, wanted int) []tick {
 		roundNinesTicks(s, []float64{1, 2, 5}, 1),                   // also 95 % and 98 %
 		roundNinesTicks(s, []float64{1, 2, 3, 4, 5, 6, 7, 8, 9}, 1), // also 91 %, 92 % and so on
 	}
+	if a.Whole && (s.low != math.Floor(s.low) || s.high != math.Floor(s.high)) { // the ends need labels too
+		return candidates[1]
+	}
 	if wholeNines >= minLabels {
 		return candidates[0]
 	}

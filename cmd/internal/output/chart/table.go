@@ -51,6 +51,7 @@ type Bar struct {
 	Text     string // follows the bar; may be ""
 	Tone     Tone
 	Facet    int
+	Bold     bool // of the text
 }
 
 // A Dot is a value, with an interval if Low < High.
@@ -160,7 +161,7 @@ func (g *Table) defaultHeight(width vg.Length) vg.Length {
 // Size returns the default size, which grows with the number of rows and facets.
 func (g *Table) Size() (width, height vg.Length) {
 	const facetWidth = 130
-	width = max(defaultWidth, vg.Length(len(g.Facets)+2)*facetWidth)
+	width = min(max(defaultWidth, vg.Length(len(g.Facets)+2)*facetWidth), maxSide)
 	return width, g.defaultHeight(width)
 }
 

@@ -58,7 +58,7 @@ func (p *tablePlot) scaleBars() {
 		p.scale.high = max(p.scale.high, r.Limit)
 		for _, b := range r.Bars {
 			p.scale.high = max(p.scale.high, b.To)
-			textWidth = max(textWidth, Font{Size: p.valueSize}.Width(b.Text))
+			textWidth = max(textWidth, Font{Size: p.valueSize, Bold: b.Bold}.Width(b.Text))
 		}
 	}
 	p.scale.high = cmp.Or(p.scale.high, 1)
@@ -175,6 +175,7 @@ func (p *tablePlot) drawValues(r *Row, bottom, top vg.Length) {
 			Box(p.Canvas, rectangle(left, middle-half, max(right, left+1), middle+half), cornerRadius, b.Tone.color(p.theme))
 		}
 		if b.Text != "" {
+			font.Bold = b.Bold
 			at := vg.Point{X: right + amountGap, Y: font.baseline(middle)}
 			font.Write(p.Canvas, at, Right, font.Fit(b.Text, p.facetWidth-amountGap))
 		}

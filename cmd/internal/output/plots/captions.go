@@ -76,7 +76,7 @@ func confidenceBands(confidence float64, lines []chart.Line) string {
 
 // hasBands reports whether some interval is wide enough to show beside its line.
 func hasBands(lines []chart.Line) bool {
-	const visible = 0.025 // of the height of the data; about twice the width of a line
+	const visible = 0.035 // of the height of the data; about three times the width of a line
 	low, high, widest := math.Inf(1), math.Inf(-1), 0.0
 	for _, l := range lines {
 		for _, p := range l.Points {

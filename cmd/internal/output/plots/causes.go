@@ -90,7 +90,7 @@ func (c causeChart) write(v model.Value) string {
 	if len(c.designs) == 1 {
 		return timeText(v)
 	}
-	return unitFor(c.totals.longest()).write(v)
+	return c.totals.unit().write(v)
 }
 
 // total writes the sum of the causes of design i.
@@ -109,6 +109,10 @@ func (c causeChart) bar(i int, cause summary.Cause) (bar chart.Bar, share string
 		if c.designs[i].Explanation.Budget[0].Simulated() {
 			bar.Text = "none seen"
 		}
+	case math.IsNaN(c.designs[i].Explanation.Down):
+		bar.To = cause.Share
+		bar.Text = "unknown"
+		share = summary.Percent(cause.Share)
 	case c.totals.outcomes == nil:
 		bar.To = cause.Share * c.designs[i].Explanation.Down
 		bar.Text = quantity.Share(model.ProbOf(bar.To))
@@ -122,7 +126,7 @@ func (c causeChart) bar(i int, cause summary.Cause) (bar chart.Bar, share string
 		}
 		bar.Text = timeText(amount)
 		if len(c.designs) > 1 {
-			bar.Text = unitFor(c.totals.longest()).writePart(amount)
+			bar.Text = c.totals.unit().writePart(amount)
 		}
 		_, share = cause.Amounts(total)
 	}
@@ -187,9 +191,10 @@ func (c causeChart) addComparison(g *chart.Table, rows []summary.CauseRow) {
 				continue
 			}
 			row.Bars[i].Tone = chart.Primary
+			row.Bars[i].Bold = true
 			if size := math.Abs(bar.To - first.To); size > largest.Value && r.Rest == 0 {
 				largest.Value = size
-				largest.Text = fmt.Sprintf("The totals are too close to rank, and the largest difference is %s: %s for %s and %s for %s.",
+				largest.Text = fmt.Sprintf("The totals are too close to rank, and differ most in %s: %s for %s and %s for %s.",
 					r.Phrase, first.Text, totals[0].Option, bar.Text, totals[i].Option)
 			}
 		}
@@ -197,7 +202,7 @@ func (c causeChart) addComparison(g *chart.Table, rows []summary.CauseRow) {
 	}
 	g.Finding = rangeFinding("The total", totals)
 	if c.totals.outcomes != nil {
-		g.Finding = cmp.Or(c.totals.finding(), largest.Text, c.totals.tieFinding())
+		g.Finding = cmp.Or(c.totals.finding(false /* namesService */), largest.Text, c.totals.tieFinding())
 	}
 }
 

@@ -61,7 +61,6 @@ func Comparison(list []Design, selected []string) *chart.Table {
 		Tones:   map[chart.Tone]string{chart.Alarming: "misses its SLO"},
 		Limit:   "downtime that the SLO allows",
 	}
-	g.Finding = cmp.Or(sections[0].finding(), sections[0].tieFinding())
 	g.Below = "Expected downtime per year. Changes are relative to " + inQuotes(list[0].Name) + "."
 	g.Source = longRunSource(list...)
 	isConstant := func(s section) bool { return len(s.outcomes) == len(list) && !s.varies() && !s.has(model.Fail) }
@@ -79,6 +78,7 @@ func Comparison(list []Design, selected []string) *chart.Table {
 		subject = ""
 	}
 	g.Head = chartTitle(subject, fmt.Sprintf("downtime of %d options", len(list)))
+	g.Finding = cmp.Or(sections[0].finding(len(sections) > 1), sections[0].tieFinding())
 	g.Shorter = func(n int) *chart.Table { return withSections(g, sections, n) }
 	return g.Shorter(math.MaxInt)
 }
@@ -194,6 +194,15 @@ func byDowntime(a, b outcome) int { return cmp.Compare(a.downtime.Value, b.downt
 
 func (s section) longest() float64 { return slices.MaxFunc(s.outcomes, byDowntime).downtime.Value }
 
+// unit returns the unit of all times in the section. That of the shortest is better, if it suits the longest.
+func (s section) unit() timeUnit {
+	const most = 600 // such as minutes
+	if u := unitFor(slices.MinFunc(s.outcomes, byDowntime).downtime.Value); s.longest() < most*u.seconds {
+		return u
+	}
+	return unitFor(s.longest())
+}
+
 // best returns the outcome with the least downtime, followed by those that cannot be told from it.
 func (s section) best() []outcome {
 	sorted := slices.SortedStableFunc(slices.Values(s.outcomes), byDowntime)
@@ -203,16 +212,18 @@ func (s section) best() []outcome {
 		if !beatsFirst {
 			return !isClear
 		}
-		return isClear && overlap(dotOf(change), dotOf(least))
+		const negligible = 0.005 // of the downtime; it hardly shows in three digits
+		isClose := o.downtime.Value <= (1+negligible)*sorted[0].downtime.Value
+		return isClear && (isClose || overlap(dotOf(change), dotOf(least)))
 	})
 }
 
 // finding says which design is best, and by how much. It is "" if none is known to differ from the first.
-func (s section) finding() string {
+func (s section) finding(namesService bool) string {
 	if !s.varies() {
 		return ""
 	}
-	unit := unitFor(s.longest())
+	unit := s.unit()
 	best := s.best()
 	winner, rival := best[0], s.outcomes[0]
 	change, beatsFirst := s.change(winner)
@@ -229,15 +240,23 @@ func (s section) finding() string {
 	if share := math.Abs(change.Value) / rival.downtime.Value; share >= 0.01 && share < 0.995 {
 		amount += " (" + summary.WholePercent(share) + ")"
 	}
-	rank := "is best"
+	rank := "is the most available"
 	switch {
 	case len(s.outcomes) == 2:
 		rank = "is better"
-	case len(best) > 1:
-		rank = "is among the best"
+	case len(best) == 2:
+		other := best[0]
+		if other.design == winner.design {
+			other = best[1]
+		}
+		rank = "ties with " + inQuotes(other.design) + " as the most available"
+	case len(best) > 2:
+		rank = "is among the most available"
 	}
-	text := fmt.Sprintf("%s %s for %s, with %s less downtime per year than %s",
-		inQuotes(winner.design), rank, s.label, amount, inQuotes(rival.design))
+	if namesService {
+		rank += " for " + s.label
+	}
+	text := fmt.Sprintf("%s %s, with %s less downtime per year than %s", inQuotes(winner.design), rank, amount, inQuotes(rival.design))
 	switch winner.status {
 	case "":
 		return text + "."
@@ -287,7 +306,7 @@ func withSections(g chart.Table, sections []section, n int) *chart.Table {
 
 // rows returns a row for each design. The best is bold, if there is only one.
 func (s section) rows() []chart.Row {
-	unit := unitFor(s.longest())
+	unit := s.unit()
 	best := s.best()
 	var rows []chart.Row
 	for _, o := range s.outcomes {

@@ -242,7 +242,7 @@ func howManyOf(e model.Estimate) string {
 	switch {
 	case e.Low == 0 || e.High > 2*e.Low && e.High < 0.02:
 		return fmt.Sprintf("at most %g %% of", math.Ceil(1000*e.High-1e-9)/10) // rounded up
-	case e.High > 2*e.Low || e.High-e.Low > 0.15:
+	case e.High > 2*e.Low || e.High-e.Low > 0.1:
 		return summary.PercentRange(e.Low, e.High) + " of"
 	case e.Value >= 0.95:
 		return "almost all"

@@ -104,7 +104,7 @@ func Importance(list []Design, measure string, valueIn func(*model.Importance) f
 	case len(list) > 1 && first != nil:
 		g.Finding = "With " + inQuotes(list[0].Name) + ", t" + g.Finding[1:]
 	}
-	return keepFirst(g, "component", len(groups)-shown)
+	return keepFirst(g, "row", len(groups)-shown)
 }
 
 // groupCopies returns the entries of each row, the largest first. The copies of a declaration share a row if they are

@@ -188,6 +188,6 @@ func mergeEqualLines(lines []chart.Line) []chart.Line {
 func setLines(g *chart.Curves, lines []chart.Line) {
 	g.Lines = mergeEqualLines(lines)
 	if len(g.Lines) == 1 && len(lines) > 1 {
-		g.Caption = g.WithNote("The curves of " + g.Lines[0].Name + " coincide.")
+		g.Caption = g.WithNote("All curves coincide (" + g.Lines[0].Name + ").")
 	}
 }

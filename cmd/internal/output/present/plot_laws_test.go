@@ -166,7 +166,7 @@ func (p plotted) checkComparison(g *chart.Table, downtimes []float64) {
 		}
 		isBest := downtimes[i] == slices.Min(downtimes)
 		isMissed := row.Limit > 0 && downtimes[i] > row.Limit
-		if isBest != strings.HasPrefix(g.Finding, "“"+row.Name+"” is be") || isMissed != (row.Bars[0].Tone == chart.Alarming) {
+		if isBest != strings.HasPrefix(g.Finding, "“"+row.Name+"”") || isMissed != (row.Bars[0].Tone == chart.Alarming) {
 			p.Errorf("the downtimes are %v, but the finding is %q, and row %d is %+v", downtimes, g.Finding, i, row)
 		}
 	}
