@@ -94,6 +94,16 @@ func (p *curvePlot) drawSymbols(k Key, points []Point) {
 	}
 }
 
+// drawMisses marks points with squares that are smaller than in the legend, so that they hide little of the lines.
+func (p *curvePlot) drawMisses(t *Theme, points []Point) {
+	const half, cornerRadius = 3.6, 1.5
+	for _, v := range points {
+		if at, ok := p.point(v.X, p.showableY(v.Y)); ok {
+			Box(p.Canvas, rectangle(at.X-half, at.Y-half, at.X+half, at.Y+half), cornerRadius, t.Alarm)
+		}
+	}
+}
+
 // Draw draws the chart on c. It returns false if there are no points or no room for them.
 func (g *Curves) Draw(c draw.Canvas, t *Theme) bool {
 	namesEnds := g.namesEnds(c.Size().X)
@@ -118,7 +128,7 @@ func (g *Curves) Draw(c draw.Canvas, t *Theme) bool {
 	p.drawTags(tags)
 	p.drawFlags(t, flags)
 	for _, l := range g.Lines {
-		p.drawSymbols(missedKey(t), l.Missed)
+		p.drawMisses(t, l.Missed)
 		p.drawSymbols(cheapestKey(t), l.Cheapest)
 	}
 	return true
@@ -146,6 +156,10 @@ func (g *Curves) spans() (x, y span) {
 	}
 	x.includeMarks(&g.X, g.XMarks)
 	y = g.Y.withoutImpossible(y.padded(0))
+	if g.Dotted {
+		const symbolRoom = 0.02 // keeps the first and the last symbol off the labels
+		return x.padded(symbolRoom), y
+	}
 	return x.padded(0), y
 }
 

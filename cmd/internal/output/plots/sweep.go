@@ -44,8 +44,12 @@ type SweptService struct {
 // MaxLines is the number of lines that a reader can tell apart in one chart.
 const MaxLines = 10
 
+// minAxisDowntime is the least yearly downtime, in seconds, that is worth a label on an axis.
+const minAxisDowntime = 1e-3
+
 // A series is the data of one line of a sweep.
 type series struct {
+	name    string // of the service, or of several copies
 	label   string
 	service *SweptService
 	steps   []sweepStep // from left to right; never empty
@@ -71,13 +75,15 @@ func (s *Sweep) Chart() *chart.Curves {
 		return g
 	}
 	subject := s.subjectAmong(all)
-	label := names.Label(subject.service.Name)
 	var values []model.Value
 	for _, l := range all {
 		g.Lines = append(g.Lines, l.line(l.service == subject.service))
 		g.Y.PerYear = g.Y.PerYear && countsWholeYear(s.System, l.service.Name)
 		for _, step := range l.steps {
 			values = append(values, step.value)
+			if y := step.point.Y; y > 0 && y*model.Year < minAxisDowntime {
+				g.Y.PerYear = false
+			}
 		}
 	}
 
@@ -88,14 +94,14 @@ func (s *Sweep) Chart() *chart.Curves {
 	g.Head = chartTitle("", topic)
 	marks := s.sloMarks(all)
 	if twoParams || len(all) == 1 {
-		g.Head = chartTitle(label, topic)
+		g.Head = chartTitle(names.Label(subject.name), topic)
 		marks = append(marks, s.requirementMarks(subject.service.Name)...)
 	}
-	g.Finding = s.finding(subject, label)
+	g.Finding = s.finding(subject, names.Phrase(subject.name))
 	if !twoParams {
-		g.XMarks = s.crossingMarks(all)
-		if mark, sentence := s.turningPoint(subject, len(all) > 1); sentence != "" {
-			g.XMarks = append(g.XMarks, mark)
+		g.XMarks = s.verticalMarks(all, subject)
+		// The finding on the cheapest option is long enough by itself.
+		if _, sentence := s.turningPoint(subject); sentence != "" && subject.service.Cheapest < 0 {
 			g.Finding += " " + sentence
 		}
 	}
@@ -110,16 +116,43 @@ func (s *Sweep) series(names *summary.Names) []series {
 	var all []series
 	for i := range s.Services {
 		service := &s.Services[i]
+		add := func(label string, second int) {
+			all = append(all, series{name: service.Name, label: label, service: service, steps: s.steps(service, second)})
+		}
 		if len(s.Params) == 1 {
-			all = append(all, series{label: names.Label(service.Name), service: service, steps: s.steps(service, 0)})
+			add(names.Label(service.Name), 0)
 			continue
 		}
 		second := s.Params[1]
 		for _, k := range second.ascending() {
-			all = append(all, series{label: second.Name + " = " + second.Written[k], service: service, steps: s.steps(service, k)})
+			add(second.Name+" = "+second.Written[k], k)
 		}
 	}
-	return lists.Filter(all, func(l series) bool { return len(l.steps) > 0 })
+	all = lists.Filter(all, func(l series) bool { return len(l.steps) > 0 })
+	if len(s.Params) > 1 {
+		return all
+	}
+	return s.withCopiesMerged(all, names)
+}
+
+// withCopiesMerged draws the copies of a service as one line, if they have the same results and the same SLO.
+func (s *Sweep) withCopiesMerged(all []series, names *summary.Names) (merged []series) {
+	content := func(l series) string {
+		return fmt.Sprintf("%s %v %.9g", model.Unindexed(l.service.Name), sloOf(s.System, l.service.Name), l.line(false).Points)
+	}
+	for _, same := range lists.Group(all, content) {
+		var copies []string
+		for _, l := range same {
+			copies = append(copies, l.service.Name)
+		}
+		if joint := model.JointName(copies); joint != "" {
+			same = same[:1]
+			same[0].name = joint
+			same[0].label = names.Label(joint)
+		}
+		merged = append(merged, same...)
+	}
+	return merged
 }
 
 // ascending returns the indexes of the distinct values of p, the smallest value first.
@@ -257,7 +290,7 @@ func (s *Sweep) requirementMarks(service string) []chart.Mark {
 			// The requirement limits the downtime per Window, but the chart shows it per year.
 			bound.Value *= model.Year / cmp.Or(q.Window, model.Year)
 		}
-		marks = append(marks, chart.Mark{Name: q.Text, At: onAxis(bound).Value})
+		marks = append(marks, chart.Mark{Name: strings.TrimPrefix(q.Text, "require "), At: onAxis(bound).Value})
 	}
 	return marks
 }

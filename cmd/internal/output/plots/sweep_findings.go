@@ -2,7 +2,6 @@ package plots
 
 import (
 	"cmp"
-	"fmt"
 	"math"
 	"slices"
 
@@ -72,38 +71,56 @@ func (l series) passingRange() (first, last int, isRange bool) {
 	return first, last, last-first+1 == len(met) && len(met) < len(l.steps)
 }
 
-// crossingMarks marks the values from which, or up to which, the services meet their SLOs. It marks only values that
-// were calculated, and none if they would crowd the chart.
-func (s *Sweep) crossingMarks(all []series) []chart.Mark {
+// verticalMarks marks where the lines reach their SLOs, and the turning point of subject. A mark names its lines, unless
+// it applies to all. If the marks would crowd the chart, only those of subject remain.
+func (s *Sweep) verticalMarks(all []series, subject series) []chart.Mark {
 	const maxMarks = 3
 	var marks []chart.Mark
+	linesOf := map[chart.Mark][]string{}
+	turn, _ := s.turningPoint(subject)
 	for _, l := range all {
-		first, last, isRange := l.passingRange()
-		if !isRange {
-			continue
+		own := l.crossings()
+		if mark, sentence := s.turningPoint(l); sentence != "" && mark == turn {
+			own = append(own, mark)
 		}
-		add := func(preposition string, step sweepStep) {
-			name := "SLO met " + preposition + " " + step.written
-			if len(all) > 1 {
-				name = l.label + ": " + name
-			}
-			marks = append(marks, chart.Mark{Name: name, At: step.point.X})
-		}
-		if first == last {
-			add("at", l.steps[first])
-			continue
-		}
-		if first > 0 {
-			add("from", l.steps[first])
-		}
-		if last < len(l.steps)-1 {
-			add("up to", l.steps[last])
+		for _, m := range own {
+			marks = append(marks, m)
+			linesOf[m] = append(linesOf[m], l.label)
 		}
 	}
+	marks = lists.Unique(marks)
 	if len(marks) > maxMarks {
-		return nil
+		marks = lists.Filter(marks, func(m chart.Mark) bool { return slices.Contains(linesOf[m], subject.label) })
+	}
+	for i, m := range marks {
+		if len(linesOf[m]) < len(all) {
+			marks[i].Name += " (" + lists.Join(linesOf[m], maxNames) + ")"
+		}
 	}
 	return marks
+}
+
+// crossings marks the calculated values from which, and up to which, l meets its SLO.
+func (l series) crossings() (marks []chart.Mark) {
+	first, last, isRange := l.passingRange()
+	if !isRange {
+		return nil
+	}
+	if first == last {
+		return []chart.Mark{l.steps[first].mark("SLO met at")}
+	}
+	if first > 0 {
+		marks = append(marks, l.steps[first].mark("SLO met from"))
+	}
+	if last < len(l.steps)-1 {
+		marks = append(marks, l.steps[last].mark("SLO met up to"))
+	}
+	return marks
+}
+
+// mark returns a vertical mark, in which the value of the param follows words.
+func (step sweepStep) mark(words string) chart.Mark {
+	return chart.Mark{Name: words + " " + step.written, At: step.point.X}
 }
 
 // badness returns a number that grows as the result gets worse, with its interval. Its size is in proportion to the
@@ -132,7 +149,7 @@ func (step sweepStep) text() string {
 
 // turningPoint returns a mark and a sentence for the value beyond which l hardly improves, or gets worse again. The
 // sentence is "" if there is no such value, or if the intervals are too wide to tell.
-func (s *Sweep) turningPoint(l series, namesLine bool) (mark chart.Mark, sentence string) {
+func (s *Sweep) turningPoint(l series) (mark chart.Mark, sentence string) {
 	const (
 		little   = 0.05 // of the best result, and of the whole improvement
 		minShare = 0.2  // of the axis that a level stretch covers; the end of any line is near its best result
@@ -148,7 +165,7 @@ func (s *Sweep) turningPoint(l series, namesLine bool) (mark chart.Mark, sentenc
 	isNearBest := func(i int) bool {
 		d := l.steps[i].badness()
 		isPrecise := d.High-d.Low <= 4*little*math.Abs(best.Value)
-		return d.Value-best.Value <= tolerance && isPrecise
+		return d.Value-best.Value <= tolerance && isPrecise && l.steps[i].Status == bestStep.Status
 	}
 	near := lists.Filter(lists.Indexes(len(l.steps)), isNearBest)
 	if len(near) == 0 {
@@ -166,26 +183,14 @@ func (s *Sweep) turningPoint(l series, namesLine bool) (mark chart.Mark, sentenc
 		d := l.steps[i].badness()
 		return d.Value-best.Value > tolerance && !overlap(d, best)
 	}
-	var step sweepStep
-	var name, format string
+	result := func(step sweepStep) string { return step.text() + " with " + step.Name }
 	switch {
 	case isLevel && last == end && isWorse(0):
-		step = l.steps[first]
-		name = "little gain above "
-		format = "It reaches %s with %s, and more hardly helps."
+		return l.steps[first].mark("little gain above"), "It reaches " + result(l.steps[first]) + ", and more hardly helps."
 	case isLevel && first == 0 && isWorse(end):
-		step = l.steps[last]
-		name = "little gain below "
-		format = "It reaches %s with %s, and less hardly helps."
+		return l.steps[last].mark("little gain below"), "It reaches " + result(l.steps[last]) + ", and less hardly helps."
 	case isWorse(0) && isWorse(end):
-		step = bestStep
-		name = "best at "
-		format = "Its best result is %s, with %s."
-	default:
-		return chart.Mark{}, ""
+		return bestStep.mark("best near"), "Its best result is " + result(bestStep) + "."
 	}
-	if namesLine {
-		name = l.label + ": " + name
-	}
-	return chart.Mark{Name: name + step.written, At: step.point.X}, fmt.Sprintf(format, step.text(), step.Name)
+	return chart.Mark{}, ""
 }

@@ -5,6 +5,7 @@ import (
 
 	"nines/cmd/internal/words/lists"
 	"nines/cmd/internal/words/quantity"
+	"nines/cmd/internal/words/safe"
 	"nines/cmd/internal/words/summary"
 	"nines/model"
 )
@@ -53,16 +54,16 @@ func (s *Sweep) unaffectedNote(services []string) string {
 	if len(services) == 0 {
 		return ""
 	}
-	all := s.pooled()
+	names := s.pooled().names()
 	var missing, others []string
 	for _, name := range services {
 		if s.Points[0].verdictOn(name).Status == model.Fail {
-			missing = append(missing, all.serviceLabel(name)+" (misses its SLO)")
+			missing = append(missing, names.Phrase(name)+" (misses its SLO)")
 		} else {
-			others = append(others, all.serviceLabel(name))
+			others = append(others, names.Phrase(name))
 		}
 	}
-	return "Not affected: " + lists.And(lists.Few(append(missing, others...), maxNames)) + "."
+	return "Not affected: " + safe.Text(lists.And(lists.Few(append(missing, others...), maxNames))) + "."
 }
 
 // withOnly returns a copy of s that has only the named services.

@@ -16,6 +16,15 @@ func Titled(name, title string) string {
 	return cmp.Or(title, name)
 }
 
+// Phrase is like Label, for a sentence. It quotes a title of several words, which could be read as part of the sentence.
+func (n *Names) Phrase(name string) string {
+	l := n.labelOf(name, "")
+	if l.subject != name && strings.Contains(l.subject, " ") {
+		l.subject = "“" + l.subject + "”"
+	}
+	return l.String()
+}
+
 // namesFailover reports whether the title of a standby is like "Region failover". A sentence about its failover then
 // uses its name instead.
 func namesFailover(title string) bool { return strings.Contains(strings.ToLower(title), "failover") }
