@@ -77,6 +77,9 @@ func (g *Curves) tags(t *Theme, withLines bool) []tag {
 	if withLines {
 		for i, l := range g.Lines {
 			ink, _ := g.style(t, i)
+			if g.Ordered && len(g.Lines) > 2 { // One end of the gradient is too faint for text.
+				ink = t.Ink
+			}
 			at := g.Y.coordinate(l.Points[len(l.Points)-1].Y)
 			tags = append(tags, tag{name: l.Name, at: at, font: Font{Size: labelSize, Bold: true, Color: ink}})
 		}

@@ -227,7 +227,7 @@ func (a *Axis) ticks(s span, wanted int) (list []tick, unit string) {
 		list = a.linearTicks(values, wanted, formatComplement)
 	case a.Whole:
 		// Ask for so few ticks that they are at least 1 apart.
-		wholeSteps := max(1, int(s.high-s.low))
+		wholeSteps := max(1, int(math.Ceil(s.high-s.low)))
 		list = stepTicks(s, min(wanted, wholeSteps), tickUnit{size: 1})
 	default:
 		list = stepTicks(s, wanted, tickUnit{size: 1})
