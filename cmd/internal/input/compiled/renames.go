@@ -14,29 +14,25 @@ import (
 // word matches a name or a keyword.
 var word = regexp.MustCompile(`[\pL\pN_]+(?:-[\pL\pN_]+)*`)
 
+// blankedTitle matches a name that shapes has blanked out, and the title after it.
+var blankedTitle = regexp.MustCompile(`( _(?:\[[^\]]*\])?) "(?:[^"\\]|\\.)*"`)
+
 // WithNamesOf returns m with the names that a later version has given to its declarations. A declaration counts as
-// renamed if its name is gone, and a declaration with a new name is the same apart from such names. Only the main file
-// is compared. The result behaves just like m.
+// renamed if its name is gone, and a declaration with a new name is the same apart from such names and their titles.
+// Only the main file is compared. The result behaves just like m.
 func (m *Model) WithNamesOf(ctx context.Context, later *Model) *Model {
 	if m.Source == nil || later.Source == nil {
 		return m
 	}
 	was, is := m.declaredNames(), later.declaredNames()
-	removed, added := without(was, is), without(is, was)
-	// Both versions lose the same words, because a name can also be a keyword, a label or a word of a title.
-	changed := countTexts(slices.Concat(removed, added))
-	byShape := map[string][]*dsl.Name{}
-	for i, shape := range shapes(added, changed) {
-		byShape[shape] = append(byShape[shape], added[i])
-	}
+	removed := without(was, is)
 	var edits []model.Edit
-	for i, shape := range shapes(removed, changed) {
+	for i, successor := range successors(removed, without(is, was)) {
 		// A param keeps its name, by which the command line may set it.
-		if same := byShape[shape]; len(same) > 0 && removed[i].Kind != "param" {
+		if successor != nil && removed[i].Kind != "param" {
 			for _, place := range removed[i].Places {
-				edits = append(edits, model.Edit{At: place, Text: same[0].Text})
+				edits = append(edits, model.Edit{At: place, Text: successor.Text})
 			}
-			byShape[shape] = same[1:]
 		}
 	}
 	if edits == nil {
@@ -48,6 +44,31 @@ func (m *Model) WithNamesOf(ctx context.Context, later *Model) *Model {
 		return m
 	}
 	return renamed
+}
+
+// successors returns for each removed name the added name with the same declaration, or nil. Among equal declarations,
+// it prefers one with the same title.
+func successors(removed, added []*dsl.Name) []*dsl.Name {
+	// Both versions lose the same words, because a name can also be a keyword, a label or a word of a title.
+	changed := countTexts(slices.Concat(removed, added))
+	found := make([]*dsl.Name, len(removed))
+	isTaken := map[*dsl.Name]bool{}
+	for _, withTitles := range []bool{true, false} {
+		byShape := map[string][]*dsl.Name{}
+		for i, shape := range shapes(added, changed, withTitles) {
+			if !isTaken[added[i]] {
+				byShape[shape] = append(byShape[shape], added[i])
+			}
+		}
+		for i, shape := range shapes(removed, changed, withTitles) {
+			if same := byShape[shape]; len(same) > 0 && found[i] == nil {
+				found[i] = same[0]
+				isTaken[same[0]] = true
+				byShape[shape] = same[1:]
+			}
+		}
+	}
+	return found
 }
 
 // declaredNames returns the names that the main file declares, including those inside failure domains.
@@ -83,7 +104,7 @@ func countTexts(names []*dsl.Name) map[string]int {
 }
 
 // shapes returns the declaration of each name, without its layout and with the changed words blanked out.
-func shapes(names []*dsl.Name, changed map[string]int) (list []string) {
+func shapes(names []*dsl.Name, changed map[string]int, withTitles bool) (list []string) {
 	for _, n := range names {
 		blanked := word.ReplaceAllStringFunc(n.String(), func(w string) string {
 			if changed[w] > 0 {
@@ -91,7 +112,11 @@ func shapes(names []*dsl.Name, changed map[string]int) (list []string) {
 			}
 			return w
 		})
-		list = append(list, strings.Join(strings.Fields(blanked), " "))
+		shape := strings.Join(strings.Fields(blanked), " ")
+		if !withTitles {
+			shape = blankedTitle.ReplaceAllString(shape, "$1")
+		}
+		list = append(list, shape)
 	}
 	return list
 }
