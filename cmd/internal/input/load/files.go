@@ -16,7 +16,6 @@ import (
 	"os"
 	"path/filepath"
 	"regexp"
-	"slices"
 
 	"nines/cmd/internal/words/failure"
 	"nines/dsl"
@@ -139,13 +138,18 @@ func (f *Files) openUnzipped(file string) (in io.Reader, closeFile func(), err e
 		in = opened
 		closeFile = func() { opened.Close() }
 	}
+	in, err = f.unzipped(file, in)
+	return in, closeFile, err
+}
+
+// unzipped decompresses in, the content of a file, if it is gzipped.
+func (f *Files) unzipped(file string, in io.Reader) (io.Reader, error) {
 	buffered := bufio.NewReader(in)
 	if start, _ := buffered.Peek(len(gzipMagic)); string(start) != gzipMagic {
-		return buffered, closeFile, nil
+		return buffered, nil
 	}
 	f.Gzipped[file] = true
-	in, err = gzip.NewReader(buffered)
-	return in, closeFile, err
+	return gzip.NewReader(buffered)
 }
 
 // conflictMarkers matches the three lines that git leaves in a file after a merge conflict, with any text between them.
@@ -203,10 +207,7 @@ func Unreadable(file string, err error) error {
 func modelsIn(folder string) []string {
 	var files []string
 	for _, extension := range Extensions() {
-		found, _ := fs.Glob(os.DirFS(folder), "*"+extension)
-		for _, name := range slices.DeleteFunc(found, isSidecar) {
-			files = append(files, filepath.Join(folder, name))
-		}
+		files = append(files, glob(filepath.Join(folder, "*"+extension))...)
 	}
 	return files
 }

@@ -42,15 +42,36 @@ func (f *Files) Find(patterns []string, extensions ...string) (files, unfollowed
 	return lists.UniqueBy(s.files, filepath.Clean), slices.DeleteFunc(s.unfollowed, isSearched), nil
 }
 
-// expand returns the names that match a pattern. It returns the pattern itself if that exists or matches nothing.
+// expand returns the names that match a pattern. It returns the pattern itself if that matches nothing.
 func expand(pattern string) []string {
-	if _, err := os.Lstat(pattern); err != nil {
-		matches, _ := filepath.Glob(pattern)
-		if matches = slices.DeleteFunc(matches, isSidecar); len(matches) > 0 {
-			return matches
-		}
+	if matches := glob(pattern); len(matches) > 0 {
+		return matches
 	}
 	return []string{pattern}
+}
+
+// glob is like filepath.Glob, but skips sidecars, and takes each element of the path literally if it exists.
+func glob(pattern string) (matches []string) {
+	if _, err := os.Lstat(pattern); err == nil {
+		return []string{pattern}
+	}
+	parent, element := filepath.Dir(pattern), filepath.Base(pattern)
+	if pattern == "" || parent == pattern {
+		return nil
+	}
+	if os.IsPathSeparator(pattern[len(pattern)-1]) {
+		element = "." // matches the folder itself
+	}
+	for _, folder := range glob(parent) {
+		names := []string{element}
+		if _, err := os.Lstat(folder + string(filepath.Separator) + element); err != nil {
+			names, _ = fs.Glob(os.DirFS(folder), element)
+		}
+		for _, name := range slices.DeleteFunc(names, isSidecar) {
+			matches = append(matches, filepath.Join(folder, name))
+		}
+	}
+	return matches
 }
 
 // isSidecar reports whether a file only has the extension of another file: it is an editor's lock, or holds metadata

@@ -92,8 +92,8 @@ func (r repository) resolve(revision string) (id string, found bool) {
 
 const revisionHint = "Give --against a branch, tag or commit of this git repository, such as main or HEAD~1."
 
-// explainUnknown says why resolve does not find a revision, and what to do.
-func (r repository) explainUnknown(revision string) (reason, hint string) {
+// explainUnknown says why resolve does not find a revision of a file, and what to do.
+func (r repository) explainUnknown(revision, file string) (reason, hint string) {
 	const unknown = "the repository has no such commit"
 	if base, _, isRange := strings.Cut(revision, ".."); isRange {
 		return "it is a range, not one commit",
@@ -104,6 +104,9 @@ func (r repository) explainUnknown(revision string) (reason, hint string) {
 	}
 	if shallow, _ := r.git("rev-parse", "--is-shallow-repository"); shallow == "true\n" {
 		return "this shallow clone has no such commit", "Fetch it with `" + r.fetchCommand(revision) + "`."
+	}
+	if own, err := findRepository(filepath.Dir(file), withoutGitLocation()); err == nil && own.root != r.root {
+		return unknown, "For a revision of the submodule, run the command in " + fromWorkingDir(own.root) + "."
 	}
 	return unknown, revisionHint
 }

@@ -1,6 +1,7 @@
 package load
 
 import (
+	"bytes"
 	"errors"
 	"fmt"
 	"os"
@@ -70,6 +71,14 @@ func (f *Files) ReadRevision(revisionName, file string) (name string, err error)
 		return "", r.unreadable(file, err)
 	}
 	name = r.name + ":" + file
+	in, err := f.unzipped(name, bytes.NewReader(data))
+	if err != nil {
+		return "", Unreadable(name, err)
+	}
+	data, err = readLimited(name, in)
+	if err != nil {
+		return "", err
+	}
 	if _, err := f.Add(name, data); err != nil {
 		return "", err
 	}
@@ -91,7 +100,7 @@ func openRevision(name, file string) (*revision, error) {
 	}
 	commit, found := repo.resolve(name)
 	if !found {
-		reason, hint := repo.explainUnknown(name)
+		reason, hint := repo.explainUnknown(name, file)
 		return nil, failure.Invalid(hint, cannotReadRevision, file, name, reason)
 	}
 	return &revision{
