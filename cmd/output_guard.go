@@ -33,9 +33,10 @@ type destination struct {
 type replaceable int
 
 const (
-	anyFile    replaceable = iota
-	noFile                 // for a new model that is meant to be edited
-	earlierFit             // no model, unless fit wrote it
+	noModel    replaceable = iota // for a result that is not a model itself
+	anyFile                       // for a model that nines derives from other files
+	noFile                        // for a new model that is meant to be edited
+	earlierFit                    // no model, unless fit wrote it
 )
 
 // The flags whose value is a file to write, and a file to read.
@@ -73,6 +74,8 @@ func destinationsOf(c *cobra.Command, args []string) ([]destination, error) {
 				d.replaces = earlierFit
 			case c.Name() == "import" && d.updates == "" && importFormats()[args[0]].Decode == nil:
 				d.replaces = noFile // A converted fault tree has no --update, so it is imported again instead.
+			case c.Name() == "import", c.Name() == "known", name == "write":
+				d.replaces = anyFile
 			}
 			list = append(list, d)
 		}
@@ -175,10 +178,18 @@ func (d destination) guardOutput(read *load.Files) error {
 	case isStream(d.file):
 	case d.replaces == noFile:
 		return usageError(hint, "%s already exists.", d.file)
+	case d.replaces == noModel && holdsModel(d.file): // as after `check -o *.nines`
+		return usageError(chooseAnother, "`%s` would overwrite a model.", given)
 	case d.replaces == earlierFit && d.isHandwritten(read):
 		return usageError(hint, "`%s` would overwrite a model with statements that `nines fit` did not write.", given)
 	}
 	return nil
+}
+
+// holdsModel reports whether a file has the extension of a model, and is not empty. It may have errors.
+func holdsModel(file string) bool {
+	target, _ := followLinks(file)
+	return load.ExtensionOf(target) == load.Extension && hasContent(target)
 }
 
 // isHandwritten reports whether the file is a model other than the output of an earlier fit.
@@ -188,7 +199,7 @@ func (d destination) isHandwritten(read *load.Files) bool {
 		return false
 	}
 	text, err := load.NewFiles(nil /* stdin */).Read(d.file)
-	isModel := load.ExtensionOf(d.file) == load.Extension || len(dsl.Parse(d.file, text).Declarations()) > 0
+	isModel := holdsModel(d.file) || len(dsl.Parse(d.file, text).Declarations()) > 0
 	return err != nil || isModel && !draft.IsFitOutput(text, base)
 }
 
@@ -235,7 +246,7 @@ func (p *program) edit(file string, text []byte) error {
 }
 
 // writeTo writes a text, unless one of the command's destinations is refused. Once the command must stop, the text may
-// be incomplete. An edit is then dropped, and a result goes beside the file that it would replace.
+// be incomplete. An edit is then dropped, and a result goes beside the file that it would change.
 func (p *program) writeTo(d destination, text []byte) error {
 	defer p.beginWrite()()
 	if err := p.guardDestinations(); err != nil {
@@ -248,6 +259,9 @@ func (p *program) writeTo(d destination, text []byte) error {
 	case p.stop.wroteLate && d.isEdit(p.files):
 		return p.ctx.Err()
 	case p.stop.wroteLate && hasContent(d.file) && !isStream(d.file) && d.replaces != noFile:
+		if current, _ := os.ReadFile(d.file); bytes.Equal(current, text) {
+			break
+		}
 		p.stop.keptFile = true
 		hint := noHint
 		if beside, err := createNumbered(d.file, "partial", text); err == nil {

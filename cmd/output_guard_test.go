@@ -56,17 +56,17 @@ var writers = []writer{
 	{line: "eval shop.nines --output OUT", reads: bothModels},
 	{line: "explain shop.nines --output OUT", reads: bothModels},
 	{line: "improve shop.nines --to 99.9% --output OUT", reads: bothModels},
-	{line: "improve shop.nines --to 99.9% --write OUT", reads: bothModels},
+	{line: "improve shop.nines --to 99.9% --write OUT", reads: bothModels, replaces: anyFile},
 	{line: "improve shop.nines --to 99.9% --plot OUT", reads: bothModels},
 	{line: "check shop.nines --output OUT", reads: bothModels},
 	{line: "check shop.nines --output junit:OUT", reads: bothModels},
 	{line: "check typo.nines --fix", edits: "typo.nines"},
 	{line: "import compose . --output OUT", reads: "compose.yaml", replaces: noFile},
 	{line: "import terraform . --output OUT", reads: "main.tf", replaces: noFile},
-	{line: "import terraform . --update cloud.nines --output OUT", reads: "main.tf"},
-	{line: "import galileo tree.dft --output OUT", reads: "tree.dft"},
+	{line: "import terraform . --update cloud.nines --output OUT", reads: "main.tf", replaces: anyFile},
+	{line: "import galileo tree.dft --output OUT", reads: "tree.dft", replaces: anyFile},
 	{line: "import compose . --update shop.nines", edits: "shop.nines"},
-	{line: "known --output OUT", reads: "figures.csv"},
+	{line: "known --output OUT", reads: "figures.csv", replaces: anyFile},
 	{line: "fit log.csv --output OUT", reads: "log.csv", replaces: earlierFit},
 	{line: "fit log.csv --update shop.nines --output OUT", reads: "log.csv used.nines", replaces: earlierFit},
 	{line: "fit log.csv --update shop.nines --output ./shop.nines", edits: "shop.nines"},
@@ -180,9 +180,23 @@ var guards = map[string]func(t *testing.T, w writer){
 			must(t, os.Remove(outFile))
 		}
 	},
+	"another model stays": func(t *testing.T, w writer) {
+		if w.edits != "" {
+			return
+		}
+		const namesake = "component vm { fails every 1y repair 1h }\nservice shop { needs vm }\n"
+		writeTestFile(t, "mine.nines", namesake)
+		must(t, os.Symlink("mine.nines", outFile))
+		if w.replaces == anyFile {
+			w.expect(t, exitOK, "", nil)
+			return
+		}
+		w.expect(t, exitInvalid, "overwrite a model|already exists", nil)
+		wantContent(t, "mine.nines", namesake)
+	},
 	"a model that is saved meanwhile stays": func(t *testing.T, w writer) {
 		file := w.edits
-		if w.replaces != anyFile {
+		if w.replaces == noFile || w.replaces == earlierFit {
 			file = outFile
 		}
 		if file == "" {
@@ -278,6 +292,19 @@ func TestWriteGuards(t *testing.T) {
 				guard(t, w)
 			})
 		}
+	}
+}
+
+// TestSameResultAfterTimeout checks that a command ends in the same way if it finds its own result.
+func TestSameResultAfterTimeout(t *testing.T) {
+	t.Chdir(t.TempDir())
+	timedOut, cancel := context.WithTimeout(t.Context(), 0)
+	defer cancel()
+	for range 2 {
+		p := newProgram(nil, io.Discard, io.Discard)
+		p.ctx = timedOut
+		p.stop.hasEstimate = true
+		must(t, p.ending(p.write(outFile, []byte(earlierText))))
 	}
 }
 

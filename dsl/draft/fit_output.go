@@ -27,11 +27,12 @@ func IsFitOutput(text, base []byte) bool {
 	declarations := dsl.Parse("", text).Declarations()
 	generated := regexp.MustCompile(fitStatement)
 	isAdded := func(d dsl.Declaration) bool { return !generated.MatchString(strings.Join(strings.Fields(d.Text), " ")) }
-	if bytes.Contains(text, []byte("# "+fitHeading)) && !slices.ContainsFunc(declarations, isAdded) {
+	fitted := slices.DeleteFunc(slices.Clone(declarations), isAdded)
+	if bytes.Contains(text, []byte("# "+fitHeading)) && len(fitted) == len(declarations) {
 		return true
 	}
 
-	// A fit adds and removes params and components, but no other names.
+	// A fit adds and removes params and components, but no other names. If it does, it leaves statements of its own.
 	inBase := map[string]bool{}
 	for _, d := range dsl.Parse("", base).Declarations() {
 		inBase[d.Name] = true
@@ -42,7 +43,7 @@ func IsFitOutput(text, base []byte) bool {
 		case d.Name == "":
 		case inBase[d.Name]:
 			sharesName = true
-		case d.Kind != "param" && d.Kind != "component":
+		case d.Kind != "param" && d.Kind != "component", len(fitted) == 0:
 			return false
 		}
 	}
