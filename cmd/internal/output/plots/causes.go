@@ -165,6 +165,7 @@ func (c causeChart) addRanking(g *chart.Table, rows []summary.CauseRow) {
 // addComparison adds the facets, the rows and the finding for several designs. It highlights the bars that differ.
 func (c causeChart) addComparison(g *chart.Table, rows []summary.CauseRow) {
 	var totals []reading
+	mixesTimes := len(lists.UniqueBy(c.designs, func(d Design) float64 { return d.Explanation.At })) > 1
 	for i, d := range c.designs {
 		facet := chart.Facet{Name: d.Name, Lines: []string{c.total(i) + " in total"}}
 		if c.totals.outcomes != nil {
@@ -174,6 +175,11 @@ func (c causeChart) addComparison(g *chart.Table, rows []summary.CauseRow) {
 				facet.Lines = append(facet.Lines, cmp.Or(o.verdict(), "no SLO"))
 			}
 			facet.Missed = o.status == model.Fail
+		}
+		if mission := d.Explanation.At; mixesTimes && mission > 0 {
+			facet.Lines = append(facet.Lines, "after "+quantity.Period(mission))
+		} else if mixesTimes {
+			facet.Lines = append(facet.Lines, "in the long run")
 		}
 		g.Facets = append(g.Facets, facet)
 		totals = append(totals, reading{Option: inQuotes(d.Name), Value: d.Explanation.Down, Text: c.total(i)})
@@ -201,6 +207,10 @@ func (c causeChart) addComparison(g *chart.Table, rows []summary.CauseRow) {
 		g.Rows = append(g.Rows, row)
 	}
 	g.Finding = rangeFinding("The total", totals)
+	if mixesTimes {
+		g.Finding = "The options cannot be ranked, because their results refer to different times."
+		g.Below = "Probability of being down, by cause."
+	}
 	if c.totals.outcomes != nil {
 		g.Finding = cmp.Or(c.totals.finding(false /* namesService */), largest.Text, c.totals.tieFinding())
 	}
