@@ -88,6 +88,9 @@ func (d *drawing) edgeKeys(t *chart.Theme) []chart.Key {
 		relation := graph.Relation(i)
 		// In a block diagram, only the fallback needs explaining.
 		needsKey := style.legend != "" && (!isBlockDiagram || relation == graph.Fallback)
+		if relation == graph.Needs && slices.ContainsFunc(d.Edges, func(e graph.Edge) bool { return e.Weighted }) {
+			style.legend += " (for % of requests)"
+		}
 		if needsKey && slices.ContainsFunc(d.Edges, func(e graph.Edge) bool { return e.Relation == relation }) {
 			keys = append(keys, chart.Key{Name: style.legend, Color: t.Muted, Dashes: style.dashes})
 		}
@@ -161,23 +164,31 @@ func (d *drawing) isPhoneCanvas(c draw.Canvas) bool {
 	return c.Size().Y >= height
 }
 
-// drawGraph draws the edges, their labels and the nodes. The top left corner of the layout is at the origin of c.
+// drawGraph draws the frames, edges, labels and boxes. The top left corner of the layout is at the origin of c.
 func (d *drawing) drawGraph(c draw.Canvas, t *chart.Theme) {
+	d.drawFrames(c, t, len(d.Nodes))
 	for i := range d.Edges {
 		d.drawEdge(c, t, i)
 	}
-	var taken []vg.Rectangle // the areas that nodes and labels occupy
-	for _, box := range d.layout.Nodes {
-		taken = append(taken, rectangle(box))
-	}
-	for i := range d.Edges {
-		if d.showsLabel(i) {
-			area := d.drawLabel(c, t, i, taken)
-			taken = append(taken, area)
+	for i, area := range d.layout.Labels {
+		if area.Width > 0 {
+			drawLabel(c, t, d.Edges[i].Label, rectangle(area))
 		}
 	}
 	for i := range d.Nodes {
-		d.drawNode(c, t, i)
+		if d.children[i] == nil {
+			d.drawNode(c, t, i)
+		}
+	}
+}
+
+// drawFrames draws the frames inside a node, each before those that it contains.
+func (d *drawing) drawFrames(c draw.Canvas, t *chart.Theme, parent int) {
+	for _, i := range d.children[parent] {
+		if d.children[i] != nil {
+			d.drawNode(c, t, i)
+			d.drawFrames(c, t, i)
+		}
 	}
 }
 
@@ -203,6 +214,9 @@ func (d *drawing) nodeColors(t *chart.Theme, i int) (fill, border, text color.Co
 	if n.State == graph.Down {
 		if d.Nested { // a border in the background color sets a box apart from its container, which may be down too
 			return t.Alarm, t.Paper, t.Paper
+		}
+		if d.children[i] != nil { // a fill would hide the edges in the frame
+			return t.Paper, t.Alarm, t.Alarm
 		}
 		return t.Alarm, t.Alarm, t.Paper
 	}
@@ -248,7 +262,7 @@ func (d *drawing) drawNode(c draw.Canvas, t *chart.Theme, i int) {
 		c.SetLineStyle(draw.LineStyle{Color: border, Width: 0.8})
 		c.Stroke(chart.Outline(vg.Rectangle{Min: r.Min.Add(inset), Max: r.Max.Sub(inset)}, 1))
 	}
-	writeNodeText(c, n, r, text)
+	writeNodeText(c, n, rectangle(d.layout.TextBox(i)), text)
 }
 
 // isDot reports whether n is an unnamed junction, which is only a dot where branches split or join.
@@ -344,56 +358,10 @@ func (d *drawing) arrowhead(i int) []vg.Point {
 	return []vg.Point{tip, {X: tip.X - halfWidth, Y: baseY}, {X: tip.X + halfWidth, Y: baseY}}
 }
 
-// showsLabel reports whether edge i is drawn with a label. Start dependencies get none. They often form cycles, whose
-// labels would overlap, and the legend explains them.
-func (d *drawing) showsLabel(i int) bool {
-	const minPoints = 4 // an edge that is drawn has two points at each of its nodes
-	e := d.Edges[i]
-	return e.Label != "" && e.Relation != graph.Starts && len(d.layout.Edges[i]) >= minPoints
-}
-
-// drawLabel writes the label of edge i on the edge, avoiding the areas in taken. It returns the label's area.
-func (d *drawing) drawLabel(c draw.Canvas, t *chart.Theme, i int, taken []vg.Rectangle) vg.Rectangle {
-	const padding, radius = 3, 2 // of the background behind the text
-	text := d.Edges[i].Label
-	font := detailFont(t.Ink)
-	area := d.findLabelArea(d.layout.Edges[i], font.Width(text)+2*padding, taken)
+// drawLabel writes the label of an edge into its area.
+func drawLabel(c draw.Canvas, t *chart.Theme, text string, area vg.Rectangle) {
+	const radius = 2
 	chart.Box(c, area, radius, t.Paper)
 	at := vg.Point{X: (area.Min.X + area.Max.X) / 2, Y: area.Min.Y + graph.LineSize*0.35}
-	font.Write(c, at, chart.Centered, text)
-	return area
-}
-
-// findLabelArea finds a free place for a label on a path, as near to its end as possible. If there is none, it returns
-// the middle of the last curve.
-func (d *drawing) findLabelArea(path []graph.Point, width vg.Length, taken []vg.Rectangle) vg.Rectangle {
-	// Segment k runs from path[k] to path[k+1]. The first and the last one only lead into the nodes, so skip them.
-	lastCurve := len(path) - 3
-	for k := lastCurve; k >= 1; k-- {
-		for _, share := range []float64{0.5, 0.7, 0.3, 0.78, 0.22} { // from the middle outward
-			area := d.labelAreaBetween(path[k], path[k+1], share, width)
-			if !slices.ContainsFunc(taken, func(other vg.Rectangle) bool { return overlap(area, other) }) {
-				return area
-			}
-		}
-	}
-	return d.labelAreaBetween(path[lastCurve], path[lastCurve+1], 0.5, width)
-}
-
-// labelAreaBetween returns the area of a label that is centered on the S-curve from a to b, at a share of the way.
-func (d *drawing) labelAreaBetween(a, b graph.Point, share float64, width vg.Length) vg.Rectangle {
-	// In the direction of the layout, the curve advances evenly. Sideways, it roughly follows the smoothstep function.
-	smoothstep := share * share * (3 - 2*share)
-	shareX, shareY := smoothstep, share
-	if d.layout.Across {
-		shareX, shareY = share, smoothstep
-	}
-	center := onCanvas(graph.Point{X: a.X + shareX*(b.X-a.X), Y: a.Y + shareY*(b.Y-a.Y)})
-	half := vg.Point{X: width / 2, Y: graph.LineSize * 0.7}
-	return vg.Rectangle{Min: center.Sub(half), Max: center.Add(half)}
-}
-
-// overlap reports whether two rectangles share more than a border.
-func overlap(a, b vg.Rectangle) bool {
-	return a.Min.X < b.Max.X && b.Min.X < a.Max.X && a.Min.Y < b.Max.Y && b.Min.Y < a.Max.Y
+	detailFont(t.Ink).Write(c, at, chart.Centered, text)
 }

@@ -14,6 +14,7 @@ import (
 const (
 	maxScale      = 2.2
 	readableScale = 0.85 // on a slide of 1280 x 720, the names of the nodes are then 15 pixels high
+	leastScale    = 0.75 // smaller text is accepted to keep the numbers, or to keep blocks on one line
 	// maxReadableZoom is the zoom of a slide of 1920 x 1080. Larger pictures get more detail, not larger text.
 	maxReadableZoom = 2.1
 )
@@ -29,7 +30,8 @@ func (d *drawing) Fits(width, height vg.Length) bool {
 }
 
 // Arrange returns the most detailed version of the graph that is readable at a requested size. It first drops the
-// details of the nodes. If that is not enough, it drops the nodes that matter least, and says so in the subtitle. A
+// details of the nodes, and closes the frames that repeat another.
+// If that is not enough, it drops the nodes that matter least, and says so in the subtitle. A
 // block diagram keeps all of its nodes, because it would be wrong without them. zoom is the factor by which the caller
 // will magnify the picture.
 func (d *drawing) Arrange(width, height, zoom vg.Length) chart.Picture {
@@ -37,25 +39,36 @@ func (d *drawing) Arrange(width, height, zoom vg.Length) chart.Picture {
 	// maxReadableZoom, the scale may shrink as the zoom grows, so that the smallest text keeps its size.
 	readable := readableScale * float64(min(1, maxReadableZoom/zoom))
 	s := layoutSearch{full: d, width: width, height: height, best: d}
-	if s.try(d.Graph, readable) {
-		return s.best
-	}
+	least := readable * leastScale / readableScale
 	const oneLine, noLines = 1, 0 // how many lines of details each node keeps
-	if s.try(d.Brief(oneLine), readable) {
-		return s.best
+	if d.Sideways {               // a block diagram, which is best on one line
+		for _, g := range []*graph.Graph{d.Graph, d.Narrowed(measure)} {
+			if s.try(g, least) && !s.best.layout.Wrapped {
+				return s.best
+			}
+		}
+	}
+	closed := d.WithCopiesClosed()
+	versions := []*graph.Graph{d.Graph}
+	if len(closed.Nodes) < len(d.Nodes) {
+		versions = append(versions, closed)
+	}
+	for _, g := range versions {
+		if s.tryNarrowed(g, readable) || s.tryNarrowed(g.Brief(oneLine), least) {
+			return s.best
+		}
 	}
 	// Without details, the names may shrink to the size that the details would have had.
 	const nameShrink = graph.LineSize / graph.NameSize
-	if s.try(d.Brief(noLines), readable*nameShrink) {
-		return s.best
-	}
-	if d.Sideways { // a block diagram
+	if s.tryNarrowed(closed.Brief(noLines), readable*nameShrink) || d.Sideways {
 		return s.best
 	}
 	const maxKept, minKept = 200, 4
 	// Keep only the n most important nodes. Each round drops an eighth of them.
-	for n := min(len(d.Nodes)-1, maxKept); n >= minKept; n = n * 7 / 8 {
-		if s.try(d.Worst(n).Brief(oneLine), readable) {
+	for n := min(len(closed.Nodes)-1, maxKept); n >= minKept; n = n * 7 / 8 {
+		g := closed.Worst(n)
+		s.omitted = len(closed.Nodes) - len(g.Nodes)
+		if s.tryNarrowed(g.Brief(oneLine), least) {
 			break
 		}
 	}
@@ -67,30 +80,34 @@ type layoutSearch struct {
 	full          *drawing // with all nodes and details
 	width, height vg.Length
 	best          *drawing // the last version that could be laid out, or else full
+	scale         float64  // at which best fits
+	omitted       int      // how many nodes the current version leaves out
 }
 
 // try lays out g and, if that succeeds, stores the drawing in s.best. It reports whether the search is done. That is so
 // if the drawing fits at a scale of at least minScale, or if there is no room or no node to draw.
 func (s *layoutSearch) try(g *graph.Graph, minScale float64) (done bool) {
 	next := &drawing{Caption: s.full.Caption, Graph: g, children: g.Inside(), fillsPicture: true}
-	if len(g.Nodes) < len(s.full.Nodes) {
-		next.Caption = s.full.WithNote(s.full.omissionNote(len(g.Nodes)))
+	if s.omitted > 0 {
+		const note = "Only %d of %d nodes fit at this size, so the least important ones are left out."
+		next.Caption = s.full.WithNote(fmt.Sprintf(note, len(g.Nodes), len(g.Nodes)+s.omitted))
 	}
 	w, h := next.graphArea(s.width, s.height)
 	if w <= 0 || h <= 0 || len(g.Nodes) == 0 {
 		return true // Draw reports that there is nothing to show
 	}
-	layout, err := g.PlaceIn(measure, w, h)
+	layout, err := g.PlaceIn(measure, w, h, minScale)
 	if err != nil {
 		return false
 	}
 	next.layout = layout
 	s.best = next
-	return layout.Scale(w, h) >= minScale
+	s.scale = layout.Scale(w, h)
+	return s.scale >= minScale
 }
 
-// omissionNote returns the sentence that says how many of the nodes are drawn.
-func (d *drawing) omissionNote(shown int) string {
-	const note = "Only %d of %d nodes fit at this size, so the least important ones are left out."
-	return fmt.Sprintf(note, shown, len(d.Nodes))
+// tryNarrowed is like try, but also tries narrower boxes if g nearly fits.
+func (s *layoutSearch) tryNarrowed(g *graph.Graph, minScale float64) (done bool) {
+	const nearly = 0.7
+	return s.try(g, minScale) || s.scale >= nearly*minScale && s.try(g.Narrowed(measure), minScale)
 }

@@ -16,6 +16,8 @@ func (b *builder) addFailedDomain(part int) {
 	if h := holdersIn(b.graph); h[name] == nil && len(h.of(b.contents[name])) > 0 {
 		i, _ := b.findOrAddNode(name, Domain)
 		b.describeParts(&b.graph.Nodes[i], []int{part})
+		frame := b.addFrame(b.declaredIn(name), h)
+		b.graph.Nodes[i].Parent = frame
 	}
 }
 
@@ -39,10 +41,11 @@ func (b *builder) attachCauses() {
 	g := b.graph
 	holders := holdersIn(g)
 	candidates := b.boxesBehindResult()
+	children := g.Inside()
 	for i := range g.Nodes {
 		cause := &g.Nodes[i]
 		isAdded := cause.Marked && cause.holds == nil && cause.Kind != Group
-		if !isAdded && (cause.Kind != Domain || !cause.Marked && cause.State == Up) {
+		if children[i] != nil || !isAdded && (cause.Kind != Domain || !cause.Marked && cause.State == Up) {
 			continue
 		}
 		events := slices.Clone(cause.events)
@@ -55,7 +58,8 @@ func (b *builder) attachCauses() {
 		var affected []int
 		for _, box := range candidates {
 			isLinked := func(e Edge) bool { return e.From == box && e.To == i }
-			if _, found := slices.BinarySearch(holding, box); found && box != i && !slices.ContainsFunc(g.Edges, isLinked) {
+			_, found := slices.BinarySearch(holding, box)
+			if found && box != i && children[box] == nil && !slices.ContainsFunc(g.Edges, isLinked) {
 				affected = append(affected, box)
 			}
 		}
@@ -63,7 +67,7 @@ func (b *builder) attachCauses() {
 		case affected == nil && isAdded: // it acts on nothing that is drawn, such as the links of a network
 			affected = candidates[:1]
 		case len(affected) > maxCauseEdges:
-			cause.Lines = append(cause.Lines, fmt.Sprintf("also affects %d other boxes", len(affected)-1))
+			cause.addFinding(fmt.Sprintf("also affects %d other boxes", len(affected)-1))
 			affected = affected[:1]
 		}
 		for _, box := range affected {

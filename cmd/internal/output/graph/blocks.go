@@ -24,7 +24,7 @@ func Blocks(s *Subject, target model.Target) (*Graph, error) {
 		if name == "" {
 			break
 		}
-		next := b.drawBlocks(target, append(slices.Clip(d.opened), name))
+		next := b.drawBlocks(target, append(slices.Clip(d.opened), model.Unindexed(name))) // all copies or none
 		if next.countBlocks() > maxBlocks {
 			break
 		}
@@ -42,6 +42,7 @@ func (b *builder) drawBlocks(target model.Target, opened []string) *blockDiagram
 		blocksByID:   map[string][]int{},
 		blocksOfNode: map[int][]int{},
 		hits:         map[int]string{},
+		inSeries:     map[int]bool{},
 		behind:       map[int]float64{},
 	}
 	g := &d.out
@@ -54,7 +55,7 @@ func (b *builder) drawBlocks(target model.Target, opened []string) *blockDiagram
 	d.junction(noLabel, ends)
 
 	d.markPromoted(g)
-	d.useTitles(g)
+	d.nameBoxes(g)
 	d.markRepeatedBlocks()
 	d.markLargestCauses(g, nil, nil) // a further block would change what the diagram says
 	d.noteDeploys(g)
@@ -244,8 +245,11 @@ type blockDiagram struct {
 	behind       map[int]float64 // by such a key: the share of the downtime that it and its dependencies cause
 	hits         map[int]string  // by block: the share of requests that need it, in words; "" for all
 
-	opened []string // the declarations that are replaced by their contents
+	opened []string // the declarations that are replaced by their contents, without indexes
 	path   []int    // the named model nodes that are being expanded, the outermost first
+
+	inSeries map[int]bool // the model nodes so far that every request needs
+	optional int          // how many of the nodes that are being expanded can work without their children
 }
 
 // add appends node n to the diagram, and connects the loose ends to it. It returns one new loose end that starts at n.
@@ -285,11 +289,16 @@ func (d *blockDiagram) block(n Node, ends []Edge) []Edge {
 // and returns one new loose end that starts there.
 func (d *blockDiagram) singleBlock(node int, ends []Edge) []Edge {
 	d.blocksOfNode[node] = append(d.blocksOfNode[node], len(d.out.Nodes))
+	return d.block(d.boxOf(node), ends)
+}
+
+// boxOf returns the block for a model node.
+func (d *blockDiagram) boxOf(node int) Node {
 	n := &d.nodes[node]
 	if n.Kind != model.Leaf {
 		// Build the node as the dependency view would, and copy it into the diagram.
 		i := d.addModelNode(node)
-		return d.block(d.graph.Nodes[i], ends)
+		return d.graph.Nodes[i]
 	}
 	// A leaf refers to one part, such as a component or a failure domain.
 	p := &d.System.Parts[n.Part]
@@ -304,7 +313,44 @@ func (d *blockDiagram) singleBlock(node int, ends []Edge) []Edge {
 	if pool, isLimited := d.limitedBy[n.Part]; isLimited {
 		d.describeState(&box, pool)
 	}
-	return d.block(box, ends)
+	return box
+}
+
+// equalBranches groups the positions of the children of a model node. Of many children, equal copies share a group.
+func (d *blockDiagram) equalBranches(node int) [][]int {
+	children := d.nodes[node].Children
+	areEqual := func(i, j int) bool {
+		if !d.isClosed(children[i]) || !d.isClosed(children[j]) {
+			return false
+		}
+		a, b := d.boxOf(children[i]), d.boxOf(children[j])
+		return a.ID != b.ID && a.looksLike(&b) && d.edgeToChild(node, i, Edge{}) == d.edgeToChild(node, j, Edge{})
+	}
+	var groups [][]int
+	byName := map[string][]int{} // indexes into groups
+	for i, child := range children {
+		name := indexShape(d.System.NameOf(child))
+		k := slices.IndexFunc(byName[name], func(group int) bool {
+			return len(children) > maxBranches && areEqual(groups[group][0], i)
+		})
+		if k < 0 {
+			byName[name] = append(byName[name], len(groups))
+			groups = append(groups, []int{i})
+		} else {
+			groups[byName[name][k]] = append(groups[byName[name][k]], i)
+		}
+	}
+	return groups
+}
+
+// addCopy makes the latest block represent a further model node.
+func (d *blockDiagram) addCopy(node int) {
+	last := len(d.out.Nodes) - 1
+	d.blocksOfNode[node] = append(d.blocksOfNode[node], last)
+	other := d.boxOf(node)
+	block := &d.out.Nodes[last]
+	block.names = slices.Concat(block.names, other.names)
+	block.holds = slices.Concat(block.holds, other.holds)
 }
 
 // attach adds a model node to the diagram, connects the loose ends to it, and returns the new loose ends.

@@ -7,6 +7,7 @@ import (
 	"strings"
 
 	"nines/cmd/internal/words/quantity"
+	"nines/cmd/internal/words/summary"
 	"nines/model"
 )
 
@@ -34,9 +35,10 @@ type builder struct {
 	results  map[int][]int        // by model node, indexes into Results
 	arrays   map[arrayKey][]int   // the parts in each array
 	alike    [][]int              // for each part, the members of its array that have the same dependents
-	titles   map[string]string    // by the name of a part or a node
-	causes   []model.Cost         // the causes of downtime of the explained service, each listed once
-	shares   map[event]float64    // each cause's share of the downtime
+	domains  map[string]int       // the failure domains by name
+	labels   *summary.Names
+	causes   []model.Cost      // the causes of downtime of the explained service, each listed once
+	shares   map[event]float64 // each cause's share of the downtime
 
 	actsOn   map[event][]string  // for a cause that is not named after them: the components that it acts on
 	contents map[string][]string // the components of each failure domain, group and service
@@ -65,6 +67,7 @@ func newBuilder(s *Subject) (*builder, error) {
 	b := &builder{
 		Subject:  s,
 		written:  asWritten(s.System),
+		labels:   summary.NamesIn(s.System),
 		changes:  s.System.Changes(),
 		graph:    &Graph{Failed: len(s.Down) > 0},
 		nodeByID: map[string]int{},
@@ -109,7 +112,6 @@ func (b *builder) buildIndexes() {
 	b.indexResults()
 	b.indexArrays()
 	b.findAlike()
-	b.indexTitles()
 	b.indexCauses()
 	b.indexSubjects()
 }
@@ -128,32 +130,17 @@ func (b *builder) indexResults() {
 	}
 }
 
-// indexArrays fills b.arrays.
+// indexArrays fills b.arrays and b.domains.
 func (b *builder) indexArrays() {
+	b.domains = map[string]int{}
 	b.arrays = map[arrayKey][]int{}
 	for i := range b.System.Parts {
 		p := &b.System.Parts[i]
 		key := arrayKey{name: model.Array(p.Name), kind: p.Kind}
 		b.arrays[key] = append(b.arrays[key], i)
-	}
-}
-
-// indexTitles fills b.titles.
-func (b *builder) indexTitles() {
-	b.titles = map[string]string{}
-	add := func(name, title string) {
-		if name != "" && title != "" {
-			b.titles[name] = title
+		if p.Kind == model.Domain {
+			b.domains[p.Name] = i
 		}
-	}
-	for i := range b.System.Parts {
-		add(b.System.Parts[i].Name, b.System.Parts[i].Title)
-	}
-	for i := range b.System.Nodes {
-		add(b.System.Nodes[i].Name, b.System.Nodes[i].Title)
-	}
-	for _, t := range b.System.Targets {
-		add(t.Name, t.Title)
 	}
 }
 
@@ -251,12 +238,14 @@ func (b *builder) addAvailability(box *Node, prefix string, r *model.Result) {
 		if isAboutMission(x) && x.Target.Name == r.Target.Name {
 			unavailabilityAtEnd := x.Down
 			box.Lines = append(box.Lines, prefix+availabilityText(unavailabilityAtEnd))
+			box.values = append(box.values, model.Value{})
 			return
 		}
 	}
 	if availability, known := r.Find(model.Availability); known {
 		box.unavailability = availability.Complement.Value
 		box.Lines = append(box.Lines, prefix+quantity.Shown(availability))
+		box.values = append(box.values, availability)
 	}
 }
 
@@ -272,14 +261,16 @@ func (b *builder) describeParts(box *Node, parts []int) {
 	dependsOnUse := first.Weekly() || first.Start() != model.None
 	if ownUnavailability, known := b.Own(parts[0]); known && !neverFails && !dependsOnUse {
 		box.Lines = append(box.Lines, availabilityText(ownUnavailability))
+		box.values = append(box.values, model.Value{})
 	}
+	b.setNames(box, b.partNames(parts)...)
 	up := b.countUp(parts)
 	box.State = stateOf(up > 0, up == len(parts))
 	box.holds = append(box.holds, b.partNames(parts)...)
 }
 
 // describeMembers returns a text such as "vm × 3" if the parts all have the same declared name (Template). It uses
-// their title if they have one. For other parts, it lists their names.
+// their title if they have one. For other parts, it lists their labels.
 func (b *builder) describeMembers(parts []int) string {
 	templates := map[string]bool{}
 	for _, p := range parts {
@@ -287,9 +278,14 @@ func (b *builder) describeMembers(parts []int) string {
 	}
 	if len(templates) == 1 {
 		first := &b.System.Parts[parts[0]]
-		return membersText(cmp.Or(first.Title, first.Template), len(parts))
+		return membersText(cmp.Or(first.Title, nameWithin(first.Template, b.declaredIn(first.Template))), len(parts))
 	}
-	return strings.Join(b.partNames(parts), ", ")
+	names := b.partNames(parts)
+	scope := b.sharedScope(names)
+	for i, name := range names {
+		names[i] = b.labelWithin(name, scope)
+	}
+	return strings.Join(names, ", ")
 }
 
 // downText returns a suffix such as ", 2 down" that counts the failed leaf nodes, or "" if all are up.

@@ -28,6 +28,10 @@ func (g *Graph) Column(
 	for _, i := range usual.readingOrder() {
 		n := g.Nodes[i]
 		n.Lines = slices.Clone(n.Lines)
+		if n.Parent != noParent {
+			n.Lines = append(n.Lines, "in "+g.Nodes[n.Parent].Name)
+			n.Parent = noParent
+		}
 		for relation, verb := range relationVerbs {
 			if names := dependencies[i][Relation(relation)]; names != nil {
 				n.Lines = append(n.Lines, wrap(verb+strings.Join(names, ", "), width-2*PadX)...)
@@ -76,6 +80,9 @@ func (g *Graph) dependencyNames() []map[Relation][]string {
 			continue
 		}
 		name := g.Nodes[e.To].Name
+		if frame := g.Nodes[e.To].Parent; frame != noParent && !g.isInside(e.From, frame) {
+			name += " in " + g.Nodes[frame].Name
+		}
 		if e.Label != "" {
 			name += " (" + e.Label + ")"
 		}

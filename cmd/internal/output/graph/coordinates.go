@@ -1,5 +1,7 @@
 package graph
 
+import "slices"
+
 // assignCoordinates sets the x coordinate of every [vertex] in s.ranks, the rows of the layout. It repeatedly moves
 // each vertex toward its neighbors, the vertices that it is linked to. The order within a rank does not change.
 func (s *layering) assignCoordinates() {
@@ -31,16 +33,96 @@ func (s *layering) assignCoordinates() {
 			s.align(s.ranks[r], goingUp)
 		}
 	}
+	s.confine()
+}
+
+// pageWidth is the width that a diagram can have in the report without being scaled down.
+const pageWidth = 1000
+
+// confine makes the borders of frames straight. It also squeezes a layout that is wider than its page or slide, as far
+// as its ranks allow.
+func (s *layering) confine() {
+	const rounds = 12
+	all := slices.Concat(s.ranks...)
+	room := float64(pageWidth)
+	extent := s.assignHeights()
+	if s.tight {
+		room = s.aspect * extent.height
+	}
+	if len(s.frames) == 0 && (extent.width <= room || len(all) > 10*maxTraced) {
+		return
+	}
+	lowest := s.pushed(all, 1, func(i int) float64 { return s.vertices[i].width / 2 })
+	for _, i := range all {
+		room = max(room, lowest[i]+s.vertices[i].width/2)
+	}
+	highest := s.pushed(all, -1, func(i int) float64 { return room - s.vertices[i].width/2 })
+	for _, i := range all {
+		s.vertices[i].x += (room - extent.width) / 2
+	}
+	wanted := func(i int) float64 {
+		x := s.vertices[i].x
+		for _, other := range s.alignedWith(i) { // a border wants to be outside the contents of all ranks
+			if s.vertices[i].role == leftBorder {
+				x = min(x, s.vertices[other].x)
+			} else {
+				x = max(x, s.vertices[other].x)
+			}
+		}
+		return min(max(x, lowest[i]), highest[i])
+	}
+	for range rounds {
+		for _, rank := range s.ranks {
+			s.align(rank, sides{above: true, below: true})
+		}
+		for _, rank := range s.ranks {
+			s.tightenFrames(rank)
+		}
+		// Both solutions keep all distances, so their mean does too.
+		right, left := s.pushed(all, 1, wanted), s.pushed(all, -1, wanted)
+		for _, i := range all {
+			s.vertices[i].x = (left[i] + right[i]) / 2
+		}
+	}
+}
+
+// pushed returns the x of each vertex if it starts at its wanted place, and its neighbors push it until all minimum
+// distances are kept and all borders are straight. direction is 1 for pushing to the right, and -1 for the left.
+func (s *layering) pushed(vertices []int, direction int, wanted func(int) float64) map[int]float64 {
+	sign := float64(direction)
+	xs := make(map[int]float64, len(vertices))
+	var place func(i int) float64
+	place = func(i int) float64 {
+		if x, done := xs[i]; done {
+			return x
+		}
+		x := sign * wanted(i)
+		for _, k := range s.alignedWith(i) {
+			v := &s.vertices[k]
+			rank := s.ranks[s.rankOf[k]]
+			if behind := v.position - direction; behind >= 0 && behind < len(rank) {
+				x = max(x, sign*place(rank[behind])+minDistance(&s.vertices[rank[behind]], v))
+			}
+		}
+		xs[i] = sign * x
+		return xs[i]
+	}
+	for _, i := range vertices {
+		place(i)
+	}
+	return xs
 }
 
 // sides selects the neighbors of a vertex by their rank.
 type sides struct{ above, below bool }
 
 // minDistance returns the minimum distance between the centers of two adjacent vertices in a row of the layout: half
-// of each width, plus a gap. The gap is edgeGap if both are only points on links, and otherwise nodeGap.
+// of each width, plus a gap. The gap is nodeGap between two boxes, and otherwise edgeGap.
 func minDistance(a, b *vertex) float64 {
 	gap := nodeGap
-	if !a.isNode && !b.isNode {
+	if a.role == heading || b.role == heading { // its size includes a margin
+		gap = 0
+	} else if !a.isNode || !b.isNode {
 		gap = edgeGap
 	}
 	return (a.width+b.width)/2 + gap

@@ -21,6 +21,10 @@ func (s *layering) reduceCrossings() {
 	sweeps := min(max(minSweeps, workLimit/max(1, links)), maxSweeps)
 
 	s.updatePositions()
+	for _, rank := range s.ranks {
+		s.gatherFrames(rank, noParent)
+	}
+	s.updatePositions()
 	best := cloneRanks(s.ranks)
 	fewest := s.crossings()
 	for sweep := 0; sweep < sweeps && fewest > 0; sweep++ {
@@ -91,6 +95,8 @@ func (s *layering) sortByBarycenter(rank []int, neighborsOf func(*vertex) []int)
 	}
 	slices.SortStableFunc(rank, func(a, b int) int { return cmp.Compare(barycenter[a], barycenter[b]) })
 	s.recordPositions(rank)
+	s.gatherFrames(rank, noParent)
+	s.recordPositions(rank)
 }
 
 // swapAdjacent swaps adjacent vertices in a rank as long as that reduces the number of crossings, for up to 8 rounds.
@@ -102,6 +108,9 @@ func (s *layering) swapAdjacent() {
 		for _, rank := range s.ranks {
 			for k := range len(rank) - 1 {
 				a, b := &s.vertices[rank[k]], &s.vertices[rank[k+1]]
+				if a.role != content || b.role != content {
+					continue
+				}
 				current := s.crossingsBetween(a.above, b.above) + s.crossingsBetween(a.below, b.below)
 				swapped := s.crossingsBetween(b.above, a.above) + s.crossingsBetween(b.below, a.below)
 				if swapped < current {

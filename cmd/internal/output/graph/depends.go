@@ -1,14 +1,12 @@
 package graph
 
 import (
-	"cmp"
 	"fmt"
 	"slices"
 	"strings"
 
 	"nines/cmd/internal/words/lists"
 	"nines/cmd/internal/words/quantity"
-	"nines/cmd/internal/words/summary"
 	"nines/model"
 )
 
@@ -27,13 +25,17 @@ func Depends(s *Subject) (*Graph, error) {
 		b.addModelNode(t.Node)
 	}
 	g := b.graph
+	b.addFrames()
 	for _, part := range s.Down {
 		if s.System.Parts[part].Kind == model.Domain {
 			b.addFailedDomain(part)
 		}
 	}
 	b.assignToHolders(g, slices.DeleteFunc(b.undrawnCauses(g), hasOwnDeclaration), b.boxesBehindResult())
-	b.finish(func(box Node) { g.Nodes = append(g.Nodes, box) })
+	b.finish(func(box Node) {
+		b.placeCause(&box)
+		g.Nodes = append(g.Nodes, box)
+	})
 	b.attachCauses()
 	return g, nil
 }
@@ -63,6 +65,11 @@ func (b *builder) addModelNode(node int) int {
 	}
 	box := &b.graph.Nodes[i]
 	box.Name = name
+	if n.Name == "" {
+		box.scope = b.sharedScope(b.partNames(b.partsOf(n.Children)))
+	} else {
+		b.setNames(box, name)
+	}
 	box.holds = []string{id}
 	b.describeResults(box, nodes)
 	b.describeState(box, nodes...)
@@ -184,7 +191,11 @@ func (b *builder) groupLines(group int) []string {
 	lines := []string{text}
 	var spares []string
 	for _, name := range b.promotedNames(group) {
-		spares = append(spares, summary.Titled(strings.TrimPrefix(name, n.Name+"."), b.titles[name]))
+		scope := b.sharedScope([]string{name, n.Name})
+		if strings.HasPrefix(name, n.Name+".") {
+			scope = n.Name
+		}
+		spares = append(spares, b.labelWithin(name, scope))
 	}
 	if spares != nil {
 		lines = append(lines, "fails over to "+model.JoinNames(spares))
@@ -280,15 +291,8 @@ func (b *builder) addPart(part int) int {
 	if pool, isLimited := b.limitedBy[part]; isLimited && len(alike) == 1 {
 		b.describeState(box, pool)
 	}
-	if n := len(alike); n > 1 {
-		if isWholeArray {
-			box.Name = membersText(cmp.Or(p.Title, array), n) // such as "lb × 3"
-		} else {
-			box.Name = subsetName(array, b.partNames(alike))
-		}
-		if box.State != Up {
-			box.Lines = append(box.Lines, fmt.Sprintf("%d of %d down", n-b.countUp(alike), n))
-		}
+	if n := len(alike); n > 1 && box.State != Up {
+		box.Lines = append(box.Lines, fmt.Sprintf("%d of %d down", n-b.countUp(alike), n))
 	}
 	b.linkStartNeeds(i, alike)
 	return i

@@ -1,7 +1,6 @@
 package graph
 
 import (
-	"cmp"
 	"fmt"
 	"slices"
 	"strings"
@@ -38,9 +37,14 @@ func Domains(s *Subject) (*Graph, error) {
 	b.finish(func(box Node) {
 		affected := holdersIn(g).of(b.affectedBy(box.events))
 		box.Parent = g.commonParent(affected)
-		if len(affected) == 0 {
+		if frame := g.outermostCopy(box.Parent); frame != noParent { // there is one cause for all copies
+			box.Parent = g.Nodes[frame].Parent
+		}
+		switch {
+		case b.placeCause(&box):
+		case len(affected) == 0:
 			box.Parent = b.addOutsideBox()
-		} else if box.Parent == noParent {
+		case box.Parent == noParent:
 			box.Lines = append(box.Lines, "across failure domains")
 		}
 		g.Nodes = append(g.Nodes, box)
@@ -51,7 +55,7 @@ func Domains(s *Subject) (*Graph, error) {
 // withAlikeJoined shortens a crowded diagram of failure domains. Boxes in one domain that differ only in their names
 // become one box, which lists the names. Boxes that cause much downtime stay apart.
 func (g *Graph) withAlikeJoined() *Graph {
-	const crowded, minJoined, namesPerLine = 30, 4, 3
+	const crowded, minJoined, namesPerLine = 36, 4, 3
 	if len(g.Nodes) < crowded {
 		return g
 	}
@@ -82,7 +86,7 @@ func (g *Graph) withAlikeJoined() *Graph {
 		joined.Name = lists.And(lists.Few(names, 1))
 		joined.Share = share
 		joined.Lines = slices.Clone(joined.Lines)
-		if len(joined.Lines) > 0 {
+		if len(joined.Lines) > 0 && len(joined.names) == 1 {
 			joined.Lines[0] += " each"
 		}
 		for line := range slices.Chunk(names, namesPerLine) {
@@ -109,22 +113,14 @@ func (g *Graph) commonParent(boxes []int) int {
 // serviceHomes returns the failure domain of each service that is placed in one, by the name of the service. A service
 // is placed by `in`, which makes the domain a hard dependency, or by its declaration inside the domain.
 func (b *builder) serviceHomes() map[string]int {
-	domains := map[string]int{}
-	for i := range b.System.Parts {
-		if p := &b.System.Parts[i]; p.Kind == model.Domain {
-			domains[p.Name] = i
-		}
-	}
 	homes := map[string]int{}
 	for _, t := range b.System.Targets {
 		if t.Kind != "service" {
 			continue
 		}
 		var around []int
-		for i, r := range t.Name {
-			if domain, found := domains[t.Name[:i]]; found && r == '.' {
-				around = append(around, domain)
-			}
+		if domain, found := b.domains[b.declaredIn(t.Name)]; found {
+			around = append(around, domain)
 		}
 		around = append(around, b.ownParts(t.Name, model.Domain)...)
 		for _, domain := range around {
@@ -162,13 +158,12 @@ func (b *builder) addDeclarationsToDomains(homes map[string]int) {
 	canFail := map[string]bool{} // by service: it has failures of its own, which may hit only some requests
 	for name := range b.declared {
 		if b.ownParts(name, model.ServiceItself) != nil {
-			service, _, _ := strings.Cut(name, clauseSeparator)
-			canFail[service] = true
+			canFail[model.ParseName(name).Owner()] = true
 		}
 	}
 	for node := range b.nodes {
 		name := b.nodes[node].Name
-		if nodes := b.declared[name]; nodes == nil || nodes[0] != node || strings.Contains(name, clauseSeparator) {
+		if nodes := b.declared[name]; nodes == nil || nodes[0] != node || isClause(name) {
 			continue
 		}
 		replicas := holders.of(b.contents[name])
@@ -189,6 +184,7 @@ func (b *builder) addDeclarationsToDomains(homes map[string]int) {
 			continue
 		}
 		box := Node{ID: name, Name: name, Kind: Service, Parent: parent, holds: []string{name}}
+		b.setNames(&box, name)
 		b.describeState(&box, b.declared[name]...)
 		g.Nodes = append(g.Nodes, box)
 	}
@@ -204,7 +200,7 @@ func (b *builder) addComponentsToDomains(homes map[string]int) {
 		if p.Kind != model.Component || isStartAttempt {
 			continue
 		}
-		place := p.Place
+		place, others := b.placeOf(i)
 		if home, found := homes[p.Group]; found && place == model.None {
 			place = home
 		}
@@ -213,6 +209,7 @@ func (b *builder) addComponentsToDomains(homes map[string]int) {
 		if created {
 			b.graph.Nodes[node].Parent = parent
 		}
+		b.graph.Nodes[node].alsoIn = append(b.graph.Nodes[node].alsoIn, others...)
 		partsOf[node] = append(partsOf[node], i)
 	}
 	for node, parts := range partsOf {
@@ -220,16 +217,42 @@ func (b *builder) addComponentsToDomains(homes map[string]int) {
 		first := &b.System.Parts[parts[0]]
 		b.describeParts(box, parts)
 		box.State = max(box.State, b.graph.Nodes[box.Parent].State)
-		switch {
-		case first.Group != "": // the group or service that created the components gives the name
-			box.Name = first.Group
+		if first.Group != "" { // the group or service that created the components gives the name
+			b.setNames(box, first.Group)
 			box.Lines = []string{b.describeMembers(parts)} // such as "vm × 3"
-		case len(parts) > 1:
-			box.Name = membersText(cmp.Or(first.Title, model.Array(first.Name)), len(parts))
-		default:
-			box.Name = first.Name
+			box.values = nil
+		}
+		if up := b.countUp(parts); up > 0 && up < len(parts) {
+			box.addFinding(fmt.Sprintf("%d of %d down", len(parts)-up, len(parts)))
 		}
 	}
+}
+
+// placeOf returns the failure domain in which a part is drawn, or model.None, and the names of its other domains. A
+// replica that is declared in a cell and placed in a zone is drawn in the cell.
+func (b *builder) placeOf(part int) (place int, others []string) {
+	p := &b.System.Parts[part]
+	place = p.Place
+	enclosing := b.System.Enclosing(part)
+	home, found := b.domains[b.declaredIn(p.Name)]
+	if found && slices.Contains(enclosing, home) && !slices.Contains(b.System.WithEnclosing(place), home) {
+		place = home
+	} else if place == model.None && enclosing != nil {
+		place = enclosing[0]
+	}
+	shown := b.System.WithEnclosing(place)
+	for _, domain := range enclosing {
+		if slices.Contains(shown, domain) {
+			continue
+		}
+		name := b.System.Parts[domain].Name
+		if scope := b.declaredIn(name); strings.HasPrefix(p.Name, scope+".") {
+			name = nameWithin(name, scope)
+		}
+		others = append(others, name)
+		shown = append(shown, b.System.Enclosing(domain)...)
+	}
+	return place, others
 }
 
 // addOutsideBox returns the index of the graph node that holds everything outside all failure domains, adding it if
@@ -254,8 +277,9 @@ func (b *builder) addDomain(part int) int {
 	i, created := b.findOrAddNode(p.Name, Domain)
 	if created {
 		b.describeParts(&b.graph.Nodes[i], []int{part})
-		if p.Place != model.None {
-			parent := b.addDomain(p.Place)
+		if place, others := b.placeOf(part); place != model.None {
+			parent := b.addDomain(place)
+			b.graph.Nodes[i].alsoIn = others
 			b.graph.Nodes[i].Parent = parent
 		}
 	}

@@ -19,7 +19,7 @@ func (b *builder) describeState(box *Node, nodes ...int) {
 		answered = min(answered, share)
 	}
 	if answered > 0 && answered < 1-model.UpTolerance {
-		box.Lines = append(box.Lines, summary.FailingShare(1-answered)+" of requests fail")
+		box.addFinding(summary.FailingShare(1-answered) + " of requests fail")
 	}
 }
 

@@ -85,21 +85,28 @@ func callLabel(n *model.Node) string {
 	return "calls"
 }
 
+// maxBranches is the most equal members that a block diagram draws one by one.
+const maxBranches = 4
+
 // expand adds the children of System.Nodes[node] to a reliability block diagram, in series or in parallel according to
 // the node's kind. It connects them to the loose ends of the diagram so far, which are edges that have no destination
 // yet. It returns the new loose ends.
 //
 // A single component, or a redundant group of more than four members, becomes one block.
 func (d *blockDiagram) expand(node int, ends []Edge) []Edge {
-	const maxMembers = 4 // a larger group is drawn as one block
 	n := &d.nodes[node]
+	if n.Kind != model.Series && n.Kind != model.Service {
+		d.optional++
+		defer func() { d.optional-- }()
+	}
 	switch n.Kind {
 	case model.Leaf:
 		return d.singleBlock(node, ends)
 	case model.Series, model.Service:
 		for _, c := range n.Children {
-			if !d.isImplied(c, n) {
+			if !d.isImplied(c, n) && !d.inSeries[c] { // needing it twice changes nothing
 				ends = d.attach(c, ends)
+				d.inSeries[c] = d.optional == 0
 			}
 		}
 	case model.Called, model.Tolerant: // these have one child, and appear only as a label on the edges to it
@@ -110,12 +117,12 @@ func (d *blockDiagram) expand(node int, ends []Edge) []Edge {
 	case model.Connected:
 		for _, c := range n.Children {
 			// The nodes of a large network are left out. The block for the network, added below, represents them.
-			if len(n.Children) <= maxMembers || !d.viaNetwork(n, c) {
+			if len(n.Children) <= maxBranches || !d.viaNetwork(n, c) {
 				ends = d.attach(c, ends)
 			}
 		}
 	case model.Pool, model.Quorum, model.Vote, model.BFT, model.Standby:
-		if len(n.Children) > maxMembers {
+		if len(n.Children) > maxBranches {
 			ends = d.singleBlock(node, ends)
 		} else {
 			ends = d.parallel(node, ends)
@@ -157,7 +164,7 @@ func (d *blockDiagram) parallel(node int, ends []Edge) []Edge {
 		ends = d.attach(n.Children[0], ends) // a dependency with `hits`
 		d.hits[ends[0].From] = "for " + quantity.ShortShare(n.Shares[0]) + " of requests"
 		block := &d.out.Nodes[ends[0].From]
-		block.Lines = append(block.Lines, d.hits[ends[0].From])
+		block.addFinding(d.hits[ends[0].From])
 		return ends
 	}
 	// Start with a junction, unless the only loose end already comes from one.
@@ -166,15 +173,22 @@ func (d *blockDiagram) parallel(node int, ends []Edge) []Edge {
 	}
 	split := ends[0].From
 	var branchEnds []Edge
-	for i, c := range n.Children {
+	groups := d.equalBranches(node)
+	for _, group := range groups {
 		branch := Edge{From: split}
 		if n.Kind != model.AtLeast { // An AtLeast node has its label, such as "2 of 3", on the second junction.
-			branch = d.edgeToChild(node, i, branch)
+			branch = d.edgeToChild(node, group[0], branch)
 		}
-		branchEnds = append(branchEnds, d.attach(c, []Edge{branch})...)
+		if branch.Weighted && len(group) > 1 {
+			branch.Label += " each"
+		}
+		branchEnds = append(branchEnds, d.attach(n.Children[group[0]], []Edge{branch})...)
+		for _, i := range group[1:] {
+			d.addCopy(n.Children[i])
+		}
 	}
 	label := noLabel
-	if most > 1 {
+	if most > 1 || n.Kind == model.AtLeast && len(groups) < len(n.Children) {
 		label = d.countLabel(node)
 	}
 	return d.junction(label, branchEnds)

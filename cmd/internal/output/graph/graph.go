@@ -62,6 +62,23 @@ type Node struct {
 	unavailability float64  // unavailability of a service or system, or 0
 	events         []event  // the causes of downtime that Share covers
 	holds          []string // the names of the declarations and components that the node represents
+
+	values   []model.Value // the availabilities in the first Lines; only simulated ones need to be filled in
+	findings []string      // what a box without details still says, such as its share of the downtime
+	alsoIn   []string      // the failure domains that it is in, apart from its frames
+
+	names       []string // what it is named after, in the first copy of its frame; nil if Name is final
+	inAllCopies []string // the same in all copies
+	scope       string   // the failure domain in which it is declared, or ""
+	local       string   // see Graph.localName
+	indexVaries bool     // each copy of its frame has other members of the array
+	original    string   // the same for copies that are drawn apart; "" if it has no copies
+}
+
+// addFinding adds a line that the box keeps when its details are left out.
+func (n *Node) addFinding(line string) {
+	n.Lines = append(slices.Clip(n.Lines), line)
+	n.findings = append(slices.Clip(n.findings), line)
 }
 
 // noParent is the Parent of a top-level node.
@@ -95,7 +112,7 @@ type Graph struct {
 	Edges        []Edge
 	Note         string // sentences for the subtitle
 	Sideways     bool   // the graph is a block diagram, which reads from left to right
-	Nested       bool   // nodes are drawn inside their parents
+	Nested       bool   // the graph has only boxes within boxes, and no edges
 	Failed       bool   // some parts have failed, and the colors show which nodes are down
 	AtMissionEnd bool   // the shares refer to failures by the end of a mission, not to downtime
 }

@@ -22,22 +22,43 @@ type size struct{ width, height float64 }
 
 // A link is an edge as the layout sees it. Node from is placed above node to.
 type link struct {
-	from, to    int
-	labelLength float64 // length that the link needs for its label
+	from, to int
+	label    size // zero if it has none
 }
 
+// A style holds the choices for a layered layout.
+type style struct {
+	proportion
+	across     bool    // the layout will be transposed, so labels lie along their links
+	blocks     bool    // the graph consists of series and parallel connections
+	labelRanks bool    // every other rank is reserved for labels
+	maxRank    float64 // nodes move down from a rank that is wider than this; 0 for no limit
+}
+
+// A role says where in its frame a vertex belongs. The roles are in order from left to right.
+type role int8
+
 const (
-	nodeGap      = 22.0 // between the nodes of a rank
-	edgeGap      = 14.0 // between links that pass through a rank
+	leftBorder role = iota - 2
+	heading
+	content
+	rightBorder
+)
+
+const (
+	nodeGap      = 16.0 // between the nodes of a rank
+	edgeGap      = 10.0 // beside a link that passes through a rank
 	minRankGap   = 44.0 // between ranks
 	maxRankGap   = 120.0
-	tightRankGap = 36.0 // between the ranks of a tight layout
-	labelMargin  = 24.0 // added to the length of a label
+	tightRankGap = 28.0 // between the ranks of a tight layout
+	labelMargin  = 18.0 // added to the length of a label
 )
 
 // A vertex is a node, or a dummy at the point where a link passes through a rank.
 type vertex struct {
 	size
+	parent              int // the frame around it, or noParent
+	role                role
 	isNode              bool    // false for a dummy
 	x                   float64 // center
 	rankTop, rankHeight float64 // the rank may be taller than the vertex
@@ -48,25 +69,31 @@ type vertex struct {
 
 // A layering holds the state of a layered layout while it is being computed.
 type layering struct {
-	vertices []vertex // the nodes, followed by the dummies
-	rankOf   []int    // the rank of each vertex
-	ranks    [][]int  // the vertices of the current connected component, by rank from the top
+	style
+	frames   map[int]*frame // by node
+	vertices []vertex       // the nodes, followed by the dummies
+	rankOf   []int          // the rank of each vertex
+	ranks    [][]int        // the vertices of the current connected component, by rank from the top
 }
 
 // maxVertices limits the number of nodes and dummies to what can be laid out in a few seconds.
 const maxVertices = 500_000
 
 // layered returns a top-to-bottom layout of nodes with the given sizes, or nil if the graph is too large. A link from
-// a node to itself gets no path. shape is the preferred aspect ratio for arranging unconnected subgraphs.
-func layered(nodes []size, links []link, shape proportion) *Layout {
+// a node to itself gets no path. parents has the frame of each node. The box of a frame is only its heading.
+func layered(nodes []size, parents []int, links []link, st style) *Layout {
 	if len(nodes) > maxVertices {
 		return nil
 	}
-	links, reversed, rank := assignRanks(len(nodes), links)
-	s := &layering{rankOf: rank}
-	for _, n := range nodes {
-		s.vertices = append(s.vertices, vertex{size: n, isNode: true})
+	links, reversed, rank := assignRanks(len(nodes), links, rankFiller(nodes, parents, st.maxRank))
+	s := &layering{rankOf: rank, style: st}
+	for i, n := range nodes {
+		s.vertices = append(s.vertices, vertex{size: n, isNode: true, parent: parents[i]})
+		if st.labelRanks {
+			s.rankOf[i] *= 2
+		}
 	}
+	s.addFrames()
 	chains := make([][]int, len(links))
 	for i, l := range links {
 		if l.from == l.to {
@@ -78,7 +105,7 @@ func layered(nodes []size, links []link, shape proportion) *Layout {
 		chains[i] = s.addChain(l)
 	}
 
-	whole := s.placeComponents(s.components(len(nodes)), shape)
+	whole := s.placeComponents(s.components(len(nodes)))
 	l := &Layout{Width: whole.width, Height: whole.height, Edges: s.paths(chains), Reversed: reversed}
 	for _, v := range s.vertices[:len(nodes)] {
 		top := v.rankTop + (v.rankHeight-v.height)/2
@@ -92,36 +119,53 @@ func layered(nodes []size, links []link, shape proportion) *Layout {
 func (s *layering) addChain(l link) []int {
 	chain := []int{l.from}
 	for r := s.rankOf[l.from] + 1; r < s.rankOf[l.to]; r++ {
-		chain = append(chain, len(s.vertices))
-		s.vertices = append(s.vertices, vertex{})
-		s.rankOf = append(s.rankOf, r)
+		chain = append(chain, s.addVertex(vertex{parent: s.frameOfDummy(l, r)}, r))
+	}
+	if s.labelRanks {
+		s.vertices[chain[len(chain)-1]].size = l.label
+	} else {
+		s.vertices[l.to].labelLength = max(s.vertices[l.to].labelLength, l.label.height)
 	}
 	chain = append(chain, l.to)
+	s.connect(chain)
+	return chain
+}
+
+func (s *layering) addVertex(v vertex, rank int) int {
+	s.vertices = append(s.vertices, v)
+	s.rankOf = append(s.rankOf, rank)
+	return len(s.vertices) - 1
+}
+
+// connect links each vertex of a chain to the next.
+func (s *layering) connect(chain []int) {
 	for j := 1; j < len(chain); j++ {
 		above, below := chain[j-1], chain[j]
 		s.vertices[above].below = append(s.vertices[above].below, below)
 		s.vertices[below].above = append(s.vertices[below].above, above)
 	}
-	s.vertices[l.to].labelLength = max(s.vertices[l.to].labelLength, l.labelLength)
-	return chain
 }
 
 // placeComponents lays out each connected component and packs the components into rows, aiming for the aspect ratio in
-// shape. components lists the vertices by component and then by rank. It sets the final coordinates of all vertices
+// the style. components lists the vertices by component and then by rank. It sets the final coordinates of all vertices
 // and returns the overall size.
-func (s *layering) placeComponents(components [][][]int, shape proportion) size {
+func (s *layering) placeComponents(components [][][]int) size {
 	// The components of a row should be 2*nodeGap apart. packRows leaves only boxGap between frames, so each frame gets
 	// the difference as a margin on its right. It also gets a margin of nodeGap at the bottom.
 	frames := make([]size, len(components))
 	for i, ranks := range components {
 		s.ranks = ranks
-		s.reduceCrossings()
-		s.assignCoordinates()
-		frame := s.assignHeights(shape.tight)
+		if s.blocks {
+			s.alignSeries()
+		} else {
+			s.reduceCrossings()
+			s.assignCoordinates()
+		}
+		frame := s.assignHeights()
 		frames[i] = size{width: frame.width + 2*nodeGap - boxGap, height: frame.height + nodeGap}
 	}
 	const minRowWidth = 0
-	corners, whole := packRows(frames, minRowWidth, math.Inf(1), shape)
+	corners, whole := packRows(frames, minRowWidth, math.Inf(1), s.proportion)
 	for i, ranks := range components {
 		for _, v := range slices.Concat(ranks...) {
 			s.vertices[v].x += corners[i].X
@@ -174,7 +218,8 @@ func (s *layering) paths(chains [][]int) [][]Point {
 //
 // A node's rank is the length of the longest path to it, so rank 0 is at the top. A node without incoming links is an
 // exception. It goes one rank above the topmost node that it links to.
-func assignRanks(nodes int, links []link) (acyclic []link, reversed []bool, ranks []int) {
+// Any other node goes to the rank that fill returns, which may be further down.
+func assignRanks(nodes int, links []link, fill filler) (acyclic []link, reversed []bool, ranks []int) {
 	d := cycleBreaker{
 		links:    slices.Clone(links),
 		out:      make([][]int, nodes),
@@ -188,12 +233,38 @@ func assignRanks(nodes int, links []link) (acyclic []link, reversed []bool, rank
 	for node := range nodes {
 		d.visit(node)
 	}
-	return d.links, d.reversed, longestPathRanks(d.links, d.postorder)
+	return d.links, d.reversed, longestPathRanks(d.links, d.postorder, fill)
+}
+
+// A filler puts a node into the first rank from top that has room for it, and returns that rank.
+type filler func(node, top int) int
+
+// rankFiller returns a filler for ranks of about the width maxRank, or of any width for 0. Each frame has its own part
+// of that width, so equal frames get equal ranks.
+func rankFiller(nodes []size, parents []int, maxRank float64) filler {
+	const minPart = 0.3
+	total := 0.0
+	inFrame := map[int]float64{}
+	for i, n := range nodes {
+		total += n.width
+		inFrame[parents[i]] += n.width
+	}
+	type row struct{ frame, rank int }
+	filled := map[row]float64{}
+	return func(node, top int) int {
+		r := row{frame: parents[node], rank: top}
+		room := maxRank * max(minPart, inFrame[r.frame]/total)
+		for room > 0 && filled[r] > 0 && filled[r]+nodes[node].width > room {
+			r.rank++
+		}
+		filled[r] += nodes[node].width + nodeGap
+		return r.rank
+	}
 }
 
 // longestPathRanks returns the rank of each node, as assignRanks describes it. The links must have no cycles, apart
 // from links from a node to itself. postorder lists every node after all its successors.
-func longestPathRanks(links []link, postorder []int) []int {
+func longestPathRanks(links []link, postorder []int, fill filler) []int {
 	below := make([][]int, len(postorder))
 	hasIncoming := make([]bool, len(postorder))
 	for _, l := range links {
@@ -204,7 +275,14 @@ func longestPathRanks(links []link, postorder []int) []int {
 	}
 	ranks := make([]int, len(postorder))
 	// Reverse postorder is a topological order, so a node's rank is final before its successors are ranked.
-	for _, node := range slices.Backward(postorder) {
+	// Nodes without successors go last, because they can move down without pushing others.
+	order := slices.Clone(postorder)
+	slices.Reverse(order)
+	slices.SortStableFunc(order, func(a, b int) int { return min(len(below[b]), 1) - min(len(below[a]), 1) })
+	for _, node := range order {
+		if hasIncoming[node] {
+			ranks[node] = fill(node, ranks[node])
+		}
 		for _, b := range below[node] {
 			ranks[b] = max(ranks[b], ranks[node]+1)
 		}
@@ -261,7 +339,7 @@ func (s *layering) components(nodes int) [][][]int {
 
 	// Fill the ranks, searching down from each node that has no incoming link.
 	seen := make([]bool, len(s.vertices))
-	for root := range nodes {
+	for root := range s.vertices {
 		if len(s.vertices[root].above) > 0 {
 			continue
 		}
@@ -296,6 +374,13 @@ func appendToRank(ranks [][]int, r, v int) [][]int {
 func (s *layering) numberComponents(nodes int) (component []int, count int) {
 	component = make([]int, len(s.vertices))
 	reached := make([]bool, len(s.vertices))
+	framed := map[int][]int{} // connects each frame with its contents
+	for i, v := range s.vertices {
+		if v.parent != noParent {
+			framed[i] = append(framed[i], v.parent)
+			framed[v.parent] = append(framed[v.parent], i)
+		}
+	}
 	for root := range nodes {
 		if reached[root] {
 			continue
@@ -305,7 +390,7 @@ func (s *layering) numberComponents(nodes int) (component []int, count int) {
 			i := stack[len(stack)-1]
 			stack = stack[:len(stack)-1]
 			component[i] = count
-			for _, neighbor := range slices.Concat(s.vertices[i].above, s.vertices[i].below) {
+			for _, neighbor := range slices.Concat(s.vertices[i].above, s.vertices[i].below, framed[i]) {
 				if !reached[neighbor] {
 					reached[neighbor] = true
 					stack = append(stack, neighbor)
@@ -318,17 +403,22 @@ func (s *layering) numberComponents(nodes int) (component []int, count int) {
 }
 
 // assignHeights sets the top and height of each rank in the current component, moves the component's left edge to 0,
-// and returns its size. Unless tight is set, ranks with long sideways links between them get a larger gap.
-func (s *layering) assignHeights(tight bool) size {
+// and returns its size. Unless s.tight is set, ranks with long sideways links between them get a larger gap.
+func (s *layering) assignHeights() size {
 	const gapPerWidth = 0.22 // gap between ranks, relative to the widest link between them
 	minGap, maxGap := minRankGap, maxRankGap
-	if tight {
+	if s.tight || s.blocks {
 		minGap, maxGap = tightRankGap, tightRankGap
+	}
+	if s.labelRanks {
+		minGap, maxGap = 0.7*minGap, 0.7*maxGap
 	}
 	left, right := math.Inf(1), math.Inf(-1)
 	var top, bottom float64 // of the current rank
 	for _, rank := range s.ranks {
 		needs := s.measureRank(rank)
+		begin, end := s.framesAt(rank)
+		top += framePadding * float64(begin)
 		// If the labels of the incoming links need more than the minimum gap, move the rank down.
 		if needs.longestLabel > 0 {
 			top += max(0, needs.longestLabel+labelMargin-minGap)
@@ -340,7 +430,7 @@ func (s *layering) assignHeights(tight bool) size {
 			left = min(left, v.x-v.width/2)
 			right = max(right, v.x+v.width/2)
 		}
-		bottom = top + needs.height
+		bottom = top + needs.height + framePadding*float64(end)
 		top = bottom + min(max(minGap, gapPerWidth*needs.widestLink), maxGap)
 	}
 	for _, i := range slices.Concat(s.ranks...) {

@@ -38,13 +38,13 @@ func TestLayout(t *testing.T) {
 		if seed >= 300 { // few links, so that there are many components
 			links = links[:min(len(links), len(nodes)/2)]
 		}
-		l := layered(nodes, links, compact)
+		l := layered(nodes, slices.Repeat([]int{noParent}, len(nodes)), links, style{proportion: compact})
 		for i := range nodes {
 			if !inside(l.Nodes[i], Box{X: -1e-9, Y: -1e-9, Width: l.Width + 1e-9, Height: l.Height + 1e-9}) {
 				t.Fatalf("seed %d: node %d is outside", seed, i)
 			}
 			for j := range i {
-				if overlap(l.Nodes[i], l.Nodes[j]) {
+				if l.Nodes[i].overlaps(l.Nodes[j]) {
 					t.Fatalf("seed %d: nodes %d and %d overlap", seed, i, j)
 				}
 			}
@@ -83,11 +83,6 @@ func inside(a, outer Box) bool {
 	const slack = 1e-9
 	return a.X >= outer.X && a.X+a.Width <= outer.X+outer.Width+slack &&
 		a.Y >= outer.Y && a.Y+a.Height <= outer.Y+outer.Height+slack
-}
-
-// overlap reports whether two boxes share some area.
-func overlap(a, b Box) bool {
-	return a.X < b.X+b.Width && b.X < a.X+a.Width && a.Y < b.Y+b.Height && b.Y < a.Y+a.Height
 }
 
 // descends checks that a path leads from one height to another, never up.
@@ -177,7 +172,7 @@ func TestStraight(t *testing.T) {
 			links = append(links, link{from: i - 1, to: i})
 		}
 	}
-	l := layered(nodes, links, compact)
+	l := layered(nodes, slices.Repeat([]int{noParent}, len(nodes)), links, style{proportion: compact})
 	for i := range nodes {
 		if math.Abs(l.Nodes[i].X-l.Nodes[0].X) > 1e-6 || (i > 0 && l.Nodes[i].Y <= l.Nodes[i-1].Y) {
 			t.Errorf("node %d of a chain is at %v", i, l.Nodes[i])

@@ -1,6 +1,12 @@
 package graph
 
-import "math"
+import (
+	"cmp"
+	"math"
+	"slices"
+
+	"nines/cmd/internal/words/lists"
+)
 
 const (
 	inset  = 12.0 // between a box and the boxes inside it
@@ -83,17 +89,15 @@ func (p packer) pack(parent int, maxRow float64) size {
 	}
 }
 
-// equalizeWidths stretches the boxes of some siblings to the widest among them, because equal widths look tidier. A box
-// that contains others is stretched by at most 30 %, or else not at all.
+// equalizeWidths stretches the plain boxes among some siblings to the widest of them, because equal widths look tidier.
+// No box grows to more than twice its width.
 func (p packer) equalizeWidths(siblings []int) {
-	const maxStretch = 1.3
-	widest := 0.0
-	for _, i := range siblings {
-		widest = max(widest, p.boxes[i].Width)
-	}
-	for _, i := range siblings {
-		if p.children[i] == nil || p.boxes[i].Width*maxStretch >= widest {
-			p.boxes[i].Width = widest
+	const maxStretch = 2
+	plain := lists.Filter(siblings, func(i int) bool { return p.children[i] == nil })
+	slices.SortFunc(plain, func(i, j int) int { return cmp.Compare(p.boxes[j].Width, p.boxes[i].Width) })
+	for k := 1; k < len(plain); k++ {
+		if box, wider := &p.boxes[plain[k]], p.boxes[plain[k-1]]; box.Width*maxStretch >= wider.Width {
+			box.Width = wider.Width
 		}
 	}
 }
@@ -148,6 +152,13 @@ func fillRows(boxes []size, rowWidth float64, corners []Point) size {
 	var x, y, rowHeight float64
 	var whole size
 	for i, b := range boxes {
+		if i > 0 { // Beside a tall box, there may be room below the previous one.
+			below := Point{X: corners[i-1].X, Y: corners[i-1].Y + boxes[i-1].height + boxGap}
+			if below.Y+b.height <= y+rowHeight+slack && below.X+b.width < x {
+				corners[i] = below
+				continue
+			}
+		}
 		if x > 0 && x+b.width > rowWidth+slack {
 			x = 0
 			y = y + rowHeight + boxGap

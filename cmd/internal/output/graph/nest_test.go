@@ -38,7 +38,7 @@ func TestNest(t *testing.T) {
 				t.Fatalf("seed %d: node %d is outside", seed, i)
 			}
 			for j := range i {
-				if g.Nodes[i].Parent == g.Nodes[j].Parent && overlap(a, l.Nodes[j]) {
+				if g.Nodes[i].Parent == g.Nodes[j].Parent && a.overlaps(l.Nodes[j]) {
 					t.Fatalf("seed %d: nodes %d and %d overlap", seed, i, j)
 				}
 			}

@@ -36,7 +36,7 @@ func (b *builder) describeNetwork(box *Node, index int) {
 	for _, l := range net.Links {
 		links = append(links, l.Leaf) // the model node for the link's failures
 	}
-	box.Name = net.Name
+	b.setNames(box, net.Name)
 	text := fmt.Sprintf("network, %d links", len(links))
 	if slices.ContainsFunc(net.Nodes, b.isHub) {
 		text = "network, fully connected"

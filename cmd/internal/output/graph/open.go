@@ -7,7 +7,6 @@ import (
 	"strings"
 
 	"nines/cmd/internal/words/lists"
-	"nines/cmd/internal/words/summary"
 	"nines/model"
 )
 
@@ -19,7 +18,7 @@ func (d *blockDiagram) isClosed(node int) bool {
 	if n.Kind == model.Leaf || slices.Contains(d.path, node) { // the latter closes a dependency cycle
 		return true
 	}
-	return n.Name != "" && !isGroup(n) && !d.isInside(n.Name) && !slices.Contains(d.opened, n.Name)
+	return n.Name != "" && !isGroup(n) && !d.isInside(n.Name) && !slices.Contains(d.opened, model.Unindexed(n.Name))
 }
 
 // isInside reports whether the contents of the named declaration are being added.
@@ -51,6 +50,7 @@ func (d *blockDiagram) open(node int, ends []Edge) []Edge {
 	isLarge := d.shareOf(events) >= minShare
 	var declared []event
 	box := Node{ID: name + ownSuffix, Name: name, Kind: Part, Parent: noParent, holds: []string{name}}
+	d.setNames(&box, name)
 	for _, part := range d.ownParts(name, model.ServiceItself) {
 		box.State = stateOf(d.conditions[part] == model.Up, true)
 		if p := &d.System.Parts[part]; p.Modes != nil || p.Static != nil {
@@ -77,7 +77,7 @@ func (d *blockDiagram) blockToOpen() string {
 	for _, node := range slices.Sorted(maps.Keys(d.blocksOfNode)) {
 		n := &d.nodes[node]
 		hasContents := slices.ContainsFunc(n.Children, func(child int) bool { return !d.isImplied(child, n) })
-		if !hasContents || isGroup(n) || slices.Contains(d.opened, n.Name) {
+		if !hasContents || isGroup(n) || slices.Contains(d.opened, model.Unindexed(n.Name)) {
 			continue
 		}
 		for standby := range d.promoted {
@@ -97,7 +97,7 @@ func (d *blockDiagram) blockToOpen() string {
 func (d *blockDiagram) noteOpened() {
 	var titles []string
 	for _, name := range d.opened {
-		titles = append(titles, summary.Titled(name, d.titles[name]))
+		titles = append(titles, d.labels.Label(name))
 	}
 	if titles != nil {
 		d.out.addNote("The diagram shows the inside of " + lists.And(titles) + ".")
@@ -167,6 +167,8 @@ func (d *blockDiagram) joinSmallBlocks() {
 		joined := &g.Nodes[blocks[0]]
 		joined.Name = lists.And(lists.Few(names, 1))
 		joined.Kind = Part
+		joined.findings = nil
+		joined.values = nil
 		joined.Lines = lists.Few(lines, maxListed)
 		d.assignCauses(joined, events...)
 		if joined.Share >= minMarked {

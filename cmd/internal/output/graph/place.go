@@ -10,10 +10,10 @@ const (
 	NameSize = 13.0 // font size of the name
 	LineSize = 10.5 // font size of the details
 	Lead     = 1.35 // distance between lines, as a multiple of the font size
-	PadX     = 12.0 // padding around the text
+	PadX     = 10.0 // padding around the text
 	PadY     = 8.0
-	minWidth = 86.0
-	maxWidth = 260.0
+	minWidth = 70.0
+	maxWidth = 340.0
 )
 
 // A Measure returns the width of a text in the given font size and weight.
@@ -39,6 +39,22 @@ type Box struct {
 	Height float64 `json:"height"`
 }
 
+// grown returns b with a margin on all sides.
+func (b Box) grown(margin float64) Box {
+	return Box{X: b.X - margin, Y: b.Y - margin, Width: b.Width + 2*margin, Height: b.Height + 2*margin}
+}
+
+// union returns the smallest box that contains a and b.
+func (b Box) union(a Box) Box {
+	x, y := min(a.X, b.X), min(a.Y, b.Y)
+	return Box{X: x, Y: y, Width: max(a.X+a.Width, b.X+b.Width) - x, Height: max(a.Y+a.Height, b.Y+b.Height) - y}
+}
+
+// overlaps reports whether two boxes share more than a border.
+func (b Box) overlaps(a Box) bool {
+	return a.X < b.X+b.Width && b.X < a.X+a.Width && a.Y < b.Y+b.Height && b.Y < a.Y+a.Height
+}
+
 // A Layout holds the positions of a graph's nodes and edges, in the same order as the graph. Unless the graph is
 // nested, its nodes are arranged in rows, which are called ranks.
 type Layout struct {
@@ -50,6 +66,19 @@ type Layout struct {
 	Edges    [][]Point
 	Reversed []bool // the edge is part of a cycle and points up, against its path
 	Across   bool   // the ranks run from left to right, not from top to bottom
+	Wrapped  bool   // a block diagram continues on further lines
+	Labels   []Box  // by edge; empty for an edge without a label
+
+	headings      map[int]Box // by frame
+	hasLabelRanks bool        // see style.labelRanks
+}
+
+// TextBox returns the box at whose top the text of a node is centered. For a frame among ranks, that is a corner.
+func (l *Layout) TextBox(node int) Box {
+	if heading, found := l.headings[node]; found {
+		return heading
+	}
+	return l.Nodes[node]
 }
 
 // ErrLarge is returned for a graph with too many nodes and edges to lay out.
@@ -80,43 +109,75 @@ func (g *Graph) Place(measure Measure) (*Layout, error) {
 	if g.Nested {
 		return g.nest(measure, math.Inf(1)), nil
 	}
-	l, err := g.placeLayers(measure, g.Sideways, compact)
-	// A long block diagram continues on a new line, if that makes it much narrower.
-	const maxLine, muchNarrower = 1300, 0.7
-	if err == nil && g.Sideways && l.Width > maxLine {
-		if wrapped := g.wrap(l, int(math.Ceil(l.Width/maxLine))); wrapped.Width < muchNarrower*l.Width {
-			return wrapped, nil
+	return g.placeLabeled(measure, style{proportion: compact}, func(st style) (*Layout, error) {
+		l, err := g.placeLayers(measure, st)
+		const maxLine = 1300
+		if err != nil || l.Width <= maxLine {
+			return l, err
 		}
-	}
-	return l, err
+		// A long block diagram continues on a new line, and a long rank in the next, if that is much narrower.
+		const muchNarrower = 0.8
+		narrow := l
+		if g.Sideways {
+			narrow = g.wrap(l, int(math.Ceil(l.Width/maxLine)))
+		} else if len(g.Edges) <= maxTraced {
+			st.maxRank = max(0.8*pageWidth, l.Width/3)
+			narrow, err = g.placeLayers(measure, st)
+		}
+		if err == nil && narrow.Width < muchNarrower*l.Width {
+			return narrow, nil
+		}
+		return l, nil
+	})
 }
 
-// placeLayers lays the graph out in ranks from top to bottom, or from left to right if across is set. For the latter,
-// it lays out the transposed boxes and transposes the result. shape is the preferred aspect ratio for arranging
-// unconnected subgraphs. It returns ErrLarge if the graph is too large.
-func (g *Graph) placeLayers(measure Measure, across bool, shape proportion) (*Layout, error) {
-	var nodes []size
-	for i := range g.Nodes {
-		s := g.Nodes[i].extent(measure)
-		if across {
+// placeLabeled completes the layout from place with its frames and labels. If the labels have no room between the
+// ranks, it starts again and gives them ranks of their own.
+func (g *Graph) placeLabeled(measure Measure, st style, place func(style) (*Layout, error)) (*Layout, error) {
+	st.blocks = g.Sideways
+	st.across = g.Sideways
+	l, err := place(st)
+	if err != nil {
+		return nil, err
+	}
+	l.hasLabelRanks = st.labelRanks
+	l.headings = map[int]Box{}
+	children := g.Inside()
+	g.enclose(l, children, children[len(g.Nodes)])
+	if g.placeLabels(l, measure) || st.labelRanks || len(g.Edges) > maxTraced {
+		return l, nil
+	}
+	st.labelRanks = true
+	return g.placeLabeled(measure, st, place)
+}
+
+// placeLayers lays the graph out in ranks from top to bottom, or from left to right if st.across is set. For the latter,
+// it lays out the transposed boxes and transposes the result. It returns ErrLarge if the graph is too large.
+func (g *Graph) placeLayers(measure Measure, st style) (*Layout, error) {
+	turned := func(s size) size {
+		if st.across {
 			s.width, s.height = s.height, s.width
 		}
-		nodes = append(nodes, s)
+		return s
+	}
+	if st.across {
+		st.aspect = 1 / st.aspect
+	}
+	var nodes []size
+	var parents []int
+	for i := range g.Nodes {
+		nodes = append(nodes, turned(g.Nodes[i].extent(measure)))
+		parents = append(parents, g.Nodes[i].Parent)
 	}
 	var links []link
 	for _, e := range g.Edges {
-		l := link{from: e.From, to: e.To}
-		// A link that runs from left to right must be long enough for its label.
-		if e.Label != "" && across {
-			l.labelLength = measure.detailWidth(e.Label)
-		}
-		links = append(links, l)
+		links = append(links, link{from: e.From, to: e.To, label: turned(e.labelSize(measure))})
 	}
-	l := layered(nodes, links, shape)
+	l := layered(nodes, parents, links, st)
 	if l == nil {
 		return nil, ErrLarge
 	}
-	if across {
+	if st.across {
 		l.transpose()
 	}
 	return l, nil

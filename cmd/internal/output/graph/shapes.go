@@ -16,27 +16,27 @@ func (l *Layout) Scale(width, height float64) float64 {
 //   - A nested graph has boxes within boxes. It is tried with several aspect ratios.
 //   - A sideways graph is a block diagram that reads from left to right. It is tried wrapped into several bands.
 //   - Any other graph has its nodes in layers, called ranks. It is tried with the ranks as rows and as columns.
-func (g *Graph) PlaceIn(measure Measure, width, height float64) (*Layout, error) {
+//
+// It breaks lines and ranks only as far as it must to reach the scale enough.
+func (g *Graph) PlaceIn(measure Measure, width, height, enough float64) (*Layout, error) {
 	// The high weight makes matching the area's aspect ratio more important than a compact layout.
 	shape := proportion{aspect: width / height, weight: 3, tight: true}
-	switch {
-	case g.Nested:
+	if g.Nested {
 		return g.nestIn(measure, shape, width, height), nil
-	case g.Sideways:
-		return g.wrapIn(measure, shape, width, height)
 	}
-	return g.layerIn(measure, shape, width, height)
+	return g.placeLabeled(measure, style{proportion: shape}, func(st style) (*Layout, error) {
+		if g.Sideways {
+			return g.wrapIn(measure, st, width, height, enough)
+		}
+		return g.layerIn(measure, st, width, height, enough)
+	})
 }
 
-// minGain favors the usual layout, which readers know best. Another layout wins only if it can be drawn more than this
-// many times as large.
-const minGain = 1.1
-
-// These constants tell placeLayers in which direction the ranks follow each other.
-const (
-	topToBottom = false
-	leftToRight = true
-)
+// isBetter reports whether a layout with the given scale should replace a more usual one, which readers know better.
+func isBetter(scale, usual, enough float64) bool {
+	const minGain = 1.1
+	return scale > minGain*usual || scale >= enough && usual < enough
+}
 
 // nestIn implements PlaceIn for a nested graph. It tries shapes from tall to wide for the contents of the boxes.
 func (g *Graph) nestIn(measure Measure, shape proportion, width, height float64) *Layout {
@@ -53,15 +53,15 @@ func (g *Graph) nestIn(measure Measure, shape proportion, width, height float64)
 }
 
 // wrapIn implements PlaceIn for a block diagram. It tries breaking the diagram into bands, one below the other.
-func (g *Graph) wrapIn(measure Measure, shape proportion, width, height float64) (*Layout, error) {
+func (g *Graph) wrapIn(measure Measure, st style, width, height, enough float64) (*Layout, error) {
 	const maxBands = 8
-	unbroken, err := g.placeLayers(measure, leftToRight, shape)
+	unbroken, err := g.placeLayers(measure, st)
 	if err != nil {
 		return nil, err
 	}
 	best := unbroken
-	for bands := 2; bands <= maxBands; bands++ {
-		if l := g.wrap(unbroken, bands); l.Scale(width, height) > minGain*best.Scale(width, height) {
+	for bands := 2; bands <= maxBands && best.Scale(width, height) < enough; bands++ {
+		if l := g.wrap(unbroken, bands); isBetter(l.Scale(width, height), best.Scale(width, height), enough) {
 			best = l
 		}
 	}
@@ -70,16 +70,25 @@ func (g *Graph) wrapIn(measure Measure, shape proportion, width, height float64)
 
 // layerIn implements PlaceIn for any other graph. It tries both directions, and spreads the better layout over the
 // area.
-func (g *Graph) layerIn(measure Measure, shape proportion, width, height float64) (*Layout, error) {
-	best, err := g.placeLayers(measure, topToBottom, shape)
-	if err != nil {
-		return nil, err
-	}
-	// A left-to-right layout is made from top to bottom and then transposed, so ask for the transposed aspect ratio.
-	shape.aspect = height / width
-	across, err := g.placeLayers(measure, leftToRight, shape)
-	if err == nil && across.Scale(width, height) > minGain*best.Scale(width, height) {
-		best = across
+func (g *Graph) layerIn(measure Measure, st style, width, height, enough float64) (*Layout, error) {
+	var best *Layout
+	for _, filled := range []float64{0, 1.1, 0.85, 0.65} { // the share of a rank that its nodes may fill; 0 for no limit
+		for _, st.across = range []bool{false, true} {
+			st.maxRank = filled * width / enough
+			if st.across {
+				st.maxRank = filled * height / enough
+			}
+			l, err := g.placeLayers(measure, st)
+			if err != nil {
+				return nil, err
+			}
+			if best == nil || isBetter(l.Scale(width, height), best.Scale(width, height), enough) {
+				best = l
+			}
+		}
+		if scale := best.Scale(width, height); scale >= enough || scale < enough/3 { // the latter is hopeless
+			break
+		}
 	}
 	g.spread(best, width, height)
 	return best, nil
@@ -226,7 +235,7 @@ func newWrapping(l *Layout, starts []float64) (w *wrapping, height float64) {
 // wrap breaks a left-to-right layout into at most n bands below each other, like the lines of a paragraph.
 func (g *Graph) wrap(l *Layout, n int) *Layout {
 	w, height := newWrapping(l, g.bandStarts(l, n))
-	out := &Layout{Reversed: l.Reversed, Across: true, Height: height}
+	out := &Layout{Reversed: l.Reversed, Across: true, Wrapped: len(w.bands) > 1, Height: height}
 	for _, box := range l.Nodes {
 		shift := w.bandAt(box.X).shift
 		box.X += shift.X

@@ -27,7 +27,7 @@ func TestPlaceIn(t *testing.T) {
 	short.Nodes[0].Lines = slices.Repeat([]string{"detail"}, 12)
 	for _, g := range []*Graph{short, blocks} {
 		usual, _ := g.Place(measure)
-		l, err := g.PlaceIn(measure, width, height)
+		l, err := g.PlaceIn(measure, width, height, 1.2)
 		if err != nil {
 			t.Fatal(err)
 		}

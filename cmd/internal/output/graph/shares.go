@@ -78,7 +78,8 @@ func (b *builder) noteDeploys(g *Graph) {
 	for _, c := range b.causes {
 		if e := eventOfCost(c); isBadDeploy(e) {
 			share += b.shares[e]
-			services[b.subjectsOf(e)[0]] = true
+			service := b.subjectsOf(e)[0]
+			services[model.Unindexed(service)] = true
 		}
 	}
 	if len(services) < minServices || share < minMarked {
@@ -88,7 +89,7 @@ func (b *builder) noteDeploys(g *Graph) {
 }
 
 func isBadDeploy(e event) bool {
-	return e.cause == "deploys" && !strings.HasSuffix(e.name, model.DropsSuffix)
+	return e.cause == "deploys" && !model.ParseName(e.name).Drops
 }
 
 // undrawnCauses returns the causes of downtime that no node of g represents.
@@ -118,11 +119,13 @@ func (b *builder) boxesFor(causes []model.Cost) []Node {
 	var boxes []Node
 	for _, group := range lists.Group(rows, b.rowName) {
 		name := b.rowName(group[0])
-		box := Node{ID: "cause " + name, Name: summary.Titled(name, b.titles[name]), Kind: Part, Parent: noParent}
+		box := Node{ID: "cause " + name, Name: b.labels.Label(name), Kind: Part, Parent: noParent}
 		var events []event
 		for _, c := range summary.Sum(group).Entries {
 			events = append(events, eventOfCost(c))
+			box.inAllCopies = append(box.inAllCopies, b.nameOf(c))
 		}
+		box.inAllCopies = lists.Unique(box.inAllCopies)
 		b.assignCauses(&box, events...)
 		if events[0].cause == model.Domain.Cause() {
 			box.Kind = Domain
@@ -160,18 +163,22 @@ func (b *builder) rowName(row summary.Cause) string {
 func jointName(names []string) string {
 	const maxListed = 3
 	names = lists.Unique(names)
-	shape := func(name string) string { return fmt.Sprint(model.Unindexed(name), strings.Count(name, "[")) }
-	if len(names) == 1 || len(lists.UniqueBy(names, shape)) > 1 {
+	if len(names) == 1 || len(lists.UniqueBy(names, indexShape)) > 1 {
 		return lists.Join(names, maxListed)
 	}
 	return subsetName(model.Unindexed(names[0]), names)
+}
+
+// indexShape returns the same text for names that differ only in their indexes.
+func indexShape(name string) string {
+	return fmt.Sprint(model.Unindexed(name), strings.Count(name, "["))
 }
 
 // kindsOf returns the kinds of the causes in words, such as "bad deploys".
 func kindsOf(events []event) []string {
 	var kinds []string
 	for _, e := range events {
-		e.name = strings.TrimSuffix(e.name, model.DetectionSuffix)
+		e.name = model.Event{Name: e.name}.Subject()
 		if _, kind := (model.Event{Name: e.name, Cause: e.cause}).NameAndKind(); kind != "" {
 			kinds = append(kinds, kind)
 		} else if e.cause == model.RecoveryCause {
@@ -201,9 +208,11 @@ func (b *builder) markLargestCauses(g *Graph, others []model.Cost, add func(Node
 		}
 		n.Marked = n.Share >= threshold
 		n.Lines = append(slices.Clip(n.Lines), "causes "+b.shareText(n.Share))
+		if n.Marked {
+			n.findings = append(slices.Clip(n.findings), b.shareText(n.Share))
+		}
 		if b.showsOtherServices() && !g.Sideways { // DOT and Mermaid have no caption that could name the service
-			t := b.Explanations[0].Target
-			n.Lines = append(n.Lines, "of "+summary.Titled(t.Name, t.Title))
+			n.Lines = append(n.Lines, "of "+b.labels.Label(b.Explanations[0].Target.Name))
 		}
 	}
 	return rest
@@ -282,15 +291,12 @@ func (b *builder) finish(add func(Node)) {
 	b.markPromoted(g)
 	b.noteDeploys(g)
 	others := b.undrawnCauses(g)
-	g.foldCopies()
-	b.useTitles(g)
-	b.noteCauses(g, withoutBox, b.markLargestCauses(g, others, add))
-}
-
-// useTitles replaces the name of each box in g by its title, if the model gives one.
-func (b *builder) useTitles(g *Graph) {
-	for i := range g.Nodes {
-		n := &g.Nodes[i]
-		n.Name = summary.Titled(n.Name, b.titles[n.Name])
+	b.foldCopies()
+	b.nameBoxes(g)
+	rest := b.markLargestCauses(g, others, add)
+	showsTotal := func(n Node) bool { return n.Share >= minMarked && g.outermostCopy(n.Parent) != noParent }
+	if slices.ContainsFunc(g.Nodes, showsTotal) {
+		g.addNote("A share in a repeated frame is the total of its copies.")
 	}
+	b.noteCauses(g, withoutBox, rest)
 }

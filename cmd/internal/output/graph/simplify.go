@@ -2,25 +2,125 @@ package graph
 
 import (
 	"cmp"
+	"fmt"
 	"slices"
+	"strings"
+	"unicode"
 
 	"nines/cmd/internal/words/lists"
 )
 
-// Brief returns a copy of the graph whose nodes have at most the given number of lines below their names.
+// Brief returns a copy of the graph whose nodes have at most the given number of details below their names, apart
+// from their findings.
 func (g *Graph) Brief(lines int) *Graph {
 	out := *g
 	out.Nodes = slices.Clone(g.Nodes)
 	for i := range out.Nodes {
 		n := &out.Nodes[i]
-		n.Lines = n.Lines[:min(lines, len(n.Lines))]
+		details := slices.DeleteFunc(slices.Clone(n.Lines[:min(lines, len(n.Lines))]), func(line string) bool {
+			return slices.ContainsFunc(n.findings, func(finding string) bool { return strings.HasSuffix(line, finding) })
+		})
+		n.Lines = append(details, n.findings...)
 	}
 	return &out
 }
 
+// Narrowed returns a copy of the graph in which details are broken in two if they are much wider than their names.
+func (g *Graph) Narrowed(measure Measure) *Graph {
+	const minBroken = 85
+	out := *g
+	out.Nodes = slices.Clone(g.Nodes)
+	for i, n := range g.Nodes {
+		out.Nodes[i].Lines = nil
+		room := max(minBroken, measure.nameWidth(n.Name))
+		for _, line := range n.Lines {
+			pieces := []string{line}
+			if measure.detailWidth(line) > room {
+				pieces = halves(line)
+			}
+			out.Nodes[i].Lines = append(out.Nodes[i].Lines, pieces...)
+		}
+	}
+	return &out
+}
+
+// halves breaks a line near its middle, after a comma or before a word, so that "99 %" and "vm × 3" stay whole.
+func halves(line string) []string {
+	best := []string{line}
+	longer := len(line)
+	for i, r := range line {
+		if i < 2 || line[i-1] != ' ' {
+			continue
+		}
+		canBreak := line[i-2] == ',' || unicode.IsLetter(r) && !unicode.IsDigit(rune(line[i-2]))
+		if length := max(i, len(line)-i); canBreak && length < longer {
+			best = []string{line[:i-1], line[i:]}
+			longer = length
+		}
+	}
+	return best
+}
+
+// WithCopiesClosed returns a copy of the graph in which a frame is a single box if its contents are all in one state
+// and another frame shows them, as with a failed region or a standby region.
+func (g *Graph) WithCopiesClosed() *Graph {
+	out := *g
+	out.Nodes = slices.Clone(g.Nodes)
+	children := g.Inside()
+	kept := map[int]bool{}
+	var frames []int
+	// The contents of a frame are more or less worth showing.
+	const allDown, allUp, mixed = 0, 1, 2
+	interest := map[int]int{}
+	for i, n := range g.Nodes {
+		kept[i] = true
+		if children[i] == nil || n.original == "" {
+			continue
+		}
+		frames = append(frames, i)
+		interest[i] = allUp
+		if n.State == Down {
+			interest[i] = allDown
+		}
+		for _, k := range withContents(children, i)[1:] {
+			if inner := &g.Nodes[k]; inner.Marked || inner.Promoted || inner.State != n.State {
+				interest[i] = mixed
+			}
+		}
+	}
+	closedInto := map[int]int{}
+	declaration := func(i int) string { return fmt.Sprint(g.Nodes[i].Parent, " ", g.Nodes[i].original) }
+	for _, copies := range lists.Group(frames, declaration) {
+		open := slices.MaxFunc(copies, func(i, j int) int { return cmp.Compare(interest[i], interest[j]) })
+		for _, i := range copies {
+			if i == open || interest[i] == mixed || !kept[i] {
+				continue
+			}
+			contents := withContents(children, i)[1:]
+			for _, k := range contents {
+				kept[k] = false
+				closedInto[k] = i
+			}
+			if !g.Failed {
+				out.Nodes[i].addFinding("same services as " + g.Nodes[open].local)
+			} else if interest[i] == allUp {
+				out.Nodes[i].addFinding("not affected")
+			}
+		}
+	}
+	out.Edges = nil
+	for _, e := range g.Edges {
+		if e = e.moved(closedInto); e.From != e.To {
+			out.Edges = append(out.Edges, e)
+		}
+	}
+	out.Edges = lists.Unique(out.Edges)
+	return out.subgraph(kept)
+}
+
 // Worst returns a copy of the graph with about n nodes: those that are down, cause the most downtime, or are least
-// available. A nested graph also keeps the failure domains around these nodes. Any other graph also keeps a shortest
-// chain of callers from the top of the graph down to each of them.
+// available. With a node, it keeps its copies, its alternatives, its frames and a shortest chain of callers from the
+// top of the graph. A node says how many of its dependencies or contents are left out.
 func (g *Graph) Worst(n int) *Graph {
 	parents, order := g.breadthFirst()
 	showsFailures := g.Failed // the graph shows which nodes are down after some parts have failed
@@ -32,17 +132,70 @@ func (g *Graph) Worst(n int) *Graph {
 		byShareOfDowntime := cmp.Compare(b.Share, a.Share)
 		return cmp.Or(byShareOfDowntime, cmp.Compare(b.unavailability, a.unavailability))
 	})
-	kept := map[int]bool{}
-	for _, i := range order {
-		if len(kept) >= n {
-			break
+	kept := map[int]bool{noParent: true}
+	companions := g.companions()
+	var keep func(i int)
+	keep = func(i int) {
+		if kept[i] {
+			return
 		}
-		// Keep the node and its ancestors.
-		for node := i; node != noParent && !kept[node]; node = parents[node] {
-			kept[node] = true
+		kept[i] = true
+		keep(parents[i])
+		keep(g.Nodes[i].Parent)
+		for _, other := range companions[i] {
+			keep(other)
 		}
 	}
-	return g.subgraph(kept)
+	for _, i := range order {
+		if len(kept) > n {
+			break
+		}
+		keep(i)
+	}
+
+	out := *g
+	out.Nodes = slices.Clone(g.Nodes)
+	below := g.Inside()
+	for _, e := range g.Edges {
+		if !e.ToCause {
+			below[e.From] = append(below[e.From], e.To)
+		}
+	}
+	for i := range out.Nodes {
+		if hidden := slices.DeleteFunc(below[i], func(k int) bool { return kept[k] }); kept[i] && len(hidden) > 0 {
+			out.Nodes[i].addFinding(fmt.Sprintf("+ %d not shown", len(lists.Unique(hidden))))
+		}
+	}
+	return out.subgraph(kept)
+}
+
+// companions returns for each node the nodes without which it would mislead: its copies, its fallbacks, and the other
+// members of a choice such as "2 of 3". It leaves out large sets, which no slide has room for.
+func (g *Graph) companions() [][]int {
+	const maxCompanions = 6
+	companions := make([][]int, len(g.Nodes))
+	sets := map[string][]int{}
+	for i, n := range g.Nodes {
+		if n.original != "" {
+			sets["copy "+n.original] = append(sets["copy "+n.original], i)
+		}
+	}
+	for _, e := range g.Edges {
+		if e.Relation == Fallback {
+			companions[e.From] = append(companions[e.From], e.To)
+		} else if e.Relation == SomeOf && !e.Weighted && !e.ToCause {
+			choice := fmt.Sprint(e.From, " ", e.Label)
+			sets[choice] = append(sets[choice], e.To)
+		}
+	}
+	for _, set := range sets {
+		for _, i := range set {
+			if len(set) <= maxCompanions {
+				companions[i] = append(companions[i], set...)
+			}
+		}
+	}
+	return companions
 }
 
 // subgraph returns a copy of the graph with only the kept nodes and the edges between them. The parent of a kept node

@@ -51,7 +51,7 @@ func (b *builder) indexSubjects() {
 	}
 	for _, m := range sys.Maintenances {
 		add(model.MaintenanceEvent(m.Name, m.Pos), b.partNames(m.Takes)...)
-		add(model.Event{Name: m.Name + model.DropsSuffix, Cause: "deploys"}, b.partNames(m.Takes)...)
+		add(model.Event{Name: model.Name{Declared: m.Name, Drops: true}.String(), Cause: "deploys"}, b.partNames(m.Takes)...)
 	}
 	for node := range sys.Nodes {
 		if n := &sys.Nodes[node]; n.Kind == model.Called && n.Call.Network != model.None {
@@ -83,7 +83,7 @@ func (b *builder) subjectsOf(e event) []string {
 func (b *builder) declaredNames(text string) []string {
 	var names []string
 	for _, name := range strings.Split(text, ", ") {
-		name, _, _ = strings.Cut(strings.Trim(name, "()"), clauseSeparator)
+		name = model.ParseName(strings.Trim(name, "()")).Owner()
 		if store, isOperation := b.storeOf[name]; isOperation {
 			name = store
 		}

@@ -67,9 +67,9 @@ func isGenerated(sys *model.System, node int, known map[int]bool) bool {
 		kind := sys.Parts[n.Part].Kind
 		return kind == model.Restore || kind == model.ReducedService || kind == model.BadDeploy
 	case n.Kind == model.Service:
-		return strings.Contains(n.Name, clauseSeparator)
+		return isClause(n.Name)
 	case !isInline(n):
-		return n.Kind == model.Standby && strings.HasPrefix(n.Name, model.RoutingPrefix)
+		return n.Kind == model.Standby && n.IsRoute()
 	}
 	if _, found := known[node]; !found {
 		known[node] = false
@@ -86,8 +86,8 @@ func isGenerated(sys *model.System, node int, known map[int]bool) bool {
 	return known[node]
 }
 
-// clauseSeparator follows the name of a declaration in the name of one of its clauses, as in "shop: drops".
-const clauseSeparator = ": "
+// isClause reports whether a name belongs to one clause of a declaration, as "shop: drops" does.
+func isClause(name string) bool { return model.ParseName(name).Owner() != name }
 
 // isAlwaysUp reports whether n is the branch for the requests that skip a dependency.
 func isAlwaysUp(n *model.Node) bool {

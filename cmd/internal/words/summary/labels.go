@@ -214,3 +214,6 @@ func Others(count int) string {
 	}
 	return fmt.Sprintf("%d others", count)
 }
+
+// BareTitle returns the title of a declaration or of its copies, or "". It is for a box whose frame tells it apart.
+func (n *Names) BareTitle(name string) string { return n.titles[anyIndex.ReplaceAllString(name, "")] }

@@ -1,0 +1,124 @@
+package graph
+
+import (
+	"cmp"
+	"fmt"
+	"slices"
+	"strings"
+
+	"nines/cmd/internal/words/lists"
+	"nines/model"
+)
+
+// This file names the boxes, once it is known which copies they represent and which frames they are in.
+
+// setNames records the declarations or the members of an array that a box is named after.
+func (b *builder) setNames(box *Node, names ...string) {
+	box.names = names
+	box.scope = b.declaredIn(names[0])
+}
+
+// titleOf returns the title that the model gives a box, or "".
+func (b *builder) titleOf(box *Node) string {
+	if box.names == nil {
+		return ""
+	}
+	return b.labels.BareTitle(box.names[0])
+}
+
+// nameBoxes gives the boxes of g their labels. A box for several copies says that its availability is that of each.
+func (b *builder) nameBoxes(g *Graph) {
+	children := g.Inside()
+	for i := range g.Nodes {
+		n := &g.Nodes[i]
+		if n.alsoIn != nil {
+			n.Lines = append(n.Lines, "in "+b.labels.Label(jointName(n.alsoIn)))
+		}
+		if n.names == nil {
+			continue
+		}
+		scope := g.scopeOf(i)
+		count := len(n.names)
+		switch {
+		case n.indexVaries && count == 1:
+			n.Name = b.arrayLabel(n.names[0], scope)
+		case n.indexVaries:
+			n.Name = membersText(b.arrayLabel(n.names[0], scope), count)
+		case children[i] != nil && count > 1:
+			n.Name = b.frameLabel(n.names, scope)
+		default:
+			n.Name = b.labelOfAll(n.names, scope)
+		}
+		if count > 1 {
+			for k := range n.values {
+				n.Lines[k] += " each"
+			}
+		}
+	}
+}
+
+// labelWithin returns the label of a name inside the frame of the failure domain scope, which is "" for no frame.
+func (b *builder) labelWithin(name, scope string) string {
+	if scope == "" {
+		return b.labels.Label(name)
+	}
+	local := nameWithin(name, scope)
+	title := b.labels.BareTitle(name)
+	if title != "" && model.Array(local) != local {
+		if strings.EqualFold(title, model.Array(local)) {
+			return local
+		}
+		return title + " (" + local + ")"
+	}
+	return cmp.Or(title, local)
+}
+
+// arrayLabel is like labelWithin for the array that member belongs to.
+func (b *builder) arrayLabel(member, scope string) string {
+	return cmp.Or(b.labels.BareTitle(member), model.Unindexed(nameWithin(member, scope)))
+}
+
+// labelOfAll is like labelWithin for several names. It returns "lb × 3" for a whole array, and "lb[1..2]" for a part.
+func (b *builder) labelOfAll(names []string, scope string) string {
+	const maxListed = 3
+	if len(names) == 1 {
+		return b.labelWithin(names[0], scope)
+	}
+	if len(lists.UniqueBy(names, indexShape)) == 1 {
+		joint := model.JointName(names)
+		if b.isWholeArray(names) || joint == "" && len(names) > maxListed {
+			return membersText(b.arrayLabel(names[0], scope), len(names))
+		}
+		if joint != "" {
+			return b.labelWithin(joint, scope)
+		}
+	}
+	var labels []string
+	for _, name := range names {
+		labels = append(labels, b.labelWithin(name, scope))
+	}
+	return lists.Join(labels, maxListed)
+}
+
+// frameLabel is like labelOfAll, but always has the number of copies.
+func (b *builder) frameLabel(names []string, scope string) string {
+	label := b.labelOfAll(names, scope)
+	counted := membersText(b.arrayLabel(names[0], scope), len(names))
+	if label == counted {
+		return label
+	}
+	if strings.HasSuffix(label, ")") {
+		return membersText(label, len(names))
+	}
+	return fmt.Sprintf("%s (× %d)", label, len(names))
+}
+
+// isWholeArray reports whether names, which differ only in their indexes, leave out no member of their arrays.
+func (b *builder) isWholeArray(names []string) bool {
+	return !slices.ContainsFunc(lists.Group(names, model.Array), func(members []string) bool {
+		array := model.Array(members[0])
+		components := b.arrays[arrayKey{name: array, kind: model.Component}]
+		domains := b.arrays[arrayKey{name: array, kind: model.Domain}]
+		return len(members) < max(len(components), len(domains))
+	})
+}
