@@ -22,10 +22,12 @@ type Graph struct {
 // A Node is a box with its texts.
 type Node struct {
 	graph.Box
-	Name  string   `json:"name"`
-	Lines []string `json:"lines"`
-	Kind  string   `json:"kind"`
-	Share float64  `json:"share"` // of the downtime; 0 unless the node is one of the largest causes
+	Text  graph.Box `json:"text"`  // the texts are centered at its top
+	Frame bool      `json:"frame"` // it contains other nodes
+	Name  string    `json:"name"`
+	Lines []string  `json:"lines"`
+	Kind  string    `json:"kind"`
+	Share float64   `json:"share"` // of the downtime; 0 unless the node is one of the largest causes
 }
 
 // An Edge is a line from a service to one of its dependencies.
@@ -33,6 +35,8 @@ type Edge struct {
 	Points   []graph.Point `json:"points"`
 	Relation string        `json:"relation"`
 	Reversed bool          `json:"reversed"`
+	Label    string        `json:"label"`
+	LabelBox graph.Box     `json:"labelBox"` // empty if the label is not drawn
 }
 
 // The names of the kinds of boxes and lines, as the page's style sheet knows them.
@@ -91,12 +95,15 @@ func (e *evaluation) layOut(ctx context.Context) *Graph {
 // Edges without a path are left out.
 func newGraph(service string, g *graph.Graph, layout *graph.Layout) *Graph {
 	out := &Graph{Of: service, Width: layout.Width, Height: layout.Height}
+	children := g.Inside()
 	for i, n := range g.Nodes {
 		if !n.Marked {
 			n.Share = 0
 		}
 		out.Nodes = append(out.Nodes, Node{
 			Box:   layout.Nodes[i],
+			Text:  layout.TextBox(i),
+			Frame: children[i] != nil,
 			Name:  n.Name,
 			Lines: append([]string{}, n.Lines...), // never null in JSON
 			Kind:  kinds[n.Kind],
@@ -109,6 +116,8 @@ func newGraph(service string, g *graph.Graph, layout *graph.Layout) *Graph {
 				Points:   layout.Edges[i],
 				Relation: relations[edge.Relation],
 				Reversed: layout.Reversed[i],
+				Label:    edge.Label,
+				LabelBox: layout.Labels[i],
 			})
 		}
 	}

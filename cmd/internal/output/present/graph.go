@@ -116,6 +116,7 @@ func impactCaption(
 	const maxServices = 3
 	var verdicts []model.Verdict
 	var impacts []string
+	labels := summary.NamesIn(a.System)
 	hasFailover := false
 	for _, service := range services[:min(len(services), maxServices)] {
 		v, err := a.Impact(ctx, service, down)
@@ -125,21 +126,21 @@ func impactCaption(
 		verdicts = append(verdicts, v)
 		t := a.System.Targets[v.Requirement.Target]
 		impact := summary.Impact(v.Status == model.Pass, v.Answered, v.Failover)
-		impacts = append(impacts, summary.Titled(t.Name, t.Title)+" "+impact)
+		impacts = append(impacts, labels.Label(t.Name)+" "+impact)
 		hasFailover = hasFailover || v.Failover != nil
 	}
 	titles := slices.Clone(names)
 	for _, part := range down {
 		p := &a.System.Parts[part]
 		if i := slices.Index(names, p.Name); i >= 0 {
-			titles[i] = summary.Titled(p.Name, p.Title)
+			titles[i] = labels.Label(p.Name)
 		}
 	}
 	condition := "If " + titles[0] + " goes down"
 	if len(titles) > 1 {
 		condition = "If " + model.JoinNames(titles) + " go down"
 	}
-	text := strings.Join(append([]string{condition}, impacts...), ", ") + "."
+	text := condition + ", " + strings.Join(impacts, "; ") + "."
 	if hasFailover {
 		text += " The colors show the state after that."
 	}
