@@ -29,11 +29,10 @@ func (d *drawing) Fits(width, height vg.Length) bool {
 	return d.layout.Scale(d.graphArea(width, height)) >= 1
 }
 
-// Arrange returns the most detailed version of the graph that is readable at a requested size. It first drops the
-// details of the nodes, and closes the frames that repeat another.
-// If that is not enough, it drops the nodes that matter least, and says so in the subtitle. A
-// block diagram keeps all of its nodes, because it would be wrong without them. zoom is the factor by which the caller
-// will magnify the picture.
+// Arrange returns the most detailed version of the graph that is readable at a requested size. It first closes the
+// frames that repeat another, and then drops the details of the nodes. If that is not enough, it drops the nodes that
+// matter least, and says so in the subtitle. A block diagram keeps all of its nodes, because it would be wrong without
+// them. zoom is the factor by which the caller will magnify the picture.
 func (d *drawing) Arrange(width, height, zoom vg.Length) chart.Picture {
 	// readable is the smallest acceptable scale. The size of text in pixels is proportional to scale times zoom. Above
 	// maxReadableZoom, the scale may shrink as the zoom grows, so that the smallest text keeps its size.
@@ -49,14 +48,11 @@ func (d *drawing) Arrange(width, height, zoom vg.Length) chart.Picture {
 		}
 	}
 	closed := d.WithCopiesClosed()
-	versions := []*graph.Graph{d.Graph}
-	if len(closed.Nodes) < len(d.Nodes) {
-		versions = append(versions, closed)
+	if len(closed.Nodes) < len(d.Nodes) && s.tryNarrowed(d.Graph, readable) {
+		return s.best
 	}
-	for _, g := range versions {
-		if s.tryNarrowed(g, readable) || s.tryNarrowed(g.Brief(oneLine), least) {
-			return s.best
-		}
+	if s.tryNarrowed(closed, readable) || s.tryNarrowed(closed.Brief(oneLine), least) {
+		return s.best
 	}
 	// Without details, the names may shrink to the size that the details would have had.
 	const nameShrink = graph.LineSize / graph.NameSize

@@ -49,7 +49,20 @@ func Domains(s *Subject) (*Graph, error) {
 		}
 		g.Nodes = append(g.Nodes, box)
 	})
-	return g.withAlikeJoined(), nil
+	return g.withoutRepeatedServices().withAlikeJoined(), nil
+}
+
+// withoutRepeatedServices leaves out the box of a service if it adds nothing to the boxes of its replicas. Its small
+// share of the downtime goes to its frame.
+func (g *Graph) withoutRepeatedServices() *Graph {
+	kept := map[int]bool{}
+	for i, n := range g.Nodes {
+		kept[i] = !n.isSpread || n.Lines != nil || n.Parent == noParent || n.State == Down && g.Nodes[n.Parent].State != Down
+		if !kept[i] {
+			g.Nodes[n.Parent].Share += n.Share
+		}
+	}
+	return g.subgraph(kept)
 }
 
 // withAlikeJoined shortens a crowded diagram of failure domains. Boxes in one domain that differ only in their names
@@ -185,6 +198,7 @@ func (b *builder) addDeclarationsToDomains(homes map[string]int) {
 		}
 		box := Node{ID: name, Name: name, Kind: Service, Parent: parent, holds: []string{name}}
 		b.setNames(&box, name)
+		box.isSpread = len(replicas) > 0
 		b.describeState(&box, b.declared[name]...)
 		g.Nodes = append(g.Nodes, box)
 	}

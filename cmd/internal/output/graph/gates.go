@@ -180,7 +180,7 @@ func (d *blockDiagram) parallel(node int, ends []Edge) []Edge {
 			branch = d.edgeToChild(node, group[0], branch)
 		}
 		if branch.Weighted && len(group) > 1 {
-			branch.Label += " each"
+			branch.Label += " of requests each"
 		}
 		branchEnds = append(branchEnds, d.attach(n.Children[group[0]], []Edge{branch})...)
 		for _, i := range group[1:] {

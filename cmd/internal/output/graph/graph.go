@@ -63,14 +63,16 @@ type Node struct {
 	events         []event  // the causes of downtime that Share covers
 	holds          []string // the names of the declarations and components that the node represents
 
-	values   []model.Value // the availabilities in the first Lines; only simulated ones need to be filled in
-	findings []string      // what a box without details still says, such as its share of the downtime
-	alsoIn   []string      // the failure domains that it is in, apart from its frames
+	values    []model.Value // the availabilities in the first Lines; only simulated ones need to be filled in
+	findings  []string      // what a box without details still says, such as its share of the downtime
+	shareLine string        // the one of Lines that has its share of the downtime, or ""
+	alsoIn    []string      // the failure domains that it is in, apart from its frames
 
 	names       []string // what it is named after, in the first copy of its frame; nil if Name is final
 	inAllCopies []string // the same in all copies
 	scope       string   // the failure domain in which it is declared, or ""
 	local       string   // see Graph.localName
+	isSpread    bool     // other boxes show its replicas in their failure domains
 	indexVaries bool     // each copy of its frame has other members of the array
 	original    string   // the same for copies that are drawn apart; "" if it has no copies
 }

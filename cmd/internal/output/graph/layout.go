@@ -51,7 +51,8 @@ const (
 	minRankGap   = 44.0 // between ranks
 	maxRankGap   = 120.0
 	tightRankGap = 28.0 // between the ranks of a tight layout
-	labelMargin  = 18.0 // added to the length of a label
+	minCurve     = 16.0 // the part of a gap that labels leave for the curves of links
+	arrowLength  = 6.0
 )
 
 // A vertex is a node, or a dummy at the point where a link passes through a rank.
@@ -63,6 +64,7 @@ type vertex struct {
 	x                   float64 // center
 	rankTop, rankHeight float64 // the rank may be taller than the vertex
 	labelLength         float64 // longest label of an incoming link
+	lead                float64 // how far before its rank the links become straight
 	position            int     // index within the rank
 	above, below        []int   // linked vertices in the ranks above and below
 }
@@ -123,10 +125,15 @@ func (s *layering) addChain(l link) []int {
 	}
 	if s.labelRanks {
 		s.vertices[chain[len(chain)-1]].size = l.label
-	} else {
-		s.vertices[l.to].labelLength = max(s.vertices[l.to].labelLength, l.label.height)
 	}
 	chain = append(chain, l.to)
+	if !s.labelRanks {
+		labeled := &s.vertices[l.to]
+		if s.blocks { // a branch has its label at its start
+			labeled = &s.vertices[chain[1]]
+		}
+		labeled.labelLength = max(labeled.labelLength, l.label.height)
+	}
 	s.connect(chain)
 	return chain
 }
@@ -203,9 +210,9 @@ func (s *layering) paths(chains [][]int) [][]Point {
 			case 0:
 				path = append(path, Point{X: startX[i], Y: bottom - margin}, Point{X: startX[i], Y: bottom})
 			case len(chain) - 1:
-				path = append(path, Point{X: endX[i], Y: top}, Point{X: endX[i], Y: top + margin})
+				path = append(path, Point{X: endX[i], Y: top - v.lead}, Point{X: endX[i], Y: top + margin})
 			default:
-				path = append(path, Point{X: v.x, Y: top}, Point{X: v.x, Y: bottom})
+				path = append(path, Point{X: v.x, Y: top - v.lead}, Point{X: v.x, Y: bottom})
 			}
 		}
 		paths = append(paths, path)
@@ -418,14 +425,17 @@ func (s *layering) assignHeights() size {
 	for _, rank := range s.ranks {
 		needs := s.measureRank(rank)
 		begin, end := s.framesAt(rank)
-		top += framePadding * float64(begin)
-		// If the labels of the incoming links need more than the minimum gap, move the rank down.
+		// Links run straight through the borders of frames and through their labels.
+		lead := framePadding * float64(begin)
 		if needs.longestLabel > 0 {
-			top += max(0, needs.longestLabel+labelMargin-minGap)
+			lead = max(lead, arrowLength) + 1 + needs.longestLabel
+			top -= minGap - minCurve
 		}
+		top += lead
 		for _, i := range rank {
 			v := &s.vertices[i]
 			v.rankTop = top
+			v.lead = lead
 			v.rankHeight = needs.height
 			left = min(left, v.x-v.width/2)
 			right = max(right, v.x+v.width/2)

@@ -23,7 +23,6 @@ func (e Edge) labelSize(measure Measure) size {
 // placeLabels sets l.Labels, and reports whether each label has found a free place. A label lies on its edge, where it
 // hides the fewest other edges.
 func (g *Graph) placeLabels(l *Layout, measure Measure) (allFree bool) {
-	const arrowLength = 6
 	var taken []Box
 	for i := range l.Nodes {
 		taken = append(taken, l.TextBox(i).grown(arrowLength))
@@ -40,7 +39,7 @@ func (g *Graph) placeLabels(l *Layout, measure Measure) (allFree bool) {
 			traces = l.traces()
 		}
 		fewest := math.MaxInt
-		for k, center := range l.labelCenters(l.Edges[i], g.Sideways) {
+		for k, center := range l.labelCenters(l.Edges[i], label, g.Sideways) {
 			area := Box{X: center.X - label.width/2, Y: center.Y - label.height/2, Width: label.width, Height: label.height}
 			area.X = max(0, min(area.X, l.Width-area.Width))
 			if k == 0 {
@@ -68,18 +67,23 @@ func (g *Graph) placeLabels(l *Layout, measure Measure) (allFree bool) {
 
 // labelCenters returns the points of a path that can have its label, the best first. Those are near its end, unless
 // fromStart is set.
-func (l *Layout) labelCenters(path []Point, fromStart bool) []Point {
+func (l *Layout) labelCenters(path []Point, label size, fromStart bool) []Point {
 	last := len(path) - 2 // piece k runs from path[k] to path[k+1]
 	wraps := l.Wrapped && slices.ContainsFunc(path, func(p Point) bool { return p.X == 0 })
 	if l.hasLabelRanks && !wraps {
 		return []Point{l.between(path[last-2], path[last-1], 0.5)}
 	}
-	var centers []Point
-	for step := range last {
-		k := last - 1 - step
-		if fromStart && !wraps {
-			k = step + 1
-		}
+	straight := path[last] // where the piece begins that the layout has reserved for the label
+	if fromStart && !wraps {
+		straight = path[2]
+	}
+	if l.Across {
+		straight.X += label.width / 2
+	} else {
+		straight.Y += label.height / 2
+	}
+	centers := []Point{straight}
+	for k := last - 1; k >= 0; k-- {
 		for _, share := range []float64{0.5, 0.62, 0.38, 0.74, 0.26, 0.86, 1} {
 			centers = append(centers, l.between(path[k], path[k+1], share))
 		}

@@ -32,7 +32,7 @@ func (b *builder) nameBoxes(g *Graph) {
 	for i := range g.Nodes {
 		n := &g.Nodes[i]
 		if n.alsoIn != nil {
-			n.Lines = append(n.Lines, "in "+b.labels.Label(jointName(n.alsoIn)))
+			n.addFinding("in " + b.labels.Label(jointName(n.alsoIn)))
 		}
 		if n.names == nil {
 			continue

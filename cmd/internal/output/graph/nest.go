@@ -80,7 +80,7 @@ func (p packer) pack(parent int, maxRow float64) size {
 	}
 	corners, contents := packRows(sizes, minInside, maxInside, shape)
 	for k, i := range children {
-		p.boxes[i].X = padding + corners[k].X
+		p.boxes[i].X = padding + corners[k].X + max(0, minInside-contents.width)/2
 		p.boxes[i].Y = text.height + corners[k].Y
 	}
 	return size{
@@ -154,7 +154,7 @@ func fillRows(boxes []size, rowWidth float64, corners []Point) size {
 	for i, b := range boxes {
 		if i > 0 { // Beside a tall box, there may be room below the previous one.
 			below := Point{X: corners[i-1].X, Y: corners[i-1].Y + boxes[i-1].height + boxGap}
-			if below.Y+b.height <= y+rowHeight+slack && below.X+b.width < x {
+			if below.Y+b.height <= y+rowHeight+slack && below.X+b.width+boxGap <= x+slack {
 				corners[i] = below
 				continue
 			}

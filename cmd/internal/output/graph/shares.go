@@ -207,7 +207,8 @@ func (b *builder) markLargestCauses(g *Graph, others []model.Cost, add func(Node
 			continue
 		}
 		n.Marked = n.Share >= threshold
-		n.Lines = append(slices.Clip(n.Lines), "causes "+b.shareText(n.Share))
+		n.shareLine = "causes " + b.shareText(n.Share)
+		n.Lines = append(slices.Clip(n.Lines), n.shareLine)
 		if n.Marked {
 			n.findings = append(slices.Clip(n.findings), b.shareText(n.Share))
 		}

@@ -4,7 +4,6 @@ import (
 	"cmp"
 	"fmt"
 	"slices"
-	"strings"
 	"unicode"
 
 	"nines/cmd/internal/words/lists"
@@ -18,7 +17,7 @@ func (g *Graph) Brief(lines int) *Graph {
 	for i := range out.Nodes {
 		n := &out.Nodes[i]
 		details := slices.DeleteFunc(slices.Clone(n.Lines[:min(lines, len(n.Lines))]), func(line string) bool {
-			return slices.ContainsFunc(n.findings, func(finding string) bool { return strings.HasSuffix(line, finding) })
+			return line == n.shareLine || slices.Contains(n.findings, line)
 		})
 		n.Lines = append(details, n.findings...)
 	}
@@ -62,7 +61,7 @@ func halves(line string) []string {
 }
 
 // WithCopiesClosed returns a copy of the graph in which a frame is a single box if its contents are all in one state
-// and another frame shows them, as with a failed region or a standby region.
+// and another frame shows them, as with a failed region or a standby region. A nested graph stays as it is.
 func (g *Graph) WithCopiesClosed() *Graph {
 	out := *g
 	out.Nodes = slices.Clone(g.Nodes)
@@ -74,7 +73,7 @@ func (g *Graph) WithCopiesClosed() *Graph {
 	interest := map[int]int{}
 	for i, n := range g.Nodes {
 		kept[i] = true
-		if children[i] == nil || n.original == "" {
+		if g.Nested || children[i] == nil || n.original == "" {
 			continue
 		}
 		frames = append(frames, i)
