@@ -31,7 +31,7 @@ func New(g *graph.Graph, caption chart.Caption) (chart.Picture, error) {
 	if err != nil {
 		return nil, err
 	}
-	return &drawing{Caption: caption.WithNote(g.Note), Graph: g, layout: layout, children: g.Inside()}, nil
+	return &drawing{Caption: caption, Graph: g, layout: layout, children: g.Inside()}, nil
 }
 
 // A drawing is a graph with its layout and caption. It implements chart.Picture.
@@ -57,8 +57,11 @@ func (d *drawing) Size() (width, height vg.Length) {
 
 // frameHeight returns the height that the caption, the legend and the margins take up in a picture of the given width.
 func (d *drawing) frameHeight(width vg.Length) vg.Length {
-	return d.FrameHeight(width, d.legend(chart.ThemeOf("light"))) // the height is the same in every theme
+	return d.captioned().FrameHeight(width, d.legend(chart.ThemeOf("light"))) // the height is the same in every theme
 }
+
+// captioned returns the caption with the note of the graph.
+func (d *drawing) captioned() chart.Caption { return d.WithNote(d.Note) }
 
 // legend returns an entry for each color, outline and line style that the graph uses.
 func (d *drawing) legend(t *chart.Theme) []chart.Key {
@@ -135,7 +138,7 @@ func (d *drawing) Draw(c draw.Canvas, t *chart.Theme) bool {
 	if d.isPhoneCanvas(c) {
 		d = d.forPhone()
 	}
-	c, _ = d.Frame(c, t, d.legend(t))
+	c, _ = d.captioned().Frame(c, t, d.legend(t))
 	if c.Max.X <= c.Min.X || c.Max.Y <= c.Min.Y || d.layout.Width == 0 {
 		return false
 	}
@@ -221,10 +224,10 @@ func (d *drawing) nodeColors(t *chart.Theme, i int) (fill, border, text color.Co
 		return t.Alarm, t.Alarm, t.Paper
 	}
 	fill = t.Panel
-	if n.Marked {
-		fill = heatColor(t, n.Share)
-	} else if d.children[i] != nil { // a container
+	if d.children[i] != nil { // a frame
 		fill = t.Paper
+	} else if n.Marked {
+		fill = heatColor(t, n.Share)
 	}
 	border = t.Muted
 	if n.State == graph.Degraded {
@@ -248,6 +251,11 @@ func (d *drawing) drawNode(c draw.Canvas, t *chart.Theme, i int) {
 	}
 	fill, border, text := d.nodeColors(t, i)
 	chart.Box(c, r, radius, fill)
+	heading := rectangle(d.layout.TextBox(i))
+	if n.Marked && d.children[i] != nil { // the color is not about its contents
+		inset := vg.Point{X: 3, Y: 3}
+		chart.Box(c, vg.Rectangle{Min: heading.Min.Add(inset), Max: heading.Max.Sub(inset)}, radius, heatColor(t, n.Share))
+	}
 	style := draw.LineStyle{Color: border, Width: 1}
 	if border == t.Alarm || n.Kind == graph.System {
 		style.Width = 2
@@ -262,7 +270,7 @@ func (d *drawing) drawNode(c draw.Canvas, t *chart.Theme, i int) {
 		c.SetLineStyle(draw.LineStyle{Color: border, Width: 0.8})
 		c.Stroke(chart.Outline(vg.Rectangle{Min: r.Min.Add(inset), Max: r.Max.Sub(inset)}, 1))
 	}
-	writeNodeText(c, n, rectangle(d.layout.TextBox(i)), text)
+	writeNodeText(c, n, heading, text)
 }
 
 // isDot reports whether n is an unnamed junction, which is only a dot where branches split or join.

@@ -1,8 +1,6 @@
 package diagram
 
 import (
-	"fmt"
-
 	"gonum.org/v1/plot/vg"
 
 	"nines/cmd/internal/output/chart"
@@ -31,8 +29,8 @@ func (d *drawing) Fits(width, height vg.Length) bool {
 
 // Arrange returns the most detailed version of the graph that is readable at a requested size. It first closes the
 // frames that repeat another, and then drops the details of the nodes. If that is not enough, it drops the nodes that
-// matter least, and says so in the subtitle. A block diagram keeps all of its nodes, because it would be wrong without
-// them. zoom is the factor by which the caller will magnify the picture.
+// matter least, and says so in the subtitle. A block diagram would be wrong without them, so it closes
+// blocks instead. zoom is the factor by which the caller will magnify the picture.
 func (d *drawing) Arrange(width, height, zoom vg.Length) chart.Picture {
 	// readable is the smallest acceptable scale. The size of text in pixels is proportional to scale times zoom. Above
 	// maxReadableZoom, the scale may shrink as the zoom grows, so that the smallest text keeps its size.
@@ -54,6 +52,11 @@ func (d *drawing) Arrange(width, height, zoom vg.Length) chart.Picture {
 	if s.tryNarrowed(closed, readable) || s.tryNarrowed(closed.Brief(oneLine), least) {
 		return s.best
 	}
+	if d.Outline != nil {
+		if outline, err := New(d.Outline, d.Caption); err == nil {
+			return outline.(*drawing).Arrange(width, height, zoom)
+		}
+	}
 	// Without details, the names may shrink to the size that the details would have had.
 	const nameShrink = graph.LineSize / graph.NameSize
 	if s.tryNarrowed(closed.Brief(noLines), readable*nameShrink) || d.Sideways {
@@ -62,9 +65,7 @@ func (d *drawing) Arrange(width, height, zoom vg.Length) chart.Picture {
 	const maxKept, minKept = 200, 4
 	// Keep only the n most important nodes. Each round drops an eighth of them.
 	for n := min(len(closed.Nodes)-1, maxKept); n >= minKept; n = n * 7 / 8 {
-		g := closed.Worst(n)
-		s.omitted = len(closed.Nodes) - len(g.Nodes)
-		if s.tryNarrowed(g.Brief(oneLine), least) {
+		if s.tryNarrowed(closed.Worst(n).Brief(oneLine), least) {
 			break
 		}
 	}
@@ -77,17 +78,12 @@ type layoutSearch struct {
 	width, height vg.Length
 	best          *drawing // the last version that could be laid out, or else full
 	scale         float64  // at which best fits
-	omitted       int      // how many nodes the current version leaves out
 }
 
 // try lays out g and, if that succeeds, stores the drawing in s.best. It reports whether the search is done. That is so
 // if the drawing fits at a scale of at least minScale, or if there is no room or no node to draw.
 func (s *layoutSearch) try(g *graph.Graph, minScale float64) (done bool) {
 	next := &drawing{Caption: s.full.Caption, Graph: g, children: g.Inside(), fillsPicture: true}
-	if s.omitted > 0 {
-		const note = "Only %d of %d nodes fit at this size, so the least important ones are left out."
-		next.Caption = s.full.WithNote(fmt.Sprintf(note, len(g.Nodes), len(g.Nodes)+s.omitted))
-	}
 	w, h := next.graphArea(s.width, s.height)
 	if w <= 0 || h <= 0 || len(g.Nodes) == 0 {
 		return true // Draw reports that there is nothing to show

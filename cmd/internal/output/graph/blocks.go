@@ -28,6 +28,7 @@ func Blocks(s *Subject, target model.Target) (*Graph, error) {
 		if next.countBlocks() > maxBlocks {
 			break
 		}
+		next.out.Outline = &d.out
 		d = next
 	}
 	return &d.out, nil

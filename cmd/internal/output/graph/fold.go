@@ -36,8 +36,12 @@ func (b *builder) foldCopies() {
 	}
 	for i := range g.Nodes {
 		f.kept[i] = true
-		g.Nodes[i].inAllCopies = slices.Clone(g.Nodes[i].names)
-		g.Nodes[i].local = g.localName(i)
+		n := &g.Nodes[i]
+		n.inAllCopies = slices.Clone(n.names)
+		n.local = g.localName(i)
+		if general := model.Unindexed(n.ID); general != n.ID && n.names != nil {
+			n.original = general
+		}
 	}
 	for k, e := range g.Edges {
 		f.out[e.From] = append(f.out[e.From], k)
@@ -259,7 +263,7 @@ func (f *folder) mergeEdges(copies [][]int) {
 		case crosses:
 			e.Label = strings.TrimPrefix(e.Label+", across copies", ", ")
 		case reached != nil && len(reached) < len(copies):
-			e.Label = strings.TrimSpace(e.Label + " in " + jointName(reached))
+			e.Label = strings.TrimSpace(e.Label + " in " + f.labels.Label(jointName(reached)))
 		}
 		g.Edges[group[0]] = e
 		f.out[e.From] = append(f.out[e.From], group[0])

@@ -122,7 +122,8 @@ func (d *blockDiagram) expand(node int, ends []Edge) []Edge {
 			}
 		}
 	case model.Pool, model.Quorum, model.Vote, model.BFT, model.Standby:
-		if len(n.Children) > maxBranches {
+		isDetail := d.opened != nil && d.optional > 1 && !d.System.Stacked(node) // replicas within a branch
+		if len(n.Children) > maxBranches || isDetail {
 			ends = d.singleBlock(node, ends)
 		} else {
 			ends = d.parallel(node, ends)

@@ -117,6 +117,8 @@ type Graph struct {
 	Nested       bool   // the graph has only boxes within boxes, and no edges
 	Failed       bool   // some parts have failed, and the colors show which nodes are down
 	AtMissionEnd bool   // the shares refer to failures by the end of a mission, not to downtime
+
+	Outline *Graph // the block diagram with one block less opened, or nil
 }
 
 // addNote appends a sentence to the graph's note.

@@ -51,7 +51,6 @@ const (
 	minRankGap   = 44.0 // between ranks
 	maxRankGap   = 120.0
 	tightRankGap = 28.0 // between the ranks of a tight layout
-	minCurve     = 16.0 // the part of a gap that labels leave for the curves of links
 	arrowLength  = 6.0
 )
 
@@ -410,12 +409,13 @@ func (s *layering) numberComponents(nodes int) (component []int, count int) {
 }
 
 // assignHeights sets the top and height of each rank in the current component, moves the component's left edge to 0,
-// and returns its size. Unless s.tight is set, ranks with long sideways links between them get a larger gap.
+// and returns its size. Ranks with long sideways links between them get a larger gap.
 func (s *layering) assignHeights() size {
-	const gapPerWidth = 0.22 // gap between ranks, relative to the widest link between them
+	gapPerWidth := 0.22 // gap between ranks, relative to the widest link between them
 	minGap, maxGap := minRankGap, maxRankGap
 	if s.tight || s.blocks {
-		minGap, maxGap = tightRankGap, tightRankGap
+		minGap, maxGap = tightRankGap, 2*tightRankGap
+		gapPerWidth = 0.14
 	}
 	if s.labelRanks {
 		minGap, maxGap = 0.7*minGap, 0.7*maxGap
@@ -429,7 +429,7 @@ func (s *layering) assignHeights() size {
 		lead := framePadding * float64(begin)
 		if needs.longestLabel > 0 {
 			lead = max(lead, arrowLength) + 1 + needs.longestLabel
-			top -= minGap - minCurve
+			top -= minGap / 4
 		}
 		top += lead
 		for _, i := range rank {

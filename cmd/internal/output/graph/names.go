@@ -39,6 +39,10 @@ func (b *builder) nameBoxes(g *Graph) {
 		}
 		scope := g.scopeOf(i)
 		count := len(n.names)
+		if g.Sideways && count == 1 && n.scope != "" && b.titleOf(n) != "" { // a block has no frame
+			scope = n.scope
+			n.addFinding("in " + b.labels.Label(scope))
+		}
 		switch {
 		case n.indexVaries && count == 1:
 			n.Name = b.arrayLabel(n.names[0], scope)

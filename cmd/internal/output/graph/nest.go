@@ -48,7 +48,14 @@ func (p packer) layout(maxRow float64) *Layout {
 	for _, i := range p.children[root] {
 		p.makeAbsolute(i, Box{})
 	}
-	return &Layout{Width: whole.width, Height: whole.height, Nodes: p.boxes}
+	headings := map[int]Box{}
+	for i, box := range p.boxes {
+		if p.children[i] != nil {
+			box.Height = p.Nodes[i].extent(p.measure).height
+			headings[i] = box
+		}
+	}
+	return &Layout{Width: whole.width, Height: whole.height, Nodes: p.boxes, headings: headings}
 }
 
 // pack recursively arranges the children of parent in rows below its text, and stores their boxes with positions

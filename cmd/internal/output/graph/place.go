@@ -73,7 +73,7 @@ type Layout struct {
 	hasLabelRanks bool        // see style.labelRanks
 }
 
-// TextBox returns the box at whose top the text of a node is centered. For a frame among ranks, that is a corner.
+// TextBox returns the box in which the text of a node is centered. For a frame, that is its heading.
 func (l *Layout) TextBox(node int) Box {
 	if heading, found := l.headings[node]; found {
 		return heading

@@ -140,12 +140,17 @@ func (p Point) add(q Point) Point { return Point{X: p.X + q.X, Y: p.Y + q.Y} }
 // line at the right edge of a column of nodes. All edges that cross it must come from the same node.
 func (g *Graph) seams(l *Layout) []float64 {
 	var list []float64
+	incoming := make([]int, len(g.Nodes))
+	for _, e := range g.Edges {
+		incoming[e.To]++
+	}
 	for i, path := range l.Edges {
-		if path == nil {
+		from := g.Edges[i].From
+		if path == nil || g.Nodes[from].Kind == Junction && incoming[from] <= 1 { // a split stays with its branches
 			continue
 		}
 		x := path[1].X // where the edge leaves the rank (column) of its first node
-		if g.onlyEdgesFrom(g.Edges[i].From, l, x) {
+		if g.onlyEdgesFrom(from, l, x) {
 			list = append(list, x)
 		}
 	}

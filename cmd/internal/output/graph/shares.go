@@ -126,6 +126,9 @@ func (b *builder) boxesFor(causes []model.Cost) []Node {
 			box.inAllCopies = append(box.inAllCopies, b.nameOf(c))
 		}
 		box.inAllCopies = lists.Unique(box.inAllCopies)
+		if strings.Count(name, "..") > 1 && len(box.inAllCopies) > 1 { // such as region[1..3].zone[1..2]
+			box.Name = membersText(b.arrayLabel(box.inAllCopies[0], ""), len(box.inAllCopies))
+		}
 		b.assignCauses(&box, events...)
 		if events[0].cause == model.Domain.Cause() {
 			box.Kind = Domain
@@ -201,6 +204,7 @@ func (b *builder) markLargestCauses(g *Graph, others []model.Cost, add func(Node
 			rest = append(rest, box)
 		}
 	}
+	children := g.Inside()
 	for i := range g.Nodes {
 		n := &g.Nodes[i]
 		if n.Share < minMarked {
@@ -208,6 +212,9 @@ func (b *builder) markLargestCauses(g *Graph, others []model.Cost, add func(Node
 		}
 		n.Marked = n.Share >= threshold
 		n.shareLine = "causes " + b.shareText(n.Share)
+		if children[i] != nil { // without the shares of its contents
+			n.shareLine = "itself " + n.shareLine
+		}
 		n.Lines = append(slices.Clip(n.Lines), n.shareLine)
 		if n.Marked {
 			n.findings = append(slices.Clip(n.findings), b.shareText(n.Share))

@@ -165,7 +165,12 @@ func (g *Graph) Worst(n int) *Graph {
 			out.Nodes[i].addFinding(fmt.Sprintf("+ %d not shown", len(lists.Unique(hidden))))
 		}
 	}
-	return out.subgraph(kept)
+	worst := out.subgraph(kept)
+	if len(worst.Nodes) < len(g.Nodes) {
+		const note = "Only %d of %d nodes fit at this size, so the least important ones are left out."
+		worst.addNote(fmt.Sprintf(note, len(worst.Nodes), len(g.Nodes)))
+	}
+	return worst
 }
 
 // companions returns for each node the nodes without which it would mislead: its copies, its fallbacks, and the other
