@@ -1,6 +1,7 @@
 package cmd
 
 import (
+	"cmp"
 	"strings"
 
 	"github.com/spf13/cobra"
@@ -36,6 +37,9 @@ Each node shows its availability and its redundancy. Color marks the few largest
 causes of downtime of one service, which the caption names. With --down, the
 colors show the blast radius of a failure and the spares that become active, and
 the caption says whether the main service survives it.
+
+Equal regions and cells are drawn once, in a frame with their number. A copy
+stays apart if it differs, as a failed region or a standby does.
 
 With --size, the diagram fills the picture. If its text would be too small, it
 leaves out details, and then the nodes that cause the least downtime.
@@ -87,6 +91,7 @@ func (p *program) graph(files []string, f *graphFlags) error {
 	// DOT and Mermaid are written as text. The other formats need a layout.
 	for _, format := range diagram.TextFormats {
 		if format.Name == f.format.value {
+			caption.SetTitle(cmp.Or(f.title, caption.Head))
 			return p.write(f.file, []byte(format.Text(g, caption.Title())))
 		}
 	}

@@ -22,6 +22,7 @@ import (
 type pictureFlags struct {
 	outputFlags
 	theme       choice
+	title       string // replaces the title of the picture, unless it is ""
 	size        pictureSize
 	defaultStem string // such as "shop-depends", or "" if -o was given; see setDefaultName
 }
@@ -44,6 +45,7 @@ func (f *pictureFlags) bindAppearance(c *cobra.Command) {
 	f.theme = newChoice(chart.Themes()...)
 	c.Flags().Var(&f.theme, "theme", "color `THEME`: "+strings.Join(chart.Themes(), ", "))
 	c.Flags().Func("size", "fill a picture of `WIDTHxHEIGHT`, such as 1280x720 for a slide", f.size.Set)
+	c.Flags().StringVar(&f.title, "title", "", "use `TEXT` as the title of the picture")
 }
 
 // bindPlot adds --plot, for a command that can draw a chart in addition to its result. The help text describes the
@@ -52,6 +54,14 @@ func (f *pictureFlags) bindPlot(c *cobra.Command, subject string) {
 	f.format = choice{options: chart.Formats()}
 	c.Flags().StringVar(&f.file, "plot", "", "also draw "+subject+" in `FILE` (.svg, .png or .pdf)")
 	f.bindAppearance(c)
+}
+
+// checkUnused refuses --title in a run that draws nothing. flag is the one that would ask for a chart.
+func (f *pictureFlags) checkUnused(flag string) error {
+	if f.title == "" {
+		return nil
+	}
+	return usageError("Add `--"+flag+" chart.svg`.", "--title applies only to a chart.")
 }
 
 // inferFormat sets the format from the extension of the output file, unless --format was given. Standard output gets
@@ -120,6 +130,9 @@ func (p *program) dropUndrawableTitles(f *pictureFlags, models ...*compiled.Mode
 
 // draw renders a picture and writes it. It returns an error if the picture is empty or does not fit in --size.
 func (p *program) draw(picture chart.Picture, f *pictureFlags) error {
+	if f.title != "" {
+		picture.SetTitle(f.title)
+	}
 	var b bytes.Buffer
 	undrawable := ""
 	err := chart.Write(&b, picture, chart.Options{

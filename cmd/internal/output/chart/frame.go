@@ -2,6 +2,7 @@ package chart
 
 import (
 	"image/color"
+	"strings"
 
 	"gonum.org/v1/plot/vg"
 	"gonum.org/v1/plot/vg/draw"
@@ -19,6 +20,11 @@ type Caption struct {
 
 // Title returns the title without control characters.
 func (k Caption) Title() string { return safe.Text(k.Head) }
+
+// SetTitle replaces the title by text from the user, which becomes one line.
+func (k *Caption) SetTitle(title string) {
+	k.Head = safe.Text(strings.Join(strings.Fields(title), " "))
+}
 
 // Margin is the empty space along each edge of a picture, outside its caption and legend.
 const Margin = 18
