@@ -92,7 +92,7 @@ exits with 3 if the model lacks an input that is needed to confirm the plan.`,
 	flags.BoolVar(&f.fewest, "fewest", false, "minimize the number of changes, regardless of prices and second vendors")
 	flags.BoolVar(&f.all, "all", false, "show every note")
 	flags.StringVar(&f.write, "write", "", "save the model with the changes as `FILE`")
-	f.picture.bindPlot(c, "how the downtime falls with each change")
+	f.picture.bindPlot(c, "plot", "how the downtime falls with each change")
 	f.limitFlags.bind(c)
 	f.outputFlags.bind(c, report.Formats(new(report.Improved))...)
 	c.RunE = func(_ *cobra.Command, files []string) error { return p.improve(files, f) }

@@ -24,6 +24,7 @@ type pictureFlags struct {
 	theme       choice
 	title       string // replaces the title of the picture, unless it is ""
 	size        pictureSize
+	fileFlag    string // the name of the flag for the file
 	defaultStem string // such as "shop-depends", or "" if -o was given; see setDefaultName
 }
 
@@ -35,6 +36,7 @@ func (f *pictureFlags) bind(c *cobra.Command, textFormats ...string) {
 		"output `FORMAT`: "+formats+" (default: the extension of the output file, or svg)")
 	f.bindAppearance(c)
 	f.bindFile(c)
+	f.fileFlag = "output"
 	output := c.Flags().Lookup("output")
 	output.Usage = "write the picture to `FILE`, or to standard output with -"
 	output.DefValue = "" // the help text explains the default
@@ -48,25 +50,21 @@ func (f *pictureFlags) bindAppearance(c *cobra.Command) {
 	c.Flags().StringVar(&f.title, "title", "", "use `TEXT` as the title of the picture")
 }
 
-// bindPlot adds --plot, for a command that can draw a chart in addition to its result. The help text describes the
-// chart as "also draw SUBJECT".
-func (f *pictureFlags) bindPlot(c *cobra.Command, subject string) {
+// bindPlot adds a flag such as --plot, for a command that can draw a chart in addition to its result. The help text
+// describes the chart as "also draw SUBJECT".
+func (f *pictureFlags) bindPlot(c *cobra.Command, flag, subject string) {
+	f.fileFlag = flag
 	f.format = choice{options: chart.Formats()}
-	c.Flags().StringVar(&f.file, "plot", "", "also draw "+subject+" in `FILE` (.svg, .png or .pdf)")
+	c.Flags().StringVar(&f.file, flag, "", "also draw "+subject+" in `FILE` (.svg, .png or .pdf)")
 	f.bindAppearance(c)
 }
 
-// checkUnused refuses --title in a run that draws nothing. flag is the one that would ask for a chart.
-func (f *pictureFlags) checkUnused(flag string) error {
-	if f.title == "" {
-		return nil
-	}
-	return usageError("Add `--"+flag+" chart.svg`.", "--title applies only to a chart.")
-}
-
 // inferFormat sets the format from the extension of the output file, unless --format was given. Standard output gets
-// the default format. An unknown extension is an error.
+// the default format. An unknown extension is an error, and so is a title without a picture.
 func (f *pictureFlags) inferFormat() error {
+	if f.file == "" && f.title != "" {
+		return usageError("Add `--"+f.fileFlag+" chart.svg`.", "--title applies only to a chart.")
+	}
 	if f.format.value != "" || f.file == "" { // The file of an optional chart may be "".
 		return nil
 	}

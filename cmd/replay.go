@@ -8,7 +8,6 @@ import (
 
 	"nines/cmd/internal/analyze"
 	"nines/cmd/internal/analyze/replay"
-	"nines/cmd/internal/output/chart"
 	"nines/cmd/internal/output/present"
 	"nines/cmd/internal/output/report"
 	"nines/cmd/internal/words/quantity"
@@ -93,9 +92,7 @@ the observed downtime, or if too much downtime is in mismatched outages.`,
 	flags.Uint64Var(&f.options.Seed, "seed", 1, "seed `N` for the random numbers")
 	f.bindTable(c)
 	flags.BoolVar(&f.all, "all", false, "list every outage, including the explained ones")
-	f.chart.format = choice{options: chart.Formats()}
-	flags.StringVar(&f.chart.file, "chart", "", "also draw a timeline in `FILE` (.svg, .png or .pdf)")
-	f.chart.bindAppearance(c)
+	f.chart.bindPlot(c, "chart", "a timeline")
 	f.outputFlags.bind(c, report.Formats(new(report.Replay))...)
 	f.serverFlags.bind(c)
 	f.bindErrorRatio(c)

@@ -157,6 +157,9 @@ func (d *blockDiagram) isImplied(child int, n *model.Node) bool {
 // the second junction. That junction is labeled "k of n" if more than one branch is needed.
 func (d *blockDiagram) parallel(node int, ends []Edge) []Edge {
 	n := &d.nodes[node]
+	if len(n.Children) == 0 {
+		return ends
+	}
 	fewest, most := d.needed(node)
 	if len(n.Children) == 1 && isGroup(n) && fewest <= 1 {
 		return d.attach(n.Children[0], ends)

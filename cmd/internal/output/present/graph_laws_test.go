@@ -94,6 +94,31 @@ func TestDiagramLaws(t *testing.T) {
 	}
 }
 
+// TestFramesOfAnyGraph lays out random graphs with nested frames, cycles and many labels.
+func TestFramesOfAnyGraph(t *testing.T) {
+	for seed := range uint64(modeltest.Cases(20, 200)) {
+		rng := rand.New(rand.NewPCG(seed, 2))
+		frames, boxes := rng.IntN(5), 2+rng.IntN(15)
+		g := &graph.Graph{}
+		for i := range frames + boxes {
+			g.Nodes = append(g.Nodes, graph.Node{
+				Name:   fmt.Sprint(i, strings.Repeat("x", rng.IntN(20))),
+				Lines:  slices.Repeat([]string{"detail"}, rng.IntN(3)),
+				Parent: rng.IntN(min(i, frames)+1) - 1,
+			})
+		}
+		for range rng.IntN(2 * boxes) {
+			label := []string{"", "", "2 of 3", "tolerates 15 min"}[rng.IntN(4)]
+			g.Edges = append(g.Edges, graph.Edge{From: frames + rng.IntN(boxes), To: frames + rng.IntN(boxes), Label: label})
+		}
+		checkLayouts(t, g)
+		checkTexts(t, g, chart.Caption{Head: "Title", Below: "Subtitle.", Source: "source"})
+		if t.Failed() {
+			t.Fatalf("seed %d", seed)
+		}
+	}
+}
+
 var copiesPattern = regexp.MustCompile(`× (\d+)`)
 
 // checkCopies checks that the frames around each box multiply to its number of copies in the model, that those of one
