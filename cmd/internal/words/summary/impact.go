@@ -63,7 +63,7 @@ func untilFailover(f *model.Failover) string {
 	case f.Name == "":
 		event = "the failure is detected"
 	case f.Elects:
-		event = Titled(f.Name, f.Title) + " elects a leader"
+		event = titled(f.Name, f.Title) + " elects a leader"
 	case model.ParseName(f.Name).Role == model.RouteRole:
 		event = "requests have moved away from " + model.ParseName(f.Name).Declared
 	default:

@@ -51,10 +51,12 @@ func withDetail(name, detail string) string {
 // a title that something else has too, as in "RDS (orders)" or, for a copy, "Zone (az[2])".
 func (n *Names) Label(name string) string { return n.labelOf(name, "").String() }
 
-// Copies labels count copies of a declaration, as in "Load balancer × 3". array is their name without the index.
-func (n *Names) Copies(array string, count int) string {
-	l := n.labelOf(array, "")
-	l.copies = count
+// Phrase is like Label, for a sentence. It quotes a title of several words, which could be read as part of the sentence.
+func (n *Names) Phrase(name string) string {
+	l := n.labelOf(name, "")
+	if l.subject != name && strings.Contains(l.subject, " ") {
+		l.subject = "“" + l.subject + "”"
+	}
 	return l.String()
 }
 

@@ -7,22 +7,12 @@ import (
 	"nines/model"
 )
 
-// Titled returns the title of something in the model, or its name if it has no title. Copies share a title, so the
-// title of a copy is followed by its name, as in "Zone (az[2])".
-func Titled(name, title string) string {
+// titled is like Names.Label, for the sentences on a failover. Stored results contain them, so the wording is fixed.
+func titled(name, title string) string {
 	if title != "" && model.Unindexed(name) != name {
 		return title + " (" + name + ")"
 	}
 	return cmp.Or(title, name)
-}
-
-// Phrase is like Label, for a sentence. It quotes a title of several words, which could be read as part of the sentence.
-func (n *Names) Phrase(name string) string {
-	l := n.labelOf(name, "")
-	if l.subject != name && strings.Contains(l.subject, " ") {
-		l.subject = "“" + l.subject + "”"
-	}
-	return l.String()
 }
 
 // namesFailover reports whether the title of a standby is like "Region failover". A sentence about its failover then
@@ -34,7 +24,7 @@ func failingOver(name, title string) string {
 	if namesFailover(title) {
 		return name
 	}
-	return Titled(name, title)
+	return titled(name, title)
 }
 
 // WaitFor completes the phrase "waiting for" with the failover of the given standby.
