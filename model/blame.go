@@ -99,6 +99,7 @@ func (n *Needs) RelianceOn(c *Coupled) *Reliance {
 //   - While a failover waits for one of its dependencies, the failures of that dependency are blamed instead.
 //   - If a standby stays on a spare with another capacity although its first members work, its overload is blamed
 //     instead of any failed spare.
+//   - While a maintenance drops requests, the drops are blamed instead of the work.
 //   - If a part is waiting for a repairer, its crew is blamed instead.
 //   - If a part cannot restart because a dependency is down, that wait is blamed instead. While operators start the
 //     part without the dependency, this "cold start" is blamed.
@@ -107,6 +108,7 @@ func (n *Needs) RelianceOn(c *Coupled) *Reliance {
 func (c *Coupled) Blame(s Joint, r *Reliance) []Culprit {
 	groups := c.blameGroups(s, r)
 	blamed := groups.culprits
+	dropping := c.droppingWork(s, r)
 	for i, part := range c.Parts {
 		if !r.Parts[i] || c.System.Parts[part].Kind == ToleranceTimer {
 			continue
@@ -118,7 +120,7 @@ func (c *Coupled) Blame(s Joint, r *Reliance) []Culprit {
 		}
 		// A group excuses its parts only if the node does not also need them directly.
 		isExcused := !r.Direct[i] && slices.Contains(groups.excusedParts, part)
-		if isExcused || slices.Contains(groups.harmlessTimers, i) {
+		if isExcused || slices.Contains(groups.harmlessTimers, i) || slices.Contains(dropping, i) {
 			continue
 		}
 		if c.System.Parts[part].Kind == Restore && c.Blocked(s, i) { // it waits for members, which are blamed

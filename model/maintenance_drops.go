@@ -111,6 +111,18 @@ func (c *Coupled) indexDropTimers(workPart int) {
 	}
 }
 
+// droppingWork returns the work parts of the maintenances that drop requests of r in s, as local indexes.
+func (c *Coupled) droppingWork(s Joint, r *Reliance) (parts []int) {
+	runs := func(timer int) bool { return r.Parts[timer] && s[timer] != upState }
+	drops := func(workPart int) bool { return slices.ContainsFunc(c.plannedWork.dropTimers[workPart], runs) }
+	for _, workParts := range c.plannedWork.workParts {
+		if slices.ContainsFunc(workParts, drops) {
+			parts = append(parts, workParts...)
+		}
+	}
+	return parts
+}
+
 // renumberedTurns returns t with the indexes of the subsystem, or nil if that lacks any of its parts.
 func (x *extraction) renumberedTurns(t *Turns) *Turns {
 	if t == nil || slices.ContainsFunc(slices.Concat(t.Slots, t.Timers), x.parts.omits) {
