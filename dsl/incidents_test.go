@@ -80,6 +80,7 @@ func TestDropsFollowTheirMaintenance(t *testing.T) {
 		{"runs pod x 5 maintenance tue 03:00 for 5m 2 at a time", 10, 3, 27 * hour},
 		{"runs pod x 4 maintenance every 1w for 5m rolling", 10, 4, model.Week},
 		{"runs pod x 4 maintenance tue 03:00 for 10s rolling", 10, 1, 0},
+		{"runs pod x 4 maintenance tue 03:00 for 2s rolling", 10, 1, 0},
 		{"demand 900 rps 08:00-20:00 else 100 rps runs pod x 4 maintenance tue 03:00 for 5m rolling", 2, 4, 27 * hour},
 		{office + "runs pod x 4 maintenance tue 03:00 for 2h rolling", 2.5, 1, 33 * hour},
 		{office + "runs pod x 4 maintenance tue 09:00 for 5m rolling anyway", 10, 4, 33 * hour},

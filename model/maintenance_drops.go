@@ -10,7 +10,8 @@ import (
 // The requests that a maintenance drops are a [Deploys] whose events begin with turns of that maintenance. Its Rate is
 // enough for a steady state in which all hours count alike. Everything else needs [System.WithDropTimers].
 
-// Turns lists the turns of one maintenance at whose start some requests are dropped.
+// Turns lists the turns of one maintenance at whose start some requests are dropped. Each turn stops other replicas, so
+// it hits other requests, unless it hits them all.
 type Turns struct {
 	Slots []int // the work parts; see Maintenance.Slots
 
@@ -47,6 +48,7 @@ func (s *System) WithDropTimers() *System {
 		for _, slot := range turns.Slots {
 			turns.Timers = append(turns.Timers, timed.addDropTimer(&d, slot))
 		}
+		timed.attachDropTimers(&d, turns.Timers)
 		timed.Deploys[i].During = turns
 		timed.Deploys[i].Rate = 0
 	}
@@ -65,19 +67,29 @@ func (s *System) addDropTimer(d *Deploys, slot int) int {
 	timer.Template = s.Nodes[d.Service].Name
 	timer.Owner = d.Service
 	timer.Pos = d.Pos
-	leaf := NewNode(Leaf)
-	leaf.Part = len(s.Parts)
 	s.Parts = append(s.Parts, timer)
+	return len(s.Parts) - 1
+}
 
-	dropping := s.appendNode(leaf)
-	if d.Hits.Q > 0 {
-		mix := NewNode(Mix, dropping, s.appendNode(NewNode(Series)))
-		mix.Shares = []Prob{d.Hits, d.Hits.Not()}
-		dropping = s.appendNode(mix)
+// attachDropTimers makes each of the timers fail the share d.Hits of the requests to the service of d.
+func (s *System) attachDropTimers(d *Deploys, timers []int) {
+	all := NewNode(Series)
+	for _, timer := range timers {
+		leaf := NewNode(Leaf)
+		leaf.Part = timer
+		all.Children = append(all.Children, s.appendNode(leaf))
 	}
+	if d.Hits.Q > 0 {
+		all.Kind = Mix
+		all.Shares = slices.Repeat([]Prob{d.Hits}, len(timers))
+		if spared := 1 - float64(len(timers))*d.Hits.P; spared > negligibleShare {
+			all.Children = append(all.Children, s.appendNode(NewNode(Series)))
+			all.Shares = append(all.Shares, ProbOf(spared))
+		}
+	}
+	added := s.appendNode(all)
 	service := &s.Nodes[d.Service]
-	service.Children = append(slices.Clip(service.Children), dropping)
-	return leaf.Part
+	service.Children = append(slices.Clip(service.Children), added)
 }
 
 // dropTimers returns the timers that the given work parts start.
@@ -131,14 +143,18 @@ func (x *extraction) renumberedTurns(t *Turns) *Turns {
 	return &Turns{Slots: x.parts.renumber(t.Slots), Timers: x.parts.renumber(t.Timers)}
 }
 
-// validateTurns returns an error unless t is nil, or refers to parts of s.
-func (s *System) validateTurns(t *Turns) error {
+// validateTurns returns an error unless d.During is nil or valid.
+func (s *System) validateTurns(d *Deploys) error {
+	t := d.During
 	if t == nil {
 		return nil
 	}
 	timersMatch := t.Timers == nil || len(t.Timers) == len(t.Slots)
 	if len(t.Slots) == 0 || !timersMatch || !inRange(len(s.Parts), slices.Concat(t.Slots, t.Timers)...) {
 		return fmt.Errorf("the turns must list the work parts of a maintenance, but they list %v", t.Slots)
+	}
+	if d.Hits.Q > 0 && float64(len(t.Slots))*d.Hits.P > 1+negligibleShare {
+		return fmt.Errorf("%d turns cannot each hit another %g of the requests", len(t.Slots), d.Hits.P)
 	}
 	return nil
 }

@@ -39,7 +39,7 @@ func (s *System) elementErrors() []error {
 		}
 	}
 	for i := range s.Deploys {
-		if err := s.validateTurns(s.Deploys[i].During); err != nil {
+		if err := s.validateTurns(&s.Deploys[i]); err != nil {
 			errs = append(errs, fmt.Errorf("deploys %d: %w", i, err))
 		}
 	}

@@ -227,14 +227,16 @@ func (l *Graph) BoundMaintenanceDrops() {
 			if t := &l.sys.Targets[target]; t.Hours != nil || t.Traffic != nil || !x.stops(stream, target) {
 				continue // the solver leaves drops within weekly hours to the simulator
 			}
-			surplus := deviation{outage: lasting(length)}
-			share := turn.CDF(length)
-			if x.isDownDuring(k, target) {
-				surplus.seconds = length
-				share = 1
+			exposed := x.exposureTo(stream, target)
+			each := exposed.harm(l.sys, deviation{seconds: length, outage: lasting(length)})
+			share := 1.0
+			if !x.isDownDuring(k, target) {
+				share = turn.CDF(length)
+				// Overlapping drops fail different requests, but they share one slow recovery.
+				each.Requests = exposed.harm(l.sys, deviation{outage: lasting(length)}).Requests
 			}
 			e := timingError{target: target, why: model.SeparateStages}
-			e.added = withHarm(e.added, share*d.Rate, x.exposureTo(stream, target).harm(l.sys, surplus))
+			e.added = withHarm(e.added, share*d.Rate, each)
 			l.noteSeparateStages(e, d.Pos, "these drops may count as new outages while the service is already down")
 		}
 	}
