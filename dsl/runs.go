@@ -85,7 +85,8 @@ func (b *builder) routeRequests() {
 		if g.Retry > 0 && g.Routes == nil {
 			b.UsedIf(g.Misroutes, b.balancedClauses[i].Retry, diag.Reason{
 				Cause: "a failed member is removed at once, so no request ever reaches one",
-				Help:  "If it takes time to move the traffic away, add that time, such as `switch 1m`.",
+				Help: "If it takes time to move the traffic away, add that time, such as `switch 1m`. " +
+					"To pass on the requests that an overloaded member rejects, write `needs a else b`.",
 			})
 		}
 	}
