@@ -124,7 +124,10 @@ var noticeWords = []string{"notice", "info", "information", "informational", "an
 // noImpactWords are the impacts of incidents that affected nobody.
 var noImpactWords = []string{"none", "no impact"}
 
-// openWords are the values in the end column that mean that an incident has not ended.
+// nullWords are what databases, spreadsheets, R and Python write in place of an empty cell.
+var nullWords = []string{"null", `\n`, "n/a", "#n/a", "na", "nan", "nat", "none"}
+
+// openWords are the values in a column of ends or lengths that mean that an incident has not ended.
 var openWords = []string{"-", "open", "ongoing", "offen", "laufend", "ouvert"}
 
 // closedStatuses are the values in the status column that mean that an incident has ended.

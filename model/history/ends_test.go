@@ -46,6 +46,7 @@ func TestMissingEnds(t *testing.T) {
 		{name: "followed by an open row", rows: "a,@09:00,,\na,@16:30,,", want: "a 4 70, This row"},
 		{name: "no length of its own", rows: "b,@09:00,,closed", want: "a 2 40, b 1 20, This row"},
 		{name: "two components", rows: "b,@00:00,50,\n\"a,b\",@03:00,,", want: "a 3 70, b 2 80, This row"},
+		{name: "a length that says so", rows: "a,@16:00,ongoing,", want: "a 3 80, $"},
 		{name: "open", rows: "a,@16:00,,", want: "a 3 80, $"},
 		{name: "two alerts of an open outage", rows: "a,@16:00,,\na,@16:05,,", want: "a 3 80, $"},
 		{name: "open for long", rows: "a,@10:00,,", want: "a 3 440, This outage has no end"},
@@ -55,6 +56,30 @@ func TestMissingEnds(t *testing.T) {
 		got := summarizeFit(t, known+c.rows, Reading{Units: func(string) int { return c.units }})
 		if !strings.HasPrefix(got, c.want) {
 			t.Errorf("%s: got %q, want %q", c.name, got, c.want)
+		}
+	}
+}
+
+func TestNullIsAnEmptyCell(t *testing.T) {
+	const table = "service,start,end,minutes,status,updated\nNA,@01:00,?,10,,\nNA,@02:00,?,?,done,?\nNA,@16:00,?,?,,"
+	for _, null := range []string{"", "NA", "NULL", `\N`, "#N/A", "NaT"} {
+		got := summarizeFit(t, strings.ReplaceAll(table, "?", null), Reading{})
+		if !strings.HasPrefix(got, "NA 3 60, This row has no end") {
+			t.Errorf("%q: got %q", null, got)
+		}
+	}
+}
+
+func TestMissingStarts(t *testing.T) {
+	const leftOut = "a 1 10, This row was left out, because the start is missing."
+	for rows, want := range map[string]string{
+		"a,@01:00,10\na,NA,NA":   leftOut,
+		"a,@01:00,10\na,,500":    leftOut,
+		"a,@01:00,10\nb,,0\nc,,": "a 1 10, b 0 0, c 0 0, $",
+		"a,NA,10":                "No incident in the table has a start.",
+	} {
+		if got := summarizeFit(t, "service,start,minutes\n"+rows, Reading{}); !strings.HasPrefix(got, want) {
+			t.Errorf("%q: got %q, want %q", rows, got, want)
 		}
 	}
 }

@@ -86,6 +86,11 @@ var (
 		`(?:T(?:(\d+)H)?(?:(\d+)M)?(?:(\d+)(?:[.,]\d+)?S)?)?$`) // "T3H4M5.6S"
 )
 
+// isShortClock reports whether a duration is like "1:30", which can be hours and minutes, or minutes and seconds.
+func isShortClock(text string) bool {
+	return strings.Count(text, ":") == 1 && clockDuration().MatchString(strings.ToLower(text)+":00")
+}
+
 // maxDuration is the longest duration that parseDuration accepts.
 const maxDuration = 100 * 365 * 24 * time.Hour
 

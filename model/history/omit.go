@@ -13,7 +13,7 @@ import (
 	"nines/model/encoding/table"
 )
 
-// An omission is a reason why a row with times is not an incident.
+// An omission is a reason why a row is not an incident.
 type omission int
 
 const (
@@ -24,6 +24,7 @@ const (
 	task
 	lowUrgency
 	noComponent
+	noStart
 )
 
 // omissionTexts has the wording of the note about each omission.
@@ -51,6 +52,10 @@ var omissionTexts = [...]struct{ reason, help string }{
 	noComponent: {
 		reason: "the component is missing",
 		help:   "Fill in the component that failed, or the results may be too optimistic.",
+	},
+	noStart: {
+		reason: "the start is missing",
+		help:   "Fill in when it began, or the results may be too optimistic.",
 	},
 }
 
@@ -93,7 +98,7 @@ func omissionOf(cells *table.Row) omission {
 }
 
 // reportOmissions writes one note for each reason why rows were left out, with the lines of those rows. If every
-// incident lacks a component, that is an error.
+// incident lacks a component or a start, that is an error.
 func (r *reader) reportOmissions() {
 	for why, rows := range r.omitted {
 		if len(rows) == 0 {
@@ -103,6 +108,10 @@ func (r *reader) reportOmissions() {
 			r.errorf(rows[0],
 				"Fill in the component that failed. If all rows are about one service, "+r.ignore("component")+".",
 				"This incident has no component.")
+			continue
+		}
+		if omission(why) == noStart && len(r.rows) == 0 {
+			r.errorf(rows[0], "Fill in when it began.", "No incident in the table has a start.")
 			continue
 		}
 		subject := "This row was"

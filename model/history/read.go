@@ -12,6 +12,7 @@ package history
 import (
 	"cmp"
 	"fmt"
+	"iter"
 	"path/filepath"
 	"slices"
 	"strings"
@@ -330,12 +331,21 @@ func (r *reader) readRow(cells *table.Row) {
 // roundedNumber matches a large number that a spreadsheet has rounded, such as "1.73858E+12".
 var roundedNumber = lazyRegexp(`^\d(?:[.,]\d+)?[Ee]\+\d+$`)
 
+// valueIn returns the cell in a column of times or lengths, or "" if it marks a missing value.
+func valueIn(cells *table.Row, column string) string {
+	text := cells.Cell(column)
+	if slices.ContainsFunc(nullWords, func(word string) bool { return strings.EqualFold(text, word) }) {
+		return ""
+	}
+	return text
+}
+
 // timeCell returns the cell in a column of times. If that is empty or rounded, and the row has the same
 // time as text, it returns that text.
 func timeCell(cells *table.Row, column string) string {
-	text := cells.Cell(column)
+	text := valueIn(cells, column)
 	if text == "" || roundedNumber().MatchString(text) {
-		return cmp.Or(cells.Cell(column+" text"), text)
+		return cmp.Or(valueIn(cells, column+" text"), text)
 	}
 	return text
 }
@@ -369,7 +379,7 @@ func (r *reader) startColumn(cells *table.Row) string {
 func (r *reader) startAndEnd(cells *table.Row) (start, end string) {
 	// NFKC replaces full-width digits with ordinary ones.
 	start = norm.NFKC.String(timeCell(cells, r.startColumn(cells)))
-	end = norm.NFKC.String(cells.Cell("end"))
+	end = norm.NFKC.String(valueIn(cells, "end"))
 	start = onDay(cells.Cell("day"), start)
 	if clock := cells.Cell("time"); start != "" && timeOnly().MatchString(clock) && !strings.Contains(start, ":") {
 		start = onDay(start, clock)
@@ -403,8 +413,10 @@ func (r *reader) addRow(cells *table.Row, components []string, componentAt model
 	if start == "" {
 		if end != "" {
 			r.errorf(w.at, "Fill in when it began, or delete the row.", "This incident has an end but no start.")
+		} else if length, _ := firstDuration(cells); length > 0 || cells.Cell("start") != "" {
+			r.omitted[noStart] = append(r.omitted[noStart], w.at)
 		}
-		return // the row only names components that had no incident
+		return // any other such row only names components that had no incident
 	}
 	w.start = r.addDate(start, w.at)
 	r.header, w.cells = cells.All()
@@ -433,7 +445,11 @@ func (r *reader) addEnd(w *row, cells *table.Row, start, end string) {
 		column = "updated"
 		end = timeCell(cells, column)
 	}
-	if end == "" || slices.Contains(openWords, strings.ToLower(end)) || isDayOnly(end) && hasDuration(cells) {
+	usesDuration := isOpenEnd(end)
+	if !usesDuration && isDayOnly(end) {
+		_, usesDuration = firstDuration(cells)
+	}
+	if usesDuration {
 		w.duration = r.addDuration(cells)
 		return
 	}
@@ -610,37 +626,55 @@ var durationColumns = []struct{ column, unit string }{
 	{column: "hours", unit: "h"},
 }
 
-// withUnit appends the unit of its column to a cell, unless the cell ends with a unit of its own.
+// withUnit appends the unit of its column to a cell, unless the cell shows its own units. "1:30" does not, so it is
+// valid only in a column of hours.
 func withUnit(text, unit string) string {
 	text = norm.NFKC.String(text)
-	if last, _ := utf8.DecodeLastRuneInString(text); unicode.IsLetter(last) {
+	if unit == "h" && isShortClock(text) {
+		return text + ":00"
+	}
+	if last, _ := utf8.DecodeLastRuneInString(text); unicode.IsLetter(last) || strings.Contains(text, ":") {
 		return text
 	}
 	return text + unit
 }
 
-// hasDuration reports whether a row gives a valid duration.
-func hasDuration(cells *table.Row) bool {
-	for _, c := range durationColumns {
-		if text := cells.Cell(c.column); text != "" {
-			_, err := parseDuration(withUnit(text, c.unit), '.')
-			return err == nil
+// durationsIn yields the durationColumns that have a value in a row, and that value with its unit: "90" in the column
+// "minutes" becomes "90m".
+func durationsIn(cells *table.Row) iter.Seq2[string, string] {
+	return func(yield func(column, text string) bool) {
+		for _, c := range durationColumns {
+			text := valueIn(cells, c.column)
+			if !isOpenEnd(text) && !yield(c.column, withUnit(text, c.unit)) {
+				return
+			}
 		}
 	}
-	return false
 }
 
-// addDuration returns the duration of a row, or the zero cell if it has none. It uses the first of the durationColumns
-// that is not empty, and appends the column's unit: "90" in the column "minutes" becomes "90m". It also records the
-// cell for detectDecimalMark.
+// isOpenEnd reports whether an end or a length is empty, or says that the incident has not ended.
+func isOpenEnd(text string) bool {
+	return text == "" || slices.Contains(openWords, strings.ToLower(text))
+}
+
+// firstDuration returns the first duration in a row, and whether it has one that is valid.
+func firstDuration(cells *table.Row) (time.Duration, bool) {
+	for _, text := range durationsIn(cells) {
+		length, err := parseDuration(text, '.')
+		return length, err == nil
+	}
+	return 0, false
+}
+
+// addDuration returns the first duration of a row, or the zero cell if it has none. It also records the cell for
+// detectDecimalMark.
 func (r *reader) addDuration(cells *table.Row) cell {
-	for _, c := range durationColumns {
-		text := cells.Cell(c.column)
+	for column, text := range durationsIn(cells) {
 		// In a log of states, the next row gives the end if the unit is unknown.
-		if text != "" && (r.log.column == "" || !plainNumber().MatchString(withUnit(text, c.unit))) {
-			r.history.source.addEnd(cells.Header(c.column))
-			r.history.source.endRole = c.column
-			return r.addNumber(withUnit(text, c.unit), cells.At(c.column))
+		if r.log.column == "" || !plainNumber().MatchString(text) {
+			r.history.source.addEnd(cells.Header(column))
+			r.history.source.endRole = column
+			return r.addNumber(text, cells.At(column))
 		}
 	}
 	return cell{}
@@ -705,7 +739,7 @@ func (r *reader) parseShare(c cell) float64 {
 	valid := share > 0 && share <= 1 && sharePattern().MatchString(c.text)
 	if !valid {
 		r.errorf(c.at, "Write a percentage above 0% and up to 100%, such as `20%`. "+
-			"If the values are no shares, "+r.ignore("hits")+".",
+			"If the values are not shares, "+r.ignore("hits")+".",
 			"`%s` is not a valid share of failed requests.", c.text)
 	}
 	return share
@@ -721,7 +755,11 @@ func (r *reader) parseLength(c cell) time.Duration {
 	length, err := parseDuration(text, r.decimalMark)
 	if err != nil {
 		help := "Write it like `90m`, `1h30m` or `1:30:00`."
-		if column := slices.Index(r.header, r.history.source.duration); column >= 0 && plainNumber().MatchString(text) {
+		switch column := slices.Index(r.header, r.history.source.duration); {
+		case r.history.source.duration == "" || column < 0:
+		case isShortClock(text):
+			help = "If these are hours and minutes, " + r.assign("hours", column) + ". Otherwise write it like `1m30s`."
+		case plainNumber().MatchString(text):
 			help = "If the numbers are minutes, " + r.assign("minutes", column) + "." + otherUnits
 		}
 		r.errorf(c.at, help, "%v.", err)
