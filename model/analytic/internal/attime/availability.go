@@ -24,6 +24,7 @@ import (
 	"nines/model/analytic/internal/value"
 	"nines/model/analytic/renewal"
 	"nines/model/bdd"
+	"nines/model/internal/effort"
 )
 
 // availabilityMeasures are the measures that AddAvailability adds to a report.
@@ -140,7 +141,7 @@ func breakpointsOf(s *structure.Structure, targets []*structure.Target, at float
 		isNonExponential := c != nil && c.Phased
 		if isNonExponential && !done[c] {
 			done[c] = true
-			more, _ := s.ProcessOf(member).Kinks(s.Ctx, at)
+			more, _ := kinksOf(s, member, at)
 			kinks = append(kinks, more...)
 			ratio = renewal.OscillatingRatio
 		}
@@ -151,6 +152,15 @@ func breakpointsOf(s *structure.Structure, targets []*structure.Target, at float
 	return kinks, ratio
 }
 
+// kinksOf returns the kinks of a block that has a chain, and whether its renewal equation is affordable.
+func kinksOf(s *structure.Structure, b *structure.Block, at float64) ([]float64, bool) {
+	ctx := s.Ctx
+	if s.RenewalWork > 0 && !s.ChainOf(b).Ageing {
+		ctx = effort.Limit(ctx, 2*s.RenewalWork) // An equation may take half of what is left.
+	}
+	return s.ProcessOf(b).Kinks(ctx, at)
+}
+
 // chainsToSolveExactly returns the chains of the blocks whose renewal equations are worth solving. If one block of a
 // target has an equation that cannot be solved, the target's result is approximate whatever the other blocks do.
 func chainsToSolveExactly(s *structure.Structure, targets []*structure.Target, at float64) map[*process.Chain]bool {
@@ -158,7 +168,7 @@ func chainsToSolveExactly(s *structure.Structure, targets []*structure.Target, a
 		if c := s.ChainOf(b.Member()); c == nil || !c.Phased {
 			return false
 		}
-		_, known := s.ProcessOf(b.Member()).Kinks(s.Ctx, at)
+		_, known := kinksOf(s, b.Member(), at)
 		return !known
 	}
 	exact := map[*process.Chain]bool{}

@@ -20,6 +20,7 @@ type Limits struct {
 	Cache     *cache.Cache
 
 	InexactWork int64 // the limit on the steps of each calculation whose result cannot be exact; 0 means none
+	RenewalWork int64 // see analytic.Options
 
 	Exact bool // only exact results are of use
 }
