@@ -25,9 +25,9 @@ type evalFlags struct {
 	all    bool  // print every table and note
 }
 
-// showsOnlySummary reports whether no measure beyond those of the summary is printed, verified or counted.
+// showsOnlySummary reports whether no measure beyond those of the summary is printed or counted.
 func (f *evalFlags) showsOnlySummary() bool {
-	return f.format.value == "text" && !f.all && !f.verify && f.method.value != string(analyze.Exact)
+	return f.format.value == "text" && !f.all && f.method.value != string(analyze.Exact)
 }
 
 // allUsage describes the flag --all of eval, simulate and render.

@@ -75,6 +75,22 @@ func TestOneShortSurvey(t *testing.T) {
 	}
 }
 
+// TestSideValuesAreCheap checks that a slow exact point availability gives way to an approximation with a range.
+func TestSideValuesAreCheap(t *testing.T) {
+	a := analyzerOf(t, load.Stdin, `domain zone[2] { fails every 1y repair 1h }
+		component vm { fails every 60d repair 20m }
+		service api { runs vm x 2 in zone health check every 10s fall 2 }`)
+	ctx, spent := answer.Metered(t.Context())
+	e, err := a.Measures(ctx, EvaluateOptions{})
+	if err != nil {
+		t.Fatal(err)
+	}
+	steady, _ := e.Results[0].Find(model.Availability) // A year is long enough to reach it.
+	if v, _ := e.Results[0].Find(model.PointAvailability); v.Low > steady.Value || v.High < steady.Value || spent() > 1e8 {
+		t.Errorf("got %+v after %d steps", v, spent())
+	}
+}
+
 func TestOneFix(t *testing.T) {
 	const text = `component pg { fails every 100d repair 2h }
 		component mq { fails every 100d repair 1h }

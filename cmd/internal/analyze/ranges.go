@@ -150,6 +150,9 @@ func (a *Analyzer) mainResults(results []model.Result) []model.Result {
 	}
 	names := slices.Clone(MainTargets(a.System, a.Headline()))
 	for _, q := range a.System.Requirements {
+		if q.Measure == model.RPO { // It does not follow from the downtime.
+			continue
+		}
 		t := a.System.Targets[q.Target]
 		names = append(names, t.Name, summary.ViewOf(a.System, t))
 	}

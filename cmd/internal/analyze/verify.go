@@ -3,6 +3,7 @@ package analyze
 import (
 	"context"
 
+	"nines/cmd/internal/analyze/answer"
 	"nines/cmd/internal/judge"
 	"nines/cmd/internal/words/quantity"
 	"nines/cmd/internal/words/summary"
@@ -12,6 +13,13 @@ import (
 
 // FalseAlarm is the chance that a verification finds a disagreement although all calculated values are right.
 const FalseAlarm = 0.001
+
+// The effort of a verification. The half-widths are relative, and have the joint confidence level.
+const (
+	leadHalfWidth  = 0.015 // exposes an error of 3 %, also in a value that is itself simulated to 1 %
+	otherHalfWidth = 0.05
+	verifyEvents   = 30_000_000 // as without a goal
+)
 
 // A Verification is the outcome of cross-checking calculated results by simulation.
 type Verification struct {
@@ -45,21 +53,26 @@ func (v *Verification) Disagreements() (all, approximate int) {
 // runs.
 //
 // If results are right, the chance of a disagreement should be at most FalseAlarm. Rare, long outages can make that
-// chance higher (see montecarlo/METHODS.md). So if the first simulation disagrees, Verify runs a second one with the
+// chance higher (see montecarlo/METHODS.md). So if the first simulation disagrees, Verify runs a longer one with the
 // next seed and returns its outcome.
 func (a *Analyzer) Verify(ctx context.Context, results []model.Result, runs int) (*Verification, error) {
+	isAboutPeriod := answer.IsAboutPeriod(a.System, a.At)
+	opts := montecarlo.Options{At: a.At, Seed: a.Seed, Runs: runs, NoMission: !isAboutPeriod}
 	values := 0
 	for _, r := range results {
+		opts.Targets = append(opts.Targets, r.Target.Name)
 		values += len(r.Values)
+		if _, isComplete := r.Find(model.IntervalAvailability); isComplete {
+			opts.NoMission = false
+		}
 	}
-	opts := montecarlo.Options{
-		At:         a.At,
-		Targets:    a.Targets,
-		Seed:       a.Seed,
-		Runs:       runs,
-		Confidence: 1 - FalseAlarm/float64(max(1, values)), // each value gets an equal share of FalseAlarm
+	opts.Confidence = 1 - FalseAlarm/float64(max(1, values)) // each value gets an equal share of FalseAlarm
+	first := opts
+	if runs == 0 {
+		first.Until = otherHalfWidth
+		first.Events = verifyEvents
 	}
-	v, cutShort, err := a.verifyOnce(ctx, results, opts)
+	v, cutShort, err := a.verifyOnce(ctx, results, first)
 	if err != nil {
 		return nil, err
 	}
@@ -77,6 +90,9 @@ func (a *Analyzer) verifyOnce(
 ) (v *Verification, cutShort bool, err error) {
 	opts.Progress = a.Progress().BeginSimulation(noPrecisionGoal, noTimeLimit)
 	found, err := montecarlo.Simulate(ctx, a.System, opts)
+	if err == nil && opts.Until > leadHalfWidth {
+		err = a.refineLead(ctx, results, found, opts)
+	}
 	if err != nil {
 		return nil, false, err
 	}
@@ -88,6 +104,48 @@ func (a *Analyzer) verifyOnce(
 	}
 	v.Simulation.Seed = opts.Seed
 	return v, found.Partial, nil
+}
+
+// refineLead narrows the intervals in found, which was simulated with opts, for the headline of results.
+func (a *Analyzer) refineLead(
+	ctx context.Context, results []model.Result, found *montecarlo.Report, opts montecarlo.Options,
+) error {
+	lead := summary.Lead(a.System, a.Targets, results, nil)
+	calculated, simulated := judge.ResultOf(results, lead), judge.ResultOf(found.Results, lead)
+	if calculated == nil || found.Partial {
+		return nil
+	}
+	headline := []model.Measure{model.Unavailability, model.MTTF}
+	if answer.IsAboutPeriod(a.System, a.At) {
+		headline = append(headline, model.Reliability)
+	}
+	for _, m := range headline {
+		claimed, isClaimed := calculated.Find(m)
+		seen, isSeen := simulated.Find(m)
+		// Other simulated values have errors of several percent themselves.
+		isWorthIt := m == model.Unavailability || claimed.Method != model.Simulated
+		if isClaimed && isSeen && isWorthIt && seen.High-seen.Low > 2*leadHalfWidth*seen.Value {
+			opts.Measures = append(opts.Measures, m)
+		}
+	}
+	if opts.Measures == nil {
+		return nil
+	}
+	opts.Targets = []string{lead}
+	opts.Until = leadHalfWidth
+	longer, err := montecarlo.Simulate(ctx, a.System, opts)
+	if err != nil {
+		return err
+	}
+	found.Runs += longer.Runs
+	found.Events += longer.Events
+	found.Partial = longer.Partial
+	for _, m := range opts.Measures {
+		if v, known := longer.Results[0].Find(m); known && !longer.Partial {
+			answer.Revise(simulated, v)
+		}
+	}
+	return nil
 }
 
 // compareResults pairs each finite calculated value with the simulated value of the same target and measure, and

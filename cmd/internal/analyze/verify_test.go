@@ -72,6 +72,31 @@ func TestVerify(t *testing.T) {
 	}
 }
 
+// TestVerifyFindsPlantedError checks that the first, short simulation does not let an error of 3 % in the headline pass.
+func TestVerifyFindsPlantedError(t *testing.T) {
+	a := analyzerOf(t, load.Stdin, `
+		component db { fails every 10d repair 1h }
+		service api { needs db }
+		service shop { needs api  hours daily 06:00-22:00 }`)
+	e, err := a.Measures(t.Context(), EvaluateOptions{Brief: true})
+	if err != nil {
+		t.Fatal(err)
+	}
+	for factor, want := range map[float64]int{0.97: 1, 1: 0, 1.03: 1} {
+		results := copyResults(e.Results, nil)
+		down, _ := results[1].Find(model.Unavailability)
+		down.Value *= factor
+		SetValue(&results[1], down)
+		v, err := a.Verify(t.Context(), results, 0)
+		if err != nil {
+			t.Fatal(err)
+		}
+		if got, _ := v.Disagreements(); got != want || want == 0 && v.Simulation.Events > 1_000_000 {
+			t.Errorf("factor %g: got %d disagreements after %d events, want %d", factor, got, v.Simulation.Events, want)
+		}
+	}
+}
+
 // The simulator also runs the approximated model, so its values need the same mark.
 func TestVerifyMarksApproximations(t *testing.T) {
 	a := analyzerOf(t, load.Stdin, `

@@ -54,6 +54,7 @@ type limit struct {
 	share    float64 // the solver's steps, as a multiple of usualWork
 	steps    int64   // the solver's steps, whatever the size of the model
 	inexact  int64   // the solver's steps for each part of the work that cannot be exact, and that a simulation can replace
+	renewal  int64   // the solver's steps for each renewal equation that serves only side values
 	nodes    int     // of a decision diagram
 	states   int     // of a Markov chain
 	noBounds bool    // if the solver reaches a limit, do not fall back on upper and lower bounds
@@ -64,7 +65,7 @@ type limit struct {
 
 // limits has the limit of each task.
 var limits = [...]limit{
-	Results:           {share: 1, inexact: inexactWork, until: defaultUntil},
+	Results:           {share: 1, inexact: inexactWork, renewal: sideWork, until: defaultUntil},
 	Unlimited:         {},
 	Unabridged:        {noBounds: true},
 	ExactOnly:         {noBounds: true},
@@ -104,8 +105,13 @@ var (
 const (
 	maxEvents      = 4_000_000 // of the main simulation
 	followUpEvents = 2_000_000 // of each simulation for what is still missing after that
-	sideEvents     = 700_000   // the same for the measures over a period, unless the model is about one
 	defaultUntil   = 0.045     // the half-width at which they stop earlier
+)
+
+// Limits on side values, which only complete a table. They get a wider interval instead of more effort.
+const (
+	sideEvents = 500_000
+	sideWork   = 150_000_000 // takes about as long
 )
 
 // inexactWork is about the time in which a simulation usually reaches the precision defaultUntil.

@@ -35,7 +35,7 @@ func (e Engines) addLosses(
 			opts := e.simulator(sys, Question{})
 			opts.Until = cmp.Or(q.Until, lossUntil)
 			if q.Until == 0 {
-				opts.Events = lower(opts.Events, lossEvents)
+				opts.Events = lower(opts.Events, sideEvents)
 			}
 			isDoubtful := func(l model.WriteLoss) bool { return !isReliable(l.Rate) || isWiderThan(*l.Rate, lossUntil) }
 			if _, err := simulateLosses(ctx, sys, p, losses, opts, isDoubtful); err != nil {
@@ -52,7 +52,7 @@ func (e Engines) addLosses(
 func (e Engines) SimulateLosses(ctx context.Context, sys *model.System, results []model.Result, confidence float64) error {
 	opts := e.simulator(sys, Question{})
 	opts.Until = lossUntil
-	opts.Events = lossEvents
+	opts.Events = sideEvents
 	opts.Confidence = confidence
 	for i := range results {
 		p := sys.ProtectionOf(results[i].Target.Name)
@@ -68,11 +68,8 @@ func (e Engines) SimulateLosses(ctx context.Context, sys *model.System, results 
 	return nil
 }
 
-// Limits on the simulation of one rate for an evaluation.
-const (
-	lossUntil  = 0.02
-	lossEvents = 500_000
-)
+// lossUntil is the precision to which an evaluation simulates a rate.
+const lossUntil = 0.02
 
 // isReliable reports whether a rate is known, and its bounds need no cross-check.
 func isReliable(rate *model.Value) bool {

@@ -3,6 +3,7 @@ package pitfall
 import (
 	"context"
 	"fmt"
+	"slices"
 
 	"nines/cmd/internal/analyze/answer"
 	"nines/cmd/internal/words/quantity"
@@ -69,7 +70,12 @@ func firstYearUnavailability(
 	engines := answer.Engines{Seed: seed}.For(answer.FirstYear)
 	q := answer.Question{At: model.Year, Measures: []model.Measure{model.IntervalAvailability}}
 	addFirstYearValues(values, results)
-	if q.Targets = targetsWithout(values, results); q.Targets != nil {
+	// The first year is harder to solve than the steady state.
+	solvable := slices.DeleteFunc(slices.Clone(results), func(r model.Result) bool {
+		steady, _ := r.Find(model.Unavailability)
+		return steady.Method == model.Simulated
+	})
+	if q.Targets = targetsWithout(values, solvable); q.Targets != nil {
 		solved, _, _ := engines.Solve(ctx, sys, q)
 		addFirstYearValues(values, solved)
 	}
