@@ -15,10 +15,12 @@ import (
 // Cost returns a chart with a bar for the monthly running cost and cost of downtime of each design. It marks the design
 // that summary.CheapestOption chooses. Each design must have prices, and exactly one result.
 func Cost(list []Design) *chart.Table {
-	service := namesIn(list...).Label(list[0].Results[0].Target.Name)
+	names := namesIn(list...)
+	title := names.Label(list[0].Results[0].Target.Name)
+	service := names.Phrase(list[0].Results[0].Target.Name)
 	currency := list[0].System.Targets[0].Money.Currency
 	g := chart.Table{Columns: []string{"cost"}}
-	g.Head = service + ": monthly cost"
+	g.Head = title + ": monthly cost"
 	g.Below = "Expected cost per month."
 	if currency != "" {
 		g.Below = "Expected cost in " + currency + " per month."
@@ -35,7 +37,6 @@ func Cost(list []Design) *chart.Table {
 			g.Columns = []string{"running", "downtime", "total"}
 			g.Tones = map[chart.Tone]string{chart.Primary: "running cost", chart.Secondary: "cost of downtime"}
 		}
-		names := namesIn(d)
 		for _, name := range d.System.Targets[0].Money.Unknown {
 			unpriced = append(unpriced, names.Label(name))
 		}

@@ -18,8 +18,10 @@ import (
 // each time, and a histogram.
 // d.Simulation, r.Spread and r.Spread.FirstFailure must not be nil.
 func SimulatedLifetime(d Design, r *model.Result) *chart.Distribution {
-	service := namesIn(d).Label(r.Target.Name)
-	g := newLifetimeChart(service)
+	names := namesIn(d)
+	title := names.Label(r.Target.Name)
+	service := names.Phrase(r.Target.Name)
+	g := newLifetimeChart(title)
 	fillDistribution(g, d, r.Spread.FirstFailure)
 	g.Finding = "Most simulated runs ended before the first outage of " + service + "."
 	if median := percentile(r.Spread.FirstFailure, 0.5); quantity.Finite(median.Value) {
@@ -33,12 +35,14 @@ const outageSubtitle = "Share of outages that last longer than each length."
 // Outages returns a chart of the simulated outage lengths of r: the share of outages that last longer than each
 // length, and a histogram.
 func Outages(d Design, r *model.Result) *chart.Distribution {
-	service := namesIn(d).Label(r.Target.Name)
+	names := namesIn(d)
+	title := names.Label(r.Target.Name)
+	service := names.Phrase(r.Target.Name)
 	g := &chart.Distribution{
 		X:       chart.Axis{Label: "outage length", Of: chart.Time},
 		BinNote: "Share of outages of each length",
 	}
-	g.Head = service + ": how long outages last"
+	g.Head = title + ": how long outages last"
 	g.Below = outageSubtitle
 	fillDistribution(g, d, r.Spread.Outage)
 	lengths := r.Spread.Outage
@@ -61,7 +65,9 @@ func downtimeSubtitle(periods string) string {
 // Downtime shows the distribution of the downtime in a time window, such as 30 days, and marks the error budgets.
 // A service without an SLO gets the common ones. It uses the first window length of the result.
 func Downtime(d Design, r *model.Result) *chart.Distribution {
-	service := namesIn(d).Label(r.Target.Name)
+	names := namesIn(d)
+	title := names.Label(r.Target.Name)
+	service := names.Phrase(r.Target.Name)
 	w := &r.Spread.Windows[0]
 	periods := periodsName(w.Length)
 	window := quantity.Window(w.Length)
@@ -69,9 +75,9 @@ func Downtime(d Design, r *model.Result) *chart.Distribution {
 		X:       chart.Axis{Label: "downtime in " + window, Of: chart.Time},
 		BinNote: "Share of " + periods + " with each amount of downtime",
 	}
-	g.Head = service + ": downtime per " + window + " window"
+	g.Head = title + ": downtime per " + window + " window"
 	if w.Length == model.Year {
-		g.Head = service + ": downtime per year"
+		g.Head = title + ": downtime per year"
 	}
 	g.Below = downtimeSubtitle(periods)
 	budgets := windowBudgets(w, d.System, r.Target.Name)

@@ -12,7 +12,9 @@ import (
 // Ranges shows how the uncertainty of the inputs affects the availability of a service: first for all params with a
 // range together, then for each one alone. The Note of the unavailability of r must say how accurate the ranges are.
 func Ranges(d Design, r *model.Result) *chart.Table {
-	service := namesIn(d).Label(r.Target.Name)
+	names := namesIn(d)
+	title := names.Label(r.Target.Name)
+	service := names.Phrase(r.Target.Name)
 	slo := sloOf(d.System, r.Target.Name)
 	u, _ := r.Find(model.Unavailability)
 	g := chart.Table{
@@ -20,7 +22,7 @@ func Ranges(d Design, r *model.Result) *chart.Table {
 		Columns: []string{"downtime per year"},
 		Limit:   slo.name(),
 	}
-	g.Head = service + ": effect of uncertain inputs"
+	g.Head = title + ": effect of uncertain inputs"
 	g.Below = "Likely range of availability (90 % interval). The dot is the result with the values as written."
 	g.Source = sourceNote(u.Note, d)
 	unit := unitFor(u.Value * r.Target.Year())
