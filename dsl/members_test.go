@@ -2,6 +2,7 @@ package dsl_test
 
 import (
 	"fmt"
+	"io"
 	"math"
 	"math/rand/v2"
 	"slices"
@@ -11,6 +12,7 @@ import (
 	"nines/dsl"
 	"nines/model"
 	"nines/model/analytic"
+	"nines/model/encoding/openpsa"
 	"nines/model/modeltest"
 	"nines/montecarlo"
 )
@@ -141,6 +143,19 @@ func TestShorthandInSpecialPlaces(t *testing.T) {
 		{zonal + "service s { needs 2 of zone.vm crew 1 }", threeInZones + "service s { needs 2 of (a, b, c) crew 1 }"},
 		{zonal + "service s { needs 2 of zone.vm crew 1 }  crew own x 3 { repairs zone.vm }",
 			threeInZones + "service s { needs 2 of (a, b, c) }"},
+		{zonal + "service s { needs 2 of zone.vm crew 1 }  service other { needs any of zone.vm crew 1 }",
+			threeInZones + "service s { needs 2 of (a, b, c) }"},
+		{zonal + "domain cell { ZONE  service web { runs zone[2].vm } }  system s = cell.web and zone[1]",
+			threeInCell + "system s = b and z1"},
+		{zonal + "domain cell { ZONE  service web { runs zone[2].vm x 1 } }  system s = cell.web",
+			threeInZones + "system s = a"},
+		{"domain zone[2] { ZONE  component vm { FAILS }  service web { runs zone[1].vm } }  system s = zone[2].web",
+			threeInZones + "system s = b"},
+		{"domain zone[3] { component vm { FAILS } }  service s { runs zone.vm x 3 }  require s survives any zone",
+			threeServers + "system s = a or b or c  require s survives a"},
+		{`use "one.nines" as lib[2]  service s { runs lib.vm x 3 }`, threeServers + "system s = a or b or c"},
+		{"domain zone[3] { ZONE }  domain team[2] { component vm in zone { FAILS } }  service s { runs team.vm x 3 }",
+			threeInZones + "system s = a or b or c"},
 		{"component vm[3] { FAILS }  service s { runs vm[2] }", threeServers + "system s = a"},
 		{threeServers + "system s = parallel(a x 2, c x 1)", threeServers + "system s = (a and b) or c"},
 		{threeServers + "service s { runs 2 of (a x 2, c x 1) }", threeServers + "system s = 2 of (a, b, c)"},
@@ -261,6 +276,20 @@ func TestCellsAcrossZones(t *testing.T) {
 	}
 	if want := []model.Status{model.Pass, model.Pass, model.Fail, model.Fail}; !slices.Equal(o.verdicts, want) {
 		t.Errorf("got the verdicts %v, want %v", o.verdicts, want)
+	}
+}
+
+// TestSilentSecondDomain checks that a pool's members have undetected failures whichever of their domains has them.
+func TestSilentSecondDomain(t *testing.T) {
+	for _, places := range []string{"in feed { needs rack", "in rack { needs feed"} {
+		sys := loadWithFiles(t, fmt.Sprintf(`domain rack { ZONE }
+			domain feed[2] { fails silent every 1y detect 1h repair 1h }
+			component vm[2] %s  FAILS }
+			service s { runs vm }`, places))
+		err := openpsa.Encode(io.Discard, sys, nil)
+		if err == nil || !strings.Contains(err.Error(), "members with undetected failures") {
+			t.Errorf("%s: got %v, want the export to refuse the pool", places, err)
+		}
 	}
 }
 
