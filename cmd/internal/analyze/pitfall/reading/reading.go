@@ -39,6 +39,9 @@ type Reading struct {
 type Effect struct {
 	Factor    float64 // the least ratio of the two downtimes; 0 if the reading is only about verdicts
 	OnlyWorse bool    // less downtime does not count
+
+	// OnlyNote means that the reading doubts the real system, and not the words of the model. No gate depends on it.
+	OnlyNote bool
 }
 
 // A statement that is often meant as written needs a larger effect.
@@ -49,6 +52,9 @@ var (
 	differsMuch = Effect{Factor: 1.5}
 	twofold     = Effect{Factor: 2}
 	twiceAsBad  = Effect{Factor: 2, OnlyWorse: true}
+
+	optimistic  = Effect{Factor: 2, OnlyWorse: true, OnlyNote: true}
+	pessimistic = Effect{Factor: 1.1, OnlyNote: true}
 )
 
 // general is the code of the readings that have none of their own.
@@ -101,6 +107,9 @@ var table = []struct {
 	{"N351", (*finder).nestedArray, twofold},
 	{"N352", (*finder).sharedNeed, twofold},
 	{"N353", (*finder).shockRepairs, differsMuch},
+	{general, (*finder).shallowCheck, optimistic},
+	{general, (*finder).deepCheck, optimistic},
+	{general, (*finder).retriedRejections, pessimistic},
 }
 
 // Find returns the other readings of a model that has no errors. The patterns take turns in the order of the table, so
