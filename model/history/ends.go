@@ -72,7 +72,7 @@ func (r *reader) guessEnds() {
 		subject = fmt.Sprintf("%d rows (lines %s) have no end, but they are closed or their component failed again. Each",
 			len(rows), listLines(rows))
 	}
-	r.Report(model.Note, "N283", rows[0], "If you know when it ended, fill that in.",
+	r.Report(model.Note, "N275", rows[0], "If you know when it ended, fill that in.",
 		"%s counts as a failure of average length.", subject)
 }
 
@@ -133,6 +133,6 @@ func (h *History) reviewOpen(f *Fit, found *model.Problems) {
 	if h.logged != nil {
 		help = "If the monitor was removed, add a row with the state `paused` at that time."
 	}
-	found.Report(model.Note, "N283", rows[0], help,
+	found.Report(model.Note, "N275", rows[0], help,
 		"%s for the rest of the period. That is over %d times as long as any outage that ended.", subject, factor)
 }
