@@ -34,7 +34,7 @@ var (
 	declarationPattern = regexp.MustCompile(`\b(?:component|domain|service|system|let|pool|quorum|vote|bft|standby|` +
 		`store|cache|network|crew|maintenance|external) +([\w-]+(?:, [\w-]+)*)`)
 	// countPattern matches what a box adds to its names: indexes, counts and the mark of a repeated block.
-	countPattern = regexp.MustCompile(`\[[\d.]+\]| × \d+| \*|(,| and) \d+ more`)
+	countPattern = regexp.MustCompile(`\[[\d.]+\]| × \d+| \(× \d+\)| \*|(,| and) \d+ more`)
 )
 
 // checkBoxes checks that each box of g is named after declarations or a title in text, and that no cause floats.

@@ -1,6 +1,8 @@
 package diagram
 
 import (
+	"slices"
+
 	"gonum.org/v1/plot/vg"
 
 	"nines/cmd/internal/output/chart"
@@ -35,7 +37,8 @@ func (d *drawing) Arrange(width, height, zoom vg.Length) chart.Picture {
 	// readable is the smallest acceptable scale. The size of text in pixels is proportional to scale times zoom. Above
 	// maxReadableZoom, the scale may shrink as the zoom grows, so that the smallest text keeps its size.
 	readable := readableScale * float64(min(1, maxReadableZoom/zoom))
-	s := layoutSearch{full: d, width: width, height: height, best: d}
+	w, h := d.graphArea(width, height)
+	s := layoutSearch{full: d, width: width, height: height, best: d, area: w * h, measure: cachedMeasure()}
 	least := readable * leastScale / readableScale
 	const oneLine, noLines = 1, 0 // how many lines of details each node keeps
 	if d.Sideways {               // a block diagram, which is best on one line
@@ -77,7 +80,8 @@ type layoutSearch struct {
 	full          *drawing // with all nodes and details
 	width, height vg.Length
 	best          *drawing // the last version that could be laid out, or else full
-	scale         float64  // at which best fits
+	area          float64  // that the caption of full leaves
+	measure       graph.Measure
 }
 
 // try lays out g and, if that succeeds, stores the drawing in s.best. It reports whether the search is done. That is so
@@ -88,18 +92,41 @@ func (s *layoutSearch) try(g *graph.Graph, minScale float64) (done bool) {
 	if w <= 0 || h <= 0 || len(g.Nodes) == 0 {
 		return true // Draw reports that there is nothing to show
 	}
-	layout, err := g.PlaceIn(measure, w, h, minScale)
+	layout, err := g.PlaceIn(s.measure, w, h, minScale)
 	if err != nil {
 		return false
 	}
 	next.layout = layout
 	s.best = next
-	s.scale = layout.Scale(w, h)
-	return s.scale >= minScale
+	return layout.Scale(w, h) >= minScale
 }
 
-// tryNarrowed is like try, but also tries narrower boxes if g nearly fits.
+// tryNarrowed is like try, but also tries narrower boxes.
 func (s *layoutSearch) tryNarrowed(g *graph.Graph, minScale float64) (done bool) {
-	const nearly = 0.7
-	return s.try(g, minScale) || s.scale >= nearly*minScale && s.try(g.Narrowed(measure), minScale)
+	if g.Overfills(s.measure, s.area/minScale/minScale) {
+		return false
+	}
+	if s.try(g, minScale) {
+		return true
+	}
+	narrow := g.Narrowed(s.measure)
+	isSame := func(a, b graph.Node) bool { return len(a.Lines) == len(b.Lines) }
+	return !slices.EqualFunc(g.Nodes, narrow.Nodes, isSame) && s.try(narrow, minScale)
+}
+
+// cachedMeasure returns a function like measure that measures each text only once.
+func cachedMeasure() graph.Measure {
+	type key struct {
+		text string
+		size float64
+		bold bool
+	}
+	widths := map[key]float64{}
+	return func(text string, size float64, bold bool) float64 {
+		k := key{text: text, size: size, bold: bold}
+		if _, known := widths[k]; !known {
+			widths[k] = measure(text, size, bold)
+		}
+		return widths[k]
+	}
 }

@@ -104,8 +104,9 @@ const ownSuffix = " itself"
 func (d *blockDiagram) assignDependencies() []Node {
 	g := &d.out
 	d.dependents = holders{}
+	hard := d.System.Hard()
 	for node := range d.blocksOfNode {
-		for name := range d.namesBelow(node) {
+		for name := range d.namesBelow(hard, node) {
 			d.dependents[name] = append(d.dependents[name], node)
 		}
 	}
@@ -192,10 +193,10 @@ func (b *builder) takesDown(e event, target model.Target) bool {
 }
 
 // namesBelow returns the names of a model node, of its hard dependencies, and of the failure domains, common causes and
-// scheduled maintenance around them.
-func (d *blockDiagram) namesBelow(root int) map[string]bool {
+// scheduled maintenance around them. hard is the result of System.Hard.
+func (d *blockDiagram) namesBelow(hard *model.System, root int) map[string]bool {
 	names := map[string]bool{}
-	needs := d.System.Hard().NeedsOf(root)
+	needs := hard.NeedsOf(root)
 	for node, needed := range needs.Nodes {
 		if needed {
 			names[d.nodes[node].Name] = true
@@ -280,6 +281,8 @@ func (d *blockDiagram) block(n Node, ends []Edge) []Edge {
 	blocks := append(d.blocksByID[n.ID], len(d.out.Nodes))
 	d.blocksByID[n.ID] = blocks
 	n.Lines = slices.Clone(n.Lines)
+	n.names = slices.Clip(n.names)
+	n.holds = slices.Clip(n.holds)
 	if len(blocks) > 1 {
 		n.ID = fmt.Sprintf("%s, %d", n.ID, len(blocks))
 	}
@@ -350,8 +353,8 @@ func (d *blockDiagram) addCopy(node int) {
 	d.blocksOfNode[node] = append(d.blocksOfNode[node], last)
 	other := d.boxOf(node)
 	block := &d.out.Nodes[last]
-	block.names = slices.Concat(block.names, other.names)
-	block.holds = slices.Concat(block.holds, other.holds)
+	block.names = append(block.names, other.names...)
+	block.holds = append(block.holds, other.holds...)
 }
 
 // attach adds a model node to the diagram, connects the loose ends to it, and returns the new loose ends.

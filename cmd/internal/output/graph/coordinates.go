@@ -42,7 +42,7 @@ const pageWidth = 1000
 // confine makes the borders of frames straight. It also squeezes a layout that is wider than its page or slide, as far
 // as its ranks allow.
 func (s *layering) confine() {
-	const rounds = 12
+	const rounds = 8
 	all := slices.Concat(s.ranks...)
 	room := float64(pageWidth)
 	extent := s.assignHeights()
@@ -131,9 +131,12 @@ func minDistance(a, b *vertex) float64 {
 // align moves the vertices of a rank horizontally toward their neighbors on the given sides. It keeps their order and
 // minimum distances.
 func (s *layering) align(rank []int, toward sides) {
-	targets := make([]float64, len(rank))
-	weights := make([]float64, len(rank))
-	gaps := make([]float64, len(rank)) // the least distance to the vertex on the left
+	n := len(rank)
+	s.scratch = slices.Grow(s.scratch[:0], 3*n)[:3*n]
+	targets := s.scratch[:n]
+	weights := s.scratch[n : 2*n]
+	gaps := s.scratch[2*n:] // the least distance to the vertex on the left
+	clear(gaps)
 	for k, i := range rank {
 		v := &s.vertices[i]
 		targets[k], weights[k] = s.preferredX(v, toward)
@@ -185,20 +188,18 @@ func linkWeight(a, b *vertex) float64 {
 }
 
 // isotonic returns the positions x that minimize the weighted squared distance to the targets, subject to
-// x[k] >= x[k-1] + gaps[k].
+// x[k] >= x[k-1] + gaps[k]. It overwrites targets with them.
 //
 // Subtract from each position its offset, the sum of the gaps up to it. The constraint then only says that the
 // positions must not decrease, so the problem is isotonic regression. The algorithm is "pool adjacent violators"
 // (Barlow, Bartholomew, Bremner and Brunk 1972). Whenever two neighbors want to be in the wrong order, it merges them
 // into a pool, and puts the pool at their weighted mean.
 func isotonic(targets, weights, gaps []float64) []float64 {
-	var pools []pool
-	offset := make([]float64, len(targets)) // the sum of the gaps up to each item
+	pools := make([]pool, 0, 64) // on the stack
+	offset := 0.0                // the sum of the gaps so far
 	for k := range targets {
-		if k > 0 {
-			offset[k] = offset[k-1] + gaps[k]
-		}
-		p := pool{mean: targets[k] - offset[k], weight: weights[k], count: 1}
+		offset += gaps[k]
+		p := pool{mean: targets[k] - offset, weight: weights[k], count: 1}
 		// While the previous pool wants to be to the right of this one, merge the two.
 		for len(pools) > 0 && pools[len(pools)-1].mean > p.mean {
 			p = pools[len(pools)-1].mergedWith(p)
@@ -206,11 +207,12 @@ func isotonic(targets, weights, gaps []float64) []float64 {
 		}
 		pools = append(pools, p)
 	}
-	x := make([]float64, 0, len(targets))
+	x := targets[:0]
+	offset = 0
 	for _, p := range pools {
 		for range p.count {
-			k := len(x)
-			x = append(x, p.mean+offset[k])
+			offset += gaps[len(x)]
+			x = append(x, p.mean+offset)
 		}
 	}
 	return x

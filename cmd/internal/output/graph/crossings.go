@@ -82,18 +82,20 @@ func (s *layering) sweepUp() {
 
 // sortByBarycenter sorts a rank in place by the barycenter of each vertex, which is the mean position of its neighbors.
 func (s *layering) sortByBarycenter(rank []int, neighborsOf func(*vertex) []int) {
-	barycenter := map[int]float64{}
 	for position, i := range rank {
-		neighbors := neighborsOf(&s.vertices[i])
+		v := &s.vertices[i]
+		neighbors := neighborsOf(v)
+		v.barycenter = 0
 		if len(neighbors) == 0 {
-			barycenter[i] = float64(position) // the vertex keeps its place
-			continue
+			v.barycenter = float64(position) // the vertex keeps its place
 		}
 		for _, n := range neighbors {
-			barycenter[i] += float64(s.vertices[n].position) / float64(len(neighbors))
+			v.barycenter += float64(s.vertices[n].position) / float64(len(neighbors))
 		}
 	}
-	slices.SortStableFunc(rank, func(a, b int) int { return cmp.Compare(barycenter[a], barycenter[b]) })
+	slices.SortStableFunc(rank, func(a, b int) int {
+		return cmp.Compare(s.vertices[a].barycenter, s.vertices[b].barycenter)
+	})
 	s.recordPositions(rank)
 	s.gatherFrames(rank, noParent)
 	s.recordPositions(rank)

@@ -33,6 +33,7 @@ type style struct {
 	blocks     bool    // the graph consists of series and parallel connections
 	labelRanks bool    // every other rank is reserved for labels
 	maxRank    float64 // nodes move down from a rank that is wider than this; 0 for no limit
+	limit      size    // if set, a layout that cannot be this small is not worth completing
 }
 
 // A role says where in its frame a vertex belongs. The roles are in order from left to right.
@@ -64,6 +65,7 @@ type vertex struct {
 	rankTop, rankHeight float64 // the rank may be taller than the vertex
 	labelLength         float64 // longest label of an incoming link
 	lead                float64 // how far before its rank the links become straight
+	barycenter          float64 // see sortByBarycenter
 	position            int     // index within the rank
 	above, below        []int   // linked vertices in the ranks above and below
 }
@@ -75,6 +77,7 @@ type layering struct {
 	vertices []vertex       // the nodes, followed by the dummies
 	rankOf   []int          // the rank of each vertex
 	ranks    [][]int        // the vertices of the current connected component, by rank from the top
+	scratch  []float64      // reused by align
 }
 
 // maxVertices limits the number of nodes and dummies to what can be laid out in a few seconds.
@@ -87,7 +90,7 @@ func layered(nodes []size, parents []int, links []link, st style) *Layout {
 		return nil
 	}
 	links, reversed, rank := assignRanks(len(nodes), links, rankFiller(nodes, parents, st.maxRank))
-	s := &layering{rankOf: rank, style: st}
+	s := &layering{rankOf: rank, style: st, vertices: make([]vertex, 0, len(nodes)+len(links))}
 	for i, n := range nodes {
 		s.vertices = append(s.vertices, vertex{size: n, isNode: true, parent: parents[i]})
 		if st.labelRanks {
@@ -106,13 +109,33 @@ func layered(nodes []size, parents []int, links []link, st style) *Layout {
 		chains[i] = s.addChain(l)
 	}
 
-	whole := s.placeComponents(s.components(len(nodes)))
+	components := s.components(len(nodes))
+	if st.limit.width > 0 && slices.ContainsFunc(components, s.exceedsLimit) {
+		return nil
+	}
+	whole := s.placeComponents(components)
 	l := &Layout{Width: whole.width, Height: whole.height, Edges: s.paths(chains), Reversed: reversed}
 	for _, v := range s.vertices[:len(nodes)] {
 		top := v.rankTop + (v.rankHeight-v.height)/2
 		l.Nodes = append(l.Nodes, Box{X: v.x - v.width/2, Y: top, Width: v.width, Height: v.height})
 	}
 	return l
+}
+
+// exceedsLimit reports whether some ranks are larger than s.limit even with the smallest gaps.
+func (s *layering) exceedsLimit(ranks [][]int) bool {
+	height := -tightRankGap
+	for _, rank := range ranks {
+		width := -nodeGap
+		for _, i := range rank {
+			width += minDistance(&s.vertices[i], &s.vertices[i])
+		}
+		height += s.measureRank(rank).height + tightRankGap
+		if width > s.limit.width || height > s.limit.height {
+			return true
+		}
+	}
+	return false
 }
 
 // addChain adds a dummy for each rank that l passes through, and links each vertex along l to the next. It returns the

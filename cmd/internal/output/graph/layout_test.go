@@ -194,7 +194,7 @@ func TestNearest(t *testing.T) {
 			weight[i] = 0.1 + rng.Float64()
 			gap[i] = 2 * rng.Float64()
 		}
-		x := isotonic(target, weight, gap)
+		x := isotonic(slices.Clone(target), weight, gap)
 		cost := func(x []float64) float64 {
 			sum := 0.0
 			for i := range x {

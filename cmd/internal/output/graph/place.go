@@ -163,6 +163,7 @@ func (g *Graph) placeLayers(measure Measure, st style) (*Layout, error) {
 	if st.across {
 		st.aspect = 1 / st.aspect
 	}
+	st.limit = turned(st.limit)
 	var nodes []size
 	var parents []int
 	for i := range g.Nodes {

@@ -32,6 +32,22 @@ func (g *Graph) PlaceIn(measure Measure, width, height, enough float64) (*Layout
 	})
 }
 
+// Overfills reports whether the boxes of a dependency graph take up too much of an area to leave room for its edges.
+// That is much quicker to find out than a layout.
+func (g *Graph) Overfills(measure Measure, area float64) bool {
+	const maxFilled = 0.33 // layouts of more than a few boxes seldom reach this
+	const few = 12
+	if g.Nested || g.Sideways || len(g.Nodes) <= few {
+		return false
+	}
+	filled := 0.0
+	for i := range g.Nodes {
+		box := g.Nodes[i].extent(measure)
+		filled += box.width * box.height
+	}
+	return filled > maxFilled*area
+}
+
 // isBetter reports whether a layout with the given scale should replace a more usual one, which readers know better.
 func isBetter(scale, usual, enough float64) bool {
 	const minGain = 1.1
@@ -79,10 +95,11 @@ func (g *Graph) layerIn(measure Measure, st style, width, height, enough float64
 				st.maxRank = filled * height / enough
 			}
 			l, err := g.placeLayers(measure, st)
-			if err != nil {
+			if err != nil && best == nil {
 				return nil, err
 			}
-			if best == nil || isBetter(l.Scale(width, height), best.Scale(width, height), enough) {
+			st.limit = size{width: width / enough, height: height / enough}
+			if best == nil || err == nil && isBetter(l.Scale(width, height), best.Scale(width, height), enough) {
 				best = l
 			}
 		}

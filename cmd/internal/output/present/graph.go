@@ -126,7 +126,7 @@ func impactCaption(
 		verdicts = append(verdicts, v)
 		t := a.System.Targets[v.Requirement.Target]
 		impact := summary.Impact(v.Status == model.Pass, v.Answered, v.Failover)
-		impacts = append(impacts, labels.Label(t.Name)+" "+impact)
+		impacts = append(impacts, labels.Phrase(t.Name)+" "+impact)
 		hasFailover = hasFailover || v.Failover != nil
 	}
 	titles := slices.Clone(names)
