@@ -105,18 +105,6 @@ func (k Caption) FrameHeight(width vg.Length, legend []Key) vg.Length {
 	return tall - (inner.Max.Y - inner.Min.Y)
 }
 
-// keysOf returns a legend with a colored square for each name, or nil if there are fewer than two names.
-func keysOf(names []string, t *Theme) []Key {
-	if len(names) < 2 {
-		return nil
-	}
-	var list []Key
-	for i, name := range names {
-		list = append(list, Key{Name: name, Color: t.Line(i), Block: true})
-	}
-	return list
-}
-
 // The sizes in a legend. Each entry has a symbol, which is a line or a square, followed by a name.
 const (
 	keyLineLength = 22
