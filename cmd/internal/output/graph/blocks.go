@@ -121,20 +121,20 @@ func (d *blockDiagram) assignDependencies() []Node {
 		}
 	}
 	var shared []model.Cost
-	inside := map[int][]event{} // by model node
+	inside := map[int][]event{} // by block
 	for _, c := range d.undrawnCauses(g) {
 		switch nodes := d.dependents.of(d.subjectsOf(eventOfCost(c))); {
 		case len(nodes) > 1:
 			shared = append(shared, c)
 		case len(nodes) == 1:
-			inside[nodes[0]] = append(inside[nodes[0]], eventOfCost(c))
+			for _, i := range d.blocksOfNode[nodes[0]] {
+				inside[i] = append(inside[i], eventOfCost(c))
+			}
 		}
 	}
 	includesDependencies := false
-	for node, events := range inside {
-		for _, i := range d.blocksOfNode[node] {
-			d.assignCauses(&g.Nodes[i], events...)
-		}
+	for i, events := range inside {
+		d.assignCauses(&g.Nodes[i], events...)
 		includesDependencies = includesDependencies || d.shareOf(events) >= minShare
 	}
 	if includesDependencies {

@@ -98,11 +98,11 @@ func (g *Graph) layerIn(measure Measure, st style, width, height, enough float64
 			if err != nil && best == nil {
 				return nil, err
 			}
-			st.limit = size{width: width / enough, height: height / enough}
 			if best == nil || err == nil && isBetter(l.Scale(width, height), best.Scale(width, height), enough) {
 				best = l
 			}
 		}
+		st.limit = size{width: width / enough, height: height / enough}
 		if scale := best.Scale(width, height); scale >= enough || scale < enough/3 { // the latter is hopeless
 			break
 		}
