@@ -83,6 +83,12 @@ func addGuesses(guesses map[model.Pos]guess, list []Incident, isSingle bool, lon
 	ended := slices.DeleteFunc(slices.Clone(list), Incident.isOpen)
 	known := lengthsOf(ended)
 	outages := union(ended, 0)
+	var lastOver time.Time // the start of the last incident that is known to be over
+	for _, i := range list {
+		if !i.isOpen() || slices.Contains(closedStatuses, i.status) {
+			lastOver = i.Start
+		}
+	}
 	for _, i := range list {
 		if !i.isOpen() {
 			continue
@@ -92,8 +98,7 @@ func addGuesses(guesses map[model.Pos]guess, list []Incident, isSingle bool, lon
 		g.known.seconds += known.seconds
 		g.isOver = g.isOver || slices.Contains(closedStatuses, i.status)
 		if isSingle {
-			failsAgain := len(ended) > 0 && ended[len(ended)-1].Start.After(i.Start)
-			g.isOver = g.isOver || failsAgain || list[len(list)-1].Start.Sub(i.Start) > longest
+			g.isOver = g.isOver || lastOver.After(i.Start) || list[len(list)-1].Start.Sub(i.Start) > longest
 			g.limit = earliest(cmp.Or(g.limit, endOfTime), latestEnd(i.Start, list, outages))
 		}
 		guesses[i.at] = g

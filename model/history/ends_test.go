@@ -44,6 +44,7 @@ func TestMissingEnds(t *testing.T) {
 		{name: "followed soon", rows: "a,@04:55,,", want: "a 3 45, This row"},
 		{name: "within an outage", rows: "a,@01:05,,", want: "a 2 40, This row"},
 		{name: "followed by an open row", rows: "a,@09:00,,\na,@16:30,,", want: "a 4 70, This row"},
+		{name: "followed by a closed row", rows: "a,@09:00,,\na,@09:10,,closed", want: "a 4 70, 2 rows"},
 		{name: "no length of its own", rows: "b,@09:00,,closed", want: "a 2 40, b 1 20, This row"},
 		{name: "two components", rows: "b,@00:00,50,\n\"a,b\",@03:00,,", want: "a 3 70, b 2 80, This row"},
 		{name: "a length that says so", rows: "a,@16:00,ongoing,", want: "a 3 80, $"},
