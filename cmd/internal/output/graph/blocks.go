@@ -302,7 +302,11 @@ func (d *blockDiagram) boxOf(node int) Node {
 	if n.Kind != model.Leaf {
 		// Build the node as the dependency view would, and copy it into the diagram.
 		i := d.addModelNode(node)
-		return d.graph.Nodes[i]
+		box := d.graph.Nodes[i]
+		if n.Name == "" && box.scope == "" { // The names of replicas tell which service they belong to.
+			d.setNames(&box, d.partNames(d.partsOf(n.Children))...)
+		}
+		return box
 	}
 	// A leaf refers to one part, such as a component or a failure domain.
 	p := &d.System.Parts[n.Part]
