@@ -276,9 +276,6 @@ func (p *program) readIncidents(file string, f *fitFlags) (*history.History, err
 	if err != nil {
 		return nil, err
 	}
-	if jsonRecords.Match(text) {
-		return nil, p.rejectJSON(file)
-	}
 	units, err := p.instanceCounter(f.units, f.update)
 	if err != nil {
 		return nil, err
@@ -287,6 +284,9 @@ func (p *program) readIncidents(file string, f *fitFlags) (*history.History, err
 	reading.Component = f.component
 	reading.Units = units
 	incidents, diagnostics := history.Read(file, text, reading)
+	if incidents == nil && jsonRecords.Match(text) {
+		return nil, p.rejectJSON(file, diagnostics[0])
+	}
 	if incidents == nil {
 		return nil, p.rejectFiles([]string{file}, diagnostics...)
 	}

@@ -19,12 +19,10 @@ var jsonRecords = regexp.MustCompile(`^\s*(?:\[\s*)?\{`)
 
 // rejectJSON returns the error for incidents in JSON, and shows how to convert them. The command is not part of the
 // help, because a wrapped line could not be pasted.
-func (p *program) rejectJSON(file string) error {
-	var found model.Problems
-	found.Report(model.Error, "E151", model.Pos{File: file},
-		"Convert it with jq. The line below reads a Statuspage history. For another source, change the names of the fields.",
-		"The file looks like JSON, not CSV.")
-	err := p.rejectFiles([]string{file}, found.Diagnostics...)
+func (p *program) rejectJSON(file string, problem model.Diagnostic) error {
+	problem.Help = "Convert it with jq. The line below reads a Statuspage history. " +
+		"For another source, change the names of the fields."
+	err := p.rejectFiles([]string{file}, problem)
 	fmt.Fprintf(p.stderr, "\njq -r '%s' %s | nines fit -\n", statuspageFilter, safe.Text(summary.ShellFile(file)))
 	return err
 }
