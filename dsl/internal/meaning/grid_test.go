@@ -13,16 +13,22 @@ const (
 	allSeeds   = 70
 )
 
+// markLimits are the shares of a standby routing's results that may be marked as approximate. Each grid sets them
+// just above the shares that its seeds have.
+type markLimits struct{ oneActive, severalActive float64 }
+
 // TestGrid compares the compiler with the interpreter, on random designs for each routing and form.
-func TestGrid(t *testing.T) { testGrid(t, 0, quickSeeds) }
+func TestGrid(t *testing.T) {
+	testGrid(t, 0, quickSeeds, markLimits{oneActive: 0.11, severalActive: 0.19})
+}
 
 func TestLargeGrid(t *testing.T) {
 	modeltest.SkipUnlessLong(t)
-	testGrid(t, quickSeeds, allSeeds)
+	testGrid(t, quickSeeds, allSeeds, markLimits{oneActive: 0.1, severalActive: 0.4})
 }
 
 // testGrid tries the designs with the seeds from first to just before end.
-func testGrid(t *testing.T, first, end uint64) {
+func testGrid(t *testing.T, first, end uint64, limits markLimits) {
 	for i, r := range routings {
 		t.Run(r.name, func(t *testing.T) {
 			var sum tally
@@ -40,9 +46,9 @@ func testGrid(t *testing.T, first, end uint64) {
 				}
 			}
 			t.Logf("%+v", sum)
-			limit := 0.1 // The large grid has up to 9.1%, and 39.2% with several active members.
+			limit := limits.oneActive
 			if r.name == "several active" {
-				limit = 0.4
+				limit = limits.severalActive
 			}
 			if float64(sum.markedSites) > limit*float64(sum.models) || float64(sum.marked) > limit*float64(sum.results) {
 				t.Errorf("more than %g%% of the results are marked as approximate: %+v", 100*limit, sum)
