@@ -114,6 +114,8 @@ func formatInFull(v model.Value) formatted {
 	// The bounds of a probability near 1 may round to the same float, while the bounds of its complement still differ.
 	boundsDiffer := v.Bounded && (v.Low < v.High || v.Complement.Low < v.Complement.High)
 	switch {
+	case v.Method == model.Simulated && v.Simplified && SideOf(v) == NoSide: // the interval is not its whole error
+		return formatted{text: Approx(formatUnmarked(v)), form: Simulated}
 	case v.Method == model.Simulated:
 		return formatted{text: formatUnmarked(v), form: Simulated}
 	case v.Method != model.Approximate:

@@ -75,6 +75,8 @@ func TestBriefAndFull(t *testing.T) {
 	const hour = 3600
 	simplified := withError(model.Downtime, model.Approximate, 13*hour, 0.02, 0.02)
 	simplified.Simplified = true
+	sampled := withError(model.MTTF, model.Simulated, 9.66*24*hour, 0.05, 0.05)
+	sampled.Simplified = true
 	for _, c := range []struct {
 		value       model.Value
 		brief, full string
@@ -90,6 +92,7 @@ func TestBriefAndFull(t *testing.T) {
 		{withError(model.MeanOutage, model.Approximate, 1210, 0.02, 0.02), "20 min", "≈ 19.7 – 20.6 min"},
 		{withError(model.Downtime, model.Approximate, 100*hour, 0.79, 87), "unknown", "≈ 21 h – 1.1 y"},
 		{withError(model.Downtime, model.Approximate, 1, 0.9, 9), "≈ 100 ms – 10 s", "≈ 100 ms – 10 s"},
+		{sampled, "≈ 9.7 d", "≈ 9.66 ± 0.48 d"},
 		{simplified, "≈ 13 h", "≈ 13 h"},
 		{model.Value{Measure: model.Downtime, Method: model.Approximate, Value: 4690}, "≈ 1.3 h", "≈ 1.30 h"},
 		{model.Value{Measure: model.Downtime, Method: model.Exact, Value: 4690}, "1.30 h", "1.30 h"},
