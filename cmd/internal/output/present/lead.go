@@ -5,7 +5,7 @@ import (
 	"slices"
 
 	"nines/cmd/internal/analyze"
-	"nines/model"
+	"nines/cmd/internal/words/summary"
 )
 
 // selectOne returns the selection for a picture of a single service. The default is the service that leads.
@@ -24,12 +24,8 @@ func selectOne(ctx context.Context, a *analyze.Analyzer) ([]string, error) {
 // most. It keeps a selection of the user.
 func withLead(ctx context.Context, a *analyze.Analyzer) ([]string, error) {
 	headline := a.Headline()
-	isInnerSLO := func(q model.Requirement) bool {
-		t := &a.System.Targets[q.Target]
-		_, isSLO := q.ErrorBudget(t)
-		return isSLO && !slices.Contains(headline, t.Name)
-	}
-	if len(a.Targets) > 0 || !slices.ContainsFunc(a.System.Requirements, isInnerSLO) {
+	isInner := func(name string) bool { return !slices.Contains(headline, name) }
+	if len(a.Targets) > 0 || !slices.ContainsFunc(summary.Contenders(a.System), isInner) {
 		return a.Targets, nil
 	}
 	lead, err := a.FindLead(ctx, nil)
