@@ -11,7 +11,7 @@ type Plan struct {
 	Steps   []Step        // by their kind, and then by saving; if the goal is out of reach, all that help
 	Priced  bool          // prices are known; the plan has the fewest unpriced changes, and then the lowest cost
 	Cost    float64       // the added cost per month of all steps
-	Bought  float64       // the unavailability if all changes with a price were made
+	Bought  float64       // the unavailability if all changes with a price were made, apart from second vendors
 	Breaks  []string      // the requirements that are met now, but that reaching the goal would break
 	Left    []Cost        // the causes of the remaining downtime, if the goal is out of reach
 	Open    []Improvement // changes that were left out because their effect could not be calculated
