@@ -422,12 +422,17 @@ func (r *reader) combinator() (Expr, error) {
 		return &Connected{Span: r.span(t.Pos), Nodes: nodes, Over: over}, err
 	}
 	forms := []string{"series", "parallel", "mix", "not", "connected"}
+	help := "Write `series(a, b)` if all of them are required, `parallel(a, b)` if one is enough, " +
+		"`2 of (a, b, c)` if two are, or `a else b` for a fallback."
+	if isStatement(t.Value) && examples[t.Value] != "" {
+		help = "Declare it on its own, as in " + examples[t.Value] + ", and use its name here."
+	}
 	return nil, &mismatch{
 		token:   t,
 		code:    codeForm,
 		words:   forms,
 		message: quote(t.Value) + " is not a way to combine components.",
-		help:    "Write `series(a, b)` if all of them are required, or `parallel(a, b)` if one is enough.",
+		help:    help,
 	}
 }
 

@@ -448,7 +448,9 @@ func (r *reader) primary(want string) (Quantity, error) {
 	if call {
 		e := errorAt(spanOf(t), codeForm, "%s is not a known function or distribution.", quote(t.Value))
 		e.Help = "Use a function such as `min` or `ceil`, or a distribution such as `weibull(shape 2, mean 5y)`."
-		e.suggestSpelling(t, slices.Concat(functions, distributionNames))
+		if signatures[t.Value] == "" { // `mix` is no misspelling of `min`
+			e.suggestSpelling(t, slices.Concat(functions, distributionNames))
+		}
 		return nil, e
 	}
 	return r.name()
