@@ -137,7 +137,16 @@ func TestShorthandForMembers(t *testing.T) {
 func TestShorthandInSpecialPlaces(t *testing.T) {
 	const zonal = "domain zone[3] { ZONE  component vm { FAILS } }\n"
 	const spread = "domain zone[3] { ZONE }  component vm { FAILS }\n"
+	const regional = "domain zone[3] { ZONE  service web { FAILS } }\n"
+	const twoInZone = "domain z { ZONE }  component a, b in z { FAILS }  system s = a or b"
 	for _, pair := range [][2]string{
+		{regional + "service s { runs zone[2].web x 2 }", twoInZone},
+		{regional + "service s { runs zone.web x 3 }", threeInZones + "system s = a or b or c"},
+		{regional + "service pair { runs zone[2].web x 2 }  system s = pair x 1", twoInZone},
+		{regional + "domain cell { ZONE  service pair { runs zone[2].web x 2 } }  system s = cell.pair", twoInZone},
+		{zonal + "service pair { runs zone[2].vm x 2 }  system s = pair x 1", twoInZone},
+		{"domain eu { ZONE  component vm { FAILS } }  service pair { runs eu.vm x 2 }  system s = pair x 1", twoInZone},
+		{"domain lib { never fails  service web { FAILS } }  service s { runs lib.web x 3 }", threeServers + "system s = a or b or c"},
 		{zonal + "service s { runs zone[2].vm  needs zone[1] }  require s survives any zone.vm",
 			threeInZones + "service s { needs b, z1 }  require s survives b"},
 		{zonal + "service s { needs 2 of zone.vm crew 1 }", threeInZones + "service s { needs 2 of (a, b, c) crew 1 }"},
@@ -171,6 +180,30 @@ func TestShorthandInSpecialPlaces(t *testing.T) {
 			threeInCell + "system s = a"},
 	} {
 		checkOutcomes(t, pair[0], outcomesOf(t, pair[1]))
+	}
+}
+
+// TestDiagnosticsOfMembers checks the errors and warnings for some ways to name members.
+func TestDiagnosticsOfMembers(t *testing.T) {
+	const spread = "domain zone[3] { ZONE  component vm { FAILS } }  service s { runs zone.vm x 6 in zone }\n"
+	for text, want := range map[string][]string{
+		spread + "crew ops x 1 { repairs zone.vm }":    nil,
+		spread + "crew ops x 1 { repairs zone[1].vm }": {"E021"},
+		spread + "crew ops x 1 { repairs zone[2].vm }": {"E021"},
+
+		spread + "service other { runs zone[1].vm x 2 in zone }": nil,
+		"component vm[4] { FAILS }  system s = 3 out of 4 vm":    nil,
+	} {
+		_, diagnostics := dsl.Load("m.nines", []byte(failureWords.Replace(text)), dsl.Options{})
+		var got []string
+		for _, d := range diagnostics {
+			if d.Severity != model.Note {
+				got = append(got, d.Code)
+			}
+		}
+		if !slices.Equal(got, want) {
+			t.Errorf("%s\ngot %v, want %v", text, diagnostics, want)
+		}
 	}
 }
 

@@ -57,9 +57,10 @@ func (b *builder) resolve(ref *syntax.Ref) *referent {
 		return nil
 	}
 	if template := w.found[0]; template.isTemplate() && len(w.rest) < len(ref.Path) && !b.HasErrors() {
-		// `zone[2].vm x 3` leaves the other zones without a vm.
+		// `zone[2].vm x 3` leaves the other zones without a vm, and `zone.vm x 3` gives no zone its own.
+		isTooNarrow := len(w.found) < template.standsFor
 		w.found = slices.DeleteFunc(w.found, func(sym *symbol) bool { return sym.replicas == nil })
-		if len(w.found) == 0 {
+		if len(w.found) == 0 || isTooNarrow {
 			b.Report("E021", ref.Span, "`%s` is only a template, and nothing creates replicas of it.", inspect.RefText(ref)).
 				Related(b.declaredAt(template)).
 				Help("Use the same path as the service or group that creates the replicas.")

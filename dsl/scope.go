@@ -78,6 +78,7 @@ type symbol struct {
 	requestedSizes []requestedSize // array sizes requested by clauses such as `in 3 zones`
 	parts          partRange       // the parts that the declaration creates; empty for a template (see isTemplate)
 	replicas       []partRange     // its replicas, one range for each use such as `pod x 3`
+	standsFor      int             // for a template: the domains whose replicas it holds, such as all zones after `zone.vm x 6`
 	place          *place          // the failure domains that it is in; nil for none
 	placedByNeeds  bool            // it has no `in`, so place is its first dependency in `needs`
 	extraPlaces    []*place        // its other dependencies in `needs`, whose failures also take it down

@@ -34,6 +34,7 @@ type copier struct {
 type level struct {
 	parent     *level   // nil for a file
 	path       []string // the names of the enclosing domains, outermost first
+	inDomain   bool     // it is in a domain that the model declares, and not only in one that holds copies
 	statements []syntax.Statement
 	names      map[string]*definition
 }
@@ -61,7 +62,7 @@ type definition struct {
 // newLevel returns the level for the statements of a file or domain, and creates the levels of the domains inside it.
 // parent is the enclosing level, and path names the enclosing domains.
 func (p *copier) newLevel(parent *level, path []string, statements []syntax.Statement) *level {
-	l := &level{parent: parent, path: path, statements: statements, names: map[string]*definition{}}
+	l := &level{parent: parent, path: path, inDomain: parent != nil, statements: statements, names: map[string]*definition{}}
 	for s, name := range syntax.Named(statements) {
 		d := &definition{Statement: s, name: name.Text, level: l}
 		if _, twice := l.names[d.name]; !twice { // the first declaration of a name counts
@@ -486,12 +487,14 @@ func (p *copier) copyDomain(user *definition, m *syntax.Members, original *defin
 	p.inProgress = append(p.inProgress, original)
 	defer func() { p.inProgress = p.inProgress[:len(p.inProgress)-1] }()
 	inside := p.newLevel(user.level, append(slices.Clone(user.level.path), name), statements)
+	place := placeOfCopies(user, m, original)
+	inside.inDomain = user.level.inDomain || place != nil || m.Spread != nil
 	p.link(inside)
 	domain := &syntax.Component{
 		Kind:   "domain",
 		Name:   &syntax.Name{Span: m.Part.Span, Text: name},
 		Size:   m.Size,
-		Place:  m.Place,
+		Place:  place,
 		Spread: m.Spread,
 		Copies: original.name,
 	}
@@ -502,6 +505,16 @@ func (p *copier) copyDomain(user *definition, m *syntax.Members, original *defin
 		d.paths = append(d.paths, inside.names[d.name].paths...)
 	}
 	return domain
+}
+
+// placeOfCopies returns the domains for the copies that m makes of original in the definition user, or nil. Like the
+// replicas of a component, those of `region.web x 2` stay in region unless they have an `in` or user is in a domain.
+func placeOfCopies(user *definition, m *syntax.Members, original *definition) *syntax.Ref {
+	path := m.Part.Path
+	if m.Place != nil || m.Spread != nil || user.level.inDomain || !original.level.inDomain || len(path) == 1 {
+		return m.Place
+	}
+	return &syntax.Ref{Span: m.Part.Span, Path: path[:len(path)-1]}
 }
 
 // sameDeclaration reports whether a and b come from the same declaration in the source. A copy keeps the source

@@ -35,7 +35,7 @@ func Shorthand(r *diag.Reporter, file *syntax.File) ([]syntax.Statement, map[str
 	statements = w.expandLike(statements, nil)
 	statements = w.dropTemplates(statements)
 	statements = w.applyReplicaCounts(statements, copied) // adds to copied
-	statements, copied = resolvePlurals(statements, copied)
+	statements, copied = w.resolvePlurals(statements, copied)
 	statements = splitRuns(statements)
 	return w.hoistClauses(statements), copied
 }
@@ -84,7 +84,7 @@ func splitNames(list []syntax.Statement) []syntax.Statement {
 //
 // copied holds the names that the file replicates, as they are written: "seats". The second result holds these names
 // and their singulars: "seats" and "seat".
-func resolvePlurals(list []syntax.Statement, copied map[string]bool) ([]syntax.Statement, map[string]bool) {
+func (w *rewriter) resolvePlurals(list []syntax.Statement, copied map[string]bool) ([]syntax.Statement, map[string]bool) {
 	if len(copied) == 0 {
 		return list, copied
 	}
@@ -116,7 +116,7 @@ func resolvePlurals(list []syntax.Statement, copied map[string]bool) ([]syntax.S
 	}
 	rewrite := func(n syntax.Node) syntax.Node {
 		if m, ok := n.(*syntax.Members); ok {
-			return resolvePlural(m, singulars, sizes)
+			return w.resolvePlural(m, singulars, sizes)
 		}
 		return n
 	}
@@ -137,7 +137,7 @@ func withNested(list []syntax.Statement) []syntax.Statement {
 
 // resolvePlural applies the rewriting of resolvePlurals to one member list, and returns m itself if nothing changes.
 // The map singulars gives the declared name for each plural, and sizes gives the size of each array as written.
-func resolvePlural(m *syntax.Members, singulars, sizes map[string]string) *syntax.Members {
+func (w *rewriter) resolvePlural(m *syntax.Members, singulars, sizes map[string]string) *syntax.Members {
 	// Only the form `pod x 3` is rewritten, where Part is pod and Size is 3. The name must not contain a dot.
 	if m.Size == nil || m.Part == nil || len(m.Part.Path) > 1 {
 		return m
@@ -161,6 +161,7 @@ func resolvePlural(m *syntax.Members, singulars, sizes map[string]string) *synta
 	rewritten := *m
 	rewritten.Part = &part
 	if namesArray {
+		w.MarkUsed(m.Size)
 		rewritten.Size = nil // without a size, Part names an existing array
 	}
 	return &rewritten
