@@ -27,7 +27,7 @@ func measure(text string, size float64, bold bool) float64 {
 
 // New lays out g and returns it as a picture with a caption. It returns an error if the graph is too large.
 func New(g *graph.Graph, caption chart.Caption) (chart.Picture, error) {
-	layout, err := g.Place(measure)
+	layout, err := g.PlaceEitherWay(measure)
 	if err != nil {
 		return nil, err
 	}
@@ -66,10 +66,13 @@ func (d *drawing) captioned() chart.Caption { return d.WithNote(d.Note) }
 // legend returns an entry for each color, outline and line style that the graph uses.
 func (d *drawing) legend(t *chart.Theme) []chart.Key {
 	var keys []chart.Key
-	if d.hasNodeIn(graph.Down) {
+	if slices.ContainsFunc(d.Nodes, func(n graph.Node) bool { return n.State == graph.Down && !n.Partial }) {
 		keys = append(keys, chart.Key{Name: "down", Color: t.Alarm, Block: true})
 	}
-	if d.hasNodeIn(graph.Degraded) {
+	if slices.ContainsFunc(d.Nodes, isPartlyDown) {
+		keys = append(keys, chart.Key{Name: "down for some requests", Color: t.Heat(1), Block: true})
+	}
+	if slices.ContainsFunc(d.Nodes, func(n graph.Node) bool { return n.State == graph.Degraded }) {
 		keys = append(keys, chart.Key{Name: "up but degraded", Color: t.Alarm, Ring: true})
 	}
 	if slices.ContainsFunc(d.Nodes, func(n graph.Node) bool { return n.Promoted }) {
@@ -78,10 +81,7 @@ func (d *drawing) legend(t *chart.Theme) []chart.Key {
 	return append(keys, d.edgeKeys(t)...)
 }
 
-// hasNodeIn reports whether any node is in the given state.
-func (d *drawing) hasNodeIn(state graph.State) bool {
-	return slices.ContainsFunc(d.Nodes, func(n graph.Node) bool { return n.State == state })
-}
+func isPartlyDown(n graph.Node) bool { return n.State == graph.Down && n.Partial }
 
 // edgeKeys returns a legend entry for each line style that the graph uses and that needs explaining.
 func (d *drawing) edgeKeys(t *chart.Theme) []chart.Key {
@@ -214,6 +214,9 @@ var cornerRadius = [...]vg.Length{
 // alarm color.
 func (d *drawing) nodeColors(t *chart.Theme, i int) (fill, border, text color.Color) {
 	n := &d.Nodes[i]
+	if isPartlyDown(*n) {
+		return t.Heat(1), t.Alarm, t.Ink
+	}
 	if n.State == graph.Down {
 		if d.Nested { // a border in the background color sets a box apart from its container, which may be down too
 			return t.Alarm, t.Paper, t.Paper

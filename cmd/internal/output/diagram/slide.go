@@ -30,9 +30,9 @@ func (d *drawing) Fits(width, height vg.Length) bool {
 }
 
 // Arrange returns the most detailed version of the graph that is readable at a requested size. It first closes the
-// frames that repeat another, and then drops the details of the nodes. If that is not enough, it drops the nodes that
-// matter least, and says so in the subtitle. A block diagram would be wrong without them, so it closes
-// blocks instead. zoom is the factor by which the caller will magnify the picture.
+// frames that repeat another, and then drops the details of the nodes and the edges to shared dependencies. If that is
+// not enough, it drops the nodes that matter least, and says so in the subtitle. A block diagram would be wrong without
+// them, so it closes blocks instead. zoom is the factor by which the caller will magnify the picture.
 func (d *drawing) Arrange(width, height, zoom vg.Length) chart.Picture {
 	// readable is the smallest acceptable scale. The size of text in pixels is proportional to scale times zoom. Above
 	// maxReadableZoom, the scale may shrink as the zoom grows, so that the smallest text keeps its size.
@@ -62,7 +62,11 @@ func (d *drawing) Arrange(width, height, zoom vg.Length) chart.Picture {
 	}
 	// Without details, the names may shrink to the size that the details would have had.
 	const nameShrink = graph.LineSize / graph.NameSize
-	if s.tryNarrowed(closed.Brief(noLines), readable*nameShrink) || d.Sideways {
+	bare := closed.Brief(noLines)
+	if sparse := bare.WithFewerEdges(); len(sparse.Edges) < len(bare.Edges) && s.tryNarrowed(sparse, readable*nameShrink) {
+		return s.best
+	}
+	if s.tryNarrowed(bare, readable*nameShrink) || d.Sideways {
 		return s.best
 	}
 	const maxKept, minKept = 200, 4

@@ -52,11 +52,11 @@ func (b *builder) drawBlocks(target model.Target, opened []string) *blockDiagram
 	d.noteOpened()
 	ends = d.attachMaintenance(target, ends)
 	shared := d.assignDependencies()
+	d.nameBoxes(g)
 	ends, shared = d.attachSharedCauses(target, shared, ends)
 	d.junction(noLabel, ends)
 
 	d.markPromoted(g)
-	d.nameBoxes(g)
 	d.markRepeatedBlocks()
 	d.markLargestCauses(g, nil, nil) // a further block would change what the diagram says
 	d.noteDeploys(g)
@@ -115,9 +115,12 @@ func (d *blockDiagram) assignDependencies() []Node {
 		return len(subjects) > 1 && len(d.dependents.of(subjects)) > 1
 	})
 	d.assignToHolders(g, direct, lists.Indexes(len(g.Nodes)))
+	declaration := func(node int) string { return model.Unindexed(d.nodes[node].Name) }
 	for _, c := range d.causes {
-		for _, node := range d.dependents.of(d.subjectsOf(eventOfCost(c))) {
-			d.behind[node] += d.shares[eventOfCost(c)]
+		for _, copies := range lists.Group(d.dependents.of(d.subjectsOf(eventOfCost(c))), declaration) {
+			for _, node := range copies { // Opening them all would only repeat a cause that they share.
+				d.behind[node] += d.shares[eventOfCost(c)] / float64(len(copies))
+			}
 		}
 	}
 	var shared []model.Cost
@@ -160,10 +163,12 @@ func (d *blockDiagram) attachSharedCauses(target model.Target, shared []Node, en
 			continue
 		}
 		rest = append(rest, cause)
+		var affected []int
 		for _, node := range d.dependents.of(d.affectedBy(cause.events)) {
-			for _, i := range d.blocksOfNode[node] {
-				d.out.Nodes[i].Lines = append(d.out.Nodes[i].Lines, "affected by "+cause.Name)
-			}
+			affected = append(affected, d.blocksOfNode[node]...)
+		}
+		for _, i := range lists.Unique(affected) {
+			d.out.Nodes[i].Lines = append(d.out.Nodes[i].Lines, "affected by "+cause.Name)
 		}
 	}
 	return ends, rest

@@ -158,6 +158,9 @@ func (b *builder) indexCauses() {
 		}
 		b.shares[e] += c.Share
 	}
+	if b.isSimulated() {
+		b.levelShares()
+	}
 }
 
 // findOrAddNode returns the index of the graph node with the given ID. If there is none, it adds one of the given kind

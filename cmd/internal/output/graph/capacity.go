@@ -73,8 +73,7 @@ func (b *builder) peakLoad(n *model.Node) float64 {
 	return usualPeak
 }
 
-// neededText returns a suffix such as ", 2 needed" for a group. It is empty if the group is declared to need all its
-// members, or has no count.
+// neededText returns a suffix such as ", 2 needed" for a group. It is empty if the group has one member or no count.
 func (b *builder) neededText(group int) string {
 	n := &b.nodes[group]
 	size := len(n.Children)
@@ -86,7 +85,7 @@ func (b *builder) neededText(group int) string {
 		return fmt.Sprintf(", %d to %d needed at peak", fewest, most)
 	case most > n.K || b.sharesLoad[group]:
 		return fmt.Sprintf(", %d needed at peak", most)
-	case most == 0 || most == size:
+	case most == 0 || size == 1:
 		return ""
 	}
 	return fmt.Sprintf(", %d needed", most)

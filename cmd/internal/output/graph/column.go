@@ -58,11 +58,15 @@ var relationVerbs = [...]string{
 	Starts:   "needs ",
 }
 
-// readingOrder returns the indexes of the nodes from top to bottom, and from left to right at the same height.
+// readingOrder returns the indexes of the nodes from top to bottom, and from left to right at the same height. A
+// layout that runs across is read column by column.
 func (l *Layout) readingOrder() []int {
 	order := lists.Indexes(len(l.Nodes))
 	slices.SortStableFunc(order, func(i, j int) int {
 		a, b := l.Nodes[i], l.Nodes[j]
+		if l.Across {
+			return cmp.Or(cmp.Compare(float32(a.X+a.Width/2), float32(b.X+b.Width/2)), cmp.Compare(a.Y, b.Y))
+		}
 		return cmp.Or(cmp.Compare(a.Y, b.Y), cmp.Compare(a.X, b.X))
 	})
 	return order

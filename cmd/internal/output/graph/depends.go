@@ -117,7 +117,7 @@ func (b *builder) linkTo(from, node int, e Edge) {
 	case isInline(n):
 		b.linkChildren(from, node, e)
 		return
-	case n.Kind == model.Leaf && e.Relation == Needs && e.Label == "" && b.System.Parts[n.Part].Name == box.scope:
+	case n.Kind == model.Leaf && e.isPlain() && b.System.Parts[n.Part].Name == box.scope:
 		return // its frame shows that it needs its failure domain
 	case isGroup(n) && n.Name == "" && b.firstMember(n).Group == box.ID:
 		box.Lines = append(box.Lines, b.replicasText(node))

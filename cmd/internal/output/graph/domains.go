@@ -53,13 +53,15 @@ func Domains(s *Subject) (*Graph, error) {
 }
 
 // withoutRepeatedServices leaves out the box of a service if it adds nothing to the boxes of its replicas. Its small
-// share of the downtime goes to its frame.
+// share of the downtime goes to its frame. A box that stays names its causes, such as bad deploys.
 func (g *Graph) withoutRepeatedServices() *Graph {
 	kept := map[int]bool{}
 	for i, n := range g.Nodes {
 		kept[i] = !n.isSpread || n.Lines != nil || n.Parent == noParent || n.State == Down && g.Nodes[n.Parent].State != Down
 		if !kept[i] {
 			g.Nodes[n.Parent].Share += n.Share
+		} else if n.isSpread {
+			g.Nodes[i].Lines = append(kindsOf(n.events), n.Lines...)
 		}
 	}
 	return g.subgraph(kept)

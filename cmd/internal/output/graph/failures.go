@@ -19,6 +19,7 @@ func (b *builder) describeState(box *Node, nodes ...int) {
 		answered = min(answered, share)
 	}
 	if answered > 0 && answered < 1-model.UpTolerance {
+		box.Partial = true
 		box.addFinding(summary.FailingShare(1-answered) + " of requests fail")
 	}
 }

@@ -8,8 +8,8 @@ import (
 	"nines/model"
 )
 
-// This file puts the boxes of a dependency graph into frames. A frame is a failure domain with declarations inside it,
-// or a copy of a service with dependencies of its own. No edge ends at a frame.
+// This file puts the boxes of a dependency graph into frames. A frame is a failure domain with declarations inside it
+// or services placed in it, or a copy of a service with dependencies of its own. No edge ends at a frame.
 
 // declaredIn returns the name of the innermost failure domain in which a name is declared, or "".
 func (b *builder) declaredIn(name string) string {
@@ -44,14 +44,13 @@ func (b *builder) addFrames() {
 		frame := b.addFrame(g.Nodes[i].scope, holders)
 		g.Nodes[i].Parent = frame
 	}
-	if len(g.Nodes) == boxes {
-		return
-	}
 	for i := range boxes {
 		if frame, found := b.nodeByID[framePrefix+g.Nodes[i].ID]; found {
 			g.Nodes[i].Parent = frame
 		}
 	}
+	b.frameServices()
+	b.frameComponents(holders)
 	// A box outside the frames says so if it is placed in their domains.
 	for part := range b.System.Parts {
 		for _, domain := range b.partNames(b.System.Enclosing(part)) {
@@ -64,6 +63,65 @@ func (b *builder) addFrames() {
 				}
 			}
 			break
+		}
+	}
+}
+
+// frameServices turns the box of a failure domain into a frame around its callers, if they are all placed in it, as
+// with `service shop in east`. The frame replaces their edges.
+func (b *builder) frameServices() {
+	g := b.graph
+	isPlacement := func(e Edge) bool {
+		service, domain := &g.Nodes[e.From], &g.Nodes[e.To]
+		homes := b.partNames(b.ownParts(service.ID, model.Domain))
+		return e.isPlain() && service.Kind == Service && service.Parent == noParent &&
+			len(homes) == 1 && slices.Equal(homes, domain.names)
+	}
+	for i := range g.Nodes {
+		domain := &g.Nodes[i]
+		if domain.Kind != Domain || domain.Parent != noParent {
+			continue
+		}
+		touches := func(e Edge) bool { return e.From == i || e.To == i }
+		edges := lists.Filter(g.Edges, touches)
+		if len(edges) == 0 || len(lists.Filter(edges, isPlacement)) < len(edges) {
+			continue
+		}
+		for _, e := range edges {
+			g.Nodes[e.From].Parent = i
+		}
+		g.Edges = slices.DeleteFunc(g.Edges, touches)
+		b.nodeByID[framePrefix+domain.names[0]] = i
+		if domain.State == Down {
+			domain.Lines = nil // It would read "99.9 % down".
+			domain.values = nil
+			domain.addFinding("down")
+		}
+	}
+}
+
+// frameComponents moves a box without a frame into the innermost frame of frameServices that has all its parts.
+func (b *builder) frameComponents(boxes holders) {
+	g := b.graph
+	around := map[int][]int{} // by box: the failure domains around all its parts, the innermost first
+	for part := range b.System.Parts {
+		if b.System.Parts[part].Kind == model.ServiceItself {
+			continue
+		}
+		for _, i := range boxes[b.System.Parts[part].Name] {
+			domains := b.System.Enclosing(part)
+			if earlier, found := around[i]; found {
+				domains = lists.Filter(domains, func(domain int) bool { return slices.Contains(earlier, domain) })
+			}
+			around[i] = domains
+		}
+	}
+	for i, domains := range around {
+		for _, name := range b.partNames(domains) {
+			frame, found := b.nodeByID[framePrefix+name]
+			if found && slices.Contains(boxes[name], frame) && g.Nodes[i].Parent == noParent {
+				g.Nodes[i].Parent = frame
+			}
 		}
 	}
 }

@@ -26,49 +26,52 @@ func isInline(n *model.Node) bool { return n.Name == "" && n.Kind != model.Leaf 
 
 // edgeToChild takes e, an edge that leads to a model node, and returns it restyled as an edge to its child i.
 //
-// The new label says how the child is used, such as "fallback" or "2 of 3". If there is nothing to say, the label of e
-// stays. The relation, which sets the line style, becomes Fallback for a fallback and SomeOf for one of several
-// alternatives. Otherwise the relation of e stays.
+// The new label says how the child is used, such as "fallback" or "2 of 3", followed by the label of e. The relation,
+// which sets the line style, can only get weaker: the alternatives within a soft dependency are soft too.
 func (b *builder) edgeToChild(node, i int, e Edge) Edge {
 	n := &b.nodes[node]
 	const cacheChild, fallbackChild = 0, 1 // the cache of a Cached node, and the second choice of an Else node
 	label := ""
 	switch {
 	case n.Kind == model.Else && i == fallbackChild:
-		e.Relation = Fallback
+		e.Relation = max(e.Relation, Fallback)
 		label = "fallback"
 		if coversOnlySomeRequests := n.Covers.Q > 0; coversOnlySomeRequests {
 			label = "fallback for " + quantity.ShortShare(n.Covers)
 		}
 	case n.Kind == model.Standby && i >= max(n.K, 1):
-		e.Relation = Fallback
+		e.Relation = max(e.Relation, Fallback)
 		label = "standby"
 	case n.Kind == model.Cached && i == cacheChild:
-		e.Relation = SomeOf
+		e.Relation = max(e.Relation, SomeOf)
 		label = quantity.ShortShare(n.Hit) + " hit rate"
 	case n.HasTail(): // n stays down for a while after its child is back
 		label = "recovers in " + quantity.Duration(n.Recovers)
 	case n.Kind == model.Tolerant:
 		label = "tolerates " + quantity.Duration(n.Tolerates)
-		if e.labelIsRecovery { // Keep the label "recovers in ..." that e has already.
-			label += ", " + e.Label
-		}
 	case n.Kind == model.Called:
 		label = callLabel(n)
 	case n.Kind == model.Mix: // each child gets a share of the requests
-		e.Relation = SomeOf
+		e.Relation = max(e.Relation, SomeOf)
 		label = quantity.ShortShare(n.Shares[i])
 	case n.Kind == model.Not:
 		label = "not"
 	case n.Kind == model.AtLeast && n.K < len(n.Children): // K children are needed
-		e.Relation = SomeOf
+		e.Relation = max(e.Relation, SomeOf)
 		label = b.countLabel(node)
 	}
-	if label != "" {
-		e.Label = label
-		e.Weighted = n.Kind == model.Mix
-		e.labelIsRecovery = n.HasTail()
+	switch {
+	case label == "":
+		return e
+	case e.Weighted && n.Kind == model.Mix:
+		label += " of " + e.Label
+	case e.Weighted:
+		label += ", for " + e.Label
+	case e.Label != "" && e.Label != label:
+		label += ", " + e.Label
 	}
+	e.Label = label
+	e.Weighted = n.Kind == model.Mix
 	return e
 }
 

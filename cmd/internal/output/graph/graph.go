@@ -56,6 +56,7 @@ type Node struct {
 	Share    float64 // share of the downtime that the node causes, from 0 to 1
 	Marked   bool    // the node is one of the few largest causes, so it gets a color and shows its share
 	State    State
+	Partial  bool // some of its requests fail, and others succeed
 	Promoted bool // it is a spare that a standby fails over to
 	Parent   int  // index of the enclosing node, or -1
 
@@ -86,7 +87,7 @@ func (n *Node) addFinding(line string) {
 // noParent is the Parent of a top-level node.
 const noParent = -1
 
-// A Relation is the kind of dependency that an Edge represents.
+// A Relation is the kind of dependency that an Edge represents. A greater one is weaker.
 type Relation uint8
 
 const (
@@ -104,9 +105,10 @@ type Edge struct {
 	Label    string
 	Weighted bool // the label is a share of the requests
 	ToCause  bool // it leads to a cause of downtime that is not a dependency, such as a zone
-
-	labelIsRecovery bool // the label says how long the caller needs to recover after an outage of the dependency
 }
+
+// isPlain reports whether e is a hard dependency without any condition.
+func (e Edge) isPlain() bool { return e.Relation == Needs && e.Label == "" }
 
 // A Graph is the content of a diagram, without positions.
 type Graph struct {

@@ -73,7 +73,7 @@ func (d *blockDiagram) open(node int, ends []Edge) []Edge {
 // shows failures, it returns a block that hides a failover between services.
 func (d *blockDiagram) blockToOpen() string {
 	best := ""
-	largest := 0.5
+	largest := 0.501 // Rounding errors must not open one of two equal blocks.
 	for _, node := range slices.Sorted(maps.Keys(d.blocksOfNode)) {
 		n := &d.nodes[node]
 		hasContents := slices.ContainsFunc(n.Children, func(child int) bool { return !d.isImplied(child, n) })

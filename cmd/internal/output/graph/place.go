@@ -3,6 +3,8 @@ package graph
 import (
 	"errors"
 	"math"
+
+	"nines/cmd/internal/words/lists"
 )
 
 // Dimensions of a node's box, which holds the name and, below it, the lines of details.
@@ -103,6 +105,9 @@ func (n *Node) extent(measure Measure) size {
 	return size{width: min(width, maxWidth), height: height}
 }
 
+// maxLine is the width above which a default layout is rearranged.
+const maxLine = 1300
+
 // Place returns the default layout of the graph: boxes within boxes if it is nested, and otherwise ranks, which run
 // from left to right if g.Sideways is set. It returns ErrLarge if there are too many nodes and edges for ranks.
 func (g *Graph) Place(measure Measure) (*Layout, error) {
@@ -111,7 +116,6 @@ func (g *Graph) Place(measure Measure) (*Layout, error) {
 	}
 	return g.placeLabeled(measure, style{proportion: compact}, func(st style) (*Layout, error) {
 		l, err := g.placeLayers(measure, st)
-		const maxLine = 1300
 		if err != nil || l.Width <= maxLine {
 			return l, err
 		}
@@ -128,6 +132,23 @@ func (g *Graph) Place(measure Measure) (*Layout, error) {
 			return narrow, nil
 		}
 		return l, nil
+	})
+}
+
+// PlaceEitherWay is like Place, but lays a wide tree out from left to right. Its leaves then stay side by side.
+func (g *Graph) PlaceEitherWay(measure Measure) (*Layout, error) {
+	const maxNodes = 40 // More would be taller than a page.
+	isTree := len(lists.UniqueBy(g.Edges, func(e Edge) int { return e.To })) == len(g.Edges)
+	if g.Nested || g.Sideways || !isTree || len(g.Nodes) > maxNodes {
+		return g.Place(measure)
+	}
+	st := style{proportion: compact}
+	if l, err := g.placeLayers(measure, st); err != nil || l.Width <= maxLine {
+		return g.Place(measure)
+	}
+	return g.placeLabeled(measure, st, func(st style) (*Layout, error) {
+		st.across = true
+		return g.placeLayers(measure, st)
 	})
 }
 

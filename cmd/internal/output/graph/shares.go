@@ -22,6 +22,24 @@ const (
 // maxMarked is the most boxes that are marked as the largest causes.
 const maxMarked = 4
 
+func (b *builder) isSimulated() bool { return slices.ContainsFunc(b.causes, model.Cost.Simulated) }
+
+// levelShares gives replicas the mean of their shares if the simulation cannot tell them apart. Those are the replicas
+// that share a row in the table of causes.
+func (b *builder) levelShares() {
+	measured, _ := summary.SplitStandIns(b.Explanations[0].Budget)
+	rows, _ := summary.Causes(measured, true /* list all */)
+	for _, row := range rows {
+		if row.Cause == model.PlannedWork.Cause() { // It has one row, whatever its shares are.
+			continue
+		}
+		mean := row.Share / float64(len(row.Entries))
+		for _, c := range row.Entries {
+			b.shares[eventOfCost(c)] += mean - c.Share
+		}
+	}
+}
+
 // assignCauses records that box also represents the given causes of downtime. It sets box.Share to the share of the
 // downtime that all its causes have together.
 func (b *builder) assignCauses(box *Node, events ...event) {
@@ -237,7 +255,7 @@ func (b *builder) showsOtherServices() bool {
 func (b *builder) markedFrom(boxes []Node) float64 {
 	const none = 2.0
 	nearlyEqual := 1.02
-	if slices.ContainsFunc(b.causes, model.Cost.Simulated) {
+	if b.isSimulated() {
 		nearlyEqual = 1.1 // simulated shares of equal causes often differ by several percent
 	}
 	shares := make([]float64, len(boxes), len(boxes)+maxMarked+1)
@@ -283,10 +301,11 @@ func (b *builder) noteCauses(g *Graph, lead string, boxes []Node) {
 // withoutBox begins the note on the causes of downtime that no box represents.
 const withoutBox = "Causes without a box of their own"
 
-// shareText writes a share of the downtime with two digits, as in "12 % of downtime".
+// shareText writes a share of the downtime with two digits, as in "12 % of downtime". A simulated share has no
+// decimals.
 func (b *builder) shareText(share float64) string {
 	text := fmt.Sprintf("%.0f %% of %s", 100*share, b.graph.Caused())
-	if share < 0.0995 {
+	if share < 0.0995 && !b.isSimulated() {
 		text = fmt.Sprintf("%.1f %% of %s", 100*share, b.graph.Caused())
 	}
 	return text

@@ -4,9 +4,11 @@ import (
 	"cmp"
 	"fmt"
 	"slices"
+	"strings"
 	"unicode"
 
 	"nines/cmd/internal/words/lists"
+	"nines/model"
 )
 
 // Brief returns a copy of the graph whose nodes have at most the given number of details below their names, apart
@@ -91,17 +93,22 @@ func (g *Graph) WithCopiesClosed() *Graph {
 	declaration := func(i int) string { return fmt.Sprint(g.Nodes[i].Parent, " ", g.Nodes[i].original) }
 	for _, copies := range lists.Group(frames, declaration) {
 		open := slices.MaxFunc(copies, func(i, j int) int { return cmp.Compare(interest[i], interest[j]) })
+		shown := map[string]bool{}
+		for _, k := range withContents(children, open) {
+			shown[model.Array(g.Nodes[k].local)] = true
+		}
+		isOwn := func(k int) bool { return !shown[model.Array(g.Nodes[k].local)] }
 		for _, i := range copies {
-			if i == open || interest[i] == mixed || !kept[i] {
+			contents := withContents(children, i)[1:]
+			if i == open || interest[i] == mixed || !kept[i] || !g.Failed && slices.ContainsFunc(contents, isOwn) {
 				continue
 			}
-			contents := withContents(children, i)[1:]
 			for _, k := range contents {
 				kept[k] = false
 				closedInto[k] = i
 			}
 			if !g.Failed {
-				out.Nodes[i].addFinding("same services as " + g.Nodes[open].local)
+				out.Nodes[i].addFinding("same services as " + g.Nodes[open].Name)
 			} else if interest[i] == allUp {
 				out.Nodes[i].addFinding("not affected")
 			}
@@ -115,6 +122,47 @@ func (g *Graph) WithCopiesClosed() *Graph {
 	}
 	out.Edges = lists.Unique(out.Edges)
 	return out.subgraph(kept)
+}
+
+// WithFewerEdges returns a copy of the graph in which a dependency with many callers, such as a shared database, keeps
+// only one of its plain edges. The other callers name it in their boxes.
+func (g *Graph) WithFewerEdges() *Graph {
+	const manyCallers = 5
+	if g.Sideways {
+		return g
+	}
+	callers := make([]int, len(g.Nodes))
+	for _, e := range lists.UniqueBy(g.Edges, func(e Edge) [2]int { return [2]int{e.From, e.To} }) {
+		callers[e.To]++
+	}
+	namesakes := map[string]int{}
+	for _, n := range g.Nodes {
+		namesakes[n.Name]++
+	}
+	out := *g
+	out.Nodes = slices.Clone(g.Nodes)
+	out.Edges = nil
+	nearestCaller, _ := g.breadthFirst()
+	shared := map[int]bool{}
+	needs := map[int][]string{}
+	for _, e := range g.Edges {
+		name := g.Nodes[e.To].Name
+		if e.isPlain() && callers[e.To] >= manyCallers && e.From != nearestCaller[e.To] && namesakes[name] == 1 {
+			needs[e.From] = append(needs[e.From], name)
+			shared[e.To] = true
+		} else {
+			out.Edges = append(out.Edges, e)
+		}
+	}
+	for i := range shared {
+		out.Nodes[i].addFinding(fmt.Sprintf("%d callers", callers[i]))
+	}
+	for i, names := range needs {
+		for pair := range slices.Chunk(names, 2) {
+			out.Nodes[i].addFinding("needs " + strings.Join(pair, ", "))
+		}
+	}
+	return &out
 }
 
 // Worst returns a copy of the graph with about n nodes: those that are down, cause the most downtime, or are least

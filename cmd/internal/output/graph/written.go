@@ -44,6 +44,10 @@ func asWritten(sys *model.System) written {
 			}
 		}
 		w.restoreGroup(sys, node)
+		if n.Kind == model.Else && isAlwaysUp(&sys.Nodes[n.Children[1]]) { // `a else 80%` is drawn like `a hits 20%`
+			n.Kind = model.Mix
+			n.Shares = []model.Prob{n.Covers.Not(), n.Covers}
+		}
 	}
 	w.findDeclarations(sys)
 	return w

@@ -11,6 +11,7 @@ import (
 	"nines/cmd/internal/output/graph"
 	"nines/cmd/internal/output/plots"
 	"nines/cmd/internal/words/failure"
+	"nines/cmd/internal/words/lists"
 	"nines/cmd/internal/words/safe"
 	"nines/cmd/internal/words/summary"
 	"nines/model"
@@ -116,6 +117,7 @@ func impactCaption(
 	const maxServices = 3
 	var verdicts []model.Verdict
 	var impacts []string
+	subjects := map[string][]string{} // by impact
 	labels := summary.NamesIn(a.System)
 	hasFailover := false
 	for _, service := range services[:min(len(services), maxServices)] {
@@ -126,8 +128,22 @@ func impactCaption(
 		verdicts = append(verdicts, v)
 		t := a.System.Targets[v.Requirement.Target]
 		impact := summary.Impact(v.Status == model.Pass, v.Answered, v.Failover)
-		impacts = append(impacts, labels.Phrase(t.Name)+" "+impact)
-		hasFailover = hasFailover || v.Failover != nil
+		if v.Failover != nil {
+			hasFailover = true
+			// Stored results contain the same sentence, so it has the plain name of a member that requests leave.
+			member := model.ParseName(v.Failover.Name).Declared
+			impact = strings.Replace(impact, "away from "+member, "away from "+labels.Phrase(member), 1)
+		}
+		impacts = append(impacts, impact)
+		subjects[impact] = append(subjects[impact], labels.Phrase(t.Name))
+	}
+	var clauses []string
+	for _, impact := range lists.Unique(impacts) {
+		subject := lists.And(subjects[impact])
+		if len(subjects[impact]) > 1 {
+			subject = "each of " + subject
+		}
+		clauses = append(clauses, subject+" "+impact)
 	}
 	titles := slices.Clone(names)
 	for _, part := range down {
@@ -140,7 +156,7 @@ func impactCaption(
 	if len(titles) > 1 {
 		condition = "If " + model.JoinNames(titles) + " go down"
 	}
-	text := condition + ", " + strings.Join(impacts, "; ") + "."
+	text := condition + ", " + strings.Join(clauses, "; ") + "."
 	if hasFailover {
 		text += " The colors show the state after that."
 	}

@@ -61,7 +61,7 @@ domain region[%d] {
 
 // TestDiagramLaws draws every view of random designs, with and without a failed region and a requested size.
 func TestDiagramLaws(t *testing.T) {
-	for seed := range uint64(modeltest.Cases(3, 30)) {
+	for seed := range uint64(modeltest.Sample(3, 30)) {
 		d := randomRegionalDesign(seed)
 		m, err := load.NewFiles(strings.NewReader(d.text)).Open(t.Context(), []string{"-"}, compiled.Variant{})
 		if err != nil {
@@ -96,7 +96,7 @@ func TestDiagramLaws(t *testing.T) {
 
 // TestFramesOfAnyGraph lays out random graphs with nested frames, cycles and many labels.
 func TestFramesOfAnyGraph(t *testing.T) {
-	for seed := range uint64(modeltest.Cases(20, 200)) {
+	for seed := range uint64(modeltest.Sample(20, 200)) {
 		rng := rand.New(rand.NewPCG(seed, 2))
 		frames, boxes := rng.IntN(5), 2+rng.IntN(15)
 		g := &graph.Graph{}
@@ -112,6 +112,7 @@ func TestFramesOfAnyGraph(t *testing.T) {
 			g.Edges = append(g.Edges, graph.Edge{From: frames + rng.IntN(boxes), To: frames + rng.IntN(boxes), Label: label})
 		}
 		checkLayouts(t, g)
+		checkFewerEdges(t, g)
 		checkTexts(t, g, chart.Caption{Head: "Title", Below: "Subtitle.", Source: "source"})
 		if t.Failed() {
 			t.Fatalf("seed %d", seed)
@@ -175,6 +176,21 @@ func checkPruning(t *testing.T, g *graph.Graph) {
 	}
 }
 
+// checkFewerEdges checks that a box names each dependency to which it has lost its arrow.
+func checkFewerEdges(t *testing.T, g *graph.Graph) {
+	dense := *g
+	for i := range g.Nodes[1:] {
+		dense.Edges = append(slices.Clip(dense.Edges), graph.Edge{From: i, To: len(g.Nodes) - 1})
+	}
+	sparse := dense.WithFewerEdges()
+	for _, e := range dense.Edges {
+		text := strings.Join(sparse.Nodes[e.From].Lines, " ")
+		if !slices.Contains(sparse.Edges, e) && (e.Label != "" || !strings.Contains(text, g.Nodes[e.To].Name)) {
+			t.Errorf("the edge %+v is lost", e)
+		}
+	}
+}
+
 // checkAvailabilities checks that a box shows the result of every copy that it represents, to its last digit.
 func checkAvailabilities(t *testing.T, a *analyze.Analyzer, g *graph.Graph) {
 	want := map[string][]float64{"Global desk × 2": {99.9}, "Global vendor": {99.999}, "Cell database": {99}}
@@ -208,7 +224,7 @@ func checkAvailabilities(t *testing.T, a *analyze.Analyzer, g *graph.Graph) {
 // checkLayouts checks that a box lies in its frames and touches nothing else, and that blocks in series are level.
 func checkLayouts(t *testing.T, g *graph.Graph) {
 	measure := func(text string, size float64, _ bool) float64 { return 0.55 * size * float64(len(text)) }
-	usual, _ := g.Place(measure)
+	usual, _ := g.PlaceEitherWay(measure)
 	slide, _ := g.PlaceIn(measure, 880, 400, 1)
 	for _, l := range []*graph.Layout{usual, slide} {
 		for i, box := range l.Nodes {

@@ -1,16 +1,22 @@
 package present
 
 import (
+	"context"
+	"maps"
 	"math"
 	"regexp"
+	"slices"
 	"strconv"
 	"strings"
 	"testing"
 
 	"nines/cmd/internal/analyze"
+	"nines/cmd/internal/analyze/answer"
 	"nines/cmd/internal/input/compiled"
 	"nines/cmd/internal/input/load"
+	"nines/cmd/internal/output/chart"
 	"nines/cmd/internal/output/graph"
+	"nines/cmd/internal/words/lists"
 )
 
 // TestGraphShares checks that every view accounts for all of the downtime: the shares of the nodes, and the share that
@@ -31,6 +37,97 @@ func TestGraphShares(t *testing.T) {
 			}
 			t.Run(name+" "+view, func(t *testing.T) { checkShares(t, g, 2e-3) })
 		}
+	}
+}
+
+func (p plotted) diagram(ctx context.Context, view string, down ...string) (*graph.Graph, chart.Caption) {
+	p.Helper()
+	g, caption, err := Graph(ctx, &analyze.Analyzer{Model: p.model, Options: p.opts.Options}, GraphOptions{View: view, Down: down})
+	if err != nil {
+		p.Fatal(err)
+	}
+	checkLayouts(p.T, g)
+	checkTexts(p.T, g, caption)
+	return g, caption
+}
+
+// An arrow shows every condition on its dependency, however the conditions are nested.
+func TestArrowsKeepConditions(t *testing.T) {
+	for _, c := range []struct {
+		clause   string
+		relation graph.Relation
+		label    string
+	}{
+		{"needs a else 80%", graph.SomeOf, "20 %"},
+		{"needs (a or b) hits 30%", graph.SomeOf, "1 of 2, for 30 %"},
+		{"needs mix(50% a, 50% b) hits 30%", graph.SomeOf, "50 % of 30 %"},
+		{"needs c else (a or b)", graph.Fallback, "1 of 2, fallback"},
+		{"needs c  optional a or b", graph.Uses, "1 of 2"},
+		{"needs c  optional b else a", graph.Uses, "fallback"},
+	} {
+		p := newPlotted(t, "component a, b, c { fails every 9d repair 1h }\nservice s { "+c.clause+" }", "s")
+		g, _ := p.diagram(t.Context(), DependsView)
+		e := g.Edges[slices.IndexFunc(g.Edges, func(e graph.Edge) bool { return g.Nodes[e.To].Name == "a" })]
+		if e.Relation != c.relation || e.Label != c.label {
+			t.Errorf("%s gives the arrow %+v", c.clause, e)
+		}
+	}
+}
+
+// A frame holds what is placed in its failure domain, and never passes for a copy of another.
+func TestFramesOfPlacedServices(t *testing.T) {
+	p := newPlotted(t, `domain site[2] { fails every 9y repair 1h }
+		component vm, dns { fails every 9d repair 1h }
+		component db in site[1] { fails every 9y repair 1h }
+		service main in site[1] { needs db }
+		service spare in site[2] { runs vm x 3 }
+		service s { runs vm x 4 in site  needs dns, main or spare }`, "s")
+	want := map[string]string{"main": "site[1]", "db": "site[1]", "spare": "site[2]"}
+	g, _ := p.diagram(t.Context(), DependsView)
+	checkShares(t, g, 0.01)
+	g = g.WithCopiesClosed()
+	got := map[string]string{}
+	for _, n := range g.Nodes {
+		if n.Parent >= 0 {
+			got[n.Name] = g.Nodes[n.Parent].Name
+		}
+	}
+	if !maps.Equal(got, want) {
+		t.Errorf("got the frames %v, want %v", got, want)
+	}
+}
+
+// The noise of a simulation does not set equal replicas apart, and no box repeats a line.
+func TestSimulatedDiagrams(t *testing.T) {
+	p := newPlotted(t, `component pump, fan { fails every 20d repair 1d }
+		crew ops x 1 { repairs pump, fan }
+		service s { needs 2 of pump x 3, 5 of fan x 6 }`, "s")
+	g, _ := p.diagram(answer.WithoutSolver(t.Context()), BlocksView)
+	checkShares(t, g, 0.01)
+	var shares []float64
+	for _, n := range g.Nodes {
+		if strings.Contains(n.Name, "pump") {
+			shares = append(shares, n.Share)
+		}
+		if len(lists.Unique(n.Lines)) < len(n.Lines) {
+			t.Errorf("%s has the lines %q", n.Name, n.Lines)
+		}
+	}
+	if len(shares) != 3 || slices.Max(shares)-slices.Min(shares) > 1e-12 {
+		t.Errorf("three equal pumps have the shares %v", shares)
+	}
+}
+
+func TestCaptionOfFailure(t *testing.T) {
+	p := newPlotted(t, `component eu "Europe" { fails every 90d repair 1h }
+		component us { fails every 90d repair 1h }
+		service edge { needs 1 of (eu, us) detect 1m switch 2m }
+		service a { needs edge }
+		service b { needs edge }`, "a", "b")
+	_, caption := p.diagram(t.Context(), DependsView, "eu")
+	const want = "If Europe goes down, each of a and b loses 50 % of requests until requests have moved away from Europe"
+	if !strings.HasPrefix(caption.Below, want) {
+		t.Errorf("got %q, want %q", caption.Below, want)
 	}
 }
 
