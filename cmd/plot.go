@@ -5,6 +5,7 @@ import (
 	"fmt"
 	"path/filepath"
 	"strings"
+	"unicode/utf8"
 
 	"github.com/spf13/cobra"
 
@@ -12,6 +13,7 @@ import (
 	"nines/cmd/internal/input/load"
 	"nines/cmd/internal/output/present"
 	"nines/cmd/internal/output/report"
+	"nines/cmd/internal/words/lists"
 )
 
 // plotFlags holds the flags of `nines plot`.
@@ -105,10 +107,12 @@ func (p *program) plot(files []string, f *plotFlags) error {
 }
 
 // loadVariants loads every model in every scenario that the flags ask for. The label of each variant names its
-// scenario, its file, or both, whichever is needed to distinguish it from the others.
+// scenario, its model, or both, whichever is needed to distinguish it from the others.
 func (p *program) loadVariants(files []string, f *variantFlags) (models []*compiled.Model, labels []string, err error) {
 	groups := load.GroupByModel(files) // A model is one file, or the several files of a fault tree.
-	for _, paths := range groups {
+	titles := make([]string, len(groups))
+	var groupOf []int // by variant
+	for i, paths := range groups {
 		scenarios, err := p.expandScenarios(paths[0], f.scenarios)
 		if err != nil {
 			return nil, nil, err
@@ -118,18 +122,33 @@ func (p *program) loadVariants(files []string, f *variantFlags) (models []*compi
 			if err != nil {
 				return nil, nil, err
 			}
-			label := cmp.Or(scenario, "as written")
-			if len(groups) > 1 {
-				label = shortName(paths[0], files)
-				if scenario != noScenario {
-					label += ", " + scenario
-				}
-			}
+			titles[i] = a.System.Title
 			models = append(models, a.Model)
-			labels = append(labels, label)
+			groupOf = append(groupOf, i)
 		}
 	}
+	for i, m := range models {
+		scenario := m.Variant.Scenario
+		label := cmp.Or(scenario, "as written")
+		if len(groups) > 1 {
+			label = shortName(groups[groupOf[i]][0], files)
+			if canLabel(titles) {
+				label = m.System.Title
+			}
+			if scenario != noScenario {
+				label += ", " + scenario
+			}
+		}
+		labels = append(labels, label)
+	}
 	return models, labels, nil
+}
+
+// canLabel reports whether the titles of some models tell them apart, and are short enough for the rows of a chart.
+func canLabel(titles []string) bool {
+	const maxLength = 40
+	suits := func(title string) bool { return title != "" && utf8.RuneCountInString(title) <= maxLength }
+	return len(lists.Unique(lists.Filter(titles, suits))) == len(titles)
 }
 
 // shortName returns the name of file without its folder and extension. It returns the whole path if another of the

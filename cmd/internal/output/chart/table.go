@@ -24,6 +24,8 @@ type Table struct {
 
 	// Shorter returns a version with at most n rows, or as few as it can have, which accounts for what it leaves out.
 	Shorter func(n int) *Table
+	// Narrower is like Shorter for the facets. It may be nil.
+	Narrower func(n int) *Table
 }
 
 // A Facet is the heading of one of several plots.
@@ -142,6 +144,9 @@ func (g *Table) limited(n int) *Table {
 	}
 	short := g.Shorter(max(n, 1))
 	short.Head = g.Head
+	if g.Facets != nil { // The finding also covers the facets that Arrange has left out.
+		short.Finding = g.Finding
+	}
 	return short
 }
 
@@ -170,10 +175,24 @@ func (g *Table) Narrow() (width, height vg.Length) { return phoneWidth, g.defaul
 
 // Fits reports whether there is room for all rows and columns, and for a wide plot.
 func (g *Table) Fits(width, height vg.Length) bool {
-	if vg.Length(len(g.Rows))*minRowHeight > height || g.barelyWraps(width) {
+	if vg.Length(len(g.Rows))*minRowHeight > height || len(g.Facets) > facetsIn(width) || g.barelyWraps(width) {
 		return false
 	}
 	return g.layOut(width-2*Margin, 1).isRoomy && g.height(width, 0) <= height
+}
+
+// facetsIn returns how many facets have room in a picture. A comparison needs at least two.
+func facetsIn(width vg.Length) int { return max(2, int(maxFacetsShare*(width-2*Margin)/minFacetWidth)) }
+
+// Arrange leaves out the facets that have no room at a requested size.
+func (g *Table) Arrange(width, _, _ vg.Length) Picture {
+	if len(g.Facets) <= facetsIn(width) || g.Narrower == nil {
+		return g
+	}
+	narrow := g.Narrower(facetsIn(width))
+	narrow.Head = g.Head
+	narrow.Finding = g.Finding
+	return narrow
 }
 
 // Draw draws as many rows as fit on c. It returns false if there are none.

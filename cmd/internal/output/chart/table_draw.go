@@ -49,6 +49,9 @@ func (p *tablePlot) scaleDots() {
 	length := p.right - p.left
 	r := ruler{length: length, wanted: int(length / labelRoom), room: tick.width, encloses: !axis.Whole}
 	p.scale = axis.scale(p.table.span(), r)
+	if axis.Whole && !p.scale.isDividedBy(p.scale.ticks) { // The labels beside the whole nines have no room.
+		p.scale = axis.scale(span{low: math.Floor(p.scale.low), high: math.Ceil(p.scale.high)}, r)
+	}
 }
 
 // scaleBars gives the bars the width that their texts leave.

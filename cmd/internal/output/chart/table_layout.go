@@ -11,6 +11,12 @@ const (
 	axisRoom     = 18  // for a line of labels above or below the rows
 	amountGap    = 5   // between a bar and its text
 	nameLeading  = 1.1 // of a name on two lines
+
+	minFacetWidth  = 100
+	maxFacetsShare = 0.8 // of the width
+
+	rowNameLines   = 2 // the most lines that a name may take
+	facetNameLines = 4
 )
 
 // A tableLayout divides the width of a Table among its names, its plot and its columns.
@@ -46,8 +52,7 @@ func (g *Table) layOut(width, growth vg.Length) *tableLayout {
 	}
 
 	namesAbove := width < narrowWidth-2*Margin
-	const leastFacet = 95
-	leastPlot := max(minPlotShare*width, min(leastFacet*vg.Length(len(g.Facets)), 0.8*width))
+	leastPlot := max(minPlotShare*width, min(minFacetWidth*vg.Length(len(g.Facets)), maxFacetsShare*width))
 	widestName := min(maxNameShare*width, l.plotWidth-leastPlot)
 	nameRoom := widestName
 	const fewRows, minNameShare = 8, 0.24
@@ -55,7 +60,7 @@ func (g *Table) layOut(width, growth vg.Length) *tableLayout {
 		nameRoom = min(nameRoom, max(minNameShare*width, l.plotWidth-roomyPlotShare*width-gap))
 		for _, r := range g.Rows { // but not to cut them
 			font := Font{Size: l.nameSize, Bold: r.Bold}
-			if lines := font.Wrap(r.Name, nameRoom); len(lines) > 2 || strings.Join(lines, " ") != r.Name {
+			if lines := font.Wrap(r.Name, nameRoom); len(lines) > rowNameLines || strings.Join(lines, " ") != r.Name {
 				nameRoom = widestName
 			}
 		}
@@ -71,7 +76,7 @@ func (g *Table) layOut(width, growth vg.Length) *tableLayout {
 			lines = []string{font.Fit(r.Name, width)}
 			height += l.nameSize * leading
 		default:
-			lines = l.inTwoLines(font, r.Name, nameRoom)
+			lines = l.wrap(font, r.Name, nameRoom, rowNameLines)
 			height += vg.Length(len(lines)-1) * l.nameSize * nameLeading
 			for _, line := range lines {
 				l.nameWidth = max(l.nameWidth, font.Width(line)+gap)
@@ -92,7 +97,7 @@ func (g *Table) layOut(width, growth vg.Length) *tableLayout {
 	}
 	l.facetWidth = l.plotWidth / vg.Length(max(1, len(g.Facets)))
 	for _, f := range g.Facets {
-		name := l.inTwoLines(Font{Size: labelSize, Bold: true}, f.Name, l.facetWidth-gap)
+		name := l.wrap(Font{Size: labelSize, Bold: true}, f.Name, l.facetWidth-gap, facetNameLines)
 		l.facetNames = append(l.facetNames, name)
 		l.above = max(l.above, vg.Length(len(name)+len(f.Lines))*labelSize*leading+gap/2)
 		for _, line := range f.Lines {
@@ -102,14 +107,14 @@ func (g *Table) layOut(width, growth vg.Length) *tableLayout {
 	return l
 }
 
-// inTwoLines wraps a name into one or two lines. If it has to cut the name, it clears l.isRoomy.
-func (l *tableLayout) inTwoLines(font Font, name string, width vg.Length) []string {
+// wrap breaks a name into at most n lines. If it has to cut the name, it clears l.isRoomy.
+func (l *tableLayout) wrap(font Font, name string, width vg.Length, n int) []string {
 	if font.Width(name) <= width {
 		return []string{name}
 	}
 	lines := font.Wrap(name, width)
-	if len(lines) > 2 {
-		lines = []string{lines[0], font.Fit(strings.Join(lines[1:], " "), width)}
+	if len(lines) > n {
+		lines = append(lines[:n-1], font.Fit(strings.Join(lines[n-1:], " "), width))
 	}
 	l.isRoomy = l.isRoomy && strings.Join(lines, " ") == name
 	return lines

@@ -47,7 +47,7 @@ func unitForAxis(seconds float64) timeUnit {
 func logTimeTicks(axis span, wanted int) []tick {
 	var list []tick
 	// Each set lists the multiples of a unit that get a tick. For example, {1, 10, 100} gives 1 d, 10 d and 100 d.
-	for _, multiples := range [][]float64{{1, 2, 5, 10, 20, 30, 100}, {1, 10, 30, 100}, {1, 10, 100}, {1}} {
+	for _, multiples := range [][]float64{{1, 2, 5, 10, 20, 30, 100}, {1, 3, 10, 30, 100}, {1, 10, 100}, {1}} {
 		list = within(axis, roundTimes(multiples))
 		if len(list) <= wanted {
 			break

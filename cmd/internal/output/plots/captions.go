@@ -25,9 +25,12 @@ func sourceNote(method string, list ...Design) string {
 
 const exactMethod = "exact for these inputs"
 
-// accuracyOf returns a phrase for the accuracy of the numbers in a chart that draws no intervals.
+// accuracyOf returns a phrase for the accuracy of the numbers in a chart that draws no intervals. Like methodOf, it
+// names the least exact method.
 func accuracyOf(shown []summary.Shown) string {
-	if a := summary.AccuracyOf(shown); a.Within > 0 || a.HasMarks() || a.Unknown {
+	a := summary.AccuracyOf(shown)
+	a.Calculated = a.Calculated && a.Simulated == nil
+	if a.Within > 0 || a.HasMarks() || a.Unknown {
 		return a.Phrase()
 	}
 	return exactMethod

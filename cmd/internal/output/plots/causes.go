@@ -39,7 +39,9 @@ func Causes(list []Design) *chart.Table {
 	if len(c.totals.outcomes) < len(list) {
 		c.totals.outcomes = nil
 	}
-	return c.table(summary.MaxCauses + 1) // as many as the table of causes may have
+	g := c.table(summary.MaxCauses + 1) // as many as the table of causes may have
+	g.Narrower = keepBest(list, Causes)
+	return g
 }
 
 // table returns the chart with limit rows for the largest causes.
@@ -90,7 +92,7 @@ func (c causeChart) write(v model.Value) string {
 	if len(c.designs) == 1 {
 		return timeText(v)
 	}
-	return c.totals.unit().write(v)
+	return unitOf(c.totals).write(v)
 }
 
 // total writes the sum of the causes of design i.
@@ -126,7 +128,7 @@ func (c causeChart) bar(i int, cause summary.Cause) (bar chart.Bar, share string
 		}
 		bar.Text = timeText(amount)
 		if len(c.designs) > 1 {
-			bar.Text = c.totals.unit().writePart(amount)
+			bar.Text = unitOf(c.totals).writePart(amount)
 		}
 		_, share = cause.Amounts(total)
 	}
@@ -185,6 +187,11 @@ func (c causeChart) addComparison(g *chart.Table, rows []summary.CauseRow) {
 		totals = append(totals, reading{Option: inQuotes(d.Name), Value: d.Explanation.Down, Text: c.total(i)})
 	}
 	g.Tones = map[chart.Tone]string{chart.Primary: "clearly differs from " + totals[0].Option}
+	longest := 0.0 // of the bars in the first design
+	for _, r := range rows {
+		bar, _ := c.bar(0, r.Causes[0])
+		longest = max(longest, bar.To)
+	}
 	var largest reading // difference in one cause
 	for _, r := range rows {
 		row := chart.Row{Name: r.Label}
@@ -193,12 +200,13 @@ func (c causeChart) addComparison(g *chart.Table, rows []summary.CauseRow) {
 			bar.Tone = chart.Neutral
 			row.Bars = append(row.Bars, bar)
 			first := row.Bars[0]
-			if overlap(likelyRange(first, r.Causes[0]), likelyRange(bar, cause)) {
+			size := math.Abs(bar.To - first.To)
+			if size < minBarShare*longest || overlap(likelyRange(first, r.Causes[0]), likelyRange(bar, cause)) {
 				continue
 			}
 			row.Bars[i].Tone = chart.Primary
 			row.Bars[i].Bold = true
-			if size := math.Abs(bar.To - first.To); size > largest.Value && r.Rest == 0 {
+			if size > largest.Value && r.Rest == 0 {
 				largest.Value = size
 				largest.Text = fmt.Sprintf("The totals are too close to rank, and differ most in %s: %s for %s and %s for %s.",
 					r.Phrase, first.Text, totals[0].Option, bar.Text, totals[i].Option)
@@ -212,7 +220,7 @@ func (c causeChart) addComparison(g *chart.Table, rows []summary.CauseRow) {
 		g.Below = "Probability of being down, by cause."
 	}
 	if c.totals.outcomes != nil {
-		g.Finding = cmp.Or(c.totals.finding(false /* namesService */), largest.Text, c.totals.tieFinding())
+		g.Finding = cmp.Or(c.totals.finding(unitOf(c.totals), false /* namesService */), largest.Text, c.totals.tieFinding())
 	}
 }
 

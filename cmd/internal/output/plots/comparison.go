@@ -36,6 +36,11 @@ func labelSections(sections []section, names *summary.Names) []section {
 			})
 		}
 		for _, alike := range lists.Group(copies, firstAlike) {
+			if first := alike[0]; len(alike) > 1 && len(alike) == len(copies) && names.BareTitle(first.name()) != "" {
+				first.label = fmt.Sprintf("%s (each of %d)", names.Label(model.Unindexed(first.name())), len(alike))
+				labeled = append(labeled, first)
+				continue
+			}
 			var members []string
 			for _, s := range alike {
 				members = append(members, s.name())
@@ -78,7 +83,7 @@ func Comparison(list []Design, selected []string) *chart.Table {
 		subject = ""
 	}
 	g.Head = chartTitle(subject, fmt.Sprintf("downtime of %d options", len(list)))
-	g.Finding = cmp.Or(sections[0].finding(len(sections) > 1), sections[0].tieFinding())
+	g.Finding = cmp.Or(sections[0].finding(unitOf(sections...), len(sections) > 1), sections[0].tieFinding())
 	g.Shorter = func(n int) *chart.Table { return withSections(g, sections, n) }
 	return g.Shorter(math.MaxInt)
 }
@@ -194,9 +199,13 @@ func byDowntime(a, b outcome) int { return cmp.Compare(a.downtime.Value, b.downt
 
 func (s section) longest() float64 { return slices.MaxFunc(s.outcomes, byDowntime).downtime.Value }
 
-// unit returns the unit of all times in the section. That of the shortest is better, if it suits the longest.
-func (s section) unit() timeUnit {
+// unitOf returns the unit of all times in the sections. That of the shortest is better, if it suits the longest.
+func unitOf(sections ...section) timeUnit {
 	const most = 600 // such as minutes
+	var s section
+	for _, other := range sections {
+		s.outcomes = append(s.outcomes, other.outcomes...)
+	}
 	if u := unitFor(slices.MinFunc(s.outcomes, byDowntime).downtime.Value); s.longest() < most*u.seconds {
 		return u
 	}
@@ -219,11 +228,10 @@ func (s section) best() []outcome {
 }
 
 // finding says which design is best, and by how much. It is "" if none is known to differ from the first.
-func (s section) finding(namesService bool) string {
+func (s section) finding(unit timeUnit, namesService bool) string {
 	if !s.varies() {
 		return ""
 	}
-	unit := s.unit()
 	best := s.best()
 	winner, rival := best[0], s.outcomes[0]
 	change, beatsFirst := s.change(winner)
@@ -278,6 +286,7 @@ func (s section) tieFinding() string {
 // withSections returns g with at most n rows. It leaves out whole services, and then the worst designs of the first.
 func withSections(g chart.Table, sections []section, n int) *chart.Table {
 	const farLimit = 4 // an SLO that allows this many times the longest bar would squeeze the bars
+	unit := unitOf(sections...)
 	longest := 0.0
 	for i, s := range sections {
 		if i > 0 && len(g.Rows)+1+len(s.outcomes) > n {
@@ -287,7 +296,7 @@ func withSections(g chart.Table, sections []section, n int) *chart.Table {
 		if len(sections) > 1 {
 			g.Rows = append(g.Rows, chart.Row{Name: s.label, Heading: true})
 		}
-		rows := s.rows()
+		rows := s.rows(unit)
 		if room := max(1, n-len(g.Rows)); room < len(rows) {
 			slices.SortStableFunc(rows[1:], func(a, b chart.Row) int { return cmp.Compare(a.Bars[0].To, b.Bars[0].To) })
 			g.Caption = g.WithNote(notShown(len(rows)-room, "option") + ".")
@@ -305,8 +314,7 @@ func withSections(g chart.Table, sections []section, n int) *chart.Table {
 }
 
 // rows returns a row for each design. The best is bold, if there is only one.
-func (s section) rows() []chart.Row {
-	unit := s.unit()
+func (s section) rows(unit timeUnit) []chart.Row {
 	best := s.best()
 	var rows []chart.Row
 	for _, o := range s.outcomes {

@@ -104,6 +104,7 @@ func Importance(list []Design, measure string, valueIn func(*model.Importance) f
 	case len(list) > 1 && first != nil:
 		g.Finding = "With " + inQuotes(list[0].Name) + ", t" + g.Finding[1:]
 	}
+	g.Narrower = keepBest(list, func(kept []Design) *chart.Table { return Importance(kept, measure, valueIn) })
 	return keepFirst(g, "row", len(groups)-shown)
 }
 

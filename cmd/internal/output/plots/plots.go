@@ -5,7 +5,9 @@
 package plots
 
 import (
+	"cmp"
 	"math"
+	"slices"
 	"strings"
 
 	"nines/cmd/internal/output/chart"
@@ -146,6 +148,24 @@ func overlap(a, b chart.Dot) bool {
 	aLow, aHigh := extentOf(a)
 	bLow, bHigh := extentOf(b)
 	return max(aLow, bLow)-min(aHigh, bHigh) <= rounding*math.Abs(a.Value)
+}
+
+// keepBest returns the Narrower of a chart that has a facet for the Explanation of each design. It draws the first
+// design and the most available of the others.
+func keepBest(list []Design, draw func([]Design) *chart.Table) func(n int) *chart.Table {
+	return func(n int) *chart.Table {
+		sorted := slices.Clone(list)
+		slices.SortStableFunc(sorted[1:], func(a, b Design) int { return cmp.Compare(a.Explanation.Down, b.Explanation.Down) })
+		return withNote(draw(sorted[:n]), notShown(len(list)-n, "option")+".")
+	}
+}
+
+// withNote adds a sentence to the subtitle of g and of its shorter versions.
+func withNote(g *chart.Table, sentence string) *chart.Table {
+	noted := *g
+	noted.Caption = g.WithNote(sentence)
+	noted.Shorter = func(n int) *chart.Table { return withNote(g.Shorter(n), sentence) }
+	return &noted
 }
 
 // keepFirst lets g drop its last rows if it has no room for them. noun is what a row shows, and omitted counts the rows

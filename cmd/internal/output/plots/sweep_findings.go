@@ -79,7 +79,7 @@ func (s *Sweep) verticalMarks(all []series, subject series) []chart.Mark {
 	linesOf := map[chart.Mark][]string{}
 	turn, _ := s.turningPoint(subject)
 	for _, l := range all {
-		own := l.crossings()
+		own := s.crossings(l)
 		if mark, sentence := s.turningPoint(l); sentence != "" && mark == turn {
 			own = append(own, mark)
 		}
@@ -100,8 +100,9 @@ func (s *Sweep) verticalMarks(all []series, subject series) []chart.Mark {
 	return marks
 }
 
-// crossings marks the calculated values from which, and up to which, l meets its SLO.
-func (l series) crossings() (marks []chart.Mark) {
+// crossings marks the calculated values from which, and up to which, l meets its SLO. If the limit may lie between two
+// calculated values, the mark names both.
+func (s *Sweep) crossings(l series) (marks []chart.Mark) {
 	first, last, isRange := l.passingRange()
 	if !isRange {
 		return nil
@@ -109,11 +110,21 @@ func (l series) crossings() (marks []chart.Mark) {
 	if first == last {
 		return []chart.Mark{l.steps[first].mark("SLO met at")}
 	}
+	limit := func(words string, met, next sweepStep) chart.Mark {
+		if s.Params[0].Axis.Whole && math.Abs(met.point.X-next.point.X) == 1 {
+			return met.mark(words)
+		}
+		mark := met.mark("SLO met at")
+		if next.Status == model.Fail {
+			mark.Name += ", missed at " + next.written
+		}
+		return mark
+	}
 	if first > 0 {
-		marks = append(marks, l.steps[first].mark("SLO met from"))
+		marks = append(marks, limit("SLO met from", l.steps[first], l.steps[first-1]))
 	}
 	if last < len(l.steps)-1 {
-		marks = append(marks, l.steps[last].mark("SLO met up to"))
+		marks = append(marks, limit("SLO met up to", l.steps[last], l.steps[last+1]))
 	}
 	return marks
 }

@@ -2,6 +2,7 @@ package plots
 
 import (
 	"fmt"
+	"math"
 	"slices"
 	"strings"
 	"testing"
@@ -19,7 +20,7 @@ func sweepOf(relativeError float64, down ...float64) *chart.Curves {
 		Targets:      []model.Target{{Name: "shop"}},
 		Requirements: []model.Requirement{{Measure: model.Availability, AtLeast: true, Bound: model.ProbOf(allowed).Not()}},
 	}
-	param := SweptParam{Name: "n"}
+	param := SweptParam{Name: "n", Axis: chart.Axis{Whole: true}}
 	service := SweptService{Name: "shop", Cheapest: -1}
 	for i, thousandths := range slices.Backward(down) {
 		v := model.Value{Measure: model.Unavailability, Method: model.Exact, Value: thousandths / 1000}
@@ -57,6 +58,7 @@ func TestSweepMarks(t *testing.T) {
 		{sweepOf(0, 9, 0.09, 0.0009, 0.000009), ""},                             // every step gains two nines
 		{sweepOf(0, 5.03, 5.02, 5.01, 5), ""},
 		{sweepOf(0, 5, 5, 5), ""},
+		{sweepOf(0, 4, 8, math.NaN(), 20), "SLO met at 2, missed at 4"},
 		{sweepOf(0.05, 5.2, 5, 5.2), ""}, // noise
 		{sweepOf(0.5, 6, 1, 1, 1), ""},
 	} {

@@ -45,7 +45,7 @@ func (u timeUnit) write(v model.Value) string {
 
 // writePart is like write for a part or a change of a total. It keeps the unit even if that leaves only a bound.
 func (u timeUnit) writePart(v model.Value) string {
-	if v.Value > 0 && v.Value < 0.005*u.seconds {
+	if v.Value > 0 && max(v.Value, v.High) < 0.01*u.seconds {
 		return "< 0.01 " + u.name
 	}
 	return u.write(v)

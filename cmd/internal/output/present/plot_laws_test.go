@@ -15,6 +15,7 @@ import (
 
 	"nines/cmd/internal/input/compiled"
 	"nines/cmd/internal/output/chart"
+	"nines/cmd/internal/output/plots"
 	"nines/cmd/internal/words/lists"
 	"nines/model"
 	"nines/model/modeltest"
@@ -88,6 +89,9 @@ func (p plotted) checkLayout(picture chart.Picture) {
 			if slices.ContainsFunc(taken, b.overlaps) || b.left < 0 || b.top < 0 || b.right > svg.Width || b.bottom > svg.Height {
 				p.Errorf("%s at %v: %q overlaps something, or leaves the picture", picture.Title(), size, w.Text)
 			}
+			if cutValue.MatchString(w.Text) {
+				p.Errorf("%s at %v: %q is cut", picture.Title(), size, w.Text)
+			}
 			taken = append(taken, b)
 		}
 		if table, isTable := picture.(*chart.Table); !isTable || table.X != nil {
@@ -97,6 +101,8 @@ func (p plotted) checkLayout(picture chart.Picture) {
 		}
 	}
 }
+
+var cutValue = regexp.MustCompile(`^([\d≈<]|meets|misses).*…$`)
 
 var tickLabel = regexp.MustCompile(`^\d[\d. e-]*(%|\pL+)?$`)
 
@@ -191,7 +197,7 @@ func (p plotted) checkCauses(g *chart.Table, downtimes []float64) {
 
 // TestChartLaws checks the charts of random designs with many services, equal regions and several scenarios.
 func TestChartLaws(t *testing.T) {
-	for seed := range uint64(modeltest.Cases(2, 12)) {
+	for seed := range uint64(modeltest.Sample(2, 12)) {
 		t.Run(fmt.Sprint(seed), func(t *testing.T) {
 			text, scenarios := randomOptions(5 * seed)
 			p := newPlotted(t, text, "s")
@@ -225,6 +231,73 @@ func TestChartLaws(t *testing.T) {
 				t.Log(text)
 			}
 		})
+	}
+}
+
+func TestManyDesigns(t *testing.T) {
+	text := "param fix = 1h\nservice s { fails every 30d repair fix }\nslo s 99.95%\n"
+	scenarios := []string{""}
+	for i := 1; i < 14; i++ {
+		scenarios = append(scenarios, fmt.Sprintf("Repair within %d minutes", 5*i))
+		text += fmt.Sprintf("scenario %q { fix = %dm }\n", scenarios[i], 5*i)
+	}
+	c := formulaCheck{plotted: newPlotted(t, text, "s")}
+	c.plot(ninesKind, scenarios...)
+	for _, kind := range []string{budgetKind, importanceKind} {
+		g := c.plot(kind, scenarios...).Narrower(2).Shorter(1)
+		if g.Facets[1].Name != scenarios[1] || !strings.Contains(g.Below, "12 more options") {
+			t.Errorf("%s keeps %v, and says %q", kind, g.Facets, g.Below)
+		}
+	}
+}
+
+// simulatedDown returns an unavailability with an error of 1 %.
+func simulatedDown(down float64) model.Value {
+	v := model.Value{Measure: model.Unavailability, Method: model.Simulated, Value: down, Bounded: true, Confidence: 0.95}
+	v.Low, v.High = 0.99*down, 1.01*down
+	return v
+}
+
+// The steps of a random plan lead from the first total to the last, and its footer admits to any simulated value.
+func TestPlanLaws(t *testing.T) {
+	p := plotted{T: t}
+	for seed := range uint64(modeltest.Sample(5, 80)) {
+		r := rand.New(rand.NewPCG(seed, 3))
+		down := math.Pow(10, -2-3*r.Float64())
+		plan := &model.Plan{Before: model.Value{Measure: model.Unavailability, Method: model.Exact, Value: down}}
+		var words plots.PlanWords
+		for range 1 + r.IntN(24) {
+			down *= 0.7 + 0.29*r.Float64()
+			plan.Steps = append(plan.Steps, model.Step{Improvement: model.Improvement{Unavailability: down}})
+			words.Actions = append(words.Actions, "add"+strings.Repeat(" a replica", 1+r.IntN(8)))
+			words.Prices = append(words.Prices, "+1,200 EUR/mo")
+		}
+		plan.After = simulatedDown(down)
+		plan.Allowed = 1.1 * down
+		g := plots.Plan(plots.Design{}, plan, words)
+		p.checkLayout(g)
+		left := plan.Before.Value
+		for _, row := range g.Rows[1 : len(g.Rows)-1] {
+			saved := row.Bars[0].To - row.Bars[0].From
+			left -= saved
+			p.says(row.Texts[0], saved*model.Year)
+			p.says(row.Texts[1], left*model.Year)
+		}
+		p.says(g.Rows[len(g.Rows)-1].Texts[1], left*model.Year)
+		if !strings.Contains(g.Source, "simulated") {
+			t.Errorf("seed %d has the footer %q", seed, g.Source)
+		}
+	}
+}
+
+// The axis of nines has enough labels wherever the services lie between the whole nines.
+func TestAxisOfNines(t *testing.T) {
+	for _, best := range []float64{3.1, 3.6, 4.2, 4.9, 5.2} {
+		text := fmt.Sprintf(`service a "Search the whole history" { availability 2.9 nines repair 1h }
+			service b { availability %g nines repair 1h }
+			slo a 99.9%%
+			slo b 99.97%%`, best)
+		newPlotted(t, text).draw(ninesKind)
 	}
 }
 
