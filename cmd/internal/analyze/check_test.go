@@ -31,3 +31,20 @@ func TestCheckRefinesWideRange(t *testing.T) {
 		}
 	}
 }
+
+// TestCheckOfDropsOutsideHours checks a service that loses 3 s each Sunday, and next to nothing within its 50 hours.
+func TestCheckOfDropsOutsideHours(t *testing.T) {
+	const text = `component pod { fails every 20d repair 1m }
+		service a { hours mon-fri 08:00-18:00  runs pod x 3  maintenance sun 03:00 for 5m rolling drops 3s }
+		slo a 99.99%`
+	opts := CheckOptions{DecideOptions: DecideOptions{NoFixes: true}}
+	c, err := analyzerOf(t, load.Stdin, text).Check(t.Context(), opts)
+	if err != nil {
+		t.Fatal(err)
+	}
+	const most = 3.0 / (50 * 3600)
+	v := c.Verdicts[0]
+	if down := v.Value.Complement; v.Status != model.Pass || down.Low != 0 || down.High < most || down.High > 1.2*most {
+		t.Errorf("got %s with %+v, want a pass with at most %g", v.Status, down, most)
+	}
+}
