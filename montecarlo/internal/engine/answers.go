@@ -188,6 +188,9 @@ func (x *Process) TrimAnswers() {
 		x.Answers.refresh()
 		x.Answers.clearCaches()
 		x.Row = x.Answers.row
+		if x.Causes != nil && x.Causes.Origins != nil {
+			clear(x.Causes.Origins.divisions)
+		}
 	}
 }
 

@@ -61,6 +61,7 @@ type causeLog struct {
 
 	Roulette *Roulette // nil if every state is divided
 	Presence *presence // if not nil, the log records basic events instead of causes
+	Origins  *Origins  // if not nil, it takes the place of Divider
 }
 
 // divisionOf returns what each second in the present state, which has the given row, adds to the accounts. It may
@@ -68,6 +69,9 @@ type causeLog struct {
 func (x *Process) divisionOf(row int32) *division {
 	if p := x.Answers.Causes.Presence; p != nil {
 		return &p.visit(row).division
+	}
+	if o := x.Answers.Causes.Origins; o != nil {
+		return o.divisionOf(x.Answers, row)
 	}
 	return x.causesIn(row)
 }

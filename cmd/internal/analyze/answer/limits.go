@@ -36,6 +36,7 @@ const (
 
 	firstVerdicts // the solver's first try at verdicts, before a short simulation
 	shortVerdicts // that simulation
+	sketch        // the first try at a short history
 	closeVerdict  // a longer estimate of a downtime that is close to its limit
 	crossCheck    // the short simulation that tests the solver's estimates
 	fixTrial      // the solver's try at one of the fixes in an explanation
@@ -81,6 +82,7 @@ var limits = [...]limit{
 
 	firstVerdicts: {share: 0.25, inexact: inexactWork},
 	shortVerdicts: {events: 300_000},
+	sketch:        {events: 400_000 / shortPerSketch, until: 0.01},
 	closeVerdict:  {events: 16_000_000, until: 0.001},
 	crossCheck:    {events: 200_000, until: 0.01},
 	fixTrial:      {share: 0.05, noBounds: true},

@@ -52,6 +52,9 @@ func (b *Baseline) screen(ctx context.Context, changed *model.System, target str
 		e.history = again
 		if rating, known := newRating(changed, &e.Result, model.Unavailability); known && b.isPrecise(&e) {
 			rating.Events = fullPerShort * again.Events()
+			if b.isSketch {
+				rating.Events *= shortPerSketch
+			}
 			rating.Screened = true
 			rating.effect = &e
 			return rating

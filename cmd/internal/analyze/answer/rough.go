@@ -2,8 +2,10 @@ package answer
 
 import (
 	"context"
+	"slices"
 
 	"nines/model"
+	"nines/montecarlo"
 )
 
 // RoughDowntimes is like Simulate for the unavailability of q.Targets. It tries a short history first, which needs far
@@ -15,11 +17,30 @@ func (e Engines) RoughDowntimes(ctx context.Context, sys *model.System, q Questi
 	return e.Simulate(ctx, sys, q)
 }
 
+const (
+	shortPerSketch = 3    // the ratio of their events
+	sketchError    = 0.08 // the largest relative error of a downtime for which a sketch is enough
+)
+
+// recordShort returns a short history of q.Targets, or nil if there is none. It tries a sketch first, which is a short
+// history with fewer incidents in each batch.
+func (e Engines) recordShort(ctx context.Context, sys *model.System, q Question) (h *montecarlo.History, isSketch bool) {
+	q.short = true
+	h = e.For(sketch).record(ctx, sys, q, nil)
+	isImprecise := func(target string) bool {
+		down, known := h.Value(target, model.Unavailability)
+		return !known || relativeError(down) > sketchError
+	}
+	if h != nil && !slices.ContainsFunc(q.Targets, isImprecise) {
+		return h, true
+	}
+	return e.For(Trial).record(ctx, sys, q, nil), false
+}
+
 // shortHistory returns the unavailability of each of q.Targets that a short history finds to within 10 %. It returns nil
 // if sys can have no history.
 func (e Engines) shortHistory(ctx context.Context, sys *model.System, q Question) *Simulation {
-	q.short = true
-	h := e.For(Trial).record(ctx, sys, q, nil)
+	h, _ := e.recordShort(ctx, sys, q)
 	if h == nil {
 		return nil
 	}
