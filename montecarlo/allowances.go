@@ -22,6 +22,9 @@ const (
 func (s *simulation) allowances() (all [numAllowances]allowance) {
 	all[mainAllowance].budget = s.budget()
 	all[livesAllowance].budget = s.budget() / 2
+	if s.isSide && s.SideLifeEvents > 0 {
+		all[livesAllowance].budget = float64(s.SideLifeEvents)
+	}
 	all[missionsAllowance].budget = float64(s.MissionEvents)
 	for _, study := range s.studies {
 		a := &all[s.allowanceKind(study)]

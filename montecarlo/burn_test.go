@@ -21,7 +21,7 @@ func burn(t *testing.T, sys *model.System, slo SLO, opts Options) *model.Result 
 
 // TestBurnIntervals checks how often the intervals contain the values of Takács' formula and of the hand formulas for
 // the pages. The second case has outages that span many windows, so that its windows are strongly correlated.
-// The third has too few events for a warm-up in each run.
+// The third has too few events for a warm-up in each run. The fourth stops once it is precise.
 func TestBurnIntervals(t *testing.T) {
 	const window, allowed, pageAfter = 30 * day, 0.001, 51.84
 	seeds := 40
@@ -32,10 +32,12 @@ func TestBurnIntervals(t *testing.T) {
 		every, repair float64
 		coupled       bool
 		events        int64
+		until         float64
 	}{
 		{every: 200 * day, repair: 3600, events: 400_000},
 		{every: 1000 * day, repair: 100 * day, events: 400_000},
 		{every: 100 * day, repair: 30 * day, coupled: true, events: 1000},
+		{every: 20 * day, repair: 3600, events: 8000, until: 0.08},
 	} {
 		paged := math.Exp(-pageAfter / test.repair)
 		right := map[model.Measure]float64{
@@ -45,7 +47,7 @@ func TestBurnIntervals(t *testing.T) {
 		for m, want := range right {
 			misses := 0
 			for seed := range seeds {
-				opts := Options{Runs: 2000, Events: test.events, Seed: uint64(seed)}
+				opts := Options{Runs: 2000, Events: test.events, Until: test.until, Seed: uint64(seed)}
 				v, _ := burn(t, lonely(test.every, test.repair, test.coupled), SLO{Allowed: allowed, Window: window}, opts).Find(m)
 				if !(v.Low <= want && want <= v.High) {
 					misses++
@@ -57,6 +59,14 @@ func TestBurnIntervals(t *testing.T) {
 				t.Errorf("%+v: %d of %d intervals miss the right %s, %g", test, misses, seeds, m, want)
 			}
 		}
+	}
+}
+
+func TestBurnStopsWhenPrecise(t *testing.T) {
+	slo := SLO{Allowed: 0.001, Window: 30 * day}
+	v, _ := burn(t, lonely(20*day, 3600, false), slo, Options{Runs: 2000, Events: 8000, Until: 0.08}).Find(model.WindowMiss)
+	if v.Runs > 50 || v.High-v.Low > 2*0.08*v.Value {
+		t.Errorf("got %+v", v)
 	}
 }
 

@@ -37,17 +37,14 @@ func changeRanges(ctx context.Context, before, after *Version) (ranges []ChangeR
 		changed = slices.DeleteFunc(changed, func(r model.Result) bool { return !slices.Contains(after.Found.Headline, r.Target.Name) })
 	}
 	for _, oldSampler := range before.samplers(after.worthRanging(changed), false /* patient */) {
-		const distinct = 0.2 // of the downtime; the noise of short histories would hide a smaller change
-		isFaint := func(name string) bool {
-			return isSimulatedChangeBelow(distinct, judge.ResultOf(changed, name), after.Effects[name])
-		}
-		if slices.ContainsFunc(oldSampler.names, isFaint) {
-			oldSampler, _ = oldSampler.withFullHistories()
-		}
 		was, is, err := surveyBoth(ctx, oldSampler, after.Analyzer, params)
 		lacksRange := func(name string) bool { return uncertainty.Change(was.interpolate(name), is.interpolate(name)) == nil }
-		if full, wasShort := oldSampler.withFullHistories(); err == nil && wasShort && slices.ContainsFunc(full.names, lacksRange) {
-			was, is, err = surveyBoth(ctx, full, after.Analyzer, params)
+		for err == nil {
+			longer, wasShort := was.withLongerHistories()
+			if !wasShort || !slices.ContainsFunc(longer.names, lacksRange) {
+				break
+			}
+			was, is, err = surveyBoth(ctx, longer, after.Analyzer, params)
 		}
 		if err != nil {
 			return nil

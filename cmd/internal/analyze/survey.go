@@ -101,8 +101,12 @@ func (s sampler) ownSurvey(ctx context.Context) (*survey, error) {
 		}
 	}
 	v, err := s.survey(ctx, uncertainty.Params(s.System))
-	if full, wasShort := s.withFullHistories(); err == nil && wasShort && !v.interpolatesAll() {
-		v, err = full.survey(ctx, v.params)
+	for err == nil {
+		longer, wasShort := v.withLongerHistories()
+		if !wasShort || v.interpolatesAll() {
+			break
+		}
+		v, err = longer.survey(ctx, v.params)
 	}
 	if err == nil {
 		s.memory.surveys = append(s.memory.surveys, v)
@@ -119,11 +123,12 @@ func (v *survey) interpolate(name string) *uncertainty.Interpolation {
 	return v.design.Interpolate(known)
 }
 
-// interpolatesAll reports whether all targets have an interpolation that needs no note.
+// interpolatesAll reports whether all targets have an interpolation that needs no note, or whose error is mostly
+// that of the baseline. Longer samples cannot lower that.
 func (v *survey) interpolatesAll() bool {
 	return !slices.ContainsFunc(v.names, func(name string) bool {
 		in := v.interpolate(name)
-		return in == nil || in.Error > roughError
+		return in == nil || in.Error > roughError && in.Error > math.Sqrt2*v.baseline.RelativeError(name)
 	})
 }
 

@@ -62,7 +62,7 @@ func (e Engines) SimulateMissionDurability(
 	ctx context.Context, sys *model.System, results []model.Result, at, confidence float64,
 ) error {
 	opts := e.simulator(sys, Question{})
-	opts.Events = followUpEvents
+	opts.Events = followUpShare
 	opts.Confidence = confidence
 	a := &Answer{Results: results}
 	return a.simulateMissionDurability(ctx, sys, Question{At: at}, opts)

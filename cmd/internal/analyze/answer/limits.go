@@ -60,6 +60,7 @@ type limit struct {
 	states   int     // of a Markov chain
 	noBounds bool    // if the solver reaches a limit, do not fall back on upper and lower bounds
 	events   int64   // of a simulation
+	missions int64   // further events, only for the measures over a period
 	windows  int     // of a simulation of SLOs
 	until    float64 // a simulation stops once its intervals have this half-width, relative to the value
 }
@@ -77,7 +78,7 @@ var limits = [...]limit{
 	Confirmation:      {share: 1, events: 1_200_000, until: 0.01},
 	Comparison:        {steps: 10_000_000, nodes: 50_000, states: 1_000, noBounds: true, events: 100_000},
 	MissionComparison: {steps: 200_000_000, nodes: 50_000, noBounds: true},
-	FirstYear:         {share: 0.25, noBounds: true, events: 2_000_000, until: defaultUntil},
+	FirstYear:         {share: 0.25, noBounds: true, events: firstYearShare / 8, missions: firstYearShare * 7 / 8, until: defaultUntil},
 	Hover:             {nodes: 300_000, states: 30_000, noBounds: true},
 
 	firstVerdicts: {share: 0.25, inexact: inexactWork},
@@ -87,12 +88,12 @@ var limits = [...]limit{
 	crossCheck:    {events: 200_000, until: 0.01},
 	fixTrial:      {share: 0.05, noBounds: true},
 	distributions: {events: 1_500_000, until: defaultUntil},
-	timeToFailure: {events: maxEvents, until: defaultUntil},
+	timeToFailure: {events: budget, until: defaultUntil},
 	recovery:      {events: 1_000_000, until: 0.01},
 	recoveryRetry: {events: 6_000_000, until: 0.0005},
 	recoveryCause: {share: 0.25, inexact: inexactWork, events: 200_000, until: 0.1},
 	curve:         {share: 1, inexact: inexactWork, noBounds: true},
-	sloWindows:    {events: 800_000, windows: 20_000},
+	sloWindows:    {events: windowsShare, windows: 20_000, until: 0.08},
 	sloRetrial:    {events: 30_000_000, windows: 1_000},
 }
 
@@ -103,18 +104,8 @@ var (
 	keystrokeTimes = limit{steps: 20_000_000, nodes: 1_000_000, states: 5_000}
 )
 
-// Limits on the simulations of Evaluate.
-const (
-	maxEvents      = 4_000_000 // of the main simulation
-	followUpEvents = 2_000_000 // of each simulation for what is still missing after that
-	defaultUntil   = 0.045     // the half-width at which they stop earlier
-)
-
-// Limits on side values, which only complete a table. They get a wider interval instead of more effort.
-const (
-	sideEvents = 500_000
-	sideWork   = 150_000_000 // takes about as long
-)
+// defaultUntil is the relative half-width at which a simulation stops before it has spent its events.
+const defaultUntil = 0.045
 
 // inexactWork is about the time in which a simulation usually reaches the precision defaultUntil.
 const inexactWork = 300_000_000

@@ -35,7 +35,7 @@ func (e Engines) addLosses(
 			opts := e.simulator(sys, Question{})
 			opts.Until = cmp.Or(q.Until, lossUntil)
 			if q.Until == 0 {
-				opts.Events = lower(opts.Events, sideEvents)
+				opts.Events = lower(opts.Events, eventsPerLoss(sys))
 			}
 			isDoubtful := func(l model.WriteLoss) bool { return !isReliable(l.Rate) || isWiderThan(*l.Rate, lossUntil) }
 			if _, err := simulateLosses(ctx, sys, p, losses, opts, isDoubtful); err != nil {
@@ -52,7 +52,7 @@ func (e Engines) addLosses(
 func (e Engines) SimulateLosses(ctx context.Context, sys *model.System, results []model.Result, confidence float64) error {
 	opts := e.simulator(sys, Question{})
 	opts.Until = lossUntil
-	opts.Events = sideEvents
+	opts.Events = eventsPerLoss(sys)
 	opts.Confidence = confidence
 	for i := range results {
 		p := sys.ProtectionOf(results[i].Target.Name)
@@ -66,6 +66,15 @@ func (e Engines) SimulateLosses(ctx context.Context, sys *model.System, results 
 		results[i].SetLosses(losses)
 	}
 	return nil
+}
+
+// eventsPerLoss divides lossesShare among the rates of sys.
+func eventsPerLoss(sys *model.System) int64 {
+	rates := 0
+	for i := range sys.Protections {
+		rates += len(sys.Losses(&sys.Protections[i]))
+	}
+	return int64(max(1, lossesShare/max(1, rates)))
 }
 
 // lossUntil is the precision to which an evaluation simulates a rate.
@@ -119,9 +128,7 @@ func simulateLosses(
 		if view == nil {
 			continue
 		}
-		opts.Measures = []model.Measure{measure}
-		opts.NoMission = true
-		found, err := montecarlo.Simulate(ctx, view, opts)
+		found, err := simulateRate(ctx, view, measure, opts)
 		if err != nil {
 			return total, err
 		}
@@ -133,6 +140,40 @@ func simulateLosses(
 		}
 	}
 	return total, nil
+}
+
+// simulateRate simulates the measure m of a LossView. Within the events of a side value, a short history counts
+// failovers better than independent runs do.
+func simulateRate(
+	ctx context.Context, view *model.System, m model.Measure, opts montecarlo.Options,
+) (*Simulation, error) {
+	if isSideValue := 0 < opts.Events && opts.Events <= lossesShare; isSideValue && m == model.Takeovers {
+		if found := countFailovers(ctx, view, opts); found != nil {
+			return found, nil
+		}
+	}
+	opts.Measures = []model.Measure{m}
+	opts.NoMission = true
+	return montecarlo.Simulate(ctx, view, opts)
+}
+
+// countFailovers returns the yearly failovers of a LossView, or nil unless a short history finds them to within 10 %.
+func countFailovers(ctx context.Context, view *model.System, opts montecarlo.Options) *Simulation {
+	opts.Short = true
+	opts.Events = min(limits[Trial].events, fullPerShort*opts.Events)
+	h, err := montecarlo.Record(ctx, view, nil, opts)
+	if err != nil {
+		return nil
+	}
+	perSecond, known := h.Value(view.Targets[0].Name, model.Takeovers)
+	if !known || relativeError(perSecond) > wideHalfWidth {
+		return nil
+	}
+	year := model.Estimate{Value: model.Year, Low: model.Year, High: model.Year}
+	rate := simulatedValue(model.Takeovers, product(perSecond, year))
+	rate.Confidence = cmp.Or(opts.Confidence, Confidence)
+	rate.Runs = 1
+	return &Simulation{Results: []model.Result{{Values: []model.Value{rate}}}, Runs: 1, Events: h.Events()}
 }
 
 // dataLoss decides a requirement on the RPO. It simulates only if the rates of the solver leave it undecided.
@@ -156,7 +197,7 @@ func (d *decider) dataLoss(ctx context.Context, q *model.Requirement) (model.Ver
 	}
 	precisions := []float64{defaultUntil, 0.01, 0.002}
 	opts := d.engines.simulator(d.sys, Question{})
-	opts.Events = lower(opts.Events, maxEvents)
+	opts.Events = lower(opts.Events, budget)
 	opts.Confidence = 1 - (1-d.opts.Confidence)/float64(len(precisions)*len(losses)) // all intervals share the risk
 	isOpen := func(l model.WriteLoss) bool {
 		return l.ShareOver(q.Loss) > 0 && (l.Rate == nil || l.Rate.Method != model.Exact)

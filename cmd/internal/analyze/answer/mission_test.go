@@ -116,7 +116,7 @@ store tended { fragments 6 of swapped x 8 }`
 		}
 	}
 	check(1e-4)
-	opts := montecarlo.Options{Until: defaultUntil, Events: followUpEvents}
+	opts := montecarlo.Options{Until: defaultUntil, Events: followUpShare}
 	if err := a.simulateMissionDurability(t.Context(), sys, stores, opts); err != nil {
 		t.Fatal(err)
 	}

@@ -29,7 +29,7 @@ service shop { needs db, lb }`
 	if err != nil {
 		t.Fatal(err)
 	}
-	if events := short.effect.history.Events(); events > 90_000 || full.Events > 180_000 {
+	if events := short.effect.history.Events(); events > 35_000 || full.Events > 180_000 {
 		t.Errorf("screening took %d events, and the full history %d", events, full.Events)
 	}
 	const want = (240.0/241 - 240.0/242) * 480 / 481

@@ -74,7 +74,12 @@ func (e Engines) burnBudgets(ctx context.Context, sys *model.System, risks []*su
 		slos = append(slos, montecarlo.SLO{Target: target, Allowed: r.Allowed, Window: r.Window})
 	}
 	l := e.limit(sys)
-	values, err := montecarlo.BurnBudgets(ctx, sys, slos, montecarlo.Options{Runs: l.windows, Events: l.events, Seed: e.Seed})
+	opts := montecarlo.Options{Runs: l.windows, Events: l.events, Seed: e.Seed}
+	mayDecide := slices.ContainsFunc(sys.Requirements, func(q model.Requirement) bool { return IsWindowed(&q) })
+	if !mayDecide { // see judgeByRisks
+		opts.Until = l.until
+	}
+	values, err := montecarlo.BurnBudgets(ctx, sys, slos, opts)
 	for i, r := range risks {
 		switch {
 		case err != nil:

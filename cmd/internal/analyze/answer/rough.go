@@ -22,11 +22,15 @@ const (
 	sketchError    = 0.08 // the largest relative error of a downtime for which a sketch is enough
 )
 
-// recordShort returns a short history of q.Targets, or nil if there is none. It tries a sketch first, which is a short
-// history with fewer incidents in each batch.
-func (e Engines) recordShort(ctx context.Context, sys *model.System, q Question) (h *montecarlo.History, isSketch bool) {
+// recordShort returns a short history of q.Targets, or nil if there is none. With maySketch, it first tries a sketch,
+// which is a short history with fewer incidents in each batch.
+func (e Engines) recordShort(
+	ctx context.Context, sys *model.System, q Question, maySketch bool,
+) (h *montecarlo.History, isSketch bool) {
 	q.short = true
-	h = e.For(sketch).record(ctx, sys, q, nil)
+	if maySketch {
+		h = e.For(sketch).record(ctx, sys, q, nil)
+	}
 	isImprecise := func(target string) bool {
 		down, known := h.Value(target, model.Unavailability)
 		return !known || relativeError(down) > sketchError
@@ -40,7 +44,7 @@ func (e Engines) recordShort(ctx context.Context, sys *model.System, q Question)
 // shortHistory returns the unavailability of each of q.Targets that a short history finds to within 10 %. It returns nil
 // if sys can have no history.
 func (e Engines) shortHistory(ctx context.Context, sys *model.System, q Question) *Simulation {
-	h, _ := e.recordShort(ctx, sys, q)
+	h, _ := e.recordShort(ctx, sys, q, true /* maySketch */)
 	if h == nil {
 		return nil
 	}

@@ -29,6 +29,13 @@ func (b *Baseline) SampleAlike(ctx context.Context, versions []*model.System) (a
 	return all, err
 }
 
+// RelativeError returns the error of the downtime of a target of b, which all its samples inherit.
+func (b *Baseline) RelativeError(target string) float64 {
+	down, _ := judge.ResultOf(b.results, target).Find(model.Unavailability)
+	e := estimateOf(down)
+	return max(e.High/e.Value, e.Value/e.Low) - 1
+}
+
 // Fingerprints returns those of the targets of b in another version of the model, by name.
 func (b *Baseline) Fingerprints(changed *model.System) map[string]model.Fingerprint {
 	return fingerprints(changed, b.results)
