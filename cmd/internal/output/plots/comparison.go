@@ -173,7 +173,7 @@ func sizeOf(change model.Value) model.Value {
 		change.Value = -change.Value
 		change.Low, change.High = -change.High, -change.Low
 	}
-	if form := quantity.FormOf(change); form != quantity.Plain && form != quantity.Quiet {
+	if isRough(change) {
 		return roughTime(change.Value)
 	}
 	return change

@@ -21,9 +21,6 @@ type PlanWords struct {
 func Plan(d Design, p *model.Plan, words PlanWords) *chart.Table {
 	year := p.Target.Year()
 	unit := unitFor(p.Before.Value * year)
-	isRough := func(v model.Value) bool {
-		return quantity.FormOf(v) != quantity.Plain && quantity.FormOf(v) != quantity.Quiet
-	}
 	// Even an inexact amount has three digits, so that the steps add up, and can be compared with the error budget.
 	threeDigits := func(down float64) string { return quantity.Number(down*year/unit.seconds) + " " + unit.name }
 	write := func(down float64) string {

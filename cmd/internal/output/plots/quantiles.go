@@ -202,9 +202,10 @@ func percentile(s *model.Spread, p float64) model.Estimate {
 func logStart(points []chart.Point) float64 {
 	const leadIn, hidden = 1.15, 0.02
 	top, bottom := points[0].Y, points[len(points)-1].Y
-	for _, p := range points {
-		if p.X > 0 && top-p.Y >= hidden*(top-bottom) {
-			return p.X / leadIn
+	level := top - hidden*(top-bottom)
+	for i, after := range points[1:] {
+		if before := points[i]; after.X > 0 && after.Y < level {
+			return (before.X + (after.X-before.X)*(before.Y-level)/(before.Y-after.Y)) / leadIn
 		}
 	}
 	return math.Inf(1)

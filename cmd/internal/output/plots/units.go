@@ -60,6 +60,12 @@ func timeText(v model.Value) string {
 	return quantity.InProse(v)
 }
 
+// isRough reports whether v is too imprecise to be written as one number without a mark.
+func isRough(v model.Value) bool {
+	form := quantity.FormOf(v)
+	return form != quantity.Plain && form != quantity.Quiet
+}
+
 func exactTime(seconds float64) model.Value {
 	return model.Value{Measure: model.Downtime, Method: model.Exact, Value: seconds}
 }

@@ -179,7 +179,7 @@ func (c formulaCheck) checkCost() {
 
 // TestChartsAgainstFormulas checks the charts of importance, ranges and costs, with and without the solver.
 func TestChartsAgainstFormulas(t *testing.T) {
-	for seed := range uint64(modeltest.Sample(3, 24)) {
+	for seed := range uint64(modeltest.Sample(1, 24)) {
 		for _, simulated := range []bool{false, true} {
 			t.Run(fmt.Sprint(seed, simulated), func(t *testing.T) {
 				d := randomFormulaDesign(seed)

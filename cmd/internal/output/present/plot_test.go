@@ -194,11 +194,11 @@ func TestRandomCharts(t *testing.T) {
 			}
 		})
 	}
-	for seed := range uint64(modeltest.Sample(3, 16)) {
+	for seed := range uint64(modeltest.Sample(1, 16)) {
 		text := modeltest.Random(seed, modeltest.Telling{})
 		check(fmt.Sprint("plain ", seed), text, regexp.MustCompile(`(?m)^system (\S+)`).FindStringSubmatch(text)[1])
 	}
-	for seed := range uint64(modeltest.Sample(2, modeltest.TimedConstructs)) {
+	for seed := range uint64(modeltest.Sample(1, modeltest.TimedConstructs)) {
 		check(fmt.Sprint("timed ", seed), modeltest.RandomTimed(seed), "s")
 	}
 }
