@@ -63,7 +63,7 @@ func checkBoxes(t *testing.T, g *graph.Graph, text string) {
 
 // TestBoxesAreDeclared draws random models with their causes of downtime, both solved and simulated.
 func TestBoxesAreDeclared(t *testing.T) {
-	for seed := range uint64(modeltest.Cases(5, 30)) {
+	for seed := range uint64(modeltest.Sample(5, 30)) {
 		models := generatedModels(seed)
 		text := models[seed%5] // the other generators make large models
 		for _, ctx := range []context.Context{t.Context(), answer.WithoutSolver(t.Context())} {

@@ -51,18 +51,29 @@ func (b *builder) addFrames() {
 	}
 	b.frameServices()
 	b.frameComponents(holders)
-	// A box outside the frames says so if it is placed in their domains.
+	b.nameDomains(holders)
+}
+
+// nameDomains makes a box outside the frames list the failure domains of its parts, if one of those has a frame.
+func (b *builder) nameDomains(boxes holders) {
+	hasFrame := func(domain string) bool {
+		_, found := b.nodeByID[framePrefix+domain]
+		return found
+	}
+	places := map[int][]string{} // by box
 	for part := range b.System.Parts {
-		for _, domain := range b.partNames(b.System.Enclosing(part)) {
-			if _, hasFrame := b.nodeByID[framePrefix+domain]; !hasFrame {
-				continue
-			}
-			for _, i := range holders[b.System.Parts[part].Name] {
-				if box := &g.Nodes[i]; box.Parent == noParent {
-					box.alsoIn = append(box.alsoIn, domain)
-				}
-			}
-			break
+		domains := b.partNames(b.System.Enclosing(part))
+		if domains == nil {
+			continue
+		}
+		place := domains[max(0, slices.IndexFunc(domains, hasFrame))]
+		for _, i := range boxes[b.System.Parts[part].Name] {
+			places[i] = append(places[i], place)
+		}
+	}
+	for i, domains := range places {
+		if box := &b.graph.Nodes[i]; box.Parent == noParent && slices.ContainsFunc(domains, hasFrame) {
+			box.alsoIn = domains
 		}
 	}
 }

@@ -132,7 +132,7 @@ func impactCaption(
 			hasFailover = true
 			// Stored results contain the same sentence, so it has the plain name of a member that requests leave.
 			member := model.ParseName(v.Failover.Name).Declared
-			impact = strings.Replace(impact, "away from "+member, "away from "+labels.Phrase(member), 1)
+			impact = strings.Replace(impact, "away from "+member, "away from "+labels.Title(member, true /* numbered */), 1)
 		}
 		impacts = append(impacts, impact)
 		subjects[impact] = append(subjects[impact], labels.Phrase(t.Name))

@@ -76,7 +76,7 @@ func TestArrowsKeepConditions(t *testing.T) {
 
 // A frame holds what is placed in its failure domain, and never passes for a copy of another.
 func TestFramesOfPlacedServices(t *testing.T) {
-	p := newPlotted(t, `domain site[2] { fails every 9y repair 1h }
+	p := newPlotted(t, `domain site[3] { fails every 9y repair 1h }
 		component vm, dns { fails every 9d repair 1h }
 		component db in site[1] { fails every 9y repair 1h }
 		service main in site[1] { needs db }
@@ -85,6 +85,9 @@ func TestFramesOfPlacedServices(t *testing.T) {
 	want := map[string]string{"main": "site[1]", "db": "site[1]", "spare": "site[2]"}
 	g, _ := p.diagram(t.Context(), DependsView)
 	checkShares(t, g, 0.01)
+	if top := g.Nodes[0]; !slices.Contains(top.Lines, "in site[1..3]") {
+		t.Errorf("%s has replicas in all sites, but says %q", top.Name, top.Lines)
+	}
 	g = g.WithCopiesClosed()
 	got := map[string]string{}
 	for _, n := range g.Nodes {
