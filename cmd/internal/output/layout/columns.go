@@ -11,27 +11,30 @@ const (
 )
 
 // splitColumns divides a table of numbers that is wider than room into the columns that fit and the rest. Both keep the
-// first column. If t fits, has at most two columns or has an explicit alignment, splitColumns returns t and nil.
+// columns that identify a row. If t fits, has only one other column or has an explicit alignment, splitColumns returns
+// t and nil.
 func (t Block) splitColumns(room int) (first Block, rest *Block) {
 	columns := len(t.Head)
-	if t.Align != "" || columns <= 2 || LineWidth(t.Widths()) <= room {
+	keys := max(t.Keys, 1)
+	if t.Align != "" || columns <= keys+1 || LineWidth(t.Widths()) <= room {
 		return t, nil
 	}
-	n := columns - 1 // the number of columns in the first table, which keeps at least two
-	for n > 2 && LineWidth(t.Widths()[:n]) > room {
+	n := columns - 1 // the number of columns in the first table
+	for n > keys+1 && LineWidth(t.Widths()[:n]) > room {
 		n--
 	}
 	more := t.SelectColumns(n, columns)
-	return t.SelectColumns(1, n), &more
+	more.Footnotes = t.Footnotes
+	return t.SelectColumns(keys, n), &more
 }
 
-// SelectColumns returns a table with the first column of t, followed by the columns with indexes in [from, to).
+// SelectColumns returns a table with the columns of t that identify a row, followed by those with indexes in [from, to).
 func (t Block) SelectColumns(from, to int) Block {
 	cut := func(row []string) []string {
 		n := len(row) // a subheading has fewer cells than the other rows
-		return append([]string{row[0]}, row[min(from, n):min(to, n)]...)
+		return slices.Concat(row[:min(max(t.Keys, 1), n)], row[min(from, n):min(to, n)])
 	}
-	out := Block{Head: cut(t.Head)}
+	out := Block{Head: cut(t.Head), Keys: t.Keys}
 	for _, row := range t.Rows {
 		out.Rows = append(out.Rows, cut(row))
 	}

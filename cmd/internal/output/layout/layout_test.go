@@ -71,3 +71,12 @@ func TestWrap(t *testing.T) {
 		}
 	}
 }
+
+// Each half of a wide table says which row is which, and the footnotes follow the last.
+func TestSplitKeepsKeys(t *testing.T) {
+	table := Block{Head: strings.Fields("a b x y"), Rows: [][]string{{"1", "2", "3", "4"}}, Keys: 2, Footnotes: []string{"note"}}
+	first, rest := table.splitColumns(7)
+	if strings.Join(first.Rows[0], "") != "123" || strings.Join(rest.Rows[0], "") != "124" || rest.Footnotes == nil {
+		t.Errorf("got %+v and %+v", first, rest)
+	}
+}
