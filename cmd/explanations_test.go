@@ -215,10 +215,11 @@ func compareImpacts(t *testing.T, limits analyze.Limits, text string, losses []m
 		t.Fatal(err)
 	}
 	a := analyzerOf(t, limits, text)
+	names := summary.NamesIn(a.System)
 	for i, l := range losses {
-		want := summary.Impact(l.Up, l.Answered, l.Failover)
+		want := names.Impact(l.Up, l.Answered, l.Failover)
 		v := checked.Verdicts[i]
-		if got := summary.Impact(v.Status == model.Pass, v.Answered, v.Failover); got != want {
+		if got := names.Impact(v.Status == model.Pass, v.Answered, v.Failover); got != want {
 			t.Errorf("without %s, the table says %q, but the requirement says %q", l.Domain.Name, want, got)
 		}
 		g, caption, err := present.Graph(t.Context(), a, present.GraphOptions{Down: []string{l.Domain.Name}})

@@ -127,13 +127,8 @@ func impactCaption(
 		}
 		verdicts = append(verdicts, v)
 		t := a.System.Targets[v.Requirement.Target]
-		impact := summary.Impact(v.Status == model.Pass, v.Answered, v.Failover)
-		if v.Failover != nil {
-			hasFailover = true
-			// Stored results contain the same sentence, so it has the plain name of a member that requests leave.
-			member := model.ParseName(v.Failover.Name).Declared
-			impact = strings.Replace(impact, "away from "+member, "away from "+labels.Title(member, true /* numbered */), 1)
-		}
+		impact := labels.Impact(v.Status == model.Pass, v.Answered, v.Failover)
+		hasFailover = hasFailover || v.Failover != nil
 		impacts = append(impacts, impact)
 		subjects[impact] = append(subjects[impact], labels.Phrase(t.Name))
 	}

@@ -9,11 +9,16 @@ import (
 )
 
 // Impact says what happens to a service while something is down, as in "is down until region fails over (about 1 h)".
-// The name of the service goes before it. `survives` requirements, tables and diagrams all use these words.
+// The name of the service goes before it. Tables and diagrams use these words.
 //
 // up and answered describe the service once all failovers are over. answered is the share of its requests that succeed.
 // failover may be nil.
-func Impact(up bool, answered float64, failover *model.Failover) string {
+func (n *Names) Impact(up bool, answered float64, failover *model.Failover) string {
+	return impact(up, answered, failover, n.failoverEnd)
+}
+
+// impact implements Impact. end words the end of the failover of a standby.
+func impact(up bool, answered float64, failover *model.Failover, end func(*model.Failover) string) string {
 	failing := ""
 	if answered > 0 && answered < 1-model.UpTolerance {
 		failing = FailingShare(1-answered) + " of requests fail"
@@ -28,13 +33,13 @@ func Impact(up bool, answered float64, failover *model.Failover) string {
 	case failover == nil:
 		return "stays up, but " + failing
 	case failing == "":
-		return untilFailover(failover)
+		return untilFailover(failover, end)
 	}
-	return untilFailover(failover) + ", and then " + failing
+	return untilFailover(failover, end) + ", and then " + failing
 }
 
 // untilFailover says that a service is down, or loses some requests, until an interruption is over.
-func untilFailover(f *model.Failover) string {
+func untilFailover(f *model.Failover, end func(*model.Failover) string) string {
 	down := "down"
 	share := FailingShare(1 - f.Answered)
 	if varies := f.MeanAnswered > f.Answered+model.UpTolerance; varies {
@@ -64,10 +69,8 @@ func untilFailover(f *model.Failover) string {
 		event = "the failure is detected"
 	case f.Elects:
 		event = titled(f.Name, f.Title) + " elects a leader"
-	case model.ParseName(f.Name).Role == model.RouteRole:
-		event = "requests have moved away from " + model.ParseName(f.Name).Declared
 	default:
-		event = failingOver(f.Name, f.Title) + " fails over"
+		event = end(f)
 	}
 	return fmt.Sprintf("%s until %s (about %s)", state, event, roundDuration(f.Time))
 }
@@ -84,7 +87,7 @@ func roundDuration(seconds float64) string {
 // Survival is like Impact for the verdict on a `survives` requirement that is met. The result stands alone, as in
 // "stays up" or "down until db fails over (about 2 min)".
 func Survival(v *model.Verdict) string {
-	return strings.TrimPrefix(Impact(true, v.Answered, v.Failover), "is ")
+	return strings.TrimPrefix(impact(true, v.Answered, v.Failover, storedFailoverEnd), "is ")
 }
 
 // FailingShare formats the share of the requests that fail as a percentage with three digits. A share below 0.01 % is a

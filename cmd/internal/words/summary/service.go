@@ -140,6 +140,15 @@ func (s *Service) failsPermanently() bool {
 	return !s.Repaired || available.Value == 0 || available.Bounded && available.Low == 0
 }
 
+// EndsDown reports whether the steady-state availability in r is 0 because some failures are never repaired.
+func EndsDown(sys *model.System, r model.Result) bool {
+	if available, known := r.Find(model.Availability); !known || available.Bounds().Low > 0 {
+		return false // without the cost of Describe
+	}
+	s := Describe(sys, r)
+	return s.failsPermanently()
+}
+
 // isNeverDown reports whether the unavailability of the service is known to be exactly 0.
 func (s *Service) isNeverDown() bool {
 	down, known := s.finiteValue(model.Unavailability)

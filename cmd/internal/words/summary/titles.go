@@ -16,23 +16,46 @@ func titled(name, title string) string {
 }
 
 // namesFailover reports whether the title of a standby is like "Region failover". A sentence about its failover then
-// uses its name instead.
+// avoids repeating that word.
 func namesFailover(title string) bool { return strings.Contains(strings.ToLower(title), "failover") }
 
-// failingOver returns what a sentence about the failover of a standby calls it.
-func failingOver(name, title string) string {
-	if namesFailover(title) {
-		return name
+// failoverEnd completes the word "until" with the end of a failover. It is the same for all members that requests leave.
+func (n *Names) failoverEnd(f *model.Failover) string {
+	switch {
+	case withoutRoute(f.Name) != f.Name:
+		return "requests have moved elsewhere"
+	case namesFailover(f.Title):
+		return n.Phrase(f.Name) + " switches over"
 	}
-	return titled(name, title)
+	return storedFailoverEnd(f)
 }
 
-// WaitFor completes the phrase "waiting for" with the failover of the given standby.
-func WaitFor(name, title string) string {
-	if member := withoutRoute(name); member != name {
-		return "requests to move away from " + member
+// storedFailoverEnd is like failoverEnd, in the fixed wording of stored results.
+func storedFailoverEnd(f *model.Failover) string {
+	switch {
+	case withoutRoute(f.Name) != f.Name:
+		return "requests have moved away from " + model.ParseName(f.Name).Declared
+	case namesFailover(f.Title):
+		return f.Name + " fails over"
 	}
-	return failingOver(name, title) + " to detect a failure and fail over"
+	return titled(f.Name, f.Title) + " fails over"
+}
+
+// WaitFor completes the phrase "waiting for" with the failover of a standby, or of any of several copies of it.
+func (n *Names) WaitFor(copies []model.Cost) string {
+	first := copies[0]
+	name := withoutRoute(first.Name)
+	subject := n.Phrase(name)
+	if len(copies) > 1 {
+		subject = "a copy of " + n.Phrase(model.Unindexed(name))
+	}
+	switch {
+	case name != first.Name:
+		return "requests to move away from " + subject
+	case namesFailover(first.Title):
+		return subject + " to detect a failure and switch over"
+	}
+	return subject + " to detect a failure and fail over"
 }
 
 // withoutRoute returns the name of the member whose requests a generated standby moves. Any other name is unchanged.
