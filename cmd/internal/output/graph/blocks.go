@@ -34,12 +34,14 @@ func Blocks(s *Subject, target model.Target) (*Graph, error) {
 	return &d.out, nil
 }
 
-// drawBlocks returns the block diagram of target in which the named declarations are opened.
-func (b *builder) drawBlocks(target model.Target, opened []string) *blockDiagram {
+// drawBlocks returns the block diagram of target in which the named declarations are opened. The model nodes in apart
+// share no block with their copies.
+func (b *builder) drawBlocks(target model.Target, opened []string, apart ...int) *blockDiagram {
 	d := &blockDiagram{
 		builder:      b,
 		out:          Graph{Sideways: true, Failed: b.graph.Failed, AtMissionEnd: b.graph.AtMissionEnd},
 		opened:       opened,
+		apart:        apart,
 		blocksByID:   map[string][]int{},
 		blocksOfNode: map[int][]int{},
 		hits:         map[int]string{},
@@ -49,6 +51,9 @@ func (b *builder) drawBlocks(target model.Target, opened []string) *blockDiagram
 	g := &d.out
 	// The diagram runs from one junction to another. Nothing leads into the first one.
 	ends := d.open(b.System.Original(target.Node), d.junction(noLabel, nil))
+	if repeated := lists.Filter(d.folded, func(node int) bool { return len(d.blocksOfNode[node]) > 1 }); len(repeated) > 0 {
+		return b.drawBlocks(target, opened, slices.Concat(apart, repeated)...)
+	}
 	d.noteOpened()
 	ends = d.attachMaintenance(target, ends)
 	shared := d.assignDependencies()
@@ -255,6 +260,9 @@ type blockDiagram struct {
 	opened []string // the declarations that are replaced by their contents, without indexes
 	path   []int    // the named model nodes that are being expanded, the outermost first
 
+	folded []int // the model nodes that share a block with their copies
+	apart  []int // those that must not, because the diagram has them more than once
+
 	inSeries map[int]bool // the model nodes so far that every request needs
 	optional int          // how many of the nodes that are being expanded can work without their children
 }
@@ -329,11 +337,15 @@ func (d *blockDiagram) boxOf(node int) Node {
 	return box
 }
 
-// equalBranches groups the positions of the children of a model node. Of many children, equal copies share a group.
+// equalBranches groups the positions of the children of a model node. Equal copies share a group if there are many,
+// or if they are all active and each is declared in its own failure domain, such as a region.
 func (d *blockDiagram) equalBranches(node int) [][]int {
 	children := d.nodes[node].Children
+	areActive := d.nodes[node].Kind == model.AtLeast || d.nodes[node].Kind == model.Mix
+	domainOf := func(i int) string { return d.declaredIn(d.System.NameOf(children[i])) }
+	canShare := func(i int) bool { return d.isClosed(children[i]) && !slices.Contains(d.apart, children[i]) }
 	areEqual := func(i, j int) bool {
-		if !d.isClosed(children[i]) || !d.isClosed(children[j]) {
+		if !canShare(i) || !canShare(j) {
 			return false
 		}
 		a, b := d.boxOf(children[i]), d.boxOf(children[j])
@@ -344,7 +356,8 @@ func (d *blockDiagram) equalBranches(node int) [][]int {
 	for i, child := range children {
 		name := indexShape(d.System.NameOf(child))
 		k := slices.IndexFunc(byName[name], func(group int) bool {
-			return len(children) > maxBranches && areEqual(groups[group][0], i)
+			first := groups[group][0]
+			return (len(children) > maxBranches || areActive && domainOf(first) != domainOf(i)) && areEqual(first, i)
 		})
 		if k < 0 {
 			byName[name] = append(byName[name], len(groups))

@@ -144,10 +144,14 @@ func (b *builder) indexArrays() {
 	}
 }
 
-// indexCauses fills b.causes and b.shares. A graph that shows failed parts has no causes.
+// indexCauses fills b.causes and b.shares. A graph that shows failed parts has no causes, and neither has
+// the steady state of a service that ends up down for good.
 func (b *builder) indexCauses() {
 	b.shares = map[event]float64{}
 	if b.graph.Failed || len(b.Explanations) == 0 {
+		return
+	}
+	if x := b.Explanations[0]; !isAboutMission(x) && summary.EndsDown(b.System, x.Result) {
 		return
 	}
 	for _, c := range b.Explanations[0].Budget {
@@ -245,7 +249,13 @@ func (b *builder) addAvailability(box *Node, prefix string, r *model.Result) {
 			return
 		}
 	}
-	if availability, known := r.Find(model.Availability); known {
+	measure := model.Availability
+	if b.graph.AtMissionEnd && len(summary.FactsOf(b.System, r.Target).Unrepaired) > 0 {
+		measure = model.PointAvailability
+	} else if summary.EndsDown(b.System, *r) {
+		return
+	}
+	if availability, known := r.Find(measure); known {
 		box.unavailability = availability.Complement.Value
 		box.Lines = append(box.Lines, prefix+quantity.Shown(availability))
 		box.values = append(box.values, availability)
@@ -255,14 +265,17 @@ func (b *builder) addAvailability(box *Node, prefix string, r *model.Result) {
 // describeParts fills in a box that represents identical parts. It sets their state, and adds
 // a line with the availability of a single part. The box is down if no part is up, and degraded if only some are.
 //
-// The availability is left out if it is unknown or varies over the week, for a component that can fail to start, and
-// for a failure domain that never fails.
+// The availability is left out if it is unknown or varies over the week, for a component that can fail to start or
+// ends up down for good, and for a failure domain that never fails.
 func (b *builder) describeParts(box *Node, parts []int) {
 	first := &b.System.Parts[parts[0]]
 	// A part fails either by its failure modes or with a fixed probability (Static).
 	neverFails := first.Kind == model.Domain && len(first.Modes) == 0 && first.Static == nil
 	dependsOnUse := first.Weekly() || first.Start() != model.None
-	if ownUnavailability, known := b.Own(parts[0]); known && !neverFails && !dependsOnUse {
+	switch ownUnavailability, known := b.Own(parts[0]); {
+	case !b.graph.AtMissionEnd && len(first.Modes) > 0 && !first.Automaton.Repairable():
+		box.Lines = append(box.Lines, "can fail permanently")
+	case known && !neverFails && !dependsOnUse:
 		box.Lines = append(box.Lines, availabilityText(ownUnavailability))
 		box.values = append(box.values, model.Value{})
 	}

@@ -127,6 +127,9 @@ func (b *builder) linkTo(from, node int, e Edge) {
 	if operation := b.operations[node]; operation != "" {
 		e.Label = strings.TrimSuffix(operation+"s, "+e.Label, ", ")
 	}
+	if e.Weighted && n.Kind == model.Leaf && len(b.alike[n.Part]) > 1 {
+		e.Label += " each"
+	}
 	e.From = from
 	e.To = b.addModelNode(node)
 	b.addEdge(e)
@@ -139,6 +142,9 @@ func (b *builder) linkTo(from, node int, e Edge) {
 // network, one edge to the network replaces the edges to the network's nodes.
 func (b *builder) linkChildren(from, node int, e Edge) {
 	n := &b.nodes[node]
+	if n.Kind == model.Series && len(n.Children) > 1 && e.isChoice() && !strings.Contains(e.Label, jointSeparator) {
+		e.Label += jointSeparator + b.jointText(n.Children)
+	}
 	for i, c := range n.Children {
 		if !b.viaNetwork(n, c) {
 			b.linkTo(from, c, b.edgeToChild(node, i, e))
@@ -149,6 +155,27 @@ func (b *builder) linkChildren(from, node int, e Edge) {
 		e.To = b.addNetwork(n.Over.Network)
 		b.addEdge(e)
 	}
+}
+
+// jointSeparator follows the choice in the label of an edge to a part of an alternative, as in "1 of 2: lb and web".
+const jointSeparator = ": "
+
+// jointText names the model nodes that make up one alternative. It is the same in every copy of a failure domain.
+func (b *builder) jointText(nodes []int) string {
+	const maxListed = 2
+	var labels []string
+	for _, node := range nodes {
+		if n := &b.nodes[node]; n.Kind != model.Leaf && n.Name == "" {
+			return "with others"
+		}
+		name := b.System.NameOf(node)
+		labels = append(labels, b.arrayLabel(name, b.declaredIn(name)))
+	}
+	labels = lists.Unique(labels)
+	if len(labels) == 1 {
+		return membersText(labels[0], len(nodes))
+	}
+	return lists.And(lists.Few(labels, maxListed))
 }
 
 // addEdge adds e to the graph, unless it is a duplicate or leads from a node to itself.

@@ -45,6 +45,8 @@ func (b *builder) edgeToChild(node, i int, e Edge) Edge {
 	case n.Kind == model.Cached && i == cacheChild:
 		e.Relation = max(e.Relation, SomeOf)
 		label = quantity.ShortShare(n.Hit) + " hit rate"
+	case n.Kind == model.Cached:
+		label = "cache misses"
 	case n.HasTail(): // n stays down for a while after its child is back
 		label = "recovers in " + quantity.Duration(n.Recovers)
 	case n.Kind == model.Tolerant:
@@ -88,7 +90,7 @@ func callLabel(n *model.Node) string {
 	return "calls"
 }
 
-// maxBranches is the most equal members that a block diagram draws one by one.
+// maxBranches is the most equal replicas that a block diagram draws one by one.
 const maxBranches = 4
 
 // expand adds the children of System.Nodes[node] to a reliability block diagram, in series or in parallel according to
@@ -192,6 +194,7 @@ func (d *blockDiagram) parallel(node int, ends []Edge) []Edge {
 		branchEnds = append(branchEnds, d.attach(n.Children[group[0]], []Edge{branch})...)
 		for _, i := range group[1:] {
 			d.addCopy(n.Children[i])
+			d.folded = append(d.folded, n.Children[group[0]], n.Children[i])
 		}
 	}
 	label := noLabel

@@ -110,6 +110,9 @@ type Edge struct {
 // isPlain reports whether e is a hard dependency without any condition.
 func (e Edge) isPlain() bool { return e.Relation == Needs && e.Label == "" }
 
+// isChoice reports whether e leads to one of several alternatives, as with "2 of 3".
+func (e Edge) isChoice() bool { return e.Relation == SomeOf && !e.Weighted && !e.ToCause }
+
 // A Graph is the content of a diagram, without positions.
 type Graph struct {
 	Nodes        []Node

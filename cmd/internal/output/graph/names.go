@@ -39,11 +39,9 @@ func (b *builder) nameBoxes(g *Graph) {
 		}
 		scope := g.scopeOf(i)
 		count := len(n.names)
-		if g.Sideways && count == 1 && n.scope != "" && b.titleOf(n) != "" { // a block has no frame
-			scope = n.scope
-			n.addFinding("in " + b.labels.Label(scope))
-		}
 		switch {
+		case g.Sideways && b.titleOf(n) != "":
+			b.nameBlock(n)
 		case n.indexVaries && count == 1:
 			n.Name = b.arrayLabel(n.names[0], scope)
 		case n.indexVaries:
@@ -58,6 +56,29 @@ func (b *builder) nameBoxes(g *Graph) {
 				n.Lines[k] += " each"
 			}
 		}
+	}
+}
+
+// nameBlock labels a block that has a title. A block has no frame, so a line says what it is in.
+func (b *builder) nameBlock(n *Node) {
+	var owners []string
+	for _, name := range n.names {
+		if dot := strings.LastIndexByte(name, '.'); dot > 0 {
+			owners = append(owners, name[:dot])
+		}
+	}
+	first := n.names[0]
+	index := strings.Trim(strings.TrimPrefix(first, model.Array(first)), "[]")
+	if owners == nil || n.scope == "" && index == "" {
+		n.Name = b.labelOfAll(n.names, "")
+		return
+	}
+	n.Name = strings.TrimSpace(b.titleOf(n) + " " + index)
+	if len(n.names) > 1 {
+		n.Name = membersText(b.titleOf(n), len(n.names))
+	}
+	if owner := jointName(owners); owner != b.Targets[0].Name {
+		n.addFinding("in " + b.labels.Label(owner))
 	}
 }
 

@@ -16,7 +16,7 @@ func (b *builder) addNetwork(index int) int {
 		b.describeNetwork(&b.graph.Nodes[i], index)
 		for _, leaf := range net.Nodes {
 			if !b.isHub(leaf) {
-				b.linkTo(i, leaf, Edge{Relation: Needs})
+				b.linkTo(i, leaf, Edge{Relation: SomeOf, Label: "connects"})
 			}
 		}
 	}

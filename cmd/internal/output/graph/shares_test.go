@@ -32,3 +32,19 @@ func TestDetectionTime(t *testing.T) {
 		t.Errorf("%s causes %g of the downtime with the note %q, want db to cause all of it", db.Name, db.Share, g.Note)
 	}
 }
+
+// Replicas whose confidence intervals overlap get the same share.
+func TestLevelShares(t *testing.T) {
+	var x model.Explanation
+	x.Budget = []model.Cost{
+		{Name: "pump[1]", Cause: "component", Share: 0.5625, Down: 9, Low: 7, High: 11},
+		{Name: "pump[2]", Cause: "component", Share: 0.4375, Down: 7, Low: 5, High: 9},
+	}
+	b := &builder{Subject: &Subject{Explanations: []model.Explanation{x}}, graph: &Graph{}}
+	b.indexCauses()
+	for _, c := range x.Budget {
+		if got := b.shares[eventOfCost(c)]; got != 0.5 {
+			t.Errorf("%s has the share %g, want 0.5", c.Name, got)
+		}
+	}
+}

@@ -235,8 +235,9 @@ func (g *Graph) companions() [][]int {
 	for _, e := range g.Edges {
 		if e.Relation == Fallback {
 			companions[e.From] = append(companions[e.From], e.To)
-		} else if e.Relation == SomeOf && !e.Weighted && !e.ToCause {
-			choice := fmt.Sprint(e.From, " ", e.Label)
+		} else if e.isChoice() {
+			count, _, _ := strings.Cut(e.Label, jointSeparator)
+			choice := fmt.Sprint(e.From, " ", count)
 			sets[choice] = append(sets[choice], e.To)
 		}
 	}

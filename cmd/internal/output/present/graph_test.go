@@ -17,6 +17,7 @@ import (
 	"nines/cmd/internal/output/chart"
 	"nines/cmd/internal/output/graph"
 	"nines/cmd/internal/words/lists"
+	"nines/model/modeltest"
 )
 
 // TestGraphShares checks that every view accounts for all of the downtime: the shares of the nodes, and the share that
@@ -61,6 +62,8 @@ func TestArrowsKeepConditions(t *testing.T) {
 		{"needs a else 80%", graph.SomeOf, "20 %"},
 		{"needs (a or b) hits 30%", graph.SomeOf, "1 of 2, for 30 %"},
 		{"needs mix(50% a, 50% b) hits 30%", graph.SomeOf, "50 % of 30 %"},
+		{"needs (a and b) or c", graph.SomeOf, "1 of 2: a and b"},
+		{"needs a via hot  cache hot { b hit 90% before a }", graph.Needs, "cache misses"},
 		{"needs c else (a or b)", graph.Fallback, "1 of 2, fallback"},
 		{"needs c  optional a or b", graph.Uses, "1 of 2"},
 		{"needs c  optional b else a", graph.Uses, "fallback"},
@@ -102,6 +105,7 @@ func TestFramesOfPlacedServices(t *testing.T) {
 
 // The noise of a simulation does not set equal replicas apart, and no box repeats a line.
 func TestSimulatedDiagrams(t *testing.T) {
+	modeltest.SkipUnlessLong(t)
 	p := newPlotted(t, `component pump, fan { fails every 20d repair 1d }
 		crew ops x 1 { repairs pump, fan }
 		service s { needs 2 of pump x 3, 5 of fan x 6 }`, "s")
@@ -128,9 +132,37 @@ func TestCaptionOfFailure(t *testing.T) {
 		service a { needs edge }
 		service b { needs edge }`, "a", "b")
 	_, caption := p.diagram(t.Context(), DependsView, "eu")
-	const want = "If Europe goes down, each of a and b loses 50 % of requests until requests have moved away from Europe"
+	const want = "If Europe goes down, each of a and b loses 50 % of requests until requests have moved elsewhere"
 	if !strings.HasPrefix(caption.Below, want) {
 		t.Errorf("got %q, want %q", caption.Below, want)
+	}
+}
+
+// Equal regions share a block, unless one has failed or appears elsewhere too. Replicas are numbered.
+func TestNamesOfBlocks(t *testing.T) {
+	for _, c := range []struct{ clause, down, want string }{
+		{"needs 2 of region.shop", "", "Shop × 3"},
+		{"needs mix(region.shop)", "", "Shop × 3"},
+		{"needs 2 of region.shop", "region[1]", "Shop, Shop × 2"},
+		{"needs 2 of region.shop, region[3].shop or pod", "", "Shop × 2, Shop *, Shop *, Pod"},
+		{"runs pod x 2", "", "Pod 1, Pod 2"},
+	} {
+		p := newPlotted(t, `domain region[3] { fails every 9y repair 1h  service shop "Shop" { fails every 9d repair 1h } }
+			component pod "Pod" { fails every 90d repair 1h }
+			service s { `+c.clause+" }", "s")
+		g, _ := p.diagram(t.Context(), BlocksView, strings.Fields(c.down)...)
+		var names []string
+		for _, n := range g.Nodes {
+			if n.Kind != graph.Junction {
+				names = append(names, n.Name)
+			}
+		}
+		if got := strings.Join(names, ", "); got != c.want {
+			t.Errorf("%s gives the blocks %s, want %s", c.clause, got, c.want)
+		}
+		if c.down == "" {
+			checkShares(t, g, 0.01)
+		}
 	}
 }
 
