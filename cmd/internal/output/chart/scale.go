@@ -192,6 +192,7 @@ func (a *Axis) addSecondLabels(list []tick) {
 		case a.PerYear:
 			downtimes = append(downtimes, math.Pow(10, -k.Value)*model.Year)
 		case !a.Whole || !k.isWholeNines:
+		case k.Value > maxNinesWritten: // its first label is in nines already
 		case k.Value == 1:
 			list[i].Also = "1 nine"
 		default:

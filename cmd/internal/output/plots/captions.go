@@ -47,6 +47,36 @@ func longRunSource(list ...Design) string {
 	return sourceNote(accuracyOf(shown), list...)
 }
 
+// longRunNote returns the sentences without which the steady-state results of some designs would mislead, or "".
+func longRunNote(list ...Design) string {
+	var targets []model.Target
+	unrepaired := ""
+	for _, d := range list {
+		for _, r := range d.Results {
+			targets = append(targets, r.Target)
+		}
+		isAffected := func(r model.Result) bool { return len(summary.FactsOf(d.System, r.Target).Unrepaired) > 0 }
+		if summary.HasUnrepaired(d.System) && slices.ContainsFunc(d.Results, isAffected) {
+			unrepaired = "This is the state after all components without repair have failed."
+		}
+	}
+	return strings.TrimSpace(hoursNote(list[0], targets...) + " " + unrepaired)
+}
+
+// hoursNote returns a sentence that names the targets with service hours, or "" if there are none.
+func hoursNote(d Design, targets ...model.Target) string {
+	targets = lists.Filter(targets, func(t model.Target) bool { return t.Hours != nil })
+	if len(targets) == 0 {
+		return ""
+	}
+	names := namesIn(d)
+	var services []string
+	for _, t := range targets {
+		services = append(services, names.Phrase(model.Unindexed(t.Name)))
+	}
+	return "For " + lists.And(lists.Few(lists.Unique(services), maxNames)) + ", only service hours count."
+}
+
 // methodOf returns a phrase for the least exact method among the values of some lines. It mentions their bands only if
 // those are wide enough to see.
 func methodOf(values []model.Value, lines []chart.Line) string {
@@ -161,10 +191,19 @@ func chartTitle(service, topic string) string {
 // hasMarks says whether any of its boxes is marked as one of the largest causes.
 func GraphCaption(d Design, list []model.Explanation, hasMarks bool) chart.Caption {
 	k := chart.Caption{Head: d.Source[0], Source: longRunSource(d)}
-	if len(list) > 0 {
-		k.Below = graphColorsText(&list[0], namesIn(d).Label(list[0].Target.Name), hasMarks)
+	if len(list) == 0 {
+		return k
 	}
-	return k
+	x := &list[0]
+	service := namesIn(d).Label(x.Target.Name)
+	if x.At == 0 && summary.EndsDown(d.System, x.Result) {
+		return k.WithNote("Some failures are permanent, so " + service + " has no yearly downtime.")
+	}
+	k.Below = graphColorsText(x, service, hasMarks)
+	if k.Below == "" {
+		return k
+	}
+	return k.WithNote(hoursNote(d, x.Target))
 }
 
 // graphColorsText says what the colors of an architecture diagram mean, which come from x. It returns ""

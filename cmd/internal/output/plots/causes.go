@@ -84,6 +84,9 @@ func (c causeChart) caption() chart.Caption {
 	if slos := lists.UniqueBy(c.totals.outcomes, func(o outcome) objective { return o.slo }); len(slos) == 1 && slos[0].slo.exists() {
 		k = k.WithNote("The " + slos[0].slo.name() + " allows " + c.write(slos[0].slo.budget()) + ".")
 	}
+	if c.totals.outcomes != nil {
+		k = k.WithNote(longRunNote(c.designs...))
+	}
 	return k
 }
 

@@ -67,6 +67,7 @@ func Comparison(list []Design, selected []string) *chart.Table {
 		Limit:   "downtime that the SLO allows",
 	}
 	g.Below = "Expected downtime per year. Changes are relative to " + inQuotes(list[0].Name) + "."
+	g.Caption = g.WithNote(longRunNote(list...))
 	g.Source = longRunSource(list...)
 	isConstant := func(s section) bool { return len(s.outcomes) == len(list) && !s.varies() && !s.has(model.Fail) }
 	if constant := lists.Filter(sections, isConstant); selected == nil && constant != nil && !isConstant(sections[0]) {

@@ -80,6 +80,7 @@ func Downtime(d Design, r *model.Result) *chart.Distribution {
 		g.Head = title + ": downtime per year"
 	}
 	g.Below = downtimeSubtitle(periods)
+	g.Caption = g.WithNote(longRunNote(d))
 	budgets := windowBudgets(w, d.System, r.Target.Name)
 	for _, b := range budgets {
 		name := fmt.Sprintf("%s: missed in %s %s", b.label(), howManyOf(b.missed), periods)
@@ -185,6 +186,7 @@ func DowntimeCurves(list []Design, first *chart.Distribution) *chart.Curves {
 	g := &chart.Curves{X: first.X, XMarks: lists.Unique(marks)}
 	g.Head = first.Head
 	g.Below = downtimeSubtitle(periodsName(list[0].Results[0].Spread.Windows[0].Length))
+	g.Caption = g.WithNote(longRunNote(list...))
 	addSurvivals(g, list, spreads)
 	g.Finding = rangeFinding("The 90th percentile", downtimes)
 	if misses != nil {

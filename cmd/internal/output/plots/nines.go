@@ -35,6 +35,7 @@ func Nines(d Design, selected []string) *chart.Table {
 		Tones:   map[chart.Tone]string{chart.Alarming: "misses its SLO"},
 		Limit:   "SLO",
 	}
+	g.Caption = g.WithNote(longRunNote(d))
 	if slices.ContainsFunc(rows, func(r serviceRow) bool { return r.slo.exists() }) {
 		g.Columns = append(g.Columns, "SLO")
 	}

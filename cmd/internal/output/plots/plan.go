@@ -32,6 +32,7 @@ func Plan(d Design, p *model.Plan, words PlanWords) *chart.Table {
 	g := chart.Table{Columns: []string{"saves", "down/year"}}
 	g.Head = namesIn(d).Label(p.Target.Name) + ": " + words.Outcome
 	g.Below = "Downtime per year. Each change is applied on top of the ones above it."
+	g.Caption = g.WithNote(hoursNote(d, p.Target))
 	g.Source = sourceNote(accuracyOf([]summary.Shown{{Value: p.Before}, {Value: p.After}}), d)
 	if words.Prices != nil {
 		g.Columns = append(g.Columns, "cost")

@@ -24,6 +24,7 @@ func Ranges(d Design, r *model.Result) *chart.Table {
 	}
 	g.Head = title + ": effect of uncertain inputs"
 	g.Below = "Likely range of availability (90 % interval). The dot is the result with the values as written."
+	g.Caption = g.WithNote(hoursNote(d, r.Target))
 	g.Source = sourceNote(u.Note, d)
 	unit := unitFor(u.Value * r.Target.Year())
 	downtime := func(unavailability float64) string {

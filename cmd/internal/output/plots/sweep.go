@@ -76,7 +76,9 @@ func (s *Sweep) Chart() *chart.Curves {
 	}
 	subject := s.subjectAmong(all)
 	var values []model.Value
+	isDrawn := map[string]bool{}
 	for _, l := range all {
+		isDrawn[l.service.Name] = true
 		g.Lines = append(g.Lines, l.line(l.service == subject.service))
 		g.Y.PerYear = g.Y.PerYear && countsWholeYear(s.System, l.service.Name)
 		for _, step := range l.steps {
@@ -107,6 +109,8 @@ func (s *Sweep) Chart() *chart.Curves {
 	}
 	notes := slices.Concat([]string{s.subtitle(values[0])}, addNearMarks(g, marks), []string{gapNote(g, all), omitted, s.Note})
 	g.Below = strings.Join(lists.Filter(notes, func(note string) bool { return note != "" }), " ")
+	drawn := lists.Filter(s.System.Targets, func(t model.Target) bool { return isDrawn[t.Name] })
+	g.Caption = g.WithNote(hoursNote(s.Design, drawn...))
 	g.Source = sourceNote(methodOf(values, g.Lines), s.Design)
 	return g
 }
