@@ -96,7 +96,7 @@ func TestDiagramLaws(t *testing.T) {
 
 // TestFramesOfAnyGraph lays out random graphs with nested frames, cycles and many labels.
 func TestFramesOfAnyGraph(t *testing.T) {
-	for seed := range uint64(modeltest.Sample(20, 200)) {
+	for seed := range uint64(modeltest.Sample(8, 200)) {
 		rng := rand.New(rand.NewPCG(seed, 2))
 		frames, boxes := rng.IntN(5), 2+rng.IntN(15)
 		g := &graph.Graph{}

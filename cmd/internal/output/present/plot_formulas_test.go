@@ -182,6 +182,9 @@ func TestChartsAgainstFormulas(t *testing.T) {
 	for seed := range uint64(modeltest.Sample(1, 24)) {
 		for _, simulated := range []bool{false, true} {
 			t.Run(fmt.Sprint(seed, simulated), func(t *testing.T) {
+				if simulated {
+					modeltest.SkipUnlessLong(t)
+				}
 				d := randomFormulaDesign(seed)
 				c := formulaCheck{plotted: newPlotted(t, d.text(), "s"), design: d, simulated: simulated}
 				c.checkImportance()

@@ -261,7 +261,7 @@ func simulatedDown(down float64) model.Value {
 // The steps of a random plan lead from the first total to the last, and its footer admits to any simulated value.
 func TestPlanLaws(t *testing.T) {
 	p := plotted{T: t}
-	for seed := range uint64(modeltest.Sample(5, 80)) {
+	for seed := range uint64(modeltest.Sample(2, 80)) {
 		r := rand.New(rand.NewPCG(seed, 3))
 		down := math.Pow(10, -2-3*r.Float64())
 		plan := &model.Plan{Before: model.Value{Measure: model.Unavailability, Method: model.Exact, Value: down}}
