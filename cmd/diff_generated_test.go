@@ -241,13 +241,18 @@ func TestGateOnRemovedSettings(t *testing.T) {
 		`lag 5s backup every \S+ restore 1h`, `lag .* loses data`, `answers in \S+`, `(downtime )?costs \S+`,
 		`maintenance .*`, `announced`, `domain zone.*| in zone`, `.* lb .*`, `(?s)service shop.*`,
 	}
+	tried := map[string]bool{}
 	for i, k := range requirementKinds {
 		r := rand.New(rand.NewPCG(2, uint64(i)))
 		design := randomDesign(r, k.design)
 		for _, setting := range settings {
+			if tried[setting] && !modeltest.Long() {
+				continue
+			}
 			changed := harm{pattern: setting}.apply(design)
 			if changed != design && (k.design != webDesign || modeltest.Long() && r.IntN(4) == 0) {
 				expectGate(t, "removal", k.state(r, design, k.loose), changed, 0, 1, 3)
+				tried[setting] = true
 			}
 		}
 	}

@@ -66,7 +66,11 @@ func TestBoxesAreDeclared(t *testing.T) {
 	for seed := range uint64(modeltest.Sample(5, 30)) {
 		models := generatedModels(seed)
 		text := models[seed%5] // the other generators make large models
-		for _, ctx := range []context.Context{t.Context(), answer.WithoutSolver(t.Context())} {
+		contexts := []context.Context{t.Context()}
+		if seed == 0 || modeltest.Long() {
+			contexts = append(contexts, answer.WithoutSolver(t.Context()))
+		}
+		for _, ctx := range contexts {
 			a := analyzerOf(t, analyze.NewLimits(), text)
 			a.Targets = []string{summary.First(a.System, nil)}
 			for _, view := range []string{present.DependsView, present.BlocksView, present.DomainsView} {

@@ -25,7 +25,7 @@ type meantRow struct {
 }
 
 // slowMeant lists the models that take about a second each.
-var slowMeant = []string{"two-regions.nines", "saas-regions.nines", "banking.nines"}
+var slowMeant = []string{"two-regions.nines", "saas-regions.nines", "banking.nines", "regions.nines"}
 
 // maxMisread is the number of models that may give a diagnostic instead of the right value. Do not raise it.
 const maxMisread = 4

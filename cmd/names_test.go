@@ -11,6 +11,8 @@ import (
 	"slices"
 	"strings"
 	"testing"
+
+	"nines/model/modeltest"
 )
 
 // generatedWords matches the source of an expression that has words of a generated name, or of an event's identifier.
@@ -24,7 +26,7 @@ func TestOnlyModelParsesNames(t *testing.T) {
 		if file == "model/names.go" || strings.HasSuffix(file, "_test.go") {
 			continue
 		}
-		parsed, err := parser.ParseFile(token.NewFileSet(), filepath.Join("..", file), nil, 0)
+		parsed, err := parser.ParseFile(token.NewFileSet(), filepath.Join("..", file), nil, parser.SkipObjectResolution)
 		if err != nil {
 			t.Fatal(err)
 		}
@@ -74,7 +76,8 @@ func TestLabelsAreOnlyText(t *testing.T) {
 		}
 		return strings.Fields(strings.ReplaceAll(text, label, "LABEL"))
 	}
-	for _, label := range []string{"loss of power", "requests of x: y", "load over 5m", "deploys of db", "start of day"} {
+	labels := []string{"loss of power", "requests of x: y", "load over 5m", "deploys of db", "start of day"}
+	for _, label := range labels[:modeltest.Cases(2, len(labels))] {
 		got, want := wordsOf(label), wordsOf(strings.Repeat("q", len(label)))
 		if !slices.Equal(got, want) {
 			t.Errorf("the label %q gives\n%s\nwant\n%s", label, got, want)

@@ -12,6 +12,7 @@ import (
 	"nines/cmd"
 	"nines/cmd/internal/editor/live"
 	"nines/model"
+	"nines/model/modeltest"
 )
 
 // closeCalls has requirements of every kind, with thresholds on both sides of the true values.
@@ -32,15 +33,19 @@ require shop survives any 2 of pod
 
 // TestPageAgreesWithCheck checks that the watch page gives each requirement the verdict of check, or "undecided".
 func TestPageAgreesWithCheck(t *testing.T) {
+	text := closeCalls
+	if !modeltest.Long() {
+		text = strings.Replace(text, "weibull(shape 2, mean 1y)", "1y", 1)
+	}
 	var stdout bytes.Buffer
-	cmd.Run([]string{"check", "-", "--format", "json"}, strings.NewReader(closeCalls), &stdout, io.Discard)
+	cmd.Run([]string{"check", "-", "--format", "json"}, strings.NewReader(text), &stdout, io.Discard)
 	var check struct {
 		Requirements []struct{ Status model.Status }
 	}
 	if err := json.Unmarshal(stdout.Bytes(), &check); err != nil {
 		t.Fatal(err)
 	}
-	request := live.Request{File: "model.nines", Text: []byte(closeCalls)}
+	request := live.Request{File: "model.nines", Text: []byte(text)}
 	for _, page := range []live.Answer{live.Of(t.Context(), request), live.Complete(t.Context(), request)} {
 		if len(page.Requirements) != len(check.Requirements) {
 			t.Fatalf("the page has %d requirements, and check has %d", len(page.Requirements), len(check.Requirements))

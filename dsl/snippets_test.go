@@ -334,6 +334,7 @@ func TestSnippetJudgeRejectsBadSuggestions(t *testing.T) {
 type wrongModel struct {
 	badCase
 	diagnostics []model.Diagnostic
+	loads       bool
 }
 
 // loadedWrongModels caches the result of wrongModels, because a few of the models are large.
@@ -353,8 +354,8 @@ func wrongModels(t *testing.T) []wrongModel {
 		cases = append(cases, readBad(fmt.Sprintf("errors.nines, part %d", i), text))
 	}
 	for _, c := range cases {
-		_, list := Load("bad.nines", []byte(c.src), c.opts)
-		loadedWrongModels = append(loadedWrongModels, wrongModel{badCase: c, diagnostics: list})
+		sys, list := Load("bad.nines", []byte(c.src), c.opts)
+		loadedWrongModels = append(loadedWrongModels, wrongModel{badCase: c, diagnostics: list, loads: sys != nil})
 	}
 	return loadedWrongModels
 }
