@@ -38,6 +38,7 @@ const (
 	shortVerdicts // that simulation
 	sketch        // the first try at a short history
 	closeVerdict  // a longer estimate of a downtime that is close to its limit
+	closeChange   // the same for a difference between two versions
 	crossCheck    // the short simulation that tests the solver's estimates
 	fixTrial      // the solver's try at one of the fixes in an explanation
 	distributions // the distributions in an explanation
@@ -85,6 +86,7 @@ var limits = [...]limit{
 	shortVerdicts: {events: 300_000},
 	sketch:        {events: 400_000 / shortPerSketch, until: 0.01},
 	closeVerdict:  {events: 16_000_000, until: 0.001},
+	closeChange:   {events: budget, until: 0.002},
 	crossCheck:    {events: 200_000, until: 0.01},
 	fixTrial:      {share: 0.05, noBounds: true},
 	distributions: {events: 1_500_000, until: defaultUntil},
