@@ -1,16 +1,15 @@
 package cmd_test
 
 import (
-	"os"
 	"strings"
 	"testing"
+
+	"nines/model/modeltest"
 )
 
 // TestGateOnCloseAmount checks that a condition is decided although its amount lies in the usual interval of the change.
 func TestGateOnCloseAmount(t *testing.T) {
-	if os.Getenv("LONG") == "" {
-		t.Skip("needs LONG=1")
-	}
+	modeltest.SkipUnlessLong(t)
 	const source = `component link { fails every 30d repair 1h }
 		component store { fails every 50d repair lognormal(median 30m, p99 6h) }
 		component node { fails every 10d repair lognormal(median 2h, p99 12h) }
