@@ -433,7 +433,7 @@ func kindOf(c model.Cost) string {
 // nameOf returns the name of a cause without its kind and its failure mode.
 func nameOf(c model.Cost) string {
 	name, _ := model.Event{Name: c.Name, Cause: c.Cause}.NameAndKind()
-	parsed := parseCause(name, c.Cause)
+	parsed := model.ParseName(name)
 	if parsed.Label == c.Mode() {
 		parsed.Label = ""
 	}

@@ -102,7 +102,7 @@ func (n *Names) Event(e model.Event) string {
 		return e.Label()
 	}
 	name, kind := e.NameAndKind()
-	switch parsed := parseCause(name, e.Cause); {
+	switch parsed := model.ParseName(name); {
 	case e.Cause == "itself" && parsed.Label != "": // a failure with `hits`
 		name = parsed.Owner()
 		kind = parsed.Label
@@ -114,23 +114,12 @@ func (n *Names) Event(e model.Event) string {
 	return l.String()
 }
 
-// parseCause parses the name of a cause of the given kind. The label of a service's own failure can be any text, even
-// the suffix that marks the requests dropped by deploys.
-func parseCause(name, kind string) model.Name {
-	parsed := model.ParseName(name)
-	if kind == "itself" && parsed.Drops {
-		parsed.Label = strings.TrimPrefix(parsed.Label+model.DropsSuffix, model.ModeSeparator)
-		parsed.Drops = false
-	}
-	return parsed
-}
-
 // unnamedMaintenance is the name of a maintenance to which the model gives none.
 const unnamedMaintenance = "maintenance"
 
 // subjectOf returns the label of what fails in e, without the kind. name is its name, or that of several copies.
 func (n *Names) subjectOf(e model.Event, name string) label {
-	parsed := parseCause(e.Name, e.Cause)
+	parsed := model.ParseName(e.Name)
 	switch title := model.ParseName(e.Title); {
 	case e.Cause == "maintenance" && name == unnamedMaintenance:
 		return label{}
@@ -145,7 +134,7 @@ func (n *Names) subjectOf(e model.Event, name string) label {
 	case e.Cause == "deploys" && title.Label != "" && title.Declared == parsed.Declared:
 		// The deploys have a label, but their service has no title.
 		return label{subject: model.Name{Declared: name, Label: title.Label}.String()}
-	case e.Cause == "itself" && parseCause(name, e.Cause).Label == "":
+	case e.Cause == "itself" && model.ParseName(name).Label == "":
 		// The title of a failure with `hits` ends with its label, which becomes the kind.
 		return n.labelOf(name, strings.TrimSuffix(e.Title, model.Name{Label: parsed.Label}.String()))
 	}

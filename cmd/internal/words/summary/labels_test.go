@@ -35,10 +35,7 @@ func TestLabels(t *testing.T) {
 func TestOneLabelForEachCause(t *testing.T) {
 	names := titledNames()
 	power := &[]model.ModeShare{{Name: "loss of power", Share: 1}}
-	drops := &[]model.ModeShare{{Name: "drops", Share: 1}}
 	for want, c := range map[string]model.Cost{
-		"api (drops)":                      {Name: "api: drops", Cause: "itself", Modes: drops},
-		"Storefront (drops)":               {Name: "shop: drops", Title: "Storefront: drops", Cause: "itself", Modes: drops},
 		"Clerk":                            {Name: "clerk", Cause: "component"},
 		"Storefront (timeouts)":            {Name: "shop", Cause: "timeout"},
 		"RDS (orders, detection time)":     {Name: "orders: not noticed", Title: "RDS", Cause: "component"},
