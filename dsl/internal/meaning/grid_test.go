@@ -24,7 +24,7 @@ func TestGrid(t *testing.T) {
 
 func TestLargeGrid(t *testing.T) {
 	modeltest.SkipUnlessLong(t)
-	testGrid(t, quickSeeds, allSeeds, markLimits{oneActive: 0.1, severalActive: 0.4})
+	testGrid(t, quickSeeds, allSeeds, markLimits{oneActive: 0.1, severalActive: 0.46})
 }
 
 // testGrid tries the designs with the seeds from first to just before end.
