@@ -80,8 +80,8 @@ func Importance(list []Design, measure string, valueIn func(*model.Importance) f
 		for _, copies := range lists.Group(group, func(r ranked) int { return r.design }) {
 			r := copies[len(copies)/2] // the median
 			if r.value.Bounded {
+				simulated = append(simulated, summary.Shown{Value: r.value})
 				r.value = withoutNarrowRange(r.value)
-				simulated = append(simulated, summary.Shown{Value: r.value, Derived: !r.value.Bounded})
 			}
 			bar := chart.Bar{To: r.value.Value / scale, Text: quantity.InProse(r.value) + unit, Tone: chart.Secondary, Facet: r.design}
 			if failsUntilRepaired(list[r.design].Explanation, r.event.Name, r.event.Cause) {
