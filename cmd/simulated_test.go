@@ -222,6 +222,9 @@ func TestOneBaseline(t *testing.T) {
 			}
 		}
 	}
+	for i, f := range explained.Improvements { // explain identifies the event, and a plan only names its subject
+		explained.Improvements[i].Subject = model.ParseEvent(f.Subject).Name
+	}
 	if fixes := explained.Improvements; !slices.Contains(fixes, plan.Changes[0]) {
 		t.Errorf("the plan begins with %v, which is not among %v", plan.Changes[0], fixes)
 	}
