@@ -28,8 +28,11 @@ func TestSweepIsEval(t *testing.T) {
 	} {
 		sweepIsEval(t, "../examples/"+c.file+".nines", c.system, c.param, c.values, longRun)
 	}
-	seeds := []uint64{230} // in this model, a measure that is not swept decides what eval simulates
-	for seed := range uint64(4 * modeltest.Constructs) {
+	seeds := []uint64{
+		46,  // the solver finds no time to failure
+		230, // a measure that is not swept decides what eval simulates
+	}
+	for seed := range uint64(modeltest.Sample(1, 4) * modeltest.Constructs) {
 		seeds = append(seeds, seed)
 	}
 	for _, seed := range seeds {

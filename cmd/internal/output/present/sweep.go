@@ -13,6 +13,7 @@ import (
 	"nines/cmd/internal/analyze"
 	"nines/cmd/internal/input/compiled"
 	"nines/cmd/internal/output/chart"
+	"nines/cmd/internal/judge"
 	"nines/cmd/internal/output/report"
 	"nines/cmd/internal/words/failure"
 	"nines/dsl"
@@ -109,6 +110,15 @@ func EvaluateSweep(ctx context.Context, a *analyze.Analyzer, s *report.Sweep, pa
 		}
 		if i == 0 {
 			notes = found.Notes
+		}
+		if s.Requests(model.MTTF) {
+			simulated, err := point.SimulateMainMTTF(ctx, found.Results)
+			if err != nil {
+				return err
+			}
+			for name, mttf := range simulated {
+				analyze.SetValue(judge.ResultOf(found.Results, name), mttf)
+			}
 		}
 		s.Add(point.System, slices.DeleteFunc(found.Results, isHidden), status[i])
 	}
