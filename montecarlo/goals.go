@@ -13,11 +13,9 @@ const (
 	// earlyGoal replaces defaultGoal until a history has all its batches. An interval from fewer is less reliable.
 	earlyGoal = 0.0075
 
-	// minorGoal is for a main target that does not lead the output, and whose verdicts are clear.
-	minorGoal = 0.015
-
-	// sideGoal is what any other wanted target must reach before a history has all its batches.
-	sideGoal = 0.03
+	// minorGoal is for a target that does not lead the output, and whose verdicts are clear. Every wanted target must
+	// reach it before a history has all its batches.
+	minorGoal = 0.03
 
 	// clearMargin is the number of half-widths by which a downtime must clear a threshold to be in no doubt.
 	clearMargin = 3
