@@ -75,15 +75,13 @@ func (s *System) addDropTimer(d *Deploys, slot int) int {
 func (s *System) attachDropTimers(d *Deploys, timers []int) {
 	all := NewNode(Series)
 	for _, timer := range timers {
-		leaf := NewNode(Leaf)
-		leaf.Part = timer
-		all.Children = append(all.Children, s.appendNode(leaf))
+		all.Children = append(all.Children, s.leafOf(timer))
 	}
 	if d.Hits.Q > 0 {
 		all.Kind = Mix
 		all.Shares = slices.Repeat([]Prob{d.Hits}, len(timers))
 		if spared := 1 - float64(len(timers))*d.Hits.P; spared > negligibleShare {
-			all.Children = append(all.Children, s.appendNode(NewNode(Series)))
+			all.Children = append(all.Children, s.appendSeries())
 			all.Shares = append(all.Shares, ProbOf(spared))
 		}
 	}

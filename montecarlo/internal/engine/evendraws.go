@@ -36,7 +36,7 @@ func (x *Process) OccursEvenly(p model.Prob) bool {
 		x.Even.RareOutcomes--
 		drawn = model.Prob{P: favored, Q: 1 - favored}
 		if p.Q < p.P {
-			drawn.P, drawn.Q = drawn.Q, drawn.P
+			drawn = drawn.Not()
 		}
 	}
 	if x.Even.Next() >= drawn.Q {

@@ -160,6 +160,6 @@ func linkOutOfFolder(file string) (target string, escapes bool) {
 	if folderErr != nil || targetErr != nil || strings.HasPrefix(absolute, "/dev/") {
 		return "", false
 	}
-	relative, err := filepath.Rel(folder, target)
-	return target, err != nil || !filepath.IsLocal(relative)
+	_, isInside := pathWithin(folder, target)
+	return target, !isInside
 }

@@ -161,11 +161,12 @@ func (s section) change(o outcome) (change model.Value, isClear bool) {
 	return change, !mayBeZero && math.Abs(change.Value) > judge.Rounding*base.Value
 }
 
-func (s section) varies() bool {
-	return slices.ContainsFunc(s.outcomes, func(o outcome) bool {
-		_, isClear := s.change(o)
-		return isClear
-	})
+func (s section) varies() bool { return slices.ContainsFunc(s.outcomes, s.differs) }
+
+// differs reports whether the change of o is clear.
+func (s section) differs(o outcome) bool {
+	_, isClear := s.change(o)
+	return isClear
 }
 
 // sizeOf returns the absolute value of a change. An imprecise one gets a mark instead of its range.
@@ -238,11 +239,7 @@ func (s section) finding(unit timeUnit, namesService bool) string {
 	change, beatsFirst := s.change(winner)
 	if !beatsFirst {
 		winner = s.outcomes[0]
-		isWorse := func(o outcome) bool {
-			_, isClear := s.change(o)
-			return isClear
-		}
-		rival = slices.MinFunc(lists.Filter(s.outcomes, isWorse), byDowntime)
+		rival = slices.MinFunc(lists.Filter(s.outcomes, s.differs), byDowntime)
 		change, _ = s.change(rival)
 	}
 	amount := unit.write(sizeOf(change))

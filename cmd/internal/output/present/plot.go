@@ -252,7 +252,7 @@ func (p *plot) evaluateVariants(ctx context.Context, targetsOf func(*variant) ([
 		others = append(others, v.analysis)
 	}
 	targets, _ := targetsOf(p.variants[0])
-	changes, err := p.variants[0].analysis.AlignedChanges(ctx, analyze.Question{Targets: targets, LongRun: true}, others)
+	changes, err := p.variants[0].analysis.Align(ctx, analyze.Question{Targets: targets, LongRun: true}, others)
 	if err != nil {
 		return err
 	}

@@ -78,7 +78,7 @@ func EvaluateSweep(ctx context.Context, a *analyze.Analyzer, s *report.Sweep, pa
 		return err
 	})
 	if err == nil {
-		err = a.Align(ctx, q, points)
+		_, err = a.Align(ctx, q, points)
 	}
 	if err != nil {
 		return err

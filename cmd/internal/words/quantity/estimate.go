@@ -9,7 +9,7 @@ import (
 
 // Window formats the length of a window, such as "30 d" or "1 mo".
 func Window(seconds float64) string {
-	if Same(seconds, model.Year/12) {
+	if Same(seconds, model.Month) {
 		return "1 mo"
 	}
 	return Period(seconds)
