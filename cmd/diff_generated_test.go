@@ -214,7 +214,7 @@ func TestGateOnGeneratedChanges(t *testing.T) {
 			r := rand.New(rand.NewPCG(1, uint64(i)))
 			limits := []string{k.missed, cmp.Or(k.met, k.missed)}
 			first := r.IntN(6) // Six steps in a row would try each old limit with each new one.
-			for step := first; step < first+modeltest.Cases(1, 3); step++ {
+			for step := first; step < first+modeltest.Sample(1, 3); step++ {
 				limit := limits[step%2]
 				newLimits := []string{limit, k.loose, ""}
 				k.testChange(t, r, limit, newLimits[step%3])

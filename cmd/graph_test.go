@@ -89,7 +89,7 @@ func TestBoxesAreDeclared(t *testing.T) {
 func TestBoxesOfEveryCause(t *testing.T) {
 	modeltest.SkipUnlessLong(t)
 	texts := []string{read(t, "../testdata/designs/startup.nines"), read(t, "../testdata/designs/saas.nines")}
-	for seed := range uint64(modeltest.Cases(modeltest.Constructs, 50)) {
+	for seed := range uint64(modeltest.Sample(modeltest.Constructs, 50)) {
 		texts = append(texts, generatedModels(seed)...)
 	}
 	for _, text := range texts {

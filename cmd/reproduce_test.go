@@ -5,7 +5,6 @@ import (
 	"fmt"
 	"math"
 	"math/rand/v2"
-	"os"
 	"path/filepath"
 	"regexp"
 	"slices"
@@ -13,6 +12,8 @@ import (
 	"testing"
 
 	"gonum.org/v1/gonum/stat/distuv"
+
+	"nines/model/modeltest"
 )
 
 // A disturbedSystem is a random tree of services below web, whose metrics are hard to attribute.
@@ -121,10 +122,7 @@ func evaluatedDowntime(t *testing.T, file, service string) (unavailability float
 }
 
 func TestImportReproducesDisturbedMetrics(t *testing.T) {
-	systems := uint64(10)
-	if os.Getenv("LONG") != "" {
-		systems = 100
-	}
+	systems := uint64(modeltest.Sample(10, 100))
 	warnings := uint64(0)
 	for seed := range systems {
 		f, truth := newDisturbedSystem(seed)

@@ -234,7 +234,7 @@ func TestOneBaseline(t *testing.T) {
 // adds an unused service. No existing service may change, and the gate must pass. DESIGNS=100 tries more of them.
 func TestHarmlessEditsOfSimulatedDesigns(t *testing.T) {
 	modeltest.SkipUnlessLong(t)
-	count := 12
+	count := modeltest.Sample(4, 12)
 	fmt.Sscan(os.Getenv("DESIGNS"), &count)
 	names := regexp.MustCompile(`\b(part|group|zone|region|site|app|main\b|people|patches|stack)`)
 	for seed := range uint64(count) {

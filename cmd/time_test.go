@@ -231,12 +231,8 @@ service s { needs pair, b }`)
 // TestTimeBothWays compares the solver with the simulator on random models with features that depend on time. Only a few
 // of the 99.9 % confidence intervals may miss the calculated value.
 func TestTimeBothWays(t *testing.T) {
-	models := modeltest.TimedConstructs
-	events := int64(30_000)
-	if modeltest.Long() {
-		models *= 20
-		events = 400_000
-	}
+	models := modeltest.Sample(1, 20) * modeltest.TimedConstructs
+	events := int64(modeltest.Cases(30_000, 400_000))
 	compared := 0
 	var missed []string
 	for seed := range uint64(models) {

@@ -232,10 +232,7 @@ func sameExceptPositions(a, b reflect.Value) bool {
 // TestEverySettingIsUsedOrReported changes each setting of generated models. The compiled system must change too,
 // unless a diagnostic points at the setting.
 func TestEverySettingIsUsedOrReported(t *testing.T) {
-	models := 120
-	if modeltest.Long() {
-		models = 4000
-	}
+	models := modeltest.Sample(120, 4000)
 	tested := 0
 	for seed := range models {
 		text := randomSettingsModel(seed)

@@ -13,7 +13,7 @@ import (
 // TestCalibration checks that about 95% of the 95% confidence intervals contain the true value.
 func TestCalibration(t *testing.T) {
 	modeltest.SkipUnlessLong(t)
-	n := 2000
+	n := modeltest.Sample(1000, 2000)
 	want := pairMeasures(100*hour, 10*hour, 0.6)
 	for name, c := range map[string]Options{
 		"cycles": {Runs: 60},

@@ -38,7 +38,7 @@ func decide(t *testing.T, sys *model.System, list []*model.Requirement, o Option
 func TestDecideCalibration(t *testing.T) {
 	modeltest.SkipUnlessLong(t)
 	const confidence = 0.8
-	seeds := 200
+	seeds := modeltest.Sample(100, 200)
 	truth := pairMeasures(100*hour, 10*hour, 0.6)
 	for name, horizon := range map[string]float64{"cycles": 0, "windows": 300 * hour} {
 		t.Run(name, func(t *testing.T) {

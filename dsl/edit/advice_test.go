@@ -60,7 +60,7 @@ var impossibleRequirements = []string{
 func TestAdvice(t *testing.T) {
 	modeltest.SkipUnlessLong(t)
 	tried := map[string]int{}
-	for seed := range uint64(2000) {
+	for seed := range uint64(modeltest.Sample(0, 2000)) {
 		r := rand.New(rand.NewPCG(seed, 2))
 		w := &adviceChecker{T: t, seed: seed, text: randomModel(seed), tried: tried, cache: new(analytic.Cache)}
 		sys, diagnostics := dsl.Load(fileName, []byte(w.text), dsl.Options{})

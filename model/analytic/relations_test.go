@@ -86,7 +86,7 @@ func TestRandomModels(t *testing.T) {
 func TestTwins(t *testing.T) {
 	modeltest.SkipUnlessLong(t)
 	c := comparison{T: t, slower: 1}
-	for seed := range uint64(10 * modeltest.Constructs) {
+	for seed := range uint64(modeltest.Sample(3, 10) * modeltest.Constructs) {
 		text := modeltest.Random(seed, modeltest.Telling{})
 		twin := modeltest.Random(seed, modeltest.Telling{Name: renamed})
 		both := text + twin + "system both = series(line, xline)\n"

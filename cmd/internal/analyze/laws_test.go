@@ -54,7 +54,7 @@ type lawCase struct {
 
 // forLawCases tests generated models. Every third is simulated throughout.
 func forLawCases(t *testing.T, test func(c lawCase, r *rand.Rand)) {
-	for seed := range modeltest.Cases(3, 18) {
+	for seed := range modeltest.Cases(3, modeltest.Sample(9, 18)) {
 		t.Run(fmt.Sprint(seed), func(t *testing.T) {
 			r := rand.New(rand.NewPCG(1, uint64(seed)))
 			c := lawCase{T: t, ctx: t.Context()}
