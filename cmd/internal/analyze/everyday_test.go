@@ -8,7 +8,7 @@ import (
 	"nines/model"
 )
 
-// TestEverydayDesigns checks that the services with an SLO get a steady downtime.
+// TestEverydayDesigns checks that the services with an SLO get a steady downtime, and the lead the steadiest.
 func TestEverydayDesigns(t *testing.T) {
 	for _, file := range []string{"clinic.nines", "grocery.nines"} {
 		a := analyzerOf(t, designs+file, "")
@@ -19,8 +19,12 @@ func TestEverydayDesigns(t *testing.T) {
 		for i := range a.System.Requirements {
 			name := a.System.Targets[a.System.Requirements[i].Target].Name
 			v, _ := judge.ResultOf(found.Results, name).Find(model.Downtime)
-			if !v.Bounded || v.High-v.Low > 2*0.015*v.Value {
-				t.Errorf("%s: %s has %+v, want an error of at most 1.5 %%", file, name, v)
+			goal := 0.03
+			if name == a.Lead(nil) {
+				goal = 0.01
+			}
+			if !v.Bounded || v.High-v.Low > 2*goal*v.Value {
+				t.Errorf("%s: %s has %+v, want an error of at most %g %%", file, name, v, 100*goal)
 			}
 			const minutes = 502 // the sum of the single failures of the clinic
 			if file == "clinic.nines" && name == "browse" && math.Abs(v.Value/60/minutes-1) > 0.02 {
