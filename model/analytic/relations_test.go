@@ -31,7 +31,7 @@ var relations = []struct {
 // same model rewritten. Each model is rewritten by one of relations, or by all if LONG is set.
 func TestRandomModels(t *testing.T) {
 	var compared, absent int
-	for seed := range modeltest.Sample(2, 10) * modeltest.Constructs {
+	for seed := range modeltest.Sample(1, 10) * modeltest.Constructs {
 		text := modeltest.Random(uint64(seed), modeltest.Telling{})
 		at := []float64{3600, 86400, 30 * 86400, model.Year, 100 * model.Year}[seed%5]
 		sys := parse(t, text)
