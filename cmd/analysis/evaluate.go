@@ -103,12 +103,7 @@ func newEvaluation(a *analyze.Analyzer, found *analyze.Evaluation) *Evaluation {
 	if found.Summarized { // false for a fault tree
 		e.Headline = slices.Clone(a.Headline())
 	}
-	for i := range e.Results {
-		r := &e.Results[i]
-		if mttf, simulated := found.SimulatedMTTF[r.Target.Name]; simulated {
-			analyze.SetValue(r, mttf)
-		}
-	}
+	analyze.SetValues(e.Results, found.SimulatedMTTF)
 	return e
 }
 

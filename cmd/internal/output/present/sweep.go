@@ -13,7 +13,6 @@ import (
 	"nines/cmd/internal/analyze"
 	"nines/cmd/internal/input/compiled"
 	"nines/cmd/internal/output/chart"
-	"nines/cmd/internal/judge"
 	"nines/cmd/internal/output/report"
 	"nines/cmd/internal/words/failure"
 	"nines/dsl"
@@ -116,9 +115,7 @@ func EvaluateSweep(ctx context.Context, a *analyze.Analyzer, s *report.Sweep, pa
 			if err != nil {
 				return err
 			}
-			for name, mttf := range simulated {
-				analyze.SetValue(judge.ResultOf(found.Results, name), mttf)
-			}
+			analyze.SetValues(found.Results, simulated)
 		}
 		s.Add(point.System, slices.DeleteFunc(found.Results, isHidden), status[i])
 	}
