@@ -13,7 +13,7 @@ jobs:
     strategy:
       fail-fast: false
       matrix:
-        step: [build format readme, editor prometheus page, slow, manual, fuzz mutate]
+        step: [build format readme, editor prometheus page, race, slow, manual, fuzz mutate]
     steps:
       - uses: actions/checkout@v7
       - uses: actions/setup-go@v7
