@@ -3,6 +3,7 @@ package analyze
 import (
 	"fmt"
 	"math"
+	"os"
 	"path/filepath"
 	"slices"
 	"strings"
@@ -58,6 +59,11 @@ func adviceModels() []string {
 	}
 	own, _ := filepath.Glob("testdata/*.nines")
 	designs, _ := filepath.Glob("../../../testdata/designs/*.nines")
+	if os.Getenv("LONG") != "all" { // These two are the slowest.
+		designs = slices.DeleteFunc(designs, func(file string) bool {
+			return filepath.Base(file) == "saas.nines" || filepath.Base(file) == "grocery.nines"
+		})
+	}
 	examples, _ := filepath.Glob("../../../examples/*.nines")
 	return slices.Concat(own, designs, examples)
 }
