@@ -32,7 +32,7 @@ func NewNode(kind NodeKind, children ...int) Node {
 // gates as in a reliability block diagram. Its targets are the parts or gates for which results are reported.
 //
 // The zero Builder is empty and ready to use. Its methods take and return Elements, so you never handle indexes. They
-// collect their errors, and [Builder.System] returns them all.
+// collect their errors, and [Builder.System] returns them all. [nines/model/analytic.Evaluate] has an example.
 //
 // A Builder has no methods for networks, stores, shocks or capacities. Write such a model in the model language, and
 // read it with dsl.Load.

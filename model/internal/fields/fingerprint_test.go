@@ -32,7 +32,7 @@ func TestRoles(t *testing.T) {
 			t.Errorf("%s holds an index. Add it to the references in model/internal/fields/roles.go.", name)
 		}
 	}
-	for _, name := range fields.WithoutEffect {
+	for _, name := range fields.WithoutEffect() {
 		if tab.rows[name]["reference"] == "yes" && !strings.HasSuffix(name, ".Name") {
 			t.Errorf("Fingerprints ignore %s, but it has an effect.", name)
 		}
@@ -42,6 +42,7 @@ func TestRoles(t *testing.T) {
 // TestEveryFieldChangesFingerprint changes one value at a time in sample models. Each field of table.txt must change
 // some fingerprint, unless it is listed as having no effect.
 func TestEveryFieldChangesFingerprint(t *testing.T) {
+	modeltest.SkipUnlessLong(t)
 	options, err := os.ReadFile("testdata/options.nines")
 	if err != nil {
 		t.Fatal(err)
@@ -109,7 +110,7 @@ func (m *mutator) visit(v reflect.Value, path []string) {
 	case reflect.Struct:
 		for field, value := range v.Fields() {
 			name := v.Type().Name() + "." + field.Name
-			if field.Name == "Pos" || slices.Contains(fields.WithoutEffect, name) {
+			if field.Name == "Pos" || slices.Contains(fields.WithoutEffect(), name) {
 				continue
 			}
 			if !m.counts[name] {
@@ -184,6 +185,7 @@ func shuffled(text string, seed uint64) string {
 
 // TestFingerprintSurvivesEdits edits the text of random models in ways that cannot affect their targets.
 func TestFingerprintSurvivesEdits(t *testing.T) {
+	modeltest.SkipUnlessLong(t)
 	same := func(name string) string { return name }
 	check := func(edit, before, after string, rename func(string) string) {
 		t.Helper()

@@ -50,7 +50,7 @@ func TestReaders(t *testing.T) {
 // TestNewFieldIsRefused pretends that Node.Covers is new. The simulator and the export must refuse a model that sets
 // it, and accept other models.
 func TestNewFieldIsRefused(t *testing.T) {
-	fields.WithoutRow(t, "Node.Covers")
+	t.Cleanup(fields.RemoveRow("Node.Covers"))
 	const parts = "component a { fails every 30d repair 1h }\ncomponent b { fails every 30d repair 1h }\n"
 	for name, read := range map[string]func(*model.System) error{
 		"simulator": func(sys *model.System) error {
@@ -72,6 +72,7 @@ func TestNewFieldIsRefused(t *testing.T) {
 // TestExportKeepsUnavailability exports models as fault trees and reads them back. Unless the export refuses a model,
 // each top event must have the unavailability of its target.
 func TestExportKeepsUnavailability(t *testing.T) {
+	modeltest.SkipUnlessLong(t)
 	const pair = "component a[2] { fails every 30d repair 10h }\nsystem s = any of a\n"
 	samples := []string{
 		pair,

@@ -1,26 +1,23 @@
 package fields
 
-import (
-	"strings"
-	"testing"
-)
+import "strings"
 
-// IsReviewed is isReviewed, for the tests that import package model.
-var IsReviewed = isReviewed
+// Only tests call these functions. In a test file of this package, they would make Go compile package model and both
+// engines a second time.
 
-// WithoutRow makes Unsupported behave as if readers.txt had no row for a field, until the test ends.
-func WithoutRow(t *testing.T, field string) {
+// RemoveRow makes Unsupported behave as if readers.txt had no row for a field, until restore is called.
+func RemoveRow(field string) (restore func()) {
 	original := readersTable
-	t.Cleanup(func() {
-		readersTable = original
-		unsupported.Clear()
-	})
 	readersTable = strings.Replace(original, "\n"+field+" ", "\n# ", 1)
 	unsupported.Clear()
+	return func() {
+		readersTable = original
+		unsupported.Clear()
+	}
 }
 
 // WithoutEffect lists the fields that fingerprints ignore.
-var WithoutEffect = strings.Fields(noEffect)
+func WithoutEffect() []string { return strings.Fields(noEffect) }
 
 // Roles returns, for each field that roles.go lists, whether fingerprints take it as anything but a plain value.
 func Roles() map[string]bool {
