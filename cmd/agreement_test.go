@@ -3,7 +3,6 @@ package cmd_test
 import (
 	"encoding/json"
 	"math"
-	"os"
 	"path/filepath"
 	"slices"
 	"strings"
@@ -140,21 +139,24 @@ func pageStatuses(page live.Answer) (list []model.Status) {
 
 // TestCommandsAgree runs models through eval, check, explain, report, graph, the watch page and the library. Their
 // values must agree within the stated errors, and their verdicts and top causes must be the same. Only eval and the
-// first answer of the watch page, which do not simulate requirements, may leave one undecided. With LONG=1, the test
-// covers the examples and realistic designs. The slowest of them need LONG=all.
+// first answer of the watch page, which do not simulate requirements, may leave one undecided. With LONG=all, the test
+// covers all examples and realistic designs.
 func TestCommandsAgree(t *testing.T) {
-	files := []string{"../testdata/designs/improve-misses-replica.nines", "../testdata/designs/small-dr.nines"}
-	if modeltest.Long() {
+	modeltest.SkipUnlessLong(t)
+	files := []string{
+		"../testdata/designs/improve-misses-replica.nines",
+		"../testdata/designs/small-dr.nines",
+		"../testdata/designs/startup.nines",
+		"../examples/webshop.nines",
+		"../examples/disaster-recovery.nines", // simulated
+	}
+	if modeltest.Deep() {
 		designs, _ := filepath.Glob("../testdata/designs/*.nines")
 		examples, _ := filepath.Glob("../examples/*.nines")
 		files = slices.Concat(designs, examples)
 	}
 	for _, file := range files {
 		t.Run(filepath.Base(file), func(t *testing.T) {
-			slowest := []string{"saas.nines", "grocery.nines", "write-buffer.nines"}
-			if slices.Contains(slowest, filepath.Base(file)) && os.Getenv("LONG") != "all" {
-				t.Skip("runs only with LONG=all")
-			}
 			t.Parallel()
 			testCommandsAgree(t, file)
 		})

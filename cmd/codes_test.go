@@ -15,6 +15,7 @@ import (
 	"unicode/utf8"
 
 	"nines/dsl"
+	"nines/model/modeltest"
 )
 
 // raisedTwice lists the codes that two packages may raise with the same meaning.
@@ -137,6 +138,7 @@ func codesIn(file *ast.File) (raised, mentioned []string) {
 // TestNotesHaveCodes checks that every Diagnostic literal with the severity Note also has a code, so that users can
 // look the note up.
 func TestNotesHaveCodes(t *testing.T) {
+	modeltest.SkipUnlessLong(t)
 	for file, syntax := range parsedSources(t) {
 		count := 0
 		ast.Inspect(syntax, func(node ast.Node) bool {

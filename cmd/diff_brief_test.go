@@ -4,11 +4,14 @@ import (
 	"fmt"
 	"strings"
 	"testing"
+
+	"nines/model/modeltest"
 )
 
 // TestBriefDiff checks that a diff of a large simulated model names the inner services that it leaves out, and that a
 // condition or a new requirement on them brings them back.
 func TestBriefDiff(t *testing.T) {
+	modeltest.SkipUnlessLong(t)
 	services := "service shop { needs db optional s1 slo 99% }\nservice s11 { needs pod }\n"
 	for i := 1; i <= 10; i++ {
 		services += fmt.Sprintf("service s%d { needs s%d }\n", i, i+1)

@@ -5,6 +5,8 @@ import (
 	"os"
 	"strings"
 	"testing"
+
+	"nines/model/modeltest"
 )
 
 // The databases of the tests. A service that needs one of them has the availability in the comment.
@@ -114,7 +116,7 @@ const (
 // A gateTest is a change to a model, with the exit code of diff for a condition.
 type gateTest struct {
 	name      string
-	long      bool // it runs only with LONG=1
+	quick     bool // it also runs without LONG=1, as one case of each rule does
 	old, new  string
 	condition string
 	flags     string
@@ -124,7 +126,8 @@ type gateTest struct {
 
 var gateTests = []gateTest{
 	// A regression, together with an edit that hides it.
-	{name: "moved", old: goodDB + shopSLO, new: badDB + "service shop { needs db slo 99.9% }", condition: breaks, code: 1},
+	{name: "moved", quick: true, old: goodDB + shopSLO, new: badDB + "service shop { needs db slo 99.9% }",
+		condition: breaks, code: 1},
 	{name: "renamed", old: goodDB + shopSLO, new: badDB + "service store1 { needs db }\nslo store1 99.9%",
 		condition: breaks, code: 1},
 	{name: "renamed and edited", old: goodDB + shopSLO, new: badDB + "service store1 { runs db x 1 }\nslo store1 99.9%",
@@ -159,7 +162,7 @@ var gateTests = []gateTest{
 		new: badDB + plainShop, condition: fails, flags: "--system shop", code: 1},
 	{name: "mission", old: goodDB + plainShop + "mission 3d\nrequire shop.reliability >= 90%",
 		new: badDB + plainShop + "mission 1h\nrequire shop.reliability >= 90%", condition: fails, code: 1},
-	{name: "hours", long: true, old: goodDB + plainShop + "require shop.downtime <= 8h/y",
+	{name: "hours", old: goodDB + plainShop + "require shop.downtime <= 8h/y",
 		new:       badDB + "service shop { needs db hours mon-fri 09:00-17:00 }\nrequire shop.downtime <= 8h/y",
 		condition: fails, code: 1},
 	{name: "up at", old: goodDB + twoPods + "service shop { needs db else pod }\nrequire shop.outages <= 1/y",
@@ -186,7 +189,7 @@ var gateTests = []gateTest{
 		condition: "reliability drops 1%", code: 3, want: "changed what is measured"},
 	{name: "measure for another up at", old: goodDB + "service shop { needs db hits 10% }",
 		new: badDB + "service shop { needs db hits 10% up at 80% }", condition: "outages rises 10%", code: 3},
-	{name: "measure for other hours", long: true, old: goodDB + plainShop,
+	{name: "measure for other hours", old: goodDB + plainShop,
 		new: badDB + "service shop { needs db hours mon 09:00-17:00 }", condition: "downtime rises 10%", code: 3},
 	{name: "new system", old: twoPods + "service shop { runs pod x 2 }",
 		new: goodDB + twoPods + "service shop { runs pod x 2 needs db }\nsystem site = shop", condition: single, code: 1},
@@ -213,11 +216,11 @@ var gateTests = []gateTest{
 		new: "component db { fails every 1y }\n" + plainShop, condition: "availability drops", code: 3, want: "fails sooner"},
 
 	// A limit could hide the change.
-	{name: "cut sets beyond the limit", old: twoPods + "service shop { runs pod x 2 tolerates 5m }",
+	{name: "cut sets beyond the limit", quick: true, old: twoPods + "service shop { runs pod x 2 tolerates 5m }",
 		new: twoPods + "service shop { runs 2 of pod x 2 tolerates 5m }", condition: single, flags: "--max-nodes 2", code: 3},
 
 	// A missing input could hide the change.
-	{name: "vendor gets worse", old: withVendor("99.9%"), new: withVendor("99%"),
+	{name: "vendor gets worse", quick: true, old: withVendor("99.9%"), new: withVendor("99%"),
 		condition: "outages rises 10%", code: 3, want: "Give vendor a typical outage length"},
 	{name: "vendor fails sooner", old: withVendor("99.9%"), new: withVendor("99%"), condition: "mttf drops 10%", code: 3},
 	{name: "vendor added", old: goodDB + plainShop, new: withVendor("99%"), condition: "outages rises 10%", code: 3},
@@ -242,7 +245,7 @@ var gateTests = []gateTest{
 		new: badDB + "standby pair { db x 2 switch 1m }\nservice shop { needs pair }", condition: "takeovers rises", code: 3},
 
 	// A capacity that is no longer checked.
-	{name: "capacity deleted", old: withLoad(capacity, demand, 6), new: withLoad("", demand, 2),
+	{name: "capacity deleted", quick: true, old: withLoad(capacity, demand, 6), new: withLoad("", demand, 2),
 		condition: fails, code: 3, want: "Give pod a `capacity`"},
 	{name: "demand deleted", old: withLoad(capacity, demand, 6), new: withLoad(capacity, "", 2), condition: worsens, code: 3},
 	{name: "demand deleted, for a measure", old: withLoad(capacity, demand, 6), new: withLoad(capacity, "", 2),
@@ -259,7 +262,7 @@ var gateTests = []gateTest{
 		new: withLoad("", "", 2), condition: "availability drops"},
 
 	// Further replicas.
-	{name: "further replica", old: checkedPods, new: strings.Replace(checkedPods, "x 3", "x 4", 1),
+	{name: "further replica", quick: true, old: checkedPods, new: strings.Replace(checkedPods, "x 3", "x 4", 1),
 		condition: single, want: "each of shop.pod[1..3] (failed undetected) (affects 33.3 % → 25 % of requests)"},
 	{name: "fewer replicas", old: checkedPods, new: strings.Replace(checkedPods, "x 3", "x 2", 1),
 		condition: single, code: 1, want: "(failed undetected) of"},
@@ -271,7 +274,7 @@ var gateTests = []gateTest{
 		condition: single, code: 1, want: "zone[2]"},
 
 	// A single point of failure that takes the place of another.
-	{name: "standby added", old: goodDB + plainShop, new: standbyDB + plainShop, condition: single},
+	{name: "standby added", quick: true, old: goodDB + plainShop, new: standbyDB + plainShop, condition: single},
 	{name: "standby removed", old: standbyDB + plainShop, new: goodDB + plainShop, condition: single, code: 1},
 	{name: "better database", old: badDB + plainShop, new: postgres + "service shop { needs pg }", condition: single,
 		want: "pg (in place of db, affects 100 % of requests)"},
@@ -288,7 +291,7 @@ var gateTests = []gateTest{
 		new: `service shop { fails "config" every 1y repair 1h hits 20% }`, condition: single},
 
 	// The new version describes less, or has a second reading.
-	{name: "backup deleted", old: withBackup(backup), new: withBackup(""),
+	{name: "backup deleted", quick: true, old: withBackup(backup), new: withBackup(""),
 		condition: fails, code: 3, want: "may be too good: lost data of db is no longer restored"},
 	{name: "no backup before either", old: withBackup(""), new: strings.Replace(withBackup(""), "1h", "9m", 1), condition: fails},
 	{name: "backup of another service deleted", old: withBackup(backup) + twoPods + "service web { needs pod slo 99% }",
@@ -302,19 +305,18 @@ var gateTests = []gateTest{
 
 	// A deleted setting matters only if its least favorable reading does. Without the check, each pod loses its third of
 	// the requests for 12 minutes a year, and each zone for 1 hour, which makes 1.5 hours in all. 99.98% allows 1.75 hours.
-	{name: "check deleted", old: withMargin("99.98%"), new: withMargin("99.98%", podCheck, ""),
+	{name: "check deleted", quick: true, old: withMargin("99.98%"), new: withMargin("99.98%", podCheck, ""),
 		condition: fails, want: "may be too good: failures of shop.pod now count as noticed at once"},
 	{name: "check deleted without a margin", old: withMargin("99.985%"), new: withMargin("99.985%", podCheck, ""),
 		condition: fails, code: 3, want: "If the failed replicas of shop keep their share of requests, the condition is true"},
 	{name: "check deleted, for a measure", old: withMargin("99%"), new: withMargin("99%", podCheck, ""),
 		condition: "availability drops 1h/y", code: 3},
 	{name: "check deleted from a missed slo", old: withMargin("99.999%"), new: withMargin("99.999%", podCheck, ""),
-		condition: worsens, code: 3, long: true},
+		condition: worsens, code: 3},
 	{name: "check and placement deleted", old: withMargin("99.9%"), new: withMargin("99.9%", " in zone"+podCheck, ""),
-		condition: fails, long: true},
+		condition: fails},
 	{name: "check and backup deleted", old: withMargin("99%", "25m", "25m loses data", "switch 1m", "switch 1m "+backup),
-		new: withMargin("99%", "25m", "25m loses data", podCheck, ""), condition: fails, code: 3, want: "a `backup` again",
-		long: true},
+		new: withMargin("99%", "25m", "25m loses data", podCheck, ""), condition: fails, code: 3, want: "a `backup` again"},
 	{name: "placement deleted", old: withMargin("99.98%"), new: withMargin("99.98%", " in zone", ""), condition: fails},
 	{name: "placement deleted without a margin", old: withMargin("99.99%"), new: withMargin("99.99%", "3 in zone", "3"),
 		condition: fails, code: 3, want: "If all of pod is in zone[1]"},
@@ -337,7 +339,8 @@ var gateTests = []gateTest{
 		condition: fails, code: 3, want: "If db keeps its old `detect` time"},
 
 	// The doubts of a verdict apply to the measures too.
-	{name: "backlog added", old: withVendor("99.9%"), new: strings.Replace(withVendor("99.9%"), "vendor }", "vendor recovers in 8h }", 1),
+	{name: "backlog added", quick: true, old: withVendor("99.9%"),
+		new:       strings.Replace(withVendor("99.9%"), "vendor }", "vendor recovers in 8h }", 1),
 		condition: "availability drops 10d/y", code: 3, want: "Give vendor a typical outage length"},
 	{name: "approximated spares", old: withSpares("3s", "4s"), new: withSpares("30s", "40s"),
 		condition: "availability drops 1m/y", code: 3},
@@ -345,12 +348,12 @@ var gateTests = []gateTest{
 		new: "# A comment.\n" + withSpares("3s", "4s") + twoPods + "service job { needs pod }", condition: "availability drops"},
 
 	// In 50 of 168 hours, 1.20 h more downtime.
-	{name: "hours below the limit", old: withHours("2h"), new: withHours("3h"),
+	{name: "hours below the limit", quick: true, old: withHours("2h"), new: withHours("3h"),
 		condition: "availability drops 73m/y", want: "1.20 h more"},
 	{name: "hours above the limit", old: withHours("2h"), new: withHours("3h"), condition: "availability drops 72m/y", code: 1},
 
 	// Planned downtime.
-	{name: "first window", old: goodDB + plainShop, new: withWindow("8h"),
+	{name: "first window", quick: true, old: goodDB + plainShop, new: withWindow("8h"),
 		condition: "planned rises 5%", code: 1, want: "more planned downtime per year"},
 	{name: "window above the limit", old: goodDB + plainShop, new: withWindow("1m"), condition: "planned rises 6h/y", code: 1},
 	{name: "window below the limit", old: goodDB + plainShop, new: withWindow("1m"), condition: "planned rises 7h/y"},
@@ -358,7 +361,8 @@ var gateTests = []gateTest{
 		condition: "planned rises", want: "less planned downtime per year"},
 
 	// Failure domains that are copied with a service.
-	{name: "one copied zone", old: withCells("zone", "slo saas 99.99%"), new: withCells("zone[1]", "slo saas 99.99%"),
+	{name: "one copied zone", quick: true, old: withCells("zone", "slo saas 99.99%"),
+		new:       withCells("zone[1]", "slo saas 99.99%"),
 		condition: fails, code: 3, want: "`external"},
 	{name: "one copied zone, and requirement deleted", old: withCells("zone", survivesZone), new: withCells("zone[1]", ""),
 		condition: breaks, code: 3, want: "`external"},
@@ -368,8 +372,9 @@ var gateTests = []gateTest{
 		new: strings.Replace(withCells("zone[1]", survivesZone), "4h", "5h", 1), condition: fails},
 
 	// A requirement that was already missed.
-	{name: "rto grows", old: withFailover("40m"), new: withFailover("8h"), condition: worsens, code: 1, want: "takes longer"},
-	{name: "rto grows a little", long: true,
+	{name: "rto grows", quick: true, old: withFailover("40m"), new: withFailover("8h"),
+		condition: worsens, code: 1, want: "takes longer"},
+	{name: "rto grows a little",
 		old: withFailover("40m"), new: withFailover("43m"), condition: worsens, code: 1},
 	{name: "worse single point", old: twoPods + "service shop { needs pod }\nrequire shop survives any component",
 		new: badDB + plainShop + "require shop survives any component", condition: worsens, code: 1},
@@ -383,7 +388,7 @@ var gateTests = []gateTest{
 		condition: worsens, code: 1},
 	{name: "missed and respelled", old: badDB + plainShop + "require shop.nines >= 3",
 		new: badDB + plainShop + "require shop.downtime <= 43.2m/30d", condition: worsens},
-	{name: "every window missed", long: true, old: goodDB + plainShop + "require shop.downtime <= 1m in 1y with 95%",
+	{name: "every window missed", old: goodDB + plainShop + "require shop.downtime <= 1m in 1y with 95%",
 		new: badDB + plainShop + "require shop.downtime <= 1m in 1y with 95%", condition: worsens, code: 1},
 	{name: "more single points", old: goodDB + plainShop + "require shop survives any component",
 		new:       goodDB + twoPods + "service shop { needs db, pod }\nrequire shop survives any component",
@@ -398,11 +403,11 @@ var gateTests = []gateTest{
 	{name: "loosened and missed by more", old: goodDB + plainShop + "slo shop 99.99%", new: badDB + shopSLO,
 		condition: worsens, code: 1},
 	{name: "missed twice", old: badDB + shopSLO, new: badDB + shopSLO + "slo shop 99.8%", condition: fails, code: 1},
-	{name: "missed in new hours", long: true, old: badDB + shopSLO,
+	{name: "missed in new hours", old: badDB + shopSLO,
 		new: badDB + "service shop { needs db hours mon-fri 09:00-17:00 }\nslo shop 99.9%", condition: fails},
 
 	// Harmless changes.
-	{name: "undecided and loosened", old: "component db { availability 99% }\n" + plainShop + "require shop.outages <= 1/y",
+	{name: "undecided and loosened", quick: true, old: "component db { availability 99% }\n" + plainShop + "require shop.outages <= 1/y",
 		new: "component db { availability 99% }\n" + plainShop + "require shop.outages <= 9/y", condition: fails},
 	{name: "never repaired, but lasts longer", old: "component db { fails every 1y }\n" + plainShop,
 		new: "component db { fails every 5y }\n" + plainShop, condition: "availability drops"},
@@ -434,8 +439,8 @@ func TestGate(t *testing.T) {
 	t.Chdir(t.TempDir())
 	for _, test := range gateTests {
 		t.Run(test.name, func(t *testing.T) {
-			if test.long && os.Getenv("LONG") == "" {
-				t.Skip("needs LONG=1")
+			if !test.quick {
+				modeltest.SkipUnlessLong(t)
 			}
 			for file, text := range map[string]string{"old.nines": test.old, "new.nines": test.new} {
 				if err := os.WriteFile(file, fmt.Appendln(nil, text), 0o666); err != nil {

@@ -17,9 +17,6 @@ import (
 	"nines/model/modeltest"
 )
 
-// quickPages are the pages whose commands run without LONG=1. The models of every page are always loaded.
-var quickPages = []string{"README.md", "docs/tutorial.md"}
-
 // TestManual runs each page of the manual from top to bottom in an empty folder, as a reader would. UPDATE=1 writes the
 // output of the commands into the pages. docs/development.md describes the kinds of code block.
 func TestManual(t *testing.T) {
@@ -32,7 +29,7 @@ func TestManual(t *testing.T) {
 			t.Parallel()
 			file := filepath.Join("..", page)
 			r := &pageReader{t: t, page: page, folder: t.TempDir()}
-			r.runs = slices.Contains(quickPages, page) || modeltest.Long() || os.Getenv("UPDATE") != ""
+			r.runs = page == "README.md" || modeltest.Long()
 			if page != "README.md" {
 				copyExamples(t, r.folder)
 			}

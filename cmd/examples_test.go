@@ -28,7 +28,9 @@ func TestExamples(t *testing.T) {
 	}
 	for _, file := range files {
 		t.Run(filepath.Base(file), func(t *testing.T) {
-			skipIfSlow(t, file)
+			if filepath.Base(file) != "webshop.nines" {
+				modeltest.SkipUnlessLong(t)
+			}
 			is, should := refreshExample(t, file)
 			for tries := 0; is != should && tries < 3 && os.Getenv("UPDATE") != ""; tries++ {
 				compare(t, file, is, should)
@@ -36,20 +38,6 @@ func TestExamples(t *testing.T) {
 			}
 			compare(t, file, is, should)
 		})
-	}
-}
-
-// slowExamples are the examples that take a second or more.
-var slowExamples = []string{
-	"cloud.nines", "store.nines", "active-passive.nines", "kafka-repairs.nines", "write-buffer.nines",
-	"disaster-recovery.nines", "detector.nines", "capacity.nines", "microservices.nines",
-}
-
-// skipIfSlow skips the test of a slow example, unless LONG or UPDATE is set.
-func skipIfSlow(t *testing.T, file string) {
-	t.Helper()
-	if slices.Contains(slowExamples, filepath.Base(file)) && !modeltest.Long() && os.Getenv("UPDATE") == "" {
-		t.Skip("takes a second; LONG=1 runs it")
 	}
 }
 
@@ -81,12 +69,10 @@ func refreshExample(t *testing.T, file string) (is, should string) {
 // TestExamplesHold checks that the examples meet their requirements, and that they miss the commented-out requirements
 // that are marked "fails".
 func TestExamplesHold(t *testing.T) {
+	modeltest.SkipUnlessLong(t)
 	files, err := filepath.Glob("../examples/*.nines")
 	if err != nil {
 		t.Fatal(err)
-	}
-	if !modeltest.Long() {
-		files = slices.DeleteFunc(files, func(file string) bool { return slices.Contains(slowExamples, filepath.Base(file)) })
 	}
 	code, stdout, stderr := run(append([]string{"check"}, files...)...)
 	if code != 0 || strings.Contains(stdout, "nothing is required") {

@@ -4,6 +4,8 @@ import (
 	"os"
 	"strings"
 	"testing"
+
+	"nines/model/modeltest"
 )
 
 // TestExplainTolerated checks the explanation of a service whose largest cause of downtime is a tolerated dependency.
@@ -23,8 +25,8 @@ crew ops x 1 { repairs diesel, grid }
 			"service shop { needs (grid or diesel) tolerates 10m needs db }"},
 	} {
 		t.Run(test.name, func(t *testing.T) {
-			if test.long && os.Getenv("LONG") == "" {
-				t.Skip("needs LONG=1")
+			if test.long {
+				modeltest.SkipUnlessLong(t)
 			}
 			if err := os.WriteFile("shop.nines", []byte(power+test.service), 0o666); err != nil {
 				t.Fatal(err)

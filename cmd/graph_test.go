@@ -84,6 +84,30 @@ func TestBoxesAreDeclared(t *testing.T) {
 	}
 }
 
+// TestCallIsOneEdge draws calls whose losses depend on the state of a pool. The compiler adds nodes for those states,
+// which a diagram must not show.
+func TestCallIsOneEdge(t *testing.T) {
+	const (
+		crashes = "fails every 30d repair 1h"
+		equal   = "component a, b { " + crashes + " answers in 2s }\n"
+		unequal = "component a { " + crashes + " answers in 2s }\ncomponent b { " + crashes + " answers in 3s }\n"
+		silent  = "component a, b { fails silent every 30d detect 1m repair 1h errors 10% }\n"
+	)
+	for _, c := range []struct{ pool, call, label string }{
+		{pool: equal + "pool g { a, b }", call: "timeout 1s", label: "calls"},
+		{pool: unequal + "pool g { a, b }", call: "timeout 1s", label: "calls"},
+		{pool: unequal + "pool g { a, b }", call: "timeout 1s retry 2", label: "calls, 2 retries"},
+		{pool: silent + "pool g { a, b retry 1 }", call: "retry 1", label: "calls, 1 retry"},
+	} {
+		text := c.pool + "\nservice s { calls g " + c.call + " }"
+		_, dot, stderr := run("graph", saveModel(t, text), "--format", "dot")
+		want := `"s" -> "g" [label="` + c.label + `"]`
+		if strings.Count(dot, " -> ") != 1 || !strings.Contains(dot, want) {
+			t.Errorf("%s\ngives\n%s%swant only the edge %s", text, dot, stderr, want)
+		}
+	}
+}
+
 // TestBoxesOfEveryCause needs no engine, so it can draw many more models. It blames each possible cause in turn for all
 // of the downtime.
 func TestBoxesOfEveryCause(t *testing.T) {

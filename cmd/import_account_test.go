@@ -72,7 +72,7 @@ func TestImportAccountsForEverything(t *testing.T) {
 		return list[random.IntN(len(list))]
 	}
 	needsAcme := regexp.MustCompile(`(?m)^ *needs (.*, )?acme([, ]|$)`)
-	for i := range modeltest.Sample(0, 8) * len(referringFiles) {
+	for i := range modeltest.Sample(2, 8) * len(referringFiles) {
 		name := pick("DB OTEL CORS LOGGING HEALTH PUBLIC USER REDIRECT") + "_QZ_" + pick("URL HOST JDBCURL NAME TARGET")
 		host := pick("acme-qz acme-qz-redis qz.example.org jaeger.qz.svc qz.c1.rds.amazonaws.com 10.1.2.3")
 		value := fmt.Sprintf(pick("http://%s/a %s:8086 postgres://u:hunter2@%s/a jdbc:mysql://%s?password=hunter2"), host)

@@ -9,6 +9,8 @@ import (
 	"slices"
 	"strings"
 	"testing"
+
+	"nines/model/modeltest"
 )
 
 // during returns 1 in the given minutes, and otherwise 0.
@@ -146,6 +148,7 @@ service web { fails every 1y repair web-repair needs a or b }
 }
 
 func TestPrometheusLimits(t *testing.T) {
+	modeltest.SkipUnlessLong(t)
 	// silent removes the requests of a call for some time.
 	silent := func(c *fakeCall, start, length int) {
 		counts := c.counts

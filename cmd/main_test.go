@@ -21,9 +21,9 @@ var scriptGOGC = "100"
 // TestMain runs the tests, and then removes the program if a test has built it.
 func TestMain(m *testing.M) {
 	flag.Parse()
-	if flag.Lookup("test.bench").Value.String() == "" && !modeltest.Long() {
-		// The quick tests have small heaps, so collecting garbage less often makes them quicker. Benchmarks
-		// must measure the default, and the long tests need the memory.
+	if flag.Lookup("test.bench").Value.String() == "" && !modeltest.Deep() {
+		// Most tests have small heaps, so collecting garbage less often makes them quicker. Benchmarks
+		// must measure the default, and the large samples need the memory.
 		debug.SetGCPercent(400)
 		scriptGOGC = "400"
 	}

@@ -24,15 +24,13 @@ type meantRow struct {
 	Said             string  // text that a diagnostic must contain, if the model does not mean what its author meant
 }
 
-// slowMeant lists the models that take about a second each.
-var slowMeant = []string{"two-regions.nines", "saas-regions.nines", "banking.nines", "regions.nines"}
-
 // maxMisread is the number of models that may give a diagnostic instead of the right value. Do not raise it.
 const maxMisread = 4
 
 // TestMeant evaluates models that were written the way a new user might write them. Each model's header gives the
 // intended value. nines must either return that value, or print a message that shows how to correct the model.
 func TestMeant(t *testing.T) {
+	modeltest.SkipUnlessLong(t)
 	var rows []meantRow
 	table, err := os.ReadFile(filepath.Join(meantFolder, "right.json"))
 	if err == nil {
@@ -56,9 +54,6 @@ func TestMeant(t *testing.T) {
 			misread++
 		}
 		t.Run(row.File, func(t *testing.T) {
-			if slices.Contains(slowMeant, row.File) && !modeltest.Long() {
-				t.Skip("runs only with LONG=1")
-			}
 			checkMeant(t, row)
 		})
 	}

@@ -47,6 +47,7 @@ func TestOnlyModelParsesNames(t *testing.T) {
 // TestLabelsAreOnlyText gives failures labels that look like generated names. Each output must have the
 // same words and numbers as with a plain label.
 func TestLabelsAreOnlyText(t *testing.T) {
+	modeltest.SkipUnlessLong(t)
 	const design = `domain zone[2] { fails "LABEL" every 2y repair 2h }
 		component vm { fails "LABEL" every 30d repair 1h  fails silent every 1y detect 5m repair 1h }
 		standby db { vm x 2 in zone switch 1m }
@@ -77,7 +78,7 @@ func TestLabelsAreOnlyText(t *testing.T) {
 		return strings.Fields(strings.ReplaceAll(text, label, "LABEL"))
 	}
 	labels := []string{"loss of power", "requests of x: y", "load over 5m", "deploys of db", "start of day"}
-	for _, label := range labels[:modeltest.Cases(2, len(labels))] {
+	for _, label := range labels {
 		got, want := wordsOf(label), wordsOf(strings.Repeat("q", len(label)))
 		if !slices.Equal(got, want) {
 			t.Errorf("the label %q gives\n%s\nwant\n%s", label, got, want)

@@ -18,6 +18,8 @@ import (
 
 	"github.com/spf13/cobra"
 	"github.com/spf13/pflag"
+
+	"nines/model/modeltest"
 )
 
 const guardedModel = `use "used.nines" as lib
@@ -287,6 +289,9 @@ func TestWriteGuards(t *testing.T) {
 	for _, w := range writers {
 		for name, guard := range guards {
 			t.Run(w.line+": "+name, func(t *testing.T) {
+				if !strings.HasPrefix(w.line, "check ") { // This command both writes and edits files.
+					modeltest.SkipUnlessLong(t)
+				}
 				t.Chdir(t.TempDir())
 				must(t, os.CopyFS(".", os.DirFS(inputs)))
 				guard(t, w)

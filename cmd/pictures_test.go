@@ -14,6 +14,7 @@ import (
 // folder. With UPDATE=1 it redraws them. It also checks that every example has a picture, and that the README shows every
 // picture.
 func TestPictures(t *testing.T) {
+	modeltest.SkipUnlessLong(t)
 	t.Chdir("..")
 	const folder = "examples/pictures/"
 	text := read(t, folder+"README.md")
@@ -31,9 +32,6 @@ func TestPictures(t *testing.T) {
 		}
 		name := strings.TrimPrefix(words[at], folder)
 		drawn = append(drawn, name)
-		if len(drawn)%10 > 0 && os.Getenv("UPDATE") == "" && !modeltest.Long() {
-			continue // By default, every tenth picture is enough to notice a change.
-		}
 		words[at] = filepath.Join(t.TempDir(), name)
 		if code, _, stderr := run(words...); code != 0 {
 			t.Errorf("%s: exit code %d\n%s", line, code, stderr)

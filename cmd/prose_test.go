@@ -10,6 +10,7 @@ import (
 	"testing"
 
 	"nines/cmd/internal/words/quantity"
+	"nines/model/modeltest"
 )
 
 // proseFields are the fields that hold text for people. Behavior must not depend on their wording.
@@ -21,6 +22,7 @@ var searches = strings.Fields("Contains ContainsAny ContainsRune Cut CutPrefix C
 // TestProseIsNotParsed checks that no code searches a message, and that the sign for approximations is spelled in one
 // place only. Either can then be changed without changing anything else.
 func TestProseIsNotParsed(t *testing.T) {
+	modeltest.SkipUnlessLong(t)
 	for file := range sources(t) {
 		if strings.HasSuffix(file, "_test.go") {
 			continue

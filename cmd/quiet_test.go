@@ -49,9 +49,7 @@ func TestStatedAccuracy(t *testing.T) {
 
 // TestQuietStore checks that an ordinary design with approximate results has few marks, unless --all is given.
 func TestQuietStore(t *testing.T) {
-	if !modeltest.Long() {
-		t.Skip("runs only with LONG=1")
-	}
+	modeltest.SkipUnlessLong(t)
 	const file = "../testdata/designs/store-dr.nines"
 	marked := regexp.MustCompile(`(≈ )?[\d.]+ [–±] \d|≈ \d`)
 	_, text, _ := run("eval", file)
@@ -65,9 +63,7 @@ func TestQuietStore(t *testing.T) {
 
 // TestShortComment checks the part of a pull request comment that is not folded, for a change of one word.
 func TestShortComment(t *testing.T) {
-	if !modeltest.Long() {
-		t.Skip("runs only with LONG=1")
-	}
+	modeltest.SkipUnlessLong(t)
 	const folder = "../testdata/designs/"
 	_, text, _ := run("diff", folder+"store.nines", folder+"store-fraud-required.nines", "--format", "markdown")
 	visible := regexp.MustCompile(`(?s)<details>.*?</details>\n`).ReplaceAllString(text, "")

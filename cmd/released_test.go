@@ -68,8 +68,11 @@ func TestReleased(t *testing.T) {
 	if err != nil || len(folders) != len(renderedDiffs) {
 		t.Fatalf("%d folders, %v", len(folders), err)
 	}
-	for _, folder := range folders {
+	for i, folder := range folders {
 		t.Run(filepath.Base(folder), func(t *testing.T) {
+			if i > 0 { // The oldest files need the most conversions.
+				modeltest.SkipUnlessLong(t)
+			}
 			dir := t.TempDir()
 			if err := os.CopyFS(dir, os.DirFS(folder)); err != nil {
 				t.Fatal(err)
@@ -83,11 +86,10 @@ func TestReleased(t *testing.T) {
 	}
 }
 
-// TestReleasedPrograms runs programs that were written against the packages of earlier versions. Each takes seconds to
-// link, so only the newest runs without LONG=1.
+// TestReleasedPrograms runs programs that were written against the packages of earlier versions.
 func TestReleasedPrograms(t *testing.T) {
-	versions := slices.Sorted(maps.Keys(renderedDiffs))
-	for _, version := range versions[modeltest.Cases(len(versions)-1, 0):] {
+	modeltest.SkipUnlessLong(t)
+	for _, version := range slices.Sorted(maps.Keys(renderedDiffs)) {
 		program := exec.Command("go", "run", ".", "shop.nines")
 		program.Dir = filepath.Join("../testdata/released", version)
 		if text, err := program.CombinedOutput(); err != nil || !availabilityLine.Match(text) {

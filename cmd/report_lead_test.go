@@ -5,10 +5,12 @@ import (
 	"testing"
 
 	"nines/cmd/internal/editor/live"
+	"nines/model/modeltest"
 )
 
 // TestPagesLeadWithWorstSLO checks which SLO the report and the watch page start with.
 func TestPagesLeadWithWorstSLO(t *testing.T) {
+	modeltest.SkipUnlessLong(t)
 	const services = `component disk { availability 99% repair 1h }
 component db { availability 99.9% repair 1h }
 service batch { needs disk }

@@ -81,12 +81,41 @@ func TestReportSectionOrder(t *testing.T) {
 	}
 }
 
+// TestReportMethods checks that the appendix gives the method of each finite value, for every service.
+func TestReportMethods(t *testing.T) {
+	const services = "service shop { fails every 99h repair 1h }\nservice blog { fails every 999h repair 1h }\n"
+	for _, c := range []struct{ model, want, unwanted string }{ // regular expressions
+		{
+			model: services + "slo shop 98%\nslo blog 99%",
+			want: `Requirements: exact .* shop availability 99.00 % exact .* point availability \(1 y\) 99.00 % exact ` +
+				`.* blog availability 99.900 % exact .* time to failure 41.6 d exact`,
+			unwanted: `simulated`,
+		},
+		{
+			model:    "component rock { never fails }\nservice wall { needs rock }",
+			want:     `Results: .* Note N205: .* wall availability 100 % exact`,
+			unwanted: `Requirements:|ASSUMPTION .*time to failure`,
+		},
+	} {
+		_, methods, _ := strings.Cut(page(t, reportModel(t, c.model)), "<summary>How the results were calculated")
+		methods, _, _ = strings.Cut(methods, "</details>")
+		methods = withoutMarkup(methods)
+		if !regexp.MustCompile(c.want).MatchString(methods) || regexp.MustCompile(c.unwanted).MatchString(methods) {
+			t.Errorf("got %q, want %q and no %q", methods, c.want, c.unwanted)
+		}
+	}
+}
+
 // firstScreen returns the text at the top of a page, without markup and without the line that names the file.
 func firstScreen(page string) string {
 	_, header, _ := strings.Cut(page, "<header>")
 	header, _, _ = strings.Cut(header, "</header>")
 	header = regexp.MustCompile(`</h1>\n.*`).ReplaceAllString(header, "")
-	words := strings.Fields(regexp.MustCompile(`<[^>]*>`).ReplaceAllString(header, " "))
+	return withoutMarkup(header)
+}
+
+func withoutMarkup(fragment string) string {
+	words := strings.Fields(regexp.MustCompile(`<[^>]*>`).ReplaceAllString(fragment, " "))
 	return html.UnescapeString(strings.Join(words, " "))
 }
 

@@ -122,6 +122,7 @@ func evaluatedDowntime(t *testing.T, file, service string) (unavailability float
 }
 
 func TestImportReproducesDisturbedMetrics(t *testing.T) {
+	modeltest.SkipUnlessLong(t)
 	systems := uint64(modeltest.Sample(10, 100))
 	warnings := uint64(0)
 	for seed := range systems {

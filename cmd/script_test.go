@@ -21,11 +21,14 @@ import (
 	"nines/model/modeltest"
 )
 
-// slowScripts take over a second each. They run only with LONG=1 or UPDATE=1, or if -run names single scripts.
-var slowScripts = strings.Fields(`action action_submodule diff_against
-	advice_causes advice_promises approximate_hangs approximations
-	check_unknowns checkpoint defaultmodel exact_capacities fit foreign graph import_gate import_upgrade improve limits
-	pictures_crowded pictures_lead plot ranges render report shard terraform time use workflows`)
+// slowScripts take over half a second each. They run only with LONG=1, or if -run names single scripts.
+var slowScripts = strings.Fields(`
+	action action_submodule advice_causes advice_promises approximate_hangs approximate_timeouts approximations
+	chains check check_assumed check_drills check_unknowns checkpoint ci combined_features commandline defaultmodel
+	diff diff_against diff_placement exact_capacities explain explain-measures fit fit_agreement fixes foreign graph
+	health_check_depth import_gate import_questions import_upgrade improve incidents limits mission one_screen
+	pictures_crowded pictures_lead plot plot_findings ranges recovery_time render replay report saved shard simulate
+	slo_windows summary sweep terraform time use workflows`)
 
 // TestScripts runs the scripts in testdata/script. In a script, "exits N nines ..." expects the exit code N, and a line
 // that starts with "[long]" runs only with LONG=1. All JSON and JUnit output is validated against its schema.
@@ -40,7 +43,7 @@ func TestScripts(t *testing.T) {
 	testscript.Run(t, testscript.Params{
 		Setup: func(e *testscript.Env) error {
 			isSlow := slices.Contains(slowScripts, strings.TrimPrefix(filepath.Base(e.WorkDir), "script-"))
-			if isSlow && !modeltest.Long() && os.Getenv("UPDATE") == "" && !selectsScripts() {
+			if isSlow && !modeltest.Long() && !selectsScripts() {
 				e.T().Skip("runs only with LONG=1")
 			}
 			e.Setenv("PATH", bin+string(filepath.ListSeparator)+e.Getenv("PATH"))

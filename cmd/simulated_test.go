@@ -188,10 +188,12 @@ func identity(element any) string {
 
 // TestOneBaseline checks that all commands give a simulated service the same downtime, and a fix the same saving.
 func TestOneBaseline(t *testing.T) {
-	file, name, launch := saveModel(t, smallModels[1]), "shop", runSimulated
-	if modeltest.Long() {
-		file, name, launch = "../testdata/designs/saas.nines", "api", run
-	}
+	modeltest.SkipUnlessLong(t)
+	t.Run("small", func(t *testing.T) { testOneBaseline(t, saveModel(t, smallModels[1]), "shop", runSimulated) })
+	t.Run("saas", func(t *testing.T) { testOneBaseline(t, "../testdata/designs/saas.nines", "api", run) })
+}
+
+func testOneBaseline(t *testing.T, file, name string, launch func(args ...string) (code int, stdout, stderr string)) {
 	type fix struct {
 		Subject, Change string
 		Saved           float64
@@ -264,6 +266,7 @@ func reordered(text string, seed uint64) string {
 
 // TestSmallSimulatedChanges checks the gate on changes that are far smaller than the error of either version.
 func TestSmallSimulatedChanges(t *testing.T) {
+	modeltest.SkipUnlessLong(t)
 	text := strings.Replace(smallModels[0], "needs lb, db", "needs lb, db  runs pod x 4", 1) +
 		"component pod { fails every 20d repair 1m costs 10/mo }\n"
 	for _, c := range []struct {
@@ -287,6 +290,7 @@ func TestSmallSimulatedChanges(t *testing.T) {
 // TestUnseenHarm adds 44 minutes of downtime per year, by a failure that is too rare for a history. The gate must not
 // let that pass a limit of 10 minutes.
 func TestUnseenHarm(t *testing.T) {
+	modeltest.SkipUnlessLong(t)
 	text := strings.Replace(smallModels[0], "repair mend", "repair mend oncall 08:00-22:00", 1)
 	harmed := strings.Replace(text, "needs lb", "needs hall, lb", 1) + "component hall { fails every 200000y repair 6000d }"
 	code, out, _ := runSimulated("diff", saveModel(t, text), saveModel(t, harmed), "--fail-if", "availability drops 10m/y")
@@ -298,6 +302,7 @@ func TestUnseenHarm(t *testing.T) {
 // TestFixOfRareOutages checks the availability after a fix that is simulated by itself. A third node with one repairer
 // gives an unavailability of 6 (2/2400)³ = 3.5e-9.
 func TestFixOfRareOutages(t *testing.T) {
+	modeltest.SkipUnlessLong(t)
 	if _, out, _ := runSimulated("check", saveModel(t, smallModels[2])); !strings.Contains(out, "→ 99.9999996") {
 		t.Error(out)
 	}

@@ -33,10 +33,14 @@ require shop survives any 2 of pod
 
 // TestPageAgreesWithCheck checks that the watch page gives each requirement the verdict of check, or "undecided".
 func TestPageAgreesWithCheck(t *testing.T) {
-	text := closeCalls
-	if !modeltest.Long() {
-		text = strings.Replace(text, "weibull(shape 2, mean 1y)", "1y", 1)
-	}
+	modeltest.SkipUnlessLong(t)
+	t.Run("wear-out", func(t *testing.T) { testPageAgreesWithCheck(t, closeCalls) })
+	t.Run("constant rate", func(t *testing.T) {
+		testPageAgreesWithCheck(t, strings.Replace(closeCalls, "weibull(shape 2, mean 1y)", "1y", 1))
+	})
+}
+
+func testPageAgreesWithCheck(t *testing.T, text string) {
 	var stdout bytes.Buffer
 	cmd.Run([]string{"check", "-", "--format", "json"}, strings.NewReader(text), &stdout, io.Discard)
 	var check struct {

@@ -128,9 +128,9 @@ func incompleteClauses(clauses []string) []string {
 }
 
 // TestClausePairs puts each incomplete clause that is refused by itself before each spelling that can start a clause.
-// The pair must be refused too, unless the second clause completes the first. Without LONG, it tries a sample.
+// The pair must be refused too, unless the second clause completes the first.
 func TestClausePairs(t *testing.T) {
-	stride := modeltest.Cases(13, 1)
+	modeltest.SkipUnlessLong(t)
 	pairs := 0
 	for _, place := range pairPlaces {
 		loads := func(clauses string) bool {
@@ -145,7 +145,7 @@ func TestClausePairs(t *testing.T) {
 			for _, second := range place.starts {
 				pairs++
 				pair := first + place.separator + second
-				if pairs%stride == 0 && loads(pair) && !completes(first, second) {
+				if loads(pair) && !completes(first, second) {
 					t.Errorf("%q is refused, but this loads: %s", first, fmt.Sprintf(place.model, pair))
 				}
 			}

@@ -60,8 +60,8 @@ func nestedDesigns() (texts []string) {
 		"domain region[2] {\n%s\n#box\nservice web {\nruns pod x 3 %s\n#needs\n}\n}\n",
 		"domain region[2] {\nnever fails\ndomain zone[2] { %s }\n#zoned\nservice web {\nruns pod x 2 in zone %s\n#needs\n}\n}\n",
 	}
-	for _, group := range outer[:min(len(outer), modeltest.Cases(1, len(outer)))] {
-		for _, check := range checks[:min(len(checks), modeltest.Cases(1, len(checks)))] {
+	for _, group := range outer {
+		for _, check := range checks {
 			for _, layout := range layouts {
 				for _, failure := range []string{"fails every 10h repair 3h", "hangs every 10h for 3h"} {
 					texts = append(texts, "component pod { never fails }\n"+fmt.Sprintf(layout, failure, check)+group+"\n")
@@ -75,6 +75,7 @@ func nestedDesigns() (texts []string) {
 // TestDependencyLaws checks that an unrelated service in the same domains changes nothing, and that one more hard
 // dependency never lengthens the time to failure.
 func TestDependencyLaws(t *testing.T) {
+	modeltest.SkipUnlessLong(t)
 	withBox := strings.NewReplacer(
 		"#box", "component box[2] { fails every 100d repair 1h }",
 		"#zoned", "component box[2] in zone { fails every 100d repair 1h }")

@@ -108,7 +108,7 @@ func TestEquivalentSpellings(t *testing.T) {
 				t.Errorf("%s\n%s\nand rewritten\n%s", problem, models[k], respelled)
 			}
 			accepted++
-			if accepted == modeltest.Cases(1, 10) {
+			if accepted == modeltest.Sample(1, 10) {
 				break
 			}
 		}

@@ -17,6 +17,7 @@ type rewriting func(g *generator) (first, second string)
 // TestEquivalentTexts checks that equivalent texts give equal results. The solver and the simulator read the same
 // compiled system, so their agreement cannot show that the compiler has dropped or misread a part of the text.
 func TestEquivalentTexts(t *testing.T) {
+	modeltest.SkipUnlessLong(t)
 	for _, r := range rewritings {
 		t.Run(r.name, func(t *testing.T) {
 			for seed := range modeltest.Sample(4, 60) {

@@ -8,6 +8,7 @@ import (
 
 	"nines/dsl"
 	"nines/model"
+	"nines/model/modeltest"
 	"nines/montecarlo"
 )
 
@@ -107,6 +108,7 @@ func TestApproximatedHangs(t *testing.T) {
 
 // TestFailoverTimes compares simulated failovers with the mean time for which each failure loses requests.
 func TestFailoverTimes(t *testing.T) {
+	modeltest.SkipUnlessLong(t)
 	const (
 		hangs   = "domain zone[2] { hangs every 1y for fixed(2h) }\ncomponent pod { never fails }\n"
 		crashes = "component a, b { fails every 1y repair 10m }\n"

@@ -9,6 +9,7 @@ import (
 	"strings"
 	"testing"
 
+	"nines/model"
 	"nines/model/modeltest"
 )
 
@@ -50,6 +51,7 @@ func TestModels(t *testing.T) {
 // TestOneMistake replaces each value in each model with an undeclared name, and checks that this causes only that one
 // error and no follow-up diagnostics.
 func TestOneMistake(t *testing.T) {
+	modeltest.SkipUnlessLong(t)
 	// A value matches together with the space or bracket before it. Comments, strings, `partial` clauses and times of
 	// day match only so that the loop can skip them.
 	value := regexp.MustCompile(`#.*|"[^"\n]*"|partial \S+|[a-z] \d+:\d\d|[ (\[]\d(e-|[\w.%])*( nines| FIT| rps)?`)
@@ -70,9 +72,6 @@ func TestOneMistake(t *testing.T) {
 				continue
 			}
 			tried++
-			if tried%modeltest.Cases(5, 1) > 0 {
-				continue
-			}
 			broken := slices.Concat(src[:at[0]+1], []byte("nothing"), src[at[1]:])
 			_, diagnostics := Load(file, broken, Options{})
 			for _, d := range diagnostics {
@@ -84,5 +83,29 @@ func TestOneMistake(t *testing.T) {
 	}
 	if tried < 500 {
 		t.Errorf("%d values", tried)
+	}
+}
+
+// TestFormatRefusesSyntaxErrors checks that every syntax error stops Format, even one that Load only warns about.
+func TestFormatRefusesSyntaxErrors(t *testing.T) {
+	const service = "service s { fails every 30d repair 1h }\n"
+	for text, wantLines := range map[string][]int{
+		service: nil,
+		service + "require unknown.availability >= 99%\n":                    nil, // formatting looks up no names
+		service + "require s.availability >=\n":                              {2},
+		service + "component c { fails every }\n":                            {2},
+		service + "component c { fails every }\nrequire s.availability >=\n": {2, 3},
+	} {
+		formatted, diagnostics := Format("m.nines", []byte(text))
+		var lines []int
+		for _, d := range diagnostics {
+			lines = append(lines, d.Pos.Line)
+			if d.Severity != model.Error {
+				t.Errorf("%s%s is not an error", text, d.Code)
+			}
+		}
+		if !slices.Equal(lines, wantLines) || (formatted == nil) != (wantLines != nil) {
+			t.Errorf("%sgives %q and errors on the lines %v, want %v", text, formatted, lines, wantLines)
+		}
 	}
 }

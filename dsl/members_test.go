@@ -106,6 +106,7 @@ func memberTexts(form memberForm, place, statement string) [2]string {
 
 // TestShorthandForMembers checks the law that every way to name members equals the written-out list, in every place.
 func TestShorthandForMembers(t *testing.T) {
+	modeltest.SkipUnlessLong(t)
 	var pairs [][2]string
 	add := func(forms []memberForm, places, statements []string) {
 		for _, form := range forms {

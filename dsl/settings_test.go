@@ -304,10 +304,7 @@ func changedResult(a, b map[string]float64) string {
 
 // TestReportedSettingsHaveNoEffect changes each setting that is said to have no effect. No result may change.
 func TestReportedSettingsHaveNoEffect(t *testing.T) {
-	models := 60
-	if modeltest.Long() {
-		models = 2000
-	}
+	models := modeltest.Sample(60, 2000)
 	compared := 0
 	for seed := range models {
 		text := randomSettingsModel(seed)

@@ -363,6 +363,7 @@ func wrongModels(t *testing.T) []wrongModel {
 // TestSnippetsInDiagnostics checks that the model text in backticks in the diagnostics of all invalid test models is
 // valid in some context. It skips text that only quotes the model.
 func TestSnippetsInDiagnostics(t *testing.T) {
+	modeltest.SkipUnlessLong(t)
 	origins := map[string]string{}
 	for _, c := range wrongModels(t) {
 		source := strings.Join(strings.Fields(c.src), " ")

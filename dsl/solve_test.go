@@ -47,7 +47,7 @@ func solve(t *testing.T, sys *model.System) model.Result {
 	report, err := montecarlo.Simulate(t.Context(), sys, montecarlo.Options{
 		Targets:    targets,
 		Measures:   []model.Measure{model.Unavailability, model.Outages},
-		Runs:       modeltest.Cases(30, 100),
+		Runs:       modeltest.Sample(30, 100),
 		Horizon:    model.Year,
 		Confidence: 0.9999,
 		Workers:    1,

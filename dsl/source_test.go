@@ -7,11 +7,14 @@ import (
 	"regexp"
 	"sync"
 	"testing"
+
+	"nines/model/modeltest"
 )
 
 // TestSourceTwice parses each example once, and loads that Source concurrently with several values of its first param.
 // Each system and its diagnostics must equal those of a freshly parsed text.
 func TestSourceTwice(t *testing.T) {
+	modeltest.SkipUnlessLong(t)
 	files, err := filepath.Glob("../examples/*.nines")
 	if err != nil || len(files) == 0 {
 		t.Fatalf("%d examples, %v", len(files), err)

@@ -12,6 +12,7 @@ import (
 
 	"nines/model"
 	"nines/model/dist"
+	"nines/model/modeltest"
 )
 
 // TestUse checks that an example gives the same system when another file imports it with `use`, except for the prefix
@@ -36,7 +37,7 @@ func TestUse(t *testing.T) {
 		cmpopts.IgnoreFields(model.System{}, "Title", "Mission", "MissionStated"),
 	}
 	for i, file := range files {
-		if i%3 > 0 && os.Getenv("LONG") == "" {
+		if i%3 > 0 && !modeltest.Long() {
 			continue
 		}
 		text, err := os.ReadFile(file)

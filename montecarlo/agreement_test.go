@@ -19,20 +19,17 @@ import (
 // thousand may lie outside its 99.9% interval. Such a miss must be due to chance: it must be a near miss, and it must
 // not recur with another seed and more runs.
 func TestAgreement(t *testing.T) {
+	modeltest.SkipUnlessLong(t)
 	compared, missed := 0, 0
 	for _, file := range modeltest.Models("..") {
-		opts := montecarlo.Options{Runs: modeltest.Cases(16, 200), Confidence: 0.999, Seed: 4}
+		opts := montecarlo.Options{Runs: modeltest.Sample(16, 200), Confidence: 0.999, Seed: 4}
 		switch filepath.Base(file) {
 		case "multi-tier.nines", "partition.nines", "raft.nines", "peer-to-peer.nines", "worker-pool.nines":
-			opts.Runs = modeltest.Cases(6, 20) // each run of these models is slow
+			opts.Runs = modeltest.Sample(6, 20) // each run of these models is slow
 		case "maintenance.nines", "active-passive.nines":
-			opts.Runs = modeltest.Cases(6, 200)
+			opts.Runs = modeltest.Sample(6, 200)
 		case "disaster-recovery.nines", "kafka-repairs.nines", "write-buffer.nines":
 			continue // only the simulator can answer these
-		case "cloud.nines":
-			if !modeltest.Long() {
-				continue // the solver needs as long for this model as for all the others together
-			}
 		}
 		text, err := os.ReadFile(file)
 		if err != nil {
@@ -97,15 +94,16 @@ service edge  { runs stuck x 3 retry 1  up at 50% }
 // the model rare. Each target is simulated separately, because together all of them would run for as long as the
 // slowest.
 func TestRare(t *testing.T) {
+	modeltest.SkipUnlessLong(t)
 	parts, targets, _ := strings.Cut(rare, "\n\n")
 	compared, missed := 0, 0
 	wanted := []model.Measure{model.Unavailability, model.Outages, model.MTTF}
-	if modeltest.Long() {
+	if modeltest.Deep() {
 		wanted = nil // missions too
 	}
 	for target := range strings.Lines(targets) {
 		all, outside := agreement(t, "rare.nines", []byte(parts+"\n"+target), montecarlo.Options{
-			Until:      []float64{0.3, 0.2}[modeltest.Cases(0, 1)],
+			Until:      []float64{0.3, 0.2}[modeltest.Sample(0, 1)],
 			Measures:   wanted,
 			Confidence: 0.999,
 			Seed:       4,
@@ -188,7 +186,7 @@ service s { needs c, d  uses a }
 func TestRareBesideFrequent(t *testing.T) {
 	for seed := range uint64(modeltest.Sample(1, 20)) {
 		compared, missed := agreement(t, "beside.nines", []byte(beside), montecarlo.Options{
-			Runs:       modeltest.Cases(300, 2000),
+			Runs:       modeltest.Sample(300, 2000),
 			Confidence: 0.999,
 			Seed:       seed,
 		})
@@ -245,7 +243,7 @@ system late  = any of (grid, old, diesel)
 func TestDrawn(t *testing.T) {
 	for _, method := range []montecarlo.Method{montecarlo.Plain, montecarlo.Rare} {
 		compared, missed := agreement(t, "drawn.nines", []byte(drawn), montecarlo.Options{
-			Runs:       modeltest.Cases(1000, 3000),
+			Runs:       modeltest.Sample(1000, 3000),
 			Confidence: 0.999,
 			Seed:       5,
 			Method:     method,
@@ -277,7 +275,7 @@ system all-of-them = series(long, short, whole)
 // TestStarting compares the simulator with the solver's Markov chains for spares that may fail to start.
 func TestStarting(t *testing.T) {
 	compared, missed := agreement(t, "starting.nines", []byte(starting), montecarlo.Options{
-		Runs:       modeltest.Cases(100, 500),
+		Runs:       modeltest.Sample(100, 500),
 		Confidence: 0.999,
 		Seed:       6,
 	})

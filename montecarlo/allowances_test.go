@@ -4,6 +4,7 @@ import (
 	"testing"
 
 	"nines/model"
+	"nines/model/modeltest"
 	"nines/montecarlo/internal/simtest"
 )
 
@@ -42,6 +43,7 @@ func TestAliasesShareRuns(t *testing.T) {
 // TestSideLives checks that only an inner service gets less effort for its time to failure, and that lives which cannot
 // end take hardly any.
 func TestSideLives(t *testing.T) {
+	modeltest.SkipUnlessLong(t)
 	sys := simtest.Load(t, `component pod { fails every 10d repair 2h }
 		component node { fails every weibull(shape 2, mean 1y) repair 1m }
 		service inner { runs pod x 2 demand 9 rps 08:00-18:00 else 1 rps }

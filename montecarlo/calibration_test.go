@@ -12,8 +12,8 @@ import (
 
 // TestCalibration checks that about 95% of the 95% confidence intervals contain the true value.
 func TestCalibration(t *testing.T) {
-	modeltest.SkipUnlessLong(t)
-	n := modeltest.Sample(1000, 2000)
+	modeltest.SkipUnlessDeep(t)
+	const n = 2000
 	want := pairMeasures(100*hour, 10*hour, 0.6)
 	for name, c := range map[string]Options{
 		"cycles": {Runs: 60},
@@ -59,7 +59,7 @@ func TestCalibration(t *testing.T) {
 // TestUntilCalibration checks the coverage and the bias of simulations that stop as soon as their intervals are narrow
 // enough. The stopping rule must not favor intervals that are narrow by chance.
 func TestUntilCalibration(t *testing.T) {
-	n := modeltest.Cases(6, 600)
+	n := modeltest.Sample(6, 600)
 	for name, c := range map[string]struct {
 		every, repair float64
 		o             Options

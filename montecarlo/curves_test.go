@@ -29,6 +29,7 @@ func curveOf(t *testing.T, text string, m model.Measure, opts Options) []model.V
 // TestCurvesAgainstFormulas checks the bias of each point, and the coverage and the width of the intervals.
 // All times are in hours.
 func TestCurvesAgainstFormulas(t *testing.T) {
+	modeltest.SkipUnlessLong(t)
 	const (
 		single = "service s { fails every 100h repair 10h }"
 		pair   = "component a[2] { fails every 10000000h repair 1h }\nsystem s = any of a"
@@ -67,7 +68,7 @@ func TestCurvesAgainstFormulas(t *testing.T) {
 			failure: func(float64) float64 { return 1e-14 },
 		},
 	} {
-		seeds := modeltest.Cases(4, 40)
+		seeds := modeltest.Sample(4, 40)
 		missed := 0
 		var errors, widths [curvePoints]float64 // sums over the seeds
 		for seed := range seeds {
@@ -101,7 +102,7 @@ func TestCurvesAgainstFormulas(t *testing.T) {
 			}
 		}
 		t.Logf("%s: %d of %d intervals miss", name, missed, seeds*curvePoints)
-		if modeltest.Long() && missed > seeds*curvePoints/8 { // the points of one curve tend to miss together
+		if modeltest.Deep() && missed > seeds*curvePoints/8 { // the points of one curve tend to miss together
 			t.Errorf("%s: too many intervals miss", name)
 		}
 	}

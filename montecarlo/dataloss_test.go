@@ -45,7 +45,7 @@ crew robots x 2 { repairs disk }`, code.needed, code.disks))
 			rate *= float64(code.disks-lost) / (25 * model.Year) * day / float64(min(lost, 2))
 		}
 		r := simulate(t, sys, Options{
-			Events:     int64(modeltest.Cases(150_000, 600_000)),
+			Events:     int64(modeltest.Sample(150_000, 600_000)),
 			Seed:       1,
 			Confidence: 0.99,
 			Targets:    []string{"a"},
@@ -89,7 +89,7 @@ store a { fragments 2 of disk x 4 }`,
 			}
 			want, _ := exact[0].Find(model.MTTDL)
 			r := simulate(t, sys, Options{
-				Events:     int64(modeltest.Cases(400_000, 4_000_000)),
+				Events:     int64(modeltest.Sample(400_000, 4_000_000)),
 				Seed:       1,
 				Confidence: 0.99,
 				Targets:    []string{"a"},

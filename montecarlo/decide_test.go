@@ -36,9 +36,9 @@ func decide(t *testing.T, sys *model.System, list []*model.Requirement, o Option
 // TestDecideCalibration sets each threshold to the true value, so that any verdict is an error. Over the six or seven
 // looks at the results, verdicts must be no more frequent than the confidence allows.
 func TestDecideCalibration(t *testing.T) {
-	modeltest.SkipUnlessLong(t)
+	modeltest.SkipUnlessDeep(t)
 	const confidence = 0.8
-	seeds := modeltest.Sample(100, 200)
+	const seeds = 200
 	truth := pairMeasures(100*hour, 10*hour, 0.6)
 	for name, horizon := range map[string]float64{"cycles": 0, "windows": 300 * hour} {
 		t.Run(name, func(t *testing.T) {
@@ -132,7 +132,7 @@ func TestDecideTimes(t *testing.T) {
 // required share is a little below or above the true one from downWithin, and must pass or fail accordingly.
 func TestDecideWindows(t *testing.T) {
 	const every, repair = 100 * hour, 20 * hour
-	off := float64(modeltest.Cases(15, 5)) / 100
+	off := float64(modeltest.Sample(15, 5)) / 100
 	for _, coupled := range []bool{false, true} {
 		var list []*model.Requirement
 		var want []model.Status

@@ -50,7 +50,7 @@ func TestStationary(t *testing.T) {
 		sys := b.Target("part", b.One(modes...))
 		for _, horizon := range []float64{hour, 30 * hour, 200 * hour} {
 			r := simulate(t, sys, Options{
-				Runs:       modeltest.Cases(6000, 300_000),
+				Runs:       modeltest.Sample(6000, 300_000),
 				Seed:       4,
 				Confidence: 0.9999, // because there are 36 intervals
 				Horizon:    horizon,

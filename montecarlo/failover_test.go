@@ -27,7 +27,7 @@ func TestFailover(t *testing.T) {
 		sys := simtest.Load(t, text)
 		want, _, err := analytic.Evaluate(context.Background(), sys, analytic.Options{
 			LongRun:   true,
-			MaxStates: modeltest.Cases(1500, 50_000),
+			MaxStates: modeltest.Sample(1500, 50_000),
 		})
 		if errors.Is(err, markov.ErrSize) {
 			continue

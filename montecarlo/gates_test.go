@@ -28,7 +28,7 @@ func agree(t *testing.T, sys *model.System) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	simulated, err := Simulate(t.Context(), sys, Options{Runs: modeltest.Cases(60, 150), Confidence: 0.9999, Seed: 1})
+	simulated, err := Simulate(t.Context(), sys, Options{Runs: modeltest.Sample(60, 150), Confidence: 0.9999, Seed: 1})
 	if err != nil {
 		t.Fatal(err)
 	}

@@ -8,6 +8,7 @@ import (
 
 	"nines/model"
 	"nines/model/analytic"
+	"nines/model/modeltest"
 	"nines/montecarlo/internal/simtest"
 )
 
@@ -18,6 +19,7 @@ func importanceValues(i *model.Importance) []float64 {
 // TestImportanceAgreement checks that the simulator lists the events of the solver, that its intervals contain the exact
 // values as often as they should, and that they are narrow for the important events.
 func TestImportanceAgreement(t *testing.T) {
+	modeltest.SkipUnlessLong(t)
 	const shop = `
 domain zone[2] { fails every 100d repair 5h }
 component web { fails every 5d repair 3h  fails silent every 20d detect 1h repair 3h }

@@ -12,6 +12,7 @@ import (
 
 // TestRareInspectedFailures checks both engines on redundant components whose failures wait for an inspection.
 func TestRareInspectedFailures(t *testing.T) {
+	modeltest.SkipUnlessLong(t)
 	const disk = "component disk { fails every 10y detect every 1w repair 1d loses data }\n"
 	keyFails := -math.Expm1(-0.025) // in half a year
 	twoKeysFail := 3*keyFails*keyFails - 2*math.Pow(keyFails, 3)

@@ -8,6 +8,7 @@ import (
 	"testing"
 
 	"nines/model"
+	"nines/model/modeltest"
 	"nines/montecarlo/internal/simtest"
 )
 
@@ -37,6 +38,7 @@ func TestRunTooLong(t *testing.T) {
 
 // TestWindowTooLong checks that the limit on events ends a window, and that a note says so.
 func TestWindowTooLong(t *testing.T) {
+	modeltest.SkipUnlessLong(t)
 	r := simulate(t, simtest.Load(t, flickering), Options{Events: 1e5, At: 1e-8, Windows: []float64{day}, Workers: 1})
 	if !slices.ContainsFunc(r.Diagnostics, func(d model.Diagnostic) bool { return d.Code == model.RunTooLong.Code() }) {
 		t.Errorf("got the notes %v, want one about the windows", r.Diagnostics)

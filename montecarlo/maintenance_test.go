@@ -139,7 +139,7 @@ func TestEveryday(t *testing.T) {
 		if errors.Is(err, markov.ErrSize) || errors.Is(err, markov.ErrWork) {
 			continue
 		}
-		opts := montecarlo.Options{Runs: modeltest.Cases(40, 100), Confidence: 0.999, Seed: seed}
+		opts := montecarlo.Options{Runs: modeltest.Sample(40, 100), Confidence: 0.999, Seed: seed}
 		all, missed := agreement(t, fmt.Sprint("seed ", seed), []byte(text), opts)
 		compared += all
 		if missed > 0 {
@@ -177,7 +177,7 @@ func TestMaintained(t *testing.T) {
 			system s = q`,
 	} {
 		t.Run(name, func(t *testing.T) {
-			opts := montecarlo.Options{Runs: modeltest.Cases(50, 100), Seed: 1, Confidence: 0.9999}
+			opts := montecarlo.Options{Runs: modeltest.Sample(50, 100), Seed: 1, Confidence: 0.9999}
 			if compared, missed := agreement(t, name+".nines", []byte(text), opts); compared == 0 || missed > 0 {
 				t.Errorf("%d of %d measures differ", missed, compared)
 			}

@@ -8,6 +8,7 @@ import (
 	"nines/dsl"
 	"nines/model"
 	"nines/model/analytic"
+	"nines/model/modeltest"
 	"nines/montecarlo"
 )
 
@@ -15,6 +16,7 @@ import (
 // frequent as "rare" and takes as long, so it must have three quarters of their downtime. The names must not change the
 // downtime of any component.
 func TestNamedModes(t *testing.T) {
+	modeltest.SkipUnlessLong(t)
 	const node = `component node { fails often every 10h repair 1h  fails "rare" every 30h repair 1h }` + "\n"
 	for name, text := range map[string]string{
 		"alone":   node + `service shop { needs node }`,

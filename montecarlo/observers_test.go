@@ -206,6 +206,7 @@ func randomUserOfZones(r *rand.Rand, name string) string {
 // points of failure, drills or fingerprints, unless they are marked. If they had the same settings, they may lose the
 // time that it takes their members to return.
 func TestUnreachableService(t *testing.T) {
+	modeltest.SkipUnlessLong(t)
 	for seed := range modeltest.Sample(3, 160) {
 		t.Run(fmt.Sprint(seed), func(t *testing.T) {
 			t.Parallel()

@@ -50,6 +50,7 @@ var inspections = []feature{
 
 // TestRareAgreementOnStores compares the engines on the availability and the data loss of a store.
 func TestRareAgreementOnStores(t *testing.T) {
+	modeltest.SkipUnlessLong(t)
 	design := func(features ...feature) string { return designWith(storeDesign, features...) }
 	pairs := samplePairs(storeFeatures, modeltest.Sample(5, 120), "scrub+scrub", "latent errors+maintenance")
 	checkRarePairs(t, design, pairs, model.Unavailability, model.Outages, model.DataLoss, model.MTTDL)

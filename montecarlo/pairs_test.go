@@ -1,7 +1,6 @@
 package montecarlo_test
 
 import (
-	"math/rand/v2"
 	"regexp"
 	"slices"
 	"strings"
@@ -143,14 +142,13 @@ func designWith(text string, features ...feature) string {
 	return text
 }
 
-// TestAgreementOnPairs loads every pair of the main features in one design. For a sample of the pairs, or for all with
-// LONG=1, the simulator must agree with the reference interpreter, or else with the solver.
+// TestAgreementOnPairs loads every pair of the main features in one design. The simulator must agree with the
+// reference interpreter, or else with the solver.
 func TestAgreementOnPairs(t *testing.T) {
-	random := rand.New(rand.NewPCG(1, 2))
+	modeltest.SkipUnlessLong(t)
 	for i, a := range mainFeatures {
 		for _, b := range mainFeatures[i+1:] {
 			name := a.name + "+" + b.name
-			isSampled := modeltest.Long() || random.IntN(80) == 0
 			t.Run(name, func(t *testing.T) {
 				text := shopWith(a, b)
 				sys, diagnostics := dsl.Load("pair.nines", []byte(text), dsl.Options{})
@@ -160,7 +158,7 @@ func TestAgreementOnPairs(t *testing.T) {
 					t.Errorf("it loads, although %s:\n%s", reason, text)
 				case sys == nil && !isRefused:
 					t.Errorf("%v\n%s", diagnostics, text)
-				case sys != nil && isSampled:
+				case sys != nil:
 					checkPair(t, text, a, b)
 				}
 			})

@@ -135,7 +135,8 @@ func compareMethods(t *testing.T, text string, seed uint64, events int) (found [
 // working hours only. The estimates must agree within their intervals. About one comparison in a thousand differs by
 // chance, so a difference counts only if it recurs in a longer, independent simulation.
 func TestPlainAndRareAgree(t *testing.T) {
-	models, events := modeltest.Cases(8, 40), modeltest.Cases(100_000, 200_000)
+	modeltest.SkipUnlessLong(t)
+	models, events := modeltest.Sample(8, 40), modeltest.Sample(100_000, 200_000)
 	ranByBoth, compared, sharp := 0, 0, 0
 	for seed := range uint64(models) {
 		text := mixedModel(seed)

@@ -19,7 +19,7 @@ import (
 func TestAgreementOnStartups(t *testing.T) {
 	modeltest.SkipUnlessLong(t)
 	measures := []model.Measure{model.Unavailability, model.Outages, model.MTTF}
-	seeds := modeltest.Sample(0, 500)
+	seeds := modeltest.Sample(30, 500)
 	interpreted, compared, missed := 0, 0, 0
 	for seed := range uint64(seeds) {
 		text := modeltest.Startups(seed)

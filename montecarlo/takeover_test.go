@@ -11,6 +11,7 @@ import (
 	"nines/model"
 	"nines/model/analytic"
 	"nines/model/markov"
+	"nines/model/modeltest"
 	"nines/montecarlo"
 	"nines/montecarlo/internal/simtest"
 )
@@ -47,6 +48,7 @@ func (chain byHand) share(t *testing.T, of func(state string) bool) float64 {
 // TestTakeoversByHand compares both engines with hand-written chains, for the less obvious failover rules in
 // docs/language/failover.md and model/standby.go. The name of a state in which the standby answers ends with "ok".
 func TestTakeoversByHand(t *testing.T) {
+	modeltest.SkipUnlessLong(t)
 	const fails, repaired, switched, noticed = 1 / 20.0, 1 / 6.0, 1 / 2.0, 1 / 3.0
 
 	// The first member is preferred. Failback begins as soon as it is up and any promotion has finished. If it has

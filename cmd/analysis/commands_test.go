@@ -55,24 +55,18 @@ type value struct {
 	Method      model.Method
 }
 
-// quickExamples are the examples that are compared without LONG=1.
-var quickExamples = []string{"client-server.nines", "nonrepairable.nines", "erasure-coding.nines"}
-
 // TestSameAsCommands checks that a program that uses only this package gets the values, notes and verdicts of eval and
-// check. With LONG=1 the program is a module outside the repository, and runs on every example.
+// check. The program is a module outside the repository, and runs on every example.
 func TestSameAsCommands(t *testing.T) {
+	modeltest.SkipUnlessLong(t)
 	client := buildClient(t)
 	files := specialModels(t)
 	examples, _ := filepath.Glob("../../examples/*.nines")
 	imported, _ := filepath.Glob("../../examples/imported/*.nines")
-	if len(examples) < len(quickExamples) {
+	if len(examples) < 3 {
 		t.Fatalf("found only %d examples", len(examples))
 	}
-	for _, file := range slices.Concat(examples, imported) {
-		if modeltest.Long() || slices.Contains(quickExamples, filepath.Base(file)) {
-			files = append(files, file)
-		}
-	}
+	files = slices.Concat(files, examples, imported)
 	for _, file := range files {
 		t.Run(filepath.Base(file), func(t *testing.T) {
 			printed, err := exec.Command(client, file).CombinedOutput()
@@ -152,11 +146,11 @@ func specialModels(t *testing.T) []string {
 	}
 }
 
-// buildClient builds testdata/client and returns the path of the program. With LONG=1 it builds a copy in a module of
-// its own, which is set up as the manual says. That takes longer, because all packages are compiled again.
+// buildClient builds testdata/client in a module of its own, which is set up as the manual says. It returns the path of
+// the program.
 func buildClient(t *testing.T) string {
 	t.Helper()
-	dir := "testdata/client"
+	dir := t.TempDir()
 	goCommand := func(args ...string) {
 		command := exec.Command("go", args...)
 		command.Dir = dir
@@ -164,23 +158,21 @@ func buildClient(t *testing.T) string {
 			t.Fatalf("go %s: %v\n%s", strings.Join(args, " "), err, text)
 		}
 	}
-	if modeltest.Long() {
-		dir = t.TempDir()
-		repository, err := filepath.Abs("../..")
-		if err != nil {
-			t.Fatal(err)
-		}
-		_, goMod, _ := strings.Cut(readFile(t, manualPage), "```text go.mod\n")
-		goMod, _, _ = strings.Cut(goMod, "```")
-		goMod = strings.Replace(goMod, "../nines", strconv.Quote(repository), 1)
-		err = errors.Join(
-			os.CopyFS(dir, os.DirFS("testdata/client")),
-			os.WriteFile(filepath.Join(dir, "go.mod"), []byte(goMod), 0o666))
-		if err != nil {
-			t.Fatal(err)
-		}
-		goCommand("mod", "tidy")
+	repository, err := filepath.Abs("../..")
+	if err != nil {
+		t.Fatal(err)
 	}
+	_, goMod, _ := strings.Cut(readFile(t, manualPage), "```text go.mod\n")
+	goMod, _, _ = strings.Cut(goMod, "```")
+	goMod = strings.Replace(goMod, "../nines", strconv.Quote(repository), 1)
+	err = errors.Join(
+		os.CopyFS(dir, os.DirFS("testdata/client")),
+		os.WriteFile(filepath.Join(dir, "go.mod"), []byte(goMod), 0o666))
+	if err != nil {
+		t.Fatal(err)
+	}
+	goCommand("mod", "tidy")
+	goCommand("work", "init", ".", repository) // Otherwise -trimpath makes Go compile all packages again.
 	program := filepath.Join(t.TempDir(), "client.exe")
 	goCommand("build", "-ldflags", "-s -w", "-o", program, ".")
 	return program

@@ -113,7 +113,7 @@ func checkLoads(t *testing.T, text []byte) {
 // TestNew checks that a new model is formatted and has no diagnostics, and that an update from the same files does not
 // change it.
 func TestNew(t *testing.T) {
-	for seed := range uint64(modeltest.Cases(4, 200)) {
+	for seed := range uint64(modeltest.Sample(4, 200)) {
 		top := randomTopology(rand.New(rand.NewPCG(seed, 1)))
 		text := draft.New(top)
 		checkLoads(t, text)
@@ -233,7 +233,7 @@ func wordsAfterRemovals(text string, changes []string) []string {
 
 // TestEdits checks that an update keeps the user's edits, and that a second update changes nothing.
 func TestEdits(t *testing.T) {
-	for seed := range uint64(modeltest.Cases(4, 200)) {
+	for seed := range uint64(modeltest.Sample(4, 200)) {
 		r := rand.New(rand.NewPCG(seed, 2))
 		top := randomTopology(r)
 		text := string(draft.New(top))

@@ -74,6 +74,7 @@ func TestOneLongIncident(t *testing.T) {
 // TestFittedModelsLoad fits random histories, including equal times, outliers, open incidents, priors and deploys. The
 // model that History drafts from each fit must load, and so must a model that Set updates with the fitted params.
 func TestFittedModelsLoad(t *testing.T) {
+	modeltest.SkipUnlessLong(t)
 	histories := uint64(modeltest.Sample(60, 1000))
 	for seed := range histories {
 		r := rand.New(rand.NewPCG(seed, 21))

@@ -58,7 +58,8 @@ func unavailabilities(t *testing.T, text []byte) map[string]float64 {
 // TestGoodPracticeNeverLooksWorse applies every good practice to every service, in a random order. No step may add
 // downtime to any service, either in a new import or in an update.
 func TestGoodPracticeNeverLooksWorse(t *testing.T) {
-	for seed := range uint64(modeltest.Cases(2, 30)) {
+	modeltest.SkipUnlessLong(t)
+	for seed := range uint64(modeltest.Sample(2, 30)) {
 		r := rand.New(rand.NewPCG(seed, 6))
 		services := []topology.Service{
 			{Name: "web", Instances: 1 + r.IntN(2), Recreated: true, Calls: []topology.Call{{To: "cart"}, {To: "db"}}},

@@ -9,6 +9,7 @@ import (
 	"nines/dsl"
 	"nines/dsl/draft"
 	"nines/model/encoding/topology"
+	"nines/model/modeltest"
 )
 
 // inCluster returns a Kubernetes topology with the given services.
@@ -39,6 +40,7 @@ func TestSchedules(t *testing.T) {
 // TestUpdateSchedules changes the schedule of a service at random. After each update, the model must load and have the
 // zone and the deploy outage of a new import, and a second update must change nothing.
 func TestUpdateSchedules(t *testing.T) {
+	modeltest.SkipUnlessLong(t)
 	r := rand.New(rand.NewPCG(5, 1))
 	text := draft.New(inCluster(topology.Service{Name: "web", Instances: 2}))
 	for range 40 {

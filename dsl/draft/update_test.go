@@ -238,6 +238,7 @@ func FuzzUpdate(f *testing.F) {
 // TestInstancesChange updates models to three replicas with each placement, and checks that they then have the same
 // availability as a new model.
 func TestInstancesChange(t *testing.T) {
+	modeltest.SkipUnlessLong(t)
 	availability := func(text []byte) float64 {
 		sys, diagnostics := dsl.Load("m", text, dsl.Options{})
 		if len(diagnostics) > 0 {

@@ -52,7 +52,7 @@ var impossibleRequirements = []string{
 	"%s survives any 2 of component",
 	"%s.takeovers <= 1e-30/y",
 	"%s.planned <= 1us/y",
-	"%s.interval_availability(1y) >= 40 nines", // slow, so only with LONG=1
+	"%s.interval_availability(1y) >= 40 nines",
 }
 
 // TestAdvice applies each change that an explanation recommends to the text of random models, and checks that the
@@ -60,7 +60,7 @@ var impossibleRequirements = []string{
 func TestAdvice(t *testing.T) {
 	modeltest.SkipUnlessLong(t)
 	tried := map[string]int{}
-	for seed := range uint64(modeltest.Sample(0, 2000)) {
+	for seed := range uint64(modeltest.Sample(100, 2000)) {
 		r := rand.New(rand.NewPCG(seed, 2))
 		w := &adviceChecker{T: t, seed: seed, text: randomModel(seed), tried: tried, cache: new(analytic.Cache)}
 		sys, diagnostics := dsl.Load(fileName, []byte(w.text), dsl.Options{})
@@ -69,8 +69,7 @@ func TestAdvice(t *testing.T) {
 		}
 		w.target = sys.Targets[r.IntN(len(sys.Targets))].Name
 		w.checkExplanation(sys)
-		choices := modeltest.Cases(len(impossibleRequirements)-1, len(impossibleRequirements))
-		requirement := impossibleRequirements[r.Perm(choices)[0]]
+		requirement := impossibleRequirements[r.Perm(len(impossibleRequirements))[0]]
 		w.checkRemedy(fmt.Sprintf("require "+requirement+"\n", w.target))
 	}
 	t.Log(tried)

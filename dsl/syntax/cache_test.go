@@ -8,6 +8,8 @@ import (
 	"slices"
 	"strings"
 	"testing"
+
+	"nines/model/modeltest"
 )
 
 // checkCache parses src with and without the cache c, and requires identical trees and errors.
@@ -22,6 +24,7 @@ func checkCache(t *testing.T, c *StatementCache, src string) {
 
 // TestCache parses each example, and then versions of it in which a line is added, removed or lengthened.
 func TestCache(t *testing.T) {
+	modeltest.SkipUnlessLong(t)
 	files, _ := filepath.Glob("../../examples/*.nines")
 	if len(files) == 0 {
 		t.Fatal("found no examples")

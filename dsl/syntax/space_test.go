@@ -9,11 +9,14 @@ import (
 	"github.com/google/go-cmp/cmp"
 	"github.com/google/go-cmp/cmp/cmpopts"
 	"github.com/rogpeppe/go-internal/txtar"
+
+	"nines/model/modeltest"
 )
 
 // TestSpace checks that line breaks, spaces and comments between any two tokens do not change the
 // statements, and that printing keeps every comment.
 func TestSpace(t *testing.T) {
+	modeltest.SkipUnlessLong(t)
 	files, _ := filepath.Glob("testdata/print/*.txtar")
 	random := rand.New(rand.NewPCG(1, 2))
 	for _, name := range files {

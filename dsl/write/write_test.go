@@ -100,6 +100,7 @@ func sameSimulation(t *testing.T, got, want *model.System) {
 // TestWriteModels writes and reloads every model in the repository, and checks that it gives the same results as
 // before. It passes over models with a feature that cannot be written yet.
 func TestWriteModels(t *testing.T) {
+	modeltest.SkipUnlessLong(t)
 	for _, file := range modeltest.Models("../..") {
 		t.Run(filepath.Base(file), func(t *testing.T) {
 			src, err := os.ReadFile(file)

@@ -8,6 +8,7 @@ import (
 
 	"nines/model"
 	"nines/model/analytic"
+	"nines/model/modeltest"
 	"nines/model/modeltest/reference"
 	"nines/model/modeltest/sketch"
 )
@@ -79,6 +80,7 @@ func costName(c model.Cost) string {
 // states of the reference interpreter. A target that loses requests while nothing has failed must instead get no
 // causes and the note N207.
 func TestBudget(t *testing.T) {
+	modeltest.SkipUnlessLong(t)
 	divided := 0
 	seeds := eachSeed(t, 100, 300, func(t *testing.T, seed uint64) {
 		d := sketch.NewRandom(seed)

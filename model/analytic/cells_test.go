@@ -112,6 +112,7 @@ func randomDesigns(generator string, generate func(seed uint64) string, count in
 // within its stated error, and 19 of 20 values must be within both. A cell is a submodel of interacting components
 // with its own Markov chain.
 func TestCells(t *testing.T) {
+	modeltest.SkipUnlessLong(t)
 	compareRandom(t, randomDesigns("Design", modeltest.Design, modeltest.Sample(6, 200)))
 }
 
@@ -236,6 +237,7 @@ service main { runs 2 of c x 4 in zone maintenance every 1w for 48m rolling }`},
 // off. The bounds on the MTTF must contain a closed form. In particular, the time in the truncated state, in which
 // nothing fails, must not raise the lower bound.
 func TestTruncatedByShock(t *testing.T) {
+	modeltest.SkipUnlessLong(t)
 	sys := parse(t, `
 component a { fails every 77d repair 1h }
 component b { fails every 139d repair 3h }

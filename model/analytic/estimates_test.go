@@ -146,7 +146,7 @@ func compareEstimates(t *testing.T, text string, without ...string) {
 		Measures:   measures,
 		At:         at,
 		Until:      0.003,
-		Events:     int64(modeltest.Cases(100_000, 1_000_000)),
+		Events:     int64(modeltest.Sample(100_000, 1_000_000)),
 		Confidence: 0.9999,
 		Seed:       1,
 	})

@@ -14,7 +14,7 @@ import (
 func TestFewStates(t *testing.T) {
 	modeltest.SkipUnlessLong(t)
 	compared, bounded := 0, 0
-	for seed := range uint64(modeltest.Sample(0, 2000)) {
+	for seed := range uint64(modeltest.Sample(60, 2000)) {
 		text := modeltest.Random(seed/2, modeltest.Telling{})
 		if seed%2 > 0 {
 			text = fleet(seed, 2)

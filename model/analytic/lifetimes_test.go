@@ -72,6 +72,7 @@ system pair = any of power x 2`, analytic.Options{At: 900 * hour})["pair"]
 // TestSparesAge compares a spare that ages while it waits with an integral over the lifetime u of the first member. The
 // integral uses Simpson's rule in the sixth root of u, because the density may be steep at 0.
 func TestSparesAge(t *testing.T) {
+	modeltest.SkipUnlessLong(t)
 	rng := rand.New(rand.NewPCG(5, 26))
 	for range modeltest.Sample(3, 60) {
 		shape := 1 + 3*rng.Float64()
@@ -328,6 +329,7 @@ func TestManyDates(t *testing.T) {
 // TestSafetyFunction checks groups of components with several failure modes and inspection intervals, which have too
 // many states for one chain. The unavailability of the series must be the sum for its groups, minus a plausible overlap.
 func TestSafetyFunction(t *testing.T) {
+	modeltest.SkipUnlessLong(t)
 	opts := analytic.Options{LongRun: true, Measures: []model.Measure{model.Unavailability}}
 	of := byName(t, `
 component sensor[3] { fails silent at 5e-7/h detect every 1y repair 8h  fails at 1e-6/h repair 8h }

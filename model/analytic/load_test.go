@@ -6,6 +6,7 @@ import (
 
 	"nines/model"
 	"nines/model/analytic"
+	"nines/model/modeltest"
 	"nines/model/modeltest/sketch"
 )
 
@@ -59,6 +60,7 @@ func randomLoads(d *sketch.Random, caches []int) []model.Load {
 // TestLoads compares the steady state of random systems with capacities, loads and caches with the reference
 // interpreter.
 func TestLoads(t *testing.T) {
+	modeltest.SkipUnlessLong(t)
 	eachSeed(t, 20, 150, func(t *testing.T, seed uint64) { checkLongRun(t, &loaded(seed).System) })
 }
 

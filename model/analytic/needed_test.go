@@ -20,6 +20,7 @@ import (
 // "# nodes N" or "# states N" sets a limit. Without the method, some value must be lost, different, or less precise.
 // A method for which no such model exists should be deleted.
 func TestMethods(t *testing.T) {
+	modeltest.SkipUnlessLong(t)
 	ofDiagrams := []string{"counting", "conditional", "sums"}
 	for _, name := range slices.Concat(ofDiagrams, analytic.Methods(), longrun.Methods(), firstoutage.Methods()) {
 		t.Run(name, func(t *testing.T) {

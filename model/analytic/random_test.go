@@ -27,7 +27,7 @@ func TestRandomTexts(t *testing.T) {
 		sys := parse(t, modeltest.Random(seed, modeltest.Telling{}))
 		in, err := reference.New(sys)
 		if err == nil {
-			in.MaxStates = modeltest.Cases(500, 2000)
+			in.MaxStates = modeltest.Sample(500, 2000)
 			_, err = in.States()
 		}
 		if err != nil {

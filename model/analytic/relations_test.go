@@ -28,8 +28,9 @@ var relations = []struct {
 }
 
 // TestRandomModels checks that the results of random models are consistent with each other, and with the results of the
-// same model rewritten. Each model is rewritten by one of relations, or by all if LONG is set.
+// same model rewritten. Each model is rewritten by one of relations, or by all with LONG=all.
 func TestRandomModels(t *testing.T) {
+	modeltest.SkipUnlessLong(t)
 	var compared, absent int
 	for seed := range modeltest.Sample(1, 10) * modeltest.Constructs {
 		text := modeltest.Random(uint64(seed), modeltest.Telling{})
@@ -38,12 +39,12 @@ func TestRandomModels(t *testing.T) {
 		results := evaluateSmall(t, sys, analytic.Options{At: at})
 		t.Run(fmt.Sprint(seed), func(t *testing.T) {
 			modeltest.Sound(t, sys, at, results)
-			if seed < modeltest.Constructs || modeltest.Long() {
+			if seed < modeltest.Constructs || modeltest.Deep() {
 				lifetimes(t, sys, results)
 			}
 		})
 		for i, relation := range relations {
-			if !modeltest.Long() && seed%len(relations) != i {
+			if !modeltest.Deep() && seed%len(relations) != i {
 				continue
 			}
 			if relation.how.Around != "" && strings.Contains(text, " up at ") {

@@ -93,7 +93,7 @@ func TestCellsOfStartingReplicas(t *testing.T) {
 		{k: 2, n: 4, registryLife: 30 * day, registryRepair: 20 * minute, podLife: 10 * day, podRepair: 30},
 		{k: 6, n: 12, registryLife: 30 * day, registryRepair: 12 * hour, podLife: 10 * day, podRepair: 5 * minute},
 	}
-	for seed := range uint64(modeltest.Sample(0, 60)) {
+	for seed := range uint64(modeltest.Sample(modeltest.Cases(0, 4), 60)) {
 		r := rand.New(rand.NewPCG(seed, 58))
 		n := oneOf(r, 4, 5, 8, 12, 20, 40, 100)
 		all = append(all, startingReplicas{

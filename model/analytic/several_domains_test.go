@@ -106,6 +106,7 @@ func TestRandomSystemsInSeveralDomains(t *testing.T) {
 // TestSharedSecondNeeds compares three models whose components need two failure domains with the reference
 // interpreter. They are chosen so that the solver exploits symmetry, or solves groups separately.
 func TestSharedSecondNeeds(t *testing.T) {
+	modeltest.SkipUnlessLong(t)
 	const domains = `domain site[2] { fails every 90d repair 3h }
 		domain feed[2] in site { fails silent every 30d detect 2h repair 1h }
 		`

@@ -11,6 +11,7 @@ import (
 	"nines/model"
 	"nines/model/analytic/internal/boolean"
 	"nines/model/analytic/internal/result"
+	"nines/model/modeltest"
 	"nines/model/modeltest/sketch"
 )
 
@@ -69,6 +70,7 @@ func TestStaticReports(t *testing.T) {
 // TestSummedOutages checks that variable elimination gives the same steady-state measures as the decision diagram, for
 // repaired components in failure domains and pools. The transient measures must be absent.
 func TestSummedOutages(t *testing.T) {
+	modeltest.SkipUnlessLong(t)
 	rng := rand.New(rand.NewPCG(51, 52))
 	for round := range 40 {
 		s := &sketch.Builder{}

@@ -4,7 +4,6 @@ import (
 	"fmt"
 	"math"
 	"math/rand/v2"
-	"os"
 	"slices"
 	"testing"
 	"time"
@@ -19,7 +18,7 @@ func TestCoverage(t *testing.T) {
 	modeltest.SkipUnlessLong(t)
 	histories := 100
 	expected := []float64{3, 10} // failures per history
-	if os.Getenv("LONG") != "" {
+	if modeltest.Deep() {
 		histories = 1500
 		expected = []float64{1, 3, 5, 10, 30}
 	}
@@ -57,7 +56,7 @@ func TestCoverage(t *testing.T) {
 			t.Log(line)
 			// Allow three standard errors of a share of 90%.
 			slack := 3 * math.Sqrt(0.09/told)
-			if os.Getenv("LONG") != "" {
+			if modeltest.Deep() {
 				slack = 0
 			}
 			if min(rate/float64(histories), repair/told, downtime/told) < 0.86-slack || downtime/told > 0.95+slack {

@@ -71,8 +71,9 @@ func TestSteadyStiff(t *testing.T) {
 
 // TestSteadyRandom compares Steady on random chains with exact arithmetic.
 func TestSteadyRandom(t *testing.T) {
+	modeltest.SkipUnlessLong(t)
 	rng := rand.New(rand.NewPCG(1, 2))
-	for n := range modeltest.Cases(70, 150) {
+	for n := range modeltest.Sample(70, 150) {
 		q, start := randomChain(rng, []float64{0, 3, 30, 60}[n%4])
 		st, err := chainOf(t, q).Steady(start, Options{})
 		if err != nil {

@@ -3,7 +3,8 @@
 //   - Random, RandomTimed, NewEntangled and the Design functions write random model files from a seed.
 //   - Models lists the example models.
 //   - Sound and AtMost check properties that all results must have.
-//   - Long, Cases, Sample and SkipUnlessLong scale a test up if the environment variable LONG is set.
+//   - Long, Cases and SkipUnlessLong add slow cases with LONG=1.
+//   - Deep, Sample and SkipUnlessDeep add large samples with LONG=all.
 //
 // The subpackage sketch builds systems directly in Go, and the subpackage reference is an independent, naive solver.
 //
@@ -25,11 +26,11 @@ var ballast = make([]byte, 64<<20)
 // init refers to ballast, so that the linker does not drop it.
 func init() { runtime.KeepAlive(ballast) }
 
-// Long reports whether the environment variable LONG is set. Tests then run their full sweeps and calibrations, and not
-// just a sample.
-func Long() bool { return os.Getenv("LONG") != "" }
+// Long reports whether the tests run all their fixed cases, and not only the quick ones. That is so if the environment
+// variable LONG is set. UPDATE has the same effect, so that it rewrites all expected output.
+func Long() bool { return os.Getenv("LONG") != "" || os.Getenv("UPDATE") != "" }
 
-// SkipUnlessLong skips a slow test, unless the environment variable LONG is set.
+// SkipUnlessLong skips a test that takes over half a second, unless [Long] is true.
 func SkipUnlessLong(t testing.TB) {
 	t.Helper()
 	if !Long() {
@@ -37,8 +38,7 @@ func SkipUnlessLong(t testing.TB) {
 	}
 }
 
-// Cases chooses the number of cases that a test should try. It returns its first argument normally, and its second if
-// the environment variable LONG is set.
+// Cases chooses how much of a fixed list a test tries. It returns all if [Long] is true, and few otherwise.
 func Cases(few, all int) int {
 	if Long() {
 		return all
@@ -46,11 +46,21 @@ func Cases(few, all int) int {
 	return few
 }
 
-// Sample is like Cases, for a random sample that is too large for every full check. LONG=1 gets a quarter of it, but
-// no less than few. Only LONG=all, which the nightly run sets, gets all of it.
+// Deep reports whether the environment variable LONG is "all". The tests then also run their large samples.
+func Deep() bool { return os.Getenv("LONG") == "all" }
+
+// SkipUnlessDeep skips a test that means nothing at a small size, unless [Deep] is true.
+func SkipUnlessDeep(t testing.TB) {
+	t.Helper()
+	if !Deep() {
+		t.Skip("runs only with LONG=all")
+	}
+}
+
+// Sample chooses a number of seeds, runs or random models. It returns all if [Deep] is true, and few otherwise.
 func Sample(few, all int) int {
-	if os.Getenv("LONG") == "all" {
+	if Deep() {
 		return all
 	}
-	return Cases(few, max(few, all/4))
+	return few
 }

@@ -3,7 +3,6 @@ package analyze
 import (
 	"fmt"
 	"math"
-	"os"
 	"path/filepath"
 	"slices"
 	"strings"
@@ -54,12 +53,9 @@ func listedFixes(x *model.Explanation) []model.Improvement {
 
 // adviceModels returns the files on which the advice is tested.
 func adviceModels() []string {
-	if !modeltest.Long() {
-		return []string{"../../../testdata/designs/small-dr.nines", "../../../examples/webshop.nines"}
-	}
 	own, _ := filepath.Glob("testdata/*.nines")
 	designs, _ := filepath.Glob("../../../testdata/designs/*.nines")
-	if os.Getenv("LONG") != "all" { // These two are the slowest.
+	if !modeltest.Deep() { // These two are the slowest.
 		designs = slices.DeleteFunc(designs, func(file string) bool {
 			return filepath.Base(file) == "saas.nines" || filepath.Base(file) == "grocery.nines"
 		})
@@ -71,6 +67,7 @@ func adviceModels() []string {
 // TestAdvice checks three things on each model. Skipping the hopeless fixes changes neither the list nor the warnings.
 // The number of cores changes nothing. The edits of each listed fix give the promised saving.
 func TestAdvice(t *testing.T) {
+	modeltest.SkipUnlessLong(t)
 	for _, file := range adviceModels() {
 		t.Run(filepath.Base(file), func(t *testing.T) {
 			a := analyzerOf(t, file, "")

@@ -76,8 +76,9 @@ func downtimeFrom(r *model.Result, c summary.Cause) (seconds float64) {
 // model, and evaluates that from scratch. The fix must give the promised saving. Each cause with 10 % of the downtime
 // must become smaller through one of the fixes, or else have a reason.
 func TestLargeCausesGetFixes(t *testing.T) {
+	modeltest.SkipUnlessLong(t)
 	fixed, excused := 0, 0
-	for seed := range uint64(modeltest.Cases(12, 120)) {
+	for seed := range uint64(modeltest.Sample(12, 120)) {
 		text := randomShop(seed)
 		ctx := t.Context()
 		if seed%6 == 5 {

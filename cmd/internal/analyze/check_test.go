@@ -5,6 +5,7 @@ import (
 
 	"nines/cmd/internal/input/load"
 	"nines/model"
+	"nines/model/modeltest"
 )
 
 // TestCheckRefinesWideRange checks SLOs that the solver's wide range would decide. Maintenance takes 10 h a year, and
@@ -34,6 +35,7 @@ func TestCheckRefinesWideRange(t *testing.T) {
 
 // TestCheckOfDropsOutsideHours checks a service that loses 3 s each Sunday, and next to nothing within its 50 hours.
 func TestCheckOfDropsOutsideHours(t *testing.T) {
+	modeltest.SkipUnlessLong(t)
 	const text = `component pod { fails every 20d repair 1m }
 		service a { hours mon-fri 08:00-18:00  runs pod x 3  maintenance sun 03:00 for 5m rolling drops 3s }
 		slo a 99.99%`

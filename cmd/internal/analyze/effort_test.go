@@ -8,6 +8,7 @@ import (
 	"nines/cmd/internal/analyze/answer"
 	"nines/cmd/internal/input/load"
 	"nines/model"
+	"nines/model/modeltest"
 )
 
 // These tests count the work of operations, which should calculate only what their callers show.
@@ -136,6 +137,7 @@ func TestScenariosSkipTimeToFailure(t *testing.T) {
 // TestPlansOnAnyCores checks that simulated plans do not depend on the number of cores. Five cores search for both goals
 // side by side, and simulate changes ahead.
 func TestPlansOnAnyCores(t *testing.T) {
+	modeltest.SkipUnlessLong(t)
 	const text = `component db { fails every 10d repair 1h }
 		component lb { fails every 20d repair 1h }
 		service api { needs db }

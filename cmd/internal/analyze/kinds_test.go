@@ -163,9 +163,7 @@ require s.availability >= 99.9% in 30d with 90%`
 
 // TestStoreAdvice checks the advice for an ordinary shop, and that its plans do not depend on the number of cores.
 func TestStoreAdvice(t *testing.T) {
-	if !modeltest.Long() {
-		t.Skip("takes several seconds")
-	}
+	modeltest.SkipUnlessLong(t)
 	a := analyzerOf(t, designs+"store.nines", "")
 	if first := listedFixes(adviceOf(t, a, false))[0]; first.Change != model.Canary {
 		t.Errorf("the first fix is %q, want a canary", first)

@@ -54,7 +54,7 @@ type lawCase struct {
 
 // forLawCases tests generated models. Every third is simulated throughout.
 func forLawCases(t *testing.T, test func(c lawCase, r *rand.Rand)) {
-	for seed := range modeltest.Cases(3, modeltest.Sample(9, 18)) {
+	for seed := range modeltest.Sample(3, 18) {
 		t.Run(fmt.Sprint(seed), func(t *testing.T) {
 			r := rand.New(rand.NewPCG(1, uint64(seed)))
 			c := lawCase{T: t, ctx: t.Context()}
@@ -145,6 +145,7 @@ func TestLawDiffAgreesWithCheck(t *testing.T) {
 }
 
 func TestLawAdvicePassesTheGate(t *testing.T) {
+	modeltest.SkipUnlessLong(t)
 	forLawCases(t, func(c lawCase, _ *rand.Rand) {
 		x, err := c.open(c.text).Fixes(c.ctx, "shop")
 		c.must(err)
@@ -169,10 +170,8 @@ func TestLawAdvicePassesTheGate(t *testing.T) {
 }
 
 func TestLawClaimsHoldForTheEditedFile(t *testing.T) {
+	modeltest.SkipUnlessLong(t)
 	forLawCases(t, func(c lawCase, _ *rand.Rand) {
-		if regexp.MustCompile(`x 1 .* health check`).MatchString(c.text) { // Its plans are slow to check.
-			modeltest.SkipUnlessLong(c.T)
-		}
 		a := c.open(c.text)
 		c.testRemedies(a)
 		c.testPlan(a)

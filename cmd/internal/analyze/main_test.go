@@ -7,9 +7,9 @@ import (
 	"nines/model/modeltest"
 )
 
-// TestMain collects garbage less often during the quick tests. Their heaps are small, and they get quicker.
+// TestMain collects garbage less often, which makes the tests quicker. Only the large samples need the memory.
 func TestMain(m *testing.M) {
-	if !modeltest.Long() {
+	if !modeltest.Deep() {
 		debug.SetGCPercent(400)
 	}
 	m.Run()

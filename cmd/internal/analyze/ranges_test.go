@@ -64,6 +64,7 @@ func TestSimulatedRanges(t *testing.T) {
 // TestRangesOfAllMeasures compares the default ranges with those from all samples. The prices and the degraded time
 // have params of their own, and the second model has a cliff.
 func TestRangesOfAllMeasures(t *testing.T) {
+	modeltest.SkipUnlessLong(t)
 	for _, text := range []string{
 		`param price = 100/mo (50/mo to 200/mo)
 component db { fails every 30d (10d to 90d) repair 1h (20m to 3h) costs price }
@@ -98,6 +99,7 @@ service shop { runs node x 3  demand peak }`,
 
 // TestSimulatedChance checks that a simulated chance decides a requirement only if its error does not matter.
 func TestSimulatedChance(t *testing.T) {
+	modeltest.SkipUnlessLong(t)
 	exact, err := analyzerOf(t, load.Stdin, uncertainShop).Check(t.Context(), CheckOptions{})
 	if err != nil {
 		t.Fatal(err)
@@ -105,15 +107,43 @@ func TestSimulatedChance(t *testing.T) {
 	chance := *exact.Verdicts[0].Cases
 	a := simulatedShop(t)
 	for offset, want := range map[float64]model.Status{-0.1: model.Pass, 0: model.Undecided, 0.1: model.Fail} {
-		if want == model.Undecided && !modeltest.Long() {
-			continue // Only an undecided chance takes all the samples.
-		}
 		c, err := a.Check(t.Context(), CheckOptions{Sure: chance + offset})
 		if err != nil {
 			t.Fatal(err)
 		}
 		if got := c.Verdicts[0]; got.Status != want {
 			t.Errorf("needing %g more than the chance gives %v (%s), want %v", offset, got.Status, got.Reason, want)
+		}
+	}
+}
+
+// TestVerdictsWithoutChance checks that a requirement keeps its verdict and its reason if it lacks an input, or if no
+// param can affect it.
+func TestVerdictsWithoutChance(t *testing.T) {
+	const shop = `component db { fails every 30d (10d to 90d) repair 1h }
+component vendor { availability 99.9% }
+service shop { needs db, vendor }
+require `
+	for _, want := range []struct {
+		requirement, reason string
+		status              model.Status
+		hasChance           bool
+	}{
+		{requirement: "shop.availability >= 90%", status: model.Pass, hasChance: true},
+		{requirement: "shop.availability >= 99.95%", status: model.Fail, hasChance: true},
+		{requirement: "shop.outages <= 1000/y", status: model.Undecided, reason: "the model gives no repair time for vendor"},
+		{requirement: "shop survives db", status: model.Fail},
+	} {
+		for _, sure := range []float64{0, 0.9} {
+			opts := CheckOptions{DecideOptions: DecideOptions{NoFixes: true}, Sure: sure}
+			c, err := analyzerOf(t, load.Stdin, shop+want.requirement).Check(t.Context(), opts)
+			if err != nil || c.HasErrors {
+				t.Fatal(err, c)
+			}
+			got := c.Verdicts[0]
+			if got.Status != want.status || got.Reason != want.reason || (got.Cases != nil) != want.hasChance {
+				t.Errorf("with --sure %g: got %v (%s) and the chance %v, want %+v", sure, got.Status, got.Reason, got.Cases, want)
+			}
 		}
 	}
 }

@@ -9,6 +9,7 @@ import (
 	"nines/cmd/internal/input/load"
 	"nines/model"
 	"nines/model/analytic"
+	"nines/model/modeltest"
 )
 
 // TestVerify gives Analyzer.Verify three values for the MTTF of a pair of components. The right value must agree with
@@ -74,6 +75,7 @@ func TestVerify(t *testing.T) {
 
 // TestVerifyFindsPlantedError checks that the first, short simulation does not let an error of 3 % in the headline pass.
 func TestVerifyFindsPlantedError(t *testing.T) {
+	modeltest.SkipUnlessLong(t)
 	a := analyzerOf(t, load.Stdin, `
 		component db { fails every 10d repair 1h }
 		service api { needs db }

@@ -9,8 +9,8 @@ import (
 
 // The numbers of designs for each routing and form.
 const (
-	quickSeeds = 4
-	allSeeds   = 70
+	fewSeeds = 4
+	allSeeds = 70
 )
 
 // markLimits are the shares of a standby routing's results that may be marked as approximate. Each grid sets them
@@ -19,12 +19,13 @@ type markLimits struct{ oneActive, severalActive float64 }
 
 // TestGrid compares the compiler with the interpreter, on random designs for each routing and form.
 func TestGrid(t *testing.T) {
-	testGrid(t, 0, quickSeeds, markLimits{oneActive: 0.11, severalActive: 0.19})
+	modeltest.SkipUnlessLong(t)
+	testGrid(t, 0, fewSeeds, markLimits{oneActive: 0.11, severalActive: 0.19})
 }
 
 func TestLargeGrid(t *testing.T) {
-	modeltest.SkipUnlessLong(t)
-	testGrid(t, quickSeeds, allSeeds, markLimits{oneActive: 0.1, severalActive: 0.46})
+	modeltest.SkipUnlessDeep(t)
+	testGrid(t, fewSeeds, allSeeds, markLimits{oneActive: 0.1, severalActive: 0.46})
 }
 
 // testGrid tries the designs with the seeds from first to just before end.

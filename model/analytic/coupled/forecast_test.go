@@ -148,7 +148,7 @@ var interchangeable = []string{
 // unexplored returns the chain of c before its exploration, and the events of its calendar. If maxFailed is positive,
 // the chain is truncated to that many simultaneous failures. It returns nil if there is no such chain.
 func unexplored(c *model.Coupled, references map[int][]string, maxFailed int) (*Chain, []calendarEvent) {
-	ctx := effort.Limit(context.Background(), int64(modeltest.Cases(1e7, 3e7)))
+	ctx := effort.Limit(context.Background(), int64(modeltest.Sample(1e7, 3e7)))
 	if len(c.Maintenances) > 0 {
 		if maxFailed > 0 {
 			return nil, nil

@@ -40,7 +40,7 @@ func compareTemplates(t *testing.T, c *Chain, events []calendarEvent, text strin
 	if cache == nil {
 		return 0
 	}
-	maxEffort := int64(modeltest.Cases(2e7, 1e8))
+	maxEffort := int64(modeltest.Sample(2e7, 1e8))
 	c.ctx = effort.Limit(t.Context(), math.MaxInt64)
 	visited := 0
 	next := func(name string, emit func(string, float64)) {

@@ -3,10 +3,10 @@ package faulttree
 import (
 	"math"
 	"math/rand/v2"
-	"os"
 	"testing"
 
 	"nines/model/bdd"
+	"nines/model/modeltest"
 )
 
 // coherent returns a random tree without negations whose gates share many arguments, and a slice with its one root.
@@ -34,10 +34,8 @@ func coherent(rng *rand.Rand, inputs int) (*Tree, []Literal) {
 // TestEnclose checks that the probability of a random tree lies between the bounds after every step, and that the bounds
 // meet in the end. The limit on the tables is so low that most trees take many cases.
 func TestEnclose(t *testing.T) {
-	rounds := 150
-	if os.Getenv("LONG") != "" {
-		rounds = 3000
-	}
+	modeltest.SkipUnlessLong(t)
+	rounds := modeltest.Sample(150, 3000)
 	rng := rand.New(rand.NewPCG(43, 44))
 	cases := 0
 	for round := range rounds {

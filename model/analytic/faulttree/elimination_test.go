@@ -3,19 +3,17 @@ package faulttree
 import (
 	"math"
 	"math/rand/v2"
-	"os"
 	"testing"
 
 	"nines/model/bdd"
+	"nines/model/modeltest"
 )
 
 // TestElimination compares the probability of random trees, and their probability given each input, with the decision
 // diagram. Inputs fail with probabilities down to 1e-12.
 func TestElimination(t *testing.T) {
-	rounds := 1000
-	if os.Getenv("LONG") != "" {
-		rounds = 20_000
-	}
+	modeltest.SkipUnlessLong(t)
+	rounds := modeltest.Sample(1000, 20_000)
 	rng := rand.New(rand.NewPCG(41, 42))
 	solved := 0
 	for round := range rounds {

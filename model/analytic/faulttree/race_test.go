@@ -6,6 +6,7 @@ import (
 	"testing"
 
 	"nines/model/bdd"
+	"nines/model/modeltest"
 )
 
 // pairs returns the tree "some pair is true" for n pairs, and two orders for it. Input i is paired with input n+i. The
@@ -24,6 +25,7 @@ func pairs(n int) (tree *modularTree, good, bad []int) {
 // TestRace checks that an order which has been suspended gives the right diagram, that a good order overtakes a bad one,
 // and that the other method is offered exactly once.
 func TestRace(t *testing.T) {
+	modeltest.SkipUnlessLong(t)
 	const n = 19 // so that the bad order exceeds the limits of two rounds
 	tree, good, bad := pairs(n)
 	for _, c := range []struct {

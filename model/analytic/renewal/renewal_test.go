@@ -43,6 +43,7 @@ func TestRenewal(t *testing.T) {
 // TestRenewalTheorem checks that after many cycles the probability of being down equals its steady-state value, to high
 // relative accuracy although it is small.
 func TestRenewalTheorem(t *testing.T) {
+	modeltest.SkipUnlessLong(t)
 	every := law(t)(dist.NewWeibull(2, 720))
 	a := model.NewAutomaton([]model.Mode{{Every: every, Repair: law(t)(dist.NewLognormal(1, 0.5))}})
 	end := 30 * every.Mean()

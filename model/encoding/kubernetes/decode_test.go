@@ -9,6 +9,7 @@ import (
 	"nines/model"
 	"nines/model/encoding/topology"
 	"nines/model/internal/worktest"
+	"nines/model/modeltest"
 )
 
 // summary formats the result of Decode, with one line for each diagnostic, service and call. It shows
@@ -211,6 +212,7 @@ func TestRefused(t *testing.T) {
 
 // TestHostile checks that manifests with very many references between objects are imported or rejected quickly.
 func TestHostile(t *testing.T) {
+	modeltest.SkipUnlessLong(t)
 	many := func(n int, format string) string {
 		var b strings.Builder
 		for i := range n {

@@ -253,7 +253,7 @@ var product = regexp.MustCompile(`<sum-of-products name="([^"]*)"[^>]* probabili
 // TestScram checks that SCRAM gets the right probabilities from exported systems, to its six digits. It is skipped if
 // SCRAM is not installed.
 func TestScram(t *testing.T) {
-	for seed := range uint64(modeltest.Cases(4, 30)) {
+	for seed := range uint64(modeltest.Sample(4, 30)) {
 		r := newSample(seed)
 		var text bytes.Buffer
 		if err := Encode(&text, r.s, r.down); err != nil {

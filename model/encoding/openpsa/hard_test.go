@@ -122,9 +122,10 @@ var sum = regexp.MustCompile(`<sum-of-products [^>]* probability="([^"]*)"`)
 // are reversed, which leads to different BDDs. If SCRAM is installed, it also compares with its six
 // digits.
 func TestHard(t *testing.T) {
+	modeltest.SkipUnlessLong(t)
 	scram, _ := exec.LookPath("scram")
 	for i, f := range forests {
-		for seed := range uint64(modeltest.Cases(1, 4)) {
+		for seed := range uint64(modeltest.Sample(1, 4)) {
 			definitions := f.grow(rand.New(rand.NewPCG(uint64(i), seed)))
 			data := document(definitions)
 			got := top(t, data)

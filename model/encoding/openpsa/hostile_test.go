@@ -3,7 +3,6 @@ package openpsa
 import (
 	"bytes"
 	"fmt"
-	"os"
 	"strings"
 	"testing"
 
@@ -14,6 +13,7 @@ import (
 
 // TestMalformed checks the errors for invalid XML and for files that exceed a limit.
 func TestMalformed(t *testing.T) {
+	modeltest.SkipUnlessLong(t)
 	tests := []struct{ text, want string }{
 		{"", "1:1 E101 This is not valid XML: there is no <opsa-mef> element."},
 		{"\n\n  ", "3:3 E101 This is not valid XML: there is no <opsa-mef> element."},
@@ -52,9 +52,7 @@ func TestMalformed(t *testing.T) {
 
 // TestLimits checks that a file at a limit is decoded, and that one just past it gets an error.
 func TestLimits(t *testing.T) {
-	if os.Getenv("LONG") != "all" {
-		t.Skip("runs only with LONG=all")
-	}
+	modeltest.SkipUnlessLong(t)
 	small := tree(top(a), event("a", "0.5")) // six elements
 	group := func(name string, members int, levels ...string) string {
 		var names []string

@@ -10,6 +10,7 @@ import (
 
 	"nines/model"
 	"nines/model/encoding/topology"
+	"nines/model/modeltest"
 )
 
 // resource returns the OpenTelemetry JSON for the spans of a service. Each span is written as "kind id
@@ -147,6 +148,7 @@ func (e *spanStream) Read(to []byte) (int, error) {
 
 // TestStream checks that a long stream is read in limited memory, and that a truncated stream is an error.
 func TestStream(t *testing.T) {
+	modeltest.SkipUnlessLong(t)
 	const requests = 30_000
 	var before, after runtime.MemStats
 	runtime.GC()

@@ -33,7 +33,7 @@ func TestAge(t *testing.T) {
 		s.Start(0, 0, 0)
 		s.Start(1, 2, 3)
 		var first, second, rest stats.Moments
-		for range modeltest.Cases(20_000, 200_000) {
+		for range modeltest.Sample(20_000, 200_000) {
 			age := ages.draw(&s)
 			left := drawAged(c.law, age, &s)
 			first.Add(&stats.Vector{age})

@@ -16,7 +16,7 @@ import (
 func TestInjectionsLeaveNoTrace(t *testing.T) {
 	compared := 0
 	for _, write := range []func(uint64) string{simtest.SolvableDesign, modeltest.DesignOnCall, modeltest.RandomTimed} {
-		for seed := range uint64(modeltest.Cases(6, 40)) {
+		for seed := range uint64(modeltest.Sample(6, 40)) {
 			var states [2][]float64
 			for i := range states {
 				p := compiled(t, simtest.Load(t, write(seed)))

@@ -14,8 +14,9 @@ import (
 
 // TestBlipsChangeNothing checks that skipping the failures that nobody notices gives the same statistics.
 func TestBlipsChangeNothing(t *testing.T) {
+	modeltest.SkipUnlessLong(t)
 	var saved int64
-	for seed := range uint64(modeltest.Cases(6, 40)) {
+	for seed := range uint64(modeltest.Sample(6, 40)) {
 		var sums [2]stats.Vector
 		for i := range sums {
 			p := compiled(t, simtest.Load(t, modeltest.Design(seed)))

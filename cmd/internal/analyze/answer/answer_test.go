@@ -14,6 +14,7 @@ import (
 // unavailability or a reliability. A simulated unavailability must be within five half-widths of its confidence
 // interval of the result that the solver gives without that limit.
 func TestEveryTarget(t *testing.T) {
+	modeltest.SkipUnlessLong(t)
 	const few = 2_000_000 // events
 	simulated := 0
 	for seed := range modeltest.Sample(12, 500) {
@@ -59,6 +60,7 @@ func TestEveryTarget(t *testing.T) {
 // Evaluate must simulate the measure, come within one interval width of the known value, and leave no note that the
 // measure is absent.
 func TestCompleted(t *testing.T) {
+	modeltest.SkipUnlessLong(t)
 	for _, c := range []struct {
 		text    string
 		measure model.Measure

@@ -49,6 +49,7 @@ system s = series(a, b, shard.g)`
 // return a simulated value within one interval width of the known one, keep no approximation of unknown error, and
 // give causes that add up to the downtime.
 func TestMisleadingApproximations(t *testing.T) {
+	modeltest.SkipUnlessLong(t)
 	for name, c := range map[string]struct {
 		text    string
 		measure model.Measure
@@ -155,11 +156,9 @@ func compareWithSimulation(t *testing.T, sys *model.System, r *model.Result, eve
 
 // TestFreshDesigns evaluates nine random designs that played no part in fitting the error estimates of the submodel
 // method, which were fitted to seeds below 200. The range of each answer must overlap a simulated confidence
-// interval, and at least four answers must be estimates. It runs only with LONG=1.
+// interval, and at least four answers must be estimates.
 func TestFreshDesigns(t *testing.T) {
-	if !modeltest.Long() {
-		t.Skip("takes about ten seconds; set LONG=1")
-	}
+	modeltest.SkipUnlessLong(t)
 	estimates := 0
 	for _, design := range []func(uint64) string{modeltest.Design, modeltest.DesignWithTies, modeltest.DesignOnCall} {
 		for seed := uint64(1000); seed < 1003; seed++ {

@@ -30,6 +30,7 @@ service s { runs 1 of node x 3 }`
 // TestDifferenceCoverage checks that the intervals of differences, and those of the changed downtimes, contain the
 // exact values about 95 % of the time. The baselines are simulated too.
 func TestDifferenceCoverage(t *testing.T) {
+	modeltest.SkipUnlessLong(t)
 	q := Question{Targets: []string{"s"}, LongRun: true}
 	exact := func(sys *model.System) float64 {
 		results, _, err := usual.Solve(t.Context(), sys, q)
@@ -46,7 +47,7 @@ func TestDifferenceCoverage(t *testing.T) {
 	} {
 		before := load(t, text)
 		was := exact(before)
-		for seed := range uint64(modeltest.Cases(10, 100)) {
+		for seed := range uint64(modeltest.Sample(10, 100)) {
 			e := Engines{Seed: seed, Workers: 1, ceiling: limit{events: 60_000}}
 			found, err := e.Evaluate(WithoutSolver(t.Context()), before, q)
 			if err != nil {

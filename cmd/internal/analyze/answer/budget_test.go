@@ -43,7 +43,7 @@ func TestFailoverRateCoverage(t *testing.T) {
 	p := sys.ProtectionOf("db")
 	want := usual.solveLosses(t.Context(), sys, p)[0].Rate
 	view, measure := sys.LossView(p, model.FailoverLoss)
-	seeds := modeltest.Cases(20, 300)
+	seeds := modeltest.Sample(20, 300)
 	misses := 0
 	for seed := range seeds {
 		opts := montecarlo.Options{Until: lossUntil, Events: lossesShare, Seed: uint64(seed)}

@@ -170,10 +170,8 @@ func isRepeat(clause, plain string) bool {
 
 // TestAnswersWithinAgainstSampling compares random models with the requests that it sends through them.
 func TestAnswersWithinAgainstSampling(t *testing.T) {
-	models, requests := 6, 40_000
-	if modeltest.Long() {
-		models, requests = 60, 200_000
-	}
+	models := modeltest.Sample(6, 60)
+	requests := modeltest.Sample(40_000, 200_000)
 	for seed := range models {
 		d := &sampledDesign{r: rand.New(rand.NewPCG(uint64(seed), 0)), known: map[int]outcome{}}
 		d.text.WriteString("network wan { loss 5%  delay 5ms }\n")

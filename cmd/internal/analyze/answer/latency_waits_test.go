@@ -5,10 +5,12 @@ import (
 	"testing"
 
 	"nines/model"
+	"nines/model/modeltest"
 )
 
 // TestLatencyOfWaits compares requests that wait for a failure, a hang or a repeated dependency with formulas.
 func TestLatencyOfWaits(t *testing.T) {
+	modeltest.SkipUnlessLong(t)
 	const (
 		fallback = `component canned { never fails  answers in fixed(10ms) }
 			service shop { needs live else canned }
@@ -84,6 +86,7 @@ func TestLatencyOfWaits(t *testing.T) {
 // TestLatencyOfStalls checks the bounds for hangs whose delay is not calculated. In each model, all requests that meet
 // a hang are late, except during its last 250 ms.
 func TestLatencyOfStalls(t *testing.T) {
+	modeltest.SkipUnlessLong(t)
 	const pod = "component pod { hangs every 10m for fixed(2s)  answers in fixed(50ms) }\n"
 	for _, text := range []string{
 		pod + "service shop { runs pod x 3 retry 1 timeout 1s }",

@@ -181,7 +181,7 @@ func TestDrillsEndAsTheSolverSays(t *testing.T) {
 		for _, part := range sys.Requirements[len(sys.Requirements)-1].Survives.Parts {
 			drill.Survives = &model.Survival{Count: 1, Parts: []int{part}}
 			settled := &model.Requirement{Target: drill.Target, Survives: drill.Survives}
-			engines := Engines{ceiling: limit{events: int64(modeltest.Cases(3000, 30_000))}}
+			engines := Engines{ceiling: limit{events: int64(modeltest.Sample(3000, 30_000))}}
 			found, err := engines.Decide(t.Context(), sys, []*model.Requirement{&drill, settled}, DecideOptions{})
 			if err != nil {
 				t.Fatal(err)

@@ -12,8 +12,9 @@ import (
 )
 
 // TestAgreesWithCheck checks that the search gives each requirement the verdict of check, and that a quick search gives
-// that verdict or none. With LONG=1 it also tries every example.
+// that verdict or none. It also tries every example.
 func TestAgreesWithCheck(t *testing.T) {
+	modeltest.SkipUnlessLong(t)
 	models := map[string][]byte{"close calls": []byte(`component pod { fails every 20d repair 20m }
 component db { fails every 1y repair 2h }
 service shop { runs 1 of pod x 2  needs db }
@@ -23,11 +24,9 @@ require shop.reliability(7d) >= 90%
 require shop.availability >= 99.86% in 30d with 90%
 require shop.availability >= 99.86% in 30d with 99%
 require shop survives any 2 of pod`)}
-	if modeltest.Long() {
-		examples, _ := filepath.Glob("../../../../examples/*.nines")
-		for _, file := range examples {
-			models[file], _ = os.ReadFile(file)
-		}
+	examples, _ := filepath.Glob("../../../../examples/*.nines")
+	for _, file := range examples {
+		models[file], _ = os.ReadFile(file)
 	}
 	for name, text := range models {
 		sys, diagnostics := dsl.Load(name, text, dsl.Options{})

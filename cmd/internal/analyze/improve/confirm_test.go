@@ -6,6 +6,7 @@ import (
 	"nines/dsl"
 	"nines/dsl/edit"
 	"nines/model"
+	"nines/model/modeltest"
 )
 
 // TestPlanIsConfirmed checks that Find does not stop at a step that only seems to reach the goal of 8e-7. With a third
@@ -13,6 +14,7 @@ import (
 // with three sources gives 1.1782e-6. The plan must report about that value, and add a second step that a simulation
 // confirms.
 func TestPlanIsConfirmed(t *testing.T) {
+	modeltest.SkipUnlessLong(t)
 	const allowed, withThird = 8e-7, 1.1782e-6
 	source := []byte(`component db { fails every 60d repair lognormal(median 1h, p99 24h) }
 crew ops x 1 { repairs db }

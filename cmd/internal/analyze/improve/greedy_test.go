@@ -60,6 +60,7 @@ func TestSimulatedPlan(t *testing.T) {
 
 // Both searches name a second vendor that would shorten the plan, and take it if the fewest changes are wanted.
 func TestFewestAllowsVendor(t *testing.T) {
+	modeltest.SkipUnlessLong(t)
 	// psp is down for 0.1 % of the time, and a and b for 0.05 % each.
 	text := edit.New("x.nines", []byte(`component psp { availability 99.9% repair 1h }
 component a { fails every 2000h repair 1h }

@@ -82,9 +82,10 @@ func shop(seed uint64) string {
 
 // TestAllSets checks that plans for random models are optimal, by evaluating every set of their candidates.
 func TestAllSets(t *testing.T) {
+	modeltest.SkipUnlessLong(t)
 	var n counts
 	for seed := range uint64(modeltest.Sample(12, 200)) {
-		most := min(11, modeltest.Cases(3, 4)+int(seed)%modeltest.Cases(4, 9))
+		most := min(11, modeltest.Sample(3, 4)+int(seed)%modeltest.Sample(4, 9))
 		m := &testModel{T: t, seed: seed, text: shop(seed), target: "shop"}
 		m.checkOptimal(most, &n)
 	}
@@ -98,7 +99,7 @@ func TestAllSets(t *testing.T) {
 func TestAllConstructs(t *testing.T) {
 	var n counts
 	componentHead := regexp.MustCompile(`(?m)^component [^{]*\{`)
-	for seed := range uint64(modeltest.Cases(6, modeltest.Sample(1, 3)*modeltest.Constructs)) {
+	for seed := range uint64(modeltest.Sample(6, 3*modeltest.Constructs)) {
 		r := rand.New(rand.NewPCG(seed, 3))
 		text := modeltest.Random(seed, modeltest.Telling{}) + "deploys 2/w bad 4% detect 20m rollback 10m hits 30%\n"
 		text = componentHead.ReplaceAllStringFunc(text, func(head string) string {
@@ -110,7 +111,7 @@ func TestAllConstructs(t *testing.T) {
 		m := &testModel{T: t, seed: seed, text: text}
 		targets := m.load(m.text).Targets
 		m.target = targets[seed%uint64(len(targets))].Name
-		m.checkOptimal(modeltest.Cases(3, 4), &n)
+		m.checkOptimal(modeltest.Sample(3, 4), &n)
 	}
 	t.Logf("%+v", n)
 	if n.several < 5 || 30*n.withoutOracle > n.plans {
@@ -248,9 +249,7 @@ func (m *testModel) checkOptimal(candidates int, n *counts) {
 // TestZone checks that the plan adds replicas to three components in one zone, although each replica alone saves next
 // to nothing. A greedy search would take five changes.
 func TestZone(t *testing.T) {
-	if !modeltest.Long() {
-		t.Skip("three groups that share zones take seconds")
-	}
+	modeltest.SkipUnlessLong(t)
 	m := &testModel{T: t, target: "shop", cache: new(analytic.Cache), text: `domain zone[3] { fails every 1y repair 6h }
 component lb { availability 99.99% repair 10m }
 component app in zone[1] { fails every 180d repair 5m }

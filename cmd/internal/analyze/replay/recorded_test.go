@@ -59,6 +59,7 @@ func record(seed uint64, kinds []scriptedFault) (faults, counts string) {
 // TestGeneratedRecordings replays recordings of systems that differ from the model in one known way. Nearly all of them
 // must get exactly the diagnosis for that difference.
 func TestGeneratedRecordings(t *testing.T) {
+	modeltest.SkipUnlessLong(t)
 	const source = `component db, memo { fails every 6m repair 15s  hangs every 6m for 15s }
 service s { needs db optional memo }`
 	full := func(name, mode string) scriptedFault { return scriptedFault{name, mode, 1, 0, 1} }

@@ -124,6 +124,7 @@ func isRepeatable(sys *model.System) bool {
 // TestFalseDiagnoses replays logs that the simulator wrote from the same random model. The model is then right, so every
 // diagnosis is false. At most 5 of 100 models may get one. The test also checks that nearly all downtime is matched.
 func TestFalseDiagnoses(t *testing.T) {
+	modeltest.SkipUnlessLong(t)
 	generators := []func(seed uint64) string{
 		modeltest.Design,
 		modeltest.RandomTimed,
@@ -133,7 +134,7 @@ func TestFalseDiagnoses(t *testing.T) {
 		func(seed uint64) string { return modeltest.NewEntangled(seed).Text() },
 		func(seed uint64) string { return modeltest.Random(seed, modeltest.Telling{}) },
 	}
-	wanted := modeltest.Cases(len(generators), 100)
+	wanted := modeltest.Sample(len(generators), 100)
 	var replayed, diagnosed, outages, mismatches int
 	for seed := uint64(0); replayed < wanted; seed++ {
 		source := generators[int(seed)%len(generators)](seed)

@@ -6,6 +6,7 @@ import (
 	"testing"
 
 	"nines/model"
+	"nines/model/modeltest"
 )
 
 // TestFaultsOfSpares replays a fault of a member that begins as a spare. It must cause a failover only if the model says
@@ -45,6 +46,7 @@ func TestFaultsOfSpares(t *testing.T) {
 // whether a fault leads to a failover, so the runs soon differ from the simulation in their active member. The predicted
 // downtime must still be close to the simulated one. Runs that ignore what a fault proves predict about half of it.
 func TestColdSparesAreUnbiased(t *testing.T) {
+	modeltest.SkipUnlessLong(t)
 	const brief = "component p { fails every 10d repair 1m }\n"
 	for _, source := range []string{
 		brief + "standby db { p x 4 cold detect 1m switch fixed(10m) }",

@@ -1,9 +1,10 @@
 package uncertainty
 
 import (
-	"os"
 	"strconv"
 	"testing"
+
+	"nines/model/modeltest"
 )
 
 func TestLimitOnParams(t *testing.T) {
@@ -11,8 +12,7 @@ func TestLimitOnParams(t *testing.T) {
 	for i := range 1001 {
 		params = append(params, strconv.Itoa(i))
 	}
-	isNightly := os.Getenv("LONG") == "all" // So large a design takes seconds.
-	if isNightly && len(NewDesign(params[:1000]).points) == 0 {
+	if modeltest.Long() && len(NewDesign(params[:1000]).points) == 0 { // So large a design takes seconds.
 		t.Error("1,000 params have no design")
 	}
 	if len(NewDesign(params).points) > 0 || Choices(params) != nil {

@@ -13,6 +13,7 @@ import (
 	"nines/cmd/internal/words/summary"
 	"nines/dsl"
 	"nines/model"
+	"nines/model/modeltest"
 )
 
 // request returns a request for a model that can use no other files.
@@ -125,6 +126,7 @@ require web.availability >= 99.9%`)
 
 // A time to failure that needs a simulation is left out of the quick answer, and Complete adds it.
 func TestSimulatedTimeToFailure(t *testing.T) {
+	modeltest.SkipUnlessLong(t)
 	r := request(example(t, "office"))
 	r.Service = "teller"
 	quick := Of(t.Context(), r).Summary
@@ -332,6 +334,7 @@ func BenchmarkAnswer(b *testing.B) {
 // TestSimulated checks the quick answer for a model with too many states for the solver. The summary must show a
 // confidence interval and a note that it is simulated, and the interval must overlap the result of a long simulation.
 func TestSimulated(t *testing.T) {
+	modeltest.SkipUnlessLong(t)
 	r := request(`domain zone[3] { fails every 3y repair 2h }
 component pg { fails every 120d repair 25m }
 component broker { fails every 90d repair 45m }
@@ -355,6 +358,7 @@ system orders = series(db, log, sessions)`)
 
 // TestSimulatedDesign checks that a model which the solver cannot answer gets causes at once and fixes after a pause.
 func TestSimulatedDesign(t *testing.T) {
+	modeltest.SkipUnlessLong(t)
 	const text = `component node { fails every weibull(shape 2, mean 20d) repair lognormal(median 4h, p99 20h) }
 component queue { fails every 30d repair lognormal(median 1h, p99 5h) }
 crew ops x 1 { repairs node, queue }

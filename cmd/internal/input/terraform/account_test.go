@@ -59,10 +59,11 @@ var carriers = []string{
 // TestEverythingIsAccountedFor checks that no name of a setting hides what it refers to. The service must call it, or
 // have a question or an ignored item about it.
 func TestEverythingIsAccountedFor(t *testing.T) {
+	modeltest.SkipUnlessLong(t)
 	words := slices.Concat(credentialWords, notForRequestsWords, addressWords, secretWords, connectionWords,
 		strings.Fields("api cors db health image jdbcurl logging metrics name otel public redirect sentry thing"))
 	random := rand.New(rand.NewPCG(1, 2))
-	for i := range modeltest.Cases(150, 1500) {
+	for i := range modeltest.Sample(150, 1500) {
 		referent := referents[i%len(referents)]
 		carrier := carriers[i/len(referents)%len(carriers)]
 		name := strings.ToUpper(words[random.IntN(len(words))] + "_" + words[random.IntN(len(words))])

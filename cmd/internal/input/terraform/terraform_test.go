@@ -101,8 +101,9 @@ func unavailability(t *testing.T, text []byte, service string) float64 {
 //	survives SERVICE DOMAIN B the service survives the loss of the failure domain if B is true, and fails if it is false
 //	rise SERVICE NAME=A,B,... the availability of the service does not fall from each value of the variable to the
 //	                          next, and is higher at the end; updating a model from one value to another gives the
-//	                          same availability as a new import; only checked with LONG=1
+//	                          same availability as a new import
 func TestCases(t *testing.T) {
+	modeltest.SkipUnlessLong(t)
 	names, _ := filepath.Glob("testdata/*.txtar")
 	for _, name := range names {
 		t.Run(strings.TrimSuffix(filepath.Base(name), ".txtar"), func(t *testing.T) {
@@ -128,9 +129,7 @@ func TestCases(t *testing.T) {
 				case "survives":
 					checkSurvival(t, archive.Files, variables, strings.Fields(argument))
 				case "rise":
-					if modeltest.Long() {
-						checkRise(t, archive.Files, variables, argument)
-					}
+					checkRise(t, archive.Files, variables, argument)
 				case "", "#":
 				default:
 					t.Fatalf("unknown check: %s", line)

@@ -12,6 +12,8 @@ import (
 	"testing"
 
 	"gonum.org/v1/plot/vg"
+
+	"nines/model/modeltest"
 )
 
 // pictures returns a chart of every kind, with awkward content: markup, very long names, and values off the axis.
@@ -71,6 +73,7 @@ func svgOptions(width, height float64) Options {
 
 // TestPictures checks that every chart is a valid file in every format, with the same bytes each time.
 func TestPictures(t *testing.T) {
+	modeltest.SkipUnlessLong(t)
 	for name, p := range pictures() {
 		for i, format := range Formats() {
 			o := Options{Format: format, Theme: ThemeOf(Themes()[i%2])}

@@ -6,6 +6,8 @@ import (
 	"math"
 	"math/rand/v2"
 	"testing"
+
+	"nines/model/modeltest"
 )
 
 // measure is a Measure for a font whose letters are half as wide as they are high.
@@ -48,6 +50,7 @@ func TestNest(t *testing.T) {
 
 // TestLarge checks that Place refuses a graph that would need too many dummy vertices.
 func TestLarge(t *testing.T) {
+	modeltest.SkipUnlessLong(t)
 	const n = 1100
 	g := &Graph{}
 	for i := range n {

@@ -198,7 +198,7 @@ func TestRandomCharts(t *testing.T) {
 		text := modeltest.Random(seed, modeltest.Telling{})
 		check(fmt.Sprint("plain ", seed), text, regexp.MustCompile(`(?m)^system (\S+)`).FindStringSubmatch(text)[1])
 	}
-	for seed := range uint64(modeltest.Sample(0, modeltest.TimedConstructs)) {
+	for seed := range uint64(modeltest.Sample(modeltest.Cases(0, 2), modeltest.TimedConstructs)) {
 		check(fmt.Sprint("timed ", seed), modeltest.RandomTimed(seed), "s")
 	}
 }
