@@ -13,7 +13,7 @@ jobs:
     strategy:
       fail-fast: false
       matrix:
-        step: [test, lint, race, api, manual]
+        step: [test, long, lint, race, api]
     steps:
       - uses: actions/checkout@v7
         with:

@@ -13,7 +13,15 @@ jobs:
     strategy:
       fail-fast: false
       matrix:
-        step: [build format readme, editor prometheus page, race, slow, manual, fuzz mutate]
+        step:
+          - build format readme
+          - editor prometheus page
+          - race
+          - fuzz mutate
+          - deep ./cmd/...
+          - deep ./dsl/...
+          - deep ./model/...
+          - deep ./montecarlo/...
     steps:
       - uses: actions/checkout@v7
       - uses: actions/setup-go@v7
