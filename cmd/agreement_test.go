@@ -142,7 +142,6 @@ func pageStatuses(page live.Answer) (list []model.Status) {
 // first answer of the watch page, which do not simulate requirements, may leave one undecided. With LONG=all, the test
 // covers all examples and realistic designs.
 func TestCommandsAgree(t *testing.T) {
-	modeltest.SkipUnlessLong(t)
 	files := []string{
 		"../testdata/designs/improve-misses-replica.nines",
 		"../testdata/designs/small-dr.nines",
@@ -157,6 +156,9 @@ func TestCommandsAgree(t *testing.T) {
 	}
 	for _, file := range files {
 		t.Run(filepath.Base(file), func(t *testing.T) {
+			if file != files[0] {
+				modeltest.SkipUnlessLong(t)
+			}
 			t.Parallel()
 			testCommandsAgree(t, file)
 		})

@@ -372,13 +372,13 @@ var gateTests = []gateTest{
 		new: strings.Replace(withCells("zone[1]", survivesZone), "4h", "5h", 1), condition: fails},
 
 	// A requirement that was already missed.
-	{name: "rto grows", quick: true, old: withFailover("40m"), new: withFailover("8h"),
+	{name: "rto grows", old: withFailover("40m"), new: withFailover("8h"),
 		condition: worsens, code: 1, want: "takes longer"},
 	{name: "rto grows a little",
 		old: withFailover("40m"), new: withFailover("43m"), condition: worsens, code: 1},
 	{name: "worse single point", old: twoPods + "service shop { needs pod }\nrequire shop survives any component",
 		new: badDB + plainShop + "require shop survives any component", condition: worsens, code: 1},
-	{name: "missed by more", old: goodDB + plainShop + "slo shop 99.99%", new: badDB + plainShop + "slo shop 99.99%",
+	{name: "missed by more", quick: true, old: goodDB + plainShop + "slo shop 99.99%", new: badDB + plainShop + "slo shop 99.99%",
 		condition: worsens, code: 1, want: "now missed by more"},
 	{name: "does not break", old: goodDB + plainShop + "slo shop 99.99%", new: badDB + plainShop + "slo shop 99.99%",
 		condition: fails},

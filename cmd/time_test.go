@@ -30,7 +30,6 @@ func loadTimed(t *testing.T, text string) *model.System {
 // TestTimeByFormula compares both engines with closed formulas, on features that depend on time: tolerated outages,
 // service hours, repair hours and failures on demand. Times in the formulas are in hours.
 func TestTimeByFormula(t *testing.T) {
-	modeltest.SkipUnlessLong(t)
 	const (
 		year      = 8760.0
 		idp       = "component idp { fails every 30d repair 12m }\n"
@@ -138,6 +137,9 @@ func TestTimeByFormula(t *testing.T) {
 			"s", model.Unavailability, 1.0/51/51 + 0.9*2*50/51/51*4/9, exact},
 	} {
 		t.Run(c.name, func(t *testing.T) {
+			if c.name == "replaced" || c.name == "drawn once" {
+				modeltest.SkipUnlessLong(t)
+			}
 			sys := loadTimed(t, c.text)
 			if c.name != "errors" { // millions of runs would only show that nothing fails
 				simulateByFormula(t, sys, montecarlo.Auto, c.target, c.measure, c.want, c.within)
@@ -176,7 +178,7 @@ func TestTimeByFormula(t *testing.T) {
 // error of want itself.
 func simulateByFormula(t *testing.T, sys *model.System, method montecarlo.Method, target string, m model.Measure, want, off float64) {
 	t.Helper()
-	goal := 0.1 / float64(modeltest.Sample(1, 10))
+	goal := 0.1 / float64(modeltest.Cases(1, 10))
 	events := int64(1e8)
 	off = max(off, 1e-9)
 	if want == 0 {

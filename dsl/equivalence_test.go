@@ -17,10 +17,9 @@ type rewriting func(g *generator) (first, second string)
 // TestEquivalentTexts checks that equivalent texts give equal results. The solver and the simulator read the same
 // compiled system, so their agreement cannot show that the compiler has dropped or misread a part of the text.
 func TestEquivalentTexts(t *testing.T) {
-	modeltest.SkipUnlessLong(t)
 	for _, r := range rewritings {
 		t.Run(r.name, func(t *testing.T) {
-			for seed := range modeltest.Sample(4, 60) {
+			for seed := range modeltest.Sample(modeltest.Cases(1, 4), 60) {
 				first, second := r.texts(newGenerator(r.name, seed))
 				if problem := difference(t, first, second); problem != "" {
 					t.Errorf("seed %d: %s\n%s\nand rewritten\n%s", seed, problem, first, second)

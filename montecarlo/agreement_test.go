@@ -97,14 +97,9 @@ func TestRare(t *testing.T) {
 	modeltest.SkipUnlessLong(t)
 	parts, targets, _ := strings.Cut(rare, "\n\n")
 	compared, missed := 0, 0
-	wanted := []model.Measure{model.Unavailability, model.Outages, model.MTTF}
-	if modeltest.Deep() {
-		wanted = nil // missions too
-	}
 	for target := range strings.Lines(targets) {
 		all, outside := agreement(t, "rare.nines", []byte(parts+"\n"+target), montecarlo.Options{
-			Until:      []float64{0.3, 0.2}[modeltest.Sample(0, 1)],
-			Measures:   wanted,
+			Until:      0.2,
 			Confidence: 0.999,
 			Seed:       4,
 			Method:     montecarlo.Rare,

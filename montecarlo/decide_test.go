@@ -132,7 +132,7 @@ func TestDecideTimes(t *testing.T) {
 // required share is a little below or above the true one from downWithin, and must pass or fail accordingly.
 func TestDecideWindows(t *testing.T) {
 	const every, repair = 100 * hour, 20 * hour
-	off := float64(modeltest.Sample(15, 5)) / 100
+	off := float64(modeltest.Cases(15, 5)) / 100
 	for _, coupled := range []bool{false, true} {
 		var list []*model.Requirement
 		var want []model.Status

@@ -43,7 +43,6 @@ func hopeful() (*model.System, Options) {
 
 // TestShards checks that merging shards in reverse order gives the same report as a single simulation.
 func TestShards(t *testing.T) {
-	modeltest.SkipUnlessLong(t)
 	never, some := hopeful()
 	for name, c := range map[string]struct {
 		sys *model.System
@@ -56,7 +55,7 @@ func TestShards(t *testing.T) {
 		"some give": {never, some},
 	} {
 		want := simulate(t, c.sys, c.o)
-		for _, n := range []int{3, 10, 1, 2} {
+		for _, n := range []int{3, 10, 1, 2}[:modeltest.Cases(1, 4)] {
 			states := shards(t, c.sys, c.o, n)
 			slices.Reverse(states)
 			got, err := Merge(context.Background(), c.sys, c.o, states)
@@ -130,12 +129,11 @@ func TestDamagedState(t *testing.T) {
 
 // TestResume repeatedly interrupts and resumes a simulation. The report must equal that of an uninterrupted one.
 func TestResume(t *testing.T) {
-	modeltest.SkipUnlessLong(t)
 	for name, c := range map[string]struct {
 		sys *model.System
 		o   Options
 	}{
-		"runs":  {microservices(), Options{Runs: modeltest.Sample(300, 1500), Seed: 3}},
+		"runs":  {microservices(), Options{Runs: modeltest.Sample(modeltest.Cases(100, 300), 1500), Seed: 3}},
 		"until": {zones(), Options{Until: 0.3, Windows: []float64{30 * day}, Horizon: 10 * day}},
 	} {
 		want := simulate(t, c.sys, c.o)

@@ -172,7 +172,9 @@ func buildClient(t *testing.T) string {
 		t.Fatal(err)
 	}
 	goCommand("mod", "tidy")
-	goCommand("work", "init", ".", repository) // Otherwise -trimpath makes Go compile all packages again.
+	if !modeltest.Deep() { // Without a workspace, -trimpath makes Go compile all packages again.
+		goCommand("work", "init", ".", repository)
+	}
 	program := filepath.Join(t.TempDir(), "client.exe")
 	goCommand("build", "-ldflags", "-s -w", "-o", program, ".")
 	return program

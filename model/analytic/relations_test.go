@@ -39,9 +39,7 @@ func TestRandomModels(t *testing.T) {
 		results := evaluateSmall(t, sys, analytic.Options{At: at})
 		t.Run(fmt.Sprint(seed), func(t *testing.T) {
 			modeltest.Sound(t, sys, at, results)
-			if seed < modeltest.Constructs || modeltest.Deep() {
-				lifetimes(t, sys, results)
-			}
+			lifetimes(t, sys, results)
 		})
 		for i, relation := range relations {
 			if !modeltest.Deep() && seed%len(relations) != i {

@@ -38,7 +38,7 @@ func SkipUnlessLong(t testing.TB) {
 	}
 }
 
-// Cases chooses how much of a fixed list a test tries. It returns all if [Long] is true, and few otherwise.
+// Cases chooses how many of its cases a test tries. It returns all if [Long] is true, and few otherwise.
 func Cases(few, all int) int {
 	if Long() {
 		return all

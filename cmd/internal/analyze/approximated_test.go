@@ -45,7 +45,7 @@ func TestBoundsHoldTheModelAsWritten(t *testing.T) {
 			seeds := uint64(1)
 			if strings.HasPrefix(test.text, database) { // These are simulated.
 				modeltest.SkipUnlessLong(t)
-				seeds = 20
+				seeds = uint64(modeltest.Sample(5, 20))
 			}
 			resultOf := func(text string, seed uint64) model.Result {
 				a := analyzerOf(t, load.Stdin, text)
@@ -56,8 +56,8 @@ func TestBoundsHoldTheModelAsWritten(t *testing.T) {
 				}
 				return found.Results[0]
 			}
-			// A 95 % interval misses more than 4 of 20 times with a probability of 0.3 %.
-			const allowedMisses = 4
+			// A 95 % interval misses more than 2 of 5 times, or 4 of 20, with a probability of under 0.3 %.
+			allowedMisses := modeltest.Sample(2, 4)
 			misses := map[model.Measure]int{}
 			for seed := range seeds {
 				written := resultOf(common+test.text, seed)

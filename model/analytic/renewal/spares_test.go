@@ -5,12 +5,10 @@ import (
 	"testing"
 
 	"nines/model/dist"
-	"nines/model/modeltest"
 )
 
 // TestSpares compares the time until all spares have failed with sums that have a closed form, in both tails.
 func TestSpares(t *testing.T) {
-	modeltest.SkipUnlessLong(t)
 	alike := func(n int, l dist.Law) [][]dist.Law { return slices.Repeat([][]dist.Law{{l}}, n) }
 	gamma := func(shape float64) dist.Law { return dist.Gamma{Shape: shape, Scale: 100} }
 	flat := dist.Uniform{High: 1}

@@ -13,7 +13,6 @@ import (
 
 // TestMalformed checks the errors for invalid XML and for files that exceed a limit.
 func TestMalformed(t *testing.T) {
-	modeltest.SkipUnlessLong(t)
 	tests := []struct{ text, want string }{
 		{"", "1:1 E101 This is not valid XML: there is no <opsa-mef> element."},
 		{"\n\n  ", "3:3 E101 This is not valid XML: there is no <opsa-mef> element."},
@@ -45,6 +44,9 @@ func TestMalformed(t *testing.T) {
 			`1:64 E104 The gate "` + strings.Repeat("x", 60) + `..." is not defined.`},
 	}
 	for _, test := range tests {
+		if len(test.text) > 10_000 && !modeltest.Long() {
+			continue
+		}
 		s, list := Decode(Options{}, File{"", []byte(test.text)})
 		modeltest.Refused(t, test.text, test.want, s, list)
 	}

@@ -1,3 +1,3 @@
-// Package integration holds the tests of package model that need the compiler or an engine. Beside the internal tests
-// of model, they would make Go compile those packages a second time.
+// Package integration holds the tests of package model that need the compiler, an engine or modeltest. Beside the
+// internal tests of model, they would make Go compile those packages a second time.
 package integration

@@ -103,10 +103,12 @@ func unavailability(t *testing.T, text []byte, service string) float64 {
 //	                          next, and is higher at the end; updating a model from one value to another gives the
 //	                          same availability as a new import
 func TestCases(t *testing.T) {
-	modeltest.SkipUnlessLong(t)
 	names, _ := filepath.Glob("testdata/*.txtar")
 	for _, name := range names {
 		t.Run(strings.TrimSuffix(filepath.Base(name), ".txtar"), func(t *testing.T) {
+			if !slices.Contains([]string{"functions.txtar", "plan.txtar", "secrets.txtar"}, filepath.Base(name)) {
+				modeltest.SkipUnlessLong(t)
+			}
 			archive, err := txtar.ParseFile(name)
 			if err != nil {
 				t.Fatal(err)

@@ -73,9 +73,8 @@ func svgOptions(width, height float64) Options {
 
 // TestPictures checks that every chart is a valid file in every format, with the same bytes each time.
 func TestPictures(t *testing.T) {
-	modeltest.SkipUnlessLong(t)
 	for name, p := range pictures() {
-		for i, format := range Formats() {
+		for i, format := range Formats()[:modeltest.Cases(1, len(Formats()))] {
 			o := Options{Format: format, Theme: ThemeOf(Themes()[i%2])}
 			first, second := drawn(t, p, o), drawn(t, p, o)
 			if !bytes.Equal(first, second) {
