@@ -29,3 +29,19 @@ func TestBriefDiff(t *testing.T) {
 		}
 	}
 }
+
+// TestBriefFixes checks that diff gives a fix only for a miss that the change has caused or made worse.
+func TestBriefFixes(t *testing.T) {
+	changed := saveModel(t, badDB+shopSLO)
+	for old, wantFix := range map[string]bool{
+		goodDB + shopSLO:  true,
+		badDB + plainShop: true,
+		strings.Replace(badDB, "10m", "5m", 1) + shopSLO:  true,
+		strings.Replace(badDB, "10m", "20m", 1) + shopSLO: false,
+	} {
+		code, stdout, stderr := run("diff", saveModel(t, old), changed)
+		if code != 0 || strings.Contains(stdout, "fix: add a second db") != wantFix {
+			t.Errorf("from\n%sthe exit code is %d, want 0 and a fix: %t\n%s%s", old, code, wantFix, stdout, stderr)
+		}
+	}
+}

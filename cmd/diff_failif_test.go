@@ -380,8 +380,6 @@ var gateTests = []gateTest{
 		new: badDB + plainShop + "require shop survives any component", condition: worsens, code: 1},
 	{name: "missed by more", quick: true, old: goodDB + plainShop + "slo shop 99.99%", new: badDB + plainShop + "slo shop 99.99%",
 		condition: worsens, code: 1, want: "now missed by more"},
-	{name: "missed by more, with a fix", quick: true, old: badDB + shopSLO,
-		new: strings.Replace(badDB, "10m", "20m", 1) + shopSLO, condition: worsens, code: 1, want: "fix: add a second db"},
 	{name: "does not break", old: goodDB + plainShop + "slo shop 99.99%", new: badDB + plainShop + "slo shop 99.99%",
 		condition: fails},
 	{name: "missed by less", old: badDB + plainShop + "slo shop 99.99%",
