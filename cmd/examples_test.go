@@ -278,7 +278,7 @@ func compare(t *testing.T, file, is, should string) {
 		return
 	}
 	if os.Getenv("UPDATE") == "" {
-		t.Errorf("%s: -is +should (UPDATE=1 go test ./cmd writes it)\n%s", file, cmp.Diff(is, should))
+		t.Errorf("%s: -is +should (UPDATE=1 go test ./cmd -run %s writes it)\n%s", file, t.Name(), cmp.Diff(is, should))
 	} else if err := os.WriteFile(file, []byte(should), 0o666); err != nil {
 		t.Fatal(err)
 	}

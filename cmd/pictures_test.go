@@ -42,7 +42,8 @@ func TestPictures(t *testing.T) {
 				t.Fatal(err)
 			}
 		} else if read(t, folder+name) != picture {
-			t.Errorf("%s is not what `%s` draws (UPDATE=1 go test ./cmd writes it)", name, strings.TrimSpace(line))
+			t.Errorf("%s is not what `%s` draws (UPDATE=1 go test ./cmd -run TestPictures writes it)",
+				name, strings.TrimSpace(line))
 		}
 		if !strings.Contains(text, "]("+name+")") {
 			t.Errorf("%s is not shown", name)
