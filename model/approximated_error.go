@@ -18,6 +18,7 @@ type Harm struct {
 	Time     float64 // the share of the time that the target is down
 	Outages  float64 // outages per second
 	Extended float64 // outages per second that are new or last longer
+	Shift    float64 // the most seconds that this adds to one outage; may be +Inf
 }
 
 // The relative errors up to which an approximation has little effect. The second is about the precision of a simulated
@@ -37,7 +38,15 @@ func (r *Result) Widen(v Value, budget float64) (_ Value, known bool) {
 	if v.widened || !t.Approximated || t.miscountsOnlyOutages(v.Measure) {
 		return v, true
 	}
-	if !t.Error.Known || v.Simplified || v.Method != Exact && !v.Bounded || math.IsInf(v.Value, 0) {
+	if !t.Error.Known {
+		return v, false
+	}
+	return t.widen(v, func(w Value) (low, high, little float64) { return r.extremes(w, budget) })
+}
+
+// widen gives v the bounds that extremes returns, unless they are unknown. See Result.extremes.
+func (t *Target) widen(v Value, extremes func(Value) (low, high, little float64)) (_ Value, known bool) {
+	if v.Simplified || v.Method != Exact && !v.Bounded || math.IsInf(v.Value, 0) {
 		return v, false
 	}
 	w := v
@@ -47,7 +56,7 @@ func (r *Result) Widen(v Value, budget float64) (_ Value, known bool) {
 	if !w.Bounded {
 		w.Low, w.High = w.Value, w.Value
 	}
-	low, high, little := r.extremes(w, budget)
+	low, high, little := extremes(w)
 	// A lower bound alone can still decide a requirement on a measure such as the MTTF.
 	mayBeOpen := math.IsInf(w.High, 1) || v.Measure.MoreIsBetter() && !v.Measure.NearOne()
 	if math.IsNaN(high-low) || math.IsInf(high, 1) && !mayBeOpen {
@@ -81,24 +90,13 @@ func (r *Result) Widen(v Value, budget float64) (_ Value, known bool) {
 
 // scaled is like extremes, for an error that is a ratio.
 func (e ApproximationError) scaled(v Value) (low, high, little float64) {
-	switch v.Measure {
-	case Availability, Unavailability, Answered, Downtime, DowntimeCost, TotalCost:
-		return v.Low * e.MinRatio, v.High * e.MaxRatio, littleDowntime
-	case Nines:
+	switch {
+	case v.Measure == Nines:
 		return v.Low - math.Log10(e.MaxRatio), v.High - math.Log10(e.MinRatio), math.Inf(1)
+	case v.Measure.isMeanOfRequests():
+		return v.Low * e.MinRatio, v.High * e.MaxRatio, littleDowntime
 	}
 	return math.NaN(), math.NaN(), 0
-}
-
-// isMeanOrOutage reports whether m depends only on outages and on the mean share of failed requests. Latencies, windows
-// and alerts also depend on how late the answers are, and when.
-func isMeanOrOutage(m Measure) bool {
-	switch m {
-	case Availability, Unavailability, Nines, Downtime, DowntimeCost, TotalCost, PointAvailability, IntervalAvailability,
-		Outages, CompleteOutages, Failures, MTTF, MTBF, MeanUp, MeanOutage, Reliability, Recovered, TimeUp, Degraded:
-		return true
-	}
-	return false
 }
 
 // extremes returns the bounds of v for the best and the worst case, or NaN. For a measure near 1, v must be the
@@ -108,7 +106,7 @@ func (r *Result) extremes(v Value, budget float64) (low, high, little float64) {
 	if t.Approximation == MixedPeaks {
 		return t.Error.scaled(v)
 	}
-	if t.Approximation == TimeoutShares && !isMeanOrOutage(v.Measure) {
+	if t.Approximation == TimeoutShares && v.Measure.subject() == ofIncidents { // It matters how late answers are, and when.
 		return math.NaN(), math.NaN(), 0
 	}
 	added, omitted := t.Error.Added, t.Error.Omitted
@@ -163,7 +161,19 @@ func (r *Result) extremes(v Value, budget float64) (low, high, little float64) {
 	case MeanOutage:
 		return (v.Low*rate - added.Time) / most, (v.High*rate + omitted.Time) / fewest, littleOutages
 	case Recovered:
-		return (v.Low*rate - added.Extended) / most, (v.High*rate + omitted.Extended) / fewest, littleOutages
+		low, high = (v.Low*rate-added.Extended)/most, (v.High*rate+omitted.Extended)/fewest
+		if v.Shifted == nil {
+			return low, high, littleOutages
+		}
+		// Both ranges hold. The first is NaN or infinite if the rate is unknown.
+		shiftedLow, shiftedHigh := t.Error.lateAfterShift(*v.Shifted, rate)
+		if !(low > shiftedLow) {
+			low = shiftedLow
+		}
+		if !(high < shiftedHigh) {
+			high = shiftedHigh
+		}
+		return min(low, v.Low), max(high, v.High), littleOutages
 	}
 	// Any other measure, such as the time to a page, is taken to change in proportion to the downtime. That
 	// is good enough only for a small change.
@@ -174,4 +184,65 @@ func (r *Result) extremes(v Value, budget float64) (low, high, little float64) {
 		change = math.NaN()
 	}
 	return v.Low * (1 - change), v.High * (1 + change), math.Inf(1)
+}
+
+// lateAfterShift bounds the true share of late outages, given Value.Shifted and the outages per second. New outages are
+// too short to be late, but they change the total. Two outages that are joined may be late.
+func (e ApproximationError) lateAfterShift(shifted Estimate, rate float64) (low, high float64) {
+	shareOfAll := func(outages float64) float64 {
+		if outages == 0 {
+			return 0
+		}
+		return outages / rate
+	}
+	most := 1 + shareOfAll(e.Omitted.Outages) + e.Added.Time
+	fewest := max(0, 1-shareOfAll(e.Added.Outages)-e.Omitted.Time)
+	if late := shifted.High + e.Omitted.Time; late > 0 {
+		high = late / fewest
+	}
+	return (shifted.Low - e.Added.Time) / most, high
+}
+
+// WidenToWorst is a last resort for a value of the requirement q whose error Widen does not know. It bounds only the
+// worst case, and far less closely, so it can show only that q is met by a wide margin. A share of windows needs the
+// unavailability of r.
+func (r *Result) WidenToWorst(v Value, q *Requirement) (_ Value, known bool) {
+	return r.Target.widen(v, func(w Value) (low, high, little float64) { return 0, r.worstCase(w, q), 0 })
+}
+
+// worstCase returns an upper bound on v, or NaN. For a measure near 1, v must be the complement.
+func (r *Result) worstCase(v Value, q *Requirement) float64 {
+	t := &r.Target
+	if v.Measure == Met {
+		down, known := r.Find(Unavailability)
+		if known && t.Approximates(Unavailability) {
+			down, known = r.Widen(down, 0)
+		}
+		_, most, isBounded := down.safeBounds()
+		budget, _ := q.ErrorBudget(t)
+		if !known || !isBounded || down.Simplified {
+			return math.NaN()
+		}
+		return max(v.High, most/budget) // Markov's inequality
+	}
+	if !t.Error.Known {
+		return math.NaN()
+	}
+	// Every request, second or outage in doubt is taken to count against the measure.
+	added, omitted := t.Error.Added, t.Error.Omitted
+	weighted := v.High * max(1, t.Error.MaxRatio)
+	failovers := 2 * (added.Extended + omitted.Extended) // there and back
+	switch v.Measure {
+	case WrongShare, PointAvailability, IntervalAvailability:
+		return weighted + added.Requests + omitted.Requests
+	case Planned:
+		return weighted + t.Year()*(added.Requests+omitted.Requests)
+	case Degraded:
+		return v.High + added.Time + omitted.Time
+	case Takeovers:
+		return v.High + Year*failovers
+	case WindowsMet:
+		return v.High + q.Window*failovers
+	}
+	return math.NaN()
 }

@@ -59,6 +59,7 @@ type measureInfo struct {
 	measure Measure
 	called  string // its name in a sentence
 	unit    string // see Measure.Unit
+	subject subject
 	traits  trait
 	table   Table  // the table that shows it
 	head    string // the heading of its column in that table
@@ -72,86 +73,106 @@ type measureInfo struct {
 // calculate the others.
 var measures = [...]measureInfo{
 	{
-		measure: Availability, called: "availability", unit: "1",
-		traits: nearOne | implied, table: LongRun, head: "AVAILABILITY",
+		measure: Availability, called: "availability", unit: "1", subject: ofRequests,
+		traits: nearOne | implied | assumesRepair, table: LongRun, head: "AVAILABILITY",
 	}, {
-		measure: Unavailability, called: "unavailability", unit: "1",
-		traits: lowerIsBetter | implied | verified,
+		measure: Unavailability, called: "unavailability", unit: "1", subject: ofRequests,
+		traits: lowerIsBetter | implied | verified | assumesRepair,
 	}, {
-		measure: Nines, called: "nines", unit: "1",
-		traits: implied, table: LongRun, head: "NINES",
+		measure: Nines, called: "nines", unit: "1", subject: ofRequests,
+		traits: implied | assumesRepair, table: LongRun, head: "NINES",
 	}, {
-		measure: TimeUp, called: "time up", unit: "1",
-		traits: nearOne | verified, table: Requests, head: "TIME UP",
+		measure: TimeUp, called: "time up", unit: "1", subject: ofTime,
+		traits: nearOne | verified | assumesRepair | byUpAt, table: Requests, head: "TIME UP",
 	}, {
-		measure: WrongShare, called: "share of wrong answers", unit: "1",
+		measure: WrongShare, called: "share of wrong answers", unit: "1", subject: ofIncidents,
 		traits: lowerIsBetter | verified, table: Requests, head: "WRONG",
 	}, {
-		measure: Degraded, called: "time degraded", unit: "1",
-		traits: lowerIsBetter | verified, table: Requests, head: "DEGRADED",
+		measure: Degraded, called: "time degraded", unit: "1", subject: ofTime,
+		traits: lowerIsBetter | verified | byUpAt, table: Requests, head: "DEGRADED",
 	}, {
-		measure: Downtime, called: "downtime per year", unit: "s/y",
-		traits: lowerIsBetter | implied, table: LongRun, head: "DOWN/YEAR",
+		measure: Downtime, called: "downtime per year", unit: "s/y", subject: ofRequests,
+		traits: lowerIsBetter | implied | assumesRepair | byHours, table: LongRun, head: "DOWN/YEAR",
 		basis: Unavailability, derive: func(t *Target, u float64) float64 { return u * t.Year() },
 	}, {
-		measure: Planned, called: "planned downtime", unit: "s/y",
-		traits: lowerIsBetter | verified, table: LongRun, head: "PLANNED/YEAR",
+		measure: Planned, called: "planned downtime", unit: "s/y", subject: ofIncidents,
+		traits: lowerIsBetter | verified | byHours, table: LongRun, head: "PLANNED/YEAR",
 	}, {
-		measure: Outages, called: "outage count", unit: "1/y",
-		traits: lowerIsBetter | verified, table: LongRun, head: "OUTAGES/YEAR",
+		measure: Outages, called: "outage count", unit: "1/y", subject: ofOutages,
+		traits: lowerIsBetter | verified | assumesRepair | byHours | byUpAt, table: LongRun, head: "OUTAGES/YEAR",
 	}, {
-		measure: CompleteOutages, called: "count of total outages", unit: "1/y",
+		measure: CompleteOutages, called: "count of total outages", unit: "1/y", subject: ofOutages,
+		traits: lowerIsBetter | assumesRepair | byHours,
+	}, {
+		measure: Takeovers, called: "failover count", unit: "1/y", subject: ofIncidents,
 		traits: lowerIsBetter,
 	}, {
-		measure: Takeovers, called: "failover count", unit: "1/y",
-		traits: lowerIsBetter,
+		measure: MTBF, called: "mean time between outages", unit: "s", subject: ofOutages,
+		traits: implied | assumesRepair | byHours | byUpAt,
 	}, {
-		measure: MTBF, called: "mean time between outages", unit: "s",
-		traits: implied,
+		measure: MeanOutage, called: "outage length", unit: "s", subject: ofOutages,
+		traits: lowerIsBetter | verified | byHours | byUpAt, table: LongRun, head: "MEAN OUTAGE",
 	}, {
-		measure: MeanOutage, called: "outage length", unit: "s",
-		traits: lowerIsBetter | verified, table: LongRun, head: "MEAN OUTAGE",
+		measure: MeanUp, called: "mean uptime", unit: "s", subject: ofOutages,
+		traits: implied | assumesRepair | byHours | byUpAt,
 	}, {
-		measure: MeanUp, called: "mean uptime", unit: "s",
-		traits: implied,
+		measure: MTTF, called: "time to failure", unit: "s", subject: ofOutages,
+		traits: verified | byHours | byUpAt, table: FromNew, head: "MTTF",
 	}, {
-		measure: MTTF, called: "time to failure", unit: "s",
-		traits: verified, table: FromNew, head: "MTTF",
+		measure: Reliability, called: "reliability", unit: "1", subject: ofOutages,
+		traits: nearOne | takesTime | verified | byHours | byUpAt, table: FromNew, head: "RELIABILITY",
 	}, {
-		measure: Reliability, called: "reliability", unit: "1",
-		traits: nearOne | takesTime | verified, table: FromNew, head: "RELIABILITY",
-	}, {
-		measure: PointAvailability, called: "point availability", unit: "1",
+		measure: PointAvailability, called: "point availability", unit: "1", subject: ofRequests,
 		traits: nearOne | takesTime | implied | verified, table: FromNew, head: "AVAILABLE AT",
 	}, {
-		measure: IntervalAvailability, called: "interval availability", unit: "1",
+		measure: IntervalAvailability, called: "interval availability", unit: "1", subject: ofRequests,
 		traits: nearOne | takesTime | implied | verified, table: FromNew, head: "AVAILABLE OVER",
 	}, {
-		measure: Failures, called: "failure count", unit: "outages",
-		traits: lowerIsBetter | takesTime | verified, table: FromNew, head: "FAILURES",
+		measure: Failures, called: "failure count", unit: "outages", subject: ofOutages,
+		traits: lowerIsBetter | takesTime | verified | byHours | byUpAt, table: FromNew, head: "FAILURES",
 	}, {
-		measure: Durability, called: "durability per year", unit: "1",
+		measure: Durability, called: "durability per year", unit: "1", subject: ofDesign,
 		traits: nearOne | ofData, table: Data, head: "DURABILITY/YEAR",
 	}, {
-		measure: DataLoss, called: "chance of data loss", unit: "1",
+		measure: DataLoss, called: "chance of data loss", unit: "1", subject: ofDesign,
 		traits: lowerIsBetter | ofData | implied | verified, table: Data, head: "NINES",
 	}, {
-		measure: MTTDL, called: "time to data loss", unit: "s",
+		measure: MTTDL, called: "time to data loss", unit: "s", subject: ofDesign,
 		traits: ofData | verified, table: Data, head: "MTTDL",
 	}, {
-		measure: RunningCost, called: "running cost per month", unit: "money/mo",
+		measure: RunningCost, called: "running cost per month", unit: "money/mo", subject: ofDesign,
 		traits: lowerIsBetter, table: Costs, head: "COST/MONTH", basis: Unavailability,
 	}, {
-		measure: DowntimeCost, called: "downtime cost per month", unit: "money/mo",
-		traits: lowerIsBetter | implied, table: Costs, head: "DOWNTIME COST", basis: Unavailability,
+		measure: DowntimeCost, called: "downtime cost per month", unit: "money/mo", subject: ofRequests,
+		traits: lowerIsBetter | implied | byHours, table: Costs, head: "DOWNTIME COST", basis: Unavailability,
 	}, {
-		measure: TotalCost, called: "total cost per month", unit: "money/mo",
-		traits: lowerIsBetter | implied, table: Costs, head: "TOTAL COST", basis: Unavailability,
+		measure: TotalCost, called: "total cost per month", unit: "money/mo", subject: ofRequests,
+		traits: lowerIsBetter | implied | byHours, table: Costs, head: "TOTAL COST", basis: Unavailability,
 	},
 }
 
+// A subject says what a measure is about, and so which approximations and missing inputs can change it. Every measure
+// has one.
+type subject uint8
+
+const (
+	ofRequests  subject = iota + 1 // only the mean share of failed requests
+	ofTime                         // only the share of the time that the target is in some state
+	ofOutages                      // how often outages begin, or how long they last
+	ofIncidents                    // anything else about failures, such as their timing, their causes or latencies
+	ofDesign                       // prices or stored data, which no request changes
+)
+
+// subject returns what m is about. A measure that is not listed, such as Met, may depend on anything.
+func (m Measure) subject() subject {
+	if info := m.info(); info != nil {
+		return info.subject
+	}
+	return ofIncidents
+}
+
 // A trait is a set of yes-or-no properties of a measure.
-type trait uint8
+type trait uint16
 
 const (
 	nearOne       trait = 1 << iota // see Measure.NearOne
@@ -160,6 +181,9 @@ const (
 	lowerIsBetter                   // see Measure.MoreIsBetter
 	implied                         // see Measure.Implied
 	verified                        // see Measure.Verified
+	assumesRepair                   // see Measure.AssumesRepair
+	byHours                         // see Measure.ScalesWithHours
+	byUpAt                          // see Measure.DependsOnUpAt
 )
 
 // A Table identifies one of the tables of a report.
@@ -253,6 +277,22 @@ func (m Measure) Implied() bool { return m.has(implied) }
 // equivalent, only one of them is used.
 func (m Measure) Verified() bool { return m.has(verified) }
 
+// AssumesRepair reports whether m is blind to how soon a service fails, if that service is never repaired.
+func (m Measure) AssumesRepair() bool { return m.has(assumesRepair) }
+
+// ScalesWithHours reports whether Target.Hours changes m, even if failures are equally likely at all times of the week.
+func (m Measure) ScalesWithHours() bool { return m.has(byHours) }
+
+// DependsOnUpAt reports whether m depends on the threshold Target.UpAt.
+func (m Measure) DependsOnUpAt() bool { return m.has(byUpAt) }
+
+// DependsOnRequests reports whether timeouts and overload can change m. It is false for "".
+func (m Measure) DependsOnRequests() bool { return m != "" && m.subject() != ofDesign }
+
+// OfOutages reports whether m measures how often outages begin, or how long they last. An availability alone does not
+// determine such a measure.
+func (m Measure) OfOutages() bool { return m.subject() == ofOutages }
+
 // NearOne reports whether m is a probability that is usually near 1, so that its complement has the useful digits.
 func (m Measure) NearOne() bool { return m == Met || m.has(nearOne) }
 
@@ -286,6 +326,10 @@ type Value struct {
 	Runs       int      // the number of simulated runs
 	Note       string   // a clause that says what was assumed or approximated; for people only
 	Range      *Range   // the 90% range given the uncertainty of the params; nil if it was not requested
+
+	// Shifted is for the measure Recovered, and may be nil. It bounds the share of late recoveries if the time limit is
+	// longer or shorter by up to Harm.Shift.
+	Shifted *Estimate
 
 	widened bool // see Result.Widen
 }

@@ -12,16 +12,37 @@ const Answered Measure = "answered"
 
 // objectiveMeasures lists the measures of objectives. They have no name in the language, and no table shows them.
 var objectiveMeasures = [...]measureInfo{
-	{measure: Recovered, called: "share of recoveries in time", unit: "1", traits: nearOne},
-	{measure: Answered, called: "share of requests answered in time", unit: "1", traits: nearOne},
-	{measure: RPO, called: "RPO", unit: "s", traits: lowerIsBetter},
-	{measure: MeanLoss, called: "mean loss of writes", unit: "s", traits: lowerIsBetter},
-	{measure: LossEvents, called: "count of data losses", unit: "1/y", traits: lowerIsBetter},
-	{measure: WindowsMet, called: "share of windows that meet the RPO", unit: "1", traits: nearOne},
-	{measure: WindowMiss, called: "share of missed windows", unit: "1", traits: lowerIsBetter},
-	{measure: Pages, called: "page count", unit: "1/y", traits: lowerIsBetter},
-	{measure: TimeToPage, called: "time until a page", unit: "s", traits: lowerIsBetter},
-	{measure: UnpagedBudget, called: "error budget that burns with no page", unit: "1", traits: lowerIsBetter},
+	{
+		measure: Recovered, called: "share of recoveries in time", unit: "1", subject: ofOutages,
+		traits: nearOne,
+	}, {
+		measure: Answered, called: "share of requests answered in time", unit: "1", subject: ofIncidents,
+		traits: nearOne | assumesRepair,
+	}, {
+		measure: RPO, called: "RPO", unit: "s", subject: ofDesign,
+		traits: lowerIsBetter,
+	}, {
+		measure: MeanLoss, called: "mean loss of writes", unit: "s", subject: ofIncidents,
+		traits: lowerIsBetter,
+	}, {
+		measure: LossEvents, called: "count of data losses", unit: "1/y", subject: ofIncidents,
+		traits: lowerIsBetter,
+	}, {
+		measure: WindowsMet, called: "share of windows that meet the RPO", unit: "1", subject: ofIncidents,
+		traits: nearOne,
+	}, {
+		measure: WindowMiss, called: "share of missed windows", unit: "1", subject: ofIncidents,
+		traits: lowerIsBetter,
+	}, {
+		measure: Pages, called: "page count", unit: "1/y", subject: ofIncidents,
+		traits: lowerIsBetter,
+	}, {
+		measure: TimeToPage, called: "time until a page", unit: "s", subject: ofIncidents,
+		traits: lowerIsBetter,
+	}, {
+		measure: UnpagedBudget, called: "error budget that burns with no page", unit: "1", subject: ofIncidents,
+		traits: lowerIsBetter,
+	},
 }
 
 // ResultMeasures returns all measures that a result can have: those of Measures, and then those of objectives.

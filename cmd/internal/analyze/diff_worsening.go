@@ -94,7 +94,7 @@ func hidesTimeToFailure(s side) bool {
 	if q.Measure == model.Reliability {
 		return q.AtLeast && s.verdict.Value != nil && s.verdict.Value.Value == 0
 	}
-	return judge.AssumesRepair(q.Measure) && q.AtLeast == q.Measure.MoreIsBetter() && s.version.Found.EndsDown(s.target.Name)
+	return q.Measure.AssumesRepair() && q.AtLeast == q.Measure.MoreIsBetter() && s.version.Found.EndsDown(s.target.Name)
 }
 
 // timeLimitOf returns the time that a share of all recoveries, requests or losses must not exceed, or 0 if q has none.

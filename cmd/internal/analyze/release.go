@@ -129,7 +129,7 @@ func mustHold(t model.Target, violation error) {
 // basisOf returns what is known about t. fresh has results that may not be remembered yet.
 func (a *Analyzer) basisOf(t model.Target, fresh []model.Result) judge.ErrorBasis {
 	r := bareBasis(t)
-	if !t.Error.Known {
+	if !t.Approximated {
 		return r
 	}
 	for _, known := range slices.Concat(fresh, a.knownResults()) {

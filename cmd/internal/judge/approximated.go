@@ -14,7 +14,7 @@ type ErrorBasis struct {
 
 // Qualified returns v, a value of r.Target, as a value of the model that the user wrote.
 func Qualified(r ErrorBasis, v model.Value) model.Value {
-	if !r.Target.Approximated || !dependsOnRequests(v.Measure) {
+	if !r.Target.Approximated || !v.Measure.DependsOnRequests() {
 		return v
 	}
 	widened, known := r.Widen(v, r.Budget)

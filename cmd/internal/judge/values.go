@@ -144,16 +144,6 @@ func (c Change) MayHide(m model.Measure, edited bool) bool {
 	return !c.Precise && (!c.Identical || edited && isSteadyState)
 }
 
-// AssumesRepair reports whether m is blind to how soon a service fails, if that service is never repaired.
-func AssumesRepair(m model.Measure) bool {
-	switch m {
-	case model.Availability, model.Unavailability, model.Nines, model.Downtime, model.TimeUp, model.Outages,
-		model.CompleteOutages, model.MTBF, model.MeanUp, model.Answered:
-		return true
-	}
-	return false
-}
-
 // ResultOf returns the result of the named target, or nil if there is none.
 func ResultOf(results []model.Result, name string) *model.Result {
 	for i := range results {

@@ -12,12 +12,9 @@ import (
 func Settle(sys *model.System, basis ErrorBasis, v *model.Verdict) {
 	q := v.Requirement
 	t := &sys.Targets[q.Target]
-	basis.Budget, _ = q.ErrorBudget(t)
 	isByChance := v.Wanted > 0 // The value then does not decide, and each sample has been settled by itself.
-	if isApproximated(sys, v) {
-		value, known := basis.Widen(*v.Value, basis.Budget)
-		// A range without an upper bound is no evidence that a missed requirement could be met.
-		known = known && (v.Status == model.Pass || !math.IsInf(value.High, 1) || math.IsInf(v.Value.High, 1))
+	if IsApproximated(sys, v) {
+		value, known := widenVerdict(basis, *v)
 		isReversible := known && v.Status != model.Undecided && !isByChance && couldReverse(*v, value)
 		if !known {
 			value = t.Qualify(value)
@@ -35,13 +32,34 @@ func Settle(sys *model.System, basis ErrorBasis, v *model.Verdict) {
 	}
 }
 
-// isApproximated reports whether an approximation of the compiler can change the value of v.
-func isApproximated(sys *model.System, v *model.Verdict) bool {
+// widenVerdict returns the value of v with the error of the approximation, and whether that error is known.
+func widenVerdict(basis ErrorBasis, v model.Verdict) (_ model.Value, known bool) {
+	q := v.Requirement
+	t := &basis.Target
+	if q.Survives != nil { // The number of drills is given.
+		t.Error.Added.Outages = 0
+		t.Error.Omitted.Outages = 0
+	}
+	budget, _ := q.ErrorBudget(t)
+	value, known := basis.Widen(*v.Value, budget)
+	if v.Status != model.Pass { // A range without an upper bound is no evidence that a missed requirement could be met.
+		return value, known && (!math.IsInf(value.High, 1) || math.IsInf(v.Value.High, 1))
+	}
+	if !known && t.Approximates(value.Measure) {
+		if worst, isBounded := basis.WidenToWorst(value, q); isBounded && !couldReverse(v, worst) {
+			return worst, true
+		}
+	}
+	return value, known
+}
+
+// IsApproximated reports whether an approximation of the compiler can change the value of v.
+func IsApproximated(sys *model.System, v *model.Verdict) bool {
 	t := &sys.Targets[v.Requirement.Target]
 	if v.Requirement.Survives != nil && sparesDrills(t.Approximation) {
 		return false
 	}
-	return t.Approximated && v.Value != nil && dependsOnRequests(v.Value.Measure)
+	return t.Approximated && v.Value != nil && requestsMatter(sys, v.Requirement)
 }
 
 // LacksBasis reports whether Settle needs the steady-state results of the target to bound the error of v, a verdict
@@ -49,11 +67,13 @@ func isApproximated(sys *model.System, v *model.Verdict) bool {
 func LacksBasis(sys *model.System, basis ErrorBasis, v model.Verdict) bool {
 	q := v.Requirement
 	t := &sys.Targets[q.Target]
-	if v.Status != model.Pass || !t.Error.Known || q.Survives != nil {
+	hasBoundedMean := t.Error.Known || t.Approximated && !t.Approximates(model.Unavailability)
+	if v.Status != model.Pass || !hasBoundedMean || q.Survives != nil {
 		return false
 	}
+	_, hasOutages := basis.Find(model.Outages)
 	Settle(sys, basis, &v)
-	return v.Status == model.Undecided && v.Value != nil && v.Value.Simplified
+	return v.Status == model.Undecided && v.Value != nil && (v.Value.Simplified || v.Value.Shifted != nil && !hasOutages)
 }
 
 // withhold makes v undecided because of d.

@@ -47,12 +47,16 @@ func (e exposure) harm(sys *model.System, d deviation) model.Harm {
 		inFailovers += e.chance * triggered * (switchTime(sys, w) + e.tail)
 	}
 	seconds := noticed*d.seconds + added*e.tail
-	return model.Harm{
+	harm := model.Harm{
 		Requests: e.requests*seconds + inFailovers,
 		Time:     e.chance*seconds + inFailovers,
 		Outages:  e.chance * (added + failovers),
 		Extended: e.chance * (noticed + failovers),
 	}
+	if harm.Extended > 0 {
+		harm.Shift = e.shift(sys, d)
+	}
+	return harm
 }
 
 // routes leads from each node to the nodes that have a hard dependency on it.

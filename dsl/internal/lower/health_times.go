@@ -83,6 +83,7 @@ func (l *Graph) harmOfStrikes(pool int, e exposure) (total model.Harm) {
 			}
 			seconds := min(delayIn(m, h, p), faultLength(m)) + meanReadmission(h)
 			d := deviation{seconds: seconds, outage: endsWithin(m, 2*seconds, len(struck))}
+			d.longest = longestDelay(h, delayIn(m, h, p)) + h.LongestReadmission()
 			total = withHarm(total, together/strike.Every.Mean(), e.harm(l.sys, d))
 		}
 	}
@@ -173,7 +174,8 @@ func blurredDetection(m model.Mode, o model.Observer, delay float64) deviation {
 		}
 	}
 	longest = max(shortest, min(longest, 2*delay))
-	return deviation{seconds: (longest - shortest) / 4, outage: func(limit float64) (longer, decided float64) {
+	spread := longest - shortest
+	return deviation{seconds: spread / 4, longest: spread, outage: func(limit float64) (longer, decided float64) {
 		if varying < 2 || limit <= shortest || limit >= longest {
 			return 0, 0
 		}

@@ -25,9 +25,9 @@ func (d *decider) decideObjective(ctx context.Context, v *model.Verdict) error {
 	case q.Latency != nil:
 		found, err = d.answers(ctx, q)
 	case q.Survives != nil:
-		found, err = d.drill(ctx, q)
+		found, err = d.withShiftedLimits(ctx, q, (*decider).drill)
 	default:
-		found, err = d.recoveries(ctx, q)
+		found, err = d.withShiftedLimits(ctx, q, (*decider).recoveries)
 	}
 	if err != nil {
 		return d.leaveUndecided(err, v)

@@ -11,7 +11,7 @@ import (
 // checkMeasure decides a condition on a measure for each service that is in both versions.
 func (f *Finding) checkMeasure(changes *judge.Changes) {
 	failsSooner := Condition{Measure: model.MTTF, Direction: Drops}
-	assumesRepair := judge.AssumesRepair(f.Measure) && f.watchesDecrease() == f.Measure.MoreIsBetter()
+	assumesRepair := f.Measure.AssumesRepair() && f.watchesDecrease() == f.Measure.MoreIsBetter()
 	for _, p := range changes.Pairs() {
 		name := p.After.Name
 		f.add(f.compare(changes, p), name)
