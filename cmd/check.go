@@ -112,6 +112,7 @@ func (p *program) check(args []string, f *checkFlags) error {
 	if err != nil {
 		return err
 	}
+	p.stop.isDecided = !checks.Undecided() && f.stopped == nil
 	if err := p.publishAll(outputs, checks); err != nil {
 		return err
 	}

@@ -115,7 +115,7 @@ func (f *outputsFlags) outputs() ([]output, error) {
 		}
 		outputs = append(outputs, o)
 	}
-	usesStdout := slices.ContainsFunc(outputs, func(o output) bool { return o.file == stdio })
+	usesStdout := slices.ContainsFunc(outputs, func(o output) bool { return isStdout(o.file) })
 	if !usesStdout && plainFile == "" {
 		outputs = slices.Insert(outputs, 0, output{format: f.format.value, file: stdio})
 	}

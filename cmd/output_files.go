@@ -1,6 +1,7 @@
 package cmd
 
 import (
+	"bytes"
 	"errors"
 	"fmt"
 	"io/fs"
@@ -72,6 +73,12 @@ func redirectedTo(file string) *os.File {
 		}
 	}
 	return nil
+}
+
+// isStdout reports whether file is "-", or the name of the file to which the shell has redirected standard output.
+func isStdout(file string) bool {
+	_, viaDescriptor := followLinks(file)
+	return file == stdio || !viaDescriptor && redirectedTo(file) == os.Stdout
 }
 
 // appendToStream writes to a file for which isStream is true.
@@ -172,13 +179,29 @@ func hasContent(file string) bool {
 	return err == nil && info.Mode().IsRegular() && info.Size() > 0
 }
 
+// hasText reports whether file is a regular file with just the given text, which must not be empty.
+func hasText(file string, text []byte) bool {
+	if !hasContent(file) {
+		return false
+	}
+	current, _ := os.ReadFile(file)
+	return bytes.Equal(current, text)
+}
+
+// numberedName returns name n of STEM.EXT, STEM-2.EXT, ...
+func numberedName(stem, extension string, n int) string {
+	if n == 1 {
+		return stem + "." + extension
+	}
+	return fmt.Sprintf("%s-%d.%s", stem, n, extension)
+}
+
 // createNumbered writes the first of STEM.EXT, STEM-2.EXT, ... that does not exist yet, and returns its name.
-func createNumbered(stem, extension string, text []byte) (string, error) {
-	name := stem + "." + extension
-	for n := 2; ; n++ {
-		reserved, err := os.OpenFile(name, os.O_WRONLY|os.O_CREATE|os.O_EXCL, filePermissions)
+func createNumbered(stem, extension string, text []byte, permissions fs.FileMode) (string, error) {
+	for n := 1; ; n++ {
+		name := numberedName(stem, extension, n)
+		reserved, err := os.OpenFile(name, os.O_WRONLY|os.O_CREATE|os.O_EXCL, permissions)
 		if errors.Is(err, fs.ErrExist) {
-			name = fmt.Sprintf("%s-%d.%s", stem, n, extension)
 			continue
 		}
 		if err != nil {

@@ -13,7 +13,6 @@ import (
 	"nines/cmd/internal/input/load"
 	"nines/cmd/internal/words/failure"
 	"nines/cmd/internal/words/summary"
-	"nines/dsl"
 	"nines/dsl/draft"
 	"nines/model/encoding/textfile"
 )
@@ -27,6 +26,9 @@ type destination struct {
 	flag     string // the flag that names the file, or ""
 	updates  string // the input of which the text is a new version, or ""; no other input may be replaced
 	replaces replaceable
+
+	isSource  bool // the text is of a kind that people also write, such as a model; see output_backup.go
+	isCatalog bool // it may replace the catalog that it was read from
 }
 
 // replaceable says which existing files a write may replace, among those that are not inputs.
@@ -77,6 +79,8 @@ func destinationsOf(c *cobra.Command, args []string) ([]destination, error) {
 			case c.Name() == "import", c.Name() == "known", name == "write":
 				d.replaces = anyFile
 			}
+			d.isSource = d.replaces != noModel || c.Name() == "export"
+			d.isCatalog = c.Name() == "known" && valueOf("format") == "csv"
 			list = append(list, d)
 		}
 	}
@@ -116,7 +120,7 @@ func (p *program) planWrites(c *cobra.Command, args []string) (err error) {
 // collidesWith reports whether one of two outputs would replace or garble the other.
 func (d destination) collidesWith(other destination) bool {
 	if d.file == stdio || other.file == stdio {
-		return d.file == other.file && (d.flag == other.flag || d.flag == "plot" || d.flag == "chart")
+		return isStdout(d.file) && isStdout(other.file) && (d.flag == other.flag || d.flag == "plot" || d.flag == "chart")
 	}
 	return samePlace(d.file, other.file) && !isStream(d.file)
 }
@@ -173,7 +177,7 @@ func (d destination) guardOutput(read *load.Files) error {
 		hint = "To update it and keep your edits, use `--update " + summary.ShellFile(d.file) + "` instead of -o."
 	}
 	switch {
-	case read.IsInput(d.file):
+	case read.IsInput(d.file) && !d.isCatalog:
 		return usageError(chooseAnother, "`%s` would overwrite an input file.", given)
 	case isStream(d.file):
 	case d.replaces == noFile:
@@ -199,21 +203,26 @@ func (d destination) isHandwritten(read *load.Files) bool {
 		return false
 	}
 	text, err := load.NewFiles(nil /* stdin */).Read(d.file)
-	isModel := holdsModel(d.file) || len(dsl.Parse(d.file, text).Declarations()) > 0
+	isModel := holdsModel(d.file) || parsesAsModel(d.file)
 	return err != nil || isModel && !draft.IsFitOutput(text, base)
 }
 
-// save writes a text to d, unless that would lose something. read has the inputs. An edited file keeps its line endings.
-func (d destination) save(read *load.Files, text []byte) error {
-	if !d.isEdit(read) {
-		if err := d.guardOutput(read); err != nil {
-			return err
-		}
-		if isStream(d.file) {
-			return appendToStream(d.file, text)
-		}
-		return replaceFile(d.file, text)
+// save writes a text to d, unless that would lose something.
+func (p *program) save(d destination, text []byte) error {
+	if d.isEdit(p.files) {
+		return d.saveEdit(p.files, text)
 	}
+	if err := d.guardOutput(p.files); err != nil {
+		return err
+	}
+	if isStream(d.file) {
+		return appendToStream(d.file, text)
+	}
+	return p.replaceWithBackup(d, text)
+}
+
+// saveEdit writes a new version of an input, which keeps its line endings. read has the inputs.
+func (d destination) saveEdit(read *load.Files, text []byte) error {
 	if read.Gzipped[d.updates] {
 		return usageError("Unpack it first with `gunzip "+summary.ShellFile(d.file)+"`.",
 			"Cannot update %s because it is compressed.", d.file)
@@ -258,25 +267,25 @@ func (p *program) writeTo(d destination, text []byte) error {
 		return cannotWrite(noHint, d.file, err)
 	case p.stop.wroteLate && d.isEdit(p.files):
 		return p.ctx.Err()
-	case p.stop.wroteLate && hasContent(d.file) && !isStream(d.file) && d.replaces != noFile:
-		if current, _ := os.ReadFile(d.file); bytes.Equal(current, text) {
+	case p.isIncomplete() && hasContent(d.file) && !isStream(d.file) && d.replaces != noFile:
+		if hasText(d.file, text) {
 			break
 		}
 		p.stop.keptFile = true
 		hint := noHint
-		if beside, err := createNumbered(d.file, "partial", text); err == nil {
+		if beside, err := createNumbered(d.file, "partial", text, filePermissions); err == nil {
 			hint = "The results so far are in " + beside + "."
 		}
 		p.warn(hint, "%s was not replaced, because the command stopped early.", d.file)
 		return nil
 	}
-	return cannotWrite(noHint, d.file, d.save(p.files, text))
+	return cannotWrite(noHint, d.file, p.save(d, text))
 }
 
 // writeNumbered writes a result to a new file, such as STEM.EXT or STEM-2.EXT, and returns its name.
 func (p *program) writeNumbered(stem, extension string, text []byte) (string, error) {
 	defer p.beginWrite()()
-	file, err := createNumbered(stem, extension, text)
+	file, err := createNumbered(stem, extension, text, filePermissions)
 	return file, cannotWrite("Choose another place with `-o FILE`.", file, err)
 }
 

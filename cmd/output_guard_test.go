@@ -190,11 +190,25 @@ var guards = map[string]func(t *testing.T, w writer){
 		writeTestFile(t, "mine.nines", namesake)
 		must(t, os.Symlink("mine.nines", outFile))
 		if w.replaces == anyFile {
-			w.expect(t, exitOK, "", nil)
+			w.expect(t, exitOK, "is in mine.nines.bak", nil)
+			wantContent(t, "mine.nines.bak", namesake)
 			return
 		}
 		w.expect(t, exitInvalid, "overwrite a model|already exists", nil)
 		wantContent(t, "mine.nines", namesake)
+	},
+	"a model with another extension gets a backup": func(t *testing.T, w writer) {
+		if w.edits != "" || w.replaces == noFile || w.replaces == earlierFit {
+			return
+		}
+		writeTestFile(t, outFile, guardedModel)
+		for range 3 {
+			w.expect(t, exitOK, "", nil)
+		}
+		wantContent(t, outFile+".bak", guardedModel)
+		if hasContent(outFile + "-2.bak") {
+			t.Error("the backups pile up")
+		}
 	},
 	"a model that is saved meanwhile stays": func(t *testing.T, w writer) {
 		file := w.edits
@@ -256,6 +270,12 @@ func (w writer) expectStop(t *testing.T, reason error, code int) {
 	switch {
 	case w.replaces == noFile:
 		w.expect(t, code, "", stop)
+	case strings.HasPrefix(w.line, "check ") && w.edits == "" && code != exitInterrupted: // It has all its verdicts.
+		file := w.target(t)
+		w.expect(t, exitOK, "time ran out", stop)
+		if contentOf(t, file) == earlierText {
+			t.Error("the earlier result is still there")
+		}
 	case w.isProgress:
 		file := w.target(t)
 		w.expect(t, code, "", stop)
@@ -331,11 +351,12 @@ func TestWritersAreListed(t *testing.T) {
 	}
 	writes := regexp.MustCompile(
 		`\b(os\.(WriteFile|Create|OpenFile|Rename|Remove|Truncate)\w*|replaceFile|overwrite|appendToStream|createNumbered)\(`)
+	guardFiles := []string{"output_files.go", "output_guard.go", "output_backup.go"}
 	for _, pattern := range []string{"*.go", "internal/*/*.go", "internal/*/*/*.go"} {
 		files, err := filepath.Glob(pattern)
 		must(t, err)
 		for _, file := range files {
-			if strings.HasSuffix(file, "_test.go") || file == "output_files.go" || file == "output_guard.go" {
+			if strings.HasSuffix(file, "_test.go") || slices.Contains(guardFiles, file) {
 				continue
 			}
 			if call := writes.FindString(contentOf(t, file)); call != "" {

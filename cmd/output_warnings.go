@@ -28,6 +28,9 @@ func (o *outputFile) Type() string { return "string" }
 
 // Set chooses the file.
 func (o *outputFile) Set(file string) error {
+	if file == "" {
+		return usageError("Write `--output FILE`, or `--output -` for standard output.", "The file name is empty.")
+	}
 	*o.file = file
 	o.given = append(o.given, file)
 	return nil

@@ -26,6 +26,8 @@ func TestEnding(t *testing.T) {
 		{stopFacts{wroteLate: true, exitZero: true}, 0, 130, 0},
 		{stopFacts{wroteLate: true, hasEstimate: true}, 0, 130, 0},
 		{stopFacts{wroteLate: true, hasEstimate: true, keptFile: true}, 0, 130, 3},
+		{stopFacts{wroteLate: true, isDecided: true}, 0, 130, 0},
+		{stopFacts{wroteLate: true, isDecided: true}, 1, 130, 1},
 		{stopFacts{isExpected: true}, 0, 0, 0},
 	} {
 		wanted := map[context.Context]int{t.Context(): test.own, signaled: test.afterSignal, timedOut: test.afterTimeout}

@@ -269,7 +269,7 @@ func (c *checkpointSaver) save(state []byte) {
 	defer c.simulation.writing.Unlock()
 	// A checkpoint is complete even after a stop, so it always replaces the previous one.
 	to := destination{file: c.file, updates: c.simulation.resume}
-	err := to.save(c.simulation.files, c.checkpoint.bytes())
+	err := c.simulation.save(to, c.checkpoint.bytes())
 	if err != nil && !c.lastFailed {
 		c.simulation.showSaveError(c.file, err)
 	}

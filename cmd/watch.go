@@ -149,7 +149,7 @@ func (f *watchedModel) read() (text, others []byte, err error) {
 func (f *watchedModel) write(text []byte) error {
 	f.mutex.Lock()
 	defer f.mutex.Unlock()
-	return destination{file: f.file, updates: f.file}.save(f.lastRead, text)
+	return destination{file: f.file, updates: f.file}.saveEdit(f.lastRead, text)
 }
 
 // request returns a request to evaluate text, a version of the model from the page. It normalizes text as if it came
