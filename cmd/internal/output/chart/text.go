@@ -2,6 +2,7 @@ package chart
 
 import (
 	"image/color"
+	"sort"
 	"strings"
 	"sync"
 
@@ -97,10 +98,10 @@ func (t Font) Fit(s string, width vg.Length) string {
 		return s
 	}
 	letters := []rune(s)
-	for len(letters) > 1 && t.Width(string(letters)+"…") > width {
-		letters = letters[:len(letters)-1]
-	}
-	return strings.TrimRight(string(letters), " ") + "…"
+	fitting := sort.Search(len(letters), func(last int) bool {
+		return last > 0 && t.Width(string(letters[:last+1])+"…") > width
+	})
+	return strings.TrimRight(string(letters[:fitting]), " ") + "…"
 }
 
 // Wrap breaks s at spaces into lines no wider than width. A word that is too wide is shortened.

@@ -2,6 +2,7 @@ package diagram
 
 import (
 	"fmt"
+	"regexp"
 	"strings"
 
 	"nines/cmd/internal/output/graph"
@@ -128,13 +129,17 @@ func Mermaid(g *graph.Graph, title string) string {
 }
 
 // escapeMermaid escapes s for use between double quotes in Mermaid. Even there, "%%{" starts a directive, "$$" a
-// formula, and a backquote Markdown.
+// formula, "fa:fa-" an icon, and a backquote or an asterisk Markdown. A line with "direction LR" anywhere is a statement.
 func escapeMermaid(s string) string {
-	return strings.NewReplacer(
-		"&", "&amp;", `"`, "&quot;", "<", "&lt;", ">", "&gt;", "#", "&num;", "\n", "<br/>",
+	s = strings.NewReplacer(
+		"&", "&amp;", `"`, "&quot;", "<", "&lt;", ">", "&gt;", "#", "&num;", "\n", "<br/>", `\`, "&bsol;",
 		"%%", "&percnt;&percnt;", "$$", "&dollar;&dollar;", "`", "&grave;",
+		"* ", "* ", "*", "&ast;", ":fa-", "&colon;fa-",
 	).Replace(s)
+	return mermaidDirection.ReplaceAllString(s, "direction&nbsp;$1")
 }
+
+var mermaidDirection = regexp.MustCompile(`direction[\s\pZ\x{FEFF}]+([A-Z]{2})`)
 
 // declareMermaidNode returns the Mermaid statement for node i of g, whose ID is "n" followed by i. For a container, it
 // returns the opening line of a subgraph.
