@@ -103,6 +103,17 @@ func inEachRegion(placement string) string {
 		"service web { runs pod x 2 " + placement + " }\n}\nservice shop { needs all of region.web }\nslo shop 99%"
 }
 
+// withShop returns a model with the given database, and a service with further clauses.
+func withShop(db, clauses string) string { return db + "service shop { needs db " + clauses + " }" }
+
+const (
+	weakerDB = "component db { fails every 15d repair 10m }\n"
+	regions  = "domain region[2] { service app { fails every 90d repair 1h } }\n"
+	office   = " hours mon-fri 08:00-18:00"
+	costly   = "costs 1/mo downtime costs 9/h"
+	sundays  = "maintenance every sunday 02:00 for 1h"
+)
+
 const (
 	podCheck     = " health check every 10s fall 3"
 	standbyDB    = postgres + "standby db { pg x 2 switch 1m }\n"
@@ -406,7 +417,30 @@ var gateTests = []gateTest{
 	{name: "missed in new hours", old: badDB + shopSLO,
 		new: badDB + "service shop { needs db hours mon-fri 09:00-17:00 }\nslo shop 99.9%", condition: fails},
 
+	// New hours hide nothing.
+	{name: "new hours, cost of downtime", quick: true, old: withShop(goodDB, costly), new: withShop(weakerDB, costly+office),
+		condition: "total_cost rises 10%", code: 3, want: "shop: lower availability"},
+	{name: "new hours, running cost", old: withShop(pricedDB, ""), new: withShop(pricedDB, office),
+		condition: "cost rises"},
+	{name: "new hours avoid maintenance", old: withShop(goodDB, sundays), new: withShop(weakerDB, sundays+office),
+		condition: "availability drops", code: 3, want: "cannot be compared"},
+	{name: "only new hours", old: withShop(goodDB, sundays), new: withShop(goodDB, sundays+office),
+		condition: "availability drops"},
+	{name: "new hours, reliability of 0", old: withShop(goodDB, "require reliability(900y) >= 50%"),
+		new: withShop(weakerDB, "require reliability(900y) >= 50%"+office), condition: worsens, code: 1},
+
+	// Lost writes.
+	{name: "rpo rises", quick: true, old: withBackup(backup), new: withBackup("backup every 2d restore 4h"),
+		condition: "rpo rises 10%", code: 1},
+	{name: "rpo falls", old: withBackup(backup), new: withBackup("backup every 1h restore 4h"), condition: "rpo worsens"},
+	{name: "rpo gone", old: withBackup(backup), new: withBackup(""), condition: "rpo worsens", code: 3},
+	{name: "first rpo", old: withBackup(""), new: withBackup(backup), condition: "rpo worsens"},
+	{name: "no rpo", old: goodDB + plainShop, new: badDB + plainShop, condition: "mean_loss rises", want: "neither version"},
+
 	// Harmless changes.
+	{name: "standby becomes active-active", quick: true,
+		old: regions + "standby active { region.app detect 3m switch 10m }\nservice shop { needs active slo 99.9% }",
+		new: regions + "service shop { needs any of region.app detect 1m switch 1m slo 99.9% }", condition: breaks},
 	{name: "undecided and loosened", quick: true, old: "component db { availability 99% }\n" + plainShop + "require shop.outages <= 1/y",
 		new: "component db { availability 99% }\n" + plainShop + "require shop.outages <= 9/y", condition: fails},
 	{name: "never repaired, but lasts longer", old: "component db { fails every 1y }\n" + plainShop,

@@ -11,6 +11,7 @@ import (
 	"github.com/spf13/cobra"
 	"github.com/spf13/pflag"
 
+	"nines/cmd/internal/analyze/gate"
 	"nines/cmd/internal/words/failure"
 	"nines/cmd/internal/words/lists"
 	"nines/dsl"
@@ -89,10 +90,10 @@ func (p *program) upgradeMeasureName(name string) model.Measure {
 	return model.Availability
 }
 
-// measureNames returns the names of all measures.
+// measureNames returns the names of all measures that the result of a service can have.
 func measureNames() []string {
 	var names []string
-	for _, m := range model.Measures() {
+	for _, m := range gate.Measures() {
 		names = append(names, string(m))
 	}
 	return names

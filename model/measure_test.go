@@ -24,3 +24,12 @@ func TestConclude(t *testing.T) {
 		t.Errorf("left %v", r.Values)
 	}
 }
+
+// TestEveryMeasureHasASubject keeps a new measure from escaping the doubts that apply to it.
+func TestEveryMeasureHasASubject(t *testing.T) {
+	for _, m := range ResultMeasures() {
+		if m.subject() == 0 {
+			t.Errorf("%s has no subject", m)
+		}
+	}
+}

@@ -1,10 +1,13 @@
 package analyze
 
 import (
+	"fmt"
+	"math"
 	"testing"
 
 	"nines/cmd/internal/input/load"
 	"nines/model"
+	"nines/model/modeltest"
 )
 
 // TestOnlyItsBoundOpensAVerdict checks each kind of requirement by itself, so that no other has calculated what its
@@ -43,9 +46,7 @@ func TestOnlyItsBoundOpensAVerdict(t *testing.T) {
 			}
 			v, target := decide(0.001)
 			measure := v.Value.Measure
-			// These two approximations bound only averages, and say nothing about single windows.
-			isUnbounded := measure == model.Met && (why == model.TimeoutShares || why == model.MixedPeaks)
-			if (v.Status == model.Pass) == isUnbounded {
+			if v.Status != model.Pass {
 				t.Errorf("shop%s is %s with a tiny error (%s)", requirement, v.Status, why.Note())
 			}
 			isAffected := measure != model.RunningCost && target.Approximates(measure)
@@ -58,6 +59,85 @@ func TestOnlyItsBoundOpensAVerdict(t *testing.T) {
 					t.Errorf("shop%s is %s without an upper bound (%s)", requirement, v.Status, why.Note())
 				}
 			}
+		}
+	}
+}
+
+// TestWideMarginIsDecided checks every approximation with every kind of requirement. The error touches each outage, and
+// a tenth of the downtime. Each requirement is met about a hundred times over.
+func TestWideMarginIsDecided(t *testing.T) {
+	const design = `domain site { fails every 3000d repair 10m }
+		component pg { fails every 300d repair 10m costs 1/mo answers in 1ms }
+		component disk { fails every 9y repair 10m loses data costs 1/mo }
+		standby db { pg in site, pg switch 10m lag 1s }
+		store files { disk x 2 read 1 write 2 }
+		service shop { needs db downtime costs 1/h }
+		service mail { needs pg maintenance every 1y for 1h announced }
+		require `
+	requirements := []string{
+		"shop recovers within 1d with 99%", "shop.availability >= 99% in 30d with 50%", "shop.wrong <= 1%",
+		"db.rpo <= 1h in 1y with 90%", "db.rpo <= 1ms in 1d with 50%", "db.rpo <= 1h", "shop survives site",
+		"shop survives site within 1d with 90%", "shop answers within 1s with 90%", "shop.availability >= 99%",
+		"shop.unavailability <= 1%", "shop.nines >= 2", "shop.time_up >= 99%", "shop.degraded <= 1%",
+		"shop.downtime <= 99h/y", "mail.planned <= 200h/y", "shop.outages <= 200/y", "shop.complete_outages <= 200/y",
+		"db.takeovers <= 200/y", "shop.mtbf >= 1d", "shop.mean_outage <= 1d", "shop.mean_up >= 1d", "shop.mttf >= 1d",
+		"shop.reliability(1d) >= 50%", "shop.point_availability(1d) >= 99%", "shop.interval_availability(1d) >= 99%",
+		"shop.failures(1d) <= 1", "files.durability >= 99%", "files.data_loss <= 1%", "files.mttdl >= 1y",
+		"shop.cost <= 999/mo", "shop.downtime_cost <= 99/mo", "shop.total_cost <= 999/mo",
+	}
+	const rate = 1 / (300 * 86400.0)
+	harm := model.Harm{Requests: 60 * rate, Time: 60 * rate, Outages: rate / 10, Extended: rate, Shift: 120}
+	isRequired := map[model.Measure]bool{}
+	for i, text := range requirements {
+		for why := model.TimeoutShares; why <= model.SeparateStages; why++ {
+			if i >= modeltest.Cases(4, len(requirements)) && why != model.DetectionTimes {
+				continue
+			}
+			a := analyzerOf(t, load.Stdin, design+text)
+			if a.System == nil || len(a.System.Requirements) != 1 {
+				t.Fatalf("%s: %v", text, a.Diagnostics)
+			}
+			q := &a.System.Requirements[0]
+			isRequired[q.Measure] = true
+			target := &a.System.Targets[q.Target]
+			target.Approximate(why, false)
+			target.Error = model.ApproximationError{Known: true, Added: harm, Omitted: harm, MinRatio: 0.9, MaxRatio: 1.1}
+			d, err := a.Decide(t.Context(), DecideOptions{NoFixes: true})
+			if err != nil {
+				t.Fatal(err)
+			}
+			// The error in the share of timeouts says nothing about how late the other answers are.
+			isUnbounded := q.Measure == model.Answered && why == model.TimeoutShares
+			if v := d.Verdicts[0]; (v.Status == model.Pass) == isUnbounded {
+				t.Errorf("%s is %s (%s): %s", text, v.Status, why.Note(), v.Reason)
+			}
+		}
+	}
+	for _, m := range model.Measures() {
+		if !isRequired[m] {
+			t.Errorf("add a requirement on %s", m)
+		}
+	}
+}
+
+// TestShiftedLimit checks the bounds against a formula. A share exp(-t/10m) of the outages lasts longer than t.
+func TestShiftedLimit(t *testing.T) {
+	for share, want := range map[int]model.Status{90: model.Pass, 94: model.Undecided, 96: model.Undecided, 98: model.Fail} {
+		a := analyzerOf(t, load.Stdin, fmt.Sprintf(`component db { fails every 30d repair 10m }
+			service shop { needs db }
+			require shop recovers within 30m with %d%%`, share))
+		harm := model.Harm{Extended: 1 / model.Month, Shift: 300}
+		target := &a.System.Targets[a.System.Requirements[0].Target]
+		target.Approximate(model.DetectionTimes, false)
+		target.Error = model.ApproximationError{Known: true, Added: harm, Omitted: harm}
+		d, err := a.Decide(t.Context(), DecideOptions{NoFixes: true})
+		if err != nil {
+			t.Fatal(err)
+		}
+		late := d.Verdicts[0].Value.Complement
+		isRight := math.Abs(late.Low/math.Exp(-3.5)-1) < 1e-3 && math.Abs(late.High/math.Exp(-2.5)-1) < 1e-3
+		if got := d.Verdicts[0].Status; got != want || !isRight {
+			t.Errorf("with %d%%: got %s and %+v late, want %s", share, got, late, want)
 		}
 	}
 }

@@ -3,7 +3,6 @@ package analyze
 import (
 	"context"
 	"math"
-	"reflect"
 
 	"nines/cmd/internal/analyze/answer"
 	"nines/cmd/internal/judge"
@@ -36,6 +35,9 @@ func trendOfMiss(ctx context.Context, was, is side) judge.Trend {
 	if q.Survives != nil && !q.IsObjective() {
 		return compareSurvival(ctx, was, is)
 	}
+	if judge.Redefinition(q.Measure, was.scope(), is.scope()) != "" { // The old requirement is judged by itself too.
+		return judge.Unclear
+	}
 	trend := compareMeasure(was, is)
 	if trend == judge.Worse && onlyRecoversSooner(was, is) {
 		return judge.Same
@@ -47,8 +49,7 @@ func trendOfMiss(ctx context.Context, was, is side) judge.Trend {
 		}
 	}
 	if !trend.Moved() && hidesTimeToFailure(was) && hidesTimeToFailure(is) && !is.version.isUnchanged(is.target.Name) {
-		before, _ := was.version.Found.ValueOf(was.target.Name, model.MTTF)
-		after, _ := is.version.Found.ValueOf(is.target.Name, model.MTTF)
+		before, after := was.timeToFailure(ctx), is.timeToFailure(ctx)
 		if before == nil || after == nil {
 			return judge.Unclear
 		}
@@ -190,16 +191,37 @@ func compareMeasure(was, is side) judge.Trend {
 // fullValue returns the value of a measure in s.version. It returns nil if there is none, or if that value counts
 // outages differently or is for another period than the requirement.
 func (s side) fullValue(m model.Measure) *model.Value {
-	if !judge.CountSameMaintenance(s.analyzer.System, s.version.System) {
+	if !s.isMeasuredAsRequired(m) {
 		return nil
 	}
-	r := s.version.Found.Result(s.target.Name)
-	if r == nil || r.Target.UpAt != s.target.UpAt || !reflect.DeepEqual(r.Target.Hours, s.target.Hours) {
-		return nil
-	}
-	v, found := r.Find(m)
+	v, found := s.version.Found.Result(s.target.Name).Find(m)
 	if at := s.verdict.Requirement.At; !found || (v.At != at && (at != 0 || m.OfData())) {
 		return nil
 	}
 	return &v
+}
+
+func (s side) scope() judge.Scope { return judge.Scope{System: s.analyzer.System, Target: s.target} }
+
+// isMeasuredAsRequired reports whether s.version has a result for the target, in which m means what it does for the
+// requirement. A removed requirement keeps the settings of the old version.
+func (s side) isMeasuredAsRequired(m model.Measure) bool {
+	r := s.version.Found.Result(s.target.Name)
+	return r != nil && judge.CountSameMaintenance(s.analyzer.System, s.version.System) &&
+		judge.Redefinition(m, s.scope(), judge.Scope{System: s.version.System, Target: &r.Target}) == ""
+}
+
+// timeToFailure returns the MTTF of the target with the settings of the requirement, or nil if it is unknown.
+func (s side) timeToFailure(ctx context.Context) *model.Value {
+	found := s.version.Found
+	if !s.isMeasuredAsRequired(model.MTTF) {
+		own, err := s.analyzer.unqualifiedResults(ctx, Question{Targets: []string{s.target.Name}})
+		if err != nil {
+			return nil
+		}
+		found = judge.Version{Results: own.Results}
+		found.SimulatedMTTF, _ = s.analyzer.SimulateMTTF(ctx, own.Results, []string{s.target.Name})
+	}
+	mttf, _ := found.ValueOf(s.target.Name, model.MTTF)
+	return mttf
 }

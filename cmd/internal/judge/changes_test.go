@@ -47,7 +47,7 @@ func TestRedefines(t *testing.T) {
 		{shopWith(priced), shop, "", model.RunningCost},
 	} {
 		for m, want := range map[model.Measure]bool{test.changed: test.changed != "", test.kept: false} {
-			if c, p := changesOf(t, db+test.old, db+test.new, m); c.Redefines(p, m) != want {
+			if c, p := changesOf(t, db+test.old, db+test.new, m); (c.Redefinition(p, m) != "") != want {
 				t.Errorf("%+v: wrong for %q", test, m)
 			}
 		}

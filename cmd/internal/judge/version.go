@@ -68,11 +68,17 @@ func (v *Version) lacksOptionalMeasure(m model.Measure) bool {
 	return applies && !v.hasMeasure(m)
 }
 
+// LossMeasures are the measures that a result has, besides model.Measures, if its target has a `lag` or a `backup`.
+var LossMeasures = []model.Measure{model.RPO, model.MeanLoss, model.LossEvents}
+
 // LacksInputsOf reports whether m is about costs, data or planned downtime, and the model has no price, no store or no
 // announced maintenance for it. The engines then do not calculate m.
 func (v *Version) LacksInputsOf(m model.Measure) bool {
 	if m == model.Planned {
 		return !slices.ContainsFunc(v.System.Maintenances, func(work model.Maintenance) bool { return work.Announced })
+	}
+	if slices.Contains(LossMeasures, m) {
+		return len(v.System.Protections) == 0
 	}
 	return !slices.ContainsFunc(v.System.Targets, func(t model.Target) bool {
 		switch {

@@ -16,7 +16,7 @@ import (
 // wantsLosses reports whether q asks for the data loss of the targets.
 func (q Question) wantsLosses() bool {
 	return q.Measures == nil || slices.ContainsFunc(q.Measures, func(m model.Measure) bool {
-		return m == model.RPO || m == model.MeanLoss || m == model.LossEvents || m == model.WindowsMet
+		return slices.Contains(judge.LossMeasures, m) || m == model.WindowsMet
 	})
 }
 

@@ -8,6 +8,9 @@ import (
 	"nines/model"
 )
 
+// Measures returns the measures that a condition may name, which are all that the result of a service can have.
+func Measures() []model.Measure { return append(model.Measures(), judge.LossMeasures...) }
+
 // checkMeasure decides a condition on a measure for each service that is in both versions.
 func (f *Finding) checkMeasure(changes *judge.Changes) {
 	failsSooner := Condition{Measure: model.MTTF, Direction: Drops}
@@ -15,7 +18,7 @@ func (f *Finding) checkMeasure(changes *judge.Changes) {
 	for _, p := range changes.Pairs() {
 		name := p.After.Name
 		f.add(f.compare(changes, p), name)
-		if changes.Redefines(p, f.Measure) {
+		if changes.Redefinition(p, f.Measure) != "" {
 			f.add(Redefined, name)
 		}
 		if assumesRepair && changes.After.EndsDown(name) && failsSooner.compare(changes, p) != False {
@@ -42,6 +45,8 @@ func (c Condition) compare(changes *judge.Changes, p judge.Pair) Reason {
 		if changes.Edited && (isHidden || onlyBounded(changes.Before, p.Before) || onlyBounded(changes.After, p.After)) {
 			return Imprecise
 		}
+		return False
+	case before == nil && !wasOpen && slices.Contains(judge.LossMeasures, m): // A first `backup` or `lag` has no old value.
 		return False
 	case before == nil || after == nil || before.At != after.At || changes.InOtherCurrency(m):
 		return Imprecise

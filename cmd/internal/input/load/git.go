@@ -6,6 +6,7 @@ import (
 	"errors"
 	"os"
 	"os/exec"
+	"path"
 	"path/filepath"
 	"regexp"
 	"slices"
@@ -159,15 +160,39 @@ func (r repository) list(id string) (map[string]treeEntry, error) {
 	return entries, err
 }
 
-// formerPath returns the path that a file had in a commit, or "" if git finds no renaming of it or of its submodule.
-func (r repository) formerPath(commit, path string) (string, error) {
-	output, err := r.git("diff", "--find-renames", "-l0", "--diff-filter=R", "--name-status", "-z", commit, "--")
-	// Each renaming has three fields: its status, the old path and the new path.
-	fields := strings.Split(output, "\x00")
-	for i := 0; i+2 < len(fields); i += 3 {
-		if rest, found := strings.CutPrefix(path, fields[i+2]); found && (rest == "" || rest[0] == '/') {
-			return fields[i+1] + rest, nil
+// isIndexStage reports whether a revision names the staged files (:0), or one side of a merge conflict.
+func isIndexStage(revision string) bool {
+	return slices.Contains([]string{":0", ":1", ":2", ":3"}, revision)
+}
+
+// listIndex is like list, for all folders of a stage of the index. The ID of a folder is the stage followed by its path.
+func (r repository) listIndex(stage string) (map[string]map[string]treeEntry, error) {
+	output, err := r.git("ls-files", "--stage", "-z")
+	trees := map[string]map[string]treeEntry{stage: {}}
+	for line := range strings.SplitSeq(output, "\x00") {
+		about, file, _ := strings.Cut(line, "\t")
+		fields := strings.Fields(about) // the mode, the ID and the stage
+		if len(fields) != 3 {
+			continue
+		}
+		entry := treeEntry{mode: fields[0], id: fields[1]}
+		if fields[2] != "0" && ":"+fields[2] != stage {
+			entry.id = stage + ":" + file // git finds the wanted side of the conflict, or says why it cannot.
+		}
+		for id := path.Join(stage, file); id != stage; id = entry.id {
+			folder := path.Dir(id)
+			if trees[folder] == nil {
+				trees[folder] = map[string]treeEntry{}
+			}
+			trees[folder][path.Base(id)] = entry
+			entry = treeEntry{mode: modeFolder, id: folder}
 		}
 	}
-	return "", err
+	return trees, err
+}
+
+// tracks reports whether the index has a file.
+func (r repository) tracks(file string) bool {
+	tracked, _ := r.git("--literal-pathspecs", "ls-files", "--recurse-submodules", "--", file)
+	return tracked != ""
 }

@@ -48,6 +48,8 @@ func (f *Files) Open(ctx context.Context, paths []string, v compiled.Variant) (*
 	m.System, m.Diagnostics = format.Decode(f, ctx, paths, v)
 	if r := f.revisions[file]; r != nil && r.failed != nil {
 		return nil, r.failed
+	} else if r != nil && r.untracked != nil && m.System == nil { // It may have had no errors with the old content.
+		return nil, r.unreadable(r.untracked[0], errUntracked)
 	}
 	m.Source = f.parsed[file]
 	if m.System == nil {

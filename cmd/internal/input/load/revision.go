@@ -16,7 +16,7 @@ import (
 // A snapshot is one commit of a repository or of a submodule.
 type snapshot struct {
 	repository
-	commit string
+	commit string // or a stage of the index, such as ":0"
 }
 
 // A revision gives access to the files of a commit and of its submodules.
@@ -28,6 +28,8 @@ type revision struct {
 	name   string                          // as the user wrote it
 	trees  map[string]map[string]treeEntry // the folders listed so far, by ID
 	failed error                           // why git could not deliver a used file, or nil
+
+	untracked []string // the used files that were read from the disk, because git does not track them
 }
 
 // An absence is the error for a file that a commit does not have.
@@ -41,10 +43,11 @@ func (*absence) Error() string { return "the git revision has no such file" }
 var (
 	errOutside    = errors.New("its path leads out of the repository")
 	errBrokenLink = errors.New("it is a broken link")
+	errUntracked  = errors.New("git does not track it, so its old content is unknown")
 )
 
 // ReadRevision adds a file to f as it is in a git revision, and returns its name in f, such as "main:shop.nines". Any
-// files that the model uses will be read from the same commit. If git finds that the file has been renamed since
+// files that the model uses will be read from the same commit. If the file has been renamed since
 // then, ReadRevision reads it under its old name. The name is "" if the commit exists but does not have the file.
 func (f *Files) ReadRevision(revisionName, file string) (name string, err error) {
 	if _, err := f.Read(file); err != nil {
@@ -57,7 +60,7 @@ func (f *Files) ReadRevision(revisionName, file string) (name string, err error)
 	data, err := r.read(file)
 	if absent, ok := errors.AsType[*absence](err); ok {
 		var former string
-		former, err = absent.formerPath(absent.commit, absent.path)
+		former, err = r.formerPath(absent, f.Texts[file])
 		if err != nil {
 			return "", r.unreadable(file, err)
 		}
@@ -86,6 +89,15 @@ func (f *Files) ReadRevision(revisionName, file string) (name string, err error)
 	return name, nil
 }
 
+// Untracked returns the used files whose old content is unknown, given a name from ReadRevision. The old model has read
+// their present content instead.
+func (f *Files) Untracked(name string) []string {
+	if r := f.revisions[name]; r != nil {
+		return r.untracked
+	}
+	return nil
+}
+
 const cannotReadRevision = "Cannot read %s from git revision %s: %v."
 
 // openRevision resolves the name of a revision in the repository of a file.
@@ -97,6 +109,13 @@ func openRevision(name, file string) (*revision, error) {
 	repo, err := repositoryOf(file)
 	if err != nil {
 		return nil, failure.Invalid(revisionHint, cannotReadRevision, file, name, err)
+	}
+	if isIndexStage(name) {
+		trees, err := repo.listIndex(name)
+		if err != nil {
+			return nil, failure.Invalid(revisionHint, cannotReadRevision, file, name, err)
+		}
+		return &revision{snapshot: snapshot{repository: repo, commit: name}, name: name, trees: trees}, nil
 	}
 	commit, found := repo.resolve(name)
 	if !found {
@@ -122,7 +141,8 @@ func (r *revision) unreadable(file string, cause error) error {
 	return failure.NoResult(hint, cannotReadRevision, file, r.name, cause)
 }
 
-// readUsed is read for a file that a model refers to. It sets r.failed, unless the old model itself is at fault.
+// readUsed is read for a file that a model refers to. It sets r.failed, unless the old model itself is at fault
+// or the error is errUntracked.
 func (r *revision) readUsed(file string) ([]byte, error) {
 	data, err := r.read(file)
 	if err == nil {
@@ -131,11 +151,11 @@ func (r *revision) readUsed(file string) ([]byte, error) {
 	_, statErr := os.Stat(file)
 	existsNow := statErr == nil
 	if absent, ok := errors.AsType[*absence](err); ok {
-		tracked, _ := absent.git("--literal-pathspecs", "ls-files", "--recurse-submodules", "--", absent.path)
-		if !existsNow || tracked != "" {
+		if !existsNow || absent.tracks(absent.path) {
 			return nil, err
 		}
-		err = errors.New("git does not track it, so its old content is unknown")
+		r.untracked = append(r.untracked, file)
+		return nil, errUntracked
 	}
 	isWrongPath := errors.Is(err, errBrokenLink) || errors.Is(err, errOutside) && !existsNow
 	if !isWrongPath && r.failed == nil {

@@ -36,6 +36,9 @@ func (f *Files) OpenUsed(from, name string) (dsl.File, error) {
 	add := f.addInput
 	if fromGit {
 		data, err = revision.readUsed(location)
+		if errors.Is(err, errUntracked) {
+			data, err = f.readUsed(strings.TrimPrefix(from, prefix), name, location)
+		}
 		add = f.Add
 	} else {
 		data, err = f.readUsed(from, name, file)

@@ -65,7 +65,7 @@ func TestSameDigitsEverywhere(t *testing.T) {
 			"eval":    Render(&report, "text", wide),
 			"explain": Render(explained, "text", wide),
 			"check":   NewChecks([]Check{side(r)}, nil).text(wide),
-			"diff":    NewDiff(new(side(before)), new(side(r)), nil, &judge.Changes{}).text(wide),
+			"diff":    NewDiff(new(side(before)), new(side(r)), nil, &judge.Changes{Before: &judge.Version{}, After: &judge.Version{}}).text(wide),
 		}
 		unescape := strings.NewReplacer("&lt;", "<", `\>`, ">")
 		for name, o := range map[string]Output{"eval": &report, "explain": explained} {

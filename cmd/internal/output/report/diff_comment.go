@@ -28,7 +28,7 @@ func (d *Diff) markdown() string {
 	decided.undecided = nil // They show no direction.
 	_, verdictTrend := decided.headlines()
 	overall = max(overall, verdictTrend)
-	if len(d.Omitted) > 0 && overall == better {
+	if d.caveats() != nil && overall == better {
 		overall = neutral
 	}
 	icon := map[trend]string{neutral: "➖", better: "📈", worse: "📉"}[overall]
@@ -36,7 +36,7 @@ func (d *Diff) markdown() string {
 
 	verdicts.missedByMore = nil // their rows say it
 	alerts, _ := verdicts.headlines()
-	alerts = append(d.omissionHeadlines(), alerts...)
+	alerts = append(d.caveats(), alerts...)
 	for _, condition := range d.Failed {
 		const maxWidth = 200 // a condition can name hundreds of requirements
 		alerts = append(alerts, shortened(failedText(condition), maxWidth))

@@ -1,0 +1,95 @@
+package judge
+
+import (
+	"reflect"
+	"slices"
+
+	"nines/model"
+)
+
+// This file says whether two values of a measure can be compared. A redefined measure is never better, and never passes.
+
+// A Scope is what a value is measured on.
+type Scope struct {
+	System *model.System
+	Target *model.Target
+	At     float64 // the time argument of the value
+}
+
+// Redefinition returns the setting that gives the measure m another meaning in b than in a: "mission", "currency",
+// "up at" or "hours". It returns "" if their values can be compared.
+func Redefinition(m model.Measure, a, b Scope) string {
+	switch {
+	case a.At != b.At:
+		return "mission"
+	case inOtherCurrency(m, a.System, b.System):
+		return "currency"
+	case m.DependsOnUpAt() && a.Target.UpAt != b.Target.UpAt:
+		return "up at"
+	case !reflect.DeepEqual(a.Target.Hours, b.Target.Hours) && (a.hoursMatter(m) || b.hoursMatter(m)):
+		return "hours"
+	}
+	return ""
+}
+
+// hoursMatter reports whether other service hours would change the measure m.
+func (s Scope) hoursMatter(m model.Measure) bool {
+	return m.ScalesWithHours() || m.DependsOnRequests() && s.variesOverWeek()
+}
+
+// variesOverWeek reports whether requests are likelier to fail at some times of the week.
+func (s Scope) variesOverWeek() bool {
+	for node, isNeeded := range s.System.Below(s.Target.Node) {
+		if isNeeded && s.System.Nodes[node].Weekly() {
+			return true
+		}
+	}
+	return slices.ContainsFunc(s.System.Relevant([]model.Target{*s.Target}), func(part int) bool {
+		p := &s.System.Parts[part]
+		return p.Weekly() || p.Kind == model.PlannedWork
+	})
+}
+
+// Redefinition returns the setting that gives the measure m of a target another meaning in the new version, or "".
+func (c *Changes) Redefinition(p Pair, m model.Measure) string {
+	before, _ := c.Before.ValueOf(p.Before.Name, m)
+	after, _ := c.After.ValueOf(p.After.Name, m)
+	if before == nil || after == nil {
+		return ""
+	}
+	setting := Redefinition(m,
+		Scope{System: c.Before.System, Target: p.Before, At: before.At},
+		Scope{System: c.After.System, Target: p.After, At: after.At})
+	if setting != "" && !m.ScalesWithHours() && !IsMoney(m) && before.At == after.At && c.changesOnlyHours(p) {
+		return "" // A share keeps its unit, and there is no other change that the new hours could hide.
+	}
+	return setting
+}
+
+func (c *Changes) changesOnlyHours(p Pair) bool {
+	withOldHours := *p.After
+	withOldHours.Hours = p.Before.Hours
+	return c.Before.System.Fingerprint(*p.Before) == c.After.System.Fingerprint(withOldHours)
+}
+
+// InOtherCurrency reports whether m is an amount of money, and the versions name different currencies.
+func (c *Changes) InOtherCurrency(m model.Measure) bool {
+	return inOtherCurrency(m, c.Before.System, c.After.System)
+}
+
+func inOtherCurrency(m model.Measure, a, b *model.System) bool {
+	if !IsMoney(m) {
+		return false
+	}
+	was, is := currencyOf(a), currencyOf(b)
+	return was != is && was != "" && is != ""
+}
+
+func currencyOf(sys *model.System) string {
+	for _, t := range sys.Targets {
+		if t.Money != nil {
+			return t.Money.Currency
+		}
+	}
+	return ""
+}
