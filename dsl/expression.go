@@ -218,7 +218,7 @@ func (b *builder) buildElse(x *syntax.Else) model.Node {
 // shares add up to exactly 100%, or are weights. Without shares, it splits the requests equally; see buildEqualMix.
 func (b *builder) buildMix(x *syntax.Mix) model.Node {
 	if x.Branches[0].Share == nil {
-		return b.buildEqualMix(x.Branches[0].X.(*syntax.Ref))
+		return b.buildEqualMix(x.Branches[0].X)
 	}
 	errorsBefore := b.ErrorCount()
 	n := model.NewNode(model.Mix)
@@ -285,12 +285,11 @@ func (b *builder) buildFallback(x *syntax.Else) int {
 	return b.addAlwaysUp(ref)
 }
 
-// buildEqualMix returns a mix that sends an equal share of the requests to each member of the array that ref names. It
-// reports an error if ref is not an array.
-func (b *builder) buildEqualMix(ref *syntax.Ref) model.Node {
-	r := b.resolve(ref)
-	n := model.NewNode(model.Mix, slices.Clone(b.nodesOf(r, ref))...)
-	if r != nil && !r.isMultiple {
+// buildEqualMix returns a mix that sends an equal share of the requests to each member of x, which is an array or
+// replicas. It reports an error for any other name.
+func (b *builder) buildEqualMix(x syntax.Expr) model.Node {
+	n := model.NewNode(model.Mix, b.buildEntries([]syntax.Expr{x}, anyMembers)...)
+	if ref, isName := x.(*syntax.Ref); isName && len(n.Children) == 1 && !b.resolve(ref).isMultiple {
 		b.Report("E024", ref.Span,
 			"`%s` has no share of the requests. Only the members of an array are split equally by default.",
 			inspect.RefText(ref)).

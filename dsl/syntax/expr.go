@@ -124,10 +124,10 @@ type Mix struct {
 
 // Branch is one destination of a Mix, with its share of the requests.
 //
-//	Branch = Quantity Expr | Ref .
+//	Branch = Quantity Expr | Ref | Members .
 type Branch struct {
 	Span
-	Share Quantity // nil if the only branch is an array, whose members get equal shares
+	Share Quantity // nil if the only branch is an array or replicas, whose members get equal shares
 	X     Expr
 }
 
@@ -405,10 +405,10 @@ func (r *reader) combinator() (Expr, error) {
 		x, err := bracketed(r, ")", r.expr)
 		return &Not{Span: r.span(t.Pos), X: x}, err
 	case "mix":
-		// Try mix(array) first, and then a list of branches.
+		// Try mix(array) and mix(cell x 4) first, and then a list of branches.
 		here := r.MakeCheckpoint()
-		if x, err := bracketed(r, ")", r.ref); err == nil {
-			return &Mix{Span: r.span(t.Pos), Branches: []*Branch{{Span: x.Span, X: x}}}, nil
+		if x, err := bracketed(r, ")", r.namedMember); err == nil {
+			return &Mix{Span: r.span(t.Pos), Branches: []*Branch{{Span: x.Extent(), X: x}}}, nil
 		}
 		r.LoadCheckpoint(here)
 		x, err := parenList(r, r.branch)

@@ -91,6 +91,14 @@ func (r *reader) member() (Expr, error) {
 	return m, err
 }
 
+// namedMember is like member, but accepts no expression other than a name.
+func (r *reader) namedMember() (Expr, error) {
+	if r.atReplicas(0) {
+		return r.member()
+	}
+	return r.ref()
+}
+
 // countedList reads the expressions in parentheses after "parallel" or "k of". A lone "pod x 3" supplies three members,
 // as it does in a group. Beside other entries, it is one member that needs all its replicas.
 func (r *reader) countedList() ([]Expr, error) {

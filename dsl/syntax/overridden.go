@@ -1,6 +1,7 @@
 package syntax
 
 import (
+	"iter"
 	"slices"
 
 	"github.com/alecthomas/participle/v2/lexer"
@@ -110,8 +111,32 @@ func (p *parser) lateNoRepair(first lexer.Token, clauses []Clause) {
 	r := reader{PeekingLexer: p.lex}
 	last := clauses[len(clauses)-1]
 	p.storeSourceTokens(last, r.span(last.Extent().Pos))
+	overrideNoRepair(last, r.span(first.Pos), slices.Backward(clauses))
+}
+
+// earlyNoRepair handles the "no repair" that begins a body, once the body has been read. It refers to the first failure,
+// and becomes part of the wording of the first clause.
+func (p *parser) earlyNoRepair(at Span, clauses []Clause, inside []Statement) {
+	if clauses == nil || inside != nil && inside[0].Extent().Pos.Offset < clauses[0].Extent().Pos.Offset {
+		e := errorAt(at, codeUnexpected, "`no repair` is not next to a failure.")
+		e.Help = "Put it after the failure, as in `fails every 5y no repair`."
+		p.recordError(*e)
+		return
+	}
+	first := clauses[0]
+	end := first.Extent().EndPos
+	if typed := first.(worded).original().sourceTokens; typed != nil {
+		end = spanOf(typed[len(typed)-1]).EndPos
+	}
+	p.storeSourceTokens(first, Span{Pos: at.Pos, EndPos: end})
+	overrideNoRepair(first, at, slices.All(clauses))
+}
+
+// overrideNoRepair records in owner that a "no repair" has no effect, unless the first failure among the clauses has no
+// repair time.
+func overrideNoRepair(owner Clause, at Span, clauses iter.Seq2[int, Clause]) {
 	var winner Span
-	for _, c := range slices.Backward(clauses) {
+	for _, c := range clauses {
 		if repair, isFailure := repairOf(c); isFailure {
 			if repair == nil {
 				return
@@ -120,5 +145,5 @@ func (p *parser) lateNoRepair(first lexer.Token, clauses []Clause) {
 			break
 		}
 	}
-	last.(worded).original().override(r.span(first.Pos), winner)
+	owner.(worded).original().override(at, winner)
 }
