@@ -8,14 +8,12 @@ import (
 	"time"
 
 	"golang.org/x/text/unicode/norm"
-
-	"nines/model"
 )
 
 // A date is a date and time of day as written in the table. Its day and month can still be swapped.
 type date struct {
+	place
 	text             string
-	at               model.Pos
 	result           *time.Time // where to store the time once the order of day and month is known
 	year, month, day int
 	ambiguous        bool           // day and month could be in either order, and were read with the day first
@@ -304,7 +302,7 @@ func (r *reader) detectDateOrder() (isMonthFirst, ok bool) {
 
 // resolveDates converts each date d in r.dates to a time, and stores it in *d.result. If the table's times are plain
 // seconds, it reads them as such. Otherwise detectDateOrder decides whether ambiguous dates have the month first.
-// resolveDates reports an error for an invalid date, or if only some dates have a time zone.
+// resolveDates rejects an invalid date, and one that differs from the first in having a time zone.
 func (r *reader) resolveDates() {
 	if r.hasPlainSeconds() {
 		r.resolveSeconds()
@@ -323,15 +321,17 @@ func (r *reader) resolveDates() {
 		t, ok := d.time()
 		switch {
 		case d.problem != nil:
-			r.errorf(d.at, dateHelp, "%v.", d.problem)
+			r.reject(d.place, dateHelp, "%v.", d.problem)
 			continue
 		case !ok:
-			r.errorf(d.at, "Check the day, the month and the year, which must be from 1970 to 2199.",
+			r.reject(d.place, "Check the day, the month and the year, which must be from 1970 to 2199.",
 				"`%s` is not a valid date.", d.text)
 		case first != nil && first.hasZone() != d.hasZone():
-			r.errorf(d.at, "Give every time a zone, as in `2026-03-14T15:09:00+01:00`, or remove all the zones.",
+			r.reject(d.place, "Give every time a zone, as in `2026-03-14T15:09:00+01:00`, or remove all the zones.",
 				"Only one of `%s` and `%s` has a time zone.", first.text, d.text)
-			return
+			if !d.isEnd() {
+				return
+			}
 		default:
 			*d.result = t
 		}

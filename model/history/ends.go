@@ -54,9 +54,6 @@ func (r *reader) guessEnds() {
 		addGuesses(guesses, byComponent[name], h.units[name] <= 1, all.longest)
 	}
 	maps.DeleteFunc(guesses, func(_ model.Pos, g guess) bool { return !g.isOver })
-	if len(guesses) == 0 {
-		return
-	}
 	for k := range h.incidents {
 		i := &h.incidents[k]
 		if g, found := guesses[i.at]; found {
@@ -66,7 +63,13 @@ func (r *reader) guessEnds() {
 			i.guessed = true
 		}
 	}
-	rows := slices.SortedFunc(maps.Keys(guesses), func(a, b model.Pos) int { return a.Line - b.Line })
+	for at := range r.flaws { // these rows have their own message
+		delete(guesses, at)
+	}
+	if len(guesses) == 0 {
+		return
+	}
+	rows := slices.SortedFunc(maps.Keys(guesses), byLine)
 	subject := "This row has no end, but it is closed or its component failed again. It"
 	if len(rows) > 1 {
 		subject = fmt.Sprintf("%d rows (lines %s) have no end, but they are closed or their component failed again. Each",
@@ -75,6 +78,11 @@ func (r *reader) guessEnds() {
 	r.Report(model.Note, "N275", rows[0], "If you know when it ended, fill that in.",
 		"%s counts as a failure of average length.", subject)
 }
+
+func byLine(a, b model.Pos) int { return a.Line - b.Line }
+
+// isClosed reports whether the row of an incident shows that it is over, even if it does not show when.
+func (i Incident) isClosed() bool { return i.unusable || slices.Contains(closedStatuses, i.status) }
 
 // addGuesses adds to guesses, by row, what the incidents of one component show. A later incident ends an earlier one only
 // if the component is a single unit. Open incidents that begin within the longest known length can be one outage.
@@ -85,7 +93,7 @@ func addGuesses(guesses map[model.Pos]guess, list []Incident, isSingle bool, lon
 	outages := union(ended, 0)
 	var lastOver time.Time // the start of the last incident that is known to be over
 	for _, i := range list {
-		if !i.isOpen() || slices.Contains(closedStatuses, i.status) {
+		if !i.isOpen() || i.isClosed() {
 			lastOver = i.Start
 		}
 	}
@@ -96,7 +104,7 @@ func addGuesses(guesses map[model.Pos]guess, list []Incident, isSingle bool, lon
 		g := guesses[i.at]
 		g.known.count += known.count
 		g.known.seconds += known.seconds
-		g.isOver = g.isOver || slices.Contains(closedStatuses, i.status)
+		g.isOver = g.isOver || i.isClosed()
 		if isSingle {
 			g.isOver = g.isOver || lastOver.After(i.Start) || list[len(list)-1].Start.Sub(i.Start) > longest
 			g.limit = earliest(cmp.Or(g.limit, endOfTime), latestEnd(i.Start, list, outages))

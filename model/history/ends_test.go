@@ -1,6 +1,7 @@
 package history
 
 import (
+	"cmp"
 	"fmt"
 	"math"
 	"strings"
@@ -109,6 +110,54 @@ func TestRemovedMonitor(t *testing.T) {
 		down, watched := f.Components[1].Lost/3600, h.Watched(f, "old")/3600
 		if down != float64(strings.Count(pattern, "d")) || watched != float64(len(pattern)) {
 			t.Errorf("%s: down for %g of %g hours", pattern, down, watched)
+		}
+	}
+}
+
+// An end that cannot be used gives the result of a closed row without an end, and one message names all such rows.
+func TestUnusableEnds(t *testing.T) {
+	for table, cells := range map[string][]string{
+		"end\na,@01:00,@01:10\na,@02:00,?\na,@05:00,@05:30\na,@09:00,?": {
+			"Unknown", "@00:30", "2025-02-30 10:00", "9999-12-31", "0000-00-00 00:00:00", "0", "25:61", "@10:00Z", "#VALUE!",
+		},
+		"minutes\na,@01:00,10\na,@02:00,?\na,@05:00,30\na,@09:00,?":                             {"tbd", "-40", "1e30"},
+		"end\na,1735693200,1735693800\na,1735696800,?\na,1735707600,1735709400\na,1735722000,?": {"0", "-1"},
+	} {
+		for _, cell := range cells {
+			got := summarizeFit(t, "service,start,"+strings.ReplaceAll(table, "?", cell), Reading{})
+			if !strings.HasPrefix(got, "a 4 80, ") || strings.Count(got, "(lines 3 and 5)") != 1 {
+				t.Errorf("%q: got %q", cell, got)
+			}
+		}
+	}
+	for rows, want := range map[string]string{
+		"a,@02:50,@02:10,25":       "a 2 35, This incident ends before it begins. The row lasts as long as its duration says.",
+		"a,@02:00,x,\na,@03:00,y,": "`x` is not in a known date format. The end cannot be used in 2 of 3 rows (lines 3 and 4).",
+	} {
+		got := summarizeFit(t, "service,start,end,minutes\na,@01:00,@01:10,\n"+rows, Reading{})
+		if !strings.HasPrefix(got, want) {
+			t.Errorf("%q: got %q", rows, got)
+		}
+	}
+}
+
+func TestEndsAgainstDurations(t *testing.T) {
+	for _, c := range []struct{ column, cell, want string }{
+		{column: "minutes", cell: "101"},
+		{column: "hours", cell: "2"},
+		{column: "hours", cell: `"1,667"`},
+		{column: "duration", cell: "6000"},
+		{column: "duration", cell: "6000000"},
+		{column: "duration", cell: "1:40"},
+		{column: "duration", cell: "100:00"},
+		{column: "duration", cell: "long"},
+		{column: "minutes", cell: "26", want: "last 100 min by their ends, which nines uses, but 26 min by `minutes`."},
+		{column: "hours", cell: "2.5", want: "but 2.5 h by `hours`."},
+		{column: "duration", cell: "26", want: "but 26 min by `duration` if it is in minutes."},
+	} {
+		got := summarizeFit(t, "service,start,end,"+c.column+"\na,@01:00,@02:40,"+c.cell, Reading{})
+		if !strings.HasPrefix(got, "a 1 100, ") || !strings.Contains(got, cmp.Or(c.want, ", $")) {
+			t.Errorf("%+v: got %q", c, got)
 		}
 	}
 }

@@ -143,19 +143,19 @@ func joinWithUnits(numbers []string, units ...string) string {
 func parseDuration(text string, mark byte) (time.Duration, error) {
 	rest := leadingMonths().ReplaceAllString(strings.ToLower(strings.TrimSpace(text)), "${1}mo$2")
 	rest = rewriteWithUnits(rest)
-	invalid := fmt.Errorf("`%s` is not a duration with a unit", text)
+	invalid := func() error { return fmt.Errorf("`%s` is not a duration with a unit", text) }
 	if rest == "" {
-		return 0, invalid
+		return 0, invalid()
 	}
 	sum := time.Duration(0)
 	for rest != "" {
 		m := durationTerm().FindStringSubmatch(rest)
 		if m == nil {
-			return 0, invalid
+			return 0, invalid()
 		}
 		term, number, unit := m[0], m[1], unitLength(m[2])
 		if unit == 0 {
-			return 0, invalid
+			return 0, invalid()
 		}
 		length := parseNumber(number, mark) * float64(unit)
 		if length > float64(maxDuration-sum) {

@@ -37,9 +37,10 @@ type History struct {
 	uptimes map[string]float64 // see Monitored.Uptime; nil for a table
 
 	source   source
-	logged   []time.Time      // the first and the last time in a log of states; nil for any other history
-	gaps     map[string][]Gap // by component
-	cutShort *Incident        // a row of a log whose length ends long before the component is up again
+	logged   []time.Time         // the first and the last time in a log of states; nil for any other history
+	listed   map[string]interval // from the first to the last row of each component in a log of states
+	gaps     map[string][]Gap    // by component
+	cutShort *Incident           // a row of a log whose length ends long before the component is up again
 }
 
 // LacksCauses reports whether h has incidents, but none of them has a cause.
@@ -58,6 +59,7 @@ type Incident struct {
 	severity, status        string
 	minor                   bool      // the table suggests that many requests still succeeded
 	dayOnly                 bool      // the start has no time of day
+	unusable                bool      // its end or length cannot be used, so it is over after an unknown time
 	guessed                 bool      // the table gives no end, so End comes from guessEnds
 	knownUntil              time.Time // when the last check of an open incident expires; zero if there is none
 	at, componentAt, modeAt model.Pos
@@ -109,10 +111,11 @@ type Reading struct {
 // A row is one incident row of the table, before its dates and numbers are interpreted.
 type row struct {
 	components     []string
-	start, end     *time.Time // filled in by resolveDates; nil if missing or invalid
-	dayOnly        bool       // the start has no time of day
-	endIsTimeOfDay bool       // the end is only a time of day
-	duration, hits cell       // the duration and the share of failed requests, if they are given
+	start, end     *time.Time   // filled in by resolveDates; nil if missing or invalid
+	dayOnly        bool         // the start has no time of day
+	endIsTimeOfDay bool         // the end is only a time of day
+	duration, hits cell         // the duration and the share of failed requests, if they are given
+	stated         statedLength // the duration of a row that also has an end
 	cause          string
 	severity       string
 	status         string
@@ -146,6 +149,8 @@ type reader struct {
 
 	unknownStates map[string]bool // those that have been reported
 
+	flaws map[model.Pos]flaw // the ends and lengths that cannot be used, by the position of their row
+
 	lacksEnd    bool // the header has a start, but nothing that ends an incident
 	log         stateLog
 	header      []string
@@ -176,12 +181,17 @@ func Read(name string, text []byte, as Reading) (*History, []model.Diagnostic) {
 		options:         as,
 		history:         h,
 		names:           map[string]string{},
+		flaws:           map[model.Pos]flaw{},
 		unknownStates:   map[string]bool{},
 		singleLineNames: sync.OnceValue(func() map[string]bool { return singleLineNames(name, text, wanted) }),
 		decimalMark:     '.',
 		log:             findStateLog(text, wanted),
 	}
-	tableErrors := table.Read(name, text, r.chooseColumns(name, text, wanted), r.readRow)
+	chosen := r.chooseColumns(name, text, wanted)
+	if as.Columns != nil {
+		chosen = chosen.askingForRoles()
+	}
+	tableErrors := table.Read(name, text, chosen, r.readRow)
 	if r.lacksEnd && tableErrors != nil {
 		if as.Columns == nil {
 			tableErrors[0].Help += " Name a column of lengths `duration`, `minutes` or `hours` instead."
@@ -206,7 +216,9 @@ func Read(name string, text []byte, as Reading) (*History, []model.Diagnostic) {
 			h.units[component] = as.Units(component)
 		}
 	}
+	r.reportFlaws()
 	if !r.Failed {
+		r.compareLengths()
 		r.guessEnds()
 		r.reviewLists()
 	}
@@ -274,7 +286,10 @@ func hasTitles(text []byte) bool {
 // hasHeader reports whether a table has all required columns. It does if table.Read gets as far as a row, or finds no
 // problem in a table without rows.
 func hasHeader(text []byte, columns []table.Column) bool {
-	const noFileName = "" // the problems are not reported
+	const noFileName = ""               // the problems are not reported
+	if table.HasHeader(text, columns) { // this saves reading all rows
+		return true
+	}
 	hasRows := false
 	problems := table.Read(noFileName, text, columns, func(*table.Row) { hasRows = true })
 	return hasRows || problems == nil
@@ -334,10 +349,15 @@ var roundedNumber = lazyRegexp(`^\d(?:[.,]\d+)?[Ee]\+\d+$`)
 // valueIn returns the cell in a column of times or lengths, or "" if it marks a missing value.
 func valueIn(cells *table.Row, column string) string {
 	text := cells.Cell(column)
-	if slices.ContainsFunc(nullWords, func(word string) bool { return strings.EqualFold(text, word) }) {
+	if isNull(text) {
 		return ""
 	}
 	return text
+}
+
+// isNull reports whether a cell marks a missing value.
+func isNull(text string) bool {
+	return slices.ContainsFunc(nullWords, func(word string) bool { return strings.EqualFold(text, word) })
 }
 
 // timeCell returns the cell in a column of times. If that is empty or rounded, and the row has the same
@@ -418,7 +438,7 @@ func (r *reader) addRow(cells *table.Row, components []string, componentAt model
 		}
 		return // any other such row only names components that had no incident
 	}
-	w.start = r.addDate(start, w.at)
+	w.start = r.addDate(start, place{at: w.at})
 	r.header, w.cells = cells.All()
 	if r.rows == nil {
 		r.history.source = r.newSource(cells, r.startColumn(cells))
@@ -455,11 +475,13 @@ func (r *reader) addEnd(w *row, cells *table.Row, start, end string) {
 	}
 	r.history.source.addEnd(cells.Header(column))
 	r.history.source.endRole = column
+	w.stated = statedLengthOf(cells)
+	where := place{at: cells.At(column), endOf: w.at}
 	if timeOnly().MatchString(end) {
 		w.endIsTimeOfDay = true
-		w.end = r.addTimeOnSameDay(start, end, cells.At("end"))
+		w.end = r.addTimeOnSameDay(start, end, where)
 	} else {
-		w.end = r.addDate(end, cells.At("end"))
+		w.end = r.addDate(end, where)
 	}
 }
 
@@ -545,9 +567,9 @@ var listItem = lazyRegexp(`(?:\([^()\n]*\)|[^,;|\n])+`)
 func componentNames(cells []string) []string {
 	var list []string
 	for _, cell := range cells {
-		names := listItem().FindAllString(cell, -1)
-		if record().MatchString(cell) {
-			names = []string{cell}
+		names := []string{cell}
+		if strings.ContainsAny(cell, ",;|\n") && !record().MatchString(cell) {
+			names = listItem().FindAllString(cell, -1)
 		}
 		for _, name := range names {
 			// NFKC replaces variants such as full-width letters with the ordinary characters.
@@ -565,15 +587,15 @@ func componentNames(cells []string) []string {
 }
 
 // addDate parses a date and adds it to r.dates. It returns the variable in which resolveDates will store
-// the time. If the text is neither a date nor a number, it reports an error and returns nil.
-func (r *reader) addDate(text string, at model.Pos) *time.Time {
+// the time. If the text is neither a date nor a number, it rejects it and returns nil.
+func (r *reader) addDate(text string, where place) *time.Time {
 	d, err := parseDate(text)
 	if err != nil && !plainNumber().MatchString(text) {
-		r.errorf(at, dateHelp, "%v.", err)
+		r.reject(where, dateHelp, "%v.", err)
 		return nil
 	}
 	d.problem = err // a plain number that is not a date may still be a time in seconds
-	d.at = at
+	d.place = where
 	d.result = new(time.Time)
 	r.dates = append(r.dates, d)
 	return d.result
@@ -588,11 +610,11 @@ var (
 
 // addTimeOnSameDay is like addDate for an end that is only a time of day, given as clock. It takes the
 // day from the text of the start.
-func (r *reader) addTimeOnSameDay(start, clock string, at model.Pos) *time.Time {
+func (r *reader) addTimeOnSameDay(start, clock string, where place) *time.Time {
 	d, err := parseDate(start)
 	if err != nil {
 		if plainNumber().MatchString(start) { // otherwise addDate has reported the error
-			r.errorf(at, "Write the start and the end in the same form.",
+			r.reject(where, "Write the start and the end in the same form.",
 				"The end `%s` is a time of day, but the start is not a date.", clock)
 		}
 		return nil
@@ -600,12 +622,12 @@ func (r *reader) addTimeOnSameDay(start, clock string, at model.Pos) *time.Time 
 	// parseDate needs a day, but only the time of day is used.
 	end, err := parseDate("2000-01-01 " + clock)
 	if err != nil {
-		r.errorf(at, "Write it like `15:09`.", "`%s` is not a valid time of day.", clock)
+		r.reject(where, "Write it like `15:09`.", "`%s` is not a valid time of day.", clock)
 		return nil
 	}
 	d.text = clock
 	d.clock = end.clock
-	d.at = at
+	d.place = where
 	d.result = new(time.Time)
 	r.dates = append(r.dates, d)
 	return d.result
@@ -745,10 +767,10 @@ func (r *reader) parseShare(c cell) float64 {
 	return share
 }
 
-// parseLength returns the duration in a cell. If the table's times are plain seconds, so is a number without a unit.
-// It reports an error and returns 0 if the cell is not a duration.
-func (r *reader) parseLength(c cell) time.Duration {
-	text := c.text
+// parseLength returns the duration of a row. If the table's times are plain seconds, so is a number without a unit.
+// It rejects a cell that is not a duration, and then returns false.
+func (r *reader) parseLength(w *row) (time.Duration, bool) {
+	text := w.duration.text
 	if r.history.Relative && plainNumber().MatchString(text) {
 		text += "s"
 	}
@@ -762,9 +784,9 @@ func (r *reader) parseLength(c cell) time.Duration {
 		case plainNumber().MatchString(text):
 			help = "If the numbers are minutes, " + r.assign("minutes", column) + "." + otherUnits
 		}
-		r.errorf(c.at, help, "%v.", err)
+		r.reject(place{at: w.duration.at, endOf: w.at}, help, "%v.", err)
 	}
-	return length
+	return length, err == nil
 }
 
 // addIncidents adds an incident for each component of each row to the history.
@@ -780,7 +802,7 @@ func (r *reader) addIncidents() {
 }
 
 // incidentOf interprets the numbers of a row, and returns an incident without a component. If the row has neither an
-// end nor a duration, the incident is still open. It reports an invalid share or duration, and an end before the start.
+// end nor a duration, the incident is still open. It reports an invalid share.
 func (r *reader) incidentOf(w *row) Incident {
 	i := Incident{
 		Cause:       w.cause,
@@ -799,20 +821,9 @@ func (r *reader) incidentOf(w *row) Incident {
 	if w.start != nil {
 		i.Start = *w.start
 	}
-	if w.end != nil {
-		i.End = *w.end
-	} else if w.duration.text != "" {
-		i.End = i.Start.Add(r.parseLength(w.duration))
-	}
-	// An end such as 01:00 after a start at 23:00 is on the next day, if that gives less than 12 hours.
-	if w.endIsTimeOfDay && i.End.Before(i.Start) {
-		if nextDay := i.End.Add(24 * time.Hour); nextDay.Sub(i.Start) < 12*time.Hour {
-			i.End = nextDay
-		}
-	}
-	if !r.Failed && !i.isOpen() && i.End.Before(i.Start) {
-		r.errorf(w.at, "Correct its start or its end.", "This incident ends before it begins.")
-	}
+	i.End = r.endOf(w, i.Start)
+	_, hasFlaw := r.flaws[w.at]
+	i.unusable = hasFlaw && i.isOpen()
 	return i
 }
 

@@ -30,11 +30,14 @@ func (r *reader) newSource(cells *table.Row, startColumn string) source {
 		duration:  cells.Header("duration"),
 		endHelp:   cells.RenameHelp("end"),
 	}
-	if r.options.Columns != nil {
-		s.endHelp = suggestRoles(cells)
+	for _, role := range lengthColumns {
+		if name := cells.Header(role); name != "" {
+			s.endHelp = "Fill in the column " + quote(name) + "."
+			return s
+		}
 	}
-	if end := cells.Header("end"); end != "" {
-		s.endHelp = "Fill in the column " + quote(end) + "."
+	if r.options.Columns != nil && r.log.column == "" {
+		s.endHelp = askForRoles(cells)
 	}
 	return s
 }
@@ -106,6 +109,7 @@ func (h *History) Review(o Options) (_ []model.Diagnostic, ok bool) {
 		}
 	}
 	h.reviewOpen(f, &found)
+	h.reviewLifetimes(f, &found)
 	return append(found.Diagnostics, h.Doubts(f.From, f.To)...), true
 }
 

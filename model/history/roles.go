@@ -1,16 +1,16 @@
 package history
 
 import (
+	"cmp"
 	"fmt"
 	"slices"
 	"strconv"
 	"strings"
 
-	"nines/model"
 	"nines/model/encoding/table"
 )
 
-// This file lets the user say which column has which role, and suggests how.
+// This file lets the user say which column has which role.
 
 // Roles returns the valid keys of Reading.Columns.
 func Roles() []string {
@@ -33,9 +33,6 @@ func (as Reading) columnSet() columnSet {
 		isReplaced := hasLength && (c.Name == "updated" || slices.Contains(lengthColumns, c.Name))
 		c.Chosen = name
 		c.Ignored = name == "" && (isChosen || isReplaced)
-		if as.Columns != nil {
-			c.Help = suggestRoles
-		}
 		set = append(set, c)
 	}
 	return set
@@ -107,75 +104,83 @@ func (r *reader) ignore(role string) string {
 // otherUnits follows the advice to read a column as minutes.
 const otherUnits = " For another unit, write `seconds` or `hours`."
 
-// suggestRoles returns the help for a table that lacks a column. It guesses the flags from the values in one row.
-func suggestRoles(row *table.Row) string {
-	header, _ := row.All()
-	has := func(role string) bool { return row.Header(role) != "" }
-	fitting := freeColumns(row)
-	var flags []string
-	suggest := func(role string, candidates []int) {
-		if len(candidates) == 0 {
-			flags = append(flags, quote("--column "+role+"=NAME"))
-		} else {
-			flags = append(flags, quote(columnFlag(role, header, candidates[0])))
-		}
+// askingForRoles returns the set in which a missing column gets the help of askForRoles. That reads the whole table.
+func (s columnSet) askingForRoles() columnSet {
+	s = slices.Clone(s)
+	for i := range s {
+		s[i].Help = askForRoles
 	}
-	if !has("component") && len(fitting.texts) == 1 {
-		suggest("component", fitting.texts)
-	}
-	if !has("start") {
-		suggest("start", fitting.dates)
-		fitting.dates = fitting.dates[min(1, len(fitting.dates)):]
-	}
-	remark := ""
-	isState := func(role string) bool { return stateWords[stateIn(row, role)] != noState }
-	switch {
-	case slices.ContainsFunc(lengthColumns, has), !has("start") && slices.ContainsFunc(stateColumns, isState):
-	case len(fitting.dates) > 0:
-		suggest("end", fitting.dates)
-	case fitting.states != nil:
-		suggest("status", fitting.states)
-	case fitting.durations != nil:
-		suggest("duration", fitting.durations)
-	case len(fitting.numbers) == 1:
-		suggest("minutes", fitting.numbers)
-		remark = otherUnits
-	default:
-		suggest("end", nil)
-		remark = " In place of `end`, a length is `duration`, `seconds`, `minutes` or `hours`."
-	}
-	if flags == nil {
-		return "Choose one of the table's columns: " + row.Names() + "."
-	}
-	return fmt.Sprintf("Say what the columns hold, as in %s.%s The table has these columns: %s.",
-		model.JoinNames(flags), remark, row.Names())
+	return s
 }
 
-// columnKinds holds indexes of columns by the kind of their values.
-type columnKinds struct{ dates, states, durations, numbers, texts []int }
+// askForRoles returns the help for a table that lacks a column, given any of its rows. It names all missing roles.
+func askForRoles(row *table.Row) string {
+	has := func(role string) bool { return row.Header(role) != "" }
+	var help []string
+	if !has("start") {
+		help = append(help, "Choose the start with `--column start=NAME`.")
+	}
+	if !slices.ContainsFunc(lengthColumns, has) {
+		help = append(help, "Choose the end with `--column end=NAME`. "+
+			"For a length, write `duration`, `seconds`, `minutes` or `hours` in place of `end`, and for up or down, `status`.")
+	}
+	surveys, rows := surveyColumns(row)
+	if slices.ContainsFunc(surveys, func(s columnSurvey) bool { return timeOnly().MatchString(s.sample) }) {
+		help = append(help, "If the start and the end are times of day, "+
+			"add their dates with `--column day=NAME` and `--column 'end day=NAME'`.")
+	}
+	if !has("component") {
+		help = append(help, "If a column says what failed, add `--column component=NAME`.")
+	}
+	return strings.Join(append(help, listColumns(surveys, rows)), " ")
+}
 
-// freeColumns sorts the columns that have no role by their values in a row.
-func freeColumns(row *table.Row) (kinds columnKinds) {
-	const unixDigits = 10 // a shorter number is more likely a length or an ID than a date
-	header, cells := row.All()
-	for i, text := range cells[:min(len(cells), len(header))] {
-		isRole := func(role string) bool { return header[i] != "" && row.Header(role) == header[i] }
-		_, notDate := parseDate(text)
-		_, notDuration := parseDuration(text, '.')
-		switch {
-		case text == "" || slices.ContainsFunc(Roles(), isRole):
-		case plainNumber().MatchString(text) && len(text) < unixDigits:
-			kinds.numbers = append(kinds.numbers, i)
-		case notDate == nil:
-			kinds.dates = append(kinds.dates, i)
-		case timeOnly().MatchString(text): // it could be a start, an end or a length
-		case stateWords[strings.ToLower(text)] != noState:
-			kinds.states = append(kinds.states, i)
-		case notDuration == nil:
-			kinds.durations = append(kinds.durations, i)
-		default:
-			kinds.texts = append(kinds.texts, i)
+// A columnSurvey describes the values in a column.
+type columnSurvey struct {
+	name, sample string
+	filled       int // the rows that have a value
+}
+
+// surveyColumns describes each column of the table that has the row, and counts its rows.
+func surveyColumns(row *table.Row) (surveys []columnSurvey, rows int) {
+	header, _ := row.All()
+	for i, name := range header {
+		surveys = append(surveys, columnSurvey{name: cmp.Or(name, strconv.Itoa(i+1))})
+	}
+	for cells := range row.Table() {
+		rows++
+		for i, text := range cells[:min(len(cells), len(header))] {
+			if text = strings.TrimSpace(text); text != "" && !isNull(text) {
+				surveys[i].filled++
+				surveys[i].sample = cmp.Or(surveys[i].sample, text)
+			}
 		}
 	}
-	return kinds
+	return surveys, rows
+}
+
+// listColumns returns a sentence with a sample of each column, and the share of the rows in which it is filled.
+func listColumns(surveys []columnSurvey, rows int) string {
+	const mostColumns, longestName, longestSample = 100, 60, 26
+	var items []string
+	for _, s := range surveys[:min(len(surveys), mostColumns)] {
+		contents := "empty"
+		if s.filled > 0 {
+			contents = fmt.Sprintf("%d %%, %s", max(1, 100*s.filled/rows), excerpt(s.sample, longestSample))
+		}
+		items = append(items, excerpt(s.name, longestName)+" ("+contents+")")
+	}
+	if rest := len(surveys) - len(items); rest > 0 {
+		items = append(items, fmt.Sprintf("and %d more", rest))
+	}
+	return "These are the columns, with how often each is filled and a sample: " + strings.Join(items, ", ") + "."
+}
+
+// excerpt quotes the first characters of a cell on one line.
+func excerpt(text string, most int) string {
+	text = strings.Join(strings.Fields(strings.ReplaceAll(text, "`", "'")), " ")
+	if letters := []rune(text); len(letters) > most {
+		text = string(letters[:most]) + "..."
+	}
+	return quote(text)
 }

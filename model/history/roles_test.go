@@ -1,6 +1,7 @@
 package history
 
 import (
+	"fmt"
 	"regexp"
 	"strings"
 	"testing"
@@ -45,28 +46,43 @@ func TestChosenColumns(t *testing.T) {
 	}
 }
 
-// With the flags that its error suggests, each table has one outage of five minutes, and no message.
+// With the first flag that its message suggests, each table has one outage of five minutes, and no message.
 func TestSuggestedFlagsWork(t *testing.T) {
 	flag := regexp.MustCompile("--column (?:'([^']+)'|([^ `]+))")
 	for _, table := range []string{
-		"Cell,Halted,Lost_Min\na,@01:00,5",
-		"service,Went down,It's $back\na,@01:00,@01:05",
-		"service,start,back\na,@01:00,@01:05",
-		"service,when,took\na,@01:00,5 min",
 		"service,start,duration\na,@01:00,5",
 		"service,start,duration\na,@01:00,00:05",
 		"service,start,minutes,affected\na,@01:00,5,1200",
-		"@00:00,a,UP\n@01:00,a,DOWN\n@01:05,a,UP",
-		"when,site,result\n@00:00,a,ok\n@01:00,a,failed\n@01:05,a,ok",
+		"service,start,end,Duration (min)\na,@01:00,@09:00,5",
+		"service,start,end,$ minutes\na,@01:00,@09:00,5",
+		"service,start,end,duration\na,@01:00,@09:00,5",
+		"service,start,end,duration\na,@01:00,@09:00,0:05",
+		"service,start,end,duration\na,@01:00,@01:01,5 min",
 	} {
 		as := Reading{Columns: map[string]string{}}
 		message := summarizeFit(t, table, as)
-		for _, match := range flag.FindAllStringSubmatch(message, -1) {
+		for _, match := range flag.FindAllStringSubmatch(message, 1) {
 			role, name, _ := strings.Cut(match[1]+match[2], "=")
 			as.Columns[role] = name
 		}
 		if got := summarizeFit(t, table, as); got != "a 1 5, $" || got == message {
 			t.Errorf("%q: after %q, got %q", table, message, got)
+		}
+	}
+}
+
+func TestListOfColumns(t *testing.T) {
+	const rows = "NA,@01:00,\n\n5,@02:00,\n,@03:00,\n"
+	for head, names := range map[string][]any{
+		"lost,when,x\n":         {"lost", "when", "x"},
+		"Stops,,\nlost,when,\n": {"lost", "when", "3"},
+		"service,start,x\n,,\n": {"service", "start", "x"},
+		"":                      {"1", "2", "3"},
+	} {
+		want := fmt.Sprintf("`%s` (33 %%, `5`), `%s` (100 %%, `2025-01-01 01:00`), `%s` (empty).", names...)
+		got := summarizeFit(t, head+rows, Reading{Columns: map[string]string{}})
+		if !strings.Contains(got, want) || !strings.Contains(got, "--column end=NAME") {
+			t.Errorf("%q: got %q", head, got)
 		}
 	}
 }

@@ -38,7 +38,8 @@ func (r *reader) hasPlainSeconds() bool {
 		}
 		_, isTimestamp := d.time()
 		couldBeDate := isTimestamp || compactDate().MatchString(d.text)
-		if !couldBeDate {
+		isUnset := d.isEnd() && parseNumber(d.text, '.') == 0
+		if !couldBeDate && !isUnset {
 			foundNonDate = true
 		}
 	}
@@ -57,8 +58,9 @@ func (r *reader) resolveSeconds() {
 		d := &r.dates[i]
 		t, ok := parseSeconds(d.text, r.decimalMark)
 		if !ok {
-			r.errorf(d.at, "Write all times as dates, or all as seconds below one billion.",
+			r.reject(d.place, "Write all times as dates, or all as seconds below one billion.",
 				"`%s` is not a time in plain seconds.", d.text)
+			continue
 		}
 		*d.result = t
 	}

@@ -344,7 +344,7 @@ func (r *seriesReader) resolveTimes() {
 	// Fall back to the general rules. resolveDates fills in the times that addDate has returned pointers to.
 	times := make([]*time.Time, len(r.counts))
 	for i := 0; i < len(r.counts) && !r.Full(); i++ {
-		times[i] = r.addDate(r.counts[i].texts[timeColumn], r.cellPos(&r.counts[i], timeColumn))
+		times[i] = r.addDate(r.counts[i].texts[timeColumn], place{at: r.cellPos(&r.counts[i], timeColumn)})
 	}
 	if !r.Failed {
 		r.resolveDates()

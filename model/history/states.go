@@ -200,6 +200,7 @@ func (r *reader) addStates() {
 	}
 	h := r.history
 	h.logged = []time.Time{*r.rows[0].start, last}
+	h.listed = map[string]interval{}
 	h.gaps = map[string][]Gap{}
 	h.source.ignoreEnds = r.ignore(h.source.endRole)
 	pollings := pollingsOf(byComponent)
@@ -214,6 +215,9 @@ func (r *reader) addStates() {
 func (h *History) addStatesOf(component string, rows []stateRow, p polling) {
 	addGap := func(w *stateRow, start, end time.Time, usual time.Duration) {
 		h.gaps[component] = append(h.gaps[component], Gap{Start: start, End: end, Interval: usual, Pos: w.at})
+	}
+	if rows != nil {
+		h.listed[component] = interval{start: rows[0].Start, end: rows[len(rows)-1].Start}
 	}
 	for k, w := range rows {
 		if k == 0 && p.usual[stateUp] > 0 {
