@@ -166,15 +166,25 @@ func (s *spanStore) intern(text string) int32 {
 // hashID combines a trace ID and a span ID into a 64-bit hash. It returns noID if, and only if, the span ID is
 // empty or all zeros, in hexadecimal or Base64.
 func (s *spanStore) hashID(trace, id string) uint64 {
+	id = foldHex(id)
 	// An ID of zero consists of "0" in hexadecimal, and of "A" and the padding "=" in Base64.
 	if strings.Trim(id, "0A=") == "" {
 		return noID
 	}
 	h := fnv.New64a()
-	io.WriteString(h, strings.TrimLeft(trace, "0")) // ignore any zero padding of the trace ID
+	io.WriteString(h, strings.TrimLeft(foldHex(trace), "0")) // ignore any zero padding of the trace ID
 	io.WriteString(h, " ")
 	io.WriteString(h, id)
 	return max(h.Sum64(), noID+1)
+}
+
+// foldHex returns a hexadecimal ID in lower case. It keeps an ID in Base64, where case matters. Both kinds of ID then end
+// in padding.
+func foldHex(id string) string {
+	if strings.HasSuffix(id, "=") {
+		return id
+	}
+	return strings.ToLower(id)
 }
 
 // sameService reports whether two spans belong to services with the same name.

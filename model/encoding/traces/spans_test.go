@@ -198,3 +198,13 @@ func TestNullInResource(t *testing.T) {
 		t.Error("got no diagnostic for a file without spans")
 	}
 }
+
+func TestCaseOfIDs(t *testing.T) {
+	var s spanStore
+	if s.hashID("0AB1", "0A") != s.hashID("0ab1", "0a") {
+		t.Error("case matters in hexadecimal")
+	}
+	if s.hashID("1", "AAAAAAAAAbE=") == s.hashID("1", "AAAAAAAAABE=") {
+		t.Error("case does not matter in Base64")
+	}
+}
