@@ -172,7 +172,7 @@ func (d startDependency) confirmsCallTo(target *service) bool {
 // readArguments adds calls from s to the known hosts in its "command" or "entrypoint", as selected by
 // key. The value is either a list of arguments, or one text that is split at spaces.
 func (r *decoder) readArguments(s *service, key string) {
-	value, found := s.lastValueAt(key)
+	value, found := s.commandAt(key)
 	if !found {
 		return
 	}

@@ -1,8 +1,10 @@
 package compose
 
 import (
+	"cmp"
 	"errors"
 	"fmt"
+	"path"
 	"path/filepath"
 	"regexp"
 	"slices"
@@ -31,8 +33,6 @@ type configUse struct {
 
 // configsOf returns the configuration files of s, and counts s as a user of each. They come from its "configs"
 // entries, its bind mounts and its Dockerfile.
-//
-// Several Compose files can define s, and all of these definitions are read.
 func (r *decoder) configsOf(s *service) []configUse {
 	var list []configUse
 	add := func(c *config, at model.Pos) {
@@ -41,18 +41,18 @@ func (r *decoder) configsOf(s *service) []configUse {
 			list = append(list, configUse{config: c, at: at})
 		}
 	}
-	for _, l := range s.valuesAt("configs") {
-		for _, n := range l.Items() {
-			add(r.declaredConfig(projectNode{Node: n, project: l.project}), n.Pos())
-		}
+	for _, n := range s.itemsAt("configs", r.configTarget) {
+		add(r.declaredConfig(n), n.Pos())
 	}
-	for _, l := range s.valuesAt("volumes") {
-		for _, n := range l.Items() {
-			source, target := r.mountPaths(projectNode{Node: n, project: l.project})
-			if strings.HasPrefix(source, ".") { // a relative path, not the name of a volume
-				for _, file := range r.candidateFiles(l.project.file, source, target) {
-					add(r.configFile(l.project.file, file), n.Pos())
-				}
+	mountTarget := func(n projectNode) string {
+		source, target := r.mountPaths(n)
+		return path.Clean(cmp.Or(target, source))
+	}
+	for _, n := range s.itemsAt("volumes", mountTarget) {
+		source, target := r.mountPaths(n)
+		if strings.HasPrefix(source, ".") { // a relative path, not the name of a volume
+			for _, file := range r.candidateFiles(n.project.file, source, target) {
+				add(r.configFile(n.project.file, file), n.Pos())
 			}
 		}
 	}
@@ -60,6 +60,15 @@ func (r *decoder) configsOf(s *service) []configUse {
 		add(r.configFile(s.image.contextFile, file), s.Pos)
 	}
 	return list
+}
+
+// configTarget returns the path in the container of an entry in the "configs" list of a service.
+func (r *decoder) configTarget(entry projectNode) string {
+	n := entry.Node
+	if n.IsMap() {
+		n = cmp.Or(n.Get("target"), n.Get("source"))
+	}
+	return path.Join("/", r.interpolate(entry.project, n))
 }
 
 // declaredConfig returns the file that an entry in the "configs" list of a service refers to. The top-level "configs"
@@ -88,6 +97,7 @@ func (r *decoder) mountPaths(entry projectNode) (source, target string) {
 		return r.interpolate(p, entry.Get("source")), r.interpolate(p, entry.Get("target"))
 	}
 	source, target, _ = strings.Cut(r.interpolate(p, entry.Node), ":")
+	target, _, _ = strings.Cut(target, ":") // without options such as "ro"
 	return source, target
 }
 

@@ -1,7 +1,7 @@
 // Package compose imports a system from Docker Compose files: its services, the number of instances of
 // each, and the calls between them.
 //
-// [Decode] loads and merges the files (project.go and variables.go), describes each service
+// [Decode] loads and merges the files (files.go, project.go and variables.go), describes each service
 // (service.go), infers the calls (call.go, config.go and image.go), and merges replicated data stores
 // (cluster.go). The result is a topology.Topology.
 //
@@ -55,13 +55,14 @@ type decoder struct {
 	open       func(from, name string) (topology.File, error) // Opener.Open, with a cache
 	listFolder func(from, name string) []string               // Opener.List
 
-	addedFiles      map[string]bool        // the Compose files whose services have been added
-	extendedFiles   map[string]*project    // the files that "extends" refers to, by name
-	envFiles        map[envFile][]variable // the contents of the files that "env_file" refers to
-	givenVariables  []variable             // from the environment files passed in place of .env, or nil
-	declaredConfigs map[string]projectNode // the YAML of the top-level "configs" entries, by name
-	configs         map[string]*config     // the configuration files, by name
-	profiles        []string               // the active profiles
+	addedFiles      map[string]bool            // the Compose files whose services have been added
+	extendedFiles   map[string]*yaml.Node      // the services in the files that "extends" refers to, by name
+	envFiles        map[envFile][]variable     // the contents of the files that "env_file" refers to
+	references      map[string]map[string]bool // the variables that each of those files refers to
+	givenVariables  []variable                 // from the environment files passed in place of .env, or nil
+	declaredConfigs map[string]projectNode     // the YAML of the top-level "configs" entries, by name
+	configs         map[string]*config         // the configuration files, by name
+	profiles        []string                   // the active profiles
 
 	services     []*service            // the services in the files, in order
 	byName       map[string]*service   // all services, by name
@@ -135,7 +136,8 @@ func Decode(opener Opener, files ...topology.File) (*topology.Topology, []model.
 		open:            cachedOpen(opener),
 		listFolder:      opener.List,
 		addedFiles:      map[string]bool{},
-		extendedFiles:   map[string]*project{},
+		extendedFiles:   map[string]*yaml.Node{},
+		references:      map[string]map[string]bool{},
 		envFiles:        map[envFile][]variable{},
 		isUnread:        map[unreadFile]bool{},
 		declaredConfigs: map[string]projectNode{},

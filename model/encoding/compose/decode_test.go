@@ -414,7 +414,7 @@ func TestVariables(t *testing.T) {
 	text := "# comment\r\nA=a # comment\nexport B = b#b \n\nC='$A \\'c' # comment\nD=\"$A\\n\\$A\nd\"\nE\nF: ${A}${OUTSIDE}\nG="
 	r := &decoder{unset: map[string]bool{}}
 	got := ""
-	for _, v := range r.parseEnvFile(topology.File{Name: "f", Data: []byte(text)}, variables{"OUTSIDE": "o"}) {
+	for _, v := range r.parseEnvFile(topology.File{Name: "f", Data: []byte(text)}, variables{"OUTSIDE": "o"}, nil) {
 		got += fmt.Sprintf("%d %s=%q\n", v.at.Line, v.name, v.value)
 	}
 	want := "2 A=\"a\"\n3 B=\"b#b\"\n5 C=\"$A 'c\"\n6 D=\"a\\n$A\\nd\"\n9 F=\"ao\"\n10 G=\"\"\n"

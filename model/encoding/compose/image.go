@@ -27,19 +27,15 @@ var lineContinuation = regexp.MustCompile(`\\[ \t]*\n`)
 // instructions, and the files that COPY and ADD bring in and that may be configuration. It returns the zero image
 // if s is not built, or if the Dockerfile cannot be read or is larger than maxConfig.
 func (r *decoder) imageOf(s *service) image {
-	build, found := s.lastValueAt("build")
-	if !found {
+	builds := s.valuesAt("build")
+	if builds == nil {
 		return image{}
 	}
-	var context string
-	name := "Dockerfile"
-	if build.IsText() {
-		context = r.interpolate(build.project, build.Node)
-	} else {
-		context = r.interpolate(build.project, build.Get("context"))
-		name = cmp.Or(r.interpolate(build.project, build.Get("dockerfile")), name)
-	}
-	dockerfile, found := r.openDockerfile(build, path.Join(context, name))
+	build := buildSetting(builds, "context")
+	context := r.interpolate(build.project, build.Node)
+	file := buildSetting(builds, "dockerfile")
+	name := cmp.Or(r.interpolate(file.project, file.Node), "Dockerfile")
+	dockerfile, found := r.openDockerfile(build.project, path.Join(context, name), buildSetting(builds, "dockerfile_inline"))
 	if !found {
 		return image{}
 	}
@@ -53,14 +49,30 @@ func (r *decoder) imageOf(s *service) image {
 	return built
 }
 
+// buildSetting returns the last value of a key in some "build" sections. A section that is a text is the context. The
+// result has no node if none has the key.
+func buildSetting(builds []projectNode, key string) projectNode {
+	for _, build := range slices.Backward(builds) {
+		if build.IsText() {
+			if key == "context" {
+				return build
+			}
+		} else if n := build.Get(key); n.Tag() == "!reset" {
+			break
+		} else if n != nil {
+			return projectNode{Node: n, project: build.project}
+		}
+	}
+	return projectNode{project: builds[len(builds)-1].project}
+}
+
 // openDockerfile returns the dockerfile_inline of a "build" section if it has one, and otherwise the named file. If
 // that file cannot be read or is larger than maxConfig, openDockerfile notes it for a warning and reports false.
-func (r *decoder) openDockerfile(build projectNode, name string) (topology.File, bool) {
-	f, err := r.open(build.project.file, name)
-	if build.IsMap() && build.Get("dockerfile_inline") != nil {
-		inline := build.Get("dockerfile_inline")
+func (r *decoder) openDockerfile(p *project, name string, inline projectNode) (topology.File, bool) {
+	f, err := r.open(p.file, name)
+	if inline.Node != nil {
 		// Each variable is identified by its position, so the text needs a name of its own.
-		return topology.File{Name: inline.Pos().String(), Data: []byte(r.interpolate(build.project, inline))}, true
+		return topology.File{Name: inline.Pos().String(), Data: []byte(r.interpolate(inline.project, inline.Node))}, true
 	}
 	if err == nil && len(f.Data) > maxConfig {
 		err = errNotSearched

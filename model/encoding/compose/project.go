@@ -1,25 +1,25 @@
 package compose
 
 import (
-	"cmp"
 	"iter"
-	"maps"
 	"path"
 	"path/filepath"
 	"slices"
-	"strings"
 
-	"nines/model"
 	"nines/model/encoding/topology"
 	"nines/model/encoding/yaml"
 )
 
 // A project is the context in which the values of a Compose file are interpreted.
 type project struct {
-	file     string     // relative paths start from the folder of this file
-	values   variables  // for interpolation
-	services *yaml.Node // the "services" section
+	file     string      // relative paths start from the folder of this file
+	values   variables   // for interpolation
+	services *yaml.Node  // the "services" section
+	included definitions // the services of the files that it includes
 }
+
+// definitions holds the definitions of each service, by its name. Later ones override earlier ones.
+type definitions map[string][]projectNode
 
 // resolveHelp is the help for a file that the project refers to but that cannot be read.
 const resolveHelp = "Let Docker merge the files: `docker compose config | nines import compose -`."
@@ -27,118 +27,11 @@ const resolveHelp = "Let Docker merge the files: `docker compose config | nines 
 // maxExtended limits the length of a chain of services that extend each other.
 const maxExtended = 50
 
-// MainFiles are the names that Compose looks for in a folder, in order of preference.
-var MainFiles = []string{"compose.yaml", "compose.yml", "docker-compose.yaml", "docker-compose.yml"}
-
-// overrideFiles are the names of the file that overrides a main file, in order of preference.
-var overrideFiles = []string{
-	"compose.override.yaml", "compose.override.yml",
-	"docker-compose.override.yaml", "docker-compose.override.yml",
-}
-
-// isEnvFile reports whether a file name is that of an environment file, such as .env, prod.env or .env.prod.
-func isEnvFile(file string) bool {
-	base := filepath.Base(file)
-	return filepath.Ext(base) == ".env" || strings.HasPrefix(base, ".env.")
-}
-
-// load reads the given files and any files that they include, and adds their services to r. It reports an error if
-// none of the given files is a Compose file.
-//
-// The variables come from the environment files among the given files or, if there are none, from the .env next to the
-// first Compose file. COMPOSE_PROFILES sets the active profiles. If the only Compose file has a standard name, load
-// also reads the files that Compose would merge with it, such as compose.override.yaml.
-func (r *decoder) load(files []topology.File) {
-	var composeFiles []topology.File
-	values := variables{}
-	for _, f := range files {
-		if !isEnvFile(f.Name) {
-			composeFiles = append(composeFiles, f)
-			continue
-		}
-		// The variables are kept in file order, so later files override earlier ones.
-		r.givenVariables = append(r.givenVariables, r.parseEnvFile(f, values)...)
-		for _, v := range r.givenVariables {
-			values[v.name] = v.value
-		}
-	}
-	if len(composeFiles) == 0 {
-		r.errorf(model.Pos{}, "Add compose.yaml to the files to import.",
-			"Only environment files were given, but no Compose file.")
-		return
-	}
-	first := composeFiles[0].Name
-	if r.givenVariables == nil { // no environment file set a variable, so fall back to .env
-		values = r.withDotEnv(first, values)
-	}
-	if len(composeFiles) == 1 && slices.Contains(MainFiles, filepath.Base(first)) {
-		composeFiles = append(composeFiles, r.companionFiles(first, values)...)
-	}
-	r.profiles = strings.Split(values["COMPOSE_PROFILES"], ",")
-	// Mark all these files as read first, so that an "include" does not add one of them again.
-	for _, f := range composeFiles {
-		r.addedFiles[f.Name] = true
-	}
-	for _, f := range composeFiles {
-		r.addFile(f, first, values)
-	}
-}
-
-// companionFiles returns the files that Compose merges with the main file. These are the other files in
-// COMPOSE_FILE if that lists the main file, and otherwise the override file, if there is one. If a file
-// in COMPOSE_FILE cannot be read, it reports an error and returns nil.
-func (r *decoder) companionFiles(main string, values variables) []topology.File {
-	var list []topology.File
-	names := strings.Split(values["COMPOSE_FILE"], cmp.Or(values["COMPOSE_PATH_SEPARATOR"], ":"))
-	isMain := func(name string) bool { return path.Clean(name) == filepath.Base(main) }
-	if slices.ContainsFunc(names, isMain) {
-		for _, name := range names {
-			if isMain(name) {
-				continue
-			}
-			f, err := r.open(main, name)
-			if err != nil {
-				r.errorf(model.Pos{File: main}, resolveHelp,
-					"Cannot read %.100q, which is listed in COMPOSE_FILE: %v.", name, err)
-				return nil
-			}
-			list = append(list, f)
-		}
-		return list
-	}
-	for _, name := range overrideFiles {
-		if f, found := r.openIfPresent(main, name); found {
-			return []topology.File{f}
-		}
-	}
-	return nil
-}
-
-// withDotEnv returns the known variables together with those of the .env file in the same folder as
-// file. The known variables take precedence.
-func (r *decoder) withDotEnv(file string, known variables) variables {
-	f, found := r.openIfPresent(file, ".env")
-	if !found {
-		return known
-	}
-	return known.withDefaults(r.parseEnvFile(f, known))
-}
-
-// withDefaults returns a copy of known with the variables in list added. Variables in known keep their values.
-func (known variables) withDefaults(list []variable) variables {
-	values := variables{}
-	for _, v := range list {
-		values[v.name] = v.value
-	}
-	maps.Copy(values, known)
-	return values
-}
-
-// addFile adds the services in the Compose file f. Relative paths in f start from the folder of the file base.
+// addFile adds the services in the Compose file f to all. Relative paths in f start from the folder of the file base.
 //
 // addFile also adds the files that f includes, and records the project's name, its configs, and any overlay network,
 // which implies Docker Swarm. It reports an error for a Kubernetes manifest and for version 1 of the format.
-func (r *decoder) addFile(f topology.File, base string, values variables) {
+func (r *decoder) addFile(all definitions, f topology.File, base string, values variables) {
 	for _, document := range r.Read(f.Name, f.Data) {
 		if document.Get("kind") != nil && document.Get("apiVersion") != nil {
 			r.errorf(document.Pos(), "Use `nines import kubernetes`.",
@@ -151,6 +44,7 @@ func (r *decoder) addFile(f topology.File, base string, values variables) {
 			return
 		}
 		p := &project{file: base, values: values, services: document.Get("services")}
+		p.included = r.include(document.Get("include"), p)
 		if title := document.Get("name"); title != nil {
 			r.title = r.interpolate(p, title)
 		}
@@ -162,9 +56,13 @@ func (r *decoder) addFile(f topology.File, base string, values variables) {
 				r.swarmSetting = network.Get("driver")
 			}
 		}
-		r.include(document.Get("include"), p)
 		for name, n := range p.services.Entries() {
-			r.addDefinition(name, projectNode{Node: n, project: p})
+			r.addDefinition(all, name, projectNode{Node: n, project: p})
+		}
+		for name, list := range p.included {
+			if p.services.Get(name) == nil {
+				all[name] = append(all[name], list...)
+			}
 		}
 	}
 }
@@ -188,35 +86,39 @@ func version1Service(document *yaml.Node) *yaml.Node {
 // extends go before def.
 //
 // If def has the tag !override, it replaces the earlier definitions. If it has the tag !reset, the service is removed.
-func (r *decoder) addDefinition(name *yaml.Node, def projectNode) {
-	s := r.byName[name.Text()]
-	if def.Tag() == "!reset" {
-		delete(r.byName, name.Text())
-		r.services = slices.DeleteFunc(r.services, func(other *service) bool { return other == s })
-		return
+func (r *decoder) addDefinition(all definitions, key *yaml.Node, def projectNode) {
+	name := key.Text()
+	if r.byName[name] == nil {
+		r.byName[name] = &service{Service: topology.Service{Name: name, Pos: key.Pos()}}
+		r.services = append(r.services, r.byName[name])
 	}
-	if s == nil {
-		s = &service{Service: topology.Service{Name: name.Text(), Pos: name.Pos()}}
-		r.byName[s.Name] = s
-		r.services = append(r.services, s)
+	if def.Tag() == "!reset" || def.Tag() == "!override" {
+		delete(all, name)
+		delete(def.included, name)
 	}
-	if def.Tag() == "!override" {
-		s.definitions = nil
+	if def.Tag() != "!reset" {
+		all[name] = append(all[name], r.withBases(name, def, 0)...) // the chain of "extends" starts at depth 0
 	}
-	s.definitions = append(s.definitions, r.withBases(def, 0)...) // the chain of "extends" starts at depth 0
 }
 
-// include adds the files in the "include" list of the project p. The list can be nil. It skips files that
-// have already been added, and reports an error for files that cannot be read.
-func (r *decoder) include(list *yaml.Node, p *project) {
+// include returns the services of the files in the "include" list of the project p. Each item only supplies defaults,
+// so the first wins. It skips files that have already been added, and reports an error for files that cannot be read.
+func (r *decoder) include(list *yaml.Node, p *project) definitions {
+	title := r.title
+	all := definitions{}
 	for _, item := range list.Items() {
-		r.includeItem(item, p)
+		for name, defaults := range r.includeItem(item, p) {
+			all[name] = append(defaults, all[name]...)
+		}
 	}
+	r.title = title // an included file does not name the project
+	return all
 }
 
-// includeItem adds the files of one item in the "include" list of the project p. The item is a path, or a map with
+// includeItem returns the services of one item in the "include" list of the project p. The item is a path, or a map with
 // one or more paths. These files form one project, and the first of them determines its folder and variables.
-func (r *decoder) includeItem(item *yaml.Node, p *project) {
+func (r *decoder) includeItem(item *yaml.Node, p *project) definitions {
+	all := definitions{}
 	paths := item
 	var folder, envFiles *yaml.Node
 	if item.IsMap() {
@@ -240,8 +142,9 @@ func (r *decoder) includeItem(item *yaml.Node, p *project) {
 			}
 			values = r.includedVariables(p, base, envFiles)
 		}
-		r.addFile(f, base, values)
+		r.addFile(all, f, base, values)
 	}
+	return all
 }
 
 // includedVariables returns the variables of a project that p includes. These are the variables of p,
@@ -251,12 +154,16 @@ func (r *decoder) includedVariables(p *project, base string, envFiles *yaml.Node
 	if envFiles == nil {
 		return r.withDotEnv(base, p.values)
 	}
-	values := p.values
+	var files []topology.File
 	for _, n := range oneOrMany(envFiles) {
+		if r.interpolate(p, n) == "/dev/null" { // the way to ask for no file
+			continue
+		}
 		if f, found := r.openRequired(p, n); found {
-			values = values.withDefaults(r.parseEnvFile(f, values))
+			files = append(files, f)
 		}
 	}
+	values, _ := r.withEnvFiles(p.values, files...)
 	return values
 }
 
@@ -277,18 +184,22 @@ func (r *decoder) openRequired(p *project, n *yaml.Node) (topology.File, bool) {
 	return f, err == nil
 }
 
-// withBases follows the chain of "extends" from the service definition def. It returns the definitions in that chain,
-// with def last. depth is the length of the chain so far.
+// withBases follows the chain of "extends" from def, a definition of the named service. It returns the definitions in
+// that chain, then those from included files, and def last. depth is the length of the chain so far.
 //
 // It reports an error if a base is missing, if the chain is too long, or if the size limit of the import is exceeded.
 // The result is then incomplete.
-func (r *decoder) withBases(def projectNode, depth int) []projectNode {
+func (r *decoder) withBases(service string, def projectNode, depth int) []projectNode {
+	own := slices.Concat(def.included[service], []projectNode{def})
+	if !r.chargeSize(bytesPerItem*(len(own)-1), def.Pos()) {
+		return nil
+	}
 	extends := def.Get("extends")
 	if extends == nil {
-		return []projectNode{def}
+		return own
 	}
 	if withinLimit := r.chargeSize(bytesPerItem, extends.Pos()); !withinLimit {
-		return []projectNode{def}
+		return own
 	}
 	name := extends
 	from := def.project
@@ -301,36 +212,34 @@ func (r *decoder) withBases(def projectNode, depth int) []projectNode {
 	if from == nil || r.Failed {
 		return nil
 	}
-	base := from.services.Get(r.interpolate(def.project, name))
+	baseName := r.interpolate(def.project, name)
+	base := from.services.Get(baseName)
 	switch {
-	case base == nil:
+	case base == nil && from.included[baseName] == nil:
 		r.errorf(extends.Pos(), "Correct the service name in `extends`.",
-			"%s has no service %.60q to extend.", from.file, r.interpolate(def.project, name))
+			"%s has no service %.60q to extend.", from.file, baseName)
 		return nil
 	case depth > maxExtended:
 		r.errorf(extends.Pos(), "Remove one `extends` from the chain.",
 			"This service extends itself, or its chain of `extends` is longer than %d services.", maxExtended)
 		return nil
 	}
-	return append(r.withBases(projectNode{Node: base, project: from}, depth+1), def)
+	return append(r.withBases(baseName, projectNode{Node: base, project: from}, depth+1), own...)
 }
 
 // extendedProject loads the file that an "extends" entry in p refers to, without adding its services. Each file is
-// parsed only once, and keeps the variables of the first project that extends it. It reports an error and returns nil
-// if the file cannot be read.
+// parsed only once. It reports an error and returns nil if the file cannot be read.
 func (r *decoder) extendedProject(p *project, file *yaml.Node) *project {
 	f, found := r.openRequired(p, file)
 	if !found {
 		return nil
 	}
 	if r.extendedFiles[f.Name] == nil {
-		other := &project{file: f.Name, values: p.values}
 		for _, document := range r.Read(f.Name, f.Data) {
-			other.services = document.Get("services")
+			r.extendedFiles[f.Name] = document.Get("services")
 		}
-		r.extendedFiles[f.Name] = other
 	}
-	return r.extendedFiles[f.Name]
+	return &project{file: f.Name, values: p.values, services: r.extendedFiles[f.Name]}
 }
 
 // oneOrMany returns the items of n if it is a list, n alone if it is any other value, and nil if it is missing.
@@ -385,6 +294,45 @@ func (s *service) valuesAt(keys ...string) []projectNode {
 		}
 	}
 	return list
+}
+
+// itemsAt returns the items of the list under key in all definitions of s. An item replaces an earlier one with the same
+// identity, such as the target of a mount.
+func (s *service) itemsAt(key string, identity func(projectNode) string) []projectNode {
+	var items []projectNode
+	for _, l := range s.valuesAt(key) {
+		for _, n := range oneOrMany(l.Node) {
+			items = append(items, projectNode{Node: n, project: l.project})
+		}
+	}
+	return lastOfEach(items, identity)
+}
+
+// lastOfEach returns the last item with each identity, in the order in which the identities first appear.
+func lastOfEach[T any](all []T, identity func(T) string) (list []T) {
+	index := map[string]int{}
+	for _, item := range all {
+		id := identity(item)
+		if i, known := index[id]; known {
+			list[i] = item
+		} else {
+			index[id] = len(list)
+			list = append(list, item)
+		}
+	}
+	return list
+}
+
+// commandAt returns the "command" or "entrypoint" of s, as selected by key. Only these are cleared by a later null.
+func (s *service) commandAt(key string) (projectNode, bool) {
+	for _, def := range slices.Backward(s.definitions) {
+		for name, n := range def.Entries() {
+			if name.Text() == key {
+				return projectNode{Node: n, project: def.project}, n != nil && n.Tag() != "!reset"
+			}
+		}
+	}
+	return projectNode{}, false
 }
 
 // lastValueAt returns the effective value at a path of keys in the service s. Several Compose files can define s, and

@@ -2,9 +2,6 @@ package compose
 
 import (
 	"cmp"
-	"errors"
-	"io/fs"
-	"path"
 	"regexp"
 	"slices"
 	"strconv"
@@ -52,6 +49,7 @@ type startDependency struct {
 	name     string
 	at       model.Pos
 	optional bool // it has "required: false"
+	isJob    bool // its condition is that the other service has completed
 	shared   bool // other services have the same entry, through a YAML anchor or "extends"
 }
 
@@ -111,10 +109,11 @@ func (r *decoder) readDependsOn() (jobs map[string]bool) {
 	for _, s := range r.services {
 		s.dependsOnIndex = map[string]int{}
 		for _, on := range s.valuesAt("depends_on") {
-			r.readDependsOnSection(s, on, jobs)
+			r.readDependsOnSection(s, on)
 		}
 		for _, d := range s.dependsOn {
 			users[d.at]++
+			jobs[d.name] = jobs[d.name] || d.isJob
 		}
 	}
 	for _, s := range r.services {
@@ -126,8 +125,8 @@ func (r *decoder) readDependsOn() (jobs map[string]bool) {
 }
 
 // readDependsOnSection adds the depends_on entries from one file's definition of the service to s. They are a
-// list of names, or a map from names to options. It marks in jobs the services that must complete before s starts.
-func (r *decoder) readDependsOnSection(s *service, on projectNode, jobs map[string]bool) {
+// list of names, or a map from names to options. A map keeps the earlier options that it does not set.
+func (r *decoder) readDependsOnSection(s *service, on projectNode) {
 	if !on.IsMap() {
 		for _, name := range on.Items() {
 			s.setStartDependency(startDependency{name: name.Text(), at: name.Pos()})
@@ -142,11 +141,19 @@ func (r *decoder) readDependsOnSection(s *service, on projectNode, jobs map[stri
 			}
 			continue
 		}
-		optional := r.interpolate(on.project, options.Get("required")) == "false"
-		s.setStartDependency(startDependency{name: name, at: key.Pos(), optional: optional})
-		if !jobs[name] && options.Get("condition").Text() == "service_completed_successfully" {
-			jobs[name] = true
+		var d startDependency
+		if options.Tag() != "!override" {
+			d, _ = s.startDependency(name)
 		}
+		d.name = name
+		d.at = key.Pos()
+		if required := options.Get("required"); required != nil {
+			d.optional = r.interpolate(on.project, required) == "false"
+		}
+		if condition := options.Get("condition"); condition != nil {
+			d.isJob = r.interpolate(on.project, condition) == "service_completed_successfully"
+		}
+		s.setStartDependency(d)
 	}
 }
 
@@ -183,7 +190,7 @@ var migration = regexp.MustCompile(`(?i)(^|[\s/:])migrat(e|ions?)(\.\w+)?(\s+(up
 // a migration, such as "rails db:migrate", users cannot reach it, and its restart policy is neither "always" nor
 // "unless-stopped".
 func (r *decoder) runsMigrations(s *service) bool {
-	last, hasCommand := s.lastValueAt("command")
+	last, hasCommand := s.commandAt("command")
 	restart := r.setting(s, "restart")
 	keepsRunning := restart == "always" || restart == "unless-stopped"
 	reachableByUsers := s.Entry != ""
@@ -431,112 +438,4 @@ func hostPortIn(mapping string) string {
 		return ""
 	}
 	return parts[len(parts)-2]
-}
-
-// environment returns the environment variables of s. The "environment" section overrides the env_file
-// entries, which override the Dockerfile.
-func (r *decoder) environment(s *service) []variable {
-	all := slices.Clone(s.image.environment)
-	for _, l := range s.valuesAt("env_file") {
-		for _, n := range oneOrMany(l.Node) {
-			for _, v := range r.readEnvFile(l.project, n) {
-				if withinLimit := r.chargeSize(len(v.value)+bytesPerItem, v.at); withinLimit {
-					all = append(all, v)
-				}
-			}
-		}
-	}
-	all = append(all, r.namedValues(s, "environment")...)
-	return lastOfEachName(all)
-}
-
-// lastOfEachName returns the last variable with each name, in the order in which the names first appear. It drops
-// variables without a name.
-func lastOfEachName(all []variable) []variable {
-	var list []variable
-	index := map[string]int{} // the index in list, by name
-	for _, v := range all {
-		if i, known := index[v.name]; known {
-			list[i] = v
-		} else if v.name != "" {
-			index[v.name] = len(list)
-			list = append(list, v)
-		}
-	}
-	return list
-}
-
-// namedValues returns the names and values at a path of keys in all definitions of the service s. Each definition has a
-// map, or a list of texts of the form NAME=value. A name without a value takes the value of the project's variable of
-// that name. It returns nil if the size limit of the import is exceeded.
-func (r *decoder) namedValues(s *service, keys ...string) []variable {
-	var list []variable
-	for _, l := range s.valuesAt(keys...) {
-		n := l.Node
-		if !n.IsMap() {
-			for _, item := range n.Items() {
-				if !r.chargeSize(bytesPerItem, item.Pos()) {
-					return nil
-				}
-				name, value, given := strings.Cut(r.interpolate(l.project, item), "=")
-				if !given {
-					value = r.lookUp(l.values, name)
-				}
-				list = append(list, variable{name: name, value: value, at: item.Pos()})
-			}
-			continue
-		}
-		for name, item := range n.Entries() {
-			if !r.chargeSize(bytesPerItem, name.Pos()) {
-				return nil
-			}
-			v := variable{name: name.Text(), at: name.Pos()}
-			if item != nil { // the name has a value
-				v.value = r.interpolate(l.project, item)
-			} else {
-				v.value = r.lookUp(l.values, v.name)
-			}
-			list = append(list, v)
-		}
-	}
-	return list
-}
-
-// readEnvFile returns the variables in the file that the env_file entry n refers to. If the file cannot be read, it
-// notes that and returns nil, with two exceptions. For a file named .env, it returns the variables from the environment
-// files that were passed to Decode, if there are any. For an optional file that does not exist, it notes nothing.
-func (r *decoder) readEnvFile(p *project, n *yaml.Node) []variable {
-	from := n
-	if n.IsMap() {
-		from = n.Get("path")
-	}
-	name := r.interpolate(p, from)
-	f, err := r.open(p.file, name)
-	if err != nil {
-		if r.givenVariables != nil && path.Base(name) == ".env" {
-			return r.givenVariables
-		}
-		optional := !n.IsText() && n.Get("required").Text() == "false"
-		harmless := optional && errors.Is(err, fs.ErrNotExist)
-		if !harmless {
-			r.noteUnread(name, err)
-		}
-		return nil
-	}
-	key := envFile{name: f.Name, raw: n.IsMap() && n.Get("format").Text() == "raw"}
-	if list, known := r.envFiles[key]; known {
-		return list
-	}
-	if key.raw {
-		r.envFiles[key] = parseRawEnvFile(f)
-	} else {
-		r.envFiles[key] = r.parseEnvFile(f, p.values)
-	}
-	return r.envFiles[key]
-}
-
-// An envFile identifies an environment file and the format in which it is read.
-type envFile struct {
-	name string
-	raw  bool
 }

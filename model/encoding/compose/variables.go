@@ -1,7 +1,6 @@
 package compose
 
 import (
-	"maps"
 	"regexp"
 	"strings"
 	"unicode/utf8"
@@ -22,6 +21,7 @@ const (
 type variable struct {
 	name, value string
 	at          model.Pos
+	isReset     bool // it has the tag !reset
 }
 
 // variables maps the names of variables to their values, for interpolation.
@@ -178,24 +178,25 @@ func (r *decoder) lookUp(values variables, name string) string {
 }
 
 // parseEnvFile returns the variables in a file of NAME=value lines. A value can be quoted, and can refer
-// to the known variables and to earlier lines. If the file is malformed, it reports an error and the
-// result is incomplete or nil.
-func (r *decoder) parseEnvFile(file topology.File, known variables) []variable {
+// to the values, to which each line is added unless its variable is among the fixed ones. If the file is malformed, it
+// reports an error and the result is incomplete or nil.
+func (r *decoder) parseEnvFile(file topology.File, values, fixed variables) []variable {
 	if !utf8.Valid(file.Data) {
 		r.errorf(model.Pos{File: file.Name}, "Save it with UTF-8 encoding.", "The file is not UTF-8 text.")
 		return nil
 	}
 	var list []variable
-	values := maps.Clone(known)
 	text := string(file.Data)
 	for number := 1; text != "" && !r.Failed; number++ {
 		line, rest, _ := strings.Cut(text, "\n")
 		at := model.Pos{File: file.Name, Line: number, Column: 1 + countBlanks(line)}
-		// The name ends at the first "=" or ":". A name without a value refers to the user's own environment, which
-		// is ignored.
+		// The name ends at the first "=" or ":". A name without a value takes a fixed one, if there is one.
 		separator := strings.IndexAny(line, "=:")
 		isComment := strings.HasPrefix(strings.TrimSpace(line), "#")
 		if separator < 0 || isComment {
+			if value, isFixed := fixed[strings.TrimSpace(line)]; isFixed {
+				list = append(list, variable{name: strings.TrimSpace(line), value: value, at: at})
+			}
 			text = rest
 			continue
 		}
@@ -215,7 +216,9 @@ func (r *decoder) parseEnvFile(file topology.File, known variables) []variable {
 		text = rest
 		number += strings.Count(written, "\n")
 		value := r.decodeValue(written, values, at)
-		values[name] = value
+		if _, isFixed := fixed[name]; !isFixed {
+			values[name] = value
+		}
 		list = append(list, variable{name: name, value: value, at: at})
 	}
 	return list

@@ -13,6 +13,8 @@ type File struct {
 	Name   string // used in diagnostics
 	Data   []byte
 	Stream io.Reader // replaces Data, for an importer that accepts files of any length
+
+	Implied bool // the user has named only its folder
 }
 
 // Software describes the program in a container, as inferred from the names of its image and service.
