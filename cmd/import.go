@@ -244,8 +244,9 @@ func nothingToImport(format *load.Format, folders []string) error {
 
 // readTopology reads and decodes files that describe a deployment. The topology is nil if their content has errors,
 // which the diagnostics describe. It returns an error if a file cannot be read, or if the files together exceed
-// load.MaxFileSize. That total does not apply to a format that is read as a stream.
-func (p *program) readTopology(format *load.Format, files []string) (*topology.Topology, []model.Diagnostic, error) {
+// load.MaxFileSize. That total does not apply to a format that is read as a stream. args are the files and folders
+// that the user has named.
+func (p *program) readTopology(format *load.Format, files, args []string) (*topology.Topology, []model.Diagnostic, error) {
 	var inputs []topology.File
 	totalSize := 0
 	for _, file := range files {
@@ -268,7 +269,7 @@ func (p *program) readTopology(format *load.Format, files []string) (*topology.T
 			return nil, nil, usageError("Import one application at a time.",
 				"The files are too large: their total size passes %d MiB at %s.", load.MaxFileSize/mebibyte, file)
 		}
-		inputs = append(inputs, topology.File{Name: file, Data: text})
+		inputs = append(inputs, topology.File{Name: file, Data: text, Implied: !slices.Contains(args, file)})
 	}
 	t, diagnostics := format.Topology(p.files, inputs)
 	return t, diagnostics, nil

@@ -13,7 +13,7 @@ import (
 // readAroundUnreadable is like readTopology, but asks about the files of a folder that cannot be read as YAML, such as
 // encrypted secrets. A file that args names must be readable, and the other files must give a topology.
 func (p *program) readAroundUnreadable(format *load.Format, files, args []string) (*topology.Topology, []model.Diagnostic, error) {
-	t, diagnostics, err := p.readTopology(format, files)
+	t, diagnostics, err := p.readTopology(format, files, args)
 	if t != nil || format.FolderExtensions == nil {
 		return t, diagnostics, err
 	}
@@ -38,7 +38,7 @@ func (p *program) readAroundUnreadable(format *load.Format, files, args []string
 		})
 	}
 	if questions != nil {
-		if t, warnings, _ := p.readTopology(format, readable); t != nil {
+		if t, warnings, _ := p.readTopology(format, readable, args); t != nil {
 			t.Questions = append(t.Questions, questions...)
 			if t.Former != nil {
 				t.Former.Questions = append(t.Former.Questions, questions...)

@@ -53,12 +53,21 @@ func (p *program) showQuestions(file string, text []byte) {
 		return
 	}
 	headline := summary.Choose(sys, nil)
-	var first, others []*draft.Question
+	const mostUncalled = 7 // to rate, because they are much alike and each takes a trial
+	uncalled := 0
+	var first, others, last []*draft.Question
 	var trials []func() *model.System
 	for _, q := range draft.Questions(text, sys, headline) {
 		if q.Topic == draft.AboutHeadline || q.Topic == draft.AboutData || q.Topic == draft.AboutNamesake {
 			first = append(first, q)
 			continue
+		}
+		if q.Topic == draft.AboutUncalled {
+			uncalled++
+			if uncalled > mostUncalled {
+				last = append(last, q)
+				continue
+			}
 		}
 		others = append(others, q)
 		trials = append(trials, func() *model.System {
@@ -72,7 +81,8 @@ func (p *program) showQuestions(file string, text []byte) {
 		sortByShift(others, analyze.Shifts(p.ctx, sys, headline, trials))
 	}
 	var shown []report.Question
-	for _, q := range chooseQuestions(slices.Concat(first, others)) {
+	all := slices.Concat(first, others, last)
+	for _, q := range chooseQuestions(all) {
 		question := report.Question{Text: q.Text, Lines: q.Lines}
 		for _, step := range q.Steps {
 			question.Steps = append(question.Steps, report.AnswerStep(step))
@@ -83,7 +93,7 @@ func (p *program) showQuestions(file string, text []byte) {
 		shown = append(shown, question)
 	}
 	p.endProgressLine()
-	report.Questions(p.stderr, shown, len(first)+len(others)-len(shown), p.style(p.stderr))
+	report.Questions(p.stderr, shown, len(all)-len(shown), p.style(p.stderr))
 }
 
 // sortByShift sorts questions by how far their answers move the unavailability, the farthest first.

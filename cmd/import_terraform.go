@@ -16,6 +16,7 @@ import (
 	"nines/cmd/internal/input/terraform"
 	"nines/cmd/internal/input/tfconfig"
 	"nines/cmd/internal/words/lists"
+	"nines/cmd/internal/words/summary"
 	"nines/dsl/draft"
 	"nines/model"
 )
@@ -47,7 +48,7 @@ func (f *terraformFlags) bind(c *cobra.Command) {
 func (p *program) importTerraform(args []string, f *importFlags) error {
 	if len(args) > 1 {
 		folder := filepath.Dir(args[0])
-		return usageError("Name the folder of the root module, as in `nines import terraform "+folder+"`.",
+		return usageError("Name the folder of the root module, as in `nines import terraform "+summary.ShellFile(folder)+"`.",
 			"`nines import terraform` reads one folder or one plan, but you gave %d arguments.", len(args))
 	}
 	if err := checkOneStdin(args, f.update); err != nil {
@@ -127,7 +128,7 @@ func readPlan(files *load.Files, file string, f *terraformFlags) (*tfconfig.Conf
 	case err != nil:
 		return nil, err
 	case tfconfig.IsConfigFile(filepath.Base(file)):
-		return nil, usageError("Name its folder: `nines import terraform "+filepath.Dir(file)+"`.",
+		return nil, usageError("Name its folder: `nines import terraform "+summary.ShellFile(filepath.Dir(file))+"`.",
 			"%s is only one file of a module.", file)
 	case len(f.variables) > 0:
 		return nil, usageError("Give the variables to `terraform plan` instead.",
@@ -285,7 +286,7 @@ func noRootModule(source tfconfig.Source, folder string) error {
 		return usageError("Name a folder with .tf files, or a plan from "+planCommands("terraform")+".",
 			"Found no Terraform files in %s.", folder)
 	}
-	help := "Run `nines import terraform " + roots[0] + "`."
+	help := "Run `nines import terraform " + summary.ShellFile(roots[0]) + "`."
 	const mostAlternatives = 10
 	if len(roots) > mostAlternatives {
 		const named = mostAlternatives - 1 // The last alternative counts the rest.

@@ -2,6 +2,7 @@ package draft
 
 import (
 	"fmt"
+	"regexp"
 	"strings"
 
 	"nines/dsl/syntax"
@@ -42,6 +43,38 @@ func (u *update) answerByAdding(q *Question) {
 			u.insert(len(u.text), "\n"+asLines(declare.Lines))
 		})
 	}
+}
+
+// These claims in [assumed] comments have a line as their answer. Records identify them by their text.
+const (
+	oneZoneClaim     = " runs in one zone"
+	oneInstanceClaim = " runs one instance"
+)
+
+// firstZone matches the first zone of a region, with any number of replicas before it.
+var firstZone = regexp.MustCompile(`( x \d+ in )?([\w-]*zone[\w-]*)\[1\]`)
+
+// answerByEditing says how to change the code of the named declaration if a claim about it is wrong.
+func (u *update) answerByEditing(q *Question, claim, name string, code syntax.Node) {
+	line := code.Extent().Pos.Line
+	now := u.codeOf(code)
+	withSpare := strings.Replace(now, " x 1 ", " x 2 ", 1)
+	changed := now
+	if strings.Contains(claim, oneInstanceClaim) {
+		changed = withSpare
+	} else if m := firstZone.FindStringSubmatch(now); m != nil && strings.Contains(claim, oneZoneClaim) {
+		if hasReplicas := m[1] != ""; !hasReplicas {
+			q.Text += fmt.Sprintf(" If not, replace `%s` with its region in the declaration on line %d.", m[0], line)
+			return
+		}
+		changed = firstZone.ReplaceAllString(withSpare, "$1$2 x 2")
+	}
+	if changed == now {
+		q.Text += fmt.Sprintf(" If not, correct %s on line %d.", name, line)
+		return
+	}
+	action := fmt.Sprintf("If not, write this on line %d, with your own numbers of instances and zones", line)
+	q.Steps = []Step{{Action: action, Lines: []string{changed}}}
 }
 
 // softened returns the model in which a hard dependency of the callers is a soft one.

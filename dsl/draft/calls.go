@@ -115,10 +115,9 @@ func (s clauseStyle) line(dependencies string) string {
 	return strings.TrimSpace(s.keyword+" "+dependencies+"  "+s.comment) + "\n"
 }
 
-// unknownCallsComment returns a comment that lists the services that have no calls in the imported files. The list has
-// at most eight items; see firstFew. It returns "" if there are no such services, or if the files are traces.
+// unknownCallsComment returns a comment that lists the services that have no calls in the imported files.
+// It returns "" if there are no such services, or if the files are traces.
 func (d *drafter) unknownCallsComment() string {
-	const most = 8
 	names := d.topology.Unconnected()
 	if len(names) == 0 || d.topology.Platform == topology.Unknown { // traces have no platform
 		return ""
@@ -126,7 +125,7 @@ func (d *drafter) unknownCallsComment() string {
 	for i := range names {
 		names[i] = d.nameOf(names[i])
 	}
-	return marker{tag: tagUnknownCalls, value: firstFew(names, most)}.prefixComment(
+	return marker{tag: tagUnknownCalls, value: strings.Join(names, ", ")}.prefixComment(
 		"No calls were found. Add them with `needs` or `nines import traces`.")
 }
 
@@ -187,7 +186,7 @@ func (d *drafter) declaredCalls(s *topology.Service) (calls []*topology.Call) {
 	return calls
 }
 
-// moreSuffix follows the number of names that a list leaves out. It is part of the value of an unknown-calls marker.
+// moreSuffix follows the number of names that a list leaves out. Earlier releases wrote it in unknown-calls markers.
 const moreSuffix = " more"
 
 // firstFew joins at most the given number of names. If there are more, the last item counts the rest.

@@ -34,7 +34,11 @@ func (d *drafter) instanceComponent(s *topology.Service) string {
 	name := d.instanceBaseName(s) + probeSuffix
 
 	clauses := []string{crash, hang}
-	if d.topology.Platform == topology.Kubernetes {
+	if s.Node != "" {
+		node := d.pinnedNode(s.Node)
+		name += "-on-" + node
+		clauses = append(clauses, "needs "+node)
+	} else if d.topology.Platform == topology.Kubernetes {
 		clauses = append(clauses, fmt.Sprintf("fails every %s repair %s  # its node fails",
 			d.param("node"), d.rescheduleTime(s)+plusDelay))
 	}
@@ -157,13 +161,13 @@ func spansZones(s topology.Service) bool {
 }
 
 // zonePlacement returns the text that places the instances of s in availability zones, and declares those zones. It is
-// "" for pods that can move to any zone. Disks are all in the first zone, unless a rule spreads them.
+// "" for pods that can move to any zone. Disks and named nodes are all in the first zone, unless a rule spreads them.
 func (d *drafter) zonePlacement(s *topology.Service) string {
 	if s.Zone != "" {
 		return " in " + d.pinnedZone(s.Zone)
 	}
 	isSpread := spansZones(*s)
-	isTied := s.Zonal || d.cloud != nil && d.cloud.hasOneZone
+	isTied := s.Zonal || s.Node != "" || d.cloud != nil && d.cloud.hasOneZone
 	if d.earlierRules { // disks have zones only if the model had some
 		isSpread = isSpread || s.Zonal && d.hadZones
 		isTied = false
@@ -209,7 +213,7 @@ func (d *drafter) commonFailures(s *topology.Service) string {
 		}
 	}
 	hasSpare := s.Instances > requiredInstances(s)
-	if d.topology.Platform == topology.Kubernetes && s.Spread == topology.Anywhere && hasSpare {
+	if d.topology.Platform == topology.Kubernetes && s.Spread == topology.Anywhere && s.Node == "" && hasSpare {
 		// "together" is the share of node failures that take down all replicas.
 		text += fmt.Sprintf("fails every %s / %s repair %s  %s\n",
 			d.param("node"), d.param("together"), d.rescheduleTime(s)+plusStartDelay(s),

@@ -266,16 +266,23 @@ func (u *update) dropObsolete(text []byte) []byte {
 	next := newUpdate(text)
 	uses := next.wordCounts()
 	for _, name := range obsolete {
+		if uses[name] != 1 {
+			continue
+		}
 		at := next.find(name).statement.Extent()
 		from, to := next.lineStart(at.Pos.Offset), next.nextLineStart(at.EndPos.Offset)
 		// Comparing whole lines keeps a declaration that the user has commented on.
-		if uses[name] == 1 && singleSpaced(string(text[from:to])) == singleSpaced(u.before.shared[name]) {
+		if singleSpaced(string(text[from:to])) == singleSpaced(u.before.shared[name]) {
 			next.deleteBytes(from, to)
 			u.removedClauses = true
 			u.report("Removed %s, which is no longer used.", name)
 		}
 	}
-	return applyEdits(next.file, text, next.edits)
+	text = applyEdits(next.file, text, next.edits)
+	if next.edits != nil { // a component may have been the last user of a domain
+		return u.dropObsolete(text)
+	}
+	return text
 }
 
 // codeLines returns the lines of a generated declaration, without comments and with single spaces.

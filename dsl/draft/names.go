@@ -18,7 +18,7 @@ var reservedName = func() *regexp.Regexp {
 	// "stateful-pod-not-moved-without-probe".
 	const instance = "(stateful-)?(pod|container|instance)(-not-restarted)?(-not-moved)?" +
 		"(-not-evicted|-moved-after-[0-9]+s)?(-ready-after-[0-9]+s)?" +
-		"(-slowly-probed|-probed-[0-9]+s|-without-probe|-without-liveness)?(-unready-[0-9]+s)?"
+		"(-slowly-probed|-probed-[0-9]+s|-without-probe|-without-liveness)?(-unready-[0-9]+s)?(-on-node-.+)?"
 	names := []string{"cluster", "zone", "extra-zone-[0-9]+", "host", "lb", instance, ".*-members"}
 	for _, a := range assumptions {
 		names = append(names, a.name)

@@ -137,7 +137,8 @@ func (in *inquiry) read(c *syntax.Comment) {
 		in.askToAdd(AboutHost, text, caller, nameFor(m.value))
 	case tagUncalled, tagUnknownCalls:
 		names := strings.Split(m.value, ", ")
-		if m.tag == tagUnknownCalls && slices.Contains(names, in.main) && !in.isConnected(in.main) {
+		mayListMain := slices.Contains(names, in.main) || in.main != "" && strings.HasSuffix(m.value, moreSuffix)
+		if m.tag == tagUnknownCalls && mayListMain && !in.isConnected(in.main) {
 			text := "Which services does " + in.main + " call? The files show none, so the addresses may be in its code."
 			in.askForCalls(AboutUncalled, text, in.main, nil)
 			return
@@ -365,12 +366,12 @@ func (in *inquiry) readAssumption(text string) {
 	if q.Trial == nil && !in.reached[b.name] {
 		q.Trial = func() []byte { return in.text }
 	}
-	q.Steps = []Step{{Action: "If not, change this line of " + b.name, Lines: []string{in.codeOf(code)}}}
 	if _, answer, found := strings.Cut(rest, answerPrefix); strings.HasSuffix(answer, ".") { // a sentence, with nothing to paste
 		q.Text += " If not, " + answer
-		q.Steps = nil
 	} else if found {
 		q.Steps = []Step{{Action: "If not, import again with", Lines: []string{answer}}}
+	} else {
+		in.answerByEditing(q, claim, b.name, code)
 	}
 	in.ask(q)
 }

@@ -27,6 +27,14 @@ func (d *drafter) pinnedZone(zone string) string {
 	return d.zoneDomain(fmt.Sprintf("extra-zone-%d", number), 1)
 }
 
+// pinnedNode declares the failure domain for a named node, and returns its name.
+func (d *drafter) pinnedNode(node string) string {
+	name := syntax.NameFor("node-" + zoneKey(node))
+	return d.declareOnce(&d.domains, name, fmt.Sprintf(
+		"domain %s { fails every %s repair %s }  # the pods that are pinned to this node must wait for it",
+		name, d.param("node"), d.param("replaced")))
+}
+
 // zoneDomain declares one availability zone or an array of count zones, unless that name is declared already. It
 // returns the name.
 func (d *drafter) zoneDomain(name string, count int) string {
@@ -102,7 +110,7 @@ type schedule struct {
 // It leaves the field recreated false for a service that the team does not deploy.
 func scheduleOf(s *topology.Service) schedule {
 	c := schedule{zone: zoneKey(s.Zone), recreated: s.Recreated && hasDeploys(*s)}
-	movesAutomatically := !s.Stateful && !s.Alone // after its node fails
+	movesAutomatically := !s.Stateful && !s.Alone && s.Node == "" // after its node fails
 	if movesAutomatically {
 		c.movedAfter = s.MovedAfter
 		c.neverEvicted = s.NeverEvicted
@@ -110,7 +118,7 @@ func scheduleOf(s *topology.Service) schedule {
 	return c
 }
 
-// zoneKey returns the name of a zone on one line, without square brackets, semicolons and spaces. It can then be
+// zoneKey returns the name of a zone or node on one line, without square brackets, semicolons and spaces. It can then be
 // written in an [import-settings] comment.
 func zoneKey(zone string) string {
 	return strings.NewReplacer("[", "", "]", "", ";", "", " ", "").Replace(oneLine(zone))

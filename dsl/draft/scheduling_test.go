@@ -48,6 +48,7 @@ func TestUpdateSchedules(t *testing.T) {
 			Name:       "web",
 			Instances:  1 + r.IntN(3),
 			Zone:       []string{"", "west-a", "west-b"}[r.IntN(3)],
+			Node:       []string{"", "", "a", "b.example"}[r.IntN(4)],
 			MovedAfter: []float64{0, 90}[r.IntN(2)],
 			Recreated:  r.IntN(2) == 0,
 		}
@@ -56,7 +57,7 @@ func TestUpdateSchedules(t *testing.T) {
 			t.Fatalf("%v\n%s", problems, text)
 		}
 		fresh := string(draft.New(inCluster(s)))
-		for _, part := range []string{" in zone[1]", " in zone[2]", "each deploy stops", "no spread rule"} {
+		for _, part := range []string{" in zone[1]", " in zone[2]", "each deploy stops", "no spread rule", "domain node-", "needs node-a"} {
 			if strings.Count(string(text), part) != strings.Count(fresh, part) {
 				t.Fatalf("%q differs for %+v in\n%s", part, s, text)
 			}

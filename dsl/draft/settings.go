@@ -22,6 +22,7 @@ const (
 	factCompose    = "compose" // the comment is about Compose files, and not about Kubernetes manifests
 	factRequired   = "required %d"
 	factZone       = "zone "
+	factNode       = "node "
 	factMovedAfter = "moved after %gs"
 	factLiveness   = "liveness %gs"
 	factReadiness  = "readiness every %gs timeout %gs fall %d rise %d delay %gs"
@@ -74,6 +75,7 @@ func (d *drafter) settingsComment(s *topology.Service) string {
 	facts = append(facts, fmt.Sprintf(factRequired, requiredInstances(s)))
 	add(s.Agreement != topology.Independent, agreementFacts[s.Agreement])
 	add(s.Zone != "", factZone+zoneKey(s.Zone))
+	add(s.Node != "", factNode+zoneKey(s.Node))
 	add(s.MovedAfter > 0, fmt.Sprintf(factMovedAfter, s.MovedAfter))
 	add(s.Detect > 0, fmt.Sprintf(factLiveness, s.Detect))
 	p := s.Readiness
@@ -157,6 +159,8 @@ func (d *drafter) restore(s topology.Service, saved savedSettings) topology.Serv
 	complete := saved.isComplete()
 	s.Zone = ""
 	saved.scan(factZone+"%s", &s.Zone)
+	s.Node = ""
+	saved.scan(factNode+"%s", &s.Node)
 	s.MovedAfter = 0
 	saved.scan(factMovedAfter, &s.MovedAfter)
 	for _, f := range flagFacts(&s) {

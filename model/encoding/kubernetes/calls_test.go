@@ -131,7 +131,7 @@ spec: {restartPolicy: Never, containers: [{name: c, image: x/web}]}`,
 		{
 			name: "spread without a selector",
 			text: spreadOverZones(""),
-			want: "web x3\n",
+			want: "web x3\nassumes that a spread rule of web is not meant to keep its pods apart, because it has no 'labelSelector'\n",
 		},
 		{
 			name: "spread over all pods",

@@ -190,12 +190,24 @@ func (d *decoder) rejectHelmChart(files []topology.File) bool {
 	for _, f := range files {
 		if folder, name := filepath.Split(f.Name); name == "Chart.yaml" {
 			d.Report(model.Error, "E133", model.Pos{File: f.Name, Line: 1, Column: 1},
-				"Run `helm template "+filepath.Clean(folder)+" | nines import kubernetes -`.",
+				"Run `helm template "+shellFolder(folder)+" | nines import kubernetes -`.",
 				"This is a Helm chart, which must be rendered before it can be imported.")
 			break // its subcharts are rendered with it
 		}
 	}
 	return d.Failed
+}
+
+// shellFolder returns a folder as one argument of a command.
+func shellFolder(folder string) string {
+	folder = filepath.Clean(folder)
+	if strings.HasPrefix(folder, "-") {
+		folder = "./" + folder
+	}
+	if strings.ContainsFunc(folder, func(c rune) bool { return isInvalidInName(c) && c != filepath.Separator }) {
+		return "'" + strings.ReplaceAll(folder, "'", `'\''`) + "'"
+	}
+	return folder
 }
 
 // addObject adds the object in a YAML document to d, or each item if the document is a list. It ignores
@@ -290,7 +302,7 @@ func isInvalidInName(c rune) bool {
 // rejectKustomization reports the error that the kustomization n must be built before it is imported.
 func (d *decoder) rejectKustomization(n *yaml.Node) {
 	folder := filepath.Dir(n.Pos().File)
-	d.Report(model.Error, "E133", n.Pos(), "Run `kustomize build "+folder+" | nines import kubernetes -`.",
+	d.Report(model.Error, "E133", n.Pos(), "Run `kustomize build "+shellFolder(folder)+" | nines import kubernetes -`.",
 		"This kustomization must be built before it can be imported, because it changes manifests or includes others.")
 }
 

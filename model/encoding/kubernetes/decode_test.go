@@ -39,6 +39,7 @@ func summary(t *topology.Topology, list []model.Diagnostic) string {
 			{"stays down", s.StaysDown, false},
 			{"recreated", s.Recreated, false},
 			{"zone", s.Zone, ""},
+			{"node", s.Node, ""},
 			{"moved after", s.MovedAfter, 0.0},
 			{"never evicted", s.NeverEvicted, false},
 			{"external", s.External, false},
@@ -59,7 +60,11 @@ func summary(t *topology.Topology, list []model.Diagnostic) string {
 		b.WriteString("\n")
 	}
 	for _, q := range t.Questions {
-		fmt.Fprintf(&b, "asks for %s: %s\n", q.Subject, q.Why)
+		if q.Kind == topology.Assumption {
+			fmt.Fprintf(&b, "assumes that %s\n", strings.ReplaceAll(q.Subject, "`", "'"))
+		} else {
+			fmt.Fprintf(&b, "asks for %s: %s\n", q.Subject, q.Why)
+		}
 	}
 	for _, l := range t.LeftOut {
 		fmt.Fprintf(&b, "without %s: %s\n", l.Name, l.Why)
@@ -107,6 +112,7 @@ edge x3, unready 10, readiness {5 4 2 1 60}, spread over nodes, never evicted tr
 wiki x1, stateful true, zonal true
 files x1
 asks for GraphStore ledger: nines does not know this kind of resource
+assumes that a spread rule of zk is not meant to keep its pods apart, because the pods lack the label 'app: web'
 without my-loadgenerator: load generator
 without off: scaled to 0 replicas
 without prometheus: telemetry

@@ -169,6 +169,7 @@ func widestSpreadIn(n *yaml.Node, pods int) (widest topology.Spread) {
 	}
 	for key, value := range n.Entries() {
 		switch {
+		case key.Text() == "podAffinity": // it keeps pods together
 		case !value.IsText():
 			widest = max(widest, widestSpreadIn(value, pods))
 		case !strings.HasSuffix(strings.ToLower(key.Text()), "topologykey"):

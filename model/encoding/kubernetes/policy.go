@@ -140,6 +140,7 @@ func (d *decoder) commonTitle() string {
 func (d *decoder) finish() {
 	d.topology.Title = d.commonTitle()
 	slices.SortStableFunc(d.pools, func(a, b *pool) int { return cmp.Compare(a.fileOrder, b.fileOrder) })
+	var modeled []*pool
 	for _, p := range d.pools {
 		if p.Instances > topology.MaxInstances {
 			d.Report(model.Error, "E133", p.Pos, "Check its replica count.",
@@ -157,9 +158,11 @@ func (d *decoder) finish() {
 		case p.daemonWithoutService && !p.called && p.Entry == "": // neither services nor users call it
 			d.leaveOut(p.Name, "node agent")
 		default:
+			modeled = append(modeled, p)
 			d.topology.Services = append(d.topology.Services, p.Service)
 		}
 	}
+	d.askAboutPlacement(modeled)
 	d.topology.AdoptStores() // gives each uncalled data store a caller with a matching name, as "geo" for "geo-db"
 	d.topology.LeftOut = firstOfEachName(d.topology.LeftOut)
 }

@@ -1,50 +1,13 @@
 package kubernetes
 
 import (
-	"slices"
 	"strconv"
 	"strings"
 
-	"nines/model/encoding/topology"
 	"nines/model/encoding/yaml"
 )
 
-// This file reads where the pods of a workload may run, when they leave a failed node, and how a deploy replaces them.
-
-// zoneLabels are the node labels that name an availability zone.
-var zoneLabels = []string{"topology.kubernetes.io/zone", "failure-domain.beta.kubernetes.io/zone"}
-
-// zone returns the only zone in which the pods of w may run, or "" if they may run in several.
-func (w *workload) zone() string {
-	for _, label := range zoneLabels {
-		if zone := w.podSpec.Get("nodeSelector", label).Text(); zone != "" {
-			return zone
-		}
-	}
-	// A node must match any one of the terms, so each of them must allow only the same zone.
-	required := w.podSpec.Get("affinity", "nodeAffinity", "requiredDuringSchedulingIgnoredDuringExecution")
-	zone := ""
-	for _, term := range required.Get("nodeSelectorTerms").Items() {
-		termZone := onlyZoneOf(term)
-		differsFromEarlier := zone != "" && termZone != zone
-		if termZone == "" || differsFromEarlier {
-			return ""
-		}
-		zone = termZone
-	}
-	return zone
-}
-
-// onlyZoneOf returns the zone that a node selector term requires, or "" if the term allows several.
-func onlyZoneOf(term *yaml.Node) string {
-	for _, e := range term.Get("matchExpressions").Items() {
-		values := e.Get("values").Items()
-		if slices.Contains(zoneLabels, e.Get("key").Text()) && e.Get("operator").Text() == "In" && len(values) == 1 {
-			return values[0].Text()
-		}
-	}
-	return ""
-}
+// This file reads when the pods of a workload leave a failed node, and how a deploy replaces them.
 
 // These are the parts of the time that it takes to move a pod off a failed node, in seconds.
 const (
@@ -136,29 +99,21 @@ func percentage(n *yaml.Node) (int, bool) {
 	return int(share), found && err == nil && share >= 0
 }
 
-// readScheduling sets the zone, the eviction time and the deploy behavior of p, a set of interchangeable pods, from
+// readScheduling sets the eviction time and the deploy behavior of p, a set of interchangeable pods, from
 // its workloads.
 //
 // p.MovedAfter is the time until a pod of a failed node runs on another node, for the slowest workload. It stays 0 if
 // that time is the default. p.Recreated is set only if a deploy stops all pods of every workload.
 func (p *pool) readScheduling() {
-	zones := map[string]bool{}
 	longest := 0
 	p.Recreated = true
 	for _, w := range p.workloads {
-		zones[w.zone()] = true
 		seconds, evicted := w.toleration()
 		longest = max(longest, seconds)
-		p.NeverEvicted = p.NeverEvicted || !evicted
+		p.NeverEvicted = p.NeverEvicted || !evicted || w.node() != ""
 		p.Recreated = p.Recreated && w.stopsAllPods()
 	}
 	if longest != defaultToleration && !p.NeverEvicted {
 		p.MovedAfter = float64(nodeGracePeriod + longest + podStartTime)
-	}
-	allPinned := !zones[""] // a workload that may run in several zones has the zone ""
-	if len(zones) == 1 {
-		p.Zone = p.workloads[0].zone()
-	} else if allPinned { // each workload is pinned to one zone, and the zones differ
-		p.Spread = topology.OverZones
 	}
 }

@@ -36,13 +36,35 @@ func TestPodPlacement(t *testing.T) {
 	}
 	const spread = "topologySpreadConstraints: [{topologyKey: topology.kubernetes.io/zone, labelSelector: {}}],"
 	const unreachable = "tolerations: [{key: node.kubernetes.io/unreachable, operator: Exists, "
-	for _, c := range []struct{ pod, want string }{
+	const onNode = ", node n1, never evicted true"
+	apart := func(more string) string {
+		return "affinity: {podAntiAffinity: {" + required + ": [{topologyKey: " + hostLabel + ", " + more + "}]}},"
+	}
+	onHost := strings.Replace(affinity("n1"), zoneLabels[0], hostLabel, 1)
+	for _, c := range []struct{ pod, want, asks string }{
+		{pod: "nodeName: n1,", want: onNode},
+		{pod: "nodeName: n1," + spread, want: onNode, asks: "pinned to one node"},
+		{pod: "nodeSelector: {kubernetes.io/hostname: n1, disk: ssd},", want: onNode},
+		{pod: onHost, want: onNode},
+		{pod: strings.NewReplacer("Expressions", "Fields", hostLabel, "metadata.name").Replace(onHost), want: onNode},
+		{pod: "nodeSelector: {kubernetes.io/os: linux}, schedulerName: default-scheduler, nodeName: '',"},
+		{pod: "nodeSelector: {}, affinity: {podAffinity: null, nodeAffinity: {}},"},
+		{pod: "nodeSelector: {edge: ''}, schedulerName: packer,", asks: "'nodeSelector' and 'schedulerName'"},
+		{pod: strings.Replace(apart("labelSelector: {}"), "Anti", "", 1), asks: "'podAffinity'"},
+		{pod: apart("labelSelector: {matchLabels: {}}"), want: ", spread over nodes"},
+		{pod: apart("labelSelector: {}, namespaceSelector: {}"), want: ", spread over nodes"},
+		{pod: apart("labelSelector: {}, namespaceSelector: {matchLabels: {a: b}}"), asks: "'namespaces'"},
+		{pod: apart("labelSelector: {}, mismatchLabelKeys: [app]"), asks: "only other pods"},
+		{pod: apart("labelSelector: {matchLabels: {app: web, tier: x}}"), asks: "'tier: x'"},
+		{pod: apart(""), asks: "no 'labelSelector'"},
+		{pod: strings.Replace(spread, zoneLabels[0], "rack", 1), asks: "'rack'"},
+		{pod: affinity("a, b, c") + spread, want: ", spread over zones"},
 		{pod: "nodeSelector: {topology.kubernetes.io/zone: a},", want: ", zone a"},
-		{pod: affinity("a", "a") + spread, want: ", zone a"},
-		{pod: affinity("a", "b")},
-		{pod: affinity("a, b") + spread, want: ", spread over zones"},
+		{pod: affinity("a", "a") + spread, want: ", zone a", asks: "pinned to one zone"},
+		{pod: affinity("a", "b"), asks: "'nodeAffinity'"},
+		{pod: affinity("a, b") + spread, want: ", spread over zones", asks: "'nodeAffinity'"},
 		{pod: strings.Replace(spread, "[{", "[{maxSkew: 2, ", 1), want: ", spread over zones"},
-		{pod: strings.Replace(spread, "[{", "[{maxSkew: 3, ", 1)},
+		{pod: strings.Replace(spread, "[{", "[{maxSkew: 3, ", 1), asks: "'maxSkew'"},
 		{pod: unreachable + "effect: NoExecute, tolerationSeconds: 20}],", want: ", moved after 90"},
 		{pod: unreachable + "effect: NoExecute, tolerationSeconds: -5}],", want: ", moved after 70"},
 		{pod: unreachable + "effect: NoExecute, tolerationSeconds: 300}],"},
@@ -50,9 +72,37 @@ func TestPodPlacement(t *testing.T) {
 		{pod: "tolerations: [{key: gpu, operator: Exists}],"},
 		{pod: "tolerations: [{operator: Exists}],", want: ", never evicted true"},
 	} {
-		if got := summaryOf(manifest("Deployment", "web", "replicas: 3,", c.pod, "")); got != "web x3"+c.want {
-			t.Errorf("%s: got %s", c.pod, got)
-		}
+		checkSummary(t, manifest("Deployment", "web", "replicas: 3,", c.pod, ""), "web x3"+c.want, c.asks)
+	}
+}
+
+// checkSummary checks the only service of some manifests, and a part of their question, or that they have none.
+func checkSummary(t *testing.T, text, want, asks string) {
+	t.Helper()
+	got, question, _ := strings.Cut(summaryOf(text), "\n")
+	if got != want || !strings.Contains(question, asks) || (question == "") != (asks == "") {
+		t.Errorf("%s: got %q and %q", text, got, question)
+	}
+}
+
+// The number of replicas does not depend on the order of the objects.
+func TestAutoscalers(t *testing.T) {
+	const rollout = "--- {apiVersion: argoproj.io/v1, kind: Rollout, metadata: {name: web}, " +
+		"spec: {replicas: 6, workloadRef: {name: web}}}\n"
+	scaler := func(kind string, least int) string {
+		return fmt.Sprintf("--- {kind: HorizontalPodAutoscaler, metadata: {name: h%d}, "+
+			"spec: {minReplicas: %[1]d, scaleTargetRef: {kind: %s, name: web}}}\n", least, kind)
+	}
+	web := manifest("Deployment", "web", "replicas: 4,", "", "")
+	for _, c := range []struct{ a, b, want, asks string }{
+		{a: rollout, b: scaler("Rollout", 2), want: "web x2"},
+		{a: rollout, b: scaler("Deployment", 9), want: "web x6", asks: "a Rollout runs"},
+		{a: scaler("Deployment", 2), b: scaler("Deployment", 3), want: "web x2"},
+		{a: scaler("StatefulSet", 2), want: "web x4", asks: "no StatefulSet web"},
+		{a: strings.Replace(scaler("Deployment", 2), "Horizontal", "Custom", 1), want: "web x4", asks: "this kind"},
+	} {
+		checkSummary(t, web+c.a+c.b, c.want, c.asks)
+		checkSummary(t, c.b+c.a+web, c.want, c.asks)
 	}
 }
 

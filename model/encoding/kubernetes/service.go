@@ -262,6 +262,8 @@ func (d *decoder) addPool(workloads []*workload, services []string) {
 		p.Instances += w.podCount()
 		if w.isDaemonSet() {
 			p.daemonWithoutService = len(services) == 0
+		}
+		if w.isDaemonSet() && w.node() == "" {
 			p.Remark = fmt.Sprintf("a DaemonSet, assumed to run on %d nodes", assumedNodes)
 		}
 		p.Spread = min(p.Spread, d.spread(w))
@@ -273,6 +275,7 @@ func (d *decoder) addPool(workloads []*workload, services []string) {
 			p.StaysDown = p.StaysDown || !w.alwaysRestarts()
 		}
 	}
+	p.readPins()
 	p.readScheduling()
 	d.readReplication(p)
 	if p.Instances == 1 {

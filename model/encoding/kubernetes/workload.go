@@ -26,6 +26,8 @@ type workload struct {
 	instances int               // the number of pods, or onePerNode
 	count     countSetting      // the field that gives that number; zero for a DaemonSet or a bare Pod
 	pool      *pool             // the set of interchangeable pods that its pods belong to
+
+	whyUnspread string // why one of its spread rules has no effect, or ""
 }
 
 // onePerNode is the value of workload.instances for a DaemonSet, whose number of pods depends on the cluster.
@@ -36,10 +38,10 @@ func (w *workload) isDaemonSet() bool { return w.instances == onePerNode }
 
 // podCount returns the number of pods that the model gives w.
 func (w *workload) podCount() int {
-	if w.isDaemonSet() {
+	if w.isDaemonSet() && w.node() == "" {
 		return assumedNodes
 	}
-	return w.instances
+	return max(w.instances, 1)
 }
 
 // isBuiltInGroup reports whether an API group is part of Kubernetes itself. Objects in these groups run
@@ -64,37 +66,8 @@ func tryGet(n *yaml.Node, path ...string) *yaml.Node {
 	return n
 }
 
-// replicaOverrides returns the number of instances for each workload that an autoscaler or an Argo
-// Rollout controls. For an autoscaler, that is its minimum, but at least 1. The keys are the indexes of the workloads
-// in d.objects.
-func (d *decoder) replicaOverrides() map[int]countSetting {
-	overrides := map[int]countSetting{}
-	for _, o := range d.objects {
-		target := tryGet(o.Node, "spec", "scaleTargetRef")
-		count := countSetting{file: o.Pos().File}
-		switch {
-		case o.kind == "HorizontalPodAutoscaler":
-			count.field = "minReplicas"
-		case o.kind == "ScaledObject" && o.group == "keda.sh":
-			count.field = "minReplicaCount"
-		case o.kind == "Rollout" && o.group == "argoproj.io":
-			target = o.Get("spec", "workloadRef")
-			count.field = "replicas"
-		default:
-			continue
-		}
-		count.value = max(1, o.Get("spec", count.field).Int(1))
-		targetKind := cmp.Or(target.Get("kind").Text(), "Deployment")
-		w, found := d.find(targetKind, target.Get("name").Text(), o.namespace)
-		if !found {
-			continue
-		}
-		if o.kind == "HorizontalPodAutoscaler" && tryGet(w.Node, "spec", "replicas").Text() == "0" {
-			continue // scaling to zero disables the autoscaler
-		}
-		overrides[w.index] = count
-	}
-	return overrides
+func (o object) hasPodTemplate() bool {
+	return tryGet(o.Node, "spec", "template", "spec", "containers").IsList()
 }
 
 // findWorkloads adds a workload for each Pod and each object with a pod template, unless another object in the files
@@ -104,7 +77,7 @@ func (d *decoder) findWorkloads() {
 	overrides := d.replicaOverrides()
 	for _, o := range d.objects {
 		template := tryGet(o.Node, "spec", "template")
-		runsPods := tryGet(template, "spec", "containers").IsList()
+		runsPods := o.hasPodTemplate()
 		if o.kind == "Pod" && o.group == "" {
 			template = o.Node
 			runsPods = true
@@ -336,61 +309,6 @@ func (w *workload) satisfies(expressions []*yaml.Node) bool {
 		}
 	}
 	return true
-}
-
-// spread returns how the pods of w are kept apart: not at all, on different nodes, or in different zones. It returns
-// the strongest separation that an anti-affinity rule or topology spread constraint of w asks for among its own pods.
-//
-// Preferred rules count like required ones. A rule for zones does not count if w is pinned to one zone. A DaemonSet is
-// always spread at least over nodes.
-func (d *decoder) spread(w *workload) topology.Spread {
-	widest := topology.Anywhere
-	if w.isDaemonSet() {
-		widest = topology.OverHosts
-	}
-	antiAffinity := w.podSpec.Get("affinity", "podAntiAffinity")
-	for _, term := range antiAffinity.Get("requiredDuringSchedulingIgnoredDuringExecution").Items() {
-		widest = max(widest, d.spreadOfRule(w, term))
-	}
-	for _, preferred := range antiAffinity.Get("preferredDuringSchedulingIgnoredDuringExecution").Items() {
-		widest = max(widest, d.spreadOfRule(w, preferred.Get("podAffinityTerm")))
-	}
-	for _, constraint := range w.podSpec.Get("topologySpreadConstraints").Items() {
-		widest = max(widest, d.spreadOfRule(w, constraint))
-	}
-	return widest
-}
-
-// spreadOfRule returns the separation that one anti-affinity term or topology spread constraint asks for among the
-// pods of w. That is topology.Anywhere if the rule does not select the pods of w itself, or allows all the pods that it
-// selects in one place.
-func (d *decoder) spreadOfRule(w *workload, rule *yaml.Node) topology.Spread {
-	// An empty selector matches all pods, but a missing one matches none.
-	selector := rule.Get("labelSelector")
-	matchesAll := selector != nil && selector.Get("matchLabels") == nil && selector.Get("matchExpressions") == nil
-	selected := []*workload{w}
-	if !matchesAll {
-		selected = d.selectWorkloads(selector, w.namespace)
-	}
-	pods := 0
-	for _, other := range selected {
-		pods += other.podCount()
-	}
-	if !slices.Contains(selected, w) || allowsOnePlace(rule, pods) {
-		return topology.Anywhere
-	}
-	switch key := rule.Get("topologyKey").Text(); {
-	case key == "kubernetes.io/hostname":
-		return topology.OverHosts
-	case slices.Contains(zoneLabels, key) && w.zone() == "":
-		return topology.OverZones
-	}
-	return topology.Anywhere
-}
-
-// allowsOnePlace reports whether the maxSkew of a rule lets a number of pods share one node or zone.
-func allowsOnePlace(rule *yaml.Node, pods int) bool {
-	return pods > 1 && tryGet(rule, "maxSkew").Int(0) >= pods
 }
 
 // dataLossRemark returns a remark that says when w loses its data, if w is a data store without persistent storage.

@@ -82,6 +82,7 @@ type Service struct {
 
 	Host         string  // the host name of an External service, or ""
 	Zone         string  // the only availability zone in which its instances may run, or ""
+	Node         string  // the only node on which its instances may run, or ""
 	MovedAfter   float64 // seconds until an instance of a failed node runs on another; 0 for the platform's default
 	NeverEvicted bool    // an instance stays on a failed node until that node is deleted
 

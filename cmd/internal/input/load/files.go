@@ -18,6 +18,7 @@ import (
 	"regexp"
 
 	"nines/cmd/internal/words/failure"
+	"nines/cmd/internal/words/summary"
 	"nines/dsl"
 	"nines/model"
 	"nines/model/encoding/textfile"
@@ -195,7 +196,7 @@ func Unreadable(file string, err error) error {
 	hint := ""
 	if errors.Is(err, fs.ErrNotExist) {
 		if ExtensionOf(file) == Extension {
-			hint = fmt.Sprintf("Check the path, or create the model with `nines init %s`.", file)
+			hint = fmt.Sprintf("Check the path, or create the model with `nines init %s`.", summary.ShellFile(file))
 		}
 		// If a model has a similar name, the suggestion of that name replaces the hint.
 		hint = failure.NearestOr(hint, filepath.Clean(file), modelsIn(filepath.Dir(file)))

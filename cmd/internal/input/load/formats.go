@@ -13,6 +13,7 @@ import (
 
 	"nines/cmd/internal/input/compiled"
 	"nines/cmd/internal/words/failure"
+	"nines/cmd/internal/words/summary"
 	"nines/dsl"
 	"nines/dsl/draft"
 	"nines/dsl/write"
@@ -115,7 +116,7 @@ var Foreign = []*Format{
 	{
 		Name:        "compose",
 		About:       "a Docker Compose file, with its .env and included files",
-		FolderFiles: compose.MainFiles,
+		FolderFiles: slices.Concat(compose.MainFiles, []string{".env"}), // COMPOSE_FILE can name other files
 		signature:   regexp.MustCompile(`(?m)^["']?services["']?\s*:`),
 		Topology: func(f *Files, files []topology.File) (*topology.Topology, []model.Diagnostic) {
 			return compose.Decode(f.projectOf(files), files...)
@@ -184,7 +185,8 @@ func (f *Files) GuessFormat(file string) *Format {
 // ImportHint returns a hint with the command that converts a file from this format.
 func (f *Format) ImportHint(file string) string {
 	converted := strings.TrimSuffix(filepath.Base(file), filepath.Ext(file)) + Extension
-	return fmt.Sprintf("Convert it with `nines import %s %s -o %s`.", f.Name, file, converted)
+	return fmt.Sprintf("Convert it with `nines import %s %s -o %s`.", f.Name,
+		summary.ShellFile(file), summary.ShellFile(converted))
 }
 
 // RequireParams returns an error if a file is in a format without params. feature is the command or flag that needs
@@ -224,11 +226,11 @@ func (f *Files) ExplainWrongFormat(wanted *Format, paths []string, parserErrors 
 	case bytes.IndexByte(text, 0) >= 0 && !utf8.Valid(text): // a NUL byte and invalid UTF-8
 		return explain("is not a text file.", "Unpack it, or save it as UTF-8 text.")
 	case wanted == Native && bytes.Contains(start, []byte(`"format_version"`)):
-		return explain("is a saved result, not a model.", "To show it, run `nines render "+file+"`.")
+		return explain("is a saved result, not a model.", "To show it, run `nines render "+summary.ShellFile(file)+"`.")
 	case wanted == Native && ExtensionOf(file) != Extension && sloSignature.Match(text):
-		return explain("has SLOs, but is not a model.", "Run `nines check MODEL --slo "+file+"`.")
+		return explain("has SLOs, but is not a model.", "Run `nines check MODEL --slo "+summary.ShellFile(file)+"`.")
 	case wanted == Native && ExtensionOf(file) == ".csv":
-		return explain("is a CSV table, not a model.", "If it lists incidents, run `nines fit "+file+"`.")
+		return explain("is a CSV table, not a model.", "If it lists incidents, run `nines fit "+summary.ShellFile(file)+"`.")
 	}
 	guess := f.GuessFormat(file)
 	switch {
@@ -237,7 +239,7 @@ func (f *Files) ExplainWrongFormat(wanted *Format, paths []string, parserErrors 
 	case wanted == Native:
 		return explain("is not a nines model.", guess.ImportHint(file))
 	}
-	help := fmt.Sprintf("Did you mean `nines import %s %s`?", guess.Name, file)
+	help := fmt.Sprintf("Did you mean `nines import %s %s`?", guess.Name, summary.ShellFile(file))
 	return explain("is not in the "+wanted.Name+" format.", help)
 }
 
