@@ -86,5 +86,5 @@ func setAmount(c *gate.Condition, amount string) error {
 const (
 	conditionHint = "Write a condition such as 'requirement breaks', 'single point appears' or " +
 		"'availability drops 10m/y'."
-	amountHint = "Write the amount like `5%` or `10m/y`."
+	amountHint = "Write the amount like `5%`, or a downtime like `10m/y`."
 )

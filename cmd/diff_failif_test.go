@@ -435,6 +435,10 @@ var gateTests = []gateTest{
 	{name: "rpo falls", old: withBackup(backup), new: withBackup("backup every 1h restore 4h"), condition: "rpo worsens"},
 	{name: "rpo gone", old: withBackup(backup), new: withBackup(""), condition: "rpo worsens", code: 3},
 	{name: "first rpo", old: withBackup(""), new: withBackup(backup), condition: "rpo worsens"},
+	{name: "first lag", old: standbyDB + plainShop, new: postgres + "standby db { pg x 2 switch 1m lag 1h }\n" + plainShop,
+		condition: "rpo rises 10%", code: 1},
+	{name: "lag gone", old: postgres + "standby db { pg x 2 switch 1m lag 1h }\n" + plainShop, new: standbyDB + plainShop,
+		condition: "rpo worsens", code: 3},
 	{name: "no rpo", old: goodDB + plainShop, new: badDB + plainShop, condition: "mean_loss rises", want: "neither version"},
 
 	// Harmless changes.

@@ -37,6 +37,13 @@ Use --format csv to see the columns.`,
   nines known aws load balancer
   nines known database failover
   nines known --format csv`,
+		Args: func(c *cobra.Command, _ []string) error {
+			// Later commands read this file as CSV. The format must be known before the writes are planned.
+			if filepath.Base(out.file) == teamCatalogFile && !c.Flags().Changed("format") {
+				return c.Flags().Set("format", "csv")
+			}
+			return nil
+		},
 		RunE: func(_ *cobra.Command, args []string) error { return p.known(args, &out) },
 	}
 	out.bind(c, report.Formats(new(report.Figures))...)

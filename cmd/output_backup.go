@@ -6,6 +6,7 @@ import (
 	"fmt"
 	"os"
 	"path/filepath"
+	"strings"
 
 	"nines/cmd/internal/input/load"
 	"nines/cmd/internal/words/failure"
@@ -13,12 +14,15 @@ import (
 )
 
 // Text that exists nowhere else is never lost. Before nines replaces a model, or any file with a model, it copies the old
-// text to a new backup. It also records a checksum of what it writes instead. Only a file that still has that checksum
-// counts as generated, so a script that rewrites its own output leaves at most one backup.
+// text to a new backup. It also records the command and a checksum of what it writes instead. That command needs no
+// further backup while the checksum holds, so a script that rewrites its own output leaves at most one.
+
+const backupExtension = "bak"
 
 // replaceWithBackup replaces the regular file of d, which need not exist.
 func (p *program) replaceWithBackup(d destination, text []byte) error {
 	file, _ := followLinks(d.file)
+	d.isSource = d.isSource || filepath.Ext(file) == "."+backupExtension
 	if !hasContent(file) || !d.isSource && !parsesAsModel(file) {
 		return replaceFile(file, text)
 	}
@@ -29,8 +33,7 @@ func (p *program) replaceWithBackup(d destination, text []byte) error {
 	if bytes.Equal(old, text) {
 		return replaceFile(file, text)
 	}
-	record := filepath.Join(filepath.Dir(file), "."+filepath.Base(file)+".sha256")
-	if !hasText(record, checksumOf(old)) {
+	if generatorOf(file, old) != d.command || d.command == "" || p.files.IsInput(file) {
 		backup, err := backUp(file, old)
 		if err != nil {
 			return usageError("Choose another file name.",
@@ -41,18 +44,16 @@ func (p *program) replaceWithBackup(d destination, text []byte) error {
 	if err := replaceFile(file, text); err != nil {
 		return err
 	}
-	// Without a record, the next write only makes another backup. A link must not lead this write elsewhere.
-	if info, err := os.Lstat(record); d.isSource && (err != nil || info.Mode().IsRegular()) {
-		_ = replaceFile(record, checksumOf(text))
+	if d.isSource {
+		recordGenerator(file, text, d.command)
 	}
 	return nil
 }
 
 // backUp returns the name of a backup with the text of file. It creates one, unless the text has one already.
 func backUp(file string, text []byte) (string, error) {
-	const extension = "bak"
-	for n := 1; hasContent(numberedName(file, extension, n)); n++ {
-		if name := numberedName(file, extension, n); hasText(name, text) && !samePlace(name, file) {
+	for n := 1; hasContent(numberedName(file, backupExtension, n)); n++ {
+		if name := numberedName(file, backupExtension, n); hasText(name, text) && !samePlace(name, file) {
 			return name, nil
 		}
 	}
@@ -60,10 +61,44 @@ func backUp(file string, text []byte) (string, error) {
 	if err != nil {
 		return "", err
 	}
-	return createNumbered(file, extension, text, info.Mode().Perm())
+	return createNumbered(file, backupExtension, text, info.Mode().Perm())
 }
 
-func checksumOf(text []byte) []byte { return fmt.Appendf(nil, "%x\n", sha256.Sum256(text)) }
+// editKeepingRecord saves an edit that a command has made. A generated file stays generated.
+func (p *program) editKeepingRecord(d destination, text []byte) error {
+	file, _ := followLinks(d.file)
+	generator := generatorOf(file, p.files.Texts[d.updates])
+	if err := d.saveEdit(p.files, text); err != nil {
+		return err
+	}
+	if generator != "" {
+		recordGenerator(file, text, generator)
+	}
+	return nil
+}
+
+func recordOf(file string) string {
+	return filepath.Join(filepath.Dir(file), "."+filepath.Base(file)+".sha256")
+}
+
+// generatorOf returns the command that is known to have written text into file, or "".
+func generatorOf(file string, text []byte) string {
+	if !hasContent(recordOf(file)) {
+		return ""
+	}
+	record, _ := os.ReadFile(recordOf(file))
+	if checksum, command, _ := strings.Cut(string(record), " "); checksum == fmt.Sprintf("%x", sha256.Sum256(text)) {
+		return strings.TrimSpace(command)
+	}
+	return ""
+}
+
+// recordGenerator ignores errors, because the next write then only makes another backup. It follows no link.
+func recordGenerator(file string, text []byte, command string) {
+	if info, err := os.Lstat(recordOf(file)); err != nil || info.Mode().IsRegular() {
+		_ = replaceFile(recordOf(file), fmt.Appendf(nil, "%x %s\n", sha256.Sum256(text), command))
+	}
+}
 
 // parsesAsModel reports whether a file declares something in the model language, whatever its extension.
 func parsesAsModel(file string) bool {

@@ -23,6 +23,7 @@ import (
 // A destination is a file to write.
 type destination struct {
 	file     string
+	command  string // the command whose flag names the file, or ""
 	flag     string // the flag that names the file, or ""
 	updates  string // the input of which the text is a new version, or ""; no other input may be replaced
 	replaces replaceable
@@ -62,7 +63,7 @@ func destinationsOf(c *cobra.Command, args []string) ([]destination, error) {
 			continue
 		}
 		for _, value := range flagValues(c.Flags(), name) {
-			d := destination{file: value, flag: name, updates: valueOf("update")}
+			d := destination{file: value, command: c.Name(), flag: name, updates: valueOf("update")}
 			switch {
 			case flag.Value.Type() == "stringArray":
 				o, _, err := parseOutput(value, formatOf(c))
@@ -120,7 +121,8 @@ func (p *program) planWrites(c *cobra.Command, args []string) (err error) {
 // collidesWith reports whether one of two outputs would replace or garble the other.
 func (d destination) collidesWith(other destination) bool {
 	if d.file == stdio || other.file == stdio {
-		return isStdout(d.file) && isStdout(other.file) && (d.flag == other.flag || d.flag == "plot" || d.flag == "chart")
+		mayShare := d.file == other.file && d.flag != other.flag && d.flag != "plot" && d.flag != "chart"
+		return isStdout(d.file) && isStdout(other.file) && !mayShare
 	}
 	return samePlace(d.file, other.file) && !isStream(d.file)
 }
@@ -210,7 +212,7 @@ func (d destination) isHandwritten(read *load.Files) bool {
 // save writes a text to d, unless that would lose something.
 func (p *program) save(d destination, text []byte) error {
 	if d.isEdit(p.files) {
-		return d.saveEdit(p.files, text)
+		return p.editKeepingRecord(d, text)
 	}
 	if err := d.guardOutput(p.files); err != nil {
 		return err

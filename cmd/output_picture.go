@@ -47,7 +47,17 @@ func (f *pictureFlags) bindAppearance(c *cobra.Command) {
 	f.theme = newChoice(chart.Themes()...)
 	c.Flags().Var(&f.theme, "theme", "color `THEME`: "+strings.Join(chart.Themes(), ", "))
 	c.Flags().Func("size", "fill a picture of `WIDTHxHEIGHT`, such as 1280x720 for a slide", f.size.Set)
-	c.Flags().StringVar(&f.title, "title", "", "use `TEXT` as the title of the picture")
+	c.Flags().Func("title", "use `TEXT` as the title of the picture", f.setTitle)
+}
+
+// setTitle cuts a title that no picture has room for.
+func (f *pictureFlags) setTitle(title string) error {
+	const mostLetters = 1000
+	f.title = title
+	if letters := []rune(title); len(letters) > mostLetters {
+		f.title = string(letters[:mostLetters]) + "…"
+	}
+	return nil
 }
 
 // bindPlot adds a flag such as --plot, for a command that can draw a chart in addition to its result. The help text

@@ -7,7 +7,7 @@ import (
 	"nines/model"
 )
 
-// This file says whether two values of a measure can be compared. A redefined measure is never better, and never passes.
+// This file says whether two values of a measure can be compared.
 
 // A Scope is what a value is measured on.
 type Scope struct {
@@ -57,16 +57,13 @@ func (c *Changes) Redefinition(p Pair, m model.Measure) string {
 	if before == nil || after == nil {
 		return ""
 	}
-	setting := Redefinition(m,
+	return Redefinition(m,
 		Scope{System: c.Before.System, Target: p.Before, At: before.At},
 		Scope{System: c.After.System, Target: p.After, At: after.At})
-	if setting != "" && !m.ScalesWithHours() && !IsMoney(m) && before.At == after.At && c.changesOnlyHours(p) {
-		return "" // A share keeps its unit, and there is no other change that the new hours could hide.
-	}
-	return setting
 }
 
-func (c *Changes) changesOnlyHours(p Pair) bool {
+// ChangesOnlyHours reports whether a target is the same in both versions, apart from its service hours.
+func (c *Changes) ChangesOnlyHours(p Pair) bool {
 	withOldHours := *p.After
 	withOldHours.Hours = p.Before.Hours
 	return c.Before.System.Fingerprint(*p.Before) == c.After.System.Fingerprint(withOldHours)

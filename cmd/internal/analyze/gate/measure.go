@@ -15,10 +15,16 @@ func Measures() []model.Measure { return append(model.Measures(), judge.LossMeas
 func (f *Finding) checkMeasure(changes *judge.Changes) {
 	failsSooner := Condition{Measure: model.MTTF, Direction: Drops}
 	assumesRepair := f.Measure.AssumesRepair() && f.watchesDecrease() == f.Measure.MoreIsBetter()
+	if slices.Contains(judge.LossMeasures, f.Measure) {
+		f.checkProtections(changes)
+	}
 	for _, p := range changes.Pairs() {
 		name := p.After.Name
 		f.add(f.compare(changes, p), name)
-		if changes.Redefinition(p, f.Measure) != "" {
+		// A share keeps its unit with new hours, which then matter only because they could hide another change.
+		setting := changes.Redefinition(p, f.Measure)
+		isHarmless := setting == "hours" && !f.Measure.ScalesWithHours() && changes.ChangesOnlyHours(p)
+		if setting != "" && !isHarmless {
 			f.add(Redefined, name)
 		}
 		if assumesRepair && changes.After.EndsDown(name) && failsSooner.compare(changes, p) != False {
@@ -28,6 +34,32 @@ func (f *Finding) checkMeasure(changes *judge.Changes) {
 			f.addUnknown(name, help)
 		}
 	}
+}
+
+// checkProtections decides a condition on lost writes for the groups that have a `lag` or a `backup` in only one version.
+// A first backup only limits what was lost before, but a first lag loses writes that used to be safe.
+func (f *Finding) checkProtections(changes *judge.Changes) {
+	for _, p := range protectionsOnlyIn(changes.Before, changes.After) {
+		f.add(Unmatched, p.Name)
+	}
+	for _, p := range protectionsOnlyIn(changes.After, changes.Before) {
+		existed := slices.ContainsFunc(changes.Before.System.Nodes, func(n model.Node) bool { return n.Name == p.Name })
+		rpo, _ := changes.After.ValueOf(p.Name, model.RPO)
+		if existed && p.Backup == 0 && rpo != nil && rpo.Value > 0 && !f.watchesDecrease() {
+			f.add(True, p.Name)
+		}
+	}
+}
+
+// protectionsOnlyIn returns the protections of the selected targets of v that the other version lacks.
+func protectionsOnlyIn(v, other *judge.Version) (only []model.Protection) {
+	isProtected := func(name string) bool { return other.System.ProtectionOf(name) != nil }
+	for _, p := range v.System.Protections {
+		if v.Result(p.Name) != nil && !slices.ContainsFunc(judge.Counterparts(p.Name, other.System.Targets), isProtected) {
+			only = append(only, p)
+		}
+	}
+	return only
 }
 
 // compare says whether the measure of one service has changed by more than c allows: True, False or Imprecise.
@@ -46,8 +78,8 @@ func (c Condition) compare(changes *judge.Changes, p judge.Pair) Reason {
 			return Imprecise
 		}
 		return False
-	case before == nil && !wasOpen && slices.Contains(judge.LossMeasures, m): // A first `backup` or `lag` has no old value.
-		return False
+	case slices.Contains(judge.LossMeasures, m) && changes.Before.System.ProtectionOf(p.Before.Name) == nil:
+		return False // see checkProtections
 	case before == nil || after == nil || before.At != after.At || changes.InOtherCurrency(m):
 		return Imprecise
 	}

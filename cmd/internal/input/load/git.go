@@ -167,12 +167,16 @@ func isIndexStage(revision string) bool {
 
 // listIndex is like list, for all folders of a stage of the index. The ID of a folder is the stage followed by its path.
 func (r repository) listIndex(stage string) (map[string]map[string]treeEntry, error) {
+	announced, err := snapshot{repository: r, commit: stage}.changes("--no-renames", "--diff-filter=A", "--name-only")
+	if err != nil {
+		return nil, err
+	}
 	output, err := r.git("ls-files", "--stage", "-z")
 	trees := map[string]map[string]treeEntry{stage: {}}
 	for line := range strings.SplitSeq(output, "\x00") {
 		about, file, _ := strings.Cut(line, "\t")
-		fields := strings.Fields(about) // the mode, the ID and the stage
-		if len(fields) != 3 {
+		fields := strings.Fields(about)                           // the mode, the ID and the stage
+		if len(fields) != 3 || slices.Contains(announced, file) { // `git add -N` stages no content.
 			continue
 		}
 		entry := treeEntry{mode: fields[0], id: fields[1]}

@@ -19,14 +19,14 @@ func (r *revision) formerPath(absent *absence, text []byte) (string, error) {
 			return fields[i+1] + rest, nil
 		}
 	}
-	if err != nil || absent.tracks(absent.path) {
+	if err != nil {
 		return "", err
 	}
 
-	// Before `git add`, git sees only that the old file is gone.
+	// Before `git add`, or after an edit of most lines, git sees only that the old file is gone.
 	deleted, err := absent.changes("--diff-filter=D", "--name-only")
 	former := ""
-	best := 0.5 // the similarity that git asks for
+	best := 0.0
 	for _, candidate := range deleted {
 		if candidate == "" || ExtensionOf(candidate) != ExtensionOf(absent.path) {
 			continue
@@ -36,7 +36,9 @@ func (r *revision) formerPath(absent *absence, text []byte) (string, error) {
 			continue
 		}
 		lines := overlap(linesOf(old), linesOf(text))
-		if score := lines + overlap(servicesOf(old), servicesOf(text)); score >= best {
+		services := overlap(servicesOf(old), servicesOf(text))
+		place := overlap(strings.Split(candidate, "/"), strings.Split(absent.path, "/"))
+		if score := lines + services + 2*place; max(lines, services) > 0.5 && score > best {
 			former = candidate
 			best = score
 		}
@@ -76,7 +78,8 @@ func servicesOf(text []byte) (names []string) {
 
 // overlap returns the share of the longer list that is in both, without counting repetitions.
 func overlap(a, b []string) float64 {
-	a, b = lists.Unique(a), lists.Unique(b)
+	a = lists.Unique(a)
+	b = lists.Unique(b)
 	shared := len(a) + len(b) - len(lists.Unique(append(a, b...)))
 	return float64(shared) / float64(max(1, len(a), len(b)))
 }

@@ -134,7 +134,7 @@ func escapeMermaid(s string) string {
 	s = strings.NewReplacer(
 		"&", "&amp;", `"`, "&quot;", "<", "&lt;", ">", "&gt;", "#", "&num;", "\n", "<br/>", `\`, "&bsol;",
 		"%%", "&percnt;&percnt;", "$$", "&dollar;&dollar;", "`", "&grave;",
-		"* ", "* ", "*", "&ast;", ":fa-", "&colon;fa-",
+		"*", "&ast;", ":fa-", "&colon;fa-",
 	).Replace(s)
 	return mermaidDirection.ReplaceAllString(s, "direction&nbsp;$1")
 }

@@ -12,6 +12,8 @@ import (
 
 // This file keeps a diff from comparing values that mean different things. See judge.Redefinition.
 
+const notComparable = "not comparable"
+
 type redefinition struct {
 	Measure string `json:"measure"` // the name of the measure
 	Setting string `json:"setting"` // the setting that has changed its meaning: hours, up at, mission or currency
