@@ -107,7 +107,9 @@ func Mermaid(g *graph.Graph, title string) string {
 	if g.Sideways {
 		direction = "LR" // left to right
 	}
-	yamlTitle := strings.NewReplacer(`\`, `\\`, `"`, `\"`, "\n", `\n`, "%%", `\x25\x25`).Replace(title)
+	yamlTitle := strings.NewReplacer(
+		"&", "&amp;", "<", "&lt;", `\`, "&bsol;", `"`, `\"`, "\n", `\n`, "%%", `\x25\x25`,
+	).Replace(title)
 	fmt.Fprintf(&b, "---\ntitle: \"%s\"\n---\nflowchart %s\n", yamlTitle, direction)
 	w := nodeWriter{out: &b, graph: g, declare: declareMermaidNode, closeContainer: "end"}
 	w.writeAll()
