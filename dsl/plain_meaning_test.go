@@ -12,6 +12,7 @@ import (
 	"nines/dsl"
 	"nines/model"
 	"nines/model/analytic"
+	"nines/model/modeltest"
 	"nines/montecarlo"
 )
 
@@ -212,7 +213,7 @@ func TestSimplifiedShapes(t *testing.T) {
 	}
 }
 
-// TestMixedPeaks checks that the bounds hold the true share of failed requests, whichever hour has the downtime.
+// TestMixedPeaks checks the share of failed requests, whichever hour has the downtime.
 func TestMixedPeaks(t *testing.T) {
 	const requests = 18*20 + 2*110 + 2*150 + 2*60
 	for start, rate := range map[string]float64{"03:00": 20, "08:30": 110, "10:30": 150, "12:30": 60} {
@@ -228,10 +229,9 @@ func TestMixedPeaks(t *testing.T) {
 			t.Fatal(err)
 		}
 		down, _ := report.Results[0].Find(model.Unavailability)
-		got, known := report.Results[0].Widen(down, 0)
 		want := rate / requests
-		if !known || got.Low > want*(1+1e-6) || got.High < want*(1-1e-6) || got.High/got.Low > 1.01*110/20 {
-			t.Errorf("%s: got %g to %g (%v), want %g", start, got.Low, got.High, known, want)
+		if report.Results[0].Target.Approximated || math.Abs(down.Value/want-1) > 1e-3 {
+			t.Errorf("%s: got %s, want %g", start, modeltest.Text(down), want)
 		}
 	}
 }

@@ -64,9 +64,22 @@ func (b *builder) readRequirement(r *syntax.Require) {
 					continue
 				}
 			}
-			b.sys.Requirements = append(b.sys.Requirements, q)
+			b.sys.Requirements = append(b.sys.Requirements, asWindowDowntime(q, &b.sys.Targets[target]))
 		}
 	}
+}
+
+// asWindowDowntime turns a requirement such as `availability >= 99.9% in 30d with 95%` into the equivalent limit on the
+// seconds of downtime of t in one window. Only its service hours count. Any other requirement stays as it is.
+func asWindowDowntime(q model.Requirement, t *model.Target) model.Requirement {
+	if q.Confidence.P == 0 || q.Measure != model.Availability && q.Measure != model.Unavailability {
+		return q
+	}
+	share, _ := q.ErrorBudget(t)
+	q.Measure = model.Downtime
+	q.AtLeast = false
+	q.Bound = model.Prob{P: share * q.Window * t.Hours.Share()}
+	return q
 }
 
 // isAboutLatency reports whether r has a form such as `shop.latency.p99 <= 300ms`, in which `latency` names nothing.
@@ -331,7 +344,7 @@ func (b *builder) readConfidence(q *model.Requirement, m *syntax.Measure) {
 		return
 	}
 	switch {
-	case q.Measure != model.Downtime:
+	case q.Measure != model.Downtime && q.Window == 0:
 		b.Report("E063", m.Confidence.Extent(),
 			"`with` gives the share of time windows that must meet an SLO, "+
 				"but this `%s` requirement has no window.", q.Measure).
@@ -453,21 +466,11 @@ func periodOf(q syntax.Quantity) string {
 	return ""
 }
 
-// applyWindow applies the `in` of m, which gives the length of a window, to q. The effect depends on the measure:
-//
-//   - `availability >= 99.9% in 30d with 95%` becomes the equivalent limit on the seconds of downtime in one window.
-//     So does a limit on the unavailability.
-//   - Without `with`, such an SLO applies to the average window. That only sets q.Window, and gets a note.
-//   - `downtime <= 4h in 1y` only sets q.Window.
-//
-// It reports an error for any other comparison.
+// applyWindow sets q.Window from the `in` of m, which must limit the availability, the unavailability or the downtime.
+// An SLO without `with` applies to the average window, and gets a note.
 func (b *builder) applyWindow(q *model.Requirement, m *syntax.Measure) {
-	var lost float64 // the share of the window that may be down
 	switch {
-	case q.Measure == model.Availability && q.AtLeast:
-		lost = q.Bound.Q // 1 minus the availability
-	case q.Measure == model.Unavailability && !q.AtLeast:
-		lost = q.Bound.P
+	case q.Measure == model.Availability && q.AtLeast, q.Measure == model.Unavailability && !q.AtLeast:
 	case q.Measure == model.Downtime && !q.AtLeast && periodOf(m.Bound) == "": // `downtime <= 4h in 1y`
 		q.Window = b.evalPositive(m.Window, "`in`", durationDim)
 		return
@@ -483,11 +486,7 @@ func (b *builder) applyWindow(q *model.Requirement, m *syntax.Measure) {
 			"This SLO is checked against the average over all windows of %s, so single windows can still miss it.",
 			syntax.Written(m.Window)).
 			Help("To require that most windows meet it, add their share, such as `with 95%%`.")
-		return
 	}
-	q.Measure = model.Downtime
-	q.AtLeast = false
-	q.Bound = model.Prob{P: lost * q.Window}
 }
 
 // readSurvival returns the failures that a `survives` requirement checks. The result lists components or domains

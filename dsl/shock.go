@@ -2,7 +2,6 @@ package dsl
 
 import (
 	"fmt"
-	"reflect"
 	"slices"
 	"strings"
 
@@ -135,7 +134,7 @@ func (b *builder) readCommonCause(c *syntax.CommonCause) {
 }
 
 // checkCommonCause checks a `common cause` (the beta-factor model) and adds it to b.shocks. It reports an error unless
-// it covers at least two identical parts. The parts must have either constant failure rates or a plain
+// it covers at least two parts with the same kinds of failure. These must have constant rates, or the parts a plain
 // availability. A standby member with a plain availability is an error too.
 func (b *builder) checkCommonCause(c *syntax.CommonCause, share model.Prob, among namedParts) {
 	parts := among.parts
@@ -150,8 +149,7 @@ func (b *builder) checkCommonCause(c *syntax.CommonCause, share model.Prob, amon
 	first := &b.sys.Parts[parts[0]]
 	for _, part := range parts[1:] {
 		p := &b.sys.Parts[part]
-		// The automaton is the state machine of a part's failures and repairs.
-		if !reflect.DeepEqual(first.Automaton, p.Automaton) || !reflect.DeepEqual(first.Static, p.Static) {
+		if !slices.Equal(modeKinds(first), modeKinds(p)) || (first.Static == nil) != (p.Static == nil) {
 			b.reportUnlikeParts(c, first, p)
 			return
 		}
@@ -170,14 +168,17 @@ func (b *builder) checkCommonCause(c *syntax.CommonCause, share model.Prob, amon
 			Help("Give it a failure, such as `fails every 90d repair 1h`, or remove the `common cause`.")
 		return
 	}
-	for _, m := range first.Modes {
-		if _, constant := m.Every.(dist.Exponential); !constant {
-			b.Report("E083", c.Span,
-				"A `common cause` needs a constant failure rate, "+
-					"but the failures of `%s` follow another distribution.", first.Name).
-				Related(m.Pos, "this failure").
-				Help("Use a plain time between failures, such as `fails every 90d`, or use a `shock` instead.")
-			return
+	for _, part := range parts {
+		p := &b.sys.Parts[part]
+		for _, m := range p.Modes {
+			if _, constant := m.Every.(dist.Exponential); !constant {
+				b.Report("E083", c.Span,
+					"A `common cause` needs a constant failure rate, "+
+						"but the failures of `%s` follow another distribution.", p.Name).
+					Related(m.Pos, "this failure").
+					Help("Use a plain time between failures, such as `fails every 90d`, or use a `shock` instead.")
+				return
+			}
 		}
 	}
 	b.shocks = append(b.shocks, shock{
@@ -197,9 +198,10 @@ func (b *builder) reportUnlikeParts(c *syntax.CommonCause, first, second *model.
 		one, other = first.Name, second.Name
 	}
 	b.Report("E083", c.Span,
-		"This `common cause` covers both `%s` and `%s`, but it can only cover identical components.", one, other).
-		Help("Name the one you mean: `common cause %s among %s`. For different components, use a `shock`.",
-			syntax.Written(c.Share), one)
+		"This `common cause` covers both `%s` and `%s`, but they have different kinds of failure.", one, other).
+		Help("Name the one you mean: `common cause %s among %s`. "+
+			"For an event that stops both, write its own rate, as in `shock every 3y hits %[2]s, %[3]s repair 1h`.",
+			syntax.Written(c.Share), one, other)
 }
 
 // readShock checks a `shock`, an event that takes down several parts at once, and adds it to b.shocks. It reports an
@@ -241,23 +243,21 @@ func (b *builder) applyShocks() {
 		return
 	}
 	original := make(map[int]model.Part, len(common))
-	for part, share := range common {
+	for part := range common {
 		original[part] = b.sys.Parts[part]
-		keepIndependentFailures(&b.sys.Parts[part], share)
 	}
+	b.keepIndependentFailures(common, original)
 	for _, s := range b.shocks {
 		if !s.hasEffect() {
 			continue
 		}
-		// The parts of a common cause are identical, so the first one represents them all.
-		declared := original[s.parts[0]]
 		switch {
 		case !s.isCommonCause:
 			b.addShock(s)
-		case declared.Static != nil:
-			b.addStaticCommonCause(s, *declared.Static)
+		case original[s.parts[0]].Static != nil:
+			b.addStaticCommonCause(s, original)
 		default:
-			b.addCommonCause(s, declared.Modes)
+			b.addCommonCause(s, original)
 		}
 	}
 	// The modes have changed, so rebuild the state machines.
@@ -296,39 +296,6 @@ func (b *builder) commonShares() (map[int]model.Prob, bool) {
 	return common, true
 }
 
-// keepIndependentFailures reduces the failure rates or the unavailability of p by the share that has a common cause.
-// It gives p its own copy of its failure modes, but does not update its state machine (Automaton).
-func keepIndependentFailures(p *model.Part, share model.Prob) {
-	p.Modes = slices.Clone(p.Modes)
-	switch {
-	case p.Static != nil:
-		// Only the independent share of the unavailability remains. The common share is added to the availability.
-		p.Static = &model.Prob{P: p.Static.P + share.P*p.Static.Q, Q: share.Q * p.Static.Q}
-	case share.Q == 0: // all failures have a common cause
-		p.Modes = nil
-	case share.P > 0:
-		// The rate is multiplied by the independent share, so the mean time is divided by it.
-		for i := range p.Modes {
-			p.Modes[i].Every = dist.Exponential{MeanTime: p.Modes[i].Every.Mean() / share.Q}
-		}
-	}
-}
-
-// addStaticCommonCause applies the common cause s to parts that have an availability but no repair time. It adds a new
-// part that takes them all down. The new part gets the common share of their unavailability.
-func (b *builder) addStaticCommonCause(s shock, availability model.Prob) {
-	up, down := availability.P, availability.Q
-	common, independent := s.commonShare.P, s.commonShare.Q
-	joint := model.NewStaticPart(s.name, model.Prob{P: up + independent*down, Q: common * down})
-	joint.Kind = model.CommonCause
-	joint.Pos = b.Pos(s.at.Extent())
-	cause := b.addParts(&joint, 1, s.at)
-	for _, part := range s.parts {
-		// The Causes of a part take it down.
-		b.sys.Parts[part].Causes = append(b.sys.Parts[part].Causes, cause.first)
-	}
-}
-
 // addShock adds the `shock` statement s to the system, and gives each of its parts a failure mode that s triggers.
 func (b *builder) addShock(s shock) {
 	at := b.Pos(s.at.Extent())
@@ -349,25 +316,6 @@ func (b *builder) addShock(s shock) {
 		Repair:  s.repair,
 		Strikes: []model.Strike{strike},
 	})
-}
-
-// addCommonCause adds the common cause s to the system. declaredModes are the original failure modes of its parts.
-// Every part gets a copy of each mode. The copy has the common share of the original failure rate, and s triggers it in
-// all parts at once.
-func (b *builder) addCommonCause(s shock, declaredModes []model.Mode) {
-	joint := model.Shock{
-		Name:   s.name,
-		Common: true,
-		Parts:  s.parts,
-		Pos:    b.Pos(s.at.Extent()),
-		Each:   model.Prob{P: 1}, // every event hits all the parts
-		Share:  s.commonShare,
-	}
-	for _, mode := range declaredModes {
-		mode.Every = thinned(mode.Every, s.commonShare)
-		joint.Strikes = append(joint.Strikes, model.Strike{Every: mode.Every, Modes: b.addModeToAll(s.parts, mode)})
-	}
-	b.sys.Shocks = append(b.sys.Shocks, joint)
 }
 
 // thinned returns the time between events if only a share of them is kept. For example, keeping 10% of daily events

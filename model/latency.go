@@ -6,6 +6,10 @@ import "nines/model/dist"
 type Latency struct {
 	Steps []LatencyStep // each step comes after those that it consists of, and the last is the whole request
 
+	// Variants is set if the members of some groups differ in their latency. Steps then describes a request that the first
+	// member of each answers, and Variants every other combination. The true latency lies between the best and the worst.
+	Variants [][]LatencyStep
+
 	// Conflict is a clause that names a declared latency, and a dependency that is too slow to be a part of it. It is ""
 	// if there is none. A requirement with a conflict is never met. Help is a sentence that says how to resolve it.
 	Conflict, Help string

@@ -103,6 +103,11 @@ func (s *System) Changes() []float64 {
 			times = append(times, span.From, span.To)
 		}
 	}
+	for i := range s.Targets {
+		if traffic := s.Targets[i].Traffic; traffic != nil && traffic.Steps != nil {
+			times = append(times, traffic.Steps.Times...)
+		}
+	}
 	slices.Sort(times)
 	// The end of the week is the same moment as time 0.
 	return slices.DeleteFunc(slices.Compact(times), func(t float64) bool { return t == Week })

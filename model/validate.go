@@ -102,7 +102,16 @@ func (t *Traffic) valid() bool {
 	if t == nil {
 		return true
 	}
-	return t.Hours.valid() && t.Within > 0 && t.Outside > 0
+	return t.Hours.valid() && t.Within > 0 && t.Outside > 0 && t.Steps.valid()
+}
+
+// valid reports whether s is nil, or has a positive rate for each time of the week.
+func (s *Steps) valid() bool {
+	if s == nil {
+		return true
+	}
+	coversWeek := len(s.Times) > 0 && s.Times[0] == 0 && slices.IsSorted(s.Times) && slices.Max(s.Times) < Week
+	return coversWeek && len(s.Rates) == len(s.Times) && slices.Min(s.Rates) > 0
 }
 
 // cycleWithoutService returns the first node that is in, or leads to, a cycle of hard dependencies that contains no

@@ -252,6 +252,8 @@ func (q *Requirement) shareOfGoodWindows(r *Result) (Value, bool) {
 	_, mostUp, _ := up.safeBounds()
 	limit := q.Bound.P // the seconds of downtime that a window may have
 
+	counted := q.Window * r.Target.Hours.Share() // the seconds of service hours in an average window
+
 	// Bound the share of windows that miss the limit, by Markov's inequality. For example, if the mean downtime is 10
 	// minutes per window, at most a quarter of the windows can have more than 40 minutes.
 	mostMissed := 1.0
@@ -259,14 +261,14 @@ func (q *Requirement) shareOfGoodWindows(r *Result) (Value, bool) {
 	case limit >= q.Window || mostDown == 0: // no window can exceed the limit
 		mostMissed = 0
 	case limit > 0:
-		meanDowntime := mostDown * q.Window
+		meanDowntime := mostDown * counted
 		mostMissed = min(1, meanDowntime/limit)
 	}
 	// The same inequality for the uptime bounds the share of windows that meet the limit. It helps only if the mean
-	// downtime exceeds the limit.
+	// downtime exceeds the limit. Time outside the service hours is no downtime either.
 	mostMet := 1.0
-	if leastDown*q.Window > limit {
-		meanUptime := mostUp * q.Window
+	if leastDown*counted > limit {
+		meanUptime := mostUp*counted + (q.Window - counted)
 		requiredUptime := q.Window - limit
 		mostMet = min(1, meanUptime/requiredUptime)
 	}

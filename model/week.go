@@ -169,6 +169,32 @@ func (s *Shift) End(t, length float64) float64 {
 type Traffic struct {
 	Hours           *Hours
 	Within, Outside float64 // requests per second within and outside the Hours; both above 0
+
+	// Steps is set if there are more than two rates. Hours and Within then describe the peak, and Outside is the mean of
+	// the other rates.
+	Steps *Steps
+}
+
+// Steps is a request rate that is a step function of the time of the week.
+type Steps struct {
+	Times []float64 // at which each rate begins, in seconds; ascending from 0, and within the week
+	Rates []float64 // requests per second; all above 0
+}
+
+// Rate returns the requests per second at a time in seconds, and the next time at which they may change.
+func (t *Traffic) Rate(at float64) (rate, until float64) {
+	if t.Steps == nil {
+		if t.Hours.Open(at) {
+			return t.Within, t.Hours.Next(at)
+		}
+		return t.Outside, t.Hours.Next(at)
+	}
+	weeks, rest := splitWeeks(at)
+	next := slices.IndexFunc(t.Steps.Times, func(time float64) bool { return time > rest })
+	if next < 0 {
+		return t.Steps.Rates[len(t.Steps.Rates)-1], (weeks + 1) * Week
+	}
+	return t.Steps.Rates[next-1], weeks*Week + t.Steps.Times[next]
 }
 
 // Weight returns how much a given moment counts in the availability of t. The weight is 0 outside the service hours,
@@ -180,10 +206,9 @@ func (t *Target) Weight(at float64) float64 {
 		return 0
 	case t.Traffic == nil:
 		return 1
-	case t.Traffic.Hours.Open(at):
-		return t.Traffic.Within
 	}
-	return t.Traffic.Outside
+	rate, _ := t.Traffic.Rate(at)
+	return rate
 }
 
 // Year returns how many seconds of a year fall within the target's Hours. Its downtime is its unavailability times this

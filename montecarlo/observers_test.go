@@ -228,7 +228,7 @@ func checkUnaffected(t *testing.T, before, after *model.System) {
 	simulatedBefore, simulatedAfter := simulatedTogether(t, before), simulatedTogether(t, after)
 	for _, name := range []string{"a", "b"} {
 		was, is := resultNamed(t, simulatedBefore, name), resultNamed(t, simulatedAfter, name)
-		if is.Target.Approximated && is.Target.Approximation != model.DeclaredLength {
+		if is.Target.Approximated && !hasOtherReturn(is.Target) {
 			continue
 		}
 		tolerance := 1e-6
@@ -258,6 +258,10 @@ func checkUnaffected(t *testing.T, before, after *model.System) {
 	}
 }
 
+func hasOtherReturn(t model.Target) bool {
+	return t.Approximation == model.DeclaredLength || t.Approximation == model.SharedReturn
+}
+
 // checkSameDowntime checks that two results have the same unavailability. Beyond the relative tolerance, it allows for
 // the error of a simulation, and for the error of a return that the second result lacks.
 func checkSameDowntime(t *testing.T, was, is *model.Result, tolerance float64) {
@@ -266,7 +270,7 @@ func checkSameDowntime(t *testing.T, was, is *model.Result, tolerance float64) {
 	got, _ := is.Find(model.Unavailability)
 	wantLow, wantHigh := want.Value, want.Value
 	low, high := got.Value, got.Value
-	if is.Target.Approximated && is.Target.Approximation == model.DeclaredLength {
+	if hasOtherReturn(is.Target) {
 		got, _ = is.Widen(got, 0)
 		low, high = modeltest.Ends(got)
 	}

@@ -1,6 +1,7 @@
 package write
 
 import (
+	"reflect"
 	"slices"
 	"strconv"
 
@@ -49,46 +50,35 @@ func staticWithCommonCauses(s *model.System, part int) *model.Prob {
 // modesBeforeShocks returns the declared failure modes of a part.
 //
 // Loading a shock or common cause adds one mode to the part for each of its strikes (see [model.Strike]). A shock
-// changes nothing else, so it is enough to leave out the added modes. A common cause also changes the declared modes,
-// which modesBeforeCommonCause restores.
-func modesBeforeShocks(s *model.System, part int) []model.Mode {
-	p := &s.Parts[part]
-	var declared []model.Mode
-	added := map[int]bool{} // by index in p.Modes
-	for _, shock := range s.Shocks {
-		position := slices.Index(shock.Parts, part)
-		if position < 0 {
+// changes nothing else, so it is enough to leave out the added modes. A common cause has taken their rates from the
+// declared modes, which get them back.
+func modesBeforeShocks(s *model.System, part int) (declared []model.Mode) {
+	type use struct{ shock, mode int }
+	restored := map[use]bool{} // a common cause has taken from each mode once
+	for index, m := range s.Parts[part].Modes {
+		shock := s.ShockOf(part, index)
+		if shock != model.None && !s.Shocks[shock].Common {
 			continue
 		}
-		for _, strike := range shock.Strikes {
-			added[strike.Modes[position]] = true // strike.Modes is indexed like shock.Parts
+		origin := len(declared)
+		for i, other := range declared {
+			other.Every = m.Every
+			if shock != model.None && !restored[use{shock: shock, mode: i}] && reflect.DeepEqual(other, m) {
+				origin = i
+				break
+			}
 		}
-		if shock.Common {
-			declared = modesBeforeCommonCause(p, shock, position)
-		}
-	}
-	if declared != nil {
-		return declared
-	}
-	for index, m := range p.Modes {
-		if !added[index] {
+		restored[use{shock: shock, mode: origin}] = true
+		if origin == len(declared) {
 			declared = append(declared, m)
+		} else {
+			declared[origin].Every = dist.Exponential{MeanTime: 1 / (1/declared[origin].Every.Mean() + 1/m.Every.Mean())}
 		}
 	}
-	return declared
-}
-
-// modesBeforeCommonCause returns the declared failure modes of p, which is the part at the given position in
-// cause.Parts.
-//
-// A common cause moves a share of the rate of each declared mode to a strike. With a share of 10%, a mode that fails
-// every year gives a strike every 10 years. So the declared mean time is the mean time of the strike times the share.
-func modesBeforeCommonCause(p *model.Part, cause model.Shock, position int) []model.Mode {
-	var declared []model.Mode
-	for _, strike := range cause.Strikes {
-		m := p.Modes[strike.Modes[position]]
-		m.Every = dist.Exponential{MeanTime: roundTo15Digits(strike.Every.Mean() * cause.Share.P)}
-		declared = append(declared, m)
+	for u := range restored {
+		if u.shock != model.None {
+			declared[u.mode].Every = dist.Exponential{MeanTime: roundTo15Digits(declared[u.mode].Every.Mean())}
+		}
 	}
 	return declared
 }
@@ -129,12 +119,14 @@ func (w *writer) shockStatements() []syntax.Statement {
 func (w *writer) staticCommonCause(cause int) *syntax.CommonCause {
 	parts := w.system.Parts
 	var affected []int
+	lowest := 1.0
 	for i := range parts {
 		if slices.Contains(parts[i].Causes, cause) {
 			affected = append(affected, i)
+			lowest = min(lowest, parts[i].Static.Q)
 		}
 	}
-	// The cause's unavailability (Q) is share times the declared unavailability of an affected part.
-	share := roundTo15Digits(parts[cause].Static.Q / parts[affected[0]].Static.Q)
+	// The cause's unavailability (Q) is share times the lowest declared unavailability of an affected part.
+	share := roundTo15Digits(parts[cause].Static.Q / lowest)
 	return &syntax.CommonCause{Share: probability(model.ProbOf(share)), Among: w.partRefs(affected)}
 }

@@ -5,6 +5,7 @@ import (
 
 	"nines/model"
 	"nines/model/analytic/internal/explain"
+	"nines/model/analytic/internal/firstoutage"
 	"nines/model/analytic/internal/result"
 	"nines/model/analytic/internal/structure"
 	"nines/model/analytic/internal/tolerance"
@@ -74,6 +75,9 @@ func (j job) evaluateTimed(whole *model.System, targets []model.Target) ([]*resu
 			t.AddErrors(r, worstCase)
 		}
 		if t.HasEquivalents() || t.Weekly {
+			if err := j.addTimelessDataLoss(whole, r); err != nil {
+				return nil, err
+			}
 			j.leaveToSimulation(whole, r, wantsFailures(targets[i]))
 		}
 		reports[i] = r
@@ -131,25 +135,57 @@ func allRefused(targets []*tolerance.Target) error {
 	return targets[0].Refused
 }
 
-// leaveToSimulation handles the measures that depend on the timing of outages. If such a measure is wanted and r lacks
-// it, only simulation can give it, so it is marked as absent for the reason model.DependsOnDuration. wantsFailures says
-// whether model.Failures is wanted.
+// addTimelessDataLoss adds the measures of data loss that r lacks, unless repair hours can change them. They cannot if
+// they belong to a domain that destroys no data and occupies no crew.
+func (j job) addTimelessDataLoss(sys *model.System, r *result.Report) error {
+	if j.LongRun || !j.Wants(firstoutage.DataMeasures...) || r.Has(model.MTTDL) || !r.Target.Timeless() {
+		return nil
+	}
+	data := sys.DataViewOf(r.Target)
+	if data == nil {
+		return nil
+	}
+	for _, part := range data.Relevant(data.Targets) {
+		p := &sys.Parts[part]
+		destroys := slices.ContainsFunc(p.Modes, func(m model.Mode) bool { return m.Loses.P > 0 })
+		hasCrew := slices.ContainsFunc(sys.Crews, func(c model.Crew) bool { return slices.Contains(c.Parts, part) })
+		if p.StartNeeds != nil || p.Weekly() && (p.Kind != model.Domain || destroys || hasCrew) {
+			return nil
+		}
+	}
+	ofData := j.inner(forFigures, firstoutage.DataMeasures...)
+	found, err := ofData.evaluate(structure.Timeless(sys), []model.Target{r.Target})
+	if structure.IsLimitOrEnd(err) {
+		return nil
+	}
+	if err == nil {
+		r.Adopt(found[0], firstoutage.DataMeasures...)
+	}
+	return err
+}
+
+// leaveToSimulation marks each wanted measure that r lacks as absent for the reason model.DependsOnDuration, so that a
+// simulation supplies it. wantsFailures says whether model.Failures is wanted.
 func (j job) leaveToSimulation(sys *model.System, r *result.Report, wantsFailures bool) {
-	candidates := slices.Clone(result.OfOutages) // the measures of the frequency and length of outages
-	if j.Measures != nil {                       // complete outages are reported only on request
-		candidates = append(candidates, model.CompleteOutages)
+	applies := func(m model.Measure) bool {
+		switch {
+		case m.Basis() != m, m == model.Nines: // it follows from another measure
+			return false
+		case m == model.Failures:
+			return wantsFailures
+		case m == model.CompleteOutages, m == model.Degraded, m == model.WrongShare:
+			return j.Measures != nil // only on request
+		case m == model.Planned:
+			return sys.Announced(r.Target)
+		case m == model.Takeovers:
+			return sys.StandbyOf(r.Target) != model.None
+		case m.OfData():
+			return !j.LongRun && sys.StoresOf(r.Target) != nil
+		}
+		return !j.LongRun || !slices.Contains(result.FromStart, m)
 	}
-	if !j.LongRun { // more than the steady state is wanted
-		candidates = append(candidates, result.FromStart...) // the transient measures
-	}
-	if wantsFailures {
-		candidates = append(candidates, model.Failures)
-	}
-	if sys.StandbyOf(r.Target) != model.None { // the target is a standby, so it has a count of failovers
-		candidates = append(candidates, model.Takeovers)
-	}
-	for _, m := range candidates {
-		if !r.Has(m) && j.Wants(m) && r.Target.Defines(m) {
+	for _, m := range model.Measures() {
+		if !r.Has(m) && j.Wants(m) && r.Target.Defines(m) && applies(m) {
 			r.Omit(model.DependsOnDuration, m)
 		}
 	}

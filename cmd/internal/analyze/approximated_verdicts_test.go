@@ -20,11 +20,9 @@ func TestOnlyItsBoundOpensAVerdict(t *testing.T) {
 		rate := hoursPerMonth / model.Month
 		harm := model.Harm{Requests: 3600 * rate, Time: 3600 * rate, Outages: rate, Extended: rate}
 		return model.ApproximationError{
-			Known:    true,
-			Added:    harm,
-			Omitted:  harm,
-			MinRatio: 1 / (1 + hoursPerMonth),
-			MaxRatio: 1 + hoursPerMonth,
+			Known:   true,
+			Added:   harm,
+			Omitted: harm,
 		}
 	}
 	for _, requirement := range []string{
@@ -101,7 +99,7 @@ func TestWideMarginIsDecided(t *testing.T) {
 			isRequired[q.Measure] = true
 			target := &a.System.Targets[q.Target]
 			target.Approximate(why, false)
-			target.Error = model.ApproximationError{Known: true, Added: harm, Omitted: harm, MinRatio: 0.9, MaxRatio: 1.1}
+			target.Error = model.ApproximationError{Known: true, Added: harm, Omitted: harm}
 			d, err := a.Decide(t.Context(), DecideOptions{NoFixes: true})
 			if err != nil {
 				t.Fatal(err)

@@ -1,10 +1,12 @@
 package latency
 
 import (
+	"maps"
 	"reflect"
 	"slices"
 
 	"nines/dsl/internal/lower"
+	"nines/dsl/internal/walk"
 	"nines/model"
 	"nines/model/dist"
 )
@@ -29,6 +31,41 @@ func (a *Analysis) Inherit() {
 			c.Callee = group
 		}
 	}
+	for i := range a.graph.TimedCalls {
+		if c := &a.graph.TimedCalls[i]; a.sys.AnswersIn(c.Callee) == nil {
+			c.Members = a.answerers(c.Callee)
+		}
+	}
+}
+
+// answerers returns the nodes with a single latency of which one answers each request to node. It returns nil if the
+// latency of some request is unknown.
+func (a *Analysis) answerers(node int) (found []int) {
+	isKnown := true
+	replicasOf := map[int][]int{}
+	walk.Reachable([]int{node}, func(member int) []int {
+		n := &a.sys.Nodes[member]
+		switch clauses := a.Services[member].Replicas; {
+		case a.graph.WaitsForLatency(member):
+			isKnown = false
+		case a.inherit(member) != nil:
+			found = append(found, member)
+		case n.Kind == model.Pool || n.Kind == model.Standby && lower.ActiveCount(n) == 1:
+			return n.Children
+		case len(clauses) > 0:
+			for _, clause := range clauses {
+				replicasOf[member] = append(replicasOf[member], replicasAt(a.sys, clause)...)
+			}
+		default:
+			isKnown = false
+		}
+		return replicasOf[member]
+	})
+	if !isKnown {
+		return nil
+	}
+	maps.Copy(a.Inherited, replicasOf)
+	return found
 }
 
 // inherit returns the latency of node, or nil if it has no single distribution. On the way, it gives each

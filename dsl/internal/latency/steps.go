@@ -16,6 +16,9 @@ import (
 // maxTimedRetries limits the retries of a call whose latency is needed. Each takes a convolution.
 const maxTimedRetries = 100
 
+// maxVariants limits model.Latency.Variants. Each takes a calculation of its own.
+const maxVariants = 32
+
 // A stepFinder holds the state of Analysis.Steps.
 type stepFinder struct {
 	*Analysis
@@ -26,6 +29,9 @@ type stepFinder struct {
 	shapeOf map[string]int // by a description of a step without its names
 	caller  string         // the innermost service on the way to the current node; "" if there is none
 	refusal *Refusal       // the first one; the steps are meaningless after it
+
+	variant  int // selects a member of each group whose latencies differ, with one digit for each group
+	variants int // the number of combinations in the groups so far
 
 	failures   map[int][]timedFailure // by node: the results of outagesOf
 	hangShares map[int]float64        // by node: the results of hangShare
@@ -243,16 +249,29 @@ func replicasAt(sys *model.System, node int) []int {
 	return []int{node}
 }
 
-// common returns the step that all replicas at node have.
+// common returns the step that all replicas at node have. If they differ, it returns that of the current variant.
 func (f *stepFinder) common(node int, replicas []int) int {
 	switch name := f.written.NameOf(node); {
 	case f.haveSameLatency(replicas):
 		return f.mostStalled(replicas)
 	case slices.ContainsFunc(replicas, f.hasBranch):
 		return f.refuse(node, "each replica of `%s` chooses between branches with `else`, `mix` or `hits`", name)
-	default:
-		return f.refuse(node, "the replicas of `%s` have different latencies", name)
 	}
+	var distinct []int
+	for _, step := range replicas {
+		if i := slices.IndexFunc(distinct, func(other int) bool { return f.shapes[other] == f.shapes[step] }); i >= 0 {
+			distinct[i] = f.mostStalled([]int{distinct[i], step})
+		} else {
+			distinct = append(distinct, step)
+		}
+	}
+	if f.variants*len(distinct) > maxVariants {
+		return f.refuseWith(node, "too many replicas have different latencies",
+			fmt.Sprintf("For the worst case, give every replica of `%s` the `answers in` of the slowest.", f.written.NameOf(node)))
+	}
+	chosen := distinct[f.variant/f.variants%len(distinct)]
+	f.variants *= len(distinct)
+	return chosen
 }
 
 // mostStalled returns the first of the steps in which hangs may delay the most requests.
@@ -355,7 +374,9 @@ func (f *stepFinder) poolTries(pool, member int) *model.Tries {
 	n := &f.written.Nodes[pool]
 	law := f.steps[member].Law
 	tries := &model.Tries{Retry: min(n.Retry, len(n.Children)-1), Timeout: n.Health.Wait()}
-	tries.Rejected = f.graph.ErrorRates[f.steps[member].Name].P
+	for _, child := range n.Children {
+		tries.Rejected += f.graph.ErrorRates[f.written.Parts[f.written.Nodes[child].Part].Template].P / float64(len(n.Children))
+	}
 	tries.TimesOut = (1 - tries.Rejected) * law.Survival(tries.Timeout)
 	tries.Succeeds = (1 - tries.Rejected) * law.CDF(tries.Timeout)
 	if tries.Retry > 0 {

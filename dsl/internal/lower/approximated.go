@@ -20,8 +20,14 @@ func (l *Graph) warnApproximateTimeouts(node int, cause, help string) {
 		Help("%s", help)
 }
 
-// warnTooManyStates reports that the late answers of a pool do not depend on its state.
+// warnTooManyStates reports that the errors or late answers of a pool do not depend on its state.
 func (l *Graph) warnTooManyStates(pool int) {
+	if l.hasMixedErrors(pool) {
+		l.noteAveragedErrors(pool)
+	}
+	if !l.HasMixedLatency(pool) {
+		return
+	}
 	l.warnApproximateTimeouts(pool, "too many combinations of replicas with different latencies can be down",
 		"Give similar replicas the same `answers in`, or model fewer replicas.")
 }
@@ -61,7 +67,7 @@ func (l *Graph) markSimplifiedLoads() {
 	hard := l.sys.Hard()
 	for i := range l.sys.Targets {
 		t := &l.sys.Targets[i]
-		if t.Approximates(model.Availability) && t.Approximation != model.MixedPeaks {
+		if t.Approximates(model.Availability) {
 			continue
 		}
 		reached := walk.Reachable([]int{t.Node}, func(node int) []int {
@@ -84,6 +90,7 @@ func (l *Graph) MarkApproximatedTargets() {
 	l.markSimplifiedLoads()
 	l.markLateAnswers()
 	l.markTimingErrors()
+	l.markAveragedErrors()
 }
 
 // A timingError limits the harm that a target gains or lacks because some events have only the right mean times.
@@ -133,32 +140,10 @@ func (l *Graph) markLateAnswers() {
 			case isBelow && changesLoad(node):
 				t.Approximate(model.TimeoutShares, false)
 			case isBelow && l.approximateLate[node]:
-				l.approximateCall(t, node)
+				l.bracket(t, model.TimeoutShares, l.lateSpread(node))
 			}
 		}
 	}
-}
-
-// approximateCall marks t for the late answers at node. A request has one outcome at a call, so the share of failed
-// requests of t cannot change by more than that of the call. Late answers are no outages.
-func (l *Graph) approximateCall(t *model.Target, node int) {
-	e := t.Error
-	e.Known = !t.Approximated || e.Known && t.Approximation != model.MixedPeaks
-	t.Approximate(model.TimeoutShares, false)
-	if !e.Known || l.lateByMember[node] == nil {
-		return
-	}
-	call := *l.written[node].Call
-	assumed := l.sys.Through(&call).Q
-	least, most := assumed, assumed
-	for _, late := range l.lateByMember[node] {
-		call.Late = late
-		least = min(least, l.sys.Through(&call).Q)
-		most = max(most, l.sys.Through(&call).Q)
-	}
-	e.Added.Requests += assumed - least
-	e.Omitted.Requests += most - assumed
-	t.Error = e
 }
 
 // approximate marks the targets that have a hard dependency on node. Without deviations, their error is unknown.

@@ -44,10 +44,11 @@ func untilFailover(n *model.Node, delay float64) outage {
 	}
 }
 
-// untilHangEnds returns the outage from a hang, of which requests may outwait up to wait seconds.
-func untilHangEnds(length dist.Law, wait float64) outage {
+// untilHangEnds returns the outage from a hang, of which requests outwait between least and most seconds.
+func untilHangEnds(length dist.Law, least, most float64) outage {
 	return func(limit float64) (longer, decided float64) {
-		return exceeds(length, limit), exceeds(length, limit) - exceeds(length, limit+wait)
+		longer = exceeds(length, limit+least)
+		return longer, longer - exceeds(length, limit+most)
 	}
 }
 

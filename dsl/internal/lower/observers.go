@@ -131,7 +131,12 @@ func (l *Graph) applyWatches(d watchedPart, graph watchGraph) {
 	if !slices.ContainsFunc(p.Watches, func(w model.Watch) bool { return w.Health != nil }) {
 		p.Watches = nil
 	}
-	l.noteUnappliedReturns(d)
+	for _, w := range d.watchers {
+		if w.isDirect {
+			l.noteOtherReturns(d, w)
+			l.noteUnpausedMaintenance(d, w)
+		}
+	}
 }
 
 // slowestDetection returns the settings for watchers that share an observer, or nil if they see the failures of p as

@@ -42,6 +42,10 @@ func withLosses(call model.Call, losses []model.Call) model.Call {
 	if losses != nil && !losesRequests(call) && call.Timeout == 0 { // a valid call has a way to fail, even if it does not in this state
 		call.Timeout = losses[0].Timeout
 		call.Late = model.Prob{Q: 1}
+		if call.Timeout == 0 { // only other members have errors
+			const negligible = 1e-100
+			call.Errors = model.ProbOf(negligible)
+		}
 	}
 	return call
 }

@@ -1,21 +1,17 @@
 package lower
 
 import (
+	"cmp"
 	"maps"
 	"slices"
 
-	"nines/dsl/internal/walk"
 	"nines/model"
 )
 
 // This file makes the alternatives of a request agree on what the request needs. A payment that fails in one region is
 // still a payment in the next, and a request that misses a cache misses it again. So across an `or`, an `else` or a
-// retry, these clauses select the same requests:
-//
-//   - `hits` clauses with the same dependency name and share
-//   - `via` clauses whose caches have the same backend and hit rate
-//
-// Any other two clauses select their requests independently.
+// retry, one draw decides for all paired clauses, and the smaller share lies inside the larger. selection_pairs.go
+// finds the pairs.
 
 // A selection is a set of `hits` or `via` clauses that select the same requests.
 type selection struct {
@@ -24,101 +20,6 @@ type selection struct {
 	// spared holds, by clause, a node that is up for the requests that do not go on to the dependency. It is nil if the
 	// clauses are identical, and no load depends on it. They can then share the first of their nodes.
 	spared map[int]int
-}
-
-// A selectionKey is equal for the clauses that can be in one selection.
-type selectionKey struct {
-	dependency string // for `hits`
-	share      model.Prob
-	node       int // for `via`: the backend, or the cache
-}
-
-// selectionKeys returns the key of each clause that shares its key with another.
-func (l *Graph) selectionKeys() map[int]selectionKey {
-	keys := map[int]selectionKey{}
-	counts := map[selectionKey]int{}
-	for node := range l.sys.Nodes {
-		n := &l.sys.Nodes[node]
-		if name, isHits := l.Hits[node]; isHits {
-			keys[node] = selectionKey{dependency: name, share: n.Shares[0], node: model.None}
-		} else if backend, isVia := l.traffic.Backends[node]; isVia {
-			keys[node] = selectionKey{share: n.Hit, node: backend}
-		} else {
-			continue
-		}
-		counts[keys[node]]++
-	}
-	maps.DeleteFunc(keys, func(_ int, key selectionKey) bool { return counts[key] == 1 })
-	return keys
-}
-
-// findSelections fills in l.selections. It must run before the loads are calculated.
-func (l *Graph) findSelections() {
-	keys := l.selectionKeys()
-	if len(keys) == 0 {
-		return
-	}
-	clauses := slices.Sorted(maps.Keys(keys))
-	byCache := map[int]selectionKey{} // clauses with the same cache are paired off first
-	for _, clause := range clauses {
-		l.selections[clause] = &selection{clauses: []int{clause}}
-		if n := &l.sys.Nodes[clause]; n.Kind == model.Cached {
-			byCache[clause] = selectionKey{node: n.Children[0]}
-		}
-	}
-	triesOne := map[int]bool{}
-	for _, g := range l.BalancedGroups {
-		triesOne[g.Counting] = g.Retry == 0 && g.Rotation != nil && g.Routes == nil
-	}
-	reachesClause := withCallers(l.sys, clauses)
-	for node, n := range l.sys.Nodes {
-		if reachesClause[node] && (n.Kind == model.Else || n.Kind == model.AtLeast && !triesOne[node]) {
-			l.joinAlternatives(n.Children, byCache, reachesClause)
-			l.joinAlternatives(n.Children, keys, reachesClause)
-		}
-	}
-	maps.DeleteFunc(l.selections, func(_ int, s *selection) bool { return len(s.clauses) == 1 })
-	if len(l.selections) > 0 {
-		l.addSparedNodes()
-	}
-}
-
-// joinAlternatives joins the selections that have equal keys and lie below different alternatives. If an alternative
-// has several with one key, they are paired off in order, so that they stay independent of each other.
-func (l *Graph) joinAlternatives(alternatives []int, keys map[int]selectionKey, reachesClause map[int]bool) {
-	towardClauses := func(node int) []int {
-		return slices.DeleteFunc(slices.Clone(l.sys.Nodes[node].Children), func(c int) bool { return !reachesClause[c] })
-	}
-	earlier := map[selectionKey][]int{} // one clause of each selection in the earlier alternatives
-	for _, alternative := range alternatives {
-		var clauses []int
-		for _, node := range slices.Sorted(maps.Keys(walk.Reachable([]int{alternative}, towardClauses))) {
-			if _, isClause := keys[node]; isClause {
-				clauses = append(clauses, node)
-			}
-		}
-		isInAlternative := func(other int) bool {
-			return slices.ContainsFunc(clauses, func(c int) bool { return l.selections[c] == l.selections[other] })
-		}
-		for _, clause := range clauses {
-			candidates := earlier[keys[clause]]
-			if slices.ContainsFunc(candidates, func(c int) bool { return l.selections[c] == l.selections[clause] }) {
-				continue
-			}
-			if i := slices.IndexFunc(candidates, func(c int) bool { return !isInAlternative(c) }); i >= 0 {
-				l.joinSelections(l.selections[candidates[i]], l.selections[clause])
-			} else {
-				earlier[keys[clause]] = append(candidates, clause)
-			}
-		}
-	}
-}
-
-func (l *Graph) joinSelections(kept, other *selection) {
-	for _, clause := range other.clauses {
-		kept.clauses = append(kept.clauses, clause)
-		l.selections[clause] = kept
-	}
 }
 
 // sortedSelections returns each selection once, in the order of their first clauses.
@@ -139,39 +40,67 @@ func selected(clause *model.Node) int {
 	return clause.Children[0]
 }
 
-// addSparedNodes gives a node of its own to the choice of each selection that needs one.
+// selectedShare returns the share of the requests that a `hits` clause selects, or that miss the cache of a `via` clause.
+func (l *Graph) selectedShare(clause int) model.Prob {
+	n := &l.sys.Nodes[clause]
+	if n.Kind == model.Cached {
+		return n.Hit.Not()
+	}
+	return n.Shares[0]
+}
+
+// addSparedNodes gives nodes of their own to the choices of each selection that needs them.
 func (l *Graph) addSparedNodes() {
 	isLoaded := l.nodesAbove(func(node int) bool { return l.traffic.HasDemand && l.CapacityOf(node) > 0 })
 	for _, s := range l.sortedSelections() {
 		first := l.sys.Nodes[s.clauses[0]]
-		differs := func(clause int) bool { return selected(&l.sys.Nodes[clause]) != selected(&first) }
+		differs := func(clause int) bool {
+			return selected(&l.sys.Nodes[clause]) != selected(&first) || l.selectedShare(clause) != l.selectedShare(s.clauses[0])
+		}
 		hasOtherCache := func(clause int) bool { return l.sys.Nodes[clause].Children[0] != first.Children[0] }
 		cachesDiffer := first.Kind == model.Cached && slices.ContainsFunc(s.clauses, hasOtherCache)
-		if !isLoaded[selected(&first)] && !slices.ContainsFunc(s.clauses, differs) && !cachesDiffer {
-			continue
+		if isLoaded[selected(&first)] || slices.ContainsFunc(s.clauses, differs) || cachesDiffer {
+			l.addChoices(s, cachesDiffer)
 		}
-		// The clause with a dependency that is always down serves just the requests that do not need it.
-		always := l.add(model.NewNode(model.Series), first.Pos)
-		never := l.add(model.NewNode(model.Not, always), first.Pos)
-		choice := first
-		switch {
-		case cachesDiffer:
-			choice.Children = []int{always, never}
-		case first.Kind == model.Cached:
-			choice.Children = []int{first.Children[0], never}
-		default:
-			choice.Children = []int{never, always}
-		}
-		chosen := l.add(choice, first.Pos)
-		s.spared = map[int]int{}
-		for _, clause := range s.clauses {
-			s.spared[clause] = chosen
-			if cachesDiffer { // a hit also needs a correct answer from the clause's own cache
-				answered := l.sys.Nodes[clause]
-				answered.Children = []int{answered.Children[0], never}
-				answered.Hit = model.Prob{P: 1}
-				s.spared[clause] = l.add(model.NewNode(model.Series, chosen, l.add(answered, answered.Pos)), answered.Pos)
+	}
+}
+
+// addChoices fills in s.spared. A clause whose dependency is always down serves just the requests that do not need it.
+// Each larger share gets a further such choice, among the requests that the smaller shares have spared.
+func (l *Graph) addChoices(s *selection, cachesDiffer bool) {
+	first := l.sys.Nodes[s.clauses[0]]
+	always := l.add(model.NewNode(model.Series), first.Pos)
+	never := l.add(model.NewNode(model.Not, always), first.Pos)
+	byShare := func(a, b int) int { return cmp.Compare(l.selectedShare(a).P, l.selectedShare(b).P) }
+	s.spared = map[int]int{}
+	var choices []int
+	latest := always
+	smaller := model.Prob{Q: 1}
+	for _, clause := range slices.SortedStableFunc(slices.Values(s.clauses), byShare) {
+		if share := l.selectedShare(clause); choices == nil || share.P > smaller.P {
+			further := cmp.Or(furtherShare(smaller.Not(), share.Not()), model.Prob{Q: 1})
+			choice := first
+			if first.Kind == model.Mix {
+				choice.Children = []int{never, latest}
+				choice.Shares = []model.Prob{further, further.Not()}
+			} else {
+				choice.Children = []int{first.Children[0], never}
+				choice.Hit = further.Not()
 			}
+			if cachesDiffer {
+				choice.Children[0] = always
+			}
+			latest = l.add(choice, first.Pos)
+			choices = append(choices, latest)
+			smaller = share
+		}
+		s.spared[clause] = latest
+		if cachesDiffer { // a hit also needs a correct answer from the clause's own cache
+			answered := l.sys.Nodes[clause]
+			answered.Children = []int{answered.Children[0], never}
+			answered.Hit = model.Prob{P: 1}
+			needed := append(slices.Clone(choices), l.add(answered, answered.Pos))
+			s.spared[clause] = l.add(model.NewNode(model.Series, needed...), answered.Pos)
 		}
 	}
 }
@@ -217,7 +146,7 @@ func (l *Graph) sparingGate(clause, spared int) model.Node {
 	plain := l.sys.Nodes[clause]
 	if l.mayAnswerWrongly(clause) {
 		l.noteRejectedTwice(clause, "a wrong answer of this dependency also reaches the requests that do not need it",
-			"To choose its requests independently, give each alternative a different share.")
+			"Move the clause to the service that chooses between the alternatives.")
 	}
 	if plain.Kind == model.Mix {
 		return KOfN(1, []int{selected(&plain), spared})

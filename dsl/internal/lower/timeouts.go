@@ -15,6 +15,10 @@ type TimedCall struct {
 	Callee    int       // the node that answers it, before later passes wrap that node; see inheritLatencies
 	Pos       model.Pos // of its timeout
 	Tolerates bool
+
+	// Members is set if Callee has no single latency. It lists the components and services that may answer for it, if each
+	// of these has one.
+	Members []int
 }
 
 // ComputeTimeouts calculates, for each call with a timeout, the probability that the round trip takes too long. It
@@ -34,10 +38,17 @@ func (l *Graph) ComputeTimeouts(ctx context.Context) {
 			l.coveredPools[c.Node] = c.Callee
 			continue
 		}
-		if l.IsMixedStandby(c.Callee) {
-			n.Call.Late = l.lateOnAverage(c.Node, c.Callee)
-			if c.Callee == n.Children[0] {
-				l.lateByMember[c.Node] = l.lateOfMembers(c.Node, c.Callee)
+		if l.IsMixedStandby(c.Callee) || c.Members != nil {
+			lateOf := func(member int) model.Prob { return l.lateOnAverage(c.Node, member) }
+			n.Call.Late = lateOf(c.Callee)
+			if !l.IsMixedStandby(c.Callee) {
+				n.Call.Late = meanShare(c.Members, lateOf)
+			}
+			for _, member := range c.Members {
+				l.lateByMember[c.Node] = append(l.lateByMember[c.Node], lateOf(member))
+			}
+			if l.approximateLate[c.Node] { // one of these shares is not exact
+				delete(l.lateByMember, c.Node)
 			}
 			l.warnApproximateTimeouts(c.Node,
 				fmt.Sprintf("the members of `%s` have different latencies", l.sys.NameOf(c.Callee)),
@@ -95,31 +106,7 @@ func (l *Graph) lateOnAverage(call, node int) model.Prob {
 		settings := l.sys.Nodes[call].Call
 		return l.lateAnswer(call, node, l.delayOf(settings), settings.Timeout)
 	}
-	n := &l.sys.Nodes[node]
-	members := n.Children
-	if n.Kind == model.Standby && n.Waiting.Returns {
-		members = members[:1]
-	}
-	var sum model.Prob
-	for _, member := range members {
-		late := l.lateOnAverage(call, member)
-		sum.P += late.P
-		sum.Q += late.Q
-	}
-	total := sum.P + sum.Q
-	return model.Prob{P: sum.P / total, Q: sum.Q / total}
-}
-
-// lateOfMembers returns, for each member of a standby, the probability that its answer misses the timeout of the node
-// call. It returns nil if one of them is not exact.
-func (l *Graph) lateOfMembers(call, standby int) (all []model.Prob) {
-	for _, member := range l.sys.Nodes[standby].Children {
-		all = append(all, l.lateOnAverage(call, member))
-		if l.approximateLate[call] || l.sys.AnswersIn(member) == nil {
-			return nil
-		}
-	}
-	return all
+	return meanShare(l.usualMembers(node), func(member int) model.Prob { return l.lateOnAverage(call, member) })
 }
 
 // TimeoutKey returns a map key that identifies a timeout and a list of distributions with their parameters.
@@ -140,7 +127,7 @@ func TimeoutKey(timeout float64, laws []dist.Law) string {
 func (l *Graph) MoveTolerancesIntoCalls() {
 	for inner, outer := range l.ToleratedCalls {
 		call, tolerant := l.sys.Nodes[inner], l.sys.Nodes[outer]
-		if call.Kind != model.Called || l.RetryHelps(inner) {
+		if call.Kind != model.Called || l.RetryHelps(inner) || l.lateByMember[inner] != nil {
 			continue
 		}
 		callee := call.Children[0]

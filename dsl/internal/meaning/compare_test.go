@@ -36,7 +36,7 @@ func (t *tally) add(other tally) {
 }
 
 // isMarked reports whether the compiler admits that the shares of a target may be wrong.
-func isMarked(t model.Target) bool { return t.Approximated && t.Approximation != model.MixedPeaks }
+func isMarked(t model.Target) bool { return t.Approximated }
 
 // compare returns the first difference between the compiler and the interpreter on a model.
 func compare(text string) (tally, error) {

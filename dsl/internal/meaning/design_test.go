@@ -150,7 +150,7 @@ func (d *design) addDatabase(statesLoad bool) {
 		d.shared = append(d.shared, node, "service db { runs node x 2 }", "system database = db")
 	}
 
-	option := d.pick("", "", "", " hits 60%", " via hot", " via near#")
+	option := d.pick("", "", "", " hits 60.0#%", " via hot", " via near#")
 	if statesLoad {
 		option = " demand 450 rps"
 	}
@@ -159,7 +159,7 @@ func (d *design) addDatabase(statesLoad bool) {
 	}
 	if option == " via near#" {
 		d.shared = append(d.shared, fmt.Sprintf("component redis { %s }", fails))
-		d.private = append(d.private, "cache near# { redis x 1  hit 45% before db }")
+		d.private = append(d.private, "cache near# { redis x 1  hit 45.0#% before db }")
 	}
 	d.member = append(d.member, "needs db"+option)
 
@@ -177,7 +177,7 @@ func (d *design) addDatabase(statesLoad bool) {
 func (d *design) addFailures() {
 	if d.oneIn(3) {
 		d.shared = append(d.shared, fmt.Sprintf("external vendor { %s }", fails))
-		d.member = append(d.member, "needs vendor hits 20%")
+		d.member = append(d.member, "needs vendor hits 2#%")
 	}
 	if d.oneIn(3) {
 		d.member = append(d.member, "deploys 5/w bad 2% detect 4m rollback 6m"+d.pick("", " hits 30%"))

@@ -9,13 +9,14 @@
 //
 // To learn the meaning of the language, read these files in order:
 //
-//	state.go    what has failed, and what the load balancers know about it
-//	request.go  a request and its random choices
-//	service.go  what a service does with a request
-//	route.go    expressions, caches, load balancers and standby groups of services
-//	group.go    components, and the groups that they form
-//	shared.go   the two rules that relate a fallback or a retry to the first try
-//	load.go     the load on each capacity, and the share that it admits
+//	state.go      what has failed, and what the load balancers know about it
+//	request.go    a request and its random choices
+//	service.go    what a service does with a request
+//	route.go      expressions, caches, load balancers and standby groups of services
+//	group.go      components, and the groups that they form
+//	shared.go     the two rules that relate a fallback or a retry to the first try
+//	selection.go  which `hits` and `via` clauses select the same requests
+//	load.go       the load on each capacity, and the share that it admits
 //
 // The other files turn the syntax tree into these types.
 package meaning

@@ -2,6 +2,7 @@ package meaning
 
 import (
 	"slices"
+	"strings"
 
 	"nines/dsl/syntax"
 )
@@ -92,9 +93,7 @@ func (s *scope) dependencies(needs []*syntax.Need, owner string) []node {
 			n = &statedLoad{dependency: n, demand: &demand{rate: rate(need.Demand)}}
 		}
 		if need.Hits != nil {
-			p := &partial{dependency: n, name: lastName(need.X), share: share(need.Hits)}
-			p.selector = p
-			n = p
+			n = &partial{selection{target: n, path: pathOf(need.X), share: share(need.Hits)}}
 		}
 		nodes = append(nodes, n)
 	}
@@ -107,15 +106,14 @@ func (s *scope) via(need *syntax.Need) node {
 	if !isCache || !isName || s.single(backend).node != c.backend {
 		panic(refusalOf(need, "`via` without a cache and its backend"))
 	}
-	lookup := &lookup{cache: c}
-	lookup.selector = lookup
-	return &reference{to: lookup}
+	misses := selection{target: c.backend, path: pathOf(need.X), share: 1 - c.hit, through: c}
+	return &reference{to: &lookup{cache: c, selection: misses}}
 }
 
-// lastName returns a dependency as it is written, but only the last name of a path.
-func lastName(x syntax.Expr) string {
-	if ref, isPath := x.(*syntax.Ref); isPath {
-		return syntax.Written(&syntax.Ref{Path: ref.Path[len(ref.Path)-1:]})
+// pathOf returns the names in a path, or else the whole expression as it is written.
+func pathOf(x syntax.Expr) []string {
+	if _, isPath := x.(*syntax.Ref); isPath {
+		return strings.Split(syntax.Written(x), ".")
 	}
-	return syntax.Written(x)
+	return []string{syntax.Written(x)}
 }

@@ -65,11 +65,11 @@ func (c *cache) next() []node        { return []node{c.servers} }
 // A lookup is a dependency with `via`.
 type lookup struct {
 	*cache
-	selector node // the clause whose choice selects the hits; see relateAlternatives
+	selection // of the misses
 }
 
 func (l *lookup) serve(t try) outcome {
-	if l.servers.serve(t) == succeeded && t.happens(l.selector, l.hit) {
+	if l.servers.serve(t) == succeeded && !l.selects(t) {
 		return succeeded
 	}
 	return t.call(l.backend)

@@ -85,21 +85,16 @@ func (s *service) next() []node {
 }
 
 // A partial is a dependency with `hits`, which only a share of the requests use.
-type partial struct {
-	dependency node
-	name       string // of the dependency
-	share      float64
-	selector   node // the clause whose choice selects the requests; see relateAlternatives
-}
+type partial struct{ selection }
 
 func (p *partial) serve(t try) outcome {
-	if !t.happens(p.selector, p.share) {
+	if !p.selects(t) {
 		return succeeded
 	}
-	return p.dependency.serve(t)
+	return p.target.serve(t)
 }
 
-func (p *partial) next() []node { return []node{p.dependency} }
+func (p *partial) next() []node { return []node{p.target} }
 
 // A statedLoad is a dependency with a `demand`, which is its load whatever the service sends.
 type statedLoad struct {

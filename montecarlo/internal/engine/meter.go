@@ -1,7 +1,10 @@
 package engine
 
 import (
+	"cmp"
+	"math"
 	"slices"
+	"sort"
 
 	"nines/model"
 )
@@ -10,18 +13,21 @@ import (
 // ledgers of a system share one meter.
 type meter struct {
 	hours     *model.Hours
-	BusyHours *model.Hours // the times within both hours and the hours of the target's Traffic
+	busyHours *model.Hours // the times within both hours and the hours of the target's Traffic
+	steps     *model.Steps // of that Traffic
 
 	ofHours, ofBusyHours weekPart
 
 	start, length  float64 // of the last interval
-	time, busyTime float64 // its seconds within hours and within BusyHours
+	time, busyTime float64 // its seconds within hours and within busyHours
+	requests       float64 // with steps: its requests within hours
 }
 
 func newMeter(t *model.Target) *meter {
 	m := &meter{hours: t.Hours}
 	if t.Traffic != nil {
-		m.BusyHours = commonHours(t.Hours, t.Traffic.Hours)
+		m.busyHours = commonHours(t.Hours, t.Traffic.Hours)
+		m.steps = t.Traffic.Steps
 	}
 	return m
 }
@@ -31,12 +37,33 @@ func (m *meter) measure(start, length float64) {
 	m.start = start
 	m.length = length
 	m.time = m.ofHours.timeWithin(m.hours, start, length)
-	m.busyTime = m.ofBusyHours.timeWithin(m.BusyHours, start, length)
+	m.busyTime = m.ofBusyHours.timeWithin(m.busyHours, start, length)
 	// An interval outside the hours may overlap them by a rounding error. An overlap counts as real if it is longer
 	// than WeekTolerance, or if it is more than half of the interval.
 	if m.time <= min(WeekTolerance, length/2) {
 		m.time = 0
 	}
+	if m.steps != nil {
+		weeks := math.Floor(length / model.Week)
+		m.requests = m.requestsIn(start, length-weeks*model.Week)
+		if weeks > 0 {
+			m.requests += weeks * m.requestsIn(0, model.Week)
+		}
+	}
+}
+
+// requestsIn adds up m.steps over an interval that begins at start, a time of the week.
+func (m *meter) requestsIn(start, length float64) (requests float64) {
+	times := m.steps.Times
+	for step := sort.Search(len(times), func(i int) bool { return times[i] > start }) - 1; length > 0; {
+		next := (step + 1) % len(times)
+		seconds := min(length, cmp.Or(times[next], model.Week)-start)
+		requests += m.steps.Rates[step] * TimeWithin(m.hours, start, seconds)
+		length -= seconds
+		start = times[next]
+		step = next
+	}
+	return requests
 }
 
 // commonHours returns the times that lie within both a and b. nil means the whole week.

@@ -228,9 +228,9 @@ func (d *decider) knownLosses(ctx context.Context, p *model.Protection) []model.
 	}
 	for i, l := range losses {
 		if l.Rate != nil {
-			rates := []model.Result{*WithWideIntervals(model.Result{Values: []model.Value{*l.Rate}})}
+			rates := []model.Result{{Values: []model.Value{*l.Rate}}}
 			removeUncheckedBounds(rates)
-			losses[i].Rate = &rates[0].Values[0]
+			losses[i].Rate = &WithWideIntervals(rates[0]).Values[0]
 		}
 	}
 	return losses

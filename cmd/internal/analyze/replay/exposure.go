@@ -148,12 +148,9 @@ func (e *exposure) addWindows(target model.Target, start, end, weight float64) {
 		next := target.Hours.Next(at)       // the next time at which the service hours or the traffic change
 		traffic := 1.0
 		if t := target.Traffic; t != nil && !e.hasRequestCounts {
-			next = min(next, t.Hours.Next(at))
-			// The pattern has one weight within its hours, and another outside them.
-			traffic = t.Outside
-			if t.Hours.Open(at) {
-				traffic = t.Within
-			}
+			rate, until := t.Rate(at)
+			traffic = rate
+			next = min(next, until)
 		}
 		stop := min(end, next-e.startInWeek)
 		if target.Hours.Open(at) && traffic > 0 {

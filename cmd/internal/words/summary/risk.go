@@ -62,6 +62,9 @@ func (r *Risk) Lines(detail quantity.Detail, showsWindows bool) []string {
 	if !known {
 		return []string{"missed windows and pages " + r.obstacleText()}
 	}
+	if missed.Simplified {
+		return []string{"missed windows and pages are unknown, because " + missed.Note}
+	}
 	lines := pageLines(&result, detail)
 	if !showsWindows {
 		lines = slices.Insert(lines, 0, MissedWindows(missed, detail)+" (simulated)")
@@ -72,7 +75,7 @@ func (r *Risk) Lines(detail quantity.Detail, showsWindows bool) []string {
 // Brief returns the phrase that a summary adds to the verdict on the SLO. It is "" if the missed windows are unknown.
 func (r *Risk) Brief() string {
 	result := r.Result()
-	if missed, known := result.Find(model.WindowMiss); known {
+	if missed, known := result.Find(model.WindowMiss); known && !missed.Simplified {
 		return MissedWindows(missed, quantity.Brief)
 	}
 	return ""
@@ -118,7 +121,7 @@ func (r *Risk) obstacleText() string {
 func MissedWindows(v model.Value, detail quantity.Detail) string {
 	const nearlyAll = 0.995 // two digits would round this to 100 %
 	share := roughly(scaled(v, 100), detail)
-	if v.High >= nearlyAll && v.Low > 0.5 {
+	if !v.Simplified && v.High >= nearlyAll && v.Low > 0.5 {
 		share = fmt.Sprintf("over %.0f", math.Floor(100*v.Low))
 	}
 	windows := quantity.Period(v.At) + " windows"
@@ -134,7 +137,8 @@ func MissedWindows(v model.Value, detail quantity.Detail) string {
 // aboutError is the largest relative error of a number after "about".
 const aboutError = 0.1
 
-// roughly writes a simulated number as "about 39", as its confidence interval "2.1 to 3.4", or as "under 0.015".
+// roughly writes a simulated number as "about 39", as its confidence interval "2.1 to 3.4", or as "under 0.015". If
+// its error is unknown, so that the interval does not hold, it writes "≈ 39".
 func roughly(v model.Value, detail quantity.Detail) string {
 	const digits = 2
 	outward := func(x float64, round func(float64) float64) string {
@@ -142,6 +146,8 @@ func roughly(v model.Value, detail quantity.Detail) string {
 		return quantity.Significant(round(x/step)*step, digits)
 	}
 	switch {
+	case v.Simplified:
+		return "≈ " + quantity.Significant(v.Value, digits)
 	case v.Low <= 0:
 		const negligible = 0.001
 		return "under " + outward(max(v.High, negligible), math.Ceil)

@@ -110,22 +110,42 @@ func (f *finder) backendsOf(member *syntax.Service) (all []backend) {
 		if s.Like != nil {
 			own = slices.Concat(own, clausesOf(f.declaration(s.Like)))
 		}
+		needs := hardNeeds(own)
 		isBehind = isBehind || syntax.Has[*syntax.Runs](own)
-		for _, needs := range syntax.OfType[*syntax.Needs](own) {
-			for _, need := range needs.Items {
-				declared := f.named(need.X)
-				if declared == nil || need.Optional != nil || need.ToStart != nil || need.Via != nil {
-					continue
-				}
-				all = append(all, backend{Need: need, name: lastName(need.X.(*syntax.Ref)), declared: declared, isBehind: isBehind})
-				if callee, ok := declared.(*syntax.Service); ok && need.Hits == nil {
-					visit(callee, isBehind)
-				}
+		hasFrontend := slices.ContainsFunc(needs, f.isFrontend)
+		for _, need := range needs {
+			declared := f.named(need.X)
+			if declared == nil {
+				continue
+			}
+			d := backend{Need: need, name: lastName(need.X.(*syntax.Ref)), declared: declared}
+			d.isBehind = isBehind || hasFrontend && !f.isFrontend(need)
+			all = append(all, d)
+			if callee, ok := declared.(*syntax.Service); ok && need.Hits == nil {
+				visit(callee, d.isBehind)
 			}
 		}
 	}
 	visit(member, false /* isBehind */)
 	return all
+}
+
+// hardNeeds returns the hard dependencies among some clauses that have no cache. A `calls` clause counts as one.
+func hardNeeds(clauses []syntax.Clause) (all []*syntax.Need) {
+	for _, needs := range syntax.OfType[*syntax.Needs](clauses) {
+		all = append(all, needs.Items...)
+	}
+	for _, call := range syntax.OfType[*syntax.Calls](clauses) {
+		all = append(all, &syntax.Need{Span: call.Span, X: call.X})
+	}
+	return lists.Filter(all, func(need *syntax.Need) bool { return need.Optional == nil && need.ToStart == nil && need.Via == nil })
+}
+
+// isFrontend reports whether a dependency consists of replicas that can answer a health check.
+func (f *finder) isFrontend(need *syntax.Need) bool {
+	_, isList := need.X.(*syntax.Members)
+	_, isPool := f.named(need.X).(*syntax.Pool)
+	return isList || isPool || syntax.Has[*syntax.Runs](clausesOf(f.named(need.X)))
 }
 
 // backends returns the backends that all members of b share, and the others.
@@ -208,14 +228,18 @@ func (f *finder) mustBeSurvived(name string) bool {
 	})
 }
 
-// unnoticed returns the edits after which nothing notices the failures of a component until they are over, and the ratio
-// of downtime to uptime of those failures. It returns none for a load balancer or the like, which every check needs.
+// unnoticed returns the edits after which nothing notices the own failures of a component, group or service until they are
+// over, and the ratio of downtime to uptime of those failures. It returns none for a load balancer or the like, which
+// every check needs.
 func (f *finder) unnoticed(d backend) (edits []model.Edit, down float64) {
-	i := slices.IndexFunc(f.parts[d.name], func(p *model.Part) bool { return f.componentOf(p) == d.declared })
-	if i < 0 || model.IsPlatform(d.name, f.parts[d.name][i].Title) {
+	i := slices.IndexFunc(f.sys.Parts, func(p model.Part) bool {
+		isOwn := p.Kind == model.ServiceItself || shortName(p.Template) == d.name
+		return isOwn && len(p.Modes) > 0 && contains(d.declared, p.Modes[0].Pos)
+	})
+	if i < 0 || model.IsPlatform(d.name, f.sys.Parts[i].Title) {
 		return nil, 0
 	}
-	for _, m := range f.parts[d.name][i].DeclaredModes() {
+	for _, m := range f.sys.Parts[i].DeclaredModes() {
 		if m.Kind.Hidden() || m.Every == nil || m.Repair == nil {
 			continue
 		}
@@ -235,7 +259,7 @@ func asSilent(c syntax.Clause, m model.Mode) string {
 	const day = 86400
 	switch c := c.(type) {
 	case *syntax.Fails:
-		if c.Repair != nil && c.Shift == nil && c.Loses == nil && c.Running == nil {
+		if c.Repair != nil && c.Shift == nil && c.Loses == nil && c.Running == nil && c.Hits == nil {
 			silent := &syntax.Fails{Label: c.Label, Mode: "silent", Every: c.Every, At: c.At}
 			return fmt.Sprintf("%s detect %s repair 1s", syntax.Written(silent), syntax.Written(c.Repair))
 		}

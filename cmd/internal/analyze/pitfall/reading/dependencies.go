@@ -55,26 +55,6 @@ func (f *finder) replacedDemand() {
 	}
 }
 
-// partitionedCall finds a call between two places of a network. It ignores links and partitions.
-func (f *finder) partitionedCall() {
-	for s, call := range clauses[*syntax.Calls](f) {
-		ref, isName := call.X.(*syntax.Ref)
-		if !isName || call.Over == nil || f.says(s, "reaches") {
-			continue
-		}
-		from, to := placeOf(s), placeOf(f.declaration(ref))
-		if from == nil || to == nil {
-			continue
-		}
-		path := fmt.Sprintf("needs %s reaches %s over %s", syntax.Written(from), syntax.Written(to), call.Over.Text)
-		f.add(call, f.extend(s, "\n"+path)).
-			means("`calls` ignores the links and partitions of `%s`.", call.Over.Text).
-			otherwise("If they stop the call").
-			help("To count them, add `%s`.", path).
-			confirm("")
-	}
-}
-
 // placeOf returns the domain after the name of a service or component, or nil.
 func placeOf(s syntax.Statement) *syntax.Ref {
 	switch s := s.(type) {

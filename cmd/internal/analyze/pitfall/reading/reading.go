@@ -53,8 +53,9 @@ var (
 	twofold     = Effect{Factor: 2}
 	twiceAsBad  = Effect{Factor: 2, OnlyWorse: true}
 
-	optimistic  = Effect{Factor: 2, OnlyWorse: true, OnlyNote: true}
-	pessimistic = Effect{Factor: 1.1, OnlyNote: true}
+	optimistic         = Effect{Factor: 2, OnlyWorse: true, OnlyNote: true}
+	somewhatOptimistic = Effect{Factor: 1.1, OnlyWorse: true, OnlyNote: true}
+	pessimistic        = Effect{Factor: 1.1, OnlyNote: true}
 )
 
 // general is the code of the readings that have none of their own.
@@ -88,6 +89,8 @@ var table = []struct {
 	{general, (*finder).randomWindow, differs},
 	{general, (*finder).replacedDemand, worse},
 	{general, (*finder).partitionedCall, worse},
+	{general, (*finder).partitionedQuorum, somewhatOptimistic},
+	{general, (*finder).unpairedHits, optimistic},
 	{"N303", (*finder).undetectedInPool, twofold},
 	{"N305", (*finder).noFailback, differs},
 	{"N321", (*finder).needAfterRepair, differsMuch},

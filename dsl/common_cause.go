@@ -1,0 +1,173 @@
+package dsl
+
+import (
+	"cmp"
+	"math"
+	"slices"
+
+	"nines/model"
+	"nines/model/dist"
+)
+
+// A common cause turns a share of the failures of some parts into events that stop them all. If the parts fail at
+// different rates, that is a share of the lowest rate. Each part keeps its total rate and its own repair times.
+
+// modeKinds returns the sorted kinds of the failure modes of p. Failures to start are a kind of their own.
+func modeKinds(p *model.Part) (kinds []int) {
+	for _, m := range p.Modes {
+		kinds = append(kinds, kindOfMode(m))
+	}
+	slices.Sort(kinds)
+	return kinds
+}
+
+func kindOfMode(m model.Mode) int {
+	if m.Starts != nil {
+		return model.None
+	}
+	return int(m.Kind)
+}
+
+// commonFailures matches the declared modes of the parts of s. Each result lists one mode of each part, and has the
+// longest of their times to failure.
+func commonFailures(s shock, declared map[int]model.Part) []model.Strike {
+	first := declared[s.parts[0]].Modes
+	failures := make([]model.Strike, len(first))
+	for _, part := range s.parts {
+		modes := declared[part].Modes
+		for i, match := range matchModes(first, modes) {
+			f := &failures[i]
+			f.Modes = append(f.Modes, match)
+			if every := modes[match].Every; f.Every == nil || every.Mean() > f.Every.Mean() {
+				f.Every = every
+			}
+		}
+	}
+	return failures
+}
+
+// matchModes returns the index in others of the counterpart of each of modes. Both must have the same modeKinds. It pairs
+// modes of one kind, first by their names, and then those with the most similar times.
+func matchModes(modes, others []model.Mode) []int {
+	type pair struct {
+		mode, other int
+		distance    float64
+	}
+	logMean := func(law dist.Law) float64 {
+		if law == nil {
+			return 0
+		}
+		return math.Log1p(law.Mean())
+	}
+	const otherName = 1e6 // more than any distance between times
+	var pairs []pair
+	for i, a := range modes {
+		for k, b := range others {
+			distance := math.Abs(logMean(a.Every)-logMean(b.Every)) + math.Abs(logMean(a.Repair)-logMean(b.Repair)) +
+				math.Abs(logMean(a.Detect)-logMean(b.Detect)) + math.Abs(a.Loses.P-b.Loses.P)
+			if a.Name != b.Name {
+				distance += otherName
+			}
+			if kindOfMode(a) == kindOfMode(b) {
+				pairs = append(pairs, pair{mode: i, other: k, distance: distance})
+			}
+		}
+	}
+	slices.SortStableFunc(pairs, func(a, b pair) int { return cmp.Compare(a.distance, b.distance) })
+	matches := slices.Repeat([]int{model.None}, len(modes))
+	for _, p := range pairs {
+		if matches[p.mode] == model.None && !slices.Contains(matches, p.other) {
+			matches[p.mode] = p.other
+		}
+	}
+	return matches
+}
+
+// highestAvailability returns the highest declared availability among the parts of s, which must all be static.
+func highestAvailability(s shock, declared map[int]model.Part) model.Prob {
+	best := slices.MinFunc(s.parts, func(a, b int) int { return cmp.Compare(declared[a].Static.Q, declared[b].Static.Q) })
+	return *declared[best].Static
+}
+
+// keepIndependentFailures removes from the failure rates or the unavailability of each part what its common causes take
+// over. common is the result of commonShares. Each part gets its own copy of its modes, but keeps its Automaton.
+func (b *builder) keepIndependentFailures(common map[int]model.Prob, declared map[int]model.Part) {
+	// A part that fails more often than another keeps more than the complement of its common share.
+	type partMode struct{ part, mode int }
+	keptShare := map[partMode]float64{}
+	keptDown := map[int]float64{} // by static part
+	for _, s := range b.shocks {
+		if !s.isCommonCause {
+			continue
+		}
+		if declared[s.parts[0]].Static != nil {
+			lowest := highestAvailability(s, declared).Q
+			for _, part := range s.parts {
+				keptDown[part] += s.commonShare.P * (declared[part].Static.Q - lowest)
+			}
+		}
+		for _, f := range commonFailures(s, declared) {
+			for k, part := range s.parts {
+				ratio := declared[part].Modes[f.Modes[k]].Every.Mean() / f.Every.Mean()
+				keptShare[partMode{part: part, mode: f.Modes[k]}] += s.commonShare.P * (1 - ratio)
+			}
+		}
+	}
+	for part, share := range common {
+		p := &b.sys.Parts[part]
+		if was := p.Static; was != nil {
+			p.Static = &model.Prob{P: was.P + share.P*was.Q - keptDown[part], Q: share.Q*was.Q + keptDown[part]}
+		}
+		p.Modes = nil
+		for i, m := range declared[part].Modes {
+			independent := share.Q + keptShare[partMode{part: part, mode: i}]
+			if share.P > 0 {
+				m.Every = dist.Exponential{MeanTime: m.Every.Mean() / independent}
+			}
+			if independent > 0 {
+				p.Modes = append(p.Modes, m)
+			}
+		}
+	}
+}
+
+// addStaticCommonCause applies the common cause s to parts that have an availability but no repair time. It adds a new
+// part that takes them all down. The new part gets the common share of their lowest unavailability.
+func (b *builder) addStaticCommonCause(s shock, declared map[int]model.Part) {
+	availability := highestAvailability(s, declared)
+	up, down := availability.P, availability.Q
+	common, independent := s.commonShare.P, s.commonShare.Q
+	joint := model.NewStaticPart(s.name, model.Prob{P: up + independent*down, Q: common * down})
+	joint.Kind = model.CommonCause
+	joint.Pos = b.Pos(s.at.Extent())
+	cause := b.addParts(&joint, 1, s.at)
+	for _, part := range s.parts {
+		// The Causes of a part take it down.
+		b.sys.Parts[part].Causes = append(b.sys.Parts[part].Causes, cause.first)
+	}
+}
+
+// addCommonCause adds the common cause s to the system. Every part gets a copy of each of its declared modes, which s
+// triggers in all parts at once.
+func (b *builder) addCommonCause(s shock, declared map[int]model.Part) {
+	joint := model.Shock{
+		Name:   s.name,
+		Common: true,
+		Parts:  s.parts,
+		Pos:    b.Pos(s.at.Extent()),
+		Each:   model.Prob{P: 1}, // every event hits all the parts
+		Share:  s.commonShare,
+	}
+	for _, f := range commonFailures(s, declared) {
+		strike := model.Strike{Every: thinned(f.Every, s.commonShare)}
+		for k, part := range s.parts {
+			mode := declared[part].Modes[f.Modes[k]]
+			mode.Every = strike.Every
+			p := &b.sys.Parts[part]
+			strike.Modes = append(strike.Modes, len(p.Modes))
+			p.Modes = append(p.Modes, mode)
+		}
+		joint.Strikes = append(joint.Strikes, strike)
+	}
+	b.sys.Shocks = append(b.sys.Shocks, joint)
+}

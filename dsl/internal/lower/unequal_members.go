@@ -1,0 +1,117 @@
+package lower
+
+import (
+	"cmp"
+	"maps"
+	"math"
+	"slices"
+
+	"nines/model"
+)
+
+// A call loses the same share of its requests in every state. If that share depends on which member of a group answers,
+// and no node shows that member, the call gets an average. The best and the worst member then bracket the results.
+
+// meanShare returns the mean of a probability over some members. The zero Prob counts as 0.
+func meanShare(members []int, shareOf func(member int) model.Prob) (mean model.Prob) {
+	for i, member := range members {
+		share := cmp.Or(shareOf(member), model.Prob{Q: 1})
+		mean.P += (share.P - mean.P) / float64(i+1)
+		mean.Q += (share.Q - mean.Q) / float64(i+1)
+	}
+	return mean
+}
+
+// usualMembers returns the members that an average includes. Of a standby that fails back, that is only the first.
+func (l *Graph) usualMembers(group int) []int {
+	n := &l.sys.Nodes[group]
+	if n.Kind == model.Standby && n.Waiting.Returns {
+		return n.Children[:1]
+	}
+	return n.Children
+}
+
+// A spread says how much smaller and how much larger a share of failed requests can be than its average.
+type spread struct{ less, more float64 }
+
+// spreadOf compares the share of requests that fail at the assumed rate with the share at the rate of each member.
+func spreadOf(assumed model.Prob, members []model.Prob, failed func(rate model.Prob) float64) *spread {
+	s := &spread{}
+	for _, rate := range members {
+		s.less = max(s.less, failed(assumed)-failed(rate))
+		s.more = max(s.more, failed(rate)-failed(assumed))
+	}
+	return s
+}
+
+// bracket marks t for a call with the spread s, which is nil if it is unknown. A request has one outcome at a call, so
+// the share of failed requests of t cannot change by more than that of the call. Random losses are no outages.
+func (l *Graph) bracket(t *model.Target, why model.Approximation, s *spread) {
+	e := t.Error
+	e.Known = !t.Approximated || e.Known
+	t.Approximate(why, false)
+	if e.Known && s != nil {
+		e.Added.Requests += s.less
+		e.Omitted.Requests += s.more
+		t.Error = e
+	}
+}
+
+// lateSpread returns the spread from the late answers at a node, or nil if it is unknown.
+func (l *Graph) lateSpread(node int) *spread {
+	if l.lateByMember[node] == nil {
+		return nil
+	}
+	call := *l.written[node].Call
+	return spreadOf(call.Late, l.lateByMember[node], func(late model.Prob) float64 {
+		call.Late = late
+		return l.sys.Through(&call).Q
+	})
+}
+
+// noteAveragedErrors reports that the members of a group get one error rate.
+func (l *Graph) noteAveragedErrors(group int) {
+	l.averagedErrors[group] = true
+	l.ReportAt("N370", l.sys.Nodes[group].Pos,
+		"The results are an approximation, because the members of `%s` have different error rates.", l.sys.NameOf(group)).
+		Help("To find the worst case, give every member the highest `errors` among them.").Approximates = true
+}
+
+// markAveragedErrors brackets the targets for each call to a group of noteAveragedErrors.
+func (l *Graph) markAveragedErrors() {
+	for _, group := range slices.Sorted(maps.Keys(l.averagedErrors)) {
+		for node, n := range l.written {
+			if !slices.ContainsFunc(l.lossyCalls[n.Call].sources, func(s lossSource) bool { return s.node == group }) {
+				continue
+			}
+			s := l.errorSpread(group, l.lossyCalls[n.Call])
+			above := l.nodesAbove(func(other int) bool { return other == node || l.sys.Original(other) == l.sys.Original(node) })
+			for i := range l.sys.Targets {
+				if t := &l.sys.Targets[i]; above[t.Node] {
+					l.bracket(t, model.UnequalErrors, s)
+				}
+			}
+		}
+	}
+}
+
+// errorSpread returns the spread of a call from the errors of one group among its sources.
+func (l *Graph) errorSpread(group int, c lossyCall) *spread {
+	var rates []model.Prob
+	for _, member := range l.sys.Nodes[group].Children {
+		rates = append(rates, l.errorsOf(member))
+	}
+	return spreadOf(meanShare(l.usualMembers(group), l.errorsOf), rates, func(rate model.Prob) float64 {
+		var losses []model.Call
+		for _, source := range c.sources {
+			tries := l.fewestReached(source)
+			loss := source.byTries[tries-1]
+			if source.node == group {
+				loss.Errors = model.ProbOf(math.Pow(rate.P, float64(tries)))
+			}
+			losses = append(losses, loss)
+		}
+		call := withLosses(c.own, losses)
+		return l.sys.Through(&call).Q
+	})
+}
