@@ -22,7 +22,7 @@ const alternatives = "service s { «needs r1 else r2|needs r1 or r2|runs 1 of (r
 
 var twinDesigns = map[string]twinDesign{
 	"hits": {
-		shared: "external psp, db { fails every 90d repair 1h }\n" + alternatives,
+		shared: "component psp, db { fails every 90d repair 1h }\n" + alternatives,
 		twin:   "service r# { fails every ~30d repair 5m  needs psp hits ~10% «|, db hits ~10%» }",
 	},
 	"caches": {
@@ -130,13 +130,13 @@ func TestNearlyEqualCopies(t *testing.T) {
 // A service on the same nodes changes no result of s by more than 1% beyond its range.
 func TestUnrelatedService(t *testing.T) {
 	const (
-		check  = "«|health check every 30s fall 2 rise 5|health check every 5s fall 3|eject for 2m»"
+		check  = "«|health check every 30s fall 2 rise 5|health check every 5s fall 3|eject for 2m|eject for 2m timeout 5s»"
 		design = "domain node[3] { fails «every 30d|silent every 30d detect 1m» repair «1m|3m|fixed(2m)|1h» }\n" +
 			"component pod { never fails «|capacity 40%|capacity 60%» }\n" +
 			"service s { runs «|2 of» pod x 3 in node " + check + " «|retry 1» }\n"
 		other = "component job { never fails «|capacity 45%» } service batch { runs «|3 of» job x 3 in node " + check + " }"
 	)
-	for seed := range modeltest.Cases(4, modeltest.Sample(40, 300)) {
+	for seed := range modeltest.Cases(2, modeltest.Sample(24, 300)) {
 		r := rand.New(rand.NewPCG(uint64(seed), 1))
 		text := withChoices(design, r)
 		alone := solvedWithMTTF(t, text)

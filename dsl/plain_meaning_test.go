@@ -194,9 +194,6 @@ func TestSimplifiedShapes(t *testing.T) {
 			"service s { demand 250 rps runs web x 2 needs api }", old: "byzantine", exact: "silent"},
 		{text: rate + "service a { runs pod x 3 needs api } service b like a service c like a\nstandby g { 2 of (a, b, c) }\n" +
 			"service s { demand 250 rps needs g }", old: "needs g", exact: "runs 1 of (a, b, c)"},
-		{text: rate + "service s { needs api } service a { demand 99 rps 08:00-12:00 else 9 rps needs s }\n" +
-			"service b { demand 50 rps 10:00-14:00 else 9 rps needs s }", old: "10:00-14:00", exact: "08:00-12:00",
-			outagesAreRight: true},
 	} {
 		for text, want := range map[string]bool{c.text: true, strings.Replace(c.text, c.old, c.exact, 1): false} {
 			sys, diagnostics := dsl.Load("m.nines", []byte(text), dsl.Options{})

@@ -72,7 +72,7 @@ func (b *builder) readRequirement(r *syntax.Require) {
 // asWindowDowntime turns a requirement such as `availability >= 99.9% in 30d with 95%` into the equivalent limit on the
 // seconds of downtime of t in one window. Only its service hours count. Any other requirement stays as it is.
 func asWindowDowntime(q model.Requirement, t *model.Target) model.Requirement {
-	if q.Confidence.P == 0 || q.Measure != model.Availability && q.Measure != model.Unavailability {
+	if q.Confidence.P == 0 || !limitsFailedShare(&q) {
 		return q
 	}
 	share, _ := q.ErrorBudget(t)
@@ -344,7 +344,7 @@ func (b *builder) readConfidence(q *model.Requirement, m *syntax.Measure) {
 		return
 	}
 	switch {
-	case q.Measure != model.Downtime && q.Window == 0:
+	case q.Measure != model.Downtime && !(m.Window != nil && limitsFailedShare(q)):
 		b.Report("E063", m.Confidence.Extent(),
 			"`with` gives the share of time windows that must meet an SLO, "+
 				"but this `%s` requirement has no window.", q.Measure).
@@ -466,11 +466,16 @@ func periodOf(q syntax.Quantity) string {
 	return ""
 }
 
+// limitsFailedShare reports whether q has the form `availability >=` or `unavailability <=`.
+func limitsFailedShare(q *model.Requirement) bool {
+	return q.Measure == model.Availability && q.AtLeast || q.Measure == model.Unavailability && !q.AtLeast
+}
+
 // applyWindow sets q.Window from the `in` of m, which must limit the availability, the unavailability or the downtime.
 // An SLO without `with` applies to the average window, and gets a note.
 func (b *builder) applyWindow(q *model.Requirement, m *syntax.Measure) {
 	switch {
-	case q.Measure == model.Availability && q.AtLeast, q.Measure == model.Unavailability && !q.AtLeast:
+	case limitsFailedShare(q):
 	case q.Measure == model.Downtime && !q.AtLeast && periodOf(m.Bound) == "": // `downtime <= 4h in 1y`
 		q.Window = b.evalPositive(m.Window, "`in`", durationDim)
 		return

@@ -200,8 +200,8 @@ func (b *builder) reportUnlikeParts(c *syntax.CommonCause, first, second *model.
 	b.Report("E083", c.Span,
 		"This `common cause` covers both `%s` and `%s`, but they have different kinds of failure.", one, other).
 		Help("Name the one you mean: `common cause %s among %s`. "+
-			"For an event that stops both, write its own rate, as in `shock every 3y hits %[2]s, %[3]s repair 1h`.",
-			syntax.Written(c.Share), one, other)
+			"For an event that stops both, write its own rate, as in `shock every 3y hits %s, %s repair 1h`.",
+			syntax.Written(c.Share), one, one, other)
 }
 
 // readShock checks a `shock`, an event that takes down several parts at once, and adds it to b.shocks. It reports an

@@ -1,6 +1,8 @@
 package lower
 
 import (
+	"math"
+
 	"nines/model"
 	"nines/model/dist"
 )
@@ -36,6 +38,9 @@ func longestDelay(h *model.Health, mean float64) float64 {
 
 // longestSwitch is like switchTime, for the longest time instead of the mean.
 func longestSwitch(sys *model.System, w *model.Waiting) float64 {
+	if w.Succeeds.Q > 0 && w.Else == nil { // It may wait for a repair.
+		return math.Inf(1)
+	}
 	seconds := longestOf(w.Switch)
 	if w.Succeeds.Q > 0 {
 		seconds += longestOf(w.Else)

@@ -45,7 +45,7 @@ func (l *Graph) applyReturns(d watchedPart) {
 // mode m. It is negative if the repair waits for a detection that h speeds up. For a hang it is an upper bound.
 func (l *Graph) returnTime(d watchedPart, h *model.Health, m model.Mode) float64 {
 	p := &l.sys.Parts[d.part]
-	if m.Repair == nil || !hasEffect(h, p) {
+	if m.Repair == nil || !hasEffect(h, p) || obstacleTo(h, p) != nil {
 		return 0
 	}
 	if m.Kind == model.FailHang { // its harmless end counts too, once the members are removed
@@ -58,6 +58,15 @@ func (l *Graph) returnTime(d watchedPart, h *model.Health, m model.Mode) float64
 		return 0
 	}
 	return faultLength(alone.Modes[0]) + meanOf(alone.Modes[0].Readmit) - faultLength(m)
+}
+
+// longestReturn returns the most seconds by which the settings h can change the length of a fault; see returnTime.
+func longestReturn(d watchedPart, h *model.Health, m model.Mode) float64 {
+	seconds := h.LongestReadmission() + h.Wait()
+	if m.Shift != nil || d.crewed {
+		seconds += longestDelay(h, crashDelay(h)) + longestOf(m.Detect)
+	}
+	return seconds
 }
 
 // noteOtherReturns reports a watcher whose return times differ from those of a disputed part, and marks its targets.
@@ -113,7 +122,7 @@ func (l *Graph) returnDeviations(d watchedPart, w watcher) (all []deviation) {
 		}
 		add(change < 0, deviation{
 			seconds: seconds,
-			longest: w.health.LongestReadmission(),
+			longest: max(longestOf(m.Readmit), longestReturn(d, w.health, m)),
 			outage:  overlap().during(seconds, share),
 			spared:  overlap().served,
 		})
@@ -121,6 +130,7 @@ func (l *Graph) returnDeviations(d watchedPart, w watcher) (all []deviation) {
 			brief := min(1, meanOf(n.Waiting.Detect)/faultLength(m))
 			add(true, deviation{
 				seconds: min(applied, meanOf(n.Waiting.Detect)) + switchTime(l.sys, n.Waiting),
+				longest: longestOf(m.Readmit) + longestSwitch(l.sys, n.Waiting),
 				outage:  func(float64) (longer, decided float64) { return brief, brief },
 			})
 		}

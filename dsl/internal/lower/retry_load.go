@@ -54,7 +54,7 @@ func (l *Graph) AddPoolRetryLoads() {
 		for _, s := range l.lossOf(pool, nil) {
 			if s.states != nil {
 				l.noteSimplifiedRequests(pool, "the load from the retries of this pool depends on which replicas answer",
-					"Give its replicas the same `answers in`.")
+					"Give its replicas the same `answers in` and `errors`.")
 			}
 			requests := l.sys.Nodes[pool].Loads
 			fewest := l.fewestReached(s)

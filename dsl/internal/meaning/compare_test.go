@@ -35,9 +35,6 @@ func (t *tally) add(other tally) {
 	t.marked += other.marked
 }
 
-// isMarked reports whether the compiler admits that the shares of a target may be wrong.
-func isMarked(t model.Target) bool { return t.Approximated }
-
 // compare returns the first difference between the compiler and the interpreter on a model.
 func compare(text string) (tally, error) {
 	m, err := meaning.Read(text)
@@ -50,7 +47,7 @@ func compare(text string) (tally, error) {
 	}
 	counted := tally{models: 1, results: len(sys.Targets)}
 	for _, target := range sys.Targets {
-		if isMarked(target) {
+		if target.Approximated {
 			counted.marked++
 			if target.Name == "site" {
 				counted.markedSites++
@@ -96,7 +93,7 @@ type result struct {
 func (r result) check() error {
 	isWrong := !(math.Abs(r.compiled-r.interpreted) <= tolerance)
 	mark := ""
-	if isMarked(*r.target) {
+	if *r.target.Approximated {
 		isWrong = isWrong && r.target.Pessimistic && r.compiled > r.interpreted
 		mark = ", which is marked as pessimistic,"
 	}

@@ -189,6 +189,11 @@ func (d *design) addFailures() {
 
 func (d *design) text(r routing, f form) string {
 	member := append(d.private, "service web# { "+strings.Join(d.member, "  ")+" }")
+	if r.group != "" { // A standby marks a shared capacity whose load depends on the active member.
+		for i := range member {
+			member[i] = strings.ReplaceAll(member[i], ".0#%", "%")
+		}
+	}
 	numbered := func(number string) string { return strings.ReplaceAll(strings.Join(member, "\n"), "#", number) }
 
 	lines := d.shared

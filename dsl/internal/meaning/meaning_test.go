@@ -191,13 +191,13 @@ var ruleCases = []handCase{
 		states: []handState{{failures: down("vendor"), want: 0.9}},
 	},
 	{
-		name: "equal hits select the same requests in alternatives",
+		name: "the smaller share of hits lies inside the larger",
 		text: `
 			component vendor, search { fails every 100d repair 1h }
 			service a { needs vendor hits 10%, search hits 20% }
 			service b { needs vendor hits 10%, search hits 30% }
 			service site { needs a or b }`,
-		states: []handState{{failures: down("vendor"), want: 0.9}, {failures: down("search"), want: 1 - 0.2*0.3}},
+		states: []handState{{failures: down("vendor"), want: 0.9}, {failures: down("search"), want: 0.8}},
 	},
 	{
 		// All 100 rps that fall back need the second database, and not just a tenth of them.

@@ -5,7 +5,6 @@ import (
 	"slices"
 	"strings"
 
-	"nines/cmd/internal/words/lists"
 	"nines/dsl/syntax"
 	"nines/model"
 )
@@ -58,7 +57,8 @@ func (f *finder) partitionedQuorum() {
 			action := fmt.Sprintf("add `needs %s`", condition)
 			if len(places) > 1 { // Each place gets an equal share of the requests, unless it is down.
 				condition = "mix(" + strings.Join(branches, ", ") + ")"
-				action = fmt.Sprintf("add `needs mix(%s, ...)`, with one such branch for each of %s", branches[0], model.JoinNames(places))
+				action = fmt.Sprintf("let it need a `mix` with a branch for each of %s, such as `%s`",
+					model.JoinNames(places), branches[0])
 			}
 			f.add(namesOf(s)[0], f.extend(s, "\nneeds "+condition)).
 				means("`%s` is assumed to reach `%s` even on the minority side of a partition.", t.Name, f.sys.NameOf(i)).
