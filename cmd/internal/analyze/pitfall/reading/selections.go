@@ -82,6 +82,7 @@ func (f *finder) unpairedHits() {
 				distance := func(other int) float64 { return math.Abs(needs[other].share - need.share) }
 				nearest := needs[slices.MinFunc(candidates, func(a, b int) int { return cmp.Compare(distance(a), distance(b)) })]
 				tried[need.Need] = true
+				tried[nearest.Need] = true
 				if nearest.service != need.service {
 					f.addPairing(need, nearest.name())
 				}
