@@ -14,7 +14,7 @@ const Answered Measure = "answered"
 var objectiveMeasures = [...]measureInfo{
 	{
 		measure: Recovered, called: "share of recoveries in time", unit: "1", subject: ofOutages,
-		traits: nearOne,
+		traits: nearOne | byHours | byUpAt,
 	}, {
 		measure: Answered, called: "share of requests answered in time", unit: "1", subject: ofIncidents,
 		traits: nearOne | assumesRepair,
