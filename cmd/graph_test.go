@@ -72,7 +72,7 @@ func TestBoxesAreDeclared(t *testing.T) {
 		}
 		for _, ctx := range contexts {
 			a := analyzerOf(t, analyze.NewLimits(), text)
-			a.Targets = []string{summary.First(a.System, nil)}
+			a.Targets = []string{summary.NewStory(a.System, nil, nil, nil).Lead}
 			for _, view := range []string{present.DependsView, present.BlocksView, present.DomainsView} {
 				g, _, err := present.Graph(ctx, a, present.GraphOptions{View: view})
 				if err != nil {

@@ -25,6 +25,7 @@ type plotFlags struct {
 	kind       choice // the kind of chart
 	importance choice // the measure for `--kind importance`
 	simulate   bool   // simulate the curves over time, even if they can be calculated
+	hasWindow  bool   // --window is given
 }
 
 // plotCommand defines `nines plot`.
@@ -42,9 +43,10 @@ func (p *program) plotCommand() *cobra.Command {
 
 Choose the chart with --kind:` + kinds + `
 
-The default is budget for one main service, nines for several services or
-scenarios, and reliability if components are never repaired. Most charts show
-the service that nines eval summarizes, unless you select another with --system.
+The default is the chart that shows a missed requirement. Otherwise it is budget
+for one main service, nines for several services or scenarios, and reliability
+if components are never repaired. Most charts show the service that nines eval
+summarizes, unless you select another with --system.
 
 Curves over time end at --mission, and are simulated if they cannot be
 calculated. The band around a simulated curve is its 95 % confidence interval.
@@ -72,6 +74,7 @@ output if that is a pipe or a file.`,
 	f.pictureFlags.bind(c)
 	c.RunE = func(c *cobra.Command, files []string) error {
 		f.setDefaultName(c, files[0], cmp.Or(f.kind.value, "nines")) // sets the default file name, such as shop-nines.svg
+		f.hasWindow = flags.Changed("window")
 		return p.plot(files, f)
 	}
 	return c
@@ -94,6 +97,7 @@ func (p *program) plot(files []string, f *plotFlags) error {
 		Mission:    f.mission.seconds,
 		Runs:       f.runs,
 		Window:     f.window.seconds,
+		HasWindow:  f.hasWindow,
 	}
 	opts.Limits = f.limits
 	opts.Seed = f.seed

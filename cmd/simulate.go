@@ -334,7 +334,7 @@ func (s *simulation) writeTimeline() error {
 	} else {
 		opts.Runs = 1
 	}
-	story, err := s.analyzer.Story(s.ctx, opts)
+	story, err := s.analyzer.WorstRun(s.ctx, opts)
 	if err != nil {
 		return err
 	}

@@ -66,39 +66,32 @@ func IsLimit(err error) bool { return answer.IsLimit(err) }
 // Timed reports whether the user has asked about a particular period, by setting At or overriding the mission time.
 func (a *Analyzer) Timed() bool { return a.At > 0 || a.Variant.Mission > 0 }
 
-// Headline returns the names of the services and systems that appear in the summary at the top of a report. The user
-// selects them with a.Targets. Without a selection, Headline normally picks top-level services and systems, and prefers
-// those that have a requirement (see summary.Choose).
+// Headline returns the selected services and systems, or else those that users call; see summary.Choose.
 func (a *Analyzer) Headline() []string { return summary.Choose(a.System, a.Targets) }
+
+// Displayed returns the targets whose results the default text output needs, or nil for all.
+func (a *Analyzer) Displayed() []string { return summary.Displayed(a.System, a.Targets) }
+
+// Recorded returns the targets whose entries come first in JSON; see summary.Recorded.
+func (a *Analyzer) Recorded() []string { return summary.Recorded(a.System, a.Targets) }
+
+// watched returns the headline services, after those that programs expect; see summary.Watched.
+func (a *Analyzer) watched() []string {
+	return lists.Unique(slices.Concat(summary.Watched(a.System, a.Targets), a.Headline()))
+}
 
 // isSelected reports whether a.Targets contains the named service or system. An empty a.Targets selects every name.
 func (a *Analyzer) isSelected(name string) bool {
 	return len(a.Targets) == 0 || slices.Contains(a.Targets, name)
 }
 
-// MainTargets returns selected if it is not nil. Otherwise it returns the names of the systems or, if there are none,
-// of all services.
-func MainTargets(sys *model.System, selected []string) []string {
-	if selected != nil {
-		return selected
-	}
-	var systems []string
-	for _, t := range sys.Targets {
-		if t.Kind == "system" {
-			systems = append(systems, t.Name)
-		}
-	}
-	if systems != nil {
-		return systems
-	}
-	return compiled.TargetNames(sys.Targets)
-}
-
 // OnlyHeadline is like [Analyzer.Headline], for output that can show only one service or system. It returns an error
 // unless there is exactly one. subject names the output in the error message, as in "The blocks view".
 func OnlyHeadline(sys *model.System, selected []string, subject string) (string, error) {
-	headline := summary.Choose(sys, selected)
-	names := MainTargets(sys, headline) // without a headline, the systems or else all services
+	names := summary.Choose(sys, selected)
+	if watched := summary.Watched(sys, selected); len(names) > 1 && len(watched) == 1 {
+		names = watched
+	}
 	if len(names) == 0 {
 		return "", failure.Invalid("Add a `service` to the model.",
 			"%s shows one system or service, but there are none.", subject)

@@ -4,10 +4,8 @@ import (
 	"cmp"
 	"context"
 	"slices"
-	"sync"
 
 	"nines/cmd/internal/analyze/answer"
-	"nines/cmd/internal/words/summary"
 	"nines/model"
 )
 
@@ -59,58 +57,6 @@ func (a *Analyzer) Distributions(ctx context.Context, q Question) (*Simulated, e
 		}
 	}
 	return &Simulated{Results: found.Results, Simulation: a.DescribeSimulation(ctx, found, answer.Confidence)}, nil
-}
-
-// SLOStatus decides the availability SLOs of the named targets from the remembered results, with the effort of
-// Evaluate. It returns the worst status of each target that has an SLO. The SLOs on a share of windows count only if
-// windowed is set.
-func (a *Analyzer) SLOStatus(ctx context.Context, names []string, windowed bool) (map[string]model.Status, error) {
-	slos := slices.DeleteFunc(answer.Requirements(a.System, names), func(q *model.Requirement) bool {
-		_, isSLO := q.ErrorBudget(&a.System.Targets[q.Target])
-		return !isSLO || answer.IsWindowed(q) && !windowed
-	})
-	verdicts, err := a.decideQuickly(ctx, slos)
-	if verdicts == nil {
-		return nil, err
-	}
-	status := map[string]model.Status{}
-	for _, v := range verdicts {
-		name := a.targetOf(&v)
-		if status[name] == "" || status[name] == model.Pass || v.Status == model.Fail {
-			status[name] = v.Status
-		}
-	}
-	return status, err
-}
-
-// OtherVerdicts decides the requirements on the selected targets with the effort of Evaluate, so some may stay
-// undecided. It leaves out the availability SLOs of the named targets, or of all targets if there are no names.
-func (a *Analyzer) OtherVerdicts(ctx context.Context, names []string) ([]model.Verdict, error) {
-	named := answer.Requirements(a.System, names)
-	others := slices.DeleteFunc(answer.Requirements(a.System, a.Targets), func(q *model.Requirement) bool {
-		return a.isAvailabilitySLO(q) && slices.Contains(named, q)
-	})
-	return a.decideQuickly(ctx, others)
-}
-
-// decideQuickly decides requirements from the remembered results, without simulating them.
-func (a *Analyzer) decideQuickly(ctx context.Context, requirements []*model.Requirement) ([]model.Verdict, error) {
-	if len(requirements) == 0 {
-		return nil, nil
-	}
-	decision, err := a.engines().For(answer.SummaryVerdicts).Decide(ctx, a.System, requirements, answer.DecideOptions{
-		Effort:      answer.Quick,
-		Known:       a.knownResults(),
-		Evaluated:   true,
-		RoughValues: true,
-		Risks:       sync.OnceValue(func() []summary.Risk { return a.Risks(ctx) }),
-	})
-	if err != nil {
-		return nil, err
-	}
-	a.completeBases(ctx, decision)
-	a.release(outputs{verdicts: decision.Verdicts})
-	return decision.Verdicts, ctx.Err()
 }
 
 // Importance is like Overview for one target, and simulates its importance measures if the solver has none.

@@ -77,7 +77,7 @@ func (a *Analyzer) decide(ctx context.Context, requirements []*model.Requirement
 		how.Effort = answer.Quick
 	}
 	if !opts.SimulateAll {
-		how.Known = a.knownResults()
+		how.Known = a.mergedResults()
 		how.Evaluated = true
 		how.Evaluate = func(ctx context.Context, names []string) (*answer.Answer, error) {
 			progress := a.lazySimulationProgress(noPrecisionGoal)

@@ -20,7 +20,7 @@ func TestEverydayDesigns(t *testing.T) {
 			name := a.System.Targets[a.System.Requirements[i].Target].Name
 			v, _ := judge.ResultOf(found.Results, name).Find(model.Downtime)
 			goal := 0.03
-			if name == a.Lead(nil) {
+			if name == a.Tell(nil).Lead {
 				goal = 0.01
 			}
 			if !v.Bounded || v.High-v.Low > 2*goal*v.Value {

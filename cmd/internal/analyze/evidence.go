@@ -15,7 +15,7 @@ func (a *Analyzer) evidenceNotes(ctx context.Context, results []model.Result, ra
 	if evidence == nil || a.Source == nil {
 		return nil
 	}
-	names := MainTargets(a.System, a.Headline())
+	names := a.Headline()
 	i := slices.IndexFunc(results, func(r model.Result) bool { return len(names) > 0 && r.Target.Name == names[0] })
 	if i < 0 {
 		return nil

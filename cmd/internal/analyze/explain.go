@@ -96,14 +96,14 @@ func (a *Analyzer) evaluateLead(ctx context.Context) []string {
 		_, _ = a.Results(half, q)
 		return a.Targets
 	}
-	first := summary.First(a.System, nil)
-	q.Targets = lists.Unique(append(summary.Contenders(a.System), first))
+	first := a.storyOf(nil, nil).Lead
+	q.Targets = lists.Unique(append(summary.Contenders(a.System, nil), first))
 	found, err := a.Results(half, q)
 	if err != nil {
 		return []string{first}
 	}
-	lead, _ := a.FindLead(half, found.Results)
-	return []string{cmp.Or(lead, first)}
+	subjects, _ := a.Subjects(half, found.Results)
+	return []string{subjects.Lead}
 }
 
 // Causes is the first step of Explain. It finds the causes of downtime, cut sets and fixes of each service or system to
@@ -271,8 +271,8 @@ func (a *Analyzer) explainedTargets() (names, helpers []string) {
 		return a.Targets, nil
 	}
 	sys := a.System
-	candidates := MainTargets(sys, nil)
-	headline := a.Headline()
+	candidates := summary.Recorded(sys, nil)
+	headline := a.watched()
 	needed := sys.Needed() // by node: whether anything depends on it
 	for i, t := range sys.Targets {
 		if slices.Contains(headline, t.Name) {
@@ -305,18 +305,22 @@ const (
 	otherSystem
 	otherService
 	mereDependency // a service without a requirement that something else depends on
+	unrecorded     // see summary.Recorded
 )
 
 // explanationRanks returns the rank of each target in the output, by name. Targets with a requirement come first, and
 // services that only serve as dependencies come last. Otherwise systems come before services.
 func explanationRanks(sys *model.System) map[string]int {
 	needed := sys.Needed()
+	recorded := slices.Concat(summary.Recorded(sys, nil), summary.Watched(sys, nil))
 	ranks := map[string]int{}
 	for i, t := range sys.Targets {
 		isService := t.Kind == "service"
 		required := hasRequirement(sys, i)
 		var group int
 		switch {
+		case !slices.Contains(recorded, t.Name):
+			group = unrecorded
 		case required && !isService:
 			group = systemWithRequirement
 		case required:

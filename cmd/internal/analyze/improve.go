@@ -8,6 +8,7 @@ import (
 	"math"
 	"path/filepath"
 	"slices"
+	"strings"
 	"sync"
 
 	"gonum.org/v1/gonum/floats"
@@ -18,6 +19,7 @@ import (
 	"nines/cmd/internal/judge"
 	"nines/cmd/internal/words/failure"
 	"nines/cmd/internal/words/lists"
+	"nines/cmd/internal/words/summary"
 	"nines/dsl"
 	"nines/dsl/edit"
 	"nines/model"
@@ -59,7 +61,7 @@ func (a *Analyzer) Improve(ctx context.Context, opts ImproveOptions) (*Improved,
 	if err := a.checkKeep(opts.Keep); err != nil {
 		return nil, err
 	}
-	goals, err := a.goals(opts)
+	goals, err := a.goals(ctx, opts)
 	if err != nil {
 		return nil, err
 	}
@@ -111,19 +113,22 @@ func (a *Analyzer) Improve(ctx context.Context, opts ImproveOptions) (*Improved,
 	return improved, nil
 }
 
-// addStillMissed records in each plan that reaches its goal the other requirements that it leaves missed. Those on
-// windows have notes of their own.
+// addStillMissed records in each plan the requirements without a plan that it leaves missed. Those on the windows of its
+// own service have notes instead.
 func (a *Analyzer) addStillMissed(ctx context.Context, improved *Improved) {
+	selected := answer.Requirements(a.System, a.Targets)
 	isOther := func(q *model.Requirement) bool {
 		name := a.System.Targets[q.Target].Name
-		aimsForIt := func(p model.Plan) bool { return p.Target.Name == name && p.Allowed <= improve.Allowed(a.System, q) }
-		isGoal := !math.IsInf(improve.Allowed(a.System, q), 1) && slices.ContainsFunc(improved.Plans, aimsForIt)
-		return a.isSelected(name) && !isGoal && !answer.IsWindowed(q)
+		allowed := improve.Allowed(a.System, q)
+		coversIt := func(p model.Plan) bool {
+			return p.Target.Name == name && (answer.IsWindowed(q) || p.Allowed <= allowed && !math.IsInf(allowed, 1))
+		}
+		return slices.Contains(selected, q) && !slices.ContainsFunc(improved.Plans, coversIt)
 	}
 	// The written file has the steps of another plan, if this one has none.
 	anySteps := slices.ContainsFunc(improved.Plans, func(p model.Plan) bool { return judge.SeemsReached(&p) && p.Steps != nil })
 	for i := range improved.Plans {
-		if plan := &improved.Plans[i]; judge.SeemsReached(plan) && (plan.Steps != nil || !anySteps) {
+		if plan := &improved.Plans[i]; plan.Steps != nil || !anySteps {
 			plan.StillMissed = improve.Missed(ctx, a.rater(improved.text), plan.Edits(), isOther)
 		}
 	}
@@ -224,11 +229,24 @@ func (a *Analyzer) planOptions(text *edit.Text, opts improve.Options) improve.Op
 // ErrLongPlan means that a quick search for a plan would take too long.
 var ErrLongPlan = improve.ErrLong
 
-// NextPlan returns the plan with which a service or system reaches its missed SLO, or else the next nine. If quick is
-// set, the search takes about a second or fails with ErrLongPlan. The plan is nil if the model has no source to edit,
-// or if the downtime is unknown.
+// NextPlan returns the plan of Improve for a service or system that does not meet its SLO. If the model misses nothing,
+// it returns a plan for the next nine. If quick is set, that search takes about a second or fails with ErrLongPlan.
+//
+// The plan is nil if only other requirements are missed, if the model has no source to edit, or if the downtime is unknown.
 func (a *Analyzer) NextPlan(ctx context.Context, name string, quick bool) (*model.Plan, error) {
 	if a.Source == nil {
+		return nil, nil
+	}
+	story, err := a.Story(ctx)
+	if err != nil {
+		return nil, err
+	}
+	for _, v := range story.Verdicts {
+		if v.Status != model.Pass && a.targetOf(&v) == name && summary.IsSLO(a.System, v.Requirement) {
+			return a.planOfImprove(ctx, name)
+		}
+	}
+	if story.Missed() != nil {
 		return nil, nil
 	}
 	plan, err := a.findPlan(ctx, name, a.Editable(ctx), improve.Options{Next: true, Quick: quick})
@@ -241,6 +259,25 @@ func (a *Analyzer) NextPlan(ctx context.Context, name string, quick bool) (*mode
 		a.settlePlan(a.rater(a.Editable(ctx)), plan)
 	}
 	return plan, err
+}
+
+// planOfImprove returns the plan of `nines improve --system name`, or nil if there is none. It starts afresh, because
+// remembered solutions would let the search go further within its budget, and so end with another plan.
+func (a *Analyzer) planOfImprove(ctx context.Context, name string) (*model.Plan, error) {
+	fresh := &Analyzer{Model: a.Model, Options: a.Options}
+	fresh.Limits = a.WithNewCache()
+	fresh.Targets = []string{name}
+	fresh.Observer = nil
+	improved, err := fresh.Improve(ctx, ImproveOptions{})
+	switch {
+	case failure.IsNoResult(err):
+		return nil, nil
+	case answer.IsLimit(err):
+		return nil, ErrLongPlan
+	case err != nil:
+		return nil, err
+	}
+	return &improved.Plans[0], nil
 }
 
 // softeningFixes returns the fix for each of the allowed softenings. It returns an error if one of them names no hard
@@ -319,7 +356,7 @@ type goal struct {
 // goals returns the goals to plan for. If opts.Allowed is set, it applies to the headline services or, with
 // opts.AllTargets, to all top-level services. Otherwise the goals come from the requirements on the selected services,
 // and it is an error if there are none.
-func (a *Analyzer) goals(opts ImproveOptions) ([]goal, error) {
+func (a *Analyzer) goals(ctx context.Context, opts ImproveOptions) ([]goal, error) {
 	sys := a.System
 	names := a.Headline()
 	if opts.AllTargets {
@@ -349,15 +386,30 @@ func (a *Analyzer) goals(opts ImproveOptions) ([]goal, error) {
 	if goals != nil {
 		return goals, nil
 	}
-	return nil, noGoalError(names)
+	return nil, a.noGoalError(ctx, names)
 }
 
-// noGoalError returns an error that explains why the requirements set no goal. It may suggest the flag --to for the
-// services in names.
-func noGoalError(names []string) error {
+// noGoalError returns an error that explains why the requirements set no goal. It names those that are not met,
+// or else suggests the flag --to for the services in names.
+func (a *Analyzer) noGoalError(ctx context.Context, names []string) error {
 	if len(names) == 0 {
 		return failure.Invalid("Declare one, as in `service shop { needs db }`.",
 			"There is nothing to improve, because the model has no service or system.")
+	}
+	story, _ := a.Story(ctx) // There is no goal, whatever the verdicts are.
+	var unmet []string
+	for _, same := range lists.Group(story.Verdicts, func(v model.Verdict) model.Status { return v.Status }) {
+		var texts []string
+		for _, v := range same {
+			texts = append(texts, "`"+story.TextOf(v.Requirement)+"`")
+		}
+		if status := same[0].Status; status != model.Pass {
+			unmet = append(unmet, summary.StatusVerb(status)+" "+lists.And(texts))
+		}
+	}
+	if unmet != nil {
+		return failure.Invalid("Run `nines check` for fixes, or give a target such as `--to 99.99%`.",
+			"The model %s, but `nines improve` plans only for availability and downtime.", strings.Join(unmet, ", and "))
 	}
 	return failure.Invalid("Give a target, such as `--to 99.99%`.",
 		"There is no target to reach: the model has no availability or downtime requirement for %s.",

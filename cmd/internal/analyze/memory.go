@@ -6,6 +6,7 @@ import (
 
 	"nines/cmd/internal/analyze/answer"
 	"nines/cmd/internal/judge"
+	"nines/cmd/internal/words/lists"
 	"nines/cmd/internal/words/summary"
 	"nines/dsl/edit"
 	"nines/model"
@@ -23,6 +24,8 @@ type memory struct {
 	explanations []rememberedExplanations
 	surveys      []*survey
 	rater        *answer.Rater
+	mttf         map[string]model.Value // by target; see Analyzer.SimulateMTTF
+	story        *summary.Story
 }
 
 // rememberedResults are results together with the question that they answer.
@@ -158,6 +161,29 @@ func (a *Analyzer) knownResults() []model.Result {
 		known = append(known, r.answer.Results...)
 	}
 	return known
+}
+
+// mergedResults returns one result for each target, with all its remembered values as the outputs print them: the
+// earliest of each measure, and the simulated time to failure.
+func (a *Analyzer) mergedResults() []model.Result {
+	var merged []model.Result
+	index := map[string]int{}
+	for _, remembered := range a.memory.results {
+		for _, r := range copyResults(remembered.answer.Results, nil) {
+			i, isKnown := index[r.Target.Name]
+			if !isKnown {
+				index[r.Target.Name] = len(merged)
+				merged = append(merged, r)
+				continue
+			}
+			copyMeasures(&merged[i], &r, lists.Filter(model.Measures(), func(m model.Measure) bool {
+				_, hasValue := merged[i].Find(m)
+				return !hasValue
+			}))
+		}
+	}
+	SetValues(merged, a.memory.mttf)
+	return merged
 }
 
 // explanations explains the named targets. Their downtime and its causes agree with Results.

@@ -20,9 +20,7 @@ func (a *Analyzer) Preview(ctx context.Context) string {
 	if names == nil || a.FaultTree || summary.HasUnrepaired(a.System) {
 		return ""
 	}
-	if a.Targets == nil {
-		names = slices.Concat(names, summary.Contenders(a.System))
-	}
+	names = slices.Concat(names, summary.Contenders(a.System, a.Targets))
 	quick := &Analyzer{
 		Model:   a.Model,
 		Options: Options{Limits: a.WithNewCache(), Targets: a.Targets, Seed: a.Seed, Workers: 1, Typing: true},
@@ -32,7 +30,7 @@ func (a *Analyzer) Preview(ctx context.Context) string {
 	if err != nil || ctx.Err() != nil {
 		return ""
 	}
-	lead := judge.ResultOf(found.Results, quick.Lead(nil))
+	lead := judge.ResultOf(found.Results, quick.storyOf(found.Results, nil).Lead)
 	if lead == nil {
 		return ""
 	}

@@ -52,6 +52,7 @@ func (o Options) DescribeSimulation(ctx context.Context, found *montecarlo.Repor
 // Simulated holds results that come from a simulation alone.
 type Simulated struct {
 	Results    []model.Result
+	Subjects   summary.Subjects
 	Notes      []model.Diagnostic
 	Simulation *Simulation
 	Methods    []string       // how the steady state was simulated
@@ -83,8 +84,8 @@ func (a *Analyzer) MergeShards(ctx context.Context, opts SimulateOptions, states
 	return a.newSimulated(ctx, found, opts)
 }
 
-// Story simulates the model opts.Runs times, and returns the timeline of the events in the worst run.
-func (a *Analyzer) Story(ctx context.Context, opts SimulateOptions) (*model.Story, error) {
+// WorstRun simulates the model opts.Runs times, and returns the timeline of the events in the worst run.
+func (a *Analyzer) WorstRun(ctx context.Context, opts SimulateOptions) (*model.Story, error) {
 	a.Progress().Begin("simulating")
 	return montecarlo.Tell(ctx, a.System, opts)
 }
@@ -112,7 +113,9 @@ func (a *Analyzer) newSimulated(
 	if opts.Windows != nil && !found.Partial {
 		risks = a.thoroughRisks(ctx, opts.Seed)
 	}
+	subjects, _ := a.Subjects(ctx, found.Results) // An interruption must not lose the results.
 	return &Simulated{
+		Subjects:   subjects,
 		Risks:      risks,
 		Results:    found.Results,
 		Notes:      found.Diagnostics,

@@ -110,7 +110,10 @@ func (a *Analyzer) verifyOnce(
 func (a *Analyzer) refineLead(
 	ctx context.Context, results []model.Result, found *montecarlo.Report, opts montecarlo.Options,
 ) error {
-	lead := summary.Lead(a.System, a.Targets, results, nil)
+	lead := a.storyOf(results, nil).Lead
+	if s := a.memory.story; s != nil {
+		lead = s.Lead
+	}
 	calculated, simulated := judge.ResultOf(results, lead), judge.ResultOf(found.Results, lead)
 	if calculated == nil || found.Partial {
 		return nil

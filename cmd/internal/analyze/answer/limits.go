@@ -25,6 +25,7 @@ const (
 	Unabridged                    // like Unlimited, and without bounds in place of a result that is too large
 	ExactOnly                     // like Unabridged, for a user who accepts only exact values
 	SummaryVerdicts               // the verdicts beside the results of an evaluation
+	StoryVerdicts                 // the same for an output that has no room for their causes and failover times
 	Advice                        // the solver's search for fixes
 	QuickAdvice                   // the same for a plan that must take about a second
 	Trial                         // one of many changed models in a search
@@ -73,6 +74,7 @@ var limits = [...]limit{
 	Unabridged:        {noBounds: true},
 	ExactOnly:         {noBounds: true},
 	SummaryVerdicts:   {share: 0.25, inexact: inexactWork, nodes: 1_000_000},
+	StoryVerdicts:     {share: 0.25, inexact: inexactWork, nodes: 1_000_000},
 	Advice:            {share: 2},
 	QuickAdvice:       {steps: 1_500_000_000},
 	Trial:             {share: 0.25, events: 400_000, until: 0.01},

@@ -270,9 +270,9 @@ func shareInTime(all, long model.Value) model.Value {
 
 // causeOfLongOutages returns a remark that names the main cause of the downtime in the long outages of sys, a system
 // from withLongOutages. If these are too rare to simulate, it names the main cause of all downtime. It returns no remark
-// if nothing may be simulated, or if the verdict serves only a search or a keystroke.
+// if nothing may be simulated, or if the verdict serves only a search, a keystroke or a chart.
 func (d *decider) causeOfLongOutages(ctx context.Context, sys *model.System) []string {
-	if d.opts.Effort == Limited || d.opts.Effort == SolverOnly || d.engines.typing {
+	if d.opts.Effort == Limited || d.opts.Effort == SolverOnly || d.engines.typing || d.engines.task == StoryVerdicts {
 		return nil
 	}
 	q := outageQuestion()

@@ -109,7 +109,7 @@ func (d *decider) judgeByRisks() {
 				continue
 			}
 			met := model.Result{Values: []model.Value{windowsMet(missed)}}
-			if found := q.Judge(WithWideIntervals(met)); found.Status != model.Undecided {
+			if found := q.Judge(WithWideIntervals(met)); found.Status != model.Undecided || d.opts.FillGaps {
 				*v = found
 			}
 		}

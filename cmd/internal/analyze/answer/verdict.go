@@ -75,6 +75,7 @@ type DecideOptions struct {
 	// Simulating, if not nil, is called when the simulation of step 3 begins. It returns a progress callback.
 	Simulating func() func(Progress)
 
+	FillGaps    bool   // with the effort Quick, briefly simulate the requirements that have no usable value
 	SimulateAll bool   // use the solver only for `survives` requirements
 	RoughValues bool   // accept any bounds that decide a requirement, even those of a short history
 	Timeout     string // the context's time limit as the user wrote it, to quote in undecided verdicts
@@ -145,6 +146,8 @@ func (e Engines) Decide(
 	if d.maySimulate() {
 		d.judgeByHistories(ctx)
 		err = d.simulate(ctx, e, 1-2*fixedRisk-d.riskTaken)
+	} else if opts.FillGaps {
+		err = d.fillGaps(ctx)
 	}
 	if err != nil || opts.Effort != Full {
 		return &d.Decision, err
@@ -173,6 +176,23 @@ type decider struct {
 
 // maySimulate reports whether the effort allows verdicts by simulation.
 func (d *decider) maySimulate() bool { return d.opts.Effort == Full || d.opts.Effort == Limited }
+
+// needsSimulation reports whether the effort allows a simulation that may decide v. A short one cannot improve on a value
+// that is precise, or simulated already.
+func (d *decider) needsSimulation(v *model.Verdict) bool {
+	isGap := v.Value == nil || v.Value.Method != model.Simulated && isTooImprecise(*v.Value)
+	return v.Open && limitsResult(v.Requirement) && (d.maySimulate() || isGap)
+}
+
+// fillGaps implements DecideOptions.FillGaps.
+func (d *decider) fillGaps(ctx context.Context) error {
+	for i := range d.Verdicts {
+		if v := &d.Verdicts[i]; d.needsSimulation(v) && IsWindowed(v.Requirement) {
+			d.judgeWindows(ctx, v)
+		}
+	}
+	return d.simulate(ctx, d.engines.For(shortVerdicts), 1-2*fixedRisk)
+}
 
 // stillUndecided removes the decided verdicts from a list.
 func stillUndecided(verdicts []*model.Verdict) []*model.Verdict {
@@ -366,8 +386,8 @@ func (d *decider) solveSurvival(ctx context.Context, v *model.Verdict) error {
 // Survives decides a `survives` requirement. It returns an error if the solver reaches a limit.
 func (e Engines) Survives(ctx context.Context, sys *model.System, q *model.Requirement) (model.Verdict, error) {
 	v, err := analytic.Survives(ctx, sys, q, e.solver(sys, Question{}))
-	servesSearch := e.task == Trial || e.task == Confirmation // which needs only the status
-	if err == nil && v.Status == model.Pass && !servesSearch {
+	statusSuffices := e.task == Trial || e.task == Confirmation || e.task == StoryVerdicts
+	if err == nil && v.Status == model.Pass && !statusSuffices {
 		v.Failover = montecarlo.Interruptions(ctx, sys, sys.Targets[q.Target], []model.Survival{*q.Survives})[0]
 	}
 	return v, err
@@ -399,6 +419,22 @@ func QuestionFor(sys *model.System, requirements []*model.Requirement) Question 
 	q.Targets = lists.Unique(q.Targets)
 	q.Measures = lists.Unique(q.Measures)
 	return q
+}
+
+// Lacking asks for the values that requirements limit, and that are not among the known results. It leaves out those for
+// a period of their own, which Decide calculates. The question has no Targets if nothing is lacking.
+func Lacking(sys *model.System, requirements []*model.Requirement, known []model.Result) Question {
+	q := QuestionFor(sys, lists.Filter(requirements, func(q *model.Requirement) bool {
+		isKnown := false
+		if r := judge.ResultOf(known, sys.Targets[q.Target].Name); r != nil {
+			_, isKnown = r.Find(q.Measure)
+		}
+		return limitsResult(q) && q.At == 0 && !isKnown
+	}))
+	if !slices.ContainsFunc(q.Measures, func(m model.Measure) bool { return leadOf(m) != model.Unavailability }) {
+		return Question{Targets: q.Targets, LongRun: true}
+	}
+	return q.LikeEval()
 }
 
 // crossCheck removes from results the bounds that a verdict must not rely on. It tests them with a short simulation,
@@ -464,7 +500,7 @@ func (d *decider) simulate(ctx context.Context, engines Engines, riskShare float
 	var open []*model.Verdict
 	var requirements []*model.Requirement
 	for i := range d.Verdicts {
-		if v := &d.Verdicts[i]; v.Open && limitsResult(v.Requirement) { // Open: a simulation may decide it
+		if v := &d.Verdicts[i]; d.needsSimulation(v) {
 			open = append(open, v)
 			requirements = append(requirements, v.Requirement)
 		}

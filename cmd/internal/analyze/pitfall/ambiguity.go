@@ -118,15 +118,15 @@ func (c *ambiguityCheck) sharedPartsNote(node int) *model.Diagnostic {
 		components = append(components, "`"+c.sys.Parts[part].Name+"`")
 	}
 	sharers, help := c.describeSharers(n, c.sys.Parts[shared[0]].Name)
-	problem := "is a single point of failure"
+	verb := "is"
 	if len(shared) > 1 {
-		problem = "are single points of failure"
+		verb = "are"
 	}
 	return &model.Diagnostic{
 		Code: "N304",
-		Summary: fmt.Sprintf("%s %s, shared by %s. "+
+		Summary: fmt.Sprintf("%s %s shared by %s. "+
 			"Without those failures, the group's downtime would be %s per year, not %s.",
-			lists.And(components), problem, sharers, quantity.Duration(changed), quantity.Duration(written)),
+			lists.And(components), verb, sharers, quantity.Duration(changed), quantity.Duration(written)),
 		Help: help,
 	}
 }

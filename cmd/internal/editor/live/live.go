@@ -81,6 +81,7 @@ type evaluation struct {
 	analysis          *analyze.Analyzer
 	sys               *model.System
 	results           []model.Result
+	verdicts          []model.Verdict
 	shown             *model.Result      // the element of results that the summary is about
 	notes             []model.Diagnostic // from loading and solving the model
 	requirementValues []summary.Shown    // the values that appear beside the requirements
@@ -105,7 +106,7 @@ func Of(ctx context.Context, request Request) Answer {
 		downtime, _ := e.shown.Find(model.Downtime)
 		var mayFindMoreFixes bool
 		a.Fixes, mayFindMoreFixes = e.fixes(ctx)
-		a.Requirements, a.Verdicts = e.requirements(e.decide(ctx), nil)
+		a.Requirements, a.Verdicts = e.requirements(e.verdicts, nil)
 		undecided := slices.ContainsFunc(a.Requirements, func(r Requirement) bool { return r.Status == model.Undecided })
 		needsMoreWork := undecided || e.analysis.HasSLOs() || e.analysis.HasRanges()
 		a.Summary = e.summarize(!timesAreFinal || downtime.Method != model.Exact || mayFindMoreFixes || needsMoreWork)
@@ -120,7 +121,7 @@ func Complete(ctx context.Context, request Request) Answer {
 	const typing = false
 	return respond(ctx, request, typing, func(e *evaluation, a *Answer) {
 		e.analysis.AddTimes(ctx, e.shown) // After an error, the summary says that they are missing.
-		verdicts := e.decide(ctx)
+		verdicts := e.verdicts
 		if request.Early != nil {
 			early := *a
 			early.Requirements, early.Verdicts = e.requirements(verdicts, nil)
@@ -187,9 +188,8 @@ func respond(ctx context.Context, request Request, typing bool, fill func(*evalu
 	return a
 }
 
-// evaluate loads the model, calculates the long-run averages of all its services, and picks the one to show: the
-// requested service, the one that misses its SLO by most, or the model's main one. If the model has errors, it returns
-// them as diagnostics and leaves e.shown nil.
+// evaluate loads the model, calculates the long-run averages and the verdicts, and picks the service to show: the
+// requested one, or else the lead. If the model has errors, it returns them as diagnostics and leaves e.shown nil.
 func (e *evaluation) evaluate(ctx context.Context, source *dsl.Source, typing bool) ([]model.Diagnostic, error) {
 	e.analysis = e.Request.analysis(ctx, source, typing)
 	e.sys = e.analysis.System
@@ -202,9 +202,10 @@ func (e *evaluation) evaluate(ctx context.Context, source *dsl.Source, typing bo
 		return diagnostics, err
 	}
 	e.results = found.Results
+	e.verdicts = e.decide(ctx)
 	e.shown = e.resultOf(e.Service)
 	if e.shown == nil {
-		e.shown = e.resultOf(summary.Lead(e.sys, nil, e.results, nil))
+		e.shown = e.resultOf(e.analysis.Tell(e.verdicts).Lead)
 	}
 	return append(diagnostics, found.Notes...), nil
 }

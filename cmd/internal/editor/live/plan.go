@@ -14,7 +14,7 @@ import (
 	"nines/model"
 )
 
-// A Plan lists the changes that together make a service meet its SLO. If the service already meets its SLO, the goal is
+// A Plan lists the changes that together make a service meet its SLO. If the model misses no requirement, the goal is
 // the next nine. A Plan takes longer to compute than an Answer, so the page asks for it separately. A Plan without a
 // Title is not shown.
 type Plan struct {
@@ -61,6 +61,10 @@ func newPlan(file string, names *summary.Names, p *model.Plan) Plan {
 		Allowed: p.Allowed / p.Before.Value,
 		Edits:   editsIn(file, p.Edits()),
 	}
+	if w := p.Windows; w != nil {
+		shown.Title = "Plan to meet " + summary.RequirementText(w.Requirement.Text, p.Target.Name)
+		shown.Allowed = 0
+	}
 	for _, s := range p.Steps {
 		step := Step{
 			Fix:      newFix(file, names.Fix(s.Improvement), p.Before),
@@ -98,6 +102,9 @@ func planOutcome(p *model.Plan) string {
 	errorBudget := quantity.Duration(p.Allowed * year)
 	text := fmt.Sprintf("With %s, downtime falls to %s per year. The error budget is %s.",
 		changes, withNoBreakSpaces(downtime), withNoBreakSpaces(errorBudget))
+	if w := p.Windows; w != nil {
+		text = fmt.Sprintf("With %s, the share of good windows rises to %s.", changes, withNoBreakSpaces(quantity.InProse(w.After)))
+	}
 	if p.Priced && p.Cost != 0 {
 		text += " The system then costs " + monthlyCostText(p, p.Cost) + " to run."
 	}

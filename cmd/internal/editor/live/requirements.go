@@ -4,7 +4,6 @@ import (
 	"context"
 
 	"nines/cmd/internal/analyze"
-	"nines/cmd/internal/judge"
 	"nines/cmd/internal/output/verdict"
 	"nines/cmd/internal/words/quantity"
 	"nines/cmd/internal/words/summary"
@@ -19,7 +18,8 @@ type Requirement struct {
 	AtRisk  bool         `json:"atRisk,omitempty"`  // it is met, but the ranges of the params allow a miss
 	Outcome string       `json:"outcome"`           // "uses 53 % of budget"
 	Details []string     `json:"details,omitempty"` // lines such as the chance of being met, or the missed windows
-	Leads   bool         `json:"leads,omitempty"`   // it is an availability SLO of the service that the summary is about
+	Leads   bool         `json:"leads,omitempty"`   // it applies to the service that the summary is about
+	IsSLO   bool         `json:"isSLO,omitempty"`
 }
 
 // requirements converts verdicts for the page. risks may be nil. count sums up the verdicts, as in "1 of 2 missed".
@@ -30,8 +30,7 @@ func (e *evaluation) requirements(verdicts []model.Verdict, risks []summary.Risk
 	for _, v := range verdicts {
 		q := v.Requirement
 		target := &e.sys.Targets[q.Target]
-		_, isSLO := q.ErrorBudget(target)
-		row := e.rowOf(&v)
+		row := verdict.NewRow(&v, e.sys, e.resultOf(target.Name))
 		tally.Add(row)
 		list = append(list, Requirement{
 			Place:   placeOf(e.File, q.Pos),
@@ -40,22 +39,11 @@ func (e *evaluation) requirements(verdicts []model.Verdict, risks []summary.Risk
 			AtRisk:  row.AtRisk(),
 			Outcome: e.outcome(row, &v),
 			Details: append(details(row, &v), riskLines(risks, target.Name, &v)...),
-			Leads:   isSLO && (target.Name == e.shown.Target.Name || summary.ViewOf(e.sys, *target) == e.shown.Target.Name),
+			Leads:   target.Name == e.shown.Target.Name || summary.ViewOf(e.sys, *target) == e.shown.Target.Name,
+			IsSLO:   summary.IsSLO(e.sys, q),
 		})
 	}
 	return list, tally.String()
-}
-
-// rowOf returns what readers see of a verdict.
-func (e *evaluation) rowOf(v *model.Verdict) verdict.Row {
-	w := verdict.NewWriter(v, e.sys)
-	row := verdict.Row{
-		Margin:   judge.MarginOf(e.sys, v, e.resultOf(w.Service.Name)),
-		HasValue: v.Value != nil,
-		Open:     v.Open && v.Status == model.Undecided,
-	}
-	row.Measured, _ = w.Measured()
-	return row
 }
 
 // details returns the reason why v is undecided, or its chance of being met if it is at risk.

@@ -27,8 +27,8 @@ type Curves struct {
 type Line struct {
 	Name     string
 	Points   []Point
-	Missed   []Point // the points that miss the SLO
-	Cheapest []Point // the cheapest point that meets the SLO, if it is on this line
+	Missed   []Point // the points that miss a requirement
+	Cheapest []Point // the cheapest point without a miss, if it is on this line
 }
 
 // A Point is one point of a line. If Low < High, they are the bounds of an interval around Y.
@@ -79,10 +79,10 @@ func (g *Curves) legend(t *Theme, width vg.Length) []Key {
 	return list
 }
 
-func missedKey(t *Theme) Key { return Key{Name: "misses its SLO", Color: t.Alarm, Block: true} }
+func missedKey(t *Theme) Key { return Key{Name: "misses a requirement", Color: t.Alarm, Block: true} }
 
 func cheapestKey(t *Theme) Key {
-	return Key{Name: "cheapest that meets the SLO", Color: t.Ink, Ring: true}
+	return Key{Name: "cheapest without a miss", Color: t.Ink, Ring: true}
 }
 
 // drawSymbols draws the square of a legend entry on each of the points.

@@ -13,6 +13,7 @@ import (
 // A Caption is the text around a chart.
 type Caption struct {
 	Head    string // title
+	Alert   string // the requirements that are missed; may be ""
 	Finding string // one sentence on what the data shows; may be ""
 	Below   string // subtitle, in full sentences; may be ""
 	Source  string // last line: the model file and the method
@@ -25,6 +26,9 @@ func (k Caption) Title() string { return safe.Text(k.Head) }
 func (k *Caption) SetTitle(title string) {
 	k.Head = safe.Text(strings.Join(strings.Fields(title), " "))
 }
+
+// SetAlert sets the text that follows the title, in the color of a miss.
+func (k *Caption) SetAlert(text string) { k.Alert = text }
 
 // Margin is the empty space along each edge of a picture, outside its caption and legend.
 const Margin = 18
@@ -53,6 +57,9 @@ func (k Caption) Frame(c draw.Canvas, t *Theme, legend []Key) (inner draw.Canvas
 	c = draw.Crop(c, Margin, -Margin, Margin, -Margin)
 	y := writeParagraph(c, Font{Size: headSize, Bold: true, Color: t.Ink}, k.Head, c.Max.Y)
 	const subtitleGap = 2
+	if k.Alert != "" {
+		y = writeParagraph(c, Font{Size: textSize, Bold: true, Color: t.Alarm}, k.Alert, y-subtitleGap)
+	}
 	if k.Finding != "" {
 		y = writeParagraph(c, Font{Size: textSize, Bold: true, Color: t.Ink}, k.Finding, y-subtitleGap)
 	}

@@ -144,6 +144,7 @@ func (g *Table) limited(n int) *Table {
 	}
 	short := g.Shorter(max(n, 1))
 	short.Head = g.Head
+	short.Alert = g.Alert
 	if g.Facets != nil { // The finding also covers the facets that Arrange has left out.
 		short.Finding = g.Finding
 	}
@@ -191,6 +192,7 @@ func (g *Table) Arrange(width, _, _ vg.Length) Picture {
 	}
 	narrow := g.Narrower(facetsIn(width))
 	narrow.Head = g.Head
+	narrow.Alert = g.Alert
 	narrow.Finding = g.Finding
 	return narrow
 }

@@ -146,7 +146,7 @@ func (c causeChart) addRanking(g *chart.Table, rows []summary.CauseRow) {
 		bar, share := c.bar(0, cause)
 		bar.Tone = chart.Secondary
 		bar.Text += " (" + share + ")"
-		switch singles := countSinglePoints(c.designs[0].Explanation, cause.Entries); {
+		switch singles, _ := summary.CountSinglePoints(c.designs[0].Explanation, cause.Entries...); {
 		case r.Rest > 0:
 			bar.Tone = chart.Neutral
 		case singles > 0:
@@ -176,7 +176,7 @@ func (c causeChart) addComparison(g *chart.Table, rows []summary.CauseRow) {
 		if c.totals.outcomes != nil {
 			o := c.totals.outcomes[i]
 			facet.Lines = append(facet.Lines, o.nines()+" nines")
-			if c.totals.budgetUsed() > 0 {
+			if verdictColumn(c.totals.outcomes) != nil {
 				facet.Lines = append(facet.Lines, cmp.Or(o.verdict(), "no SLO"))
 			}
 			facet.Missed = o.status == model.Fail
@@ -236,26 +236,6 @@ func likelyRange(bar chart.Bar, cause summary.Cause) chart.Dot {
 		d.High = max(d.High, bar.To*cause.High/cause.Down)
 	}
 	return d
-}
-
-// countSinglePoints returns how many of the causes are single points of failure, apart from detection times.
-func countSinglePoints(x *model.Explanation, causes []model.Cost) int {
-	count := 0
-	for _, c := range causes {
-		isDetection := c.Subject() != c.Name
-		if !isDetection && failsUntilRepaired(x, c.Name, c.Cause) {
-			count++
-		}
-	}
-	return count
-}
-
-// failsUntilRepaired reports whether a failure is a single point of failure, even after it has been detected
-// and a failover is over.
-func failsUntilRepaired(x *model.Explanation, name, cause string) bool {
-	return slices.ContainsFunc(x.Singles, func(s model.Single) bool {
-		return s.Name == name && s.Cause == cause && s.Cause != "takeover" && s.How != model.Lost.String()
-	})
 }
 
 // minBarShare is the length of the shortest bar that is worth drawing, relative to the longest.

@@ -60,23 +60,21 @@ func labelSections(sections []section, names *summary.Names) []section {
 // Comparison returns a chart with a bar for the downtime of each main service in each design. Unless the user has
 // selected services, it leaves out those that are the same in all designs. Some availability must be known.
 func Comparison(list []Design, selected []string) *chart.Table {
-	sections := comparedSections(list, selected)
+	sections := comparedSections(list)
 	g := chart.Table{
 		Columns: []string{"down/year", "change", "nines", "available"},
-		Tones:   map[chart.Tone]string{chart.Alarming: "misses its SLO"},
+		Tones:   missTones,
 		Limit:   "downtime that the SLO allows",
 	}
 	g.Below = "Expected downtime per year. Changes are relative to " + inQuotes(list[0].Name) + "."
 	g.Caption = g.WithNote(longRunNote(list...))
 	g.Source = longRunSource(list...)
 	isConstant := func(s section) bool { return len(s.outcomes) == len(list) && !s.varies() && !s.has(model.Fail) }
-	if constant := lists.Filter(sections, isConstant); selected == nil && constant != nil && !isConstant(sections[0]) {
+	if constant := lists.Filter(sections, isConstant); selected == nil && constant != nil && len(constant) < len(sections) {
 		sections = slices.DeleteFunc(sections, isConstant)
 		g.Caption = g.WithNote("No measurable change: " + labelsOf(constant) + ".")
 	}
-	if slices.ContainsFunc(sections, func(s section) bool { return s.budgetUsed() > 0 }) {
-		g.Columns = append(g.Columns, "SLO")
-	}
+	g.Columns = append(g.Columns, verdictColumn(outcomesOf(sections))...)
 	subject := list[0].System.Title
 	if len(sections) == 1 {
 		subject = sections[0].label
@@ -84,18 +82,20 @@ func Comparison(list []Design, selected []string) *chart.Table {
 		subject = ""
 	}
 	g.Head = chartTitle(subject, fmt.Sprintf("downtime of %d options", len(list)))
-	g.Finding = cmp.Or(sections[0].finding(unitOf(sections...), len(sections) > 1), sections[0].tieFinding())
+	g.Finding = sections[0].tieFinding()
+	if i := slices.IndexFunc(sections, section.varies); i >= 0 {
+		g.Finding = sections[i].finding(unitOf(sections...), len(sections) > 1)
+	}
 	g.Shorter = func(n int) *chart.Table { return withSections(g, sections, n) }
 	return g.Shorter(math.MaxInt)
 }
 
-// comparedSections returns the sections of a Comparison. Those in which the choice of the design matters come first.
-func comparedSections(list []Design, selected []string) []section {
+// comparedSections returns the sections of a Comparison, in the order of the story.
+func comparedSections(list []Design) []section {
 	var all []outcome
-	var main []string
+	main := JointStory(list).Services
 	for _, d := range list {
 		all = append(all, d.outcomes()...)
-		main = append(main, summary.Services(d.System, selected)...)
 	}
 	if shown := lists.Filter(all, func(o outcome) bool { return slices.Contains(main, o.target.Name) }); shown != nil {
 		all = shown
@@ -109,17 +109,15 @@ func comparedSections(list []Design, selected []string) []section {
 		// Each design has one service, so these are compared whatever they are called.
 		return []section{{label: labelsOf(sections), outcomes: all}}
 	}
-	decides := func(s section) bool { return s.has(model.Pass) && s.has(model.Fail) }
-	slices.SortStableFunc(sections, func(a, b section) int {
-		return cmp.Or(
-			trueFirst(len(a.outcomes) > 1, len(b.outcomes) > 1),
-			trueFirst(a.varies(), b.varies()),
-			trueFirst(a.outcomes[0].status == model.Fail, b.outcomes[0].status == model.Fail),
-			trueFirst(decides(a), decides(b)),
-			cmp.Compare(b.budgetUsed(), a.budgetUsed()),
-		)
-	})
+	slices.SortStableFunc(sections, func(a, b section) int { return slices.Index(main, a.name()) - slices.Index(main, b.name()) })
 	return sections
+}
+
+func outcomesOf(sections []section) (all []outcome) {
+	for _, s := range sections {
+		all = append(all, s.outcomes...)
+	}
+	return all
 }
 
 func labelsOf(sections []section) string {
@@ -132,15 +130,6 @@ func labelsOf(sections []section) string {
 
 func (s section) has(status model.Status) bool {
 	return slices.ContainsFunc(s.outcomes, func(o outcome) bool { return o.status == status })
-}
-
-// budgetUsed returns the largest share of its error budget that the service uses in any design.
-func (s section) budgetUsed() float64 {
-	most := 0.0
-	for _, o := range s.outcomes {
-		most = max(most, o.budgetUsed())
-	}
-	return most
 }
 
 // change returns the yearly downtime of o minus that of the first outcome, and whether its sign is known.
@@ -204,10 +193,7 @@ func (s section) longest() float64 { return slices.MaxFunc(s.outcomes, byDowntim
 // unitOf returns the unit of all times in the sections. That of the shortest is better, if it suits the longest.
 func unitOf(sections ...section) timeUnit {
 	const most = 600 // such as minutes
-	var s section
-	for _, other := range sections {
-		s.outcomes = append(s.outcomes, other.outcomes...)
-	}
+	s := section{outcomes: outcomesOf(sections)}
 	if u := unitFor(slices.MinFunc(s.outcomes, byDowntime).downtime.Value); s.longest() < most*u.seconds {
 		return u
 	}
@@ -248,6 +234,8 @@ func (s section) finding(unit timeUnit, namesService bool) string {
 	}
 	rank := "is the most available"
 	switch {
+	case len(s.outcomes) == 2 && winner.status == model.Fail && rival.status != model.Fail:
+		rank = "is more available"
 	case len(s.outcomes) == 2:
 		rank = "is better"
 	case len(best) == 2:
@@ -267,9 +255,9 @@ func (s section) finding(unit timeUnit, namesService bool) string {
 	case "":
 		return text + "."
 	case model.Pass:
-		return text + ", and meets the SLO."
+		return text + ", and meets the " + winner.goal + "."
 	}
-	return text + ", but " + summary.StatusVerb(winner.status) + " the SLO."
+	return text + ", but " + summary.StatusVerb(winner.status) + " the " + winner.goal + "."
 }
 
 // tieFinding returns the finding on a service that does not vary.
@@ -283,7 +271,6 @@ func (s section) tieFinding() string {
 
 // withSections returns g with at most n rows. It leaves out whole services, and then the worst designs of the first.
 func withSections(g chart.Table, sections []section, n int) *chart.Table {
-	const farLimit = 4 // an SLO that allows this many times the longest bar would squeeze the bars
 	unit := unitOf(sections...)
 	longest := 0.0
 	for i, s := range sections {

@@ -29,8 +29,10 @@ func Cost(list []Design) *chart.Table {
 
 	measures := []model.Measure{model.RunningCost}
 	var options []summary.Option
+	var outcomes []outcome
 	var unpriced []string
 	for _, d := range list {
+		outcomes = append(outcomes, d.outcomes()...)
 		options = append(options, d.option())
 		if _, known := d.Results[0].Find(model.DowntimeCost); known {
 			measures = []model.Measure{model.RunningCost, model.DowntimeCost, model.TotalCost}
@@ -42,24 +44,34 @@ func Cost(list []Design) *chart.Table {
 		}
 	}
 	g.Columns = append(g.Columns, "nines")
-	if slices.ContainsFunc(options, func(o summary.Option) bool { return o.HasSLO() || o.MissesOthers() }) {
-		g.Columns = append(g.Columns, "SLO")
+	if slices.ContainsFunc(options, summary.Option.MissesOthers) {
+		g.Columns = append(g.Columns, "requirements")
+	} else {
+		g.Columns = append(g.Columns, verdictColumn(outcomes)...)
 	}
 	if unpriced != nil {
 		g.Caption = g.WithNote("There is no price for " + lists.Or(lists.Few(lists.Unique(unpriced), maxNames)) + ".")
 	}
-	for _, note := range summary.OtherRequirementNotes(options) {
+	for _, note := range summary.VerdictNotes(options, model.Undecided, maxNames) {
 		g.Caption = g.WithNote(note)
 	}
 	for i, d := range list {
 		g.Rows = append(g.Rows, costRow(d, options[i], measures))
+		for _, m := range []model.Measure{model.RunningCost, model.TotalCost} {
+			for _, l := range limitsOn(d.System, d.Results[0].Target.Name, m) {
+				if l.bound.Value <= farLimit*options[i].Amount(m) {
+					g.Rows[i].Limit = l.bound.Value
+					g.Limit = "limit on the " + measureWords[m].name
+				}
+			}
+		}
 	}
 
 	switch best := summary.CheapestOption(options); {
 	case len(options) == 1:
 		g.Finding = service + " costs " + options[0].CostText(currency)
-		if options[0].HasSLO() {
-			g.Finding += ", and " + summary.StatusVerb(options[0].Status) + " the SLO"
+		if options[0].HasGoal() {
+			g.Finding += ", and " + summary.StatusVerb(options[0].Status) + " the " + options[0].Goal
 		}
 		g.Finding += "."
 	case best < 0 && slices.ContainsFunc(options, summary.Option.MissesOthers):
@@ -84,11 +96,8 @@ func Cost(list []Design) *chart.Table {
 // option returns the only result of d as an option.
 func (d Design) option() summary.Option {
 	r := d.Results[0]
-	o := summary.Option{Name: inQuotes(d.Name), Status: d.SLOStatus[r.Target.Name], Result: r}
-	for _, v := range d.Others {
-		q := v.Requirement
-		o.AddOther(summary.RequirementText(q.Text, d.System.Targets[q.Target].Name), v.Status)
-	}
+	o := d.Story.Option(inQuotes(d.Name), r.Target.Name)
+	o.Result = r
 	return o
 }
 
@@ -98,15 +107,15 @@ func costRow(d Design, option summary.Option, measures []model.Measure) chart.Ro
 	row := chart.Row{
 		Name:   d.Name,
 		Bars:   []chart.Bar{{To: running.Value}, {From: running.Value, To: running.Value + lost.Value, Tone: chart.Secondary}},
-		Missed: option.Status == model.Fail || option.MissesOthers(),
+		Missed: option.Misses(),
 	}
 	for _, m := range measures {
 		row.Texts = append(row.Texts, quantity.Of(&option.Result, m))
 	}
 	for _, o := range d.outcomes() {
 		verdict := o.verdict()
-		if option.MissesOthers() && o.status != model.Fail {
-			verdict = "misses a requirement"
+		if option.MissesOthers() {
+			verdict = "missed"
 		}
 		row.Texts = append(row.Texts, o.nines(), verdict)
 	}

@@ -23,6 +23,7 @@ func SimulatedLifetime(d Design, r *model.Result) *chart.Distribution {
 	service := names.Phrase(r.Target.Name)
 	g := newLifetimeChart(title)
 	fillDistribution(g, d, r.Spread.FirstFailure)
+	addMTTFLimits(g, d.System, r.Target.Name)
 	g.Finding = "Most simulated runs ended before the first outage of " + service + "."
 	if median := percentile(r.Spread.FirstFailure, 0.5); quantity.Finite(median.Value) {
 		g.Finding = medianLifeFinding(service, quantileText(median))
@@ -44,6 +45,7 @@ func Outages(d Design, r *model.Result) *chart.Distribution {
 	}
 	g.Head = title + ": how long outages last"
 	g.Below = outageSubtitle
+	g.Marks = recoveryMarks(d.System, r.Target.Name)
 	fillDistribution(g, d, r.Spread.Outage)
 	lengths := r.Spread.Outage
 	half := "Half of the outages of " + service + " end within " + quantileText(percentile(lengths, 0.5))
@@ -140,7 +142,7 @@ func (b windowBudget) label() string {
 func windowBudgets(w *model.Windows, sys *model.System, service string) []windowBudget {
 	i := slices.IndexFunc(sys.Targets, func(t model.Target) bool { return t.Name == service })
 	openTime := w.Length * sys.Targets[i].Hours.Share()
-	slo := sloOf(sys, service)
+	slo := windowSLO(sys, service, w.Length)
 	var budgets []windowBudget
 	if slo.exists() {
 		// The simulator counts the windows only for some budgets. For any other, the quantiles give bounds.
@@ -176,7 +178,7 @@ func DowntimeCurves(list []Design, first *chart.Distribution) *chart.Curves {
 		w := &r.Spread.Windows[0]
 		spreads = append(spreads, &w.Downtime)
 		downtimes = append(downtimes, quantileReading(d, percentile(&w.Downtime, 0.9)))
-		if sloOf(d.System, r.Target.Name).exists() {
+		if windowSLO(d.System, r.Target.Name, w.Length).exists() {
 			b := windowBudgets(w, d.System, r.Target.Name)[0]
 			marks = append(marks, chart.Mark{Name: b.label(), At: b.downtime, Main: true})
 			text := howManyOf(b.missed) + " " + periodsName(w.Length)
@@ -199,11 +201,13 @@ func DowntimeCurves(list []Design, first *chart.Distribution) *chart.Curves {
 func OutageCurves(list []Design, first *chart.Distribution) *chart.Curves {
 	var spreads []*model.Spread
 	var medians []reading
+	var marks []chart.Mark
 	for _, d := range list {
+		marks = append(marks, recoveryMarks(d.System, d.Results[0].Target.Name)...)
 		spreads = append(spreads, d.Results[0].Spread.Outage)
 		medians = append(medians, quantileReading(d, percentile(d.Results[0].Spread.Outage, 0.5)))
 	}
-	g := &chart.Curves{Caption: chart.Caption{Head: first.Head, Below: outageSubtitle}, X: first.X}
+	g := &chart.Curves{Caption: chart.Caption{Head: first.Head, Below: outageSubtitle}, X: first.X, XMarks: lists.Unique(marks)}
 	addSurvivals(g, list, spreads)
 	g.Finding = rangeFinding("The median outage", medians)
 	return g

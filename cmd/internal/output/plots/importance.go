@@ -84,7 +84,8 @@ func Importance(list []Design, measure string, valueIn func(*model.Importance) f
 				r.value = withoutNarrowRange(r.value)
 			}
 			bar := chart.Bar{To: r.value.Value / scale, Text: quantity.InProse(r.value) + unit, Tone: chart.Secondary, Facet: r.design}
-			if failsUntilRepaired(list[r.design].Explanation, r.event.Name, r.event.Cause) {
+			cause := model.Cost{Name: r.event.Name, Cause: r.event.Cause}
+			if singles, _ := summary.CountSinglePoints(list[r.design].Explanation, cause); singles > 0 {
 				bar.Tone = chart.Primary
 				g.Tones = singlePointTones
 			}

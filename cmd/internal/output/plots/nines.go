@@ -16,35 +16,33 @@ import (
 type serviceRow struct {
 	outcome
 	label  string
-	isMain bool // summary.Services has it
+	isMain bool // it is among the services of the story
 }
 
 // Nines returns a dot plot of the availability of every service of d. The main services come first, and the least
-// available first among them. selected has the services that the user has named. Some availability must be known.
-func Nines(d Design, selected []string) *chart.Table {
-	rows := serviceRows(d, selected)
+// available first among them. Some availability must be known.
+func Nines(d Design) *chart.Table {
+	rows := serviceRows(d)
 	g := chart.Table{
 		Caption: chart.Caption{
 			Head:    chartTitle(d.System.Title, "availability"),
-			Finding: ninesFinding(rows),
+			Finding: ninesFinding(rows, d.Story.Subjects),
 			Below:   "Steady-state (long-run average) availability.",
 			Source:  longRunSource(d),
 		},
 		X:       &chart.Axis{Of: chart.Down, Whole: true},
 		Columns: []string{"nines", "available", "down/year"},
-		Tones:   map[chart.Tone]string{chart.Alarming: "misses its SLO"},
+		Tones:   missTones,
 		Limit:   "SLO",
 	}
 	g.Caption = g.WithNote(longRunNote(d))
-	if slices.ContainsFunc(rows, func(r serviceRow) bool { return r.slo.exists() }) {
-		g.Columns = append(g.Columns, "SLO")
-	}
+	g.Columns = append(g.Columns, verdictColumn(d.outcomes())...)
 	g.Shorter = func(n int) *chart.Table { return withServices(g, rows, n) }
 	return g.Shorter(len(rows) + 1)
 }
 
 // serviceRows returns the sorted rows of Nines. It leaves out a view such as db.read that only repeats its declaration.
-func serviceRows(d Design, selected []string) []serviceRow {
+func serviceRows(d Design) []serviceRow {
 	all := d.outcomes()
 	downOf := map[string]string{}
 	for _, o := range all {
@@ -54,10 +52,10 @@ func serviceRows(d Design, selected []string) []serviceRow {
 	for _, t := range d.System.Targets {
 		repeats[t.Name] = downOf[t.Name] == downOf[summary.ViewOf(d.System, t)]
 	}
-	main := summary.Services(d.System, selected)
+	main := d.Story.Services
 	var sections []section
 	for _, o := range all {
-		if o.slo.exists() || !repeats[o.target.Name] {
+		if o.status != "" || !repeats[o.target.Name] {
 			sections = append(sections, section{outcomes: []outcome{o}, isMain: slices.Contains(main, o.target.Name)})
 		}
 	}
@@ -81,7 +79,7 @@ func trueFirst(a, b bool) int {
 	return 1
 }
 
-// withServices returns g with at most n rows. It keeps the services that miss their SLO, and then the first ones.
+// withServices returns g with at most n rows. It keeps the services that miss a requirement, and then the first ones.
 func withServices(g chart.Table, rows []serviceRow, n int) *chart.Table {
 	hasHeading := func(count int) bool { return rows[0].isMain && !rows[min(count, len(rows))-1].isMain }
 	if hasHeading(n) {
@@ -147,26 +145,19 @@ func axisLimit(rows []serviceRow) float64 {
 	return math.Pow(10, math.Floor(math.Log10(best))-1)
 }
 
-// ninesFinding is about the service that uses the largest share of its error budget, or else about the first row.
-func ninesFinding(rows []serviceRow) string {
-	lead := slices.MaxFunc(rows, func(a, b serviceRow) int { return cmp.Compare(a.budgetUsed(), b.budgetUsed()) })
+// ninesFinding is about the lead or, among alternatives without requirements, about the first row. It leaves a miss to
+// the alert.
+func ninesFinding(rows []serviceRow, s summary.Subjects) string {
+	lead := rows[max(0, slices.IndexFunc(rows, func(r serviceRow) bool { return r.target.Name == s.Lead }))]
+	if s.Compares && lead.status == "" && len(rows) > 1 && rows[1].isMain {
+		return rows[0].label + " " + rows[0].available() + ", the lowest of the main services."
+	}
 	text := lead.label + " " + lead.available()
-	var alsoMissed []string
-	for _, r := range rows {
-		if r.status == model.Fail && r.label != lead.label {
-			alsoMissed = append(alsoMissed, r.label)
-		}
-	}
 	switch {
-	case lead.status == model.Fail && alsoMissed != nil:
-		missed := append([]string{lead.label}, alsoMissed...)
-		return lists.And(lists.Few(missed, maxNames)) + " miss their SLOs."
-	case lead.status != "":
-		text += ", and " + summary.StatusVerb(lead.status) + " its " + lead.slo.name()
-	case lead.slo.exists():
-		text += ", against an SLO of " + lead.slo.percent()
-	case len(rows) > 1 && rows[1].isMain:
-		text += ", the lowest of the main services"
+	case lead.status == "" || lead.status == model.Fail:
+		return text + "."
+	case lead.isAboutSLO:
+		return text + ", and " + summary.StatusVerb(lead.status) + " its " + lead.slo.name() + "."
 	}
-	return text + "."
+	return text + ", and " + summary.StatusVerb(lead.status) + " its " + lead.goal + "."
 }

@@ -8,9 +8,9 @@ import (
 	"cmp"
 	"math"
 	"slices"
-	"strings"
 
 	"nines/cmd/internal/output/chart"
+	"nines/cmd/internal/output/verdict"
 	"nines/cmd/internal/words/quantity"
 	"nines/cmd/internal/words/summary"
 	"nines/model"
@@ -22,12 +22,11 @@ type Design struct {
 	Source    []string // for the last line of a chart: the title of the model, its file and what the user has set
 	System    *model.System
 	FaultTree bool
+	Story     summary.Story
 
 	// Each kind of chart needs only some of these.
 	Results     []model.Result
 	Explanation *model.Explanation
-	SLOStatus   map[string]model.Status // by service
-	Others      []model.Verdict         // on the requirements that are no SLOs
 	Changes     map[string]*model.Value // by service: its yearly downtime minus that in the first design
 	Simulation  *Simulation             // behind curves and distributions; nil if they were calculated
 }
@@ -49,13 +48,15 @@ func namesIn(list ...Design) *summary.Names {
 
 // An outcome is the steady state of one service in one design.
 type outcome struct {
-	design   string
-	target   model.Target
-	down     model.Value // the unavailability
-	downtime model.Value // per year, within the service hours
-	slo      objective
-	status   model.Status // of the SLO; "" if it was not decided
-	change   *model.Value // see Design.Changes
+	design     string
+	target     model.Target
+	down       model.Value // the unavailability
+	downtime   model.Value // per year, within the service hours
+	slo        objective
+	status     model.Status // the worst verdict on the requirements of the service; "" if it has none
+	goal       string       // see summary.Story.Goal
+	isAboutSLO bool         // status is the verdict on slo
+	change     *model.Value // see Design.Changes
 }
 
 // outcomes returns those of the services whose unavailability is known.
@@ -71,14 +72,19 @@ func (d Design) outcomes() []outcome {
 			downtime = quantity.Derived(down, model.Downtime, down.Value*r.Target.Year())
 		}
 		name := r.Target.Name
+		own := d.Story.About(name)
 		list = append(list, outcome{
 			design:   d.Name,
 			target:   r.Target,
 			down:     down,
 			downtime: downtime,
-			slo:      sloOf(d.System, name),
-			status:   d.SLOStatus[name],
-			change:   d.Changes[name],
+			slo:      averageSLO(d.System, name),
+			status:   own.Status(),
+			goal:     own.Goal(),
+			isAboutSLO: slices.ContainsFunc(own.Verdicts, func(v model.Verdict) bool {
+				return v.Status == own.Status() && objectiveOf(d.System, v.Requirement, name, onAverage).exists()
+			}),
+			change: d.Changes[name],
 		})
 	}
 	return list
@@ -109,20 +115,47 @@ func (o outcome) available() string {
 	return text
 }
 
-// budgetUsed returns the share of the error budget that the service uses, or 0 if it has no SLO.
-func (o outcome) budgetUsed() float64 {
-	if !o.slo.exists() {
-		return 0
+// verdict returns a text such as "misses 99.9 %" or "missed", and "" if the service has no requirement.
+func (o outcome) verdict() string {
+	if o.isAboutSLO {
+		return summary.StatusVerb(o.status) + " " + o.slo.percent()
 	}
-	return o.down.Value / o.slo.Allowed
+	return verdict.StatusWord(o.status)
 }
 
-// verdict returns a text such as "misses 99.9 %", or "" if there is no SLO.
-func (o outcome) verdict() string {
-	if !o.slo.exists() {
-		return ""
+// verdictColumn returns the heading of the column of verdicts, or nil if no service has a requirement.
+func verdictColumn(outcomes []outcome) []string {
+	switch {
+	case !slices.ContainsFunc(outcomes, func(o outcome) bool { return o.status != "" }):
+		return nil
+	case slices.ContainsFunc(outcomes, func(o outcome) bool { return o.goal != summary.SLOGoal }):
+		return []string{"requirements"}
 	}
-	return strings.TrimSpace(summary.StatusVerb(o.status) + " " + o.slo.percent())
+	return []string{summary.SLOGoal}
+}
+
+// missTones is the legend of a chart that colors the services by their verdicts.
+var missTones = map[chart.Tone]string{chart.Alarming: "misses a requirement"}
+
+// JointStory returns the story that a chart of the designs tells.
+func JointStory(list []Design) summary.Story {
+	var stories []summary.Story
+	for _, d := range list {
+		stories = append(stories, d.Story)
+	}
+	return summary.Joint(stories)
+}
+
+// Alert returns the first thing that any chart of the designs says: which requirements they miss.
+func Alert(list []Design) string {
+	if len(list) == 1 {
+		return verdict.Misses(list[0].Story)
+	}
+	var options []summary.Option
+	for _, d := range list {
+		options = append(options, d.Story.Option(inQuotes(d.Name), d.Story.Lead))
+	}
+	return verdict.MissesAmong(options, maxNames)
 }
 
 // dotOf converts a value to a dot of a chart, with its interval if that can be shown.

@@ -15,7 +15,7 @@ func Ranges(d Design, r *model.Result) *chart.Table {
 	names := namesIn(d)
 	title := names.Label(r.Target.Name)
 	service := names.Phrase(r.Target.Name)
-	slo := sloOf(d.System, r.Target.Name)
+	slo := averageSLO(d.System, r.Target.Name)
 	u, _ := r.Find(model.Unavailability)
 	g := chart.Table{
 		X:       &chart.Axis{Of: chart.Down, PerYear: r.Target.Hours == nil},

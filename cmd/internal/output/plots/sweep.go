@@ -19,7 +19,7 @@ type Sweep struct {
 	Design
 	Measure  model.Measure
 	Params   []SweptParam
-	Services []SweptService // only one if there are two params
+	Services []SweptService // in the order of the story; only one if there are two params
 	Currency string
 	Note     string // on the services that are left out
 
@@ -38,7 +38,7 @@ type SweptParam struct {
 type SweptService struct {
 	Name     string
 	Options  []summary.Option // for each combination of values; the last param changes fastest
-	Cheapest int              // the index of the cheapest option that meets the SLO, or -1
+	Cheapest int              // the index of the cheapest option without a miss, or -1
 }
 
 // MaxLines is the number of lines that a reader can tell apart in one chart.
@@ -74,7 +74,7 @@ func (s *Sweep) Chart() *chart.Curves {
 	if len(all) == 0 {
 		return g
 	}
-	subject := s.subjectAmong(all)
+	subject := all[0]
 	var values []model.Value
 	isDrawn := map[string]bool{}
 	for _, l := range all {
@@ -97,7 +97,9 @@ func (s *Sweep) Chart() *chart.Curves {
 	marks := s.sloMarks(all)
 	if twoParams || len(all) == 1 {
 		g.Head = chartTitle(names.Label(subject.name), topic)
-		marks = append(marks, s.requirementMarks(subject.service.Name)...)
+	}
+	for _, l := range lists.UniqueBy(all, func(l series) string { return l.name }) {
+		marks = append(marks, s.requirementMarks(l)...)
 	}
 	g.Finding = s.finding(subject, names.Phrase(subject.name))
 	if !twoParams {
@@ -142,7 +144,7 @@ func (s *Sweep) series(names *summary.Names) []series {
 // withCopiesMerged draws the copies of a service as one line, if they have the same results and the same SLO.
 func (s *Sweep) withCopiesMerged(all []series, names *summary.Names) (merged []series) {
 	content := func(l series) string {
-		return fmt.Sprintf("%s %v %.9g", model.Unindexed(l.service.Name), sloOf(s.System, l.service.Name), l.line(false).Points)
+		return fmt.Sprintf("%s %v %.9g", model.Unindexed(l.service.Name), averageSLO(s.System, l.service.Name), l.line(false).Points)
 	}
 	for _, same := range lists.Group(all, content) {
 		var copies []string
@@ -203,7 +205,7 @@ func (l series) line(marksCheapest bool) chart.Line {
 }
 
 // limited returns at most MaxLines of the lines, and a note if it leaves any out. It keeps evenly spaced values of the
-// second param, or else the services with an SLO, or else the worst ones.
+// second param, or else the services with a requirement, or else the worst ones.
 func (s *Sweep) limited(all []series) (kept []series, note string) {
 	if len(all) <= MaxLines {
 		return all, ""
@@ -214,9 +216,9 @@ func (s *Sweep) limited(all []series) (kept []series, note string) {
 		}
 		return kept, fmt.Sprintf("Only %d of the %d values of %s are shown.", MaxLines, len(all), s.Params[1].Name)
 	}
-	kept = lists.Filter(all, func(l series) bool { return l.steps[0].HasSLO() })
+	kept = lists.Filter(all, func(l series) bool { return l.steps[0].HasGoal() })
 	if len(kept) > 0 && len(kept) <= MaxLines {
-		return kept, fmt.Sprintf("Only the services with an SLO are shown (%d omitted).", len(all)-len(kept))
+		return kept, fmt.Sprintf("Only the services with a requirement are shown (%d omitted).", len(all)-len(kept))
 	}
 	meanBadness := func(l series) float64 {
 		sum := 0.0
@@ -260,7 +262,7 @@ func (s *Sweep) sloMarks(all []series) []chart.Mark {
 	}
 	var slos []lineSLO
 	for _, l := range all {
-		slo := lineSLO{objective: sloOf(s.System, l.service.Name), Line: l.label}
+		slo := lineSLO{objective: averageSLO(s.System, l.service.Name), Line: l.label}
 		switch s.Measure {
 		case model.Availability, model.Unavailability:
 			slo.At = slo.Allowed
@@ -276,25 +278,12 @@ func (s *Sweep) sloMarks(all []series) []chart.Mark {
 	return sloMarks(slos)
 }
 
-// requirementMarks returns a line for each requirement on a service that limits the average of the measure, and is no SLO.
-func (s *Sweep) requirementMarks(service string) []chart.Mark {
-	if s.VariesThreshold {
-		return nil
-	}
-	var marks []chart.Mark
-	for _, q := range s.System.Requirements {
-		t := &s.System.Targets[q.Target]
-		_, isSLO := q.ErrorBudget(t)
-		limitsWindows := q.Confidence.P > 0
-		if q.Measure != s.Measure || t.Name != service || isSLO || limitsWindows {
-			continue
+// requirementMarks returns a line for each limit on the measure of l, for the same period.
+func (s *Sweep) requirementMarks(l series) (marks []chart.Mark) {
+	for _, limit := range limitsOn(s.System, l.service.Name, s.Measure) {
+		if !s.VariesThreshold && cmp.Or(limit.bound.At, model.Year) == cmp.Or(l.steps[0].value.At, model.Year) {
+			marks = append(marks, chart.Mark{Name: limit.text, At: onAxis(limit.bound).Value})
 		}
-		bound := model.Share(s.Measure, q.Bound) // converts the threshold to a model.Value, whatever the unit
-		if s.Measure == model.Downtime {
-			// The requirement limits the downtime per Window, but the chart shows it per year.
-			bound.Value *= model.Year / cmp.Or(q.Window, model.Year)
-		}
-		marks = append(marks, chart.Mark{Name: strings.TrimPrefix(q.Text, "require "), At: onAxis(bound).Value})
 	}
 	return marks
 }

@@ -12,30 +12,10 @@ import (
 	"nines/model"
 )
 
-// This file finds what a sweep shows: where the SLO is reached, and where a further change stops helping.
+// This file finds what a sweep shows: where the requirements are met, and where a further change stops helping.
 
-// subjectAmong returns a line of the service that the finding is about. That is the main service, unless it always meets
-// its SLO at the same cost, and another service does not.
-func (s *Sweep) subjectAmong(all []series) series {
-	var names []string
-	for _, l := range all {
-		names = append(names, l.service.Name)
-	}
-	main := all[max(0, slices.Index(names, summary.First(s.System, names)))]
-	if main.service.Cheapest >= 0 || main.has(model.Fail) || main.has(model.Undecided) {
-		return main
-	}
-	if i := slices.IndexFunc(all, func(l series) bool { return l.has(model.Fail) }); i >= 0 {
-		return all[i]
-	}
-	return main
-}
-
-func (l series) has(status model.Status) bool {
-	return slices.ContainsFunc(l.steps, func(step sweepStep) bool { return step.Status == status })
-}
-
-// finding says with which values the service of l meets its SLO. Without an SLO, it gives the range of the measure.
+// finding says with which values the service of l meets its requirements. If there are none, or if the alert says
+// that every value misses them, it gives the range of the measure.
 func (s *Sweep) finding(l series, label string) string {
 	options := l.service.Options
 	first, last, isRange := l.passingRange()
@@ -43,8 +23,8 @@ func (s *Sweep) finding(l series, label string) string {
 	case l.service.Cheapest >= 0:
 		return summary.CheapestFinding(options, l.service.Cheapest, label, s.Currency)
 	case len(s.Params) == 1 && isRange && first < last:
-		return label + " meets its SLO with " + l.steps[first].Name + " to " + l.steps[last].written + "."
-	case slices.ContainsFunc(options, summary.Option.HasSLO):
+		return label + " meets its " + options[0].Goal + " with " + l.steps[first].Name + " to " + l.steps[last].written + "."
+	case slices.ContainsFunc(options, func(o summary.Option) bool { return o.HasGoal() && o.Status != model.Fail }):
 		return summary.OptionsFinding(options, label)
 	}
 	var all []reading
@@ -107,24 +87,25 @@ func (s *Sweep) crossings(l series) (marks []chart.Mark) {
 	if !isRange {
 		return nil
 	}
+	goal := l.steps[first].Goal
 	if first == last {
-		return []chart.Mark{l.steps[first].mark("SLO met at")}
+		return []chart.Mark{l.steps[first].mark(goal + " met at")}
 	}
 	limit := func(words string, met, next sweepStep) chart.Mark {
 		if s.Params[0].Axis.Whole && math.Abs(met.point.X-next.point.X) == 1 {
 			return met.mark(words)
 		}
-		mark := met.mark("SLO met at")
+		mark := met.mark(goal + " met at")
 		if next.Status == model.Fail {
 			mark.Name += ", missed at " + next.written
 		}
 		return mark
 	}
 	if first > 0 {
-		marks = append(marks, limit("SLO met from", l.steps[first], l.steps[first-1]))
+		marks = append(marks, limit(goal+" met from", l.steps[first], l.steps[first-1]))
 	}
 	if last < len(l.steps)-1 {
-		marks = append(marks, limit("SLO met up to", l.steps[last], l.steps[last+1]))
+		marks = append(marks, limit(goal+" met up to", l.steps[last], l.steps[last+1]))
 	}
 	return marks
 }

@@ -29,7 +29,7 @@ func sweepOf(relativeError float64, down ...float64) *chart.Curves {
 			v.Bounded = true
 			v.Low, v.High = v.Value*(1-relativeError), v.Value*(1+relativeError)
 		}
-		option := summary.Option{Status: model.Pass, Result: model.Result{Values: []model.Value{v}}}
+		option := summary.Option{Status: model.Pass, Goal: summary.SLOGoal, Result: model.Result{Values: []model.Value{v}}}
 		if v.Value > allowed {
 			option.Status = model.Fail
 		}

@@ -54,7 +54,7 @@ func OverTime(list []Design, m model.Measure, courses []Course, fixedEnd bool) *
 			l.Points = append(l.Points, pointAt(v.Not()))
 		}
 		g.Lines = append(g.Lines, l)
-		slo := sloOf(list[c.Design].System, c.Target.Name)
+		slo := averageSLO(list[c.Design].System, c.Target.Name)
 		slos = append(slos, lineSLO{objective: slo, Line: l.Name, At: slo.Allowed})
 		values = append(values, c.Values...)
 	}
@@ -68,7 +68,10 @@ func OverTime(list []Design, m model.Measure, courses []Course, fixedEnd bool) *
 		g.Head = chartTitle(service, "reliability over time")
 		g.Below = survivalSubtitle
 		g.Finding = notCountingUntimed(g.Finding, list, courses)
-		if len(courses) > 1 && !fixedEnd {
+		for _, c := range courses {
+			addReliabilityLimits(g, list[c.Design].System, c)
+		}
+		if len(courses) > 1 && !fixedEnd && g.Marks == nil {
 			cropTails(g.Lines, courses)
 		}
 	} else {
@@ -127,6 +130,7 @@ func Lifetime(d Design, c Course, mttf model.Value) *chart.Distribution {
 		name := "mean (MTTF): " + quantity.InProse(mttf)
 		g.Marks = append(g.Marks, chart.Mark{Name: name, At: mttf.Value})
 	}
+	addMTTFLimits(g, d.System, c.Target.Name)
 	return g
 }
 

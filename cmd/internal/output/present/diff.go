@@ -53,8 +53,9 @@ func newSide(v *analyze.Version) *report.Check {
 	s.Diagnostics = v.Diagnostics
 	setDecision(s, v.Decision)
 	s.SetResults(v.Found.Results)
+	s.Subjects = v.Tell(v.Decision.Verdicts).Subjects
 	if !s.FaultTree {
-		s.SetHeadline(v.Targets) // chooses the main services, which the summary describes
+		s.SetHeadline(s.Subjects.Headline)
 		s.SetSimulatedMTTF(v.Found.SimulatedMTTF, v.Seed)
 	}
 	return s

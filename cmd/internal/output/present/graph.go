@@ -28,39 +28,34 @@ const (
 type GraphOptions struct {
 	View string
 	Down []string // the components or failure domains whose failure the colors show
-
-	lead string // the service that the colors refer to; "" leaves the choice to Graph
 }
 
 // Graph returns the graph of a view of the architecture, and its caption. The default view is the dependency graph. It
 // evaluates the model to color the nodes. It returns an error if opts.Down has an unknown name. The blocks view shows
-// a single service, so it also fails if neither the user nor the model singles one out (see selectOne).
+// a single service, so it also fails if the user selects several.
 func Graph(ctx context.Context, a *analyze.Analyzer, opts GraphOptions) (*graph.Graph, chart.Caption, error) {
-	selected := a.Targets
+	selected, headline := a.Targets, a.Headline()
 	if opts.View == BlocksView {
-		chosen, err := selectOne(ctx, a)
-		if err != nil {
-			return nil, chart.Caption{}, err
-		}
-		name, err := analyze.OnlyHeadline(a.System, chosen, "The blocks view")
+		name, err := a.OnlyLead(ctx, "The blocks view")
 		if err != nil {
 			return nil, chart.Caption{}, err
 		}
 		selected = []string{name}
+		headline = selected
 	}
-	subject, omission, err := graphSubject(ctx, a, selected, opts)
+	subject, omission, err := graphSubject(ctx, a, selected, headline, opts)
 	if err != nil {
 		return nil, chart.Caption{}, err
 	}
-	if (selected == nil || opts.lead != "") && len(opts.Down) == 0 && omission == "" {
+	if opts.View != BlocksView && len(opts.Down) == 0 && omission == "" {
 		// At a limit, the colors stay with the headline service.
-		if err := explainLead(ctx, a, subject, opts.lead); err != nil && (!analyze.IsLimit(err) || ctx.Err() != nil) {
+		if err := explainLead(ctx, a, subject); err != nil && (!analyze.IsLimit(err) || ctx.Err() != nil) {
 			return nil, chart.Caption{}, err
 		}
 	}
 	impact := ""
 	if len(opts.Down) > 0 {
-		subject.Impacts, impact, err = impactCaption(ctx, a, summary.Choose(a.System, selected), subject.Down, opts.Down)
+		subject.Impacts, impact, err = impactCaption(ctx, a, headline, subject.Down, opts.Down)
 		if err != nil {
 			return nil, chart.Caption{}, err
 		}
@@ -83,12 +78,11 @@ func Graph(ctx context.Context, a *analyze.Analyzer, opts GraphOptions) (*graph.
 	return g, caption, nil
 }
 
-// explainLead makes the colors of s refer to the service lead. The default is the one that misses its SLO by most.
-func explainLead(ctx context.Context, a *analyze.Analyzer, s *graph.Subject, lead string) (err error) {
-	if lead == "" {
-		lead, err = a.FindLead(ctx, s.Results)
-	}
-	if lead == "" || slices.Contains(a.Headline(), lead) {
+// explainLead makes the colors of s, which come from its first explanation, refer to the lead.
+func explainLead(ctx context.Context, a *analyze.Analyzer, s *graph.Subject) error {
+	subjects, err := a.Subjects(ctx, s.Results)
+	lead := subjects.Lead
+	if err != nil || lead == "" || slices.Contains(subjects.Headline, lead) {
 		s.Explanations = withLeadFirst(s.Explanations, lead)
 		return err
 	}
@@ -162,7 +156,7 @@ func impactCaption(
 // the other services. selected names the services to draw, and is nil for all. If the causes are too expensive to find,
 // omission is a sentence that says so.
 func graphSubject(
-	ctx context.Context, a *analyze.Analyzer, selected []string, opts GraphOptions,
+	ctx context.Context, a *analyze.Analyzer, selected, headline []string, opts GraphOptions,
 ) (s *graph.Subject, omission string, err error) {
 	sys := a.System
 	s = &graph.Subject{System: sys}
@@ -176,7 +170,6 @@ func graphSubject(
 		}
 	}
 
-	headline := summary.Choose(sys, selected)
 	s.Explanations, err = a.Overview(ctx, headline)
 	if analyze.IsLimit(err) && ctx.Err() == nil {
 		omission = "The causes of downtime could not be calculated: " + err.Error() + "."
@@ -186,8 +179,6 @@ func graphSubject(
 	for _, x := range s.Explanations {
 		s.Results = append(s.Results, x.Result)
 	}
-	lead := summary.Lead(sys, selected, s.Results, nil)
-	s.Explanations = withLeadFirst(s.Explanations, lead) // the colors refer to the first
 	// Own gives the unavailability of a component from its own failures alone.
 	s.Own = partUnavailability(sys, s.Explanations)
 	if opts.View == DomainsView { // It shows no results of services.

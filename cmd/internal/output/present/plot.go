@@ -12,7 +12,6 @@ import (
 	"nines/cmd/internal/output/report"
 	"nines/cmd/internal/words/failure"
 	"nines/cmd/internal/words/lists"
-	"nines/cmd/internal/words/summary"
 	"nines/model"
 )
 
@@ -65,6 +64,7 @@ type PlotOptions struct {
 	Mission    float64 // the end of curves over time in seconds, or 0 to end them where they have settled
 	Runs       int     // the least number of runs of a simulation
 	Window     float64 // the length in seconds of the windows in which downtime is counted
+	HasWindow  bool    // the user has chosen Window
 
 	coarse bool // curves need only a few points
 }
@@ -72,7 +72,9 @@ type PlotOptions struct {
 // A plot is a chart in the making.
 type plot struct {
 	PlotOptions
-	variants []*variant // the models or scenarios that it compares
+	variants  []*variant // the models or scenarios that it compares
+	services  []string   // those that it shows
+	isAligned bool       // the simulated results of the variants come from the same incidents
 }
 
 // A variant is one of the models or scenarios in a chart: its analysis, and the results that are drawn.
@@ -99,53 +101,60 @@ func Plot(ctx context.Context, models []*compiled.Model, names []string, opts Pl
 	if p.Kind != "" {
 		return p.draw(ctx)
 	}
-	p.Kind = p.defaultKind()
-	picture, err := p.draw(ctx)
-	if failure.IsNoResult(err) && p.Kind != ninesKind { // For example, a service that never fails has no causes.
-		p.Kind = ninesKind
-		return p.draw(ctx)
-	}
-	return picture, err
+	return p.drawDefault(ctx)
 }
 
-// defaultKind returns the most useful kind of chart for the variants.
-func (p *plot) defaultKind() string {
-	a := p.variants[0].analysis
-	headline := a.Headline()
-	isRepaired := func(t model.Target) bool {
-		return slices.Contains(headline, t.Name) && len(summary.FactsOf(a.System, t).Unrepaired) == 0
-	}
-	switch {
-	case len(headline) > 0 && !slices.ContainsFunc(a.System.Targets, isRepaired):
-		return reliabilityKind
-	case len(headline) == 1 && len(p.variants) == 1:
-		return budgetKind
-	}
-	return ninesKind
-}
-
-// draw selects the services for a chart of p.Kind, and draws it.
+// draw draws a chart of p.Kind. Whatever it shows, it first says which requirements are missed.
 func (p *plot) draw(ctx context.Context) (chart.Picture, error) {
-	kind := slices.IndexFunc(PlotKinds, func(kind PlotKind) bool { return kind.Name == p.Kind })
-	choose := selectOne
-	switch {
-	case p.Kind == ninesKind:
-		choose = nil
-	case (p.Kind == reliabilityKind || p.Kind == "availability") && len(p.variants) == 1:
-		choose = withLead
-	}
-	if choose != nil {
-		selected, err := choose(ctx, p.variants[0].analysis)
-		if err != nil {
+	if p.Kind != ninesKind {
+		if err := p.setServices(ctx); err != nil {
 			return nil, err
 		}
-		// All variants must show the same service, which another file may lack.
-		lacksIt := func(v *variant) bool { return len(summary.Choose(v.System, selected)) == 0 }
-		if !slices.ContainsFunc(p.variants, lacksIt) {
-			p.Targets = selected
-		}
 	}
-	return PlotKinds[kind].draw(p, ctx)
+	kind := slices.IndexFunc(PlotKinds, func(kind PlotKind) bool { return kind.Name == p.Kind })
+	picture, err := PlotKinds[kind].draw(p, ctx)
+	if err == nil {
+		err = p.addStories(ctx)
+	}
+	if err != nil {
+		return nil, err
+	}
+	picture.SetAlert(plots.Alert(p.designs()))
+	return picture, nil
+}
+
+// addStories gives each variant its story.
+func (p *plot) addStories(ctx context.Context) error {
+	return p.Parallel(ctx, len(p.variants), func(ctx context.Context, i int) (err error) {
+		p.variants[i].Story, err = p.variants[i].analysis.Story(ctx)
+		return err
+	})
+}
+
+// setServices makes the chart show the selected services, or else the lead. Curves over time of one model have room for
+// the headline services too.
+func (p *plot) setServices(ctx context.Context) (err error) {
+	if p.services = p.Targets; len(p.services) > 0 {
+		return nil
+	}
+	subjects := plots.JointStory(p.designs()).Subjects
+	if subjects.Lead == "" { // The stories are cheaper once the chart has its results.
+		subjects, err = p.variants[0].analysis.Subjects(ctx, nil)
+	}
+	p.services = []string{subjects.Lead}
+	if (p.Kind == reliabilityKind || p.Kind == "availability") && len(p.variants) == 1 {
+		p.services = append(p.services, subjects.Headline...)
+	}
+	return err
+}
+
+// servicesOf returns those of p.services that v has, in the order of its file. If it has none, it shows its own headline.
+func (p *plot) servicesOf(v *variant) []string {
+	isShown := func(name string) bool { return slices.Contains(p.services, name) }
+	if names := lists.Filter(compiled.TargetNames(v.System.Targets), isShown); names != nil {
+		return names
+	}
+	return v.analysis.Headline()
 }
 
 // newVariant returns a variant without results. In a comparison, its name gives the scenario, so its source does not.
@@ -174,7 +183,7 @@ func availabilityChart(list []plots.Design, selected []string) *chart.Table {
 	case !slices.ContainsFunc(list, func(d plots.Design) bool { return slices.ContainsFunc(d.Results, isKnown) }):
 		return nil
 	case len(list) == 1:
-		return plots.Nines(list[0], selected)
+		return plots.Nines(list[0])
 	}
 	return plots.Comparison(list, selected)
 }
@@ -183,10 +192,10 @@ func chartSimulation(s *analyze.Simulation) *plots.Simulation {
 	return &plots.Simulation{Runs: s.Runs, Seed: s.Seed, Confidence: s.Confidence}
 }
 
-// onlyTarget returns the main service of sys, for a kind of chart that shows only one. It returns an error unless the
+// onlyTarget returns the main service of v, for a kind of chart that shows only one. It returns an error unless the
 // user's selection or the model gives exactly one.
-func (p *plot) onlyTarget(sys *model.System) (string, error) {
-	return analyze.OnlyHeadline(sys, p.Targets, fmt.Sprintf("`--kind %s`", p.Kind))
+func (p *plot) onlyTarget(v *variant) (string, error) {
+	return analyze.OnlyHeadline(v.System, p.servicesOf(v), fmt.Sprintf("`--kind %s`", p.Kind))
 }
 
 // cannotCompare returns the error for a kind of chart that cannot compare files or scenarios.
@@ -197,8 +206,7 @@ func (p *plot) cannotCompare(hint string) error {
 // drawNines draws the availability of every target (system or service). It returns an error if no availability is
 // known.
 func (p *plot) drawNines(ctx context.Context) (chart.Picture, error) {
-	err := p.evaluateVariants(ctx, func(*variant) ([]string, error) { return p.Targets, nil })
-	if err != nil {
+	if err := p.evaluateAll(ctx); err != nil {
 		return nil, err
 	}
 	if g := availabilityChart(p.designs(), p.Targets); g != nil {
@@ -211,7 +219,7 @@ func (p *plot) drawNines(ctx context.Context) (chart.Picture, error) {
 // no prices.
 func (p *plot) drawCost(ctx context.Context) (chart.Picture, error) {
 	err := p.evaluateVariants(ctx, func(v *variant) ([]string, error) {
-		target, err := p.onlyTarget(v.System)
+		target, err := p.onlyTarget(v)
 		if err != nil {
 			return nil, err
 		}
@@ -226,6 +234,11 @@ func (p *plot) drawCost(ctx context.Context) (chart.Picture, error) {
 		return nil, err
 	}
 	return plots.Cost(p.designs()), nil
+}
+
+// evaluateAll is evaluateVariants for all selected targets.
+func (p *plot) evaluateAll(ctx context.Context) error {
+	return p.evaluateVariants(ctx, func(*variant) ([]string, error) { return p.Targets, nil })
 }
 
 // evaluateVariants calculates steady-state results for each of p.variants, on the same simulated incidents. targetsOf
@@ -244,7 +257,7 @@ func (p *plot) evaluateVariants(ctx context.Context, targetsOf func(*variant) ([
 		v.Results = found.Results
 		return nil
 	}
-	if err := p.Parallel(ctx, len(p.variants), evaluate); err != nil {
+	if err := p.Parallel(ctx, len(p.variants), evaluate); err != nil || p.isAligned {
 		return err
 	}
 	var others []*analyze.Analyzer
@@ -259,20 +272,11 @@ func (p *plot) evaluateVariants(ctx context.Context, targetsOf func(*variant) ([
 	for i, byService := range changes {
 		p.variants[1+i].Changes = byService
 	}
-	return p.Parallel(ctx, len(p.variants), func(ctx context.Context, i int) error {
-		err := evaluate(ctx, i) // takes the aligned results from memory
-		if err != nil {
-			return err
-		}
-		v := p.variants[i]
-		targets, _ := targetsOf(v)
-		windowed := p.Kind == costKind // a recommended option must meet every SLO
-		v.SLOStatus, err = v.analysis.SLOStatus(ctx, targets, windowed)
-		if err == nil && p.Kind == costKind {
-			v.Others, err = v.analysis.OtherVerdicts(ctx, targets)
-		}
+	p.isAligned = true
+	if err := p.Parallel(ctx, len(p.variants), evaluate); err != nil { // takes the aligned results from memory
 		return err
-	})
+	}
+	return p.addStories(ctx)
 }
 
 // needsRepairTimes returns an error if a target depends on a component that has an availability but no repair time.
@@ -317,7 +321,7 @@ func (p *plot) drawCauses(ctx context.Context) (chart.Picture, error) {
 
 // explainVariant stores in v the explanation and the result of its only target.
 func (p *plot) explainVariant(ctx context.Context, v *variant) error {
-	target, err := p.onlyTarget(v.System)
+	target, err := p.onlyTarget(v)
 	if err != nil {
 		return err
 	}
@@ -332,9 +336,7 @@ func (p *plot) explainVariant(ctx context.Context, v *variant) error {
 	}
 	v.Explanation = &found[0]
 	v.Results = []model.Result{found[0].Result}
-	if p.Kind == budgetKind && len(p.variants) > 1 {
-		v.SLOStatus, err = v.analysis.SLOStatus(ctx, []string{target}, false /* windowed */)
-	}
+	v.Story, err = v.analysis.Story(ctx)
 	return err
 }
 
@@ -342,7 +344,7 @@ func (p *plot) explainVariant(ctx context.Context, v *variant) error {
 // several variants, or if no param has a range.
 func (p *plot) drawRanges(ctx context.Context) (chart.Picture, error) {
 	a := p.variants[0].analysis
-	target, err := p.onlyTarget(a.System)
+	target, err := p.onlyTarget(p.variants[0])
 	switch {
 	case err != nil:
 		return nil, err
@@ -366,7 +368,7 @@ func (p *plot) drawDistribution(ctx context.Context) (chart.Picture, error) {
 	moreRuns := fmt.Sprintf("If the service can fail, simulate longer with `--runs %d`.", 10*p.Runs)
 	var charts []*chart.Distribution
 	for _, v := range p.variants {
-		target, err := p.onlyTarget(v.System)
+		target, err := p.onlyTarget(v)
 		if err != nil {
 			return nil, err
 		}

@@ -26,14 +26,14 @@ func (p *plot) drawAvailability(ctx context.Context) (chart.Picture, error) {
 // drawOverTime draws a measure over time for the main services of each of p.variants. If there are too many services,
 // it draws the least available ones.
 func (p *plot) drawOverTime(ctx context.Context, m model.Measure) (chart.Picture, error) {
-	maxCurves := plots.MaxLines // for each variant
-	if p.Targets == nil {       // unless the user named the services, the variants share that limit
+	maxCurves := plots.MaxLines                   // for each variant
+	if p.Targets == nil && len(p.services) != 1 { // unless the user named the services, the variants share that limit
 		maxCurves = max(1, maxCurves/len(p.variants))
 	}
 	var curves []plots.Course
 	omitted := 0
 	for i, v := range p.variants {
-		names := summary.Choose(v.System, p.Targets)
+		names := p.servicesOf(v)
 		if len(names) > maxCurves {
 			omitted = max(omitted, len(names)-maxCurves)
 			var err error
@@ -145,7 +145,7 @@ func (p *plot) drawTimeToFailure(ctx context.Context) (chart.Picture, error) {
 		return nil, p.cannotCompare("Use `--kind reliability` to compare them.")
 	}
 	v := p.variants[0]
-	target, err := p.onlyTarget(v.System)
+	target, err := p.onlyTarget(v)
 	if err != nil {
 		return nil, err
 	}

@@ -65,8 +65,8 @@ func Evaluation(a *analyze.Analyzer, e *analyze.Evaluation, v *analyze.Verificat
 	setSimulation(&r, e.Simulation)
 	r.SetSimulatedMTTF(e.SimulatedMTTF, a.Seed)
 	if e.Summarized { // the output is a summary of the main services
-		r.SetHeadline(a.Targets)
-		r.SetSummary(a.Targets, e.Results, e.Verdicts)
+		r.SetHeadline(a.Headline())
+		r.SetSummary(e.Subjects, e.Results)
 		r.SetRequirements(e.Verdicts)
 		r.SetRisks(e.Risks, a.Seed)
 	}
@@ -102,8 +102,8 @@ func Simulated(a *analyze.Analyzer, s *analyze.Simulated) *report.Report {
 	r.SetResults(s.Results)
 	r.Diagnostics = slices.Concat(a.Diagnostics, s.Notes)
 	if !r.FaultTree {
-		r.SetHeadline(a.Targets)
-		r.SetSummary(a.Targets, s.Results, nil)
+		r.SetHeadline(a.Headline())
+		r.SetSummary(s.Subjects, s.Results)
 	}
 	setSimulation(&r, s.Simulation)
 	r.Simulation.Methods = s.Methods

@@ -15,6 +15,8 @@ import (
 	"nines/cmd/internal/output/chart"
 	"nines/cmd/internal/output/report"
 	"nines/cmd/internal/words/failure"
+	"nines/cmd/internal/words/lists"
+	"nines/cmd/internal/words/summary"
 	"nines/dsl"
 	"nines/model"
 )
@@ -83,23 +85,28 @@ func EvaluateSweep(ctx context.Context, a *analyze.Analyzer, s *report.Sweep, pa
 		return err
 	}
 
-	shown := analyze.MainTargets(a.System, a.Targets)
-	if onlyLoss := !slices.ContainsFunc(model.Measures(), s.Requests); onlyLoss {
-		shown = slices.DeleteFunc(slices.Clone(shown), func(name string) bool { return a.System.ProtectionOf(name) == nil })
-	}
-	if len(shown) == 0 {
-		return failure.Invalid("Add `lag` or `backup` to a standby or store, or select one that has it.",
-			"There is no data loss to show.")
-	}
-	status := make([]map[string]model.Status, len(points))
+	stories := make([]summary.Story, len(points))
 	err = a.Parallel(ctx, len(points), func(ctx context.Context, i int) (err error) {
-		const windowed = true
-		status[i], err = points[i].SLOStatus(ctx, shown, windowed)
+		stories[i], err = points[i].Story(ctx)
 		return err
 	})
 	if err != nil {
 		return err
 	}
+	s.Subjects = summary.Joint(stories).Subjects
+	if len(a.Targets) == 0 && len(a.System.Targets) > 1 {
+		s.Lead = s.Subjects.Lead
+	}
+	recorded := a.Recorded()
+	shown := slices.Concat(recorded, s.Subjects.Services)
+	if onlyLoss := !slices.ContainsFunc(model.Measures(), s.Requests); onlyLoss {
+		shown = slices.DeleteFunc(shown, func(name string) bool { return a.System.ProtectionOf(name) == nil })
+	}
+	if len(shown) == 0 {
+		return failure.Invalid("Add `lag` or `backup` to a standby or store, or select one that has it.",
+			"There is no data loss to show.")
+	}
+	isRecorded := func(r model.Result) bool { return slices.Contains(recorded, r.Target.Name) }
 	isHidden := func(r model.Result) bool { return !slices.Contains(shown, r.Target.Name) }
 	var notes []model.Diagnostic // of the first point
 	for i, point := range points {
@@ -111,13 +118,15 @@ func EvaluateSweep(ctx context.Context, a *analyze.Analyzer, s *report.Sweep, pa
 			notes = found.Notes
 		}
 		if s.Requests(model.MTTF) {
-			simulated, err := point.SimulateMainMTTF(ctx, found.Results)
+			simulated, err := point.SimulateMainMTTF(ctx, found.Results, s.Subjects)
 			if err != nil {
 				return err
 			}
 			analyze.SetValues(found.Results, simulated)
 		}
-		s.Add(point.System, slices.DeleteFunc(found.Results, isHidden), status[i])
+		results := slices.DeleteFunc(found.Results, isHidden)
+		first := lists.Filter(results, isRecorded)
+		s.Add(stories[i], append(first, slices.DeleteFunc(results, isRecorded)...))
 	}
 	s.MarkCheapest()
 	for k := range s.Varied {

@@ -16,10 +16,11 @@ import (
 // requirement: met, missed or undecided.
 type Check struct {
 	Report
-	Requirements []requirement `json:"requirements"`      // the verdict on each requirement
-	Strict       bool          `json:"strict,omitempty"`  // warnings fail the check
-	Wrong        bool          `json:"wrong,omitempty"`   // the model has errors; see the diagnostics
-	Partial      bool          `json:"partial,omitempty"` // the check was interrupted
+	Subjects     summary.Subjects `json:"-"`                 // only for the new version in a Diff
+	Requirements []requirement    `json:"requirements"`      // the verdict on each requirement
+	Strict       bool             `json:"strict,omitempty"`  // warnings fail the check
+	Wrong        bool             `json:"wrong,omitempty"`   // the model has errors; see the diagnostics
+	Partial      bool             `json:"partial,omitempty"` // the check was interrupted
 
 	Sure bool `json:"-"` // --sure decides the verdicts, from the ranges of the params
 }

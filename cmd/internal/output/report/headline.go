@@ -62,22 +62,21 @@ type summaryChoice struct {
 }
 
 // SetSummary records which service leads, and which get no row in the table. Call it after SetHeadline.
-func (r *Report) SetSummary(selected []string, results []model.Result, verdicts []model.Verdict) {
-	lead := summary.Lead(r.System, selected, results, verdicts)
+func (r *Report) SetSummary(s summary.Subjects, results []model.Result) {
+	lead := s.Lead
 	if r.ResultOf(lead) == nil {
 		return
 	}
-	r.Summary = &summaryChoice{Compares: summary.Compares(r.System, selected, verdicts)}
+	r.Summary = &summaryChoice{Compares: s.Compares}
 	if i := slices.IndexFunc(results, func(res model.Result) bool { return res.Target.Name == lead }); i >= 0 {
 		r.Summary.Overloading = summary.Overloading(r.System, &results[i])
 	}
-	displayed := summary.Displayed(r.System, selected)
 	for _, t := range r.System.Targets {
 		if t.Name == lead {
 			r.Summary.Lead = newHeadlineService(r.System, t)
 			r.Summary.Lead.OnlyMachines = summary.CountsOnlyMachines(r.System, t)
 		}
-		isUnlisted := len(selected) == 0 && len(displayed) > 0 && !slices.Contains(displayed, t.Name)
+		isUnlisted := !r.Selected && len(s.Displayed) > 0 && !slices.Contains(s.Displayed, t.Name)
 		if isUnlisted && summary.ViewOf(r.System, t) == "" {
 			r.Summary.Unlisted = append(r.Summary.Unlisted, t.Name)
 		}
@@ -95,10 +94,9 @@ func (r *Report) choice() summaryChoice {
 	return summaryChoice{}
 }
 
-// SetHeadline records which results the summary is about: those that are selected by name, or else those that
-// summary.Choose picks. Call it after SetResults. A report without a headline is written as complete tables.
-func (r *Report) SetHeadline(selected []string) {
-	chosen := summary.Choose(r.System, selected)
+// SetHeadline records which results the summary is about. Call it after SetResults. A report without a headline is
+// written as complete tables.
+func (r *Report) SetHeadline(chosen []string) {
 	r.Headline = nil
 	for _, t := range r.System.Targets { // the systems, services and stores
 		res := r.ResultOf(t.Name)

@@ -12,17 +12,19 @@ import (
 	"nines/cmd/internal/output/chart"
 	"nines/cmd/internal/output/layout"
 	"nines/cmd/internal/words/safe"
+	"nines/cmd/internal/words/summary"
 	"nines/model"
 )
 
 // A Page is the content of the HTML report on one model. The report needs no network, script or font. It starts with a
 // summary of the main services, which are called the headline services.
 type Page struct {
-	Answer     *Report         // the results of every service and system, with a headline unless it is a fault tree
-	Required   *Checks         // the verdicts on the requirements
-	Explained  *Explained      // the causes of downtime, the headline services first
+	Answer     *Report    // the results of every service and system, with a headline unless it is a fault tree
+	Required   *Checks    // the verdicts on the requirements
+	Explained  *Explained // the causes of downtime, the headline services first
+	Story      summary.Story
 	Lead       string          // the headline service that the summary starts with; "" if it only compares them
-	Fixes      Fixes           // for Lead
+	Fixes      Fixes           // for Lead, unless a requirement is missed
 	Improved   *Improved       // plans to reach the SLO or the next nine; may be nil
 	Simulated  *Report         // the distributions; may be nil
 	Overview   []chart.Picture // charts of all services and scenarios

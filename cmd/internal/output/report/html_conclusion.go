@@ -14,11 +14,11 @@ import (
 	"nines/model"
 )
 
-// This file answers the two questions that a reader of the page has first: is the SLO safe, and what comes next?
+// This file answers the two questions that a reader of the page has first: are the requirements met, and what comes next?
 
 // A conclusion is the first thing on the page.
 type conclusion struct {
-	Class       string // see statusClass; "" without an SLO
+	Class       string // see statusClass; "" without requirements
 	Verdict     string // "SLO of 99.9 % met."
 	Reason      string // "It uses 53 % of budget."
 	ActionLabel string // "To meet it:"
@@ -28,55 +28,56 @@ type conclusion struct {
 // rowOf returns what readers see of a requirement. It uses the results at the top of the page.
 func (v *pageData) rowOf(q *requirement) verdict.Row { return v.Answer.rowOf(q) }
 
-// conclusion returns the verdict on the SLO of the leading service, and the next step. It adds the values that it shows
-// to s. It returns nil if there is nothing to say.
+// conclusion returns the first verdict of the story, and the next step. It adds the values that it shows to s. It returns
+// nil if there is nothing to say.
 func (v *pageData) conclusion(s *firstScreen) *conclusion {
-	q := v.sloOf(v.Lead)
-	windows := v.windowSLOOf(v.Lead)
-	if windows != nil && (q == nil || q.Status != model.Fail && windows.Status == model.Fail) {
-		q = windows
-	}
-	if q == nil {
+	if len(v.Story.Verdicts) == 0 {
 		return v.conclusionWithoutSLO(s)
 	}
+	if v.Story.Compares && v.Story.Status() == model.Pass {
+		return nil
+	}
+	first := v.Story.Verdicts[0].Requirement
+	check := &v.Required.Reports[0]
+	q := &check.Requirements[slices.IndexFunc(check.Requirements, func(q requirement) bool {
+		return q.Text == first.Text && q.Name == v.Story.System.Targets[first.Target].Name
+	})]
+	name := "Requirement “" + q.displayText() + "”"
+	var plan *model.Plan
+	if summary.IsSLO(v.Story.System, first) {
+		plan = v.planOf(q.Name)
+		if q.Name == v.Lead {
+			name = sloName(q)
+		}
+	}
 	row := v.rowOf(q)
-	c := &conclusion{Class: statusClass(q.Status, row.AtRisk()), Verdict: sloName(q) + " " + row.Word() + "."}
+	c := &conclusion{Class: statusClass(q.Status, row.AtRisk()), Verdict: name + " " + row.Word() + "."}
 	result, shown := q.briefResult(row)
 	s.shown = append(s.shown, shown...)
 	if row.AtRisk() && q.Cases != nil {
 		result += " (" + verdict.Chance(*q.Cases, orElse(q.CasesLow, 0), orElse(q.CasesHigh, 0)) + ")"
 	}
 	c.Reason = sentences(result)
-	check := &v.Required.Reports[0]
 	if slo := check.sloOf(q); slo != nil && !q.showsWindows() {
 		c.Reason = sentences(result, check.riskOf(slo).Brief())
 	}
-	c.ActionLabel, c.Action = v.nextAction(s, q)
+	c.Reason += verdict.OtherMisses(v.Story)
+	c.ActionLabel, c.Action = v.nextAction(s, q, plan)
 	return c
 }
 
-// conclusionWithoutSLO says that the model sets no SLO, and what the team should do first. It returns nil if the page is
-// not about the availability of one service, or if the model has an SLO elsewhere or a requirement with an error.
+// conclusionWithoutSLO says what the team should do first about a model without requirements. It returns nil if the page
+// is not about the availability of one service, or if a requirement has an error.
 func (v *pageData) conclusionWithoutSLO(s *firstScreen) *conclusion {
-	check := &v.Required.Reports[0]
-	hasSLO := slices.ContainsFunc(check.Requirements, func(q requirement) bool {
-		_, isSLO := q.errorBudget(nil)
-		return isSLO || q.Limit != nil
-	})
-	if s.measure != model.Availability || hasSLO || check.Wrong || countSkipped(v.Answer.Diagnostics) > 0 {
+	if s.measure != model.Availability || v.Required.Reports[0].Wrong || countSkipped(v.Answer.Diagnostics) > 0 {
 		return nil
 	}
-	c := &conclusion{
+	return &conclusion{
 		Verdict:     "No SLO is set for availability.",
 		Reason:      "There is no error budget to compare the downtime with.",
 		ActionLabel: "To reduce the downtime:",
 		Action:      v.bestAction(),
 	}
-	if missed := v.missedRequirement(); missed != "" {
-		c.ActionLabel = "A requirement is missed:"
-		c.Action = missed
-	}
-	return c
 }
 
 // sentences turns the phrases that are not "" into sentences.
@@ -88,27 +89,17 @@ func sentences(phrases ...string) string {
 	return strings.Join(list, " ")
 }
 
-// nextAction says what the team should do first, given slo, the SLO of the leading service. A missed SLO comes first,
-// then any other missed requirement, and then the margin of the SLO.
-func (v *pageData) nextAction(s *firstScreen, slo *requirement) (label, action string) {
-	missed := v.missedRequirement()
+// nextAction says what the team should do about q, the first requirement of the story. plan is the plan for q, or nil.
+func (v *pageData) nextAction(s *firstScreen, q *requirement, plan *model.Plan) (label, action string) {
 	best := v.bestAction()
-	if v.providersMatterMost() && (slo.Status == model.Fail || v.rowOf(slo).AtRisk()) {
-		best = strings.TrimSpace(best + " " + s.providers)
-	}
 	switch {
-	case slo.Status == model.Fail:
-		if steps := v.stepsToMeet(slo); steps != "" {
-			return "To meet it:", steps
-		}
-		return "First step, which may not be enough:", best
-	case slo.Status == model.Undecided:
-		return "To decide it:", safe.Text(slo.Help)
-	case missed != "":
-		return "But another requirement is missed:", missed
-	case v.rowOf(slo).AtRisk():
+	case q.Status == model.Fail:
+		return v.stepsToMeet(s, q, plan)
+	case q.Status == model.Undecided:
+		return "To decide it:", safe.Text(q.Help)
+	case v.rowOf(q).AtRisk():
 		return "To make it safer:", strings.TrimSpace(best + " " + v.measuringAdvice())
-	case best == "":
+	case best == "" || plan == nil:
 		return "Next step:", "no change is needed."
 	}
 	return "No change is needed. For more margin:", best
@@ -122,43 +113,27 @@ func (v *pageData) bestAction() string {
 	return v.Answer.action(v.Fixes.List[0]) + "."
 }
 
-// missedRequirement names the first missed requirement and its fix, or returns "" if none is missed.
-func (v *pageData) missedRequirement() string {
-	for _, q := range v.Required.Reports[0].Requirements {
-		if q.Status != model.Fail {
-			continue
-		}
-		text := "`" + q.displayText() + "`."
-		if q.Fix != nil {
-			text += " " + sentences(q.Fix.label()+": "+q.Fix.advice())
-		}
-		return text
+// stepsToMeet returns the only list of things to do about a missed requirement: the plan of `nines improve`, or else the
+// fix of `nines check`.
+func (v *pageData) stepsToMeet(s *firstScreen, q *requirement, plan *model.Plan) (label, steps string) {
+	switch {
+	case plan != nil && plan.Reached:
+		return "To meet it:", v.stepsOf(plan) + providerRemark(plan)
+	case plan != nil && plan.Breaks != nil:
+		return "No plan meets it without a new miss:", "the plan below would break " + quotedRequirements(plan.Breaks) + "."
+	case plan != nil:
+		return "First steps, which may not be enough:", v.stepsOf(plan)
+	case q.Fix != nil && q.Fix.Enough:
+		return "To meet it:", q.Fix.advice() + "."
+	case q.Fix != nil:
+		return "First step, which may not be enough:", strings.TrimSpace(q.Fix.advice() + ". " + s.providers)
 	}
-	return ""
+	return "Details:", sentences(q.cleanDetails()...)
 }
 
-// providersMatterMost reports whether a second provider would save the leading service more than all its best fixes.
-func (v *pageData) providersMatterMost() bool {
-	own := 0.0
-	for _, fix := range v.Fixes.List {
-		own += fix.Saved
-	}
-	x := v.explanationOf(v.Lead)
-	return x != nil && slices.ContainsFunc(providerFixes(x), func(fix model.Improvement) bool { return fix.Saved > own })
-}
-
-// stepsToMeet says which changes are known to meet a missed SLO of the leading service, or returns "". They are the fix
-// in the row of the SLO or, if that is not enough or takes a needless second provider, the steps of its plan.
-func (v *pageData) stepsToMeet(slo *requirement) string {
-	const maxSteps = 3
-	plan := v.planFor(slo)
-	hasOwnPlan := plan != nil && !summary.PlanNeedsProvider(plan)
-	if f := slo.Fix; f != nil && f.Enough && !(f.Fallback && hasOwnPlan) {
-		return f.advice() + "." + providerRemark(f.Fallback, plan)
-	}
-	if plan == nil {
-		return ""
-	}
+// stepsOf lists the first steps of a plan in a sentence, and gives its price.
+func (v *pageData) stepsOf(plan *model.Plan) string {
+	const maxSteps = 4
 	var actions []string
 	remark := ""
 	for _, step := range plan.Steps {
@@ -167,37 +142,25 @@ func (v *pageData) stepsToMeet(slo *requirement) string {
 			remark = assumingInstantFailover
 		}
 	}
-	if more := len(actions) - maxSteps; more > 0 {
-		actions = append(actions[:maxSteps], plural(more, "1 more change", "%d more changes")+" in the plan below")
+	if more := len(actions) - maxSteps; more > 1 {
+		actions = append(actions[:maxSteps], fmt.Sprintf("%d more changes in the plan below", more))
 	}
-	return strings.Join(actions, "; ") + remark + "." + providerRemark(summary.PlanNeedsProvider(plan), plan)
+	text := strings.Join(actions, "; ") + remark + "."
+	if plan.Priced && plan.Cost > 0 {
+		text += " That adds " + v.Improved.money(plan.Cost) + " per month."
+	}
+	return text
 }
 
-// providerRemark returns a space and a sentence if the changes that meet an SLO take a second provider, and otherwise "".
-// The sentence says whether the team can do without one, as far as plan shows that. plan meets the SLO, or is nil.
-func providerRemark(needsProvider bool, plan *model.Plan) string {
+// providerRemark returns a space and a sentence if a plan takes a second provider, and otherwise "".
+func providerRemark(plan *model.Plan) string {
 	switch {
-	case !needsProvider:
+	case !summary.PlanNeedsProvider(plan):
 		return ""
-	case plan != nil && !summary.PlanNeedsProvider(plan):
-		return " This takes a second provider, which the plan below avoids."
-	case plan != nil && plan.WithoutVendor != nil:
+	case plan.WithoutVendor != nil:
 		return " This takes a second provider, because the team's own changes cannot reach the SLO."
 	}
 	return " This takes a second provider."
-}
-
-// planFor returns the plan on the page whose steps meet slo, or nil if there is none.
-func (v *pageData) planFor(slo *requirement) *model.Plan {
-	if v.Improved == nil || !slo.limitsAverage() {
-		return nil
-	}
-	for i := range v.Improved.Plans {
-		if p := &v.Improved.Plans[i]; p.Target.Name == slo.Name && p.Reached && len(p.Steps) > 0 {
-			return p
-		}
-	}
-	return nil
 }
 
 // measuringAdvice returns a sentence that names the param whose range matters most to the leading service, or "".
@@ -229,37 +192,6 @@ func (v *pageData) requirementsTile() (tile, bool) {
 	t.Label = plural(len(list), "requirement ", "requirements ") + word
 	t.Detail = strings.Join(tally.Others(), ", ")
 	return t, len(list) > 0
-}
-
-// sloOf returns the strictest requirement on the average availability or downtime of a service, or nil if it has none.
-func (v *pageData) sloOf(name string) *requirement {
-	var strictest *requirement
-	least := math.Inf(1) // the downtime per year that strictest allows
-	list := v.Required.Reports[0].Requirements
-	for i := range list {
-		q := &list[i]
-		if q.Name != name || !q.limitsAverage() {
-			continue
-		}
-		allowed, isSLO := q.allowedDowntime(model.Year)
-		if isSLO && allowed < least {
-			strictest = q
-			least = allowed
-		}
-	}
-	return strictest
-}
-
-// windowSLOOf returns a requirement on the downtime of a service in a share of windows, or nil if it has none. It
-// prefers one that is missed.
-func (v *pageData) windowSLOOf(name string) *requirement {
-	var found *requirement
-	for _, q := range v.Required.Reports[0].Requirements {
-		if q.Name == name && q.Limit != nil && (found == nil || q.Status == model.Fail) {
-			found = &q
-		}
-	}
-	return found
 }
 
 // sloName names an SLO by its goal or its window, as in "SLO of 99.9 %" or "SLO per 30 d".

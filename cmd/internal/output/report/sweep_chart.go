@@ -3,7 +3,6 @@ package report
 import (
 	"nines/cmd/internal/output/chart"
 	"nines/cmd/internal/output/plots"
-	"nines/cmd/internal/words/summary"
 )
 
 // Chart draws the first measure of the sweep against its first param. With two params, it shows only the main service
@@ -11,7 +10,7 @@ import (
 func (s *Sweep) Chart() *chart.Curves {
 	services, unaffected := s.shownServices(s.Measures[0])
 	if len(s.Varied) > 1 {
-		services = []string{summary.First(s.System, services)}
+		services = services[:1]
 		unaffected = nil
 	}
 	drawn := plots.Sweep{
@@ -28,5 +27,7 @@ func (s *Sweep) Chart() *chart.Curves {
 		service := plots.SweptService{Name: name, Options: s.options(name), Cheapest: s.cheapestPoint(name)}
 		drawn.Services = append(drawn.Services, service)
 	}
-	return drawn.Chart()
+	g := drawn.Chart()
+	g.SetAlert(s.misses())
+	return g
 }

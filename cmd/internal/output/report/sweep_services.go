@@ -6,7 +6,6 @@ import (
 	"nines/cmd/internal/words/lists"
 	"nines/cmd/internal/words/quantity"
 	"nines/cmd/internal/words/safe"
-	"nines/cmd/internal/words/summary"
 	"nines/model"
 )
 
@@ -22,9 +21,10 @@ func (s *Sweep) shownServices(measures ...model.Measure) (shown, unaffected []st
 		results[r.Name] = append(results[r.Name], r)
 	}
 	if s.Complete || s.System == nil {
-		return evaluated, nil
+		main := lists.Filter(s.Subjects.Services, func(name string) bool { return results[name] != nil })
+		return lists.Unique(append(main, evaluated...)), nil
 	}
-	return summary.Swept(s.System, evaluated, func(name string) bool {
+	return s.Subjects.Swept(evaluated, func(name string) bool {
 		all := results[name]
 		verdicts := lists.UniqueBy(s.Points, func(p Point) model.Status { return p.verdictOn(name).Status })
 		differs := func(r Result) bool { return !sameValues(r.Measures, all[0].Measures, measures) }
@@ -55,24 +55,22 @@ func (s *Sweep) unaffectedNote(services []string) string {
 		return ""
 	}
 	names := s.pooled().names()
-	var missing, others []string
+	var phrases []string
 	for _, name := range services {
-		if s.Points[0].verdictOn(name).Status == model.Fail {
-			missing = append(missing, names.Phrase(name)+" (misses its SLO)")
-		} else {
-			others = append(others, names.Phrase(name))
-		}
+		phrases = append(phrases, names.Phrase(name))
 	}
-	return "Not affected: " + safe.Text(lists.And(lists.Few(append(missing, others...), maxNames))) + "."
+	return "Not affected: " + safe.Text(lists.And(lists.Few(phrases, maxNames))) + "."
 }
 
-// withOnly returns a copy of s that has only the named services.
+// withOnly returns a copy of s that has only the named services, in their order.
 func (s *Sweep) withOnly(services []string) *Sweep {
 	only := *s
 	only.Points = nil
 	for _, p := range s.Points {
 		p.Results = lists.Filter(p.Results, func(r Result) bool { return slices.Contains(services, r.Name) })
-		p.Verdicts = lists.Filter(p.Verdicts, func(v pointVerdict) bool { return slices.Contains(services, v.Name) })
+		slices.SortFunc(p.Results, func(a, b Result) int { return slices.Index(services, a.Name) - slices.Index(services, b.Name) })
+		p.Verdicts = lists.Filter(p.verdicts(), func(v pointVerdict) bool { return slices.Contains(services, v.Name) })
+		p.SLOs = nil
 		only.Points = append(only.Points, p)
 	}
 	return &only

@@ -21,6 +21,27 @@ type Row struct {
 	Measured string // see Writer.Measured
 	HasValue bool   // Measured has a number that may be shown
 	Open     bool   // the verdict is undecided, and a simulation may decide it
+	Precise  bool   // see IsPrecise
+}
+
+// NewRow returns what readers see of a verdict on sys. r is the result of its target, and may be nil.
+func NewRow(v *model.Verdict, sys *model.System, r *model.Result) Row {
+	row := Row{Margin: judge.MarginOf(sys, v, r), HasValue: v.Value != nil, Open: v.Open && v.Status == model.Undecided}
+	row.Measured, _ = NewWriter(v, sys).Measured()
+	if x := v.Value; x != nil && x.Bounded {
+		row.Precise = IsPrecise(x.Low, x.High)
+		if x.Measure.NearOne() {
+			row.Precise = IsPrecise(x.Complement.Low, x.Complement.High)
+		}
+	}
+	return row
+}
+
+// IsPrecise reports whether the bounds of a value are so narrow that only a close threshold can leave a verdict open. For
+// a measure near 1, pass the bounds of its complement.
+func IsPrecise(low, high float64) bool {
+	const maxRatio = 1.25
+	return high <= maxRatio*low
 }
 
 // AtRiskWord is the verdict on a met requirement that the ranges of the params allow to be missed.
@@ -46,7 +67,7 @@ func (r Row) Value() string { return r.Measured + r.warning() }
 // 53 % of budget", and amount is the downtime that the text is about. Otherwise amount is nil.
 func (r Row) Brief() (text string, amount *model.Value) {
 	switch {
-	case r.Open && r.HasValue:
+	case r.Open && r.Precise:
 		return "too close to call", nil
 	case r.Open:
 		return "needs simulation", nil
@@ -114,7 +135,7 @@ func (t *Tally) Add(r Row) {
 
 // AddQuick is like Add for a verdict that was reached without a simulation of its own.
 func (t *Tally) AddQuick(r Row) {
-	if r.Open && !r.HasValue {
+	if r.Open && !r.Precise {
 		t.Open++
 	} else {
 		t.Add(r)

@@ -13,24 +13,11 @@ const FewServices = 10
 // DetailedChanges is the number of services whose change a brief comparison shows in detail.
 const DetailedChanges = 2
 
-// Services returns the names of the services that an output about several services shows, in the order of the file.
-// These are the selected services, or else the headline and the services with a requirement.
-func Services(sys *model.System, selected []string) []string {
-	names := Choose(sys, selected)
-	if len(selected) > 0 {
-		return names
-	}
-	for _, q := range sys.Requirements {
-		names = append(names, sys.Targets[q.Target].Name)
-	}
-	return namesOf(targetsNamed(sys, names))
-}
-
-// Swept chooses among the evaluated services of a sweep. It shows the [Services] that the params affect, and returns the
+// Swept chooses among the evaluated services of a sweep. It shows the Services that the params affect, and returns the
 // other Services as unaffected. If the params affect none of them, it shows the services that they do affect, or else
 // the Services after all.
-func Swept(sys *model.System, evaluated []string, isAffected func(name string) bool) (shown, unaffected []string) {
-	main := lists.Filter(Services(sys, nil), func(name string) bool { return slices.Contains(evaluated, name) })
+func (s Subjects) Swept(evaluated []string, isAffected func(name string) bool) (shown, unaffected []string) {
+	main := lists.Filter(s.Services, func(name string) bool { return slices.Contains(evaluated, name) })
 	if len(main) == 0 {
 		main = evaluated
 	}
@@ -44,15 +31,15 @@ func Swept(sys *model.System, evaluated []string, isAffected func(name string) b
 
 // Displayed returns the names of the targets whose results a summary needs, in the order of the file. A selection is
 // returned as it is, and nil means all targets. In a model with many services, a summary needs only the
-// [Services] and the top-level ones.
+// headline, the top-level ones and those with a requirement.
 func Displayed(sys *model.System, selected []string) []string {
 	whole := lists.Filter(sys.Targets, func(t model.Target) bool { return ViewOf(sys, t) == "" })
 	if len(selected) > 0 || len(lists.UniqueBy(namesOf(whole), model.Unindexed)) <= FewServices {
 		return selected
 	}
-	names := slices.Concat(Services(sys, nil), namesOf(topLevel(sys, foreground(sys, whole))))
+	names := slices.Concat(Choose(sys, nil), namesOf(topLevel(sys, foreground(sys, whole))))
 	for _, q := range sys.Requirements {
-		names = append(names, ViewOf(sys, sys.Targets[q.Target]))
+		names = append(names, sys.Targets[q.Target].Name, ViewOf(sys, sys.Targets[q.Target]))
 	}
 	return namesOf(targetsNamed(sys, names))
 }

@@ -1,10 +1,10 @@
 // Package summary decides what a reader sees first, in the same way for every command and for the page of nines watch.
 //
-//   - [Choose] picks the headline services of a model, and [Lead] the one that comes first.
+//   - A [Story] holds the service that leads, the others to show, and the verdict on every requirement.
 //   - [Describe] joins a result with the facts about the model that are needed to explain it.
 //   - [Of] turns such a service into a [Summary]: a headline and a few labeled lines.
 //   - [Causes] groups the causes of downtime, and [Names.CompareCauses] joins those of several designs.
-//   - [Services] picks the services of a comparison, and [Names] labels everything that is shown.
+//   - [Names] labels everything that is shown.
 //
 // The package returns plain text, and callers escape it for their output.
 package summary
@@ -17,17 +17,11 @@ import (
 	"nines/model"
 )
 
-// Choose returns the names of the services or systems that get the headline, in the order of the file.
+// Choose returns the headline services in the order of the file: those that the user has selected or marked as the
+// Entry, or else those that users call.
 //
-// If selected is not empty, Choose returns the names in it that the model has. Next come the targets that the
-// user has marked as the Entry. Otherwise the candidates are the systems of the model or, if it has none, its services,
-// stores and standbys of services. The first of these rules that applies decides:
-//  1. If some candidates have a requirement, and exactly one of these is not a dependency of the others, it is chosen.
-//  2. If no candidate has a requirement, Choose looks at the services and stores that have one and that no candidate
-//     depends on. If exactly one of these is not a dependency of the others, it is chosen.
-//  3. If no candidate has a requirement, the Public candidates are chosen, whoever calls them.
-//  4. All candidates that are not dependencies of other candidates are chosen. Those in the background do not
-//     count; see foreground.
+// Users call whatever nothing depends on, and any service with an SLO. If only one of these has a requirement, apart
+// from its dependencies, it stands alone. If none has one, the Public services take their place.
 func Choose(sys *model.System, selected []string) []string {
 	if len(selected) > 0 {
 		return namesOf(targetsNamed(sys, selected))
@@ -36,16 +30,17 @@ func Choose(sys *model.System, selected []string) []string {
 		return namesOf(entries)
 	}
 	all := candidates(sys)
-	if required := withRequirements(sys, all); len(required) > 0 {
-		if top := topLevel(sys, required); len(top) == 1 {
-			return namesOf(top)
-		}
-	} else if outside := requiredOutside(sys, all); len(outside) == 1 {
-		return namesOf(outside)
-	} else if public := lists.Filter(all, func(t model.Target) bool { return t.Public }); len(public) > 0 {
+	top := namesOf(topLevel(sys, foreground(sys, all)))
+	required := lists.Filter(withRequirements(sys, all), func(t model.Target) bool {
+		return slices.Contains(top, t.Name) || t.Public || t.Kind == "service" && hasSLO(sys, t.Name)
+	})
+	if only := topLevel(sys, required); len(only) == 1 {
+		return namesOf(only)
+	}
+	if public := lists.Filter(all, func(t model.Target) bool { return t.Public }); public != nil && required == nil {
 		return namesOf(public)
 	}
-	return namesOf(topLevel(sys, foreground(sys, all)))
+	return top
 }
 
 // foreground returns the targets that are not in the background or that have a requirement. If there are none, it
@@ -59,18 +54,24 @@ func foreground(sys *model.System, targets []model.Target) []model.Target {
 	return found
 }
 
-// candidates returns the systems of a model or, if it has none, the targets that serve users. If it has none of those
-// either, candidates returns the remaining targets, such as quorums. It never returns views; see ViewOf.
+// candidates returns the targets that can serve users or, if there are none, the others, such as quorums. A system
+// represents the services that it consists of. There are no views among the candidates; see ViewOf.
 func candidates(sys *model.System) []model.Target {
-	whole := lists.Filter(sys.Targets, func(t model.Target) bool { return ViewOf(sys, t) == "" })
-	if systems := lists.Filter(whole, func(t model.Target) bool { return t.Kind == "system" }); len(systems) > 0 {
-		return systems
+	var systems []int
+	for _, t := range lists.Filter(sys.Targets, isSystem) {
+		systems = append(systems, t.Node)
 	}
+	inSystem := sys.Below(systems...)
+	whole := lists.Filter(sys.Targets, func(t model.Target) bool {
+		return ViewOf(sys, t) == "" && (isSystem(t) || !inSystem[t.Node])
+	})
 	if services := lists.Filter(whole, func(t model.Target) bool { return servesUsers(sys, t) }); len(services) > 0 {
 		return services
 	}
 	return whole
 }
+
+func isSystem(t model.Target) bool { return t.Kind == "system" }
 
 // servesUsers reports whether t can be what users reach. That holds for every target but a group of components. A
 // failover between regions, for example, is a standby of services.
@@ -80,20 +81,6 @@ func servesUsers(sys *model.System, t model.Target) bool {
 		return standby != model.None && sys.Stacked(standby)
 	}
 	return t.Kind != "quorum"
-}
-
-// requiredOutside returns the top-level services and stores that have a requirement and that none of the candidates
-// depends on.
-func requiredOutside(sys *model.System, candidates []model.Target) []model.Target {
-	var nodes []int
-	for _, t := range candidates {
-		nodes = append(nodes, t.Node) // its index in the model's dependency graph
-	}
-	covered := sys.Below(nodes...) // by node: it is a candidate, or a candidate depends on it
-	outside := lists.Filter(sys.Targets, func(t model.Target) bool {
-		return !covered[t.Node] && servesUsers(sys, t) && ViewOf(sys, t) == ""
-	})
-	return topLevel(sys, withRequirements(sys, outside))
 }
 
 // ViewOf returns the name of the target that t is a view of, or "" if t is not a view. For example, "db.read" and

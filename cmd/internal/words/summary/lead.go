@@ -9,90 +9,123 @@ import (
 	"nines/model"
 )
 
-// Lead returns the name of the service that every output starts with, or "" if the model has none. The first of these
-// rules that applies decides:
-//  1. The user has selected one service, or has marked one as the entry of an imported model.
-//  2. An SLO is missed. The service that uses the largest share of its error budget leads.
-//  3. A headline service has an SLO. The service that is closest to missing it leads.
-//  4. A headline service has another requirement. The first such service leads.
-//  5. The first headline service leads or, if there are many, the least available.
-//
-// An SLO that verdicts does not decide counts as missed if the average downtime in results exceeds its budget.
-// [Contenders] names the results that Lead needs.
-func Lead(sys *model.System, selected []string, results []model.Result, verdicts []model.Verdict) string {
-	headline := targetsNamed(sys, Choose(sys, selected))
-	if len(headline) == 0 {
-		return ""
-	}
-	lead := headline[0].Name
-	if isUsersChoice(headline, selected) {
-		return lead
-	}
-	if name := worstSLO(sys, selected, results, verdicts); name != "" {
-		return name
-	}
-	if required := withRequirements(sys, headline); len(required) > 0 {
-		return required[0].Name
-	}
-	if names := namesOf(headline); len(names) > FewServices {
-		worst := 0.0
-		for _, r := range results {
-			down, _ := r.Find(model.Unavailability)
-			if slices.Contains(names, r.Target.Name) && down.Value > worst && !nearlyEqual(down.Value, worst) {
-				lead = r.Target.Name
-				worst = down.Value
-			}
+// A standing is the reason why a service comes before others. The lowest leads.
+type standing int
+
+const (
+	markedAsEntry standing = iota
+	missesSLO
+	headlineMisses
+	dependencyMisses
+	headlineWithSLO
+	headlineWithRequirement
+	inHeadline
+	dependency
+)
+
+// A rank is the place of a service or a requirement in a story.
+type rank struct {
+	standing standing
+	severity float64 // the share of the error budget that is used or, without an SLO, the unavailability
+}
+
+func (a rank) compare(b rank) int {
+	// Single precision keeps rounding errors from reordering equal services.
+	return cmp.Or(cmp.Compare(a.standing, b.standing), cmp.Compare(float32(b.severity), float32(a.severity)))
+}
+
+// rankOf returns the rank that a requirement with the given status gives to its service. An SLO that is not decided
+// counts as missed if the average downtime exceeds its budget.
+func (s Story) rankOf(q *model.Requirement, status model.Status) rank {
+	t := &s.System.Targets[q.Target]
+	allowed, isSLO := q.ErrorBudget(t)
+	used := 0.0
+	if r := s.ResultOf(t.Name); r != nil && isSLO {
+		used = 1 // An unknown downtime comes before every SLO that is known to be met.
+		if down, known := r.Find(model.Unavailability); known {
+			used = down.Value / allowed
 		}
 	}
-	return lead
+	isOverBudget := used > 1 && !nearlyEqual(used, 1)
+	isHeadline := slices.Contains(s.Headline, s.ServiceOf(q))
+	switch {
+	case isSLO && (status == model.Fail || status != model.Pass && isOverBudget):
+		return rank{standing: missesSLO, severity: used}
+	case status == model.Fail && isHeadline:
+		return rank{standing: headlineMisses}
+	case status == model.Fail:
+		return rank{standing: dependencyMisses}
+	case isSLO && isHeadline:
+		return rank{standing: headlineWithSLO, severity: used}
+	case isHeadline:
+		return rank{standing: headlineWithRequirement}
+	}
+	return rank{standing: dependency, severity: used}
 }
 
-// First returns the service that leads while no result is known.
-func First(sys *model.System, selected []string) string { return Lead(sys, selected, nil, nil) }
-
-// isUsersChoice reports whether the headline is a single service that the user has named.
-func isUsersChoice(headline []model.Target, selected []string) bool {
-	return len(headline) == 1 && (len(selected) > 0 || headline[0].Entry)
+// serviceRanks returns the rank of each service to show.
+func (s Story) serviceRanks(selected []string) map[string]rank {
+	ranks := map[string]rank{}
+	raise := func(name string, r rank) {
+		isSelected := len(selected) == 0 || slices.Contains(selected, name)
+		if old, known := ranks[name]; isSelected && (!known || r.compare(old) < 0) {
+			ranks[name] = r
+		}
+	}
+	for _, t := range targetsNamed(s.System, s.Headline) {
+		r := rank{standing: inHeadline}
+		if t.Entry && len(s.Headline) == 1 {
+			r.standing = markedAsEntry
+		}
+		if result := s.ResultOf(t.Name); result != nil && len(s.Headline) > FewServices {
+			down, _ := result.Find(model.Unavailability)
+			r.severity = down.Value
+		}
+		raise(t.Name, r)
+	}
+	statuses := map[*model.Requirement]model.Status{}
+	for _, v := range s.Verdicts {
+		statuses[v.Requirement] = v.Status
+	}
+	for i := range s.System.Requirements {
+		q := &s.System.Requirements[i]
+		raise(s.ServiceOf(q), s.rankOf(q, statuses[q]))
+		raise(s.System.Targets[q.Target].Name, rank{standing: dependency})
+	}
+	return ranks
 }
 
-// Contenders returns the targets whose results decide which service leads, if the user has selected none. It returns
-// nil if the model alone decides.
-func Contenders(sys *model.System) []string {
-	headline := Choose(sys, nil)
+// Contenders returns the targets whose downtime decides which service leads. It returns nil if no downtime does.
+func Contenders(sys *model.System, selected []string) []string {
+	headline := Choose(sys, selected)
+	targets := targetsNamed(sys, headline)
+	if len(targets) == 1 && (len(selected) > 0 || targets[0].Entry) {
+		return nil
+	}
 	var names []string
 	for _, q := range sys.Requirements {
-		t := &sys.Targets[q.Target]
-		if _, isSLO := q.ErrorBudget(t); isSLO {
-			names = append(names, t.Name)
+		name := sys.Targets[q.Target].Name
+		if IsSLO(sys, &q) && (len(selected) == 0 || slices.Contains(selected, name)) {
+			names = append(names, name)
 		}
 	}
-	targets := targetsNamed(sys, headline)
 	if len(headline) > FewServices && len(withRequirements(sys, targets)) == 0 {
 		names = append(names, headline...)
 	}
 	names = lists.Unique(names)
-	if isUsersChoice(targets, nil) || slices.Equal(names, []string{First(sys, nil)}) {
+	if len(headline) == 1 && slices.Equal(names, headline) {
 		return nil
 	}
 	return names
 }
 
-// Compares reports whether an output starts with a table of the headline services instead of the lead. It does if the
-// user has selected several, or if they are alternative designs. They are taken for the parts of one design if one is
-// public, if two depend on the same service, if the model has an `slo` statement, or if an SLO is missed.
-func Compares(sys *model.System, selected []string, verdicts []model.Verdict) bool {
-	headline := targetsNamed(sys, Choose(sys, selected))
-	if len(headline) < 2 || len(selected) > 0 {
-		return len(headline) > 1
-	}
+// areAlternatives reports whether the headline services are alternative designs. They are taken for the parts of one
+// design if one is public, if two depend on the same service, or if the model has an `slo` statement.
+func areAlternatives(sys *model.System, headline []model.Target) bool {
 	isPublic := func(t model.Target) bool { return t.Public || t.Entry }
 	isSLOStatement := func(q model.Requirement) bool { return strings.HasPrefix(q.Text, "slo ") }
-	missesSLO := func(v model.Verdict) bool {
-		_, isSLO := v.Requirement.ErrorBudget(&sys.Targets[v.Requirement.Target])
-		return isSLO && v.Status == model.Fail
-	}
 	return !slices.ContainsFunc(headline, isPublic) && !shareService(sys, headline) &&
-		!slices.ContainsFunc(sys.Requirements, isSLOStatement) && !slices.ContainsFunc(verdicts, missesSLO)
+		!slices.ContainsFunc(sys.Requirements, isSLOStatement)
 }
 
 // shareService reports whether two of the targets depend on the same service.
@@ -111,48 +144,4 @@ func shareService(sys *model.System, targets []model.Target) bool {
 		}
 	}
 	return false
-}
-
-// worstSLO applies the rules 2 and 3 of Lead. It returns "" if neither applies.
-func worstSLO(sys *model.System, selected []string, results []model.Result, verdicts []model.Verdict) string {
-	statuses := map[*model.Requirement]model.Status{}
-	for _, v := range verdicts {
-		statuses[v.Requirement] = v.Status
-	}
-	type candidate struct {
-		name string
-		used float64 // of the error budget
-	}
-	var missed, others []candidate
-	headline := Choose(sys, selected)
-	for i := range sys.Requirements {
-		q := &sys.Requirements[i]
-		t := sys.Targets[q.Target]
-		allowed, isSLO := q.ErrorBudget(&t)
-		k := slices.IndexFunc(results, func(r model.Result) bool { return r.Target.Name == t.Name })
-		if !isSLO || k < 0 {
-			continue
-		}
-		down, known := results[k].Find(model.Unavailability)
-		c := candidate{name: t.Name, used: down.Value / allowed}
-		if !known { // It comes before every SLO that is known to be met.
-			c.used = 1
-		}
-		if len(selected) == 0 {
-			c.name = cmp.Or(ViewOf(sys, t), t.Name)
-		}
-		isOverBudget := c.used > 1 && !nearlyEqual(c.used, 1)
-		switch {
-		case statuses[q] == model.Fail || statuses[q] != model.Pass && isOverBudget:
-			missed = append(missed, c)
-		case slices.Contains(headline, c.name):
-			others = append(others, c)
-		}
-	}
-	for _, list := range [][]candidate{missed, others} {
-		if len(list) > 0 {
-			return slices.MaxFunc(list, func(a, b candidate) int { return cmp.Compare(a.used, b.used) }).name
-		}
-	}
-	return ""
 }

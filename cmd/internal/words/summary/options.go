@@ -13,25 +13,29 @@ import (
 // An Option is one version of a service that the user can choose: a scenario, a file or a point of a sweep.
 type Option struct {
 	Name   string
-	Status model.Status // of its SLOs; "" if it has none
+	Status model.Status // the worst verdict on the requirements of the service; "" if it has none
+	Goal   string       // see Story.Goal
 	Result model.Result
 
-	others map[model.Status][]string // the texts of its other requirements, by their verdicts
+	verdicts map[model.Status][]string // the texts of the requirements of all services
 }
 
-// AddOther records the verdict on a requirement that is no SLO.
-func (o *Option) AddOther(text string, status model.Status) {
-	if o.others == nil {
-		o.others = map[model.Status][]string{}
+// AddVerdict records the verdict on a requirement of any service.
+func (o *Option) AddVerdict(text string, status model.Status) {
+	if o.verdicts == nil {
+		o.verdicts = map[model.Status][]string{}
 	}
-	o.others[status] = append(o.others[status], text)
+	o.verdicts[status] = append(o.verdicts[status], text)
 }
 
-// HasSLO reports whether an SLO was checked for o.
-func (o Option) HasSLO() bool { return o.Status != "" }
+// HasGoal reports whether the service has a requirement.
+func (o Option) HasGoal() bool { return o.Status != "" }
 
-// MissesOthers reports whether o misses a requirement that is no SLO.
-func (o Option) MissesOthers() bool { return o.others[model.Fail] != nil }
+// Misses reports whether any service misses a requirement with o.
+func (o Option) Misses() bool { return o.Status == model.Fail || o.verdicts[model.Fail] != nil }
+
+// MissesOthers reports whether only other services miss a requirement with o.
+func (o Option) MissesOthers() bool { return o.Misses() && o.Status != model.Fail }
 
 // Amount returns the value of a measure, or 0 if it is unknown.
 func (o Option) Amount(m model.Measure) float64 {
@@ -39,7 +43,7 @@ func (o Option) Amount(m model.Measure) float64 {
 	return v.Value
 }
 
-// StatusVerb returns "meets", "misses" or "may miss", and "" for an SLO that was not checked.
+// StatusVerb returns "meets", "misses" or "may miss", and "" if there is no requirement.
 func StatusVerb(status model.Status) string {
 	return map[model.Status]string{model.Pass: "meets", model.Fail: "misses", model.Undecided: "may miss"}[status]
 }
@@ -62,36 +66,44 @@ func (o Option) CostText(currency string) string {
 	return text
 }
 
-// OtherRequirementNotes returns sentences on the other requirements that some options miss, and on those that were not
-// decided.
-func OtherRequirementNotes(options []Option) []string {
+// VerdictNotes returns sentences on the requirements that some options miss or, for the status Undecided, leave open.
+// A sentence counts its options if there are more than maxNames.
+func VerdictNotes(options []Option, status model.Status, maxNames int) []string {
 	const maxListed = 3
+	var texts []string
+	names := map[string][]string{} // of the options, by requirement
+	for _, o := range options {
+		for _, text := range o.verdicts[status] {
+			texts = append(texts, text)
+			names[text] = append(names[text], o.Name)
+		}
+	}
+	lead := "Missed with "
+	if status == model.Undecided {
+		lead = "Not checked for "
+	}
+	total := len(lists.UniqueBy(options, func(o Option) string { return o.Name }))
+	optionsOf := func(text string) string {
+		own := lists.Unique(names[text])
+		switch {
+		case len(own) == total && total > 1:
+			return "every option"
+		case len(own) > maxNames:
+			return fmt.Sprintf("%d of %d options", len(own), total)
+		}
+		return lists.And(own)
+	}
 	var notes []string
-	for _, status := range []model.Status{model.Fail, model.Undecided} {
-		var texts []string
-		names := map[string][]string{} // of the options, by requirement
-		for _, o := range options {
-			for _, text := range o.others[status] {
-				texts = append(texts, text)
-				names[text] = append(names[text], o.Name)
-			}
-		}
-		lead := "Missed with "
-		if status == model.Undecided {
-			lead = "Not checked for "
-		}
-		namesOf := func(text string) string { return lists.And(lists.Unique(names[text])) }
-		for _, same := range lists.Group(lists.Unique(texts), namesOf) {
-			notes = append(notes, lead+namesOf(same[0])+": "+strings.Join(lists.Few(same, maxListed), "; ")+".")
-		}
+	for _, same := range lists.Group(lists.Unique(texts), optionsOf) {
+		notes = append(notes, lead+optionsOf(same[0])+": "+strings.Join(lists.Few(same, maxListed), "; ")+".")
 	}
 	return notes
 }
 
-// CheapestOption returns the index of the cheapest option that meets its SLOs and misses no other requirement, or -1 if
-// there is none. If no option has an SLO, none is needed. Among options of equal cost, the most available wins.
+// CheapestOption returns the index of the cheapest option with which the service meets its requirements and no other
+// service misses one, or -1 if there is none. Among options of equal cost, the most available wins.
 func CheapestOption(options []Option) int {
-	needsSLO := slices.ContainsFunc(options, Option.HasSLO)
+	hasGoal := slices.ContainsFunc(options, Option.HasGoal)
 	isBetter := func(a, b Option) bool {
 		if quantity.Same(a.cost().Value, b.cost().Value) {
 			return a.Amount(model.Unavailability) < b.Amount(model.Unavailability)
@@ -100,7 +112,7 @@ func CheapestOption(options []Option) int {
 	}
 	best := -1
 	for i, o := range options {
-		qualifies := (o.Status == model.Pass || !needsSLO) && !o.MissesOthers()
+		qualifies := (o.Status == model.Pass || !hasGoal) && !o.MissesOthers()
 		if qualifies && (best < 0 || isBetter(o, options[best])) {
 			best = i
 		}
@@ -126,12 +138,12 @@ func CheapestFinding(options []Option, best int, service, currency string) strin
 		}
 	}
 	subject := "The cheapest option"
-	if chosen.HasSLO() {
-		subject += " that " + meets + " the SLO of " + service
+	if chosen.HasGoal() {
+		subject += " that " + meets + " the " + chosen.Goal + " of " + service
 	}
 	switch {
 	case !slices.ContainsFunc(options, Option.MissesOthers):
-	case chosen.HasSLO():
+	case chosen.HasGoal():
 		subject += " and misses no other requirement"
 	default:
 		subject += " that misses no requirement"
@@ -139,7 +151,7 @@ func CheapestFinding(options []Option, best int, service, currency string) strin
 	return fmt.Sprintf("%s %s %s, at %s.", subject, verb, chosen.Name, chosen.CostText(currency))
 }
 
-// OptionsFinding says with which options a service meets its SLO.
+// OptionsFinding says with which options a service meets its requirements.
 func OptionsFinding(options []Option, service string) string {
 	const maxNames = 2
 	names := map[model.Status][]string{}
@@ -147,18 +159,19 @@ func OptionsFinding(options []Option, service string) string {
 		names[o.Status] = append(names[o.Status], o.Name)
 	}
 	met, missed := names[model.Pass], names[model.Fail]
+	goal := options[0].Goal
 	switch {
 	case len(met) == len(options):
-		return service + " meets its SLO with every option."
+		return service + " meets its " + goal + " with every option."
 	case len(missed) == len(options):
-		return service + " misses its SLO with every option."
+		return service + " misses its " + goal + " with every option."
 	case len(met)+len(missed) < len(options):
-		return fmt.Sprintf("%s is known to meet its SLO with %d of %d options, and to miss it with %d.",
-			service, len(met), len(options), len(missed))
+		return fmt.Sprintf("%s is known to meet its %s with %d of %d options, and to fall short with %d.",
+			service, goal, len(met), len(options), len(missed))
 	case len(met) <= min(maxNames, len(missed)):
-		return service + " meets its SLO only with " + lists.Or(met) + "."
+		return service + " meets its " + goal + " only with " + lists.Or(met) + "."
 	case len(missed) <= maxNames:
-		return service + " misses its SLO only with " + lists.Or(missed) + "."
+		return service + " misses its " + goal + " only with " + lists.Or(missed) + "."
 	}
-	return fmt.Sprintf("%s meets its SLO with %d of %d options.", service, len(met), len(options))
+	return fmt.Sprintf("%s meets its %s with %d of %d options.", service, goal, len(met), len(options))
 }

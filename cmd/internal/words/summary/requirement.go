@@ -1,6 +1,7 @@
 package summary
 
 import (
+	"slices"
 	"strings"
 
 	"nines/model"
@@ -36,4 +37,22 @@ func writtenSubject(text string) string {
 		return ""
 	}
 	return subjectAndMeasure[:dot]
+}
+
+// IsSLO reports whether q limits the availability or the downtime, on average or in a share of windows.
+func IsSLO(sys *model.System, q *model.Requirement) bool {
+	_, isSLO := q.ErrorBudget(&sys.Targets[q.Target])
+	return isSLO
+}
+
+// appliesTo reports whether q is a requirement on the named service or on one of its views.
+func appliesTo(sys *model.System, q *model.Requirement, service string) bool {
+	t := sys.Targets[q.Target]
+	return t.Name == service || ViewOf(sys, t) == service
+}
+
+func hasSLO(sys *model.System, service string) bool {
+	return slices.ContainsFunc(sys.Requirements, func(q model.Requirement) bool {
+		return IsSLO(sys, &q) && appliesTo(sys, &q, service)
+	})
 }

@@ -45,7 +45,7 @@ func TestChoose(t *testing.T) {
 		if got := strings.Join(summary.Choose(sys, selected), " "); got != c.want {
 			t.Errorf("%s: Choose gives %q, want %q", c.name, got, c.want)
 		}
-		if got := summary.First(sys, selected); got != c.first {
+		if got := summary.NewStory(sys, selected, nil, nil).Lead; got != c.first {
 			t.Errorf("%s: First gives %q, want %q", c.name, got, c.first)
 		}
 	}

@@ -1,0 +1,145 @@
+package analyze
+
+import (
+	"context"
+	"slices"
+	"sync"
+
+	"nines/cmd/internal/analyze/answer"
+	"nines/cmd/internal/judge"
+	"nines/cmd/internal/words/lists"
+	"nines/cmd/internal/words/summary"
+	"nines/model"
+)
+
+// This file fills in the story of a model, from which every output takes its services and its verdicts.
+
+// Story returns the story with the verdicts of `nines eval`, or with those that Tell has been given. It calculates the
+// results that these need, so ask for any other results first.
+func (a *Analyzer) Story(ctx context.Context) (summary.Story, error) {
+	if a.memory.story != nil {
+		return *a.memory.story, nil
+	}
+	if _, err := a.withContenders(ctx, a.mergedResults()); err != nil {
+		return summary.Story{}, err
+	}
+	verdicts, err := a.decideQuickly(ctx, answer.Requirements(a.System, a.Targets))
+	if err != nil {
+		return summary.Story{}, err
+	}
+	return a.Tell(verdicts), nil
+}
+
+// Tell fills in the story for a caller that has decided all requirements, and returns it.
+func (a *Analyzer) Tell(verdicts []model.Verdict) summary.Story {
+	results := a.mergedResults()
+	a.release(outputs{results: results})
+	a.memory.story = new(a.storyOf(results, verdicts))
+	return *a.memory.story
+}
+
+func (a *Analyzer) storyOf(results []model.Result, verdicts []model.Verdict) summary.Story {
+	return summary.NewStory(a.System, a.Targets, results, verdicts)
+}
+
+// Subjects returns those of the Story, for an output without verdicts. It decides only the requirements that could change
+// the lead. known has any results that a does not remember. After an error, the subjects follow from what is known.
+func (a *Analyzer) Subjects(ctx context.Context, known []model.Result) (summary.Subjects, error) {
+	if a.memory.story != nil {
+		return a.memory.story.Subjects, nil
+	}
+	known, err := a.withContenders(ctx, slices.Concat(known, a.mergedResults()))
+	var assumed []model.Verdict // on the requirements of which the average downtime says nothing
+	for _, q := range answer.Requirements(a.System, a.Targets) {
+		if !summary.IsSLO(a.System, q) || answer.IsWindowed(q) {
+			assumed = append(assumed, model.Verdict{Requirement: q, Status: model.Pass})
+		}
+	}
+	ifMet := a.storyOf(known, assumed)
+	if err != nil {
+		return ifMet.Subjects, err
+	}
+	var rivals, own []*model.Requirement
+	for _, v := range assumed {
+		if q := v.Requirement; ifMet.Compares || ifMet.ServiceOf(q) != ifMet.Lead {
+			rivals = append(rivals, q)
+		} else {
+			own = append(own, q)
+		}
+	}
+	verdicts, err := a.decideQuickly(ctx, rivals)
+	if !slices.ContainsFunc(verdicts, func(v model.Verdict) bool { return v.Status != model.Pass }) {
+		return ifMet.Subjects, err
+	}
+	more, err := a.decideQuickly(ctx, own)
+	return a.storyOf(slices.Concat(known, a.mergedResults()), append(verdicts, more...)).Subjects, err
+}
+
+// OnlyLead returns the lead for an output that cannot show several selected services; see OnlyHeadline.
+func (a *Analyzer) OnlyLead(ctx context.Context, output string) (string, error) {
+	if len(a.Targets) > 0 || len(a.System.Targets) == 0 {
+		return OnlyHeadline(a.System, a.Targets, output)
+	}
+	subjects, err := a.Subjects(ctx, nil)
+	return subjects.Lead, err
+}
+
+// withContenders adds to known the results that the choice of the lead still needs.
+func (a *Analyzer) withContenders(ctx context.Context, known []model.Result) ([]model.Result, error) {
+	isLacking := func(name string) bool { return judge.ResultOf(known, name) == nil }
+	lacking := lists.Filter(summary.Contenders(a.System, a.Targets), isLacking)
+	if lacking == nil {
+		return known, nil
+	}
+	found, err := a.Results(ctx, Question{Targets: lacking, LongRun: true})
+	if err != nil {
+		return known, err
+	}
+	return slices.Concat(known, found.Results), nil
+}
+
+// decideQuickly gives requirements the verdicts of Evaluate, but calculates only the values that they limit.
+func (a *Analyzer) decideQuickly(ctx context.Context, requirements []*model.Requirement) ([]model.Verdict, error) {
+	if len(requirements) == 0 {
+		return nil, nil
+	}
+	if q := answer.Lacking(a.System, requirements, a.mergedResults()); len(q.Targets) > 0 {
+		if _, err := a.unqualifiedResults(ctx, q); err != nil {
+			return nil, err
+		}
+	}
+	if _, err := a.SimulateMTTF(ctx, a.mergedResults(), a.requiringMTTF(requirements)); err != nil {
+		return nil, err
+	}
+	risks := sync.OnceValue(func() []summary.Risk { return a.Risks(ctx) })
+	decision, err := a.engines().For(answer.StoryVerdicts).Decide(ctx, a.System, requirements, a.quickOptions(risks))
+	if err != nil {
+		return nil, err
+	}
+	a.completeBases(ctx, decision)
+	a.release(outputs{verdicts: decision.Verdicts})
+	return decision.Verdicts, ctx.Err()
+}
+
+// quickOptions decide requirements from the remembered results, and from a short simulation where those have no value.
+func (a *Analyzer) quickOptions(risks func() []summary.Risk) answer.DecideOptions {
+	return answer.DecideOptions{
+		Effort:      answer.Quick,
+		Known:       a.mergedResults(),
+		Evaluated:   true,
+		FillGaps:    true,
+		RoughValues: true,
+		Risks:       risks,
+		Timeout:     a.Timeout,
+	}
+}
+
+// requiringMTTF returns the targets whose time to failure one of the requirements limits.
+func (a *Analyzer) requiringMTTF(requirements []*model.Requirement) (names []string) {
+	for _, q := range requirements {
+		if q.Measure == model.MTTF {
+			names = append(names, a.System.Targets[q.Target].Name)
+		}
+	}
+	return names
+}

@@ -1,0 +1,160 @@
+package plots
+
+import (
+	"cmp"
+	"slices"
+
+	"nines/cmd/internal/output/chart"
+	"nines/cmd/internal/output/verdict"
+	"nines/cmd/internal/words/lists"
+	"nines/cmd/internal/words/quantity"
+	"nines/cmd/internal/words/summary"
+	"nines/model"
+)
+
+// This file finds the limits that a chart may draw. A limit appears only on an axis of its own measure.
+
+// An objective is the availability SLO that a chart shows for a service. It is zero if the service has none.
+type objective struct {
+	Allowed float64 // the share of requests that may fail
+	Year    float64 // the seconds of a year in which downtime counts
+}
+
+// onAverage is the window of an SLO on the long-run average.
+const onAverage = 0
+
+// objectiveOf returns what q allows, if it is an SLO of the service for windows of the given length.
+func objectiveOf(sys *model.System, q *model.Requirement, service string, window float64) objective {
+	t := &sys.Targets[q.Target]
+	own := float64(onAverage)
+	if q.Confidence.P > 0 {
+		own = q.Window
+	}
+	if allowed, isSLO := q.ErrorBudget(t); isSLO && t.Name == service && own == window {
+		return objective{Allowed: allowed, Year: t.Year()}
+	}
+	return objective{}
+}
+
+// strictestSLO returns the strictest SLO of a service for windows of the given length.
+func strictestSLO(sys *model.System, service string, window float64) (strictest objective) {
+	for _, q := range sys.Requirements {
+		if slo := objectiveOf(sys, &q, service, window); slo.exists() && (!strictest.exists() || slo.Allowed < strictest.Allowed) {
+			strictest = slo
+		}
+	}
+	return strictest
+}
+
+// averageSLO returns the limit on the average downtime of a service. The budget of a window is no such limit.
+func averageSLO(sys *model.System, service string) objective {
+	return strictestSLO(sys, service, onAverage)
+}
+
+// windowSLO returns the SLO that gives a window its error budget.
+func windowSLO(sys *model.System, service string, window float64) objective {
+	return cmp.Or(strictestSLO(sys, service, window), averageSLO(sys, service))
+}
+
+// A limit is the threshold of a requirement that is no SLO.
+type limit struct {
+	text   string
+	bound  model.Value // with the period that the measure refers to, if it has one
+	within float64     // the seconds within which the share bound of all cases must end
+}
+
+// limitsOn returns the limits on the measure m of a service.
+func limitsOn(sys *model.System, service string, m model.Measure) (limits []limit) {
+	for _, q := range sys.Requirements {
+		isOtherKind := summary.IsSLO(sys, &q) || q.Confidence.P > 0 || q.Survives != nil
+		if q.Measure != m || sys.Targets[q.Target].Name != service || isOtherKind {
+			continue
+		}
+		bound := model.Share(m, q.Bound) // converts the threshold to a model.Value, whatever the unit
+		bound.At = q.At
+		if m.TakesTime() {
+			bound.At = cmp.Or(q.At, sys.Mission)
+		}
+		if m.Unit() == verdict.SecondsPerYearUnit {
+			bound.Value *= model.Year / cmp.Or(q.Window, model.Year)
+		}
+		limits = append(limits, limit{text: summary.RequirementText(q.Text, service), bound: bound, within: q.Within})
+	}
+	return limits
+}
+
+// addReliabilityLimits marks the reliability that a service must have, and the time at which it must have it.
+func addReliabilityLimits(g *chart.Curves, sys *model.System, c Course) {
+	for _, l := range limitsOn(sys, c.Target.Name, model.Reliability) {
+		if l.bound.At <= c.End() || quantity.Same(l.bound.At, c.End()) {
+			period := quantity.Period(l.bound.At)
+			g.Marks = lists.Unique(append(g.Marks, chart.Mark{Name: l.text, At: l.bound.Complement.Value}))
+			g.XMarks = lists.Unique(append(g.XMarks, chart.Mark{Name: "required at " + period, At: l.bound.At}))
+		}
+	}
+}
+
+// recoveryMarks marks the time within which the outages of a service must end.
+func recoveryMarks(sys *model.System, service string) (marks []chart.Mark) {
+	for _, l := range limitsOn(sys, service, model.Recovered) {
+		share := quantity.ShortShare(model.Prob{P: l.bound.Value, Q: l.bound.Complement.Value})
+		name := "RTO " + quantity.Period(l.within) + ", for " + share + " of outages"
+		marks = append(marks, chart.Mark{Name: name, At: l.within, Main: true})
+	}
+	return marks
+}
+
+// addMTTFLimits marks the mean time to failure that a service must have, unless that would squeeze the curve.
+func addMTTFLimits(g *chart.Distribution, sys *model.System, service string) {
+	for _, l := range limitsOn(sys, service, model.MTTF) {
+		if len(g.Above) > 0 && l.bound.Value <= farLimit*g.Above[len(g.Above)-1].X {
+			g.Marks = append(g.Marks, chart.Mark{Name: "required mean: " + quantity.Period(l.bound.Value), At: l.bound.Value, Main: true})
+		}
+	}
+}
+
+// farLimit is the multiple of the largest value beyond which a limit would squeeze the data.
+const farLimit = 4
+
+func (s objective) exists() bool { return s.Allowed > 0 }
+
+// percent returns the required availability, such as "99.9 %".
+func (s objective) percent() string { return quantity.ShortShare(model.ProbOf(s.Allowed).Not()) }
+
+// name returns a phrase such as "99.9 % SLO".
+func (s objective) name() string { return s.percent() + " SLO" }
+
+// budget returns the downtime per year that the SLO allows.
+func (s objective) budget() model.Value { return exactTime(s.Allowed * s.Year) }
+
+// A lineSLO is the SLO of one line of a chart, and its position on the axis.
+type lineSLO struct {
+	objective
+	Line string
+	At   float64
+}
+
+// sloMarks returns a mark for each distinct SLO. A mark names its lines, unless it applies to all of them.
+func sloMarks(all []lineSLO) []chart.Mark {
+	var marks []chart.Mark
+	for _, group := range lists.Group(all, func(s lineSLO) float64 { return s.At }) {
+		if !group[0].exists() {
+			continue
+		}
+		mark := chart.Mark{Name: "SLO " + group[0].percent(), At: group[0].At}
+		if len(group) < len(all) {
+			var names []string
+			for _, s := range group {
+				names = append(names, s.Line)
+			}
+			mark.Name += " (" + lists.Join(names, maxNames) + ")"
+		}
+		marks = append(marks, mark)
+	}
+	return marks
+}
+
+// countsWholeYear reports whether a service has no service hours. Only then does an axis of nines give its downtime.
+func countsWholeYear(sys *model.System, service string) bool {
+	return !slices.ContainsFunc(sys.Targets, func(t model.Target) bool { return t.Name == service && t.Hours != nil })
+}

@@ -1,0 +1,46 @@
+package verdict
+
+import (
+	"strings"
+
+	"nines/cmd/internal/words/lists"
+	"nines/cmd/internal/words/safe"
+	"nines/cmd/internal/words/summary"
+	"nines/model"
+)
+
+// This file says which requirements are missed, for an output that has no row for each.
+
+// Misses returns sentences such as "Misses “db.rpo <= 1m”: a failover can lose 80 min.", or "" if nothing is missed.
+func Misses(s summary.Story) string {
+	if s.Status() != model.Fail {
+		return ""
+	}
+	first := &s.Verdicts[0]
+	q := first.Requirement
+	result, _ := NewRow(first, s.System, s.ResultOf(s.System.Targets[q.Target].Name)).Brief()
+	return safe.Text("Misses “"+s.TextOf(q)+"”: "+result+".") + OtherMisses(s)
+}
+
+// OtherMisses returns a space and a sentence on the missed requirements after the first, or "" if there are none.
+func OtherMisses(s summary.Story) string {
+	const maxListed = 3
+	var texts []string
+	for _, v := range s.Missed() {
+		texts = append(texts, "“"+s.TextOf(v.Requirement)+"”")
+	}
+	if texts = lists.Unique(texts); len(texts) < 2 {
+		return ""
+	}
+	return safe.Text(" Also missed: " + lists.And(lists.Few(texts[1:], maxListed)) + ".")
+}
+
+// MissesAmong is like Misses for several options. It names up to maxNames of those that miss a requirement.
+func MissesAmong(options []summary.Option, maxNames int) string {
+	const maxSentences = 3
+	sentences := summary.VerdictNotes(options, model.Fail, maxNames)
+	if len(sentences) > maxSentences {
+		sentences = append(sentences[:maxSentences-1], "Further requirements are missed too.")
+	}
+	return safe.Text(strings.Join(sentences, " "))
+}
