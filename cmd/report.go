@@ -29,8 +29,8 @@ func (p *program) reportCommand() *cobra.Command {
 		Use:   "report FILE",
 		Short: "Write a self-contained HTML report",
 		Long: `report writes one HTML page about a model. Its first screen is a summary for
-managers: availability, downtime, time to failure, the largest causes and the
-best fixes. The details follow: requirements, causes of downtime, a plan to
+managers: availability, downtime, time to failure, the largest causes and what
+to do next. The details follow: requirements, causes of downtime, a plan to
 reach the SLO, architecture diagrams, all services, risk over time, and inputs.
 
 The page needs no network and no JavaScript, so you can email it or print it.

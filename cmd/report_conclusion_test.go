@@ -56,7 +56,7 @@ service store { runs pg }
 	}
 }
 
-// TestFirstScreenWithoutSLO checks that the report says so if no SLO is set. It also checks that the many nines of a
+// TestFirstScreenWithoutSLO checks that the report says so if no requirement is set. It also checks that the many nines of a
 // dependency cast no doubt on the service.
 func TestFirstScreenWithoutSLO(t *testing.T) {
 	const design = `component web { fails every 1y repair 1m }
@@ -65,13 +65,13 @@ service front { runs web x 3 }
 service app { needs front, db }
 `
 	for requirement, want := range map[string]string{
-		"":                       "To reduce the downtime: add a second db.",
-		"require app.mttf >= 1y": "A requirement is missed: app.mttf >= 1y . Fix: add a second db, with instant failover.",
+		"":                       "No SLO is set for availability. There is no error budget to compare the downtime with. To reduce the downtime: add a second db.",
+		"require app.mttf >= 1y": "Requirement “app.mttf >= 1y” missed. 100 d. To meet it: add a second db, with instant failover.",
 	} {
 		whole := page(t, reportModel(t, design+requirement))
 		screen := firstScreen(whole)
-		if !strings.Contains(screen, "No SLO is set") || !strings.Contains(screen, want) {
-			t.Errorf("want \"No SLO is set\" and %q in\n%s", want, screen)
+		if !strings.Contains(screen, want) {
+			t.Errorf("want %q in\n%s", want, screen)
 		}
 		if strings.Contains(screen, "optimistic") || !strings.Contains(whole, "Results above 9 nines (front)") {
 			t.Errorf("the note on front belongs only below the first screen:\n%s", screen)

@@ -164,7 +164,7 @@ func (a *Analyzer) knownResults() []model.Result {
 }
 
 // mergedResults returns one result for each target, with all its remembered values as the outputs print them: the
-// earliest of each measure, and the simulated time to failure.
+// first final value of each measure, and the simulated time to failure.
 func (a *Analyzer) mergedResults() []model.Result {
 	var merged []model.Result
 	index := map[string]int{}
@@ -176,10 +176,8 @@ func (a *Analyzer) mergedResults() []model.Result {
 				merged = append(merged, r)
 				continue
 			}
-			copyMeasures(&merged[i], &r, lists.Filter(model.Measures(), func(m model.Measure) bool {
-				_, hasValue := merged[i].Find(m)
-				return !hasValue
-			}))
+			isOpen := func(m model.Measure) bool { return !answer.IsFinal(&merged[i], m) }
+			copyMeasures(&merged[i], &r, lists.Filter(model.Measures(), isOpen))
 		}
 	}
 	SetValues(merged, a.memory.mttf)

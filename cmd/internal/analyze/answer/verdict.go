@@ -425,11 +425,8 @@ func QuestionFor(sys *model.System, requirements []*model.Requirement) Question 
 // a period of their own, which Decide calculates. The question has no Targets if nothing is lacking.
 func Lacking(sys *model.System, requirements []*model.Requirement, known []model.Result) Question {
 	q := QuestionFor(sys, lists.Filter(requirements, func(q *model.Requirement) bool {
-		isKnown := false
-		if r := judge.ResultOf(known, sys.Targets[q.Target].Name); r != nil {
-			_, isKnown = r.Find(q.Measure)
-		}
-		return limitsResult(q) && q.At == 0 && !isKnown
+		r := judge.ResultOf(known, sys.Targets[q.Target].Name)
+		return limitsResult(q) && q.At == 0 && (r == nil || !IsFinal(r, q.Measure))
 	}))
 	if !slices.ContainsFunc(q.Measures, func(m model.Measure) bool { return leadOf(m) != model.Unavailability }) {
 		return Question{Targets: q.Targets, LongRun: true}

@@ -150,7 +150,23 @@ func (s section) change(o outcome) (change model.Value, isClear bool) {
 	return change, !mayBeZero && math.Abs(change.Value) > judge.Rounding*base.Value
 }
 
-func (s section) varies() bool { return slices.ContainsFunc(s.outcomes, s.differs) }
+func (s section) varies() bool {
+	return s.redefinition() != "" || slices.ContainsFunc(s.outcomes, s.differs)
+}
+
+// redefinition returns a setting that gives the downtime different meanings in the designs, or "".
+func (s section) redefinition() (setting string) {
+	for _, o := range s.outcomes {
+		setting = cmp.Or(setting, s.redefinitionIn(o))
+	}
+	return setting
+}
+
+// redefinitionIn returns the setting that keeps the downtime of o from being compared with the first, or "".
+func (s section) redefinitionIn(o outcome) string {
+	scope := func(o outcome) judge.Scope { return judge.Scope{System: o.system, Target: &o.target} }
+	return judge.Redefinition(model.Downtime, scope(s.outcomes[0]), scope(o))
+}
 
 // differs reports whether the change of o is clear.
 func (s section) differs(o outcome) bool {
@@ -175,6 +191,8 @@ func (s section) changeText(o outcome, unit timeUnit) string {
 	switch change, isClear := s.change(o); {
 	case o.design == s.outcomes[0].design:
 		return ""
+	case s.redefinitionIn(o) != "":
+		return "not comparable"
 	case !isClear && change.Method == model.Exact:
 		return "none"
 	case !isClear:
@@ -217,6 +235,9 @@ func (s section) best() []outcome {
 
 // finding says which design is best, and by how much. It is "" if none is known to differ from the first.
 func (s section) finding(unit timeUnit, namesService bool) string {
+	if setting := s.redefinition(); setting != "" {
+		return "The options cannot be ranked by the downtime of " + s.label + ", because they differ in " + inQuotes(setting) + "."
+	}
 	if !s.varies() {
 		return ""
 	}
@@ -314,7 +335,7 @@ func (s section) rows(unit timeUnit) []chart.Row {
 			Limit:  o.slo.budget().Value,
 			Texts:  []string{unit.write(o.downtime), s.changeText(o, unit), o.nines(), available, o.verdict()},
 			Missed: o.status == model.Fail,
-			Bold:   len(best) == 1 && len(s.outcomes) > 1 && o.design == best[0].design,
+			Bold:   len(best) == 1 && len(s.outcomes) > 1 && o.design == best[0].design && s.redefinition() == "",
 		})
 	}
 	return rows

@@ -48,6 +48,7 @@ func namesIn(list ...Design) *summary.Names {
 
 // An outcome is the steady state of one service in one design.
 type outcome struct {
+	system     *model.System
 	design     string
 	target     model.Target
 	down       model.Value // the unavailability
@@ -74,6 +75,7 @@ func (d Design) outcomes() []outcome {
 		name := r.Target.Name
 		own := d.Story.About(name)
 		list = append(list, outcome{
+			system:   d.System,
 			design:   d.Name,
 			target:   r.Target,
 			down:     down,

@@ -1,0 +1,227 @@
+package cmd_test
+
+import (
+	"encoding/json"
+	"fmt"
+	"math/rand/v2"
+	"os"
+	"path/filepath"
+	"reflect"
+	"regexp"
+	"slices"
+	"strings"
+	"testing"
+
+	"nines/cmd/internal/editor/live"
+	"nines/dsl"
+	"nines/model"
+	"nines/model/modeltest"
+)
+
+// storyModel has a service that users call above a system and a store, and a second one that meets its SLO.
+const storyModel = `param life = %dd
+component disk { fails every life repair 6h loses data  costs 100/mo }
+component pg { fails every life repair 2h  costs 100/mo }
+component lb { fails every 1y repair 3h  costs 30/mo }
+store files { disk x 2  read 1  write 2 }
+standby db { pg x 2  switch 5m  lag 10m }
+system core = db and lb
+service status { needs lb  slo 9%% }
+service shop { needs core  answers in 800ms  downtime costs 1000/h }
+`
+
+// A missedKind is a requirement that storyModel misses.
+type missedKind struct {
+	text  string
+	chart string // in the default chart, if that has an axis for the limit
+}
+
+// missedKinds has a row for each form of requirement. missedLimits adds one for each measure.
+var missedKinds = []missedKind{
+	{text: "db.rpo <= 1m"},
+	{text: "shop.reliability(30d) >= 99%", chart: "required at 30 d"},
+	{text: "shop.availability >= 99.999%", chart: "The 99.999 % SLO allows"},
+	{text: "shop.availability >= 99.9% in 7d with 99.9%", chart: "SLO 99.9 % (10.1 min)"},
+	{text: "shop.downtime <= 10m/y counting outages over 30m"},
+	{text: "files.write.availability >= 99.999%"},
+	{text: "shop.mttf >= 100d", chart: "required mean: 100 d"},
+	{text: "shop.cost <= 200/mo", chart: "limit on the running cost"},
+	{text: "db.rpo <= 1m in 1y with 95%"},
+	{text: "shop recovers within 1m with 90%", chart: "RTO 1 min"},
+	{text: "shop answers within 300ms with 95%"},
+	{text: "shop survives lb"},
+	{text: "shop survives lb within 1m"},
+}
+
+// missedLimits returns a requirement on every measure of the language that no design meets.
+func missedLimits(t *testing.T) (kinds []missedKind) {
+	for _, m := range model.Measures() {
+		bound := map[string]string{
+			"1": ">= 99.9999%", "s": ">= 10000y", "s/y": ">= 300d/y", "1/y": ">= 9000/y", "outages": ">= 9000", "money/mo": "<= 1/mo",
+		}[m.Unit()]
+		service := "shop"
+		switch {
+		case bound == "":
+			t.Fatalf("%s needs a limit in the unit %s", m, m.Unit())
+		case m == model.Planned: // The model has no maintenance.
+			continue
+		case m == model.Nines:
+			bound = ">= 6"
+		case m == model.Takeovers:
+			service = "db"
+		case m.OfData():
+			service = "files"
+		}
+		kinds = append(kinds, missedKind{text: fmt.Sprintf("%s.%s %s", service, m, bound)})
+	}
+	return kinds
+}
+
+// TestStoryCoversEveryKind fails if requirements get a field or a measure that the tables above do not use.
+func TestStoryCoversEveryKind(t *testing.T) {
+	text := fmt.Sprintf(storyModel, 60)
+	for _, kind := range slices.Concat(missedKinds, missedLimits(t)) {
+		text += "require " + kind.text + "\n"
+	}
+	sys, diagnostics := dsl.Load("model.nines", []byte(text), dsl.Options{})
+	if sys == nil {
+		t.Fatal(diagnostics)
+	}
+	for i, field := range reflect.VisibleFields(reflect.TypeFor[model.Requirement]()) {
+		if !slices.ContainsFunc(sys.Requirements, func(q model.Requirement) bool { return !reflect.ValueOf(q).Field(i).IsZero() }) {
+			t.Errorf("no requirement sets %s", field.Name)
+		}
+	}
+	untested := []model.Measure{model.Planned, model.MeanLoss, model.LossEvents, "window_miss", "pages", "time_to_page", "unpaged_budget"}
+	for _, m := range model.ResultMeasures() {
+		isUsed := slices.ContainsFunc(sys.Requirements, func(q model.Requirement) bool { return q.Measure == m })
+		if !isUsed && !slices.Contains(untested, m) {
+			t.Errorf("no requirement limits %s", m)
+		}
+	}
+}
+
+// A toldStory is what the JSON of a command says about the lead and the requirements.
+type toldStory struct {
+	Summary      struct{ Lead struct{ Name string } }
+	Lead         string
+	Requirements []struct{ Text, Status string }
+	Points       []toldStory
+	Plans        []struct{ Changes []struct{ Text string } }
+}
+
+func told(t *testing.T, args ...string) (s toldStory) {
+	t.Helper()
+	_, text, messages := run(append(args, "--format=json")...)
+	if err := json.Unmarshal([]byte(text), &s); err != nil {
+		t.Fatalf("%s: %v\n%s", args[0], err, messages)
+	}
+	return s
+}
+
+func (s toldStory) statusOf(requirement string) string {
+	for _, q := range s.Requirements {
+		if q.Text == "require "+requirement {
+			return q.Status
+		}
+	}
+	return ""
+}
+
+// said returns the words that a command prints or draws.
+func said(args ...string) string {
+	_, text, messages := run(args...)
+	if strings.HasPrefix(text, "<") {
+		return withoutMarkup(text)
+	}
+	return strings.Join(strings.Fields(text+messages), " ")
+}
+
+func mustSay(t *testing.T, text string, phrases ...string) {
+	t.Helper()
+	for _, phrase := range phrases {
+		if !strings.Contains(text, phrase) {
+			t.Errorf("no %q in: %.900s", phrase, text)
+		}
+	}
+}
+
+// TestStory checks that every command leads with the service that misses a requirement, and says so first.
+func TestStory(t *testing.T) {
+	random := rand.New(rand.NewPCG(1, 2))
+	kinds := slices.Concat(missedKinds, missedLimits(t))
+	for i, kind := range kinds[:modeltest.Cases(1, len(kinds))] {
+		life := 40 + random.IntN(40)
+		t.Run(kind.text, func(t *testing.T) {
+			text := fmt.Sprintf(storyModel, life) + "require " + kind.text
+			file := reportModel(t, text)
+			owner := regexp.MustCompile(`^\w+`).FindString(kind.text)
+			vary := fmt.Sprintf("--vary=life=%dd,%dd", life, life/2)
+			evaluated, swept := told(t, "eval", file), told(t, "sweep", file, vary)
+			mustSay(t, evaluated.Summary.Lead.Name+" "+swept.Lead, owner+" "+owner)
+			mustSay(t, evaluated.statusOf(kind.text)+" "+swept.Points[0].statusOf(kind.text), "fail fail")
+			mustSay(t, said("plot", file, "--runs=200", "-o", "-"), "Misses “"+kind.text+"”: ", kind.chart)
+			if i >= modeltest.Sample(len(missedKinds), len(kinds)) {
+				return
+			}
+			everywhere := "Missed with every option: " + kind.text + "."
+			mustSay(t, said("sweep", file, vary), everywhere+" SERVICE")
+			mustSay(t, said("sweep", file, vary, "--plot=-", "-o", filepath.Join(t.TempDir(), "table.txt")), everywhere)
+			mustSay(t, said("plot", file, reportModel(t, text), "--runs=200", "-o", "-"), everywhere)
+			mustSay(t, said("check", file), "✗ "+kind.text)
+			mustSay(t, said("explain", file), " "+owner+": ")
+			mustSay(t, said("graph", file, "-o", "-"), "downtime of "+owner+" (")
+			mustSay(t, told(t, "simulate", file, "--runs=30", "--method=plain").Summary.Lead.Name, owner)
+			mustSay(t, live.Complete(t.Context(), live.Request{File: file, Text: []byte(text)}).Summary.Service, owner)
+			checkReportHasPlanOfImprove(t, file, owner, kind.text)
+		})
+	}
+}
+
+func checkReportHasPlanOfImprove(t *testing.T, file, owner, requirement string) {
+	whole := page(t, file)
+	screen := firstScreen(whole)
+	opening := regexp.MustCompile(`^Reliability of ` + owner + ` (SLO [^:]{0,20}|Requirement “.*?”) missed\.`)
+	if !opening.MatchString(screen) || strings.Contains(screen, "Best fixes") || strings.Contains(whole, "next nine") {
+		t.Errorf("the report does not keep to the miss: %s", screen)
+	}
+	planned := false
+	for _, plan := range told(t, "improve", file).Plans {
+		for _, change := range plan.Changes {
+			planned = true
+			mustSay(t, strings.ToLower(withoutMarkup(whole[strings.Index(whole, `<section id="plan"`):])), strings.ToLower(change.Text))
+		}
+	}
+	if planned != strings.Contains(whole, "Plan to reach") {
+		t.Error("only one of improve and the report has a plan")
+	}
+	if !planned {
+		mustSay(t, said("improve", file), requirement)
+	}
+}
+
+// TestOutputsDoNotChoose keeps the choice of services and requirements in the story.
+func TestOutputsDoNotChoose(t *testing.T) {
+	for pattern, allowed := range map[string][]string{
+		`summary\.(NewStory|Choose|Contenders|Displayed|Recorded|Watched)\(|summary\.(Story|Subjects)\{`: nil,
+		`\.ErrorBudget\(&?(t|target|sys|\w\.System)\b`:                                                   {"plots/limits.go"},
+		`range (sys|[\w.]+\.(sys|System))\.Requirements`:                                                 {"plots/limits.go", "live/requirements.go"},
+	} {
+		chooses := regexp.MustCompile(pattern)
+		files, _ := filepath.Glob("internal/output/*/*.go")
+		pages, _ := filepath.Glob("internal/editor/live/*.go")
+		if files == nil || pages == nil {
+			t.Fatal("the outputs have moved")
+		}
+		for _, file := range append(files, pages...) {
+			text, err := os.ReadFile(file)
+			if err != nil {
+				t.Fatal(err)
+			}
+			name := filepath.Base(filepath.Dir(file)) + "/" + filepath.Base(file)
+			if found := chooses.Find(text); found != nil && !strings.HasSuffix(name, "_test.go") && !slices.Contains(allowed, name) {
+				t.Errorf("%s has %q, but must read the summary.Story of its Analyzer", name, found)
+			}
+		}
+	}
+}
