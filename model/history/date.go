@@ -271,6 +271,7 @@ func (r *reader) detectDateOrder() (isMonthFirst, ok bool) {
 			continue
 		}
 		switch {
+		case min(d.day, d.month) > 12, min(d.day, d.month) < 1, max(d.day, d.month) > 31: // invalid in either order
 		case d.day > 12:
 			dayFirst = cmp.Or(dayFirst, d)
 		case d.month > 12: // what was read as the month must be the day

@@ -121,7 +121,7 @@ func TestUnusableEnds(t *testing.T) {
 			"Unknown", "@00:30", "2025-02-30 10:00", "9999-12-31", "0000-00-00 00:00:00", "0", "25:61", "@10:00Z", "#VALUE!",
 		},
 		"minutes\na,@01:00,10\na,@02:00,?\na,@05:00,30\na,@09:00,?":                             {"tbd", "-40", "1e30"},
-		"end\na,1735693200,1735693800\na,1735696800,?\na,1735707600,1735709400\na,1735722000,?": {"0", "-1"},
+		"end\na,1735693200,1735693800\na,1735696800,?\na,1735707600,1735709400\na,1735722000,?": {"0", "-1", "173569", "17356968000"},
 	} {
 		for _, cell := range cells {
 			got := summarizeFit(t, "service,start,"+strings.ReplaceAll(table, "?", cell), Reading{})
@@ -132,7 +132,7 @@ func TestUnusableEnds(t *testing.T) {
 	}
 	for rows, want := range map[string]string{
 		"a,@02:50,@02:10,25":       "a 2 35, This incident ends before it begins. The row lasts as long as its duration says.",
-		"a,@02:00,x,\na,@03:00,y,": "`x` is not in a known date format. The end cannot be used in 2 of 3 rows (lines 3 and 4).",
+		"a,@02:00,x,\na,@03:00,y,": "`x` is not in a known date format. The end or length cannot be used in 2 of 3 rows",
 	} {
 		got := summarizeFit(t, "service,start,end,minutes\na,@01:00,@01:10,\n"+rows, Reading{})
 		if !strings.HasPrefix(got, want) {
@@ -158,6 +158,21 @@ func TestEndsAgainstDurations(t *testing.T) {
 		got := summarizeFit(t, "service,start,end,"+c.column+"\na,@01:00,@02:40,"+c.cell, Reading{})
 		if !strings.HasPrefix(got, "a 1 100, ") || !strings.Contains(got, cmp.Or(c.want, ", $")) {
 			t.Errorf("%+v: got %q", c, got)
+		}
+	}
+}
+
+// Neither other rows nor other columns hide a doubtful end, and it does not change how they are read.
+func TestDoubtfulEndsStayApart(t *testing.T) {
+	for table, want := range map[string]string{
+		"minutes\nb,@01:00,@15:00,840\na,@01:00,@01:20,2": "rows of `a` with both last 20 min",
+		"duration,minutes\na,@01:00,@01:20,20m,2":         "but 2 min by `minutes`.",
+		"duration\na,100,1000,30":                         "but 30 s by `duration`.",
+		"status\na,@01:00,@01:20,\na,@16:00,TBD,open":     "a 2 60, $",
+		"x\na,1/2/2025,1/3/2025\na,1/4/2025,31/13/2025":   "is ambiguous",
+	} {
+		if got := summarizeFit(t, "service,start,end,"+table, Reading{}); !strings.Contains(got, want) {
+			t.Errorf("%q: got %q", table, got)
 		}
 	}
 }

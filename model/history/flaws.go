@@ -46,7 +46,7 @@ func (r *reader) endOf(w *row, start time.Time) (end time.Time) {
 	}
 	if !end.IsZero() && end.Before(start) {
 		// An end such as 01:00 after a start at 23:00 is on the next day, if that gives less than 12 hours.
-		if nextDay := end.Add(24 * time.Hour); w.endIsTimeOfDay && nextDay.Sub(start) < 12*time.Hour {
+		if nextDay := end.Add(oneDay); w.endIsTimeOfDay && nextDay.Sub(start) < 12*time.Hour {
 			return nextDay
 		}
 		r.reject(place{at: w.at, endOf: w.at}, "Correct its start or its end.", "This incident ends before it begins.")
@@ -55,14 +55,17 @@ func (r *reader) endOf(w *row, start time.Time) (end time.Time) {
 	if !hasFlaw {
 		return end
 	}
-	length, ok := w.stated.certain()
-	if !ok {
-		return time.Time{}
+	for _, stated := range w.stated {
+		text := r.withImpliedUnit(stated.text)
+		length, err := parseDuration(text, '.')
+		if withComma, _ := parseDuration(text, ','); err == nil && length == withComma {
+			f.isReplaced = true
+			r.flaws[w.at] = f
+			r.history.source.addEnd(stated.header)
+			return start.Add(length)
+		}
 	}
-	f.isReplaced = true
-	r.flaws[w.at] = f
-	r.history.source.addEnd(w.stated.header)
-	return start.Add(length)
+	return time.Time{}
 }
 
 // reportFlaws names all rows with a flaw in one message. That is an error if most lengths are lost, because the column
@@ -85,13 +88,13 @@ func (r *reader) reportFlaws() {
 	subject := "The row"
 	if len(rows) > 1 {
 		subject = "Each"
-		first.summary += fmt.Sprintf(" The end cannot be used in %d of %d rows (lines %s).",
+		first.summary += fmt.Sprintf(" The end or length cannot be used in %d of %d rows (lines %s).",
 			len(rows), len(r.rows), listLines(rows))
 	}
-	effect := "counts as a failure of average length"
+	effect := "counts as a failure with the average length of other rows"
 	switch {
 	case lost > usable:
-		if r.options.Columns != nil {
+		if r.options.Columns != nil && r.history.source.endRole == "end" {
 			first.help += " If another column has the ends, add `--column end=NAME`."
 		}
 		r.errorf(first.at, first.help, "%s", first.summary)

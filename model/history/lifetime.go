@@ -98,7 +98,7 @@ func independentFailures(list []*Incident, burst time.Duration) float64 {
 	return n / max(1, n*squares/(sum*sum)-1)
 }
 
-// reportLifetimes gives one warning that describes the first lifetime, and has the flags for each.
+// reportLifetimes gives one warning that describes the first lifetime, and has the flags for the first few.
 func reportLifetimes(f *Fit, short []lifetime, found *model.Problems) {
 	l := short[0]
 	at := l.last.at
@@ -113,15 +113,30 @@ func reportLifetimes(f *Fit, short []lifetime, found *model.Problems) {
 	summary := fmt.Sprintf("The downtime of `%s` may be too low. It has no failure in %s of %s, which is too long for chance.",
 		l.first.Component, strings.Join(sides, " and "), formatLength(f.To.Sub(f.From).Seconds()))
 	help := "If it did not exist or was not recorded then, fit it with " + l.flags(f) + "."
-	var names, others []string
-	for _, other := range short[1:] {
+	const mostOthers = 4
+	var names []string
+	common := l
+	for k, other := range short[1:] {
 		names = append(names, quote(other.first.Component))
-		others = append(others, quote(other.first.Component)+" with "+other.flags(f))
+		if k < mostOthers {
+			help += " Fit " + names[k] + " with " + other.flags(f) + "."
+		}
+		if other.before > common.before {
+			common.before = other.before
+			common.start = other.start
+		}
+		if other.after > common.after {
+			common.after = other.after
+			common.end = other.end
+		}
 	}
 	if names != nil {
 		summary += " The failures of " + model.JoinNames(names) + " also cover only a part of the period."
-		help += " Fit " + strings.Join(others, ", ") + "."
+		if common.start.Before(common.end) {
+			help += " Their common period is " + common.flags(f) + "."
+		}
 	}
+	help += " A period applies to the whole table, so split the table to give components their own."
 	found.Report(model.Warning, "W150", at, help, "%s", summary)
 }
 

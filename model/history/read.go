@@ -111,11 +111,11 @@ type Reading struct {
 // A row is one incident row of the table, before its dates and numbers are interpreted.
 type row struct {
 	components     []string
-	start, end     *time.Time   // filled in by resolveDates; nil if missing or invalid
-	dayOnly        bool         // the start has no time of day
-	endIsTimeOfDay bool         // the end is only a time of day
-	duration, hits cell         // the duration and the share of failed requests, if they are given
-	stated         statedLength // the duration of a row that also has an end
+	start, end     *time.Time     // filled in by resolveDates; nil if missing or invalid
+	dayOnly        bool           // the start has no time of day
+	endIsTimeOfDay bool           // the end is only a time of day
+	duration, hits cell           // the duration and the share of failed requests, if they are given
+	stated         []statedLength // the durations of a row that also has an end
 	cause          string
 	severity       string
 	status         string
@@ -218,7 +218,9 @@ func Read(name string, text []byte, as Reading) (*History, []model.Diagnostic) {
 	}
 	r.reportFlaws()
 	if !r.Failed {
-		r.compareLengths()
+		for _, c := range durationColumns {
+			r.compareLengths(c.column)
+		}
 		r.guessEnds()
 		r.reviewLists()
 	}
@@ -465,7 +467,8 @@ func (r *reader) addEnd(w *row, cells *table.Row, start, end string) {
 		column = "updated"
 		end = timeCell(cells, column)
 	}
-	usesDuration := isOpenEnd(end)
+	isStillOpen := slices.Contains(openWords, w.status) && !strings.ContainsFunc(end, unicode.IsDigit) // as with "TBD"
+	usesDuration := isOpenEnd(end) || isStillOpen
 	if !usesDuration && isDayOnly(end) {
 		_, usesDuration = firstDuration(cells)
 	}
@@ -475,7 +478,9 @@ func (r *reader) addEnd(w *row, cells *table.Row, start, end string) {
 	}
 	r.history.source.addEnd(cells.Header(column))
 	r.history.source.endRole = column
-	w.stated = statedLengthOf(cells)
+	for role, text := range durationsIn(cells) {
+		w.stated = append(w.stated, statedLength{text: text, role: role, header: cells.Header(role)})
+	}
 	where := place{at: cells.At(column), endOf: w.at}
 	if timeOnly().MatchString(end) {
 		w.endIsTimeOfDay = true
@@ -666,12 +671,25 @@ func withUnit(text, unit string) string {
 func durationsIn(cells *table.Row) iter.Seq2[string, string] {
 	return func(yield func(column, text string) bool) {
 		for _, c := range durationColumns {
+			if c.unit == "" && hasChosenUnit(cells) {
+				continue
+			}
 			text := valueIn(cells, c.column)
 			if !isOpenEnd(text) && !yield(c.column, withUnit(text, c.unit)) {
 				return
 			}
 		}
 	}
+}
+
+// hasChosenUnit reports whether the column of the durations was also chosen as one with a unit.
+func hasChosenUnit(cells *table.Row) bool {
+	for _, c := range durationColumns {
+		if name := cells.Header(c.column); c.unit != "" && name != "" && name == cells.Header("duration") {
+			return true
+		}
+	}
+	return false
 }
 
 // isOpenEnd reports whether an end or a length is empty, or says that the incident has not ended.
@@ -767,13 +785,17 @@ func (r *reader) parseShare(c cell) float64 {
 	return share
 }
 
-// parseLength returns the duration of a row. If the table's times are plain seconds, so is a number without a unit.
-// It rejects a cell that is not a duration, and then returns false.
-func (r *reader) parseLength(w *row) (time.Duration, bool) {
-	text := w.duration.text
+// withImpliedUnit reads a length without a unit as seconds if the table's times are plain seconds.
+func (r *reader) withImpliedUnit(text string) string {
 	if r.history.Relative && plainNumber().MatchString(text) {
-		text += "s"
+		return text + "s"
 	}
+	return text
+}
+
+// parseLength returns the duration of a row. It rejects a cell that is not a duration, and then returns false.
+func (r *reader) parseLength(w *row) (time.Duration, bool) {
+	text := r.withImpliedUnit(w.duration.text)
 	length, err := parseDuration(text, r.decimalMark)
 	if err != nil {
 		help := "Write it like `90m`, `1h30m` or `1:30:00`."

@@ -1,7 +1,6 @@
 package history
 
 import (
-	"cmp"
 	"fmt"
 	"slices"
 	"strconv"
@@ -145,14 +144,19 @@ type columnSurvey struct {
 func surveyColumns(row *table.Row) (surveys []columnSurvey, rows int) {
 	header, _ := row.All()
 	for i, name := range header {
-		surveys = append(surveys, columnSurvey{name: cmp.Or(name, strconv.Itoa(i+1))})
+		if name == "" || slices.Index(header, name) != i {
+			name = strconv.Itoa(i + 1)
+		}
+		surveys = append(surveys, columnSurvey{name: name})
 	}
 	for cells := range row.Table() {
 		rows++
 		for i, text := range cells[:min(len(cells), len(header))] {
 			if text = strings.TrimSpace(text); text != "" && !isNull(text) {
 				surveys[i].filled++
-				surveys[i].sample = cmp.Or(surveys[i].sample, text)
+				if n := surveys[i].filled; n&(n-1) == 0 { // a power of two, because the first and last rows are often special
+					surveys[i].sample = text
+				}
 			}
 		}
 	}

@@ -25,6 +25,7 @@ func TestChosenColumns(t *testing.T) {
 		{"data like names", "@00:00,app,up\n@01:00,app,down,x\n@01:05,app,up", "start=1 component=2 status=3", "app 1 5, $"},
 		{"a name and a number", "service,start,x\na,@01:00,5", "minutes=3", "a 1 5, $"},
 		{"a length beats an end", "service,start,closed,lost\na,@01:00,@09:00,5", "minutes=lost", "a 1 5, $"},
+		{"a unit for a chosen duration", "service,start,x\na,@01:00,1:05", "duration=x hours=3", "a 1 65, $"},
 		{"a unit", "service,start,duration\na,@01:00,2", "hours=duration", "a 1 120, $"},
 		{"units in the cells", "service,start,lost\na,@01:00,5 m\na,@02:00,６０", "seconds=lost", "a 2 6, $"},
 		{"another start", "service,start,end,real\na,@01:00,@02:00,@01:55", "start=real", "a 1 5, $"},
@@ -79,7 +80,7 @@ func TestListOfColumns(t *testing.T) {
 		"service,start,x\n,,\n": {"service", "start", "x"},
 		"":                      {"1", "2", "3"},
 	} {
-		want := fmt.Sprintf("`%s` (33 %%, `5`), `%s` (100 %%, `2025-01-01 01:00`), `%s` (empty).", names...)
+		want := fmt.Sprintf("`%s` (33 %%, `5`), `%s` (100 %%, `2025-01-01 02:00`), `%s` (empty).", names...)
 		got := summarizeFit(t, head+rows, Reading{Columns: map[string]string{}})
 		if !strings.Contains(got, want) || !strings.Contains(got, "--column end=NAME") {
 			t.Errorf("%q: got %q", head, got)

@@ -26,6 +26,7 @@ var (
 
 // hasPlainSeconds reports whether the times in the table are seconds from an arbitrary origin. The option
 // Reading.Dates can declare that. Otherwise every time must be a number, and at least one must not look like a date.
+// An end that would be invalid in seconds too shows nothing.
 func (r *reader) hasPlainSeconds() bool {
 	if r.options.Dates == Seconds {
 		return true
@@ -38,12 +39,17 @@ func (r *reader) hasPlainSeconds() bool {
 		}
 		_, isTimestamp := d.time()
 		couldBeDate := isTimestamp || compactDate().MatchString(d.text)
-		isUnset := d.isEnd() && parseNumber(d.text, '.') == 0
-		if !couldBeDate && !isUnset {
+		if !couldBeDate && (!d.isEnd() || couldEnd(r.dates[i-1].text, d.text)) {
 			foundNonDate = true
 		}
 	}
 	return foundNonDate
+}
+
+// couldEnd reports whether two numbers are a start and an end in plain seconds.
+func couldEnd(start, end string) bool {
+	seconds := parseNumber(end, '.')
+	return parseNumber(start, '.') <= seconds && seconds < maxSeconds
 }
 
 // resolveSeconds converts the collected times in r.dates, for a table whose times are plain seconds. It stores each

@@ -8,27 +8,12 @@ import (
 	"time"
 
 	"nines/model"
-	"nines/model/encoding/table"
 )
 
 // This file compares the ends of a table with its durations.
 
-// A statedLength is the duration in a row that also has an end. It is zero if the row has none.
+// A statedLength is a duration in a row that also has an end.
 type statedLength struct{ text, role, header string }
-
-func statedLengthOf(cells *table.Row) statedLength {
-	for role, text := range durationsIn(cells) {
-		return statedLength{text: text, role: role, header: cells.Header(role)}
-	}
-	return statedLength{}
-}
-
-// certain returns the length if it has a unit, and is the same with either decimal mark.
-func (s statedLength) certain() (time.Duration, bool) {
-	length, err := parseDuration(s.text, '.')
-	other, _ := parseDuration(s.text, ',')
-	return length, err == nil && length == other
-}
 
 // A notation is one way to read a column of durations.
 type notation struct {
@@ -67,67 +52,83 @@ func (n notation) read(text string) roundedLength {
 	return l
 }
 
-// A comparison has the totals, in seconds, of the rows with both an end and a duration.
+// A comparison has the totals, in seconds, of the rows of a component that have both an end and a duration.
 type comparison struct {
+	component           string
 	byEnds, byDurations float64
 	excess              float64 // the difference that rounding does not explain
-	worst               *row    // where they differ most
+
+	// These describe the row in which the two differ most.
+	largest float64
+	at      model.Pos
+	stated  statedLength
 }
 
-// agrees reports whether the difference is too small to matter.
-func (c comparison) agrees() bool {
+// contradiction returns the component whose ends differ most from the durations with a role, or nil if all agree.
+func (r *reader) contradiction(role string, n notation) (worst *comparison) {
 	const tolerance = 0.05 // chosen, not derived
-	return math.Abs(c.excess) <= tolerance*c.byEnds
-}
-
-func (r *reader) compareIn(n notation) (c comparison) {
 	timeRounding := time.Minute.Seconds()
 	if r.history.Relative {
 		timeRounding = 1
 	}
 	lengths := map[string]roundedLength{}
-	largest := 0.0
+	byComponent := map[string]comparison{}
 	for k := range r.rows {
 		w := &r.rows[k]
-		if _, hasFlaw := r.flaws[w.at]; hasFlaw || w.stated.text == "" {
+		i := slices.IndexFunc(w.stated, func(s statedLength) bool { return s.role == role })
+		if _, hasFlaw := r.flaws[w.at]; hasFlaw || i < 0 {
 			continue
 		}
-		stated, isRead := lengths[w.stated.text]
+		stated := w.stated[i]
+		stated.text = r.withImpliedUnit(stated.text)
+		length, isRead := lengths[stated.text]
 		if !isRead {
-			stated = n.read(w.stated.text)
-			lengths[w.stated.text] = stated
+			length = n.read(stated.text)
+			lengths[stated.text] = length
 		}
-		if !stated.isValid {
+		if !length.isValid {
 			continue
 		}
 		byEnd := r.endOf(w, *w.start).Sub(*w.start).Seconds()
-		c.byEnds += byEnd
-		c.byDurations += stated.seconds
-		difference := math.Abs(byEnd - stated.seconds)
-		if difference > max(stated.rounding, timeRounding) {
-			c.excess += byEnd - stated.seconds
-		}
-		if difference > largest {
-			largest = difference
-			c.worst = w
+		difference := math.Abs(byEnd - length.seconds)
+		for _, name := range w.components {
+			c := byComponent[name]
+			c.component = name
+			c.byEnds += byEnd
+			c.byDurations += length.seconds
+			if difference > max(length.rounding, timeRounding) {
+				c.excess += byEnd - length.seconds
+			}
+			if difference > c.largest {
+				c.largest = difference
+				c.at = w.at
+				c.stated = stated
+			}
+			byComponent[name] = c
 		}
 	}
-	return c
+	most := 0.0
+	for _, name := range r.history.Components {
+		if c := byComponent[name]; math.Abs(c.excess) > max(most, tolerance*c.byEnds) {
+			most = math.Abs(c.excess)
+			worst = &c
+		}
+	}
+	return worst
 }
 
-// compareLengths warns if the durations contradict the ends, whatever unit and decimal mark they have.
-func (r *reader) compareLengths() {
+// compareLengths warns if the durations with a role contradict the ends, whatever unit and decimal mark they have.
+func (r *reader) compareLengths(role string) {
 	const millisecond, second, minute, hour, day = 0.001, 1, 60, 3600, 86400
 	for _, mark := range []byte(".,") {
 		for _, unit := range []float64{minute, second, hour, day, millisecond} {
-			if r.compareIn(notation{unit: unit, mark: mark}).agrees() {
+			if r.contradiction(role, notation{unit: unit, mark: mark}) == nil {
 				return
 			}
 		}
 	}
-	c := r.compareIn(notation{unit: minute, mark: r.decimalMark})
-	stated := c.worst.stated
-	role := stated.role
+	c := r.contradiction(role, notation{unit: minute, mark: r.decimalMark})
+	stated := c.stated
 	var proviso, remark string
 	switch {
 	case plainNumber().MatchString(stated.text):
@@ -144,10 +145,10 @@ func (r *reader) compareLengths() {
 	}
 	name := quote(stated.header)
 	help := fmt.Sprintf("If %s is right, %s.%s Otherwise %s.", name, action, remark, r.ignore(stated.role))
-	r.Report(model.Warning, "W150", c.worst.at, help,
-		"The downtime may be wrong, because the ends contradict %s. The rows with both last %s by their ends, "+
-			"which nines uses, but %s by %[1]s%[4]s. This row differs most.",
-		name, formatLength(c.byEnds), formatLength(c.byDurations), proviso)
+	r.Report(model.Warning, "W150", c.at, help,
+		"The downtime may be wrong, because the ends contradict %s. The rows of `%s` with both last %s by their ends, "+
+			"which nines uses, but %s by %[1]s%[5]s. This row differs most.",
+		name, c.component, formatLength(c.byEnds), formatLength(c.byDurations), proviso)
 }
 
 // formatLength returns a number of seconds in the largest unit of which it has at least two.
