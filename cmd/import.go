@@ -227,6 +227,12 @@ func (p *program) filesToImport(format *load.Format, args []string) ([]string, e
 			}
 		}
 	}
+	if format.Name == "compose" && len(patterns) == 1 { // without a main file, a folder's .env can list the files
+		env := filepath.Join(patterns[0], ".env")
+		if text, err := p.files.Read(env); err == nil && bytes.Contains(text, []byte("COMPOSE_FILE")) {
+			patterns[0] = env
+		}
+	}
 	return p.find(patterns, format.FolderExtensions...)
 }
 
@@ -269,7 +275,8 @@ func (p *program) readTopology(format *load.Format, files, args []string) (*topo
 			return nil, nil, usageError("Import one application at a time.",
 				"The files are too large: their total size passes %d MiB at %s.", load.MaxFileSize/mebibyte, file)
 		}
-		inputs = append(inputs, topology.File{Name: file, Data: text, Implied: !slices.Contains(args, file)})
+		isItsFolder := func(arg string) bool { return filepath.Clean(arg) == filepath.Dir(file) }
+		inputs = append(inputs, topology.File{Name: file, Data: text, Implied: slices.ContainsFunc(args, isItsFolder)})
 	}
 	t, diagnostics := format.Topology(p.files, inputs)
 	return t, diagnostics, nil

@@ -64,16 +64,16 @@ func (u *update) answerByEditing(q *Question, claim, name string, code syntax.No
 		changed = withSpare
 	} else if m := firstZone.FindStringSubmatch(now); m != nil && strings.Contains(claim, oneZoneClaim) {
 		if hasReplicas := m[1] != ""; !hasReplicas {
-			q.Text += fmt.Sprintf(" If not, replace `%s` with its region in the declaration on line %d.", m[0], line)
+			q.Text += fmt.Sprintf(" If not, delete the comment, and replace `%s` with its region in the declaration on line %d.", m[0], line)
 			return
 		}
 		changed = firstZone.ReplaceAllString(withSpare, "$1$2 x 2")
 	}
 	if changed == now {
-		q.Text += fmt.Sprintf(" If not, correct %s on line %d.", name, line)
+		q.Text += fmt.Sprintf(" If not, delete the comment, and correct %s on line %d.", name, line)
 		return
 	}
-	action := fmt.Sprintf("If not, write this on line %d, with your own numbers of instances and zones", line)
+	action := fmt.Sprintf("If not, delete the comment, and replace `%s` on line %d with this, using your own numbers", now, line)
 	q.Steps = []Step{{Action: action, Lines: []string{changed}}}
 }
 

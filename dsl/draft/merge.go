@@ -132,8 +132,8 @@ func (u *update) mergeRequired(b *block, m *syntax.Members, size int, before, s 
 }
 
 // mergeComponent updates the name of the component that the replicas m are copies of. The name follows from the probes
-// and from how an instance recovers.
-func (u *update) mergeComponent(m *syntax.Members, before, s *topology.Service) {
+// and from how an instance recovers. It reports whether m then has the component that the files call for.
+func (u *update) mergeComponent(m *syntax.Members, before, s *topology.Service) bool {
 	v := mergedValue{
 		label:   "component",
 		was:     u.before.instanceComponent(before),
@@ -144,7 +144,7 @@ func (u *update) mergeComponent(m *syntax.Members, before, s *topology.Service) 
 	v.locked = !u.isUnedited(v.was) || strings.Contains(string(u.code), u.nameOf(s.Name)+"."+v.was)
 	if u.merge(s, v) {
 		u.replace(m.Part, u.instanceComponent(s))
-		return
+		return true
 	}
 	if component := u.find(v.now); component != nil && v.inModel == v.now && s.Detect > 0 && u.isFromEarlierRelease(s) {
 		detect := u.after.livenessDetection(s)
@@ -152,6 +152,7 @@ func (u *update) mergeComponent(m *syntax.Members, before, s *topology.Service) 
 		inModel, _, _ := strings.Cut(rest, " repair ")
 		u.merge(s, mergedValue{label: "time to detect a hang", was: detect, now: detect, inModel: inModel})
 	}
+	return v.inModel == v.now
 }
 
 // mergePlacement updates the text after the number of the replicas m, such as "in zone".

@@ -35,6 +35,14 @@ func (d *drafter) pinnedNode(node string) string {
 		name, d.param("node"), d.param("replaced")))
 }
 
+// needsNode returns the line that makes s fail with the node that it is pinned to, or "".
+func (d *drafter) needsNode(s *topology.Service) string {
+	if s.Node == "" {
+		return ""
+	}
+	return "needs " + d.pinnedNode(s.Node) + "  " + marker{tag: tagImported}.suffixComment("all replicas run there") + "\n"
+}
+
 // zoneDomain declares one availability zone or an array of count zones, unless that name is declared already. It
 // returns the name.
 func (d *drafter) zoneDomain(name string, count int) string {

@@ -90,3 +90,18 @@ func TestEntryWithoutCalls(t *testing.T) {
 		t.Errorf("got %v for\n%s", notes, text)
 	}
 }
+
+// A pin comes and goes even if the user has edited the component of the pods.
+func TestPinOfEditedPods(t *testing.T) {
+	web := topology.Service{Name: "web", Instances: 3}
+	text := []byte(strings.Replace(string(draft.New(inCluster(web))), "repair 20s", "repair 25s", 1))
+	for _, web.Node = range []string{"a", "a", "b", ""} {
+		text, _ = draft.Update(text, inCluster(web))
+		sys, problems := dsl.Load("", text, dsl.Options{})
+		for _, node := range []string{"a", "b"} {
+			if sys == nil || strings.Contains(string(text), "needs node-"+node) != (node == web.Node) {
+				t.Fatalf("on %q: %v\n%s", web.Node, problems, text)
+			}
+		}
+	}
+}

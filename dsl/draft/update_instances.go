@@ -24,9 +24,10 @@ func (u *update) updateInstances(b *block, was *recordedService, s *topology.Ser
 	// Edits at the same offset keep their order, so go through the `runs` clause from left to right.
 	m := u.instancesOf(b)
 	hasReplicas := m != nil && m.Size != nil
+	hasComponent := false
 	if hasReplicas {
 		u.mergeRequired(b, m, size, before, s)
-		u.mergeComponent(m, before, s)
+		hasComponent = u.mergeComponent(m, before, s)
 	} else if u.settings[b.name].isComplete() && u.before.runsText(before) != u.after.runsText(s) {
 		u.report("%s now has `%s` in the files, but no such replicas in the model. Update it by hand.",
 			b.name, u.after.runsText(s))
@@ -44,7 +45,7 @@ func (u *update) updateInstances(b *block, was *recordedService, s *topology.Ser
 	}
 	u.reportRollout(b.name, scheduleOf(before), scheduleOf(s))
 	editsBefore := len(u.edits)
-	u.updateCommonFailures(b, before, s)
+	u.updateCommonFailures(b, before, s, hasComponent)
 	switch {
 	case len(u.edits) == editsBefore:
 	case before.Spread != s.Spread && before.Instances > 1 && s.Instances > 1:
@@ -91,8 +92,17 @@ func (u *update) updateReplicaCount(b *block, was *recordedService, s *topology.
 
 // updateCommonFailures updates the generated `fails` lines of the service b, which describe the events that take down
 // all its replicas at once. The argument before is the service at the last import, and s is the service now. It adds
-// the lines that are new, and deletes the obsolete ones.
-func (u *update) updateCommonFailures(b *block, before, s *topology.Service) {
+// the lines that are new, and deletes the obsolete ones. Unless its replicas have the imported component, the service
+// itself needs the node that they are pinned to.
+func (u *update) updateCommonFailures(b *block, before, s *topology.Service, hasComponent bool) {
+	oldLines := u.commonFailures(before)
+	newLines := u.commonFailures(s)
+	if before.Node != zoneKey(s.Node) {
+		oldLines += u.before.needsNode(before)
+		if !hasComponent {
+			newLines += u.needsNode(s)
+		}
+	}
 	// Lines are compared by key. The key leaves out an unchanged initial delay of the readiness probe, because earlier
 	// releases of nines wrote the same lines without it.
 	delay := ""
@@ -107,12 +117,12 @@ func (u *update) updateCommonFailures(b *block, before, s *topology.Service) {
 	edited := map[string]bool{} // the events whose lines the user has edited or deleted
 	old := map[string]bool{}    // the keys of the lines that applied at the last import
 	now := map[string]bool{}    // the keys of the lines that apply now
-	for line := range strings.Lines(u.commonFailures(before)) {
+	for line := range strings.Lines(oldLines) {
 		old[key(line)] = true
 		edited[event(line)] = !u.hasLine(b, line) && !u.hasLine(b, strings.Replace(line, delay, "", 1))
 	}
 	added := ""
-	for line := range strings.Lines(u.commonFailures(s)) {
+	for line := range strings.Lines(newLines) {
 		now[key(line)] = true
 		switch {
 		case old[key(line)]:

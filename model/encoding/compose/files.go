@@ -80,7 +80,7 @@ func (r *decoder) filesOfFolder(main topology.File, values variables) []topology
 		if main.Implied || slices.ContainsFunc(values.composeFiles(), isMain) {
 			return r.listedFiles(main.Name, values)
 		}
-		topology.Account{Topology: &r.result}.Ignore("COMPOSE_FILE", "it applies only if you import the folder")
+		topology.Account{Topology: &r.result}.Ignore("COMPOSE_FILE", "it does not list the imported file; import the folder to use it")
 	}
 	for _, name := range overrideFiles {
 		if f, found := r.openIfPresent(main.Name, name); found {

@@ -1,7 +1,9 @@
 package compose
 
 import (
+	"cmp"
 	"iter"
+	"maps"
 	"path"
 	"path/filepath"
 	"slices"
@@ -105,12 +107,20 @@ func (r *decoder) addDefinition(all definitions, key *yaml.Node, def projectNode
 // so the first wins. It skips files that have already been added, and reports an error for files that cannot be read.
 func (r *decoder) include(list *yaml.Node, p *project) definitions {
 	title := r.title
+	outerConfigs := r.declaredConfigs
+	configs := map[string]projectNode{}
 	all := definitions{}
 	for _, item := range list.Items() {
+		r.declaredConfigs = map[string]projectNode{}
 		for name, defaults := range r.includeItem(item, p) {
 			all[name] = append(defaults, all[name]...)
 		}
+		for name, c := range r.declaredConfigs {
+			configs[name] = cmp.Or(configs[name], c)
+		}
 	}
+	maps.Copy(outerConfigs, configs)
+	r.declaredConfigs = outerConfigs
 	r.title = title // an included file does not name the project
 	return all
 }

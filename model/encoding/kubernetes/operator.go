@@ -122,7 +122,8 @@ func (d *decoder) addOperatedPool(o object, op operator) {
 		p.count = countSetting{field: op.instances, file: o.Pos().File, value: p.Instances}
 	}
 	p.Replicate("", agreement, failsOver)
-	if p.Instances > 1 {
+	p.Node = op.nodeOf(o)
+	if p.Instances > 1 && p.Node == "" {
 		p.Spread = op.spreadOf(o, p.Instances)
 	}
 	if p.Instances != formerInstances || agreement != software.Agreement || op.spreadOf(o, p.Instances) != op.spread {
@@ -142,6 +143,18 @@ func replicationOf(o object, software topology.Software) (agreement topology.Agr
 	}
 	primary := tryGet(spec, "replication", "primary") // of mariadb-operator, which has renamed the setting
 	return software.Agreement, cmp.Or(tryGet(primary, "autoFailover"), tryGet(primary, "automaticFailover")).Text() != "false"
+}
+
+// nodeOf returns the node that a nodeSelector for all pods of the custom resource o names, or "".
+func (op operator) nodeOf(o object) string {
+	spec := tryGet(o.Node, "spec")
+	section, _, _ := strings.Cut(op.instances, ".")
+	for _, n := range []*yaml.Node{spec, tryGet(spec, section), tryGet(spec, "affinity"), tryGet(spec, "podSpec")} {
+		if node := tryGet(n, "nodeSelector", hostLabel); node.IsText() {
+			return node.Text()
+		}
+	}
+	return ""
 }
 
 // spreadOf returns how op keeps the pods of the custom resource o apart.
@@ -175,7 +188,7 @@ func widestSpreadIn(n *yaml.Node, pods int) (widest topology.Spread) {
 		case !strings.HasSuffix(strings.ToLower(key.Text()), "topologykey"):
 		case slices.Contains(zoneLabels, value.Text()):
 			return topology.OverZones
-		case value.Text() == "kubernetes.io/hostname":
+		case value.Text() == hostLabel:
 			widest = max(widest, topology.OverHosts)
 		}
 	}

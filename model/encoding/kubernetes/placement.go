@@ -89,10 +89,18 @@ func (d *decoder) spread(w *workload) (widest topology.Spread) {
 	if w.isDaemonSet() && w.node() == "" {
 		widest = topology.OverHosts
 	}
+	whyNotOverHosts := ""
 	for _, rule := range w.spreadRules() {
 		spread, whyNot := d.spreadOfRule(w, rule)
 		widest = max(widest, spread)
-		w.whyUnspread = cmp.Or(w.whyUnspread, whyNot)
+		if rule.Get("topologyKey").Text() == hostLabel {
+			whyNotOverHosts = cmp.Or(whyNotOverHosts, whyNot)
+		} else {
+			w.whyUnspread = cmp.Or(w.whyUnspread, whyNot)
+		}
+	}
+	if widest == topology.Anywhere { // otherwise another rule for nodes could add nothing
+		w.whyUnspread = cmp.Or(w.whyUnspread, whyNotOverHosts)
 	}
 	return widest
 }
@@ -137,10 +145,8 @@ func (w *workload) whyUnselected(rule *yaml.Node) string {
 	if selector == nil { // but an empty one selects all pods
 		return "it has no `labelSelector`"
 	}
-	for key, value := range selector.Get("matchLabels").Entries() {
-		if got, has := w.labels[key.Text()]; !has || got != value.Text() {
-			return fmt.Sprintf("the pods lack the label `%s: %s`", key.Text(), value.Text())
-		}
+	if missing := w.missingLabel(selector); missing != "" {
+		return "the pods lack the label " + missing
 	}
 	isOwnLabel := func(key *yaml.Node) bool { return w.labels[key.Text()] != "" }
 	if !w.satisfies(selector.Get("matchExpressions").Items()) ||
@@ -149,10 +155,23 @@ func (w *workload) whyUnselected(rule *yaml.Node) string {
 	}
 	// A rule that says nothing about namespaces applies to its own, and one with an empty selector to all.
 	listed, byLabel := rule.Get("namespaces").Items(), rule.Get("namespaceSelector")
-	isOwn := func(name *yaml.Node) bool { return namespacesMatch(name.Text(), w.namespace) }
-	isOpen := textsIn(byLabel) == nil && (byLabel != nil || len(listed) == 0)
+	own := cmp.Or(w.namespace, "default")
+	isOwn := func(name *yaml.Node) bool { return name.Text() == own }
+	namespace := workload{labels: map[string]string{"kubernetes.io/metadata.name": own}}
+	matches := namespace.missingLabel(byLabel) == "" && namespace.satisfies(byLabel.Get("matchExpressions").Items())
+	isOpen := matches && (byLabel != nil || len(listed) == 0)
 	if !isOpen && !slices.ContainsFunc(listed, isOwn) {
-		return "its `namespaces` do not list the namespace of the pods"
+		return "the files do not show that it covers their namespace"
+	}
+	return ""
+}
+
+// missingLabel quotes the first of the matchLabels of a selector that w lacks, or returns "".
+func (w *workload) missingLabel(selector *yaml.Node) string {
+	for key, value := range selector.Get("matchLabels").Entries() {
+		if got, has := w.labels[key.Text()]; !has || got != value.Text() {
+			return fmt.Sprintf("`%s: %s`", key.Text(), value.Text())
+		}
 	}
 	return ""
 }
@@ -185,16 +204,16 @@ func (d *decoder) askAboutPlacement(pools []*pool) {
 			service = names[0]
 		}
 		d.assume(service, "the pods of "+model.JoinNames(names)+" have a choice of nodes and zones, despite their "+fields,
-			"declare a `domain` for the node or zone that they share, and add it to their `needs`.")
+			"declare a `domain` for the node or zone that they share, add it to their `needs`, and delete this comment.")
 	}
 }
 
 // unappliedLimits returns the quoted names of the fields that may confine the pods of p more than the model does.
 func (d *decoder) unappliedLimits(p *pool) (fields []string) {
+	if p.Node != "" {
+		return nil
+	}
 	for _, w := range p.workloads {
-		if w.node() != "" && (p.Node != "" || p.Spread != topology.Anywhere) {
-			continue
-		}
 		var applied []string
 		if w.zone() != "" && (p.Zone != "" || p.Spread == topology.OverZones) {
 			applied = zoneLabels
@@ -249,7 +268,8 @@ func confines(n *yaml.Node, applied []string) bool {
 		label := n.Get("key").Text()
 		isPlace := slices.Contains(zoneLabels, label) || slices.Contains(nodeLabels, label)
 		listsEnough := isPlace && n.Get("operator").Text() == "In" && len(n.Get("values").Items()) >= assumedNodes
-		return !isBroad(label) && !listsEnough
+		onlyAvoids := !isPlace && slices.Contains([]string{"NotIn", "DoesNotExist"}, n.Get("operator").Text())
+		return !isBroad(label) && !listsEnough && !onlyAvoids
 	}
 	for key, value := range n.Entries() {
 		if key.Text() != "weight" && !isBroad(key.Text()) && confines(value, applied) {

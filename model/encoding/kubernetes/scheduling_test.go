@@ -53,7 +53,12 @@ func TestPodPlacement(t *testing.T) {
 		{pod: strings.Replace(apart("labelSelector: {}"), "Anti", "", 1), asks: "'podAffinity'"},
 		{pod: apart("labelSelector: {matchLabels: {}}"), want: ", spread over nodes"},
 		{pod: apart("labelSelector: {}, namespaceSelector: {}"), want: ", spread over nodes"},
-		{pod: apart("labelSelector: {}, namespaceSelector: {matchLabels: {a: b}}"), asks: "'namespaces'"},
+		{pod: apart("labelSelector: {}, namespaceSelector: {matchLabels: {a: b}}"), asks: "their namespace"},
+		{pod: apart("labelSelector: {}, namespaces: [other]"), asks: "their namespace"},
+		{pod: apart("labelSelector: {}, namespaceSelector: {matchLabels: {kubernetes.io/metadata.name: default}}"),
+			want: ", spread over nodes"},
+		{pod: apart("labelSelector: {}}, {topologyKey: " + hostLabel), want: ", spread over nodes"},
+		{pod: strings.NewReplacer(hostLabel, "role", ": In", ": NotIn").Replace(onHost)},
 		{pod: apart("labelSelector: {}, mismatchLabelKeys: [app]"), asks: "only other pods"},
 		{pod: apart("labelSelector: {matchLabels: {app: web, tier: x}}"), asks: "'tier: x'"},
 		{pod: apart(""), asks: "no 'labelSelector'"},
@@ -203,6 +208,14 @@ without setup: batch job`
 // TestWorkloadWithoutName checks that a workload without a name is an error.
 func TestWorkloadWithoutName(t *testing.T) {
 	if got := summaryOf(manifest("Deployment", `""`, "", "", "")); got != "2:1 E133 This Deployment has no name." {
+		t.Errorf("got %s", got)
+	}
+}
+
+func TestPinnedOperator(t *testing.T) {
+	got := summaryOf(`{apiVersion: postgresql.cnpg.io/v1, kind: Cluster, metadata: {name: db},
+  spec: {instances: 3, affinity: {nodeSelector: {kubernetes.io/hostname: n1}}}}`)
+	if !strings.HasSuffix(got, "node n1") || strings.Contains(got, "spread") {
 		t.Errorf("got %s", got)
 	}
 }

@@ -178,8 +178,7 @@ func (s *spanStore) hashID(trace, id string) uint64 {
 	return max(h.Sum64(), noID+1)
 }
 
-// foldHex returns a hexadecimal ID in lower case. It keeps an ID in Base64, where case matters. Both kinds of ID then end
-// in padding.
+// foldHex returns a hexadecimal ID in lower case. It keeps one in Base64, which ends in padding.
 func foldHex(id string) string {
 	if strings.HasSuffix(id, "=") {
 		return id

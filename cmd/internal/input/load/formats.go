@@ -116,7 +116,7 @@ var Foreign = []*Format{
 	{
 		Name:        "compose",
 		About:       "a Docker Compose file, with its .env and included files",
-		FolderFiles: slices.Concat(compose.MainFiles, []string{".env"}), // COMPOSE_FILE can name other files
+		FolderFiles: compose.MainFiles,
 		signature:   regexp.MustCompile(`(?m)^["']?services["']?\s*:`),
 		Topology: func(f *Files, files []topology.File) (*topology.Topology, []model.Diagnostic) {
 			return compose.Decode(f.projectOf(files), files...)
