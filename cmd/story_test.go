@@ -40,7 +40,7 @@ type missedKind struct {
 var missedKinds = []missedKind{
 	{text: "db.rpo <= 1m"},
 	{text: "shop.reliability(30d) >= 99%", chart: "required at 30 d"},
-	{text: "shop.availability >= 99.999%", chart: "The 99.999 % SLO allows"},
+	{text: "shop.availability >= 99.999%", chart: "misses 99.999 %"},
 	{text: "shop.availability >= 99.9% in 7d with 99.9%", chart: "SLO 99.9 % (10.1 min)"},
 	{text: "shop.downtime <= 10m/y counting outages over 30m"},
 	{text: "files.write.availability >= 99.999%"},
@@ -168,7 +168,7 @@ func TestStory(t *testing.T) {
 			mustSay(t, said("sweep", file, vary), everywhere+" SERVICE")
 			mustSay(t, said("sweep", file, vary, "--plot=-", "-o", filepath.Join(t.TempDir(), "table.txt")), everywhere)
 			mustSay(t, said("plot", file, reportModel(t, text), "--runs=200", "-o", "-"), everywhere)
-			mustSay(t, said("check", file), "✗ "+kind.text)
+			mustSay(t, said("check", file), "✗ "+owner)
 			mustSay(t, said("explain", file), " "+owner+": ")
 			mustSay(t, said("graph", file, "-o", "-"), "downtime of "+owner+" (")
 			mustSay(t, told(t, "simulate", file, "--runs=30", "--method=plain").Summary.Lead.Name, owner)

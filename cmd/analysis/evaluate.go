@@ -101,7 +101,7 @@ func newEvaluation(a *analyze.Analyzer, found *analyze.Evaluation) *Evaluation {
 		}
 	}
 	if found.Summarized { // false for a fault tree
-		e.Headline = slices.Clone(a.Headline())
+		e.Headline = a.Watched()
 	}
 	analyze.SetValues(e.Results, found.SimulatedMTTF)
 	return e

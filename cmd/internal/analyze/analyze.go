@@ -75,8 +75,8 @@ func (a *Analyzer) Displayed() []string { return summary.Displayed(a.System, a.T
 // Recorded returns the targets whose entries come first in JSON; see summary.Recorded.
 func (a *Analyzer) Recorded() []string { return summary.Recorded(a.System, a.Targets) }
 
-// watched returns the headline services, after those that programs expect; see summary.Watched.
-func (a *Analyzer) watched() []string {
+// Watched returns the headline services, after those that programs expect; see summary.Watched.
+func (a *Analyzer) Watched() []string {
 	return lists.Unique(slices.Concat(summary.Watched(a.System, a.Targets), a.Headline()))
 }
 

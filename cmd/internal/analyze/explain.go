@@ -135,7 +135,7 @@ func (a *Analyzer) Causes(ctx context.Context, opts ExplainOptions) (*Explained,
 	for i := range explanations {
 		answer.DrillDomains(ctx, a.System, &explanations[i])
 	}
-	ranks := explanationRanks(a.System)
+	ranks := a.explanationRanks()
 	slices.SortStableFunc(explanations, func(x, y model.Explanation) int {
 		return ranks[x.Target.Name] - ranks[y.Target.Name]
 	})
@@ -272,7 +272,7 @@ func (a *Analyzer) explainedTargets() (names, helpers []string) {
 	}
 	sys := a.System
 	candidates := summary.Recorded(sys, nil)
-	headline := a.watched()
+	headline := a.Watched()
 	needed := sys.Needed() // by node: whether anything depends on it
 	for i, t := range sys.Targets {
 		if slices.Contains(headline, t.Name) {
@@ -288,7 +288,7 @@ func (a *Analyzer) explainedTargets() (names, helpers []string) {
 			names = append(names, t.Name)
 		}
 	}
-	ranks := explanationRanks(sys)
+	ranks := a.explanationRanks()
 	slices.SortStableFunc(names, func(x, y string) int { return ranks[x] - ranks[y] })
 	return names, helpers
 }
@@ -310,9 +310,10 @@ const (
 
 // explanationRanks returns the rank of each target in the output, by name. Targets with a requirement come first, and
 // services that only serve as dependencies come last. Otherwise systems come before services.
-func explanationRanks(sys *model.System) map[string]int {
+func (a *Analyzer) explanationRanks() map[string]int {
+	sys := a.System
 	needed := sys.Needed()
-	recorded := slices.Concat(summary.Recorded(sys, nil), summary.Watched(sys, nil))
+	recorded := slices.Concat(a.Recorded(), summary.Watched(sys, a.Targets))
 	ranks := map[string]int{}
 	for i, t := range sys.Targets {
 		isService := t.Kind == "service"

@@ -241,10 +241,8 @@ func (a *Analyzer) NextPlan(ctx context.Context, name string, quick bool) (*mode
 	if err != nil {
 		return nil, err
 	}
-	for _, v := range story.Verdicts {
-		if v.Status != model.Pass && a.targetOf(&v) == name && summary.IsSLO(a.System, v.Requirement) {
-			return a.planOfImprove(ctx, name)
-		}
+	if target := story.About(name).UnmetSLO(); target != "" {
+		return a.planOfImprove(ctx, target)
 	}
 	if story.Missed() != nil {
 		return nil, nil

@@ -103,12 +103,7 @@ func (a *Analyzer) decideQuickly(ctx context.Context, requirements []*model.Requ
 	if len(requirements) == 0 {
 		return nil, nil
 	}
-	if q := answer.Lacking(a.System, requirements, a.mergedResults()); len(q.Targets) > 0 {
-		if _, err := a.unqualifiedResults(ctx, q); err != nil {
-			return nil, err
-		}
-	}
-	if _, err := a.SimulateMTTF(ctx, a.mergedResults(), a.requiringMTTF(requirements)); err != nil {
+	if err := a.evaluateLimited(ctx, requirements); err != nil {
 		return nil, err
 	}
 	risks := sync.OnceValue(func() []summary.Risk { return a.Risks(ctx) })
@@ -119,6 +114,22 @@ func (a *Analyzer) decideQuickly(ctx context.Context, requirements []*model.Requ
 	a.completeBases(ctx, decision)
 	a.release(outputs{verdicts: decision.Verdicts})
 	return decision.Verdicts, ctx.Err()
+}
+
+// EvaluateRequired calculates and remembers the values that the requirements limit, so that later verdicts use the
+// values that are printed.
+func (a *Analyzer) EvaluateRequired(ctx context.Context) error {
+	return a.evaluateLimited(ctx, answer.Requirements(a.System, a.Targets))
+}
+
+func (a *Analyzer) evaluateLimited(ctx context.Context, requirements []*model.Requirement) error {
+	if q := answer.Lacking(a.System, requirements, a.mergedResults()); len(q.Targets) > 0 {
+		if _, err := a.unqualifiedResults(ctx, q); err != nil {
+			return err
+		}
+	}
+	_, err := a.SimulateMTTF(ctx, a.mergedResults(), a.requiringMTTF(requirements))
+	return err
 }
 
 // quickOptions decide requirements from the remembered results, and from a short simulation where those have no value.

@@ -86,7 +86,12 @@ func (p *planner) savesAsMuch(part, whole model.Improvement) bool {
 	}
 	saving := withPart.Down.Value - withWhole.Down.Value
 	if withPart.Down.Method == model.Simulated {
-		saving = answer.Saving(withPart, withWhole).Low
+		const maxNoise = 0.1 // of the downtime; a noisier trial does not show that the rest saves nothing
+		measured := answer.Saving(withPart, withWhole)
+		if !(measured.High <= maxNoise*withWhole.Down.Value) {
+			return false
+		}
+		saving = measured.Low
 	}
 	if saving > negligible*min(withWhole.Down.Value, cmp.Or(p.opts.Allowed, 1)) {
 		return false

@@ -202,6 +202,9 @@ func (e *evaluation) evaluate(ctx context.Context, source *dsl.Source, typing bo
 		return diagnostics, err
 	}
 	e.results = found.Results
+	if !typing {
+		_ = e.analysis.EvaluateRequired(ctx) // After an error, the verdicts find their own values.
+	}
 	e.verdicts = e.decide(ctx)
 	e.shown = e.resultOf(e.Service)
 	if e.shown == nil {

@@ -57,9 +57,11 @@ func Cost(list []Design) *chart.Table {
 	}
 	for i, d := range list {
 		g.Rows = append(g.Rows, costRow(d, options[i], measures))
+		mostUsed := 1.0 / farLimit // of a limit
 		for _, m := range []model.Measure{model.RunningCost, model.TotalCost} {
 			for _, l := range limitsOn(d.System, d.Results[0].Target.Name, m) {
-				if l.bound.Value <= farLimit*options[i].Amount(m) {
+				if used := options[i].Amount(m) / l.bound.Value; used > mostUsed {
+					mostUsed = used
 					g.Rows[i].Limit = l.bound.Value
 					g.Limit = "limit on the " + measureWords[m].name
 				}
@@ -74,7 +76,7 @@ func Cost(list []Design) *chart.Table {
 			g.Finding += ", and " + summary.StatusVerb(options[0].Status) + " the " + options[0].Goal
 		}
 		g.Finding += "."
-	case best < 0 && slices.ContainsFunc(options, summary.Option.MissesOthers):
+	case best < 0 && (options[0].Goal != summary.SLOGoal || slices.ContainsFunc(options, summary.Option.MissesOthers)):
 		g.Finding = "No option is known to meet all requirements."
 	case best < 0:
 		total := measures[len(measures)-1]

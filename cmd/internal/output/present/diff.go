@@ -55,7 +55,7 @@ func newSide(v *analyze.Version) *report.Check {
 	s.SetResults(v.Found.Results)
 	s.Subjects = v.Tell(v.Decision.Verdicts).Subjects
 	if !s.FaultTree {
-		s.SetHeadline(s.Subjects.Headline)
+		s.SetHeadline(v.Watched())
 		s.SetSimulatedMTTF(v.Found.SimulatedMTTF, v.Seed)
 	}
 	return s

@@ -140,6 +140,10 @@ func (p *plot) setServices(ctx context.Context) (err error) {
 	subjects := plots.JointStory(p.designs()).Subjects
 	if subjects.Lead == "" { // The stories are cheaper once the chart has its results.
 		subjects, err = p.variants[0].analysis.Subjects(ctx, nil)
+		if err == nil && len(p.variants) > 1 && len(subjects.Services) > 1 { // Another variant may miss something.
+			err = p.evaluateAll(ctx)
+			subjects = plots.JointStory(p.designs()).Subjects
+		}
 	}
 	p.services = []string{subjects.Lead}
 	if (p.Kind == reliabilityKind || p.Kind == "availability") && len(p.variants) == 1 {

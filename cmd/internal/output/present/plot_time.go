@@ -26,8 +26,8 @@ func (p *plot) drawAvailability(ctx context.Context) (chart.Picture, error) {
 // drawOverTime draws a measure over time for the main services of each of p.variants. If there are too many services,
 // it draws the least available ones.
 func (p *plot) drawOverTime(ctx context.Context, m model.Measure) (chart.Picture, error) {
-	maxCurves := plots.MaxLines                   // for each variant
-	if p.Targets == nil && len(p.services) != 1 { // unless the user named the services, the variants share that limit
+	maxCurves := plots.MaxLines // for each variant
+	if p.Targets == nil {       // unless the user named the services, the variants share that limit
 		maxCurves = max(1, maxCurves/len(p.variants))
 	}
 	var curves []plots.Course

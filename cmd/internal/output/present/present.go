@@ -65,7 +65,7 @@ func Evaluation(a *analyze.Analyzer, e *analyze.Evaluation, v *analyze.Verificat
 	setSimulation(&r, e.Simulation)
 	r.SetSimulatedMTTF(e.SimulatedMTTF, a.Seed)
 	if e.Summarized { // the output is a summary of the main services
-		r.SetHeadline(a.Headline())
+		r.SetHeadline(a.Watched())
 		r.SetSummary(e.Subjects, e.Results)
 		r.SetRequirements(e.Verdicts)
 		r.SetRisks(e.Risks, a.Seed)
@@ -102,7 +102,7 @@ func Simulated(a *analyze.Analyzer, s *analyze.Simulated) *report.Report {
 	r.SetResults(s.Results)
 	r.Diagnostics = slices.Concat(a.Diagnostics, s.Notes)
 	if !r.FaultTree {
-		r.SetHeadline(a.Headline())
+		r.SetHeadline(a.Watched())
 		r.SetSummary(s.Subjects, s.Results)
 	}
 	setSimulation(&r, s.Simulation)

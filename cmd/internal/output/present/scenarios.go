@@ -24,7 +24,7 @@ func Scenarios(ctx context.Context, a *analyze.Analyzer, scenarios []*analyze.An
 		return nil, err
 	}
 	r := Evaluation(a, e, nil)
-	r.SetHeadline(a.Headline())
+	r.SetHeadline(a.Watched())
 	if err := compareScenarios(ctx, r, a, scenarios, verdicts); err != nil {
 		return nil, err
 	}

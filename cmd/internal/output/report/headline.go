@@ -115,6 +115,7 @@ func (r *Report) SetHeadline(chosen []string) {
 			r.Headline = append(r.Headline, h)
 		}
 	}
+	slices.SortFunc(r.Headline, func(a, b headlineService) int { return slices.Index(chosen, a.Name) - slices.Index(chosen, b.Name) })
 	r.Mission = summary.HasMission(r.System)
 	r.UncertainParams = summary.UncertainParams(r.System)
 }

@@ -53,6 +53,7 @@ func (v *pageData) conclusion(s *firstScreen) *conclusion {
 	row := v.rowOf(q)
 	c := &conclusion{Class: statusClass(q.Status, row.AtRisk()), Verdict: name + " " + row.Word() + "."}
 	result, shown := q.briefResult(row)
+	result = verdict.AsClause(result, &v.Story.Verdicts[0], v.Story.System)
 	s.shown = append(s.shown, shown...)
 	if row.AtRisk() && q.Cases != nil {
 		result += " (" + verdict.Chance(*q.Cases, orElse(q.CasesLow, 0), orElse(q.CasesHigh, 0)) + ")"
@@ -99,7 +100,7 @@ func (v *pageData) nextAction(s *firstScreen, q *requirement, plan *model.Plan) 
 		return "To decide it:", safe.Text(q.Help)
 	case v.rowOf(q).AtRisk():
 		return "To make it safer:", strings.TrimSpace(best + " " + v.measuringAdvice())
-	case best == "" || plan == nil:
+	case best == "" || !summary.IsSLO(v.Story.System, v.Story.Verdicts[0].Requirement):
 		return "Next step:", "no change is needed."
 	}
 	return "No change is needed. For more margin:", best

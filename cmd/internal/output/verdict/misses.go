@@ -19,7 +19,7 @@ func Misses(s summary.Story) string {
 	first := &s.Verdicts[0]
 	q := first.Requirement
 	result, _ := NewRow(first, s.System, s.ResultOf(s.System.Targets[q.Target].Name)).Brief()
-	return safe.Text("Misses “"+s.TextOf(q)+"”: "+result+".") + OtherMisses(s)
+	return safe.Text("Misses “"+s.TextOf(q)+"”: "+AsClause(result, first, s.System)+".") + OtherMisses(s)
 }
 
 // OtherMisses returns a space and a sentence on the missed requirements after the first, or "" if there are none.
@@ -43,4 +43,15 @@ func MissesAmong(options []summary.Option, maxNames int) string {
 		sentences = append(sentences[:maxSentences-1], "Further requirements are missed too.")
 	}
 	return safe.Text(strings.Join(sentences, " "))
+}
+
+// AsClause completes the brief result of v for a sentence, if it starts with a bare value.
+func AsClause(result string, v *model.Verdict, sys *model.System) string {
+	switch text, amount := NewWriter(v, sys).Measured(); {
+	case amount == "" || !strings.HasPrefix(text, amount) || !strings.HasPrefix(result, text):
+		return result
+	case v.Requirement.Within > 0:
+		return "met for " + result
+	}
+	return "the prediction is " + result
 }

@@ -20,8 +20,8 @@ import (
 // Choose returns the headline services in the order of the file: those that the user has selected or marked as the
 // Entry, or else those that users call.
 //
-// Users call whatever nothing depends on, and any service with an SLO. If only one of these has a requirement, apart
-// from its dependencies, it stands alone. If none has one, the Public services take their place.
+// Users call whatever nothing depends on. If only one of these, or of the services with an SLO, has a requirement and is
+// no dependency of another such service, it stands alone. If none has a requirement, the Public services are chosen.
 func Choose(sys *model.System, selected []string) []string {
 	if len(selected) > 0 {
 		return namesOf(targetsNamed(sys, selected))

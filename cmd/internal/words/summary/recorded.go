@@ -37,6 +37,8 @@ func Watched(sys *model.System, selected []string) []string {
 		return namesOf(required)
 	case systems != nil:
 		return namesOf(topLevel(sys, systems))
+	case required != nil:
+		return namesOf(topLevel(sys, foreground(sys, all)))
 	}
 	return namesOf(headline)
 }

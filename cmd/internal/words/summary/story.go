@@ -90,6 +90,16 @@ func (s Story) Status() model.Status {
 	return s.Verdicts[0].Status
 }
 
+// UnmetSLO returns the target of the first SLO that is missed or undecided, or "" if there is none.
+func (s Story) UnmetSLO() string {
+	for _, v := range s.Verdicts {
+		if v.Status != model.Pass && IsSLO(s.System, v.Requirement) {
+			return s.System.Targets[v.Requirement.Target].Name
+		}
+	}
+	return ""
+}
+
 // SLOGoal is the Goal of a service that has only SLOs.
 const SLOGoal = "SLO"
 
