@@ -1,8 +1,7 @@
 package chart
 
 import (
-	"math"
-
+	"gonum.org/v1/plot"
 	"gonum.org/v1/plot/vg"
 	"gonum.org/v1/plot/vg/draw"
 )
@@ -34,171 +33,71 @@ const (
 // fraction returns the relative position of coordinate x in the span: 0 at the low end and 1 at the high end.
 func (s span) fraction(x float64) float64 { return (x - s.low) / (s.high - s.low) }
 
-// textLine holds the vertical measurements of one line of text.
-type textLine struct {
-	height   vg.Length
-	baseline vg.Length // measured from the lower edge
-	descent  vg.Length // how far letters such as g reach below the baseline
-}
-
-// lineMetrics measures a line of text in a font.
-func lineMetrics(font Font) textLine {
-	e := font.style().FontExtents()
-	return textLine{
-		height: e.Ascent + e.Descent,
-		// The baseline is about Descent above the lower edge. The small correction Size - Ascent is the one that
-		// gonum's text.Plain adds when it draws a line, so labels sit where gonum would put them.
-		baseline: font.Size + e.Descent - e.Ascent,
-		descent:  e.Descent,
+// ticker returns the ticks as the marker of an axis.
+func ticker(list []tick) plot.Ticker {
+	var ticks plot.ConstantTicks
+	for _, k := range list {
+		ticks = append(ticks, plot.Tick{Value: k.Value, Label: k.Label})
 	}
+	return ticks
 }
 
-// yTitleWidth returns the width that the vertical title of the y axis takes up, including the gap after it.
-func yTitleWidth(line textLine) vg.Length { return line.height + line.descent + axisGap }
-
-// widestYLabel returns the width of the widest label on the y axis.
-func (a *axes) widestYLabel(font Font) vg.Length {
-	widest := vg.Length(0)
-	for _, k := range a.yTicks {
-		widest = max(widest, font.Width(k.Label))
+// newPlot returns a plot that has the axes and a grid, but no data yet.
+func (a *axes) newPlot(t *Theme) *plot.Plot {
+	p := plot.New()
+	p.BackgroundColor = nil
+	font := Font{Size: labelSize}.style().Font
+	for _, axis := range []*plot.Axis{&p.X, &p.Y} {
+		axis.Label.Padding = axisGap
+		axis.Label.TextStyle.Font = font
+		axis.Label.TextStyle.Color = t.Ink
+		axis.Tick.Label.Font = font
+		axis.Tick.Label.Color = t.Muted
 	}
-	return widest
+	p.HideAxes()
+
+	p.X.Min, p.X.Max = a.x.low, a.x.high
+	p.X.Label.Text = a.xTitle
+	p.X.Padding = 0
+	if len(a.xTicks) > 0 {
+		p.X.LineStyle = draw.LineStyle{Color: t.Muted, Width: axisWidth}
+		p.X.Tick.LineStyle = p.X.LineStyle
+		p.X.Tick.Length = tickLength
+		p.X.Tick.Marker = ticker(a.xTicks)
+	}
+
+	lines := grid{ticks: labeled(a.yTicks), theme: t}
+	p.Y.Min, p.Y.Max = a.y.low, a.y.high
+	p.Y.Label.Text = a.yTitle
+	p.Y.Padding = axisGap + lines.labelsWidth()
+	p.Y.Tick.Marker = ticker(a.yTicks)
+	p.Add(lines)
+	return p
 }
 
-// alsoWidth returns the width of the second column of labels on the y axis, with the gap before it.
-func (a *axes) alsoWidth(font Font) vg.Length {
+// A grid is a plotter that draws a horizontal line at each tick, and its second label in the padding of the y axis.
+type grid struct {
+	ticks []tick
+	theme *Theme
+}
+
+// labelsWidth returns the width of the second labels, with the gap before them.
+func (g grid) labelsWidth() vg.Length {
 	widest := vg.Length(0)
-	for _, k := range a.yTicks {
+	for _, k := range g.ticks {
 		if k.Also != "" {
-			widest = max(widest, gap+font.Width(k.Also))
+			widest = max(widest, labelWidth(k.Also))
 		}
 	}
 	return widest
 }
 
-// dataArea returns the area of c that remains for the data after the axes, labels and titles have taken their space.
-func (a *axes) dataArea(c draw.Canvas) draw.Canvas {
-	font := Font{Size: labelSize}
-	line := lineMetrics(font)
-	c.Min.X += axisGap
-	if a.yTitle != "" {
-		c.Min.X += yTitleWidth(line)
-	}
-	if w := a.widestYLabel(font); w > 0 {
-		c.Min.X += w + a.alsoWidth(font) + font.Width(" ")
-	}
-	if len(a.xTicks) > 0 {
-		c.Min.Y += line.height + tickLength + axisWidth/2
-	}
-	if a.xTitle != "" {
-		c.Min.Y += line.height + axisGap
-	}
-
-	// Shorten the axes so that no text sticks out on the right or at the top. A title is centered on its axis.
-	right := []overhang{{fraction: 0.5, beyond: font.Width(a.xTitle) / 2}}
-	for _, k := range a.xTicks {
-		right = append(right, overhang{fraction: a.x.fraction(k.Value), beyond: font.Width(k.Label) / 2})
-	}
-	top := []overhang{{fraction: 0.5, beyond: font.Width(a.yTitle) / 2}}
-	for _, k := range a.yTicks {
-		if k.Label != "" {
-			top = append(top, overhang{fraction: a.y.fraction(k.Value), beyond: line.height / 2})
-		}
-	}
-	c.Max.X = axisEnd(c.Min.X, c.Max.X, right)
-	c.Max.Y = axisEnd(c.Min.Y, c.Max.Y, top)
-	return c
-}
-
-// An overhang describes how far a centered label extends past the position that it marks.
-type overhang struct {
-	fraction float64 // position on the axis, from 0 to 1
-	beyond   vg.Length
-}
-
-// axisEnd returns the end of an axis that starts at low. That is high, unless a label would then stick out past high.
-// In that case the axis is shortened until the label that stuck out farthest ends at high.
-func axisEnd(low, high vg.Length, labels []overhang) vg.Length {
-	end := high
-	farthestEdge := high
-	for _, label := range labels {
-		onAxis := label.fraction > 0 && label.fraction <= 1
-		edge := low + vg.Length(label.fraction)*(high-low) + label.beyond // where the label ends on the full axis
-		if onAxis && edge > farthestEdge {
-			farthestEdge = edge
-			// Solve low + fraction*(end-low) + beyond = high for end.
-			end = low + (high-label.beyond-low)/vg.Length(label.fraction)
-		}
-	}
-	return end
-}
-
-// draw draws both axes with their labels and titles along the bottom and left edges of c.
-func (a *axes) draw(c draw.Canvas, theme *Theme) {
-	data := a.dataArea(c)
-	a.drawXAxis(c, data, theme)
-	a.drawYAxis(c, data, theme)
-}
-
-// drawXAxis draws the x axis from the bottom of c up: title, labels, ticks and line. data is the area for the data.
-func (a *axes) drawXAxis(c, data draw.Canvas, theme *Theme) {
-	titleFont := Font{Size: labelSize, Color: theme.Ink}
-	labelFont := Font{Size: labelSize, Color: theme.Muted}
-	line := lineMetrics(titleFont)
-	stroke := draw.LineStyle{Color: theme.Muted, Width: axisWidth}
-	xOf := func(k tick) vg.Length { return data.X(a.x.fraction(k.Value)) }
-
-	y := c.Min.Y
-	if a.xTitle != "" {
-		titleFont.Write(c, vg.Point{X: data.Center().X, Y: y + line.baseline}, Centered, a.xTitle)
-		y += line.height + axisGap
-	}
-	for _, k := range a.xTicks {
-		if k.Label != "" {
-			labelFont.Write(c, vg.Point{X: xOf(k), Y: y + line.baseline}, Centered, k.Label)
-		}
-	}
-	y += line.height
-	axisY := y + tickLength
-	for _, k := range a.xTicks {
-		tickBottom := y
-		if k.Label == "" {
-			tickBottom += tickLength / 2
-		}
-		c.StrokeLine2(stroke, xOf(k), tickBottom, xOf(k), axisY)
-	}
-	if len(a.xTicks) > 0 {
-		c.StrokeLine2(stroke, data.Min.X, axisY, data.Max.X, axisY)
-	}
-}
-
-// drawYAxis draws the title of the y axis at the left edge of c, and the labels next to it. data is the area for the
-// data.
-func (a *axes) drawYAxis(c, data draw.Canvas, theme *Theme) {
-	titleFont := Font{Size: labelSize, Color: theme.Ink}
-	labelFont := Font{Size: labelSize, Color: theme.Muted}
-	line := lineMetrics(titleFont)
-
-	x := c.Min.X
-	if a.yTitle != "" {
-		c.Push()
-		c.Rotate(math.Pi / 2)
-		// After the quarter turn, X runs up the canvas and Y runs to the left. The title fills the strip from x to
-		// x + height, so its lower edge is at Y = -x - height.
-		titleFont.Write(c, vg.Point{X: data.Center().Y, Y: line.baseline - x - line.height}, Centered, a.yTitle)
-		c.Pop()
-		x += yTitleWidth(line)
-	}
-	labelsEnd := x + a.widestYLabel(labelFont)
-	for _, k := range a.yTicks {
-		if k.Label != "" {
-			tickY := data.Y(a.y.fraction(k.Value))
-			baseline := tickY + line.baseline - line.height/2 // centers the label on its tick
-
-			labelFont.Write(c, vg.Point{X: labelsEnd, Y: baseline}, Left, k.Label) // the label ends at labelsEnd
-			if k.Also != "" {
-				labelFont.Write(c, vg.Point{X: labelsEnd + a.alsoWidth(labelFont), Y: baseline}, Left, k.Also)
-			}
-		}
+// Plot implements plot.Plotter.
+func (g grid) Plot(c draw.Canvas, p *plot.Plot) {
+	style := p.Y.Tick.Label
+	for _, k := range g.ticks {
+		y := c.Y(p.Y.Norm(k.Value))
+		c.StrokeLine2(gridStyle(g.theme), c.Min.X, y, c.Max.X, y)
+		c.FillText(style, vg.Point{X: c.Min.X - axisGap - style.Width(" "), Y: y + style.FontExtents().Descent}, k.Also)
 	}
 }

@@ -1,6 +1,6 @@
 // Package chart draws charts as SVG, PNG or PDF, with the same bytes on every run. Each kind of chart has its own file.
 //
-// Package plots fills in a [Table], [Curves] or [Distribution] value. Each of them is a [Picture], as
+// Package plots fills in a [Table], [Stacks], [Curves] or [Distribution] value. Each of them is a [Picture], as
 // are the diagrams of package diagram. [Write] creates a canvas for the requested format and has the picture draw
 // itself on it in the colors of a [Theme]. [Inline] does the same for an HTML page.
 //

@@ -5,6 +5,7 @@ import (
 	"math"
 	"slices"
 
+	"gonum.org/v1/plot"
 	"gonum.org/v1/plot/vg"
 	"gonum.org/v1/plot/vg/draw"
 
@@ -115,22 +116,20 @@ func (g *Curves) Draw(c draw.Canvas, t *Theme) bool {
 	tags := g.tags(t, namesEnds)
 	c.Max.X -= wrapTags(tags, c.Size())
 	a := g.axes(x, y, c.Size().X, c.Size().Y)
-	flags, flagsHeight := placeFlags(g.XMarks, &g.X, a.x, a.dataArea(c))
+	whole := a.newPlot(t)
+	flags, flagsHeight := placeFlags(g.XMarks, &g.X, a.x, whole.DataCanvas(c))
 	c.Max.Y -= flagsHeight
-	p := g.drawPlot(c, t, a)
-	for i := range g.Lines {
-		p.drawBand(t, i)
-	}
-	for i := range g.Lines {
-		p.drawLine(t, i)
-	}
-	p.drawMarks(t)
-	p.drawTags(tags)
-	p.drawFlags(t, flags)
-	for _, l := range g.Lines {
-		p.drawMisses(t, l.Missed)
-		p.drawSymbols(cheapestKey(t), l.Cheapest)
-	}
+	whole.Add(layer{chart: g, draw: func(p *curvePlot) {
+		p.drawLines(t)
+		p.drawMarks(t)
+		p.drawTags(tags)
+		p.drawFlags(t, flags)
+		for _, l := range g.Lines {
+			p.drawMisses(t, l.Missed)
+			p.drawSymbols(cheapestKey(t), l.Cheapest)
+		}
+	}})
+	whole.Draw(c)
 	return true
 }
 
@@ -191,7 +190,7 @@ func (g *Curves) axes(x, y span, width, height vg.Length) *axes {
 	if g.Y.Label != "" {
 		a.yTitle = titleWithUnit(g.Y.Label, vertical.unit)
 	}
-	length := a.dataArea(draw.Canvas{Rectangle: rectangle(0, 0, width, height)}).Size().X - labelRoom/2
+	length := a.newPlot(anyTheme()).DataCanvas(draw.Canvas{Rectangle: rectangle(0, 0, width, height)}).Size().X - labelRoom/2
 	horizontal := g.X.scale(x, ruler{length: length, wanted: int(width / labelRoom), room: tick.width})
 	a.xTicks = horizontal.ticks
 	xUnit := horizontal.unit
@@ -215,19 +214,29 @@ func titleWithUnit(label, unit string) string {
 // A curvePlot is the area of a Curves chart that holds the data.
 type curvePlot struct {
 	draw.Canvas
-	axes  *axes
+	plot  *plot.Plot
 	chart *Curves
 }
 
-// drawPlot draws the axes and a horizontal grid line at every y label, and returns the area for the data.
-func (g *Curves) drawPlot(c draw.Canvas, t *Theme, a *axes) *curvePlot {
-	a.draw(c, t)
-	p := &curvePlot{Canvas: a.dataArea(c), axes: a, chart: g}
-	for _, k := range labeled(a.yTicks) {
-		y := p.Y(a.y.fraction(k.Value))
-		p.StrokeLine2(gridStyle(t), p.Min.X, y, p.Max.X, y)
+// A layer is a plotter that draws in the units of a chart.
+type layer struct {
+	chart *Curves
+	draw  func(*curvePlot)
+}
+
+// Plot implements plot.Plotter.
+func (l layer) Plot(c draw.Canvas, p *plot.Plot) {
+	l.draw(&curvePlot{Canvas: c, plot: p, chart: l.chart})
+}
+
+// drawLines draws all lines on top of their bands.
+func (p *curvePlot) drawLines(t *Theme) {
+	for i := range p.chart.Lines {
+		p.drawBand(t, i)
 	}
-	return p
+	for i := range p.chart.Lines {
+		p.drawLine(t, i)
+	}
 }
 
 // point converts data values to a point on the canvas. It returns false if an axis cannot show its value.
@@ -237,7 +246,7 @@ func (p *curvePlot) point(x, y float64) (vg.Point, bool) {
 	if math.IsNaN(px) || math.IsNaN(py) {
 		return vg.Point{}, false
 	}
-	return vg.Point{X: p.X(p.axes.x.fraction(px)), Y: p.Y(p.axes.y.fraction(py))}, true
+	return vg.Point{X: p.X(p.plot.X.Norm(px)), Y: p.Y(p.plot.Y.Norm(py))}, true
 }
 
 // showableY returns y if the y axis can show it. Otherwise it returns the value at the nearest edge of the plot.
@@ -246,9 +255,9 @@ func (p *curvePlot) showableY(y float64) float64 {
 		return y
 	}
 	if p.chart.Y.Of == Down { // an unavailability of 0 goes to the top of an axis of nines
-		return math.Pow(10, -p.axes.y.high)
+		return math.Pow(10, -p.plot.Y.Max)
 	}
-	return math.Pow(10, p.axes.y.low) // 0 goes to the bottom of a log axis
+	return math.Pow(10, p.plot.Y.Min) // 0 goes to the bottom of a log axis
 }
 
 // drawBand shades the intervals around line i. A bound that the axis cannot show, such as 0 on a log scale, is drawn

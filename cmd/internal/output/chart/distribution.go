@@ -1,6 +1,7 @@
 package chart
 
 import (
+	"gonum.org/v1/plot"
 	"gonum.org/v1/plot/vg"
 	"gonum.org/v1/plot/vg/draw"
 )
@@ -72,17 +73,20 @@ func (g *Distribution) Draw(c draw.Canvas, t *Theme) bool {
 	below.Max.Y = split - labelSize*leading
 	Font{Size: textSize, Color: t.Muted}.Write(c, vg.Point{X: c.Min.X, Y: split - 2}, Right, g.BinNote)
 
-	alignDataAreas(top, &above, bottom, &below)
+	upper, lower := top.newPlot(t), bottom.newPlot(t)
+	aligned := plot.Align([][]*plot.Plot{{upper}, {lower}}, draw.Tiles{Rows: 2, Cols: 1}, c)
+	above.Min.X, above.Max.X = aligned[0][0].Min.X, aligned[0][0].Max.X
+	below.Min.X, below.Max.X = aligned[1][0].Min.X, aligned[1][0].Max.X
 
-	flags, flagsHeight := placeFlags(g.Marks, &g.X, x, top.dataArea(above))
+	flags, flagsHeight := placeFlags(g.Marks, &g.X, x, upper.DataCanvas(above))
 	above.Max.Y -= flagsHeight
-	upper := survival.drawPlot(above, t, top)
-	lower := histogram.drawPlot(below, t, bottom)
-	const onlyLine = 0
-	upper.drawBand(t, onlyLine)
-	upper.drawLine(t, onlyLine)
-	g.drawBins(lower, t)
-	upper.drawFlags(t, flags)
+	upper.Add(layer{chart: survival, draw: func(p *curvePlot) {
+		p.drawLines(t)
+		p.drawFlags(t, flags)
+	}})
+	lower.Add(layer{chart: histogram, draw: func(p *curvePlot) { g.drawBins(p, t) }})
+	upper.Draw(above)
+	lower.Draw(below)
 	return true
 }
 
@@ -102,21 +106,4 @@ func (g *Distribution) drawBins(p *curvePlot, t *Theme) {
 		}
 		Box(p.Canvas, rectangle(left, lowerLeft.Y, max(right, left+halfGap), upperRight.Y), squareCorners, translucent(fill, opacity))
 	}
-}
-
-// alignDataAreas moves the left and right edges of two canvases inward, so that the data areas of their axes line up
-// although their labels differ in width.
-func alignDataAreas(topAxes *axes, top *draw.Canvas, bottomAxes *axes, bottom *draw.Canvas) {
-	topArea := topAxes.dataArea(*top)
-	bottomArea := bottomAxes.dataArea(*bottom)
-	left := max(topArea.Min.X, bottomArea.Min.X)
-	right := min(topArea.Max.X, bottomArea.Max.X)
-	top.Min.X = top.Min.X + left - topArea.Min.X
-	bottom.Min.X = bottom.Min.X + left - bottomArea.Min.X
-
-	// Measure the areas again, because moving a left edge can also move the right edge of the data.
-	topArea = topAxes.dataArea(*top)
-	bottomArea = bottomAxes.dataArea(*bottom)
-	top.Max.X = top.Max.X + right - topArea.Max.X
-	bottom.Max.X = bottom.Max.X + right - bottomArea.Max.X
 }

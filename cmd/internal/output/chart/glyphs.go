@@ -13,7 +13,7 @@ func CanDraw(format, s string) bool {
 	if format != "png" && format != "pdf" {
 		return true
 	}
-	face := fonts().Cache().Lookup(Font{}.style().Font, textSize).Face
+	face := font.DefaultCache.Lookup(Font{}.style().Font, textSize).Face
 	return !strings.ContainsFunc(s, func(r rune) bool {
 		glyph, err := face.GlyphIndex(nil, r)
 		return err != nil || glyph == 0

@@ -37,7 +37,7 @@ func markStyle(t *Theme) draw.LineStyle {
 func (p *curvePlot) drawMarks(t *Theme) {
 	for _, m := range p.chart.Marks {
 		if at := p.chart.Y.coordinate(m.At); !math.IsNaN(at) {
-			y := p.Y(p.axes.y.fraction(at))
+			y := p.Y(p.plot.Y.Norm(at))
 			p.StrokeLine2(markStyle(t), p.Min.X, y, p.Max.X, y)
 		}
 	}
@@ -110,7 +110,7 @@ func wrapTags(tags []tag, area vg.Point) (margin vg.Length) {
 
 // drawTags writes each tag as near to its height as the others allow, and joins it to that height with a thin line.
 func (p *curvePlot) drawTags(tags []tag) {
-	heightOf := func(k tag) vg.Length { return p.Y(p.axes.y.fraction(k.at)) }
+	heightOf := func(k tag) vg.Length { return p.Y(p.plot.Y.Norm(k.at)) }
 	// Push the tags down where they overlap, and then up again where they leave the plot.
 	tops := make([]vg.Length, len(tags))
 	ceiling := p.Max.Y + tagLineHeight/2

@@ -34,7 +34,7 @@ type Axis struct {
 	Label   string
 	Of      Quantity
 	Log     bool // the scale is logarithmic
-	PerYear bool // an axis of nines is also labeled with the downtime per year
+	PerYear bool // an axis of availability is also labeled with the downtime per year
 	Whole   bool // only whole numbers get ticks; on an axis of nines, the whole nines are named
 }
 
@@ -189,6 +189,8 @@ func (a *Axis) addSecondLabels(list []tick) {
 	var downtimes []float64
 	for i, k := range list {
 		switch {
+		case a.PerYear && a.Of == Complement:
+			downtimes = append(downtimes, -k.Value*model.Year)
 		case a.PerYear:
 			downtimes = append(downtimes, math.Pow(10, -k.Value)*model.Year)
 		case !a.Whole || !k.isWholeNines:

@@ -2,14 +2,12 @@ package chart
 
 import (
 	"image/color"
+	"slices"
 	"sort"
 	"strings"
-	"sync"
 
-	"codeberg.org/go-fonts/liberation/liberationsansbold"
-	"codeberg.org/go-fonts/liberation/liberationsansregular"
 	stdfont "golang.org/x/image/font"
-	"golang.org/x/image/font/opentype"
+	"gonum.org/v1/plot"
 	"gonum.org/v1/plot/font"
 	"gonum.org/v1/plot/text"
 	"gonum.org/v1/plot/vg"
@@ -26,24 +24,6 @@ const (
 	noteSize  = 9.5
 )
 
-// fonts returns the regular and bold faces of Liberation Sans, parsing them on first use.
-var fonts = sync.OnceValue(func() text.Plain {
-	files := map[stdfont.Weight][]byte{
-		stdfont.WeightNormal: liberationsansregular.TTF,
-		stdfont.WeightBold:   liberationsansbold.TTF,
-	}
-	var faces font.Collection
-	for weight, file := range files {
-		face, err := opentype.Parse(file)
-		if err != nil {
-			panic(err) // the font is compiled into the program
-		}
-		description := font.Font{Typeface: "Liberation", Variant: "Sans", Weight: weight}
-		faces = append(faces, font.Face{Font: description, Face: face})
-	}
-	return text.Plain{Fonts: font.NewCache(faces)}
-})
-
 // A Font is a size, weight and color for text. Its methods pass all text through Clean.
 type Font struct {
 	Size  vg.Length
@@ -57,7 +37,7 @@ func (t Font) style() text.Style {
 	if t.Bold {
 		f.Weight = stdfont.WeightBold
 	}
-	return text.Style{Color: t.Color, Font: f, Handler: fonts()}
+	return text.Style{Color: t.Color, Font: f, Handler: plot.DefaultTextHandler}
 }
 
 // Width returns the width of s in this font.
@@ -108,7 +88,7 @@ func (t Font) Fit(s string, width vg.Length) string {
 func (t Font) Wrap(s string, width vg.Length) []string {
 	var lines []string
 	line := ""
-	for _, word := range strings.Fields(s) {
+	for _, word := range unbreakable(s) {
 		joined := strings.TrimSpace(line + " " + word)
 		if t.Width(joined) <= width {
 			line = joined
@@ -123,4 +103,29 @@ func (t Font) Wrap(s string, width vg.Length) []string {
 		lines = append(lines, line)
 	}
 	return lines
+}
+
+// The words that stay on one line with the number before them, and with the number after them.
+var (
+	unitWords = strings.Fields("% ns µs ms s min h d w mo y h/y nines hours days years")
+	signWords = strings.Fields("× ≈ < > <= >= =")
+)
+
+// unbreakable splits s at the spaces where a line may break.
+func unbreakable(s string) []string {
+	isDigit := func(c byte) bool { return '0' <= c && c <= '9' }
+	var pieces []string
+	before := " "
+	for word := range strings.FieldsSeq(s) {
+		unit := strings.TrimRight(word, ".,;:)”")
+		isCurrency := len(unit) >= 3 && strings.Trim(strings.TrimSuffix(unit, "/mo"), "ABCDEFGHIJKLMNOPQRSTUVWXYZ") == ""
+		isUnit := isDigit(before[len(before)-1]) && (isCurrency || slices.Contains(unitWords, unit))
+		if isUnit || isDigit(word[0]) && slices.Contains(signWords, strings.TrimPrefix(before, "(")) {
+			pieces[len(pieces)-1] += " " + word
+		} else {
+			pieces = append(pieces, word)
+		}
+		before = word
+	}
+	return pieces
 }

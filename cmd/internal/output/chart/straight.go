@@ -1,0 +1,50 @@
+package chart
+
+import "math"
+
+// MatchScales makes both axes linear or both logarithmic, so that a straight line stays straight. A logarithmic y axis
+// stays beside a linear x axis only for values that span orders of magnitude, and only if it bends the lines no more.
+func (g *Curves) MatchScales() {
+	const (
+		manyDecades = 1.3  // a factor of 20
+		slightly    = 0.03 // of the height
+	)
+	if g.Y.Of == Share { // It has no logarithmic form.
+		return
+	}
+	linear := *g
+	linear.Y.Log = false
+	if g.Y.Of == Down {
+		linear.Y.Of = Complement
+	}
+	logarithmic := *g
+	logarithmic.X.Log = true
+	logarithmic.Y.Log = g.Y.Of != Down
+	x, y := logarithmic.dataSpans()
+	isWide := y.high-y.low > manyDecades
+	switch bend := logarithmic.bend(); {
+	case g.X.Log && !math.IsNaN(bend), isWide && x.high-x.low > manyDecades && bend < slightly:
+		*g = logarithmic
+	case g.X.Log:
+	case !isWide || linear.bend() < slightly && !(g.bend() < slightly) || linear.bend()+slightly < g.bend():
+		*g = linear
+	}
+}
+
+// bend returns the greatest distance of a point from the chord of its line, as a share of the height of all lines. It
+// is NaN if the axes cannot show every point.
+func (g *Curves) bend() float64 {
+	_, y := g.dataSpans()
+	y = y.padded(0)
+	height := func(p Point) float64 { return y.fraction(g.Y.coordinate(p.Y)) }
+	bend := 0.0
+	for _, l := range g.Lines {
+		for _, p := range l.Points {
+			first, last := l.Points[0], l.Points[len(l.Points)-1]
+			x := span{low: g.X.coordinate(first.X), high: g.X.coordinate(last.X)}.padded(0)
+			onChord := height(first) + x.fraction(g.X.coordinate(p.X))*(height(last)-height(first))
+			bend = max(bend, math.Abs(height(p)-onChord))
+		}
+	}
+	return bend
+}
