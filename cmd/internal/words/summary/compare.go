@@ -24,7 +24,7 @@ func (n *Names) CompareCauses(designs []*model.Explanation, limit int) []CauseRo
 	if len(designs) == 1 {
 		ranked, unranked = rowsOfOne(designs[0].Budget)
 	} else {
-		ranked, unranked = rowsOfSeveral(designs, limit)
+		ranked, unranked = n.rowsOfSeveral(designs, limit)
 	}
 	listed := max(countListable(ranked), min(len(ranked), 1))
 	if listed > limit && len(ranked) > limit+1 { // A single row takes no more room than the rest would.
@@ -38,7 +38,12 @@ func (n *Names) CompareCauses(designs []*model.Explanation, limit int) []CauseRo
 	}
 	var rows []CauseRow
 	for _, c := range shown {
-		rows = append(rows, CauseRow{Label: n.Cause(c.all), Phrase: n.CausePhrase(c.all), Causes: c.byDesign})
+		row := CauseRow{Label: n.Cause(c.all), Phrase: n.CausePhrase(c.all), Causes: c.byDesign}
+		if c.declaration != "" {
+			row.Label = n.Label(c.declaration)
+			row.Phrase = row.Label
+		}
+		rows = append(rows, row)
 	}
 	if listed < len(ranked) {
 		rest := sumJoined(ranked[listed:])
@@ -53,9 +58,15 @@ type joinedCause struct {
 	all      Cause // has an entry for each cause in any design, and gives the label
 	byDesign []Cause
 	sizes    []float64 // by design: the downtime, as a share of the downtime of the worst design
+
+	declaration string // set if the row has all failures of one declaration, which then gives the label
 }
 
 func (c joinedCause) size() float64 { return slices.Max(c.sizes) }
+
+// weight ranks a row by its size and by how much the designs differ in it. It has single precision, so that rounding
+// errors do not reorder equal rows.
+func (c joinedCause) weight() float32 { return float32(2*c.size() - slices.Min(c.sizes)) }
 
 // countListable returns the number of rows that are large enough to list.
 func countListable(rows []joinedCause) int {
@@ -78,9 +89,9 @@ func rowsOfOne(causes []model.Cost) (ranked, unranked []joinedCause) {
 }
 
 // rowsOfSeveral joins the causes of the designs, and then groups them by kind if there are too many for limit.
-func rowsOfSeveral(designs []*model.Explanation, limit int) (ranked, unranked []joinedCause) {
+func (n *Names) rowsOfSeveral(designs []*model.Explanation, limit int) (ranked, unranked []joinedCause) {
 	isMeasured := func(c model.Cost) bool { return !c.StandIn.IsSet() }
-	for _, c := range joinCauses(designs) {
+	for _, c := range n.joinRedesigned(joinCauses(designs)) {
 		if slices.ContainsFunc(Sum(c.byDesign).Entries, isMeasured) {
 			ranked = append(ranked, c)
 		} else {
@@ -92,8 +103,7 @@ func rowsOfSeveral(designs []*model.Explanation, limit int) (ranked, unranked []
 			ranked = byKind
 		}
 	}
-	// Compare in single precision, so that rounding errors do not reorder equal rows.
-	slices.SortStableFunc(ranked, func(a, b joinedCause) int { return cmp.Compare(float32(b.size()), float32(a.size())) })
+	slices.SortStableFunc(ranked, func(a, b joinedCause) int { return cmp.Compare(b.weight(), a.weight()) })
 	return ranked, unranked
 }
 
@@ -136,10 +146,38 @@ func joinCauses(designs []*model.Explanation) []joinedCause {
 	return rows
 }
 
+// joinRedesigned adds up the rows of a declaration that fails in different ways in the designs. For example, the failures
+// of a single database are compared with the failovers and the double failures of the pair that replaces it.
+func (n *Names) joinRedesigned(rows []joinedCause) (joined []joinedCause) {
+	declaration := func(c joinedCause) string {
+		switch c.all.Cause {
+		case "component", "domain", "itself", "takeover", "restore", "cold_start", "reduced_service":
+			name := model.Unindexed(model.ParseName(nameOf(c.all.Cost)).Declared)
+			return cmp.Or(n.groupOf[name], name)
+		}
+		return ""
+	}
+	isMissingSomewhere := func(c joinedCause) bool { return slices.Min(c.sizes) == 0 }
+	for _, same := range lists.Group(rows, declaration) {
+		name := declaration(same[0])
+		if name == "" || len(same) == 1 || !slices.ContainsFunc(same, isMissingSomewhere) {
+			joined = append(joined, same...)
+			continue
+		}
+		sum := sumJoined(same)
+		sum.declaration = name
+		joined = append(joined, sum)
+	}
+	return joined
+}
+
 // groupByKind adds up the rows that grouping.kindRow puts together. Each counts with its largest size in any design.
 func groupByKind(rows []joinedCause) []joinedCause {
 	representative := func(c joinedCause) model.Cost {
 		cost := c.all.Cost
+		if c.declaration != "" { // It has several kinds.
+			cost = model.Cost{Name: c.declaration}
+		}
 		cost.Share = c.size()
 		return cost
 	}

@@ -72,11 +72,11 @@ func untilFailover(f *model.Failover, end func(*model.Failover) string) string {
 	default:
 		event = end(f)
 	}
-	return fmt.Sprintf("%s until %s (about %s)", state, event, roundDuration(f.Time))
+	return fmt.Sprintf("%s until %s (about %s)", state, event, RoundDuration(f.Time))
 }
 
-// roundDuration writes a time with at most two digits, as in "1 h", "1.5 h" or "45 s".
-func roundDuration(seconds float64) string {
+// RoundDuration writes a time with at most two digits, as in "1 h", "1.5 h" or "45 s".
+func RoundDuration(seconds float64) string {
 	name, unit := quantity.TimeUnit(seconds)
 	if x := seconds / unit; x < 10 {
 		return fmt.Sprintf("%.2g %s", x, name)

@@ -11,6 +11,7 @@ import (
 type Names struct {
 	titles    map[string]string // by the name without indexes
 	isService map[string]bool   // by the same name
+	groupOf   map[string]string // by the same name: the group or service that has created a replica
 
 	all      titleOwners
 	services titleOwners
@@ -34,6 +35,7 @@ func NamesIn(systems ...*model.System) *Names {
 	n := &Names{
 		titles:    map[string]string{},
 		isService: map[string]bool{},
+		groupOf:   map[string]string{},
 		all:       titleOwners{},
 		services:  titleOwners{},
 		top:       titleOwners{},
@@ -46,6 +48,9 @@ func NamesIn(systems ...*model.System) *Names {
 			if p := &sys.Parts[i]; p.Kind == model.Component || p.Kind == model.Domain {
 				n.add(p.Name, p.Title)
 				n.setTitle(p.Template, p.Title)
+				if p.Group != "" {
+					n.groupOf[model.Unindexed(p.Name)] = model.Unindexed(p.Group)
+				}
 			}
 		}
 		for i := range sys.Nodes {
