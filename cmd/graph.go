@@ -35,8 +35,7 @@ Choose the diagram with --view:
 
 Each node shows its availability and its redundancy. Color marks the few largest
 causes of downtime of one service, which the caption names. With --down, the
-colors show the blast radius of a failure and the spares that become active, and
-the caption says whether the main service survives it.
+title says what a failure does to the main services, and color marks what fails.
 
 Equal regions and cells are drawn once, in a frame with their number. A copy
 stays apart if it differs, as a failed region or a standby does.

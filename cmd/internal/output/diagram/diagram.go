@@ -63,50 +63,42 @@ func (d *drawing) frameHeight(width vg.Length) vg.Length {
 // captioned returns the caption with the note of the graph.
 func (d *drawing) captioned() chart.Caption { return d.WithNote(d.Note) }
 
-// legend returns an entry for each color, outline and line style that the graph uses.
+// legend returns an entry for each color and line style that the graph uses.
 func (d *drawing) legend(t *chart.Theme) []chart.Key {
 	var keys []chart.Key
 	if slices.ContainsFunc(d.Nodes, func(n graph.Node) bool { return n.State == graph.Down && !n.Partial }) {
 		keys = append(keys, chart.Key{Name: "down", Color: t.Alarm, Block: true})
 	}
-	if slices.ContainsFunc(d.Nodes, isPartlyDown) {
+	if slices.ContainsFunc(d.Nodes, func(n graph.Node) bool { return n.Partial }) {
 		keys = append(keys, chart.Key{Name: "down for some requests", Color: t.Heat(1), Block: true})
-	}
-	if slices.ContainsFunc(d.Nodes, func(n graph.Node) bool { return n.State == graph.Degraded }) {
-		keys = append(keys, chart.Key{Name: "up but degraded", Color: t.Alarm, Ring: true})
-	}
-	if slices.ContainsFunc(d.Nodes, func(n graph.Node) bool { return n.Promoted }) {
-		keys = append(keys, chart.Key{Name: "active after failover", Color: promotedFill(t), Block: true})
 	}
 	return append(keys, d.edgeKeys(t)...)
 }
 
-func isPartlyDown(n graph.Node) bool { return n.State == graph.Down && n.Partial }
-
 // edgeKeys returns a legend entry for each line style that the graph uses and that needs explaining.
 func (d *drawing) edgeKeys(t *chart.Theme) []chart.Key {
+	if d.Sideways { // The branches of a block diagram have labels.
+		return nil
+	}
 	var keys []chart.Key
-	isBlockDiagram := d.Sideways
 	for i, style := range edgeStyles {
 		relation := graph.Relation(i)
-		// In a block diagram, only the fallback needs explaining.
-		needsKey := style.legend != "" && (!isBlockDiagram || relation == graph.Fallback)
+		needsKey := style.legend != ""
 		if relation == graph.Needs && slices.ContainsFunc(d.Edges, func(e graph.Edge) bool { return e.Weighted }) {
 			style.legend += " (for % of requests)"
 		}
-		if needsKey && slices.ContainsFunc(d.Edges, func(e graph.Edge) bool { return e.Relation == relation }) {
+		if needsKey && slices.ContainsFunc(d.Edges, func(e graph.Edge) bool { return e.Relation == relation && !e.ToCache }) {
 			keys = append(keys, chart.Key{Name: style.legend, Color: t.Muted, Dashes: style.dashes})
 		}
+	}
+	if slices.ContainsFunc(d.Edges, func(e graph.Edge) bool { return e.ToCache }) {
+		keys = append(keys, chart.Key{Name: cacheStyle.legend, Color: t.Muted, Dashes: cacheStyle.dashes})
 	}
 	if slices.ContainsFunc(d.Edges, func(e graph.Edge) bool { return e.ToCause }) {
 		keys = append(keys, chart.Key{Name: causeStyle.legend, Color: t.Alarm, Dashes: causeStyle.dashes})
 	}
 	return keys
 }
-
-// promotedFill returns the color of a spare that has become active. It is blue, which color-blind readers can tell
-// from the alarm color.
-func promotedFill(t *chart.Theme) color.Color { return t.Line(0) }
 
 type edgeStyle struct {
 	legend       string // "" if the edge's label explains it
@@ -118,8 +110,13 @@ func styleOf(e graph.Edge) edgeStyle {
 	if e.ToCause {
 		return causeStyle
 	}
+	if e.ToCache {
+		return cacheStyle
+	}
 	return edgeStyles[e.Relation]
 }
+
+var cacheStyle = edgeStyle{legend: "cache", dashes: []vg.Length{4, 2}, dot: "dashed", mermaid: "-.->"}
 
 var causeStyle = edgeStyle{legend: "affected by", dashes: []vg.Length{4, 3}, dot: "dashed", mermaid: "-.->"}
 
@@ -210,11 +207,10 @@ var cornerRadius = [...]vg.Length{
 }
 
 // nodeColors returns the colors of the background, border and text of node i. A node that is down is filled with the
-// alarm color. A marked node is filled according to its share of the downtime. A degraded node gets a border in the
-// alarm color.
+// alarm color. A marked node is filled according to its share of the downtime.
 func (d *drawing) nodeColors(t *chart.Theme, i int) (fill, border, text color.Color) {
 	n := &d.Nodes[i]
-	if isPartlyDown(*n) {
+	if n.Partial {
 		return t.Heat(1), t.Alarm, t.Ink
 	}
 	if n.State == graph.Down {
@@ -232,14 +228,7 @@ func (d *drawing) nodeColors(t *chart.Theme, i int) (fill, border, text color.Co
 	} else if n.Marked {
 		fill = heatColor(t, n.Share)
 	}
-	border = t.Muted
-	if n.State == graph.Degraded {
-		border = t.Alarm
-	}
-	if n.Promoted {
-		return promotedFill(t), border, t.Paper
-	}
-	return fill, border, t.Ink
+	return fill, t.Muted, t.Ink
 }
 
 // drawNode draws the box of node i, in the shape for its kind, with its name and details centered in it. An unnamed
@@ -310,7 +299,7 @@ func rectangle(b graph.Box) vg.Rectangle {
 // onCanvas converts a point of the layout, where y increases downward, to the canvas, where y increases upward.
 func onCanvas(p graph.Point) vg.Point { return vg.Point{X: vg.Length(p.X), Y: vg.Length(-p.Y)} }
 
-// drawEdge draws edge i with an arrowhead at the dependency, in the alarm color if the dependency is down. Edges of a
+// drawEdge draws edge i with an arrowhead at the dependency, in the alarm color if it passes a failure on. Edges of a
 // block diagram have no arrowheads. It does nothing if the layout has no path for the edge.
 func (d *drawing) drawEdge(c draw.Canvas, t *chart.Theme, i int) {
 	e := d.Edges[i]
@@ -319,7 +308,7 @@ func (d *drawing) drawEdge(c draw.Canvas, t *chart.Theme, i int) {
 		return
 	}
 	ink := t.Muted
-	if e.ToCause || d.Nodes[e.To].State == graph.Down {
+	if e.ToCause || e.Relation < graph.Uses && d.Nodes[e.To].Fails() && d.Nodes[e.From].Fails() {
 		ink = t.Alarm
 	}
 	c.SetLineStyle(draw.LineStyle{Color: ink, Width: 1.2, Dashes: styleOf(e).dashes})

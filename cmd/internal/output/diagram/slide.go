@@ -14,7 +14,7 @@ import (
 const (
 	maxScale      = 2.2
 	readableScale = 0.85 // on a slide of 1280 x 720, the names of the nodes are then 15 pixels high
-	leastScale    = 0.75 // smaller text is accepted to keep the numbers, or to keep blocks on one line
+	leastScale    = 0.75 // smaller text is accepted to keep the numbers, or to keep blocks open
 	// maxReadableZoom is the zoom of a slide of 1920 x 1080. Larger pictures get more detail, not larger text.
 	maxReadableZoom = 2.1
 )
@@ -41,12 +41,18 @@ func (d *drawing) Arrange(width, height, zoom vg.Length) chart.Picture {
 	s := layoutSearch{full: d, width: width, height: height, best: d, area: w * h, measure: cachedMeasure()}
 	least := readable * leastScale / readableScale
 	const oneLine, noLines = 1, 0 // how many lines of details each node keeps
-	if d.Sideways {               // a block diagram, which is best on one line
-		for _, g := range []*graph.Graph{d.Graph, d.Narrowed(measure)} {
-			if s.try(g, least) && !s.best.layout.Wrapped {
-				return s.best
+	if d.Sideways {               // a block diagram
+		g := d.Graph
+		for !s.tryNarrowed(g, least) {
+			if g.Outline == nil {
+				if !s.tryNarrowed(g.Brief(oneLine), least) {
+					s.tryNarrowed(g.Brief(noLines), least)
+				}
+				break
 			}
+			g = g.Outline
 		}
+		return s.best
 	}
 	closed := d.WithCopiesClosed()
 	if len(closed.Nodes) < len(d.Nodes) && s.tryNarrowed(d.Graph, readable) {
@@ -55,18 +61,13 @@ func (d *drawing) Arrange(width, height, zoom vg.Length) chart.Picture {
 	if s.tryNarrowed(closed, readable) || s.tryNarrowed(closed.Brief(oneLine), least) {
 		return s.best
 	}
-	if d.Outline != nil {
-		if outline, err := New(d.Outline, d.Caption); err == nil {
-			return outline.(*drawing).Arrange(width, height, zoom)
-		}
-	}
 	// Without details, the names may shrink to the size that the details would have had.
 	const nameShrink = graph.LineSize / graph.NameSize
 	bare := closed.Brief(noLines)
 	if sparse := bare.WithFewerEdges(); len(sparse.Edges) < len(bare.Edges) && s.tryNarrowed(sparse, readable*nameShrink) {
 		return s.best
 	}
-	if s.tryNarrowed(bare, readable*nameShrink) || d.Sideways {
+	if s.tryNarrowed(bare, readable*nameShrink) {
 		return s.best
 	}
 	const maxKept, minKept = 200, 4

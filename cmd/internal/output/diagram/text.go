@@ -19,13 +19,12 @@ type TextFormat struct {
 var TextFormats = []TextFormat{{Name: "dot", Text: DOT}, {Name: "mermaid", Text: Mermaid}}
 
 const (
-	alarmColor    = "#c4380d" // of nodes that are down or degraded
-	markedColor   = "#f9c48f" // of the largest causes of downtime
-	promotedColor = "#0072b2" // of spares that have become active
+	alarmColor  = "#c4380d" // of nodes that are down
+	markedColor = "#f9c48f" // of the largest causes of downtime, and of nodes that fail some requests
 )
 
 // DOT returns the graph in the DOT language of Graphviz, with title as its label. Nodes that contain others become
-// clusters. Nodes that are down, degraded or marked get a color.
+// clusters. Nodes that are down or marked get a color.
 func DOT(g *graph.Graph, title string) string {
 	var b strings.Builder
 	b.WriteString("digraph {\n")
@@ -68,14 +67,10 @@ func declareDOTNode(g *graph.Graph, i int, isContainer bool) string {
 	switch {
 	case isDot(n): // an unnamed junction
 		attributes += ", shape=point"
-	case n.State == graph.Down:
+	case n.State == graph.Down && !n.Partial:
 		attributes += fmt.Sprintf(", fillcolor=%q, fontcolor=white", alarmColor)
-	case n.Promoted:
-		attributes += fmt.Sprintf(", fillcolor=%q, fontcolor=white", promotedColor)
-	case n.Marked:
+	case n.Marked || n.Partial:
 		attributes += fmt.Sprintf(", fillcolor=%q", markedColor)
-	case n.State == graph.Degraded:
-		attributes += fmt.Sprintf(", color=%q, penwidth=2", alarmColor)
 	}
 	return fmt.Sprintf("%s [%s]", quoteDOT(n.ID), attributes)
 }
@@ -100,7 +95,7 @@ func dotEdgeAttributes(e graph.Edge) string {
 }
 
 // Mermaid returns the graph as a Mermaid flowchart with a title. Nodes that contain others become subgraphs. Nodes
-// that are down, degraded or marked get a color.
+// that are down or marked get a color.
 func Mermaid(g *graph.Graph, title string) string {
 	var b strings.Builder
 	direction := "TD" // top down
@@ -117,14 +112,10 @@ func Mermaid(g *graph.Graph, title string) string {
 		fmt.Fprintf(&b, "  n%d %s n%d\n", e.From, mermaidArrow(e), e.To)
 	}
 	for i := range g.Nodes {
-		if n := &g.Nodes[i]; n.State == graph.Down {
+		if n := &g.Nodes[i]; n.State == graph.Down && !n.Partial {
 			fmt.Fprintf(&b, "  style n%d fill:%s,color:#fff\n", i, alarmColor)
-		} else if n.Promoted {
-			fmt.Fprintf(&b, "  style n%d fill:%s,color:#fff\n", i, promotedColor)
-		} else if n.Marked {
+		} else if n.Marked || n.Partial {
 			fmt.Fprintf(&b, "  style n%d fill:%s,color:#000\n", i, markedColor)
-		} else if n.State == graph.Degraded {
-			fmt.Fprintf(&b, "  style n%d stroke:%s,stroke-width:2px\n", i, alarmColor)
 		}
 	}
 	return b.String()

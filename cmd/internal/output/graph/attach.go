@@ -5,21 +5,10 @@ import (
 	"slices"
 )
 
-// This file connects the causes of downtime that are not dependencies, such as zones, to the dependency graph.
+// This file connects the causes of downtime that are not dependencies, such as maintenance, to the dependency graph.
 
 // maxCauseEdges is the most edges that lead to one such cause.
 const maxCauseEdges = 4
-
-// addFailedDomain adds a box for a failed domain, unless it has one or affects no box.
-func (b *builder) addFailedDomain(part int) {
-	name := b.System.Parts[part].Name
-	if h := holdersIn(b.graph); h[name] == nil && len(h.of(b.contents[name])) > 0 {
-		i, _ := b.findOrAddNode(name, Domain)
-		b.describeParts(&b.graph.Nodes[i], []int{part})
-		frame := b.addFrame(b.declaredIn(name), h)
-		b.graph.Nodes[i].Parent = frame
-	}
-}
 
 // boxesBehindResult returns the box of the explained service and of its direct and indirect dependencies, the nearest
 // first. All other boxes follow if the graph shows failures, or has no such box.
@@ -35,7 +24,7 @@ func (b *builder) boxesBehindResult() []int {
 	return s.order
 }
 
-// attachCauses adds edges to each marked cause and each failed domain from the boxes that it affects. If there are
+// attachCauses adds edges to each marked cause from the boxes that it affects. If there are
 // many, only the box nearest to the explained service gets an edge, and the box of the cause counts the rest.
 func (b *builder) attachCauses() {
 	g := b.graph
@@ -44,17 +33,10 @@ func (b *builder) attachCauses() {
 	children := g.Inside()
 	for i := range g.Nodes {
 		cause := &g.Nodes[i]
-		isAdded := cause.Marked && cause.holds == nil && cause.Kind != Group
-		if children[i] != nil || !isAdded && (cause.Kind != Domain || !cause.Marked && cause.State == Up) {
+		if !cause.Marked || cause.holds != nil || cause.Kind != Part { // see nameDomainsInVictims for a failure domain
 			continue
 		}
-		events := slices.Clone(cause.events)
-		for _, part := range b.Down {
-			if e := b.System.PartEvent(part); slices.Contains(cause.holds, e.Name) {
-				events = append(events, eventOf(e))
-			}
-		}
-		holding := holders.of(b.affectedBy(events))
+		holding := holders.of(b.affectedBy(cause.events))
 		var affected []int
 		for _, box := range candidates {
 			isLinked := func(e Edge) bool { return e.From == box && e.To == i }
@@ -64,7 +46,7 @@ func (b *builder) attachCauses() {
 			}
 		}
 		switch {
-		case affected == nil && isAdded: // it acts on nothing that is drawn, such as the links of a network
+		case affected == nil: // it acts on nothing that is drawn, such as the links of a network
 			affected = candidates[:1]
 		case len(affected) > maxCauseEdges:
 			cause.addFinding(fmt.Sprintf("also affects %d other boxes", len(affected)-1))

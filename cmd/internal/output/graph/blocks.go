@@ -9,42 +9,55 @@ import (
 )
 
 // Blocks returns the reliability block diagram of target, a service or system of s. The diagram reads from left to
-// right. Each named dependency is one block, and redundant groups appear as parallel branches. A block that causes most
-// of the downtime is opened, which replaces it by its contents. It returns an error if the system cannot be evaluated
-// with the failures in s.Down.
+// right, and redundant groups appear as parallel branches. Each named dependency starts as one block. Blocks are then
+// opened, which replaces them by their contents, until a page is full. It returns an error if the system cannot be
+// evaluated with the failures in s.Down.
 func Blocks(s *Subject, target model.Target) (*Graph, error) {
-	const maxOpened, maxBlocks = 5, 20
+	const maxTried, fewBlocks = 12, 8
 	b, err := newBuilder(s)
 	if err != nil {
 		return nil, err
 	}
-	d := b.drawBlocks(target, nil)
-	for range maxOpened {
-		name := d.blockToOpen()
-		if name == "" {
-			break
+	d := b.drawBlocks(target, detail{})
+	try := func(more detail) {
+		next := b.drawBlocks(target, more)
+		fitsIfJoined := d.blockCount < fewBlocks && len(next.out.Nodes) <= maxBlocks
+		if next.blockCount <= maxBlocks || fitsIfJoined {
+			next.out.Outline = &d.out
+			d = next
 		}
-		next := b.drawBlocks(target, append(slices.Clip(d.opened), model.Unindexed(name))) // all copies or none
-		if next.countBlocks() > maxBlocks {
-			break
-		}
-		next.out.Outline = &d.out
-		d = next
+	}
+	var tried []string
+	for name := d.blockToOpen(nil); name != "" && len(tried) < maxTried; name = d.blockToOpen(tried) {
+		tried = append(tried, name)
+		try(detail{opened: append(slices.Clip(d.opened), name)})
+	}
+	if d.opened != nil {
+		try(detail{opened: d.opened, showsReplicas: true})
 	}
 	return &d.out, nil
 }
 
-// drawBlocks returns the block diagram of target in which the named declarations are opened. The model nodes in apart
-// share no block with their copies.
-func (b *builder) drawBlocks(target model.Target, opened []string, apart ...int) *blockDiagram {
+// maxBlocks is the number of blocks that fill a page.
+const maxBlocks = 24
+
+// A detail says how much a block diagram shows.
+type detail struct {
+	opened        []string // the declarations that are replaced by their contents, without indexes
+	showsReplicas bool     // the replicas in those declarations get a block each
+}
+
+// drawBlocks returns the block diagram of target. The model nodes in apart share no block with their copies.
+func (b *builder) drawBlocks(target model.Target, shown detail, apart ...int) *blockDiagram {
 	d := &blockDiagram{
 		builder:      b,
-		out:          Graph{Sideways: true, Failed: b.graph.Failed, AtMissionEnd: b.graph.AtMissionEnd},
-		opened:       opened,
+		out:          Graph{Sideways: true, Failed: b.graph.Failed, AtMissionEnd: b.graph.AtMissionEnd, Blames: b.graph.Blames},
+		detail:       shown,
 		apart:        apart,
 		blocksByID:   map[string][]int{},
 		blocksOfNode: map[int][]int{},
-		hits:         map[int]string{},
+		terms:        map[int][]string{},
+		uncovered:    map[event]bool{},
 		inSeries:     map[int]bool{},
 		behind:       map[int]float64{},
 	}
@@ -52,9 +65,9 @@ func (b *builder) drawBlocks(target model.Target, opened []string, apart ...int)
 	// The diagram runs from one junction to another. Nothing leads into the first one.
 	ends := d.open(b.System.Original(target.Node), d.junction(noLabel, nil))
 	if repeated := lists.Filter(d.folded, func(node int) bool { return len(d.blocksOfNode[node]) > 1 }); len(repeated) > 0 {
-		return b.drawBlocks(target, opened, slices.Concat(apart, repeated)...)
+		return b.drawBlocks(target, shown, slices.Concat(apart, repeated)...)
 	}
-	d.noteOpened()
+	d.writeTerms()
 	ends = d.attachMaintenance(target, ends)
 	shared := d.assignDependencies()
 	d.nameBoxes(g)
@@ -74,7 +87,7 @@ func (b *builder) drawBlocks(target model.Target, opened []string, apart ...int)
 	others := slices.DeleteFunc(d.undrawnCauses(g), func(c model.Cost) bool { return isShared[eventOfCost(c)] })
 	d.noteCauses(g, "Causes that several blocks share", shared)
 	d.noteCauses(g, withoutBox, d.boxesFor(others))
-	if opened != nil {
+	if d.opened != nil && d.blockCount > maxBlocks {
 		d.joinSmallBlocks()
 	}
 	return d
@@ -143,7 +156,7 @@ func (d *blockDiagram) assignDependencies() []Node {
 	includesDependencies := false
 	for i, events := range inside {
 		d.assignCauses(&g.Nodes[i], events...)
-		includesDependencies = includesDependencies || d.shareOf(events) >= minShare
+		includesDependencies = includesDependencies || g.Nodes[i].Kind != Part && d.shareOf(events) >= minShare
 	}
 	if includesDependencies {
 		g.addNote("A block includes everything that only it depends on.")
@@ -168,15 +181,27 @@ func (d *blockDiagram) attachSharedCauses(target model.Target, shared []Node, en
 			continue
 		}
 		rest = append(rest, cause)
-		var affected []int
-		for _, node := range d.dependents.of(d.affectedBy(cause.events)) {
-			affected = append(affected, d.blocksOfNode[node]...)
-		}
-		for _, i := range lists.Unique(affected) {
-			d.out.Nodes[i].Lines = append(d.out.Nodes[i].Lines, "affected by "+cause.Name)
-		}
+		d.nameInAffected(cause)
 	}
 	return ends, rest
+}
+
+// nameInAffected names in each block those copies of a cause that affect it, apart from a domain in which it is declared.
+func (d *blockDiagram) nameInAffected(cause Node) {
+	names := map[int][]string{} // by block
+	for _, e := range cause.events {
+		name := d.nameOf(model.Cost{Name: e.name, Cause: e.cause})
+		for _, node := range d.dependents.of(d.affectedBy([]event{e})) {
+			for _, i := range d.blocksOfNode[node] {
+				if model.Unindexed(d.out.Nodes[i].scope) != model.Unindexed(name) {
+					names[i] = append(names[i], name)
+				}
+			}
+		}
+	}
+	for i, list := range names {
+		d.out.Nodes[i].Lines = append(d.out.Nodes[i].Lines, "affected by "+d.labels.Label(jointName(list)))
+	}
 }
 
 // isFailure reports whether a cause takes all its subjects down at once.
@@ -190,15 +215,7 @@ func isFailure(e event) bool {
 // takesDown reports whether all requests to the target fail while the subjects of a cause are down, even after all
 // failovers.
 func (b *builder) takesDown(e event, target model.Target) bool {
-	subjects := b.subjectsOf(e)
-	conditions := make([]model.Condition, len(b.System.Parts))
-	for i := range conditions {
-		if slices.Contains(subjects, b.System.Parts[i].Name) {
-			conditions[i] = model.Down
-		}
-	}
-	state := model.Snapshot{Conditions: conditions, Live: make([]int, len(b.System.Deploys))}
-	shares, err := b.settled.Evaluate(state).Shares(target.Node)
+	shares, err := b.evaluateWithout(b.subjectsOf(e)).Shares(target.Node)
 	return err == nil && shares.OK == 0
 }
 
@@ -252,19 +269,21 @@ type blockDiagram struct {
 	out        Graph            // the diagram; the builder's own graph only supplies nodes to copy from
 	blocksByID map[string][]int // by node ID, the indexes of the blocks that represent it
 
-	blocksOfNode map[int][]int   // the same by model node, for the blocks that singleBlock has added
-	dependents   holders         // by name: the keys of blocksOfNode that depend on it
-	behind       map[int]float64 // by such a key: the share of the downtime that it and its dependencies cause
-	hits         map[int]string  // by block: the share of requests that need it, in words; "" for all
+	blocksOfNode map[int][]int    // the same by model node, for the blocks that singleBlock has added
+	dependents   holders          // by name: the keys of blocksOfNode that depend on it
+	behind       map[int]float64  // by such a key: the share of the downtime that it and its dependencies cause
+	terms        map[int][]string // by block: the conditions on which it is needed, in words
 
-	opened []string // the declarations that are replaced by their contents, without indexes
-	path   []int    // the named model nodes that are being expanded, the outermost first
+	detail
+	blockCount int   // before small blocks are joined
+	path       []int // the named model nodes that are being expanded, the outermost first
 
 	folded []int // the model nodes that share a block with their copies
 	apart  []int // those that must not, because the diagram has them more than once
 
-	inSeries map[int]bool // the model nodes so far that every request needs
-	optional int          // how many of the nodes that are being expanded can work without their children
+	inSeries  map[int]bool   // the model nodes so far that every request on the current branch needs
+	branches  int            // how many parallel branches are around the loose ends
+	uncovered map[event]bool // the causes that have a block outside the branches that they come from
 }
 
 // add appends node n to the diagram, and connects the loose ends to it. It returns one new loose end that starts at n.
@@ -293,6 +312,7 @@ func (d *blockDiagram) junction(label string, ends []Edge) []Edge {
 func (d *blockDiagram) block(n Node, ends []Edge) []Edge {
 	blocks := append(d.blocksByID[n.ID], len(d.out.Nodes))
 	d.blocksByID[n.ID] = blocks
+	d.blockCount++
 	n.Lines = slices.Clone(n.Lines)
 	n.names = slices.Clip(n.names)
 	n.holds = slices.Clip(n.holds)

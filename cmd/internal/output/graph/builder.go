@@ -81,6 +81,7 @@ func newBuilder(s *Subject) (*builder, error) {
 		return nil, err
 	}
 	b.findFailovers()
+	b.findBlames()
 	return b, nil
 }
 
@@ -273,6 +274,7 @@ func (b *builder) describeParts(box *Node, parts []int) {
 	neverFails := first.Kind == model.Domain && len(first.Modes) == 0 && first.Static == nil
 	dependsOnUse := first.Weekly() || first.Start() != model.None
 	switch ownUnavailability, known := b.Own(parts[0]); {
+	case b.graph.Failed:
 	case !b.graph.AtMissionEnd && len(first.Modes) > 0 && !first.Automaton.Repairable():
 		box.Lines = append(box.Lines, "can fail permanently")
 	case known && !neverFails && !dependsOnUse:

@@ -26,17 +26,13 @@ func Depends(s *Subject) (*Graph, error) {
 	}
 	g := b.graph
 	b.addFrames()
-	for _, part := range s.Down {
-		if s.System.Parts[part].Kind == model.Domain {
-			b.addFailedDomain(part)
-		}
-	}
 	b.assignToHolders(g, slices.DeleteFunc(b.undrawnCauses(g), hasOwnDeclaration), b.boxesBehindResult())
 	b.finish(func(box Node) {
 		b.placeCause(&box)
 		g.Nodes = append(g.Nodes, box)
 	})
 	b.attachCauses()
+	b.nameDomainsInVictims()
 	return g, nil
 }
 
@@ -87,7 +83,9 @@ func (b *builder) addContents(i, node int) {
 	switch {
 	case isGroup(n):
 		box.Kind = Group
-		box.Lines = append(box.Lines, b.groupLines(node)...)
+		for _, line := range b.groupLines(node) {
+			box.addFinding(line)
+		}
 	case n.Kind == model.Service && box.Kind != Group:
 		box.Kind = Service
 	}
@@ -120,7 +118,11 @@ func (b *builder) linkTo(from, node int, e Edge) {
 	case n.Kind == model.Leaf && e.isPlain() && b.System.Parts[n.Part].Name == box.scope:
 		return // its frame shows that it needs its failure domain
 	case isGroup(n) && n.Name == "" && b.firstMember(n).Group == box.ID:
-		box.Lines = append(box.Lines, b.replicasText(node))
+		if up := b.countUp(b.partsOf(n.Children)); !b.graph.Failed || b.isWorse(b.withFailures, node) {
+			box.Lines = append(box.Lines, b.replicasText(node))
+		} else if up < len(n.Children) {
+			box.Lines = append(box.Lines, fmt.Sprintf("%d of %d left", up, len(n.Children)))
+		}
 		b.addMembers(from, n)
 		return
 	}

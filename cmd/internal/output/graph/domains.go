@@ -235,7 +235,10 @@ func (b *builder) addComponentsToDomains(homes map[string]int) {
 		box.State = max(box.State, b.graph.Nodes[box.Parent].State)
 		if first.Group != "" { // the group or service that created the components gives the name
 			b.setNames(box, first.Group)
-			box.Lines = []string{b.describeMembers(parts)} // such as "vm × 3"
+			box.Lines = []string{b.describeMembers(parts)}                               // such as "vm × 3"
+			if all := len(b.contents[first.Group]); b.graph.Failed && len(parts) < all { // The group may survive them.
+				box.Lines[0] = fmt.Sprintf("%d of %d replicas", len(parts), all)
+			}
 			box.values = nil
 		}
 		if up := b.countUp(parts); up > 0 && up < len(parts) {

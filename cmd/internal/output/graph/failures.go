@@ -106,8 +106,26 @@ func (b *builder) markPromoted(g *Graph) {
 			isMember := slices.Contains(b.promotedNames(standby), box.ID)
 			if (isMember || box.Kind != Group) && box.State != Down && !box.Promoted {
 				box.Promoted = true
-				box.Lines = append(box.Lines, "active after failover")
+				box.addFinding("active after failover")
 			}
 		}
 	}
+}
+
+// evaluateWithout returns the state after all failovers while the named parts are down.
+func (b *builder) evaluateWithout(names []string) *model.Evaluation {
+	conditions := make([]model.Condition, len(b.System.Parts))
+	for i := range conditions {
+		if slices.Contains(names, b.System.Parts[i].Name) {
+			conditions[i] = model.Down
+		}
+	}
+	return b.settled.Evaluate(model.Snapshot{Conditions: conditions, Live: make([]int, len(b.System.Deploys))})
+}
+
+// isWorse reports whether a model node serves fewer requests in a state than with everything up.
+func (b *builder) isWorse(state *model.Evaluation, node int) bool {
+	now, err := state.Shares(node)
+	usual, _ := b.allUp.Shares(node)
+	return err == nil && now.OK < usual.OK-model.UpTolerance
 }

@@ -43,7 +43,8 @@ func (b *builder) edgeToChild(node, i int, e Edge) Edge {
 		e.Relation = max(e.Relation, Fallback)
 		label = "standby"
 	case n.Kind == model.Cached && i == cacheChild:
-		e.Relation = max(e.Relation, SomeOf)
+		e.Relation = max(e.Relation, Uses)
+		e.ToCache = true
 		label = quantity.ShortShare(n.Hit) + " hit rate"
 	case n.Kind == model.Cached:
 		label = "cache misses"
@@ -100,25 +101,18 @@ const maxBranches = 4
 // A single component, or a redundant group of more than four members, becomes one block.
 func (d *blockDiagram) expand(node int, ends []Edge) []Edge {
 	n := &d.nodes[node]
-	if n.Kind != model.Series && n.Kind != model.Service {
-		d.optional++
-		defer func() { d.optional-- }()
-	}
 	switch n.Kind {
 	case model.Leaf:
 		return d.singleBlock(node, ends)
 	case model.Series, model.Service:
 		for _, c := range n.Children {
-			if !d.isImplied(c, n) && !d.inSeries[c] { // needing it twice changes nothing
+			if !d.isImplied(c, n) && !d.inSeries[c] && !d.isInOwnBlock(c, n) { // needing it twice changes nothing
 				ends = d.attach(c, ends)
-				d.inSeries[c] = d.optional == 0
+				d.inSeries[c] = true
 			}
 		}
-	case model.Called, model.Tolerant: // these have one child, and appear only as a label on the edges to it
-		for i := range ends {
-			ends[i] = d.edgeToChild(node, 0, ends[i])
-		}
-		return d.attach(n.Children[0], ends)
+	case model.Called, model.Tolerant:
+		return d.attachOnTerms(node, ends)
 	case model.Connected:
 		for _, c := range n.Children {
 			// The nodes of a large network are left out. The block for the network, added below, represents them.
@@ -127,7 +121,7 @@ func (d *blockDiagram) expand(node int, ends []Edge) []Edge {
 			}
 		}
 	case model.Pool, model.Quorum, model.Vote, model.BFT, model.Standby:
-		isDetail := d.opened != nil && d.optional > 1 && !d.System.Stacked(node) // replicas within a branch
+		isDetail := d.opened != nil && d.branches > 0 && !d.showsReplicas && !d.System.Stacked(node)
 		if len(n.Children) > maxBranches || isDetail {
 			ends = d.singleBlock(node, ends)
 		} else {
@@ -169,15 +163,14 @@ func (d *blockDiagram) parallel(node int, ends []Edge) []Edge {
 	if len(n.Children) == 1 && isGroup(n) && fewest <= 1 {
 		return d.attach(n.Children[0], ends)
 	}
-	if n.Kind == model.Mix && len(n.Children) == 2 && isAlwaysUp(&d.nodes[n.Children[1]]) && d.isClosed(n.Children[0]) {
-		ends = d.attach(n.Children[0], ends) // a dependency with `hits`
-		d.hits[ends[0].From] = "for " + quantity.ShortShare(n.Shares[0]) + " of requests"
-		block := &d.out.Nodes[ends[0].From]
-		block.addFinding(d.hits[ends[0].From])
-		return ends
+	if n.Kind == model.Mix && len(n.Children) == 2 && isAlwaysUp(&d.nodes[n.Children[1]]) { // a dependency with `hits`
+		return d.attachOnTerms(node, ends)
 	}
-	// Start with a junction, unless the only loose end already comes from one.
-	if len(ends) > 1 || ends[0].Label != "" || d.out.Nodes[ends[0].From].Kind != Junction {
+	ends = d.attachUncovered(node, ends)
+	d.branches++
+	defer func() { d.branches-- }()
+	// Start with a junction, unless the only loose end already comes from a plain one on the main line.
+	if len(ends) > 1 || d.branches > 1 || d.out.Nodes[ends[0].From].Name != noLabel {
 		ends = d.junction(noLabel, ends)
 	}
 	split := ends[0].From
@@ -191,7 +184,7 @@ func (d *blockDiagram) parallel(node int, ends []Edge) []Edge {
 		if branch.Weighted && len(group) > 1 {
 			branch.Label += " of requests each"
 		}
-		branchEnds = append(branchEnds, d.attach(n.Children[group[0]], []Edge{branch})...)
+		branchEnds = append(branchEnds, d.attachAside(n.Children[group[0]], []Edge{branch})...)
 		for _, i := range group[1:] {
 			d.addCopy(n.Children[i])
 			d.folded = append(d.folded, n.Children[group[0]], n.Children[i])

@@ -78,6 +78,9 @@ type Node struct {
 	original    string   // the same for copies that are drawn apart; "" if it has no copies
 }
 
+// Fails reports whether some or all requests to the node fail.
+func (n *Node) Fails() bool { return n.State == Down || n.Partial }
+
 // addFinding adds a line that the box keeps when its details are left out.
 func (n *Node) addFinding(line string) {
 	n.Lines = append(slices.Clip(n.Lines), line)
@@ -104,7 +107,8 @@ type Edge struct {
 	Relation Relation
 	Label    string
 	Weighted bool // the label is a share of the requests
-	ToCause  bool // it leads to a cause of downtime that is not a dependency, such as a zone
+	ToCause  bool // it leads to a cause of downtime that is not a dependency, such as maintenance
+	ToCache  bool // it is a soft dependency on a cache
 }
 
 // isPlain reports whether e is a hard dependency without any condition.
@@ -123,7 +127,8 @@ type Graph struct {
 	Failed       bool   // some parts have failed, and the colors show which nodes are down
 	AtMissionEnd bool   // the shares refer to failures by the end of a mission, not to downtime
 
-	Outline *Graph // the block diagram with one block less opened, or nil
+	Blames  []Blame // for each of Subject.Impacts
+	Outline *Graph  // the block diagram with one block less opened, or nil
 }
 
 // addNote appends a sentence to the graph's note.

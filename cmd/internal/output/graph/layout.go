@@ -504,8 +504,8 @@ type chainEnd struct {
 // ends at one node are spread along its border, centered on the node and ordered so that they do not cross.
 func (s *layering) ports(ends []chainEnd, chainCount int) []float64 {
 	const (
-		maxStep       = 18  // between adjacent ports
-		maxWidthShare = 0.7 // of the node's width, for all ports together
+		maxStep       = 40  // between adjacent ports
+		maxWidthShare = 0.8 // of the node's width, for all ports together
 	)
 	endsAt := map[int][]chainEnd{} // by node
 	for _, end := range ends {
@@ -517,6 +517,9 @@ func (s *layering) ports(ends []chainEnd, chainCount int) []float64 {
 		slices.SortStableFunc(list, byNextX)
 		v := &s.vertices[node]
 		step := min(maxStep, maxWidthShare*v.width/float64(max(1, len(list)-1)))
+		if v.width <= dotSize {
+			step = 0
+		}
 		middle := float64(len(list)-1) / 2 // the index of a port that would lie at the center of the node
 		for k, end := range list {
 			ports[end.chain] = v.x + step*(float64(k)-middle)

@@ -21,8 +21,8 @@ func (e Edge) labelSize(measure Measure) size {
 }
 
 // placeLabels sets l.Labels, and reports whether each label has found a free place. A label lies on its edge, where it
-// hides the fewest other edges.
-func (g *Graph) placeLabels(l *Layout, measure Measure) (allFree bool) {
+// hides the fewest other edges. hidesEdges is set if one still hides any.
+func (g *Graph) placeLabels(l *Layout, measure Measure) (allFree, hidesEdges bool) {
 	var taken []Box
 	for i := range l.Nodes {
 		taken = append(taken, l.TextBox(i).grown(arrowLength))
@@ -60,9 +60,10 @@ func (g *Graph) placeLabels(l *Layout, measure Measure) (allFree bool) {
 			}
 		}
 		allFree = allFree && fewest < math.MaxInt
+		hidesEdges = hidesEdges || fewest > 0
 		taken = append(taken, l.Labels[i])
 	}
-	return allFree
+	return allFree, hidesEdges
 }
 
 // labelCenters returns the points of a path that can have its label, the best first. Those are near its end, unless
@@ -87,6 +88,15 @@ func (l *Layout) labelCenters(path []Point, label size, fromStart bool) []Point 
 		for _, share := range []float64{0.5, 0.62, 0.38, 0.74, 0.26, 0.86, 1} {
 			centers = append(centers, l.between(path[k], path[k+1], share))
 		}
+	}
+	// A label can also move aside, as long as its edge passes through it.
+	const aside = 0.42
+	shift := Point{X: aside * label.width}
+	if l.Across {
+		shift = Point{Y: aside * label.height}
+	}
+	for _, center := range centers {
+		centers = append(centers, center.add(shift), center.add(Point{X: -shift.X, Y: -shift.Y}))
 	}
 	return centers
 }

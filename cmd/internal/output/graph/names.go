@@ -41,7 +41,7 @@ func (b *builder) nameBoxes(g *Graph) {
 		count := len(n.names)
 		switch {
 		case g.Sideways && b.titleOf(n) != "":
-			b.nameBlock(n)
+			b.nameBlock(g, n)
 		case n.indexVaries && count == 1:
 			n.Name = b.arrayLabel(n.names[0], scope)
 		case n.indexVaries:
@@ -59,8 +59,9 @@ func (b *builder) nameBoxes(g *Graph) {
 	}
 }
 
-// nameBlock labels a block that has a title. A block has no frame, so a line says what it is in.
-func (b *builder) nameBlock(n *Node) {
+// nameBlock labels a block that has a title. A block has no frame, so a line says what it is in, unless the title
+// is enough.
+func (b *builder) nameBlock(g *Graph, n *Node) {
 	var owners []string
 	for _, name := range n.names {
 		if dot := strings.LastIndexByte(name, '.'); dot > 0 {
@@ -77,7 +78,11 @@ func (b *builder) nameBlock(n *Node) {
 	if len(n.names) > 1 {
 		n.Name = membersText(b.titleOf(n), len(n.names))
 	}
-	if owner := jointName(owners); owner != b.Targets[0].Name {
+	isNamesake := func(other Node) bool {
+		return b.titleOf(&other) == b.titleOf(n) && model.Array(other.names[0]) != model.Array(first)
+	}
+	isAmbiguous := n.scope != "" || slices.ContainsFunc(g.Nodes, isNamesake)
+	if owner := jointName(owners); owner != b.Targets[0].Name && isAmbiguous {
 		n.addFinding("in " + b.labels.Label(owner))
 	}
 }

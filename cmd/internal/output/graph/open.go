@@ -18,7 +18,24 @@ func (d *blockDiagram) isClosed(node int) bool {
 	if n.Kind == model.Leaf || slices.Contains(d.path, node) { // the latter closes a dependency cycle
 		return true
 	}
-	return n.Name != "" && !isGroup(n) && !d.isInside(n.Name) && !slices.Contains(d.opened, model.Unindexed(n.Name))
+	if n.Name == "" || isGroup(n) || d.isInside(n.Name) {
+		return false
+	}
+	getsBlock := func(child int) bool { return d.isContent(child, n) && !d.isInOwnBlock(child, n) }
+	return !slices.Contains(d.opened, model.Unindexed(n.Name)) || !slices.ContainsFunc(n.Children, getsBlock)
+}
+
+// isContent reports whether a child of n is worth opening n for.
+func (d *blockDiagram) isContent(child int, n *model.Node) bool {
+	c := &d.nodes[child]
+	return !d.isImplied(child, n) && (c.Kind != model.Leaf || d.System.Parts[c.Part].Kind != model.Domain)
+}
+
+// isInOwnBlock reports whether a child of n is its replicas, and these are only a line in the block for n itself.
+func (d *blockDiagram) isInOwnBlock(child int, n *model.Node) bool {
+	c := &d.nodes[child]
+	isOpened := n.Kind == model.Service && slices.Contains(d.opened, model.Unindexed(n.Name))
+	return isOpened && !d.showsReplicas && isGroup(c) && c.Name == "" && c.Over == nil && d.firstMember(c).Group == n.Name
 }
 
 // isInside reports whether the contents of the named declaration are being added.
@@ -43,7 +60,7 @@ func (d *blockDiagram) open(node int, ends []Edge) []Edge {
 
 	var events []event
 	for _, c := range d.causes {
-		if slices.Equal(d.subjectsOf(eventOfCost(c)), []string{name}) {
+		if slices.Equal(d.subjectsOf(eventOfCost(c)), []string{name}) && !d.uncovered[eventOfCost(c)] {
 			events = append(events, eventOfCost(c))
 		}
 	}
@@ -58,60 +75,55 @@ func (d *blockDiagram) open(node int, ends []Edge) []Edge {
 		}
 	}
 	for i := range d.System.Deploys {
-		if e := eventOf(d.System.DeploysEvent(&d.System.Deploys[i])); e.name == name {
+		if e := eventOf(d.System.DeploysEvent(&d.System.Deploys[i])); e.name == name && !d.uncovered[e] {
 			declared = append(declared, e)
 		}
 	}
-	if !isLarge && declared == nil && box.State == Up {
+	d.addOwnReplicas(&box, name)
+	if !isLarge && declared == nil && box.State == Up && box.Lines == nil {
 		return ends
 	}
-	box.Lines = kindsOf(slices.Concat(declared, events))
+	box.Lines = append(box.Lines, kindsOf(slices.Concat(declared, events))...)
 	return d.block(box, ends)
 }
 
-// blockToOpen returns the name of the block that causes most of the downtime, or "" if there is none. If the diagram
-// shows failures, it returns a block that hides a failover between services.
-func (d *blockDiagram) blockToOpen() string {
-	best := ""
-	largest := 0.501 // Rounding errors must not open one of two equal blocks.
-	for _, node := range slices.Sorted(maps.Keys(d.blocksOfNode)) {
-		n := &d.nodes[node]
-		hasContents := slices.ContainsFunc(n.Children, func(child int) bool { return !d.isImplied(child, n) })
-		if !hasContents || isGroup(n) || slices.Contains(d.opened, model.Unindexed(n.Name)) {
-			continue
-		}
-		for standby := range d.promoted {
-			if d.System.Stacked(standby) && slices.Contains(d.dependents[d.nodes[standby].Name], node) {
-				return n.Name
+// addOwnReplicas makes box, which will be the next block, represent those replicas of a service that have no blocks.
+func (d *blockDiagram) addOwnReplicas(box *Node, service string) {
+	for _, node := range d.declared[service] {
+		for _, group := range d.nodes[node].Children {
+			if d.isInOwnBlock(group, &d.nodes[node]) {
+				d.blocksOfNode[group] = append(d.blocksOfNode[group], len(d.out.Nodes))
+				box.holds = append(box.holds, d.partNames(d.partsOf(d.nodes[group].Children))...)
+				box.addFinding(d.replicasText(group))
+				d.describeState(box, group)
 			}
 		}
-		if share := d.behind[node]; share > largest {
-			best = n.Name
-			largest = share
+	}
+}
+
+// blockToOpen returns the declaration to open next, apart from those in tried, or "" if there is none. A block that hides
+// a failure or a failover comes first, and otherwise the one that causes the most downtime.
+func (d *blockDiagram) blockToOpen(tried []string) string {
+	best := ""
+	largest := float32(-1) // Rounding errors must not decide between equal blocks.
+	for _, node := range slices.Sorted(maps.Keys(d.blocksOfNode)) {
+		n := &d.nodes[node]
+		name := model.Unindexed(n.Name) // all copies or none
+		hasContents := slices.ContainsFunc(n.Children, func(child int) bool { return d.isContent(child, n) })
+		if !hasContents || isGroup(n) || name == "" || slices.Contains(tried, name) {
+			continue
+		}
+		weight := float32(d.behind[node])
+		if d.out.Failed {
+			state, _ := d.stateAfterFailures(node)
+			weight = float32(state)
+		}
+		if weight > largest {
+			best = name
+			largest = weight
 		}
 	}
 	return best
-}
-
-// noteOpened adds a sentence that names the opened blocks.
-func (d *blockDiagram) noteOpened() {
-	var titles []string
-	for _, name := range d.opened {
-		titles = append(titles, d.labels.Label(name))
-	}
-	if titles != nil {
-		d.out.addNote("The diagram shows the inside of " + lists.And(titles) + ".")
-	}
-}
-
-func (d *blockDiagram) countBlocks() int {
-	count := 0
-	for i := range d.out.Nodes {
-		if d.out.Nodes[i].Kind != Junction {
-			count++
-		}
-	}
-	return count
 }
 
 // joinSmallBlocks shortens long chains of blocks. The blocks of a chain that cause little downtime become one block,
@@ -156,7 +168,7 @@ func (d *blockDiagram) joinSmallBlocks() {
 		var events []event
 		for _, i := range blocks {
 			names = append(names, g.Nodes[i].Name)
-			line := strings.TrimSpace(g.Nodes[i].Name + " " + d.hits[i])
+			line := strings.TrimSpace(g.Nodes[i].Name + " " + strings.Join(d.terms[i], ", "))
 			if share := g.Nodes[i].Share; share >= minMarked {
 				line += ": " + d.shareText(share)
 			}

@@ -14,6 +14,7 @@ const (
 	Lead     = 1.35 // distance between lines, as a multiple of the font size
 	PadX     = 10.0 // padding around the text
 	PadY     = 8.0
+	dotSize  = 6.0 // of a junction without a label
 	minWidth = 70.0
 	maxWidth = 340.0
 )
@@ -90,7 +91,7 @@ var ErrLarge = errors.New("the graph is too large to draw")
 // narrower, and is a small dot if it has no name.
 func (n *Node) extent(measure Measure) size {
 	if n.Kind == Junction && n.Name == "" {
-		return size{width: 6, height: 6}
+		return size{width: dotSize, height: dotSize}
 	}
 	width := measure.nameWidth(n.Name)
 	for _, l := range n.Lines {
@@ -165,11 +166,17 @@ func (g *Graph) placeLabeled(measure Measure, st style, place func(style) (*Layo
 	l.headings = map[int]Box{}
 	children := g.Inside()
 	g.enclose(l, children, children[len(g.Nodes)])
-	if g.placeLabels(l, measure) || st.labelRanks || len(g.Edges) > maxTraced {
+	allFree, hidesEdges := g.placeLabels(l, measure)
+	if !hidesEdges || st.labelRanks || len(g.Edges) > maxTraced {
 		return l, nil
 	}
 	st.labelRanks = true
-	return g.placeLabeled(measure, st, place)
+	roomy, err := g.placeLabeled(measure, st, place)
+	const leastScale = 0.9 // Smaller text on a slide is worse than a label on a line.
+	if allFree && (err != nil || st.tight && roomy.Scale(st.aspect, 1) < leastScale*l.Scale(st.aspect, 1)) {
+		return l, nil
+	}
+	return roomy, err
 }
 
 // placeLayers lays the graph out in ranks from top to bottom, or from left to right if st.across is set. For the latter,

@@ -76,7 +76,7 @@ func (g *Graph) wrapIn(measure Measure, st style, width, height, enough float64)
 		return nil, err
 	}
 	best := unbroken
-	for bands := 2; bands <= maxBands && best.Scale(width, height) < enough; bands++ {
+	for bands := 2; bands <= maxBands && best.Scale(width, height) < max(enough, 1); bands++ {
 		if l := g.wrap(unbroken, bands); isBetter(l.Scale(width, height), best.Scale(width, height), enough) {
 			best = l
 		}

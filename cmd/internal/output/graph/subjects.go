@@ -73,10 +73,14 @@ func (b *builder) subjectsOf(e event) []string {
 	if e.cause == model.RecoveryCause {
 		name = e.name
 	}
-	if b.arrays[arrayKey{name: model.Array(name), kind: model.Component}] != nil {
+	if b.isComponent(name) {
 		return []string{name} // in a fault tree, it may contain any character
 	}
 	return b.declaredNames(name)
+}
+
+func (b *builder) isComponent(name string) bool {
+	return b.arrays[arrayKey{name: model.Array(name), kind: model.Component}] != nil
 }
 
 // declaredNames returns the declarations in a result of model.System.NameOf, such as "shop: drops" or "(a, db.read)".

@@ -11,9 +11,6 @@ import (
 	"nines/cmd/internal/output/graph"
 	"nines/cmd/internal/output/plots"
 	"nines/cmd/internal/words/failure"
-	"nines/cmd/internal/words/lists"
-	"nines/cmd/internal/words/safe"
-	"nines/cmd/internal/words/summary"
 	"nines/model"
 )
 
@@ -53,13 +50,6 @@ func Graph(ctx context.Context, a *analyze.Analyzer, opts GraphOptions) (*graph.
 			return nil, chart.Caption{}, err
 		}
 	}
-	impact := ""
-	if len(opts.Down) > 0 {
-		subject.Impacts, impact, err = impactCaption(ctx, a, headline, subject.Down, opts.Down)
-		if err != nil {
-			return nil, chart.Caption{}, err
-		}
-	}
 	var g *graph.Graph
 	switch opts.View {
 	case DomainsView:
@@ -73,8 +63,11 @@ func Graph(ctx context.Context, a *analyze.Analyzer, opts GraphOptions) (*graph.
 		return nil, chart.Caption{}, err
 	}
 
+	if g.Failed {
+		return g, blastCaption(a, subject.Impacts, g.Blames, opts.Down), nil
+	}
 	caption := plots.GraphCaption(designOf(a, subject.Results), subject.Explanations, g.HasMarks())
-	caption.Below = cmp.Or(impact, caption.Below, omission)
+	caption.Below = cmp.Or(caption.Below, omission)
 	return g, caption, nil
 }
 
@@ -103,55 +96,6 @@ func withLeadFirst(list []model.Explanation, lead string) []model.Explanation {
 	return list
 }
 
-// impactCaption says what happens to the named services while the parts in down are down. names has the names under
-// which the user has chosen these parts. It also returns the verdicts that the text is based on.
-func impactCaption(
-	ctx context.Context, a *analyze.Analyzer, services []string, down []int, names []string,
-) ([]model.Verdict, string, error) {
-	const maxServices = 3
-	var verdicts []model.Verdict
-	var impacts []string
-	subjects := map[string][]string{} // by impact
-	labels := summary.NamesIn(a.System)
-	hasFailover := false
-	for _, service := range services[:min(len(services), maxServices)] {
-		v, err := a.Impact(ctx, service, down)
-		if err != nil {
-			return nil, "", err
-		}
-		verdicts = append(verdicts, v)
-		t := a.System.Targets[v.Requirement.Target]
-		impact := labels.Impact(v.Status == model.Pass, v.Answered, v.Failover)
-		hasFailover = hasFailover || v.Failover != nil
-		impacts = append(impacts, impact)
-		subjects[impact] = append(subjects[impact], labels.Phrase(t.Name))
-	}
-	var clauses []string
-	for _, impact := range lists.Unique(impacts) {
-		subject := lists.And(subjects[impact])
-		if len(subjects[impact]) > 1 {
-			subject = "each of " + subject
-		}
-		clauses = append(clauses, subject+" "+impact)
-	}
-	titles := slices.Clone(names)
-	for _, part := range down {
-		p := &a.System.Parts[part]
-		if i := slices.Index(names, p.Name); i >= 0 {
-			titles[i] = labels.Label(p.Name)
-		}
-	}
-	condition := "If " + titles[0] + " goes down"
-	if len(titles) > 1 {
-		condition = "If " + model.JoinNames(titles) + " go down"
-	}
-	text := condition + ", " + strings.Join(clauses, "; ") + "."
-	if hasFailover {
-		text += " The colors show the state after that."
-	}
-	return verdicts, safe.Text(text), nil
-}
-
 // graphSubject calculates what a graph shows: the causes of downtime of the headline services, and the availability of
 // the other services. selected names the services to draw, and is nil for all. If the causes are too expensive to find,
 // omission is a sentence that says so.
@@ -170,6 +114,12 @@ func graphSubject(
 		}
 	}
 
+	if s.Down != nil { // A blast radius shows no availabilities.
+		s.Own = partUnavailability(sys, nil)
+		s.Impacts, err = impactsOn(ctx, a, headline, s.Down)
+		return s, "", err
+	}
+
 	s.Explanations, err = a.Overview(ctx, headline)
 	if analyze.IsLimit(err) && ctx.Err() == nil {
 		omission = "The causes of downtime could not be calculated: " + err.Error() + "."
@@ -185,31 +135,13 @@ func graphSubject(
 		return s, omission, nil
 	}
 
-	if names := otherDrawnTargets(s, headline); names != nil {
-		others, err := a.Results(ctx, analyze.Question{Targets: names, LongRun: true})
-		if err != nil {
-			return nil, "", err
-		}
-		s.Results = append(s.Results, others.Results...)
-	}
-	return s, omission, nil
-}
-
-// otherDrawnTargets returns the names of the services and systems that appear in a graph of s, except for those in
-// headline. A graph shows s.Targets and all their dependencies.
-func otherDrawnTargets(s *graph.Subject, headline []string) []string {
 	var roots []int
 	for _, t := range s.Targets {
 		roots = append(roots, t.Node)
 	}
-	drawn := s.System.Below(roots...) // by node: it is a root or one of their dependencies
-	var names []string
-	for _, t := range s.System.Targets {
-		if drawn[t.Node] && !slices.Contains(headline, t.Name) {
-			names = append(names, t.Name)
-		}
-	}
-	return names
+	others, err := a.Availabilities(ctx, sys.Below(roots...), headline)
+	s.Results = append(s.Results, others...)
+	return s, omission, err
 }
 
 // namedParts returns the indexes of the named components and failure domains. The name of an array means all members.

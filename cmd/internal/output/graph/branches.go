@@ -1,0 +1,150 @@
+package graph
+
+import (
+	"maps"
+	"slices"
+	"strings"
+
+	"nines/cmd/internal/words/lists"
+	"nines/cmd/internal/words/quantity"
+	"nines/model"
+)
+
+// This file keeps a block diagram true where blocks are not plainly in series.
+
+// attachAside is like attach for a model node that not every request needs at all times.
+func (d *blockDiagram) attachAside(node int, ends []Edge) []Edge {
+	outer := maps.Clone(d.inSeries)
+	ends = d.attach(node, ends)
+	d.inSeries = outer
+	return ends
+}
+
+// attachOnTerms attaches the dependency of a node that only sets a condition, such as `hits`, `tolerates` or `retry`.
+// Each of its blocks states the condition.
+func (d *blockDiagram) attachOnTerms(node int, ends []Edge) []Edge {
+	const ofRequests = " of requests"
+	n := &d.nodes[node]
+	term := strings.TrimPrefix(strings.TrimPrefix(d.edgeToChild(node, 0, Edge{}).Label, "calls"), ", ")
+	first := len(d.out.Nodes)
+	ends = d.attachAside(n.Children[0], ends)
+	for i := first; i < len(d.out.Nodes) && term != ""; i++ {
+		inner := slices.IndexFunc(d.terms[i], func(s string) bool { return strings.HasSuffix(s, ofRequests) })
+		switch {
+		case d.out.Nodes[i].Kind == Junction:
+		case n.Kind == model.Mix && inner >= 0:
+			d.terms[i][inner] = strings.TrimSuffix(d.terms[i][inner], "requests") + term + ofRequests
+		case n.Kind == model.Mix:
+			d.terms[i] = append(d.terms[i], "for "+term+ofRequests)
+		case n.Tolerates > 0:
+			d.terms[i] = append(d.terms[i], "outage tolerated for "+quantity.Period(n.Tolerates))
+		default:
+			d.terms[i] = append(d.terms[i], term)
+		}
+	}
+	return ends
+}
+
+// writeTerms writes the conditions into their blocks, or into the note if all of many blocks have the same.
+func (d *blockDiagram) writeTerms() {
+	const many = 4
+	var texts []string
+	for _, terms := range d.terms {
+		texts = append(texts, strings.Join(terms, ", "))
+	}
+	if len(texts) == d.blockCount && len(texts) >= many && len(lists.Unique(texts)) == 1 {
+		d.out.addNote("All blocks: " + texts[0] + ".")
+		clear(d.terms)
+	}
+	for i, terms := range d.terms {
+		for _, term := range terms {
+			d.out.Nodes[i].addFinding(term)
+		}
+	}
+}
+
+// attachUncovered adds in series what the redundancy of a gate does not cover: the dependencies that all its branches
+// need, and the bad deploys in a standby, which cause no failover.
+func (d *blockDiagram) attachUncovered(gate int, ends []Edge) []Edge {
+	n := &d.nodes[gate]
+	if n.Kind == model.Not {
+		return ends
+	}
+	isOpenSeries := func(node int) bool {
+		return !d.isClosed(node) && (d.nodes[node].Kind == model.Series || d.nodes[node].Kind == model.Service)
+	}
+	shared := d.reachable(n.Children[0], isOpenSeries)[1:]
+	for _, child := range n.Children[1:] {
+		needed := d.reachable(child, isOpenSeries)[1:]
+		shared = lists.Filter(shared, func(node int) bool { return slices.Contains(needed, node) })
+	}
+	for _, node := range shared {
+		c := &d.nodes[node]
+		isOwnFailure := c.Kind == model.Leaf && d.System.Parts[c.Part].Kind == model.ServiceItself
+		if !d.inSeries[node] && !isOwnFailure && len(n.Children) > 1 {
+			ends = d.attach(node, ends)
+			d.inSeries[node] = true
+		}
+	}
+	if n.Kind == model.Standby {
+		return d.attachDeploys(gate, ends)
+	}
+	return ends
+}
+
+// attachDeploys adds a block for the bad deploys in the members of a standby, unless redundancy within a member hides
+// them.
+func (d *blockDiagram) attachDeploys(standby int, ends []Edge) []Edge {
+	passesFailures := func(node int) bool {
+		n := &d.nodes[node]
+		return !d.inSeries[node] && n.Kind != model.Else && (n.Kind != model.AtLeast || n.K == len(n.Children))
+	}
+	isExposed := map[string]bool{}
+	for _, node := range d.reachable(standby, passesFailures) {
+		isExposed[d.nodes[node].Name] = !d.inSeries[node]
+	}
+	var candidates, events []event
+	for i := range d.System.Deploys {
+		candidates = append(candidates, eventOf(d.System.DeploysEvent(&d.System.Deploys[i])))
+	}
+	for _, c := range d.causes {
+		candidates = append(candidates, eventOfCost(c))
+	}
+	var services []string
+	for _, e := range candidates {
+		if service := d.subjectsOf(e)[0]; e.cause == "deploys" && isExposed[service] && !d.uncovered[e] {
+			d.uncovered[e] = true
+			events = append(events, e)
+			services = append(services, d.arrayLabel(service, d.declaredIn(service)))
+		}
+	}
+	if events == nil {
+		return ends
+	}
+	const maxListed = 2
+	name := lists.Join(lists.Unique(services), maxListed)
+	box := Node{ID: "deploys in " + d.nodes[standby].Name, Name: name, Kind: Part, Parent: noParent}
+	for _, line := range append(kindsOf(events), "not covered by failover") {
+		box.addFinding(line)
+	}
+	d.assignCauses(&box, events...)
+	return d.block(box, ends)
+}
+
+// reachable lists root and the model nodes below it, each before its children. It enters only the nodes that pass.
+func (b *builder) reachable(root int, passes func(node int) bool) []int {
+	nodes := []int{root}
+	seen := map[int]bool{root: true}
+	for k := 0; k < len(nodes); k++ {
+		if !passes(nodes[k]) {
+			continue
+		}
+		for _, child := range b.nodes[nodes[k]].Children {
+			if !seen[child] {
+				seen[child] = true
+				nodes = append(nodes, child)
+			}
+		}
+	}
+	return nodes
+}

@@ -1,0 +1,83 @@
+package graph
+
+import (
+	"math"
+	"slices"
+
+	"nines/cmd/internal/words/lists"
+	"nines/model"
+)
+
+// A Blame says how the failures in Subject.Down reach a service.
+type Blame struct {
+	Culprits []string // phrases for the deepest dependencies that fail, apart from the parts in Down
+	Delay    float64  // the seconds for which the service tolerates the failures
+}
+
+// findBlames fills the Blames of the graph.
+func (b *builder) findBlames() {
+	known := map[int]Blame{}
+	for _, v := range b.Impacts {
+		t := b.System.Targets[v.Requirement.Target]
+		var blame Blame
+		if b.isWorse(b.withFailures, t.Node) {
+			blame = b.blame(b.System.Original(t.Node), t.Name, known)
+		}
+		blame.Culprits = lists.Filter(blame.Culprits, func(name string) bool { return name != b.labels.Phrase(t.Name) })
+		b.graph.Blames = append(b.graph.Blames, blame)
+	}
+}
+
+// blame follows the failing dependencies of a failing model node, which belongs to the declaration owner.
+func (b *builder) blame(node int, owner string, known map[int]Blame) Blame {
+	n := &b.nodes[node]
+	if n.Kind == model.Leaf {
+		switch p := &b.System.Parts[n.Part]; {
+		case p.Kind == model.Domain:
+			return Blame{Culprits: []string{b.labels.Phrase(owner)}}
+		case slices.Contains(b.Down, n.Part):
+			return Blame{}
+		case p.Group != "":
+			return Blame{Culprits: []string{b.labels.Phrase(p.Group)}}
+		default:
+			return Blame{Culprits: []string{b.labels.Phrase(p.Name)}}
+		}
+	}
+	if blame, found := known[node]; found {
+		return blame
+	}
+	known[node] = Blame{Delay: math.Inf(1)} // A dependency cycle adds nothing.
+	if n.Name != "" {
+		owner = n.Name
+	}
+	children := n.Children
+	if n.Kind == model.Cached { // The loss of the cache matters only through the load that it adds.
+		children = children[1:]
+	}
+	var blame Blame
+	var delays []float64
+	for _, child := range children {
+		if b.isWorse(b.withFailures, child) {
+			below := b.blame(child, owner, known)
+			blame.Culprits = lists.Unique(slices.Concat(blame.Culprits, below.Culprits))
+			delays = append(delays, below.Delay)
+		}
+	}
+	slices.Sort(delays)
+	switch {
+	case delays == nil && n.Loads != nil:
+		if len(children) == 1 && n.Name == "" {
+			owner = b.System.NameOf(children[0])
+		}
+		blame.Culprits = []string{"overload of " + b.labels.Phrase(owner)}
+	case delays == nil:
+		blame.Culprits = []string{b.labels.Phrase(owner)}
+	case n.Kind == model.AtLeast || n.Kind == model.Else || n.Kind == model.Standby:
+		spares := len(children) - max(n.K, 1)
+		blame.Delay = delays[max(0, min(spares, len(delays)-1))]
+	default:
+		blame.Delay = delays[0] + n.Tolerates
+	}
+	known[node] = blame
+	return blame
+}
