@@ -55,6 +55,7 @@ func checkBoxes(t *testing.T, g *graph.Graph, text string) {
 			}
 		}
 		isAttached := slices.ContainsFunc(g.Edges, func(e graph.Edge) bool { return e.To == i })
+		isAttached = isAttached || box.Kind == graph.Domain // The boxes that it takes down name it.
 		if strings.HasPrefix(box.ID, "cause ") && !g.Nested && !isAttached {
 			t.Fatalf("nothing leads to the cause %q in\n%s", box.Name, text)
 		}

@@ -214,7 +214,19 @@ func kindsOf(events []event) []string {
 // the boxes that the remaining causes would need.
 func (b *builder) markLargestCauses(g *Graph, others []model.Cost, add func(Node)) (rest []Node) {
 	boxes := b.boxesFor(others)
-	threshold := b.markedFrom(slices.Concat(g.Nodes, boxes))
+	rivals := slices.Clone(boxes)
+	jointShares := make([]float64, len(g.Nodes))
+	for _, replicas := range lists.Group(lists.Indexes(len(g.Nodes)), g.replicaKey) {
+		var joint Node
+		for _, i := range replicas {
+			joint.Share += g.Nodes[i].Share
+		}
+		for _, i := range replicas {
+			jointShares[i] = joint.Share
+		}
+		rivals = append(rivals, joint)
+	}
+	threshold := b.markedFrom(rivals)
 	for _, box := range boxes {
 		if box.Share >= threshold {
 			add(box)
@@ -225,10 +237,10 @@ func (b *builder) markLargestCauses(g *Graph, others []model.Cost, add func(Node
 	children := g.Inside()
 	for i := range g.Nodes {
 		n := &g.Nodes[i]
-		if n.Share < minMarked {
+		n.Marked = jointShares[i] >= threshold && n.Share >= minShare
+		if n.Share < minMarked && !n.Marked {
 			continue
 		}
-		n.Marked = n.Share >= threshold
 		n.shareLine = "causes " + b.shareText(n.Share)
 		if children[i] != nil { // without the shares of its contents
 			n.shareLine = "itself " + n.shareLine
@@ -242,6 +254,14 @@ func (b *builder) markLargestCauses(g *Graph, others []model.Cost, add func(Node
 		}
 	}
 	return rest
+}
+
+// replicaKey is the same for the blocks of the replicas of a component, which count as one cause.
+func (g *Graph) replicaKey(i int) string {
+	if g.Sideways {
+		return model.Unindexed(g.Nodes[i].ID)
+	}
+	return fmt.Sprint(i)
 }
 
 // showsOtherServices reports whether the diagram has a target that the explained service does not depend on.

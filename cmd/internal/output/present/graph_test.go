@@ -132,7 +132,7 @@ func TestCaptionOfFailure(t *testing.T) {
 		service a { needs edge }
 		service b { needs edge }`, "a", "b")
 	_, caption := p.diagram(t.Context(), DependsView, "eu")
-	const want = "If Europe goes down, each of a and b loses 50 % of requests until requests have moved elsewhere"
+	const want = "Each of a and b loses 50 % of requests until requests have moved elsewhere"
 	if !strings.HasPrefix(caption.Below, want) {
 		t.Errorf("got %q, want %q", caption.Below, want)
 	}

@@ -2,6 +2,7 @@ package summary
 
 import (
 	"cmp"
+	"fmt"
 	"slices"
 
 	"nines/cmd/internal/words/lists"
@@ -39,8 +40,8 @@ func (n *Names) CompareCauses(designs []*model.Explanation, limit int) []CauseRo
 	var rows []CauseRow
 	for _, c := range shown {
 		row := CauseRow{Label: n.Cause(c.all), Phrase: n.CausePhrase(c.all), Causes: c.byDesign}
-		if c.declaration != "" {
-			row.Label = n.Label(c.declaration)
+		if c.label != "" {
+			row.Label = c.label
 			row.Phrase = row.Label
 		}
 		rows = append(rows, row)
@@ -59,7 +60,7 @@ type joinedCause struct {
 	byDesign []Cause
 	sizes    []float64 // by design: the downtime, as a share of the downtime of the worst design
 
-	declaration string // set if the row has all failures of one declaration, which then gives the label
+	label string // set if the causes differ too much to give the label
 }
 
 func (c joinedCause) size() float64 { return slices.Max(c.sizes) }
@@ -99,7 +100,7 @@ func (n *Names) rowsOfSeveral(designs []*model.Explanation, limit int) (ranked, 
 		}
 	}
 	if countListable(ranked) > limit+1 {
-		if byKind := groupByKind(ranked); countListable(byKind) > 1 { // one row would say too little
+		if byKind := groupByKind(n.joinReplicas(ranked)); countListable(byKind) > 1 { // one row would say too little
 			ranked = byKind
 		}
 	}
@@ -165,18 +166,34 @@ func (n *Names) joinRedesigned(rows []joinedCause) (joined []joinedCause) {
 			continue
 		}
 		sum := sumJoined(same)
-		sum.declaration = name
+		sum.label = n.Label(name)
 		joined = append(joined, sum)
 	}
 	return joined
+}
+
+// joinReplicas adds up the small rows for the replicas of many services, which one param often changes together.
+func (n *Names) joinReplicas(rows []joinedCause) []joinedCause {
+	service := func(c joinedCause) string { return n.groupOf[model.Unindexed(nameOf(c.all.Cost))] }
+	isSmall := func(c joinedCause) bool {
+		return c.label == "" && c.all.Cause == "component" && n.isService[service(c)] && c.size() < LargeShare
+	}
+	small := lists.Filter(rows, isSmall)
+	services := len(lists.UniqueBy(small, service))
+	if services < minGrouped {
+		return rows
+	}
+	sum := sumJoined(small)
+	sum.label = fmt.Sprintf("Replicas of %d services", services)
+	return append(slices.DeleteFunc(slices.Clone(rows), isSmall), sum)
 }
 
 // groupByKind adds up the rows that grouping.kindRow puts together. Each counts with its largest size in any design.
 func groupByKind(rows []joinedCause) []joinedCause {
 	representative := func(c joinedCause) model.Cost {
 		cost := c.all.Cost
-		if c.declaration != "" { // It has several kinds.
-			cost = model.Cost{Name: c.declaration}
+		if c.label != "" {
+			cost = model.Cost{Name: c.label}
 		}
 		cost.Share = c.size()
 		return cost
