@@ -104,13 +104,17 @@ func (d *blockDiagram) addOwnReplicas(box *Node, service string) {
 // blockToOpen returns the declaration to open next, apart from those in tried, or "" if there is none. A block that hides
 // a failure or a failover comes first, and otherwise the one that causes the most downtime.
 func (d *blockDiagram) blockToOpen(tried []string) string {
+	copies := map[string]int{}
+	for node := range d.blocksOfNode {
+		copies[model.Unindexed(d.nodes[node].Name)]++
+	}
 	best := ""
 	largest := float32(-1) // Rounding errors must not decide between equal blocks.
 	for _, node := range slices.Sorted(maps.Keys(d.blocksOfNode)) {
 		n := &d.nodes[node]
 		name := model.Unindexed(n.Name) // all copies or none
 		hasContents := slices.ContainsFunc(n.Children, func(child int) bool { return d.isContent(child, n) })
-		if !hasContents || isGroup(n) || name == "" || slices.Contains(tried, name) {
+		if !hasContents || copies[name] > maxBranches || isGroup(n) || name == "" || slices.Contains(tried, name) {
 			continue
 		}
 		weight := float32(d.behind[node])

@@ -215,7 +215,7 @@ func kindsOf(events []event) []string {
 func (b *builder) markLargestCauses(g *Graph, others []model.Cost, add func(Node)) (rest []Node) {
 	boxes := b.boxesFor(others)
 	rivals := slices.Clone(boxes)
-	jointShares := make([]float64, len(g.Nodes))
+	jointShares := map[int]float64{}
 	for _, replicas := range lists.Group(lists.Indexes(len(g.Nodes)), g.replicaKey) {
 		var joint Node
 		for _, i := range replicas {
@@ -237,7 +237,7 @@ func (b *builder) markLargestCauses(g *Graph, others []model.Cost, add func(Node
 	children := g.Inside()
 	for i := range g.Nodes {
 		n := &g.Nodes[i]
-		n.Marked = jointShares[i] >= threshold && n.Share >= minShare
+		n.Marked = max(n.Share, jointShares[i]) >= threshold && n.Share >= minShare
 		if n.Share < minMarked && !n.Marked {
 			continue
 		}
