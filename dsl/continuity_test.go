@@ -169,6 +169,10 @@ func TestUnequalMembers(t *testing.T) {
 		errors + "service s { runs 1 of (a, c) retry 1 }":           0.19 * 0.1,
 		errors + "standby g { c, b returns } service s { needs g }": 0.1 * 0.28,
 
+		// With two members, a request takes 1 + (e1 + e2) / 2 tries, and they can serve 80%. All three have room.
+		strings.ReplaceAll(errors, "}", "capacity 40% }") + "service s { runs 1 of (a, b, c) retry 1 }": 1 -
+			0.729*(1-0.02/3) - 0.081*0.8*(0.98/1.15+1/1.05+1/1.1) - 0.009*0.4*(0.9+0.8+1),
+
 		twoDBs + "service p { needs x.db hits 30%, y.db hits 20% } service q { needs y.db hits 30%, x.db hits 20% }": 0.1 * 0.2,
 
 		// The common cause has half of the lower unavailability, and each component keeps the rest of its own.

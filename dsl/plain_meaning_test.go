@@ -170,7 +170,6 @@ func TestSimplifiedShapes(t *testing.T) {
 	for _, c := range []struct {
 		text, old, exact string
 		meanIsRight      bool
-		outagesAreRight  bool
 	}{
 		{text: "service cell { fails every 9d repair 1h deploys 1/w bad 5% detect 1h rollback 1h }\n" +
 			"service s { runs cell x 11 up at 80% }", old: "x 11", exact: "x 10", meanIsRight: true},
@@ -202,7 +201,7 @@ func TestSimplifiedShapes(t *testing.T) {
 			}
 			s := sys.Targets[slices.IndexFunc(sys.Targets, func(t model.Target) bool { return t.Name == "s" })]
 			noted := slices.ContainsFunc(diagnostics, func(d model.Diagnostic) bool { return d.Code == "N370" || d.Code == "W140" })
-			if noted != want || s.Approximates(model.Outages) != (want && !c.outagesAreRight) ||
+			if noted != want || s.Approximates(model.Outages) != want ||
 				s.Approximates(model.Downtime) != (want && !c.meanIsRight) {
 				t.Errorf("%s\nnoted %v, marked %v, want %v: %v", text, noted, s.Approximated, want, diagnostics)
 			}

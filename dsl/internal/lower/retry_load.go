@@ -52,6 +52,10 @@ func (l *Graph) AddPoolRetryLoads() {
 			continue
 		}
 		for _, s := range l.lossOf(pool, nil) {
+			if s.states != nil && len(s.states) <= maxLoadStates {
+				l.sys.Nodes[pool].Loads = l.retryLoadsByState(s)
+				continue
+			}
 			if s.states != nil {
 				l.noteSimplifiedRequests(pool, "the load from the retries of this pool depends on which replicas answer",
 					"Give its replicas the same `answers in` and `errors`.")
@@ -67,4 +71,27 @@ func (l *Graph) AddPoolRetryLoads() {
 			l.sys.Nodes[pool].Loads = loads
 		}
 	}
+}
+
+// maxLoadStates limits the states of a pool that get loads of their own. It is enough for four members that all differ.
+const maxLoadStates = 16
+
+// retryLoadsByState returns the loads on a pool whose members differ, with the retries of each of its states.
+func (l *Graph) retryLoadsByState(s lossSource) []model.Load {
+	requests := l.sys.Nodes[s.node].Loads
+	loads := slices.Clone(requests)
+	for _, state := range s.states {
+		elsewhere := l.add(KOfN(1, l.otherStates(s, state)), l.sys.Nodes[s.node].Pos)
+		l.traffic.frontKinds[elsewhere] = retryFront
+		for members := 2; members <= len(state.meanTries); members++ {
+			fronts := []model.Front{{Cache: elsewhere, Overflow: true}}
+			if l.hasHiddenFailures(s.node) {
+				fronts = append(fronts, l.servedBy(l.addReach(s, members)))
+			}
+			if further := state.meanTries[members-1] - state.meanTries[members-2]; further > 0 {
+				loads = append(loads, scaledLoads(requests, further, fronts...)...)
+			}
+		}
+	}
+	return loads
 }
