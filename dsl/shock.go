@@ -200,7 +200,7 @@ func (b *builder) reportUnlikeParts(c *syntax.CommonCause, first, second *model.
 	b.Report("E083", c.Span,
 		"This `common cause` covers both `%s` and `%s`, but they have different kinds of failure.", one, other).
 		Help("Name the one you mean: `common cause %s among %s`. "+
-			"For an event that stops both, write its own rate, as in `shock every 3y hits %s, %s repair 1h`.",
+			"For an event that stops both, write its own rate, as in `shock every 3y hits %s, %s each 100%% repair 1h`.",
 			syntax.Written(c.Share), one, one, other)
 }
 

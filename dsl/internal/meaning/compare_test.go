@@ -93,7 +93,7 @@ type result struct {
 func (r result) check() error {
 	isWrong := !(math.Abs(r.compiled-r.interpreted) <= tolerance)
 	mark := ""
-	if *r.target.Approximated {
+	if r.target.Approximated {
 		isWrong = isWrong && r.target.Pessimistic && r.compiled > r.interpreted
 		mark = ", which is marked as pessimistic,"
 	}
