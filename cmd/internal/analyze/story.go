@@ -75,6 +75,9 @@ func (a *Analyzer) Subjects(ctx context.Context, known []model.Result) (summary.
 	return a.storyOf(slices.Concat(known, a.mergedResults()), append(verdicts, more...)).Subjects, err
 }
 
+// Services returns those of the Story in no particular order, which takes no calculation.
+func (a *Analyzer) Services() []string { return a.storyOf(nil, nil).Services }
+
 // OnlyLead returns the lead for an output that cannot show several selected services; see OnlyHeadline.
 func (a *Analyzer) OnlyLead(ctx context.Context, output string) (string, error) {
 	if len(a.Targets) > 0 || len(a.System.Targets) == 0 {

@@ -15,7 +15,7 @@ import (
 type Table struct {
 	Caption
 	X       *Axis    // of the dots; nil for bars, which share a scale from 0
-	Facets  []Facet  // the plots that stand side by side; nil for a single plot
+	Facets  []string // the names of the plots that stand side by side; nil for a single plot
 	Columns []string // the headings of Row.Texts; a narrow picture leaves out the last ones
 	Rows    []Row
 
@@ -26,13 +26,6 @@ type Table struct {
 	Shorter func(n int) *Table
 	// Narrower is like Shorter for the facets. It may be nil.
 	Narrower func(n int) *Table
-}
-
-// A Facet is the heading of one of several plots.
-type Facet struct {
-	Name   string
-	Lines  []string
-	Missed bool // the last line has the alarm color
 }
 
 // A Row holds the values of one item, or is a heading for the rows below it.
@@ -53,7 +46,6 @@ type Bar struct {
 	Text     string // follows the bar; may be ""
 	Tone     Tone
 	Facet    int
-	Bold     bool // of the text
 }
 
 // A Dot is a value, with an interval if Low < High.

@@ -61,7 +61,7 @@ func (p *tablePlot) scaleBars() {
 		p.scale.high = max(p.scale.high, r.Limit)
 		for _, b := range r.Bars {
 			p.scale.high = max(p.scale.high, b.To)
-			textWidth = max(textWidth, Font{Size: p.valueSize, Bold: b.Bold}.Width(b.Text))
+			textWidth = max(textWidth, Font{Size: p.valueSize}.Width(b.Text))
 		}
 	}
 	p.scale.high = cmp.Or(p.scale.high, 1)
@@ -122,18 +122,12 @@ func (p *tablePlot) drawHeadings(top vg.Length) {
 		}
 	}
 	p.writeColumns(muted, muted.Color, top+lift, p.table.Columns)
-	for i, f := range p.table.Facets {
+	for i, name := range p.facetNames {
 		at := vg.Point{X: p.left + vg.Length(i)*p.facetWidth, Y: top + lift}
-		writeUpward := func(font Font, lines []string) {
-			for _, line := range slices.Backward(lines) {
-				font.Write(p.Canvas, at, Right, font.Fit(line, p.facetWidth-amountGap))
-				at.Y += labelSize * leading
-			}
+		for _, line := range slices.Backward(name) {
+			Font{Size: labelSize, Bold: true, Color: p.theme.Ink}.Write(p.Canvas, at, Right, line)
+			at.Y += labelSize * leading
 		}
-		last := max(0, len(f.Lines)-1)
-		writeUpward(Font{Size: labelSize, Color: p.ink(f.Missed)}, f.Lines[last:])
-		writeUpward(Font{Size: labelSize, Color: p.theme.Ink}, f.Lines[:last])
-		writeUpward(Font{Size: labelSize, Bold: true, Color: p.theme.Ink}, p.facetNames[i])
 		p.StrokeLine2(gridStyle(p.theme), at.X, p.Min.Y, at.X, top)
 	}
 }
@@ -178,7 +172,6 @@ func (p *tablePlot) drawValues(r *Row, bottom, top vg.Length) {
 			Box(p.Canvas, rectangle(left, middle-half, max(right, left+1), middle+half), cornerRadius, b.Tone.color(p.theme))
 		}
 		if b.Text != "" {
-			font.Bold = b.Bold
 			at := vg.Point{X: right + amountGap, Y: font.baseline(middle)}
 			font.Write(p.Canvas, at, Right, font.Fit(b.Text, p.facetWidth-amountGap))
 		}

@@ -97,12 +97,9 @@ func (g *Table) layOut(width, growth vg.Length) *tableLayout {
 	}
 	l.facetWidth = l.plotWidth / vg.Length(max(1, len(g.Facets)))
 	for _, f := range g.Facets {
-		name := l.wrap(Font{Size: labelSize, Bold: true}, f.Name, l.facetWidth-gap, facetNameLines)
+		name := l.wrap(Font{Size: labelSize, Bold: true}, f, l.facetWidth-gap, facetNameLines)
 		l.facetNames = append(l.facetNames, name)
-		l.above = max(l.above, vg.Length(len(name)+len(f.Lines))*labelSize*leading+gap/2)
-		for _, line := range f.Lines {
-			l.isRoomy = l.isRoomy && labelWidth(line) <= l.facetWidth
-		}
+		l.above = max(l.above, vg.Length(len(name))*labelSize*leading+gap/2)
 	}
 	return l
 }

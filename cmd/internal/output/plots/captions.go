@@ -224,5 +224,5 @@ func graphColorsText(x *model.Explanation, service string, hasMarks bool) string
 		return ""
 	}
 	downtime, _ := x.Find(model.Downtime)
-	return fmt.Sprintf("%s downtime of %s (%s per year).", lead, service, quantity.InProse(downtime))
+	return fmt.Sprintf("%s downtime of %s (%s per year).", lead, service, timeText(downtime))
 }

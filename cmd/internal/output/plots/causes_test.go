@@ -16,7 +16,7 @@ func TestBudgetBars(t *testing.T) {
 	x := model.Explanation{Down: 0.01, Result: model.Result{Budget: budget}, Singles: []model.Single{
 		{Event: model.Event{Name: "site[1]", Cause: "domain"}}, {Event: model.Event{Name: "site[2]", Cause: "domain"}},
 	}}
-	b := Causes([]Design{{System: &model.System{}, Explanation: &x}})
+	b := Causes(Design{System: &model.System{}, Explanation: &x})
 	if len(b.Rows) != 2 {
 		t.Fatalf("got %+v", b.Rows)
 	}

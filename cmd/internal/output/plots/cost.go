@@ -3,7 +3,6 @@ package plots
 import (
 	"cmp"
 	"slices"
-	"strings"
 
 	"nines/cmd/internal/output/chart"
 	"nines/cmd/internal/words/lists"
@@ -76,12 +75,11 @@ func Cost(list []Design) *chart.Table {
 			g.Finding += ", and " + summary.StatusVerb(options[0].Status) + " the " + options[0].Goal
 		}
 		g.Finding += "."
-	case best < 0 && (options[0].Goal != summary.SLOGoal || slices.ContainsFunc(options, summary.Option.MissesOthers)):
-		g.Finding = "No option is known to meet all requirements."
 	case best < 0:
 		total := measures[len(measures)-1]
 		cheapest := slices.MinFunc(options, func(a, b summary.Option) int { return cmp.Compare(a.Amount(total), b.Amount(total)) })
-		g.Finding = strings.TrimSuffix(summary.OptionsFinding(options, service), ".") + ", and costs least with " + cheapest.Name + "."
+		g.Finding = "The cheapest option is " + cheapest.Name + ", at " + cheapest.CostText(currency) +
+			", but none is known to meet all requirements."
 	default:
 		g.Finding = summary.CheapestFinding(options, best, service, currency)
 		g.Rows[best].Bold = true

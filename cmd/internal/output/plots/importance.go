@@ -49,7 +49,7 @@ func Importance(list []Design, measure string, valueIn func(*model.Importance) f
 	var infinite []string
 	for i, d := range list {
 		if len(list) > 1 {
-			g.Facets = append(g.Facets, chart.Facet{Name: d.Name})
+			g.Facets = append(g.Facets, d.Name)
 		}
 		for _, e := range d.Explanation.Importance {
 			v := model.Value{Measure: plainNumber, Method: model.Exact, Value: scale * valueIn(&e)}

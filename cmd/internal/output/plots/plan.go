@@ -17,12 +17,14 @@ type PlanWords struct {
 	Prices  []string // by step; nil unless the plan uses prices
 }
 
-// Plan returns a waterfall chart of the downtime that each step of p saves, with one unit throughout.
+// Plan returns a waterfall chart of the downtime that each step of p saves.
 func Plan(d Design, p *model.Plan, words PlanWords) *chart.Table {
 	year := p.Target.Year()
-	unit := unitFor(p.Before.Value * year)
 	// Even an inexact amount has three digits, so that the steps add up, and can be compared with the error budget.
-	threeDigits := func(down float64) string { return quantity.Number(down*year/unit.seconds) + " " + unit.name }
+	threeDigits := func(down float64) string {
+		unit := unitFor(down * year)
+		return quantity.Number(down*year/unit.seconds) + " " + unit.name
+	}
 	write := func(down float64) string {
 		if isRough(p.Before) || isRough(p.After) {
 			return quantity.Approx(threeDigits(down))

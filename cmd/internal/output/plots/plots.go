@@ -58,6 +58,7 @@ type outcome struct {
 	goal       string       // see summary.Story.Goal
 	isAboutSLO bool         // status is the verdict on slo
 	change     *model.Value // see Design.Changes
+	causes     []model.Cost // nil if they are unknown
 }
 
 // outcomes returns those of the services whose unavailability is known.
@@ -87,6 +88,7 @@ func (d Design) outcomes() []outcome {
 				return v.Status == own.Status() && objectiveOf(d.System, v.Requirement, name, onAverage).exists()
 			}),
 			change: d.Changes[name],
+			causes: r.Budget,
 		})
 	}
 	return list

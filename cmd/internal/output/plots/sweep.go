@@ -88,6 +88,7 @@ func (s *Sweep) Chart() *chart.Curves {
 			}
 		}
 	}
+	g.MatchScales()
 
 	topic := measureWords[s.Measure].name + " by " + s.Params[0].Name
 	if twoParams {

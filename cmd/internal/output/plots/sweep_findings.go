@@ -30,7 +30,7 @@ func (s *Sweep) finding(l series, label string) string {
 	var all []reading
 	for _, o := range options {
 		if v, known := o.Result.Find(s.Measure); known && quantity.Finite(v.Value) {
-			r := reading{Option: o.Name, Value: v.Value, Text: quantity.InProse(v)}
+			r := reading{Option: o.Name, Value: v.Value, Text: valueText(v)}
 			if s.Measure.NearOne() {
 				r.Value = -v.Complement.Value
 			}
@@ -136,7 +136,7 @@ func (step sweepStep) text() string {
 	case step.value.Measure == model.Nines:
 		return quantity.InProse(step.value) + " nines"
 	}
-	return quantity.InProse(step.value)
+	return valueText(step.value)
 }
 
 // turningPoint returns a mark and a sentence for the value beyond which l hardly improves, or gets worse again. The

@@ -15,13 +15,9 @@ type timeUnit struct {
 
 // unitFor returns the unit for times up to longest. Error budgets are known in hours, so it prefers them to days.
 func unitFor(longest float64) timeUnit {
-	const minute, hour = 60, 3600
-	switch {
-	case longest >= 1000*hour:
-	case longest >= 2*hour:
-		longest = hour
-	case longest >= minute:
-		longest = minute
+	const hour = 3600
+	if longest < 1000*hour {
+		longest = min(longest, hour)
 	}
 	name, seconds := quantity.TimeUnit(longest)
 	return timeUnit{name: name, seconds: seconds}
@@ -41,14 +37,6 @@ func (u timeUnit) write(v model.Value) string {
 	v.Low /= u.seconds
 	v.High /= u.seconds
 	return quantity.InProse(v) + " " + u.name
-}
-
-// writePart is like write for a part or a change of a total. It keeps the unit even if that leaves only a bound.
-func (u timeUnit) writePart(v model.Value) string {
-	if v.Value > 0 && max(v.Value, v.High) < 0.01*u.seconds {
-		return "< 0.01 " + u.name
-	}
-	return u.write(v)
 }
 
 // timeText writes a time as tables do, but with hours in place of a few days.
@@ -78,4 +66,12 @@ func roughTime(seconds float64) model.Value {
 // aboutTime writes a time with two significant digits, as in "about 24 min".
 func aboutTime(seconds float64) string {
 	return strings.Replace(quantity.RoughDuration(seconds), quantity.ApproxSign, "about", 1)
+}
+
+// valueText writes a value for a sentence. A downtime has the same unit as in every other picture.
+func valueText(v model.Value) string {
+	if v.Measure == model.Downtime {
+		return timeText(v)
+	}
+	return quantity.InProse(v)
 }

@@ -12,6 +12,7 @@ import (
 	"nines/cmd/internal/output/report"
 	"nines/cmd/internal/words/failure"
 	"nines/cmd/internal/words/lists"
+	"nines/cmd/internal/words/summary"
 	"nines/model"
 )
 
@@ -106,6 +107,10 @@ func Plot(ctx context.Context, models []*compiled.Model, names []string, opts Pl
 
 // draw draws a chart of p.Kind. Whatever it shows, it first says which requirements are missed.
 func (p *plot) draw(ctx context.Context) (chart.Picture, error) {
+	mayEndDown := func(v *variant) bool { return v.FaultTree || summary.HasUnrepaired(v.System) }
+	if p.Kind == budgetKind && len(p.variants) > 1 && !slices.ContainsFunc(p.variants, mayEndDown) {
+		p.Kind = ninesKind // There is one comparison of downtimes.
+	}
 	if p.Kind != ninesKind {
 		if err := p.setServices(ctx); err != nil {
 			return nil, err
@@ -177,19 +182,42 @@ func designOf(a *analyze.Analyzer, results []model.Result) plots.Design {
 	return d
 }
 
-// availabilityChart shows the services of one design, or compares several. It returns nil if no availability is known.
-func availabilityChart(list []plots.Design, selected []string) *chart.Table {
+// availabilityChart shows the services of one variant, or compares several. It returns nil if no availability is known.
+func (p *plot) availabilityChart(ctx context.Context) (chart.Picture, error) {
 	isKnown := func(r model.Result) bool {
 		_, known := r.Find(model.Unavailability)
 		return known
 	}
 	switch {
-	case !slices.ContainsFunc(list, func(d plots.Design) bool { return slices.ContainsFunc(d.Results, isKnown) }):
-		return nil
-	case len(list) == 1:
-		return plots.Nines(list[0])
+	case !slices.ContainsFunc(p.variants, func(v *variant) bool { return slices.ContainsFunc(v.Results, isKnown) }):
+		return nil, nil
+	case len(p.variants) == 1:
+		return plots.Nines(p.variants[0].Design), nil
 	}
-	return plots.Comparison(list, selected)
+	services := plots.ComparedServices(p.designs(), p.Targets)
+	err := p.Parallel(ctx, len(p.variants), func(ctx context.Context, i int) error {
+		return p.variants[i].addCauses(ctx, services)
+	})
+	if err != nil {
+		return nil, err
+	}
+	return plots.Comparison(p.designs(), p.Targets), nil
+}
+
+// addCauses adds the causes of downtime to the results of the named services, as far as the limits allow.
+func (v *variant) addCauses(ctx context.Context, services []string) error {
+	for i, r := range v.Results {
+		if len(r.Budget) > 0 || !slices.Contains(services, r.Target.Name) {
+			continue
+		}
+		found, err := v.analysis.Results(ctx, analyze.Question{Targets: []string{r.Target.Name}, LongRun: true, Causes: true})
+		if err == nil {
+			v.Results[i].Budget = found.Results[0].Budget
+		} else if !analyze.IsLimit(err) || ctx.Err() != nil {
+			return err
+		}
+	}
+	return nil
 }
 
 func chartSimulation(s *analyze.Simulation) *plots.Simulation {
@@ -213,8 +241,8 @@ func (p *plot) drawNines(ctx context.Context) (chart.Picture, error) {
 	if err := p.evaluateAll(ctx); err != nil {
 		return nil, err
 	}
-	if g := availabilityChart(p.designs(), p.Targets); g != nil {
-		return g, nil
+	if g, err := p.availabilityChart(ctx); g != nil || err != nil {
+		return g, err
 	}
 	return nil, failure.NoValues("There is nothing to draw, because no availability could be calculated.")
 }
@@ -240,9 +268,19 @@ func (p *plot) drawCost(ctx context.Context) (chart.Picture, error) {
 	return plots.Cost(p.designs()), nil
 }
 
-// evaluateAll is evaluateVariants for all selected targets.
+// evaluateAll is evaluateVariants for all selected targets. A comparison needs only the services of the stories.
 func (p *plot) evaluateAll(ctx context.Context) error {
-	return p.evaluateVariants(ctx, func(*variant) ([]string, error) { return p.Targets, nil })
+	if len(p.variants) == 1 || len(p.Targets) > 0 {
+		return p.evaluateVariants(ctx, func(*variant) ([]string, error) { return p.Targets, nil })
+	}
+	var services []string
+	for _, v := range p.variants {
+		services = append(services, v.analysis.Services()...)
+	}
+	isCompared := func(name string) bool { return slices.Contains(services, name) }
+	return p.evaluateVariants(ctx, func(v *variant) ([]string, error) {
+		return lists.Filter(compiled.TargetNames(v.System.Targets), isCompared), nil
+	})
 }
 
 // evaluateVariants calculates steady-state results for each of p.variants, on the same simulated incidents. targetsOf
@@ -254,7 +292,8 @@ func (p *plot) evaluateVariants(ctx context.Context, targetsOf func(*variant) ([
 		if err != nil {
 			return err
 		}
-		found, err := v.analysis.Results(ctx, analyze.Question{Targets: targets, LongRun: true})
+		comparesCauses := len(p.variants) > 1 && p.Kind != costKind
+		found, err := v.analysis.Results(ctx, analyze.Question{Targets: targets, LongRun: true, Causes: comparesCauses})
 		if err != nil {
 			return err
 		}
@@ -320,7 +359,13 @@ func (p *plot) drawCauses(ctx context.Context) (chart.Picture, error) {
 	if byImportance {
 		return plots.Importance(p.designs(), p.Importance, report.ImportanceValue(p.Importance)), nil
 	}
-	return plots.Causes(p.designs()), nil
+	switch {
+	case len(p.variants) == 1:
+		return plots.Causes(p.variants[0].Design), nil
+	case slices.ContainsFunc(p.variants, func(v *variant) bool { return !v.ExplainsDowntime() }):
+		return plots.FailureComparison(p.designs()), nil
+	}
+	return plots.Comparison(p.designs(), p.Targets), nil
 }
 
 // explainVariant stores in v the explanation and the result of its only target.

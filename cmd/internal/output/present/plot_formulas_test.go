@@ -83,6 +83,11 @@ type formulaCheck struct {
 // plot draws the design in the given scenarios, where "" is the design as written.
 func (c formulaCheck) plot(kind string, scenarios ...string) *chart.Table {
 	c.Helper()
+	return c.picture(kind, scenarios...).(*chart.Table)
+}
+
+func (c formulaCheck) picture(kind string, scenarios ...string) chart.Picture {
+	c.Helper()
 	ctx := c.Context()
 	if c.simulated {
 		ctx = answer.WithoutSolver(ctx)
@@ -97,7 +102,7 @@ func (c formulaCheck) plot(kind string, scenarios ...string) *chart.Table {
 		c.Fatal(err)
 	}
 	c.checkLayout(picture)
-	return picture.(*chart.Table)
+	return picture
 }
 
 // isNear allows a simulated value twice the 5 % that the simulations aim for.

@@ -73,6 +73,7 @@ func (p svgPath) box() svgBox {
 // picture.
 func (p plotted) checkLayout(picture chart.Picture) {
 	p.Helper()
+	_, isStacked := picture.(*chart.Stacks)
 	for _, size := range [][2]float64{{0, 0}, {1280, 720}} {
 		var out bytes.Buffer
 		var svg svgPicture
@@ -86,7 +87,11 @@ func (p plotted) checkLayout(picture chart.Picture) {
 		}
 		for _, w := range svg.Texts {
 			b := w.box()
-			if slices.ContainsFunc(taken, b.overlaps) || b.left < 0 || b.top < 0 || b.right > svg.Width || b.bottom > svg.Height {
+			collides := func(other svgBox) bool {
+				isOwnSegment := isStacked && w.Fill == "#111111" && other.with(b) == other
+				return b.overlaps(other) && !isOwnSegment
+			}
+			if slices.ContainsFunc(taken, collides) || b.left < 0 || b.top < 0 || b.right > svg.Width || b.bottom > svg.Height {
 				p.Errorf("%s at %v: %q overlaps something, or leaves the picture", picture.Title(), size, w.Text)
 			}
 			if cutValue.MatchString(w.Text) {
@@ -94,7 +99,7 @@ func (p plotted) checkLayout(picture chart.Picture) {
 			}
 			taken = append(taken, b)
 		}
-		if table, isTable := picture.(*chart.Table); !isTable || table.X != nil {
+		if table, isTable := picture.(*chart.Table); !isStacked && (!isTable || table.X != nil) {
 			if labels := svg.axisLabels(); len(labels) < 3 || len(lists.Unique(labels)) < len(labels) {
 				p.Errorf("%s at %v: the axis has the labels %q", picture.Title(), size, labels)
 			}
@@ -159,40 +164,50 @@ func randomOptions(seed uint64) (text string, scenarios []string) {
 	return text + fmt.Sprintf("service s \"Shop\" { needs %s  downtime costs 100/h }\nslo s 99.%d%%\n", needs, 5+r.IntN(5)), scenarios
 }
 
-// checkComparison checks the rows and the finding against the downtime of each design.
-func (p plotted) checkComparison(g *chart.Table, downtimes []float64) {
-	for i, row := range g.Rows {
-		p.says(row.Texts[0], downtimes[i])
-		p.says(row.Texts[0], row.Bars[0].To)
-		if change := downtimes[i] - downtimes[0]; i > 0 {
-			p.says(row.Texts[1], math.Abs(change))
-			if strings.HasSuffix(row.Texts[1], "less") != (change < 0) {
-				p.Errorf("a change of %g s reads %q", change, row.Texts[1])
+// checkComparison checks the bars and the finding against the downtime of each design.
+func (p plotted) checkComparison(g *chart.Stacks, downtimes []float64) {
+	for i, total := range downtimes {
+		bar := g.Bars[i]
+		name, amount, changeText, verdict := bar.Heading[0].Text, bar.Heading[1].Text, bar.Heading[3].Text, bar.Heading[4]
+		p.says(amount, total)
+		p.says(amount, bar.Total)
+		if change := total - downtimes[0]; i > 0 {
+			p.says(changeText, math.Abs(change))
+			if strings.HasSuffix(changeText, "less") != (change < 0) {
+				p.Errorf("a change of %g s reads %q", change, changeText)
 			}
 		}
-		isBest := downtimes[i] == slices.Min(downtimes)
-		isMissed := row.Limit > 0 && downtimes[i] > row.Limit
-		if isBest != strings.HasPrefix(g.Finding, "“"+row.Name+"”") || isMissed != (row.Bars[0].Tone == chart.Alarming) {
-			p.Errorf("the downtimes are %v, but the finding is %q, and row %d is %+v", downtimes, g.Finding, i, row)
+		isBest := total == slices.Min(downtimes)
+		isMissed := bar.Limit.At > 0 && total > bar.Limit.At
+		if isBest != strings.HasPrefix(g.Finding, "“"+name+"”") || isMissed != verdict.Missed {
+			p.Errorf("the downtimes are %v, but the finding is %q, and bar %d is %+v", downtimes, g.Finding, i, bar)
+		}
+		sum := 0.0
+		for _, segment := range bar.Segments {
+			p.says(segment.Text, segment.Amount)
+			sum += segment.Amount
+		}
+		if math.Abs(sum/total-1) > 1e-6 {
+			p.Errorf("the causes of design %d add up to %g s, want %g s", i, sum, total)
 		}
 	}
 }
 
-// checkCauses checks that every design has every cause, and that they add up however few rows there are.
-func (p plotted) checkCauses(g *chart.Table, downtimes []float64) {
-	for _, version := range []*chart.Table{g, g.Shorter(3)} {
-		for i, total := range downtimes {
-			sum := 0.0
-			for _, row := range version.Rows {
-				p.says(row.Bars[i].Text, row.Bars[i].To)
-				sum += row.Bars[i].To
-			}
-			p.says(version.Facets[i].Lines[0], total)
-			if math.Abs(sum/total-1) > 0.001 { // a smaller rest has no row
-				p.Errorf("the causes of design %d add up to %g s, want %g s", i, sum, total)
-			}
-		}
+// A database that becomes a standby pair keeps its series, with all its downtime. A changed verdict is listed.
+func TestComparisonOfRedesign(t *testing.T) {
+	const rest = "\nservice s { needs db }\nrequire s.mean_outage <= 10m"
+	single := newPlotted(t, "component db { fails every 90d repair 1h }"+rest)
+	pair := newPlotted(t, "component pg { fails every 90d repair 1h }\nstandby db { pg x 2 switch 1m }"+rest)
+	picture, err := Plot(t.Context(), []*compiled.Model{single.model, pair.model}, []string{"a", "b"}, single.opts)
+	if err != nil {
+		t.Fatal(err)
 	}
+	g := picture.(*chart.Stacks)
+	if len(g.Series) != 1 || g.Series[0].Name != "db" || !strings.Contains(fmt.Sprint(g.Bars[1].Heading), "now meets") {
+		t.Fatalf("got %+v", g)
+	}
+	down, _ := pair.eval(model.Downtime, 0)
+	pair.says(g.Bars[1].Segments[0].Text, down.Value)
 }
 
 // TestChartLaws checks the charts of random designs with many services, equal regions and several scenarios.
@@ -209,13 +224,13 @@ func TestChartLaws(t *testing.T) {
 				downtimes = append(downtimes, down.Value)
 			}
 			c := formulaCheck{plotted: p}
-			p.checkComparison(c.plot(ninesKind, scenarios...), downtimes)
-			p.checkCauses(c.plot(budgetKind, scenarios...), downtimes)
+			p.checkComparison(c.picture(ninesKind, scenarios...).(*chart.Stacks), downtimes)
+			p.checkComparison(c.picture(budgetKind, scenarios...).(*chart.Stacks), downtimes)
 			importance := c.plot(importanceKind, scenarios...)
 
 			c.opts.Targets = nil
 			c.plot(costKind, scenarios...)
-			c.plot(ninesKind, scenarios...)
+			c.picture(ninesKind, scenarios...)
 			nines := c.plot(ninesKind, "")
 			for _, row := range slices.Concat(importance.Rows, nines.Rows) {
 				if strings.Contains(row.Name, "region[2]") {
@@ -242,12 +257,13 @@ func TestManyDesigns(t *testing.T) {
 		text += fmt.Sprintf("scenario %q { fix = %dm }\n", scenarios[i], 5*i)
 	}
 	c := formulaCheck{plotted: newPlotted(t, text, "s")}
-	c.plot(ninesKind, scenarios...)
-	for _, kind := range []string{budgetKind, importanceKind} {
-		g := c.plot(kind, scenarios...).Narrower(2).Shorter(1)
-		if g.Facets[1].Name != scenarios[1] || !strings.Contains(g.Below, "12 more options") {
-			t.Errorf("%s keeps %v, and says %q", kind, g.Facets, g.Below)
-		}
+	bars := c.picture(ninesKind, scenarios...).(*chart.Stacks).Shorter(2)
+	if bars.Bars[1].Heading[0].Text != scenarios[1] || !strings.Contains(bars.Below, "12 more options") {
+		t.Errorf("the comparison keeps %v, and says %q", bars.Bars, bars.Below)
+	}
+	g := c.plot(importanceKind, scenarios...).Narrower(2).Shorter(1)
+	if g.Facets[1] != scenarios[1] || !strings.Contains(g.Below, "12 more options") {
+		t.Errorf("the importance keeps %v, and says %q", g.Facets, g.Below)
 	}
 }
 
