@@ -111,6 +111,7 @@ const (
 	regions  = "domain region[2] { service app { fails every 90d repair 1h } }\n"
 	office   = " hours mon-fri 08:00-18:00"
 	costly   = "costs 1/mo downtime costs 9/h"
+	monthly  = "require availability >= 99.9% in 30d with 90%"
 	sundays  = "maintenance every sunday 02:00 for 1h"
 )
 
@@ -424,6 +425,8 @@ var gateTests = []gateTest{
 		condition: "cost rises"},
 	{name: "new hours avoid maintenance", old: withShop(goodDB, sundays), new: withShop(weakerDB, sundays+office),
 		condition: "availability drops", code: 3, want: "cannot be compared"},
+	{name: "new hours, window met", old: withShop(goodDB, monthly), new: withShop(goodDB, monthly+office), condition: breaks},
+	{name: "new hours, window missed", old: withShop(badDB, monthly), new: withShop(badDB, monthly+office), condition: fails},
 	{name: "only new hours", old: withShop(goodDB, sundays), new: withShop(goodDB, sundays+office),
 		condition: "availability drops"},
 	{name: "new hours, reliability of 0", old: withShop(goodDB, "require reliability(900y) >= 50%"),

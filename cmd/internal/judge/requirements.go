@@ -126,7 +126,12 @@ func restatementsOf(q *model.Requirement, old, sys *model.System) []*model.Requi
 		}
 	}
 	if i := slices.Index(siblings, q); i >= 0 && len(siblings) == len(list) {
-		return list[i : i+1]
+		list = list[i : i+1]
+	}
+	if q.Confidence.P > 0 { // The compiler has converted the limit of a window with the new hours.
+		for _, restated := range list {
+			restated.Bound = q.Bound
+		}
 	}
 	return list
 }
@@ -198,6 +203,12 @@ func loosens(a *model.Requirement, x *model.System, b *model.Requirement, y *mod
 	sameWindows := (a.Confidence.P == 0) == (b.Confidence.P == 0) && (a.Confidence.P == 0 || a.Window == b.Window)
 	if p.measure != q.measure || p.atLeast != q.atLeast || !sameWindows || a.Confidence.P > b.Confidence.P {
 		return false
+	}
+	if a.Confidence.P > 0 && a.Text == b.Text { // The same share of other hours is another downtime.
+		now, _ := a.ErrorBudget(&x.Targets[a.Target])
+		if old, _ := b.ErrorBudget(&y.Targets[b.Target]); NearlyEqual(now, old) {
+			return true
+		}
 	}
 	return NearlyEqual(p.bound, q.bound) || (p.bound < q.bound) == p.atLeast
 }
