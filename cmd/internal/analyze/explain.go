@@ -39,6 +39,8 @@ type ExplainOptions struct {
 	NoSummary    bool // leave out the measures that only the summary needs, such as the time to failure
 	HeadlineOnly bool // explain only the selected services or the lead, and list the others in Explained.Helpers
 	SummarizeAll bool // calculate the measures of the summary for all explained services, not only the main ones
+
+	lead string // a service to explain besides the usual ones
 }
 
 // Explained holds the causes of downtime of some services and systems, and the fixes for them.
@@ -66,6 +68,9 @@ func (a *Analyzer) Explain(ctx context.Context, opts ExplainOptions) (*Explained
 	if opts.HeadlineOnly && !a.FaultTree && len(chosen) > 0 {
 		chosen = a.evaluateLead(ctx)
 		opts.Targets = chosen
+	} else if usual, _ := a.explainedTargets(); opts.Targets == nil && !includes(usual, a.storyOf(nil, nil).Services) {
+		subjects, _ := a.Subjects(ctx, nil) // Causes reports any error.
+		opts.lead = subjects.Lead
 	}
 	e, err := a.Causes(ctx, opts)
 	if err != nil {
@@ -122,6 +127,8 @@ func (a *Analyzer) Causes(ctx context.Context, opts ExplainOptions) (*Explained,
 	case opts.Targets != nil:
 		names = opts.Targets
 		helpers = nil
+	case opts.lead != "":
+		names = lists.Unique(append(names, opts.lead))
 	}
 	wanted := details{cuts: opts.Cuts, order: opts.Order, paths: opts.Paths, fixes: true, distributions: true}
 	wanted.allFixes = opts.AllFixes

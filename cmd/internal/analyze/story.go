@@ -23,7 +23,7 @@ func (a *Analyzer) Story(ctx context.Context) (summary.Story, error) {
 	if _, err := a.withContenders(ctx, a.mergedResults()); err != nil {
 		return summary.Story{}, err
 	}
-	verdicts, err := a.decideQuickly(ctx, answer.Requirements(a.System, a.Targets))
+	verdicts, err := a.decideQuickly(ctx, answer.StoryVerdicts, answer.Requirements(a.System, a.Targets))
 	if err != nil {
 		return summary.Story{}, err
 	}
@@ -67,11 +67,11 @@ func (a *Analyzer) Subjects(ctx context.Context, known []model.Result) (summary.
 			own = append(own, q)
 		}
 	}
-	verdicts, err := a.decideQuickly(ctx, rivals)
+	verdicts, err := a.decideQuickly(ctx, answer.StoryVerdicts, rivals)
 	if !slices.ContainsFunc(verdicts, func(v model.Verdict) bool { return v.Status != model.Pass }) {
 		return ifMet.Subjects, err
 	}
-	more, err := a.decideQuickly(ctx, own)
+	more, err := a.decideQuickly(ctx, answer.StoryVerdicts, own)
 	return a.storyOf(slices.Concat(known, a.mergedResults()), append(verdicts, more...)).Subjects, err
 }
 
@@ -102,7 +102,9 @@ func (a *Analyzer) withContenders(ctx context.Context, known []model.Result) ([]
 }
 
 // decideQuickly gives requirements the verdicts of Evaluate, but calculates only the values that they limit.
-func (a *Analyzer) decideQuickly(ctx context.Context, requirements []*model.Requirement) ([]model.Verdict, error) {
+func (a *Analyzer) decideQuickly(
+	ctx context.Context, task answer.Task, requirements []*model.Requirement,
+) ([]model.Verdict, error) {
 	if len(requirements) == 0 {
 		return nil, nil
 	}
@@ -110,7 +112,7 @@ func (a *Analyzer) decideQuickly(ctx context.Context, requirements []*model.Requ
 		return nil, err
 	}
 	risks := sync.OnceValue(func() []summary.Risk { return a.Risks(ctx) })
-	decision, err := a.engines().For(answer.StoryVerdicts).Decide(ctx, a.System, requirements, a.quickOptions(risks))
+	decision, err := a.engines().For(task).Decide(ctx, a.System, requirements, a.quickOptions(risks))
 	if err != nil {
 		return nil, err
 	}

@@ -37,6 +37,8 @@ const (
 
 	firstVerdicts // the solver's first try at verdicts, before a short simulation
 	shortVerdicts // that simulation
+	gapVerdicts   // see DecideOptions.FillGaps
+	rareVerdicts  // the same for an event that no run has seen yet
 	sketch        // the first try at a short history
 	closeVerdict  // a longer estimate of a downtime that is close to its limit
 	closeChange   // the same for a difference between two versions
@@ -86,6 +88,8 @@ var limits = [...]limit{
 
 	firstVerdicts: {share: 0.25, inexact: inexactWork},
 	shortVerdicts: {events: 300_000},
+	gapVerdicts:   {events: followUpShare},
+	rareVerdicts:  {events: 3 * budget},
 	sketch:        {events: 400_000 / shortPerSketch, until: 0.01},
 	closeVerdict:  {events: 16_000_000, until: 0.001},
 	closeChange:   {events: budget, until: 0.002},

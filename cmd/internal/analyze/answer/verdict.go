@@ -177,21 +177,9 @@ type decider struct {
 // maySimulate reports whether the effort allows verdicts by simulation.
 func (d *decider) maySimulate() bool { return d.opts.Effort == Full || d.opts.Effort == Limited }
 
-// needsSimulation reports whether the effort allows a simulation that may decide v. A short one cannot improve on a value
-// that is precise, or simulated already.
+// needsSimulation reports whether the effort allows a simulation that may decide v.
 func (d *decider) needsSimulation(v *model.Verdict) bool {
-	isGap := v.Value == nil || v.Value.Method != model.Simulated && isTooImprecise(*v.Value)
-	return v.Open && limitsResult(v.Requirement) && (d.maySimulate() || isGap)
-}
-
-// fillGaps implements DecideOptions.FillGaps.
-func (d *decider) fillGaps(ctx context.Context) error {
-	for i := range d.Verdicts {
-		if v := &d.Verdicts[i]; d.needsSimulation(v) && IsWindowed(v.Requirement) {
-			d.judgeWindows(ctx, v)
-		}
-	}
-	return d.simulate(ctx, d.engines.For(shortVerdicts), 1-2*fixedRisk)
+	return v.Open && limitsResult(v.Requirement) && (d.maySimulate() || isGap(v) && !IsWindowed(v.Requirement))
 }
 
 // stillUndecided removes the decided verdicts from a list.

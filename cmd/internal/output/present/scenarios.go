@@ -57,6 +57,7 @@ func compareScenarios(
 			Change:   s.Change,
 			Verdicts: s.Verdicts,
 			Others:   s.Others,
+			Leads:    s.Leads,
 			Seed:     a.Seed,
 		})
 	}

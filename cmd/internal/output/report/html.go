@@ -24,7 +24,7 @@ type Page struct {
 	Explained  *Explained // the causes of downtime, the headline services first
 	Story      summary.Story
 	Lead       string          // the headline service that the summary starts with; "" if it only compares them
-	Fixes      Fixes           // for Lead, unless a requirement is missed
+	Fixes      Fixes           // for Lead
 	Improved   *Improved       // plans to reach the SLO or the next nine; may be nil
 	Simulated  *Report         // the distributions; may be nil
 	Overview   []chart.Picture // charts of all services and scenarios

@@ -23,6 +23,7 @@ type conclusion struct {
 	Reason      string // "It uses 53 % of budget."
 	ActionLabel string // "To meet it:"
 	Action      string // may be ""
+	Others      string // the further missed requirements, which Action does not cover; may be ""
 }
 
 // rowOf returns what readers see of a requirement. It uses the results at the top of the page.
@@ -62,7 +63,7 @@ func (v *pageData) conclusion(s *firstScreen) *conclusion {
 	if slo := check.sloOf(q); slo != nil && !q.showsWindows() {
 		c.Reason = sentences(result, check.riskOf(slo).Brief())
 	}
-	c.Reason += verdict.OtherMisses(v.Story)
+	c.Others = strings.TrimSpace(verdict.OtherMisses(v.Story))
 	c.ActionLabel, c.Action = v.nextAction(s, q, plan)
 	return c
 }
@@ -132,6 +133,16 @@ func (v *pageData) stepsToMeet(s *firstScreen, q *requirement, plan *model.Plan)
 	return "Details:", sentences(q.cleanDetails()...)
 }
 
+// conclusionHasSteps reports whether a requirement is missed, and there is advice on how to meet it.
+func (v *pageData) conclusionHasSteps() bool {
+	for _, q := range v.Required.Reports[0].Requirements {
+		if q.Status == model.Fail && (q.Fix != nil || v.planOf(q.Name) != nil) {
+			return true
+		}
+	}
+	return v.Story.Missed() != nil && v.Fixes.List == nil
+}
+
 // stepsOf lists the first steps of a plan in a sentence, and gives its price.
 func (v *pageData) stepsOf(plan *model.Plan) string {
 	const maxSteps = 4
@@ -148,7 +159,7 @@ func (v *pageData) stepsOf(plan *model.Plan) string {
 	}
 	text := strings.Join(actions, "; ") + remark + "."
 	if plan.Priced && plan.Cost > 0 {
-		text += " That adds " + v.Improved.money(plan.Cost) + " per month."
+		text += " That adds " + v.Improved.money(plan.Cost) + " per month to the running cost."
 	}
 	return text
 }

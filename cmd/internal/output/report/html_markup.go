@@ -107,6 +107,7 @@ func (b *markup) firstScreen(s *firstScreen) {
 		if c.Action != "" {
 			b.put("<p><b>%s</b> %s</p>\n", c.ActionLabel, withCode(keepPercent(c.Action)))
 		}
+		b.putIfSet("<p>%s</p>\n", c.Others)
 		b.put("</div>\n")
 	}
 	class := "tiles"
