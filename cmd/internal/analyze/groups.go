@@ -44,9 +44,6 @@ func (a *Analyzer) Availabilities(ctx context.Context, wanted []bool, except []s
 // groupTargets returns a target for each declared group that has none. The compiler records its approximations only for
 // targets, so a group takes over those of its callers.
 func groupTargets(sys *model.System) []model.Target {
-	kinds := map[model.NodeKind]string{
-		model.Standby: "standby", model.Quorum: "quorum", model.Pool: "system", model.Vote: "system", model.BFT: "system",
-	}
 	isTarget := map[string]bool{}
 	for _, t := range sys.Targets {
 		isTarget[t.Name] = true
@@ -55,13 +52,13 @@ func groupTargets(sys *model.System) []model.Target {
 	for node := range sys.Nodes {
 		n := &sys.Nodes[node]
 		isDeclared := n.Name != "" && model.ParseName(n.Name).Declared == n.Name && !n.IsRoute()
-		if kinds[n.Kind] == "" || !isDeclared || isTarget[n.Name] || sys.Original(node) != node {
+		if !n.Kind.IsGroup() || !isDeclared || isTarget[n.Name] || sys.Original(node) != node {
 			continue
 		}
 		isTarget[n.Name] = true
 		// A group with clauses of its own, such as `fails`, is wrapped in a service.
 		isWhole := func(outer model.Node) bool { return outer.Kind == model.Service && outer.Name == n.Name }
-		t := model.Target{Name: n.Name, Title: n.Title, Kind: kinds[n.Kind], Node: node, Pos: n.Pos}
+		t := model.Target{Name: n.Name, Title: n.Title, Kind: "system", Node: node, Pos: n.Pos}
 		if whole := slices.IndexFunc(sys.Nodes, isWhole); whole >= 0 {
 			t.Node = whole
 		}

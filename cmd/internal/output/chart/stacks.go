@@ -162,7 +162,7 @@ func (g *Stacks) drawBars(c draw.Canvas, t *Theme, room vg.Length) {
 		top = s.writeHeading(c, t, top-(room-height)/2)
 		bottom := top - height
 		if s.Segments == nil {
-			Box(c, rectangle(x(0), bottom, x(s.Total), top), squareCorners, t.Line(0))
+			Box(c, rectangle(x(0), bottom, x(s.Total), top), squareCorners, restColor)
 		}
 		limit := x(s.Limit.At)
 		sum := 0.0

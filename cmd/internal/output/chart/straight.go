@@ -2,8 +2,8 @@ package chart
 
 import "math"
 
-// MatchScales makes both axes linear or both logarithmic, so that a straight line stays straight. A logarithmic y axis
-// stays beside a linear x axis only for values that span orders of magnitude, and only if it bends the lines no more.
+// MatchScales chooses scales on which a straight line stays straight. The y axis follows the x axis if it can show all
+// values. The exception is values that span orders of magnitude, which get the scales that bend the lines least.
 func (g *Curves) MatchScales() {
 	const (
 		manyDecades = 1.3  // a factor of 20

@@ -107,7 +107,7 @@ func (t Font) Wrap(s string, width vg.Length) []string {
 
 // The words that stay on one line with the number before them, and with the number after them.
 var (
-	unitWords = strings.Fields("% ns µs ms s min h d w mo y h/y nines hours days years")
+	unitWords = strings.Fields("% ns µs ms s min h d w mo y h/y nines seconds minutes hours days years")
 	signWords = strings.Fields("× ≈ < > <= >= =")
 )
 

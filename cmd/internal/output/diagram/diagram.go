@@ -308,7 +308,7 @@ func (d *drawing) drawEdge(c draw.Canvas, t *chart.Theme, i int) {
 		return
 	}
 	ink := t.Muted
-	if e.ToCause || e.Relation < graph.Uses && d.Nodes[e.To].Fails() && d.Nodes[e.From].Fails() {
+	if e.ToCause || (e.Relation < graph.Uses || e.ToCache) && d.Nodes[e.To].Fails() && d.Nodes[e.From].Fails() {
 		ink = t.Alarm
 	}
 	c.SetLineStyle(draw.LineStyle{Color: ink, Width: 1.2, Dashes: styleOf(e).dashes})

@@ -21,6 +21,9 @@ func Blocks(s *Subject, target model.Target) (*Graph, error) {
 	d := b.drawBlocks(target, detail{})
 	try := func(more detail) {
 		next := b.drawBlocks(target, more)
+		if next.blockCount == d.blockCount && more.showsReplicas {
+			return
+		}
 		fitsIfJoined := d.blockCount < fewBlocks && len(next.out.Nodes) <= maxBlocks
 		if next.blockCount <= maxBlocks || fitsIfJoined {
 			next.out.Outline = &d.out

@@ -103,6 +103,14 @@ func (d *blockDiagram) attachDeploys(standby int, ends []Edge) []Edge {
 	for _, node := range d.reachable(standby, passesFailures) {
 		isExposed[d.nodes[node].Name] = !d.inSeries[node]
 	}
+	isPlain := func(node int) bool {
+		return slices.Contains([]model.NodeKind{model.Standby, model.Service, model.Series, model.Called}, d.nodes[node].Kind)
+	}
+	isAlwaysNeeded := map[string]bool{}
+	for _, node := range d.reachable(standby, isPlain) {
+		isAlwaysNeeded[d.nodes[node].Name] = true
+	}
+	lines := []string{"not covered by failover"}
 	var candidates, events []event
 	for i := range d.System.Deploys {
 		candidates = append(candidates, eventOf(d.System.DeploysEvent(&d.System.Deploys[i])))
@@ -114,6 +122,9 @@ func (d *blockDiagram) attachDeploys(standby int, ends []Edge) []Edge {
 	for _, e := range candidates {
 		if service := d.subjectsOf(e)[0]; e.cause == "deploys" && isExposed[service] && !d.uncovered[e] {
 			d.uncovered[e] = true
+			if !isAlwaysNeeded[service] {
+				lines = append(lines, "some have a limited effect")
+			}
 			events = append(events, e)
 			services = append(services, d.arrayLabel(service, d.declaredIn(service)))
 		}
@@ -124,7 +135,7 @@ func (d *blockDiagram) attachDeploys(standby int, ends []Edge) []Edge {
 	const maxListed = 2
 	name := lists.Join(lists.Unique(services), maxListed)
 	box := Node{ID: "deploys in " + d.nodes[standby].Name, Name: name, Kind: Part, Parent: noParent}
-	for _, line := range append(kindsOf(events), "not covered by failover") {
+	for _, line := range append(kindsOf(events), lists.Unique(lines)...) {
 		box.addFinding(line)
 	}
 	d.assignCauses(&box, events...)

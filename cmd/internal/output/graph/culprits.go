@@ -10,8 +10,9 @@ import (
 
 // A Blame says how the failures in Subject.Down reach a service.
 type Blame struct {
+	Failing  float64  // the share of its requests that fail after all failovers; 0 if no more fail than usual
 	Culprits []string // phrases for the deepest dependencies that fail, apart from the parts in Down
-	Delay    float64  // the seconds for which the service tolerates the failures
+	Delay    float64  // the seconds until the failures have their full effect, because the service tolerates them
 }
 
 // findBlames fills the Blames of the graph.
@@ -24,8 +25,22 @@ func (b *builder) findBlames() {
 			blame = b.blame(b.System.Original(t.Node), t.Name, known)
 		}
 		blame.Culprits = lists.Filter(blame.Culprits, func(name string) bool { return name != b.labels.Phrase(t.Name) })
+		blame.Failing = 1 - b.answered(v)
 		b.graph.Blames = append(b.graph.Blames, blame)
 	}
+}
+
+// answered returns the share of the requests that succeed in one of the Impacts, or 1 if the failures do not change it.
+func (b *builder) answered(v model.Verdict) float64 {
+	node := b.System.Targets[v.Requirement.Target].Node
+	switch {
+	case v.Status != model.Fail && !b.isWorse(b.withFailures, node):
+		return 1
+	case v.Status != model.Fail && v.Answered == 0: // The verdict does not know the share.
+		now, _ := b.withFailures.Shares(node)
+		return now.OK
+	}
+	return v.Answered
 }
 
 // blame follows the failing dependencies of a failing model node, which belongs to the declaration owner.
@@ -56,11 +71,15 @@ func (b *builder) blame(node int, owner string, known map[int]Blame) Blame {
 	}
 	var blame Blame
 	var delays []float64
+	firstStop := math.Inf(1) // the least delay of a child that fails all requests
 	for _, child := range children {
 		if b.isWorse(b.withFailures, child) {
 			below := b.blame(child, owner, known)
 			blame.Culprits = lists.Unique(slices.Concat(blame.Culprits, below.Culprits))
 			delays = append(delays, below.Delay)
+			if now, _ := b.withFailures.Shares(child); now.OK == 0 && n.Kind != model.Mix {
+				firstStop = min(firstStop, below.Delay)
+			}
 		}
 	}
 	slices.Sort(delays)
@@ -76,7 +95,7 @@ func (b *builder) blame(node int, owner string, known map[int]Blame) Blame {
 		spares := len(children) - max(n.K, 1)
 		blame.Delay = delays[max(0, min(spares, len(delays)-1))]
 	default:
-		blame.Delay = delays[0] + n.Tolerates
+		blame.Delay = min(firstStop, slices.Max(delays)) + n.Tolerates
 	}
 	known[node] = blame
 	return blame

@@ -36,7 +36,7 @@ func (b *builder) stateAfterFailures(node int) (state State, answered float64) {
 	fullStrength, _ := b.withFailures.Full(node)
 	for _, v := range b.Impacts {
 		if b.System.Original(b.System.Targets[v.Requirement.Target].Node) == node {
-			return stateOf(v.Status == model.Pass, fullStrength && now.OK >= usual.OK), v.Answered
+			return stateOf(v.Status == model.Pass, fullStrength && now.OK >= usual.OK), b.answered(v)
 		}
 	}
 	up := now.OK > 0

@@ -95,14 +95,16 @@ func (d *blockDiagram) addOwnReplicas(box *Node, service string) {
 				d.blocksOfNode[group] = append(d.blocksOfNode[group], len(d.out.Nodes))
 				box.holds = append(box.holds, d.partNames(d.partsOf(d.nodes[group].Children))...)
 				box.addFinding(d.replicasText(group))
-				d.describeState(box, group)
+				if box.State != Down {
+					d.describeState(box, group)
+				}
 			}
 		}
 	}
 }
 
 // blockToOpen returns the declaration to open next, apart from those in tried, or "" if there is none. A block that hides
-// a failure or a failover comes first, and otherwise the one that causes the most downtime.
+// a failure comes first, and otherwise the one that causes the most downtime.
 func (d *blockDiagram) blockToOpen(tried []string) string {
 	copies := map[string]int{}
 	for node := range d.blocksOfNode {

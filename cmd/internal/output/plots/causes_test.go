@@ -4,6 +4,7 @@ import (
 	"testing"
 
 	"nines/cmd/internal/output/chart"
+	"nines/cmd/internal/words/summary"
 	"nines/model"
 )
 
@@ -32,7 +33,7 @@ func TestDetectionIsNoSinglePoint(t *testing.T) {
 	zone := model.Single{Event: model.Event{Name: "zone", Cause: "domain"}, Failing: 0.1}
 	x := &model.Explanation{Singles: []model.Single{zone}}
 	for name, want := range map[string]int{"zone": 1, "zone" + model.DetectionSuffix: 0} {
-		if got := countSinglePoints(x, []model.Cost{{Name: name, Cause: "domain"}}); got != want {
+		if got, _ := summary.CountSinglePoints(x, model.Cost{Name: name, Cause: "domain"}); got != want {
 			t.Errorf("%s: got %d, want %d", name, got, want)
 		}
 	}

@@ -15,7 +15,8 @@ import (
 
 // A comparedBar is one service in one design.
 type comparedBar struct {
-	chart.Stack // without segments
+	chart.Stack        // without segments
+	service     string // its label
 	causes      []model.Cost
 	write       func(summary.Cause) string // the amount of some of the causes
 }
@@ -106,6 +107,7 @@ func comparedSections(list []Design) []section {
 // bar returns the bar of one of the outcomes of s.
 func (s section) bar(o outcome) comparedBar {
 	bar := comparedBar{causes: o.causes, write: func(c summary.Cause) string { return causeTime(c, o.downtime) }}
+	bar.service = s.label
 	bar.Total = o.downtime.Value
 	bar.Heading = []chart.Phrase{
 		{Text: o.design, Bold: true},
@@ -115,6 +117,11 @@ func (s section) bar(o outcome) comparedBar {
 	}
 	if o.isAboutSLO {
 		bar.Heading = append(bar.Heading, chart.Phrase{Text: o.verdict(), Missed: o.status == model.Fail})
+	} else if o.status == model.Fail {
+		bar.Heading = append(bar.Heading, chart.Phrase{Text: "misses a requirement", Missed: true})
+	}
+	if len(o.causes) == 0 && bar.Total > 0 {
+		bar.Heading = append(bar.Heading, chart.Phrase{Text: "causes unknown"})
 	}
 	budget := o.slo.budget()
 	if o.slo.exists() && budget.Value <= farLimit*slices.MaxFunc(s.outcomes, byDowntime).downtime.Value {
@@ -133,7 +140,7 @@ func changedVerdicts(first, design summary.Story, o outcome) (phrases []chart.Ph
 	text := func(v model.Verdict) string { return design.TextOf(v.Requirement) }
 	changed := lists.Filter(lists.UniqueBy(design.Verdicts, text), func(v model.Verdict) bool {
 		isShown := o.isAboutSLO && o.slo == objectiveOf(design.System, v.Requirement, o.target.Name, onAverage)
-		return !isShown && before[text(v)] != "" && before[text(v)] != v.Status
+		return !isShown && before[text(v)] != v.Status
 	})
 	for _, same := range lists.Group(changed, func(v model.Verdict) model.Status { return v.Status }) {
 		var texts []string
@@ -180,7 +187,8 @@ func FailureComparison(list []Design) *chart.Stacks {
 	return stacked(k, bars, names)
 }
 
-// stacked splits the bars by their largest causes. A shorter version keeps the first bar and the shortest of the others.
+// stacked splits the bars by their largest causes. A shorter version leaves out whole services, and then the longest
+// bars after the first.
 func stacked(k chart.Caption, bars []comparedBar, names *summary.Names) *chart.Stacks {
 	const maxCauses = 6
 	g := &chart.Stacks{Caption: k}
@@ -209,10 +217,15 @@ func stacked(k chart.Caption, bars []comparedBar, names *summary.Names) *chart.S
 		series.Note = changeNote(segments)
 		g.Series = append(g.Series, series)
 	}
+	serviceOf := func(bar comparedBar) string { return bar.service }
 	g.Shorter = func(n int) *chart.Stacks {
-		sorted := slices.Clone(bars)
+		cut := slices.IndexFunc(bars, func(bar comparedBar) bool { return bar.service == bars[n].service })
+		if cut > 0 {
+			return stacked(k.WithNote(notShown(len(lists.UniqueBy(bars[cut:], serviceOf)), "service")+"."), bars[:cut], names)
+		}
+		sorted := lists.Group(bars, serviceOf)[0]
 		slices.SortStableFunc(sorted[1:], func(a, b comparedBar) int { return cmp.Compare(a.Total, b.Total) })
-		return stacked(k.WithNote(notShown(len(bars)-n, "option")+"."), sorted[:n], names)
+		return stacked(k.WithNote(notShown(len(sorted)-n, "option")+"."), sorted[:n], names)
 	}
 	return g
 }

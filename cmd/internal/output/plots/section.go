@@ -156,13 +156,10 @@ func (s section) best() []outcome {
 	})
 }
 
-// finding says which design is best, and by how much. It is "" if none is known to differ from the first.
+// finding says which design is best, and by how much. The section must vary.
 func (s section) finding(namesService bool) string {
 	if setting := s.redefinition(); setting != "" {
 		return "The options cannot be ranked by the downtime of " + s.label + ", because they differ in " + inQuotes(setting) + "."
-	}
-	if !s.varies() {
-		return ""
 	}
 	best := s.best()
 	winner, rival := best[0], s.outcomes[0]

@@ -17,35 +17,32 @@ import (
 
 // This file writes the caption of a blast radius.
 
-// impactsOn returns what the failure of some parts does to the first few of the services, the worst first.
+// impactsOn returns what the failure of some parts does to each of the services.
 func impactsOn(ctx context.Context, a *analyze.Analyzer, services []string, down []int) ([]model.Verdict, error) {
-	const maxServices = 8
 	var verdicts []model.Verdict
-	for _, service := range services[:min(len(services), maxServices)] {
+	for _, service := range services {
 		v, err := a.Impact(ctx, service, down)
 		if err != nil {
 			return nil, err
 		}
 		verdicts = append(verdicts, v)
 	}
-	interruption := func(v model.Verdict) float64 {
-		if v.Failover == nil {
-			return -1
-		}
-		return cmp.Or(v.Failover.Time, model.Year) // without a time, it lasts until the repair
-	}
-	slices.SortStableFunc(verdicts, func(v, w model.Verdict) int {
-		return cmp.Or(cmp.Compare(failingShare(w), failingShare(v)), cmp.Compare(interruption(w), interruption(v)))
-	})
 	return verdicts, nil
 }
 
-// failingShare returns the share of the requests that fail once all failovers are over.
-func failingShare(v model.Verdict) float64 {
-	if v.Status == model.Pass && (v.Answered == 0 || v.Answered >= 1-model.UpTolerance) {
-		return 0
+// worstFirst returns the indexes of the impacts, by the share of the requests that fail and then by the interruption.
+func worstFirst(impacts []model.Verdict, blames []graph.Blame) []int {
+	interruption := func(i int) float64 {
+		if impacts[i].Failover == nil {
+			return 0
+		}
+		return cmp.Or(impacts[i].Failover.Time, model.Year) // without a time, it lasts until the repair
 	}
-	return 1 - v.Answered
+	order := lists.Indexes(len(impacts))
+	slices.SortStableFunc(order, func(i, j int) int {
+		return cmp.Or(cmp.Compare(blames[j].Failing, blames[i].Failing), cmp.Compare(interruption(j), interruption(i)))
+	})
+	return order
 }
 
 // consequence returns the words before and after the name of a service that say what a failure does to it.
@@ -53,7 +50,7 @@ func consequence(v model.Verdict, blame graph.Blame) (before, after string) {
 	if blame.Delay > 0 && quantity.Finite(blame.Delay) {
 		after = " after " + quantity.Period(blame.Delay)
 	}
-	switch share := failingShare(v); {
+	switch share := blame.Failing; {
 	case share == 1:
 		return "stops ", after
 	case share > 0:
@@ -66,7 +63,10 @@ func consequence(v model.Verdict, blame graph.Blame) (before, after string) {
 		before = "interrupts "
 	}
 	if v.Failover.Answered > model.UpTolerance {
-		before += "some requests to "
+		if v.Failover.MeanAnswered > v.Failover.Answered+model.UpTolerance {
+			before += "up to "
+		}
+		before += summary.FailingShare(1-v.Failover.Answered) + " of the requests to "
 	}
 	if v.Failover.Time > 0 {
 		return before, " for about " + summary.RoundDuration(v.Failover.Time)
@@ -98,7 +98,7 @@ func blastCaption(a *analyze.Analyzer, impacts []model.Verdict, blames []graph.B
 	}
 	k := chart.Caption{Head: "Losing " + list(lost), Source: strings.Join(designOf(a, nil).Source, " · ")}
 
-	all := lists.Indexes(len(impacts))
+	all := worstFirst(impacts, blames)
 	words := func(i int) [2]string {
 		before, after := consequence(impacts[i], blames[i])
 		return [2]string{before, after}
@@ -111,19 +111,20 @@ func blastCaption(a *analyze.Analyzer, impacts []model.Verdict, blames []graph.B
 		for _, i := range alike {
 			culprits = append(culprits, blames[i].Culprits...)
 		}
-		if len(culprits) > 0 && failingShare(first) > 0 {
+		if len(culprits) > 0 {
 			text += ", because of " + list(culprits)
 		}
 		if rank == 0 {
 			k.Head += " " + text
-		} else if first.Failover == nil {
+		} else if first.Failover == nil && rank <= maxNames {
 			k = k.WithNote("It " + text + ".")
 		}
 	}
 
 	waiting := lists.Filter(all, func(i int) bool { return impacts[i].Failover != nil })
-	wait := func(i int) string { return labels.Impact(true, impacts[i].Answered, impacts[i].Failover) }
-	for _, alike := range lists.Group(waiting, wait) {
+	wait := func(i int) string { return labels.Impact(true, 1-blames[i].Failing, impacts[i].Failover) }
+	waits := lists.Group(waiting, wait)
+	for _, alike := range waits[:min(len(waits), maxNames)] {
 		subject := services(alike)
 		if len(alike) > 1 {
 			subject = "Each of " + subject

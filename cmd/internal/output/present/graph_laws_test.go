@@ -75,8 +75,10 @@ func TestDiagramLaws(t *testing.T) {
 					t.Fatal(err)
 				}
 				if view == DependsView {
-					checkAvailabilities(t, a, g)
 					checkPruning(t, g)
+				}
+				if view == DependsView && down == nil { // A blast radius has none.
+					checkAvailabilities(t, a, g)
 				}
 				if view != BlocksView {
 					d.checkCopies(t, g)

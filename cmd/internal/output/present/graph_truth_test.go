@@ -42,6 +42,8 @@ func TestTitleOfBlastRadius(t *testing.T) {
 		"needs a, b":                                  "stops s, because of a",
 		"needs a hits 11%, b":                         "fails 11 % of the requests to s, because of a",
 		"needs b  needs a tolerates 2h":               "stops s after 2 h, because of a",
+		"needs a hits 10%, b  needs a tolerates 2h":   "stops s after 2 h, because of a",
+		"needs b  optional a  errors 1%  up at 90%":   "leaves s up",
 		"needs a or b":                                "leaves s up",
 		"needs b  optional a":                         "leaves s up",
 		"needs g standby g { a, b switch fixed(5m) }": "interrupts s for about 5 min",
@@ -56,7 +58,7 @@ func TestTitleOfBlastRadius(t *testing.T) {
 	}
 }
 
-// hasPathWithout reports whether a block diagram has a path from end to end that avoids the named blocks.
+// hasPathWithout reports whether a block diagram has a path from end to end that avoids the lost blocks.
 func hasPathWithout(g *graph.Graph, isLost func(graph.Node) bool) bool {
 	reached := map[int]bool{0: true}
 	for _, e := range g.Edges { // They are in order from left to right.
@@ -68,7 +70,8 @@ func hasPathWithout(g *graph.Graph, isLost func(graph.Node) bool) bool {
 // A block can be bypassed exactly if the redundancy around it covers it.
 func TestBranchesCoverTheirBlocks(t *testing.T) {
 	for entry, coversDeploys := range map[string]bool{"system g = east or west": true, "standby g { east, west }": false} {
-		p := newPlotted(t, `component a, b, shared { fails every 90d repair 1h }
+		p := newPlotted(t, `model "Regions"
+			component a, b, shared { fails every 90d repair 1h }
 			service east { needs a, shared  deploys 1/d bad 5% detect 5m rollback 9m }
 			service west { needs b, shared }
 			service s { needs g }

@@ -17,7 +17,7 @@ type CauseRow struct {
 	Causes []Cause // by design; the zero Cause if the design has none of the causes
 }
 
-// CompareCauses returns the causes of downtime of one service in one or more designs, the largest first. Every cause is
+// CompareCauses returns the causes of downtime of one service in one or more designs, by their weight. Every cause is
 // in exactly one row, which is the same for all designs. After limit rows, a last row adds up the rest. Outside services
 // that no design has measured share a further row before it.
 func (n *Names) CompareCauses(designs []*model.Explanation, limit int) []CauseRow {
