@@ -34,21 +34,32 @@
 // define the meaning of a system, and are written to be easy to read. The faster code in model/analytic and montecarlo
 // is tested against them.
 //
-// Some outcomes are random even when the state is known, such as which member of a pool receives a request, or whether
-// a fallback covers it. Each such choice is a per-request random variable, which this package calls the "coin" of the
-// node. A coin is drawn once per request, however many paths lead to its node.
-//
 // # Changes over time
 //
 // Most parts fail and recover independently. [Couplings] finds the sets of parts that do not, for example because they
 // share a repair crew or belong to a standby. Each set is a [Coupled], and its state is a [Joint]. [Coupled.Running]
 // and [Coupled.Fire] give the transition rule, which both the Markov chains and the simulator follow.
 //
+// # Terms
+//
+// The compiler and both engines use these terms:
+//
+//   - A group is a pool, quorum, vote, BFT cluster or standby.
+//   - A coin is a node's random choice for one request, such as which member of a pool receives it, or whether a
+//     fallback covers it. A coin is drawn once per request, however many paths lead to its node.
+//   - A stack is a node with all its dependencies, as opposed to a single part. Most stacks are members of a standby,
+//     such as a region, or a service with its database.
+//   - A front is a node that requests try before they reach a node with a load: a cache, or the primary side of a
+//     fallback.
+//   - A slot of a group is a role that one member fills at a time: the leader of a quorum, or one active member of a
+//     standby.
+//   - A slot of a [Maintenance], or work part, is a generated part that is down during the work on one component. Its
+//     repair time is the duration of the work.
+//
 // # Conventions
 //
 // Times are in seconds and rates are per second. Parts and nodes refer to each other by index, and [None] means no
-// index. A "group" is a pool, quorum, vote, BFT cluster or standby. A "stack" is a member of a standby that is a whole
-// service and not a single component.
+// index.
 //
 // METHODS.md defines the measures, and analytic/METHODS.md says which method calculates which measure.
 package model

@@ -108,9 +108,8 @@ func (n *Node) IsRoute() bool {
 	return n.Waiting != nil && n.Waiting.Route || strings.HasPrefix(n.Name, RoutingPrefix)
 }
 
-// MaintenanceOfSlot returns the name of a scheduled maintenance, given the name of one of its slots. A slot is a
-// generated part that represents the work on one component. For the slot "patching of db", the result is "patching".
-// A name without " of " is returned unchanged.
+// MaintenanceOfSlot returns the name of a scheduled maintenance, given the name of one of its slots. For the slot
+// "patching of db", the result is "patching". A name without " of " is returned unchanged.
 func MaintenanceOfSlot(slot string) string {
 	name, _, _ := strings.Cut(slot, roleSeparator)
 	return name

@@ -135,7 +135,7 @@ func (c *Coupled) endReducedServiceOf(old, s Joint, g int) {
 	if !has {
 		return
 	}
-	slot := c.slotsOf[g][0] // a slot is the role of one active member, and this standby has only one
+	slot := c.slotsOf[g][0] // this standby has only one active member
 	before, now := c.slotState(old, slot), c.slotState(s, slot)
 	slotIsVacant := !holdsMember(now)
 	beingReplaced := slotIsVacant || now[phaseWord] == splitBrain

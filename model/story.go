@@ -120,7 +120,6 @@ func (p *Part) describeFailureStep(from, to int) string {
 // active members can do several things at once. The phrases are then joined with commas.
 func (c *Coupled) Tell(old, s Joint, g int) string {
 	var phrases []string
-	// A slot is a role that one member fills at a time: the leader of a quorum, or one active member of a standby.
 	for _, slot := range c.slotsOf[g] {
 		before, now := c.slotState(old, slot), c.slotState(s, slot)
 		// A vacant slot may move up in the queue for spares, which is not worth reporting.

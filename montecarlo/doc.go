@@ -9,6 +9,8 @@
 // internal do the rest: engine has the event loop, sampling and timeline choose what to simulate, graph evaluates a
 // state, stats calculates confidence intervals, and random draws the numbers.
 //
+// A relay is a set of workers that take turns at the periods of one long history. Package timeline defines episodes.
+//
 // This package is meant for users. To get the same results as the nines command, start with nines/cmd/analysis.
 package montecarlo
 

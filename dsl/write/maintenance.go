@@ -16,7 +16,6 @@ func (w *writer) maintenanceStatements() []syntax.Statement {
 		if m.Inspects { // an inspection is written as the `detect every` option of a failure
 			continue
 		}
-		// A slot is a generated part that is down during the work. Its repair time is the duration of the work.
 		slot := &w.system.Parts[m.Slots[0]]
 		s := &syntax.Maintenance{
 			Name:  nameNode(w.maintenanceLabels[i].name),

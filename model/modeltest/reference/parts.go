@@ -19,8 +19,8 @@ type state struct {
 	parts       [maxParts]part
 	liveDeploys [maxDeploys]uint8 // by index of System.Deploys: the bad deploys that are not yet rolled back
 	mustStart   [maxParts]bool    // by part: it has been down, and has not started since
-	slots       [maxSlots]slot    // a slot is the role of a leader, or of one active member of a standby
-	takeovers   [maxSlots]bool    // by slot: the current event has completed a failover
+	slots       [maxSlots]slot
+	takeovers   [maxSlots]bool // by slot: the current event has completed a failover
 }
 
 // A part is the state of one component, failure domain or other element of System.Parts. The zero value is up.

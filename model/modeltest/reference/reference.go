@@ -35,8 +35,7 @@ type Interpreter struct {
 	sys       *model.System
 	structure *model.Structure
 
-	// A slot is the role of a quorum's leader, or of one active member of a standby. slotNodes holds, for each slot,
-	// the index of that quorum or standby in sys.Nodes.
+	// slotNodes holds, for each slot, the index of its quorum or standby in sys.Nodes.
 	slotNodes []int
 
 	copies     []int // the parts that hold data, as indexes of sys.Parts
@@ -187,7 +186,6 @@ func (in *Interpreter) unsupportedPart() string {
 
 // unsupportedNode describes the first node that has no rule, or returns "" if there is none.
 func (in *Interpreter) unsupportedNode() string {
-	// A stack is a member of a standby that is more than a single part, such as a whole service.
 	isStack := func(child int) bool { return in.sys.Nodes[child].Kind != model.Leaf }
 	for _, n := range in.sys.Nodes {
 		electsOverNetwork := n.Elect != nil && n.Over != nil

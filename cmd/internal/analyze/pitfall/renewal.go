@@ -24,7 +24,6 @@ func (c *misreadingCheck) renewalNote() *model.Diagnostic {
 		p := &sys.Parts[m.Takes[0]]
 		interval := m.Every // the time between maintenances
 		i := slices.IndexFunc(p.Modes, func(mode model.Mode) bool { return wearsOut(mode, interval) })
-		// A slot is an artificial part that represents the maintenance of p. Its repair time is the length of the work.
 		slot := &sys.Parts[m.Slots[0]]
 		if i < 0 || len(slot.Modes) == 0 {
 			continue

@@ -118,7 +118,6 @@ func changeFailover(n *model.Node, how model.Change, shorten func(*dist.Law)) {
 //   - model.Careful makes it wait until the other components are up.
 func changeMaintenance(sys *model.System, k int, how model.Change, shorten func(*dist.Law)) {
 	m := &sys.Maintenances[k]
-	// A slot is a part that represents the work on one component. Its repair time is the duration of the work.
 	for _, slot := range m.Slots {
 		modes := slices.Clone(sys.Parts[slot].Modes)
 		switch how {

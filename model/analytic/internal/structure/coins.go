@@ -7,8 +7,7 @@ import (
 	"nines/model/bdd"
 )
 
-// newCoin creates a coin that is true with the probability p. A coin is a variable of the decision diagram that is
-// drawn anew for each request, such as whether the request hits a cache. If p is 0 or 1, newCoin returns a constant.
+// newCoin creates a coin that is true with the probability p. If p is 0 or 1, newCoin returns a constant.
 func (s *Structure) newCoin(p bdd.Prob) bdd.Ref {
 	if p.P == 0 || p.Q == 0 {
 		return Constant(p.P != 0)

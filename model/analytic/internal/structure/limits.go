@@ -41,8 +41,7 @@ const (
 
 	// FewStates is the lower limit for an ordinary group.
 	FewStates = 30_000
-	// maxJointStatesStacks is the limit for a group with stacks. A stack is a member of a standby that has dependencies
-	// of its own, such as a whole service.
+	// maxJointStatesStacks is the limit for a group with stacks.
 	maxJointStatesStacks = 12_000
 	// maxJointStatesPlanned is the limit for a group with planned maintenance.
 	maxJointStatesPlanned = 5000

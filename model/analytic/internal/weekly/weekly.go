@@ -114,8 +114,7 @@ func endsOutsideHours(sys *model.System, m *model.Maintenance, t model.Target) b
 	if !bounded {
 		return false
 	}
-	// The model represents the work on each component by an artificial part, called a slot. If a slot is among the
-	// parts that can affect a group with failovers, the work can make another member active.
+	// If a slot is among the parts that can affect a group with failovers, the work can make another member active.
 	isSlot := func(part int) bool { return slices.Contains(m.Slots, part) }
 	for node := range sys.Nodes {
 		canFailOver := sys.Timed(node)
@@ -145,7 +144,6 @@ func longestMaintenance(sys *model.System) (longest float64, ok bool) {
 		if waitsForOthers {
 			return 0, false
 		}
-		// A slot is a part that represents the work, and its repair time is the duration.
 		duration := sys.Parts[m.Slots[0]].Modes[0].Repair
 		longestPerPart := duration.SurvivalQuantile(0) // the time that is exceeded with probability 0
 		for k := range sys.Deploys {
