@@ -12,6 +12,27 @@ import (
 // A common cause turns a share of the failures of some parts into events that stop them all. If the parts fail at
 // different rates, that is a share of the lowest rate. Each part keeps its total rate and its own repair times.
 
+// maxRateRatio limits how much the failure rates under one common cause may differ. Beyond it, a share of the lowest rate
+// would be far less than the written share of the others. It was chosen, not derived.
+const maxRateRatio = 3
+
+// failAlike reports whether two parts have the same kinds of failure, at similar rates.
+func failAlike(a, b *model.Part) bool {
+	areSimilar := func(x, y float64) bool { return max(x, y) <= maxRateRatio*min(x, y) }
+	if a.Static != nil || b.Static != nil {
+		return a.Static != nil && b.Static != nil && areSimilar(a.Static.Q, b.Static.Q)
+	}
+	if !slices.Equal(modeKinds(a), modeKinds(b)) {
+		return false
+	}
+	for i, match := range matchModes(a.Modes, b.Modes) {
+		if !areSimilar(a.Modes[i].Every.Mean(), b.Modes[match].Every.Mean()) {
+			return false
+		}
+	}
+	return true
+}
+
 // modeKinds returns the sorted kinds of the failure modes of p. Failures to start are a kind of their own.
 func modeKinds(p *model.Part) (kinds []int) {
 	for _, m := range p.Modes {

@@ -200,3 +200,16 @@ func TestWindowInServiceHours(t *testing.T) {
 		t.Errorf("The limit is %g s, want %g s.", got, want)
 	}
 }
+
+// Each region is overloaded only at its own peak, and both get equally many requests in a day.
+func TestMixOfDifferentPeaks(t *testing.T) {
+	const text = `component pod { fails every 30d repair 1h capacity 500 rps }
+		service eu { runs pod x 2 demand 900 rps 08:00-16:00 else 100 rps }
+		service us { runs pod x 2 demand 900 rps 14:00-22:00 else 100 rps }
+		system s = `
+	want := widened(t, text, solvedWithMTTF(t, text+"eu"), model.Unavailability).Value
+	got := widened(t, text, solvedWithMTTF(t, text+"mix(1 eu, 1 us)"), model.Unavailability)
+	if got.Low > want || got.High < want {
+		t.Errorf("got %v, want %g", got, want)
+	}
+}

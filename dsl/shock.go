@@ -134,7 +134,7 @@ func (b *builder) readCommonCause(c *syntax.CommonCause) {
 }
 
 // checkCommonCause checks a `common cause` (the beta-factor model) and adds it to b.shocks. It reports an error unless
-// it covers at least two parts with the same kinds of failure. These must have constant rates, or the parts a plain
+// it covers at least two parts that fail alike. They must have either constant failure rates or a plain
 // availability. A standby member with a plain availability is an error too.
 func (b *builder) checkCommonCause(c *syntax.CommonCause, share model.Prob, among namedParts) {
 	parts := among.parts
@@ -149,7 +149,7 @@ func (b *builder) checkCommonCause(c *syntax.CommonCause, share model.Prob, amon
 	first := &b.sys.Parts[parts[0]]
 	for _, part := range parts[1:] {
 		p := &b.sys.Parts[part]
-		if !slices.Equal(modeKinds(first), modeKinds(p)) || (first.Static == nil) != (p.Static == nil) {
+		if !failAlike(first, p) {
 			b.reportUnlikeParts(c, first, p)
 			return
 		}
@@ -198,7 +198,7 @@ func (b *builder) reportUnlikeParts(c *syntax.CommonCause, first, second *model.
 		one, other = first.Name, second.Name
 	}
 	b.Report("E083", c.Span,
-		"This `common cause` covers both `%s` and `%s`, but they have different kinds of failure.", one, other).
+		"This `common cause` covers both `%s` and `%s`, but their failures differ too much.", one, other).
 		Help("Name the one you mean: `common cause %s among %s`. "+
 			"For an event that stops both, write its own rate, as in `shock every 3y hits %s, %s each 100%% repair 1h`.",
 			syntax.Written(c.Share), one, one, other)

@@ -8,7 +8,7 @@ type ApproximationError struct {
 	Added   Harm // what the system may have in excess
 	Omitted Harm // what it may lack
 
-	// Deprecated: these have no effect.
+	// For MixedPeaks, these limit the ratio of the true share of failed requests to the calculated share.
 	MinRatio, MaxRatio float64
 }
 
@@ -88,10 +88,24 @@ func (t *Target) widen(v Value, extremes func(Value) (low, high, little float64)
 	return w, true
 }
 
+// scaled is like extremes, for an error that is a ratio.
+func (e ApproximationError) scaled(v Value) (low, high, little float64) {
+	switch {
+	case v.Measure == Nines:
+		return v.Low - math.Log10(e.MaxRatio), v.High - math.Log10(e.MinRatio), math.Inf(1)
+	case v.Measure.isMeanOfRequests():
+		return v.Low * e.MinRatio, v.High * e.MaxRatio, littleDowntime
+	}
+	return math.NaN(), math.NaN(), 0
+}
+
 // extremes returns the bounds of v for the best and the worst case, or NaN. For a measure near 1, v must be the
 // complement. little is the relative change of v that does not matter.
 func (r *Result) extremes(v Value, budget float64) (low, high, little float64) {
 	t := &r.Target
+	if t.Approximation == MixedPeaks {
+		return t.Error.scaled(v)
+	}
 	averagesMembers := t.Approximation == TimeoutShares || t.Approximation == UnequalErrors
 	if averagesMembers && v.Measure.subject() == ofIncidents { // It matters which member answers, and when.
 		return math.NaN(), math.NaN(), 0
@@ -146,7 +160,11 @@ func (r *Result) extremes(v Value, budget float64) (low, high, little float64) {
 		high = -math.Expm1(math.Log1p(-v.High) - omitted.Outages*v.At)
 		return min(low, v.Low), max(high, v.High), littleOutages
 	case MeanOutage:
-		return (v.Low*rate - added.Time) / most, (v.High*rate + omitted.Time) / fewest, littleOutages
+		high = (v.High*rate + omitted.Time) / fewest
+		if shift := max(added.Shift, omitted.Shift); shift > 0 { // No outage grows by more, and no new one is longer.
+			high = min(high, v.High*rate/fewest+shift)
+		}
+		return (v.Low*rate - added.Time) / most, high, littleOutages
 	case Recovered:
 		low, high = (v.Low*rate-added.Extended)/most, (v.High*rate+omitted.Extended)/fewest
 		if v.Shifted == nil {
@@ -217,12 +235,13 @@ func (r *Result) worstCase(v Value, q *Requirement) float64 {
 	}
 	// Every request, second or outage in doubt is taken to count against the measure.
 	added, omitted := t.Error.Added, t.Error.Omitted
+	weighted := v.High * max(1, t.Error.MaxRatio)
 	failovers := 2 * (added.Extended + omitted.Extended) // there and back
 	switch v.Measure {
 	case WrongShare, PointAvailability, IntervalAvailability:
-		return v.High + added.Requests + omitted.Requests
+		return weighted + added.Requests + omitted.Requests
 	case Planned:
-		return v.High + t.Year()*(added.Requests+omitted.Requests)
+		return weighted + t.Year()*(added.Requests+omitted.Requests)
 	case Degraded:
 		return v.High + added.Time + omitted.Time
 	case Takeovers:

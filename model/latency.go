@@ -7,7 +7,7 @@ type Latency struct {
 	Steps []LatencyStep // each step comes after those that it consists of, and the last is the whole request
 
 	// Variants is set if the members of some groups differ in their latency. Steps then describes a request that the first
-	// member of each answers, and Variants every other combination. The true latency lies between the best and the worst.
+	// member of each answers, and Variants every other combination. The best and the worst bracket the true latency.
 	Variants [][]LatencyStep
 
 	// Conflict is a clause that names a declared latency, and a dependency that is too slow to be a part of it. It is ""

@@ -106,7 +106,7 @@ func (t *Traffic) valid() bool {
 }
 
 // valid reports whether s is nil, or has a positive rate for each time of the week.
-func (s *Steps) valid() bool {
+func (s *RateSteps) valid() bool {
 	if s == nil {
 		return true
 	}

@@ -172,11 +172,11 @@ type Traffic struct {
 
 	// Steps is set if there are more than two rates. Hours and Within then describe the peak, and Outside is the mean of
 	// the other rates.
-	Steps *Steps
+	Steps *RateSteps
 }
 
-// Steps is a request rate that is a step function of the time of the week.
-type Steps struct {
+// RateSteps is a request rate that is a step function of the time of the week.
+type RateSteps struct {
 	Times []float64 // at which each rate begins, in seconds; ascending from 0, and within the week
 	Rates []float64 // requests per second; all above 0
 }

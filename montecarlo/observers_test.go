@@ -80,10 +80,15 @@ func TestOwnDetectionTimes(t *testing.T) {
 			solved, simulated := solvedAndSimulated(t, simtest.Load(t, common+slow+c.text))
 			r := resultNamed(t, solved, "s")
 			want := c.want / model.Year
-			if v, _ := r.Find(model.Unavailability); r.Target.Approximated || !(math.Abs(v.Value-want) <= 0.002*want) {
-				t.Errorf("solved: got %g s, want %g s without a mark", v.Value*model.Year, c.want)
+			v, _ := r.Find(model.Unavailability)
+			v, known := r.Widen(v, 0)
+			if ends := v.Bounds(); !known || !(0.998*want <= ends.Low && ends.High <= 1.002*want) {
+				t.Errorf("solved: got %s, want %g", modeltest.Text(v), want)
 			}
-			v, _ := resultNamed(t, simulated, "s").Find(model.Unavailability)
+			if returnsLate := name == "fast and slow"; r.Target.Approximated != returnsLate {
+				t.Errorf("The mark is %t, want %t.", r.Target.Approximated, returnsLate)
+			}
+			v, _ = resultNamed(t, simulated, "s").Find(model.Unavailability)
 			if want < 0.998*v.Low || want > 1.002*v.High || v.High > 2*v.Low {
 				t.Errorf("simulated: got %g to %g s, want %g s", v.Low*model.Year, v.High*model.Year, c.want)
 			}

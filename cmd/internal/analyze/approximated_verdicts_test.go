@@ -20,9 +20,11 @@ func TestOnlyItsBoundOpensAVerdict(t *testing.T) {
 		rate := hoursPerMonth / model.Month
 		harm := model.Harm{Requests: 3600 * rate, Time: 3600 * rate, Outages: rate, Extended: rate}
 		return model.ApproximationError{
-			Known:   true,
-			Added:   harm,
-			Omitted: harm,
+			Known:    true,
+			Added:    harm,
+			Omitted:  harm,
+			MinRatio: 1 / (1 + hoursPerMonth),
+			MaxRatio: 1 + hoursPerMonth,
 		}
 	}
 	for _, requirement := range []string{
@@ -99,7 +101,7 @@ func TestWideMarginIsDecided(t *testing.T) {
 			isRequired[q.Measure] = true
 			target := &a.System.Targets[q.Target]
 			target.Approximate(why, false)
-			target.Error = model.ApproximationError{Known: true, Added: harm, Omitted: harm}
+			target.Error = model.ApproximationError{Known: true, Added: harm, Omitted: harm, MinRatio: 0.9, MaxRatio: 1.1}
 			d, err := a.Decide(t.Context(), DecideOptions{NoFixes: true})
 			if err != nil {
 				t.Fatal(err)

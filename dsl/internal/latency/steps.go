@@ -354,6 +354,11 @@ func (f *stepFinder) poolStep(node int) int {
 	if timeout == 0 || f.refusal != nil {
 		return step
 	}
+	isUnlike := func(member int) bool { return !f.graph.AnswerAlike(member, n.Children[0]) }
+	if n.Retry > 0 && slices.ContainsFunc(n.Children, isUnlike) { // No single member brackets a request that tries several.
+		return f.refuseWith(node, "a retry after a timeout goes to a replica with another latency or error rate",
+			"For the nearest model, give every replica the `answers in` and `errors` of the worst.")
+	}
 	tries := f.poolTries(node, step)
 	if tries.Retry == 0 {
 		tries = &model.Tries{Timeout: timeout}
@@ -374,9 +379,7 @@ func (f *stepFinder) poolTries(pool, member int) *model.Tries {
 	n := &f.written.Nodes[pool]
 	law := f.steps[member].Law
 	tries := &model.Tries{Retry: min(n.Retry, len(n.Children)-1), Timeout: n.Health.Wait()}
-	for _, child := range n.Children {
-		tries.Rejected += f.graph.ErrorRates[f.written.Parts[f.written.Nodes[child].Part].Template].P / float64(len(n.Children))
-	}
+	tries.Rejected = f.graph.ErrorRates[f.steps[member].Name].P
 	tries.TimesOut = (1 - tries.Rejected) * law.Survival(tries.Timeout)
 	tries.Succeeds = (1 - tries.Rejected) * law.CDF(tries.Timeout)
 	if tries.Retry > 0 {
@@ -392,6 +395,9 @@ func (f *stepFinder) callStep(node int) int {
 	name := f.written.NameOf(callee)
 	roundTrip, tries := f.callTries(node)
 	switch {
+	case slices.ContainsFunc(f.graph.TimedCalls, func(c lower.TimedCall) bool { return c.Node == node && c.Members != nil }):
+		return f.refuseWith(node, fmt.Sprintf("the call has a `timeout`, and the members of `%s` have different latencies", name),
+			"For the worst case, give every member the `answers in` of the slowest.")
 	case tries.Timeout > 0 && f.written.AnswersIn(callee) == nil:
 		return f.refuse(node, "the call has a `timeout`, but `%s` has no `answers in`", name)
 	case tries.Timeout == 0 && tries.Retry > 0 && tries.TimesOut > 0:

@@ -67,7 +67,7 @@ func (l *Graph) markSimplifiedLoads() {
 	hard := l.sys.Hard()
 	for i := range l.sys.Targets {
 		t := &l.sys.Targets[i]
-		if t.Approximates(model.Availability) {
+		if t.Approximates(model.Availability) && t.Approximation != model.MixedPeaks {
 			continue
 		}
 		reached := walk.Reachable([]int{t.Node}, func(node int) []int {

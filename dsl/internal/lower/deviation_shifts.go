@@ -50,3 +50,11 @@ func longestSwitch(sys *model.System, w *model.Waiting) float64 {
 	}
 	return seconds
 }
+
+// longestFault is like faultLength, for the longest time instead of the mean.
+func longestFault(m model.Mode) float64 {
+	if m.Repair == nil || m.Shift != nil {
+		return math.Inf(1)
+	}
+	return longestOf(m.Detect) + longestOf(m.Repair)
+}

@@ -83,7 +83,7 @@ func (l *Graph) harmOfStrikes(pool int, e exposure) (total model.Harm) {
 			}
 			seconds := min(delayIn(m, h, p), faultLength(m)) + meanReadmission(h)
 			d := deviation{seconds: seconds, outage: endsWithin(m, 2*seconds, len(struck))}
-			d.longest = longestDelay(h, delayIn(m, h, p)) + h.LongestReadmission()
+			d.longest = min(longestDelay(h, delayIn(m, h, p)), longestFault(m)) + h.LongestReadmission()
 			total = withHarm(total, together/strike.Every.Mean(), e.harm(l.sys, d))
 		}
 	}

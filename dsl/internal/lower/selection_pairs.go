@@ -89,8 +89,8 @@ type clausePair struct {
 	shares         float64 // their sum
 }
 
-// joinAlternatives joins the selections below different alternatives, in the order of their affinity, and then with the
-// largest shares first. The selections of one alternative stay independent of each other.
+// joinAlternatives joins the selections below different alternatives, in the order of their affinity, then of their
+// names, and then with the largest shares first. The selections of one alternative stay independent of each other.
 func (l *Graph) joinAlternatives(alternatives []int, operands map[int]string, reachesClause map[int]bool) {
 	towardClauses := func(node int) []int {
 		return slices.DeleteFunc(slices.Clone(l.sys.Nodes[node].Children), func(c int) bool { return !reachesClause[c] })
@@ -120,7 +120,12 @@ func (l *Graph) joinAlternatives(alternatives []int, operands map[int]string, re
 		}
 	}
 	slices.SortStableFunc(pairs, func(a, b clausePair) int {
-		return cmp.Or(cmp.Compare(b.affinity, a.affinity), cmp.Compare(b.shares, a.shares))
+		return cmp.Or(
+			cmp.Compare(b.affinity, a.affinity),
+			slices.Compare(l.Selecting[a.earlier], l.Selecting[b.earlier]),
+			slices.Compare(l.Selecting[a.later], l.Selecting[b.later]),
+			cmp.Compare(b.shares, a.shares),
+		)
 	})
 	var useBoth big.Int
 	for _, pair := range pairs {

@@ -48,7 +48,7 @@ func spreadOf(assumed model.Prob, members []model.Prob, failed func(rate model.P
 // the share of failed requests of t cannot change by more than that of the call. Random losses are no outages.
 func (l *Graph) bracket(t *model.Target, why model.Approximation, s *spread) {
 	e := t.Error
-	e.Known = !t.Approximated || e.Known
+	e.Known = !t.Approximated || e.Known && t.Approximation != model.MixedPeaks
 	t.Approximate(why, false)
 	if e.Known && s != nil {
 		e.Added.Requests += s.less
@@ -86,22 +86,45 @@ func (l *Graph) markAveragedErrors() {
 			}
 			s := l.errorSpread(group, l.lossyCalls[n.Call])
 			above := l.nodesAbove(func(other int) bool { return other == node || l.sys.Original(other) == l.sys.Original(node) })
+			errors := spreadOf(meanShare(l.usualMembers(group), l.errorsOf), l.memberErrors(group), func(rate model.Prob) float64 {
+				return float64(1+n.Call.Retry) * rate.P
+			})
+			overloaded := l.aboveLoadsFrom(node, above, errors.more)
 			for i := range l.sys.Targets {
-				if t := &l.sys.Targets[i]; above[t.Node] {
+				t := &l.sys.Targets[i]
+				if above[t.Node] {
 					l.bracket(t, model.UnequalErrors, s)
+				}
+				if overloaded[t.Node] { // Each further try can displace one request.
+					l.bracket(t, model.UnequalErrors, errors)
 				}
 			}
 		}
 	}
 }
 
-// errorSpread returns the spread of a call from the errors of one group among its sources.
-func (l *Graph) errorSpread(group int, c lossyCall) *spread {
-	var rates []model.Prob
+// aboveLoadsFrom returns the nodes that depend on a capacity which the failed requests of a call can overload, as retries
+// or at a fallback. callers holds the nodes that depend on the call, and its tries may grow by the share more.
+func (l *Graph) aboveLoadsFrom(call int, callers map[int]bool, more float64) map[int]bool {
+	isCalled := l.sys.Below(call)
+	passesFailed := func(front int) bool { return callers[front] && l.traffic.frontKinds[front] != admissionFront }
+	return l.nodesAbove(func(node int) bool {
+		n := &l.sys.Nodes[node]
+		getsFailed := isCalled[node] && l.written[call].Call.Retry > 0 || slices.ContainsFunc(n.Caches(), passesFailed)
+		return getsFailed && n.Loads != nil && l.canBeOverloaded(node, scaledLoads(n.Loads, 1+more))
+	})
+}
+
+func (l *Graph) memberErrors(group int) (rates []model.Prob) {
 	for _, member := range l.sys.Nodes[group].Children {
 		rates = append(rates, l.errorsOf(member))
 	}
-	return spreadOf(meanShare(l.usualMembers(group), l.errorsOf), rates, func(rate model.Prob) float64 {
+	return rates
+}
+
+// errorSpread returns the spread of a call from the errors of one group among its sources.
+func (l *Graph) errorSpread(group int, c lossyCall) *spread {
+	return spreadOf(meanShare(l.usualMembers(group), l.errorsOf), l.memberErrors(group), func(rate model.Prob) float64 {
 		var losses []model.Call
 		for _, source := range c.sources {
 			tries := l.fewestReached(source)

@@ -46,7 +46,8 @@ func (s *selection) selects(t try) bool {
 }
 
 // joinSelections pairs the clauses below different alternatives, because a payment is still a payment in another region.
-// The best matches go first, and among equal ones the largest shares. Two clauses of one alternative stay independent.
+// The best matches go first, and equal ones by name and then by falling share.
+// Two clauses of one alternative stay independent.
 func joinSelections(alternatives []node) {
 	var sides [][]selector
 	var pairs [][2]*selection
@@ -60,7 +61,12 @@ func joinSelections(alternatives []node) {
 		sides = append(sides, side)
 	}
 	slices.SortStableFunc(pairs, func(p, q [2]*selection) int {
-		return cmp.Or(match(q[0], q[1])-match(p[0], p[1]), cmp.Compare(q[0].share+q[1].share, p[0].share+p[1].share))
+		return cmp.Or(
+			match(q[0], q[1])-match(p[0], p[1]),
+			slices.Compare(p[0].path, q[0].path),
+			slices.Compare(p[1].path, q[1].path),
+			cmp.Compare(q[0].share+q[1].share, p[0].share+p[1].share),
+		)
 	})
 	uses := func(side []selector, s *selection) bool {
 		return slices.ContainsFunc(side, func(clause selector) bool { return slices.Contains(s.group(), clause.own()) })

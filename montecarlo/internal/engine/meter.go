@@ -13,8 +13,8 @@ import (
 // ledgers of a system share one meter.
 type meter struct {
 	hours     *model.Hours
-	busyHours *model.Hours // the times within both hours and the hours of the target's Traffic
-	steps     *model.Steps // of that Traffic
+	busyHours *model.Hours     // the times within both hours and the hours of the target's Traffic
+	steps     *model.RateSteps // of that Traffic
 
 	ofHours, ofBusyHours weekPart
 
