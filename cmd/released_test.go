@@ -40,7 +40,7 @@ var savedFileTests = []savedFileTest{
 	{needs: "all.part", command: "merge all.part", want: "60 runs"},
 	{needs: "all.part", command: "simulate shop.nines --runs 20 --resume half.checkpoint", want: "60 runs"},
 
-	// The files of versions 2.1 to 2.5.
+	// The files of version 2.1 and later.
 	{needs: "1.part", command: "render simulate.json --format json", want: `"method": "simulated"`},
 	{needs: "1.part", command: "render merged.json", want: "600 runs"},
 	{needs: "1.part", command: "merge 1.part 2.part", want: "600 runs"},
@@ -59,10 +59,12 @@ var renderedDiffs = map[string]string{
 	"2.4": "Only other measures change (see --all): shop",
 	"2.5": "Only other measures change (see --all): shop",
 	"2.6": "Only other measures change (see --all): shop",
+
+	"2.6-1.2.0": "Only other measures change (see --all): shop",
 }
 
 // TestReleased opens the files that earlier versions wrote. Each folder is named after the version of the JSON format
-// that its release wrote.
+// that its release wrote. If that name was taken, the release's number follows it.
 func TestReleased(t *testing.T) {
 	folders, err := filepath.Glob("../testdata/released/*")
 	if err != nil || len(folders) != len(renderedDiffs) {
@@ -122,7 +124,7 @@ func (test savedFileTest) run(t *testing.T) {
 // TestReleasedFlags checks that every command still has the flags that it had in the last release.
 func TestReleasedFlags(t *testing.T) {
 	helps := map[string]string{}
-	for line := range strings.Lines(read(t, "../testdata/released/2.6/flags.txt")) {
+	for line := range strings.Lines(read(t, "../testdata/released/2.6-1.2.0/flags.txt")) {
 		command, flag, _ := strings.Cut(strings.TrimSpace(line), " ")
 		if helps[command] == "" {
 			_, helps[command], _ = run(command, "--help")
