@@ -61,7 +61,7 @@ func (r *reader) endOf(w *row, start time.Time) (end time.Time) {
 		if withComma, _ := parseDuration(text, ','); err == nil && length == withComma {
 			f.isReplaced = true
 			r.flaws[w.at] = f
-			r.history.source.addEnd(stated.header)
+			r.history.source.addLength(stated.header)
 			return start.Add(length)
 		}
 	}

@@ -712,7 +712,7 @@ func (r *reader) addDuration(cells *table.Row) cell {
 	for column, text := range durationsIn(cells) {
 		// In a log of states, the next row gives the end if the unit is unknown.
 		if r.log.column == "" || !plainNumber().MatchString(text) {
-			r.history.source.addEnd(cells.Header(column))
+			r.history.source.addLength(cells.Header(column))
 			r.history.source.endRole = column
 			return r.addNumber(text, cells.At(column))
 		}

@@ -14,7 +14,7 @@ import (
 // A source holds the quoted names of the columns that were used.
 type source struct {
 	start, component, severity, hits, state string
-	ends                                    []string
+	ends, lengths                           []string
 	endHelp                                 string // for a table in which nothing ends
 	endRole                                 string // of the column that gave the latest end
 	ignoreEnds                              string // the action that leaves out that column of a log
@@ -42,10 +42,17 @@ func (r *reader) newSource(cells *table.Row, startColumn string) source {
 	return s
 }
 
-// addEnd records that the end or the length of an incident came from a column.
+// addEnd records that the end of an incident came from a column.
 func (s *source) addEnd(header string) {
 	if !slices.Contains(s.ends, quote(header)) {
 		s.ends = append(s.ends, quote(header))
+	}
+}
+
+// addLength records that the length of an incident came from a column.
+func (s *source) addLength(header string) {
+	if !slices.Contains(s.lengths, quote(header)) {
+		s.lengths = append(s.lengths, quote(header))
 	}
 }
 
@@ -74,6 +81,7 @@ func (h *History) Columns() string {
 	}
 	add("start", s.start)
 	add("end", strings.Join(s.ends, " or "))
+	add("length", strings.Join(s.lengths, " or "))
 	add("component", s.component)
 	add("state", s.state)
 	add("share of failed requests", s.hits)
@@ -130,7 +138,7 @@ func (h *History) reviewLengths(inside map[string][]Incident, found *model.Probl
 	if h.cutShort != nil {
 		found.Report(model.Warning, "W150", h.cutShort.at, "If that column times each check, "+h.source.ignoreEnds+".",
 			"The downtime may be too low, because %s ends this outage long before the component is up again.",
-			strings.Join(h.source.ends, " or "))
+			strings.Join(slices.Concat(h.source.ends, h.source.lengths), " or "))
 		return
 	}
 	for _, name := range h.Components {
