@@ -14,7 +14,7 @@ import (
 )
 
 // coreLanguage is the source of `nines help language` and of the first part of docs/language/README.md. It is Markdown
-// without links or tables, in 80 columns.
+// without links, in 80 columns. A table is printed as it is, so align its columns.
 //
 //go:embed language.md
 var coreLanguage string

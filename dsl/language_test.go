@@ -4,6 +4,7 @@ import (
 	"fmt"
 	"os"
 	"regexp"
+	"slices"
 	"strings"
 	"testing"
 
@@ -86,9 +87,45 @@ func checkTable(t *testing.T, path, header, rows string) {
 // TestKeywordPage checks that the keyword index in the manual matches keywords.md. UPDATE=1 rewrites it.
 func TestKeywordPage(t *testing.T) {
 	const notice = "<!-- Generated from dsl/keywords.md. Edit it, then run: UPDATE=1 go test ./dsl -run Keyword -->\n"
-	page := strings.ReplaceAll(keywordTables, "](../docs/", "](../")
+	page := strings.ReplaceAll(markCore(t, keywordTables), "](../docs/", "](../")
 	page = strings.ReplaceAll(page, "](spellings.md", "](../../dsl/spellings.md")
 	checkGenerated(t, "../docs/reference/keywords.md", page+"\n"+notice)
+}
+
+// markCore marks the keywords that the page of the core language has in its opening table or in its models.
+func markCore(t *testing.T, index string) string {
+	t.Helper()
+	const legend = "★ marks the dozen words to learn first. The words in bold appear in the models of the\n" +
+		"[core language](../docs/language/README.md).\n\n"
+	var (
+		firstCell = regexp.MustCompile("(?m)^\\| `[^|]*")
+		keyword   = regexp.MustCompile("`\\w+`")
+		word      = regexp.MustCompile(`\w+`)
+		comment   = regexp.MustCompile(`#.*`)
+	)
+	page := readFile(t, "../cmd/language.md")
+	first := word.FindAllString(strings.Join(firstCell.FindAllString(page, -1), " "), -1)
+	if len(first) != 12 {
+		t.Errorf("the core page promises a dozen words, but its table has %v", first)
+	}
+	var core []string
+	for _, block := range modelBlock.FindAllStringSubmatch(page, -1) {
+		core = append(core, word.FindAllString(comment.ReplaceAllString(block[1], ""), -1)...)
+	}
+
+	mark := func(code string) string {
+		switch name := strings.Trim(code, "`"); {
+		case slices.Contains(first, name):
+			return "**" + code + "** ★"
+		case slices.Contains(core, name):
+			return "**" + code + "**"
+		}
+		return code
+	}
+	index = firstCell.ReplaceAllStringFunc(index, func(cell string) string {
+		return keyword.ReplaceAllStringFunc(cell, mark)
+	})
+	return strings.Replace(index, "## ", legend+"## ", 1)
 }
 
 // checkGenerated fails the test if a file does not have the wanted text. With UPDATE=1 it writes the file instead.
