@@ -43,6 +43,12 @@ func (p *program) writeImported(f *importFlags, text []byte, changes []string) e
 }
 
 // showQuestions prints the open questions of an imported model that matter most. text is the content of file.
+//
+// The first questions are which service gets the headline, where it keeps its data, and about any replicated store that
+// only a similar name links to a service. The others are rated by how far the opposite answer would change the
+// headline's downtime. A dependency that may be missing gets a placeholder with a typical availability for that. An
+// existing placeholder or an assumption is rated by all the downtime that it concerns. Questions that are too slow to
+// rate come last.
 func (p *program) showQuestions(file string, text []byte) {
 	compile := func(text []byte) *model.System {
 		sys, _ := dsl.Load(file, text, p.dslOptions())
