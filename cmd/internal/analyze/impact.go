@@ -18,3 +18,19 @@ func (a *Analyzer) Impact(ctx context.Context, target string, down []int) (model
 	}
 	return a.engines().For(answer.Unlimited).Survives(ctx, a.System, q)
 }
+
+// ImpactWithFailover is like Impact. If the target keeps failing some requests, the verdict also has the Failover
+// during which it fails more.
+func (a *Analyzer) ImpactWithFailover(ctx context.Context, target string, down []int) (model.Verdict, error) {
+	v, err := a.Impact(ctx, target, down)
+	if err != nil || v.Status != model.Fail || v.Answered == 0 {
+		return v, err
+	}
+	const slack = 1e-6 // for rounding errors
+	lenient := *a.System
+	lenient.Targets = slices.Clone(lenient.Targets)
+	lenient.Targets[v.Requirement.Target].UpAt = v.Answered * (1 - slack)
+	first, err := a.engines().For(answer.Unlimited).Survives(ctx, &lenient, v.Requirement)
+	v.Failover = first.Failover
+	return v, err
+}

@@ -17,16 +17,19 @@ func (g *Curves) MatchScales() {
 	if g.Y.Of == Down {
 		linear.Y.Of = Complement
 	}
-	logarithmic := *g
+	mixed := *g
+	mixed.Y.Log = g.Y.Of != Down
+	logarithmic := mixed
 	logarithmic.X.Log = true
-	logarithmic.Y.Log = g.Y.Of != Down
 	x, y := logarithmic.dataSpans()
 	isWide := y.high-y.low > manyDecades
 	switch bend := logarithmic.bend(); {
 	case g.X.Log && !math.IsNaN(bend), isWide && x.high-x.low > manyDecades && bend < slightly:
 		*g = logarithmic
 	case g.X.Log:
-	case !isWide || linear.bend() < slightly && !(g.bend() < slightly) || linear.bend()+slightly < g.bend():
+	case isWide && mixed.bend() < max(slightly, linear.bend()):
+		*g = mixed
+	case !isWide || !math.IsNaN(mixed.bend()) || linear.bend() < slightly:
 		*g = linear
 	}
 }

@@ -120,7 +120,8 @@ func unbreakable(s string) []string {
 		unit := strings.TrimRight(word, ".,;:)”")
 		isCurrency := len(unit) >= 3 && strings.Trim(strings.TrimSuffix(unit, "/mo"), "ABCDEFGHIJKLMNOPQRSTUVWXYZ") == ""
 		isUnit := isDigit(before[len(before)-1]) && (isCurrency || slices.Contains(unitWords, unit))
-		if isUnit || isDigit(word[0]) && slices.Contains(signWords, strings.TrimPrefix(before, "(")) {
+		isRelation := pieces != nil && slices.Contains(signWords, word) && strings.HasSuffix(word, "=")
+		if isUnit || isRelation || isDigit(word[0]) && slices.Contains(signWords, strings.TrimPrefix(before, "(")) {
 			pieces[len(pieces)-1] += " " + word
 		} else {
 			pieces = append(pieces, word)

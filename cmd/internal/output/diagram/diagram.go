@@ -262,14 +262,14 @@ func (d *drawing) drawNode(c draw.Canvas, t *chart.Theme, i int) {
 		c.SetLineStyle(draw.LineStyle{Color: border, Width: 0.8})
 		c.Stroke(chart.Outline(vg.Rectangle{Min: r.Min.Add(inset), Max: r.Max.Sub(inset)}, 1))
 	}
-	writeNodeText(c, n, heading, text)
+	writeNodeText(c, n, heading, text, t.Alarm)
 }
 
 // isDot reports whether n is an unnamed junction, which is only a dot where branches split or join.
 func isDot(n *graph.Node) bool { return n.Kind == graph.Junction && n.Name == "" }
 
 // writeNodeText writes the name of n at the top of its box and the details below it, all centered horizontally.
-func writeNodeText(c draw.Canvas, n *graph.Node, box vg.Rectangle, ink color.Color) {
+func writeNodeText(c draw.Canvas, n *graph.Node, box vg.Rectangle, ink, alarm color.Color) {
 	// The extent of a line of text above and below its baseline, as multiples of its font size.
 	const nameAscent, nameDescent, detailDescent = 0.85, 0.25, 0.1
 
@@ -279,9 +279,12 @@ func writeNodeText(c draw.Canvas, n *graph.Node, box vg.Rectangle, ink color.Col
 	nameBaseline := box.Max.Y - graph.PadY - graph.NameSize*nameAscent
 	nameFont.Write(c, vg.Point{X: center, Y: nameBaseline}, chart.Centered, nameFont.Fit(safe.Text(n.Name), room))
 
-	font := detailFont(ink)
 	lineBottom := nameBaseline - graph.NameSize*nameDescent
 	for _, line := range n.Lines {
+		font := detailFont(ink)
+		if line == n.Loss && !n.Fails() {
+			font.Color = alarm
+		}
 		lineBottom -= graph.LineSize * graph.Lead
 		at := vg.Point{X: center, Y: lineBottom + graph.LineSize*detailDescent}
 		font.Write(c, at, chart.Centered, font.Fit(safe.Text(line), room))

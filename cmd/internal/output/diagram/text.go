@@ -194,5 +194,5 @@ func (w nodeWriter) write(nodes []int, children [][]int, indent string) {
 
 // nodeText returns a node's name and its lines of details, separated by newlines.
 func nodeText(n *graph.Node) string {
-	return strings.Join(append([]string{safe.Text(n.Name)}, n.Lines...), "\n")
+	return strings.Join(append([]string{safe.Text(n.Name)}, n.UncaptionedLines()...), "\n")
 }

@@ -184,19 +184,20 @@ func (d *blockDiagram) attachSharedCauses(target model.Target, shared []Node, en
 			continue
 		}
 		rest = append(rest, cause)
-		d.nameInAffected(cause)
+		d.partlyDrawn = append(d.partlyDrawn, cause.events...)
 	}
+	d.nameInAffected(d.withAllCopies(d.partlyDrawn))
 	return ends, rest
 }
 
-// nameInAffected names in each block those copies of a cause that affect it, apart from a domain in which it is declared.
-func (d *blockDiagram) nameInAffected(cause Node) {
+// nameInAffected names in each block the causes that affect it, apart from a domain in which it is declared.
+func (d *blockDiagram) nameInAffected(events []event) {
 	names := map[int][]string{} // by block
-	for _, e := range cause.events {
+	for _, e := range events {
 		name := d.nameOf(model.Cost{Name: e.name, Cause: e.cause})
 		for _, node := range d.dependents.of(d.affectedBy([]event{e})) {
 			for _, i := range d.blocksOfNode[node] {
-				if model.Unindexed(d.out.Nodes[i].scope) != model.Unindexed(name) {
+				if block := &d.out.Nodes[i]; block.Kind != Domain && model.Unindexed(block.scope) != model.Unindexed(name) {
 					names[i] = append(names[i], name)
 				}
 			}
@@ -281,6 +282,8 @@ type blockDiagram struct {
 	blockCount int   // before small blocks are joined
 	path       []int // the named model nodes that are being expanded, the outermost first
 
+	partlyDrawn []event // the causes that affect several blocks, and have no block in series
+
 	folded []int // the model nodes that share a block with their copies
 	apart  []int // those that must not, because the diagram has them more than once
 
@@ -329,7 +332,11 @@ func (d *blockDiagram) block(n Node, ends []Edge) []Edge {
 // and returns one new loose end that starts there.
 func (d *blockDiagram) singleBlock(node int, ends []Edge) []Edge {
 	d.blocksOfNode[node] = append(d.blocksOfNode[node], len(d.out.Nodes))
-	return d.block(d.boxOf(node), ends)
+	box := d.boxOf(node)
+	if box.Kind == Domain && d.branches > 0 {
+		d.partlyDrawn = append(d.partlyDrawn, eventOf(d.System.PartEvent(d.nodes[node].Part)))
+	}
+	return d.block(box, ends)
 }
 
 // boxOf returns the block for a model node.

@@ -10,6 +10,7 @@ import (
 
 // A Blame says how the failures in Subject.Down reach a service.
 type Blame struct {
+	AtPeak   bool     // it is overloaded by a demand that varies, so fewer requests fail at other times
 	Failing  float64  // the share of its requests that fail after all failovers; 0 if no more fail than usual
 	Culprits []string // phrases for the deepest dependencies that fail, apart from the parts in Down
 	Delay    float64  // the seconds until the failures have their full effect, because the service tolerates them
@@ -69,13 +70,16 @@ func (b *builder) blame(node int, owner string, known map[int]Blame) Blame {
 	if n.Kind == model.Cached { // The loss of the cache matters only through the load that it adds.
 		children = children[1:]
 	}
-	var blame Blame
+	varies := func(l model.Load) bool { return l.Hours != nil }
+	shares, _ := b.withFailures.Shares(node)
+	blame := Blame{AtPeak: shares.OK > 0 && slices.ContainsFunc(n.Loads, varies)}
 	var delays []float64
 	firstStop := math.Inf(1) // the least delay of a child that fails all requests
 	for _, child := range children {
 		if b.isWorse(b.withFailures, child) {
 			below := b.blame(child, owner, known)
 			blame.Culprits = lists.Unique(slices.Concat(blame.Culprits, below.Culprits))
+			blame.AtPeak = blame.AtPeak || below.AtPeak
 			delays = append(delays, below.Delay)
 			if now, _ := b.withFailures.Shares(child); now.OK == 0 && n.Kind != model.Mix {
 				firstStop = min(firstStop, below.Delay)

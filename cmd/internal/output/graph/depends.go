@@ -149,7 +149,12 @@ func (b *builder) linkChildren(from, node int, e Edge) {
 	}
 	for i, c := range n.Children {
 		if !b.viaNetwork(n, c) {
-			b.linkTo(from, c, b.edgeToChild(node, i, e))
+			toChild := b.edgeToChild(node, i, e)
+			if first := n.Children[0]; isInline(n) && n.Kind == model.Else && toChild.Label == "fallback" && i > 0 && b.hasName(first) {
+				name := b.System.NameOf(first) // The box may have other dependencies too.
+				toChild.Label += " for " + b.labelWithin(name, b.graph.Nodes[from].scope)
+			}
+			b.linkTo(from, c, toChild)
 		}
 	}
 	if n.Over != nil { // the network over which n communicates
@@ -157,6 +162,10 @@ func (b *builder) linkChildren(from, node int, e Edge) {
 		e.To = b.addNetwork(n.Over.Network)
 		b.addEdge(e)
 	}
+}
+
+func (b *builder) hasName(node int) bool {
+	return b.nodes[node].Kind == model.Leaf || b.nodes[node].Name != ""
 }
 
 // jointSeparator follows the choice in the label of an edge to a part of an alternative, as in "1 of 2: lb and web".
@@ -167,7 +176,7 @@ func (b *builder) jointText(nodes []int) string {
 	const maxListed = 2
 	var labels []string
 	for _, node := range nodes {
-		if n := &b.nodes[node]; n.Kind != model.Leaf && n.Name == "" {
+		if !b.hasName(node) {
 			return "with others"
 		}
 		name := b.System.NameOf(node)
@@ -277,6 +286,17 @@ func (b *builder) addMembers(i int, group *model.Node) {
 	box.holds = append(box.holds, b.partNames(parts)...)
 	if b.countUp(parts) < len(parts) {
 		box.State = max(box.State, Degraded)
+	}
+	var lost []string
+	for _, part := range parts {
+		if slices.Contains(b.Down, part) {
+			lost = append(lost, b.labelWithin(b.System.Parts[part].Name, b.System.Parts[part].Group))
+		}
+	}
+	if lost != nil && len(lost) < len(parts) && box.Loss == "" {
+		const maxListed = 2
+		box.Loss = "lost " + lists.Join(lost, maxListed)
+		box.addFinding(box.Loss)
 	}
 	if group.Over != nil { // the members communicate over a network
 		b.addEdge(Edge{From: i, To: b.addNetwork(group.Over.Network)})

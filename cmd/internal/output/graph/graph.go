@@ -52,6 +52,7 @@ type Node struct {
 	ID       string // unique within the graph
 	Name     string
 	Lines    []string // details that are written below the name
+	Loss     string   // the one of Lines that names a failed member, or ""
 	Kind     Kind
 	Share    float64 // share of the downtime that the node causes, from 0 to 1
 	Marked   bool    // the node is one of the few largest causes, so it gets a color and shows its share
@@ -67,6 +68,7 @@ type Node struct {
 	values    []model.Value // the availabilities in the first Lines; only simulated ones need to be filled in
 	findings  []string      // what a box without details still says, such as its share of the downtime
 	shareLine string        // the one of Lines that has its share of the downtime, or ""
+	shareOf   string        // the service whose downtime that is, if the graph has others too
 	alsoIn    []string      // the failure domains that it is in, apart from its frames
 
 	names       []string // what it is named after, in the first copy of its frame; nil if Name is final
@@ -76,6 +78,14 @@ type Node struct {
 	isSpread    bool     // other boxes show its replicas in their failure domains
 	indexVaries bool     // each copy of its frame has other members of the array
 	original    string   // the same for copies that are drawn apart; "" if it has no copies
+}
+
+// UncaptionedLines returns the details for a format without a caption, in which a share must name its service.
+func (n *Node) UncaptionedLines() []string {
+	if n.shareOf == "" {
+		return n.Lines
+	}
+	return slices.Insert(slices.Clone(n.Lines), slices.Index(n.Lines, n.shareLine)+1, "of "+n.shareOf)
 }
 
 // Fails reports whether some or all requests to the node fail.

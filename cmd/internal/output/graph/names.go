@@ -74,6 +74,9 @@ func (b *builder) nameBlock(g *Graph, n *Node) {
 		n.Name = b.labelOfAll(n.names, "")
 		return
 	}
+	if len(b.arrays[arrayKey{name: model.Array(first), kind: model.Component}]) == 1 {
+		index = ""
+	}
 	n.Name = strings.TrimSpace(b.titleOf(n) + " " + index)
 	if len(n.names) > 1 {
 		n.Name = membersText(b.titleOf(n), len(n.names))

@@ -135,8 +135,14 @@ func (b *builder) boxesFor(causes []model.Cost) []Node {
 		rows = append(rows, summary.Cause{Entries: entries})
 	}
 	var boxes []Node
-	for _, group := range lists.Group(rows, b.rowName) {
-		name := b.rowName(group[0])
+	boxKey := func(row summary.Cause) string {
+		if row.Cause == model.Domain.Cause() && row.Share >= minShare { // Zones stay together, even if their shares differ.
+			return "domain " + model.Unindexed(b.nameOf(row.Cost))
+		}
+		return b.rowName(row)
+	}
+	for _, group := range lists.Group(rows, boxKey) {
+		name := b.rowName(summary.Sum(group))
 		box := Node{ID: "cause " + name, Name: b.labels.Label(name), Kind: Part, Parent: noParent}
 		var events []event
 		for _, c := range summary.Sum(group).Entries {
@@ -237,10 +243,11 @@ func (b *builder) markLargestCauses(g *Graph, others []model.Cost, add func(Node
 	children := g.Inside()
 	for i := range g.Nodes {
 		n := &g.Nodes[i]
-		n.Marked = max(n.Share, jointShares[i]) >= threshold && n.Share >= minShare
-		if n.Share < minMarked && !n.Marked {
+		joint := max(n.Share, jointShares[i])
+		if joint < minMarked || n.Share < minShare {
 			continue
 		}
+		n.Marked = joint >= threshold
 		n.shareLine = "causes " + b.shareText(n.Share)
 		if children[i] != nil { // without the shares of its contents
 			n.shareLine = "itself " + n.shareLine
@@ -249,8 +256,8 @@ func (b *builder) markLargestCauses(g *Graph, others []model.Cost, add func(Node
 		if n.Marked {
 			n.findings = append(slices.Clip(n.findings), b.shareText(n.Share))
 		}
-		if b.showsOtherServices() && !g.Sideways { // DOT and Mermaid have no caption that could name the service
-			n.Lines = append(n.Lines, "of "+b.labels.Label(b.Explanations[0].Target.Name))
+		if b.showsOtherServices() && !g.Sideways {
+			n.shareOf = b.labels.Label(b.Explanations[0].Target.Name)
 		}
 	}
 	return rest
@@ -315,7 +322,7 @@ func (b *builder) noteCauses(g *Graph, lead string, boxes []Node) {
 	if len(names) > maxNames {
 		text = fmt.Sprintf("%s and %d more", strings.Join(names[:maxNames], ", "), len(names)-maxNames)
 	}
-	g.addNote(fmt.Sprintf("%s: %s (%s).", lead, text, b.shareText(share)))
+	g.addNote(fmt.Sprintf("%s (%s): %s.", lead, b.shareText(share), text))
 }
 
 // withoutBox begins the note on the causes of downtime that no box represents.

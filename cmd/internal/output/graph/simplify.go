@@ -36,7 +36,7 @@ func (g *Graph) Narrowed(measure Measure) *Graph {
 		room := max(minBroken, measure.nameWidth(n.Name))
 		for _, line := range n.Lines {
 			pieces := []string{line}
-			if measure.detailWidth(line) > room {
+			if measure.detailWidth(line) > room && line != n.Loss {
 				pieces = halves(line)
 			}
 			out.Nodes[i].Lines = append(out.Nodes[i].Lines, pieces...)

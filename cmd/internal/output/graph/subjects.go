@@ -96,6 +96,17 @@ func (b *builder) declaredNames(text string) []string {
 	return names
 }
 
+// withAllCopies adds to some causes the other copies of the failure domains among them.
+func (b *builder) withAllCopies(events []event) []event {
+	var all []event
+	for _, e := range events {
+		for _, part := range b.arrays[arrayKey{name: model.Array(b.subjectsOf(e)[0]), kind: model.Domain}] {
+			all = append(all, eventOf(b.System.PartEvent(part)))
+		}
+	}
+	return lists.Unique(append(all, events...))
+}
+
 // affectedBy returns the subjects of the causes, together with their replicas and the contents of failure domains.
 func (b *builder) affectedBy(events []event) []string {
 	var names []string

@@ -31,8 +31,10 @@ func (b *builder) nameDomainsInVictims() {
 			continue
 		}
 		var victims []int
-		for _, e := range cause.events {
-			victims = append(victims, b.addPlacements(placements, b.subjectsOf(e))...)
+		for _, e := range b.withAllCopies(cause.events) {
+			if own := b.addPlacements(placements, b.subjectsOf(e)); slices.Contains(cause.events, e) {
+				victims = append(victims, own...)
+			}
 		}
 		if cause.holds != nil { // It is a frame or a dependency.
 			continue
@@ -47,7 +49,7 @@ func (b *builder) nameDomainsInVictims() {
 			}
 		}
 		if names != nil {
-			cause.addFinding("hits " + lists.And(lists.Few(lists.Unique(names), maxListed)))
+			cause.addFinding("through " + lists.And(lists.Few(lists.Unique(names), maxListed)))
 		}
 	}
 	for i, list := range placements {

@@ -32,26 +32,35 @@ func largestCauses(d Design, names *summary.Names, limit int) *chart.Table {
 	g := &chart.Table{Caption: causesCaption(d, names)}
 	g.Shorter = func(n int) *chart.Table { return largestCauses(d, names, max(1, n-1)) }
 	var ranked []reading
+	hasPartial := false
 	for _, r := range names.CompareCauses([]*model.Explanation{x}, limit) {
 		cause := r.Causes[0]
 		if r.Rest > 0 && cause.Share < minBarShare {
 			continue
 		}
 		bar := causeBar(d, cause)
-		switch singles, _ := summary.CountSinglePoints(x, cause.Entries...); {
+		amount := bar.Text
+		switch singles, failing := summary.CountSinglePoints(x, cause.Entries...); {
 		case r.Rest > 0:
 			bar.Tone = chart.Neutral
 		case singles > 0:
 			bar.Tone = chart.Primary
 			g.Tones = singlePointTones
+			if failing > 0 && failing < 1-model.UpTolerance {
+				bar.Text += " *"
+				hasPartial = true
+			}
 			if all := len(cause.Entries); singles < all {
 				g.Caption = g.WithNote(fmt.Sprintf("Single points of failure in %s: %d of %d.", inQuotes(r.Label), singles, all))
 			}
 		}
 		if r.Rest == 0 {
-			ranked = append(ranked, reading{Option: r.Phrase, Value: bar.To, Text: bar.Text})
+			ranked = append(ranked, reading{Option: r.Phrase, Value: bar.To, Text: amount})
 		}
 		g.Rows = append(g.Rows, chart.Row{Name: r.Label, Bars: []chart.Bar{bar}})
+	}
+	if hasPartial {
+		g.Caption = g.WithNote("A cause with * fails only some requests by itself.")
 	}
 	g.Finding = rankingFinding("largest cause", ranked)
 	if d.ExplainsDowntime() && ranked != nil {

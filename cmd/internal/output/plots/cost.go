@@ -78,8 +78,12 @@ func Cost(list []Design) *chart.Table {
 	case best < 0:
 		total := measures[len(measures)-1]
 		cheapest := slices.MinFunc(options, func(a, b summary.Option) int { return cmp.Compare(a.Amount(total), b.Amount(total)) })
+		meets := "meets"
+		if slices.ContainsFunc(options, func(o summary.Option) bool { return !o.Misses() }) {
+			meets = "is known to meet"
+		}
 		g.Finding = "The cheapest option is " + cheapest.Name + ", at " + cheapest.CostText(currency) +
-			", but none is known to meet all requirements."
+			", but none " + meets + " all requirements."
 	default:
 		g.Finding = summary.CheapestFinding(options, best, service, currency)
 		g.Rows[best].Bold = true

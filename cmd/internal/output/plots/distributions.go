@@ -210,7 +210,22 @@ func OutageCurves(list []Design, first *chart.Distribution) *chart.Curves {
 	g := &chart.Curves{Caption: chart.Caption{Head: first.Head, Below: outageSubtitle}, X: first.X, XMarks: lists.Unique(marks)}
 	addSurvivals(g, list, spreads)
 	g.Finding = rangeFinding("The median outage", medians)
+	if shares := recoveredShares(list); len(shares) == len(list) && len(g.XMarks) == 1 {
+		g.Finding = rangeFinding("The share of outages that end within the RTO", shares)
+	}
 	return g
+}
+
+// recoveredShares returns the values behind the verdicts on the RTO.
+func recoveredShares(list []Design) (shares []reading) {
+	for _, d := range list {
+		for _, v := range d.Story.About(d.Results[0].Target.Name).Verdicts {
+			if v.Requirement.Measure == model.Recovered && v.Value != nil {
+				shares = append(shares, reading{Option: inQuotes(d.Name), Value: v.Value.Value, Text: quantity.InProse(*v.Value)})
+			}
+		}
+	}
+	return shares
 }
 
 func quantileReading(d Design, q model.Estimate) reading {

@@ -34,7 +34,10 @@ func Plan(d Design, p *model.Plan, words PlanWords) *chart.Table {
 	write := func(total float64) string { return writePart(total, total) }
 	g := chart.Table{Columns: []string{"saves", "down/year"}}
 	g.Head = namesIn(d).Label(p.Target.Name) + ": " + words.Outcome
-	g.Below = "Downtime per year. Each change is applied on top of the ones above it."
+	g.Below = "Downtime per year."
+	if len(p.Steps) > 1 {
+		g.Below += " Each change is applied on top of the ones above it."
+	}
 	g.Caption = g.WithNote(hoursNote(d, p.Target))
 	g.Source = sourceNote(accuracyOf([]summary.Shown{{Value: p.Before}, {Value: p.After}}), d)
 	if words.Prices != nil {

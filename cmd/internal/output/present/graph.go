@@ -116,7 +116,7 @@ func graphSubject(
 
 	if s.Down != nil { // A blast radius shows no availabilities.
 		s.Own = partUnavailability(sys, nil)
-		s.Impacts, err = impactsOn(ctx, a, headline, s.Down)
+		s.Impacts, err = impactsOn(ctx, a, headline, selected == nil, s.Down)
 		return s, "", err
 	}
 

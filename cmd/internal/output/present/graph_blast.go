@@ -17,11 +17,26 @@ import (
 
 // This file writes the caption of a blast radius.
 
-// impactsOn returns what the failure of some parts does to each of the services.
-func impactsOn(ctx context.Context, a *analyze.Analyzer, services []string, down []int) ([]model.Verdict, error) {
+// impactsOn returns what the failure of some parts does to each of the services. withOthers
+// adds the others that nothing depends on.
+func impactsOn(
+	ctx context.Context, a *analyze.Analyzer, services []string, withOthers bool, down []int,
+) ([]model.Verdict, error) {
+	isNeeded := map[int]bool{}
+	for _, n := range a.System.Nodes {
+		for _, child := range slices.Concat(n.Children, n.Uses) {
+			isNeeded[a.System.Original(child)] = true
+		}
+	}
+	for _, t := range a.System.Targets {
+		isTop := t.Kind == "service" && t.Over == 0 && !isNeeded[a.System.Original(t.Node)]
+		if isTop && withOthers && !slices.Contains(services, t.Name) {
+			services = append(slices.Clip(services), t.Name)
+		}
+	}
 	var verdicts []model.Verdict
 	for _, service := range services {
-		v, err := a.Impact(ctx, service, down)
+		v, err := a.ImpactWithFailover(ctx, service, down)
 		if err != nil {
 			return nil, err
 		}
@@ -54,6 +69,9 @@ func consequence(v model.Verdict, blame graph.Blame) (before, after string) {
 	case share == 1:
 		return "stops ", after
 	case share > 0:
+		if blame.AtPeak {
+			after = " at peak" + after
+		}
 		return "fails " + summary.FailingShare(share) + " of the requests to ", after
 	case v.Failover == nil:
 		return "leaves ", " up"
@@ -99,6 +117,11 @@ func blastCaption(a *analyze.Analyzer, impacts []model.Verdict, blames []graph.B
 	k := chart.Caption{Head: "Losing " + list(lost), Source: strings.Join(designOf(a, nil).Source, " · ")}
 
 	all := worstFirst(impacts, blames)
+	headline := a.Headline()
+	hurtsHeadline := func(i int) bool {
+		return blames[i].Failing > 0 && slices.Contains(headline, a.System.Targets[impacts[i].Requirement.Target].Name)
+	}
+	all = lists.Unique(append(lists.Filter(all, hurtsHeadline), all...))
 	words := func(i int) [2]string {
 		before, after := consequence(impacts[i], blames[i])
 		return [2]string{before, after}

@@ -58,6 +58,19 @@ func TestTitleOfBlastRadius(t *testing.T) {
 	}
 }
 
+// A service that keeps failing some requests also reports the failover during which it fails all.
+func TestFailoverBeforePartialLoss(t *testing.T) {
+	p := newPlotted(t, `domain z { fails every 1y repair 9h }
+		component a, archive in z { fails every 9d repair 1h }
+		component b { fails every 9d repair 1h }
+		standby g { a, b switch fixed(5m) }
+		service s { needs g  needs archive hits 10% }`, "s")
+	const want = "s is down until g fails over (about 5 min), and then 10 % of requests fail"
+	if _, caption := p.diagram(t.Context(), DependsView, "z"); !strings.HasPrefix(caption.Below, want) {
+		t.Errorf("got %q, want %q", caption.Below, want)
+	}
+}
+
 // hasPathWithout reports whether a block diagram has a path from end to end that avoids the lost blocks.
 func hasPathWithout(g *graph.Graph, isLost func(graph.Node) bool) bool {
 	reached := map[int]bool{0: true}
