@@ -26,7 +26,9 @@ func CountSinglePoints(x *model.Explanation, causes ...model.Cost) (count int, f
 		impacts[k] = max(impacts[k], s.Failing)
 	}
 	for _, c := range causes {
-		if impact, isSingle := impacts[key{name: c.Subject(), cause: c.Cause}]; isSingle {
+		impact, isSingle := impacts[key{name: c.Subject(), cause: c.Cause}]
+		easesWithDetection := c.Subject() != c.Name && impact < 1-model.UpTolerance
+		if isSingle && !easesWithDetection {
 			count++
 			failing = max(failing, impact)
 		}
