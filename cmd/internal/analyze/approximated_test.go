@@ -33,7 +33,7 @@ func TestBoundsHoldTheModelAsWritten(t *testing.T) {
 		"faster check":       {inner + "service s { needs lb, inner }", slowProbes},
 		"hits":               {inner + "service s { needs lb needs inner hits 30% }", slowProbes},
 		"recovery":           {inner + "service s { needs lb needs inner recovers in 2m }", slowProbes},
-		"late return":        {"service s { runs vm x 2 in rack[1]" + lateReturn, direct},
+		"late return":        {"service s { runs vm x 2 in rack[1]" + lateReturn, "service other { needs rack[1] }"},
 		"late spare returns": {"service s { runs vm x 2 in rack" + lateReturn, direct},
 		"standby":            {database + "service s { needs lb, pg }", slowFailover},
 		"tolerance":          {database + "service s { needs lb needs pg tolerates 1m }", slowFailover},
