@@ -166,7 +166,8 @@ func (r *Result) extremes(v Value, budget float64) (low, high, little float64) {
 		}
 		return (v.Low*rate - added.Time) / most, high, littleOutages
 	case Recovered:
-		low, high = (v.Low*rate-added.Extended)/most, (v.High*rate+omitted.Extended)/fewest
+		low = (v.Low*rate - added.Extended) / most
+		high = (v.High*rate + omitted.Extended) / fewest
 		if v.Shifted == nil {
 			return low, high, littleOutages
 		}
@@ -202,10 +203,10 @@ func (e ApproximationError) lateAfterShift(shifted Estimate, rate float64) (low,
 	}
 	most := 1 + shareOfAll(e.Omitted.Outages) + e.Added.Time
 	fewest := max(0, 1-shareOfAll(e.Added.Outages)-e.Omitted.Time)
-	if late := shifted.High + e.Omitted.Time; late > 0 {
-		high = late / fewest
+	if shifted.High > 0 {
+		high = shifted.High / fewest
 	}
-	return (shifted.Low - e.Added.Time) / most, high
+	return shifted.Low/most - e.Added.Time, high + e.Omitted.Time
 }
 
 // WidenToWorst is a last resort for a value of the requirement q whose error Widen does not know. It bounds only the

@@ -47,6 +47,19 @@ func (n *Node) Weekly() bool {
 	return slices.ContainsFunc(n.Loads, func(l Load) bool { return l.Hours != nil })
 }
 
+// VariesOverWeek reports whether t may be less available at some times of the week than at others.
+func (s *System) VariesOverWeek(t *Target) bool {
+	for node, isBelow := range s.Below(t.Node) {
+		if isBelow && s.Nodes[node].Weekly() {
+			return true
+		}
+	}
+	return slices.ContainsFunc(s.Relevant([]Target{*t}), func(part int) bool {
+		p := &s.Parts[part]
+		return p.Weekly() || p.Kind == PlannedWork
+	})
+}
+
 // LoadsAt returns a copy of the system with its loads fixed at their values at time t, or s itself if no load has
 // Hours. A load whose Hours do not include t gets a demand of 0. An Evaluation needs such a system, because it does not
 // know the time.

@@ -2,7 +2,6 @@ package judge
 
 import (
 	"reflect"
-	"slices"
 
 	"nines/model"
 )
@@ -34,20 +33,7 @@ func Redefinition(m model.Measure, a, b Scope) string {
 
 // hoursMatter reports whether other service hours would change the measure m.
 func (s Scope) hoursMatter(m model.Measure) bool {
-	return m.ScalesWithHours() || m.DependsOnRequests() && s.variesOverWeek()
-}
-
-// variesOverWeek reports whether requests are likelier to fail at some times of the week.
-func (s Scope) variesOverWeek() bool {
-	for node, isNeeded := range s.System.Below(s.Target.Node) {
-		if isNeeded && s.System.Nodes[node].Weekly() {
-			return true
-		}
-	}
-	return slices.ContainsFunc(s.System.Relevant([]model.Target{*s.Target}), func(part int) bool {
-		p := &s.System.Parts[part]
-		return p.Weekly() || p.Kind == model.PlannedWork
-	})
+	return m.ScalesWithHours() || m.DependsOnRequests() && s.System.VariesOverWeek(s.Target)
 }
 
 // Redefinition returns the setting that gives the measure m of a target another meaning in the new version, or "".

@@ -147,7 +147,7 @@ func roughly(v model.Value, detail quantity.Detail) string {
 	}
 	switch {
 	case v.Simplified:
-		return "≈ " + quantity.Significant(v.Value, digits)
+		return quantity.ApproxSign + " " + quantity.Significant(v.Value, digits)
 	case v.Low <= 0:
 		const negligible = 0.001
 		return "under " + outward(max(v.High, negligible), math.Ceil)
