@@ -97,7 +97,7 @@ func (u timeUnit) roundTicks(multiples []float64, longerUnit float64) []tick {
 }
 
 // formatDuration formats a time in the longest unit that fits, such as "8.8 h" or "53 min". It never uses months,
-// and uses days only from ten on, so that a downtime is easy to compare with an error budget.
+// and uses days only from 1000 hours on, so that a downtime is easy to compare with an error budget.
 func formatDuration(seconds float64) string {
 	if seconds == 0 {
 		return "0"
@@ -107,7 +107,7 @@ func formatDuration(seconds float64) string {
 		if x < 0.995 || u.name == "mo" { // from 0.995 up, x is close enough to count as one whole unit
 			continue
 		}
-		if u.name == "d" && x < 10 {
+		if u.name == "d" && seconds < 1000*3600 {
 			continue
 		}
 		if x >= 9.95 { // it rounds to 10 or more, so two digits need no decimal

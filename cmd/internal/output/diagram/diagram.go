@@ -31,6 +31,10 @@ func New(g *graph.Graph, caption chart.Caption) (chart.Picture, error) {
 	if err != nil {
 		return nil, err
 	}
+	const widestPage = 1700 // A branch cannot continue on another line.
+	if g.Outline != nil && layout.Width > widestPage {
+		return New(g.Outline, caption)
+	}
 	return &drawing{Caption: caption, Graph: g, layout: layout, children: g.Inside()}, nil
 }
 
@@ -90,6 +94,9 @@ func (d *drawing) edgeKeys(t *chart.Theme) []chart.Key {
 		if needsKey && slices.ContainsFunc(d.Edges, func(e graph.Edge) bool { return e.Relation == relation && !e.ToCache }) {
 			keys = append(keys, chart.Key{Name: style.legend, Color: t.Muted, Dashes: style.dashes})
 		}
+	}
+	if slices.ContainsFunc(d.Edges, func(e graph.Edge) bool { return e.Interrupted }) {
+		keys = append(keys, chart.Key{Name: "down until the failover", Color: t.Heat(1)})
 	}
 	if slices.ContainsFunc(d.Edges, func(e graph.Edge) bool { return e.ToCache }) {
 		keys = append(keys, chart.Key{Name: cacheStyle.legend, Color: t.Muted, Dashes: cacheStyle.dashes})
@@ -311,10 +318,15 @@ func (d *drawing) drawEdge(c draw.Canvas, t *chart.Theme, i int) {
 		return
 	}
 	ink := t.Muted
+	width := vg.Length(1.2)
+	if e.Interrupted {
+		ink = t.Heat(1)
+		width *= 2
+	}
 	if e.ToCause || (e.Relation < graph.Uses || e.ToCache) && d.Nodes[e.To].Fails() && d.Nodes[e.From].Fails() {
 		ink = t.Alarm
 	}
-	c.SetLineStyle(draw.LineStyle{Color: ink, Width: 1.2, Dashes: styleOf(e).dashes})
+	c.SetLineStyle(draw.LineStyle{Color: ink, Width: width, Dashes: styleOf(e).dashes})
 	c.Stroke(d.curveThrough(path))
 	if !d.Sideways { // not a block diagram
 		c.FillPolygon(ink, d.arrowhead(i))

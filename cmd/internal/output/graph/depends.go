@@ -33,6 +33,7 @@ func Depends(s *Subject) (*Graph, error) {
 	})
 	b.attachCauses()
 	b.nameDomainsInVictims()
+	b.markInterruptions()
 	return g, nil
 }
 

@@ -129,3 +129,22 @@ func (b *builder) isWorse(state *model.Evaluation, node int) bool {
 	usual, _ := b.allUp.Shares(node)
 	return err == nil && now.OK < usual.OK-model.UpTolerance
 }
+
+// markInterruptions marks the hard dependencies that lead to a group whose failover a service has to wait for.
+func (b *builder) markInterruptions() {
+	g := b.graph
+	var waiting []int
+	for _, v := range b.Impacts {
+		if v.Failover != nil && v.Failover.Certain {
+			waiting = append(waiting, holdersIn(g)[v.Failover.Name]...)
+		}
+	}
+	for k := 0; k < len(waiting); k++ {
+		for i, e := range g.Edges {
+			if e.To == waiting[k] && e.isPlain() && !e.Interrupted {
+				g.Edges[i].Interrupted = true
+				waiting = append(waiting, e.From)
+			}
+		}
+	}
+}

@@ -113,12 +113,13 @@ const (
 
 // An Edge leads from a node to one of its dependencies.
 type Edge struct {
-	From, To int // indexes into Graph.Nodes
-	Relation Relation
-	Label    string
-	Weighted bool // the label is a share of the requests
-	ToCause  bool // it leads to a cause of downtime that is not a dependency, such as maintenance
-	ToCache  bool // it is a soft dependency on a cache
+	From, To    int // indexes into Graph.Nodes
+	Relation    Relation
+	Label       string
+	Weighted    bool // the label is a share of the requests
+	ToCause     bool // it leads to a cause of downtime that is not a dependency, such as maintenance
+	Interrupted bool // the dependency is down until a failover is over
+	ToCache     bool // it is a soft dependency on a cache
 }
 
 // isPlain reports whether e is a hard dependency without any condition.

@@ -29,6 +29,10 @@ func (b *builder) titleOf(box *Node) string {
 // nameBoxes gives the boxes of g their labels. A box for several copies says that its availability is that of each.
 func (b *builder) nameBoxes(g *Graph) {
 	children := g.Inside()
+	titles := map[string]int{}
+	for i := range g.Nodes {
+		titles[b.titleOf(&g.Nodes[i])]++
+	}
 	for i := range g.Nodes {
 		n := &g.Nodes[i]
 		if n.alsoIn != nil {
@@ -42,7 +46,7 @@ func (b *builder) nameBoxes(g *Graph) {
 		switch {
 		case g.Sideways && b.titleOf(n) != "":
 			b.nameBlock(g, n)
-		case n.indexVaries && count == 1:
+		case count == 1 && (n.indexVaries || b.isOnlyReplica(n.names[0]) && b.titleOf(n) != "" && titles[b.titleOf(n)] == 1):
 			n.Name = b.arrayLabel(n.names[0], scope)
 		case n.indexVaries:
 			n.Name = membersText(b.arrayLabel(n.names[0], scope), count)
@@ -74,7 +78,7 @@ func (b *builder) nameBlock(g *Graph, n *Node) {
 		n.Name = b.labelOfAll(n.names, "")
 		return
 	}
-	if len(b.arrays[arrayKey{name: model.Array(first), kind: model.Component}]) == 1 {
+	if b.isOnlyReplica(first) {
 		index = ""
 	}
 	n.Name = strings.TrimSpace(b.titleOf(n) + " " + index)
@@ -154,4 +158,10 @@ func (b *builder) isWholeArray(names []string) bool {
 		domains := b.arrays[arrayKey{name: array, kind: model.Domain}]
 		return len(members) < max(len(components), len(domains))
 	})
+}
+
+// isOnlyReplica reports whether the named component is in an array of one, whose index says nothing.
+func (b *builder) isOnlyReplica(name string) bool {
+	array := model.Array(name)
+	return array != name && len(b.arrays[arrayKey{name: array, kind: model.Component}]) == 1
 }

@@ -256,11 +256,25 @@ func (b *builder) markLargestCauses(g *Graph, others []model.Cost, add func(Node
 		if n.Marked {
 			n.findings = append(slices.Clip(n.findings), b.shareText(n.Share))
 		}
+		if kind := b.mainKind(n); kind != "" && n.Marked && n.Kind == Service && !g.Nested {
+			n.addFinding("mostly " + kind)
+		}
 		if b.showsOtherServices() && !g.Sideways {
 			n.shareOf = b.labels.Label(b.Explanations[0].Target.Name)
 		}
 	}
 	return rest
+}
+
+// mainKind returns the kind of cause, such as "bad deploys", that makes up most of the share of a box, or "".
+func (b *builder) mainKind(box *Node) string {
+	kindOf := func(e event) string { return strings.Join(kindsOf([]event{e}), "") }
+	for _, same := range lists.Group(box.events, kindOf) {
+		if b.shareOf(same) > box.Share/2 && same[0].cause != model.ServiceItself.Cause() {
+			return kindOf(same[0])
+		}
+	}
+	return ""
 }
 
 // replicaKey is the same for the blocks of the replicas of a component, which count as one cause.

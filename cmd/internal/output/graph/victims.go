@@ -17,13 +17,20 @@ type placement struct {
 	inside, all int
 }
 
-// nameDomainsInVictims writes the failed and the marked failure domains into their victims, as in "in zone[1]". The box
+// nameDomainsInVictims writes the failed and the costly failure domains into their victims, as in "in zone[1]". The box
 // of a marked domain names its victims in turn.
 func (b *builder) nameDomainsInVictims() {
 	const maxListed = 2
 	g := b.graph
 	placements := make([][]placement, len(g.Nodes))
 	b.addPlacements(placements, b.partNames(b.Down))
+	for _, cause := range b.boxesFor(b.undrawnCauses(g)) {
+		if cause.Kind == Domain && cause.Share >= minMarked {
+			for _, e := range b.withAllCopies(cause.events) {
+				b.addPlacements(placements, b.subjectsOf(e))
+			}
+		}
+	}
 	relevant := b.boxesBehindResult()
 	for i := range g.Nodes {
 		cause := &g.Nodes[i]
@@ -39,7 +46,9 @@ func (b *builder) nameDomainsInVictims() {
 		if cause.holds != nil { // It is a frame or a dependency.
 			continue
 		}
+		verb := "disrupts "
 		if victims == nil {
+			verb = "has replicas of "
 			victims = holdersIn(g).of(b.affectedBy(cause.events))
 		}
 		var names []string
@@ -49,12 +58,12 @@ func (b *builder) nameDomainsInVictims() {
 			}
 		}
 		if names != nil {
-			cause.addFinding("through " + lists.And(lists.Few(lists.Unique(names), maxListed)))
+			cause.addFinding(verb + lists.And(lists.Few(lists.Unique(names), maxListed)))
 		}
 	}
 	for i, list := range placements {
 		for _, alike := range lists.Group(lists.Unique(list), func(p placement) int { return p.inside }) {
-			g.Nodes[i].addFinding(b.placementText(alike))
+			g.Nodes[i].addPlace(b.placementText(alike))
 		}
 	}
 }
@@ -131,4 +140,15 @@ func (b *builder) placementText(list []placement) string {
 func (g *Graph) isFramedBy(node int, domain string) bool {
 	frame := g.Nodes[node].Parent
 	return frame != noParent && (slices.Contains(g.Nodes[frame].inAllCopies, domain) || g.isFramedBy(frame, domain))
+}
+
+// addPlace adds a finding before the share of the downtime, which it would otherwise seem to continue.
+func (n *Node) addPlace(line string) {
+	at := slices.Index(n.Lines, n.shareLine)
+	if at < 0 {
+		n.addFinding(line)
+		return
+	}
+	n.Lines = slices.Insert(slices.Clone(n.Lines), at, line)
+	n.findings = append([]string{line}, n.findings...)
 }

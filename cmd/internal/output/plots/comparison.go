@@ -34,7 +34,7 @@ func Comparison(list []Design, selected []string) *chart.Stacks {
 		k.Finding = shown[i].finding(len(shown) > 1)
 	}
 	if changed := lists.Filter(others, section.varies); len(changed) > 0 {
-		k = k.WithNote("The downtime of " + labelsOf(changed) + " changes too.")
+		k = k.WithNote("Other services that change: " + labelsOf(changed) + ".")
 	}
 	k = k.WithNote(longRunNote(list...))
 	k.Source = longRunSource(list...)

@@ -43,7 +43,7 @@ func Cost(list []Design) *chart.Table {
 		}
 	}
 	g.Columns = append(g.Columns, "nines")
-	if slices.ContainsFunc(options, summary.Option.MissesOthers) {
+	if slices.ContainsFunc(options, summary.Option.MissesOthers) || tallyOf(list[0].Story) != "" {
 		g.Columns = append(g.Columns, "requirements")
 	} else {
 		g.Columns = append(g.Columns, verdictColumn(outcomes)...)
@@ -121,6 +121,7 @@ func costRow(d Design, option summary.Option, measures []model.Measure) chart.Ro
 		if option.MissesOthers() {
 			verdict = "missed"
 		}
+		verdict = cmp.Or(o.tally, verdict)
 		row.Texts = append(row.Texts, o.nines(), verdict)
 	}
 	return row

@@ -46,6 +46,9 @@ func Outages(d Design, r *model.Result) *chart.Distribution {
 	g.Head = title + ": how long outages last"
 	g.Below = outageSubtitle
 	g.Marks = recoveryMarks(d.System, r.Target.Name)
+	if len(g.Marks) > 0 {
+		g.Limit = g.Marks[0].At
+	}
 	fillDistribution(g, d, r.Spread.Outage)
 	lengths := r.Spread.Outage
 	half := "Half of the outages of " + service + " end within " + quantileText(percentile(lengths, 0.5))

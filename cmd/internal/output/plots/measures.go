@@ -9,7 +9,7 @@ import (
 // measureWords has the name and the explanation of each measure for a chart. Some explanations end in mid-sentence,
 // because subtitle appends a period of time.
 var measureWords = map[model.Measure]struct{ name, meaning string }{
-	model.Availability:         {"availability", "Share of requests that succeed"},
+	model.Availability:         {"availability", "Steady-state (long-run average) availability"},
 	model.Unavailability:       {"unavailability", "Share of requests that fail, in steady state"},
 	model.Nines:                {"nines", "Availability in nines: 3 is 99.9 %, and 4 is 99.99 %"},
 	model.TimeUp:               {"uptime", "Share of time without an outage, in steady state"},

@@ -6,11 +6,13 @@ package plots
 
 import (
 	"cmp"
+	"fmt"
 	"math"
 	"slices"
 
 	"nines/cmd/internal/output/chart"
 	"nines/cmd/internal/output/verdict"
+	"nines/cmd/internal/words/lists"
 	"nines/cmd/internal/words/quantity"
 	"nines/cmd/internal/words/summary"
 	"nines/model"
@@ -56,6 +58,7 @@ type outcome struct {
 	slo        objective
 	status     model.Status // the worst verdict on the requirements of the service; "" if it has none
 	goal       string       // see summary.Story.Goal
+	tally      string       // see tallyOf
 	isAboutSLO bool         // status is the verdict on slo
 	change     *model.Value // see Design.Changes
 	causes     []model.Cost // nil if they are unknown
@@ -84,6 +87,7 @@ func (d Design) outcomes() []outcome {
 			slo:      averageSLO(d.System, name),
 			status:   own.Status(),
 			goal:     own.Goal(),
+			tally:    tallyOf(d.Story),
 			isAboutSLO: slices.ContainsFunc(own.Verdicts, func(v model.Verdict) bool {
 				return v.Status == own.Status() && objectiveOf(d.System, v.Requirement, name, onAverage).exists()
 			}),
@@ -127,6 +131,15 @@ func (o outcome) verdict() string {
 	return verdict.StatusWord(o.status)
 }
 
+// tallyOf counts the worst verdicts, as in "misses 1 of 3". It is "" unless there are several requirements.
+func tallyOf(s summary.Story) string {
+	if len(s.Verdicts) < 2 {
+		return ""
+	}
+	worst := lists.Filter(s.Verdicts, func(v model.Verdict) bool { return v.Status == s.Status() })
+	return fmt.Sprintf("%s %d of %d", summary.StatusVerb(s.Status()), len(worst), len(s.Verdicts))
+}
+
 // verdictColumn returns the heading of the column of verdicts, or nil if no service has a requirement.
 func verdictColumn(outcomes []outcome) []string {
 	switch {
@@ -150,10 +163,17 @@ func JointStory(list []Design) summary.Story {
 	return summary.Joint(stories)
 }
 
-// Alert returns the first thing that any chart of the designs says: which requirements they miss.
-func Alert(list []Design) string {
+// Alert returns the first thing that any chart of the designs says: which requirements they miss. For one design,
+// it begins with a miss of a measure that the chart is about.
+func Alert(list []Design, topics ...model.Measure) string {
 	if len(list) == 1 {
-		return verdict.Misses(list[0].Story)
+		story := list[0].Story
+		isTopic := func(v model.Verdict) bool {
+			return v.Status == model.Fail && slices.Contains(topics, v.Requirement.Measure)
+		}
+		story.Verdicts = slices.Clone(story.Verdicts)
+		slices.SortStableFunc(story.Verdicts, func(v, w model.Verdict) int { return trueFirst(isTopic(v), isTopic(w)) })
+		return verdict.Misses(story)
 	}
 	var options []summary.Option
 	for _, d := range list {

@@ -198,6 +198,9 @@ func (s section) finding(namesService bool) string {
 	case model.Pass:
 		return text + ", and meets the " + winner.goal + "."
 	}
+	if winner.tally != "" {
+		return text + ", but " + winner.tally + " requirements."
+	}
 	return text + ", but " + summary.StatusVerb(winner.status) + " the " + winner.goal + "."
 }
 

@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"math"
 	"slices"
+	"strings"
 
 	"nines/cmd/internal/output/chart"
 	"nines/cmd/internal/words/lists"
@@ -182,6 +183,11 @@ func mergeEqualLines(lines []chart.Line) []chart.Line {
 		var names []string
 		for _, l := range equal {
 			names = append(names, l.Name)
+		}
+		if len(names) > 1 && slices.ContainsFunc(names, func(name string) bool { return strings.Contains(name, " and ") }) {
+			for i, name := range names {
+				names[i] = inQuotes(name)
+			}
 		}
 		merged = append(merged, chart.Line{Name: lists.And(lists.Few(names, maxNames)), Points: equal[0].Points})
 	}

@@ -50,6 +50,14 @@ var PlotKinds = []PlotKind{
 	{outagesKind, "how long outages last (simulated)", (*plot).drawDistribution},
 }
 
+// topics has the measures that a kind of chart shows, unless that is the downtime.
+var topics = map[string][]model.Measure{
+	reliabilityKind: {model.Reliability},
+	firstOutageKind: {model.MTTF},
+	outagesKind:     {model.Recovered},
+	costKind:        {model.RunningCost, model.TotalCost},
+}
+
 // DefaultRuns is a number of simulated runs that gives a smooth picture.
 const DefaultRuns = 2000
 
@@ -124,7 +132,7 @@ func (p *plot) draw(ctx context.Context) (chart.Picture, error) {
 	if err != nil {
 		return nil, err
 	}
-	picture.SetAlert(plots.Alert(p.designs()))
+	picture.SetAlert(plots.Alert(p.designs(), topics[p.Kind]...))
 	return picture, nil
 }
 
