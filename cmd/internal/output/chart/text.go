@@ -13,6 +13,7 @@ import (
 	"gonum.org/v1/plot/vg"
 	"gonum.org/v1/plot/vg/draw"
 
+	"nines/cmd/internal/words/quantity"
 	"nines/cmd/internal/words/safe"
 )
 
@@ -108,7 +109,7 @@ func (t Font) Wrap(s string, width vg.Length) []string {
 // The words that stay on one line with the number before them, and with the number after them.
 var (
 	unitWords = strings.Fields("% ns µs ms s min h d w mo y h/y nines seconds minutes hours days years")
-	signWords = strings.Fields("× ≈ < > <= >= =")
+	signWords = strings.Fields("× < > <= >= = " + quantity.ApproxSign)
 )
 
 // unbreakable splits s at the spaces where a line may break.

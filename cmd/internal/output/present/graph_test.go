@@ -64,9 +64,9 @@ func TestArrowsKeepConditions(t *testing.T) {
 		{"needs mix(50% a, 50% b) hits 30%", graph.SomeOf, "50 % of 30 %"},
 		{"needs (a and b) or c", graph.SomeOf, "1 of 2: a and b"},
 		{"needs a via hot  cache hot { b hit 90% before a }", graph.Needs, "cache misses"},
-		{"needs c else (a or b)", graph.Fallback, "1 of 2, fallback"},
+		{"needs c else (a or b)", graph.Fallback, "1 of 2, fallback for c"},
 		{"needs c  optional a or b", graph.Uses, "1 of 2"},
-		{"needs c  optional b else a", graph.Uses, "fallback"},
+		{"needs c  optional b else a", graph.Uses, "fallback for b"},
 	} {
 		p := newPlotted(t, "component a, b, c { fails every 9d repair 1h }\nservice s { "+c.clause+" }", "s")
 		g, _ := p.diagram(t.Context(), DependsView)
