@@ -4,40 +4,44 @@ import (
 	"context"
 	"slices"
 
-	"nines/cmd/internal/judge"
+	"nines/cmd/internal/analyze/answer"
 	"nines/model"
 )
 
 // Availabilities returns the steady state of the targets and the named redundant groups whose nodes are wanted, apart
-// from the targets in except. It prefers the results that a remembers.
-func (a *Analyzer) Availabilities(ctx context.Context, wanted []bool, except []string) ([]model.Result, error) {
-	sys := *a.System
-	sys.Targets = slices.Concat(sys.Targets, groupTargets(a.System))
-	known := a.mergedResults()
-	a.release(outputs{results: known})
-	var results []model.Result
-	var lacking []string
-	for _, t := range sys.Targets {
-		if !wanted[t.Node] || slices.Contains(except, t.Name) {
-			continue
+// from the targets in except. Groups get little effort, and are left out if that is not enough.
+func (a *Analyzer) Availabilities(ctx context.Context, wanted []bool, except []string) (results []model.Result, err error) {
+	about := func(targets []model.Target) Question {
+		q := Question{LongRun: true, At: a.At}
+		for _, t := range targets {
+			if wanted[t.Node] && !slices.Contains(except, t.Name) {
+				q.Targets = append(q.Targets, t.Name)
+			}
 		}
-		if r := judge.ResultOf(known, t.Name); r != nil {
-			results = append(results, *r)
-		} else {
-			lacking = append(lacking, t.Name)
-		}
+		return q
 	}
-	if lacking == nil {
+	if q := about(a.System.Targets); q.Targets != nil {
+		found, err := a.Results(ctx, q)
+		if err != nil {
+			return nil, err
+		}
+		results = found.Results
+	}
+	groups := groupTargets(a.System)
+	q := about(groups)
+	if q.Targets == nil {
 		return results, nil
 	}
-	extended := *a.Model
-	extended.System = &sys
-	withGroups := &Analyzer{Model: &extended, Options: a.Options}
-	measures := []model.Measure{model.Availability, model.PointAvailability}
-	found, err := withGroups.Results(ctx, Question{Targets: lacking, Measures: measures, LongRun: true})
-	if err != nil {
+	q.Measures = []model.Measure{model.Availability, model.PointAvailability}
+	sys := *a.System
+	sys.Targets = slices.Concat(sys.Targets, groups)
+	found, err := a.engines().For(answer.Groups).Evaluate(ctx, &sys, q)
+	if IsLimit(err) && ctx.Err() == nil {
+		return results, nil
+	} else if err != nil {
 		return nil, err
 	}
+	a.release(outputs{results: found.Results})
 	return append(results, found.Results...), nil
 }
 

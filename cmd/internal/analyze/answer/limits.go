@@ -34,6 +34,7 @@ const (
 	MissionComparison             // the same for a measure over the whole mission
 	FirstYear                     // the first year of aging components, for a note
 	Hover                         // the results that an editor shows on hover
+	Groups                        // the availabilities of the redundant groups in a diagram
 
 	firstVerdicts // the solver's first try at verdicts, before a short simulation
 	shortVerdicts // that simulation
@@ -85,6 +86,7 @@ var limits = [...]limit{
 	MissionComparison: {steps: 200_000_000, nodes: 50_000, noBounds: true},
 	FirstYear:         {share: 0.25, noBounds: true, events: firstYearShare / 8, missions: firstYearShare * 7 / 8, until: defaultUntil},
 	Hover:             {nodes: 300_000, states: 30_000, noBounds: true},
+	Groups:            {share: 0.05, inexact: inexactWork / 10, events: 300_000, until: defaultUntil},
 
 	firstVerdicts: {share: 0.25, inexact: inexactWork},
 	shortVerdicts: {events: 300_000},

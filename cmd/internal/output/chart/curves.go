@@ -187,6 +187,9 @@ func (g *Curves) axes(x, y span, width, height vg.Length) *axes {
 		encloses: true,
 	})
 	a := &axes{x: x, y: vertical.span, yTicks: vertical.ticks, yTitle: vertical.unit}
+	if g.Y.Log && g.Y.Of == Time {
+		vertical.unit = "log scale"
+	}
 	if g.Y.Label != "" {
 		a.yTitle = titleWithUnit(g.Y.Label, vertical.unit)
 	}

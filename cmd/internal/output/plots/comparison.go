@@ -67,18 +67,14 @@ func ComparedServices(list []Design, selected []string) (names []string) {
 	return names
 }
 
-// chooseSections shows the selected services, or else the first of the story that differs between the designs. The lead
-// stays if it misses a requirement.
+// chooseSections shows the selected services, or else the first of the story that differs between the designs.
 func chooseSections(list []Design, selected []string) (shown, others []section) {
 	all := comparedSections(list)
 	if len(selected) > 0 || len(all) == 0 {
 		return all, nil
 	}
 	first := max(0, slices.IndexFunc(all, section.varies))
-	if first > 0 && all[0].has(model.Fail) {
-		shown = append(shown, all[0])
-	}
-	return append(shown, all[first]), all[first+1:]
+	return all[first : first+1], all[first+1:]
 }
 
 // comparedSections returns the sections of a Comparison, in the order of the story.

@@ -21,17 +21,16 @@ type PlanWords struct {
 func Plan(d Design, p *model.Plan, words PlanWords) *chart.Table {
 	year := p.Target.Year()
 	// Even an inexact amount has three digits, so that the steps add up, and can be compared with the error budget.
-	threeDigits := func(down, total float64) string {
-		unit := unitFor(total * year)
+	threeDigits := func(down float64) string {
+		unit := unitFor(down * year)
 		return quantity.Number(down*year/unit.seconds) + " " + unit.name
 	}
-	writePart := func(down, total float64) string {
+	write := func(down float64) string {
 		if isRough(p.Before) || isRough(p.After) {
-			return quantity.Approx(threeDigits(down, total))
+			return quantity.Approx(threeDigits(down))
 		}
-		return threeDigits(down, total)
+		return threeDigits(down)
 	}
-	write := func(total float64) string { return writePart(total, total) }
 	g := chart.Table{Columns: []string{"saves", "down/year"}}
 	g.Head = namesIn(d).Label(p.Target.Name) + ": " + words.Outcome
 	g.Below = "Downtime per year."
@@ -46,7 +45,7 @@ func Plan(d Design, p *model.Plan, words PlanWords) *chart.Table {
 	limit := 0.0
 	if p.Allowed < 1 { // Otherwise the goal is only a share of good windows.
 		limit = p.Allowed
-		g.Limit = objective{Allowed: limit}.percent() + " allows " + threeDigits(limit, limit)
+		g.Limit = objective{Allowed: limit}.percent() + " allows " + threeDigits(limit)
 	}
 	total := func(name string, down float64) chart.Row {
 		bars := []chart.Bar{{To: down, Tone: chart.Neutral}}
@@ -86,7 +85,7 @@ func Plan(d Design, p *model.Plan, words PlanWords) *chart.Table {
 				Name:  name,
 				Bars:  []chart.Bar{{From: min(before, after), To: max(before, after), Tone: tone}},
 				Limit: limit,
-				Texts: []string{writePart(before-after, before), write(after), price},
+				Texts: []string{write(before - after), write(after), price},
 			})
 			before = after
 		}

@@ -19,7 +19,7 @@ func TestPlan(t *testing.T) {
 	}
 	g := Plan(Design{}, p, PlanWords{Actions: []string{"a", "b", "c"}})
 	for version, want := range map[*chart.Table]string{
-		g:            "current 50.0 h a 30.0 h 20.0 h b 10.0 h 10.0 h c 0.500 h 9.50 h with all changes 9.50 h",
+		g:            "current 50.0 h a 30.0 h 20.0 h b 10.0 h 10.0 h c 30.0 min 9.50 h with all changes 9.50 h",
 		g.Shorter(4): "current 50.0 h a 30.0 h 20.0 h 2 more changes 10.5 h 9.50 h with all changes 9.50 h",
 	} {
 		var words []string

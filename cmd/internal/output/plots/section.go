@@ -63,10 +63,6 @@ func labelsOf(sections []section) string {
 	return lists.And(lists.Few(lists.Unique(labels), maxNames))
 }
 
-func (s section) has(status model.Status) bool {
-	return slices.ContainsFunc(s.outcomes, func(o outcome) bool { return o.status == status })
-}
-
 // change returns the yearly downtime of o minus that of the first outcome, and whether its sign is known.
 func (s section) change(o outcome) (change model.Value, isClear bool) {
 	base := s.outcomes[0].downtime

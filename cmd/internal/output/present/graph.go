@@ -11,6 +11,7 @@ import (
 	"nines/cmd/internal/output/graph"
 	"nines/cmd/internal/output/plots"
 	"nines/cmd/internal/words/failure"
+	"nines/cmd/internal/words/summary"
 	"nines/model"
 )
 
@@ -67,6 +68,10 @@ func Graph(ctx context.Context, a *analyze.Analyzer, opts GraphOptions) (*graph.
 		return g, blastCaption(a, subject.Impacts, g.Blames, opts.Down), nil
 	}
 	caption := plots.GraphCaption(designOf(a, subject.Results), subject.Explanations, g.HasMarks())
+	if x := subject.Explanations; len(x) > 0 && !slices.Contains(a.Headline(), x[0].Target.Name) {
+		// Readers would take the picture to be about the whole model.
+		caption.Head += ": " + g.Caused() + " of " + summary.NamesIn(a.System).Label(x[0].Target.Name)
+	}
 	caption.Below = cmp.Or(caption.Below, omission)
 	return g, caption, nil
 }
