@@ -89,7 +89,7 @@ func TestWideMarginIsDecided(t *testing.T) {
 	harm := model.Harm{Requests: 60 * rate, Time: 60 * rate, Outages: rate / 10, Extended: rate, Shift: 120}
 	isRequired := map[model.Measure]bool{}
 	for i, text := range requirements {
-		for why := model.TimeoutShares; why <= model.SeparateStages; why++ {
+		for why := model.TimeoutShares; why <= model.SharedReturn; why++ {
 			if i >= modeltest.Cases(4, len(requirements)) && why != model.DetectionTimes {
 				continue
 			}
@@ -106,8 +106,8 @@ func TestWideMarginIsDecided(t *testing.T) {
 			if err != nil {
 				t.Fatal(err)
 			}
-			// The error in the share of timeouts says nothing about how late the other answers are.
-			isUnbounded := q.Measure == model.Answered && why == model.TimeoutShares
+			// The error in the share of failed tries says nothing about how late the other answers are.
+			isUnbounded := q.Measure == model.Answered && (why == model.TimeoutShares || why == model.UnequalErrors)
 			if v := d.Verdicts[0]; (v.Status == model.Pass) == isUnbounded {
 				t.Errorf("%s is %s (%s): %s", text, v.Status, why.Note(), v.Reason)
 			}
