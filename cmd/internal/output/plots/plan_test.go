@@ -8,7 +8,7 @@ import (
 	"nines/model"
 )
 
-// A plan has one unit, and its steps lead from the first total to the last, however few rows there are.
+// The steps of a plan lead from the first total to the last, however few rows there are.
 func TestPlan(t *testing.T) {
 	down := func(hours float64) model.Value {
 		return model.Value{Measure: model.Unavailability, Method: model.Exact, Value: hours * 3600 / model.Year}
