@@ -103,6 +103,12 @@ func inEachRegion(placement string) string {
 		"service web { runs pod x 2 " + placement + " }\n}\nservice shop { needs all of region.web }\nslo shop 99%"
 }
 
+// withNightlyPause returns a simulated model whose reliability is a few percent at most.
+func withNightlyPause(life, clauses string) string {
+	db := "component db { fails every " + life + " repair 2h during 05:00-23:00 }\n"
+	return twoPods + withShop(db, "runs pod x 2"+clauses) + "\nmission 30d\nrequire shop.reliability >= 60%"
+}
+
 // withShop returns a model with the given database, and a service with further clauses.
 func withShop(db, clauses string) string { return db + "service shop { needs db " + clauses + " }" }
 
@@ -427,6 +433,8 @@ var gateTests = []gateTest{
 		condition: "availability drops", code: 3, want: "cannot be compared"},
 	{name: "new hours, window met", old: withShop(goodDB, monthly), new: withShop(goodDB, monthly+office), condition: breaks},
 	{name: "new hours, window missed", old: withShop(badDB, monthly), new: withShop(badDB, monthly+office), condition: fails},
+	{name: "new hours, simulated reliability", old: withNightlyPause("8d", ""), new: withNightlyPause("4d", office),
+		condition: worsens, code: 1},
 	{name: "only new hours", old: withShop(goodDB, sundays), new: withShop(goodDB, sundays+office),
 		condition: "availability drops"},
 	{name: "new hours, reliability of 0", old: withShop(goodDB, "require reliability(900y) >= 50%"),

@@ -38,8 +38,8 @@ func trendOfMiss(ctx context.Context, was, is side) judge.Trend {
 	if judge.Redefinition(q.Measure, was.scope(), is.scope()) != "" { // The old requirement is judged by itself too.
 		return judge.Unclear
 	}
-	trend := compareMeasure(was, is)
-	if trend == judge.Worse && onlyRecoversSooner(was, is) {
+	trend := compareMeasure(ctx, was, is)
+	if trend == judge.Worse && onlyRecoversSooner(ctx, was, is) {
 		return judge.Same
 	}
 	hasValues := was.verdict.Value != nil && is.verdict.Value != nil
@@ -49,7 +49,7 @@ func trendOfMiss(ctx context.Context, was, is side) judge.Trend {
 		}
 	}
 	if !trend.Moved() && hidesTimeToFailure(was) && hidesTimeToFailure(is) && !is.version.isUnchanged(is.target.Name) {
-		before, after := was.timeToFailure(ctx), is.timeToFailure(ctx)
+		before, after := was.fullValue(ctx, model.MTTF), is.fullValue(ctx, model.MTTF)
 		if before == nil || after == nil {
 			return judge.Unclear
 		}
@@ -62,12 +62,12 @@ func trendOfMiss(ctx context.Context, was, is side) judge.Trend {
 
 // onlyRecoversSooner reports whether a requirement limits how often outages begin, and the service stays up between them
 // for as long as before. Any further outages then fall into the time that it used to spend down.
-func onlyRecoversSooner(was, is side) bool {
+func onlyRecoversSooner(ctx context.Context, was, is side) bool {
 	q := was.verdict.Requirement
 	if q.Measure != model.Outages && q.Measure != model.MTBF || q.AtLeast != q.Measure.MoreIsBetter() {
 		return false
 	}
-	before, after := was.fullValue(model.MeanUp), is.fullValue(model.MeanUp)
+	before, after := was.fullValue(ctx, model.MeanUp), is.fullValue(ctx, model.MeanUp)
 	return before != nil && after != nil && judge.Compare(*before, *after, nil).Low >= 0
 }
 
@@ -93,7 +93,10 @@ func isSameProblem(a *model.Requirement, x *model.System, b *model.Requirement, 
 func hidesTimeToFailure(s side) bool {
 	q := s.verdict.Requirement
 	if q.Measure == model.Reliability {
-		return q.AtLeast && s.verdict.Value != nil && s.verdict.Value.Value == 0
+		// A simulation resolves a small reliability only to some percentage points, which can be a large factor.
+		const small = 0.25
+		v := s.verdict.Value
+		return q.AtLeast && v != nil && (v.Value == 0 || v.Method == model.Simulated && v.Low < small)
 	}
 	return q.Measure.AssumesRepair() && q.AtLeast == q.Measure.MoreIsBetter() && s.version.Found.EndsDown(s.target.Name)
 }
@@ -158,7 +161,7 @@ func (s side) verdictWithLimit(ctx context.Context, limit float64) model.Verdict
 //
 // A verdict is only as precise as its threshold demands, so it tries better results if the verdicts cannot tell.
 // If the share of good windows is too imprecise, it compares the average downtime instead.
-func compareMeasure(was, is side) judge.Trend {
+func compareMeasure(ctx context.Context, was, is side) judge.Trend {
 	q := was.verdict.Requirement
 	measure := judge.CanonicalMeasure(q.Measure)
 	trend := judge.Unclear
@@ -177,8 +180,13 @@ func compareMeasure(was, is side) judge.Trend {
 		}
 	}
 	try(was.verdict.Value, is.verdict.Value, nil)
-	try(was.fullValue(measure), is.fullValue(measure), nil)
-	try(was.fullValue(measure), is.fullValue(measure), is.version.Effects[is.target.Name].Change(measure))
+	if !trend.Moved() {
+		before, after := was.fullValue(ctx, measure), is.fullValue(ctx, measure)
+		try(before, after, nil)
+		if is.isMeasuredAsRequired(measure) {
+			try(before, after, is.version.Effects[is.target.Name].Change(measure))
+		}
+	}
 	switch asksForWorse := q.AtLeast != q.Measure.MoreIsBetter(); {
 	case asksForWorse && trend == judge.Better:
 		return judge.Worse
@@ -188,17 +196,28 @@ func compareMeasure(was, is side) judge.Trend {
 	return trend
 }
 
-// fullValue returns the value of a measure in s.version. It returns nil if there is none, or if that value counts
-// outages differently or is for another period than the requirement.
-func (s side) fullValue(m model.Measure) *model.Value {
+// fullValue returns the value of a measure with the settings of the requirement, at the precision of an evaluation. It
+// returns nil if there is none, or if that value is for another period than the requirement.
+func (s side) fullValue(ctx context.Context, m model.Measure) *model.Value {
+	q := s.verdict.Requirement
+	found := s.version.Found
 	if !s.isMeasuredAsRequired(m) {
+		names := []string{s.target.Name}
+		own, err := s.analyzer.unqualifiedResults(ctx, Question{Targets: names, At: s.analyzer.At})
+		if err != nil {
+			return nil
+		}
+		found = judge.Version{Results: copyResults(own.Results, names)}
+		s.analyzer.release(outputs{results: found.Results})
+		if m == model.MTTF {
+			found.SimulatedMTTF, _ = s.analyzer.SimulateMTTF(ctx, found.Results, names)
+		}
+	}
+	v, _ := found.ValueOf(s.target.Name, m)
+	if v == nil || v.At != q.At && (q.At != 0 && m.TakesTime() || m.OfData()) {
 		return nil
 	}
-	v, found := s.version.Found.Result(s.target.Name).Find(m)
-	if at := s.verdict.Requirement.At; !found || (v.At != at && (at != 0 || m.OfData())) {
-		return nil
-	}
-	return &v
+	return v
 }
 
 func (s side) scope() judge.Scope { return judge.Scope{System: s.analyzer.System, Target: s.target} }
@@ -211,17 +230,3 @@ func (s side) isMeasuredAsRequired(m model.Measure) bool {
 		judge.Redefinition(m, s.scope(), judge.Scope{System: s.version.System, Target: &r.Target}) == ""
 }
 
-// timeToFailure returns the MTTF of the target with the settings of the requirement, or nil if it is unknown.
-func (s side) timeToFailure(ctx context.Context) *model.Value {
-	found := s.version.Found
-	if !s.isMeasuredAsRequired(model.MTTF) {
-		own, err := s.analyzer.unqualifiedResults(ctx, Question{Targets: []string{s.target.Name}})
-		if err != nil {
-			return nil
-		}
-		found = judge.Version{Results: own.Results}
-		found.SimulatedMTTF, _ = s.analyzer.SimulateMTTF(ctx, own.Results, []string{s.target.Name})
-	}
-	mttf, _ := found.ValueOf(s.target.Name, model.MTTF)
-	return mttf
-}
