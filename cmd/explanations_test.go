@@ -1,6 +1,7 @@
 package cmd_test
 
 import (
+	"cmp"
 	"fmt"
 	"math"
 	"math/rand/v2"
@@ -226,8 +227,9 @@ func compareImpacts(t *testing.T, limits analyze.Limits, text string, losses []m
 		if err != nil {
 			t.Fatal(err)
 		}
-		if !strings.Contains(caption.Below, "site "+want+".") {
-			t.Errorf("without %s, the table says %q, but the caption says %q", l.Domain.Name, want, caption.Below)
+		inTitle := map[string]string{"stays up": "leaves site up", "is DOWN": "stops site"}
+		if said := caption.Head + ". " + caption.Below; !strings.Contains(said, cmp.Or(inTitle[want], "site "+want+".")) {
+			t.Errorf("without %s, the table says %q, but the caption says %q", l.Domain.Name, want, said)
 		}
 		for _, box := range g.Nodes {
 			if box.ID == "site" && (box.State == graph.Down) == l.Up {
