@@ -79,7 +79,8 @@ func (t *trial) testReport(name, page string, s screen) error {
 			".conclusion p:nth-child(2)",                    // the verdict on the SLO, and the next step
 			".tiles :is(.pass, .risk, .fail)",               // the count of the verdicts
 			".panels > :nth-child(1) tbody tr:nth-child(3)", // the third cause
-			".panels > :nth-child(2) tbody tr"),             // the best fix
+			// The one list of things to do is the plan for a missed requirement, or else the table of the best fixes.
+			".conclusion.fail p:nth-child(2), .panels > :nth-child(2) tbody tr"),
 		t.run(`return {Height: document.documentElement.scrollHeight, Text: document.body.innerText}`, &closed),
 		t.run(`for (const details of document.querySelectorAll("details")) details.open = true
 			return document.documentElement.scrollWidth`, &width),
