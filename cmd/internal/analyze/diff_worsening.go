@@ -229,4 +229,3 @@ func (s side) isMeasuredAsRequired(m model.Measure) bool {
 	return r != nil && judge.CountSameMaintenance(s.analyzer.System, s.version.System) &&
 		judge.Redefinition(m, s.scope(), judge.Scope{System: s.version.System, Target: &r.Target}) == ""
 }
-
