@@ -13,7 +13,7 @@ func (s *System) ObserversOf(targets []Target) []Observers {
 	sets := make([]Observers, len(targets))
 	var watchers Observers
 	for i := range s.Parts {
-		watchers |= s.Parts[i].watchers()
+		watchers |= s.Parts[i].observers()
 	}
 	if watchers == 0 {
 		return sets
@@ -37,7 +37,7 @@ func (s *System) ObserversOf(targets []Target) []Observers {
 // steady state in both systems. Parts and nodes keep their indexes. A part keeps all its phases
 // if its modes or its automaton were changed after [Part.ApplyHealth].
 func (s *System) ObservedBy(targets ...Target) *System {
-	hasWatches := func(p Part) bool { return p.Watches != nil }
+	hasWatches := func(p Part) bool { return p.observers() != 0 }
 	if s.Behaviour != nil || !slices.ContainsFunc(s.Parts, hasWatches) {
 		return s
 	}
@@ -48,7 +48,7 @@ func (s *System) ObservedBy(targets ...Target) *System {
 	observed := s
 	repairs := s.repairRules()
 	for i := range s.Parts {
-		if s.Parts[i].watchers()&^reached == 0 {
+		if s.Parts[i].observers()&^reached == 0 {
 			continue
 		}
 		p, ok := s.Parts[i].watchedOnlyBy(reached, repairs[i])
@@ -76,7 +76,7 @@ func (s *System) unwatchedParts() map[int]Part {
 			p.Watches = []Watch{{By: Monitoring, Health: p.Health}}
 			p.Health = nil
 		}
-		if p.Watches == nil || s.Behaviour != nil {
+		if p.observers() == 0 || s.Behaviour != nil {
 			continue
 		}
 		if unwatched, ok := p.watchedOnlyBy(0, repairs[i]); ok {
@@ -125,12 +125,8 @@ func (p *Part) watchedOnlyBy(set Observers, rule repairRule) (Part, bool) {
 // rewatched translates the declared modes of p again, with the Watches of only the given observers.
 func (p *Part) rewatched(set Observers, rule repairRule) (Part, bool) {
 	q := *p
-	q.Watches = nil
-	for _, w := range p.Watches {
-		if set&w.By.Set() != 0 {
-			q.Watches = append(q.Watches, w)
-		}
-	}
+	q.Watches = watchesBy(set, p.Watches)
+	q.Returns = watchesBy(set, p.Returns)
 	q.Modes = p.DeclaredModes()
 	q.Declared = nil
 	q.Automaton = NewAutomaton(q.Modes)
@@ -141,6 +137,16 @@ func (p *Part) rewatched(set Observers, rule repairRule) (Part, bool) {
 		q.MarkRefusals()
 	}
 	return q, true
+}
+
+// watchesBy returns the watches of the observers in set, or nil if there are none.
+func watchesBy(set Observers, watches []Watch) (kept []Watch) {
+	for _, w := range watches {
+		if set&w.By.Set() != 0 {
+			kept = append(kept, w)
+		}
+	}
+	return kept
 }
 
 // MarkRefusals makes the crashes of p that a pool has not yet noticed Refusing instead of Lost.

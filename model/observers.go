@@ -11,9 +11,12 @@ import (
 // through one phase for each such time. In a phase, State.Condition is what the part's repairers and the standbys of
 // services see, and a Split lists the groups that see something else.
 //
-// Observers disagree only about whether a failure is detected, never about whether the part answers. So code that asks
-// for Condition.Answers or Condition.Outcome needs no observer. Code that tells Lost from Down must call State.SeenBy.
-// TestDetectionHasAnObserver finds the usual ways of forgetting that.
+// Code that tells Lost from Down must call State.SeenBy. TestDetectionHasAnObserver finds the usual ways of forgetting
+// that.
+//
+// Observers disagree about whether a part answers only if it is a domain with Returns. After its repair, its
+// State.Condition stays Down until the last group has its members back, and the Split lists those that see it Up. So
+// the effect of a domain on a part inside it depends on the Observer of that part.
 
 // An Observer stands for the groups of a system that detect the failures of shared parts with the same settings. If a
 // part has no Watch for an observer, that observer sees what Monitoring sees. No part has one for observer 0.
@@ -26,7 +29,8 @@ const (
 	// unaided notices each failure as it was declared. Its repair can begin only then.
 	unaided Observer = 62
 
-	// Monitoring is the Observer that sees State.Condition. The standbys of services are among its groups.
+	// Monitoring is the Observer that sees State.Condition until the repair ends. The standbys of services are among
+	// its groups.
 	Monitoring Observer = 63
 )
 
@@ -53,13 +57,13 @@ type Watch struct {
 	Health *Health
 }
 
-// A Split says that some observers see a part in another condition than Monitoring does. The zero value has no effect.
+// A Split says that some observers see a part in another condition than the others do. The zero value has no effect.
 type Split struct {
 	Observers Observers
 	See       Condition
 }
 
-// Apply returns the condition that o sees while Monitoring sees c.
+// Apply returns the condition that o sees while those outside x see c.
 func (x Split) Apply(c Condition, o Observer) Condition {
 	if x.Observers&o.Set() != 0 {
 		return x.See
@@ -67,7 +71,7 @@ func (x Split) Apply(c Condition, o Observer) Condition {
 	return c
 }
 
-// A Phase is a period at the beginning of a failure, during which the same observers have noticed it.
+// A Phase is a period at the beginning or the end of a failure, during which no observer changes its view.
 type Phase struct {
 	Lasts     dist.Law
 	Condition Condition
@@ -90,6 +94,9 @@ func (s *State) Unaware() Observers {
 	}
 	return 0
 }
+
+// IsReturning reports whether the state s follows the repair of a domain that some observers still see as Down.
+func (s *State) IsReturning() bool { return s.Split.Observers != 0 && s.Split.See == Up }
 
 // isKnownDown reports whether all observers see the state s as Down.
 func (s *State) isKnownDown() bool { return s.SeenBy(Monitoring) == Down && s.Unaware() == 0 }
@@ -144,8 +151,13 @@ func (p *Part) HasPhases() bool {
 }
 
 // watchers returns the observers in p.Watches.
-func (p *Part) watchers() (set Observers) {
-	for _, w := range p.Watches {
+func (p *Part) watchers() Observers { return observersIn(p.Watches) }
+
+// observers returns the observers for which the failures of p have phases.
+func (p *Part) observers() Observers { return p.watchers() | observersIn(p.Returns) }
+
+func observersIn(watches []Watch) (set Observers) {
+	for _, w := range watches {
 		set |= w.By.Set()
 	}
 	return set

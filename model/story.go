@@ -100,6 +100,8 @@ func (p *Part) describeFailureStep(from, to int) string {
 		text = "restarts with stale data"
 	case p.Automaton.States[from].IfBlocked == to:
 		text = "cannot start"
+	case p.Automaton.States[from].IsReturning():
+		text = "is back in service for some of its users"
 	case p.Automaton.awaitsReadmission(to):
 		text = "is repaired, and waits for readmission"
 	case from != upState && p.Modes[s.Mode].Phases != nil && s.Unaware() != 0:

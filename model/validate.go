@@ -236,7 +236,7 @@ func (s *System) validateReferences(part int) error {
 // Any other part needs one clock (timer) for each failure mode in its up state, which is state 0.
 func (p *Part) validateAutomaton() error {
 	isReserved := func(w Watch) bool { return w.By == 0 || w.By > LastObserver && w.By != Monitoring }
-	if p.Observer > LastObserver || slices.ContainsFunc(p.Watches, isReserved) {
+	if p.Observer > LastObserver || slices.ContainsFunc(slices.Concat(p.Watches, p.Returns), isReserved) {
 		return fmt.Errorf("its observers must have numbers from 1 to %d", LastObserver)
 	}
 	states := p.Automaton.States

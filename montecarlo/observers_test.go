@@ -85,8 +85,8 @@ func TestOwnDetectionTimes(t *testing.T) {
 			if ends := v.Bounds(); !known || !(0.998*want <= ends.Low && ends.High <= 1.002*want) {
 				t.Errorf("solved: got %s, want %g", modeltest.Text(v), want)
 			}
-			if returnsLate := name == "fast and slow"; r.Target.Approximated != returnsLate {
-				t.Errorf("The mark is %t, want %t.", r.Target.Approximated, returnsLate)
+			if r.Target.Approximated {
+				t.Error("The result is marked as an approximation.")
 			}
 			v, _ = resultNamed(t, simulated, "s").Find(model.Unavailability)
 			if want < 0.998*v.Low || want > 1.002*v.High || v.High > 2*v.Low {
@@ -264,7 +264,7 @@ func checkUnaffected(t *testing.T, before, after *model.System) {
 }
 
 func hasOtherReturn(t model.Target) bool {
-	return t.Approximation == model.DeclaredLength || t.Approximation == model.SharedReturn
+	return t.Approximation == model.DeclaredLength
 }
 
 // checkSameDowntime checks that two results have the same unavailability. Beyond the relative tolerance, it allows for

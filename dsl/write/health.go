@@ -10,20 +10,13 @@ import (
 // withDeclaredModes returns s with the failure modes of its parts as they were declared. It undoes the changes that
 // health checks and timeouts made to those modes. It does not modify s.
 func withDeclaredModes(s *model.System) *model.System {
-	hasChecks := slices.ContainsFunc(s.Nodes, func(n model.Node) bool { return n.Health.Removes() })
-	if !hasChecks && !slices.ContainsFunc(s.Parts, func(p model.Part) bool { return p.Declared != nil }) {
+	if !slices.ContainsFunc(s.Parts, func(p model.Part) bool { return p.Declared != nil }) {
 		return s
 	}
 	restored := *s
 	restored.Parts = slices.Clone(s.Parts)
 	for i := range restored.Parts {
-		p := &restored.Parts[i]
-		p.Modes = slices.Clone(p.DeclaredModes())
-		if hasChecks && p.Kind == model.Domain { // its return times follow from the checks
-			for k := range p.Modes {
-				p.Modes[k].Readmit = nil
-			}
-		}
+		restored.Parts[i].Modes = s.Parts[i].DeclaredModes()
 	}
 	return &restored
 }

@@ -89,7 +89,7 @@ func TestWideMarginIsDecided(t *testing.T) {
 	harm := model.Harm{Requests: 60 * rate, Time: 60 * rate, Outages: rate / 10, Extended: rate, Shift: 120}
 	isRequired := map[model.Measure]bool{}
 	for i, text := range requirements {
-		for why := model.TimeoutShares; why <= model.SharedReturn; why++ {
+		for why := model.TimeoutShares; why <= model.UnequalErrors; why++ {
 			if i >= modeltest.Cases(4, len(requirements)) && why != model.DetectionTimes {
 				continue
 			}

@@ -20,17 +20,20 @@ import (
 // a member, if they are standbys of services, or if the observers have run out. They then get the slowest detection
 // among them, and a note.
 
-// assignObservers sets Part.Observer for the members of the groups that can work without one of the disputed parts.
+// assignObservers sets Part.Observer for the members of the groups that can work without one of the disputed parts, or
+// that take it back late.
 func (l *Graph) assignObservers(disputed []watchedPart) {
 	settings := map[int][]string{} // by member: how its groups notice the failures of each kind of part
 	for _, d := range disputed {
 		p := &l.sys.Parts[d.part]
 		for _, w := range d.watchers {
 			h := detectionOf(w.health, p)
-			if !w.reroutes || w.ofServices || h == nil && !p.CanHang() {
+			text := fmt.Sprintf("%q %#v", p.Template, h)
+			if w.returnsLate {
+				text += fmt.Sprintf(" %t %#v", w.detects(), effectiveHealth(w.health, p))
+			} else if !w.reroutes || w.ofServices || h == nil && !p.CanHang() {
 				continue
 			}
-			text := fmt.Sprintf("%q %#v", p.Template, h)
 			for _, member := range l.membersIn(w.node, d.part) {
 				settings[member] = append(settings[member], text)
 			}
@@ -71,11 +74,11 @@ func detectionOf(h *model.Health, p *model.Part) *model.Health {
 	return &detection
 }
 
-// watchersByObserver divides the watchers that can work without a part by their observers.
-func (l *Graph) watchersByObserver(d watchedPart) map[model.Observer][]watcher {
+// watchersByObserver divides the chosen watchers of a part by their observers.
+func (l *Graph) watchersByObserver(d watchedPart, isChosen func(watcher) bool) map[model.Observer][]watcher {
 	all := map[model.Observer][]watcher{}
 	for _, w := range d.watchers {
-		if !w.reroutes {
+		if !isChosen(w) {
 			continue
 		}
 		observers := model.Monitoring.Set()
@@ -96,7 +99,8 @@ func (l *Graph) watchersByObserver(d watchedPart) map[model.Observer][]watcher {
 // as they were written.
 func (l *Graph) applyWatches(d watchedPart, graph watchGraph) {
 	p := &l.sys.Parts[d.part]
-	byObserver := l.watchersByObserver(d)
+	l.setReturns(d)
+	byObserver := l.watchersByObserver(d, watcher.detects)
 	for _, o := range slices.Sorted(maps.Keys(byObserver)) {
 		h := slowestDetection(byObserver[o], p)
 		l.noteLateWatchers(d.part, o, byObserver[o], h, graph)
@@ -128,12 +132,15 @@ func (l *Graph) applyWatches(d watchedPart, graph watchGraph) {
 		err = l.healthCache.Apply(p, d.crewed, d.triggered)
 	}
 	dropIf(func(*model.Health) *obstacle { return obstacleIn(err) })
+	if err != nil {
+		p.Returns = nil
+	}
 	if !slices.ContainsFunc(p.Watches, func(w model.Watch) bool { return w.Health != nil }) {
 		p.Watches = nil
 	}
 	for _, w := range d.watchers {
 		if w.isDirect {
-			l.noteOtherReturns(d, w)
+			l.noteUnappliedReturns(d, w)
 			l.noteUnpausedMaintenance(d, w)
 		}
 	}

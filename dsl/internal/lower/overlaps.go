@@ -43,7 +43,7 @@ func (l *Graph) overlapNeeded(w watcher, d watchedPart) (x overlap) {
 		}
 		mostStopped = max(mostStopped, stops[around])
 		for i, m := range l.sys.Parts[around].DeclaredModes() {
-			x.down += (faultLength(m) + max(meanOf(m.Readmit), meanReadmission(w.health))) / m.Every.Mean()
+			x.down += (faultLength(m) + meanReadmission(w.health)) / m.Every.Mean()
 			x.rate += 1 / m.Every.Mean()
 			if l.sys.ShockOf(around, i) != model.None {
 				mostStopped = len(capacities)

@@ -176,7 +176,8 @@ func (in *Interpreter) unsupportedPart() string {
 				return "the detector of " + p.Name + ", whose false positives cause failovers"
 			}
 			// Periodic inspections, working hours, maintenance at random times, failures to start, and readmission.
-			if m.Inspection != nil || m.Shift != nil || m.Round != nil || m.Starts != nil || m.Readmit != nil {
+			if m.Inspection != nil || m.Shift != nil || m.Round != nil || m.Starts != nil || m.Readmit != nil ||
+				m.Returns != nil {
 				return "the failures of " + p.Name
 			}
 		}

@@ -46,10 +46,33 @@ func (s *scriptedSystem) addPhases(at *site, duration float64) {
 			if _, known := f.phased.modes[c.key()]; !known {
 				f.phased.modes[c.key()] = len(p.Modes)
 				f.phased.courses[c.key()] = c
-				p.Modes = append(p.Modes, c.scriptedMode(p.Modes[f.detectedMode], f.declared.Kind))
+				mode := c.scriptedMode(p.Modes[f.detectedMode], f.declared.Kind)
+				mode.Returns = f.returnsAfter(mode)
+				p.Modes = append(p.Modes, mode)
 			}
 		}
 	}
+}
+
+// returnsAfter returns the phases in which the groups take their members back, after a fault in the scripted mode m.
+// They have their lengths from the model, as a log does not show them.
+func (f *scriptedFailure) returnsAfter(m model.Mode) (phases []model.Phase) {
+	watched := f.phased.watched
+	longest := slices.IndexFunc(watched.Modes, func(course model.Mode) bool { return course.Pos == f.declared.Pos })
+	if longest < 0 {
+		return nil
+	}
+	var unaware model.Observers // they have not removed their members
+	if m.Repair.Mean() == 0 {
+		for _, w := range watched.Watches {
+			unaware |= w.By.Set() & m.Phases[len(m.Phases)-1].Unaware()
+		}
+	}
+	for _, phase := range watched.Modes[longest].Returns {
+		phase.Split.Observers |= unaware
+		phases = append(phases, phase)
+	}
+	return phases
 }
 
 // drawAnyCourse draws the course of a fault, which may have no mode.

@@ -177,7 +177,9 @@ func (s *Structure) addPopulationVariables(p *Population) {
 	}
 	for i, section := range p.Sections {
 		member := section.Parts[0] // all members of a section have the same domain and causes
-		p.Sections[i].Spared = s.addDomainVariables(member, s.Sys.Parts[member].Place)
+		domain := s.Sys.Parts[member].Place
+		s.addDomainVariables(member, domain)
+		p.Sections[i].Spared = s.sparedByDomains(member, domain, s.Sys.Parts[member].Observer)
 	}
 	ofMember := p.One.Pi // the steady-state distribution of the values of one member
 	b := &Block{Part: model.None, Deploys: model.None, Population: p, Process: renewal.Process{Pi: ofMember}}

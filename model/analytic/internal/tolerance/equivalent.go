@@ -269,8 +269,14 @@ func (w *Rewriting) addNeededParts(needed map[int]bool, node int, skip map[int]b
 	skip[node] = true
 	n := &w.original.Nodes[node]
 	if n.Kind == model.Leaf {
+		isBack := func(s model.State) bool {
+			return s.IsReturning() && s.SeenBy(w.original.Parts[n.Part].Observer).Answers()
+		}
 		for _, part := range w.original.WithEnclosing(n.Part) {
-			needed[part] = true
+			// A domain that is back for this leaf before it is for others can still fail their requests.
+			if !slices.ContainsFunc(w.original.Parts[part].Automaton.States, isBack) {
+				needed[part] = true
+			}
 		}
 	} else if needsAll(n) {
 		for _, child := range n.Children {

@@ -130,7 +130,7 @@ func failsAtConstantRate(p *model.Part) bool {
 			return false
 		}
 	}
-	answers := func(s model.State) bool { return s.Condition.Answers() }
+	answers := func(s model.State) bool { return s.Condition.Answers() || s.IsReturning() }
 	failedStates := p.Automaton.States[1:]
 	return !p.Weekly() && p.Automaton.Repairable() && !slices.ContainsFunc(failedStates, answers)
 }
