@@ -9,7 +9,7 @@ import (
 )
 
 // versionNumber is the version of nines. The release workflow checks that the tag agrees with it.
-const versionNumber = "1.2.0"
+const versionNumber = "1.3.0"
 
 // versionCommand defines `nines version`.
 func (p *program) versionCommand() *cobra.Command {
