@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"context"
 	"errors"
+	"runtime/metrics"
 	"sync"
 	"sync/atomic"
 
@@ -18,12 +19,18 @@ import (
 // causes. So changing it changes the estimates of the causes.
 const maxRunners = 4
 
-// A relay simulates the periods of a history on several cores. Its results are the same for any number of them.
+// minNewRunnerLegs is the number of periods that must be left for a new runner to be worth its tables.
+const minNewRunnerLegs = 6
+
+// A relay simulates the periods of a history on one core, and on others that are or become idle. Its results are the
+// same for any number of them.
 type relay struct {
 	ctx     context.Context
 	runners []runner
 	newLine func(context.Context) *timeline.Timeline
 	legs    []*leg // by period
+
+	idleCores func() int // includes that of the caller
 }
 
 // A runner is one worker of a relay.
@@ -44,7 +51,21 @@ type leg struct {
 func newRelay(line *timeline.Timeline, warmUp, workers int) *relay {
 	r := &relay{ctx: line.Ctx, runners: make([]runner, min(workers, maxRunners)), newLine: line.Twins(warmUp)}
 	r.runners[0].line = line
+	r.idleCores = func() int { return workers - otherGoroutines() }
 	return r
+}
+
+// otherGoroutines returns about how many goroutines besides the caller have a core, or wait for one.
+func otherGoroutines() int {
+	samples := []metrics.Sample{{Name: "/sched/goroutines/running:goroutines"}, {Name: "/sched/goroutines/runnable:goroutines"}}
+	metrics.Read(samples)
+	busy := 0
+	for _, s := range samples {
+		if s.Value.Kind() == metrics.KindUint64 {
+			busy += int(s.Value.Uint64())
+		}
+	}
+	return max(0, busy-1)
 }
 
 // run simulates the periods before end, and passes their results to add in order. It stops at the first error of a
@@ -59,16 +80,25 @@ func (r *relay) run(end int, add func(*timeline.Turn) error) error {
 	var running sync.WaitGroup
 	defer running.Wait()
 	defer taken.Store(int64(end))
-	for i := range r.runners {
-		running.Go(func() {
-			for {
-				number := int(taken.Add(1)) - 1
-				if number >= end || r.runLeg(&r.runners[i], number) != nil {
-					return
-				}
+	started := 0
+	startRunners := func(cores int) {
+		for ; cores > 0 && started < len(r.runners); cores-- {
+			w := &r.runners[started]
+			if w.line == nil && end-int(taken.Load()) < minNewRunnerLegs {
+				return
 			}
-		})
+			started++
+			running.Go(func() {
+				for {
+					number := int(taken.Add(1)) - 1
+					if number >= end || r.runLeg(w, number) != nil {
+						return
+					}
+				}
+			})
+		}
 	}
+	startRunners(max(1, r.idleCores()))
 	for _, l := range r.legs[first:] {
 		<-l.done
 		if fault, isBug := errors.AsType[*model.Fault](l.err); isBug { // Callers fall back on other methods after errors.
@@ -82,6 +112,9 @@ func (r *relay) run(end int, add func(*timeline.Turn) error) error {
 		}
 		l.Sums = nil
 		l.Charges = nil
+		if started < len(r.runners) {
+			startRunners(r.idleCores())
+		}
 	}
 	return nil
 }

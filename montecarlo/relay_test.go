@@ -4,6 +4,7 @@ import (
 	"context"
 	"errors"
 	"reflect"
+	"strings"
 	"testing"
 
 	"nines/montecarlo/internal/simtest"
@@ -27,6 +28,7 @@ func beginShop(ctx context.Context, t *testing.T, workers int) *recorder {
 		if r.useCores(); r.relay == nil {
 			t.Fatal("the history has no relay")
 		}
+		r.relay.idleCores = func() int { return workers }
 	}
 	return r
 }
@@ -61,5 +63,47 @@ func TestRelayStops(t *testing.T) {
 	r.line.EventLimit = 2 * r.line.Events
 	if err := r.grow(); !errors.Is(err, ErrHistory) {
 		t.Errorf("got %v after %d events, with a limit of %d", err, r.events, r.line.EventLimit)
+	}
+}
+
+// TestRelayWithLateRunners checks that it does not matter when cores become idle.
+func TestRelayWithLateRunners(t *testing.T) {
+	alone, helped := beginShop(t.Context(), t, 1), beginShop(t.Context(), t, maxRunners)
+	asked := 0
+	helped.relay.idleCores = func() int {
+		asked++
+		if asked%7 == 0 {
+			return 1
+		}
+		return 0
+	}
+	if err := errors.Join(alone.grow(), alone.grow(), helped.grow(), helped.grow()); err != nil {
+		t.Fatal(err)
+	}
+	if !reflect.DeepEqual(helped.tracks, alone.tracks) || !reflect.DeepEqual(helped.charges, alone.charges) {
+		t.Error("the results differ from those of one runner")
+	}
+}
+
+// TestRerunOnAnyCores checks that the number of workers has no effect on a history or its rerun.
+func TestRerunOnAnyCores(t *testing.T) {
+	sys := simtest.Load(t, historyShop)
+	changed := simtest.Load(t, strings.Replace(historyShop, "repair ", "repair 2 * ", 1))
+	var first []any
+	for _, workers := range []int{1, 64} {
+		h, err := Record(t.Context(), sys, nil, Options{Events: 100_000, Workers: workers})
+		if err != nil {
+			t.Fatal(err)
+		}
+		again, err := h.Rerun(t.Context(), changed)
+		if err != nil {
+			t.Fatal(err)
+		}
+		found := []any{h.tracks, h.events, again.tracks, again.events}
+		if first == nil {
+			first = found
+		} else if !reflect.DeepEqual(found, first) {
+			t.Errorf("%d workers: the histories differ from those of one", workers)
+		}
 	}
 }
