@@ -44,19 +44,20 @@ func (q wearHeap) moveUp(i int, e wearEntry) {
 // It moves the gap at the root all the way down, and fills it with the last entry. That entry is usually late, so it
 // seldom moves up again.
 func (q *wearHeap) pop() {
-	last := len(*q) - 1
-	e := (*q)[last]
-	h := (*q)[:last]
-	*q = h
+	h := *q
+	last := len(h) - 1
+	e := h[last]
+	*q = h[:last]
 	if last == 0 {
 		return
 	}
+	h[last].time = math.Inf(1) // takes the place of a missing right child
 	gap := 0
-	for child := 1; child < len(h); child = 2*gap + 1 {
+	for child := 1; child < last; child = 2*gap + 1 {
 		// Choose the earlier child. Adding 0 or 1 compiles without a branch, which the CPU would mispredict half of the
-		// time. If there is no right child, the left one is compared with itself.
+		// time.
 		right := 0
-		if h[min(child+1, len(h)-1)].time < h[child].time {
+		if h[child+1].time < h[child].time {
 			right = 1
 		}
 		child += right

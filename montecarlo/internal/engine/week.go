@@ -70,5 +70,6 @@ func (x *Process) StartPeriod() {
 	expiry := x.Now + periods[x.Period].End - ahead + lookAhead
 	x.Period = periods[x.Period].FirstAlike // so that equal loads share their cached results
 	m := &x.Modules[x.P.WeekModule]
-	m.Timers = append(m.Timers[:0], timer{expiry: expiry})
+	m.Timers = m.Timers[:0]
+	m.addTimer().expiry = expiry
 }

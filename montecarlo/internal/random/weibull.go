@@ -80,3 +80,33 @@ func (t *PowerTable) Of(x float64) float64 {
 	series := 1 + r*c[0] + square*(c[1]+r*c[2]) + square*square*(c[3]+r*c[4])
 	return t.ofExponent[e] * entry.power * series
 }
+
+// A StationaryWeibull draws the Weibull lifetime that is under way at a random moment of the steady state.
+//
+// That moment falls into a lifetime in proportion to its length t, and is uniform within it. With z = (t/scale)^shape,
+// the density e^-z thus becomes proportional to z^(1/shape) e^-z, which is a gamma distribution.
+type StationaryWeibull struct {
+	scale  float64
+	z      dist.Gamma
+	powers *PowerTable
+}
+
+// NewStationaryWeibull returns nil unless law is a Weibull distribution that has a PowerTable.
+func NewStationaryWeibull(law dist.Law) *StationaryWeibull {
+	powers := PowerTableFor(law)
+	if powers == nil {
+		return nil
+	}
+	return &StationaryWeibull{
+		scale:  law.(dist.Weibull).Scale,
+		z:      dist.Gamma{Shape: 1 + powers.power, Scale: 1},
+		powers: powers,
+	}
+}
+
+// Draw returns the seconds of the lifetime that have passed, and the seconds that are left.
+func (w *StationaryWeibull) Draw(s *Stream) (age, left float64) {
+	life := w.scale * w.powers.Of(w.z.Sample(s.Rng))
+	passed := s.Float64()
+	return passed * life, (1 - passed) * life
+}
