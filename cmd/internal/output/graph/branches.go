@@ -23,26 +23,43 @@ func (d *blockDiagram) attachAside(node int, ends []Edge) []Edge {
 // attachOnTerms attaches the dependency of a node that only sets a condition, such as `hits`, `tolerates` or `retry`.
 // Each of its blocks states the condition.
 func (d *blockDiagram) attachOnTerms(node int, ends []Edge) []Edge {
-	const ofRequests = " of requests"
-	n := &d.nodes[node]
-	term := strings.TrimPrefix(strings.TrimPrefix(d.edgeToChild(node, 0, Edge{}).Label, "calls"), ", ")
+	child := d.nodes[node].Children[0]
+	if d.branches > 0 && d.inSeries[child] {
+		return ends
+	}
 	first := len(d.out.Nodes)
-	ends = d.attachAside(n.Children[0], ends)
+	ends = d.attachAside(child, ends)
+	d.addTerm(first, d.termOf(node))
+	return ends
+}
+
+const ofRequests = " of requests"
+
+// termOf returns the condition that a node sets on its dependency, or "" if it is not worth stating.
+func (d *blockDiagram) termOf(node int) string {
+	n := &d.nodes[node]
+	label := d.edgeToChild(node, 0, Edge{}).Label
+	switch {
+	case n.Kind == model.Mix:
+		return "for " + label + ofRequests
+	case n.Tolerates > 0:
+		return "outage tolerated for " + quantity.Period(n.Tolerates)
+	}
+	return strings.TrimPrefix(strings.TrimPrefix(label, "calls"), ", ")
+}
+
+// addTerm states a condition in the blocks from the index first on.
+func (d *blockDiagram) addTerm(first int, term string) {
+	isShare := func(term string) bool { return strings.HasSuffix(term, ofRequests) }
 	for i := first; i < len(d.out.Nodes) && term != ""; i++ {
-		inner := slices.IndexFunc(d.terms[i], func(s string) bool { return strings.HasSuffix(s, ofRequests) })
-		switch {
+		switch inner := slices.IndexFunc(d.terms[i], isShare); {
 		case d.out.Nodes[i].Kind == Junction:
-		case n.Kind == model.Mix && inner >= 0:
-			d.terms[i][inner] = strings.TrimSuffix(d.terms[i][inner], "requests") + term + ofRequests
-		case n.Kind == model.Mix:
-			d.terms[i] = append(d.terms[i], "for "+term+ofRequests)
-		case n.Tolerates > 0:
-			d.terms[i] = append(d.terms[i], "outage tolerated for "+quantity.Period(n.Tolerates))
+		case isShare(term) && inner >= 0:
+			d.terms[i][inner] = strings.TrimSuffix(d.terms[i][inner], "requests") + strings.TrimPrefix(term, "for ")
 		default:
 			d.terms[i] = append(d.terms[i], term)
 		}
 	}
-	return ends
 }
 
 // writeTerms writes the conditions into their blocks, or into the note if all of many blocks have the same.
@@ -64,32 +81,27 @@ func (d *blockDiagram) writeTerms() {
 }
 
 // attachUncovered adds in series what the redundancy of a gate does not cover: the dependencies that all its branches
-// need, and the bad deploys in a standby, which cause no failover.
-func (d *blockDiagram) attachUncovered(gate int, ends []Edge) []Edge {
-	n := &d.nodes[gate]
-	if n.Kind == model.Not {
-		return ends
-	}
-	isOpenSeries := func(node int) bool {
-		return !d.isClosed(node) && (d.nodes[node].Kind == model.Series || d.nodes[node].Kind == model.Service)
-	}
-	shared := d.reachable(n.Children[0], isOpenSeries)[1:]
-	for _, child := range n.Children[1:] {
-		needed := d.reachable(child, isOpenSeries)[1:]
-		shared = lists.Filter(shared, func(node int) bool { return slices.Contains(needed, node) })
-	}
-	for _, node := range shared {
-		c := &d.nodes[node]
-		isOwnFailure := c.Kind == model.Leaf && d.System.Parts[c.Part].Kind == model.ServiceItself
-		if !d.inSeries[node] && !isOwnFailure && len(n.Children) > 1 {
-			ends = d.attach(node, ends)
-			d.inSeries[node] = true
+// need, and the bad deploys in a standby, which cause no failover. onTerms has those dependencies that are needed only on
+// some condition. They count as in series only until the end of the gate.
+func (d *blockDiagram) attachUncovered(gate int, ends []Edge) (newEnds []Edge, onTerms []int) {
+	for shared := d.sharedNeeds(gate); len(shared) > 0; shared = d.sharedNeeds(gate) {
+		next := slices.MinFunc(shared, byTerms)
+		if len(next.terms) == 0 {
+			ends = d.attach(next.node, ends)
+		} else {
+			first := len(d.out.Nodes)
+			ends = d.attachAside(next.node, ends)
+			for _, term := range next.terms {
+				d.addTerm(first, term)
+			}
+			onTerms = append(onTerms, next.node)
 		}
+		d.inSeries[next.node] = true
 	}
-	if n.Kind == model.Standby {
-		return d.attachDeploys(gate, ends)
+	if d.nodes[gate].Kind == model.Standby {
+		ends = d.attachDeploys(gate, ends)
 	}
-	return ends
+	return ends, onTerms
 }
 
 // attachDeploys adds a block for the bad deploys in the members of a standby, unless redundancy within a member hides

@@ -152,6 +152,11 @@ func (d *blockDiagram) isImplied(child int, n *model.Node) bool {
 	})
 }
 
+// hasHits reports whether n is a dependency with `hits`, which only some requests need.
+func (b *builder) hasHits(n *model.Node) bool {
+	return n.Kind == model.Mix && len(n.Children) == 2 && isAlwaysUp(&b.nodes[n.Children[1]])
+}
+
 // parallel attaches the children of a node as parallel branches between two junctions, and returns the loose end of
 // the second junction. That junction is labeled "k of n" if more than one branch is needed.
 func (d *blockDiagram) parallel(node int, ends []Edge) []Edge {
@@ -163,10 +168,10 @@ func (d *blockDiagram) parallel(node int, ends []Edge) []Edge {
 	if len(n.Children) == 1 && isGroup(n) && fewest <= 1 {
 		return d.attach(n.Children[0], ends)
 	}
-	if n.Kind == model.Mix && len(n.Children) == 2 && isAlwaysUp(&d.nodes[n.Children[1]]) { // a dependency with `hits`
+	if d.hasHits(n) {
 		return d.attachOnTerms(node, ends)
 	}
-	ends = d.attachUncovered(node, ends)
+	ends, onTerms := d.attachUncovered(node, ends)
 	d.branches++
 	defer func() { d.branches-- }()
 	// Start with a junction, unless the only loose end already comes from a plain one on the main line.
@@ -189,6 +194,9 @@ func (d *blockDiagram) parallel(node int, ends []Edge) []Edge {
 			d.addCopy(n.Children[i])
 			d.folded = append(d.folded, n.Children[group[0]], n.Children[i])
 		}
+	}
+	for _, shared := range onTerms {
+		delete(d.inSeries, shared)
 	}
 	label := noLabel
 	if most > 1 || n.Kind == model.AtLeast && len(groups) < len(n.Children) {

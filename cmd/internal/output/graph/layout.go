@@ -34,6 +34,7 @@ type style struct {
 	labelRanks bool    // every other rank is reserved for labels
 	maxRank    float64 // nodes move down from a rank that is wider than this; 0 for no limit
 	limit      size    // if set, a layout that cannot be this small is not worth completing
+	readable   size    // the largest layout that is readable at a requested size; zero without one
 }
 
 // A role says where in its frame a vertex belongs. The roles are in order from left to right.

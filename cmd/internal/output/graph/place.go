@@ -172,11 +172,18 @@ func (g *Graph) placeLabeled(measure Measure, st style, place func(style) (*Layo
 	}
 	st.labelRanks = true
 	roomy, err := g.placeLabeled(measure, st, place)
-	const leastScale = 0.9 // Smaller text on a slide is worse than a label on a line.
-	if allFree && (err != nil || st.tight && roomy.Scale(st.aspect, 1) < leastScale*l.Scale(st.aspect, 1)) {
+	if allFree && (err != nil || st.isCramped(roomy, l)) {
 		return l, nil
 	}
 	return roomy, err
+}
+
+// isCramped reports whether a layout makes the text on a slide hard to read, and clearly smaller than another does. That
+// is worse than a label on a line.
+func (st style) isCramped(l, other *Layout) bool {
+	const clearlySmaller = 0.9
+	scale := l.Scale(st.readable.width, st.readable.height)
+	return scale < min(1, clearlySmaller*other.Scale(st.readable.width, st.readable.height))
 }
 
 // placeLayers lays the graph out in ranks from top to bottom, or from left to right if st.across is set. For the latter,

@@ -24,7 +24,8 @@ func (g *Graph) PlaceIn(measure Measure, width, height, enough float64) (*Layout
 	if g.Nested {
 		return g.nestIn(measure, shape, width, height), nil
 	}
-	return g.placeLabeled(measure, style{proportion: shape}, func(st style) (*Layout, error) {
+	readable := size{width: width / enough, height: height / enough}
+	return g.placeLabeled(measure, style{proportion: shape, readable: readable}, func(st style) (*Layout, error) {
 		if g.Sideways {
 			return g.wrapIn(measure, st, width, height, enough)
 		}
@@ -102,7 +103,7 @@ func (g *Graph) layerIn(measure Measure, st style, width, height, enough float64
 				best = l
 			}
 		}
-		st.limit = size{width: width / enough, height: height / enough}
+		st.limit = st.readable
 		if scale := best.Scale(width, height); scale >= enough || scale < enough/3 { // the latter is hopeless
 			break
 		}

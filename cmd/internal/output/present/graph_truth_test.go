@@ -6,6 +6,7 @@ import (
 	"strings"
 	"testing"
 
+	"nines/cmd/internal/analyze"
 	"nines/cmd/internal/output/graph"
 )
 
@@ -113,6 +114,38 @@ func TestAvailabilityOfGroups(t *testing.T) {
 	for id, want := range map[string]float64{"pair": 99, "trio": 97.2} {
 		if line := p.box(g, id).Lines[0]; numberIn(strings.Fields(line)[0]) != want {
 			t.Errorf("%s shows %q, want %g %%", id, line, want)
+		}
+	}
+}
+
+// A dependency of all branches has one block, which no path avoids, on whatever terms they need it.
+func TestSharedDependencyIsInSeries(t *testing.T) {
+	clauses := map[string]string{
+		"shared":                           "",
+		"shared retry 2":                   "2 retries",
+		"shared tolerates 5m":              "outage tolerated for 5 min",
+		"proxy tolerates 9m":               "outage tolerated for 9 min",
+		"(c and shared) or (d and shared)": "",
+	}
+	for east, term := range clauses {
+		for _, west := range []string{east, "shared", "c"} {
+			p := newPlotted(t, fmt.Sprintf(`model "Regions"
+				component a, b, c, d { fails every 90d repair 1h }
+				component shared { fails every 90d repair 1h  errors 0.01%% }
+				service proxy { needs shared }
+				service east { needs a  needs %s }
+				service west { needs b  needs %s }
+				service s { needs east or west }`, east, west), "s")
+			g, _, err := Graph(t.Context(), &analyze.Analyzer{Model: p.model, Options: p.opts.Options}, GraphOptions{View: BlocksView})
+			if err != nil {
+				t.Fatal(err)
+			}
+			checkShares(t, g, 0.01)
+			isCovered := hasPathWithout(g, func(n graph.Node) bool { return n.ID == "shared" })
+			box := p.box(g, "shared")
+			if isCovered != (west == "c") || box.Name != "shared" || !strings.Contains(fmt.Sprint(box.Lines), term) {
+				t.Errorf("%s beside %s: covered is %t for %s %q", east, west, isCovered, box.Name, box.Lines)
+			}
 		}
 	}
 }
