@@ -35,6 +35,7 @@ type Axis struct {
 	Of      Quantity
 	Log     bool // the scale is logarithmic
 	PerYear bool // an axis of availability is also labeled with the downtime per year
+	Hours   bool // an axis of time has hours in place of days, as a downtime has
 	Whole   bool // only whole numbers get ticks; on an axis of nines, the whole nines are named
 }
 
@@ -220,7 +221,7 @@ func (a *Axis) ticks(s span, wanted int) (list []tick, unit string) {
 	case a.Log:
 		list = a.logTicks(s, wanted)
 	case a.Of == Time:
-		u := unitForAxis(s.high) // a unit of time, such as hours
+		u := a.timeUnit(s.high) // a unit of time, such as hours
 		list = stepTicks(s, wanted, tickUnit{size: u.seconds, preferredSteps: u.steps})
 		unit = u.plural
 	case a.Of == Share:
@@ -244,7 +245,7 @@ func (a *Axis) logTicks(s span, wanted int) []tick {
 	const shortAxis = 1.5 // decades
 	round := decadeTicks(s, wanted)
 	if a.Of == Time {
-		round = logTimeTicks(s, wanted)
+		round = logTimeTicks(s, wanted, a.timeUnits(math.Pow(10, s.low)))
 	}
 	if s.high-s.low >= shortAxis || s.isDividedBy(round) {
 		return round
@@ -252,7 +253,7 @@ func (a *Axis) logTicks(s span, wanted int) []tick {
 	values := span{low: math.Pow(10, s.low), high: math.Pow(10, s.high)}
 	unit := tickUnit{size: 1}
 	if a.Of == Time {
-		u := unitForAxis(values.high)
+		u := a.timeUnit(values.high)
 		unit = tickUnit{size: u.seconds, suffix: " " + u.name}
 	}
 	list := stepTicks(values, wanted, unit)

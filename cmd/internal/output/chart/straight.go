@@ -3,16 +3,16 @@ package chart
 import "math"
 
 // MatchScales chooses scales on which a straight line stays straight. The y axis follows the x axis if it can show all
-// values. The exception is values that span orders of magnitude, which get the scales that bend the lines least.
+// values. The exception is values that span orders of magnitude, which get the scales that bend the lines least. A
+// logarithmic x axis becomes linear if only that makes the lines straight, unless most points would then coincide.
 func (g *Curves) MatchScales() {
 	const (
 		manyDecades = 1.3  // a factor of 20
+		maxLinear   = 2.5  // decades
 		slightly    = 0.03 // of the height
 	)
-	if g.Y.Of == Share { // It has no logarithmic form.
-		return
-	}
 	linear := *g
+	linear.X.Log = false
 	linear.Y.Log = false
 	if g.Y.Of == Down {
 		linear.Y.Of = Complement
@@ -24,6 +24,10 @@ func (g *Curves) MatchScales() {
 	x, y := logarithmic.dataSpans()
 	isWide := y.high-y.low > manyDecades
 	switch bend := logarithmic.bend(); {
+	case g.X.Log && linear.bend() < slightly && (g.Y.Of == Share || math.IsNaN(bend)),
+		g.X.Log && linear.bend() < slightly && bend >= slightly && !isWide && x.high-x.low <= maxLinear:
+		*g = linear
+	case g.Y.Of == Share: // It has no logarithmic form.
 	case g.X.Log && !math.IsNaN(bend), isWide && x.high-x.low > manyDecades && bend < slightly:
 		*g = logarithmic
 	case g.X.Log:

@@ -20,6 +20,9 @@ func TestMatchScales(t *testing.T) {
 		"proportional":  {y: Axis{Of: Time, Log: true}, f: func(x float64) float64 { return 60 * x }},
 		"from zero":     {y: Axis{Of: Time, Log: true}, f: func(x float64) float64 { return x - 1 }},
 		"logarithmic x": {x: Axis{Log: true}, y: Axis{Of: Time}, f: func(x float64) float64 { return 60 * x }},
+		"with a base":   {x: Axis{Log: true}, y: Axis{Of: Down}, f: func(x float64) float64 { return 1e-4 + 1e-5*x }},
+		"with a zero":   {x: Axis{Log: true}, y: Axis{Of: Time}, f: func(x float64) float64 { return x - 1 }},
+		"share":         {x: Axis{Log: true}, y: Axis{Of: Share}, f: func(x float64) float64 { return x / 100 }},
 		"exponential":   {y: Axis{Of: Down}, f: func(x float64) float64 { return math.Pow(0.8, x) }},
 	} {
 		g := &Curves{X: c.x, Y: c.y, Lines: []Line{{}}}

@@ -31,10 +31,21 @@ var timeUnits = []timeUnit{
 	{name: "ns", plural: "nanoseconds", seconds: 1e-9},
 }
 
-// unitForAxis returns the longest unit that fits at least four times into an axis that ends at the given time, or the
+// maxHours is the longest downtime that is written in hours, in seconds.
+const maxHours = 1000 * 3600
+
+// timeUnits returns the units in which the axis may write a time, from the longest to the shortest.
+func (a *Axis) timeUnits(seconds float64) []timeUnit {
+	if a.Hours && seconds < maxHours {
+		return lists.Filter(timeUnits, func(u timeUnit) bool { return u.seconds <= 3600 })
+	}
+	return timeUnits
+}
+
+// timeUnit returns the longest unit that fits at least four times into the axis if it ends at the given time, or the
 // shortest unit if none does.
-func unitForAxis(seconds float64) timeUnit {
-	for _, u := range timeUnits {
+func (a *Axis) timeUnit(seconds float64) timeUnit {
+	for _, u := range a.timeUnits(seconds) {
 		if seconds >= 4*u.seconds {
 			return u
 		}
@@ -44,11 +55,11 @@ func unitForAxis(seconds float64) timeUnit {
 
 // logTimeTicks returns ticks at round times for a log axis, such as 10 s, 1 min and 10 min. The bounds of axis are
 // logarithms of seconds. It tries ever sparser ticks until there are no more than wanted.
-func logTimeTicks(axis span, wanted int) []tick {
+func logTimeTicks(axis span, wanted int, units []timeUnit) []tick {
 	var list []tick
 	// Each set lists the multiples of a unit that get a tick. For example, {1, 10, 100} gives 1 d, 10 d and 100 d.
 	for _, multiples := range [][]float64{{1, 2, 5, 10, 20, 30, 100}, {1, 3, 10, 30, 100}, {1, 10, 100}, {1}} {
-		list = within(axis, roundTimes(multiples))
+		list = within(axis, roundTimes(multiples, units))
 		if len(list) <= wanted {
 			break
 		}
@@ -56,12 +67,12 @@ func logTimeTicks(axis span, wanted int) []tick {
 	return list
 }
 
-// roundTimes returns log-axis ticks at the given multiples of each time unit, up to the next longer unit. Years
-// continue with thousands, millions and so on.
-func roundTimes(multiples []float64) []tick {
+// roundTimes returns log-axis ticks at the given multiples of each time unit, up to the next longer unit. The longest
+// unit continues with thousands, millions and so on.
+func roundTimes(multiples []float64, units []timeUnit) []tick {
 	var list []tick
 	longerUnit := math.Inf(1)
-	for _, u := range timeUnits {
+	for _, u := range units {
 		if u.name == "mo" {
 			continue // its multiples are too close to those of days
 		}
@@ -72,11 +83,14 @@ func roundTimes(multiples []float64) []tick {
 }
 
 // roundTicks returns log-axis ticks at the given ascending multiples of u. It stops shortly before longerUnit, which is
-// the length of the next longer unit in seconds. Years repeat the multiples in thousands, millions and so on.
+// the length of the next longer unit in seconds. The longest repeats the multiples in thousands, millions and so on.
 func (u timeUnit) roundTicks(multiples []float64, longerUnit float64) []tick {
 	factors := []float64{1}
-	if u.name == "y" {
+	if math.IsInf(longerUnit, 1) {
 		factors = []float64{1, 1e3, 1e6, 1e9, 1e12, 1e15}
+	}
+	if u.name == "h" && slices.Contains(multiples, 30) { // Hours that go on in place of days would leave a gap.
+		multiples = append(slices.Clip(multiples), 300)
 	}
 	var list []tick
 	for _, factor := range factors {
@@ -107,7 +121,7 @@ func formatDuration(seconds float64) string {
 		if x < 0.995 || u.name == "mo" { // from 0.995 up, x is close enough to count as one whole unit
 			continue
 		}
-		if u.name == "d" && seconds < 1000*3600 {
+		if u.name == "d" && seconds < maxHours {
 			continue
 		}
 		if x >= 9.95 { // it rounds to 10 or more, so two digits need no decimal
@@ -126,7 +140,7 @@ func durationLabels(times []float64) []string {
 		labels[i] = formatDuration(seconds)
 	}
 	for digits := 3; digits <= maxDigits && len(lists.Unique(labels)) < len(labels); digits++ {
-		unit := unitForAxis(slices.Max(times))
+		unit := (&Axis{Hours: true}).timeUnit(slices.Max(times))
 		for i, seconds := range times {
 			labels[i] = quantity.Significant(seconds/unit.seconds, digits) + " " + unit.name
 		}

@@ -52,6 +52,7 @@ func axisOf(m model.Measure) chart.Axis {
 		axis.Of = chart.Share
 	case m == model.Downtime || m == model.Planned:
 		axis.Of = chart.Time
+		axis.Hours = true
 	case m.Unit() == verdict.SecondsUnit:
 		axis.Of = chart.Time
 		axis.Log = true

@@ -88,7 +88,10 @@ func (s *Sweep) Chart() *chart.Curves {
 			}
 		}
 	}
-	g.MatchScales()
+	if s.Measure != model.Nines { // They are a logarithm already.
+		g.MatchScales()
+		s.Params[0].Axis = g.X
+	}
 
 	topic := measureWords[s.Measure].name + " by " + s.Params[0].Name
 	if twoParams {
