@@ -83,7 +83,7 @@ func (p *program) graph(files []string, f *graphFlags) error {
 	a.Limits = f.limits
 	p.dropUndrawableTitles(&f.pictureFlags, a.Model)
 	p.showProgress("drawing")
-	g, caption, err := present.Graph(p.ctx, a, present.GraphOptions{View: f.view.value, Down: f.down})
+	g, caption, err := present.Graph(p.ctx, a, present.GraphOptions{View: f.view.value, Down: f.down, NamesMisses: true})
 	if err != nil {
 		return err
 	}

@@ -81,7 +81,7 @@ func causesCaption(d Design, names *summary.Names) chart.Caption {
 		Source: longRunSource(d),
 	}
 	if total.slo.exists() {
-		k = k.WithNote("The " + total.slo.name() + " allows " + timeText(total.slo.budget()) + ".")
+		k = k.WithNote("The " + total.slo.allowance() + ".")
 	}
 	return k.WithNote(longRunNote(d))
 }

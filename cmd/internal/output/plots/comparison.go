@@ -69,12 +69,53 @@ func ComparedServices(list []Design, selected []string) (names []string) {
 
 // chooseSections shows the selected services, or else the first of the story that differs between the designs.
 func chooseSections(list []Design, selected []string) (shown, others []section) {
+	if len(selected) == 0 && !shareMainService(list) {
+		if leads := leadOutcomes(list); len(leads) == len(list) {
+			return []section{jointSection(leads, namesIn(list...))}, nil
+		}
+	}
 	all := comparedSections(list)
 	if len(selected) > 0 || len(all) == 0 {
 		return all, nil
 	}
 	first := max(0, slices.IndexFunc(all, section.varies))
 	return all[first : first+1], all[first+1:]
+}
+
+// shareMainService reports whether the services of the designs can be matched by name. Unrelated models also share names,
+// such as that of a database.
+func shareMainService(list []Design) bool {
+	headline := list[0].Story.Headline
+	var leads []string
+	for _, d := range list {
+		leads = append(leads, d.Story.Lead)
+	}
+	for _, d := range list {
+		headline = lists.Filter(headline, func(name string) bool { return slices.Contains(d.Story.Headline, name) })
+		leads = lists.Filter(leads, func(name string) bool { return slices.Contains(d.Story.Services, name) })
+	}
+	return len(headline) > 0 || len(leads) > 0
+}
+
+// leadOutcomes returns the outcome of each design's own lead, if that is known.
+func leadOutcomes(list []Design) (leads []outcome) {
+	for _, d := range list {
+		lead := d.Story.Lead
+		leads = append(leads, lists.Filter(d.outcomes(), func(o outcome) bool { return o.target.Name == lead })...)
+	}
+	return leads
+}
+
+// jointSection compares one service of each design, whatever they are called.
+func jointSection(outcomes []outcome, names *summary.Names) section {
+	var labels []string
+	for i, o := range outcomes {
+		labels = append(labels, names.Label(o.target.Name))
+		if o.target.Name != outcomes[0].target.Name {
+			outcomes[i].change = nil // It refers to a service of the same name.
+		}
+	}
+	return section{label: lists.And(lists.Few(lists.Unique(labels), maxNames)), outcomes: outcomes}
 }
 
 // comparedSections returns the sections of a Comparison, in the order of the story.
@@ -87,15 +128,14 @@ func comparedSections(list []Design) []section {
 	if shown := lists.Filter(all, func(o outcome) bool { return slices.Contains(main, o.target.Name) }); shown != nil {
 		all = shown
 	}
+	if len(lists.UniqueBy(all, func(o outcome) string { return o.design })) == len(all) {
+		return []section{jointSection(all, namesIn(list...))}
+	}
 	var sections []section
 	for _, same := range lists.Group(all, func(o outcome) string { return o.target.Name }) {
 		sections = append(sections, section{outcomes: same})
 	}
 	sections = labelSections(sections, namesIn(list...))
-	if len(lists.UniqueBy(all, func(o outcome) string { return o.design })) == len(all) {
-		// Each design has one service, so these are compared whatever they are called.
-		return []section{{label: labelsOf(sections), outcomes: all}}
-	}
 	slices.SortStableFunc(sections, func(a, b section) int { return slices.Index(main, a.name()) - slices.Index(main, b.name()) })
 	return sections
 }
@@ -119,9 +159,13 @@ func (s section) bar(o outcome) comparedBar {
 	if len(o.causes) == 0 && bar.Total > 0 {
 		bar.Heading = append(bar.Heading, chart.Phrase{Text: "causes unknown"})
 	}
-	budget := o.slo.budget()
-	if o.slo.exists() && budget.Value <= farLimit*slices.MaxFunc(s.outcomes, byDowntime).downtime.Value {
-		bar.Limit = chart.Mark{Name: o.slo.name() + " allows " + timeText(budget), At: budget.Value}
+	const farthest = 1.5 // times the longest bar; a line beyond that would squeeze the bars
+	switch budget := o.slo.budget(); {
+	case !o.slo.exists():
+	case budget.Value <= farthest*slices.MaxFunc(s.outcomes, byDowntime).downtime.Value:
+		bar.Limit = chart.Mark{Name: o.slo.allowance(), At: budget.Value}
+	case !o.isAboutSLO || o.slo.isPercentage(): // Otherwise the verdict gives the time.
+		bar.Heading = append(bar.Heading, chart.Phrase{Text: "SLO allows " + timeText(budget)})
 	}
 	return bar
 }
@@ -136,7 +180,7 @@ func changedVerdicts(first, design summary.Story, o outcome) (phrases []chart.Ph
 	text := func(v model.Verdict) string { return design.TextOf(v.Requirement) }
 	changed := lists.Filter(lists.UniqueBy(design.Verdicts, text), func(v model.Verdict) bool {
 		isShown := o.isAboutSLO && o.slo == objectiveOf(design.System, v.Requirement, o.target.Name, onAverage)
-		return !isShown && before[text(v)] != v.Status
+		return !isShown && cmp.Or(before[text(v)], model.Pass) != v.Status
 	})
 	for _, same := range lists.Group(changed, func(v model.Verdict) model.Status { return v.Status }) {
 		var texts []string

@@ -5,6 +5,7 @@ import (
 	"fmt"
 	"math"
 	"slices"
+	"strings"
 
 	"nines/cmd/internal/output/chart"
 	"nines/cmd/internal/output/verdict"
@@ -77,7 +78,7 @@ func Downtime(d Design, r *model.Result) *chart.Distribution {
 	periods := periodsName(w.Length)
 	window := quantity.Window(w.Length)
 	g := &chart.Distribution{
-		X:       chart.Axis{Label: "downtime in " + window, Of: chart.Time},
+		X:       chart.Axis{Label: "downtime in " + window, Of: chart.Time, Hours: true},
 		BinNote: "Share of " + periods + " with each amount of downtime",
 	}
 	g.Head = title + ": downtime per " + window + " window"
@@ -109,7 +110,7 @@ func Downtime(d Design, r *model.Result) *chart.Distribution {
 		g.Finding = fmt.Sprintf("%s has no downtime in at least 9 of 10 %s.", service, periods)
 	default:
 		g.Finding = fmt.Sprintf("In 9 of 10 %s, the downtime of %s stays within %s.",
-			periods, service, quantileText(percentile(&w.Downtime, 0.9)))
+			periods, service, downtimeQuantileText(percentile(&w.Downtime, 0.9)))
 	}
 	return g
 }
@@ -134,10 +135,13 @@ type windowBudget struct {
 }
 
 func (b windowBudget) label() string {
-	if b.isOwn {
-		return fmt.Sprintf("SLO %s (%s)", b.slo.percent(), quantity.Duration(b.downtime))
+	if !b.slo.isPercentage() {
+		return "SLO " + limitText(b.downtime)
 	}
-	return fmt.Sprintf("%s error budget (%s)", b.slo.percent(), quantity.Duration(b.downtime))
+	if b.isOwn {
+		return fmt.Sprintf("SLO %s (%s)", b.slo.level(), limitText(b.downtime))
+	}
+	return fmt.Sprintf("%s error budget (%s)", b.slo.level(), limitText(b.downtime))
 }
 
 // windowBudgets returns the error budgets of the SLOs of a service, the main one first. If the service has no SLO, it
@@ -155,7 +159,7 @@ func windowBudgets(w *model.Windows, sys *model.System, service string) []window
 	}
 	for _, l := range w.Limits {
 		b := windowBudget{
-			slo:      objective{Allowed: l.Downtime / openTime},
+			slo:      objective{Allowed: l.Downtime / openTime, Year: sys.Targets[i].Year(), Window: w.Length},
 			isOwn:    l.Requirement != nil,
 			downtime: l.Downtime,
 			missed:   l.Missed,
@@ -163,6 +167,7 @@ func windowBudgets(w *model.Windows, sys *model.System, service string) []window
 		switch {
 		case slo.exists() && quantity.Same(l.Downtime, budgets[0].downtime):
 			b.isOwn = true
+			b.slo = slo
 			budgets[0] = b
 		case b.isOwn || !slo.exists():
 			budgets = append(budgets, b)
@@ -180,7 +185,8 @@ func DowntimeCurves(list []Design, first *chart.Distribution) *chart.Curves {
 		r := &d.Results[0]
 		w := &r.Spread.Windows[0]
 		spreads = append(spreads, &w.Downtime)
-		downtimes = append(downtimes, quantileReading(d, percentile(&w.Downtime, 0.9)))
+		high := percentile(&w.Downtime, 0.9)
+		downtimes = append(downtimes, reading{Option: inQuotes(d.Name), Value: high.Value, Text: downtimeQuantileText(high)})
 		if windowSLO(d.System, r.Target.Name, w.Length).exists() {
 			b := windowBudgets(w, d.System, r.Target.Name)[0]
 			marks = append(marks, chart.Mark{Name: b.label(), At: b.downtime, Main: true})
@@ -284,9 +290,22 @@ func howManyOf(e model.Estimate) string {
 
 // quantileText writes a simulated time for a sentence, with its bounds if they are far apart.
 func quantileText(e model.Estimate) string {
-	const maxRatio = 1.5
-	if e.High > 0 && e.High <= maxRatio*e.Low {
+	if isNarrow(e) {
 		return aboutTime(e.Value)
 	}
 	return cmp.Or(quantity.TimeEstimate(e), "an unknown time")
+}
+
+// downtimeQuantileText is like quantileText, in the unit that a downtime has in every other picture.
+func downtimeQuantileText(e model.Estimate) string {
+	if isNarrow(e) {
+		return strings.Replace(timeText(roughTime(e.Value)), quantity.ApproxSign, "about", 1)
+	}
+	return quantileText(e)
+}
+
+// isNarrow reports whether one number can represent the interval of e.
+func isNarrow(e model.Estimate) bool {
+	const maxRatio = 1.5
+	return e.High > 0 && e.High <= maxRatio*e.Low
 }

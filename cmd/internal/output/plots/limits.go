@@ -2,6 +2,7 @@ package plots
 
 import (
 	"cmp"
+	"math"
 	"slices"
 
 	"nines/cmd/internal/output/chart"
@@ -18,6 +19,7 @@ import (
 type objective struct {
 	Allowed float64 // the share of requests that may fail
 	Year    float64 // the seconds of a year in which downtime counts
+	Window  float64 // the seconds for which the model states a downtime; 0 for a year
 }
 
 // onAverage is the window of an SLO on the long-run average.
@@ -31,7 +33,7 @@ func objectiveOf(sys *model.System, q *model.Requirement, service string, window
 		own = q.Window
 	}
 	if allowed, isSLO := q.ErrorBudget(t); isSLO && t.Name == service && own == window {
-		return objective{Allowed: allowed, Year: t.Year()}
+		return objective{Allowed: allowed, Year: t.Year(), Window: q.Window}
 	}
 	return objective{}
 }
@@ -118,11 +120,51 @@ const farLimit = 4
 
 func (s objective) exists() bool { return s.Allowed > 0 }
 
-// percent returns the required availability, such as "99.9 %".
-func (s objective) percent() string { return quantity.ShortShare(model.ProbOf(s.Allowed).Not()) }
+// isPercentage reports whether the SLO is a round availability. Nobody would recognize a limit of 170 service hours
+// as 93.48 %. The measure does not tell, because an availability in a window is compiled to a downtime.
+func (s objective) isPercentage() bool {
+	const digits, rounding = 4, 1e-4
+	scaled := s.Allowed * math.Pow(10, digits-math.Ceil(math.Log10(s.Allowed)))
+	return math.Abs(scaled-math.Round(scaled)) < rounding
+}
 
-// name returns a phrase such as "99.9 % SLO".
-func (s objective) name() string { return s.percent() + " SLO" }
+// level returns what the SLO requires, such as "99.9 %" or "5 h per year".
+func (s objective) level() string {
+	if s.isPercentage() {
+		return quantity.ShortShare(model.ProbOf(s.Allowed).Not())
+	}
+	window := cmp.Or(s.Window, model.Year)
+	return limitText(s.budget().Value*window/model.Year) + " per " + cmp.Or(verdict.WindowName(window), quantity.Window(window))
+}
+
+// name returns a phrase such as "99.9 % SLO" or "SLO of 5 h per year".
+func (s objective) name() string {
+	if s.isPercentage() {
+		return s.level() + " SLO"
+	}
+	return "SLO of " + s.level()
+}
+
+// side says on which side of the SLO an availability lies, as in "above its 99.9 % SLO". For a downtime, that would mean
+// the opposite.
+func (s objective) side(isMet bool) string {
+	met, missed := "within", "outside"
+	if s.isPercentage() {
+		met, missed = "above", "below"
+	}
+	if isMet {
+		return met + " its " + s.name()
+	}
+	return missed + " its " + s.name()
+}
+
+// allowance returns a phrase such as "99.9 % SLO allows 8.77 h", for a chart of yearly downtimes.
+func (s objective) allowance() string {
+	if !s.isPercentage() && cmp.Or(s.Window, model.Year) == model.Year {
+		return "SLO allows " + limitText(s.budget().Value)
+	}
+	return s.name() + " allows " + timeText(s.budget())
+}
 
 // budget returns the downtime per year that the SLO allows.
 func (s objective) budget() model.Value { return exactTime(s.Allowed * s.Year) }
@@ -141,7 +183,7 @@ func sloMarks(all []lineSLO) []chart.Mark {
 		if !group[0].exists() {
 			continue
 		}
-		mark := chart.Mark{Name: "SLO " + group[0].percent(), At: group[0].At}
+		mark := chart.Mark{Name: "SLO " + group[0].level(), At: group[0].At}
 		if len(group) < len(all) {
 			var names []string
 			for _, s := range group {

@@ -45,7 +45,10 @@ func Plan(d Design, p *model.Plan, words PlanWords) *chart.Table {
 	limit := 0.0
 	if p.Allowed < 1 { // Otherwise the goal is only a share of good windows.
 		limit = p.Allowed
-		g.Limit = objective{Allowed: limit}.percent() + " allows " + threeDigits(limit)
+		g.Limit = "the goal allows " + limitText(limit*year)
+		if goal := (objective{Allowed: limit}); goal.isPercentage() {
+			g.Limit = goal.level() + " allows " + threeDigits(limit)
+		}
 	}
 	total := func(name string, down float64) chart.Row {
 		bars := []chart.Bar{{To: down, Tone: chart.Neutral}}

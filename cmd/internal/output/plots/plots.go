@@ -126,7 +126,7 @@ func (o outcome) available() string {
 // verdict returns a text such as "misses 99.9 %" or "missed", and "" if the service has no requirement.
 func (o outcome) verdict() string {
 	if o.isAboutSLO {
-		return summary.StatusVerb(o.status) + " " + o.slo.percent()
+		return summary.StatusVerb(o.status) + " " + o.slo.level()
 	}
 	return verdict.StatusWord(o.status)
 }
@@ -180,6 +180,19 @@ func Alert(list []Design, topics ...model.Measure) string {
 		options = append(options, d.Story.Option(inQuotes(d.Name), d.Story.Lead))
 	}
 	return verdict.MissesAmong(options, maxNames)
+}
+
+// WithMisses adds the Alert to the caption of a diagram. Its last line names the requirements that have no verdict in
+// story, which would otherwise seem to be met.
+func WithMisses(k chart.Caption, story summary.Story, skipped []*model.Requirement) chart.Caption {
+	k.Alert = Alert([]Design{{Story: story}})
+	switch texts := lists.UniqueBy(skipped, story.TextOf); {
+	case len(texts) == 1:
+		k.Source += " · not checked here: " + inQuotes(story.TextOf(skipped[0]))
+	case len(texts) > 1:
+		k.Source += fmt.Sprintf(" · not checked here: %d requirements", len(texts))
+	}
+	return k
 }
 
 // dotOf converts a value to a dot of a chart, with its interval if that can be shown.

@@ -64,9 +64,9 @@ func rangesFinding(r *model.Result, service string, all chart.Row, slo objective
 	case !slo.exists():
 		text = "The likely downtime of " + service + " is " + all.Texts[0] + " per year"
 	case d.High <= slo.Allowed:
-		text = service + " is above its " + slo.name() + " throughout the likely range"
+		text = service + " is " + slo.side(true /* isMet */) + " throughout the likely range"
 	case d.Low > slo.Allowed:
-		text = service + " is below its " + slo.name() + " throughout the likely range"
+		text = service + " is " + slo.side(false /* isMet */) + " throughout the likely range"
 	default:
 		text = "The uncertain inputs decide whether " + service + " reaches its " + slo.name()
 	}

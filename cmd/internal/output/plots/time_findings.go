@@ -115,11 +115,11 @@ func availabilityFinding(subject string, c Course, slo objective) string {
 	case !slo.exists():
 		return text + "."
 	case low > slo.Allowed:
-		return text + ", below its " + slo.name() + "."
+		return text + ", " + slo.side(false /* isMet */) + "."
 	case high < slo.Allowed:
-		return text + ", above its " + slo.name() + "."
+		return text + ", " + slo.side(true /* isMet */) + "."
 	}
-	return text + ", against an SLO of " + slo.percent() + "."
+	return text + ", against an SLO of " + slo.level() + "."
 }
 
 // courseFinding returns the finding of a chart over time. It compares the median times to failure if all are known, and

@@ -1,6 +1,7 @@
 package plots
 
 import (
+	"math"
 	"strings"
 
 	"nines/cmd/internal/words/quantity"
@@ -48,6 +49,15 @@ func timeText(v model.Value) string {
 	return quantity.InProse(v)
 }
 
+// limitText is like timeText for a stated downtime, which needs no trailing zeros.
+func limitText(seconds float64) string {
+	unit := unitFor(seconds)
+	if whole := math.Round(seconds / unit.seconds); quantity.Same(seconds/unit.seconds, whole) {
+		return quantity.Short(whole) + " " + unit.name
+	}
+	return timeText(exactTime(seconds))
+}
+
 // isRough reports whether v is too imprecise to be written as one number without a mark.
 func isRough(v model.Value) bool {
 	form := quantity.FormOf(v)
@@ -70,7 +80,7 @@ func aboutTime(seconds float64) string {
 
 // valueText writes a value for a sentence. A downtime has the same unit as in every other picture.
 func valueText(v model.Value) string {
-	if v.Measure == model.Downtime {
+	if v.Measure == model.Downtime || v.Measure == model.Planned {
 		return timeText(v)
 	}
 	return quantity.InProse(v)

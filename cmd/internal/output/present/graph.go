@@ -26,6 +26,8 @@ const (
 type GraphOptions struct {
 	View string
 	Down []string // the components or failure domains whose failure the colors show
+
+	NamesMisses bool // the caption starts with the missed requirements
 }
 
 // Graph returns the graph of a view of the architecture, and its caption. The default view is the dependency graph. It
@@ -45,9 +47,15 @@ func Graph(ctx context.Context, a *analyze.Analyzer, opts GraphOptions) (*graph.
 	if err != nil {
 		return nil, chart.Caption{}, err
 	}
-	if opts.View != BlocksView && len(opts.Down) == 0 && omission == "" {
+	var story summary.Story
+	var skipped []*model.Requirement
+	if len(opts.Down) == 0 && omission == "" {
+		story, skipped, err = a.DiagramStory(ctx, subject.Results)
+		if err == nil && opts.View != BlocksView {
+			err = explainLead(ctx, a, subject, story.Subjects)
+		}
 		// At a limit, the colors stay with the headline service.
-		if err := explainLead(ctx, a, subject); err != nil && (!analyze.IsLimit(err) || ctx.Err() != nil) {
+		if err != nil && (!analyze.IsLimit(err) || ctx.Err() != nil) {
 			return nil, chart.Caption{}, err
 		}
 	}
@@ -73,16 +81,18 @@ func Graph(ctx context.Context, a *analyze.Analyzer, opts GraphOptions) (*graph.
 		caption.Head += ": " + g.Caused() + " of " + summary.NamesIn(a.System).Label(x[0].Target.Name)
 	}
 	caption.Below = cmp.Or(caption.Below, omission)
+	if opts.NamesMisses {
+		caption = plots.WithMisses(caption, story, skipped)
+	}
 	return g, caption, nil
 }
 
 // explainLead makes the colors of s, which come from its first explanation, refer to the lead.
-func explainLead(ctx context.Context, a *analyze.Analyzer, s *graph.Subject) error {
-	subjects, err := a.Subjects(ctx, s.Results)
+func explainLead(ctx context.Context, a *analyze.Analyzer, s *graph.Subject, subjects summary.Subjects) error {
 	lead := subjects.Lead
-	if err != nil || lead == "" || slices.Contains(subjects.Headline, lead) {
+	if lead == "" || slices.Contains(subjects.Headline, lead) {
 		s.Explanations = withLeadFirst(s.Explanations, lead)
-		return err
+		return nil
 	}
 	found, err := a.Overview(ctx, []string{lead})
 	if err != nil {
