@@ -20,6 +20,9 @@ type Plan struct {
 	// sentence that says what to add to the model.
 	Undecided, Help string
 
+	// Obstacles lists the met requirements, such as a cost limit, that the first choice of the search would break.
+	Obstacles []string
+
 	// StillMissed lists the requirements that no plan aims for, and that the model misses with all steps.
 	StillMissed []string
 
