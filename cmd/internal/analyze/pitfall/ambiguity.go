@@ -117,7 +117,7 @@ func (c *ambiguityCheck) sharedPartsNote(node int) *model.Diagnostic {
 	for _, part := range shared {
 		components = append(components, "`"+c.sys.Parts[part].Name+"`")
 	}
-	sharers, help := c.describeSharers(n, c.sys.Parts[shared[0]].Name)
+	sharers, help := c.describeSharers(n, &c.sys.Parts[shared[0]])
 	verb := "is"
 	if len(shared) > 1 {
 		verb = "are"
@@ -166,20 +166,35 @@ func neverFail(sys *model.System, parts []int) {
 }
 
 // describeSharers returns a phrase for the members of a group, and help on giving each member its own component.
-func (c *ambiguityCheck) describeSharers(group *model.Node, component string) (sharers, help string) {
+func (c *ambiguityCheck) describeSharers(group *model.Node, component *model.Part) (sharers, help string) {
 	var members, originals []string // originals has the members' names without indexes
 	for _, child := range group.Children {
-		members = append(members, c.quotedName(child))
-		originals = append(originals, model.Unindexed(c.sys.NameOf(child)))
+		if name := c.sys.NameOf(child); c.isDeclared(name) {
+			members = append(members, "`"+name+"`")
+			originals = append(originals, model.Unindexed(name))
+		}
 	}
-	if len(lists.Unique(originals)) == 1 { // all members are copies of one service
-		help = fmt.Sprintf("If each copy has its own `%s`, declare it as a `component` that only the copies need.",
-			component)
-		return "the copies of `" + originals[0] + "`", help
+	switch {
+	case len(lists.Unique(members)) < len(group.Children):
+		sharers = "the members of this group"
+	case len(lists.Unique(originals)) == 1:
+		const format = "If each copy has its own `%s`, declare it as a `component` that only the copies need."
+		return "the copies of `" + originals[0] + "`", fmt.Sprintf(format, component.Name)
+	default:
+		sharers = lists.And(members)
 	}
-	help = fmt.Sprintf("If each has its own, declare `component %s[%d]` and write `needs %s[1]` in the first, "+
-		"`needs %s[2]` in the second.", component, len(group.Children), component, component)
-	return lists.And(members), help
+	if component.Name != model.Unindexed(component.Template) { // It is in an array, a failure domain or another file.
+		return sharers, fmt.Sprintf("If each has its own, replace `%s` with a different component in each.", component.Name)
+	}
+	const format = "If each has its own, declare `component %[1]s[%[2]d]` and write `%[1]s[1]` in the first, `%[1]s[2]` in the second."
+	return sharers, fmt.Sprintf(format, component.Name, len(group.Children))
+}
+
+// isDeclared reports whether the model file has a service or a component of that name.
+func (c *ambiguityCheck) isDeclared(name string) bool {
+	isService := func(t model.Target) bool { return t.Name == name }
+	isComponent := func(p model.Part) bool { return p.Name == name && p.Kind == model.Component }
+	return slices.ContainsFunc(c.sys.Targets, isService) || slices.ContainsFunc(c.sys.Parts, isComponent)
 }
 
 // sharedParts returns the components that are part of more members than the redundant group n can lose. An example is
@@ -271,12 +286,4 @@ func (c *ambiguityCheck) downtime(sys *model.System, node int) float64 {
 		return unknownDowntime
 	}
 	return v.Value * model.Year
-}
-
-// quotedName returns the name of a node in backticks, or "the group" if it has none.
-func (c *ambiguityCheck) quotedName(node int) string {
-	if name := c.sys.NameOf(node); name != "" {
-		return "`" + name + "`"
-	}
-	return "the group"
 }
