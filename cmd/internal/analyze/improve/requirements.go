@@ -15,6 +15,7 @@ type requirementCheck struct {
 	engines   answer.Engines
 	metBefore map[int]bool // caches whether sys meets each requirement, by the requirement's index
 	keepsAll  map[set]bool // whether a set of changes breaks no requirement
+	obstacles []string     // the first requirements that broken has returned
 
 	isSafe func(*model.Requirement) bool // says which requirements of sys no plan can break; may be nil
 }
@@ -77,6 +78,9 @@ func (c *requirementCheck) broken(ctx context.Context, changed *model.System) []
 		if c.wasMet(ctx, i) {
 			broken = append(broken, textOf(&changed.Requirements[i]))
 		}
+	}
+	if c.obstacles == nil {
+		c.obstacles = broken
 	}
 	return broken
 }

@@ -4,7 +4,6 @@ import (
 	"cmp"
 	"math"
 	"slices"
-	"strings"
 
 	"nines/cmd/internal/analyze/answer"
 	"nines/cmd/internal/words/lists"
@@ -51,14 +50,14 @@ func (p *planner) subsetsOf(scenario model.Improvement, all []model.Improvement)
 		part := scenario
 		part.Edits = slices.Delete(slices.Clone(scenario.Edits), i, i+1)
 		if sys := p.opts.Rater.Load(part.Edits); sys != nil && whole != nil && len(sys.Parts) < len(whole.Parts) {
-			part.Subject.Name = changedParams(p.sys, sys)
+			part.Subject.Detail = changedParams(p.sys, sys)
 			subsets = append(subsets, part)
 		}
 	}
 	return subsets
 }
 
-// changedParams lists the params that have another value in after, as in "canary = 10 %".
+// changedParams lists the params that have another value in after, as in "canary = 10%".
 func changedParams(before, after *model.System) string {
 	var settings []string
 	for _, param := range after.Params {
@@ -67,7 +66,7 @@ func changedParams(before, after *model.System) string {
 			settings = append(settings, param.Name+" = "+param.Worth)
 		}
 	}
-	return strings.Join(settings, ", ")
+	return lists.And(settings)
 }
 
 // savesAsMuch reports whether a part of a scenario can replace the whole. The rest must not measurably lower the downtime

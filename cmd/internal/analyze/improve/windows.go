@@ -3,7 +3,6 @@ package improve
 import (
 	"context"
 	"fmt"
-	"strings"
 
 	"nines/cmd/internal/analyze/answer"
 	"nines/model"
@@ -50,7 +49,7 @@ func WindowNotes(
 			Severity: model.Note,
 			Code:     windowsCode,
 			Summary: fmt.Sprintf("`%s` %s. This plan does not aim for it.",
-				strings.TrimPrefix(q.Text, "require "), state),
+				textOf(q), state),
 			Help: help,
 		})
 	}

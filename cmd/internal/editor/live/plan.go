@@ -82,9 +82,9 @@ func newPlan(file string, names *summary.Names, p *model.Plan) Plan {
 // priceText returns the price of a step for the page: its monthly cost or, if it has none, the reason.
 func priceText(p *model.Plan, s model.Step) string {
 	switch {
-	case !math.IsNaN(s.Cost): // NaN means that the change has no price
+	case summary.HasPrice(s):
 		return monthlyCostText(p, s.Cost)
-	case s.Change.Adds(): // it adds components, which would cost something
+	case summary.IsPurchase(s.Change):
 		return "price unknown"
 	}
 	return "engineering work"
