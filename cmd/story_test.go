@@ -34,6 +34,8 @@ service shop { needs core  answers in 800ms  downtime costs 1000/h }
 type missedKind struct {
 	text  string
 	chart string // in the default chart, if that has an axis for the limit
+
+	isAtWorst bool // it cannot be missed by more
 }
 
 // missedKinds has a row for each form of requirement. missedLimits adds one for each measure.
@@ -49,7 +51,7 @@ var missedKinds = []missedKind{
 	{text: "db.rpo <= 1m in 1y with 95%"},
 	{text: "shop recovers within 1m with 90%", chart: "RTO 1 min"},
 	{text: "shop answers within 300ms with 95%"},
-	{text: "shop survives lb"},
+	{text: "shop survives lb", isAtWorst: true},
 	{text: "shop survives lb within 1m"},
 }
 
@@ -155,7 +157,11 @@ func TestStory(t *testing.T) {
 		t.Run(kind.text, func(t *testing.T) {
 			text := fmt.Sprintf(storyModel, life) + "require " + kind.text
 			file := reportModel(t, text)
-			owner := regexp.MustCompile(`^\w+`).FindString(kind.text)
+			subject := regexp.MustCompile(`^\w+`).FindString(kind.text)
+			owner := subject
+			if strings.HasPrefix(kind.text, "db.rpo") { // The users of shop lose the data.
+				owner = "shop"
+			}
 			vary := fmt.Sprintf("--vary=life=%dd,%dd", life, life/2)
 			evaluated, swept := told(t, "eval", file), told(t, "sweep", file, vary)
 			mustSay(t, evaluated.Summary.Lead.Name+" "+swept.Lead, owner+" "+owner)
@@ -168,13 +174,59 @@ func TestStory(t *testing.T) {
 			mustSay(t, said("sweep", file, vary), everywhere+" SERVICE")
 			mustSay(t, said("sweep", file, vary, "--plot=-", "-o", filepath.Join(t.TempDir(), "table.txt")), everywhere)
 			mustSay(t, said("plot", file, reportModel(t, text), "--runs=200", "-o", "-"), everywhere)
-			mustSay(t, said("check", file), "✗ "+owner)
-			mustSay(t, said("explain", file), " "+owner+": ")
+			mustSay(t, said("check", file), "✗ "+subject)
+			mustSay(t, said("explain", file), " "+owner+": ", "The model misses `"+kind.text+"`.")
 			mustSay(t, said("graph", file, "-o", "-"), "downtime of "+owner+" (")
 			mustSay(t, told(t, "simulate", file, "--runs=30", "--method=plain").Summary.Lead.Name, owner)
 			mustSay(t, live.Complete(t.Context(), live.Request{File: file, Text: []byte(text)}).Summary.Service, owner)
 			checkReportHasPlanOfImprove(t, file, owner, kind.text)
+			if i < len(missedKinds) { // Some of the other limits ask for more downtime.
+				checkWorseIsWorse(t, text, kind)
+			}
 		})
+	}
+}
+
+// checkWorseIsWorse makes everything in a storyModel worse. No comparison may call that better, and the gate must not pass
+// it, even if fewer service hours hide the downtime.
+func checkWorseIsWorse(t *testing.T, text string, kind missedKind) {
+	worse := strings.NewReplacer("every life", "every life / 2", "every 1y repair 3h", "every 200d repair 5h",
+		"100/mo", "200/mo", "switch 5m  lag 10m", "switch 9m  lag 20m", "800ms", "2s").Replace(text)
+	hidden := strings.Replace(worse, "needs core", "needs core  hours mon-fri 08:00-12:00", 1)
+	praise := regexp.MustCompile(`(?i)less downtime|fewer outages|is better|improves|now met`)
+	conditions := []string{"downtime worsens", "rpo worsens"}
+	if !kind.isAtWorst {
+		conditions = append(conditions, "requirement worsens")
+	}
+	before := reportModel(t, text)
+	for _, changed := range []string{worse, hidden}[:modeltest.Cases(1, 2)] {
+		after := reportModel(t, changed)
+		for _, condition := range conditions {
+			code, out, messages := run("diff", before, after, "--fail-if", condition)
+			headline, _, _ := strings.Cut(out, "\n\n")
+			if code != 1 && code != 3 || praise.MatchString(headline) {
+				t.Errorf("%s exits with %d for\n%s\n%s%s", condition, code, changed, out, messages)
+			}
+		}
+	}
+}
+
+// TestClearVerdicts checks that a chart which needs no evaluation still has the verdict of eval, at any margin.
+func TestClearVerdicts(t *testing.T) {
+	// The downtime is about 2 h in 20 d, which makes 99.585 %.
+	const design = `component web { fails every 20d repair 2h }
+		component pg { fails every 1y repair 1h }
+		standby db { pg x 2  switch fixed(5m) }
+		service shop { needs web, db tolerates 2m  slo %v%% }`
+	slos := []float64{99.9, 99, 99.55, 99.62}
+	for _, slo := range slos[:modeltest.Cases(2, len(slos))] {
+		text := said("plot", reportModel(t, fmt.Sprintf(design, slo)), "--kind=outages", "--runs=200", "-o", "-")
+		if strings.Contains(text, "Misses “") != (slo > 99.585) {
+			t.Errorf("wrong verdict on %v %%: %s", slo, text)
+		}
+		if slo == slos[0] {
+			mustSay(t, text, "the average downtime is over budget")
+		}
 	}
 }
 

@@ -55,7 +55,7 @@ type Explained struct {
 
 	// The remaining fields are set only if there is a summary.
 	Chosen        []string               // the headline services, which the summary is about
-	MissesSLO     bool                   // a summarized service misses its required availability
+	Story         summary.Story          // empty if a limit was reached
 	SimulatedMTTF map[string]model.Value // by the name of the service; these are in Explanations too
 }
 
@@ -68,7 +68,7 @@ func (a *Analyzer) Explain(ctx context.Context, opts ExplainOptions) (*Explained
 	if opts.HeadlineOnly && !a.FaultTree && len(chosen) > 0 {
 		chosen = a.evaluateLead(ctx)
 		opts.Targets = chosen
-	} else if usual, _ := a.explainedTargets(); opts.Targets == nil && !includes(usual, a.storyOf(nil, nil).Services) {
+	} else if usual, _ := a.explainedTargets(); opts.Targets == nil && !includes(usual, a.Services()) {
 		subjects, _ := a.Subjects(ctx, nil) // Causes reports any error.
 		opts.lead = subjects.Lead
 	}
@@ -345,7 +345,7 @@ func (a *Analyzer) explanationRanks() map[string]int {
 	return ranks
 }
 
-// summarizeExplained prepares the summary of a report. It sets e.MissesSLO, and adds values such as the
+// summarizeExplained prepares the summary of a report. It sets e.Story, and adds values such as the
 // time to failure to the explanations of the chosen services. If all is set, it adds them to every explanation.
 //
 // It spends at most half of the time that ctx has left, and omits the values that are not ready by then. For a fault
@@ -360,10 +360,6 @@ func (a *Analyzer) summarizeExplained(ctx context.Context, e *Explained, all boo
 		x := &e.Explanations[i]
 		if !all && !slices.Contains(e.Chosen, x.Target.Name) {
 			continue
-		}
-		allowed := improve.Required(a.System, x.Target.Name) // the highest unavailability that meets the requirements
-		if x.Down > allowed {
-			e.MissesSLO = true
 		}
 		names = append(names, x.Target.Name)
 		// A simulation finds all measures at once, but may leave those of a mission too imprecise.
@@ -392,7 +388,11 @@ func (a *Analyzer) summarizeExplained(ctx context.Context, e *Explained, all boo
 			SetValue(&x.Result, mttf)
 		}
 	}
-	return nil
+	e.Story, err = a.Story(half)
+	if answer.IsLimit(err) || half.Err() != nil {
+		return nil
+	}
+	return err
 }
 
 // AddTimes adds to steady-state results the other measures of a summary, such as the time to failure. A limit or a

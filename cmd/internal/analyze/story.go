@@ -23,11 +23,38 @@ func (a *Analyzer) Story(ctx context.Context) (summary.Story, error) {
 	if _, err := a.withContenders(ctx, a.mergedResults()); err != nil {
 		return summary.Story{}, err
 	}
-	verdicts, err := a.decideQuickly(ctx, answer.StoryVerdicts, answer.Requirements(a.System, a.Targets))
+	requirements := answer.Requirements(a.System, a.Targets)
+	if verdicts := a.clearVerdicts(ctx, requirements); verdicts != nil {
+		return a.storyOf(nil, verdicts), nil
+	}
+	verdicts, err := a.decideQuickly(ctx, answer.StoryVerdicts, requirements)
 	if err != nil {
 		return summary.Story{}, err
 	}
 	return a.Tell(verdicts), nil
+}
+
+// clearVerdicts spares an evaluation for an output that has needed none, such as the chart of a distribution. It returns
+// nil unless all verdicts are clear without one. A miss then has no value, which would differ from that of `nines eval`.
+func (a *Analyzer) clearVerdicts(ctx context.Context, requirements []*model.Requirement) []model.Verdict {
+	if a.memory.results != nil {
+		return nil
+	}
+	decision := a.engines().DecideClear(ctx, a.System, requirements)
+	if decision == nil {
+		return nil
+	}
+	a.release(outputs{verdicts: decision.Verdicts})
+	for i := range decision.Verdicts {
+		switch v := &decision.Verdicts[i]; v.Status {
+		case model.Undecided:
+			return nil
+		case model.Fail:
+			v.Value = nil
+			v.Reason = "the average downtime is over budget"
+		}
+	}
+	return decision.Verdicts
 }
 
 // Tell fills in the story for a caller that has decided all requirements, and returns it.

@@ -152,7 +152,7 @@ func setExplanations(r *report.Explained, e *analyze.Explained, seed uint64) {
 	r.Helpers = e.Helpers // services that are only dependencies, and so are not explained
 	r.Verdicts = e.Verdicts
 	r.Chosen = e.Chosen // services that the summary is about
-	r.MissesSLO = e.MissesSLO
+	r.Story = e.Story
 	setSimulation(&r.Report, e.Simulation)
 	r.SetResults(e.Results)
 	r.SetSimulatedMTTF(e.SimulatedMTTF, seed)

@@ -1,6 +1,7 @@
 package verdict
 
 import (
+	"slices"
 	"strings"
 
 	"nines/cmd/internal/words/lists"
@@ -26,13 +27,23 @@ func Misses(s summary.Story) string {
 func OtherMisses(s summary.Story) string {
 	const maxListed = 3
 	var texts []string
-	for _, v := range s.Missed() {
-		texts = append(texts, "“"+s.TextOf(v.Requirement)+"”")
+	for _, text := range MissedTexts(s) {
+		texts = append(texts, "“"+text+"”")
 	}
-	if texts = lists.Unique(texts); len(texts) < 2 {
+	if len(texts) < 2 {
 		return ""
 	}
 	return safe.Text(" Also missed: " + lists.And(lists.Few(texts[1:], maxListed)) + ".")
+}
+
+// MissedTexts returns the text of each missed requirement once, or nil.
+func MissedTexts(s summary.Story) (texts []string) {
+	for _, v := range s.Missed() {
+		if text := s.TextOf(v.Requirement); !slices.Contains(texts, text) {
+			texts = append(texts, text)
+		}
+	}
+	return texts
 }
 
 // MissesAmong is like Misses for several options. It names up to maxNames of those that miss a requirement.

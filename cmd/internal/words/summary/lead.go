@@ -16,6 +16,7 @@ const (
 	markedAsEntry standing = iota
 	missesSLO
 	headlineMisses
+	losesData // it uses a store or standby that misses a limit on data loss
 	dependencyMisses
 	headlineWithSLO
 	headlineWithRequirement
@@ -92,7 +93,38 @@ func (s Story) serviceRanks(selected []string) map[string]rank {
 		raise(s.ServiceOf(q), s.rankOf(q, statuses[q]))
 		raise(s.System.Targets[q.Target].Name, rank{standing: dependency})
 	}
+	// The downtime of a database says nothing about its data, so such a miss counts for the service that users call.
+	var losing []string
+	for i := range s.System.Requirements {
+		q := &s.System.Requirements[i]
+		users := s.usersOfData(q)
+		if len(users) == 0 {
+			continue
+		}
+		raise(users[0], rank{standing: dependency})
+		if statuses[q] == model.Fail {
+			losing = append(losing, slices.MinFunc(users, func(a, b string) int { return ranks[a].compare(ranks[b]) }))
+		}
+	}
+	for _, name := range losing {
+		raise(name, rank{standing: losesData})
+	}
 	return ranks
+}
+
+// usersOfData returns the headline services that depend on the data that q protects, or else the first top-level service
+// that does. There are none if q is not about data.
+func (s Story) usersOfData(q *model.Requirement) []string {
+	if !q.IsAboutLoss() && !q.Measure.OfData() {
+		return nil
+	}
+	sys := s.System
+	needsIt := func(t model.Target) bool { return sys.Below(t.Node)[sys.Targets[q.Target].Node] }
+	if users := lists.Filter(targetsNamed(sys, s.Headline), needsIt); users != nil {
+		return namesOf(users)
+	}
+	users := lists.Filter(topLevel(sys, foreground(sys, candidates(sys))), needsIt)
+	return namesOf(users[:min(1, len(users))])
 }
 
 // Contenders returns the targets whose downtime decides which service leads. It returns nil if no downtime does.

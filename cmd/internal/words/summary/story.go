@@ -29,7 +29,7 @@ type Story struct {
 
 // NewStory ranks the services and the verdicts. A service that the user has named leads. Otherwise one that misses a
 // requirement does, beginning with the SLO that is missed by most. Otherwise the headline service that is closest to
-// missing its SLO does, or the first one.
+// missing its SLO does, or the first one. A missed limit on data loss counts for the service that uses the data.
 //
 // results should include those of the [Contenders].
 func NewStory(sys *model.System, selected []string, results []model.Result, verdicts []model.Verdict) Story {
