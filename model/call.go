@@ -50,13 +50,14 @@ func (s *System) Lost(c *Call) (lost Prob, late float64) {
 }
 
 // valid reports whether c has a way to fail (a network, a timeout or errors), and valid probabilities for it. Retries
-// alone are enough, because the nodes below a call may hold its attempts. It is false for nil.
+// alone are enough, because the nodes below a call may hold its attempts. So is an error rate that is set to 0%,
+// because other calls may add errors in some states. It is false for nil.
 func (c *Call) valid(s *System) bool {
 	if c == nil {
 		return false
 	}
 	hasNetwork := inRange(len(s.Networks), c.Network)
-	failsWithoutNetwork := c.Network == None && (c.Timeout > 0 || c.Errors.P > 0 || c.Retry > 0)
+	failsWithoutNetwork := c.Network == None && (c.Timeout > 0 || c.Errors.valid() || c.Retry > 0)
 	canFail := hasNetwork || failsWithoutNetwork
 	validErrors := c.Errors.P == 0 || c.Errors.valid()
 	validTimeout := c.Timeout == 0 || c.Late.valid()

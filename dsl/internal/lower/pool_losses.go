@@ -43,8 +43,7 @@ func withLosses(call model.Call, losses []model.Call) model.Call {
 		call.Timeout = losses[0].Timeout
 		call.Late = model.Prob{Q: 1}
 		if call.Timeout == 0 { // only other members have errors
-			const negligible = 1e-100
-			call.Errors = model.ProbOf(negligible)
+			call.Errors = model.Prob{Q: 1}
 		}
 	}
 	return call
